@@ -294,9 +294,13 @@ async function scrollLongConversation(visit: GalleryVisit): Promise<void> {
   await waitForScroll(list, 'bottom');
   assert.ok(await isOnScreen(last), 'the newest message is not on the screen');
   assert.ok((await rows.count()) < ROWS_MAX, `${await rows.count()} rows are in the document`);
-  await list.evaluate((element) => element.scrollTo({ top: 0 }));
+  await list.press('Home');
   await first.waitFor();
+  await waitForScroll(list, 'top');
   assert.ok((await rows.count()) < ROWS_MAX, `${await rows.count()} rows are in the document`);
+  await list.press('End');
+  await last.waitFor();
+  await waitForScroll(list, 'bottom');
 }
 
 /** A reader at the end stays there. Further up, the same message stays visible. */

@@ -20,7 +20,10 @@ export function EntryList(props: { readonly pool: PoolView; readonly target: Tar
   const [opened, setOpened] = useState<ReadonlySet<Id>>(new Set());
   const { entries, hidden } = useMemo(() => hideBlocked(props.pool, opened), [props.pool, opened]);
   const pool = useMemo(() => ({ ...props.pool, entries }), [props.pool, entries]);
-  const { scroller, virtualizer, onScroll, atEnd, readsOlder } = useEntryScroll(pool, props.target);
+  const { scroller, virtualizer, onScroll, onKeyDown, atEnd, readsOlder } = useEntryScroll(
+    pool,
+    props.target,
+  );
   const newest = entries.at(-1);
   const shared = useMemo(() => sharedNames(pool.members), [pool.members]);
   const unseen = useUnseenCount(entries, atEnd);
@@ -35,6 +38,7 @@ export function EntryList(props: { readonly pool: PoolView; readonly target: Tar
         aria-label="Conversation"
         tabIndex={IN_TAB_ORDER}
         onScroll={onScroll}
+        onKeyDown={onKeyDown}
       >
         <ol
           aria-label="Messages"

@@ -3,7 +3,15 @@
 
 import type { Id, PoolView } from '@rockpool/client-core';
 import { useVirtualizer, type Virtualizer } from '@tanstack/react-virtual';
-import { type RefObject, useCallback, useEffect, useLayoutEffect, useRef, useState } from 'react';
+import {
+  type KeyboardEvent,
+  type RefObject,
+  useCallback,
+  useEffect,
+  useLayoutEffect,
+  useRef,
+  useState,
+} from 'react';
 import { useServices, useView } from '../../services.ts';
 
 /** Browsers round heights and scroll positions, so the end itself can seem to be this far away. */
@@ -61,7 +69,22 @@ export function useEntryScroll(
     setNearBeginning(isNearBeginning);
     if (hasOlder && isNearBeginning) rockpool.showOlder(id);
   };
-  return { scroller, virtualizer, onScroll, atEnd, readsOlder: hasOlder && nearBeginning };
+  // Browsers animate these keys, and stop on the way when a row is measured and the list corrects its position.
+  const onKeyDown = (event: KeyboardEvent) => {
+    if (!['Home', 'End'].includes(event.key) || event.altKey || event.shiftKey) return;
+    event.preventDefault();
+    if (event.key === 'Home') virtualizer.scrollToOffset(0);
+    else virtualizer.scrollToEnd();
+    updateAtEnd();
+  };
+  return {
+    scroller,
+    virtualizer,
+    onScroll,
+    onKeyDown,
+    atEnd,
+    readsOlder: hasOlder && nearBeginning,
+  };
 }
 
 function useStayAtEnd(
