@@ -1,7 +1,7 @@
 // Measures how soon a device is disconnected after another device has removed it through another node.
 import type { TestPerson } from '@rockpool/protocol/testing';
 import { percentile } from '../raft/percentile.ts';
-import type { ThreeNodes } from '../reconnect/three-nodes.ts';
+import type { ThreeNodes } from '../signal/three-nodes.ts';
 import { addDevice, openSocket } from './rockpool-sign-in.ts';
 
 /** The 99th percentile in milliseconds. */

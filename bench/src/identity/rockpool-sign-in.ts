@@ -6,12 +6,12 @@ import {
   type TestInvite,
   type TestPerson,
 } from '@rockpool/protocol/testing';
-import type { ThreeNodes } from '../reconnect/three-nodes.ts';
 import { createAccount } from '../signal/enrol-members.ts';
 import { inBatches } from '../signal/in-batches.ts';
 import { sourceAddress } from '../signal/loopback.ts';
 import { firstAdminToken, nodeAt } from '../signal/prepared-node.ts';
 import { RockpoolSocket } from '../signal/rockpool-socket.ts';
+import type { ThreeNodes } from '../signal/three-nodes.ts';
 
 const CREATED_AT_ONCE = 8;
 /** Fewer than nodes allow each minute from one address. */

@@ -8,8 +8,8 @@ import { join } from 'node:path';
 import type { Bench, Sample } from '../harness/bench.ts';
 import { Child } from '../harness/child.ts';
 import { enrolPools } from '../signal/prepared-node.ts';
+import { type ClusterStatus, ThreeNodes } from '../signal/three-nodes.ts';
 import type { FloodOptions, FloodReport } from './flood-options.ts';
-import { type ClusterStatus, ThreeNodes } from './three-nodes.ts';
 
 const SOCKETS = 10_000;
 /** The pools whose devices are used. Each device opens several sockets. */

@@ -3,7 +3,7 @@
  * sends signals and measures the server's CPU time. It fails after a refusal, a closed socket or an invalid message.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { processCpuSeconds } from '../harness/process-cpu.ts';
+import { totalCpuSeconds } from '../harness/process-cpu.ts';
 import { settledKib } from '../harness/settled-memory.ts';
 import { inBatches } from './in-batches.ts';
 import type { LoadOptions, LoadReport } from './load-options.ts';
@@ -19,6 +19,7 @@ const ARRIVAL_MAX_MS = 20_000;
 const ARRIVAL_CHECK_MS = 10;
 
 const order: LoadOptions = JSON.parse(process.argv[2] ?? '');
+const [port = 0] = order.ports;
 let lanes: SignalLanes | undefined;
 const listener: Listener = {
   onSignal: (at, from, body) => lanes?.onSignal(at, from, body),
@@ -27,19 +28,23 @@ const listener: Listener = {
   },
 };
 const open = {
-  rockpool: () => rockpoolClients(order.port, order.membersPath),
-  relay: () => relayClients(order.port),
-  peerjs: () => peerjsClients(order.port),
+  rockpool: () => rockpoolClients(order.ports, order.membersPath),
+  relay: () => relayClients(port),
+  peerjs: () => peerjsClients(port),
 }[order.kind]();
 
 const clients: SignalClient[] = [];
 await openUpTo(order.groups.few);
-const kibFew = await settledKib(order.pid);
+const kibFew = await totalKib();
 await openUpTo(order.groups.many);
-const kibMany = await settledKib(order.pid);
+const kibMany = await totalKib();
 const report: LoadReport = { kibFew, kibMany, ...(await relay()) };
 process.stdout.write(`${JSON.stringify(report)}\n`);
 process.exit();
+
+async function totalKib(): Promise<number> {
+  return (await Promise.all(order.pids.map(settledKib))).reduce((sum, kib) => sum + kib);
+}
 
 async function openUpTo(groups: number): Promise<void> {
   const missing = groups * DEVICES_PER_POOL - clients.length;
@@ -56,11 +61,11 @@ async function relay(): Promise<Omit<LoadReport, 'kibFew' | 'kibMany'>> {
   lanes.start();
   await sleep(Math.min(WARM_UP_MAX_MS, order.seconds * 1000));
   const before = lanes.delivered;
-  const cpuBefore = processCpuSeconds(order.pid);
+  const cpuBefore = totalCpuSeconds(order.pids);
   const startedMs = performance.now();
   await sleep(order.seconds * 1000);
   const elapsedSeconds = (performance.now() - startedMs) / 1000;
-  const cpuSeconds = processCpuSeconds(order.pid) - cpuBefore;
+  const cpuSeconds = totalCpuSeconds(order.pids) - cpuBefore;
   const delivered = lanes.delivered - before;
   lanes.stop();
   const deadlineMs = performance.now() + ARRIVAL_MAX_MS;

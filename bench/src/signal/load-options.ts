@@ -6,9 +6,9 @@ export type ServerKind = 'rockpool' | 'relay' | 'peerjs';
 
 export interface LoadOptions {
   readonly kind: ServerKind;
-  readonly port: number;
-  /** The process id of the server. */
-  readonly pid: number;
+  /** One port and one process id for each server. Clients take the ports in turn. */
+  readonly ports: readonly number[];
+  readonly pids: readonly number[];
   readonly groups: Groups;
   readonly seconds: number;
   /** The file with the members' keys for our node; empty for other servers. */

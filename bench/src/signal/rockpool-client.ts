@@ -1,12 +1,12 @@
 // A client for our node. It authenticates a member's device, watches the pool, and sends signals to other devices in it.
-// The node acknowledges each signal.
-import { equalBytes, toHex } from '@rockpool/protocol';
+// Like the real client, it sends no ping after a signal as long as frames arrive (HUB-14).
+import { equalBytes, LEVEL, toHex } from '@rockpool/protocol';
 import { sourceAddress } from './loopback.ts';
 import { type Member, readMembers } from './members.ts';
 import { RockpoolSocket } from './rockpool-socket.ts';
 import type { OpenClient } from './signal-client.ts';
 
-export function rockpoolClients(port: number, membersPath: string): OpenClient {
+export function rockpoolClients(ports: readonly number[], membersPath: string): OpenClient {
   const { origin, members } = readMembers(membersPath);
   const byId = new Map(members.map((member) => [toHex(member.device.id), member]));
   const memberOf = (id: string): Member => {
@@ -18,7 +18,8 @@ export function rockpoolClients(port: number, membersPath: string): OpenClient {
     const member = members[index];
     if (member === undefined) throw new Error(`${members.length} members were prepared`);
     const { pool, user, device } = member;
-    const socket = await RockpoolSocket.open({ port, origin }, sourceAddress(index));
+    const port = ports[index % ports.length] ?? 0;
+    const socket = await RockpoolSocket.open({ port, origin }, sourceAddress(index), LEVEL);
     socket.onError = listener.onError;
     await socket.authenticate(user, device);
     await socket.request({ type: 'watch', pools: [pool] });

@@ -15,6 +15,7 @@ import type { LoadOptions, LoadReport, ServerKind } from './load-options.ts';
 import { DEFAULT_GROUPS, DEVICES_PER_POOL, type Groups } from './load-shape.ts';
 import { LOOPBACK } from './loopback.ts';
 import { type PreparedNode, prepareNode } from './prepared-node.ts';
+import { ThreeNodes } from './three-nodes.ts';
 import { waitForHttp } from './wait-for-http.ts';
 
 const LOAD = join(import.meta.dirname, 'load-main.ts');
@@ -33,7 +34,8 @@ export const signalBench: Bench = {
   async contestants() {
     directory = await mkdtemp(join(tmpdir(), 'rockpool-bench-'));
     const node = await prepareNode(directory, DEFAULT_GROUPS.many);
-    return [ours(node, DEFAULT_GROUPS), ...(await peers(DEFAULT_GROUPS))];
+    const three = await crossNode(directory, DEFAULT_GROUPS);
+    return [ours(node, DEFAULT_GROUPS), three, ...(await peers(DEFAULT_GROUPS))];
   },
   async cleanUp() {
     if (directory !== undefined) await rm(directory, { recursive: true, force: true });
@@ -43,6 +45,7 @@ export const signalBench: Bench = {
     { key: 'kibPerSocketWs', figure: 'kibPerSocket', peer: 'ws' },
     { key: 'kibPerSocketPeerjs', figure: 'kibPerSocket', peer: 'peerjs' },
     { key: 'cpuPerSignal', figure: 'cpuPerSignal', peer: 'fastify' },
+    { key: 'cpuPerSignalCrossNode', figure: 'cpuPerSignal', of: 'crossNode', peer: 'fastify' },
     { key: 'cpuPerSignalWs', figure: 'cpuPerSignal', peer: 'ws' },
     { key: 'cpuPerSignalPeerjs', figure: 'cpuPerSignal', peer: 'peerjs' },
   ],
@@ -55,8 +58,23 @@ export function ours(node: PreparedNode, groups: Groups): Contestant {
     description: 'rockpool node, a cluster of one, production settings, log to a pipe',
     measure: async (seconds) => {
       const port = await freeTcpPort();
-      const load = { kind: 'rockpool', port, groups, seconds } as const;
+      const load = { kind: 'rockpool', ports: [port], groups, seconds } as const;
       return measureServer(await node.start(port), { ...load, membersPath: node.membersPath });
+    },
+  };
+}
+
+async function crossNode(directory: string, groups: Groups): Promise<Contestant> {
+  const nodes = await ThreeNodes.start(directory);
+  const membersPath = join(directory, 'members-of-three.json');
+  await nodes.enrol(membersPath, groups.many).finally(() => nodes.stop());
+  return {
+    key: 'crossNode',
+    description: 'the sum of three such nodes; sender and receiver are never at the same one',
+    measure: async (seconds) => {
+      await nodes.startStopped();
+      const { ports } = nodes;
+      return measureServer(nodes, { kind: 'rockpool', ports, groups, seconds, membersPath });
     },
   };
 }
@@ -79,7 +97,7 @@ export async function peers(groups: Groups): Promise<readonly Contestant[]> {
         environment: GC_ENVIRONMENT,
       });
       await waitForHttp(server, `http://${LOOPBACK}:${port}/`);
-      return measureServer(server, { kind, port, groups, seconds, membersPath: '' });
+      return measureServer(server, { kind, ports: [port], groups, seconds, membersPath: '' });
     },
   });
   return [
@@ -95,9 +113,13 @@ export async function peers(groups: Groups): Promise<readonly Contestant[]> {
 }
 
 /** Measures a running server and then stops it, also after an error. */
-async function measureServer(server: Child, order: Omit<LoadOptions, 'pid'>): Promise<Sample> {
+async function measureServer(
+  server: Child | ThreeNodes,
+  order: Omit<LoadOptions, 'pids'>,
+): Promise<Sample> {
   try {
-    const argument = JSON.stringify({ ...order, pid: server.pid } satisfies LoadOptions);
+    const pids = server instanceof Child ? [server.pid] : server.pids;
+    const argument = JSON.stringify({ ...order, pids } satisfies LoadOptions);
     const load = await Child.start({ command: process.execPath, args: [LOAD, argument] });
     const printed = await load.finished(order.seconds * 1000 + LOAD_GRACE_MS);
     return sampleOf(JSON.parse(printed), order.groups);

@@ -4,8 +4,14 @@ import { initCluster } from '@rockpool/cluster';
 import { LEVEL } from '@rockpool/protocol';
 import { freeTcpPorts } from '@rockpool/server';
 import type { Child } from '../harness/child.ts';
-import { LOOPBACK } from '../signal/loopback.ts';
-import { type NodeSettings, rockpool, startNode, waitUntilReady } from '../signal/prepared-node.ts';
+import { LOOPBACK } from './loopback.ts';
+import {
+  enrolPools,
+  type NodeSettings,
+  rockpool,
+  startNode,
+  waitUntilReady,
+} from './prepared-node.ts';
 
 const NODES = 3;
 
@@ -58,11 +64,31 @@ export class ThreeNodes {
       }),
       level: LEVEL,
     });
-    for (const node of settings) nodes.#running.push(await startNode(node));
-    await Promise.all(
-      nodes.#running.map((node, at) => waitUntilReady(node, settings[at]?.port ?? 0)),
-    );
+    await nodes.startStopped();
     return nodes;
+  }
+
+  /** Starts the nodes that do not run, and resolves when all are ready. */
+  async startStopped(): Promise<void> {
+    for (const [at, node] of this.settings.entries()) {
+      if (this.#running[at]?.running !== true) this.#running[at] = await startNode(node);
+    }
+    await Promise.all(this.#running.map((node, at) => waitUntilReady(node, this.ports[at] ?? 0)));
+  }
+
+  async kill(at: number): Promise<void> {
+    await this.#running[at]?.stop('SIGKILL');
+  }
+
+  /** Creates the accounts of this many pools, and writes their keys to the file. */
+  async enrol(membersPath: string, pools: number): Promise<void> {
+    const [node] = this.settings;
+    if (node === undefined) throw new Error('no node was started');
+    await enrolPools(node, membersPath, pools);
+  }
+
+  get ports(): readonly number[] {
+    return this.settings.map(({ port }) => port);
   }
 
   get pids(): readonly number[] {
