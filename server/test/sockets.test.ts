@@ -8,7 +8,7 @@ import {
 } from '@rockpool/protocol';
 import fc from 'fast-check';
 import t from 'tap';
-import { addressKey, RATE_LIMITS, RateLimits } from '../src/limits/rate-limits.ts';
+import { addressKey, RATE_KEYS_MAX, RATE_LIMITS, RateLimits } from '../src/limits/rate-limits.ts';
 import { TokenBucket } from '../src/limits/token-bucket.ts';
 import type { Pairings } from '../src/pairing/pairings.ts';
 import type { SignalingHub } from '../src/signaling/signaling-hub.ts';
@@ -179,6 +179,21 @@ t.test('[GW-4] answers carry their number; too many open requests are refused', 
   ours.receive(encodeCbor({ type: 'ping', re: 99 }), true);
   await new Promise((resolve) => setImmediate(resolve));
   t.match(socket.sent.at(-1), { type: 'pong', re: 99 });
+});
+
+t.test('[HUB-14] of many signals at once, level 2 is answered only the refused one', async (t) => {
+  const route: Route = (_, { re }) =>
+    re === 7 ? { ok: false, code: 'SIGNAL_OFFLINE', detail: '' } : { type: 'ok' };
+  for (const level of [1, 2]) {
+    const socket = new FakeSocket();
+    const ours = session(socket, route, level);
+    ours.state = { ...ours.state, device: { user: ANNA, entry: DEVICE } };
+    for (let re = 0; re < 100; re++)
+      ours.receive(encodeCbor({ type: 'signal', re, pool: POOL, to: id(1), body: id(1) }), true);
+    t.equal(socket.sent.length, level === 1 ? 100 : 1);
+    const refusals = socket.sent.filter(({ type }) => type !== 'ok');
+    t.same(refusals, [{ type: 'error', re: 7, code: 'SIGNAL_OFFLINE', detail: '' }]);
+  }
 });
 
 t.test('[GW-13] a socket that sends frames without end is closed', async (t) => {
@@ -379,14 +394,23 @@ t.test(
   '[GW-10] each key has its own rate limit, and a refusal says how long to wait',
   async (t) => {
     const limits = new RateLimits({ ...RATE_LIMITS, invite: { points: 2, seconds: 60 } });
-    t.equal(await limits.take('invite', 'a'), undefined);
-    t.equal(await limits.take('invite', 'a'), undefined);
-    const waitMs = await limits.take('invite', 'a');
+    t.equal(limits.take('invite', 'a'), undefined);
+    t.equal(limits.take('invite', 'a'), undefined);
+    const waitMs = limits.take('invite', 'a');
     t.ok(waitMs !== undefined && waitMs > 0 && waitMs <= 60_000);
-    t.equal(await limits.take('invite', 'b'), undefined);
-    t.equal(await limits.take('sockets', 'a'), undefined);
+    t.equal(limits.take('invite', 'b'), undefined);
+    t.equal(limits.take('sockets', 'a'), undefined);
   },
 );
+
+t.test('[GW-10] a window ends, and too many keys share one until others have ended', async (t) => {
+  const limits = new RateLimits({ ...RATE_LIMITS, invite: { points: 1, seconds: 60 } });
+  const waits = [0, 59_000, 60_000, 60_001].map((nowMs) => limits.take('invite', 'a', nowMs));
+  t.same(waits, [undefined, 1000, undefined, 59_999]);
+  for (let key = 0; key < RATE_KEYS_MAX; key++) limits.take('invite', `${key}`, 70_000);
+  t.equal(limits.take('invite', 'b', 70_000), 60_000);
+  for (const key of ['b', 'c']) t.equal(limits.take('invite', key, 130_000), undefined);
+});
 
 t.test('[GW-10] an IPv6 client counts by its /64, IPv4 by its address', (t) => {
   t.equal(addressKey('192.0.2.1'), '192.0.2.1');

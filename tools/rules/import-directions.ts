@@ -102,7 +102,6 @@ const FOLDER_RULES: readonly FolderRule[] = [
       'httpxy',
       'jsonc-parser',
       'prom-client',
-      'rate-limiter-flexible',
       'ws',
     ],
     node: true,

@@ -4,6 +4,11 @@ export const REQUEST_TIMEOUT_MS = 8_000;
 /** Attempts of an idempotent request, on different nodes. */
 export const REQUEST_TRIES_MAX = 3;
 export const REQUESTS_PENDING_MAX = 256;
+/** A signal that the node has not refused by then counts as passed on. */
+export const SIGNAL_REFUSAL_MS = 2_000;
+/** If the node sent nothing at all in that time, it must answer a ping within this one. */
+export const SIGNAL_SILENCE_MS = 4_000;
+export const SIGNALS_PENDING_MAX = 2_048;
 /** A socket without a hello by then is closed. */
 export const HELLO_TIMEOUT_MS = 5_000;
 export const HEARTBEAT_MS = 15_000;

@@ -121,6 +121,7 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
         return;
       }
       const answer = this.#handle(decoded.value);
+      if (this.level >= 2 && decoded.value.type === 'signal' && answer.type === 'ok') return;
       this.push({ ...answer, re: decoded.value.re } as ServerFrame);
     });
   }

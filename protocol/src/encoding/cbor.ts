@@ -56,6 +56,7 @@ function decode<T>(
   } catch (cause) {
     return refuse('PROTOCOL_MALFORMED', cause instanceof Error ? cause.message : 'undecodable');
   }
+  if (shape(value) === undefined) return accept(value as T);
   const kept = read(value);
   const problem = shape(kept);
   return problem === undefined ? accept(kept as T) : refuse('PROTOCOL_MALFORMED', problem);

@@ -107,21 +107,16 @@ export class SignalingHub {
   }
 
   /** Passes an encrypted signal to another device. The sender must watch the pool, because `watch` checks its membership. */
-  async signal(socket: HubSocket, frame: SignalFrame): Promise<Result<void>> {
+  signal(socket: HubSocket, frame: SignalFrame): Result<void> | Promise<Result<void>> {
     const pool = this.#watching.get(socket)?.get(toHex(frame.pool[1]));
     if (pool === undefined)
       return refuse('SIGNAL_NOT_MEMBER', 'the sender does not watch this pool');
     const target = this.#exchange.presence.find(pool.ref, frame.to);
-    if (target === undefined || !pool.hasMember(target.user)) {
-      const { directory, nowMs } = this.#ports;
-      const known = !pool.mayLookUp(nowMs()) || (await directory.poolHasDevice(pool.ref, frame.to));
-      return known
-        ? refuse('SIGNAL_OFFLINE', 'the receiving device is not connected')
-        : refuse('SIGNAL_NOT_MEMBER', 'the receiver is not a device of this pool');
-    }
+    if (target === undefined || !pool.hasMember(target.user))
+      return this.#whyAbsent(pool, frame.to);
     const { pool: ref, to, body } = frame;
-    const message = { v: 1, type: 'signal', pool: ref, user: socket.user, to, body } as const;
-    const signal: SignalMessage = { ...message, from: socket.device };
+    const { user, device: from } = socket;
+    const signal: SignalMessage = { v: 1, type: 'signal', pool: ref, user, from, to, body };
     const local = target.node === this.#ports.self;
     const sent = local
       ? this.deliver(signal)
@@ -220,6 +215,14 @@ export class SignalingHub {
 
   stop(): void {
     for (const pool of this.#pools.values()) pool.close();
+  }
+
+  async #whyAbsent(pool: WatchedPool, device: Bytes): Promise<Result<void>> {
+    const { directory, nowMs } = this.#ports;
+    const known = !pool.mayLookUp(nowMs()) || (await directory.poolHasDevice(pool.ref, device));
+    return known
+      ? refuse('SIGNAL_OFFLINE', 'the receiving device is not connected')
+      : refuse('SIGNAL_NOT_MEMBER', 'the receiver is not a device of this pool');
   }
 
   // Keeps a pool in the table while its members are being read, so that there is one object for each pool and no change is missed.

@@ -1,6 +1,6 @@
 // Checks the rate limits of each client frame and calls its handler.
 
-import { type ClientFrame, toHex } from '@rockpool/protocol';
+import { type ClientFrame, type Result, toHex } from '@rockpool/protocol';
 import type { RateLimitName, RateLimits } from '../limits/rate-limits.ts';
 import {
   handleAuth,
@@ -12,14 +12,14 @@ import {
 import { handleFetch, handleOffer, handlePools, handleStatement } from './handlers/chains.ts';
 import type { GatewayContext } from './handlers/gateway-context.ts';
 import { handleMeet, handlePart, handlePass, handleRendezvous } from './handlers/pairing.ts';
-import type { Answer, RefusedAnswer, Route, Session } from './session.ts';
+import type { Outcome, Route, Session } from './session.ts';
 
 type Cost = readonly [limit: RateLimitName, key: string];
 
 export function createRoute(context: GatewayContext, limits: RateLimits): Route {
-  return async (session, frame) => {
+  return (session, frame) => {
     for (const [limit, key] of costsOf(session, frame)) {
-      const retryAfterMs = await limits.take(limit, key);
+      const retryAfterMs = limits.take(limit, key);
       if (retryAfterMs !== undefined) {
         return { ok: false, code: 'LIMIT_RATE', detail: limit, retryAfterMs };
       }
@@ -70,11 +70,15 @@ function inviteCost(key: Uint8Array): Cost {
   return ['invite', toHex(key)];
 }
 
-async function handle(
+function outcomeOf(result: Result<void>): Outcome {
+  return result.ok ? { type: 'ok' } : result;
+}
+
+function handle(
   context: GatewayContext,
   session: Session,
   frame: ClientFrame,
-): Promise<Answer | RefusedAnswer> {
+): Outcome | Promise<Outcome> {
   switch (frame.type) {
     case 'auth':
       return handleAuth(context, session, frame);
@@ -96,13 +100,11 @@ async function handle(
       return handlePools(context, session);
     case 'relays':
       return { type: 'relays', ...context.relays() };
-    case 'watch': {
-      const watched = await context.hub.watch(session, frame.pools);
-      return watched.ok ? { type: 'ok' } : watched;
-    }
+    case 'watch':
+      return context.hub.watch(session, frame.pools).then(outcomeOf);
     case 'signal': {
-      const sent = await context.hub.signal(session, frame);
-      return sent.ok ? { type: 'ok' } : sent;
+      const sent = context.hub.signal(session, frame);
+      return sent instanceof Promise ? sent.then(outcomeOf) : outcomeOf(sent);
     }
     case 'rendezvous':
       return handleRendezvous(context, session);

@@ -70,7 +70,9 @@ type WithoutRe<F> = F extends { readonly re: number } ? Omit<F, 're'> : never;
 /** An answer; the session adds the number of its request. */
 export type Answer = WithoutRe<ServerFrame>;
 export type RefusedAnswer = Refusal & { readonly retryAfterMs?: number };
-export type Route = (session: Session, frame: ClientFrame) => Promise<Answer | RefusedAnswer>;
+export type Outcome = Answer | RefusedAnswer;
+/** Returns no promise if it need not wait: such a request is cheaper, and never counts as pending. */
+export type Route = (session: Session, frame: ClientFrame) => Outcome | Promise<Outcome>;
 
 /**
  * How many frames one socket may send, of any kind: the rate limits count accepted requests only, but reading and refusing frames has a
@@ -204,9 +206,10 @@ export class Session implements HubSocket {
   async #handle(frame: ClientFrame): Promise<void> {
     this.#pending += 1;
     try {
-      const answer = await this.#route(this, frame);
+      const routed = this.#route(this, frame);
+      const answer = routed instanceof Promise ? await routed : routed;
       if ('code' in answer && 'ok' in answer) this.#refuse(frame.re, answer);
-      else this.send({ ...answer, re: frame.re });
+      else if (frame.type !== 'signal' || this.level < 2) this.send({ ...answer, re: frame.re });
     } catch (error) {
       const correlationId = randomUUID();
       this.#log.error(

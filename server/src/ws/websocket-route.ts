@@ -27,7 +27,7 @@ export async function websocketRoute(
   { gateway, limits, origins, refused }: WebSocketRouteOptions,
 ): Promise<void> {
   await app.register(websocket, {
-    options: { maxPayload: PAYLOAD_BYTES_MAX, perMessageDeflate: false },
+    options: { maxPayload: PAYLOAD_BYTES_MAX, perMessageDeflate: false, clientTracking: false },
     errorHandler: (error, socket, request) => {
       request.log.debug({ err: error }, 'the WebSocket of a client failed');
       socket.terminate();
@@ -36,18 +36,22 @@ export async function websocketRoute(
     preClose: (done) => done(),
   });
   const mayOpen = async (request: FastifyRequest, reply: FastifyReply) => {
-    const code = await refusal(request);
-    if (code === undefined) return;
+    const code = refusal(request);
+    if (code === undefined) {
+      // The connection would keep the unused HTTP answer, and with it the request, in memory.
+      if (request.ws) reply.raw.detachSocket(request.socket);
+      return;
+    }
     refused(code);
     // Node closes the socket of a refused upgrade. Without this header a reverse proxy would use the socket again, and answer 502.
     void reply.header('connection', 'close');
     await sendError(reply, code);
   };
-  const refusal = async ({ headers, ip }: FastifyRequest) => {
+  const refusal = ({ headers, ip }: FastifyRequest) => {
     if (gateway.draining) return 'CLUSTER_DRAINING';
     if (headers.origin === undefined || !origins.includes(headers.origin)) return 'AUTH_ORIGIN';
     const address = addressKey(ip);
-    if ((await limits.take('sockets', address)) !== undefined) return 'LIMIT_RATE';
+    if (limits.take('sockets', address) !== undefined) return 'LIMIT_RATE';
     return gateway.mayAccept(address) ? undefined : 'LIMIT_SOCKETS';
   };
   app.get('/ws', { websocket: true, preValidation: mayOpen }, (socket, request) => {
@@ -59,6 +63,11 @@ export async function websocketRoute(
 
 /** Not within the route: functions that live as long as the socket would keep its whole upgrade request in memory. */
 function serve(socket: WebSocket, session: Session, gateway: Gateway, log: SessionLog): void {
+  // So would the plugin's listener.
+  socket.removeAllListeners('error').on('error', (error) => {
+    log.debug({ err: error }, 'the WebSocket of a client failed');
+    socket.terminate();
+  });
   socket.on('message', (data: Buffer | ArrayBuffer | Buffer[], binary) => {
     session.receive(asBytes(data), binary);
   });

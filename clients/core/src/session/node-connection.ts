@@ -18,6 +18,9 @@ import {
   NETWORK_CHANGE_SILENCE_MS,
   REQUEST_TIMEOUT_MS,
   REQUESTS_PENDING_MAX,
+  SIGNAL_REFUSAL_MS,
+  SIGNAL_SILENCE_MS,
+  SIGNALS_PENDING_MAX,
 } from '../limits.ts';
 import type { NodeRequest, NodeResponse } from '../node-request.ts';
 import type { Clock, Socket, SocketPort } from '../ports.ts';
@@ -42,6 +45,9 @@ export class NodeConnection {
   readonly #events: NodeConnectionEvents;
   readonly #socket: Socket;
   readonly #pending = new Map<number, Pending>();
+  /** Apart from other requests, because most get no answer, and must not keep those from being sent. */
+  readonly #signals = new Map<number, Pending>();
+  #isCheckingSilence = false;
   #next = 1;
   #framesReceived = 0;
   #ended = false;
@@ -72,6 +78,7 @@ export class NodeConnection {
 
   request(frame: NodeRequest, timeoutMs = REQUEST_TIMEOUT_MS): Promise<RequestOutcome> {
     if (this.#ended) return Promise.resolve('closed');
+    if (frame.type === 'signal') return this.#signal(frame);
     if (this.#pending.size >= REQUESTS_PENDING_MAX) {
       return Promise.resolve(
         refuse('LIMIT_RATE', 'too many requests to the node are still unanswered'),
@@ -106,6 +113,29 @@ export class NodeConnection {
     if (this.#ended) return;
     this.#socket.close(1000);
     this.#end(1000);
+  }
+
+  /** Nodes of level 2 answer a signal only to refuse it (HUB-14). Any other frame shows that the node is there. */
+  #signal(frame: NodeRequest): Promise<RequestOutcome> {
+    if (this.#signals.size >= SIGNALS_PENDING_MAX)
+      return Promise.resolve(refuse('LIMIT_RATE', 'too many signals were sent at once'));
+    const re = this.#next++;
+    const receivedBefore = this.#framesReceived;
+    return new Promise((settle) => {
+      const cancelTimer = this.#clock.after(SIGNAL_REFUSAL_MS, () => {
+        this.#settle(re, { ok: true, value: { type: 'ok', re } });
+        if (this.#framesReceived === receivedBefore) void this.#checkSilence();
+      });
+      this.#signals.set(re, { settle, cancelTimer });
+      this.#socket.send(encodeCbor({ ...frame, re }));
+    });
+  }
+
+  async #checkSilence(): Promise<void> {
+    if (this.#isCheckingSilence) return;
+    this.#isCheckingSilence = true;
+    await this.request({ type: 'ping' }, SIGNAL_SILENCE_MS);
+    this.#isCheckingSilence = false;
   }
 
   #receive(bytes: Bytes): void {
@@ -143,9 +173,10 @@ export class NodeConnection {
   }
 
   #settle(re: number, answer: RequestOutcome): void {
-    const pending = this.#pending.get(re);
+    const pending = this.#pending.get(re) ?? this.#signals.get(re);
     if (pending === undefined) return;
     this.#pending.delete(re);
+    this.#signals.delete(re);
     pending.cancelTimer();
     pending.settle(answer);
   }
@@ -154,7 +185,7 @@ export class NodeConnection {
     if (this.#ended) return;
     this.#ended = true;
     this.#cancelHeartbeat();
-    for (const re of [...this.#pending.keys()]) this.#settle(re, 'closed');
+    for (const re of [...this.#pending.keys(), ...this.#signals.keys()]) this.#settle(re, 'closed');
     for (const run of this.#endListeners) run();
     this.#events.onEnd(code);
   }
