@@ -1,13 +1,13 @@
 import { once } from 'node:events';
+import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
-import { createServer } from 'node:tls';
 import { startStunServer } from '@rockpool/stun';
 import { generate } from 'selfsigned';
 import t, { type Test } from 'tap';
-import { findingsText } from '../src/cli/doctor-finding.ts';
-import { nodeFindings } from '../src/cli/doctor-node.ts';
 import { publicFindings, type Surroundings } from '../src/cli/doctor-public.ts';
 import type { NodeFacts } from '../src/control/control-messages.ts';
+import { findingsText } from '../src/findings/finding.ts';
+import { nodeFindings } from '../src/findings/node-findings.ts';
 import { run } from './kit/run-command.ts';
 import { TestCluster } from './kit/test-cluster.ts';
 
@@ -20,7 +20,7 @@ function surroundings(ca?: string, addresses = ['127.0.0.2', '127.0.0.3']): Surr
 }
 
 /** A front door whose certificate is in the middle of its life, or has `daysLeft` of 90 days. */
-async function frontDoor(t: Test, daysLeft = 45) {
+async function frontDoor(t: Test, daysLeft = 45, aheadMs = 0) {
   const notAfterDate = new Date(Date.now() + daysLeft * DAY_MS + DAY_MS / 2);
   const { private: key, cert } = await generate([{ name: 'commonName', value: HOST }], {
     notBeforeDate: new Date(notAfterDate.getTime() - 90 * DAY_MS),
@@ -30,7 +30,9 @@ async function frontDoor(t: Test, daysLeft = 45) {
       { name: 'subjectAltName', altNames: [{ type: 2, value: HOST }] },
     ],
   });
-  const server = createServer({ key, cert }, (socket) => socket.on('error', () => {}));
+  const server = createServer({ key, cert }, (_request, response) => {
+    response.setHeader('date', new Date(Date.now() + aheadMs).toUTCString()).end();
+  });
   server.listen(0, '127.0.0.2');
   await once(server, 'listening');
   t.teardown(() => server.close());
@@ -58,6 +60,14 @@ t.test('a certificate that ends soon, or that browsers refuse, is a problem', as
   };
   t.match(await findingOf(ending.origin, ending.cert), { tone: 'bad', words: /10 more days/ });
   t.match(await findingOf(ending.origin), { tone: 'bad', words: /browsers refuse .*SELF_SIGNED/ });
+});
+
+t.test('a machine whose clock is ahead or behind is a problem', async (t) => {
+  for (const aheadMs of [DAY_MS, -DAY_MS]) {
+    const { origin, cert } = await frontDoor(t, 45, aheadMs);
+    const found = await publicFindings({ origin, stunUrls: [] }, surroundings(cert, ['127.0.0.2']));
+    t.match(found[2], { check: 'clock', tone: 'bad', words: /by 24 h$/, remedy: /NTP/ });
+  }
 });
 
 t.test('without an address or a way out it says what to do', async (t) => {

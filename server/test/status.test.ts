@@ -6,10 +6,10 @@ import type {
   PeerState,
 } from '@rockpool/cluster';
 import t from 'tap';
-import { durationOf, groupsOf } from '../src/cli/phrases.ts';
 import { statusText } from '../src/cli/status-text.ts';
 import { whyNoLeader } from '../src/cli/why-no-leader.ts';
 import type { GraceStatus } from '../src/directory/grace-queries.ts';
+import { durationOf, groupsOf } from '../src/phrases.ts';
 
 const NOW_MS = 1_000_000_000;
 const [ONE, TWO, THREE, FOUR] = ['1', '2', '3', '4'].map((digit) => digit.repeat(32));
@@ -90,6 +90,34 @@ t.test('the level is shown with what the operator can do next', (t) => {
   const lines = words(clusterOf({ level: own, peers })).join();
   t.match(lines, 'peer 2  10.0.0.2:7400  connected, older version');
   t.match(lines, 'peer 3  10.0.0.3:7400  connected, level 2');
+  t.end();
+});
+
+t.test('the last line says what to do next', (t) => {
+  const next = (more: Partial<ClusterStatus>) => words(clusterOf(more)).at(-1);
+  const on = (...hosts: string[]) => {
+    const [self, ...others] = hosts.map((host, at) => ({
+      ...peer(ALL[at]!).node,
+      peerAddress: `${host}:740${at}`,
+    }));
+    return next({ self: self!, peers: others.map((node) => peer(node.id, { node })) });
+  };
+  t.match(on('a'), /only node .* Add two nodes/);
+  t.match(on('a', 'b'), /Add a third node/);
+  t.match(on('a', 'a', 'a'), /one machine\. Add two machines/);
+  t.match(on('node-1.peers', 'node-2.peers', 'node-3.peers'), /Add two machines/);
+  t.match(on('127.0.0.1', '127.0.0.2', '[::1]'), /Add two machines/);
+  t.match(on('a', 'a', 'b'), /Add a third machine/);
+  t.match(on('a', 'b', 'c'), /no node or machine is missing/);
+  const away = [THREE!, TWO!].map((id) => peer(id, { connected: false }));
+  t.match(next({ peers: [peer(TWO!), away[0]!] }), /node 3 is away\. Start it .* replace it/);
+  t.match(
+    next({ peers: away, groups: [groupOf(0)] }),
+    /nodes 2 and 3 are away, and changes are refused/,
+  );
+  t.match(next({ peers: [peer(TWO!, { isBehind: true })] }), /node 2 has lost data\. Replace/);
+  t.match(next({ full: ['2'] }), /Free some at node 2/);
+  t.match(next({ level: { cluster: 1, newest: 2, isHeld: false } }), /upgrade finish/);
   t.end();
 });
 

@@ -4,8 +4,8 @@
 import { type CommandContext, readOptions, type Subcommand } from '@rockpool/cli';
 import { askBranchChoice, askBranches, ControlError } from '../control/control-client.ts';
 import type { BranchesAnswer, UndecidedChain } from '../control/control-messages.ts';
+import { chainsOf } from '../phrases.ts';
 import { runningNodeDirectory } from './data-directory.ts';
-import { chainsOf } from './phrases.ts';
 
 /** Characters of a hash that are printed: enough to be unique, and short enough to type. */
 const HASH_CHARACTERS_SHOWN = 16;

@@ -3,10 +3,10 @@
 import { existsSync } from 'node:fs';
 import { type CommandContext, readOptions, type Subcommand, UsageError } from '@rockpool/cli';
 import { askFacts, ControlError } from '../control/control-client.ts';
+import { type Finding, findingsText } from '../findings/finding.ts';
+import { nodeFindings } from '../findings/node-findings.ts';
 import { readHostName } from '../host-name.ts';
 import { runningNodeDirectory } from './data-directory.ts';
-import { type Finding, findingsText } from './doctor-finding.ts';
-import { nodeFindings } from './doctor-node.ts';
 import { publicFindings } from './doctor-public.ts';
 
 const STUN_PORT = 3478;
@@ -21,7 +21,7 @@ export const doctorCommand: Subcommand = {
     'rockpool doctor --host NAME [--json]',
     '',
     '  --data DIR   the data directory of a running node (else ROCKPOOL_DATA)',
-    '  --host NAME  checks only the address, certificate and STUN of this host name; needs no node',
+    '  --host NAME  checks only the address, certificate, clock and STUN of this host name; needs no node',
     '  --json       prints one JSON object',
     '',
     'Exit code 1 if there is a problem. The report names no secret, account or pool.',
@@ -55,7 +55,17 @@ async function checkNode(dataDir: string): Promise<readonly Finding[]> {
   return [
     ...nodeFindings(facts, Date.now()),
     ...(await publicFindings({ origin, stunUrls }, { isIsolated })),
+    ...fromOutside(new URL(origin)),
   ];
+}
+
+/** A firewall in front of this machine, or a clock that all nodes share, shows only from elsewhere. */
+function fromOutside({ protocol, hostname }: URL): readonly Finding[] {
+  if (protocol !== 'https:') return [];
+  const words =
+    'only another computer can tell whether UDP arrives from outside and the time is right';
+  const remedy = `Run this in another network: rockpool doctor --host ${hostname}`;
+  return [{ check: 'outside', tone: 'unknown', words, remedy }];
 }
 
 function checkHost(typed: string): Promise<readonly Finding[]> {

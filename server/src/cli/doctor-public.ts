@@ -1,11 +1,15 @@
-// Checks the public host name as a client meets it: its addresses, the certificate at each of them, and STUN by UDP.
+// Checks the public host name as a client meets it: its addresses, certificate and clock at each of them, and STUN by UDP.
 
 import { lookup } from 'node:dns/promises';
+import { request } from 'node:http';
 import { connect, type TLSSocket } from 'node:tls';
 import { probeStun } from '@rockpool/stun';
-import type { Finding } from './doctor-finding.ts';
+import type { Finding } from '../findings/finding.ts';
+import { durationOf } from '../phrases.ts';
 
 const TIMEOUT_MS = 5_000;
+/** Nodes tolerate 5 s, and the Date header has whole seconds. */
+const CLOCK_OFF_MAX_MS = 6_000;
 const ADDRESSES_MAX = 16;
 const DAY_MS = 24 * 3600 * 1000;
 /** Certificates are renewed when a third of their life is left. */
@@ -48,12 +52,12 @@ async function findingsAt(
   const servers = stunUrls.flatMap((url) => stunServers(url, hostname, addresses));
   const checks = [
     ...(protocol === 'https:' ? addresses : []).map((address) => {
-      return certificateAt({ address, port: Number(port || 443), hostname }, ca);
+      return frontDoorAt({ address, port: Number(port || 443), hostname }, ca);
     }),
     ...servers.map(stunAnswer),
   ];
   const words = `${hostname} leads to ${addresses.join(' and ')}`;
-  return [{ check: 'address', tone: 'good', words }, ...(await Promise.all(checks))];
+  return [{ check: 'address', tone: 'good', words }, ...(await Promise.all(checks)).flat()];
 }
 
 async function addressesByDns(host: string): Promise<readonly string[]> {
@@ -80,18 +84,44 @@ interface Place {
   readonly hostname: string;
 }
 
-async function certificateAt(place: Place, ca: string | undefined): Promise<Finding> {
-  const check = 'certificate';
+async function frontDoorAt(place: Place, ca: string | undefined): Promise<readonly Finding[]> {
   const at = `${place.address} port ${place.port}`;
   const socket = await openTls(place, ca).catch(() => undefined);
   if (socket === undefined) {
     const remedy =
       'Start the front door, open the port, or remove the address from DNS. Some routers block this way from inside only.';
-    return { check, tone: 'bad', words: `no HTTPS at ${at}`, remedy };
+    return [{ check: 'certificate', tone: 'bad', words: `no HTTPS at ${at}`, remedy }];
   }
+  const findings = [certificateOf(socket, at), ...(await wrongClock(socket, place))];
+  socket.destroy();
+  return findings;
+}
+
+/** Agreement is no finding, because this may be the same machine. */
+async function wrongClock(
+  socket: TLSSocket,
+  { hostname, address }: Place,
+): Promise<readonly Finding[]> {
+  const askedMs = Date.now();
+  const date = await new Promise<string | undefined>((resolve) => {
+    const asked = { method: 'HEAD', path: '/livez', headers: { host: hostname } };
+    request({ ...asked, createConnection: () => socket, signal: AbortSignal.timeout(TIMEOUT_MS) })
+      .on('response', ({ headers }) => resolve(headers.date))
+      .on('error', () => resolve(undefined))
+      .end();
+  });
+  const theirsMs = Date.parse(date ?? '');
+  const offMs = Math.max(askedMs - theirsMs, theirsMs - Date.now());
+  if (Number.isNaN(offMs) || offMs <= CLOCK_OFF_MAX_MS) return [];
+  const words = `the clock at ${address} differs from that of this computer by ${durationOf(offMs)}`;
+  const remedy = 'Let both set their clocks by NTP: timedatectl shows whether they do.';
+  return [{ check: 'clock', tone: 'bad', words, remedy }];
+}
+
+function certificateOf(socket: TLSSocket, at: string): Finding {
+  const check = 'certificate';
   const { valid_from: from, valid_to: to } = socket.getPeerCertificate();
   const reason = socket.authorized ? undefined : String(socket.authorizationError);
-  socket.destroy();
   const remedy = 'The log of the front door says why it gets no new certificate.';
   if (reason !== undefined) {
     return {

@@ -7,7 +7,7 @@ import { GRACE_MAX_MS } from '@rockpool/protocol';
 import { encodeCommand } from '../directory/commands.ts';
 import { convertToOffers } from '../directory/convert-to-offers.ts';
 import type { GraceStatus } from '../directory/grace-queries.ts';
-import { chainsOf, durationOf } from './phrases.ts';
+import { chainsOf, durationOf } from '../phrases.ts';
 
 const HOUR_MS = 3_600_000;
 const GRACE_HOURS = '24';

@@ -5,8 +5,8 @@ import { type InitNode, initCluster, isInitialised, NodeError } from '@rockpool/
 import { LEVEL } from '@rockpool/protocol';
 import { nodeDirectory } from '../node-directory.ts';
 import { operatorMessage } from '../operator-errors.ts';
+import { joinWithAnd } from '../phrases.ts';
 import { dataDirectory } from './data-directory.ts';
-import { joinWithAnd } from './phrases.ts';
 import { writeRelay } from './write-relay.ts';
 
 export const SINGLE_NODE: InitNode = { name: '1', peerAddress: '127.0.0.1:7400' };

@@ -1,7 +1,7 @@
 // What `rockpool status` and `rockpool upgrade` say about levels (docs/upgrade.md).
 
 import type { ClusterStatus, PeerState } from '@rockpool/cluster';
-import { joinWithAnd } from './phrases.ts';
+import { joinWithAnd } from '../phrases.ts';
 
 /** The level of a peer as this node knows it: "level 2", "older version". */
 export function peerLevelText({ level, holdsLevel }: PeerState, newest: number): string {

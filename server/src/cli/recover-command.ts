@@ -18,9 +18,9 @@ import {
 } from '@rockpool/cluster';
 import { LEVEL } from '@rockpool/protocol';
 import { operatorMessage } from '../operator-errors.ts';
+import { groupsOf } from '../phrases.ts';
 import { dataDirectory } from './data-directory.ts';
 import { GRACE_USAGE, graceMessage, graceOpening, readGrace } from './grace-period.ts';
-import { groupsOf } from './phrases.ts';
 
 const CONFIRMATION = 'what is missing is lost';
 const ANSWER_BYTES_MAX = 256;

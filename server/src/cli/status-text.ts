@@ -3,10 +3,11 @@
 import type { ClusterStatus, GroupStatus, PeerState } from '@rockpool/cluster';
 import type { BackupState } from '../backup/daily-backups.ts';
 import type { NodeStatus } from '../control/control-messages.ts';
+import { nextSteps } from '../findings/next-step.ts';
 import type { StunStatus } from '../observability/stun-status.ts';
+import { durationOf, groupsOf } from '../phrases.ts';
 import { graceLines } from './grace-period.ts';
 import { byName, levelText, peerLevelText } from './level-text.ts';
-import { durationOf, groupsOf } from './phrases.ts';
 import { whyNoLeader } from './why-no-leader.ts';
 
 export type ProbedStun = StunStatus & { readonly answering: boolean };
@@ -81,8 +82,15 @@ export function statusText(view: StatusView): string {
   lines.push(
     ...(everyGroup ? groups.map((group) => [group]) : groupsByState(cluster)).flatMap(render),
   );
-  lines.push(...leaderlessLines(cluster));
+  lines.push(...leaderlessLines(cluster), nextLine(status));
   return lines.join('\n');
+}
+
+function nextLine(status: NodeStatus): string {
+  const [step] = nextSteps(status);
+  return step === undefined
+    ? 'Next: no node or machine is missing. rockpool doctor checks the rest.'
+    : `Next: ${step.words}. ${step.remedy}`;
 }
 
 function backupLines({ directory, newestMs, failure }: BackupState, nowMs: number) {

@@ -1,7 +1,7 @@
 // Explains in one sentence why a group has no leader, as far as this node can know.
 
 import type { ClusterStatus, GroupStatus } from '@rockpool/cluster';
-import { joinWithAnd, secondsOf } from './phrases.ts';
+import { joinWithAnd, secondsOf } from '../phrases.ts';
 
 /** A write that takes longer than this explains the missing leader. */
 const HUNG_DISK_MS = 1_000;

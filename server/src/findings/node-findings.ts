@@ -1,8 +1,9 @@
 // Judges what a running node knows of itself.
 
 import type { NodeFacts } from '../control/control-messages.ts';
-import type { Finding } from './doctor-finding.ts';
-import { durationOf } from './phrases.ts';
+import { durationOf } from '../phrases.ts';
+import type { Finding } from './finding.ts';
+import { machineCount } from './next-step.ts';
 
 const DAY_MS = 24 * 3600 * 1000;
 const BACKUP_AGE_MAX_MS = 2 * DAY_MS;
@@ -35,14 +36,14 @@ function readiness({ status: { ready, cluster } }: NodeFacts): Finding {
   return { check: 'node', tone: 'bad', words, remedy };
 }
 
-/** A single node has no other clock to compare its own with. */
+/** The nodes of one machine have no other clock to compare theirs with. */
 function clock({ status: { cluster } }: NodeFacts): readonly Finding[] {
   if (cluster.isClockOff) {
     const words = 'the clock differs from the other nodes by more than 5 s';
     const remedy = 'Let the machine set its clock by NTP: timedatectl shows whether it does.';
     return [{ check: 'clock', tone: 'bad', words, remedy }];
   }
-  const isCompared = cluster.peers.some(({ connected }) => connected);
+  const isCompared = machineCount(cluster) > 1 && cluster.peers.some(({ connected }) => connected);
   return isCompared
     ? [{ check: 'clock', tone: 'good', words: 'the clock agrees with the other nodes' }]
     : [];

@@ -12,6 +12,7 @@ export interface Finding {
     | 'address'
     | 'certificate'
     | 'stun'
+    | 'outside'
     | 'public';
   /** unknown: it could not be checked from here. */
   readonly tone: 'good' | 'bad' | 'unknown';

@@ -1,0 +1,112 @@
+// What an operator should do next for the cluster as a whole, as one node sees it.
+
+import { type ClusterStatus, parseAddress } from '@rockpool/cluster';
+import type { NodeStatus } from '../control/control-messages.ts';
+import { chainsOf, joinWithAnd } from '../phrases.ts';
+
+export interface Step {
+  /** fair: everything works, and could be safer. */
+  readonly tone: 'fair' | 'bad';
+  readonly words: string;
+  readonly remedy: string;
+}
+
+/** Loopback, and the names that deploy/docker-compose.yml gives the nodes of one machine. */
+const SAME_MACHINE = /^(localhost|127\.[\d.]+|::1|node-\d+\.peers)$/;
+
+/** The most urgent one first; none if all is well. */
+export function nextSteps(status: NodeStatus): readonly Step[] {
+  const { cluster } = status;
+  const steps = [
+    absence(status),
+    lostData(cluster),
+    fullDisk(cluster),
+    undecided(status),
+    upgrade(cluster),
+    growth(cluster),
+  ];
+  return steps.filter((step) => step !== undefined);
+}
+
+export function machineCount({ self, peers }: ClusterStatus): number {
+  const hosts = [self, ...peers.map(({ node }) => node)].map(({ peerAddress }) => {
+    const host = parseAddress(peerAddress)?.host ?? peerAddress;
+    return SAME_MACHINE.test(host) ? 'localhost' : host;
+  });
+  return new Set(hosts).size;
+}
+
+function absence({ ready, cluster: { peers, groups, self } }: NodeStatus): Step | undefined {
+  const away = peers
+    .filter((peer) => !peer.connected && !peer.isBehind)
+    .map(({ node }) => node.name);
+  if (away.length === 0) {
+    const remedy = 'Wait a minute; if that does not help, read its log.';
+    return ready ? undefined : { tone: 'bad', words: `node ${self.name} is not ready`, remedy };
+  }
+  const [is, it] = away.length === 1 ? ['is', 'it'] : ['are', 'them'];
+  const words = `${nodesOf(away)} ${is} away`;
+  const start = `Start ${it} or repair the network; if data is lost,`;
+  return groups.every(({ leader }) => leader !== undefined)
+    ? { tone: 'bad', words, remedy: `${start} replace ${it} (docs/operations.md).` }
+    : {
+        tone: 'bad',
+        words: `${words}, and changes are refused`,
+        remedy: `${start} see docs/backup.md.`,
+      };
+}
+
+function lostData({ peers }: ClusterStatus): Step | undefined {
+  const name = peers.find(({ isBehind }) => isBehind)?.node.name;
+  if (name === undefined) return undefined;
+  return {
+    tone: 'bad',
+    words: `node ${name} has lost data`,
+    remedy: 'Replace it (docs/operations.md).',
+  };
+}
+
+function fullDisk({ full }: ClusterStatus): Step | undefined {
+  if (full.length === 0) return undefined;
+  return {
+    tone: 'bad',
+    words: 'changes are refused for lack of disk space',
+    remedy: `Free some at ${nodesOf(full)}.`,
+  };
+}
+
+function undecided({ grace }: NodeStatus): Step | undefined {
+  if (grace?.endsAtMs !== undefined) {
+    const remedy =
+      'Wait until devices have brought back what was lost, or run rockpool grace --end.';
+    return { tone: 'bad', words: 'changes are refused after a restore', remedy };
+  }
+  if (grace === undefined || grace.undecided === 0) return undefined;
+  const words = `${chainsOf(grace.undecided)} cannot be changed`;
+  return { tone: 'bad', words, remedy: 'Choose a history with rockpool branches.' };
+}
+
+function upgrade({ level }: ClusterStatus): Step | undefined {
+  if (level === undefined || level.cluster === level.newest) return undefined;
+  const remedy = 'Once every node runs the new version, run rockpool upgrade finish.';
+  return { tone: 'fair', words: 'an upgrade is not finished', remedy };
+}
+
+function growth(cluster: ClusterStatus): Step | undefined {
+  const nodes = cluster.peers.length + 1;
+  const machines = machineCount(cluster);
+  const step = (words: string, add: string): Step => {
+    return { tone: 'fair', words, remedy: `Add ${add} with rockpool token (docs/machines.md).` };
+  };
+  if (nodes === 1) return step('nobody can sign in while the only node is away', 'two nodes');
+  if (nodes === 2) return step('two nodes are no safer than one', 'a third node');
+  if (machines === 1) return step(`all ${nodes} nodes depend on one machine`, 'two machines');
+  if (machines === 2)
+    return step('the loss of one of the two machines can stop all changes', 'a third machine');
+  return undefined;
+}
+
+function nodesOf(names: readonly string[]): string {
+  const sorted = names.toSorted((a, b) => a.localeCompare(b, 'en', { numeric: true }));
+  return `${names.length === 1 ? 'node' : 'nodes'} ${joinWithAnd(sorted)}`;
+}
