@@ -1,44 +1,24 @@
 // Assembles a node: cluster, directory, gateway, signaling, HTTP, STUN, metrics, control socket. This is the only file that knows all
 // parts. They start in this order and stop in reverse.
 
-import { randomBytes } from 'node:crypto';
 import type { AddressInfo } from 'node:net';
-import { createSignatureVerifier, firstAdminTokenHash, type RelyingParty } from '@rockpool/auth';
+import { createSignatureVerifier, type RelyingParty } from '@rockpool/auth';
 import { VERSION } from '@rockpool/cli';
-import {
-  type Cluster,
-  ClusterError,
-  type ClusterTiming,
-  freeBytesAt,
-  META,
-  type NodeError,
-} from '@rockpool/cluster';
-import { ERRORS, FIRST_ADMIN_LIFE_MS, LEVEL, toBase64url } from '@rockpool/protocol';
+import { type Cluster, type ClusterTiming, freeBytesAt, type NodeError } from '@rockpool/cluster';
+import { LEVEL } from '@rockpool/protocol';
 import { type StunServer, startStunServer } from '@rockpool/stun';
 import type { FastifyInstance } from 'fastify';
 import { startBackgroundWork } from './background/start-background-work.ts';
 import { DailyBackups } from './backup/daily-backups.ts';
-import { clusterRefusal } from './commands/cluster-refusal.ts';
-import { type CommandContext, submitCommand } from './commands/command-context.ts';
+import type { CommandContext } from './commands/command-context.ts';
 import { DirectoryView } from './commands/directory-view.ts';
 import { noteUse } from './commands/note-use.ts';
 import type { Config } from './config.ts';
-import { handleAccountsRequest } from './control/accounts-control.ts';
-import { auditActs } from './control/audit-log.ts';
-import type {
-  ControlAnswer,
-  ControlRequest,
-  ControlStream,
-  NodeFacts,
-  NodeStatus,
-} from './control/control-messages.ts';
-import { type ControlServer, startControlServer } from './control/control-server.ts';
-import { handleGraceRequest } from './control/grace-control.ts';
-import { changeMembers } from './control/member-changes.ts';
-import { changeUpgrade } from './control/upgrade-control.ts';
+import type { NodeStatus } from './control/control-messages.ts';
+import { startControl } from './control/start-control.ts';
 import { graceStatus } from './directory/grace-queries.ts';
 import { directoryModule } from './directory-machine.ts';
-import { connectionsMax, limitConnections } from './http/connections-max.ts';
+import { limitConnections } from './http/connections-max.ts';
 import { createApp, type LogSink } from './http/create-app.ts';
 import { healthRoutes } from './http/health.ts';
 import { openapiRoute } from './http/openapi.ts';
@@ -233,7 +213,7 @@ async function startServices(parts: Parts, closers: (() => Promise<void>)[]): Pr
       ...(publicKey === undefined ? {} : { backupKey: publicKey }),
     };
   };
-  const control = await startControl(parts, status);
+  const control = await startControl({ ...parts, config, log: app.log, status });
   closers.push(() => control.close());
   const readiness = logWhenReady(cluster, app.log);
   closers.push(async () => readiness.stop());
@@ -274,83 +254,4 @@ function startStun(config: Config, app: FastifyInstance): Promise<StunServer | u
 function startMetrics(config: Config, metrics: Metrics): Promise<MetricsListener | undefined> {
   if (config.metrics.port === 0) return Promise.resolve(undefined);
   return listenMetrics(config.metrics, metrics);
-}
-
-function startControl(parts: Parts, status: () => Promise<NodeStatus>): Promise<ControlServer> {
-  const { commands, options } = parts;
-  const { dataDir } = options.config;
-  const handle = async (request: ControlRequest): Promise<ControlAnswer | ControlStream> => {
-    switch (request.op) {
-      case 'status':
-        return { ok: true, value: await status() };
-      case 'facts':
-        return { ok: true, value: await nodeFacts(parts, await status()) };
-      case 'invite-first-admin':
-        return inviteFirstAdmin(commands, options.config.publicOrigin);
-      case 'backup':
-        return backUp(parts.cluster);
-      case 'accounts':
-      case 'suspend':
-      case 'resume':
-      case 'account-settings':
-      case 'set-account-settings':
-        return handleAccountsRequest(commands, request);
-      case 'end-grace':
-      case 'branches':
-      case 'take-branch':
-        return handleGraceRequest(parts.cluster, request);
-      case 'finish-upgrade':
-      case 'hold-upgrade':
-        return changeUpgrade(parts.cluster, request);
-      case 'token':
-      case 'remove':
-      case 'replace':
-        return changeMembers(parts.cluster.members, request);
-    }
-  };
-  const failed = ({ op }: ControlRequest, error: unknown) => {
-    parts.app.log.error({ err: error, request: op }, 'a command of an operator failed');
-  };
-  const audited = auditActs(dataDir, parts.cluster.identity.name, handle);
-  return startControlServer(dataDir, { handle: audited, failed });
-}
-
-async function nodeFacts({ options, view }: Parts, status: NodeStatus): Promise<NodeFacts> {
-  const { publicOrigin, rpId, stunUrls, dataDir, disk } = options.config;
-  const max = connectionsMax();
-  return {
-    status,
-    publicOrigin,
-    rpId,
-    passkeyHosts: await view.passkeyHosts(),
-    stunUrls,
-    disk: { freeBytes: await freeBytesAt(dataDir), freeBytesMin: disk.freeBytesMin },
-    ...(max === undefined ? {} : { connectionsMax: max }),
-  };
-}
-
-async function backUp(cluster: Cluster): Promise<ControlAnswer | ControlStream> {
-  try {
-    return { answer: { ok: true, value: {} }, bytes: await cluster.backup() };
-  } catch (error) {
-    if (!(error instanceof ClusterError)) throw error;
-    return { ok: false, code: error.code, detail: error.message };
-  }
-}
-
-/** Only this answer contains the token; the Raft log contains its hash. */
-async function inviteFirstAdmin(commands: CommandContext, origin: string): Promise<ControlAnswer> {
-  const token = randomBytes(32);
-  const expiry = commands.nowMs() + FIRST_ADMIN_LIFE_MS;
-  const tokenHash = firstAdminTokenHash(token);
-  const command = { kind: 'setFirstAdmin', tokenHash, expiry } as const;
-  try {
-    const set = await submitCommand(commands, META, command);
-    if (!set.ok) return { ok: false, code: set.code, detail: set.detail };
-  } catch (error) {
-    if (!(error instanceof ClusterError)) throw error;
-    return { ok: false, code: error.code, detail: ERRORS[clusterRefusal(error).code].message };
-  }
-  const link = `${origin}/#admin=${toBase64url(token)}`;
-  return { ok: true, value: { link, expiresAtMs: expiry } };
 }

@@ -1,0 +1,111 @@
+// Leads each request of an operator to the part of the node that handles it.
+
+import { randomBytes } from 'node:crypto';
+import { firstAdminTokenHash } from '@rockpool/auth';
+import { type Cluster, ClusterError, freeBytesAt, META } from '@rockpool/cluster';
+import { ERRORS, FIRST_ADMIN_LIFE_MS, toBase64url } from '@rockpool/protocol';
+import type { FastifyBaseLogger } from 'fastify';
+import { clusterRefusal } from '../commands/cluster-refusal.ts';
+import { type CommandContext, submitCommand } from '../commands/command-context.ts';
+import type { Config } from '../config.ts';
+import { connectionsMax } from '../http/connections-max.ts';
+import { handleAccountsRequest } from './accounts-control.ts';
+import { auditActs } from './audit-log.ts';
+import type {
+  ControlAnswer,
+  ControlRequest,
+  ControlStream,
+  NodeFacts,
+  NodeStatus,
+} from './control-messages.ts';
+import { type ControlServer, startControlServer } from './control-server.ts';
+import { handleGraceRequest } from './grace-control.ts';
+import { changeMembers } from './member-changes.ts';
+import { changeUpgrade } from './upgrade-control.ts';
+
+export interface ControlledNode {
+  readonly config: Config;
+  readonly cluster: Cluster;
+  readonly commands: CommandContext;
+  readonly log: FastifyBaseLogger;
+  status(): Promise<NodeStatus>;
+}
+
+export function startControl(node: ControlledNode): Promise<ControlServer> {
+  const { config, cluster, commands } = node;
+  const { dataDir } = config;
+  const handle = async (request: ControlRequest): Promise<ControlAnswer | ControlStream> => {
+    switch (request.op) {
+      case 'status':
+        return { ok: true, value: await node.status() };
+      case 'facts':
+        return { ok: true, value: await nodeFacts(node) };
+      case 'invite-first-admin':
+        return inviteFirstAdmin(commands, config.publicOrigin);
+      case 'backup':
+        return backUp(cluster);
+      case 'accounts':
+      case 'suspend':
+      case 'resume':
+      case 'account-settings':
+      case 'set-account-settings':
+        return handleAccountsRequest(commands, request);
+      case 'end-grace':
+      case 'branches':
+      case 'take-branch':
+        return handleGraceRequest(cluster, request);
+      case 'finish-upgrade':
+      case 'hold-upgrade':
+        return changeUpgrade(cluster, request);
+      case 'token':
+      case 'remove':
+      case 'replace':
+        return changeMembers(cluster.members, request);
+    }
+  };
+  const failed = ({ op }: ControlRequest, error: unknown) => {
+    node.log.error({ err: error, request: op }, 'a command of an operator failed');
+  };
+  const audited = auditActs(dataDir, cluster.identity.name, handle);
+  return startControlServer(dataDir, { handle: audited, failed });
+}
+
+async function nodeFacts({ config, commands, status }: ControlledNode): Promise<NodeFacts> {
+  const { publicOrigin, rpId, stunUrls, dataDir, disk } = config;
+  const max = connectionsMax();
+  return {
+    status: await status(),
+    publicOrigin,
+    rpId,
+    passkeyHosts: await commands.view.passkeyHosts(),
+    stunUrls,
+    disk: { freeBytes: await freeBytesAt(dataDir), freeBytesMin: disk.freeBytesMin },
+    ...(max === undefined ? {} : { connectionsMax: max }),
+  };
+}
+
+async function backUp(cluster: Cluster): Promise<ControlAnswer | ControlStream> {
+  try {
+    return { answer: { ok: true, value: {} }, bytes: await cluster.backup() };
+  } catch (error) {
+    if (!(error instanceof ClusterError)) throw error;
+    return { ok: false, code: error.code, detail: error.message };
+  }
+}
+
+/** Only this answer contains the token; the Raft log contains its hash. */
+async function inviteFirstAdmin(commands: CommandContext, origin: string): Promise<ControlAnswer> {
+  const token = randomBytes(32);
+  const expiry = commands.nowMs() + FIRST_ADMIN_LIFE_MS;
+  const tokenHash = firstAdminTokenHash(token);
+  const command = { kind: 'setFirstAdmin', tokenHash, expiry } as const;
+  try {
+    const set = await submitCommand(commands, META, command);
+    if (!set.ok) return { ok: false, code: set.code, detail: set.detail };
+  } catch (error) {
+    if (!(error instanceof ClusterError)) throw error;
+    return { ok: false, code: error.code, detail: ERRORS[clusterRefusal(error).code].message };
+  }
+  const link = `${origin}/#admin=${toBase64url(token)}`;
+  return { ok: true, value: { link, expiresAtMs: expiry } };
+}
