@@ -20,6 +20,7 @@ x-rockpool: &rockpool
 # What .env may set; `settings` refuses every other name there. Empty is the default of the node.
 x-settings: &settings
   ROCKPOOL_HOST: ${ROCKPOOL_HOST:?set ROCKPOOL_HOST to the public host name, such as pool.example.org}
+  ROCKPOOL_FORMER_HOSTS: ${ROCKPOOL_FORMER_HOSTS:-}
   ROCKPOOL_RELAY: ${ROCKPOOL_RELAY:-}
   # Further STUN servers, beside the one of this file.
   ROCKPOOL_STUN_URLS: stun:${ROCKPOOL_HOST}:3478,${ROCKPOOL_STUN_URLS:-}
@@ -145,9 +146,19 @@ services:
     cap_drop: [ALL]
     cap_add: [NET_BIND_SERVICE, DAC_OVERRIDE]
     security_opt: ["no-new-privileges:true"]
+    # A Caddyfile cannot put a scheme before each name of a list.
+    command:
+      - sh
+      - -c
+      - |
+        for host in $$(echo "$$ROCKPOOL_FORMER_HOSTS" | tr , '\n' | tr -d ' ' | sort -u | grep -ivxF "$$ROCKPOOL_HOST"); do
+          export FORMER_SITES="$$FORMER_SITES $$FRONT_DOOR_SCHEME://$$host" FORMER_HTTP_SITES="$$FORMER_HTTP_SITES http://$$host"
+        done
+        exec caddy run --config /etc/caddy/Caddyfile --adapter caddyfile
     environment:
       <<: *front-door
       ROCKPOOL_HOST: ${ROCKPOOL_HOST}
+      ROCKPOOL_FORMER_HOSTS: ${ROCKPOOL_FORMER_HOSTS:-}
     depends_on:
       settings: { condition: service_completed_successfully }
     ports:

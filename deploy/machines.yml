@@ -38,7 +38,9 @@ services:
     cap_drop: [ALL]
     security_opt: ["no-new-privileges:true"]
     command: [neighbours]
-    environment: { ROCKPOOL_HOST: "${ROCKPOOL_HOST}" }
+    environment:
+      ROCKPOOL_HOST: ${ROCKPOOL_HOST}
+      ROCKPOOL_FORMER_HOSTS: ${ROCKPOOL_FORMER_HOSTS:-}
     networks: [edge, front]
     logging:
       driver: json-file

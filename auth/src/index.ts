@@ -1,6 +1,7 @@
 // The WebAuthn relying party: the checks of clients' proofs before a node answers or submits a command. It reads users and pools through
 // callbacks, and has no side effects.
 
+export { refuseForeignOrigin } from './authentication/foreign-origin.ts';
 export {
   type EnrolmentPorts,
   type EnrolmentRequest,

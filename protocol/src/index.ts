@@ -11,7 +11,7 @@ export {
   userLinkSigners,
 } from './chain/branches.ts';
 export { type CoseKey, parseCoseKey } from './chain/cose.ts';
-export { isPasskeyOrigin } from './chain/credential.ts';
+export { isPasskeyOrigin, isRelatedOrigin } from './chain/credential.ts';
 export {
   encodeEnvelope,
   type OpenEnvelope,
@@ -60,6 +60,7 @@ export {
 } from './chain/paper-text.ts';
 export {
   type Assertion,
+  assertionOrigin,
   enrolmentChallenge,
   registrationChallenge,
   validateAssertion,

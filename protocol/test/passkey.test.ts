@@ -12,8 +12,9 @@ import {
   taggedHash,
   utf8,
   validateAssertion,
+  validateUserLink,
 } from '../src/index.ts';
-import { createTestPasskey, verifyChecks } from '../testing/index.ts';
+import { createTestPasskey, createTestPerson, verifyChecks } from '../testing/index.ts';
 import { upTo } from './arbitraries.ts';
 import { flipBit } from './forge.ts';
 import { holdsForAll } from './holds-for-all.ts';
@@ -198,3 +199,29 @@ t.test('[WS-5] challenges are hashes that the client builds itself', async (t) =
   t.strictSame(registrationChallenge(nonce, handle), taggedHash('register', nonce, handle));
   t.strictSame(enrolmentChallenge(utf8('x')), taggedHash('enrol', utf8('x')));
 });
+
+t.test(
+  '[USR-12] from level 2 on, a chain accepts origins that need the consent of the passkey’s host',
+  async (t) => {
+    const person = createTestPerson();
+    const levelAt = (origin: string) => {
+      const { envelope } = person.deviceAdd({ origin });
+      const checked = validateUserLink(person.state, envelope, person.state.timeMs);
+      return checked.ok ? checked.value.level : checked.code;
+    };
+    t.equal(levelAt('https://pool.example'), 1);
+    t.equal(levelAt('https://new.example'), 2);
+    t.equal(levelAt('https://newpool.example'), 2);
+    const refused = [
+      'https://wiki.pool.example',
+      'https://pool.example:8443',
+      'https://wiki.pool.example.',
+      'https://wiki.POOL.example',
+      'http://new.example',
+      'http://localhost',
+      'android:apk-key-hash:AAAA',
+      '',
+    ];
+    for (const origin of refused) t.equal(levelAt(origin), 'AUTH_PASSKEY', origin);
+  },
+);

@@ -45,6 +45,8 @@ export interface DeviceAddOptions {
   readonly capability?: Capability;
   readonly expiry?: number;
   readonly certificateExpiry?: number;
+  /** The page on which the passkey signs. Default: the one on which it was made. */
+  readonly origin?: string;
   readonly nowMs?: number;
 }
 
@@ -201,7 +203,7 @@ function buildDeviceAdd(
     sigs.push({
       by: 'passkey',
       credential: credential.id,
-      ...assert(challenge),
+      ...assert(challenge, { client: { origin: options.origin ?? credential.origins[0] } }),
       enrol: certificate,
     });
   }

@@ -111,7 +111,7 @@ function compose(
   const metrics = new Metrics();
   const nowMs = () => Date.now();
   const view = new DirectoryView(cluster, nowMs);
-  const party: RelyingParty = { rpId: config.rpId, origins: [config.publicOrigin] };
+  const party: RelyingParty = { rpId: config.rpId, origins: config.origins };
   const verify = createSignatureVerifier();
   const { clusterId, realm, nodeId, name } = cluster.identity;
   const ids = {
@@ -144,6 +144,7 @@ function compose(
         nodes: nodeStates(cluster),
         stun: config.stunUrls,
         rpId: config.rpId,
+        moved: config.publicOrigin,
         unclaimed: (await view.unclaimed()) ? 1 : 0,
         ...(grace === undefined ? {} : { grace }),
         ...(register === 'invited' ? {} : { register }),
@@ -183,10 +184,12 @@ async function startServices(parts: Parts, closers: (() => Promise<void>)[]): Pr
   if (listener !== undefined) closers.push(() => listener.close());
   await app.register(healthRoutes, health);
   await app.register(openapiRoute);
+  // Browsers read it before they let a page use the passkeys of a former host name.
+  app.get('/.well-known/webauthn', async () => ({ origins: config.origins }));
   await websocketRoute(app, {
     gateway,
     limits,
-    origins: [config.publicOrigin],
+    origins: config.origins,
     refused: (code) => metrics.refused(code),
   });
   await app.register(webClient, { webDir: config.webDir });

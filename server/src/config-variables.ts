@@ -14,6 +14,7 @@ export const VARIABLES = {
     'JSON file with any of these settings; the environment has priority',
   ),
   ROCKPOOL_HOST: variable('', 'public host name; required for a public deployment'),
+  ROCKPOOL_FORMER_HOSTS: variable('', 'earlier host names, oldest first, separated by commas'),
   ROCKPOOL_PUBLIC_ORIGIN: variable('', 'public origin, if it is not https://ROCKPOOL_HOST'),
   ROCKPOOL_DATA: variable('data', 'data directory of this node'),
   ROCKPOOL_DISK_FREE_MIN: variable(

@@ -14,6 +14,7 @@ import {
   parseAnnounced,
   parseBackupKey,
   parseDataDir,
+  parseFormerHosts,
   parseLogFormat,
   parseLogLevel,
   parseMegabytes,
@@ -39,7 +40,9 @@ export interface ListenAddress {
 export interface Config {
   /** scheme://host[:port] at which people open Rockpool, as browsers send it in the Origin header. */
   readonly publicOrigin: string;
-  /** Relying party id of passkeys: the origin's host name. */
+  /** The public origin, then those of former host names, which are still served. */
+  readonly origins: readonly string[];
+  /** Relying party id of passkeys: the first host name that the cluster had. */
   readonly rpId: string;
   readonly dataDir: string;
   /** If less than `freeBytesMin` is free, changes are refused. */
@@ -111,6 +114,8 @@ export function readConfig(env: Environment, file: unknown): ConfigResult {
     return undefined;
   };
   const publicOrigin = readOrigin(values, problems);
+  const formerHosts =
+    read('ROCKPOOL_FORMER_HOSTS', (text) => parseFormerHosts(text, publicOrigin)) ?? [];
   const dataDir = read('ROCKPOOL_DATA', parseDataDir);
   const diskFreeMin = read('ROCKPOOL_DISK_FREE_MIN', parseMegabytes);
   const diskBallast = read('ROCKPOOL_DISK_BALLAST', parseMegabytes);
@@ -143,11 +148,13 @@ export function readConfig(env: Environment, file: unknown): ConfigResult {
   if (problems.length > 0) return { ok: false, problems };
   const { hostname } = new URL(publicOrigin);
   const port = stunPort ?? 0;
+  const ownStunUrls = port === 0 ? [] : [`stun:${hostname}:${port}`];
   return {
     ok: true,
     config: {
       publicOrigin,
-      rpId: hostname,
+      origins: [...new Set([publicOrigin, ...formerHosts.map((host) => `https://${host}`)])],
+      rpId: formerHosts[0] ?? hostname,
       dataDir: dataDir ?? '',
       disk: { freeBytesMin: diskFreeMin ?? 0, ballastBytes: diskBallast ?? 0 },
       backup: { directory: backupDir, publicKey: backupKey },
@@ -162,12 +169,7 @@ export function readConfig(env: Environment, file: unknown): ConfigResult {
         sharePort: stunSharePort ?? false,
         batched: stunBatched ?? true,
       },
-      stunUrls:
-        stunUrls !== undefined && stunUrls.length > 0
-          ? stunUrls
-          : port === 0
-            ? []
-            : [`stun:${hostname}:${port}`],
+      stunUrls: stunUrls?.length ? stunUrls : ownStunUrls,
       ...relays,
       metrics: { address: metricsAddress ?? '', port: metricsPort ?? 0 },
       trustedProxies: trustedProxies ?? [],

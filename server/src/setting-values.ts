@@ -6,6 +6,7 @@ import { isIP } from 'node:net';
 import { resolve } from 'node:path';
 import { domainToASCII } from 'node:url';
 import { parseAddress as parseHostAndPort } from '@rockpool/cluster';
+import { isRelatedOrigin } from '@rockpool/protocol';
 import { isPublicKey } from './backup/backup-key.ts';
 import { readHostName } from './host-name.ts';
 
@@ -30,6 +31,8 @@ export type LogFormat = (typeof LOG_FORMATS)[number];
 
 const MEGABYTE = 1_000_000;
 /** The hello frame has room for this many STUN addresses. */
+/** Browsers accept at least five related sites (WebAuthn section 5.11). */
+const FORMER_HOSTS_MAX = 4;
 const STUN_URLS_MAX = 16;
 /** The control socket is in the data directory, and its path may have at most 108 bytes on Linux (sun_path). */
 const DATA_DIR_BYTES_MAX = 90;
@@ -131,6 +134,26 @@ export function parsePeers(text: string): ReadonlyMap<string, string> | Problem 
     peers.set(name, address);
   }
   return peers;
+}
+
+/** Passkeys are bound to the first of these names, and must work at all others and at the public origin. */
+export function parseFormerHosts(text: string, publicOrigin: string): readonly string[] | Problem {
+  const hosts: string[] = [];
+  for (const read of splitList(text).map(readHostName)) {
+    if (!read.ok) return new Problem(`must be host names, separated by commas (${read.words})`);
+    hosts.push(read.host);
+  }
+  if (hosts.length > FORMER_HOSTS_MAX)
+    return new Problem(`must list at most ${FORMER_HOSTS_MAX} names`);
+  const [rpId] = hosts;
+  if (rpId === undefined) return hosts;
+  const origins = [publicOrigin, ...hosts.map((host) => `https://${host}`)];
+  const wrong = origins.find((origin) => !isRelatedOrigin(origin, rpId));
+  return wrong === undefined
+    ? hosts
+    : new Problem(
+        `its passkeys cannot move to ${wrong}: use https, and a name that does not end in ${rpId}`,
+      );
 }
 
 export function parseStunUrls(text: string): readonly string[] | Problem {

@@ -12,6 +12,7 @@ import {
   enrolmentChallenge,
   enrolmentShape,
   equalBytes,
+  isRelatedOrigin,
   type Refusal,
   type Result,
   refuse,
@@ -79,12 +80,14 @@ function wrongCertificate(request: EnrolmentRequest): Refusal | undefined {
 
 /** Always verifies exactly one signature, so that the time reveals nothing. */
 function assertionHolds(
-  { verify }: EnrolmentPorts,
+  { party, verify }: EnrolmentPorts,
   request: EnrolmentRequest,
   credential: Credential,
 ): boolean {
   const challenge = enrolmentChallenge(request.certificate);
-  const checked = validateAssertion(credential, challenge, request);
+  const related = party.origins.filter((origin) => isRelatedOrigin(origin, credential.rpId));
+  const origins = [...credential.origins, ...related];
+  const checked = validateAssertion({ ...credential, origins }, challenge, request);
   const verified = verify([checked.ok ? checked.value : decoyCheck(request.clientData)]);
   return checked.ok && verified;
 }

@@ -37,6 +37,8 @@ export interface NewPasskey {
 
 export interface PasskeyView {
   readonly passkeyId: Id;
+  /** The host name to which the passkey is bound. */
+  readonly rpId: string;
   readonly addedMs: number;
   /** It was made by somebody who came back with the paper key. */
   readonly isByPaperKey?: true;

@@ -74,6 +74,8 @@ export interface ServerView {
   readonly isSuspended?: true;
   /** Who may create an account, if not everybody with an invite: `admin` (only with a link of the operator) or `everybody`. */
   readonly register?: string;
+  /** The cluster's origin, if this device uses a former one. */
+  readonly movedTo?: string;
   /** How far this device's clock is ahead of the servers' (negative: behind). Omitted where the clock is right. */
   readonly clockAheadMs?: number;
 }

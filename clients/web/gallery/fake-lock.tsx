@@ -10,6 +10,7 @@ const record = {
   credential: Uint8Array.of(1),
   salt: new Uint8Array(32),
   key: new Uint8Array(61),
+  rpId: 'localhost',
   isEnding: false,
 };
 

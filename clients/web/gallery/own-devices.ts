@@ -22,8 +22,8 @@ export const me: Me = {
     { ...ownDevice('d8', 'desktop', 90, 'very long name '.repeat(60)), isByPaperKey: true },
   ],
   passkeys: [
-    { passkeyId: '01', addedMs: NOW_MS - 200 * DAY_MS },
-    { passkeyId: '02', addedMs: NOW_MS - 2 * DAY_MS },
+    { passkeyId: '01', rpId: 'localhost', addedMs: NOW_MS - 200 * DAY_MS },
+    { passkeyId: '02', rpId: 'localhost', addedMs: NOW_MS - 2 * DAY_MS },
   ],
 };
 

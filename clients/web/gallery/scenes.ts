@@ -258,6 +258,7 @@ export const scenes: Readonly<Record<string, ClientView>> = {
   'borrowed-welcome': blank,
   borrowed: { ...home, me: { ...me, temporaryUntilMs: NOW_MS + 60 * MINUTE_MS } },
   'shut-out': { ...home, server: { ...home.server, status: 'offline', isDeviceUnknown: true } },
+  moved: { ...home, server: { ...home.server, movedTo: 'https://pool.example.net' } },
   suspended: { ...home, server: { ...home.server, status: 'offline', isSuspended: true } },
   'open-to-everybody': { ...blank, server: { ...blank.server, register: 'everybody' } },
   'invited-in-vain': {

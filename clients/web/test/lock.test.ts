@@ -18,7 +18,7 @@ import {
   turnLockOff,
   turnLockOn,
 } from '../src/adapters/lock/convert.ts';
-import { createLock, decodeLock, openLock } from '../src/adapters/lock/lock-record.ts';
+import { createLock, decodeLock, encodeLock, openLock } from '../src/adapters/lock/lock-record.ts';
 import { readPageValues } from '../src/adapters/lock/page-values.ts';
 import { type Seal, sealWithKey } from '../src/adapters/lock/seal.ts';
 import { partlySealedBlobs, sealedBlobs, storedNames } from '../src/adapters/lock/sealed-blobs.ts';
@@ -28,7 +28,12 @@ import { sealedStore } from '../src/adapters/lock/sealed-store.ts';
 const text = (value: string) => new TextEncoder().encode(value);
 const seal = await sealWithKey(new Uint8Array(32).fill(7));
 const secret = new Uint8Array(32).fill(5);
-const passkey = { credential: Uint8Array.of(1), salt: new Uint8Array(32), secret };
+const passkey = {
+  rpId: 'old.example',
+  credential: Uint8Array.of(1),
+  salt: new Uint8Array(32),
+  secret,
+};
 
 t.test('the store of a locked browser', async (t) => {
   storeSuite(t, async () => {
@@ -94,6 +99,18 @@ t.test('only the secret of the passkey opens the lock', async (t) => {
   await t.resolves(openLock(record, secret));
   await t.rejects(openLock(record, new Uint8Array(32)));
 });
+
+t.test(
+  'a lock names the host of its passkey, which is that of the page in version 1',
+  async (t) => {
+    const { record } = await createLock(passkey);
+    t.strictSame(decodeLock(encodeLock(record)), record);
+    Object.assign(globalThis, { location: { hostname: 'page.example' } });
+    t.teardown(() => Reflect.deleteProperty(globalThis, 'location'));
+    const first = Uint8Array.of(1, 0, ...record.salt, ...record.key, ...record.credential);
+    t.strictSame(decodeLock(first), { ...record, rpId: 'page.example' });
+  },
+);
 
 t.test('keys that are made under the lock are stored encrypted, and work', async (t) => {
   const store = sealedStore(new MemoryStore(), seal);

@@ -32,3 +32,13 @@ export function credentialProblem(credential: Credential): string | undefined {
   const key = parseCoseKey(credential.key);
   return key.ok ? undefined : key.detail;
 }
+
+/**
+ * Whether browsers let a page of this origin use the passkeys of `rpId` only if whoever runs https://RPID agrees
+ * (WebAuthn section 5.11, related origins). Subdomains and other ports need no such consent, so they do not count.
+ */
+export function isRelatedOrigin(origin: string, rpId: string): boolean {
+  if (origin === `https://${rpId}`) return true;
+  const [, scheme, host] = ORIGIN.exec(origin) ?? [];
+  return scheme === 'https' && isPasskeyOrigin(origin) && !`.${host}`.endsWith(`.${rpId}`);
+}

@@ -7,6 +7,7 @@ import { type Bytes, concatBytes, equalBytes, utf8 } from '../encoding/bytes.ts'
 import { sha256Bytes, taggedHash } from '../encoding/hash.ts';
 import { accept, type Result, refuse } from '../encoding/result.ts';
 import { parseCoseKey, passkeySignature } from './cose.ts';
+import { isRelatedOrigin } from './credential.ts';
 import type { Credential } from './statements.ts';
 import type { SignatureCheck } from './validated-link.ts';
 
@@ -56,6 +57,23 @@ export function validateAssertion(
     return refuse('CHAIN_SIGNATURE', 'the signature is not in canonical form');
   const message = concatBytes(assertion.authData, sha256Bytes(assertion.clientData));
   return accept({ kind: 'cose', key: credential.key, message, signature });
+}
+
+/** For links of a chain: a related origin counts like a listed one, so that passkeys outlive a host name (ADR 0030). */
+export function validateChainAssertion(
+  credential: Credential,
+  challenge: Bytes,
+  assertion: Assertion,
+): Result<SignatureCheck> {
+  const origin = assertionOrigin(assertion);
+  const origins = isRelatedOrigin(origin, credential.rpId) ? [origin] : credential.origins;
+  return validateAssertion({ ...credential, origins }, challenge, assertion);
+}
+
+/** The origin of the page that asked for an assertion; empty if it names none. */
+export function assertionOrigin({ clientData }: Assertion): string {
+  const origin = parseClientData(clientData)?.get('origin');
+  return typeof origin === 'string' ? origin : '';
 }
 
 /** Browsers may add members to clientDataJSON, so it is parsed and not compared as text. */

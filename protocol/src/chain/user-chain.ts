@@ -17,7 +17,11 @@ import { type OpenUserEnvelope, peekUserStatement } from './envelope.ts';
 import { deviceId, userHandle } from './ids.ts';
 import { isP256Point } from './p256-point.ts';
 import { paperSignature } from './paper-key.ts';
-import { enrolmentChallenge, validateAssertion } from './passkey-assertion.ts';
+import {
+  assertionOrigin,
+  enrolmentChallenge,
+  validateChainAssertion,
+} from './passkey-assertion.ts';
 import {
   checkExpiry,
   findDevice,
@@ -143,12 +147,20 @@ function checkNewDevice(
   return checkExpiry('device', statement.expiry, nowMs, lifeMaxMs);
 }
 
-/** Level 1 counts expired full devices too, and does not know the paper key. */
+/** Level 1 counts expired full devices too, and knows neither the paper key nor related origins. */
 function levelOfDeviceAdd(state: UserState, { envelope }: OpenUserEnvelope, nowMs: number): number {
   const counted = state.devices.filter(
     ({ capability, expiry }) => capability === 'full' || expiry > nowMs,
   );
-  return counted.length >= USER_DEVICES_MAX || hasSigners(envelope.sigs, 'recovery') ? 2 : 1;
+  const [first] = envelope.sigs;
+  const isNewSigner =
+    first?.by === 'recovery' || (first?.by === 'passkey' && !isOriginListed(state, first));
+  return counted.length >= USER_DEVICES_MAX || isNewSigner ? 2 : 1;
+}
+
+function isOriginListed({ credentials }: UserState, signature: PasskeySignature): boolean {
+  const credential = credentials.find(({ id }) => equalBytes(id, signature.credential));
+  return credential?.origins.includes(assertionOrigin(signature)) === true;
 }
 
 /**
@@ -222,7 +234,7 @@ function validateEnrolment(
   if (expiryRefusal !== undefined) return expiryRefusal;
   const credential = state.credentials.find(({ id }) => equalBytes(id, signature.credential));
   if (credential === undefined) return refuse('CHAIN_AUTHORITY', 'signed by an unknown passkey');
-  return validateAssertion(credential, challenge, signature);
+  return validateChainAssertion(credential, challenge, signature);
 }
 
 function keyProblem(keys: DeviceKeys): string | undefined {

@@ -9,7 +9,7 @@ import { USER_PASSKEYS_MAX } from '../limits.ts';
 import { credentialProblem } from './credential.ts';
 import type { OpenUserEnvelope } from './envelope.ts';
 import { NO_PAPER_KEY, paperSignature } from './paper-key.ts';
-import { validateAssertion } from './passkey-assertion.ts';
+import { validateChainAssertion } from './passkey-assertion.ts';
 import { findDevice, isDeviceActive, nextPosition } from './position.ts';
 import type { DeviceEntry, UserState } from './state-rows.ts';
 import type { Credential, UserChange, UserStatement } from './statements.ts';
@@ -74,7 +74,7 @@ function requiredSignature(
       const credential = state.credentials.find(({ id }) => equalBytes(id, signature.credential));
       if (credential === undefined)
         return refuse('CHAIN_AUTHORITY', 'signed by an unknown passkey');
-      return signedBy('passkey', validateAssertion(credential, hash, signature));
+      return signedBy('passkey', validateChainAssertion(credential, hash, signature));
     }
     case 'recovery':
       return signedBy('recovery', paperSignature(state, envelope, signature));

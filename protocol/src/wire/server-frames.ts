@@ -87,6 +87,8 @@ export const serverFrameShape = union('type', {
       level: uint(),
       /** Who may create an account, if not everybody with an invite: 'admin' or 'everybody'. Only where `level` is. */
       register: text(16),
+      /** The cluster's public origin, if the socket came from a former one. Only where `level` is. */
+      moved: text(300),
     },
   ),
   /** Success. For a statement: the chain's new head and the time of the log entry. */

@@ -5,7 +5,7 @@
 import { type Environment, readShortFile, UsageError } from '@rockpool/cli';
 import { isVariable } from '../config-variables.ts';
 import { readHostName } from '../host-name.ts';
-import { isPort, Problem, parseYesNo } from '../setting-values.ts';
+import { isPort, Problem, parseYesNo, splitList } from '../setting-values.ts';
 
 const FILE_BYTES_MAX = 1_000_000;
 /** Names at the start of a line that are meant for Rockpool, also in lower case or misspelt in the usual ways. */
@@ -48,6 +48,7 @@ function readIfExists(path: string): string {
 /** Settings that the front door or the relay reads. Each function continues "NAME is …", or returns undefined for a good value. */
 const SHARED_VALUES: Readonly<Record<string, (value: string) => string | undefined>> = {
   ROCKPOOL_HOST: hostProblem,
+  ROCKPOOL_FORMER_HOSTS: (value) => splitList(value).map(hostProblem).find(Boolean),
   ROCKPOOL_RELAY: (value) => {
     const read = parseYesNo(value);
     return read instanceof Problem ? `"${value}" and ${read.words}` : undefined;

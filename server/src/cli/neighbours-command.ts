@@ -8,6 +8,7 @@ import {
   UsageError,
 } from '@rockpool/cli';
 import { openNeighbours } from '../neighbours/neighbours.ts';
+import { splitList } from '../setting-values.ts';
 
 const DEFAULT_PORT = '8090';
 
@@ -25,7 +26,12 @@ export const neighboursCommand: Subcommand = {
     const options = readOptions(args, { port: { type: 'string', default: DEFAULT_PORT } });
     const host = env['ROCKPOOL_HOST'];
     if (host === undefined || host === '') throw new UsageError('ROCKPOOL_HOST is missing');
-    const neighbours = await openNeighbours({ host, listenPort: readPort(options.port) });
+    const formerHosts = splitList(env['ROCKPOOL_FORMER_HOSTS']?.toLowerCase() ?? '');
+    const neighbours = await openNeighbours({
+      host,
+      formerHosts,
+      listenPort: readPort(options.port),
+    });
     terminal.out(`Visitors are passed on at port ${neighbours.port} while no node here is ready.`);
     await stopped;
     await neighbours.close();

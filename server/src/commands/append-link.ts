@@ -1,6 +1,7 @@
 // Appends a link to a user's or a pool's chain. This node validates the link first, so that invalid links do not reach the log; apply validates
 // it again. A pool's link is submitted with evidence: the links of the author's user chain that the pool's shard does not have yet.
 
+import { refuseForeignOrigin } from '@rockpool/auth';
 import {
   accept,
   type Bytes,
@@ -63,6 +64,8 @@ async function appendUserLink(
   if (!equalRefs(opened.value.user, ref) || !equalRefs(by, ref)) {
     return refuse('CHAIN_AUTHORITY', 'the link belongs to another user');
   }
+  const foreign = refuseForeignOrigin(context.party, [{ envelope }]);
+  if (foreign !== undefined) return foreign;
   if ((await refusalForUserLink(context, ref, envelope)) !== undefined) {
     await context.cluster.barrier(ref[0]); // perhaps this node only lags behind
     const wrong = await refusalForUserLink(context, ref, envelope);

@@ -1,6 +1,7 @@
 // Accepts lost links that a client brings back after a restore or recovery. The links are signed, so any client may submit them. They are
 // validated here as apply will validate them, so that neither invalid links nor links that are already known reach the log.
 
+import { refuseForeignOrigin } from '@rockpool/auth';
 import {
   accept,
   type Bytes,
@@ -32,6 +33,8 @@ type OfferResult = Promise<Result<unknown>>;
 
 export function offerLinks(context: CommandContext, frame: OfferFrame): OfferResult {
   return withCluster(async () => {
+    const foreign = refuseForeignOrigin(context.party, [...frame.links, ...frame.evidence]);
+    if (foreign !== undefined) return foreign;
     const grace = await context.view.grace(frame.ref);
     if (!isCollecting(grace, context.nowMs()))
       return refuse('CHAIN_LATE', 'lost links are no longer collected');

@@ -58,7 +58,7 @@ function passkeys({ rpId, passkeyHosts }: NodeFacts): Finding {
     check: 'passkeys',
     tone: 'bad',
     words: `passkeys are bound to ${others.join(', ')}, and this node serves ${rpId}, so they do not work`,
-    remedy: `Set ROCKPOOL_HOST to ${others[0]} again.`,
+    remedy: `Set ROCKPOOL_HOST to ${others[0]} again, or name it first in ROCKPOOL_FORMER_HOSTS.`,
   };
 }
 

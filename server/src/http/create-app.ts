@@ -28,7 +28,7 @@ export function createApp(config: Config, logSink?: LogSink): FastifyInstance {
     requestTimeout: REQUEST_TIMEOUT_MS,
     forceCloseConnections: true,
   });
-  const headers = securityHeaders(config.publicOrigin);
+  const headers = securityHeaders(...config.origins);
   app.addHook('onRequest', async (_request, reply) => {
     reply.headers(headers);
   });

@@ -44,6 +44,12 @@ const OPENAPI = {
         },
       },
     },
+    '/.well-known/webauthn': {
+      get: {
+        summary: 'Which origins may use the passkeys of this host name?',
+        responses: { 200: { description: '`{"origins": […]}`, as in WebAuthn section 5.11' } },
+      },
+    },
     '/ws': {
       get: {
         summary:

@@ -5,15 +5,15 @@
 const TRUSTED_TYPES_POLICY = 'rockpool-worker';
 const ONE_YEAR_SECONDS = 31_536_000;
 
-export function securityHeaders(publicOrigin: string): Readonly<Record<string, string>> {
-  const secure = publicOrigin.startsWith('https:');
+export function securityHeaders(...origins: readonly string[]): Readonly<Record<string, string>> {
+  const secure = origins.every((origin) => origin.startsWith('https:'));
   const policy = [
     "default-src 'none'",
     "script-src 'self'",
     "style-src 'self'",
     "img-src 'self' blob: data:",
     'media-src blob:',
-    `connect-src 'self' ${publicOrigin.replace(/^http/, 'ws')}`,
+    `connect-src 'self' ${origins.map((origin) => origin.replace(/^http/, 'ws')).join(' ')}`,
     "worker-src 'self'",
     "manifest-src 'self'",
     "require-trusted-types-for 'script'",

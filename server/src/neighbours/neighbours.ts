@@ -56,7 +56,7 @@ export async function openNeighbours(
     try {
       if (isChallenge) {
         if (headers[ASKED_HEADER] !== undefined) throw new Error('this machine was asked itself');
-        response.end(await machines.answerToChallenge(url));
+        response.end(await machines.answerToChallenge(url, headers.host));
         return;
       }
       const run = ({ origin, prefix, agent }: RemoteNode) => {

@@ -14,6 +14,8 @@ export const ASKED_HEADER = 'rockpool-asked';
 export interface MachinesOptions {
   /** The public host name. */
   readonly host: string;
+  /** Former host names, whose certificates are renewed too. */
+  readonly formerHosts?: readonly string[];
   /** By default the ports of HTTP and HTTPS. Tests use others. */
   readonly plainPort?: number;
   readonly port?: number;
@@ -39,7 +41,7 @@ export class OtherMachines {
   /** The first node that answers to be ready. Rejects if none does. */
   async findReadyNode(): Promise<RemoteNode> {
     const { host, scheme = 'https', port = scheme === 'https' ? 443 : 80 } = this.#options;
-    const agents = (await this.#addresses()).map((address) => {
+    const agents = (await this.#addresses(host)).map((address) => {
       // The host name decides which certificate is asked for and accepted.
       const to = { host: address, port };
       return scheme === 'https' ? new TlsAgent({ ...to, servername: host }) : new Agent(to);
@@ -57,19 +59,20 @@ export class OtherMachines {
   }
 
   /** What a machine answers to an authority that asks for this path. Rejects if none knows it. */
-  async answerToChallenge(path: string): Promise<string> {
-    const { host, plainPort = 80 } = this.#options;
+  async answerToChallenge(path: string, askedHost: string | undefined): Promise<string> {
+    const { formerHosts = [], plainPort = 80 } = this.#options;
+    const host = formerHosts.find((former) => former === askedHost) ?? this.#options.host;
     const headers = { [ASKED_HEADER]: 'yes' };
     return Promise.any(
-      (await this.#addresses()).map((address) => {
+      (await this.#addresses(host)).map((address) => {
         const agent = new Agent({ host: address, port: plainPort });
         return this.#read(`http://${host}${path}`, { agent, headers });
       }),
     );
   }
 
-  async #addresses(): Promise<readonly string[]> {
-    const { host, addressesOf = addressesByDns } = this.#options;
+  async #addresses(host: string): Promise<readonly string[]> {
+    const { addressesOf = addressesByDns } = this.#options;
     return addressesOf(host);
   }
 

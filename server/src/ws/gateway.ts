@@ -32,7 +32,7 @@ export interface GatewayPorts {
   readonly route: Route;
   readonly log: SessionLog;
   readonly counters: SessionCounters;
-  /** The part of the hello frame that is the same for all sockets. Those of level 1 do not get `register`. */
+  /** The part of the hello frame that is the same for all sockets. Those of level 1 get neither `register` nor `moved`. */
   hello(): Promise<Omit<Hello, 'type' | 'version' | 'nonce' | 'time' | 'level'>>;
   /** The cluster's level. */
   level(): number;
@@ -89,12 +89,13 @@ export class Gateway {
   }
 
   async greet(session: Session): Promise<void> {
-    const { register, ...shared } = await this.#ports.hello();
-    const { nonce, level } = session.from;
+    const { register, moved, ...shared } = await this.#ports.hello();
+    const { nonce, level, origin } = session.from;
     const own = { version: WIRE_VERSION, nonce, time: this.#ports.nowMs() };
     // Released clients refuse a hello with an unknown field.
     const rule = register === undefined ? {} : { register };
-    const newer = level < 2 ? {} : { level: this.#ports.level(), ...rule };
+    const place = moved === undefined || moved === origin ? {} : { moved };
+    const newer = level < 2 ? {} : { level: this.#ports.level(), ...rule, ...place };
     session.send({ type: 'hello', ...own, ...shared, ...newer });
   }
 

@@ -43,10 +43,15 @@ export function accountPasskeys(core: Core): readonly PasskeyView[] {
   const chain = account && core.chains.user(account.user);
   if (chain === undefined) return [];
   const { passkeyAddedMs, byPaperKey } = accountHistory(chain);
-  return newestState(chain).credentials.map(({ id }) => {
+  return newestState(chain).credentials.map(({ id, rpId }) => {
     const passkeyId = toHex(id);
     const addedMs = passkeyAddedMs.get(passkeyId) ?? 0;
-    return { passkeyId, addedMs, ...(byPaperKey.has(passkeyId) ? { isByPaperKey: true } : {}) };
+    return {
+      passkeyId,
+      rpId,
+      addedMs,
+      ...(byPaperKey.has(passkeyId) ? { isByPaperKey: true } : {}),
+    };
   });
 }
 

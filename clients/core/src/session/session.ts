@@ -25,6 +25,7 @@ import type { Platform } from '../ports.ts';
 import type { Notice, ServerView } from '../view.ts';
 import { authenticateDevice, type SessionDevice } from './authenticate-device.ts';
 import { backoffMs, fraction } from './backoff.ts';
+import { helloView } from './hello-view.ts';
 import { nextPath, nextTry, otherNodes } from './next-try.ts';
 import { isCrash, NodeConnection } from './node-connection.ts';
 import {
@@ -101,16 +102,12 @@ export class Session {
 
   view(): ServerView {
     const hello = this.#connection?.hello;
-    const { grace, register, level = 1 } = this.#lastHello ?? {};
     const { aheadMs } = this.#serverClock;
     const base = {
       nodes: nodeViews(this.#nodes, this.#platform.clock.nowMs()),
-      unclaimed: this.#lastHello?.unclaimed === 1,
-      ...(this.#lastHello && { level }),
-      ...(grace !== undefined && grace > this.nowMs() ? { graceEndsMs: grace } : {}),
+      ...helloView(this.#lastHello, this.nowMs()),
       ...(aheadMs === 0 ? {} : { clockAheadMs: aheadMs }),
       ...(this.#refused === undefined ? {} : REFUSED_VIEWS[this.#refused]),
-      ...(register === undefined ? {} : { register }),
     };
     if (hello === undefined || (this.#host.device() !== undefined && !this.#isAuthenticated)) {
       return { ...base, status: this.#attempt >= SILENT_ATTEMPTS_MAX ? 'offline' : 'connecting' };

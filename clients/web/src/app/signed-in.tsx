@@ -2,6 +2,7 @@ import { useEffect } from 'react';
 import { useServices, useView } from '../services.ts';
 import { BorrowedBar } from './borrowed-bar.tsx';
 import { Home } from './home.tsx';
+import { MovedBar } from './moved-bar.tsx';
 import { PaperKeyUsedBar } from './paper-key-used.tsx';
 import { StartAnewBar } from './start-anew.tsx';
 import { StorageWarningBar } from './storage-warning.tsx';
@@ -27,6 +28,7 @@ export function SignedIn() {
       {me?.paperKeyUsedMs !== undefined && me.temporaryUntilMs === undefined && (
         <PaperKeyUsedBar usedMs={me.paperKeyUsedMs} />
       )}
+      {server.movedTo !== undefined && <MovedBar origin={server.movedTo} />}
       {server.isOtherCluster && <StartAnewBar reason="otherCluster" />}
       {server.isSuspended && me !== undefined && <SuspendedBar accountId={me.accountId} />}
       {server.isDeviceUnknown && <StartAnewBar reason="unknownDevice" />}

@@ -1,13 +1,13 @@
-// The row that says that this browser is locked, and with what it opens. Format: version u8 (1) | ending u8 | salt (32) |
-// encrypted key (61) | id of the passkey.
+// The row that says that this browser is locked, and with what it opens. Format: version u8 (2) | ending u8 | salt (32) |
+// encrypted key (61) | length u8 | relying party id | id of the passkey.
 
-import { type Bytes, concatBytes } from '@rockpool/protocol';
+import { type Bytes, concatBytes, utf8 } from '@rockpool/protocol';
 import { KEY_BYTES, SEAL_BYTES, type Seal, sealWithKey, sealWithSecret } from './seal.ts';
 
-const VERSION = 1;
+const VERSION = 2;
 export const SALT_BYTES = 32;
 const KEY_AT = 2 + SALT_BYTES;
-const CREDENTIAL_AT = KEY_AT + KEY_BYTES + SEAL_BYTES;
+const RP_ID_AT = KEY_AT + KEY_BYTES + SEAL_BYTES;
 /** The secret of a passkey is used for nothing else under this name. */
 const PURPOSE = 'rockpool/web/lock/v1';
 const KEY_NAME = 'lock';
@@ -15,6 +15,8 @@ const KEY_NAME = 'lock';
 export interface LockRecord {
   /** The passkey that opens the lock. */
   readonly credential: Bytes;
+  /** The host name to which the passkey is bound. After a move it is not that of the page. */
+  readonly rpId: string;
   /** From which the passkey makes its secret. */
   readonly salt: Bytes;
   /** The key of all stored data, encrypted with the secret. */
@@ -23,33 +25,58 @@ export interface LockRecord {
   readonly isEnding: boolean;
 }
 
-export function encodeLock({ credential, salt, key, isEnding }: LockRecord): Bytes {
-  return concatBytes(Uint8Array.of(VERSION, Number(isEnding)), salt, key, credential);
+export function encodeLock({ credential, rpId, salt, key, isEnding }: LockRecord): Bytes {
+  return concatBytes(
+    Uint8Array.of(VERSION, Number(isEnding)),
+    salt,
+    key,
+    encodeHost(rpId),
+    credential,
+  );
 }
 
-export function decodeLock(row: Bytes): LockRecord {
-  if (row[0] !== VERSION || row.length <= CREDENTIAL_AT)
+export function decodeLock(stored: Bytes): LockRecord {
+  const row = stored[0] === 1 ? fromVersion1(stored) : stored;
+  const credentialAt = RP_ID_AT + 1 + (row[RP_ID_AT] ?? 0);
+  if (row[0] !== VERSION || row.length <= credentialAt)
     throw new Error('the lock of this browser has a form that this version does not know');
   return {
     isEnding: row[1] === 1,
     salt: row.slice(2, KEY_AT),
-    key: row.slice(KEY_AT, CREDENTIAL_AT),
-    credential: row.slice(CREDENTIAL_AT),
+    key: row.slice(KEY_AT, RP_ID_AT),
+    rpId: new TextDecoder().decode(row.subarray(RP_ID_AT + 1, credentialAt)),
+    credential: row.slice(credentialAt),
   };
+}
+
+/** Version 1 names no host: its passkey is bound to that of the page. */
+function fromVersion1(row: Bytes): Bytes {
+  const host = encodeHost(location.hostname);
+  return concatBytes(
+    Uint8Array.of(VERSION),
+    row.subarray(1, RP_ID_AT),
+    host,
+    row.subarray(RP_ID_AT),
+  );
+}
+
+function encodeHost(host: string): Bytes {
+  return concatBytes(Uint8Array.of(host.length), utf8(host));
 }
 
 /** A lock with a new key, which the passkey's secret opens. */
 export async function createLock(passkey: {
   readonly credential: Bytes;
+  readonly rpId: string;
   readonly salt: Bytes;
   readonly secret: Bytes;
 }): Promise<{ readonly record: LockRecord; readonly seal: Seal }> {
-  const { credential, salt, secret } = passkey;
+  const { credential, rpId, salt, secret } = passkey;
   const dataKey = crypto.getRandomValues(new Uint8Array(KEY_BYTES));
   const key = await (await sealWithSecret(secret, PURPOSE)).seal(KEY_NAME, dataKey);
   const seal = await sealWithKey(dataKey);
   dataKey.fill(0);
-  return { record: { credential, salt, key, isEnding: false }, seal };
+  return { record: { credential, rpId, salt, key, isEnding: false }, seal };
 }
 
 /** Rejects if the secret is not that of the lock's passkey. */

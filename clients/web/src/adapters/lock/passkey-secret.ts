@@ -24,6 +24,7 @@ export async function mayHaveSecrets(): Promise<boolean> {
 
 /** 'unsupported': the passkey makes no secrets, because of itself, the place where it is kept, or the browser. */
 export async function askPasskeySecret(
+  rpId: string,
   passkeys: readonly Bytes[],
   salt: Bytes,
 ): Promise<PasskeySecret | 'cancelled' | 'unsupported'> {
@@ -32,6 +33,7 @@ export async function askPasskeySecret(
   try {
     answer = (await navigator.credentials.get({
       publicKey: {
+        rpId,
         // Nobody verifies this signature: the secret is what counts.
         challenge: crypto.getRandomValues(new Uint8Array(CHALLENGE_BYTES)),
         allowCredentials: passkeys.map((id) => ({ type: 'public-key', id: own(id) })),

@@ -34,9 +34,10 @@ export function ChangeLock(props: {
     const ids = new Set(me?.passkeys.map(({ passkeyId }) => passkeyId));
     if (lock !== undefined) ids.add(toHex(lock.record.credential));
     const passkeys = [...ids].flatMap((id) => fromHex(id) ?? []);
+    const rpId = me?.passkeys[0]?.rpId ?? location.hostname;
     setFailure(undefined);
     setState('asking');
-    const confirmed = lock ? await confirmEnd(lock, passkeys) : await beginLock(passkeys);
+    const confirmed = lock ? await confirmEnd(lock, passkeys) : await beginLock(rpId, passkeys);
     if (typeof confirmed === 'string') {
       setFailure(confirmed);
       return setState('explaining');
@@ -91,16 +92,16 @@ export function ChangeLock(props: {
 
 type Confirmed = Lock | keyof typeof PASSKEY_FAILURES;
 
-async function beginLock(passkeys: readonly Bytes[]): Promise<Confirmed> {
+async function beginLock(rpId: string, passkeys: readonly Bytes[]): Promise<Confirmed> {
   const salt = crypto.getRandomValues(new Uint8Array(SALT_BYTES));
-  const answer = await askPasskeySecret(passkeys, salt);
-  return typeof answer === 'string' ? answer : createLock({ ...answer, salt });
+  const answer = await askPasskeySecret(rpId, passkeys, salt);
+  return typeof answer === 'string' ? answer : createLock({ ...answer, rpId, salt });
 }
 
 /** Any passkey of the account will do, so that a lock whose passkey is lost can be turned off while the page is open. */
 async function confirmEnd(lock: Lock, allow: readonly Bytes[]): Promise<Confirmed> {
   const challenge = crypto.getRandomValues(new Uint8Array(CHALLENGE_BYTES));
-  const rpId = location.hostname;
+  const { rpId } = lock.record;
   const answer = await browserPasskeys.authenticate({ rpId, challenge, allow });
   return typeof answer === 'string' ? 'cancelled' : lock;
 }

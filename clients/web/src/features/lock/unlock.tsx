@@ -33,7 +33,7 @@ export function Unlock(props: {
   const unlock = async () => {
     setError(undefined);
     setState('asking');
-    const answer = await askPasskeySecret([record.credential], record.salt);
+    const answer = await askPasskeySecret(record.rpId, [record.credential], record.salt);
     if (answer === 'cancelled') return fail(PASSKEY_FAILURES.cancelled);
     const seal =
       answer === 'unsupported'
