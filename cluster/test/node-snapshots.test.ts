@@ -72,7 +72,6 @@ t.test(
     const [first, second] = [nodes.running.get(0)!, nodes.running.get(1)!];
     await submitMany(first, 10, 'before-');
     let expected = 10;
-    let moreStarts = 0;
     for (const round of [1, 2]) {
       await nodes.stop(2);
       const logEnd = first.status().groups[1]!.lastIndex;
@@ -97,15 +96,10 @@ t.test(
       t.equal(await storedCount(dataDir, rowsOn(live)), expected, 'the rows are on the other side');
       t.equal(
         await storedCount(dataDir, sessionsOn(live)),
-        round + 2 + moreStarts,
+        round + 2,
         'one session for each start',
       );
-      // A node that stopped before it had deleted these rows goes on at its next start.
       const inactive = rowsOn(live === 1 ? 0 : 1);
-      for (; (await storedCount(dataDir, inactive)) > 0 && moreStarts < 10; moreStarts += 1) {
-        await nodes.start(2, { retention: RETENTION });
-        await nodes.stop(2);
-      }
       t.equal(await storedCount(dataDir, inactive), 0, 'the inactive side is empty');
       t.ok((await storedCount(dataDir, entries)) < 200);
       await nodes.start(2, { retention: RETENTION });

@@ -244,6 +244,21 @@ export function logStoreSuite(t: Test, makeDisk: () => Promise<Disk>): void {
     },
   );
 
+  t.test('a store that is closed first finishes clearing its inactive side', async (t) => {
+    const disk = await makeDisk();
+    await createStore(disk);
+    const before = await openStore(disk);
+    const key = rowKey(1, 7, bytes('a'));
+    await before.stageReceived(1, [[key, bytes('1')]]);
+    void before.clearInactiveSide(1);
+    t.throws(() => before.stageSideSwitch(1, [], () => {}), /being cleared/);
+    await before.close();
+    const after = await openStore(disk);
+    after.stageSideSwitch(1, [], () => {});
+    t.same(await after.getMany([key]), [undefined]);
+    await after.close();
+  });
+
   t.test('a snapshot is consistent and includes everything staged before it', async (t) => {
     const disk = await makeDisk();
     await createStore(disk);

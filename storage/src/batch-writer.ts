@@ -88,12 +88,16 @@ export class BatchWriter<E extends Error> {
 
   /** Writes all staged operations and waits until they are durable. Rejects if a write has ever failed. */
   async settle(): Promise<void> {
-    while (this.#flushing !== undefined || this.#pending.operations.length > 0) {
+    while (this.#flushing !== undefined || this.#hasPending) {
       if (this.#failure !== undefined) break;
       if (this.#flushing === undefined) this.#flush();
       await this.#flushing;
     }
     if (this.#failure !== undefined) throw this.#failure;
+  }
+
+  get #hasPending(): boolean {
+    return this.#pending.operations.length > 0 || this.#pending.onDurable.length > 0;
   }
 
   #schedule(): void {
@@ -115,7 +119,7 @@ export class BatchWriter<E extends Error> {
     this.#cancelTimer?.();
     this.#cancelTimer = undefined;
     if (this.#flushing !== undefined || this.#failure !== undefined) return;
-    if (this.#pending.operations.length === 0 && this.#pending.onDurable.length === 0) return;
+    if (!this.#hasPending) return;
     const batch = this.#pending;
     this.#pending = emptyBatch();
     this.#urgent = false;
@@ -153,7 +157,7 @@ export class BatchWriter<E extends Error> {
     // Callbacks may stage operations; these must come after the ones that are pending already.
     for (const listener of batch.onDurable) listener();
     this.#resumeWaiting();
-    if (this.#pending.operations.length > 0 || this.#pending.onDurable.length > 0) this.#schedule();
+    if (this.#hasPending) this.#schedule();
   }
 
   #resumeWaiting(): void {

@@ -86,6 +86,7 @@ export class LogStore {
   readonly #sides: RowSides;
   readonly #durableSides: RowSides;
   readonly #clearing = new Map<number, Promise<void>>();
+  #isClosing = false;
   readonly identity: StoreIdentity;
   /** The batch that recorded this boot. */
   readonly bootBatch: number;
@@ -268,6 +269,7 @@ export class LogStore {
 
   /** Writes the operations and activates the received side in one batch. */
   stageSideSwitch(group: number, operations: readonly Operation[], durable: () => void): void {
+    if (this.#clearing.has(group)) throw new Error('the side to activate is being cleared');
     const side = otherSide(this.#sides.of(group));
     const record = { key: storeKey(KEY_KIND.side, group), payload: encodeSide(side) };
     this.#sides.set(group, side);
@@ -306,9 +308,12 @@ export class LogStore {
     return this.#writer.settle();
   }
 
+  /** Finishes the deletions that have begun; their callers are told of failures. */
   async close(): Promise<void> {
+    this.#isClosing = true;
     try {
       await this.#writer.settle();
+      await Promise.allSettled(this.#clearing.values());
     } finally {
       await this.#store.close();
     }
@@ -327,7 +332,7 @@ export class LogStore {
 
   async #clearInactiveSide(group: number): Promise<void> {
     // Rows staged before the switch are still being written to the side that is now cleared.
-    await new Promise<void>((resolve) => this.#writer.stage([], 'lazy', resolve));
+    await this.#writeLazily([]);
     const side = otherSide(this.#sides.of(group));
     for (const kind of ROW_KINDS) {
       const cursor = this.#store.cursor(prefixRange(onSide(storeKey(kind, group), side)));
@@ -336,12 +341,18 @@ export class LogStore {
           const page = await cursor.next(CLEARED_ROWS);
           if (page.length === 0) break;
           const deleted = page.map(([key]) => ({ key, payload: null }));
-          await new Promise<void>((resolve) => this.#writer.stage(deleted, 'lazy', resolve));
+          await this.#writeLazily(deleted);
         }
       } finally {
         await cursor.close();
       }
     }
+  }
+
+  /** Resolves when the operations are durable. A store that is closing writes them at once. */
+  #writeLazily(operations: readonly Operation[]): Promise<void> {
+    const durable = new Promise<void>((resolve) => this.#writer.stage(operations, 'lazy', resolve));
+    return this.#isClosing ? this.#writer.settle() : durable;
   }
 
   #seekSlots(group: number, options: GroupScanOptions): Promise<KeyValue[]> {
