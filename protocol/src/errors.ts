@@ -113,6 +113,13 @@ export const ERRORS = {
     'These servers take no new accounts.',
     'If you have an account here, sign in; otherwise ask whoever runs the servers.',
   ),
+  AUTH_NOT_ADMIN: entry(
+    403,
+    0,
+    'never',
+    'Only administrators may do this, on a device of their own.',
+    'Ask whoever runs the servers.',
+  ),
   AUTH_SUSPENDED: entry(
     403,
     4403,

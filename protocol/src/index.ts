@@ -212,6 +212,9 @@ export {
   readMeetingCode,
 } from './former-names.ts';
 export {
+  ADMIN_ACCOUNTS_PER_PAGE_MAX,
+  ADMIN_FINDING_BYTES_MAX,
+  ADMIN_FINDINGS_MAX,
   BLOCK_BYTES,
   BLOCK_FRAME_PAYLOAD_BYTES,
   BRANCH_BYTES_MAX,
@@ -345,6 +348,13 @@ export {
   secondBodyShapes,
 } from './records/second-bodies.ts';
 export { CHANNEL_VERSION, LEVEL, WIRE_VERSION } from './version.ts';
+export {
+  type AccountPage,
+  type AdminRequest,
+  findingsShape,
+  nodeFiguresShape,
+  type Overview,
+} from './wire/admin-frames.ts';
 export {
   type ClientFrame,
   type ClientFrameType,

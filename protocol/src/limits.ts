@@ -65,6 +65,10 @@ export const PAIRING_LINK_CHARS_MAX = 512;
 /** URL fragment of an invite link, which has about 270 characters. */
 export const INVITE_LINK_CHARS_MAX = 512;
 export const FIRST_ADMIN_LIFE_MS = 3600 * 1000;
+export const ADMIN_ACCOUNTS_PER_PAGE_MAX = 20;
+/** Problems that the administrators' page shows at once. */
+export const ADMIN_FINDINGS_MAX = 32;
+export const ADMIN_FINDING_BYTES_MAX = 600;
 
 /** How long, after a restore, clients may return lost links while chains accept no new ones. */
 export const GRACE_MAX_MS = 7 * 24 * 3600 * 1000;

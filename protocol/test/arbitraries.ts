@@ -156,6 +156,13 @@ export const clientFrame = fc.oneof(
   frame('meet', { re, code: line(8) }),
   frame('pass', { re, body: upTo(2000, 1) }),
   frame('part', { re }),
+  frame('admin', {
+    re,
+    request: fc.record(
+      { op: fc.constant('suspend'), account: line(16) },
+      { noNullPrototype: true },
+    ),
+  }),
   frame('ping', { re }),
 );
 

@@ -8,6 +8,7 @@ import { type Cluster, type ClusterTiming, freeBytesAt, type NodeError } from '@
 import { LEVEL } from '@rockpool/protocol';
 import { type StunServer, startStunServer } from '@rockpool/stun';
 import type { FastifyInstance } from 'fastify';
+import { Administration } from './admin/administration.ts';
 import { startBackgroundWork } from './background/start-background-work.ts';
 import { DailyBackups } from './backup/daily-backups.ts';
 import type { CommandContext } from './commands/command-context.ts';
@@ -70,6 +71,7 @@ interface Parts {
   readonly commands: CommandContext;
   readonly signaling: Signaling;
   readonly gateway: Gateway;
+  readonly administration: Administration;
   readonly limits: RateLimits;
 }
 
@@ -121,13 +123,18 @@ function compose(
   };
   const committed = (seconds: number) => metrics.committed(seconds);
   const commands = { cluster, view, party, realm: ids.realm, verify, nowMs, committed };
-  const signaling = createSignaling({ cluster, view, metrics, log: app.log, nowMs });
+  const administration = new Administration(commands, app.log);
+  const report = administration.reports.receive;
+  const signaling = createSignaling({ cluster, view, metrics, log: app.log, nowMs, report });
   const { hub, pairings } = signaling;
   const limits = new RateLimits(options.allowances);
   const gateway = new Gateway({
     hub,
     pairings,
-    route: createRoute({ commands, hub, pairings, nodeId: ids.node, relays }, limits),
+    route: createRoute(
+      { commands, hub, pairings, administration, nodeId: ids.node, relays },
+      limits,
+    ),
     log: app.log,
     counters: metrics,
     otherNodes: () => connectedPeers(cluster).map(({ name }) => name),
@@ -151,7 +158,18 @@ function compose(
       };
     },
   });
-  return { options, app, cluster, metrics, view, commands, signaling, gateway, limits };
+  return {
+    options,
+    app,
+    cluster,
+    metrics,
+    view,
+    commands,
+    signaling,
+    gateway,
+    limits,
+    administration,
+  };
 }
 
 async function startServices(parts: Parts, closers: (() => Promise<void>)[]): Promise<RunningNode> {
@@ -218,6 +236,7 @@ async function startServices(parts: Parts, closers: (() => Promise<void>)[]): Pr
   };
   const control = await startControl({ ...parts, config, log: app.log, status });
   closers.push(() => control.close());
+  parts.administration.start(control);
   const readiness = logWhenReady(cluster, app.log);
   closers.push(async () => readiness.stop());
   let stopped: Promise<void> | undefined;

@@ -78,6 +78,7 @@ t.test('[GW-5] the frames that a socket may send depend on what the client has p
   const authority: readonly ClientFrame[] = [
     { type: 'pools', re: 1 },
     { type: 'relays', re: 1 },
+    { type: 'admin', re: 1, request: { op: 'overview' } },
     { type: 'watch', re: 1, pools: [] },
     { type: 'signal', re: 1, pool: POOL, to: id(1), body: id(1) },
     { type: 'meet', re: 1, code: '10000000' },

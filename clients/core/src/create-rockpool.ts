@@ -198,6 +198,10 @@ function longActions(
       laterActions()
         .then(async (later) => succeeded(await later.checkConnection(engine)))
         .catch(unexpected),
+    administer: (request) =>
+      laterActions()
+        .then(({ administer }) => administer(engine.session, request))
+        .catch(unexpected),
     exportPools: () =>
       laterActions()
         .then(async ({ exportPools }) => succeeded(await exportPools(engine)))

@@ -81,6 +81,7 @@ export { loadAccount } from './store/account.ts';
 export type {
   ActionError,
   ActionResult,
+  AdminAnswer,
   Alarm,
   Arrival,
   Capabilities,

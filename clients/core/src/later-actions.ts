@@ -1,5 +1,6 @@
 // Loaded when somebody first needs one of them. All are one part, because with several the bundler would split the first.
 
+export { administer } from './administer.ts';
 export { exportPools } from './archive/export-pools.ts';
 export { importPools } from './archive/import-pools.ts';
 export { checkConnection } from './check-connection.ts';

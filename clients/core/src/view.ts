@@ -2,7 +2,7 @@
 // Unchanged parts keep their object identity, so that a user interface renders only what changed. Names are
 // ready to display; ids are lower-case hex.
 
-import type { ErrorCode } from '@rockpool/protocol';
+import type { AccountPage, AdminRequest, ErrorCode, Overview } from '@rockpool/protocol';
 import type { DeviceKind, LinkingView, Me, NewPasskey, PaperKeyUse } from './account-view.ts';
 import type { ArchivedFile, Export, ImportReport } from './archive-view.ts';
 import type { ClientErrorCode } from './client-errors.ts';
@@ -72,6 +72,8 @@ export interface ServerView {
   readonly isDeviceUnknown?: true;
   /** Whoever runs the servers has suspended this account. Devices that are connected with each other stay so. */
   readonly isSuspended?: true;
+  /** The node that this device last connected to lets it use `administer`. */
+  readonly isAdmin?: true;
   /** Who may create an account, if not everybody with an invite: `admin` (only with a link of the operator) or `everybody`. */
   readonly register?: string;
   /** The cluster's origin, if this device uses a former one. */
@@ -216,6 +218,12 @@ export interface FileOffer {
   readonly isEarlier?: boolean;
 }
 
+/** Has what was asked for; nothing after a change. */
+export interface AdminAnswer {
+  readonly overview?: Overview;
+  readonly page?: AccountPage;
+}
+
 /** The engine's API. Actions never throw; their result has an error with texts for the person. */
 export interface Rockpool {
   view(): ClientView;
@@ -313,6 +321,8 @@ export interface Rockpool {
   renamePool(poolId: Id, name: string): Promise<ActionResult>;
   /** Measures this device's network and connections, which takes some seconds. */
   checkConnection(): Promise<ActionResult<ConnectionReport>>;
+  /** For administrators: reads the state of the cluster or its accounts, or changes an account or the settings. */
+  administer(request: AdminRequest): Promise<ActionResult<AdminAnswer>>;
   /** Adds older entries to the view of a pool, if it has some. */
   showOlder(poolId: Id): void;
   /** Sets the pool on screen. Its entries count as read. */

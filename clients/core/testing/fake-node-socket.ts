@@ -214,6 +214,8 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
         return this.user === undefined
           ? refusal('AUTH_REQUIRED')
           : { type: 'pools', pools: this.#cluster.poolsOf(this.user) };
+      case 'admin':
+        return refusal('AUTH_NOT_ADMIN');
       case 'relays':
         return this.user === undefined
           ? refusal('AUTH_REQUIRED')

@@ -92,6 +92,7 @@ export function fakeRockpool(view: () => ClientView, report?: ConnectionReport |
       if (report === 'busy') return new Promise(() => {});
       return Promise.resolve(report === undefined ? refused : { ok: true, value: report });
     },
+    administer: refuse,
     showOlder: () => {},
     setActivePool: () => {},
     stop: async () => {},

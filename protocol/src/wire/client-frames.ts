@@ -28,6 +28,7 @@ import {
   SIGNAL_BODY_BYTES_MAX,
   WATCHED_POOLS_MAX,
 } from '../limits.ts';
+import { adminRequestShape } from './admin-frames.ts';
 import { storedLinkShape } from './server-frames.ts';
 
 const re = uint(2 ** 32 - 1);
@@ -150,6 +151,8 @@ export const clientFrameShape = union('type', {
   pass: map({ type: oneOf('pass'), re, body: bytesUpTo(PAIRING_BODY_BYTES_MAX, 1) }),
   /** Ends this socket's pairing, or its wait for one. */
   part: map({ type: oneOf('part'), re }),
+  /** Level 2: only for full devices of administrators. */
+  admin: map({ type: oneOf('admin'), re, request: adminRequestShape }),
   ping: map({ type: oneOf('ping'), re }),
 });
 export type ClientFrame = ShapeType<typeof clientFrameShape>;

@@ -31,6 +31,7 @@ import {
   SIGNAL_BODY_BYTES_MAX,
   USER_POOLS_MAX,
 } from '../limits.ts';
+import { accountPageShape, overviewShape } from './admin-frames.ts';
 
 const re = uint(2 ** 32 - 1);
 const chainName = oneOf('user', 'pool');
@@ -91,8 +92,8 @@ export const serverFrameShape = union('type', {
       moved: text(300),
     },
   ),
-  /** Success. For a statement: the chain's new head and the time of the log entry. */
-  ok: map({ type: oneOf('ok'), re }, { head: headShape, time: uint() }),
+  /** Success. For a statement: the chain's new head and the time of the log entry. For `auth` on level 2: whether the device may send `admin`. */
+  ok: map({ type: oneOf('ok'), re }, { head: headShape, time: uint(), admin: oneOf(1) }),
   error: map(
     { type: oneOf('error'), re, code: text(64) },
     { detail: text(200), retryAfterMs: uint() },
@@ -186,6 +187,9 @@ export const serverFrameShape = union('type', {
   nodes: map({ type: oneOf('nodes'), nodes: array(nodeStateShape, 32) }),
   /** This node is shutting down. `to` has the names of other nodes to connect to. */
   drain: map({ type: oneOf('drain'), to: array(text(16), 32) }),
+  /** Level 2: answers to `admin`. */
+  overview: map({ type: oneOf('overview'), re, overview: overviewShape }),
+  accounts: map({ type: oneOf('accounts'), re, page: accountPageShape }),
   pong: map({ type: oneOf('pong'), re }),
 });
 export type ServerFrame = ShapeType<typeof serverFrameShape>;

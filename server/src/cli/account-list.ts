@@ -43,10 +43,10 @@ function endText(accounts: number, suspended: number): string {
   return suspended === 0 ? count : `${count}, ${suspended} suspended`;
 }
 
-function rowOf({ id, devices, pools, createdMs, lastUse, state }: AccountLine): string {
+function rowOf({ id, devices, pools, createdMs, lastUse, state, admin }: AccountLine): string {
   const created = new Date(createdMs).toISOString().slice(0, 10);
-  const note = state === 'active' ? '' : state;
-  return row([id, `${devices}`, `${pools}`, created, lastUse, note]);
+  const notes = [...(admin ? ['administrator'] : []), ...(state === 'active' ? [] : [state])];
+  return row([id, `${devices}`, `${pools}`, created, lastUse, ...notes]);
 }
 
 function row(cells: readonly string[]): string {

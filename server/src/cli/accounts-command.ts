@@ -9,11 +9,12 @@ import {
 } from '@rockpool/cli';
 import { USER_DEVICES_MAX, USER_POOLS_MAX } from '@rockpool/protocol';
 import {
+  askAccountChange,
   askAccountSettings,
   askAccountSettingsChange,
-  askSuspension,
   ControlError,
 } from '../control/control-client.ts';
+import type { AccountChange } from '../control/control-messages.ts';
 import { REGISTRATIONS } from '../directory/account-rows.ts';
 import { printAccounts, settingsText } from './account-list.ts';
 import { runningNodeDirectory } from './data-directory.ts';
@@ -25,7 +26,7 @@ export const accountsCommand: Subcommand = {
   summary: 'lists accounts, suspends and resumes them, and sets who may create one',
   usage: [
     'rockpool accounts [--json]',
-    'rockpool accounts suspend|resume ID…',
+    'rockpool accounts suspend|resume|promote|demote ID…',
     'rockpool accounts settings [--register WHO] [--devices N] [--pools N] [--json]',
     '',
     'Servers know no names: people find the id of their account under "Your devices".',
@@ -33,6 +34,8 @@ export const accountsCommand: Subcommand = {
     '  suspend         no node lets the devices of the account in. What is on them stays, and conversations that are open',
     '                  between devices go on',
     '  resume          lets them in again',
+    '  promote         makes it an administrator, who sees nodes and accounts in the web client, suspends, and changes settings',
+    '  demote          ends that',
     '  settings        shows who may create an account and how much each may have, or changes it for the whole cluster',
     '  --register WHO  admin: only with a link of rockpool invite; invited: also with an invite to a pool; everybody',
     `  --devices N     devices that each account may have, at most ${USER_DEVICES_MAX}; more than that stay signed in`,
@@ -62,6 +65,8 @@ export const accountsCommand: Subcommand = {
           return await printAccounts(await data(), terminal, json);
         case 'suspend':
         case 'resume':
+        case 'promote':
+        case 'demote':
           return await changeAccounts({ op: word, ids, data, terminal });
         case 'settings': {
           if (ids.length > 0) throw new UsageError(`settings does not take "${ids[0]}"`);
@@ -73,7 +78,7 @@ export const accountsCommand: Subcommand = {
         }
         default:
           throw new UsageError(
-            'rockpool accounts takes suspend, resume, settings, or none of them',
+            'rockpool accounts takes suspend, resume, promote, demote, settings, or none of them',
           );
       }
     } catch (error) {
@@ -98,8 +103,15 @@ function checkCount(option: string, text: string, max: number): void {
   throw new UsageError(`${option} takes a number from 1 to ${max}, not "${text}"`);
 }
 
+const CHANGED: Readonly<Record<AccountChange, string>> = {
+  suspend: 'is suspended: no node lets its devices in',
+  resume: 'may connect again; its devices do so by themselves',
+  promote: 'is an administrator; after a reload its page has "Administration"',
+  demote: 'is no administrator',
+};
+
 interface AccountsChange {
-  readonly op: 'suspend' | 'resume';
+  readonly op: AccountChange;
   readonly ids: readonly string[];
   readonly data: () => Promise<string>;
   readonly terminal: Terminal;
@@ -116,12 +128,8 @@ async function changeAccounts({ op, ids, data, terminal }: AccountsChange): Prom
   let code = 0;
   for (const account of typed) {
     try {
-      await askSuspension(dataDir, op, account);
-      terminal.out(
-        op === 'suspend'
-          ? `Account ${account} is suspended: no node lets its devices in.`
-          : `Account ${account} may connect again; its devices do so by themselves.`,
-      );
+      await askAccountChange(dataDir, op, account);
+      terminal.out(`Account ${account} ${CHANGED[op]}.`);
     } catch (error) {
       if (!(error instanceof ControlError)) throw error;
       terminal.error(error.message);

@@ -12,6 +12,8 @@ export const inviteCommand: Subcommand = {
   usage: [
     'rockpool invite --first-admin [--data DIR] [--print]',
     '',
+    'Once there is an administrator, a link makes an ordinary account: see rockpool accounts promote.',
+    '',
     '  --data DIR  the data directory of a running node (else ROCKPOOL_DATA)',
     '  --print     prints the link even if the output is not a terminal (it is a secret)',
   ].join('\n'),

@@ -5,6 +5,7 @@ import { type Cluster, ClusterError } from '@rockpool/cluster';
 import {
   type Bytes,
   equalBytes,
+  equalRefs,
   findFormerMember,
   isDeviceActive,
   type PoolState,
@@ -57,6 +58,8 @@ export class DirectoryView {
   readonly #nowMs: () => number;
   readonly #members = new Map<string, Promise<Members | undefined>>();
   #claimed = false;
+  /** Cached, because each `auth` needs them. */
+  #admins: Promise<readonly Ref[]> | undefined;
   /** Cached, because each hello frame needs them. */
   #graces: ReturnType<typeof gracesOf> | undefined;
   #accountSettings: Promise<AccountSettings> | undefined;
@@ -182,6 +185,23 @@ export class DirectoryView {
     return firstAdmin(this.#cluster);
   }
 
+  async isAdmin(user: Ref): Promise<boolean> {
+    return (await admins(this.#cluster)).some((admin) => equalRefs(admin, user));
+  }
+
+  /** Needs no read, but must not grant anything: the event that clears the cache comes a moment after the change. */
+  async wasAdminLately(user: Ref): Promise<boolean> {
+    this.#admins ??= admins(this.#cluster).catch((error: unknown) => {
+      this.#admins = undefined;
+      throw error;
+    });
+    return (await this.#admins).some((admin) => equalRefs(admin, user));
+  }
+
+  adminsChanged(): void {
+    this.#admins = undefined;
+  }
+
   /** True until there is an administrator. */
   async unclaimed(): Promise<boolean> {
     this.#claimed ||= (await admins(this.#cluster)).length > 0;
@@ -211,6 +231,7 @@ export class DirectoryView {
     this.#members.clear();
     this.graceChanged();
     this.accountSettingsChanged();
+    this.adminsChanged();
   }
 
   /** The pool's chain has changed: drops its cached members. */

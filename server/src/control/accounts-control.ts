@@ -1,4 +1,4 @@
-// Handles the operator's requests about accounts: to list, suspend and resume them, and to set who may create one.
+// Handles the operator's requests about accounts: to list, suspend and promote them, and to set who may create one.
 
 import { ClusterError, META } from '@rockpool/cluster';
 import {
@@ -17,6 +17,7 @@ import { prefixOf, userStateKey } from '../directory/keys.ts';
 import { accountSettings, genesisTimeMs } from '../directory/queries.ts';
 import { handleRow } from '../directory/rows.ts';
 import type {
+  AccountChange,
   AccountLine,
   AccountsEnd,
   ControlAnswer,
@@ -26,7 +27,7 @@ import type {
 
 type AccountsRequest = Extract<
   ControlRequest,
-  { op: 'accounts' | 'suspend' | 'resume' | 'account-settings' | 'set-account-settings' }
+  { op: 'accounts' | AccountChange | 'account-settings' | 'set-account-settings' }
 >;
 
 const ACCOUNTS_PER_PAGE = 256;
@@ -45,7 +46,9 @@ export async function handleAccountsRequest(
         return tooEarly(context) ?? (await changeSettings(context, request));
       case 'suspend':
       case 'resume':
-        return tooEarly(context) ?? (await suspend(context, request));
+      case 'promote':
+      case 'demote':
+        return tooEarly(context) ?? (await changeAccount(context, request));
     }
   } catch (error) {
     if (!(error instanceof ClusterError)) throw error;
@@ -86,7 +89,7 @@ async function* accountPages({ cluster }: CommandContext): AsyncGenerator<readon
 }
 
 /** Undefined if the account was dropped meanwhile. */
-async function accountLine(
+export async function accountLine(
   { cluster, view, nowMs }: CommandContext,
   user: Ref,
 ): Promise<AccountLine | undefined> {
@@ -106,6 +109,7 @@ async function accountLine(
     createdMs,
     lastUse: new Date(lastUseMs).toISOString().slice(0, 10),
     state: isClosed(state) ? 'closed' : suspendedMs === undefined ? 'active' : 'suspended',
+    admin: await view.isAdmin(user),
   };
 }
 
@@ -114,9 +118,9 @@ function isClosed({ credentials }: UserState): boolean {
   return credentials.length === 0;
 }
 
-async function suspend(
+async function changeAccount(
   context: CommandContext,
-  { op, account }: Extract<AccountsRequest, { op: 'suspend' | 'resume' }>,
+  { op, account }: Extract<AccountsRequest, { op: AccountChange }>,
 ): Promise<ControlAnswer> {
   const user = await findAccount(context, account);
   if (user === undefined) {
@@ -124,12 +128,19 @@ async function suspend(
     return { ok: false, code: 'CHAIN_UNKNOWN', detail };
   }
   const suspended = op === 'suspend' ? 1 : 0;
-  const done = await submitCommand(context, user[0], { kind: 'suspendAccount', user, suspended });
+  const admin = op === 'promote' ? 1 : 0;
+  const done =
+    op === 'promote' || op === 'demote'
+      ? await submitCommand(context, META, { kind: 'setAdmin', user, admin })
+      : await submitCommand(context, user[0], { kind: 'suspendAccount', user, suspended });
   return done.ok ? { ok: true, value: {} } : { ok: false, code: done.code, detail: done.detail };
 }
 
 /** `account`: as accountId() makes it. */
-async function findAccount({ cluster }: CommandContext, account: string): Promise<Ref | undefined> {
+export async function findAccount(
+  { cluster }: CommandContext,
+  account: string,
+): Promise<Ref | undefined> {
   const bytes = fromHex(account);
   if (bytes === undefined) return undefined;
   const slot = slotOf(bytes);
@@ -158,7 +169,10 @@ async function changeSettings(
   };
   const command = { kind: 'setAccountSettings', ...changes } as const;
   const isValid =
-    (register === '' || known !== undefined) && decodeCommand(encodeCommand(command)).ok;
+    (register === '' || known !== undefined) &&
+    changes.devices !== 0 &&
+    changes.pools !== 0 &&
+    decodeCommand(encodeCommand(command)).ok;
   if (!isValid)
     return { ok: false, code: 'CHAIN_MALFORMED', detail: 'a setting has no such value' };
   const done = await submitCommand(context, META, command);

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import type { AccountSettings } from '../directory/account-rows.ts';
 import { operatorMessage } from '../operator-errors.ts';
 import {
+  type AccountChange,
   type BranchesAnswer,
   CONTROL_LINE_BYTES_MAX,
   CONTROL_SOCKET,
@@ -90,9 +91,9 @@ export async function askUpgradeChange(
 }
 
 /** Suspends or resumes the account with this id. Rejects with ControlError. */
-export async function askSuspension(
+export async function askAccountChange(
   dataDir: string,
-  op: 'suspend' | 'resume',
+  op: AccountChange,
   account: string,
 ): Promise<void> {
   await ask(dataDir, { op, account });

@@ -9,13 +9,15 @@ export const CONTROL_LINE_BYTES_MAX = 64 * 1024;
 const OPERATOR_CHARS_MAX = 64;
 export const CONTROL_SOCKET = 'control.sock';
 
+export type AccountChange = 'suspend' | 'resume' | 'promote' | 'demote';
+
 export type ControlRequest =
   | { readonly op: 'status' | 'facts' | 'invite-first-admin' | 'backup' }
   | { readonly op: 'end-grace' | 'branches' }
   | { readonly op: 'finish-upgrade' | 'hold-upgrade' }
   | { readonly op: 'accounts' | 'account-settings' }
   /** The account's id. */
-  | { readonly op: 'suspend' | 'resume'; readonly account: string }
+  | { readonly op: AccountChange; readonly account: string }
   /** An empty text changes nothing. */
   | {
       readonly op: 'set-account-settings';
@@ -58,6 +60,8 @@ const FIELDS = {
   'account-settings': [],
   suspend: ['account'],
   resume: ['account'],
+  promote: ['account'],
+  demote: ['account'],
   'set-account-settings': ['register', 'devices', 'pools'],
   'take-branch': ['tip'],
   token: ['address'],
@@ -139,6 +143,7 @@ export interface AccountLine {
   /** The day (UTC) on which a device of the account was last connected, or changed the account. */
   readonly lastUse: string;
   readonly state: 'active' | 'suspended' | 'closed';
+  readonly admin: boolean;
 }
 
 /** The last line after those of the accounts. Without it the list is incomplete. */

@@ -18,7 +18,7 @@ import type {
   NodeFacts,
   NodeStatus,
 } from './control-messages.ts';
-import { type ControlServer, startControlServer } from './control-server.ts';
+import { type ControlHandler, type ControlServer, startControlServer } from './control-server.ts';
 import { handleGraceRequest } from './grace-control.ts';
 import { changeMembers } from './member-changes.ts';
 import { changeUpgrade } from './upgrade-control.ts';
@@ -31,7 +31,13 @@ export interface ControlledNode {
   status(): Promise<NodeStatus>;
 }
 
-export function startControl(node: ControlledNode): Promise<ControlServer> {
+/** What the administrators' page shares with the socket. */
+export interface Control {
+  readonly facts: () => Promise<NodeFacts>;
+  readonly act: ControlHandler['handle'];
+}
+
+export async function startControl(node: ControlledNode): Promise<ControlServer & Control> {
   const { config, cluster, commands } = node;
   const { dataDir } = config;
   const handle = async (request: ControlRequest): Promise<ControlAnswer | ControlStream> => {
@@ -47,6 +53,8 @@ export function startControl(node: ControlledNode): Promise<ControlServer> {
       case 'accounts':
       case 'suspend':
       case 'resume':
+      case 'promote':
+      case 'demote':
       case 'account-settings':
       case 'set-account-settings':
         return handleAccountsRequest(commands, request);
@@ -67,7 +75,8 @@ export function startControl(node: ControlledNode): Promise<ControlServer> {
     node.log.error({ err: error, request: op }, 'a command of an operator failed');
   };
   const audited = auditActs(dataDir, cluster.identity.name, handle);
-  return startControlServer(dataDir, { handle: audited, failed });
+  const server = await startControlServer(dataDir, { handle: audited, failed });
+  return { ...server, act: audited, facts: () => nodeFacts(node) };
 }
 
 async function nodeFacts({ config, commands, status }: ControlledNode): Promise<NodeFacts> {

@@ -75,6 +75,6 @@ function writeAccount(id: Bytes, account: AccountRow, events: readonly Bytes[]):
   return { reply: { ok: true }, writes, events };
 }
 
-function tooEarly(ruleVersion: number): Outcome {
+export function tooEarly(ruleVersion: number): Outcome {
   return refusedAs('CHAIN_LEVEL', `the cluster has level ${ruleVersion}`);
 }

@@ -1,4 +1,4 @@
-// Commands of the meta group: the operator's first-admin link, and who used it. Only the hash of the link's token is stored.
+// Commands of the meta group: the operator's first-admin link, and the administrators. Only the hash of the link's token is stored.
 
 import {
   accept,
@@ -6,11 +6,13 @@ import {
   equalBytes,
   equalRefs,
   FIRST_ADMIN_LIFE_MS,
+  type Ref,
 } from '@rockpool/protocol';
+import { ACCOUNTS_LEVEL, tooEarly } from './apply-account.ts';
 import type { CommandOf } from './commands.ts';
 import { encodeEvent } from './events.ts';
 import { ADMINS_KEY, FIRST_ADMIN_KEY } from './keys.ts';
-import { done, type Handler, refusedAs } from './outcome.ts';
+import { done, type Handler, type Rows, refusedAs } from './outcome.ts';
 import { META_SLOT } from './ports.ts';
 import { ADMINS_MAX, adminsRow, firstAdminRow } from './rows.ts';
 
@@ -37,7 +39,7 @@ export const setFirstAdmin: Handler<CommandOf<'setFirstAdmin'>> = {
 export const claimAdmin: Handler<CommandOf<'claimAdmin'>> = {
   slotOf: () => accept(META_SLOT),
   reads: () => [FIRST_ADMIN_KEY, ADMINS_KEY],
-  apply(rows, { tokenHash, user }, { entryTimeMs }) {
+  apply(rows, { tokenHash, user }, { entryTimeMs, ruleVersion }) {
     const row = rows(FIRST_ADMIN_KEY);
     const link = row && firstAdminRow.decode(row);
     if (link === undefined || !equalBytes(link.tokenHash, tokenHash)) {
@@ -49,17 +51,47 @@ export const claimAdmin: Handler<CommandOf<'claimAdmin'>> = {
         : refusedAs('AUTH_ADMISSION', 'the link was already used');
     }
     if (entryTimeMs >= link.expiry) return refusedAs('AUTH_ADMISSION', 'the link has expired');
-    const adminsBefore = rows(ADMINS_KEY);
-    const users = adminsBefore === undefined ? [] : adminsRow.decode(adminsBefore).users;
-    if (users.length >= ADMINS_MAX) return refusedAs('CHAIN_QUOTA', 'too many administrators');
+    const users = adminsIn(rows);
     const { expiry } = link;
+    const used = {
+      key: FIRST_ADMIN_KEY,
+      value: firstAdminRow.encode({ tokenHash, expiry, claimed: user }),
+    };
+    // Operators also admit ordinary people by such links, who must not get power over other accounts.
+    if (ruleVersion >= ACCOUNTS_LEVEL && users.length > 0) return { ...done(), writes: [used] };
+    if (users.length >= ADMINS_MAX) return refusedAs('CHAIN_QUOTA', 'too many administrators');
     return {
       reply: { ok: true },
-      writes: [
-        { key: FIRST_ADMIN_KEY, value: firstAdminRow.encode({ tokenHash, expiry, claimed: user }) },
-        { key: ADMINS_KEY, value: adminsRow.encode({ users: [...users, user] }) },
-      ],
+      writes: [used, { key: ADMINS_KEY, value: adminsRow.encode({ users: [...users, user] }) }],
       events: [encodeEvent({ event: 'adminClaimed', user })],
     };
   },
 };
+
+export const setAdmin: Handler<CommandOf<'setAdmin'>> = {
+  slotOf: () => accept(META_SLOT),
+  reads: () => [ADMINS_KEY],
+  apply(rows, { user, admin }, { ruleVersion }) {
+    if (ruleVersion < ACCOUNTS_LEVEL) return tooEarly(ruleVersion);
+    const others = adminsIn(rows).filter((other) => !equalRefs(other, user));
+    const users = admin === 1 ? [...others, user] : others;
+    if (users.length > ADMINS_MAX) return refusedAs('CHAIN_QUOTA', 'too many administrators');
+    // Clients take a cluster without one for new, and offer no sign-in.
+    if (users.length === 0) {
+      return refusedAs(
+        'CHAIN_AUTHORITY',
+        'this is the last administrator; promote another account first',
+      );
+    }
+    return {
+      reply: { ok: true },
+      writes: [{ key: ADMINS_KEY, value: adminsRow.encode({ users }) }],
+      events: [encodeEvent({ event: 'adminsChanged' })],
+    };
+  },
+};
+
+function adminsIn(rows: Rows): readonly Ref[] {
+  const row = rows(ADMINS_KEY);
+  return row === undefined ? [] : adminsRow.decode(row).users;
+}

@@ -117,6 +117,8 @@ export const commandShape = union('kind', {
   }),
   /** Sent to META: changes the settings that it names. */
   setAccountSettings: map({ v, kind: oneOf('setAccountSettings') }, accountSettingsFields),
+  /** Sent to META: the operator makes the user an administrator (1), or ends that (0). */
+  setAdmin: map({ v, kind: oneOf('setAdmin'), user: refShape, admin: oneOf(0, 1) }),
   /** Sent to META: creates or replaces the operator's one-time link. The token itself is never in the log. */
   setFirstAdmin: map({ v, kind: oneOf('setFirstAdmin'), tokenHash: bytes(32), expiry: uint() }),
   /** Sent to META: this user uses the link. */

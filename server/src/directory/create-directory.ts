@@ -3,7 +3,7 @@
 
 import { LEVEL, type Result } from '@rockpool/protocol';
 import { setAccountSettings, suspendAccount, useAccount } from './apply-account.ts';
-import { claimAdmin, setFirstAdmin } from './apply-admin.ts';
+import { claimAdmin, setAdmin, setFirstAdmin } from './apply-admin.ts';
 import { collectPoolLinks, collectUserLinks } from './apply-collect.ts';
 import { beginGrace, endGrace, openGrace } from './apply-grace.ts';
 import { memberJoined, memberLeft } from './apply-membership.ts';
@@ -58,6 +58,7 @@ const HANDLERS: Handlers = {
   setAccountSettings,
   setFirstAdmin,
   claimAdmin,
+  setAdmin,
 };
 
 export function createDirectory(options: DirectoryOptions): StateMachine {

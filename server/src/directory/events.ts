@@ -47,6 +47,7 @@ const eventShape = union('event', {
   outboxAdded: map({ v, event: oneOf('outboxAdded'), id: bytes(32) }),
   /** The grace period of this group was opened, started or ended early. */
   graceChanged: map({ v, event: oneOf('graceChanged') }),
+  adminsChanged: map({ v, event: oneOf('adminsChanged') }),
   /** The first-admin link was used. */
   adminClaimed: map({ v, event: oneOf('adminClaimed'), user: refShape }),
 });

@@ -32,7 +32,6 @@ import { codec, type RowCodec } from './row-codec.ts';
 
 const v = oneOf(1);
 
-/** Administrators who used a first-admin link. */
 export const ADMINS_MAX = 64;
 
 const userPoolsShape = map({ v, pools: array(refShape, USER_POOLS_MAX) });

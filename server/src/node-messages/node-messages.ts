@@ -8,7 +8,9 @@ import {
   bytesUpTo,
   decodeCbor,
   encodeCbor,
+  findingsShape,
   map,
+  nodeFiguresShape,
   oneOf,
   PAIRING_BODY_BYTES_MAX,
   PAIRING_CODE_CHARS,
@@ -81,6 +83,20 @@ const nodeMessageShape = union('type', {
   }),
   /** The sender's device has left the pairing. */
   part: map({ v, type: oneOf('part'), id: bytes(16) }),
+  /** Level 2: asks for a report, for the administrators' page. */
+  askReport: map({ v, type: oneOf('askReport'), id: bytes(16) }),
+  /** `away`: peers that the sender does not reach. `committed` and `applied` are sums of the indexes of all groups. */
+  report: map({
+    v,
+    type: oneOf('report'),
+    id: bytes(16),
+    ready: oneOf(0, 1),
+    away: uint(),
+    committed: uint(),
+    applied: uint(),
+    figures: nodeFiguresShape,
+    findings: findingsShape,
+  }),
 });
 export type NodeMessage = ShapeType<typeof nodeMessageShape>;
 /** What a node sends about the devices that are connected to it. */
@@ -88,6 +104,7 @@ export type PresenceUpdate = Extract<NodeMessage, { type: 'reset' | 'delta' | 'l
 export type PresenceMessage = PresenceUpdate | Extract<NodeMessage, { type: 'ask' }>;
 export type SignalMessage = Extract<NodeMessage, { type: 'signal' }>;
 export type PairingMessage = Extract<NodeMessage, { type: 'meet' | 'met' | 'pass' | 'part' }>;
+export type ReportMessage = Extract<NodeMessage, { type: 'askReport' | 'report' }>;
 export type OnlineEntry = ShapeType<typeof onlineEntry>;
 export type ChangeEntry = ShapeType<typeof changeEntry>;
 

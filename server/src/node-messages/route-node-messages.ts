@@ -5,6 +5,7 @@ import {
   decodeNodeMessage,
   type PairingMessage,
   type PresenceMessage,
+  type ReportMessage,
   type SignalMessage,
 } from './node-messages.ts';
 
@@ -13,6 +14,7 @@ export interface NodeMessageHandlers {
   presence(node: string, message: PresenceMessage): void;
   signal(node: string, message: SignalMessage): void;
   pairing(node: string, message: PairingMessage): void;
+  report(node: string, message: ReportMessage): void;
   /** The message could not be decoded. */
   refused(node: string, code: string): void;
 }
@@ -32,6 +34,9 @@ export function routeNodeMessages(
         return handlers.presence(node, message);
       case 'signal':
         return handlers.signal(node, message);
+      case 'askReport':
+      case 'report':
+        return handlers.report(node, message);
       case 'meet':
       case 'met':
       case 'pass':

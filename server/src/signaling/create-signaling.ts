@@ -5,7 +5,10 @@ import { randomBytes } from 'node:crypto';
 import type { Cluster, ClusterEvent, PeerState } from '@rockpool/cluster';
 import type { DirectoryView } from '../commands/directory-view.ts';
 import { type DirectoryEvent, decodeEvent } from '../directory/events.ts';
-import { routeNodeMessages } from '../node-messages/route-node-messages.ts';
+import {
+  type NodeMessageHandlers,
+  routeNodeMessages,
+} from '../node-messages/route-node-messages.ts';
 import { bytesOf, connectedPeers, nodeStates } from '../node-states.ts';
 import { Pairings } from '../pairing/pairings.ts';
 import { PresenceExchange } from './presence-exchange.ts';
@@ -22,6 +25,7 @@ export interface SignalingOptions {
     warn(fields: object, message: string): void;
     error(fields: object, message: string): void;
   };
+  readonly report: NodeMessageHandlers['report'];
   /** Wall clock in milliseconds. */
   readonly nowMs: () => number;
 }
@@ -61,6 +65,7 @@ export function createSignaling(options: SignalingOptions): Signaling {
     presence: (node, message) => exchange.receive(node, message),
     signal: (_node, message) => void hub.deliver(message),
     pairing: (node, message) => pairings.receive(node, message),
+    report: options.report,
     refused: (node, code) => {
       metrics.refused(code);
       log.warn({ node, code }, 'refused an invalid message from another node');
@@ -143,8 +148,10 @@ async function notifyHub(
     }
     case 'graceChanged':
       return view.graceChanged();
-    case 'outboxAdded':
     case 'adminClaimed':
+    case 'adminsChanged':
+      return view.adminsChanged();
+    case 'outboxAdded':
       return;
   }
 }

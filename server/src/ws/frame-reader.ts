@@ -16,7 +16,7 @@ import {
 } from '@rockpool/protocol';
 
 /** Frames that came with level 2. On other sockets they are as unknown as to a released node. */
-const LEVEL_2_FRAMES: ReadonlySet<string> = new Set<ClientFrame['type']>(['recover']);
+const LEVEL_2_FRAMES: ReadonlySet<string> = new Set<ClientFrame['type']>(['recover', 'admin']);
 
 /** Fields that this node does not know are ignored on sockets of level 2 and higher. Never throws. */
 export function readClientFrame(message: Bytes, level: number): Result<ClientFrame> {

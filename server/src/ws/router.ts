@@ -1,6 +1,7 @@
 // Checks the rate limits of each client frame and calls its handler.
 
 import { type ClientFrame, type Result, toHex } from '@rockpool/protocol';
+import { isChange } from '../admin/administration.ts';
 import type { RateLimitName, RateLimits } from '../limits/rate-limits.ts';
 import {
   handleAuth,
@@ -53,6 +54,8 @@ function costsOf(session: Session, frame: ClientFrame): readonly Cost[] {
     case 'fetch':
       // A linearizable read needs a majority of the nodes, like a statement.
       return [[frame.fresh === 1 ? 'statements' : 'reads', device]];
+    case 'admin':
+      return [[isChange(frame.request) ? 'statements' : 'reads', device]];
     case 'pools':
     case 'relays':
     case 'watch':
@@ -98,6 +101,8 @@ function handle(
       return handleFetch(context, session, frame);
     case 'pools':
       return handlePools(context, session);
+    case 'admin':
+      return context.administration.answer(session.state.device, frame.request);
     case 'relays':
       return { type: 'relays', ...context.relays() };
     case 'watch':

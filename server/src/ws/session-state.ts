@@ -51,6 +51,7 @@ export function refusalFor(state: SessionState, frame: ClientFrame): ErrorCode |
     case 'watch':
     case 'signal':
     case 'meet':
+    case 'admin':
       return state.device === undefined ? 'AUTH_REQUIRED' : undefined;
   }
 }

@@ -34,7 +34,10 @@ t.test('an operator lists, suspends and resumes accounts', async (t) => {
   const today = new Date().toISOString().slice(0, 10);
   const listed = await accounts();
   t.equal(listed.code, 0);
-  t.match(listed.out.split('\n')[1], new RegExp(`^${id}  1 +[01] +${today}  ${today}$`));
+  t.match(
+    listed.out.split('\n')[1],
+    new RegExp(`^${id}  1 +[01] +${today}  ${today}  administrator$`),
+  );
   t.equal(listed.errors, '1 account');
 
   const other = await cluster.client('2', ORIGIN, LEVEL_2);

@@ -104,6 +104,7 @@ export class HubNetwork {
       presence: (node, message) => exchange.receive(node, message),
       signal: (_node, message) => void hub.deliver(message),
       pairing: () => {},
+      report: () => {},
       refused: (_node, code) => void this.refused.push(code),
     });
     const directory: HubDirectory = {

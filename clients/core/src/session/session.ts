@@ -66,6 +66,7 @@ export class Session {
   readonly #serverClock: ServerClock;
   #connection: NodeConnection | undefined;
   #isAuthenticated = false;
+  #isAdmin = false;
   #nodes: NodeStatuses = [];
   #lastNodeList: readonly NodeState[] = [];
   /** Node whose socket broke. Reported as stopped once another node responds: our network may be the cause. */
@@ -108,6 +109,7 @@ export class Session {
       ...helloView(this.#lastHello, this.nowMs()),
       ...(aheadMs === 0 ? {} : { clockAheadMs: aheadMs }),
       ...(this.#refused === undefined ? {} : REFUSED_VIEWS[this.#refused]),
+      ...(this.#isAdmin && !this.#refused && { isAdmin: true as const }),
     };
     if (hello === undefined || (this.#host.device() !== undefined && !this.#isAuthenticated)) {
       return { ...base, status: this.#attempt >= SILENT_ATTEMPTS_MAX ? 'offline' : 'connecting' };
@@ -284,6 +286,7 @@ export class Session {
       return false;
     }
     this.#isAuthenticated = true;
+    this.#isAdmin = answer.value.type === 'ok' && answer.value.admin === 1;
     this.#refused = undefined;
     this.#attempt = 0;
     this.#isTroubleShown = false;

@@ -43,7 +43,9 @@ export async function handleAuth(
       session.end('AUTH_DEVICE_UNKNOWN');
     } else if (await context.commands.view.isSuspended(user)) session.end('AUTH_SUSPENDED');
   }
-  return { type: 'ok' };
+  const mayBeAdmin = session.level >= 2 && (await context.commands.view.wasAdminLately(frame.user));
+  const isAdmin = mayBeAdmin && (await context.administration.allows(authenticated.value));
+  return isAdmin ? { type: 'ok', admin: 1 } : { type: 'ok' };
 }
 
 async function authenticate(

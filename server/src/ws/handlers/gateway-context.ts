@@ -1,5 +1,6 @@
 // The parts of the node that frame handlers use.
 
+import type { Administration } from '../../admin/administration.ts';
 import type { CommandContext } from '../../commands/command-context.ts';
 import type { Pairings } from '../../pairing/pairings.ts';
 import type { SignalingHub } from '../../signaling/signaling-hub.ts';
@@ -9,6 +10,7 @@ export interface GatewayContext {
   readonly commands: CommandContext;
   readonly hub: SignalingHub;
   readonly pairings: Pairings;
+  readonly administration: Administration;
   readonly nodeId: Uint8Array;
   /** TURN servers and new credentials for them. */
   readonly relays: () => RelayAccess;

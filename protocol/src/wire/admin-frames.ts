@@ -1,0 +1,81 @@
+// What administrators ask a node, and what they are told. Level 2.
+
+import { array, map, oneOf, type ShapeType, text, uint, union } from '../encoding/shape.ts';
+import {
+  ADMIN_ACCOUNTS_PER_PAGE_MAX,
+  ADMIN_FINDING_BYTES_MAX,
+  ADMIN_FINDINGS_MAX,
+  USER_DEVICES_MAX,
+  USER_POOLS_MAX,
+} from '../limits.ts';
+
+const bit = oneOf(0, 1);
+/** As accountId() makes it. */
+const account = text(16);
+const settings = {
+  register: oneOf('admin', 'invited', 'everybody'),
+  devices: uint(USER_DEVICES_MAX),
+  pools: uint(USER_POOLS_MAX),
+};
+
+export const adminRequestShape = union('op', {
+  overview: map({ op: oneOf('overview') }),
+  /** The accounts whose id begins with `prefix`, from the id `from` on. */
+  accounts: map({ op: oneOf('accounts'), prefix: account }, { from: account }),
+  suspend: map({ op: oneOf('suspend'), account }),
+  resume: map({ op: oneOf('resume'), account }),
+  /** Changes the settings that it names. */
+  settings: map({ op: oneOf('settings') }, settings),
+});
+export type AdminRequest = ShapeType<typeof adminRequestShape>;
+
+const words = text(ADMIN_FINDING_BYTES_MAX);
+/** fair: everything works, and could be safer. They name no secret, account or pool. */
+export const findingsShape = array(
+  map({ tone: oneOf('fair', 'bad'), words, remedy: words }),
+  ADMIN_FINDINGS_MAX,
+);
+
+/** What only a node itself knows. `backupMs`: time of its newest backup, 0 if none; missing if it makes none. */
+export const nodeFiguresShape = map({ version: text(64), sockets: uint() }, { backupMs: uint() });
+
+const nodeShape = map(
+  {
+    name: text(16),
+    /** silent: connected, but it sent no figures in time. older: its version cannot send any. */
+    state: oneOf('ready', 'waiting', 'away', 'silent', 'older'),
+    /** Groups that it leads. */
+    leads: uint(),
+  },
+  /** `lag`: committed entries that it has not applied. */
+  { figures: nodeFiguresShape, lag: uint() },
+);
+
+export const overviewShape = map({
+  time: uint(),
+  level: uint(),
+  groups: uint(),
+  nodes: array(nodeShape, 32),
+  /** The most urgent one first. */
+  findings: findingsShape,
+  settings: map(settings),
+});
+export type Overview = ShapeType<typeof overviewShape>;
+
+const accountShape = map({
+  id: account,
+  devices: uint(),
+  pools: uint(),
+  createdMs: uint(),
+  /** A day: 2026-12-24. */
+  lastUse: text(10),
+  state: oneOf('active', 'suspended', 'closed'),
+  admin: bit,
+});
+
+/** `next`: the first id of the next page. */
+export const accountPageShape = map(
+  { accounts: array(accountShape, ADMIN_ACCOUNTS_PER_PAGE_MAX) },
+  { next: account },
+);
+export type AccountPage = ShapeType<typeof accountPageShape>;

@@ -1,0 +1,43 @@
+// One page of accounts, in the order of their ids. That is the order of their rows, so no page reads those before it.
+
+import {
+  type AccountPage,
+  ADMIN_ACCOUNTS_PER_PAGE_MAX,
+  type AdminRequest,
+  accountId,
+  fromHex,
+  type Ref,
+  slotOf,
+} from '@rockpool/protocol';
+import type { CommandContext } from '../commands/command-context.ts';
+import { accountLine } from '../control/accounts-control.ts';
+import { prefixOf, userStateKey } from '../directory/keys.ts';
+
+const ID_CHARS = 16;
+
+export async function accountPage(
+  context: CommandContext,
+  { prefix, from = prefix }: Extract<AdminRequest, { op: 'accounts' }>,
+): Promise<AccountPage> {
+  const { cluster } = context;
+  const first = fromHex(from.padEnd(ID_CHARS, '0'));
+  if (first === undefined) return { accounts: [] };
+  const scan = {
+    prefix: prefixOf('userState'),
+    // The beginning of a key comes before the key.
+    after: { slot: slotOf(first), key: userStateKey(first.subarray(2)) },
+    limit: ADMIN_ACCOUNTS_PER_PAGE_MAX + 1,
+  };
+  const rows = await Promise.all(cluster.groups.map((group) => cluster.scanGroup(group, scan)));
+  const users = rows
+    .flat()
+    .map(({ slot, key }): Ref => [slot, key.slice(scan.prefix.length)])
+    .filter((user) => accountId(user).startsWith(prefix))
+    .sort(([one], [other]) => one - other);
+  const [next] = users.splice(ADMIN_ACCOUNTS_PER_PAGE_MAX);
+  const lines = await Promise.all(users.map((user) => accountLine(context, user)));
+  return {
+    accounts: lines.flatMap((line) => (line ? [{ ...line, admin: line.admin ? 1 : 0 }] : [])),
+    ...(next === undefined ? {} : { next: accountId(next) }),
+  };
+}

@@ -1,0 +1,117 @@
+// Answers the administrators' page. Its changes take the way of operators' commands, and so reach the audit log.
+
+import { ClusterError, type ClusterErrorCode, META } from '@rockpool/cluster';
+import {
+  type AccountPage,
+  type AdminRequest,
+  accept,
+  accountId,
+  type DeviceEntry,
+  ERRORS,
+  type ErrorCode,
+  type Overview,
+  type Ref,
+  type Refusal,
+  type Result,
+  refuse,
+} from '@rockpool/protocol';
+import { clusterRefusal, withCluster } from '../commands/cluster-refusal.ts';
+import type { CommandContext } from '../commands/command-context.ts';
+import { findAccount } from '../control/accounts-control.ts';
+import type { ControlRequest, NodeFacts } from '../control/control-messages.ts';
+import type { Control } from '../control/start-control.ts';
+import { accountSettings } from '../directory/queries.ts';
+import { accountPage } from './account-page.ts';
+import { NodeReports, type ReportLog } from './node-reports.ts';
+import { overviewOf, reportOf } from './overview.ts';
+
+interface Device {
+  readonly user: Ref;
+  readonly entry: DeviceEntry;
+}
+
+type Change = Exclude<AdminRequest, { op: 'overview' | 'accounts' }>;
+type Answer =
+  | { readonly type: 'ok' }
+  | { readonly type: 'overview'; readonly overview: Overview }
+  | { readonly type: 'accounts'; readonly page: AccountPage };
+
+const NOT_ADMIN = refuse('AUTH_NOT_ADMIN', 'this is no full device of an administrator');
+
+export function isChange(request: AdminRequest): request is Change {
+  return request.op !== 'overview' && request.op !== 'accounts';
+}
+
+export class Administration {
+  readonly reports: NodeReports;
+  readonly #commands: CommandContext;
+  /** Sockets and peers are served a moment before the node's last parts have started. */
+  readonly #control = Promise.withResolvers<Control>();
+
+  constructor(commands: CommandContext, log: ReportLog) {
+    this.#commands = commands;
+    const own = async () => reportOf(await this.#facts(), commands.nowMs());
+    this.reports = new NodeReports(commands.cluster.nodes, own, log);
+  }
+
+  start(control: Control): void {
+    this.#control.resolve(control);
+  }
+
+  async allows({ user, entry }: Device): Promise<boolean> {
+    return entry.capability === 'full' && (await this.#commands.view.isAdmin(user));
+  }
+
+  async answer(device: Device | undefined, request: AdminRequest): Promise<Answer | Refusal> {
+    const answered = await withCluster<Answer>(async () => {
+      if (device === undefined || !(await this.allows(device))) return NOT_ADMIN;
+      if (isChange(request)) return this.#change(device, request);
+      // Reads need no majority: the page is needed most when there is none.
+      return request.op === 'overview'
+        ? accept({ type: 'overview', overview: await this.#overview() })
+        : accept({ type: 'accounts', page: await accountPage(this.#commands, request) });
+    });
+    return answered.ok ? answered.value : answered;
+  }
+
+  async #facts(): Promise<NodeFacts> {
+    return (await this.#control.promise).facts();
+  }
+
+  async #overview(): Promise<Overview> {
+    const { nowMs, cluster } = this.#commands;
+    const facts = await this.#facts();
+    const [others, { register, devices, pools }] = await Promise.all([
+      this.reports.collect(facts.status.cluster.peers),
+      accountSettings(cluster),
+    ]);
+    return {
+      ...overviewOf(facts, others, nowMs()),
+      level: cluster.level,
+      settings: { register, devices, pools },
+    };
+  }
+
+  async #change(device: Device, change: Change): Promise<Result<Answer>> {
+    const { cluster, view } = this.#commands;
+    // The operator may just have demoted this person through another node.
+    await cluster.barrier(META);
+    if (!(await this.allows(device))) return NOT_ADMIN;
+    const target = change.op === 'suspend' && (await findAccount(this.#commands, change.account));
+    if (target && (await view.isAdmin(target))) {
+      return refuse('CHAIN_AUTHORITY', 'only the operator suspends an administrator');
+    }
+    const { act } = await this.#control.promise;
+    const done = await act(controlRequestOf(change), `administrator ${accountId(device.user)}`);
+    if ('answer' in done || done.ok) return accept({ type: 'ok' });
+    return done.code in ERRORS
+      ? refuse(done.code as ErrorCode, done.detail)
+      : clusterRefusal(new ClusterError(done.code as ClusterErrorCode, done.detail));
+  }
+}
+
+function controlRequestOf(change: Change): ControlRequest {
+  if (change.op !== 'settings') return { op: change.op, account: change.account };
+  const { register = '', devices = '', pools = '' } = change;
+  return { op: 'set-account-settings', register, devices: `${devices}`, pools: `${pools}` };
+}

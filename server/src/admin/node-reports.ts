@@ -1,0 +1,84 @@
+// Asks the other nodes what only they know of themselves, and answers the same question.
+
+import { randomBytes } from 'node:crypto';
+import type { Cluster, PeerState } from '@rockpool/cluster';
+import { equalBytes } from '@rockpool/protocol';
+import { encodeNodeMessage, type ReportMessage } from '../node-messages/node-messages.ts';
+
+const REPORT_TIMEOUT_MS = 3_000;
+
+type Received = Extract<ReportMessage, { type: 'report' }>;
+export type NodeReport = Omit<Received, 'v' | 'type' | 'id'>;
+/** By node id. */
+export type Reports = ReadonlyMap<string, NodeReport>;
+type Nodes = Pick<Cluster['nodes'], 'send'>;
+
+export interface ReportLog {
+  warn(fields: object, message: string): void;
+}
+
+/** A released node would log the question as an invalid message. */
+export function canReport({ level = 1 }: PeerState): boolean {
+  return level >= 2;
+}
+
+export class NodeReports {
+  readonly #nodes: Nodes;
+  readonly #own: () => Promise<NodeReport>;
+  readonly #log: ReportLog;
+  #round: Promise<Reports> | undefined;
+  #onReport: ((node: string, report: Received) => void) | undefined;
+
+  constructor(nodes: Nodes, own: () => Promise<NodeReport>, log: ReportLog) {
+    this.#nodes = nodes;
+    this.#own = own;
+    this.#log = log;
+  }
+
+  /**
+   * The reports that arrive in time. Callers share a round, so that only one is under way. `peers` must come from the status:
+   * those of `cluster.nodes` may lack their level.
+   */
+  collect(peers: readonly PeerState[]): Promise<Reports> {
+    this.#round ??= this.#ask(peers).finally(() => {
+      this.#round = undefined;
+      this.#onReport = undefined;
+    });
+    return this.#round;
+  }
+
+  readonly receive = (node: string, message: ReportMessage): void => {
+    if (message.type === 'report') this.#onReport?.(node, message);
+    else void this.#answer(node, message.id);
+  };
+
+  async #answer(node: string, id: Uint8Array): Promise<void> {
+    try {
+      this.#nodes.send(
+        node,
+        encodeNodeMessage({ v: 1, type: 'report', id, ...(await this.#own()) }),
+      );
+    } catch (error) {
+      this.#log.warn({ err: error }, 'could not report to another node');
+    }
+  }
+
+  async #ask(peers: readonly PeerState[]): Promise<Reports> {
+    const id = new Uint8Array(randomBytes(16));
+    const question = encodeNodeMessage({ v: 1, type: 'askReport', id });
+    const asked = peers.filter(
+      (peer) => canReport(peer) && this.#nodes.send(peer.node.id, question),
+    );
+    const reports = new Map<string, NodeReport>();
+    if (asked.length === 0) return reports;
+    const { promise, resolve } = Promise.withResolvers<void>();
+    const timer = setTimeout(resolve, REPORT_TIMEOUT_MS).unref();
+    this.#onReport = (node, report) => {
+      if (equalBytes(report.id, id)) reports.set(node, report);
+      if (reports.size === asked.length) resolve();
+    };
+    await promise;
+    clearTimeout(timer);
+    return reports;
+  }
+}

@@ -1,0 +1,112 @@
+// Combines what the nodes know of themselves into what administrators see. Pure.
+
+import type { PeerState } from '@rockpool/cluster';
+import {
+  ADMIN_FINDING_BYTES_MAX,
+  ADMIN_FINDINGS_MAX,
+  type Overview,
+  toCleanLine,
+} from '@rockpool/protocol';
+import type { NodeFacts } from '../control/control-messages.ts';
+import { nextSteps, type Step } from '../findings/next-step.ts';
+import { nodeFindings } from '../findings/node-findings.ts';
+import { canReport, type NodeReport, type Reports } from './node-reports.ts';
+
+type NodeLine = Overview['nodes'][number];
+
+/** The nodes do not report in the same instant, so a busy cluster always shows some lag. */
+const LAG_ENTRIES_MAX = 10_000;
+/** Of UTF-8, for each unit of a string. */
+const BYTES_PER_UNIT_MAX = 3;
+
+const NO_BACKUPS: Step = {
+  tone: 'fair',
+  words: 'no node makes daily backups',
+  remedy: 'Set ROCKPOOL_BACKUP_DIR on one (docs/backup.md).',
+};
+
+export function reportOf(facts: NodeFacts, nowMs: number): NodeReport {
+  const { version = '', ready, sockets, backup, cluster } = facts.status;
+  const problems = nodeFindings(facts, nowMs).filter(
+    ({ tone, check }) => tone === 'bad' && check !== 'node',
+  );
+  return {
+    ready: ready ? 1 : 0,
+    away: cluster.peers.filter(({ connected }) => !connected).length,
+    committed: cluster.groups.reduce((sum, group) => sum + group.commitIndex, 0),
+    applied: cluster.groups.reduce((sum, group) => sum + group.appliedIndex, 0),
+    figures: {
+      version,
+      sockets: sockets.device + sockets.anonymous,
+      ...(backup && { backupMs: Math.floor(backup.newestMs ?? 0) }),
+    },
+    findings: problems.map(({ words, remedy = '' }) => ({
+      tone: 'bad',
+      words: fit(`at node ${cluster.self.name}, ${words}`),
+      remedy: fit(remedy),
+    })),
+  };
+}
+
+/** A finding may quote a path or an error of the system. */
+function fit(words: string): string {
+  return toCleanLine(words)
+    .slice(0, ADMIN_FINDING_BYTES_MAX / BYTES_PER_UNIT_MAX)
+    .toWellFormed();
+}
+
+export function overviewOf(
+  facts: NodeFacts,
+  others: Reports,
+  nowMs: number,
+): Omit<Overview, 'level' | 'settings'> {
+  const { self, peers, groups } = facts.status.cluster;
+  const own = reportOf(facts, nowMs);
+  const reports = new Map([[self.id, own], ...others]);
+  const committed = Math.max(...[...reports.values()].map((report) => report.committed));
+  const all: PeerState[] = [{ node: self, connected: true, isBehind: false }, ...peers];
+  all.sort((a, b) => a.node.name.localeCompare(b.node.name, 'en', { numeric: true }));
+  const nodes = all.map((peer): NodeLine => {
+    const { id, name } = peer.node;
+    const leads = groups.filter(({ leader }) => leader === id).length;
+    const report = reports.get(id);
+    if (report === undefined) return { name, leads, state: whyNoReport(peer) };
+    const lag = Math.max(0, committed - report.applied);
+    return { name, leads, state: report.ready ? 'ready' : 'waiting', lag, figures: report.figures };
+  });
+  const lacksBackups = nodes.every(({ figures }) => figures && figures.backupMs === undefined);
+  const reported = all.flatMap(({ node }) => {
+    const report = reports.get(node.id);
+    return report ? [...worseThan(own, report, node.name), ...report.findings] : [];
+  });
+  const findings = [
+    ...nextSteps(facts.status),
+    ...nodes.flatMap(slowness),
+    ...reported,
+    ...(lacksBackups ? [NO_BACKUPS] : []),
+  ].sort((a, b) => Number(b.tone === 'bad') - Number(a.tone === 'bad'));
+  return {
+    time: nowMs,
+    groups: groups.length,
+    nodes,
+    findings: findings.slice(0, ADMIN_FINDINGS_MAX),
+  };
+}
+
+function whyNoReport(peer: PeerState): NodeLine['state'] {
+  if (!peer.connected) return 'away';
+  return canReport(peer) ? 'silent' : 'older';
+}
+
+/** What this node suffers too is among its next steps already. */
+function worseThan(own: NodeReport, { ready, away }: NodeReport, name: string): readonly Step[] {
+  if (ready >= own.ready && away <= own.away) return [];
+  const words = `node ${name} ${away > own.away ? 'does not reach all nodes' : 'is not ready'}`;
+  return [{ tone: 'bad', words, remedy: 'If that lasts, run rockpool status there.' }];
+}
+
+function slowness({ name, state, lag = 0 }: NodeLine): readonly Step[] {
+  if (state !== 'silent' && lag <= LAG_ENTRIES_MAX) return [];
+  const words = `node ${name} ${state === 'silent' ? 'does not answer' : 'is far behind'}`;
+  return [{ tone: 'bad', words, remedy: 'If that lasts, run rockpool doctor there.' }];
+}

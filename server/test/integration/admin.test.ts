@@ -1,0 +1,200 @@
+import { type AdminRequest, accountId, encodeCbor, type Overview } from '@rockpool/protocol';
+import { createTestPerson } from '@rockpool/protocol/testing';
+import t, { type Test } from 'tap';
+import { NodeReports } from '../../src/admin/node-reports.ts';
+import { overviewOf, reportOf } from '../../src/admin/overview.ts';
+import { readAuditLog } from '../../src/control/audit-log.ts';
+import { askFacts } from '../../src/control/control-client.ts';
+import { decodeNodeMessage, encodeNodeMessage } from '../../src/node-messages/node-messages.ts';
+import { run } from '../kit/run-command.ts';
+import type { TestClient } from '../kit/test-client.ts';
+import { ORIGIN, TestCluster } from '../kit/test-cluster.ts';
+
+const HERE = { origin: ORIGIN, rpId: 'localhost' };
+const OVERVIEW = { op: 'overview' } as const;
+const NOT_ADMIN = { code: 'AUTH_NOT_ADMIN' };
+const OK = { type: 'ok' };
+const POLL_MS = 100;
+
+const ask = (client: TestClient, request: AdminRequest) =>
+  client.request({ type: 'admin', request });
+
+async function start(t: Test, ...how: Parameters<typeof TestCluster.start>) {
+  const cluster = await TestCluster.start(...how);
+  t.teardown(() => cluster.discard());
+  const open = (node = '1') => cluster.client(node, ORIGIN, '?level=2');
+  const arrive = async () => {
+    const [person, client] = [createTestPerson(HERE), await open()];
+    await client.register(person, { token: await cluster.firstAdminToken('1') });
+    return { person, client, id: accountId(person.ref), welcome: await client.auth(person) };
+  };
+  const accounts = (...args: string[]) => run('accounts', ...args, '--data', cluster.dataDir('1'));
+  return { cluster, open, arrive, accounts, anna: await arrive() };
+}
+
+async function overviewWhen(client: TestClient, is: (overview: Overview) => boolean) {
+  for (;;) {
+    const answer = await ask(client, OVERVIEW);
+    if (answer.type !== 'overview') throw new Error(JSON.stringify(answer));
+    if (is(answer.overview)) return answer.overview;
+    await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+  }
+}
+
+t.test('one node', async (t) => {
+  const { cluster, open, arrive, accounts, anna } = await start(t, 1);
+  const ben = await arrive();
+
+  await t.test('[ADM-1] only full devices of administrators are answered', async (t) => {
+    t.match(anna.welcome, { admin: 1 });
+    const added = anna.person.deviceAdd({
+      capability: 'temporary',
+      expiry: Date.now() + 3_600_000,
+    });
+    await anna.client.statement('user', anna.person.ref, added.envelope);
+    const [borrowed, stranger, released] = [await open(), await open(), await cluster.client('1')];
+    for (const welcome of [
+      ben.welcome,
+      await borrowed.auth(anna.person, added.device),
+      await released.auth(anna.person),
+    ]) {
+      t.same({ ...welcome, re: 0 }, { type: 'ok', re: 0 });
+    }
+    const requests: AdminRequest[] = [
+      OVERVIEW,
+      { op: 'accounts', prefix: '' },
+      { op: 'suspend', account: ben.id },
+      { op: 'resume', account: ben.id },
+      { op: 'settings', pools: 1 },
+    ];
+    for (const request of requests) {
+      t.match(await ask(ben.client, request), NOT_ADMIN, 'a second link made no administrator');
+      t.match(await ask(borrowed, request), NOT_ADMIN);
+      t.match(await ask(stranger, request), { code: 'AUTH_REQUIRED' });
+    }
+    released.sendRaw(encodeCbor({ type: 'admin', re: 9, request: OVERVIEW }));
+    t.match(await released.closed, { reason: 'PROTOCOL_UNKNOWN_FRAME' });
+  });
+
+  await t.test(
+    '[ADM-3] the operator makes and unmakes administrators, but for the last',
+    async (t) => {
+      t.match(await accounts('demote', anna.id), { code: 1, errors: /promote another account/ });
+      t.match(await accounts('promote', '0'.repeat(16)), { code: 1, errors: /no account has/ });
+      t.match(await accounts('promote', ben.id), { code: 0 });
+      t.match((await accounts()).out, new RegExp(`^${ben.id} .* administrator$`, 'm'));
+      t.match(await ask(ben.client, OVERVIEW), { type: 'overview' });
+      t.match(await ask(ben.client, { op: 'suspend', account: anna.id }), {
+        code: 'CHAIN_AUTHORITY',
+      });
+      t.match(await accounts('demote', ben.id), { code: 0 });
+      t.match(await ask(ben.client, OVERVIEW), NOT_ADMIN, 'also on a socket that is open');
+    },
+  );
+
+  await t.test('the audit log names the administrator who changed something', async (t) => {
+    t.match(await ask(anna.client, { op: 'suspend', account: ben.id }), OK);
+    t.match(await ben.client.closed, { reason: 'AUTH_SUSPENDED' });
+    t.match(await ask(anna.client, { op: 'resume', account: ben.id }), OK);
+    t.match(await ask(anna.client, { op: 'suspend', account: '' }), { code: 'CHAIN_UNKNOWN' });
+    t.match(await ask(anna.client, { op: 'settings', devices: 0 }), { code: 'CHAIN_MALFORMED' });
+    t.match(await ask(anna.client, { op: 'settings', pools: 5 }), OK);
+    t.match(await ask(anna.client, OVERVIEW), {
+      overview: { settings: { devices: 32, pools: 5 } },
+    });
+    const acts = readAuditLog(cluster.dataDir('1')).filter(
+      ({ by }) => by === `administrator ${anna.id}`,
+    );
+    t.match(acts, [
+      { act: 'suspend', account: ben.id, result: 'done' },
+      { act: 'resume' },
+      { result: 'CHAIN_UNKNOWN' },
+      { result: 'CHAIN_MALFORMED' },
+      { pools: '5', result: 'done' },
+    ]);
+  });
+
+  await t.test('accounts come in pages, and are found by the beginning of their id', async (t) => {
+    const ids = [anna.id, ben.id];
+    while (ids.length < 23) ids.push((await arrive()).id);
+    ids.sort();
+    const page = async (prefix: string, from?: string) => {
+      const answer = await ask(anna.client, { op: 'accounts', prefix, ...(from && { from }) });
+      return (
+        answer.type === 'accounts' && [answer.page.accounts.map(({ id }) => id), answer.page.next]
+      );
+    };
+    t.same(await page(''), [ids.slice(0, 20), ids[20]]);
+    t.same(await page('', ids[20]), [ids.slice(20), undefined]);
+    for (const prefix of [ben.id, ben.id.slice(0, 1), ben.id.slice(0, 7), 'nobody']) {
+      t.same(await page(prefix), [ids.filter((id) => id.startsWith(prefix)), undefined]);
+    }
+  });
+});
+
+t.test('[ADM-2] every node is shown, also without a majority', async (t) => {
+  const { cluster, open, anna, accounts } = await start(
+    t,
+    3,
+    { ROCKPOOL_BACKUP_DIR: t.testdir() },
+    1,
+  );
+  t.match(await accounts('promote', anna.id), { code: 1, errors: /upgrade finish/ });
+  t.match(await ask(anna.client, { op: 'settings', pools: 5 }), { code: 'CHAIN_LEVEL' });
+  for (const node of ['3', '3']) await (await open(node)).auth(anna.person);
+  const { nodes } = await overviewWhen(anna.client, ({ nodes, groups }) => {
+    const led = nodes.reduce((sum, { leads }) => sum + leads, 0);
+    return led === groups && nodes.every(({ state, lag }) => state === 'ready' && lag === 0);
+  });
+  t.match(
+    nodes,
+    [1, 0, 2].map((sockets) => ({ figures: { sockets, version: /^\d/, backupMs: Number } })),
+  );
+  await t.test('nodes that are older, silent or in trouble', (t) => otherNodes(t, cluster));
+
+  await Promise.all([cluster.stopNode('2'), cluster.stopNode('3')]);
+  const alone = await overviewWhen(anna.client, ({ nodes }) =>
+    nodes.slice(1).every(({ state }) => state === 'away'),
+  );
+  t.match(alone.findings[0], { tone: 'bad', words: /^nodes 2 and 3 are away/, remedy: /^Start/ });
+});
+
+async function otherNodes(t: Test, cluster: TestCluster): Promise<void> {
+  const { status, ...rest } = await askFacts(cluster.dataDir('1'));
+  const peers = status.cluster.peers.map((peer) => ({
+    ...peer,
+    connected: true,
+    level: peer.node.name === '2' ? 1 : 2,
+  }));
+  const backup = { directory: '', failure: '€\n'.repeat(900) };
+  const facts = {
+    ...rest,
+    status: { ...status, ready: true, backup, cluster: { ...status.cluster, peers } },
+  };
+  const own = reportOf(facts, 0);
+  const message = { v: 1, type: 'report', id: new Uint8Array(16), ...own } as const;
+  t.ok(decodeNodeMessage(encodeNodeMessage(message)).ok, 'any error fits into a report');
+
+  const third = peers.find(({ level }) => level === 2)!.node.id;
+  const asked: string[] = [];
+  const nodes = { send: (node: string) => asked.push(node) > 0 };
+  const reports = new NodeReports(nodes, async () => own, console);
+  const rounds = [reports.collect(peers), reports.collect(peers)];
+  reports.receive(third, message);
+  t.same(asked, [third], 'once, and no released node');
+  t.match(
+    overviewOf(facts, await rounds[1]!, 0),
+    {
+      nodes: [{ state: 'ready' }, { state: 'older' }, { state: 'silent' }],
+      findings: [{ words: 'node 3 does not answer' }],
+    },
+    'the answer to another question does not count',
+  );
+
+  const told = (more: Partial<typeof own>) =>
+    JSON.stringify(overviewOf(facts, new Map([[third, { ...own, ...more }]]), 0).findings);
+  t.match(told({}), 'at node 1, there is no backup');
+  t.match(told({ away: 1 }), 'node 3 does not reach all nodes');
+  t.match(told({ ready: 0 }), 'node 3 is not ready');
+  t.match(told({ committed: 1e6, applied: 1e6 }), 'node 1 is far behind');
+}
