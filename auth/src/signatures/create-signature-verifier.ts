@@ -1,7 +1,7 @@
 // Verifies signatures with node:crypto (0.2 ms each). A node verifies a link before it submits it, and again in apply; a cache avoids the
 // second check. Only valid signatures are cached, so forged ones cannot fill the cache.
 
-import { createHash, createPublicKey, type KeyObject, verify } from 'node:crypto';
+import { createHash, verify } from 'node:crypto';
 import { type Bytes, parseCoseKey, type SignatureCheck, toBase64url } from '@rockpool/protocol';
 import type { VerifyChecks } from '../relying-party.ts';
 
@@ -42,23 +42,28 @@ function cacheKey(check: SignatureCheck): string {
 }
 
 function verifyCheck(check: SignatureCheck): boolean {
+  // Node finds out the type of a key by catching errors. Their stack traces would take a third of the time.
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = 0;
   try {
     if (check.kind === 'p256') return verifyP256(check.point, check.message, check.signature);
     return verifyCose(check.key, check.message, check.signature);
   } catch {
     return false; // OpenSSL cannot import the key
+  } finally {
+    Error.stackTraceLimit = stackTraceLimit;
   }
 }
 
 function verifyP256(point: Bytes, message: Bytes, signature: Bytes): boolean {
   if (point.length !== 65 || point[0] !== 4 || signature.length !== 64) return false;
-  const key = importJwk({
+  const key = {
     kty: 'EC',
     crv: 'P-256',
     x: toBase64url(point.subarray(1, 33)),
     y: toBase64url(point.subarray(33)),
-  });
-  return verify('sha256', message, { key, dsaEncoding: 'ieee-p1363' }, signature);
+  };
+  return verify('sha256', message, { key, format: 'jwk', dsaEncoding: 'ieee-p1363' }, signature);
 }
 
 function verifyCose(coseKey: Bytes, message: Bytes, signature: Bytes): boolean {
@@ -70,15 +75,11 @@ function verifyCose(coseKey: Bytes, message: Bytes, signature: Bytes): boolean {
       return verifyP256(key.point, message, signature);
     case -8: {
       const jwk = { kty: 'OKP', crv: 'Ed25519', x: toBase64url(key.x) };
-      return verify(null, message, importJwk(jwk), signature);
+      return verify(null, message, { key: jwk, format: 'jwk' }, signature);
     }
     case -257: {
       const jwk = { kty: 'RSA', n: toBase64url(key.n), e: toBase64url(key.e) };
-      return verify('sha256', message, importJwk(jwk), signature);
+      return verify('sha256', message, { key: jwk, format: 'jwk' }, signature);
     }
   }
-}
-
-function importJwk(key: Record<string, string>): KeyObject {
-  return createPublicKey({ key, format: 'jwk' });
 }

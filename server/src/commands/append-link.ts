@@ -66,14 +66,15 @@ async function appendUserLink(
   }
   const foreign = refuseForeignOrigin(context.party, [{ envelope }]);
   if (foreign !== undefined) return foreign;
-  if ((await refusalForUserLink(context, ref, envelope)) !== undefined) {
+  // Reads that start together reach the cluster's thread in one message.
+  const read = () => Promise.all([context.view.grace(ref), context.view.user(ref)]);
+  let [grace, state] = await read();
+  if (refusalForUserLink(context, state, envelope) !== undefined) {
     await context.cluster.barrier(ref[0]); // perhaps this node only lags behind
-    const wrong = await refusalForUserLink(context, ref, envelope);
-    if (wrong !== undefined && !(await isAppended(context, ref, opened.value.hash))) {
-      return wrong;
-    }
+    [grace, state] = await read();
+    const wrong = refusalForUserLink(context, state, envelope);
+    if (wrong !== undefined && !isAppended(state, opened.value.hash)) return wrong;
   }
-  const [grace, state] = await Promise.all([context.view.grace(ref), context.view.user(ref)]);
   if (isCollecting(grace, context.nowMs()) && takesBack(opened.value.statement)) {
     return collectLink(context, opened.value, { chain: 'user', ref, envelope });
   }
@@ -120,12 +121,12 @@ async function collectLink(
   return collected.ok ? accept({ head: [seq, hash], time }) : collected;
 }
 
-async function refusalForUserLink(
+function refusalForUserLink(
   context: CommandContext,
-  ref: Ref,
+  state: UserState | undefined,
   envelope: Bytes,
-): Promise<Refusal | undefined> {
-  const validated = validateUserLink(await context.view.user(ref), envelope, context.nowMs());
+): Refusal | undefined {
+  const validated = validateUserLink(state, envelope, context.nowMs());
   const checked = mayAppend(validated, context.cluster.level);
   if (!checked.ok) return checked;
   return context.verify(checked.value.checks)
@@ -134,8 +135,7 @@ async function refusalForUserLink(
 }
 
 /** Whether the link is already the newest one. If so, the client repeats a command whose answer was lost, and apply answers it as done. */
-async function isAppended(context: CommandContext, ref: Ref, hash: Bytes): Promise<boolean> {
-  const state = await context.view.user(ref);
+function isAppended(state: UserState | undefined, hash: Bytes): boolean {
   return state !== undefined && equalBytes(state.head, hash);
 }
 
