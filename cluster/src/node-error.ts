@@ -58,7 +58,7 @@ export const NODE_ERRORS = {
   ),
   NODE_FILE_INVALID: entry(
     'node.json, node.key or node.crt is missing or damaged.',
-    "Check that all three are there and belong to the node's user.",
+    "Check that they are there and belong to the node's user. A renewed key needs no node.crt.",
   ),
   MEMBER_UNKNOWN: entry(
     'The cluster has no node with this name or id.',
@@ -128,6 +128,18 @@ export const NODE_ERRORS = {
   LEVEL_NOT_SHARED: entry(
     "The cluster's level cannot rise yet.",
     'Start or update these nodes; on one that holds the level back, run rockpool upgrade finish.',
+  ),
+  KEY_LEVEL: entry(
+    'Keys can be renewed from level 2 on.',
+    'Update all nodes, then run rockpool upgrade finish.',
+  ),
+  KEY_NOT_STORED: entry(
+    'The new key could not be written.',
+    'Check whether the disk is full or read-only.',
+  ),
+  KEY_NOT_LISTED: entry(
+    'The node has a new key, but the old one is still accepted.',
+    'Start most of the nodes: the renewal then finishes by itself.',
   ),
   BACKUP_DAMAGED: entry(
     'The backup file is damaged.',

@@ -153,6 +153,8 @@ export interface ClusterMembers {
    * restart of this process.
    */
   invite(options?: { address?: string }): Awaitable<JoinInvite>;
+  /** Gives this node a new key; the old one is then refused. Rejects with a NodeError KEY_…. */
+  renewKey(): Promise<void>;
   /** Adds a node to the list: all nodes then connect to it, and every group adds it as a member by itself. */
   add(node: NewNode): Promise<void>;
   /** Resolves when no group has the node as a member any more. Its id and key are never accepted again. */

@@ -119,3 +119,14 @@ t.test('[STO-13] commands about nodes survive a round trip, and no bytes make th
   roundTrip(t, fc.constantFrom(...NODE_OUTCOMES), encodeNodeOutcome, decodeNodeOutcome);
   t.end();
 });
+
+t.test('[STO-13] a new key replaces only the key that it names', async (t) => {
+  const stored = new StoredList(3);
+  const renew = (node: number, from: number, to: number) => {
+    const keys = { former: nodeOf(from).fingerprint, fingerprint: nodeOf(to).fingerprint };
+    return stored.apply({ kind: 'renewKey', id: idOf(node), ...keys });
+  };
+  t.same([renew(1, 1, 7), renew(1, 7, 8), renew(1, 1, 7)], ['done', 'done', 'unchanged']);
+  t.same([renew(2, 2, 8), renew(4, 4, 9)], ['keyTaken', 'unknown']);
+  t.equal(stored.list.node(idOf(1))?.fingerprint, nodeOf(8).fingerprint);
+});

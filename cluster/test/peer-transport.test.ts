@@ -1,4 +1,4 @@
-import { X509Certificate } from 'node:crypto';
+import { setTimeout as pause } from 'node:timers/promises';
 import { createServer, type Server, type TLSSocket } from 'node:tls';
 import t, { type Test } from 'tap';
 import {
@@ -11,7 +11,7 @@ import {
 import { encodeHello, encodeRefusal } from '../src/format/peer-payload.ts';
 import type { MemberNode } from '../src/meta/meta-records.ts';
 import { HostFinder } from '../src/peer/host-finder.ts';
-import { fingerprintOf, makeNodeKey, type NodeKey } from '../src/peer/node-key.ts';
+import { certificateFingerprint, makeNodeKey, type NodeKey } from '../src/peer/node-key.ts';
 import type { PeerPorts } from '../src/peer/peer-ports.ts';
 import { PeerTransport, tlsConnections } from '../src/peer/peer-transport.ts';
 import { SilentProxy } from '../testing/silent-proxy.ts';
@@ -20,7 +20,7 @@ import { TestLog } from '../testing/test-nodes.ts';
 const CLUSTER = '01'.repeat(16);
 
 function memberOf(id: string, key: NodeKey): MemberNode {
-  const fingerprint = fingerprintOf(new X509Certificate(key.certificate).raw);
+  const fingerprint = certificateFingerprint(key);
   return { id, name: id.slice(0, 1), peerAddress: 'h:1', fingerprint, incarnation: id };
 }
 
@@ -53,7 +53,7 @@ function transportOf(
     clusterId: CLUSTER,
     hello: () => ({ level: 1, holdsLevel: false, peerAddress: '' }),
     onHello: () => {},
-    key,
+    key: () => key,
     logger: new TestLog(),
     members: () => [self, peer],
     member: (id) => [self, peer].find((member) => member.id === id),
@@ -321,4 +321,20 @@ t.test('several silent failures of connections in a row are detected and repaire
     t.ok(seen < 3_000, `both ends saw it after ${Math.round(seen)} ms`);
     t.ok(took < 4_000, `both were connected again after ${Math.round(took)} ms`);
   }
+});
+
+t.test('[PEER-1] both connections with a key end when the list names another', async (t) => {
+  const [ownKey, peerKey] = await Promise.all([makeNodeKey('a'), makeNodeKey('b')]);
+  const [self, peer] = [memberOf('aa'.repeat(16), ownKey), memberOf('bb'.repeat(16), peerKey)];
+  const listed = { ...peer };
+  const ports: number[] = [];
+  const one = transportOf(self, listed, ownKey, () => `127.0.0.1:${ports[1]}`).transport;
+  const other = transportOf(peer, self, peerKey, () => `127.0.0.1:${ports[0]}`).transport;
+  t.teardown(() => Promise.all([one.stop(), other.stop()]));
+  for (const each of [one, other]) ports.push(await each.start({ host: '127.0.0.1', port: 0 }));
+  while (!one.isConnected(peer.id)) await pause(10);
+  listed.fingerprint = certificateFingerprint(await makeNodeKey('b', peerKey));
+  while (one.troubleWith(peer.id) !== 'otherKey' || !one.refusals['PEER_UNKNOWN_KEY'])
+    await pause(10);
+  t.notOk(one.isConnected(peer.id));
 });

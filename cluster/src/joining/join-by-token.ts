@@ -4,7 +4,7 @@
 import { connect, type TLSSocket } from 'node:tls';
 import { parseAddress } from '../format/address.ts';
 import { NODE_ERRORS, NodeError, type NodeErrorCode } from '../node-error.ts';
-import { peerFingerprint } from '../peer/node-key.ts';
+import { provenFingerprints } from '../peer/node-key.ts';
 import { JOIN_PROTOCOL } from '../peer/peer-listener.ts';
 import type { ClusterView, NewNode } from '../ports.ts';
 import {
@@ -37,7 +37,8 @@ export function admitByToken(text: string): (node: NewNode) => Promise<ClusterVi
     socket.on('error', () => socket.destroy());
     try {
       await untilSecured(socket, token.address);
-      if (peerFingerprint(socket) !== token.fingerprint || socket.alpnProtocol !== JOIN_PROTOCOL) {
+      const keys = provenFingerprints(socket, (key) => key === token.fingerprint);
+      if (!keys.includes(token.fingerprint) || socket.alpnProtocol !== JOIN_PROTOCOL) {
         throw new NodeError('JOIN_WRONG_MEMBER', `Address: ${token.address}.`);
       }
       socket.setTimeout(ANSWER_MS_MAX, () => socket.destroy());

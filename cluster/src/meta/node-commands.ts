@@ -1,17 +1,30 @@
 // Changes to the list of nodes, as commands of the meta group, [STO-13]: kind u8 | node id (16) | rest. Kind
 // 1, the node's address has changed: address length u8 | address. 2, a node joins: its record [STO-11]. 3, a
 // node must leave, and 4, it has left: no rest. 5, a node replaces another: id (16) of the former node |
-// record of the new one. Text is UTF-8.
+// record of the new one. 6, its key is renewed: former fingerprint (32) | new fingerprint (32). Text is UTF-8.
 
 import { ByteReader, ByteWriter, fromHex, toHex } from '../format/bytes.ts';
 import { NodeError } from '../node-error.ts';
 import { decodeNode, encodeNode, type MemberNode } from './meta-records.ts';
 
-const KIND = { updateAddress: 1, add: 2, beginDeparture: 3, endDeparture: 4, replace: 5 } as const;
+const KIND = {
+  updateAddress: 1,
+  add: 2,
+  beginDeparture: 3,
+  endDeparture: 4,
+  replace: 5,
+  renewKey: 6,
+} as const;
 const ADDRESS_BYTES_MAX = 255;
 
 export type NodeCommand =
   | { readonly kind: 'updateAddress'; readonly id: string; readonly peerAddress: string }
+  | {
+      readonly kind: 'renewKey';
+      readonly id: string;
+      readonly former: string;
+      readonly fingerprint: string;
+    }
   | { readonly kind: 'add'; readonly node: MemberNode }
   | { readonly kind: 'beginDeparture' | 'endDeparture'; readonly id: string }
   | { readonly kind: 'replace'; readonly node: MemberNode; readonly former: string };
@@ -50,6 +63,10 @@ export function decodeNodeCommand(bytes: Uint8Array): NodeCommand | undefined {
       const node = nodeOf(id, reader.rest());
       return reader.complete && node !== undefined ? { kind: 'replace', node, former } : undefined;
     }
+    case KIND.renewKey: {
+      const [former, fingerprint] = [toHex(reader.bytes(32)), toHex(reader.bytes(32))];
+      return reader.complete ? { kind: 'renewKey', id, former, fingerprint } : undefined;
+    }
     default:
       return undefined;
   }
@@ -64,6 +81,8 @@ function restOf(command: NodeCommand): Uint8Array {
       }
       return new ByteWriter(1 + address.length).u8(address.length).bytes(address).finish();
     }
+    case 'renewKey':
+      return fromHex(command.former + command.fingerprint);
     case 'add':
       return encodeNode(command.node);
     case 'beginDeparture':

@@ -117,6 +117,8 @@ export class NodeList {
     switch (command.kind) {
       case 'updateAddress':
         return this.#updateAddress(command.id, command.peerAddress);
+      case 'renewKey':
+        return this.#renewKey(command.id, command.former, command.fingerprint);
       case 'add':
         return this.#add(command.node);
       case 'beginDeparture':
@@ -137,6 +139,15 @@ export class NodeList {
   #updateAddress(id: string, peerAddress: string): NodeChange {
     const node = this.#nodes.get(id);
     return node === undefined ? refused('unknown') : this.#put({ ...node, peerAddress });
+  }
+
+  #renewKey(id: string, former: string, fingerprint: string): NodeChange {
+    const node = this.#nodes.get(id);
+    if (node === undefined) return refused('unknown');
+    // A command that arrives late must not bring back an older key.
+    if (node.fingerprint !== former) return refused('unchanged');
+    const owner = this.byFingerprint(fingerprint) ?? this.formerId(fingerprint);
+    return owner === undefined ? this.#put({ ...node, fingerprint }) : refused('keyTaken');
   }
 
   #add(node: MemberNode): NodeChange {

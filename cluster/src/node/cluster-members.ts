@@ -22,6 +22,7 @@ import type {
   JoinInvite,
   NewNode,
 } from '../ports.ts';
+import type { KeyRenewal } from './key-renewal.ts';
 import type { Listeners } from './listeners.ts';
 
 const COMMAND_MS = 5_000;
@@ -45,6 +46,7 @@ export interface MembersParts {
   readonly after: After;
   readonly groups: readonly number[];
   readonly transport: Pick<Transport, 'isConnected'>;
+  readonly keys: Pick<KeyRenewal, 'renew'>;
   /** A new secret, with which one node may join. */
   issueJoinSecret(): Uint8Array;
 }
@@ -77,6 +79,10 @@ export class Members implements ClusterMembers {
     const { fingerprint } = self;
     const token = encodeJoinToken({ address, fingerprint, secret: issueJoinSecret() });
     return { token, address, expiresAtMs: Date.now() + JOIN_SECRET_LIFE_MS };
+  }
+
+  renewKey(): Promise<void> {
+    return this.#parts.keys.renew();
   }
 
   async remove(nodeId: string, options: DepartureOptions = {}): Promise<void> {

@@ -32,8 +32,9 @@ import {
 } from '../ports.ts';
 import { type LogStore, rowRange } from '../store/log-store.ts';
 import { Members } from './cluster-members.ts';
+import type { KeyRenewal } from './key-renewal.ts';
 import type { LevelRise } from './level-rise.ts';
-import type { Listeners } from './listeners.ts';
+import { Listeners } from './listeners.ts';
 import { ReadLimiter } from './read-limiter.ts';
 import { Readiness } from './readiness.ts';
 
@@ -54,20 +55,21 @@ export interface ClusterNodeParts {
   readonly listeners: NodeListeners;
   readonly clock: Pick<Clock, 'after' | 'monotonicMs'>;
   readonly levels: Pick<LevelRise, 'status' | 'reportOf' | 'finish' | 'hold'>;
+  readonly keys: Pick<KeyRenewal, 'renew'>;
   readonly issueJoinSecret: () => Uint8Array;
   readonly isStopped: () => boolean;
   readonly stop: () => Promise<void>;
 }
 
-export interface NodeListeners {
-  readonly event: Listeners<[ClusterEvent]>;
-  readonly leadership: Listeners<[group: number, leader: boolean]>;
-  readonly replaced: Listeners<[group: number]>;
-  readonly message: Listeners<[nodeId: string, message: Bytes]>;
-  readonly peer: Listeners<[nodeId: string]>;
-  /** Nodes were added or removed, or changed their address. */
-  readonly nodes: Listeners<[]>;
-  readonly level: Listeners<[level: number]>;
+export class NodeListeners {
+  readonly event = new Listeners<[ClusterEvent]>();
+  readonly leadership = new Listeners<[group: number, leader: boolean]>();
+  readonly replaced = new Listeners<[group: number]>();
+  readonly message = new Listeners<[nodeId: string, message: Bytes]>();
+  readonly peer = new Listeners<[nodeId: string]>();
+  /** Nodes were added or removed, or changed their address or key. */
+  readonly nodes = new Listeners<[]>();
+  readonly level = new Listeners<[level: number]>();
 }
 
 export class ClusterNode implements Cluster {

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { syncDirectory, writeWholeFile } from '@rockpool/storage';
 import { NodeError } from '../node-error.ts';
-import type { NodeKey } from '../peer/node-key.ts';
+import { certificatesIn, type NodeKey } from '../peer/node-key.ts';
 
 const NODE_FILE_VERSION = 1;
 const FILE_BYTES_MAX = 65_536;
@@ -54,6 +54,16 @@ export async function writeNodeKey(dataDir: string, key: NodeKey): Promise<void>
   await writeFile(join(dataDir, 'node.crt'), key.certificate, { flag: 'wx', flush: true });
 }
 
+/** Puts key and certificates into one file, so that they change in one step. */
+export async function replaceNodeKey(dataDir: string, key: NodeKey): Promise<void> {
+  const next = join(dataDir, 'node.key.next');
+  await rm(next, { force: true });
+  await writeFile(next, `${key.key}${key.certificate}\n`, { mode: 0o600, flag: 'wx', flush: true });
+  await rename(next, join(dataDir, 'node.key'));
+  await syncDirectory(dataDir);
+  await rm(join(dataDir, 'node.crt'), { force: true });
+}
+
 export async function writeNodeFile(dataDir: string, file: Omit<NodeFile, 'version'>) {
   const text = `${JSON.stringify({ version: NODE_FILE_VERSION, ...file }, null, 2)}\n`;
   await writeFile(nodeFileLocation(dataDir), text, { flag: 'wx', flush: true });
@@ -85,8 +95,10 @@ export async function readNodeFiles(dataDir: string): Promise<{ file: NodeFile; 
   if (!(await hasNodeFile(dataDir))) throw new NodeError('NODE_NOT_INITIALISED', dataDir);
   try {
     const file = parseNodeFile(await readSmallFile(nodeFileLocation(dataDir)));
-    const key = await readSmallFile(join(dataDir, 'node.key'));
-    const certificate = await readSmallFile(join(dataDir, 'node.crt'));
+    const keyFile = await readSmallFile(join(dataDir, 'node.key'));
+    const [key = ''] = keyFile.split('-----BEGIN CERTIFICATE');
+    const certificate =
+      certificatesIn(keyFile).join('\n') || (await readSmallFile(join(dataDir, 'node.crt')));
     requirePair(key, certificate);
     return { file, key: { key, certificate } };
   } catch (error) {
@@ -102,11 +114,12 @@ export async function readNodeFiles(dataDir: string): Promise<{ file: NodeFile; 
  */
 function requirePair(key: string, certificate: string): void {
   const parsed = new X509Certificate(certificate);
+  const signer = new X509Certificate(certificatesIn(certificate)[1] ?? certificate);
   const secret = createPrivateKey(key);
   const signature = sign('sha256', PROOF, secret);
   const isPair =
     parsed.checkPrivateKey(secret) &&
-    parsed.verify(parsed.publicKey) &&
+    parsed.verify(signer.publicKey) &&
     verify('sha256', PROOF, parsed.publicKey, signature);
   if (!isPair) throw new NodeError('NODE_FILE_INVALID', 'node.crt does not match node.key.');
 }

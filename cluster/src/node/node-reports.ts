@@ -1,4 +1,4 @@
-// Commands that a node submits to the meta group by itself: its new address, whether its disk is nearly full,
+// Commands that a node submits to the meta group by itself: its new address or key, whether its disk is nearly full,
 // and, as leader of the meta group, that no group has a removed node as a member any more.
 
 import type { Submissions } from '../driver/submissions.ts';
@@ -33,15 +33,20 @@ export class NodeReports {
   async announce(self: MemberNode, peerAddress: string | undefined): Promise<void> {
     if (peerAddress === undefined || peerAddress === self.peerAddress) return;
     const command = encodeNodeCommand({ kind: 'updateAddress', id: self.id, peerAddress });
-    const { logger, clock, isStopped } = this.#parts;
-    while (!isStopped()) {
-      try {
-        await this.#report(command);
-        logger.info({ peerAddress }, 'the new address of this node was reported to the cluster');
-        return;
-      } catch {
-        await new Promise<void>((resolve) => clock.after(ANNOUNCE_PAUSE_MS, resolve));
-      }
+    await this.repeatUntil(() => this.#reportNew('address', command, { peerAddress }));
+  }
+
+  /** One attempt. False if it was not committed in time. */
+  newKey(change: { id: string; former: string; fingerprint: string }): Promise<boolean> {
+    const command = encodeNodeCommand({ kind: 'renewKey', ...change });
+    return this.#reportNew('key', command, { fingerprint: change.fingerprint });
+  }
+
+  /** Ends also when the node stops. */
+  async repeatUntil(succeeds: () => Promise<boolean>): Promise<void> {
+    const { clock, isStopped } = this.#parts;
+    while (!isStopped() && !(await succeeds())) {
+      await new Promise<void>((resolve) => clock.after(ANNOUNCE_PAUSE_MS, resolve));
     }
   }
 
@@ -61,6 +66,16 @@ export class NodeReports {
       isReported: () => meta.full.some(({ id }) => id === self),
       report: (isFull) => this.#report(encodeDiskState(self, isFull)),
     });
+  }
+
+  async #reportNew(what: string, command: Uint8Array, fields: object): Promise<boolean> {
+    try {
+      await this.#report(command);
+    } catch {
+      return false;
+    }
+    this.#parts.logger.info(fields, `the new ${what} of this node was reported to the cluster`);
+    return true;
   }
 
   async #report(command: Uint8Array): Promise<void> {

@@ -16,18 +16,19 @@ import { MetaState } from '../meta/meta-state.ts';
 import { NodeError, type NodeErrorCode } from '../node-error.ts';
 import { type ClusterTiming, DEFAULT_TIMING, type StartOptions } from '../options.ts';
 import { AnnouncedAddresses } from '../peer/announced-addresses.ts';
+import type { NodeKey } from '../peer/node-key.ts';
 import type { PeerPorts } from '../peer/peer-ports.ts';
 import { PeerStoreStates } from '../peer/peer-store-states.ts';
 import { LogStore } from '../store/log-store.ts';
 import { Scrubber } from '../store/scrubber.ts';
-import { ClusterNode, type NodeListeners } from './cluster-node.ts';
+import { ClusterNode, NodeListeners } from './cluster-node.ts';
 import type { DiskWatch } from './disk-watch.ts';
 import { groupLimits } from './group-limits.ts';
+import { KeyRenewal } from './key-renewal.ts';
 import { LevelHold } from './level-hold.ts';
 import { LEVEL_RISES_AFTER_MS, LevelRise } from './level-rise.ts';
 import { LevelWait } from './level-wait.ts';
 import { listenAddressOf } from './listen-address.ts';
-import { Listeners } from './listeners.ts';
 import { loadMembers } from './load-members.ts';
 import { type NodeFile, readNodeFiles } from './node-files.ts';
 import { NodeReports } from './node-reports.ts';
@@ -53,7 +54,7 @@ export async function startCluster(options: StartOptions): Promise<ClusterNode> 
 export interface NodeParts {
   readonly options: StartOptions;
   readonly file: NodeFile;
-  readonly key: PeerPorts['key'];
+  readonly key: NodeKey;
   /** An open database; closed when the node stops or fails to start. */
   readonly database: KeyValueStore;
   /** The file with the number of the newest batch, if any; closed together with the database. */
@@ -109,19 +110,12 @@ class NodeStart {
   });
   readonly #joinServer: JoinServer;
   readonly #addresses = new AnnouncedAddresses();
-  readonly #listeners: NodeListeners = {
-    event: new Listeners(),
-    leadership: new Listeners(),
-    replaced: new Listeners(),
-    message: new Listeners(),
-    peer: new Listeners(),
-    nodes: new Listeners(),
-    level: new Listeners(),
-  };
+  readonly #listeners = new NodeListeners();
   #cluster: ClusterNode | undefined;
   #store: LogStore | undefined;
   #driver: Driver | undefined;
   #levels: LevelRise | undefined;
+  #keys: KeyRenewal | undefined;
   #transport: Transport | undefined;
   #scrubber: Scrubber | undefined;
   #condemning: Promise<void> | undefined;
@@ -139,19 +133,15 @@ class NodeStart {
     this.#joinServer = new JoinServer({ logger, machine, members: () => this.#cluster?.members });
   }
 
-  async run(store: LogStore, key: PeerPorts['key']): Promise<StartedNode> {
-    const meta = await this.#loadMeta(store);
+  async run(store: LogStore, key: NodeKey): Promise<StartedNode> {
+    const { meta, self } = await this.#loadMeta(store);
     this.#store = store;
-    const self = meta.node(store.identity.nodeId);
-    if (self === undefined || self.incarnation !== store.identity.incarnation) {
-      throw new NodeError('STORE_FOREIGN', 'The list of nodes names another store for this node.');
-    }
-    const transport = this.#machine.makeTransport(this.#peerPorts(store, meta, self, key));
+    const transport = this.#machine.makeTransport(this.#peerPorts(store, meta, self));
     this.#transport = transport;
     const departed = (nodeId: string) => reports.departed(nodeId);
     const driver = new Driver({ ...this.#driverPorts(store, meta, transport), departed });
     this.#driver = driver;
-    const { logger } = this.#options;
+    const { logger, dataDir } = this.#options;
     const { clock } = this.#machine;
     const isStopped = () => this.#stopping !== undefined;
     const { submissions } = driver;
@@ -170,6 +160,7 @@ class NodeStart {
     });
     this.#levels = levels;
     const reports = new NodeReports({ submissions, logger, clock, isStopped });
+    this.#keys = new KeyRenewal({ self: self.id, key, dataDir, meta, reports });
     const { groups, commitAtStart, members } = await loadMembers({
       store,
       meta,
@@ -191,6 +182,7 @@ class NodeStart {
     driver.start(members);
     levels.start();
     this.#clearLeftovers(store, groups);
+    this.#keys.finishInBackground();
     void reports.announce(self, this.#options.peerAddress);
     if (this.#parts.disk !== undefined) reports.watch(this.#parts.disk, self.id, meta);
     const cluster = new ClusterNode({
@@ -206,6 +198,7 @@ class NodeStart {
       isBehind: (nodeId) => this.#peers.isBehind(nodeId),
       listeners: this.#listeners,
       levels,
+      keys: this.#keys,
       clock,
       issueJoinSecret: () => this.#joinServer.issueSecret(),
       isStopped,
@@ -275,7 +268,7 @@ class NodeStart {
     }
   }
 
-  async #loadMeta(store: LogStore): Promise<MetaState> {
+  async #loadMeta(store: LogStore): Promise<{ meta: MetaState; self: MemberNode }> {
     const { nodeId, clusterId } = store.identity;
     if (nodeId !== this.#file.nodeId || clusterId !== this.#file.clusterId) {
       throw new NodeError('STORE_FOREIGN', this.#options.dataDir);
@@ -283,7 +276,12 @@ class NodeStart {
     for (const [id, payload] of await store.loadAll(KEY_KIND.peer)) {
       this.#peers.restore(toHex(id), payload);
     }
-    return new MetaState(await store.loadAll(KEY_KIND.clusterRow), this.#newestLevel);
+    const meta = new MetaState(await store.loadAll(KEY_KIND.clusterRow), this.#newestLevel);
+    const self = meta.node(nodeId);
+    if (self === undefined || self.incarnation !== store.identity.incarnation) {
+      throw new NodeError('STORE_FOREIGN', 'The list of nodes names another store for this node.');
+    }
+    return { meta, self };
   }
 
   /** Deletes rows of a snapshot whose transfer was interrupted by a stop. */
@@ -316,13 +314,13 @@ class NodeStart {
     };
   }
 
-  #peerPorts(store: LogStore, meta: MetaState, self: MemberNode, key: PeerPorts['key']): PeerPorts {
+  #peerPorts(store: LogStore, meta: MetaState, self: MemberNode): PeerPorts {
     const { addressOf, logger, peerAddresses } = this.#options;
     return {
       self,
       clusterId: this.#file.clusterId,
       hello: () => this.#hello(self),
-      key,
+      key: () => (this.#keys ?? this.#parts).key,
       logger,
       members: () => meta.nodes,
       member: (nodeId) => meta.node(nodeId),

@@ -17,7 +17,7 @@ import { NodeError } from '../node-error.ts';
 import type { PeerTrouble } from '../ports.ts';
 import { FrameSocket } from './frame-socket.ts';
 import type { HostFinder } from './host-finder.ts';
-import { peerFingerprint } from './node-key.ts';
+import { provenFingerprints } from './node-key.ts';
 import type { PeerPorts } from './peer-ports.ts';
 import { SilenceCounter } from './silence-counter.ts';
 
@@ -48,6 +48,8 @@ export class PeerDialer {
   #trouble: PeerTrouble | undefined;
   /** Why the current connection is failing. */
   #currentTrouble: PeerTrouble | undefined;
+  /** The fingerprints that the peer proved on the current connection. */
+  #keys: readonly string[] = [];
   #securedMs = 0;
   #sent = false;
   readonly #silence = new SilenceCounter();
@@ -89,8 +91,8 @@ export class PeerDialer {
     const socket = connect({
       ...target,
       lookup: this.#hosts.lookup,
-      key: this.#ports.key.key,
-      cert: this.#ports.key.certificate,
+      key: this.#ports.key().key,
+      cert: this.#ports.key().certificate,
       minVersion: 'TLSv1.3',
       // Certificates are self-signed; the fingerprint is checked after the handshake.
       rejectUnauthorized: false,
@@ -133,10 +135,14 @@ export class PeerDialer {
 
   /**
    * Sends a hello if nothing was sent since the last call, and closes a connection on which the peer is
-   * silent.
+   * silent or uses a key that was replaced.
    */
   keepAlive(): void {
     if (this.#frames === undefined) return;
+    if (!this.#keys.some(this.#isListed)) {
+      this.#giveUp('cut');
+      return;
+    }
     if (this.#silence.countRound()) {
       const node = this.#ports.member(this.nodeId)?.name;
       this.#ports.logger.info({ node }, 'a peer has stopped answering; reconnecting');
@@ -158,7 +164,8 @@ export class PeerDialer {
     frames: FrameSocket,
     { member, address }: { readonly member: MemberNode; readonly address: string | undefined },
   ): void {
-    if (peerFingerprint(socket) !== member.fingerprint) {
+    this.#keys = provenFingerprints(socket, this.#isListed);
+    if (!this.#keys.some(this.#isListed)) {
       this.#ports.logger.warn(
         { code: 'PEER_UNKNOWN_KEY', node: member.name, address },
         'the certificate of the node at this address differs from the one in the list of nodes',
@@ -174,6 +181,8 @@ export class PeerDialer {
     this.#hello();
     this.#onChange(true);
   }
+
+  readonly #isListed = (key: string) => key === this.#ports.member(this.nodeId)?.fingerprint;
 
   #answered(decoded: DecodedFrame): void {
     if (decoded.ok && isHello(decoded.frame)) {

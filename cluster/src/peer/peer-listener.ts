@@ -18,7 +18,7 @@ import { NodeError } from '../node-error.ts';
 import { PacedLog } from '../paced-log.ts';
 import { FrameSocket } from './frame-socket.ts';
 import { HandshakeFailures } from './handshake-failures.ts';
-import { peerFingerprint } from './node-key.ts';
+import { type NodeKey, provenFingerprints } from './node-key.ts';
 import type { PeerPorts } from './peer-ports.ts';
 import { SilenceCounter } from './silence-counter.ts';
 import { validateFrame } from './validate-frame.ts';
@@ -43,6 +43,8 @@ export interface PeerListenerEvents {
 
 interface Connection {
   readonly member: MemberNode;
+  /** The fingerprints that the member proved. */
+  readonly keys: readonly string[];
   readonly frames: FrameSocket;
   readonly silence: SilenceCounter;
 }
@@ -63,16 +65,16 @@ export class PeerListener {
   readonly #open = new Set<Connection>();
   /** The newest connection of each member that has carried a valid frame. */
   readonly #connections = new Map<string, Connection>();
+  #key: NodeKey;
   #stopped = false;
 
   constructor(ports: PeerPorts, listener: PeerListenerEvents) {
     this.#ports = ports;
     this.#listener = listener;
     this.#log = new PacedLog(ports.logger);
+    this.#key = ports.key();
     this.#server = createServer({
-      key: ports.key.key,
-      cert: ports.key.certificate,
-      minVersion: 'TLSv1.3',
+      ...secureContextOf(this.#key),
       requestCert: true,
       // Certificates are self-signed; the fingerprint is checked after the handshake has proved the key.
       rejectUnauthorized: false,
@@ -81,6 +83,8 @@ export class PeerListener {
       ALPNProtocols: [JOIN_PROTOCOL],
     });
     this.#server.maxConnections = CONNECTIONS_MAX;
+    // Before the listener that begins the handshake.
+    this.#server.prependListener('connection', () => this.#useCurrentKey());
     this.#server.on('connection', (socket: Socket) => this.#connected(socket));
     this.#server.on('secureConnection', (socket) => this.#accept(socket));
     this.#server.on('tlsClientError', (error, socket) => {
@@ -130,15 +134,16 @@ export class PeerListener {
 
   /**
    * Replies to peers that sent something since the last call, and closes connections that are silent for too
-   * long.
+   * long or use a key that was replaced.
    */
   keepAlive(): void {
-    for (const { member, frames, silence } of this.#open) {
+    for (const { member, keys, frames, silence } of this.#open) {
       const isProven = this.#connections.get(member.id)?.frames === frames;
       if (isProven && silence.wasReset) {
         frames.send(this.#frame(member.id, FRAME_KIND.hello, encodeHello(this.#ports.hello())));
       }
-      if (silence.countRound()) frames.destroy();
+      const isListed = keys.includes(this.#ports.member(member.id)?.fingerprint ?? '');
+      if (silence.countRound() || !isListed) frames.destroy();
     }
   }
 
@@ -147,6 +152,12 @@ export class PeerListener {
     const closed = new Promise<void>((resolve) => this.#server.close(() => resolve()));
     for (const socket of this.#sockets) socket.destroy();
     await closed;
+  }
+
+  #useCurrentKey(): void {
+    if (this.#key === this.#ports.key()) return;
+    this.#key = this.#ports.key();
+    this.#server.setSecureContext(secureContextOf(this.#key));
   }
 
   #countRefusal(code: string): void {
@@ -185,7 +196,10 @@ export class PeerListener {
       void this.#join(socket);
       return;
     }
-    const fingerprint = peerFingerprint(socket);
+    const keys = provenFingerprints(socket, (key) => {
+      return (this.#ports.memberByFingerprint(key) ?? this.#ports.formerMember(key)) !== undefined;
+    });
+    const fingerprint = keys.at(-1);
     const member =
       fingerprint === undefined ? undefined : this.#ports.memberByFingerprint(fingerprint);
     if (member === undefined || member.id === this.#ports.self.id) {
@@ -205,7 +219,7 @@ export class PeerListener {
       (decoded) => this.#decoded(decoded, connection),
       () => this.#closed(connection),
     );
-    const connection: Connection = { member, frames, silence: new SilenceCounter() };
+    const connection: Connection = { member, keys, frames, silence: new SilenceCounter() };
     for (const other of this.#open) {
       const isUnproven = this.#connections.get(member.id) !== other;
       if (other.member.id === member.id && isUnproven) other.frames.destroy();
@@ -297,6 +311,10 @@ export class PeerListener {
   #frame(receiver: string, kind: FrameKind, payload: Uint8Array): Uint8Array {
     return encodePeerFrame({ ...this.#ports.header(receiver), kind, payload });
   }
+}
+
+function secureContextOf({ key, certificate }: NodeKey) {
+  return { key, cert: certificate, minVersion: 'TLSv1.3' } as const;
 }
 
 /** Identifies an open connection; the raw socket and its TLS socket have the same name. */

@@ -14,7 +14,8 @@ export interface PeerPorts {
   readonly clusterId: string;
   /** Sent at the start of every connection. */
   hello(): Hello;
-  readonly key: NodeKey;
+  /** The key for a connection that is made now. */
+  key(): NodeKey;
   readonly logger: ClusterLogger;
   members(): readonly MemberNode[];
   member(nodeId: string): MemberNode | undefined;

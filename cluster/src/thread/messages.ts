@@ -35,6 +35,7 @@ export interface Calls {
   ready(): boolean;
   view(): ClusterView;
   invite(options: { address?: string } | undefined): JoinInvite;
+  renewKey(): void;
   add(node: NewNode): void;
   remove(nodeId: string, options: DepartureOptions | undefined): void;
   replace(former: string, node: NewNode, options: DepartureOptions | undefined): void;

@@ -79,6 +79,7 @@ export class RemoteCluster implements Cluster {
     this.members = {
       view: () => calls.call('view'),
       invite: (options) => calls.call('invite', options),
+      renewKey: () => calls.call('renewKey'),
       add: (node) => calls.call('add', node),
       remove: (nodeId, options) => calls.call('remove', nodeId, options),
       replace: (former, node, options) => calls.call('replace', former, node, options),

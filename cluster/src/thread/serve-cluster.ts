@@ -107,6 +107,7 @@ function handlersOf(cluster: Cluster): Handlers {
     ready: () => cluster.ready(),
     view: () => members.view(),
     invite: (options) => members.invite(options),
+    renewKey: () => members.renewKey(),
     add: (node) => members.add(node),
     remove: (nodeId, options) => members.remove(nodeId, options),
     replace: (former, node, options) => members.replace(former, node, options),

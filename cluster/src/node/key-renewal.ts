@@ -1,0 +1,82 @@
+// Gives a running node a new key. The key is stored and used first: peers accept it because the listed key has signed
+// it. Then it replaces that key in the list of nodes. A node that was interrupted in between does this by itself.
+
+import type { MetaState } from '../meta/meta-state.ts';
+import { NodeError } from '../node-error.ts';
+import { fingerprintsOf, makeNodeKey, type NodeKey } from '../peer/node-key.ts';
+import { replaceNodeKey } from './node-files.ts';
+import type { NodeReports } from './node-reports.ts';
+
+/** Older nodes accept only the listed key itself. */
+const RENEWAL_LEVEL = 2;
+
+export interface KeyRenewalParts {
+  readonly self: string;
+  readonly key: NodeKey;
+  readonly dataDir: string;
+  readonly meta: Pick<MetaState, 'level' | 'node'>;
+  readonly reports: Pick<NodeReports, 'newKey' | 'repeatUntil'>;
+}
+
+export class KeyRenewal {
+  readonly #parts: KeyRenewalParts;
+  #key: NodeKey;
+  #renewing: Promise<void> | undefined;
+  #finishing: Promise<void> | undefined;
+
+  constructor(parts: KeyRenewalParts) {
+    this.#parts = parts;
+    this.#key = parts.key;
+  }
+
+  get key(): NodeKey {
+    return this.#key;
+  }
+
+  /** Calls at the same time share one renewal. */
+  renew(): Promise<void> {
+    this.#renewing ??= this.#renew().finally(() => {
+      this.#renewing = undefined;
+    });
+    return this.#renewing;
+  }
+
+  /** Goes on with a renewal that has begun, if there is one. */
+  finishInBackground(): void {
+    this.#finishing ??= this.#parts.reports
+      .repeatUntil(() => this.#list())
+      .finally(() => {
+        this.#finishing = undefined;
+      });
+  }
+
+  async #renew(): Promise<void> {
+    const { self, dataDir, meta } = this.#parts;
+    if (meta.level < RENEWAL_LEVEL) throw new NodeError('KEY_LEVEL', '');
+    if (this.#pending() === undefined) {
+      const key = await makeNodeKey(self, this.#key);
+      await replaceNodeKey(dataDir, key).catch((cause: unknown) => {
+        throw new NodeError('KEY_NOT_STORED', dataDir, { cause });
+      });
+      this.#key = key;
+    }
+    if (await this.#list()) return;
+    this.finishInBackground();
+    throw new NodeError('KEY_NOT_LISTED', '');
+  }
+
+  /** One attempt to put the key into the list of nodes. False if another is needed. */
+  async #list(): Promise<boolean> {
+    const change = this.#pending();
+    if (change !== undefined) await this.#parts.reports.newKey(change);
+    return this.#pending() === undefined;
+  }
+
+  /** The change that the list of nodes needs, if it names a predecessor of the key. */
+  #pending() {
+    const { self: id, meta } = this.#parts;
+    const [fingerprint = '', ...earlier] = fingerprintsOf(this.#key);
+    const former = earlier.find((key) => key === meta.node(id)?.fingerprint);
+    return former === undefined ? undefined : { id, former, fingerprint };
+  }
+}
