@@ -62,6 +62,7 @@ const context: CommandContext = {
     ...(askSecret === undefined ? {} : { askSecret }),
   },
   stopped: stopping.promise,
+  onHangUp: (listener) => void process.on('SIGHUP', listener),
 };
 process.exitCode = await runCli(loaders, context, VERSION);
 // The command has ended, so the channel's end is no request to stop.

@@ -44,7 +44,8 @@ function runWith(node) {
     // The command ends when this channel closes, so it does not survive this process.
     stdio: ['inherit', 'inherit', 'inherit', 'ipc'],
   });
-  ['SIGINT', 'SIGTERM'].forEach((signal) => {
+  // After SIGHUP a node reads its settings again.
+  ['SIGINT', 'SIGTERM'].concat(process.argv[2] === 'node' ? ['SIGHUP'] : []).forEach((signal) => {
     process.on(signal, () => child.kill(signal));
   });
   child.on('error', (error) => {

@@ -28,6 +28,8 @@ export interface CommandContext {
   readonly terminal: Terminal;
   /** Resolves when the process is asked to stop. */
   readonly stopped: Promise<void>;
+  /** From then on SIGHUP calls the listener, and does not end the process. */
+  readonly onHangUp?: (listener: () => void) => void;
 }
 
 export interface Subcommand {

@@ -105,11 +105,18 @@ t.test('[STO-13] invalid changes are refused', (t) => {
 t.test('[STO-13] commands about nodes survive a round trip, and no bytes make them throw', (t) => {
   const ids = fc.integer({ min: 1, max: 9 });
   const nodes = ids.map(nodeOf);
+  const keys = nodes.map(({ fingerprint }) => fingerprint);
   const commands: fc.Arbitrary<NodeCommand> = fc.oneof(
     fc.record({
       kind: fc.constant('updateAddress'),
       id: ids.map(idOf),
       peerAddress: fc.constantFrom('h:1', '[::1]:65535'),
+    }),
+    fc.record({
+      kind: fc.constant('renewKey'),
+      id: ids.map(idOf),
+      former: keys,
+      fingerprint: keys,
     }),
     fc.record({ kind: fc.constant('add'), node: nodes }),
     fc.record({ kind: fc.constantFrom('beginDeparture', 'endDeparture'), id: ids.map(idOf) }),

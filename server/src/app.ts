@@ -3,14 +3,14 @@
 
 import type { AddressInfo } from 'node:net';
 import { createSignatureVerifier, type RelyingParty } from '@rockpool/auth';
-import { VERSION } from '@rockpool/cli';
+import { type Environment, VERSION } from '@rockpool/cli';
 import { type Cluster, type ClusterTiming, freeBytesAt, type NodeError } from '@rockpool/cluster';
 import { LEVEL } from '@rockpool/protocol';
 import { type StunServer, startStunServer } from '@rockpool/stun';
 import type { FastifyInstance } from 'fastify';
 import { Administration } from './admin/administration.ts';
 import { startBackgroundWork } from './background/start-background-work.ts';
-import { DailyBackups } from './backup/daily-backups.ts';
+import { startBackups } from './backup/start-backups.ts';
 import type { CommandContext } from './commands/command-context.ts';
 import { DirectoryView } from './commands/directory-view.ts';
 import { noteUse } from './commands/note-use.ts';
@@ -25,6 +25,7 @@ import { healthRoutes } from './http/health.ts';
 import { openapiRoute } from './http/openapi.ts';
 import { webClient } from './http/web-client.ts';
 import { type Allowances, RateLimits } from './limits/rate-limits.ts';
+import { LiveSettings } from './live-settings.ts';
 import { bytesOf, connectedPeers, nodeStates } from './node-states.ts';
 import { Metrics } from './observability/metrics.ts';
 import { listenMetrics, type MetricsListener } from './observability/metrics-listener.ts';
@@ -32,13 +33,14 @@ import { logWhenReady } from './observability/ready-log.ts';
 import { stunStatus } from './observability/stun-status.ts';
 import { openCluster } from './open-cluster.ts';
 import { createSignaling, type Signaling } from './signaling/create-signaling.ts';
-import { openRelayAccess, type RelayAccess } from './turn/relay-access.ts';
 import { Gateway } from './ws/gateway.ts';
 import { createRoute } from './ws/router.ts';
 import { websocketRoute } from './ws/websocket-route.ts';
 
 export interface NodeOptions {
   readonly config: Config;
+  /** What `config` was loaded from; a reload needs it. */
+  readonly env?: Environment;
   readonly timing?: Partial<ClusterTiming>;
   /** Rate limits that replace the default ones. */
   readonly allowances?: Allowances;
@@ -58,12 +60,8 @@ export interface RunningNode {
   stop(): Promise<void>;
 }
 
-const STATIC_TURN_WARNING =
-  'every member learns the one password of the TURN server and can keep it: ROCKPOOL_TURN_SECRET_FILE gives ' +
-  'each of them a password that expires within 12 hours (docs/relay-and-stun.md)';
-
 interface Parts {
-  readonly options: NodeOptions;
+  readonly settings: LiveSettings;
   readonly app: FastifyInstance;
   readonly cluster: Cluster;
   readonly metrics: Metrics;
@@ -80,8 +78,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const { config } = options;
   const app = createApp(config, options.logSink);
   app.log.info({ version: VERSION, newestLevel: LEVEL }, 'Rockpool starts');
-  const relays = openRelayAccess(config.turn, Date.now);
-  if (config.turn.access?.kind === 'password') app.log.warn(STATIC_TURN_WARNING);
+  const settings = new LiveSettings(config, options.env ?? {}, app.log);
   const cluster = await openCluster(config, {
     stateMachine: directoryModule,
     ruleVersion: LEVEL,
@@ -89,7 +86,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     ...(options.timing === undefined ? {} : { timing: options.timing }),
     ...(options.onFatal === undefined ? {} : { onFatal: options.onFatal }),
   });
-  const parts = compose(options, app, cluster, relays);
+  const parts = compose(options, app, cluster, settings);
   cluster.onLevel((level) => {
     app.log.info({ clusterLevel: level }, 'the level of the cluster has risen');
     parts.gateway.levelRisen(cluster.identity.name);
@@ -107,9 +104,9 @@ function compose(
   options: NodeOptions,
   app: FastifyInstance,
   cluster: Cluster,
-  relays: () => RelayAccess,
+  settings: LiveSettings,
 ): Parts {
-  const { config } = options;
+  const { config, relays } = settings;
   const metrics = new Metrics();
   const nowMs = () => Date.now();
   const view = new DirectoryView(cluster, nowMs);
@@ -149,7 +146,7 @@ function compose(
         ...ids,
         name,
         nodes: nodeStates(cluster),
-        stun: config.stunUrls,
+        stun: settings.config.stunUrls,
         rpId: config.rpId,
         moved: config.publicOrigin,
         unclaimed: (await view.unclaimed()) ? 1 : 0,
@@ -159,7 +156,7 @@ function compose(
     },
   });
   return {
-    options,
+    settings,
     app,
     cluster,
     metrics,
@@ -173,14 +170,14 @@ function compose(
 }
 
 async function startServices(parts: Parts, closers: (() => Promise<void>)[]): Promise<RunningNode> {
-  const { options, app, cluster, metrics, signaling, gateway, limits } = parts;
-  const { config } = options;
+  const { settings, app, cluster, metrics, signaling, gateway, limits } = parts;
+  const { config } = settings;
   signaling.start();
   closers.push(async () => signaling.stop());
   const background = startBackgroundWork(cluster, app.log);
   closers.push(() => background.stop());
-  const backups = startBackups(parts);
-  closers.push(async () => await backups?.stop());
+  const backups = startBackups(settings, { cluster, log: app.log });
+  closers.push(backups.stop);
   const stun = await startStun(config, app);
   const stunSinceMs = Date.now();
   if (stun !== undefined) closers.push(() => stun.close());
@@ -196,7 +193,7 @@ async function startServices(parts: Parts, closers: (() => Promise<void>)[]): Pr
     presence: () => signaling.presenceCounts(),
     stun: () => stun?.metrics(),
     grace: () => graceStatus(cluster, Date.now()),
-    backup: backups && (() => backups.state),
+    backup: backups.state,
   });
   const listener = await startMetrics(config, metrics);
   if (listener !== undefined) closers.push(() => listener.close());
@@ -218,9 +215,9 @@ async function startServices(parts: Parts, closers: (() => Promise<void>)[]): Pr
     gateway.drain();
     await app.close();
   });
-  const { publicKey } = config.backup;
   const status = async (): Promise<NodeStatus> => {
     const grace = await graceStatus(cluster, Date.now());
+    const [backup, { publicKey }] = [backups.state(), settings.config.backup];
     return {
       version: VERSION,
       unclaimed: await parts.view.unclaimed(),
@@ -230,11 +227,11 @@ async function startServices(parts: Parts, closers: (() => Promise<void>)[]): Pr
       ...(stun === undefined ? {} : { stun: stunStatus(stun, stunSinceMs) }),
       cluster: await cluster.status(),
       ...(grace === undefined ? {} : { grace }),
-      ...(backups === undefined ? {} : { backup: backups.state }),
+      ...(backup === undefined ? {} : { backup }),
       ...(publicKey === undefined ? {} : { backupKey: publicKey }),
     };
   };
-  const control = await startControl({ ...parts, config, log: app.log, status });
+  const control = await startControl({ ...parts, log: app.log, status });
   closers.push(() => control.close());
   parts.administration.start(control);
   const readiness = logWhenReady(cluster, app.log);
@@ -254,15 +251,6 @@ async function startServices(parts: Parts, closers: (() => Promise<void>)[]): Pr
 
 async function closeAll(closers: readonly (() => Promise<void>)[]): Promise<void> {
   for (const close of closers.toReversed()) await close();
-}
-
-function startBackups({ options, cluster, app }: Parts): DailyBackups | undefined {
-  const { directory, publicKey } = options.config.backup;
-  if (directory === undefined) return undefined;
-  const nowMs = () => Date.now();
-  const backups = new DailyBackups({ cluster, directory, publicKey, nowMs, log: app.log });
-  backups.start();
-  return backups;
 }
 
 function startStun(config: Config, app: FastifyInstance): Promise<StunServer | undefined> {

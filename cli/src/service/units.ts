@@ -25,12 +25,17 @@ export function unitText(kind: ServiceKind, facts: UnitFacts): string {
   return kind === 'node' ? nodeUnit(facts) : agentUnit(facts);
 }
 
+function commandOf({ node, command }: UnitFacts): string {
+  return `${quoted(node)} ${quoted(command.replaceAll('$', '$$$$'))}`;
+}
+
 /** Restarts do not help against invalid settings (exit code 2). */
-function serviceLines(kind: ServiceKind, { node, command, settingsFile }: UnitFacts): string {
+function serviceLines(kind: ServiceKind, facts: UnitFacts): string {
+  const { node, settingsFile } = facts;
   const path = new Set([node.replace(/\/[^/]*$/, ''), ...SYSTEM_PATH]);
   return `[Service]
 Type=exec
-ExecStart=${quoted(node)} ${quoted(command.replaceAll('$', '$$$$'))} ${kind}
+ExecStart=${commandOf(facts)} ${kind}
 Environment=${quoted(`PATH=${[...path].join(':')}`)}
 EnvironmentFile=-${escaped(settingsFile)}
 Restart=on-failure
@@ -51,6 +56,8 @@ After=network-online.target
 
 ${serviceLines('node', facts)}
 ExecStartPre=+/bin/chown --recursive --no-dereference --reference=${NODE_DATA}/ ${NODE_DATA}/
+# systemd reads the settings anew for this command, which passes them on.
+ExecReload=${commandOf(facts)} reload --environment
 Environment=ROCKPOOL_DATA=${NODE_DATA}
 # For the Node that Rockpool fetches if that of the system is too old.
 Environment=HOME=/var/cache/rockpool

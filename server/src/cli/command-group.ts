@@ -15,6 +15,7 @@ import { neighboursCommand } from './neighbours-command.ts';
 import { nodeCommand } from './node-command.ts';
 import { recoverCommand } from './recover-command.ts';
 import { removeCommand } from './remove-command.ts';
+import { reloadCommand, renewKeyCommand } from './renew-commands.ts';
 import { replaceCommand } from './replace-command.ts';
 import { restoreCommand } from './restore-command.ts';
 import { statusCommand } from './status-command.ts';
@@ -30,6 +31,7 @@ export const serverCommands: CommandGroup = {
     upCommand,
     nodeCommand,
     configCommand,
+    reloadCommand,
     initCommand,
     inviteCommand,
     accountsCommand,
@@ -39,6 +41,7 @@ export const serverCommands: CommandGroup = {
     joinCommand,
     removeCommand,
     replaceCommand,
+    renewKeyCommand,
     backupCommand,
     verifyCommand,
     restoreCommand,

@@ -4,6 +4,7 @@ import { type CommandContext, type Subcommand, UsageError } from '@rockpool/cli'
 import { NodeError } from '@rockpool/cluster';
 import { loadConfig } from '../config.ts';
 import { VARIABLES } from '../config-variables.ts';
+import { askReload } from '../control/control-client.ts';
 import { operatorMessage } from '../operator-errors.ts';
 import { printProblems } from './config-command.ts';
 
@@ -28,11 +29,16 @@ export const nodeCommand: Subcommand = {
       printProblems(context.terminal, loaded.problems);
       return 2;
     }
+    const { config } = loaded;
     const fatal = Promise.withResolvers<NodeError>();
+    const started = Promise.withResolvers<void>();
+    // Through the control socket, so that it is audited. The node logs why it refuses.
+    context.onHangUp?.(() => started.promise.then(() => askReload(config.dataDir)).catch(() => {}));
     // Loaded here because the other commands do not need it.
     const { startNode } = await import('../app.ts');
     try {
-      const node = await startNode({ config: loaded.config, onFatal: fatal.resolve });
+      const node = await startNode({ config, env: context.env, onFatal: fatal.resolve });
+      started.resolve();
       const failed = await Promise.race([fatal.promise, context.stopped]);
       await node.stop();
       if (failed === undefined) return 0;

@@ -34,7 +34,8 @@ export function auditActs(dataDir: string, node: string, handle: Handle): Contro
   const log = new BoundedLog(join(dataDir, FILE), FILE_BYTES_MAX);
   return async (request, by) => {
     if (!isAct(request)) return handle(request);
-    const { op: act, ...fields } = request;
+    // A mistaken setting may contain a password.
+    const { op: act, ...fields } = request.op === 'reload' ? { op: request.op } : request;
     const write = (result: string) => {
       const time = new Date().toISOString();
       log.write(`${JSON.stringify({ time, node, by, act, ...fields, result })}\n`);

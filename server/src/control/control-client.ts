@@ -3,7 +3,10 @@
 import { createConnection } from 'node:net';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
+import type { Environment } from '@rockpool/cli';
+import { VARIABLE_PREFIX } from '../config-variables.ts';
 import type { AccountSettings } from '../directory/account-rows.ts';
+import type { Reloaded } from '../live-settings.ts';
 import { operatorMessage } from '../operator-errors.ts';
 import {
   type AccountChange,
@@ -17,6 +20,7 @@ import {
   type InviteAnswer,
   type NodeFacts,
   type NodeStatus,
+  type RenewalAnswer,
   readControlAnswer,
   type TokenAnswer,
   writeOperator,
@@ -65,6 +69,21 @@ export async function askReplacement(
   node: string,
 ): Promise<DepartureAnswer> {
   return (await ask(dataDir, { op: 'replace', former, node })) as DepartureAnswer;
+}
+
+/** Resolves once the new key is in the list of nodes. Rejects with ControlError. */
+export async function askKeyRenewal(dataDir: string): Promise<RenewalAnswer> {
+  return (await ask(dataDir, { op: 'renew-key' })) as RenewalAnswer;
+}
+
+/** The settings in `env` replace the node's environment. Rejects with ControlError. */
+export async function askReload(dataDir: string, env?: Environment): Promise<Reloaded> {
+  const query = new URLSearchParams();
+  for (const [name, value = ''] of Object.entries(env ?? {})) {
+    if (name.startsWith(VARIABLE_PREFIX)) query.set(name, value);
+  }
+  const environment = env === undefined ? '' : `?${query}`;
+  return (await ask(dataDir, { op: 'reload', environment })) as Reloaded;
 }
 
 /** Ends the grace period: no more lost links are collected, and branches are chosen. Rejects with ControlError. */

@@ -29,6 +29,9 @@ export type ControlRequest =
   | { readonly op: 'take-branch'; readonly tip: string }
   /** The address at which the new machine reaches this node; empty: the one that its peers use. */
   | { readonly op: 'token'; readonly address: string }
+  | { readonly op: 'renew-key' }
+  /** Variables that replace the node's own, encoded like the query of a URL; empty: it keeps them. */
+  | { readonly op: 'reload'; readonly environment: string }
   /** Nodes by name or id. */
   | { readonly op: 'remove'; readonly node: string }
   | { readonly op: 'replace'; readonly former: string; readonly node: string };
@@ -65,6 +68,8 @@ const FIELDS = {
   'set-account-settings': ['register', 'devices', 'pools'],
   'take-branch': ['tip'],
   token: ['address'],
+  'renew-key': [],
+  reload: ['environment'],
   remove: ['node'],
   replace: ['former', 'node'],
 } as const satisfies Readonly<Record<ControlRequest['op'], readonly string[]>>;
@@ -162,6 +167,12 @@ export interface TokenAnswer {
   readonly token: string;
   readonly address: string;
   readonly expiresAtMs: number;
+}
+
+export interface RenewalAnswer {
+  readonly name: string;
+  /** Names of the nodes that were not connected. */
+  readonly away: readonly string[];
 }
 
 /** The node whose removal is committed. */

@@ -1,21 +1,28 @@
-// Handles the operator's requests to add, remove and replace nodes. Nodes are given by name or id.
+// Handles the operator's requests to add, remove and replace nodes, and to renew a key. Nodes are given by name or id.
 
-import { ClusterError, type ClusterMembers, type NewNode, NodeError } from '@rockpool/cluster';
+import {
+  type Cluster,
+  ClusterError,
+  type ClusterMembers,
+  type NewNode,
+  NodeError,
+} from '@rockpool/cluster';
 import type {
   ControlAnswer,
   ControlRequest,
   DepartureAnswer,
+  RenewalAnswer,
   TokenAnswer,
 } from './control-messages.ts';
 
-type MemberRequest = Extract<ControlRequest, { op: 'token' | 'remove' | 'replace' }>;
+type MemberRequest = Extract<ControlRequest, { op: 'token' | 'remove' | 'replace' | 'renew-key' }>;
 
 export async function changeMembers(
-  members: ClusterMembers,
+  cluster: Cluster,
   request: MemberRequest,
 ): Promise<ControlAnswer> {
   try {
-    return { ok: true, value: await change(members, request) };
+    return { ok: true, value: await change(cluster, request) };
   } catch (error) {
     if (!(error instanceof NodeError || error instanceof ClusterError)) throw error;
     return { ok: false, code: error.code, detail: error.message };
@@ -23,9 +30,15 @@ export async function changeMembers(
 }
 
 async function change(
-  members: ClusterMembers,
+  cluster: Cluster,
   request: MemberRequest,
-): Promise<TokenAnswer | DepartureAnswer> {
+): Promise<TokenAnswer | DepartureAnswer | RenewalAnswer> {
+  const { members } = cluster;
+  if (request.op === 'renew-key') {
+    const away = cluster.nodes.peers().filter(({ connected }) => !connected);
+    await members.renewKey();
+    return { name: cluster.identity.name, away: away.map(({ node }) => node.name) };
+  }
   if (request.op === 'token') {
     return await members.invite(request.address === '' ? {} : { address: request.address });
   }

@@ -7,8 +7,8 @@ import { ERRORS, FIRST_ADMIN_LIFE_MS, toBase64url } from '@rockpool/protocol';
 import type { FastifyBaseLogger } from 'fastify';
 import { clusterRefusal } from '../commands/cluster-refusal.ts';
 import { type CommandContext, submitCommand } from '../commands/command-context.ts';
-import type { Config } from '../config.ts';
 import { connectionsMax } from '../http/connections-max.ts';
+import type { LiveSettings } from '../live-settings.ts';
 import { handleAccountsRequest } from './accounts-control.ts';
 import { auditActs } from './audit-log.ts';
 import type {
@@ -21,10 +21,11 @@ import type {
 import { type ControlHandler, type ControlServer, startControlServer } from './control-server.ts';
 import { handleGraceRequest } from './grace-control.ts';
 import { changeMembers } from './member-changes.ts';
+import { reloadSettings } from './reload-control.ts';
 import { changeUpgrade } from './upgrade-control.ts';
 
 export interface ControlledNode {
-  readonly config: Config;
+  readonly settings: LiveSettings;
   readonly cluster: Cluster;
   readonly commands: CommandContext;
   readonly log: FastifyBaseLogger;
@@ -38,8 +39,8 @@ export interface Control {
 }
 
 export async function startControl(node: ControlledNode): Promise<ControlServer & Control> {
-  const { config, cluster, commands } = node;
-  const { dataDir } = config;
+  const { settings, cluster, commands } = node;
+  const { dataDir, publicOrigin } = settings.config;
   const handle = async (request: ControlRequest): Promise<ControlAnswer | ControlStream> => {
     switch (request.op) {
       case 'status':
@@ -47,7 +48,7 @@ export async function startControl(node: ControlledNode): Promise<ControlServer 
       case 'facts':
         return { ok: true, value: await nodeFacts(node) };
       case 'invite-first-admin':
-        return inviteFirstAdmin(commands, config.publicOrigin);
+        return inviteFirstAdmin(commands, publicOrigin);
       case 'backup':
         return backUp(cluster);
       case 'accounts':
@@ -68,7 +69,10 @@ export async function startControl(node: ControlledNode): Promise<ControlServer 
       case 'token':
       case 'remove':
       case 'replace':
-        return changeMembers(cluster.members, request);
+      case 'renew-key':
+        return changeMembers(cluster, request);
+      case 'reload':
+        return reloadSettings(settings, request.environment, node.log);
     }
   };
   const failed = ({ op }: ControlRequest, error: unknown) => {
@@ -79,8 +83,8 @@ export async function startControl(node: ControlledNode): Promise<ControlServer 
   return { ...server, act: audited, facts: () => nodeFacts(node) };
 }
 
-async function nodeFacts({ config, commands, status }: ControlledNode): Promise<NodeFacts> {
-  const { publicOrigin, rpId, stunUrls, dataDir, disk } = config;
+async function nodeFacts({ settings, commands, status }: ControlledNode): Promise<NodeFacts> {
+  const { publicOrigin, rpId, stunUrls, dataDir, disk } = settings.config;
   const max = connectionsMax();
   return {
     status: await status(),

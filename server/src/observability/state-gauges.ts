@@ -17,7 +17,7 @@ export interface MetricSources {
   stun(): StunMetrics | undefined;
   grace(): Promise<GraceStatus | undefined>;
   /** Undefined if this node makes no daily backups. */
-  readonly backup: (() => BackupState) | undefined;
+  backup(): BackupState | undefined;
 }
 
 const UNDECIDED_HELP = 'Accounts and pools whose history is not chosen yet after a restore';
@@ -136,13 +136,16 @@ function healthGauges(
 }
 
 function backupGauge(gauge: MakeGauge, { backup }: MetricSources): () => void {
-  if (backup === undefined) return () => {};
   const newest = gauge(
     'rockpool_backup_timestamp_seconds',
     'When the newest daily backup was made; 0 if there is none',
     [],
   );
-  return () => newest.set((backup().newestMs ?? 0) / 1000);
+  return () => {
+    const state = backup();
+    if (state === undefined) newest.remove({});
+    else newest.set((state.newestMs ?? 0) / 1000);
+  };
 }
 
 function stunGauges(gauge: MakeGauge): (counted: StunMetrics | undefined) => void {

@@ -31,6 +31,9 @@ t.test('an operator holds and finishes the upgrade of a cluster of level 1', asy
   const { out } = await upgrade('--json');
   t.match(JSON.parse(out), { level: { cluster: 1, newest: LEVEL, isHeld: true }, peers: [] });
 
+  const renewKey = () => run('renew-key', '--data', cluster.dataDir('1'));
+  t.match(await renewKey(), { code: 1, errors: /KEY_LEVEL.*run rockpool upgrade finish/ });
+
   const open = await cluster.client('1', ORIGIN, '?level=2');
   t.match(await upgrade('finish'), { code: 0, out: `level ${LEVEL}\n` });
   t.same((await open.push('drain')).to, ['1'], '[GW-19] clients connect anew to learn the level');
@@ -43,6 +46,8 @@ t.test('an operator holds and finishes the upgrade of a cluster of level 1', asy
   t.match(metrics, `rockpool_level{of="cluster"} ${LEVEL}`);
   const lines = cluster.logged.map((line) => JSON.parse(line));
   t.match(lines[0], { msg: 'Rockpool starts', newestLevel: LEVEL });
+  t.match(await renewKey(), { code: 0, out: /^Node 1 has a new key/ });
+  t.match(await run('audit', '--data', cluster.dir), { out: /renew-key.*KEY_LEVEL.*renew-key/s });
   t.match(await upgrade('later'), { code: 2, errors: /finish, hold, or neither/ });
 });
 

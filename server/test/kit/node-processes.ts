@@ -67,9 +67,9 @@ export class NodeProcesses {
     return out.trim();
   }
 
-  start(name: string, dataDir = this.dataDir(name)): void {
+  start(name: string, dataDir = this.dataDir(name), more: Record<string, string> = {}): void {
     const child = spawn(process.execPath, [MAIN, 'node'], {
-      env: { ...process.env, ...this.#settings(name, dataDir) },
+      env: { ...process.env, ...this.#settings(name, dataDir), ...more },
       stdio: ['ignore', 'ignore', 'pipe'],
     });
     let errors = '';

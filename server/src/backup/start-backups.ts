@@ -1,0 +1,46 @@
+// Runs the daily backups that the settings in force ask for.
+
+import { isDeepStrictEqual } from 'node:util';
+import { type BackupState, DailyBackups, type DailyBackupsOptions } from './daily-backups.ts';
+
+interface BackupSettings {
+  readonly directory: string | undefined;
+  readonly publicKey: string | undefined;
+}
+
+export interface RunningBackups {
+  /** Undefined while this node makes none. */
+  state(): BackupState | undefined;
+  stop(): Promise<void>;
+}
+
+export function startBackups(
+  settings: {
+    readonly config: { readonly backup: BackupSettings };
+    onChange(listener: () => void): void;
+  },
+  parts: Pick<DailyBackupsOptions, 'cluster' | 'log'>,
+): RunningBackups {
+  let used: BackupSettings | undefined;
+  let current: DailyBackups | undefined;
+  let switching = Promise.resolve();
+  /** One after the other, because both may write the same file. */
+  const switchTo = (next: DailyBackups | undefined) => {
+    const former = current;
+    current = next;
+    switching = switching.then(() => former?.stop()).then(() => next?.start());
+    return switching;
+  };
+  const follow = () => {
+    if (isDeepStrictEqual(used, settings.config.backup)) return;
+    used = settings.config.backup;
+    const { directory, publicKey } = used;
+    const options = { ...parts, publicKey, nowMs: () => Date.now() };
+    void switchTo(
+      directory === undefined ? undefined : new DailyBackups({ ...options, directory }),
+    );
+  };
+  settings.onChange(follow);
+  follow();
+  return { state: () => current?.state, stop: () => switchTo(undefined) };
+}

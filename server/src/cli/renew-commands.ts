@@ -1,0 +1,77 @@
+// `rockpool reload` and `rockpool renew-key`: give running nodes new settings or a new key.
+
+import { basename } from 'node:path';
+import { type CommandContext, readOptions, type Subcommand } from '@rockpool/cli';
+import { askKeyRenewal, askReload, ControlError } from '../control/control-client.ts';
+import { nodeDirectories } from './data-directory.ts';
+
+const DATA_USAGE =
+  'the data directory of a running node, or one that contains several (else ROCKPOOL_DATA)';
+
+export const reloadCommand: Subcommand = {
+  name: 'reload',
+  summary: 'lets a running node read its settings and secrets again',
+  usage: [
+    'rockpool reload [--environment] [--data DIR]',
+    '',
+    'The node reads the file of ROCKPOOL_CONFIG and its secret files, as after SIGHUP. Log level, backups, and STUN and',
+    'TURN servers for clients change at once; other changes are named. If a setting is wrong, nothing changes.',
+    '',
+    "  --environment  the ROCKPOOL_ variables of this command replace the node's, until it restarts",
+    `  --data DIR     ${DATA_USAGE}`,
+  ].join('\n'),
+  async run(context) {
+    const { data, environment } = readOptions(context.args, {
+      data: { type: 'string' },
+      environment: { type: 'boolean' },
+    });
+    return await askEach(context, data, async (dataDir) => {
+      const { applied, needRestart } = await askReload(
+        dataDir,
+        environment ? context.env : undefined,
+      );
+      return [
+        'Settings and secrets were read again.',
+        ...(applied.length === 0 ? [] : [`Now in force: ${applied.join(', ')}`]),
+        ...(needRestart.length === 0 ? [] : [`Restart the node for: ${needRestart.join(', ')}`]),
+      ].join('\n');
+    });
+  },
+};
+
+export const renewKeyCommand: Subcommand = {
+  name: 'renew-key',
+  summary: 'gives a running node a new key for connections to the other nodes',
+  usage: ['rockpool renew-key [--data DIR]', '', `  --data DIR  ${DATA_USAGE}`].join('\n'),
+  async run(context) {
+    const { data } = readOptions(context.args, { data: { type: 'string' } });
+    return await askEach(context, data, async (dataDir) => {
+      const { name, away } = await askKeyRenewal(dataDir);
+      return [
+        `Node ${name} has a new key. The old one is refused from now on.`,
+        ...away.map((peer) => `Node ${peer} was not connected; it learns this when it is.`),
+      ].join('\n');
+    });
+  },
+};
+
+/** Goes on after a node has failed. Returns the exit code. */
+async function askEach(
+  { env, terminal }: CommandContext,
+  data: string | undefined,
+  ask: (dataDir: string) => Promise<string>,
+): Promise<number> {
+  const directories = nodeDirectories(env, data);
+  let code = 0;
+  for (const directory of directories) {
+    const prefix = directories.length > 1 ? `${basename(directory)}: ` : '';
+    try {
+      terminal.out(prefix + (await ask(directory)));
+    } catch (error) {
+      if (!(error instanceof ControlError)) throw error;
+      terminal.error(prefix + error.message);
+      code = 1;
+    }
+  }
+  return code;
+}

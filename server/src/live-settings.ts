@@ -1,0 +1,99 @@
+// The settings in force on a running node. A reload changes all that can change, or nothing.
+
+import type { Environment } from '@rockpool/cli';
+import type { FastifyBaseLogger } from 'fastify';
+import { type Config, readConfig } from './config.ts';
+import { VARIABLES, type VariableName } from './config-variables.ts';
+import { OperatorFailure } from './operator-errors.ts';
+import { gatherSettings, readSettingsFile } from './settings.ts';
+import { openRelayAccess, type RelayAccess } from './turn/relay-access.ts';
+
+/** All others need a restart. */
+const RELOADED = /^ROCKPOOL_(CONFIG|LOG_LEVEL|STUN_URLS|RELAY\w*|TURN_\w+|BACKUP_\w+)$/;
+const NAMES = Object.keys(VARIABLES) as readonly VariableName[];
+
+const STATIC_TURN_WARNING =
+  'every member learns the one password of the TURN server and can keep it: ROCKPOOL_TURN_SECRET_FILE gives ' +
+  'each of them a password that expires within 12 hours (docs/relay-and-stun.md)';
+
+/** Names of settings with another value. */
+export interface Reloaded {
+  readonly applied: readonly string[];
+  readonly needRestart: readonly string[];
+}
+
+type Refused = { readonly problems: readonly string[] };
+
+export class LiveSettings {
+  readonly #log: FastifyBaseLogger;
+  #config: Config;
+  #relays: () => RelayAccess;
+  #env: Environment;
+  /** The texts that the configuration was made from. */
+  #values: Environment;
+  #changed: () => void = () => {};
+
+  /** `config` was loaded from `env`. Throws an OperatorFailure if a secret cannot be read. */
+  constructor(config: Config, env: Environment, log: FastifyBaseLogger) {
+    this.#log = log;
+    this.#config = config;
+    this.#relays = this.#openRelays(config);
+    this.#env = env;
+    const file = readSettingsFile(env);
+    this.#values = valuesOf(env, file.ok ? file.content : {});
+  }
+
+  get config(): Config {
+    return this.#config;
+  }
+
+  readonly relays = (): RelayAccess => this.#relays();
+
+  onChange(listener: () => void): void {
+    this.#changed = listener;
+  }
+
+  /** Reads the file of ROCKPOOL_CONFIG and the secrets again. A given environment stays for later reloads. */
+  reload(env = this.#env): Reloaded | Refused {
+    const file = readSettingsFile(env);
+    if (!file.ok) return { problems: [file.problem] };
+    const atNextStart = readConfig(env, file.content);
+    if (!atNextStart.ok) return atNextStart;
+    const wanted = valuesOf(env, file.content);
+    const changed = NAMES.filter((name) => {
+      const { initial } = VARIABLES[name];
+      return (wanted[name] ?? initial) !== (this.#values[name] ?? initial);
+    });
+    const applied = changed.filter((name) => RELOADED.test(name));
+    // Parsed again, because URLs for clients are derived from the host and ports that are still in use.
+    const values = {
+      ...this.#values,
+      ...Object.fromEntries(applied.map((name) => [name, wanted[name]])),
+    };
+    const next = readConfig(values, {});
+    if (!next.ok) return next;
+    try {
+      this.#relays = this.#openRelays(next.config);
+    } catch (error) {
+      if (!(error instanceof OperatorFailure)) throw error;
+      return { problems: [error.message] };
+    }
+    this.#config = next.config;
+    this.#env = env;
+    this.#values = values;
+    this.#log.level = next.config.logLevel;
+    this.#changed();
+    return { applied, needRestart: changed.filter((name) => !RELOADED.test(name)) };
+  }
+
+  #openRelays({ turn }: Config): () => RelayAccess {
+    const relays = openRelayAccess(turn, Date.now);
+    if (turn.access?.kind === 'password') this.#log.warn(STATIC_TURN_WARNING);
+    return relays;
+  }
+}
+
+function valuesOf(env: Environment, file: unknown): Environment {
+  const { given } = gatherSettings(env, file);
+  return Object.fromEntries([...given].map(([name, { value }]) => [name, value]));
+}
