@@ -112,10 +112,10 @@ t.test('[HUB-1] a device with sockets on two nodes is shown once, at the newest'
   one.enter(POOL, ref('anna'), id('a'), 40);
   deliver(one, '2', two.reset(), 0);
   t.same(online(one), ['a@2']);
-  t.equal(one.find(POOL, id('a'))?.node, '2');
+  t.equal(one.find(toHex(POOL[1]), toHex(id('a')))?.node, '2');
   one.enter(POOL, ref('anna'), id('a'), 60);
   t.same(online(one), ['a@1']);
-  t.equal(one.find(POOL, id('b')), undefined);
+  t.equal(one.find(toHex(POOL[1]), toHex(id('b'))), undefined);
   t.end();
 });
 

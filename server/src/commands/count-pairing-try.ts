@@ -15,7 +15,7 @@ import { type Appended, type CommandContext, submitCommand } from './command-con
 export interface PairingTry {
   readonly user: Ref;
   /** The device that the socket is authenticated for. */
-  readonly entry: DeviceEntry;
+  readonly entry: Pick<DeviceEntry, 'id' | 'capability'>;
 }
 
 /** Apply repeats all these checks. */

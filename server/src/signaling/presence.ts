@@ -147,25 +147,18 @@ export class Presence {
     const found = new Map<string, PresentDevice>();
     for (const [node, pools] of this.#holders()) {
       for (const [id, entry] of pools.get(key) ?? []) {
-        const other = found.get(id);
-        if (other !== undefined && !isNewer(entry[3], node, other)) continue;
-        found.set(id, { user: entry[1], device: entry[2], sinceMs: entry[3], node });
+        const newest = newer(found.get(id), entry, node);
+        if (newest !== undefined) found.set(id, newest);
       }
     }
     return [...found.values()];
   }
 
-  /** The newest socket of a device in a pool. */
-  find(pool: Ref, device: Bytes): PresentDevice | undefined {
-    const id = toHex(device);
-    const key = toHex(pool[1]);
-    let found: PresentDevice | undefined;
-    for (const [node, pools] of this.#holders()) {
-      const entry = pools.get(key)?.get(id);
-      if (entry === undefined) continue;
-      if (found !== undefined && !isNewer(entry[3], node, found)) continue;
-      found = { user: entry[1], device: entry[2], sinceMs: entry[3], node };
-    }
+  /** The newest socket of a device in a pool; both ids in hex. */
+  find(pool: string, device: string): PresentDevice | undefined {
+    let found = newer(undefined, this.#local.get(pool)?.get(device), this.#self.node);
+    for (const [node, { pools }] of this.#remote)
+      found = newer(found, pools.get(pool)?.get(device), node);
     return found;
   }
 
@@ -219,6 +212,15 @@ export class Presence {
   #source(): { readonly incarnation: Bytes; readonly boot: number } {
     return { incarnation: this.#self.incarnation, boot: this.#self.boot };
   }
+}
+
+function newer(
+  known: PresentDevice | undefined,
+  entry: OnlineEntry | undefined,
+  node: string,
+): PresentDevice | undefined {
+  if (entry === undefined || (known !== undefined && !isNewer(entry[3], node, known))) return known;
+  return { user: entry[1], device: entry[2], sinceMs: entry[3], node };
 }
 
 function isNewer(sinceMs: number, node: string, other: PresentDevice): boolean {

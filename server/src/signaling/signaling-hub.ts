@@ -4,8 +4,8 @@
 import {
   accept,
   type Bytes,
-  type ClientFrame,
   encodeCbor,
+  equalBytes,
   type Head,
   type NodeState,
   type OnlineDevice,
@@ -16,7 +16,8 @@ import {
   slotOf,
   toHex,
 } from '@rockpool/protocol';
-import { encodeNodeMessage, type SignalMessage } from '../node-messages/node-messages.ts';
+import type { SignalMessage } from '../node-messages/node-messages.ts';
+import { type SignalFrame, writeSignal } from '../node-messages/signal-codec.ts';
 import type { HubSocket } from './hub-socket.ts';
 import { type ChainReader, linkNews } from './link-news.ts';
 import type { PresenceExchange } from './presence-exchange.ts';
@@ -45,15 +46,17 @@ export interface HubPorts {
   nowMs(): number;
 }
 
-type SignalFrame = Extract<ClientFrame, { type: 'signal' }>;
+/** Users share this many counters of changes. */
+const CHANGE_COUNTERS = 1024;
 
 export class SignalingHub {
   readonly #ports: HubPorts;
   readonly #exchange: PresenceExchange;
   readonly #pools = new Map<string, WatchedPool>();
-  readonly #watching = new Map<HubSocket, ReadonlyMap<string, WatchedPool>>();
+  readonly #watching = new Map<HubSocket, readonly WatchedPool[]>();
   /** By user id in hex. */
   readonly #byUser = new Map<string, Set<HubSocket>>();
+  readonly #changes = new Uint32Array(CHANGE_COUNTERS);
 
   constructor(ports: HubPorts, exchange: PresenceExchange) {
     this.#ports = ports;
@@ -61,18 +64,23 @@ export class SignalingHub {
   }
 
   attach(socket: HubSocket): void {
-    this.#watching.set(socket, new Map());
+    this.#watching.set(socket, []);
     const user = toHex(socket.user[1]);
     const sockets = this.#byUser.get(user) ?? new Set();
     this.#byUser.set(user, sockets.add(socket));
   }
 
+  /** As long as this number stays the same, nothing has happened for which the hub closes sockets of the user. */
+  changesOf([slot]: Ref): number {
+    return this.#changes[slot % CHANGE_COUNTERS] ?? 0;
+  }
+
   watchedBy(socket: HubSocket): readonly Ref[] {
-    return [...(this.#watching.get(socket)?.values() ?? [])].map(({ ref }) => ref);
+    return (this.#watching.get(socket) ?? []).map(({ ref }) => ref);
   }
 
   detach(socket: HubSocket): void {
-    for (const pool of this.#watching.get(socket)?.values() ?? []) this.#leave(socket, pool);
+    for (const pool of this.#watching.get(socket) ?? []) this.#leave(socket, pool);
     this.#watching.delete(socket);
     const user = toHex(socket.user[1]);
     const sockets = this.#byUser.get(user);
@@ -108,10 +116,11 @@ export class SignalingHub {
 
   /** Passes an encrypted signal to another device. The sender must watch the pool, because `watch` checks its membership. */
   signal(socket: HubSocket, frame: SignalFrame): Result<void> | Promise<Result<void>> {
-    const pool = this.#watching.get(socket)?.get(toHex(frame.pool[1]));
+    const pool = this.#watchedPool(socket, frame.pool);
     if (pool === undefined)
       return refuse('SIGNAL_NOT_MEMBER', 'the sender does not watch this pool');
-    const target = this.#exchange.presence.find(pool.ref, frame.to);
+    const receiver = toHex(frame.to);
+    const target = this.#exchange.presence.find(pool.id, receiver);
     if (target === undefined || !pool.hasMember(target.user))
       return this.#whyAbsent(pool, frame.to);
     const { pool: ref, to, body } = frame;
@@ -119,8 +128,8 @@ export class SignalingHub {
     const signal: SignalMessage = { v: 1, type: 'signal', pool: ref, user, from, to, body };
     const local = target.node === this.#ports.self;
     const sent = local
-      ? this.deliver(signal)
-      : this.#ports.send(target.node, encodeNodeMessage(signal));
+      ? pushSignal(pool, receiver, signal)
+      : this.#ports.send(target.node, writeSignal(signal, 'node'));
     if (!sent)
       return refuse('SIGNAL_OFFLINE', 'the node of the receiving device cannot be reached');
     this.#ports.relayed(local ? 'local' : 'remote', body.length);
@@ -130,11 +139,7 @@ export class SignalingHub {
   /** Sends a signal to a socket of this node. False if the device is not connected here. */
   deliver(signal: SignalMessage): boolean {
     const pool = this.#pools.get(toHex(signal.pool[1]));
-    const socket = pool?.socketOf(signal.to);
-    if (socket === undefined || pool?.hasMember(signal.user) !== true) return false;
-    const { user, from, body } = signal;
-    socket.push(encodeFrame({ type: 'signal', pool: signal.pool, user, from, body }));
-    return true;
+    return pool !== undefined && pushSignal(pool, toHex(signal.to), signal);
   }
 
   presenceTouched(pools: ReadonlySet<string>): void {
@@ -168,6 +173,7 @@ export class SignalingHub {
 
   /** A link was added to a user's chain, or the account was deleted (no head). */
   async userChanged(ref: Ref, head: Head | undefined): Promise<void> {
+    this.#countChange(ref[0]);
     const user = toHex(ref[1]);
     const audience = new Set(this.#byUser.get(user));
     for (const pool of this.#pools.values()) {
@@ -184,6 +190,7 @@ export class SignalingHub {
   }
 
   userSuspended(user: Ref): void {
+    this.#countChange(user[0]);
     for (const socket of [...(this.#byUser.get(toHex(user[1])) ?? [])])
       socket.end('AUTH_SUSPENDED');
   }
@@ -192,7 +199,7 @@ export class SignalingHub {
   userJoinedPool(user: Ref, pool: Ref, head: Head): void {
     const frame = encodeFrame({ type: 'changed', chain: 'pool', ref: pool, head });
     for (const socket of this.#byUser.get(toHex(user[1])) ?? []) {
-      if (!this.#watching.get(socket)?.has(toHex(pool[1]))) socket.push(frame);
+      if (this.#watchedPool(socket, pool) === undefined) socket.push(frame);
     }
   }
 
@@ -204,6 +211,7 @@ export class SignalingHub {
 
   /** A snapshot replaced the state without an event for each change: disconnects all clients, so that they read their chains again. */
   stateReplaced(): void {
+    for (const slot of this.#changes.keys()) this.#countChange(slot);
     for (const socket of this.#watching.keys()) socket.end('CLUSTER_DRAINING');
   }
 
@@ -215,6 +223,15 @@ export class SignalingHub {
 
   stop(): void {
     for (const pool of this.#pools.values()) pool.close();
+  }
+
+  #watchedPool(socket: HubSocket, pool: Ref): WatchedPool | undefined {
+    return this.#watching.get(socket)?.find(({ ref }) => equalBytes(ref[1], pool[1]));
+  }
+
+  #countChange(slot: number): void {
+    const at = slot % CHANGE_COUNTERS;
+    this.#changes[at] = (this.#changes[at] ?? 0) + 1;
   }
 
   async #whyAbsent(pool: WatchedPool, device: Bytes): Promise<Result<void>> {
@@ -252,11 +269,11 @@ export class SignalingHub {
   #replaceWatched(socket: HubSocket, pools: readonly WatchedPool[]): void {
     const watched = this.#watching.get(socket);
     if (watched === undefined) return; // the socket closed meanwhile
-    const wanted = new Map(pools.map((pool) => [toHex(pool.ref[1]), pool]));
-    for (const [key, pool] of watched) if (!wanted.has(key)) this.#leave(socket, pool);
+    const wanted = [...new Set(pools)];
+    for (const pool of watched) if (!wanted.includes(pool)) this.#leave(socket, pool);
     const nowMs = this.#ports.nowMs();
-    for (const [key, pool] of wanted) {
-      if (!watched.has(key)) this.#enter(socket, pool, nowMs);
+    for (const pool of wanted) {
+      if (!watched.includes(pool)) this.#enter(socket, pool, nowMs);
       pool.online.all().push(socket);
     }
     this.#watching.set(socket, wanted);
@@ -282,8 +299,7 @@ export class SignalingHub {
   }
 
   #dropWatch(socket: HubSocket, pool: WatchedPool): void {
-    const rest = new Map(this.#watching.get(socket));
-    rest.delete(toHex(pool.ref[1]));
+    const rest = this.#watching.get(socket)?.filter((other) => other !== pool) ?? [];
     this.#watching.set(socket, rest);
     this.#leave(socket, pool);
   }
@@ -291,7 +307,7 @@ export class SignalingHub {
   #closeIfUnused(pool: WatchedPool): void {
     if (!pool.empty || pool.pendingReads > 0) return;
     pool.close();
-    this.#pools.delete(toHex(pool.ref[1]));
+    this.#pools.delete(pool.id);
   }
 
   #schedulePush(pool: WatchedPool | undefined): void {
@@ -309,6 +325,13 @@ export class SignalingHub {
       return { user, device, node: this.#ports.nodeName(node) };
     });
   }
+}
+
+function pushSignal(pool: WatchedPool, receiver: string, signal: SignalMessage): boolean {
+  const socket = pool.socketOf(receiver);
+  if (socket === undefined || !pool.hasMember(signal.user)) return false;
+  socket.push(writeSignal(signal, 'client'));
+  return true;
 }
 
 function encodeFrame(frame: ServerFrame): Bytes {

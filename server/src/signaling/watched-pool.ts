@@ -2,7 +2,7 @@
 // further changes only after a gap that grows with the pool: otherwise each of the many clients that reconnect after a node's restart
 // would cause a push to all others.
 
-import { type Bytes, type Ref, toHex } from '@rockpool/protocol';
+import { type Ref, toHex } from '@rockpool/protocol';
 import { type BucketLimit, TokenBucket } from '../limits/token-bucket.ts';
 import type { HubSocket } from './hub-socket.ts';
 import { OnlineList } from './online-list.ts';
@@ -19,6 +19,8 @@ export type Members = ReadonlySet<string>;
 
 export class WatchedPool {
   readonly ref: Ref;
+  /** In hex. */
+  readonly id: string;
   readonly online: OnlineList;
   /** User ids (hex); undefined until they are read, or if there is no such pool. */
   members: Members | undefined;
@@ -32,6 +34,7 @@ export class WatchedPool {
 
   constructor(ref: Ref) {
     this.ref = ref;
+    this.id = toHex(ref[1]);
     this.online = new OnlineList(ref);
   }
 
@@ -58,9 +61,7 @@ export class WatchedPool {
 
   add(socket: HubSocket): void {
     const id = toHex(socket.device);
-    const sockets = this.#byDevice.get(id) ?? [];
-    sockets.push(socket);
-    this.#byDevice.set(id, sockets);
+    this.#byDevice.set(id, (this.#byDevice.get(id) ?? []).concat(socket));
   }
 
   /** True if it was the device's last socket here. */
@@ -73,8 +74,8 @@ export class WatchedPool {
   }
 
   /** The device's newest socket, because an older connection may already be dead. */
-  socketOf(device: Bytes): HubSocket | undefined {
-    return this.#byDevice.get(toHex(device))?.at(-1);
+  socketOf(deviceHex: string): HubSocket | undefined {
+    return this.#byDevice.get(deviceHex)?.at(-1);
   }
 
   sockets(): readonly HubSocket[] {

@@ -2,6 +2,7 @@
 // be newer than this node.
 
 import {
+  accept,
   type Bytes,
   type ClientFrame,
   clientFrameShape,
@@ -14,12 +15,15 @@ import {
   refuse,
   uint,
 } from '@rockpool/protocol';
+import { readClientSignal } from '../node-messages/signal-codec.ts';
 
 /** Frames that came with level 2. On other sockets they are as unknown as to a released node. */
 const LEVEL_2_FRAMES: ReadonlySet<string> = new Set<ClientFrame['type']>(['recover', 'admin']);
 
 /** Fields that this node does not know are ignored on sockets of level 2 and higher. Never throws. */
 export function readClientFrame(message: Bytes, level: number): Result<ClientFrame> {
+  const signal = readClientSignal(message);
+  if (signal !== undefined) return accept(signal);
   if (level >= 2) return readFrame(message, clientFrameShape, FRAME_BYTES_MAX);
   const exact = decodeClientFrame(message);
   if (exact.ok && !LEVEL_2_FRAMES.has(exact.value.type)) return exact;

@@ -15,7 +15,7 @@ import {
 } from './session.ts';
 
 /** Client sockets that may be open at one node, and from one client address at this node. */
-const SOCKETS_MAX = 10_000;
+const SOCKETS_MAX = 50_000;
 const SOCKETS_PER_ADDRESS_MAX = 500;
 /** How long a socket may stay open without authentication: longer than the 2 minutes that browsers allow for a passkey prompt. */
 export const ANONYMOUS_LIFE_MS = 180_000;
@@ -81,7 +81,9 @@ export class Gateway {
 
   accept(socket: SocketPort, origin: string, address: string, level = 1): Session {
     const { route, log, counters, nowMs } = this.#ports;
-    const from = { origin, address, nonce: randomBytes(32), openedAtMs: nowMs(), level };
+    // The copy is on the heap, where it takes half the memory.
+    const nonce = new Uint8Array(randomBytes(32));
+    const from = { origin, address, nonce, openedAtMs: nowMs(), level };
     const session = new Session(socket, from, route, log, counters);
     this.#sessions.add(session);
     this.#byAddress.set(address, (this.#byAddress.get(address) ?? 0) + 1);

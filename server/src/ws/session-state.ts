@@ -10,7 +10,7 @@ import {
 
 export interface AuthenticatedDevice {
   readonly user: Ref;
-  readonly entry: DeviceEntry;
+  readonly entry: Pick<DeviceEntry, 'id' | 'capability' | 'expiry'>;
 }
 
 export interface SessionState {

@@ -24,6 +24,7 @@ export async function handleAuth(
   session: Session,
   frame: Frame<'auth'>,
 ): Handled {
+  const changes = context.hub.changesOf(frame.user);
   let authenticated = await authenticate(context, session, frame.user, frame);
   if (!authenticated.ok && authenticated.code === 'AUTH_DEVICE_UNKNOWN') {
     // The device may just have been added through another node.
@@ -37,6 +38,7 @@ export async function handleAuth(
   if (!session.ended) {
     session.state = { ...session.state, device: authenticated.value };
     context.hub.attach(session);
+    if (context.hub.changesOf(frame.user) === changes) return { type: 'ok' };
     // The account may have been deleted or suspended before the socket was attached, so that the hub did not close it.
     const { user, device } = session;
     if (!(await context.commands.view.deviceActive(user, device))) {
@@ -57,7 +59,9 @@ async function authenticate(
   const socket = proofSocket(commands.realm, nodeId, session);
   const state = await commands.view.connectingUser(user);
   const entry = verifySocketProof(socket, request, state, commands.nowMs(), commands.verify);
-  return entry.ok ? accept({ user, entry: entry.value }) : entry;
+  if (!entry.ok) return entry;
+  const { id, capability, expiry } = entry.value;
+  return accept({ user, entry: { id, capability, expiry } });
 }
 
 /** Answered only to a device, passkey or paper key of the account, so that nobody else learns of it. */
