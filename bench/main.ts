@@ -14,8 +14,9 @@ import { describeCommit, describeMachine } from './src/harness/machine.ts';
 import { type BenchResult, resultOf } from './src/harness/result.ts';
 import { tableOf } from './src/harness/table.ts';
 import { identityBench } from './src/identity/identity-bench.ts';
+import { loadBench } from './src/load/load-bench.ts';
 import { raftBench } from './src/raft/raft-bench.ts';
-import { reconnectBench } from './src/reconnect/reconnect-bench.ts';
+import { joinBench, reconnectBench } from './src/reconnect/reconnect-bench.ts';
 import { signalBench } from './src/signal/signal-bench.ts';
 import { stunBench } from './src/stun/stun-bench.ts';
 import { transferBench } from './src/transfer/transfer-bench.ts';
@@ -26,6 +27,8 @@ const BENCHES: readonly Bench[] = [
   groupsBench,
   growthBench,
   identityBench,
+  joinBench,
+  loadBench,
   reconnectBench,
   signalBench,
   stunBench,

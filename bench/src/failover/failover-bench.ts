@@ -3,8 +3,6 @@
  * three members of etcd, with etcd's default timeouts and with ours. Also counts unnecessary elections under full load.
  */
 import { randomBytes } from 'node:crypto';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import {
   type Bench,
@@ -12,12 +10,14 @@ import {
   type FailoverOptions,
   type Sample,
 } from '../harness/bench.ts';
+import { withDirectory } from '../harness/with-directory.ts';
 import { EtcdCluster, etcdVersion } from '../raft/etcd-cluster.ts';
 import { percentile } from '../raft/percentile.ts';
 import { missingForEtcd } from '../raft/requirements.ts';
 import { RockpoolCluster } from '../raft/rockpool-cluster.ts';
 import { runLoad } from '../raft/run-load.ts';
 import type { StoreCluster } from '../raft/store-cluster.ts';
+import { joinGapP99Ms } from './join-gap.ts';
 import { outageMs } from './outage.ts';
 
 const CLIENTS = 256;
@@ -64,15 +64,6 @@ export const failoverBench: Bench = {
   ],
 };
 
-async function withDirectory(measure: (directory: string) => Promise<Sample>): Promise<Sample> {
-  const directory = await mkdtemp(join(tmpdir(), 'rockpool-bench-'));
-  try {
-    return await measure(directory);
-  } finally {
-    await rm(directory, { recursive: true, force: true });
-  }
-}
-
 async function measureOurs(
   directory: string,
   { kills, minutes }: FailoverOptions,
@@ -82,7 +73,7 @@ async function measureOurs(
     await RockpoolCluster.create(join(directory, 'killed')),
     kills,
   );
-  return { ...outages, needlessElections };
+  return { ...outages, needlessElections, joinGapP99Ms: await joinGapP99Ms(directory, kills) };
 }
 
 /** Kills the leader `kills` times, each time after all three processes are ready. */

@@ -7,7 +7,7 @@ import type { SlotRow } from '@rockpool/cluster';
 import { addRows } from '@rockpool/cluster/testing';
 import { freeTcpPort } from '@rockpool/server';
 import { processCpuSeconds } from '../harness/process-cpu.ts';
-import { PEOPLE_PER_POOL } from '../signal/load-shape.ts';
+import { POOL_SIZE } from '../signal/load-shape.ts';
 import { enrolPools, rockpool, startNode, waitUntilReady } from '../signal/prepared-node.ts';
 import type { Workload } from './workload.ts';
 
@@ -42,7 +42,7 @@ async function measureIn(directory: string, accounts: number): Promise<number> {
     await enrol(WARM_UP_POOLS);
     const before = processCpuSeconds(node.pid);
     await enrol(POOLS);
-    return ((processCpuSeconds(node.pid) - before) * 1000) / (POOLS * PEOPLE_PER_POOL);
+    return ((processCpuSeconds(node.pid) - before) * 1000) / (POOLS * POOL_SIZE.people);
   } finally {
     await node.stop();
   }

@@ -27,7 +27,7 @@ export async function settledKib(pid: number): Promise<number> {
   return processAnonymousKib(pid);
 }
 
-async function waitUntilIdle(pid: number): Promise<void> {
+export async function waitUntilIdle(pid: number): Promise<void> {
   let used = processCpuSeconds(pid);
   for (let check = 0; check < IDLE_CHECKS_MAX; check += 1) {
     await sleep(IDLE_CHECK_MS);

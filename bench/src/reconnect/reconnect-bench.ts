@@ -1,22 +1,21 @@
 /*
  * Measures how three nodes with default settings handle ten thousand sockets that connect and authenticate at once,
- * twice, while other people create accounts. The bench fails if there is an election in that time.
+ * twice. In `reconnect` other people create accounts meanwhile. In `join` nothing else costs CPU time, and each client
+ * also learns who is online. Both fail if there is an election in that time.
  */
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Bench, Sample } from '../harness/bench.ts';
-import { Child } from '../harness/child.ts';
-import { enrolPools } from '../signal/prepared-node.ts';
+import type { Child } from '../harness/child.ts';
+import { totalCpuSeconds } from '../harness/process-cpu.ts';
+import { waitUntilIdle } from '../harness/settled-memory.ts';
+import { withDirectory } from '../harness/with-directory.ts';
+import { DEVICES_PER_POOL } from '../signal/load-shape.ts';
 import { type ClusterStatus, ThreeNodes } from '../signal/three-nodes.ts';
-import type { FloodOptions, FloodReport } from './flood-options.ts';
+import { arrive, startCrowd } from './crowd.ts';
 
 const SOCKETS = 10_000;
 /** The pools whose devices are used. Each device opens several sockets. */
-const POOLS = 2;
-/** It takes half a minute on an idle machine. */
-const FLOOD_MAX_MS = 600_000;
-const FLOOD = join(import.meta.dirname, 'flood-main.ts');
+const POOLS = { reconnect: 2, join: 64 };
 
 export const reconnectBench: Bench = {
   name: 'reconnect',
@@ -26,48 +25,73 @@ export const reconnectBench: Bench = {
   },
   async contestants() {
     const description = 'three nodes as shipped, production settings, while people enrol';
-    return [{ key: 'ours', description, measure }];
+    return [{ key: 'ours', description, measure: measureReconnects }];
   },
   defaultRounds: 1,
   ratios: [],
 };
 
-async function measure(): Promise<Sample> {
-  const { report, before, after } = await measureReconnects(SOCKETS, POOLS);
-  return sampleOf(report, before, after);
+export const joinBench: Bench = {
+  ...reconnectBench,
+  name: 'join',
+  summary: 'CPU for each of ten thousand clients that connect, authenticate and see who is online',
+  async contestants() {
+    const description = 'three nodes as shipped, production settings';
+    return [{ key: 'ours', description, measure: () => measureJoins(SOCKETS, POOLS.join) }];
+  },
+  failure: ({ retries, elections }) =>
+    retries?.max === 0 && elections?.max === 0 ? undefined : 'there were retries or elections',
+};
+
+function measureReconnects(): Promise<Sample> {
+  return withCrowd(POOLS.reconnect, false, async (nodes, crowd, directory) => {
+    const before = await nodes.status();
+    const newAccounts = new NewAccounts(nodes, directory);
+    const come = await arrive(crowd, SOCKETS);
+    await crowd.call('cut');
+    const back = await arrive(crowd, SOCKETS);
+    await newAccounts.stop();
+    const retries = come.retries + back.retries;
+    const report = { secondsToCome: come.seconds, secondsToReturn: back.seconds, retries };
+    return sampleOf(report, before, await nodes.status());
+  });
 }
 
-interface Reconnects {
-  readonly report: FloodReport;
-  readonly before: ClusterStatus;
-  readonly after: ClusterStatus;
+export function measureJoins(sockets: number, pools: number): Promise<Sample> {
+  return withCrowd(pools, true, async (nodes, crowd) => {
+    const before = await nodes.status();
+    const come = await arrive(crowd, sockets);
+    await crowd.call('cut');
+    await Promise.all(nodes.pids.map(waitUntilIdle));
+    const cpuBefore = totalCpuSeconds(nodes.pids);
+    const back = await arrive(crowd, sockets);
+    await crowd.call('untilAllSee', `${DEVICES_PER_POOL}`);
+    const cpuMsPerClient = (1000 * (totalCpuSeconds(nodes.pids) - cpuBefore)) / sockets;
+    const elections = (await nodes.status()).terms - before.terms;
+    return { cpuMsPerClient, ...back, retries: come.retries + back.retries, elections };
+  });
 }
 
-async function measureReconnects(sockets: number, pools: number): Promise<Reconnects> {
-  const directory = await mkdtemp(join(tmpdir(), 'rockpool-bench-'));
-  try {
+function withCrowd(
+  pools: number,
+  watches: boolean,
+  measure: (nodes: ThreeNodes, crowd: Child, directory: string) => Promise<Sample>,
+): Promise<Sample> {
+  return withDirectory(async (directory) => {
     const nodes = await ThreeNodes.start(directory);
     try {
       const membersPath = join(directory, 'members.json');
-      const [node] = nodes.settings;
-      if (node === undefined) throw new Error('no node was started');
-      await enrolPools(node, membersPath, pools);
-      const before = await nodes.status();
-      const ports = nodes.settings.map(({ port }) => port);
-      const newAccounts = new NewAccounts(node, directory);
-      const report = await flood({ membersPath, ports, sockets });
-      await newAccounts.stop();
-      return { report, before, after: await nodes.status() };
+      await nodes.enrol(membersPath, pools);
+      const crowd = await startCrowd({ membersPath, ports: nodes.ports, watches });
+      return await measure(nodes, crowd, directory).finally(() => crowd.stop());
     } finally {
       await nodes.stop();
     }
-  } finally {
-    await rm(directory, { recursive: true, force: true });
-  }
+  });
 }
 
 /** Throws if there was an election or nothing was committed. */
-export function sampleOf(report: FloodReport, before: ClusterStatus, after: ClusterStatus): Sample {
+export function sampleOf(report: Sample, before: ClusterStatus, after: ClusterStatus): Sample {
   const elections = after.terms - before.terms;
   const isSame = before.leaders.every((leader, at) => leader === after.leaders[at]);
   if (elections > 0 || !isSame) {
@@ -78,19 +102,13 @@ export function sampleOf(report: FloodReport, before: ClusterStatus, after: Clus
   return { ...report, elections, commits, loopLagMs: after.loopLagMs };
 }
 
-async function flood(order: FloodOptions): Promise<FloodReport> {
-  const args = [FLOOD, JSON.stringify(order)];
-  const child = await Child.start({ command: process.execPath, args });
-  return JSON.parse(await child.finished(FLOOD_MAX_MS));
-}
-
 /** Creates accounts and pools until stop() is called. */
 class NewAccounts {
   readonly #ended: Promise<void>;
   #isStopped = false;
 
-  constructor(node: { readonly data: string; readonly port: number }, directory: string) {
-    this.#ended = this.#enrol(node, join(directory, 'new-accounts.json'));
+  constructor(nodes: ThreeNodes, directory: string) {
+    this.#ended = this.#enrol(nodes, join(directory, 'new-accounts.json'));
     // stop() returns this promise, so a rejection before that is not unhandled.
     this.#ended.catch(() => {});
   }
@@ -100,10 +118,7 @@ class NewAccounts {
     return this.#ended;
   }
 
-  async #enrol(
-    node: { readonly data: string; readonly port: number },
-    path: string,
-  ): Promise<void> {
-    while (!this.#isStopped) await enrolPools(node, path, 1);
+  async #enrol(nodes: ThreeNodes, path: string): Promise<void> {
+    while (!this.#isStopped) await nodes.enrol(path, 1);
   }
 }

@@ -12,7 +12,7 @@ import {
   type TestPerson,
 } from '@rockpool/protocol/testing';
 import { inBatches } from './in-batches.ts';
-import { DEVICES_PER_PERSON, PEOPLE_PER_POOL } from './load-shape.ts';
+import { POOL_SIZE } from './load-shape.ts';
 import { sourceAddress } from './loopback.ts';
 import { type NodeAddress, RockpoolSocket } from './rockpool-socket.ts';
 
@@ -43,6 +43,7 @@ export async function enrolMembers(
   node: TargetNode,
   firstAdminToken: Bytes,
   pools: number,
+  { people, devicesPerPerson } = POOL_SIZE,
 ): Promise<readonly NewMember[]> {
   let accounts = 0;
   const register = (admission: Admission) =>
@@ -50,8 +51,10 @@ export async function enrolMembers(
   const first = await register({ token: firstAdminToken });
   const { members: owners } = await createPool(first, pools, register);
   const filled = await inBatches(owners, AT_ONCE, async (owner) => {
-    const { pool, members } = await createPool(owner, PEOPLE_PER_POOL - 1, register);
-    return inBatches([owner, ...members], AT_ONCE, (member) => addDevices(member, pool));
+    const { pool, members } = await createPool(owner, people - 1, register);
+    return inBatches([owner, ...members], AT_ONCE, (member) =>
+      addDevices(member, pool, devicesPerPerson),
+    );
   });
   await first.socket.close();
   return filled.flat(2);
@@ -118,10 +121,14 @@ function signAdmission(
 }
 
 /** Adds more devices to the account and closes its socket. */
-async function addDevices({ person, socket }: SignedInPerson, pool: Ref): Promise<NewMember[]> {
+async function addDevices(
+  { person, socket }: SignedInPerson,
+  pool: Ref,
+  count: number,
+): Promise<NewMember[]> {
   const { ref: user } = person;
   const devices = [person.device];
-  while (devices.length < DEVICES_PER_PERSON) {
+  while (devices.length < count) {
     const { envelope, device } = person.deviceAdd({ by: person.device });
     await socket.request({ type: 'statement', chain: 'user', ref: user, envelope });
     person.append(envelope);

@@ -1,9 +1,8 @@
 // The size of the load. Every socket belongs to a different device and has a different loopback address, so that no rate
 // limit of the node is reached.
 
-export const PEOPLE_PER_POOL = 8;
-export const DEVICES_PER_PERSON = 4;
-export const DEVICES_PER_POOL = PEOPLE_PER_POOL * DEVICES_PER_PERSON;
+export const POOL_SIZE = { people: 8, devicesPerPerson: 4 };
+export const DEVICES_PER_POOL = POOL_SIZE.people * POOL_SIZE.devicesPerPerson;
 
 /** The size of a signal's body. */
 export const SIGNAL_BYTES = 1024;

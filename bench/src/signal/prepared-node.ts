@@ -6,6 +6,7 @@ import { freeTcpPort, freeUdpPort } from '@rockpool/server';
 import { Child } from '../harness/child.ts';
 import { GC_ENVIRONMENT } from '../harness/settled-memory.ts';
 import { enrolMembers, type TargetNode } from './enrol-members.ts';
+import { POOL_SIZE } from './load-shape.ts';
 import { LOOPBACK } from './loopback.ts';
 import { writeMembers } from './members.ts';
 import { waitForHttp } from './wait-for-http.ts';
@@ -18,6 +19,7 @@ const ORIGIN = 'http://localhost:8080';
 const COMMAND_TIMEOUT_MS = 60_000;
 
 export interface PreparedNode {
+  readonly data: string;
   readonly membersPath: string;
   /** Starts the node with the prepared data on this port. */
   start(port: number): Promise<Child>;
@@ -40,7 +42,7 @@ export async function prepareNode(directory: string, pools: number): Promise<Pre
   } finally {
     await node.stop();
   }
-  return { membersPath, start };
+  return { data, membersPath, start };
 }
 
 /** Creates accounts in this many pools, starting with a new first-admin link. */
@@ -48,9 +50,10 @@ export async function enrolPools(
   { data, port }: { readonly data: string; readonly port: number },
   membersPath: string,
   pools: number,
+  size = POOL_SIZE,
 ): Promise<void> {
   const token = await firstAdminToken(data);
-  writeMembers(membersPath, ORIGIN, await enrolMembers(nodeAt(port), token, pools));
+  writeMembers(membersPath, ORIGIN, await enrolMembers(nodeAt(port), token, pools, size));
 }
 
 export function nodeAt(port: number): TargetNode {

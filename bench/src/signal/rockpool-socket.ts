@@ -100,6 +100,10 @@ export class RockpoolSocket {
     this.#socket.terminate();
   }
 
+  stopReading(): void {
+    this.#socket.pause();
+  }
+
   #take(data: Buffer): void {
     const decoded = decodeServerFrame(new Uint8Array(data));
     if (!decoded.ok) this.#lost(`an invalid frame: ${decoded.detail}`);
