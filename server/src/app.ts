@@ -19,7 +19,7 @@ import type { NodeStatus } from './control/control-messages.ts';
 import { startControl } from './control/start-control.ts';
 import { graceStatus } from './directory/grace-queries.ts';
 import { directoryModule } from './directory-machine.ts';
-import { limitConnections } from './http/connections-max.ts';
+import { LISTEN_BACKLOG, limitConnections } from './http/connections-max.ts';
 import { createApp, type LogSink } from './http/create-app.ts';
 import { healthRoutes } from './http/health.ts';
 import { openapiRoute } from './http/openapi.ts';
@@ -209,7 +209,7 @@ async function startServices(parts: Parts, closers: (() => Promise<void>)[]): Pr
   });
   await app.register(webClient, { webDir: config.webDir });
   limitConnections(app.server, { log: app.log, refused: () => metrics.connectionRefused() });
-  await app.listen({ host: config.http.address, port: config.http.port });
+  await app.listen({ host: config.http.address, port: config.http.port, backlog: LISTEN_BACKLOG });
   gateway.start();
   closers.push(async () => {
     gateway.drain();

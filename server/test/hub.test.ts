@@ -231,3 +231,25 @@ t.test('when a snapshot replaces the state, all clients are disconnected', async
   hub.stateReplaced();
   t.same([...anna.ends, ...bela.ends], ['CLUSTER_DRAINING', 'CLUSTER_DRAINING']);
 });
+
+t.test('[GW-25] news for many sockets takes several turns, and skips who has left', async (t) => {
+  const network = new HubNetwork();
+  t.teardown(() => network.close());
+  const hub = network.node('1');
+  const sockets = [11, 12, 13].map((device) => new FakeSocket(ANNA, device));
+  for (const socket of sockets) await network.watch(hub, socket);
+  let ms = 0;
+  network.monotonicMs = () => ms++;
+  hub.nodesChanged([]);
+  const told = () => sockets.filter((socket) => socket.last('nodes')).length;
+  t.equal(told(), 1);
+  while (told() < 3) await turn();
+  const [first, second, third] = sockets;
+  first!.push = () => void setImmediate(() => hub.detach(third!));
+  const bela = new FakeSocket(BELA, 22);
+  await network.watch(hub, bela);
+  const seesBela = (socket?: FakeSocket) =>
+    socket?.last('presence')?.devices.some(({ device }) => device[0] === 22);
+  while (!seesBela(bela)) await turn();
+  t.same([seesBela(second), seesBela(third)], [true, false]);
+});

@@ -252,10 +252,11 @@ t.test('[GW-8] a socket that does not read is closed', (t) => {
   ours.send({ type: 'pong', re: 3 });
   t.same(socket.closes, [[4429, 'LIMIT_BACKPRESSURE']]);
   t.equal(socket.sent.length, 2);
+  t.notOk(session(socket).countFrame(), 'also if it only asks for pongs of the WebSocket');
   t.end();
 });
 
-function gateway(active = async () => false) {
+function gateway(active = async () => false, monotonicMs = () => 0) {
   const clock = { nowMs: 0 };
   const detached: unknown[] = [];
   const hub = {
@@ -276,6 +277,7 @@ function gateway(active = async () => false) {
     otherNodes: () => ['2', '3'],
     deviceActive: active,
     noteUse: async (user) => void used.push(user),
+    monotonicMs,
     nowMs: () => clock.nowMs,
     level: () => 2,
     hello: async () => ({
@@ -335,6 +337,19 @@ t.test('[GW-7] sockets without a device or without a pong are closed', (t) => {
   t.same(silent.closes, [[1008, 'AUTH_REQUIRED']]);
   t.same(shown.closes, []);
   t.end();
+});
+
+t.test('[GW-25] a node takes 20,000 sockets, and does not ping them in one turn', async (t) => {
+  let ms = 0;
+  const { gate, clock } = gateway(undefined, () => ms++ / 100);
+  const socket = new FakeSocket();
+  for (let at = 0; at < 20_000; at++) gate.accept(socket, 'o', `${at}`);
+  t.ok(gate.mayAccept('a'));
+  clock.nowMs = HEARTBEAT_MS;
+  gate.sweep();
+  t.ok(socket.pings < 100);
+  while (socket.pings < 20_000) await new Promise((resolve) => setImmediate(resolve));
+  t.notOk(socket.terminated);
 });
 
 t.test('[GW-7] a new device that waits under its code has a longer time limit', (t) => {

@@ -54,7 +54,7 @@ function socketsThatFit(): number {
   return files === undefined ? SOCKETS : Math.min(SOCKETS, Number(files) - FILES_RESERVED);
 }
 
-export async function prepare(directory: string): Promise<PreparedNode> {
+async function prepare(directory: string): Promise<PreparedNode> {
   const node = await prepareNode(directory, DEFAULT_GROUPS.many);
   const target = { data: node.data, port: await freeTcpPort() };
   const running = await node.start(target.port);
@@ -67,10 +67,7 @@ export async function prepare(directory: string): Promise<PreparedNode> {
   return node;
 }
 
-export async function measure(
-  { start, membersPath }: PreparedNode,
-  seconds: number,
-): Promise<Sample> {
+async function measure({ start, membersPath }: PreparedNode, seconds: number): Promise<Sample> {
   const port = await freeTcpPort();
   const node = await start(port);
   const sample: Record<string, number> = {};

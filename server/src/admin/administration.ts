@@ -27,7 +27,7 @@ import { overviewOf, reportOf } from './overview.ts';
 
 interface Device {
   readonly user: Ref;
-  readonly entry: DeviceEntry;
+  readonly entry: Pick<DeviceEntry, 'id' | 'capability'>;
 }
 
 type Change = Exclude<AdminRequest, { op: 'overview' | 'accounts' }>;

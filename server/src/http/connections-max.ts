@@ -8,6 +8,8 @@ import type { Server } from 'node:net';
 const FILES_RESERVED = 1_200;
 /** If the limit is low, only this share is reserved. */
 const RESERVED_SHARE_MAX = 0.5;
+/** Connections that the system keeps until the node takes them; Linux cuts it to net.core.somaxconn. Others repeat after seconds. */
+export const LISTEN_BACKLOG = 16_384;
 
 export interface ConnectionLimitOptions {
   /** By default as many as the limit of open files allows. */

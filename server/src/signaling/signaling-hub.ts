@@ -16,6 +16,7 @@ import {
   slotOf,
   toHex,
 } from '@rockpool/protocol';
+import { PacedQueue } from '../limits/paced-queue.ts';
 import type { SignalMessage } from '../node-messages/node-messages.ts';
 import { type SignalFrame, writeSignal } from '../node-messages/signal-codec.ts';
 import type { HubSocket } from './hub-socket.ts';
@@ -44,6 +45,7 @@ export interface HubPorts {
   relayed(route: 'local' | 'remote', bodyBytes: number): void;
   /** Wall clock in milliseconds; orders the sockets of one device across nodes. */
   nowMs(): number;
+  readonly monotonicMs?: () => number;
 }
 
 /** Users share this many counters of changes. */
@@ -52,6 +54,7 @@ const CHANGE_COUNTERS = 1024;
 export class SignalingHub {
   readonly #ports: HubPorts;
   readonly #exchange: PresenceExchange;
+  readonly #pushes: PacedQueue;
   readonly #pools = new Map<string, WatchedPool>();
   readonly #watching = new Map<HubSocket, readonly WatchedPool[]>();
   /** By user id in hex. */
@@ -60,6 +63,7 @@ export class SignalingHub {
 
   constructor(ports: HubPorts, exchange: PresenceExchange) {
     this.#ports = ports;
+    this.#pushes = new PacedQueue(ports.monotonicMs);
     this.#exchange = exchange;
   }
 
@@ -217,8 +221,7 @@ export class SignalingHub {
 
   /** A node joined, left, connected or disconnected. */
   nodesChanged(nodes: readonly NodeState[]): void {
-    const frame = encodeFrame({ type: 'nodes', nodes });
-    for (const socket of this.#watching.keys()) socket.push(frame);
+    this.#pushes.add(pushToEach([...this.#watching.keys()], encodeFrame({ type: 'nodes', nodes })));
   }
 
   stop(): void {
@@ -312,10 +315,20 @@ export class SignalingHub {
 
   #schedulePush(pool: WatchedPool | undefined): void {
     if (pool === undefined || pool.empty) return;
-    pool.schedule(this.#ports.nowMs(), () => {
-      const news = pool.online.update(this.#present(pool));
-      if (news !== undefined) for (const socket of pool.sockets()) news.push(socket);
-    });
+    pool.schedule(this.#ports.nowMs(), () => this.#pushes.add(this.#pushPresence(pool)));
+  }
+
+  *#pushPresence(pool: WatchedPool): Generator<undefined> {
+    pool.pushBegins();
+    const news = pool.online.update(this.#present(pool));
+    if (news === undefined) return;
+    const list = pool.online.all();
+    for (const socket of pool.sockets()) {
+      yield;
+      // All sockets have left meanwhile, and one that came back has a newer list.
+      if (pool.online.all() !== list) return;
+      if (this.#watching.get(socket)?.includes(pool)) news.push(socket);
+    }
   }
 
   #present(pool: WatchedPool): readonly OnlineDevice[] {
@@ -324,6 +337,13 @@ export class SignalingHub {
     return members.map(({ user, device, node }) => {
       return { user, device, node: this.#ports.nodeName(node) };
     });
+  }
+}
+
+function* pushToEach(sockets: readonly HubSocket[], frame: Bytes): Generator<undefined> {
+  for (const socket of sockets) {
+    socket.push(frame);
+    yield;
   }
 }
 

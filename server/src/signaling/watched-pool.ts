@@ -96,10 +96,14 @@ export class WatchedPool {
     const gapMs = Math.min(PUSH_GAP_MAX_MS, this.online.size * PUSH_GAP_MS_PER_DEVICE);
     const waitMs = Math.max(0, this.#pushedAtMs + gapMs - nowMs);
     this.#push = setTimeout(() => {
-      this.#push = undefined;
       this.#pushedAtMs = nowMs + waitMs;
       push();
     }, waitMs);
+  }
+
+  /** Changes from now on need another push. */
+  pushBegins(): void {
+    this.#push = undefined;
   }
 
   close(): void {

@@ -4,6 +4,7 @@
 import { randomBytes } from 'node:crypto';
 import { type Ref, type ServerFrame, WIRE_VERSION } from '@rockpool/protocol';
 import { ACCOUNTS_LEVEL } from '../directory/apply-account.ts';
+import { PacedQueue } from '../limits/paced-queue.ts';
 import type { Pairings } from '../pairing/pairings.ts';
 import type { SignalingHub } from '../signaling/signaling-hub.ts';
 import {
@@ -43,12 +44,15 @@ export interface GatewayPorts {
   noteUse(user: Ref): Promise<void>;
   /** Wall clock in milliseconds. */
   nowMs(): number;
+  readonly monotonicMs?: () => number;
 }
 
 export class Gateway {
   readonly #ports: GatewayPorts;
   readonly #sessions = new Set<Session>();
   readonly #byAddress = new Map<string, number>();
+  readonly #sweeps: PacedQueue;
+  #isSweeping = false;
   #timer: NodeJS.Timeout | undefined;
   #heartbeatAtMs = 0;
   #draining = false;
@@ -56,6 +60,7 @@ export class Gateway {
 
   constructor(ports: GatewayPorts) {
     this.#ports = ports;
+    this.#sweeps = new PacedQueue(ports.monotonicMs);
   }
 
   start(): void {
@@ -114,10 +119,15 @@ export class Gateway {
 
   /** Closes sockets that did not authenticate in time, whose device has expired, or that no longer answer. */
   sweep(): void {
+    if (!this.#isSweeping) this.#sweeps.add(this.#sweepSteps());
+  }
+
+  *#sweepSteps(): Generator<undefined> {
+    this.#isSweeping = true;
     const nowMs = this.#ports.nowMs();
     const heartbeat = nowMs - this.#heartbeatAtMs >= HEARTBEAT_MS;
     if (heartbeat) this.#heartbeatAtMs = nowMs;
-    for (const session of this.#sessions) {
+    for (const session of [...this.#sessions]) {
       const { device } = session.state;
       if (device === undefined && this.#isTooLate(session, nowMs)) {
         session.end('AUTH_REQUIRED');
@@ -125,7 +135,9 @@ export class Gateway {
         void this.#endExpired(session);
       }
       if (heartbeat) session.heartbeat();
+      yield;
     }
+    this.#isSweeping = false;
     void this.#noteUses(Math.floor(nowMs / DAY_MS));
   }
 
@@ -157,7 +169,7 @@ export class Gateway {
     if (this.#isNotingUses || this.#ports.level() < ACCOUNTS_LEVEL) return;
     this.#isNotingUses = true;
     try {
-      for (const session of [...this.#sessions]) {
+      for (const session of this.#sessions) {
         if (session.state.device === undefined || session.usedDay === day) continue;
         await this.#ports.noteUse(session.user);
         session.usedDay = day;

@@ -1,7 +1,8 @@
 // Checks the rate limits of each client frame and calls its handler.
 
-import { type ClientFrame, type Result, toHex } from '@rockpool/protocol';
+import { type ClientFrame, type Result, refuse, toHex } from '@rockpool/protocol';
 import { isChange } from '../admin/administration.ts';
+import { PacedQueue } from '../limits/paced-queue.ts';
 import type { RateLimitName, RateLimits } from '../limits/rate-limits.ts';
 import {
   handleAuth,
@@ -17,7 +18,11 @@ import type { Outcome, Route, Session } from './session.ts';
 
 type Cost = readonly [limit: RateLimitName, key: string];
 
+/** About the CPU time of an `auth`. */
+const AUTH_MS = 0.5;
+
 export function createRoute(context: GatewayContext, limits: RateLimits): Route {
+  const auths = new PacedQueue();
   return (session, frame) => {
     for (const [limit, key] of costsOf(session, frame)) {
       const retryAfterMs = limits.take(limit, key);
@@ -25,7 +30,15 @@ export function createRoute(context: GatewayContext, limits: RateLimits): Route 
         return { ok: false, code: 'LIMIT_RATE', detail: limit, retryAfterMs };
       }
     }
-    return handle(context, session, frame);
+    if (frame.type !== 'auth') return handle(context, session, frame);
+    // After a failure thousands of clients return at once. Those that gave up waiting must cost nothing more.
+    return auths
+      .wait(AUTH_MS)
+      .then(() =>
+        session.ended
+          ? refuse('CLUSTER_TIMEOUT', 'the socket has ended')
+          : handle(context, session, frame),
+      );
   };
 }
 

@@ -128,15 +128,20 @@ export class Session implements HubSocket {
     return this.#authenticated().entry.id;
   }
 
-  receive(message: Bytes, binary: boolean): void {
-    if (this.#ended) return;
+  /** For every frame of the client, also the WebSocket's pings and pongs. False if it must be ignored. */
+  countFrame(): boolean {
+    if (this.#ended) return false;
     this.alive = true;
-    this.#counters.received(message.length);
     const frames = this.state.device === undefined ? this.#anonymousFrames : this.#deviceFrames;
-    if (!frames.take(performance.now())) {
-      this.end('LIMIT_RATE');
-      return;
-    }
+    if (!frames.take(performance.now())) this.end('LIMIT_RATE');
+    // The WebSocket library answers pings by itself.
+    else if (this.#socket.bufferedAmount > SOCKET_BUFFER_BYTES_MAX) this.end('LIMIT_BACKPRESSURE');
+    return !this.#ended;
+  }
+
+  receive(message: Bytes, binary: boolean): void {
+    if (!this.countFrame()) return;
+    this.#counters.received(message.length);
     const read = binary
       ? readClientFrame(message, this.level)
       : refuse('PROTOCOL_MALFORMED', 'the message is text, not binary');

@@ -2,9 +2,10 @@
 // HTTP answer with an error code.
 
 import websocket, { type WebSocket } from '@fastify/websocket';
-import { FRAME_BYTES_MAX, LEVEL } from '@rockpool/protocol';
+import { type ErrorCode, FRAME_BYTES_MAX, LEVEL } from '@rockpool/protocol';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { sendError } from '../http/error-answer.ts';
+import { PacedQueue } from '../limits/paced-queue.ts';
 import { addressKey, type RateLimits } from '../limits/rate-limits.ts';
 import type { Gateway } from './gateway.ts';
 import type { Session, SessionLog } from './session.ts';
@@ -14,6 +15,8 @@ import type { Session, SessionLog } from './session.ts';
  * that is only a little too large gets our own code, 4413.
  */
 const PAYLOAD_BYTES_MAX = 2 * FRAME_BYTES_MAX;
+/** About the CPU time of an upgrade with its hello frame. */
+const UPGRADE_MS = 0.25;
 
 export interface WebSocketRouteOptions {
   readonly gateway: Gateway;
@@ -27,7 +30,13 @@ export async function websocketRoute(
   { gateway, limits, origins, refused }: WebSocketRouteOptions,
 ): Promise<void> {
   await app.register(websocket, {
-    options: { maxPayload: PAYLOAD_BYTES_MAX, perMessageDeflate: false, clientTracking: false },
+    options: {
+      maxPayload: PAYLOAD_BYTES_MAX,
+      perMessageDeflate: false,
+      clientTracking: false,
+      // One message of a socket in each turn of the event loop, so that a flood does not keep others waiting.
+      allowSynchronousEvents: false,
+    },
     errorHandler: (error, socket, request) => {
       request.log.debug({ err: error }, 'the WebSocket of a client failed');
       socket.terminate();
@@ -35,24 +44,30 @@ export async function websocketRoute(
     // The gateway closes the sockets itself, after telling the clients where to reconnect.
     preClose: (done) => done(),
   });
-  const mayOpen = async (request: FastifyRequest, reply: FastifyReply) => {
+  const upgrades = new PacedQueue();
+  // With a callback, no other upgrade comes between counting the sockets and adding this one.
+  const mayOpen = (request: FastifyRequest, reply: FastifyReply, upgrade: () => void) => {
     const code = refusal(request);
-    if (code === undefined) {
+    if (code !== undefined) return turnAway(reply, code);
+    const address = addressKey(request.ip);
+    void upgrades.wait(UPGRADE_MS).then(() => {
+      if (gateway.draining) return turnAway(reply, 'CLUSTER_DRAINING');
+      if (!gateway.mayAccept(address)) return turnAway(reply, 'LIMIT_SOCKETS');
       // The connection would keep the unused HTTP answer, and with it the request, in memory.
       if (request.ws) reply.raw.detachSocket(request.socket);
-      return;
-    }
+      upgrade();
+    });
+  };
+  const turnAway = (reply: FastifyReply, code: ErrorCode) => {
     refused(code);
     // Node closes the socket of a refused upgrade. Without this header a reverse proxy would use the socket again, and answer 502.
     void reply.header('connection', 'close');
-    await sendError(reply, code);
+    void sendError(reply, code);
   };
   const refusal = ({ headers, ip }: FastifyRequest) => {
     if (gateway.draining) return 'CLUSTER_DRAINING';
     if (headers.origin === undefined || !origins.includes(headers.origin)) return 'AUTH_ORIGIN';
-    const address = addressKey(ip);
-    if (limits.take('sockets', address) !== undefined) return 'LIMIT_RATE';
-    return gateway.mayAccept(address) ? undefined : 'LIMIT_SOCKETS';
+    return limits.take('sockets', addressKey(ip)) === undefined ? undefined : 'LIMIT_RATE';
   };
   app.get('/ws', { websocket: true, preValidation: mayOpen }, (socket, request) => {
     const { headers, ip, query } = request;
@@ -71,9 +86,8 @@ function serve(socket: WebSocket, session: Session, gateway: Gateway, log: Sessi
   socket.on('message', (data: Buffer | ArrayBuffer | Buffer[], binary) => {
     session.receive(asBytes(data), binary);
   });
-  socket.on('pong', () => {
-    session.alive = true;
-  });
+  const count = () => session.countFrame();
+  socket.on('ping', count).on('pong', count);
   socket.on('close', () => gateway.close(session));
   gateway.greet(session).catch((error: unknown) => {
     log.error({ err: error }, 'the hello frame could not be sent');

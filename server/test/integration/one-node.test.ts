@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { stat } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { join } from 'node:path';
@@ -257,6 +258,28 @@ t.test('[HUB-6] a signal to a device that is not in the pool is refused', async 
   t.match(await client.request({ ...signal, to: anna.device.id }), { type: 'ok' });
   t.match(await client.push('signal'), { from: anna.device.id });
   await client.close();
+});
+
+t.test('[GW-13] the pings and pongs of the WebSocket count as frames', async (t) => {
+  for (const kind of ['ping', 'pong'] as const) {
+    const socket = new WebSocket(`${http.replace('http', 'ws')}/ws`, { origin: ORIGIN });
+    await once(socket, 'open');
+    for (let sent = 0; sent < 1000; sent++) socket[kind]();
+    socket.send('closes the socket with another reason');
+    t.equal(String((await once(socket, 'close'))[1]), 'LIMIT_RATE');
+  }
+});
+
+t.test('[GW-25] a request does not wait for all frames of another socket', async (t) => {
+  const [busy, other] = [await cluster.client('1'), await cluster.client('1')];
+  let answered = 0;
+  const pings = Array.from({ length: 200 }, () =>
+    busy.request({ type: 'ping' }).then(() => answered++),
+  );
+  await Promise.race(pings);
+  await other.request({ type: 'ping' });
+  t.ok(answered < pings.length, `${answered} were answered before`);
+  await Promise.all([...pings, busy.close(), other.close()]);
 });
 
 t.test('HTTP: health, headers, page, description; metrics only on their own port', async (t) => {

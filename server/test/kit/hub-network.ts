@@ -83,6 +83,7 @@ export class HubNetwork {
   readonly hubs = new Map<string, NodeHub>();
   cut = false;
   nowMs = 0;
+  monotonicMs = () => 0;
   lookups = 0;
   caughtUp: () => void = () => {};
 
@@ -128,6 +129,7 @@ export class HubNetwork {
         directory,
         self: name,
         send,
+        monotonicMs: () => this.monotonicMs(),
         nodeName: (node) => node,
         relayed: (route) => void this.relayed.push(route),
         nowMs: () => this.nowMs,

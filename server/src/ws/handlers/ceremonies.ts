@@ -38,7 +38,8 @@ export async function handleAuth(
   if (!session.ended) {
     session.state = { ...session.state, device: authenticated.value };
     context.hub.attach(session);
-    if (context.hub.changesOf(frame.user) === changes) return { type: 'ok' };
+  }
+  if (!session.ended && context.hub.changesOf(frame.user) !== changes) {
     // The account may have been deleted or suspended before the socket was attached, so that the hub did not close it.
     const { user, device } = session;
     if (!(await context.commands.view.deviceActive(user, device))) {

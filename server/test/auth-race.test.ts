@@ -1,0 +1,56 @@
+// A device is read once when it connects. What changes during that read must still end its socket.
+import { createTestPerson } from '@rockpool/protocol/testing';
+import t from 'tap';
+import { RateLimits } from '../src/limits/rate-limits.ts';
+import type { SignalingHub } from '../src/signaling/signaling-hub.ts';
+import type { GatewayContext } from '../src/ws/handlers/gateway-context.ts';
+import { createRoute } from '../src/ws/router.ts';
+import { Session } from '../src/ws/session.ts';
+import { HubNetwork, id } from './kit/hub-network.ts';
+
+const anna = createTestPerson();
+const ignore = () => {};
+
+/** The first read finds the device, and every later one does not. */
+function authenticate(duringRead: (hub: SignalingHub) => unknown) {
+  const hub = new HubNetwork().node('1');
+  const view = {
+    connectingUser: async () => {
+      await duringRead(hub);
+      return anna.state;
+    },
+    isSuspended: async () => false,
+    deviceActive: async () => false,
+  };
+  const commands = { view, realm: id(1), nowMs: Date.now, verify: () => true };
+  const context = { hub, commands, nodeId: new Uint8Array(16) } as unknown as GatewayContext;
+  const route = createRoute(context, new RateLimits());
+  const session = new Session(
+    { bufferedAmount: 0, send: ignore, close: ignore, terminate: ignore, ping: ignore },
+    { origin: 'o', address: 'a', nonce: id(2), openedAtMs: 0, level: 1 },
+    route,
+    { debug: ignore, error: ignore },
+    { received: ignore, sent: ignore, refused: ignore },
+  );
+  const proof = { device: anna.device.id, expiry: Date.now() + 60_000, sig: new Uint8Array(64) };
+  return { session, done: route(session, { type: 'auth', re: 1, user: anna.ref, ...proof }) };
+}
+
+t.test('[GW-11] a device is read again only if its account changed meanwhile', async (t) => {
+  for (const change of [
+    ignore,
+    (hub: SignalingHub) => hub.userChanged(anna.ref, undefined),
+    (hub: SignalingHub) => hub.userSuspended(anna.ref),
+    (hub: SignalingHub) => hub.stateReplaced(),
+  ]) {
+    const { session, done } = authenticate(change);
+    t.match(await done, { type: 'ok' });
+    t.equal(session.ended, change !== ignore);
+  }
+});
+
+t.test('[GW-25] nothing is read for a client that left while its auth waited', async (t) => {
+  const { session, done } = authenticate(() => t.fail('the device was read'));
+  session.closed();
+  t.match(await done, { ok: false });
+});
