@@ -4,12 +4,13 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { canary } from '../kit/canary.ts';
 import type { ClusterTest, Journey } from '../kit/journey.ts';
+import type { Person } from '../kit/person.ts';
 
 const ROCKPOOL = join(import.meta.dirname, '..', '..', 'bin', 'rockpool.cjs');
 
 export const journey: Journey = {
   name: 'accounts',
-  summary: 'an operator suspends and resumes an account, and lets everybody create one',
+  summary: 'an operator and an administrator suspend accounts, set limits, and see a node stop',
   runOnCluster: runSteps,
 };
 
@@ -54,5 +55,66 @@ async function runSteps(test: ClusterTest): Promise<void> {
     const cem = await test.person('cem');
     await cem.createAccount(cluster.origin);
     await cem.createPool(canary('Pool'));
+  });
+  await administer(test, { ada, ben, id, accounts });
+  await watchNodes(test, ada);
+}
+
+interface Known {
+  readonly ada: Person;
+  readonly ben: Person;
+  /** Of Ben's account. */
+  readonly id: string;
+  readonly accounts: (...args: readonly string[]) => Promise<string>;
+}
+
+async function administer(test: ClusterTest, { ada, ben, id, accounts }: Known): Promise<void> {
+  const { page } = ada;
+  await test.step('only the administrator has the page, and finds and suspends an account there', async () => {
+    assert.equal(await ben.page.getByRole('button', { name: 'Administration' }).count(), 0);
+    await ada.press('Administration');
+    await page.getByText('3 accounts', { exact: true }).waitFor();
+    await page.getByLabel('Find by id').fill('Ben');
+    await page.getByText('No account has such an id.').waitFor();
+    await page.getByLabel('Find by id').fill(` ${id.toUpperCase()}`);
+    await page.getByText('1 account', { exact: true }).waitFor();
+    await ada.press(`Suspend ${id}`);
+    await ben.hearsOfServers(/Your account is suspended/);
+    await ada.press(`Resume ${id}`);
+    await page.getByRole('button', { name: `Suspend ${id}` }).waitFor();
+  });
+  await test.step('the administrator changes a limit, and keeps what the operator set meanwhile', async () => {
+    await page.getByLabel('Pools for each account').fill('7');
+    await accounts('settings', '--devices', '9');
+    await ada.press('Save limits');
+    await page.getByText('Saved.').waitFor();
+    assert.deepEqual(JSON.parse(await accounts('settings', '--json')), {
+      register: 'everybody',
+      devices: 9,
+      pools: 7,
+    });
+  });
+}
+
+async function watchNodes(test: ClusterTest, ada: Person): Promise<void> {
+  const { page } = ada;
+  const nodes = page.getByRole('dialog').getByRole('list', { name: 'Nodes' });
+  await test.step('the open page shows that its own node has stopped, and so does a report without ids', async () => {
+    await nodes.getByText('Ready', { exact: true }).nth(2).waitFor();
+    const node = await ada.homeNode();
+    const release = await test.cluster.keepDown(node);
+    try {
+      await page.getByRole('status').getByText(`Node ${node} is away.`).waitFor();
+      await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
+      await ada.press('Copy a report without secrets');
+      await page.getByText('Copied.').waitFor();
+    } finally {
+      release();
+    }
+    const report = await page.evaluate(() => navigator.clipboard.readText());
+    assert.match(report, new RegExp(`^Node ${node}: Away`, 'm'));
+    assert.match(report, /Sockets: [1-9].*Version: \d/);
+    // Every id, key and token has at least 16 characters. Settings are named in capitals.
+    assert.doesNotMatch(report.replace(/ROCKPOOL_[A-Z_]+/g, ''), /[\w-]{16}/);
   });
 }

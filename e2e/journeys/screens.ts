@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Locator, Page } from 'playwright-core';
+import { adminFaults } from '../kit/admin-screens.ts';
 import { deviceFaults } from '../kit/device-screens.ts';
 import {
   type Appearance,
@@ -130,6 +131,9 @@ async function testScreens(
   });
   await test.step(`devices are added and removed, ${appearance.name}, ${width} px`, async () => {
     assert.deepEqual(await deviceFaults(visit, takeScreenshot), []);
+  });
+  await test.step(`administration, ${appearance.name}, ${width} px`, async () => {
+    assert.deepEqual(await adminFaults(visit, takeScreenshot), []);
   });
   await test.step(`links and new messages, ${appearance.name}, ${width} px`, async () => {
     assert.deepEqual([...(await linkFaults(visit)), ...(await newMessagesFaults(visit))], []);

@@ -1,4 +1,5 @@
 import type { ActionResult, ClientView, ConnectionReport, Rockpool } from '@rockpool/client-core';
+import { adminAnswer } from './admin-answers.ts';
 
 const refused = {
   ok: false,
@@ -92,7 +93,10 @@ export function fakeRockpool(view: () => ClientView, report?: ConnectionReport |
       if (report === 'busy') return new Promise(() => {});
       return Promise.resolve(report === undefined ? refused : { ok: true, value: report });
     },
-    administer: refuse,
+    administer: async (request) => {
+      const value = adminAnswer(request, view().server.level !== 1);
+      return value === undefined ? refused : { ok: true, value };
+    },
     showOlder: () => {},
     setActivePool: () => {},
     stop: async () => {},

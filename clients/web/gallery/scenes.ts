@@ -260,6 +260,8 @@ export const scenes: Readonly<Record<string, ClientView>> = {
   'shut-out': { ...home, server: { ...home.server, status: 'offline', isDeviceUnknown: true } },
   moved: { ...home, server: { ...home.server, movedTo: 'https://pool.example.net' } },
   suspended: { ...home, server: { ...home.server, status: 'offline', isSuspended: true } },
+  admin: { ...home, server: { ...home.server, isAdmin: true } },
+  'admin-trouble': { ...home, server: { ...home.server, isAdmin: true, level: 1 } },
   'open-to-everybody': { ...blank, server: { ...blank.server, register: 'everybody' } },
   'invited-in-vain': {
     ...blank,

@@ -1,8 +1,9 @@
 import type { Id, PoolView } from '@rockpool/client-core';
-import { Activity, MonitorSmartphone, Plus } from 'lucide-react';
+import { Activity, MonitorSmartphone, Plus, Server } from 'lucide-react';
 import { useState, useSyncExternalStore } from 'react';
 import { useView } from '../../services.ts';
 import { Avatar } from '../../ui/avatar.tsx';
+import { AdminDialog } from '../admin/admin-dialog.tsx';
 import { ConnectionDialog } from '../connection/connection-dialog.tsx';
 import { DevicesDialog } from '../devices/devices-dialog.tsx';
 import { Transfers } from '../files/transfers.tsx';
@@ -15,6 +16,12 @@ import './pool-rail.css';
 /** Screens that show one pane at a time, as in home.css. */
 const ONE_PANE = '(max-width: 767px)';
 
+const TOOLS = [
+  { name: 'devices', Icon: MonitorSmartphone, label: 'Your devices' },
+  { name: 'connection', Icon: Activity, label: 'Connection check' },
+  { name: 'admin', Icon: Server, label: 'Administration' },
+] as const;
+
 /**
  * The list of pools, and the buttons and status that concern all of them. On a narrow screen, this pane is
  * the page's main content.
@@ -25,7 +32,7 @@ export function PoolRail(props: {
   readonly onOpen: (poolId: Id) => void;
 }) {
   const view = useView();
-  const [dialog, setDialog] = useState<'create' | 'profile' | 'devices' | 'connection'>();
+  const [dialog, setDialog] = useState<'create' | 'profile' | (typeof TOOLS)[number]['name']>();
   const isOnlyPane = useSyncExternalStore(subscribeToOnePane, isOnePane);
   const Pane = isOnlyPane ? 'main' : 'nav';
   return (
@@ -67,22 +74,19 @@ export function PoolRail(props: {
                   <span className="soft small">Change name or colour</span>
                 </span>
               </button>
-              <button
-                type="button"
-                className="pool-rail-item pool-rail-devices"
-                onClick={() => setDialog('devices')}
-              >
-                <MonitorSmartphone aria-hidden="true" />
-                Your devices
-              </button>
-              <button
-                type="button"
-                className="pool-rail-item pool-rail-devices"
-                onClick={() => setDialog('connection')}
-              >
-                <Activity aria-hidden="true" />
-                Connection check
-              </button>
+              {TOOLS.filter(({ name }) => name !== 'admin' || view.server.isAdmin).map(
+                ({ name, Icon, label }) => (
+                  <button
+                    key={name}
+                    type="button"
+                    className="pool-rail-item pool-rail-devices"
+                    onClick={() => setDialog(name)}
+                  >
+                    <Icon aria-hidden="true" />
+                    {label}
+                  </button>
+                ),
+              )}
             </div>
           )}
           <ServerStatus server={view.server} />
@@ -95,6 +99,7 @@ export function PoolRail(props: {
       {dialog === 'profile' && <ProfileDialog onClose={() => setDialog(undefined)} />}
       {dialog === 'devices' && <DevicesDialog onClose={() => setDialog(undefined)} />}
       {dialog === 'connection' && <ConnectionDialog onClose={() => setDialog(undefined)} />}
+      {dialog === 'admin' && <AdminDialog onClose={() => setDialog(undefined)} />}
     </>
   );
 }

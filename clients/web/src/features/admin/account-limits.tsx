@@ -1,0 +1,86 @@
+import type { Overview } from '@rockpool/protocol';
+import { type FormEvent, useState } from 'react';
+import { useServices } from '../../services.ts';
+import { Button } from '../../ui/button.tsx';
+import { Failure } from '../../ui/failure.tsx';
+import { TextField } from '../../ui/field.tsx';
+import { SelectField } from '../../ui/select-field.tsx';
+import { useAction } from '../../ui/use-action.ts';
+
+type Settings = Overview['settings'];
+export type Counts = Omit<Settings, 'register'>;
+/** Only what this person has edited is sent, so that the change of another administrator stays. */
+type Edits = Partial<Pick<Settings, 'register'> & Record<keyof Counts, string>>;
+
+const WHO = [
+  { value: 'admin', text: 'Only by the operator’s link' },
+  { value: 'invited', text: 'People with an invite' },
+  { value: 'everybody', text: 'Everybody' },
+] as const;
+const COUNTS = [
+  { name: 'devices', label: 'Devices for each account' },
+  { name: 'pools', label: 'Pools for each account' },
+] as const;
+
+export function AccountLimits({
+  settings,
+  max,
+  onSaved,
+}: {
+  readonly settings: Settings;
+  readonly max: Counts;
+  readonly onSaved: () => Promise<void>;
+}) {
+  const { rockpool } = useServices();
+  const { busy, error, run } = useAction();
+  const [edits, setEdits] = useState<Edits>();
+  const [isSaved, setSaved] = useState(false);
+  const save = async (event: FormEvent) => {
+    event.preventDefault();
+    if (busy || edits === undefined) return;
+    const { devices, pools, ...who } = edits;
+    const counts = {
+      ...(devices && { devices: Number(devices) }),
+      ...(pools && { pools: Number(pools) }),
+    };
+    const saved = await run(() => rockpool.administer({ op: 'settings', ...who, ...counts }));
+    if (!saved.ok) return;
+    await onSaved();
+    setEdits((now) => (now === edits ? undefined : now));
+    setSaved(true);
+  };
+  return (
+    <form onSubmit={save}>
+      <h3>Limits</h3>
+      <div className="admin-limits">
+        <SelectField
+          label="Who may create an account"
+          value={edits?.register ?? settings.register}
+          options={WHO}
+          onChoose={(register) => setEdits({ ...edits, register })}
+        />
+        {COUNTS.map(({ name, label }) => (
+          <TextField
+            key={name}
+            label={label}
+            type="number"
+            required
+            min={1}
+            max={max[name]}
+            value={edits?.[name] ?? settings[name]}
+            onChange={({ target }) => setEdits({ ...edits, [name]: target.value })}
+          />
+        ))}
+      </div>
+      {error && <Failure error={error} />}
+      <div className="admin-actions">
+        <Button type="submit" look={edits && 'primary'}>
+          {busy ? 'Saving…' : 'Save limits'}
+        </Button>
+        <p role="status" className="soft small">
+          {isSaved && !edits ? 'Saved.' : 'Nobody loses a device or pool by a lower limit.'}
+        </p>
+      </div>
+    </form>
+  );
+}

@@ -1,0 +1,107 @@
+import type { AccountPage } from '@rockpool/protocol';
+import { useMemo, useRef, useState } from 'react';
+import { useServices } from '../../services.ts';
+import { Button } from '../../ui/button.tsx';
+import { Failure } from '../../ui/failure.tsx';
+import { TextField } from '../../ui/field.tsx';
+import { useAction } from '../../ui/use-action.ts';
+import { countInWords } from '../../ui/words.ts';
+import { useCurrent } from './use-current.ts';
+
+const ID_BEGINNING = /^[0-9a-f]{0,16}$/;
+const STATES = { active: '', suspended: 'Suspended', closed: 'Closed' } as const;
+
+export function AccountList() {
+  const [typed, setTyped] = useState('');
+  /** The first id of each page after the first, up to the one that is shown. */
+  const [starts, setStarts] = useState<readonly string[]>([]);
+  const heading = useRef<HTMLHeadingElement>(null);
+  const id = typed.trim().toLowerCase();
+  const isId = ID_BEGINNING.test(id);
+  const prefix = isId ? id : '';
+  const from = starts.at(-1) ?? prefix;
+  const request = useMemo(() => ({ op: 'accounts', prefix, from }) as const, [prefix, from]);
+  const { page, error, refresh } = useCurrent(request);
+  const { accounts = [], next } = (isId && page) || {};
+  const turnTo = (pages: readonly string[]) => {
+    setStarts(pages);
+    heading.current?.focus();
+  };
+  const count = countInWords(accounts.length, 'account', 'accounts');
+  const found = next === undefined && starts.length === 0 ? count : `Page ${starts.length + 1}`;
+  return (
+    <section>
+      <h3 ref={heading} tabIndex={-1}>
+        Accounts
+      </h3>
+      <TextField
+        label="Find by id"
+        type="search"
+        spellCheck={false}
+        hint="Servers know no names. People find their id under “Your devices”."
+        value={typed}
+        onChange={({ target }) => {
+          setTyped(target.value);
+          setStarts([]);
+        }}
+      />
+      <ul className="admin-accounts" aria-label="Accounts">
+        {accounts.map((account) => (
+          <AccountRow key={account.id} account={account} onChanged={refresh} />
+        ))}
+      </ul>
+      <div className="admin-actions">
+        {starts.length > 0 && (
+          <Button onClick={() => turnTo(starts.slice(0, -1))}>Previous page</Button>
+        )}
+        {next !== undefined && next !== from && (
+          <Button onClick={() => turnTo([...starts, next])}>Next page</Button>
+        )}
+        <p role="status" className="soft small">
+          {error?.message ??
+            (page && (accounts.length === 0 ? 'No account has such an id.' : found))}
+        </p>
+      </div>
+    </section>
+  );
+}
+
+function AccountRow(props: {
+  readonly account: AccountPage['accounts'][number];
+  readonly onChanged: () => Promise<void>;
+}) {
+  const { id, devices, pools, createdMs, lastUse, state, admin } = props.account;
+  const { rockpool } = useServices();
+  const { busy, error, run } = useAction();
+  const [op, label] =
+    state === 'suspended' ? (['resume', 'Resume'] as const) : (['suspend', 'Suspend'] as const);
+  // The button is not disabled meanwhile, because it would lose the focus.
+  const change = async () => {
+    if (busy) return;
+    await run(() => rockpool.administer({ op, account: id }));
+    await props.onChanged();
+  };
+  return (
+    <li>
+      <div>
+        <p>
+          <code>{id}</code> {admin === 1 && <span className="small">Administrator </span>}
+          <strong className="small" aria-live="polite">
+            {STATES[state]}
+          </strong>
+        </p>
+        <p className="soft small">
+          {countInWords(devices, 'device', 'devices')}, {countInWords(pools, 'pool', 'pools')},
+          created <time>{new Date(createdMs).toISOString().slice(0, 10)}</time>, last used{' '}
+          <time>{lastUse}</time>
+        </p>
+      </div>
+      {(state === 'suspended' || (state === 'active' && admin === 0)) && (
+        <Button aria-label={`${label} ${id}`} onClick={change}>
+          {label}
+        </Button>
+      )}
+      {error && <Failure error={error} />}
+    </li>
+  );
+}

@@ -1,0 +1,113 @@
+import type { Overview } from '@rockpool/protocol';
+import { useState } from 'react';
+import { Button } from '../../ui/button.tsx';
+import { copyText } from '../../ui/copy-text.ts';
+import { Failure } from '../../ui/failure.tsx';
+import { timeInWords } from '../../ui/words.ts';
+import { ToneMark } from '../connection/tone-mark.tsx';
+import { AccountLimits, type Counts } from './account-limits.tsx';
+import { AccountList } from './account-list.tsx';
+import { figuresOf, NODE_STATES, reportOf, sentence, summaryOf } from './admin-words.ts';
+import { useCurrent } from './use-current.ts';
+import './admin-page.css';
+
+const OVERVIEW = { op: 'overview' } as const;
+
+export function AdminPage({ max }: { readonly max: Counts }) {
+  const { overview, error, refresh } = useCurrent(OVERVIEW);
+  if (error && (overview === undefined || error.code === 'AUTH_NOT_ADMIN'))
+    return <Failure error={error} />;
+  return (
+    <div className="admin">
+      {error && <Failure error={error} />}
+      <div role="status">
+        {overview === undefined && 'Asking the nodes…'}
+        {overview &&
+          (error ? (
+            `This is how it was at ${timeInWords(overview.time)}.`
+          ) : (
+            <Summary overview={overview} />
+          ))}
+      </div>
+      {overview && (
+        <>
+          <FurtherFindings overview={overview} />
+          <Nodes overview={overview} />
+          <AccountLimits max={max} settings={overview.settings} onSaved={refresh} />
+          <AccountList />
+        </>
+      )}
+    </div>
+  );
+}
+
+function Summary({ overview }: { readonly overview: Overview }) {
+  const { tone = 'good', remedy } = overview.findings[0] ?? {};
+  return (
+    <div className="admin-finding admin-summary" data-tone={tone}>
+      <ToneMark tone={tone} />
+      <p>
+        <strong>{summaryOf(overview)}</strong> {remedy}
+      </p>
+    </div>
+  );
+}
+
+function FurtherFindings({ overview: { findings } }: { readonly overview: Overview }) {
+  if (findings.length < 2) return null;
+  return (
+    <ul className="admin-findings" aria-label="Further findings">
+      {findings.slice(1).map(({ tone, words, remedy }) => (
+        <li key={words} className="admin-finding">
+          <ToneMark tone={tone} />
+          <p>
+            {sentence(words)} <span className="soft">{remedy}</span>
+          </p>
+        </li>
+      ))}
+    </ul>
+  );
+}
+
+function Nodes({ overview }: { readonly overview: Overview }) {
+  const [copy, setCopy] = useState<{ readonly text: string; readonly isDone: boolean }>();
+  const copyReport = async () => {
+    const text = reportOf(overview);
+    setCopy({ text, isDone: await copyText(text) });
+  };
+  return (
+    <section>
+      <h3>Nodes</h3>
+      <ul className="admin-nodes" aria-label="Nodes">
+        {overview.nodes.map((node) => (
+          <li key={node.name}>
+            <p>
+              <strong>Node {node.name}</strong>{' '}
+              <span data-tone={NODE_STATES[node.state].tone}>{NODE_STATES[node.state].words}</span>
+            </p>
+            <dl className="small">
+              {figuresOf(node, overview).map(([name, value]) => (
+                <div key={name}>
+                  <dt className="soft">{name}</dt>
+                  <dd>{value}</dd>
+                </div>
+              ))}
+            </dl>
+          </li>
+        ))}
+      </ul>
+      <div className="admin-actions">
+        <Button onClick={copyReport}>Copy a report without secrets</Button>
+        <p role="status" className="soft small">
+          {copy &&
+            (copy.isDone
+              ? 'Copied. It names no account or pool.'
+              : 'This browser does not allow that. Copy the text below.')}
+        </p>
+      </div>
+      {copy?.isDone === false && (
+        <textarea aria-label="Report" readOnly rows={8} value={copy.text} />
+      )}
+    </section>
+  );
+}
