@@ -98,7 +98,7 @@ function growth(cluster: ClusterStatus): Step | undefined {
   const step = (words: string, add: string): Step => {
     return { tone: 'fair', words, remedy: `Add ${add} with rockpool token (docs/machines.md).` };
   };
-  if (nodes === 1) return step('nobody can sign in while the only node is away', 'two nodes');
+  if (nodes === 1) return step('nobody can sign in while the only node is stopped', 'two nodes');
   if (nodes === 2) return step('two nodes are no safer than one', 'a third node');
   if (machines === 1) return step(`all ${nodes} nodes depend on one machine`, 'two machines');
   if (machines === 2)
