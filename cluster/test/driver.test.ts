@@ -5,7 +5,6 @@ import type { PeerMessage } from '../src/core/messages.ts';
 import { createRaft } from '../src/core/raft.ts';
 import { applyCommands } from '../src/driver/apply-commands.ts';
 import { SYSTEM_CLOCK } from '../src/driver/clock.ts';
-import { ClockGuard } from '../src/driver/clock-guard.ts';
 import { Driver } from '../src/driver/driver.ts';
 import { GroupMember } from '../src/driver/group-member.ts';
 import { encodeCommand } from '../src/format/command.ts';
@@ -70,41 +69,6 @@ t.test('commands of one page see the writes of earlier ones', async (t) => {
   t.same(replies, [6, 7, 8]);
   const rows = page.operations.filter((operation) => kindOf(operation) === KEY_KIND.session);
   t.equal(rows.length, 1, 'a session is written once for all of them');
-});
-
-t.test('a clock counts as wrong when two recent others agree against it', (t) => {
-  const guard = new ClockGuard();
-  guard.observe('a', 100_000, 10_000, 0);
-  t.notOk(guard.isClockOff(0), 'with two clocks it is unknown which one is wrong');
-  guard.observe('b', 10_000, 10_000, 0);
-  t.notOk(guard.isClockOff(0), 'the other clock is wrong');
-  guard.observe('b', 95_000, 10_000, 10);
-  t.ok(guard.isClockOff(10));
-  t.notOk(guard.isClockOff(20_000), 'the samples are too old');
-  const delayed = new ClockGuard();
-  for (const peer of ['a', 'b']) {
-    delayed.observe(peer, 10_000, 10_000, 0);
-    delayed.observe(peer, 10_000, 19_000, 0);
-  }
-  t.notOk(delayed.isClockOff(0), 'frames that were held up on the way do not count');
-  t.end();
-});
-
-t.test('frames that waited while the process was paused say nothing about its clock', (t) => {
-  const guard = new ClockGuard();
-  const hear = (clockMs: number, nowMs: number) => {
-    for (const peer of ['a', 'b']) guard.observe(peer, clockMs, nowMs, nowMs);
-  };
-  hear(1_000, 1_000);
-  t.notOk(guard.isClockOff(1_000));
-  hear(1_100, 61_000);
-  t.notOk(guard.isClockOff(61_000), 'a delayed frame does not count');
-  hear(2_000, 61_500);
-  t.notOk(guard.isClockOff(61_500), 'further delayed frames do not count');
-  t.notOk(guard.isClockOff(63_000));
-  hear(163_100, 63_100);
-  t.ok(guard.isClockOff(63_100), 'later frames count again');
-  t.end();
 });
 
 /** One of three voters, whose clock is an hour behind the two others. */

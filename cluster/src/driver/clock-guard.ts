@@ -2,6 +2,9 @@
 // node whose clock is far from the median of all clocks does not timestamp entries. With fewer than three
 // clocks it is impossible to tell which one is wrong.
 
+import type { Clock } from './clock.ts';
+
+const CLOCKS_MIN = 3;
 const DEVIATION_MS_MAX = 5_000;
 const SAMPLES_MAX = 8;
 const SAMPLE_AGE_MS_MAX = 10_000;
@@ -11,42 +14,75 @@ const SILENCE_MS_MAX = 2_000;
 const AFTER_PAUSE_MS = 2_000;
 
 interface Sample {
-  readonly offsetMs: number;
+  /** The peer's clock minus this node's monotonic time. It stays valid when this node's clock is set. */
+  readonly baseMs: number;
   readonly atMs: number;
 }
 
+export interface ClockGuardPorts {
+  readonly self: string;
+  readonly clock: Pick<Clock, 'nowMs' | 'monotonicMs'>;
+  nodes(): { readonly machineOf: (nodeId: string) => string };
+}
+
 export class ClockGuard {
+  readonly #ports: ClockGuardPorts;
   readonly #samples = new Map<string, Sample[]>();
+  #medianBaseMs: number | undefined;
   #lastMs: number | undefined;
   #trustedFromMs = 0;
 
+  constructor(ports: ClockGuardPorts) {
+    this.#ports = ports;
+  }
+
+  /** How far this node's clock is ahead (negative: behind); 0 while it counts as right. A jump shows at once. */
+  get aheadMs(): number {
+    if (this.#medianBaseMs === undefined) return 0;
+    const { clock } = this.#ports;
+    const aheadMs = Math.round(clock.nowMs() - clock.monotonicMs() - this.#medianBaseMs);
+    return Math.abs(aheadMs) > DEVIATION_MS_MAX ? aheadMs : 0;
+  }
+
   /** Records the clock in a frame that has just arrived. */
-  observe(nodeId: string, clockMs: number, nowMs: number, monotonicMs: number): void {
-    this.#notePause(monotonicMs);
-    if (monotonicMs < this.#trustedFromMs) return;
+  observe(nodeId: string, clockMs: number): void {
+    const atMs = this.#readMonotonic();
+    if (atMs < this.#trustedFromMs) return;
     const samples = this.#samples.get(nodeId) ?? [];
-    samples.push({ offsetMs: clockMs - nowMs, atMs: monotonicMs });
+    samples.push({ baseMs: clockMs - atMs, atMs });
     if (samples.length > SAMPLES_MAX) samples.shift();
     this.#samples.set(nodeId, samples);
   }
 
   /** Call this at every tick. */
-  isClockOff(monotonicMs: number): boolean {
-    this.#notePause(monotonicMs);
-    const offsets = [0];
-    for (const samples of this.#samples.values()) {
-      const fresh = samples.filter((sample) => monotonicMs - sample.atMs < SAMPLE_AGE_MS_MAX);
+  isClockOff(): boolean {
+    const { self, clock, nodes } = this.#ports;
+    const monotonicMs = this.#readMonotonic();
+    const byNode = new Map<string, number>();
+    for (const [nodeId, samples] of this.#samples) {
+      const fresh = samples.filter(({ atMs }) => monotonicMs - atMs < SAMPLE_AGE_MS_MAX);
       // A delayed frame makes the peer's clock look late, never early.
-      if (fresh.length > 0) offsets.push(Math.max(...fresh.map((sample) => sample.offsetMs)));
+      if (fresh.length > 0) byNode.set(nodeId, Math.max(...fresh.map(({ baseMs }) => baseMs)));
     }
-    if (offsets.length < 3) return false;
-    offsets.sort((a, b) => a - b);
-    return Math.abs(offsets[Math.floor(offsets.length / 2)] ?? 0) > DEVIATION_MS_MAX;
+    byNode.set(self, clock.nowMs() - monotonicMs);
+    // The nodes of a machine share its clock: three of them must not outvote two other machines.
+    const { machineOf } = nodes();
+    const byMachine = new Map([...byNode].map(([nodeId, baseMs]) => [machineOf(nodeId), baseMs]));
+    this.#medianBaseMs = median(byMachine) ?? median(byNode);
+    return this.aheadMs !== 0;
   }
 
-  #notePause(monotonicMs: number): void {
+  /** Also notices that the process was paused. */
+  #readMonotonic(): number {
+    const monotonicMs = this.#ports.clock.monotonicMs();
     const silenceMs = monotonicMs - (this.#lastMs ?? monotonicMs);
     if (silenceMs > SILENCE_MS_MAX) this.#trustedFromMs = monotonicMs + AFTER_PAUSE_MS;
     this.#lastMs = monotonicMs;
+    return monotonicMs;
   }
+}
+
+function median(clocks: ReadonlyMap<string, number>): number | undefined {
+  if (clocks.size < CLOCKS_MIN) return undefined;
+  return [...clocks.values()].sort((a, b) => a - b)[Math.floor(clocks.size / 2)];
 }

@@ -95,7 +95,7 @@ export class Driver implements MemberHooks {
   readonly #receiver: FrameReceiver;
   readonly #reconciler: Reconciler;
   readonly #handover = new Handover(this.#members, (group) => this.wake(group));
-  readonly #guard = new ClockGuard();
+  readonly #guard: ClockGuard;
   readonly #log: PacedLog;
   #isClockOff = false;
   #scheduled = false;
@@ -105,6 +105,7 @@ export class Driver implements MemberHooks {
     this.#ports = ports;
     const { clock, logger } = ports;
     this.history = new GroupHistories(ports.self, () => clock.nowMs());
+    this.#guard = new ClockGuard(ports);
     this.#timer = new SharedTimer(clock);
     this.reads = new CurrentReads(this.#timer.after, (group) => this.wake(group));
     this.#log = new PacedLog(logger, () => clock.monotonicMs());
@@ -164,8 +165,9 @@ export class Driver implements MemberHooks {
   }
 
   /** loopLagMs: the longest delay of the event loop within the last 10 to 20 s. */
-  get health(): { readonly loopLagMs: number; readonly isClockOff: boolean } {
-    return { loopLagMs: this.#wheel.lagMs, isClockOff: this.#isClockOff };
+  get health(): Readonly<{ loopLagMs: number; isClockOff: boolean; clockAheadMs: number }> {
+    const clockAheadMs = this.#guard.aheadMs;
+    return { loopLagMs: this.#wheel.lagMs, isClockOff: this.#isClockOff, clockAheadMs };
   }
 
   /** The group is quiescent on all of its nodes: it is not ticked. */
@@ -203,8 +205,7 @@ export class Driver implements MemberHooks {
 
   received(frame: PeerFrame): void {
     if (this.#stopped) return;
-    const { clock } = this.#ports;
-    this.#guard.observe(frame.sender, frame.clockMs, clock.nowMs(), clock.monotonicMs());
+    this.#guard.observe(frame.sender, frame.clockMs);
     this.#quiescence.heard(frame.sender);
     try {
       this.#receiver.received(frame);
@@ -338,7 +339,7 @@ export class Driver implements MemberHooks {
 
   #checkClock(): void {
     const wasClockOff = this.#isClockOff;
-    this.#isClockOff = this.#guard.isClockOff(this.#ports.clock.monotonicMs());
+    this.#isClockOff = this.#guard.isClockOff();
     if (this.#isClockOff === wasClockOff) return;
     this.#quiescence.mayLead(!this.#isClockOff);
     const { logger } = this.#ports;
@@ -387,7 +388,7 @@ export class Driver implements MemberHooks {
     const { group, command, ruleVersion, tableEpoch } = proposal;
     const member = this.#members.get(group);
     if (member?.raft.role !== 'leader') return 'notLeader';
-    if (this.#isClockOff) return 'busy';
+    if (this.#isClockOff || this.#guard.aheadMs !== 0) return 'busy';
     const entryTimeMs = this.#ports.clock.nowMs();
     const result = member.raft.propose({ command, entryTimeMs, ruleVersion, tableEpoch });
     this.wake(group);
