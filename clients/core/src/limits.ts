@@ -11,8 +11,9 @@ export const SIGNAL_SILENCE_MS = 4_000;
 export const SIGNALS_PENDING_MAX = 2_048;
 /** A socket without a hello by then is closed. */
 export const HELLO_TIMEOUT_MS = 5_000;
-export const HEARTBEAT_MS = 15_000;
-export const HEARTBEAT_SILENCE_MS = 8_000;
+/** Together the time for which nobody can reach an idle device whose machine is gone. */
+export const HEARTBEAT_MS = 5_000;
+export const HEARTBEAT_SILENCE_MS = 5_000;
 /** HEARTBEAT_SILENCE_MS after a network change, when the old socket is probably dead. */
 export const NETWORK_CHANGE_SILENCE_MS = 2_000;
 export const RECONNECT_FIRST_MS = 120;
