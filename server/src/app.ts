@@ -11,6 +11,7 @@ import type { FastifyInstance } from 'fastify';
 import { Administration } from './admin/administration.ts';
 import { startBackgroundWork } from './background/start-background-work.ts';
 import { startBackups } from './backup/start-backups.ts';
+import { ClusterClock } from './cluster-clock.ts';
 import type { CommandContext } from './commands/command-context.ts';
 import { DirectoryView } from './commands/directory-view.ts';
 import { noteUse } from './commands/note-use.ts';
@@ -26,6 +27,7 @@ import { openapiRoute } from './http/openapi.ts';
 import { webClient } from './http/web-client.ts';
 import { type Allowances, RateLimits } from './limits/rate-limits.ts';
 import { LiveSettings } from './live-settings.ts';
+import { MachineAddresses } from './neighbours/machine-addresses.ts';
 import { bytesOf, connectedPeers, nodeStates } from './node-states.ts';
 import { Metrics } from './observability/metrics.ts';
 import { listenMetrics, type MetricsListener } from './observability/metrics-listener.ts';
@@ -60,6 +62,8 @@ export interface RunningNode {
   stop(): Promise<void>;
 }
 
+type Closer = () => Promise<void> | void;
+
 interface Parts {
   readonly settings: LiveSettings;
   readonly app: FastifyInstance;
@@ -71,6 +75,8 @@ interface Parts {
   readonly gateway: Gateway;
   readonly administration: Administration;
   readonly limits: RateLimits;
+  readonly clock: ClusterClock;
+  readonly addresses: MachineAddresses;
 }
 
 /** Starts the node of a data directory. Rejects with NodeError, StunError or a listen error. */
@@ -87,11 +93,16 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     ...(options.onFatal === undefined ? {} : { onFatal: options.onFatal }),
   });
   const parts = compose(options, app, cluster, settings);
+  const greetAnew = () => parts.gateway.greetAnew(cluster.identity.name);
   cluster.onLevel((level) => {
     app.log.info({ clusterLevel: level }, 'the level of the cluster has risen');
-    parts.gateway.levelRisen(cluster.identity.name);
+    greetAnew();
   });
-  const closers: (() => Promise<void>)[] = [() => cluster.stop()];
+  const closers: Closer[] = [
+    () => cluster.stop(),
+    parts.clock.start(greetAnew),
+    parts.addresses.start(cluster),
+  ];
   try {
     return await startServices(parts, closers);
   } catch (error) {
@@ -106,9 +117,15 @@ function compose(
   cluster: Cluster,
   settings: LiveSettings,
 ): Parts {
-  const { config, relays } = settings;
+  const { config } = settings;
   const metrics = new Metrics();
-  const nowMs = () => Date.now();
+  const clock = new ClusterClock(cluster);
+  const { nowMs } = clock;
+  const addresses = new MachineAddresses(new URL(config.publicOrigin).hostname);
+  const relays = () => {
+    const access = settings.relays();
+    return { ...access, urls: addresses.addTo(access.urls) };
+  };
   const view = new DirectoryView(cluster, nowMs);
   const party: RelyingParty = { rpId: config.rpId, origins: config.origins };
   const verify = createSignatureVerifier();
@@ -146,7 +163,7 @@ function compose(
         ...ids,
         name,
         nodes: nodeStates(cluster),
-        stun: settings.config.stunUrls,
+        stun: addresses.addTo(settings.config.stunUrls),
         rpId: config.rpId,
         moved: config.publicOrigin,
         unclaimed: (await view.unclaimed()) ? 1 : 0,
@@ -155,21 +172,11 @@ function compose(
       };
     },
   });
-  return {
-    settings,
-    app,
-    cluster,
-    metrics,
-    view,
-    commands,
-    signaling,
-    gateway,
-    limits,
-    administration,
-  };
+  const forClients = { signaling, gateway, limits, administration, clock, addresses };
+  return { settings, app, cluster, metrics, view, commands, ...forClients };
 }
 
-async function startServices(parts: Parts, closers: (() => Promise<void>)[]): Promise<RunningNode> {
+async function startServices(parts: Parts, closers: Closer[]): Promise<RunningNode> {
   const { settings, app, cluster, metrics, signaling, gateway, limits } = parts;
   const { config } = settings;
   signaling.start();
@@ -249,7 +256,7 @@ async function startServices(parts: Parts, closers: (() => Promise<void>)[]): Pr
   };
 }
 
-async function closeAll(closers: readonly (() => Promise<void>)[]): Promise<void> {
+async function closeAll(closers: readonly Closer[]): Promise<void> {
   for (const close of closers.toReversed()) await close();
 }
 

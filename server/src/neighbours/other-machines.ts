@@ -100,7 +100,7 @@ export class OtherMachines {
   }
 }
 
-async function addressesByDns(host: string): Promise<readonly string[]> {
+export async function addressesByDns(host: string): Promise<readonly string[]> {
   const found = await lookup(host, { all: true });
   return found.map(({ address }) => address);
 }

@@ -152,8 +152,8 @@ export class Gateway {
     }
   }
 
-  /** Clients read the cluster's level from `hello`, so those that know more than level 1 are asked to connect anew. */
-  levelRisen(ownName: string): void {
+  /** Clients read the cluster's level and time from `hello`, so those that know more than level 1 are asked to connect anew. */
+  greetAnew(ownName: string): void {
     for (const session of this.#sessions)
       if (session.level >= 2) session.send({ type: 'drain', to: [ownName] });
   }

@@ -1,0 +1,36 @@
+// The time that a node tells its clients, and by which it judges their proofs. While the clock of its machine is wrong, it
+// is the time of the other machines: otherwise its clients would sign expiries that the leaders refuse.
+
+import type { ClusterStatus } from '@rockpool/cluster';
+
+const READ_EVERY_MS = 1_000;
+/** Proofs and certificates tolerate smaller changes. */
+const JUMP_MIN_MS = 10_000;
+
+type ClockStatus = Pick<ClusterStatus, 'clockAheadMs'>;
+
+export class ClusterClock {
+  readonly #cluster: { status(): ClockStatus | Promise<ClockStatus> };
+  #baseMs = Date.now() - performance.now();
+
+  constructor(cluster: { status(): ClockStatus | Promise<ClockStatus> }) {
+    this.#cluster = cluster;
+  }
+
+  /** Monotonic between two readings, so that a jump of the machine's clock counts only if the cluster agrees. */
+  readonly nowMs = (): number => Math.ceil(this.#baseMs + performance.now());
+
+  /** Returns a function that stops. `onJump`: the time that clients were told is wrong now. */
+  start(onJump: () => void): () => void {
+    // If the cluster has failed, onFatal reports the reason.
+    const timer = setInterval(() => this.read(onJump).catch(() => {}), READ_EVERY_MS).unref();
+    return () => clearInterval(timer);
+  }
+
+  async read(onJump: () => void): Promise<void> {
+    const { clockAheadMs = 0 } = await this.#cluster.status();
+    const beforeMs = this.#baseMs;
+    this.#baseMs = Date.now() - clockAheadMs - performance.now();
+    if (Math.abs(this.#baseMs - beforeMs) > JUMP_MIN_MS) onJump();
+  }
+}

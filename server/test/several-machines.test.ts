@@ -1,0 +1,50 @@
+import t from 'tap';
+import { ClusterClock } from '../src/cluster-clock.ts';
+import { MachineAddresses } from '../src/neighbours/machine-addresses.ts';
+
+const HOUR_MS = 3_600_000;
+
+t.test(
+  'a node with a wrong clock uses the time of the others, and reports each jump once',
+  async (t) => {
+    const status = { clockAheadMs: 0 };
+    const clock = new ClusterClock({ status: () => status });
+    const seen = [];
+    let jumps = 0;
+    for (const hours of [0, 1, 1, 0]) {
+      status.clockAheadMs = hours * HOUR_MS;
+      await clock.read(() => {
+        jumps += 1;
+      });
+      seen.push([Math.round((Date.now() - clock.nowMs()) / HOUR_MS), jumps]);
+    }
+    t.same(seen, [
+      [0, 0],
+      [1, 1],
+      [1, 1],
+      [0, 2],
+    ]);
+  },
+);
+
+t.test('clients are told two addresses of a host name that has several', async (t) => {
+  const addresses = new MachineAddresses('pool.test');
+  const urls = [
+    'stun:pool.test:3478',
+    'turn:pool.test:3479?transport=tcp',
+    'turns:pool.test:5349',
+    'stun:other.test:3478',
+  ];
+  await addresses.lookUp(async () => ['192.0.2.1', '2001:db8::1']);
+  t.same(addresses.addTo(urls), urls, 'one machine');
+  await addresses.lookUp(async () => ['192.0.2.1', '192.0.2.2', '192.0.2.3']);
+  await addresses.lookUp(() => Promise.reject(new Error('DNS fails')));
+  t.same(addresses.addTo(urls), [
+    ...urls,
+    'stun:192.0.2.1:3478',
+    'stun:192.0.2.2:3478',
+    'turn:192.0.2.1:3479?transport=tcp',
+    'turn:192.0.2.2:3479?transport=tcp',
+  ]);
+  t.equal(addresses.addTo(Array(16).fill(urls[0])).length, 16, 'no more than a frame holds');
+});
