@@ -12,7 +12,7 @@ const USAGE = `usage: npm run e2e -- [NAME …] [--shots DIR] [--minutes N] [--s
   --shots DIR    directory for the screenshots of the journey screens
   --minutes N    duration of the journey chaos
   --seed N       repeats the random faults of chaos or disk
-  --pairs WORDS  runs only the parts of nat with these words in their name
+  --pairs WORDS  runs only the parts of nat or machine-faults with these words in their name
   --write        nat writes its results to docs/nat-matrix.md, released-data the data of this commit to e2e/released
 `;
 

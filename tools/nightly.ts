@@ -9,7 +9,7 @@ const failed = await runInTurn(
     ['npm', 'run', 'e2e', '--', 'screens', '--shots', 'dist/shots'],
     ['npm', 'run', 'e2e', '--', 'accounts', 'archive', 'take-back', 'versions'],
     ['npm', 'run', 'e2e', '--', 'nat'],
-    ['npm', 'run', 'e2e', '--', 'deploy', 'machines'],
+    ['npm', 'run', 'e2e', '--', 'deploy', 'machines', 'machine-faults'],
   ],
   (line) => process.stdout.write(`${line}\n`),
 );

@@ -1,80 +1,71 @@
 import assert from 'node:assert/strict';
 import { canary } from '../kit/canary.ts';
-import { waitUntil } from '../kit/deployment.ts';
 import { type ClusterTest, type Journey, runOnServers } from '../kit/journey.ts';
 import { Machines } from '../kit/machines/machines.ts';
 import type { Person } from '../kit/person.ts';
 
-/** An idle device notices a silent machine after 23 s. Until then others cannot reach it, and they try ever more rarely. */
-const MEET_TIMEOUT_MS = 150_000;
-const SERVES_TIMEOUT_MS = 120_000;
-const [FIRST, SECOND, THIRD] = [0, 1, 2] as const;
+/** An idle device notices a silent machine after 10 s, and a connection that was begun meanwhile is tried anew. */
+const MEET_TIMEOUT_MS = 45_000;
+const [FIRST, SECOND, THIRD, FOURTH, FIFTH] = [0, 1, 2, 3, 4] as const;
+const NEW_HOST = 'moved.test';
 
 type Test = ClusterTest<Machines>;
 
-/** Grows a deployment from one machine to three, and takes machines away from people at work. */
+/** The steps of docs/machines.md, while people talk in browsers. */
 export const journey: Journey = {
   name: 'machines',
-  summary: 'three machines with containers: a lost machine, a lost node, no power',
+  summary: 'containers on one, three and five machines: lost, replaced, moved to another name',
   missingRequirement: () => Machines.missingRequirement(),
   async runStandalone(options, report) {
-    await runOnServers(await Machines.build(), run, options, report);
+    await runOnServers(await Machines.build(FIFTH + 1), run, options, report);
   },
 };
 
 async function run(test: Test): Promise<void> {
   const { cluster } = test;
   const [ada, ben] = [await test.person('ada'), await test.person('ben')];
+  const people = [ada, ben];
   await test.step('one machine serves two people', async () => {
-    await cluster.start(FIRST);
+    await cluster.start();
     await ada.createAccount(await cluster.firstAdminLink());
     await ada.createPool(canary('Pool'));
     await ben.joinAsNewcomer(await ada.invite());
-    await converse([ada, ben]);
+    await converse(people);
   });
-  await test.step('it becomes the first of several', () => cluster.openToOthers(FIRST));
-  for (const machine of [SECOND, THIRD]) {
-    await test.step(`machine ${machine + 1} joins with a token`, () =>
-      cluster.join(machine, FIRST));
-  }
-  await test.step('each machine serves the page with a valid certificate, and STUN', async () => {
-    for (const machine of [FIRST, SECOND, THIRD]) {
-      await serves(cluster, machine);
-      assert.ok(await cluster.answersStun(machine));
-    }
-  });
-  const people = [ada, ben];
-  for (const machine of [FIRST, SECOND, THIRD]) {
-    people.push(await loseMachine(test, machine, people));
-  }
-  for (const [one, other] of [
-    [FIRST, SECOND],
-    [FIRST, THIRD],
-    [SECOND, THIRD],
-  ] as const) {
-    const names = `machines ${one + 1} and ${other + 1}`;
-    await test.step(`${names} are cut off from each other, and people can still be invited`, async () => {
-      await cluster.separate(one, other);
-      await waitUntil('they have noticed', SERVES_TIMEOUT_MS, () => cluster.missesPeer(one));
-      await ada.invite();
-      await cluster.cut([]);
-    });
-  }
+  await test.step('it becomes the first of several', () => cluster.openToOthers());
+  for (const machine of [SECOND, THIRD]) await addMachine(test, machine);
+  for (const machine of [FIRST, SECOND, THIRD]) await loseMachine(test, machine, people);
   await test.step('a machine without its node leads visitors on', async () => {
     await cluster.all[SECOND]!.compose('stop', 'node-1');
-    await serves(cluster, SECOND);
+    await cluster.serves(SECOND);
     await cluster.all[SECOND]!.compose('start', 'node-1');
-    await cluster.all[SECOND]!.becomesReady();
+    await cluster.areReady();
   });
-  await losePower(test, people);
+  await test.step('all machines lose power; people talk, and all data is there afterwards', async () => {
+    const invite = await ada.invite();
+    const powerOn = await cluster.losePower();
+    await converse(people);
+    await powerOn();
+    await Promise.all(people.map((person) => person.reload()));
+    await meetGuest(test, invite, people);
+  });
+  for (const machine of [FOURTH, FIFTH]) await addMachine(test, machine);
+  await test.step('the first machine is retired', async () => {
+    await cluster.retire(FIRST, ['1', '2', '3']);
+    await meetGuest(test, await ada.invite(), people);
+  });
+  await moveToNewName(test, ada, ben);
 }
 
-/** Cuts a machine off while DNS still names it. Resolves to a person who joined meanwhile. */
-async function loseMachine(
-  test: Test,
-  machine: number,
-  people: readonly Person[],
-): Promise<Person> {
+function addMachine(test: Test, machine: number): Promise<void> {
+  return test.step(`machine ${machine + 1} joins, gets a certificate and answers STUN`, async () => {
+    await test.cluster.join(machine);
+    assert.ok(await test.cluster.answersStun(machine));
+  });
+}
+
+/** Cuts a machine off while DNS still names it. */
+async function loseMachine(test: Test, machine: number, people: readonly Person[]): Promise<void> {
   const { cluster } = test;
   const name = `machine ${machine + 1}`;
   const invite = await people[0]!.invite();
@@ -82,39 +73,44 @@ async function loseMachine(
     await cluster.cutOff(machine);
     await converse(people);
   });
-  const guest = await test.person(`guest-${machine + 1}`);
-  await test.step('a new person signs up', () => guest.joinAsNewcomer(invite));
-  await test.step('all talk with the new person', () => converse([...people, guest]));
+  await test.step('a new person signs up, and talks with all', () =>
+    meetGuest(test, invite, people));
   await test.step(`${name} is back`, async () => {
     await cluster.cut([]);
-    await serves(cluster, machine);
+    await cluster.areReady();
   });
-  return guest;
 }
 
-/** An invite that was just made, the pool and its members exist after all machines have lost power. */
-async function losePower(test: Test, people: readonly Person[]): Promise<void> {
+async function meetGuest(test: Test, invite: string, people: readonly Person[]): Promise<void> {
+  const guest = await test.person('guest');
+  await guest.joinAsNewcomer(invite);
+  await converse([...people, guest]);
+  await guest.leave();
+}
+
+async function moveToNewName(test: Test, ada: Person, ben: Person): Promise<void> {
   const { cluster } = test;
-  const [ada] = people;
-  const invite = await test.step('all machines lose power, and people talk', async () => {
-    const made = await ada!.invite();
-    await Promise.all(cluster.all.map((machine) => machine.losePower()));
-    await converse(people);
-    return made;
+  await ada.say('before the move');
+  for (const machine of cluster.members) {
+    await test.step(`machine ${machine + 1} gets a new host name`, () =>
+      cluster.rename(machine, NEW_HOST));
+  }
+  await test.step('the page names it, and the old passkey signs in there', async () => {
+    const link = await ada.page.getByRole('link', { name: NEW_HOST }).getAttribute('href');
+    await ada.signIn(link ?? '');
+    await ada.reads('before the move');
+    await meetGuest(test, await ada.invite(), [ada, ben]);
   });
-  await test.step('with power again, all data is there', async () => {
-    await Promise.all(cluster.all.map((machine) => machine.powerOn()));
-    for (const machine of [FIRST, SECOND, THIRD]) await serves(cluster, machine);
-    await Promise.all(people.map((person) => person.reload()));
-    const late = await test.person('late');
-    await late.joinAsNewcomer(invite);
-    await converse([...people, late]);
-  });
-}
-
-async function serves(cluster: Machines, machine: number): Promise<void> {
-  await waitUntil(`machine ${machine + 1} serves the page`, SERVES_TIMEOUT_MS, async () => {
-    return (await cluster.ask(machine, '/').catch(() => 0)) === 200;
+  await test.step('the old passkey locks the browser there', async () => {
+    for (const button of [
+      'Your devices',
+      'Lock this browser',
+      'Lock with your passkey',
+      'Unlock with your passkey',
+    ]) {
+      await ada.press(button);
+    }
+    await ada.reads('before the move');
   });
 }
 

@@ -1,5 +1,7 @@
 // Runs `rockpool` commands, nodes and other servers as processes, for the tests of all packages. Needs Node.
 
+export { systemClock } from '../src/adapters/clock.ts';
+export { nodeSockets } from '../src/adapters/sockets.ts';
 export { AgentProcess } from './agent-process.ts';
 export { revealedBy } from './revealed-addresses.ts';
 export { COMMAND, runCommand } from './run-command.ts';

@@ -38,6 +38,7 @@ export class Internet {
   /** The certificates of the authority. */
   certificates: readonly string[] = [];
   readonly #options: InternetOptions;
+  readonly #addresses = new Map<string, readonly string[]>();
   #dns: ChildProcess | undefined;
 
   constructor(options: InternetOptions) {
@@ -56,7 +57,7 @@ export class Internet {
     await mkdir(directory, { recursive: true });
     await writeFile(join(directory, 'resolv.conf'), `nameserver ${address}\n`);
     await writeFile(join(directory, 'Caddyfile'), CADDYFILE);
-    await this.name('unused.test', []);
+    await this.name(AUTHORITY, [address]);
     this.#dns = await this.#spawn([
       ...['dnsmasq', '--keep-in-foreground', '--user=root', '--pid-file', '--conf-file=/dev/null'],
       ...['--no-resolv', '--no-hosts', `--addn-hosts=${this.#names}`, '--local=/test/'],
@@ -76,8 +77,11 @@ export class Internet {
 
   /** Gives a host name these addresses. */
   async name(host: string, addresses: readonly string[]): Promise<void> {
-    const lines = addresses.map((address) => `${address} ${host}\n`);
-    await writeFile(this.#names, `${this.#options.address} ${AUTHORITY}\n${lines.join('')}`);
+    this.#addresses.set(host, addresses);
+    const lines = [...this.#addresses].flatMap(([name, all]) =>
+      all.map((one) => `${one} ${name}\n`),
+    );
+    await writeFile(this.#names, lines.join(''));
     this.#dns?.kill('SIGHUP');
   }
 

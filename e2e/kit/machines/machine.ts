@@ -2,14 +2,18 @@
 // there. Its processes have a process namespace of their own, so that they can end all at once, as without power.
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cp, mkdir, open, writeFile } from 'node:fs/promises';
+import { cp, mkdir, open, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
 import { waitUntil } from '../deployment.ts';
 import { DEPLOY, run } from '../lab-engine.ts';
 
 const ENGINE_TIMEOUT_MS = 60_000;
 const READY_TIMEOUT_MS = 120_000;
 const COMPOSE_TIMEOUT_MS = 200_000;
+/** Every thread has read of a jump of the clock by then. */
+const CLOCK_JUMPS_AFTER_MS = 1_500;
+const SLOW_LINK = ['tbf', 'rate', '128kbit', 'burst', '3kb', 'latency', '1s'];
 const APPLY_TIMEOUT_MS = 280_000;
 
 // `ip netns exec` hides the control groups of the machine, so the engine returns to the mounts of this process. What it
@@ -33,6 +37,7 @@ export class Machine {
   readonly deploy: string;
   readonly #options: MachineOptions;
   readonly #env: NodeJS.ProcessEnv;
+  readonly #settings: Record<string, string> = {};
   #engine: ChildProcess | undefined;
 
   constructor(options: MachineOptions) {
@@ -49,6 +54,11 @@ export class Machine {
     await mkdir(join(directory, 'running'), { recursive: true });
     await writeFile(join(directory, 'resolv.conf'), `nameserver ${nameServer}\n`);
     await cp(DEPLOY, this.deploy, { recursive: true });
+    await cp(
+      join(import.meta.dirname, 'machine-clock-main.ts'),
+      join(this.deploy, 'clock/main.mts'),
+    );
+    await writeFile(join(this.deploy, 'clock/shift'), '');
     await this.powerOn();
     await run('docker', ['load', '--input', imagesArchive], this.#env, COMPOSE_TIMEOUT_MS);
   }
@@ -83,6 +93,32 @@ export class Machine {
     await ended;
   }
 
+  /** Sets the clock of the nodes wrong. Resolves to a function that sets it right. */
+  async shiftClock(byMs: number): Promise<() => Promise<void>> {
+    const path = join(this.deploy, 'clock/shift');
+    const jump = async (beforeMs: number, afterMs: number) => {
+      await writeFile(`${path}.new`, `${beforeMs} ${Date.now() + CLOCK_JUMPS_AFTER_MS} ${afterMs}`);
+      await rename(`${path}.new`, path);
+      await pause(CLOCK_JUMPS_AFTER_MS);
+    };
+    await jump(0, byMs);
+    return () => jump(byMs, 0);
+  }
+
+  /** Limits what the machine can send. Resolves to a function that lifts the limit. */
+  async slowDown(): Promise<() => Promise<unknown>> {
+    const [command = '', ...args] = [...this.#options.enter, 'tc', 'qdisc'];
+    const link = ['dev', 'eth0', 'root'];
+    await run(command, [...args, 'add', ...link, ...SLOW_LINK], this.#env);
+    return () => run(command, [...args, 'delete', ...link], this.#env);
+  }
+
+  /** Resident memory of node 1. */
+  async memoryMiB(): Promise<number> {
+    const status = await this.compose('exec', '-T', 'node-1', 'cat', '/proc/1/status');
+    return Math.round(Number(/VmRSS:\s*(\d+)/.exec(status)?.[1]) / 1024);
+  }
+
   /** Removes the containers, and with them their control groups, which would outlive the engine. */
   async remove(): Promise<void> {
     const containers = await run('docker', ['ps', '--all', '--quiet'], this.#env);
@@ -92,9 +128,11 @@ export class Machine {
     await this.losePower();
   }
 
-  /** Writes the operator's settings. */
+  /** Adds to the operator's settings, or changes them. */
   async configure(settings: Readonly<Record<string, string>>): Promise<void> {
-    const lines = Object.entries(settings).map(([name, value]) => `${name}=${value}\n`);
+    const lines = Object.entries(Object.assign(this.#settings, settings)).map(
+      ([name, value]) => `${name}=${value}\n`,
+    );
     await writeFile(join(this.deploy, '.env'), lines.join(''));
   }
 

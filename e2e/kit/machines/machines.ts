@@ -1,10 +1,10 @@
-// Three machines for one cluster, each with a container engine of its own, and people with browsers in the same network.
+// Machines for one cluster, each with a container engine of its own, and people with browsers in the same network.
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { runCommand } from '@rockpool/desktop/testing';
 import { Namespaces } from '../chaos/namespaces.ts';
 import type { Route } from '../chaos/test-network.ts';
-import { keyHash } from '../deployment.ts';
+import { keyHash, waitUntil } from '../deployment.ts';
 import { LabEngine, run } from '../lab-engine.ts';
 import { NetworkNamespaces } from '../network-namespaces.ts';
 import type { Servers } from '../servers.ts';
@@ -13,20 +13,22 @@ import { Machine } from './machine.ts';
 
 const HOST = 'pool.test';
 const IMAGES = ['rockpool', 'rockpool-relay', 'caddy:2'];
-const COUNT = 3;
-/** The number of the namespace with browsers, DNS and the authority. */
-const INTERNET = COUNT;
+const SERVES_TIMEOUT_MS = 180_000;
 const PURPOSE = 'machines';
-const ALL = [0, 1, 2, INTERNET];
 const LAST_LOG_LINES = '30';
 
-const ONE = ['docker-compose.yml', 'authority.yml'];
-const SEVERAL = [...ONE, 'machines.yml', 'neighbours-authority.yml'];
+const ONE = ['docker-compose.yml', 'test.yml'];
+const SEVERAL = [...ONE, 'machines.yml', 'neighbours-test.yml'];
 const FURTHER = [...SEVERAL, 'further-machine.yml'];
 
-/** Lets the containers trust the authority of the test. */
+/** Lets the containers trust the authority of the test, and the test set their clock. */
 const TRUST = `services:
   front-door: { volumes: ["./authority.crt:/etc/caddy/authority.crt:ro"] }
+  node-1: &clock
+    environment: { NODE_OPTIONS: --import=/clock/main.mts }
+    volumes: ["./clock:/clock:ro"]
+  node-2: *clock
+  node-3: *clock
 `;
 const NEIGHBOURS_TRUST = `services:
   neighbours:
@@ -36,6 +38,8 @@ const NEIGHBOURS_TRUST = `services:
 
 export class Machines implements Servers {
   readonly all: readonly Machine[];
+  /** The numbers of the machines that belong to the cluster. */
+  readonly members = [0];
   readonly enter: readonly string[];
   readonly trustedKeys: readonly string[];
   readonly #network: Namespaces;
@@ -63,8 +67,8 @@ export class Machines implements Servers {
     );
   }
 
-  /** Makes the images, and three machines with an engine that has them. Only one test at a time can have machines. */
-  static async build(): Promise<Machines> {
+  /** Makes the images, and machines with an engine that has them. Only one test at a time can have machines. */
+  static async build(count: number): Promise<Machines> {
     const lab = await LabEngine.start(HOST);
     const directory = join(lab.directory, PURPOSE);
     const images = join(directory, 'images.tar');
@@ -75,16 +79,17 @@ export class Machines implements Servers {
     } finally {
       await lab.leave();
     }
-    const network = await Namespaces.make(ALL.length, PURPOSE);
+    // The last namespace has the browsers, DNS and the authority.
+    const network = await Namespaces.make(count + 1, PURPOSE);
     try {
-      const nameServer = network.addressOf(INTERNET);
+      const nameServer = network.addressOf(count);
       const internet = new Internet({
         address: nameServer,
         directory: join(directory, 'internet'),
-        enter: network.enter(INTERNET),
+        enter: network.enter(count),
       });
       await internet.start();
-      const machines = ALL.slice(0, COUNT).map((at) => {
+      const machines = Array.from({ length: count }, (_, at) => {
         const [address, enter] = [network.addressOf(at), network.enter(at)];
         return new Machine({ address, enter, nameServer, directory: join(directory, `${at + 1}`) });
       });
@@ -100,49 +105,100 @@ export class Machines implements Servers {
     }
   }
 
+  get authorityPath(): string {
+    return this.#internet.rootPath;
+  }
+
   /** deploy/README.md: one machine with three nodes. */
-  async start(machine: number): Promise<void> {
-    await this.name(machine);
-    await this.#configure(machine, ONE);
+  async start(files = ONE): Promise<void> {
+    await this.#name(HOST, 0);
+    await this.#configure(0, files);
+    await this.all[0]!.up();
+    await this.serves(0);
+  }
+
+  /** The same, and open to other machines from the start. */
+  startAsFirst(): Promise<void> {
+    return this.start(SEVERAL);
+  }
+
+  /** Creates the link for an administrator's account. */
+  firstAdminLink(): Promise<string> {
+    return this.#asked.rockpool('invite', '--first-admin', '--print');
+  }
+
+  /** Lets the first machine work with others. */
+  async openToOthers(): Promise<void> {
+    await this.#configure(0, SEVERAL);
+    await this.all[0]!.apply();
+  }
+
+  /** Adds a machine with one node. There is no certificate before DNS names it. */
+  async join(machine: number): Promise<void> {
+    this.members.push(machine);
+    await this.#name(HOST, ...this.members);
+    await this.#configure(machine, FURTHER);
+    await this.all[machine]!.configure({
+      MACHINE_TOKEN: await this.#asked.rockpool('token', '--print'),
+    });
     await this.all[machine]!.up();
+    await this.serves(machine);
   }
 
-  /** Creates the link for the first account. */
-  async firstAdminLink(): Promise<string> {
-    return (await this.all[0]!.rockpool('invite', '--first-admin', '--print')).trim();
+  /** Takes a machine with these nodes out of the cluster for good. */
+  async retire(machine: number, nodes: readonly string[]): Promise<void> {
+    this.members.splice(this.members.indexOf(machine), 1);
+    await this.#name(HOST, ...this.members);
+    for (const node of nodes) await this.#asked.rockpool('remove', node);
+    await this.all[machine]!.compose('down', '--volumes');
   }
 
-  /** Lets a machine work with others. */
-  async openToOthers(machine: number): Promise<void> {
-    await this.#configure(machine, SEVERAL);
+  /** Moves one machine to another host name, after those that joined before it. */
+  async rename(machine: number, host: string): Promise<void> {
+    await this.#name(host, ...this.members.filter((other) => other <= machine));
+    await this.all[machine]!.configure({ ROCKPOOL_HOST: host, ROCKPOOL_FORMER_HOSTS: HOST });
     await this.all[machine]!.apply();
+    for (const name of [HOST, host]) await this.serves(machine, name);
   }
 
-  /** Adds a machine with one node to the cluster of another machine. There is no certificate before DNS names it. */
-  async join(machine: number, asked: number): Promise<void> {
-    await this.name(...ALL.slice(0, machine + 1));
-    const token = (await this.all[asked]!.rockpool('token', '--print')).trim();
-    await this.#configure(machine, FURTHER, { MACHINE_TOKEN: token });
-    await this.all[machine]!.up();
+  /** Resolves to a function that brings the power back, and waits until all machines serve. */
+  async losePower(): Promise<() => Promise<void>> {
+    await this.#each((machine) => machine.losePower());
+    return async () => {
+      await this.#each((machine) => machine.powerOn());
+      await this.areReady();
+    };
   }
 
-  #configure(
-    machine: number,
-    files: readonly string[],
-    more: Readonly<Record<string, string>> = {},
-  ): Promise<void> {
+  async areReady(): Promise<void> {
+    for (const machine of this.members) await this.serves(machine, HOST, '/n/1/readyz');
+  }
+
+  memoryMiB(): Promise<readonly number[]> {
+    return this.#each((machine) => machine.memoryMiB());
+  }
+
+  #each<Result>(run: (machine: Machine) => Promise<Result>): Promise<Result[]> {
+    return Promise.all(this.members.map((at) => run(this.all[at]!)));
+  }
+
+  /** The machine on which the operator types commands. */
+  get #asked(): Machine {
+    return this.all[this.members[0]!]!;
+  }
+
+  #configure(machine: number, files: readonly string[]): Promise<void> {
     return this.all[machine]!.configure({
       ROCKPOOL_HOST: HOST,
       COMPOSE_FILE: files.join(':'),
       MACHINE_ADDRESS: this.#network.addressOf(machine),
-      ...more,
     });
   }
 
   /** Names the machines with these numbers in DNS. */
-  name(...machines: readonly number[]): Promise<void> {
+  #name(host: string, ...machines: readonly number[]): Promise<void> {
     return this.#internet.name(
-      HOST,
+      host,
       machines.map((at) => this.#network.addressOf(at)),
     );
   }
@@ -154,7 +210,7 @@ export class Machines implements Servers {
 
   /** Loses all packets from and to a machine. */
   cutOff(machine: number): Promise<void> {
-    const others = ALL.filter((other) => other !== machine);
+    const others = [...this.all.keys(), this.all.length].filter((other) => other !== machine);
     return this.cut(others.flatMap((other) => bothWays(machine, other)));
   }
 
@@ -163,22 +219,18 @@ export class Machines implements Servers {
     return this.cut(bothWays(one, other));
   }
 
-  /** Whether the first node of a machine cannot reach another node. A node that is not ready ends the command with an error. */
-  async missesPeer(machine: number): Promise<boolean> {
-    const status = await this.all[machine]!.rockpool('status').catch(() => 'away');
-    return status.includes('away');
-  }
-
-  /** Asks one machine for a path of the public origin, and verifies its certificate. Resolves to the status. */
-  async ask(machine: number, path: string): Promise<number> {
+  /** Waits until one machine serves a path, with a valid certificate. */
+  async serves(machine: number, host = HOST, path = '/'): Promise<void> {
     const address = this.#network.addressOf(machine);
     const [command = '', ...args] = [
       ...this.enter,
       ...['curl', '--silent', '--show-error', '--max-time', '15', '--output', '/dev/null'],
-      ...['--cacert', this.#internet.rootPath, '--resolve', `${HOST}:443:${address}`],
-      ...['--write-out', '%{http_code}', `https://${HOST}${path}`],
+      ...['--cacert', this.#internet.rootPath, '--resolve', `${host}:443:${address}`],
+      ...['--write-out', '%{http_code}', `https://${host}${path}`],
     ];
-    return Number(await run(command, args, process.env));
+    await waitUntil(`machine ${machine + 1} serves ${host}${path}`, SERVES_TIMEOUT_MS, async () => {
+      return (await run(command, args, process.env).catch(String)) === '200';
+    });
   }
 
   /** Whether a machine answers STUN requests. */
@@ -217,8 +269,8 @@ function bothWays(one: number, other: number): readonly Route[] {
 /** Certificates come from the test's authority instead of Let's Encrypt. */
 async function useAuthority({ deploy }: Machine, internet: Internet): Promise<void> {
   await writeFile(join(deploy, 'authority.crt'), await readFile(internet.rootPath));
-  await writeFile(join(deploy, 'authority.yml'), TRUST);
-  await writeFile(join(deploy, 'neighbours-authority.yml'), NEIGHBOURS_TRUST);
+  await writeFile(join(deploy, 'test.yml'), TRUST);
+  await writeFile(join(deploy, 'neighbours-test.yml'), NEIGHBOURS_TRUST);
   const path = join(deploy, 'Caddyfile');
   const options = `{\n\tacme_ca ${internet.directoryUrl}\n\tacme_ca_root /etc/caddy/authority.crt\n`;
   await writeFile(path, (await readFile(path, 'utf8')).replace('{\n', options));

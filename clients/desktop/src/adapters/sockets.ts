@@ -1,6 +1,7 @@
 // WebSockets to the cluster's public origin. Nodes check the Origin header, which browsers add themselves and this file
 // has to set.
 
+import type { LookupFunction } from 'node:net';
 import type { SocketPort } from '@rockpool/client-core';
 import { FRAME_BYTES_MAX } from '@rockpool/protocol';
 import { WebSocket } from 'ws';
@@ -9,8 +10,8 @@ const HANDSHAKE_TIMEOUT_MS = 20_000;
 /** The largest frame that a node sends. */
 const PAYLOAD_BYTES_MAX = 2 * FRAME_BYTES_MAX;
 
-/** Sockets to `origin`, as in `https://rockpool.example`. */
-export function nodeSockets(origin: string): SocketPort {
+/** Sockets to `origin`, as in `https://rockpool.example`. `lookup` replaces DNS. */
+export function nodeSockets(origin: string, lookup?: LookupFunction): SocketPort {
   const { origin: own, protocol } = new URL(origin);
   if (protocol !== 'http:' && protocol !== 'https:')
     throw new TypeError(`not a web origin: ${origin}`);
@@ -19,6 +20,7 @@ export function nodeSockets(origin: string): SocketPort {
     open(path, events) {
       const socket = new WebSocket(own.replace(/^http/, 'ws') + path, {
         origin: own,
+        ...(lookup && { lookup }),
         perMessageDeflate: false,
         maxPayload: PAYLOAD_BYTES_MAX,
         handshakeTimeout: HANDSHAKE_TIMEOUT_MS,
