@@ -19,6 +19,8 @@ interface Fault {
   readonly name: string;
   /** The machine that DNS names first for a device that signs in meanwhile. Omitted if nobody can sign in. */
   readonly machine?: number;
+  /** Devices must find each other while the fault lasts. */
+  readonly devicesMeet?: true;
   /** Resolves to a function that ends the fault. */
   begin(): Promise<() => Promise<unknown>>;
 }
@@ -64,16 +66,19 @@ function faultsOf(cluster: Machines): readonly Fault[] {
     return [
       {
         name: `${one} is gone, and DNS names it`,
+        devicesMeet: true,
         machine,
         begin: cutBy(() => cluster.cutOff(machine)),
       },
       {
         name: `${one} is cut off from ${other}`,
+        devicesMeet: true,
         machine,
         begin: cutBy(() => cluster.separate(machine, next)),
       },
       {
         name: `${one} cannot send to ${other}`,
+        devicesMeet: true,
         machine,
         begin: cutBy(() => cluster.cut([{ from: machine, to: next }])),
       },
@@ -116,13 +121,14 @@ function flap(cluster: Machines, machine: number): () => Promise<void> {
 }
 
 /** Plays a fault with devices at work. Resolves to the figures of the run. */
-async function play(cluster: Machines, { machine, begin }: Fault): Promise<string> {
+async function play(cluster: Machines, { machine, devicesMeet, begin }: Fault): Promise<string> {
   const workload = new WorkloadProcess(cluster, await cluster.firstAdminLink());
   const signIn = async () =>
     machine === undefined ? 'none' : seconds(await workload.call('signInAt', machine));
   const duringFault = async () => {
     await workload.call('leave');
     const [first] = await Promise.all([signIn(), pause(FAULT_MS)]);
+    if (devicesMeet) await workload.call('presenceIsRight');
     return `sign-in ${first}, later ${await signIn()}`;
   };
   try {

@@ -27,6 +27,7 @@ import { openapiRoute } from './http/openapi.ts';
 import { webClient } from './http/web-client.ts';
 import { type Allowances, RateLimits } from './limits/rate-limits.ts';
 import { LiveSettings } from './live-settings.ts';
+import { CutOffWatch } from './neighbours/cut-off-watch.ts';
 import { MachineAddresses } from './neighbours/machine-addresses.ts';
 import { bytesOf, connectedPeers, nodeStates } from './node-states.ts';
 import { Metrics } from './observability/metrics.ts';
@@ -102,6 +103,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     () => cluster.stop(),
     parts.clock.start(greetAnew),
     parts.addresses.start(cluster),
+    new CutOffWatch(cluster, () => parts.gateway.sendToFrontDoor()).start(),
   ];
   try {
     return await startServices(parts, closers);

@@ -1,5 +1,6 @@
 import t from 'tap';
 import { ClusterClock } from '../src/cluster-clock.ts';
+import { CutOffWatch } from '../src/neighbours/cut-off-watch.ts';
 import { MachineAddresses } from '../src/neighbours/machine-addresses.ts';
 
 const HOUR_MS = 3_600_000;
@@ -48,3 +49,23 @@ t.test('clients are told two addresses of a host name that has several', async (
   ]);
   t.equal(addresses.addTo(Array(16).fill(urls[0])).length, 16, 'no more than a frame holds');
 });
+
+t.test(
+  'a node sends its clients away once, and only if it stays cut off from some nodes',
+  async (t) => {
+    const callsWith = async (reached: readonly boolean[], ready: readonly boolean[]) => {
+      const nodes = { peers: () => reached.map((connected) => ({ connected })) };
+      const calls = t.captureFn(() => {});
+      let isReady = true;
+      const watch = new CutOffWatch({ nodes, ready: () => isReady }, calls);
+      for (isReady of ready) await watch.check();
+      return calls.calls.length;
+    };
+    const never = Array(10).fill(false);
+    t.equal(await callsWith([true, false], never), 1);
+    t.equal(await callsWith([true, false], [...never, true, ...never]), 2);
+    t.equal(await callsWith([true, false], [false, false, true, false, false]), 0, 'elections');
+    t.equal(await callsWith([false, false], never), 0, 'no other node is known to run');
+    t.equal(await callsWith([true, true], never), 0, 'it is catching up');
+  },
+);

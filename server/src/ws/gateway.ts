@@ -22,6 +22,8 @@ const SOCKETS_PER_ADDRESS_MAX = 500;
 export const ANONYMOUS_LIFE_MS = 180_000;
 /** A socket that stays silent between two heartbeats is closed. */
 export const HEARTBEAT_MS = 15_000;
+/** Clients that this machine leads to another one share an address there, and must fit into its rate limit. */
+const SENT_AWAY_MAX = 200;
 const SWEEP_MS = 5000;
 const DAY_MS = 24 * 3600 * 1000;
 
@@ -156,6 +158,12 @@ export class Gateway {
   greetAnew(ownName: string): void {
     for (const session of this.#sessions)
       if (session.level >= 2) session.send({ type: 'drain', to: [ownName] });
+  }
+
+  /** Asks clients to connect to any ready node. */
+  sendToFrontDoor(): void {
+    for (const session of [...this.#sessions].slice(0, SENT_AWAY_MAX))
+      session.send({ type: 'drain', to: [] });
   }
 
   /** Whether the time for authentication is over. A new device that is being paired has another time limit. */
