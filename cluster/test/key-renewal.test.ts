@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { connect, createServer } from 'node:tls';
 import t, { type Test } from 'tap';
 import { parseAddress } from '../src/format/address.ts';
+import { admitByToken } from '../src/joining/join-by-token.ts';
 import type { ClusterNode } from '../src/node/cluster-node.ts';
 import { KeyRenewal } from '../src/node/key-renewal.ts';
 import { readNodeFiles, replaceNodeKey } from '../src/node/node-files.ts';
@@ -88,7 +89,9 @@ t.test('a node that stopped after storing its new key finishes the renewal', asy
   await untilListed(second, key);
   await second.members.renewKey();
   await untilListed(first, await keyOf(1));
+  const { token } = first.members.invite({ address: first.status().listenAddress });
   await first.members.renewKey();
+  await t.resolves(nodes.join('4', admitByToken(token)), 'an earlier token stays valid');
   t.equal(
     fingerprintsOf(await keyOf(0)).length,
     3,

@@ -43,6 +43,11 @@ export const journey: Journey = {
     await test.step('a single container gets a certificate and serves Rockpool', () => {
       return checkTrialContainer(cluster);
     });
+    await test.step('every node gets a new key', async () => {
+      for (const node of cluster.nodes) {
+        assert.match(await cluster.exec(`node-${node}`, 'rockpool', 'renew-key'), /has a new key/);
+      }
+    });
     await runSteps(test);
   },
 };
