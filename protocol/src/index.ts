@@ -120,6 +120,7 @@ export type {
 } from './chain/statements.ts';
 export { deviceAddShape, enrolmentShape } from './chain/statements.ts';
 export {
+  isOriginListed,
   type ValidatedUserLink,
   validateUserLink,
 } from './chain/user-chain.ts';

@@ -12,6 +12,7 @@ import {
   signInput,
   toHex,
 } from '@rockpool/protocol';
+import { createTestPerson } from '@rockpool/protocol/testing';
 import t from 'tap';
 import { newestState } from '../src/chains/held-chain.ts';
 import { releasedPoolLinks, releasedUserLinks } from '../src/pool/released-readers.ts';
@@ -142,4 +143,14 @@ t.test('[REC-8] a device of level 1 gets nothing that cites a later join', async
   await world.time.pass(10_000);
   t.same(reader.texts, ['before', 'from somebody else']);
   for (const client of [a, reader, back]) await client.stop();
+});
+
+t.test('the first release stops at a sign-in under a later host name', async (t) => {
+  const person = createTestPerson();
+  const states = [person.state];
+  for (const origin of ['https://pool.example', 'https://moved.example']) {
+    person.append(person.deviceAdd({ origin }).envelope);
+    states.push(person.state);
+  }
+  t.equal(releasedUserLinks({ ref: person.ref, links: [...person.links], states }), 2);
 });

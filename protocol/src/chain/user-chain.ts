@@ -158,7 +158,8 @@ function levelOfDeviceAdd(state: UserState, { envelope }: OpenUserEnvelope, nowM
   return counted.length >= USER_DEVICES_MAX || isNewSigner ? 2 : 1;
 }
 
-function isOriginListed({ credentials }: UserState, signature: PasskeySignature): boolean {
+/** Whether a passkey signed on a page that its record lists, as level 1 demands. */
+export function isOriginListed({ credentials }: UserState, signature: PasskeySignature): boolean {
   const credential = credentials.find(({ id }) => equalBytes(id, signature.credential));
   return credential?.origins.includes(assertionOrigin(signature)) === true;
 }

@@ -4,9 +4,11 @@
 import {
   type Bytes,
   type Head,
+  isOriginListed,
   peekPoolStatement,
   peekUserStatement,
   type Ref,
+  type Signature,
   toHex,
 } from '@rockpool/protocol';
 import type { Chains } from '../chains/chains.ts';
@@ -15,10 +17,15 @@ import type { DeviceLog } from '../messages/device-log.ts';
 import type { MemberDevice } from './members.ts';
 
 /** Number of links at the start of a user's chain that the first release can verify, counting on from `known`. */
-export function releasedUserLinks({ links }: UserChain, known = 0): number {
+export function releasedUserLinks({ links, states: [first] }: UserChain, known = 0): number {
+  // Passkeys do not change within the links that it knows.
+  const isKnown = (signature: Signature) =>
+    signature.by === 'passkey'
+      ? first !== undefined && isOriginListed(first, signature)
+      : signature.by !== 'recovery';
   const isReleased = (envelope: Bytes) => {
     const peeked = peekUserStatement(envelope);
-    if (!peeked.ok || peeked.value.envelope.sigs.some(({ by }) => by === 'recovery')) return false;
+    if (!peeked.ok || !peeked.value.envelope.sigs.every(isKnown)) return false;
     const { kind } = peeked.value.statement;
     return kind === 'user.genesis' || kind === 'device.add';
   };
