@@ -8,13 +8,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Bench, Sample } from '../harness/bench.ts';
 import { processCpuSeconds } from '../harness/process-cpu.ts';
-import { WARM_UP_MAX_MS } from '../signal/load-shape.ts';
 import { ThreeNodes } from '../signal/three-nodes.ts';
 import { openLongPool } from './open-long-pool.ts';
 import { revocationTimes } from './revocations.ts';
 import { createPeople, SharedBrowser } from './rockpool-sign-in.ts';
 import { WebauthnServer } from './webauthn-server.ts';
 
+const WARM_UP_MAX_MS = 1_500;
 /** Sign-ins that run at the same time. */
 const AT_ONCE = 64;
 const PEOPLE = 320;

@@ -7,7 +7,7 @@ import { totalCpuSeconds } from '../harness/process-cpu.ts';
 import { settledKib } from '../harness/settled-memory.ts';
 import { inBatches } from './in-batches.ts';
 import type { LoadOptions, LoadReport } from './load-options.ts';
-import { DEVICES_PER_POOL, OPENING_MAX, WARM_UP_MAX_MS } from './load-shape.ts';
+import { DEVICES_PER_POOL, OPENING_MAX, WARM_UP_SIGNALS_PER_POOL } from './load-shape.ts';
 import { peerjsClients } from './peerjs-client.ts';
 import { relayClients } from './relay-client.ts';
 import { rockpoolClients } from './rockpool-client.ts';
@@ -59,7 +59,7 @@ async function relay(): Promise<Omit<LoadReport, 'kibFew' | 'kibMany'>> {
   }
   lanes = new SignalLanes(groups);
   lanes.start();
-  await sleep(Math.min(WARM_UP_MAX_MS, order.seconds * 1000));
+  while (lanes.delivered < WARM_UP_SIGNALS_PER_POOL * groups.length) await sleep(ARRIVAL_CHECK_MS);
   const before = lanes.delivered;
   const cpuBefore = totalCpuSeconds(order.pids);
   const startedMs = performance.now();

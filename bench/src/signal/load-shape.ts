@@ -8,8 +8,8 @@ export const DEVICES_PER_POOL = POOL_SIZE.people * POOL_SIZE.devicesPerPerson;
 export const SIGNAL_BYTES = 1024;
 /** Sockets that are opened in parallel. */
 export const OPENING_MAX = 32;
-/** The time for compilation and memory growth before the measurement. Short measurements have a shorter warm-up. */
-export const WARM_UP_MAX_MS = 1_500;
+/** Signals of each pool before the measurement, for compilation and memory growth. A fixed time is too short on a busy machine. */
+export const WARM_UP_SIGNALS_PER_POOL = 500;
 
 /**
  * The number of groups with open sockets at the first and second measurement of memory. The first number is already large,
