@@ -24,7 +24,7 @@ import {
   union,
 } from '@rockpool/protocol';
 
-const NODE_MESSAGE_BYTES_MAX = 64 * 1024;
+export const NODE_MESSAGE_BYTES_MAX = 64 * 1024;
 /** Entries in one message: about 130 bytes each. */
 export const PRESENCE_ENTRIES_PER_MESSAGE_MAX = 400;
 /** Messages that one full state may take: enough if every socket of a node watches 64 pools. */

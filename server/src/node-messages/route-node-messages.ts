@@ -1,6 +1,6 @@
 // Every message from another node arrives here, is decoded once, and goes to the part of the server that handles its type.
 
-import { accept, type Bytes } from '@rockpool/protocol';
+import type { Bytes } from '@rockpool/protocol';
 import {
   decodeNodeMessage,
   type PairingMessage,
@@ -8,7 +8,7 @@ import {
   type ReportMessage,
   type SignalMessage,
 } from './node-messages.ts';
-import { readNodeSignal } from './signal-codec.ts';
+import { readNodeSignals } from './signal-codec.ts';
 
 /** `node` is the id (hex) of the sender. */
 export interface NodeMessageHandlers {
@@ -24,8 +24,12 @@ export function routeNodeMessages(
   handlers: NodeMessageHandlers,
 ): (node: string, bytes: Bytes) => void {
   return (node, bytes) => {
-    const signal = readNodeSignal(bytes);
-    const decoded = signal === undefined ? decodeNodeMessage(bytes) : accept(signal);
+    const signals = readNodeSignals(bytes);
+    if (signals !== undefined) {
+      for (const signal of signals) handlers.signal(node, signal);
+      return;
+    }
+    const decoded = decodeNodeMessage(bytes);
     if (!decoded.ok) return handlers.refused(node, decoded.code);
     const message = decoded.value;
     switch (message.type) {

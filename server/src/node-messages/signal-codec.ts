@@ -9,7 +9,7 @@ import {
   SIGNAL_BODY_BYTES_MAX,
   SLOTS,
 } from '@rockpool/protocol';
-import type { SignalMessage } from './node-messages.ts';
+import { NODE_MESSAGE_BYTES_MAX, type SignalMessage } from './node-messages.ts';
 
 export type SignalFrame = Extract<ClientFrame, { type: 'signal' }>;
 
@@ -41,15 +41,20 @@ export function readClientSignal(bytes: Bytes): SignalFrame | undefined {
   return reader.skip(TYPE).isComplete ? { type: 'signal', re, pool, to, body } : undefined;
 }
 
-/** Like readClientSignal. */
-export function readNodeSignal(bytes: Bytes): SignalMessage | undefined {
+/** Like readClientSignal, for one or more signals in a row. */
+export function readNodeSignals(bytes: Bytes): readonly SignalMessage[] | undefined {
+  if (bytes.length > NODE_MESSAGE_BYTES_MAX) return undefined;
   const reader = new Reader(bytes);
-  const to = reader.skip(BETWEEN_NODES).id();
-  const body = reader.skip(BODY).bytes(1, SIGNAL_BODY_BYTES_MAX);
-  const from = reader.skip(FROM).id();
-  const pool = reader.skip(POOL).ref();
-  const user = reader.skip(USER).ref();
-  return reader.isComplete ? { v: 1, type: 'signal', pool, user, from, to, body } : undefined;
+  const signals: SignalMessage[] = [];
+  do {
+    const to = reader.skip(BETWEEN_NODES).id();
+    const body = reader.skip(BODY).bytes(1, SIGNAL_BODY_BYTES_MAX);
+    const from = reader.skip(FROM).id();
+    const pool = reader.skip(POOL).ref();
+    const user = reader.skip(USER).ref();
+    signals.push({ v: 1, type: 'signal', pool, user, from, to, body });
+  } while (reader.hasMore);
+  return reader.isComplete ? signals : undefined;
 }
 
 export function writeSignal(signal: SignalMessage, receiver: 'client' | 'node'): Bytes {
@@ -83,6 +88,10 @@ class Reader {
 
   get isComplete(): boolean {
     return this.#isValid && this.#at === this.#bytes.length;
+  }
+
+  get hasMore(): boolean {
+    return this.#isValid && this.#at < this.#bytes.length;
   }
 
   skip(expected: readonly number[]): this {

@@ -9,6 +9,7 @@ import {
   type NodeMessageHandlers,
   routeNodeMessages,
 } from '../node-messages/route-node-messages.ts';
+import { bundleSignals } from '../node-messages/signal-bundles.ts';
 import { bytesOf, connectedPeers, nodeStates } from '../node-states.ts';
 import { Pairings } from '../pairing/pairings.ts';
 import { PresenceExchange } from './presence-exchange.ts';
@@ -74,7 +75,7 @@ export function createSignaling(options: SignalingOptions): Signaling {
   const ports: HubPorts = {
     directory: view,
     self: nodeId,
-    send,
+    send: bundleSignals(send, () => cluster.level),
     nodeName: (node) => nodeNameOf(cluster, node),
     relayed: (route, bodyBytes) => metrics.signalRelayed(route, bodyBytes),
     nowMs,

@@ -40,7 +40,7 @@ export interface HubPorts {
   readonly directory: HubDirectory;
   /** Id (hex) of this node. */
   readonly self: string;
-  send(node: string, message: Bytes): boolean;
+  send(node: string, signal: Bytes): boolean;
   nodeName(node: string): string;
   relayed(route: 'local' | 'remote', bodyBytes: number): void;
   /** Wall clock in milliseconds; orders the sockets of one device across nodes. */
