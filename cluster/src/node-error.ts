@@ -154,8 +154,8 @@ export const NODE_ERRORS = {
     'Name empty directories.',
   ),
   RECOVER_NO_VOTE: entry(
-    'The node of this data directory has no vote in some group, so its data may be incomplete.',
-    'Recover a node with a vote in every group, or restore a backup.',
+    'The node of this data directory is no member of some group, so its data may be incomplete.',
+    'Recover another node, or restore a backup.',
   ),
   RECOVER_OTHER_NEWER: entry(
     'Another of the directories has newer data for some groups.',

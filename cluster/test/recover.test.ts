@@ -269,3 +269,31 @@ t.test('of two directories the one with the newer log is reported, by group', as
   t.same(groupsNewerIn(of([1, 5], [2, 3], [2, 9]), of([1, 4], [1, 9], [2, 9])), [0, 1]);
   t.same(groupsNewerIn(of([1, 5]), of([1, 5])), []);
 });
+
+t.test(
+  'a node without votes is recovered, but not before it has received the groups',
+  async (t) => {
+    const nodes = await TestNodes.init(counterMachine, 3);
+    t.teardown(() => nodes.end());
+    const [first] = await nodes.startAll();
+    await first!.submit(7, bytes('k'));
+    const { at } = await nodes.join('4', async (node) => {
+      await first!.members.add(node);
+      return first!.members.view();
+    });
+    const dataDir = nodes.dataDirs[at]!;
+    await t.rejects(recoverCluster(dataDir), { code: 'RECOVER_NO_VOTE' });
+    const learner = await nodes.start(at);
+    const isMember = () =>
+      learner.status().groups.every(({ members }) => members.learners.length === 1);
+    await until('it has all groups', () => learner.ready() && isMember());
+    for (const each of [at, 0, 1, 2]) await nodes.stop(each);
+    t.ok((await inspectNode(dataDir)).groups.some(({ votes }) => !votes));
+
+    await recoverCluster(dataDir);
+    const alone = await nodes.start(at);
+    await until('it leads all groups', () => alone.groups.every((group) => alone.isLeader(group)));
+    await alone.submit(7, bytes('k'));
+    t.equal(countOf(await alone.get(7, bytes('k'))), 2);
+  },
+);

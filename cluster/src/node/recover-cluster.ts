@@ -84,10 +84,13 @@ export async function recoverCluster(
     const { file, store } = opened;
     // The previous run was interrupted after writing the batch and before renaming node.json.
     if (store.identity.clusterId !== file.clusterId) return store.identity.clusterId;
-    const figures = figuresOf(dataDir, opened);
-    const without = figures.groups.find(({ votes }) => !votes);
-    if (without !== undefined)
-      throw new NodeError('RECOVER_NO_VOTE', `This node has no vote in group ${without.group}.`);
+    // A learner will do: it gets the same log, and the votes of a machine may be spread over its nodes.
+    const without = opened.groups.findIndex(({ log }) => {
+      const members = newestConfiguration(log);
+      return !isVoter(members, file.nodeId) && !members.learners.includes(file.nodeId);
+    });
+    if (without !== -1)
+      throw new NodeError('RECOVER_NO_VOTE', `This node is no member of group ${without}.`);
     const next = toHex(randomBytes(16));
     await stageNodeFile(dataDir, { ...file, clusterId: next });
     store.stage(await recoveredRecords(opened, next, opening), 'urgent');

@@ -2,6 +2,7 @@
 // server gets, so that a client cannot use a new address for each request.
 
 import { isIPv6 } from 'node:net';
+import { RateLimiterMemory, RateLimiterRes } from 'rate-limiter-flexible';
 
 interface Allowance {
   readonly points: number;
@@ -29,49 +30,27 @@ export const RATE_LIMITS = {
 export type RateLimitName = keyof typeof RATE_LIMITS;
 export type Allowances = Readonly<Record<RateLimitName, Allowance>>;
 
-/** Keys of one limit. While there are more, the new ones share one window. */
-export const RATE_KEYS_MAX = 200_000;
-const FORGET_EVERY_MS = 10_000;
-
-/** Begins with a key's first request. */
-interface Window {
-  readonly endMs: number;
-  used: number;
-}
-
 export class RateLimits {
-  readonly #allowances: Allowances;
-  /** The windows of each limit by key, in the order in which they end. */
-  readonly #windows = new Map<RateLimitName, Map<string, Window>>();
-  #forgetAtMs = 0;
+  readonly #limiters: ReadonlyMap<RateLimitName, RateLimiterMemory>;
 
   constructor(allowances: Allowances = RATE_LIMITS) {
-    this.#allowances = allowances;
+    const names = Object.keys(RATE_LIMITS) as RateLimitName[];
+    this.#limiters = new Map(
+      names.map((name) => {
+        const { points, seconds: duration } = allowances[name];
+        return [name, new RateLimiterMemory({ keyPrefix: name, points, duration })];
+      }),
+    );
   }
 
   /** Undefined if the request is allowed, else the milliseconds to wait. */
-  take(name: RateLimitName, key: string, nowMs = performance.now()): number | undefined {
-    if (nowMs >= this.#forgetAtMs) this.#forgetEnded(nowMs);
-    const { points, seconds } = this.#allowances[name];
-    const windows = this.#windows.get(name) ?? new Map<string, Window>();
-    const counted = windows.size < RATE_KEYS_MAX || windows.has(key) ? key : '';
-    let window = windows.get(counted);
-    if (window === undefined || window.endMs <= nowMs) {
-      window = { endMs: Math.floor(nowMs) + seconds * 1000, used: 0 };
-      windows.delete(counted);
-      this.#windows.set(name, windows.set(counted, window));
-    }
-    window.used += 1;
-    return window.used <= points ? undefined : Math.ceil(window.endMs - nowMs);
-  }
-
-  #forgetEnded(nowMs: number): void {
-    this.#forgetAtMs = nowMs + FORGET_EVERY_MS;
-    for (const windows of this.#windows.values()) {
-      for (const [key, { endMs }] of windows) {
-        if (endMs > nowMs) break;
-        windows.delete(key);
-      }
+  async take(name: RateLimitName, key: string): Promise<number | undefined> {
+    try {
+      await this.#limiters.get(name)?.consume(key);
+      return undefined;
+    } catch (refusal) {
+      if (refusal instanceof RateLimiterRes) return Math.max(1, refusal.msBeforeNext);
+      throw refusal;
     }
   }
 }
