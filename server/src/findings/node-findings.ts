@@ -101,6 +101,7 @@ function backup({ status }: NodeFacts, nowMs: number): Finding {
   const isOld = age === undefined || age > BACKUP_AGE_MAX_MS;
   if (failure !== undefined) return { check, tone: 'bad', words, remedy: failure };
   if (isOld) return { check, tone: 'bad', words, remedy: 'The log of this node says why.' };
-  const encrypted = backupKey === undefined ? 'not encrypted' : 'encrypted';
+  // The key may have been set after the newest backup was made.
+  const encrypted = backupKey === undefined ? 'not encrypted' : 'and new ones are encrypted';
   return { check, tone: 'good', words: `${words}, ${encrypted}` };
 }
