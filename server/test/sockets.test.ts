@@ -8,7 +8,7 @@ import {
 } from '@rockpool/protocol';
 import fc from 'fast-check';
 import t from 'tap';
-import { addressKey, RATE_KEYS_MAX, RATE_LIMITS, RateLimits } from '../src/limits/rate-limits.ts';
+import { addressKey, RATE_LIMITS, RateLimits } from '../src/limits/rate-limits.ts';
 import { TokenBucket } from '../src/limits/token-bucket.ts';
 import type { Pairings } from '../src/pairing/pairings.ts';
 import type { SignalingHub } from '../src/signaling/signaling-hub.ts';
@@ -410,22 +410,23 @@ t.test(
   '[GW-10] each key has its own rate limit, and a refusal says how long to wait',
   async (t) => {
     const limits = new RateLimits({ ...RATE_LIMITS, invite: { points: 2, seconds: 60 } });
-    t.equal(limits.take('invite', 'a'), undefined);
-    t.equal(limits.take('invite', 'a'), undefined);
-    const waitMs = limits.take('invite', 'a');
+    t.equal(await limits.take('invite', 'a'), undefined);
+    t.equal(await limits.take('invite', 'a'), undefined);
+    const waitMs = await limits.take('invite', 'a');
     t.ok(waitMs !== undefined && waitMs > 0 && waitMs <= 60_000);
-    t.equal(limits.take('invite', 'b'), undefined);
-    t.equal(limits.take('sockets', 'a'), undefined);
+    t.equal(await limits.take('invite', 'b'), undefined);
+    t.equal(await limits.take('sockets', 'a'), undefined);
   },
 );
 
-t.test('[GW-10] a window ends, and too many keys share one until others have ended', async (t) => {
-  const limits = new RateLimits({ ...RATE_LIMITS, invite: { points: 1, seconds: 60 } });
-  const waits = [0, 59_000, 60_000, 60_001].map((nowMs) => limits.take('invite', 'a', nowMs));
-  t.same(waits, [undefined, 1000, undefined, 59_999]);
-  for (let key = 0; key < RATE_KEYS_MAX; key++) limits.take('invite', `${key}`, 70_000);
-  t.equal(limits.take('invite', 'b', 70_000), 60_000);
-  for (const key of ['b', 'c']) t.equal(limits.take('invite', key, 130_000), undefined);
+t.test('[GW-10] signals are limited without waiting for the limiter', async (t) => {
+  const limits = new RateLimits({ ...RATE_LIMITS, signals: { points: 2, seconds: 60 } });
+  const allowed = [];
+  for (const key of ['a', 'a', 'a', 'b']) {
+    allowed.push(limits.takeWithoutWaiting('signals', key) === undefined);
+    await new Promise(setImmediate);
+  }
+  t.same(allowed, [true, true, false, true]);
 });
 
 t.test('[GW-10] an IPv6 client counts by its /64, IPv4 by its address', (t) => {

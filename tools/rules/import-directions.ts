@@ -102,6 +102,7 @@ const FOLDER_RULES: readonly FolderRule[] = [
       'httpxy',
       'jsonc-parser',
       'prom-client',
+      'rate-limiter-flexible',
       'ws',
     ],
     node: true,

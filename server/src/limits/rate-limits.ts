@@ -32,6 +32,8 @@ export type Allowances = Readonly<Record<RateLimitName, Allowance>>;
 
 export class RateLimits {
   readonly #limiters: ReadonlyMap<RateLimitName, RateLimiterMemory>;
+  /** By limit and key: until when `takeWithoutWaiting` refuses. */
+  readonly #refusedUntilMs = new Map<string, number>();
 
   constructor(allowances: Allowances = RATE_LIMITS) {
     const names = Object.keys(RATE_LIMITS) as RateLimitName[];
@@ -52,6 +54,20 @@ export class RateLimits {
       if (refusal instanceof RateLimiterRes) return Math.max(1, refusal.msBeforeNext);
       throw refusal;
     }
+  }
+
+  /** For requests that must stay in order. The limiter answers later, so those that arrive together with the last allowed one pass. */
+  takeWithoutWaiting(name: RateLimitName, key: string): number | undefined {
+    const id = `${name}/${key}`;
+    const untilMs = this.#refusedUntilMs.get(id);
+    if (untilMs !== undefined) return Math.max(1, Math.ceil(untilMs - performance.now()));
+    const refuseWhenUsedUp = ({ remainingPoints, msBeforeNext }: RateLimiterRes) => {
+      if (remainingPoints > 0 || this.#refusedUntilMs.has(id)) return;
+      this.#refusedUntilMs.set(id, performance.now() + msBeforeNext);
+      setTimeout(() => this.#refusedUntilMs.delete(id), msBeforeNext).unref();
+    };
+    this.#limiters.get(name)?.consume(key).then(refuseWhenUsedUp, refuseWhenUsedUp);
+    return undefined;
   }
 }
 

@@ -23,23 +23,30 @@ const AUTH_MS = 0.5;
 
 export function createRoute(context: GatewayContext, limits: RateLimits): Route {
   const auths = new PacedQueue();
-  return (session, frame) => {
+  const request = async (session: Session, frame: ClientFrame): Promise<Outcome> => {
     for (const [limit, key] of costsOf(session, frame)) {
-      const retryAfterMs = limits.take(limit, key);
-      if (retryAfterMs !== undefined) {
-        return { ok: false, code: 'LIMIT_RATE', detail: limit, retryAfterMs };
-      }
+      const retryAfterMs = await limits.take(limit, key);
+      if (retryAfterMs !== undefined) return tooMany(limit, retryAfterMs);
     }
     if (frame.type !== 'auth') return handle(context, session, frame);
     // After a failure thousands of clients return at once. Those that gave up waiting must cost nothing more.
-    return auths
-      .wait(AUTH_MS)
-      .then(() =>
-        session.ended
-          ? refuse('CLUSTER_TIMEOUT', 'the socket has ended')
-          : handle(context, session, frame),
-      );
+    await auths.wait(AUTH_MS);
+    return session.ended
+      ? refuse('CLUSTER_TIMEOUT', 'the socket has ended')
+      : handle(context, session, frame);
   };
+  return (session, frame) => {
+    if (frame.type !== 'signal' && frame.type !== 'ping') return request(session, frame);
+    for (const [limit, key] of costsOf(session, frame)) {
+      const retryAfterMs = limits.takeWithoutWaiting(limit, key);
+      if (retryAfterMs !== undefined) return tooMany(limit, retryAfterMs);
+    }
+    return handle(context, session, frame);
+  };
+}
+
+function tooMany(limit: RateLimitName, retryAfterMs: number): Outcome {
+  return { ok: false, code: 'LIMIT_RATE', detail: limit, retryAfterMs };
 }
 
 function costsOf(session: Session, frame: ClientFrame): readonly Cost[] {

@@ -47,10 +47,10 @@ export async function websocketRoute(
   const upgrades = new PacedQueue();
   // With a callback, no other upgrade comes between counting the sockets and adding this one.
   const mayOpen = (request: FastifyRequest, reply: FastifyReply, upgrade: () => void) => {
-    const code = refusal(request);
-    if (code !== undefined) return turnAway(reply, code);
     const address = addressKey(request.ip);
-    void upgrades.wait(UPGRADE_MS).then(() => {
+    void refusal(request).then(async (code) => {
+      if (code !== undefined) return turnAway(reply, code);
+      await upgrades.wait(UPGRADE_MS);
       if (gateway.draining) return turnAway(reply, 'CLUSTER_DRAINING');
       if (!gateway.mayAccept(address)) return turnAway(reply, 'LIMIT_SOCKETS');
       // The connection would keep the unused HTTP answer, and with it the request, in memory.
@@ -64,10 +64,10 @@ export async function websocketRoute(
     void reply.header('connection', 'close');
     void sendError(reply, code);
   };
-  const refusal = ({ headers, ip }: FastifyRequest) => {
+  const refusal = async ({ headers, ip }: FastifyRequest) => {
     if (gateway.draining) return 'CLUSTER_DRAINING';
     if (headers.origin === undefined || !origins.includes(headers.origin)) return 'AUTH_ORIGIN';
-    return limits.take('sockets', addressKey(ip)) === undefined ? undefined : 'LIMIT_RATE';
+    return (await limits.take('sockets', addressKey(ip))) === undefined ? undefined : 'LIMIT_RATE';
   };
   app.get('/ws', { websocket: true, preValidation: mayOpen }, (socket, request) => {
     const { headers, ip, query } = request;
