@@ -54,7 +54,7 @@ t.test('joining a pool takes two round trips to the cluster before the command',
   const context = {
     cluster,
     view: new DirectoryView(cluster, nowMs),
-    party: { rpId: 'localhost', origins: [] },
+    party: { rpId: 'pool.example', origins: ['https://pool.example'] },
     realm: new Uint8Array(32),
     verify: verifyChecks,
     nowMs,

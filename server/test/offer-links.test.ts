@@ -14,7 +14,7 @@ function restoredNode() {
   const context = {
     cluster,
     view: new DirectoryView(cluster, nowMs),
-    party: { rpId: 'localhost', origins: [] },
+    party: { rpId: 'pool.example', origins: ['https://pool.example'] },
     realm: new Uint8Array(32),
     verify: verifyChecks,
     nowMs,

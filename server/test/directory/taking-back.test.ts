@@ -50,7 +50,7 @@ function contextOf(cluster: MemoryCluster): CommandContext {
     // The commands use only these methods of a cluster.
     cluster: cluster as unknown as CommandContext['cluster'],
     view: new DirectoryView(cluster as unknown as CommandContext['cluster'], nowMs),
-    party: { rpId: 'localhost', origins: [] },
+    party: { rpId: 'pool.example', origins: ['https://pool.example'] },
     realm: new Uint8Array(32),
     verify: verifyChecks,
     nowMs,
