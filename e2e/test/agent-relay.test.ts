@@ -1,9 +1,9 @@
 // Connections through a real TURN server, and whether a device that hides its address reveals it.
 
 import { Side, type SideSignal } from '@rockpool/client-core/suites';
+import { nativePeers } from '@rockpool/desktop';
+import { hasTurnServer, revealedBy, TurnServer } from '@rockpool/desktop/testing';
 import t, { type Test } from 'tap';
-import { nativePeers } from '../src/adapters/peer-connections.ts';
-import { hasTurnServer, revealedBy, TurnServer } from '../testing/index.ts';
 
 /** Two connected peers; `signals` contains everything that each of them sent. */
 async function connectPeers(t: Test, turn: TurnServer, hidden: readonly [boolean, boolean]) {
