@@ -45,7 +45,7 @@ export class NodeConnection {
   readonly #events: NodeConnectionEvents;
   readonly #socket: Socket;
   readonly #pending = new Map<number, Pending>();
-  /** Apart from other requests, because most get no answer, and must not keep those from being sent. */
+  /** Most signals get no answer, so they do not count against the limit of pending requests. */
   readonly #signals = new Map<number, Pending>();
   #isCheckingSilence = false;
   #next = 1;
