@@ -4,7 +4,7 @@
 import type { NodeId } from '../core/entry.ts';
 
 /** A smaller difference is not worth a transfer, which interrupts a group for some milliseconds. */
-const DIFFERENCE_MIN = 5;
+export const DIFFERENCE_MIN = 5;
 /** How many checks in a row must find the same imbalance: a node that keeps failing should not lead. */
 const CHECKS_MIN = 4;
 

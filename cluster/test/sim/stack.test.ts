@@ -3,6 +3,7 @@ import t from 'tap';
 import { storeFailure } from '../../src/node-error.ts';
 import { Random } from '../../testing/index.ts';
 import { logStoreSuite } from '../../testing/log-store-suite.ts';
+import { runTask } from '../../testing/sim/run-task.ts';
 import { LevelModel, openModel } from '../../testing/sim/stack/level-model.ts';
 import { runStack } from '../../testing/sim/stack/stack-world.ts';
 
@@ -23,6 +24,12 @@ t.test('damage beyond what the cluster tolerates is refused, and no answer is wr
   const { violation, coverage } = await runStack({ seed: 40, beyond: true, unsafeMs: 60_000 });
   t.equal(violation, undefined);
   t.ok(coverage['refused.damage'] > 0);
+});
+
+t.test('a run may end while a leader is transferred to a machine that leads fewer', async (t) => {
+  const { violation, coverage } = await runTask({ world: 'stack', seed: 715 });
+  t.equal(violation, undefined);
+  t.equal(coverage.hundredGroups, 1);
 });
 
 t.test('the same seed gives the same trace, another seed another', async (t) => {

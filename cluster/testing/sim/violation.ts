@@ -59,7 +59,7 @@ export type Property =
   | 'convergence'
   /** Whole nodes take a write and a read. */
   | 'service'
-  /** The leader does not change any more. */
+  /** Leaders change only to be spread over the machines. */
   | 'calm';
 
 class Violation extends Error {

@@ -16,6 +16,7 @@ import { firstState } from '../disk.ts';
 import { MembershipChecker } from '../membership-checker.ts';
 import { PromiseChecker } from '../promise-checker.ts';
 import { check } from '../violation.ts';
+import { CalmChecker, type Terms } from './calm-checker.ts';
 import { durableState, replay } from './replica-state.ts';
 import type { SimMachine } from './sim-machine.ts';
 import type { StackClients } from './stack-clients.ts';
@@ -38,6 +39,7 @@ const DATA_LOSS_CODES: ReadonlySet<NodeErrorCode> = new Set([
 
 export class StackChecks {
   readonly groups: readonly number[];
+  readonly calm: CalmChecker;
   readonly #checkers: readonly Checker[];
   readonly #members = new Map<SimMachine, readonly WatchedMember[]>();
   readonly #promises: readonly PromiseChecker[];
@@ -46,10 +48,16 @@ export class StackChecks {
   /** By machine and group: the life and index of the last applied entry. */
   readonly #applied = new Map<string, { readonly life: number; readonly index: number }>();
 
-  constructor(swarm: StackSwarm, machines: readonly SimMachine[], coverage: CoverageCounter) {
+  constructor(
+    swarm: StackSwarm,
+    machines: readonly SimMachine[],
+    coverage: CoverageCounter,
+    nowMs: () => number,
+  ) {
     this.#machines = machines;
     this.#coverage = coverage;
     this.groups = Array.from({ length: swarm.shardGroups + 1 }, (_, group) => group);
+    this.calm = new CalmChecker(this.groups, machines, nowMs);
     const first = firstState(membersOf(machines).map(({ id }) => id));
     for (const machine of machines) {
       const own = machine.isMember ? first : firstState([]);
@@ -89,6 +97,7 @@ export class StackChecks {
     for (const message of decodeRaftBundle(payload, from.id, to) ?? []) {
       const member = this.#members.get(from)?.[message.group];
       if (member !== undefined) this.#promises[message.group]?.sent(from.id, member, message);
+      if (message.kind === 'timeoutNow') this.calm.transferSent(message);
       if (message.kind === 'appendRejected') this.#coverage.count('raft.appendRejected');
     }
   }
@@ -242,11 +251,10 @@ export class StackChecks {
     });
   }
 
-  terms(machines: readonly SimMachine[]): string {
-    const ofAll = machines.map((machine) =>
+  terms(machines: readonly SimMachine[]): Terms {
+    return machines.map((machine) =>
       (this.#members.get(machine) ?? []).map(({ raft }) => raft?.status().term ?? 0),
     );
-    return JSON.stringify(ofAll);
   }
 
   trace(machine: SimMachine, note: (...numbers: number[]) => void): void {

@@ -103,7 +103,7 @@ class StackWorld {
     const machines = this.#machines;
     this.#faultSchedule = new FaultSchedule(queue, random.fork('strikes'), leftOut);
     const faultSchedule = this.#faultSchedule;
-    this.#checks = new StackChecks(swarm, machines, coverage);
+    this.#checks = new StackChecks(swarm, machines, coverage, () => queue.nowMs);
     this.#quiet = new QuiescenceChecker({ machines, groups: this.#checks.groups, swarm, coverage });
     this.#clients = new StackClients({
       swarm,
@@ -247,16 +247,16 @@ class StackWorld {
       () => this.#checks.hasConverged(live),
     );
     const terms = this.#checks.terms(live);
-    // With a hundred groups, leaders are still being spread over the machines, a group every ten seconds.
-    const isCalm = () => this.#swarm.shardGroups === 100 || this.#checks.terms(live) === terms;
+    const { calm } = this.#checks;
     await this.#runFor(this.#swarm.calmTimeouts * timeoutMs);
-    check(isCalm(), 'calm', () => `terms increase in a stable cluster: ${terms}`);
+    calm.checkTerms(terms, this.#checks.terms(live), 'in a stable cluster');
     await this.#pauseAll(live, timeoutMs);
-    check(isCalm(), 'calm', () => `terms increase after a pause of all nodes: ${terms}`);
-    check(
-      this.#checks.hasConverged(live),
-      'convergence',
-      () => 'the logs or leaders of the nodes differ again although there were no faults',
+    calm.checkTerms(terms, this.#checks.terms(live), 'after a pause of all nodes');
+    // No time at all, unless a leader is being transferred at this moment.
+    await this.#runUntil(
+      calm.timeLeftMs(timeoutMs),
+      'the logs or leaders of the nodes differ again although there were no faults',
+      () => this.#checks.hasConverged(live),
     );
   }
 
