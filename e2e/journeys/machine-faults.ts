@@ -132,10 +132,10 @@ async function play(cluster: Machines, { machine, devicesMeet, begin }: Fault): 
     return `sign-in ${first}, later ${await signIn()}`;
   };
   try {
-    await workload.call('begin');
+    await workload.call('begin').catch(failsAt('before the fault'));
     const end = await begin();
-    const signIns = await duringFault().finally(end);
-    const presenceMs = await workload.call('presenceIsRight');
+    const signIns = await duringFault().catch(failsAt('during the fault')).finally(end);
+    const presenceMs = await workload.call('presenceIsRight').catch(failsAt('after the fault'));
     assert.ok(presenceMs < PRESENCE_MAX_MS, `presence was wrong for ${seconds(presenceMs)}`);
     await cluster.areReady();
     const { writes, longestWaitMs } = await workload.call('end');
@@ -143,6 +143,12 @@ async function play(cluster: Machines, { machine, devicesMeet, begin }: Fault): 
   } finally {
     workload.stop();
   }
+}
+
+function failsAt(moment: string): (cause: Error) => never {
+  return (cause) => {
+    throw new Error(`${moment}: ${cause.message}`);
+  };
 }
 
 async function memoryReturns(cluster: Machines, before: readonly number[]): Promise<string> {

@@ -69,14 +69,25 @@ export class Workload {
     const startedMs = performance.now();
     const open = [...this.#writers, ...this.#leavers];
     const expected = String(open.map((device) => device.view().me?.deviceId).sort());
-    await waitUntil('presence is right', WAIT_MAX_MS, async () => {
-      return open.every((device) => {
-        const devices = this.#pool(device)?.members.flatMap((member) => member.devices) ?? [];
-        const online = devices.filter(({ isThis, path }) => isThis || path !== 'offline');
-        return String(online.map(({ deviceId }) => deviceId).sort()) === expected;
-      });
+    const isRight = async () => open.every((device) => String(this.#online(device)) === expected);
+    await waitUntil('presence is right', WAIT_MAX_MS, isRight).catch((error: Error) => {
+      throw new Error([error.message, ...open.map((device) => this.#describe(device))].join('\n'));
     });
     return performance.now() - startedMs;
+  }
+
+  #online(device: Rockpool): readonly string[] | undefined {
+    return this.#pool(device)
+      ?.members.flatMap((member) => member.devices)
+      .filter(({ isThis, path }) => isThis || path !== 'offline')
+      .map(({ deviceId }) => deviceId)
+      .sort();
+  }
+
+  #describe(device: Rockpool): string {
+    const { me, server } = device.view();
+    const seen = this.#online(device)?.map((id) => id.slice(0, 4)) ?? 'no pool';
+    return `${me?.deviceId.slice(0, 4)} is ${server.status} at node ${server.node} and sees ${seen}`;
   }
 
   /** Stops writing. A new device at each machine must then find all acknowledged invites, in the same order. */
