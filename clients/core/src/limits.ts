@@ -3,6 +3,15 @@
 export const REQUEST_TIMEOUT_MS = 8_000;
 /** Attempts of an idempotent request, on different nodes. */
 export const REQUEST_TRIES_MAX = 3;
+/** Pauses before a refused request that no person waits for is made again. */
+export const RETRY_FIRST_MS = 250;
+export const RETRY_MAX_MS = 8_000;
+/** Longest further pause that a node can ask for. */
+export const RETRY_AFTER_MAX_MS = 60_000;
+/** Such requests that can wait for their next try. */
+export const RETRIES_WAITING_MAX = 1_000;
+/** Tries of such a request while a node does not know a chain: about two minutes. */
+export const LAGGING_NODE_TRIES_MAX = 25;
 export const REQUESTS_PENDING_MAX = 256;
 /** A signal that the node has not refused by then counts as passed on. */
 export const SIGNAL_REFUSAL_MS = 2_000;

@@ -4,7 +4,9 @@
 import { randomBytes } from 'node:crypto';
 import {
   type Bytes,
+  type ClientFrame,
   ERRORS,
+  type ErrorCode,
   encodeCbor,
   equalBytes,
   findDevice,
@@ -90,6 +92,9 @@ export class FakeCluster {
   };
   /** Replaces a response or a forwarded frame, to imitate a hostile server; undefined drops it. */
   tamper: (frame: ServerFrame, to: ClusterSocket) => ServerFrame | undefined = (frame) => frame;
+  /** Chooses requests that the nodes refuse without executing them. */
+  refuses: (frame: ClientFrame) => { code: ErrorCode; retryAfterMs?: number } | undefined = () =>
+    undefined;
   /** All bytes that the nodes have received. */
   readonly seen: Bytes[] = [];
 

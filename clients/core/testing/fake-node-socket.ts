@@ -175,6 +175,8 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
   }
 
   #handle(frame: ClientFrame): Answer {
+    const refused = this.#cluster.refuses(frame);
+    if (refused !== undefined) return { type: 'error', ...refused };
     switch (frame.type) {
       case 'auth':
         return this.#auth(frame);

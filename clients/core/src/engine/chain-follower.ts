@@ -1,5 +1,5 @@
 // Keeps the chains of this device's account and pools up to date: reads all after each authentication, and
-// one when a node reports that it grew.
+// one when a node reports that it grew. A read that is refused for a passing reason is made again later.
 
 import {
   equalBytes,
@@ -13,7 +13,9 @@ import type { Ask } from '../chains/fetch-links.ts';
 import { newestState } from '../chains/held-chain.ts';
 import { restoreChains } from '../chains/restore-chains.ts';
 import type { Core } from '../core.ts';
+import { isPassing } from '../session/next-try.ts';
 import { addedDeviceNotices } from './device-notices.ts';
+import type { Retries, Tried } from './retries.ts';
 
 type Changed = Extract<ServerFrame, { type: 'changed' }>;
 
@@ -24,6 +26,7 @@ const REFRESHES_REMEMBERED_MAX = 1_000;
 
 export class ChainFollower {
   readonly #core: Core;
+  readonly #retries: Retries;
   /** Number of links in the account's chain that need no notice any more: announced, or older than this run. */
   #linksAnnounced: number | undefined;
   readonly #reading = new Set<Promise<void>>();
@@ -33,15 +36,17 @@ export class ChainFollower {
     { readonly atMs: number; readonly done: Promise<unknown> }
   >();
 
-  constructor(core: Core) {
+  constructor(core: Core, retries: Retries) {
     this.#core = core;
+    this.#retries = retries;
   }
 
   /** Reads all chains after a socket was authenticated, because pushes may have been missed. */
-  async readAll(): Promise<void> {
+  async readAll(): Promise<Tried> {
     const { session, rooms } = this.#core;
     const answer = await session.request({ type: 'pools' });
-    if (answer === 'offline' || !answer.ok || answer.value.type !== 'pools') return;
+    if (answer === 'offline' || !answer.ok) return answer;
+    if (answer.value.type !== 'pools') return undefined;
     await this.#readOwnChain();
     const refs = answer.value.pools;
     const others = [...rooms.values()]
@@ -49,7 +54,8 @@ export class ChainFollower {
       .filter((ref) => !refs.some((listed) => equalBytes(listed[1], ref[1])));
     await Promise.all([...refs, ...others].map((ref) => this.#readPool(ref)));
     if (session.hello?.grace !== undefined)
-      await this.#restoreAll((request) => session.request(request));
+      await this.#retries.run('restore', () => this.#restoreAll());
+    return undefined;
   }
 
   /** The restored servers do not know this device. Sends them all links, so that they can learn it again. */
@@ -61,8 +67,14 @@ export class ChainFollower {
     await restoreChains({ chains, ask, clock, isUnknownDevice: true }, account.user);
   }
 
-  async #restoreAll(ask: Ask): Promise<void> {
-    const { chains, platform } = this.#core;
+  async #restoreAll(): Promise<Tried> {
+    const { chains, platform, session } = this.#core;
+    let refused: Tried;
+    const ask: Ask = async (request) => {
+      const answer = await session.request(request);
+      if (answer !== 'offline' && !answer.ok && isPassing(answer.code)) refused = answer;
+      return answer;
+    };
     for (const ref of chains.poolRefs()) {
       const chain = chains.pool(ref);
       for (const { user } of chain === undefined ? [] : newestState(chain).members) {
@@ -70,14 +82,23 @@ export class ChainFollower {
       }
     }
     await restoreChains({ chains, ask, clock: platform.clock }, this.#core.account()?.user);
+    return refused;
+  }
+
+  /** Reads the new links of a pool that is open. */
+  refreshPool(ref: Ref): Promise<void> {
+    return this.#retries.run(`pool/${toHex(ref[1])}`, () => this.#core.chains.refreshPool(ref));
+  }
+
+  #refreshUser(ref: Ref): Promise<void> {
+    return this.#retries.run(`user/${toHex(ref[1])}`, () => this.#core.chains.refreshUser(ref));
   }
 
   /** Refreshes a pool's chain and that of the user whose device is unknown, or of all members. */
   async refreshThrottled(pool: Ref, user?: Ref): Promise<void> {
-    const { chains } = this.#core;
     const id = toHex(pool[1]);
-    await this.#throttled(id, () => chains.refreshPool(pool));
-    if (user !== undefined) await this.#throttled(toHex(user[1]), () => chains.refreshUser(user));
+    await this.#throttled(id, () => this.refreshPool(pool));
+    if (user !== undefined) await this.#throttled(toHex(user[1]), () => this.#refreshUser(user));
     else await this.#throttled(`members/${id}`, () => this.#readMembers(pool), MEMBERS_PAUSE_MS);
   }
 
@@ -86,7 +107,7 @@ export class ChainFollower {
     const { chains } = this.#core;
     const chain = chains.pool(pool);
     for (const { user } of chain === undefined ? [] : newestState(chain).members) {
-      await chains.refreshUser(user);
+      await this.#refreshUser(user);
     }
   }
 
@@ -126,31 +147,41 @@ export class ChainFollower {
     }
     if (chain === 'pool') await this.#readPool(ref);
     else if (isMine) await this.#readOwnChain();
-    else await this.#core.chains.refreshUser(ref);
+    else await this.#refreshUser(ref);
+  }
+
+  #readOwnChain(): Promise<void> {
+    return this.#retries.run('account', () => this.#tryOwnChain());
   }
 
   /** Reads the account's chain, and announces devices that the person's other devices have added. */
-  async #readOwnChain(): Promise<void> {
+  async #tryOwnChain(): Promise<Tried> {
     const { chains } = this.#core;
     const account = this.#core.account();
-    if (account === undefined) return;
+    if (account === undefined) return undefined;
     this.#linksAnnounced ??= chains.user(account.user)?.links.length;
-    await chains.refreshUser(account.user);
+    const refreshed = await chains.refreshUser(account.user);
     const chain = chains.user(account.user);
-    if (chain === undefined) return;
+    if (chain === undefined) return refreshed;
     // Other code extends this chain too, so compare with what was announced, not with the length before this
     // refresh.
     const from = this.#linksAnnounced ?? chain.links.length;
     this.#linksAnnounced = chain.links.length;
     for (const news of addedDeviceNotices(chain, from, account.device))
       this.#core.notify('info', news);
+    return refreshed;
   }
 
-  async #readPool(ref: Ref): Promise<void> {
+  #readPool(ref: Ref): Promise<void> {
+    return this.#retries.run(`open/${toHex(ref[1])}`, () => this.#tryPool(ref));
+  }
+
+  async #tryPool(ref: Ref): Promise<Tried> {
     const { chains, rooms } = this.#core;
     const refreshed = await chains.refreshPool(ref);
     if (chains.pool(ref) !== undefined && !rooms.has(toHex(ref[1]))) await this.#core.openPool(ref);
     if (typeof refreshed !== 'string') this.#notifyRefusal(refreshed);
+    return refreshed;
   }
 
   #notifyRefusal(refusal: Refusal): void {

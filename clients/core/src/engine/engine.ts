@@ -26,6 +26,7 @@ import { handlePush } from './handle-push.ts';
 import { NoticeList } from './notice-list.ts';
 import { poolChanged } from './pool-changed.ts';
 import { Publisher } from './publisher.ts';
+import { Retries, type Tried } from './retries.ts';
 import { sendSignal } from './send-signal.ts';
 import { WatchList } from './watch-list.ts';
 
@@ -45,6 +46,7 @@ export class Engine implements DeviceExpiryHost {
   readonly rooms = new Map<string, PoolRoom>();
   readonly pairing: Pairing;
   readonly arrival: CurrentArrival;
+  readonly #retries: Retries;
   readonly #watchList: WatchList;
   readonly #follower: ChainFollower;
   readonly #notices: NoticeList;
@@ -84,9 +86,7 @@ export class Engine implements DeviceExpiryHost {
       onOnline: () => {
         // Some peers are reachable only through a relay, so ask for relays before looking for peers.
         void this.paths.refresh().then(() => this.#watchList.sendSoon());
-        const read = this.#follower.readAll().then(() => this.expiry.check());
-        const done = read.then(() => endShutOutLogs(this));
-        this.#background(done.then(() => this.names.shareDevice()));
+        this.#background(this.#retries.run('all', () => this.#catchUp()));
       },
       onDeviceUnknown: (ask) => this.#follower.restoreUnknownDevice(ask),
       onPush: (frame) =>
@@ -103,15 +103,21 @@ export class Engine implements DeviceExpiryHost {
       writer: this.writer,
       ask: (request) => this.session.request(request),
       onChanged: (name, ref) => {
-        if (name === 'pool') poolChanged(this, ref);
+        if (name === 'pool') poolChanged(this, ref, () => this.#watchList.sendSoon());
         else for (const room of this.rooms.values()) room.userChanged(ref);
         this.changed();
       },
     });
-    this.#follower = new ChainFollower(this);
+    this.#retries = new Retries({
+      ...platform,
+      isOnline: () => this.session.online,
+      background: (work) => this.#background(work),
+    });
+    this.#follower = new ChainFollower(this, this.#retries);
     this.#watchList = new WatchList({
       clock: platform.clock,
       session: this.session,
+      retries: this.#retries,
       pools: () => [...this.rooms.values()].filter((room) => room.isMember).map((room) => room.ref),
       background: (work) => this.#background(work),
     });
@@ -175,6 +181,7 @@ export class Engine implements DeviceExpiryHost {
     this.#stopped = true;
     this.#unwatchNetwork();
     this.expiry.stop();
+    this.#retries.cancelAll();
     void this.pairing.cancel();
     this.#publisher.stop();
     this.paths.stop();
@@ -239,6 +246,7 @@ export class Engine implements DeviceExpiryHost {
   endSignIn(account: Account): void {
     this.#showSignInEnded(account);
     this.#account = undefined;
+    this.#retries.cancelAll();
     this.mesh.restart();
     this.session.reconnect();
     this.#background(Promise.all([...this.rooms.values()].map((room) => room.close())));
@@ -288,6 +296,15 @@ export class Engine implements DeviceExpiryHost {
       this.#isSigningIn = false;
       this.changed();
     }
+  }
+
+  async #catchUp(): Promise<Tried> {
+    const refused = await this.#follower.readAll();
+    await this.expiry.check();
+    await this.#retries.run('ends', () => endShutOutLogs(this));
+    await this.names.shareDevice();
+    // The next socket begins anew.
+    return refused === 'offline' ? undefined : refused;
   }
 
   #setStage(stage: Stage): void {
@@ -351,7 +368,7 @@ export class Engine implements DeviceExpiryHost {
     room.alarm.setPeerDiffers(connection.device, comparison === 'other');
     if (comparison === 'newer' || comparison === 'other') {
       const seq = comparison === 'newer' ? head[0] : 0;
-      this.#background(this.chains.refreshPool(room.ref).then(() => room.alarm.onPeerSeq(seq)));
+      this.#background(this.#follower.refreshPool(room.ref).then(() => room.alarm.onPeerSeq(seq)));
     }
     return room.addPeer(connection);
   }

@@ -3,11 +3,12 @@ import type { Core } from '../core.ts';
 import { membershipChange } from '../pool/membership-change.ts';
 
 /** The chain of a pool grew. Tells the person if somebody else removed them, because the pool disappears. */
-export function poolChanged(core: Core, ref: Ref): void {
+export function poolChanged(core: Core, ref: Ref, onJoined: () => void): void {
   const room = core.rooms.get(toHex(ref[1]));
   if (room === undefined) return;
   const wasMember = room.isMember;
   room.chainChanged();
+  if (!wasMember && room.isMember) onJoined();
   const user = core.account()?.user;
   if (!wasMember || room.isMember || user === undefined) return;
   const links = core.chains.pool(ref)?.links ?? [];

@@ -1,16 +1,17 @@
 // Sends the node the list of pools whose events this device wants. Combines pools that are opened at the same
-// time, and retries a refusal, because a join may not have reached this node yet.
+// time.
 
 import type { Ref } from '@rockpool/protocol';
 import type { Clock } from '../ports.ts';
 import type { Session } from '../session/session.ts';
+import type { Retries, Tried } from './retries.ts';
 
-const TRIES_MAX = 4;
 const DELAY_MS = 5;
 
 export interface WatchListHost {
   readonly clock: Clock;
-  readonly session: Pick<Session, 'sendOnce' | 'backOff'>;
+  readonly session: Pick<Session, 'sendOnce'>;
+  readonly retries: Retries;
   /** The pools of which the person is a member. */
   pools(): readonly Ref[];
   /** Runs work that nobody awaits. */
@@ -26,19 +27,19 @@ export class WatchList {
   }
 
   /** Sends the list soon, once for many calls. */
-  sendSoon(tries = 0): void {
-    const { clock, background } = this.#host;
+  sendSoon(): void {
+    const { clock, retries, background } = this.#host;
     this.#cancel();
-    this.#cancel = clock.after(DELAY_MS, () => background(this.#send(tries)));
+    this.#cancel = clock.after(DELAY_MS, () =>
+      background(retries.run('watch', () => this.#send())),
+    );
   }
 
-  async #send(tries: number): Promise<void> {
-    const { session } = this.#host;
+  async #send(): Promise<Tried> {
     const pools = this.#host.pools();
-    if (pools.length === 0) return;
-    const refused = await session.sendOnce({ type: 'watch', pools });
-    if (refused === undefined || refused === 'offline' || tries >= TRIES_MAX) return;
-    await session.backOff(tries);
-    this.sendSoon(tries + 1);
+    if (pools.length === 0) return undefined;
+    const refused = await this.#host.session.sendOnce({ type: 'watch', pools });
+    // The next socket gets the list anyway.
+    return refused === 'offline' ? undefined : refused;
   }
 }

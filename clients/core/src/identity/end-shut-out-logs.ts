@@ -8,6 +8,7 @@ import {
   equalBytes,
   LOG_ENDS_MAX,
   peekPoolStatement,
+  type Refusal,
   refuse,
   toHex,
 } from '@rockpool/protocol';
@@ -15,27 +16,34 @@ import { newestState, type PoolChain } from '../chains/held-chain.ts';
 import type { Core } from '../core.ts';
 import { endsOf } from '../messages/log-ends.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
-import { ownAuthor, signStatement, submitPoolLink } from './submit-link.ts';
+import { isPassing } from '../session/next-try.ts';
+import { ownAuthor, type Submitted, signStatement, submitPoolLink } from './submit-link.ts';
 
-export async function endShutOutLogs(core: Core): Promise<void> {
+/** Resolves with a refusal for a passing reason, if there was one. */
+export async function endShutOutLogs(core: Core): Promise<Refusal | undefined> {
   const account = core.account();
   const chain = account && core.chains.user(account.user);
-  if (chain === undefined || (core.session.hello?.level ?? 1) < 2) return;
+  if (chain === undefined || (core.session.hello?.level ?? 1) < 2) return undefined;
   const { devices } = newestState(chain);
   const shutOut = devices.filter(({ ended }) => ended !== undefined && ended.by !== 'device');
+  let refused: Refusal | undefined;
   for (const room of core.rooms.values()) {
-    for (const { id } of room.isMember ? shutOut : []) await endLogs(core, room, id);
+    for (const { id } of room.isMember ? shutOut : []) {
+      const done = await endLogs(core, room, id);
+      if (done !== 'offline' && !done.ok && isPassing(done.code)) refused = done;
+    }
   }
+  return refused;
 }
 
-async function endLogs(core: Core, room: PoolRoom, device: Bytes): Promise<void> {
+async function endLogs(core: Core, room: PoolRoom, device: Bytes): Promise<Submitted> {
   const logs = endsOf(room.logs.logs(), toHex(device)).slice(-LOG_ENDS_MAX);
   const held = new Map([...room.logs.logs()].map(({ key, records }) => [key, records.length]));
   const isBehind = room
     .lengthsElsewhere(toHex(device))
     .some(([key, length]) => length > (held.get(key) ?? 0));
-  if (logs.length === 0 || isBehind) return;
-  await submitPoolLink(core, room.ref, async (chain) => {
+  if (logs.length === 0 || isBehind) return { ok: true, value: undefined };
+  return submitPoolLink(core, room.ref, async (chain) => {
     if (namesEnd(chain, device)) return refuse('CHAIN_USED', 'another device has written it');
     const { seq, head: prev, ref: pool } = newestState(chain);
     const place = { v: 1, kind: 'pool.end', pool, seq: seq + 1, prev, time: core.session.nowMs() };

@@ -15,13 +15,17 @@ const FINAL: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
 
 export type NextTry = 'none' | 'here' | 'elsewhere';
 
+/** Whether the same request may succeed later: there was no majority, too much load, or a rate limit. */
+export function isPassing(code: ErrorCode): boolean {
+  return ERRORS[code].retry !== 'never' && !FINAL.has(code);
+}
+
 /** `others`: the running nodes but the one that refused. */
 export function nextTry(code: ErrorCode, others: NodeStatuses): NextTry {
-  const { retry } = ERRORS[code];
-  if (retry === 'never' || FINAL.has(code)) return 'none';
+  if (!isPassing(code)) return 'none';
   // A node may be cut off from the one that leads, while another one reaches both.
   const isCutOff = code === 'CLUSTER_UNAVAILABLE' && others.length > 0;
-  return isCutOff || retry === 'elsewhere' ? 'elsewhere' : 'here';
+  return isCutOff || ERRORS[code].retry === 'elsewhere' ? 'elsewhere' : 'here';
 }
 
 /** One of these running nodes; every third time, whichever the front door picks. */

@@ -1,0 +1,74 @@
+// Requests that no person waits for, and that nothing else would make again: reads of chains, the watch list. After a
+// refusal for a passing reason they are repeated with backoff, until they succeed.
+
+import type { ErrorCode } from '@rockpool/protocol';
+import type { Refreshed } from '../chains/chains.ts';
+import {
+  LAGGING_NODE_TRIES_MAX,
+  RETRIES_WAITING_MAX,
+  RETRY_AFTER_MAX_MS,
+  RETRY_FIRST_MS,
+  RETRY_MAX_MS,
+} from '../limits.ts';
+import type { Refused } from '../node-request.ts';
+import type { Clock, Random } from '../ports.ts';
+import { backoffMs } from '../session/backoff.ts';
+import { isPassing } from '../session/next-try.ts';
+
+/** Each group is applied by itself, so a node can name a pool or user whose chain it does not have yet. */
+const LAGGING: readonly ErrorCode[] = ['CHAIN_UNKNOWN', 'CHAIN_STALE'];
+
+/** Undefined if there is nothing left to do. */
+export type Tried = Refreshed | Refused | undefined;
+
+export interface RetriesHost {
+  readonly clock: Clock;
+  readonly random: Random;
+  isOnline(): boolean;
+  /** Runs work that nobody awaits. */
+  background(work: Promise<unknown>): void;
+}
+
+export class Retries {
+  readonly #host: RetriesHost;
+  /** The functions that cancel the timers, by the name of the work. */
+  readonly #waiting = new Map<string, () => void>();
+  #generation = 0;
+
+  constructor(host: RetriesHost) {
+    this.#host = host;
+  }
+
+  /** Resolves after the first try. Replaces waiting work of the same name. */
+  async run(name: string, work: () => Promise<Tried>, tries = 0): Promise<void> {
+    const { clock, random, isOnline, background } = this.#host;
+    const generation = this.#generation;
+    this.#cancel(name);
+    const tried = tries === 0 || isOnline() ? await work() : 'offline';
+    if (generation !== this.#generation || !isWorthRetry(tried, tries)) return;
+    this.#cancel(name);
+    if (this.#waiting.size >= RETRIES_WAITING_MAX) return;
+    const askedMs = (typeof tried === 'object' && (tried as Refused).retryAfterMs) || 0;
+    const waitMs =
+      Math.min(askedMs, RETRY_AFTER_MAX_MS) +
+      backoffMs({ firstMs: RETRY_FIRST_MS, maxMs: RETRY_MAX_MS }, tries, random);
+    const again = () => background(this.run(name, work, tries + 1));
+    this.#waiting.set(name, clock.after(waitMs, again));
+  }
+
+  /** Also tries that are under way are not repeated. */
+  cancelAll(): void {
+    this.#generation += 1;
+    for (const name of this.#waiting.keys()) this.#cancel(name);
+  }
+
+  #cancel(name: string): void {
+    this.#waiting.get(name)?.();
+    this.#waiting.delete(name);
+  }
+}
+
+function isWorthRetry(tried: Tried, tries: number): boolean {
+  if (typeof tried !== 'object') return tried === 'offline';
+  return LAGGING.includes(tried.code) ? tries + 1 < LAGGING_NODE_TRIES_MAX : isPassing(tried.code);
+}
