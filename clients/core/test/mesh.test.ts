@@ -343,3 +343,19 @@ t.test('a device that signs slowly still sends its hello first', async (t) => {
   await a.stop();
   await again.stop();
 });
+
+t.test('pages of an online list that a broken socket left unfinished do not count', async (t) => {
+  const { world, a, b, placeA } = await twoInAPool();
+  const third = world.device(placeA.authenticator).open();
+  const gone = b.view.me?.deviceId ?? '';
+  world.cluster.tamper = (frame) =>
+    frame.type === 'online' && frame.more === 0 ? undefined : frame;
+  await third.succeeds(third.rockpool.signIn());
+  await world.time.pass(1_000);
+  third.breakNodePath();
+  await b.stop();
+  world.cluster.tamper = (frame) => frame;
+  await world.time.pass(30_000);
+  const isOnline = (device = '') => third.engine.mesh.isOnline(third.pool.id, device);
+  t.same([isOnline(a.view.me?.deviceId), isOnline(gone)], [true, false]);
+});

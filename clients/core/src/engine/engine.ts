@@ -5,7 +5,6 @@ import { type Head, type Ref, toHex } from '@rockpool/protocol';
 import { Chains } from '../chains/chains.ts';
 import { Swarm } from '../files/swarm.ts';
 import { CurrentArrival } from '../identity/current-arrival.ts';
-import { endShutOutLogs } from '../identity/end-shut-out-logs.ts';
 import { hasExpired, loadUsableAccount } from '../identity/stored-account.ts';
 import type { DeviceConnection } from '../mesh/device-connection.ts';
 import { Mesh } from '../mesh/mesh.ts';
@@ -19,6 +18,7 @@ import { Session } from '../session/session.ts';
 import { type Account, saveAccount } from '../store/account.ts';
 import { RowWriter } from '../store/row-writer.ts';
 import type { Capabilities, ClientView, Notice, Stage } from '../view.ts';
+import { catchUp } from './catch-up.ts';
 import { ChainFollower } from './chain-follower.ts';
 import { clientView, INITIAL_VIEW } from './client-view.ts';
 import { DeviceExpiry, type DeviceExpiryHost } from './device-expiry.ts';
@@ -26,7 +26,7 @@ import { handlePush } from './handle-push.ts';
 import { NoticeList } from './notice-list.ts';
 import { poolChanged } from './pool-changed.ts';
 import { Publisher } from './publisher.ts';
-import { Retries, type Tried } from './retries.ts';
+import { Retries } from './retries.ts';
 import { sendSignal } from './send-signal.ts';
 import { WatchList } from './watch-list.ts';
 
@@ -84,9 +84,10 @@ export class Engine implements DeviceExpiryHost {
     this.session = new Session(platform, {
       device: () => this.#sessionDevice(),
       onOnline: () => {
+        this.mesh.dropUnfinishedLists();
         // Some peers are reachable only through a relay, so ask for relays before looking for peers.
         void this.paths.refresh().then(() => this.#watchList.sendSoon());
-        this.#background(this.#retries.run('all', () => this.#catchUp()));
+        this.#background(catchUp(this, this.#follower, this.#retries));
       },
       onDeviceUnknown: (ask) => this.#follower.restoreUnknownDevice(ask),
       onPush: (frame) =>
@@ -296,15 +297,6 @@ export class Engine implements DeviceExpiryHost {
       this.#isSigningIn = false;
       this.changed();
     }
-  }
-
-  async #catchUp(): Promise<Tried> {
-    const refused = await this.#follower.readAll();
-    await this.expiry.check();
-    await this.#retries.run('ends', () => endShutOutLogs(this));
-    await this.names.shareDevice();
-    // The next socket begins anew.
-    return refused === 'offline' ? undefined : refused;
   }
 
   #setStage(stage: Stage): void {

@@ -1,5 +1,6 @@
-import { type Bytes, equalBytes, type Ref } from '@rockpool/protocol';
+import { type Bytes, equalBytes, LEVEL, type Ref } from '@rockpool/protocol';
 import type { PathTrouble } from '../network/path-trouble.ts';
+import type { DeviceView } from '../view.ts';
 import type { DeviceConnection } from './device-connection.ts';
 import type { MeshDevice } from './mesh-host.ts';
 
@@ -30,4 +31,22 @@ export function connectionWithId({ active, pending }: Target, id: Bytes) {
   return [active, pending].find(
     (held) => held !== undefined && equalBytes(held.parties.connection, id),
   );
+}
+
+export type DevicePath = Pick<DeviceView, 'path' | 'roundTripMs' | 'trouble' | 'isOlder'>;
+
+/** `online`: the servers report the device. */
+export function pathOf(target: Target | undefined, online: boolean): DevicePath {
+  if (target?.active !== undefined) {
+    const { roundTripMs, relayed, level } = target.active;
+    return {
+      path: relayed ? 'relayed' : 'direct',
+      ...(roundTripMs === undefined ? {} : { roundTripMs: Math.round(roundTripMs) }),
+      ...(level < LEVEL ? { isOlder: true } : {}),
+    };
+  }
+  if (online && target?.trouble !== undefined)
+    return { path: 'unreachable', trouble: target.trouble };
+  if (target === undefined) return { path: online ? 'indirect' : 'offline' };
+  return { path: online || target.pending !== undefined ? 'connecting' : 'offline' };
 }

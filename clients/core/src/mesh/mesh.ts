@@ -21,10 +21,11 @@ import {
 } from '../limits.ts';
 import { trouble } from '../network/path-trouble.ts';
 import { backoffMs } from '../session/backoff.ts';
-import type { DeviceView } from '../view.ts';
 import {
   connectionWithId,
+  type DevicePath,
   hasNewConnection,
+  pathOf,
   RESTART_AFTER_MS,
   type Target,
 } from './connection-target.ts';
@@ -63,30 +64,19 @@ export class Mesh {
     return this.#online.get(pool)?.has(device) ?? false;
   }
 
-  path(
-    pool: string,
-    device: string,
-  ): Pick<DeviceView, 'path' | 'roundTripMs' | 'trouble' | 'isOlder'> {
-    const target = this.#targets.get(`${pool}/${device}`);
-    if (target?.active !== undefined) {
-      const { roundTripMs, relayed, level } = target.active;
-      return {
-        path: relayed ? 'relayed' : 'direct',
-        ...(roundTripMs === undefined ? {} : { roundTripMs: Math.round(roundTripMs) }),
-        ...(level < LEVEL ? { isOlder: true } : {}),
-      };
-    }
-    const online = this.isOnline(pool, device);
-    if (online && target?.trouble !== undefined)
-      return { path: 'unreachable', trouble: target.trouble };
-    if (target === undefined) return { path: online ? 'indirect' : 'offline' };
-    return { path: online || target.pending !== undefined ? 'connecting' : 'offline' };
+  path(pool: string, device: string): DevicePath {
+    return pathOf(this.#targets.get(`${pool}/${device}`), this.isOnline(pool, device));
   }
 
   /** The list of all online devices of a pool, in one page or several. */
   onOnlineList(pool: Ref, page: readonly OnlineDevice[], isMore = false): void {
     const change = this.#onlineIn(pool)?.addPage(page, isMore);
     if (change !== undefined) this.onOnlineChanged(pool, change.up, change.down);
+  }
+
+  /** A new socket sends its lists from the first page. */
+  dropUnfinishedLists(): void {
+    for (const online of this.#online.values()) online.dropPages();
   }
 
   /** Devices of a pool came online or went offline. */

@@ -53,6 +53,10 @@ export class OnlineDevices {
     return { up: [...list.values()], down };
   }
 
+  dropPages(): void {
+    this.#pages = undefined;
+  }
+
   /** Returns the ids whose state changed. */
   apply(up: readonly OnlineDevice[], down: readonly Bytes[]): readonly string[] {
     const removed = down.map(toHex).filter((id) => this.#delete(id));

@@ -1,0 +1,21 @@
+import type { Core } from '../core.ts';
+import { endShutOutLogs } from '../identity/end-shut-out-logs.ts';
+import type { ChainFollower } from './chain-follower.ts';
+import type { DeviceExpiry } from './device-expiry.ts';
+import type { Retries } from './retries.ts';
+
+/** After each authentication: reads what this device has missed, and does what became due meanwhile. */
+export function catchUp(
+  core: Core & { readonly expiry: DeviceExpiry },
+  follower: ChainFollower,
+  retries: Retries,
+): Promise<void> {
+  return retries.run('all', async () => {
+    const refused = await follower.readAll();
+    await core.expiry.check();
+    await retries.run('ends', () => endShutOutLogs(core));
+    await core.names.shareDevice();
+    // The next socket begins anew.
+    return refused === 'offline' ? undefined : refused;
+  });
+}
