@@ -1,4 +1,4 @@
-# Prometheus for the nodes of docker-compose.yml. Elsewhere, list the address of each node's metrics listener.
+# Prometheus for the nodes of docker-compose.yml. Elsewhere, list each node's metrics listener in static_configs.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s
@@ -12,5 +12,8 @@ rule_files: [alerts.yml]
 
 scrape_configs:
   - job_name: rockpool
-    static_configs:
-      - targets: [node-1:9464, node-2:9464, node-3:9464]
+    # Those that run: a further machine has only node-1. A stopped node is reported by the others (RockpoolNodeAway).
+    dns_sd_configs:
+      - { names: [node-1, node-2, node-3], type: A, port: 9464, refresh_interval: 15s }
+    relabel_configs:
+      - { source_labels: [__meta_dns_name], target_label: instance, replacement: "$1:9464" }
