@@ -10,6 +10,11 @@ export const CLIENT_ERRORS = {
     message: 'No passkey could be used here.',
     remedy: 'Use a phone or a security key, or another browser.',
   },
+  PASSKEY_OTHER_HOST: {
+    message: 'The passkeys belong to the former address, and this browser cannot use them here.',
+    remedy:
+      'The move may not be finished: try again later, or use the former address. If it lasts, tell whoever runs the servers, or update this browser.',
+  },
   PASSKEY_EXISTS: {
     message: 'Your account has a passkey there already.',
     remedy: 'Choose another place: a phone, a security key or another password manager.',

@@ -200,8 +200,8 @@ export interface PasskeyAssertion {
   readonly userHandle: Bytes;
 }
 
-/** `exists`: the authenticator has one of the passkeys to exclude. */
-export type PasskeyFailure = 'cancelled' | 'unavailable' | 'exists';
+/** `exists`: the authenticator has one of the passkeys to exclude. `otherHost`: this page may not use those of the relying party. */
+export type PasskeyFailure = 'cancelled' | 'unavailable' | 'exists' | 'otherHost';
 
 /** WebAuthn ceremonies. The engine builds the challenge, the port all other options. */
 export interface PasskeyPort {

@@ -216,6 +216,9 @@ t.test('creating an account takes an admission', async (t) => {
   cancelled.failure = 'cancelled';
   const b = world.device(cancelled).open(world.adminFragment);
   t.equal(await b.failureOf(b.rockpool.createAccount()), 'PASSKEY_CANCELLED');
+  cancelled.failure = 'otherHost';
+  t.equal(await b.failureOf(b.rockpool.createAccount()), 'PASSKEY_OTHER_HOST');
+  t.equal(await b.failureOf(b.rockpool.signIn()), 'PASSKEY_OTHER_HOST');
   world.cluster.stopAll();
   await world.time.until('gone', () => b.view.server.status === 'offline');
   t.equal(await b.failureOf(b.rockpool.createAccount()), 'OFFLINE');

@@ -2,6 +2,7 @@ import { runInNewContext } from 'node:vm';
 import { encodeCbor, toBase64url } from '@rockpool/protocol';
 import t from 'tap';
 import { readAssertion, readRegistration } from '../src/adapters/passkey-answers.ts';
+import { browserPasskeys } from '../src/adapters/passkeys.ts';
 
 const ID = Uint8Array.of(7, 7, 7, 7);
 const COSE = [0xa2, 0x01, 0x02, 0x03, 0x26];
@@ -62,4 +63,14 @@ t.test('a response without a required field is refused', async (t) => {
     t.equal(readRegistration(answer), undefined);
     t.equal(readAssertion(answer), undefined);
   }
+});
+
+t.test('a refusal to use the passkeys of a former host name is told apart', async (t) => {
+  const get = () => Promise.reject(new DOMException('refused', 'SecurityError'));
+  Object.assign(navigator, { credentials: { get } });
+  Object.assign(globalThis, { location: { hostname: 'new.example' } });
+  const signIn = (rpId: string) =>
+    browserPasskeys.authenticate({ rpId, challenge: new Uint8Array(32) });
+  t.equal(await signIn('old.example'), 'otherHost');
+  t.equal(await signIn('new.example'), 'unavailable');
 });

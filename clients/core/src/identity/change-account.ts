@@ -32,10 +32,11 @@ export interface AccountChange {
 
 const CHALLENGE_BYTES = 32;
 
-const FAILURES = {
+export const PASSKEY_FAILURES = {
   cancelled: 'PASSKEY_CANCELLED',
   unavailable: 'PASSKEY_UNAVAILABLE',
   exists: 'PASSKEY_EXISTS',
+  otherHost: 'PASSKEY_OTHER_HOST',
   last: 'PASSKEY_LAST',
 } as const satisfies Record<PasskeyFailure | 'last', string>;
 
@@ -60,7 +61,7 @@ export async function registerPasskey(
     userName: names.chosen?.name ?? friendlyName(handle).name,
     exclude: credentials.map(({ id }) => id),
   });
-  if (typeof made === 'string') return failed(FAILURES[made]);
+  if (typeof made === 'string') return failed(PASSKEY_FAILURES[made]);
   const { credential: id, coseKey: key } = made;
   return succeeded({ id, key, rpId, origins: [platform.sockets.origin] });
 }
@@ -105,7 +106,7 @@ export async function changeAccount(
   if (refusal !== undefined) return refusal;
   const { passkeys } = core.platform;
   const rpId = core.session.hello?.rpId ?? '';
-  let failure: keyof typeof FAILURES | undefined;
+  let failure: keyof typeof PASSKEY_FAILURES | undefined;
   const submitted = await submitUserLink(core, async (state) => {
     const { ref: user, seq, head: prev } = state;
     const { change, signers: allow, paperKeySigns } = changeOf(state);
@@ -125,7 +126,7 @@ export async function changeAccount(
     const sigs = paperKeySigns === undefined ? [passkey] : [passkey, await paperKeySigns(link)];
     return { ok: true, value: encodeEnvelope({ v: 1, link, sigs }) };
   });
-  if (failure !== undefined) return failed(FAILURES[failure]);
+  if (failure !== undefined) return failed(PASSKEY_FAILURES[failure]);
   if (submitted === 'offline' || !submitted.ok) return failedBy(submitted);
   return succeeded();
 }

@@ -25,6 +25,7 @@ import type { Core } from '../core.ts';
 import type { NodeConnection } from '../session/node-connection.ts';
 import { saveProfile } from '../store/account.ts';
 import type { ActionResult } from '../view.ts';
+import { PASSKEY_FAILURES } from './change-account.ts';
 
 export type Admission =
   | { readonly by: 'token'; readonly token: Bytes }
@@ -77,7 +78,7 @@ export async function createAccount(
   });
   if (typeof registration === 'string') {
     if (!unusedDrafts.has(core)) await platform.keys.remove(keys);
-    return failed(registration === 'cancelled' ? 'PASSKEY_CANCELLED' : 'PASSKEY_UNAVAILABLE');
+    return failed(PASSKEY_FAILURES[registration]);
   }
   unusedDrafts.delete(core);
   const expiry = session.nowMs() + DEVICE_LIFE_MAX_MS - EXPIRY_MARGIN_MS;

@@ -31,6 +31,7 @@ import type { PasskeyAssertion } from '../ports.ts';
 import type { NodeConnection } from '../session/node-connection.ts';
 import { openNodeConnection } from '../session/open-node-connection.ts';
 import type { ActionResult } from '../view.ts';
+import { PASSKEY_FAILURES } from './change-account.ts';
 
 const TRIES_MAX = 3;
 
@@ -68,7 +69,7 @@ export async function signIn(core: Core, lifeMs?: number): Promise<ActionResult>
   });
   if (typeof assertion === 'string') {
     await platform.keys.remove(keys);
-    return failed(assertion === 'cancelled' ? 'PASSKEY_CANCELLED' : 'PASSKEY_UNAVAILABLE');
+    return failed(PASSKEY_FAILURES[assertion]);
   }
   const added = {
     keys,

@@ -13,7 +13,7 @@ export const browserPasskeys: PasskeyPort = {
   capabilities,
 
   async register({ rpId, challenge, userHandle, userName, exclude = [] }) {
-    return ceremony(readRegistration, () =>
+    return ceremony(rpId, readRegistration, () =>
       navigator.credentials.create({
         publicKey: {
           rp: { id: rpId, name: 'Rockpool' },
@@ -32,7 +32,7 @@ export const browserPasskeys: PasskeyPort = {
   },
 
   async authenticate({ rpId, challenge, allow = [] }) {
-    return ceremony(readAssertion, () =>
+    return ceremony(rpId, readAssertion, () =>
       navigator.credentials.get({
         publicKey: {
           rpId,
@@ -51,6 +51,7 @@ function descriptor(id: Uint8Array): PublicKeyCredentialDescriptor {
 }
 
 async function ceremony<T>(
+  rpId: string,
   read: (answer: unknown) => T | undefined,
   start: () => Promise<Credential | null>,
 ): Promise<T | PasskeyFailure> {
@@ -60,6 +61,7 @@ async function ceremony<T>(
     // Browsers report NotAllowedError for both a cancelled and a timed-out prompt.
     const name = cause instanceof Error ? cause.name : '';
     if (name === 'InvalidStateError') return 'exists';
+    if (name === 'SecurityError' && rpId !== location.hostname) return 'otherHost';
     return name === 'NotAllowedError' || name === 'AbortError' ? 'cancelled' : 'unavailable';
   }
 }

@@ -23,7 +23,7 @@ export function PaperKeySignIn() {
   const use = async (makesPasskey: boolean) => {
     const used = await run(() => rockpool.recoverAccount(typed, makesPasskey));
     const code = used.ok ? undefined : used.error.code;
-    if (code === 'PASSKEY_UNAVAILABLE' || code === 'PASSKEY_CANCELLED') setHasFailed(true);
+    if (code?.startsWith('PASSKEY_')) setHasFailed(true);
   };
   return (
     <Step>
