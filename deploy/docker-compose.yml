@@ -32,6 +32,14 @@ x-settings: &settings
   ROCKPOOL_LOG_FORMAT: ${ROCKPOOL_LOG_FORMAT:-}
   ROCKPOOL_LOG_LEVEL: ${ROCKPOOL_LOG_LEVEL:-}
   ROCKPOOL_PUBLIC_ORIGIN: ${ROCKPOOL_PUBLIC_ORIGIN:-}
+  ROCKPOOL_TURN_URLS: ${ROCKPOOL_TURN_URLS:-}
+  ROCKPOOL_TURN_SECRET_FILE: ${ROCKPOOL_TURN_SECRET_FILE:-}
+  ROCKPOOL_TURN_USERNAME: ${ROCKPOOL_TURN_USERNAME:-}
+  ROCKPOOL_TURN_PASSWORD_FILE: ${ROCKPOOL_TURN_PASSWORD_FILE:-}
+
+# `init` writes it to /relay/secret. Empty: the relay of this file keeps its secret, or gets a random one.
+x-relay-secret: &relay-secret
+  RELAY_SECRET: ${RELAY_SECRET:-}
 
 # Where node 1 writes a backup every day: a volume, or a folder of this machine that user 1000 may write to.
 x-backup: &backup
@@ -74,7 +82,7 @@ services:
     <<: *rockpool
     command: [config, --dotenv, /deploy/.env]
     environment:
-      <<: [*settings, *backup, *front-door]
+      <<: [*settings, *relay-secret, *backup, *front-door]
     restart: "no"
     network_mode: none
     # For an .env that only its owner may read.
@@ -85,7 +93,8 @@ services:
   # Makes the cluster once, on empty volumes; later it finds the cluster and ends at once. It also configures the relay.
   init:
     <<: *rockpool
-    environment: *settings
+    environment:
+      <<: [*settings, *relay-secret]
     depends_on:
       settings: { condition: service_completed_successfully }
     command:
@@ -146,7 +155,7 @@ services:
     cap_drop: [ALL]
     cap_add: [NET_BIND_SERVICE, DAC_OVERRIDE]
     security_opt: ["no-new-privileges:true"]
-    # A Caddyfile cannot put a scheme before each name of a list.
+    # A Caddyfile cannot put a scheme before each name of a list. By the copies ./apply sees whether the files have changed.
     command:
       - sh
       - -c
@@ -154,6 +163,7 @@ services:
         for host in $$(echo "$$ROCKPOOL_FORMER_HOSTS" | tr , '\n' | tr -d ' ' | sort -u | grep -ivxF "$$ROCKPOOL_HOST"); do
           export FORMER_SITES="$$FORMER_SITES $$FRONT_DOOR_SCHEME://$$host" FORMER_HTTP_SITES="$$FORMER_HTTP_SITES http://$$host"
         done
+        cp /etc/caddy/Caddyfile /etc/caddy/*.caddy /config/ 2>/dev/null
         exec caddy run --config /etc/caddy/Caddyfile --adapter caddyfile
     environment:
       <<: *front-door

@@ -6,6 +6,17 @@
 # Every front door serves everybody, and the machines find each other by the addresses of ROCKPOOL_HOST.
 
 services:
+  # A machine that lost its volumes must not start a second cluster under the same name.
+  init:
+    command:
+      - init
+      - --if-first
+      - --data
+      - /nodes
+      - --nodes
+      - 1=node-1.peers:7400,2=node-2.peers:7400,3=node-3.peers:7400
+    network_mode: host
+
   node-1:
     networks: { machines: {} }
     ports:

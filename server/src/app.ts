@@ -10,6 +10,7 @@ import { type StunServer, startStunServer } from '@rockpool/stun';
 import type { FastifyInstance } from 'fastify';
 import { Administration } from './admin/administration.ts';
 import { startBackgroundWork } from './background/start-background-work.ts';
+import { ClusterBackupKey } from './backup/cluster-backup-key.ts';
 import { startBackups } from './backup/start-backups.ts';
 import { ClusterClock } from './cluster-clock.ts';
 import type { CommandContext } from './commands/command-context.ts';
@@ -22,8 +23,9 @@ import { graceStatus } from './directory/grace-queries.ts';
 import { directoryModule } from './directory-machine.ts';
 import { LISTEN_BACKLOG, limitConnections } from './http/connections-max.ts';
 import { createApp, type LogSink } from './http/create-app.ts';
-import { healthRoutes } from './http/health.ts';
+import { type HealthOptions, healthRoutes } from './http/health.ts';
 import { openapiRoute } from './http/openapi.ts';
+import { originsRoute } from './http/origins-route.ts';
 import { webClient } from './http/web-client.ts';
 import { type Allowances, RateLimits } from './limits/rate-limits.ts';
 import { LiveSettings } from './live-settings.ts';
@@ -179,13 +181,16 @@ function compose(
 }
 
 async function startServices(parts: Parts, closers: Closer[]): Promise<RunningNode> {
-  const { settings, app, cluster, metrics, signaling, gateway, limits } = parts;
+  const { settings, app, cluster, metrics, signaling, gateway } = parts;
   const { config } = settings;
   signaling.start();
   closers.push(async () => signaling.stop());
   const background = startBackgroundWork(cluster, app.log);
   closers.push(() => background.stop());
-  const backups = startBackups(settings, { cluster, log: app.log });
+  const askPeers = () => parts.administration.peers();
+  const setting = () => settings.config.backup.publicKey;
+  const key = new ClusterBackupKey({ dataDir: config.dataDir, setting, askPeers });
+  const backups = startBackups(settings, { cluster, key, log: app.log });
   closers.push(backups.stop);
   const stun = await startStun(config, app);
   const stunSinceMs = Date.now();
@@ -206,19 +211,7 @@ async function startServices(parts: Parts, closers: Closer[]): Promise<RunningNo
   });
   const listener = await startMetrics(config, metrics);
   if (listener !== undefined) closers.push(() => listener.close());
-  await app.register(healthRoutes, health);
-  await app.register(openapiRoute);
-  // Browsers read it before they let a page use the passkeys of a former host name.
-  app.get('/.well-known/webauthn', async () => ({ origins: config.origins }));
-  await websocketRoute(app, {
-    gateway,
-    limits,
-    origins: config.origins,
-    refused: (code) => metrics.refused(code),
-  });
-  await app.register(webClient, { webDir: config.webDir });
-  limitConnections(app.server, { log: app.log, refused: () => metrics.connectionRefused() });
-  await app.listen({ host: config.http.address, port: config.http.port, backlog: LISTEN_BACKLOG });
+  await listenHttp(parts, health);
   gateway.start();
   closers.push(async () => {
     gateway.drain();
@@ -226,7 +219,7 @@ async function startServices(parts: Parts, closers: Closer[]): Promise<RunningNo
   });
   const status = async (): Promise<NodeStatus> => {
     const grace = await graceStatus(cluster, Date.now());
-    const [backup, { publicKey }] = [backups.state(), settings.config.backup];
+    const [backup, backupKey] = [backups.state(), key.current];
     return {
       version: VERSION,
       unclaimed: await parts.view.unclaimed(),
@@ -237,10 +230,12 @@ async function startServices(parts: Parts, closers: Closer[]): Promise<RunningNo
       cluster: await cluster.status(),
       ...(grace === undefined ? {} : { grace }),
       ...(backup === undefined ? {} : { backup }),
-      ...(publicKey === undefined ? {} : { backupKey: publicKey }),
+      ...(backupKey === undefined ? {} : { backupKey, isBackupKeyLearned: key.isLearned }),
+      stunUrls: settings.config.stunUrls,
     };
   };
-  const control = await startControl({ ...parts, log: app.log, status });
+  const peers = async () => (await Promise.all([askPeers(), key.learn()]))[0];
+  const control = await startControl({ ...parts, log: app.log, status, peers });
   closers.push(() => control.close());
   parts.administration.start(control);
   const readiness = logWhenReady(cluster, app.log);
@@ -256,6 +251,26 @@ async function startServices(parts: Parts, closers: Closer[]): Promise<RunningNo
       return stopped;
     },
   };
+}
+
+async function listenHttp(parts: Parts, health: HealthOptions): Promise<void> {
+  const { settings, app, cluster, metrics, gateway, limits } = parts;
+  const { config } = settings;
+  await app.register(healthRoutes, health);
+  await app.register(openapiRoute);
+  await app.register(originsRoute, {
+    origins: config.origins,
+    clusterId: cluster.identity.clusterId,
+  });
+  await websocketRoute(app, {
+    gateway,
+    limits,
+    origins: config.origins,
+    refused: (code) => metrics.refused(code),
+  });
+  await app.register(webClient, { webDir: config.webDir });
+  limitConnections(app.server, { log: app.log, refused: () => metrics.connectionRefused() });
+  await app.listen({ host: config.http.address, port: config.http.port, backlog: LISTEN_BACKLOG });
 }
 
 async function closeAll(closers: readonly Closer[]): Promise<void> {

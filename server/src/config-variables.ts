@@ -28,7 +28,7 @@ export const VARIABLES = {
   ROCKPOOL_BACKUP_DIR: variable('', 'folder for a backup every day, if this node is to make them'),
   ROCKPOOL_BACKUP_KEY: variable(
     '',
-    'public key that encrypts all backups (from rockpool backup --new-key)',
+    'public key that encrypts all backups (from rockpool backup --new-key), or none',
   ),
   ROCKPOOL_HTTP_ADDRESS: variable('127.0.0.1', 'address that HTTP and WebSockets listen on'),
   ROCKPOOL_HTTP_PORT: variable('8080', 'port that HTTP and WebSockets listen on (0: any free one)'),

@@ -50,7 +50,7 @@ export interface Config {
   readonly backup: {
     /** Folder for a backup every day; undefined if this node makes none. */
     readonly directory: string | undefined;
-    /** Undefined: backups are not encrypted. */
+    /** Undefined: that of other nodes, if they have one. May be NO_BACKUP_KEY. */
     readonly publicKey: string | undefined;
   };
   readonly http: ListenAddress;

@@ -6,7 +6,8 @@ import { type Config, readConfig } from './config.ts';
 import { VARIABLES, type VariableName } from './config-variables.ts';
 import { OperatorFailure } from './operator-errors.ts';
 import { gatherSettings, readSettingsFile } from './settings.ts';
-import { openRelayAccess, type RelayAccess } from './turn/relay-access.ts';
+import { openRelayAccess, type RelayAccess, secretDigest } from './turn/relay-access.ts';
+import { secretFileOf } from './turn/turn-settings.ts';
 
 /** All others need a restart. */
 const RELOADED = /^ROCKPOOL_(CONFIG|LOG_LEVEL|STUN_URLS|RELAY\w*|TURN_\w+|BACKUP_\w+)$/;
@@ -28,6 +29,7 @@ export class LiveSettings {
   readonly #log: FastifyBaseLogger;
   #config: Config;
   #relays: () => RelayAccess;
+  #relayDigest: string | undefined;
   #env: Environment;
   /** The texts that the configuration was made from. */
   #values: Environment;
@@ -45,6 +47,11 @@ export class LiveSettings {
 
   get config(): Config {
     return this.#config;
+  }
+
+  /** Of the secret in force, if this node has a relay of its own. */
+  get relayDigest(): string | undefined {
+    return this.#relayDigest;
   }
 
   readonly relays = (): RelayAccess => this.#relays();
@@ -86,9 +93,10 @@ export class LiveSettings {
     return { applied, needRestart: changed.filter((name) => !RELOADED.test(name)) };
   }
 
-  #openRelays({ turn }: Config): () => RelayAccess {
+  #openRelays({ turn, relay }: Config): () => RelayAccess {
     const relays = openRelayAccess(turn, Date.now);
     if (turn.access?.kind === 'password') this.#log.warn(STATIC_TURN_WARNING);
+    this.#relayDigest = relay && secretDigest(secretFileOf(relay));
     return relays;
   }
 }

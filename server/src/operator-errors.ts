@@ -34,6 +34,10 @@ export const OPERATOR_ERRORS = {
     'Only some of the data directories hold a node.',
     'If most nodes are lost, recover the cluster (docs/backup.md).',
   ),
+  CLI_INIT_NOT_FIRST: entry('Other machines may have a cluster under this host name.'),
+  CLI_JOIN_OTHER_NODE: entry('The data directory holds a node that did not join with this token.'),
+  CLI_HOST_CHANGED: entry('No passkey would work under the new host name.'),
+  CLI_MAJORITY_NEEDED: entry('Without this node the cluster would refuse changes.'),
   CLI_BACKUP_EXISTS: entry('The file exists already.'),
   CLI_BACKUP_UNWRITABLE: entry(
     'The backup could not be written completely, and was removed.',

@@ -7,7 +7,7 @@ import { resolve } from 'node:path';
 import { domainToASCII } from 'node:url';
 import { parseAddress as parseHostAndPort } from '@rockpool/cluster';
 import { isRelatedOrigin } from '@rockpool/protocol';
-import { isPublicKey } from './backup/backup-key.ts';
+import { isPublicKey, NO_BACKUP_KEY } from './backup/backup-key.ts';
 import { readHostName } from './host-name.ts';
 
 /** Continues "NAME is VALUE and …". */
@@ -79,8 +79,11 @@ export function parseOptionalPath(text: string): string | undefined | Problem {
 
 /** Undefined for an empty text. */
 export function parseBackupKey(text: string): string | undefined | Problem {
-  if (text === '' || isPublicKey(text)) return text.toLowerCase() || undefined;
-  return new Problem('must be the public key that rockpool backup --new-key prints (age1…)');
+  if (text === '' || text === NO_BACKUP_KEY || isPublicKey(text))
+    return text.toLowerCase() || undefined;
+  return new Problem(
+    'must be the public key that rockpool backup --new-key prints (age1…), or none',
+  );
 }
 
 export function parseAddress(text: string): string | Problem {

@@ -207,7 +207,7 @@ t.test('rockpool init makes a cluster once, and finds it afterwards', async (t) 
   rmSync(join(data, 'node-2'), { recursive: true });
   t.match(await run(['init', '--data', data, '--nodes', nodes]), {
     code: 1,
-    errors: /no node in .*node-2, .*join, replace\./,
+    errors: /no node in .*node-2, .*Keep those.*join, replace\.(?!.*empty)/,
   });
   const env = { ROCKPOOL_DATA: join(dir, 'one') };
   t.match(await run(['init'], env), { code: 0, out: /of one node/ });

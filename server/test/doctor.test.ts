@@ -1,9 +1,11 @@
 import { once } from 'node:events';
+import type { RequestListener } from 'node:http';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { startStunServer } from '@rockpool/stun';
 import { generate } from 'selfsigned';
 import t, { type Test } from 'tap';
+import { secondClusterProblem } from '../src/cli/before-start.ts';
 import { publicFindings, type Surroundings } from '../src/cli/doctor-public.ts';
 import type { NodeFacts } from '../src/control/control-messages.ts';
 import { findingsText } from '../src/findings/finding.ts';
@@ -12,6 +14,8 @@ import { run } from './kit/run-command.ts';
 import { TestCluster } from './kit/test-cluster.ts';
 
 const HOST = 'pool.example.org';
+const MACHINES = ['127.0.0.2', '127.0.0.4'];
+const [ONE, OTHER] = ['1'.repeat(32), '2'.repeat(32)];
 const DAY_MS = 24 * 3600 * 1000;
 
 /** Nobody listens on 127.0.0.3. */
@@ -19,8 +23,15 @@ function surroundings(ca?: string, addresses = ['127.0.0.2', '127.0.0.3']): Surr
   return { isIsolated: false, addressesOf: async () => addresses, ...(ca && { ca }) };
 }
 
-/** A front door whose certificate is in the middle of its life, or has `daysLeft` of 90 days. */
-async function frontDoor(t: Test, daysLeft = 45, aheadMs = 0) {
+type Served = { cluster?: string; origins?: string[] };
+
+/** A front door at both MACHINES whose certificate is in the middle of its life, or has `daysLeft` of 90 days. */
+async function frontDoor(
+  t: Test,
+  daysLeft = 45,
+  aheadMs = 0,
+  served: (address: string) => Served = () => ({}),
+) {
   const notAfterDate = new Date(Date.now() + daysLeft * DAY_MS + DAY_MS / 2);
   const { private: key, cert } = await generate([{ name: 'commonName', value: HOST }], {
     notBeforeDate: new Date(notAfterDate.getTime() - 90 * DAY_MS),
@@ -30,13 +41,18 @@ async function frontDoor(t: Test, daysLeft = 45, aheadMs = 0) {
       { name: 'subjectAltName', altNames: [{ type: 2, value: HOST }] },
     ],
   });
-  const server = createServer({ key, cert }, (_request, response) => {
-    response.setHeader('date', new Date(Date.now() + aheadMs).toUTCString()).end();
-  });
-  server.listen(0, '127.0.0.2');
-  await once(server, 'listening');
-  t.teardown(() => server.close());
-  return { cert, origin: `https://${HOST}:${(server.address() as AddressInfo).port}` };
+  const answer: RequestListener = ({ socket }, response) => {
+    const { cluster = '', origins } = served(socket.localAddress!);
+    const date = new Date(Date.now() + aheadMs).toUTCString();
+    response.writeHead(200, { date, 'rockpool-cluster': cluster }).end(JSON.stringify({ origins }));
+  };
+  const server = createServer({ key, cert }, answer);
+  const second = createServer({ key, cert }, answer);
+  await once(server.listen(0, '127.0.0.2'), 'listening');
+  const { port } = server.address() as AddressInfo;
+  await once(second.listen(port, '127.0.0.4'), 'listening');
+  t.teardown(() => void [server.close(), second.close()]);
+  return { cert, origin: `https://${HOST}:${port}` };
 }
 
 t.test('every address of the public name needs a certificate and STUN', async (t) => {
@@ -68,6 +84,39 @@ t.test('a machine whose clock is ahead or behind is a problem', async (t) => {
     const found = await publicFindings({ origin, stunUrls: [] }, surroundings(cert, ['127.0.0.2']));
     t.match(found[2], { check: 'clock', tone: 'bad', words: /by 24 h$/, remedy: /NTP/ });
   }
+});
+
+t.test('machines with different clusters or names are a problem', async (t) => {
+  const problemsWith = async (second: Served) => {
+    const served = (address: string) => ({ cluster: ONE, ...(address === MACHINES[1] && second) });
+    const { origin, cert } = await frontDoor(t, 45, 0, served);
+    const addressesOf = async (host: string) => (host === HOST ? MACHINES : []);
+    const found = await publicFindings(
+      { origin, stunUrls: [] },
+      { ...surroundings(cert), addressesOf },
+    );
+    return found.filter(({ tone }) => tone === 'bad');
+  };
+  t.same(await problemsWith({}), []);
+  t.same(await problemsWith({ cluster: '' }), [], 'no node answers there');
+  t.match(await problemsWith({ cluster: OTHER }), [
+    { check: 'cluster', words: `127.0.0.2 has cluster ${ONE}; 127.0.0.4 has cluster ${OTHER}` },
+  ]);
+  t.match(await problemsWith({ origins: ['https://old.example'] }), [
+    { check: 'passkeys', words: /different names/, remedy: /ROCKPOOL_FORMER_HOSTS/ },
+    { check: 'address', words: 'also served as https://old.example: old.example has no address' },
+  ]);
+});
+
+t.test('a first cluster is made only under a name that leads to no other machine', async (t) => {
+  const served = (address: string) => (address === MACHINES[1] ? { cluster: ONE } : {});
+  const { origin } = await frontDoor(t, 45, 0, served);
+  const problemAt = (...addresses: string[]) => secondClusterProblem(origin, async () => addresses);
+  t.equal(await problemAt('127.0.0.2'), undefined, 'a front door without a node');
+  t.equal(await problemAt('127.0.0.3'), undefined);
+  t.match(await problemAt('127.0.0.4'), new RegExp(`cluster ${ONE} answers.*further machine`));
+  t.match(await problemAt('127.0.0.2', '127.0.0.3'), /several machines.*CLI_INIT_NOT_FIRST/);
+  t.match(await problemAt(), /cannot be looked up/);
 });
 
 t.test('without an address or a way out it says what to do', async (t) => {

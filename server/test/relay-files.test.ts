@@ -8,6 +8,7 @@ import t, { type Test } from 'tap';
 import { serverCommands } from '../src/cli/command-group.ts';
 import { loadConfig } from '../src/config.ts';
 import { openRelayAccess } from '../src/turn/relay-access.ts';
+import { runWith } from './kit/run-command.ts';
 
 async function init(t: Test, more: Environment = {}) {
   const dir = await mkdtemp(join(tmpdir(), 'rockpool-relay-'));
@@ -92,4 +93,21 @@ t.test('nothing is written for settings that a node would refuse', async (t) => 
     ROCKPOOL_TURN_SECRET_FILE: '/x',
   });
   t.match(await two.run(), { code: 2, told: /cannot both be set/ });
+});
+
+t.test('the secret of other TURN servers can come from .env', async (t) => {
+  const dir = t.testdir();
+  const turn = {
+    ROCKPOOL_RELAY: '',
+    ROCKPOOL_RELAY_DIR: dir,
+    ROCKPOOL_TURN_URLS: 'turn:a.example:3478',
+    ROCKPOOL_TURN_SECRET_FILE: join(dir, 'secret'),
+  };
+  const { env, run } = await init(t, { ...turn, RELAY_SECRET: 'theirs' });
+  const check = (more: Environment) =>
+    runWith({ env: { ...env, ...more } }, 'config', '--dotenv', '/none/.env');
+  t.match(await check({ RELAY_SECRET: '' }), { code: 1, errors: /into \.env as RELAY_SECRET/ });
+  t.match(await check({}), { code: 0 });
+  t.match(await run(), { code: 0 });
+  t.equal(await readFile(join(dir, 'secret'), 'utf8'), 'theirs');
 });

@@ -36,8 +36,20 @@ export const findingsShape = array(
   ADMIN_FINDINGS_MAX,
 );
 
+const backupKey = text(90);
+
 /** What only a node itself knows. `backupMs`: time of its newest backup, 0 if none; missing if it makes none. */
-export const nodeFiguresShape = map({ version: text(64), sockets: uint() }, { backupMs: uint() });
+export const nodeFiguresShape = map(
+  { version: text(64), sockets: uint() },
+  {
+    backupMs: uint(),
+    /** The public key of its settings, or else the one that it took from another node. */
+    backupKey,
+    learnedBackupKey: backupKey,
+    /** Equal on nodes whose relays have the same secret. */
+    relayDigest: text(8),
+  },
+);
 
 const nodeShape = map(
   {
@@ -47,8 +59,8 @@ const nodeShape = map(
     /** Groups that it leads. */
     leads: uint(),
   },
-  /** `lag`: committed entries that it has not applied. */
-  { figures: nodeFiguresShape, lag: uint() },
+  /** `lag`: committed entries that it has not applied. `machine`: the host of its peer address, if there are several. */
+  { figures: nodeFiguresShape, lag: uint(), machine: text(255) },
 );
 
 export const overviewShape = map({

@@ -18,11 +18,11 @@ import {
 import { clusterRefusal, withCluster } from '../commands/cluster-refusal.ts';
 import type { CommandContext } from '../commands/command-context.ts';
 import { findAccount } from '../control/accounts-control.ts';
-import type { ControlRequest, NodeFacts } from '../control/control-messages.ts';
+import type { ControlRequest, NodeFacts, PeerFigures } from '../control/control-messages.ts';
 import type { Control } from '../control/start-control.ts';
 import { accountSettings } from '../directory/queries.ts';
 import { accountPage } from './account-page.ts';
-import { NodeReports, type ReportLog } from './node-reports.ts';
+import { canReport, NodeReports, type ReportLog } from './node-reports.ts';
 import { overviewOf, reportOf } from './overview.ts';
 
 interface Device {
@@ -56,6 +56,16 @@ export class Administration {
 
   start(control: Control): void {
     this.#control.resolve(control);
+  }
+
+  async peers(): Promise<readonly PeerFigures[]> {
+    const { peers } = await this.#commands.cluster.status();
+    const reports = await this.reports.collect(peers);
+    const asked = peers.filter((peer) => peer.connected && canReport(peer));
+    return asked.map(({ node: { id, name } }) => {
+      const figures = reports.get(id)?.figures;
+      return { name, ...(figures && { figures }) };
+    });
   }
 
   async allows({ user, entry }: Device): Promise<boolean> {

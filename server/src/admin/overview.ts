@@ -8,7 +8,7 @@ import {
   toCleanLine,
 } from '@rockpool/protocol';
 import type { NodeFacts } from '../control/control-messages.ts';
-import { nextSteps, type Step } from '../findings/next-step.ts';
+import { machineCount, machineOf, nextSteps, type Step } from '../findings/next-step.ts';
 import { nodeFindings } from '../findings/node-findings.ts';
 import { canReport, type NodeReport, type Reports } from './node-reports.ts';
 
@@ -26,7 +26,16 @@ const NO_BACKUPS: Step = {
 };
 
 export function reportOf(facts: NodeFacts, nowMs: number): NodeReport {
-  const { version = '', ready, sockets, backup, cluster } = facts.status;
+  const {
+    version = '',
+    ready,
+    sockets,
+    backup,
+    backupKey,
+    isBackupKeyLearned,
+    cluster,
+  } = facts.status;
+  const { relayDigest } = facts;
   const problems = nodeFindings(facts, nowMs).filter(
     ({ tone, check }) => tone === 'bad' && check !== 'node',
   );
@@ -39,6 +48,8 @@ export function reportOf(facts: NodeFacts, nowMs: number): NodeReport {
       version,
       sockets: sockets.device + sockets.anonymous,
       ...(backup && { backupMs: Math.floor(backup.newestMs ?? 0) }),
+      ...(backupKey && (isBackupKeyLearned ? { learnedBackupKey: backupKey } : { backupKey })),
+      ...(relayDigest && { relayDigest }),
     },
     findings: problems.map(({ words, remedy = '' }) => ({
       tone: 'bad',
@@ -66,13 +77,15 @@ export function overviewOf(
   const committed = Math.max(...[...reports.values()].map((report) => report.committed));
   const all: PeerState[] = [{ node: self, connected: true, isBehind: false }, ...peers];
   all.sort((a, b) => a.node.name.localeCompare(b.node.name, 'en', { numeric: true }));
+  const hasMachines = machineCount(facts.status.cluster) > 1;
   const nodes = all.map((peer): NodeLine => {
     const { id, name } = peer.node;
     const leads = groups.filter(({ leader }) => leader === id).length;
+    const line = { name, leads, ...(hasMachines && { machine: machineOf(peer.node) }) };
     const report = reports.get(id);
-    if (report === undefined) return { name, leads, state: whyNoReport(peer) };
+    if (report === undefined) return { ...line, state: whyNoReport(peer) };
     const lag = Math.max(0, committed - report.applied);
-    return { name, leads, state: report.ready ? 'ready' : 'waiting', lag, figures: report.figures };
+    return { ...line, state: report.ready ? 'ready' : 'waiting', lag, figures: report.figures };
   });
   const lacksBackups = nodes.every(({ figures }) => figures && figures.backupMs === undefined);
   const reported = all.flatMap(({ node }) => {

@@ -2,6 +2,9 @@
 
 import { bech32 } from '@scure/base';
 
+/** As ROCKPOOL_BACKUP_KEY: no encryption, whatever other nodes have. */
+export const NO_BACKUP_KEY = 'none';
+
 /** False if a character is wrong, too. */
 export function isPublicKey(text: string): boolean {
   return bech32.decodeUnsafe(text)?.prefix === 'age';

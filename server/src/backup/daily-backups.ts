@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import type { Cluster } from '@rockpool/cluster';
 import { backupFailure, codeOf, writeBackupFile } from './backup-file.ts';
 import { type DailyBackup, dailyBackupsOf, dailyName, dayOf, outdated } from './backup-names.ts';
+import type { ClusterBackupKey } from './cluster-backup-key.ts';
 
 const CHECK_EVERY_MS = 3600 * 1000;
 const WAIT_FOR_READY_MS = 5000;
@@ -21,8 +22,7 @@ export interface BackupState {
 export interface DailyBackupsOptions {
   readonly cluster: Pick<Cluster, 'ready' | 'backup' | 'identity'>;
   readonly directory: string;
-  /** Undefined: the backups are not encrypted. */
-  readonly publicKey: string | undefined;
+  readonly key: Pick<ClusterBackupKey, 'current' | 'learn'>;
   readonly nowMs: () => number;
   readonly log: {
     info(fields: object, message: string): void;
@@ -63,13 +63,14 @@ export class DailyBackups {
 
   /** Makes the backup of today if there is none. */
   async check(): Promise<void> {
-    const { cluster, directory, publicKey, nowMs, log } = this.#options;
+    const { cluster, directory, key, nowMs, log } = this.#options;
+    const publicKey = key.current;
     const today = dayOf(nowMs());
     const path = join(directory, dailyName(cluster.identity.realm, today, publicKey !== undefined));
     try {
       const before = await this.#list(today);
       if (!before.some(({ day, isDraft }) => day === today && !isDraft)) {
-        await this.#write(path);
+        await this.#write(path, publicKey);
         const after = await this.#list(today);
         for (const { name } of outdated(after, today)) await rm(join(directory, name));
       }
@@ -85,8 +86,13 @@ export class DailyBackups {
   }
 
   async #round(): Promise<void> {
+    const { cluster, key, nowMs } = this.#options;
+    // What exists is known without a majority too. A check reports a folder that cannot be read.
+    await this.#list(dayOf(nowMs())).catch(() => {});
     // If the cluster has failed, onFatal reports the reason.
-    const isReady = await Promise.resolve(this.#options.cluster.ready()).catch(() => false);
+    const isReady = await Promise.resolve(cluster.ready())
+      .then((ready) => ready && key.learn())
+      .catch(() => false);
     if (isReady && !this.#isStopped) await this.check();
     if (this.#isStopped) return;
     this.#timer = setTimeout(() => this.start(), isReady ? CHECK_EVERY_MS : WAIT_FOR_READY_MS);
@@ -103,8 +109,8 @@ export class DailyBackups {
     return found;
   }
 
-  async #write(path: string): Promise<void> {
-    const { cluster, publicKey, log } = this.#options;
+  async #write(path: string, publicKey: string | undefined): Promise<void> {
+    const { cluster, log } = this.#options;
     const bytes = await cluster.backup();
     try {
       await writeBackupFile(path, this.#untilStopped(bytes), { publicKey });

@@ -19,7 +19,7 @@ export function startBackups(
     readonly config: { readonly backup: BackupSettings };
     onChange(listener: () => void): void;
   },
-  parts: Pick<DailyBackupsOptions, 'cluster' | 'log'>,
+  parts: Pick<DailyBackupsOptions, 'cluster' | 'key' | 'log'>,
 ): RunningBackups {
   let used: BackupSettings | undefined;
   let current: DailyBackups | undefined;
@@ -34,8 +34,8 @@ export function startBackups(
   const follow = () => {
     if (isDeepStrictEqual(used, settings.config.backup)) return;
     used = settings.config.backup;
-    const { directory, publicKey } = used;
-    const options = { ...parts, publicKey, nowMs: () => Date.now() };
+    const { directory } = used;
+    const options = { ...parts, nowMs: () => Date.now() };
     void switchTo(
       directory === undefined ? undefined : new DailyBackups({ ...options, directory }),
     );

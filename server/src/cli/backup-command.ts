@@ -10,7 +10,7 @@ import {
 } from '@rockpool/cli';
 import { backupFailure, exists, writeBackupFile } from '../backup/backup-file.ts';
 import { makeKey } from '../backup/backup-key.ts';
-import { askBackup, askStatus, ControlError } from '../control/control-client.ts';
+import { askBackup, askPeers, askStatus, ControlError } from '../control/control-client.ts';
 import { operatorMessage } from '../operator-errors.ts';
 import { BackupProgress, sizeOf } from './backup-progress.ts';
 import { runningNodeDirectory } from './data-directory.ts';
@@ -26,7 +26,7 @@ export const backupCommand: Subcommand = {
     '  --new-key   makes a key pair: nodes get the public key, and only the secret key can read their backups',
     '  --print     prints the secret key even if the output is not a terminal',
     '',
-    'The file is encrypted if the node has a ROCKPOOL_BACKUP_KEY.',
+    'The file is encrypted if a node of the cluster has a ROCKPOOL_BACKUP_KEY.',
   ].join('\n'),
   async run({ args, env, terminal }: CommandContext): Promise<number> {
     const { values, positionals } = readArguments(args, {
@@ -49,6 +49,7 @@ export const backupCommand: Subcommand = {
     }
     const progress = new BackupProgress(terminal);
     try {
+      await askPeers(data);
       const { backupKey: publicKey } = await askStatus(data);
       const onBytes = (written: number) => progress.show('backing up', written);
       const options = { publicKey, onBytes };

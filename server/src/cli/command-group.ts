@@ -11,6 +11,7 @@ import { graceCommand } from './grace-command.ts';
 import { initCommand } from './init-command.ts';
 import { inviteCommand } from './invite-command.ts';
 import { joinCommand } from './join-command.ts';
+import { mayStopCommand } from './may-stop-command.ts';
 import { neighboursCommand } from './neighbours-command.ts';
 import { nodeCommand } from './node-command.ts';
 import { recoverCommand } from './recover-command.ts';
@@ -37,6 +38,7 @@ export const serverCommands: CommandGroup = {
     accountsCommand,
     statusCommand,
     doctorCommand,
+    mayStopCommand,
     tokenCommand,
     joinCommand,
     removeCommand,

@@ -47,7 +47,7 @@ export const configCommand: Subcommand = {
     const loaded = loadConfig(env);
     const found = [
       ...(dotenv === undefined ? [] : composeProblems(dotenv, env)),
-      ...(loaded.ok ? relayProblems(loaded.config) : loaded.problems),
+      ...(loaded.ok ? relayProblems(loaded.config, env, dotenv) : loaded.problems),
     ];
     const problems = [...new Set(found)];
     const settings = settingsInForce(env, loaded.ok ? loaded.config : undefined).filter(
@@ -65,9 +65,20 @@ export const configCommand: Subcommand = {
 };
 
 /** Reads the secret to check it, but never prints it. */
-function relayProblems({ turn, relay }: Config): readonly string[] {
+function relayProblems(
+  { turn, relay }: Config,
+  env: Environment,
+  dotenv: string | undefined,
+): readonly string[] {
   // `rockpool init` creates the secret, and may not have run yet.
   if (relay !== undefined && !existsSync(secretFileOf(relay))) return [];
+  if (dotenv !== undefined && relay === undefined && turn.access && !existsSync(turn.access.file)) {
+    const file = secretFileOf({ dir: env['ROCKPOOL_RELAY_DIR'] ?? '' });
+    if (turn.access.file === file && /^\S+$/.test(env['RELAY_SECRET'] ?? '')) return [];
+    return [
+      `Write the secret of the TURN servers into .env as RELAY_SECRET, and name ${file} as its file`,
+    ];
+  }
   try {
     openRelayAccess(turn, Date.now);
     return [];

@@ -2,9 +2,9 @@
 
 import { existsSync } from 'node:fs';
 import { type CommandContext, readOptions, type Subcommand, UsageError } from '@rockpool/cli';
-import { askFacts, ControlError } from '../control/control-client.ts';
+import { askFacts, askPeers, ControlError } from '../control/control-client.ts';
 import { type Finding, findingsText } from '../findings/finding.ts';
-import { nodeFindings } from '../findings/node-findings.ts';
+import { nodeFindings, relayFindings } from '../findings/node-findings.ts';
 import { readHostName } from '../host-name.ts';
 import { runningNodeDirectory } from './data-directory.ts';
 import { publicFindings } from './doctor-public.ts';
@@ -21,7 +21,7 @@ export const doctorCommand: Subcommand = {
     'rockpool doctor --host NAME [--json]',
     '',
     '  --data DIR   the data directory of a running node (else ROCKPOOL_DATA)',
-    '  --host NAME  checks only the address, certificate, clock and STUN of this host name; needs no node',
+    '  --host NAME  checks only addresses, certificates, clocks, cluster and STUN of this host name; needs no node',
     '  --json       prints one JSON object',
     '',
     'Exit code 1 if there is a problem. The report names no secret, account or pool.',
@@ -49,11 +49,16 @@ export const doctorCommand: Subcommand = {
 };
 
 async function checkNode(dataDir: string): Promise<readonly Finding[]> {
+  const peers = await askPeers(dataDir);
   const facts = await askFacts(dataDir);
-  const { publicOrigin: origin, stunUrls } = facts;
+  const {
+    publicOrigin: origin,
+    status: { stunUrls = [] },
+  } = facts;
   const isIsolated = CONTAINER_FILES.some((path) => existsSync(path));
   return [
     ...nodeFindings(facts, Date.now()),
+    ...relayFindings(facts, peers),
     ...(await publicFindings({ origin, stunUrls }, { isIsolated })),
     ...fromOutside(new URL(origin)),
   ];

@@ -1,16 +1,16 @@
-// Checks the public host name as a client meets it: its addresses, certificate and clock at each of them, and STUN by UDP.
+// Checks the public host name as a client meets it: its addresses; certificate, clock and cluster at each of them; STUN by UDP;
+// and the other names that its nodes serve.
 
-import { lookup } from 'node:dns/promises';
-import { request } from 'node:http';
-import { connect, type TLSSocket } from 'node:tls';
 import { probeStun } from '@rockpool/stun';
 import type { Finding } from '../findings/finding.ts';
+import { addressesByDns } from '../neighbours/other-machines.ts';
 import { durationOf } from '../phrases.ts';
+import { askFrontDoor, type FrontDoorAnswer, type Place, placesOf } from './ask-front-door.ts';
 
-const TIMEOUT_MS = 5_000;
 /** Nodes tolerate 5 s, and the Date header has whole seconds. */
 const CLOCK_OFF_MAX_MS = 6_000;
 const ADDRESSES_MAX = 16;
+const OTHER_NAMES_MAX = 16;
 const DAY_MS = 24 * 3600 * 1000;
 /** Certificates are renewed when a third of their life is left. */
 const LIFE_LEFT_MIN = 0.2;
@@ -32,36 +32,42 @@ export interface Surroundings {
 
 export async function publicFindings(
   service: PublicService,
-  { isIsolated, ca, addressesOf = addressesByDns }: Surroundings,
+  surroundings: Surroundings,
 ): Promise<readonly Finding[]> {
-  const { hostname } = new URL(service.origin);
-  const addresses = await addressesOf(hostname).catch(() => []);
-  const findings =
-    addresses.length === 0
-      ? [noAddress(hostname)]
-      : await findingsAt({ ...service, addresses: addresses.slice(0, ADDRESSES_MAX) }, ca);
+  const { findings, origins } = await checkName(service, surroundings);
   const isReached = findings.some(({ check, tone }) => check !== 'address' && tone === 'good');
-  return isIsolated && !isReached ? [notFromHere(hostname)] : findings;
+  if (surroundings.isIsolated && !isReached) return [notFromHere(new URL(service.origin).hostname)];
+  const others = [...new Set(origins)].filter((origin) => origin !== service.origin);
+  const ofOthers = others.slice(0, OTHER_NAMES_MAX).map(async (origin) => {
+    const { findings } = await checkName({ origin, stunUrls: [] }, surroundings);
+    return findings.map((each) => ({ ...each, words: `also served as ${origin}: ${each.words}` }));
+  });
+  return [...findings, ...(await Promise.all(ofOthers)).flat()];
 }
 
-async function findingsAt(
-  { origin, stunUrls, addresses }: PublicService & { readonly addresses: readonly string[] },
-  ca: string | undefined,
-): Promise<readonly Finding[]> {
-  const { protocol, hostname, port } = new URL(origin);
-  const servers = stunUrls.flatMap((url) => stunServers(url, hostname, addresses));
-  const checks = [
-    ...(protocol === 'https:' ? addresses : []).map((address) => {
-      return frontDoorAt({ address, port: Number(port || 443), hostname }, ca);
-    }),
-    ...servers.map(stunAnswer),
-  ];
-  const words = `${hostname} leads to ${addresses.join(' and ')}`;
-  return [{ check: 'address', tone: 'good', words }, ...(await Promise.all(checks)).flat()];
-}
-
-async function addressesByDns(host: string): Promise<readonly string[]> {
-  return (await lookup(host, { all: true })).map(({ address }) => address);
+/** `origins`: all that its nodes serve, among them those of former host names. */
+async function checkName(
+  { origin, stunUrls }: PublicService,
+  { ca, addressesOf = addressesByDns }: Surroundings,
+): Promise<{ readonly findings: readonly Finding[]; readonly origins: readonly string[] }> {
+  const { hostname } = new URL(origin);
+  const addresses = (await addressesOf(hostname).catch(() => [])).slice(0, ADDRESSES_MAX);
+  if (addresses.length === 0) return { findings: [noAddress(hostname)], origins: [] };
+  const places = placesOf(origin, addresses);
+  const [asked, stun] = await Promise.all([
+    Promise.all(places.map((place) => askFrontDoor(place, ca))),
+    Promise.all(stunUrls.flatMap((url) => stunServers(url, hostname, addresses)).map(stunAnswer)),
+  ]);
+  const answers = asked.filter((answer) => answer !== undefined);
+  return {
+    findings: [
+      { check: 'address', tone: 'good', words: `${hostname} leads to ${addresses.join(' and ')}` },
+      ...places.flatMap((place, at) => frontDoorFindings(place, asked[at])),
+      ...disagreements(answers),
+      ...stun,
+    ],
+    origins: answers.flatMap(({ certificate, origins }) => (certificate.refusal ? [] : origins)),
+  };
 }
 
 function notFromHere(host: string): Finding {
@@ -78,87 +84,54 @@ function noAddress(host: string): Finding {
   return { check: 'address', tone: 'bad', words: `${host} has no address`, remedy };
 }
 
-interface Place {
-  readonly address: string;
-  readonly port: number;
-  readonly hostname: string;
-}
-
-async function frontDoorAt(place: Place, ca: string | undefined): Promise<readonly Finding[]> {
+function frontDoorFindings(place: Place, answer: FrontDoorAnswer | undefined): readonly Finding[] {
   const at = `${place.address} port ${place.port}`;
-  const socket = await openTls(place, ca).catch(() => undefined);
-  if (socket === undefined) {
-    const remedy =
-      'Start the front door, open the port, or remove the address from DNS. Some routers block this way from inside only.';
-    return [{ check: 'certificate', tone: 'bad', words: `no HTTPS at ${at}`, remedy }];
-  }
-  const findings = [certificateOf(socket, at), ...(await wrongClock(socket, place))];
-  socket.destroy();
-  return findings;
+  if (answer !== undefined) return [certificateOf(answer, at), ...wrongClock(answer)];
+  const remedy =
+    'Start the front door, open the port, or remove the address from DNS. Some routers block this way from inside only.';
+  return [{ check: 'certificate', tone: 'bad', words: `no HTTPS at ${at}`, remedy }];
 }
 
 /** Agreement is no finding, because this may be the same machine. */
-async function wrongClock(
-  socket: TLSSocket,
-  { hostname, address }: Place,
-): Promise<readonly Finding[]> {
-  const askedMs = Date.now();
-  const date = await new Promise<string | undefined>((resolve) => {
-    const asked = { method: 'HEAD', path: '/livez', headers: { host: hostname } };
-    request({ ...asked, createConnection: () => socket, signal: AbortSignal.timeout(TIMEOUT_MS) })
-      .on('response', ({ headers }) => resolve(headers.date))
-      .on('error', () => resolve(undefined))
-      .end();
-  });
-  const theirsMs = Date.parse(date ?? '');
-  const offMs = Math.max(askedMs - theirsMs, theirsMs - Date.now());
-  if (Number.isNaN(offMs) || offMs <= CLOCK_OFF_MAX_MS) return [];
-  const words = `the clock at ${address} differs from that of this computer by ${durationOf(offMs)}`;
+function wrongClock({ place, clockOffMs }: FrontDoorAnswer): readonly Finding[] {
+  if (Number.isNaN(clockOffMs) || clockOffMs <= CLOCK_OFF_MAX_MS) return [];
+  const words = `the clock at ${place.address} differs from that of this computer by ${durationOf(clockOffMs)}`;
   const remedy = 'Let both set their clocks by NTP: timedatectl shows whether they do.';
   return [{ check: 'clock', tone: 'bad', words, remedy }];
 }
 
-function certificateOf(socket: TLSSocket, at: string): Finding {
+function certificateOf({ certificate }: FrontDoorAnswer, at: string): Finding {
   const check = 'certificate';
-  const { valid_from: from, valid_to: to } = socket.getPeerCertificate();
-  const reason = socket.authorized ? undefined : String(socket.authorizationError);
+  const { fromMs, toMs, refusal } = certificate;
   const remedy = 'The log of the front door says why it gets no new certificate.';
-  if (reason !== undefined) {
-    return {
-      check,
-      tone: 'bad',
-      words: `browsers refuse the certificate at ${at} (${reason})`,
-      remedy,
-    };
+  if (refusal !== undefined) {
+    const words = `browsers refuse the certificate at ${at} (${refusal})`;
+    return { check, tone: 'bad', words, remedy };
   }
-  const leftMs = Date.parse(to) - Date.now();
-  const isNearEnd = leftMs < LIFE_LEFT_MIN * (Date.parse(to) - Date.parse(from));
+  const leftMs = toMs - Date.now();
+  const isNearEnd = leftMs < LIFE_LEFT_MIN * (toMs - fromMs);
   const words = `the certificate at ${at} is valid for ${Math.floor(leftMs / DAY_MS)} more days`;
   return isNearEnd ? { check, tone: 'bad', words, remedy } : { check, tone: 'good', words };
 }
 
-function openTls({ address, port, hostname }: Place, ca: string | undefined): Promise<TLSSocket> {
-  return new Promise((resolve, reject) => {
-    const socket = connect({
-      host: address,
-      port,
-      servername: hostname,
-      // A certificate that browsers refuse is a finding, too.
-      rejectUnauthorized: false,
-      ...(ca === undefined ? {} : { ca }),
-    });
-    const fail = (error?: Error) => {
-      socket.destroy();
-      reject(error ?? new Error('no answer'));
-    };
-    const timer = setTimeout(fail, TIMEOUT_MS);
-    socket.once('close', () => clearTimeout(timer));
-    socket.once('error', fail);
-    socket.once('secureConnect', () => {
-      clearTimeout(timer);
-      resolve(socket);
-    });
-  });
+function disagreements(answers: readonly FrontDoorAnswer[]): readonly Finding[] {
+  const ofNodes = answers.filter(({ clusterId }) => clusterId !== undefined);
+  const differing = (what: (answer: FrontDoorAnswer) => string) => {
+    if (new Set(ofNodes.map(what)).size < 2) return undefined;
+    return ofNodes.map((answer) => `${answer.place.address} has ${what(answer)}`).join('; ');
+  };
+  const clusters = differing(({ clusterId }) => `cluster ${clusterId}`);
+  if (clusters !== undefined) {
+    const words = `different clusters answer at one name: ${clusters}`;
+    const remedy =
+      'Stop the machine on which rockpool accounts lacks your people, and add it anew (docs/machines.md, "Lost data").';
+    return [{ check: 'cluster', tone: 'bad', words, remedy }];
+  }
+  const names = differing(({ origins }) => origins.join(' and '));
+  if (names === undefined) return [];
+  const words = `the machines serve different names, so sign-ins can fail: ${names}`;
+  const remedy = 'Give all of them the same ROCKPOOL_HOST and ROCKPOOL_FORMER_HOSTS.';
+  return [{ check: 'passkeys', tone: 'bad', words, remedy }];
 }
 
 interface StunPlace {

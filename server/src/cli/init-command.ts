@@ -1,11 +1,19 @@
 // `rockpool init`: creates a cluster. If the cluster exists it changes nothing, so that a service can run it before every start.
 
-import { type CommandContext, readOptions, type Subcommand, UsageError } from '@rockpool/cli';
+import {
+  type CommandContext,
+  type Environment,
+  readOptions,
+  type Subcommand,
+  UsageError,
+} from '@rockpool/cli';
 import { type InitNode, initCluster, isInitialised, NodeError } from '@rockpool/cluster';
 import { LEVEL } from '@rockpool/protocol';
+import { loadConfig } from '../config.ts';
 import { nodeDirectory } from '../node-directory.ts';
 import { operatorMessage } from '../operator-errors.ts';
 import { joinWithAnd } from '../phrases.ts';
+import { passkeysProblem, secondClusterProblem } from './before-start.ts';
 import { dataDirectory } from './data-directory.ts';
 import { writeRelay } from './write-relay.ts';
 
@@ -15,22 +23,34 @@ export const initCommand: Subcommand = {
   name: 'init',
   summary: 'makes a new cluster of one or three nodes in empty data directories',
   usage: [
-    'rockpool init [--data DIR] [--nodes NAME=HOST:PORT,NAME=HOST:PORT,NAME=HOST:PORT]',
+    'rockpool init [--data DIR] [--nodes NAME=HOST:PORT,NAME=HOST:PORT,NAME=HOST:PORT] [--if-first]',
     '',
     '  --data DIR    directory for the data (else ROCKPOOL_DATA)',
     '  --nodes LIST  where the nodes reach each other; their directories are DIR/node-NAME.',
     '                Without this option, one node in DIR itself.',
+    '  --if-first    makes no cluster if ROCKPOOL_HOST leads to one, or to several machines',
     '',
     'With ROCKPOOL_RELAY=yes this command also writes the configuration of the relay into ROCKPOOL_RELAY_DIR.',
   ].join('\n'),
   async run({ args, env, terminal }: CommandContext): Promise<number> {
-    const options = readOptions(args, { data: { type: 'string' }, nodes: { type: 'string' } });
+    const options = readOptions(args, {
+      data: { type: 'string' },
+      nodes: { type: 'string' },
+      'if-first': { type: 'boolean' },
+    });
     const data = dataDirectory(env, options.data);
     const nodes = options.nodes === undefined ? [SINGLE_NODE] : readNodes(options.nodes);
     const single = options.nodes === undefined;
-    if (!writeRelay(env, terminal)) return 2;
     const dataDirs = nodes.map(({ name }) => (single ? data : nodeDirectory(data, name)));
     const made = await Promise.all(dataDirs.map((dir) => isInitialised(dir)));
+    const problem = made.includes(true)
+      ? await passkeysProblem(env, data)
+      : options['if-first'] && (await secondClusterProblem(publicOriginOf(env)));
+    if (problem) {
+      terminal.error(problem);
+      return 1;
+    }
+    if (!writeRelay(env, terminal)) return 2;
     if (made.every((done) => done)) {
       terminal.out(`The cluster in ${data} exists already; nothing to do.`);
       return 0;
@@ -52,12 +72,18 @@ export const initCommand: Subcommand = {
   },
 };
 
+function publicOriginOf(env: Environment): string {
+  const loaded = loadConfig(env);
+  if (!loaded.ok) throw new UsageError(loaded.problems.join('\n'));
+  return loaded.config.publicOrigin;
+}
+
 /** The operator may have lost a disk, so the message must not advise them to delete the rest and start over. */
 function partialClusterMessage(empty: readonly string[]): string {
   return [
     `There is no node in ${joinWithAnd(empty)}, but there is one in the other directories. Nothing was created.`,
-    'If data was lost, replace the lost node with a new one: rockpool token, join, replace.',
-    'If the first start was interrupted, empty all the directories and try again.',
+    'Keep those: they may hold the only copy of the data. Replace a lost node with a new one: rockpool token, join, replace.',
+    'If most nodes are lost, see docs/backup.md. A machine that joined with a token needs further-machine.yml in COMPOSE_FILE.',
   ].join(' ');
 }
 

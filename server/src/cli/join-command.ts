@@ -1,12 +1,19 @@
 // `rockpool join`: creates the data directory of a new node and adds the node to a running cluster.
 
+import { createHash } from 'node:crypto';
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { type CommandContext, readArguments, type Subcommand, UsageError } from '@rockpool/cli';
 import { admitByToken, isInitialised, joinCluster, NodeError } from '@rockpool/cluster';
+import { operatorMessage } from '../operator-errors.ts';
+import { passkeysProblem } from './before-start.ts';
 import { dataDirectory } from './data-directory.ts';
 import { writeRelay } from './write-relay.ts';
 
 /** A cluster has at most this many nodes. */
 const NODES_MAX = 64;
+/** In the data directory: the digest of the token by which the node joined. */
+const TOKEN_FILE = 'joined-by';
 
 export const joinCommand: Subcommand = {
   name: 'join',
@@ -17,7 +24,8 @@ export const joinCommand: Subcommand = {
     '  --peer-address HOST:PORT  where the other nodes reach this one',
     '  --name NAME               a new name for this node: letters, digits, dashes (else the next free number)',
     '  --data DIR                an empty directory for its data (else ROCKPOOL_DATA)',
-    '  --once                    before each start of a service: writes the files of the relay, and joins if there is no node yet',
+    '  --once                    before each start of a service: writes the files of the relay, and joins if there is no node yet.',
+    '                            If there is one, TOKEN must be the one by which it joined, or empty.',
     '',
     'Then start the new node: rockpool node.',
   ].join('\n'),
@@ -35,15 +43,29 @@ export const joinCommand: Subcommand = {
     if (peerAddress === undefined) throw new UsageError('--peer-address is missing');
     const dataDir = dataDirectory(env, values.data);
     if (values.once === true) {
+      const hasNode = await isInitialised(dataDir);
+      const problem =
+        hasNode &&
+        ((await otherNodeProblem(dataDir, token)) ?? (await passkeysProblem(env, dataDir)));
+      if (problem) {
+        terminal.error(problem);
+        return 1;
+      }
       if (!writeRelay(env, terminal)) return 2;
-      if (await isInitialised(dataDir)) {
+      if (hasNode) {
         terminal.out(`There is a node in ${dataDir} already; nothing to do.`);
         return 0;
       }
     }
+    if (token === '') {
+      throw new UsageError(
+        'TOKEN is empty. With containers, set MACHINE_TOKEN to what rockpool token prints on another machine',
+      );
+    }
     try {
       const names = name === undefined ? freeNumbers() : [name];
       const node = await joinAs(names, { dataDir, peerAddress, admit: admitByToken(token) });
+      await writeFile(join(dataDir, TOKEN_FILE), digestOf(token), { flush: true });
       terminal.out(
         `Node ${node.name} (${node.id}) has joined the cluster. Its data is in ${dataDir}.`,
       );
@@ -56,6 +78,21 @@ export const joinCommand: Subcommand = {
     }
   },
 };
+
+/** A token does not name its cluster, so only the one by which the node joined shows that it is where the operator wants it. */
+async function otherNodeProblem(dataDir: string, token: string): Promise<string | undefined> {
+  const used = await readFile(join(dataDir, TOKEN_FILE), 'utf8').catch(() => undefined);
+  if (token === '' || used === digestOf(token)) return undefined;
+  const words = [
+    `The node in ${dataDir} did not join with this token, and may belong to another cluster. Nothing was changed.`,
+    'To keep the node, leave the token (MACHINE_TOKEN) empty. To give it up and join anew, see docs/machines.md, "Lost data".',
+  ];
+  return operatorMessage('CLI_JOIN_OTHER_NODE', words.join(' '));
+}
+
+function digestOf(token: string): string {
+  return createHash('sha256').update(token).digest('hex');
+}
 
 /** The first node of a cluster is called 1. */
 function freeNumbers(): readonly string[] {

@@ -58,7 +58,7 @@ export function statusText(view: StatusView): string {
     `cluster ${clusterId}  boot ${bootNumber}`,
     levelText(cluster),
     `sockets ${sockets.device} authenticated, ${sockets.anonymous} anonymous`,
-    stunLine(stun),
+    stunLine(stun, status.stunUrls),
     diskLine(cluster),
     `event loop delayed by at most ${Math.round(loopLagMs)} ms`,
     idleLine(groups),
@@ -260,8 +260,10 @@ function peerText(peer: PeerState, newest: number | undefined): string {
     : `away: ${PEER_TROUBLES[trouble] ?? `it refuses this node (${trouble})`}`;
 }
 
-function stunLine(stun: ProbedStun | undefined): string {
-  if (stun === undefined) return 'stun off';
+function stunLine(stun: ProbedStun | undefined, urls: readonly string[] = []): string {
+  if (stun === undefined) {
+    return urls.length === 0 ? 'stun off' : `stun outside this node, at ${urls.join(', ')}`;
+  }
   const { answering, port, sinceMs, answers, refused } = stun;
   const since = new Date(sinceMs).toISOString();
   const state = answering ? 'answering' : 'NOT answering';

@@ -2,7 +2,7 @@
 
 import { type CommandContext, readArguments, type Subcommand, UsageError } from '@rockpool/cli';
 import type { ClusterStatus } from '@rockpool/cluster';
-import { askStatus, askUpgradeChange, ControlError } from '../control/control-client.ts';
+import { askPeers, askStatus, askUpgradeChange, ControlError } from '../control/control-client.ts';
 import { runningNodeDirectory } from './data-directory.ts';
 import { byName, levelText, peerLevelText } from './level-text.ts';
 
@@ -43,8 +43,15 @@ export const upgradeCommand: Subcommand = {
         }
       }
       if (word !== undefined) await askUpgradeChange(data, CHANGES[word]);
-      const { cluster } = await askStatus(data);
-      terminal.out(values.json === true ? JSON.stringify(upgradeOf(cluster)) : textOf(cluster));
+      const peers = await askPeers(data);
+      const { cluster, version } = await askStatus(data);
+      const versions = new Map(peers.map(({ name, figures }) => [name, figures?.version]));
+      versions.set(cluster.self.name, version);
+      terminal.out(
+        values.json === true
+          ? JSON.stringify(upgradeOf(cluster, versions))
+          : textOf(cluster, versions),
+      );
       return 0;
     } catch (error) {
       if (!(error instanceof ControlError)) throw error;
@@ -58,22 +65,26 @@ function isChange(word: string): word is keyof typeof CHANGES {
   return Object.hasOwn(CHANGES, word);
 }
 
-function upgradeOf({ level, peers }: ClusterStatus) {
+/** By name. A node that is away or older tells none. */
+type Versions = ReadonlyMap<string, string | undefined>;
+
+function upgradeOf({ level, self, peers }: ClusterStatus, versions: Versions) {
   const others = peers.map(({ node: { name }, connected, level, holdsLevel }) => {
-    return { name, connected, level, holdsLevel };
+    return { name, connected, level, holdsLevel, version: versions.get(name) };
   });
-  return { level, peers: others };
+  return { level, version: versions.get(self.name), peers: others };
 }
 
-function textOf(cluster: ClusterStatus): string {
+function textOf(cluster: ClusterStatus, versions: Versions): string {
   const { level, self, peers } = cluster;
   const newest = level?.newest ?? 1;
+  const versionOf = (name: string) => (versions.get(name) ? `version ${versions.get(name)}, ` : '');
   return [
     levelText(cluster),
-    `this node (${self.name})  level ${newest}${level?.isHeld === true ? ", holds the cluster's level" : ''}`,
+    `this node (${self.name})  ${versionOf(self.name)}level ${newest}${level?.isHeld === true ? ", holds the cluster's level" : ''}`,
     ...peers.toSorted(byName).map((peer) => {
       const away = peer.connected ? '' : 'away, ';
-      return `node ${peer.node.name}  ${away}${peerLevelText(peer, newest)}`;
+      return `node ${peer.node.name}  ${away}${versionOf(peer.node.name)}${peerLevelText(peer, newest)}`;
     }),
   ].join('\n');
 }

@@ -2,15 +2,18 @@
 
 import type { Environment, Terminal } from '@rockpool/cli';
 import { loadConfig } from '../config.ts';
+import { replaceFile } from '../replace-file.ts';
 import { writeRelayFiles } from '../turn/write-relay-files.ts';
 import { printProblems } from './config-command.ts';
 
-/** RELAY_SECRET is the secret of the relays on other machines. Returns false if a relay is wanted but a setting is wrong. */
+/** RELAY_SECRET is the secret of the relays on other machines, or of the operator's TURN servers. Returns false if a relay is wanted but a setting is wrong. */
 export function writeRelay(env: Environment, terminal: Terminal): boolean {
   const loaded = loadConfig(env);
   if (loaded.ok && loaded.config.relay !== undefined) {
     const path = writeRelayFiles(loaded.config.relay, env['RELAY_SECRET']);
     terminal.out(`Wrote the relay's configuration: ${path}`);
+  } else if (loaded.ok && loaded.config.turn.access !== undefined && env['RELAY_SECRET']) {
+    replaceFile(loaded.config.turn.access.file, env['RELAY_SECRET']);
   } else if (!loaded.ok && env['ROCKPOOL_RELAY']) {
     printProblems(terminal, loaded.problems);
     return false;

@@ -20,6 +20,7 @@ import {
   type InviteAnswer,
   type NodeFacts,
   type NodeStatus,
+  type PeerFigures,
   type RenewalAnswer,
   readControlAnswer,
   type TokenAnswer,
@@ -45,6 +46,16 @@ export async function askStatus(dataDir: string): Promise<NodeStatus> {
 /** What `rockpool doctor` judges. Rejects with ControlError. */
 export async function askFacts(dataDir: string): Promise<NodeFacts> {
   return (await ask(dataDir, { op: 'facts' })) as NodeFacts;
+}
+
+/** Lets the node ask the others about themselves, and learn their backup key. Empty for an older node. Rejects with ControlError. */
+export async function askPeers(dataDir: string): Promise<readonly PeerFigures[]> {
+  try {
+    return (await ask(dataDir, { op: 'peers' })) as PeerFigures[];
+  } catch (error) {
+    if (error instanceof ControlError && error.code === 'PROTOCOL_MALFORMED') return [];
+    throw error;
+  }
 }
 
 /** Creates a new first-admin link; the previous one stops working. Rejects with ControlError. */

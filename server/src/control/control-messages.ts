@@ -1,6 +1,7 @@
 // The protocol between operators' commands and a running node, over its Unix socket: one line of JSON in each direction.
 
 import type { ClusterStatus } from '@rockpool/cluster';
+import type { Overview } from '@rockpool/protocol';
 import type { BackupState } from '../backup/daily-backups.ts';
 import type { GraceStatus } from '../directory/grace-queries.ts';
 import type { StunStatus } from '../observability/stun-status.ts';
@@ -12,7 +13,7 @@ export const CONTROL_SOCKET = 'control.sock';
 export type AccountChange = 'suspend' | 'resume' | 'promote' | 'demote';
 
 export type ControlRequest =
-  | { readonly op: 'status' | 'facts' | 'invite-first-admin' | 'backup' }
+  | { readonly op: 'status' | 'facts' | 'peers' | 'invite-first-admin' | 'backup' }
   | { readonly op: 'end-grace' | 'branches' }
   | { readonly op: 'finish-upgrade' | 'hold-upgrade' }
   | { readonly op: 'accounts' | 'account-settings' }
@@ -40,6 +41,7 @@ export type ControlRequest =
 const READS: ReadonlySet<ControlRequest['op']> = new Set([
   'status',
   'facts',
+  'peers',
   'branches',
   'accounts',
   'account-settings',
@@ -53,6 +55,7 @@ export function isAct({ op }: ControlRequest): boolean {
 const FIELDS = {
   status: [],
   facts: [],
+  peers: [],
   'invite-first-admin': [],
   backup: [],
   'end-grace': [],
@@ -91,6 +94,16 @@ export interface NodeStatus {
   readonly backup?: BackupState;
   /** The public key that encrypts backups; missing if they are not encrypted. */
   readonly backupKey?: string;
+  /** The key is not in this node's settings: it took it from another node. */
+  readonly isBackupKeyLearned?: boolean;
+  /** stun:HOST:PORT, as clients are told. Older nodes do not send it. */
+  readonly stunUrls?: readonly string[];
+}
+
+/** A connected node that can report on itself. `figures` is missing if it did not in time. */
+export interface PeerFigures {
+  readonly name: string;
+  readonly figures?: NonNullable<Overview['nodes'][number]['figures']>;
 }
 
 /** What `rockpool doctor` asks a node for. */
@@ -101,8 +114,8 @@ export interface NodeFacts {
   readonly rpId: string;
   /** The names that the passkeys of administrators are bound to. */
   readonly passkeyHosts: readonly string[];
-  /** stun:HOST:PORT, as clients are told. */
-  readonly stunUrls: readonly string[];
+  /** Of the secret of this node's relay; missing without one. */
+  readonly relayDigest?: string;
   readonly disk: { readonly freeBytes: number; readonly freeBytesMin: number };
   /** Missing if the system has no limit. */
   readonly connectionsMax?: number;

@@ -17,6 +17,7 @@ import type {
   ControlStream,
   NodeFacts,
   NodeStatus,
+  PeerFigures,
 } from './control-messages.ts';
 import { type ControlHandler, type ControlServer, startControlServer } from './control-server.ts';
 import { handleGraceRequest } from './grace-control.ts';
@@ -30,6 +31,7 @@ export interface ControlledNode {
   readonly commands: CommandContext;
   readonly log: FastifyBaseLogger;
   status(): Promise<NodeStatus>;
+  peers(): Promise<readonly PeerFigures[]>;
 }
 
 /** What the administrators' page shares with the socket. */
@@ -47,6 +49,8 @@ export async function startControl(node: ControlledNode): Promise<ControlServer 
         return { ok: true, value: await node.status() };
       case 'facts':
         return { ok: true, value: await nodeFacts(node) };
+      case 'peers':
+        return { ok: true, value: await node.peers() };
       case 'invite-first-admin':
         return inviteFirstAdmin(commands, publicOrigin);
       case 'backup':
@@ -84,14 +88,15 @@ export async function startControl(node: ControlledNode): Promise<ControlServer 
 }
 
 async function nodeFacts({ settings, commands, status }: ControlledNode): Promise<NodeFacts> {
-  const { publicOrigin, rpId, stunUrls, dataDir, disk } = settings.config;
+  const { publicOrigin, rpId, dataDir, disk } = settings.config;
+  const { relayDigest } = settings;
   const max = connectionsMax();
   return {
     status: await status(),
     publicOrigin,
     rpId,
     passkeyHosts: await commands.view.passkeyHosts(),
-    stunUrls,
+    ...(relayDigest === undefined ? {} : { relayDigest }),
     disk: { freeBytes: await freeBytesAt(dataDir), freeBytesMin: disk.freeBytesMin },
     ...(max === undefined ? {} : { connectionsMax: max }),
   };

@@ -11,6 +11,8 @@ export interface Finding {
     | 'backup'
     | 'address'
     | 'certificate'
+    | 'cluster'
+    | 'relay'
     | 'stun'
     | 'outside'
     | 'public';

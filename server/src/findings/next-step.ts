@@ -1,6 +1,6 @@
 // What an operator should do next for the cluster as a whole, as one node sees it.
 
-import { type ClusterStatus, parseAddress } from '@rockpool/cluster';
+import { type ClusterStatus, type NodeInfo, parseAddress } from '@rockpool/cluster';
 import type { NodeStatus } from '../control/control-messages.ts';
 import { chainsOf, joinWithAnd } from '../phrases.ts';
 
@@ -29,11 +29,12 @@ export function nextSteps(status: NodeStatus): readonly Step[] {
 }
 
 export function machineCount({ self, peers }: ClusterStatus): number {
-  const hosts = [self, ...peers.map(({ node }) => node)].map(({ peerAddress }) => {
-    const host = parseAddress(peerAddress)?.host ?? peerAddress;
-    return SAME_MACHINE.test(host) ? 'localhost' : host;
-  });
-  return new Set(hosts).size;
+  return new Set([self, ...peers.map(({ node }) => node)].map(machineOf)).size;
+}
+
+export function machineOf({ peerAddress }: NodeInfo): string {
+  const host = parseAddress(peerAddress)?.host ?? peerAddress;
+  return SAME_MACHINE.test(host) ? 'localhost' : host;
 }
 
 function absence({ ready, cluster: { peers, groups, self } }: NodeStatus): Step | undefined {
@@ -106,7 +107,7 @@ function growth(cluster: ClusterStatus): Step | undefined {
   return undefined;
 }
 
-function nodesOf(names: readonly string[]): string {
+export function nodesOf(names: readonly string[]): string {
   const sorted = names.toSorted((a, b) => a.localeCompare(b, 'en', { numeric: true }));
   return `${names.length === 1 ? 'node' : 'nodes'} ${joinWithAnd(sorted)}`;
 }

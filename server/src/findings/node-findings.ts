@@ -1,9 +1,9 @@
 // Judges what a running node knows of itself.
 
-import type { NodeFacts } from '../control/control-messages.ts';
+import type { NodeFacts, PeerFigures } from '../control/control-messages.ts';
 import { durationOf } from '../phrases.ts';
 import type { Finding } from './finding.ts';
-import { machineCount } from './next-step.ts';
+import { machineCount, nodesOf } from './next-step.ts';
 
 const DAY_MS = 24 * 3600 * 1000;
 const BACKUP_AGE_MAX_MS = 2 * DAY_MS;
@@ -24,6 +24,18 @@ export function nodeFindings(facts: NodeFacts, nowMs: number): readonly Finding[
     freeSpace(facts),
     backup(facts, nowMs),
   ];
+}
+
+/** A client may get its credentials from one machine and use the relay of another. */
+export function relayFindings(
+  { relayDigest }: NodeFacts,
+  peers: readonly PeerFigures[],
+): readonly Finding[] {
+  const others = peers.filter(({ figures }) => figures && figures.relayDigest !== relayDigest);
+  if (others.length === 0) return [];
+  const words = `the relay or its secret differs between this node and ${nodesOf(others.map(({ name }) => name))}, so relayed connections can fail`;
+  const remedy = 'Give all machines the same ROCKPOOL_RELAY and RELAY_SECRET (docs/machines.md).';
+  return [{ check: 'relay', tone: 'bad', words, remedy }];
 }
 
 function readiness({ status: { ready, cluster } }: NodeFacts): Finding {

@@ -51,6 +51,11 @@ export function openRelayAccess(turn: TurnConfig, nowMs: () => number): () => Re
   };
 }
 
+/** Tells secrets apart. It shows less of one than the credentials that every member gets. */
+export function secretDigest(path: string): string {
+  return createHmac('sha256', readSecret(path)).update('digest').digest('hex').slice(0, 8);
+}
+
 function readSecret(path: string): string {
   let text: string;
   try {

@@ -17,7 +17,7 @@ export interface OwnRelay {
 const TURN_URL = /^turns?:[A-Za-z0-9.[\]:-]{1,255}:(\d{1,5})(\?transport=(udp|tcp))?$/;
 const TURN_URLS_MAX = 16;
 
-export function secretFileOf({ dir }: OwnRelay): string {
+export function secretFileOf({ dir }: Pick<OwnRelay, 'dir'>): string {
   return join(dir, 'secret');
 }
 

@@ -1,8 +1,9 @@
 // Writes the directory that the nodes and the relay share: a secret, which is created once, and the relay's configuration.
 
 import { randomBytes } from 'node:crypto';
-import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { replaceFile } from '../replace-file.ts';
 import { relayConfiguration } from './relay-configuration.ts';
 import { type OwnRelay, secretFileOf } from './turn-settings.ts';
 
@@ -18,10 +19,4 @@ export function writeRelayFiles(relay: OwnRelay, shared = ''): string {
   const path = join(relay.dir, 'turnserver.conf');
   replaceFile(path, relayConfiguration(relay.host, readFileSync(secretFile, 'utf8').trim()));
   return path;
-}
-
-/** Atomic: a reader gets the old text or the new one, never a part. */
-function replaceFile(path: string, text: string): void {
-  writeFileSync(`${path}.new`, text, { mode: 0o600 });
-  renameSync(`${path}.new`, path);
 }

@@ -191,6 +191,21 @@ async function otherNodes(t: Test, cluster: TestCluster): Promise<void> {
     'the answer to another question does not count',
   );
 
+  const machinesOf = (of: typeof facts) =>
+    overviewOf(of, new Map(), 0).nodes.map(({ machine }) => machine);
+  const apart = peers.map((peer) => ({
+    ...peer,
+    node: { ...peer.node, peerAddress: `192.0.2.${peer.node.name}:7401` },
+  }));
+  t.same(machinesOf(facts), [undefined, undefined, undefined]);
+  t.same(
+    machinesOf({
+      ...facts,
+      status: { ...facts.status, cluster: { ...status.cluster, peers: apart } },
+    }),
+    ['localhost', '192.0.2.2', '192.0.2.3'],
+  );
+
   const told = (more: Partial<typeof own>) =>
     JSON.stringify(overviewOf(facts, new Map([[third, { ...own, ...more }]]), 0).findings);
   t.match(told({}), 'at node 1, there is no backup');

@@ -51,7 +51,7 @@ function backupsOf(directory: string, nowMs: () => number, pieces: readonly Uint
       },
     },
     directory,
-    publicKey: undefined,
+    key: { current: undefined, learn: async () => true },
     nowMs,
     log: { info: () => {}, error: (_, message) => void errors.push(message) },
   });

@@ -2,6 +2,7 @@ import { createTestPerson, type TestPasskey } from '@rockpool/protocol/testing';
 import t from 'tap';
 import { readConfig } from '../../src/index.ts';
 import { enrolmentOf } from '../kit/envelope-parts.ts';
+import { runWith } from '../kit/run-command.ts';
 import { TestCluster } from '../kit/test-cluster.ts';
 
 const [OLD, NEW, FOREIGN] = ['https://old.example', 'https://new.example', 'https://other.example'];
@@ -24,6 +25,8 @@ t.test(
   async (t) => {
     const related = await fetch(`http://127.0.0.1:${cluster.port('1')}/.well-known/webauthn`);
     t.same(await related.json(), { origins: [NEW, OLD] });
+    const { clusterId } = (await cluster.running.get('1')!.status()).cluster;
+    t.equal(related.headers.get('rockpool-cluster'), clusterId);
     t.match((await clientAt(OLD)).hello, { rpId: 'old.example', moved: NEW });
     t.equal((await clientAt(NEW)).hello.moved, undefined);
     t.equal((await cluster.client('1', OLD)).hello.moved, undefined, 'not for released clients');
@@ -81,4 +84,19 @@ t.test('former host names are read as typed, and a move that cannot work is refu
   );
   t.match(read('new.example', OLD), { problems: [/leave out https:/] });
   t.match(read('pool.old.example', 'old.example'), { problems: [/does not end in old.example/] });
+});
+
+t.test('settings under which no passkey would work are refused before a start', async (t) => {
+  await registerAt(OLD);
+  for (const command of [['init'], ['join', '', '--once', '--peer-address', '127.0.0.1:1']]) {
+    const start = (ROCKPOOL_HOST: string, ROCKPOOL_FORMER_HOSTS = '') => {
+      const env = { ROCKPOOL_HOST, ROCKPOOL_FORMER_HOSTS, ROCKPOOL_DATA: cluster.dataDir('1') };
+      return runWith({ env }, ...command);
+    };
+    const refused = { code: 1, errors: /Name old\.example first .*CLI_HOST_CHANGED/ };
+    t.match(await start('new.example'), refused);
+    t.match(await start('third.example', 'new.example,old.example'), refused);
+    t.match(await start('third.example', 'old.example,new.example'), { code: 0 });
+    t.match(await start('old.example'), { code: 0 });
+  }
 });

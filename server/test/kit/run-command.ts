@@ -1,6 +1,6 @@
 // Runs a command of `rockpool` with a fake terminal.
 
-import { runCli } from '@rockpool/cli';
+import { type Environment, runCli } from '@rockpool/cli';
 import { serverCommands } from '../../src/cli/command-group.ts';
 
 export function run(...args: string[]) {
@@ -8,7 +8,14 @@ export function run(...args: string[]) {
 }
 
 /** `typed` is the input for questions. */
-export async function runTyping(typed: string, ...args: string[]) {
+export function runTyping(typed: string, ...args: string[]) {
+  return runWith({ typed }, ...args);
+}
+
+export async function runWith(
+  { typed = '', env = {} }: { typed?: string; env?: Environment },
+  ...args: string[]
+) {
   const out: string[] = [];
   const errors: string[] = [];
   const drawn: string[] = [];
@@ -22,7 +29,7 @@ export async function runTyping(typed: string, ...args: string[]) {
       yield Buffer.from(typed);
     })(),
   };
-  const context = { args, env: {}, terminal, stopped: Promise.resolve() };
+  const context = { args, env, terminal, stopped: Promise.resolve() };
   const code = await runCli([async () => serverCommands], context);
   return { code, out: out.join('\n'), errors: errors.join('\n'), drawn: drawn.join('') };
 }

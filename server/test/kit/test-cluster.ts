@@ -56,9 +56,10 @@ export class TestCluster {
     return join(this.dir, `node-${name}`);
   }
 
-  async startNode(name: string): Promise<void> {
+  /** `more`: settings of this node alone. */
+  async startNode(name: string, more: Environment = {}): Promise<void> {
     const logSink = (line: string) => void this.logged.push(line);
-    this.running.set(name, await startNode({ config: this.#config(name), logSink }));
+    this.running.set(name, await startNode({ config: this.#config(name, more), logSink }));
   }
 
   async stopNode(name: string): Promise<void> {
@@ -96,7 +97,7 @@ export class TestCluster {
     await rm(this.dir, { recursive: true, force: true });
   }
 
-  #config(name: string): Config {
+  #config(name: string, more: Environment): Config {
     const node = this.nodes.find((each) => each.name === name)!;
     const read = readConfig(
       {
@@ -112,6 +113,7 @@ export class TestCluster {
         ROCKPOOL_METRICS_PORT: String(node.metricsPort),
         ROCKPOOL_WEB_DIR: join(this.dir, 'web'),
         ...this.#settings,
+        ...more,
       },
       {},
     );

@@ -26,13 +26,16 @@ export function summaryOf({ findings: [first] }: Overview): string {
 
 /** [name, value] */
 export function figuresOf(
-  { leads, lag = 0, figures }: NodeLine,
+  { leads, lag = 0, figures, machine }: NodeLine,
   { groups, time }: Overview,
 ): readonly (readonly [string, string])[] {
-  const led = ['Leads', `${leads} of ${groups} groups`] as const;
-  if (figures === undefined) return [led];
+  const known = [
+    ...(machine === undefined ? [] : [['Machine', machine] as const]),
+    ['Leads', `${leads} of ${groups} groups`] as const,
+  ];
+  if (figures === undefined) return known;
   return [
-    led,
+    ...known,
     ['Lag', lag === 0 ? 'none' : countInWords(lag, 'entry', 'entries')],
     ['Sockets', figures.sockets.toLocaleString('en')],
     ['Backup', backupInWords(figures.backupMs, time)],

@@ -1,0 +1,65 @@
+// The key that encrypts the backups of this node. One without a key of its own takes that of another node, and keeps it in its data
+// directory: so backups stay encrypted while that node is away, and after it was removed.
+
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { replaceFile } from '../replace-file.ts';
+import { isPublicKey, NO_BACKUP_KEY } from './backup-key.ts';
+
+interface ReportedKeys {
+  readonly backupKey?: string;
+  readonly learnedBackupKey?: string;
+}
+
+export interface BackupKeyOptions {
+  readonly dataDir: string;
+  /** ROCKPOOL_BACKUP_KEY as it is now. */
+  readonly setting: () => string | undefined;
+  readonly askPeers: () => Promise<readonly { readonly figures?: ReportedKeys }[]>;
+}
+
+export class ClusterBackupKey {
+  readonly #options: BackupKeyOptions;
+  readonly #path: string;
+  #learned: string | undefined;
+  #learning: Promise<boolean> | undefined;
+
+  constructor(options: BackupKeyOptions) {
+    this.#options = options;
+    this.#path = join(options.dataDir, 'backup-key');
+    this.#learned = existsSync(this.#path) ? readFileSync(this.#path, 'utf8') : undefined;
+  }
+
+  /** Undefined: backups are not encrypted. */
+  get current(): string | undefined {
+    const key = this.#options.setting() ?? this.#learned;
+    return key === NO_BACKUP_KEY ? undefined : key;
+  }
+
+  get isLearned(): boolean {
+    return this.#options.setting() === undefined && this.#learned !== undefined;
+  }
+
+  /** Asks the other nodes. False if there is no key, and a connected node has not said whether it has one. */
+  learn(): Promise<boolean> {
+    this.#learning ??= this.#learn().finally(() => {
+      this.#learning = undefined;
+    });
+    return this.#learning;
+  }
+
+  async #learn(): Promise<boolean> {
+    if (this.#options.setting() !== undefined) return true;
+    const peers = await this.#options.askPeers();
+    const key = [
+      ...peers.map(({ figures }) => figures?.backupKey),
+      this.#learned,
+      ...peers.map(({ figures }) => figures?.learnedBackupKey),
+    ].find((each) => each !== undefined && isPublicKey(each));
+    if (key === undefined) return peers.every(({ figures }) => figures !== undefined);
+    if (key === this.#learned) return true;
+    this.#learned = key;
+    replaceFile(this.#path, key);
+    return true;
+  }
+}

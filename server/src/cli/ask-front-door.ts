@@ -1,0 +1,110 @@
+// Asks one address of the public host name what it serves. It sends no secret, so any certificate will do.
+
+import { request } from 'node:http';
+import { connect, type TLSSocket } from 'node:tls';
+import { CLUSTER_HEADER, ORIGINS_PATH } from '../http/origins-route.ts';
+
+const TIMEOUT_MS = 5_000;
+const ANSWER_CHARACTERS_MAX = 8_192;
+
+export interface Place {
+  readonly address: string;
+  readonly port: number;
+  readonly hostname: string;
+}
+
+export interface FrontDoorAnswer {
+  readonly place: Place;
+  /** `refusal`: why browsers refuse it. */
+  readonly certificate: {
+    readonly fromMs: number;
+    readonly toMs: number;
+    readonly refusal: string | undefined;
+  };
+  /** How far its clock is at least from ours; NaN if it names no time. */
+  readonly clockOffMs: number;
+  /** Undefined if no node answers, or a released one. */
+  readonly clusterId: string | undefined;
+  /** The public origin first. */
+  readonly origins: readonly string[];
+}
+
+/** Undefined if there is no HTTPS. `ca`: certificates of authorities, instead of those of this system. */
+export async function askFrontDoor(
+  place: Place,
+  ca?: string,
+): Promise<FrontDoorAnswer | undefined> {
+  const socket = await openTls(place, ca);
+  if (socket === undefined) return undefined;
+  const { valid_from: from, valid_to: to } = socket.getPeerCertificate();
+  const refusal = socket.authorized ? undefined : String(socket.authorizationError);
+  const askedMs = Date.now();
+  const { date = '', cluster = '', body = '' } = await getOrigins(socket, place.hostname);
+  socket.destroy();
+  return {
+    place,
+    certificate: { fromMs: Date.parse(from), toMs: Date.parse(to), refusal },
+    clockOffMs: Math.max(askedMs - Date.parse(date), Date.parse(date) - Date.now()),
+    clusterId: /^[0-9a-f]{32}$/.test(cluster) ? cluster : undefined,
+    origins: originsIn(body),
+  };
+}
+
+function originsIn(body: string): readonly string[] {
+  try {
+    return JSON.parse(body).origins.map((origin: string) => new URL(origin).origin);
+  } catch {
+    return [];
+  }
+}
+
+function getOrigins(
+  socket: TLSSocket,
+  host: string,
+): Promise<{ date?: string; cluster?: string; body?: string }> {
+  return new Promise((resolve) => {
+    const asked = { path: ORIGINS_PATH, headers: { host }, createConnection: () => socket };
+    request({ ...asked, signal: AbortSignal.timeout(TIMEOUT_MS) })
+      .on('response', (response) => {
+        const { date = '', [CLUSTER_HEADER]: cluster } = response.headers;
+        let body = '';
+        response.setEncoding('utf8');
+        response.on('data', (chunk: string) => {
+          body += chunk;
+          if (body.length > ANSWER_CHARACTERS_MAX) response.destroy();
+        });
+        response.on('close', () => resolve({ date, cluster: String(cluster), body }));
+      })
+      .on('error', () => resolve({}))
+      .end();
+  });
+}
+
+function openTls({ address, port, hostname }: Place, ca?: string): Promise<TLSSocket | undefined> {
+  return new Promise((resolve) => {
+    const socket = connect({
+      host: address,
+      port,
+      servername: hostname,
+      rejectUnauthorized: false,
+      ...(ca === undefined ? {} : { ca }),
+    });
+    const fail = () => {
+      socket.destroy();
+      resolve(undefined);
+    };
+    const timer = setTimeout(fail, TIMEOUT_MS);
+    socket.once('close', () => clearTimeout(timer));
+    socket.on('error', fail);
+    socket.once('secureConnect', () => {
+      clearTimeout(timer);
+      resolve(socket);
+    });
+  });
+}
+
+export function placesOf(origin: string, addresses: readonly string[]): readonly Place[] {
+  const { protocol, hostname, port } = new URL(origin);
+  if (protocol !== 'https:') return [];
+  return addresses.map((address) => ({ address, port: Number(port || 443), hostname }));
+}

@@ -1,0 +1,62 @@
+// `rockpool may-stop`: tells a script such as deploy/apply whether the cluster keeps its majority without a node.
+
+import { setTimeout as pause } from 'node:timers/promises';
+import { type CommandContext, readOptions, type Subcommand } from '@rockpool/cli';
+import type { ClusterStatus } from '@rockpool/cluster';
+import { askStatus, ControlError } from '../control/control-client.ts';
+import { operatorMessage } from '../operator-errors.ts';
+import { joinWithAnd } from '../phrases.ts';
+import { dataDirectory } from './data-directory.ts';
+
+/** Enough for a node that has just restarted to connect again. */
+const WAIT_SECONDS = 15;
+
+export const mayStopCommand: Subcommand = {
+  name: 'may-stop',
+  summary: 'fails if a node is needed for the majority because others are away',
+  usage: [
+    'rockpool may-stop [--wait] [--data DIR]',
+    '',
+    `  --wait      gives the others ${WAIT_SECONDS} s to come back`,
+    '  --data DIR  the data directory of the node (else ROCKPOOL_DATA)',
+  ].join('\n'),
+  async run({ args, env, terminal }: CommandContext): Promise<number> {
+    const options = readOptions(args, { data: { type: 'string' }, wait: { type: 'boolean' } });
+    const data = dataDirectory(env, options.data);
+    let problem = await problemAt(data);
+    for (let left = options.wait ? WAIT_SECONDS : 0; problem && left > 0; left -= 1) {
+      await pause(1_000);
+      problem = await problemAt(data);
+    }
+    if (problem === undefined) return 0;
+    terminal.error(problem);
+    return 1;
+  },
+};
+
+async function problemAt(dataDir: string): Promise<string | undefined> {
+  try {
+    return majorityProblem((await askStatus(dataDir)).cluster);
+  } catch (error) {
+    // A node that does not answer is part of no majority.
+    if (error instanceof ControlError) return undefined;
+    throw error;
+  }
+}
+
+/** With all voters there, no later time is better, even if there are fewer than three. Nor is one if the majority is lost already. */
+function majorityProblem({ self, peers, groups }: ClusterStatus): string | undefined {
+  const away = peers.filter((peer) => !peer.connected || peer.isBehind).map(({ node }) => node);
+  const needed = groups
+    .flatMap(({ members }) => [members.voters, members.outgoing])
+    .filter((voters) => voters.includes(self.id))
+    .flatMap((voters) => {
+      const missing = away.filter(({ id }) => voters.includes(id));
+      const majority = Math.floor(voters.length / 2) + 1;
+      return voters.length - missing.length === majority ? missing : [];
+    });
+  if (needed.length === 0) return undefined;
+  const names = [...new Set(needed.map(({ name }) => `node ${name}`))];
+  const words = `Without node ${self.name} the cluster would refuse changes, because it also lacks ${joinWithAnd(names)}. First start what is away, or remove it for good: rockpool remove NODE.`;
+  return operatorMessage('CLI_MAJORITY_NEEDED', words);
+}
