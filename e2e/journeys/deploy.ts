@@ -73,7 +73,14 @@ async function runSteps(test: ClusterTest<Deployment>): Promise<void> {
     await Promise.all([ada.isConnectedTo(1), ben.isConnectedTo(1)]);
     await sendText(ada, [ben], texts.before);
   });
-  await test.step('members can use the relay', () => usesRelay(cluster, ada));
+  await test.step('members can use the relay, after its secret was changed', async () => {
+    const started = async () => (await cluster.container('front-door')).State.StartedAt;
+    const before = await started();
+    await cluster.change({ RELAY_SECRET: 'another-secret' });
+    assert.match(await cluster.exec('relay', 'cat', 'turnserver.conf'), /=another-secret$/m);
+    assert.equal(await started(), before, 'the front door had no reason to restart');
+    await usesRelay(cluster, ada);
+  });
   await test.step('after kill -9 of a node, clients are notified, messages arrive, and the node restarts', async () => {
     const killed = otherThan(await ben.homeNode(), cluster.nodes);
     const notified = ben.hearsOfServers(new RegExp(`Node ${killed} stopped; no action needed`));

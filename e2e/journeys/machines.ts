@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { canary } from '../kit/canary.ts';
 import { type ClusterTest, type Journey, runOnServers } from '../kit/journey.ts';
+import type { Machine } from '../kit/machines/machine.ts';
 import { Machines } from '../kit/machines/machines.ts';
 import type { Person } from '../kit/person.ts';
 
@@ -49,10 +52,17 @@ async function run(test: Test): Promise<void> {
     await Promise.all(people.map((person) => person.reload()));
     await meetGuest(test, invite, people);
   });
+  await checkGuards(test);
   for (const machine of [FOURTH, FIFTH]) await addMachine(test, machine);
   await test.step('the first machine is retired', async () => {
     await cluster.retire(FIRST, ['1', '2', '3']);
     await meetGuest(test, await ada.invite(), people);
+  });
+  await test.step('without its volumes it starts no second cluster', async () => {
+    const first = cluster.all[FIRST]!;
+    await assert.rejects(first.compose('up', '--detach'));
+    assert.match(await first.compose('logs', 'init'), /CLI_INIT_NOT_FIRST/);
+    await first.compose('down', '--volumes');
   });
   await moveToNewName(test, ada, ben);
 }
@@ -61,6 +71,35 @@ function addMachine(test: Test, machine: number): Promise<void> {
   return test.step(`machine ${machine + 1} joins, gets a certificate and answers STUN`, async () => {
     await test.cluster.join(machine);
     assert.ok(await test.cluster.answersStun(machine));
+  });
+}
+
+async function checkGuards(test: Test): Promise<void> {
+  const { cluster } = test;
+  const [first, second, third] = cluster.all as [Machine, Machine, Machine];
+  await test.step('apply restarts no node that the majority needs', async () => {
+    await third.compose('stop', 'node-1');
+    await assert.rejects(second.apply(), /CLI_MAJORITY_NEEDED/);
+    await third.compose('start', 'node-1');
+    await cluster.areReady();
+  });
+  await test.step('a further machine encrypts backups with the key of the first', async () => {
+    const secret = await first.rockpool('backup', '--new-key', '--print');
+    const key = /age1\w+/.exec(secret)?.[0] ?? '';
+    await first.compose(
+      'exec',
+      '-T',
+      '-e',
+      `ROCKPOOL_BACKUP_KEY=${key}`,
+      'node-1',
+      'rockpool',
+      'reload',
+      '--environment',
+    );
+    assert.match(
+      await second.rockpool('backup', '/backups/now'),
+      new RegExp(`encrypted for ${key}`),
+    );
   });
 }
 
@@ -91,10 +130,22 @@ async function meetGuest(test: Test, invite: string, people: readonly Person[]):
 async function moveToNewName(test: Test, ada: Person, ben: Person): Promise<void> {
   const { cluster } = test;
   await ada.say('before the move');
+  await test.step('apply refuses a new host name without the former one', async () => {
+    await cluster.all[SECOND]!.configure({ ROCKPOOL_HOST: NEW_HOST });
+    await assert.rejects(cluster.all[SECOND]!.apply(), /CLI_HOST_CHANGED/);
+  });
   for (const machine of cluster.members) {
     await test.step(`machine ${machine + 1} gets a new host name`, () =>
       cluster.rename(machine, NEW_HOST));
   }
+  await test.step('apply reads a changed Caddyfile', async () => {
+    const { deploy } = cluster.all[SECOND]!;
+    const path = join(deploy, 'Caddyfile');
+    const added = 'handle /n/added {\nrespond 200\n}\nhandle /ws {';
+    await writeFile(path, (await readFile(path, 'utf8')).replace('handle /ws {', added));
+    await cluster.all[SECOND]!.apply();
+    await cluster.serves(SECOND, NEW_HOST, '/n/added');
+  });
   await test.step('the page names it, and the old passkey signs in there', async () => {
     const link = await ada.page.getByRole('link', { name: NEW_HOST }).getAttribute('href');
     await ada.signIn(link ?? '');
