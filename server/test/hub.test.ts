@@ -1,6 +1,7 @@
 import { type Ref, toHex } from '@rockpool/protocol';
 import t from 'tap';
 import { decodeNodeMessage } from '../src/node-messages/node-messages.ts';
+import { DELTA_GAP_MS } from '../src/signaling/presence-exchange.ts';
 import { ANNA, BELA, EVE, FakeSocket, HubNetwork, id, POOL, turn } from './kit/hub-network.ts';
 
 t.test('presence and signals cross nodes', async (t) => {
@@ -20,8 +21,8 @@ t.test('presence and signals cross nodes', async (t) => {
   t.match(await network.signal(one, anna, 22), { ok: true });
   t.match(bela.last('signal'), { from: anna.device, user: ANNA, body: new Uint8Array([1, 2, 3]) });
   t.same(network.relayed, ['remote']);
-  two.detach(bela);
   network.nowMs += 1000;
+  two.detach(bela);
   await turn();
   t.equal(anna.last('presence')?.devices.length, 1, 'a device goes offline when its socket closes');
   t.match(await network.signal(one, anna, 22), { code: 'SIGNAL_OFFLINE' }, '[HUB-6] not connected');
@@ -46,6 +47,25 @@ t.test(
     t.equal(anna.last('presence')?.devices.length, 2);
   },
 );
+
+t.test('[HUB-4] changes in quick succession wait, but not behind a signal', async (t) => {
+  const network = new HubNetwork();
+  t.teardown(() => network.close());
+  const [one, two] = [network.node('1'), network.node('2')];
+  network.tick();
+  const bela = new FakeSocket(BELA, 22);
+  await network.watch(two, bela);
+  await network.watch(one, new FakeSocket(BELA, 23));
+  const knownAtTwo = () => network.hubs.get('2')?.exchange.presence.counts().remote;
+  const anna = new FakeSocket(ANNA, 11);
+  one.attach(anna);
+  const soon = new Promise((resolve) => setTimeout(resolve, DELTA_GAP_MS / 2));
+  await one.watch(anna, [POOL]);
+  await soon;
+  t.equal(knownAtTwo(), 1);
+  t.match(await network.signal(one, anna, 22), { ok: true });
+  t.match(await network.signal(two, bela, 11), { ok: true }, 'the answer finds the sender');
+});
 
 t.test('[HUB-6] clients outside a pool can neither send nor receive its signals', async (t) => {
   const network = new HubNetwork();

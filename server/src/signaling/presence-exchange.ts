@@ -1,5 +1,5 @@
-// Synchronises presence between nodes. A node sends its changes at the end of each event-loop turn, a lease every second, and its full
-// state when another node connects or has missed a change.
+// Synchronises presence between nodes. A node sends its changes, a lease every second, and its full state when another node connects or
+// has missed a change.
 
 import type { Bytes } from '@rockpool/protocol';
 import {
@@ -11,6 +11,8 @@ import { PRESENCE_RENEW_MS, Presence, type PresenceIdentity } from './presence.t
 
 /** Leases are checked twice as often as they are renewed. */
 const TICK_MS = PRESENCE_RENEW_MS / 2;
+/** Shortest time between two messages with changes. Each message wakes two threads of every node, however few changes it has. */
+export const DELTA_GAP_MS = 25;
 
 export interface PresenceExchangePorts {
   readonly self: PresenceIdentity;
@@ -27,7 +29,8 @@ export interface PresenceExchangePorts {
 export class PresenceExchange {
   readonly presence: Presence;
   readonly #ports: PresenceExchangePorts;
-  #flush: NodeJS.Immediate | undefined;
+  #flush: NodeJS.Timeout | undefined;
+  #flushedAtMs = Number.NEGATIVE_INFINITY;
   #timer: NodeJS.Timeout | undefined;
   #renewedAtMs = Number.NEGATIVE_INFINITY;
 
@@ -43,16 +46,26 @@ export class PresenceExchange {
 
   stop(): void {
     clearInterval(this.#timer);
-    clearImmediate(this.#flush);
+    clearTimeout(this.#flush);
   }
 
-  /** Presence changed at this node: sends the changes to the others at the end of this turn. */
+  /** Presence changed at this node: sends the changes to the others soon. */
   changed(): void {
-    this.#flush ??= setImmediate(() => this.#sendDeltas());
+    const waitMs = this.#flushedAtMs + DELTA_GAP_MS - this.#ports.nowMs();
+    this.#flush ??= setTimeout(() => this.flush(), Math.max(0, waitMs));
+  }
+
+  /** Sends the changes now. A node that misses them notices it at the next lease and asks for the full state. */
+  flush(): void {
+    if (this.#flush === undefined) return;
+    clearTimeout(this.#flush);
+    this.#flush = undefined;
+    this.#flushedAtMs = this.#ports.nowMs();
+    for (const message of this.presence.takeDeltas()) this.#broadcast(message);
   }
 
   nodeConnected(node: string): void {
-    this.#sendDeltas();
+    this.flush();
     this.#sendReset(node);
   }
 
@@ -73,15 +86,8 @@ export class PresenceExchange {
     if (touched.size > 0) this.#ports.touched(touched);
     if (nowMs - this.#renewedAtMs < PRESENCE_RENEW_MS) return;
     this.#renewedAtMs = nowMs;
-    this.#sendDeltas();
+    this.flush();
     this.#broadcast(this.presence.lease());
-  }
-
-  // A node that misses a delta notices it at the next lease and asks for the full state.
-  #sendDeltas(): void {
-    clearImmediate(this.#flush);
-    this.#flush = undefined;
-    for (const message of this.presence.takeDeltas()) this.#broadcast(message);
   }
 
   #sendReset(node: string): void {

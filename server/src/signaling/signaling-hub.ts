@@ -131,6 +131,8 @@ export class SignalingHub {
     const { user, device: from } = socket;
     const signal: SignalMessage = { v: 1, type: 'signal', pool: ref, user, from, to, body };
     const local = target.node === this.#ports.self;
+    // The receiver's node must know the sender before the answer comes.
+    if (!local) this.#exchange.flush();
     const sent = local
       ? pushSignal(pool, receiver, signal)
       : this.#ports.send(target.node, writeSignal(signal, 'node'));
