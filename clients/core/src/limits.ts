@@ -20,6 +20,8 @@ export const SIGNAL_SILENCE_MS = 4_000;
 export const SIGNALS_PENDING_MAX = 2_048;
 /** A socket without a hello by then is closed. */
 export const HELLO_TIMEOUT_MS = 5_000;
+/** When thousands return at once, `auth` waits in a queue, and a new socket would begin at its end. Heartbeats notice a dead node. */
+export const AUTH_TIMEOUT_MS = 50_000;
 /** Together the time for which nobody can reach an idle device whose machine is gone. */
 export const HEARTBEAT_MS = 5_000;
 export const HEARTBEAT_SILENCE_MS = 5_000;

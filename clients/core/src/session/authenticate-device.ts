@@ -10,6 +10,7 @@ import {
   signInput,
 } from '@rockpool/protocol';
 import type { Ask } from '../chains/fetch-links.ts';
+import { AUTH_TIMEOUT_MS } from '../limits.ts';
 import type { NodeConnection, RequestOutcome } from './node-connection.ts';
 import { isLostByServers } from './refusals.ts';
 
@@ -41,12 +42,12 @@ export async function authenticateDevice(
   const proof = { realm, node, origin, nonce, device, expiry };
   const sig = await sign(signInput('ws', encodeCbor(proof)));
   const request = { type: 'auth', user, device, expiry, sig } as const;
-  const answer = await connection.request(request);
+  const answer = await connection.request(request, AUTH_TIMEOUT_MS);
   if (restoreLinks === undefined || answer === 'closed' || !isLostByServers(answer, hello))
     return answer;
   await restoreLinks(async (asked) => {
     const response = await connection.request(asked);
     return response === 'closed' ? 'offline' : response;
   });
-  return connection.request(request);
+  return connection.request(request, AUTH_TIMEOUT_MS);
 }
