@@ -14,10 +14,8 @@ const COMMIT_BUCKETS_SECONDS = [0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1
 
 export class Metrics {
   readonly #registry = new Registry();
-  readonly #signals: Counter<'route'>;
-  readonly #signalBytes: Counter;
-  readonly #received: Counter;
-  readonly #sent: Counter;
+  /** Plain sums, which the counters read when they are collected: `inc` for each frame would take a tenth of a signal's time. */
+  readonly #sums = { local: 0, remote: 0, signalBytes: 0, received: 0, sent: 0 };
   readonly #refused: Counter<'code'>;
   readonly #connectionsRefused: Counter;
   readonly #commitSeconds: Histogram;
@@ -33,26 +31,39 @@ export class Metrics {
       labelNames: ['version'],
       registers,
     }).set({ version: VERSION }, 1);
-    this.#signals = new Counter({
+    const sums = this.#sums;
+    const sumOf = (name: keyof typeof sums) =>
+      function (this: Counter) {
+        this.reset();
+        this.inc(sums[name]);
+      };
+    new Counter({
       name: 'rockpool_signals_relayed_total',
       help: 'Signals passed on to a device at this node (local) or at another node (remote)',
       labelNames: ['route'],
       registers,
+      collect() {
+        this.reset();
+        for (const route of ['local', 'remote'] as const) this.inc({ route }, sums[route]);
+      },
     });
-    this.#signalBytes = new Counter({
+    new Counter({
       name: 'rockpool_signal_bytes_total',
       help: 'Bytes of the encrypted bodies of the signals that were passed on',
       registers,
+      collect: sumOf('signalBytes'),
     });
-    this.#received = new Counter({
+    new Counter({
       name: 'rockpool_websocket_received_bytes_total',
       help: 'Payload bytes of WebSocket messages received',
       registers,
+      collect: sumOf('received'),
     });
-    this.#sent = new Counter({
+    new Counter({
       name: 'rockpool_websocket_sent_bytes_total',
       help: 'Payload bytes of WebSocket messages sent',
       registers,
+      collect: sumOf('sent'),
     });
     this.#refused = new Counter({
       name: 'rockpool_refused_total',
@@ -74,16 +85,16 @@ export class Metrics {
   }
 
   signalRelayed(route: 'local' | 'remote', bodyBytes: number): void {
-    this.#signals.inc({ route });
-    this.#signalBytes.inc(bodyBytes);
+    this.#sums[route] += 1;
+    this.#sums.signalBytes += bodyBytes;
   }
 
   received(bytes: number): void {
-    this.#received.inc(bytes);
+    this.#sums.received += bytes;
   }
 
   sent(bytes: number): void {
-    this.#sent.inc(bytes);
+    this.#sums.sent += bytes;
   }
 
   refused(code: string): void {

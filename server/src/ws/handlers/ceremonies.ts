@@ -25,14 +25,20 @@ export async function handleAuth(
   frame: Frame<'auth'>,
 ): Handled {
   const changes = context.hub.changesOf(frame.user);
-  let authenticated = await authenticate(context, session, frame.user, frame);
+  // Reads that start together reach the cluster's thread in one message.
+  const [first, wasSuspended] = await Promise.all([
+    authenticate(context, session, frame.user, frame),
+    context.commands.view.isSuspended(frame.user),
+  ]);
+  let authenticated = first;
   if (!authenticated.ok && authenticated.code === 'AUTH_DEVICE_UNKNOWN') {
     // The device may just have been added through another node.
     await context.commands.view.catchUp(frame.user);
     authenticated = await authenticate(context, session, frame.user, frame);
   }
   if (!authenticated.ok) return authenticated;
-  if (await isStillSuspended(context.commands.view, frame.user)) return suspended();
+  if (wasSuspended && (await isStillSuspended(context.commands.view, frame.user)))
+    return suspended();
   if (session.state.device !== undefined)
     return refuse('AUTH_PROOF', 'the socket is already authenticated');
   if (!session.ended) {
