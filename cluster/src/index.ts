@@ -1,3 +1,4 @@
+export { ConcurrencyLimit } from './concurrency-limit.ts';
 export { parseAddress } from './format/address.ts';
 export { admitByToken } from './joining/join-by-token.ts';
 export { requireLevel } from './meta/meta-records.ts';

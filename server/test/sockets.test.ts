@@ -14,6 +14,8 @@ import type { Pairings } from '../src/pairing/pairings.ts';
 import type { SignalingHub } from '../src/signaling/signaling-hub.ts';
 import { readClientFrame } from '../src/ws/frame-reader.ts';
 import { ANONYMOUS_LIFE_MS, Gateway, HEARTBEAT_MS } from '../src/ws/gateway.ts';
+import type { GatewayContext } from '../src/ws/handlers/gateway-context.ts';
+import { createRoute } from '../src/ws/router.ts';
 import {
   ANONYMOUS_FRAME_LIMIT,
   REQUESTS_PENDING_MAX,
@@ -427,6 +429,24 @@ t.test('[GW-10] signals are limited without waiting for the limiter', async (t) 
     await new Promise(setImmediate);
   }
   t.same(allowed, [true, true, false, true]);
+});
+
+t.test('[GW-10] the sockets of a device share its allowance of signals', async (t) => {
+  const limits = new RateLimits({ ...RATE_LIMITS, signals: { points: 30, seconds: 60 } });
+  const context = { hub: { signal: () => ({ ok: true }) } } as unknown as GatewayContext;
+  const route = createRoute(context, limits);
+  const id = new Uint8Array(32);
+  const passed = [];
+  for (const signals of [20, 20]) {
+    const socket = { device: id, signalsLeft: 0 } as Session;
+    let count = 0;
+    for (let re = 0; re < signals; re += 1) {
+      const outcome = await route(socket, { type: 'signal', re, pool: [0, id], to: id, body: id });
+      if (!('code' in outcome)) count += 1;
+    }
+    passed.push(count);
+  }
+  t.same(passed, [20, 10]);
 });
 
 t.test('[GW-10] an IPv6 client counts by its /64, IPv4 by its address', (t) => {

@@ -2,6 +2,7 @@
 // group's leader, and messages between the applications of two nodes.
 
 import { startBackup } from '../backup/write-backup.ts';
+import { ConcurrencyLimit } from '../concurrency-limit.ts';
 import { EMPTY_CONFIGURATION } from '../core/configuration.ts';
 import type { Clock } from '../driver/clock.ts';
 import type { Driver } from '../driver/driver.ts';
@@ -35,8 +36,13 @@ import { Members } from './cluster-members.ts';
 import type { KeyRenewal } from './key-renewal.ts';
 import type { LevelRise } from './level-rise.ts';
 import { Listeners } from './listeners.ts';
-import { ReadLimiter } from './read-limiter.ts';
 import { Readiness } from './readiness.ts';
+
+/**
+ * Enough reads of the application to keep the disk busy. More would delay the writes of the log in the thread
+ * pool, and all their results would be handled in one long turn of the event loop.
+ */
+const READS_AT_ONCE_MAX = 64;
 
 const TIMEOUT_MS = 5_000;
 
@@ -77,7 +83,7 @@ export class ClusterNode implements Cluster {
   readonly members: Members;
   readonly identity: NodeIdentity;
   readonly #parts: ClusterNodeParts;
-  readonly #reads = new ReadLimiter();
+  readonly #reads = new ConcurrencyLimit(READS_AT_ONCE_MAX);
   readonly #readiness: Readiness;
 
   constructor(parts: ClusterNodeParts) {

@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import t from 'tap';
-import { ReadLimiter } from '../../src/node/read-limiter.ts';
+import { ConcurrencyLimit } from '../../src/concurrency-limit.ts';
 import { TurnQueue } from '../../src/thread/turn-queue.ts';
 
 t.test('many messages are handled in order, for a few milliseconds per turn', async (t) => {
@@ -47,7 +47,7 @@ t.test('a slow message delays the others by one turn at most', async (t) => {
 });
 
 t.test('64 reads run at a time, the others wait', async (t) => {
-  const slots = new ReadLimiter();
+  const slots = new ConcurrencyLimit(64);
   const pending: PromiseWithResolvers<number>[] = [];
   const begun: number[] = [];
   const reads = Array.from({ length: 200 }, (_, at) =>

@@ -2,7 +2,7 @@
 // between. In one piece, a heartbeat for 20,000 sockets would stop the node for half a second.
 
 /** The length of a part. On a busy node it grows with the rest of the turn, so that the work still ends. */
-export const PART_MS = { min: 0.25, max: 20, shareOfRest: 0.25 } as const;
+export const PART_MS = { min: 0.25, max: 4, shareOfRest: 0.25 } as const;
 
 /** Each call of `next` does a step. It may yield the milliseconds of work that it has caused for later. */
 type Steps = Iterator<number | undefined, void>;

@@ -57,7 +57,7 @@ export class RateLimits {
   }
 
   /** For requests that must stay in order. The limiter answers later, so those that arrive together with the last allowed one pass. */
-  takeWithoutWaiting(name: RateLimitName, key: string): number | undefined {
+  takeWithoutWaiting(name: RateLimitName, key: string, points = 1): number | undefined {
     const id = `${name}/${key}`;
     const untilMs = this.#refusedUntilMs.get(id);
     if (untilMs !== undefined) return Math.max(1, Math.ceil(untilMs - performance.now()));
@@ -66,7 +66,7 @@ export class RateLimits {
       this.#refusedUntilMs.set(id, performance.now() + msBeforeNext);
       setTimeout(() => this.#refusedUntilMs.delete(id), msBeforeNext).unref();
     };
-    this.#limiters.get(name)?.consume(key).then(refuseWhenUsedUp, refuseWhenUsedUp);
+    this.#limiters.get(name)?.consume(key, points).then(refuseWhenUsedUp, refuseWhenUsedUp);
     return undefined;
   }
 }

@@ -1,9 +1,11 @@
 // Checks the rate limits of each client frame and calls its handler.
 
-import { type ClientFrame, type Result, refuse, toHex } from '@rockpool/protocol';
+import { ConcurrencyLimit } from '@rockpool/cluster';
+import { type ClientFrame, type Result, toHex } from '@rockpool/protocol';
 import { isChange } from '../admin/administration.ts';
 import { PacedQueue } from '../limits/paced-queue.ts';
 import type { RateLimitName, RateLimits } from '../limits/rate-limits.ts';
+import type { SignalFrame } from '../node-messages/signal-codec.ts';
 import {
   handleAuth,
   handleEnrol,
@@ -16,32 +18,42 @@ import type { GatewayContext } from './handlers/gateway-context.ts';
 import { handleMeet, handlePart, handlePass, handleRendezvous } from './handlers/pairing.ts';
 import type { Outcome, Route, Session } from './session.ts';
 
+type Request = Exclude<ClientFrame, { type: 'signal' | 'ping' }>;
 type Cost = readonly [limit: RateLimitName, key: string];
 
-/** About the CPU time of an `auth`. */
-const AUTH_MS = 0.5;
+/** The signatures of these are verified in one piece, while other clients wait. */
+export const AUTHS_AT_ONCE_MAX = 8;
+/** About the CPU time of a `watch`. */
+const WATCH_MS = 0.06;
+/** Counting each signal would take a tenth of its time. */
+const SIGNALS_COUNTED_AT_ONCE = 10;
 
 export function createRoute(context: GatewayContext, limits: RateLimits): Route {
-  const auths = new PacedQueue();
-  const request = async (session: Session, frame: ClientFrame): Promise<Outcome> => {
+  // After a failure thousands of clients return at once.
+  const auths = new ConcurrencyLimit(AUTHS_AT_ONCE_MAX);
+  const watches = new PacedQueue();
+  const request = async (session: Session, frame: Request): Promise<Outcome> => {
     for (const [limit, key] of costsOf(session, frame)) {
       const retryAfterMs = await limits.take(limit, key);
       if (retryAfterMs !== undefined) return tooMany(limit, retryAfterMs);
     }
-    if (frame.type !== 'auth') return handle(context, session, frame);
-    // After a failure thousands of clients return at once. Those that gave up waiting must cost nothing more.
-    await auths.wait(AUTH_MS);
-    return session.ended
-      ? refuse('CLUSTER_TIMEOUT', 'the socket has ended')
-      : handle(context, session, frame);
+    if (frame.type === 'auth') return handleAuth(context, session, frame, auths);
+    if (frame.type === 'watch') await watches.wait(WATCH_MS);
+    return handle(context, session, frame);
+  };
+  const signal = (session: Session, frame: SignalFrame) => {
+    if (session.signalsLeft === 0) {
+      const device = toHex(session.device);
+      const retryAfterMs = limits.takeWithoutWaiting('signals', device, SIGNALS_COUNTED_AT_ONCE);
+      if (retryAfterMs !== undefined) return tooMany('signals', retryAfterMs);
+      session.signalsLeft = SIGNALS_COUNTED_AT_ONCE;
+    }
+    session.signalsLeft -= 1;
+    return handle(context, session, frame);
   };
   return (session, frame) => {
-    if (frame.type !== 'signal' && frame.type !== 'ping') return request(session, frame);
-    for (const [limit, key] of costsOf(session, frame)) {
-      const retryAfterMs = limits.takeWithoutWaiting(limit, key);
-      if (retryAfterMs !== undefined) return tooMany(limit, retryAfterMs);
-    }
-    return handle(context, session, frame);
+    if (frame.type === 'signal') return signal(session, frame);
+    return frame.type === 'ping' ? handle(context, session, frame) : request(session, frame);
   };
 }
 
@@ -49,7 +61,7 @@ function tooMany(limit: RateLimitName, retryAfterMs: number): Outcome {
   return { ok: false, code: 'LIMIT_RATE', detail: limit, retryAfterMs };
 }
 
-function costsOf(session: Session, frame: ClientFrame): readonly Cost[] {
+function costsOf(session: Session, frame: Request): readonly Cost[] {
   const { address } = session.from;
   const device = session.state.device === undefined ? address : toHex(session.device);
   switch (frame.type) {
@@ -80,12 +92,9 @@ function costsOf(session: Session, frame: ClientFrame): readonly Cost[] {
     case 'relays':
     case 'watch':
       return [['reads', device]];
-    case 'signal':
     case 'pass':
     case 'part':
       return [['signals', device]];
-    case 'ping':
-      return [];
   }
 }
 
@@ -100,11 +109,9 @@ function outcomeOf(result: Result<void>): Outcome {
 function handle(
   context: GatewayContext,
   session: Session,
-  frame: ClientFrame,
+  frame: Exclude<ClientFrame, { type: 'auth' }>,
 ): Outcome | Promise<Outcome> {
   switch (frame.type) {
-    case 'auth':
-      return handleAuth(context, session, frame);
     case 'enrol':
       return handleEnrol(context, session, frame);
     case 'register':

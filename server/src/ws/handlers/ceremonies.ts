@@ -2,12 +2,12 @@
 
 import {
   type Socket,
-  type SocketProofRequest,
   verifyEnrolment,
   verifyInviteProof,
   verifyPaperProof,
   verifySocketProof,
 } from '@rockpool/auth';
+import type { ConcurrencyLimit } from '@rockpool/cluster';
 import { accept, type ClientFrame, type Ref, type Result, refuse } from '@rockpool/protocol';
 import type { DirectoryView } from '../../commands/directory-view.ts';
 import { register } from '../../commands/register.ts';
@@ -19,30 +19,27 @@ import type { GatewayContext } from './gateway-context.ts';
 type Frame<T extends ClientFrame['type']> = Extract<ClientFrame, { type: T }>;
 type Handled = Promise<Answer | RefusedAnswer>;
 
+/** `turns` covers reading and verifying only: a client that waits for other nodes must not keep the rest waiting. */
 export async function handleAuth(
   context: GatewayContext,
   session: Session,
   frame: Frame<'auth'>,
+  turns: ConcurrencyLimit,
 ): Handled {
-  const changes = context.hub.changesOf(frame.user);
-  // Reads that start together reach the cluster's thread in one message.
-  const [first, wasSuspended] = await Promise.all([
-    authenticate(context, session, frame.user, frame),
-    context.commands.view.isSuspended(frame.user),
-  ]);
-  let authenticated = first;
-  if (!authenticated.ok && authenticated.code === 'AUTH_DEVICE_UNKNOWN') {
+  let read = await turns.run(() => authenticate(context, session, frame));
+  if (!read.ok && read.code === 'AUTH_DEVICE_UNKNOWN') {
     // The device may just have been added through another node.
     await context.commands.view.catchUp(frame.user);
-    authenticated = await authenticate(context, session, frame.user, frame);
+    read = await turns.run(() => authenticate(context, session, frame));
   }
-  if (!authenticated.ok) return authenticated;
-  if (wasSuspended && (await isStillSuspended(context.commands.view, frame.user)))
+  if (!read.ok) return read;
+  const { device: authenticated, isSuspended, changes } = read.value;
+  if (isSuspended && (await isStillSuspended(context.commands.view, frame.user)))
     return suspended();
   if (session.state.device !== undefined)
     return refuse('AUTH_PROOF', 'the socket is already authenticated');
   if (!session.ended) {
-    session.state = { ...session.state, device: authenticated.value };
+    session.state = { ...session.state, device: authenticated };
     context.hub.attach(session);
   }
   if (!session.ended && context.hub.changesOf(frame.user) !== changes) {
@@ -53,22 +50,42 @@ export async function handleAuth(
     } else if (await context.commands.view.isSuspended(user)) session.end('AUTH_SUSPENDED');
   }
   const mayBeAdmin = session.level >= 2 && (await context.commands.view.wasAdminLately(frame.user));
-  const isAdmin = mayBeAdmin && (await context.administration.allows(authenticated.value));
+  const isAdmin = mayBeAdmin && (await context.administration.allows(authenticated));
   return isAdmin ? { type: 'ok', admin: 1 } : { type: 'ok' };
 }
 
+interface Authenticated {
+  readonly device: AuthenticatedDevice;
+  readonly isSuspended: boolean;
+  /** The hub's count of changes from before the account was read. */
+  readonly changes: number;
+}
+
 async function authenticate(
-  { commands, nodeId }: GatewayContext,
+  { commands, hub, nodeId }: GatewayContext,
   session: Session,
-  user: Ref,
-  request: SocketProofRequest,
-): Promise<Result<AuthenticatedDevice>> {
-  const socket = proofSocket(commands.realm, nodeId, session);
-  const state = await commands.view.connectingUser(user);
-  const entry = verifySocketProof(socket, request, state, commands.nowMs(), commands.verify);
+  frame: Frame<'auth'>,
+): Promise<Result<Authenticated>> {
+  // A client that gave up waiting must cost nothing more.
+  if (session.ended) return refuse('CLUSTER_TIMEOUT', 'the socket has ended');
+  const { view, realm, nowMs, verify } = commands;
+  const { user } = frame;
+  const changes = hub.changesOf(user);
+  // Reads that start together reach the cluster's thread in one message.
+  const [state, isSuspended] = await Promise.all([
+    view.connectingUser(user),
+    view.isSuspended(user),
+  ]);
+  const entry = verifySocketProof(
+    proofSocket(realm, nodeId, session),
+    frame,
+    state,
+    nowMs(),
+    verify,
+  );
   if (!entry.ok) return entry;
   const { id, capability, expiry } = entry.value;
-  return accept({ user, entry: { id, capability, expiry } });
+  return accept({ device: { user, entry: { id, capability, expiry } }, isSuspended, changes });
 }
 
 /** Answered only to a device, passkey or paper key of the account, so that nobody else learns of it. */
