@@ -3,6 +3,7 @@
  * over the node's nonce. Refused sockets are retried, as by clients. A socket that the node closes later ends the process.
  */
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
+import { AUTH_TIMEOUT_MS, HELLO_TIMEOUT_MS } from '@rockpool/client-core/testing';
 import { LEVEL } from '@rockpool/protocol';
 import { serveCalls } from '../harness/serve-calls.ts';
 import { sourceAddress } from '../signal/loopback.ts';
@@ -73,13 +74,16 @@ async function tryToOpen(at: number): Promise<void> {
     throw new Error('there are no members or no nodes');
   const startedMs = performance.now();
   const socket = await RockpoolSocket.open({ port, origin }, sourceAddress(at), LEVEL);
-  slowestHelloMs = Math.max(slowestHelloMs, performance.now() - startedMs);
+  const helloMs = performance.now() - startedMs;
+  slowestHelloMs = Math.max(slowestHelloMs, helloMs);
   const seen = { online: 0 };
   socket.onPush = (frame) => {
     if (frame.type === 'online') seen.online += frame.devices.length;
     if (frame.type === 'onlineChanged') seen.online += frame.up.length - frame.down.length;
   };
   await socket.authenticate(member.user, member.device);
+  const authMs = performance.now() - startedMs - helloMs;
+  if (helloMs > HELLO_TIMEOUT_MS || authMs > AUTH_TIMEOUT_MS) retries += 1;
   if (order.watches) await socket.request({ type: 'watch', pools: [member.pool] });
   socket.onError = (reason) => {
     throw new Error(reason);

@@ -15,9 +15,9 @@ export interface CrowdOptions {
 export interface Arrival {
   /** The time until the last client was ready. */
   readonly seconds: number;
-  /** Refused or failed connections. */
+  /** Refused or failed connections, and those that a real client would have given up. */
   readonly retries: number;
-  /** The longest wait for a node's first frame. Real clients try anew after 5 s. */
+  /** The longest wait for a node's first frame. */
   readonly slowestHelloMs: number;
 }
 

@@ -4,6 +4,7 @@
 export { rockpoolOf } from '../src/create-rockpool.ts';
 // For what has no action yet.
 export { Engine } from '../src/engine/engine.ts';
+export { AUTH_TIMEOUT_MS, HELLO_TIMEOUT_MS } from '../src/limits.ts';
 export { FAKE_ORIGIN, FAKE_RP_ID, FakeCluster } from './fake-cluster.ts';
 export { FakeAuthenticator } from './fake-passkeys.ts';
 export { FakePeerNetwork } from './fake-peers.ts';
