@@ -125,3 +125,13 @@ t.test('name changes do not depend on the order in which records arrive', (t) =>
   );
   t.end();
 });
+
+t.test('a new name counts although a pool that the person has left has the old one', async (t) => {
+  const { b } = await twoInAPool();
+  await b.succeeds(b.rockpool.renameMe('Bela', 10));
+  await b.succeeds(b.rockpool.endMembership(b.pool.id, b.view.me!.userId));
+  await b.succeeds(b.rockpool.renameMe('Bea', 10));
+  t.equal(b.view.me?.name, 'Bea');
+  await b.succeeds(b.rockpool.createPool('Dunes'));
+  t.equal(b.pool.members[0]?.name, 'Bea');
+});

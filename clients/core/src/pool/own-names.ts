@@ -39,12 +39,10 @@ export class OwnNames {
 
   /** The newest name and colour that the person chose, here or on another device. */
   get chosen(): NameTag | undefined {
-    const userId = this.#userId;
-    for (const room of this.#host.rooms.values()) {
-      const tag = userId && room.people.tag(userId);
-      if (tag) return tag;
-    }
-    return this.#person;
+    const tagIn = (rooms: Iterable<PoolRoom>) =>
+      [...rooms].map(({ people }) => people.tag(this.#userId ?? '')).find(Boolean);
+    // New names are not written to pools that the person has left.
+    return tagIn(this.#openRooms()) ?? this.#person ?? tagIn(this.#host.rooms.values());
   }
 
   get device(): string | undefined {
