@@ -1,6 +1,9 @@
 import { type Ref, toHex } from '@rockpool/protocol';
 import t from 'tap';
+import type { DirectoryView } from '../src/commands/directory-view.ts';
+import type { DirectoryEvent } from '../src/directory/events.ts';
 import { decodeNodeMessage } from '../src/node-messages/node-messages.ts';
+import { notifyHub } from '../src/signaling/create-signaling.ts';
 import { DELTA_GAP_MS } from '../src/signaling/presence-exchange.ts';
 import { ANNA, BELA, EVE, FakeSocket, HubNetwork, id, POOL, turn } from './kit/hub-network.ts';
 
@@ -239,6 +242,18 @@ t.test("[HUB-10] a user's other devices learn of a pool that one of them joined"
   t.match(other.last('changed'), { chain: 'pool', ref: POOL, head: [4, id(7)] });
   t.equal(joining.last('changed'), undefined, 'who watches the pool knows it');
   t.equal(stranger.last('changed'), undefined);
+});
+
+t.test('[HUB-10] they also learn of a pool that their node does not have yet', async (t) => {
+  const network = new HubNetwork();
+  t.teardown(() => network.close());
+  const hub = network.node('1');
+  const phone = new FakeSocket(BELA, 23);
+  hub.attach(phone);
+  const lagging = { catchUp: async () => {}, pool: async () => undefined };
+  const joined = { event: 'memberJoined', user: BELA, pool: POOL } as DirectoryEvent;
+  await notifyHub(hub, lagging as unknown as DirectoryView, joined);
+  t.match(phone.last('changed'), { chain: 'pool', ref: POOL });
 });
 
 t.test('when a snapshot replaces the state, all clients are disconnected', async (t) => {

@@ -3,6 +3,7 @@
 
 import { randomBytes } from 'node:crypto';
 import type { Cluster, ClusterEvent, PeerState } from '@rockpool/cluster';
+import type { Head } from '@rockpool/protocol';
 import type { DirectoryView } from '../commands/directory-view.ts';
 import { type DirectoryEvent, decodeEvent } from '../directory/events.ts';
 import {
@@ -118,7 +119,7 @@ export function createSignaling(options: SignalingOptions): Signaling {
   };
 }
 
-async function notifyHub(
+export async function notifyHub(
   hub: SignalingHub,
   view: DirectoryView,
   event: DirectoryEvent,
@@ -144,7 +145,9 @@ async function notifyHub(
     case 'memberJoined': {
       await view.catchUp(event.pool);
       const pool = await view.pool(event.pool);
-      if (pool !== undefined) hub.userJoinedPool(event.user, event.pool, [pool.seq, pool.head]);
+      // If this node still lags behind, it knows no head. Clients ask for the chain until it has the pool.
+      const head: Head = pool === undefined ? [0, event.pool[1]] : [pool.seq, pool.head];
+      hub.userJoinedPool(event.user, event.pool, head);
       return;
     }
     case 'graceChanged':
