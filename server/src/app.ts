@@ -101,6 +101,9 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     app.log.info({ clusterLevel: level }, 'the level of the cluster has risen');
     greetAnew();
   });
+  cluster.nodes.onPeerChange(({ connected }) => {
+    if (connected && connectedPeers(cluster).length === 1) parts.gateway.checkSockets();
+  });
   const closers: Closer[] = [
     () => cluster.stop(),
     parts.clock.start(greetAnew),
@@ -266,6 +269,7 @@ async function listenHttp(parts: Parts, health: HealthOptions): Promise<void> {
     gateway,
     limits,
     origins: config.origins,
+    addressOf: (request) => parts.addresses.visitorOf(request),
     refused: (code) => metrics.refused(code),
   });
   await app.register(webClient, { webDir: config.webDir });

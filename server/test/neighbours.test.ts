@@ -24,10 +24,12 @@ async function openMachine(t: Test, address: string, port: number) {
     } else if (url === '/n/2/readyz') response.writeHead(machine.ready ? 200 : 503).end();
     else response.writeHead(url.startsWith('/n/2/') ? 200 : 502).end(`${address} ${url}`);
   });
-  server.on('upgrade', ({ url }, socket) => {
+  server.on('upgrade', ({ url, headers }, socket) => {
     socket.on('error', () => {});
     const lines = ['HTTP/1.1 101 Switching Protocols', 'connection: Upgrade', 'upgrade: websocket'];
-    socket.write(`${lines.join('\r\n')}\r\nfrom: ${url}\r\n\r\n`);
+    socket.write(
+      `${lines.join('\r\n')}\r\nvisitor: ${headers['rockpool-visitor']}\r\nfrom: ${url}\r\n\r\n`,
+    );
   });
   server.listen(port, address);
   await once(server, 'listening');
@@ -76,6 +78,16 @@ t.test(
     socket.destroy();
   },
 );
+
+t.test('[GW-26] the other machine learns who the visitor is, whatever they claim', async (t) => {
+  const { port } = await open(t);
+  const claims = { connection: 'Upgrade', upgrade: 'websocket', 'rockpool-visitor': '192.0.2.66' };
+  const headers = { ...claims, 'x-forwarded-for': '203.0.113.9' };
+  const asked = request({ host: '127.0.0.1', port, path: '/ws', headers }).end();
+  const [answer, socket] = await once(asked, 'upgrade');
+  t.equal(answer.headers.visitor, '203.0.113.9');
+  socket.destroy();
+});
 
 t.test('the front door learns that no machine has a ready node', async (t) => {
   const { second, third, ask } = await open(t);

@@ -13,7 +13,7 @@ import { TokenBucket } from '../src/limits/token-bucket.ts';
 import type { Pairings } from '../src/pairing/pairings.ts';
 import type { SignalingHub } from '../src/signaling/signaling-hub.ts';
 import { readClientFrame } from '../src/ws/frame-reader.ts';
-import { ANONYMOUS_LIFE_MS, Gateway, HEARTBEAT_MS } from '../src/ws/gateway.ts';
+import { ANONYMOUS_LIFE_MS, Gateway, HEARTBEAT_MS, SWEEP_MS } from '../src/ws/gateway.ts';
 import type { GatewayContext } from '../src/ws/handlers/gateway-context.ts';
 import { createRoute } from '../src/ws/router.ts';
 import {
@@ -338,6 +338,33 @@ t.test('[GW-7] sockets without a device or without a pong are closed', (t) => {
   gate.sweep();
   t.same(silent.closes, [[1008, 'AUTH_REQUIRED']]);
   t.same(shown.closes, []);
+  t.end();
+});
+
+t.test('[GW-27] after a cut, sockets that do not answer are closed at the next sweep', (t) => {
+  const { gate, clock } = gateway();
+  gate.start();
+  t.teardown(() => gate.drain());
+  const [gone, there] = [new FakeSocket(), new FakeSocket()];
+  gate.accept(gone, 'o', 'a');
+  const answering = gate.accept(there, 'o', 'a');
+  gate.checkSockets();
+  answering.countFrame();
+  clock.nowMs = SWEEP_MS;
+  gate.sweep();
+  t.same([gone.terminated, there.terminated], [true, false]);
+  t.end();
+});
+
+t.test('a node that is cut off sends all its clients to the front door', (t) => {
+  const { gate } = gateway();
+  const sockets = Array.from({ length: 300 }, () => new FakeSocket());
+  for (const socket of sockets) gate.accept(socket, 'o', 'a');
+  gate.sendToFrontDoor();
+  t.same(
+    sockets.map(({ sent }) => sent),
+    sockets.map(() => [{ type: 'drain', to: [] }]),
+  );
   t.end();
 });
 

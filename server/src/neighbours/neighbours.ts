@@ -9,6 +9,7 @@ import {
   type MachinesOptions,
   OtherMachines,
   type RemoteNode,
+  VISITOR_HEADER,
 } from './other-machines.ts';
 
 const CHALLENGE = /^\/\.well-known\/acme-challenge\/[\w-]{1,200}$/;
@@ -53,6 +54,7 @@ export async function openNeighbours(
   const serve = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     const { url = '/', headers } = request;
     const isChallenge = CHALLENGE.test(url);
+    nameVisitor(request);
     try {
       if (isChallenge) {
         if (headers[ASKED_HEADER] !== undefined) throw new Error('this machine was asked itself');
@@ -74,6 +76,7 @@ export async function openNeighbours(
   const upgrade = async (request: IncomingMessage, socket: Socket, head: Buffer): Promise<void> => {
     socket.on('error', () => socket.destroy());
     const { url = '/' } = request;
+    nameVisitor(request);
     try {
       const { origin, prefix, agent } = await readyNode();
       request.url = `${prefix}${url}`;
@@ -106,4 +109,9 @@ export async function openNeighbours(
       return closed;
     },
   };
+}
+
+/** Replaces what the visitor claims with what the front door has seen. */
+function nameVisitor({ headers }: IncomingMessage): void {
+  headers[VISITOR_HEADER] = String(headers['x-forwarded-for'] ?? '');
 }

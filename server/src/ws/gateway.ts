@@ -22,9 +22,7 @@ const SOCKETS_PER_ADDRESS_MAX = 500;
 export const ANONYMOUS_LIFE_MS = 180_000;
 /** A socket that stays silent between two heartbeats is closed. */
 export const HEARTBEAT_MS = 15_000;
-/** Clients that this machine leads to another one share an address there, and must fit into its rate limit. */
-const SENT_AWAY_MAX = 200;
-const SWEEP_MS = 5000;
+export const SWEEP_MS = 5000;
 const DAY_MS = 24 * 3600 * 1000;
 
 type Hello = Extract<ServerFrame, { type: 'hello' }>;
@@ -147,6 +145,7 @@ export class Gateway {
   drain(): void {
     this.#draining = true;
     clearInterval(this.#timer);
+    this.#timer = undefined;
     const to = this.#ports.otherNodes();
     for (const session of this.#sessions) {
       session.send({ type: 'drain', to });
@@ -162,8 +161,21 @@ export class Gateway {
 
   /** Asks clients to connect to any ready node. */
   sendToFrontDoor(): void {
-    for (const session of [...this.#sessions].slice(0, SENT_AWAY_MAX))
-      session.send({ type: 'drain', to: [] });
+    this.#sweeps.add(this.#forEach((session) => session.send({ type: 'drain', to: [] })));
+  }
+
+  /** This machine was cut off, and may have missed that clients left. Those that do not answer before the next sweep are closed. */
+  checkSockets(): void {
+    this.#sweeps.add(this.#forEach((session) => session.ping()));
+    this.#heartbeatAtMs = Number.NEGATIVE_INFINITY;
+    this.#timer?.refresh();
+  }
+
+  *#forEach(step: (session: Session) => void): Generator<undefined> {
+    for (const session of [...this.#sessions]) {
+      step(session);
+      yield;
+    }
   }
 
   /** Whether the time for authentication is over. A new device that is being paired has another time limit. */

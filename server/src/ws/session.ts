@@ -202,10 +202,13 @@ export class Session implements HubSocket {
   /** Closes the socket if the client has sent nothing since the last heartbeat. */
   heartbeat(): void {
     if (this.#ended) return;
-    if (!this.alive) {
-      this.#socket.terminate();
-      return;
-    }
+    if (this.alive) this.ping();
+    else this.#socket.terminate();
+  }
+
+  /** The client must send something before the next heartbeat. */
+  ping(): void {
+    if (this.#ended) return;
     this.alive = false;
     this.#socket.ping();
   }

@@ -22,12 +22,14 @@ export interface WebSocketRouteOptions {
   readonly gateway: Gateway;
   readonly limits: RateLimits;
   readonly origins: readonly string[];
+  /** The client's address. */
+  addressOf(request: FastifyRequest): string;
   refused(code: string): void;
 }
 
 export async function websocketRoute(
   app: FastifyInstance,
-  { gateway, limits, origins, refused }: WebSocketRouteOptions,
+  { gateway, limits, origins, addressOf, refused }: WebSocketRouteOptions,
 ): Promise<void> {
   await app.register(websocket, {
     options: {
@@ -47,8 +49,8 @@ export async function websocketRoute(
   const upgrades = new PacedQueue();
   // With a callback, no other upgrade comes between counting the sockets and adding this one.
   const mayOpen = (request: FastifyRequest, reply: FastifyReply, upgrade: () => void) => {
-    const address = addressKey(request.ip);
-    void refusal(request).then(async (code) => {
+    const address = addressKey(addressOf(request));
+    void refusal(request, address).then(async (code) => {
       if (code !== undefined) return turnAway(reply, code);
       await upgrades.wait(UPGRADE_MS);
       if (gateway.draining) return turnAway(reply, 'CLUSTER_DRAINING');
@@ -64,14 +66,15 @@ export async function websocketRoute(
     void reply.header('connection', 'close');
     void sendError(reply, code);
   };
-  const refusal = async ({ headers, ip }: FastifyRequest) => {
+  const refusal = async ({ headers }: FastifyRequest, address: string) => {
     if (gateway.draining) return 'CLUSTER_DRAINING';
     if (headers.origin === undefined || !origins.includes(headers.origin)) return 'AUTH_ORIGIN';
-    return (await limits.take('sockets', addressKey(ip))) === undefined ? undefined : 'LIMIT_RATE';
+    return (await limits.take('sockets', address)) === undefined ? undefined : 'LIMIT_RATE';
   };
   app.get('/ws', { websocket: true, preValidation: mayOpen }, (socket, request) => {
-    const { headers, ip, query } = request;
-    const session = gateway.accept(socket, headers.origin ?? '', addressKey(ip), levelOf(query));
+    const { headers, query } = request;
+    const address = addressKey(addressOf(request));
+    const session = gateway.accept(socket, headers.origin ?? '', address, levelOf(query));
     serve(socket, session, gateway, app.log);
   });
 }
