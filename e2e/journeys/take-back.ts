@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { accessibilityFaults } from '../kit/accessibility.ts';
@@ -226,13 +226,18 @@ async function inProfile<T>(
     const context = await openProfile(directory);
     try {
       const person = await Person.in(context, name);
-      test.addParticipant({
-        name,
-        complaints: person.complaints,
-        screenshot: (path) => person.screenshot(path),
-        close: async () => {},
+      // The browser is closed before a failure is reported.
+      await use(person, directory).catch(async (error: unknown) => {
+        const picture = await person.page.screenshot().catch(() => '');
+        const screenshot = (path: string) => writeFile(path, picture);
+        test.addParticipant({
+          name,
+          complaints: person.complaints,
+          screenshot,
+          close: async () => {},
+        });
+        throw error;
       });
-      await use(person, directory);
     } finally {
       await context.close();
     }
