@@ -4,7 +4,8 @@ import { toHex } from '@rockpool/protocol';
 import t from 'tap';
 import { rockpoolOf } from '../src/create-rockpool.ts';
 import { Engine } from '../src/engine/engine.ts';
-import { TestClient, type TestDevice, twoInAPool } from '../testing/index.ts';
+import type { ActionResult } from '../src/view.ts';
+import { fileOf, TestClient, type TestDevice, twoInAPool } from '../testing/index.ts';
 
 /** Opens a tab in which the keys that the device has now count as exposed. */
 function openExposed(place: TestDevice, exposed: string): TestClient {
@@ -52,4 +53,32 @@ t.test('exposed keys are replaced at once, and nobody accepts them afterwards', 
   t.equal(await placeA.platform().keys.load(keys), undefined, 'they are deleted');
   await again.stop();
   await b.stop();
+});
+
+t.test('names and files that are written while the keys change reach the others', async (t) => {
+  const { placeA, a, b } = await twoInAPool();
+  const keys = a.engine.account()?.keys ?? '';
+  await a.stop();
+  const again = openExposed(placeA, keys);
+  const { engine, rockpool } = again;
+  const reading = Promise.withResolvers<void>();
+  const slowFile = { ...fileOf('map.txt', new Uint8Array(9)) };
+  slowFile.read = () => reading.promise.then(() => new Uint8Array(9));
+  const replaceDevice = engine.replaceDevice.bind(engine);
+  const actions: Promise<ActionResult<unknown>>[] = [];
+  engine.replaceDevice = async (account) => {
+    actions.push(rockpool.offerFile(b.pool.id, slowFile));
+    await new Promise<void>((resolve) => engine.platform.clock.after(1, resolve));
+    const replaced = replaceDevice(account);
+    actions.push(rockpool.renameMe('Ada', 1));
+    await replaced.then(reading.resolve);
+  };
+  await again.until('the keys change', () => actions.length === 2);
+  for (const action of actions) await again.succeeds(action);
+  await again.world.time.pass(10_000);
+  t.equal(again.view.me?.name, 'Ada');
+  t.same(
+    b.files.map(({ name, author }) => [name, author.name]),
+    [['map.txt', 'Ada']],
+  );
 });

@@ -53,7 +53,6 @@ export class Engine implements DeviceExpiryHost {
   readonly #publisher: Publisher;
   readonly expiry = new DeviceExpiry(this);
   readonly names = new OwnNames(this);
-  /** Settled unless this device is changing its keys. Until then nothing may be written. */
   replacing: Promise<unknown> = Promise.resolve();
   readonly #opening = new Map<string, Promise<PoolRoom>>();
   #account: Account | undefined;

@@ -16,6 +16,8 @@ export interface PoolRoomHost {
   readonly chains: Chains;
   readonly mesh: Mesh;
   readonly swarm: Swarm;
+  /** Settled unless this device is changing its keys. */
+  readonly replacing: Promise<unknown>;
   /** Signs as this device. */
   sign(message: Bytes): Promise<Bytes>;
   /** Refreshes a pool's and a user's chain, each at most every few seconds. */

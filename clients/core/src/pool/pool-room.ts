@@ -1,7 +1,6 @@
 // One open pool on this device: its log and synchronization, its people, and its entries.
 
 import {
-  type ChannelFrame,
   equalRefs,
   friendlyName,
   friendlyPoolName,
@@ -38,12 +37,14 @@ import { openLogs } from './room-logs.ts';
 import { StoredHistory } from './stored-history.ts';
 import { UnreadCount } from './unread-count.ts';
 
+type Host = PoolRoomHost & { readonly rooms: ReadonlyMap<string, PoolRoom> };
+
 export class PoolRoom {
   readonly ref: Ref;
   readonly id: string;
   readonly unread: UnreadCount;
   readonly #ignored: IgnoredPeople;
-  readonly #host: PoolRoomHost;
+  readonly #host: Host;
   readonly #self: Account;
   readonly #log: PoolLogs;
   readonly #sync: PoolSync;
@@ -55,8 +56,9 @@ export class PoolRoom {
   #isLoading = true;
   readonly #history: StoredHistory;
   #view: PoolView | undefined;
+  #lastView: PoolView | undefined;
 
-  constructor(host: PoolRoomHost, ref: Ref, self: Account) {
+  constructor(host: Host, ref: Ref, self: Account) {
     this.#host = host;
     this.#self = self;
     this.ref = ref;
@@ -201,10 +203,7 @@ export class PoolRoom {
     return this.#entries.poolName;
   }
 
-  /**
-   * Whether a device is a recipient of this person's files: other people's devices, or, if nobody else is in
-   * the pool, the person's own.
-   */
+  /** This person's files are for the devices of others or, if nobody else is in the pool, for the person's own. */
   #isRecipient(device: string): boolean {
     const owner = this.#members.device(device)?.user;
     if (owner === undefined) return false;
@@ -253,7 +252,9 @@ export class PoolRoom {
     this.#sync.addPeer(peer);
     swarm.addPeer(peer);
     return {
-      onFrame: (frame) => this.#onFrame(peer, frame),
+      onFrame: (frame) => {
+        if (!this.#sync.onFrame(peer, frame)) swarm.onFrame(peer, frame);
+      },
       onBulk: (frame) => swarm.onBulk(peer, frame),
       onBulkOpen: () => swarm.onBulkReady(peer),
       onBulkDrained: () => swarm.onDrained(peer),
@@ -270,8 +271,9 @@ export class PoolRoom {
     kind: K,
     body: RecordBodies[K],
   ): Promise<string> {
-    const { logKey, header } = await this.#log.write(kind, body);
-    this.#sync.onWritten([logKey]);
+    const room = await this.#current();
+    const { logKey, header } = await room.#log.write(kind, body);
+    room.#sync.onWritten([logKey]);
     return entryId(logKey, header.seq);
   }
 
@@ -281,8 +283,15 @@ export class PoolRoom {
     body: SecondBodies[K],
     flags?: number,
   ): Promise<void> {
-    const { logKey } = await this.#log.writeSecond(kind, body, flags);
-    this.#sync.onWritten([logKey]);
+    const room = await this.#current();
+    const { logKey } = await room.#log.writeSecond(kind, body, flags);
+    room.#sync.onWritten([logKey]);
+  }
+
+  /** New keys replace all rooms. What an old one wrote after closing its logs would count nowhere. */
+  async #current(): Promise<PoolRoom> {
+    await this.#host.replacing;
+    return this.#host.rooms.get(this.id) ?? this;
   }
 
   /** The record of an entry; undefined if it comes from the pool's chain. */
@@ -299,9 +308,7 @@ export class PoolRoom {
     this.#sync.onWritten(written.map(({ logKey }) => logKey));
   }
 
-  /**
-   * Called when this device's clock was compared with the servers'. Rewrites records that have a wrong time.
-   */
+  /** Called when this device's clock was compared with the servers'. Rewrites records that have a wrong time. */
   async onServerTime(): Promise<void> {
     for (const member of this.#members.all().keys()) this.#memberViews.memberChanged(member);
     if (await this.#log.onClockSet()) this.#sync.onWritten(this.#log.ownKeys);
@@ -359,8 +366,6 @@ export class PoolRoom {
     return this.#view;
   }
 
-  #lastView: PoolView | undefined;
-
   #buildView(): PoolView {
     const members = this.#memberViews.list();
     if (members !== this.#lastView?.members) this.#entries.devicesChanged();
@@ -385,10 +390,6 @@ export class PoolRoom {
     };
     this.#lastView = sameView(this.#lastView, view) ? this.#lastView : view;
     return this.#lastView ?? view;
-  }
-
-  #onFrame(peer: Peer, frame: ChannelFrame): void {
-    if (!this.#sync.onFrame(peer, frame)) this.#host.swarm.onFrame(peer, frame);
   }
 
   #invalidate(): void {
