@@ -9,7 +9,7 @@ import {
 } from '@rockpool/protocol';
 import type { NodeFacts } from '../control/control-messages.ts';
 import { machineCount, machineOf, nextSteps, type Step } from '../findings/next-step.ts';
-import { nodeFindings } from '../findings/node-findings.ts';
+import { nodeFindings, relayFindings } from '../findings/node-findings.ts';
 import { canReport, type NodeReport, type Reports } from './node-reports.ts';
 
 type NodeLine = Overview['nodes'][number];
@@ -96,6 +96,9 @@ export function overviewOf(
     ...nextSteps(facts.status),
     ...nodes.flatMap(slowness),
     ...reported,
+    ...relayFindings(facts, nodes).map(
+      ({ words, remedy = '' }): Step => ({ tone: 'bad', words: fit(words), remedy }),
+    ),
     ...(lacksBackups ? [NO_BACKUPS] : []),
   ].sort((a, b) => Number(b.tone === 'bad') - Number(a.tone === 'bad'));
   return {

@@ -6,6 +6,8 @@ import { join } from 'node:path';
 import { replaceFile } from '../replace-file.ts';
 import { isPublicKey, NO_BACKUP_KEY } from './backup-key.ts';
 
+const KEY_FILE = 'backup-key';
+
 interface ReportedKeys {
   readonly backupKey?: string;
   readonly learnedBackupKey?: string;
@@ -18,16 +20,20 @@ export interface BackupKeyOptions {
   readonly askPeers: () => Promise<readonly { readonly figures?: ReportedKeys }[]>;
 }
 
+/** The node of this directory uses the key unless its settings or another node have one. */
+export function keepBackupKey(dataDir: string, publicKey: string): void {
+  replaceFile(join(dataDir, KEY_FILE), publicKey);
+}
+
 export class ClusterBackupKey {
   readonly #options: BackupKeyOptions;
-  readonly #path: string;
   #learned: string | undefined;
   #learning: Promise<boolean> | undefined;
 
   constructor(options: BackupKeyOptions) {
     this.#options = options;
-    this.#path = join(options.dataDir, 'backup-key');
-    this.#learned = existsSync(this.#path) ? readFileSync(this.#path, 'utf8') : undefined;
+    const path = join(options.dataDir, KEY_FILE);
+    this.#learned = existsSync(path) ? readFileSync(path, 'utf8') : undefined;
   }
 
   /** Undefined: backups are not encrypted. */
@@ -59,7 +65,7 @@ export class ClusterBackupKey {
     if (key === undefined) return peers.every(({ figures }) => figures !== undefined);
     if (key === this.#learned) return true;
     this.#learned = key;
-    replaceFile(this.#path, key);
+    keepBackupKey(this.#options.dataDir, key);
     return true;
   }
 }

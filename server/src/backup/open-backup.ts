@@ -19,31 +19,40 @@ export interface KeyOption {
   readonly input: AsyncIterable<Uint8Array>;
 }
 
-/** Returns a function that reads the backup from its beginning. Rejects with OperatorFailure if the key is missing or wrong. */
-export async function openBackup(
-  path: string,
-  key: KeyOption,
-): Promise<() => AsyncIterable<Uint8Array>> {
-  const read = () => createReadStream(path);
-  if (!(await isEncrypted(path))) return read;
-  const { Decrypter } = await import('age-encryption');
-  const decrypter = new Decrypter();
-  for (const secretKey of await readSecretKeys(path, key)) decrypter.addIdentity(secretKey);
-  const decrypt = () => decrypter.decrypt(Readable.toWeb(read()) as ReadableStream<Uint8Array>);
-  try {
-    await (await decrypt()).cancel();
-  } catch (error) {
-    if (codeOf(error) !== undefined) throw error;
-    throw new OperatorFailure('CLI_BACKUP_KEY', `${path} is encrypted for another key.`);
-  }
-  return async function* () {
+export interface OpenedBackup {
+  /** Reads the backup from its beginning. */
+  read(): AsyncIterable<Uint8Array>;
+  /** The key for which it is encrypted, if it is. */
+  readonly publicKey?: string;
+}
+
+/** Rejects with OperatorFailure if the key is missing or wrong. */
+export async function openBackup(path: string, key: KeyOption): Promise<OpenedBackup> {
+  if (!(await isEncrypted(path))) return { read: () => createReadStream(path) };
+  const { Decrypter, identityToRecipient } = await import('age-encryption');
+  for (const secretKey of await readSecretKeys(path, key)) {
+    const decrypter = new Decrypter();
+    decrypter.addIdentity(secretKey);
+    const decrypt = () =>
+      decrypter.decrypt(Readable.toWeb(createReadStream(path)) as ReadableStream<Uint8Array>);
     try {
-      yield* await decrypt();
+      await (await decrypt()).cancel();
     } catch (error) {
       if (codeOf(error) !== undefined) throw error;
-      throw new NodeError('BACKUP_DAMAGED', 'It cannot be decrypted to its end.');
+      continue;
     }
-  };
+    return { read: () => decrypted(decrypt), publicKey: await identityToRecipient(secretKey) };
+  }
+  throw new OperatorFailure('CLI_BACKUP_KEY', `${path} is encrypted for another key.`);
+}
+
+async function* decrypted(decrypt: () => Promise<AsyncIterable<Uint8Array>>) {
+  try {
+    yield* await decrypt();
+  } catch (error) {
+    if (codeOf(error) !== undefined) throw error;
+    throw new NodeError('BACKUP_DAMAGED', 'It cannot be decrypted to its end.');
+  }
 }
 
 async function isEncrypted(path: string): Promise<boolean> {

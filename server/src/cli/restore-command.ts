@@ -4,6 +4,7 @@ import { resolve } from 'node:path';
 import { type CommandContext, readArguments, type Subcommand, UsageError } from '@rockpool/cli';
 import { restoreCluster } from '@rockpool/cluster';
 import { LEVEL } from '@rockpool/protocol';
+import { keepBackupKey } from '../backup/cluster-backup-key.ts';
 import { openBackup } from '../backup/open-backup.ts';
 import { nodeDirectory } from '../node-directory.ts';
 import { BackupProgress } from './backup-progress.ts';
@@ -45,14 +46,19 @@ export const restoreCommand: Subcommand = {
     const progress = new BackupProgress(terminal);
     const file = resolve(name);
     try {
+      const { read, publicKey } = await openBackup(file, {
+        file: values.key,
+        input: terminal.input,
+      });
       const { clusterId } = await restoreCluster({
-        file: await openBackup(file, { file: values.key, input: terminal.input }),
+        file: read,
         dataDirs,
         nodes,
         ruleVersion: LEVEL,
         ...graceOpening(graceMs),
         onProgress: (what, bytes) => progress.show(what, bytes),
       });
+      if (publicKey !== undefined) for (const each of dataDirs) keepBackupKey(each, publicKey);
       progress.clear();
       terminal.out(`Made cluster ${clusterId} of ${countOf(nodes)} in ${data} from ${file}.`);
       if (graceMs > 0) terminal.error(graceMessage(graceMs));

@@ -24,7 +24,7 @@ export const verifyCommand: Subcommand = {
     const progress = new BackupProgress(terminal);
     try {
       const { size } = await stat(path);
-      const read = await openBackup(path, { file: values.key, input: terminal.input });
+      const { read } = await openBackup(path, { file: values.key, input: terminal.input });
       const { head, rows, bytes } = await verifyBackup(read(), (part) => {
         progress.show('verifying', part.bytes, size);
       });

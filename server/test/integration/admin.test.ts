@@ -191,6 +191,10 @@ async function otherNodes(t: Test, cluster: TestCluster): Promise<void> {
     'the answer to another question does not count',
   );
 
+  const otherRelay = { ...own, findings: [], figures: { ...own.figures, relayDigest: 'other' } };
+  const differing = overviewOf(facts, new Map([[third, otherRelay]]), 0).findings;
+  t.match(differing.map(({ words }) => words).join(), /secret differs .* and node 3,/);
+
   const machinesOf = (of: typeof facts) =>
     overviewOf(of, new Map(), 0).nodes.map(({ machine }) => machine);
   const apart = peers.map((peer) => ({

@@ -2,6 +2,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import t from 'tap';
 import { encryptFor, makeKey } from '../../src/backup/backup-key.ts';
+import { ClusterBackupKey } from '../../src/backup/cluster-backup-key.ts';
 import { readConfig } from '../../src/config.ts';
 import { run, runTyping } from '../kit/run-command.ts';
 import { TestCluster } from '../kit/test-cluster.ts';
@@ -30,6 +31,14 @@ t.test('only the secret key reads a backup', async (t) => {
   t.match(await run('verify', backup!, '--key', backup!), { code: 1, errors: /no secret key/ });
   const target = join(cluster.dir, 'restored');
   t.match(await run('restore', backup!, '--data', target, '--key', key!), { code: 0 });
+});
+
+t.test('a restored node encrypts its backups for the key that opened the backup', async (t) => {
+  const dataDir = join(cluster.dir, 'restored-with-two-keys');
+  const typed = `${wrong}\n${made.out}`;
+  t.match(await runTyping(typed, 'restore', backup!, '--data', dataDir, '--key', '-'), { code: 0 });
+  const alone = { dataDir, setting: () => undefined, askPeers: async () => [] };
+  t.equal(new ClusterBackupKey(alone).current, publicKey);
 });
 
 t.test('a damaged or shortened one is found', async (t) => {
