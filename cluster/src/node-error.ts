@@ -83,7 +83,7 @@ export const NODE_ERRORS = {
   MEMBER_LAST: entry('The last node of a cluster cannot be removed.', 'Add another node first.'),
   MEMBER_NEEDED: entry(
     'Without this node, too few nodes would be connected for a majority. Nothing was changed.',
-    'Start the nodes that are not connected, remove one of them instead, or add another node first.',
+    'First add another node, which can take over the vote, or start the nodes that are not connected.',
   ),
   MEMBER_ITSELF: entry(
     'A node cannot remove itself.',

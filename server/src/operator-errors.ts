@@ -35,6 +35,7 @@ export const OPERATOR_ERRORS = {
     'If most nodes are lost, recover the cluster (docs/backup.md).',
   ),
   CLI_INIT_NOT_FIRST: entry('Other machines may have a cluster under this host name.'),
+  CLI_JOIN_OTHER_CLUSTER: entry('The token is not of the cluster under this host name.'),
   CLI_JOIN_OTHER_NODE: entry('The data directory holds a node that did not join with this token.'),
   CLI_HOST_CHANGED: entry('No passkey would work under the new host name.'),
   CLI_MAJORITY_NEEDED: entry('Without this node the cluster would refuse changes.'),

@@ -118,6 +118,19 @@ t.test(
   },
 );
 
+t.test('an override file that COMPOSE_FILE leaves out is reported', async (t) => {
+  const files = 'COMPOSE_FILE=docker-compose.yml:machines.yml';
+  const whole = `${files}:docker-compose.override.yml`;
+  const dir = t.testdir({ 'docker-compose.override.yml': '', unset: `# ${files}`, files, whole });
+  const config = (name: string) =>
+    run(['config', '--dotenv', join(dir, name)], { ROCKPOOL_HOST: 'a.example' });
+  t.match(await config('files'), {
+    code: 1,
+    errors: /add :docker-compose.override.yml to COMPOSE/,
+  });
+  for (const name of ['unset', 'whole']) t.match(await config(name), { code: 0 });
+});
+
 t.test('names in .env that the compose file drops are refused', async (t) => {
   const arrived = { ROCKPOOL_HOST: 'a.example', ROCKPOOL_LOG_LEVEL: '' };
   const config = async (text: string) => {

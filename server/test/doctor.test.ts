@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { startStunServer } from '@rockpool/stun';
 import { generate } from 'selfsigned';
 import t, { type Test } from 'tap';
-import { secondClusterProblem } from '../src/cli/before-start.ts';
+import { checkJoin, secondClusterProblem } from '../src/cli/before-start.ts';
 import { publicFindings, type Surroundings } from '../src/cli/doctor-public.ts';
 import type { NodeFacts } from '../src/control/control-messages.ts';
 import { findingsText } from '../src/findings/finding.ts';
@@ -119,6 +119,26 @@ t.test('a first cluster is made only under a name that leads to no other machine
   t.match(await problemAt(), /cannot be looked up/);
 });
 
+t.test(
+  'a machine joins only the cluster under its name, and only with all its names',
+  async (t) => {
+    const former = 'https://old.example';
+    const { origin } = await frontDoor(t, 45, 0, () => ({ cluster: ONE, origins: [former] }));
+    const checkWith = (ROCKPOOL_FORMER_HOSTS: string, address = '127.0.0.4') =>
+      checkJoin({ ROCKPOOL_PUBLIC_ORIGIN: origin, ROCKPOOL_FORMER_HOSTS }, async () => [address]);
+    t.match(
+      (await checkWith('')).problem,
+      /also serves https:..old.example.*ROCKPOOL_FORMER_HOSTS/,
+    );
+    const { origin: same } = await frontDoor(t, 45, 0, () => ({ cluster: ONE }));
+    const check = await checkJoin({ ROCKPOOL_PUBLIC_ORIGIN: same }, async () => MACHINES);
+    t.same([check.problem, check.clusterProblem(ONE)], [undefined, undefined]);
+    t.match(check.clusterProblem(OTHER), /leads to another one/);
+    const unanswered = await checkWith('', '127.0.0.3');
+    t.same([unanswered.problem, unanswered.clusterProblem(OTHER)], [undefined, undefined]);
+  },
+);
+
 t.test('without an address or a way out it says what to do', async (t) => {
   const service = { origin: `https://${HOST}`, stunUrls: [] };
   t.match(await publicFindings(service, surroundings('', [])), [
@@ -148,7 +168,7 @@ t.test('a running node is checked, and its report names no account', async (t) =
     const facts = await askFacts(dataDir);
     const { status } = facts;
     const peers = [{ node: { name: '2' }, connected: false }] as never;
-    const syncs = { ...status.cluster.syncs, p99Ms: 900 };
+    const syncs = { ...status.cluster.syncs, batches: 500, p99Ms: 900 };
     const sick: NodeFacts = {
       ...facts,
       status: {
@@ -161,6 +181,9 @@ t.test('a running node is checked, and its report names no account', async (t) =
       connectionsMax: 512,
     };
     const found = nodeFindings(sick, Date.now());
+    const young = { ...sick.status.cluster, syncs: { ...syncs, batches: 40 } };
+    const early = nodeFindings({ ...sick, status: { ...sick.status, cluster: young } }, Date.now());
+    t.equal(early.find(({ check }) => check === 'disk')?.tone, 'unknown', 'one slow write of few');
     const checks = ['node', 'clock', 'passkeys', 'files', 'disk', 'space', 'backup'];
     t.match(
       found,

@@ -35,6 +35,37 @@ export async function secondClusterProblem(
   return clusterId && refusal(`cluster ${clusterId} answers at ${hostname}`);
 }
 
+export interface JoinCheck {
+  /** A message if the machines under the public name serve names that these settings lack. */
+  readonly problem: string | undefined;
+  /** A message if they have another cluster than this one. */
+  clusterProblem(clusterId: string): string | undefined;
+}
+
+/** Asks the machines under the public name, beside which a joining one will serve. If none answers, nothing is known to be wrong. */
+export async function checkJoin(
+  env: Environment,
+  addressesOf = addressesByDns,
+): Promise<JoinCheck> {
+  const loaded = loadConfig(env);
+  if (!loaded.ok) return { problem: undefined, clusterProblem: () => undefined };
+  const { publicOrigin, origins } = loaded.config;
+  const { hostname } = new URL(publicOrigin);
+  const places = placesOf(publicOrigin, await addressesOf(hostname).catch(() => []));
+  const answers = (await Promise.all(places.map((at) => askFrontDoor(at)))).flatMap((answer) =>
+    answer?.clusterId === undefined ? [] : [answer],
+  );
+  const lacking = answers.flatMap((answer) => answer.origins).find((it) => !origins.includes(it));
+  const lacks = `The cluster at ${hostname} also serves ${lacking}. Copy ROCKPOOL_HOST and ROCKPOOL_FORMER_HOSTS from another machine.`;
+  return {
+    problem: lacking && operatorMessage('CLI_HOST_CHANGED', lacks),
+    clusterProblem(joined) {
+      if (answers.length === 0 || answers.some(({ clusterId }) => clusterId === joined)) return;
+      return `The token is of cluster ${joined}, but ${hostname} leads to another one. Get a token there.`;
+    },
+  };
+}
+
 /** A message if the passkeys that work at a running node in `data` would not work with these settings. */
 export async function passkeysProblem(env: Environment, data: string): Promise<string | undefined> {
   const loaded = loadConfig(env);

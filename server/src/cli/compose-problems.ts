@@ -2,12 +2,15 @@
 // names of .env that it uses, so a misspelt name would silently become a default. And it passes some values to the front door
 // (Caddy) and the relay too, which accept fewer forms of them than a node.
 
+import { existsSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { type Environment, readShortFile, UsageError } from '@rockpool/cli';
 import { isVariable } from '../config-variables.ts';
 import { readHostName } from '../host-name.ts';
 import { isPort, Problem, parseYesNo, splitList } from '../setting-values.ts';
 
 const FILE_BYTES_MAX = 1_000_000;
+const OVERRIDE_FILES = ['docker-compose.override.yml', 'docker-compose.override.yaml'];
 /** Names at the start of a line that are meant for Rockpool, also in lower case or misspelt in the usual ways. */
 const NAMES = /^\s*(?:export\s+)?(RO?C?K_?POO?L\w*|FRO?NT_?DOO?R\w*)/gim;
 
@@ -18,12 +21,26 @@ export function composeProblems(dotenv: string, env: Environment): readonly stri
     const words = value === '' ? undefined : problemOf(value);
     return words === undefined ? [] : [`${name} is ${words}`];
   });
-  return [...ineffectiveNames(dotenv, env), ...values];
+  const content = readIfExists(dotenv);
+  return [
+    ...ineffectiveNames(content, env),
+    ...ignoredOverride(content, dirname(dotenv)),
+    ...values,
+  ];
+}
+
+/** Compose reads that file by itself only as long as COMPOSE_FILE is not set. */
+function ignoredOverride(content: string, folder: string): readonly string[] {
+  const files = /^\s*(?:export\s+)?COMPOSE_FILE\s*=(.*)/m.exec(content)?.[1];
+  if (files === undefined) return [];
+  return OVERRIDE_FILES.filter(
+    (name) => existsSync(join(folder, name)) && !files.includes(name),
+  ).map((name) => `${name} has no effect: add :${name} to COMPOSE_FILE in .env`);
 }
 
 /** One problem for each name in the file that did not arrive in the environment. */
-function ineffectiveNames(path: string, env: Environment): readonly string[] {
-  const names = new Set(Array.from(readIfExists(path).matchAll(NAMES), ([, name = '']) => name));
+function ineffectiveNames(content: string, env: Environment): readonly string[] {
+  const names = new Set(Array.from(content.matchAll(NAMES), ([, name = '']) => name));
   return [...names]
     .filter((name) => env[name] === undefined)
     .map((name) => {

@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs';
 import { type CommandContext, readOptions, type Subcommand, UsageError } from '@rockpool/cli';
 import { askFacts, askPeers, ControlError } from '../control/control-client.ts';
 import { type Finding, findingsText } from '../findings/finding.ts';
+import { undecided } from '../findings/next-step.ts';
 import { nodeFindings, relayFindings } from '../findings/node-findings.ts';
 import { readHostName } from '../host-name.ts';
 import { runningNodeDirectory } from './data-directory.ts';
@@ -55,9 +56,11 @@ async function checkNode(dataDir: string): Promise<readonly Finding[]> {
     publicOrigin: origin,
     status: { stunUrls = [] },
   } = facts;
+  const grace = undecided(facts.status);
   const isIsolated = CONTAINER_FILES.some((path) => existsSync(path));
   return [
     ...nodeFindings(facts, Date.now()),
+    ...(grace === undefined ? [] : [{ ...grace, check: 'node', tone: 'bad' } as const]),
     ...relayFindings(facts, peers),
     ...(await publicFindings({ origin, stunUrls }, { isIsolated })),
     ...fromOutside(new URL(origin)),

@@ -5,8 +5,8 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type CommandContext, readArguments, type Subcommand, UsageError } from '@rockpool/cli';
 import { admitByToken, isInitialised, joinCluster, NodeError } from '@rockpool/cluster';
-import { operatorMessage } from '../operator-errors.ts';
-import { passkeysProblem } from './before-start.ts';
+import { OperatorFailure, operatorMessage } from '../operator-errors.ts';
+import { checkJoin, type JoinCheck, passkeysProblem } from './before-start.ts';
 import { dataDirectory } from './data-directory.ts';
 import { writeRelay } from './write-relay.ts';
 
@@ -64,7 +64,13 @@ export const joinCommand: Subcommand = {
     }
     try {
       const names = name === undefined ? freeNumbers() : [name];
-      const node = await joinAs(names, { dataDir, peerAddress, admit: admitByToken(token) });
+      const admit = admitByToken(token);
+      const check = await checkJoin(values.once === true ? env : {});
+      if (check.problem !== undefined) {
+        terminal.error(check.problem);
+        return 1;
+      }
+      const node = await joinAs(names, { dataDir, peerAddress, admit: checked(admit, check) });
       await writeFile(join(dataDir, TOKEN_FILE), digestOf(token), { flush: true });
       terminal.out(
         `Node ${node.name} (${node.id}) has joined the cluster. Its data is in ${dataDir}.`,
@@ -72,12 +78,25 @@ export const joinCommand: Subcommand = {
       terminal.error(`Start the node: ROCKPOOL_DATA=${dataDir} rockpool node`);
       return 0;
     } catch (error) {
-      if (!(error instanceof NodeError)) throw error;
+      if (!(error instanceof NodeError || error instanceof OperatorFailure)) throw error;
       terminal.error(error.message);
       return 1;
     }
   },
 };
+
+type Admit = ReturnType<typeof admitByToken>;
+
+/** A token does not name its cluster, so a wrong one shows only after that cluster has admitted the node. */
+function checked(admit: Admit, check: JoinCheck): Admit {
+  return async (node) => {
+    const view = await admit(node);
+    const problem = check.clusterProblem(view.clusterId);
+    if (problem === undefined) return view;
+    const undo = `No node was made here. In the token's cluster, run: rockpool remove ${node.name}`;
+    throw new OperatorFailure('CLI_JOIN_OTHER_CLUSTER', `${problem} ${undo}`);
+  };
+}
 
 /** A token does not name its cluster, so only the one by which the node joined shows that it is where the operator wants it. */
 async function otherNodeProblem(dataDir: string, token: string): Promise<string | undefined> {

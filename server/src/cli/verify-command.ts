@@ -4,6 +4,7 @@ import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { type CommandContext, readArguments, type Subcommand, UsageError } from '@rockpool/cli';
 import { NodeError, verifyBackup } from '@rockpool/cluster';
+import { codeOf } from '../backup/backup-file.ts';
 import { openBackup } from '../backup/open-backup.ts';
 import { OperatorFailure, operatorMessage } from '../operator-errors.ts';
 import { BackupProgress, sizeOf } from './backup-progress.ts';
@@ -49,5 +50,7 @@ export const verifyCommand: Subcommand = {
 export function readFailure(error: unknown, path: string): string {
   if (error instanceof NodeError || error instanceof OperatorFailure) return error.message;
   if (!(error instanceof Error)) throw error;
-  return operatorMessage('CLI_BACKUP_UNREADABLE', `${path}: ${error.message}.`);
+  const remedy =
+    codeOf(error) === 'EACCES' ? ` Give it to user ${process.getuid?.()} with chown.` : '';
+  return operatorMessage('CLI_BACKUP_UNREADABLE', `${path}: ${error.message}.${remedy}`);
 }

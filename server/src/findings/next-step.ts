@@ -37,7 +37,13 @@ export function machineOf({ peerAddress }: NodeInfo): string {
   return SAME_MACHINE.test(host) ? 'localhost' : host;
 }
 
-function absence({ ready, cluster: { peers, groups, self } }: NodeStatus): Step | undefined {
+/** Where the steps after a loss are. */
+function pageOf(cluster: ClusterStatus, onOneMachine: string): string {
+  return machineCount(cluster) > 1 ? 'docs/machines.md, "Lost data"' : onOneMachine;
+}
+
+function absence({ ready, cluster }: NodeStatus): Step | undefined {
+  const { peers, groups, self } = cluster;
   const away = peers
     .filter((peer) => !peer.connected && !peer.isBehind)
     .map(({ node }) => node.name);
@@ -49,21 +55,25 @@ function absence({ ready, cluster: { peers, groups, self } }: NodeStatus): Step 
   const words = `${nodesOf(away)} ${is} away`;
   const start = `Start ${it} or repair the network; if data is lost,`;
   return groups.every(({ leader }) => leader !== undefined)
-    ? { tone: 'bad', words, remedy: `${start} replace ${it} (docs/operations.md).` }
+    ? {
+        tone: 'bad',
+        words,
+        remedy: `${start} replace ${it} (${pageOf(cluster, 'docs/operations.md')}).`,
+      }
     : {
         tone: 'bad',
         words: `${words}, and changes are refused`,
-        remedy: `${start} see docs/backup.md.`,
+        remedy: `${start} see ${pageOf(cluster, 'docs/backup.md')}.`,
       };
 }
 
-function lostData({ peers }: ClusterStatus): Step | undefined {
-  const name = peers.find(({ isBehind }) => isBehind)?.node.name;
+function lostData(cluster: ClusterStatus): Step | undefined {
+  const name = cluster.peers.find(({ isBehind }) => isBehind)?.node.name;
   if (name === undefined) return undefined;
   return {
     tone: 'bad',
     words: `node ${name} has lost data`,
-    remedy: 'Replace it (docs/operations.md).',
+    remedy: `Replace it (${pageOf(cluster, 'docs/operations.md')}).`,
   };
 }
 
@@ -76,11 +86,11 @@ function fullDisk({ full }: ClusterStatus): Step | undefined {
   };
 }
 
-function undecided({ grace }: NodeStatus): Step | undefined {
+export function undecided({ grace }: NodeStatus): Step | undefined {
   if (grace?.endsAtMs !== undefined) {
     const remedy =
       'Wait until devices have brought back what was lost, or run rockpool grace --end.';
-    return { tone: 'bad', words: 'changes are refused after a restore', remedy };
+    return { tone: 'bad', words: 'changes are refused after a restore or recovery', remedy };
   }
   if (grace === undefined || grace.undecided === 0) return undefined;
   const words = `${chainsOf(grace.undecided)} cannot be changed`;

@@ -10,6 +10,8 @@ const BACKUP_AGE_MAX_MS = 2 * DAY_MS;
 const CONNECTIONS_MIN = 1_000;
 /** A healthy hard disk confirms a write within about 50 ms. */
 const SYNC_MAX_MS = 200;
+/** With fewer writes, a single slow one is the 99th percentile. */
+const SYNCS_JUDGED_MIN = 200;
 /** The disk is filling up when less than this many times the minimum is free. */
 const FREE_FACTOR = 4;
 const MEGABYTE = 1_000_000;
@@ -84,9 +86,13 @@ function openFiles({ connectionsMax }: NodeFacts): Finding {
 }
 
 function diskSpeed({ status: { cluster } }: NodeFacts): Finding {
-  const { p99Ms } = cluster.syncs;
+  const { p99Ms, batches } = cluster.syncs;
   const words = `the disk confirms 99 % of the writes within ${p99Ms.toFixed(1)} ms`;
   if (p99Ms <= SYNC_MAX_MS) return { check: 'disk', tone: 'good', words };
+  if (batches < SYNCS_JUDGED_MIN) {
+    const remedy = `Ask again later: it has had only ${batches} writes.`;
+    return { check: 'disk', tone: 'unknown', words, remedy };
+  }
   const remedy = 'Every change waits for it: use an SSD, or take other work off this disk.';
   return { check: 'disk', tone: 'bad', words, remedy };
 }
