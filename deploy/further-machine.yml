@@ -3,7 +3,7 @@
 #
 #   COMPOSE_FILE=docker-compose.yml:machines.yml:further-machine.yml
 #   MACHINE_TOKEN=…    # from `rockpool token` on another machine; needed for the first start only
-#   RELAY_SECRET=…     # with ROCKPOOL_RELAY=yes: from `docker compose exec node-1 cat /relay/secret` on the first machine
+#   RELAY_SECRET=…     # with ROCKPOOL_RELAY=yes: from `docker compose exec node-1 cat /relay/secret` on another machine
 
 services:
   init:
