@@ -76,11 +76,16 @@ t.test('a device that was away learns of a new one although its reads were refus
     return frame.type === 'fetch' && frame.chain === 'user';
   });
   const [own, other] = [placeA.open(), placeB.open()];
+  // A notice disappears after some seconds, and the time of the next try is random.
+  const announced = new Set<number>();
+  own.rockpool.subscribe(() => {
+    for (const { id, text } of own.view.notices) if (/added/.test(text)) announced.add(id);
+  });
   await world.time.pass(REFUSED_MS);
   refusals.end();
   await world.time.pass(RETRY_MAX_MS + 1_000);
   t.same([own, other].map(othersOnline), [2, 2]);
-  t.equal(own.view.notices.filter(({ text }) => /added/.test(text)).length, 1);
+  t.equal(announced.size, 1);
 });
 
 t.test('the pauses between the tries grow', async (t) => {
