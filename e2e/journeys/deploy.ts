@@ -77,7 +77,7 @@ async function runSteps(test: ClusterTest<Deployment>): Promise<void> {
     const started = async () => (await cluster.container('front-door')).State.StartedAt;
     const before = await started();
     await cluster.change({ RELAY_SECRET: 'another-secret' });
-    assert.match(await cluster.exec('relay', 'cat', 'turnserver.conf'), /=another-secret$/m);
+    assert.match(await cluster.exec('relay', 'cat', 'started.conf'), /=another-secret$/m);
     assert.equal(await started(), before, 'the front door had no reason to restart');
     await usesRelay(cluster, ada);
   });
