@@ -50,7 +50,7 @@ export interface Config {
   readonly backup: {
     /** Folder for a backup every day; undefined if this node makes none. */
     readonly directory: string | undefined;
-    /** Undefined: that of other nodes, if they have one. May be NO_BACKUP_KEY. */
+    /** If undefined, the node uses the key of other nodes. NO_BACKUP_KEY turns encryption off. */
     readonly publicKey: string | undefined;
   };
   readonly http: ListenAddress;

@@ -49,7 +49,7 @@ export class LiveSettings {
     return this.#config;
   }
 
-  /** Of the secret in force, if this node has a relay of its own. */
+  /** A digest of the secret in use, if this node has a relay of its own. */
   get relayDigest(): string | undefined {
     return this.#relayDigest;
   }

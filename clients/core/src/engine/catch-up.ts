@@ -15,7 +15,7 @@ export function catchUp(
     await core.expiry.check();
     await retries.run('ends', () => endShutOutLogs(core));
     await core.names.shareDevice();
-    // The next socket begins anew.
+    // Without a connection no retry is needed: the next authentication runs all this again.
     return refused === 'offline' ? undefined : refused;
   });
 }
