@@ -89,7 +89,8 @@ export const FRAME_BYTES_MAX = 128 * 1024;
 export const SIGNAL_BODY_BYTES_MAX = 32 * 1024;
 export const CHAIN_PAGE_LINKS_MAX = 256;
 export const CHAIN_PAGE_BYTES_MAX = 96 * 1024;
-export const WATCHED_POOLS_MAX = 64;
+/** All pools of a user, and the user's own pool. */
+export const WATCHED_POOLS_MAX = USER_POOLS_MAX + 1;
 /** Online devices in one `presence` frame, which nodes send to sockets of level 1. */
 export const PRESENCE_DEVICES_MAX = 2000;
 /** Devices in one `online` or `onlineChanged` frame, which nodes send to sockets of level 2. They always fit into FRAME_BYTES_MAX. */
@@ -116,12 +117,30 @@ export const FULL_NAME_BYTES_MAX = 1024;
 export const REACTION_BYTES_MAX = 64;
 export const SETTING_KEY_BYTES_MAX = 32;
 export const SETTING_VALUE_BYTES_MAX = 4096;
+/** A person's picture, as JPEG. */
+export const PICTURE_BYTES_MAX = 16 * 1024;
 export const MOVED_RECORDS_MAX = 1024;
 export const CLOSED_LOGS_MAX = 128;
 /** A record that is further ahead of the local clock is shown when it arrives. */
 export const RECORD_FUTURE_MAX_MS = 10 * 60 * 1000;
 /** The counter of a record's hybrid logical clock. */
 export const LOGICAL_COUNTER_MAX = 65_535;
+/** Recipients for which devices pass on how much of a log they have. In larger pools nobody is told. */
+export const DELIVERY_RECIPIENTS_MAX = 100;
+/** Logs in one `delivered` frame. */
+export const DELIVERY_LOGS_PER_FRAME_MAX = 32;
+
+/** Sections of the values that a person's devices share: a few, and one for each pool that the person was ever in. */
+export const SHARED_SECTIONS_MAX = 512;
+export const SHARED_SECTION_NAME_BYTES_MAX = 32;
+/** Of more values in one section, those with the highest versions are kept. */
+export const SHARED_SECTION_VALUES_MAX = 1000;
+/** The same for the bytes of its keys and values. */
+export const SHARED_SECTION_BYTES_MAX = 256 * 1024;
+export const SHARED_KEY_BYTES_MAX = 160;
+export const SHARED_VALUE_BYTES_MAX = 48 * 1024;
+/** A version that is further ahead of the clock is refused, so that a higher one is always possible. */
+export const SHARED_VERSION_AHEAD_MAX_MS = 100 * 365 * 24 * 3600 * 1000;
 
 /** Files are hashed and transferred in blocks of this size. The last block may be shorter. */
 export const BLOCK_BYTES = 256 * 1024;

@@ -228,6 +228,7 @@ export const serverFrame = fc.oneof(
 );
 
 const block = fc.nat(1000);
+const sectionName = fc.stringMatching(/^[0-9a-z.]{1,32}$/);
 const records = fc.array(
   fc.record({ record: upTo(400), salt: id, body: upTo(400) }, { requiredKeys: ['record'] }),
   { minLength: 1, maxLength: 8 },
@@ -238,6 +239,18 @@ export const channelFrame = fc.oneof(
   frame('records', { records }),
   frame('page', { device: id, incarnation: bytesOf(16) }, { before: uints }),
   frame('early', { records }),
+  frame('delivered', {
+    logs: fc.array(fc.tuple(id, bytesOf(16), fc.array(fc.tuple(uints, uints), { maxLength: 9 })), {
+      minLength: 1,
+      maxLength: 9,
+    }),
+  }),
+  frame('digests', { sections: fc.array(fc.tuple(sectionName, bytesOf(16)), { maxLength: 20 }) }),
+  frame('values', {
+    section: sectionName,
+    values: fc.array(fc.tuple(sectionName, uints, upTo(200)), { minLength: 1, maxLength: 20 }),
+  }),
+  frame('valuesSent', {}),
   frame('have', { root: id, blocks: uints, from: block, bits: upTo(1000) }),
   frame('bodies', { ids: fc.array(id, { minLength: 1, maxLength: 20 }) }),
   frame('seek', { roots: fc.array(id, { minLength: 1, maxLength: 20 }) }),

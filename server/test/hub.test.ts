@@ -1,4 +1,4 @@
-import { type Ref, toHex } from '@rockpool/protocol';
+import { type Ref, slotOf, toHex } from '@rockpool/protocol';
 import t from 'tap';
 import type { DirectoryView } from '../src/commands/directory-view.ts';
 import type { DirectoryEvent } from '../src/directory/events.ts';
@@ -93,6 +93,35 @@ t.test('[HUB-6] clients outside a pool can neither send nor receive its signals'
   t.equal(hub.watchedBy(anna).length, 1, '[HUB-2] a refused list leaves the former one in place');
   const forged = { v: 1, type: 'signal', pool: POOL, user: EVE, from: id(33) } as const;
   t.equal(hub.deliver({ ...forged, to: anna.device, body: new Uint8Array(1) }), false);
+});
+
+t.test('[HUB-16] the devices of a user meet in the own pool, and nobody else does', async (t) => {
+  const network = new HubNetwork();
+  t.teardown(() => network.close());
+  const [one, two] = [network.node('1'), network.node('2')];
+  network.tick();
+  const user: Ref = [(slotOf(ANNA[1]) + 1) % 65_536, ANNA[1]];
+  const [laptop, phone] = [new FakeSocket(user, 11), new FakeSocket(user, 12)];
+  const eve = new FakeSocket(EVE, 33);
+  for (const [hub, socket] of [
+    [one, laptop],
+    [two, phone],
+    [one, eve],
+  ] as const)
+    hub.attach(socket);
+  t.match(await one.watch(laptop, [user]), { ok: true });
+  t.match(await two.watch(phone, [user]), { ok: true });
+  for (const ref of [user, [slotOf(user[1]), user[1]] as const]) {
+    t.match(await one.watch(eve, [ref]), { code: 'CHAIN_UNKNOWN' });
+  }
+  network.nowMs += 1000;
+  await turn();
+  t.equal(laptop.last('presence')?.devices.length, 2);
+  const signal = { type: 'signal', re: 1, pool: user, body: new Uint8Array(1) } as const;
+  t.match(await one.signal(laptop, { ...signal, to: phone.device }), { ok: true });
+  t.match(phone.last('signal'), { from: laptop.device });
+  t.match(await one.signal(eve, { ...signal, to: laptop.device }), { code: 'SIGNAL_NOT_MEMBER' });
+  t.same(eve.frames, []);
 });
 
 t.test('[HUB-6] searches for devices that are not online are limited', async (t) => {

@@ -8,6 +8,10 @@ export interface Me extends PersonView {
   /** By this id whoever runs the servers finds the account, because servers know no names. */
   readonly accountId: string;
   readonly deviceId: Id;
+  /** A `data:` URL, if the person has chosen a picture. */
+  readonly picture?: string;
+  /** Set while this device is new in the account and lacks what the others have. */
+  readonly firstSync?: FirstSync;
   /** Others reach this device through a relay only, so that they do not learn its address. */
   readonly hidesAddress: boolean;
   /** Why this device cannot connect to any other device, if that is so. */
@@ -25,6 +29,24 @@ export interface Me extends PersonView {
   readonly passkeysMayBeLost?: true;
   /** This device is signed in until then, for example on a borrowed computer. */
   readonly temporaryUntilMs?: number;
+}
+
+/** What a new device waits for. Both lists are empty while it asks the servers for the person's pools. */
+export interface FirstSync {
+  /** Any one of these devices of the person brings notes, read marks and settings. Empty once one has. */
+  readonly deviceIds: readonly Id[];
+  /** Pools whose messages are not all here. Any device in the pool can bring them. */
+  readonly poolIds: readonly Id[];
+}
+
+/** A file that a device of the person has offered, or received completely. */
+export interface Transfer {
+  readonly direction: 'sent' | 'received';
+  readonly name: string;
+  readonly size: number;
+  readonly poolId: Id;
+  readonly deviceId: Id;
+  readonly timeMs: number;
 }
 
 /** A passkey that does not belong to the account yet. */
@@ -61,8 +83,9 @@ export interface OwnDeviceView {
   /** When the device was added to the account. */
   readonly addedMs: number;
   readonly expiryMs: number;
-  /** Online in a pool that both devices share. */
   readonly online: boolean;
+  /** When it was last online, if it is not now, and a device of the person has met it. */
+  readonly lastSeenMs?: number;
   /** It is signed in until `expiryMs` only, for example on a borrowed computer. */
   readonly isTemporary?: true;
   /** The passkey with which it signed in, or that was made when it came with the paper key. */

@@ -59,6 +59,18 @@ export const CLIENT_ERRORS = {
     message: 'This name is too long.',
     remedy: 'Shorten it. Emoji and letters of some scripts count as several letters.',
   },
+  PICTURE_REFUSED: {
+    message: 'This picture cannot be used.',
+    remedy: 'Choose a JPEG of at most 16 KiB.',
+  },
+  POOL_IS_OWN: {
+    message: '“My devices” is for you alone.',
+    remedy: 'Create a pool to share with other people.',
+  },
+  DEVICE_BORROWED: {
+    message: '“My devices” is not available on a borrowed computer.',
+    remedy: 'Use one of your own devices.',
+  },
   IMPORT_NOTHING: {
     message: 'There is no export of Rockpool here.',
     remedy: 'Choose the ZIP file or the folder as it was exported, with everything in it.',

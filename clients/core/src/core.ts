@@ -9,6 +9,7 @@ import type { Account } from './store/account.ts';
 
 export interface Core extends PoolRoomHost {
   readonly paths: PathChoice;
+  /** The open pools by id (hex), also the person's own. */
   readonly rooms: ReadonlyMap<string, PoolRoom>;
   account(): Account | undefined;
   /** Signs this device in to the account: stores it and authenticates the socket. */
@@ -20,6 +21,8 @@ export interface Core extends PoolRoomHost {
   /** `warning`: set if this device will be signed out soon, because it could not renew its keys. */
   readonly expiry: { readonly warning: string | undefined };
   readonly names: OwnNames;
+  /** This device has offered the file of an entry. */
+  onOffered(room: PoolRoom, entryId: string): void;
   /** Opens a pool whose chain is stored here, and subscribes to its events. */
   openPool(ref: Ref): Promise<PoolRoom>;
 }

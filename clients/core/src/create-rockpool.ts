@@ -1,39 +1,33 @@
 // The public API of the engine. Actions never throw; a failure is a value with a message for people.
 
+import { MESSAGE_TEXT_BYTES_MAX, utf8 } from '@rockpool/protocol';
+import { failed, succeeded } from './action.ts';
 import {
-  ERRORS,
-  equalBytes,
-  type InviteLink,
-  MESSAGE_TEXT_BYTES_MAX,
-  type Refusal,
-  toHex,
-  utf8,
-} from '@rockpool/protocol';
-import { failed, failedBy, succeeded } from './action.ts';
+  acceptInvite,
+  addNewDevice,
+  checkInvite,
+  registerAccount,
+  signInBy,
+} from './arrival-actions.ts';
 import { Engine } from './engine/engine.ts';
-import { type ArrivalSecret, readArrival } from './identity/arrival.ts';
-import { createAccount } from './identity/create-account.ts';
-import { joinPool, proveInvite } from './identity/join-pool.ts';
 import { createInvite } from './identity/own-pools.ts';
 import { signIn } from './identity/sign-in.ts';
 import { signOut } from './identity/sign-out.ts';
 import { cleanLines } from './messages/clean-text.ts';
 import { createNamedPool, renameDevice, renameMe, renamePool } from './name-actions.ts';
-import { offerFile } from './offer-file.ts';
-import { addDevice } from './pairing/add-device.ts';
+import { offerFile, openFile } from './offer-file.ts';
 import { joinAccount } from './pairing/join-account.ts';
-import { failure, type Outcome, type PairingAttempt } from './pairing/pairing-attempt.ts';
+import type { Outcome, PairingAttempt } from './pairing/pairing-attempt.ts';
 import type { PoolRoom } from './pool/pool-room.ts';
 import type { Platform } from './ports.ts';
-import type { NodeConnection } from './session/node-connection.ts';
-import { openNodeConnection } from './session/open-node-connection.ts';
-import type { ActionResult, FileSource, Id, Rockpool } from './view.ts';
+import type { ActionResult, Id, Rockpool } from './view.ts';
 
 const LATER_PARTS_DELAY_MS = 10_000;
 
 const laterActions = () => import('./later-actions.ts');
+const ownActions = () => import('./own/own-parts.ts');
 const paperKeys = () => import('./identity/paper-keys.ts');
-const loadLaterParts = () => void Promise.allSettled([laterActions(), paperKeys()]);
+const loadLaterParts = () => void Promise.allSettled([laterActions(), paperKeys(), ownActions()]);
 
 /** Starts the engine on this platform. It opens its store and connects on its own. */
 export function createRockpool(platform: Platform): Rockpool {
@@ -112,12 +106,8 @@ export function rockpoolOf(engine: Engine): Rockpool {
       }),
     renameMe: (name, hue) => runInOrder(() => renameMe(engine, name, hue)),
     renameDevice: (name) => runInOrder(() => renameDevice(engine, name)),
-    showOlder: (poolId) => engine.rooms.get(poolId)?.showOlder(),
-    setActivePool: (poolId) => {
-      for (const room of engine.rooms.values()) {
-        if (room.unread.setOnScreen(room.id === poolId)) room.pathsChanged();
-      }
-    },
+    setPicture: (image) => runInOrder(async () => (await ownActions()).setPicture(engine, image)),
+    ...viewActions(engine),
     stop: async () => {
       await started.catch(() => {});
       await engine.stop();
@@ -163,29 +153,59 @@ function accountActions(engine: Engine, runInOrder: RunInOrder) {
 function poolActions(engine: Engine, withRoom: WithRoom, runInOrder: RunInOrder) {
   const change = <T>(run: (actions: LaterActions) => Promise<ActionResult<T>>) =>
     runInOrder(() => laterActions().then(run));
+  const withOthers: WithRoom = (poolId, run, sends) =>
+    withRoom(poolId, async (room) => (room.isOwn ? failed('POOL_IS_OWN') : run(room)), sends);
   return {
     invite: (poolId, uses) =>
-      withRoom(poolId, (room) => runInOrder(() => createInvite(engine, room, uses))),
+      withOthers(poolId, (room) => runInOrder(() => createInvite(engine, room, uses))),
     withdrawInvite: (poolId, inviteId) =>
-      withRoom(poolId, (room) => change((later) => later.withdrawInvite(engine, room, inviteId))),
+      withOthers(poolId, (room) => change((later) => later.withdrawInvite(engine, room, inviteId))),
     endMembership: (poolId, userId) =>
-      withRoom(
+      withOthers(
         poolId,
         (room) => change((later) => later.endMembership(engine, room, userId)),
         false,
       ),
     setRole: (poolId, userId, role) =>
-      withRoom(poolId, (room) => change((later) => later.setRole(engine, room, userId, role))),
+      withOthers(poolId, (room) => change((later) => later.setRole(engine, room, userId, role))),
     ignore: (poolId, userId, how) =>
-      withRoom(poolId, (room) => room.ignore(userId, how).then(() => succeeded()), false),
+      withOthers(
+        poolId,
+        (room) => room.values.setIgnored(userId, how).then(() => succeeded()),
+        false,
+      ),
     sendText: (poolId, text) => withRoom(poolId, (room) => sendText(room, text)),
+    shareDraft: (poolId, text) =>
+      withRoom(poolId, async (room) => (await ownActions()).shareDraft(room, text), false),
+    saveEntry: (poolId, entryId) =>
+      withRoom(
+        poolId,
+        async (room) => (await ownActions()).saveEntry(engine, room, entryId),
+        false,
+      ),
+    keepPool: (poolId, isKept) =>
+      withOthers(poolId, (room) => room.values.setKept(isKept).then(() => succeeded()), false),
     offerFile: (poolId, file, options) =>
       withRoom(poolId, (room) => offerFile(engine, room, { ...options, source: file })),
     fetchFile: (poolId, entryId) =>
       withRoom(poolId, async (room) => fetchFile(engine, room, entryId), false),
     openFile: (poolId, entryId) =>
       withRoom(poolId, async (room) => openFile(engine, room, entryId), false),
-    renamePool: (poolId, name) => withRoom(poolId, (room) => renamePool(room, name)),
+    renamePool: (poolId, name) => withOthers(poolId, (room) => renamePool(room, name)),
+  } satisfies Partial<Rockpool>;
+}
+
+function viewActions(engine: Engine) {
+  return {
+    transfers: () => engine.own?.transfers() ?? [],
+    stopWaiting: () => engine.own?.firstSync.end(),
+    showOlder: (poolId) => engine.rooms.get(poolId)?.showOlder(),
+    setActivePool: (poolId) => {
+      for (const room of engine.rooms.values()) {
+        if (room.unread.setOnScreen(room.id === poolId)) room.pathsChanged();
+      }
+      engine.own?.pools.setActive(poolId);
+    },
   } satisfies Partial<Rockpool>;
 }
 
@@ -219,129 +239,6 @@ function unexpected(cause: unknown): ReturnType<typeof failed> {
   return failed(name === 'QuotaExceededError' ? 'STORE_FULL' : 'DEVICE_FAILED');
 }
 
-/** Says that an invite is no longer valid before a person makes a passkey for it. */
-async function checkInvite(engine: Engine): Promise<void> {
-  const arrival = engine.arrival.secret;
-  if (arrival.kind !== 'invite') return;
-  const connection = await engine.session.connection(engine.account() ? 'auth' : 'hello');
-  if (connection === undefined) return;
-  const preview = await proveInvite(engine, connection, arrival.invite);
-  if (preview === 'offline' || preview.ok || ERRORS[preview.code].retry !== 'never') return;
-  const { message, remedy } = inviteFailed(engine, arrival.invite, preview).error;
-  engine.arrival.refuse(arrival.invite, `${message} ${remedy}`);
-}
-
-/** Nodes do not tell a stranger whether the pool exists. */
-function inviteFailed(
-  engine: Engine,
-  invite: InviteLink,
-  refusal: Refusal | 'offline',
-): ReturnType<typeof failed> {
-  if (isOfOtherCluster(engine, invite)) return failed('INVITE_ELSEWHERE');
-  const isEnded = refusal !== 'offline' && refusal.code === 'CHAIN_UNKNOWN';
-  return isEnded ? failed('INVITE_ENDED') : failedBy(refusal);
-}
-
-function isOfOtherCluster({ session }: Engine, { realm }: InviteLink): boolean {
-  return session.hello !== undefined && !equalBytes(session.hello.realm, realm);
-}
-
-async function registerAccount(engine: Engine): Promise<ActionResult> {
-  const arrival = engine.arrival.secret;
-  if (await pairedMeanwhile(engine)) return succeeded();
-  const isAdmitted = arrival.kind === 'firstAdmin' || arrival.kind === 'invite';
-  if (!isAdmitted && engine.session.view().register !== 'everybody')
-    return failed('AUTH_ADMISSION');
-  if ((await engine.session.connection('hello')) === undefined) return failed('OFFLINE');
-  const connection = await openNodeConnection(engine.platform);
-  if (connection === undefined) return failed('OFFLINE');
-  try {
-    return await registerWithConnection(engine, connection, arrival);
-  } finally {
-    connection.close();
-  }
-}
-
-const FIRST_ADMIN_REFUSED: ActionResult = {
-  ok: false,
-  error: {
-    code: 'AUTH_ADMISSION',
-    message: 'An account was already created with this link, or the link is older than an hour.',
-    remedy: 'If the account is yours, sign in. Otherwise ask for a new link.',
-  },
-};
-
-async function registerWithConnection(
-  engine: Engine,
-  connection: NodeConnection,
-  arrival: ArrivalSecret,
-): Promise<ActionResult> {
-  if (arrival.kind === 'firstAdmin') {
-    const created = await createAccount(engine, connection, { by: 'token', token: arrival.token });
-    if (created.ok) engine.arrival.forget();
-    return !created.ok && created.error.code === 'AUTH_ADMISSION' ? FIRST_ADMIN_REFUSED : created;
-  }
-  if (arrival.kind !== 'invite') return createAccount(engine, connection, { by: 'nobody' });
-  // Check the invite before asking for a passkey.
-  const preview = await proveInvite(engine, connection, arrival.invite);
-  if (preview === 'offline' || !preview.ok) return inviteFailed(engine, arrival.invite, preview);
-  const created = await createAccount(engine, connection, { by: 'invite', invite: arrival.invite });
-  return created.ok ? withoutValue(await acceptInvite(engine)) : created;
-}
-
-/** Cancels pairing, because a device has one account. True if the pairing succeeded before it was cancelled. */
-async function pairedMeanwhile(engine: Engine): Promise<boolean> {
-  const before = engine.account();
-  await engine.pairing.cancel();
-  return engine.account() !== before;
-}
-
-function signInBy(engine: Engine, run: () => Promise<ActionResult>): Promise<ActionResult> {
-  return engine.whileSigningIn(() => signInHere(engine, run));
-}
-
-async function signInHere(engine: Engine, run: () => Promise<ActionResult>): Promise<ActionResult> {
-  if (await pairedMeanwhile(engine)) return succeeded();
-  const done = await run();
-  if (done.ok && engine.arrival.secret.kind === 'firstAdmin') engine.arrival.forget();
-  if (!done.ok || engine.arrival.secret.kind !== 'invite') return done;
-  return withoutValue(await acceptInvite(engine));
-}
-
-async function addNewDevice(
-  engine: Engine,
-  attempt: PairingAttempt,
-  typed: string | undefined,
-): Promise<Outcome<unknown>> {
-  const arrival = engine.arrival.secret;
-  if (engine.account() === undefined) return failure('AUTH_REQUIRED');
-  if (typed !== undefined) return addDevice(engine, attempt, typed);
-  if (arrival.kind !== 'newDevice') return failure('LINK_UNKNOWN');
-  // The pairing code is valid for one attempt, successful or not.
-  engine.arrival.forget();
-  return addDevice(engine, attempt, arrival.link.code, arrival.link);
-}
-
-function withoutValue(result: ActionResult<unknown>): ActionResult {
-  return result.ok ? succeeded() : result;
-}
-
-/** Without a link, the one with which the page was opened. */
-async function acceptInvite(
-  engine: Engine,
-  fragment?: string,
-): Promise<ActionResult<{ readonly poolId: Id }>> {
-  const arrival = fragment === undefined ? engine.arrival.secret : readArrival(fragment);
-  if (arrival.kind !== 'invite' || engine.account() === undefined) return failed('AUTH_ADMISSION');
-  if (isOfOtherCluster(engine, arrival.invite)) return failed('INVITE_ELSEWHERE');
-  const { pool } = arrival.invite;
-  const done = engine.isMemberOf(pool)
-    ? succeeded({ poolId: toHex(pool[1]) })
-    : await joinPool(engine, arrival.invite);
-  if (done.ok) engine.arrival.forget();
-  return done;
-}
-
 async function sendText(
   room: PoolRoom,
   text: string,
@@ -357,25 +254,4 @@ async function fetchFile(engine: Engine, room: PoolRoom, entryId: Id): Promise<A
   if (file === undefined) return failed('CHAIN_UNKNOWN');
   await engine.swarm.fetch(room.id, file.root, file.size);
   return succeeded();
-}
-
-async function openFile(
-  engine: Engine,
-  room: PoolRoom,
-  entryId: Id,
-): Promise<ActionResult<FileSource>> {
-  const entry = room.entry(entryId);
-  const file = engine.swarm.file(room.files.ofEntry(entryId)?.id ?? '');
-  if (entry?.kind !== 'file' || file === undefined || !file.complete) return failed('FILE_BLOCK');
-  const { blobs } = engine.platform;
-  return succeeded<FileSource>({
-    name: entry.name,
-    size: entry.size,
-    mediaType: entry.mediaType,
-    blobName: file.blob,
-    read: (offset, length) =>
-      file.size === 0
-        ? Promise.resolve(new Uint8Array(0))
-        : blobs.read(file.blob, offset, Math.min(length, file.size - offset)),
-  });
 }

@@ -1,6 +1,7 @@
 // The peer-to-peer engine: everything that a user interface or an agent uses.
 
 export type {
+  FirstSync,
   LinkingView,
   Me,
   NewDeviceView,
@@ -8,6 +9,7 @@ export type {
   OwnDeviceView,
   PaperKeyUse,
   PasskeyView,
+  Transfer,
 } from './account-view.ts';
 export { importInWords } from './archive/import-in-words.ts';
 export type {
@@ -19,6 +21,7 @@ export type {
 } from './archive-view.ts';
 export { changeInWords } from './change-in-words.ts';
 export { createRockpool } from './create-rockpool.ts';
+export { deliveryInWords } from './delivery-in-words.ts';
 export { type ConnectionReport, connectionReport } from './doctor/connection-report.ts';
 export type {
   Filtering,
@@ -86,6 +89,7 @@ export type {
   Arrival,
   Capabilities,
   ClientView,
+  Delivery,
   DeviceView,
   FileOffer,
   FileSource,

@@ -136,6 +136,20 @@ export const INITIAL_RECORDS = 500;
 /** Entries in a pool's view, and how many older ones `showOlder` adds. */
 export const ENTRIES_SHOWN = 10_000;
 
+/** News of who has which messages is combined for this time. */
+export const DELIVERY_DELAY_MS = 500;
+/** Newest entries of a pool among which the person's waiting messages are counted. */
+export const DELIVERY_ENTRIES_MAX = 200;
+/** How often a device notes for the person's other devices that it is online. */
+export const LAST_SEEN_INTERVAL_MS = 5 * 60_000;
+/** How long a phone is connected in a pool that is not the active one. */
+export const TURN_MS = 8_000;
+/** Each pool has one turn in a round. All phones must use the same two numbers, or they do not meet. */
+export const TURNS_PER_ROUND = 6;
+/** Pools that stay connected after their turn, because records or files have moved within TRAFFIC_PAUSE_MS. */
+export const BUSY_POOLS_MAX = 2;
+export const TRAFFIC_PAUSE_MS = 3_000;
+
 /** Files up to this size are downloaded automatically. */
 export const AUTO_DOWNLOAD_BYTES_MAX = 1024 * 1024 * 1024;
 /** Free space that automatic downloads leave for messages, which share the storage. */

@@ -1,4 +1,4 @@
-// Offers a file in a pool. If the file changes while it is read, nothing is offered.
+// Offers a file in a pool, and opens one that was offered. If a file changes while it is read, nothing is offered.
 
 import {
   FILE_BYTES_MAX,
@@ -11,17 +11,18 @@ import { failed, succeeded } from './action.ts';
 import type { Core } from './core.ts';
 import { cleanFileName } from './messages/clean-text.ts';
 import type { PoolRoom } from './pool/pool-room.ts';
-import type { ActionResult, FileOffer, FileSource } from './view.ts';
+import type { ActionResult, FileOffer, FileSource, Id } from './view.ts';
 
 const PLAIN_MEDIA_TYPE = 'application/octet-stream';
 
 class SourceChanged extends Error {}
 
 export async function offerFile(
-  { swarm }: Pick<Core, 'swarm'>,
+  core: Pick<Core, 'swarm' | 'onOffered'>,
   room: PoolRoom,
   { source, once = false }: { readonly source: FileSource; readonly once?: boolean },
 ): Promise<ActionResult<FileOffer>> {
+  const { swarm } = core;
   if (source.size > FILE_BYTES_MAX) return failed('FILE_TOO_LARGE');
   const named = toCleanLine(source.mediaType);
   const type = named === '' || utf8(named).length > MEDIA_TYPE_BYTES_MAX ? PLAIN_MEDIA_TYPE : named;
@@ -34,6 +35,7 @@ export async function offerFile(
     if (earlier !== undefined) return succeeded({ entryId: earlier, isEarlier: true });
     try {
       const entryId = await room.write('file', { v: 1, hash: 'sha256', root, size, type, name });
+      core.onOffered(room, entryId);
       return succeeded({ entryId });
     } catch (cause) {
       if (isNew) await swarm.unshareFile(file).catch(() => {});
@@ -58,4 +60,24 @@ function readUnchanged(source: FileSource): FileSource['read'] {
     }
     throw new SourceChanged('the file changed while it was read');
   };
+}
+
+export function openFile(
+  { swarm, platform: { blobs } }: Pick<Core, 'swarm' | 'platform'>,
+  room: PoolRoom,
+  entryId: Id,
+): ActionResult<FileSource> {
+  const entry = room.entry(entryId);
+  const file = swarm.file(room.files.ofEntry(entryId)?.id ?? '');
+  if (entry?.kind !== 'file' || file === undefined || !file.complete) return failed('FILE_BLOCK');
+  return succeeded<FileSource>({
+    name: entry.name,
+    size: entry.size,
+    mediaType: entry.mediaType,
+    blobName: file.blob,
+    read: (offset, length) =>
+      file.size === 0
+        ? Promise.resolve(new Uint8Array(0))
+        : blobs.read(file.blob, offset, Math.min(length, file.size - offset)),
+  });
 }

@@ -3,14 +3,15 @@
 // ready to display; ids are lower-case hex.
 
 import type { AccountPage, AdminRequest, ErrorCode, Overview } from '@rockpool/protocol';
-import type { DeviceKind, LinkingView, Me, NewPasskey, PaperKeyUse } from './account-view.ts';
+import type { LinkingView, Me, NewPasskey, PaperKeyUse, Transfer } from './account-view.ts';
 import type { ArchivedFile, Export, ImportReport } from './archive-view.ts';
 import type { ClientErrorCode } from './client-errors.ts';
 import type { ConnectionReport } from './doctor/connection-report.ts';
-import type { Entry, FileEntry, Id, PersonView } from './entry-view.ts';
-import type { PathTrouble } from './network/path-trouble.ts';
+import type { Id } from './entry-view.ts';
+import type { Ignored, InviteView, PoolView } from './pool-view.ts';
 
 export type { Id, PersonView } from './entry-view.ts';
+export type * from './pool-view.ts';
 
 /** What this device supports, checked before the person is asked for anything. */
 export interface Capabilities {
@@ -82,89 +83,6 @@ export interface ServerView {
   readonly clockAheadMs?: number;
 }
 
-/**
- * `relayed`: connected through a TURN server, which cannot read the data. `indirect`: online, but reached
- * through other devices, because a large pool is no full mesh.
- */
-export type Path = 'direct' | 'relayed' | 'indirect' | 'connecting' | 'unreachable' | 'offline';
-
-export interface DeviceView {
-  readonly deviceId: Id;
-  /** Omitted while it is not known. */
-  readonly name?: string;
-  readonly kind: DeviceKind;
-  readonly isThis: boolean;
-  readonly path: Path;
-  readonly roundTripMs?: number;
-  /** The device runs an older version, which cannot show everything. */
-  readonly isOlder?: boolean;
-  /** Why attempts to connect have failed so far, if `path` is `unreachable`. They continue. */
-  readonly trouble?: PathTrouble;
-}
-
-export interface MemberView extends PersonView {
-  readonly role: 'owner' | 'member';
-  readonly isMe: boolean;
-  /** This person may remove the member, and lower them if they are an owner. */
-  readonly isRemovable: boolean;
-  readonly online: boolean;
-  readonly devices: readonly DeviceView[];
-}
-
-export interface InviteView {
-  /** That of its OpenInviteView. */
-  readonly id: Id;
-  readonly link: string;
-  readonly expiryMs: number;
-}
-
-/** An invite that can still be used. */
-export interface OpenInviteView {
-  readonly id: Id;
-  readonly usesLeft: number;
-  readonly expiryMs: number;
-}
-
-/** How serious a problem with a chain is. */
-export type Alarm = {
-  readonly level: 'notice' | 'check' | 'stop';
-  readonly message: string;
-};
-
-/** `muted`: counts as read. `blocked`: also hidden, and files come on request only. */
-export type Ignored = 'muted' | 'blocked';
-
-/** Whom this person muted or blocked in a pool, even if they are no member any more. */
-export interface IgnoredPerson extends PersonView {
-  readonly how: Ignored;
-}
-
-export interface PoolView {
-  readonly id: Id;
-  readonly name: string;
-  /** The name is generated from the id, because the pool has none or it has not arrived yet. */
-  readonly hasInventedName?: boolean;
-  readonly hue: number;
-  /** When the pool was made, by the servers' time. */
-  readonly createdMs?: number;
-  /** What this person may do from this device. */
-  readonly role: 'owner' | 'member';
-  readonly members: readonly MemberView[];
-  /** The newest entries, oldest first. */
-  readonly entries: readonly Entry[];
-  /** There are older entries. They are still being read from the store, or `showOlder` adds them. */
-  readonly hasOlder?: boolean;
-  /** Older entries are being read from this device's storage. */
-  readonly isReading?: boolean;
-  /** All file entries that have been read so far. */
-  readonly files: readonly FileEntry[];
-  readonly unread: number;
-  /** By user id. */
-  readonly ignored: Readonly<Record<Id, IgnoredPerson>>;
-  readonly invites: readonly OpenInviteView[];
-  readonly alarm?: Alarm;
-}
-
 export interface Notice {
   readonly id: number;
   readonly tone: 'info' | 'good' | 'bad';
@@ -180,6 +98,11 @@ export interface ClientView {
   /** Set while a device is being added, on the new device and on the one that adds it. */
   readonly linking?: LinkingView;
   readonly pools: readonly PoolView[];
+  /**
+   * "My devices": notes and files for oneself. Its id is the user's, and it has no other members. Omitted on a device
+   * that is signed in for a limited time.
+   */
+  readonly ownPool?: PoolView;
   /** Newest last. Each disappears after a few seconds. */
   readonly notices: readonly Notice[];
   /** When the keys of this device expired, if that ended the sign-in. */
@@ -287,10 +210,20 @@ export interface Rockpool {
   /** Ends the membership of a user, or that of this person. What was written stays with the others. */
   endMembership(poolId: Id, userId: Id): Promise<ActionResult>;
   setRole(poolId: Id, userId: Id, role: 'owner' | 'member'): Promise<ActionResult>;
-  /** On this device only. Without `how`, the person is ignored no more. */
+  /** On all devices of this person; nobody else learns it. Without `how`, the person is ignored no more. */
   ignore(poolId: Id, userId: Id, how?: Ignored): Promise<ActionResult>;
   /** Resolves with the id of the new entry; none if the text is blank. */
   sendText(poolId: Id, text: string): Promise<ActionResult<{ readonly entryId?: Id }>>;
+  /** Shows an unsent text on the person's other devices, as `draft`. A blank one removes it there. */
+  shareDraft(poolId: Id, text: string): Promise<ActionResult>;
+  /** Copies a text, or a file that is complete here, to the person's own pool. */
+  saveEntry(poolId: Id, entryId: Id): Promise<ActionResult<{ readonly entryId: Id }>>;
+  /** Whether the person's always-on devices take part in a pool. They do until this says otherwise. */
+  keepPool(poolId: Id, isKept: boolean): Promise<ActionResult>;
+  /** The newest files that the person's devices have sent and received, the newest first. */
+  transfers(): readonly Transfer[];
+  /** Ends `me.firstSync`, for example because the other devices are lost. What they have still arrives. */
+  stopWaiting(): void;
   offerFile(
     poolId: Id,
     file: FileSource,
@@ -316,6 +249,8 @@ export interface Rockpool {
   /** With `true`, others reach this device through a relay only. Reconnects to all devices. */
   hideAddress(hides: boolean): Promise<ActionResult>;
   renameMe(name: string, hue: number): Promise<ActionResult>;
+  /** A JPEG of at most PICTURE_BYTES_MAX; without one, the picture is removed. */
+  setPicture(image?: Uint8Array): Promise<ActionResult>;
   /** Names this device. The members of its pools see the name. */
   renameDevice(name: string): Promise<ActionResult>;
   renamePool(poolId: Id, name: string): Promise<ActionResult>;
@@ -325,7 +260,7 @@ export interface Rockpool {
   administer(request: AdminRequest): Promise<ActionResult<AdminAnswer>>;
   /** Adds older entries to the view of a pool, if it has some. */
   showOlder(poolId: Id): void;
-  /** Sets the pool on screen. Its entries count as read. */
+  /** Sets the pool on screen. Its entries count as read, and a phone stays connected in it. */
   setActivePool(poolId: Id | undefined): void;
   stop(): Promise<void>;
 }

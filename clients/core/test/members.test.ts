@@ -6,9 +6,9 @@ import type { Chains } from '../src/chains/chains.ts';
 import type { UserChain } from '../src/chains/held-chain.ts';
 import { Ring } from '../src/mesh/neighbours.ts';
 import { OnlineDevices } from '../src/mesh/online-devices.ts';
+import { MemberViews } from '../src/pool/member-views.ts';
 import { Members } from '../src/pool/members.ts';
 import { People } from '../src/pool/people.ts';
-import { MemberViews } from '../src/pool/pool-view.ts';
 import { type TestClient, TestWorld } from '../testing/index.ts';
 
 const DAY_MS = 24 * 3_600_000;
@@ -97,6 +97,7 @@ t.test('a view rebuilds only the changed member', (t) => {
     members,
     people,
     deviceNames: { of: () => undefined },
+    pictures: { url: () => undefined },
     mesh: { path },
     selfUser: idOf(1),
     selfDevice: '',

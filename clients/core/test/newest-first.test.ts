@@ -93,7 +93,7 @@ t.test('[CLI-16] a restart in the middle loses nothing and counts nothing twice'
   for (const client of [a, again]) await client.stop();
 });
 
-t.test('[CLI-16] what was seen early is not unread later', async (t) => {
+t.test('[CLI-16] who has seen the newest messages early has nothing unread later', async (t) => {
   const { world, a, placeB } = await afterLongAbsence();
   changeFrames(world, withoutRecords);
   const b = placeB.open();
@@ -102,7 +102,7 @@ t.test('[CLI-16] what was seen early is not unread later', async (t) => {
   b.room.unread.setOnScreen(false);
   deliverAll(world);
   await world.time.until('complete', () => b.texts.length === MESSAGES);
-  t.equal(b.pool.unread, MESSAGES - EARLY_RECORDS_PER_LOG_MAX);
+  t.equal(b.pool.unread, 0);
   for (const client of [a, b]) await client.stop();
 });
 

@@ -31,7 +31,13 @@ function place() {
     random: { bytes: (length: number) => new Uint8Array(randomBytes(length)) },
     crypto: { sha256: async (data: Bytes) => createHash('sha256').update(data).digest() },
   } as unknown as Platform;
-  const swarm = () => new Swarm({ platform, writer: new RowWriter(store), onChanged: () => {} });
+  const swarm = () =>
+    new Swarm({
+      platform,
+      writer: new RowWriter(store),
+      onChanged: () => {},
+      onDownloaded: () => {},
+    });
   return { store, platform, swarm };
 }
 

@@ -1,6 +1,6 @@
 // What a device asks without a person waiting must be asked again, however long a node refuses it.
 
-import type { ErrorCode } from '@rockpool/protocol';
+import { type ErrorCode, toHex } from '@rockpool/protocol';
 import t from 'tap';
 import { LAGGING_NODE_TRIES_MAX, RETRY_MAX_MS } from '../src/limits.ts';
 import type { FakeCluster } from '../testing/fake-cluster.ts';
@@ -135,5 +135,8 @@ t.test('a device watches a pool again that its person has joined again elsewhere
   await world.time.pass(1_000);
   const device = String(second.engine.account()?.device);
   const socket = [...world.cluster.sockets].find((each) => String(each.device) === device);
-  t.equal(socket?.watched.length, 1);
+  t.same(
+    socket?.watched.map(([, id]) => toHex(id)),
+    [second.ownPool.id, second.pool.id],
+  );
 });

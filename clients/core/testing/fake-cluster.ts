@@ -9,11 +9,14 @@ import {
   type ErrorCode,
   encodeCbor,
   equalBytes,
+  equalRefs,
   findDevice,
+  findFormerMember,
   findMember,
   isDeviceActive,
   LEVEL,
   type NodeState,
+  type OnlineDevice,
   type PoolState,
   peekPoolStatement,
   peekUserStatement,
@@ -205,8 +208,26 @@ export class FakeCluster {
   }
 
   isMember(pool: Ref, user: Ref): boolean {
+    if (equalRefs(pool, user)) return this.level >= 2;
     const chain = this.pools.get(toHex(pool[1]));
     return chain !== undefined && this.#has(chain, user);
+  }
+
+  isOrWasMember(pool: Ref, user: Ref): boolean {
+    const state = this.pools.get(toHex(pool[1]))?.states.at(-1);
+    return (
+      state !== undefined &&
+      (findMember(state, user) ?? findFormerMember(state, user)) !== undefined
+    );
+  }
+
+  /** The devices that are online in a pool. */
+  watchersOf(pool: Ref): readonly OnlineDevice[] {
+    return [...this.sockets].flatMap(({ user, device, node, watched }) => {
+      const isWatching = watched.some((other) => equalRefs(other, pool));
+      const isOnline = user && device && isWatching && this.isMember(pool, user);
+      return isOnline ? [{ user, device, node: node.name }] : [];
+    });
   }
 
   sharePool(a: Ref, b: Ref): boolean {

@@ -143,11 +143,7 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
 
   sendPresence(): void {
     for (const pool of this.watched) {
-      const devices = [...this.#cluster.sockets].flatMap(({ user, device, node }) =>
-        user && device && this.#cluster.isMember(pool, user)
-          ? [{ user, device, node: node.name }]
-          : [],
-      );
+      const devices = this.#cluster.watchersOf(pool);
       if (this.level >= 2) this.#sendOnlineChanges(pool, devices);
       else this.push({ type: 'presence', pool, devices });
     }
@@ -367,6 +363,7 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
     if (user === undefined || device === undefined) return refusal('AUTH_REQUIRED');
     if (!this.#cluster.isMember(frame.pool, user)) return refusal('SIGNAL_NOT_MEMBER');
     for (const other of this.#cluster.sockets) {
+      if (!other.watched.some((pool) => equalRefs(pool, frame.pool))) continue;
       if (other.device === undefined || !equalBytes(other.device, frame.to)) continue;
       other.push({ type: 'signal', pool: frame.pool, user, from: device, body: frame.body });
       return { type: 'ok' };
@@ -378,7 +375,7 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
     const { user } = this;
     if (chain === 'pool') {
       const proved = this.#proved.some((pool) => equalRefs(pool, ref));
-      return proved || (user !== undefined && this.#cluster.isMember(ref, user));
+      return proved || (user !== undefined && this.#cluster.isOrWasMember(ref, user));
     }
     const own = [user, this.#enrolled].some((mine) => mine !== undefined && equalRefs(mine, ref));
     return own || (user !== undefined && this.#cluster.sharePool(user, ref));

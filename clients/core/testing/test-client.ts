@@ -62,6 +62,7 @@ export class TestDevice {
   readonly network = new FakeNetwork();
   /** With 1, this device and all others treat each other as released ones. */
   level: 1 | 2 = 2;
+  kind: Platform['deviceKind'] = 'browser';
   /** What the device is called until a person names it. */
   deviceName: string | undefined;
   /** How far this device's clock is ahead. */
@@ -90,7 +91,7 @@ export class TestDevice {
       keys: tracked(time, createDeviceKeys(subtle, this.#keys)),
       crypto: tracked(time, createWebCrypto(subtle)),
       passkeys: this.authenticator.port(FAKE_ORIGIN),
-      deviceKind: 'browser',
+      deviceKind: this.kind,
       ...(this.deviceName === undefined ? {} : { deviceName: this.deviceName }),
       arrivalFragment: fragment,
       clearArrival: () => {},
@@ -127,6 +128,12 @@ export class TestClient {
     return pool;
   }
 
+  get ownPool(): PoolView {
+    const { ownPool } = this.view;
+    if (ownPool === undefined) throw new Error('this client has no pool of its own');
+    return ownPool;
+  }
+
   /** For what has no action yet. */
   get engine(): Engine {
     if (this.#engine === undefined) throw new Error('this client was opened without its engine');
@@ -134,7 +141,7 @@ export class TestClient {
   }
 
   get room(): PoolRoom {
-    const [room] = this.engine.rooms.values();
+    const room = [...this.engine.rooms.values()].find(({ isOwn }) => !isOwn);
     if (room === undefined) throw new Error('this client has no pool yet');
     return room;
   }

@@ -76,6 +76,12 @@ export function fakeRockpool(view: () => ClientView, report?: ConnectionReport |
     setRole: refuse,
     ignore: refuse,
     sendText: refuse,
+    shareDraft: refuse,
+    saveEntry: refuse,
+    keepPool: refuse,
+    transfers: () => [],
+    stopWaiting: () => {},
+    setPicture: refuse,
     offerFile: (_pool, file) =>
       file.read(0, file.size).then(
         () => refused,

@@ -14,6 +14,7 @@ import {
   map,
   oneOf,
   type ShapeType,
+  text,
   tuple,
   uint,
   union,
@@ -22,10 +23,17 @@ import { PROOF_HASHES_MAX } from '../files/merkle.ts';
 import {
   BLOCK_BYTES,
   CHANNEL_FRAME_BYTES_MAX,
+  DELIVERY_LOGS_PER_FRAME_MAX,
+  DELIVERY_RECIPIENTS_MAX,
   FILE_BYTES_MAX,
   RECORD_BODY_BYTES_MAX,
   RECORD_HEADER_BYTES_MAX,
   RECORDS_PER_FRAME_MAX,
+  SHARED_KEY_BYTES_MAX,
+  SHARED_SECTION_NAME_BYTES_MAX,
+  SHARED_SECTION_VALUES_MAX,
+  SHARED_SECTIONS_MAX,
+  SHARED_VALUE_BYTES_MAX,
   VECTOR_ENTRIES_MAX,
 } from '../limits.ts';
 import { SALT_BYTES } from '../records/record.ts';
@@ -42,6 +50,23 @@ export const wireRecordShape = map(
   { salt: bytes(SALT_BYTES), body: bytesUpTo(RECORD_BODY_BYTES_MAX) },
 );
 export type WireRecord = ShapeType<typeof wireRecordShape>;
+
+/** [device, incarnation, [recipient, length]]: how much of a log each recipient has. */
+export const deliveredLogShape = tuple(
+  bytes(32),
+  bytes(16),
+  array(tuple(uint(), uint()), DELIVERY_RECIPIENTS_MAX),
+);
+export type DeliveredLog = ShapeType<typeof deliveredLogShape>;
+
+const section = text(SHARED_SECTION_NAME_BYTES_MAX);
+/** [key, version, value] */
+const sharedValueShape = tuple(
+  text(SHARED_KEY_BYTES_MAX),
+  uint(),
+  bytesUpTo(SHARED_VALUE_BYTES_MAX),
+);
+export type SharedValue = ShapeType<typeof sharedValueShape>;
 
 export const channelFrameShape = union('type', {
   /** First frame of each side. Proves which device owns the connection, and names the pool chain's head that it knows. */
@@ -72,6 +97,24 @@ export const channelFrameShape = union('type', {
     type: oneOf('early'),
     records: array(wireRecordShape, RECORDS_PER_FRAME_MAX, 1),
   }),
+  /** Level 2. What this side knows of who has these logs. */
+  delivered: map({
+    type: oneOf('delivered'),
+    logs: array(deliveredLogShape, DELIVERY_LOGS_PER_FRAME_MAX, 1),
+  }),
+  /** In a user's own pool: a hash of each section of the shared values that this side has. */
+  digests: map({
+    type: oneOf('digests'),
+    sections: array(tuple(section, bytes(16)), SHARED_SECTIONS_MAX),
+  }),
+  /** In a user's own pool: shared values that the other side may lack. */
+  values: map({
+    type: oneOf('values'),
+    section,
+    values: array(sharedValueShape, SHARED_SECTION_VALUES_MAX, 1),
+  }),
+  /** In a user's own pool: the answer to `digests` is complete. */
+  valuesSent: map({ type: oneOf('valuesSent') }),
   /** The blocks of a file that this side has: their number, and one page of the bitfield. */
   have: map({
     type: oneOf('have'),

@@ -7,6 +7,7 @@ import { accept, type Result } from '../encoding/result.ts';
 import {
   array,
   bytes,
+  bytesUpTo,
   lines,
   map,
   oneOf,
@@ -21,6 +22,7 @@ import {
   FULL_NAME_BYTES_MAX,
   MESSAGE_TEXT_BYTES_MAX,
   MOVED_RECORDS_MAX,
+  PICTURE_BYTES_MAX,
   POOL_MEMBERS_MAX,
   REACTION_BYTES_MAX,
   RECORD_BODY_BYTES_MAX,
@@ -53,6 +55,8 @@ export const secondBodyShapes = {
   name: map({ v, of: id, name: text(FULL_NAME_BYTES_MAX, 'required') }),
   /** The name of the device that writes it. */
   device: map({ v, name: text(FULL_NAME_BYTES_MAX, 'required') }),
+  /** The picture of the person who writes it, as JPEG. An empty one removes it. */
+  picture: map({ v, image: bytesUpTo(PICTURE_BYTES_MAX) }),
   /** What the pool allows, by owners. */
   setting: map({
     v,

@@ -6,6 +6,7 @@ import {
   type Bytes,
   encodeCbor,
   equalBytes,
+  equalRefs,
   type Head,
   type NodeState,
   type OnlineDevice,
@@ -105,7 +106,7 @@ export class SignalingHub {
           'CHAIN_UNKNOWN',
           `pools[${i}] is unknown or not visible to this user`,
         );
-        if (slotOf(ref[1]) !== ref[0]) return unknown;
+        if (slotOf(ref[1]) !== ref[0] && !equalRefs(ref, socket.user)) return unknown;
         const pool = this.#hold(ref);
         held.push(pool);
         if (await this.#mayWatch(socket, pool)) watched.push(pool);
@@ -126,7 +127,7 @@ export class SignalingHub {
     const receiver = toHex(frame.to);
     const target = this.#exchange.presence.find(pool.id, receiver);
     if (target === undefined || !pool.hasMember(target.user))
-      return this.#whyAbsent(pool, frame.to);
+      return this.#whyAbsent(socket, pool, frame.to);
     const { pool: ref, to, body } = frame;
     const { user, device: from } = socket;
     const signal: SignalMessage = { v: 1, type: 'signal', pool: ref, user, from, to, body };
@@ -239,9 +240,13 @@ export class SignalingHub {
     this.#changes[at] = (this.#changes[at] ?? 0) + 1;
   }
 
-  async #whyAbsent(pool: WatchedPool, device: Bytes): Promise<Result<void>> {
+  async #whyAbsent({ user }: HubSocket, pool: WatchedPool, device: Bytes): Promise<Result<void>> {
     const { directory, nowMs } = this.#ports;
-    const known = !pool.mayLookUp(nowMs()) || (await directory.poolHasDevice(pool.ref, device));
+    const lookUp = () =>
+      equalBytes(user[1], pool.ref[1])
+        ? directory.deviceActive(user, device)
+        : directory.poolHasDevice(pool.ref, device);
+    const known = !pool.mayLookUp(nowMs()) || (await lookUp());
     return known
       ? refuse('SIGNAL_OFFLINE', 'the receiving device is not connected')
       : refuse('SIGNAL_NOT_MEMBER', 'the receiver is not a device of this pool');
@@ -263,7 +268,7 @@ export class SignalingHub {
 
   async #mayWatch(socket: HubSocket, pool: WatchedPool): Promise<boolean> {
     const read = (wanted: Ref) => this.#ports.directory.poolMembers(wanted);
-    if (pool.members === undefined) await pool.load(read);
+    if (pool.members === undefined && !pool.hasMember(socket.user)) await pool.load(read);
     if (pool.hasMember(socket.user)) return true;
     // The join may just have been committed through another node.
     await this.#ports.directory.catchUp(pool.ref);

@@ -55,8 +55,9 @@ export class WatchedPool {
     return this.hasMemberId(toHex(user[1]));
   }
 
+  /** [HUB-16] A user's own pool has the user's id and no chain. */
   hasMemberId(user: string): boolean {
-    return this.members?.has(user) === true;
+    return user === this.id || this.members?.has(user) === true;
   }
 
   add(socket: HubSocket): void {

@@ -22,7 +22,7 @@ export async function exportPools(core: Core): Promise<Export> {
   let bytes = 0;
   const freeFolder = uniqueNames();
   for (const room of core.rooms.values()) {
-    if (!room.isMember) continue;
+    if (!room.isMember || (room.isOwn && room.view().entries.length === 0)) continue;
     const exported = await exportPool(core, room, freeFolder(room.view().name));
     files.push(...exported.files);
     bytes += exported.bytes;

@@ -37,12 +37,15 @@ import {
   type PoolChain,
   type UserChain,
 } from './held-chain.ts';
+import { ownPoolChain } from './own-pool-chain.ts';
 
 export interface ChainsHost {
   readonly crypto: CryptoPort;
   readonly store: StorePort;
   readonly writer: RowWriter;
   readonly ask: Ask;
+  /** The user whose device this is. */
+  self(): Ref | undefined;
   /** A chain grew or forked. */
   onChanged(name: ChainName, ref: Ref): void;
 }
@@ -74,9 +77,16 @@ export class Chains {
   }
 
   pool(ref: Ref): PoolChain | undefined {
-    return this.#pools.get(toHex(ref[1]));
+    const own = this.#isOwn(ref) ? this.user(ref) : undefined;
+    return own === undefined ? this.#pools.get(toHex(ref[1])) : ownPoolChain(own);
   }
 
+  #isOwn(ref: Ref): boolean {
+    const self = this.#host.self();
+    return self !== undefined && equalRefs(self, ref);
+  }
+
+  /** Without the person's own pool. */
   poolRefs(): readonly Ref[] {
     return [...this.#pools.values()].map((chain) => chain.ref);
   }
@@ -148,6 +158,7 @@ export class Chains {
 
   /** Fetches the new links of a pool's chain, and of its authors' chains as far as it refers to them. */
   refreshPool(ref: Ref, ask = this.#host.ask, first?: ServerFrame): Promise<Refreshed> {
+    if (this.#isOwn(ref)) return this.refreshUser(ref, ask);
     return this.#runInOrder(`pool/${toHex(ref[1])}`, async () => {
       const held = this.pool(ref);
       const chain: PoolChain = held ?? { ref, links: [], states: [] };

@@ -1,17 +1,19 @@
 import type { Core } from '../core.ts';
 import { endShutOutLogs } from '../identity/end-shut-out-logs.ts';
+import type { OwnDevices } from '../own/own-devices.ts';
 import type { ChainFollower } from './chain-follower.ts';
 import type { DeviceExpiry } from './device-expiry.ts';
 import type { Retries } from './retries.ts';
 
 /** After each authentication: reads what this device has missed, and does what became due meanwhile. */
 export function catchUp(
-  core: Core & { readonly expiry: DeviceExpiry },
+  core: Core & { readonly expiry: DeviceExpiry; readonly own: OwnDevices | undefined },
   follower: ChainFollower,
   retries: Retries,
 ): Promise<void> {
   return retries.run('all', async () => {
     const refused = await follower.readAll();
+    if (refused === undefined) core.own?.firstSync.onPoolsRead();
     await core.expiry.check();
     await retries.run('ends', () => endShutOutLogs(core));
     await core.names.shareDevice();

@@ -50,6 +50,7 @@ export class ChainFollower {
     await this.#readOwnChain();
     const refs = answer.value.pools;
     const others = [...rooms.values()]
+      .filter((room) => !room.isOwn)
       .map((room) => room.ref)
       .filter((ref) => !refs.some((listed) => equalBytes(listed[1], ref[1])));
     await Promise.all([...refs, ...others].map((ref) => this.#readPool(ref)));

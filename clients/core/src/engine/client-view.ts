@@ -6,11 +6,13 @@ import type { Core } from '../core.ts';
 import { accountDevices, accountPaperKey, accountPasskeys } from '../identity/account-devices.ts';
 import { type ArrivalSecret, arrivalView } from '../identity/arrival.ts';
 import { isTemporaryDevice } from '../identity/temporary-device.ts';
+import type { OwnDevices } from '../own/own-devices.ts';
 import { reuseIfEqual } from '../reuse-if-equal.ts';
 import type { Capabilities, ClientView, Stage } from '../view.ts';
 
 export interface ViewInput {
   readonly core: Core;
+  readonly own: OwnDevices | undefined;
   readonly stage: Stage;
   readonly capabilities: Capabilities;
   readonly arrival: ArrivalSecret;
@@ -31,9 +33,10 @@ export const INITIAL_VIEW: ClientView = {
 /** Returns `before` itself if nothing changed. */
 export function clientView(before: ClientView, input: ViewInput): ClientView {
   const { core, stage, notices, signInEndedMs } = input;
-  const me = reuseIfEqual(before.me, stage === 'signedIn' ? meView(core) : undefined);
+  const me = reuseIfEqual(before.me, stage === 'signedIn' ? meView(input) : undefined);
   const rooms = stage === 'signedIn' ? [...core.rooms.values()] : [];
-  const pools = rooms.filter((room) => room.isMember).map((room) => room.view());
+  const pools = rooms.filter((room) => room.isMember && !room.isOwn).map((room) => room.view());
+  const ownPool = rooms.find((room) => room.isOwn)?.view();
   const samePools =
     pools.length === before.pools.length && pools.every((pool, i) => pool === before.pools[i]);
   const view: ClientView = {
@@ -44,6 +47,7 @@ export function clientView(before: ClientView, input: ViewInput): ClientView {
     ...(me === undefined ? {} : { me }),
     ...(input.linking === undefined ? {} : { linking: input.linking }),
     pools: samePools ? before.pools : pools,
+    ...(ownPool === undefined ? {} : { ownPool }),
     notices,
     ...(stage === 'signedOut' && signInEndedMs !== undefined ? { signInEndedMs } : {}),
   };
@@ -55,19 +59,22 @@ export function clientView(before: ClientView, input: ViewInput): ClientView {
     'me',
     'linking',
     'pools',
+    'ownPool',
     'notices',
     'signInEndedMs',
   ];
   return keys.every((key) => before[key] === view[key]) ? before : view;
 }
 
-function meView(core: Core): Me | undefined {
+function meView({ core, own }: ViewInput): Me | undefined {
   const account = core.account();
   if (account === undefined) return undefined;
   const userId = toHex(account.user[1]);
   const { name, hue } = core.names.chosen ?? friendlyName(account.user[1]);
   const { hidesAddress, cannotConnect } = core.paths;
   const { warning: signInWarning } = core.expiry;
+  const { picture } = core.names;
+  const firstSync = own?.firstSync.check();
   return {
     userId,
     accountId: accountId(account.user),
@@ -75,10 +82,12 @@ function meView(core: Core): Me | undefined {
     hue,
     ...(isFriendlyName(name) ? { hasInventedName: true } : {}),
     deviceId: toHex(account.device),
+    ...(picture === undefined ? {} : { picture }),
+    ...(firstSync === undefined ? {} : { firstSync }),
     hidesAddress,
     ...(cannotConnect === undefined ? {} : { cannotConnect }),
     ...(signInWarning === undefined ? {} : { signInWarning }),
-    devices: accountDevices(core),
+    devices: accountDevices(core, (device) => own?.lastSeenMs(device)),
     passkeys: accountPasskeys(core),
     ...accountPaperKey(core),
     ...(isTemporaryDevice(core) ? { temporaryUntilMs: account.expiry } : {}),

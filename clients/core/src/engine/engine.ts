@@ -1,18 +1,17 @@
 // Creates the parts of the engine and passes events between them: server frames to chains and mesh, peer
 // frames to their pool, and every change to the view.
 
-import { type Head, type Ref, toHex } from '@rockpool/protocol';
+import { type Ref, toHex } from '@rockpool/protocol';
 import { Chains } from '../chains/chains.ts';
 import { Swarm } from '../files/swarm.ts';
 import { CurrentArrival } from '../identity/current-arrival.ts';
 import { hasExpired, loadUsableAccount } from '../identity/stored-account.ts';
-import type { DeviceConnection } from '../mesh/device-connection.ts';
-import { Mesh } from '../mesh/mesh.ts';
-import type { PeerHandlers } from '../mesh/peer.ts';
+import type { Mesh } from '../mesh/mesh.ts';
+import type { OwnDevices } from '../own/own-devices.ts';
 import { Pairing } from '../pairing/pairing.ts';
 import { PathChoice } from '../paths/path-choice.ts';
 import { OwnNames } from '../pool/own-names.ts';
-import { PoolRoom } from '../pool/pool-room.ts';
+import type { PoolRoom } from '../pool/pool-room.ts';
 import type { Platform } from '../ports.ts';
 import { Session } from '../session/session.ts';
 import { type Account, saveAccount } from '../store/account.ts';
@@ -21,13 +20,14 @@ import type { Capabilities, ClientView, Notice, Stage } from '../view.ts';
 import { catchUp } from './catch-up.ts';
 import { ChainFollower } from './chain-follower.ts';
 import { clientView, INITIAL_VIEW } from './client-view.ts';
+import { createMesh } from './create-mesh.ts';
 import { DeviceExpiry, type DeviceExpiryHost } from './device-expiry.ts';
 import { handlePush } from './handle-push.ts';
 import { NoticeList } from './notice-list.ts';
+import { OpenRooms } from './open-rooms.ts';
 import { poolChanged } from './pool-changed.ts';
 import { Publisher } from './publisher.ts';
 import { Retries } from './retries.ts';
-import { sendSignal } from './send-signal.ts';
 import { WatchList } from './watch-list.ts';
 
 const STORE_BLOCKED = {
@@ -43,7 +43,11 @@ export class Engine implements DeviceExpiryHost {
   readonly mesh: Mesh;
   readonly paths: PathChoice;
   readonly swarm: Swarm;
-  readonly rooms = new Map<string, PoolRoom>();
+  readonly #open = new OpenRooms(this, {
+    refreshPool: (ref) => this.#background(this.#follower.refreshPool(ref)),
+    onPoolsChanged: () => this.#watchList.sendSoon(),
+  });
+  readonly rooms: ReadonlyMap<string, PoolRoom> = this.#open.byId;
   readonly pairing: Pairing;
   readonly arrival: CurrentArrival;
   readonly #retries: Retries;
@@ -54,7 +58,6 @@ export class Engine implements DeviceExpiryHost {
   readonly expiry = new DeviceExpiry(this);
   readonly names = new OwnNames(this);
   replacing: Promise<unknown> = Promise.resolve();
-  readonly #opening = new Map<string, Promise<PoolRoom>>();
   #account: Account | undefined;
   #signInEndedMs: number | undefined;
   #stage: Stage = 'starting';
@@ -71,6 +74,7 @@ export class Engine implements DeviceExpiryHost {
     this.#publisher = new Publisher(platform.clock, (before) =>
       clientView(before, {
         core: this,
+        own: this.own,
         stage: this.#isSigningIn && this.#stage === 'signedIn' ? 'signedOut' : this.#stage,
         capabilities: this.#capabilities,
         arrival: this.arrival.secret,
@@ -84,6 +88,7 @@ export class Engine implements DeviceExpiryHost {
       device: () => this.#sessionDevice(),
       onOnline: () => {
         this.mesh.dropUnfinishedLists();
+        this.own?.onOnline();
         // Some peers are reachable only through a relay, so ask for relays before looking for peers.
         void this.paths.refresh().then(() => this.#watchList.sendSoon());
         this.#background(catchUp(this, this.#follower, this.#retries));
@@ -102,6 +107,7 @@ export class Engine implements DeviceExpiryHost {
       store: platform.store,
       writer: this.writer,
       ask: (request) => this.session.request(request),
+      self: () => this.#account?.user,
       onChanged: (name, ref) => {
         if (name === 'pool') poolChanged(this, ref, () => this.#watchList.sendSoon());
         else for (const room of this.rooms.values()) room.userChanged(ref);
@@ -118,7 +124,8 @@ export class Engine implements DeviceExpiryHost {
       clock: platform.clock,
       session: this.session,
       retries: this.#retries,
-      pools: () => [...this.rooms.values()].filter((room) => room.isMember).map((room) => room.ref),
+      pools: () =>
+        [...this.rooms.values()].map(({ ref }) => ref).filter((ref) => this.connectedRoom(ref)),
       background: (work) => this.#background(work),
     });
     this.paths = new PathChoice({
@@ -130,14 +137,29 @@ export class Engine implements DeviceExpiryHost {
       onCredentialsRenewed: () => this.mesh.renewRelays(),
       onPathsChanged: () => this.mesh.reconnectAll(),
     });
-    this.mesh = this.#createMesh();
+    this.mesh = createMesh(this, this.#follower, (work) => this.#background(work));
     this.swarm = new Swarm({
       platform,
       writer: this.writer,
       onChanged: (id) => {
         for (const room of this.rooms.values()) room.files.changed(id);
       },
+      onDownloaded: (id) => this.own?.onDownloaded(id),
     });
+  }
+
+  get own(): OwnDevices | undefined {
+    return this.#open.own;
+  }
+
+  onOffered(room: PoolRoom, entryId: string): void {
+    this.own?.addTransfer('sent', room, entryId);
+  }
+
+  /** Undefined unless the person is a member, and this device is online in the pool. */
+  connectedRoom(pool: Ref): PoolRoom | undefined {
+    const room = this.rooms.get(toHex(pool[1]));
+    return room && this.own?.pools.has(room) ? room : undefined;
   }
 
   async start(): Promise<void> {
@@ -158,7 +180,8 @@ export class Engine implements DeviceExpiryHost {
     await Promise.all([this.chains.load(), this.swarm.load()]);
     if (account !== undefined && !(await hasExpired(this.platform, account))) {
       this.#account = account;
-      for (const ref of this.chains.poolRefs()) await this.#openRoom(ref);
+      await this.#open.openOwn(account);
+      for (const ref of this.chains.poolRefs()) await this.#open.open(ref);
     } else if (account !== undefined) this.#showSignInEnded(account);
     if (this.#stopped) return;
     const { secret } = this.arrival;
@@ -188,7 +211,7 @@ export class Engine implements DeviceExpiryHost {
     this.session.stop();
     this.mesh.stop();
     await this.swarm.stop();
-    await Promise.all([...this.rooms.values()].map((room) => room.close()));
+    await this.#open.close();
     await this.writer.close();
   }
 
@@ -214,6 +237,11 @@ export class Engine implements DeviceExpiryHost {
     await saveAccount(this.writer, account);
     this.#account = account;
     await this.names.load();
+    const room = await this.#open.openOwn(account);
+    if (room !== undefined) {
+      this.own?.firstSync.begin();
+      await this.names.share(room);
+    }
     await this.session.authenticate();
     this.#setStage('signedIn');
   }
@@ -232,10 +260,7 @@ export class Engine implements DeviceExpiryHost {
     this.#account = account;
     this.mesh.restart();
     this.session.reconnect();
-    for (const room of [...this.rooms.values()]) {
-      await room.close();
-      await this.#loadRoom(room.ref);
-    }
+    await this.#open.reopenAll();
   }
 
   #showSignInEnded({ expiry }: Account): void {
@@ -249,8 +274,8 @@ export class Engine implements DeviceExpiryHost {
     this.#retries.cancelAll();
     this.mesh.restart();
     this.session.reconnect();
-    this.#background(Promise.all([...this.rooms.values()].map((room) => room.close())));
-    this.rooms.clear();
+    this.#background(this.#open.close());
+    this.#open.forget();
     this.#setStage('signedOut');
   }
 
@@ -259,7 +284,7 @@ export class Engine implements DeviceExpiryHost {
   }
 
   openPool(ref: Ref): Promise<PoolRoom> {
-    return this.#openRoom(ref).then(async (room) => {
+    return this.#open.open(ref).then(async (room) => {
       this.#watchList.sendSoon();
       await this.names.share(room);
       return room;
@@ -319,76 +344,8 @@ export class Engine implements DeviceExpiryHost {
     return { realm, user, device, sign };
   }
 
-  #createMesh(): Mesh {
-    const { paths } = this;
-    const room = (ref: Ref) => this.rooms.get(toHex(ref[1]));
-    return new Mesh({
-      platform: this.platform,
-      self: () => {
-        const account = this.#account;
-        if (account === undefined) return undefined;
-        return {
-          device: account.device,
-          sign: (message) => this.sign(message),
-          open: (sealed, info) => this.platform.keys.open(account.keys, sealed, info),
-        };
-      },
-      // A server may send any pool's chain, so connect only in pools of which this person is a member.
-      device: (pool, device) => {
-        const found = room(pool);
-        return found?.isMember ? found.device(device) : undefined;
-      },
-      pendingChainReads: () => this.#follower.pendingReads(),
-      refreshChains: (pool, user) =>
-        this.refreshChains(pool, user).catch(() => this.notify('bad', STORE_BLOCKED.reason)),
-      poolHead: (pool, level) => room(pool)?.headFor(level) ?? [0, pool[1]],
-      paths: () => paths.current(),
-      get lacksRelay() {
-        return paths.lacksRelay;
-      },
-      sendSignal: (pool, to, body) => sendSignal(this.session, pool, to, body),
-      onPeer: (connection, head) => this.#onPeer(connection, head),
-      onChanged: (pool, devices) => room(pool)?.pathsChanged(devices),
-    });
-  }
-
-  #onPeer(connection: DeviceConnection, head: Head): PeerHandlers {
-    const room = this.rooms.get(connection.pool);
-    if (room === undefined) throw new Error('the pool of this peer is not open');
-    const comparison = this.chains.comparePeerHead(room.ref, head);
-    room.alarm.setPeerDiffers(connection.device, comparison === 'other');
-    if (comparison === 'newer' || comparison === 'other') {
-      const seq = comparison === 'newer' ? head[0] : 0;
-      this.#background(this.#follower.refreshPool(room.ref).then(() => room.alarm.onPeerSeq(seq)));
-    }
-    return room.addPeer(connection);
-  }
-
   /** Runs work that nobody awaits. It can only fail if the store does. */
   #background(work: Promise<unknown>): void {
     work.catch(() => this.notify('bad', STORE_BLOCKED.reason));
-  }
-
-  #openRoom(ref: Ref): Promise<PoolRoom> {
-    const id = toHex(ref[1]);
-    const held = this.rooms.get(id);
-    if (held !== undefined) return Promise.resolve(held);
-    let opening = this.#opening.get(id);
-    if (opening === undefined) {
-      opening = this.#loadRoom(ref).finally(() => this.#opening.delete(id));
-      this.#opening.set(id, opening);
-    }
-    return opening;
-  }
-
-  async #loadRoom(ref: Ref): Promise<PoolRoom> {
-    if (this.#account === undefined)
-      throw new Error('cannot open a pool, because this device has no account');
-    const room = new PoolRoom(this, ref, this.#account);
-    await room.load();
-    this.rooms.set(room.id, room);
-    room.readMembers();
-    this.changed();
-    return room;
   }
 }

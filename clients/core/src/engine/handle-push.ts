@@ -1,6 +1,6 @@
 // Passes the frames that a node sends without a request to the parts that they concern.
 
-import { equalBytes, type Ref, type ServerFrame, toHex } from '@rockpool/protocol';
+import { equalBytes, type Ref, type ServerFrame } from '@rockpool/protocol';
 import type { Core } from '../core.ts';
 import type { Pairing } from '../pairing/pairing.ts';
 import { PAIRING_ELSEWHERE } from './device-notices.ts';
@@ -8,12 +8,12 @@ import { PAIRING_ELSEWHERE } from './device-notices.ts';
 export type ChangedFrame = Extract<ServerFrame, { type: 'changed' }>;
 
 export function handlePush(
-  core: Core & { readonly pairing: Pairing },
+  core: Core & { readonly pairing: Pairing; connectedRoom(pool: Ref): unknown },
   frame: ServerFrame,
   onChanged: (frame: ChangedFrame) => void,
 ): void {
   const { mesh } = core;
-  const isOpen = (pool: Ref) => core.rooms.has(toHex(pool[1]));
+  const isOpen = (pool: Ref) => core.connectedRoom(pool) !== undefined;
   if (frame.type === 'presence') {
     if (isOpen(frame.pool)) mesh.onOnlineList(frame.pool, frame.devices);
   } else if (frame.type === 'online') {

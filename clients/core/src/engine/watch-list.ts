@@ -12,7 +12,7 @@ export interface WatchListHost {
   readonly clock: Clock;
   readonly session: Pick<Session, 'sendOnce'>;
   readonly retries: Retries;
-  /** The pools of which the person is a member. */
+  /** The pools in which this device is online. */
   pools(): readonly Ref[];
   /** Runs work that nobody awaits. */
   background(work: Promise<unknown>): void;

@@ -33,6 +33,7 @@ export interface SwarmHost {
   readonly writer: RowWriter;
   /** The state of the file with this id has changed. */
   onChanged(id: string): void;
+  onDownloaded(id: string): void;
 }
 
 interface PeerState {
@@ -249,12 +250,7 @@ export class Swarm {
       case 'proof':
         state.requests.onProof(frame.transfer, frame.hashes);
         break;
-      case 'hello':
-      case 'vector':
-      case 'records':
-      case 'ping':
-      case 'pong':
-        break;
+      default:
     }
   }
 
@@ -386,6 +382,7 @@ export class Swarm {
   #onComplete(fileState: FileState): void {
     this.#endDownload(fileState);
     this.#host.onChanged(fileState.file.id);
+    this.#host.onDownloaded(fileState.file.id);
     this.#announce(fileState);
     this.#save(fileState.file);
   }

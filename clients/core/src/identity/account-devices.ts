@@ -7,7 +7,10 @@ import { newestState } from '../chains/held-chain.ts';
 import type { Core } from '../core.ts';
 
 /** This device first, then the newest. Without devices that have expired or have new keys. */
-export function accountDevices(core: Core): readonly OwnDeviceView[] {
+export function accountDevices(
+  core: Core,
+  lastSeenOf: (device: string) => number | undefined,
+): readonly OwnDeviceView[] {
   const account = core.account();
   const chain = account && core.chains.user(account.user);
   if (account === undefined || chain === undefined) return [];
@@ -21,6 +24,8 @@ export function accountDevices(core: Core): readonly OwnDeviceView[] {
     if (!isThis && (renewed.has(deviceId) || !isDeviceActive(entry, nowMs))) continue;
     const passkeyId = passkeyOfDevice.get(deviceId);
     const name = isThis ? core.names.device : nameInAnyPool(core, deviceId);
+    const online = isThis || isOnlineAnywhere(core, deviceId);
+    const seenMs = online ? undefined : lastSeenOf(deviceId);
     devices.push({
       deviceId,
       ...(name === undefined ? {} : { name }),
@@ -28,7 +33,8 @@ export function accountDevices(core: Core): readonly OwnDeviceView[] {
       isThis,
       addedMs: chain.links[entry.addedSeq]?.time ?? 0,
       expiryMs: entry.expiry,
-      online: isThis || isOnlineAnywhere(core, deviceId),
+      online,
+      ...(seenMs === undefined ? {} : { lastSeenMs: seenMs }),
       ...(passkeyId === undefined ? {} : { passkeyId }),
       ...(entry.capability === 'temporary' ? { isTemporary: true } : {}),
       ...(byPaperKey.has(deviceId) ? { isByPaperKey: true } : {}),
@@ -80,7 +86,7 @@ export function accountPaperKey(
   };
 }
 
-/** Presence is reported per pool, so check every pool that both devices share. */
+/** Borrowed computers and released devices are not in the person's own pool. */
 function isOnlineAnywhere(core: Core, deviceId: string): boolean {
   for (const pool of core.rooms.keys()) {
     if (core.mesh.path(pool, deviceId).path !== 'offline') return true;

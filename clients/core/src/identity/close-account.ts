@@ -14,7 +14,7 @@ export async function closeAccount(core: Core): Promise<ActionResult> {
   if (account === undefined) return failed('AUTH_REQUIRED');
   const userId = toHex(account.user[1]);
   for (const room of [...core.rooms.values()]) {
-    const left = room.isMember ? await endMembership(core, room, userId) : undefined;
+    const left = room.isMember && !room.isOwn ? await endMembership(core, room, userId) : undefined;
     if (left?.ok === false) return left;
   }
   const closed = await changeAccount(core, ({ credentials, devices, recovery }) => {

@@ -28,7 +28,7 @@ export async function endShutOutLogs(core: Core): Promise<Refusal | undefined> {
   const shutOut = devices.filter(({ ended }) => ended !== undefined && ended.by !== 'device');
   let refused: Refusal | undefined;
   for (const room of core.rooms.values()) {
-    for (const { id } of room.isMember ? shutOut : []) {
+    for (const { id } of room.isMember && !room.isOwn ? shutOut : []) {
       const done = await endLogs(core, room, id);
       if (done !== 'offline' && !done.ok && isPassing(done.code)) refused = done;
     }

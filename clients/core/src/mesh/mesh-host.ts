@@ -22,7 +22,7 @@ export interface MeshSelf {
 export interface MeshHost {
   readonly platform: Platform;
   self(): MeshSelf | undefined;
-  /** Looks up a verified, unexpired device of a member by its id in hex. */
+  /** Looks up a verified, unexpired device of a member by its id in hex. None in a pool that this device has left. */
   device(pool: Ref, device: string): MeshDevice | undefined;
   /** Resolves when all chain links that nodes have sent so far are read. */
   pendingChainReads(): Promise<void>;

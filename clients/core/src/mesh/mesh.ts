@@ -30,7 +30,7 @@ import {
   type Target,
 } from './connection-target.ts';
 import { DeviceConnection } from './device-connection.ts';
-import type { MeshDevice, MeshHost, MeshSelf } from './mesh-host.ts';
+import type { MeshHost, MeshSelf } from './mesh-host.ts';
 import { OfferLimit } from './offer-limit.ts';
 import { type OnlineDevice, OnlineDevices } from './online-devices.ts';
 import type { PeerHandlers } from './peer.ts';
@@ -95,7 +95,7 @@ export class Mesh {
     const online = this.#onlineIn(pool);
     if (online === undefined || this.#stopped) return;
     const poolId = toHex(pool[1]);
-    const isKnown = (id: string) => this.#memberDevice(pool, id) !== undefined;
+    const isKnown = (id: string) => this.#host.device(pool, id) !== undefined;
     const changed = new Set(devices);
     for (const id of changed) if (isKnown(id)) online.markIdentified(id);
     const wanted = new Set(online.neighbours(isKnown));
@@ -153,6 +153,11 @@ export class Mesh {
     this.#online.clear();
   }
 
+  /** Closes the connections of a pool in which this device is not online any more. */
+  leave(pool: Ref): void {
+    this.onOnlineList(pool, []);
+  }
+
   onSignal(frame: SignalFrame): void {
     const sender = `${toHex(frame.pool[1])}/${toHex(frame.from)}`;
     this.#signals.add(sender, () => this.#receiveSignal(frame));
@@ -171,18 +176,14 @@ export class Mesh {
   /** Reads the chains again for a device that is in none so far. If a chain grows, the connections are updated. */
   async #readChainsOf(pool: Ref, user: Ref, id: string): Promise<void> {
     await this.#host.pendingChainReads();
-    if (this.#memberDevice(pool, id) === undefined) await this.#host.refreshChains(pool, user);
-  }
-
-  #memberDevice(pool: Ref, id: string): MeshDevice | undefined {
-    return this.#host.device(pool, id);
+    if (this.#host.device(pool, id) === undefined) await this.#host.refreshChains(pool, user);
   }
 
   #target(pool: Ref, id: string): Target | undefined {
     const key = `${toHex(pool[1])}/${id}`;
     const held = this.#targets.get(key);
     if (held !== undefined) return held;
-    const remote = this.#memberDevice(pool, id);
+    const remote = this.#host.device(pool, id);
     if (remote === undefined || this.#targets.size >= CONNECTIONS_MAX) return undefined;
     const target: Target = {
       pool,
@@ -333,7 +334,7 @@ export class Mesh {
     const self = this.#host.self();
     if (self === undefined || this.#stopped) return;
     const from = toHex(frame.from);
-    if (this.#memberDevice(frame.pool, from) === undefined) {
+    if (this.#host.device(frame.pool, from) === undefined) {
       await this.#readChainsOf(frame.pool, frame.user, from);
     }
     const target = this.#target(frame.pool, from);

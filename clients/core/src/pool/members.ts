@@ -58,6 +58,11 @@ export class Members {
     return this.#state;
   }
 
+  /** Whether this is a person's own pool. */
+  get isOwn(): boolean {
+    return this.has(this.#state.ref);
+  }
+
   /** Whether a member's chain is missing, so that their devices are unknown. */
   get hasUnreadChain(): boolean {
     return this.#unreadChains.size > 0;
@@ -192,6 +197,8 @@ export class Members {
     for (const key of this.#devicesOf.get(id)?.keys() ?? []) this.#devices.delete(key);
     const devices = new Map<string, MemberDevice>();
     for (const entry of chain === undefined ? [] : newestState(chain).devices) {
+      // [OWN-1] A borrowed computer takes no part in the person's own pool.
+      if (entry.capability !== 'full' && equalRefs(user, this.#state.ref)) continue;
       const { sign, ecdh } = entry.keys;
       devices.set(toHex(entry.id), { user, device: entry.id, sign, ecdh, entry, joinedSeq });
     }

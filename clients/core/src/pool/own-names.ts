@@ -1,4 +1,4 @@
-// The names that the person chose for themselves and for this device. They are stored here, and written to each pool.
+// The names and the picture that the person chose for themselves and for this device. They are stored here, and written to each pool.
 
 import { toHex } from '@rockpool/protocol';
 import type { Platform } from '../ports.ts';
@@ -45,6 +45,19 @@ export class OwnNames {
     return tagIn(this.#openRooms()) ?? this.#person ?? tagIn(this.#host.rooms.values());
   }
 
+  /** A `data:` URL. */
+  get picture(): string | undefined {
+    return this.#roomWithPicture()?.pictures.url(this.#userId ?? '');
+  }
+
+  async setPicture(image: Uint8Array): Promise<void> {
+    for (const room of this.#openRooms()) await room.writeSecond('picture', { v: 1, image });
+  }
+
+  #roomWithPicture(): PoolRoom | undefined {
+    return this.#openRooms().find(({ pictures }) => pictures.image(this.#userId ?? ''));
+  }
+
   get device(): string | undefined {
     return this.#device ?? this.#host.platform.deviceName;
   }
@@ -70,6 +83,10 @@ export class OwnNames {
     if (chosen !== undefined && (known?.name !== chosen.name || known.hue !== chosen.hue)) {
       await room.write('profile', { v: 1, name: chosen.name, hue: chosen.hue });
     }
+    const image = this.#roomWithPicture()?.pictures.image(userId);
+    if (image !== undefined && room.pictures.image(userId) === undefined) {
+      await room.writeSecond('picture', { v: 1, image });
+    }
     await this.#shareDevice(room);
   }
 
@@ -92,7 +109,14 @@ export class OwnNames {
     return account && toHex(account.user[1]);
   }
 
+  /**
+   * Those with the newest names first: released devices do not write to the person's own pool, and an always-on device
+   * learns nothing in pools that it does not keep.
+   */
   #openRooms(): readonly PoolRoom[] {
-    return [...this.#host.rooms.values()].filter((room) => room.isMember && !room.isSendingPaused);
+    const rank = ({ isOwn, values }: PoolRoom) => (isOwn ? 1 : values.isKept ? 0 : 2);
+    return [...this.#host.rooms.values()]
+      .filter((room) => room.isMember && !room.isSendingPaused)
+      .sort((a, b) => rank(a) - rank(b));
   }
 }

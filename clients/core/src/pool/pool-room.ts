@@ -2,8 +2,6 @@
 
 import {
   equalRefs,
-  friendlyName,
-  friendlyPoolName,
   type Head,
   type RecordBodies,
   type Ref,
@@ -15,25 +13,27 @@ import {
 import { headOf, newestState } from '../chains/held-chain.ts';
 import type { Entry } from '../entry-view.ts';
 import type { MeshDevice } from '../mesh/mesh-host.ts';
-import type { Peer, PeerHandlers } from '../mesh/peer.ts';
 import type { HeldRecord } from '../messages/device-log.ts';
 import type { RecordsResult } from '../messages/pool-log-host.ts';
 import type { PoolLogs } from '../messages/pool-logs.ts';
+import type { PoolValues } from '../sharing/pool-values.ts';
 import type { Account } from '../store/account.ts';
-import { PoolSync } from '../sync/pool-sync.ts';
-import type { Ignored, PoolView } from '../view.ts';
+import type { PoolView } from '../view.ts';
 import type { DeviceNames } from './device-names.ts';
 import { entryId, recordPlace } from './entry-id.ts';
 import { IgnoredPeople } from './ignored-people.ts';
 import { type Member, Members } from './members.ts';
 import type { People } from './people.ts';
+import { Pictures } from './pictures.ts';
 import { PoolAlarm } from './pool-alarm.ts';
 import { PoolEntries } from './pool-entries.ts';
 import type { PoolFiles } from './pool-files.ts';
 import type { PoolRoomHost } from './pool-room-host.ts';
-import { MemberViews, sameView } from './pool-view.ts';
+import { Recipients } from './recipients.ts';
 import { ReleasedReaders } from './released-readers.ts';
 import { openLogs } from './room-logs.ts';
+import { RoomPeers } from './room-peers.ts';
+import { RoomView } from './room-view.ts';
 import { StoredHistory } from './stored-history.ts';
 import { UnreadCount } from './unread-count.ts';
 
@@ -43,102 +43,89 @@ export class PoolRoom {
   readonly ref: Ref;
   readonly id: string;
   readonly unread: UnreadCount;
+  readonly values: PoolValues;
+  readonly pictures: Pictures;
+  readonly peers: RoomPeers;
   readonly #ignored: IgnoredPeople;
   readonly #host: Host;
   readonly #self: Account;
   readonly #log: PoolLogs;
-  readonly #sync: PoolSync;
   readonly #entries: PoolEntries;
   readonly #members: Members;
   readonly #released: ReleasedReaders;
-  readonly #memberViews: MemberViews;
   readonly alarm: PoolAlarm;
   #isLoading = true;
   readonly #history: StoredHistory;
-  #view: PoolView | undefined;
-  #lastView: PoolView | undefined;
+  readonly #view: RoomView;
 
-  constructor(host: Host, ref: Ref, self: Account) {
+  constructor(host: Host, ref: Ref, self: Account, values: PoolValues) {
+    const { platform, writer, chains } = host;
+    const chain = chains.pool(ref);
+    if (chain === undefined) throw new Error('the chain of this pool is not stored here');
+    const members = new Members(chains, newestState(chain));
+    const place = { platform, writer, pool: ref };
+    const changed = () => this.#invalidate();
+    const memberChanged = (user: string) => this.#view.members.memberChanged(user);
+    const userOf = (device: string) => members.device(device)?.user;
     this.#host = host;
     this.#self = self;
     this.ref = ref;
     this.id = toHex(ref[1]);
-    this.unread = new UnreadCount(host.platform, host.writer, ref);
-    this.#ignored = new IgnoredPeople(host.platform.store, host.writer, ref);
-    const chain = host.chains.pool(ref);
-    if (chain === undefined) throw new Error('the chain of this pool is not stored here');
-    this.#members = new Members(host.chains, newestState(chain));
-    this.#released = new ReleasedReaders(host.chains, ref);
-    this.alarm = new PoolAlarm(host.chains, ref, this.#members, () => this.#invalidate());
+    this.values = values;
+    this.#members = members;
+    this.#released = new ReleasedReaders(chains, ref);
+    this.#ignored = new IgnoredPeople(values);
+    this.unread = new UnreadCount({ ...place, values, lengths: () => messageLengths(this.#log) });
+    this.alarm = new PoolAlarm(chains, ref, members, changed);
+    this.pictures = new Pictures({ ...place, userOf, changed: memberChanged });
     this.#entries = new PoolEntries({
-      platform: host.platform,
-      writer: host.writer,
+      ...place,
       swarm: host.swarm,
-      pool: ref,
       self,
-      userOf: (device) => this.#members.device(device)?.user,
-      deviceInUse: (device) => this.#members.deviceInUse(device, host.session.nowMs()),
+      userOf,
+      deviceInUse: (device) => members.deviceInUse(device, host.session.nowMs()),
       ignored: this.#ignored,
       recordOf: (id) => this.#log.find(id),
       isRecipient: (device) => this.#isRecipient(device),
-      renamed: (user) => this.#memberViews.memberChanged(user),
-      changed: () => this.#invalidate(),
+      renamed: memberChanged,
+      changed,
     });
-    this.#memberViews = new MemberViews({
-      pool: ref,
-      members: this.#members,
-      people: this.people,
-      deviceNames: this.deviceNames,
-      mesh: host.mesh,
-      selfUser: toHex(self.user[1]),
-      selfDevice: toHex(self.device),
-      nowMs: () => host.session.nowMs(),
-      selfOnline: () => host.session.online,
-    });
-    this.#log = openLogs({
+    const parts = {
       host,
       pool: ref,
       self,
-      members: this.#members,
+      members,
+      values,
       released: this.#released,
       entries: this.#entries,
       unread: this.unread,
       ignored: this.#ignored,
-      onShortened: (log) => this.#sync.requestLost(log),
-      onWritten: (logKey) => this.#sync.onWritten([logKey]),
+      pictures: this.pictures,
+      alarm: this.alarm,
+      recipients: new Recipients(chains, members),
+    };
+    this.#log = openLogs({
+      ...parts,
+      onShortened: (log) => this.peers.sync.requestLost(log),
+      onWritten: (logKey) => this.peers.sync.onWritten([logKey]),
     });
-    const lengthOf = (key: string) => this.#log.log(key)?.records.length ?? 0;
-    this.#sync = new PoolSync({
-      clock: {
-        nowMs: () => host.session.nowMs(),
-        after: (delayMs, run) => host.platform.clock.after(delayMs, run),
-      },
-      log: this.#log,
-      isReadable: (log, level) => {
-        if (level === 2) return true;
-        const author = this.#members.device(toHex(log.device));
-        if (author === undefined || this.#log.isSecond(log.key)) return false;
-        return this.#released.canRead(log, author);
-      },
-      refreshChains: () => host.refreshChains(ref),
-      onHeld: (device, entries) => this.#entries.updateHolders(device, entries, lengthOf),
-      onStoreFailed: () =>
-        host.notify('bad', 'This device could not store new messages. Free some space.'),
-    });
+    this.peers = new RoomPeers({ ...parts, log: this.#log, changed });
     this.#history = new StoredHistory({
       readOlder: () => this.#log.readOlder(),
-      onRead: () => this.#sync.onOlderRead(),
+      onRead: () => this.peers.sync.onOlderRead(),
       onFailed: () => {
         const { name = 'a pool' } = this;
         host.notify('bad', `Older messages of ${name} could not be read. Reload to try again.`);
       },
       onEnd: () => this.#entries.showStored(),
     });
+    const { deliveries } = this.peers;
+    this.#view = new RoomView({ ...parts, deliveries, history: this.#history });
   }
 
   /** Resolves once the newest entries are loaded. Older ones are read afterwards. */
   async load(): Promise<void> {
-    await this.#ignored.load();
+    await Promise.all([this.pictures.load(), this.peers.deliveries.load()]);
     await this.#entries.load();
     await this.unread.load();
     this.#entries.addChainLinks(this.#host.chains.pool(this.ref)?.links ?? [], true);
@@ -152,9 +139,10 @@ export class PoolRoom {
   /** Stops reading and receiving, and saves all pending changes. Resolves once nothing uses the store any more. */
   async close(): Promise<void> {
     this.#history.stop();
-    this.#sync.stop();
+    this.peers.sync.stop();
     await this.#log.settled();
     this.#entries.save();
+    this.peers.deliveries.save();
     this.unread.save();
   }
 
@@ -176,6 +164,11 @@ export class PoolRoom {
 
   get isMember(): boolean {
     return this.#members.has(this.#self.user);
+  }
+
+  /** Whether this is "My devices". */
+  get isOwn(): boolean {
+    return this.#members.isOwn;
   }
 
   get members(): ReadonlyMap<string, Member> {
@@ -227,7 +220,8 @@ export class PoolRoom {
 
   /** Handles a user's chain that grew or forked. */
   userChanged(user: Ref): void {
-    if (this.#members.userChanged(user)) this.#membersChanged([toHex(user[1])]);
+    if (equalRefs(user, this.ref)) this.chainChanged();
+    else if (this.#members.userChanged(user)) this.#membersChanged([toHex(user[1])]);
   }
 
   /** Reads all members again, because chains may have grown while the pool was being loaded. */
@@ -239,31 +233,12 @@ export class PoolRoom {
   }
 
   #membersChanged(members: readonly string[]): void {
-    for (const member of members) this.#memberViews.memberChanged(member);
+    for (const member of members) this.#view.members.memberChanged(member);
     const devices = members.flatMap((id) => [
       ...(this.#members.all().get(id)?.devices.keys() ?? []),
     ]);
     this.#host.mesh.updateConnections(this.ref, devices);
     this.#invalidate();
-  }
-
-  addPeer(peer: Peer): PeerHandlers {
-    const { swarm } = this.#host;
-    this.#sync.addPeer(peer);
-    swarm.addPeer(peer);
-    return {
-      onFrame: (frame) => {
-        if (!this.#sync.onFrame(peer, frame)) swarm.onFrame(peer, frame);
-      },
-      onBulk: (frame) => swarm.onBulk(peer, frame),
-      onBulkOpen: () => swarm.onBulkReady(peer),
-      onBulkDrained: () => swarm.onDrained(peer),
-      onControlDrained: () => this.#sync.onDrained(peer),
-      onClosed: () => {
-        this.#sync.removePeer(peer);
-        swarm.removePeer(peer);
-      },
-    };
   }
 
   /** Writes a record and returns the id of its entry. */
@@ -273,7 +248,8 @@ export class PoolRoom {
   ): Promise<string> {
     const room = await this.#current();
     const { logKey, header } = await room.#log.write(kind, body);
-    room.#sync.onWritten([logKey]);
+    room.peers.sync.onWritten([logKey]);
+    room.peers.markTraffic();
     return entryId(logKey, header.seq);
   }
 
@@ -285,7 +261,7 @@ export class PoolRoom {
   ): Promise<void> {
     const room = await this.#current();
     const { logKey } = await room.#log.writeSecond(kind, body, flags);
-    room.#sync.onWritten([logKey]);
+    room.peers.sync.onWritten([logKey]);
   }
 
   /** New keys replace all rooms. What an old one wrote after closing its logs would count nowhere. */
@@ -305,20 +281,23 @@ export class PoolRoom {
     const record = this.record(entry);
     if (record === undefined) return;
     const written = await this.#log.retract(record);
-    this.#sync.onWritten(written.map(({ logKey }) => logKey));
+    this.peers.sync.onWritten(written.map(({ logKey }) => logKey));
   }
 
   /** Called when this device's clock was compared with the servers'. Rewrites records that have a wrong time. */
   async onServerTime(): Promise<void> {
-    for (const member of this.#members.all().keys()) this.#memberViews.memberChanged(member);
-    if (await this.#log.onClockSet()) this.#sync.onWritten(this.#log.ownKeys);
+    for (const member of this.#members.all().keys()) this.#view.members.memberChanged(member);
+    if (await this.#log.onClockSet()) this.peers.sync.onWritten(this.#log.ownKeys);
     this.#invalidate();
   }
 
-  async ignore(user: string, how: Ignored | undefined): Promise<void> {
-    await this.#ignored.set(user, how);
-    const files = this.#entries.fileEntries().filter(({ author }) => author.userId === user);
-    this.files.setAutomatic(files, how !== 'blocked');
+  /** Values about this pool have changed, here or on another device of the person. */
+  valuesChanged(): void {
+    for (const user of this.#ignored.update()) {
+      const files = this.#entries.fileEntries().filter(({ author }) => author.userId === user);
+      this.files.setAutomatic(files, !this.#ignored.isBlocked(user));
+    }
+    this.unread.onMarksChanged();
     this.#invalidate();
   }
 
@@ -338,7 +317,7 @@ export class PoolRoom {
 
   /** Adds records from an export, which count as read. `showImported` shows the last of them. */
   importRecords(records: readonly WireRecord[]): Promise<RecordsResult> {
-    return this.#sync.import(records);
+    return this.peers.sync.import(records);
   }
 
   showImported(): void {
@@ -357,43 +336,21 @@ export class PoolRoom {
 
   /** Devices (hex) came online, went offline or have another path. */
   pathsChanged(devices: Iterable<string> = []): void {
-    for (const device of devices) this.#memberViews.deviceChanged(device);
+    for (const device of devices) this.#view.members.deviceChanged(device);
     this.#invalidate();
   }
 
   view(): PoolView {
-    this.#view ??= this.#buildView();
-    return this.#view;
-  }
-
-  #buildView(): PoolView {
-    const members = this.#memberViews.list();
-    if (members !== this.#lastView?.members) this.#entries.devicesChanged();
-    const mine = members.find((member) => member.isMe);
-    const alarm = this.alarm.current();
-    const view: PoolView = {
-      id: this.id,
-      name: this.name ?? friendlyPoolName(this.ref[1]),
-      ...(this.name === undefined ? { hasInventedName: true } : {}),
-      hue: friendlyName(this.ref[1]).hue,
-      createdMs: this.#host.chains.pool(this.ref)?.links[0]?.time ?? 0,
-      role: this.#members.isTemporary(this.#self.device) ? 'member' : (mine?.role ?? 'member'),
-      members,
-      entries: this.#entries.newest(),
-      ...(this.#history.isReading || this.#entries.hasOlder ? { hasOlder: true } : {}),
-      ...(this.#history.isReading ? { isReading: true } : {}),
-      files: this.#entries.fileEntries(),
-      unread: this.unread.count,
-      ignored: this.#ignored.view(this.people),
-      invites: this.#members.openInvites(this.#host.session.nowMs()),
-      ...(alarm === undefined ? {} : { alarm }),
-    };
-    this.#lastView = sameView(this.#lastView, view) ? this.#lastView : view;
-    return this.#lastView ?? view;
+    return this.#view.current();
   }
 
   #invalidate(): void {
-    this.#view = undefined;
+    this.#view.invalidate();
     if (!this.#isLoading) this.#host.changed();
   }
+}
+
+function messageLengths(logs: PoolLogs): readonly (readonly [logKey: string, length: number])[] {
+  const first = [...logs.logs()].filter(({ key }) => !logs.isSecond(key));
+  return first.map(({ key, records }) => [key, records.length]);
 }

@@ -1,34 +1,28 @@
 // Opens the logs of a pool: connects them with its chain, members and entries.
 
-import { findMember, type Ref, toHex } from '@rockpool/protocol';
+import { findMember, toHex } from '@rockpool/protocol';
+import type { Entry } from '../entry-view.ts';
 import type { DeviceLog } from '../messages/device-log.ts';
 import { PoolLogs } from '../messages/pool-logs.ts';
-import type { Account } from '../store/account.ts';
 import { ChainEnds } from './chain-ends.ts';
-import type { IgnoredPeople } from './ignored-people.ts';
-import type { Members } from './members.ts';
-import type { PoolEntries } from './pool-entries.ts';
-import type { PoolRoomHost } from './pool-room-host.ts';
-import type { ReleasedReaders } from './released-readers.ts';
-import type { UnreadCount } from './unread-count.ts';
+import type { RoomParts } from './room-parts.ts';
 
-export function openLogs(room: {
-  readonly host: PoolRoomHost;
-  readonly pool: Ref;
-  readonly self: Account;
-  readonly members: Members;
-  readonly released: ReleasedReaders;
-  readonly entries: PoolEntries;
-  readonly unread: UnreadCount;
-  readonly ignored: IgnoredPeople;
+interface RoomLogsParts extends RoomParts {
   /** The log is shorter than previously reported to peers. */
   onShortened(log: DeviceLog): void;
   onWritten(logKey: string): void;
-}): PoolLogs {
-  const { host, pool, self, members, released, entries, unread, ignored } = room;
+}
+
+export function openLogs(room: RoomLogsParts): PoolLogs {
+  const { host, pool, self, members, released, entries, unread, ignored, pictures } = room;
   const { platform, writer, chains } = host;
   const ends = new ChainEnds();
   const joinedSeq = () => members.all().get(toHex(self.user[1]))?.entry.joinedSeq;
+  // What the person sends from one device to the others is new there.
+  const isNews = (entry: Entry | undefined): entry is Entry =>
+    members.isOwn
+      ? entry !== undefined && entry.deviceId !== toHex(self.device)
+      : ignored.isNews(entry);
   return new PoolLogs({
     platform,
     writer,
@@ -36,7 +30,9 @@ export function openLogs(room: {
     self: self.device,
     sign: (message) => host.sign(message),
     citedHead: (which) =>
-      which === 'first' ? released.head(joinedSeq()) : [members.state.seq, members.state.head],
+      which === 'first' && !members.isOwn
+        ? released.head(joinedSeq())
+        : [members.state.seq, members.state.head],
     recordContext: () => ({
       pool: pool[1],
       headAt: (seq) => chains.pool(pool)?.states[seq]?.head,
@@ -54,15 +50,22 @@ export function openLogs(room: {
     signingPoint: (device) => members.device(toHex(device))?.sign,
     onEarly: (record) => {
       const entry = entries.addEarly(record);
-      if (ignored.isNews(entry)) unread.addEarly(entry.id);
+      if (isNews(entry)) unread.addEarly(entry.id);
     },
     onEarlyRemoved: (record) => entries.remove(record),
-    onStored: (record, wasEarly) => {
+    onStored: (record) => {
       const entry = entries.add(record);
-      if (ignored.isNews(entry)) unread.add(entry.id, wasEarly);
+      pictures.add(record);
+      if (isNews(entry)) unread.add(entry.id);
     },
-    onRead: (records) => entries.addStored(records),
-    onRemoved: (record) => entries.remove(record),
+    onRead: (records) => {
+      entries.addStored(records);
+      for (const record of records) pictures.add(record);
+    },
+    onRemoved: (record) => {
+      entries.remove(record);
+      pictures.remove(record);
+    },
     userOf: (device) => {
       const user = members.device(toHex(device))?.user;
       return user && toHex(user[1]);

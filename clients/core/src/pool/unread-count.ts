@@ -1,28 +1,53 @@
-// Counts entries of others that arrived while the pool was not on screen. Saved across restarts.
+// Counts entries of others that the person has not seen on any device. Saved across restarts. Read marks are lengths of
+// logs, not times, because an old message may arrive after newer ones have been read.
 
-import { decodeCbor, encodeCbor, map, oneOf, type Ref, uint } from '@rockpool/protocol';
+import {
+  array,
+  decodeCbor,
+  encodeCbor,
+  map,
+  oneOf,
+  type Ref,
+  text,
+  tuple,
+  uint,
+} from '@rockpool/protocol';
+import { RECORD_LOGS_MAX } from '../limits.ts';
 import type { Platform } from '../ports.ts';
+import type { PoolValues } from '../sharing/pool-values.ts';
 import { rowKeys } from '../store/row-keys.ts';
 import type { RowWriter } from '../store/row-writer.ts';
+import { recordPlace } from './entry-id.ts';
 
-const rowShape = map({ v: oneOf(1), unread: uint() });
-const ROW_BYTES_MAX = 256;
+const totalShape = map({ v: oneOf(1), unread: uint() });
+/** Log key, count, and the seq after the newest unread entry. */
+const logsShape = array(tuple(text(128), uint(), uint()), RECORD_LOGS_MAX);
+const ROW_BYTES_MAX = 2 * 1024 * 1024;
 const SAVE_DELAY_MS = 300;
 
+export interface UnreadCountHost {
+  readonly platform: Platform;
+  readonly writer: RowWriter;
+  readonly pool: Ref;
+  readonly values: Pick<PoolValues, 'readLength' | 'markRead'>;
+  /** The lengths of all logs that are stored here. */
+  lengths(): Iterable<readonly [logKey: string, length: number]>;
+}
+
 export class UnreadCount {
+  readonly #host: UnreadCountHost;
+  readonly #byLog = new Map<string, { count: number; end: number }>();
+  /** Includes what the first release counted, which belongs to no log. */
   #stored = 0;
   /** Ids of unseen entries that are not stored yet. They are not saved, because they arrive again after a restart. */
   readonly #early = new Set<string>();
-  readonly #platform: Platform;
-  readonly #writer: RowWriter;
-  readonly #ref: Ref;
+  /** Read marks that are not shared yet, by log. */
+  readonly #seen = new Map<string, number>();
   #onScreen = false;
   #cancelSave: (() => void) | undefined;
 
-  constructor(platform: Platform, writer: RowWriter, ref: Ref) {
-    this.#platform = platform;
-    this.#writer = writer;
-    this.#ref = ref;
+  constructor(host: UnreadCountHost) {
+    this.#host = host;
   }
 
   get count(): number {
@@ -30,41 +55,91 @@ export class UnreadCount {
   }
 
   async load(): Promise<void> {
-    const row = await this.#platform.store.get(rowKeys.pool(this.#ref[1]));
-    const decoded = row && decodeCbor(row, rowShape, ROW_BYTES_MAX);
-    if (decoded?.ok) this.#stored = decoded.value.unread;
+    const { platform, pool } = this.#host;
+    const totalRow = await platform.store.get(rowKeys.pool(pool[1]));
+    const total = totalRow && decodeCbor(totalRow, totalShape, ROW_BYTES_MAX);
+    if (total?.ok) this.#stored = total.value.unread;
+    const logsRow = await platform.store.get(rowKeys.unread(pool[1]));
+    const logs = logsRow && decodeCbor(logsRow, logsShape, ROW_BYTES_MAX);
+    for (const [key, count, end] of logs?.ok ? logs.value : [])
+      this.#byLog.set(key, { count, end });
+    this.onMarksChanged();
   }
 
   addEarly(id: string): void {
-    if (!this.#onScreen) this.#early.add(id);
+    if (this.#isUnread(id)) this.#early.add(id);
   }
 
   /** Counts a stored entry, unless it was seen before. */
-  add(id: string, wasEarly: boolean): void {
-    const wasSeen = !this.#early.delete(id) && wasEarly;
-    if (this.#onScreen || wasSeen) return;
+  add(id: string): void {
+    this.#early.delete(id);
+    if (!this.#isUnread(id)) return;
+    const [logKey, seq] = recordPlace(id);
+    const { count = 0, end = 0 } = this.#byLog.get(logKey) ?? {};
+    this.#byLog.set(logKey, { count: count + 1, end: Math.max(end, seq + 1) });
     this.#stored++;
     this.#saveSoon();
+  }
+
+  /** An entry that arrives in the pool on screen is read at once. */
+  #isUnread(id: string): boolean {
+    const [logKey, seq] = recordPlace(id);
+    if (this.#onScreen) this.#mark(logKey, seq + 1);
+    return seq >= this.#readLength(logKey);
   }
 
   /** True if the count changed. */
   setOnScreen(onScreen: boolean): boolean {
     this.#onScreen = onScreen;
-    if (!onScreen || this.count === 0) return false;
+    if (!onScreen) return false;
+    for (const [logKey, length] of this.#host.lengths()) this.#mark(logKey, length);
+    for (const [logKey, seq] of [...this.#early].map(recordPlace)) this.#mark(logKey, seq + 1);
+    if (this.count === 0) return false;
     this.#stored = 0;
+    this.#byLog.clear();
     this.#early.clear();
     this.#saveSoon();
     return true;
   }
 
-  #saveSoon(): void {
-    this.#cancelSave ??= this.#platform.clock.after(SAVE_DELAY_MS, () => this.save());
+  /** Subtracts what the person has read on other devices. */
+  onMarksChanged(): void {
+    for (const id of this.#early) if (!this.#isUnread(id)) this.#early.delete(id);
+    for (const [logKey, unread] of this.#byLog) {
+      const left = Math.min(unread.count, Math.max(0, unread.end - this.#readLength(logKey)));
+      if (left === unread.count) continue;
+      this.#stored = Math.max(0, this.#stored - (unread.count - left));
+      unread.count = left;
+      if (left === 0) this.#byLog.delete(logKey);
+      this.#saveSoon();
+    }
   }
 
+  #readLength(logKey: string): number {
+    return Math.max(this.#seen.get(logKey) ?? 0, this.#host.values.readLength(logKey));
+  }
+
+  #mark(logKey: string, length: number): void {
+    if (length <= this.#readLength(logKey)) return;
+    this.#seen.set(logKey, length);
+    this.#saveSoon();
+  }
+
+  #saveSoon(): void {
+    this.#cancelSave ??= this.#host.platform.clock.after(SAVE_DELAY_MS, () => this.save());
+  }
+
+  /** If the store is full, marks come back from the other devices. */
   save(): void {
+    const { writer, pool, values } = this.#host;
     this.#cancelSave?.();
     this.#cancelSave = undefined;
-    const row = encodeCbor({ v: 1, unread: this.#stored });
-    this.#writer.put(rowKeys.pool(this.#ref[1]), row).catch(() => {});
+    const logs = [...this.#byLog].map(([key, { count, end }]) => [key, count, end]);
+    void Promise.allSettled([
+      writer.put(rowKeys.pool(pool[1]), encodeCbor({ v: 1, unread: this.#stored })),
+      writer.put(rowKeys.unread(pool[1]), encodeCbor(logs)),
+      ...[...this.#seen].map(([logKey, length]) => values.markRead(logKey, length)),
+    ]);
+    this.#seen.clear();
   }
 }

@@ -64,7 +64,12 @@ export const rowKeys = {
   forks: 'fork/',
   fork: (name: ChainName, id: Bytes) => `fork/${name}/${toHex(id)}`,
   pool: (pool: Bytes) => `pool/${toHex(pool)}`,
-  ignored: (pool: Bytes) => `ignored/${toHex(pool)}`,
+  unread: (pool: Bytes) => `unread/${toHex(pool)}`,
+  deliveries: (pool: Bytes) => `delivered/${toHex(pool)}/`,
+  pictures: (pool: Bytes) => `picture/${toHex(pool)}/`,
+  /** By user, because another person may sign in after a sign-in has expired. */
+  shared: (user: Bytes) => `shared/${toHex(user)}/`,
+  firstSync: (user: Bytes) => `firstSync/${toHex(user)}`,
   retractions: (pool: Bytes) => `retraction/${toHex(pool)}/`,
   vectors: (pool: Bytes) => `vector/${toHex(pool)}/`,
   vector: (pool: Bytes, device: Bytes, page: number) =>

@@ -4,16 +4,18 @@
 import { isDeviceActive, mayOverrule, type Ref, toHex } from '@rockpool/protocol';
 import type { Mesh } from '../mesh/mesh.ts';
 import { reuseIfEqual } from '../reuse-if-equal.ts';
-import type { DeviceView, MemberView, PoolView } from '../view.ts';
+import type { DeviceView, MemberView } from '../view.ts';
 import type { DeviceNames } from './device-names.ts';
 import type { Member, Members } from './members.ts';
 import type { People } from './people.ts';
+import type { Pictures } from './pictures.ts';
 
 export interface MemberViewsHost {
   readonly pool: Ref;
   readonly members: Members;
   readonly people: People;
   readonly deviceNames: Pick<DeviceNames, 'of'>;
+  readonly pictures: Pick<Pictures, 'url'>;
   readonly mesh: Pick<Mesh, 'path'>;
   readonly selfUser: string;
   readonly selfDevice: string;
@@ -96,8 +98,10 @@ export class MemberViews {
     }
     const online = devices.some((device) => device.path !== 'offline');
     const self = this.#host.members.all().get(selfUser)?.entry;
+    const picture = this.#host.pictures.url(id);
     return {
       ...people.person(id),
+      ...(picture === undefined ? {} : { picture }),
       role: member.role,
       isMe: id === selfUser,
       isRemovable: id !== selfUser && self !== undefined && mayOverrule(self, member),
@@ -113,13 +117,4 @@ export class MemberViews {
     if (isThis) return { path: this.#wasOnline ? 'direct' : 'offline' };
     return this.#host.mesh.path(this.#pool, device);
   }
-}
-
-/** Whether no part of the view has changed. */
-export function sameView(before: PoolView | undefined, next: PoolView): before is PoolView {
-  if (before === undefined) return false;
-  const keys = Object.keys(next) as (keyof PoolView)[];
-  return (
-    keys.length === Object.keys(before).length && keys.every((key) => before[key] === next[key])
-  );
 }

@@ -1,0 +1,68 @@
+// Connects the mesh with the engine's pools, chains and keys.
+
+import { type Head, type Ref, toHex } from '@rockpool/protocol';
+import type { Core } from '../core.ts';
+import type { DeviceConnection } from '../mesh/device-connection.ts';
+import { Mesh } from '../mesh/mesh.ts';
+import type { PeerHandlers } from '../mesh/peer.ts';
+import type { OwnDevices } from '../own/own-devices.ts';
+import type { PoolRoom } from '../pool/pool-room.ts';
+import type { ChainFollower } from './chain-follower.ts';
+import { sendSignal } from './send-signal.ts';
+
+interface MeshCore extends Core {
+  readonly own: OwnDevices | undefined;
+  connectedRoom(pool: Ref): PoolRoom | undefined;
+}
+
+/** `background` runs work that nobody awaits. */
+export function createMesh(
+  core: MeshCore,
+  follower: ChainFollower,
+  background: (work: Promise<unknown>) => void,
+): Mesh {
+  const { platform, paths, chains } = core;
+  const roomOf = (ref: Ref) => core.rooms.get(toHex(ref[1]));
+
+  function onPeer(connection: DeviceConnection, head: Head): PeerHandlers {
+    const room = core.rooms.get(connection.pool);
+    if (room === undefined) throw new Error('the pool of this peer is not open');
+    const comparison = chains.comparePeerHead(room.ref, head);
+    room.alarm.setPeerDiffers(connection.device, comparison === 'other');
+    if (comparison === 'newer' || comparison === 'other') {
+      const seq = comparison === 'newer' ? head[0] : 0;
+      background(follower.refreshPool(room.ref).then(() => room.alarm.onPeerSeq(seq)));
+    }
+    const handlers = room.peers.add(connection);
+    return room.isOwn && core.own ? core.own.addPeer(connection, handlers) : handlers;
+  }
+
+  return new Mesh({
+    platform,
+    self: () => {
+      const account = core.account();
+      if (account === undefined) return undefined;
+      return {
+        device: account.device,
+        sign: (message) => core.sign(message),
+        open: (sealed, info) => platform.keys.open(account.keys, sealed, info),
+      };
+    },
+    // A server may send any pool's chain, so connect only in pools of which this person is a member.
+    device: (pool, device) => core.connectedRoom(pool)?.device(device),
+    pendingChainReads: () => follower.pendingReads(),
+    refreshChains: async (pool, user) => {
+      const reading = core.refreshChains(pool, user);
+      background(reading);
+      await reading.catch(() => {});
+    },
+    poolHead: (pool, level) => roomOf(pool)?.headFor(level) ?? [0, pool[1]],
+    paths: () => paths.current(),
+    get lacksRelay() {
+      return paths.lacksRelay;
+    },
+    sendSignal: (pool, to, body) => sendSignal(core.session, pool, to, body),
+    onPeer,
+    onChanged: (pool, devices) => roomOf(pool)?.pathsChanged(devices),
+  });
+}

@@ -1,0 +1,47 @@
+// The actions whose results a person's devices share.
+
+import { MESSAGE_TEXT_BYTES_MAX, PICTURE_BYTES_MAX, utf8 } from '@rockpool/protocol';
+import { failed, succeeded } from '../action.ts';
+import type { Core } from '../core.ts';
+import { cleanLines } from '../messages/clean-text.ts';
+import { offerFile, openFile } from '../offer-file.ts';
+import type { PoolRoom } from '../pool/pool-room.ts';
+import type { ActionResult, Id } from '../view.ts';
+
+const JPEG_START = [0xff, 0xd8, 0xff];
+
+export async function shareDraft({ values }: PoolRoom, text: string): Promise<ActionResult> {
+  const draft = cleanLines(text);
+  if (utf8(draft).length > MESSAGE_TEXT_BYTES_MAX) return failed('PROTOCOL_TOO_LARGE');
+  await values.setDraft(draft);
+  return succeeded();
+}
+
+/** The copy stays when the original is retracted, or the person leaves its pool. */
+export async function saveEntry(
+  core: Core,
+  room: PoolRoom,
+  entryId: Id,
+): Promise<ActionResult<{ readonly entryId: Id }>> {
+  const own = [...core.rooms.values()].find(({ isOwn }) => isOwn);
+  const entry = room.entry(entryId);
+  if (own === undefined) return failed('DEVICE_BORROWED');
+  if (entry?.kind === 'text') {
+    const quoted = `${entry.author.name} in ${room.view().name}:\n${entry.text}`;
+    const fits = utf8(quoted).length <= MESSAGE_TEXT_BYTES_MAX;
+    const text = fits ? cleanLines(quoted) : entry.text;
+    return succeeded({ entryId: await own.write('text', { v: 1, text }) });
+  }
+  const opened = openFile(core, room, entryId);
+  return opened.ok ? offerFile(core, own, { source: opened.value, once: true }) : opened;
+}
+
+export async function setPicture(core: Core, image: Uint8Array | undefined): Promise<ActionResult> {
+  const isJpeg = JPEG_START.every((byte, at) => image?.[at] === byte);
+  if (image !== undefined && (!isJpeg || image.length > PICTURE_BYTES_MAX)) {
+    return failed('PICTURE_REFUSED');
+  }
+  if (core.account() === undefined) return failed('AUTH_REQUIRED');
+  await core.names.setPicture(image ?? new Uint8Array(0));
+  return succeeded();
+}

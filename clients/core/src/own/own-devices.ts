@@ -1,0 +1,171 @@
+// This device among the others of its person: the values that they share, and what follows from them here.
+
+import { type Ref, toHex, USER_POOLS_MAX, uint } from '@rockpool/protocol';
+import type { Transfer } from '../account-view.ts';
+import type { Core } from '../core.ts';
+import { LAST_SEEN_INTERVAL_MS } from '../limits.ts';
+import type { Peer, PeerHandlers } from '../mesh/peer.ts';
+import { PoolRoom } from '../pool/pool-room.ts';
+import { listedPools, PoolValues } from '../sharing/pool-values.ts';
+import { SharedValues } from '../sharing/shared-values.ts';
+import { ValueSync } from '../sharing/value-sync.ts';
+import type { Account } from '../store/account.ts';
+import { ConnectedPools } from './connected-pools.ts';
+import { FirstSyncState } from './first-sync.ts';
+import { addTransfer, transfersOf } from './transfer-history.ts';
+
+export interface OwnDevicesHost {
+  /** Reads the new links of a pool's chain. */
+  refreshPool(ref: Ref): void;
+  /** The pools in which this device is online have changed. */
+  onPoolsChanged(): void;
+}
+
+const timeShape = uint();
+
+export class OwnDevices {
+  readonly values: SharedValues;
+  readonly pools: ConnectedPools;
+  readonly firstSync: FirstSyncState;
+  readonly #core: Core;
+  readonly #sync: ValueSync;
+  /** Listed pools (hex) that the nodes were asked for. */
+  readonly #asked = new Set<string>();
+  #cancelSeen: (() => void) | undefined;
+
+  constructor(core: Core, host: OwnDevicesHost, account: Account) {
+    const { platform, writer, session, rooms, mesh } = core;
+    this.#core = core;
+    this.values = new SharedValues({
+      store: platform.store,
+      writer,
+      user: account.user,
+      nowMs: () => session.nowMs(),
+      onChanged: (section, keys, from) => this.#onValuesChanged(section, keys, from),
+    });
+    this.firstSync = new FirstSyncState(core, account);
+    this.#sync = new ValueSync({
+      values: this.values,
+      onReceivedAll: () => {
+        this.firstSync.onValuesReceived();
+        void this.#openListedPools().catch(() => {});
+      },
+      onStoreFailed: () => core.notify('bad', 'This device is full. Free some space.'),
+    });
+    this.pools = new ConnectedPools({
+      platform,
+      session,
+      rooms,
+      mesh,
+      refreshPool: host.refreshPool,
+      isNew: () => this.firstSync.isRunning,
+      onChanged: host.onPoolsChanged,
+    });
+  }
+
+  async load(): Promise<void> {
+    await Promise.all([this.values.load(), this.firstSync.load()]);
+  }
+
+  stop(): void {
+    this.#cancelSeen?.();
+    this.pools.stop();
+  }
+
+  /** Reads a pool whose chain is stored here. */
+  async loadRoom(ref: Ref, account: Account): Promise<PoolRoom> {
+    const room = new PoolRoom(this.#core, ref, account, new PoolValues(this.values, ref));
+    await room.load();
+    return room;
+  }
+
+  /** Adds the exchange of values to a connection in the person's own pool. */
+  addPeer(peer: Peer, handlers: PeerHandlers): PeerHandlers {
+    for (const { isOwn, isMember, name, values } of this.#core.rooms.values()) {
+      if (!isOwn) values.list(isMember, name).catch(() => {});
+    }
+    this.#markSeen(peer.device);
+    this.#sync.addPeer(peer);
+    return {
+      ...handlers,
+      onFrame: (frame) => {
+        this.#sync.onFrame(peer, frame);
+        handlers.onFrame(frame);
+      },
+      onControlDrained: () => {
+        this.#sync.pump(peer);
+        handlers.onControlDrained();
+      },
+      onClosed: () => {
+        this.#sync.removePeer(peer);
+        this.#markSeen(peer.device);
+        handlers.onClosed();
+      },
+    };
+  }
+
+  /** To be called when a node is reached. From then on this device notes from time to time that it is online. */
+  onOnline(): void {
+    const { platform, session } = this.#core;
+    const account = this.#core.account();
+    this.#cancelSeen?.();
+    if (account === undefined || !session.online) return;
+    this.#markSeen(toHex(account.device));
+    this.#cancelSeen = platform.clock.after(LAST_SEEN_INTERVAL_MS, () => this.onOnline());
+    this.pools.update();
+  }
+
+  /** When a device (hex) was last online, as far as the devices that have met since know. */
+  lastSeenMs(device: string): number | undefined {
+    return this.values.get('seen', device, timeShape);
+  }
+
+  /** Without a node, the clock of this device may be wrong. */
+  #markSeen(device: string): void {
+    const { session } = this.#core;
+    if (session.online)
+      this.values.set('seen', device, Math.floor(session.nowMs())).catch(() => {});
+  }
+
+  /** What an always-on device fetches by itself is no part of the person's history. */
+  onDownloaded(fileId: string): void {
+    if (this.#core.platform.deviceKind === 'anchor') return;
+    for (const room of this.#core.rooms.values()) {
+      const [entryId] = room.files.entriesOf(fileId);
+      if (entryId !== undefined) this.addTransfer('received', room, entryId);
+    }
+  }
+
+  addTransfer(direction: Transfer['direction'], room: PoolRoom, entryId: string): void {
+    const account = this.#core.account();
+    const entry = room.entry(entryId);
+    if (account === undefined || entry?.kind !== 'file') return;
+    const timeMs = Math.floor(this.#core.session.nowMs());
+    const facts = { direction, poolId: room.id, deviceId: toHex(account.device), timeMs };
+    addTransfer(this.values, entry, facts).catch(() => {});
+  }
+
+  transfers(): readonly Transfer[] {
+    return transfersOf(this.values);
+  }
+
+  #onValuesChanged(section: string, keys: readonly string[], from: string | undefined): void {
+    this.#sync.onChanged(section, keys, from);
+    for (const room of this.#core.rooms.values()) {
+      if (room.values.isAmong(section, keys)) room.valuesChanged();
+    }
+    if (section === 'keep') this.pools.update();
+    this.#core.changed();
+  }
+
+  /** A node may lag, or leave a pool out of its list. The chain decides whether the person is a member. */
+  async #openListedPools(): Promise<void> {
+    for (const ref of listedPools(this.values)) {
+      const id = toHex(ref[1]);
+      if (this.#asked.size >= USER_POOLS_MAX) return;
+      if (this.#core.rooms.has(id) || this.#asked.has(id)) continue;
+      this.#asked.add(id);
+      if ((await this.#core.chains.refreshPool(ref)) === 'ok') await this.#core.openPool(ref);
+    }
+  }
+}

@@ -1,0 +1,4 @@
+// Loaded once this device has an account, with all that pools need. The first page of a new person needs none of it.
+
+export { saveEntry, setPicture, shareDraft } from './own-actions.ts';
+export { OwnDevices } from './own-devices.ts';

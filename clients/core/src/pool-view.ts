@@ -1,0 +1,105 @@
+// What a user interface shows of a pool and its members.
+
+import type { DeviceKind } from './account-view.ts';
+import type { Entry, FileEntry, Id, PersonView } from './entry-view.ts';
+import type { PathTrouble } from './network/path-trouble.ts';
+
+/**
+ * `relayed`: connected through a TURN server, which cannot read the data. `indirect`: online, but reached
+ * through other devices, because a large pool is no full mesh.
+ */
+export type Path = 'direct' | 'relayed' | 'indirect' | 'connecting' | 'unreachable' | 'offline';
+
+export interface DeviceView {
+  readonly deviceId: Id;
+  /** Omitted while it is not known. */
+  readonly name?: string;
+  readonly kind: DeviceKind;
+  readonly isThis: boolean;
+  readonly path: Path;
+  readonly roundTripMs?: number;
+  /** The device runs an older version, which cannot show everything. */
+  readonly isOlder?: boolean;
+  /** Why attempts to connect have failed so far, if `path` is `unreachable`. They continue. */
+  readonly trouble?: PathTrouble;
+}
+
+export interface MemberView extends PersonView {
+  readonly role: 'owner' | 'member';
+  readonly isMe: boolean;
+  /** This person may remove the member, and lower them if they are an owner. */
+  readonly isRemovable: boolean;
+  readonly online: boolean;
+  /** A `data:` URL, if the person has chosen a picture. */
+  readonly picture?: string;
+  readonly devices: readonly DeviceView[];
+}
+
+export interface InviteView {
+  /** That of its OpenInviteView. */
+  readonly id: Id;
+  readonly link: string;
+  readonly expiryMs: number;
+}
+
+/** An invite that can still be used. */
+export interface OpenInviteView {
+  readonly id: Id;
+  readonly usesLeft: number;
+  readonly expiryMs: number;
+}
+
+/** How serious a problem with a chain is. */
+export type Alarm = {
+  readonly level: 'notice' | 'check' | 'stop';
+  readonly message: string;
+};
+
+/** `muted`: counts as read. `blocked`: also hidden, and files come on request only. */
+export type Ignored = 'muted' | 'blocked';
+
+/** Whom this person muted or blocked in a pool, even if they are no member any more. */
+export interface IgnoredPerson extends PersonView {
+  readonly how: Ignored;
+}
+
+/** How far this person's newest texts have come to another member or, in the person's own pool, to another device. */
+export interface Delivery {
+  readonly id: Id;
+  readonly name: string;
+  /** Texts that no device of the recipient is known to have. */
+  readonly waiting: number;
+}
+
+export interface PoolView {
+  readonly id: Id;
+  readonly name: string;
+  /** The name is generated from the id, because the pool has none or it has not arrived yet. */
+  readonly hasInventedName?: boolean;
+  readonly hue: number;
+  /** When the pool was made, by the servers' time. */
+  readonly createdMs?: number;
+  /** What this person may do from this device. */
+  readonly role: 'owner' | 'member';
+  readonly members: readonly MemberView[];
+  /** The newest entries, oldest first. */
+  readonly entries: readonly Entry[];
+  /** There are older entries. They are still being read from the store, or `showOlder` adds them. */
+  readonly hasOlder?: boolean;
+  /** Older entries are being read from this device's storage. */
+  readonly isReading?: boolean;
+  /** All file entries that have been read so far. */
+  readonly files: readonly FileEntry[];
+  /** Entries of others that the person has seen on no device. */
+  readonly unread: number;
+  /** Omitted if this person wrote none of the newest entries, and in pools of over 100 people. */
+  readonly delivery?: readonly Delivery[];
+  /** The unsent text that a device of the person has shared last. */
+  readonly draft?: string;
+  /** The person's always-on devices do not take part. */
+  readonly isNotKept?: true;
+  /** By user id. */
+  readonly ignored: Readonly<Record<Id, IgnoredPerson>>;
+  readonly invites: readonly OpenInviteView[];
+  readonly alarm?: Alarm;
+}

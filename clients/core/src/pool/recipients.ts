@@ -1,0 +1,98 @@
+// For whom messages wait: the members of a pool or, in a person's own pool, the devices. All devices give a recipient
+// the same number, which is the seq of the link with which the recipient came.
+
+import { DELIVERY_RECIPIENTS_MAX, type Ref, toHex } from '@rockpool/protocol';
+import { accountHistory } from '../chains/account-history.ts';
+import type { Chains } from '../chains/chains.ts';
+import type { Entry } from '../entry-view.ts';
+import { DELIVERY_ENTRIES_MAX } from '../limits.ts';
+import type { Delivery, MemberView } from '../pool-view.ts';
+import { countBefore } from '../sorted-index.ts';
+import type { Deliveries } from './deliveries.ts';
+import { recordPlace } from './entry-id.ts';
+import type { Members } from './members.ts';
+
+export class Recipients {
+  readonly #chains: Pick<Chains, 'user'>;
+  readonly #members: Members;
+  #numbers: { readonly seq: number; readonly all: ReadonlySet<number> } | undefined;
+
+  constructor(chains: Pick<Chains, 'user'>, members: Members) {
+    this.#chains = chains;
+    this.#members = members;
+  }
+
+  /** Empty if there are more than DELIVERY_RECIPIENTS_MAX. */
+  all(): ReadonlySet<number> {
+    const { seq, ref, members } = this.#members.state;
+    if (this.#numbers?.seq !== seq) {
+      const numbers = this.#members.isOwn
+        ? [...new Set(this.#arrivals(ref)?.values())].slice(-DELIVERY_RECIPIENTS_MAX)
+        : members.map(({ joinedSeq }) => joinedSeq);
+      this.#numbers = {
+        seq,
+        all: new Set(numbers.length > DELIVERY_RECIPIENTS_MAX ? [] : numbers),
+      };
+    }
+    return this.#numbers.all;
+  }
+
+  /** The recipient for whom a device (hex) fetches messages. */
+  ofDevice(device: string): number | undefined {
+    const user = this.#members.device(device)?.user;
+    if (user === undefined) return undefined;
+    return this.#members.isOwn ? this.#arrivals(user)?.get(device) : this.#ofUser(toHex(user[1]));
+  }
+
+  /** How many of this person's newest texts wait for each other recipient. Empty if there is no such text. */
+  delivery(
+    entries: readonly Entry[],
+    members: readonly MemberView[],
+    deliveries: Pick<Deliveries, 'lengthAt'>,
+  ): readonly Delivery[] {
+    const written = [...ownTexts(entries)];
+    if (written.length === 0 || this.all().size === 0) return [];
+    return this.#others(members).flatMap(({ number, ...recipient }) => {
+      if (number === undefined) return [];
+      let waiting = 0;
+      for (const [logKey, descending] of written) {
+        const length = deliveries.lengthAt(number, logKey);
+        waiting += countBefore(descending, (seq) => seq >= length);
+      }
+      return [{ ...recipient, waiting }];
+    });
+  }
+
+  #others(members: readonly MemberView[]) {
+    if (!this.#members.isOwn) {
+      const others = members.filter(({ isMe }) => !isMe);
+      return others.map(({ userId: id, name }) => ({ id, name, number: this.#ofUser(id) }));
+    }
+    const others = members.flatMap(({ devices }) => devices).filter(({ isThis }) => !isThis);
+    return others.map(({ deviceId: id, name = 'another device' }) => {
+      return { id, name, number: this.ofDevice(id) };
+    });
+  }
+
+  #ofUser(user: string): number | undefined {
+    return this.#members.all().get(user)?.entry.joinedSeq;
+  }
+
+  #arrivals(user: Ref): ReadonlyMap<string, number> | undefined {
+    const chain = this.#chains.user(user);
+    return chain && accountHistory(chain).arrivedSeq;
+  }
+}
+
+/** The seqs of this person's texts among the newest entries, by log, the highest first. */
+function ownTexts(entries: readonly Entry[]): ReadonlyMap<string, readonly number[]> {
+  const byLog = new Map<string, number[]>();
+  for (const { id, mine, kind } of entries.slice(-DELIVERY_ENTRIES_MAX).reverse()) {
+    if (!mine || kind !== 'text') continue;
+    const [logKey, seq] = recordPlace(id);
+    const seqs = byLog.get(logKey) ?? [];
+    seqs.push(seq);
+    byLog.set(logKey, seqs);
+  }
+  return byLog;
+}

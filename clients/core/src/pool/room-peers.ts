@@ -1,0 +1,112 @@
+// The connected devices of one pool: passes their frames on, and knows whether something is on its way.
+
+import { toHex, type VectorEntry } from '@rockpool/protocol';
+import type { Peer, PeerHandlers } from '../mesh/peer.ts';
+import { logKeyOf } from '../messages/device-log.ts';
+import type { PoolLogs } from '../messages/pool-logs.ts';
+import { PoolSync } from '../sync/pool-sync.ts';
+import { Deliveries } from './deliveries.ts';
+import type { RoomParts } from './room-parts.ts';
+
+export interface RoomPeersParts extends RoomParts {
+  readonly log: PoolLogs;
+  changed(): void;
+}
+
+/** Frames that show that records or files are moving, in either direction. */
+const TRAFFIC = new Set(['vector', 'records', 'early', 'request', 'proof']);
+
+export class RoomPeers {
+  /** When records or files last moved. */
+  trafficMs = Number.NEGATIVE_INFINITY;
+  readonly sync: PoolSync;
+  readonly deliveries: Deliveries;
+  readonly #parts: RoomPeersParts;
+  /** What each device had when it connected, as far as this device lacks it. */
+  readonly #missing = new Map<Peer, readonly VectorEntry[]>();
+  #hasCaughtUp = false;
+
+  constructor(parts: RoomPeersParts) {
+    const { host, pool, log, members, released, entries, recipients, changed } = parts;
+    const { platform, writer } = host;
+    this.#parts = parts;
+    this.deliveries = new Deliveries({
+      platform,
+      writer,
+      pool,
+      recipients,
+      lengthOf: (key) => (log.isSecond(key) ? 0 : this.#lengthOf(key)),
+      changed,
+    });
+    this.sync = new PoolSync({
+      clock: {
+        nowMs: () => host.session.nowMs(),
+        after: (delayMs, run) => platform.clock.after(delayMs, run),
+      },
+      log,
+      isReadable: (deviceLog, level) => {
+        if (level === 2) return true;
+        const author = members.device(toHex(deviceLog.device));
+        if (author === undefined || log.isSecond(deviceLog.key)) return false;
+        return released.canRead(deviceLog, author);
+      },
+      refreshChains: () => host.refreshChains(pool),
+      onHeld: (device, held) => {
+        entries.updateHolders(device, held, (key) => this.#lengthOf(key));
+        this.deliveries.onHeld(device, held);
+      },
+      onStoreFailed: () =>
+        host.notify('bad', 'This device could not store new messages. Free some space.'),
+    });
+  }
+
+  #lengthOf(logKey: string): number {
+    return this.#parts.log.log(logKey)?.records.length ?? 0;
+  }
+
+  /** Whether this device has, since it started, fetched all that some other device had. */
+  get hasCaughtUp(): boolean {
+    for (const [peer, entries] of this.#hasCaughtUp ? [] : this.#missing) {
+      const missing = entries.filter(([device, incarnation, length]) => {
+        return length > this.#lengthOf(logKeyOf(device, incarnation));
+      });
+      this.#missing.set(peer, missing);
+      this.#hasCaughtUp ||= missing.length === 0;
+    }
+    return this.#hasCaughtUp;
+  }
+
+  markTraffic(): void {
+    this.trafficMs = this.#parts.host.platform.clock.nowMs();
+  }
+
+  add(peer: Peer): PeerHandlers {
+    const { sync, deliveries } = this;
+    const { swarm } = this.#parts.host;
+    deliveries.addPeer(peer);
+    sync.addPeer(peer);
+    swarm.addPeer(peer);
+    return {
+      onFrame: (frame) => {
+        if (TRAFFIC.has(frame.type)) this.markTraffic();
+        if (frame.type === 'vector' && !this.#missing.has(peer)) {
+          this.#missing.set(peer, frame.entries);
+          this.#parts.changed();
+        }
+        if (frame.type === 'delivered') deliveries.onDelivered(frame.logs);
+        else if (!sync.onFrame(peer, frame)) swarm.onFrame(peer, frame);
+      },
+      onBulk: (frame) => swarm.onBulk(peer, frame),
+      onBulkOpen: () => swarm.onBulkReady(peer),
+      onBulkDrained: () => swarm.onDrained(peer),
+      onControlDrained: () => sync.onDrained(peer),
+      onClosed: () => {
+        this.#hasCaughtUp = this.hasCaughtUp;
+        this.#missing.delete(peer);
+        deliveries.removePeer(peer);
+        sync.removePeer(peer);
+        swarm.removePeer(peer);
+      },
+    };
+  }
+}

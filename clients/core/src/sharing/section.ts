@@ -1,0 +1,66 @@
+// One section of the values that a person's devices share. The result of merging does not depend on the order: of each
+// key the highest version counts, and of too many keys those with the highest versions.
+
+import {
+  type Bytes,
+  encodeCbor,
+  SHARED_SECTION_BYTES_MAX,
+  SHARED_SECTION_VALUES_MAX,
+  type SharedValue,
+  sha256Bytes,
+  toHex,
+} from '@rockpool/protocol';
+
+const DIGEST_BYTES = 16;
+
+export class Section {
+  readonly values = new Map<string, SharedValue>();
+  #bytes = 0;
+  #digest: Bytes | undefined;
+
+  /** Returns the keys that have changed: that of the value, and those that made room for it. */
+  merge(value: SharedValue): readonly string[] {
+    const [key] = value;
+    const held = this.values.get(key);
+    if (held !== undefined && !isNewer(value, held)) return [];
+    this.#bytes += sizeOf(value) - (held === undefined ? 0 : sizeOf(held));
+    this.values.set(key, value);
+    const changed = new Set([key]);
+    while (this.values.size > SHARED_SECTION_VALUES_MAX || this.#bytes > SHARED_SECTION_BYTES_MAX) {
+      changed.add(this.#removeOldest(value));
+    }
+    if (held === undefined && !this.values.has(key)) changed.delete(key);
+    this.#digest = undefined;
+    return [...changed];
+  }
+
+  /** Equal on two devices if all values are. */
+  get digest(): Bytes {
+    if (this.#digest === undefined) {
+      const sorted = [...this.values.values()].sort(([a], [b]) => (a < b ? -1 : 1));
+      this.#digest = sha256Bytes(encodeCbor(sorted)).slice(0, DIGEST_BYTES);
+    }
+    return this.#digest;
+  }
+
+  #removeOldest(added: SharedValue): string {
+    let oldest: SharedValue | undefined;
+    for (const value of this.values.values()) {
+      if (oldest === undefined || isNewer(oldest, value)) oldest = value;
+    }
+    const removed = oldest ?? added;
+    this.values.delete(removed[0]);
+    this.#bytes -= sizeOf(removed);
+    return removed[0];
+  }
+}
+
+/** Equal versions are ordered by key and value, so that all devices choose the same. */
+function isNewer([key, version, value]: SharedValue, other: SharedValue): boolean {
+  if (version !== other[1]) return version > other[1];
+  return key === other[0] ? toHex(value) > toHex(other[2]) : key > other[0];
+}
+
+export function sizeOf([key, , value]: SharedValue): number {
+  return key.length + value.length;
+}

@@ -1,0 +1,109 @@
+// For whom a person's messages wait.
+
+import { randomBytes } from 'node:crypto';
+import { fromHex } from '@rockpool/protocol';
+import t from 'tap';
+import { deliveryInWords } from '../src/index.ts';
+import {
+  fileOf,
+  furtherDevice,
+  reopen,
+  stopAll,
+  type TestClient,
+  twoInAPool,
+} from '../testing/index.ts';
+
+const words = ({ pool }: TestClient) => deliveryInWords(pool.delivery ?? []);
+
+t.test('[CLI-18] two people who are never online together talk through a third', async (t) => {
+  const { world, a, b, placeA, placeB } = await twoInAPool();
+  const keeper = world.device();
+  keeper.kind = 'anchor';
+  const agent = keeper.open(await a.inviteFragment());
+  await agent.succeeds(agent.rockpool.createAccount());
+  await agent.succeeds(agent.rockpool.renameMe('Keeper', 1));
+  await b.succeeds(b.rockpool.renameMe('Ben', 1));
+  await world.time.pass(2_000);
+  await b.stop();
+  t.equal(a.pool.delivery, undefined);
+  for (const text of ['one', 'two', 'three']) await a.sendText(text);
+  await a.succeeds(a.rockpool.offerFile(a.pool.id, fileOf('a.txt', randomBytes(9_000))));
+  await world.time.pass(2_000);
+  t.equal(words(a), '3 messages wait for Ben. Keeper has them.');
+  await a.stop();
+  const ben = await reopen(placeB);
+  await ben.until('the file came', () => ben.files[0]?.transfer.state === 'complete');
+  await world.time.pass(2_000);
+  await stopAll(ben, agent);
+  const [ada, agentAgain] = [await reopen(placeA), await reopen(keeper)];
+  await world.time.pass(2_000);
+  t.equal(words(ada), 'Ben and Keeper have your messages.');
+  await stopAll(ada, agentAgain);
+  const alone = await reopen(placeA);
+  await alone.sendText('four');
+  t.equal(words(alone), '1 message waits for Ben and Keeper.');
+  await alone.stop();
+});
+
+t.test('[CLI-18] the news travels through several members', async (t) => {
+  const { world, a, b, placeA, placeB } = await twoInAPool();
+  const places = [placeA, placeB, world.device(), world.device()];
+  for (const place of places.slice(2)) {
+    const client = place.open(await a.inviteFragment());
+    await client.succeeds(client.rockpool.createAccount());
+    await client.stop();
+  }
+  await b.stop();
+  await a.sendText('pass it on');
+  await a.stop();
+  for (const at of [0, 1, 2, 1, 0]) {
+    const pair = await Promise.all(places.slice(at, at + 2).map(reopen));
+    await world.time.pass(3_000);
+    await stopAll(...pair);
+  }
+  const ada = await reopen(placeA);
+  t.same(
+    ada.pool.delivery?.map(({ waiting }) => waiting),
+    [0, 0, 0],
+  );
+  await ada.stop();
+});
+
+t.test('[CLI-18] a false claim covers no message that is written later', async (t) => {
+  const { world, a, b } = await twoInAPool();
+  await a.sendText('one');
+  const [device, incarnation] = (a.pool.entries.at(-1)?.id ?? '').split('-').map(fromHex);
+  const claims = [1, 2, 3].map((recipient) => [recipient, 1_000_000] as const);
+  b.engine.mesh
+    .connections()[0]
+    ?.send({ type: 'delivered', logs: [[device!, incarnation!, claims]] });
+  await world.time.pass(2_000);
+  await b.stop();
+  await a.sendText('two');
+  t.match(a.pool.delivery, [{ waiting: 1 }]);
+  await a.stop();
+});
+
+t.test('[CLI-18] in the own pool, notes wait for devices', async (t) => {
+  const { world, a, b, placeA } = await twoInAPool();
+  const { place, client } = await furtherDevice(placeA, 'phone', 'Phone');
+  await world.time.pass(2_000);
+  await client.stop();
+  await a.succeeds(a.rockpool.sendText(a.ownPool.id, 'https://example.org'));
+  t.equal(deliveryInWords(a.ownPool.delivery ?? []), '1 message waits for Phone.');
+  const phone = await reopen(place);
+  await world.time.pass(2_000);
+  t.equal(deliveryInWords(a.ownPool.delivery ?? []), 'Phone has your messages.');
+  await stopAll(a, b, phone);
+});
+
+t.test('many recipients are named in one short line', async (t) => {
+  const of = (...counts: number[]) =>
+    deliveryInWords(
+      counts.map((waiting, at) => ({ id: `${at}`, name: 'ABCDEF'.charAt(at), waiting })),
+    );
+  t.equal(of(), '');
+  t.equal(of(1, 0), '1 message waits for A. B has it.');
+  t.equal(of(2, 5, 5, 5, 0, 0), 'Up to 5 messages wait for A, B and 2 others. E and F have them.');
+  t.equal(of(0, 0, 0), 'A, B and C have your messages.');
+});
