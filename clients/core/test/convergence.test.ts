@@ -1,22 +1,12 @@
 import t from 'tap';
 import { type TestClient, type TestDevice, twoInAPool } from '../testing/index.ts';
-
-/** Small seeded generator (mulberry32), so that a failure can be run again. */
-function generator(seed: number): () => number {
-  let state = seed;
-  return () => {
-    state = (state + 0x6d2b79f5) | 0;
-    let z = Math.imul(state ^ (state >>> 15), 1 | state);
-    z = (z + Math.imul(z ^ (z >>> 7), 61 | z)) ^ z;
-    return ((z ^ (z >>> 14)) >>> 0) / 2 ** 32;
-  };
-}
+import { seeded } from '../testing/seeded.ts';
 
 const SEEDS = [1, 2, 3, 4];
 const STEPS = 40;
 
 async function runRandomSteps(seed: number): Promise<{ clients: TestClient[]; said: number }> {
-  const random = generator(seed);
+  const random = seeded(seed);
   const { world, a, b, placeA, placeB } = await twoInAPool();
   const placeC = world.device();
   const c = placeC.open(await a.inviteFragment());

@@ -334,6 +334,8 @@ class FakeChannel implements Channel {
 
   pump(): void {
     if (this.#isDelivering || this.#queue.length === 0 || !this.isReachable) return;
+    // The other device has lost its power.
+    if (this.remoteEnd === undefined) return;
     this.#isDelivering = true;
     this.#network.time.defer(() => {
       this.#isDelivering = false;
