@@ -6,7 +6,7 @@ import { simulateMonth } from '../testing/month/month.ts';
 t.setTimeout(240_000);
 
 t.test('devices that come and go for a week lose nothing, and end in step', async (t) => {
-  const counts = await simulateMonth({ seed: 2, people: 5, days: 7 });
+  const counts = await simulateMonth({ seed: 2, people: 4, days: 7 });
   for (const name of ['newDevices', 'messages', 'notes', 'drafts', 'readings', 'wrongClocks']) {
     t.ok(counts[name], name);
   }

@@ -88,6 +88,19 @@ t.test('devices of a cluster of level 1 still meet in their pools', async (t) =>
   await stopAll(a, b, second);
 });
 
+t.test('an account from before the own pool has its name there', async (t) => {
+  const { a, b, placeA } = await twoInAPool();
+  await a.succeeds(a.rockpool.renameMe('Ada', 10));
+  await stopAll(a, b);
+  const { rows } = placeA.store;
+  const isOwnRow = (key: string) => key.includes(a.ownPool.id) && !key.startsWith('chain/');
+  for (const key of [...rows.keys()].filter(isOwnRow)) rows.delete(key);
+  const again = await reopen(placeA);
+  await again.until('it is named', () => again.ownPool.members[0]?.name === 'Ada');
+  t.equal(again.view.me?.firstSync, undefined);
+  await again.stop();
+});
+
 t.test('a new device says what it waits for, also after a restart', async (t) => {
   const { world, a, b, placeA, placeB } = await twoInAPool();
   await b.sendText('hello');

@@ -90,8 +90,12 @@ export class OwnNames {
     await this.#shareDevice(room);
   }
 
+  /** Also names the person in their own pool, which accounts of the first release get late. */
   async shareDevice(): Promise<void> {
-    for (const room of this.#openRooms()) await this.#shareDevice(room);
+    for (const room of this.#openRooms()) {
+      const lacksPerson = room.isOwn && room.people.tag(room.id) === undefined;
+      await (lacksPerson ? this.share(room) : this.#shareDevice(room));
+    }
   }
 
   async #shareDevice(room: PoolRoom): Promise<void> {
