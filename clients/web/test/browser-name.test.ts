@@ -16,6 +16,8 @@ t.test('a browser is named as people call it', async (t) => {
       'Safari on Mac',
     'Mozilla/5.0 (iPhone; CPU iPhone OS 18_7 like Mac OS X) AppleWebKit/605.1.15 (KHTML, like Gecko) CriOS/143.0.0.0 Mobile/15E148 Safari/604.1':
       'Chrome on iPhone',
+    [`Mozilla/5.0 (X11; Linux x86_64) ${WEBKIT} HeadlessChrome/143.0.0.0 Safari/537.36`]:
+      'Chrome on Linux',
     'something else': 'Browser',
   };
   for (const [userAgent, name] of Object.entries(names)) t.equal(browserName(userAgent), name);
