@@ -30,7 +30,7 @@ async function runSteps(test: ClusterTest): Promise<void> {
     await ada.createPool(canary('Pool'));
     await ben.joinAsNewcomer(await ada.invite());
     await Promise.all([ada.isConnectedTo(1), ben.isConnectedTo(1)]);
-    await ben.press('Your devices');
+    await ben.press('Your devices and account');
     id = (await ben.page.locator('.account-id code').textContent()) ?? '';
     await ben.page.keyboard.press('Escape');
     assert.match(await accounts(), new RegExp(`^${id}  1 +1 `, 'm'));

@@ -51,7 +51,7 @@ async function runSteps(test: ClusterTest, directory: string): Promise<void> {
     await ada.press('Sign out');
     await ada.press('Sign out and delete');
     await ada.press('Sign in with a passkey');
-    await ada.button('Your devices').waitFor();
+    await ada.button('Your devices and account').waitFor();
     assert.equal(await ada.page.getByText(text).count(), 0);
     await openArchive(ada);
     await ada.page.getByLabel('Import a ZIP file').setInputFiles(zip);
@@ -87,6 +87,6 @@ async function unpack(zip: Uint8Array<ArrayBuffer>, folder: string): Promise<voi
 }
 
 async function openArchive(person: Person): Promise<void> {
-  await person.press('Your devices');
+  await person.press('Your devices and account');
   await person.press('Export or import everything');
 }

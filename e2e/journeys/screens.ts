@@ -12,6 +12,7 @@ import {
 } from '../kit/gallery.ts';
 import type { BrowserTest, Journey } from '../kit/journey.ts';
 import { linkFaults, newMessagesFaults, poolListFaults } from '../kit/layout-checks.ts';
+import { ownDeviceFaults } from '../kit/own-device-screens.ts';
 
 const WIDE = { width: 1280, height: 800 };
 const NARROW = { width: 360, height: 740 };
@@ -38,37 +39,54 @@ interface DialogCase {
   readonly buttons: readonly (string | RegExp)[];
 }
 
-const TO_DEVICES = ['All pools', 'Your devices'] as const;
+const TO_DEVICES = ['All pools', 'Your devices and account'] as const;
 
 const DIALOGS: readonly DialogCase[] = [
   { name: 'invite', title: /^Invite to/, buttons: ['Invite'] },
   { name: 'new-pool', title: 'New pool', buttons: ['All pools', 'New pool'] },
   {
     name: 'profile',
-    title: 'Your name and colour',
-    buttons: ['All pools', /Change name or colour/],
+    title: 'Your name and picture',
+    scene: 'always-on',
+    buttons: ['All pools', /Change name or picture/],
   },
   { name: 'connection', title: 'Connection check', buttons: ['All pools', 'Connection check'] },
-  { name: 'devices', title: 'Your devices', buttons: TO_DEVICES },
-  { name: 'devices-hidden', title: 'Your devices', scene: 'hidden', buttons: TO_DEVICES },
+  { name: 'devices', title: 'Your devices and account', buttons: TO_DEVICES },
+  {
+    name: 'devices-hidden',
+    title: 'Your devices and account',
+    scene: 'hidden',
+    buttons: TO_DEVICES,
+  },
   {
     name: 'devices-no-relay',
-    title: 'Your devices',
+    title: 'Your devices and account',
     scene: 'hidden-no-relay',
     buttons: TO_DEVICES,
   },
-  { name: 'devices-locked', title: 'Your devices', scene: 'browser-locked', buttons: TO_DEVICES },
+  {
+    name: 'devices-locked',
+    title: 'Your devices and account',
+    scene: 'browser-locked',
+    buttons: TO_DEVICES,
+  },
   {
     name: 'devices-locked-by-removed-passkey',
-    title: 'Your devices',
+    title: 'Your devices and account',
     scene: 'browser-locked-by-removed-passkey',
     buttons: TO_DEVICES,
   },
   {
     name: 'devices-before-upgrade',
-    title: 'Your devices',
+    title: 'Your devices and account',
     scene: 'before-upgrade',
     buttons: TO_DEVICES,
+  },
+  {
+    name: 'add-own',
+    title: 'Add a device',
+    scene: 'my-devices',
+    buttons: ['Devices and files', 'Add a device'],
   },
   { name: 'rename', title: 'Rename this pool', buttons: ['Members and files', 'Rename this pool'] },
   { name: 'leave', title: /^Leave/, buttons: ['Members and files', 'Leave'] },
@@ -134,6 +152,9 @@ async function testScreens(
   });
   await test.step(`administration, ${appearance.name}, ${width} px`, async () => {
     assert.deepEqual(await adminFaults(visit, takeScreenshot), []);
+  });
+  await test.step(`own devices, ${appearance.name}, ${width} px`, async () => {
+    assert.deepEqual(await ownDeviceFaults(visit, takeScreenshot), []);
   });
   await test.step(`links and new messages, ${appearance.name}, ${width} px`, async () => {
     assert.deepEqual([...(await linkFaults(visit)), ...(await newMessagesFaults(visit))], []);

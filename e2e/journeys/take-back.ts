@@ -248,6 +248,6 @@ async function inProfile<T>(
 }
 
 async function openDevices(person: Person): Promise<void> {
-  await person.press('Your devices');
+  await person.press('Your devices and account');
   await person.list('Your devices').waitFor();
 }

@@ -1,6 +1,12 @@
 // A person with a browser. The methods use the page as people do, and find controls by their accessible names. Each person
 // has separate storage and passkeys.
-import type { Browser, BrowserContext, Locator, Page } from 'playwright-core';
+import type {
+  Browser,
+  BrowserContext,
+  BrowserContextOptions,
+  Locator,
+  Page,
+} from 'playwright-core';
 import { VirtualAuthenticator } from './authenticator.ts';
 import { Wire } from './wire.ts';
 
@@ -29,8 +35,13 @@ export class Person {
   }
 
   /** Creates a person with a new browser profile. */
-  static async arrive(browser: Browser, name: string): Promise<Person> {
-    return Person.in(await browser.newContext({ viewport: { width: 1100, height: 760 } }), name);
+  static async arrive(
+    browser: Browser,
+    name: string,
+    device: BrowserContextOptions = {},
+  ): Promise<Person> {
+    const context = await browser.newContext({ viewport: { width: 1100, height: 760 }, ...device });
+    return Person.in(context, name);
   }
 
   /** Creates a person with a new page of an existing browser profile. */
@@ -75,11 +86,12 @@ export class Person {
     if (!(await field.isVisible())) await this.press('New pool');
     await field.fill(name);
     await this.press('Create pool');
+    await field.waitFor({ state: 'detached' });
     await this.messageField.waitFor();
   }
 
   async rename(name: string): Promise<void> {
-    await this.page.getByRole('button', { name: 'Change name or colour' }).click();
+    await this.page.getByRole('button', { name: 'Change name or picture' }).click();
     await this.page.getByRole('textbox', { name: 'Name', exact: true }).fill(name);
     await this.press('Save');
     await this.page.getByRole('button', { name }).waitFor();
@@ -219,7 +231,7 @@ export class Person {
     return this.page.getByRole('textbox', { name: 'Pool name' });
   }
 
-  private get messageField(): Locator {
+  get messageField(): Locator {
     return this.page.getByRole('textbox', { name: 'Message', exact: true });
   }
 }

@@ -42,7 +42,7 @@ t.test('a page that has been open for a moment exports without servers', async (
   }, LATER_PARTS);
   await cluster.stop();
   await ada.hearsOfServers(/No server answers/);
-  await ada.press('Your devices');
+  await ada.press('Your devices and account');
   await ada.press('Export or import everything');
   const download = ada.page.waitForEvent('download');
   await ada.page.getByRole('button', { name: /^Export \(about/ }).click();
@@ -73,7 +73,7 @@ t.test('whoever closes their account reads what remains and how to begin anew', 
   await replaceCluster();
   const ada = await Person.arrive(browser, 'Ada');
   await ada.createAccount(await cluster.firstAdminLink());
-  await ada.press('Your devices');
+  await ada.press('Your devices and account');
   await ada.press('Close my account');
   // The first button led to the question.
   await ada.page.getByText('You leave all pools').waitFor();

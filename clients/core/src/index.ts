@@ -52,6 +52,7 @@ export { isAutoDownloaded } from './files/offers.ts';
 export { MemoryBlobs } from './memory/memory-blobs.ts';
 export { MemoryKeys } from './memory/memory-keys.ts';
 export { MemoryStore } from './memory/memory-store.ts';
+export { cleanLines } from './messages/clean-text.ts';
 export { type Candidate, isPublicAddress, parseCandidate } from './network/candidate.ts';
 export type { PathTrouble } from './network/path-trouble.ts';
 export { type Mapping, SeenCandidates } from './network/seen-candidates.ts';

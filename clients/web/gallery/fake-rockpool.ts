@@ -1,5 +1,6 @@
 import type { ActionResult, ClientView, ConnectionReport, Rockpool } from '@rockpool/client-core';
 import { adminAnswer } from './admin-answers.ts';
+import { transfers } from './own-pool-scenes.ts';
 
 const refused = {
   ok: false,
@@ -79,7 +80,7 @@ export function fakeRockpool(view: () => ClientView, report?: ConnectionReport |
     shareDraft: refuse,
     saveEntry: refuse,
     keepPool: refuse,
-    transfers: () => [],
+    transfers: () => transfers,
     stopWaiting: () => {},
     setPicture: refuse,
     offerFile: (_pool, file) =>

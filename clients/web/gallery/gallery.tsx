@@ -5,11 +5,13 @@
 
 import { createRoot } from 'react-dom/client';
 import { App } from '../src/app/app.tsx';
+import { OPEN_POOL } from '../src/app/open-pool.ts';
 import { ServicesContext } from '../src/services.ts';
 import '../src/ui/tokens.css';
 import { connectionReports } from './connection-reports.ts';
 import { LockedPage, lock, storage } from './fake-lock.tsx';
 import { fakeRockpool } from './fake-rockpool.ts';
+import { me } from './own-devices.ts';
 import { scenes } from './scenes.ts';
 
 const search = new URLSearchParams(location.search);
@@ -19,6 +21,7 @@ const report = search.get('report') ?? '';
 const scene = scenes[name];
 const root = document.getElementById('root');
 if (root === null) throw new Error('the page has no root element');
+localStorage.setItem(OPEN_POOL, name.startsWith('my-devices') ? me.userId : '');
 
 createRoot(root).render(
   scene === undefined ? (

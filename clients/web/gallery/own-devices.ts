@@ -45,6 +45,7 @@ function ownDevice(
     addedMs,
     expiryMs: addedMs + 90 * DAY_MS,
     online,
+    ...(kind === 'phone' ? { lastSeenMs: NOW_MS - DAY_MS } : {}),
     passkeyId,
   };
 }

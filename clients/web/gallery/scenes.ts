@@ -2,6 +2,7 @@ import type { ClientView, Entry, FileEntry, LinkingView, PoolView } from '@rockp
 import { ada, leo, members, relayed, unreachable, withoutRelay } from './example-members.ts';
 import { NEW_DEVICE_CODE } from './fake-rockpool.ts';
 import { DAY_MS, me, NOW_MS } from './own-devices.ts';
+import { emptyOwnPool, ownPoolScenes } from './own-pool-scenes.ts';
 
 const MINUTE_MS = 60_000;
 
@@ -146,7 +147,8 @@ const manyEntries = Array.from({ length: 10_000 }, (_, i) => {
   return says(i % 3 === 0 ? me : ada, 10_000 - i, text);
 });
 
-const home: ClientView = { ...blank, stage: 'signedIn', me, pools: [pool, second] };
+const signedIn: ClientView = { ...blank, stage: 'signedIn', me, pools: [pool, second] };
+const home: ClientView = { ...signedIn, ownPool: emptyOwnPool };
 
 const expiryMs = NOW_MS + 100_000;
 const comparing = { step: 'comparing', digits: '402718', answered: false, expiryMs } as const;
@@ -201,6 +203,7 @@ export const scenes: Readonly<Record<string, ClientView>> = {
     pools: [{ ...pool, entries: [], files: [], members: members.slice(0, 1) }],
   },
   conversation: home,
+  ...ownPoolScenes(home, pool, second),
   'people-ignored': {
     ...home,
     pools: [
@@ -256,7 +259,7 @@ export const scenes: Readonly<Record<string, ClientView>> = {
     },
   },
   'borrowed-welcome': blank,
-  borrowed: { ...home, me: { ...me, temporaryUntilMs: NOW_MS + 60 * MINUTE_MS } },
+  borrowed: { ...signedIn, me: { ...me, temporaryUntilMs: NOW_MS + 60 * MINUTE_MS } },
   'shut-out': { ...home, server: { ...home.server, status: 'offline', isDeviceUnknown: true } },
   moved: { ...home, server: { ...home.server, movedTo: 'https://pool.example.net' } },
   suspended: { ...home, server: { ...home.server, status: 'offline', isSuspended: true } },

@@ -4,9 +4,10 @@
 import type { Id } from '@rockpool/client-core';
 import { useCallback, useEffect, useMemo, useState } from 'react';
 import { Conversation } from '../features/conversation/conversation.tsx';
-import { useDrafts } from '../features/conversation/draft.ts';
+import { useDrafts } from '../features/conversation/use-drafts.ts';
 import { DevicesFromLink } from '../features/devices/devices-from-link.tsx';
 import { Details } from '../features/members/details.tsx';
+import { FirstSyncNote } from '../features/own-pool/first-sync-note.tsx';
 import { JoinInvitedPool } from '../features/pools/join-invited-pool.tsx';
 import { NoPools } from '../features/pools/no-pools.tsx';
 import { PoolRail } from '../features/pools/pool-rail.tsx';
@@ -32,19 +33,22 @@ export function Home() {
   const [detailsOpen, setDetailsOpen] = useState(() => matchMedia(WIDE_SCREEN).matches);
   // A new object for each request, so that a second one for the same entry scrolls to it again.
   const [target, setTarget] = useState<{ readonly entryId: Id }>();
-  const draftOf = useDrafts();
-  const outbox = useOutbox();
-  useKeepUnsent(outbox.items, draftOf);
+  const { ownPool } = view;
   const pools = useMemo(() => recentFirst(view.pools), [view.pools]);
-  const [active, setActive] = useOpenPool(pools);
+  const listed = useMemo(() => (ownPool ? [ownPool, ...pools] : pools), [ownPool, pools]);
+  const [active, setActive] = useOpenPool(pools, ownPool);
   const shown = active === undefined ? 'conversation' : detailsOpen ? 'details' : pane;
   const isPageVisible = usePageVisible();
   const isRead = isPageVisible && (shown === 'conversation' || !matchMedia(ONE_PANE).matches);
+  const seenId = isRead ? active?.id : undefined;
+  const draftOf = useDrafts(listed, seenId);
+  const outbox = useOutbox();
+  useKeepUnsent(outbox.items, draftOf);
 
   // Messages in any other pool count as unread.
   useEffect(() => {
-    rockpool.setActivePool(isRead ? active?.id : undefined);
-  }, [rockpool, active?.id, isRead]);
+    rockpool.setActivePool(seenId);
+  }, [rockpool, seenId]);
 
   useEffect(() => {
     const wide = matchMedia(WIDE_SCREEN);
@@ -70,8 +74,14 @@ export function Home() {
 
   return (
     <div className="home" data-pane={shown}>
-      <PoolRail pools={pools} activeId={active?.id} onOpen={open} />
+      <PoolRail
+        pools={listed}
+        activeId={active?.id}
+        draftOf={(id) => (id === active?.id && shown !== 'pools' ? '' : draftOf(id).text)}
+        onOpen={open}
+      />
       <main className="home-main">
+        <FirstSyncNote />
         {active === undefined ? (
           <NoPools onOpen={open} />
         ) : (

@@ -5,11 +5,12 @@ import { useCallback, useState, useSyncExternalStore } from 'react';
 
 import { pageStorage } from '../adapters/borrowed-computer.ts';
 
-const OPEN_POOL = 'rockpool-open-pool';
+export const OPEN_POOL = 'rockpool-open-pool';
 
-/** The pool that was opened last on this device, or else the first of the list. */
+/** The pool that was opened last on this device, or else the first of `pools`. */
 export function useOpenPool(
   pools: readonly PoolView[],
+  ownPool: PoolView | undefined,
 ): readonly [PoolView | undefined, (poolId: Id) => void] {
   const [openId, setOpenId] = useState(() => pageStorage().getItem(OPEN_POOL));
   const open = useCallback((poolId: Id) => {
@@ -20,7 +21,7 @@ export function useOpenPool(
       // The disk is full, so another pool may be open after a reload.
     }
   }, []);
-  return [pools.find(({ id }) => id === openId) ?? pools[0], open];
+  return [[ownPool, ...pools].find((pool) => pool?.id === openId) ?? pools[0], open];
 }
 
 /** False while another tab or program covers the page. */

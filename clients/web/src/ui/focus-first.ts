@@ -2,7 +2,7 @@
 export function focusFirst(container: HTMLElement): void {
   container
     .querySelector<HTMLElement>(
-      '[data-first], input:not([role="switch"]), textarea, .button-primary',
+      '[data-first], input:not([role="switch"], [hidden]), textarea, .button-primary',
     )
     ?.focus();
 }

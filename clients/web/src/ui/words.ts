@@ -43,3 +43,17 @@ export function dayInWords(timeMs: number, nowMs: number): string {
   if (days === 1) return 'Yesterday';
   return day.format(timeMs);
 }
+
+/** `last seen today, 14:05`; only the date for earlier days than yesterday. */
+export function lastSeenInWords(timeMs: number, nowMs: number): string {
+  const days = daysBetween(timeMs, nowMs);
+  if (days > 1) return `last seen ${date.format(timeMs)}`;
+  return `last seen ${days === 1 ? 'yesterday' : 'today'}, ${timeInWords(timeMs)}`;
+}
+
+export function listInWords(
+  names: readonly string[],
+  type: Intl.ListFormatType = 'conjunction',
+): string {
+  return new Intl.ListFormat('en-GB', { type }).format(names);
+}

@@ -38,7 +38,7 @@ export function AccountList() {
         label="Find by id"
         type="search"
         spellCheck={false}
-        hint="Servers know no names. People find their id under “Your devices”."
+        hint="Servers know no names. People find their id under “Your devices and account”."
         value={typed}
         onChange={({ target }) => {
           setTyped(target.value);

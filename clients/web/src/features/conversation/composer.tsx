@@ -23,6 +23,7 @@ const NOT_IN_BROWSER_FILES = 'off';
 /** Enter sends and Shift+Enter starts a new line. On a phone, Enter starts a new line and the button sends. */
 export function Composer(props: {
   readonly pool: PoolView;
+  readonly placeholder: string;
   readonly draft: Draft;
   readonly outbox: Outbox;
 }) {
@@ -100,7 +101,7 @@ export function Composer(props: {
           autoComplete={NOT_IN_BROWSER_FILES}
           ref={field}
           aria-label="Message"
-          placeholder={`Message ${pool.name}`}
+          placeholder={props.placeholder}
           dir="auto"
           rows={1}
           value={draft.text}

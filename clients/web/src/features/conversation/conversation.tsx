@@ -1,18 +1,24 @@
-import type { InviteView, MemberView, PoolView } from '@rockpool/client-core';
+import type { InviteView, MemberView, OwnDeviceView, PoolView } from '@rockpool/client-core';
 import { ArrowLeft, PanelRight, UserPlus } from 'lucide-react';
-import { useState } from 'react';
-import { Avatar } from '../../ui/avatar.tsx';
+import { useMemo, useState } from 'react';
+import { useView } from '../../services.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
-import { countInWords } from '../../ui/words.ts';
+import { useSettled } from '../../ui/use-settled.ts';
+import { countInWords, listInWords } from '../../ui/words.ts';
 import { DropTarget } from '../files/drop-target.tsx';
 import { InviteDialog } from '../invite/invite-dialog.tsx';
+import { EmptyOwnPool } from '../own-pool/empty-own-pool.tsx';
+import { useSaveEntry } from '../own-pool/save-entry.tsx';
+import { PoolAvatar } from '../pools/pool-avatar.tsx';
 import type { Outbox } from '../sending/outbox.ts';
 import { AlarmBanner } from '../status/alarm-banner.tsx';
+import { Notices } from '../status/notices.tsx';
 import { Composer } from './composer.tsx';
 import type { Draft } from './draft.ts';
 import { EmptyConversation, HistoryMissing } from './empty-conversation.tsx';
 import { EntryList } from './entry-list.tsx';
 import { lacksHistory } from './lacks-history.ts';
+import { rowFacts } from './row-facts.ts';
 import type { Target } from './use-entry-scroll.ts';
 import './conversation.css';
 
@@ -26,44 +32,72 @@ export function Conversation(props: {
   readonly onDetails: () => void;
 }) {
   const { pool, draft } = props;
+  const { me, ownPool } = useView();
+  const isOwn = pool.id === ownPool?.id;
+  const ownDevices = isOwn ? me?.devices : undefined;
+  const facts = useMemo(() => rowFacts(pool, ownDevices), [pool, ownDevices]);
+  const announced = useSettled(facts.delivery, facts.delivery);
+  const { save, notices } = useSaveEntry(pool.id);
   const [inviting, setInviting] = useState(false);
   const [invite, setInvite] = useState<InviteView>();
   const isEmpty = pool.members.length === 1 && pool.entries.length === 0;
   const isWritten = pool.entries.some(({ kind }) => kind === 'text' || kind === 'file');
-  const awaitsHistory = lacksHistory(pool);
+  const awaitsHistory = lacksHistory(pool) || me?.firstSync?.poolIds.includes(pool.id) === true;
   return (
     <section className="conversation" aria-label={pool.name}>
       <header className="conversation-head">
         <span className="conversation-back">
           <IconButton label="All pools" icon={<ArrowLeft />} onClick={props.onBack} />
         </span>
-        <Avatar name={pool.name} hue={pool.hue} square />
+        <PoolAvatar pool={pool} isOwn={isOwn} />
         <div className="conversation-title">
           <h1>{pool.name}</h1>
-          <p className="soft small">{onlineSummary(pool.members)}</p>
+          <p className="soft small">
+            {ownDevices ? devicesSummary(ownDevices) : onlineSummary(pool.members)}
+          </p>
         </div>
-        {pool.role === 'owner' && (
+        {pool.role === 'owner' && !isOwn && (
           <Button icon={<UserPlus aria-hidden="true" />} onClick={() => setInviting(true)}>
             Invite
           </Button>
         )}
         <IconButton
-          label="Members and files"
+          label={isOwn ? 'Devices and files' : 'Members and files'}
           icon={<PanelRight />}
           aria-expanded={props.detailsOpen}
           onClick={props.onDetails}
         />
       </header>
       {pool.alarm !== undefined && <AlarmBanner alarm={pool.alarm} />}
-      {isEmpty || (awaitsHistory && !isWritten) ? (
-        <EmptyConversation pool={pool} onInvite={() => setInviting(true)} />
+      {isOwn && !isWritten && !pool.hasOlder ? (
+        <EmptyOwnPool pool={pool} />
+      ) : isEmpty || (awaitsHistory && !isWritten) ? (
+        <EmptyConversation
+          pool={pool}
+          awaitsHistory={awaitsHistory}
+          onInvite={() => setInviting(true)}
+        />
       ) : (
         <>
-          {awaitsHistory && <HistoryMissing />}
-          <EntryList pool={pool} target={props.target} />
+          {awaitsHistory && me?.firstSync === undefined && <HistoryMissing />}
+          <EntryList
+            pool={pool}
+            target={props.target}
+            factsOf={facts.of}
+            onSave={ownPool && !isOwn ? save : undefined}
+          />
         </>
       )}
-      <Composer pool={pool} draft={draft} outbox={props.outbox} />
+      <p className="visually-hidden" aria-live="polite">
+        {announced}
+      </p>
+      <Notices notices={notices} />
+      <Composer
+        pool={pool}
+        placeholder={isOwn ? 'Note to yourself' : `Message ${pool.name}`}
+        draft={draft}
+        outbox={props.outbox}
+      />
       <DropTarget poolName={pool.name} onDrop={draft.attach} />
       {inviting && (
         <InviteDialog
@@ -86,9 +120,12 @@ function onlineSummary(members: readonly MemberView[]): string {
   if (others.length === 0) return `${all} · nobody else online`;
   const names = others.slice(0, NAMED_MAX).map(({ name }) => name);
   if (others.length > NAMED_MAX) names.push(`${others.length - NAMED_MAX} more`);
-  return `${inList(names)} online · ${all}`;
+  return `${listInWords(names)} online · ${all}`;
 }
 
-function inList(names: readonly string[]): string {
-  return new Intl.ListFormat('en', { type: 'conjunction' }).format(names);
+/** "2 of 3 devices online" */
+function devicesSummary(devices: readonly OwnDeviceView[]): string {
+  const all = devices.filter(({ isTemporary }) => !isTemporary);
+  if (all.length <= 1) return 'No other device yet';
+  return `${all.filter(({ online }) => online).length} of ${all.length} devices online`;
 }

@@ -1,10 +1,6 @@
 // Unsent texts and attached files. Texts are stored on this device; files only last as long as the page.
 
 import type { Id } from '@rockpool/client-core';
-import { useReducer } from 'react';
-import { pageStorage } from '../../adapters/borrowed-computer.ts';
-import { useView } from '../../services.ts';
-import { useLeaveGuard } from '../../ui/use-leave-guard.ts';
 import { fileKey } from '../files/file-source.ts';
 import type { Transferred } from '../sending/transferred-files.ts';
 
@@ -39,7 +35,7 @@ export class Drafts {
   }
 
   /** A draft belongs to an account, because several people may use this device. */
-  of(userId: Id, poolId: Id, onChange: () => void): Draft {
+  of(userId: Id, poolId: Id, onChange: (isTextChanged: boolean) => void): Draft {
     const key = `rockpool-draft/${userId}/${poolId}`;
     // Always read from the storage, because another tab may have changed the text.
     const text = this.#unstored.get(key) ?? this.#storage.getItem(key) ?? '';
@@ -47,7 +43,7 @@ export class Drafts {
     const change = (newText: string, newAttached: Transferred) => {
       if (newText !== text) this.#store(key, newText);
       this.#attached.set(key, newAttached);
-      onChange();
+      onChange(newText !== text);
     };
     return {
       ...attached,
@@ -79,16 +75,4 @@ export class Drafts {
 
 function withoutRepeats(files: readonly File[]): readonly File[] {
   return [...new Map(files.map((file) => [fileKey(file), file])).values()];
-}
-
-/** Kept while another tab runs the app, so that this one still has its attached files afterwards. */
-let draftsOfTab: Drafts | undefined;
-
-export function useDrafts(): (poolId: Id) => Draft {
-  const { me } = useView();
-  const [, redraw] = useReducer((changes: number) => changes + 1, 0);
-  draftsOfTab ??= new Drafts(pageStorage());
-  const drafts = draftsOfTab;
-  useLeaveGuard(drafts.hasUnsavedContent);
-  return (poolId) => drafts.of(me?.userId ?? '', poolId, redraw);
 }

@@ -1,7 +1,8 @@
 import type { PoolView } from '@rockpool/client-core';
 import { UserPlus } from 'lucide-react';
+import { useView } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
-import { lacksHistory } from './lacks-history.ts';
+import { useSettled } from '../../ui/use-settled.ts';
 
 const HISTORY_COMES =
   'Names and messages arrive as soon as one of your devices or a member is online.';
@@ -18,13 +19,24 @@ export function HistoryMissing() {
 /** Explains why a conversation is empty, and offers the next step. */
 export function EmptyConversation(props: {
   readonly pool: PoolView;
+  readonly awaitsHistory: boolean;
   readonly onInvite: () => void;
 }) {
-  if (lacksHistory(props.pool)) {
+  const isNewDevice = useView().me?.firstSync !== undefined;
+  const takesLong = useSettled(props.awaitsHistory, false);
+  if (props.awaitsHistory) {
+    // A new device says above what it waits for.
     return (
       <section className="nobody-yet" role="status">
-        <h2>Nothing has come yet</h2>
-        <p className="soft">{HISTORY_COMES} No server keeps them.</p>
+        {takesLong && (
+          <>
+            <h2>Nothing has come yet</h2>
+            <p className="soft">
+              {isNewDevice ? 'Messages are on the members’ devices only.' : HISTORY_COMES} No server
+              keeps them.
+            </p>
+          </>
+        )}
       </section>
     );
   }

@@ -8,15 +8,22 @@ import { useCallback, useEffect, useMemo, useState } from 'react';
 import { Button } from '../../ui/button.tsx';
 import { nameKey, sharedNames } from '../../ui/shared-names.ts';
 import { countInWords } from '../../ui/words.ts';
+import { canBeSaved } from '../own-pool/save-entry.tsx';
 import { EntryRow } from './entry-row.tsx';
 import { hideBlocked } from './hide-blocked.ts';
+import type { RowFacts } from './row-facts.ts';
 import { type Target, useEntryScroll } from './use-entry-scroll.ts';
 import './entry-list.css';
 
 /** Scrollable areas must be reachable by keyboard, even without interactive content (WCAG 2.1.1). */
 const IN_TAB_ORDER = 0;
 
-export function EntryList(props: { readonly pool: PoolView; readonly target: Target | undefined }) {
+export function EntryList(props: {
+  readonly pool: PoolView;
+  readonly target: Target | undefined;
+  readonly factsOf: (entry: Entry) => RowFacts;
+  readonly onSave: ((entry: Entry) => void) | undefined;
+}) {
   const [opened, setOpened] = useState<ReadonlySet<Id>>(new Set());
   const { entries, hidden } = useMemo(() => hideBlocked(props.pool, opened), [props.pool, opened]);
   const pool = useMemo(() => ({ ...props.pool, entries }), [props.pool, entries]);
@@ -28,6 +35,12 @@ export function EntryList(props: { readonly pool: PoolView; readonly target: Tar
   const shared = useMemo(() => sharedNames(pool.members), [pool.members]);
   const unseen = useUnseenCount(entries, atEnd);
   const open = useCallback((id: Id) => setOpened((before) => new Set(before).add(id)), []);
+  const rows = virtualizer.getVirtualItems();
+  const tabStop = rows.findLast(({ index }) => {
+    const entry = entries[index];
+    const isInView = index <= (virtualizer.range?.endIndex ?? 0);
+    return isInView && entry !== undefined && canBeSaved(entry) && !hidden.has(entry.id);
+  });
 
   return (
     <div className="entry-list-frame">
@@ -45,7 +58,7 @@ export function EntryList(props: { readonly pool: PoolView; readonly target: Tar
           className="entry-list-space"
           style={{ height: virtualizer.getTotalSize() }}
         >
-          {virtualizer.getVirtualItems().map((item) => {
+          {rows.map((item) => {
             const entry = entries[item.index];
             if (entry === undefined) return null;
             return (
@@ -64,6 +77,9 @@ export function EntryList(props: { readonly pool: PoolView; readonly target: Tar
                   poolId={pool.id}
                   isNewest={entry === newest}
                   isNameShared={shared.has(nameKey(entry.author.name))}
+                  {...props.factsOf(entry)}
+                  onSave={props.onSave}
+                  isTabStop={item === tabStop}
                 />
               </li>
             );

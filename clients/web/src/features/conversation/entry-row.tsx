@@ -6,14 +6,15 @@ import { Button } from '../../ui/button.tsx';
 import { PersonName } from '../../ui/person-name.tsx';
 import { countInWords, dayInWords, timeInWords } from '../../ui/words.ts';
 import { FileCard } from '../files/file-card.tsx';
+import { canBeSaved, SaveEntryButton } from '../own-pool/save-entry.tsx';
+import type { RowFacts } from './row-facts.ts';
 import { splitAtLinks } from './text-links.ts';
 import './entry-row.css';
 
 /** Entries of one author within this time form a group. */
 const GROUP_MS = 5 * 60 * 1000;
 
-/** One entry, preceded by the date or its author's name where a new day or group starts. */
-export const EntryRow = memo(function EntryRow(props: {
+interface EntryRowProps extends RowFacts {
   readonly entry: Entry;
   readonly before: Entry | undefined;
   readonly poolId: Id;
@@ -23,8 +24,14 @@ export const EntryRow = memo(function EntryRow(props: {
   /** This many entries of a blocked person are hidden here. */
   readonly hidden?: number | undefined;
   readonly onOpen: (id: Id) => void;
-}) {
-  const { entry, before, hidden } = props;
+  /** Omitted where entries cannot be sent to "My devices". */
+  readonly onSave: ((entry: Entry) => void) | undefined;
+  readonly isTabStop: boolean;
+}
+
+/** One entry, preceded by the date or its author's name where a new day or group starts. */
+export const EntryRow = memo(function EntryRow(props: EntryRowProps) {
+  const { entry, before, hidden, deviceName, delivery, onSave } = props;
   const day = dayInWords(entry.timeMs, Date.now());
   const newDay = before === undefined || dayInWords(before.timeMs, Date.now()) !== day;
   if (entry.kind !== 'text' && entry.kind !== 'file') {
@@ -54,18 +61,27 @@ export const EntryRow = memo(function EntryRow(props: {
     newDay ||
     (before.kind !== 'text' && before.kind !== 'file') ||
     before.author.userId !== entry.author.userId ||
+    (deviceName !== undefined && before.deviceId !== entry.deviceId) ||
     entry.timeMs - before.timeMs > GROUP_MS;
   return (
     <>
       {newDay && <DayLine day={day} />}
       <article className="entry" data-group={newGroup}>
-        {newGroup ? <Avatar name={entry.author.name} hue={entry.author.hue} /> : <span />}
+        {newGroup ? (
+          <Avatar name={entry.author.name} hue={entry.author.hue} picture={props.picture} />
+        ) : (
+          <span />
+        )}
         <div className="entry-content">
           {newGroup && (
             <p className="entry-author">
               <strong>
-                <PersonName person={entry.author} isShared={props.isNameShared} />
-                {entry.mine && ' (you)'}
+                {deviceName === undefined ? (
+                  <PersonName person={entry.author} isShared={props.isNameShared} />
+                ) : (
+                  <bdi>{deviceName}</bdi>
+                )}
+                {entry.mine && deviceName === undefined && ' (you)'}
               </strong>{' '}
               <time className="soft small" dateTime={new Date(entry.timeMs).toISOString()}>
                 {timeInWords(entry.timeMs)}
@@ -73,11 +89,15 @@ export const EntryRow = memo(function EntryRow(props: {
             </p>
           )}
           {entry.kind === 'text' ? (
-            <TextContent entry={entry} isNewest={props.isNewest} />
+            <TextContent entry={entry} showsCopies={props.isNewest && delivery === undefined} />
           ) : (
             <FileCard entry={entry} poolId={props.poolId} />
           )}
+          {delivery !== undefined && <p className="entry-recipients soft small">{delivery}</p>}
         </div>
+        {onSave !== undefined && canBeSaved(entry) && (
+          <SaveEntryButton isTabStop={props.isTabStop} onSave={() => onSave(entry)} />
+        )}
       </article>
     </>
   );
@@ -85,10 +105,10 @@ export const EntryRow = memo(function EntryRow(props: {
 
 function TextContent({
   entry,
-  isNewest,
+  showsCopies,
 }: {
   readonly entry: TextEntry;
-  readonly isNewest: boolean;
+  readonly showsCopies: boolean;
 }) {
   return (
     <p className="entry-text">
@@ -103,13 +123,13 @@ function TextContent({
           ),
         )}
       </span>
-      {entry.mine && <Delivery heldByOthers={entry.heldByOthers} isNewest={isNewest} />}
+      {entry.mine && <Copies heldByOthers={entry.heldByOthers} inWords={showsCopies} />}
     </p>
   );
 }
 
 /** Shows how many other devices store the entry, because no server does. */
-function Delivery(props: { readonly heldByOthers: number; readonly isNewest: boolean }) {
+function Copies(props: { readonly heldByOthers: number; readonly inWords: boolean }) {
   const { heldByOthers } = props;
   const words =
     heldByOthers === 0
@@ -119,7 +139,7 @@ function Delivery(props: { readonly heldByOthers: number; readonly isNewest: boo
   return (
     <span className="entry-delivery small" title={words}>
       <Icon aria-hidden="true" />
-      <span className={props.isNewest ? undefined : 'visually-hidden'}>{words}</span>
+      <span className={props.inWords ? undefined : 'visually-hidden'}>{words}</span>
     </span>
   );
 }

@@ -104,7 +104,7 @@ function Added({ onEnd }: { readonly onEnd: () => void }) {
       </p>
       <div className="dialog-actions">
         <Button look="primary" onClick={onEnd} aria-describedby={wordsId}>
-          Show my devices
+          Show all devices
         </Button>
       </div>
     </Step>

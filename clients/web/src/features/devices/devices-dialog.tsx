@@ -121,7 +121,7 @@ export function DevicesDialog(props: {
 }
 
 function titleOf(step: Step, devices: readonly OwnDeviceView[]): string {
-  if (step === 'list') return 'Your devices';
+  if (step === 'list') return 'Your devices and account';
   if (step === 'adding') return 'Add a device';
   if (step === 'naming') return 'Rename this device';
   if (step === 'archive') return 'Take everything along';

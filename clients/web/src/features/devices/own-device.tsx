@@ -1,7 +1,7 @@
 import type { OwnDeviceView } from '@rockpool/client-core';
 import { Pencil } from 'lucide-react';
 import { Button, IconButton } from '../../ui/button.tsx';
-import { timeInWords } from '../../ui/words.ts';
+import { lastSeenInWords, timeInWords } from '../../ui/words.ts';
 import { DEVICE_KINDS } from './device-kinds.ts';
 import { ownDeviceName } from './own-device-name.ts';
 import '../../ui/two-lines.css';
@@ -31,6 +31,8 @@ export function OwnDevice(props: {
         <p className="soft small">
           {arrivalInWords(device, idEnd !== undefined)}
           {idEnd !== undefined && ` · ${idEnd}`}
+          {device.lastSeenMs !== undefined &&
+            ` · ${lastSeenInWords(device.lastSeenMs, Date.now())}`}
         </p>
       </div>
       {device.isThis && (

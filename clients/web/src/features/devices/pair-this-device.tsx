@@ -49,8 +49,8 @@ function ShowCode(props: {
   return (
     <Step key="waiting">
       <p data-first tabIndex={-1}>
-        On a device where you are signed in, choose “Your devices”, then “Add a device”, and type
-        this code:
+        On a device where you are signed in, choose “Your devices and account”, then “Add a device”,
+        and type this code:
       </p>
       <p className="link-code">
         <span aria-hidden="true">{code}</span>

@@ -45,7 +45,7 @@ export function UndoPaperKeyUse(props: {
       )}
       {!isGone && (
         <p className="soft small">
-          If one of them is yours, remove only the others, under Your devices.
+          If one of them is yours, remove only the others, under “Your devices and account”.
         </p>
       )}
       {error !== undefined && <Failure error={error} />}

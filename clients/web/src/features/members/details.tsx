@@ -8,7 +8,9 @@ import { PersonName } from '../../ui/person-name.tsx';
 import { nameKey, sharedNames } from '../../ui/shared-names.ts';
 import { ConnectionDialog } from '../connection/connection-dialog.tsx';
 import { DEVICE_KINDS } from '../devices/device-kinds.ts';
+import { OwnPoolDetails } from '../own-pool/own-pool-details.tsx';
 import { RenamePoolDialog } from '../pools/rename-pool-dialog.tsx';
+import { AlwaysOn } from './always-on.tsx';
 import { FileList } from './file-list.tsx';
 import { IgnoredPeople } from './ignored-people.tsx';
 import { LeaveDialog } from './leave-dialog.tsx';
@@ -16,13 +18,27 @@ import { MemberDialog } from './member-dialog.tsx';
 import '../../ui/two-lines.css';
 import './details.css';
 
-/** The pool's members with the connections to their devices, and its files. */
 export function Details(props: {
   readonly pool: PoolView;
   /** Scrolls to an entry in the conversation. */
   readonly onShow: (entryId: Id) => void;
   readonly onClose: () => void;
 }) {
+  const { pool } = props;
+  const Content = pool.id === useView().ownPool?.id ? OwnPoolDetails : PoolDetails;
+  return (
+    <aside className="details" aria-label="Details">
+      <header className="details-head">
+        <h2>{pool.name}</h2>
+        <IconButton label="Close details" icon={<X />} onClick={props.onClose} />
+      </header>
+      <Content pool={pool} onShow={props.onShow} />
+    </aside>
+  );
+}
+
+/** The pool's members with the connections to their devices, and its files. */
+function PoolDetails(props: { readonly pool: PoolView; readonly onShow: (entryId: Id) => void }) {
   const { pool } = props;
   const { me } = useView();
   const [renaming, setRenaming] = useState(false);
@@ -32,11 +48,7 @@ export function Details(props: {
   const shared = useMemo(() => sharedNames(pool.members), [pool.members]);
   const members = [...pool.members].sort((a, b) => Number(b.online) - Number(a.online));
   return (
-    <aside className="details" aria-label="Details">
-      <header className="details-head">
-        <h2>{pool.name}</h2>
-        <IconButton label="Close details" icon={<X />} onClick={props.onClose} />
-      </header>
+    <>
       <div className="details-actions">
         <Button look="quiet" onClick={() => setRenaming(true)}>
           Rename this pool
@@ -61,6 +73,7 @@ export function Details(props: {
           ))}
         </ul>
       </section>
+      <AlwaysOn pool={pool} />
       <IgnoredPeople pool={pool} />
       <FileList pool={pool} onShow={props.onShow} />
       {leaving && <LeaveDialog pool={pool} onClose={() => setLeaving(false)} />}
@@ -68,7 +81,7 @@ export function Details(props: {
         <MemberDialog pool={pool} member={shown} onClose={() => setManaged(undefined)} />
       )}
       {renaming && <RenamePoolDialog pool={pool} onClose={() => setRenaming(false)} />}
-    </aside>
+    </>
   );
 }
 
@@ -87,7 +100,7 @@ const Member = memo(function Member({
 }) {
   return (
     <li className="details-member">
-      <Avatar name={member.name} hue={member.hue} online={member.online} />
+      <Avatar name={member.name} hue={member.hue} picture={member.picture} online={member.online} />
       <div className="details-member-words">
         <p>
           <strong className="two-lines">

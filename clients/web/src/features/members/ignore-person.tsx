@@ -21,7 +21,7 @@ export function IgnorePerson({
     <section className="dialog-choice">
       <p className="soft">
         Muted, {name} no longer counts as unread. Blocked, their messages are hidden too, and their
-        files come only if you ask. This holds on this device, and {name} does not learn of it.
+        files come only if you ask. This holds on all your devices, and {name} does not learn of it.
       </p>
       <div className="dialog-actions">
         <Button busy={busy} onClick={() => toggle('muted')}>

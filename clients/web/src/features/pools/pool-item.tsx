@@ -1,14 +1,19 @@
 import { changeInWords, type Entry, type PoolView } from '@rockpool/client-core';
-import { Avatar } from '../../ui/avatar.tsx';
 import { shortTimeInWords } from '../../ui/words.ts';
+import { PoolAvatar } from './pool-avatar.tsx';
 
-/** A pool in the list, with its name, newest entry and time. */
+const DRAFT_CHARACTERS_MAX = 200;
+
+/** A pool in the list, with its name, newest entry or draft, and time. */
 export function PoolItem(props: {
   readonly pool: PoolView;
+  readonly isOwn: boolean;
+  readonly draft: string;
   readonly active: boolean;
   readonly onOpen: () => void;
 }) {
-  const { pool } = props;
+  const { pool, isOwn } = props;
+  const draft = props.draft.trim().slice(0, DRAFT_CHARACTERS_MAX);
   // Ignore name changes, which appear in every pool and need no attention.
   const newest = pool.entries.findLast(
     ({ kind, author }) => kind !== 'renamed' && pool.ignored[author.userId]?.how !== 'blocked',
@@ -21,7 +26,7 @@ export function PoolItem(props: {
       aria-current={props.active ? 'page' : undefined}
       onClick={props.onOpen}
     >
-      <Avatar name={pool.name} hue={pool.hue} online={online} square />
+      <PoolAvatar pool={pool} isOwn={isOwn} online={online} />
       <span className="pool-rail-words">
         <span className="pool-rail-line">
           <span className="pool-rail-name">{pool.name}</span>
@@ -33,7 +38,8 @@ export function PoolItem(props: {
         </span>
         <span className="pool-rail-line soft small">
           <span className="pool-rail-newest" dir="auto">
-            {newest === undefined ? 'Nothing written yet' : entryInWords(newest)}
+            {draft !== '' && <span className="pool-rail-draft">Draft: </span>}
+            {draft || entryInWords(newest, isOwn)}
           </span>
           {pool.unread > 0 && (
             <span className="pool-rail-unread">
@@ -47,8 +53,9 @@ export function PoolItem(props: {
   );
 }
 
-function entryInWords(entry: Entry): string {
+function entryInWords(entry: Entry | undefined, isOwn: boolean): string {
+  if (entry === undefined) return isOwn ? 'Notes and files to yourself' : 'No messages yet';
   if (entry.kind !== 'text' && entry.kind !== 'file') return changeInWords(entry);
-  const name = entry.mine ? 'You' : entry.author.name;
-  return `${name}: ${entry.kind === 'file' ? entry.name : entry.text}`;
+  const content = entry.kind === 'file' ? entry.name : entry.text;
+  return isOwn ? content : `${entry.mine ? 'You' : entry.author.name}: ${content}`;
 }

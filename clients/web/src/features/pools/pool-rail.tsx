@@ -1,5 +1,5 @@
 import type { Id, PoolView } from '@rockpool/client-core';
-import { Activity, MonitorSmartphone, Plus, Server } from 'lucide-react';
+import { Activity, Plus, Server, Settings } from 'lucide-react';
 import { useState, useSyncExternalStore } from 'react';
 import { useView } from '../../services.ts';
 import { Avatar } from '../../ui/avatar.tsx';
@@ -17,7 +17,7 @@ import './pool-rail.css';
 const ONE_PANE = '(max-width: 767px)';
 
 const TOOLS = [
-  { name: 'devices', Icon: MonitorSmartphone, label: 'Your devices' },
+  { name: 'devices', Icon: Settings, label: 'Your devices and account' },
   { name: 'connection', Icon: Activity, label: 'Connection check' },
   { name: 'admin', Icon: Server, label: 'Administration' },
 ] as const;
@@ -29,6 +29,8 @@ const TOOLS = [
 export function PoolRail(props: {
   readonly pools: readonly PoolView[];
   readonly activeId: Id | undefined;
+  /** The unsent text to show for a pool. */
+  readonly draftOf: (poolId: Id) => string;
   readonly onOpen: (poolId: Id) => void;
 }) {
   const view = useView();
@@ -47,6 +49,8 @@ export function PoolRail(props: {
             <li key={pool.id}>
               <PoolItem
                 pool={pool}
+                isOwn={pool.id === view.ownPool?.id}
+                draft={props.draftOf(pool.id)}
                 active={pool.id === props.activeId}
                 onOpen={() => props.onOpen(pool.id)}
               />
@@ -68,10 +72,10 @@ export function PoolRail(props: {
           {view.me !== undefined && (
             <div>
               <button type="button" className="pool-rail-item" onClick={() => setDialog('profile')}>
-                <Avatar name={view.me.name} hue={view.me.hue} />
+                <Avatar name={view.me.name} hue={view.me.hue} picture={view.me.picture} />
                 <span className="pool-rail-words">
                   <span className="pool-rail-name">{view.me.name}</span>
-                  <span className="soft small">Change name or colour</span>
+                  <span className="soft small">Change name or picture</span>
                 </span>
               </button>
               {TOOLS.filter(({ name }) => name !== 'admin' || view.server.isAdmin).map(

@@ -1,13 +1,14 @@
 import { DISPLAY_NAME_BYTES_MAX } from '@rockpool/protocol';
 import { useState } from 'react';
 import { useServices, useView } from '../../services.ts';
-import { Avatar } from '../../ui/avatar.tsx';
 import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { TextField } from '../../ui/field.tsx';
 import { tooLongInWords } from '../../ui/too-long.ts';
 import { useAction } from '../../ui/use-action.ts';
+import { PictureField } from './picture-field.tsx';
+import type { SmallPicture } from './small-picture.ts';
 import './profile-dialog.css';
 
 export function ProfileDialog({ onClose }: { readonly onClose: () => void }) {
@@ -17,20 +18,31 @@ export function ProfileDialog({ onClose }: { readonly onClose: () => void }) {
   const [name, setName] = useState(me?.name ?? '');
   const isGood = name.trim() !== '' && tooLongInWords(name, DISPLAY_NAME_BYTES_MAX) === undefined;
   const [hue, setHue] = useState(me?.hue ?? 0);
+  const [chosen, setChosen] = useState<SmallPicture | 'removed'>();
+  const picture = chosen === 'removed' ? undefined : chosen;
+  const save = async () => {
+    if (chosen !== undefined) {
+      const saved = await rockpool.setPicture(picture?.jpeg);
+      if (!saved.ok || (name === me?.name && hue === me.hue)) return saved;
+    }
+    return rockpool.renameMe(name.trim(), hue);
+  };
   return (
-    <Dialog title="Your name and colour" onClose={onClose}>
+    <Dialog title="Your name and picture" onClose={onClose}>
       <form
         className="dialog-form"
         onSubmit={async (event) => {
           event.preventDefault();
-          const saved = await run(() => rockpool.renameMe(name.trim(), hue));
+          const saved = await run(save);
           if (saved.ok) onClose();
         }}
       >
-        <div className="profile-preview">
-          <Avatar name={name} hue={hue} />
-          <p className="soft small">Only members of your pools see your name and colour.</p>
-        </div>
+        <PictureField
+          name={name}
+          hue={hue}
+          picture={chosen === undefined ? me?.picture : picture?.url}
+          onChange={setChosen}
+        />
         <TextField
           label="Name"
           value={name}
@@ -46,6 +58,7 @@ export function ProfileDialog({ onClose }: { readonly onClose: () => void }) {
           value={hue}
           onChange={(event) => setHue(event.target.valueAsNumber)}
         />
+        <p className="soft small">Only members of your pools see your name, picture and colour.</p>
         {error !== undefined && <Failure error={error} />}
         <div className="dialog-actions">
           <Button look="primary" type="submit" busy={busy} disabled={!isGood}>

@@ -1,0 +1,35 @@
+import {
+  deliveryInWords,
+  type Entry,
+  type OwnDeviceView,
+  type PoolView,
+} from '@rockpool/client-core';
+import { ownDeviceName } from '../devices/own-device-name.ts';
+
+/** What a row shows beyond its entry. Plain values, so that an unchanged row is not rendered again. */
+export interface RowFacts {
+  readonly picture: string | undefined;
+  /** In "My devices": the device that wrote the entry. */
+  readonly deviceName: string | undefined;
+  /** For the person's newest text: who has it. */
+  readonly delivery: string | undefined;
+}
+
+/** `ownDevices`: only for "My devices". */
+export function rowFacts(pool: PoolView, ownDevices: readonly OwnDeviceView[] = []) {
+  const pictures = new Map(pool.members.map(({ userId, picture }) => [userId, picture]));
+  const names = new Map(ownDevices.map((it) => [it.deviceId, ownDeviceName(it, ownDevices).full]));
+  const delivery = deliveryInWords(
+    (pool.delivery ?? []).map((it) => ({ ...it, name: names.get(it.id) ?? it.name })),
+  );
+  const newestOwn =
+    delivery === '' ? undefined : pool.entries.findLast((it) => it.mine && it.kind === 'text');
+  return {
+    delivery,
+    of: (entry: Entry): RowFacts => ({
+      picture: pictures.get(entry.author.userId),
+      deviceName: names.get(entry.deviceId),
+      delivery: entry === newestOwn ? delivery : undefined,
+    }),
+  };
+}

@@ -1,0 +1,53 @@
+import type { Id, PoolView } from '@rockpool/client-core';
+import { useEffect, useMemo, useReducer, useState } from 'react';
+import { pageStorage } from '../../adapters/borrowed-computer.ts';
+import { browserClock } from '../../adapters/clock.ts';
+import { useServices, useView } from '../../services.ts';
+import { useLeaveGuard } from '../../ui/use-leave-guard.ts';
+import { type Draft, Drafts } from './draft.ts';
+import { DraftSharing } from './draft-sharing.ts';
+
+/** Kept while another tab runs the app, so that this one still has its attached files afterwards. */
+let draftsOfTab: Drafts | undefined;
+
+/** The drafts of all pools, in step with the person's other devices. `seenId`: the pool that the person sees. */
+export function useDrafts(
+  pools: readonly PoolView[],
+  seenId: Id | undefined,
+): (poolId: Id) => Draft {
+  const { rockpool } = useServices();
+  const userId = useView().me?.userId ?? '';
+  const [, redraw] = useReducer((changes: number) => changes + 1, 0);
+  const [drafts] = useState(() => {
+    draftsOfTab ??= new Drafts(pageStorage());
+    return draftsOfTab;
+  });
+  useLeaveGuard(drafts.hasUnsavedContent);
+
+  const sharing = useMemo(
+    () =>
+      new DraftSharing({
+        userId,
+        storage: pageStorage(),
+        clock: browserClock,
+        textOf: (poolId) => drafts.of(userId, poolId, redraw).text,
+        replaceText: (poolId, text) => drafts.of(userId, poolId, redraw).write(text),
+        share: (poolId, text) =>
+          rockpool.shareDraft(poolId, text).then(
+            ({ ok }) => ok,
+            () => false,
+          ),
+      }),
+    [rockpool, drafts, userId],
+  );
+  useEffect(() => {
+    for (const { id, draft = '' } of pools) sharing.onShared(id, draft);
+  }, [sharing, pools]);
+  useEffect(() => (seenId === undefined ? undefined : () => sharing.flush()), [sharing, seenId]);
+
+  return (poolId) =>
+    drafts.of(userId, poolId, (isTextChanged) => {
+      if (isTextChanged) sharing.onEdited(poolId);
+      redraw();
+    });
+}

@@ -1,0 +1,27 @@
+import { useServices, useView } from '../../services.ts';
+import { Button } from '../../ui/button.tsx';
+import { useSettled } from '../../ui/use-settled.ts';
+import { firstSyncInWords } from './first-sync-words.ts';
+import './own-pool.css';
+
+/** Says what a device that is new in the account waits for, unless that is over in a moment. */
+export function FirstSyncNote() {
+  const { rockpool } = useServices();
+  const { me, pools } = useView();
+  const takesLong = useSettled(me?.firstSync !== undefined, false);
+  return (
+    <div role="status">
+      {takesLong && me?.firstSync !== undefined && (
+        <div className="first-sync">
+          <p>
+            <strong>This device is new and does not have everything yet.</strong>{' '}
+            {firstSyncInWords(me.firstSync, me.devices, pools)}
+          </p>
+          <Button title="What is missing still arrives" onClick={() => rockpool.stopWaiting()}>
+            Stop waiting
+          </Button>
+        </div>
+      )}
+    </div>
+  );
+}

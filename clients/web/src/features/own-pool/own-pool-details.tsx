@@ -1,0 +1,69 @@
+import type { Id, OwnDeviceView, PoolView } from '@rockpool/client-core';
+import { useState } from 'react';
+import { useView } from '../../services.ts';
+import { Button } from '../../ui/button.tsx';
+import { lastSeenInWords } from '../../ui/words.ts';
+import { DEVICE_KINDS } from '../devices/device-kinds.ts';
+import { DevicesDialog, type Step } from '../devices/devices-dialog.tsx';
+import { ownDeviceName } from '../devices/own-device-name.ts';
+import { FileList } from '../members/file-list.tsx';
+import { TransferHistory } from './transfer-history.tsx';
+import '../../ui/two-lines.css';
+import './own-pool.css';
+
+/** The details of "My devices": the devices, the files, and what all devices have sent and received. */
+export function OwnPoolDetails(props: {
+  readonly pool: PoolView;
+  readonly onShow: (entryId: Id) => void;
+}) {
+  const { me, server } = useView();
+  const [dialog, setDialog] = useState<Step>();
+  const devices = (me?.devices ?? []).filter(({ isTemporary }) => !isTemporary);
+  return (
+    <>
+      <div className="details-actions">
+        <Button look="quiet" onClick={() => setDialog('adding')}>
+          Add a device
+        </Button>
+        <Button look="quiet" onClick={() => setDialog('list')}>
+          Manage
+        </Button>
+      </div>
+      <section>
+        <h3>Devices</h3>
+        <ul aria-label="Devices" className="details-members">
+          {devices.map((device) => {
+            const { Icon, name: kind } = DEVICE_KINDS[device.kind];
+            return (
+              <li key={device.deviceId} className="details-member">
+                <Icon aria-hidden="true" className="own-pool-icon" />
+                <div className="details-member-words">
+                  <strong className="two-lines">{ownDeviceName(device, devices).full}</strong>
+                  <p className="soft small">
+                    {kind} · {presenceInWords(device)}
+                  </p>
+                </div>
+              </li>
+            );
+          })}
+        </ul>
+        {server.level === 1 && (
+          <p className="details-no-files soft small">
+            Your devices meet here once the upgrade of the servers is finished.
+          </p>
+        )}
+      </section>
+      <FileList pool={props.pool} onShow={props.onShow} />
+      <TransferHistory />
+      {dialog !== undefined && (
+        <DevicesDialog first={dialog} onClose={() => setDialog(undefined)} />
+      )}
+    </>
+  );
+}
+
+function presenceInWords({ isThis, online, lastSeenMs }: OwnDeviceView): string {
+  if (isThis) return 'this device';
+  if (online) return 'online';
+  return lastSeenMs === undefined ? 'offline' : lastSeenInWords(lastSeenMs, Date.now());
+}

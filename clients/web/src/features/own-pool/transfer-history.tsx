@@ -1,0 +1,63 @@
+import type { Transfer } from '@rockpool/client-core';
+import { ArrowDownToLine, ArrowUpFromLine } from 'lucide-react';
+import { useEffect, useState } from 'react';
+import { useServices, useView } from '../../services.ts';
+import { Button } from '../../ui/button.tsx';
+import { bytesInWords, shortTimeInWords } from '../../ui/words.ts';
+import { ownDeviceName } from '../devices/own-device-name.ts';
+
+/** Number of transfers shown at first, and added by each press of the button. */
+const TRANSFERS_SHOWN = 20;
+/** The history is no part of the view, so nothing reports a change. */
+const REFRESH_MS = 2_000;
+
+/** The files that the person's devices have sent and received in all pools. */
+export function TransferHistory() {
+  const { rockpool } = useServices();
+  const { me, pools, ownPool } = useView();
+  const [transfers, setTransfers] = useState(() => rockpool.transfers());
+  const [shown, setShown] = useState(TRANSFERS_SHOWN);
+  useEffect(() => {
+    const timer = setInterval(() => setTransfers(rockpool.transfers()), REFRESH_MS);
+    return () => clearInterval(timer);
+  }, [rockpool]);
+  if (transfers.length === 0 || me === undefined) return null;
+
+  const placeInWords = ({ direction, deviceId, poolId }: Transfer) => {
+    const device = me.devices.find((it) => it.deviceId === deviceId);
+    const pool = [ownPool, ...pools].find((it) => it?.id === poolId);
+    return [
+      direction === 'sent' ? 'Sent' : 'Received',
+      device && `${direction === 'sent' ? 'from' : 'on'} ${ownDeviceName(device, me.devices).full}`,
+      pool && `in ${pool.name}`,
+    ].join(' ');
+  };
+  return (
+    <section>
+      <h3>Sent and received</h3>
+      <ul aria-label="Sent and received" className="details-members">
+        {transfers.slice(0, shown).map((transfer) => {
+          const { direction, name, size, timeMs, deviceId, poolId } = transfer;
+          const Icon = direction === 'sent' ? ArrowUpFromLine : ArrowDownToLine;
+          return (
+            <li key={[deviceId, poolId, timeMs, name].join()} className="details-member">
+              <Icon aria-hidden="true" className="own-pool-icon" />
+              <div className="details-member-words">
+                <span className="two-lines">{name}</span>
+                <p className="soft small">
+                  {bytesInWords(size)} · {shortTimeInWords(timeMs, Date.now())}
+                </p>
+                <p className="soft small two-lines">{placeInWords(transfer)}</p>
+              </div>
+            </li>
+          );
+        })}
+      </ul>
+      {shown < transfers.length && (
+        <Button look="quiet" onClick={() => setShown(shown + TRANSFERS_SHOWN)}>
+          Show older transfers
+        </Button>
+      )}
+    </section>
+  );
+}

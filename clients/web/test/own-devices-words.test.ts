@@ -1,0 +1,46 @@
+import type { DeviceView } from '@rockpool/client-core';
+import t from 'tap';
+import { alwaysOnInWords } from '../src/features/members/always-on-words.ts';
+import { firstSyncInWords } from '../src/features/own-pool/first-sync-words.ts';
+import { lastSeenInWords } from '../src/ui/words.ts';
+
+t.test('a new device names the devices and pools that it waits for', async (t) => {
+  const devices = [
+    { deviceId: 'a', kind: 'phone', online: false },
+    { deviceId: 'b', kind: 'desktop', name: 'Desk', online: false },
+    { deviceId: 'c', kind: 'anchor', online: true },
+  ] as const;
+  const pools = [
+    { id: 'p', name: 'Zoo' },
+    { id: 'q', name: 'Quiet Lagoon', hasInventedName: true },
+  ];
+  const of = (deviceIds: string, poolIds: string) =>
+    firstSyncInWords({ deviceIds: [...deviceIds], poolIds: [...poolIds] }, devices, pools);
+  t.equal(of('', ''), 'It asks the servers for your pools.');
+  t.equal(of('ab', ''), 'To get your notes and settings, open Rockpool on your phone or Desk.');
+  t.equal(of('abc', ''), 'Your notes and settings are coming from your always-on device.');
+  t.match(of('a', 'pq'), 'your phone. The messages of “Zoo” and 1 more pool arrive when');
+  t.match(of('', 'q'), /^The messages of 1 pool arrive/);
+});
+
+t.test('always-on devices that are online are named by their owners', async (t) => {
+  const member = (name: string, kind: DeviceView['kind'], path: DeviceView['path']) => ({
+    name,
+    isMe: name === 'Me',
+    devices: [{ deviceId: name, isThis: false, kind, path }],
+  });
+  const ben = member('Ben', 'anchor', 'direct');
+  t.equal(
+    alwaysOnInWords([member('Ada', 'anchor', 'offline'), member('Me', 'phone', 'direct')]),
+    undefined,
+  );
+  t.match(alwaysOnInWords([ben]), /^Ben’s always-on device keeps .* It can read everything/);
+  t.match(alwaysOnInWords([ben, member('Me', 'anchor', 'indirect')]), /^Your and Ben’s .* keep /);
+});
+
+t.test('a device was last seen at a time, or on an earlier date', async (t) => {
+  const on = (day: number) => new Date(2026, 5, day, 12).getTime();
+  t.match(lastSeenInWords(on(20), on(20)), /^last seen today, \d/);
+  t.match(lastSeenInWords(on(19), on(20)), /^last seen yesterday, \d/);
+  t.match(lastSeenInWords(on(17), on(20)), /^last seen [^,:]*17[^,:]*$/);
+});

@@ -1,0 +1,37 @@
+// The screens of a person's own devices that a scene does not show at once.
+import type { GalleryVisit, TakeScreenshot } from './gallery.ts';
+
+export async function ownDeviceFaults(
+  visit: GalleryVisit,
+  takeScreenshot: TakeScreenshot,
+): Promise<string[]> {
+  const { page } = visit;
+  const faults: string[] = [];
+  const check = async (name: string, words: string, opener?: string) => {
+    const text = page.getByText(words).first();
+    if (opener !== undefined && !(await text.isVisible())) {
+      await page.getByRole('button', { name: opener }).click();
+    }
+    await text.waitFor();
+    faults.push(...(await visit.faults()).map((fault) => `${name}: ${fault}`));
+    await takeScreenshot(name);
+  };
+  await visit.show('new-device');
+  await check('new-device-waiting', 'open Rockpool on your computer or Büro');
+  await visit.show('my-devices');
+  await check('my-devices-details', 'Phone · last seen yesterday', 'Devices and files');
+  await visit.show('always-on');
+  await check('pool-list', 'Draft: Shall I bring the', 'All pools');
+
+  await visit.show('always-on');
+  await page.getByRole('list').getByText('3 messages wait for Quiet Heron.').waitFor();
+  const tabStop = page.locator('[aria-label="Send to My devices"][tabindex="0"]');
+  await tabStop.press('ArrowUp');
+  const row = await page.locator('article:focus-within').textContent();
+  if (!row?.includes('packing-list.pdf')) faults.push(`the arrow key leads to "${row}"`);
+  // Saving always fails in the gallery.
+  await page.keyboard.press('Enter');
+  await check('not-sent-to-my-devices', 'The servers cannot agree');
+  await check('always-on-details', 'Brave Puffin’s always-on device', 'Members and files');
+  return faults;
+}
