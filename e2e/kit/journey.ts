@@ -3,7 +3,7 @@
 import { mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Browser } from 'playwright-core';
+import type { Browser, BrowserContextOptions } from 'playwright-core';
 import { openBrowser } from './browser.ts';
 import type { Places } from './canary.ts';
 import { RunningCluster } from './cluster.ts';
@@ -72,6 +72,11 @@ export class BrowserTest {
     this.#report = report;
   }
 
+  /** Reports a measurement. */
+  note(line: string): void {
+    this.#report(`            ${line}`);
+  }
+
   /** Runs a step and reports its time. Rejects after a timeout. */
   async step<Result>(what: string, run: () => Promise<Result>): Promise<Result> {
     const started = performance.now();
@@ -120,8 +125,8 @@ export class ClusterTest<Backend extends Servers = RunningCluster> extends Brows
   }
 
   /** Adds a person with a new browser profile. */
-  async person(name: string): Promise<Person> {
-    const person = await Person.arrive(this.browser, name);
+  async person(name: string, device?: BrowserContextOptions): Promise<Person> {
+    const person = await Person.arrive(this.browser, name, device);
     this.#people.push(person);
     this.#participants.push(person);
     return person;

@@ -1,0 +1,127 @@
+import assert from 'node:assert/strict';
+import { AgentDevice } from '../kit/agent-device.ts';
+import type { ClusterTest, Journey } from '../kit/journey.ts';
+import type { Person } from '../kit/person.ts';
+import { smallPicture } from '../kit/picture.ts';
+
+const OWN = 'My devices';
+const TIDES = 'Tide tables';
+const BOOKS = 'Book club';
+const NAME = 'Ada Lindgren';
+const PHONE = { viewport: { width: 390, height: 800 }, isMobile: true, hasTouch: true };
+/** An idle machine needs less than a second. A phone that waited for the pool's turn would need up to 40. */
+const CONNECTED_MS_MAX = 15_000;
+
+export const journey: Journey = {
+  name: 'own-devices',
+  summary: 'a laptop, a phone and an agent share notes, drafts and read marks with a new browser',
+  runOnCluster: async (test) => {
+    const agent = await AgentDevice.create();
+    try {
+      await run(test, agent);
+    } finally {
+      await agent.leave();
+    }
+  },
+};
+
+async function run(test: ClusterTest, agent: AgentDevice): Promise<void> {
+  const laptop = await test.person('laptop');
+  const phone = await test.person('phone', PHONE);
+  const fresh = await test.person('new browser');
+
+  await test.step('somebody has a name, a picture, two pools and an agent', async () => {
+    await laptop.createAccount(await test.cluster.firstAdminLink());
+    await laptop.rename(NAME);
+    await choosePicture(laptop);
+    await laptop.createPool(BOOKS);
+    await laptop.createPool(TIDES);
+    await agent.joinAccount(laptop, 2);
+    await laptop.say('low water at six');
+  });
+  await test.step('a note, a file and a saved message reach the phone', async () => {
+    await laptop.passkeys.copyTo(phone.passkeys);
+    await phone.signIn(test.cluster.origin);
+    await laptop.press('Send to My devices');
+    await laptop.page.getByText('Sent to My devices').waitFor();
+    await openPool(laptop, OWN);
+    await laptop.say('milk and bread');
+    await laptop.drop('ticket.png', 'image/png', smallPicture());
+    await openPool(phone, OWN);
+    await phone.reads(`${NAME} in ${TIDES}: low water at six`);
+    await phone.reads('milk and bread');
+    await phone.previews('ticket.png');
+    await laptop.list('Messages').getByText('have your messages.').waitFor();
+    await laptop.list('Devices').getByText('Phone · online').waitFor();
+    await laptop.list('Sent and received').getByText('Received on').first().waitFor();
+  });
+  await test.step('a draft follows to the phone, and is gone when it is sent there', async () => {
+    await laptop.messageField.fill('call the harbour');
+    await openPool(laptop, BOOKS);
+    await listed(laptop, OWN).getByText('Draft: call the harbour').waitFor();
+    await phone.page.waitForFunction(
+      () => document.querySelector('textarea')?.value === 'call the harbour',
+    );
+    await phone.press('Send');
+    await listed(laptop, OWN).getByText('Draft:').waitFor({ state: 'detached' });
+  });
+  await test.step('a note from the phone is unread until it is read', async () => {
+    await listed(laptop, OWN).getByText('unread').waitFor();
+    await openPool(laptop, OWN);
+    await laptop.reads('call the harbour');
+    await openPool(laptop, BOOKS);
+    await phone.say('buy stamps');
+    await listed(laptop, OWN).getByText('1 unread').waitFor();
+    await phone.list('Messages').getByText('have your messages.').waitFor();
+  });
+  await test.step('a phone that changes pools is connected at once', async () => {
+    await laptop.say('chapter three');
+    await phone.press('All pools');
+    const startedMs = performance.now();
+    await listed(phone, BOOKS).click();
+    await phone.reads('chapter three');
+    const tookMs = Math.round(performance.now() - startedMs);
+    test.note(`${tookMs} ms from the tap to the pool's new message`);
+    assert.ok(tookMs < CONNECTED_MS_MAX, `${tookMs} ms`);
+  });
+  await test.step('with only the agent online, a new browser has names and messages', async () => {
+    await agent.waitForMessage('chapter three');
+    await laptop.passkeys.copyTo(fresh.passkeys);
+    await Promise.all([laptop.leave(), phone.leave()]);
+    await fresh.signIn(test.cluster.origin);
+    const startedMs = performance.now();
+    await fresh.reads('chapter three');
+    await fresh.page.getByRole('heading', { name: BOOKS, level: 1 }).waitFor();
+    await fresh.page.getByRole('button', { name: NAME }).locator('img').waitFor();
+    await listed(fresh, TIDES).getByText('low water at six').waitFor();
+    await listed(fresh, OWN).getByText('buy stamps').waitFor();
+    test.note(`${Math.round(performance.now() - startedMs)} ms after the sign-in`);
+    // The other notes were read before this browser existed.
+    await listed(fresh, OWN).getByText('1 unread').waitFor();
+    await openPool(fresh, OWN);
+    await fresh.reads('milk and bread');
+    await fresh.list('Devices').getByText('Phone · last seen').waitFor();
+  });
+}
+
+function listed(person: Person, pool: string) {
+  return person.page
+    .getByLabel('Pools', { exact: true })
+    .getByRole('button', { name: new RegExp(`^${pool}`) });
+}
+
+async function openPool(person: Person, pool: string): Promise<void> {
+  if (await person.button('All pools').isVisible()) await person.press('All pools');
+  await listed(person, pool).click();
+}
+
+async function choosePicture(person: Person): Promise<void> {
+  await person.page.getByRole('button', { name: 'Change name or picture' }).click();
+  const chooser = person.page.waitForEvent('filechooser');
+  await person.press('Choose a picture');
+  const buffer = Buffer.from(smallPicture());
+  await (await chooser).setFiles({ name: 'me.png', mimeType: 'image/png', buffer });
+  await person.button('Remove the picture').waitFor();
+  await person.press('Save');
+  await person.page.getByRole('dialog').waitFor({ state: 'detached' });
+}
