@@ -131,10 +131,18 @@ export const HIDDEN_RECORDS_KEPT_MS = 30 * 24 * 3600 * 1000;
 /** Links of all chains in one exported pool, which are read before its records. */
 export const IMPORTED_LINK_BYTES_MAX = 128 * 1024 * 1024;
 
-/** Newest records of a pool that are read before the pool is shown. Older ones are read afterwards. */
+/** Newest entries of a pool that are read before the pool is shown. The others in its view are read afterwards. */
 export const INITIAL_RECORDS = 500;
-/** Entries in a pool's view, and how many older ones `showOlder` adds. */
+/** Reads for them. Each finds at least the next older entry, also if every entry has another author. */
+export const INITIAL_READS_MAX = 64;
+/** Records of one log that are read from the store at once. */
+export const RECORDS_PER_READ = 100;
+/** The same while a few may be enough. */
+export const RECORDS_PER_SHORT_READ = 10;
+/** Entries in a pool's view, and how many older ones `showOlder` adds. Older messages are only in the store. */
 export const ENTRIES_SHOWN = 10_000;
+/** Entries that one view reports as having arrived behind those. */
+export const LATE_ENTRIES_MAX = 10_000;
 
 /** News of who has which messages is combined for this time. */
 export const DELIVERY_DELAY_MS = 500;

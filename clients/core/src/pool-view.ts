@@ -84,11 +84,13 @@ export interface PoolView {
   readonly members: readonly MemberView[];
   /** The newest entries, oldest first. */
   readonly entries: readonly Entry[];
-  /** There are older entries. They are still being read from the store, or `showOlder` adds them. */
+  /** Entries that have arrived since the view before, but are too old to be among `entries`. */
+  readonly late?: readonly Entry[];
+  /** There may be older entries. They are still being read from the store, or `showOlder` adds them. */
   readonly hasOlder?: boolean;
-  /** Older entries are being read from this device's storage. */
+  /** Older entries or offers of files are being read from this device's storage. */
   readonly isReading?: boolean;
-  /** All file entries that have been read so far. */
+  /** All file entries that have been read so far, however old. */
   readonly files: readonly FileEntry[];
   /** Entries of others that the person has seen on no device. */
   readonly unread: number;

@@ -5,7 +5,7 @@ import fc from 'fast-check';
 import t from 'tap';
 import { encodePart, type HistoryPart, readPart } from '../src/archive/history-file.ts';
 import type { ArchivedFile, ArchiveReader } from '../src/index.ts';
-import { fileOf, type TestClient, twoInAPool } from '../testing/index.ts';
+import { fileOf, type TestClient, type TestDevice, twoInAPool } from '../testing/index.ts';
 
 type Contents = Map<string, Uint8Array>;
 
@@ -194,4 +194,32 @@ t.test('what a device wrote with its former keys is restored', async (t) => {
   });
   t.same(again.texts, ['before', 'after']);
   await again.stop();
+});
+
+t.test('an export has the messages and files that are too old for the view', async (t) => {
+  const { world, a, b, placeA, placeB } = await twoInAPool();
+  await b.stop();
+  await a.succeeds(a.rockpool.offerFile(a.pool.id, fileOf('old.txt', randomBytes(9))));
+  const texts = Array.from({ length: 250 }, (_, at) => `message ${at}`);
+  await world.time.settled(Promise.all(texts.map((text) => a.rockpool.sendText(a.pool.id, text))));
+  const whole = await exported(a);
+  await a.stop();
+  const openNarrow = async (place: TestDevice) => {
+    place.entriesShown = 20;
+    const client = place.open();
+    await client.until('opened', () => client.view.pools.length === 1);
+    return client;
+  };
+  const from = await openNarrow(placeA);
+  const contents = await exported(from);
+  await from.stop();
+  t.same([...contents.keys()], [...whole.keys()]);
+  const { messages } = JSON.parse(textAt(contents, 'Harbour/messages.json'));
+  t.match(messages, [{ kind: 'joined' }, { name: 'old.txt' }, ...texts.map((text) => ({ text }))]);
+  const to = await openNarrow(placeB);
+  const report = await to.succeeds(to.rockpool.importPools(archiveOf(contents)));
+  t.same(report, { ...NOTHING, messages: texts.length, files: 1 });
+  await world.time.pass(100);
+  t.same([to.texts, to.pool.unread], [texts.slice(-20), 0]);
+  await to.stop();
 });

@@ -20,7 +20,7 @@ import { logKeyOf } from '../src/messages/device-log.ts';
 import { HybridClock } from '../src/messages/hybrid-clock.ts';
 import { PoolLog } from '../src/messages/pool-log.ts';
 import { RowWriter } from '../src/store/row-writer.ts';
-import { PeerSync } from '../src/sync/peer-sync.ts';
+import { PeerSync, type SentLogs } from '../src/sync/peer-sync.ts';
 import { MemoryStore, twoInAPool } from '../testing/index.ts';
 
 const QUOTA = Object.assign(new Error('full'), { name: 'QuotaExceededError' });
@@ -190,7 +190,6 @@ t.test('[CLI-11] one device cannot use up the limit of logs in a pool', async (t
     }),
     signingPoint: () => new Uint8Array(65),
     onStored: () => {},
-    onRead: () => {},
     onRemoved: () => {},
     onShortened: () => {},
   } as unknown as ConstructorParameters<typeof PoolLog>[0]);
@@ -208,7 +207,7 @@ t.test('claims of a peer about ever more logs use bounded memory', (t) => {
   const sync = new PeerSync(
     { send: () => true } as unknown as Peer,
     { after: () => () => {}, nowMs: () => 1 },
-    () => undefined,
+    {} as SentLogs,
   );
   const device = randomBytes(32);
   let last = '';

@@ -45,7 +45,10 @@ t.test('a pool joined later learns the name', async (t) => {
   const room = a.engine.rooms.get(poolId);
   t.equal(room?.deviceNames.of(a.view.me?.deviceId ?? ''), 'Desk');
   await a.engine.names.shareDevice();
-  const own = [...(room?.logs.logs() ?? [])].flatMap(({ records }) => records);
-  t.equal(own.filter((it) => it?.header.kind === 'device').length, 1, 'it is written once');
+  const { logs } = room!;
+  const own = await Promise.all(
+    [...logs.logs()].map((log) => logs.reader.read(log.key, 0, log.length)),
+  );
+  t.equal(own.flat().filter((it) => it.header.kind === 'device').length, 1, 'it is written once');
   for (const client of [a, b]) await client.stop();
 });

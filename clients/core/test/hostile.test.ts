@@ -334,8 +334,7 @@ t.test(
     const wire = wires.find(({ signed }) => signed.header.kind === 'text')!;
     const { header } = wire.signed;
     const log = emptyLog(header.device, header.incarnation);
-    for (let seq = 0; seq < header.seq; seq++)
-      log.records.push({ id: header.previous, header, wire: wire.wire, logKey: log.key });
+    log.length = header.seq;
     log.head = header.previous;
     const good = {
       pool: header.pool,

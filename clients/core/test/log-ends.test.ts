@@ -67,7 +67,7 @@ t.test('[REC-11] a retraction also applies to what was written again in another 
   const [entry] = again.pool.entries.filter(
     (each) => each.kind === 'text' && each.text === 'secret',
   );
-  const { id } = again.room.record(entry!.id)!;
+  const { id } = (await again.room.record(entry!.id))!;
   await again.sendText('three');
   world.cluster.startAll();
   await world.time.until('converged', () => again.texts.length === 4 && b.texts.length === 4);

@@ -1,14 +1,15 @@
 // Histories longer than what is read before a pool is shown.
 
 import { randomBytes } from 'node:crypto';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import t from 'tap';
 import type { TextEntry } from '../src/entry-view.ts';
 import { createRockpool } from '../src/index.ts';
 import { FRAMES_UNCONFIRMED_MAX, INITIAL_RECORDS } from '../src/limits.ts';
 import type { Peer } from '../src/mesh/peer.ts';
-import { emptyLog, type HeldRecord } from '../src/messages/device-log.ts';
+import { type DeviceLog, emptyLog, type HeldRecord } from '../src/messages/device-log.ts';
 import { Timeline, type TimelineItem } from '../src/messages/timeline.ts';
-import { PeerSync } from '../src/sync/peer-sync.ts';
+import { PeerSync, type SentLogs } from '../src/sync/peer-sync.ts';
 import { TestClient, type TestDevice, twoInAPool } from '../testing/index.ts';
 
 const MESSAGES = 2 * INITIAL_RECORDS;
@@ -57,14 +58,14 @@ t.test('the newest messages and the names are shown at once, and the rest follow
   await again.stop();
 });
 
-t.test('a store that cannot find the newest records reads the whole history first', async (t) => {
+t.test('a store that cannot find the newest records opens whole too', async (t) => {
   const { world, a, b, placeA } = await twoInAPool();
   await sendAll(a);
   await a.stop();
   await b.stop();
   Object.assign(placeA.store, { lastOfEach: undefined });
   const again = placeA.open();
-  await world.time.until('opened', () => again.view.pools.length > 0);
+  await world.time.until('read', () => again.view.pools.length > 0 && !again.pool.isReading);
   t.same(again.texts, texts);
   await again.stop();
 });
@@ -108,13 +109,24 @@ for (const author of ['this device', 'another one']) {
   });
 }
 
+/** Logs whose records each fill a frame, and have their log's key as the body. */
+function sentLogs(logs: readonly DeviceLog[]): SentLogs {
+  const record = randomBytes(PAGE_BYTES);
+  const lengthOf = (key: string) => logs.find((log) => log.key === key)?.length ?? 0;
+  return {
+    lengthOf,
+    read: async (key, from, to) =>
+      Array<HeldRecord>(Math.min(to, lengthOf(key)) - from).fill({
+        wire: { record, body: key },
+      } as unknown as HeldRecord),
+    find: async () => undefined,
+  };
+}
+
 t.test('a peer that verifies slowly is not sent more than it can queue', async (t) => {
   const device = randomBytes(32);
   const log = emptyLog(device, randomBytes(16));
-  const body = randomBytes(PAGE_BYTES);
-  for (let seq = 0; seq < 4 * FRAMES_UNCONFIRMED_MAX; seq++) {
-    log.records.push({ wire: { record: body, body } } as unknown as HeldRecord);
-  }
+  log.length = 4 * FRAMES_UNCONFIRMED_MAX;
   let frames = 0;
   const peer = {
     controlBufferedBytes: 0,
@@ -131,17 +143,22 @@ t.test('a peer that verifies slowly is not sent more than it can queue', async (
       return () => {};
     },
   };
-  const sync = new PeerSync(peer as unknown as Peer, clock, () => log);
+  const sync = new PeerSync(peer as unknown as Peer, clock, sentLogs([log]));
   sync.onVector([[device, log.incarnation, 0]]);
   sync.sendLogs([log.key]);
+  await nextTurn();
   t.equal(frames, FRAMES_UNCONFIRMED_MAX, 'then it waits for word');
   sync.onVector([[device, log.incarnation, 10]]);
   sync.pump();
+  await nextTurn();
   t.equal(frames, FRAMES_UNCONFIRMED_MAX + 10);
   timers.shift()?.();
+  await nextTurn();
   t.equal(frames, FRAMES_UNCONFIRMED_MAX + 10, 'there was word meanwhile');
   sync.pump();
+  await nextTurn();
   timers.shift()?.();
+  await nextTurn();
   t.equal(
     frames,
     2 * FRAMES_UNCONFIRMED_MAX + 10,
@@ -149,23 +166,19 @@ t.test('a peer that verifies slowly is not sent more than it can queue', async (
   );
 });
 
-t.test('a short log does not wait for a long one', (t) => {
-  const logs = [10, 1].map((length) => {
-    const log = emptyLog(randomBytes(32), randomBytes(16));
-    const record = randomBytes(PAGE_BYTES);
-    log.records.push(...Array(length).fill({ wire: { record }, logKey: log.key }));
-    return log;
-  });
+t.test('a short log does not wait for a long one', async (t) => {
+  const logs = [10, 1].map((length) => ({ ...emptyLog(randomBytes(32), randomBytes(16)), length }));
   const sent: unknown[] = [];
-  const send = ({ records }: { records: unknown[] }) => sent.push(...records);
+  const send = ({ records }: { records: { body: unknown }[] }) =>
+    sent.push(...records.map(({ body }) => body));
   const peer = { controlBufferedBytes: 0, send } as unknown as Peer;
   const clock = { nowMs: () => 1, after: () => () => {} };
-  const sync = new PeerSync(peer, clock, (key) => logs.find((log) => log.key === key));
+  const sync = new PeerSync(peer, clock, sentLogs(logs));
   sync.onVector([]);
   sync.sendLogs(logs.map(({ key }) => key));
+  await nextTurn();
   t.equal(sent.length, 11);
-  t.equal(sent.indexOf(logs[1]?.records[0]?.wire), 1);
-  t.end();
+  t.equal(sent.indexOf(logs[1]?.key), 1);
 });
 
 t.test('entries have the same order whether inserted one by one or all at once', async (t) => {

@@ -71,9 +71,9 @@ t.test('a new name is shown wherever an entry names the person', async (t) => {
   await b.until('told', () => b.files[0]?.author.name === 'Countess');
   t.same(b.files[0]?.transfer.sources, ['Countess']);
   await b.stop();
-  // Without this row, the name is read after the entries, with the oldest records.
+  // Without the index, the name is read after the entries, with the oldest records.
   for (const key of placeB.store.rows.keys()) {
-    if (key.startsWith('names/')) placeB.store.rows.delete(key);
+    if (/^(mark|indexed)\//.test(key)) placeB.store.rows.delete(key);
   }
   const again = placeB.open();
   await again.until('read', () => again.texts.length === 1_200);

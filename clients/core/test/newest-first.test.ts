@@ -6,17 +6,25 @@ import {
   decodeChannelFrame,
   encodeCbor,
   isOfSecondLog,
+  RECORDS_PER_FRAME_MAX,
   type VectorEntry,
   type WireRecord,
 } from '@rockpool/protocol';
+import { createTestPerson } from '@rockpool/protocol/testing';
 import t from 'tap';
 import { EARLY_RECORDS_PER_LOG_MAX, PAGE_TIMEOUT_MS, PAGES_ASKED_MAX } from '../src/limits.ts';
 import type { Peer } from '../src/mesh/peer.ts';
 import { logKeyOf } from '../src/messages/device-log.ts';
 import type { EarlyRecords } from '../src/messages/early-records.ts';
 import { EarlyPages } from '../src/sync/early-pages.ts';
-import { PeerSync } from '../src/sync/peer-sync.ts';
-import { type TestClient, type TestWorld, twoInAPool, VirtualTime } from '../testing/index.ts';
+import { PeerSync, type SentLogs } from '../src/sync/peer-sync.ts';
+import {
+  type TestClient,
+  TestWorld,
+  twoInAPool,
+  VirtualTime,
+  writtenPool,
+} from '../testing/index.ts';
 
 const MESSAGES = 2 * EARLY_RECORDS_PER_LOG_MAX;
 const numbered = (name: string, count: number) =>
@@ -74,6 +82,32 @@ t.test('[CLI-16] the newest messages are shown first, and each once', async (t) 
   for (const client of [a, b]) await client.stop();
 });
 
+t.test('[CLI-16] with many authors, the first pages have the newest messages', async (t) => {
+  const [authors, each] = [2 * PAGES_ASKED_MAX, RECORDS_PER_FRAME_MAX + 1];
+  const world = new TestWorld();
+  const nowMs = world.time.nowMs();
+  const people = Array.from({ length: authors }, () => createTestPerson({ nowMs }));
+  const { invites, messages } = writtenPool(world, people);
+  const place = world.device();
+  const first = place.open(invites[0]);
+  await first.succeeds(first.rockpool.createAccount());
+  await first.stop();
+  // Ten authors share the newest messages.
+  const count = authors * each;
+  const authorOf = (at: number) =>
+    at < count - 10 * each ? Math.floor(at / each) : authors - 1 - (at % 10);
+  await place.store.write([...messages(count, authorOf)]);
+  let pages = 0;
+  changeFrames(world, (frame) =>
+    frame.type === 'early' && ++pages > PAGES_ASKED_MAX ? undefined : withoutRecords(frame),
+  );
+  const [holder, newcomer] = [place.open(), world.device().open(invites[1])];
+  await newcomer.succeeds(newcomer.rockpool.createAccount());
+  await world.time.pass(1_000);
+  t.same(newcomer.texts.slice(-50), numbered('message', count).slice(-50));
+  for (const client of [holder, newcomer]) await client.stop();
+});
+
 t.test('[CLI-16] a restart in the middle loses nothing and counts nothing twice', async (t) => {
   const { world, a, placeB } = await afterLongAbsence();
   let frames = 0;
@@ -125,11 +159,11 @@ t.test('[CLI-16] a released device is not asked for pages', async (t) => {
 const LIES: Record<string, (frame: ChannelFrame & { type: 'early' }) => ChannelFrame | undefined> =
   {
     'a wrong signature': ({ records, ...frame }) => {
-      const [first, ...others] = records;
-      const record = first!.record.map((byte, at) =>
-        at === first!.record.length - 1 ? byte ^ 1 : byte,
+      const newest = records.at(-1)!;
+      const record = newest.record.map((byte, at) =>
+        at === newest.record.length - 1 ? byte ^ 1 : byte,
       );
-      return { ...frame, records: [{ ...first, record }, ...others] };
+      return { ...frame, records: [...records.slice(0, -1), { ...newest, record }] };
     },
     'a missing record': ({ records, ...frame }) => {
       return { ...frame, records: records.filter((_, at) => at !== 10) };
@@ -147,8 +181,9 @@ for (const [name, lie] of Object.entries(LIES)) {
     const c = world.device().open(await a.inviteFragment());
     await c.succeeds(c.rockpool.createAccount());
     await world.time.until('told', () => c.texts.length === MESSAGES);
-    let lies = 0;
+    let [lies, questions] = [0, 0];
     changeFrames(world, (frame) => {
+      if (frame.type === 'page' && frame.before === undefined) questions++;
       if (frame.type === 'early' && lies === 0) {
         lies++;
         return lie(frame);
@@ -158,6 +193,7 @@ for (const [name, lie] of Object.entries(LIES)) {
     const b = placeB.open();
     await world.time.until('shown', () => b.texts.length === EARLY_RECORDS_PER_LOG_MAX);
     t.equal(lies, 1);
+    t.equal(questions, 2, 'for the newest page');
     t.same(b.texts, texts.slice(-EARLY_RECORDS_PER_LOG_MAX));
     for (const client of [a, b, c]) await client.stop();
   });
@@ -208,7 +244,7 @@ t.test('one device that answers nothing does not keep others from being asked', 
   const asked = [0, 0];
   const peers = asked.map((_, at) => {
     const send = () => ++asked[at]!;
-    return new PeerSync({ level: 2, send } as unknown as Peer, time, () => undefined);
+    return new PeerSync({ level: 2, send } as unknown as Peer, time, {} as SentLogs);
   });
   const early = {
     isFull: false,

@@ -28,7 +28,7 @@ t.test('[REC-9] a retracted text and its edits disappear from every device', asy
   const { world, a, b, placeA, placeB } = await twoInAPool();
   await b.sendText('kept');
   await b.sendText('secret');
-  const secret = b.room.record(entryOf(b, 'secret'))!;
+  const secret = (await b.room.record(entryOf(b, 'secret')))!;
   const edit = { v: 1, of: secret.id, text: 'secret too' } as const;
   await world.time.settled(b.room.writeSecond('edit', edit));
   await world.time.until('told', () => a.texts.length === 2);

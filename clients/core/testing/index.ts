@@ -22,3 +22,4 @@ export {
 export { addDeviceTo } from './two-devices.ts';
 export { VirtualTime } from './virtual-time.ts';
 export { writtenHistory } from './written-history.ts';
+export { writtenPool } from './written-pool.ts';

@@ -67,6 +67,8 @@ export class TestDevice {
   deviceName: string | undefined;
   /** How far this device's clock is ahead. */
   clockAheadMs = 0;
+  /** Lets a short history be longer than the view. */
+  entriesShown: number | undefined;
   readonly #keys = new MemoryKeys();
 
   constructor(world: TestWorld, authenticator: FakeAuthenticator) {
@@ -100,7 +102,7 @@ export class TestDevice {
 
   open(fragment = ''): TestClient {
     const tab = {};
-    const engine = new Engine(this.platform(fragment, tab));
+    const engine = new Engine(this.platform(fragment, tab), this.entriesShown);
     return new TestClient(this.world, rockpoolOf(engine), tab, engine);
   }
 }

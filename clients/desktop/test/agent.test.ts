@@ -179,6 +179,25 @@ t.test('after a restart the agent reports only the messages that it missed', asy
   await ada.stop();
 });
 
+t.test('the agent reports each new message once, also if it is too old for the view', async (t) => {
+  const { world, ada, ben, place } = await benWithRequests();
+  await ben.stop();
+  const texts = Array.from({ length: 2_200 }, (_, at) => `message ${at}`);
+  await world.time.settled(
+    Promise.all(texts.map((text) => ada.rockpool.sendText(ada.pool.id, text))),
+  );
+  place.entriesShown = 20;
+  const report = new EntryReport(0);
+  const news: News[] = [];
+  const restarted = place.open();
+  restarted.rockpool.subscribe(() => void news.push(...report.update(restarted.view)));
+  await world.time.pass(10_000);
+  const reported = news.map(({ entry }) => entry.kind === 'text' && entry.text);
+  t.equal(reported.sort().join(), texts.sort().join());
+  await restarted.stop();
+  await ada.stop();
+});
+
 /** A connected command that offers `content`, and the progress events that it gets. */
 function command(content?: Uint8Array) {
   const gone = new AbortController();

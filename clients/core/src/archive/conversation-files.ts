@@ -6,7 +6,8 @@ import type { Entry, FileEntry } from '../entry-view.ts';
 
 export interface Conversation {
   readonly pool: { readonly id: string; readonly name: string };
-  readonly entries: readonly Entry[];
+  /** Oldest first. */
+  entries(): AsyncIterable<Entry>;
   /** The path of an offered file beside the conversation; undefined if this device does not have it. */
   pathOf(entry: FileEntry): string | undefined;
 }
@@ -23,7 +24,7 @@ img{display:block;max-width:100%;max-height:20rem}`;
 /** Formats that all browsers show and that contain no scripts. */
 const IMAGES = ['image/png', 'image/jpeg', 'image/gif', 'image/webp', 'image/avif'];
 
-export function* htmlPieces({ pool, entries, pathOf }: Conversation): Iterable<string> {
+export async function* htmlPieces({ pool, entries, pathOf }: Conversation): AsyncIterable<string> {
   const time = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyle: 'short' });
   const name = escaped(pool.name);
   yield `<!doctype html>
@@ -35,7 +36,7 @@ export function* htmlPieces({ pool, entries, pathOf }: Conversation): Iterable<s
 <style>${STYLE}</style>
 <h1>${name}</h1>
 `;
-  for (const entry of entries) {
+  for await (const entry of entries()) {
     const at = new Date(entry.timeMs);
     const when = `<time datetime="${at.toISOString()}">${escaped(time.format(at))}</time>`;
     if (entry.kind !== 'text' && entry.kind !== 'file') {
@@ -62,10 +63,10 @@ function escaped(text: string): string {
   return text.replace(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`);
 }
 
-export function* jsonPieces({ pool, entries, pathOf }: Conversation): Iterable<string> {
+export async function* jsonPieces({ pool, entries, pathOf }: Conversation): AsyncIterable<string> {
   yield `{"version":1,"pool":${JSON.stringify(pool)},"messages":[`;
   let separator = '\n';
-  for (const entry of entries) {
+  for await (const entry of entries()) {
     const { kind, author, timeMs } = entry;
     const time = new Date(timeMs).toISOString();
     const from = { id: author.userId, name: author.name };

@@ -5,12 +5,12 @@ import { type Bytes, type Ref, utf8, type WireRecord } from '@rockpool/protocol'
 import type { Export, ExportedFile } from '../archive-view.ts';
 import type { Core } from '../core.ts';
 import type { FileEntry } from '../entry-view.ts';
-import type { DeviceLog } from '../messages/device-log.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
 import { numberedFileName, safeFileName } from '../safe-file-name.ts';
 import { type Conversation, htmlPieces, jsonPieces } from './conversation-files.ts';
 import { encodePart, PART_ITEMS_MAX } from './history-file.ts';
 import { usersOf } from './users-of.ts';
+import { WholeHistory } from './whole-history.ts';
 
 const PIECE_BYTES = 1024 * 1024;
 const PIECE_CHARACTERS = 64 * 1024;
@@ -31,41 +31,37 @@ export async function exportPools(core: Core): Promise<Export> {
 }
 
 async function exportPool(core: Core, room: PoolRoom, folder: string): Promise<Export> {
-  const entries = await room.allEntries();
-  const records = recordsByTime(room.logs.logs());
-  const { files, pathOf, bytes: fileBytes } = exportedFiles(core, room, entries);
+  const entries = await room.entries();
+  const history = new WholeHistory(room.logs, entries);
+  const { files, pathOf, bytes: fileBytes } = exportedFiles(core, room, entries.fileEntries());
   const conversation: Conversation = {
     pool: { id: room.id, name: room.view().name },
-    entries,
+    entries: () => history.entries(),
     pathOf,
   };
-  const recordBytes = records.reduce(
-    (sum, { record, body }) => sum + record.length + (body?.length ?? 0),
-    0,
-  );
   const all: readonly ExportedFile[] = [
     { path: 'messages.html', content: () => textOf(htmlPieces(conversation)) },
     { path: 'messages.json', content: () => textOf(jsonPieces(conversation)) },
     ...files,
     // The last file, so that an export that was interrupted is not taken for a complete one.
-    { path: 'history.rockpool', content: () => historyOf(core, room.ref, records) },
+    { path: 'history.rockpool', content: () => historyOf(core, room.ref, history) },
   ];
   return {
-    bytes: fileBytes + COPIES * recordBytes,
+    bytes: fileBytes + COPIES * (await history.estimateBytes()),
     files: all.map((file) => ({ ...file, path: `${folder}/${file.path}` })),
   };
 }
 
 /** Files of the same content are exported once. */
-function exportedFiles(core: Core, room: PoolRoom, entries: Conversation['entries']) {
+function exportedFiles(core: Core, room: PoolRoom, entries: readonly FileEntry[]) {
   const files: ExportedFile[] = [];
   const paths = new Map<string, string>();
   const freeName = uniqueNames();
   let bytes = 0;
   for (const entry of entries) {
-    const id = entry.kind === 'file' ? room.files.ofEntry(entry.id)?.id : undefined;
+    const id = room.files.ofEntry(entry.id)?.id;
     const file = id === undefined ? undefined : core.swarm.file(id);
-    if (entry.kind !== 'file' || file?.complete !== true || paths.has(file.id)) continue;
+    if (file?.complete !== true || paths.has(file.id)) continue;
     const path = `files/${freeName(entry.name)}`;
     paths.set(file.id, path);
     files.push({ path, content: () => contentOf(core, file) });
@@ -84,9 +80,9 @@ async function* contentOf(
   }
 }
 
-async function* textOf(pieces: Iterable<string>): AsyncIterable<Bytes> {
+async function* textOf(pieces: AsyncIterable<string>): AsyncIterable<Bytes> {
   let text = '';
-  for (const piece of pieces) {
+  for await (const piece of pieces) {
     text += piece;
     if (text.length < PIECE_CHARACTERS) continue;
     yield utf8(text);
@@ -95,25 +91,10 @@ async function* textOf(pieces: Iterable<string>): AsyncIterable<Bytes> {
   yield utf8(text);
 }
 
-/** Records in the order in which they were written, so that who imports them adds each at the end. */
-function recordsByTime(logs: Iterable<DeviceLog>): readonly WireRecord[] {
-  const records: { readonly ms: number; readonly wire: WireRecord }[] = [];
-  for (const log of logs) {
-    let ms = 0;
-    for (const record of log.records) {
-      if (record === undefined) break;
-      // Those of one log stay in order, whatever times its author claims.
-      ms = Math.max(ms, record.header.ms);
-      records.push({ ms, wire: record.wire });
-    }
-  }
-  return records.sort((a, b) => a.ms - b.ms).map(({ wire }) => wire);
-}
-
 async function* historyOf(
   { chains }: Core,
   pool: Ref,
-  records: readonly WireRecord[],
+  history: WholeHistory,
 ): AsyncIterable<Bytes> {
   yield encodePart({ kind: 'pool', v: 1, pool });
   const chain = chains.pool(pool);
@@ -126,7 +107,12 @@ async function* historyOf(
   for (const links of pagesOf(chain.links)) {
     yield encodePart({ kind: 'links', chain: 'pool', ref: pool, links });
   }
-  for (const page of pagesOf(records)) yield encodePart({ kind: 'records', records: page });
+  const records: WireRecord[] = [];
+  for await (const { wire } of history.records()) {
+    if (records.push(wire) < PART_ITEMS_MAX) continue;
+    yield encodePart({ kind: 'records', records: records.splice(0) });
+  }
+  if (records.length > 0) yield encodePart({ kind: 'records', records });
   yield encodePart({ kind: 'end' });
 }
 

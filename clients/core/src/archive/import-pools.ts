@@ -75,7 +75,6 @@ async function importHistory(
       return undefined;
     }
     if (!(await importParts(core, room, file, counts))) counts.damagedPools++;
-    room.showImported();
     return room;
   } finally {
     await file.close();
@@ -118,7 +117,7 @@ function isHeld({ logs }: PoolRoom, { record }: WireRecord): boolean {
   const signed = decodeAnyRecord(record);
   if (!signed.ok) return false;
   const { device, incarnation, seq } = signed.value.header;
-  return (logs.log(logKeyOf(device, incarnation))?.records.length ?? 0) > seq;
+  return (logs.log(logKeyOf(device, incarnation))?.length ?? 0) > seq;
 }
 
 /** The chains of an archive, which answers questions for them like a node. */

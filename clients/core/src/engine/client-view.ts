@@ -35,8 +35,10 @@ export function clientView(before: ClientView, input: ViewInput): ClientView {
   const { core, stage, notices, signInEndedMs } = input;
   const me = reuseIfEqual(before.me, stage === 'signedIn' ? meView(input) : undefined);
   const rooms = stage === 'signedIn' ? [...core.rooms.values()] : [];
-  const pools = rooms.filter((room) => room.isMember && !room.isOwn).map((room) => room.view());
-  const ownPool = rooms.find((room) => room.isOwn)?.view();
+  const pools = rooms
+    .filter((room) => room.isMember && !room.isOwn)
+    .map((room) => room.publishView());
+  const ownPool = rooms.find((room) => room.isOwn)?.publishView();
   const samePools =
     pools.length === before.pools.length && pools.every((pool, i) => pool === before.pools[i]);
   const view: ClientView = {

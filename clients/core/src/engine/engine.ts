@@ -6,6 +6,7 @@ import { Chains } from '../chains/chains.ts';
 import { Swarm } from '../files/swarm.ts';
 import { CurrentArrival } from '../identity/current-arrival.ts';
 import { hasExpired, loadUsableAccount } from '../identity/stored-account.ts';
+import { ENTRIES_SHOWN } from '../limits.ts';
 import type { Mesh } from '../mesh/mesh.ts';
 import type { OwnDevices } from '../own/own-devices.ts';
 import { Pairing } from '../pairing/pairing.ts';
@@ -37,6 +38,7 @@ const STORE_BLOCKED = {
 
 export class Engine implements DeviceExpiryHost {
   readonly platform: Platform;
+  readonly entriesShown: number;
   readonly writer: RowWriter;
   readonly session: Session;
   readonly chains: Chains;
@@ -66,7 +68,8 @@ export class Engine implements DeviceExpiryHost {
   #stopped = false;
   #unwatchNetwork: () => void = () => {};
 
-  constructor(platform: Platform) {
+  constructor(platform: Platform, entriesShown = ENTRIES_SHOWN) {
+    this.entriesShown = entriesShown;
     this.platform = platform;
     this.writer = new RowWriter(platform.store);
     this.arrival = new CurrentArrival(platform, () => this.changed());

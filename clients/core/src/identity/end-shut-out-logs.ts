@@ -38,10 +38,9 @@ export async function endShutOutLogs(core: Core): Promise<Refusal | undefined> {
 
 async function endLogs(core: Core, room: PoolRoom, device: Bytes): Promise<Submitted> {
   const logs = endsOf(room.logs.logs(), toHex(device)).slice(-LOG_ENDS_MAX);
-  const held = new Map([...room.logs.logs()].map(({ key, records }) => [key, records.length]));
   const isBehind = room
     .lengthsElsewhere(toHex(device))
-    .some(([key, length]) => length > (held.get(key) ?? 0));
+    .some(([key, length]) => length > (room.logs.log(key)?.length ?? 0));
   if (logs.length === 0 || isBehind) return { ok: true, value: undefined };
   return submitPoolLink(core, room.ref, async (chain) => {
     if (namesEnd(chain, device)) return refuse('CHAIN_USED', 'another device has written it');

@@ -1,10 +1,15 @@
 import type { Bytes } from '@rockpool/protocol';
 import type { StorePort } from '../ports.ts';
 
+/** For more new keys, sorting all is faster than inserting each. */
+const INSERTED_KEYS_MAX = 4_096;
+
 /** Rows that end with the program. */
 export class MemoryStore implements StorePort {
   readonly rows = new Map<string, Bytes>();
-  #sorted: readonly string[] = [];
+  #sorted: string[] = [];
+  /** Keys that are not in `#sorted` yet. */
+  #added: string[] = [];
 
   async get(key: string): Promise<Bytes | undefined> {
     return this.rows.get(key)?.slice();
@@ -12,9 +17,12 @@ export class MemoryStore implements StorePort {
 
   async write(rows: readonly (readonly [string, Bytes | undefined])[]): Promise<void> {
     for (const [key, value] of rows) {
-      if (!this.rows.has(key) || value === undefined) this.#sorted = [];
-      if (value === undefined) this.rows.delete(key);
-      else this.rows.set(key, value.slice());
+      if (value === undefined) {
+        if (this.rows.delete(key)) [this.#sorted, this.#added] = [[], []];
+        continue;
+      }
+      if (!this.rows.has(key)) this.#added.push(key);
+      this.rows.set(key, value.slice());
     }
   }
 
@@ -45,7 +53,11 @@ export class MemoryStore implements StorePort {
 
   /** All keys, sorted. Compares the sizes, because others may change `rows` directly. */
   #keys(): readonly string[] {
-    if (this.#sorted.length !== this.rows.size) this.#sorted = [...this.rows.keys()].sort();
+    const added = this.#added.splice(0);
+    const isComplete = this.#sorted.length + added.length === this.rows.size;
+    if (!isComplete || added.length > INSERTED_KEYS_MAX)
+      this.#sorted = [...this.rows.keys()].sort();
+    else for (const key of added) this.#sorted.splice(firstIndexFrom(this.#sorted, key), 0, key);
     return this.#sorted;
   }
 }

@@ -11,9 +11,8 @@ import {
   recordLink,
   recordSignInput,
   SALT_BYTES,
-  type WireRecord,
 } from '@rockpool/protocol';
-import type { DeviceLog } from './device-log.ts';
+import type { DeviceLog, HeldRecord } from './device-log.ts';
 import type { PoolLogHost } from './pool-log-host.ts';
 
 /** Kind and body; `flags` only in a second log. */
@@ -21,13 +20,6 @@ export type RecordContent = (
   | { readonly kind: RecordKind; readonly flags?: undefined }
   | { readonly kind: string; readonly flags: number }
 ) & { readonly body: Bytes };
-
-/** A signed record that is not in a log yet. */
-export interface ComposedRecord {
-  readonly header: AnyHeader;
-  readonly headerBytes: Bytes;
-  readonly wire: WireRecord;
-}
 
 type ComposingHost = Pick<
   PoolLogHost,
@@ -39,7 +31,7 @@ export function composeRecords(
   host: ComposingHost,
   log: DeviceLog,
   contents: readonly RecordContent[],
-): Promise<readonly ComposedRecord[]> {
+): Promise<readonly HeldRecord[]> {
   const { platform, pool, clock, sign } = host;
   const [poolSeq, poolHead] = citedHead(host, log);
   let previous = log.head;
@@ -49,7 +41,7 @@ export function composeRecords(
       pool,
       device: log.device,
       incarnation: log.incarnation,
-      seq: log.records.length + at,
+      seq: log.length + at,
       previous,
       ...clock.tick(platform.clock.nowMs()),
       poolSeq,
@@ -58,13 +50,11 @@ export function composeRecords(
       ...kind,
     };
     const headerBytes = encodeRecordHeader(header);
-    previous = recordLink(headerBytes);
+    const id = recordLink(headerBytes);
+    previous = id;
     const signature = await sign(recordSignInput(headerBytes));
-    return {
-      header,
-      headerBytes,
-      wire: { record: joinRecord(headerBytes, signature), salt, body },
-    };
+    const wire = { record: joinRecord(headerBytes, signature), salt, body };
+    return { id, header, wire, logKey: log.key };
   });
   return Promise.all(records);
 }

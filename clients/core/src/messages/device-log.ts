@@ -1,4 +1,4 @@
-// The log of one device incarnation in one pool, up to the first gap.
+// The log of one device incarnation in one pool. Only its end is in memory; the records are in the store.
 
 import { type AnyHeader, type Bytes, NO_RECORD, toHex, type WireRecord } from '@rockpool/protocol';
 
@@ -14,6 +14,9 @@ export interface HeldRecord {
   readonly arrivedMs?: number | undefined;
 }
 
+/** Where a record is. */
+export type Position = readonly [logKey: string, seq: number];
+
 /** The time at which a record is shown. */
 export function shownTime({ header, arrivedMs }: HeldRecord): HybridTime {
   return arrivedMs === undefined ? header : { ms: arrivedMs, counter: 0 };
@@ -23,10 +26,10 @@ export interface DeviceLog {
   readonly key: string;
   readonly device: Bytes;
   readonly incarnation: Bytes;
-  /** By seq. The length counts stored records, also those that are not in memory. */
-  readonly records: (HeldRecord | undefined)[];
-  /** Number of records at the start that are stored but not in memory yet. */
-  unread: number;
+  /** Number of stored records that count. */
+  length: number;
+  /** Undefined if the log is empty, or its row is damaged. */
+  newest: HeldRecord | undefined;
   /** Id of the newest record, which the next one has as `previous`. */
   head: Bytes;
   /** Pool seq of the newest record. The next one must not have a lower one. */
@@ -39,14 +42,22 @@ export function logKeyOf(device: Bytes, incarnation: Bytes): string {
 
 export function emptyLog(device: Bytes, incarnation: Bytes): DeviceLog {
   const key = logKeyOf(device, incarnation);
-  return { key, device, incarnation, records: [], unread: 0, head: NO_RECORD, poolSeq: 0 };
+  return { key, device, incarnation, length: 0, newest: undefined, head: NO_RECORD, poolSeq: 0 };
 }
 
-/** Removes the records from seq `length` on. The record before them must be in memory. */
-export function truncateLog(log: DeviceLog, length: number): void {
-  log.records.length = length;
-  log.unread = Math.min(log.unread, length);
-  const last = log.records[length - 1];
-  log.head = last?.id ?? NO_RECORD;
-  log.poolSeq = last?.header.poolSeq ?? 0;
+/** Makes a record the newest of its log. */
+export function setNewest(log: DeviceLog, record: HeldRecord): void {
+  log.length = record.header.seq + 1;
+  log.newest = record;
+  log.head = record.id;
+  log.poolSeq = record.header.poolSeq;
+}
+
+export function positionOf({ logKey, header }: HeldRecord): Position {
+  return [logKey, header.seq];
+}
+
+/** The positions from seq `from` up to, but without, seq `to`. */
+export function positionsIn(logKey: string, from: number, to: number): readonly Position[] {
+  return Array.from({ length: to - from }, (_, at) => [logKey, from + at]);
 }

@@ -15,8 +15,8 @@ import {
 } from '@rockpool/protocol';
 import { EARLY_BYTES_MAX, EARLY_RECORDS_PER_LOG_MAX } from '../limits.ts';
 import { type DeviceLog, type HeldRecord, logKeyOf } from './device-log.ts';
-import { arrivalOf, isSigned } from './pool-log.ts';
 import type { PoolLogHost } from './pool-log-host.ts';
+import { arrivalOf, isSigned } from './received-records.ts';
 import { validateInPool } from './validate-record.ts';
 
 export interface EarlyRecordsHost
@@ -58,7 +58,7 @@ export class EarlyRecords {
    * Undefined if no page is missing.
    */
   missingPage(logKey: string, length: number): { readonly before?: number } | undefined {
-    const stored = this.#host.log(logKey)?.records.length ?? 0;
+    const stored = this.#host.log(logKey)?.length ?? 0;
     // What this device has lost of its own logs is recovered in another way.
     const isOwn = logKey.startsWith(toHex(this.#host.self));
     if (isOwn || length - stored <= RECORDS_PER_FRAME_MAX) return undefined;
@@ -92,14 +92,16 @@ export class EarlyRecords {
 
   async #add(wires: readonly WireRecord[]): Promise<'added' | 'refused' | 'needsChains'> {
     const page = readPage(wires, this.#host.recordContext().pool);
-    if (page === undefined) return 'refused';
-    const signatures = await Promise.all(page.map(({ signed }) => isSigned(this.#host, signed)));
+    const newest = page?.at(-1);
+    if (page === undefined || newest === undefined) return 'refused';
+    // Through `previous` this covers all headers. The other signatures are neither stored nor passed on.
+    const isValid = await isSigned(this.#host, newest.signed);
     const context = this.#host.recordContext();
     for (const { signed, record } of page) {
       const valid = validateInPool(signed, record.wire, record.logKey, context);
       if (!valid.ok) return valid.code === 'RECORD_CHAIN' ? 'needsChains' : 'refused';
     }
-    if (signatures.includes(false)) return 'refused';
+    if (!isValid) return 'refused';
     const records = page.map(({ record }) => {
       return { ...record, arrivedMs: arrivalOf(this.#host, record.header) };
     });
@@ -110,7 +112,7 @@ export class EarlyRecords {
   #join(page: readonly HeldRecord[]): boolean {
     const logKey = page[0]?.logKey ?? '';
     const log = this.#host.log(logKey);
-    const stored = log?.records.length ?? 0;
+    const stored = log?.length ?? 0;
     const early = this.#byLog.get(logKey) ?? [];
     const newest = early.at(-1);
     const isBefore = continues(page.at(-1), early[0]);

@@ -1,107 +1,177 @@
-// The first or the second logs of all devices in one pool, in memory and in the store. Stored logs have no gaps, so one
-// number says how much of a log is stored.
+// The first or the second logs of all devices in one pool: their ends in memory, their records and the index in the store.
+// Stored logs have no gaps, so one number says how much of a log is stored. Calls must not overlap.
 
-import { recordLink, type WireRecord } from '@rockpool/protocol';
+import { equalBytes, NO_RECORD, type WireRecord } from '@rockpool/protocol';
+import { HIDDEN_RECORDS_KEPT_MS, RECORDS_PER_READ } from '../limits.ts';
 import { logKeys } from '../store/row-keys.ts';
-import type { ComposedRecord } from './compose-records.ts';
-import { type DeviceLog, type HeldRecord, truncateLog } from './device-log.ts';
+import type { Row } from '../store/row-writer.ts';
+import {
+  type DeviceLog,
+  emptyLog,
+  type HeldRecord,
+  type Position,
+  positionOf,
+  positionsIn,
+  setNewest,
+} from './device-log.ts';
 import { isFarAhead } from './hybrid-clock.ts';
 import type { End } from './log-ends.ts';
 import type { PoolLogHost } from './pool-log-host.ts';
+import { markOf, RecordIndex } from './record-index.ts';
 import { StoredRecords } from './stored-records.ts';
 
 export class HeldLogs {
   readonly byKey = new Map<string, DeviceLog>();
   readonly rows: StoredRecords;
+  readonly index: RecordIndex;
   /** Key of the log that this device currently writes. */
   ownKey = '';
   readonly #host: PoolLogHost;
 
   constructor(host: PoolLogHost) {
     this.#host = host;
-    const { platform, writer, pool, which } = host;
-    this.rows = new StoredRecords(platform.store, writer, logKeys(pool, which));
+    const keys = logKeys(host.pool, host.which);
+    this.rows = new StoredRecords(host.platform.store, keys);
+    this.index = new RecordIndex(host.platform.store, keys);
   }
 
-  /** Loads the logs. If the store can find the newest record of each, the others are left to `readOlder`. */
   async load(): Promise<void> {
-    await this.rows.loadArrivals();
-    const logs = (await this.rows.readNewestOfEachLog()) ?? (await this.rows.readLogs());
-    for (const log of logs.values()) this.byKey.set(log.key, log);
-    this.#reportRead([...logs.values()].flatMap(({ records, unread }) => records.slice(unread)));
-  }
-
-  /** Reads one page of the newest records that are not in memory. False once all are. */
-  async readOlder(): Promise<boolean> {
-    const log = newestUnread(this.byKey.values());
-    if (log !== undefined) await this.readPage(log);
-    return log !== undefined;
-  }
-
-  async readPage(log: DeviceLog): Promise<void> {
-    const page = await this.rows.readPage(log);
-    if (page === undefined) await this.#truncateAtGap(log);
-    else this.#reportRead(page);
-  }
-
-  /** The stored log has a gap. Removes the records after it, and requests them from other devices. */
-  async #truncateAtGap(log: DeviceLog): Promise<void> {
-    const whole = await this.rows.readLog(log);
-    const { length } = whole.records;
-    for (const record of log.records.slice(length)) {
-      if (record !== undefined) this.#host.onRemoved(record);
+    await this.index.load();
+    for (const log of await this.rows.load()) {
+      this.byKey.set(log.key, log);
+      if (log.newest === undefined) await this.#cutAtGap(log);
+      if (log.newest !== undefined) this.#advanceClock(log.newest);
     }
-    const unreported = whole.records.slice(0, log.unread);
-    log.records.length = 0;
-    for (const record of whole.records) log.records.push(record);
-    Object.assign(log, { unread: 0, head: whole.head, poolSeq: whole.poolSeq });
-    if (length === 0) this.byKey.delete(log.key);
-    this.#reportRead(unreported);
+  }
+
+  /** The record at each position; undefined where none is held. */
+  async at(positions: readonly Position[]): Promise<readonly (HeldRecord | undefined)[]> {
+    const isOlder = ([logKey, seq]: Position) => seq + 1 < (this.byKey.get(logKey)?.length ?? 0);
+    const older = (await this.rows.read(positions.filter(isOlder))).values();
+    return positions.map((position) => {
+      if (isOlder(position)) return older.next().value;
+      const newest = this.byKey.get(position[0])?.newest;
+      return newest?.header.seq === position[1] ? newest : undefined;
+    });
+  }
+
+  /** The records of a log from seq `from` up to, but without, seq `to`; fewer if the log is or becomes shorter. */
+  async read(log: DeviceLog, from: number, to: number): Promise<readonly HeldRecord[]> {
+    const { length, newest } = log;
+    if (from >= Math.min(to, length)) return [];
+    if (from === newest?.header.seq) return [newest];
+    const records = await this.#readLinked(log, from, to);
+    if (from + records.length === Math.min(to, length)) return records;
+    await this.#cutAtGap(log);
+    if (log.length === length) throw new Error('the store returned different rows for one key');
+    return this.read(log, from, to);
+  }
+
+  /** Stops before the first record that is missing, or does not continue the one before it. */
+  async #readLinked(log: DeviceLog, from: number, to: number): Promise<readonly HeldRecord[]> {
+    const start = Math.max(0, from - 1);
+    const linked: HeldRecord[] = [];
+    for (const record of await this.rows.read(
+      positionsIn(log.key, start, Math.min(to, log.length)),
+    )) {
+      const before = linked.at(-1);
+      if (record === undefined || (before && !equalBytes(record.header.previous, before.id))) break;
+      linked.push(record);
+    }
+    return linked.slice(from - start);
+  }
+
+  /** The store is damaged. What follows the first gap of the log does not count, and is requested from other devices. */
+  async #cutAtGap(log: DeviceLog): Promise<void> {
+    let length = 0;
+    for (let read = RECORDS_PER_READ; read === RECORDS_PER_READ; length += read) {
+      read = (await this.#readLinked(log, length, length + RECORDS_PER_READ)).length;
+    }
+    await this.cut(log, length);
     this.#host.onShortened(log);
+    if (this.#indexedLength(log) <= length) return;
+    // The rows after the gap stay. Building the index finds the gap again at the next start, unless it is filled by then.
+    this.index.lengths.set(log.key, length);
+    await this.write([this.index.lengthRow(log.key, length)]).catch(() => {});
   }
 
-  #reportRead(read: readonly (HeldRecord | undefined)[]): void {
-    const records = read.filter((record) => record !== undefined);
-    for (const record of records) this.#advanceClock(record);
-    this.#host.onRead(records);
+  /** The records from seq `length` on do not count any more. Their rows are left to the caller. */
+  async cut(log: DeviceLog, length: number): Promise<void> {
+    const [newest] = length === 0 ? [] : await this.rows.read([[log.key, length - 1]]);
+    Object.assign(log, { length, newest, head: NO_RECORD, poolSeq: 0 });
+    if (newest !== undefined) setNewest(log, newest);
+    if (length === 0) this.byKey.delete(log.key);
+    this.#host.onCut(log.key, length);
   }
 
-  async at(logKey: string, seq: number): Promise<HeldRecord | undefined> {
-    const log = this.byKey.get(logKey);
-    if (log === undefined || seq >= log.unread) return log?.records[seq];
-    return this.rows.read(log, seq);
+  /** Stores records that continue their logs, in one batch with other rows. If the store refuses it, none counts. */
+  async append(records: readonly HeldRecord[], others: readonly Row[] = []): Promise<void> {
+    await this.#index(records, [...others, ...records.flatMap((it) => this.rows.rowsOf(it))]);
+    for (const record of records) {
+      const { device, incarnation } = record.header;
+      const log = this.byKey.get(record.logKey) ?? emptyLog(device, incarnation);
+      this.byKey.set(log.key, log);
+      setNewest(log, record);
+      this.#advanceClock(record);
+    }
   }
 
-  /** Adds a record that was written to the store, or is being written. */
-  append(
-    log: DeviceLog,
-    { header, headerBytes, wire }: ComposedRecord,
-    arrivedMs?: number,
-  ): HeldRecord {
-    const record = { id: recordLink(headerBytes), header, wire, logKey: log.key, arrivedMs };
-    log.records.push(record);
-    log.head = record.id;
-    log.poolSeq = header.poolSeq;
-    this.byKey.set(log.key, log);
-    this.#advanceClock(record);
-    return record;
+  /** A log with records that are not in the index. */
+  unindexed(): DeviceLog | undefined {
+    return [...this.byKey.values()].find((log) => this.#indexedLength(log) < log.length);
+  }
+
+  /** Adds the next page of a log to the index, and returns it. */
+  async indexPage(log: DeviceLog): Promise<readonly HeldRecord[]> {
+    const from = this.#indexedLength(log);
+    const records = await this.read(log, from, from + RECORDS_PER_READ);
+    await this.#index(records, []);
+    return records;
+  }
+
+  async #index(records: readonly HeldRecord[], others: readonly Row[]): Promise<void> {
+    const lengths = new Map<string, number>();
+    for (const { logKey, header } of records) {
+      const length = lengths.get(logKey) ?? this.index.lengths.get(logKey) ?? 0;
+      if (header.seq <= length) lengths.set(logKey, header.seq + 1);
+    }
+    await this.write([
+      ...others,
+      ...records.flatMap((record) => this.index.rowsOf(record)),
+      ...[...lengths].map(([logKey, length]) => this.index.lengthRow(logKey, length)),
+    ]);
+    for (const [logKey, length] of lengths) this.index.lengths.set(logKey, length);
+  }
+
+  #indexedLength({ key }: DeviceLog): number {
+    return this.index.lengths.get(key) ?? 0;
   }
 
   /** Hides the records beyond the end of a log. Their rows are kept for a while, because the end may be corrected. */
   async hideBeyond(log: DeviceLog, end: End | undefined): Promise<void> {
-    if (end === undefined || log.records.length <= end.count) return;
-    const hidden = log.records.slice(end.count);
-    log.records.length = end.count;
-    log.unread = Math.min(log.unread, end.count);
+    const { key, length } = log;
+    if (end === undefined || length <= end.count) return;
+    await this.cut(log, end.count);
     log.head = end.id;
-    if (end.count === 0) this.byKey.delete(log.key);
-    for (const record of hidden) if (record !== undefined) this.#host.onRemoved(record);
-    await this.rows.removeHidden(log, end.count, this.#host.platform.clock.nowMs());
+    const nowMs = this.#host.platform.clock.nowMs();
+    const sinceMs = await this.rows.readHiddenSince(key);
+    if (sinceMs === undefined) return this.write([this.rows.hiddenSinceRow(key, nowMs)]);
+    if (nowMs - sinceMs < HIDDEN_RECORDS_KEPT_MS) return;
+    // From the newest, so that an interruption leaves no gap.
+    for (let to = length; to > end.count; to -= RECORDS_PER_READ) {
+      await this.write(await this.removalOf(key, Math.max(end.count, to - RECORDS_PER_READ), to));
+    }
+    await this.write([this.rows.hiddenSinceRow(key, undefined)]);
   }
 
-  truncate(log: DeviceLog, length: number): void {
-    truncateLog(log, length);
-    if (length === 0) this.byKey.delete(log.key);
+  /** The rows that remove a part of a log. */
+  async removalOf(logKey: string, from: number, to: number): Promise<readonly Row[]> {
+    const positions = positionsIn(logKey, from, to);
+    const records = await this.rows.read(positions);
+    return [
+      ...positions.flatMap((position) => this.rows.removalOf(position)),
+      ...records.flatMap((record) => (record === undefined ? [] : this.index.removalOf(record))),
+    ];
   }
 
   /** Replaces what may change of a record: its body, or when it is shown. */
@@ -109,14 +179,23 @@ export class HeldLogs {
     before: HeldRecord,
     change: { readonly wire?: WireRecord; readonly arrivedMs?: number },
   ): Promise<void> {
-    const { logKey, header } = before;
     const record = { ...before, ...change };
-    await this.rows.put(record);
-    const log = this.byKey.get(logKey);
-    if (log === undefined || header.seq < log.unread) return;
-    log.records[header.seq] = record;
+    const mark = markOf(before);
+    await this.write([
+      ...(mark === undefined ? [] : [this.index.removalOfMark(mark, positionOf(before))]),
+      ...this.rows.rowsOf(record),
+      // A body that was deleted here is not missing.
+      ...(record.wire.body === undefined ? [] : this.index.rowsOf(record)),
+    ]);
+    const log = this.byKey.get(record.logKey);
+    if (log?.length === record.header.seq + 1) log.newest = record;
     this.#host.onRemoved(before);
     this.#host.onStored(record);
+  }
+
+  /** One batch. */
+  async write(rows: readonly Row[]): Promise<void> {
+    await Promise.all(new Set(rows.map(([key, value]) => this.#host.writer.put(key, value))));
   }
 
   /** Advances the clock to the record's time. Times far ahead are ignored, except in this device's current log. */
@@ -124,19 +203,4 @@ export class HeldLogs {
     const isCredible = !isFarAhead(header, this.#host.platform.clock.nowMs());
     if (isCredible || logKey === this.ownKey) this.#host.clock.advance(header);
   }
-}
-
-/** The log whose next unread record is probably the newest of all. */
-function newestUnread(logs: Iterable<DeviceLog>): DeviceLog | undefined {
-  let newest: DeviceLog | undefined;
-  let newestMs = 0;
-  for (const log of logs) {
-    if (log.unread === 0) continue;
-    // Of a log that ended before its newest stored record, nothing is in memory yet.
-    const ms = log.records[log.unread]?.header.ms ?? Number.POSITIVE_INFINITY;
-    if (newest !== undefined && ms <= newestMs) continue;
-    newest = log;
-    newestMs = ms;
-  }
-  return newest;
 }

@@ -1,25 +1,22 @@
 // Which bodies of records this device keeps, and which it lacks. A retraction deletes the body of a record, of its edits,
 // and of what its author wrote again in another log.
 
-import { type Bytes, decodeSecondBody, type SecondBody, toHex } from '@rockpool/protocol';
+import { type Bytes, type SecondBody, toHex } from '@rockpool/protocol';
 import { MISSING_BODIES_MAX } from '../limits.ts';
 import type { StorePort } from '../ports.ts';
 import { BodyBudget } from './body-budget.ts';
-import { type HeldRecord, logKeyOf } from './device-log.ts';
+import { type HeldRecord, logKeyOf, type Position, positionOf } from './device-log.ts';
 import type { PoolLogHost } from './pool-log-host.ts';
 import { Retractions } from './retractions.ts';
+import { secondBodyOf } from './second-body.ts';
 
 export interface KeptBodiesHost extends Pick<PoolLogHost, 'writer' | 'pool'> {
   /** The member who owns the device (hex). */
   userOf(device: Bytes): string | undefined;
   /** Whether the device's owner was an owner of the pool at this link. */
   isOwner(device: Bytes, poolSeq: number): boolean;
-  /** The record at this position, if it is in memory. */
-  recordAt(logKey: string, seq: number): HeldRecord | undefined;
-  /** Deletes the body of a record. */
-  deleteBody(record: HeldRecord): void;
-  /** A retraction names this record (hex), which may not be stored yet. */
-  onRetracted(id: string): void;
+  /** Deletes the retracted bodies at these positions, and those of the record with this id and of its edits. */
+  deleteRetracted(positions: readonly Position[], id?: Bytes): void;
 }
 
 /** Kinds that others need in order to understand the logs. */
@@ -29,12 +26,12 @@ export class KeptBodies {
   readonly #host: KeptBodiesHost;
   readonly #retractions: Retractions;
   readonly #budget = new BodyBudget();
-  /** By each id with which a retraction may name them. */
-  readonly #records = new Map<string, readonly HeldRecord[]>();
   /** By position: the id that a record had before it was written again. */
   readonly #formerIds = new Map<string, string>();
+  /** The same by former id. */
+  readonly #movedTo = new Map<string, readonly Position[]>();
   readonly #refused = new Set<string>();
-  readonly #missing = new Map<string, Bytes>();
+  readonly #missing = new Map<string, { readonly id: Bytes; readonly position: Position }>();
 
   constructor(host: KeptBodiesHost) {
     this.#host = host;
@@ -45,14 +42,9 @@ export class KeptBodies {
     return this.#retractions.load(store);
   }
 
-  find(id: Bytes): HeldRecord | undefined {
-    const key = toHex(id);
-    return [...(this.#records.get(key) ?? [])].find((record) => toHex(record.id) === key);
-  }
-
   /** Ids of records whose bodies others may still have. */
-  missing(): Iterable<Bytes> {
-    return this.#missing.values();
+  missing(): readonly Bytes[] {
+    return [...this.#missing.values()].map(({ id }) => id);
   }
 
   /** The id that a record had in an earlier log of its device. */
@@ -71,31 +63,26 @@ export class KeptBodies {
     return isKept;
   }
 
-  /** A record was stored or read. False if it was retracted, so that its body is being deleted. */
+  /** A record was stored or read, maybe not for the first time. False if it was retracted, so that its body is being deleted. */
   add(record: HeldRecord): boolean {
-    const id = toHex(record.id);
     const body = secondBodyOf(record);
-    const names = this.#namesOf(record, body);
-    for (const name of names) {
-      const others = this.#records.get(name)?.filter((other) => other !== record) ?? [];
-      this.#records.set(name, [...others, record]);
-    }
     if (body !== undefined) this.#apply(record, body);
-    const isRetracted = !isLasting(record) && this.isRetracted(record, names);
-    if (record.wire.body !== undefined || isRetracted) this.#missing.delete(id);
-    else if (this.#missing.size < MISSING_BODIES_MAX && !this.#refused.has(id)) {
-      this.#missing.set(id, record.id);
+    const isRetracted = this.dropIfRetracted(record);
+    const position = positionOf(record);
+    if (record.wire.body !== undefined) {
+      if (this.#missing.size > 0) this.#missing.delete(toHex(record.id));
+      if (isRetracted) this.#host.deleteRetracted([position]);
+    } else if (!isRetracted && this.#missing.size < MISSING_BODIES_MAX) {
+      const id = toHex(record.id);
+      if (!this.#refused.has(id)) this.#missing.set(id, { id: record.id, position });
     }
-    if (isRetracted && record.wire.body !== undefined) this.#host.deleteBody(record);
     return !isRetracted;
   }
 
-  remove(record: HeldRecord): void {
-    this.#missing.delete(toHex(record.id));
-    for (const name of this.#namesOf(record, secondBodyOf(record))) {
-      const others = this.#records.get(name)?.filter((other) => other !== record) ?? [];
-      if (others.length === 0) this.#records.delete(name);
-      else this.#records.set(name, others);
+  /** The records of a log from seq `length` on do not count any more. */
+  cut(logKey: string, length: number): void {
+    for (const [id, { position }] of this.#missing) {
+      if (position[0] === logKey && position[1] >= length) this.#missing.delete(id);
     }
   }
 
@@ -103,48 +90,45 @@ export class KeptBodies {
     if (body.kind === 'retract') {
       const user = this.#host.userOf(header.device);
       if (user === undefined) return;
-      this.#retractions.add(body.of, user, this.#host.isOwner(header.device, header.poolSeq));
-      this.#deleteRetracted(toHex(body.of));
+      const byOwner = this.#host.isOwner(header.device, header.poolSeq);
+      if (this.#retractions.add(body.of, user, byOwner)) this.carryOut(body.of);
     } else if (body.kind === 'moved') {
       const [incarnation, first] = body.to;
       const logKey = logKeyOf(header.device, incarnation);
-      for (const [at, id] of body.from.entries()) {
-        this.#formerIds.set(`${logKey}/${first + at}`, toHex(id));
-        const moved = this.#host.recordAt(logKey, first + at);
-        if (moved !== undefined) this.add(moved);
+      const author = this.#host.userOf(header.device);
+      for (const [at, id] of body.from.map(toHex).entries()) {
+        const position = [logKey, first + at] as const;
+        if (this.#formerIds.get(position.join('/')) === id) continue;
+        this.#formerIds.set(position.join('/'), id);
+        this.#movedTo.set(id, [...(this.#movedTo.get(id) ?? []), position]);
+        if (this.#retractions.has(id, author)) this.#host.deleteRetracted([position]);
       }
     }
   }
 
-  #deleteRetracted(id: string): void {
-    this.#host.onRetracted(id);
-    for (const record of this.#records.get(id) ?? []) {
-      const isDeleted = record.wire.body === undefined || isLasting(record);
-      if (!isDeleted && this.isRetracted(record)) this.#host.deleteBody(record);
-    }
+  /** Deletes the stored bodies that the retractions of this id apply to. */
+  carryOut(id: Bytes): void {
+    this.#host.deleteRetracted(this.#movedTo.get(toHex(id)) ?? [], id);
   }
 
-  isRetracted(record: HeldRecord, names = this.#namesOf(record, secondBodyOf(record))): boolean {
+  /** Whether a record is retracted. If so, its body does not count as missing any more. */
+  dropIfRetracted(record: HeldRecord): boolean {
+    const isRetracted = this.isRetracted(record);
+    if (isRetracted) this.#missing.delete(toHex(record.id));
+    return isRetracted;
+  }
+
+  isRetracted(record: HeldRecord): boolean {
+    if (this.#retractions.isEmpty || isLasting(record)) return false;
     const author = this.#host.userOf(record.header.device);
-    return names.some((name) => this.#retractions.has(name, author));
-  }
-
-  #namesOf(record: HeldRecord, body: SecondBody | undefined): readonly string[] {
-    const former = this.formerId(record);
-    return [
-      toHex(record.id),
-      ...(former === undefined ? [] : [former]),
-      ...(body?.kind === 'edit' ? [toHex(body.of)] : []),
-    ];
+    const body = secondBodyOf(record);
+    const edited = body?.kind === 'edit' ? toHex(body.of) : undefined;
+    return [toHex(record.id), this.formerId(record), edited].some(
+      (id) => id !== undefined && this.#retractions.has(id, author),
+    );
   }
 }
 
 function isLasting({ header }: HeldRecord): boolean {
   return header.flags !== undefined && LASTING_KINDS.includes(header.kind);
-}
-
-function secondBodyOf({ header, wire }: HeldRecord): SecondBody | undefined {
-  if (header.flags === undefined || wire.body === undefined) return undefined;
-  const decoded = decodeSecondBody(header.kind, wire.body);
-  return decoded.ok ? decoded.value : undefined;
 }

@@ -40,7 +40,7 @@ export class LogEnds {
 export function endsOf(logs: Iterable<DeviceLog>, device: string): readonly LogEnd[] {
   return [...logs]
     .filter((log) => deviceOf(log.key) === device)
-    .map(({ incarnation, records, head }) => [incarnation, records.length, head]);
+    .map(({ incarnation, length, head }) => [incarnation, length, head]);
 }
 
 function deviceOf(logKey: string): string {

@@ -1,8 +1,9 @@
 // Compares a record of this device that a peer sent back with this device's log. Only the signature of this
 // device is evidence; a claim of a peer has no effect.
 
-import { type AnyHeader, type Bytes, equalBytes, type SignedRecord } from '@rockpool/protocol';
+import { type Bytes, equalBytes } from '@rockpool/protocol';
 import type { DeviceLog, HeldRecord } from './device-log.ts';
+import type { ReceivedRecord } from './pool-log-host.ts';
 
 const SIGNATURE_BYTES = 64;
 
@@ -16,11 +17,10 @@ export function isHeld(held: HeldRecord, headerBytes: Bytes): boolean {
  * The first seq at which this device's log differs from that of the others, or the log's length if they only
  * have more records. Undefined if there is no conflict.
  */
-export function conflictAt(log: DeviceLog, signed: SignedRecord<AnyHeader>): number | undefined {
+export function conflictAt(log: DeviceLog, { signed, held }: ReceivedRecord): number | undefined {
   const { seq, previous } = signed.header;
-  const held = log.records[seq];
-  if (held !== undefined) return isHeld(held, signed.headerBytes) ? undefined : seq;
-  const { length } = log.records;
+  const { length } = log;
+  if (seq < length) return held === undefined ? undefined : seq;
   if (seq > length || equalBytes(previous, log.head)) return length;
   return length > 0 ? length - 1 : undefined;
 }

@@ -2,6 +2,7 @@
 // clock was wrong.
 
 import { type Bytes, equalBytes } from '@rockpool/protocol';
+import { RECORDS_PER_READ } from '../limits.ts';
 import { composeRecords, type RecordContent } from './compose-records.ts';
 import { type DeviceLog, emptyLog, type HeldRecord, logKeyOf } from './device-log.ts';
 import type { HeldLogs } from './held-logs.ts';
@@ -25,7 +26,11 @@ export class OwnLog {
   async load(): Promise<void> {
     const stored = await this.#held.rows.readOwnIncarnation();
     this.#use(stored ?? this.#createIncarnation());
-    if (stored === undefined) await this.#held.rows.putOwnIncarnation(this.#incarnation);
+    if (stored === undefined) await this.#save(this.#incarnation);
+  }
+
+  #save(incarnation: Bytes): Promise<void> {
+    return this.#held.write([this.#held.rows.ownIncarnationRow(incarnation)]);
   }
 
   #use(incarnation: Bytes): void {
@@ -37,16 +42,15 @@ export class OwnLog {
     // Who joins a pool again begins a new log, because the end of the former one stays.
     if (this.#host.recordContext().endOf(this.#held.ownKey) !== undefined) {
       const incarnation = this.#createIncarnation();
-      await this.#held.rows.putOwnIncarnation(incarnation);
+      await this.#save(incarnation);
       this.#use(incarnation);
     }
     const log =
       this.#held.byKey.get(this.#held.ownKey) ?? emptyLog(this.#host.self, this.#incarnation);
-    const [composed] = await composeRecords(this.#host, log, [content]);
-    if (composed === undefined) throw new Error('no record was created');
+    const [record] = await composeRecords(this.#host, log, [content]);
+    if (record === undefined) throw new Error('no record was created');
     // Store the record before using it. If the store refuses it, it must not be sent or referred to.
-    await this.#held.rows.put(composed);
-    const record = this.#held.append(log, composed);
+    await this.#held.append([record]);
     this.#host.onStored(record);
     return record;
   }
@@ -57,18 +61,16 @@ export class OwnLog {
    * other devices are written again there.
    */
   async recoverFromRollback(received: readonly ReceivedRecord[]): Promise<DeviceLog | undefined> {
-    for (const { signed, isSignatureValid } of received) {
+    for (const record of received) {
+      const { logKey: key, signed, isSignatureValid } = record;
       const { header } = signed;
       if (!equalBytes(header.device, this.#host.self)) continue;
-      const key = logKeyOf(header.device, header.incarnation);
       const current = key === this.#held.ownKey;
       if (!current && key !== this.#abandonedLogKey) continue;
       const log = this.#held.byKey.get(key) ?? emptyLog(header.device, header.incarnation);
-      // Also read the record before this one, because truncating the log needs it.
-      while (log.unread > Math.max(0, header.seq - 1)) await this.#held.readPage(log);
-      const from = conflictAt(log, signed);
+      const from = conflictAt(log, record);
       if (from === undefined || !(await isSignatureValid)) continue;
-      const continues = header.seq === log.records.length && from === header.seq;
+      const continues = header.seq === log.length && from === header.seq;
       if (!current && continues) {
         this.#abandonedLogKey = undefined;
         continue;
@@ -90,16 +92,19 @@ export class OwnLog {
     const isAhead = (record: HeldRecord | undefined) =>
       record !== undefined && isFarAhead(record.header, nowMs);
     const log = this.#held.byKey.get(this.#held.ownKey);
-    if (log === undefined || !isAhead(log.records.at(-1))) return false;
+    if (log === undefined || !isAhead(log.newest)) return false;
     if (!this.#host.isClockRight()) return false;
-    while (log.unread > 0 && isAhead(log.records[log.unread])) await this.#held.readPage(log);
-    const firstAhead = log.records.findIndex(isAhead);
+    let firstAhead = log.length;
+    for (let to = firstAhead; to > 0 && to === firstAhead; to -= RECORDS_PER_READ) {
+      const page = await this.#held.read(log, Math.max(0, to - RECORDS_PER_READ), to);
+      firstAhead = page.find(isAhead)?.header.seq ?? firstAhead;
+    }
     const from = Math.max(firstAhead, this.#host.lengthElsewhere(log.key));
     // New records may be earlier than those written with the wrong clock.
     this.#host.clock.reset();
     this.#host.clock.advance({ ms: nowMs, counter: 0 });
-    for (const record of log.records.slice(firstAhead, from)) {
-      if (record !== undefined) await this.#held.replace(record, { arrivedMs: nowMs });
+    for (const record of await this.#held.read(log, firstAhead, from)) {
+      await this.#held.replace(record, { arrivedMs: nowMs });
     }
     await this.#moveRecords(log, from, this.#createIncarnation());
     return true;
@@ -112,22 +117,16 @@ export class OwnLog {
   async #moveRecords(log: DeviceLog, from: number, incarnation: Bytes): Promise<void> {
     const { self } = this.#host;
     const { rows, byKey } = this.#held;
-    const removed = log.records.slice(from).filter((record) => record !== undefined);
+    const removed = await this.#held.read(log, from, log.length);
     const moved = removed.filter(({ wire }) => wire.body !== undefined);
     const into = byKey.get(logKeyOf(self, incarnation)) ?? emptyLog(self, incarnation);
-    const composed = await composeRecords(this.#host, into, moved.flatMap(contentOf));
-    const writes = composed.map((record) => rows.put(record));
-    writes.push(rows.putOwnIncarnation(incarnation));
-    for (const record of removed) writes.push(rows.remove(record));
-    await Promise.all(writes);
+    const written = await composeRecords(this.#host, into, moved.flatMap(contentOf));
+    const removal = await this.#held.removalOf(log.key, from, from + removed.length);
+    await this.#held.append(written, [...removal, rows.ownIncarnationRow(incarnation)]);
     this.#use(incarnation);
-    this.#held.truncate(log, from);
-    for (const record of removed) this.#host.onRemoved(record);
-    const [first] = composed.map((record) => {
-      const written = this.#held.append(into, record);
-      this.#host.onStored(written);
-      return written;
-    });
+    if (removed.length > 0) await this.#held.cut(log, from);
+    for (const record of written) this.#host.onStored(record);
+    const [first] = written;
     if (first !== undefined) this.#host.onMoved(moved, first);
   }
 

@@ -31,13 +31,13 @@ export interface PoolLogHost {
   signingPoint(device: Bytes): Bytes | undefined;
   /** A new record was verified and stored. Called in log order. Those from an export are old to the person. */
   onStored(record: HeldRecord, from?: 'peer' | 'export'): void;
-  /** Records of earlier runs were read from the store. */
-  onRead(records: readonly HeldRecord[]): void;
-  /**
-   * A record was removed, because it was written again in a new incarnation of the log, or because earlier records are
-   * missing from a damaged store.
-   */
+  /** A record is replaced, because its body or its time has changed. `onStored` follows. */
   onRemoved(record: HeldRecord): void;
+  /**
+   * The records of a log from seq `length` on do not count any more: they were written again in a new incarnation, lie
+   * beyond its end, or follow a gap in a damaged store.
+   */
+  onCut(logKey: string, length: number): void;
   /** Whether this device's clock agrees with the servers'. False while that is unknown. */
   isClockRight(): boolean;
   /** The greatest length of this device's log on another device. */
@@ -53,6 +53,9 @@ export interface PoolLogHost {
 export interface ReceivedRecord {
   readonly signed: SignedRecord<AnyHeader>;
   readonly wire: WireRecord;
+  readonly logKey: string;
+  /** Another record that is stored in its place. */
+  readonly held: HeldRecord | undefined;
   readonly isSignatureValid: Promise<boolean>;
 }
 

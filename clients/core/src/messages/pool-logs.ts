@@ -18,11 +18,12 @@ import {
   type WireRecord,
 } from '@rockpool/protocol';
 import { truncate } from './clean-text.ts';
-import type { DeviceLog, HeldRecord } from './device-log.ts';
+import type { DeviceLog, HeldRecord, Position } from './device-log.ts';
 import { EarlyRecords, type EarlyRecordsHost } from './early-records.ts';
 import { HybridClock } from './hybrid-clock.ts';
 import { KeptBodies, type KeptBodiesHost } from './kept-bodies.ts';
 import { type End, endsOf, LogEnds } from './log-ends.ts';
+import { LogReader } from './log-reader.ts';
 import { PoolLog } from './pool-log.ts';
 import type { PoolLogHost, RecordsResult } from './pool-log-host.ts';
 import type { RecordContext } from './validate-record.ts';
@@ -36,6 +37,8 @@ export interface PoolLogsHost
     Pick<KeptBodiesHost, 'userOf' | 'isOwner'> {
   /** Like PoolLogHost's. `wasEarly` tells whether the record was shown before. */
   onStored(record: HeldRecord, wasEarly: boolean): void;
+  /** Records were read from the store, maybe not for the first time, or come from an export. */
+  onRead(records: readonly HeldRecord[]): void;
   /** The link of the pool's chain that new records of a log cite. */
   citedHead(which: PoolLogHost['which']): Head;
   recordContext(): Omit<RecordContext, 'endOf'>;
@@ -49,6 +52,7 @@ export interface PoolLogsHost
 
 export class PoolLogs {
   readonly early: EarlyRecords;
+  readonly reader: LogReader;
   readonly #first: PoolLog;
   readonly #second: PoolLog;
   readonly #bodies: KeptBodies;
@@ -59,16 +63,7 @@ export class PoolLogs {
     this.#host = host;
     const bodies = new KeptBodies({
       ...host,
-      recordAt: (logKey, seq) => this.log(logKey)?.records[seq],
-      // If this fails, the body is deleted when the record is read again.
-      deleteBody: (record) =>
-        void this.#logOf(record)
-          .deleteBody(record)
-          .catch(() => {}),
-      onRetracted: (id) => {
-        const record = early.find(id);
-        if (record !== undefined && bodies.isRetracted(record)) host.onEarlyRemoved(record);
-      },
+      deleteRetracted: (positions, id) => this.#deleteRetracted(positions, id),
     });
     this.#bodies = bodies;
     const recordContext = () => ({
@@ -98,30 +93,53 @@ export class PoolLogs {
           bodies.add(record);
           if (from === 'export') host.onRead([record]);
           else host.onStored(record, wasEarly);
-          if (this.#ends.add(record)) void this.#hideBeyondEnds().catch(() => {});
+          this.#readEnds([record]);
         },
-        onRead: (records) => {
-          for (const record of records) this.#ends.add(record);
-          host.onRead(records.filter((record) => bodies.add(record)));
-        },
-        onRemoved: (record) => {
-          bodies.remove(record);
-          host.onRemoved(record);
+        onCut: (logKey, length) => {
+          bodies.cut(logKey, length);
+          host.onCut(logKey, length);
         },
         onMoved: (records, first) => void this.#writeMoved(records, first).catch(() => {}),
       });
     this.#first = logOf('first');
     this.#second = logOf('second');
+    this.reader = new LogReader({
+      logs: [this.#second, this.#first],
+      bodies,
+      onRead: (records) => {
+        host.onRead(records);
+        this.#readEnds(records);
+      },
+    });
   }
 
-  /** Loads the logs. If the store can find the newest record of each, the others are left to `readOlder`. */
+  /** Shows the names and the newest record of each log. Everything else is left to `reader`. */
   async load(): Promise<void> {
     await this.#bodies.load(this.#host.platform.store);
     await this.#first.load();
     await this.#second.load();
     this.#host.readChainEnds();
-    // A closed log has been loaded already, because the record that closes it is its newest.
+    const state = await this.reader.readState();
+    for (const record of [...state, ...this.reader.newest()]) this.#ends.add(record);
     await this.#hideBeyondEnds();
+    const counts = ({ logKey, header }: HeldRecord) => header.seq < (this.log(logKey)?.length ?? 0);
+    this.reader.show([...state.filter(counts), ...this.reader.newest()]);
+  }
+
+  #readEnds(records: readonly HeldRecord[]): void {
+    const closing = records.filter((record) => this.#ends.add(record));
+    if (closing.length > 0) void this.#hideBeyondEnds().catch(() => {});
+  }
+
+  #deleteRetracted(positions: readonly Position[], id?: Bytes): void {
+    const early = id && this.early.find(toHex(id));
+    if (early !== undefined && this.#bodies.isRetracted(early)) this.#host.onEarlyRemoved(early);
+    for (const log of [this.#first, this.#second]) {
+      // If this fails, the body is deleted when the record is read again.
+      log
+        .deleteBodies(positions, id, (record) => this.#bodies.dropIfRetracted(record))
+        .catch(() => {});
+    }
   }
 
   /** Hides records that do not count any more, and asks for missing ones that do. */
@@ -129,7 +147,7 @@ export class PoolLogs {
     if (!this.#host.readChainEnds()) return;
     await this.#hideBeyondEnds();
     for (const log of this.logs()) {
-      if ((this.#endOf(log.key)?.count ?? 0) > log.records.length) this.#host.onShortened(log);
+      if ((this.#endOf(log.key)?.count ?? 0) > log.length) this.#host.onShortened(log);
     }
   }
 
@@ -149,12 +167,6 @@ export class PoolLogs {
     const logs = endsOf(others, toHex(this.#host.self));
     const { logKey } = await this.writeSecond('closed', { v: 1, logs });
     this.#host.onWritten(logKey);
-  }
-
-  /** Reads a page of each kind of log that is not in memory. False once all are. */
-  async readOlder(): Promise<boolean> {
-    const hasOlder = await this.#first.readOlder();
-    return (await this.#second.readOlder()) || hasOlder;
   }
 
   *logs(): Iterable<DeviceLog> {
@@ -215,19 +227,13 @@ export class PoolLogs {
   /** Resolves once everything that was begun before is stored. */
   async settled(): Promise<void> {
     await Promise.all([this.#first.settled(), this.#second.settled(), this.early.settled()]);
-  }
-
-  #logOf({ header }: HeldRecord): PoolLog {
-    return header.flags === undefined ? this.#first : this.#second;
+    // Records of one kind of log may have caused changes in the other.
+    await Promise.all([this.#first.settled(), this.#second.settled()]);
   }
 
   /** Ids of records whose bodies others may still have. */
-  missingBodies(): Iterable<Bytes> {
+  missingBodies(): readonly Bytes[] {
     return this.#bodies.missing();
-  }
-
-  find(id: Bytes): HeldRecord | undefined {
-    return this.#bodies.find(id);
   }
 
   /** To be called when this device's clock may be correct again. True if a new log was started for that reason. */

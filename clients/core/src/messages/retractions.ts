@@ -28,15 +28,20 @@ export class Retractions {
     }
   }
 
-  add(of: Bytes, user: string, byOwner: boolean): void {
-    const id = toHex(of);
-    if (!this.#remember(id, user, byOwner)) return;
-    const row = encodeCbor({ v: 1, byOwner: byOwner ? 1 : 0 });
-    // If this fails, the retraction is found again when its record is read.
-    this.#writer.put(`${this.#prefix}${id}/${user}`, row).catch(() => {});
+  get isEmpty(): boolean {
+    return this.#byId.size === 0;
   }
 
   /** False if it was known. */
+  add(of: Bytes, user: string, byOwner: boolean): boolean {
+    const id = toHex(of);
+    if (!this.#remember(id, user, byOwner)) return false;
+    const row = encodeCbor({ v: 1, byOwner: byOwner ? 1 : 0 });
+    // If this fails, the retraction is found again at the next start, because its record is marked.
+    this.#writer.put(`${this.#prefix}${id}/${user}`, row).catch(() => {});
+    return true;
+  }
+
   #remember(id: string, user: string, byOwner: boolean): boolean {
     const users = this.#byId.get(id) ?? new Map<string, boolean>();
     this.#byId.set(id, users);

@@ -38,6 +38,10 @@ export class Timeline<E extends Entry = Entry> {
 
   /** Inserts many entries in any order, in time proportional to the length of the timeline. */
   insertAll(items: readonly TimelineItem<E>[]): void {
+    if (items.length <= 1) {
+      for (const { key, entry } of items) this.insert(key, entry);
+      return;
+    }
     const added = items.toSorted((a, b) => compareKeys(a.key, b.key));
     const keys: TimelineKey[] = [];
     const entries: E[] = [];
@@ -85,8 +89,30 @@ export class Timeline<E extends Entry = Entry> {
     for (const at of this.#entries.keys()) this.#updateAt(at, change);
   }
 
-  all(): readonly E[] {
-    return this.#entries.slice();
+  /** The entries from index `from` up to, but without, index `to`. */
+  items(from = 0, to = this.length): readonly TimelineItem<E>[] {
+    return this.#entries.slice(from, to).flatMap((entry, at) => {
+      const key = this.#keys[from + at];
+      return key === undefined ? [] : [{ key, entry }];
+    });
+  }
+
+  /** Number of entries that are not older than this key. */
+  countFrom(key: TimelineKey): number {
+    return this.length - countBefore(this.#keys, (held) => compareKeys(held, key) < 0);
+  }
+
+  /** Removes those among the oldest `count` entries for which `isRemoved` holds, and returns them. */
+  removeOldest(count: number, isRemoved: (entry: E) => boolean): readonly TimelineItem<E>[] {
+    const oldest = this.items(0, count);
+    const kept = oldest.filter(({ entry }) => !isRemoved(entry));
+    const removed = oldest.filter(({ entry }) => isRemoved(entry));
+    if (removed.length === 0) return removed;
+    for (const { entry } of removed) this.#keyOf.delete(entry.id);
+    this.#keys = kept.map(({ key }) => key).concat(this.#keys.slice(count));
+    this.#entries = kept.map(({ entry }) => entry).concat(this.#entries.slice(count));
+    this.#newest = undefined;
+    return removed;
   }
 
   /** The newest entries, at most `count`. Returns the same array until the entries or their number change. */

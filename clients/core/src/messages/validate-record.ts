@@ -38,10 +38,10 @@ export function validateRecord(
   if (!equalBytes(header.pool, context.pool)) {
     return refuse('RECORD_FOREIGN', 'the record was written for another pool');
   }
-  if (header.seq !== log.records.length || !equalBytes(header.previous, log.head)) {
+  if (header.seq !== log.length || !equalBytes(header.previous, log.head)) {
     return refuse(
       'RECORD_CHAIN',
-      `the record does not continue the log, whose next seq is ${log.records.length}`,
+      `the record does not continue the log, whose next seq is ${log.length}`,
     );
   }
   if (header.poolSeq < log.poolSeq) {

@@ -1,11 +1,13 @@
 // The id of the entry that shows a record.
 
+import type { Position } from '../messages/device-log.ts';
+
 export function entryId(logKey: string, seq: number): string {
   return `${logKey.replace('/', '-')}-${seq}`;
 }
 
 /** The record that an entry shows. Entries of the pool's chain have none. */
-export function recordPlace(entry: string): readonly [logKey: string, seq: number] {
+export function recordPlace(entry: string): Position {
   const [device, incarnation, digits] = entry.split('-');
   return [`${device}/${incarnation}`, Number(digits)];
 }

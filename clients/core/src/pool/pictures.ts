@@ -1,40 +1,18 @@
-// The pictures of a pool's people. The newest one of each has a row of its own, because its record may be old.
+// The newest picture of each of a pool's people.
 
-import {
-  bytes,
-  bytesUpTo,
-  decodeCbor,
-  decodeSecondBody,
-  encodeCbor,
-  equalBytes,
-  map,
-  oneOf,
-  PICTURE_BYTES_MAX,
-  type Ref,
-  type ShapeType,
-  toBase64url,
-  toHex,
-  uint,
-} from '@rockpool/protocol';
-import { type HeldRecord, shownTime } from '../messages/device-log.ts';
-import type { Platform } from '../ports.ts';
-import { rowKeys } from '../store/row-keys.ts';
-import type { RowWriter } from '../store/row-writer.ts';
+import { type Bytes, type Ref, toBase64url, toHex } from '@rockpool/protocol';
+import { type HeldRecord, type Position, positionOf, shownTime } from '../messages/device-log.ts';
+import type { HybridTime } from '../messages/hybrid-clock.ts';
+import { secondBodyOf } from '../messages/second-body.ts';
 
-const rowShape = map({
-  v: oneOf(1),
-  record: bytes(32),
-  ms: uint(),
-  counter: uint(),
-  image: bytesUpTo(PICTURE_BYTES_MAX),
-});
-type Picture = ShapeType<typeof rowShape>;
-const ROW_BYTES_MAX = PICTURE_BYTES_MAX + 256;
+interface Picture extends HybridTime {
+  /** The id of its record (hex). */
+  readonly record: string;
+  readonly position: Position;
+  readonly image: Bytes;
+}
 
 export interface PicturesHost {
-  readonly platform: Platform;
-  readonly writer: RowWriter;
-  readonly pool: Ref;
   /** The member who owns the device (hex). */
   userOf(device: string): Ref | undefined;
   changed(user: string): void;
@@ -42,21 +20,12 @@ export interface PicturesHost {
 
 export class Pictures {
   readonly #host: PicturesHost;
-  readonly #prefix: string;
   /** By user (hex). */
   readonly #pictures = new Map<string, Picture>();
   readonly #urls = new WeakMap<Picture, string>();
 
   constructor(host: PicturesHost) {
     this.#host = host;
-    this.#prefix = rowKeys.pictures(host.pool[1]);
-  }
-
-  async load(): Promise<void> {
-    for (const [key, row] of await this.#host.platform.store.list(this.#prefix)) {
-      const decoded = decodeCbor(row, rowShape, ROW_BYTES_MAX);
-      if (decoded.ok) this.#pictures.set(key.slice(this.#prefix.length), decoded.value);
-    }
   }
 
   /** Empty if the user (hex) has removed the picture; undefined if there never was one. */
@@ -75,13 +44,14 @@ export class Pictures {
 
   /** Reads a record of any kind. */
   add(record: HeldRecord): void {
-    const { id, header, wire } = record;
-    if (header.kind !== 'picture' || header.flags === undefined || wire.body === undefined) return;
-    const body = decodeSecondBody(header.kind, wire.body);
+    const { id, header } = record;
+    const body = header.kind === 'picture' ? secondBodyOf(record) : undefined;
+    if (body?.kind !== 'picture') return;
     const user = this.#userOf(header.device);
-    if (!body.ok || body.value.kind !== 'picture' || user === undefined) return;
+    if (user === undefined) return;
     const { ms, counter } = shownTime(record);
-    const picture = { v: 1, record: id, ms, counter, image: body.value.image } as const;
+    const position = positionOf(record);
+    const picture = { record: toHex(id), position, ms, counter, image: body.image };
     const before = this.#pictures.get(user);
     if (before === undefined || isLater(picture, before)) this.#set(user, picture);
   }
@@ -90,7 +60,14 @@ export class Pictures {
   remove({ id, header }: HeldRecord): void {
     const user = header.kind === 'picture' ? this.#userOf(header.device) : undefined;
     const shown = this.#pictures.get(user ?? '');
-    if (user !== undefined && shown && equalBytes(shown.record, id)) this.#set(user, undefined);
+    if (user !== undefined && shown?.record === toHex(id)) this.#set(user, undefined);
+  }
+
+  /** The records of a log from seq `length` on do not count any more. */
+  cut(logKey: string, length: number): void {
+    for (const [user, { position }] of this.#pictures) {
+      if (position[0] === logKey && position[1] >= length) this.#set(user, undefined);
+    }
   }
 
   #userOf(device: Uint8Array): string | undefined {
@@ -101,14 +78,13 @@ export class Pictures {
   #set(user: string, picture: Picture | undefined): void {
     if (picture === undefined) this.#pictures.delete(user);
     else this.#pictures.set(user, picture);
-    this.#host.writer.put(this.#prefix + user, picture && encodeCbor(picture)).catch(() => {});
     this.#host.changed(user);
   }
 }
 
 function isLater(a: Picture, b: Picture): boolean {
   const difference = a.ms - b.ms || a.counter - b.counter;
-  return difference === 0 ? toHex(a.record) > toHex(b.record) : difference > 0;
+  return difference === 0 ? a.record > b.record : difference > 0;
 }
 
 /** Browsers need no padding there. */

@@ -1,10 +1,7 @@
 // Turns a pool's records and joins into its entries, its name, and the names of its people.
 
 import {
-  type Bytes,
   decodeRecordBody,
-  decodeSecondBody,
-  equalBytes,
   FLAG_SHOWN,
   type Ref,
   type StoredLink,
@@ -12,42 +9,31 @@ import {
   type VectorEntry,
 } from '@rockpool/protocol';
 import type { Entry, FileEntry } from '../entry-view.ts';
-import { ENTRIES_SHOWN } from '../limits.ts';
 import { type HeldRecord, shownTime } from '../messages/device-log.ts';
-import {
-  compareKeys,
-  isOffer,
-  keyOf,
-  markStored,
-  Timeline,
-  type TimelineItem,
-  type TimelineKey,
-} from '../messages/timeline.ts';
+import type { PoolLogs } from '../messages/pool-logs.ts';
+import { secondBodyOf } from '../messages/second-body.ts';
+import { isOffer, keyOf, markStored, Timeline, type TimelineItem } from '../messages/timeline.ts';
 import type { Account } from '../store/account.ts';
-import { logKeys } from '../store/row-keys.ts';
 import { DeviceNames } from './device-names.ts';
 import { entryId, recordPlace } from './entry-id.ts';
-import { FullNames } from './full-names.ts';
+import { EntryWindow } from './entry-window.ts';
 import { RecordHolders } from './holders.ts';
 import type { IgnoredPeople } from './ignored-people.ts';
 import { membershipItem } from './membership-change.ts';
-import { NameRecords } from './name-records.ts';
-import { People } from './people.ts';
+import type { People } from './people.ts';
 import { PoolFiles } from './pool-files.ts';
+import { PoolNames } from './pool-names.ts';
 import type { PoolRoomHost } from './pool-room-host.ts';
-import { type NameRecord, type Rename, Renames } from './renames.ts';
+import type { Rename } from './renames.ts';
 
-/** Stored records are shown in batches of at least a tenth of the list, so that the total work is linear. */
-const BATCHES_PER_LIST = 10;
-
-export interface PoolEntriesHost extends Pick<PoolRoomHost, 'platform' | 'writer' | 'swarm'> {
+export interface PoolEntriesHost
+  extends Pick<PoolRoomHost, 'platform' | 'writer' | 'swarm' | 'entriesShown'> {
   readonly pool: Ref;
   readonly self: Account;
+  logs(): PoolLogs;
   /** The member who owns the device (hex). */
   userOf(device: string): Ref | undefined;
   readonly ignored: IgnoredPeople;
-  /** The record with this id, if it is in memory. */
-  recordOf(id: Bytes): HeldRecord | undefined;
   /** The newest id of a device (hex), if it is still in use. */
   deviceInUse(device: string): string | undefined;
   /** Whether this device (hex) is a recipient of the person's files. */
@@ -55,205 +41,197 @@ export interface PoolEntriesHost extends Pick<PoolRoomHost, 'platform' | 'writer
   /** A user's (hex) name has changed. */
   renamed(user: string): void;
   changed(): void;
+  /** Older records could not be read from the store. */
+  failed(): void;
 }
 
 export class PoolEntries {
-  readonly people = new People();
   readonly files: PoolFiles;
-  readonly #host: PoolEntriesHost;
-  readonly #holders: RecordHolders;
-  readonly #names: NameRecords;
-  readonly #secondNames: NameRecords;
-  readonly #fullNames: FullNames;
   readonly deviceNames: DeviceNames;
-  readonly #renames = new Renames();
-  readonly #timeline = new Timeline();
+  readonly window: EntryWindow;
+  readonly #host: PoolEntriesHost;
+  readonly #selfUser: string;
+  readonly #holders: RecordHolders;
+  readonly #names: PoolNames;
+  readonly #timeline: Timeline;
   /** The file entries of the timeline. */
   readonly #fileEntries = new Timeline<FileEntry>();
-  /** Records from the store that are not shown yet. */
-  #unshown: HeldRecord[] = [];
-  #shownMax = ENTRIES_SHOWN;
+  /** Users whose entries still have their former names. */
+  readonly #renamed = new Set<string>();
+  #isAddingStored = false;
   #linksRead = 0;
-  #poolName: { readonly key: TimelineKey; readonly text: string } | undefined;
 
   constructor(host: PoolEntriesHost) {
     this.#host = host;
-    const { platform, writer, pool, self } = host;
+    const { platform, writer, pool, self, deviceInUse } = host;
+    this.#selfUser = toHex(self.user[1]);
+    this.window = new EntryWindow({
+      size: host.entriesShown,
+      lengthOf: (logKey) => this.#lengthOf(logKey),
+      read: (logKey, from, to) => host.logs().reader.readAndShow(logKey, from, to),
+      changed: host.changed,
+      failed: host.failed,
+    });
+    this.#timeline = this.window.timeline;
     this.#holders = new RecordHolders({
       platform,
       writer,
       pool: pool[1],
       self: self.device,
-      deviceInUse: host.deviceInUse,
+      deviceInUse,
     });
-    this.#names = new NameRecords(platform, writer, logKeys(pool[1], 'first'));
-    this.#secondNames = new NameRecords(platform, writer, logKeys(pool[1], 'second'));
-    this.#fullNames = new FullNames(this.#secondNames);
-    this.deviceNames = new DeviceNames(this.#secondNames, (device) => {
-      const user = host.userOf(device);
-      if (user !== undefined) host.renamed(toHex(user[1]));
+    this.#names = new PoolNames({
+      userOf: (device) => this.#userOf(toHex(device)),
+      onRenamed: (user) => {
+        this.#renamed.add(user);
+        host.renamed(user);
+      },
+      show: (rename) => this.#showRename(rename),
+    });
+    this.deviceNames = new DeviceNames((device) => {
+      const user = this.#userOf(device);
+      if (user !== undefined) host.renamed(user);
     });
     this.files = new PoolFiles({
       pool: toHex(pool[1]),
       swarm: host.swarm,
       nameOf: (user) => this.people.person(user).name,
-      deviceInUse: host.deviceInUse,
+      deviceInUse,
       isRecipient: host.isRecipient,
       show: (entryId, transfer) => this.#showTransfer(entryId, transfer),
     });
   }
 
   /** Loads what is known before the records are read. */
-  async load(): Promise<void> {
-    await this.#holders.load();
-    for (const record of await this.#secondNames.load()) {
-      this.#fullNames.add(record);
-      this.deviceNames.add(record);
-    }
-    for (const record of await this.#names.load()) this.#readName(record);
+  load(): Promise<void> {
+    return this.#holders.load();
   }
 
   save(): void {
     this.#holders.save();
-    this.#names.save();
-    this.#secondNames.save();
+  }
+
+  get people(): People {
+    return this.#names.people;
   }
 
   get poolName(): string | undefined {
-    return this.#poolName?.text;
+    return this.#names.poolName;
   }
 
   /** The newest entries, up to the number that is shown. */
   newest(): readonly Entry[] {
-    return this.#timeline.newest(this.#shownMax);
-  }
-
-  all(): readonly Entry[] {
-    return this.#timeline.all();
-  }
-
-  get hasOlder(): boolean {
-    return this.#timeline.length > this.#shownMax;
-  }
-
-  showOlder(): void {
-    if (!this.hasOlder) return;
-    this.#shownMax += ENTRIES_SHOWN;
-    this.#host.changed();
+    return this.window.newest();
   }
 
   fileEntries(): readonly FileEntry[] {
     return this.#fileEntries.newest(this.#fileEntries.length);
   }
 
+  /** Finds messages only while they are among the newest. */
   find(id: string): Entry | undefined {
     return this.#timeline.find(id);
   }
 
-  /** Adds a new record. Returns its entry, if its kind has one. */
-  add(record: HeldRecord): Entry | undefined {
-    if (this.#fullNames.add(record)) this.#readAgain([record]);
-    this.deviceNames.add(record);
-    const renamed = this.#readName(record);
-    if (renamed !== undefined) this.#renamePeople(new Set([renamed]));
-    for (const { key, entry } of this.#addNames([record])) this.#timeline.insert(key, entry);
-    return this.addEarly(record);
+  /** Adds a new record. Returns its entry, if its kind has one, also if that is too old to be shown. */
+  add(record: HeldRecord, wasEarly: boolean): Entry | undefined {
+    this.#addNames([record], false);
+    return this.addEarly(record, !wasEarly);
   }
 
   /** Adds a record that is not stored yet. A name in it counts once it is. */
-  addEarly(record: HeldRecord): Entry | undefined {
-    const item = this.#itemOf(record);
-    if (item !== undefined) {
-      this.#timeline.insert(item.key, item.entry);
-      if (item.entry.kind === 'file') this.#fileEntries.insert(item.key, item.entry);
-    }
-    this.#host.changed();
+  addEarly(record: HeldRecord, isNew = true): Entry | undefined {
+    const item = this.messageOf(record) ?? this.#offerOf(record);
+    this.#insert(item === undefined ? [] : [item]);
+    if (item !== undefined && isNew) this.window.onArrived(item);
     return item?.entry;
   }
 
-  /** Adds records from the store. They are shown once they make up a batch. */
+  /** Adds records from the store, unless their entries are here. */
   addStored(records: readonly HeldRecord[]): void {
-    for (const record of records) this.#unshown.push(record);
-    if (this.#unshown.length * BATCHES_PER_LIST >= this.#timeline.length) this.showStored();
+    this.#addNames(records, true);
+    const isNew = ({ logKey, header }: HeldRecord) => !this.find(entryId(logKey, header.seq));
+    const items = [
+      ...new Map(records.map((it) => [entryId(it.logKey, it.header.seq), it])).values(),
+    ]
+      .filter(isNew)
+      .flatMap((record) => this.messageOf(record) ?? this.#offerOf(record) ?? []);
+    this.#insert(items.map(markStored));
   }
 
-  showStored(): void {
-    const records = this.#unshown;
-    this.#unshown = [];
-    this.#readAgain(records.filter((record) => this.#fullNames.add(record)));
-    for (const record of records) this.deviceNames.add(record);
-    const renamed = new Set(records.flatMap((record) => this.#readName(record) ?? []));
-    if (renamed.size > 0) this.#renamePeople(renamed);
-    const items = records.flatMap((record) => this.#itemOf(record) ?? []).map(markStored);
-    this.#timeline.insertAll([...items, ...this.#addNames(records).map(markStored)]);
+  #insert(items: readonly TimelineItem[]): void {
+    this.window.insert(items);
     this.#fileEntries.insertAll(items.filter(isOffer));
     this.#host.changed();
   }
 
-  /** Shows the records whose full names have arrived. */
-  #readAgain(fullNames: readonly HeldRecord[]): void {
-    for (const { wire } of fullNames) {
-      const body = wire.body && decodeSecondBody('name', wire.body);
-      const named = body?.ok && body.value.kind === 'name' && this.#host.recordOf(body.value.of);
-      if (!named) continue;
-      this.remove(named);
-      this.add(named);
-    }
+  remove(record: HeldRecord): void {
+    this.#names.remove(record);
+    this.#remove([entryId(record.logKey, record.header.seq)]);
   }
 
-  remove(record: HeldRecord): void {
-    const { logKey, header } = record;
-    if (this.#unshown.length > 0) this.showStored();
-    const nameRecord = this.#nameRecordOf(record);
-    const next =
-      nameRecord === undefined ? [] : this.#renames.remove(nameRecord.user, nameRecord.key);
-    for (const { key, entry } of this.#renameItems(next)) this.#timeline.insert(key, entry);
-    const id = entryId(logKey, header.seq);
-    this.#timeline.remove(id);
-    this.#fileEntries.remove(id);
-    this.files.remove(id);
+  /** Removes the entries of a log from seq `length` on. */
+  cut(logKey: string, length: number): void {
+    this.#names.cut(logKey, length);
+    const ids = this.#timeline.items().map(({ entry }) => entry.id);
+    this.#remove(
+      ids.filter((id) => {
+        const [key, seq] = recordPlace(id);
+        return key === logKey && seq >= length;
+      }),
+    );
+  }
+
+  #remove(ids: readonly string[]): void {
+    for (const id of ids) {
+      this.#timeline.remove(id);
+      this.#fileEntries.remove(id);
+      this.files.remove(id);
+    }
+    // Afterwards, because an entry that is replaced comes back at once.
+    void Promise.resolve().then(() => this.window.fill());
     this.#host.changed();
   }
 
   /** Adds what is new in the pool's chain. */
   addChainLinks(links: readonly StoredLink[], wasStored: boolean): void {
     for (const link of links.slice(this.#linksRead)) {
-      const item = membershipItem(link, this.people, toHex(this.#host.self.user[1]));
-      if (item === undefined) continue;
-      this.#timeline.insert(item.key, (wasStored ? markStored(item) : item).entry);
+      const item = membershipItem(link, this.people, this.#selfUser);
+      if (item !== undefined) this.window.insert([wasStored ? markStored(item) : item]);
     }
     this.#linksRead = links.length;
   }
 
-  /** Updates which records a device stores. `lengthOf` returns the length of a log on this device. */
-  updateHolders(
-    device: string,
-    entries: readonly VectorEntry[],
-    lengthOf: (logKey: string) => number,
-  ): void {
+  /** Updates which records a device stores. */
+  updateHolders(device: string, entries: readonly VectorEntry[]): void {
+    // If more records are concerned than there are entries, it is faster to go through those.
+    let stepsLeft = this.#timeline.length;
     this.#holders.update(device, entries, (logKey, from, to) => {
-      const end = Math.min(to, lengthOf(logKey));
-      for (let seq = from; seq < end; seq++) {
-        const heldByOthers = this.#holders.count(logKey, seq);
-        this.#update(entryId(logKey, seq), (entry) =>
-          entry.heldByOthers === heldByOthers ? entry : { ...entry, heldByOthers },
-        );
+      const end = Math.min(to, this.#lengthOf(logKey));
+      stepsLeft -= Math.max(0, end - from);
+      for (let seq = from; seq < end && stepsLeft >= 0; seq++) {
+        this.#update(entryId(logKey, seq), this.#recount);
       }
       this.#host.changed();
     });
+    if (stepsLeft < 0) this.#recountAll();
   }
 
   /** Counts again where the entries are, if a device renewed its keys or is not in use any more. */
   devicesChanged(): void {
-    if (!this.#holders.devicesChanged()) return;
-    const recount = <E extends Entry>(entry: E): E => {
-      if (entry.deviceId === '') return entry;
-      const heldByOthers = this.#holders.count(...recordPlace(entry.id));
-      return entry.heldByOthers === heldByOthers ? entry : { ...entry, heldByOthers };
-    };
-    this.#timeline.updateAll(recount);
-    this.#fileEntries.updateAll(recount);
+    if (this.#holders.devicesChanged()) this.#recountAll();
   }
+
+  #recountAll(): void {
+    this.#timeline.updateAll(this.#recount);
+    this.#fileEntries.updateAll(this.#recount);
+  }
+
+  readonly #recount = <E extends Entry>(entry: E): E => {
+    if (entry.deviceId === '') return entry;
+    const heldByOthers = this.#holders.count(...recordPlace(entry.id));
+    return entry.heldByOthers === heldByOthers ? entry : { ...entry, heldByOthers };
+  };
 
   /** The greatest length of this device's log on another device. */
   lengthsElsewhere(device: string): readonly (readonly [logKey: string, length: number])[] {
@@ -264,110 +242,86 @@ export class PoolEntries {
     return this.#holders.lengthElsewhere(logKey);
   }
 
-  #itemOf(record: HeldRecord): TimelineItem | undefined {
-    const { header, wire, logKey } = record;
-    const user = this.#host.userOf(toHex(header.device));
-    if (wire.body === undefined || user === undefined) return undefined;
-    const userId = toHex(user[1]);
-    const base = {
+  #lengthOf(logKey: string): number {
+    return this.#host.logs().log(logKey)?.length ?? 0;
+  }
+
+  #userOf(device: string): string | undefined {
+    const user = this.#host.userOf(device);
+    return user && toHex(user[1]);
+  }
+
+  /** The entry of a text, or of a kind that only a newer version can show. Changes nothing. */
+  messageOf(record: HeldRecord): TimelineItem | undefined {
+    const { header, wire } = record;
+    if (header.flags !== undefined) {
+      const isShown = header.flags % 2 === FLAG_SHOWN && secondBodyOf(record)?.kind === 'unknown';
+      const base = isShown && this.#baseOf(record);
+      return base ? { key: base.key, entry: { ...base.entry, kind: 'unreadable' } } : undefined;
+    }
+    const body =
+      header.kind === 'text' ? wire.body && decodeRecordBody('text', wire.body) : undefined;
+    const base = body?.ok && this.#baseOf(record);
+    if (!base) return undefined;
+    return { key: base.key, entry: { ...base.entry, kind: 'text', text: body.value.text } };
+  }
+
+  #offerOf(record: HeldRecord): TimelineItem | undefined {
+    const { header, wire } = record;
+    if (header.flags !== undefined || header.kind !== 'file') return undefined;
+    const body = wire.body && decodeRecordBody('file', wire.body);
+    const base = this.#baseOf(record);
+    if (!body?.ok || base === undefined) return undefined;
+    const { root, name, size, type: mediaType } = body.value;
+    const { id, author } = base.entry;
+    const transfer = this.files.add(id, root, size, !this.#host.ignored.isBlocked(author.userId));
+    return {
+      key: base.key,
+      entry: { ...base.entry, kind: 'file', name, size, mediaType, transfer },
+    };
+  }
+
+  /** What the entries of all records have. Undefined if the author is unknown. */
+  #baseOf(record: HeldRecord) {
+    const { logKey, header } = record;
+    const key = keyOf(record);
+    const user = this.#userOf(key.device);
+    if (user === undefined) return undefined;
+    const entry = {
       id: entryId(logKey, header.seq),
-      author: this.people.person(userId),
-      deviceId: toHex(header.device),
-      mine: equalBytes(user[1], this.#host.self.user[1]),
+      author: this.people.person(user),
+      deviceId: key.device,
+      mine: user === this.#selfUser,
       timeMs: shownTime(record).ms,
       heldByOthers: this.#holders.count(logKey, header.seq),
     };
-    if (header.flags !== undefined) {
-      const body = decodeSecondBody(header.kind, wire.body);
-      const isShown = header.flags % 2 === FLAG_SHOWN && body.ok && body.value.kind === 'unknown';
-      return isShown ? { key: keyOf(record), entry: { ...base, kind: 'unreadable' } } : undefined;
-    }
-    if (header.kind === 'text') {
-      const body = decodeRecordBody('text', wire.body);
-      if (!body.ok) return undefined;
-      return { key: keyOf(record), entry: { ...base, kind: 'text', text: body.value.text } };
-    }
-    if (header.kind === 'file') {
-      const body = decodeRecordBody('file', wire.body);
-      if (!body.ok) return undefined;
-      const { root, name, size, type: mediaType } = body.value;
-      const transfer = this.files.add(base.id, root, size, !this.#host.ignored.isBlocked(userId));
-      return {
-        key: keyOf(record),
-        entry: { ...base, kind: 'file', name, size, mediaType, transfer },
-      };
-    }
-    return undefined;
+    return { key, entry };
   }
 
-  /** Entries for name changes shown by these records. A new record may also change the entry after it. */
-  #addNames(records: readonly HeldRecord[]): readonly TimelineItem[] {
-    const changed = new Map<string, Rename>();
+  #addNames(records: readonly HeldRecord[], wasStored: boolean): void {
+    this.#isAddingStored = wasStored;
     for (const record of records) {
-      const nameRecord = this.#nameRecordOf(record);
-      if (nameRecord === undefined) continue;
-      for (const rename of this.#renames.add(nameRecord)) changed.set(rename.record.id, rename);
+      this.#names.add(record);
+      this.deviceNames.add(record);
     }
-    return this.#renameItems([...changed.values()]);
+    this.#isAddingStored = false;
+    if (this.#renamed.size > 0) this.#renamePeople(this.#renamed);
+    this.#renamed.clear();
   }
 
-  #nameRecordOf(record: HeldRecord): NameRecord | undefined {
-    const { header, wire, logKey } = record;
-    if (header.flags !== undefined || header.kind !== 'profile' || wire.body === undefined)
-      return undefined;
-    const user = this.#host.userOf(toHex(header.device));
-    const body = decodeRecordBody('profile', wire.body);
-    if (user === undefined || !body.ok) return undefined;
-    const id = entryId(logKey, header.seq);
-    return {
+  #showRename({ record: { id, user, key, name }, nameBefore }: Rename): void {
+    this.#timeline.remove(id);
+    if (nameBefore === undefined) return;
+    const base = {
       id,
-      user: toHex(user[1]),
-      key: keyOf(record),
-      name: this.#fullNames.of(record, body.value.name),
+      author: this.people.person(user),
+      deviceId: key.device,
+      mine: user === this.#selfUser,
+      timeMs: key.ms,
+      heldByOthers: 0,
     };
-  }
-
-  #renameItems(renames: readonly Rename[]): readonly TimelineItem[] {
-    return renames.flatMap(({ record: { id, user, key, name }, nameBefore }) => {
-      this.#timeline.remove(id);
-      if (nameBefore === undefined) return [];
-      const base = {
-        id,
-        author: this.people.person(user),
-        deviceId: key.device,
-        mine: user === toHex(this.#host.self.user[1]),
-        timeMs: key.ms,
-        heldByOthers: 0,
-      };
-      return [{ key, entry: { ...base, kind: 'renamed' as const, name, nameBefore } }];
-    });
-  }
-
-  /** Returns the user whose name the record changes. */
-  #readName(record: HeldRecord): string | undefined {
-    const { header, wire } = record;
-    const user = this.#host.userOf(toHex(header.device));
-    if (header.flags !== undefined || wire.body === undefined || user === undefined)
-      return undefined;
-    const key = keyOf(record);
-    if (header.kind === 'profile') {
-      const userId = toHex(user[1]);
-      const body = decodeRecordBody('profile', wire.body);
-      if (!body.ok) return undefined;
-      const tag = { ...body.value, name: this.#fullNames.of(record, body.value.name) };
-      if (!this.people.setTag(userId, key, tag)) return undefined;
-      this.#names.remember(userId, record);
-      this.#host.renamed(userId);
-      return userId;
-    }
-    if (header.kind === 'pool') {
-      const body = decodeRecordBody('pool', wire.body);
-      const isOld = this.#poolName !== undefined && compareKeys(key, this.#poolName.key) < 0;
-      if (!body.ok || isOld) return undefined;
-      this.#poolName = { key, text: this.#fullNames.of(record, body.value.name) };
-      this.#names.remember('pool', record);
-    }
-    return undefined;
+    const item = { key, entry: { ...base, kind: 'renamed' as const, name, nameBefore } };
+    this.window.insert([this.#isAddingStored ? markStored(item) : item]);
   }
 
   /** Shows the new names of these users in all entries. */

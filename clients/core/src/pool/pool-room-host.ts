@@ -16,6 +16,8 @@ export interface PoolRoomHost {
   readonly chains: Chains;
   readonly mesh: Mesh;
   readonly swarm: Swarm;
+  /** Entries in a pool's view, and how many `showOlder` adds. */
+  readonly entriesShown: number;
   /** Settled unless this device is changing its keys. */
   readonly replacing: Promise<unknown>;
   /** Signs as this device. */

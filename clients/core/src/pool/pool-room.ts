@@ -67,6 +67,10 @@ export class PoolRoom {
     const changed = () => this.#invalidate();
     const memberChanged = (user: string) => this.#view.members.memberChanged(user);
     const userOf = (device: string) => members.device(device)?.user;
+    const onFailed = () => {
+      const { name = 'a pool' } = this;
+      host.notify('bad', `Older messages of ${name} could not be read. Reload to try again.`);
+    };
     this.#host = host;
     this.#self = self;
     this.ref = ref;
@@ -77,7 +81,7 @@ export class PoolRoom {
     this.#ignored = new IgnoredPeople(values);
     this.unread = new UnreadCount({ ...place, values, lengths: () => messageLengths(this.#log) });
     this.alarm = new PoolAlarm(chains, ref, members, changed);
-    this.pictures = new Pictures({ ...place, userOf, changed: memberChanged });
+    this.pictures = new Pictures({ userOf, changed: memberChanged });
     this.#entries = new PoolEntries({
       ...place,
       swarm: host.swarm,
@@ -85,10 +89,12 @@ export class PoolRoom {
       userOf,
       deviceInUse: (device) => members.deviceInUse(device, host.session.nowMs()),
       ignored: this.#ignored,
-      recordOf: (id) => this.#log.find(id),
+      logs: () => this.#log,
+      entriesShown: host.entriesShown,
       isRecipient: (device) => this.#isRecipient(device),
       renamed: memberChanged,
       changed,
+      failed: onFailed,
     });
     const parts = {
       host,
@@ -111,13 +117,13 @@ export class PoolRoom {
     });
     this.peers = new RoomPeers({ ...parts, log: this.#log, changed });
     this.#history = new StoredHistory({
-      readOlder: () => this.#log.readOlder(),
-      onRead: () => this.peers.sync.onOlderRead(),
-      onFailed: () => {
-        const { name = 'a pool' } = this;
-        host.notify('bad', `Older messages of ${name} could not be read. Reload to try again.`);
+      logs: this.#log,
+      window: this.#entries.window,
+      onFailed,
+      onEnd: () => {
+        this.peers.sync.onOlderRead();
+        changed();
       },
-      onEnd: () => this.#entries.showStored(),
     });
     const { deliveries } = this.peers;
     this.#view = new RoomView({ ...parts, deliveries, history: this.#history });
@@ -125,21 +131,19 @@ export class PoolRoom {
 
   /** Resolves once the newest entries are loaded. Older ones are read afterwards. */
   async load(): Promise<void> {
-    await Promise.all([this.pictures.load(), this.peers.deliveries.load()]);
+    await this.peers.deliveries.load();
     await this.#entries.load();
     await this.unread.load();
     this.#entries.addChainLinks(this.#host.chains.pool(this.ref)?.links ?? [], true);
-    await this.#log.load();
-    await this.#history.readNewest();
+    await this.#history.load();
     this.#isLoading = false;
-    this.#entries.showStored();
-    this.#history.readRest();
+    this.#invalidate();
   }
 
   /** Stops reading and receiving, and saves all pending changes. Resolves once nothing uses the store any more. */
   async close(): Promise<void> {
-    this.#history.stop();
     this.peers.sync.stop();
+    await this.#history.stop();
     await this.#log.settled();
     this.#entries.save();
     this.peers.deliveries.save();
@@ -271,14 +275,16 @@ export class PoolRoom {
   }
 
   /** The record of an entry; undefined if it comes from the pool's chain. */
-  record(entry: string): HeldRecord | undefined {
+  async record(entry: string): Promise<HeldRecord | undefined> {
     const [logKey, seq] = recordPlace(entry);
-    return this.#log.log(logKey)?.records[seq] ?? this.#log.early.at(logKey, seq);
+    return (
+      this.#log.early.at(logKey, seq) ?? (await this.#log.reader.read(logKey, seq, seq + 1))[0]
+    );
   }
 
   /** Deletes the text or file offer of an entry on every device, if this person wrote it or is an owner. */
   async retract(entry: string): Promise<void> {
-    const record = this.record(entry);
+    const record = await this.record(entry);
     if (record === undefined) return;
     const written = await this.#log.retract(record);
     this.peers.sync.onWritten(written.map(({ logKey }) => logKey));
@@ -302,26 +308,22 @@ export class PoolRoom {
   }
 
   showOlder(): void {
-    this.#entries.showOlder();
+    this.#entries.window.showOlder();
   }
 
   entry(id: string): Entry | undefined {
     return this.#entries.find(id);
   }
 
-  /** Resolves once all entries are read from the store. */
-  async allEntries(): Promise<readonly Entry[]> {
+  /** Resolves once all offers of files are among them. */
+  async entries(): Promise<PoolEntries> {
     await this.#history.read;
-    return this.#entries.all();
+    return this.#entries;
   }
 
-  /** Adds records from an export, which count as read. `showImported` shows the last of them. */
+  /** Adds records from an export, which count as read. */
   importRecords(records: readonly WireRecord[]): Promise<RecordsResult> {
     return this.peers.sync.import(records);
-  }
-
-  showImported(): void {
-    this.#entries.showStored();
   }
 
   /** The entry with which this device already offers the file under this name, however old. */
@@ -344,6 +346,13 @@ export class PoolRoom {
     return this.#view.current();
   }
 
+  /** The view that listeners get. The next one does not have its late entries. */
+  publishView(): PoolView {
+    const view = this.view();
+    this.#entries.window.onPublished();
+    return view;
+  }
+
   #invalidate(): void {
     this.#view.invalidate();
     if (!this.#isLoading) this.#host.changed();
@@ -352,5 +361,5 @@ export class PoolRoom {
 
 function messageLengths(logs: PoolLogs): readonly (readonly [logKey: string, length: number])[] {
   const first = [...logs.logs()].filter(({ key }) => !logs.isSecond(key));
-  return first.map(({ key, records }) => [key, records.length]);
+  return first.map(({ key, length }) => [key, length]);
 }

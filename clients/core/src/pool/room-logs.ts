@@ -53,8 +53,8 @@ export function openLogs(room: RoomLogsParts): PoolLogs {
       if (isNews(entry)) unread.addEarly(entry.id);
     },
     onEarlyRemoved: (record) => entries.remove(record),
-    onStored: (record) => {
-      const entry = entries.add(record);
+    onStored: (record, wasEarly) => {
+      const entry = entries.add(record, wasEarly);
       pictures.add(record);
       if (isNews(entry)) unread.add(entry.id);
     },
@@ -65,6 +65,10 @@ export function openLogs(room: RoomLogsParts): PoolLogs {
     onRemoved: (record) => {
       entries.remove(record);
       pictures.remove(record);
+    },
+    onCut: (logKey, length) => {
+      entries.cut(logKey, length);
+      pictures.cut(logKey, length);
     },
     userOf: (device) => {
       const user = members.device(toHex(device))?.user;

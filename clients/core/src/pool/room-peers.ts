@@ -52,7 +52,7 @@ export class RoomPeers {
       },
       refreshChains: () => host.refreshChains(pool),
       onHeld: (device, held) => {
-        entries.updateHolders(device, held, (key) => this.#lengthOf(key));
+        entries.updateHolders(device, held);
         this.deliveries.onHeld(device, held);
       },
       onStoreFailed: () =>
@@ -61,7 +61,7 @@ export class RoomPeers {
   }
 
   #lengthOf(logKey: string): number {
-    return this.#parts.log.log(logKey)?.records.length ?? 0;
+    return this.#parts.log.log(logKey)?.length ?? 0;
   }
 
   /** Whether this device has, since it started, fetched all that some other device had. */

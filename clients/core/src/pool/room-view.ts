@@ -72,6 +72,7 @@ export class RoomView {
     const name = members.isOwn ? OWN_POOL_NAME : (entries.poolName ?? values.listedName);
     const newest = this.#newest();
     const delivery = recipients.delivery(newest, people, deliveries);
+    const late = entries.window.late();
     const { draft, isKept } = values;
     return {
       id: toHex(pool[1]),
@@ -82,7 +83,8 @@ export class RoomView {
       role: members.isTemporary(self.device) ? 'member' : (mine?.role ?? 'member'),
       members: people,
       entries: newest,
-      ...(history.isReading || entries.hasOlder ? { hasOlder: true } : {}),
+      ...(late.length > 0 ? { late } : {}),
+      ...(entries.window.hasOlder ? { hasOlder: true } : {}),
       ...(history.isReading ? { isReading: true } : {}),
       files: entries.fileEntries(),
       unread: this.#parts.unread.count,

@@ -1,13 +1,11 @@
-// Reads a pool's records from the store: the newest before the pool is shown, the others afterwards.
+// Reads a pool's records from the store: the newest before the pool is shown, and afterwards what else is needed of it.
 
-import { INITIAL_RECORDS } from '../limits.ts';
-import { PAGE_RECORDS } from '../store/row-keys.ts';
+import type { PoolLogs } from '../messages/pool-logs.ts';
+import type { EntryWindow } from './entry-window.ts';
 
 export interface StoredHistoryHost {
-  /** Reads one page. False once all are read. */
-  readOlder(): Promise<boolean>;
-  /** Older records are in memory now. */
-  onRead(): void;
+  readonly logs: PoolLogs;
+  readonly window: EntryWindow;
   /** The store failed. */
   onFailed(): void;
   /** No more is read. */
@@ -15,39 +13,43 @@ export interface StoredHistoryHost {
 }
 
 export class StoredHistory {
-  /** Older records are still being read. */
-  isReading = false;
-  /** Resolves once all records are read. */
+  /** Resolves once all offers of files are known. */
   read: Promise<void> = Promise.resolve();
   readonly #host: StoredHistoryHost;
+  #isReading = false;
   #stopped = false;
 
   constructor(host: StoredHistoryHost) {
     this.#host = host;
   }
 
-  async readNewest(): Promise<void> {
-    this.isReading = true;
-    for (let at = 0; this.isReading && at < INITIAL_RECORDS; at += PAGE_RECORDS) {
-      this.isReading = await this.#host.readOlder();
-    }
+  /** Entries or offers of files are still being read. */
+  get isReading(): boolean {
+    return this.#isReading || this.#host.window.isReading;
   }
 
-  readRest(): void {
-    if (this.isReading) this.read = this.#readRest();
+  async load(): Promise<void> {
+    const { logs, window } = this.#host;
+    await logs.load();
+    await window.open(logs.logs());
+    this.#isReading = true;
+    this.read = this.#readRest();
   }
 
   async #readRest(): Promise<void> {
     try {
-      while (!this.#stopped && (await this.#host.readOlder())) this.#host.onRead();
+      for await (const _ of this.#host.logs.reader.readRest()) if (this.#stopped) break;
     } catch {
-      this.#host.onFailed();
+      if (!this.#stopped) this.#host.onFailed();
     }
-    this.isReading = false;
+    this.#isReading = false;
     this.#host.onEnd();
   }
 
-  stop(): void {
+  /** Resolves once nothing is read any more. */
+  stop(): Promise<void> {
     this.#stopped = true;
+    this.#host.window.close();
+    return this.read;
   }
 }

@@ -6,48 +6,55 @@ import { type Bytes, toHex } from '@rockpool/protocol';
 export type ChainName = 'user' | 'pool';
 
 const DIGITS = 10;
-/** Records whose keys differ only in the last digits are read together. */
-const PAGE_DIGITS = 2;
-export const PAGE_RECORDS = 10 ** PAGE_DIGITS;
+/** Of a record's id, in the index. */
+const ID_BYTES = 16;
 const digits = (n: number) => n.toString().padStart(DIGITS, '0');
 
-/** Keys of the rows of one pool's first or second logs. */
+/** Keys of the rows of one pool's first or second logs. `logKey` is device and incarnation, with a slash between. */
 export interface LogKeys {
   readonly records: string;
-  record(device: Bytes, incarnation: Bytes, seq: number): string;
-  logRecords(device: Bytes, incarnation: Bytes): string;
-  /** Key prefix of the page that contains this record. */
-  recordPage(device: Bytes, incarnation: Bytes, seq: number): string;
+  record(logKey: string, seq: number): string;
   readonly ownLog: string;
-  /** Positions of the records with current names. */
+  /** Positions of the records with current names. Only the first release writes them. */
   readonly names: string;
   /** Times at which records arrived whose own time was too far ahead. */
   readonly arrivals: string;
-  arrival(device: Bytes, incarnation: Bytes, seq: number): string;
+  arrival(logKey: string, seq: number): string;
   /** Since when the records after the end of this log are hidden. */
-  hidden(device: Bytes, incarnation: Bytes): string;
+  hidden(logKey: string): string;
+  /** Followed by a log's key: how much of it is in the index. */
+  readonly indexed: string;
+  /** The position of a record, or of an edit of it. The first key is a prefix of the second. */
+  byId(id: Bytes, edit?: Bytes): string;
+  marks(mark: string): string;
+  mark(mark: string, logKey: string, seq: number): string;
 }
 
 /** Second logs have rows of other names, because the first release would misread them. */
 export function logKeys(pool: Bytes, log: 'first' | 'second'): LogKeys {
-  const [recordName, logName] = log === 'first' ? ['record', 'log'] : ['record2', 'log2'];
-  const records = `${recordName}/${toHex(pool)}/`;
-  const arrivals = `${log === 'first' ? 'arrival' : 'arrival2'}/${toHex(pool)}/`;
-  const logRecords = (device: Bytes, incarnation: Bytes) =>
-    `${records}${toHex(device)}/${toHex(incarnation)}/`;
+  const named = (name: string) => `${name}${log === 'first' ? '' : '2'}/${toHex(pool)}`;
+  const [records, arrivals, ids] = [`${named('record')}/`, `${named('arrival')}/`, named('id')];
+  const marks = (mark: string) => `${named('mark')}/${mark}/`;
+  const short = (id: Bytes) => toHex(id.subarray(0, ID_BYTES));
   return {
     records,
-    record: (device, incarnation, seq) => logRecords(device, incarnation) + digits(seq),
-    logRecords,
-    recordPage: (device, incarnation, seq) =>
-      logRecords(device, incarnation) + digits(seq).slice(0, -PAGE_DIGITS),
-    ownLog: `${logName}/${toHex(pool)}`,
-    names: `${log === 'first' ? 'names' : 'names2'}/${toHex(pool)}`,
-    hidden: (device, incarnation) => `hidden/${toHex(pool)}/${toHex(device)}/${toHex(incarnation)}`,
+    record: (logKey, seq) => `${records}${logKey}/${digits(seq)}`,
+    ownLog: named('log'),
+    names: named('names'),
+    hidden: (logKey) => `hidden/${toHex(pool)}/${logKey}`,
     arrivals,
-    arrival: (device, incarnation, seq) =>
-      `${arrivals}${toHex(device)}/${toHex(incarnation)}/${digits(seq)}`,
+    arrival: (logKey, seq) => `${arrivals}${logKey}/${digits(seq)}`,
+    indexed: `${named('indexed')}/`,
+    byId: (id, edit) => `${ids}/${short(id)}${edit === undefined ? '' : `/${short(edit)}`}`,
+    marks,
+    mark: (mark, logKey, seq) => `${marks(mark)}${logKey}/${digits(seq)}`,
   };
+}
+
+/** The position at the end of the key of a record or a mark. */
+export function positionIn(key: string): readonly [logKey: string, seq: number] {
+  const [device, incarnation, seq] = key.split('/').slice(-3);
+  return [`${device}/${incarnation}`, Number(seq)];
 }
 
 export const rowKeys = {
@@ -66,7 +73,6 @@ export const rowKeys = {
   pool: (pool: Bytes) => `pool/${toHex(pool)}`,
   unread: (pool: Bytes) => `unread/${toHex(pool)}`,
   deliveries: (pool: Bytes) => `delivered/${toHex(pool)}/`,
-  pictures: (pool: Bytes) => `picture/${toHex(pool)}/`,
   /** By user, because another person may sign in after a sign-in has expired. */
   shared: (user: Bytes) => `shared/${toHex(user)}/`,
   firstSync: (user: Bytes) => `firstSync/${toHex(user)}`,

@@ -4,6 +4,9 @@
 import type { Bytes } from '@rockpool/protocol';
 import type { StorePort } from '../ports.ts';
 
+/** An undefined value removes the row. */
+export type Row = readonly [key: string, value: Bytes | undefined];
+
 export class RowWriter {
   readonly #store: StorePort;
   #pending = new Map<string, Bytes | undefined>();

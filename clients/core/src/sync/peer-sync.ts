@@ -1,5 +1,5 @@
 // Sends one connected device the records that it lacks. Its vectors say how much of each log it stores; later
-// records are sent once, in pages, as the channel has room.
+// records are read from the store and sent once, in pages, as the channel has room.
 
 import {
   type Bytes,
@@ -14,17 +14,25 @@ import {
   CONFIRMATION_TIMEOUT_MS,
   CONTROL_BUFFER_HIGH_BYTES,
   FRAMES_UNCONFIRMED_MAX,
+  MISSING_BODIES_MAX,
   PAGES_ASKED_MAX,
   RECORD_LOGS_MAX,
+  RECORDS_PER_SHORT_READ,
 } from '../limits.ts';
 import type { Peer } from '../mesh/peer.ts';
-import { type DeviceLog, type HeldRecord, logKeyOf } from '../messages/device-log.ts';
+import { type HeldRecord, logKeyOf } from '../messages/device-log.ts';
 import { isFarAhead } from '../messages/hybrid-clock.ts';
+import type { LogReader } from '../messages/log-reader.ts';
 import type { Clock } from '../ports.ts';
 
 /** Record bytes per frame. The rest of its 64 KiB is for CBOR keys and lengths. */
 const PAGE_BYTES_MAX = 60 * 1024;
 const RECORD_OVERHEAD_BYTES = 128;
+
+export interface SentLogs extends Pick<LogReader, 'read' | 'find'> {
+  /** 0 if the device cannot read the log. */
+  lengthOf(key: string): number;
+}
 
 export class PeerSync {
   readonly peer: Peer;
@@ -34,29 +42,28 @@ export class PeerSync {
   readonly logsWithoutPages = new Set<string>();
   /** Number of pages that the device was asked for and has not sent. */
   pagesAsked = 0;
-  readonly #logAt: (key: string) => DeviceLog | undefined;
+  readonly #logs: SentLogs;
   readonly #heldLengths = new Map<string, number>();
   readonly #sentLengths = new Map<string, number>();
   readonly #queuedLogs = new Set<string>();
   readonly #askedBodies = new Set<string>();
   /** Pages that the device asked for, by log: the seq before which they end. */
   readonly #wantedPages = new Map<string, number>();
+  readonly #wantedBodies: Bytes[] = [];
   readonly #clock: Pick<Clock, 'after' | 'nowMs'>;
   #cancelTimeout: (() => void) | undefined;
+  /** One frame is read at a time. `again`: more may have become due meanwhile. */
+  #state: 'idle' | 'sending' | 'again' | 'stopped' = 'idle';
   /**
    * The ends of frames that the device has not confirmed yet. It may verify records more slowly than the
    * network delivers them.
    */
   #unconfirmed: { readonly key: string; readonly next: number }[] = [];
 
-  constructor(
-    peer: Peer,
-    clock: Pick<Clock, 'after' | 'nowMs'>,
-    logAt: (key: string) => DeviceLog | undefined,
-  ) {
+  constructor(peer: Peer, clock: Pick<Clock, 'after' | 'nowMs'>, logs: SentLogs) {
     this.peer = peer;
     this.#clock = clock;
-    this.#logAt = logAt;
+    this.#logs = logs;
   }
 
   heldLength(key: string): number {
@@ -98,28 +105,67 @@ export class PeerSync {
     this.pump();
   }
 
-  /** Sends one page of each log in turn, so that short logs do not wait for long ones. */
+  /** Sends what is due, as far as the channel has room. */
   pump(): void {
-    this.#sendWantedPages();
+    if (this.#state === 'sending') this.#state = 'again';
+    if (this.#state !== 'idle') return;
+    this.#state = 'sending';
+    void this.#sendDue()
+      // What could not be read stays queued.
+      .catch(() => {})
+      .then(() => {
+        const isDue = this.#state === 'again';
+        if (this.#state !== 'stopped') this.#state = 'idle';
+        if (isDue) this.pump();
+      });
+  }
+
+  stop(): void {
+    this.#state = 'stopped';
+  }
+
+  get #hasRoom(): boolean {
+    return this.#state !== 'stopped' && this.peer.controlBufferedBytes <= CONTROL_BUFFER_HIGH_BYTES;
+  }
+
+  /** Sends one page of each log in turn, so that short logs do not wait for long ones. */
+  async #sendDue(): Promise<void> {
+    await this.#sendWanted();
     for (const key of this.#queuedLogs) {
-      const log = this.#logAt(key);
-      const from = Math.max(this.heldLength(key), this.#sentLengths.get(key) ?? 0);
-      if (log === undefined || from >= log.records.length) {
+      const from = this.#nextSeq(key);
+      if (from >= this.#logs.lengthOf(key)) {
         this.#queuedLogs.delete(key);
         continue;
       }
-      if (this.#isWaiting() || this.peer.controlBufferedBytes > CONTROL_BUFFER_HIGH_BYTES) return;
-      const records = this.#pageOf(log.records, from);
-      // These records are not in memory yet. Continue with this log once they are read.
+      if (this.#isWaiting() || !this.#hasRoom) return;
+      const records = await this.#readPage(key, from);
       if (records.length === 0) continue;
-      if (!this.peer.send({ type: 'records', records })) return;
-      this.#sentLengths.set(key, from + records.length);
-      this.#unconfirmed.push({ key, next: from + records.length });
-      if (!this.#heldLengths.has(key)) this.#heldLengths.set(key, 0);
+      // A vector may have arrived meanwhile.
+      if (from === this.#nextSeq(key)) {
+        if (!this.peer.send({ type: 'records', records })) return;
+        this.#sentLengths.set(key, from + records.length);
+        this.#unconfirmed.push({ key, next: from + records.length });
+        if (!this.#heldLengths.has(key)) this.#heldLengths.set(key, 0);
+      }
       // The loop comes to this log again after all others.
       this.#queuedLogs.delete(key);
       this.#queuedLogs.add(key);
+      await this.#sendWanted();
     }
+  }
+
+  #nextSeq(key: string): number {
+    return Math.max(this.heldLength(key), this.#sentLengths.get(key) ?? 0);
+  }
+
+  /** Reads a few records first, because one large record fills a frame. */
+  async #readPage(key: string, from: number): Promise<readonly WireRecord[]> {
+    const middle = from + RECORDS_PER_SHORT_READ;
+    const first = await this.#logs.read(key, from, middle);
+    const page = this.#pageOf(first);
+    if (page.length < RECORDS_PER_SHORT_READ || !this.#hasRoom) return page;
+    const others = await this.#logs.read(key, middle, from + RECORDS_PER_FRAME_MAX);
+    return this.#pageOf([...first, ...others]);
   }
 
   /** Whether too many frames are unconfirmed to send more. */
@@ -159,27 +205,29 @@ export class PeerSync {
     this.pump();
   }
 
-  #sendWantedPages(): void {
-    for (const [key, before] of this.#wantedPages) {
-      if (this.peer.controlBufferedBytes > CONTROL_BUFFER_HIGH_BYTES) return;
-      const records = this.#logAt(key)?.records ?? [];
-      const end = Math.min(before, records.length);
-      const newestFirst = records.slice(Math.max(0, end - RECORDS_PER_FRAME_MAX), end).reverse();
-      // These records are not in memory yet. They are sent once they are read.
-      if (newestFirst.includes(undefined)) continue;
-      this.#wantedPages.delete(key);
-      const page = this.#pageOf(newestFirst, 0).toReversed();
-      if (page.length > 0) this.peer.send({ type: 'early', records: page });
-    }
+  /** Queues bodies that the device asked for. It can ask others for those beyond the limit. */
+  onBodiesWanted(ids: readonly Bytes[]): void {
+    if (this.#wantedBodies.length < MISSING_BODIES_MAX) this.#wantedBodies.push(...ids);
+    this.pump();
   }
 
-  /** Answers as far as the channel has room. The device can ask others for the rest. */
-  sendBodies(records: readonly HeldRecord[]): void {
-    let rest = records;
-    while (rest.length > 0 && this.peer.controlBufferedBytes <= CONTROL_BUFFER_HIGH_BYTES) {
-      const page = this.#pageOf(rest, 0);
-      if (page.length === 0 || !this.peer.send({ type: 'records', records: page })) return;
-      rest = rest.slice(page.length);
+  async #sendWanted(): Promise<void> {
+    for (const [key, before] of this.#wantedPages) {
+      if (!this.#hasRoom) return;
+      this.#wantedPages.delete(key);
+      const end = Math.min(before, this.#logs.lengthOf(key));
+      const records = await this.#logs.read(key, Math.max(0, end - RECORDS_PER_FRAME_MAX), end);
+      const page = this.#pageOf(records.toReversed()).toReversed();
+      if (page.length > 0) this.peer.send({ type: 'early', records: page });
+    }
+    while (this.#wantedBodies.length > 0 && this.#hasRoom) {
+      const ids = this.#wantedBodies.splice(0, RECORDS_PER_FRAME_MAX);
+      const found = await Promise.all(ids.map((id) => this.#logs.find(id)));
+      let rest = found.flatMap((record) => (record?.wire.body === undefined ? [] : [record]));
+      for (let page = this.#pageOf(rest); page.length > 0; page = this.#pageOf(rest)) {
+        if (!this.peer.send({ type: 'records', records: page })) return;
+        rest = rest.slice(page.length);
+      }
     }
   }
 
@@ -190,14 +238,12 @@ export class PeerSync {
   }
 
   /** Devices of level 1 refuse records that are far ahead, and would ask for them again and again. */
-  #pageOf(records: readonly (HeldRecord | undefined)[], from: number): readonly WireRecord[] {
+  #pageOf(records: readonly HeldRecord[]): readonly WireRecord[] {
     const page: WireRecord[] = [];
     const isLevel1 = this.peer.level === 1;
     let pageBytes = 0;
-    for (let at = from; at < records.length && page.length < RECORDS_PER_FRAME_MAX; at++) {
-      const record = records[at];
-      if (record === undefined || (isLevel1 && isFarAhead(record.header, this.#clock.nowMs())))
-        break;
+    for (const record of records.slice(0, RECORDS_PER_FRAME_MAX)) {
+      if (isLevel1 && isFarAhead(record.header, this.#clock.nowMs())) break;
       const { wire } = record;
       pageBytes += wire.record.length + (wire.body?.length ?? 0) + RECORD_OVERHEAD_BYTES;
       if (page.length > 0 && pageBytes > PAGE_BYTES_MAX) break;

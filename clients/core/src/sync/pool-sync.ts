@@ -3,7 +3,6 @@
 // connection to the author.
 
 import {
-  type Bytes,
   type ChannelFrame,
   decodeAnyRecord,
   toHex,
@@ -18,7 +17,7 @@ import {
   VECTOR_DELAY_MS,
 } from '../limits.ts';
 import type { Peer } from '../mesh/peer.ts';
-import { type DeviceLog, type HeldRecord, logKeyOf } from '../messages/device-log.ts';
+import { type DeviceLog, type HeldRecord, logKeyOf, shownTime } from '../messages/device-log.ts';
 import { vectorEntryOf } from '../messages/pool-log.ts';
 import type { RecordsResult } from '../messages/pool-log-host.ts';
 import type { PoolLogs } from '../messages/pool-logs.ts';
@@ -63,19 +62,30 @@ export class PoolSync {
   }
 
   addPeer(peer: Peer): void {
-    const sync = new PeerSync(peer, this.#host.clock, (key) => {
-      const log = this.#host.log.log(key);
-      return log && this.#host.isReadable(log, peer.level) ? log : undefined;
+    const { log: logs, clock } = this.#host;
+    const sync = new PeerSync(peer, clock, {
+      lengthOf: (key) => {
+        const log = logs.log(key);
+        return log && this.#host.isReadable(log, peer.level) ? log.length : 0;
+      },
+      read: (key, from, to) => logs.reader.read(key, from, to),
+      find: (id) => logs.reader.find(id),
     });
     this.#peers.set(peer, sync);
-    sync.sendVector(this.#entriesFor(peer, this.#host.log.logs()));
+    sync.sendVector(this.#entriesFor(peer, this.#newestFirst()));
+  }
+
+  /** All logs, in the order in which a device should get them: it asks for pages in the order of a vector. */
+  #newestFirst(): readonly DeviceLog[] {
+    const timeOf = ({ newest }: DeviceLog) => (newest === undefined ? 0 : shownTime(newest).ms);
+    return [...this.#host.log.logs()].sort((a, b) => timeOf(b) - timeOf(a));
   }
 
   /** False if the frame has nothing to do with records. */
   onFrame(peer: Peer, frame: ChannelFrame): boolean {
     const sync = this.#peers.get(peer);
     if (frame.type === 'vector') this.#onVector(peer, frame.entries);
-    else if (frame.type === 'bodies') this.#onBodies(peer, frame.ids);
+    else if (frame.type === 'bodies') sync?.onBodiesWanted(frame.ids);
     else if (frame.type === 'page') {
       sync?.onPageWanted(logKeyOf(frame.device, frame.incarnation), frame.before);
     } else if (frame.type === 'early') {
@@ -86,17 +96,11 @@ export class PoolSync {
     return true;
   }
 
-  /** Sends those of the records whose bodies this device has. */
-  #onBodies(peer: Peer, ids: readonly Bytes[]): void {
-    const records = ids.flatMap((id) => this.#host.log.find(id) ?? []);
-    this.#peers.get(peer)?.sendBodies(records.filter(({ wire }) => wire.body !== undefined));
-  }
-
   /** Asks one device after another for missing bodies, and each only once. */
   #askForBodiesSoon(): void {
     this.#cancelQuestion ??= this.#host.clock.after(BODIES_PAUSE_MS, () => {
       this.#cancelQuestion = undefined;
-      const missing = [...this.#host.log.missingBodies()];
+      const missing = this.#host.log.missingBodies();
       const isAsked = [...this.#peers.values()].some((sync) => sync.askForBodies(missing));
       if (isAsked) this.#askForBodiesSoon();
     });
@@ -105,6 +109,7 @@ export class PoolSync {
   removePeer(peer: Peer): void {
     const sync = this.#peers.get(peer);
     this.#peers.delete(peer);
+    sync?.stop();
     if (sync !== undefined) this.#pages.removePeer(sync);
   }
 
@@ -113,6 +118,7 @@ export class PoolSync {
     this.#stopped = true;
     this.#inbox.length = 0;
     this.#pages.stop();
+    for (const sync of this.#peers.values()) sync.stop();
     this.#cancelAnnouncement?.();
     this.#cancelQuestion?.();
   }
@@ -121,9 +127,9 @@ export class PoolSync {
     this.#peers.get(peer)?.pump();
   }
 
-  /** Older records are in memory now, so devices that lack them can get them. */
+  /** Records without bodies may have been found in the store. */
   onOlderRead(): void {
-    for (const sync of this.#peers.values()) sync.pump();
+    if (!this.#stopped && this.#peers.size > 0) this.#askForBodiesSoon();
   }
 
   /** Asks all devices for the records of this log that the damaged store lost. */
@@ -159,7 +165,7 @@ export class PoolSync {
     const keys = entries.map(([device, incarnation]) => logKeyOf(device, incarnation));
     this.#host.onHeld(peer.device, entries);
     this.#pages.ask(keys);
-    sync.sendLogs(first ? [...this.#host.log.logs()].map((log) => log.key) : requestedAgain);
+    sync.sendLogs(first ? this.#newestFirst().map((log) => log.key) : requestedAgain);
     if (!first) this.#forwardSoon(keys);
   }
 
@@ -268,7 +274,7 @@ export class PoolSync {
       if (!signed.ok) continue;
       const { device, incarnation } = signed.value.header;
       const key = logKeyOf(device, incarnation);
-      entries.set(key, [device, incarnation, this.#host.log.log(key)?.records.length ?? 0]);
+      entries.set(key, [device, incarnation, this.#host.log.log(key)?.length ?? 0]);
     }
     this.#host.clock.after(RETRY_REFUSED_MS, () => {
       if (this.#peers.get(sync.peer) === sync) sync.sendVector([...entries.values()]);

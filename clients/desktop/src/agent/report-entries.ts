@@ -7,8 +7,11 @@ export type News =
   /** A file was downloaded completely. */
   | { readonly kind: 'received'; readonly pool: PoolView; readonly entry: FileEntry };
 
+/** Entries that are remembered after they have left the view, because they return if newer ones are retracted. */
+const FORMER_ENTRIES_MAX = 1_000;
+
 interface ReportedPool {
-  entries: readonly Entry[];
+  view: Pick<PoolView, 'entries' | 'files' | 'late'>;
   /** By entry; false for a file that is not downloaded completely yet. */
   readonly reported: Map<Id, boolean>;
 }
@@ -28,11 +31,17 @@ export class EntryReport {
   }
 
   #updatePool(pool: PoolView, ownDevice: Id | undefined): readonly News[] {
-    const last = this.#pools.get(pool.id) ?? { entries: [], reported: new Map<Id, boolean>() };
+    const last: ReportedPool = this.#pools.get(pool.id) ?? {
+      view: { entries: [], files: [] },
+      reported: new Map(),
+    };
     this.#pools.set(pool.id, last);
-    if (last.entries === pool.entries) return [];
-    const changed = changedPart(last.entries, pool.entries);
-    last.entries = pool.entries;
+    const changed = [
+      ...(pool.late === last.view.late ? [] : (pool.late ?? [])),
+      ...changedPart(last.view.entries, pool.entries),
+      ...changedPart(last.view.files, pool.files),
+    ];
+    last.view = pool;
     const news: News[] = [];
     for (const entry of changed) {
       const wasComplete = last.reported.get(entry.id);
@@ -47,7 +56,18 @@ export class EntryReport {
       if (isNew) news.push({ kind: 'entry', pool, entry });
       if (isComplete && entry.kind === 'file') news.push({ kind: 'received', pool, entry });
     }
+    forgetOldest(last);
     return news;
+  }
+}
+
+/** Keeps memory from growing with the number of messages. */
+function forgetOldest({ view: { entries, files }, reported }: ReportedPool): void {
+  const keptMax = entries.length + files.length + FORMER_ENTRIES_MAX;
+  if (reported.size < keptMax + FORMER_ENTRIES_MAX) return;
+  const shown = new Set([...entries, ...files].map(({ id }) => id));
+  for (const id of reported.keys()) {
+    if (reported.size > keptMax && !shown.has(id)) reported.delete(id);
   }
 }
 
@@ -56,6 +76,7 @@ export class EntryReport {
  * `before`, because a view drops them when new ones arrive.
  */
 function changedPart(before: readonly Entry[], now: readonly Entry[]): readonly Entry[] {
+  if (now === before) return [];
   const [first] = now;
   const kept = first === undefined ? before : before.slice(Math.max(0, before.indexOf(first)));
   const longer = now.length - kept.length;

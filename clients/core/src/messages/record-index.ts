@@ -1,0 +1,114 @@
+// Rows that find records of one pool's first or second logs without reading the logs: by id, and by what they are needed
+// for. They are written in the batch of their record. Whoever follows one must check the record, which may have changed.
+
+import {
+  array,
+  type Bytes,
+  decodeCbor,
+  encodeCbor,
+  map,
+  oneOf,
+  uint,
+  vectorEntryShape,
+} from '@rockpool/protocol';
+import type { StorePort } from '../ports.ts';
+import { type LogKeys, positionIn } from '../store/row-keys.ts';
+import type { Row } from '../store/row-writer.ts';
+import { type HeldRecord, logKeyOf, type Position, positionOf } from './device-log.ts';
+import { secondBodyOf } from './second-body.ts';
+
+/**
+ * Why a record is read at each start, however old it is. `state`: it has a name or a picture, or says how to read other records.
+ * `file`: it offers one. `open`: its body is missing, or it is a retraction that may not have been carried out.
+ */
+export type Mark = 'state' | 'file' | 'open';
+
+/** A change of these tables needs another version in `lengthShape`, so that the index is built again. */
+const FIRST_MARKS = new Map<string, Mark>([
+  ['profile', 'state'],
+  ['pool', 'state'],
+  ['file', 'file'],
+]);
+const SECOND_MARKS = new Map<string, Mark>([
+  ['name', 'state'],
+  ['device', 'state'],
+  ['picture', 'state'],
+  ['moved', 'state'],
+  ['closed', 'state'],
+  ['retract', 'open'],
+]);
+
+const lengthShape = map({ v: oneOf(1), length: uint() });
+const MARK_ROW = encodeCbor({ v: 1 });
+const ROW_BYTES_MAX = 128;
+const releasedNamesShape = array(vectorEntryShape, 2_000);
+const RELEASED_NAMES_BYTES_MAX = 256 * 1024;
+
+export function markOf({ header, wire }: HeldRecord): Mark | undefined {
+  if (wire.body === undefined) return 'open';
+  return (header.flags === undefined ? FIRST_MARKS : SECOND_MARKS).get(header.kind);
+}
+
+export class RecordIndex {
+  /** By log: the number of records at its start that are in the index. The first release writes records without one. */
+  readonly lengths = new Map<string, number>();
+  readonly #store: StorePort;
+  readonly #keys: LogKeys;
+
+  constructor(store: StorePort, keys: LogKeys) {
+    this.#store = store;
+    this.#keys = keys;
+  }
+
+  async load(): Promise<void> {
+    const { indexed } = this.#keys;
+    for (const [key, row] of await this.#store.list(indexed)) {
+      const decoded = decodeCbor(row, lengthShape, ROW_BYTES_MAX);
+      if (decoded.ok) this.lengths.set(key.slice(indexed.length), decoded.value.length);
+    }
+  }
+
+  lengthRow(logKey: string, length: number): Row {
+    return [this.#keys.indexed + logKey, encodeCbor({ v: 1, length })];
+  }
+
+  /** The rows that add a record to the index. */
+  rowsOf(record: HeldRecord): readonly Row[] {
+    const { id, header } = record;
+    const position = encodeCbor([header.device, header.incarnation, header.seq]);
+    const rows: Row[] = [[this.#keys.byId(id), position]];
+    const body = header.kind === 'edit' ? secondBodyOf(record) : undefined;
+    if (body?.kind === 'edit') rows.push([this.#keys.byId(body.of, id), position]);
+    const mark = markOf(record);
+    if (mark !== undefined) rows.push([this.#keys.mark(mark, ...positionOf(record)), MARK_ROW]);
+    return rows;
+  }
+
+  removalOf(record: HeldRecord): readonly Row[] {
+    return this.rowsOf(record).map(([key]) => [key, undefined]);
+  }
+
+  removalOfMark(mark: Mark, position: Position): Row {
+    return [this.#keys.mark(mark, ...position), undefined];
+  }
+
+  async marked(mark: Mark): Promise<readonly Position[]> {
+    return (await this.#store.list(this.#keys.marks(mark))).map(([key]) => positionIn(key));
+  }
+
+  /** The record with this id, and its edits. */
+  async find(id: Bytes): Promise<readonly Position[]> {
+    return (await this.#store.list(this.#keys.byId(id))).flatMap(([, row]): Position[] => {
+      const decoded = decodeCbor(row, vectorEntryShape, ROW_BYTES_MAX);
+      return decoded.ok ? [[logKeyOf(decoded.value[0], decoded.value[1]), decoded.value[2]]] : [];
+    });
+  }
+
+  /** The records with current names, as the first release noted them. They serve until the index is complete. */
+  async releasedNames(): Promise<readonly Position[]> {
+    const row = await this.#store.get(this.#keys.names);
+    const decoded = row && decodeCbor(row, releasedNamesShape, RELEASED_NAMES_BYTES_MAX);
+    if (!decoded?.ok) return [];
+    return decoded.value.map(([device, incarnation, seq]) => [logKeyOf(device, incarnation), seq]);
+  }
+}

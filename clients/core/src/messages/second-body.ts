@@ -1,0 +1,9 @@
+import { decodeSecondBody, type SecondBody } from '@rockpool/protocol';
+import type { HeldRecord } from './device-log.ts';
+
+/** Undefined if the record is of a first log, or its body is missing or malformed. */
+export function secondBodyOf({ header, wire }: HeldRecord): SecondBody | undefined {
+  if (header.flags === undefined || wire.body === undefined) return undefined;
+  const decoded = decodeSecondBody(header.kind, wire.body);
+  return decoded.ok ? decoded.value : undefined;
+}

@@ -1,0 +1,82 @@
+// A pool whose members run no engine: their chains are put into the fake cluster, and their messages into a store.
+
+import {
+  type Bytes,
+  encodeCbor,
+  encodeInviteLink,
+  encodeRecordHeader,
+  joinRecord,
+  NO_RECORD,
+  recordContent,
+  recordLink,
+  recordSignInput,
+  replayUser,
+  SALT_BYTES,
+  toHex,
+} from '@rockpool/protocol';
+import { createTestPool, type TestPerson } from '@rockpool/protocol/testing';
+import { logKeyOf } from '../src/messages/device-log.ts';
+import { INCARNATION_BYTES } from '../src/messages/stored-records.ts';
+import { logKeys } from '../src/store/row-keys.ts';
+import type { TestWorld } from './test-client.ts';
+
+/** `invites` are the fragments of two links, with which engines can join. */
+export function writtenPool({ cluster, time }: TestWorld, people: readonly TestPerson[]) {
+  const [owner, ...others] = people;
+  if (owner === undefined) throw new Error('a pool needs an owner');
+  const chain = createTestPool(owner, { nowMs: time.nowMs() });
+  for (const person of others) chain.admit(person, owner);
+  const invite = () => {
+    const { key, envelope } = chain.invite(owner);
+    chain.append(envelope, owner);
+    const { d = '' } = key.privateKey.export({ format: 'jwk' });
+    const priv = new Uint8Array(Buffer.from(d, 'base64url'));
+    return encodeInviteLink({ v: 1, realm: cluster.realm, pool: chain.ref, priv, pub: key.point });
+  };
+  const invites = [invite(), invite()] as const;
+  for (const { ref, links } of people) {
+    const replayed = replayUser(links);
+    if (!replayed.ok) throw new Error(replayed.detail);
+    cluster.users.set(toHex(ref[1]), {
+      ref,
+      links: [...links],
+      states: [...replayed.value.states],
+    });
+  }
+  const { ref, state } = chain;
+  cluster.pools.set(toHex(ref[1]), { ref, links: [...chain.links], states: [state] });
+
+  /**
+   * The rows of signed messages `message 0` to `message <count - 1>`, one per millisecond until now, as the first release
+   * stores them. `authorOf` chooses among the people; they take turns by default.
+   */
+  function* messages(
+    count: number,
+    authorOf = (at: number) => at % people.length,
+  ): Iterable<readonly [string, Bytes]> {
+    const [incarnation, salt] = [new Uint8Array(INCARNATION_BYTES), new Uint8Array(SALT_BYTES)];
+    const inPool = { pool: ref[1], poolSeq: state.seq, poolHead: state.head, incarnation };
+    const keys = logKeys(ref[1], 'first');
+    const logs = people.map(({ device }) => ({ device, seq: 0, previous: NO_RECORD }));
+    const startMs = time.nowMs() - count;
+    for (let at = 0; at < count; at++) {
+      const log = logs[authorOf(at)];
+      if (log === undefined) throw new Error('there is no such author');
+      const { device, seq, previous } = log;
+      const body = encodeCbor({ v: 1, text: `message ${at}` });
+      const place = { ...inPool, device: device.id, seq, previous, ms: startMs + at, counter: 0 };
+      const header = encodeRecordHeader({
+        ...place,
+        kind: 'text',
+        content: recordContent(salt, body),
+      });
+      const record = joinRecord(header, device.sign(recordSignInput(header)));
+      Object.assign(log, { seq: seq + 1, previous: recordLink(header) });
+      yield [
+        keys.record(logKeyOf(device.id, incarnation), seq),
+        encodeCbor({ record, salt, body }),
+      ];
+    }
+  }
+  return { ref, invites, messages };
+}
