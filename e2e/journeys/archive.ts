@@ -55,7 +55,7 @@ async function runSteps(test: ClusterTest, directory: string): Promise<void> {
     assert.equal(await ada.page.getByText(text).count(), 0);
     await openArchive(ada);
     await ada.page.getByLabel('Import a ZIP file').setInputFiles(zip);
-    await ada.page.getByText(/^Imported \d+ messages and 1 file\.$/).waitFor();
+    await ada.page.getByText(/^Imported 1 message and 1 file\.$/).waitFor();
     await ada.page.keyboard.press('Escape');
     await ada.reads(text);
     assert.equal(await digest(await ada.save(file, SAVE_TIMEOUT_MS)), await digest(path));
