@@ -1,5 +1,5 @@
-# Rockpool on one machine: three nodes, a front door with TLS, STUN, and a relay where it is wanted. deploy/README.md walks
-# through it.
+# Rockpool on one machine: three nodes, a front door with TLS, STUN, and a relay and an always-on member where they are
+# wanted. deploy/README.md walks through it.
 #
 #   cd deploy && echo 'ROCKPOOL_HOST=pool.example.org' >.env && docker compose up --detach
 #
@@ -45,6 +45,12 @@ x-relay-secret: &relay-secret
 x-backup: &backup
   ROCKPOOL_BACKUP_DIR: ${ROCKPOOL_BACKUP_DIR:-}
 
+# The same for the always-on member (docs/always-on.md).
+x-always-on: &always-on
+  ROCKPOOL_ALWAYS_ON: ${ROCKPOOL_ALWAYS_ON:-no}
+  ROCKPOOL_ALWAYS_ON_FOR_EVERYBODY: ${ROCKPOOL_ALWAYS_ON_FOR_EVERYBODY:-yes}
+  ROCKPOOL_AGENT_DISK_LIMIT: ${ROCKPOOL_AGENT_DISK_LIMIT:-10GB}
+
 # The same for the front door. docs/proxies.md says when they are of use.
 x-front-door: &front-door
   FRONT_DOOR_SCHEME: ${FRONT_DOOR_SCHEME:-https}
@@ -82,7 +88,7 @@ services:
     <<: *rockpool
     command: [config, --dotenv, /deploy/.env]
     environment:
-      <<: [*settings, *relay-secret, *backup, *front-door]
+      <<: [*settings, *relay-secret, *backup, *always-on, *front-door]
     restart: "no"
     network_mode: none
     # For an .env that only its owner may read.
@@ -220,6 +226,38 @@ services:
       timeout: 30s
       retries: 3
 
+  # A device of an administrator that keeps the pools of those who ask, if ROCKPOOL_ALWAYS_ON=yes; else it waits.
+  always-on:
+    <<: *rockpool
+    entrypoint: [bash, -c]
+    command:
+      - |
+        case $${ROCKPOOL_ALWAYS_ON,,} in
+          yes | true | on | 1) ;;
+          *)
+            echo 'No always-on member is wanted: ROCKPOOL_ALWAYS_ON=yes in .env starts it.'
+            trap exit TERM
+            sleep infinity & wait
+            ;;
+        esac
+        [ -s /key/passphrase ] || { (umask 077 && head -c 32 /dev/urandom | base64 >/key/passphrase) && sync /key/passphrase; }
+        # Standard output has the messages of its pools, which belong in no log.
+        exec rockpool agent --server "$${ROCKPOOL_PUBLIC_ORIGIN:-https://$$ROCKPOOL_HOST}" >/dev/null
+    environment:
+      <<: *always-on
+      ROCKPOOL_HOST: ${ROCKPOOL_HOST}
+      ROCKPOOL_PUBLIC_ORIGIN: ${ROCKPOOL_PUBLIC_ORIGIN:-}
+      ROCKPOOL_AGENT_DATA: /data
+      # On a volume of its own, so that a copy of the data does not have the device's keys.
+      ROCKPOOL_PASSPHRASE_FILE: /key/passphrase
+    depends_on:
+      settings: { condition: service_completed_successfully }
+    # Its name among the devices of the account.
+    hostname: always-on
+    # As `stun`, so that members reach it directly. It reaches the cluster as they do, at the public origin.
+    network_mode: host
+    volumes: [always-on:/data, always-on-key:/key]
+
 networks:
   # The only network with a way to the outside.
   edge: {}
@@ -235,5 +273,7 @@ volumes:
   node-1: { name: rockpool-node-1 }
   node-2: { name: rockpool-node-2 }
   node-3: { name: rockpool-node-3 }
+  always-on: { name: rockpool-always-on }
+  always-on-key: { name: rockpool-always-on-key }
   caddy-data: { name: rockpool-caddy-data }
   caddy-config: { name: rockpool-caddy-config }

@@ -1,6 +1,13 @@
 // Shared by the commands for servers and the commands for devices.
 
 export {
+  ALWAYS_ON_OPTIONS,
+  type AlwaysOnChoice,
+  DISK_LIMIT_FORM,
+  parseDiskLimit,
+  readAlwaysOn,
+} from './always-on-options.ts';
+export {
   type CommandContext,
   type CommandGroup,
   type Environment,

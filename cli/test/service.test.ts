@@ -152,3 +152,23 @@ t.test('the settings of a node name the missing host beside those that are given
   t.same(lines({ ROCKPOOL_HOST: 'pool.example.org' }), ['ROCKPOOL_HOST=pool.example.org']);
   t.end();
 });
+
+t.test(
+  'the options of an always-on agent become settings, also of an installed service',
+  async (t) => {
+    const { run, directory } = machineIn(t, { isRoot: false });
+    await run('install agent --disk-limit 1GB', { ROCKPOOL_SERVER: 'pool.example.org' });
+    await run('install agent --always-on --disk-limit 20GB');
+    const [, ...settings] = readFileSync(
+      join(directory, 'config/rockpool/agent.env'),
+      'utf8',
+    ).split('\n');
+    t.same(settings, [
+      'ROCKPOOL_SERVER=pool.example.org',
+      'ROCKPOOL_ALWAYS_ON=yes',
+      'ROCKPOOL_AGENT_DISK_LIMIT=20GB',
+      '',
+    ]);
+    await t.rejects(run('install node --always-on'), /belong to: rockpool service install agent/);
+  },
+);

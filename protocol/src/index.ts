@@ -368,6 +368,7 @@ export {
   type Overview,
 } from './wire/admin-frames.ts';
 export {
+  ANCHOR_POOL,
   type ClientFrame,
   type ClientFrameType,
   clientFrameShape,

@@ -163,6 +163,9 @@ export const clientFrame = fc.oneof(
       { noNullPrototype: true },
     ),
   }),
+  frame('anchorOffer', { re }),
+  frame('anchor', { re }),
+  frame('anchorInvite', { re, to: id, body: upTo(1024, 1) }),
   frame('ping', { re }),
 );
 
@@ -224,6 +227,7 @@ export const serverFrame = fc.oneof(
   frame('meets', { device: id }),
   frame('nodes', { nodes: fc.array(nodeState, { maxLength: 5 }) }),
   frame('drain', { to: fc.array(line(16), { maxLength: 5 }) }),
+  frame('anchor', { re }),
   frame('pong', { re }),
 );
 

@@ -26,7 +26,14 @@ export type SettingsFile =
 const FILE_BYTES_MAX = 1_000_000;
 
 /** Settings of the desktop client, which may run beside a node. */
-const CLIENT_SETTINGS = ['ROCKPOOL_SERVER', 'ROCKPOOL_AGENT_DATA', 'ROCKPOOL_PASSPHRASE_FILE'];
+const CLIENT_SETTINGS = [
+  'ROCKPOOL_SERVER',
+  'ROCKPOOL_AGENT_DATA',
+  'ROCKPOOL_PASSPHRASE_FILE',
+  'ROCKPOOL_ALWAYS_ON',
+  'ROCKPOOL_ALWAYS_ON_FOR_EVERYBODY',
+  'ROCKPOOL_AGENT_DISK_LIMIT',
+];
 
 /** The content is an empty object if no file is named. */
 export function readSettingsFile(env: Environment): SettingsFile {

@@ -317,3 +317,25 @@ t.test('[GW-25] news for many sockets takes several turns, and skips who has lef
   while (!seesBela(bela)) await turn();
   t.same([seesBela(second), seesBela(third)], [true, false]);
 });
+
+t.test(
+  '[OWN-8] an offer of an always-on device crosses nodes, and ends with its socket',
+  async (t) => {
+    const network = new HubNetwork();
+    t.teardown(() => network.close());
+    const [one, two] = [network.node('1'), network.node('2')];
+    network.tick();
+    const anchor = new FakeSocket(ANNA, 11);
+    one.attach(anchor);
+    one.anchors.add(anchor);
+    await turn();
+    const [offer] = two.anchors.all();
+    t.ok(offer && two.anchors.invite(new FakeSocket(EVE, 33), offer, new Uint8Array([1])));
+    await turn();
+    t.match(anchor.last('signal'), { user: EVE, body: new Uint8Array([1]) });
+    network.nowMs += 1000;
+    one.detach(anchor);
+    await turn();
+    t.same(two.anchors.all(), []);
+  },
+);

@@ -1,13 +1,14 @@
 // `rockpool service`: lets systemd run a node or an agent.
 
-import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { ALWAYS_ON_OPTIONS, alwaysOnVariables } from '../always-on-options.ts';
 import { type CommandContext, type Environment, type Subcommand, UsageError } from '../command.ts';
 import { readArguments } from '../read-options.ts';
 import { shellWord } from '../shell-word.ts';
 import { type Machine, thisMachine } from './machine.ts';
 import { type Service, serviceOf, stepsAfterInstall, stepsAfterRemove } from './services.ts';
-import { settingsText } from './settings-file.ts';
+import { settingsText, withSettings } from './settings-file.ts';
 import { stateOf, writeUnit } from './unit-file.ts';
 import { unitText } from './units.ts';
 
@@ -22,16 +23,18 @@ export function serviceCommand(machineOf = thisMachine): Subcommand {
     name: 'service',
     summary: 'starts a node or an agent with this machine (systemd)',
     usage: [
-      'rockpool service install|remove [node|agent]',
+      'rockpool service install|remove [node|agent] [--always-on] [--no-always-on] [--for-everybody] [--disk-limit SIZE]',
       '',
       '  agent  a service of yours, which runs as you (the default)',
       '  node   a service of the system, with a user of its own; only root installs it (the default for root)',
       '',
       'The ROCKPOOL_ variables that are set now become the first settings of the service.',
+      'The options are for installing an agent: see rockpool help agent. They change an installed service too.',
     ].join('\n'),
     async run({ args, env, terminal }: CommandContext): Promise<number> {
       const machine = machineOf(env);
-      const { positionals } = readArguments(args, {});
+      const { values, positionals } = readArguments(args, ALWAYS_ON_OPTIONS);
+      const chosen = alwaysOnVariables(values);
       const [action, kind = machine.isRoot ? 'node' : 'agent', ...more] = positionals;
       if (action !== 'install' && action !== 'remove') {
         throw new UsageError('say install or remove');
@@ -39,10 +42,13 @@ export function serviceCommand(machineOf = thisMachine): Subcommand {
       if ((kind !== 'node' && kind !== 'agent') || more.length > 0) {
         throw new UsageError('say which service: node or agent');
       }
+      if (Object.keys(chosen).length > 0 && (action !== 'install' || kind !== 'agent')) {
+        throw new UsageError('these options belong to: rockpool service install agent');
+      }
       const service = serviceOf(kind, machine);
       const problem =
         problemWith(service, machine) ??
-        (action === 'install' ? install(service, machine, env) : remove(service, machine));
+        (action === 'install' ? install(service, machine, env, chosen) : remove(service, machine));
       if (problem !== undefined) {
         terminal.error(problem);
         return 1;
@@ -68,7 +74,12 @@ function problemWith({ kind, unit }: Service, machine: Machine): string | undefi
 }
 
 /** Returns the reason if the service cannot be installed. */
-function install(service: Service, machine: Machine, env: Environment): string | undefined {
+function install(
+  service: Service,
+  machine: Machine,
+  env: Environment,
+  chosen: Readonly<Record<string, string>>,
+): string | undefined {
   const { kind, unit, settingsFile, scope } = service;
   const { runsSystemd, node, command } = machine;
   if (!runsSystemd) {
@@ -84,6 +95,9 @@ function install(service: Service, machine: Machine, env: Environment): string |
   if (!existsSync(settingsFile)) {
     mkdirSync(dirname(settingsFile), { recursive: true });
     writeFileSync(settingsFile, settingsText(kind, env), { mode: 0o600 });
+  }
+  if (Object.keys(chosen).length > 0) {
+    writeFileSync(settingsFile, withSettings(readFileSync(settingsFile, 'utf8'), chosen));
   }
   writeUnit(unit, unitText(kind, { node, command, settingsFile }));
   const problem = machine.systemctl([...scope, 'daemon-reload']);

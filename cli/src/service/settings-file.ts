@@ -25,6 +25,16 @@ export function settingsText(kind: ServiceKind, env: Environment): string {
   ].join('\n');
 }
 
+/** The text of a settings file with these values in place of its own. */
+export function withSettings(text: string, values: Readonly<Record<string, string>>): string {
+  const kept = text
+    .trimEnd()
+    .split('\n')
+    .filter((line) => !Object.hasOwn(values, line.split('=')[0]?.trim() ?? ''));
+  const added = Object.entries(values).map(([name, value]) => `${name}=${escaped(value)}`);
+  return [...kept, ...added, ''].join('\n');
+}
+
 /** The service runs in another directory. */
 function absolute(path: string): string {
   return path.startsWith('~') ? path : resolve(path);

@@ -71,6 +71,14 @@ export const CLIENT_ERRORS = {
     message: '“My devices” is not available on a borrowed computer.',
     remedy: 'Use one of your own devices.',
   },
+  ANCHOR_ABSENT: {
+    message: 'The always-on device of the server has not joined the pool.',
+    remedy: 'The pool works without it. Ask whoever runs the server.',
+  },
+  DISK_LIMIT: {
+    message: 'The file does not fit into the disk limit of this device.',
+    remedy: 'Free some space, or start the agent with a higher --disk-limit.',
+  },
   IMPORT_NOTHING: {
     message: 'There is no export of Rockpool here.',
     remedy: 'Choose the ZIP file or the folder as it was exported, with everything in it.',

@@ -185,6 +185,12 @@ function poolActions(engine: Engine, withRoom: WithRoom, runInOrder: RunInOrder)
       ),
     keepPool: (poolId, isKept) =>
       withOthers(poolId, (room) => room.values.setKept(isKept).then(() => succeeded()), false),
+    hasServerAnchor: () =>
+      laterActions()
+        .then(async (later) => (await later.findServerAnchor(engine)) !== undefined)
+        .catch(() => false),
+    addServerAnchor: (poolId) =>
+      withOthers(poolId, (room) => change((later) => later.addServerAnchor(engine, room))),
     offerFile: (poolId, file, options) =>
       withRoom(poolId, (room) => offerFile(engine, room, { ...options, source: file })),
     fetchFile: (poolId, entryId) =>

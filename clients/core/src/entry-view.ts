@@ -55,6 +55,8 @@ export interface FileEntry extends EntryBase {
     readonly bytesThroughServer: number;
     /** Devices with the complete file, including this one. */
     readonly completeOn: number;
+    /** The other ones of them. */
+    readonly holders?: readonly Id[];
     /** Progress at the recipients: other people's devices, or the author's own if nobody else is in the pool. */
     readonly delivery: {
       /** Recipients' devices with the complete file. */

@@ -11,6 +11,8 @@ export type {
   PasskeyView,
   Transfer,
 } from './account-view.ts';
+export type { AlwaysOnNews } from './always-on/always-on-news.ts';
+export { type AlwaysOnSettings, withAlwaysOn } from './always-on/with-always-on.ts';
 export { importInWords } from './archive/import-in-words.ts';
 export type {
   ArchivedFile,

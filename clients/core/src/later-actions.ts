@@ -12,5 +12,6 @@ export {
 } from './identity/change-account.ts';
 export { closeAccount } from './identity/close-account.ts';
 export { replaceExposedKeys } from './identity/replace-exposed-keys.ts';
+export { addServerAnchor, findServerAnchor } from './identity/server-anchor.ts';
 export { endMembership, setRole, withdrawInvite } from './identity/take-back.ts';
 export { findPaperKeyUse, undoPaperKeyUse } from './identity/undo-paper-key-use.ts';

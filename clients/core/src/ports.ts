@@ -234,6 +234,8 @@ export interface Platform {
   readonly crypto: CryptoPort;
   readonly passkeys: PasskeyPort;
   readonly deviceKind: 'browser' | 'desktop' | 'phone' | 'anchor';
+  /** No file is downloaded without a request, because something else decides which ones fit. */
+  readonly fetchesOnRequest?: true;
   /** What the device is called until a person names it, such as `Firefox on Windows`. */
   readonly deviceName?: string;
   /** The URL fragment with which the page was opened, without `#`; empty if there was none. */

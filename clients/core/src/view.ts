@@ -220,6 +220,10 @@ export interface Rockpool {
   saveEntry(poolId: Id, entryId: Id): Promise<ActionResult<{ readonly entryId: Id }>>;
   /** Whether the person's always-on devices take part in a pool. They do until this says otherwise. */
   keepPool(poolId: Id, isKept: boolean): Promise<ActionResult>;
+  /** Whether an always-on device of whoever runs the servers offers to join pools now. Not if it is the person's own. */
+  hasServerAnchor(): Promise<boolean>;
+  /** Makes that device a member, which can read everything. Resolves when it has joined; a failure is also a notice. */
+  addServerAnchor(poolId: Id): Promise<ActionResult>;
   /** The newest files that the person's devices have sent and received, the newest first. */
   transfers(): readonly Transfer[];
   /** Ends `me.firstSync`, for example because the other devices are lost. What they have still arrives. */

@@ -213,7 +213,12 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
           ? refusal('AUTH_REQUIRED')
           : { type: 'pools', pools: this.#cluster.poolsOf(this.user) };
       case 'admin':
+      case 'anchorOffer':
         return refusal('AUTH_NOT_ADMIN');
+      case 'anchor':
+        return { type: 'anchor' };
+      case 'anchorInvite':
+        return refusal('SIGNAL_OFFLINE');
       case 'relays':
         return this.user === undefined
           ? refusal('AUTH_REQUIRED')

@@ -1,7 +1,9 @@
 // The commands that change pools and the account, with a real node, an agent and real WebRTC connections.
 
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
+import { fileOf } from '@rockpool/client-core/testing';
 import t from 'tap';
 import { TestNode } from '../testing/index.ts';
 import { linkAgent } from './kit/link-agent.ts';
@@ -70,6 +72,25 @@ t.test('a pool is made, filled and emptied by commands', async (t) => {
   t.match(unknown, { code: 1, errors: /"Zoe": there are Ben \([0-9a-f]{8}\)/ });
   t.match(await agent.run(['pools', 'remove', 'film']), { code: 2, errors: /takes POOL PERSON/ });
   t.match(await agent.run(['pools', 'invite', 'film', '--people', '0']), { code: 2 });
+});
+
+t.test('a text and a file go to one of the own devices, and come from there', async (t) => {
+  await ada.rockpool.renameDevice('Laptop');
+  while (!(await run('devices')).includes('Laptop'));
+  t.match(await run('say', 'a note', '--to', 'laptop'), /Sent to My devices.*\nLaptop has it\./);
+  const path = join(dir, 'note.txt');
+  await writeFile(path, 'a file');
+  t.match(await run('send', path, '--to', 'desktop'), /note.txt is on Laptop\./);
+  const { id = '' } = ada.rockpool.view().ownPool ?? {};
+  await ada.rockpool.sendText(id, 'back');
+  t.match(await agent.event('message', ({ text }) => text === 'back'), {
+    pool: { id, name: 'My devices' },
+  });
+  await ada.rockpool.offerFile(id, fileOf('back.txt', new Uint8Array(3)));
+  t.match(await run('receive', '--into', dir), /back\.txt/);
+  t.notMatch(await run('pools', '--json'), /My devices|kept/);
+  t.match(await run('pools', 'drop', 'film'), /stay offline in Film club/);
+  await ada.until('it knows', ({ pools }) => pools.some(({ isNotKept }) => isNotKept));
 });
 
 t.test('a device is renamed, and a lost one removed with a passkey elsewhere', async (t) => {

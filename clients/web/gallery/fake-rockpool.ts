@@ -80,6 +80,8 @@ export function fakeRockpool(view: () => ClientView, report?: ConnectionReport |
     shareDraft: refuse,
     saveEntry: refuse,
     keepPool: refuse,
+    hasServerAnchor: async () => true,
+    addServerAnchor: refuse,
     transfers: () => transfers,
     stopWaiting: () => {},
     setPicture: refuse,

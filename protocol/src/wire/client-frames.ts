@@ -11,6 +11,7 @@ import {
   bytesUpTo,
   map,
   oneOf,
+  type Ref,
   refShape,
   type ShapeType,
   text,
@@ -30,6 +31,10 @@ import {
 } from '../limits.ts';
 import { adminRequestShape } from './admin-frames.ts';
 import { storedLinkShape } from './server-frames.ts';
+
+/** The pool in which always-on devices offer themselves. No chain has this hash, so nobody can watch it. */
+export const ANCHOR_POOL: Ref = [0, new Uint8Array(32)];
+const ANCHOR_INVITE_BYTES_MAX = 1024;
 
 const re = uint(2 ** 32 - 1);
 const envelope = bytesUpTo(ENVELOPE_BYTES_MAX);
@@ -153,6 +158,17 @@ export const clientFrameShape = union('type', {
   part: map({ type: oneOf('part'), re }),
   /** Level 2: only for full devices of administrators. */
   admin: map({ type: oneOf('admin'), re, request: adminRequestShape }),
+  /** Level 2: this always-on device of an administrator joins anybody's pool, as long as this socket is open. */
+  anchorOffer: map({ type: oneOf('anchorOffer'), re }),
+  /** Level 2: asks for a device that offers that. */
+  anchor: map({ type: oneOf('anchor'), re }),
+  /** Level 2: an invite that is sealed to such a device, which gets it as a `signal` in ANCHOR_POOL. */
+  anchorInvite: map({
+    type: oneOf('anchorInvite'),
+    re,
+    to: bytes(32),
+    body: bytesUpTo(ANCHOR_INVITE_BYTES_MAX, 1),
+  }),
   ping: map({ type: oneOf('ping'), re }),
 });
 export type ClientFrame = ShapeType<typeof clientFrameShape>;

@@ -190,6 +190,11 @@ export const serverFrameShape = union('type', {
   /** Level 2: answers to `admin`. */
   overview: map({ type: oneOf('overview'), re, overview: overviewShape }),
   accounts: map({ type: oneOf('accounts'), re, page: accountPageShape }),
+  /** Level 2: an always-on device that joins anybody's pool, with its ECDH point. Without `offer` there is none. */
+  anchor: map(
+    { type: oneOf('anchor'), re },
+    { offer: map({ user: refShape, device: bytes(32), ecdh: bytes(65) }) },
+  ),
   pong: map({ type: oneOf('pong'), re }),
 });
 export type ServerFrame = ShapeType<typeof serverFrameShape>;

@@ -4,7 +4,13 @@
 
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { type Environment, readShortFile, UsageError } from '@rockpool/cli';
+import {
+  DISK_LIMIT_FORM,
+  type Environment,
+  parseDiskLimit,
+  readShortFile,
+  UsageError,
+} from '@rockpool/cli';
 import { isVariable } from '../config-variables.ts';
 import { readHostName } from '../host-name.ts';
 import { isPort, Problem, parseYesNo, splitList } from '../setting-values.ts';
@@ -62,14 +68,15 @@ function readIfExists(path: string): string {
   }
 }
 
-/** Settings that the front door or the relay reads. Each function continues "NAME is …", or returns undefined for a good value. */
+/** Settings that other services than the nodes read. Each function continues "NAME is …", or returns undefined for a good value. */
 const SHARED_VALUES: Readonly<Record<string, (value: string) => string | undefined>> = {
   ROCKPOOL_HOST: hostProblem,
   ROCKPOOL_FORMER_HOSTS: (value) => splitList(value).map(hostProblem).find(Boolean),
-  ROCKPOOL_RELAY: (value) => {
-    const read = parseYesNo(value);
-    return read instanceof Problem ? `"${value}" and ${read.words}` : undefined;
-  },
+  ROCKPOOL_RELAY: yesOrNoProblem,
+  ROCKPOOL_ALWAYS_ON: yesOrNoProblem,
+  ROCKPOOL_ALWAYS_ON_FOR_EVERYBODY: yesOrNoProblem,
+  ROCKPOOL_AGENT_DISK_LIMIT: (value) =>
+    parseDiskLimit(value) === undefined ? `"${value}" and must be ${DISK_LIMIT_FORM}` : undefined,
   FRONT_DOOR_SCHEME: (value) => {
     return ['http', 'https'].includes(value)
       ? undefined
@@ -78,6 +85,11 @@ const SHARED_VALUES: Readonly<Record<string, (value: string) => string | undefin
   FRONT_DOOR_HTTP: portProblem,
   FRONT_DOOR_HTTPS: portProblem,
 };
+
+function yesOrNoProblem(value: string): string | undefined {
+  const read = parseYesNo(value);
+  return read instanceof Problem ? `"${value}" and ${read.words}` : undefined;
+}
 
 /** Caddy accepts upper case, but neither a dot at the end nor letters outside ASCII. */
 function hostProblem(value: string): string | undefined {

@@ -25,6 +25,8 @@ export const RATE_LIMITS = {
   reads: { points: 1200, seconds: 60 },
   /** Signals, by device: ICE candidates of many peers at once come in bursts. */
   signals: { points: 3000, seconds: 60 },
+  /** Invites to the cluster's always-on device, by user: each takes one of its few places. */
+  anchorInvites: { points: 10, seconds: 3600 },
 } as const satisfies Readonly<Record<string, Allowance>>;
 
 export type RateLimitName = keyof typeof RATE_LIMITS;

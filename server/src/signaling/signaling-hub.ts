@@ -20,6 +20,7 @@ import {
 import { PacedQueue } from '../limits/paced-queue.ts';
 import type { SignalMessage } from '../node-messages/node-messages.ts';
 import { type SignalFrame, writeSignal } from '../node-messages/signal-codec.ts';
+import { AnchorOffers } from './anchor-offers.ts';
 import type { HubSocket } from './hub-socket.ts';
 import { type ChainReader, linkNews } from './link-news.ts';
 import type { PresenceExchange } from './presence-exchange.ts';
@@ -53,6 +54,7 @@ export interface HubPorts {
 const CHANGE_COUNTERS = 1024;
 
 export class SignalingHub {
+  readonly anchors: AnchorOffers;
   readonly #ports: HubPorts;
   readonly #exchange: PresenceExchange;
   readonly #pushes: PacedQueue;
@@ -66,6 +68,7 @@ export class SignalingHub {
     this.#ports = ports;
     this.#pushes = new PacedQueue(ports.monotonicMs);
     this.#exchange = exchange;
+    this.anchors = new AnchorOffers(ports, exchange);
   }
 
   attach(socket: HubSocket): void {
@@ -87,6 +90,7 @@ export class SignalingHub {
   detach(socket: HubSocket): void {
     for (const pool of this.#watching.get(socket) ?? []) this.#leave(socket, pool);
     this.#watching.delete(socket);
+    this.anchors.remove(socket);
     const user = toHex(socket.user[1]);
     const sockets = this.#byUser.get(user);
     sockets?.delete(socket);
@@ -145,6 +149,7 @@ export class SignalingHub {
 
   /** Sends a signal to a socket of this node. False if the device is not connected here. */
   deliver(signal: SignalMessage): boolean {
+    if (this.anchors.deliver(signal)) return true;
     const pool = this.#pools.get(toHex(signal.pool[1]));
     return pool !== undefined && pushSignal(pool, toHex(signal.to), signal);
   }

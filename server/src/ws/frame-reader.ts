@@ -18,7 +18,13 @@ import {
 import { readClientSignal } from '../node-messages/signal-codec.ts';
 
 /** Frames that came with level 2. On other sockets they are as unknown as to a released node. */
-const LEVEL_2_FRAMES: ReadonlySet<string> = new Set<ClientFrame['type']>(['recover', 'admin']);
+const LEVEL_2_FRAMES: ReadonlySet<string> = new Set<ClientFrame['type']>([
+  'recover',
+  'admin',
+  'anchorOffer',
+  'anchor',
+  'anchorInvite',
+]);
 
 /** Fields that this node does not know are ignored on sockets of level 2 and higher. Never throws. */
 export function readClientFrame(message: Bytes, level: number): Result<ClientFrame> {

@@ -6,6 +6,7 @@ import { isChange } from '../admin/administration.ts';
 import { PacedQueue } from '../limits/paced-queue.ts';
 import type { RateLimitName, RateLimits } from '../limits/rate-limits.ts';
 import type { SignalFrame } from '../node-messages/signal-codec.ts';
+import { handleAnchor, handleAnchorInvite, handleAnchorOffer } from './handlers/anchors.ts';
 import {
   handleAuth,
   handleEnrol,
@@ -88,6 +89,10 @@ function costsOf(session: Session, frame: Request): readonly Cost[] {
       return [[frame.fresh === 1 ? 'statements' : 'reads', device]];
     case 'admin':
       return [[isChange(frame.request) ? 'statements' : 'reads', device]];
+    case 'anchorInvite':
+      return [['anchorInvites', toHex(session.user[1])]];
+    case 'anchorOffer':
+    case 'anchor':
     case 'pools':
     case 'relays':
     case 'watch':
@@ -130,6 +135,12 @@ function handle(
       return handlePools(context, session);
     case 'admin':
       return context.administration.answer(session.state.device, frame.request);
+    case 'anchorOffer':
+      return handleAnchorOffer(context, session);
+    case 'anchor':
+      return handleAnchor(context);
+    case 'anchorInvite':
+      return handleAnchorInvite(context, session, frame);
     case 'relays':
       return { type: 'relays', ...context.relays() };
     case 'watch':

@@ -52,6 +52,9 @@ export function refusalFor(state: SessionState, frame: ClientFrame): ErrorCode |
     case 'signal':
     case 'meet':
     case 'admin':
+    case 'anchorOffer':
+    case 'anchor':
+    case 'anchorInvite':
       return state.device === undefined ? 'AUTH_REQUIRED' : undefined;
   }
 }

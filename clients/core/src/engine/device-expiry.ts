@@ -3,7 +3,7 @@
 
 import { ERRORS, type ErrorCode } from '@rockpool/protocol';
 import type { Core } from '../core.ts';
-import { renewDevice } from '../identity/renew-device.ts';
+import { hasOtherKind, renewDevice } from '../identity/renew-device.ts';
 import { isTemporaryDevice } from '../identity/temporary-device.ts';
 import { DEVICE_EXPIRY_CHECK_MS, DEVICE_RENEWAL_MS, DEVICE_WARNING_MS } from '../limits.ts';
 import type { Account } from '../store/account.ts';
@@ -59,7 +59,8 @@ export class DeviceExpiry {
   async #check(): Promise<void> {
     const { session, platform } = this.#host;
     this.#cancel();
-    if (platform.keys.isExposed) await (await laterActions()).replaceExposedKeys(this.#host);
+    if (platform.keys.isExposed || hasOtherKind(this.#host))
+      await (await laterActions()).replaceExposedKeys(this.#host);
     const account = this.#host.account();
     const leftMs =
       account === undefined ? Number.POSITIVE_INFINITY : account.expiry - session.nowMs();

@@ -1,7 +1,7 @@
 // Creates the parts of the engine and passes events between them: server frames to chains and mesh, peer
 // frames to their pool, and every change to the view.
 
-import { type Ref, toHex } from '@rockpool/protocol';
+import { type Ref, type ServerFrame, toHex } from '@rockpool/protocol';
 import { Chains } from '../chains/chains.ts';
 import { Swarm } from '../files/swarm.ts';
 import { CurrentArrival } from '../identity/current-arrival.ts';
@@ -60,6 +60,8 @@ export class Engine implements DeviceExpiryHost {
   readonly expiry = new DeviceExpiry(this);
   readonly names = new OwnNames(this);
   replacing: Promise<unknown> = Promise.resolve();
+  /** For a part that only some platforms start. */
+  listener: { onOnline(): void; onPush(frame: ServerFrame): void } | undefined;
   #account: Account | undefined;
   #signInEndedMs: number | undefined;
   #stage: Stage = 'starting';
@@ -92,13 +94,16 @@ export class Engine implements DeviceExpiryHost {
       onOnline: () => {
         this.mesh.dropUnfinishedLists();
         this.own?.onOnline();
+        this.listener?.onOnline();
         // Some peers are reachable only through a relay, so ask for relays before looking for peers.
         void this.paths.refresh().then(() => this.#watchList.sendSoon());
         this.#background(catchUp(this, this.#follower, this.#retries));
       },
       onDeviceUnknown: (ask) => this.#follower.restoreUnknownDevice(ask),
-      onPush: (frame) =>
-        handlePush(this, frame, (changed) => this.#background(this.#follower.onChanged(changed))),
+      onPush: (frame) => {
+        this.listener?.onPush(frame);
+        handlePush(this, frame, (changed) => this.#background(this.#follower.onChanged(changed)));
+      },
       onServerTime: () => {
         for (const room of this.rooms.values()) this.#background(room.onServerTime());
       },

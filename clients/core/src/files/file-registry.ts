@@ -31,6 +31,17 @@ export class FileRegistry {
     return this.#byRoot.get(toHex(root)) ?? [];
   }
 
+  /** The file from which a pool's devices may get the block. If several sizes match the root, the most complete one. */
+  toServe(pool: string, { root, block }: { root: Bytes; block: number }): SharedFile | undefined {
+    let best: SharedFile | undefined;
+    for (const { file } of this.ofRoot(root)) {
+      if (!file.servedPools.has(pool) || !file.held.has(block)) continue;
+      if (best === undefined || file.complete || file.held.count > best.held.count) best = file;
+      if (best.complete) return best;
+    }
+    return best;
+  }
+
   /** Files offered in a pool, in the order in which the offers were read. */
   inPool(pool: string): Iterable<FileState> {
     return this.#byPool.get(pool) ?? [];

@@ -53,8 +53,8 @@ export class Offers {
 
   /** Adds the file to the registry. Undefined if too many sizes are claimed for this root. */
   register({ pool, root, size }: Offer): FileState | undefined {
-    const { platform, stores, registry } = this.#host;
-    const blob = toHex(platform.random.bytes(16));
+    const { stores, registry } = this.#host;
+    const blob = this.newBlobName();
     const fileState =
       registry.get(fileId(root, size)) ?? registry.add(new SharedFile(root, size, blob, stores));
     if (fileState === undefined) return undefined;
@@ -67,8 +67,12 @@ export class Offers {
     return fileState;
   }
 
+  newBlobName(): string {
+    return toHex(this.#host.platform.random.bytes(16));
+  }
+
   async #process(): Promise<void> {
-    const { registry, load, onOffered } = this.#host;
+    const { platform, registry, load, onOffered } = this.#host;
     await load();
     let freeBytes = await this.#freeBytesLeft();
     const offers = this.#pending;
@@ -77,7 +81,7 @@ export class Offers {
     const byPool = new Map<string, FileState[]>();
     for (const offer of offers) {
       const { pool, root, size, isAutomatic = true } = offer;
-      const small = isAutomatic && isAutoDownloaded(size);
+      const small = isAutomatic && !platform.fetchesOnRequest && isAutoDownloaded(size);
       // Do not allocate memory for large files that nobody requested: false offers cost their author nothing.
       if (!small && registry.get(fileId(root, size)) === undefined) continue;
       const fileState = this.register(offer);

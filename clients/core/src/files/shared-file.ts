@@ -137,6 +137,13 @@ export class SharedFile {
     await Promise.all([this.#hashes.save(writer), writer.put(rowKeys.file(this.id), row)]);
   }
 
+  /** The same file, of which nothing is here. Its row is saved after those of this one. */
+  withoutContent(blob: string): SharedFile {
+    const empty = new SharedFile(this.root, this.size, blob, this.#stores);
+    empty.#saving = this.#saving;
+    return empty;
+  }
+
   /** Deletes the file from this device. */
   async remove(): Promise<void> {
     await this.#stores.writer.put(rowKeys.file(this.id), undefined);

@@ -165,6 +165,18 @@ export class Swarm {
     this.#save(fileState.file);
   }
 
+  /** Deletes a file's content. Its row stays, and says that it is not wanted. */
+  async dropContent(id: string): Promise<void> {
+    const fileState = this.#registry.get(id);
+    if (fileState === undefined) return;
+    const { file } = fileState;
+    this.#endDownload(fileState);
+    fileState.file = file.withoutContent(this.#offers.newBlobName());
+    this.#registry.awaited.update(fileState);
+    this.#host.onChanged(id);
+    await this.#trackWrite(file.removeContent().then(() => fileState.file.save()));
+  }
+
   /** Downloads a file on request, even if it is large or failed before. */
   async fetch(pool: string, root: Bytes, size: number): Promise<void> {
     await this.load();
@@ -182,6 +194,10 @@ export class Swarm {
 
   file(id: string): SharedFile | undefined {
     return this.#registry.get(id)?.file;
+  }
+
+  files(): readonly SharedFile[] {
+    return Array.from(this.#registry.all(), ({ file }) => file);
   }
 
   transferFacts(id: string): TransferFacts | undefined {
@@ -242,7 +258,7 @@ export class Swarm {
         this.#onHave(peer, frame);
         break;
       case 'request':
-        state.upload.request(frame.transfer, this.#fileToServe(peer, frame), frame.block);
+        state.upload.request(frame.transfer, this.#registry.toServe(peer.pool, frame), frame.block);
         break;
       case 'cancel':
         state.upload.cancel(frame.transfer);
@@ -321,20 +337,6 @@ export class Swarm {
     const part = partlyOn.get(peer.device) ?? new Bitfield(file.blocks);
     partlyOn.set(peer.device, part);
     return part;
-  }
-
-  /** The file from which this peer may get the block. If several sizes match the root, the most complete one. */
-  #fileToServe(
-    peer: Peer,
-    { root, block }: { root: Bytes; block: number },
-  ): SharedFile | undefined {
-    let best: SharedFile | undefined;
-    for (const { file } of this.#registry.ofRoot(root)) {
-      if (!file.servedPools.has(peer.pool) || !file.held.has(block)) continue;
-      if (best === undefined || file.complete || file.held.count > best.held.count) best = file;
-      if (best.complete) return best;
-    }
-    return best;
   }
 
   #seek(pool: string, files: readonly FileState[]): void {

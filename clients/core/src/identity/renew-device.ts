@@ -28,6 +28,14 @@ import { type Submitted, submitUserLink } from './submit-link.ts';
 const renewalShape = map({ v: oneOf(1), keys: text(64) });
 const ROW_BYTES_MAX = 128;
 
+/** Whether this device has become an always-on device, or is one no more, since it got its keys. */
+export function hasOtherKind(core: Core): boolean {
+  const account = core.account();
+  const chain = account && core.chains.user(account.user);
+  const kind = chain && findDevice(newestState(chain), account.device)?.keys.kind;
+  return kind !== undefined && (kind === 'anchor') !== (core.platform.deviceKind === 'anchor');
+}
+
 /** Resolves to the account with the new keys. */
 export async function renewDevice(
   core: Core,

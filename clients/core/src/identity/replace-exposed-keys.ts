@@ -1,5 +1,5 @@
-// Gives this device new keys if somebody may have a copy of the present ones, and then ends those: they sign that
-// themselves. Loaded only where the platform can tell.
+// Gives this device new keys if somebody may have a copy of the present ones, or if they are certified for another kind of
+// device, and then ends those: they sign that themselves.
 
 import {
   type Bytes,
@@ -18,7 +18,7 @@ import {
 import type { Core } from '../core.ts';
 import type { Account } from '../store/account.ts';
 import { rowKeys } from '../store/row-keys.ts';
-import { renewDevice } from './renew-device.ts';
+import { hasOtherKind, renewDevice } from './renew-device.ts';
 import { submitUserLink } from './submit-link.ts';
 import { isTemporaryDevice } from './temporary-device.ts';
 
@@ -38,7 +38,8 @@ export async function replaceExposedKeys(host: ExposedKeysHost): Promise<void> {
   if (!canEnd || isTemporaryDevice(host)) return;
   await endFormerKeys(host);
   const account = host.account();
-  if (account === undefined || !(await platform.keys.isExposed?.(account.keys))) return;
+  if (account === undefined) return;
+  if (!hasOtherKind(host) && !(await platform.keys.isExposed?.(account.keys))) return;
   const renewed = await renewDevice(host, account);
   if (renewed === 'offline' || !renewed.ok) return;
   const { keys, device } = account;

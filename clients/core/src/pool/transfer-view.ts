@@ -45,6 +45,7 @@ export function transferView(
     completeOn: completeOn.size + (plain.state === 'complete' ? 1 : 0),
     sources: users.map(nameOf),
     delivery: { devices, bytes: devices > 0 ? size : Math.min(size, blocks * BLOCK_BYTES) },
+    ...(completeOn.size > 0 ? { holders: [...completeOn] } : {}),
     ...(queued ? { queued } : {}),
     ...(onRequest ? { onRequest } : {}),
     ...(secondsLeft === undefined ? {} : { secondsLeft }),

@@ -76,6 +76,8 @@ export const rowKeys = {
   /** By user, because another person may sign in after a sign-in has expired. */
   shared: (user: Bytes) => `shared/${toHex(user)}/`,
   firstSync: (user: Bytes) => `firstSync/${toHex(user)}`,
+  /** Before the id of a pool that this device joined because it offers itself to everybody. */
+  keptForOthers: 'keptForOthers/',
   retractions: (pool: Bytes) => `retraction/${toHex(pool)}/`,
   vectors: (pool: Bytes) => `vector/${toHex(pool)}/`,
   vector: (pool: Bytes, device: Bytes, page: number) =>

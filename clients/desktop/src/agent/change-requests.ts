@@ -29,6 +29,12 @@ export async function answerChange(
       return unwrap(await rockpool.setRole(request.pool, request.user, request.role)) ?? null;
     case 'endMembership':
       return unwrap(await rockpool.endMembership(request.pool, request.user)) ?? null;
+    case 'keep':
+      return unwrap(await rockpool.keepPool(request.pool, request.isKept)) ?? null;
+    case 'hasServerAnchor':
+      return rockpool.hasServerAnchor();
+    case 'addServerAnchor':
+      return unwrap(await rockpool.addServerAnchor(request.pool)) ?? null;
     case 'account':
       return accountSummary(view);
     case 'renameDevice':
@@ -67,9 +73,19 @@ function poolMembers({ role, members, invites }: PoolView): PoolMembers {
 
 function accountSummary({ me }: ClientView): AccountSummary {
   if (me === undefined) throw new AgentError('AGENT_NOT_LINKED');
-  const devices = me.devices.map(({ deviceId: id, name, kind, isThis, online, addedMs }) => {
-    return { id, name: name ?? kind, kind, isThis, online, addedMs };
-  });
+  const devices = me.devices.map(
+    ({ deviceId: id, name, kind, isThis, online, addedMs, lastSeenMs }) => {
+      return {
+        id,
+        name: name ?? kind,
+        kind,
+        isThis,
+        online,
+        addedMs,
+        ...(lastSeenMs === undefined ? {} : { lastSeenMs }),
+      };
+    },
+  );
   const { paperKeyMs } = me;
   const passkeys = me.passkeys.map(({ passkeyId }) => passkeyId);
   return { devices, passkeys, ...(paperKeyMs === undefined ? {} : { paperKeyMs }) };

@@ -1,6 +1,6 @@
 // Finds the pool, person, device or invite that somebody typed: by its name, or the beginning of its name or id.
 
-import type { Id } from '@rockpool/client-core';
+import type { ClientView, Id, OwnDeviceView, PoolView } from '@rockpool/client-core';
 import { AgentError, type AgentErrorCode } from '../agent-errors.ts';
 
 const CANDIDATES_MAX = 10;
@@ -34,6 +34,37 @@ const OTHER_WORDS: Words = {
 
 export function choosePool<P extends Choosable>(pools: readonly P[], choice: string): P {
   return choose(pools, choice, POOL_WORDS);
+}
+
+const OWN_POOL_WORDS = ['me', 'myself', 'my devices', 'my-devices'];
+export const KIND_WORDS: Readonly<Record<OwnDeviceView['kind'], string>> = {
+  browser: 'browser',
+  phone: 'phone',
+  desktop: 'desktop',
+  anchor: 'always-on',
+};
+
+/** A pool or, if none matches, "My devices", perhaps with one other device in it, by its name or kind. */
+export function chooseRecipient(
+  { pools, ownPool, me }: ClientView,
+  choice: string,
+): { readonly pool: PoolView; readonly device?: Choosable } {
+  if (ownPool === undefined || matches(pools, choice).length > 0)
+    return { pool: choosePool(pools, choice) };
+  const wanted = normalized(choice);
+  if (OWN_POOL_WORDS.includes(wanted) || wanted === ownPool.id) return { pool: ownPool };
+  const others = (me?.devices ?? [])
+    .filter(({ isThis, isTemporary }) => !isThis && !isTemporary)
+    .map(({ deviceId: id, kind, name = KIND_WORDS[kind] }) => ({ id, name, kind }));
+  const isNamed = others.some(({ name }) => normalized(name) === wanted);
+  const ofKind = others.filter(({ kind }) =>
+    [kind, KIND_WORDS[kind]].includes(wanted.replace(/^my /, '')),
+  );
+  const [device, ...more] = isNamed || ofKind.length === 0 ? matches(others, choice) : ofKind;
+  if (device === undefined) return { pool: choosePool(pools, choice) };
+  if (more.length > 0)
+    throw new AgentError('CHOICE_AMBIGUOUS', `"${choice}": ${list([device, ...more])}.`);
+  return { pool: ownPool, device: { id: device.id, name: device.name } };
 }
 
 /** Throws AgentError with a list to choose from. */

@@ -11,12 +11,12 @@ import type {
 } from '@rockpool/client-core';
 import { AgentError } from '../agent-errors.ts';
 import type { Caller, RequestHandler } from '../control/control-server.ts';
-import type { AgentProgress, ArchiveRequest, Request } from '../control/messages.ts';
+import type { AgentProgress, ArchiveRequest, Request, Said } from '../control/messages.ts';
 import { Archives, isArchiveRequest } from './archives.ts';
 import { answerChange, unwrap } from './change-requests.ts';
-import { choosePool } from './choose.ts';
+import { chooseRecipient } from './choose.ts';
 import { nextFile } from './next-file.ts';
-import { fileEntries, poolSummary, recipients } from './pool-facts.ts';
+import { allPools, fileEntries, poolSummaries, poolSummary, recipients } from './pool-facts.ts';
 import type { SavedFiles } from './saved-files.ts';
 import { waitForView } from './wait-for-view.ts';
 
@@ -52,13 +52,20 @@ async function answer(
   const { rockpool, saved } = context;
   switch (request.op) {
     case 'pools':
-      return view.pools.map(poolSummary);
+      return poolSummaries(view);
     case 'check':
       return unwrap(await rockpool.checkConnection());
-    case 'pool':
-      return poolSummary(choosePool(view.pools, request.choice));
+    case 'pool': {
+      const { pool, device } = chooseRecipient(view, request.choice);
+      return { ...poolSummary(pool), ...(pool === view.ownPool && { isOwn: true, device }) };
+    }
     case 'say':
-      return unwrap(await rockpool.sendText(request.pool, request.text));
+      return say(rockpool, request);
+    case 'textDelivery':
+      return waitForView(rockpool, caller.gone, ({ ownPool }) => {
+        const recipient = ownPool?.delivery?.find(({ id }) => id === request.device);
+        return recipient?.waiting === 0 ? null : undefined;
+      });
     case 'offer':
       return unwrapOffer(
         await rockpool.offerFile(request.pool, fileFrom(caller, request), {
@@ -77,6 +84,20 @@ async function answer(
     default:
       return answerChange(rockpool, view, request, caller.gone);
   }
+}
+
+async function say(rockpool: Rockpool, request: Extract<Request, { op: 'say' }>): Promise<Said> {
+  const said = unwrap(await rockpool.sendText(request.pool, request.text));
+  const { members = [], delivery = [] } =
+    allPools(rockpool.view()).find(({ id }) => id === request.pool) ?? {};
+  const online = members.flatMap(({ userId, online, devices }) => [
+    ...(online ? [userId] : []),
+    ...devices.filter(({ path }) => path !== 'offline').map(({ deviceId }) => deviceId),
+  ]);
+  return {
+    ...said,
+    waitsFor: delivery.filter(({ id, waiting }) => waiting > 0 && !online.includes(id)),
+  };
 }
 
 function unwrapOffer<T>(result: ActionResult<T>): T {
@@ -107,18 +128,23 @@ function waitForDelivery(
   const wanted = new Set(request.entries);
   const onProgress = limitedProgress(nowMs, caller);
   return waitForView(rockpool, caller.gone, (view) => {
-    const pool = view.pools.find(({ id }) => id === request.pool);
+    const pool = allPools(view).find(({ id }) => id === request.pool);
     const files = fileEntries(pool).filter(({ id }) => wanted.has(id));
     if (pool === undefined || files.length < wanted.size) throw new AgentError('ENTRY_UNKNOWN');
-    for (const entry of files) onProgress(sendingProgress(pool, entry));
-    return files.every((entry) => entry.transfer.delivery.devices > 0) ? null : undefined;
+    const progress = files.map((entry) => sendingProgress(pool, entry, request.device));
+    for (const event of progress) onProgress(event);
+    return progress.every(({ devices }) => devices > 0) ? null : undefined;
   });
 }
 
-function sendingProgress(pool: PoolView, entry: FileEntry): AgentProgress {
+function sendingProgress(pool: PoolView, entry: FileEntry, device?: Id): AgentProgress {
   const { id, name, size, transfer } = entry;
-  const { bytesPerSecond, delivery } = transfer;
-  return { entry: id, name, size, bytesPerSecond, ...delivery, ...recipients(pool) };
+  const { bytesPerSecond, holders = [] } = transfer;
+  let { delivery } = transfer;
+  if (device !== undefined && holders.includes(device)) delivery = { devices: 1, bytes: size };
+  // The bytes may be those of another device.
+  else if (device !== undefined && delivery.devices > 0) delivery = { devices: 0, bytes: 0 };
+  return { entry: id, name, size, bytesPerSecond, ...delivery, ...recipients(pool, device) };
 }
 
 /** Sends progress events to the command, but no repeated ones, and not more often than PROGRESS_INTERVAL_MS. */

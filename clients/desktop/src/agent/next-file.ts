@@ -1,11 +1,19 @@
 // Finds the next file that no command has saved yet. Downloads it if necessary, even if it is too large to be downloaded
 // automatically.
 
-import type { ClientView, FileEntry, Id, PoolView, Rockpool } from '@rockpool/client-core';
+import type {
+  ActionError,
+  ClientView,
+  FileEntry,
+  Id,
+  PoolView,
+  Rockpool,
+} from '@rockpool/client-core';
 import { AgentError } from '../agent-errors.ts';
 import type { Caller } from '../control/control-server.ts';
 import type { AgentProgress, ReadyFile } from '../control/messages.ts';
-import { countOnlineDevices, fileEntries } from './pool-facts.ts';
+import { ReportedError } from '../failure.ts';
+import { allPools, countOnlineDevices, fileEntries } from './pool-facts.ts';
 import type { SavedFiles } from './saved-files.ts';
 import { waitForView } from './wait-for-view.ts';
 
@@ -28,27 +36,33 @@ interface OfferedFile {
 /** Resolves to null if every file is saved and `wait` is false. */
 export async function nextFile(options: NextFileOptions): Promise<ReadyFile | null> {
   const { rockpool, saved, caller } = options;
-  const downloads = new Downloads(rockpool);
-  const ready = await waitForView(rockpool, caller.gone, (view) => {
-    const unsaved = filesFromOthers(view, options.pool).filter(({ pool, entry }) => {
-      return saved.isAvailable(pool.id, entry.id);
-    });
-    if (unsaved.length === 0) {
-      const mayGetMore = options.wait || view.pools.some((pool) => pool.isReading);
-      return mayGetMore ? undefined : null;
-    }
-    const complete = unsaved.find(({ entry }) => entry.transfer.state === 'complete');
-    if (complete !== undefined) {
-      // Reserved in the same turn, so that two commands never get the same file.
-      saved.reserve(complete.pool.id, complete.entry.id);
-      return complete;
-    }
-    for (const { pool, entry } of unsaved) {
-      downloads.update(pool.id, entry);
-      if (entry.transfer.state === 'receiving') options.onProgress(receivingProgress(pool, entry));
-    }
-    return undefined;
-  });
+  const refused = new AbortController();
+  const downloads = new Downloads(rockpool, refused);
+  const ready = await waitForView(
+    rockpool,
+    AbortSignal.any([caller.gone, refused.signal]),
+    (view) => {
+      const unsaved = filesFromOthers(view, options.pool).filter(({ pool, entry }) => {
+        return saved.isAvailable(pool.id, entry.id);
+      });
+      if (unsaved.length === 0) {
+        const mayGetMore = options.wait || allPools(view).some((pool) => pool.isReading);
+        return mayGetMore ? undefined : null;
+      }
+      const complete = unsaved.find(({ entry }) => entry.transfer.state === 'complete');
+      if (complete !== undefined) {
+        // Reserved in the same turn, so that two commands never get the same file.
+        saved.reserve(complete.pool.id, complete.entry.id);
+        return complete;
+      }
+      for (const { pool, entry } of unsaved) {
+        downloads.update(pool.id, entry);
+        if (entry.transfer.state === 'receiving')
+          options.onProgress(receivingProgress(pool, entry));
+      }
+      return undefined;
+    },
+  );
   if (ready === null) return null;
   const { pool, entry } = ready;
   caller.gone.addEventListener('abort', () => saved.release(pool.id, entry.id));
@@ -63,7 +77,7 @@ export async function nextFile(options: NextFileOptions): Promise<ReadyFile | nu
 
 /** Files that other devices offer, including other devices of the same person; the oldest first. */
 function filesFromOthers(view: ClientView, only: Id | undefined): readonly OfferedFile[] {
-  return view.pools
+  return allPools(view)
     .filter((pool) => only === undefined || pool.id === only)
     .flatMap((pool) => fileEntries(pool).map((entry) => ({ pool, entry })))
     .filter(({ entry }) => entry.deviceId !== view.me?.deviceId)
@@ -76,7 +90,12 @@ class Downloads {
   /** By entry; true once the engine has accepted the request. */
   readonly #accepted = new Map<Id, boolean>();
 
-  constructor(rockpool: Rockpool) {
+  readonly #refused: AbortController;
+  #refusals = 0;
+
+  /** `refused` aborts if none of the files fits into the disk limit. */
+  constructor(rockpool: Rockpool, refused: AbortController) {
+    this.#refused = refused;
     this.#rockpool = rockpool;
   }
 
@@ -85,8 +104,16 @@ class Downloads {
     const accepted = this.#accepted.get(id);
     if (accepted === undefined) {
       this.#accepted.set(id, false);
-      void this.#rockpool.fetchFile(pool, id).then(() => this.#accepted.set(id, true));
+      void this.#rockpool.fetchFile(pool, id).then((result) => {
+        if (!result.ok && result.error.code === 'DISK_LIMIT') this.#onRefused(result.error);
+        else this.#accepted.set(id, true);
+      });
     } else if (accepted && transfer.state === 'failed') throw new AgentError('AGENT_DISK_FULL');
+  }
+
+  #onRefused(error: ActionError): void {
+    this.#refusals++;
+    if (this.#refusals === this.#accepted.size) this.#refused.abort(new ReportedError(error));
   }
 }
 

@@ -1,7 +1,21 @@
 // The facts about a pool that commands get.
 
-import type { FileEntry, PoolView } from '@rockpool/client-core';
+import type { ClientView, FileEntry, Id, PoolView } from '@rockpool/client-core';
 import type { AgentProgress, PoolSummary } from '../control/messages.ts';
+
+/** With "My devices". */
+export function allPools({ pools, ownPool }: ClientView): readonly PoolView[] {
+  return ownPool === undefined ? pools : [ownPool, ...pools];
+}
+
+/** Without "My devices". `kept` is left out for a person who has no always-on device. */
+export function poolSummaries({ pools, me }: ClientView): readonly PoolSummary[] {
+  const hasAnchor = me?.devices.some(({ kind }) => kind === 'anchor');
+  return pools.map((pool) => ({
+    ...poolSummary(pool),
+    ...(hasAnchor && { kept: !pool.isNotKept }),
+  }));
+}
 
 export function poolSummary(pool: PoolView): PoolSummary {
   return {
@@ -23,10 +37,16 @@ export function countOnlineDevices(pool: PoolView): number {
 const AWAITED_MAX = 3;
 
 /** The recipients of this person's files: the other members, or the person's own devices if there are no others. */
-export function recipients({ members }: PoolView): Pick<AgentProgress, 'online' | 'awaited'> {
+export function recipients(
+  { members }: PoolView,
+  only?: Id,
+): Pick<AgentProgress, 'online' | 'awaited'> {
   const others = members.filter(({ isMe }) => !isMe);
   const devices = (others.length > 0 ? others : members).flatMap((member) => member.devices);
-  const online = devices.filter(({ isThis, path }) => !isThis && path !== 'offline').length;
+  const online = devices.filter(
+    ({ deviceId, isThis, path }) =>
+      !isThis && path !== 'offline' && deviceId === (only ?? deviceId),
+  ).length;
   if (online > 0) return { online };
   return { online, awaited: others.slice(0, AWAITED_MAX).map(({ name }) => name) };
 }

@@ -1,6 +1,7 @@
 // Finds new messages, files and members in the engine's view. Reports each once, in the order of the pool.
 
 import type { ClientView, Entry, FileEntry, Id, PoolView } from '@rockpool/client-core';
+import { allPools } from './pool-facts.ts';
 
 export type News =
   | { readonly kind: 'entry'; readonly pool: PoolView; readonly entry: Entry }
@@ -26,8 +27,8 @@ export class EntryReport {
   }
 
   /** Returns what is new in this view. */
-  update({ pools, me }: ClientView): readonly News[] {
-    return pools.flatMap((pool) => this.#updatePool(pool, me?.deviceId));
+  update(view: ClientView): readonly News[] {
+    return allPools(view).flatMap((pool) => this.#updatePool(pool, view.me?.deviceId));
   }
 
   #updatePool(pool: PoolView, ownDevice: Id | undefined): readonly News[] {

@@ -2,14 +2,17 @@
 // until it is stopped.
 
 import {
+  type AlwaysOnNews,
   type ClientView,
   type Clock,
   createRockpool,
   type LinkingView,
   type Platform,
   type Rockpool,
+  withAlwaysOn,
 } from '@rockpool/client-core';
 import { AgentError } from '../agent-errors.ts';
+import { type AgentMode, storeBytes } from '../always-on-settings.ts';
 import { startControlServer } from '../control/control-server.ts';
 import { handleRequests } from './handle-requests.ts';
 import { linkDevice } from './link-device.ts';
@@ -30,6 +33,9 @@ export interface AgentScreen {
   news(news: News): void;
   /** A device that is online cannot be reached, or can be reached again. */
   trouble(news: TroubleNews): void;
+  /** Called first, if the agent is always on or has a disk limit. */
+  mode?(mode: AgentMode): void;
+  alwaysOn?(news: AlwaysOnNews): void;
   /** Called after every change of the view. */
   status(view: ClientView): void;
 }
@@ -40,6 +46,7 @@ export interface RunAgentOptions {
   readonly screen: AgentScreen;
   /** Whether to hide this device's address by connecting only through a relay. Undefined: keep the setting. */
   readonly hideAddress: boolean | undefined;
+  readonly mode?: AgentMode;
   /** Aborts when the agent should stop. */
   readonly stop: AbortSignal;
 }
@@ -47,7 +54,7 @@ export interface RunAgentOptions {
 /** Resolves after `stop` has aborted and the agent has stopped. Rejects with an error that failureOf() knows. */
 export async function runAgent(options: RunAgentOptions): Promise<void> {
   const { platform, dataDirectory, hideAddress, stop } = options;
-  const rockpool = createRockpool(platform);
+  const rockpool = startEngine(options);
   try {
     // Before the engine connects to other devices.
     if (hideAddress !== undefined) await saveHideAddress(rockpool, hideAddress);
@@ -68,6 +75,17 @@ export async function runAgent(options: RunAgentOptions): Promise<void> {
   } finally {
     await rockpool.stop();
   }
+}
+
+function startEngine({ platform, dataDirectory, mode, screen }: RunAgentOptions): Rockpool {
+  if (mode === undefined || !(mode.isAlwaysOn || Number.isFinite(mode.diskLimitBytes)))
+    return createRockpool(platform);
+  screen.mode?.(mode);
+  return withAlwaysOn(mode.isAlwaysOn ? { ...platform, deviceKind: 'anchor' } : platform, {
+    ...mode,
+    storeBytes: () => storeBytes(dataDirectory),
+    report: (news) => screen.alwaysOn?.(news),
+  });
 }
 
 async function saveHideAddress(rockpool: Rockpool, hideAddress: boolean): Promise<void> {

@@ -1,9 +1,18 @@
 // `rockpool agent`: runs this device until SIGINT or SIGTERM.
 
-import { type CommandContext, readOptions, type Subcommand, UsageError } from '@rockpool/cli';
+import {
+  ALWAYS_ON_OPTIONS,
+  type AlwaysOnChoice,
+  type CommandContext,
+  readAlwaysOn,
+  readOptions,
+  type Subcommand,
+  UsageError,
+} from '@rockpool/cli';
 import type { Platform } from '@rockpool/client-core';
 import { runAgent } from '../agent/run-agent.ts';
 import { signOut } from '../agent/sign-out.ts';
+import { chooseMode } from '../always-on-settings.ts';
 import { deleteDeviceData } from '../data-directory.ts';
 import { failureOf } from '../failure.ts';
 import { jsonLine } from '../plain-text.ts';
@@ -20,6 +29,7 @@ export const agentCommand: Subcommand = {
     'makes this machine a device of yours, without a browser; the first start adds it to your account',
   usage: [
     'rockpool agent [--server URL] [--data DIR] [--hide-address yes|no] [--json]',
+    'rockpool agent --always-on [--for-everybody] [--disk-limit SIZE]',
     'rockpool agent --sign-out [--server URL] [--data DIR]',
     '',
     '  --server URL  the address at which people open Rockpool; only needed at the first start',
@@ -28,6 +38,13 @@ export const agentCommand: Subcommand = {
     '                or ~/.local/share/rockpool-agent)',
     '  --hide-address yes|no  yes: connect only through the relay of your server, so that other',
     '                people do not learn the network address of this device; saved for later starts',
+    '  --always-on   keep your pools, with files of any size, for members who come at different times',
+    '                (or ROCKPOOL_ALWAYS_ON=yes); saved for later starts',
+    '  --no-always-on  be an ordinary device again',
+    '  --for-everybody  also join and keep the pool of anybody on your server who asks; for',
+    '                administrators (or ROCKPOOL_ALWAYS_ON_FOR_EVERYBODY=yes)',
+    '  --disk-limit SIZE  such as 20GB, or none: delete the oldest files of others to stay below it',
+    '                (or ROCKPOOL_AGENT_DISK_LIMIT; default: 10GB if always on); saved for later starts',
     '  --sign-out    remove this device from your account, and delete its keys, messages and files',
     '  --json        print one JSON object per line; to confirm or reject the digits, write a line',
     '                {"same":true} or {"same":false} to standard input',
@@ -43,7 +60,9 @@ export const agentCommand: Subcommand = {
       json: { type: 'boolean' },
       'hide-address': { type: 'string' },
       'sign-out': { type: 'boolean' },
+      ...ALWAYS_ON_OPTIONS,
     });
+    const alwaysOn = readAlwaysOn(options, env);
     const hideAddress = yesOrNo(options['hide-address']);
     const stop = new AbortController();
     void stopped.then(() => stop.abort());
@@ -54,7 +73,14 @@ export const agentCommand: Subcommand = {
       const account = { data: options.data, server: named };
       const dataDirectory = await accountDirectory(account, env, isLinked);
       const origin = await chooseServer(dataDirectory, named, isLinked);
-      const start = { dataDirectory, origin, json: options.json === true, hideAddress, stop };
+      const start = {
+        dataDirectory,
+        origin,
+        json: options.json === true,
+        hideAddress,
+        alwaysOn,
+        stop,
+      };
       if (options['sign-out'] === true) await endDevice(context, start);
       else await run(context, start);
       return EXIT.done;
@@ -73,6 +99,7 @@ interface AgentStart {
   readonly json: boolean;
   /** Undefined: keep the saved setting. */
   readonly hideAddress: boolean | undefined;
+  readonly alwaysOn: AlwaysOnChoice;
   readonly stop: AbortController;
 }
 
@@ -87,10 +114,11 @@ async function run(context: CommandContext, start: AgentStart): Promise<void> {
   const { terminal } = context;
   await withPlatform(context, start, async (platform) => {
     await saveServer(dataDirectory, origin);
+    const mode = await chooseMode(platform.store, start.alwaysOn);
     const input = new InputLines(terminal.input);
     const screen = json ? new JsonScreen(terminal, input) : new TextScreen(terminal, input, origin);
     try {
-      await runAgent({ platform, dataDirectory, screen, hideAddress, stop: stop.signal });
+      await runAgent({ platform, dataDirectory, screen, hideAddress, mode, stop: stop.signal });
     } finally {
       screen.close();
     }

@@ -3,7 +3,7 @@
 
 import { type CommandContext, readArguments, type Subcommand, UsageError } from '@rockpool/cli';
 import { countInWords } from '@rockpool/client-core';
-import { choose, shortId } from '../agent/choose.ts';
+import { choose, KIND_WORDS, shortId } from '../agent/choose.ts';
 import { AgentError } from '../agent-errors.ts';
 import type { AccountSummary, ChangeRequest } from '../control/messages.ts';
 import { jsonLine, plainLine } from '../plain-text.ts';
@@ -19,6 +19,7 @@ import {
 } from './with-agent.ts';
 
 const day = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium' });
+const dayAndTime = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyle: 'short' });
 
 export const devicesCommand: Subcommand = {
   name: 'devices',
@@ -67,15 +68,17 @@ function list({ terminal }: CommandContext, { json }: AgentOptions, account: Acc
     for (const device of devices) terminal.out(jsonLine({ event: 'device', ...device }));
     return;
   }
-  const rows = devices.map(({ id, name, isThis, online, addedMs }) => {
+  const rows = devices.map(({ id, name, kind, isThis, online, addedMs, lastSeenMs }) => {
+    const seen = lastSeenMs === undefined ? '' : dayAndTime.format(lastSeenMs);
     return [
       name,
       shortId(id),
+      KIND_WORDS[kind],
       day.format(addedMs),
-      isThis ? 'this device' : online ? 'online' : '',
+      isThis ? 'this device' : online ? 'online' : seen,
     ];
   });
-  terminal.out(textTable(['device', 'id', 'added', ''], rows));
+  terminal.out(textTable(['device', 'id', 'kind', 'added', 'last seen'], rows));
   terminal.error(waysBack(account));
 }
 

@@ -2,15 +2,17 @@
 
 import type { CommandContext } from '@rockpool/cli';
 import {
+  type AlwaysOnNews,
   type ClientView,
   isAutoDownloaded,
   type LinkingView,
   type PoolView,
 } from '@rockpool/client-core';
-import { fileEntries, poolSummary } from '../agent/pool-facts.ts';
+import { allPools, fileEntries, poolSummaries } from '../agent/pool-facts.ts';
 import type { News } from '../agent/report-entries.ts';
 import type { TroubleNews } from '../agent/report-troubles.ts';
 import type { AgentScreen } from '../agent/run-agent.ts';
+import type { AgentMode } from '../always-on-settings.ts';
 import { jsonLine } from '../plain-text.ts';
 import type { InputLines } from './input-lines.ts';
 
@@ -18,6 +20,7 @@ export class JsonScreen implements AgentScreen {
   readonly #terminal: CommandContext['terminal'];
   readonly #input: InputLines;
   #lastStatus = '';
+  #isAlwaysOn = false;
   /** The bytes in the last progress event, by entry. */
   readonly #reportedBytes = new Map<string, number>();
 
@@ -28,6 +31,16 @@ export class JsonScreen implements AgentScreen {
 
   close(): void {
     this.#write({ event: 'stopped' });
+  }
+
+  mode({ isAlwaysOn, isForEverybody, diskLimitBytes }: AgentMode): void {
+    this.#isAlwaysOn = isAlwaysOn;
+    const limit = Number.isFinite(diskLimitBytes) ? { diskLimitBytes } : {};
+    this.#write({ event: 'mode', isAlwaysOn, isForEverybody, ...limit });
+  }
+
+  alwaysOn(news: AlwaysOnNews): void {
+    this.#write(news);
   }
 
   linking(step: LinkingView): void {
@@ -78,7 +91,8 @@ export class JsonScreen implements AgentScreen {
     } else {
       const event = kind === 'received' ? 'received' : 'file';
       const { name: file, size, mediaType } = entry;
-      const onRequest = kind === 'entry' && !isAutoDownloaded(size) ? { onRequest: true } : {};
+      const onRequest =
+        kind === 'entry' && !this.#isAlwaysOn && !isAutoDownloaded(size) ? { onRequest: true } : {};
       this.#write({ event, ...common, name: file, size, mediaType, ...onRequest });
     }
   }
@@ -90,8 +104,9 @@ export class JsonScreen implements AgentScreen {
     this.#write({ event, pool: { id, name }, from, device: device.deviceId, ...trouble });
   }
 
-  status({ server, pools, me }: ClientView): void {
-    for (const pool of pools) this.#progress(pool);
+  status(view: ClientView): void {
+    const { server, me } = view;
+    for (const pool of allPools(view)) this.#progress(pool);
     const status = {
       event: 'status',
       server: server.status,
@@ -99,7 +114,10 @@ export class JsonScreen implements AgentScreen {
       ...(me === undefined ? {} : { hidesAddress: me.hidesAddress }),
       ...(me?.cannotConnect === undefined ? {} : { cannotConnect: me.cannotConnect }),
       ...(me?.signInWarning === undefined ? {} : { signInWarning: me.signInWarning }),
-      pools: pools.map(poolSummary),
+      ...(me?.firstSync === undefined
+        ? {}
+        : { waitsFor: { devices: me.firstSync.deviceIds, pools: me.firstSync.poolIds } }),
+      pools: poolSummaries(view),
     };
     const line = jsonLine(status);
     if (line === this.#lastStatus) return;

@@ -6,13 +6,15 @@ import { INVITE_USES_MAX } from '@rockpool/protocol';
 import { choose, shortId } from '../agent/choose.ts';
 import { AgentError } from '../agent-errors.ts';
 import type { AgentConnection } from '../control/control-client.ts';
-import type { ChangeRequest, PoolMembers, PoolSummary } from '../control/messages.ts';
+import type { ChangeRequest, PoolMembers, PoolName, PoolSummary } from '../control/messages.ts';
 import { jsonLine, plainLine } from '../plain-text.ts';
 import { textTable } from './text-table.ts';
 import { type AgentOptions, poolOf } from './with-agent.ts';
 
 export interface PoolOptions extends AgentOptions {
   readonly people?: string | undefined;
+  readonly 'no-keep'?: boolean | undefined;
+  readonly 'on-server'?: boolean | undefined;
   readonly 'keep-invites'?: boolean | undefined;
 }
 
@@ -53,9 +55,18 @@ export const POOL_ACTIONS: Readonly<Record<string, PoolAction | undefined>> = {
           poolId: string;
         };
         report(use, options, { event: 'pool', id, name }, 'The pool is ready. You are its owner.');
+        if (options['no-keep'] === true) await setKept(use, { id, name }, false, options);
+        if (options['on-server'] === true) await keepOnServer(use, { id, name }, options);
+        else if (options.json !== true) await mentionServerAnchor(use, id);
       };
     },
   },
+  keep: inPool([], (use, pool, _, options) =>
+    options['on-server'] === true
+      ? keepOnServer(use, pool, options)
+      : setKept(use, pool, true, options),
+  ),
+  drop: inPool([], (use, pool, _, options) => setKept(use, pool, false, options)),
   join: {
     takes: ['LINK'],
     prepare([link = ''], options) {
@@ -148,6 +159,33 @@ export const POOL_ACTIONS: Readonly<Record<string, PoolAction | undefined>> = {
   owner: roleAction('owner', 'can invite and remove people now'),
   member: roleAction('member', 'can invite and remove nobody any more'),
 };
+
+async function setKept(
+  use: Use,
+  { id, name }: PoolName,
+  kept: boolean,
+  options: PoolOptions,
+): Promise<void> {
+  await use.agent.request({ op: 'keep', pool: id, isKept: kept });
+  const text = kept
+    ? `Your always-on devices keep ${name}.`
+    : `Your always-on devices stay offline in ${name}. They delete its files first when they need room.`;
+  report(use, options, { event: 'kept', id, name, kept }, text);
+}
+
+async function keepOnServer(use: Use, { id, name }: PoolName, options: PoolOptions): Promise<void> {
+  await use.agent.request({ op: 'addServerAnchor', pool: id });
+  const text = `The always-on device of whoever runs the server is a member of ${name} now. It can read everything that it keeps.`;
+  report(use, options, { event: 'keptOnServer', id, name }, text);
+}
+
+async function mentionServerAnchor({ agent, terminal }: Use, pool: string): Promise<void> {
+  // An agent of an older version refuses the question.
+  if ((await agent.request({ op: 'hasServerAnchor' }).catch(() => false)) !== true) return;
+  terminal.error(
+    `Whoever runs the server offers an always-on device, through which messages arrive while nobody else is online. It would be a member, and could read everything that it keeps. To add it: rockpool pools keep ${shortId(pool)} --on-server`,
+  );
+}
 
 /** The part of the link that joins a pool. A link names its server. */
 async function inviteOf(link: string, server: string | undefined): Promise<string> {

@@ -13,7 +13,9 @@ export const poolsCommand: Subcommand = {
   summary: 'lists your pools, for --to and --from; invites and removes people',
   usage: [
     'rockpool pools [--json]',
-    'rockpool pools new NAME',
+    'rockpool pools new NAME [--no-keep] [--on-server]',
+    'rockpool pools keep POOL [--on-server]',
+    'rockpool pools drop POOL',
     'rockpool pools join LINK',
     'rockpool pools show|leave POOL',
     'rockpool pools rename POOL NAME',
@@ -23,10 +25,14 @@ export const poolsCommand: Subcommand = {
     'rockpool pools owner|member POOL PERSON',
     '',
     '  show               lists the members and the open invites',
+    '  keep, drop         says whether your always-on devices take part in a pool; at first they do',
     '  invite             prints a link with which one person can join, or N people',
     '  withdraw           makes an open invite useless',
     '  remove             ends a membership and withdraws the open invites; what the person wrote stays',
     '  owner, member      says whether a member can invite and remove people',
+    '  --no-keep          your always-on devices do not take part in the new pool',
+    '  --on-server        invites the always-on device of whoever runs the server, if there is one: it becomes a',
+    '                     member, and can read everything that it keeps',
     '  --people N         how many people the link admits (default: 1)',
     '  --keep-invites     keep the open invites, with which the person could come back; those of owners always end',
     '  POOL, PERSON       a name, or the beginning of a name or id',
@@ -36,6 +42,8 @@ export const poolsCommand: Subcommand = {
     const { values: options, positionals } = readArguments(context.args, {
       ...AGENT_OPTIONS,
       people: { type: 'string' },
+      'no-keep': { type: 'boolean' },
+      'on-server': { type: 'boolean' },
       'keep-invites': { type: 'boolean' },
     });
     const [word, ...given] = positionals;
@@ -66,8 +74,15 @@ function listPools(context: CommandContext, options: PoolOptions): Promise<numbe
 }
 
 export function poolTable(pools: readonly PoolSummary[]): string {
-  const rows = pools.map(({ id, name, members, online }) => {
-    return [name, shortId(id), String(members), String(online)];
+  const hasKept = pools.some(({ kept }) => kept !== undefined);
+  const rows = pools.map(({ id, name, members, online, kept }) => {
+    return [
+      name,
+      shortId(id),
+      String(members),
+      String(online),
+      ...(hasKept ? [kept ? 'yes' : 'no'] : []),
+    ];
   });
-  return textTable(['pool', 'id', 'people', 'online'], rows);
+  return textTable(['pool', 'id', 'people', 'online', ...(hasKept ? ['kept'] : [])], rows);
 }

@@ -3,6 +3,7 @@
 import { type CommandContext, readOptions, type Subcommand } from '@rockpool/cli';
 import { bytesInWords } from '@rockpool/client-core';
 import type { Bytes } from '@rockpool/protocol';
+import { AgentError } from '../agent-errors.ts';
 import type { AgentProgress, ReadyFile } from '../control/messages.ts';
 import { jsonLine, plainLine } from '../plain-text.ts';
 import { saveFile } from '../saving/save-file.ts';
@@ -13,7 +14,7 @@ import {
   AGENT_OPTIONS,
   AGENT_OPTIONS_USAGE,
   type AgentTask,
-  poolOf,
+  recipientOf,
   withAgent,
 } from './with-agent.ts';
 
@@ -28,7 +29,7 @@ export const receiveCommand: Subcommand = {
     '',
     '  Saves all files that "rockpool receive" has not saved before. If there are none, waits for one.',
     '  --into DIR         the directory for the files, created if necessary (default: the current one)',
-    '  --from POOL        save only files from this pool (see rockpool pools)',
+    '  --from POOL        save only files from this pool (see rockpool pools); me: from My devices',
     '  --follow           keep waiting for more files until interrupted',
     AGENT_OPTIONS_USAGE,
   ].join('\n'),
@@ -43,7 +44,10 @@ export const receiveCommand: Subcommand = {
     let receiver: FileReceiver | undefined;
     const receive = async (task: AgentTask) => {
       const { from, into, json, follow } = options;
-      const pool = from === undefined ? undefined : await poolOf(task.agent, from);
+      const pool = from === undefined ? undefined : await recipientOf(task.agent, from);
+      if (pool?.device !== undefined) {
+        throw new AgentError('POOL_UNKNOWN', `"${from}" is a device; use --from me.`);
+      }
       await removeLeftovers(into);
       receiver = new FileReceiver(task, line, into, json === true);
       try {

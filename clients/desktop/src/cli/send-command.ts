@@ -2,7 +2,7 @@
 
 import { type CommandContext, readArguments, type Subcommand, UsageError } from '@rockpool/cli';
 import { bytesInWords, type FileOffer, isAutoDownloaded } from '@rockpool/client-core';
-import { type AgentProgress, DELIVERIES_MAX, type PoolSummary } from '../control/messages.ts';
+import { type AgentProgress, DELIVERIES_MAX, type Recipient } from '../control/messages.ts';
 import { failureOf } from '../failure.ts';
 import { jsonLine, plainLine } from '../plain-text.ts';
 import { type FileToSend, findFilesToSend, openFileToSend } from './file-to-send.ts';
@@ -15,7 +15,8 @@ import {
   AGENT_OPTIONS,
   AGENT_OPTIONS_USAGE,
   type AgentTask,
-  poolOf,
+  recipientOf,
+  TO_USAGE,
   withAgent,
 } from './with-agent.ts';
 
@@ -25,7 +26,7 @@ export const sendCommand: Subcommand = {
   usage: [
     'rockpool send FILE… --to POOL [--no-wait] [--again]',
     '',
-    '  --to POOL          the name of a pool, or the beginning of its name or id (see rockpool pools)',
+    TO_USAGE,
     '  --no-wait          do not wait for the delivery; the agent delivers the files later',
     '  --again            offer a file again even if this device already offers it',
     AGENT_OPTIONS_USAGE,
@@ -45,7 +46,7 @@ export const sendCommand: Subcommand = {
     }
     let sender: FileSender | undefined;
     const send = async (task: AgentTask) => {
-      const pool = await poolOf(task.agent, to);
+      const pool = await recipientOf(task.agent, to);
       sender = new FileSender(context, task, pool, options);
       // Checks all files first, so that one wrong path does not leave only some files offered.
       const files = await findFilesToSend(positionals);
@@ -83,7 +84,7 @@ class FileSender {
   readonly #terminal: CommandContext['terminal'];
   readonly #line: LiveLine;
   readonly #agent: AgentTask['agent'];
-  readonly #pool: PoolSummary;
+  readonly #pool: Recipient;
   readonly #json: boolean;
   readonly #again: boolean;
   /** By entry. */
@@ -93,7 +94,7 @@ class FileSender {
   constructor(
     context: CommandContext,
     { agent }: AgentTask,
-    pool: PoolSummary,
+    pool: Recipient,
     options: { readonly json?: boolean; readonly again?: boolean },
   ) {
     this.#terminal = context.terminal;
@@ -184,7 +185,12 @@ class FileSender {
     const entries = [...this.#offers.keys()];
     if (entries.length === 0) return;
     await this.#agent.request(
-      { op: 'delivery', pool: this.#pool.id, entries },
+      {
+        op: 'delivery',
+        pool: this.#pool.id,
+        entries,
+        ...(this.#pool.device && { device: this.#pool.device.id }),
+      },
       { onProgress: (progress) => this.#showProgress(progress) },
     );
   }
@@ -199,7 +205,8 @@ class FileSender {
       this.#printEvent('delivered', offer.path, { entry, devices });
       this.#terminal.error(deliveredMessage(offer.name, devices, this.#pool));
     } else if (progress.online === 0 && progress.bytes === 0) {
-      this.#line.show(`Waiting for somebody in ${plainLine(this.#pool.name)}`);
+      const { device, name } = this.#pool;
+      this.#line.show(plainLine(`Waiting for ${device?.name ?? `somebody in ${name}`}`));
       if (this.#hasWarnedNobodyOnline) return;
       this.#hasWarnedNobodyOnline = true;
       this.#line.printMessage(nobodyOnlineMessage(progress.awaited ?? [], this.#pool));

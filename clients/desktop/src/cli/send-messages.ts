@@ -1,14 +1,19 @@
 // The messages of `rockpool send` about the delivery of files.
 
 import { countInWords } from '@rockpool/client-core';
-import type { PoolSummary } from '../control/messages.ts';
+import type { Recipient } from '../control/messages.ts';
 import { plainLine } from '../plain-text.ts';
 
 const NAMES_SHOWN_MAX = 10;
 
-type Pool = Pick<PoolSummary, 'name' | 'members'>;
+type Pool = Pick<Recipient, 'name' | 'members' | 'isOwn' | 'device'>;
 
-export function deliveredMessage(file: string, devices: number, { name, members }: Pool): string {
+export function deliveredMessage(
+  file: string,
+  devices: number,
+  { name, members, device }: Pool,
+): string {
+  if (device !== undefined) return plainLine(`${file} is on ${device.name}.`);
   const where =
     members > 1
       ? `${countInWords(devices, 'device', 'devices')} of other people`
@@ -17,14 +22,18 @@ export function deliveredMessage(file: string, devices: number, { name, members 
 }
 
 /** No recipient is online. `awaited`: the names of some recipients. */
-export function nobodyOnlineMessage(awaited: readonly string[], { name, members }: Pool): string {
-  const who =
-    awaited.length === 0
-      ? `Nobody else is in ${name}, and none of your other devices is online. One of these devices has to come online`
-      : `Nobody else in ${name} is online. ${joinWithOr(awaited, members - 1)} has to come online`;
+export function nobodyOnlineMessage(awaited: readonly string[], pool: Pool): string {
   return plainLine(
-    `${who}. The agent then delivers the file, even if you stop this command with Ctrl-C.`,
+    `${whoIsAwaited(awaited, pool)} has to come online. The agent then delivers the file, even if you stop this command with Ctrl-C.`,
   );
+}
+
+function whoIsAwaited(awaited: readonly string[], { name, members, isOwn, device }: Pool): string {
+  if (device !== undefined) return device.name;
+  if (isOwn) return 'One of your other devices';
+  return awaited.length === 0
+    ? `Nobody else is in ${name}, and none of your other devices is online. One of these devices`
+    : `Nobody else in ${name} is online. ${joinWithOr(awaited, members - 1)}`;
 }
 
 /** What `rockpool send` has not finished when it is interrupted. */

@@ -2,6 +2,7 @@
 
 import type { CommandContext } from '@rockpool/cli';
 import {
+  type AlwaysOnNews,
   bytesInWords,
   type ClientView,
   countInWords,
@@ -9,10 +10,13 @@ import {
   isAutoDownloaded,
   type LinkingView,
 } from '@rockpool/client-core';
+import { allPools } from '../agent/pool-facts.ts';
 import type { News } from '../agent/report-entries.ts';
 import type { TroubleNews } from '../agent/report-troubles.ts';
 import type { AgentScreen } from '../agent/run-agent.ts';
+import type { AgentMode } from '../always-on-settings.ts';
 import { plainLine, plainLines } from '../plain-text.ts';
+import { firstSyncInWords, modeInWords, newsInWords } from './always-on-words.ts';
 import { codeLines, spaced } from './code-lines.ts';
 import type { InputLines } from './input-lines.ts';
 import { LiveLine } from './live-line.ts';
@@ -34,6 +38,8 @@ export class TextScreen implements AgentScreen {
   /** While this device is being linked, the last line shows the countdown instead of the status. */
   #linking = false;
   #hasAskedForDigits = false;
+  #isAlwaysOn = false;
+  #awaited: string | undefined;
 
   constructor(terminal: CommandContext['terminal'], input: InputLines, origin: string) {
     this.#line = new LiveLine(terminal);
@@ -44,6 +50,15 @@ export class TextScreen implements AgentScreen {
   close(): void {
     clearInterval(this.#countdown);
     this.#line.hide();
+  }
+
+  mode(mode: AgentMode): void {
+    this.#isAlwaysOn = mode.isAlwaysOn;
+    this.#line.printMessage(modeInWords(mode));
+  }
+
+  alwaysOn(news: AlwaysOnNews): void {
+    this.#line.printMessage(plainLine(newsInWords(news)));
   }
 
   linking(step: LinkingView): void {
@@ -144,7 +159,10 @@ export class TextScreen implements AgentScreen {
       this.#line.printResult(`${pool}  ${plainLine(`${nameBefore} is now called ${name}`)}`);
     } else {
       const file = `${plainLine(entry.name)} (${bytesInWords(entry.size)})`;
-      const hint = isAutoDownloaded(entry.size) ? '' : '; use `rockpool receive` to download it';
+      const hint =
+        this.#isAlwaysOn || isAutoDownloaded(entry.size)
+          ? ''
+          : '; use `rockpool receive` to download it';
       const offer = `${author} offers ${file}${hint}`;
       this.#line.printResult(
         `${pool}  ${news.kind === 'received' ? `${file} has been downloaded` : offer}`,
@@ -170,6 +188,14 @@ export class TextScreen implements AgentScreen {
     const warning = view.me?.signInWarning;
     if (warning !== undefined && warning !== this.#warning) this.#line.printMessage(warning);
     this.#warning = warning;
+    const awaited = firstSyncInWords(view);
+    if (awaited !== undefined && awaited !== this.#awaited)
+      this.#line.printMessage(plainLine(awaited));
+    if (this.#awaited !== undefined && view.me !== undefined && view.me.firstSync === undefined) {
+      this.#line.printMessage('This device has caught up.');
+      this.#awaited = undefined;
+    }
+    this.#awaited = awaited ?? this.#awaited;
     const connection = connectionText(view);
     if (!this.#line.isVisible && connection !== this.#connection) {
       this.#line.printMessage(`${connection}.`);
@@ -201,7 +227,8 @@ function connectionText({ server, me }: ClientView): string {
 }
 
 /** "Connected to node 2 · 3 pools · 2 people online · film.mkv 34 %" */
-function statusText({ pools }: ClientView, connection: string): string {
+function statusText(view: ClientView, connection: string): string {
+  const { pools } = view;
   const online = new Set(
     pools
       .flatMap(({ members }) => members.filter(({ isMe, online }) => online && !isMe))
@@ -212,7 +239,7 @@ function statusText({ pools }: ClientView, connection: string): string {
     countInWords(pools.length, 'pool', 'pools'),
     `${countInWords(online.size, 'person', 'people')} online`,
   ];
-  const download = pools
+  const download = allPools(view)
     .flatMap(({ entries }) => entries)
     .find((entry): entry is FileEntry => {
       return entry.kind === 'file' && entry.transfer.state === 'receiving';

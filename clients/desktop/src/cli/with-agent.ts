@@ -4,7 +4,7 @@
 import { type CommandContext, readSeconds } from '@rockpool/cli';
 import { AgentError } from '../agent-errors.ts';
 import { AgentConnection } from '../control/control-client.ts';
-import type { PoolSummary } from '../control/messages.ts';
+import type { PoolSummary, Recipient } from '../control/messages.ts';
 import { type Failure, failureOf } from '../failure.ts';
 import { jsonLine, plainLine } from '../plain-text.ts';
 import { accountDirectory, savedServer } from '../settings.ts';
@@ -105,7 +105,19 @@ export function showFailure(
   if (json) terminal.out(jsonLine({ event: 'failed', code, message, remedy }));
 }
 
-/** Throws POOL_UNKNOWN or POOL_AMBIGUOUS. */
+export const TO_USAGE = [
+  '  --to POOL          the name of a pool, or the beginning of its name or id (see rockpool pools);',
+  '                     if no pool matches: me for all your devices, or the name or kind of one, such as phone',
+].join('\n');
+
+/** Throws POOL_UNKNOWN, POOL_AMBIGUOUS or CHOICE_AMBIGUOUS. */
+export async function recipientOf(agent: AgentConnection, choice: string): Promise<Recipient> {
+  return (await agent.request({ op: 'pool', choice })) as Recipient;
+}
+
+/** A pool with other people, so not "My devices". */
 export async function poolOf(agent: AgentConnection, choice: string): Promise<PoolSummary> {
-  return (await agent.request({ op: 'pool', choice })) as PoolSummary;
+  const pool = await recipientOf(agent, choice);
+  if (pool.isOwn) throw new AgentError('POOL_UNKNOWN', `"${choice}" means your own devices.`);
+  return pool;
 }

@@ -1,7 +1,7 @@
 // The messages between commands and a running agent. A connection handles one request at a time. The agent answers with
 // any number of events and then one result. While a command offers a file, the agent requests slices of it.
 
-import type { DeviceView, OpenInviteView } from '@rockpool/client-core';
+import type { Delivery, DeviceView, OpenInviteView } from '@rockpool/client-core';
 import {
   FILE_BYTES_MAX,
   FILE_NAME_BYTES_MAX,
@@ -36,6 +36,23 @@ export interface PoolSummary {
   readonly online: number;
   /** Other devices that are online, including the person's own. */
   readonly devices: number;
+  /** Whether the person's always-on devices take part; omitted if there is none. */
+  readonly kept?: boolean;
+}
+
+/** What `--to` names. */
+export interface Recipient extends PoolSummary {
+  /** The pool is "My devices". */
+  readonly isOwn?: true;
+  /** The one device there that is meant. */
+  readonly device?: PoolName;
+}
+
+export interface Said {
+  /** Omitted if the text is blank. */
+  readonly entryId?: string;
+  /** Recipients of whom no device is online. */
+  readonly waitsFor?: readonly Delivery[];
 }
 
 export interface PoolName {
@@ -73,6 +90,7 @@ export interface AccountSummary {
     readonly isThis: boolean;
     readonly online: boolean;
     readonly addedMs: number;
+    readonly lastSeenMs?: number;
   }[];
   /** Their ids. */
   readonly passkeys: readonly string[];
@@ -99,6 +117,10 @@ export type ChangeRequest =
     }
   /** Of another member, or of this person, who leaves. */
   | { readonly op: 'endMembership'; readonly pool: string; readonly user: string }
+  | { readonly op: 'keep'; readonly pool: string; readonly isKept: boolean }
+  /** Whether the server's always-on device offers itself. */
+  | { readonly op: 'hasServerAnchor' }
+  | { readonly op: 'addServerAnchor'; readonly pool: string }
   | { readonly op: 'account' }
   | { readonly op: 'renameDevice'; readonly name: string }
   /**
@@ -144,8 +166,15 @@ export type Request =
       /** Make a new offer even if this device already offers the same file. */
       readonly again?: boolean;
     }
-  /** Waits until a recipient's device has all of each file. */
-  | { readonly op: 'delivery'; readonly pool: string; readonly entries: readonly string[] }
+  /** Waits until a recipient's device, or this one of the person, has all of each file. */
+  | {
+      readonly op: 'delivery';
+      readonly pool: string;
+      readonly entries: readonly string[];
+      readonly device?: string;
+    }
+  /** Waits until this device of the person has the texts in "My devices". */
+  | { readonly op: 'textDelivery'; readonly device: string }
   /** Gets the next file that no command has saved. `wait`: if there is none, wait until somebody offers one. */
   | { readonly op: 'next'; readonly pool?: string; readonly wait: boolean }
   | {
@@ -219,7 +248,8 @@ const REQUESTS: Readonly<
     mediaType: textUpTo(MEDIA_TYPE_BYTES_MAX),
     'again?': isBoolean,
   },
-  delivery: { pool: id, entries: arrayOf(id, DELIVERIES_MAX) },
+  delivery: { pool: id, entries: arrayOf(id, DELIVERIES_MAX), 'device?': id },
+  textDelivery: { device: id },
   next: { 'pool?': id, wait: isBoolean },
   slice: {
     pool: id,
@@ -236,6 +266,9 @@ const REQUESTS: Readonly<
   withdraw: { pool: id, invite: id },
   role: { pool: id, user: id, role: oneOf('owner', 'member') },
   endMembership: { pool: id, user: id },
+  keep: { pool: id, isKept: isBoolean },
+  hasServerAnchor: {},
+  addServerAnchor: { pool: id },
   export: {},
   exportFile: {},
   exportSlice: {},

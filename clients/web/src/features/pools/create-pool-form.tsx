@@ -1,7 +1,7 @@
 import type { Id } from '@rockpool/client-core';
 import { POOL_NAME_BYTES_MAX } from '@rockpool/protocol';
-import { useState } from 'react';
-import { useServices } from '../../services.ts';
+import { useEffect, useState } from 'react';
+import { useServices, useView } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { TextField } from '../../ui/field.tsx';
@@ -12,6 +12,11 @@ export function CreatePoolForm({ onCreated }: { readonly onCreated: (poolId: Id)
   const { rockpool } = useServices();
   const { busy, error, run } = useAction();
   const [name, setName] = useState('');
+  const hasOwnAnchor = useView().me?.devices.some(({ kind }) => kind === 'anchor') === true;
+  const [isKept, setIsKept] = useState(true);
+  const [hasServerAnchor, setHasServerAnchor] = useState(false);
+  const [isOnServer, setIsOnServer] = useState(false);
+  useEffect(() => void rockpool.hasServerAnchor().then(setHasServerAnchor), [rockpool]);
   const isTooLong = tooLongInWords(name, POOL_NAME_BYTES_MAX) !== undefined;
   return (
     <form
@@ -19,7 +24,12 @@ export function CreatePoolForm({ onCreated }: { readonly onCreated: (poolId: Id)
       onSubmit={async (event) => {
         event.preventDefault();
         const created = await run(() => rockpool.createPool(name.trim()));
-        if (created.ok) onCreated(created.value.poolId);
+        if (!created.ok) return;
+        const { poolId } = created.value;
+        if (!isKept) await rockpool.keepPool(poolId, false);
+        // A notice tells the person if it does not join.
+        if (isOnServer) void rockpool.addServerAnchor(poolId);
+        onCreated(poolId);
       }}
     >
       <TextField
@@ -29,10 +39,41 @@ export function CreatePoolForm({ onCreated }: { readonly onCreated: (poolId: Id)
         bytesMax={POOL_NAME_BYTES_MAX}
         onChange={(event) => setName(event.target.value)}
       />
+      {hasOwnAnchor && (
+        <Choice isChosen={isKept} onChange={setIsKept}>
+          Keep it on my always-on device, so that messages and files arrive while I am away.
+        </Choice>
+      )}
+      {hasServerAnchor && (
+        <Choice isChosen={isOnServer} onChange={setIsOnServer}>
+          Keep it on the server’s always-on device, so that messages and files arrive while nobody
+          else is online. That is a device of whoever runs this server. It becomes a member, and can
+          read everything that it keeps.
+        </Choice>
+      )}
       {error !== undefined && <Failure error={error} />}
       <Button look="primary" type="submit" busy={busy} disabled={isTooLong}>
         Create pool
       </Button>
     </form>
+  );
+}
+
+function Choice(props: {
+  readonly isChosen: boolean;
+  readonly onChange: (isChosen: boolean) => void;
+  readonly children: string;
+}) {
+  return (
+    <div className="dialog-choice">
+      <label>
+        <input
+          type="checkbox"
+          checked={props.isChosen}
+          onChange={({ target }) => props.onChange(target.checked)}
+        />
+        {props.children}
+      </label>
+    </div>
   );
 }

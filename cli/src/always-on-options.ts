@@ -1,0 +1,79 @@
+// The options of an always-on agent, which `rockpool agent` and `rockpool service install` share.
+
+import { type Environment, UsageError } from './command.ts';
+
+export const ALWAYS_ON_OPTIONS = {
+  'always-on': { type: 'boolean' },
+  'no-always-on': { type: 'boolean' },
+  'for-everybody': { type: 'boolean' },
+  'disk-limit': { type: 'string' },
+} as const;
+
+interface Options {
+  readonly 'always-on'?: boolean | undefined;
+  readonly 'no-always-on'?: boolean | undefined;
+  readonly 'for-everybody'?: boolean | undefined;
+  readonly 'disk-limit'?: string | undefined;
+}
+
+/** Undefined where neither an option nor a variable says anything. */
+export interface AlwaysOnChoice {
+  readonly isAlwaysOn: boolean | undefined;
+  readonly isForEverybody: boolean;
+  /** Infinite for `none`. */
+  readonly diskLimitBytes: number | undefined;
+}
+
+export const DISK_LIMIT_FORM = 'a size of at least 1 MB with its unit, such as 20GB, or none';
+const DISK_LIMIT_BYTES_MIN = 1_000_000;
+const SIZE = /^([\d.,_' ]*\d) ?(?:([kmgt])(i|ibi|ebi|ilo|ega|iga|era|igs?)?)?(b|bytes?)?$/;
+const GROUPED = /^[1-9]\d{0,2}([,_' ]\d{3})+(\.\d+)?$/;
+
+/** Reads `20GB`, `20 g`, `1,5 TiB`, `1,500 megabytes`. Undefined for anything else, also for a number without a unit. */
+export function parseDiskLimit(typed: string): number | undefined {
+  const text = typed.trim().toLowerCase().replace(/\s+/g, ' ');
+  if (['none', 'no', 'off', 'unlimited'].includes(text)) return Number.POSITIVE_INFINITY;
+  const [, digits = '', prefix, rest = '', unit] = SIZE.exec(text) ?? [];
+  if (prefix === undefined && unit === undefined) return undefined;
+  const number = GROUPED.test(digits) ? digits.replace(/[,_' ]/g, '') : digits.replace(',', '.');
+  const base = ['i', 'ibi', 'ebi'].includes(rest) ? 1024 : 1000;
+  const bytes = Math.round(Number(number) * base ** ' kmgt'.indexOf(prefix ?? ' '));
+  return Number.isSafeInteger(bytes) && bytes >= DISK_LIMIT_BYTES_MIN ? bytes : undefined;
+}
+
+/** The variables that mean the same as these options. */
+export function alwaysOnVariables(options: Options): Readonly<Record<string, string>> {
+  const { 'for-everybody': isForEverybody, 'no-always-on': isOff, 'disk-limit': limit } = options;
+  const isOn = options['always-on'] || isForEverybody;
+  if (isOn && isOff) throw new UsageError('--no-always-on contradicts the other options');
+  if (limit !== undefined && parseDiskLimit(limit) === undefined) {
+    throw new UsageError(`--disk-limit takes ${DISK_LIMIT_FORM}`);
+  }
+  return {
+    ...(isOn || isOff ? { ROCKPOOL_ALWAYS_ON: isOn ? 'yes' : 'no' } : {}),
+    ...(isForEverybody ? { ROCKPOOL_ALWAYS_ON_FOR_EVERYBODY: 'yes' } : {}),
+    ...(limit === undefined ? {} : { ROCKPOOL_AGENT_DISK_LIMIT: limit }),
+  };
+}
+
+/** Options win over variables. Throws UsageError. */
+export function readAlwaysOn(options: Options, given: Environment): AlwaysOnChoice {
+  const env = { ...given, ...alwaysOnVariables(options) };
+  const limit = env['ROCKPOOL_AGENT_DISK_LIMIT'] || undefined;
+  const diskLimitBytes = limit === undefined ? undefined : parseDiskLimit(limit);
+  if (limit !== undefined && diskLimitBytes === undefined) {
+    throw new UsageError(`ROCKPOOL_AGENT_DISK_LIMIT must be ${DISK_LIMIT_FORM}`);
+  }
+  const isOn = yesOrNo(env, 'ROCKPOOL_ALWAYS_ON');
+  const isForEverybody =
+    isOn !== false && yesOrNo(env, 'ROCKPOOL_ALWAYS_ON_FOR_EVERYBODY') === true;
+  return { isAlwaysOn: isForEverybody || isOn, isForEverybody, diskLimitBytes };
+}
+
+function yesOrNo(env: Environment, name: string): boolean | undefined {
+  const word = env[name]?.trim().toLowerCase() ?? '';
+  if (word === '') return undefined;
+  if (['yes', 'true', 'on', '1'].includes(word)) return true;
+  if (['no', 'false', 'off', '0'].includes(word)) return false;
+  throw new UsageError(`${name} must be yes or no`);
+}

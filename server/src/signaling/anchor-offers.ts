@@ -1,0 +1,68 @@
+// The always-on devices that offer to join anybody's pool. They are present in ANCHOR_POOL, so that every node knows them, and get
+// invites as signals there.
+
+import { ANCHOR_POOL, type Bytes, equalRefs, toHex } from '@rockpool/protocol';
+import type { SignalMessage } from '../node-messages/node-messages.ts';
+import { writeSignal } from '../node-messages/signal-codec.ts';
+import type { HubSocket } from './hub-socket.ts';
+import type { PresentDevice } from './presence.ts';
+import type { PresenceExchange } from './presence-exchange.ts';
+
+export interface AnchorPorts {
+  /** Id (hex) of this node. */
+  readonly self: string;
+  send(node: string, signal: Bytes): boolean;
+  nowMs(): number;
+}
+
+export class AnchorOffers {
+  readonly #ports: AnchorPorts;
+  readonly #exchange: PresenceExchange;
+  /** The newest socket of each device (hex) that offers itself at this node. */
+  readonly #sockets = new Map<string, HubSocket>();
+
+  constructor(ports: AnchorPorts, exchange: PresenceExchange) {
+    this.#ports = ports;
+    this.#exchange = exchange;
+  }
+
+  add(socket: HubSocket): void {
+    const device = toHex(socket.device);
+    if (this.#sockets.get(device) === socket) return;
+    this.#sockets.set(device, socket);
+    this.#exchange.presence.enter(ANCHOR_POOL, socket.user, socket.device, this.#ports.nowMs());
+    this.#exchange.changed();
+  }
+
+  remove(socket: HubSocket): void {
+    if (this.#sockets.size === 0 || this.#sockets.get(toHex(socket.device)) !== socket) return;
+    this.#sockets.delete(toHex(socket.device));
+    this.#exchange.presence.leave(ANCHOR_POOL, socket.device);
+    this.#exchange.changed();
+  }
+
+  /** At all nodes. */
+  all(): readonly PresentDevice[] {
+    return this.#exchange.presence.devices(ANCHOR_POOL);
+  }
+
+  /** False if the node of the device cannot be reached. */
+  invite(
+    { user, device: from }: HubSocket,
+    { device: to, node }: PresentDevice,
+    body: Bytes,
+  ): boolean {
+    const signal: SignalMessage = { v: 1, type: 'signal', pool: ANCHOR_POOL, user, from, to, body };
+    return node === this.#ports.self
+      ? this.deliver(signal)
+      : this.#ports.send(node, writeSignal(signal, 'node'));
+  }
+
+  /** False if the signal is no invite for a socket of this node. */
+  deliver(signal: SignalMessage): boolean {
+    if (!equalRefs(signal.pool, ANCHOR_POOL)) return false;
+    const socket = this.#sockets.get(toHex(signal.to));
+    socket?.push(writeSignal(signal, 'client'));
+    return socket !== undefined;
+  }
+}
