@@ -91,14 +91,7 @@ export class Engine implements DeviceExpiryHost {
     this.pairing = new Pairing({ clock: platform.clock, changed: () => this.changed() });
     this.session = new Session(platform, {
       device: () => this.#sessionDevice(),
-      onOnline: () => {
-        this.mesh.dropUnfinishedLists();
-        this.own?.onOnline();
-        this.listener?.onOnline();
-        // Some peers are reachable only through a relay, so ask for relays before looking for peers.
-        void this.paths.refresh().then(() => this.#watchList.sendSoon());
-        this.#background(catchUp(this, this.#follower, this.#retries));
-      },
+      onOnline: () => this.#onOnline(),
       onDeviceUnknown: (ask) => this.#follower.restoreUnknownDevice(ask),
       onPush: (frame) => {
         this.listener?.onPush(frame);
@@ -329,6 +322,15 @@ export class Engine implements DeviceExpiryHost {
       this.#isSigningIn = false;
       this.changed();
     }
+  }
+
+  #onOnline(): void {
+    this.mesh.dropUnfinishedLists();
+    this.own?.onOnline();
+    this.listener?.onOnline();
+    // Some peers are reachable only through a relay, so ask for relays before looking for peers.
+    void this.paths.refresh().then(() => this.#watchList.sendSoon());
+    this.#background(catchUp(this, this.#follower, this.#retries));
   }
 
   #setStage(stage: Stage): void {
