@@ -1,5 +1,11 @@
 import { randomBytes } from 'node:crypto';
-import { ANCHOR_POOL, BLOCK_BYTES, findDevice, fromHex } from '@rockpool/protocol';
+import {
+  ANCHOR_POOL,
+  BLOCK_BYTES,
+  findDevice,
+  fromHex,
+  SOCKET_PROOF_LIFE_MAX_MS,
+} from '@rockpool/protocol';
 import t from 'tap';
 import { type AlwaysOnNews, withAlwaysOn } from '../src/index.ts';
 import { AUTO_DOWNLOAD_BYTES_MAX } from '../src/limits.ts';
@@ -185,4 +191,21 @@ t.test('[OWN-10] it joins on a sealed invite, and leaves that pool when it is al
   await rest();
   t.same(anchor.view.pools.map(({ name }) => name).sort(), ['Attic', 'Harbour']);
   t.match(news.at(-1), { event: 'abandoned', pool: { name: 'Tides' } });
+});
+
+t.test('a device that has been connected for long still joins by an invite', async (t) => {
+  const { world, a, b } = await twoInAPool();
+  const { poolId } = await a.succeeds(a.rockpool.createPool('Tides'));
+  const laterMs = world.time.nowMs() + SOCKET_PROOF_LIFE_MAX_MS;
+  await a.until(
+    'time has passed',
+    () => world.time.nowMs() > laterMs,
+    2 * SOCKET_PROOF_LIFE_MAX_MS,
+  );
+  world.cluster.refuses = (frame) =>
+    frame.type === 'prove' && frame.expiry <= world.time.nowMs()
+      ? { code: 'AUTH_PROOF' }
+      : undefined;
+  const { link } = await a.succeeds(a.rockpool.invite(poolId));
+  t.same(await b.succeeds(b.rockpool.acceptInvite(link.split('#')[1])), { poolId });
 });

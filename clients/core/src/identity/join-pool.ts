@@ -37,7 +37,8 @@ export async function proveInvite(
   }
   const { pool, pub, priv } = invite;
   const { crypto, sockets } = core.platform;
-  const expiry = hello.time + SOCKET_PROOF_LIFE_MAX_MS / 2;
+  // The socket may have been open for days.
+  const expiry = core.session.nowMs() + SOCKET_PROOF_LIFE_MAX_MS / 2;
   const { realm, node, nonce } = hello;
   const proof = { realm, node, origin: sockets.origin, nonce, invite: pub, expiry };
   const sig = await crypto.signWithInviteKey(priv, pub, inviteProofBytes(proof));
