@@ -23,5 +23,7 @@ export type AlwaysOnNews =
   | { readonly event: 'overLimit' }
   /** Whether the servers accept that this device offers itself to everybody. */
   | { readonly event: 'offering'; readonly refusal?: ActionError }
+  /** It could not use such an invite. */
+  | { readonly event: 'notJoined'; readonly refusal: ActionError }
   /** It has joined a pool on such an invite, or left one in which nobody else is. */
   | { readonly event: 'keeping' | 'abandoned'; readonly pool: PoolName };

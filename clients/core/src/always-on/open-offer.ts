@@ -52,8 +52,9 @@ export class OpenOffer {
     if (secret === undefined) return;
     const before = this.#rockpool.view().pools.map(({ id }) => id);
     const joined = await this.#rockpool.acceptInvite(String.fromCharCode(...secret));
+    if (!joined.ok) return this.#report({ event: 'notJoined', refusal: joined.error });
     // The person's own pools are never left.
-    if (!joined.ok || before.includes(joined.value.poolId)) return;
+    if (before.includes(joined.value.poolId)) return;
     const { poolId: id } = joined.value;
     await writer.put(rowKeys.keptForOthers + id, Uint8Array.of(1));
     this.#report({

@@ -1,6 +1,11 @@
 // What an agent tells a person about being always on, its disk limit, and what it waits for when it is new.
 
-import { type AlwaysOnNews, bytesInWords, type ClientView } from '@rockpool/client-core';
+import {
+  type AlwaysOnNews,
+  bytesInWords,
+  type ClientView,
+  countInWords,
+} from '@rockpool/client-core';
 import type { AgentMode } from '../always-on-settings.ts';
 
 export function modeInWords({ isAlwaysOn, diskLimitBytes }: AgentMode): string {
@@ -34,6 +39,8 @@ export function newsInWords(news: AlwaysOnNews): string {
     }
     case 'keeping':
       return `Somebody has asked this device to keep a pool (${news.pool.id.slice(0, 8)}). It is a member now.`;
+    case 'notJoined':
+      return `Somebody has asked this device to keep a pool, but it could not join. ${news.refusal.message} (${news.refusal.code})`;
     case 'abandoned':
       return `This device has left ${news.pool.name}, because nobody else is in it.`;
   }
@@ -45,16 +52,15 @@ const REFUSALS: Readonly<Record<string, string>> = {
 };
 
 /** Undefined if the device waits for nothing, or does not know yet for what. */
-export function firstSyncInWords({ me, pools }: ClientView): string | undefined {
+export function firstSyncInWords({ me }: ClientView): string | undefined {
   if (me?.firstSync === undefined) return undefined;
   const { deviceIds, poolIds } = me.firstSync;
   const devices = me.devices.filter(({ deviceId }) => deviceIds.includes(deviceId));
-  const awaited = pools.filter(({ id }) => poolIds.includes(id));
   const parts = [
     devices.length > 0 &&
       `your notes and settings from ${devices.map(({ name, kind }) => name ?? `your ${kind}`).join(' or ')}`,
-    awaited.length > 0 &&
-      `the messages of ${awaited.map(({ name }) => name).join(', ')} from any member`,
+    poolIds.length > 0 &&
+      `the messages of ${countInWords(poolIds.length, 'pool', 'pools')} from any member`,
   ].filter(Boolean);
   return parts.length === 0
     ? undefined
