@@ -18,6 +18,7 @@ import { RECORD_LOGS_MAX, RECORD_LOGS_PER_DEVICE_MAX } from '../src/limits.ts';
 import type { Peer } from '../src/mesh/peer.ts';
 import { logKeyOf } from '../src/messages/device-log.ts';
 import { HybridClock } from '../src/messages/hybrid-clock.ts';
+import { MovedRecords } from '../src/messages/moved-records.ts';
 import { PoolLog } from '../src/messages/pool-log.ts';
 import { RowWriter } from '../src/store/row-writer.ts';
 import { PeerSync, type SentLogs } from '../src/sync/peer-sync.ts';
@@ -179,6 +180,7 @@ t.test('[CLI-11] one device cannot use up the limit of logs in a pool', async (t
     sign: async () => new Uint8Array(64),
     which: 'first',
     clock: new HybridClock(),
+    moved: new MovedRecords(),
     citedHead: () => [0, POOL],
     keepsBody: () => true,
     recordContext: () => ({

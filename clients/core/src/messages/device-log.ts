@@ -40,6 +40,11 @@ export function logKeyOf(device: Bytes, incarnation: Bytes): string {
   return `${toHex(device)}/${toHex(incarnation)}`;
 }
 
+/** The device (hex) that writes a log. */
+export function deviceOf(logKey: string): string {
+  return logKey.slice(0, logKey.indexOf('/'));
+}
+
 export function emptyLog(device: Bytes, incarnation: Bytes): DeviceLog {
   const key = logKeyOf(device, incarnation);
   return { key, device, incarnation, length: 0, newest: undefined, head: NO_RECORD, poolSeq: 0 };

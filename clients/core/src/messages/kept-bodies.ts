@@ -1,16 +1,18 @@
 // Which bodies of records this device keeps, and which it lacks. A retraction deletes the body of a record, of its edits,
 // and of what its author wrote again in another log.
 
-import { type Bytes, type SecondBody, toHex } from '@rockpool/protocol';
+import { type Bytes, type SecondBodies, type SecondBody, toHex } from '@rockpool/protocol';
 import { MISSING_BODIES_MAX } from '../limits.ts';
 import type { StorePort } from '../ports.ts';
 import { BodyBudget } from './body-budget.ts';
-import { type HeldRecord, logKeyOf, type Position, positionOf } from './device-log.ts';
+import { type HeldRecord, type Position, positionOf } from './device-log.ts';
+import type { MovedRecords } from './moved-records.ts';
 import type { PoolLogHost } from './pool-log-host.ts';
 import { Retractions } from './retractions.ts';
 import { secondBodyOf } from './second-body.ts';
 
 export interface KeptBodiesHost extends Pick<PoolLogHost, 'writer' | 'pool'> {
+  readonly moved: MovedRecords;
   /** The member who owns the device (hex). */
   userOf(device: Bytes): string | undefined;
   /** Whether the device's owner was an owner of the pool at this link. */
@@ -26,10 +28,6 @@ export class KeptBodies {
   readonly #host: KeptBodiesHost;
   readonly #retractions: Retractions;
   readonly #budget = new BodyBudget();
-  /** By position: the id that a record had before it was written again. */
-  readonly #formerIds = new Map<string, string>();
-  /** The same by former id. */
-  readonly #movedTo = new Map<string, readonly Position[]>();
   readonly #refused = new Set<string>();
   readonly #missing = new Map<string, { readonly id: Bytes; readonly position: Position }>();
 
@@ -45,11 +43,6 @@ export class KeptBodies {
   /** Ids of records whose bodies others may still have. */
   missing(): readonly Bytes[] {
     return [...this.#missing.values()].map(({ id }) => id);
-  }
-
-  /** The id that a record had in an earlier log of its device. */
-  formerId({ logKey, header }: HeldRecord): string | undefined {
-    return this.#formerIds.get(`${logKey}/${header.seq}`);
   }
 
   /** Whether to store the body of a record that a peer sent. */
@@ -93,22 +86,21 @@ export class KeptBodies {
       const byOwner = this.#host.isOwner(header.device, header.poolSeq);
       if (this.#retractions.add(body.of, user, byOwner)) this.carryOut(body.of);
     } else if (body.kind === 'moved') {
-      const [incarnation, first] = body.to;
-      const logKey = logKeyOf(header.device, incarnation);
-      const author = this.#host.userOf(header.device);
-      for (const [at, id] of body.from.map(toHex).entries()) {
-        const position = [logKey, first + at] as const;
-        if (this.#formerIds.get(position.join('/')) === id) continue;
-        this.#formerIds.set(position.join('/'), id);
-        this.#movedTo.set(id, [...(this.#movedTo.get(id) ?? []), position]);
-        if (this.#retractions.has(id, author)) this.#host.deleteRetracted([position]);
-      }
+      this.addMoved(header.device, body);
+    }
+  }
+
+  /** Retractions of the former ids apply to the copies. */
+  addMoved(device: Bytes, body: SecondBodies['moved']): void {
+    const author = this.#host.userOf(device);
+    for (const [id, copy] of this.#host.moved.add(device, body)) {
+      if (this.#retractions.has(id, author)) this.#host.deleteRetracted([copy]);
     }
   }
 
   /** Deletes the stored bodies that the retractions of this id apply to. */
   carryOut(id: Bytes): void {
-    this.#host.deleteRetracted(this.#movedTo.get(toHex(id)) ?? [], id);
+    this.#host.deleteRetracted(this.#host.moved.claimedCopies(id), id);
   }
 
   /** Whether a record is retracted. If so, its body does not count as missing any more. */
@@ -123,7 +115,7 @@ export class KeptBodies {
     const author = this.#host.userOf(record.header.device);
     const body = secondBodyOf(record);
     const edited = body?.kind === 'edit' ? toHex(body.of) : undefined;
-    return [toHex(record.id), this.formerId(record), edited].some(
+    return [toHex(record.id), this.#host.moved.formerId(record), edited].some(
       (id) => id !== undefined && this.#retractions.has(id, author),
     );
   }

@@ -1,7 +1,7 @@
 // Where logs end: a device that gets new keys closes the logs of the old ones, so that nobody can go on writing them.
 
 import { type Bytes, decodeSecondBody, type LogEnd, NO_RECORD } from '@rockpool/protocol';
-import { type DeviceLog, type HeldRecord, logKeyOf } from './device-log.ts';
+import { type DeviceLog, deviceOf, type HeldRecord, logKeyOf } from './device-log.ts';
 
 /** The part of a log that counts: its length, and the id of its last record. */
 export interface End {
@@ -41,8 +41,4 @@ export function endsOf(logs: Iterable<DeviceLog>, device: string): readonly LogE
   return [...logs]
     .filter((log) => deviceOf(log.key) === device)
     .map(({ incarnation, length, head }) => [incarnation, length, head]);
-}
-
-function deviceOf(logKey: string): string {
-  return logKey.slice(0, logKey.indexOf('/'));
 }

@@ -15,8 +15,6 @@ export class OwnLog {
   readonly #host: PoolLogHost;
   readonly #held: HeldLogs;
   #incarnation: Bytes = new Uint8Array(INCARNATION_BYTES);
-  /** Key of the log that this device abandoned, until the log matches the copies on other devices. */
-  #abandonedLogKey: string | undefined;
 
   constructor(host: PoolLogHost, held: HeldLogs) {
     this.#host = host;
@@ -58,7 +56,7 @@ export class OwnLog {
   /**
    * [CLI-3] A record that this device signed but does not have proves that the store was rolled back. From
    * then on this device writes to a new incarnation of its log. Records that conflict with the copies on
-   * other devices are written again there.
+   * other devices are written again there, also those of its earlier logs.
    */
   async recoverFromRollback(received: readonly ReceivedRecord[]): Promise<DeviceLog | undefined> {
     for (const record of received) {
@@ -66,17 +64,11 @@ export class OwnLog {
       const { header } = signed;
       if (!equalBytes(header.device, this.#host.self)) continue;
       const current = key === this.#held.ownKey;
-      if (!current && key !== this.#abandonedLogKey) continue;
       const log = this.#held.byKey.get(key) ?? emptyLog(header.device, header.incarnation);
       const from = conflictAt(log, record);
-      if (from === undefined || !(await isSignatureValid)) continue;
-      const continues = header.seq === log.length && from === header.seq;
-      if (!current && continues) {
-        this.#abandonedLogKey = undefined;
-        continue;
-      }
+      if (from === undefined || (!current && from === log.length)) continue;
+      if (!(await isSignatureValid)) continue;
       await this.#moveRecords(log, from, current ? this.#createIncarnation() : this.#incarnation);
-      if (current) this.#abandonedLogKey = continues ? undefined : key;
       return log;
     }
     return undefined;

@@ -12,6 +12,7 @@ import type { Platform } from '../ports.ts';
 import type { RowWriter } from '../store/row-writer.ts';
 import type { DeviceLog, HeldRecord } from './device-log.ts';
 import type { HybridClock } from './hybrid-clock.ts';
+import type { MovedRecords } from './moved-records.ts';
 import type { RecordContext } from './validate-record.ts';
 
 export interface PoolLogHost {
@@ -23,6 +24,7 @@ export interface PoolLogHost {
   readonly which: 'first' | 'second';
   /** Both logs of this device use the same clock. */
   readonly clock: HybridClock;
+  readonly moved: MovedRecords;
   sign(message: Bytes): Promise<Bytes>;
   /** The link of the pool's chain that new records cite. */
   citedHead(): Head;

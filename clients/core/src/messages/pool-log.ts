@@ -121,6 +121,20 @@ export class PoolLog {
     });
   }
 
+  /** Removes the newest record of each log as long as it fulfils the condition, and asks for what others have there. */
+  dropNewest(isDropped: (record: HeldRecord) => boolean): Promise<void> {
+    return this.#enqueue(async () => {
+      for (const log of [...this.logs()]) {
+        const before = log.length;
+        while (log.newest !== undefined && isDropped(log.newest)) {
+          await this.#held.write(await this.#held.removalOf(log.key, log.length - 1, log.length));
+          await this.#held.cut(log, log.length - 1);
+        }
+        if (log.length < before) this.#host.onShortened(log);
+      }
+    });
+  }
+
   /** Hides what lies beyond the ends of logs. To be called after they have changed. */
   hideBeyondEnds(): Promise<void> {
     return this.#enqueue(async () => {

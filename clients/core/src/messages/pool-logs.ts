@@ -24,6 +24,7 @@ import { HybridClock } from './hybrid-clock.ts';
 import { KeptBodies, type KeptBodiesHost } from './kept-bodies.ts';
 import { type End, endsOf, LogEnds } from './log-ends.ts';
 import { LogReader } from './log-reader.ts';
+import { MovedRecords } from './moved-records.ts';
 import { PoolLog } from './pool-log.ts';
 import type { PoolLogHost, RecordsResult } from './pool-log-host.ts';
 import type { RecordContext } from './validate-record.ts';
@@ -31,7 +32,14 @@ import type { RecordContext } from './validate-record.ts';
 export interface PoolLogsHost
   extends Omit<
       PoolLogHost,
-      'which' | 'clock' | 'citedHead' | 'keepsBody' | 'onMoved' | 'onStored' | 'recordContext'
+      | 'which'
+      | 'clock'
+      | 'moved'
+      | 'citedHead'
+      | 'keepsBody'
+      | 'onMoved'
+      | 'onStored'
+      | 'recordContext'
     >,
     Pick<EarlyRecordsHost, 'onEarly' | 'onEarlyRemoved'>,
     Pick<KeptBodiesHost, 'userOf' | 'isOwner'> {
@@ -56,6 +64,7 @@ export class PoolLogs {
   readonly #first: PoolLog;
   readonly #second: PoolLog;
   readonly #bodies: KeptBodies;
+  readonly #moved = new MovedRecords();
   readonly #ends = new LogEnds();
   readonly #host: PoolLogsHost;
 
@@ -63,6 +72,7 @@ export class PoolLogs {
     this.#host = host;
     const bodies = new KeptBodies({
       ...host,
+      moved: this.#moved,
       deleteRetracted: (positions, id) => this.#deleteRetracted(positions, id),
     });
     this.#bodies = bodies;
@@ -84,6 +94,7 @@ export class PoolLogs {
       new PoolLog({
         ...host,
         clock,
+        moved: this.#moved,
         which,
         citedHead: () => host.citedHead(which),
         keepsBody: (record) => bodies.keeps(record),
@@ -209,19 +220,30 @@ export class PoolLogs {
 
   /** Deletes the body of a record on every device. Others ignore it unless this person wrote it or is an owner. */
   async retract(record: HeldRecord): Promise<readonly HeldRecord[]> {
-    const former = this.#bodies.formerId(record);
+    const former = this.#moved.formerId(record);
     const ids = [record.id, ...(former === undefined ? [] : [fromHex(former) ?? record.id])];
     return Promise.all(ids.map((of) => this.writeSecond('retract', { v: 1, of })));
   }
 
   /** Replies and retractions of the former ids still apply. */
   async #writeMoved(records: readonly HeldRecord[], { header }: HeldRecord): Promise<void> {
+    const bodies: SecondBodies['moved'][] = [];
     for (let at = 0; at < records.length; at += MOVED_RECORDS_MAX) {
       const from = records.slice(at, at + MOVED_RECORDS_MAX).map(({ id }) => id);
-      const to = [header.incarnation, header.seq + at] as const;
-      const { logKey } = await this.writeSecond('moved', { v: 1, from, to });
-      this.#host.onWritten(logKey);
+      bodies.push({ v: 1, from, to: [header.incarnation, header.seq + at] });
     }
+    // At once, because a peer may send the former records back before these are stored.
+    for (const body of bodies) this.#bodies.addMoved(header.device, body);
+    const written = await Promise.all(bodies.map((body) => this.writeSecond('moved', body)));
+    for (const { logKey } of written) this.#host.onWritten(logKey);
+  }
+
+  /** [REC-11] Removes moved records from the ends of logs, once their copies are here. */
+  async #dropMoved(): Promise<void> {
+    const isReplaced = ({ logKey, id }: HeldRecord) =>
+      this.#moved.copiesOf(logKey, id).some(([key, seq]) => seq < (this.log(key)?.length ?? 0));
+    await this.#first.dropNewest(isReplaced);
+    await this.#second.dropNewest(isReplaced);
   }
 
   /** Resolves once everything that was begun before is stored. */
@@ -250,10 +272,11 @@ export class PoolLogs {
     const ofSecond = wires.filter(({ record }) => isOfSecondLog(record));
     const ofFirst = wires.filter((wire) => !ofSecond.includes(wire));
     const first = await this.#first.addFromPeer(ofFirst, from);
-    if (ofSecond.length === 0) return first;
     const second = await this.#second.addFromPeer(ofSecond, from);
+    const stored = [...first.stored, ...second.stored];
+    if (stored.some(({ logKey }) => this.#moved.hasMoved(logKey))) await this.#dropMoved();
     return {
-      stored: [...first.stored, ...second.stored],
+      stored,
       needsChains: first.needsChains || second.needsChains,
       refused: [...first.refused, ...second.refused],
       contradicting: [...first.contradicting, ...second.contradicting],

@@ -72,7 +72,7 @@ export class ReceivedRecords {
     };
   }
 
-  /** Takes missing bodies from the records that are held already, and returns the others. */
+  /** Takes missing bodies from the records that are held already, and returns the others unless they were moved. */
   async #unknownAmong(
     wires: readonly WireRecord[],
     refused: ErrorCode[],
@@ -90,6 +90,7 @@ export class ReceivedRecords {
     const withoutBody = new Map<string, [HeldRecord, SignedRecord<AnyHeader>, WireRecord]>();
     for (const [at, { signed, wire, logKey }] of decoded.entries()) {
       const held = found[at];
+      if (this.#isMoved(logKey, signed)) continue;
       if (held === undefined || !isHeld(held, signed.headerBytes)) {
         const isSignatureValid = isSigned(this.#host, signed);
         unknown.push({ signed, wire, logKey, held, isSignatureValid });
@@ -104,6 +105,11 @@ export class ReceivedRecords {
       if (isKept) await this.#held.replace(held, { wire });
     }
     return unknown;
+  }
+
+  #isMoved(logKey: string, { headerBytes }: SignedRecord<AnyHeader>): boolean {
+    const { moved } = this.#host;
+    return moved.hasMoved(logKey) && moved.copiesOf(logKey, recordLink(headerBytes)).length > 0;
   }
 
   /** Undefined if the log is new, and the pool or the device has too many. */

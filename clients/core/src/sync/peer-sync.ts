@@ -93,6 +93,11 @@ export class PeerSync {
     return requestedAgain;
   }
 
+  /** The log was cut here, so other records may come in the places of those that were sent. */
+  forgetSent(key: string): void {
+    this.#sentLengths.delete(key);
+  }
+
   /** Marks records as stored on the device, because it sent them. */
   markHeld(key: string, next: number): void {
     if (next > this.heldLength(key)) this.#heldLengths.set(key, next);

@@ -5,6 +5,7 @@
 import {
   type ChannelFrame,
   decodeAnyRecord,
+  RECORDS_PER_FRAME_MAX,
   toHex,
   type VectorEntry,
   type WireRecord,
@@ -17,7 +18,13 @@ import {
   VECTOR_DELAY_MS,
 } from '../limits.ts';
 import type { Peer } from '../mesh/peer.ts';
-import { type DeviceLog, type HeldRecord, logKeyOf, shownTime } from '../messages/device-log.ts';
+import {
+  type DeviceLog,
+  deviceOf,
+  type HeldRecord,
+  logKeyOf,
+  shownTime,
+} from '../messages/device-log.ts';
 import { vectorEntryOf } from '../messages/pool-log.ts';
 import type { RecordsResult } from '../messages/pool-log-host.ts';
 import type { PoolLogs } from '../messages/pool-logs.ts';
@@ -132,8 +139,9 @@ export class PoolSync {
     if (!this.#stopped && this.#peers.size > 0) this.#askForBodiesSoon();
   }
 
-  /** Asks all devices for the records of this log that the damaged store lost. */
+  /** Asks all devices for the records after the end of a log that has become shorter. */
   requestLost(log: DeviceLog): void {
+    for (const sync of this.#peers.values()) sync.forgetSent(log.key);
     this.#sendLengths([log]);
   }
 
@@ -166,7 +174,19 @@ export class PoolSync {
     this.#host.onHeld(peer.device, entries);
     this.#pages.ask(keys);
     sync.sendLogs(first ? this.#newestFirst().map((log) => log.key) : requestedAgain);
-    if (!first) this.#forwardSoon(keys);
+    if (first) this.#showAuthorItsLogs(sync, keys);
+    else this.#forwardSoon(keys);
+  }
+
+  /** A device that was set back may have written as many new records as it lost. Lengths do not show that. */
+  #showAuthorItsLogs(sync: PeerSync, keys: readonly string[]): void {
+    const { peer } = sync;
+    const records = keys.flatMap((key) => {
+      const { length, newest } = (deviceOf(key) === peer.device && this.#host.log.log(key)) || {};
+      return newest && length === sync.heldLength(key) ? [{ record: newest.wire.record }] : [];
+    });
+    if (peer.level === 1 || records.length === 0) return;
+    peer.send({ type: 'records', records: records.slice(0, RECORDS_PER_FRAME_MAX) });
   }
 
   /** False if the device sends too much and should be disconnected. */

@@ -13,6 +13,8 @@ export class Expected {
   /** Messages of others that the person has not had on any screen. */
   readonly unread = new Set<string>();
   draft: string | undefined;
+  /** Written by a device after a copy of its store was made. Only their author can repair a log that has forked. */
+  readonly #mayFork = new Set<string>();
   readonly #texts = new Map<TestDevice, readonly string[]>();
   readonly #marks = new Map<TestDevice, Map<string, number>>();
 
@@ -32,6 +34,10 @@ export class Expected {
     }
   }
 
+  mayFork(text: string): void {
+    this.#mayFork.add(text);
+  }
+
   /** A device was set back to an old copy. */
   forget(place: TestDevice): void {
     this.#texts.delete(place);
@@ -40,9 +46,13 @@ export class Expected {
 
   /** Devices that were online together for long enough show the same. */
   checkInStep(all: readonly TestClient[], own: readonly TestClient[]): void {
-    const messages = sorted(new Set(all.flatMap(({ texts }) => texts)));
-    for (const { texts } of all) deepStrictEqual(sorted(texts), messages, 'messages differ');
-    const [first, ...others] = own.map(sharedState);
+    const settled = (texts: Iterable<string>) =>
+      sorted(texts).filter((text) => !this.#mayFork.has(text));
+    const messages = settled(new Set(all.flatMap(({ texts }) => texts)));
+    for (const { texts } of all) deepStrictEqual(settled(texts), messages, 'messages differ');
+    const [first, ...others] = own
+      .map(sharedState)
+      .map((state) => ({ ...state, notes: settled(state.notes) }));
     for (const other of others) deepStrictEqual(other, first, 'own devices differ');
   }
 

@@ -42,6 +42,8 @@ class Month {
   readonly #own: TestDevice[] = [this.#first];
   readonly #others: TestDevice[] = [];
   readonly #online = new Map<TestDevice, TestClient>();
+  /** Devices of which a copy was ever made. */
+  readonly #copied = new Set<TestDevice>();
   readonly #copies = new Map<TestDevice, MemoryStore>();
 
   constructor(options: MonthOptions) {
@@ -118,8 +120,8 @@ class Month {
     if (dice < 0.2) await this.#go(place, client);
     else if (dice < 0.25) this.#world.peers.closeAll();
     else if (dice < 0.3) this.#world.cluster.stop(this.#pick(['1', '2']));
-    else if (dice < 0.55 || !isOwn) await this.#say(client, isOwn);
-    else if (dice < 0.65) await this.#note(client);
+    else if (dice < 0.55 || !isOwn) await this.#say(place, client);
+    else if (dice < 0.65) await this.#note(place, client);
     else if (dice < 0.8) await this.#draft(client);
     else this.#read(client);
   }
@@ -146,17 +148,23 @@ class Month {
     for (const [place, client] of online) this.#expected.checkProgress(place, client);
   }
 
-  async #say(client: TestClient, isOwn: boolean): Promise<void> {
-    const text = `message ${this.#count('messages')}`;
+  async #say(place: TestDevice, client: TestClient): Promise<void> {
+    const text = this.#newText('messages', place);
     await client.sendText(text);
     this.#expected.messages.add(text);
-    if (!isOwn) this.#expected.unread.add(text);
+    if (!this.#own.includes(place)) this.#expected.unread.add(text);
   }
 
-  async #note(client: TestClient): Promise<void> {
-    const text = `note ${this.#count('notes')}`;
+  async #note(place: TestDevice, client: TestClient): Promise<void> {
+    const text = this.#newText('notes', place);
     await client.succeeds(client.rockpool.sendText(client.ownPool.id, text));
     this.#expected.notes.add(text);
+  }
+
+  #newText(kind: string, author: TestDevice): string {
+    const text = `${kind} ${this.#count(kind)}`;
+    if (this.#copied.has(author)) this.#expected.mayFork(text);
+    return text;
   }
 
   async #draft(client: TestClient): Promise<void> {
@@ -181,8 +189,8 @@ class Month {
     this.#world.cluster.stopAll();
     place.clockAheadMs = this.#pick([-1, 1]) * 7 * 24 * HOUR_MS;
     const client = await reopen(place);
-    await this.#say(client, true);
-    await this.#note(client);
+    await this.#say(place, client);
+    await this.#note(place, client);
     await client.stop();
     place.clockAheadMs = 0;
     this.#world.cluster.startAll();
@@ -192,6 +200,7 @@ class Month {
   #copyOrSetBack(place: TestDevice): void {
     const copy = this.#copies.get(place);
     if (copy === undefined) {
+      this.#copied.add(place);
       this.#copies.set(place, place.store.copy());
       return;
     }

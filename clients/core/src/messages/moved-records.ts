@@ -1,0 +1,49 @@
+// The records that their devices wrote again in another log, and where the copies are.
+
+import { type Bytes, type SecondBodies, toHex } from '@rockpool/protocol';
+import { deviceOf, type HeldRecord, logKeyOf, type Position } from './device-log.ts';
+
+export class MovedRecords {
+  /** By the position of the copy: the former id (hex). */
+  readonly #formerIds = new Map<string, string>();
+  /** By former id (hex). */
+  readonly #copies = new Map<string, readonly Position[]>();
+  readonly #devices = new Set<string>();
+
+  /** Reads a `moved` of this device. Returns what is new in it. */
+  add(
+    device: Bytes,
+    { from, to: [incarnation, first] }: SecondBodies['moved'],
+  ): readonly (readonly [formerId: string, copy: Position])[] {
+    const logKey = logKeyOf(device, incarnation);
+    this.#devices.add(toHex(device));
+    return from.map(toHex).flatMap((id, at) => {
+      const copy = [logKey, first + at] as const;
+      if (this.#formerIds.get(copy.join('/')) === id) return [];
+      this.#formerIds.set(copy.join('/'), id);
+      this.#copies.set(id, [...(this.#copies.get(id) ?? []), copy]);
+      return [[id, copy] as const];
+    });
+  }
+
+  /** The id that a record had in an earlier log of its device. */
+  formerId({ logKey, header }: HeldRecord): string | undefined {
+    return this.#formerIds.get(`${logKey}/${header.seq}`);
+  }
+
+  /** Where anybody claims to have written this record again. */
+  claimedCopies(id: Bytes): readonly Position[] {
+    return this.#copies.get(toHex(id)) ?? [];
+  }
+
+  /** Whether the device of this log has moved any record. */
+  hasMoved(logKey: string): boolean {
+    return this.#devices.has(deviceOf(logKey));
+  }
+
+  /** Where the device of this log wrote one of its records again. */
+  copiesOf(logKey: string, id: Bytes): readonly Position[] {
+    const isOther = (key: string) => key !== logKey && deviceOf(key) === deviceOf(logKey);
+    return this.claimedCopies(id).filter(([key]) => isOther(key));
+  }
+}
