@@ -13,6 +13,7 @@ import { interleavedRounds, type Rounds } from './src/harness/interleaved-rounds
 import { describeCommit, describeMachine } from './src/harness/machine.ts';
 import { type BenchResult, resultOf } from './src/harness/result.ts';
 import { tableOf } from './src/harness/table.ts';
+import { historyBench } from './src/history/history-bench.ts';
 import { identityBench } from './src/identity/identity-bench.ts';
 import { loadBench } from './src/load/load-bench.ts';
 import { raftBench } from './src/raft/raft-bench.ts';
@@ -26,6 +27,7 @@ const BENCHES: readonly Bench[] = [
   failoverBench,
   groupsBench,
   growthBench,
+  historyBench,
   identityBench,
   joinBench,
   loadBench,

@@ -1,8 +1,8 @@
 // The CPU time of a client when another device comes online. The real engine runs with a simulated network, in a pool
 // whose members have four devices each.
-import { TestWorld } from '@rockpool/client-core/testing';
-import { encodeInviteLink, type Ref, replayUser, type ServerFrame } from '@rockpool/protocol';
-import { createTestPerson, createTestPool, type TestPerson } from '@rockpool/protocol/testing';
+import { TestWorld, writtenPool } from '@rockpool/client-core/testing';
+import type { Ref, ServerFrame } from '@rockpool/protocol';
+import { createTestPerson, type TestPerson } from '@rockpool/protocol/testing';
 import type { Workload } from './workload.ts';
 
 const DEVICES_PER_PERSON = 4;
@@ -70,33 +70,11 @@ function devicesOf({ ref, state }: TestPerson): readonly Present[] {
 
 /** Adds a client to a pool of these people, whose devices are all offline. */
 async function clientInPool(world: TestWorld, people: readonly TestPerson[]) {
-  const { cluster } = world;
-  const [owner, ...others] = people;
-  if (owner === undefined) throw new Error('a pool needs an owner');
-  const chain = createTestPool(owner, { nowMs: world.time.nowMs() });
-  for (const person of others) chain.admit(person, owner);
-  const { key, envelope } = chain.invite(owner);
-  chain.append(envelope, owner);
-  for (const { ref, links } of people) {
-    const replayed = replayUser(links);
-    if (!replayed.ok) throw new Error(replayed.detail);
-    cluster.users.set(idOf(ref), { ref, links: [...links], states: [...replayed.value.states] });
-  }
-  const pool = chain.ref;
-  cluster.pools.set(idOf(pool), { ref: pool, links: [...chain.links], states: [chain.state] });
-  const { realm } = cluster;
-  const priv = new Uint8Array(
-    Buffer.from(key.privateKey.export({ format: 'jwk' }).d ?? '', 'base64url'),
-  );
-  const link = encodeInviteLink({ v: 1, realm, pool, priv, pub: key.point });
-  const client = world.device().open(link);
+  const { ref: pool, invites } = writtenPool(world, people);
+  const client = world.device().open(invites[0]);
   await client.succeeds(client.rockpool.createAccount());
   await world.time.until('the pool is watched', () =>
     [...world.cluster.sockets].some(({ watched }) => watched.length > 0),
   );
   return { client, pool };
-}
-
-function idOf([, id]: Ref): string {
-  return Buffer.from(id).toString('hex');
 }

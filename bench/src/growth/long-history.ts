@@ -8,8 +8,9 @@ export async function deviceWithHistory(messages: number): Promise<TestDevice> {
   await person.succeeds(person.rockpool.createAccount());
   await person.succeeds(person.rockpool.createPool('Growth'));
   await person.sendText('the first message');
+  const { id } = person.pool;
   await person.stop();
-  const newest = (await device.store.list('record/')).at(-1);
+  const newest = (await device.store.list(`record/${id}/`)).at(-1);
   if (newest === undefined) throw new Error('the pool has no record');
   await device.store.write(writtenHistory(newest, messages));
   return device;

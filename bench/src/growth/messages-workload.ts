@@ -6,7 +6,7 @@ import type { Workload } from './workload.ts';
 const BLOCKS = 10;
 const BLOCK_MESSAGES = 200;
 
-/** Waits until the whole history is loaded: virtual time only advances when no read is running. */
+/** Waits until the view is filled and the index is built: virtual time only advances when no read is running. */
 async function loadHistory(person: TestClient): Promise<void> {
   await person.until('the pool is open', () => person.view.pools.length > 0);
   await person.world.time.pass(1_000);
@@ -34,7 +34,7 @@ export const messagesWorkload: Workload = {
   },
 };
 
-/** Opens a pool with `size` messages and loads all of them. */
+/** Opens a pool with `size` messages that have no index yet, and goes back to the first of them. */
 export const historyWorkload: Workload = {
   name: 'history',
   sizes: [1_000, 10_000, 100_000],
@@ -42,7 +42,14 @@ export const historyWorkload: Workload = {
   async measure(size) {
     const device = await deviceWithHistory(size);
     const person = device.open();
-    const cpuMs = await cpuOf(() => loadHistory(person));
+    const cpuMs = await cpuOf(async () => {
+      await loadHistory(person);
+      while (person.pool.hasOlder) {
+        person.rockpool.showOlder(person.pool.id);
+        await loadHistory(person);
+      }
+    });
+    if (person.texts.length !== size + 1) throw new Error(`${person.texts.length} are shown`);
     await person.stop();
     return cpuMs;
   },
