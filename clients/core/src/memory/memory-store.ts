@@ -1,15 +1,13 @@
 import type { Bytes } from '@rockpool/protocol';
 import type { StorePort } from '../ports.ts';
 
-/** For more new keys, sorting all is faster than inserting each. */
-const INSERTED_KEYS_MAX = 4_096;
-
 /** Rows that end with the program. */
 export class MemoryStore implements StorePort {
   readonly rows = new Map<string, Bytes>();
-  #sorted: string[] = [];
-  /** Keys that are not in `#sorted` yet. */
-  #added: string[] = [];
+  /** Keys by their part up to the first slash, so that writing one kind of row does not slow down listing another. */
+  readonly #kinds = new Map<string, { readonly keys: string[]; isSorted: boolean }>();
+  /** Number of keys in `#kinds`; -1 if they are out of date. */
+  #count = 0;
 
   async get(key: string): Promise<Bytes | undefined> {
     return this.rows.get(key)?.slice();
@@ -18,16 +16,17 @@ export class MemoryStore implements StorePort {
   async write(rows: readonly (readonly [string, Bytes | undefined])[]): Promise<void> {
     for (const [key, value] of rows) {
       if (value === undefined) {
-        if (this.rows.delete(key)) [this.#sorted, this.#added] = [[], []];
+        if (this.rows.delete(key)) this.#count = -1;
         continue;
       }
-      if (!this.rows.has(key)) this.#added.push(key);
+      if (this.#count !== this.rows.size) this.#count = -1;
+      else if (!this.rows.has(key)) this.#addKey(key);
       this.rows.set(key, value.slice());
     }
   }
 
   async list(prefix: string): Promise<readonly (readonly [string, Bytes])[]> {
-    const keys = this.#keys();
+    const keys = this.#keys(prefix);
     const rows: (readonly [string, Bytes])[] = [];
     for (let at = firstIndexFrom(keys, prefix); keys[at]?.startsWith(prefix); at++) {
       rows.push(this.#row(keys[at]));
@@ -36,7 +35,7 @@ export class MemoryStore implements StorePort {
   }
 
   async lastOfEach(prefix: string): Promise<readonly (readonly [string, Bytes])[]> {
-    const keys = this.#keys();
+    const keys = this.#keys(prefix);
     const rows: (readonly [string, Bytes])[] = [];
     let at = firstIndexFrom(keys, `${prefix}\uffff`) - 1;
     for (let key = keys[at]; key?.startsWith(prefix); key = keys[at]) {
@@ -51,15 +50,32 @@ export class MemoryStore implements StorePort {
     return [key, this.rows.get(key)?.slice() ?? new Uint8Array(0)];
   }
 
-  /** All keys, sorted. Compares the sizes, because others may change `rows` directly. */
-  #keys(): readonly string[] {
-    const added = this.#added.splice(0);
-    const isComplete = this.#sorted.length + added.length === this.rows.size;
-    if (!isComplete || added.length > INSERTED_KEYS_MAX)
-      this.#sorted = [...this.rows.keys()].sort();
-    else for (const key of added) this.#sorted.splice(firstIndexFrom(this.#sorted, key), 0, key);
-    return this.#sorted;
+  #addKey(key: string): void {
+    const kind = this.#kinds.get(kindOf(key)) ?? { keys: [], isSorted: false };
+    this.#kinds.set(kindOf(key), kind);
+    kind.keys.push(key);
+    kind.isSorted = false;
+    this.#count++;
   }
+
+  /** Sorted keys, among them all with this prefix. Compares the sizes, because others may change `rows` directly. */
+  #keys(prefix: string): readonly string[] {
+    if (!prefix.includes('/')) return [...this.rows.keys()].sort();
+    if (this.#count !== this.rows.size) {
+      this.#kinds.clear();
+      this.#count = 0;
+      for (const key of this.rows.keys()) this.#addKey(key);
+    }
+    const kind = this.#kinds.get(kindOf(prefix));
+    if (kind === undefined) return [];
+    if (!kind.isSorted) kind.keys.sort();
+    kind.isSorted = true;
+    return kind.keys;
+  }
+}
+
+function kindOf(key: string): string {
+  return key.slice(0, key.indexOf('/') + 1);
 }
 
 /** Index of the first key that is not less than this one. */
