@@ -29,7 +29,7 @@ export const accountsCommand: Subcommand = {
     'rockpool accounts suspend|resume|promote|demote ID…',
     'rockpool accounts settings [--register WHO] [--devices N] [--pools N] [--json]',
     '',
-    'Servers know no names: people find the id of their account under "Your devices".',
+    'Servers know no names: people find the id of their account under "Your devices and account".',
     '',
     '  suspend         no node lets the devices of the account in. What is on them stays, and conversations that are open',
     '                  between devices go on',

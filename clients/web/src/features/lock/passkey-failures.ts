@@ -7,7 +7,7 @@ export const PASSKEY_FAILURES = {
   unsupported: {
     message: 'This passkey cannot lock a browser.',
     remedy:
-      'Use one that is kept elsewhere: on a phone, on a security key or in another password manager. You can add it under “Your devices”.',
+      'Use one that is kept elsewhere: on a phone, on a security key or in another password manager. You can add it under “Your devices and account”.',
   },
   other: {
     message: 'This passkey does not open the lock.',
