@@ -60,7 +60,10 @@ export const CHAIN_PAGES_MAX = 128;
 
 /** Up to this many online devices form a full mesh; more form a skip graph (mesh/neighbours.ts). */
 export const FULL_MESH_DEVICES_MAX = 8;
+/** In all pools together. */
 export const CONNECTIONS_MAX = 64;
+/** The same for an always-on device, which everybody in all its pools wants to reach. */
+export const ALWAYS_ON_CONNECTIONS_MAX = 256;
 /** Older devices per pool for which this one looks for another neighbour. */
 export const OLDER_DEVICES_MAX = 16;
 /** Online devices that are remembered per pool. A server could invent any number. */

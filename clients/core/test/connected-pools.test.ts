@@ -1,8 +1,17 @@
 // In which pools phones and always-on devices are connected.
 
 import { randomBytes } from 'node:crypto';
+import { toHex } from '@rockpool/protocol';
 import t from 'tap';
-import { BUSY_POOLS_MAX, TURN_MS, TURNS_PER_ROUND } from '../src/limits.ts';
+import {
+  ALWAYS_ON_CONNECTIONS_MAX,
+  BUSY_POOLS_MAX,
+  CONNECTIONS_MAX,
+  TURN_MS,
+  TURNS_PER_ROUND,
+} from '../src/limits.ts';
+import { Mesh } from '../src/mesh/mesh.ts';
+import type { MeshHost } from '../src/mesh/mesh-host.ts';
 import { poolsInTurn } from '../src/own/pool-turns.ts';
 import {
   fileOf,
@@ -127,4 +136,23 @@ t.test('an always-on device takes part in the pools that its person has chosen',
   await a.succeeds(a.rockpool.keepPool(other, true));
   await agent.until('kept', () => poolOf(agent, other)?.files[0]?.transfer.state === 'complete');
   await stopAll(a, b, agent);
+});
+
+t.test('an always-on device has room for more connections than others', async (t) => {
+  const attemptsOf = (deviceKind: string) => {
+    const [self, device] = [randomBytes(32), randomBytes(32)];
+    const user = [0, device] as const;
+    const mesh = new Mesh({
+      platform: { deviceKind },
+      self: () => ({ device: self }),
+      device: () => ({ user, device }),
+      paths: () => undefined,
+      onChanged: () => {},
+    } as unknown as MeshHost);
+    const pools = Array.from({ length: 300 }, () => [0, randomBytes(32)] as const);
+    for (const pool of pools) mesh.onOnlineList(pool, [{ user, device }]);
+    return pools.filter(([, id]) => mesh.path(toHex(id), toHex(device)).path === 'connecting');
+  };
+  t.equal(attemptsOf('desktop').length, CONNECTIONS_MAX);
+  t.equal(attemptsOf('anchor').length, ALWAYS_ON_CONNECTIONS_MAX);
 });

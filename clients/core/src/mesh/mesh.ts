@@ -13,6 +13,7 @@ import {
   toHex,
 } from '@rockpool/protocol';
 import {
+  ALWAYS_ON_CONNECTIONS_MAX,
   ANSWER_TIMEOUT_FIRST_MS,
   CONNECT_RETRY_FIRST_MS,
   CONNECT_RETRY_MAX_MS,
@@ -184,7 +185,9 @@ export class Mesh {
     const held = this.#targets.get(key);
     if (held !== undefined) return held;
     const remote = this.#host.device(pool, id);
-    if (remote === undefined || this.#targets.size >= CONNECTIONS_MAX) return undefined;
+    const max =
+      this.#host.platform.deviceKind === 'anchor' ? ALWAYS_ON_CONNECTIONS_MAX : CONNECTIONS_MAX;
+    if (remote === undefined || this.#targets.size >= max) return undefined;
     const target: Target = {
       pool,
       remote,
