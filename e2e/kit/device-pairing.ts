@@ -19,7 +19,11 @@ export async function scanQrCode(newcomer: Person): Promise<string> {
 
 /** On a device of the account: opens the field for the code. */
 export async function openAddDevice(owner: Person): Promise<void> {
-  await owner.press('Your devices and account');
+  // Released pages have a shorter name for it.
+  await owner.page
+    .getByRole('button', { name: /^Your devices( and account)?$/ })
+    .first()
+    .click();
   await owner.press('Add a device');
 }
 

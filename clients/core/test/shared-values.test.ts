@@ -86,6 +86,33 @@ t.test('[OWN-2] of two changes that were made apart, the later one counts on bot
   await stopAll(again, b, c);
 });
 
+t.test('a draft is kept as a note only if another device replaced it unseen', async (t) => {
+  const { world, a, b, c, placeA, placeC } = await threeDevices();
+  for (const [client, text] of [
+    [a, 'one'],
+    [c, 'two'],
+    [c, 'three'],
+    [a, ''],
+  ] as const) {
+    await draft(client, text);
+    await world.time.pass(1_000);
+  }
+  t.same(textsOf(a.ownPool), []);
+  await a.stop();
+  await draft(c, 'a long letter');
+  await c.stop();
+  const laptop = await reopen(placeA);
+  await world.time.pass(1_000);
+  await draft(laptop, 'hi');
+  const phone = await reopen(placeC);
+  await world.time.pass(2_000);
+  for (const { pool, ownPool } of [laptop, phone]) {
+    t.same([pool.draft, textsOf(ownPool)], ['hi', ['Not sent in Harbour:\na long letter']]);
+  }
+  t.match(phone.view.notices, [{ text: /newer draft/ }]);
+  await stopAll(laptop, b, phone);
+});
+
 for (const clockAheadMs of [YEAR_MS, -YEAR_MS]) {
   t.test(`[OWN-2] a clock that is ${clockAheadMs} ms ahead blocks no later change`, async (t) => {
     const { world, a, b, c, placeC } = await threeDevices();

@@ -31,3 +31,10 @@ t.test('a pool wins over these words, also by the beginning of its name', async 
   t.equal(chosen('phone', 'Phone bank'), 'Phone bank');
   t.throws(() => chosen('me', 'Members', 'Menu'), { code: 'POOL_AMBIGUOUS' });
 });
+
+t.test('an unknown recipient is answered with the pools and the devices', async (t) => {
+  t.throws(() => chosen('tablet', 'Chess'), {
+    code: 'POOL_UNKNOWN',
+    message: /Chess.*"me".*Pixel/,
+  });
+});

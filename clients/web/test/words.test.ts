@@ -105,6 +105,7 @@ t.test('a file of this person shows how much others have received', async (t) =>
 t.test('a path is shown only after a transfer, with the bytes through the server', async (t) => {
   const otter = { sources: ['Calm Otter'] };
   t.equal(pathWords(file({})), undefined);
+  t.match(pathWords(file(otter), true), /^direct between your devices · /);
   t.equal(pathWords(file(otter)), 'direct from Calm Otter · 0 bytes through the server');
   t.equal(
     pathWords({ ...file({ sources: ['Calm Otter', 'Brave Puffin'] }), mine: true }),

@@ -23,17 +23,34 @@ export async function saveEntry(
   room: PoolRoom,
   entryId: Id,
 ): Promise<ActionResult<{ readonly entryId: Id }>> {
-  const own = [...core.rooms.values()].find(({ isOwn }) => isOwn);
+  const own = ownRoom(core);
   const entry = room.entry(entryId);
   if (own === undefined) return failed('DEVICE_BORROWED');
   if (entry?.kind === 'text') {
-    const quoted = `${entry.author.name} in ${room.view().name}:\n${entry.text}`;
-    const fits = utf8(quoted).length <= MESSAGE_TEXT_BYTES_MAX;
-    const text = fits ? cleanLines(quoted) : entry.text;
-    return succeeded({ entryId: await own.write('text', { v: 1, text }) });
+    const source = `${entry.author.name} in ${room.view().name}`;
+    return succeeded({ entryId: await quote(own, source, entry.text) });
   }
   const opened = openFile(core, room, entryId);
   return opened.ok ? offerFile(core, own, { source: opened.value, once: true }) : opened;
+}
+
+/** Keeps a draft that another device has replaced without knowing it. */
+export async function saveDraft(core: Core, room: PoolRoom, draft: string): Promise<void> {
+  const own = ownRoom(core);
+  if (own === undefined) return;
+  await quote(own, `Not sent in ${room.view().name}`, draft);
+  core.notify('info', 'Another device had a newer draft. The one from here is in “My devices”.');
+}
+
+function ownRoom({ rooms }: Core): PoolRoom | undefined {
+  return [...rooms.values()].find(({ isOwn }) => isOwn);
+}
+
+/** Returns the id of the new entry. */
+function quote(own: PoolRoom, source: string, text: string): Promise<Id> {
+  const quoted = cleanLines(`${source}:\n${text}`);
+  const fits = utf8(quoted).length <= MESSAGE_TEXT_BYTES_MAX;
+  return own.write('text', { v: 1, text: fits ? quoted : text });
 }
 
 export async function setPicture(core: Core, image: Uint8Array | undefined): Promise<ActionResult> {

@@ -12,6 +12,7 @@ import { ValueSync } from '../sharing/value-sync.ts';
 import type { Account } from '../store/account.ts';
 import { ConnectedPools } from './connected-pools.ts';
 import { FirstSyncState } from './first-sync.ts';
+import { saveDraft } from './own-actions.ts';
 import { addTransfer, transfersOf } from './transfer-history.ts';
 
 export interface OwnDevicesHost {
@@ -74,7 +75,8 @@ export class OwnDevices {
 
   /** Reads a pool whose chain is stored here. */
   async loadRoom(ref: Ref, account: Account): Promise<PoolRoom> {
-    const room = new PoolRoom(this.#core, ref, account, new PoolValues(this.values, ref));
+    const values = new PoolValues(this.values, ref, account.device);
+    const room = new PoolRoom(this.#core, ref, account, values);
     await room.load();
     return room;
   }
@@ -152,7 +154,10 @@ export class OwnDevices {
   #onValuesChanged(section: string, keys: readonly string[], from: string | undefined): void {
     this.#sync.onChanged(section, keys, from);
     for (const room of this.#core.rooms.values()) {
-      if (room.values.isAmong(section, keys)) room.valuesChanged();
+      if (!room.values.isAmong(section, keys)) continue;
+      room.valuesChanged();
+      const draft = room.values.takeOverwrittenDraft();
+      if (draft !== undefined) saveDraft(this.#core, room, draft).catch(() => {});
     }
     if (section === 'keep') this.pools.update();
     this.#core.changed();

@@ -8,9 +8,11 @@ import {
   map,
   oneOf,
   type Ref,
+  type ShapeType,
   slotOf,
   text,
   toHex,
+  uint,
 } from '@rockpool/protocol';
 import type { Ignored } from '../view.ts';
 import type { SharedValues } from './shared-values.ts';
@@ -18,9 +20,12 @@ import type { SharedValues } from './shared-values.ts';
 /** Hex digits of a random id that are enough to tell it from the others of one person. */
 const SHORT_ID_DIGITS = 16;
 const listedShape = map({ name: text(FULL_NAME_BYTES_MAX) });
-const draftShape = lines(MESSAGE_TEXT_BYTES_MAX);
+/** `after`: the version of the newest draft of another device that `device` knew. */
+const draftShape = map({ text: lines(MESSAGE_TEXT_BYTES_MAX), device: text(64), after: uint() });
 const ignoredShape = oneOf('muted', 'blocked');
 const bitShape = oneOf(0, 1);
+
+type Draft = ShapeType<typeof draftShape> & { readonly version: number };
 
 /** The pools that the person's devices have listed. */
 export function listedPools(values: SharedValues): readonly Ref[] {
@@ -35,11 +40,15 @@ export class PoolValues {
   readonly #values: SharedValues;
   readonly #pool: string;
   readonly #marks: string;
+  readonly #device: string;
+  #lastDraft: Draft | undefined;
 
-  constructor(values: SharedValues, pool: Ref) {
+  constructor(values: SharedValues, pool: Ref, device: Uint8Array) {
     this.#values = values;
+    this.#device = toHex(device);
     this.#pool = toHex(pool[1]);
     this.#marks = `read.${this.#pool.slice(0, SHORT_ID_DIGITS)}`;
+    this.#lastDraft = this.#readDraft();
   }
 
   /** Whether one of these values is about this pool. */
@@ -60,11 +69,28 @@ export class PoolValues {
   }
 
   get draft(): string {
-    return this.#values.get('draft', this.#pool, draftShape) ?? '';
+    return this.#readDraft()?.text ?? '';
   }
 
-  async setDraft(draft: string): Promise<void> {
-    if (draft !== this.draft) await this.#values.set('draft', this.#pool, draft);
+  async setDraft(text: string): Promise<void> {
+    const before = this.#readDraft();
+    if (text === (before?.text ?? '')) return;
+    const after = (before?.device === this.#device ? before.after : before?.version) ?? 0;
+    await this.#values.set('draft', this.#pool, { text, device: this.#device, after });
+  }
+
+  /** To be called after each change. The draft of this device, if another one has just replaced it without knowing it. */
+  takeOverwrittenDraft(): string | undefined {
+    const [before, now] = [this.#lastDraft, this.#readDraft()];
+    this.#lastDraft = now;
+    if (before?.device !== this.#device || now === undefined || now.device === this.#device)
+      return undefined;
+    return now.after < before.version && !now.text.includes(before.text) ? before.text : undefined;
+  }
+
+  #readDraft(): Draft | undefined {
+    const draft = this.#values.get('draft', this.#pool, draftShape);
+    return draft && { ...draft, version: this.#values.version('draft', this.#pool) };
   }
 
   /** Whether the person's always-on devices take part in the pool. */

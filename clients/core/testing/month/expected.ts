@@ -71,5 +71,6 @@ export class Expected {
 }
 
 function sharedState({ pool: { unread, draft }, ownPool }: TestClient) {
-  return { notes: sorted(textsOf(ownPool)), unread, draft };
+  const notes = textsOf(ownPool).filter((text) => !text.startsWith('Not sent in'));
+  return { notes: sorted(notes), unread, draft };
 }

@@ -61,7 +61,11 @@ export function chooseRecipient(
     [kind, KIND_WORDS[kind]].includes(wanted.replace(/^my /, '')),
   );
   const [device, ...more] = isNamed || ofKind.length === 0 ? matches(others, choice) : ofKind;
-  if (device === undefined) return { pool: choosePool(pools, choice) };
+  if (device === undefined) {
+    const inPools = pools.length === 0 ? POOL_WORDS.none : POOL_WORDS.all + list(pools);
+    const own = others.length === 0 ? '' : `, and "me" is all your devices: ${list(others)}`;
+    throw new AgentError('POOL_UNKNOWN', `"${choice}": ${inPools}${own}.`);
+  }
   if (more.length > 0)
     throw new AgentError('CHOICE_AMBIGUOUS', `"${choice}": ${list([device, ...more])}.`);
   return { pool: ownPool, device: { id: device.id, name: device.name } };

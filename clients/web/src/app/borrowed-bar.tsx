@@ -12,7 +12,7 @@ export function BorrowedBar({ untilMs }: { readonly untilMs: number }) {
     <div className="device-note" role="status">
       <p>
         Borrowed computer: you are signed out at {timeInWords(untilMs)}, or when you close or reload
-        this tab.
+        this tab. “My devices” is not shown here.
       </p>
       <Button look="quiet" onClick={() => setIsAsking(true)}>
         Sign out

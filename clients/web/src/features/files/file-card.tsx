@@ -15,7 +15,7 @@ export function FileCard({ entry, poolId }: { readonly entry: FileEntry; readonl
   const services = useServices();
   const { busy, error, run } = useAction();
   const { transfer } = entry;
-  const path = pathWords(entry);
+  const path = pathWords(entry, poolId === entry.author.userId);
   return (
     <section className="file-card" aria-label={`File ${entry.name}`}>
       {transfer.state === 'complete' && <ImagePreview entry={entry} poolId={poolId} />}

@@ -30,7 +30,7 @@ function sharedWords(entry: FileEntry): string {
   const others = entry.transfer.completeOn - 1;
   if (others > 0) return `On ${countInWords(others, 'other device', 'other devices')}`;
   const { bytesSent, bytesPerSecond } = entry.transfer;
-  if (bytesSent === 0) return 'On this device, ready for the others';
+  if (bytesSent === 0) return 'On this device, ready for other devices';
   const sent = `${bytesInWords(Math.min(bytesSent, entry.size))} of ${bytesInWords(entry.size)}`;
   return bytesPerSecond > 0
     ? `Sending · ${sent}`
@@ -38,10 +38,12 @@ function sharedWords(entry: FileEntry): string {
 }
 
 /** For example "direct from Calm Otter · 0 bytes through the server". A relay counts as the server. */
-export function pathWords(entry: FileEntry): string | undefined {
+export function pathWords(entry: FileEntry, isOwnPool = false): string | undefined {
   const { sources, bytesThroughServer } = entry.transfer;
   if (sources.length === 0) return undefined;
-  const people = `${entry.mine ? 'to' : 'from'} ${sources.join(', ')}`;
+  const people = isOwnPool
+    ? 'between your devices'
+    : `${entry.mine ? 'to' : 'from'} ${sources.join(', ')}`;
   return bytesThroughServer === 0
     ? `direct ${people} · 0 bytes through the server`
     : `${people} · ${bytesInWords(bytesThroughServer)} through the server`;

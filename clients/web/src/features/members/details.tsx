@@ -160,6 +160,8 @@ function Trouble({ trouble }: { readonly trouble: NonNullable<DeviceView['troubl
 function pathInWords(device: DeviceView): string {
   if (device.isThis) return 'this device';
   if (device.path === 'unreachable') return 'cannot connect';
+  // It may be running, and keep other pools only.
+  if (device.path === 'offline' && device.kind === 'anchor') return 'not online in this pool';
   if (device.path === 'indirect') return 'online';
   if (device.path !== 'direct' && device.path !== 'relayed') return device.path;
   const way = device.path === 'relayed' ? 'through a relay' : 'direct';

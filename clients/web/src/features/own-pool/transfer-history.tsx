@@ -23,12 +23,13 @@ export function TransferHistory() {
   }, [rockpool]);
   if (transfers.length === 0 || me === undefined) return null;
 
+  const devices = me.devices.filter(({ isTemporary }) => !isTemporary);
   const placeInWords = ({ direction, deviceId, poolId }: Transfer) => {
-    const device = me.devices.find((it) => it.deviceId === deviceId);
+    const device = devices.find((it) => it.deviceId === deviceId);
     const pool = [ownPool, ...pools].find((it) => it?.id === poolId);
     return [
       direction === 'sent' ? 'Sent' : 'Received',
-      device && `${direction === 'sent' ? 'from' : 'on'} ${ownDeviceName(device, me.devices).full}`,
+      device && `${direction === 'sent' ? 'from' : 'on'} ${ownDeviceName(device, devices).full}`,
       pool && `in ${pool.name}`,
     ].join(' ');
   };
