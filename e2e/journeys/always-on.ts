@@ -68,6 +68,12 @@ export const journey: Journey = {
           .first()
           .waitFor();
       });
+      await test.step('she adds it to a pool that she has made without it', async () => {
+        await ada.press('New pool');
+        await ada.createPool('Later');
+        await ada.press('Add the server’s device');
+        await ada.page.getByText('Server’s always-on device keeps this pool').waitFor();
+      });
     } finally {
       await keeper.leave();
     }

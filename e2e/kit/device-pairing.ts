@@ -19,7 +19,7 @@ export async function scanQrCode(newcomer: Person): Promise<string> {
 
 /** On a device of the account: opens the field for the code. */
 export async function openAddDevice(owner: Person): Promise<void> {
-  // Released pages have a shorter name for it.
+  // Here and below, released pages have other words.
   await owner.page
     .getByRole('button', { name: /^Your devices( and account)?$/ })
     .first()
@@ -64,7 +64,7 @@ export async function waitForNotice(person: Person, words: string): Promise<void
 /** Waits until the account has this number of devices, and returns to the conversation. */
 export async function waitUntilAdded(owner: Person, devices: number): Promise<void> {
   await owner.page.getByText('The device is added.').waitFor();
-  await owner.press('Show all devices');
+  await owner.page.getByRole('button', { name: /^Show (all|my) devices$/ }).click();
   await owner
     .list('Your devices')
     .locator('> li')

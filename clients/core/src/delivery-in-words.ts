@@ -2,6 +2,8 @@ import type { Delivery } from './pool-view.ts';
 import { countInWords } from './words.ts';
 
 const NAMES_SHOWN = 3;
+/** Only the newest entries are counted, so a number as high as this may be too low. */
+const MANY = 50;
 
 /** For example `3 messages wait for Ben. Ada has them.` Empty if there is no recipient. */
 export function deliveryInWords(delivery: readonly Delivery[]): string {
@@ -12,7 +14,8 @@ export function deliveryInWords(delivery: readonly Delivery[]): string {
   const has = `${namesOf(reached)} ${reached.length === 1 ? 'has' : 'have'}`;
   if (most === 0) return reached.length === 0 ? '' : `${has} your messages.`;
   const upTo = Math.min(...counts) < most ? 'Up to ' : '';
-  const waits = `${upTo}${countInWords(most, 'message waits', 'messages wait')} for ${namesOf(waiting)}.`;
+  const counted = upTo + countInWords(most, 'message waits', 'messages wait');
+  const waits = `${most < MANY ? counted : 'Many messages wait'} for ${namesOf(waiting)}.`;
   return reached.length === 0 ? waits : `${waits} ${has} ${most === 1 ? 'it' : 'them'}.`;
 }
 

@@ -63,11 +63,11 @@ export interface IgnoredPerson extends PersonView {
   readonly how: Ignored;
 }
 
-/** How far this person's newest texts have come to another member or, in the person's own pool, to another device. */
+/** How far this person's newest messages have come to another member or, in the person's own pool, to another device. */
 export interface Delivery {
   readonly id: Id;
   readonly name: string;
-  /** Texts that no device of the recipient is known to have. */
+  /** Texts and offers of files that no device of the recipient is known to have. */
   readonly waiting: number;
 }
 

@@ -5,7 +5,14 @@ import fc from 'fast-check';
 import t from 'tap';
 import { encodePart, type HistoryPart, readPart } from '../src/archive/history-file.ts';
 import type { ArchivedFile, ArchiveReader } from '../src/index.ts';
-import { fileOf, type TestClient, type TestDevice, twoInAPool } from '../testing/index.ts';
+import {
+  fileOf,
+  stopAll,
+  type TestClient,
+  type TestDevice,
+  textsOf,
+  twoInAPool,
+} from '../testing/index.ts';
 
 type Contents = Map<string, Uint8Array>;
 
@@ -108,6 +115,21 @@ t.test('a device that lost its storage gets everything back from an export', asy
 
   const second = await again.succeeds(again.rockpool.importPools(archiveOf(contents)));
   t.match(second, { ...NOTHING, present: report.messages + 1 }, 'a second import adds nothing');
+  await again.stop();
+});
+
+t.test('imported notes are restored, and wait for no device', async (t) => {
+  const { world, placeA, a, b } = await twoInAPool();
+  await a.succeeds(a.rockpool.sendText(a.ownPool.id, 'a note'));
+  await a.sendText('a message');
+  const contents = await exported(a);
+  await stopAll(a, b);
+  const again = world.device(placeA.authenticator).open();
+  await again.succeeds(again.rockpool.signIn());
+  await again.until('the pool is there', () => again.view.pools.length === 1);
+  await again.succeeds(again.rockpool.importPools(archiveOf(contents)));
+  t.same([textsOf(again.ownPool), again.texts], [['a note'], ['a message']]);
+  t.same([again.ownPool.delivery, again.pool.delivery], [undefined, undefined]);
   await again.stop();
 });
 

@@ -26,10 +26,10 @@ t.test('[CLI-18] two people who are never online together talk through a third',
   await world.time.pass(2_000);
   await b.stop();
   t.equal(a.pool.delivery, undefined);
-  for (const text of ['one', 'two', 'three']) await a.sendText(text);
+  for (const text of ['one', 'two']) await a.sendText(text);
   await a.succeeds(a.rockpool.offerFile(a.pool.id, fileOf('a.txt', randomBytes(9_000))));
   await world.time.pass(2_000);
-  t.equal(words(a), '3 messages wait for Ben. Keeper has them.');
+  t.equal(words(a), '3 messages wait for Ben. Keeper has them.', 'the file counts');
   await a.stop();
   const ben = await reopen(placeB);
   await ben.until('the file came', () => ben.files[0]?.transfer.state === 'complete');
@@ -40,7 +40,7 @@ t.test('[CLI-18] two people who are never online together talk through a third',
   t.equal(words(ada), 'Ben and Keeper have your messages.');
   await stopAll(ada, agentAgain);
   const alone = await reopen(placeA);
-  await alone.sendText('four');
+  await alone.sendText('three');
   t.equal(words(alone), '1 message waits for Ben and Keeper.');
   await alone.stop();
 });
@@ -105,5 +105,6 @@ t.test('many recipients are named in one short line', async (t) => {
   t.equal(of(), '');
   t.equal(of(1, 0), '1 message waits for A. B has it.');
   t.equal(of(2, 5, 5, 5, 0, 0), 'Up to 5 messages wait for A, B and 2 others. E and F have them.');
+  t.equal(of(199, 3), 'Many messages wait for A and B.', 'only the newest are counted');
   t.equal(of(0, 0, 0), 'A, B and C have your messages.');
 });

@@ -37,6 +37,7 @@ function place() {
       writer: new RowWriter(store),
       onChanged: () => {},
       onDownloaded: () => {},
+      isOwnPool: () => false,
     });
   return { store, platform, swarm };
 }

@@ -192,6 +192,21 @@ t.test('a saved text or file is a copy in the own pool', async (t) => {
   await stopAll(a, b);
 });
 
+t.test('[FILE-5] own devices say that they have a saved file from its pool', async (t) => {
+  const { a, b, placeA } = await twoInAPool();
+  const { client: second } = await furtherDevice(placeA);
+  await b.succeeds(b.rockpool.offerFile(b.pool.id, fileOf('map.txt', randomBytes(5_000))));
+  await a.until('it came', () =>
+    [a, second].every(({ files }) => files[0]?.transfer.state === 'complete'),
+  );
+  await a.succeeds(a.rockpool.saveEntry(a.pool.id, a.files[0]?.id ?? ''));
+  const file = second.engine.swarm.file([...second.room.files.all()][0]?.id ?? '');
+  await a.until('it is served', () => file?.servedPools.has(second.ownPool.id) === true);
+  await a.until('it is known', () => a.ownPool.files[0]?.transfer.delivery.devices === 1);
+  t.equal(file?.servedPools.size, 2);
+  await stopAll(a, b, second);
+});
+
 t.test('[REC-12] a picture reaches the own devices and all pools', async (t) => {
   const { a, b, placeA, placeB } = await twoInAPool();
   const jpeg = Uint8Array.of(0xff, 0xd8, 0xff, 0xfe, 7);

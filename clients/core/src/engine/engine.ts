@@ -145,6 +145,7 @@ export class Engine implements DeviceExpiryHost {
       onChanged: (id) => {
         for (const room of this.rooms.values()) room.files.changed(id);
       },
+      isOwnPool: (pool) => this.#account !== undefined && pool === toHex(this.#account.user[1]),
       onDownloaded: (id) => this.own?.onDownloaded(id),
     });
   }

@@ -29,8 +29,10 @@ export interface OffersHost {
   load(): Promise<void>;
   /** Files were offered in a pool, so its devices can be asked for them. */
   onOffered(pool: string, files: readonly FileState[]): void;
-  /** An empty file is complete without a download. */
-  onEmpty(fileState: FileState): void;
+  /** Whether only this person's devices are in the pool (hex). */
+  isOwnPool(pool: string): boolean;
+  /** A file is complete in a further pool without a download. */
+  onServed(fileState: FileState): void;
 }
 
 export class Offers {
@@ -59,10 +61,12 @@ export class Offers {
       registry.get(fileId(root, size)) ?? registry.add(new SharedFile(root, size, blob, stores));
     if (fileState === undefined) return undefined;
     registry.addToPool(fileState, pool);
-    // An empty file needs no download, so announce it as complete at once.
-    if (size === 0 && !fileState.file.servedPools.has(pool)) {
-      fileState.file.servedPools.add(pool);
-      this.#host.onEmpty(fileState);
+    // [FILE-5] An empty file is no secret, and nothing is from the person's own devices.
+    const { file } = fileState;
+    const isServed = size === 0 || (file.complete && this.#host.isOwnPool(pool));
+    if (isServed && !file.servedPools.has(pool)) {
+      file.servedPools.add(pool);
+      this.#host.onServed(fileState);
     }
     return fileState;
   }

@@ -21,14 +21,14 @@ import { type FileState, type TransferFacts, transferFacts } from './file-state.
 import { HashPages } from './hash-pages.ts';
 import { haveFrames } from './have-frames.ts';
 import { importFile } from './import-file.ts';
-import { Offers } from './offers.ts';
+import { Offers, type OffersHost } from './offers.ts';
 import { BlockRequests } from './requests.ts';
 import { FileSeeker } from './seeker.ts';
 import type { FileStores, SharedFile } from './shared-file.ts';
 import { loadStoredFiles } from './stored-files.ts';
 import { Upload } from './upload.ts';
 
-export interface SwarmHost {
+export interface SwarmHost extends Pick<OffersHost, 'isOwnPool'> {
   readonly platform: Platform;
   readonly writer: RowWriter;
   /** The state of the file with this id has changed. */
@@ -68,7 +68,8 @@ export class Swarm {
       registry: this.#registry,
       load: () => this.load(),
       onOffered: (pool, files) => this.#seek(pool, files),
-      onEmpty: (fileState) => {
+      isOwnPool: host.isOwnPool,
+      onServed: (fileState) => {
         this.#announce(fileState);
         host.onChanged(fileState.file.id);
       },

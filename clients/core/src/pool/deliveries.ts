@@ -62,6 +62,11 @@ export class Deliveries {
     return this.#lengths.get(logKey)?.get(recipient) ?? 0;
   }
 
+  /** Whether any device has said how much of this log it has. */
+  knows(logKey: string): boolean {
+    return this.#lengths.has(logKey);
+  }
+
   addPeer(peer: Peer): void {
     if (peer.level === 2) this.#untold.set(peer, new Set());
   }

@@ -6,6 +6,7 @@ import { accountHistory } from '../chains/account-history.ts';
 import type { Chains } from '../chains/chains.ts';
 import type { Entry } from '../entry-view.ts';
 import { DELIVERY_ENTRIES_MAX } from '../limits.ts';
+import { deviceOf } from '../messages/device-log.ts';
 import type { Delivery, MemberView } from '../pool-view.ts';
 import { countBefore } from '../sorted-index.ts';
 import type { Deliveries } from './deliveries.ts';
@@ -44,13 +45,17 @@ export class Recipients {
     return this.#members.isOwn ? this.#arrivals(user)?.get(device) : this.#ofUser(toHex(user[1]));
   }
 
-  /** How many of this person's newest texts wait for each other recipient. Empty if there is no such text. */
+  /** How many of this person's newest texts and files wait for each other recipient. Empty if there is none. */
   delivery(
     entries: readonly Entry[],
     members: readonly MemberView[],
-    deliveries: Pick<Deliveries, 'lengthAt'>,
+    deliveries: Pick<Deliveries, 'lengthAt' | 'knows'>,
   ): readonly Delivery[] {
-    const written = [...ownTexts(entries)];
+    const self = members.find(({ isMe }) => isMe)?.devices.find(({ isThis }) => isThis)?.deviceId;
+    // Of an imported log, only other devices can tell.
+    const written = [...ownMessages(entries)].filter(
+      ([logKey]) => deviceOf(logKey) === self || deliveries.knows(logKey),
+    );
     if (written.length === 0 || this.all().size === 0) return [];
     return this.#others(members).flatMap(({ number, ...recipient }) => {
       if (number === undefined) return [];
@@ -84,11 +89,11 @@ export class Recipients {
   }
 }
 
-/** The seqs of this person's texts among the newest entries, by log, the highest first. */
-function ownTexts(entries: readonly Entry[]): ReadonlyMap<string, readonly number[]> {
+/** The seqs of this person's texts and files among the newest entries, by log, the highest first. */
+function ownMessages(entries: readonly Entry[]): ReadonlyMap<string, readonly number[]> {
   const byLog = new Map<string, number[]>();
   for (const { id, mine, kind } of entries.slice(-DELIVERY_ENTRIES_MAX).reverse()) {
-    if (!mine || kind !== 'text') continue;
+    if (!mine || (kind !== 'text' && kind !== 'file')) continue;
     const [logKey, seq] = recordPlace(id);
     const seqs = byLog.get(logKey) ?? [];
     seqs.push(seq);

@@ -7,7 +7,6 @@ import { Conversation } from '../features/conversation/conversation.tsx';
 import { useDrafts } from '../features/conversation/use-drafts.ts';
 import { DevicesFromLink } from '../features/devices/devices-from-link.tsx';
 import { Details } from '../features/members/details.tsx';
-import { FirstSyncNote } from '../features/own-pool/first-sync-note.tsx';
 import { JoinInvitedPool } from '../features/pools/join-invited-pool.tsx';
 import { NoPools } from '../features/pools/no-pools.tsx';
 import { PoolRail } from '../features/pools/pool-rail.tsx';
@@ -81,7 +80,6 @@ export function Home() {
         onOpen={open}
       />
       <main className="home-main">
-        <FirstSyncNote />
         {active === undefined ? (
           <NoPools onOpen={open} />
         ) : (

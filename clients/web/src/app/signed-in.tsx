@@ -1,4 +1,5 @@
 import { useEffect } from 'react';
+import { FirstSyncNote } from '../features/own-pool/first-sync-note.tsx';
 import { useServices, useView } from '../services.ts';
 import { BorrowedBar } from './borrowed-bar.tsx';
 import { Home } from './home.tsx';
@@ -32,6 +33,7 @@ export function SignedIn() {
       {server.isOtherCluster && <StartAnewBar reason="otherCluster" />}
       {server.isSuspended && me !== undefined && <SuspendedBar accountId={me.accountId} />}
       {server.isDeviceUnknown && <StartAnewBar reason="unknownDevice" />}
+      <FirstSyncNote />
       <Home />
     </div>
   );

@@ -27,10 +27,7 @@ export function EntryList(props: {
   const [opened, setOpened] = useState<ReadonlySet<Id>>(new Set());
   const { entries, hidden } = useMemo(() => hideBlocked(props.pool, opened), [props.pool, opened]);
   const pool = useMemo(() => ({ ...props.pool, entries }), [props.pool, entries]);
-  const { scroller, virtualizer, onScroll, onKeyDown, atEnd, readsOlder } = useEntryScroll(
-    pool,
-    props.target,
-  );
+  const { scroller, virtualizer, handlers, atEnd, readsOlder } = useEntryScroll(pool, props.target);
   const newest = entries.at(-1);
   const shared = useMemo(() => sharedNames(pool.members), [pool.members]);
   const unseen = useUnseenCount(entries, atEnd);
@@ -50,8 +47,7 @@ export function EntryList(props: {
         className="entry-list"
         aria-label="Conversation"
         tabIndex={IN_TAB_ORDER}
-        onScroll={onScroll}
-        onKeyDown={onKeyDown}
+        {...handlers}
       >
         <ol
           aria-label="Messages"

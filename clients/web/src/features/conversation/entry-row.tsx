@@ -89,7 +89,11 @@ export const EntryRow = memo(function EntryRow(props: EntryRowProps) {
             </p>
           )}
           {entry.kind === 'text' ? (
-            <TextContent entry={entry} showsCopies={props.isNewest && delivery === undefined} />
+            <TextContent
+              entry={entry}
+              copies={Math.max(entry.heldByOthers, Number(props.isDelivered))}
+              showsCopies={props.isNewest && delivery === undefined}
+            />
           ) : (
             <FileCard entry={entry} poolId={props.poolId} />
           )}
@@ -105,9 +109,11 @@ export const EntryRow = memo(function EntryRow(props: EntryRowProps) {
 
 function TextContent({
   entry,
+  copies,
   showsCopies,
 }: {
   readonly entry: TextEntry;
+  readonly copies: number;
   readonly showsCopies: boolean;
 }) {
   return (
@@ -123,7 +129,7 @@ function TextContent({
           ),
         )}
       </span>
-      {entry.mine && <Copies heldByOthers={entry.heldByOthers} inWords={showsCopies} />}
+      {entry.mine && <Copies heldByOthers={copies} inWords={showsCopies} />}
     </p>
   );
 }

@@ -11,8 +11,10 @@ export interface RowFacts {
   readonly picture: string | undefined;
   /** In "My devices": the device that wrote the entry. */
   readonly deviceName: string | undefined;
-  /** For the person's newest text: who has it. */
+  /** For the person's newest message: who has it. */
   readonly delivery: string | undefined;
+  /** Some recipient has all of the person's messages, maybe on a device that this one has never met. */
+  readonly isDelivered: boolean;
 }
 
 /** `ownDevices`: only for "My devices". */
@@ -23,12 +25,16 @@ export function rowFacts(pool: PoolView, ownDevices: readonly OwnDeviceView[] = 
     (pool.delivery ?? []).map((it) => ({ ...it, name: names.get(it.id) ?? it.name })),
   );
   const newestOwn =
-    delivery === '' ? undefined : pool.entries.findLast((it) => it.mine && it.kind === 'text');
+    delivery === ''
+      ? undefined
+      : pool.entries.findLast((it) => it.mine && ['text', 'file'].includes(it.kind));
+  const isDelivered = pool.delivery?.some(({ waiting }) => waiting === 0) === true;
   return {
     delivery,
     of: (entry: Entry): RowFacts => ({
       picture: pictures.get(entry.author.userId),
       deviceName: names.get(entry.deviceId),
+      isDelivered: isDelivered && entry.mine,
       delivery: entry === newestOwn ? delivery : undefined,
     }),
   };

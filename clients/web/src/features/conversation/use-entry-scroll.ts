@@ -43,25 +43,27 @@ export function useEntryScroll(
     anchorTo: 'end',
   });
   const { atEnd, updateAtEnd } = useStayAtEnd(scroller, virtualizer);
+  // Where the list goes once the older entries up to there are read, unless the person does something else first.
+  const [sought, setSought] = useState<Target | 'oldest'>();
+  const stopSeeking = () => setSought(undefined);
   // Scroll to a message that the person has just written.
   const newest = entries.at(-1);
   const ownNewest = newest?.deviceId === me?.deviceId ? newest?.id : undefined;
   useEffect(() => {
-    if (ownNewest !== undefined) virtualizer.scrollToEnd();
+    if (ownNewest === undefined) return;
+    setSought(undefined);
+    virtualizer.scrollToEnd();
   }, [virtualizer, ownNewest]);
-  const reached = useRef<Target>(undefined);
+  useEffect(() => setSought(target), [target]);
   useEffect(() => {
-    if (target === undefined || target === reached.current) return;
-    const at = entries.findIndex((entry) => entry.id === target.entryId);
-    if (at === -1) {
-      // The entry is older than those loaded, or belongs to another pool.
-      if (hasOlder) rockpool.showOlder(id);
-      return;
-    }
-    reached.current = target;
-    virtualizer.scrollToIndex(at, { align: 'center' });
+    if (sought === undefined) return;
+    const at = sought === 'oldest' ? -1 : entries.findIndex(({ id }) => id === sought.entryId);
+    if (at !== -1) virtualizer.scrollToIndex(at, { align: 'center' });
+    else if (sought === 'oldest') virtualizer.scrollToOffset(0);
     updateAtEnd();
-  }, [virtualizer, updateAtEnd, target, entries, hasOlder, rockpool, id]);
+    if (at === -1 && hasOlder) rockpool.showOlder(id);
+    else setSought(undefined);
+  }, [virtualizer, updateAtEnd, sought, entries, hasOlder, rockpool, id]);
 
   const onScroll = () => {
     updateAtEnd();
@@ -71,7 +73,9 @@ export function useEntryScroll(
   };
   // Browsers animate these keys, and stop on the way when a row is measured and the list corrects its position.
   const onKeyDown = (event: KeyboardEvent) => {
-    if (!['Home', 'End'].includes(event.key) || event.altKey || event.shiftKey) return;
+    const isJump = ['Home', 'End'].includes(event.key) && !event.altKey && !event.shiftKey;
+    setSought(isJump && event.key === 'Home' ? 'oldest' : undefined);
+    if (!isJump) return;
     event.preventDefault();
     if (event.key === 'Home') virtualizer.scrollToOffset(0);
     else virtualizer.scrollToEnd();
@@ -80,10 +84,9 @@ export function useEntryScroll(
   return {
     scroller,
     virtualizer,
-    onScroll,
-    onKeyDown,
+    handlers: { onScroll, onKeyDown, onWheel: stopSeeking, onTouchMove: stopSeeking },
     atEnd,
-    readsOlder: hasOlder && nearBeginning,
+    readsOlder: hasOlder && (nearBeginning || sought !== undefined),
   };
 }
 
@@ -93,14 +96,17 @@ function useStayAtEnd(
 ) {
   const [atEnd, setAtEnd] = useState(true);
   // A ref, because state changes only with the next render: until then a reader who scrolls up would be pulled back to the end.
-  const latest = useRef({ atEnd: true, scrollTop: 0 });
+  const latest = useRef({ atEnd: true, scrollTop: 0, clientWidth: 0 });
 
   const updateAtEnd = useCallback(() => {
     if (scroller.current === null) return;
-    const { scrollTop } = scroller.current;
-    // A row that grows moves the end away, but leaves scrollTop as it is. Only a reader who scrolls up lowers it.
-    const stays = latest.current.atEnd && scrollTop >= latest.current.scrollTop;
-    latest.current = { atEnd: stays || isAtEnd(scroller.current), scrollTop };
+    const { scrollTop, clientWidth } = scroller.current;
+    // A row that grows moves the end away, but leaves scrollTop as it is. A reader who scrolls up lowers it, and so may
+    // another width.
+    const before = latest.current;
+    const isResized = before.clientWidth !== 0 && clientWidth !== before.clientWidth;
+    const stays = before.atEnd && (scrollTop >= before.scrollTop || isResized);
+    latest.current = { atEnd: stays || isAtEnd(scroller.current), scrollTop, clientWidth };
     setAtEnd(latest.current.atEnd);
   }, [scroller]);
 

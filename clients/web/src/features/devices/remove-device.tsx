@@ -14,7 +14,8 @@ export function RemoveDevice(props: {
 }) {
   const { device, onEnd } = props;
   const { rockpool, lock } = useServices();
-  const { me, pools } = useView();
+  const { me, pools, ownPool } = useView();
+  const readable = ownPool === undefined || device.isTemporary ? pools : [...pools, ownPool];
   const { busy, error, run } = useAction();
   const passkey = me?.passkeys.find(({ passkeyId }) => passkeyId === device.passkeyId);
   const isOnlyPasskey = me?.passkeys.length === 1;
@@ -34,7 +35,7 @@ export function RemoveDevice(props: {
         The device is signed out at once, wherever it is, and gets nothing new. What it has already
         stays on it.
       </p>
-      {pools.length > 0 && <p>It could read: {pools.map(({ name }) => name).join(', ')}.</p>}
+      {readable.length > 0 && <p>It could read: {readable.map(({ name }) => name).join(', ')}.</p>}
       {passkey !== undefined && !isOnlyPasskey && !isLocking && (
         <div className="dialog-choice">
           <label>

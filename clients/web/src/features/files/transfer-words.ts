@@ -31,6 +31,7 @@ function sharedWords(entry: FileEntry): string {
   if (others > 0) return `On ${countInWords(others, 'other device', 'other devices')}`;
   const { bytesSent, bytesPerSecond } = entry.transfer;
   if (bytesSent === 0) return 'On this device, ready for other devices';
+  if (bytesSent >= entry.size && bytesPerSecond === 0) return 'Sent';
   const sent = `${bytesInWords(Math.min(bytesSent, entry.size))} of ${bytesInWords(entry.size)}`;
   return bytesPerSecond > 0
     ? `Sending · ${sent}`

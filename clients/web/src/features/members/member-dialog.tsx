@@ -6,6 +6,7 @@ import { Dialog } from '../../ui/dialog.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { countInWords } from '../../ui/words.ts';
+import { alwaysOnInWords } from './always-on-words.ts';
 import { IgnorePerson } from './ignore-person.tsx';
 import { updateFirst } from './older-versions.ts';
 
@@ -16,8 +17,10 @@ export function MemberDialog(props: {
   readonly onClose: () => void;
 }) {
   const { pool, member, onClose } = props;
+  const keeps = alwaysOnInWords([member]);
   return (
     <Dialog title={member.name} onClose={onClose}>
+      {keeps !== undefined && <p>{keeps} That ends with the membership.</p>}
       <IgnorePerson pool={pool} member={member} />
       {pool.role === 'owner' && <OwnerChoices {...props} />}
     </Dialog>

@@ -5,6 +5,7 @@ import { useView } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
 import { DevicesDialog } from '../devices/devices-dialog.tsx';
 import { PoolAvatar } from '../pools/pool-avatar.tsx';
+import { awaitsOwnDevice } from './first-sync-words.ts';
 
 /** Explains "My devices" while nothing is in it. */
 export function EmptyOwnPool({ pool }: { readonly pool: PoolView }) {
@@ -19,6 +20,9 @@ export function EmptyOwnPool({ pool }: { readonly pool: PoolView }) {
         file from a pool, press <BookmarkPlus role="img" aria-label="Send to My devices" /> beside
         it.
       </p>
+      {awaitsOwnDevice(me) && (
+        <p className="soft">What is on your other devices comes when one of them is online.</p>
+      )}
       {me?.devices.length === 1 && (
         <Button look="primary" icon={<Plus aria-hidden="true" />} onClick={() => setAdding(true)}>
           Add your phone or computer

@@ -9,6 +9,12 @@ export function FirstSyncNote() {
   const { rockpool } = useServices();
   const { me, pools } = useView();
   const takesLong = useSettled(me?.firstSync !== undefined, false);
+  const isMadeUp = me?.hasInventedName === true || pools.some((pool) => pool.hasInventedName);
+  const stopWaiting = () => {
+    rockpool.stopWaiting();
+    // The button disappears.
+    document.querySelector<HTMLElement>('main textarea')?.focus();
+  };
   return (
     <div role="status">
       {takesLong && me?.firstSync !== undefined && (
@@ -16,8 +22,9 @@ export function FirstSyncNote() {
           <p>
             <strong>This device is new and does not have everything yet.</strong>{' '}
             {firstSyncInWords(me.firstSync, me.devices, pools)}
+            {isMadeUp && ' Until then, you may see made-up names.'}
           </p>
-          <Button title="What is missing still arrives" onClick={() => rockpool.stopWaiting()}>
+          <Button title="What is missing still arrives" onClick={stopWaiting}>
             Stop waiting
           </Button>
         </div>

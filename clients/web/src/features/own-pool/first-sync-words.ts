@@ -1,4 +1,4 @@
-import type { FirstSync, OwnDeviceView, PoolView } from '@rockpool/client-core';
+import type { FirstSync, Me, OwnDeviceView, PoolView } from '@rockpool/client-core';
 import { countInWords, listInWords } from '../../ui/words.ts';
 
 const NAMED_MAX = 3;
@@ -12,6 +12,11 @@ const UNNAMED = {
 
 type Device = Pick<OwnDeviceView, 'deviceId' | 'name' | 'kind' | 'online'>;
 type Pool = Pick<PoolView, 'id' | 'name' | 'hasInventedName'>;
+
+/** Whether notes and settings have not arrived yet. */
+export function awaitsOwnDevice(me: Me | undefined): boolean {
+  return (me?.firstSync?.deviceIds.length ?? 0) > 0;
+}
 
 /** What a new device waits for, and what the person can do about it. */
 export function firstSyncInWords(

@@ -1,12 +1,13 @@
 import type { Id } from '@rockpool/client-core';
 import { POOL_NAME_BYTES_MAX } from '@rockpool/protocol';
-import { useEffect, useState } from 'react';
+import { useState } from 'react';
 import { useServices, useView } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { TextField } from '../../ui/field.tsx';
 import { tooLongInWords } from '../../ui/too-long.ts';
 import { useAction } from '../../ui/use-action.ts';
+import { SERVER_ANCHOR_WORDS, useServerAnchor } from './use-server-anchor.ts';
 
 export function CreatePoolForm({ onCreated }: { readonly onCreated: (poolId: Id) => void }) {
   const { rockpool } = useServices();
@@ -14,9 +15,8 @@ export function CreatePoolForm({ onCreated }: { readonly onCreated: (poolId: Id)
   const [name, setName] = useState('');
   const hasOwnAnchor = useView().me?.devices.some(({ kind }) => kind === 'anchor') === true;
   const [isKept, setIsKept] = useState(true);
-  const [hasServerAnchor, setHasServerAnchor] = useState(false);
+  const hasServerAnchor = useServerAnchor();
   const [isOnServer, setIsOnServer] = useState(false);
-  useEffect(() => void rockpool.hasServerAnchor().then(setHasServerAnchor), [rockpool]);
   const isTooLong = tooLongInWords(name, POOL_NAME_BYTES_MAX) !== undefined;
   return (
     <form
@@ -47,8 +47,7 @@ export function CreatePoolForm({ onCreated }: { readonly onCreated: (poolId: Id)
       {hasServerAnchor && (
         <Choice isChosen={isOnServer} onChange={setIsOnServer}>
           Keep it on the server’s always-on device, so that messages and files arrive while nobody
-          else is online. That is a device of whoever runs this server. It becomes a member, and can
-          read everything that it keeps.
+          else is online. {SERVER_ANCHOR_WORDS}
         </Choice>
       )}
       {error !== undefined && <Failure error={error} />}
@@ -62,7 +61,7 @@ export function CreatePoolForm({ onCreated }: { readonly onCreated: (poolId: Id)
 function Choice(props: {
   readonly isChosen: boolean;
   readonly onChange: (isChosen: boolean) => void;
-  readonly children: string;
+  readonly children: React.ReactNode;
 }) {
   return (
     <div className="dialog-choice">
