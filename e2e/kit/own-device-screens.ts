@@ -33,5 +33,20 @@ export async function ownDeviceFaults(
   await page.keyboard.press('Enter');
   await check('not-sent-to-my-devices', 'The servers cannot agree');
   await check('always-on-details', 'Brave Puffin’s always-on device', 'Members and files');
-  return faults;
+  return [...faults, ...(await rowButtonFaults(visit))];
+}
+
+/** Rows of a long conversation come and go, and the focus must neither be lost nor stay among them. */
+async function rowButtonFaults(visit: GalleryVisit): Promise<string[]> {
+  const { page } = visit;
+  const list = page.getByRole('region', { name: 'Conversation' });
+  const tabStop = page.locator('[aria-label="Send to My devices"][tabindex="0"]');
+  const hasFocus = () => list.evaluate((element) => element.contains(document.activeElement));
+  await visit.show('long');
+  await tabStop.press('Home');
+  await list.getByText('Message number 1 of a long conversation', { exact: true }).waitFor();
+  const faults = (await hasFocus()) ? [] : ['the focus is lost with its row'];
+  await tabStop.press('ArrowUp');
+  await page.keyboard.press('Tab');
+  return (await hasFocus()) ? [...faults, 'Tab leads to another row'] : faults;
 }

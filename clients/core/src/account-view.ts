@@ -84,6 +84,8 @@ export interface OwnDeviceView {
   readonly addedMs: number;
   readonly expiryMs: number;
   readonly online: boolean;
+  /** Its ids before it got new keys, by which older entries name it. */
+  readonly formerIds?: readonly Id[];
   /** When it was last online, if it is not now, and a device of the person has met it. */
   readonly lastSeenMs?: number;
   /** It is signed in until `expiryMs` only, for example on a borrowed computer. */

@@ -92,6 +92,8 @@ export interface PoolView {
   readonly isReading?: boolean;
   /** All file entries that have been read so far, however old. */
   readonly files: readonly FileEntry[];
+  /** About so many entries exist on other devices and are not stored here yet. Short gaps are not known. */
+  readonly missing?: number;
   /** Entries of others that the person has seen on no device. */
   readonly unread: number;
   /** Omitted if this person wrote none of the newest entries, and in pools of over 100 people. */

@@ -82,6 +82,22 @@ t.test('[CLI-16] the newest messages are shown first, and each once', async (t) 
   for (const client of [a, b]) await client.stop();
 });
 
+t.test('[CLI-16] a device knows after a restart how much it lacks', async (t) => {
+  const { world, a, placeB } = await afterLongAbsence();
+  changeFrames(world, withoutRecords);
+  const b = placeB.open();
+  await world.time.until('shown', () => b.texts.length === EARLY_RECORDS_PER_LOG_MAX);
+  await b.stop();
+  changeFrames(world, (frame) => (frame.type === 'early' ? undefined : withoutRecords(frame)));
+  const again = placeB.open();
+  await world.time.pass(5_000);
+  t.same([again.texts, again.pool.missing], [[], MESSAGES]);
+  deliverAll(world);
+  await world.time.until('complete', () => again.pool.missing === undefined);
+  t.same(again.texts, texts);
+  for (const client of [a, again]) await client.stop();
+});
+
 t.test('[CLI-16] with many authors, the first pages have the newest messages', async (t) => {
   const [authors, each] = [2 * PAGES_ASKED_MAX, RECORDS_PER_FRAME_MAX + 1];
   const world = new TestWorld();

@@ -1,6 +1,7 @@
-import type { DeviceView } from '@rockpool/client-core';
+import type { DeviceView, Entry, MemberView, PoolView } from '@rockpool/client-core';
 import t from 'tap';
-import { alwaysOnInWords } from '../src/features/members/always-on-words.ts';
+import { rowFacts } from '../src/features/conversation/row-facts.ts';
+import { alwaysOnInWords, isPresent } from '../src/features/members/always-on-words.ts';
 import { firstSyncInWords } from '../src/features/own-pool/first-sync-words.ts';
 import { lastSeenInWords } from '../src/ui/words.ts';
 
@@ -43,4 +44,18 @@ t.test('a device was last seen at a time, or on an earlier date', async (t) => {
   t.match(lastSeenInWords(on(20), on(20)), /^last seen today, \d/);
   t.match(lastSeenInWords(on(19), on(20)), /^last seen yesterday, \d/);
   t.match(lastSeenInWords(on(17), on(20)), /^last seen [^,:]*17[^,:]*$/);
+});
+
+t.test('a note names its device, also after new keys, and says if that is gone', async (t) => {
+  const devices = [{ deviceId: 'new', formerIds: ['old'], name: 'Desk', kind: 'desktop' }];
+  const { of } = rowFacts({ members: [] } as unknown as PoolView, devices as never);
+  const nameOf = (deviceId: string) => of({ deviceId, author: {} } as Entry).deviceName;
+  t.same(['new', 'old', 'lost'].map(nameOf), ['Desk', 'Desk', 'A former device']);
+});
+
+t.test('a person whose always-on device alone is online is not present', async (t) => {
+  const anchor = { kind: 'anchor', path: 'direct' };
+  const of = (...devices: object[]) => isPresent({ devices } as unknown as MemberView);
+  t.equal(of(anchor, { kind: 'phone', path: 'offline' }), false);
+  t.equal(of(anchor, { kind: 'phone', path: 'connecting' }), true);
 });

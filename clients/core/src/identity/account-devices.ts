@@ -17,7 +17,7 @@ export function accountDevices(
   const nowMs = core.session.nowMs();
   const self = toHex(account.device);
   const devices: OwnDeviceView[] = [];
-  const { renewed, passkeyOfDevice, byPaperKey } = accountHistory(chain);
+  const { renewed, arrivedSeq, passkeyOfDevice, byPaperKey } = accountHistory(chain);
   for (const entry of newestState(chain).devices) {
     const deviceId = toHex(entry.id);
     const isThis = deviceId === self;
@@ -26,8 +26,12 @@ export function accountDevices(
     const name = isThis ? core.names.device : nameInAnyPool(core, deviceId);
     const online = isThis || isOnlineAnywhere(core, deviceId);
     const seenMs = online ? undefined : lastSeenOf(deviceId);
+    const formerIds = [...renewed.keys()].filter(
+      (id) => arrivedSeq.get(id) === arrivedSeq.get(deviceId),
+    );
     devices.push({
       deviceId,
+      ...(formerIds.length === 0 ? {} : { formerIds }),
       ...(name === undefined ? {} : { name }),
       kind: entry.keys.kind,
       isThis,

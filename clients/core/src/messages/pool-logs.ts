@@ -78,7 +78,7 @@ export class PoolLogs {
     this.#bodies = bodies;
     const recordContext = () => ({
       ...host.recordContext(),
-      endOf: (key: string) => this.#endOf(key),
+      endOf: (key: string) => this.endOf(key),
     });
     const early = new EarlyRecords({
       ...host,
@@ -158,11 +158,12 @@ export class PoolLogs {
     if (!this.#host.readChainEnds()) return;
     await this.#hideBeyondEnds();
     for (const log of this.logs()) {
-      if ((this.#endOf(log.key)?.count ?? 0) > log.length) this.#host.onShortened(log);
+      if ((this.endOf(log.key)?.count ?? 0) > log.length) this.#host.onShortened(log);
     }
   }
 
-  #endOf(logKey: string): End | undefined {
+  /** Undefined while the log may grow. */
+  endOf(logKey: string): End | undefined {
     return this.#host.chainEndOf(logKey) ?? this.#ends.endOf(logKey);
   }
 

@@ -22,6 +22,7 @@ import type { PoolView } from '../view.ts';
 import type { DeviceNames } from './device-names.ts';
 import { entryId, recordPlace } from './entry-id.ts';
 import { IgnoredPeople } from './ignored-people.ts';
+import { KnownLengths } from './known-lengths.ts';
 import { type Member, Members } from './members.ts';
 import type { People } from './people.ts';
 import { Pictures } from './pictures.ts';
@@ -46,6 +47,7 @@ export class PoolRoom {
   readonly values: PoolValues;
   readonly pictures: Pictures;
   readonly peers: RoomPeers;
+  readonly #known: KnownLengths;
   readonly #ignored: IgnoredPeople;
   readonly #host: Host;
   readonly #self: Account;
@@ -67,10 +69,7 @@ export class PoolRoom {
     const changed = () => this.#invalidate();
     const memberChanged = (user: string) => this.#view.members.memberChanged(user);
     const userOf = (device: string) => members.device(device)?.user;
-    const onFailed = () => {
-      const { name = 'a pool' } = this;
-      host.notify('bad', `Older messages of ${name} could not be read. Reload to try again.`);
-    };
+    const onFailed = () => this.#onReadFailed();
     this.#host = host;
     this.#self = self;
     this.ref = ref;
@@ -80,6 +79,7 @@ export class PoolRoom {
     this.#released = new ReleasedReaders(chains, ref);
     this.#ignored = new IgnoredPeople(values);
     this.unread = new UnreadCount({ ...place, values, lengths: () => messageLengths(this.#log) });
+    this.#known = new KnownLengths({ ...place, logs: () => this.#log });
     this.alarm = new PoolAlarm(chains, ref, members, changed);
     this.pictures = new Pictures({ userOf, changed: memberChanged });
     this.#entries = new PoolEntries({
@@ -105,6 +105,7 @@ export class PoolRoom {
       released: this.#released,
       entries: this.#entries,
       unread: this.unread,
+      known: this.#known,
       ignored: this.#ignored,
       pictures: this.pictures,
       alarm: this.alarm,
@@ -129,9 +130,14 @@ export class PoolRoom {
     this.#view = new RoomView({ ...parts, deliveries, history: this.#history });
   }
 
+  #onReadFailed(): void {
+    const { name = 'a pool' } = this;
+    this.#host.notify('bad', `Older messages of ${name} could not be read. Reload to try again.`);
+  }
+
   /** Resolves once the newest entries are loaded. Older ones are read afterwards. */
   async load(): Promise<void> {
-    await this.peers.deliveries.load();
+    await Promise.all([this.peers.deliveries.load(), this.#known.load()]);
     await this.#entries.load();
     await this.unread.load();
     this.#entries.addChainLinks(this.#host.chains.pool(this.ref)?.links ?? [], true);
@@ -147,6 +153,7 @@ export class PoolRoom {
     await this.#log.settled();
     this.#entries.save();
     this.peers.deliveries.save();
+    this.#known.save();
     this.unread.save();
   }
 

@@ -49,6 +49,7 @@ export function openLogs(room: RoomLogsParts): PoolLogs {
     },
     signingPoint: (device) => members.device(toHex(device))?.sign,
     onEarly: (record) => {
+      room.known.addEarly(record);
       const entry = entries.addEarly(record);
       if (isNews(entry)) unread.addEarly(entry.id);
     },

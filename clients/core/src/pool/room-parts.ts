@@ -4,6 +4,7 @@ import type { Ref } from '@rockpool/protocol';
 import type { PoolValues } from '../sharing/pool-values.ts';
 import type { Account } from '../store/account.ts';
 import type { IgnoredPeople } from './ignored-people.ts';
+import type { KnownLengths } from './known-lengths.ts';
 import type { Members } from './members.ts';
 import type { Pictures } from './pictures.ts';
 import type { PoolAlarm } from './pool-alarm.ts';
@@ -22,6 +23,7 @@ export interface RoomParts {
   readonly released: ReleasedReaders;
   readonly entries: PoolEntries;
   readonly unread: UnreadCount;
+  readonly known: KnownLengths;
   readonly ignored: IgnoredPeople;
   readonly pictures: Pictures;
   readonly alarm: PoolAlarm;

@@ -73,6 +73,7 @@ export class RoomView {
     const newest = this.#newest();
     const delivery = recipients.delivery(newest, people, deliveries);
     const late = entries.window.late();
+    const missing = this.#parts.known.missing();
     const { draft, isKept } = values;
     return {
       id: toHex(pool[1]),
@@ -86,6 +87,7 @@ export class RoomView {
       ...(late.length > 0 ? { late } : {}),
       ...(entries.window.hasOlder ? { hasOlder: true } : {}),
       ...(history.isReading ? { isReading: true } : {}),
+      ...(missing > 0 ? { missing } : {}),
       files: entries.fileEntries(),
       unread: this.#parts.unread.count,
       ...(delivery.length > 0 ? { delivery: reuseIfEqual(this.#last?.delivery, delivery) } : {}),

@@ -72,6 +72,7 @@ export const rowKeys = {
   fork: (name: ChainName, id: Bytes) => `fork/${name}/${toHex(id)}`,
   pool: (pool: Bytes) => `pool/${toHex(pool)}`,
   unread: (pool: Bytes) => `unread/${toHex(pool)}`,
+  knownLengths: (pool: Bytes) => `known/${toHex(pool)}`,
   deliveries: (pool: Bytes) => `delivered/${toHex(pool)}/`,
   /** By user, because another person may sign in after a sign-in has expired. */
   shared: (user: Bytes) => `shared/${toHex(user)}/`,

@@ -7,6 +7,7 @@ import { useSettled } from '../../ui/use-settled.ts';
 import { countInWords, listInWords } from '../../ui/words.ts';
 import { DropTarget } from '../files/drop-target.tsx';
 import { InviteDialog } from '../invite/invite-dialog.tsx';
+import { isPresent } from '../members/always-on-words.ts';
 import { EmptyOwnPool } from '../own-pool/empty-own-pool.tsx';
 import { useSaveEntry } from '../own-pool/save-entry.tsx';
 import { PoolAvatar } from '../pools/pool-avatar.tsx';
@@ -15,7 +16,7 @@ import { AlarmBanner } from '../status/alarm-banner.tsx';
 import { Notices } from '../status/notices.tsx';
 import { Composer } from './composer.tsx';
 import type { Draft } from './draft.ts';
-import { EmptyConversation, HistoryMissing } from './empty-conversation.tsx';
+import { EmptyConversation, EntriesMissing, HistoryMissing } from './empty-conversation.tsx';
 import { EntryList } from './entry-list.tsx';
 import { lacksHistory } from './lacks-history.ts';
 import { rowFacts } from './row-facts.ts';
@@ -69,6 +70,7 @@ export function Conversation(props: {
         />
       </header>
       {pool.alarm !== undefined && <AlarmBanner alarm={pool.alarm} />}
+      <EntriesMissing count={pool.missing} />
       {isOwn && !isWritten && !pool.hasOlder ? (
         <EmptyOwnPool pool={pool} />
       ) : isEmpty || (awaitsHistory && !isWritten) ? (
@@ -116,8 +118,10 @@ const NAMED_MAX = 2;
 /** "Mia and Ben online · 4 members" */
 function onlineSummary(members: readonly MemberView[]): string {
   const all = countInWords(members.length, 'member', 'members');
-  const others = members.filter(({ online, isMe }) => online && !isMe);
-  if (others.length === 0) return `${all} · nobody else online`;
+  const online = members.filter((member) => member.online && !member.isMe);
+  const others = online.filter(isPresent);
+  if (online.length === 0) return `${all} · nobody else online`;
+  if (others.length === 0) return `${all} · only an always-on device online`;
   const names = others.slice(0, NAMED_MAX).map(({ name }) => name);
   if (others.length > NAMED_MAX) names.push(`${others.length - NAMED_MAX} more`);
   return `${listInWords(names)} online · ${all}`;

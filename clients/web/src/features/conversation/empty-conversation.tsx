@@ -16,6 +16,18 @@ export function HistoryMissing() {
   );
 }
 
+/** Shown while a part of a long history is missing, unless that is over in a moment. */
+export function EntriesMissing({ count }: { readonly count: number | undefined }) {
+  const takesLong = useSettled(count !== undefined, false);
+  if (!takesLong || count === undefined) return null;
+  return (
+    <p className="history-missing soft small">
+      Messages that are not on this device yet: about {count.toLocaleString()}. They come while a
+      device that has them is online.
+    </p>
+  );
+}
+
 /** Explains why a conversation is empty, and offers the next step. */
 export function EmptyConversation(props: {
   readonly pool: PoolView;

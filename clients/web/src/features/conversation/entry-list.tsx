@@ -33,11 +33,15 @@ export function EntryList(props: {
   const unseen = useUnseenCount(entries, atEnd);
   const open = useCallback((id: Id) => setOpened((before) => new Set(before).add(id)), []);
   const rows = virtualizer.getVirtualItems();
-  const tabStop = rows.findLast(({ index }) => {
-    const entry = entries[index];
-    const isInView = index <= (virtualizer.range?.endIndex ?? 0);
-    return isInView && entry !== undefined && canBeSaved(entry) && !hidden.has(entry.id);
-  });
+  // While a row has the focus, Tab leads out of the list.
+  const [focused, setFocused] = useState<Id>();
+  const tabStop =
+    rows.find(({ key }) => key === focused) ??
+    rows.findLast(({ index }) => {
+      const entry = entries[index];
+      const isInView = index <= (virtualizer.range?.endIndex ?? 0);
+      return isInView && entry !== undefined && canBeSaved(entry) && !hidden.has(entry.id);
+    });
 
   return (
     <div className="entry-list-frame">
@@ -63,6 +67,8 @@ export function EntryList(props: {
                 ref={virtualizer.measureElement}
                 data-index={item.index}
                 className="entry-list-item"
+                onFocus={() => setFocused(entry.id)}
+                onBlur={() => setFocused(undefined)}
                 style={{ transform: `translateY(${item.start}px)` }}
               >
                 <EntryRow

@@ -39,7 +39,7 @@ export const EntryRow = memo(function EntryRow(props: EntryRowProps) {
       <>
         {newDay && <DayLine day={day} />}
         <p className="entry-joined soft small">
-          {changeInWords(entry)} · {timeInWords(entry.timeMs)}
+          <bdi dir="ltr">{changeInWords(entry)}</bdi> · {timeInWords(entry.timeMs)}
         </p>
       </>
     );

@@ -6,6 +6,8 @@ import {
 } from '@rockpool/client-core';
 import { ownDeviceName } from '../devices/own-device-name.ts';
 
+const FORMER_DEVICE = 'A former device';
+
 /** What a row shows beyond its entry. Plain values, so that an unchanged row is not rendered again. */
 export interface RowFacts {
   readonly picture: string | undefined;
@@ -20,7 +22,11 @@ export interface RowFacts {
 /** `ownDevices`: only for "My devices". */
 export function rowFacts(pool: PoolView, ownDevices: readonly OwnDeviceView[] = []) {
   const pictures = new Map(pool.members.map(({ userId, picture }) => [userId, picture]));
-  const names = new Map(ownDevices.map((it) => [it.deviceId, ownDeviceName(it, ownDevices).full]));
+  const names = new Map(
+    ownDevices.flatMap((it) =>
+      [it.deviceId, ...(it.formerIds ?? [])].map((id) => [id, ownDeviceName(it, ownDevices).full]),
+    ),
+  );
   const delivery = deliveryInWords(
     (pool.delivery ?? []).map((it) => ({ ...it, name: names.get(it.id) ?? it.name })),
   );
@@ -33,7 +39,7 @@ export function rowFacts(pool: PoolView, ownDevices: readonly OwnDeviceView[] = 
     delivery,
     of: (entry: Entry): RowFacts => ({
       picture: pictures.get(entry.author.userId),
-      deviceName: names.get(entry.deviceId),
+      deviceName: names.size === 0 ? undefined : (names.get(entry.deviceId) ?? FORMER_DEVICE),
       isDelivered: isDelivered && entry.mine,
       delivery: entry === newestOwn ? delivery : undefined,
     }),

@@ -73,6 +73,8 @@ export function useEntryScroll(
   };
   // Browsers animate these keys, and stop on the way when a row is measured and the list corrects its position.
   const onKeyDown = (event: KeyboardEvent) => {
+    // The row with the focus may leave the page.
+    if (/^(Page|Home|End)/.test(event.key)) scroller.current?.focus({ preventScroll: true });
     const isJump = ['Home', 'End'].includes(event.key) && !event.altKey && !event.shiftKey;
     setSought(isJump && event.key === 'Home' ? 'oldest' : undefined);
     if (!isJump) return;

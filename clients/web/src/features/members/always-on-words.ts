@@ -21,3 +21,8 @@ export function alwaysOnInWords(
     ? `${whose} always-on device keeps ${purpose}. It can read everything that it keeps.`
     : `${whose} always-on devices keep ${purpose}. They can read everything that they keep.`;
 }
+
+/** An always-on device does not show that its person is there. */
+export function isPresent({ devices }: Pick<MemberView, 'devices'>): boolean {
+  return devices.some(({ kind, path }) => kind !== 'anchor' && path !== 'offline');
+}

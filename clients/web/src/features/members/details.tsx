@@ -11,6 +11,7 @@ import { DEVICE_KINDS } from '../devices/device-kinds.ts';
 import { OwnPoolDetails } from '../own-pool/own-pool-details.tsx';
 import { RenamePoolDialog } from '../pools/rename-pool-dialog.tsx';
 import { AlwaysOn } from './always-on.tsx';
+import { isPresent } from './always-on-words.ts';
 import { FileList } from './file-list.tsx';
 import { IgnoredPeople } from './ignored-people.tsx';
 import { LeaveDialog } from './leave-dialog.tsx';
@@ -46,7 +47,7 @@ function PoolDetails(props: { readonly pool: PoolView; readonly onShow: (entryId
   const [managed, setManaged] = useState<Id>();
   const shown = pool.members.find(({ userId }) => userId === managed);
   const shared = useMemo(() => sharedNames(pool.members), [pool.members]);
-  const members = [...pool.members].sort((a, b) => Number(b.online) - Number(a.online));
+  const members = [...pool.members].sort((a, b) => Number(isPresent(b)) - Number(isPresent(a)));
   return (
     <>
       <div className="details-actions">
@@ -100,7 +101,12 @@ const Member = memo(function Member({
 }) {
   return (
     <li className="details-member">
-      <Avatar name={member.name} hue={member.hue} picture={member.picture} online={member.online} />
+      <Avatar
+        name={member.name}
+        hue={member.hue}
+        picture={member.picture}
+        online={isPresent(member)}
+      />
       <div className="details-member-words">
         <p>
           <strong className="two-lines">
@@ -109,7 +115,9 @@ const Member = memo(function Member({
           {member.isMe && ' (you)'}
           {member.role === 'owner' && <span className="details-role">owner</span>}
         </p>
-        <p className="soft small">{member.isMe || member.online ? 'Online' : 'Offline'}</p>
+        <p className="soft small">
+          {member.isMe || isPresent(member) ? 'Online' : member.online ? 'Away' : 'Offline'}
+        </p>
         <ul>
           {member.devices.map((device) => (
             <Device key={device.deviceId} device={device} />

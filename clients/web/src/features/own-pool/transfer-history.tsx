@@ -25,7 +25,9 @@ export function TransferHistory() {
 
   const devices = me.devices.filter(({ isTemporary }) => !isTemporary);
   const placeInWords = ({ direction, deviceId, poolId }: Transfer) => {
-    const device = devices.find((it) => it.deviceId === deviceId);
+    const device = devices.find(
+      (it) => it.deviceId === deviceId || it.formerIds?.includes(deviceId),
+    );
     const pool = [ownPool, ...pools].find((it) => it?.id === poolId);
     return [
       direction === 'sent' ? 'Sent' : 'Received',

@@ -1,5 +1,6 @@
 import { changeInWords, type Entry, type PoolView } from '@rockpool/client-core';
 import { shortTimeInWords } from '../../ui/words.ts';
+import { isPresent } from '../members/always-on-words.ts';
 import { PoolAvatar } from './pool-avatar.tsx';
 
 const DRAFT_CHARACTERS_MAX = 200;
@@ -18,7 +19,7 @@ export function PoolItem(props: {
   const newest = pool.entries.findLast(
     ({ kind, author }) => kind !== 'renamed' && pool.ignored[author.userId]?.how !== 'blocked',
   );
-  const online = pool.members.some((member) => member.online && !member.isMe);
+  const online = pool.members.some((member) => !member.isMe && isPresent(member));
   return (
     <button
       type="button"
