@@ -115,10 +115,13 @@ t.test('a new device says what it waits for, also after a restart', async (t) =>
   t.same(fresh.view.me?.firstSync, { deviceIds: [laptop], poolIds: [a.pool.id] });
   const ben = await reopen(placeB);
   await fresh.until('the pool is here', () => fresh.view.me?.firstSync?.poolIds.length === 0);
-  t.same(fresh.view.me?.firstSync?.deviceIds, [laptop]);
+  await stopAll(fresh, ben);
+  const alone = await reopen(place);
+  await world.time.pass(5_000);
+  t.same(alone.view.me?.firstSync, { deviceIds: [laptop], poolIds: [] });
   const back = await reopen(placeA);
-  await fresh.until('complete', () => fresh.view.me?.firstSync === undefined, 5_000);
-  await stopAll(fresh, ben, back);
+  await alone.until('complete', () => alone.view.me?.firstSync === undefined, 5_000);
+  await stopAll(alone, back);
   const later = await reopen(place);
   await world.time.pass(5_000);
   t.equal(later.view.me?.firstSync, undefined, 'only once');

@@ -1,14 +1,16 @@
 // What a device that is new in an account still waits for: another device of the person, and the messages of each pool.
 
-import { encodeCbor, toHex } from '@rockpool/protocol';
+import { array, decodeCbor, encodeCbor, map, oneOf, text, toHex } from '@rockpool/protocol';
 import type { FirstSync } from '../account-view.ts';
 import type { Core } from '../core.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
 import type { Account } from '../store/account.ts';
 import { rowKeys } from '../store/row-keys.ts';
 
-/** The row exists while the first sync runs. */
-const ROW = encodeCbor({ v: 1 });
+const POOLS_DONE_MAX = 256;
+const ROW_BYTES_MAX = 32 * 1024;
+/** The row exists while the first sync runs. `done`: the pools (hex) that have caught up, also the person's own. */
+const rowShape = map({ v: oneOf(1), done: array(text(64), POOLS_DONE_MAX) });
 
 type Host = Pick<Core, 'platform' | 'writer' | 'rooms' | 'session' | 'changed'>;
 
@@ -18,6 +20,7 @@ export class FirstSyncState {
   readonly #key: string;
   #isRunning = false;
   #hasValues = false;
+  #done = new Set<string>();
   /** The node has named the person's pools, and they are open. */
   #knowsPools = false;
 
@@ -27,16 +30,21 @@ export class FirstSyncState {
     this.#key = rowKeys.firstSync(account.user[1]);
   }
 
-  get isRunning(): boolean {
-    return this.#isRunning;
+  /** Whether this device is new, and has not fetched the messages of a pool (hex) yet. */
+  awaits(pool: string): boolean {
+    return this.#isRunning && !this.#done.has(pool);
   }
 
   async load(): Promise<void> {
-    this.#isRunning = (await this.#host.platform.store.get(this.#key)) !== undefined;
+    const row = await this.#host.platform.store.get(this.#key);
+    const decoded = row && decodeCbor(row, rowShape, ROW_BYTES_MAX);
+    this.#isRunning = decoded?.ok === true;
+    if (decoded?.ok) this.#done = new Set(decoded.value.done);
   }
 
   /** This device has just come into the account. */
   begin(): void {
+    this.#done.clear();
     this.#setRunning(true);
   }
 
@@ -51,7 +59,7 @@ export class FirstSyncState {
   }
 
   end(): void {
-    if (this.isRunning) this.#setRunning(false);
+    if (this.#isRunning) this.#setRunning(false);
   }
 
   /** Ends the first sync once nothing is missing. */
@@ -60,11 +68,12 @@ export class FirstSyncState {
     const own = rooms.get(toHex(this.#account.user[1]));
     if (!this.#isRunning || own === undefined) return undefined;
     const others = own.view().members.flatMap(({ devices }) => devices.filter((it) => !it.isThis));
-    const waitsForDevice = !this.#hasValues || !own.peers.hasCaughtUp;
-    const isLacking = ({ isOwn, isMember, peers, values }: PoolRoom) =>
+    this.#noteCaughtUp();
+    const waitsForDevice = !this.#done.has(own.id);
+    const isLacking = ({ id, isOwn, isMember, values }: PoolRoom) =>
       isMember &&
       !isOwn &&
-      !peers.hasCaughtUp &&
+      !this.#done.has(id) &&
       (platform.deviceKind !== 'anchor' || values.isKept);
     const poolIds = [...rooms.values()].filter(isLacking).map(({ id }) => id);
     const deviceIds = waitsForDevice ? others.map(({ deviceId }) => deviceId) : [];
@@ -76,9 +85,18 @@ export class FirstSyncState {
     return undefined;
   }
 
+  #noteCaughtUp(): void {
+    const before = this.#done.size;
+    for (const { id, isOwn, peers } of this.#host.rooms.values()) {
+      if (peers.hasCaughtUp && (!isOwn || this.#hasValues)) this.#done.add(id);
+    }
+    if (this.#done.size > before) this.#setRunning(true);
+  }
+
   #setRunning(isRunning: boolean): void {
     this.#isRunning = isRunning;
-    this.#host.writer.put(this.#key, isRunning ? ROW : undefined).catch(() => {});
+    const row = encodeCbor({ v: 1, done: [...this.#done].slice(-POOLS_DONE_MAX) });
+    this.#host.writer.put(this.#key, isRunning ? row : undefined).catch(() => {});
     this.#host.changed();
   }
 }

@@ -59,7 +59,7 @@ export class OwnDevices {
       rooms,
       mesh,
       refreshPool: host.refreshPool,
-      isNew: () => this.firstSync.isRunning,
+      awaits: (pool) => this.firstSync.awaits(pool),
       onChanged: host.onPoolsChanged,
     });
   }
