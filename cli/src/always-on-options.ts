@@ -41,7 +41,7 @@ export function parseDiskLimit(typed: string): number | undefined {
   return Number.isSafeInteger(bytes) && bytes >= DISK_LIMIT_BYTES_MIN ? bytes : undefined;
 }
 
-/** The variables that mean the same as these options. */
+/** Translates these command-line options into environment variables. */
 export function alwaysOnVariables(options: Options): Readonly<Record<string, string>> {
   const { 'for-everybody': isForEverybody, 'no-always-on': isOff, 'disk-limit': limit } = options;
   const isOn = options['always-on'] || isForEverybody;

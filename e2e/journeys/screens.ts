@@ -13,6 +13,7 @@ import {
 import type { BrowserTest, Journey } from '../kit/journey.ts';
 import { linkFaults, newMessagesFaults, poolListFaults } from '../kit/layout-checks.ts';
 import { ownDeviceFaults } from '../kit/own-device-screens.ts';
+import { keepScrollPosition, scrollLongConversation, waitForScroll } from '../kit/scroll-checks.ts';
 
 const WIDE = { width: 1280, height: 800 };
 const NARROW = { width: 360, height: 740 };
@@ -25,10 +26,7 @@ const OTHER_APPEARANCES: readonly Appearance[] = [
   { name: 'dark', colorScheme: 'dark', viewport: WIDE },
   { name: 'narrow', colorScheme: 'light', viewport: NARROW },
 ];
-const ROWS_MAX = 100;
 const TAB_PRESSES_MAX = 60;
-/** Frames until a list has measured and positioned its new rows. */
-const FRAMES_TO_SETTLE = 10;
 
 interface DialogCase {
   readonly name: string;
@@ -303,106 +301,4 @@ async function tabTo(page: Page, target: Locator): Promise<void> {
     await page.keyboard.press('Tab');
   }
   throw new Error(`${TAB_PRESSES_MAX} presses of Tab do not lead to ${target}`);
-}
-
-async function scrollLongConversation(visit: GalleryVisit): Promise<void> {
-  const { page } = visit;
-  await visit.show('long');
-  const list = page.getByRole('region', { name: 'Conversation' });
-  const rows = page.getByRole('list', { name: 'Messages' }).getByRole('listitem');
-  const last = page
-    .getByRole('list')
-    .getByText('Message number 10000 of a long conversation', { exact: true });
-  const first = page
-    .getByRole('list')
-    .getByText('Message number 1 of a long conversation', { exact: true });
-  await waitForScroll(list, 'bottom');
-  assert.ok(await isOnScreen(last), 'the newest message is not on the screen');
-  assert.ok((await rows.count()) < ROWS_MAX, `${await rows.count()} rows are in the document`);
-  await list.press('Home');
-  await first.waitFor();
-  await waitForScroll(list, 'top');
-  assert.ok((await rows.count()) < ROWS_MAX, `${await rows.count()} rows are in the document`);
-  await list.press('End');
-  await last.waitFor();
-  await waitForScroll(list, 'bottom');
-}
-
-/** A reader at the end stays there. Further up, the same message stays visible. */
-async function keepScrollPosition(visit: GalleryVisit, { viewport }: Appearance): Promise<void> {
-  const { page } = visit;
-  const list = page.getByRole('region', { name: 'Conversation' });
-  const messages = page.getByRole('list', { name: 'Messages' });
-  const rows = messages.getByRole('listitem');
-  const message = (number: number) => messages.getByText(`Message number ${number} of`);
-  const newest = message(10_000);
-  const staysAtEnd = async () => {
-    await waitForFrames(page);
-    await waitForScroll(list, 'bottom');
-    assert.ok(await isOnScreen(newest), 'the newest message is not on the screen');
-  };
-  await visit.show('long-last');
-  await newest.waitFor();
-  await visit.changeTo('long-recent');
-  await message(9_999).waitFor();
-  await staysAtEnd();
-  for (const size of [
-    { width: 1440, height: 900 },
-    NARROW,
-    { width: 740, height: 360 },
-    viewport,
-  ]) {
-    await page.setViewportSize(size);
-    await staysAtEnd();
-  }
-  // The row grows, as after a picture has loaded.
-  await rows.last().evaluate((row) => {
-    row.style.paddingBottom = '300px';
-  });
-  await staysAtEnd();
-
-  await list.hover();
-  await page.mouse.wheel(0, -3_000);
-  await newest.waitFor({ state: 'detached' });
-  await waitForFrames(page);
-  const read = await list.evaluate(firstMessageInView);
-  await visit.changeTo('long');
-  await waitForFrames(page);
-  assert.deepEqual(await list.evaluate(firstMessageInView), read);
-}
-
-async function waitForFrames(page: Page): Promise<void> {
-  await page.evaluate(async (frames) => {
-    for (let frame = 0; frame < frames; frame += 1) await new Promise(requestAnimationFrame);
-  }, FRAMES_TO_SETTLE);
-}
-
-/** Runs in the page. */
-function firstMessageInView(list: Element) {
-  const { top } = list.getBoundingClientRect();
-  for (const row of list.querySelectorAll('li')) {
-    const below = Math.round(row.getBoundingClientRect().top - top);
-    if (below >= 0) return { text: row.textContent, below };
-  }
-  return undefined;
-}
-
-async function waitForScroll(list: Locator, end: 'top' | 'bottom'): Promise<void> {
-  const element = await list.elementHandle();
-  await list.page().waitForFunction(
-    ({ element, end }) => {
-      if (element === null) return false;
-      const below = element.scrollHeight - element.clientHeight - element.scrollTop;
-      return (end === 'top' ? element.scrollTop : below) <= 1;
-    },
-    { element, end },
-  );
-}
-
-async function isOnScreen(target: Locator): Promise<boolean> {
-  await target.waitFor();
-  return target.evaluate((element) => {
-    const { top, bottom } = element.getBoundingClientRect();
-    return top >= 0 && bottom <= innerHeight;
-  });
 }

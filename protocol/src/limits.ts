@@ -130,12 +130,12 @@ export const DELIVERY_RECIPIENTS_MAX = 100;
 /** Logs in one `delivered` frame. */
 export const DELIVERY_LOGS_PER_FRAME_MAX = 32;
 
-/** Sections of the values that a person's devices share: a few, and one for each pool that the person was ever in. */
+/** A person's devices share values in named sections. The read marks of each pool, also of a former one, take one section. */
 export const SHARED_SECTIONS_MAX = 512;
 export const SHARED_SECTION_NAME_BYTES_MAX = 32;
-/** Of more values in one section, those with the highest versions are kept. */
+/** Values in one section. Above this, those with the lowest versions are dropped. */
 export const SHARED_SECTION_VALUES_MAX = 1000;
-/** The same for the bytes of its keys and values. */
+/** Keys and values of one section together. Above this, those with the lowest versions are dropped. */
 export const SHARED_SECTION_BYTES_MAX = 256 * 1024;
 export const SHARED_KEY_BYTES_MAX = 160;
 export const SHARED_VALUE_BYTES_MAX = 48 * 1024;

@@ -1,4 +1,4 @@
-// Only the newest messages are in memory. Everything else about a history works from the store.
+// A device holds only the newest messages of a pool in memory, and reads older ones from its store when it needs them.
 
 import { queryObjects } from 'node:v8';
 import { decodeCbor, encodeCbor, fromHex, wireRecordShape } from '@rockpool/protocol';

@@ -334,7 +334,7 @@ class FakeChannel implements Channel {
 
   pump(): void {
     if (this.#isDelivering || this.#queue.length === 0 || !this.isReachable) return;
-    // The other device has lost its power.
+    // After a simulated power failure nobody receives the frames, and trying again would never end.
     if (this.remoteEnd === undefined) return;
     this.#isDelivering = true;
     this.#network.time.defer(() => {

@@ -5,7 +5,7 @@ interface PoolName {
   readonly name: string;
 }
 
-/** Without `pool` and `name` if no pool of the person offers the file any more. */
+/** The file that an event is about. Only its size is known if no pool of the person offers it any more. */
 interface AboutFile {
   readonly pool?: PoolName;
   readonly entry?: Id;

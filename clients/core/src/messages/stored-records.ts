@@ -109,7 +109,7 @@ export class StoredRecords {
     return [this.#keys.ownLog, encodeCbor({ v: 1, incarnation })];
   }
 
-  /** Since when the records after the end of a log are hidden. */
+  /** The time at which this device hid the records after the end of a log. They are deleted some weeks later. */
   async readHiddenSince(logKey: string): Promise<number | undefined> {
     const row = await this.#store.get(this.#keys.hidden(logKey));
     const since = row && decodeCbor(row, timeShape, ROW_BYTES_MAX);

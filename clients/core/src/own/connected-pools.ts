@@ -48,7 +48,7 @@ export class ConnectedPools {
       this.#cancelTurn = platform.clock.after(untilNextTurnMs(session.nowMs()), () =>
         this.update(),
       );
-      // Without a node, a connection that is closed now could not be opened again.
+      // While no node is reachable, keep all connections: opening one again would need a node.
       if (!session.online) return;
     }
     const isWanted = this.#choose(pools);

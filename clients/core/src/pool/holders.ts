@@ -14,7 +14,7 @@ import {
   vectorEntryShape,
 } from '@rockpool/protocol';
 import { RECORD_LOGS_MAX } from '../limits.ts';
-import { logKeyOf } from '../messages/device-log.ts';
+import { deviceOf, logKeyOf } from '../messages/device-log.ts';
 import type { Platform } from '../ports.ts';
 import { countBefore } from '../sorted-index.ts';
 import { rowKeys } from '../store/row-keys.ts';
@@ -105,7 +105,7 @@ export class RecordHolders {
     if (length <= before || (held === undefined && known.size >= RECORD_LOGS_MAX)) return undefined;
     const index = held?.index ?? known.size;
     known.set(logKey, { index, entry });
-    if (device !== authorOf(logKey)) {
+    if (device !== deviceOf(logKey)) {
       this.#longest.set(logKey, Math.max(length, this.lengthElsewhere(logKey)));
     }
     this.#addCopy(device, logKey, length);
@@ -118,7 +118,7 @@ export class RecordHolders {
   count(logKey: string, seq: number): number {
     const { ascending = [] } = this.#copies.get(logKey) ?? {};
     const copies = ascending.length - countUpTo(ascending, seq);
-    const author = this.#deviceInUse(authorOf(logKey));
+    const author = this.#deviceInUse(deviceOf(logKey));
     return author === undefined || author === this.#self ? copies : copies + 1;
   }
 
@@ -142,7 +142,7 @@ export class RecordHolders {
 
   /** The greatest lengths of all logs of a device (hex) elsewhere, by log key. */
   lengthsElsewhere(device: string): readonly (readonly [logKey: string, length: number])[] {
-    return [...this.#longest].filter(([key]) => authorOf(key) === device);
+    return [...this.#longest].filter(([key]) => deviceOf(key) === device);
   }
 
   #deviceInUse(device: string): string | undefined {
@@ -154,7 +154,7 @@ export class RecordHolders {
   #addCopy(device: string, logKey: string, length: number): void {
     const holder = this.#deviceInUse(device);
     if (holder === undefined || holder === this.#self) return;
-    if (holder === this.#deviceInUse(authorOf(logKey))) return;
+    if (holder === this.#deviceInUse(deviceOf(logKey))) return;
     const { lengthOn, ascending } = this.#copies.get(logKey) ?? {
       lengthOn: new Map<string, number>(),
       ascending: [],
@@ -185,10 +185,6 @@ export class RecordHolders {
     }
     this.#unsaved.clear();
   }
-}
-
-function authorOf(logKey: string): string {
-  return logKey.slice(0, logKey.indexOf('/'));
 }
 
 function countUpTo(ascending: readonly number[], value: number): number {

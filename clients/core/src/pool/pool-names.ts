@@ -13,7 +13,7 @@ export interface PoolNamesHost {
   userOf(device: Bytes): string | undefined;
   /** A user's (hex) current name has changed. */
   onRenamed(user: string): void;
-  /** Shows a change of name, or removes its entry if it is none. */
+  /** Adds the entry for a change of name. Removes that entry if the name is the first, or equals the one before. */
   show(rename: Rename): void;
 }
 

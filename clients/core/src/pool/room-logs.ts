@@ -2,7 +2,7 @@
 
 import { findMember, toHex } from '@rockpool/protocol';
 import type { Entry } from '../entry-view.ts';
-import type { DeviceLog } from '../messages/device-log.ts';
+import { type DeviceLog, deviceOf } from '../messages/device-log.ts';
 import { PoolLogs } from '../messages/pool-logs.ts';
 import { ChainEnds } from './chain-ends.ts';
 import type { RoomParts } from './room-parts.ts';
@@ -44,7 +44,7 @@ export function openLogs(room: RoomLogsParts): PoolLogs {
     }),
     readChainEnds: () => ends.read(chains.pool(pool)?.links ?? []),
     chainEndOf: (logKey) => {
-      const user = members.device(logKey.slice(0, logKey.indexOf('/')))?.user;
+      const user = members.device(deviceOf(logKey))?.user;
       return user && ends.endOf(logKey, toHex(user[1]));
     },
     signingPoint: (device) => members.device(toHex(device))?.sign,

@@ -20,11 +20,11 @@ export interface LogKeys {
   /** Times at which records arrived whose own time was too far ahead. */
   readonly arrivals: string;
   arrival(logKey: string, seq: number): string;
-  /** Since when the records after the end of this log are hidden. */
+  /** Key of the row with the time at which this device hid the records after the end of this log. */
   hidden(logKey: string): string;
   /** Followed by a log's key: how much of it is in the index. */
   readonly indexed: string;
-  /** The position of a record, or of an edit of it. The first key is a prefix of the second. */
+  /** Key of the row that has the position of a record, or of one `edit` of it. Listing the key without `edit` finds all. */
   byId(id: Bytes, edit?: Bytes): string;
   marks(mark: string): string;
   mark(mark: string, logKey: string, seq: number): string;

@@ -13,7 +13,10 @@ export class Expected {
   /** Messages of others that the person has not had on any screen. */
   readonly unread = new Set<string>();
   draft: string | undefined;
-  /** Written by a device after a copy of its store was made. Only their author can repair a log that has forked. */
+  /**
+   * Texts of a device that may be set back to a copy of its store. Other devices may then disagree about them until they
+   * meet that device, so only the final check compares them.
+   */
   readonly #mayFork = new Set<string>();
   readonly #texts = new Map<TestDevice, readonly string[]>();
   readonly #marks = new Map<TestDevice, Map<string, number>>();
