@@ -95,6 +95,20 @@ t.test('[OWN-6] a phone connects at once in the pool that it shows, and stays', 
   await stopAll(a, phone);
 });
 
+t.test('[OWN-6] without servers, a phone stays connected after the turn of a pool', async (t) => {
+  const { world, a, b, placeB } = await inPools(1);
+  await b.stop();
+  placeB.kind = 'phone';
+  const phone = await reopen(placeB);
+  await phone.until('the pool has its turn', () => connectedPools(phone).size === 1);
+  world.cluster.stopAll();
+  await world.time.pass(2 * ROUND_MS);
+  await a.sendText('without servers');
+  await world.time.pass(100);
+  t.same(phone.texts, ['without servers']);
+  await stopAll(a, phone);
+});
+
 t.test('[OWN-6] a new phone is complete within seconds, whatever the turn', async (t) => {
   const { a, b, placeA, ids } = await inPools(8);
   for (const id of ids) await b.succeeds(b.rockpool.sendText(id, 'hello'));
