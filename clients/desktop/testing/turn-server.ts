@@ -54,6 +54,8 @@ export class TurnServer {
       [
         ...['-n', '--no-tls', '--no-dtls', '--no-cli', '-m', '1', '--fingerprint', '--realm=pool'],
         ...[`--listening-ip=${LOOPBACK}`, `--relay-ip=${RELAY}`, `--listening-port=${port}`],
+        // The port is known to be free for UDP only. If it is taken for TCP, coturn answers nothing.
+        '--no-tcp',
         ...['--use-auth-secret', `--static-auth-secret=${SECRET}`, '--allow-loopback-peers'],
         ...['--log-file=stdout', '--simple-log', '--pidfile=pid', '--userdb=turndb'],
       ],
