@@ -7,7 +7,8 @@ import {
   SOCKET_PROOF_LIFE_MAX_MS,
 } from '@rockpool/protocol';
 import t from 'tap';
-import { type AlwaysOnNews, withAlwaysOn } from '../src/index.ts';
+import { DiskLimit } from '../src/always-on/disk-limit.ts';
+import { type AlwaysOnNews, MemoryBlobs, withAlwaysOn } from '../src/index.ts';
 import { AUTO_DOWNLOAD_BYTES_MAX } from '../src/limits.ts';
 import { furtherDevice } from '../testing/own-devices.ts';
 import { fileOf, TestClient, twoInAPool } from '../testing/test-client.ts';
@@ -61,6 +62,27 @@ t.test('an agent that becomes always-on is one device of that kind', async (t) =
     b.view.me?.devices.map(({ kind }) => kind),
     ['browser', 'anchor'],
   );
+});
+
+t.test('a block that is written twice counts once against the disk limit', async (t) => {
+  const { b } = await twoInAPool();
+  const disk = new DiskLimit({
+    blobs: new MemoryBlobs(),
+    limitBytes: 2 * BLOCK_BYTES,
+    engine: () => b.engine,
+    storeBytes: async () => 0,
+    report: () => {},
+  });
+  const write = (block: number) =>
+    disk.blobs.write('01', block * BLOCK_BYTES, new Uint8Array(BLOCK_BYTES));
+  // Both wait for the first measurement, as they would for a deletion.
+  await Promise.all([write(0), write(0), disk.update()]);
+  await write(0);
+  await write(1);
+  await t.rejects(write(2), { name: 'QuotaExceededError' });
+  await disk.blobs.remove('01');
+  await Promise.all([write(0), write(1)]);
+  await t.rejects(write(2), { name: 'QuotaExceededError' }, 'a deleted file counts anew');
 });
 
 t.test('at the disk limit the oldest files of others go, and stay away', async (t) => {

@@ -33,6 +33,8 @@ export class DiskLimit {
   readonly #host: DiskLimitHost;
   /** By blob; with writes that are running, and files that are being imported. */
   readonly #bytes = new Map<string, number>();
+  /** By blob: the offsets that `#bytes` includes. A block may arrive again while its first write waits. */
+  readonly #offsets = new Map<string, Set<number>>();
   readonly #requestedMs = new Map<string, number>();
   readonly #skipped = new Set<string>();
   /** By file: the entry of its newest offer that arrived in this run. */
@@ -60,13 +62,14 @@ export class DiskLimit {
       size: (name) => blobs.size(name),
       ...(blobs.names && { names: blobs.names.bind(blobs) }),
       write: async (name, offset, data) => {
-        await this.#reserve(name, data.length);
+        await this.#reserve(name, offset, data.length);
         await blobs.write(name, offset, data);
       },
       remove: async (name) => {
         await blobs.remove(name);
         this.#usedBytes -= this.#bytes.get(name) ?? 0;
         this.#bytes.delete(name);
+        this.#offsets.delete(name);
       },
     };
   }
@@ -136,16 +139,29 @@ export class DiskLimit {
     return own.reduce((left, { size }) => left - size, this.#capacityBytes);
   }
 
-  async #reserve(blob: string, bytes: number): Promise<void> {
-    if (this.#usedBytes + bytes <= this.#capacityBytes) return this.#count(blob, bytes);
+  /** True if the block is counted now, or was before. */
+  #countIfFits(blob: string, offset: number, bytes: number): boolean {
+    const offsets = this.#offsets.get(blob) ?? new Set();
+    if (offsets.has(offset)) return true;
+    if (this.#usedBytes + bytes > this.#capacityBytes) return false;
+    this.#offsets.set(blob, offsets.add(offset));
+    this.#count(blob, bytes);
+    return true;
+  }
+
+  async #reserve(blob: string, offset: number, bytes: number): Promise<void> {
+    if (this.#countIfFits(blob, offset, bytes)) return;
     const { swarm } = this.#host.engine();
     await this.#firstRanking;
     const download = swarm.files().find((file) => file.blob === blob);
     await this.#inOrder(async () => {
       // The download itself may have been deleted while this block waited.
       const isGone = download !== undefined && swarm.file(download.id) !== download;
-      if (isGone || !(await this.#makeRoom(bytes, download?.id))) throw new DiskLimitError();
-      this.#count(blob, bytes);
+      if (isGone) throw new DiskLimitError();
+      // Other blocks may take the room while files are deleted. Each round deletes one more, or ends.
+      while (!this.#countIfFits(blob, offset, bytes)) {
+        if (!(await this.#makeRoom(bytes, download?.id))) throw new DiskLimitError();
+      }
     });
   }
 
