@@ -31,11 +31,13 @@ const WEB_PACKAGES = [
   '@tanstack/react-virtual',
   '@zip.js/zip.js',
   'idb',
+  'intl-messageformat',
   'linkifyjs',
   'lucide-react',
   'react',
   'react-dom',
   'uqr',
+  'virtual:translations',
 ];
 
 const FOLDER_RULES: readonly FolderRule[] = [
@@ -117,7 +119,12 @@ const FOLDER_RULES: readonly FolderRule[] = [
   },
   { path: 'clients/core/testing', files: ['clients/core'], packages: 'any', node: true },
   { path: 'clients/core/test', files: ['clients/core'], packages: 'any', node: true },
-  { path: 'clients/web/src', files: ['clients/web/src'], packages: WEB_PACKAGES, node: false },
+  {
+    path: 'clients/web/src',
+    files: ['clients/web/src', 'clients/web/messages'],
+    packages: WEB_PACKAGES,
+    node: false,
+  },
   {
     // The web client's screens with example data, for design and tests.
     path: 'clients/web/gallery',
@@ -125,6 +132,7 @@ const FOLDER_RULES: readonly FolderRule[] = [
     packages: WEB_PACKAGES,
     node: false,
   },
+  { path: 'clients/web/plugins', files: ['clients/web'], packages: 'any', node: true },
   { path: 'clients/web/test', files: ['clients/web'], packages: 'any', node: true },
   {
     path: 'clients/web/vite.config.ts',

@@ -6,6 +6,7 @@
 import { createRoot } from 'react-dom/client';
 import { App } from '../src/app/app.tsx';
 import { OPEN_POOL } from '../src/app/open-pool.ts';
+import { loadLanguage } from '../src/language/load-language.ts';
 import { ServicesContext } from '../src/services.ts';
 import '../src/ui/tokens.css';
 import { connectionReports } from './connection-reports.ts';
@@ -23,6 +24,7 @@ const root = document.getElementById('root');
 if (root === null) throw new Error('the page has no root element');
 localStorage.setItem(OPEN_POOL, name.startsWith('my-devices') ? me.userId : '');
 
+await loadLanguage(search.get('language') ?? undefined);
 createRoot(root).render(
   scene === undefined ? (
     <main>

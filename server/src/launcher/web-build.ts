@@ -22,6 +22,8 @@ const SOURCES = [
   'protocol/src',
   'clients/core/src',
   'clients/web/src',
+  'clients/web/messages',
+  'clients/web/plugins',
   'clients/web/public',
   'clients/web/index.html',
   'clients/web/package.json',

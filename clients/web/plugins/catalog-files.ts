@@ -1,0 +1,35 @@
+// Reads the catalogs in `messages/`: a folder for each language, and in it a file for each area.
+
+import { readdirSync, readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+
+export const MESSAGES = join(import.meta.dirname, '..', 'messages');
+
+export type WrittenCatalog = Readonly<Record<string, string>>;
+
+export function languageTags(): string[] {
+  const entries = readdirSync(MESSAGES, { withFileTypes: true });
+  return entries.flatMap((entry) => (entry.isDirectory() ? entry.name : []));
+}
+
+export function catalogPaths(tag: string): string[] {
+  const names = readdirSync(join(MESSAGES, tag)).filter((name) => name.endsWith('.json'));
+  return names.map((name) => join(MESSAGES, tag, name));
+}
+
+/** By area. */
+export function readCatalogs(tag: string): Record<string, WrittenCatalog> {
+  return Object.fromEntries(
+    catalogPaths(tag).map((path) => [
+      basename(path, '.json'),
+      JSON.parse(readFileSync(path, 'utf8')),
+    ]),
+  );
+}
+
+export function mapValues<From, To>(
+  record: Readonly<Record<string, From>>,
+  change: (value: From) => To,
+): Record<string, To> {
+  return Object.fromEntries(Object.entries(record).map(([key, value]) => [key, change(value)]));
+}

@@ -1,0 +1,63 @@
+// The language in use. Needs neither DOM nor React, so that workers and tests can use it.
+
+import type { IntlMessageFormat } from 'intl-messageformat';
+
+/** An ICU message: as written, or as the build has parsed it. */
+export type Message = ConstructorParameters<typeof IntlMessageFormat>[0];
+
+/** The messages of one area by their keys. */
+export type Catalog = Readonly<Record<string, Message>>;
+
+export interface Language {
+  /** The name of its folder in `messages/`. */
+  readonly tag: string;
+  /** For dates, numbers and plurals; may name a region. Undefined: that of the system. */
+  readonly locale: string | undefined;
+  /** By area. What they lack is said in English. */
+  readonly catalogs: Readonly<Record<string, Catalog>>;
+}
+
+export const ENGLISH = 'en';
+
+let current: Language = { tag: ENGLISH, locale: undefined, catalogs: {} };
+
+export function language(): Language {
+  return current;
+}
+
+/** Texts that were made before stay as they are, so this comes first. */
+export function setLanguage(next: Language): void {
+  current = next;
+}
+
+const withoutRegion = (tag: string) => tag.split('-')[0];
+
+/** The first wanted language that is available: `de-AT` is served by `de`. */
+export function bestLanguage(wanted: readonly string[], available: readonly string[]): string {
+  const candidates = wanted.flatMap((tag) => [tag, withoutRegion(tag) ?? tag]);
+  return candidates.find((tag) => available.includes(tag)) ?? ENGLISH;
+}
+
+/** Keeps the person's region, because `en-US` and `en-GB` write dates differently. */
+export function bestLocale(tag: string, wanted: readonly string[]): string {
+  const regional = wanted.find((each) => withoutRegion(each) === tag && isLocale(each));
+  // Whoever reads English for want of their own language rarely expects "PM" and the month first.
+  return regional ?? (tag === ENGLISH ? 'en-GB' : tag);
+}
+
+/** Some systems report tags such as `en-US@posix`, for which every formatter throws. */
+function isLocale(tag: string): boolean {
+  try {
+    return Intl.getCanonicalLocales(tag).length > 0;
+  } catch {
+    return false;
+  }
+}
+
+const RIGHT_TO_LEFT_SCRIPTS = ['Adlm', 'Arab', 'Hebr', 'Nkoo', 'Rohg', 'Syrc', 'Thaa'];
+
+/** Firefox lacks `Intl.Locale.getTextInfo`. */
+export function directionOf(tag: string): 'ltr' | 'rtl' {
+  const { script = '' } = new Intl.Locale(tag).maximize();
+  return RIGHT_TO_LEFT_SCRIPTS.includes(script) ? 'rtl' : 'ltr';
+}

@@ -1,0 +1,36 @@
+// Turns the messages of an area into texts in the language in use. See docs/translating.md.
+
+import { IntlMessageFormat } from 'intl-messageformat';
+import { type Language, language, type Message } from './language.ts';
+import { isPlain } from './plain-message.ts';
+
+export type Values = Readonly<Record<string, string | number | boolean>>;
+
+export interface Texts<Key extends string> {
+  (key: Key, values?: Values): string;
+  /** For values that are not text; `rich` uses it. */
+  parts(key: Key, values: Readonly<Record<string, unknown>>): unknown[];
+}
+
+/** Bounded by the number of messages. */
+const formats = new WeakMap<Language, Map<Message, IntlMessageFormat>>();
+
+/** `area` is the name of the file from which `english` was imported. */
+export function texts<Key extends string>(
+  area: string,
+  english: Readonly<Record<Key, Message>>,
+): Texts<Key> {
+  function parts(key: Key, values?: Readonly<Record<string, unknown>>): unknown[] {
+    const message = language().catalogs[area]?.[key] ?? english[key];
+    if (typeof message === 'string' && isPlain(message)) return [message];
+    return [formatOf(message).format<unknown>(values)].flat();
+  }
+  return Object.assign((key: Key, values?: Values) => parts(key, values).join(''), { parts });
+}
+
+function formatOf(message: Message): IntlMessageFormat {
+  const known = formats.get(language()) ?? new Map<Message, IntlMessageFormat>();
+  const format = known.get(message) ?? new IntlMessageFormat(message, language().locale);
+  formats.set(language(), known.set(message, format));
+  return format;
+}
