@@ -10,11 +10,11 @@ function member(name: string, isMe: boolean, isOlder: boolean): MemberView {
 }
 
 t.test('people with older versions are named before a change that those cannot read', async (t) => {
-  const told = (...members: readonly MemberView[]) => updateFirst({ members }, 'this');
+  const told = (...members: readonly MemberView[]) => updateFirst({ members }, 'membership');
   t.equal(told(member('Ada', true, false), member('Ben', false, false)), undefined);
   const all = [member('Ada', true, true), member('Ben', false, true), member('Cy', false, false)];
   t.match(
     told(...all),
-    /^Devices of Ben and you have an older version\. Update them first: after this, /,
+    /^Devices of Ben and you have an older version\. Update them first: after a change here, /,
   );
 });

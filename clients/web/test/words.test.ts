@@ -1,4 +1,4 @@
-import type { FileEntry } from '@rockpool/client-core';
+import { countInWords, type FileEntry } from '@rockpool/client-core';
 import fc from 'fast-check';
 import t from 'tap';
 import { pathWords, transferWords } from '../src/features/files/transfer-words.ts';
@@ -6,7 +6,6 @@ import {
   bytesInWords,
   countdownInWords,
   countdownMilestone,
-  countInWords,
   dayInWords,
   secondsInWords,
 } from '../src/ui/words.ts';

@@ -1,5 +1,7 @@
 // What a person calls this browser until they name it, such as `Firefox on Windows`.
 
+import { t } from './texts.ts';
+
 /** The first that fits counts: most browsers name others as well. */
 const BROWSERS = [
   ['Edge', /\bEdg/],
@@ -23,5 +25,6 @@ export function browserName(userAgent: string): string {
   const find = (names: readonly (readonly [string, RegExp])[]) =>
     names.find(([, pattern]) => pattern.test(userAgent))?.[0];
   const system = find(SYSTEMS);
-  return `${find(BROWSERS) ?? 'Browser'}${system === undefined ? '' : ` on ${system}`}`;
+  const browser = find(BROWSERS) ?? t('browser');
+  return system === undefined ? browser : t('browserOnSystem', { browser, system });
 }

@@ -1,6 +1,7 @@
 import { Component, type ReactNode } from 'react';
 import { WelcomeFrame } from '../features/welcome/welcome-frame.tsx';
 import { Button } from '../ui/button.tsx';
+import { t } from './texts.ts';
 
 /**
  * Shows a message instead of an empty page if a part fails to load or render. React supports this only in
@@ -19,10 +20,10 @@ export class ErrorBoundary extends Component<
   override render(): ReactNode {
     if (!this.state.hasFailed) return this.props.children;
     return (
-      <WelcomeFrame title="This page is not complete">
-        <p>A part of this page could not be shown. No data on this device is lost.</p>
+      <WelcomeFrame title={t('incomplete.title')}>
+        <p>{t('incomplete.text')}</p>
         <Button look="primary" onClick={() => location.reload()}>
-          Reload
+          {t('reload')}
         </Button>
       </WelcomeFrame>
     );

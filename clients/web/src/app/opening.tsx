@@ -1,6 +1,7 @@
 import { useEffect, useState } from 'react';
 import { WelcomeFrame } from '../features/welcome/welcome-frame.tsx';
 import { Button } from '../ui/button.tsx';
+import { t } from './texts.ts';
 
 const LONG_MS = 8_000;
 
@@ -16,17 +17,14 @@ export function Opening() {
   if (!long) {
     return (
       <p className="visually-hidden" role="status">
-        Opening Rockpool
+        {t('opening')}
       </p>
     );
   }
   return (
-    <WelcomeFrame title="Opening Rockpool">
-      <p role="status">
-        Rockpool takes longer than usual to open. If it does not open, close its other tabs and
-        reload.
-      </p>
-      <Button onClick={() => location.reload()}>Reload</Button>
+    <WelcomeFrame title={t('opening')}>
+      <p role="status">{t('openingTakesLong')}</p>
+      <Button onClick={() => location.reload()}>{t('reload')}</Button>
     </WelcomeFrame>
   );
 }

@@ -2,9 +2,11 @@ import { useState } from 'react';
 import { pageStorage } from '../adapters/borrowed-computer.ts';
 import { DevicesDialog } from '../features/devices/devices-dialog.tsx';
 import { UndoPaperKeyUse } from '../features/devices/undo-paper-key-use.tsx';
+import { rich } from '../language/rich.ts';
 import { Button } from '../ui/button.tsx';
 import { Dialog } from '../ui/dialog.tsx';
 import { dayInWords, timeInWords } from '../ui/words.ts';
+import { t } from './bar-texts.ts';
 import './storage-warning.css';
 
 const SEEN_KEY = 'rockpool-paper-key-use-seen';
@@ -27,17 +29,19 @@ export function PaperKeyUsedBar({ usedMs }: { readonly usedMs: number }) {
   return (
     <div className="device-note device-note-long" role="alert">
       <p>
-        <strong>Somebody signed in with your paper key</strong> ({dayInWords(usedMs, Date.now())},{' '}
-        {timeInWords(usedMs)}). Was this you?
+        {rich(t, 'paperKeyUsed', {
+          day: dayInWords(usedMs, Date.now()),
+          time: timeInWords(usedMs),
+        })}
       </p>
       <Button look="quiet" onClick={() => setDialog('undo')}>
-        It was not me
+        {t('notMe')}
       </Button>
       <Button look="quiet" onClick={dismiss}>
-        It was me
+        {t('me')}
       </Button>
       {dialog === 'undo' && (
-        <Dialog title="Shut them out?" onClose={close}>
+        <Dialog title={t('shutOut')} onClose={close}>
           <UndoPaperKeyUse
             afterMs={seenMs}
             onCancel={close}

@@ -1,9 +1,8 @@
 // Finds the page's language, and loads its messages.
 
 import { translations } from 'virtual:translations';
+import { chosenLanguage } from './choice.ts';
 import { bestLanguage, bestLocale, directionOf, ENGLISH, setLanguage } from './language.ts';
-
-const CHOICE = 'rockpool.language';
 
 /** Comes before the first render. A language that cannot be loaded leaves the page in English. */
 export async function loadLanguage(choice = chosenLanguage()): Promise<void> {
@@ -15,14 +14,4 @@ export async function loadLanguage(choice = chosenLanguage()): Promise<void> {
   setLanguage({ tag, locale, catalogs: loaded?.default ?? {} });
   document.documentElement.lang = tag;
   document.documentElement.dir = directionOf(tag);
-}
-
-/** Empty if the browser decides. */
-function chosenLanguage(): string {
-  try {
-    return localStorage.getItem(CHOICE) ?? '';
-  } catch {
-    // The browser forbids storage; a later screen says so.
-    return '';
-  }
 }

@@ -3,6 +3,7 @@ import { type ReactNode, useEffect, useId, useRef } from 'react';
 import { createPortal } from 'react-dom';
 import { IconButton } from './button.tsx';
 import { focusFirst } from './focus-first.ts';
+import { t } from './texts.ts';
 import './dialog.css';
 
 /**
@@ -26,7 +27,7 @@ export function Dialog(props: {
     <dialog ref={element} className="dialog" aria-labelledby={titleId} onClose={props.onClose}>
       <header className="dialog-header">
         <h2 id={titleId}>{props.title}</h2>
-        <IconButton label="Close" icon={<X />} onClick={() => element.current?.close()} />
+        <IconButton label={t('close')} icon={<X />} onClick={() => element.current?.close()} />
       </header>
       <div className="dialog-body">{props.children}</div>
     </dialog>,

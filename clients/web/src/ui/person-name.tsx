@@ -1,4 +1,5 @@
 import type { PersonView } from '@rockpool/client-core';
+import { t } from './texts.ts';
 import './person-name.css';
 
 /** Four letters of a person's id, which nobody can choose. */
@@ -13,11 +14,12 @@ export function PersonName(props: {
   readonly isShared: boolean;
 }) {
   const { person } = props;
-  const origin = person.hasInventedName
-    ? 'a made-up name: they have not chosen one yet'
-    : 'the name they chose';
+  const title = t(person.hasInventedName ? 'inventedName' : 'chosenName', {
+    name: person.name,
+    fingerprint: fingerprint(person),
+  });
   return (
-    <span className="person-name" title={`${person.name}, ${fingerprint(person)}: ${origin}`}>
+    <span className="person-name" title={title}>
       <bdi data-invented={person.hasInventedName === true}>{person.name}</bdi>
       {props.isShared && <span className="soft small"> {fingerprint(person)}</span>}
     </span>

@@ -1,4 +1,5 @@
 import { useEffect, useState } from 'react';
+import { t } from './texts.ts';
 import { countdownInWords, countdownMilestone } from './words.ts';
 
 const SECOND_MS = 1000;
@@ -13,7 +14,7 @@ export function TimeLeft({ expiryMs }: { readonly expiryMs: number }) {
   const leftMs = expiryMs - nowMs;
   return (
     <p className="soft small">
-      <span role="timer">{countdownInWords(leftMs)} left</span>
+      <span role="timer">{t('countdown', { time: countdownInWords(leftMs) })}</span>
       <span role="status" className="visually-hidden">
         {countdownMilestone(leftMs)}
       </span>

@@ -1,3 +1,5 @@
+import { t } from './texts.ts';
+
 /**
  * Says by how much a name is too long; undefined if it fits. Names are limited in bytes, but people count
  * letters.
@@ -10,5 +12,5 @@ export function tooLongInWords(name: string, bytesMax: number): string | undefin
     return bytes > bytesMax;
   });
   if (fitting === -1) return undefined;
-  return `Too long: ${letters.length} letters, and ${fitting} fit.`;
+  return t('tooLong', { letters: letters.length, fitting });
 }

@@ -1,12 +1,10 @@
 import type { ActionError, ActionResult } from '@rockpool/client-core';
 import { useState } from 'react';
+import { ownError } from './own-error.ts';
+import { t } from './texts.ts';
 
 /** Shown for unexpected exceptions. */
-export const DEVICE_FAILURE: ActionError = {
-  code: 'DEVICE_FAILED',
-  message: 'An unexpected error occurred on this device.',
-  remedy: 'Try again. If it fails again, reload the page.',
-};
+export const DEVICE_FAILURE = ownError(t, 'unexpected');
 
 /** Runs an action and tracks whether it is running and why it failed. */
 export function useAction() {

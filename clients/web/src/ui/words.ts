@@ -1,6 +1,40 @@
-// Formats numbers and times for people.
+// Formats numbers, times and lists in the language in use.
 
-export { bytesInWords, countInWords, secondsInWords } from '@rockpool/client-core';
+import { formatter } from '../language/formatter.ts';
+import { ENGLISH, language } from '../language/language.ts';
+import { t } from './texts.ts';
+
+const UNITS = ['B', 'KB', 'MB', 'GB', 'TB'] as const;
+
+const numberFormat = formatter(
+  (locale, digits: number) =>
+    new Intl.NumberFormat(locale, { minimumFractionDigits: digits, maximumFractionDigits: digits }),
+);
+
+export function numberInWords(value: number, digits = 0): string {
+  return numberFormat(digits).format(value);
+}
+
+/** Decimal units, as file managers and browsers show them. */
+export function bytesInWords(bytes: number): string {
+  let value = bytes;
+  let unit = 0;
+  while (value >= 999.5 && unit < UNITS.length - 1) {
+    value /= 1000;
+    unit++;
+  }
+  const digits = unit === 0 || value >= 99.95 ? 0 : 1;
+  return t(`size.${UNITS[unit] ?? 'TB'}`, { value: numberInWords(value, digits) });
+}
+
+export function secondsInWords(seconds: number): string {
+  const whole = Math.max(1, Math.round(seconds));
+  if (whole < 60) return t('secondsLeft', { count: whole });
+  const minutes = Math.round(whole / 60);
+  return minutes < 60
+    ? t('minutesLeft', { count: minutes })
+    : t('hoursLeft', { count: Math.round(minutes / 60) });
+}
 
 /** Minutes and seconds: `1:05`. */
 export function countdownInWords(leftMs: number): string {
@@ -10,16 +44,30 @@ export function countdownInWords(leftMs: number): string {
 
 /** The countdown for screen readers: silent at first, then a few announcements. */
 export function countdownMilestone(leftMs: number): string {
-  if (leftMs <= 0) return 'The time is over';
-  if (leftMs <= 20_000) return 'Less than 20 seconds left';
-  return leftMs <= 60_000 ? 'Less than a minute left' : '';
+  if (leftMs <= 0) return t('timeOver');
+  if (leftMs <= 20_000) return t('under20Seconds');
+  return leftMs <= 60_000 ? t('underOneMinute') : '';
 }
 
-const clock = new Intl.DateTimeFormat(undefined, { hour: '2-digit', minute: '2-digit' });
-const day = new Intl.DateTimeFormat(undefined, { weekday: 'long', day: 'numeric', month: 'long' });
+const DATE_STYLES = {
+  time: { hour: '2-digit', minute: '2-digit' },
+  weekday: { weekday: 'short' },
+  weekdayAndTime: { weekday: 'short', hour: '2-digit', minute: '2-digit' },
+  weekdayAndDay: { weekday: 'long', day: 'numeric', month: 'long' },
+  shortDay: { day: 'numeric', month: 'short' },
+  day: { day: 'numeric', month: 'long' },
+  dayAndYear: { day: 'numeric', month: 'long', year: 'numeric' },
+} as const;
 
-const weekday = new Intl.DateTimeFormat(undefined, { weekday: 'short' });
-const date = new Intl.DateTimeFormat(undefined, { day: 'numeric', month: 'short' });
+type DateStyle = keyof typeof DATE_STYLES;
+
+const dateFormat = formatter(
+  (locale, style: DateStyle) => new Intl.DateTimeFormat(locale, DATE_STYLES[style]),
+);
+
+export function dateInWords(timeMs: number, style: DateStyle): string {
+  return dateFormat(style).format(timeMs);
+}
 
 function daysBetween(timeMs: number, nowMs: number): number {
   const startOf = (ms: number) => new Date(ms).setHours(0, 0, 0, 0);
@@ -27,33 +75,35 @@ function daysBetween(timeMs: number, nowMs: number): number {
 }
 
 export function timeInWords(timeMs: number): string {
-  return clock.format(timeMs);
+  return dateInWords(timeMs, 'time');
 }
 
 /** The time for today, the weekday for the last days, and the date before that. */
 export function shortTimeInWords(timeMs: number, nowMs: number): string {
   const days = daysBetween(timeMs, nowMs);
   if (days === 0) return timeInWords(timeMs);
-  return days < 7 ? weekday.format(timeMs) : date.format(timeMs);
+  return dateInWords(timeMs, days < 7 ? 'weekday' : 'shortDay');
 }
 
 export function dayInWords(timeMs: number, nowMs: number): string {
   const days = daysBetween(timeMs, nowMs);
-  if (days === 0) return 'Today';
-  if (days === 1) return 'Yesterday';
-  return day.format(timeMs);
+  if (days === 0) return t('today');
+  if (days === 1) return t('yesterday');
+  return dateInWords(timeMs, 'weekdayAndDay');
 }
 
 /** `last seen today, 14:05`; only the date for earlier days than yesterday. */
 export function lastSeenInWords(timeMs: number, nowMs: number): string {
   const days = daysBetween(timeMs, nowMs);
-  if (days > 1) return `last seen ${date.format(timeMs)}`;
-  return `last seen ${days === 1 ? 'yesterday' : 'today'}, ${timeInWords(timeMs)}`;
+  if (days > 1) return t('lastSeenOn', { date: dateInWords(timeMs, 'shortDay') });
+  return t(days === 1 ? 'lastSeenYesterday' : 'lastSeenToday', { time: timeInWords(timeMs) });
 }
 
 export function listInWords(
   names: readonly string[],
   type: Intl.ListFormatType = 'conjunction',
 ): string {
-  return new Intl.ListFormat('en-GB', { type }).format(names);
+  const { tag, locale } = language();
+  // The English texts are British: no comma before "and".
+  return new Intl.ListFormat(tag === ENGLISH ? 'en-GB' : locale, { type }).format(names);
 }

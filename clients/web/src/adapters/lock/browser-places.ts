@@ -1,6 +1,7 @@
 // The storage of this browser as the lock converts it.
 
 import type { BlobPort } from '@rockpool/client-core';
+import { LANGUAGE_CHOICE } from '../../language/choice.ts';
 import type { BrowserStorage } from '../browser-storage.ts';
 import { type Database, LOCKED_DATABASE, openDatabase } from '../database.ts';
 import { browserKeyStore } from '../key-store.ts';
@@ -22,13 +23,20 @@ export async function browserPlaces({
     locked: { rows: await openStoreAsOwner(locked, owner), keys: listedKeys(locked) },
     blobs: withNames(blobs),
     page: {
-      read: () => ({ ...localStorage }),
+      read: pageValues,
       write(values) {
         for (const [key, value] of Object.entries(values)) localStorage.setItem(key, value);
       },
-      clear: () => localStorage.clear(),
+      clear() {
+        for (const key of Object.keys(pageValues())) localStorage.removeItem(key);
+      },
     },
   };
+}
+
+function pageValues(): Record<string, string> {
+  const entries = Object.entries<string>(localStorage);
+  return Object.fromEntries(entries.filter(([key]) => key !== LANGUAGE_CHOICE));
 }
 
 function listedKeys(database: Database): RowsAndKeys['keys'] {

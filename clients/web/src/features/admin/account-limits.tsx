@@ -6,21 +6,15 @@ import { Failure } from '../../ui/failure.tsx';
 import { TextField } from '../../ui/field.tsx';
 import { SelectField } from '../../ui/select-field.tsx';
 import { useAction } from '../../ui/use-action.ts';
+import { t } from './texts.ts';
 
 type Settings = Overview['settings'];
 export type Counts = Omit<Settings, 'register'>;
 /** Only what this person has edited is sent, so that the change of another administrator stays. */
 type Edits = Partial<Pick<Settings, 'register'> & Record<keyof Counts, string>>;
 
-const WHO = [
-  { value: 'admin', text: 'Only by the operator’s link' },
-  { value: 'invited', text: 'People with an invite' },
-  { value: 'everybody', text: 'Everybody' },
-] as const;
-const COUNTS = [
-  { name: 'devices', label: 'Devices for each account' },
-  { name: 'pools', label: 'Pools for each account' },
-] as const;
+const WHO = ['admin', 'invited', 'everybody'] as const;
+const COUNTS = ['devices', 'pools'] as const;
 
 export function AccountLimits({
   settings,
@@ -51,18 +45,18 @@ export function AccountLimits({
   };
   return (
     <form onSubmit={save}>
-      <h3>Limits</h3>
+      <h3>{t('limits')}</h3>
       <div className="admin-limits">
         <SelectField
-          label="Who may create an account"
+          label={t('whoMayRegister')}
           value={edits?.register ?? settings.register}
-          options={WHO}
+          options={WHO.map((value) => ({ value, text: t(`register.${value}`) }))}
           onChoose={(register) => setEdits({ ...edits, register })}
         />
-        {COUNTS.map(({ name, label }) => (
+        {COUNTS.map((name) => (
           <TextField
             key={name}
-            label={label}
+            label={t(`limit.${name}`)}
             type="number"
             required
             min={1}
@@ -75,10 +69,10 @@ export function AccountLimits({
       {error && <Failure error={error} />}
       <div className="admin-actions">
         <Button type="submit" look={edits && 'primary'}>
-          {busy ? 'Saving…' : 'Save limits'}
+          {busy ? t('saving') : t('saveLimits')}
         </Button>
         <p role="status" className="soft small">
-          {isSaved && !edits ? 'Saved.' : 'Nobody loses a device or pool by a lower limit.'}
+          {isSaved && !edits ? t('saved') : t('lowerLimitHint')}
         </p>
       </div>
     </form>

@@ -1,15 +1,15 @@
 import type { AccountPage } from '@rockpool/protocol';
 import { useMemo, useRef, useState } from 'react';
+import { rich } from '../../language/rich.ts';
 import { useServices } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { TextField } from '../../ui/field.tsx';
 import { useAction } from '../../ui/use-action.ts';
-import { countInWords } from '../../ui/words.ts';
+import { t } from './texts.ts';
 import { useCurrent } from './use-current.ts';
 
 const ID_BEGINNING = /^[0-9a-f]{0,16}$/;
-const STATES = { active: '', suspended: 'Suspended', closed: 'Closed' } as const;
 
 export function AccountList() {
   const [typed, setTyped] = useState('');
@@ -27,39 +27,39 @@ export function AccountList() {
     setStarts(pages);
     heading.current?.focus();
   };
-  const count = countInWords(accounts.length, 'account', 'accounts');
-  const found = next === undefined && starts.length === 0 ? count : `Page ${starts.length + 1}`;
+  const count = t('accountCount', { count: accounts.length });
+  const found =
+    next === undefined && starts.length === 0 ? count : t('page', { number: starts.length + 1 });
   return (
     <section>
       <h3 ref={heading} tabIndex={-1}>
-        Accounts
+        {t('accounts')}
       </h3>
       <TextField
-        label="Find by id"
+        label={t('findById')}
         type="search"
         spellCheck={false}
-        hint="Servers know no names. People find their id under “Your devices and account”."
+        hint={t('findHint')}
         value={typed}
         onChange={({ target }) => {
           setTyped(target.value);
           setStarts([]);
         }}
       />
-      <ul className="admin-accounts" aria-label="Accounts">
+      <ul className="admin-accounts" aria-label={t('accounts')}>
         {accounts.map((account) => (
           <AccountRow key={account.id} account={account} onChanged={refresh} />
         ))}
       </ul>
       <div className="admin-actions">
         {starts.length > 0 && (
-          <Button onClick={() => turnTo(starts.slice(0, -1))}>Previous page</Button>
+          <Button onClick={() => turnTo(starts.slice(0, -1))}>{t('previousPage')}</Button>
         )}
         {next !== undefined && next !== from && (
-          <Button onClick={() => turnTo([...starts, next])}>Next page</Button>
+          <Button onClick={() => turnTo([...starts, next])}>{t('nextPage')}</Button>
         )}
         <p role="status" className="soft small">
-          {error?.message ??
-            (page && (accounts.length === 0 ? 'No account has such an id.' : found))}
+          {error?.message ?? (page && (accounts.length === 0 ? t('noSuchAccount') : found))}
         </p>
       </div>
     </section>
@@ -73,8 +73,7 @@ function AccountRow(props: {
   const { id, devices, pools, createdMs, lastUse, state, admin } = props.account;
   const { rockpool } = useServices();
   const { busy, error, run } = useAction();
-  const [op, label] =
-    state === 'suspended' ? (['resume', 'Resume'] as const) : (['suspend', 'Suspend'] as const);
+  const op = state === 'suspended' ? 'resume' : 'suspend';
   // The button is not disabled meanwhile, because it would lose the focus.
   const change = async () => {
     if (busy) return;
@@ -85,20 +84,23 @@ function AccountRow(props: {
     <li>
       <div>
         <p>
-          <code>{id}</code> {admin === 1 && <span className="small">Administrator </span>}
+          <code>{id}</code> {admin === 1 && <span className="small">{t('administrator')} </span>}
           <strong className="small" aria-live="polite">
-            {STATES[state]}
+            {state !== 'active' && t(`account.${state}`)}
           </strong>
         </p>
         <p className="soft small">
-          {countInWords(devices, 'device', 'devices')}, {countInWords(pools, 'pool', 'pools')},
-          created <time>{new Date(createdMs).toISOString().slice(0, 10)}</time>, last used{' '}
-          <time>{lastUse}</time>
+          {rich(t, 'accountFacts', {
+            devices,
+            pools,
+            created: <time>{new Date(createdMs).toISOString().slice(0, 10)}</time>,
+            used: <time>{lastUse}</time>,
+          })}
         </p>
       </div>
       {(state === 'suspended' || (state === 'active' && admin === 0)) && (
-        <Button aria-label={`${label} ${id}`} onClick={change}>
-          {label}
+        <Button aria-label={t(`${op}.account`, { id })} onClick={change}>
+          {t(op)}
         </Button>
       )}
       {error && <Failure error={error} />}

@@ -2,13 +2,12 @@ import { USER_DEVICES_MAX, USER_POOLS_MAX } from '@rockpool/protocol';
 import { useEffect, useState } from 'react';
 import { Dialog } from '../../ui/dialog.tsx';
 import { Failure } from '../../ui/failure.tsx';
+import { ownError } from '../../ui/own-error.ts';
+import { t } from './dialog-texts.ts';
 
 /** If the page imported them, the bundler would make them one more file of the first load. */
 const MAX = { devices: USER_DEVICES_MAX, pools: USER_POOLS_MAX };
-const NOT_LOADED = {
-  message: 'This page could not be loaded.',
-  remedy: 'Reload when the servers can be reached.',
-};
+const NOT_LOADED = ownError(t, 'notLoaded');
 
 /** Loads the page only for those who open it. */
 export function AdminDialog({ onClose }: { readonly onClose: () => void }) {
@@ -20,9 +19,9 @@ export function AdminDialog({ onClose }: { readonly onClose: () => void }) {
       () => setFailed(true),
     );
   }, []);
-  const waiting = hasFailed ? <Failure error={NOT_LOADED} /> : <p>Loading…</p>;
+  const waiting = hasFailed ? <Failure error={NOT_LOADED} /> : <p>{t('loading')}</p>;
   return (
-    <Dialog title="Administration" onClose={onClose}>
+    <Dialog title={t('title')} onClose={onClose}>
       {Page === undefined ? waiting : <Page max={MAX} />}
     </Dialog>
   );

@@ -7,7 +7,8 @@ import { timeInWords } from '../../ui/words.ts';
 import { ToneMark } from '../connection/tone-mark.tsx';
 import { AccountLimits, type Counts } from './account-limits.tsx';
 import { AccountList } from './account-list.tsx';
-import { figuresOf, NODE_STATES, reportOf, sentence, summaryOf } from './admin-words.ts';
+import { figuresOf, NODE_TONES, reportOf, sentence, summaryOf } from './admin-words.ts';
+import { t } from './texts.ts';
 import { useCurrent } from './use-current.ts';
 import './admin-page.css';
 
@@ -21,10 +22,10 @@ export function AdminPage({ max }: { readonly max: Counts }) {
     <div className="admin">
       {error && <Failure error={error} />}
       <div role="status">
-        {overview === undefined && 'Asking the nodes…'}
+        {overview === undefined && t('asking')}
         {overview &&
           (error ? (
-            `This is how it was at ${timeInWords(overview.time)}.`
+            t('outdated', { time: timeInWords(overview.time) })
           ) : (
             <Summary overview={overview} />
           ))}
@@ -56,7 +57,7 @@ function Summary({ overview }: { readonly overview: Overview }) {
 function FurtherFindings({ overview: { findings } }: { readonly overview: Overview }) {
   if (findings.length < 2) return null;
   return (
-    <ul className="admin-findings" aria-label="Further findings">
+    <ul className="admin-findings" aria-label={t('furtherFindings')}>
       {findings.slice(1).map(({ tone, words, remedy }) => (
         <li key={words} className="admin-finding">
           <ToneMark tone={tone} />
@@ -77,13 +78,13 @@ function Nodes({ overview }: { readonly overview: Overview }) {
   };
   return (
     <section>
-      <h3>Nodes</h3>
-      <ul className="admin-nodes" aria-label="Nodes">
+      <h3>{t('nodes')}</h3>
+      <ul className="admin-nodes" aria-label={t('nodes')}>
         {overview.nodes.map((node) => (
           <li key={node.name}>
             <p>
-              <strong>Node {node.name}</strong>{' '}
-              <span data-tone={NODE_STATES[node.state].tone}>{NODE_STATES[node.state].words}</span>
+              <strong>{t('node', { name: node.name })}</strong>{' '}
+              <span data-tone={NODE_TONES[node.state]}>{t(`state.${node.state}`)}</span>
             </p>
             <dl className="small">
               {figuresOf(node, overview).map(([name, value]) => (
@@ -97,16 +98,13 @@ function Nodes({ overview }: { readonly overview: Overview }) {
         ))}
       </ul>
       <div className="admin-actions">
-        <Button onClick={copyReport}>Copy a report without secrets</Button>
+        <Button onClick={copyReport}>{t('copyReport')}</Button>
         <p role="status" className="soft small">
-          {copy &&
-            (copy.isDone
-              ? 'Copied. It names no account or pool.'
-              : 'This browser does not allow that. Copy the text below.')}
+          {copy && (copy.isDone ? t('copied') : t('copyRefused'))}
         </p>
       </div>
       {copy?.isDone === false && (
-        <textarea aria-label="Report" readOnly rows={8} value={copy.text} />
+        <textarea aria-label={t('report')} readOnly rows={8} value={copy.text} />
       )}
     </section>
   );

@@ -1,7 +1,6 @@
 import {
   type ActionResult,
   type ArchivedFile,
-  bytesInWords,
   type Export,
   importInWords,
 } from '@rockpool/client-core';
@@ -9,11 +8,14 @@ import { useEffect, useRef, useState } from 'react';
 import { useServices } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
+import { ownError } from '../../ui/own-error.ts';
 import { Step } from '../../ui/step.tsx';
 import { useAction } from '../../ui/use-action.ts';
+import { bytesInWords } from '../../ui/words.ts';
 import { ProgressBar } from '../files/progress-bar.tsx';
 import { saveExport } from './save-export.ts';
 import { streamReader } from './stream-reader.ts';
+import { t } from './texts.ts';
 
 /** Saves everything of this person as a ZIP file, and restores it from one. */
 export function Archive({ onEnd }: { readonly onEnd: () => void }) {
@@ -22,7 +24,7 @@ export function Archive({ onEnd }: { readonly onEnd: () => void }) {
       <ExportPart />
       <ImportPart />
       <div className="dialog-actions">
-        <Button onClick={onEnd}>Back</Button>
+        <Button onClick={onEnd}>{t('back')}</Button>
       </div>
     </Step>
   );
@@ -50,29 +52,28 @@ function ExportPart() {
   };
   return (
     <section className="dialog-choice">
-      <p className="soft">
-        Saves all your messages and files as a ZIP file, to read in any browser and to import on
-        another device. Nothing in it is encrypted, so keep it safe.
-      </p>
+      <p className="soft">{t('exportLead')}</p>
       {busy && exported !== undefined && (
         <ProgressBar
-          label="Exporting"
+          label={t('exporting')}
           value={Math.min(bytes, exported.bytes)}
           max={exported.bytes}
         />
       )}
       {busy ? (
-        <Button onClick={() => cancel.current.abort()}>Cancel</Button>
+        <Button onClick={() => cancel.current.abort()}>{t('cancel')}</Button>
       ) : (
         <Button
           look="primary"
           disabled={exported === undefined}
           onClick={() => exported && save(exported)}
         >
-          Export {exported !== undefined && `(about ${bytesInWords(exported.bytes)})`}
+          {exported === undefined
+            ? t('export')
+            : t('exportSize', { size: bytesInWords(exported.bytes) })}
         </Button>
       )}
-      <p role="status">{isSaved && 'Everything is saved.'}</p>
+      <p role="status">{isSaved && t('saved')}</p>
       {error !== undefined && <Failure error={error} />}
     </section>
   );
@@ -95,15 +96,13 @@ function ImportPart() {
   };
   return (
     <section className="dialog-choice">
-      <p className="soft">
-        Adds what this device lacks from such a ZIP file, or from the folder if it is unpacked.
-      </p>
+      <p className="soft">{t('importLead')}</p>
       {busy ? (
-        <ProgressBar label="Importing" value={progress.bytes} max={progress.size} />
+        <ProgressBar label={t('importing')} value={progress.bytes} max={progress.size} />
       ) : (
         <div className="dialog-actions">
-          <PickButton label="Import a ZIP file" accept=".zip" onPick={start} />
-          <PickButton label="Import a folder" isFolder onPick={start} />
+          <PickButton label={t('importZip')} accept=".zip" onPick={start} />
+          <PickButton label={t('importFolder')} isFolder onPick={start} />
         </div>
       )}
       <p role="status">{done}</p>
@@ -160,9 +159,5 @@ async function archivedFiles(
 
 const notZip: ActionResult<never> = {
   ok: false,
-  error: {
-    code: 'IMPORT_NOTHING',
-    message: 'This is no ZIP file, or it is damaged.',
-    remedy: 'Choose the file as it was exported, or another copy of it.',
-  },
+  error: ownError(t, 'notZip', 'IMPORT_NOTHING'),
 };

@@ -2,12 +2,13 @@ import type { ConnectionReport, Finding, PeerFinding } from '@rockpool/client-co
 import { figuresInWords } from '@rockpool/client-core';
 import { LoaderCircle, RefreshCw } from 'lucide-react';
 import { useEffect, useRef, useState } from 'react';
+import { rich } from '../../language/rich.ts';
 import { useServices } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { useAction } from '../../ui/use-action.ts';
-import { DEVICE_KINDS } from '../devices/device-kinds.ts';
+import { t } from './texts.ts';
 import './connection-dialog.css';
 import { ToneMark } from './tone-mark.tsx';
 
@@ -28,12 +29,12 @@ export function ConnectionDialog({ onClose }: { readonly onClose: () => void }) 
     void check();
   });
   return (
-    <Dialog title="Connection check" onClose={onClose}>
+    <Dialog title={t('title')} onClose={onClose}>
       <div className="connection">
         <p role="status" className="connection-status">
           {busy ? (
             <>
-              <LoaderCircle aria-hidden="true" /> Checking, this takes a few seconds…
+              <LoaderCircle aria-hidden="true" /> {t('checking')}
             </>
           ) : (
             report !== undefined && (
@@ -47,7 +48,7 @@ export function ConnectionDialog({ onClose }: { readonly onClose: () => void }) 
         {report !== undefined && <Report report={report} />}
         <div className="dialog-actions">
           <Button icon={<RefreshCw aria-hidden="true" />} busy={busy} onClick={check}>
-            Check again
+            {t('checkAgain')}
           </Button>
         </div>
       </div>
@@ -59,19 +60,19 @@ function Report({ report }: { readonly report: ConnectionReport }) {
   return (
     <>
       <section>
-        <h3>Your network</h3>
-        <ul className="connection-list" aria-label="Your network">
+        <h3>{t('yourNetwork')}</h3>
+        <ul className="connection-list" aria-label={t('yourNetwork')}>
           {report.findings.map((finding) => (
             <FindingRow key={finding.about} finding={finding} />
           ))}
         </ul>
       </section>
       <section>
-        <h3>Other devices</h3>
+        <h3>{t('otherDevices')}</h3>
         {report.peers.length === 0 ? (
-          <p className="soft small">No other device is online, so no connection could be tested.</p>
+          <p className="soft small">{t('noOtherDevice')}</p>
         ) : (
-          <ul className="connection-list" aria-label="Other devices">
+          <ul className="connection-list" aria-label={t('otherDevices')}>
             {report.peers.map((peer) => (
               <PeerRow key={peer.deviceId} peer={peer} />
             ))}
@@ -104,9 +105,7 @@ function PeerRow({ peer }: { readonly peer: PeerFinding }) {
     <li className="connection-row">
       <ToneMark tone={peer.tone} />
       <div>
-        <p>
-          <strong>{peer.person.name}</strong>, {DEVICE_KINDS[peer.kind].name.toLowerCase()}
-        </p>
+        <p>{rich(t, 'peer', { name: peer.person.name, kind: peer.kind })}</p>
         <p className="soft small">
           {peer.words}
           {figures === '' ? '' : ` · ${figures}`}
@@ -123,14 +122,16 @@ function SupportDetails({ report: { servers, peers } }: { readonly report: Conne
   if (servers.length + pairs.length === 0) return null;
   return (
     <details className="connection-figures small">
-      <summary>Details for somebody who helps you</summary>
-      <ul aria-label="Details">
+      <summary>{t('forHelpers')}</summary>
+      <ul aria-label={t('details')}>
         {servers.map(({ url, answered, roundTripMs }) => (
           <li key={url}>
             <code>{url}</code>{' '}
-            {answered
-              ? `answered${roundTripMs === undefined ? '' : ` in ${roundTripMs} ms`}`
-              : 'no answer'}
+            {!answered
+              ? t('noAnswer')
+              : roundTripMs === undefined
+                ? t('answered')
+                : t('answeredIn', { ms: roundTripMs })}
           </li>
         ))}
         {pairs.map(({ deviceId, person, pair }) => (

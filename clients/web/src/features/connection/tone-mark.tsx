@@ -1,20 +1,21 @@
 import type { Tone } from '@rockpool/client-core';
 import { CircleCheck, CircleHelp, CircleX, type LucideIcon, TriangleAlert } from 'lucide-react';
+import { t } from './texts.ts';
 
-const MARKS: Readonly<Record<Tone, { readonly Icon: LucideIcon; readonly words: string }>> = {
-  good: { Icon: CircleCheck, words: 'Good:' },
-  fair: { Icon: TriangleAlert, words: 'With limits:' },
-  bad: { Icon: CircleX, words: 'Trouble:' },
-  unknown: { Icon: CircleHelp, words: 'Not known:' },
+const ICONS: Readonly<Record<Tone, LucideIcon>> = {
+  good: CircleCheck,
+  fair: TriangleAlert,
+  bad: CircleX,
+  unknown: CircleHelp,
 };
 
 /** An icon with a colour, and a text for screen readers. */
 export function ToneMark({ tone }: { readonly tone: Tone }) {
-  const { Icon, words } = MARKS[tone];
+  const Icon = ICONS[tone];
   return (
     <>
       <Icon className="tone-mark" data-tone={tone} aria-hidden="true" />
-      <span className="visually-hidden">{words}</span>
+      <span className="visually-hidden">{t(`tone.${tone}`)}</span>
     </>
   );
 }

@@ -9,6 +9,7 @@ import type { Outbox } from '../sending/outbox.ts';
 import { OutgoingList } from '../sending/outgoing-list.tsx';
 import { pastedFiles } from '../sending/transferred-files.ts';
 import type { Draft } from './draft.ts';
+import { t } from './texts.ts';
 import './composer.css';
 
 /**
@@ -67,15 +68,12 @@ export function Composer(props: {
         outbox={outbox}
       />
       {draft.folders.length > 0 && (
-        <Caution>
-          Folders cannot be shared yet: {draft.folders.join(', ')}. Pack each into a ZIP file and
-          drop that.
-        </Caution>
+        <Caution>{t('noFolders', { names: draft.folders.join(', ') })}</Caution>
       )}
       {isTooLong && (
         <div className="composer-too-long">
-          <Caution>This text is too long for one message.</Caution>
-          <Button onClick={() => draft.attachText()}>Send it as a text file</Button>
+          <Caution>{t('tooLong')}</Caution>
+          <Button onClick={() => draft.attachText()}>{t('sendAsFile')}</Button>
         </div>
       )}
       <Attachments files={draft.files} onRemove={draft.detach} />
@@ -92,7 +90,7 @@ export function Composer(props: {
           }}
         />
         <IconButton
-          label="Attach files"
+          label={t('attach')}
           icon={<Paperclip />}
           disabled={paused}
           onClick={() => picker.current?.click()}
@@ -100,7 +98,7 @@ export function Composer(props: {
         <textarea
           autoComplete={NOT_IN_BROWSER_FILES}
           ref={field}
-          aria-label="Message"
+          aria-label={t('message')}
           placeholder={props.placeholder}
           dir="auto"
           rows={1}
@@ -112,7 +110,7 @@ export function Composer(props: {
         />
         <span className="composer-send">
           <IconButton
-            label="Send"
+            label={t('send')}
             icon={<SendHorizontal />}
             disabled={paused || isEmpty || isTooLong}
             onClick={send}

@@ -4,7 +4,7 @@ import { useMemo, useState } from 'react';
 import { useView } from '../../services.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { useSettled } from '../../ui/use-settled.ts';
-import { countInWords, listInWords } from '../../ui/words.ts';
+import { listInWords } from '../../ui/words.ts';
 import { DropTarget } from '../files/drop-target.tsx';
 import { InviteDialog } from '../invite/invite-dialog.tsx';
 import { isPresent } from '../members/always-on-words.ts';
@@ -20,6 +20,7 @@ import { EmptyConversation, EntriesMissing, HistoryMissing } from './empty-conve
 import { EntryList } from './entry-list.tsx';
 import { lacksHistory } from './lacks-history.ts';
 import { rowFacts } from './row-facts.ts';
+import { t } from './texts.ts';
 import type { Target } from './use-entry-scroll.ts';
 import './conversation.css';
 
@@ -48,7 +49,7 @@ export function Conversation(props: {
     <section className="conversation" aria-label={pool.name}>
       <header className="conversation-head">
         <span className="conversation-back">
-          <IconButton label="All pools" icon={<ArrowLeft />} onClick={props.onBack} />
+          <IconButton label={t('allPools')} icon={<ArrowLeft />} onClick={props.onBack} />
         </span>
         <PoolAvatar pool={pool} isOwn={isOwn} />
         <div className="conversation-title">
@@ -59,11 +60,11 @@ export function Conversation(props: {
         </div>
         {pool.role === 'owner' && !isOwn && (
           <Button icon={<UserPlus aria-hidden="true" />} onClick={() => setInviting(true)}>
-            Invite
+            {t('invite')}
           </Button>
         )}
         <IconButton
-          label={isOwn ? 'Devices and files' : 'Members and files'}
+          label={isOwn ? t('devicesAndFiles') : t('membersAndFiles')}
           icon={<PanelRight />}
           aria-expanded={props.detailsOpen}
           onClick={props.onDetails}
@@ -96,7 +97,7 @@ export function Conversation(props: {
       <Notices notices={notices} />
       <Composer
         pool={pool}
-        placeholder={isOwn ? 'Note to yourself' : `Message ${pool.name}`}
+        placeholder={isOwn ? t('notePlaceholder') : t('messagePlaceholder', { pool: pool.name })}
         draft={draft}
         outbox={props.outbox}
       />
@@ -117,19 +118,22 @@ const NAMED_MAX = 2;
 
 /** "Mia and Ben online · 4 members" */
 function onlineSummary(members: readonly MemberView[]): string {
-  const all = countInWords(members.length, 'member', 'members');
+  const count = members.length;
   const online = members.filter((member) => member.online && !member.isMe);
   const others = online.filter(isPresent);
-  if (online.length === 0) return `${all} · nobody else online`;
-  if (others.length === 0) return `${all} · only an always-on device online`;
+  if (online.length === 0) return t('nobodyOnline', { count });
+  if (others.length === 0) return t('onlyAlwaysOnOnline', { count });
   const names = others.slice(0, NAMED_MAX).map(({ name }) => name);
-  if (others.length > NAMED_MAX) names.push(`${others.length - NAMED_MAX} more`);
-  return `${listInWords(names)} online · ${all}`;
+  if (others.length > NAMED_MAX) names.push(t('morePeople', { count: others.length - NAMED_MAX }));
+  return t('peopleOnline', { names: listInWords(names), count });
 }
 
 /** "2 of 3 devices online" */
 function devicesSummary(devices: readonly OwnDeviceView[]): string {
   const all = devices.filter(({ isTemporary }) => !isTemporary);
-  if (all.length <= 1) return 'No other device yet';
-  return `${all.filter(({ online }) => online).length} of ${all.length} devices online`;
+  if (all.length <= 1) return t('noOtherDevice');
+  return t('devicesOnline', {
+    online: all.filter(({ online }) => online).length,
+    count: all.length,
+  });
 }

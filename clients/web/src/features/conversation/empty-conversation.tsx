@@ -3,15 +3,13 @@ import { UserPlus } from 'lucide-react';
 import { useView } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
 import { useSettled } from '../../ui/use-settled.ts';
-
-const HISTORY_COMES =
-  'Names and messages arrive as soon as one of your devices or a member is online.';
+import { t } from './texts.ts';
 
 /** Shown above the person's own messages while the others' are missing. */
 export function HistoryMissing() {
   return (
     <p className="history-missing soft small" role="status">
-      {HISTORY_COMES}
+      {t('historyComes')}
     </p>
   );
 }
@@ -20,12 +18,7 @@ export function HistoryMissing() {
 export function EntriesMissing({ count }: { readonly count: number | undefined }) {
   const takesLong = useSettled(count !== undefined, false);
   if (!takesLong || count === undefined) return null;
-  return (
-    <p className="history-missing soft small">
-      Messages that are not on this device yet: about {count.toLocaleString()}. They come while a
-      device that has them is online.
-    </p>
-  );
+  return <p className="history-missing soft small">{t('entriesMissing', { count })}</p>;
 }
 
 /** Explains why a conversation is empty, and offers the next step. */
@@ -42,10 +35,9 @@ export function EmptyConversation(props: {
       <section className="nobody-yet" role="status">
         {takesLong && (
           <>
-            <h2>Nothing has come yet</h2>
+            <h2>{t('nothingYet')}</h2>
             <p className="soft">
-              {isNewDevice ? 'Messages are on the members’ devices only.' : HISTORY_COMES} No server
-              keeps them.
+              {isNewDevice ? t('onMembersDevices') : t('historyComes')} {t('noServerKeeps')}
             </p>
           </>
         )}
@@ -54,14 +46,11 @@ export function EmptyConversation(props: {
   }
   return (
     <section className="nobody-yet">
-      <h2>Nobody else is here yet</h2>
-      <p className="soft">
-        Invite somebody with a link. Messages and files that you send before that stay on this
-        device until somebody joins.
-      </p>
+      <h2>{t('nobodyYet')}</h2>
+      <p className="soft">{t('inviteHint')}</p>
       {props.pool.role === 'owner' && (
         <Button look="primary" icon={<UserPlus aria-hidden="true" />} onClick={props.onInvite}>
-          Invite somebody
+          {t('inviteSomebody')}
         </Button>
       )}
     </section>

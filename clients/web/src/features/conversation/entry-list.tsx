@@ -7,11 +7,11 @@ import { ArrowDown } from 'lucide-react';
 import { useCallback, useEffect, useMemo, useState } from 'react';
 import { Button } from '../../ui/button.tsx';
 import { nameKey, sharedNames } from '../../ui/shared-names.ts';
-import { countInWords } from '../../ui/words.ts';
 import { canBeSaved } from '../own-pool/save-entry.tsx';
 import { EntryRow } from './entry-row.tsx';
 import { hideBlocked } from './hide-blocked.ts';
 import type { RowFacts } from './row-facts.ts';
+import { t } from './texts.ts';
 import { type Target, useEntryScroll } from './use-entry-scroll.ts';
 import './entry-list.css';
 
@@ -45,16 +45,16 @@ export function EntryList(props: {
 
   return (
     <div className="entry-list-frame">
-      {readsOlder && <p className="entry-list-older soft small">Reading older messages …</p>}
+      {readsOlder && <p className="entry-list-older soft small">{t('readingOlder')}</p>}
       <section
         ref={scroller}
         className="entry-list"
-        aria-label="Conversation"
+        aria-label={t('conversation')}
         tabIndex={IN_TAB_ORDER}
         {...handlers}
       >
         <ol
-          aria-label="Messages"
+          aria-label={t('messages')}
           className="entry-list-space"
           style={{ height: virtualizer.getTotalSize() }}
         >
@@ -96,7 +96,7 @@ export function EntryList(props: {
             icon={<ArrowDown aria-hidden="true" />}
             onClick={() => virtualizer.scrollToEnd()}
           >
-            {countInWords(unseen, 'new message', 'new messages')}
+            {t('newMessages', { count: unseen })}
           </Button>
         </span>
       )}
@@ -125,9 +125,9 @@ function LastEntryAnnouncement({ entry }: { readonly entry: Entry | undefined })
     entry === undefined || entry.mine
       ? ''
       : entry.kind === 'text'
-        ? `${entry.author.name}: ${entry.text}`
+        ? t('announceText', { name: entry.author.name, text: entry.text })
         : entry.kind === 'file'
-          ? `${entry.author.name} sent the file ${entry.name}`
+          ? t('announceFile', { name: entry.author.name, file: entry.name })
           : changeInWords(entry);
   return (
     <p className="visually-hidden" aria-live="polite">

@@ -4,11 +4,12 @@ import { memo } from 'react';
 import { Avatar } from '../../ui/avatar.tsx';
 import { Button } from '../../ui/button.tsx';
 import { PersonName } from '../../ui/person-name.tsx';
-import { countInWords, dayInWords, timeInWords } from '../../ui/words.ts';
+import { dayInWords, timeInWords } from '../../ui/words.ts';
 import { FileCard } from '../files/file-card.tsx';
 import { canBeSaved, SaveEntryButton } from '../own-pool/save-entry.tsx';
 import type { RowFacts } from './row-facts.ts';
 import { splitAtLinks } from './text-links.ts';
+import { t } from './texts.ts';
 import './entry-row.css';
 
 /** Entries of one author within this time form a group. */
@@ -39,7 +40,7 @@ export const EntryRow = memo(function EntryRow(props: EntryRowProps) {
       <>
         {newDay && <DayLine day={day} />}
         <p className="entry-joined soft small">
-          <bdi dir="ltr">{changeInWords(entry)}</bdi> · {timeInWords(entry.timeMs)}
+          <bdi dir={document.dir}>{changeInWords(entry)}</bdi> · {timeInWords(entry.timeMs)}
         </p>
       </>
     );
@@ -49,9 +50,9 @@ export const EntryRow = memo(function EntryRow(props: EntryRowProps) {
       <>
         {newDay && <DayLine day={day} />}
         <p className="entry-joined soft small">
-          {countInWords(hidden, 'message', 'messages')} by {entry.author.name}, whom you blocked{' '}
+          {t('blockedMessages', { count: hidden, name: entry.author.name })}{' '}
           <Button look="quiet" onClick={() => props.onOpen(entry.id)}>
-            Show
+            {t('show')}
           </Button>
         </p>
       </>
@@ -81,7 +82,7 @@ export const EntryRow = memo(function EntryRow(props: EntryRowProps) {
                 ) : (
                   <bdi>{deviceName}</bdi>
                 )}
-                {entry.mine && deviceName === undefined && ' (you)'}
+                {entry.mine && deviceName === undefined && ` ${t('you')}`}
               </strong>{' '}
               <time className="soft small" dateTime={new Date(entry.timeMs).toISOString()}>
                 {timeInWords(entry.timeMs)}
@@ -138,9 +139,7 @@ function TextContent({
 function Copies(props: { readonly heldByOthers: number; readonly inWords: boolean }) {
   const { heldByOthers } = props;
   const words =
-    heldByOthers === 0
-      ? 'Waiting for another device'
-      : `On ${countInWords(heldByOthers, 'other device', 'other devices')}`;
+    heldByOthers === 0 ? t('waitingForDevice') : t('onOtherDevices', { count: heldByOthers });
   const Icon = heldByOthers === 0 ? Clock3 : heldByOthers === 1 ? Check : CheckCheck;
   return (
     <span className="entry-delivery small" title={words}>

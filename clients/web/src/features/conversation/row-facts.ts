@@ -5,8 +5,7 @@ import {
   type PoolView,
 } from '@rockpool/client-core';
 import { ownDeviceName } from '../devices/own-device-name.ts';
-
-const FORMER_DEVICE = 'A former device';
+import { t } from './texts.ts';
 
 /** What a row shows beyond its entry. Plain values, so that an unchanged row is not rendered again. */
 export interface RowFacts {
@@ -39,7 +38,7 @@ export function rowFacts(pool: PoolView, ownDevices: readonly OwnDeviceView[] = 
     delivery,
     of: (entry: Entry): RowFacts => ({
       picture: pictures.get(entry.author.userId),
-      deviceName: names.size === 0 ? undefined : (names.get(entry.deviceId) ?? FORMER_DEVICE),
+      deviceName: names.size === 0 ? undefined : (names.get(entry.deviceId) ?? t('formerDevice')),
       isDelivered: isDelivered && entry.mine,
       delivery: entry === newestOwn ? delivery : undefined,
     }),

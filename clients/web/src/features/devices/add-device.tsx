@@ -1,5 +1,6 @@
 import type { ActionError } from '@rockpool/client-core';
 import { useId, useState } from 'react';
+import { rich } from '../../language/rich.ts';
 import { useServices, useView } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
 import { Caution } from '../../ui/caution.tsx';
@@ -8,6 +9,7 @@ import { Step } from '../../ui/step.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { CodeForm } from './code-form.tsx';
 import { CompareDigits } from './compare-digits.tsx';
+import { t } from './texts.ts';
 import './pairing.css';
 
 /** After these errors the same code may still work; after others a new code is needed. */
@@ -35,12 +37,12 @@ export function AddDevice(props: { readonly onEnd: () => void }) {
     case 'comparing':
       return <CompareDigits linking={linking} onCancel={cancel} />;
     case 'adding':
-      return <Waiting key="adding" words="Adding the device to your account…" />;
+      return <Waiting key="adding" words={t('add.adding')} />;
     case 'finding':
-      return <Waiting key="finding" words="Looking for the device…" onCancel={cancel} />;
+      return <Waiting key="finding" words={t('add.finding')} onCancel={cancel} />;
     default:
   }
-  if (busy) return <Waiting key="finding" words="Looking for the device…" onCancel={cancel} />;
+  if (busy) return <Waiting key="finding" words={t('add.finding')} onCancel={cancel} />;
   return arrival.kind === 'newDevice' ? (
     <Scanned error={error} onGo={() => add()} onCancel={props.onEnd} />
   ) : (
@@ -64,16 +66,12 @@ function Scanned(props: {
     <Step>
       {props.error !== undefined && <Failure error={props.error} />}
       <p data-first tabIndex={-1}>
-        You opened the link of a device that wants to be added to your account. Next you see what
-        kind of device it is, and six digits to compare with those on its screen.
+        {t('add.scanned')}
       </p>
-      <Caution>
-        Go on only if you scanned the picture yourself, on the screen of a device of your own.
-        Whoever sends you such a link wants to get into your account.
-      </Caution>
+      <Caution>{t('add.scannedCaution')}</Caution>
       <div className="dialog-actions">
-        <Button onClick={props.onCancel}>Do not add it</Button>
-        <Button onClick={props.onGo}>Show the digits</Button>
+        <Button onClick={props.onCancel}>{t('add.refuse')}</Button>
+        <Button onClick={props.onGo}>{t('add.showDigits')}</Button>
       </div>
     </Step>
   );
@@ -87,7 +85,7 @@ function Waiting(props: { readonly words: string; readonly onCancel?: () => void
       </p>
       {props.onCancel !== undefined && (
         <div className="dialog-actions">
-          <Button onClick={props.onCancel}>Cancel</Button>
+          <Button onClick={props.onCancel}>{t('cancel')}</Button>
         </div>
       )}
     </Step>
@@ -98,13 +96,10 @@ function Added({ onEnd }: { readonly onEnd: () => void }) {
   const wordsId = useId();
   return (
     <Step>
-      <p id={wordsId}>
-        <strong>The device is added.</strong> It is one of yours now, and fetches your pools by
-        itself from the devices that are online.
-      </p>
+      <p id={wordsId}>{rich(t, 'add.done')}</p>
       <div className="dialog-actions">
         <Button look="primary" onClick={onEnd} aria-describedby={wordsId}>
-          Show all devices
+          {t('add.showAll')}
         </Button>
       </div>
     </Step>

@@ -4,6 +4,7 @@ import { Failure } from '../../ui/failure.tsx';
 import { Step } from '../../ui/step.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { isOnlyOwner } from '../members/only-owner.ts';
+import { t } from './texts.ts';
 import { UnsentCaution } from './unsent-caution.tsx';
 
 /** Ends the account for good, and deletes what this device stores. */
@@ -22,21 +23,15 @@ export function CloseAccount({ onCancel }: { readonly onCancel: () => void }) {
   return (
     <Step>
       <p data-first tabIndex={-1}>
-        You leave all pools, and your passkeys and devices stop working. What you wrote stays with
-        the others. Nobody can undo this.
+        {t('close.effect')}
       </p>
       <UnsentCaution pools={pools} />
-      {orphaned.length > 0 && (
-        <p>
-          You are the only owner of {orphaned.join(', ')}. Leave there first, and say who takes
-          over.
-        </p>
-      )}
+      {orphaned.length > 0 && <p>{t('close.onlyOwner', { pools: orphaned.join(', ') })}</p>}
       {error !== undefined && <Failure error={error} />}
       <div className="dialog-actions">
-        <Button onClick={onCancel}>Cancel</Button>
+        <Button onClick={onCancel}>{t('cancel')}</Button>
         <Button look="primary" busy={busy} disabled={orphaned.length > 0} onClick={close}>
-          Close my account
+          {t('close.action')}
         </Button>
       </div>
     </Step>

@@ -1,11 +1,14 @@
 import type { ActionError } from '@rockpool/client-core';
 import { useState } from 'react';
+import { rich } from '../../language/rich.ts';
 import { Button } from '../../ui/button.tsx';
 import { Caution } from '../../ui/caution.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { TextField } from '../../ui/field.tsx';
+import { ownError } from '../../ui/own-error.ts';
 import { Step } from '../../ui/step.tsx';
 import { caretInCode, groupCode, isWholeCode } from './pairing-code.ts';
+import { t } from './texts.ts';
 
 /** The form for the code that the new device shows. */
 export function CodeForm(props: {
@@ -31,18 +34,16 @@ export function CodeForm(props: {
         {error !== undefined && !incomplete && <Failure error={error} />}
         {incomplete && <Failure error={INCOMPLETE} />}
         <div>
-          <p>The new device shows a code:</p>
+          <p>{t('code.shown')}</p>
           <ul className="link-places">
-            <li>
-              in a terminal, where <code>rockpool agent</code> runs
-            </li>
-            <li>in a browser, after “Add this device with another device”</li>
+            <li>{rich(t, 'code.inTerminal', { command: <code>rockpool agent</code> })}</li>
+            <li>{t('code.inBrowser')}</li>
           </ul>
         </div>
         <TextField
-          label="Code"
+          label={t('code.label')}
           className="link-code-field"
-          hint="Eight letters and digits. Capitals and the dash do not matter; O is read as 0, I and L as 1."
+          hint={t('code.hint')}
           value={code}
           required
           autoCapitalize="characters"
@@ -56,14 +57,11 @@ export function CodeForm(props: {
             props.onCode(target.value);
           }}
         />
-        <Caution>
-          Enter only the code of a device that is yours and whose screen you can see. Anybody who
-          sends you a code wants to get into your account.
-        </Caution>
+        <Caution>{t('code.caution')}</Caution>
         <div className="dialog-actions">
-          <Button onClick={props.onCancel}>Cancel</Button>
+          <Button onClick={props.onCancel}>{t('cancel')}</Button>
           <Button look="primary" type="submit">
-            Find the device
+            {t('code.find')}
           </Button>
         </div>
       </form>
@@ -71,7 +69,4 @@ export function CodeForm(props: {
   );
 }
 
-const INCOMPLETE = {
-  message: 'This code is not complete.',
-  remedy: 'A code has eight letters and digits, as in K7QM-3XPA.',
-};
+const INCOMPLETE = ownError(t, 'incompleteCode');

@@ -1,6 +1,7 @@
 import type { LinkingView, NewDeviceView } from '@rockpool/client-core';
 import { Check, X } from 'lucide-react';
 import { useEffect, useState } from 'react';
+import { rich } from '../../language/rich.ts';
 import { useServices } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
 import { Caution } from '../../ui/caution.tsx';
@@ -8,6 +9,7 @@ import { Step } from '../../ui/step.tsx';
 import { DEVICE_KINDS } from './device-kinds.ts';
 import { digitsForScreenReader, groupDigits } from './pairing-code.ts';
 import { PairingFooter } from './pairing-footer.tsx';
+import { t } from './texts.ts';
 
 /** Time before the digits can be confirmed, so that the person looks at the other screen first. */
 const COMPARE_MIN_MS = 3_000;
@@ -31,13 +33,7 @@ export function CompareDigits(props: {
       </p>
       {!answered && (
         <>
-          {isAddingDevice && (
-            <Caution>
-              This device will read and write as you in all your pools. Go on only if it is your own
-              and you see these digits on it yourself; never for somebody who sent you a link or a
-              code.
-            </Caution>
-          )}
+          {isAddingDevice && <Caution>{t('digits.caution')}</Caution>}
           <Answers />
         </>
       )}
@@ -47,15 +43,11 @@ export function CompareDigits(props: {
 }
 
 function question(adds: boolean): string {
-  return adds
-    ? 'The new device shows six digits. Are they the same as these?'
-    : 'The device that adds this one shows six digits. Are they the same as these?';
+  return adds ? t('digits.askAdding') : t('digits.askNew');
 }
 
 function afterAnswer(adds: boolean): string {
-  return adds
-    ? 'Now compare the digits on the new device too, and answer there.'
-    : 'Compare the digits on the device that adds this one, and answer there.';
+  return adds ? t('digits.answeredAdding') : t('digits.answeredNew');
 }
 
 function NewDevice({ device }: { readonly device: NewDeviceView }) {
@@ -65,12 +57,13 @@ function NewDevice({ device }: { readonly device: NewDeviceView }) {
       <Icon aria-hidden="true" />
       <div>
         <p>
-          <strong>{name}</strong> {placeInWords(device.address)}
+          {rich(t, LOOPBACK.test(device.address) ? 'digits.deviceOnServer' : 'digits.deviceAt', {
+            name,
+            address: device.address,
+          })}
         </p>
         <p className="soft small">
-          {device.nearby
-            ? 'In the same network as this device'
-            : 'In another network: expected for a rented server, suspicious for a device beside you'}
+          {device.nearby ? t('digits.sameNetwork') : t('digits.otherNetwork')}
         </p>
       </div>
     </div>
@@ -79,10 +72,6 @@ function NewDevice({ device }: { readonly device: NewDeviceView }) {
 
 /** Matches the address of a device on the node's own machine: loopback, for IPv6 only its first half. */
 const LOOPBACK = /^(127\.|::1$|0:0:0:0::\/64$)/;
-
-function placeInWords(address: string): string {
-  return LOOPBACK.test(address) ? 'on the machine of the server' : `at ${address}`;
-}
 
 /** Neither button has the focus, and the one that confirms is disabled at first, so that neither Enter nor a second click on the previous screen's button can confirm. */
 function Answers() {
@@ -95,14 +84,14 @@ function Answers() {
   return (
     <div className="link-answers">
       <Button icon={<X aria-hidden="true" />} onClick={() => rockpool.answerDigits(false)}>
-        They differ
+        {t('digits.differ')}
       </Button>
       <Button
         icon={<Check aria-hidden="true" />}
         disabled={!canConfirm}
         onClick={() => rockpool.answerDigits(true)}
       >
-        They are the same
+        {t('digits.same')}
       </Button>
     </div>
   );

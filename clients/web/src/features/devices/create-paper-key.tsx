@@ -1,6 +1,7 @@
 import { Check, Copy, Printer } from 'lucide-react';
 import { useState } from 'react';
 import { createPortal } from 'react-dom';
+import { rich } from '../../language/rich.ts';
 import { useServices } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
 import { Caution } from '../../ui/caution.tsx';
@@ -9,6 +10,8 @@ import { Failure } from '../../ui/failure.tsx';
 import { QrCode } from '../../ui/qr-code.tsx';
 import { Step } from '../../ui/step.tsx';
 import { useAction } from '../../ui/use-action.ts';
+import { dateInWords } from '../../ui/words.ts';
+import { t } from './texts.ts';
 import './paper-key.css';
 
 /** Shows a new paper key once. The account takes it when the person has it on paper. The code is kept in this component only. */
@@ -28,14 +31,13 @@ export function CreatePaperKey(props: {
   return (
     <Step>
       <p data-first tabIndex={-1}>
-        You get a code of 28 letters and digits. Print it or write it down, and keep it like the key
-        of your home: whoever has it can get into your account.
+        {t('paper.explanation')}
       </p>
       {error !== undefined && <Failure error={error} />}
       <div className="dialog-actions">
-        <Button onClick={props.onEnd}>Cancel</Button>
+        <Button onClick={props.onEnd}>{t('cancel')}</Button>
         <Button look="primary" busy={busy} onClick={create}>
-          Show the code
+          {t('paper.show')}
         </Button>
       </div>
     </Step>
@@ -59,32 +61,27 @@ function ShownPaperKey(props: {
   return (
     <Step>
       <p data-first tabIndex={-1}>
-        <strong>This code is shown only now.</strong> No device and no server keeps it.
+        {rich(t, 'paper.onlyNow')}
       </p>
       <PaperCode code={code} />
-      <QrCode text={code} label="QR code of the paper key" />
+      <QrCode text={code} label={t('paper.qrCode')} />
       <Caution>
-        The code works only after you have confirmed below that you have it on paper.
-        {isReplacing && ' Until then, your former paper key works, and afterwards no longer.'}
+        {t('paper.confirmFirst')} {isReplacing && t('paper.formerWorks')}
       </Caution>
-      {copied === false && (
-        <p role="alert">
-          This browser does not let the page copy. Select the code and copy it yourself.
-        </p>
-      )}
+      {copied === false && <p role="alert">{t('paper.copyRefused')}</p>}
       {error !== undefined && <Failure error={error} />}
       <div className="dialog-actions">
         <Button
           icon={copied ? <Check aria-hidden="true" /> : <Copy aria-hidden="true" />}
           onClick={() => void copyText(code).then(setCopied)}
         >
-          {copied === true ? 'Copied' : 'Copy'}
+          {copied === true ? t('copied') : t('copy')}
         </Button>
         <Button icon={<Printer aria-hidden="true" />} onClick={() => print()}>
-          Print
+          {t('paper.print')}
         </Button>
         <Button look="primary" busy={busy} onClick={add}>
-          I have it on paper
+          {t('paper.confirm')}
         </Button>
       </div>
       {createPortal(<PaperSheet code={code} />, document.body)}
@@ -103,18 +100,11 @@ function PaperCode({ code }: { readonly code: string }) {
 function PaperSheet({ code }: { readonly code: string }) {
   return (
     <section className="paper-sheet" aria-hidden="true">
-      <h1>Paper key for Rockpool</h1>
-      <p>
-        With this code you get back into your account when you have lost every passkey. Open{' '}
-        <strong>{location.origin}</strong>, choose “Use a paper key” and type the code.
-      </p>
+      <h1>{t('paper.sheetTitle')}</h1>
+      <p>{rich(t, 'paper.sheetUse', { address: location.origin })}</p>
       <PaperCode code={code} />
       <QrCode text={code} label="" />
-      <p>
-        Made on {new Date().toLocaleDateString(undefined, { dateStyle: 'long' })}. Whoever has this
-        paper can get into your account. If it is lost, create a new paper key: this one is void
-        then.
-      </p>
+      <p>{t('paper.sheetCaution', { date: dateInWords(Date.now(), 'dayAndYear') })}</p>
     </section>
   );
 }

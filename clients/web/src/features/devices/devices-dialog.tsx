@@ -4,6 +4,7 @@ import { useState } from 'react';
 import { useServices, useView } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
+import { LanguageField } from '../../ui/language-field.tsx';
 import { Step as StepFrame } from '../../ui/step.tsx';
 import { Archive } from '../archive/archive.tsx';
 import { ChangeLock } from '../lock/change-lock.tsx';
@@ -18,6 +19,7 @@ import { ownDeviceName } from './own-device-name.ts';
 import { RemoveDevice } from './remove-device.tsx';
 import { RenameDevice } from './rename-device.tsx';
 import { SignOut } from './sign-out.tsx';
+import { t } from './texts.ts';
 import { WaysBack } from './ways-back.tsx';
 import './devices-dialog.css';
 
@@ -50,7 +52,7 @@ export function DevicesDialog(props: {
   };
   return (
     <Dialog
-      title={step === 'lock' && lock ? 'Turn the lock off?' : titleOf(step, me?.devices ?? [])}
+      title={step === 'lock' && lock ? t('title.unlock') : titleOf(step, me?.devices ?? [])}
       onClose={() => {
         leave();
         props.onClose();
@@ -75,8 +77,8 @@ export function DevicesDialog(props: {
       {typeof step === 'object' && <RemoveDevice device={step.removing} onEnd={showList} />}
       {step === 'list' && (
         <StepFrame>
-          <p className="soft">These devices read and write as you in all your pools.</p>
-          <ul className="own-devices" aria-label="Your devices">
+          <p className="soft">{t('list.lead')}</p>
+          <ul className="own-devices" aria-label={t('list.label')}>
             {me?.devices.map((device) => (
               <OwnDevice
                 key={device.deviceId}
@@ -94,7 +96,7 @@ export function DevicesDialog(props: {
                 icon={<Plus aria-hidden="true" />}
                 onClick={() => setStep('adding')}
               >
-                Add a device
+                {t('addDevice')}
               </Button>
             </div>
           )}
@@ -103,14 +105,16 @@ export function DevicesDialog(props: {
           )}
           {storage && <LockSection onChange={() => setStep('lock')} />}
           <HideAddress />
+          {/* A reload would end the sign-in on a borrowed computer. */}
+          {!isTemporary && <LanguageField />}
           {me !== undefined && <AccountId id={me.accountId} />}
           {!isTemporary && (
             <div className="dialog-actions">
               <Button look="quiet" onClick={() => setStep('archive')}>
-                Export or import everything
+                {t('exportOrImport')}
               </Button>
               <Button look="quiet" onClick={() => setStep('closing')}>
-                Close my account
+                {t('close.action')}
               </Button>
             </div>
           )}
@@ -121,13 +125,13 @@ export function DevicesDialog(props: {
 }
 
 function titleOf(step: Step, devices: readonly OwnDeviceView[]): string {
-  if (step === 'list') return 'Your devices and account';
-  if (step === 'adding') return 'Add a device';
-  if (step === 'naming') return 'Rename this device';
-  if (step === 'archive') return 'Take everything along';
-  if (step === 'closing') return 'Close your account?';
-  if (step === 'lock') return 'Lock this browser?';
-  if (step === 'paperKey') return 'Your paper key';
-  if (step === 'signingOut') return 'Sign out on this device?';
-  return `Remove ${ownDeviceName(step.removing, devices).full}?`;
+  if (step === 'list') return t('title.list');
+  if (step === 'adding') return t('addDevice');
+  if (step === 'naming') return t('rename');
+  if (step === 'archive') return t('title.archive');
+  if (step === 'closing') return t('title.closing');
+  if (step === 'lock') return t('title.lock');
+  if (step === 'paperKey') return t('title.paperKey');
+  if (step === 'signingOut') return t('title.signingOut');
+  return t('title.removing', { name: ownDeviceName(step.removing, devices).full });
 }

@@ -3,6 +3,7 @@ import { Caution } from '../../ui/caution.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { Switch } from '../../ui/switch.tsx';
 import { useAction } from '../../ui/use-action.ts';
+import { t } from './texts.ts';
 import './hide-address.css';
 
 /** The setting that hides this device's address: others then reach it through a relay only. */
@@ -12,17 +13,14 @@ export function HideAddress() {
   const { busy, error, run } = useAction();
   if (me === undefined) return null;
   return (
-    <section className="hide-address" aria-label="This device">
+    <section className="hide-address" aria-label={t('address.section')}>
       <Switch
-        label="Hide my address"
+        label={t('address.hide')}
         isOn={me.hidesAddress}
         busy={busy}
         onChange={(isOn) => run(() => rockpool.hideAddress(isOn))}
       >
-        The members of your pools usually learn this device’s network address, which tells roughly
-        where you are. If you hide it, all data goes through a relay of your server, which is
-        slower. The server still cannot read the data. If your server has no relay, this device
-        cannot reach any other.
+        {t('address.explanation')}
       </Switch>
       <div role="status">
         {me.cannotConnect !== undefined && <Caution>{me.cannotConnect}</Caution>}

@@ -1,12 +1,11 @@
 import type { OwnDeviceView } from '@rockpool/client-core';
 import { Pencil } from 'lucide-react';
 import { Button, IconButton } from '../../ui/button.tsx';
-import { lastSeenInWords, timeInWords } from '../../ui/words.ts';
+import { dateInWords, lastSeenInWords, timeInWords } from '../../ui/words.ts';
 import { DEVICE_KINDS } from './device-kinds.ts';
 import { ownDeviceName } from './own-device-name.ts';
+import { t } from './texts.ts';
 import '../../ui/two-lines.css';
-
-const date = new Intl.DateTimeFormat(undefined, { day: 'numeric', month: 'long' });
 
 /** One of the account's devices in the list. */
 export function OwnDevice(props: {
@@ -25,8 +24,10 @@ export function OwnDevice(props: {
       <div>
         <p className="own-device-title">
           <strong className="two-lines">{name}</strong>
-          {device.isThis && <span className="own-device-mark">this device</span>}
-          {!device.isThis && device.online && <span className="own-device-mark">online</span>}
+          {device.isThis && <span className="own-device-mark">{t('thisDevice')}</span>}
+          {!device.isThis && device.online && (
+            <span className="own-device-mark">{t('online')}</span>
+          )}
         </p>
         <p className="soft small">
           {arrivalInWords(device, idEnd !== undefined)}
@@ -35,23 +36,21 @@ export function OwnDevice(props: {
             ` · ${lastSeenInWords(device.lastSeenMs, Date.now())}`}
         </p>
       </div>
-      {device.isThis && (
-        <IconButton label="Rename this device" icon={<Pencil />} onClick={onRename} />
-      )}
+      {device.isThis && <IconButton label={t('rename')} icon={<Pencil />} onClick={onRename} />}
       <Button
         look="quiet"
-        aria-label={device.isThis ? undefined : `Remove ${full}`}
+        aria-label={device.isThis ? undefined : t('removeNamed', { name: full })}
         onClick={onRemove}
       >
-        {device.isThis ? 'Sign out' : 'Remove'}
+        {device.isThis ? t('signOut') : t('remove')}
       </Button>
     </li>
   );
 }
 
 function arrivalInWords(device: OwnDeviceView, withTime: boolean): string {
-  if (device.isTemporary) return `Borrowed, until ${timeInWords(device.expiryMs)}`;
-  const time = withTime ? `, ${timeInWords(device.addedMs)}` : '';
-  const how = device.isByPaperKey ? ' with the paper key' : '';
-  return `Added ${date.format(device.addedMs)}${time}${how}`;
+  if (device.isTemporary) return t('borrowedUntil', { time: timeInWords(device.expiryMs) });
+  const day = dateInWords(device.addedMs, 'day');
+  const date = withTime ? t('dayAndTime', { day, time: timeInWords(device.addedMs) }) : day;
+  return t(device.isByPaperKey ? 'addedByPaperKey' : 'added', { date });
 }

@@ -6,6 +6,7 @@ import { Step } from '../../ui/step.tsx';
 import { CompareDigits } from './compare-digits.tsx';
 import { codeForScreenReader } from './pairing-code.ts';
 import { PairingFooter } from './pairing-footer.tsx';
+import { t } from './texts.ts';
 import './pairing.css';
 
 /** Pairing with this browser as the new device: shows its code until a device of the account adds it. */
@@ -25,16 +26,16 @@ export function PairThisDevice() {
       return (
         <Step key="opening">
           <p data-first tabIndex={-1}>
-            Asking for a code…
+            {t('pair.asking')}
           </p>
-          <Button onClick={cancel}>Cancel</Button>
+          <Button onClick={cancel}>{t('cancel')}</Button>
         </Step>
       );
     case 'adding':
       return (
         <Step key="adding">
           <p data-first tabIndex={-1}>
-            Adding this device to your account…
+            {t('pair.adding')}
           </p>
         </Step>
       );
@@ -49,15 +50,14 @@ function ShowCode(props: {
   return (
     <Step key="waiting">
       <p data-first tabIndex={-1}>
-        On a device where you are signed in, choose “Your devices and account”, then “Add a device”,
-        and type this code:
+        {t('pair.typeCode')}
       </p>
       <p className="link-code">
         <span aria-hidden="true">{code}</span>
         <span className="visually-hidden">{codeForScreenReader(code)}</span>
       </p>
-      <p>Or scan this with the camera of a phone where you are signed in:</p>
-      <QrCode text={link} label="QR code of this device" />
+      <p>{t('pair.scan')}</p>
+      <QrCode text={link} label={t('pair.qrCode')} />
       <PairingFooter expiryMs={expiryMs} onCancel={props.onCancel} />
     </Step>
   );

@@ -1,5 +1,6 @@
 import { Button } from '../../ui/button.tsx';
 import { TimeLeft } from '../../ui/time-left.tsx';
+import { t } from './texts.ts';
 
 /** The remaining time, and a button to cancel. */
 export function PairingFooter(props: { readonly expiryMs: number; readonly onCancel: () => void }) {
@@ -7,7 +8,7 @@ export function PairingFooter(props: { readonly expiryMs: number; readonly onCan
     <div className="link-foot">
       <TimeLeft expiryMs={props.expiryMs} />
       <Button look="quiet" onClick={props.onCancel}>
-        Cancel
+        {t('cancel')}
       </Button>
     </div>
   );

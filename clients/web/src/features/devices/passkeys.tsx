@@ -5,14 +5,9 @@ import { useState } from 'react';
 import { useServices } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
 import type { ActionState } from '../../ui/use-action.ts';
-import { countInWords } from '../../ui/words.ts';
+import { dateInWords } from '../../ui/words.ts';
 import { ownDeviceName } from './own-device-name.ts';
-
-const date = new Intl.DateTimeFormat(undefined, { day: 'numeric', month: 'long', year: 'numeric' });
-
-/** This page knows only the lock of its own browser. */
-const REMOVED_PASSKEY =
-  'A removed passkey stays in your phone or password manager. Keep it there, and add no new one in the same place, while another browser is locked with it: nothing else opens that browser.';
+import { t } from './texts.ts';
 
 /** The passkeys of the account, with which the person can always come back. */
 export function Passkeys(props: Pick<ActionState, 'busy' | 'run'> & { readonly me: Me }) {
@@ -30,14 +25,11 @@ export function Passkeys(props: Pick<ActionState, 'busy' | 'run'> & { readonly m
   };
   return (
     <section className="passkeys" aria-labelledby="passkeys-title">
-      <h3 id="passkeys-title">{countInWords(length, 'passkey', 'passkeys')}</h3>
-      <p className="soft small">
-        {length === 1
-          ? 'It signs you in on a new device.'
-          : 'Each of them signs you in on a new device. To remove one, confirm with another.'}
-      </p>
-      {length > 1 && <p className="soft small">{REMOVED_PASSKEY}</p>}
-      <ul className="own-devices" aria-label="Your passkeys">
+      <h3 id="passkeys-title">{t('passkeys.count', { count: length })}</h3>
+      <p className="soft small">{length === 1 ? t('passkeys.one') : t('passkeys.several')}</p>
+      {/* This page knows only the lock of its own browser. */}
+      {length > 1 && <p className="soft small">{t('passkeys.removedStays')}</p>}
+      <ul className="own-devices" aria-label={t('passkeys.label')}>
         {me.passkeys.map((passkey, at) => (
           <li key={passkey.passkeyId} className="own-device">
             <KeyRound aria-hidden="true" />
@@ -46,7 +38,7 @@ export function Passkeys(props: Pick<ActionState, 'busy' | 'run'> & { readonly m
               <p className="soft small">{usesInWords(me, passkey)}</p>
               {passkey.passkeyId === locking && (
                 <p className="soft small">
-                  Locks this browser{length > 1 && '. To remove it, turn the lock off first'}
+                  {t(length > 1 ? 'passkeys.locksAndStays' : 'passkeys.locks')}
                 </p>
               )}
             </div>
@@ -54,10 +46,10 @@ export function Passkeys(props: Pick<ActionState, 'busy' | 'run'> & { readonly m
               <Button
                 look="quiet"
                 busy={busy}
-                aria-label={`Remove passkey ${at + 1}`}
+                aria-label={t('passkeys.remove', { number: at + 1 })}
                 onClick={() => run(() => rockpool.removePasskey(passkey.passkeyId))}
               >
-                Remove
+                {t('remove')}
               </Button>
             )}
           </li>
@@ -65,16 +57,13 @@ export function Passkeys(props: Pick<ActionState, 'busy' | 'run'> & { readonly m
       </ul>
       {created === undefined ? (
         <Button busy={busy} onClick={create}>
-          Add a passkey
+          {t('passkeys.add')}
         </Button>
       ) : (
         <>
-          <p role="status">
-            The new passkey is ready. Now confirm with a passkey that you had before that this is
-            your account.
-          </p>
+          <p role="status">{t('passkeys.ready')}</p>
           <Button look="primary" busy={busy} onClick={() => add(created)}>
-            Confirm
+            {t('passkeys.confirm')}
           </Button>
         </>
       )}
@@ -84,14 +73,16 @@ export function Passkeys(props: Pick<ActionState, 'busy' | 'run'> & { readonly m
 
 /** `at`: its place among the passkeys of the account. */
 export function passkeyInWords({ addedMs, isByPaperKey }: PasskeyView, at: number): string {
-  const how = isByPaperKey ? ' with the paper key' : '';
-  return `Passkey ${at + 1}, added ${date.format(addedMs)}${how}`;
+  const values = { number: at + 1, date: dateInWords(addedMs, 'dayAndYear') };
+  return t(isByPaperKey ? 'passkeys.addedByPaperKey' : 'passkeys.added', values);
 }
 
 function usesInWords({ devices }: Me, { passkeyId }: PasskeyView): string {
   const used = devices.filter((device) => device.passkeyId === passkeyId);
   const names = used.map((device) =>
-    device.isThis ? 'this device' : ownDeviceName(device, devices).full,
+    device.isThis ? t('thisDevice') : ownDeviceName(device, devices).full,
   );
-  return names.length === 0 ? 'Not used by a device now' : `Signed in: ${names.join(', ')}`;
+  return names.length === 0
+    ? t('passkeys.unused')
+    : t('passkeys.usedBy', { names: names.join(', ') });
 }

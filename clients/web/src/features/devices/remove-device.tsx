@@ -6,6 +6,7 @@ import { Button } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { Step } from '../../ui/step.tsx';
 import { useAction } from '../../ui/use-action.ts';
+import { t } from './texts.ts';
 
 /** For a device that was lost or given away. */
 export function RemoveDevice(props: {
@@ -32,10 +33,11 @@ export function RemoveDevice(props: {
   return (
     <Step>
       <p data-first tabIndex={-1}>
-        The device is signed out at once, wherever it is, and gets nothing new. What it has already
-        stays on it.
+        {t('removal.effect')}
       </p>
-      {readable.length > 0 && <p>It could read: {readable.map(({ name }) => name).join(', ')}.</p>}
+      {readable.length > 0 && (
+        <p>{t('removal.couldRead', { pools: readable.map(({ name }) => name).join(', ') })}</p>
+      )}
       {passkey !== undefined && !isOnlyPasskey && !isLocking && (
         <div className="dialog-choice">
           <label>
@@ -44,35 +46,18 @@ export function RemoveDevice(props: {
               checked={isChosen}
               onChange={({ target }) => setIsChosen(target.checked)}
             />
-            {passkey.isByPaperKey
-              ? 'Also remove the passkey that somebody made with your paper key. With it, they can sign in again.'
-              : 'Also remove the passkey with which it signed in. Choose this if the passkey is on that device only.'}
+            {passkey.isByPaperKey ? t('removal.alsoPaperPasskey') : t('removal.alsoPasskey')}
           </label>
         </div>
       )}
-      {passkey !== undefined && isOnlyPasskey && (
-        <p>
-          It signed in with your only passkey. If that is on the lost device, add another passkey
-          first, so that you can remove this one.
-        </p>
-      )}
-      {isLocking && !isOnlyPasskey && (
-        <p>
-          It signed in with the passkey that locks this browser. If that passkey is lost too, turn
-          the lock off, and then remove the passkey from your list.
-        </p>
-      )}
-      {isPaperKeyKnown && (
-        <p>
-          It came with your paper key, which still works. If somebody else has that paper, replace
-          the paper key as well.
-        </p>
-      )}
+      {passkey !== undefined && isOnlyPasskey && <p>{t('removal.onlyPasskey')}</p>}
+      {isLocking && !isOnlyPasskey && <p>{t('removal.lockingPasskey')}</p>}
+      {isPaperKeyKnown && <p>{t('removal.paperKeyKnown')}</p>}
       {error !== undefined && <Failure error={error} />}
       <div className="dialog-actions">
-        <Button onClick={onEnd}>Cancel</Button>
+        <Button onClick={onEnd}>{t('cancel')}</Button>
         <Button look="primary" busy={busy} onClick={remove}>
-          Remove with your passkey
+          {t('removal.action')}
         </Button>
       </div>
     </Step>

@@ -7,6 +7,7 @@ import { TextField } from '../../ui/field.tsx';
 import { Step } from '../../ui/step.tsx';
 import { tooLongInWords } from '../../ui/too-long.ts';
 import { useAction } from '../../ui/use-action.ts';
+import { t } from './texts.ts';
 
 export function RenameDevice(props: { readonly name: string; readonly onEnd: () => void }) {
   const { rockpool } = useServices();
@@ -23,7 +24,7 @@ export function RenameDevice(props: { readonly name: string; readonly onEnd: () 
         }}
       >
         <TextField
-          label="Name of this device (members of your pools see it)"
+          label={t('renameLabel')}
           value={name}
           required
           bytesMax={FULL_NAME_BYTES_MAX}
@@ -31,9 +32,9 @@ export function RenameDevice(props: { readonly name: string; readonly onEnd: () 
         />
         {error !== undefined && <Failure error={error} />}
         <div className="dialog-actions">
-          <Button onClick={props.onEnd}>Cancel</Button>
+          <Button onClick={props.onEnd}>{t('cancel')}</Button>
           <Button look="primary" type="submit" busy={busy} disabled={!isGood}>
-            Save
+            {t('save')}
           </Button>
         </div>
       </form>

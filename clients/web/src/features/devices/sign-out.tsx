@@ -1,5 +1,6 @@
 import type { PoolView } from '@rockpool/client-core';
 import { useEffect, useState } from 'react';
+import { rich } from '../../language/rich.ts';
 import { useServices, useView } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
 import { Caution } from '../../ui/caution.tsx';
@@ -7,6 +8,7 @@ import { Failure } from '../../ui/failure.tsx';
 import { Step } from '../../ui/step.tsx';
 import { DEVICE_FAILURE } from '../../ui/use-action.ts';
 import { isLeaveGuarded, releaseLeaveGuards } from '../../ui/use-leave-guard.ts';
+import { t } from './texts.ts';
 import { UnsentCaution } from './unsent-caution.tsx';
 
 /** Signs this device out and deletes all that it stores. Also without a server: then others drop it later. */
@@ -26,31 +28,21 @@ export function SignOut({ onCancel }: { readonly onCancel: () => void }) {
   return (
     <Step>
       <p data-first tabIndex={-1}>
-        Messages, files and keys of Rockpool are deleted from this device.{' '}
-        {server.isSuspended
-          ? 'You cannot sign in again while your account is suspended.'
-          : 'You can sign in again with your passkey.'}
+        {t('leave.effect')} {server.isSuspended ? t('leave.suspended') : t('leave.canReturn')}
       </p>
       <UnsentCaution pools={pools} />
-      {isLeaveGuarded() && (
-        <Caution>Something that you are sending is not ready yet and will be lost.</Caution>
-      )}
+      {isLeaveGuarded() && <Caution>{t('leave.sending')}</Caution>}
       {abandoned.length > 0 && (
-        <Caution>
-          No other device has the messages of {abandoned.join(', ')}. They will be lost.
-        </Caution>
+        <Caution>{t('leave.onlyHere', { pools: abandoned.join(', ') })}</Caution>
       )}
       {server.status !== 'online' && !server.isDeviceUnknown && (
-        <Caution>
-          The servers cannot be reached, so this device stays in your list of devices. Remove it
-          there later, from another device.
-        </Caution>
+        <Caution>{t('leave.offline')}</Caution>
       )}
       {state === 'failed' && <Failure error={DEVICE_FAILURE} />}
       <div className="dialog-actions">
-        <Button onClick={onCancel}>Cancel</Button>
+        <Button onClick={onCancel}>{t('cancel')}</Button>
         <Button look="primary" busy={state === 'deleting'} onClick={signOut}>
-          Sign out and delete
+          {t('leave.action')}
         </Button>
       </div>
     </Step>
@@ -64,9 +56,7 @@ function SignedOutOffline() {
   return (
     <Step>
       <p data-first tabIndex={-1}>
-        <strong>This device is signed out.</strong> Traces may remain in the files of the browser,
-        because no server can be reached. Open this page again when you are online, or clear the
-        data of this site in the browser’s settings.
+        {rich(t, 'leave.doneOffline')}
       </p>
     </Step>
   );

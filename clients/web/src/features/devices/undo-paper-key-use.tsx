@@ -7,6 +7,7 @@ import { Step } from '../../ui/step.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { ownDeviceName } from './own-device-name.ts';
 import { passkeyInWords } from './passkeys.tsx';
+import { t } from './texts.ts';
 import './undo-paper-key-use.css';
 
 /** Takes away at once what somebody has in the account who found the paper key. */
@@ -32,27 +33,21 @@ export function UndoPaperKeyUse(props: {
   return (
     <Step>
       <p data-first tabIndex={-1}>
-        {isGone
-          ? 'Everything that came with your paper key is removed already.'
-          : 'Since then, these can open your account. All are removed at once; devices keep what they already have.'}
+        {isGone ? t('undo.gone') : t('undo.lead')}
       </p>
       {use !== undefined && me !== undefined && !isGone && (
-        <ul className="undone-paper-key-use" aria-label="What is removed">
+        <ul className="undone-paper-key-use" aria-label={t('undo.label')}>
           {namesOf(use, me).map((name) => (
             <li key={name}>{name}</li>
           ))}
         </ul>
       )}
-      {!isGone && (
-        <p className="soft small">
-          If one of them is yours, remove only the others, under “Your devices and account”.
-        </p>
-      )}
+      {!isGone && <p className="soft small">{t('undo.ifYours')}</p>}
       {error !== undefined && <Failure error={error} />}
       <div className="dialog-actions">
-        <Button onClick={props.onCancel}>Cancel</Button>
+        <Button onClick={props.onCancel}>{t('cancel')}</Button>
         <Button look="primary" busy={busy} disabled={use === undefined} onClick={undo}>
-          {isGone ? 'Go on' : 'Remove all with your passkey'}
+          {isGone ? t('undo.goOn') : t('undo.action')}
         </Button>
       </div>
     </Step>
@@ -66,7 +61,7 @@ function namesOf({ deviceIds, passkeyIds, isKeyKnown }: PaperKeyUse, me: Me): re
     ...me.passkeys.flatMap((passkey, at) =>
       passkeyIds.includes(passkey.passkeyId) ? passkeyInWords(passkey, at) : [],
     ),
-    ...(isKeyKnown ? ['The paper key'] : []),
+    ...(isKeyKnown ? [t('undo.paperKey')] : []),
   ];
-  return names.length > 0 ? names : ['A device that has signed out'];
+  return names.length > 0 ? names : [t('undo.signedOutDevice')];
 }

@@ -5,33 +5,24 @@ import { Button } from '../../ui/button.tsx';
 import { Caution } from '../../ui/caution.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { type ActionState, useAction } from '../../ui/use-action.ts';
-import { countInWords } from '../../ui/words.ts';
+import { dateInWords } from '../../ui/words.ts';
 import { Passkeys } from './passkeys.tsx';
-
-const date = new Intl.DateTimeFormat(undefined, { day: 'numeric', month: 'long', year: 'numeric' });
+import { t } from './texts.ts';
 
 /** With what the person comes back into the account when all devices are lost. */
 export function WaysBack(props: { readonly me: Me; readonly onCreatePaperKey: () => void }) {
   const { me } = props;
   const ways = me.passkeys.length + (me.paperKeyMs === undefined ? 0 : 1);
-  const count = countInWords(ways, 'way', 'ways');
+
   const { busy, error, run } = useAction();
   return (
     <>
       {me.passkeysMayBeLost ? (
-        <Caution>
-          You came back with your paper key and made no new passkey. If you have lost the older
-          passkeys, only the paper brings you back. Use it once more in another browser or on
-          another device, and make a new passkey there.
-        </Caution>
+        <Caution>{t('ways.paperOnly')}</Caution>
       ) : ways === 1 ? (
-        <Caution>
-          You have {count} back into your account. If you lose it and your devices, the account is
-          lost. Create a paper key, or add a passkey in another place: a phone, a security key or a
-          password manager.
-        </Caution>
+        <Caution>{t('ways.one')}</Caution>
       ) : (
-        <p>You have {count} back into your account if you lose your devices.</p>
+        <p>{t('ways.several', { count: ways })}</p>
       )}
       <Passkeys me={me} busy={busy} run={run} />
       {error !== undefined && <Failure error={error} />}
@@ -50,27 +41,25 @@ function PaperKey(
   const { rockpool } = useServices();
   return (
     <section className="passkeys" aria-labelledby="paper-key-title">
-      <h3 id="paper-key-title">{madeMs === undefined ? 'No paper key' : 'Paper key'}</h3>
+      <h3 id="paper-key-title">{madeMs === undefined ? t('paper.none') : t('paper.title')}</h3>
       {madeMs === undefined ? (
-        <p className="soft small">
-          A code on paper that brings you back when you have lost every passkey.
-        </p>
+        <p className="soft small">{t('paper.purpose')}</p>
       ) : (
         <div className="own-device">
           <ScrollText aria-hidden="true" />
-          <p>Made {date.format(madeMs)}</p>
+          <p>{t('paper.made', { date: dateInWords(madeMs, 'dayAndYear') })}</p>
           <Button
             look="quiet"
             busy={busy}
-            aria-label="Remove the paper key"
+            aria-label={t('paper.remove')}
             onClick={() => run(() => rockpool.removePaperKey())}
           >
-            Remove
+            {t('remove')}
           </Button>
         </div>
       )}
       <Button onClick={onCreate}>
-        {madeMs === undefined ? 'Create a paper key' : 'Replace the paper key'}
+        {madeMs === undefined ? t('paper.create') : t('paper.replace')}
       </Button>
     </section>
   );

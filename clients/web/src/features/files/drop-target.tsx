@@ -1,5 +1,6 @@
 import { useEffect, useRef, useState } from 'react';
 import { type Transferred, transferredFiles } from '../sending/transferred-files.ts';
+import { t } from './texts.ts';
 import './drop-target.css';
 
 /**
@@ -40,7 +41,7 @@ export function DropTarget(props: {
       }
     };
   }, []);
-  return over ? <p className="drop-target">Drop to share in “{props.poolName}”</p> : null;
+  return over ? <p className="drop-target">{t('drop', { pool: props.poolName })}</p> : null;
 }
 
 function holdsFiles(

@@ -8,6 +8,7 @@ import { bytesInWords } from '../../ui/words.ts';
 import { ImagePreview } from './image-preview.tsx';
 import { ProgressBar } from './progress-bar.tsx';
 import { saveToDisk } from './save-to-disk.ts';
+import { t } from './texts.ts';
 import { pathWords, transferWords } from './transfer-words.ts';
 import './file-card.css';
 
@@ -17,7 +18,7 @@ export function FileCard({ entry, poolId }: { readonly entry: FileEntry; readonl
   const { transfer } = entry;
   const path = pathWords(entry, poolId === entry.author.userId);
   return (
-    <section className="file-card" aria-label={`File ${entry.name}`}>
+    <section className="file-card" aria-label={t('file', { name: entry.name })}>
       {transfer.state === 'complete' && <ImagePreview entry={entry} poolId={poolId} />}
       <div className="file-card-row">
         <FileIcon aria-hidden="true" className="file-card-icon" />
@@ -29,26 +30,26 @@ export function FileCard({ entry, poolId }: { readonly entry: FileEntry; readonl
           <Button
             icon={<Download aria-hidden="true" />}
             busy={busy}
-            aria-label={`Save ${entry.name}`}
+            aria-label={t('saveNamed', { name: entry.name })}
             onClick={() => run(() => saveToDisk(services, poolId, entry))}
           >
-            Save
+            {t('save')}
           </Button>
         )}
         {(transfer.state === 'failed' || (transfer.state === 'waiting' && !transfer.queued)) && (
           <Button
             icon={<RotateCw aria-hidden="true" />}
             busy={busy}
-            aria-label={`Fetch ${entry.name}`}
+            aria-label={t('fetchNamed', { name: entry.name })}
             onClick={() => run(() => services.rockpool.fetchFile(poolId, entry.id))}
           >
-            Fetch
+            {t('fetch')}
           </Button>
         )}
       </div>
       {transfer.state === 'receiving' && (
         <ProgressBar
-          label={`Receiving ${entry.name}`}
+          label={t('receiving', { name: entry.name })}
           value={transfer.bytesHeld}
           max={Math.max(1, entry.size)}
         />

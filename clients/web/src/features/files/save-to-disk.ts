@@ -3,6 +3,8 @@
 
 import type { ActionResult, FileEntry, FileSource, Id } from '@rockpool/client-core';
 import type { AppServices } from '../../services.ts';
+import { ownError } from '../../ui/own-error.ts';
+import { t } from './texts.ts';
 
 const SLICE_BYTES = 4 * 1024 * 1024;
 /**
@@ -96,18 +98,10 @@ export function saveFailed(cause: unknown): ActionResult {
 
 const diskFull: ActionResult = {
   ok: false,
-  error: {
-    code: 'STORE_FULL',
-    message: 'There is no space for this file.',
-    remedy: 'Free some space and try again.',
-  },
+  error: ownError(t, 'diskFull', 'STORE_FULL'),
 };
 
 const unreadable: ActionResult = {
   ok: false,
-  error: {
-    code: 'DEVICE_FAILED',
-    message: 'The file could not be saved.',
-    remedy: 'Try again. If it fails again, close other tabs with Rockpool.',
-  },
+  error: ownError(t, 'notSaved'),
 };

@@ -2,6 +2,7 @@ import type { FileEntry, PoolView } from '@rockpool/client-core';
 import { useLeaveGuard } from '../../ui/use-leave-guard.ts';
 import { useWakeLock } from '../../ui/use-wake-lock.ts';
 import { ProgressBar } from './progress-bar.tsx';
+import { t } from './texts.ts';
 import { transferWords } from './transfer-words.ts';
 import './transfers.css';
 
@@ -14,15 +15,15 @@ export function Transfers({ pools }: { readonly pools: readonly PoolView[] }) {
   useWakeLock(active.length > 0);
   if (active.length === 0) return null;
   return (
-    <section className="transfers" aria-label="Transfers">
-      <h2>Transfers</h2>
+    <section className="transfers" aria-label={t('transfers')}>
+      <h2>{t('transfers')}</h2>
       <ul className="transfers-list">
         {active.slice(0, SHOWN_MAX).map((entry) => (
           <li key={entry.id}>
             <p className="transfers-name">{entry.name}</p>
             <p className="soft small">{transferWords(entry)}</p>
             <ProgressBar
-              label={`Progress of ${entry.name}`}
+              label={t('progress', { name: entry.name })}
               value={bytesTransferred(entry)}
               max={Math.max(1, entry.size)}
             />
@@ -30,7 +31,7 @@ export function Transfers({ pools }: { readonly pools: readonly PoolView[] }) {
         ))}
       </ul>
       {active.length > SHOWN_MAX && (
-        <p className="soft small">and {active.length - SHOWN_MAX} more</p>
+        <p className="soft small">{t('more', { count: active.length - SHOWN_MAX })}</p>
       )}
     </section>
   );

@@ -11,16 +11,13 @@ import { TextField } from '../../ui/field.tsx';
 import { QrCode } from '../../ui/qr-code.tsx';
 import { SelectField } from '../../ui/select-field.tsx';
 import { useAction } from '../../ui/use-action.ts';
-import { countInWords } from '../../ui/words.ts';
+import { dateInWords } from '../../ui/words.ts';
 import { updateFirst } from '../members/older-versions.ts';
 import { OpenInvites } from './open-invites.tsx';
+import { t } from './texts.ts';
 
 /** How many people one link can admit. */
-const GROUPS = [1, 5, 20, 100].map((people) => {
-  return { value: people, text: countInWords(people, 'person', 'people') };
-});
-
-const day = new Intl.DateTimeFormat(undefined, { weekday: 'long', day: 'numeric', month: 'long' });
+const GROUPS = [1, 5, 20, 100];
 
 function isLoopbackName(hostname: string): boolean {
   return hostname === 'localhost' || hostname.endsWith('.localhost');
@@ -57,26 +54,26 @@ export function InviteDialog(props: {
   useEffect(() => {
     if (!asked.current && isOnline) void ask();
   });
-  const caution = updateFirst(props.pool, 'a link for several people, or a withdrawn one');
+  const caution = updateFirst(props.pool, 'invite');
   const isSpent = invite === undefined && error === undefined && asked.current && !busy;
   return (
-    <Dialog title={`Invite to “${props.pool.name}”`} onClose={props.onClose}>
+    <Dialog title={t('title', { pool: props.pool.name })} onClose={props.onClose}>
       {error !== undefined && (
         <>
           <Failure error={error} />
           <div className="dialog-actions">
             <Button look="primary" onClick={() => ask()}>
-              Try again
+              {t('tryAgain')}
             </Button>
           </div>
         </>
       )}
       {isSpent && (
         <>
-          <p role="status">This link has been used or withdrawn.</p>
+          <p role="status">{t('spent')}</p>
           <div className="dialog-actions">
             <Button look="primary" onClick={() => ask()}>
-              Make another link
+              {t('another')}
             </Button>
           </div>
         </>
@@ -84,49 +81,50 @@ export function InviteDialog(props: {
       {invite === undefined && error === undefined && !isSpent && (
         <p role="status">
           {isOnline || asked.current
-            ? 'Making a link…'
+            ? t('making')
             : isDeviceUnknown || isSuspended
-              ? 'The servers do not accept this device, so it cannot invite anybody.'
-              : 'No server answers. The link is made as soon as one does.'}
+              ? t('refused')
+              : t('offline')}
         </p>
       )}
       {invite !== undefined && (
         <>
           {isLoopbackName(location.hostname) ? (
-            <Caution>
-              This link works on this machine alone, because Rockpool is open at “
-              {location.hostname}”. To invite somebody elsewhere, open Rockpool at an address that
-              they can reach.
-            </Caution>
+            <Caution>{t('loopback', { host: location.hostname })}</Caution>
           ) : (
-            <QrCode text={invite.link} label="QR code of the invite link" />
+            <QrCode text={invite.link} label={t('qrCode')} />
           )}
           <TextField
-            label="Invite link"
+            label={t('link')}
             value={invite.link}
             readOnly
+            dir="ltr"
             onFocus={(event) => event.target.select()}
-            hint={`For ${countInWords(invite.usesLeft, 'person', 'people')}, until ${day.format(invite.expiryMs)}. Whoever has the link can use it: send it privately.`}
+            hint={t('linkHint', {
+              count: invite.usesLeft,
+              date: dateInWords(invite.expiryMs, 'weekdayAndDay'),
+            })}
           />
-          <SelectField label="For how many" value={uses} options={GROUPS} onChoose={setUses} />
+          <SelectField
+            label={t('howMany')}
+            value={uses}
+            options={GROUPS.map((count) => ({ value: count, text: t('people', { count }) }))}
+            onChoose={setUses}
+          />
           {uses !== made && (
             <Button busy={busy} onClick={() => ask()}>
-              Make a link for {countInWords(uses, 'person', 'people')}
+              {t('makeFor', { count: uses })}
             </Button>
           )}
           {caution !== undefined && <p className="small">{caution}</p>}
-          {copied === false && (
-            <p role="alert">
-              This browser does not let the page copy. Select the link and copy it yourself.
-            </p>
-          )}
+          {copied === false && <p role="alert">{t('copyRefused')}</p>}
           <div className="dialog-actions">
             <Button
               look="primary"
               icon={copied ? <Check aria-hidden="true" /> : <Copy aria-hidden="true" />}
               onClick={() => void copyText(invite.link).then(setCopied)}
             >
-              {copied === true ? 'Copied' : 'Copy link'}
+              {copied === true ? t('copied') : t('copy')}
             </Button>
           </div>
         </>

@@ -3,10 +3,9 @@ import { useServices } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { useAction } from '../../ui/use-action.ts';
-import { countInWords } from '../../ui/words.ts';
+import { dateInWords } from '../../ui/words.ts';
+import { t } from './texts.ts';
 import './open-invites.css';
-
-const day = new Intl.DateTimeFormat(undefined, { day: 'numeric', month: 'long' });
 
 /** The invites of a pool that can still be used, whoever made them. */
 export function OpenInvites({ pool }: { readonly pool: PoolView }) {
@@ -15,19 +14,17 @@ export function OpenInvites({ pool }: { readonly pool: PoolView }) {
   if (pool.invites.length === 0) return null;
   return (
     <section>
-      <h3>Open invites</h3>
+      <h3>{t('open')}</h3>
       <ul className="open-invites">
         {pool.invites.map(({ id, usesLeft, expiryMs }) => (
           <li key={id}>
-            <span>
-              For {countInWords(usesLeft, 'person', 'people')}, until {day.format(expiryMs)}
-            </span>
+            <span>{t('openInvite', { count: usesLeft, date: dateInWords(expiryMs, 'day') })}</span>
             <Button
               look="quiet"
               busy={busy}
               onClick={() => run(() => rockpool.withdrawInvite(pool.id, id))}
             >
-              Withdraw
+              {t('withdraw')}
             </Button>
           </li>
         ))}

@@ -10,10 +10,12 @@ import { useServices, useView } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
 import { Caution } from '../../ui/caution.tsx';
 import { Failure } from '../../ui/failure.tsx';
+import { ownError } from '../../ui/own-error.ts';
 import { Step } from '../../ui/step.tsx';
 import { isLeaveGuarded, releaseLeaveGuards } from '../../ui/use-leave-guard.ts';
 import { ProgressBar } from '../files/progress-bar.tsx';
 import { PASSKEY_FAILURES } from './passkey-failures.ts';
+import { t } from './texts.ts';
 
 const CHALLENGE_BYTES = 32;
 
@@ -55,10 +57,9 @@ export function ChangeLock(props: {
     return (
       <Step>
         <p data-first tabIndex={-1} role="status">
-          {lock === undefined ? 'Encrypting' : 'Decrypting'} what is stored here. Keep this page
-          open.
+          {t(lock === undefined ? 'encrypting' : 'decrypting')}
         </p>
-        <ProgressBar label="Converting what is stored" value={share} max={1} />
+        <ProgressBar label={t('converting')} value={share} max={1} />
       </Step>
     );
   }
@@ -68,22 +69,19 @@ export function ChangeLock(props: {
         <Explanation />
       ) : (
         <p data-first tabIndex={-1}>
-          Then this page opens without your passkey, and whoever takes this computer or copies its
-          disk can read what is stored here.
+          {t('offEffect')}
         </p>
       )}
-      {isLeaveGuarded() && (
-        <Caution>Something that you are sending is not ready yet and will be lost.</Caution>
-      )}
+      {isLeaveGuarded() && <Caution>{t('sending')}</Caution>}
       {failure !== undefined && <Failure error={PASSKEY_FAILURES[failure]} />}
       <div className="dialog-actions">
-        <Button onClick={props.onCancel}>Cancel</Button>
+        <Button onClick={props.onCancel}>{t('cancel')}</Button>
         <Button
           look="primary"
           busy={state === 'asking'}
           onClick={() => void change().catch(() => setState('failed'))}
         >
-          {lock === undefined ? 'Lock with your passkey' : 'Turn off with a passkey'}
+          {lock === undefined ? t('confirmOn') : t('confirmOff')}
         </Button>
       </div>
     </Step>
@@ -112,19 +110,12 @@ function Explanation() {
   return (
     <>
       <p data-first tabIndex={-1}>
-        This page then opens only with your passkey, so that whoever takes this computer or copies
-        its disk while the page is closed cannot read what is stored here.
+        {t('onEffect')}
       </p>
       <p>
-        Without that passkey, what is stored here is lost.{' '}
-        {isOnlyDevice
-          ? 'You have no other device that keeps your messages.'
-          : 'Your other devices keep theirs. They will say that a browser was added: this one, with new keys.'}
+        {t('withoutPasskey')} {isOnlyDevice ? t('onlyDevice') : t('otherDevices')}
       </p>
-      <Caution>
-        The lock protects what comes from now on. What was stored before can stay readable in the
-        browser’s own files, until the browser cleans them up.
-      </Caution>
+      <Caution>{t('fromNowOn')}</Caution>
     </>
   );
 }
@@ -133,12 +124,7 @@ function Explanation() {
 function Failed() {
   return (
     <Step>
-      <Failure
-        error={{
-          message: 'The lock could not be changed.',
-          remedy: 'Nothing is lost. Free some space on the disk, reload the page and try again.',
-        }}
-      />
+      <Failure error={ownError(t, 'notChanged')} />
       <div className="dialog-actions">
         <Button
           look="primary"
@@ -147,7 +133,7 @@ function Failed() {
             location.reload();
           }}
         >
-          Reload
+          {t('reload')}
         </Button>
       </div>
     </Step>

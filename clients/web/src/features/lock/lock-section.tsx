@@ -4,7 +4,7 @@ import { mayHaveSecrets } from '../../adapters/lock/passkey-secret.ts';
 import { useServices, useView } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
 import { Caution } from '../../ui/caution.tsx';
-import { countInWords } from '../../ui/words.ts';
+import { t } from './texts.ts';
 
 const KEYS_CHECK_MS = 1_000;
 
@@ -35,41 +35,19 @@ export function LockSection({ onChange }: { readonly onChange: () => void }) {
     locking !== undefined && me?.passkeys.every(({ passkeyId }) => passkeyId !== locking) === true;
   return (
     <section className="passkeys" aria-labelledby="lock-title">
-      <h3 id="lock-title">{lock === undefined ? 'No lock' : 'This browser is locked'}</h3>
-      <p className="soft small">
-        {lock === undefined
-          ? 'Whoever uses this browser can open your pools.'
-          : 'This page opens only with your passkey.'}
-      </p>
-      {isPasskeyRemoved && (
-        <Caution>
-          It is locked with a passkey that was removed from your account. Turn the lock off, and
-          lock the browser again with another one.
-        </Caution>
-      )}
-      {hasExposedKeys && (
-        <Caution>
-          The keys that this browser had before the lock are still valid. They are replaced as soon
-          as your servers can be reached.
-        </Caution>
-      )}
+      <h3 id="lock-title">{lock === undefined ? t('off') : t('on')}</h3>
+      <p className="soft small">{lock === undefined ? t('offHint') : t('onHint')}</p>
+      {isPasskeyRemoved && <Caution>{t('passkeyRemoved')}</Caution>}
+      {hasExposedKeys && <Caution>{t('exposedKeys')}</Caution>}
       {lock !== undefined && lock.openFiles > 0 && (
-        <Caution>
-          {countInWords(lock.openFiles, 'file is', 'files are')} not encrypted yet, because the disk
-          is too full. Free some space and reload the page.
-        </Caution>
+        <Caution>{t('openFiles', { count: lock.openFiles })}</Caution>
       )}
       {isTooEarly ? (
         <p className="soft small">
-          You can lock it{' '}
-          {server.level === undefined
-            ? 'when your servers can be reached.'
-            : 'when the upgrade of your servers is finished.'}
+          {t(server.level === undefined ? 'whenOnline' : 'whenUpgraded')}
         </p>
       ) : (
-        <Button onClick={onChange}>
-          {lock === undefined ? 'Lock this browser' : 'Turn the lock off'}
-        </Button>
+        <Button onClick={onChange}>{lock === undefined ? t('turnOn') : t('turnOff')}</Button>
       )}
     </section>
   );

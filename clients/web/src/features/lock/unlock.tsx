@@ -9,6 +9,7 @@ import { DEVICE_FAILURE } from '../../ui/use-action.ts';
 import { ProgressBar } from '../files/progress-bar.tsx';
 import { WelcomeFrame } from '../welcome/welcome-frame.tsx';
 import { PASSKEY_FAILURES } from './passkey-failures.ts';
+import { t } from './texts.ts';
 
 type State = 'locked' | 'asking' | 'converting' | 'deleting';
 
@@ -53,30 +54,27 @@ export function Unlock(props: {
 
   if (isDeleting) {
     return (
-      <WelcomeFrame title="Delete what is stored here?">
-        <p>
-          Messages, files and keys of Rockpool are deleted from this browser. What your other
-          devices have stays there. You can sign in again with another passkey or a paper key.
-        </p>
+      <WelcomeFrame title={t('deleteTitle')}>
+        <p>{t('deleteEffect')}</p>
         {error !== undefined && <Failure error={error} />}
         <div className="welcome-actions">
           <Button look="primary" busy={state === 'deleting'} onClick={run(deleteAll)}>
-            Delete everything here
+            {t('deleteAll')}
           </Button>
-          <Button onClick={() => setIsDeleting(false)}>Back</Button>
+          <Button onClick={() => setIsDeleting(false)}>{t('back')}</Button>
         </div>
       </WelcomeFrame>
     );
   }
   return (
-    <WelcomeFrame title="Locked">
+    <WelcomeFrame title={t('locked')}>
       {state === 'converting' && share > 0 ? (
         <>
-          <p role="status">Files are being converted. You can close this tab and go on later.</p>
-          <ProgressBar label="Converting files" value={share} max={1} />
+          <p role="status">{t('convertingFilesHint')}</p>
+          <ProgressBar label={t('convertingFiles')} value={share} max={1} />
         </>
       ) : (
-        <p>What Rockpool stores in this browser is encrypted.</p>
+        <p>{t('encrypted')}</p>
       )}
       {error !== undefined && <Failure error={error} />}
       <div className="welcome-actions">
@@ -86,10 +84,10 @@ export function Unlock(props: {
           busy={state !== 'locked'}
           onClick={run(unlock)}
         >
-          Unlock with your passkey
+          {t('unlock')}
         </Button>
         <Button look="quiet" onClick={() => setIsDeleting(true)}>
-          Delete what is stored here
+          {t('delete')}
         </Button>
       </div>
     </WelcomeFrame>

@@ -1,5 +1,6 @@
 import type { MemberView } from '@rockpool/client-core';
 import { listInWords } from '../../ui/words.ts';
+import { t } from './texts.ts';
 
 /** Whose always-on devices are online in a pool, and what that means. Undefined if there is none. */
 export function alwaysOnInWords(
@@ -11,15 +12,13 @@ export function alwaysOnInWords(
       .map(() => member),
   );
   if (keepers.length === 0) return undefined;
-  const whose = listInWords(
-    [...new Set(keepers)]
-      .sort((a, b) => Number(b.isMe) - Number(a.isMe))
-      .map(({ name, isMe }) => (isMe ? 'Your' : `${name}’s`)),
-  );
-  const purpose = 'this pool available for people who come at different times';
-  return keepers.length === 1
-    ? `${whose} always-on device keeps ${purpose}. It can read everything that it keeps.`
-    : `${whose} always-on devices keep ${purpose}. They can read everything that they keep.`;
+  const others = [...new Set(keepers)].filter(({ isMe }) => !isMe);
+  const names = others.map(({ name }) => t('keeps.owner', { name }));
+  const count = keepers.length;
+  if (others.length === 0) return t('keeps.mine', { count });
+  if (!keepers.some(({ isMe }) => isMe))
+    return t('keeps.others', { count, names: listInWords(names) });
+  return t('keeps.both', { names: listInWords([t('keeps.me'), ...names]) });
 }
 
 /** An always-on device does not show that its person is there. */

@@ -5,8 +5,9 @@ import { Failure } from '../../ui/failure.tsx';
 import { Switch } from '../../ui/switch.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { awaitsOwnDevice } from '../own-pool/first-sync-words.ts';
-import { SERVER_ANCHOR_WORDS, useServerAnchor } from '../pools/use-server-anchor.ts';
+import { serverAnchorInWords, useServerAnchor } from '../pools/use-server-anchor.ts';
 import { alwaysOnInWords } from './always-on-words.ts';
+import { t } from './texts.ts';
 
 /** Tells who keeps the pool available, and lets a person with an always-on device decide about their own. */
 export function AlwaysOn({ pool }: { readonly pool: PoolView }) {
@@ -25,28 +26,26 @@ export function AlwaysOn({ pool }: { readonly pool: PoolView }) {
   if (words === undefined && !canChoose && !canAdd) return null;
   return (
     <section>
-      <h3>Always available</h3>
+      <h3>{t('alwaysOn.title')}</h3>
       <div className="details-always-on">
         {words !== undefined && <p className="small">{words}</p>}
         {canChoose && (
           <Switch
-            label="Keep this pool"
+            label={t('alwaysOn.keep')}
             isOn={!pool.isNotKept}
             busy={busy}
             onChange={(isOn) => run(() => rockpool.keepPool(pool.id, isOn))}
           >
-            {pool.isNotKept
-              ? 'Your always-on device stays out of this pool.'
-              : 'Your always-on device stores and passes on what is written here.'}
+            {pool.isNotKept ? t('alwaysOn.off') : t('alwaysOn.on')}
           </Switch>
         )}
         {canAdd && (
           <>
             <p className="small">
-              The server’s always-on device can keep this pool. {SERVER_ANCHOR_WORDS}
+              {t('alwaysOn.offer')} {serverAnchorInWords()}
             </p>
             <Button busy={busy} onClick={() => run(() => rockpool.addServerAnchor(pool.id))}>
-              Add the server’s device
+              {t('alwaysOn.add')}
             </Button>
           </>
         )}

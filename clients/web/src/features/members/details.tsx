@@ -16,6 +16,7 @@ import { FileList } from './file-list.tsx';
 import { IgnoredPeople } from './ignored-people.tsx';
 import { LeaveDialog } from './leave-dialog.tsx';
 import { MemberDialog } from './member-dialog.tsx';
+import { t } from './texts.ts';
 import '../../ui/two-lines.css';
 import './details.css';
 
@@ -28,10 +29,10 @@ export function Details(props: {
   const { pool } = props;
   const Content = pool.id === useView().ownPool?.id ? OwnPoolDetails : PoolDetails;
   return (
-    <aside className="details" aria-label="Details">
+    <aside className="details" aria-label={t('details')}>
       <header className="details-head">
         <h2>{pool.name}</h2>
-        <IconButton label="Close details" icon={<X />} onClick={props.onClose} />
+        <IconButton label={t('closeDetails')} icon={<X />} onClick={props.onClose} />
       </header>
       <Content pool={pool} onShow={props.onShow} />
     </aside>
@@ -52,17 +53,17 @@ function PoolDetails(props: { readonly pool: PoolView; readonly onShow: (entryId
     <>
       <div className="details-actions">
         <Button look="quiet" onClick={() => setRenaming(true)}>
-          Rename this pool
+          {t('rename')}
         </Button>
         {me?.temporaryUntilMs === undefined && (
           <Button look="quiet" onClick={() => setLeaving(true)}>
-            Leave
+            {t('leave')}
           </Button>
         )}
       </div>
       <section>
-        <h3>Members</h3>
-        <ul aria-label="Members" className="details-members">
+        <h3>{t('members')}</h3>
+        <ul aria-label={t('members')} className="details-members">
           {members.map((member) => (
             <Member
               key={member.userId}
@@ -112,11 +113,15 @@ const Member = memo(function Member({
           <strong className="two-lines">
             <PersonName person={member} isShared={isShared} />
           </strong>
-          {member.isMe && ' (you)'}
-          {member.role === 'owner' && <span className="details-role">owner</span>}
+          {member.isMe && ` ${t('isYou')}`}
+          {member.role === 'owner' && <span className="details-role">{t('owner')}</span>}
         </p>
         <p className="soft small">
-          {member.isMe || isPresent(member) ? 'Online' : member.online ? 'Away' : 'Offline'}
+          {member.isMe || isPresent(member)
+            ? t('online')
+            : member.online
+              ? t('away')
+              : t('offline')}
         </p>
         <ul>
           {member.devices.map((device) => (
@@ -126,7 +131,7 @@ const Member = memo(function Member({
       </div>
       {onManage !== undefined && (
         <IconButton
-          label={`${isOwner ? 'Change the membership of' : 'Mute or block'} ${member.name}`}
+          label={t(isOwner ? 'manage' : 'muteOrBlock', { name: member.name })}
           icon={<Ellipsis />}
           onClick={() => onManage(member.userId)}
         />
@@ -141,7 +146,7 @@ function Device({ device }: { readonly device: DeviceView }) {
     <li className="details-device small" data-path={device.isThis ? 'direct' : device.path}>
       <Icon aria-hidden="true" />
       <span className="two-lines">{device.name ?? name}</span> · {pathInWords(device)}
-      {device.isOlder && ' · older version'}
+      {device.isOlder && ` · ${t('olderVersion')}`}
       {!device.isThis && device.path === 'direct' && <ArrowLeftRight aria-hidden="true" />}
       {device.path === 'connecting' && <LoaderCircle aria-hidden="true" />}
       {device.path === 'unreachable' && <Unplug aria-hidden="true" />}
@@ -158,7 +163,7 @@ function Trouble({ trouble }: { readonly trouble: NonNullable<DeviceView['troubl
         {trouble.reason} {trouble.help}
       </p>
       <Button look="quiet" onClick={() => setChecking(true)}>
-        Check the connection
+        {t('checkConnection')}
       </Button>
       {checking && <ConnectionDialog onClose={() => setChecking(false)} />}
     </div>
@@ -166,12 +171,11 @@ function Trouble({ trouble }: { readonly trouble: NonNullable<DeviceView['troubl
 }
 
 function pathInWords(device: DeviceView): string {
-  if (device.isThis) return 'this device';
-  if (device.path === 'unreachable') return 'cannot connect';
+  if (device.isThis) return t('path.this');
+
   // It may be running, and keep other pools only.
-  if (device.path === 'offline' && device.kind === 'anchor') return 'not online in this pool';
-  if (device.path === 'indirect') return 'online';
-  if (device.path !== 'direct' && device.path !== 'relayed') return device.path;
-  const way = device.path === 'relayed' ? 'through a relay' : 'direct';
-  return device.roundTripMs === undefined ? way : `${way}, ${device.roundTripMs} ms`;
+  if (device.path === 'offline' && device.kind === 'anchor') return t('path.elsewhere');
+  const way = t(`path.${device.path}`);
+  const ms = ['direct', 'relayed'].includes(device.path) ? device.roundTripMs : undefined;
+  return ms === undefined ? way : t('pathWithTime', { way, ms });
 }

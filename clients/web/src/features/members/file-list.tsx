@@ -7,6 +7,7 @@ import { Failure } from '../../ui/failure.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { bytesInWords } from '../../ui/words.ts';
 import { saveToDisk } from '../files/save-to-disk.ts';
+import { t } from './texts.ts';
 
 /** Number of files shown at first, and added by each press of the button. */
 const FILES_SHOWN = 100;
@@ -22,9 +23,9 @@ export function FileList(props: {
   const files = all.slice(-shown).reverse();
   return (
     <section>
-      <h3>Files</h3>
+      <h3>{t('files.title')}</h3>
       {files.length === 0 ? (
-        <p className="details-no-files soft small">Drop a file into the window to share it.</p>
+        <p className="details-no-files soft small">{t('files.none')}</p>
       ) : (
         <ul className="details-files">
           {files.map((file) => (
@@ -34,7 +35,7 @@ export function FileList(props: {
       )}
       {files.length < all.length && (
         <Button look="quiet" onClick={() => setShown(shown + FILES_SHOWN)}>
-          Show older files
+          {t('files.older')}
         </Button>
       )}
     </section>
@@ -54,12 +55,12 @@ const FileItem = memo(function FileItem(props: {
       <button type="button" className="details-file" onClick={() => props.onShow(file.id)}>
         <span className="details-file-name">{file.name}</span>
         <span className="soft small">
-          {bytesInWords(file.size)} · {file.mine ? 'you' : file.author.name}
+          {bytesInWords(file.size)} · {file.mine ? t('files.byYou') : file.author.name}
         </span>
       </button>
       {file.transfer.state === 'complete' && (
         <IconButton
-          label={`Save ${file.name} from the list`}
+          label={t('files.save', { name: file.name })}
           icon={<Download />}
           disabled={busy}
           onClick={() => run(() => saveToDisk(services, poolId, file))}

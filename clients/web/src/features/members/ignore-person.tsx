@@ -3,6 +3,7 @@ import { useServices } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { useAction } from '../../ui/use-action.ts';
+import { t } from './texts.ts';
 
 /** Mutes or blocks a member for this person only. */
 export function IgnorePerson({
@@ -19,16 +20,13 @@ export function IgnorePerson({
     run(() => rockpool.ignore(pool.id, userId, now === how ? undefined : how));
   return (
     <section className="dialog-choice">
-      <p className="soft">
-        Muted, {name} no longer counts as unread. Blocked, their messages are hidden too, and their
-        files come only if you ask. This holds on all your devices, and {name} does not learn of it.
-      </p>
+      <p className="soft">{t('ignoring', { name })}</p>
       <div className="dialog-actions">
         <Button busy={busy} onClick={() => toggle('muted')}>
-          {now === 'muted' ? 'Unmute' : 'Mute'}
+          {now === 'muted' ? t('unmute') : t('mute')}
         </Button>
         <Button busy={busy} onClick={() => toggle('blocked')}>
-          {now === 'blocked' ? 'Unblock' : 'Block'}
+          {now === 'blocked' ? t('unblock') : t('block')}
         </Button>
       </div>
       {error !== undefined && <Failure error={error} />}

@@ -5,6 +5,7 @@ import { Failure } from '../../ui/failure.tsx';
 import { PersonName } from '../../ui/person-name.tsx';
 import { nameKey, sharedNames } from '../../ui/shared-names.ts';
 import { useAction } from '../../ui/use-action.ts';
+import { t } from './texts.ts';
 
 /** Whom this person muted or blocked in the pool, also those who are no members any more. */
 export function IgnoredPeople({ pool }: { readonly pool: PoolView }) {
@@ -16,20 +17,24 @@ export function IgnoredPeople({ pool }: { readonly pool: PoolView }) {
   const shared = sharedNames([...everybody.values()]);
   return (
     <section>
-      <h3>Muted and blocked</h3>
-      <ul aria-label="Muted and blocked" className="details-members">
+      <h3>{t('ignored')}</h3>
+      <ul aria-label={t('ignored')} className="details-members">
         {people.map((person) => (
           <li key={person.userId} className="details-ignored">
             <p>
               <strong className="two-lines">
                 <PersonName person={person} isShared={shared.has(nameKey(person.name))} />
               </strong>
-              <span className="soft small">{person.how === 'muted' ? 'Muted' : 'Blocked'}</span>
+              <span className="soft small">
+                {person.how === 'muted' ? t('muted') : t('blocked')}
+              </span>
             </p>
             <Button
               look="quiet"
               busy={busy}
-              aria-label={`${undoing(person)} ${person.name}`}
+              aria-label={t(person.how === 'muted' ? 'unmuteNamed' : 'unblockNamed', {
+                name: person.name,
+              })}
               onClick={() => run(() => rockpool.ignore(pool.id, person.userId))}
             >
               {undoing(person)}
@@ -43,5 +48,5 @@ export function IgnoredPeople({ pool }: { readonly pool: PoolView }) {
 }
 
 function undoing({ how }: IgnoredPerson): string {
-  return how === 'muted' ? 'Unmute' : 'Unblock';
+  return how === 'muted' ? t('unmute') : t('unblock');
 }

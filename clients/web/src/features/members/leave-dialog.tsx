@@ -8,6 +8,7 @@ import { SelectField } from '../../ui/select-field.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { UnsentCaution } from '../devices/unsent-caution.tsx';
 import { isOnlyOwner } from './only-owner.ts';
+import { t } from './texts.ts';
 
 /** Leaves a pool. The only owner first chooses another one. */
 export function LeaveDialog(props: { readonly pool: PoolView; readonly onClose: () => void }) {
@@ -24,16 +25,12 @@ export function LeaveDialog(props: { readonly pool: PoolView; readonly onClose: 
     if (left.ok) onClose();
   };
   return (
-    <Dialog title={`Leave “${pool.name}”?`} onClose={onClose}>
-      <p>
-        {others.length === 0
-          ? 'Nobody else is in this pool. It ends with you.'
-          : 'The pool and its history disappear from your devices. What you wrote stays with the others.'}
-      </p>
+    <Dialog title={t('leaving.title', { pool: pool.name })} onClose={onClose}>
+      <p>{others.length === 0 ? t('leaving.last') : t('leaving.effect')}</p>
       {others.length > 0 && <UnsentCaution pools={[pool]} />}
       {needsOwner && (
         <SelectField
-          label="You are its only owner. Who takes over?"
+          label={t('leaving.successor')}
           value={heir}
           options={others.map(({ userId, name }) => ({ value: userId, text: name }))}
           onChoose={setHeir}
@@ -42,7 +39,7 @@ export function LeaveDialog(props: { readonly pool: PoolView; readonly onClose: 
       {error !== undefined && <Failure error={error} />}
       <div className="dialog-actions">
         <Button look="primary" busy={busy} onClick={leave}>
-          Leave
+          {t('leave')}
         </Button>
       </div>
     </Dialog>

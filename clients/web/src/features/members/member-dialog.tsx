@@ -5,10 +5,10 @@ import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { useAction } from '../../ui/use-action.ts';
-import { countInWords } from '../../ui/words.ts';
 import { alwaysOnInWords } from './always-on-words.ts';
 import { IgnorePerson } from './ignore-person.tsx';
 import { updateFirst } from './older-versions.ts';
+import { t } from './texts.ts';
 
 /** What this person can change about a member. */
 export function MemberDialog(props: {
@@ -20,7 +20,11 @@ export function MemberDialog(props: {
   const keeps = alwaysOnInWords([member]);
   return (
     <Dialog title={member.name} onClose={onClose}>
-      {keeps !== undefined && <p>{keeps} That ends with the membership.</p>}
+      {keeps !== undefined && (
+        <p>
+          {keeps} {t('keeps.ends')}
+        </p>
+      )}
       <IgnorePerson pool={pool} member={member} />
       {pool.role === 'owner' && <OwnerChoices {...props} />}
     </Dialog>
@@ -40,9 +44,9 @@ function OwnerChoices(props: {
   const older = pool.members
     .filter((it) => !it.isMe && it !== member && it.devices.some(({ isOlder }) => isOlder))
     .map((it) => it.name);
-  const caution = isRemovable ? updateFirst(pool, 'a change here') : undefined;
+  const caution = isRemovable ? updateFirst(pool, 'membership') : undefined;
   // An owner may have made or know any of them.
-  const invitesEnd = role === 'owner' && pool.invites.length > 0 ? ' All open invites end.' : '';
+  const invitesEnd = role === 'owner' && pool.invites.length > 0 ? t('role.invitesEnd') : '';
   const change = async (to: 'owner' | 'member') => {
     const changed = await run(() => rockpool.setRole(pool.id, userId, to));
     if (changed.ok) onClose();
@@ -59,25 +63,21 @@ function OwnerChoices(props: {
     <>
       {caution !== undefined && <p className="small">{caution}</p>}
       {role === 'member' && (
-        <Choice text="Owners can invite and remove people, and make others owners.">
+        <Choice text={t('role.ownerRights')}>
           <Button busy={busy} onClick={() => change('owner')}>
-            Make an owner
+            {t('role.makeOwner')}
           </Button>
         </Choice>
       )}
       {role === 'owner' && isRemovable && (
-        <Choice
-          text={`${name} stays a member, but can invite and remove nobody any more.${invitesEnd}`}
-        >
+        <Choice text={`${t('role.staysMember', { name })} ${invitesEnd}`}>
           <Button busy={busy} onClick={() => change('member')}>
-            Take back the owner’s rights
+            {t('role.makeMember')}
           </Button>
         </Choice>
       )}
       {isRemovable ? (
-        <Choice
-          text={`${name} gets nothing new, and the pool disappears from their screen. What they wrote stays.`}
-        >
+        <Choice text={t('removal.effect', { name })}>
           {role === 'owner' && invitesEnd !== '' && <p className="small">{invitesEnd}</p>}
           {role === 'member' && pool.invites.length > 0 && (
             <label>
@@ -86,24 +86,18 @@ function OwnerChoices(props: {
                 checked={withdraws}
                 onChange={(event) => setWithdraws(event.target.checked)}
               />
-              Also withdraw {countInWords(pool.invites.length, 'open invite', 'open invites')}, with
-              which they could come back
+              {t('removal.withdraw', { count: pool.invites.length })}
             </label>
           )}
           {older.length > 0 && (
-            <p className="small">
-              {older.join(', ')} should update: until then, devices with an older version go on
-              exchanging messages with {name}.
-            </p>
+            <p className="small">{t('removal.older', { names: older.join(', '), name })}</p>
           )}
           <Button busy={busy} onClick={remove}>
-            Remove from this pool
+            {t('removal.action')}
           </Button>
         </Choice>
       ) : (
-        <p className="soft">
-          {name} has been an owner for longer than you, so you cannot remove them.
-        </p>
+        <p className="soft">{t('removal.senior', { name })}</p>
       )}
       {error !== undefined && <Failure error={error} />}
     </>

@@ -2,6 +2,7 @@ import { useServices, useView } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
 import { useSettled } from '../../ui/use-settled.ts';
 import { firstSyncInWords } from './first-sync-words.ts';
+import { t } from './texts.ts';
 import './own-pool.css';
 
 /** Says what a device that is new in the account waits for, unless that is over in a moment. */
@@ -20,12 +21,11 @@ export function FirstSyncNote() {
       {takesLong && me?.firstSync !== undefined && (
         <div className="first-sync">
           <p>
-            <strong>This device is new and does not have everything yet.</strong>{' '}
-            {firstSyncInWords(me.firstSync, me.devices, pools)}
-            {isMadeUp && ' Until then, you may see made-up names.'}
+            <strong>{t('isNew')}</strong> {firstSyncInWords(me.firstSync, me.devices, pools)}
+            {isMadeUp && ` ${t('madeUpNames')}`}
           </p>
-          <Button title="What is missing still arrives" onClick={stopWaiting}>
-            Stop waiting
+          <Button title={t('stillArrives')} onClick={stopWaiting}>
+            {t('stopWaiting')}
           </Button>
         </div>
       )}

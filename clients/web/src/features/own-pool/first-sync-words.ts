@@ -1,14 +1,8 @@
 import type { FirstSync, Me, OwnDeviceView, PoolView } from '@rockpool/client-core';
-import { countInWords, listInWords } from '../../ui/words.ts';
+import { listInWords } from '../../ui/words.ts';
+import { t } from './texts.ts';
 
 const NAMED_MAX = 3;
-/** For devices whose names have not arrived yet. */
-const UNNAMED = {
-  browser: 'your other browser',
-  desktop: 'your computer',
-  phone: 'your phone',
-  anchor: 'your always-on device',
-} as const;
 
 type Device = Pick<OwnDeviceView, 'deviceId' | 'name' | 'kind' | 'online'>;
 type Pool = Pick<PoolView, 'id' | 'name' | 'hasInventedName'>;
@@ -28,17 +22,18 @@ export function firstSyncInWords(
     devicesSentence(devices.filter(({ deviceId }) => deviceIds.includes(deviceId))),
     poolsSentence(pools.filter(({ id }) => poolIds.includes(id))),
   ];
-  return sentences.join(' ').trim() || 'It asks the servers for your pools.';
+  return sentences.join(' ').trim() || t('asksServers');
 }
 
 function devicesSentence(devices: readonly Device[]): string {
   if (devices.length === 0) return '';
-  const nameOf = ({ name, kind }: Device) => name ?? UNNAMED[kind];
+  const nameOf = ({ name, kind }: Device) => name ?? t(`unnamed.${kind}`);
   const online = devices.find((device) => device.online);
-  if (online !== undefined) return `Your notes and settings are coming from ${nameOf(online)}.`;
+  if (online !== undefined) return t('comingFrom', { device: nameOf(online) });
   const names = [...new Set(devices.map(nameOf))];
-  const shown = names.length > NAMED_MAX ? [...names.slice(0, NAMED_MAX), 'another device'] : names;
-  return `To get your notes and settings, open Rockpool on ${listInWords(shown, 'disjunction')}.`;
+  const shown =
+    names.length > NAMED_MAX ? [...names.slice(0, NAMED_MAX), t('anotherDevice')] : names;
+  return t('openOn', { devices: listInWords(shown, 'disjunction') });
 }
 
 function poolsSentence(pools: readonly Pool[]): string {
@@ -46,9 +41,9 @@ function poolsSentence(pools: readonly Pool[]): string {
   const names = pools
     .filter(({ hasInventedName }) => !hasInventedName)
     .slice(0, NAMED_MAX)
-    .map(({ name }) => `“${name}”`);
-  const more = names.length === 0 ? '' : 'more ';
+    .map(({ name }) => t('quoted', { name }));
+
   const rest = pools.length - names.length;
-  if (rest > 0) names.push(countInWords(rest, `${more}pool`, `${more}pools`));
-  return `The messages of ${listInWords(names)} arrive when one of your devices or a member is online.`;
+  if (rest > 0) names.push(t(names.length === 0 ? 'pools' : 'morePools', { count: rest }));
+  return t('messagesArrive', { pools: listInWords(names) });
 }

@@ -7,6 +7,7 @@ import { DEVICE_KINDS } from '../devices/device-kinds.ts';
 import { DevicesDialog, type Step } from '../devices/devices-dialog.tsx';
 import { ownDeviceName } from '../devices/own-device-name.ts';
 import { FileList } from '../members/file-list.tsx';
+import { t } from './texts.ts';
 import { TransferHistory } from './transfer-history.tsx';
 import '../../ui/two-lines.css';
 import './own-pool.css';
@@ -23,15 +24,15 @@ export function OwnPoolDetails(props: {
     <>
       <div className="details-actions">
         <Button look="quiet" onClick={() => setDialog('adding')}>
-          Add a device
+          {t('addDevice')}
         </Button>
         <Button look="quiet" onClick={() => setDialog('list')}>
-          Manage
+          {t('manage')}
         </Button>
       </div>
       <section>
-        <h3>Devices</h3>
-        <ul aria-label="Devices" className="details-members">
+        <h3>{t('devices')}</h3>
+        <ul aria-label={t('devices')} className="details-members">
           {devices.map((device) => {
             const { Icon, name: kind } = DEVICE_KINDS[device.kind];
             return (
@@ -47,11 +48,7 @@ export function OwnPoolDetails(props: {
             );
           })}
         </ul>
-        {server.level === 1 && (
-          <p className="details-no-files soft small">
-            Your devices meet here once the upgrade of the servers is finished.
-          </p>
-        )}
+        {server.level === 1 && <p className="details-no-files soft small">{t('afterUpgrade')}</p>}
       </section>
       <FileList pool={props.pool} onShow={props.onShow} />
       <TransferHistory />
@@ -63,7 +60,7 @@ export function OwnPoolDetails(props: {
 }
 
 function presenceInWords({ isThis, online, lastSeenMs }: OwnDeviceView): string {
-  if (isThis) return 'this device';
-  if (online) return 'online';
-  return lastSeenMs === undefined ? 'offline' : lastSeenInWords(lastSeenMs, Date.now());
+  if (isThis) return t('thisDevice');
+  if (online) return t('online');
+  return lastSeenMs === undefined ? t('offline') : lastSeenInWords(lastSeenMs, Date.now());
 }

@@ -6,6 +6,7 @@ import { type KeyboardEvent, useCallback, useEffect, useRef, useState } from 're
 import { useServices } from '../../services.ts';
 import { IconButton } from '../../ui/button.tsx';
 import { DEVICE_FAILURE } from '../../ui/use-action.ts';
+import { t } from './texts.ts';
 
 const NOTICE_MS = { good: 3_000, bad: 10_000 };
 
@@ -32,11 +33,11 @@ export function useSaveEntry(poolId: Id) {
       if (lastId.current === id) return;
       lastId.current = id;
       const tell = (tone: Notice['tone'], text: string) => setNotice({ id: 0, tone, text });
-      if (kind === 'file') tell('info', 'Sending to My devices …');
+      if (kind === 'file') tell('info', t('saving'));
       const saved = await rockpool
         .saveEntry(poolId, id)
         .catch(() => ({ ok: false, error: DEVICE_FAILURE }) as const);
-      if (saved.ok) return tell('good', 'Sent to My devices');
+      if (saved.ok) return tell('good', t('saved'));
       lastId.current = undefined;
       tell('bad', `${saved.error.message} ${saved.error.remedy}`);
     },
@@ -53,10 +54,10 @@ export function SaveEntryButton(props: {
   return (
     <span className="entry-save">
       <IconButton
-        label="Send to My devices"
+        label={t('save')}
         icon={<BookmarkPlus />}
         tabIndex={props.isTabStop ? 0 : -1}
-        aria-description="The up and down arrow keys lead to other messages"
+        aria-description={t('arrowKeys')}
         onClick={props.onSave}
         onKeyDown={focusNeighbour}
       />

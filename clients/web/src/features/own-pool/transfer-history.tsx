@@ -5,6 +5,7 @@ import { useServices, useView } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
 import { bytesInWords, shortTimeInWords } from '../../ui/words.ts';
 import { ownDeviceName } from '../devices/own-device-name.ts';
+import { t } from './texts.ts';
 
 /** Number of transfers shown at first, and added by each press of the button. */
 const TRANSFERS_SHOWN = 20;
@@ -29,16 +30,17 @@ export function TransferHistory() {
       (it) => it.deviceId === deviceId || it.formerIds?.includes(deviceId),
     );
     const pool = [ownPool, ...pools].find((it) => it?.id === poolId);
-    return [
-      direction === 'sent' ? 'Sent' : 'Received',
-      device && `${direction === 'sent' ? 'from' : 'on'} ${ownDeviceName(device, devices).full}`,
-      pool && `in ${pool.name}`,
-    ].join(' ');
+    return t(direction === 'sent' ? 'sent' : 'received', {
+      hasDevice: device !== undefined,
+      device: device ? ownDeviceName(device, devices).full : '',
+      hasPool: pool !== undefined,
+      pool: pool?.name ?? '',
+    });
   };
   return (
     <section>
-      <h3>Sent and received</h3>
-      <ul aria-label="Sent and received" className="details-members">
+      <h3>{t('history')}</h3>
+      <ul aria-label={t('history')} className="details-members">
         {transfers.slice(0, shown).map((transfer) => {
           const { direction, name, size, timeMs, deviceId, poolId } = transfer;
           const Icon = direction === 'sent' ? ArrowUpFromLine : ArrowDownToLine;
@@ -58,7 +60,7 @@ export function TransferHistory() {
       </ul>
       {shown < transfers.length && (
         <Button look="quiet" onClick={() => setShown(shown + TRANSFERS_SHOWN)}>
-          Show older transfers
+          {t('olderTransfers')}
         </Button>
       )}
     </section>

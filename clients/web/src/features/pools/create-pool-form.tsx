@@ -7,7 +7,8 @@ import { Failure } from '../../ui/failure.tsx';
 import { TextField } from '../../ui/field.tsx';
 import { tooLongInWords } from '../../ui/too-long.ts';
 import { useAction } from '../../ui/use-action.ts';
-import { SERVER_ANCHOR_WORDS, useServerAnchor } from './use-server-anchor.ts';
+import { t } from './texts.ts';
+import { serverAnchorInWords, useServerAnchor } from './use-server-anchor.ts';
 
 export function CreatePoolForm({ onCreated }: { readonly onCreated: (poolId: Id) => void }) {
   const { rockpool } = useServices();
@@ -33,26 +34,25 @@ export function CreatePoolForm({ onCreated }: { readonly onCreated: (poolId: Id)
       }}
     >
       <TextField
-        label="Pool name"
-        hint="Only members see the name. Leave it empty for a generated one."
+        label={t('name')}
+        hint={t('nameHint')}
         value={name}
         bytesMax={POOL_NAME_BYTES_MAX}
         onChange={(event) => setName(event.target.value)}
       />
       {hasOwnAnchor && (
         <Choice isChosen={isKept} onChange={setIsKept}>
-          Keep it on my always-on device, so that messages and files arrive while I am away.
+          {t('keepOnOwn')}
         </Choice>
       )}
       {hasServerAnchor && (
         <Choice isChosen={isOnServer} onChange={setIsOnServer}>
-          Keep it on the server’s always-on device, so that messages and files arrive while nobody
-          else is online. {SERVER_ANCHOR_WORDS}
+          {t('keepOnServer')} {serverAnchorInWords()}
         </Choice>
       )}
       {error !== undefined && <Failure error={error} />}
       <Button look="primary" type="submit" busy={busy} disabled={isTooLong}>
-        Create pool
+        {t('create')}
       </Button>
     </form>
   );

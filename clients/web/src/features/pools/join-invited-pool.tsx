@@ -5,6 +5,7 @@ import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { useAction } from '../../ui/use-action.ts';
+import { t } from './texts.ts';
 
 /** Asks a signed-in person who opened an invite link whether to join; opens the pool for a member. */
 export function JoinInvitedPool(props: {
@@ -26,15 +27,15 @@ export function JoinInvitedPool(props: {
     // start anew.
     if (server.status !== 'online') return null;
     return (
-      <Dialog title="You have an account here" onClose={close}>
-        <p>This link creates another account. Open it in another browser, or in another profile.</p>
+      <Dialog title={t('hasAccount.title')} onClose={close}>
+        <p>{t('hasAccount.text')}</p>
       </Dialog>
     );
   }
   if (arrival.kind !== 'invite' && arrival.kind !== 'broken') return null;
   if (arrival.kind === 'broken') {
     return (
-      <Dialog title="This link does not work" onClose={close}>
+      <Dialog title={t('brokenLink')} onClose={close}>
         <p>{arrival.reason}</p>
       </Dialog>
     );
@@ -44,16 +45,13 @@ export function JoinInvitedPool(props: {
     if (joined.ok) onOpen(joined.value.poolId);
   };
   return (
-    <Dialog title="You are invited to a pool" onClose={close}>
-      <p>
-        The members of the pool will see your name and when you are online. You see the name of the
-        pool after joining, because no server knows it.
-      </p>
+    <Dialog title={t('invited.title')} onClose={close}>
+      <p>{t('invited.text')}</p>
       {error !== undefined && <Failure error={error} />}
       <div className="dialog-actions">
-        <Button onClick={close}>Not now</Button>
+        <Button onClick={close}>{t('notNow')}</Button>
         <Button look="primary" busy={busy} onClick={join}>
-          Join pool
+          {t('join')}
         </Button>
       </div>
     </Dialog>

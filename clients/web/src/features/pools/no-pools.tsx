@@ -3,6 +3,7 @@ import { MonitorSmartphone } from 'lucide-react';
 import { useView } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
 import { CreatePoolForm } from './create-pool-form.tsx';
+import { t } from './texts.ts';
 import './no-pools.css';
 
 /** The first screen of a new account: explains pools and creates one. */
@@ -10,12 +11,8 @@ export function NoPools({ onOpen }: { readonly onOpen: (poolId: Id) => void }) {
   const { ownPool } = useView();
   return (
     <section className="no-pools">
-      <h1>Make your first pool</h1>
-      <p className="soft">
-        A pool is a private group: its messages and files live on its members’ devices and go
-        directly from one to the other. Create one and invite somebody, or open an invite link that
-        you were given.
-      </p>
+      <h1>{t('first.title')}</h1>
+      <p className="soft">{t('first.text')}</p>
       <CreatePoolForm onCreated={onOpen} />
       {ownPool !== undefined && (
         <Button
@@ -23,7 +20,7 @@ export function NoPools({ onOpen }: { readonly onOpen: (poolId: Id) => void }) {
           icon={<MonitorSmartphone aria-hidden="true" />}
           onClick={() => onOpen(ownPool.id)}
         >
-          Notes and files to yourself{ownPool.unread > 0 && ` (${ownPool.unread} new)`}
+          {ownPool.unread > 0 ? t('notesUnread', { count: ownPool.unread }) : t('notes')}
         </Button>
       )}
     </section>

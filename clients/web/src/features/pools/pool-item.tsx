@@ -1,7 +1,9 @@
 import { changeInWords, type Entry, type PoolView } from '@rockpool/client-core';
+import { rich } from '../../language/rich.ts';
 import { shortTimeInWords } from '../../ui/words.ts';
 import { isPresent } from '../members/always-on-words.ts';
 import { PoolAvatar } from './pool-avatar.tsx';
+import { t } from './texts.ts';
 
 const DRAFT_CHARACTERS_MAX = 200;
 
@@ -39,13 +41,15 @@ export function PoolItem(props: {
         </span>
         <span className="pool-rail-line soft small">
           <span className="pool-rail-newest" dir="auto">
-            {draft !== '' && <span className="pool-rail-draft">Draft: </span>}
+            {draft !== '' && <span className="pool-rail-draft">{t('draft')} </span>}
             {draft || entryInWords(newest, isOwn)}
           </span>
           {pool.unread > 0 && (
             <span className="pool-rail-unread">
-              {pool.unread}
-              <span className="visually-hidden"> unread</span>
+              {rich(t, 'unread', {
+                count: pool.unread,
+                spoken: (text) => <span className="visually-hidden">{text}</span>,
+              })}
             </span>
           )}
         </span>
@@ -55,8 +59,10 @@ export function PoolItem(props: {
 }
 
 function entryInWords(entry: Entry | undefined, isOwn: boolean): string {
-  if (entry === undefined) return isOwn ? 'Notes and files to yourself' : 'No messages yet';
+  if (entry === undefined) return isOwn ? t('notes') : t('noMessages');
   if (entry.kind !== 'text' && entry.kind !== 'file') return changeInWords(entry);
   const content = entry.kind === 'file' ? entry.name : entry.text;
-  return isOwn ? content : `${entry.mine ? 'You' : entry.author.name}: ${content}`;
+  return isOwn
+    ? content
+    : t(entry.mine ? 'newestOwn' : 'newest', { name: entry.author.name, content });
 }

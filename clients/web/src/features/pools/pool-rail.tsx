@@ -11,15 +11,16 @@ import { ProfileDialog } from '../profile/profile-dialog.tsx';
 import { ServerStatus } from '../status/server-status.tsx';
 import { CreatePoolDialog } from './create-pool-dialog.tsx';
 import { PoolItem } from './pool-item.tsx';
+import { t } from './texts.ts';
 import './pool-rail.css';
 
 /** Screens that show one pane at a time, as in home.css. */
 const ONE_PANE = '(max-width: 767px)';
 
 const TOOLS = [
-  { name: 'devices', Icon: Settings, label: 'Your devices and account' },
-  { name: 'connection', Icon: Activity, label: 'Connection check' },
-  { name: 'admin', Icon: Server, label: 'Administration' },
+  { name: 'devices', Icon: Settings },
+  { name: 'connection', Icon: Activity },
+  { name: 'admin', Icon: Server },
 ] as const;
 
 /**
@@ -39,7 +40,7 @@ export function PoolRail(props: {
   const Pane = isOnlyPane ? 'main' : 'nav';
   return (
     <>
-      <Pane className="pool-rail" aria-label="Pools">
+      <Pane className="pool-rail" aria-label={t('pools')}>
         <header className="pool-rail-head">
           <img src="/icon.svg" alt="" width="28" height="28" />
           {isOnlyPane ? <h1>Rockpool</h1> : <strong>Rockpool</strong>}
@@ -64,7 +65,7 @@ export function PoolRail(props: {
             onClick={() => setDialog('create')}
           >
             <Plus aria-hidden="true" />
-            New pool
+            {t('newPool')}
           </button>
         )}
         <Transfers pools={props.pools} />
@@ -75,11 +76,11 @@ export function PoolRail(props: {
                 <Avatar name={view.me.name} hue={view.me.hue} picture={view.me.picture} />
                 <span className="pool-rail-words">
                   <span className="pool-rail-name">{view.me.name}</span>
-                  <span className="soft small">Change name or picture</span>
+                  <span className="soft small">{t('changeProfile')}</span>
                 </span>
               </button>
               {TOOLS.filter(({ name }) => name !== 'admin' || view.server.isAdmin).map(
-                ({ name, Icon, label }) => (
+                ({ name, Icon }) => (
                   <button
                     key={name}
                     type="button"
@@ -87,7 +88,7 @@ export function PoolRail(props: {
                     onClick={() => setDialog(name)}
                   >
                     <Icon aria-hidden="true" />
-                    {label}
+                    {t(`tool.${name}`)}
                   </button>
                 ),
               )}

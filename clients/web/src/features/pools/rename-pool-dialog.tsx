@@ -8,6 +8,7 @@ import { Failure } from '../../ui/failure.tsx';
 import { TextField } from '../../ui/field.tsx';
 import { tooLongInWords } from '../../ui/too-long.ts';
 import { useAction } from '../../ui/use-action.ts';
+import { t } from './texts.ts';
 
 export function RenamePoolDialog(props: { readonly pool: PoolView; readonly onClose: () => void }) {
   const { rockpool } = useServices();
@@ -15,7 +16,7 @@ export function RenamePoolDialog(props: { readonly pool: PoolView; readonly onCl
   const [name, setName] = useState(props.pool.name);
   const isGood = name.trim() !== '' && tooLongInWords(name, POOL_NAME_BYTES_MAX) === undefined;
   return (
-    <Dialog title="Rename this pool" onClose={props.onClose}>
+    <Dialog title={t('rename')} onClose={props.onClose}>
       <form
         className="dialog-form"
         onSubmit={async (event) => {
@@ -25,7 +26,7 @@ export function RenamePoolDialog(props: { readonly pool: PoolView; readonly onCl
         }}
       >
         <TextField
-          label="Pool name (changes for everybody)"
+          label={t('newName')}
           value={name}
           required
           bytesMax={POOL_NAME_BYTES_MAX}
@@ -33,7 +34,7 @@ export function RenamePoolDialog(props: { readonly pool: PoolView; readonly onCl
         />
         {error !== undefined && <Failure error={error} />}
         <Button look="primary" type="submit" busy={busy} disabled={!isGood}>
-          Save
+          {t('save')}
         </Button>
       </form>
     </Dialog>

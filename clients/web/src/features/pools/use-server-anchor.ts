@@ -1,8 +1,10 @@
 import { useEffect, useState } from 'react';
 import { useServices } from '../../services.ts';
+import { t } from './texts.ts';
 
-export const SERVER_ANCHOR_WORDS =
-  'That is a device of whoever runs this server. It becomes a member, and can read everything that it keeps.';
+export function serverAnchorInWords(): string {
+  return t('serverAnchor');
+}
 
 /** Whether the server's always-on device offers to join pools. Asks only while `isWanted`. */
 export function useServerAnchor(isWanted = true): boolean {

@@ -3,6 +3,7 @@ import { Avatar } from '../../ui/avatar.tsx';
 import { Button } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { PHOTO_REFUSED, type SmallPicture, smallPicture } from './small-picture.ts';
+import { t } from './texts.ts';
 
 /** Shows how the person will look, and chooses or removes their picture. */
 export function PictureField(props: {
@@ -23,14 +24,14 @@ export function PictureField(props: {
       <div className="profile-preview">
         <Avatar name={props.name} hue={props.hue} picture={props.picture} />
         <div className="profile-picture-actions">
-          <Button onClick={() => picker.current?.click()}>Choose a picture</Button>
+          <Button onClick={() => picker.current?.click()}>{t('choosePicture')}</Button>
           <Button
             look="quiet"
-            aria-label="Remove the picture"
+            aria-label={t('removePicture')}
             disabled={props.picture === undefined}
             onClick={() => props.onChange('removed')}
           >
-            Remove
+            {t('remove')}
           </Button>
         </div>
       </div>

@@ -9,6 +9,7 @@ import { tooLongInWords } from '../../ui/too-long.ts';
 import { useAction } from '../../ui/use-action.ts';
 import { PictureField } from './picture-field.tsx';
 import type { SmallPicture } from './small-picture.ts';
+import { t } from './texts.ts';
 import './profile-dialog.css';
 
 export function ProfileDialog({ onClose }: { readonly onClose: () => void }) {
@@ -28,7 +29,7 @@ export function ProfileDialog({ onClose }: { readonly onClose: () => void }) {
     return rockpool.renameMe(name.trim(), hue);
   };
   return (
-    <Dialog title="Your name and picture" onClose={onClose}>
+    <Dialog title={t('title')} onClose={onClose}>
       <form
         className="dialog-form"
         onSubmit={async (event) => {
@@ -44,25 +45,25 @@ export function ProfileDialog({ onClose }: { readonly onClose: () => void }) {
           onChange={setChosen}
         />
         <TextField
-          label="Name"
+          label={t('name')}
           value={name}
           required
           bytesMax={DISPLAY_NAME_BYTES_MAX}
           onChange={(event) => setName(event.target.value)}
         />
         <TextField
-          label="Colour"
+          label={t('colour')}
           type="range"
           min={0}
           max={359}
           value={hue}
           onChange={(event) => setHue(event.target.valueAsNumber)}
         />
-        <p className="soft small">Only members of your pools see your name, picture and colour.</p>
+        <p className="soft small">{t('whoSees')}</p>
         {error !== undefined && <Failure error={error} />}
         <div className="dialog-actions">
           <Button look="primary" type="submit" busy={busy} disabled={!isGood}>
-            Save
+            {t('save')}
           </Button>
         </div>
       </form>

@@ -1,6 +1,8 @@
 // Makes a person's picture from a photo, on this device. The picture has none of the photo's data, such as its place.
 
 import { PICTURE_BYTES_MAX } from '@rockpool/protocol';
+import { ownError } from '../../ui/own-error.ts';
+import { t } from './texts.ts';
 
 const PHOTO_BYTES_MAX = 64 * 1024 * 1024;
 /** Side in pixels and JPEG quality, the best first. Even noise fits with the last. */
@@ -11,10 +13,7 @@ const ATTEMPTS = [
   [64, 0.65],
 ] as const;
 
-export const PHOTO_REFUSED = {
-  message: 'This file cannot be used as a picture.',
-  remedy: 'Choose a photo in JPEG, PNG or WebP format, of at most 64 MB.',
-};
+export const PHOTO_REFUSED = ownError(t, 'photoRefused');
 
 export interface SmallPicture {
   readonly jpeg: Uint8Array;

@@ -4,6 +4,7 @@ import { IconButton } from '../../ui/button.tsx';
 import { bytesInWords } from '../../ui/words.ts';
 import { fileKey } from '../files/file-source.ts';
 import { isShownImage } from '../files/shown-images.ts';
+import { t } from './texts.ts';
 import './attachments.css';
 
 /** Files attached to the next message. */
@@ -13,7 +14,7 @@ export function Attachments(props: {
 }) {
   if (props.files.length === 0) return null;
   return (
-    <ul className="attachments" aria-label="Attached files">
+    <ul className="attachments" aria-label={t('attached')}>
       {props.files.map((file) => (
         <li key={fileKey(file)} className="attachment">
           <Preview file={file} />
@@ -22,7 +23,7 @@ export function Attachments(props: {
             <p className="soft small">{bytesInWords(file.size)}</p>
           </div>
           <IconButton
-            label={`Remove ${file.name}`}
+            label={t('removeNamed', { name: file.name })}
             icon={<X />}
             onClick={() => props.onRemove(file)}
           />

@@ -6,6 +6,7 @@ import { Button, IconButton } from '../../ui/button.tsx';
 import { bytesInWords } from '../../ui/words.ts';
 import { ProgressBar } from '../files/progress-bar.tsx';
 import type { Outbox, Outgoing } from './outbox.ts';
+import { t } from './texts.ts';
 import './outgoing-list.css';
 
 /** Items that are still being sent, and those that failed. */
@@ -15,7 +16,7 @@ export function OutgoingList(props: {
 }) {
   if (props.items.length === 0) return null;
   return (
-    <ul className="outgoing" aria-label="Being sent">
+    <ul className="outgoing" aria-label={t('outgoing')}>
       {props.items.map((item) => (
         <OutgoingItem key={item.id} item={item} outbox={props.outbox} />
       ))}
@@ -33,17 +34,20 @@ function OutgoingItem({ item, outbox }: { readonly item: Outgoing; readonly outb
         </p>
         {item.error !== undefined ? (
           <p role="alert">
-            Not sent. {item.error.message} {item.error.remedy}
+            {t('notSent')} {item.error.message} {item.error.remedy}
           </p>
         ) : item.kind === 'text' ? (
-          <p className="soft">Sending …</p>
+          <p className="soft">{t('sending')}</p>
         ) : (
           <>
             <p className="soft">
-              Preparing · {bytesInWords(item.bytesRead)} of {bytesInWords(item.file.size)}
+              {t('preparing', {
+                part: bytesInWords(item.bytesRead),
+                size: bytesInWords(item.file.size),
+              })}
             </p>
             <ProgressBar
-              label={`Preparing ${name}`}
+              label={t('preparingNamed', { name })}
               value={item.bytesRead}
               max={Math.max(1, item.file.size)}
             />
@@ -59,11 +63,13 @@ function OutgoingItem({ item, outbox }: { readonly item: Outgoing; readonly outb
         />
       ) : (
         item.error !== undefined &&
-        mayWorkLater(item.error) && <Button onClick={() => outbox.retry(item)}>Try again</Button>
+        mayWorkLater(item.error) && (
+          <Button onClick={() => outbox.retry(item)}>{t('tryAgain')}</Button>
+        )
       )}
       {(item.error !== undefined || item.kind === 'file') && (
         <IconButton
-          label={item.error === undefined ? `Cancel ${name}` : 'Remove'}
+          label={item.error === undefined ? t('cancelNamed', { name }) : t('remove')}
           icon={<X />}
           onClick={() => outbox.drop(item)}
         />
@@ -86,7 +92,7 @@ function ChooseAgain({ onChoose }: { readonly onChoose: (file: File) => void }) 
           if (file !== undefined) onChoose(file);
         }}
       />
-      <Button onClick={() => picker.current?.click()}>Choose it again</Button>
+      <Button onClick={() => picker.current?.click()}>{t('chooseAgain')}</Button>
     </>
   );
 }

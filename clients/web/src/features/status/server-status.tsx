@@ -1,5 +1,5 @@
 import { clockInWords, type ServerView } from '@rockpool/client-core';
-import { language } from '../../language/language.ts';
+import { dateInWords } from '../../ui/words.ts';
 import { t } from './texts.ts';
 import './server-status.css';
 
@@ -15,13 +15,6 @@ export function ServerStatus({ server }: { readonly server: ServerView }) {
     </p>
   );
 }
-
-const formatDayAndTime = (ms: number) =>
-  new Date(ms).toLocaleString(language().locale, {
-    weekday: 'short',
-    hour: '2-digit',
-    minute: '2-digit',
-  });
 
 function wordsFor(server: ServerView, stopped: readonly string[], back: readonly string[]) {
   if (server.isOtherCluster) {
@@ -44,7 +37,7 @@ function wordsFor(server: ServerView, stopped: readonly string[], back: readonly
     return { tone: 'warn', text: t('nodesStopped', { names: stopped.join(', ') }) };
   }
   if (server.graceEndsMs !== undefined) {
-    const text = t('restored', { time: formatDayAndTime(server.graceEndsMs) });
+    const text = t('restored', { time: dateInWords(server.graceEndsMs, 'weekdayAndTime') });
     return { tone: 'warn', text };
   }
   if (back.length > 0) return { tone: 'good', text: t('nodesBack', { names: back.join(', ') }) };

@@ -1,12 +1,13 @@
 import type { Capabilities } from '@rockpool/client-core';
 import { Failure } from '../../ui/failure.tsx';
+import { t } from './texts.ts';
 import { WelcomeFrame } from './welcome-frame.tsx';
 
 /** Explains why Rockpool cannot run in this browser, and what to do. */
 export function Blocked({ by }: { readonly by: Capabilities['blockedBy'] }) {
   if (by === undefined) return null;
   return (
-    <WelcomeFrame title="Rockpool cannot run here">
+    <WelcomeFrame title={t('blocked')}>
       <Failure error={{ message: by.reason, remedy: by.remedy }} />
     </WelcomeFrame>
   );

@@ -5,7 +5,7 @@ import { Button } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { SelectField } from '../../ui/select-field.tsx';
 import { useAction } from '../../ui/use-action.ts';
-import { countInWords } from '../../ui/words.ts';
+import { t } from './other-texts.ts';
 import { WelcomeFrame } from './welcome-frame.tsx';
 
 const HOUR_MS = 3_600_000;
@@ -18,16 +18,13 @@ export function BorrowedWelcome() {
   const { busy, error, run } = useAction();
   const [hours, setHours] = useState<number>(HOURS[0]);
   return (
-    <WelcomeFrame title="On a borrowed computer">
-      <p>
-        You can read and write for a while, and nothing is stored here: it all ends when you close
-        or reload this tab. Use the passkey of your phone or a security key.
-      </p>
+    <WelcomeFrame title={t('borrowed.title')}>
+      <p>{t('borrowed.lead')}</p>
       {error !== undefined && <Failure error={error} />}
       <SelectField
-        label="Sign out by itself after"
+        label={t('borrowed.duration')}
         value={hours}
-        options={HOURS.map((value) => ({ value, text: countInWords(value, 'hour', 'hours') }))}
+        options={HOURS.map((value) => ({ value, text: t('borrowed.hours', { count: value }) }))}
         onChoose={setHours}
       />
       <div className="welcome-actions">
@@ -37,12 +34,11 @@ export function BorrowedWelcome() {
           busy={busy || server.status !== 'online'}
           onClick={() => run(() => rockpool.signIn(hours * HOUR_MS))}
         >
-          Sign in with a passkey
+          {t('borrowed.signIn')}
         </Button>
       </div>
       <p className="soft small">
-        Whoever controls this computer can read along while you are signed in.{' '}
-        <a href="/">This is my own computer</a>
+        {t('borrowed.caution')} <a href="/">{t('borrowed.isMine')}</a>
       </p>
     </WelcomeFrame>
   );

@@ -5,6 +5,7 @@ import { Button } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { Step } from '../../ui/step.tsx';
 import { useAction } from '../../ui/use-action.ts';
+import { t } from './other-texts.ts';
 import './paper-key-sign-in.css';
 
 /** Brings a person back who has lost every passkey. */
@@ -35,13 +36,10 @@ export function PaperKeySignIn() {
           void use(true);
         }}
       >
-        <p>
-          Type the code from your paper. You also make a new passkey, with which you sign in from
-          now on.
-        </p>
+        <p>{t('paper.lead')}</p>
         {error !== undefined && <Failure error={error} />}
         <div className="field">
-          <label htmlFor={id}>Paper key</label>
+          <label htmlFor={id}>{t('paper.label')}</label>
           <textarea
             id={id}
             className="paper-key-field"
@@ -54,26 +52,20 @@ export function PaperKeySignIn() {
             onChange={({ target }) => setTyped(target.value)}
           />
           <p id={`${id}-hint`} className="soft small">
-            Seven groups of four. Capitals, blanks and dashes do not matter; O is read as 0, I and L
-            as 1.
+            {t('paper.hint')}
           </p>
         </div>
         <div className="welcome-actions">
           <Button look="primary" type="submit" icon={<KeyRound aria-hidden="true" />} busy={isBusy}>
-            Make a new passkey
+            {t('paper.withPasskey')}
           </Button>
           {mayDoWithout && (
             <Button busy={isBusy} onClick={() => use(false)}>
-              Continue without one
+              {t('paper.withoutPasskey')}
             </Button>
           )}
         </div>
-        {mayDoWithout && (
-          <p className="small">
-            Without a new passkey, keep the paper: you need it to sign in anywhere else. To make a
-            passkey later, use the paper key again on a device that can make one.
-          </p>
-        )}
+        {mayDoWithout && <p className="small">{t('paper.withoutPasskeyHint')}</p>}
       </form>
     </Step>
   );

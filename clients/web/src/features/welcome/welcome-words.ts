@@ -1,9 +1,7 @@
 // What a device without an account can do, and how the page says so.
 
 import type { Arrival, ClientView, ServerView } from '@rockpool/client-core';
-
-const SIGN_IN_ENDED =
-  'The sign-in of this device has ended. Its messages and files are kept until you are back.';
+import { t } from './texts.ts';
 
 interface WelcomeWords {
   readonly title: string;
@@ -33,7 +31,7 @@ export function isPerhapsUsed(arrival: Arrival, { status, unclaimed }: ServerVie
 
 export function welcomeWords(view: ClientView): WelcomeWords {
   const { title, lead } = wordsFor(view.arrival, view.server);
-  return { title, lead: view.signInEndedMs === undefined ? lead : `${SIGN_IN_ENDED} ${lead}` };
+  return { title, lead: view.signInEndedMs === undefined ? lead : `${t('signInEnded')} ${lead}` };
 }
 
 function wordsFor(arrival: Arrival, server: ServerView): WelcomeWords {
@@ -42,48 +40,40 @@ function wordsFor(arrival: Arrival, server: ServerView): WelcomeWords {
     case 'firstAdmin':
       if (isPerhapsUsed(arrival, server)) {
         return {
-          title: 'Have you opened this link before?',
-          lead: 'If you created your account with it, sign in: the link works only once. Otherwise create an account now.',
+          title: t('usedLink.title'),
+          lead: t('usedLink.lead'),
         };
       }
       return {
-        title: 'Rockpool is ready',
-        lead: 'Create the first account. A passkey takes the place of name, mail address and password.',
+        title: t('ready.title'),
+        lead: t('ready.lead'),
       };
     case 'invite':
       return {
-        title: 'You are invited',
-        lead:
-          server.register === 'admin'
-            ? 'These servers take no new accounts. If you have none here, ask whoever runs them.'
-            : 'One passkey prompt and you are inside the pool. You get a friendly name that you can change later.',
+        title: t('invited.title'),
+        lead: server.register === 'admin' ? t('invited.closed') : t('invited.lead'),
       };
     case 'newDevice':
       return {
-        title: 'A new device waits',
-        lead: 'Nobody is signed in here. Sign in first, then add it; or scan the picture with a device where you are signed in already. Add only a device of your own.',
+        title: t('newDevice.title'),
+        lead: t('newDevice.lead'),
       };
     case 'broken':
       return {
-        title: 'This link does not work',
-        lead: unclaimed
-          ? arrival.reason
-          : `${arrival.reason} If you have an account here, sign in.`,
+        title: t('broken.title'),
+        lead: unclaimed ? arrival.reason : `${arrival.reason} ${t('broken.signIn')}`,
       };
     case 'account':
     case 'member':
     case 'none':
       return unclaimed
         ? {
-            title: 'No account exists yet',
-            lead: 'Open the link that the server printed when it started: with it you create the first account. The link is valid for an hour; the server’s operator can create a new one.',
+            title: t('unclaimed.title'),
+            lead: t('unclaimed.lead'),
           }
         : {
-            title: 'Welcome back',
-            lead:
-              server.register === 'everybody'
-                ? 'Sign in with your passkey. New here? Create an account.'
-                : 'Sign in with your passkey. New here? Ask a member for an invite link.',
+            title: t('returning.title'),
+            lead: server.register === 'everybody' ? t('returning.open') : t('returning.invited'),
           };
   }
 }

@@ -5,7 +5,9 @@ import { BORROWED_PAGE } from '../../adapters/borrowed-computer.ts';
 import { useServices, useView } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
+import { LanguageField } from '../../ui/language-field.tsx';
 import { useAction } from '../../ui/use-action.ts';
+import { t } from './texts.ts';
 import { WelcomeFrame } from './welcome-frame.tsx';
 import { canCreate, canPair, isPerhapsUsed, welcomeWords } from './welcome-words.ts';
 
@@ -26,25 +28,23 @@ export function Welcome(props: {
   const hadAccount = view.signInEndedMs !== undefined || isPerhapsUsed(arrival, server);
   const signsIn = !mayCreate || !isInvited || hadAccount;
   const words = welcomeWords(view);
-  const title = isStartedAnew && arrival.kind === 'none' ? 'Signed out' : words.title;
+  const title = isStartedAnew && arrival.kind === 'none' ? t('signedOut') : words.title;
   if (view.linking !== undefined) {
-    return <WelcomeFrame title="Add this device">{props.pairing}</WelcomeFrame>;
+    return <WelcomeFrame title={t('addThisDevice')}>{props.pairing}</WelcomeFrame>;
   }
   if (usesPaper) {
     return (
-      <WelcomeFrame title="Use a paper key">
+      <WelcomeFrame title={t('usePaperKey')}>
         {props.paperKey}
         <Button look="quiet" onClick={() => setUsesPaper(false)}>
-          Back
+          {t('back')}
         </Button>
       </WelcomeFrame>
     );
   }
   return (
     <WelcomeFrame title={title}>
-      {isStartedAnew && (
-        <p role="status">Everything that Rockpool stored on this device was deleted.</p>
-      )}
+      {isStartedAnew && <p role="status">{t('deleted')}</p>}
       <p>{words.lead}</p>
       {error !== undefined && error.code !== 'LINK_CANCELLED' && <Failure error={error} />}
       {server.clockAheadMs !== undefined && <p role="alert">{clockInWords(server.clockAheadMs)}</p>}
@@ -56,7 +56,7 @@ export function Welcome(props: {
             busy={busy || waiting}
             onClick={() => run(() => rockpool.createAccount())}
           >
-            Create account
+            {t('createAccount')}
           </Button>
         )}
         {!server.unclaimed && (
@@ -66,7 +66,7 @@ export function Welcome(props: {
             busy={busy || waiting}
             onClick={() => run(() => rockpool.signIn())}
           >
-            Sign in with a passkey
+            {t('signIn')}
           </Button>
         )}
         {canPair(arrival, server.unclaimed) && (
@@ -76,7 +76,7 @@ export function Welcome(props: {
             busy={busy || waiting}
             onClick={() => run(() => rockpool.linkThisDevice())}
           >
-            Add this device with another device
+            {t('pair')}
           </Button>
         )}
         {signsIn && !server.unclaimed && (
@@ -88,38 +88,36 @@ export function Welcome(props: {
               setUsesPaper(true);
             }}
           >
-            Use a paper key
+            {t('usePaperKey')}
           </Button>
         )}
       </div>
       {waiting && (
         <p role="status" className="soft small">
-          {server.status === 'connecting' ? 'Connecting…' : 'No server answers. Trying again…'}
+          {server.status === 'connecting' ? t('connecting') : t('offline')}
         </p>
       )}
       {signsIn && !server.unclaimed && (
         <p className="small">
-          <a href={BORROWED_PAGE}>This computer is not mine</a>
+          <a href={BORROWED_PAGE}>{t('borrowed')}</a>
         </p>
       )}
       <PasskeyOptions capabilities={view.capabilities} />
-      <p className="welcome-promise">
-        Messages and files go directly between devices; the servers never see them or your names.
-        This page itself comes from the server, so open it only at an address you trust.
-      </p>
+      <LanguageField />
+      <p className="welcome-promise">{t('promise')}</p>
     </WelcomeFrame>
   );
 }
 
 function PasskeyOptions({ capabilities }: { readonly capabilities: Capabilities }) {
   const places = [
-    { icon: MonitorSmartphone, name: 'This device', works: capabilities.thisDevice },
-    { icon: Smartphone, name: 'Phone', works: capabilities.phone },
-    { icon: Usb, name: 'Security key', works: capabilities.securityKey },
+    { icon: MonitorSmartphone, name: t('passkeys.thisDevice'), works: capabilities.thisDevice },
+    { icon: Smartphone, name: t('passkeys.phone'), works: capabilities.phone },
+    { icon: Usb, name: t('passkeys.securityKey'), works: capabilities.securityKey },
   ].filter(({ works }) => works);
   return (
     <div>
-      <h2>Passkeys that work here</h2>
+      <h2>{t('passkeys.title')}</h2>
       <ul className="welcome-passkeys">
         {places.map(({ icon: Icon, name }) => (
           <li key={name}>
