@@ -17,6 +17,7 @@ export {
 } from './command.ts';
 export { COMMAND_PATH, INSTALLATION, IS_CLONE, VERSION } from './installation.ts';
 export { installationCommands } from './installation-commands.ts';
+export { qrCode } from './qr-code.ts';
 export { readArguments, readOptions, readPort, readSeconds } from './read-options.ts';
 export { FileTooLongError, readShortFile } from './read-short-file.ts';
 export { type GroupLoader, runCli } from './run-cli.ts';

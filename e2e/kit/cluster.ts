@@ -17,6 +17,7 @@ const OUTPUT_CHARACTERS_MAX = 4_000_000;
 
 const READY = /Rockpool is ready at (http:\/\/localhost:\d+)/;
 const FIRST_ADMIN = /(http:\/\/localhost:\d+\/\S*#\S+)/;
+const PHONE = /A phone on the same network opens (\S+)\n/;
 const NODE_LINE = /\bnode\s+(\d+)\b.*?\bpid\s+(\d+)/gi;
 
 export interface ClusterOptions {
@@ -27,6 +28,8 @@ export interface ClusterOptions {
   readonly readyTimeoutMs?: number;
   /** The command line of `rockpool`; default: that of this clone. */
   readonly rockpool?: readonly string[];
+  /** A loopback address that stands for the machine's address on the local network. */
+  readonly phoneAddress?: string;
 }
 
 export class RunningCluster implements Servers {
@@ -63,6 +66,7 @@ export class RunningCluster implements Servers {
     try {
       const port = options.port ?? (await freeTcpPort());
       const command = [...(options.rockpool ?? ROCKPOOL), 'up', '--nodes', String(nodes)];
+      if (options.phoneAddress) command.push('--phone-address', options.phoneAddress);
       const running = await launch(command, port, path, options.readyTimeoutMs);
       return new RunningCluster(running, { path, own }, nodes, command);
     } catch (error) {
@@ -98,6 +102,12 @@ export class RunningCluster implements Servers {
       READY_TIMEOUT_MS,
     );
     return link;
+  }
+
+  /** The address that the launcher prints for phones. */
+  async phoneOrigin(): Promise<string> {
+    const [, origin = ''] = await this.#log.waitFor((text) => PHONE.exec(text), READY_TIMEOUT_MS);
+    return origin;
   }
 
   /** The current process id of each node, by its number. */

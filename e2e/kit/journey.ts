@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import type { Browser, BrowserContextOptions } from 'playwright-core';
 import { openBrowser } from './browser.ts';
 import type { Places } from './canary.ts';
-import { RunningCluster } from './cluster.ts';
+import { type ClusterOptions, RunningCluster } from './cluster.ts';
 import { Deployment } from './deployment.ts';
 import { openBrowserIn } from './namespace-browser.ts';
 import { Person } from './person.ts';
@@ -28,6 +28,7 @@ interface Named {
 }
 
 interface ClusterJourney extends Named {
+  readonly cluster?: ClusterOptions;
   runOnCluster(test: ClusterTest): Promise<void>;
 }
 
@@ -182,7 +183,8 @@ export async function runJourney(
     } else if ('runOnDeployment' in journey) {
       await runOnServers(await Deployment.start(), journey.runOnDeployment, options, report);
     } else {
-      await runOnServers(await RunningCluster.start(), journey.runOnCluster, options, report);
+      const cluster = await RunningCluster.start(journey.cluster);
+      await runOnServers(cluster, journey.runOnCluster, options, report);
     }
     report(`ok    ${seconds(started)}  ${journey.name}`);
     return true;

@@ -16,7 +16,7 @@ import { ClusterClock } from './cluster-clock.ts';
 import type { CommandContext } from './commands/command-context.ts';
 import { DirectoryView } from './commands/directory-view.ts';
 import { noteUse } from './commands/note-use.ts';
-import type { Config } from './config.ts';
+import { type Config, pageOrigins } from './config.ts';
 import type { NodeStatus } from './control/control-messages.ts';
 import { startControl } from './control/start-control.ts';
 import { graceStatus } from './directory/grace-queries.ts';
@@ -173,6 +173,7 @@ function compose(
         stun: addresses.addTo(settings.config.stunUrls),
         rpId: config.rpId,
         moved: config.publicOrigin,
+        ...(config.phoneOrigin === undefined ? {} : { phone: config.phoneOrigin }),
         unclaimed: (await view.unclaimed()) ? 1 : 0,
         ...(grace === undefined ? {} : { grace }),
         ...(register === 'invited' ? {} : { register }),
@@ -268,7 +269,7 @@ async function listenHttp(parts: Parts, health: HealthOptions): Promise<void> {
   await websocketRoute(app, {
     gateway,
     limits,
-    origins: config.origins,
+    origins: pageOrigins(config),
     addressOf: (request) => parts.addresses.visitorOf(request),
     refused: (code) => metrics.refused(code),
   });

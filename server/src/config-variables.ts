@@ -16,6 +16,10 @@ export const VARIABLES = {
   ROCKPOOL_HOST: variable('', 'public host name; required for a public deployment'),
   ROCKPOOL_FORMER_HOSTS: variable('', 'earlier host names, oldest first, separated by commas'),
   ROCKPOOL_PUBLIC_ORIGIN: variable('', 'public origin, if it is not https://ROCKPOOL_HOST'),
+  ROCKPOOL_PHONE_ORIGIN: variable(
+    '',
+    'second origin, https://IP:PORT, for devices without passkeys',
+  ),
   ROCKPOOL_DATA: variable('data', 'data directory of this node'),
   ROCKPOOL_DISK_FREE_MIN: variable(
     '256',

@@ -22,6 +22,7 @@ import {
   parseOrigin,
   parsePath,
   parsePeers,
+  parsePhoneOrigin,
   parsePort,
   parseProxies,
   parseStunUrls,
@@ -42,6 +43,8 @@ export interface Config {
   readonly publicOrigin: string;
   /** The public origin, then those of former host names, which are still served. */
   readonly origins: readonly string[];
+  /** An origin with an IP address. Its pages may open sockets, but cannot use passkeys. */
+  readonly phoneOrigin: string | undefined;
   /** Relying party id of passkeys: the first host name that the cluster had. */
   readonly rpId: string;
   readonly dataDir: string;
@@ -116,6 +119,7 @@ export function readConfig(env: Environment, file: unknown): ConfigResult {
   const publicOrigin = readOrigin(values, problems);
   const formerHosts =
     read('ROCKPOOL_FORMER_HOSTS', (text) => parseFormerHosts(text, publicOrigin)) ?? [];
+  const phoneOrigin = read('ROCKPOOL_PHONE_ORIGIN', parsePhoneOrigin);
   const dataDir = read('ROCKPOOL_DATA', parseDataDir);
   const diskFreeMin = read('ROCKPOOL_DISK_FREE_MIN', parseMegabytes);
   const diskBallast = read('ROCKPOOL_DISK_BALLAST', parseMegabytes);
@@ -142,9 +146,7 @@ export function readConfig(env: Environment, file: unknown): ConfigResult {
   const trustedProxies = read('ROCKPOOL_TRUSTED_PROXIES', parseProxies);
   const logLevel = read('ROCKPOOL_LOG_LEVEL', parseLogLevel);
   const logFormat = read('ROCKPOOL_LOG_FORMAT', parseLogFormat);
-  const webDir = read('ROCKPOOL_WEB_DIR', (text) => {
-    return text === '' ? defaultWebDir() : parsePath(text);
-  });
+  const webDir = read('ROCKPOOL_WEB_DIR', parseWebDir);
   if (problems.length > 0) return { ok: false, problems };
   const { hostname } = new URL(publicOrigin);
   const port = stunPort ?? 0;
@@ -154,6 +156,7 @@ export function readConfig(env: Environment, file: unknown): ConfigResult {
     config: {
       publicOrigin,
       origins: [...new Set([publicOrigin, ...formerHosts.map((host) => `https://${host}`)])],
+      phoneOrigin,
       rpId: formerHosts[0] ?? hostname,
       dataDir: dataDir ?? '',
       disk: { freeBytesMin: diskFreeMin ?? 0, ballastBytes: diskBallast ?? 0 },
@@ -180,6 +183,11 @@ export function readConfig(env: Environment, file: unknown): ConfigResult {
   };
 }
 
+/** The origins whose pages may open sockets. */
+export function pageOrigins({ origins, phoneOrigin }: Config): readonly string[] {
+  return phoneOrigin === undefined ? origins : [...origins, phoneOrigin];
+}
+
 function refusal(name: VariableName, text: string, { words }: Problem): string {
   return `${name} is "${withoutPassword(text).slice(0, VALUE_CHARACTERS_MAX)}" and ${words}`;
 }
@@ -199,6 +207,6 @@ function readOrigin(values: ReadonlyMap<VariableName, string>, problems: string[
   return `https://${host?.ok ? host.host : 'unknown'}`;
 }
 
-function defaultWebDir(): string {
-  return join(INSTALLATION, 'clients', 'web', 'dist');
+function parseWebDir(text: string): string | Problem {
+  return text === '' ? join(INSTALLATION, 'clients', 'web', 'dist') : parsePath(text);
 }

@@ -14,6 +14,9 @@ export const OPERATOR_ERRORS = {
   LAUNCHER_PORT_FORBIDDEN: entry('This user may not listen on the public port.'),
   LAUNCHER_NO_STUN_PORT: entry('No UDP port from 3478 to 3677 is free for STUN.'),
   LAUNCHER_NO_CERTIFICATE: entry('The authority gave no certificate for the name of --host.'),
+  LAUNCHER_PHONE_ADDRESS: entry(
+    'The address for phones is not of this machine, or its port is in use.',
+  ),
   LAUNCHER_NODE_COUNT: entry('The data belongs to a cluster with another number of nodes.'),
   LAUNCHER_DATA_PARTIAL: entry(
     'The data directory holds only a part of a cluster.',

@@ -55,6 +55,13 @@ export function parseOrigin(text: string): string | Problem {
   );
 }
 
+export function parsePhoneOrigin(text: string): string | undefined | Problem {
+  if (text === '') return undefined;
+  const url = URL.parse(text);
+  const isRight = url?.protocol === 'https:' && isIP(url.hostname) === 4 && url.origin === text;
+  return isRight ? text : new Problem('must be an origin such as https://192.168.1.20:8080');
+}
+
 export function parseDataDir(text: string): string | Problem {
   const path = parsePath(text);
   if (path instanceof Problem || Buffer.byteLength(path) <= DATA_DIR_BYTES_MAX) return path;

@@ -105,6 +105,7 @@ const FOLDER_RULES: readonly FolderRule[] = [
       'jsonc-parser',
       'prom-client',
       'rate-limiter-flexible',
+      'selfsigned',
       'ws',
     ],
     node: true,
@@ -152,7 +153,6 @@ const FOLDER_RULES: readonly FolderRule[] = [
       '@rockpool/client-core',
       '@napi-rs/keyring',
       'node-datachannel',
-      'uqr',
       'ws',
     ],
     node: true,
@@ -160,7 +160,7 @@ const FOLDER_RULES: readonly FolderRule[] = [
   { path: 'clients/desktop/testing', files: ['clients/desktop'], packages: 'any', node: true },
   { path: 'clients/desktop/test', files: ['clients/desktop'], packages: 'any', node: true },
 
-  { path: 'cli/src', files: ['cli/src'], packages: [], node: true },
+  { path: 'cli/src', files: ['cli/src'], packages: ['uqr'], node: true },
   { path: 'cli/test', files: ['cli'], packages: 'any', node: true },
   // The `rockpool` command combines the commands for servers and for devices.
   {

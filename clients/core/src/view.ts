@@ -79,6 +79,8 @@ export interface ServerView {
   readonly register?: string;
   /** The cluster's origin, if this device uses a former one. */
   readonly movedTo?: string;
+  /** Where phones on the local network open a cluster that has no public host name. */
+  readonly phoneOrigin?: string;
   /** How far this device's clock is ahead of the servers' (negative: behind). Omitted where the clock is right. */
   readonly clockAheadMs?: number;
 }

@@ -1,6 +1,6 @@
 // Pure functions of the commands: file names, the choice of a pool, and printed lines.
 
-import { readArguments } from '@rockpool/cli';
+import { qrCode, readArguments } from '@rockpool/cli';
 import { numberedFileName, safeFileName } from '@rockpool/client-core';
 import fc from 'fast-check';
 import t from 'tap';
@@ -9,7 +9,6 @@ import { codeLines } from '../src/cli/code-lines.ts';
 import { readAnswer } from '../src/cli/json-screen.ts';
 import { poolTable } from '../src/cli/pools-command.ts';
 import { progressLine } from '../src/cli/progress-line.ts';
-import { qrCode } from '../src/cli/qr-code.ts';
 import { columnsOf, jsonLine, plainLine, plainLines, truncate } from '../src/plain-text.ts';
 import {
   accountDirectory,

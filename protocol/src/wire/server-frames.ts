@@ -90,6 +90,8 @@ export const serverFrameShape = union('type', {
       register: text(16),
       /** The cluster's public origin, if the socket came from a former one. Only where `level` is. */
       moved: text(300),
+      /** The origin for phones on the local network, if the cluster has one. Only where `level` is. */
+      phone: text(300),
     },
   ),
   /** Success. For a statement: the chain's new head and the time of the log entry. For `auth` on level 2: whether the device may send `admin`. */

@@ -7,7 +7,7 @@ export const upCommand: Subcommand = {
   name: 'up',
   summary: 'runs a complete Rockpool on this machine, to try it out',
   usage: [
-    'rockpool up [--nodes 1|3] [--port PORT] [--data DIR] [--host NAME [--authority URL]] [--fresh] [--demo]',
+    'rockpool up [--nodes 1|3] [--port PORT] [--data DIR] [--host NAME [--authority URL]] [--phone] [--fresh] [--demo]',
     '',
     '  --nodes N        nodes on this machine: 3 (default), or 1',
     '  --port PORT      port at which people open Rockpool: 8080 by default, 443 with --host',
@@ -15,6 +15,8 @@ export const upCommand: Subcommand = {
     '  --host NAME      public host name, such as pool.example.org, under which other machines open Rockpool. It needs the',
     '                   ports 80 and 443, and a certificate from Let’s Encrypt, whose terms you accept with this option',
     '  --authority URL  ACME directory of another certificate authority',
+    '  --phone          lets phones on the local network open Rockpool too, with a certificate made here',
+    '  --phone-address IP  the same at this address, if the machine is on several networks',
     '  --fresh          deletes the data directory first (asks at a terminal)',
     '  --demo           opens two browser windows as two people, with virtual passkeys',
     '',

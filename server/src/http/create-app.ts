@@ -3,7 +3,7 @@
 import { Writable } from 'node:stream';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import Fastify, { LogController } from 'fastify';
-import type { Config } from '../config.ts';
+import { type Config, pageOrigins } from '../config.ts';
 import { pinoFormat } from '../observability/log-format.ts';
 import { sendError } from './error-answer.ts';
 import { securityHeaders } from './security-headers.ts';
@@ -28,7 +28,7 @@ export function createApp(config: Config, logSink?: LogSink): FastifyInstance {
     requestTimeout: REQUEST_TIMEOUT_MS,
     forceCloseConnections: true,
   });
-  const headers = securityHeaders(...config.origins);
+  const headers = securityHeaders(...pageOrigins(config));
   app.addHook('onRequest', async (_request, reply) => {
     reply.headers(headers);
   });

@@ -8,6 +8,9 @@ export type FrontDoorRoute =
   | { readonly kind: 'node'; readonly name: string; readonly path: string }
   | { readonly kind: 'any'; readonly path: string };
 
+/** Where a phone fetches the certificate of `--phone`, to install it. */
+export const AUTHORITY_PATH = '/rockpool.crt';
+
 const NODE_PATH = /^\/n\/([A-Za-z0-9-]{1,16})(\/.*)?$/s;
 
 export function routeRequest(

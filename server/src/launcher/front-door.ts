@@ -14,8 +14,9 @@ import { createServer as createTlsServer, type Server as TlsServer } from 'node:
 import { createConnection, type Socket } from 'node:net';
 import { createProxyServer, proxyUpgrade } from 'httpxy';
 import type { KeyAndCertificate } from './certificate.ts';
-import { type FrontDoorRoute, routeRequest } from './front-door-routes.ts';
+import { AUTHORITY_PATH, type FrontDoorRoute, routeRequest } from './front-door-routes.ts';
 import { NO_NODE_PAGE } from './no-node-page.ts';
+import type { PhoneCertificate } from './phone-certificate.ts';
 
 const LOOPBACK_ADDRESSES = ['127.0.0.1', '::1'];
 const ALL_ADDRESSES = ['0.0.0.0', '::'];
@@ -37,6 +38,8 @@ export interface FrontDoor {
   ready(name: string): boolean;
   /** Until the first call, connections by HTTPS fail. */
   useCertificate(certificate: KeyAndCertificate): void;
+  /** Also listens on this IP address, with HTTPS. Resolves to the origin there, or rejects with the listen error. */
+  openForPhones(address: string, certificate: PhoneCertificate): Promise<string>;
   close(): Promise<void>;
 }
 
@@ -80,9 +83,9 @@ class NodeProxy implements FrontDoor {
       for (const address of host === undefined ? LOOPBACK_ADDRESSES : ALL_ADDRESSES) {
         if (plain !== undefined) await this.#listen(createServer(plain), CHALLENGE_PORT, address);
         const server = plain === undefined ? createServer() : this.#tlsServer();
-        server.on('request', (request, response) => void this.#serve(request, response));
+        server.on('request', (request, response) => void this.#serve(request, response, host));
         server.on('upgrade', (request, socket: Socket, head) => {
-          void this.#upgrade(request, socket, head);
+          void this.#upgrade(request, socket, head, host);
         });
         this.port = await this.#listen(server, this.port, address);
       }
@@ -106,6 +109,19 @@ class NodeProxy implements FrontDoor {
 
   useCertificate(certificate: KeyAndCertificate): void {
     for (const server of this.#tlsServers) server.setSecureContext(certificate);
+  }
+
+  async openForPhones(address: string, certificate: PhoneCertificate): Promise<string> {
+    const { key, cert, authority } = certificate;
+    const server = createTlsServer({ key, cert }, (request, response) => {
+      if (request.url !== AUTHORITY_PATH) void this.#serve(request, response, address);
+      else response.setHeader('content-type', 'application/x-x509-ca-cert').end(authority.raw);
+    });
+    server.on('upgrade', (request, socket: Socket, head) => {
+      void this.#upgrade(request, socket, head, address);
+    });
+    await this.#listen(server, this.port, address);
+    return new URL(`https://${address}:${this.port}`).origin;
   }
 
   async close(): Promise<void> {
@@ -148,12 +164,13 @@ class NodeProxy implements FrontDoor {
     return typeof address === 'object' && address !== null ? address.port : port;
   }
 
-  #route({ headers, url = '/' }: IncomingMessage): FrontDoorRoute {
-    return routeRequest(headers.host, url, this.port, this.#options.host);
+  /** `served`: the name or address that the listener of this request serves. */
+  #route({ headers, url = '/' }: IncomingMessage, served: string | undefined): FrontDoorRoute {
+    return routeRequest(headers.host, url, this.port, served);
   }
 
-  async #serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const route = this.#route(request);
+  async #serve(request: IncomingMessage, response: ServerResponse, served?: string): Promise<void> {
+    const route = this.#route(request, served);
     if (route.kind === 'redirect') {
       response.writeHead(307, { location: route.location, 'content-length': 0 }).end();
       return;
@@ -180,9 +197,14 @@ class NodeProxy implements FrontDoor {
     else response.destroy();
   }
 
-  async #upgrade(request: IncomingMessage, socket: Socket, head: Buffer): Promise<void> {
+  async #upgrade(
+    request: IncomingMessage,
+    socket: Socket,
+    head: Buffer,
+    served?: string,
+  ): Promise<void> {
     socket.on('error', () => socket.destroy());
-    const route = this.#route(request);
+    const route = this.#route(request, served);
     const upstream = await this.#reachable(route);
     if (upstream === undefined) {
       socket.end('HTTP/1.1 503 Service Unavailable\r\ncontent-length: 0\r\n\r\n');

@@ -10,6 +10,7 @@ import { DemoProcess, whyNoDemo } from './demo-process.ts';
 import type { LauncherOptions } from './launcher-options.ts';
 import { type LocalCluster, startLocalCluster } from './local-cluster.ts';
 import { NodeBoard, renderNodeLine } from './node-board.ts';
+import { PHONE_HINT, phoneLines } from './phone-lines.ts';
 import { Wake } from './wake.ts';
 import { buildWebClient } from './web-build.ts';
 
@@ -98,12 +99,14 @@ async function announce(
   unclaimed: boolean,
   demo: DemoProcess | undefined,
 ): Promise<void> {
-  const { origin } = cluster;
+  const { origin, phone } = cluster;
   const say = (words: string) => board.say(words);
   say(`Rockpool is ready at ${origin}`);
   if (cluster.nodes.length === 1) {
     say('This is a single node for trying out. It is not highly available.');
   }
+  if (phone !== undefined) say(phoneLines(phone, process.stdout.isTTY === true).join('\n'));
+  else if (new URL(origin).hostname === 'localhost') say(PHONE_HINT);
   if (!unclaimed) {
     demo?.start({ origin, link: undefined, say, linkUnused: () => {} });
     return;

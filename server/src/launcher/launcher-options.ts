@@ -1,6 +1,6 @@
 // The options of `rockpool up`, which `npm start` runs in a clone.
 
-import { homedir } from 'node:os';
+import { homedir, networkInterfaces } from 'node:os';
 import { join, resolve } from 'node:path';
 import {
   type Environment,
@@ -12,6 +12,7 @@ import {
 } from '@rockpool/cli';
 import { readHostName } from '../host-name.ts';
 import { isLocalhost } from './front-door-routes.ts';
+import { findPhoneAddress, isPhoneAddress } from './phone-address.ts';
 
 export interface LauncherOptions {
   readonly nodes: 1 | 3;
@@ -23,6 +24,8 @@ export interface LauncherOptions {
   readonly host?: string;
   /** URL of the ACME directory of the authority that certifies this name. */
   readonly authority?: string;
+  /** The IP address at which phones on the local network open this Rockpool. */
+  readonly phoneAddress?: string;
 }
 
 const LETS_ENCRYPT = 'https://acme-v02.api.letsencrypt.org/directory';
@@ -43,12 +46,18 @@ export function readLauncherOptions(args: readonly string[], env: Environment): 
     data: { type: 'string', default: launcherData(env) },
     fresh: { type: 'boolean', default: false },
     demo: { type: 'boolean', default: false },
+    phone: { type: 'boolean', default: false },
+    'phone-address': { type: 'string' },
   });
   const nodes = values.nodes === '1' ? 1 : values.nodes === '3' ? 3 : undefined;
   if (nodes === undefined) throw new UsageError('--nodes must be 1 or 3');
   const { fresh, demo, authority } = values;
   if (!URL.canParse(authority)) throw new UsageError(`--authority must be a URL, not ${authority}`);
   const host = values.host === undefined ? undefined : readHost(values.host);
+  const hasPhones = values.phone || values['phone-address'] !== undefined;
+  if (hasPhones && host !== undefined) {
+    throw new UsageError('With --host, phones open that name. Leave out --phone.');
+  }
   const usualPort = host === undefined || isLocalhost(host) ? '8080' : '443';
   return {
     nodes,
@@ -57,7 +66,21 @@ export function readLauncherOptions(args: readonly string[], env: Environment): 
     fresh,
     demo,
     ...(host === undefined ? {} : { host, authority }),
+    ...(hasPhones ? { phoneAddress: readPhoneAddress(values['phone-address']) } : {}),
   };
+}
+
+function readPhoneAddress(typed: string | undefined): string {
+  const address = typed ?? findPhoneAddress(networkInterfaces());
+  if (address === undefined) {
+    throw new UsageError(
+      'This machine is on no local network. Connect it to that of your phone, or name its address with --phone-address.',
+    );
+  }
+  if (isPhoneAddress(address)) return address;
+  throw new UsageError(
+    `--phone-address must be an address on a local network, such as 192.168.1.20, not ${address}`,
+  );
 }
 
 function readHost(typed: string): string {

@@ -23,10 +23,13 @@ import type { LauncherOptions } from './launcher-options.ts';
 import { choosePorts, STUN_PORT_SHARED } from './local-ports.ts';
 import type { NodeLine } from './node-board.ts';
 import { NodeProcess } from './node-process.ts';
+import { phoneCertificate } from './phone-certificate.ts';
+import type { PhoneAccess } from './phone-lines.ts';
 
 export interface LocalCluster {
   readonly nodes: readonly LocalNode[];
   readonly origin: string;
+  readonly phone: PhoneAccess | undefined;
   readonly dataDir: string;
   dataDirOf(node: LocalNode): string;
   /** The number of nodes that are ready. */
@@ -61,18 +64,21 @@ export async function startLocalCluster(options: LocalClusterOptions): Promise<L
   try {
     await initialise(dataDir, nodes);
     await certificate?.open((next) => door.useCertificate(next));
+    const phone = await openForPhones(options, door);
+    return new RunningLocalCluster(options, nodes, door, certificate, phone);
   } catch (error) {
     await door.close();
     throw error;
   }
-  return new RunningLocalCluster(options, nodes, door, certificate);
 }
 
 class RunningLocalCluster implements LocalCluster {
   readonly nodes: readonly LocalNode[];
   readonly origin: string;
+  readonly phone: PhoneAccess | undefined;
   readonly dataDir: string;
   readonly #host: string | undefined;
+  readonly #phoneAddress: string | undefined;
   readonly #door: FrontDoor;
   readonly #certificate: Certificate | undefined;
   readonly #processes: readonly NodeProcess[];
@@ -82,11 +88,14 @@ class RunningLocalCluster implements LocalCluster {
     nodes: readonly LocalNode[],
     door: FrontDoor,
     certificate: Certificate | undefined,
+    phone: PhoneAccess | undefined,
   ) {
     this.nodes = nodes;
     this.origin = door.origin;
     this.dataDir = options.dataDir;
+    this.phone = phone;
     this.#host = options.host;
+    this.#phoneAddress = options.phoneAddress;
     this.#door = door;
     this.#certificate = certificate;
     this.#processes = nodes.map((node) => {
@@ -126,18 +135,19 @@ class RunningLocalCluster implements LocalCluster {
   }
 
   #settingsOf(node: LocalNode, webDir: string): Readonly<Record<string, string>> {
-    const stunHost = this.#host ?? LOOPBACK;
+    const stunHost = this.#host ?? this.#phoneAddress ?? LOOPBACK;
     const stun = new Set(this.nodes.map(({ stunPort }) => `stun:${stunHost}:${stunPort}`));
     const peers = this.nodes.map(({ name, peerPort }) => `${name}=${LOOPBACK}:${peerPort}`);
     return {
       ROCKPOOL_PUBLIC_ORIGIN: this.origin,
+      ROCKPOOL_PHONE_ORIGIN: this.phone?.origin ?? '',
       ROCKPOOL_DATA: this.dataDirOf(node),
       ROCKPOOL_HTTP_ADDRESS: LOOPBACK,
       ROCKPOOL_HTTP_PORT: String(node.httpPort),
       ROCKPOOL_PEER_ADDRESS: LOOPBACK,
       ROCKPOOL_PEER_PORT: String(node.peerPort),
       ROCKPOOL_PEERS: peers.join(','),
-      ROCKPOOL_STUN_ADDRESS: this.#host === undefined ? LOOPBACK : '',
+      ROCKPOOL_STUN_ADDRESS: this.#host === undefined ? stunHost : '',
       ROCKPOOL_STUN_PORT: String(node.stunPort),
       ROCKPOOL_STUN_SHARE_PORT: STUN_PORT_SHARED ? 'yes' : 'no',
       ROCKPOOL_STUN_URLS: [...stun].join(','),
@@ -153,6 +163,27 @@ function certificateFor(options: LocalClusterOptions): Certificate | undefined {
   const { host, authority, dataDir, say = () => {} } = options;
   if (host === undefined || authority === undefined || isLocalhost(host)) return undefined;
   return new Certificate({ host, authority, dataDir, say });
+}
+
+async function openForPhones(
+  { phoneAddress, dataDir }: LocalClusterOptions,
+  door: FrontDoor,
+): Promise<PhoneAccess | undefined> {
+  if (phoneAddress === undefined) return undefined;
+  const certificate = await phoneCertificate(dataDir, phoneAddress, Date.now());
+  try {
+    const origin = await door.openForPhones(phoneAddress, certificate);
+    return { origin, fingerprint: certificate.authority.fingerprint256 };
+  } catch (error) {
+    const code = error instanceof Error && 'code' in error ? error.code : undefined;
+    if (code !== 'EADDRINUSE' && code !== 'EADDRNOTAVAIL') throw error;
+    throw new OperatorFailure(
+      'LAUNCHER_PHONE_ADDRESS',
+      code === 'EADDRINUSE'
+        ? `Port ${door.port} is in use at ${phoneAddress}. Choose another one with --port ${door.port + 1}.`
+        : `This machine does not have the address ${phoneAddress}. Start with --phone alone, which finds one.`,
+    );
+  }
 }
 
 async function openPublicPort(

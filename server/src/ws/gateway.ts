@@ -33,7 +33,7 @@ export interface GatewayPorts {
   readonly route: Route;
   readonly log: SessionLog;
   readonly counters: SessionCounters;
-  /** The part of the hello frame that is the same for all sockets. Those of level 1 get neither `register` nor `moved`. */
+  /** The part of the hello frame that is the same for all sockets. Those of level 1 get no `register`, `moved` or `phone`. */
   hello(): Promise<Omit<Hello, 'type' | 'version' | 'nonce' | 'time' | 'level'>>;
   /** The cluster's level. */
   level(): number;
@@ -96,13 +96,14 @@ export class Gateway {
   }
 
   async greet(session: Session): Promise<void> {
-    const { register, moved, ...shared } = await this.#ports.hello();
+    const { register, moved, phone, ...shared } = await this.#ports.hello();
     const { nonce, level, origin } = session.from;
     const own = { version: WIRE_VERSION, nonce, time: this.#ports.nowMs() };
     // Released clients refuse a hello with an unknown field.
     const rule = register === undefined ? {} : { register };
-    const place = moved === undefined || moved === origin ? {} : { moved };
-    const newer = level < 2 ? {} : { level: this.#ports.level(), ...rule, ...place };
+    const place = moved === undefined || moved === origin || phone === origin ? {} : { moved };
+    const phones = phone === undefined ? {} : { phone };
+    const newer = level < 2 ? {} : { level: this.#ports.level(), ...rule, ...place, ...phones };
     session.send({ type: 'hello', ...own, ...shared, ...newer });
   }
 

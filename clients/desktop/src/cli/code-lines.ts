@@ -1,6 +1,6 @@
 // The lines that lead to another device: a link, its QR code, or a code to type.
 
-import { qrCode } from './qr-code.ts';
+import { qrCode } from '@rockpool/cli';
 
 const INDENT = '    ';
 /** Rows for the text, the code in its box, and the last line of the terminal. */

@@ -1,0 +1,23 @@
+// What `rockpool up` prints about phones.
+
+import { qrCode } from '@rockpool/cli';
+import { AUTHORITY_PATH } from './front-door-routes.ts';
+
+export interface PhoneAccess {
+  readonly origin: string;
+  /** SHA-256 of the authority's certificate, as phones show it. */
+  readonly fingerprint: string;
+}
+
+export const PHONE_HINT = 'To add a phone on the same network, start with --phone.';
+
+export function phoneLines({ origin, fingerprint }: PhoneAccess, isTerminal: boolean): string[] {
+  return [
+    `A phone on the same network opens ${origin}`,
+    ...(isTerminal ? qrCode(origin).lines.map((line) => `  ${line}`) : []),
+    'It warns that the connection is not private, because this machine made the certificate itself. Go on to the page,',
+    'and choose “Add this device with another device”.',
+    `If an iPhone does not connect, install ${origin}${AUTHORITY_PATH} (docs/phones.md). Its SHA-256 must be`,
+    fingerprint.replaceAll(':', ' '),
+  ];
+}
