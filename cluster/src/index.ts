@@ -5,6 +5,7 @@ export { requireLevel } from './meta/meta-records.ts';
 export { freeBytesAt } from './node/disk-space.ts';
 export { initCluster, isInitialised } from './node/init-cluster.ts';
 export { joinCluster } from './node/join-cluster.ts';
+export { readNodeFiles } from './node/node-files.ts';
 export {
   type GroupFigures,
   groupsNewerIn,

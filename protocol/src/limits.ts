@@ -142,6 +142,22 @@ export const SHARED_VALUE_BYTES_MAX = 48 * 1024;
 /** A version that is further ahead of the clock is refused, so that a higher one is always possible. */
 export const SHARED_VERSION_AHEAD_MAX_MS = 100 * 365 * 24 * 3600 * 1000;
 
+/** In pools of up to this size people are notified of all messages unless they choose otherwise; in larger ones, of mentions. */
+export const NOTIFY_ALL_MEMBERS_MAX = 8;
+/** A request to /notify. */
+export const NOTIFY_REQUEST_BYTES_MAX = 128 * 1024;
+export const PUSHES_PER_REQUEST_MAX = 32;
+/** What a browser decrypts. Every push is padded to this length. */
+export const PUSH_PAYLOAD_BYTES = 1024;
+/** The beginning of a message in a push. */
+export const PUSH_TEXT_BYTES_MAX = 512;
+/** The URL at which a push service takes messages for one browser. */
+export const PUSH_ENDPOINT_BYTES_MAX = 1024;
+/** Each part of a `push` record that only nodes can open. */
+export const PUSH_SEALED_BYTES_MAX = 1280;
+/** Muted and blocked people in one pool whose pushes the nodes drop. */
+export const PUSH_IGNORED_MAX = 64;
+
 /** Files are hashed and transferred in blocks of this size. The last block may be shorter. */
 export const BLOCK_BYTES = 256 * 1024;
 /** A file. The largest one has 4 Mi blocks and a bitfield of 512 KiB. */

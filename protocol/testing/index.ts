@@ -1,5 +1,6 @@
 // Test users with real keys, devices, passkeys and pools, for the tests of all packages. Needs Node.
 
+export { PushServiceStub } from './push-service-stub.ts';
 export { replayPool } from './replay-pool.ts';
 export {
   type SignatureVerifier,
@@ -37,4 +38,5 @@ export {
   type TestPool,
   type TestPoolOptions,
 } from './test-pool.ts';
+export { createTestSubscription, type TestSubscription } from './test-subscription.ts';
 export { verifyChecks } from './verify-checks.ts';

@@ -37,6 +37,8 @@ import { listenMetrics, type MetricsListener } from './observability/metrics-lis
 import { logWhenReady } from './observability/ready-log.ts';
 import { stunStatus } from './observability/stun-status.ts';
 import { openCluster } from './open-cluster.ts';
+import { notifyRoute } from './push/notify-route.ts';
+import { PushSecret } from './push/push-secret.ts';
 import { createSignaling, type Signaling } from './signaling/create-signaling.ts';
 import { Gateway } from './ws/gateway.ts';
 import { createRoute } from './ws/router.ts';
@@ -80,6 +82,7 @@ interface Parts {
   readonly limits: RateLimits;
   readonly clock: ClusterClock;
   readonly addresses: MachineAddresses;
+  readonly pushSecret: PushSecret;
 }
 
 /** Starts the node of a data directory. Rejects with NodeError, StunError or a listen error. */
@@ -95,7 +98,10 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     ...(options.timing === undefined ? {} : { timing: options.timing }),
     ...(options.onFatal === undefined ? {} : { onFatal: options.onFatal }),
   });
-  const parts = compose(options, app, cluster, settings);
+  const pushSecret = new PushSecret(cluster, config.dataDir, (err) => {
+    app.log.debug({ err }, 'the check of the push key failed and will be repeated');
+  });
+  const parts = { ...compose(options, app, cluster, settings), pushSecret };
   const greetAnew = () => parts.gateway.greetAnew(cluster.identity.name);
   cluster.onLevel((level) => {
     app.log.info({ clusterLevel: level }, 'the level of the cluster has risen');
@@ -108,6 +114,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     () => cluster.stop(),
     parts.clock.start(greetAnew),
     parts.addresses.start(cluster),
+    pushSecret.start(),
     new CutOffWatch(cluster, () => parts.gateway.sendToFrontDoor()).start(),
   ];
   try {
@@ -123,7 +130,7 @@ function compose(
   app: FastifyInstance,
   cluster: Cluster,
   settings: LiveSettings,
-): Parts {
+): Omit<Parts, 'pushSecret'> {
   const { config } = settings;
   const metrics = new Metrics();
   const clock = new ClusterClock(cluster);
@@ -272,6 +279,12 @@ async function listenHttp(parts: Parts, health: HealthOptions): Promise<void> {
     origins: pageOrigins(config),
     addressOf: (request) => parts.addresses.visitorOf(request),
     refused: (code) => metrics.refused(code),
+  });
+  await app.register(notifyRoute, {
+    ...parts,
+    config,
+    addressOf: (request) => parts.addresses.visitorOf(request),
+    counted: (outcome) => metrics.pushed(outcome),
   });
   await app.register(webClient, { webDir: config.webDir });
   limitConnections(app.server, { log: app.log, refused: () => metrics.connectionRefused() });

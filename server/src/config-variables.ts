@@ -74,6 +74,14 @@ export const VARIABLES = {
   ROCKPOOL_TURN_SECRET_FILE: variable('', 'file with the secret that the TURN servers share'),
   ROCKPOOL_TURN_USERNAME: variable('', 'instead of that file: a username that all clients share'),
   ROCKPOOL_TURN_PASSWORD_FILE: variable('', 'file with the password of that username'),
+  ROCKPOOL_PUSH_SERVICES: variable(
+    'known',
+    'push services that get notifications: known and further origins, separated by commas, or none',
+  ),
+  ROCKPOOL_NOTIFY_SERVICE: variable(
+    '',
+    'origin of a rockpool notify that signs and sends them (empty: the nodes do)',
+  ),
   ROCKPOOL_METRICS_ADDRESS: variable('127.0.0.1', 'address of the private metrics listener'),
   ROCKPOOL_METRICS_PORT: variable('9464', 'port of the private metrics listener (0: off)'),
   ROCKPOOL_TRUSTED_PROXIES: variable(

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { type Environment, INSTALLATION } from '@rockpool/cli';
 import { VARIABLES, type VariableName } from './config-variables.ts';
 import { readHostName } from './host-name.ts';
+import { readPushSettings } from './push-services.ts';
 import {
   type LogFormat,
   type LogLevel,
@@ -79,6 +80,12 @@ export interface Config {
   readonly turn: TurnConfig;
   /** The relay that `rockpool init` configures; undefined if the operator wants none. */
   readonly relay: OwnRelay | undefined;
+  readonly push: {
+    /** Origins of push services; empty if this node sends no pushes. */
+    readonly services: readonly string[];
+    /** Origin of the `rockpool notify` that sends them; undefined if this node does. */
+    readonly notifyService: string | undefined;
+  };
   readonly metrics: ListenAddress;
   readonly trustedProxies: readonly string[];
   readonly webDir: string;
@@ -109,13 +116,7 @@ export function readConfig(env: Environment, file: unknown): ConfigResult {
   const settings = gatherSettings(env, file);
   const problems = [...settings.problems];
   const values = new Map([...settings.given].map(([name, { value }]) => [name, value]));
-  const read = <T>(name: VariableName, parse: (text: string) => T | Problem): T | undefined => {
-    const text = values.get(name) ?? VARIABLES[name].initial;
-    const parsed = parse(text);
-    if (!(parsed instanceof Problem)) return parsed;
-    problems.push(refusal(name, text, parsed));
-    return undefined;
-  };
+  const read = readerOf(values, problems);
   const publicOrigin = readOrigin(values, problems);
   const formerHosts =
     read('ROCKPOOL_FORMER_HOSTS', (text) => parseFormerHosts(text, publicOrigin)) ?? [];
@@ -133,14 +134,13 @@ export function readConfig(env: Environment, file: unknown): ConfigResult {
   const peers = read('ROCKPOOL_PEERS', parsePeers);
   const stunAddresses = read('ROCKPOOL_STUN_ADDRESS', parseAddresses);
   const stunPort = read('ROCKPOOL_STUN_PORT', parsePort);
-  const alternatePort = read('ROCKPOOL_STUN_ALTERNATE_PORT', (text) => {
-    return text === '' ? undefined : parsePort(text);
-  });
+  const alternatePort = read('ROCKPOOL_STUN_ALTERNATE_PORT', parseOptionalPort);
   const stunTcp = read('ROCKPOOL_STUN_TCP', parseYesNo);
   const stunSharePort = read('ROCKPOOL_STUN_SHARE_PORT', parseYesNo);
   const stunBatched = read('ROCKPOOL_STUN_BATCHED', parseYesNo);
   const stunUrls = read('ROCKPOOL_STUN_URLS', parseStunUrls);
   const relays = readRelays(new URL(publicOrigin).hostname, values, read, problems);
+  const push = readPushSettings(read);
   const metricsAddress = read('ROCKPOOL_METRICS_ADDRESS', parseAddress);
   const metricsPort = read('ROCKPOOL_METRICS_PORT', parsePort);
   const trustedProxies = read('ROCKPOOL_TRUSTED_PROXIES', parseProxies);
@@ -174,6 +174,7 @@ export function readConfig(env: Environment, file: unknown): ConfigResult {
       },
       stunUrls: stunUrls?.length ? stunUrls : ownStunUrls,
       ...relays,
+      push,
       metrics: { address: metricsAddress ?? '', port: metricsPort ?? 0 },
       trustedProxies: trustedProxies ?? [],
       webDir: webDir ?? '',
@@ -184,8 +185,26 @@ export function readConfig(env: Environment, file: unknown): ConfigResult {
 }
 
 /** The origins whose pages may open sockets. */
-export function pageOrigins({ origins, phoneOrigin }: Config): readonly string[] {
+export function pageOrigins({
+  origins,
+  phoneOrigin,
+}: Pick<Config, 'origins' | 'phoneOrigin'>): readonly string[] {
   return phoneOrigin === undefined ? origins : [...origins, phoneOrigin];
+}
+
+/** What it returns parses one setting, or adds to `problems`. */
+function readerOf(values: ReadonlyMap<VariableName, string>, problems: string[]) {
+  return <T>(name: VariableName, parse: (text: string) => T | Problem): T | undefined => {
+    const text = values.get(name) ?? VARIABLES[name].initial;
+    const parsed = parse(text);
+    if (!(parsed instanceof Problem)) return parsed;
+    problems.push(refusal(name, text, parsed));
+    return undefined;
+  };
+}
+
+function parseOptionalPort(text: string): number | undefined | Problem {
+  return text === '' ? undefined : parsePort(text);
 }
 
 function refusal(name: VariableName, text: string, { words }: Problem): string {

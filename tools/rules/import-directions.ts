@@ -97,6 +97,7 @@ const FOLDER_RULES: readonly FolderRule[] = [
       '@rockpool/stun',
       '@fastify/static',
       '@fastify/websocket',
+      '@hpke/core',
       '@scure/base',
       'acme-client',
       'age-encryption',
@@ -197,7 +198,7 @@ const FOLDER_RULES: readonly FolderRule[] = [
   },
 ];
 
-const OUR_ENTRY = /^@rockpool\/[a-z0-9-]+(\/(testing|suites|cli))?$/;
+const OUR_ENTRY = /^@rockpool\/[a-z0-9-]+(\/(testing|suites|cli|push))?$/;
 
 export const importDirections: Rule = {
   name: 'imports follow the import rules',

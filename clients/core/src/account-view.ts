@@ -1,5 +1,6 @@
 // What a user interface shows of a person's own account: its devices and passkeys, and a device that is being added.
 
+import type { QuietHours } from '@rockpool/protocol/push';
 import type { Id, PersonView } from './entry-view.ts';
 
 export type DeviceKind = 'browser' | 'desktop' | 'phone' | 'anchor';
@@ -29,6 +30,18 @@ export interface Me extends PersonView {
   readonly passkeysMayBeLost?: true;
   /** This device is signed in until then, for example on a borrowed computer. */
   readonly temporaryUntilMs?: number;
+  /** When the person wants no notifications, by the clock of each of their devices. */
+  readonly quietHours?: QuietHours;
+}
+
+/** Where a closed browser can be woken by Web Push. */
+export interface BrowserSubscription {
+  readonly endpoint: string;
+  /** `p256dh` and `auth` of the subscription. */
+  readonly key: Uint8Array;
+  readonly auth: Uint8Array;
+  /** The browser's IANA time zone, for quiet hours. */
+  readonly zone: string;
 }
 
 /** What a new device waits for. Both lists are empty while it asks the servers for the person's pools. */

@@ -16,6 +16,7 @@ import { signOut } from './identity/sign-out.ts';
 import { cleanLines } from './messages/clean-text.ts';
 import { createNamedPool, renameDevice, renameMe, renamePool } from './name-actions.ts';
 import { offerFile, openFile } from './offer-file.ts';
+import type { OwnDevices } from './own/own-devices.ts';
 import { joinAccount } from './pairing/join-account.ts';
 import type { Outcome, PairingAttempt } from './pairing/pairing-attempt.ts';
 import type { PoolRoom } from './pool/pool-room.ts';
@@ -107,6 +108,7 @@ export function rockpoolOf(engine: Engine): Rockpool {
     renameMe: (name, hue) => runInOrder(() => renameMe(engine, name, hue)),
     renameDevice: (name) => runInOrder(() => renameDevice(engine, name)),
     setPicture: (image) => runInOrder(async () => (await ownActions()).setPicture(engine, image)),
+    ...notificationActions(engine, withRoom, withFreshView),
     ...viewActions(engine),
     stop: async () => {
       await started.catch(() => {});
@@ -174,7 +176,7 @@ function poolActions(engine: Engine, withRoom: WithRoom, runInOrder: RunInOrder)
         (room) => room.values.setIgnored(userId, how).then(() => succeeded()),
         false,
       ),
-    sendText: (poolId, text) => withRoom(poolId, (room) => sendText(room, text)),
+    sendText: (poolId, text) => withRoom(poolId, (room) => sendText(engine, room, text)),
     shareDraft: (poolId, text) =>
       withRoom(poolId, async (room) => (await ownActions()).shareDraft(room, text), false),
     saveEntry: (poolId, entryId) =>
@@ -198,6 +200,27 @@ function poolActions(engine: Engine, withRoom: WithRoom, runInOrder: RunInOrder)
     openFile: (poolId, entryId) =>
       withRoom(poolId, async (room) => openFile(engine, room, entryId), false),
     renamePool: (poolId, name) => withOthers(poolId, (room) => renamePool(room, name)),
+  } satisfies Partial<Rockpool>;
+}
+
+function notificationActions(
+  engine: Engine,
+  withRoom: WithRoom,
+  withFreshView: <T>(result: ActionResult<T>) => ActionResult<T>,
+) {
+  type Parts = Awaited<ReturnType<typeof ownActions>>;
+  const withOwn = <T>(run: (parts: Parts, own: OwnDevices) => Promise<ActionResult<T>>) =>
+    ownActions()
+      .then((parts) => (engine.own ? run(parts, engine.own) : failed('AUTH_REQUIRED')))
+      .catch(unexpected)
+      .then(withFreshView);
+  return {
+    setNotifyLevel: (poolId, level) =>
+      withRoom(poolId, async (room) => (await ownActions()).setNotifyLevel(room, level), false),
+    setQuietHours: (hours) => withOwn((parts, own) => parts.setQuietHours(own, hours)),
+    pushKey: () => withOwn((parts, own) => parts.pushKey(own)),
+    setPushSubscription: (subscription) =>
+      withOwn((parts, own) => parts.setPushSubscription(own, subscription)),
   } satisfies Partial<Rockpool>;
 }
 
@@ -246,13 +269,16 @@ function unexpected(cause: unknown): ReturnType<typeof failed> {
 }
 
 async function sendText(
+  engine: Engine,
   room: PoolRoom,
   text: string,
 ): Promise<ActionResult<{ readonly entryId?: Id }>> {
   const clean = cleanLines(text);
   if (clean === '') return succeeded({});
   if (utf8(clean).length > MESSAGE_TEXT_BYTES_MAX) return failed('PROTOCOL_TOO_LARGE');
-  return succeeded({ entryId: await room.write('text', { v: 1, text: clean }) });
+  const entryId = await room.write('text', { v: 1, text: clean });
+  engine.own?.onSent(room, entryId);
+  return succeeded({ entryId });
 }
 
 async function fetchFile(engine: Engine, room: PoolRoom, entryId: Id): Promise<ActionResult> {

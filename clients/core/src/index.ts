@@ -1,6 +1,7 @@
 // The peer-to-peer engine: everything that a user interface or an agent uses.
 
 export type {
+  BrowserSubscription,
   FirstSync,
   LinkingView,
   Me,

@@ -1,5 +1,6 @@
 // What a user interface shows of a pool and its members.
 
+import type { NotifyLevel } from '@rockpool/protocol/push';
 import type { DeviceKind } from './account-view.ts';
 import type { Entry, FileEntry, Id, PersonView } from './entry-view.ts';
 import type { PathTrouble } from './network/path-trouble.ts';
@@ -102,6 +103,8 @@ export interface PoolView {
   readonly draft?: string;
   /** The person's always-on devices do not take part. */
   readonly isNotKept?: true;
+  /** Omitted unless the person has chosen one: then `defaultNotifyLevel` counts. */
+  readonly notifyLevel?: NotifyLevel;
   /** By user id. */
   readonly ignored: Readonly<Record<Id, IgnoredPerson>>;
   readonly invites: readonly OpenInviteView[];

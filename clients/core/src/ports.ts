@@ -36,6 +36,11 @@ export interface SocketEvents {
 export interface SocketPort {
   /** Path below the public origin, with its query: `/ws` for any ready node, `/n/2/ws` for node 2. */
   open(path: string, events: SocketEvents): Socket;
+  /**
+   * GET of a path below the public origin, or POST of CBOR. Resolves within seconds: with the body of a successful
+   * answer, else with undefined. A platform without it sends no pushes.
+   */
+  request?(path: string, body?: Bytes): Promise<Bytes | undefined>;
   /** The page's origin, which signatures for the socket include. */
   readonly origin: string;
 }
@@ -182,6 +187,8 @@ export interface CryptoPort {
   /** A fresh signing key pair for an invite link. */
   createInviteKey(): Promise<{ readonly priv: Bytes; readonly pub: Bytes }>;
   signWithInviteKey(priv: Bytes, pub: Bytes, message: Bytes): Promise<Bytes>;
+  /** Lends SubtleCrypto to an algorithm that is loaded later. A platform without it sends no pushes. */
+  withSubtle?<T>(run: (subtle: object) => Promise<T>): Promise<T>;
 }
 
 export interface PasskeyRegistration {

@@ -3,7 +3,15 @@
 // ready to display; ids are lower-case hex.
 
 import type { AccountPage, AdminRequest, ErrorCode, Overview } from '@rockpool/protocol';
-import type { LinkingView, Me, NewPasskey, PaperKeyUse, Transfer } from './account-view.ts';
+import type { NotifyLevel, QuietHours } from '@rockpool/protocol/push';
+import type {
+  BrowserSubscription,
+  LinkingView,
+  Me,
+  NewPasskey,
+  PaperKeyUse,
+  Transfer,
+} from './account-view.ts';
 import type { ArchivedFile, Export, ImportReport } from './archive-view.ts';
 import type { ClientErrorCode } from './client-errors.ts';
 import type { ConnectionReport } from './doctor/connection-report.ts';
@@ -214,6 +222,14 @@ export interface Rockpool {
   setRole(poolId: Id, userId: Id, role: 'owner' | 'member'): Promise<ActionResult>;
   /** On all devices of this person; nobody else learns it. Without `how`, the person is ignored no more. */
   ignore(poolId: Id, userId: Id, how?: Ignored): Promise<ActionResult>;
+  /** Which messages of a pool the person is told of, on all their devices. Without `level`, the default counts again. */
+  setNotifyLevel(poolId: Id, level?: NotifyLevel): Promise<ActionResult>;
+  /** On all devices of this person. Without `hours` there are none. */
+  setQuietHours(hours?: QuietHours): Promise<ActionResult>;
+  /** The key with which a browser subscribes to Web Push; undefined if these servers send no pushes. */
+  pushKey(): Promise<ActionResult<Uint8Array | undefined>>;
+  /** Tells the person's pools where this device can be woken, or that it cannot. Call it at each start. */
+  setPushSubscription(subscription?: BrowserSubscription): Promise<ActionResult>;
   /** Resolves with the id of the new entry; none if the text is blank. */
   sendText(poolId: Id, text: string): Promise<ActionResult<{ readonly entryId?: Id }>>;
   /** Shows an unsent text on the person's other devices, as `draft`. A blank one removes it there. */

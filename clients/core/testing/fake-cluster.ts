@@ -31,6 +31,7 @@ import {
   validateUserLink,
 } from '@rockpool/protocol';
 import { verifyChecks } from '@rockpool/protocol/testing';
+import { FakeNotify } from './fake-notify.ts';
 import { FakePairing } from './fake-pairing.ts';
 import { FakeRecoveryWindow } from './fake-recovery-window.ts';
 import type { VirtualTime } from './virtual-time.ts';
@@ -83,6 +84,7 @@ export class FakeCluster {
   readonly pools = new Map<string, StoredChain<PoolState>>();
   readonly sockets = new Set<ClusterSocket>();
   readonly pairing = new FakePairing();
+  readonly notify = new FakeNotify();
   recovery: FakeRecoveryWindow | undefined;
   claimed = false;
   /** Who may create an account, if not everybody with an invite. */

@@ -6,6 +6,7 @@ import { FakeNodeSocket } from './fake-node-socket.ts';
 export function fakeSockets(cluster: FakeCluster, owner: object): SocketPort {
   return {
     origin: FAKE_ORIGIN,
+    request: (_path, body) => cluster.time.track(cluster.notify.answer(body)),
     open(path, events) {
       const { pathname, searchParams } = new URL(path, FAKE_ORIGIN);
       const name = pathname.match(/^\/n\/([^/]+)\/ws$/)?.[1];

@@ -8,7 +8,16 @@ import { hmac } from '@noble/hashes/hmac.js';
 import { sha256 } from '@noble/hashes/sha2.js';
 import { type Bytes, concatBytes, utf8 } from './bytes.ts';
 
-export type SignTag = 'stmt' | 'enrol' | 'sdp' | 'ws' | 'head' | 'record' | 'circuit' | 'admit';
+export type SignTag =
+  | 'stmt'
+  | 'enrol'
+  | 'sdp'
+  | 'ws'
+  | 'head'
+  | 'record'
+  | 'circuit'
+  | 'admit'
+  | 'notify';
 export type HashTag =
   | 'link'
   | 'register'

@@ -24,16 +24,19 @@ import {
   MOVED_RECORDS_MAX,
   PICTURE_BYTES_MAX,
   POOL_MEMBERS_MAX,
+  PUSH_SEALED_BYTES_MAX,
   REACTION_BYTES_MAX,
   RECORD_BODY_BYTES_MAX,
   SETTING_KEY_BYTES_MAX,
   SETTING_VALUE_BYTES_MAX,
 } from '../limits.ts';
+import { notifyLevelShape } from '../push/wishes.ts';
 
 const v = oneOf(1);
 const id = bytes(32);
 /** 0 takes back an earlier 1. */
 const on = oneOf(0, 1);
+const sealed = bytesUpTo(PUSH_SEALED_BYTES_MAX, 1);
 
 export const secondBodyShapes = {
   /** The record `of` answers the record `to`. */
@@ -57,6 +60,17 @@ export const secondBodyShapes = {
   device: map({ v, name: text(FULL_NAME_BYTES_MAX, 'required') }),
   /** The picture of the person who writes it, as JPEG. An empty one removes it. */
   picture: map({ v, image: bytesUpTo(PICTURE_BYTES_MAX) }),
+  /**
+   * What the person wants to be told of, as of `version`, and where the device that writes it can be woken. `service`
+   * is the beginning of the hash of the key to which `rules` and `address` are sealed.
+   */
+  push: map(
+    { v, service: bytes(8), version: uint(), rules: sealed },
+    {
+      level: notifyLevelShape,
+      target: map({ address: sealed, key: bytes(65), auth: bytes(16) }),
+    },
+  ),
   /** What the pool allows, by owners. */
   setting: map({
     v,

@@ -14,6 +14,7 @@ import { joinCommand } from './join-command.ts';
 import { mayStopCommand } from './may-stop-command.ts';
 import { neighboursCommand } from './neighbours-command.ts';
 import { nodeCommand } from './node-command.ts';
+import { notifyCommand } from './notify-command.ts';
 import { recoverCommand } from './recover-command.ts';
 import { removeCommand } from './remove-command.ts';
 import { reloadCommand, renewKeyCommand } from './renew-commands.ts';
@@ -53,6 +54,7 @@ export const serverCommands: CommandGroup = {
     branchesCommand,
     auditCommand,
     stunCommand,
+    notifyCommand,
     neighboursCommand,
   ],
   settings:

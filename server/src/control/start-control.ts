@@ -30,6 +30,7 @@ export interface ControlledNode {
   readonly cluster: Cluster;
   readonly commands: CommandContext;
   readonly log: FastifyBaseLogger;
+  readonly pushSecret: { check(): Promise<void> };
   status(): Promise<NodeStatus>;
   peers(): Promise<readonly PeerFigures[]>;
 }
@@ -73,8 +74,9 @@ export async function startControl(node: ControlledNode): Promise<ControlServer 
       case 'token':
       case 'remove':
       case 'replace':
-      case 'renew-key':
         return changeMembers(cluster, request);
+      case 'renew-key':
+        return changeMembers(cluster, request).finally(() => node.pushSecret.check());
       case 'reload':
         return reloadSettings(settings, request.environment, node.log);
     }

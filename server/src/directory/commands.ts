@@ -24,6 +24,7 @@ import {
 } from '@rockpool/protocol';
 import { accountSettingsFields } from './account-rows.ts';
 import type { Bytes } from './ports.ts';
+import { pushKeyFields } from './push-key-row.ts';
 
 const v = oneOf(1);
 const envelope = bytesUpTo(ENVELOPE_BYTES_MAX, 1);
@@ -117,6 +118,8 @@ export const commandShape = union('kind', {
   }),
   /** Sent to META: changes the settings that it names. */
   setAccountSettings: map({ v, kind: oneOf('setAccountSettings') }, accountSettingsFields),
+  /** Sent to META: replaces the row of the version before. */
+  setPushKey: map({ v, kind: oneOf('setPushKey'), ...pushKeyFields }),
   /** Sent to META: the operator makes the user an administrator (1), or ends that (0). */
   setAdmin: map({ v, kind: oneOf('setAdmin'), user: refShape, admin: oneOf(0, 1) }),
   /** Sent to META: creates or replaces the operator's one-time link. The token itself is never in the log. */

@@ -9,6 +9,7 @@ import { beginGrace, endGrace, openGrace } from './apply-grace.ts';
 import { memberJoined, memberLeft } from './apply-membership.ts';
 import { tryMeeting } from './apply-pairing-try.ts';
 import { appendPoolLink, outboxDone, putPoolGenesis } from './apply-pool.ts';
+import { setPushKey } from './apply-push-key.ts';
 import { settleChain } from './apply-settle.ts';
 import { appendUserLink, dropPending, putUserGenesis } from './apply-user.ts';
 import { type Command, type CommandKind, type CommandOf, decodeCommand } from './commands.ts';
@@ -59,6 +60,7 @@ const HANDLERS: Handlers = {
   setFirstAdmin,
   claimAdmin,
   setAdmin,
+  setPushKey,
 };
 
 export function createDirectory(options: DirectoryOptions): StateMachine {

@@ -48,6 +48,7 @@ const eventShape = union('event', {
   /** The grace period of this group was opened, started or ended early. */
   graceChanged: map({ v, event: oneOf('graceChanged') }),
   adminsChanged: map({ v, event: oneOf('adminsChanged') }),
+  pushKeyChanged: map({ v, event: oneOf('pushKeyChanged') }),
   /** The first-admin link was used. */
   adminClaimed: map({ v, event: oneOf('adminClaimed'), user: refShape }),
 });

@@ -48,6 +48,8 @@ export const KEY_PREFIXES = {
   admins: 0x41,
   /** `s` (meta) -> who may create an account, and how much each may have. */
   accountSettings: 0x73,
+  /** `n` (meta) -> the secret for Web Push, sealed to each node. */
+  pushKey: 0x6e,
 } as const;
 export type KeyPrefix = keyof typeof KEY_PREFIXES;
 
@@ -88,6 +90,7 @@ export const GRACE_KEY = prefixOf('grace');
 export const FIRST_ADMIN_KEY = prefixOf('firstAdmin');
 export const ADMINS_KEY = prefixOf('admins');
 export const ACCOUNT_SETTINGS_KEY = prefixOf('accountSettings');
+export const PUSH_KEY_KEY = prefixOf('pushKey');
 
 function uint32(value: number): Bytes {
   const bytes = new Uint8Array(4);

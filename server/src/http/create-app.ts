@@ -8,13 +8,18 @@ import { pinoFormat } from '../observability/log-format.ts';
 import { sendError } from './error-answer.ts';
 import { securityHeaders } from './security-headers.ts';
 
-/** No route accepts a body. This limits what a client can send before it is refused. */
+/** Only /notify accepts a body, with a limit of its own. This limits what a client can send before it is refused. */
 const BODY_BYTES_MAX = 1024;
 const REQUEST_TIMEOUT_MS = 10_000;
 
 export type LogSink = (line: string) => void;
 
-export function createApp(config: Config, logSink?: LogSink): FastifyInstance {
+export type AppSettings = Pick<
+  Config,
+  'logLevel' | 'logFormat' | 'trustedProxies' | 'origins' | 'phoneOrigin'
+>;
+
+export function createApp(config: AppSettings, logSink?: LogSink): FastifyInstance {
   const app = Fastify({
     logger: {
       level: config.logLevel,

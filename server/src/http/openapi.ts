@@ -20,12 +20,15 @@ const errorAnswer = (description: string) => ({
   content: { 'application/json': { schema: { $ref: '#/components/schemas/Error' } } },
 });
 
+const cbor = (description: string) => ({ description, content: { 'application/cbor': {} } });
+
 const OPENAPI = {
   openapi: '3.1.0',
   info: {
     title: 'Rockpool node',
     version: '1',
-    description: 'Static files, health, and the upgrade to the WebSocket that carries the rest.',
+    description:
+      'Static files, health, Web Push, and the upgrade to the WebSocket that carries the rest.',
     license: { name: 'Apache-2.0', identifier: 'Apache-2.0' },
   },
   paths: {
@@ -63,6 +66,30 @@ const OPENAPI = {
           403: errorAnswer('AUTH_ORIGIN: opened by a page of another origin'),
           429: errorAnswer('LIMIT_RATE or LIMIT_SOCKETS'),
           503: errorAnswer('CLUSTER_DRAINING'),
+        },
+      },
+    },
+    '/notify': {
+      get: {
+        summary: 'The keys with which a browser subscribes to Web Push (docs/protocol/push.md)',
+        responses: {
+          200: cbor('`{v, vapid, seal}`; without keys if this cluster sends no pushes'),
+          429: errorAnswer('LIMIT_RATE'),
+          503: errorAnswer('CLUSTER_UNAVAILABLE: this node does not have the keys yet'),
+        },
+      },
+      post: {
+        summary:
+          "Signs encrypted messages for a pool's devices, and forwards them to push services",
+        requestBody: cbor('`{v, pool, user, device, time, pushes, sig}`, signed by the device'),
+        responses: {
+          200: cbor('`{v, gone}`: the places of pushes whose address will never work again'),
+          400: errorAnswer('PROTOCOL_MALFORMED'),
+          401: errorAnswer('AUTH_PROOF'),
+          403: errorAnswer('SIGNAL_NOT_MEMBER or AUTH_SUSPENDED'),
+          413: errorAnswer('PROTOCOL_TOO_LARGE'),
+          429: errorAnswer('LIMIT_RATE'),
+          503: errorAnswer('CLUSTER_UNAVAILABLE'),
         },
       },
     },

@@ -10,6 +10,8 @@ const INHERITED_SETTINGS = [
   'ROCKPOOL_BACKUP_KEY',
   'ROCKPOOL_LOG_FORMAT',
   'ROCKPOOL_LOG_LEVEL',
+  'ROCKPOOL_NOTIFY_SERVICE',
+  'ROCKPOOL_PUSH_SERVICES',
 ];
 const RESTART_AFTER_MS = 5000;
 /** A node that has not stopped by then is killed. It loses no acknowledged data. */
@@ -20,7 +22,7 @@ const LAST_OUTPUT_CHARACTERS_MAX = 300;
 
 export interface NodeProcessOptions {
   readonly name: string;
-  /** The ROCKPOOL_ settings of the node. It inherits only those of its log and backups from the launcher. */
+  /** The ROCKPOOL_ settings of the node. It inherits only those of its log, backups and pushes from the launcher. */
   readonly settings: Readonly<Record<string, string>>;
   readonly logPath: string;
   /** Called when the process has started or ended. */

@@ -27,6 +27,12 @@ export const RATE_LIMITS = {
   signals: { points: 3000, seconds: 60 },
   /** Invites to the cluster's always-on device, by user: each takes one of its few places. */
   anchorInvites: { points: 10, seconds: 3600 },
+  /** Requests to /notify, by address. Behind one may be an office, or a cluster that uses `rockpool notify`. */
+  notifyAddresses: { points: 3000, seconds: 60 },
+  /** The same, by the device that signed. */
+  notifyDevices: { points: 240, seconds: 60 },
+  /** Pushes, by the browser that gets them. */
+  pushes: { points: 60, seconds: 60 },
 } as const satisfies Readonly<Record<string, Allowance>>;
 
 export type RateLimitName = keyof typeof RATE_LIMITS;

@@ -19,6 +19,12 @@ export class Metrics {
   readonly #refused: Counter<'code'>;
   readonly #connectionsRefused: Counter;
   readonly #commitSeconds: Histogram;
+  readonly #pushes = new Counter({
+    name: 'rockpool_pushes_total',
+    help: 'Notifications for closed browsers: sent, unwanted, gone, unlisted, limited or failed',
+    labelNames: ['outcome'],
+    registers: [this.#registry],
+  });
   #readGauges: () => Promise<void> = async () => {};
 
   constructor() {
@@ -99,6 +105,10 @@ export class Metrics {
 
   refused(code: string): void {
     this.#refused.inc({ code });
+  }
+
+  pushed(outcome: string): void {
+    this.#pushes.inc({ outcome });
   }
 
   connectionRefused(): void {

@@ -156,6 +156,7 @@ export async function notifyHub(
     case 'adminsChanged':
       return view.adminsChanged();
     case 'outboxAdded':
+    case 'pushKeyChanged':
       return;
   }
 }

@@ -77,6 +77,7 @@ function meView({ core, own }: ViewInput): Me | undefined {
   const { warning: signInWarning } = core.expiry;
   const { picture } = core.names;
   const firstSync = own?.firstSync.check();
+  const quietHours = own?.quietHours;
   return {
     userId,
     accountId: accountId(account.user),
@@ -86,6 +87,7 @@ function meView({ core, own }: ViewInput): Me | undefined {
     deviceId: toHex(account.device),
     ...(picture === undefined ? {} : { picture }),
     ...(firstSync === undefined ? {} : { firstSync }),
+    ...(quietHours && { quietHours }),
     hidesAddress,
     ...(cannotConnect === undefined ? {} : { cannotConnect }),
     ...(signInWarning === undefined ? {} : { signInWarning }),

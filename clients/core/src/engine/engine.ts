@@ -156,6 +156,7 @@ export class Engine implements DeviceExpiryHost {
 
   onOffered(room: PoolRoom, entryId: string): void {
     this.own?.addTransfer('sent', room, entryId);
+    this.own?.onSent(room, entryId);
   }
 
   /** Undefined unless the person is a member, and this device is online in the pool. */

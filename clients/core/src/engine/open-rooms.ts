@@ -49,8 +49,7 @@ export class OpenRooms {
 
   /** Resolves once no pool uses the store any more. */
   close(): Promise<unknown> {
-    this.own?.stop();
-    return Promise.all([...this.byId.values()].map((room) => room.close()));
+    return Promise.all([this.own?.stop(), ...[...this.byId.values()].map((room) => room.close())]);
   }
 
   /** After the sign-in has ended. */

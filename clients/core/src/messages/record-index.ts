@@ -18,8 +18,8 @@ import { type HeldRecord, logKeyOf, type Position, positionOf } from './device-l
 import { secondBodyOf } from './second-body.ts';
 
 /**
- * Why a record is read at each start, however old it is. `state`: it has a name or a picture, or says how to read other records.
- * `file`: it offers one. `open`: its body is missing, or it is a retraction that may not have been carried out.
+ * Why a record is read at each start, however old it is. `state`: it has a name or a picture, or says how to wake a device or to
+ * read other records. `file`: it offers one. `open`: its body is missing, or it is a retraction that may not have been carried out.
  */
 export type Mark = 'state' | 'file' | 'open';
 
@@ -33,12 +33,13 @@ const SECOND_MARKS = new Map<string, Mark>([
   ['name', 'state'],
   ['device', 'state'],
   ['picture', 'state'],
+  ['push', 'state'],
   ['moved', 'state'],
   ['closed', 'state'],
   ['retract', 'open'],
 ]);
 
-const lengthShape = map({ v: oneOf(1), length: uint() });
+const lengthShape = map({ v: oneOf(2), length: uint() });
 const MARK_ROW = encodeCbor({ v: 1 });
 const ROW_BYTES_MAX = 128;
 const releasedNamesShape = array(vectorEntryShape, 2_000);
@@ -69,7 +70,7 @@ export class RecordIndex {
   }
 
   lengthRow(logKey: string, length: number): Row {
-    return [this.#keys.indexed + logKey, encodeCbor({ v: 1, length })];
+    return [this.#keys.indexed + logKey, encodeCbor({ v: 2, length })];
   }
 
   /** The rows that add a record to the index. */

@@ -1,12 +1,15 @@
 // This device among the others of its person: the values that they share, and what follows from them here.
 
 import { type Ref, toHex, USER_POOLS_MAX, uint } from '@rockpool/protocol';
+import type { QuietHours } from '@rockpool/protocol/push';
 import type { Transfer } from '../account-view.ts';
 import type { Core } from '../core.ts';
 import { LAST_SEEN_INTERVAL_MS } from '../limits.ts';
 import type { Peer, PeerHandlers } from '../mesh/peer.ts';
 import { PoolRoom } from '../pool/pool-room.ts';
-import { listedPools, PoolValues } from '../sharing/pool-values.ts';
+import { OwnPush } from '../push/own-push.ts';
+import { PushSender } from '../push/push-sender.ts';
+import { listedPools, PoolValues, quietHoursOf } from '../sharing/pool-values.ts';
 import { SharedValues } from '../sharing/shared-values.ts';
 import { ValueSync } from '../sharing/value-sync.ts';
 import type { Account } from '../store/account.ts';
@@ -28,6 +31,9 @@ export class OwnDevices {
   readonly values: SharedValues;
   readonly pools: ConnectedPools;
   readonly firstSync: FirstSyncState;
+  readonly push: OwnPush;
+  /** By pool (hex). */
+  readonly #senders = new Map<string, PushSender>();
   readonly #core: Core;
   readonly #sync: ValueSync;
   /** Listed pools (hex) that the nodes were asked for. */
@@ -44,6 +50,7 @@ export class OwnDevices {
       nowMs: () => session.nowMs(),
       onChanged: (section, keys, from) => this.#onValuesChanged(section, keys, from),
     });
+    this.push = new OwnPush(core);
     this.firstSync = new FirstSyncState(core, account);
     this.#sync = new ValueSync({
       values: this.values,
@@ -68,9 +75,22 @@ export class OwnDevices {
     await Promise.all([this.values.load(), this.firstSync.load()]);
   }
 
-  stop(): void {
+  /** Resolves once no push is under way. */
+  stop(): Promise<unknown> {
     this.#cancelSeen?.();
     this.pools.stop();
+    return Promise.all([this.push, ...this.#senders.values()].map((part) => part.stop()));
+  }
+
+  get quietHours(): QuietHours | undefined {
+    return quietHoursOf(this.values);
+  }
+
+  /** This device has written a text or offered a file. */
+  onSent(room: PoolRoom, entryId: string): void {
+    const sender = this.#senders.get(room.id) ?? new PushSender(this.#core, room.id);
+    this.#senders.set(room.id, sender);
+    sender.onSent(room, entryId);
   }
 
   /** Reads a pool whose chain is stored here. */
@@ -78,6 +98,7 @@ export class OwnDevices {
     const values = new PoolValues(this.values, ref, account.device);
     const room = new PoolRoom(this.#core, ref, account, values);
     await room.load();
+    this.push.updateSoon();
     return room;
   }
 
@@ -115,6 +136,7 @@ export class OwnDevices {
     this.#markSeen(toHex(account.device));
     this.#cancelSeen = platform.clock.after(LAST_SEEN_INTERVAL_MS, () => this.onOnline());
     this.pools.update();
+    this.push.updateSoon();
   }
 
   /** When a device (hex) was last online, as far as the devices that have met since know. */
@@ -160,6 +182,7 @@ export class OwnDevices {
       if (draft !== undefined) saveDraft(this.#core, room, draft).catch(() => {});
     }
     if (section === 'keep') this.pools.update();
+    if (['notify', 'quiet', 'ignored'].includes(section)) this.push.updateSoon();
     this.#core.changed();
   }
 

@@ -122,6 +122,11 @@ export class RecordHolders {
     return author === undefined || author === this.#self ? copies : copies + 1;
   }
 
+  /** Whether the device (hex) has said that it stores the record. */
+  has(device: string, logKey: string, seq: number): boolean {
+    return seq < (this.#vectors.get(device)?.get(logKey)?.entry[2] ?? 0);
+  }
+
   /** Call this when devices may have come, renewed their keys or ended. True if the counts have changed. */
   devicesChanged(): boolean {
     const isSame = ([device, before]: [string, string | undefined]) =>

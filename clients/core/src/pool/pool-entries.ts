@@ -24,6 +24,7 @@ import type { People } from './people.ts';
 import { PoolFiles } from './pool-files.ts';
 import { PoolNames } from './pool-names.ts';
 import type { PoolRoomHost } from './pool-room-host.ts';
+import { PushRecords } from './push-records.ts';
 import type { Rename } from './renames.ts';
 
 export interface PoolEntriesHost
@@ -48,6 +49,7 @@ export interface PoolEntriesHost
 export class PoolEntries {
   readonly files: PoolFiles;
   readonly deviceNames: DeviceNames;
+  readonly push = new PushRecords();
   readonly window: EntryWindow;
   readonly #host: PoolEntriesHost;
   readonly #selfUser: string;
@@ -238,6 +240,10 @@ export class PoolEntries {
     return this.#holders.lengthsElsewhere(device);
   }
 
+  isHeldBy(device: string, id: string): boolean {
+    return this.#holders.has(device, ...recordPlace(id));
+  }
+
   lengthElsewhere(logKey: string): number {
     return this.#holders.lengthElsewhere(logKey);
   }
@@ -303,6 +309,7 @@ export class PoolEntries {
     for (const record of records) {
       this.#names.add(record);
       this.deviceNames.add(record);
+      this.push.add(record);
     }
     this.#isAddingStored = false;
     if (this.#renamed.size > 0) this.#renamePeople(this.#renamed);

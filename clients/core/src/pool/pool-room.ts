@@ -165,6 +165,15 @@ export class PoolRoom {
     return this.#entries.deviceNames;
   }
 
+  get push(): PoolEntries['push'] {
+    return this.#entries.push;
+  }
+
+  /** Whether a device (hex) has said that it stores the record of an entry. */
+  isHeldBy(device: string, entry: string): boolean {
+    return this.#entries.isHeldBy(device, entry);
+  }
+
   get files(): PoolFiles {
     return this.#entries.files;
   }

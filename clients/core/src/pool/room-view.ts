@@ -74,7 +74,7 @@ export class RoomView {
     const delivery = recipients.delivery(newest, people, deliveries);
     const late = entries.window.late();
     const missing = this.#parts.known.missing();
-    const { draft, isKept } = values;
+    const { draft, isKept, notifyLevel } = values;
     return {
       id: toHex(pool[1]),
       name: name ?? friendlyPoolName(pool[1]),
@@ -93,6 +93,7 @@ export class RoomView {
       ...(delivery.length > 0 ? { delivery: reuseIfEqual(this.#last?.delivery, delivery) } : {}),
       ...(draft === '' ? {} : { draft }),
       ...(isKept ? {} : { isNotKept: true }),
+      ...(notifyLevel && { notifyLevel }),
       ignored: this.#parts.ignored.view(entries.people),
       invites: members.openInvites(host.session.nowMs()),
       ...(alarm === undefined ? {} : { alarm }),

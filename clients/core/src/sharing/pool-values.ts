@@ -14,6 +14,12 @@ import {
   toHex,
   uint,
 } from '@rockpool/protocol';
+import {
+  type NotifyLevel,
+  notifyLevelShape,
+  type QuietHours,
+  quietHoursShape,
+} from '@rockpool/protocol/push';
 import type { Ignored } from '../view.ts';
 import type { SharedValues } from './shared-values.ts';
 
@@ -34,6 +40,10 @@ export function listedPools(values: SharedValues): readonly Ref[] {
     const isListed = id?.length === 32 && values.get('pool', key, listedShape) !== undefined;
     return isListed ? [[slotOf(id), id] as const] : [];
   });
+}
+
+export function quietHoursOf(values: SharedValues): QuietHours | undefined {
+  return values.get('quiet', 'hours', quietHoursShape);
 }
 
 export class PoolValues {
@@ -115,6 +125,30 @@ export class PoolValues {
 
   setIgnored(user: string, how: Ignored | undefined): Promise<void> {
     return this.#values.set('ignored', `${this.#pool}.${user}`, how);
+  }
+
+  /** Undefined unless the person has chosen one. */
+  get notifyLevel(): NotifyLevel | undefined {
+    return this.#values.get('notify', this.#pool, notifyLevelShape);
+  }
+
+  setNotifyLevel(level: NotifyLevel | undefined): Promise<void> {
+    return this.#values.set('notify', this.#pool, level);
+  }
+
+  get quietHours(): QuietHours | undefined {
+    return quietHoursOf(this.#values);
+  }
+
+  /** The newest version among the level, the quiet hours and the ignored people. */
+  get wishesVersion(): number {
+    const values = this.#values;
+    const ignored = values.keys('ignored').filter((key) => key.startsWith(this.#pool));
+    return Math.max(
+      values.version('notify', this.#pool),
+      values.version('quiet', 'hours'),
+      ...ignored.map((key) => values.version('ignored', key)),
+    );
   }
 
   /** How many records of a log the person has read. The mark is the version of its value, so it cannot go back. */

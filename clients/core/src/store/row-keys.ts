@@ -79,6 +79,8 @@ export const rowKeys = {
   firstSync: (user: Bytes) => `firstSync/${toHex(user)}`,
   /** Before the id of a pool that this device joined because it offers itself to everybody. */
   keptForOthers: 'keptForOthers/',
+  /** The hash of what this device's newest `push` record says. */
+  push: (pool: Bytes) => `push/${toHex(pool)}`,
   retractions: (pool: Bytes) => `retraction/${toHex(pool)}/`,
   vectors: (pool: Bytes) => `vector/${toHex(pool)}/`,
   vector: (pool: Bytes, device: Bytes, page: number) =>

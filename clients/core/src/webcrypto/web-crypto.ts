@@ -45,6 +45,7 @@ export function createWebCrypto(subtle: Subtle): CryptoPort {
   return {
     verifyP256,
     seal,
+    withSubtle: (run) => run(subtle),
     async sha256(data) {
       return new Uint8Array(await subtle.digest('SHA-256', asArrayBuffer(data)));
     },

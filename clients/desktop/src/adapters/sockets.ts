@@ -5,6 +5,7 @@ import type { LookupFunction } from 'node:net';
 import type { SocketPort } from '@rockpool/client-core';
 import { FRAME_BYTES_MAX } from '@rockpool/protocol';
 import { WebSocket } from 'ws';
+import { httpRequest } from './http-request.ts';
 
 const HANDSHAKE_TIMEOUT_MS = 20_000;
 /** The largest frame that a node sends. */
@@ -17,6 +18,7 @@ export function nodeSockets(origin: string, lookup?: LookupFunction): SocketPort
     throw new TypeError(`not a web origin: ${origin}`);
   return {
     origin: own,
+    request: (path, body) => httpRequest(own + path, body),
     open(path, events) {
       const socket = new WebSocket(own.replace(/^http/, 'ws') + path, {
         origin: own,

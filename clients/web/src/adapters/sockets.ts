@@ -1,8 +1,21 @@
 import type { SocketPort } from '@rockpool/client-core';
 
+const REQUEST_TIMEOUT_MS = 5_000;
+
 /** WebSockets to the page's own origin, where the reverse proxy forwards them to the nodes. */
 export const browserSockets: SocketPort = {
   origin: location.origin,
+  request: (path, body) =>
+    fetch(path, {
+      ...(body && {
+        method: 'POST',
+        headers: { 'content-type': 'application/cbor' },
+        body: body as Uint8Array<ArrayBuffer>,
+      }),
+      signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS),
+    })
+      .then(async (answer) => (answer.ok ? new Uint8Array(await answer.arrayBuffer()) : undefined))
+      .catch(() => undefined),
   open(path, events) {
     const socket = new WebSocket(location.origin.replace(/^http/, 'ws') + path);
     socket.binaryType = 'arraybuffer';

@@ -1,0 +1,42 @@
+// Web Push: the entry point `@rockpool/protocol/push`.
+
+export {
+  NOTIFY_ALL_MEMBERS_MAX,
+  NOTIFY_REQUEST_BYTES_MAX,
+  PUSH_IGNORED_MAX,
+  PUSH_PAYLOAD_BYTES,
+  PUSH_TEXT_BYTES_MAX,
+  PUSHES_PER_REQUEST_MAX,
+} from '../limits.ts';
+export {
+  type ForwardRequest,
+  forwardRequestShape,
+  NOTIFY_PATH,
+  type NotifyRequest,
+  notifyAnswerShape,
+  notifyKeysShape,
+  notifyRequestShape,
+  notifySignInput,
+  type Push,
+  type PushPayload,
+  pushPayloadShape,
+} from './notify.ts';
+export {
+  decodePushPart,
+  encodePushPart,
+  IGNORED_ID_BYTES,
+  type PushAddress,
+  type PushRules,
+  pushAddressShape,
+  pushRulesShape,
+  pushSealInfo,
+} from './sealed.ts';
+export {
+  defaultNotifyLevel,
+  isQuiet,
+  isWanted,
+  type NotifyLevel,
+  notifyLevelShape,
+  type QuietHours,
+  quietHoursShape,
+} from './wishes.ts';

@@ -1,0 +1,87 @@
+// What is sent to /notify, and what the browser finally reads (docs/protocol/push.md).
+
+import type { Bytes } from '../encoding/bytes.ts';
+import { encodeCbor } from '../encoding/cbor.ts';
+import { signInput } from '../encoding/hash.ts';
+import {
+  array,
+  bytes,
+  bytesUpTo,
+  lines,
+  map,
+  oneOf,
+  refShape,
+  type ShapeType,
+  text,
+  uint,
+} from '../encoding/shape.ts';
+import {
+  DISPLAY_NAME_BYTES_MAX,
+  POOL_NAME_BYTES_MAX,
+  PUSH_ENDPOINT_BYTES_MAX,
+  PUSH_PAYLOAD_BYTES,
+  PUSH_SEALED_BYTES_MAX,
+  PUSH_TEXT_BYTES_MAX,
+  PUSHES_PER_REQUEST_MAX,
+} from '../limits.ts';
+
+export const NOTIFY_PATH = '/notify';
+
+const v = oneOf(1);
+const point = bytes(65);
+const sealed = bytesUpTo(PUSH_SEALED_BYTES_MAX, 1);
+/** RFC 8291 adds a header of 86 bytes and a tag of 16. */
+const encrypted = bytes(86 + PUSH_PAYLOAD_BYTES + 16);
+
+/** The answer to GET. Browsers subscribe with `vapid`; devices seal to `seal`. A cluster that sends no pushes has neither. */
+export const notifyKeysShape = map({ v }, { vapid: point, seal: point });
+
+const pushShape = map({
+  user: refShape,
+  device: bytes(32),
+  address: sealed,
+  rules: sealed,
+  body: encrypted,
+});
+export type Push = ShapeType<typeof pushShape>;
+
+/** A device asks a node to wake others of one pool. */
+export const notifyRequestShape = map({
+  v,
+  pool: refShape,
+  user: refShape,
+  device: bytes(32),
+  time: uint(),
+  pushes: array(pushShape, PUSHES_PER_REQUEST_MAX, 1),
+  sig: bytes(64),
+});
+export type NotifyRequest = ShapeType<typeof notifyRequestShape>;
+
+export function notifySignInput(realm: Bytes, request: Omit<NotifyRequest, 'sig'>): Bytes {
+  return signInput('notify', realm, encodeCbor({ ...request, sig: undefined }));
+}
+
+/** `gone`: the places in `pushes` of addresses that will never work again. */
+export const notifyAnswerShape = map({ v, gone: array(uint(), PUSHES_PER_REQUEST_MAX) });
+
+/** A node asks `rockpool notify` to sign and forward. */
+export const forwardRequestShape = map({
+  v,
+  endpoint: text(PUSH_ENDPOINT_BYTES_MAX, 'required'),
+  topic: bytes(16),
+  body: encrypted,
+});
+export type ForwardRequest = ShapeType<typeof forwardRequestShape>;
+
+/** The newest of `count` messages. For a file, `text` is its name. */
+export const pushPayloadShape = map({
+  v,
+  pool: bytes(32),
+  entry: text(128, 'required'),
+  count: uint(),
+  kind: oneOf('text', 'file'),
+  poolName: text(POOL_NAME_BYTES_MAX),
+  author: text(DISPLAY_NAME_BYTES_MAX),
+  text: lines(PUSH_TEXT_BYTES_MAX),
+});
+export type PushPayload = ShapeType<typeof pushPayloadShape>;

@@ -1,0 +1,44 @@
+// Whether a person wants to be told of a message. Senders, nodes and open pages decide by the same functions.
+
+import { map, oneOf, type ShapeType, uint } from '../encoding/shape.ts';
+import { NOTIFY_ALL_MEMBERS_MAX } from '../limits.ts';
+
+export const notifyLevelShape = oneOf('all', 'mentions', 'none');
+export type NotifyLevel = ShapeType<typeof notifyLevelShape>;
+
+const minute = uint(24 * 60 - 1);
+/** Minutes since midnight. `to` is the first minute that is not quiet, and may lie on the next day. */
+export const quietHoursShape = map({ from: minute, to: minute });
+export type QuietHours = ShapeType<typeof quietHoursShape>;
+
+/** For a person who has chosen no level. */
+export function defaultNotifyLevel(members: number): NotifyLevel {
+  return members <= NOTIFY_ALL_MEMBERS_MAX ? 'all' : 'mentions';
+}
+
+/** `name` is that of the reader. */
+export function isWanted(level: NotifyLevel, text: string, name: string): boolean {
+  return level === 'all' || (level === 'mentions' && mentions(text, name));
+}
+
+/** `@` and the whole name, in any case. Not within a longer name or an e-mail address. */
+function mentions(text: string, name: string): boolean {
+  const literal = name.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&');
+  return new RegExp(`(?<![\\p{Script=Latin}\\d])@${literal}(?![\\p{L}\\p{M}\\d])`, 'iu').test(text);
+}
+
+/** `zone` is an IANA time zone. One that this program does not know counts as UTC. */
+export function isQuiet({ from, to }: QuietHours, zone: string, nowMs: number): boolean {
+  const now = minuteOfDay(zone, nowMs) ?? minuteOfDay('UTC', nowMs) ?? 0;
+  return from <= to ? from <= now && now < to : from <= now || now < to;
+}
+
+function minuteOfDay(timeZone: string, nowMs: number): number | undefined {
+  try {
+    const style = { timeZone, hourCycle: 'h23', timeStyle: 'short' } as const;
+    const [hours, minutes] = new Intl.DateTimeFormat('en', style).format(nowMs).split(':');
+    return Number(hours) * 60 + Number(minutes);
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,61 @@
+import fc from 'fast-check';
+import t from 'tap';
+import {
+  decodePushPart,
+  defaultNotifyLevel,
+  encodePushPart,
+  isQuiet,
+  isWanted,
+  PUSH_IGNORED_MAX,
+  pushAddressShape,
+  pushRulesShape,
+} from '../src/push/index.ts';
+
+t.test('[PUSH-1] the default is all up to 8 members, and mentions above', async (t) => {
+  t.same([2, 8, 9].map(defaultNotifyLevel), ['all', 'all', 'mentions']);
+  t.equal(isWanted('all', '', 'Ben'), true);
+  t.equal(isWanted('none', '@Ben', 'Ben'), false);
+});
+
+t.test('[PUSH-1] a mention is @ and the whole name', async (t) => {
+  const cases = [
+    ['@Ben', 'Ben', true],
+    ['Thanks, @ben!', 'Ben', true],
+    ['@özlem k. (work) look', 'Özlem K. (work)', true],
+    ['你好@小明，', '小明', true],
+    ['Ben', 'Ben', false],
+    ['@Benjamin', 'Ben', false],
+    ['ada@ben.example', 'Ben', false],
+    ['@Bxn', 'B.n', false],
+  ] as const;
+  for (const [text, name, is] of cases) t.equal(isWanted('mentions', text, name), is, text);
+  fc.assert(fc.property(fc.string(), (name) => isWanted('mentions', `@${name} `, name)));
+});
+
+t.test('[PUSH-1] quiet hours go by the time zone, also across midnight', async (t) => {
+  const night = { from: 22 * 60, to: 7 * 60 };
+  const at = (time: string, zone: string, hours = night) => isQuiet(hours, zone, Date.parse(time));
+  t.equal(at('2026-07-01T19:59Z', 'Europe/Berlin'), false);
+  t.equal(at('2026-07-01T20:00Z', 'Europe/Berlin'), true);
+  t.equal(at('2026-01-01T20:00Z', 'Europe/Berlin'), false, 'winter');
+  t.equal(at('2026-07-01T22:10Z', 'Europe/Berlin'), true);
+  t.equal(at('2026-07-02T05:00Z', 'Europe/Berlin'), false);
+  t.equal(at('2026-07-01T23:00Z', 'No/Where'), true);
+  t.equal(at('2026-07-01T07:00Z', 'Asia/Kolkata', { from: 750, to: 751 }), true);
+  t.equal(at('2026-07-01T07:00Z', 'UTC', { from: 420, to: 420 }), false);
+});
+
+t.test(
+  '[PUSH-2] sealed parts have one length, and no bytes make their decoder throw',
+  async (t) => {
+    const ignored = Array.from({ length: PUSH_IGNORED_MAX }, () => new Uint8Array(8));
+    const rules = { ignored, quiet: { from: 1439, to: 1439 } };
+    const address = { endpoint: 'x'.repeat(1024), zone: 'z'.repeat(64) };
+    t.match(decodePushPart(encodePushPart('rules', rules), pushRulesShape), { value: rules });
+    t.match(decodePushPart(encodePushPart('address', address), pushAddressShape), {
+      value: address,
+    });
+    t.equal(encodePushPart('rules', { ignored: [] }).length, encodePushPart('rules', rules).length);
+    fc.assert(fc.property(fc.uint8Array(), (bytes) => !decodePushPart(bytes, pushAddressShape).ok));
+  },
+);

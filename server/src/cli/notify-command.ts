@@ -1,0 +1,96 @@
+// `rockpool notify`: signs and forwards the pushes of clusters whose nodes should not talk to push services themselves.
+
+import { randomBytes } from 'node:crypto';
+import { existsSync, writeFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import {
+  type CommandContext,
+  readOptions,
+  readPort,
+  readShortFile,
+  type Subcommand,
+  UsageError,
+} from '@rockpool/cli';
+import { type Bytes, fromBase64url, toBase64url } from '@rockpool/protocol';
+import { createNotifyService } from '../push/notify-service.ts';
+import { parsePushServices } from '../push-services.ts';
+import { Problem, parseAddress, parseLogFormat, parseProxies } from '../setting-values.ts';
+
+const SECRET_BYTES = 32;
+const KEY_FILE_BYTES_MAX = 1024;
+
+export const notifyCommand: Subcommand = {
+  name: 'notify',
+  summary: 'runs only the service that passes notifications on to browsers',
+  usage: [
+    'rockpool notify --contact URL [--key-file notify.key] [--address 127.0.0.1] [--port 8070]',
+    '                [--push-services known] [--trusted-proxies loopback]',
+    '',
+    '  --contact          mailto: or https: address at which push services can reach you',
+    '  --key-file         made at the first start; with another key, browsers have to subscribe anew',
+    '  --address          IP address to listen on, behind a proxy that has the certificate',
+    '  --port             port to listen on',
+    '  --push-services    known (Google, Mozilla, Apple, Microsoft) and further origins, separated by commas',
+    '  --trusted-proxies  addresses or networks of proxies whose X-Forwarded-For is used',
+    '',
+    'It serves any number of clusters, whose nodes name it in ROCKPOOL_NOTIFY_SERVICE. It can read no message.',
+    'Warnings are JSON lines, or text with ROCKPOOL_LOG_FORMAT=text.',
+  ].join('\n'),
+  async run({ args, env, terminal, stopped }: CommandContext): Promise<number> {
+    const options = readOptions(args, {
+      contact: { type: 'string', default: '' },
+      'key-file': { type: 'string', default: 'notify.key' },
+      address: { type: 'string', default: '127.0.0.1' },
+      port: { type: 'string', default: '8070' },
+      'push-services': { type: 'string', default: 'known' },
+      'trusted-proxies': { type: 'string', default: 'loopback' },
+    });
+    const { contact } = options;
+    if (!/^(mailto:[^\s@]+@|https:\/\/)[^\s@]+$/.test(contact))
+      throw new UsageError('--contact must be an address such as mailto:you@example.org');
+    const host = valid('--address', parseAddress(options.address));
+    const port = readPort(options.port);
+    const settings = {
+      contact,
+      services: valid('--push-services', parsePushServices(options['push-services'])),
+      trustedProxies: valid('--trusted-proxies', parseProxies(options['trusted-proxies'])),
+      logFormat: valid('ROCKPOOL_LOG_FORMAT', parseLogFormat(env['ROCKPOOL_LOG_FORMAT'] || 'json')),
+      logLevel: 'warn',
+    } as const;
+    const keyFile = resolve(options['key-file']);
+    const isNew = !existsSync(keyFile);
+    const secret = secretIn(keyFile, isNew);
+    if (secret === undefined) {
+      const what = isNew ? 'cannot be written' : 'is no key of rockpool notify, or cannot be read';
+      terminal.error(`${keyFile} ${what}. Name another file with --key-file.`);
+      return 1;
+    }
+    if (isNew) terminal.out(`Made a key in ${keyFile}. Keep it: subscriptions depend on it.`);
+    const app = createNotifyService({ ...settings, secret }, (line) => terminal.error(line.trim()));
+    const url = await app.listen({ host, port }).catch(() => undefined);
+    if (url === undefined) {
+      terminal.error(`Port ${port} of ${host} cannot be used. Choose another --port or --address.`);
+      return 1;
+    }
+    terminal.out(`Notifications are passed on at ${url}/notify`);
+    await stopped;
+    await app.close();
+    return 0;
+  },
+};
+
+function valid<T>(name: string, value: T | Problem): T {
+  if (value instanceof Problem) throw new UsageError(`${name} ${value.words}`);
+  return value;
+}
+
+function secretIn(path: string, isNew: boolean): Bytes | undefined {
+  try {
+    const text = `${toBase64url(randomBytes(SECRET_BYTES))}\n`;
+    if (isNew) writeFileSync(path, text, { mode: 0o600, flag: 'wx', flush: true });
+    const secret = fromBase64url(readShortFile(path, KEY_FILE_BYTES_MAX).trim());
+    return secret?.length === SECRET_BYTES ? secret : undefined;
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,28 @@
+// Replaces the row of the push key, unless another node has changed it since the submitter read it.
+
+import { accept } from '@rockpool/protocol';
+import { tooEarly } from './apply-account.ts';
+import type { CommandOf } from './commands.ts';
+import { encodeEvent } from './events.ts';
+import { PUSH_KEY_KEY } from './keys.ts';
+import { type Handler, refusedAs } from './outcome.ts';
+import { META_SLOT } from './ports.ts';
+import { pushKeyRow } from './push-key-row.ts';
+
+export const PUSH_LEVEL = 2;
+
+export const setPushKey: Handler<CommandOf<'setPushKey'>> = {
+  slotOf: () => accept(META_SLOT),
+  reads: () => [PUSH_KEY_KEY],
+  apply(rows, { version, hash, nodes }, { ruleVersion }) {
+    if (ruleVersion < PUSH_LEVEL) return tooEarly(ruleVersion);
+    const row = rows(PUSH_KEY_KEY);
+    if (version !== (row === undefined ? 0 : pushKeyRow.decode(row).version) + 1)
+      return refusedAs('CHAIN_CONFLICT', 'the push key was changed meanwhile');
+    return {
+      reply: { ok: true },
+      writes: [{ key: PUSH_KEY_KEY, value: pushKeyRow.encode({ version, hash, nodes }) }],
+      events: [encodeEvent({ event: 'pushKeyChanged' })],
+    };
+  },
+};

@@ -1,0 +1,18 @@
+// The cluster's secret for Web Push, sealed to each node's key, so that neither the log nor a backup has it.
+
+import { array, bytes, bytesUpTo, map, oneOf, type ShapeType, uint } from '@rockpool/protocol';
+import { versioned } from './rows.ts';
+
+const NODES_MAX = 64;
+
+export const pushKeyFields = {
+  /** Counts the changes of the row. */
+  version: uint(),
+  /** SHA-256 of the secret. */
+  hash: bytes(32),
+  /** A node without `sealed` asks the others for the secret. `point` is its public key. */
+  nodes: array(map({ id: bytes(16), point: bytes(65) }, { sealed: bytesUpTo(256, 1) }), NODES_MAX),
+};
+const pushKeyShape = map({ v: oneOf(1), ...pushKeyFields });
+export type PushKeyRow = Omit<ShapeType<typeof pushKeyShape>, 'v'>;
+export const pushKeyRow = versioned(pushKeyShape);

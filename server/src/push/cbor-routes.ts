@@ -1,0 +1,25 @@
+// Requests and answers of /notify are CBOR. A page of another origin cannot send that type without asking first.
+
+import { decodeCbor, encodeCbor, type Result, type Shape } from '@rockpool/protocol';
+import { NOTIFY_REQUEST_BYTES_MAX } from '@rockpool/protocol/push';
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import { CBOR_TYPE } from './signers.ts';
+
+export const WITH_BODY = { bodyLimit: NOTIFY_REQUEST_BYTES_MAX };
+
+export function acceptOnlyCbor(app: FastifyInstance): void {
+  app.removeAllContentTypeParsers();
+  app.addContentTypeParser(CBOR_TYPE, { parseAs: 'buffer' }, (_request, body, done) =>
+    done(null, body),
+  );
+}
+
+export function readBody<T>({ body }: FastifyRequest, shape: Shape<T>): Result<T> {
+  const bytes = new Uint8Array(body instanceof Buffer ? body : []);
+  return decodeCbor(bytes, shape, NOTIFY_REQUEST_BYTES_MAX);
+}
+
+export async function sendCbor(reply: FastifyReply, value: object): Promise<void> {
+  const body = Buffer.from(encodeCbor({ v: 1, ...value }));
+  await reply.type(CBOR_TYPE).header('cache-control', 'no-store').send(body);
+}

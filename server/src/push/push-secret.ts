@@ -1,0 +1,133 @@
+// The cluster's secret for Web Push. The first node that needs it makes it. A node that cannot open a copy names its public
+// key in the row, and one that can seals a copy to that. If no listed node has one, as after a restore, a new secret is made.
+
+import { createPrivateKey, randomBytes } from 'node:crypto';
+import { type Cluster, META, readNodeFiles } from '@rockpool/cluster';
+import { type Bytes, equalBytes, sha256Bytes, toHex, utf8 } from '@rockpool/protocol';
+import { PUSH_LEVEL } from '../directory/apply-push-key.ts';
+import { encodeCommand } from '../directory/commands.ts';
+import { decodeEvent } from '../directory/events.ts';
+import { PUSH_KEY_KEY } from '../directory/keys.ts';
+import { type PushKeyRow, pushKeyRow } from '../directory/push-key-row.ts';
+import { bytesOf } from '../node-states.ts';
+import { type KeyPair, keyPairOf, open, seal } from './seals.ts';
+
+const INFO = utf8('rockpool/push-secret/v1');
+/** Events start a check at once. This repeats one that failed. */
+const CHECK_EVERY_MS = 60_000;
+const COMMIT_TIMEOUT_MS = 3_000;
+
+export interface Holder {
+  /** Hex, like those in `listed`. */
+  readonly id: string;
+  readonly key: KeyPair;
+  /** The other nodes of the cluster. */
+  readonly listed: readonly string[];
+  /** What this node has opened before, perhaps with a key that it has renewed since. */
+  readonly known: Bytes | undefined;
+}
+
+/** The secret, if this node can have it, and the row that it should write, if any. */
+export async function nextStep(
+  row: PushKeyRow | undefined,
+  { id, key, listed, known }: Holder,
+): Promise<{ readonly secret?: Bytes; readonly next?: PushKeyRow }> {
+  const { version = 0, nodes: before = [] } = row ?? {};
+  const own = before.find((node) => toHex(node.id) === id && equalBytes(node.point, key.point));
+  const self = own ?? { id: bytesOf(id), point: key.point };
+  const others = before.filter((node) => listed.includes(toHex(node.id)));
+  const isCurrent = row !== undefined && known && equalBytes(sha256Bytes(known), row.hash);
+  const secret = isCurrent ? known : own?.sealed && (await open(key, own.sealed, INFO));
+  if (row !== undefined && secret === undefined && others.some(({ sealed }) => sealed))
+    return own ? {} : { next: { ...row, version: version + 1, nodes: [...others, self] } };
+  const wanted = [...others, self];
+  if (secret && wanted.length === before.length && wanted.every(({ sealed }) => sealed))
+    return { secret };
+  const shared = secret ?? randomBytes(32);
+  const nodes = await Promise.all(
+    wanted.map(async (node) =>
+      secret && node.sealed ? node : { ...node, sealed: await seal(node.point, shared, INFO) },
+    ),
+  );
+  const next = { version: version + 1, hash: sha256Bytes(shared), nodes };
+  return secret ? { secret, next } : { next };
+}
+
+export class PushSecret {
+  readonly #cluster: Cluster;
+  readonly #dataDir: string;
+  readonly #onFailure: (error: unknown) => void;
+  #secret: Bytes | undefined;
+  #checking: Promise<void> = Promise.resolve();
+  #making: Promise<void> | undefined;
+
+  constructor(cluster: Cluster, dataDir: string, onFailure: (error: unknown) => void) {
+    this.#cluster = cluster;
+    this.#dataDir = dataDir;
+    this.#onFailure = onFailure;
+  }
+
+  /** Returns a function that stops. */
+  start(): () => void {
+    const check = () => void this.check();
+    this.#cluster.onEvent(({ slot, event }) => {
+      const decoded = slot === META ? decodeEvent(event) : undefined;
+      if (decoded?.ok && decoded.value.event === 'pushKeyChanged') check();
+    });
+    this.#cluster.nodes.onMembersChange(check);
+    this.#cluster.onReplaced(check);
+    const timer = setInterval(check, CHECK_EVERY_MS).unref();
+    check();
+    return () => clearInterval(timer);
+  }
+
+  /** Resolves once the row has what this node can add, such as a copy for its renewed key, or that has failed. */
+  check(): Promise<void> {
+    return this.#checkInTurn(false);
+  }
+
+  /** Undefined while this node waits for its copy, or cannot write the first one. */
+  async get(): Promise<Bytes | undefined> {
+    if (this.#secret !== undefined) return this.#secret;
+    this.#making ??= this.#checkInTurn(true).finally(() => {
+      this.#making = undefined;
+    });
+    await this.#making;
+    return this.#secret;
+  }
+
+  #checkInTurn(isNeeded: boolean): Promise<void> {
+    this.#checking = this.#checking.then(() => this.#check(isNeeded)).catch(this.#onFailure);
+    return this.#checking;
+  }
+
+  async #check(isNeeded: boolean): Promise<void> {
+    const cluster = this.#cluster;
+    if (cluster.level < PUSH_LEVEL) return;
+    if (!isNeeded && (await cluster.get(META, PUSH_KEY_KEY)) === undefined) return;
+    if ((await this.#read()) === undefined) return;
+    // An old list of nodes would drop the copy of a new one.
+    const limit = { timeoutMs: COMMIT_TIMEOUT_MS };
+    await cluster.barrier(META, limit);
+    const next = await this.#read();
+    if (next === undefined) return;
+    await cluster.submit(META, encodeCommand({ kind: 'setPushKey', ...next }), limit);
+    await this.#read();
+  }
+
+  /** Takes the secret from the row, and returns the row that should replace it. */
+  async #read(): Promise<PushKeyRow | undefined> {
+    const cluster = this.#cluster;
+    const stored = await cluster.get(META, PUSH_KEY_KEY);
+    const { key } = await readNodeFiles(this.#dataDir);
+    const { d = '' } = createPrivateKey(key.key).export({ format: 'jwk' });
+    const { secret, next } = await nextStep(stored && pushKeyRow.decode(stored), {
+      id: cluster.identity.nodeId,
+      key: keyPairOf(Buffer.from(d, 'base64url')),
+      listed: cluster.nodes.peers().map(({ node }) => node.id),
+      known: this.#secret,
+    });
+    this.#secret = secret;
+    return next;
+  }
+}

@@ -1,0 +1,112 @@
+// Hands an encrypted message to a push service (RFC 8030), signed with a VAPID key (RFC 8292): this program's own, or that of
+// a `rockpool notify` somewhere else.
+
+import { sign } from 'node:crypto';
+import { type Bytes, decodeKnownFields, encodeCbor, toBase64url, utf8 } from '@rockpool/protocol';
+import { type ForwardRequest, NOTIFY_PATH, notifyKeysShape } from '@rockpool/protocol/push';
+import { deriveKeyPair } from './seals.ts';
+
+export const CBOR_TYPE = 'application/cbor';
+const TIMEOUT_MS = 10_000;
+/** How long the push service keeps a message for a browser that is switched off. */
+const LIFE_SECONDS = 24 * 3600;
+/** RFC 8292 allows a day. Apple asks for a new token at most once an hour, so tokens change with the hour. */
+const TOKEN_LIFE_HOURS = 12;
+const TOKENS_KEPT_MAX = 256;
+const SERVICE_KEY_LIFE_MS = 60_000;
+const SERVICE_ANSWER_BYTES_MAX = 1024;
+
+export type Message = Omit<ForwardRequest, 'v'>;
+
+export interface Signer {
+  /** The key with which browsers subscribe. Undefined if it cannot be had now. */
+  key(): Promise<Bytes | undefined>;
+  /** The HTTP status of the answer; 0 if there was none. The caller has checked the endpoint. */
+  send(message: Message): Promise<number>;
+}
+
+/** `contact`: an https: or mailto: URL, at which a push service can complain. */
+export function ownSigner(secret: Bytes, contact: string, request = fetch): Signer {
+  const { point, jwk } = deriveKeyPair(secret, 'vapid');
+  const tokens = new Map<string, string>();
+  const tokenFor = (aud: string) => {
+    const exp = (Math.floor(Date.now() / 3_600_000) + TOKEN_LIFE_HOURS) * 3600;
+    const signed = [
+      { typ: 'JWT', alg: 'ES256' },
+      { aud, exp, sub: contact },
+    ]
+      .map((part) => toBase64url(utf8(JSON.stringify(part))))
+      .join('.');
+    const key = { key: jwk, format: 'jwk', dsaEncoding: 'ieee-p1363' } as const;
+    const token =
+      tokens.get(signed) ?? `${signed}.${toBase64url(sign('sha256', utf8(signed), key))}`;
+    if (tokens.size >= TOKENS_KEPT_MAX) tokens.clear();
+    tokens.set(signed, token);
+    return token;
+  };
+  return {
+    key: async () => point,
+    send: ({ endpoint, topic, body }) =>
+      post(request, endpoint, body, {
+        authorization: `vapid t=${tokenFor(new URL(endpoint).origin)}, k=${toBase64url(point)}`,
+        'content-encoding': 'aes128gcm',
+        'content-type': 'application/octet-stream',
+        ttl: String(LIFE_SECONDS),
+        topic: toBase64url(topic),
+        // Else a phone that sleeps gets it minutes later.
+        urgency: 'high',
+      }),
+  };
+}
+
+export function serviceSigner(origin: string, request = fetch): Signer {
+  const url = origin + NOTIFY_PATH;
+  let key: Promise<Bytes | undefined> | undefined;
+  return {
+    key() {
+      key ??= serviceKey(request, url)
+        .catch(() => undefined)
+        .then((found) => {
+          setTimeout(() => (key = undefined), found ? SERVICE_KEY_LIFE_MS : 0).unref();
+          return found;
+        });
+      return key;
+    },
+    async send(message) {
+      const body = encodeCbor({ v: 1, ...message });
+      const status = await post(request, url, body, { 'content-type': CBOR_TYPE });
+      // The service says 410 for a subscription that has ended. 404 comes from a proxy before it.
+      return status === 404 ? 502 : status;
+    },
+  };
+}
+
+const limits = () => ({ redirect: 'manual', signal: AbortSignal.timeout(TIMEOUT_MS) }) as const;
+
+async function serviceKey(request: typeof fetch, url: string): Promise<Bytes | undefined> {
+  const chunks: Uint8Array[] = [];
+  for await (const chunk of (await request(url, limits())).body ?? []) {
+    chunks.push(chunk);
+    if (Buffer.concat(chunks).length > SERVICE_ANSWER_BYTES_MAX) return undefined;
+  }
+  const answer = new Uint8Array(Buffer.concat(chunks));
+  const keys = decodeKnownFields(answer, notifyKeysShape, SERVICE_ANSWER_BYTES_MAX);
+  return keys.ok ? keys.value.vapid : undefined;
+}
+
+/** Drops errors, because their messages may contain the endpoint. */
+async function post(
+  request: typeof fetch,
+  url: string,
+  body: Bytes,
+  headers: Record<string, string>,
+): Promise<number> {
+  try {
+    const sent = { method: 'POST', headers, body: new Uint8Array(body) };
+    const answer = await request(url, { ...sent, ...limits() });
+    await answer.body?.cancel();
+    return answer.status;
+  } catch {
+    return 0;
+  }
+}

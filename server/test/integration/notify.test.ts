@@ -1,0 +1,194 @@
+// /notify on real nodes and as a service of its own, with a push service on loopback.
+
+import { randomBytes } from 'node:crypto';
+import { readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { NOTIFY_REQUEST_BYTES_MAX } from '@rockpool/protocol/push';
+import { createTestPerson, createTestPool, PushServiceStub } from '@rockpool/protocol/testing';
+import t, { type Test } from 'tap';
+import { choosePorts } from '../../src/launcher/local-ports.ts';
+import { createNotifyService } from '../../src/push/notify-service.ts';
+import { NotifyClient } from '../kit/notify-client.ts';
+import { run } from '../kit/run-command.ts';
+import { ORIGIN, TestCluster } from '../kit/test-cluster.ts';
+
+const HERE = { origin: ORIGIN, rpId: 'localhost' };
+const stub = await PushServiceStub.start();
+const unlisted = await PushServiceStub.start();
+t.teardown(() => Promise.all([stub.close(), unlisted.close()]));
+
+/** Ada and Ben in a pool. */
+async function start(t: Test, nodes: 1 | 3, settings = {}, level?: number) {
+  const all = { ROCKPOOL_PUSH_SERVICES: stub.origin, ROCKPOOL_LOG_LEVEL: 'trace', ...settings };
+  const cluster = await TestCluster.start(nodes, all, level);
+  t.teardown(() => cluster.discard());
+  const [ada, ben] = [createTestPerson(HERE), createTestPerson(HERE)];
+  const pool = createTestPool(ada);
+  const [owner, guest] = [await cluster.client('1', ORIGIN, '?level=2'), await cluster.client('1')];
+  await owner.register(ada, { token: await cluster.firstAdminToken('1') });
+  await owner.auth(ada);
+  await owner.statement('pool', pool.ref, pool.genesis);
+  const invite = pool.invite(ada);
+  await owner.statement('pool', pool.ref, invite.envelope);
+  pool.append(invite.envelope, ada);
+  await guest.register(ben, { admission: guest.admission(pool.ref, invite.key, ben) });
+  await guest.auth(ben);
+  const joined = pool.join(ben, invite);
+  await guest.statement('pool', pool.ref, joined);
+  pool.append(joined, ben);
+  const at = (name: string) => new NotifyClient(cluster.port(name), owner.hello.realm, pool.ref);
+  const metrics = async () =>
+    (await fetch(`http://127.0.0.1:${cluster.running.get('1')!.metricsPort}/metrics`)).text();
+  const counted = async (outcome: string, count: number) => {
+    const line = `rockpool_pushes_total{outcome="${outcome}"} ${count}\n`;
+    while (!(await metrics()).includes(line));
+  };
+  return { cluster, ada, ben, pool, owner, at, node: at('1'), counted };
+}
+
+t.test('[PUSH-6] a node forwards only for members, to members who want it', async (t) => {
+  const { cluster, ada, ben, pool, owner, node, counted } = await start(t, 1);
+  const { endpoint } = stub.subscribe((await node.keys()).vapid!);
+  const push = await node.pushTo(ben, endpoint);
+  t.same(await node.send(ada, [push]), []);
+  const arrived = await stub.next();
+  t.match(arrived, { endpoint, status: 201 }, '[PUSH-7] with a valid VAPID token');
+  t.same(arrived.body, push.body);
+  await counted('sent', 1);
+
+  t.equal(await node.send(createTestPerson(HERE), [push]), 'AUTH_PROOF');
+  t.equal(await node.send(ada, [push], { sig: new Uint8Array(64) }), 'AUTH_PROOF');
+  t.equal(await node.send(ada, [push], { time: Date.now() - 3_600_000 }), 'AUTH_PROOF');
+  t.equal(await node.post(randomBytes(100)), 'PROTOCOL_MALFORMED');
+  t.equal(await node.post(randomBytes(100), 'text/plain'), 'PROTOCOL_MALFORMED');
+  t.equal(await node.post(randomBytes(NOTIFY_REQUEST_BYTES_MAX + 1)), 'PROTOCOL_TOO_LARGE');
+  t.same(await node.send(ada, [{ ...push, device: ada.device.id }]), [0], 'sealed for another');
+
+  const minute = Math.floor(Date.now() / 60_000) + 1440;
+  const quiet = { from: (minute - 5) % 1440, to: (minute + 5) % 1440 };
+  const unwanted = [
+    await node.pushTo(ben, endpoint, { ignored: [], quiet }),
+    await node.pushTo(ben, endpoint, { ignored: [ada.ref[1].slice(0, 8)] }),
+  ];
+  t.same(await node.send(ada, unwanted), [], 'the sender cannot tell');
+  await counted('unwanted', 2);
+
+  const toAda = await node.pushTo(ada, endpoint);
+  const end = pool.change(ada, { kind: 'pool.end', user: ben.ref, logs: [] });
+  t.match(await owner.statement('pool', pool.ref, end), { type: 'ok' });
+  t.equal(await node.send(ben, [toAda]), 'SIGNAL_NOT_MEMBER');
+  t.same(await node.send(ada, [push]), []);
+  await counted('unwanted', 3);
+  t.equal(stub.requests.length, 1);
+
+  await node.send(ada, [await node.pushTo(ada, `${unlisted.origin}/send/x`)]);
+  await counted('unlisted', 1);
+  stub.redirect = `${unlisted.origin}/send/x`;
+  await node.send(ada, [toAda]);
+  await counted('failed', 1);
+  stub.redirect = undefined;
+  t.same(unlisted.requests, [], '[PUSH-7] nothing goes elsewhere, also not by a redirect');
+
+  stub.unsubscribe(endpoint);
+  await node.send(ada, [toAda]);
+  await counted('gone', 2);
+  t.same(await node.send(ada, [toAda]), [0], 'the next sender learns that it is gone');
+  t.same([(await stub.next()).status, (await stub.next()).status], [307, 410]);
+  t.notMatch(cluster.logged.join(''), '/send/');
+});
+
+t.test('[PUSH-8] all nodes have one key, also after a renewal and a restart', async (t) => {
+  const { cluster, ada, ben, at } = await start(t, 3);
+  const keys = await Promise.all(['1', '2', '3'].map((name) => at(name).keys()));
+  t.same(keys, [keys[0], keys[0], keys[0]]);
+  t.equal((await run('renew-key', '--data', cluster.dataDir('2'))).code, 0);
+  await cluster.stopNode('2');
+  await cluster.startNode('2');
+  await cluster.ready();
+  t.same(await at('2').keys(), keys[0]);
+  const { endpoint } = stub.subscribe(keys[0]!.vapid!);
+  t.same(await at('2').send(ada, [await at('1').pushTo(ben, endpoint)]), []);
+  t.match(await stub.next(), { endpoint, status: 201 });
+});
+
+t.test(
+  '[PUSH-8] a single node keeps the key when it renews its own, but not in a backup',
+  async (t) => {
+    const { cluster, ada, ben, at } = await start(t, 1);
+    const keys = await at('1').keys();
+    t.equal((await run('renew-key', '--data', cluster.dataDir('1'))).code, 0);
+    await cluster.stopNode('1');
+    await cluster.startNode('1');
+    t.same(await at('1').keys(), keys);
+
+    const [file, restored] = [join(cluster.dir, 'backup'), join(cluster.dir, 'restored')];
+    const push = await at('1').pushTo(ben, stub.subscribe(keys.vapid!).endpoint);
+    await run('backup', file, '--data', cluster.dataDir('1'));
+    await cluster.stopNode('1');
+    const nodes = `1=127.0.0.1:${cluster.nodes[0]!.peerPort}`;
+    await run('restore', file, '--data', restored, '--nodes', nodes, '--grace', '0');
+    await rm(cluster.dataDir('1'), { recursive: true });
+    await rename(join(restored, 'node-1'), cluster.dataDir('1'));
+    await cluster.startNode('1');
+    t.notSame((await at('1').keys()).vapid, keys.vapid);
+    t.same(await at('1').send(ada, [push]), [0]);
+  },
+);
+
+t.test('[PUSH-8] there are no keys below level 2, or without push services', async (t) => {
+  t.same(await (await start(t, 1, {}, 1)).node.keys(), { v: 1 });
+  t.same(await (await start(t, 1, { ROCKPOOL_PUSH_SERVICES: 'none' })).node.keys(), { v: 1 });
+});
+
+t.test('[PUSH-9] one service signs and forwards for several clusters', async (t) => {
+  const service = createNotifyService({
+    secret: randomBytes(32),
+    contact: 'mailto:ops@example.org',
+    services: [stub.origin],
+    trustedProxies: [],
+    logLevel: 'silent',
+    logFormat: 'json',
+  });
+  await service.listen({ host: '127.0.0.1', port: 0 });
+  t.teardown(() => service.close());
+  const settings = {
+    ROCKPOOL_NOTIFY_SERVICE: `http://127.0.0.1:${(service.server.address() as AddressInfo).port}`,
+    ROCKPOOL_PUSH_SERVICES: `${stub.origin},${unlisted.origin}`,
+  };
+  const clusters = [await start(t, 1, settings), await start(t, 1, settings)];
+  const [one, other] = await Promise.all(clusters.map(({ node }) => node.keys()));
+  t.same(one?.vapid, other?.vapid);
+  t.notSame(one?.seal, other?.seal);
+  for (const { node, ada, ben, counted } of clusters) {
+    const { endpoint } = stub.subscribe(one!.vapid!);
+    const push = await node.pushTo(ben, endpoint);
+    await node.send(ada, [push, await node.pushTo(ben, `${unlisted.origin}/send/x`)]);
+    t.match(await stub.next(), { endpoint, status: 201 });
+    stub.unsubscribe(endpoint);
+    await node.send(ada, [push]);
+    t.match(await stub.next(), { status: 410 });
+    await counted('gone', 1);
+    await counted('failed', 1);
+  }
+  t.same(unlisted.requests, [], 'it has a list of its own');
+});
+
+t.test('rockpool notify makes its key once, and says what is wrong', async (t) => {
+  const file = join(t.testdir(), 'notify.key');
+  const [free] = await choosePorts(1, []);
+  const notify = (...args: string[]) =>
+    run('notify', '--key-file', file, '--port', String(free!.peerPort), ...args);
+  const contact = ['--contact', 'mailto:ops@example.org'];
+  t.match(await notify(), { code: 2, errors: /--contact must be/ });
+  t.match(await notify(...contact, '--push-services', 'x'), { code: 2, errors: /--push-services/ });
+  t.match(await notify(...contact), { code: 0, out: /^Made a key in .*\nNotifications are/ });
+  const key = await readFile(file, 'utf8');
+  t.equal((await stat(file)).mode & 0o777, 0o600);
+  t.match(await notify(...contact), { code: 0, out: /^Notifications are/ });
+  t.equal(await readFile(file, 'utf8'), key);
+  const taken = ['--port', new URL(stub.origin).port];
+  t.match(await notify(...contact, ...taken), { code: 1, errors: /cannot be used/ });
+  await writeFile(file, 'something else');
+  t.match(await notify(...contact), { code: 1, errors: /is no key of rockpool notify/ });
+});

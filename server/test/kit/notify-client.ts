@@ -1,0 +1,87 @@
+// What a device does at /notify.
+
+import { randomBytes } from 'node:crypto';
+import { type Bytes, decodeCbor, encodeCbor, type Ref } from '@rockpool/protocol';
+import {
+  encodePushPart,
+  type NotifyRequest,
+  notifyAnswerShape,
+  notifyKeysShape,
+  notifySignInput,
+  type Push,
+  type PushRules,
+  pushSealInfo,
+} from '@rockpool/protocol/push';
+import type { TestPerson } from '@rockpool/protocol/testing';
+import { seal } from '../../src/push/seals.ts';
+
+const WAIT_MAX_MS = 20_000;
+const POLL_MS = 25;
+
+export class NotifyClient {
+  readonly url: string;
+  readonly #realm: Bytes;
+  readonly #pool: Ref;
+
+  constructor(port: number, realm: Bytes, pool: Ref) {
+    this.url = `http://127.0.0.1:${port}/notify`;
+    this.#realm = realm;
+    this.#pool = pool;
+  }
+
+  /** Waits until the node has them. */
+  async keys() {
+    const deadline = performance.now() + WAIT_MAX_MS;
+    for (;;) {
+      const answer = await fetch(this.url);
+      const keys = decodeCbor(await answer.bytes(), notifyKeysShape, 1024);
+      if (keys.ok) return keys.value;
+      if (performance.now() > deadline) throw new Error(`no keys: ${answer.status}`);
+      await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+    }
+  }
+
+  async pushTo(
+    to: TestPerson,
+    endpoint: string,
+    rules: PushRules = { ignored: [] },
+  ): Promise<Push> {
+    const point = (await this.keys()).seal!;
+    const [pool, device] = [this.#pool[1], to.device.id];
+    const address = encodePushPart('address', { endpoint, zone: 'UTC' });
+    return {
+      user: to.ref,
+      device,
+      address: await seal(point, address, pushSealInfo('address', pool, device)),
+      rules: await seal(
+        point,
+        encodePushPart('rules', rules),
+        pushSealInfo('rules', pool, to.ref[1]),
+      ),
+      body: new Uint8Array(randomBytes(1126)),
+    };
+  }
+
+  /** The places that are gone, or the code of the refusal. */
+  send(from: TestPerson, pushes: readonly Push[], changes: Partial<NotifyRequest> = {}) {
+    const sender = { user: from.ref, device: from.device.id };
+    const request = {
+      v: 1 as const,
+      pool: this.#pool,
+      ...sender,
+      time: Date.now(),
+      pushes,
+      ...changes,
+    };
+    const sig = from.device.sign(notifySignInput(this.#realm, request));
+    return this.post(encodeCbor({ sig, ...request }));
+  }
+
+  async post(body: Bytes, type = 'application/cbor'): Promise<readonly number[] | string> {
+    const headers = { 'content-type': type };
+    const answer = await fetch(this.url, { method: 'POST', headers, body: new Uint8Array(body) });
+    if (!answer.ok) return ((await answer.json()) as { code: string }).code;
+    const read = decodeCbor(await answer.bytes(), notifyAnswerShape, 1024);
+    return read.ok ? read.value.gone : read.code;
+  }
+}

@@ -1,0 +1,120 @@
+// The list of push services, the limits of forwarding, and the key's way between nodes. Nothing here uses a network.
+
+import { randomBytes } from 'node:crypto';
+import { toHex } from '@rockpool/protocol';
+import t from 'tap';
+import type { PushKeyRow } from '../src/directory/push-key-row.ts';
+import { RATE_LIMITS, RateLimits } from '../src/limits/rate-limits.ts';
+import { Forwarder } from '../src/push/forwarder.ts';
+import { nextStep } from '../src/push/push-secret.ts';
+import { deriveKeyPair } from '../src/push/seals.ts';
+import { isListed, parseNotifyService, parsePushServices } from '../src/push-services.ts';
+import { Problem } from '../src/setting-values.ts';
+
+const listOf = (text: string) => parsePushServices(text) as readonly string[];
+
+t.test('[PUSH-7] only endpoints of listed push services are accepted', async (t) => {
+  for (const endpoint of [
+    'https://fcm.googleapis.com/fcm/send/x',
+    'https://updates.push.services.mozilla.com:443/wpush/v2/x',
+    'https://web.push.apple.com/x',
+    'https://wns2-par02p.notify.windows.com/w/?token=x',
+  ]) {
+    t.ok(isListed(endpoint, listOf('known')), endpoint);
+    t.notOk(isListed(endpoint, listOf('none')));
+  }
+  for (const endpoint of [
+    'http://fcm.googleapis.com/x',
+    'https://fcm.googleapis.com:8443/x',
+    'https://web.push.apple.com:8443/x',
+    'https://fcm.googleapis.com.other.example/x',
+    'https://fcm.googleapis.com@other.example/x',
+    'https://name@fcm.googleapis.com/x',
+    'https://other.example/.push.apple.com',
+    'https://other.example#.push.apple.com',
+    'https://otherpush.apple.com/x',
+    'blob:https://fcm.googleapis.com/x',
+    'http://127.0.0.1/x',
+    'no URL',
+  ]) {
+    t.notOk(isListed(endpoint, listOf('known')), endpoint);
+  }
+  t.ok(isListed('https://a.example.org/x', listOf('known, https://*.Example.org/')));
+});
+
+t.test('settings name origins, with TLS unless they are on this machine', async (t) => {
+  t.same(listOf('http://127.0.0.1:81'), ['http://127.0.0.1:81']);
+  const wrong = ['push.example', 'http://push.example', 'https://push.example/path', 'https://*'];
+  for (const text of [...wrong, 'https://*.org', 'https://a*.example.org', 'known,none']) {
+    t.type(parsePushServices(text), Problem, text);
+  }
+  for (const text of wrong) t.type(parseNotifyService(text), Problem, text);
+});
+
+t.test('[PUSH-7] forwarding is limited, and the log names no endpoint', async (t) => {
+  const logged: unknown[] = [];
+  const log = { warn: (...line: unknown[]) => void logged.push(line) };
+  const services = ['https://push.example'];
+  const forwarder = new Forwarder({ services, limits: new RateLimits(), log });
+  let calls = 0;
+  const forward = (path: string, status: number | Promise<number>, origin = services[0]) => {
+    const send = async () => {
+      calls += 1;
+      return status;
+    };
+    const message = { endpoint: origin + path, topic: randomBytes(16), body: randomBytes(1) };
+    return forwarder.forward({ key: async () => undefined, send }, message);
+  };
+  t.equal(await forward('/secret', 201, 'https://other.example'), 'unlisted');
+  t.equal(calls, 0);
+  t.same([await forward('/a', 404), await forward('/a', 201), calls], ['gone', 'gone', 1]);
+  t.same([await forward('/b', 500), await forward('/b', 0)], ['failed', 'failed']);
+  for (let sent = 0; sent < RATE_LIMITS.pushes.points; sent++) await forward('/c', 201);
+  t.same([await forward('/c', 201), await forward('/d', 201)], ['limited', 'sent']);
+  const slow = Promise.withResolvers<number>();
+  const waiting = Array.from({ length: 256 }, (_, at) => forward(`/${at}`, slow.promise));
+  t.equal(await forward('/e', 201), 'limited');
+  slow.resolve(201);
+  t.same([...new Set(await Promise.all(waiting))], ['sent']);
+  t.match(logged, [[{ service: 'other.example' }]]);
+  t.notMatch(JSON.stringify(logged), /secret/);
+});
+
+t.test('[PUSH-8] the secret outlasts new nodes and new keys, but not a restore', async (t) => {
+  const newKey = () => deriveKeyPair(randomBytes(32), 'seal');
+  const newNode = () => ({
+    id: toHex(randomBytes(16)),
+    key: newKey(),
+    known: undefined as Uint8Array | undefined,
+  });
+  type Node = ReturnType<typeof newNode>;
+  let row: PushKeyRow | undefined;
+  const secretsOf = async (running: readonly Node[], all = running) => {
+    for (let version = -1; version !== row?.version; ) {
+      version = row?.version ?? 0;
+      for (const node of running) {
+        const listed = all.filter((other) => other !== node).map(({ id }) => id);
+        const { secret, next } = await nextStep(row, { ...node, listed });
+        node.known = secret;
+        row = next ?? row;
+      }
+    }
+    return [...new Set(running.map(({ known }) => known && toHex(known)))];
+  };
+  const [one, two, three] = [newNode(), newNode(), newNode()];
+  const first = await secretsOf([one, two]);
+  t.match(first, [/^\w{64}$/]);
+  t.equal(first.length, 1);
+  t.notMatch(row?.nodes.map(({ sealed }) => toHex(sealed!)).join(), first[0]);
+  t.same(await secretsOf([three], [one, two, three]), [undefined], 'it waits for the others');
+  t.same(await secretsOf([one, two, three]), first);
+  three.key = newKey();
+  t.same(await secretsOf([three]), first, 'the last node renews its key');
+  three.known = undefined;
+  t.same(await secretsOf([three]), first, 'and restarts');
+  t.equal(row?.nodes.length, 1, 'copies of removed nodes are dropped');
+  const restored = await secretsOf([newNode(), newNode()]);
+  t.match(restored, [/^\w{64}$/]);
+  t.equal(restored.length, 1);
+  t.notSame(restored, first);
+});
