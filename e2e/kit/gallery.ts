@@ -12,6 +12,7 @@ export interface Appearance {
   readonly name: string;
   readonly colorScheme: 'light' | 'dark';
   readonly viewport: { readonly width: number; readonly height: number };
+  readonly isTouch?: boolean;
 }
 
 export type TakeScreenshot = (name: string) => Promise<void>;
@@ -34,6 +35,7 @@ export class Gallery {
     const context = await browser.newContext({
       viewport: appearance.viewport,
       colorScheme: appearance.colorScheme,
+      hasTouch: appearance.isTouch === true,
       reducedMotion: 'reduce',
     });
     context.setDefaultTimeout(ACTION_TIMEOUT_MS);

@@ -203,8 +203,12 @@ export class Person {
 
   /** Waits for this text on the card of a file. */
   async fileCardSays(fileName: string, words: RegExp): Promise<void> {
-    const card = this.page.getByRole('region', { name: `File ${fileName}` });
-    await card.getByText(words).first().waitFor();
+    await this.fileCard(fileName).getByText(words).first().waitFor();
+  }
+
+  /** Found by its label, because released pages give it another role. */
+  fileCard(fileName: string): Locator {
+    return this.page.getByLabel(`File ${fileName}`, { exact: true });
   }
 
   async screenshot(path: string): Promise<void> {

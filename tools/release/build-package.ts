@@ -64,7 +64,8 @@ const { output } = await build({
   },
 });
 const modules = output.flatMap((chunk) => (chunk.type === 'chunk' ? chunk.moduleIds : []));
-writeFileSync(join(DIST, 'LICENSES.txt'), licensesOf(modules));
+const font = join(ROOT, 'node_modules', '@fontsource-variable', 'inter');
+writeFileSync(join(DIST, 'LICENSES.txt'), licensesOf([...modules, font]));
 
 const installed = { name, version, license, bin, engines, dependencies, optionalDependencies };
 writeLock(join(DIST, 'package'), installed);

@@ -35,7 +35,7 @@ function member(browser: MeasuredBrowser, person: Person): Member {
     connected: () => person.isConnectedTo(1),
     async offer(path) {
       await person.attach(path);
-      const card = person.page.getByRole('region', { name: `File ${basename(path)}` });
+      const card = person.fileCard(basename(path));
       await card.waitFor({ timeout: IMPORT_TIMEOUT_MS });
     },
     waitForOffer: (name) => person.page.evaluate(watchFile, name),

@@ -9,6 +9,7 @@ import { OPEN_POOL } from '../src/app/open-pool.ts';
 import { loadLanguage } from '../src/language/load-language.ts';
 import { ServicesContext } from '../src/services.ts';
 import '../src/ui/tokens.css';
+import { Components } from './components.tsx';
 import { connectionReports } from './connection-reports.ts';
 import { LockedPage, lock, storage } from './fake-lock.tsx';
 import { fakeRockpool } from './fake-rockpool.ts';
@@ -53,7 +54,7 @@ createRoot(root).render(
         isAccountClosed: name === 'account-closed',
       }}
     >
-      {name === 'locked' ? <LockedPage /> : <App />}
+      {name === 'locked' ? <LockedPage /> : name === 'components' ? <Components /> : <App />}
     </ServicesContext>
   ),
 );

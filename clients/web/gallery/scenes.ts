@@ -168,6 +168,7 @@ function newDeviceView(linking: LinkingView): ClientView {
 const unclaimed: ClientView = { ...blank, server: { ...blank.server, unclaimed: true } };
 
 export const scenes: Readonly<Record<string, ClientView>> = {
+  components: home,
   welcome: blank,
   'account-closed': blank,
   'sign-in-ended': { ...blank, signInEndedMs: NOW_MS - DAY_MS },

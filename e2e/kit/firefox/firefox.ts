@@ -104,7 +104,7 @@ export class Firefox implements Participant {
   /** Waits until the button is enabled, because WebDriver ignores clicks on disabled buttons without an error. */
   async press(button: string): Promise<void> {
     const name = `normalize-space()='${button}' or @aria-label='${button}'`;
-    const xpath = `//button[${name}][not(@disabled)]`;
+    const xpath = `//button[${name}][not(@disabled or @aria-disabled="true")]`;
     await this.#marionette.send('WebDriver:ElementClick', { id: await this.#find(xpath) });
   }
 

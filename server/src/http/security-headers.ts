@@ -12,6 +12,7 @@ export function securityHeaders(...origins: readonly string[]): Readonly<Record<
     "script-src 'self'",
     "style-src 'self'",
     "img-src 'self' blob: data:",
+    "font-src 'self'",
     'media-src blob:',
     `connect-src 'self' ${origins.map((origin) => origin.replace(/^http/, 'ws')).join(' ')}`,
     "worker-src 'self'",

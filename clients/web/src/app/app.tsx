@@ -3,6 +3,7 @@ import { Notices } from '../features/status/notices.tsx';
 import { Blocked } from '../features/welcome/blocked.tsx';
 import { Welcome } from '../features/welcome/welcome.tsx';
 import { useServices, useView } from '../services.ts';
+import { isAtPhoneAddress } from '../ui/address-kind.ts';
 import { ErrorBoundary } from './error-boundary.tsx';
 import { LazyPart } from './lazy-part.tsx';
 import { Opening } from './opening.tsx';
@@ -28,6 +29,7 @@ function Stage({ view }: { readonly view: ClientView }) {
       return <Blocked by={view.capabilities.blockedBy} />;
     case 'signedOut':
       if (isAccountClosed) return <LazyPart key="AccountClosed" name="AccountClosed" />;
+      if (isAtPhoneAddress()) return <LazyPart key="PhoneWelcome" name="PhoneWelcome" />;
       return isBorrowed ? (
         <LazyPart key="BorrowedWelcome" name="BorrowedWelcome" />
       ) : (

@@ -1,6 +1,7 @@
 import { useEffect } from 'react';
 import { FirstSyncNote } from '../features/own-pool/first-sync-note.tsx';
 import { useServices, useView } from '../services.ts';
+import { useVisibleArea } from '../ui/use-visible-area.ts';
 import { BorrowedBar } from './borrowed-bar.tsx';
 import { Home } from './home.tsx';
 import { MovedBar } from './moved-bar.tsx';
@@ -8,6 +9,7 @@ import { PaperKeyUsedBar } from './paper-key-used.tsx';
 import { StartAnewBar } from './start-anew.tsx';
 import { StorageWarningBar } from './storage-warning.tsx';
 import { SuspendedBar } from './suspended-bar.tsx';
+import '../ui/font.css';
 
 /** The engine loads its own later parts after the same time. */
 const LATER_PARTS_DELAY_MS = 10_000;
@@ -22,6 +24,7 @@ export function SignedIn() {
     const timer = setTimeout(load, LATER_PARTS_DELAY_MS);
     return () => clearTimeout(timer);
   }, []);
+  useVisibleArea();
   return (
     <div className="signed-in">
       {storageWarnings && <StorageWarningBar notes={storageWarnings} />}

@@ -4,7 +4,7 @@ import './button.css';
 interface ButtonProps extends ButtonHTMLAttributes<HTMLButtonElement> {
   readonly look?: 'primary' | 'plain' | 'quiet' | undefined;
   readonly icon?: ReactNode;
-  /** The action is running: disables the button and informs screen readers. */
+  /** The action is running. The button does nothing, but unlike a disabled one it keeps the focus. */
   readonly busy?: boolean | undefined;
 }
 
@@ -14,8 +14,9 @@ export function Button({ look = 'plain', icon, busy, children, className, ...res
       type="button"
       {...rest}
       className={`button button-${look} ${className ?? ''}`}
-      disabled={rest.disabled === true || busy === true}
+      aria-disabled={busy}
       aria-busy={busy}
+      onClick={busy ? (event) => event.preventDefault() : rest.onClick}
     >
       {icon}
       {children !== undefined && <span>{children}</span>}

@@ -1,14 +1,18 @@
 import type { PoolView } from '@rockpool/client-core';
 import { MESSAGE_TEXT_BYTES_MAX } from '@rockpool/protocol';
 import { Paperclip, SendHorizontal } from 'lucide-react';
-import { type ClipboardEvent, type KeyboardEvent, useEffect, useRef } from 'react';
+import { type ClipboardEvent, type KeyboardEvent, useEffect, useLayoutEffect, useRef } from 'react';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { Caution } from '../../ui/caution.tsx';
+import { isTouchScreen } from '../../ui/touch.ts';
+import { KeepOpenNote } from '../files/keep-open-note.tsx';
+import { isMoving } from '../files/transfers.tsx';
 import { Attachments } from '../sending/attachments.tsx';
-import type { Outbox } from '../sending/outbox.ts';
+import { isBeingPrepared, type Outbox } from '../sending/outbox.ts';
 import { OutgoingList } from '../sending/outgoing-list.tsx';
 import { pastedFiles } from '../sending/transferred-files.ts';
 import type { Draft } from './draft.ts';
+import { FileButton, PictureButtons } from './file-button.tsx';
 import { t } from './texts.ts';
 import './composer.css';
 
@@ -29,7 +33,6 @@ export function Composer(props: {
   readonly outbox: Outbox;
 }) {
   const { pool, draft, outbox } = props;
-  const picker = useRef<HTMLInputElement>(null);
   const field = useRef<HTMLTextAreaElement>(null);
   const paused = pool.alarm?.level === 'stop';
   const isEmpty = draft.text.trim() === '' && draft.files.length === 0;
@@ -37,20 +40,21 @@ export function Composer(props: {
 
   useEffect(() => {
     // Do not focus on a phone, where the keyboard would cover half of the conversation.
-    const isFree = document.querySelector('dialog[open]') === null && hasKeyboard();
+    const isFree = document.querySelector('dialog[open]') === null && !isTouchScreen();
     if (isFree) field.current?.focus({ preventScroll: true });
   }, []);
+  useLayoutEffect(() => fitHeight(field.current));
 
   const send = () => {
     if (isEmpty || isTooLong || paused) return;
     if (draft.text.trim() !== '') outbox.sendText(pool.id, draft.text);
     outbox.sendFiles(pool.id, draft.files);
+    if (draft.text !== '' || !isTouchScreen()) field.current?.focus();
     draft.clear();
-    field.current?.focus();
   };
   const onKeyDown = (event: KeyboardEvent) => {
-    if (event.key !== 'Enter' || event.shiftKey || isConfirmingWord(event) || !hasKeyboard())
-      return;
+    const sends = event.ctrlKey || event.metaKey || !(event.shiftKey || isTouchScreen());
+    if (event.key !== 'Enter' || !sends || isConfirmingWord(event)) return;
     event.preventDefault();
     send();
   };
@@ -60,9 +64,17 @@ export function Composer(props: {
     event.preventDefault();
     draft.attach(pasted);
   };
+  const choice = {
+    disabled: paused,
+    onChosen(files: readonly File[]) {
+      draft.attach({ files, folders: [] });
+      if (!isTouchScreen()) field.current?.focus();
+    },
+  };
 
   return (
     <div className="composer">
+      <FilesNote pool={pool} outbox={outbox} />
       <OutgoingList
         items={outbox.items.filter(({ poolId }) => poolId === pool.id)}
         outbox={outbox}
@@ -78,23 +90,7 @@ export function Composer(props: {
       )}
       <Attachments files={draft.files} onRemove={draft.detach} />
       <div className="composer-row">
-        <input
-          ref={picker}
-          type="file"
-          multiple
-          hidden
-          onChange={(event) => {
-            draft.attach({ files: [...(event.target.files ?? [])], folders: [] });
-            event.target.value = '';
-            field.current?.focus();
-          }}
-        />
-        <IconButton
-          label={t('attach')}
-          icon={<Paperclip />}
-          disabled={paused}
-          onClick={() => picker.current?.click()}
-        />
+        <FileButton label={t('attach')} icon={<Paperclip />} {...choice} />
         <textarea
           autoComplete={NOT_IN_BROWSER_FILES}
           ref={field}
@@ -108,17 +104,25 @@ export function Composer(props: {
           onKeyDown={onKeyDown}
           onPaste={onPaste}
         />
+        {isTouchScreen() && <PictureButtons hidden={draft.text !== ''} {...choice} />}
         <span className="composer-send">
           <IconButton
             label={t('send')}
             icon={<SendHorizontal />}
             disabled={paused || isEmpty || isTooLong}
+            // The field keeps the focus, so that a phone's keyboard stays open.
+            onMouseDown={(event) => event.preventDefault()}
             onClick={send}
           />
         </span>
       </div>
     </div>
   );
+}
+
+function FilesNote({ pool, outbox }: { readonly pool: PoolView; readonly outbox: Outbox }) {
+  if (outbox.items.some(isBeingPrepared)) return <KeepOpenNote filesAre="prepared" />;
+  return pool.files.some(isMoving) && <KeepOpenNote filesAre="moving" />;
 }
 
 function isConfirmingWord({ nativeEvent, keyCode }: KeyboardEvent): boolean {
@@ -129,6 +133,9 @@ function utf8Bytes(text: string): number {
   return new TextEncoder().encode(text).length;
 }
 
-function hasKeyboard(): boolean {
-  return !matchMedia('(pointer: coarse)').matches;
+/** For browsers without `field-sizing`. */
+function fitHeight(field: HTMLTextAreaElement | null): void {
+  if (field === null || CSS.supports('field-sizing', 'content')) return;
+  field.style.height = '';
+  field.style.height = `${field.scrollHeight}px`;
 }

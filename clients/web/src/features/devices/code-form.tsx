@@ -8,6 +8,7 @@ import { TextField } from '../../ui/field.tsx';
 import { ownError } from '../../ui/own-error.ts';
 import { Step } from '../../ui/step.tsx';
 import { caretInCode, groupCode, isWholeCode } from './pairing-code.ts';
+import { PhoneAddress } from './phone-address.tsx';
 import { t } from './texts.ts';
 
 /** The form for the code that the new device shows. */
@@ -33,6 +34,7 @@ export function CodeForm(props: {
       >
         {error !== undefined && !incomplete && <Failure error={error} />}
         {incomplete && <Failure error={INCOMPLETE} />}
+        <PhoneAddress />
         <div>
           <p>{t('code.shown')}</p>
           <ul className="link-places">

@@ -1,5 +1,13 @@
 import type { FileEntry, Id } from '@rockpool/client-core';
-import { Download, File as FileIcon, RotateCw } from 'lucide-react';
+import {
+  Download,
+  FileAudio,
+  File as FileIcon,
+  FileImage,
+  FileText,
+  FileVideo,
+  RotateCw,
+} from 'lucide-react';
 import { useServices } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
@@ -12,19 +20,30 @@ import { t } from './texts.ts';
 import { pathWords, transferWords } from './transfer-words.ts';
 import './file-card.css';
 
+const ICONS = new Map([
+  ['audio', FileAudio],
+  ['image', FileImage],
+  ['text', FileText],
+  ['video', FileVideo],
+]);
+
 export function FileCard({ entry, poolId }: { readonly entry: FileEntry; readonly poolId: Id }) {
   const services = useServices();
   const { busy, error, run } = useAction();
   const { transfer } = entry;
   const path = pathWords(entry, poolId === entry.author.userId);
+  const Icon = ICONS.get(entry.mediaType.split('/')[0] ?? '') ?? FileIcon;
   return (
-    <section className="file-card" aria-label={t('file', { name: entry.name })}>
+    <article className="file-card" aria-label={t('file', { name: entry.name })}>
       {transfer.state === 'complete' && <ImagePreview entry={entry} poolId={poolId} />}
       <div className="file-card-row">
-        <FileIcon aria-hidden="true" className="file-card-icon" />
+        <Icon aria-hidden="true" className="file-card-icon" />
         <div className="file-card-words">
           <p className="file-card-name">{entry.name}</p>
-          <p className="soft small">{bytesInWords(entry.size)}</p>
+          <p className="soft small">
+            {transfer.state !== 'receiving' && `${bytesInWords(entry.size)} · `}
+            <span data-state={transfer.state}>{transferWords(entry)}</span>
+          </p>
         </div>
         {transfer.state === 'complete' && (
           <Button
@@ -54,9 +73,8 @@ export function FileCard({ entry, poolId }: { readonly entry: FileEntry; readonl
           max={Math.max(1, entry.size)}
         />
       )}
-      <p className="small">{transferWords(entry)}</p>
       {path !== undefined && <p className="file-card-path small">{path}</p>}
       {error !== undefined && <Failure error={error} />}
-    </section>
+    </article>
   );
 }

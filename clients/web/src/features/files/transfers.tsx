@@ -1,6 +1,7 @@
 import type { FileEntry, PoolView } from '@rockpool/client-core';
 import { useLeaveGuard } from '../../ui/use-leave-guard.ts';
 import { useWakeLock } from '../../ui/use-wake-lock.ts';
+import { KeepOpenNote } from './keep-open-note.tsx';
 import { ProgressBar } from './progress-bar.tsx';
 import { t } from './texts.ts';
 import { transferWords } from './transfer-words.ts';
@@ -10,7 +11,7 @@ const SHOWN_MAX = 3;
 
 /** Lists the active transfers of all pools, and guards against closing the page meanwhile. */
 export function Transfers({ pools }: { readonly pools: readonly PoolView[] }) {
-  const active = activeTransfers(pools);
+  const active = pools.flatMap((pool) => pool.files).filter(isMoving);
   useLeaveGuard(active.length > 0);
   useWakeLock(active.length > 0);
   if (active.length === 0) return null;
@@ -33,13 +34,13 @@ export function Transfers({ pools }: { readonly pools: readonly PoolView[] }) {
       {active.length > SHOWN_MAX && (
         <p className="soft small">{t('more', { count: active.length - SHOWN_MAX })}</p>
       )}
+      <KeepOpenNote filesAre="moving" />
     </section>
   );
 }
 
-function activeTransfers(pools: readonly PoolView[]): readonly FileEntry[] {
-  const files = pools.flatMap((pool) => pool.files);
-  return files.filter((entry) => entry.transfer.state === 'receiving' || isSending(entry));
+export function isMoving(entry: FileEntry): boolean {
+  return entry.transfer.state === 'receiving' || isSending(entry);
 }
 
 function isSending(entry: FileEntry): boolean {

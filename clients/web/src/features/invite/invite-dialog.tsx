@@ -1,7 +1,9 @@
 import type { InviteView, PoolView } from '@rockpool/client-core';
 import { Check, Copy } from 'lucide-react';
 import { useEffect, useRef, useState } from 'react';
+import { rich } from '../../language/rich.ts';
 import { useServices, useView } from '../../services.ts';
+import { isAtPhoneAddress, isOnLocalhost } from '../../ui/address-kind.ts';
 import { Button } from '../../ui/button.tsx';
 import { Caution } from '../../ui/caution.tsx';
 import { copyText } from '../../ui/copy-text.ts';
@@ -18,10 +20,6 @@ import { t } from './texts.ts';
 
 /** How many people one link can admit. */
 const GROUPS = [1, 5, 20, 100];
-
-function isLoopbackName(hostname: string): boolean {
-  return hostname === 'localhost' || hostname.endsWith('.localhost');
-}
 
 /** Creates a link for one person when it opens, and shows it as text and as QR code. */
 export function InviteDialog(props: {
@@ -89,8 +87,8 @@ export function InviteDialog(props: {
       )}
       {invite !== undefined && (
         <>
-          {isLoopbackName(location.hostname) ? (
-            <Caution>{t('loopback', { host: location.hostname })}</Caution>
+          {isOnLocalhost() || isAtPhoneAddress() ? (
+            <LocalLinkCaution />
           ) : (
             <QrCode text={invite.link} label={t('qrCode')} />
           )}
@@ -131,5 +129,17 @@ export function InviteDialog(props: {
       )}
       <OpenInvites pool={props.pool} />
     </Dialog>
+  );
+}
+
+function LocalLinkCaution() {
+  const { phoneOrigin } = useView().server;
+  const option = <code>--host</code>;
+  if (!isOnLocalhost()) return <Caution>{rich(t, 'noAccounts', { option })}</Caution>;
+  return (
+    <Caution>
+      {rich(t, 'loopback', { option })}{' '}
+      {phoneOrigin && rich(t, 'ownPhone', { address: <code>{phoneOrigin}</code> })}
+    </Caution>
   );
 }

@@ -6,6 +6,7 @@ import { useState } from 'react';
 import { useServices } from '../../services.ts';
 import { DEVICE_FAILURE } from '../../ui/use-action.ts';
 import { useLeaveGuard } from '../../ui/use-leave-guard.ts';
+import { useWakeLock } from '../../ui/use-wake-lock.ts';
 import { fileSource } from '../files/file-source.ts';
 
 interface Item {
@@ -39,6 +40,10 @@ export interface Outbox {
   drop(item: Outgoing): void;
 }
 
+export function isBeingPrepared({ kind, error }: Outgoing): boolean {
+  return kind === 'file' && error === undefined;
+}
+
 let lastId = 0;
 
 export function useOutbox(): Outbox {
@@ -48,6 +53,7 @@ export function useOutbox(): Outbox {
   // Read files one after another, so that the first ones are available early.
   const [queue] = useState(() => ({ last: Promise.resolve() }));
   useLeaveGuard(items.length > 0);
+  useWakeLock(items.some(isBeingPrepared));
 
   const update = (id: number, change: Partial<OutgoingFile>) => {
     setItems((before) =>

@@ -1,0 +1,221 @@
+// Every shared component in every state, on one page: the scene `components`.
+
+import type { ClientView, FileEntry, ServerView } from '@rockpool/client-core';
+import { Plus, Settings } from 'lucide-react';
+import { type ReactNode, useState } from 'react';
+import { FileCard } from '../src/features/files/file-card.tsx';
+import { ProgressBar } from '../src/features/files/progress-bar.tsx';
+import { PoolItem } from '../src/features/pools/pool-item.tsx';
+import { Attachments } from '../src/features/sending/attachments.tsx';
+import type { Outbox, Outgoing } from '../src/features/sending/outbox.ts';
+import { OutgoingList } from '../src/features/sending/outgoing-list.tsx';
+import { AlarmBanner } from '../src/features/status/alarm-banner.tsx';
+import { Notices } from '../src/features/status/notices.tsx';
+import { ServerStatus } from '../src/features/status/server-status.tsx';
+import { useView } from '../src/services.ts';
+import { Avatar } from '../src/ui/avatar.tsx';
+import { Button, IconButton } from '../src/ui/button.tsx';
+import { Caution } from '../src/ui/caution.tsx';
+import { Dialog } from '../src/ui/dialog.tsx';
+import { Failure } from '../src/ui/failure.tsx';
+import { TextField } from '../src/ui/field.tsx';
+import { LanguageField } from '../src/ui/language-field.tsx';
+import { PersonName } from '../src/ui/person-name.tsx';
+import { QrCode } from '../src/ui/qr-code.tsx';
+import { SelectField } from '../src/ui/select-field.tsx';
+import { Step } from '../src/ui/step.tsx';
+import { Switch } from '../src/ui/switch.tsx';
+import { TimeLeft } from '../src/ui/time-left.tsx';
+import { ada } from './example-members.ts';
+import '../src/features/pools/pool-rail.css';
+import '../src/ui/font.css';
+import './components.css';
+
+const nothing = () => {};
+const ERROR = { code: 'OFFLINE', message: 'No server answers.', remedy: 'Try again.' } as const;
+const FILE = new File(['High water at six'], 'tides.txt');
+const OUTGOING: readonly Outgoing[] = [
+  { id: 1, poolId: '', kind: 'file', file: FILE, bytesRead: 9 },
+  { id: 2, poolId: '', kind: 'text', text: 'See you there' },
+  { id: 3, poolId: '', kind: 'text', text: 'Are you coming?', error: ERROR },
+];
+const OUTBOX: Outbox = {
+  items: [],
+  sendText: nothing,
+  sendFiles: nothing,
+  retry: nothing,
+  drop: nothing,
+};
+const TRANSFERS: readonly Partial<FileEntry['transfer']>[] = [
+  { state: 'waiting', sources: [] },
+  { state: 'waiting', sources: [], queued: true },
+  { state: 'receiving' },
+  { state: 'failed', sources: [] },
+  { state: 'complete' },
+];
+const SERVERS: readonly Partial<ServerView>[] = [
+  {},
+  { status: 'connecting' },
+  { status: 'offline' },
+];
+
+export function Components() {
+  return (
+    <main className="components">
+      <h1>Components</h1>
+      <Controls />
+      <Signs />
+      <Features view={useView()} />
+    </main>
+  );
+}
+
+function Group(props: { readonly name: string; readonly children: ReactNode }) {
+  return (
+    <section>
+      <h2>{props.name}</h2>
+      {props.children}
+    </section>
+  );
+}
+
+function Controls() {
+  const [isOpen, setIsOpen] = useState(false);
+  return (
+    <>
+      <Group name="Buttons">
+        {(['primary', 'plain', 'quiet'] as const).map((look) => (
+          <p key={look} className="components-row">
+            <Button look={look} icon={<Plus aria-hidden="true" />}>
+              {look}
+            </Button>
+            <Button look={look} busy>
+              busy
+            </Button>
+            <Button look={look} disabled>
+              disabled
+            </Button>
+          </p>
+        ))}
+        <p className="components-row">
+          <IconButton label="Settings" icon={<Settings />} />
+          <IconButton label="Disabled settings" icon={<Settings />} disabled />
+          <Button onClick={() => setIsOpen(true)}>Open a dialog</Button>
+        </p>
+        {isOpen && (
+          <Dialog title="Dialog" onClose={() => setIsOpen(false)}>
+            <Step>
+              <p data-first tabIndex={-1}>
+                On a phone this is a sheet.
+              </p>
+            </Step>
+          </Dialog>
+        )}
+      </Group>
+      <Group name="Fields">
+        <TextField label="Empty" hint="A hint" />
+        <TextField label="Read only" value="Island weekend" readOnly />
+        <TextField label="Too long" value="Island weekend" bytesMax={6} onChange={nothing} />
+        <SelectField
+          label="Choice"
+          value={1}
+          options={[{ value: 1, text: 'One' }]}
+          onChoose={nothing}
+        />
+        <LanguageField />
+      </Group>
+      <Group name="Switches">
+        <Switch label="On" isOn busy={false} onChange={nothing}>
+          What it means
+        </Switch>
+        <Switch label="Off" isOn={false} busy={false} onChange={nothing}>
+          What it means
+        </Switch>
+        <Switch label="Busy" isOn busy onChange={nothing}>
+          What it means
+        </Switch>
+      </Group>
+    </>
+  );
+}
+
+function Signs() {
+  return (
+    <>
+      <Group name="People">
+        <p className="components-row">
+          <Avatar name={ada.name} hue={ada.hue} />
+          <Avatar name={ada.name} hue={ada.hue} online />
+          <Avatar name={ada.name} hue={ada.hue} picture="/icon.svg" />
+          <Avatar name="Island weekend" hue={196} square />
+          <Avatar name="" hue={170} icon={<Settings />} square online />
+        </p>
+        <PersonName person={ada} isShared={false} />
+        <PersonName person={ada} isShared />
+        <PersonName person={{ ...ada, hasInventedName: true }} isShared={false} />
+      </Group>
+      <Group name="Messages to the person">
+        <Caution>Read this before you go on.</Caution>
+        <Failure error={ERROR} />
+        {(['notice', 'check', 'stop'] as const).map((level) => (
+          <AlarmBanner key={level} alarm={{ level, message: `Alarm: ${level}` }} />
+        ))}
+        <Notices
+          notices={(['info', 'good', 'bad'] as const).map((tone, id) => ({
+            id,
+            tone,
+            text: `Notice: ${tone}`,
+          }))}
+        />
+      </Group>
+      <Group name="Progress and codes">
+        {[0, 40, 100].map((value) => (
+          <ProgressBar key={value} label={`${value} percent`} value={value} max={100} />
+        ))}
+        <TimeLeft expiryMs={Date.now() + 100_000} />
+        <TimeLeft expiryMs={0} />
+        <QrCode text="https://pool.example.org" label="QR code" />
+      </Group>
+    </>
+  );
+}
+
+function Features({ view: { pools, server } }: { readonly view: ClientView }) {
+  const file = pools[0]?.files[0];
+  return (
+    <>
+      <Group name="Pools and servers">
+        {pools.map((pool, i) => (
+          <PoolItem
+            key={pool.id}
+            pool={pool}
+            isOwn={false}
+            draft=""
+            active={i === 0}
+            onOpen={nothing}
+          />
+        ))}
+        {pools[0] && (
+          <PoolItem pool={pools[0]} isOwn draft="Milk" active={false} onOpen={nothing} />
+        )}
+        {SERVERS.map((state) => (
+          <ServerStatus key={JSON.stringify(state)} server={{ ...server, ...state }} />
+        ))}
+      </Group>
+      <Group name="Sending">
+        <Attachments files={[FILE]} onRemove={nothing} />
+        <OutgoingList items={OUTGOING} outbox={OUTBOX} />
+      </Group>
+      <Group name="Files">
+        {file &&
+          TRANSFERS.map((state) => (
+            <FileCard
+              key={JSON.stringify(state)}
+              poolId=""
+              entry={{ ...file, transfer: { ...file.transfer, ...state } }}
+            />
+          ))}
+      </Group>
+    </>
+  );
+}

@@ -1,0 +1,26 @@
+import { rich } from '../../language/rich.ts';
+import { useView } from '../../services.ts';
+import { isAtPhoneAddress, isOnLocalhost } from '../../ui/address-kind.ts';
+import { QrCode } from '../../ui/qr-code.tsx';
+import { t } from './texts.ts';
+import './phone-address.css';
+
+/** Tells where a phone opens this Rockpool, or what is needed before one can. */
+export function PhoneAddress() {
+  const { phoneOrigin } = useView().server;
+  const origin = phoneOrigin ?? (isOnLocalhost() ? undefined : location.origin);
+  if (origin === undefined) {
+    const values = {
+      clone: <code>npm start -- --phone</code>,
+      up: <code>rockpool up --phone</code>,
+    };
+    return <p className="phone-address small">{rich(t, 'phone.needed', values)}</p>;
+  }
+  const warns = phoneOrigin !== undefined || isAtPhoneAddress();
+  return (
+    <div className="phone-address small">
+      <QrCode text={origin} label={t('phone.qrCode')} />
+      <p>{rich(t, warns ? 'phone.openLocal' : 'phone.open', { address: <code>{origin}</code> })}</p>
+    </div>
+  );
+}
