@@ -2,6 +2,7 @@
 // parts. They start in this order and stop in reverse.
 
 import type { AddressInfo } from 'node:net';
+import { resolve } from 'node:path';
 import { createSignatureVerifier, type RelyingParty } from '@rockpool/auth';
 import { type Environment, VERSION } from '@rockpool/cli';
 import { type Cluster, type ClusterTiming, freeBytesAt, type NodeError } from '@rockpool/cluster';
@@ -286,7 +287,7 @@ async function listenHttp(parts: Parts, health: HealthOptions): Promise<void> {
     addressOf: (request) => parts.addresses.visitorOf(request),
     counted: (outcome) => metrics.pushed(outcome),
   });
-  await app.register(webClient, { webDir: config.webDir });
+  await app.register(webClient, { webDir: config.webDir, keptDir: resolve(config.dataDir, 'web') });
   limitConnections(app.server, { log: app.log, refused: () => metrics.connectionRefused() });
   await app.listen({ host: config.http.address, port: config.http.port, backlog: LISTEN_BACKLOG });
 }

@@ -11,7 +11,7 @@ t.test('a link with an encoded # is redirected, with its secret in the fragment'
   const logController = new LogController({ disableRequestLogging: true });
   const app = Fastify({ logger, logController });
   t.teardown(() => app.close());
-  await app.register(webClient, { webDir: webDir });
+  await app.register(webClient, { webDir, keptDir: `${webDir}/kept` });
   const locationOf = async (url: string) => (await app.inject({ url })).headers.location;
   t.equal(await locationOf(`/%23${SECRET}`), `/#${SECRET}`);
   t.equal(await locationOf(`/%2523admin=${SECRET}`), `/#admin=${SECRET}`);

@@ -21,7 +21,7 @@ const webDir = t.testdir({
   },
 });
 const app = Fastify();
-await webClient(app, { webDir });
+await webClient(app, { webDir, keptDir: `${webDir}/kept` });
 t.teardown(() => app.close());
 
 const ask = (
@@ -92,4 +92,34 @@ t.test('the page after a sign-out makes the browser delete its copies', async (t
   t.equal(page.headers['clear-site-data'], '"cache", "storage"');
   t.equal(brotliDecompressSync(page.rawPayload).toString(), PAGE);
   t.equal((await ask('/', all)).headers['clear-site-data'], undefined);
+});
+
+t.test('a node serves the assets of its previous build, and no older ones', async (t) => {
+  const build = (name: string) => ({
+    'index.html': name,
+    'sw.js': name,
+    assets: { [`${name}.js`]: name, [`${name}.js.gz`]: gzipSync(name) },
+  });
+  const root = t.testdir({ a: build('a'), b: build('b'), c: build('c'), file: '' });
+  const served = async (name: string, kept = 'kept') => {
+    const node = Fastify();
+    await webClient(node, { webDir: `${root}/${name}`, keptDir: `${root}/${kept}` });
+    const found: string[] = [];
+    for (const each of ['a', 'b', 'c']) {
+      const answer = await node.inject({ url: `/assets/${each}.js` });
+      if (answer.statusCode !== 200) continue;
+      t.match(answer.headers['cache-control'], /immutable/);
+      found.push(answer.payload);
+    }
+    const worker = await node.inject({ url: '/sw.js' });
+    t.same([worker.payload, worker.headers['cache-control']], [name, 'no-cache']);
+    await node.close();
+    return found;
+  };
+  t.same(await served('a'), ['a']);
+  t.same(await served('b'), ['a', 'b']);
+  t.same(await served('b'), ['a', 'b'], 'also after a restart');
+  t.same(await served('c'), ['b', 'c']);
+  t.same(await served('b'), ['b', 'c'], 'and after a rollback');
+  t.same(await served('a', 'file/kept'), ['a'], 'a node that cannot copy them still starts');
 });

@@ -1,10 +1,11 @@
-// Serves the built web client. Files with a hash in their name are cached for ever; pages are revalidated each time, so that people get
-// an update at their next reload.
+// Serves the built web client. Files with a hash in their name are cached for ever; the page and the service worker are revalidated
+// each time, so that people get an update.
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import fastifyStatic from '@fastify/static';
 import type { FastifyInstance } from 'fastify';
+import { keepAssets } from './previous-assets.ts';
 
 const IMMUTABLE = 'public, max-age=31536000, immutable';
 
@@ -13,9 +14,12 @@ const ENCODED_FRAGMENT = /^\/%(?:25)*23([\w%=.~-]{1,4096})/i;
 
 export interface WebClientOptions {
   readonly webDir: string;
+  /** Where the node keeps the assets of the previous build. */
+  readonly keptDir: string;
 }
 
-export async function webClient(app: FastifyInstance, { webDir }: WebClientOptions): Promise<void> {
+export async function webClient(app: FastifyInstance, options: WebClientOptions): Promise<void> {
+  const { webDir, keptDir } = options;
   if (!existsSync(join(webDir, 'index.html'))) {
     app.log.warn({ webDir }, 'the web client has not been built: run npm run build');
     app.setNotFoundHandler(async (_request, reply) => {
@@ -32,14 +36,19 @@ export async function webClient(app: FastifyInstance, { webDir }: WebClientOptio
     const [, secret] = ENCODED_FRAGMENT.exec(request.url) ?? [];
     if (secret !== undefined) return reply.redirect(`/#${secret}`, 303);
   });
-  const assets = join(webDir, 'assets');
+  const previous = await keepAssets(webDir, keptDir).catch((err) => {
+    app.log.warn({ err }, 'the files of the web client could not be copied for the next upgrade');
+    return [];
+  });
+  const roots = [webDir, previous].flat().filter((root) => existsSync(root));
+  const isAsset = (path: string) => roots.some((root) => path.startsWith(join(root, 'assets')));
   await app.register(fastifyStatic, {
-    root: webDir,
+    root: roots,
     cacheControl: false,
     // The build creates a .br and a .gz file beside each text file.
     preCompressed: true,
     setHeaders: (response, path) => {
-      response.header('cache-control', path.startsWith(assets) ? IMMUTABLE : 'no-cache');
+      response.header('cache-control', isAsset(path) ? IMMUTABLE : 'no-cache');
     },
   });
   // The client opens this page after it has deleted its data. The browser then deletes its own copies too.
