@@ -90,7 +90,7 @@ export class GalleryVisit {
   /** Changes the view to that of another scene, without a reload. */
   async changeTo(scene: string): Promise<void> {
     await this.page.evaluate((name) => {
-      location.hash = name;
+      dispatchEvent(new CustomEvent('scene', { detail: name }));
     }, scene);
   }
 

@@ -229,9 +229,10 @@ function viewActions(engine: Engine) {
     transfers: () => engine.own?.transfers() ?? [],
     stopWaiting: () => engine.own?.firstSync.end(),
     showOlder: (poolId) => engine.rooms.get(poolId)?.showOlder(),
-    setActivePool: (poolId) => {
+    setActivePool: (poolId, alsoShown = []) => {
       for (const room of engine.rooms.values()) {
-        if (room.unread.setOnScreen(room.id === poolId)) room.pathsChanged();
+        const isShown = room.id === poolId || alsoShown.includes(room.id);
+        if (room.unread.setOnScreen(isShown)) room.pathsChanged();
       }
       engine.own?.pools.setActive(poolId);
     },

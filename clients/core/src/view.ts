@@ -282,7 +282,10 @@ export interface Rockpool {
   administer(request: AdminRequest): Promise<ActionResult<AdminAnswer>>;
   /** Adds older entries to the view of a pool, if it has some. */
   showOlder(poolId: Id): void;
-  /** Sets the pool on screen. Its entries count as read, and a phone stays connected in it. */
-  setActivePool(poolId: Id | undefined): void;
+  /**
+   * Sets the pool on screen. Its entries count as read, and a phone stays connected in it. Those of `alsoShown`, the pools in
+   * other windows, count as read too.
+   */
+  setActivePool(poolId: Id | undefined, alsoShown?: readonly Id[]): void;
   stop(): Promise<void>;
 }

@@ -36,7 +36,7 @@ const LINK = `http://localhost:8080/#${'pGF2AWRwb29sghk0ElggAAECAwQFBgcICQoLDA0O
 const INVITE_EXPIRY_MS = Date.UTC(2026, 10, 30, 9, 0);
 
 /**
- * A fake engine for the gallery. Its view changes only with the part of the address after `#`. It can create an invite
+ * A fake engine for the gallery. Its view changes only with the event `scene`. It can create an invite
  * and add one device, and a connection check returns `report` ('busy': the check never ends). All other actions fail.
  */
 export function fakeRockpool(view: () => ClientView, report?: ConnectionReport | 'busy'): Rockpool {
@@ -44,8 +44,8 @@ export function fakeRockpool(view: () => ClientView, report?: ConnectionReport |
   return {
     view,
     subscribe: (onChange) => {
-      addEventListener('hashchange', onChange);
-      return () => removeEventListener('hashchange', onChange);
+      addEventListener('scene', onChange);
+      return () => removeEventListener('scene', onChange);
     },
     createAccount: refuse,
     signIn: refuse,

@@ -1,5 +1,5 @@
 // Shows every screen with invented data and without an engine: /gallery/?scene=NAME on the development
-// server. A scene name after `#` replaces the first scene without a reload, as if new data had arrived. The
+// server. An event `scene` with a name replaces the first scene without a reload, as if new data had arrived. The
 // `screens` journey of e2e takes screenshots of every scene in both themes and on a narrow screen, and checks
 // its accessibility. Not part of the build.
 
@@ -21,6 +21,10 @@ const name = search.get('scene') ?? '';
 /** The report of the connection check. */
 const report = search.get('report') ?? '';
 const scene = scenes[name];
+let nextScene: typeof scene;
+addEventListener('scene', (event) => {
+  nextScene = scenes[(event as CustomEvent<string>).detail];
+});
 const root = document.getElementById('root');
 if (root === null) throw new Error('the page has no root element');
 localStorage.setItem(OPEN_POOL, name.startsWith('my-devices') ? me.userId : '');
@@ -41,12 +45,11 @@ createRoot(root).render(
   ) : (
     <ServicesContext
       value={{
-        rockpool: fakeRockpool(
-          () => scenes[location.hash.slice(1)] ?? scene,
-          connectionReports[report],
-        ),
+        rockpool: fakeRockpool(() => nextScene ?? scene, connectionReports[report]),
         blobs: { asFile: async () => undefined, write: async () => {} },
-        storage,
+        takeStorage: async () => storage,
+        runsEngine: true,
+        seenPools: () => [],
         lock: name.startsWith('browser-locked') ? lock : undefined,
         startAnew: async () => 'offline',
         isBorrowed: name === 'borrowed-welcome',

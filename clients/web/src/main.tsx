@@ -1,23 +1,15 @@
 import { createRoot } from 'react-dom/client';
-import { App } from './app/app.tsx';
-import { OneTab } from './app/one-tab.tsx';
-import { startApp } from './app/start-app.ts';
+import { Page } from './app/page.tsx';
+import { type PageState, startPage } from './app/start-page.ts';
 import { loadLanguage } from './language/load-language.ts';
-import { ServicesContext } from './services.ts';
 import './ui/tokens.css';
 
-const root = document.getElementById('root');
-if (root === null) throw new Error('the page has no root element');
+const element = document.getElementById('root');
+if (element === null) throw new Error('the page has no root element');
 
-// With a top-level await, the bundler would split the first load into twice as many files.
-void loadLanguage().then(() =>
-  createRoot(root).render(
-    <OneTab start={startApp}>
-      {(services) => (
-        <ServicesContext value={services}>
-          <App />
-        </ServicesContext>
-      )}
-    </OneTab>,
-  ),
-);
+const root = createRoot(element);
+const show = (state: PageState) => root.render(<Page state={state} />);
+
+await loadLanguage();
+show({ kind: 'opening' });
+startPage(show).catch((cause) => show({ kind: 'failed', cause }));

@@ -1,4 +1,4 @@
-import type { ClientView, Rockpool } from '@rockpool/client-core';
+import type { ClientView, Id, Rockpool } from '@rockpool/client-core';
 import { createContext, useContext, useSyncExternalStore } from 'react';
 import type { BrowserBlobs } from './adapters/blobs.ts';
 import type { BrowserStorage, OpenedLock } from './adapters/browser-storage.ts';
@@ -9,8 +9,12 @@ export interface AppServices {
   readonly rockpool: Rockpool;
   readonly blobs: Pick<BrowserBlobs, 'asFile' | 'write'>;
   readonly storageWarnings?: StorageWarnings;
-  /** Not on a borrowed computer, which stores nothing. */
-  readonly storage?: BrowserStorage;
+  /** Stops the engine for good, so that its storage can be changed. Not on a borrowed computer, which stores nothing. */
+  readonly takeStorage?: () => Promise<BrowserStorage>;
+  /** True in one of the open tabs. The others use its engine. */
+  readonly runsEngine: boolean;
+  /** The pools that visible tabs show. Known only where `runsEngine` is true. */
+  seenPools(): readonly Id[];
   /** Set if stored data is encrypted while the page is closed. */
   readonly lock?: OpenedLock | undefined;
   /**
@@ -24,11 +28,6 @@ export interface AppServices {
   readonly isStartedAnew: boolean;
   /** This page was opened because the person has closed their account. */
   readonly isAccountClosed?: boolean;
-}
-
-export interface RunningApp {
-  readonly services: AppServices;
-  stop(): Promise<void>;
 }
 
 export const ServicesContext = createContext<AppServices | undefined>(undefined);

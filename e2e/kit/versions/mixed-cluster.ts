@@ -17,8 +17,10 @@ const READY_TIMEOUT_MS = 60_000;
 const READY_POLL_MS = 50;
 const OUTPUT_CHARACTERS_MAX = 2_000;
 
+type NodeProgram = Pick<Program, 'rockpool' | 'webDirectory'>;
+
 interface RunningNode {
-  readonly program: Program;
+  readonly program: NodeProgram;
   readonly child: ChildProcess;
   readonly closed: Promise<unknown>;
 }
@@ -47,7 +49,7 @@ export class MixedCluster implements Servers {
     this.#door = door;
   }
 
-  static async start(program: Program): Promise<MixedCluster> {
+  static async start(program: NodeProgram): Promise<MixedCluster> {
     const directory = await mkdtemp(join(tmpdir(), 'versions-'));
     const ports = new Map<NodeName, Ports>();
     for (const name of NODES) {
@@ -75,7 +77,7 @@ export class MixedCluster implements Servers {
   }
 
   /** Stops the node if it runs, starts this version of it on the same data, and waits until it is ready. */
-  async run(name: NodeName, program: Program): Promise<void> {
+  async run(name: NodeName, program: NodeProgram): Promise<void> {
     await this.#stop(name);
     const [command = '', ...args] = program.rockpool;
     const child = spawn(command, [...args, 'node'], {
@@ -147,7 +149,7 @@ export class MixedCluster implements Servers {
     return join(this.directory, `node-${name}`);
   }
 
-  #settings(name: NodeName, program: Program): Readonly<Record<string, string>> {
+  #settings(name: NodeName, program: NodeProgram): Readonly<Record<string, string>> {
     const { http, peer } = this.#ports.get(name) ?? { http: 0, peer: 0 };
     return {
       ROCKPOOL_PUBLIC_ORIGIN: this.origin,

@@ -1,7 +1,7 @@
 // The page for borrowed computers keeps keys, messages and files in memory only. It never opens the data that the
 // computer's owner may have at the same address.
 
-export const BORROWED_PAGE = '/borrowed';
+import { BORROWED_PAGE } from '../place/place.ts';
 
 /** Undefined in tests without a page. */
 const { location } = globalThis as { readonly location?: Location };

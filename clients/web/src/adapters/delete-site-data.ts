@@ -1,5 +1,11 @@
 import { deleteDB } from 'idb';
+import { isSecretLink } from '../place/place.ts';
 import { DATABASE, LOCKED_DATABASE } from './database.ts';
+
+/** Nodes answer this path with `Clear-Site-Data`. */
+const CLEARED_PAGE = '/signed-out';
+/** Tells that page why it was opened. */
+const CLOSED = '?closed';
 
 /** The worker has just ended, and the browser may take a moment to release its files. */
 const TRIES_MAX = 50;
@@ -12,6 +18,25 @@ export async function deleteSiteData(): Promise<void> {
   await deleteDB(LOCKED_DATABASE);
   const root = await navigator.storage.getDirectory();
   for await (const name of root.keys()) await removeEntry(root, name);
+}
+
+/** Opens the page that makes the browser clear its own copies. That needs a server. */
+export async function openClearedPage(isAccountClosed: boolean): Promise<'reloading' | 'offline'> {
+  const answer = await fetch(CLEARED_PAGE, { method: 'HEAD' }).catch(() => undefined);
+  // An invite is still of use, while the address of a pool is not.
+  const link = isSecretLink(location.hash) ? location.hash : '';
+  history.replaceState(null, '', location.pathname + link);
+  if (answer?.ok !== true) return 'offline';
+  location.replace(CLEARED_PAGE + (isAccountClosed ? CLOSED : '') + link);
+  return 'reloading';
+}
+
+/** Says why this page was opened, and changes its address, so that a reload does not clear everything again. */
+export function leaveClearedPage() {
+  const isStartedAnew = location.pathname === CLEARED_PAGE;
+  const isAccountClosed = isStartedAnew && location.search === CLOSED;
+  if (isStartedAnew) history.replaceState(null, '', `/${location.hash}`);
+  return { isStartedAnew, isAccountClosed };
 }
 
 async function removeEntry(root: FileSystemDirectoryHandle, name: string): Promise<void> {

@@ -2,6 +2,7 @@
 // only on people's devices. Asks after sign-in, because some browsers show a prompt.
 
 import type { Rockpool } from '@rockpool/client-core';
+import { isInstalled, isWebKit } from './install-offer.ts';
 
 /** Returns whether the browser agreed. */
 export async function requestPersistence(
@@ -28,8 +29,5 @@ export async function requestPersistence(
  * (https://webkit.org/blog/10218). All browsers on iPhones and iPads use WebKit.
  */
 export function deletesUnvisitedSites(): boolean {
-  const installed =
-    matchMedia('(display-mode: standalone)').matches ||
-    (navigator as { readonly standalone?: boolean }).standalone === true;
-  return navigator.vendor.startsWith('Apple') && !installed;
+  return isWebKit() && !isInstalled();
 }

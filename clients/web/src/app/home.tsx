@@ -2,7 +2,7 @@
 // details.
 
 import type { Id } from '@rockpool/client-core';
-import { useCallback, useEffect, useMemo, useState } from 'react';
+import { useEffect, useMemo, useState } from 'react';
 import { Conversation } from '../features/conversation/conversation.tsx';
 import { useDrafts } from '../features/conversation/use-drafts.ts';
 import { DevicesFromLink } from '../features/devices/devices-from-link.tsx';
@@ -13,32 +13,30 @@ import { PoolRail } from '../features/pools/pool-rail.tsx';
 import { recentFirst } from '../features/pools/recent-first.ts';
 import { useKeepUnsent } from '../features/sending/keep-unsent.ts';
 import { useOutbox } from '../features/sending/outbox.ts';
+import { goTo, openPool, places, usePlace } from '../place/use-place.ts';
 import { useServices, useView } from '../services.ts';
-import { useOpenPool, usePageVisible } from './open-pool.ts';
+import { ONE_PANE, useMediaQuery, usePageVisible } from '../ui/use-screen.ts';
+import { Dialogs } from './dialogs.tsx';
+import { MissingPool } from './missing-pool.tsx';
+import { useOpenPool } from './open-pool.ts';
 import './home.css';
-
-/** The pane of a narrow screen while the details are closed. */
-type Pane = 'pools' | 'conversation';
 
 /** Screens on which the details fit beside the conversation instead of covering it. */
 const WIDE_SCREEN = '(min-width: 1024px)';
-/** Screens that show one pane at a time, as in home.css. */
-const ONE_PANE = '(max-width: 767px)';
 
 export function Home() {
   const view = useView();
   const { rockpool } = useServices();
-  const [pane, setPane] = useState<Pane>('conversation');
-  const [detailsOpen, setDetailsOpen] = useState(() => matchMedia(WIDE_SCREEN).matches);
-  // A new object for each request, so that a second one for the same entry scrolls to it again.
-  const [target, setTarget] = useState<{ readonly entryId: Id }>();
+  const place = usePlace();
   const { ownPool } = view;
   const pools = useMemo(() => recentFirst(view.pools), [view.pools]);
   const listed = useMemo(() => (ownPool ? [ownPool, ...pools] : pools), [ownPool, pools]);
-  const [active, setActive] = useOpenPool(pools, ownPool);
-  const shown = active === undefined ? 'conversation' : detailsOpen ? 'details' : pane;
-  const isPageVisible = usePageVisible();
-  const isRead = isPageVisible && (shown === 'conversation' || !matchMedia(ONE_PANE).matches);
+  const open = useOpenPool(pools);
+  const active = open === 'missing' ? undefined : open;
+  const details = useDetails(active?.id);
+  const isOnePane = useMediaQuery(ONE_PANE);
+  const shown = place.pane === 'pools' ? 'pools' : details.isOpen ? 'details' : 'conversation';
+  const isRead = usePageVisible() && (shown === 'conversation' || !isOnePane);
   const seenId = isRead ? active?.id : undefined;
   const draftOf = useDrafts(listed, seenId);
   const outbox = useOutbox();
@@ -49,57 +47,53 @@ export function Home() {
     rockpool.setActivePool(seenId);
   }, [rockpool, seenId]);
 
-  useEffect(() => {
-    const wide = matchMedia(WIDE_SCREEN);
-    const close = () => {
-      // A dialog that the details opened would close with them.
-      const isDialogOpen = document.querySelector('dialog[open]') !== null;
-      if (!wide.matches && !isDialogOpen) setDetailsOpen(false);
-    };
-    wide.addEventListener('change', close);
-    return () => wide.removeEventListener('change', close);
-  }, []);
-
-  const show = useCallback((entryId: Id) => {
-    setTarget({ entryId });
-    setPane('conversation');
-    if (!matchMedia(WIDE_SCREEN).matches) setDetailsOpen(false);
-  }, []);
-  const open = (poolId: Id) => {
-    setActive(poolId);
-    setTarget(undefined);
-    setPane('conversation');
-  };
-
   return (
     <div className="home" data-pane={shown}>
       <PoolRail
         pools={listed}
         activeId={active?.id}
-        draftOf={(id) => (id === active?.id && shown !== 'pools' ? '' : draftOf(id).text)}
-        onOpen={open}
+        draftOf={(id) => (id === active?.id && !isOnePane ? '' : draftOf(id).text)}
+        onOpen={openPool}
       />
       <main className="home-main">
-        {active === undefined ? (
-          <NoPools onOpen={open} />
-        ) : (
+        {open === 'missing' && <MissingPool />}
+        {open === undefined && <NoPools onOpen={openPool} />}
+        {active !== undefined && (
           <Conversation
             key={active.id}
             pool={active}
             draft={draftOf(active.id)}
             outbox={outbox}
-            target={target}
-            detailsOpen={detailsOpen}
-            onBack={() => setPane('pools')}
-            onDetails={() => setDetailsOpen(!detailsOpen)}
+            detailsOpen={details.isOpen}
+            onBack={() => places.returnTo({ pane: 'pools' })}
+            onDetails={details.toggle}
           />
         )}
       </main>
-      {active !== undefined && detailsOpen && (
-        <Details pool={active} onShow={show} onClose={() => setDetailsOpen(false)} />
+      {active !== undefined && details.isOpen && (
+        <Details
+          pool={active}
+          onShow={(entryId) => goTo({ poolId: active.id, entryId })}
+          onClose={details.toggle}
+        />
       )}
-      <JoinInvitedPool arrival={view.arrival} onOpen={open} />
+      <Dialogs pool={active} pools={listed} draftOf={draftOf} />
+      <JoinInvitedPool arrival={view.arrival} onOpen={openPool} />
       <DevicesFromLink />
     </div>
   );
+}
+
+/** Details that cover the conversation are a place, which Back leaves. Beside it, they are not. */
+function useDetails(poolId: Id | undefined) {
+  const place = usePlace();
+  const isWide = useMediaQuery(WIDE_SCREEN);
+  const [isBeside, setIsBeside] = useState(true);
+  const isOpen = poolId !== undefined && (isWide ? isBeside : place.pane === 'details');
+  const toggle = () => {
+    if (isWide) setIsBeside(!isOpen);
+    else if (isOpen) places.returnTo({ poolId, entryId: place.entryId });
+    else goTo({ poolId, entryId: place.entryId, pane: 'details' });
+  };
+  return { isOpen, toggle };
 }

@@ -1,4 +1,5 @@
 import { useEffect } from 'react';
+import { UpdateBar } from '../features/install/update-bar.tsx';
 import { FirstSyncNote } from '../features/own-pool/first-sync-note.tsx';
 import { useServices, useView } from '../services.ts';
 import { useVisibleArea } from '../ui/use-visible-area.ts';
@@ -16,9 +17,9 @@ const LATER_PARTS_DELAY_MS = 10_000;
 
 /** Everything that the first page does not need. */
 export function SignedIn() {
-  const { storageWarnings } = useServices();
+  const { storageWarnings, isBorrowed } = useServices();
   const { me, server } = useView();
-  // For an export when the servers have gone, or have only the files of a newer release.
+  // For an export without servers in a browser that has no service worker.
   useEffect(() => {
     const load = () => void import('../features/archive/zip-file.ts').catch(() => {});
     const timer = setTimeout(load, LATER_PARTS_DELAY_MS);
@@ -36,6 +37,7 @@ export function SignedIn() {
       {server.isOtherCluster && <StartAnewBar reason="otherCluster" />}
       {server.isSuspended && me !== undefined && <SuspendedBar accountId={me.accountId} />}
       {server.isDeviceUnknown && <StartAnewBar reason="unknownDevice" />}
+      {!isBorrowed && <UpdateBar />}
       <FirstSyncNote />
       <Home />
     </div>

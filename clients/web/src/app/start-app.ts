@@ -5,14 +5,15 @@ import {
   createRockpool,
   createWebCrypto,
   type Platform,
+  type Rockpool,
 } from '@rockpool/client-core';
 import type { ReactNode } from 'react';
-import { browserBlobs } from '../adapters/blobs.ts';
-import { isBorrowedComputer } from '../adapters/borrowed-computer.ts';
+import { type BrowserBlobs, browserBlobs } from '../adapters/blobs.ts';
 import { browserName } from '../adapters/browser-name.ts';
+import type { BrowserStorage, OpenedLock } from '../adapters/browser-storage.ts';
 import { browserClock, browserRandom } from '../adapters/clock.ts';
 import { LOCK_ROW, openDatabase } from '../adapters/database.ts';
-import { deleteSiteData } from '../adapters/delete-site-data.ts';
+import { deleteSiteData, openClearedPage } from '../adapters/delete-site-data.ts';
 import { browserKeyStore } from '../adapters/key-store.ts';
 import { browserNetwork } from '../adapters/network.ts';
 import { browserPasskeys } from '../adapters/passkeys.ts';
@@ -20,46 +21,37 @@ import { browserPeers } from '../adapters/peer-connections.ts';
 import { deletesUnvisitedSites, requestPersistence } from '../adapters/persistent-storage.ts';
 import { fillReserve, releaseReserveWhenFull } from '../adapters/reserve.ts';
 import { browserSockets } from '../adapters/sockets.ts';
-import { StorageWarnings } from '../adapters/storage-warnings.ts';
+import type { StorageWarnings } from '../adapters/storage-warnings.ts';
 import { openStoreAsOwner } from '../adapters/store.ts';
-import type { RunningApp } from '../services.ts';
+import { isSecretLink } from '../place/place.ts';
 
-/** Nodes answer this path with `Clear-Site-Data`. */
-const CLEARED_PAGE = '/signed-out';
-/** Tells that page why it was opened. */
-const CLOSED = '?closed';
-
-async function serverAnswers(): Promise<boolean> {
-  const answer = await fetch(CLEARED_PAGE, { method: 'HEAD' }).catch(() => undefined);
-  return answer?.ok === true;
+/** An engine that keeps its data in this browser. */
+export interface StoredEngine {
+  readonly rockpool: Rockpool;
+  readonly blobs: BrowserBlobs;
+  readonly storage: BrowserStorage;
+  readonly lock: OpenedLock | undefined;
+  stop(): Promise<void>;
+  /** The engine must have stopped. */
+  deleteAll(isAccountClosed?: boolean): Promise<'reloading' | 'offline'>;
 }
 
-/** browser-support.ts has already checked that the browser offers storage. */
-export function startApp(show: (screen: ReactNode) => void): Promise<RunningApp> {
-  reloadForLinks();
-  if (!isBorrowedComputer) return startStored(show);
-  return import('./start-borrowed.ts').then(({ startBorrowed }) => startBorrowed(pagePlatform));
-}
-
-async function startStored(show: (screen: ReactNode) => void): Promise<RunningApp> {
-  const isStartedAnew = location.pathname === CLEARED_PAGE;
-  const isAccountClosed = isStartedAnew && location.search === CLOSED;
-  if (isStartedAnew) history.replaceState(null, '', `/${location.hash}`);
+/** A locked browser first calls `show` with the screen that asks for the passkey. */
+export async function startStored(
+  storageWarnings: StorageWarnings,
+  show: (screen: ReactNode) => void,
+): Promise<StoredEngine> {
   const blobs = browserBlobs();
-  const storageWarnings = new StorageWarnings(localStorage);
   const retryWhenFull = releaseReserveWhenFull(blobs, () => storageWarnings.show('full'));
   const database = await retryWhenFull(openDatabase);
   const store = await retryWhenFull(() =>
     openStoreAsOwner(database, crypto.getRandomValues(new Uint8Array(16))),
   );
-  const deleteAll = async (isClosed = false) => {
+  const deleteAll = async (isAccountClosed = false) => {
     blobs.close();
     await database.close();
     await deleteSiteData();
-    if (!(await serverAnswers())) return 'offline' as const;
-    // The fragment may hold an invite.
-    location.replace(CLEARED_PAGE + (isClosed ? CLOSED : '') + location.hash);
-    return 'reloading' as const;
+    return openClearedPage(isAccountClosed);
   };
   const storage = { database, store, blobs };
   const lockRow = await store.get(LOCK_ROW);
@@ -70,7 +62,7 @@ async function startStored(show: (screen: ReactNode) => void): Promise<RunningAp
     ));
   const engine = unlocked ?? { store, blobs, keys: browserKeyStore(database) };
   const rockpool = createRockpool({
-    ...pagePlatform,
+    ...pagePlatform(),
     store: { ...engine.store, write: (rows) => retryWhenFull(() => engine.store.write(rows)) },
     blobs: engine.blobs,
     keys: createDeviceKeys(crypto.subtle, engine.keys, { exportable: unlocked !== undefined }),
@@ -81,38 +73,24 @@ async function startStored(show: (screen: ReactNode) => void): Promise<RunningAp
   });
   // Other tabs cannot open the worker's files until it ends.
   const stop = () => rockpool.stop().finally(() => blobs.close());
-  const startAnew = (isClosed?: boolean) => stop().then(() => deleteAll(isClosed));
-  const services = {
-    rockpool,
-    blobs: engine.blobs,
-    storageWarnings,
-    storage,
-    lock: unlocked?.lock,
-    startAnew,
-    isBorrowed: false,
-    isStartedAnew,
-    isAccountClosed,
-  };
-  return { services, stop };
+  return { rockpool, blobs: engine.blobs, storage, lock: unlocked?.lock, stop, deleteAll };
 }
 
-const pagePlatform = {
-  clock: browserClock,
-  random: browserRandom,
-  sockets: browserSockets,
-  peers: browserPeers,
-  network: browserNetwork,
-  crypto: createWebCrypto(crypto.subtle),
-  passkeys: browserPasskeys,
-  deviceKind: matchMedia('(pointer: coarse) and (max-width: 767px)').matches ? 'phone' : 'browser',
-  deviceName: browserName(navigator.userAgent),
-  arrivalFragment: location.hash.slice(1),
-  clearArrival: () => history.replaceState(null, '', location.pathname),
-} as const satisfies Partial<Platform>;
-
-/** A link pasted into this tab only changes the fragment. */
-function reloadForLinks(): void {
-  addEventListener('hashchange', () => {
-    if (location.hash.length > 1) location.reload();
-  });
+export function pagePlatform(): Omit<Platform, 'store' | 'blobs' | 'keys'> {
+  const isPhone = matchMedia('(pointer: coarse) and (max-width: 767px)').matches;
+  return {
+    clock: browserClock,
+    random: browserRandom,
+    sockets: browserSockets,
+    peers: browserPeers,
+    network: browserNetwork,
+    crypto: createWebCrypto(crypto.subtle),
+    passkeys: browserPasskeys,
+    deviceKind: isPhone ? 'phone' : 'browser',
+    deviceName: browserName(navigator.userAgent),
+    arrivalFragment: isSecretLink(location.hash) ? location.hash.slice(1) : '',
+    clearArrival() {
+      if (isSecretLink(location.hash)) history.replaceState(history.state, '', location.pathname);
+    },
+  };
 }

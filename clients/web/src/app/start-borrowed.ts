@@ -8,9 +8,9 @@ import {
   type Platform,
 } from '@rockpool/client-core';
 import { borrowedBlobs } from '../adapters/borrowed-blobs.ts';
-import type { RunningApp } from '../services.ts';
+import type { AppServices } from '../services.ts';
 
-export function startBorrowed(page: Omit<Platform, 'store' | 'blobs' | 'keys'>): RunningApp {
+export function startBorrowed(page: Omit<Platform, 'store' | 'blobs' | 'keys'>): AppServices {
   const blobs = borrowedBlobs();
   const rockpool = createRockpool({
     ...page,
@@ -31,6 +31,6 @@ export function startBorrowed(page: Omit<Platform, 'store' | 'blobs' | 'keys'>):
     location.reload();
     return 'reloading' as const;
   };
-  const services = { rockpool, blobs, startAnew, isBorrowed: true, isStartedAnew: false };
-  return { services, stop: () => rockpool.stop() };
+  const alone = { runsEngine: true, seenPools: () => [] };
+  return { rockpool, blobs, startAnew, ...alone, isBorrowed: true, isStartedAnew: false };
 }

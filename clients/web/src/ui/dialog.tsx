@@ -1,5 +1,5 @@
 import { X } from 'lucide-react';
-import { type ReactNode, useEffect, useId, useRef } from 'react';
+import { type ReactNode, useEffect, useId, useLayoutEffect, useRef } from 'react';
 import { createPortal } from 'react-dom';
 import { IconButton } from './button.tsx';
 import { focusFirst } from './focus-first.ts';
@@ -22,6 +22,11 @@ export function Dialog(props: {
     if (dialog === null || dialog.open) return;
     dialog.showModal();
     focusFirst(dialog);
+  }, []);
+  // The browser returns the focus only if a dialog is closed before it is removed, as it is by Back.
+  useLayoutEffect(() => {
+    const dialog = element.current;
+    return () => dialog?.close();
   }, []);
   return createPortal(
     <dialog ref={element} className="dialog" aria-labelledby={titleId} onClose={props.onClose}>

@@ -1,6 +1,7 @@
 import type { InviteView, MemberView, OwnDeviceView, PoolView } from '@rockpool/client-core';
 import { ArrowLeft, PanelRight, UserPlus } from 'lucide-react';
 import { useMemo, useState } from 'react';
+import { useDialog } from '../../place/use-place.ts';
 import { useView } from '../../services.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { useSettled } from '../../ui/use-settled.ts';
@@ -21,14 +22,12 @@ import { EntryList } from './entry-list.tsx';
 import { lacksHistory } from './lacks-history.ts';
 import { rowFacts } from './row-facts.ts';
 import { t } from './texts.ts';
-import type { Target } from './use-entry-scroll.ts';
 import './conversation.css';
 
 export function Conversation(props: {
   readonly pool: PoolView;
   readonly draft: Draft;
   readonly outbox: Outbox;
-  readonly target: Target | undefined;
   readonly detailsOpen: boolean;
   readonly onBack: () => void;
   readonly onDetails: () => void;
@@ -40,7 +39,8 @@ export function Conversation(props: {
   const facts = useMemo(() => rowFacts(pool, ownDevices), [pool, ownDevices]);
   const announced = useSettled(facts.delivery, facts.delivery);
   const { save, notices } = useSaveEntry(pool.id);
-  const [inviting, setInviting] = useState(false);
+  const inviting = useDialog('invite');
+  const mayInvite = pool.role === 'owner' && !isOwn;
   const [invite, setInvite] = useState<InviteView>();
   const isEmpty = pool.members.length === 1 && pool.entries.length === 0;
   const isWritten = pool.entries.some(({ kind }) => kind === 'text' || kind === 'file');
@@ -58,8 +58,8 @@ export function Conversation(props: {
             {ownDevices ? devicesSummary(ownDevices) : onlineSummary(pool.members)}
           </p>
         </div>
-        {pool.role === 'owner' && !isOwn && (
-          <Button icon={<UserPlus aria-hidden="true" />} onClick={() => setInviting(true)}>
+        {mayInvite && (
+          <Button icon={<UserPlus aria-hidden="true" />} onClick={inviting.open}>
             {t('invite')}
           </Button>
         )}
@@ -75,20 +75,11 @@ export function Conversation(props: {
       {isOwn && !isWritten && !pool.hasOlder ? (
         <EmptyOwnPool pool={pool} />
       ) : isEmpty || (awaitsHistory && !isWritten) ? (
-        <EmptyConversation
-          pool={pool}
-          awaitsHistory={awaitsHistory}
-          onInvite={() => setInviting(true)}
-        />
+        <EmptyConversation pool={pool} awaitsHistory={awaitsHistory} onInvite={inviting.open} />
       ) : (
         <>
           {awaitsHistory && me?.firstSync === undefined && <HistoryMissing />}
-          <EntryList
-            pool={pool}
-            target={props.target}
-            factsOf={facts.of}
-            onSave={ownPool && !isOwn ? save : undefined}
-          />
+          <EntryList pool={pool} factsOf={facts.of} onSave={ownPool && !isOwn ? save : undefined} />
         </>
       )}
       <p className="visually-hidden" aria-live="polite">
@@ -102,13 +93,8 @@ export function Conversation(props: {
         outbox={props.outbox}
       />
       <DropTarget poolName={pool.name} onDrop={draft.attach} />
-      {inviting && (
-        <InviteDialog
-          pool={pool}
-          made={invite}
-          onMade={setInvite}
-          onClose={() => setInviting(false)}
-        />
+      {inviting.isOpen && mayInvite && (
+        <InviteDialog pool={pool} made={invite} onMade={setInvite} onClose={inviting.close} />
       )}
     </section>
   );

@@ -5,6 +5,7 @@
 import { changeInWords, type Entry, type Id, type PoolView } from '@rockpool/client-core';
 import { ArrowDown } from 'lucide-react';
 import { useCallback, useEffect, useMemo, useState } from 'react';
+import { usePlace } from '../../place/use-place.ts';
 import { Button } from '../../ui/button.tsx';
 import { nameKey, sharedNames } from '../../ui/shared-names.ts';
 import { canBeSaved } from '../own-pool/save-entry.tsx';
@@ -12,7 +13,7 @@ import { EntryRow } from './entry-row.tsx';
 import { hideBlocked } from './hide-blocked.ts';
 import type { RowFacts } from './row-facts.ts';
 import { t } from './texts.ts';
-import { type Target, useEntryScroll } from './use-entry-scroll.ts';
+import { useEntryScroll } from './use-entry-scroll.ts';
 import './entry-list.css';
 
 /** Scrollable areas must be reachable by keyboard, even without interactive content (WCAG 2.1.1). */
@@ -20,14 +21,14 @@ const IN_TAB_ORDER = 0;
 
 export function EntryList(props: {
   readonly pool: PoolView;
-  readonly target: Target | undefined;
   readonly factsOf: (entry: Entry) => RowFacts;
   readonly onSave: ((entry: Entry) => void) | undefined;
 }) {
   const [opened, setOpened] = useState<ReadonlySet<Id>>(new Set());
   const { entries, hidden } = useMemo(() => hideBlocked(props.pool, opened), [props.pool, opened]);
   const pool = useMemo(() => ({ ...props.pool, entries }), [props.pool, entries]);
-  const { scroller, virtualizer, handlers, atEnd, readsOlder } = useEntryScroll(pool, props.target);
+  const { scroller, virtualizer, handlers, atEnd, readsOlder } = useEntryScroll(pool);
+  const { entryId } = usePlace();
   const newest = entries.at(-1);
   const shared = useMemo(() => sharedNames(pool.members), [pool.members]);
   const unseen = useUnseenCount(entries, atEnd);
@@ -67,6 +68,7 @@ export function EntryList(props: {
                 ref={virtualizer.measureElement}
                 data-index={item.index}
                 className="entry-list-item"
+                aria-current={entry.id === entryId ? 'location' : undefined}
                 onFocus={() => setFocused(entry.id)}
                 onBlur={() => setFocused(undefined)}
                 style={{ transform: `translateY(${item.start}px)` }}

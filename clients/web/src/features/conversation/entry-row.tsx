@@ -1,6 +1,7 @@
 import { changeInWords, type Entry, type Id, type TextEntry } from '@rockpool/client-core';
 import { Check, CheckCheck, Clock3 } from 'lucide-react';
 import { memo } from 'react';
+import { hashOf } from '../../place/place.ts';
 import { Avatar } from '../../ui/avatar.tsx';
 import { Button } from '../../ui/button.tsx';
 import { PersonName } from '../../ui/person-name.tsx';
@@ -84,9 +85,15 @@ export const EntryRow = memo(function EntryRow(props: EntryRowProps) {
                 )}
                 {entry.mine && deviceName === undefined && ` ${t('you')}`}
               </strong>{' '}
-              <time className="soft small" dateTime={new Date(entry.timeMs).toISOString()}>
-                {timeInWords(entry.timeMs)}
-              </time>
+              <a
+                className="entry-time soft small"
+                href={hashOf({ poolId: props.poolId, entryId: entry.id })}
+                tabIndex={props.isTabStop ? 0 : -1}
+              >
+                <time dateTime={new Date(entry.timeMs).toISOString()}>
+                  {timeInWords(entry.timeMs)}
+                </time>
+              </a>
             </p>
           )}
           {entry.kind === 'text' ? (

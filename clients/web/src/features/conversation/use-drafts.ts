@@ -4,10 +4,11 @@ import { pageStorage } from '../../adapters/borrowed-computer.ts';
 import { browserClock } from '../../adapters/clock.ts';
 import { useServices, useView } from '../../services.ts';
 import { useLeaveGuard } from '../../ui/use-leave-guard.ts';
+import { usePageVisible } from '../../ui/use-screen.ts';
 import { type Draft, Drafts } from './draft.ts';
 import { DraftSharing } from './draft-sharing.ts';
 
-/** Kept while another tab runs the app, so that this one still has its attached files afterwards. */
+/** Kept while another tab has the app for itself, so that this one still has its attached files afterwards. */
 let draftsOfTab: Drafts | undefined;
 
 /** The drafts of all pools, in step with the person's other devices. `seenId`: the pool that the person sees. */
@@ -40,9 +41,15 @@ export function useDrafts(
       }),
     [rockpool, drafts, userId],
   );
+  // Tabs have the same stored drafts. A hidden one may see the engine late, and must not put an older text back.
+  const isVisible = usePageVisible();
   useEffect(() => {
-    for (const { id, draft = '' } of pools) sharing.onShared(id, draft);
-  }, [sharing, pools]);
+    if (isVisible) for (const { id, draft = '' } of pools) sharing.onShared(id, draft);
+  }, [sharing, pools, isVisible]);
+  useEffect(() => {
+    addEventListener('storage', redraw);
+    return () => removeEventListener('storage', redraw);
+  }, []);
   useEffect(() => (seenId === undefined ? undefined : () => sharing.flush()), [sharing, seenId]);
 
   return (poolId) =>

@@ -12,6 +12,8 @@ import {
   useRef,
   useState,
 } from 'react';
+import type { Place } from '../../place/place.ts';
+import { places, usePlace } from '../../place/use-place.ts';
 import { useServices, useView } from '../../services.ts';
 
 /** Browsers round heights and scroll positions, so the end itself can seem to be this far away. */
@@ -21,15 +23,16 @@ const START_DISTANCE_PX = 2_000;
 const ROW_ESTIMATE_PX = 64;
 const OVERSCAN_ROWS = 12;
 
+/** Browsers limit how often a page may change its history. */
+const REMEMBER_DELAY_MS = 300;
+
 /** An entry to scroll to. */
-export interface Target {
+interface Target {
   readonly entryId: Id;
+  readonly align: 'start' | 'center';
 }
 
-export function useEntryScroll(
-  { id, entries, hasOlder = false }: PoolView,
-  target: Target | undefined,
-) {
+export function useEntryScroll({ id, entries, hasOlder = false }: PoolView) {
   const { rockpool } = useServices();
   const { me } = useView();
   const scroller = useRef<HTMLElement>(null);
@@ -54,15 +57,24 @@ export function useEntryScroll(
     setSought(undefined);
     virtualizer.scrollToEnd();
   }, [virtualizer, ownNewest]);
-  useEffect(() => setSought(target), [target]);
+  useAddressedEntry(id, (target) => {
+    setSought(target);
+    if (target === undefined) virtualizer.scrollToEnd();
+  });
+  const top = entries[virtualizer.range?.startIndex ?? 0]?.id;
+  useRememberedTop(id, atEnd ? undefined : top, sought !== undefined);
   useEffect(() => {
     if (sought === undefined) return;
-    const at = sought === 'oldest' ? -1 : entries.findIndex(({ id }) => id === sought.entryId);
-    if (at !== -1) virtualizer.scrollToIndex(at, { align: 'center' });
-    else if (sought === 'oldest') virtualizer.scrollToOffset(0);
-    updateAtEnd();
-    if (at === -1 && hasOlder) rockpool.showOlder(id);
-    else setSought(undefined);
+    // Wait until new rows are measured. With their estimated heights, the list may seem to fit and so to be at its end.
+    const frame = requestAnimationFrame(() => {
+      const at = sought === 'oldest' ? -1 : entries.findIndex(({ id }) => id === sought.entryId);
+      if (sought === 'oldest') virtualizer.scrollToOffset(0);
+      else if (at !== -1) virtualizer.scrollToIndex(at, { align: sought.align });
+      updateAtEnd();
+      if (at === -1 && hasOlder) rockpool.showOlder(id);
+      else setSought(undefined);
+    });
+    return () => cancelAnimationFrame(frame);
   }, [virtualizer, updateAtEnd, sought, entries, hasOlder, rockpool, id]);
 
   const onScroll = () => {
@@ -90,6 +102,33 @@ export function useEntryScroll(
     atEnd,
     readsOlder: hasOlder && (nearBeginning || sought !== undefined),
   };
+}
+
+/** Calls `go` at first, and after each step to a message of this pool or away from one. Without a target, it means the end. */
+function useAddressedEntry(poolId: Id, go: (target: Target | undefined) => void): void {
+  const place = usePlace();
+  const before = useRef<Place>(undefined);
+  useEffect(() => {
+    const last = before.current;
+    before.current = place;
+    // A dialog or a pane opens and closes without moving the list.
+    const isCovered = ({ dialog, pane }: Place) => dialog !== undefined || pane !== undefined;
+    const isAgain = place.entryId !== undefined && last !== place && !isCovered(place);
+    const stays = last && last.entryId === place.entryId && (!isAgain || isCovered(last));
+    if (stays) return;
+    const top = places.topEntryIn(poolId);
+    if (top !== undefined) go({ entryId: top, align: 'start' });
+    else go(place.entryId === undefined ? undefined : { entryId: place.entryId, align: 'center' });
+  });
+}
+
+/** For Back and for a reload. */
+function useRememberedTop(poolId: Id, top: Id | undefined, isSeeking: boolean): void {
+  useEffect(() => {
+    if (isSeeking) return;
+    const timer = setTimeout(() => places.setTopEntry(poolId, top), REMEMBER_DELAY_MS);
+    return () => clearTimeout(timer);
+  }, [poolId, top, isSeeking]);
 }
 
 function useStayAtEnd(

@@ -1,6 +1,6 @@
 import type { OwnDeviceView } from '@rockpool/client-core';
 import { Plus } from 'lucide-react';
-import { useState } from 'react';
+import { useEffect, useEffectEvent, useState } from 'react';
 import { useServices, useView } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
@@ -40,7 +40,7 @@ export function DevicesDialog(props: {
   readonly first?: Step;
   readonly onClose: () => void;
 }) {
-  const { rockpool, storage, lock } = useServices();
+  const { rockpool, takeStorage, lock } = useServices();
   const { arrival, linking, me } = useView();
   const [step, setStep] = useState<Step>(props.first ?? 'list');
   const isTemporary = me?.temporaryUntilMs !== undefined;
@@ -50,13 +50,13 @@ export function DevicesDialog(props: {
     if (linking !== undefined && linking.step !== 'adding') rockpool.cancelLinking();
     if (arrival.kind === 'newDevice' || arrival.kind === 'account') rockpool.dismissArrival();
   };
+  // Back removes the dialog without its `onClose`.
+  const onRemoved = useEffectEvent(leave);
+  useEffect(() => () => onRemoved(), []);
   return (
     <Dialog
       title={step === 'lock' && lock ? t('title.unlock') : titleOf(step, me?.devices ?? [])}
-      onClose={() => {
-        leave();
-        props.onClose();
-      }}
+      onClose={props.onClose}
     >
       {step === 'adding' && (
         <AddDevice
@@ -73,7 +73,9 @@ export function DevicesDialog(props: {
         <CreatePaperKey isReplacing={me?.paperKeyMs !== undefined} onEnd={showList} />
       )}
       {step === 'archive' && <Archive onEnd={showList} />}
-      {step === 'lock' && storage && <ChangeLock storage={storage} onCancel={showList} />}
+      {step === 'lock' && takeStorage && (
+        <ChangeLock takeStorage={takeStorage} onCancel={showList} />
+      )}
       {typeof step === 'object' && <RemoveDevice device={step.removing} onEnd={showList} />}
       {step === 'list' && (
         <StepFrame>
@@ -103,7 +105,7 @@ export function DevicesDialog(props: {
           {me !== undefined && !isTemporary && (
             <WaysBack me={me} onCreatePaperKey={() => setStep('paperKey')} />
           )}
-          {storage && <LockSection onChange={() => setStep('lock')} />}
+          {takeStorage && <LockSection onChange={() => setStep('lock')} />}
           <HideAddress />
           {/* A reload would end the sign-in on a borrowed computer. */}
           {!isTemporary && <LanguageField />}

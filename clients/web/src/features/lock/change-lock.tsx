@@ -23,10 +23,10 @@ type State = 'explaining' | 'asking' | 'converting' | 'failed';
 
 /** Turns the lock of this browser on or off. */
 export function ChangeLock(props: {
-  readonly storage: BrowserStorage;
+  readonly takeStorage: () => Promise<BrowserStorage>;
   readonly onCancel: () => void;
 }) {
-  const { rockpool, lock } = useServices();
+  const { lock } = useServices();
   const { me } = useView();
   const [state, setState] = useState<State>('explaining');
   const [share, setShare] = useState(0);
@@ -45,9 +45,9 @@ export function ChangeLock(props: {
       return setState('explaining');
     }
     setState('converting');
-    await rockpool.stop();
+    const storage = await props.takeStorage();
     const turn = lock === undefined ? turnLockOn : turnLockOff;
-    await turn(await browserPlaces(props.storage), confirmed, setShare);
+    await turn(await browserPlaces(storage), confirmed, setShare);
     releaseLeaveGuards();
     location.reload();
   };

@@ -1,21 +1,18 @@
 import type { DeviceView, Id, MemberView, PoolView } from '@rockpool/client-core';
 import { ArrowLeftRight, Ellipsis, LoaderCircle, Unplug, X } from 'lucide-react';
-import { memo, useMemo, useState } from 'react';
+import { memo, useMemo } from 'react';
+import { openDialog } from '../../place/use-place.ts';
 import { useView } from '../../services.ts';
 import { Avatar } from '../../ui/avatar.tsx';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { PersonName } from '../../ui/person-name.tsx';
 import { nameKey, sharedNames } from '../../ui/shared-names.ts';
-import { ConnectionDialog } from '../connection/connection-dialog.tsx';
 import { DEVICE_KINDS } from '../devices/device-kinds.ts';
 import { OwnPoolDetails } from '../own-pool/own-pool-details.tsx';
-import { RenamePoolDialog } from '../pools/rename-pool-dialog.tsx';
 import { AlwaysOn } from './always-on.tsx';
 import { isPresent } from './always-on-words.ts';
 import { FileList } from './file-list.tsx';
 import { IgnoredPeople } from './ignored-people.tsx';
-import { LeaveDialog } from './leave-dialog.tsx';
-import { MemberDialog } from './member-dialog.tsx';
 import { t } from './texts.ts';
 import '../../ui/two-lines.css';
 import './details.css';
@@ -43,20 +40,16 @@ export function Details(props: {
 function PoolDetails(props: { readonly pool: PoolView; readonly onShow: (entryId: Id) => void }) {
   const { pool } = props;
   const { me } = useView();
-  const [renaming, setRenaming] = useState(false);
-  const [leaving, setLeaving] = useState(false);
-  const [managed, setManaged] = useState<Id>();
-  const shown = pool.members.find(({ userId }) => userId === managed);
   const shared = useMemo(() => sharedNames(pool.members), [pool.members]);
   const members = [...pool.members].sort((a, b) => Number(isPresent(b)) - Number(isPresent(a)));
   return (
     <>
       <div className="details-actions">
-        <Button look="quiet" onClick={() => setRenaming(true)}>
+        <Button look="quiet" onClick={() => openDialog('rename')}>
           {t('rename')}
         </Button>
         {me?.temporaryUntilMs === undefined && (
-          <Button look="quiet" onClick={() => setLeaving(true)}>
+          <Button look="quiet" onClick={() => openDialog('leave')}>
             {t('leave')}
           </Button>
         )}
@@ -69,7 +62,6 @@ function PoolDetails(props: { readonly pool: PoolView; readonly onShow: (entryId
               key={member.userId}
               member={member}
               isOwner={pool.role === 'owner'}
-              onManage={member.isMe ? undefined : setManaged}
               isShared={shared.has(nameKey(member.name))}
             />
           ))}
@@ -78,11 +70,6 @@ function PoolDetails(props: { readonly pool: PoolView; readonly onShow: (entryId
       <AlwaysOn pool={pool} />
       <IgnoredPeople pool={pool} />
       <FileList pool={pool} onShow={props.onShow} />
-      {leaving && <LeaveDialog pool={pool} onClose={() => setLeaving(false)} />}
-      {shown !== undefined && (
-        <MemberDialog pool={pool} member={shown} onClose={() => setManaged(undefined)} />
-      )}
-      {renaming && <RenamePoolDialog pool={pool} onClose={() => setRenaming(false)} />}
     </>
   );
 }
@@ -92,13 +79,11 @@ const Member = memo(function Member({
   member,
   isShared,
   isOwner,
-  onManage,
 }: {
   readonly member: MemberView;
   readonly isShared: boolean;
   /** This person is one. */
   readonly isOwner: boolean;
-  readonly onManage: ((userId: Id) => void) | undefined;
 }) {
   return (
     <li className="details-member">
@@ -129,11 +114,11 @@ const Member = memo(function Member({
           ))}
         </ul>
       </div>
-      {onManage !== undefined && (
+      {!member.isMe && (
         <IconButton
           label={t(isOwner ? 'manage' : 'muteOrBlock', { name: member.name })}
           icon={<Ellipsis />}
-          onClick={() => onManage(member.userId)}
+          onClick={() => openDialog(`member/${member.userId}`)}
         />
       )}
     </li>
@@ -156,16 +141,14 @@ function Device({ device }: { readonly device: DeviceView }) {
 }
 
 function Trouble({ trouble }: { readonly trouble: NonNullable<DeviceView['trouble']> }) {
-  const [checking, setChecking] = useState(false);
   return (
     <div className="details-trouble" data-trouble={trouble.code}>
       <p>
         {trouble.reason} {trouble.help}
       </p>
-      <Button look="quiet" onClick={() => setChecking(true)}>
+      <Button look="quiet" onClick={() => openDialog('connection')}>
         {t('checkConnection')}
       </Button>
-      {checking && <ConnectionDialog onClose={() => setChecking(false)} />}
     </div>
   );
 }

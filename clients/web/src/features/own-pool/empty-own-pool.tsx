@@ -1,10 +1,9 @@
 import type { PoolView } from '@rockpool/client-core';
 import { BookmarkPlus, Plus } from 'lucide-react';
-import { useState } from 'react';
 import { rich } from '../../language/rich.ts';
+import { openDialog } from '../../place/use-place.ts';
 import { useView } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
-import { DevicesDialog } from '../devices/devices-dialog.tsx';
 import { PoolAvatar } from '../pools/pool-avatar.tsx';
 import { awaitsOwnDevice } from './first-sync-words.ts';
 import { t } from './texts.ts';
@@ -12,7 +11,6 @@ import { t } from './texts.ts';
 /** Explains "My devices" while nothing is in it. */
 export function EmptyOwnPool({ pool }: { readonly pool: PoolView }) {
   const { me } = useView();
-  const [adding, setAdding] = useState(false);
   return (
     <section className="nobody-yet">
       <PoolAvatar pool={pool} isOwn />
@@ -22,11 +20,14 @@ export function EmptyOwnPool({ pool }: { readonly pool: PoolView }) {
       </p>
       {awaitsOwnDevice(me) && <p className="soft">{t('awaitsDevice')}</p>}
       {me?.devices.length === 1 && (
-        <Button look="primary" icon={<Plus aria-hidden="true" />} onClick={() => setAdding(true)}>
+        <Button
+          look="primary"
+          icon={<Plus aria-hidden="true" />}
+          onClick={() => openDialog('add-device')}
+        >
           {t('addFirstDevice')}
         </Button>
       )}
-      {adding && <DevicesDialog first="adding" onClose={() => setAdding(false)} />}
     </section>
   );
 }

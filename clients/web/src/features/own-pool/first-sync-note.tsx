@@ -1,3 +1,4 @@
+import { openDialog } from '../../place/use-place.ts';
 import { useServices, useView } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
 import { useSettled } from '../../ui/use-settled.ts';
@@ -24,6 +25,9 @@ export function FirstSyncNote() {
             <strong>{t('isNew')}</strong> {firstSyncInWords(me.firstSync, me.devices, pools)}
             {isMadeUp && ` ${t('madeUpNames')}`}
           </p>
+          {me.temporaryUntilMs === undefined && (
+            <Button onClick={() => openDialog('archive')}>{t('importExport')}</Button>
+          )}
           <Button title={t('stillArrives')} onClick={stopWaiting}>
             {t('stopWaiting')}
           </Button>

@@ -1,10 +1,9 @@
 import type { Id, OwnDeviceView, PoolView } from '@rockpool/client-core';
-import { useState } from 'react';
+import { openDialog } from '../../place/use-place.ts';
 import { useView } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
 import { lastSeenInWords } from '../../ui/words.ts';
 import { DEVICE_KINDS } from '../devices/device-kinds.ts';
-import { DevicesDialog, type Step } from '../devices/devices-dialog.tsx';
 import { ownDeviceName } from '../devices/own-device-name.ts';
 import { FileList } from '../members/file-list.tsx';
 import { t } from './texts.ts';
@@ -18,15 +17,14 @@ export function OwnPoolDetails(props: {
   readonly onShow: (entryId: Id) => void;
 }) {
   const { me, server } = useView();
-  const [dialog, setDialog] = useState<Step>();
   const devices = (me?.devices ?? []).filter(({ isTemporary }) => !isTemporary);
   return (
     <>
       <div className="details-actions">
-        <Button look="quiet" onClick={() => setDialog('adding')}>
+        <Button look="quiet" onClick={() => openDialog('add-device')}>
           {t('addDevice')}
         </Button>
-        <Button look="quiet" onClick={() => setDialog('list')}>
+        <Button look="quiet" onClick={() => openDialog('devices')}>
           {t('manage')}
         </Button>
       </div>
@@ -52,9 +50,6 @@ export function OwnPoolDetails(props: {
       </section>
       <FileList pool={props.pool} onShow={props.onShow} />
       <TransferHistory />
-      {dialog !== undefined && (
-        <DevicesDialog first={dialog} onClose={() => setDialog(undefined)} />
-      )}
     </>
   );
 }

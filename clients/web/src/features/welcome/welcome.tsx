@@ -1,7 +1,7 @@
 import { type Capabilities, clockInWords } from '@rockpool/client-core';
 import { KeyRound, Link2, MonitorSmartphone, Smartphone, Usb } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
-import { BORROWED_PAGE } from '../../adapters/borrowed-computer.ts';
+import { BORROWED_PAGE } from '../../place/place.ts';
 import { useServices, useView } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';

@@ -1,0 +1,63 @@
+// Builds `/sw.js`. It lists the files of its build, so it changes whenever one of them does, and browsers then install it.
+
+import { createHash } from 'node:crypto';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { build, type Plugin, type Rolldown } from 'vite';
+import type { Build } from '../src/service-worker/build.ts';
+import { messages } from './messages.ts';
+
+const ROOT = join(import.meta.dirname, '..');
+const PAGE = 'index.html';
+const NOT_CACHED = /\.map$|^sw-remove\.js$/;
+
+export function serviceWorker(): Plugin {
+  return {
+    name: 'rockpool-service-worker',
+    apply: 'build',
+    enforce: 'post',
+    async generateBundle(_options, bundle) {
+      const page = bundle[PAGE];
+      // Test pages have no service worker.
+      if (page?.type !== 'asset') return;
+      const source = await bundleWorker(describeBuild(Object.values(bundle), String(page.source)));
+      this.emitFile({ type: 'asset', fileName: 'sw.js', source });
+    },
+  };
+}
+
+function describeBuild(outputs: readonly Rolldown.OutputBundle[string][], page: string): Build {
+  const isCached = (name: string) => name !== PAGE && !NOT_CACHED.test(name);
+  const publicNames = readdirSync(join(ROOT, 'public')).filter(isCached).sort();
+  const names = outputs.map(({ fileName }) => fileName).filter(isCached);
+  // The names of the other files are hashes already.
+  const hash = createHash('sha256').update(page).update(names.sort().join());
+  for (const name of publicNames) hash.update(readFileSync(join(ROOT, 'public', name)));
+  const entry = outputs.find((output) => output.type === 'chunk' && output.isEntry);
+  return {
+    id: hash.digest('hex').slice(0, 16),
+    entry: `/${entry?.fileName}`,
+    files: [...names, ...publicNames].map((name) => `/${name}`),
+  };
+}
+
+/** One classic script, because older versions of Firefox run no module as a service worker. */
+async function bundleWorker(described: Build): Promise<string> {
+  const built = (await build({
+    root: ROOT,
+    configFile: false,
+    publicDir: false,
+    logLevel: 'warn',
+    plugins: [messages()],
+    define: { BUILD: JSON.stringify(described) },
+    build: {
+      write: false,
+      target: 'es2023',
+      rolldownOptions: {
+        input: join(ROOT, 'src', 'service-worker', 'main.ts'),
+        output: { format: 'iife' },
+      },
+    },
+  })) as Rolldown.RolldownOutput;
+  return built.output[0].code;
+}

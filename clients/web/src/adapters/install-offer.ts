@@ -1,0 +1,41 @@
+// Chromium offers a page once, soon after it has loaded, to ask the person for its installation.
+
+interface InstallOffer extends Event {
+  prompt(): Promise<{ readonly outcome: 'accepted' | 'dismissed' }>;
+}
+
+let offer: InstallOffer | undefined;
+
+export function keepInstallOffer(): void {
+  addEventListener('beforeinstallprompt', (event) => {
+    // Otherwise phones cover the first page with a bar of their own.
+    event.preventDefault();
+    offer = event as InstallOffer;
+  });
+  addEventListener('appinstalled', () => {
+    offer = undefined;
+  });
+}
+
+export function canInstall(): boolean {
+  return offer !== undefined;
+}
+
+/** Resolves to whether the person agreed. If not, the browser makes a new offer. */
+export async function install(): Promise<boolean> {
+  const asked = offer?.prompt();
+  offer = undefined;
+  return (await asked?.catch(() => undefined))?.outcome === 'accepted';
+}
+
+export function isInstalled(): boolean {
+  return (
+    matchMedia('(display-mode: standalone)').matches ||
+    (navigator as { readonly standalone?: boolean }).standalone === true
+  );
+}
+
+/** Safari, and every browser on an iPhone or iPad. */
+export function isWebKit(): boolean {
+  return navigator.vendor.startsWith('Apple');
+}

@@ -1,0 +1,12 @@
+import { BUILD_LOCK } from '../service-worker/build.ts';
+
+/** The path of the page's first script. Its name is a hash of all the page's code. */
+export function pageBuild(): string {
+  return document.querySelector('script[type=module]')?.getAttribute('src') ?? '';
+}
+
+/** Keeps the service worker from deleting the parts that this page has not loaded yet. */
+export function holdPageBuild(): void {
+  const untilPageEnds = () => new Promise<never>(() => {});
+  void navigator.locks.request(BUILD_LOCK + pageBuild(), { mode: 'shared' }, untilPageEnds);
+}

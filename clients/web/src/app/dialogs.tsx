@@ -1,0 +1,62 @@
+// Shows the dialog that the address names. It is outside the panes, so that it stays open when the screen is rotated and
+// shows another number of them.
+
+import type { Id, PoolView } from '@rockpool/client-core';
+import { AdminDialog } from '../features/admin/admin-dialog.tsx';
+import { ConnectionDialog } from '../features/connection/connection-dialog.tsx';
+import type { Draft } from '../features/conversation/draft.ts';
+import { DevicesDialog } from '../features/devices/devices-dialog.tsx';
+import { InstallDialog } from '../features/install/install-dialog.tsx';
+import { LeaveDialog } from '../features/members/leave-dialog.tsx';
+import { MemberDialog } from '../features/members/member-dialog.tsx';
+import { CreatePoolDialog } from '../features/pools/create-pool-dialog.tsx';
+import { RenamePoolDialog } from '../features/pools/rename-pool-dialog.tsx';
+import { ProfileDialog } from '../features/profile/profile-dialog.tsx';
+import { ShareDialog } from '../features/sharing/share-dialog.tsx';
+import { closeDialog, openPool, usePlace } from '../place/use-place.ts';
+import { SHARE_DIALOG } from '../service-worker/build.ts';
+import { useView } from '../services.ts';
+
+export function Dialogs(props: {
+  readonly pool: PoolView | undefined;
+  readonly pools: readonly PoolView[];
+  readonly draftOf: (poolId: Id) => Draft;
+}) {
+  const { me, server, ownPool } = useView();
+  const { dialog = '', poolId = props.pool?.id } = usePlace();
+  const [name, id] = dialog.split('/');
+  const onClose = () => closeDialog(dialog);
+  // Anybody can type an address, so each dialog has the conditions of the button that opens it.
+  const isFullDevice = me?.temporaryUntilMs === undefined;
+  const pool = props.pool !== ownPool && props.pool?.id === poolId ? props.pool : undefined;
+  switch (name) {
+    case 'new-pool':
+      return isFullDevice && <CreatePoolDialog onClose={onClose} onOpen={openPool} />;
+    case 'profile':
+      return <ProfileDialog onClose={onClose} />;
+    case 'devices':
+      return <DevicesDialog key={dialog} onClose={onClose} />;
+    case 'add-device':
+      return isFullDevice && <DevicesDialog key={dialog} first="adding" onClose={onClose} />;
+    case 'archive':
+      return isFullDevice && <DevicesDialog key={dialog} first="archive" onClose={onClose} />;
+    case 'connection':
+      return <ConnectionDialog onClose={onClose} />;
+    case 'admin':
+      return server.isAdmin && <AdminDialog onClose={onClose} />;
+    case 'install':
+      return isFullDevice && <InstallDialog onClose={onClose} />;
+    case SHARE_DIALOG:
+      return <ShareDialog pools={props.pools} draftOf={props.draftOf} onClose={onClose} />;
+    case 'rename':
+      return pool && <RenamePoolDialog key={pool.id} pool={pool} onClose={onClose} />;
+    case 'leave':
+      return pool && isFullDevice && <LeaveDialog key={pool.id} pool={pool} onClose={onClose} />;
+    case 'member': {
+      const member = pool?.members.find(({ userId, isMe }) => userId === id && !isMe);
+      return pool && member && <MemberDialog pool={pool} member={member} onClose={onClose} />;
+    }
+    default:
+      return null;
+  }
+}

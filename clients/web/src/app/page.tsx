@@ -1,0 +1,61 @@
+// Shows the app, or why it does not run in this tab.
+
+import { useEffect } from 'react';
+import { Blocked } from '../features/welcome/blocked.tsx';
+import { WelcomeFrame } from '../features/welcome/welcome-frame.tsx';
+import { ServicesContext } from '../services.ts';
+import { Button } from '../ui/button.tsx';
+import { Failure } from '../ui/failure.tsx';
+import { App } from './app.tsx';
+import { Opening } from './opening.tsx';
+import { t } from './page-texts.ts';
+import type { PageState } from './start-page.ts';
+
+export function Page({ state }: { readonly state: PageState }) {
+  switch (state.kind) {
+    case 'opening':
+      return state.screen ?? <Opening />;
+    case 'ready':
+      return (
+        <ServicesContext value={state.services}>
+          <App />
+        </ServicesContext>
+      );
+    case 'blocked':
+      return <Blocked by={state.by} />;
+    case 'failed':
+      return <StartFailure cause={state.cause} />;
+    case 'elsewhere':
+      return (
+        <WelcomeFrame title={t('elsewhereTitle')}>
+          <p>{t('elsewhere')}</p>
+          <Button look="primary" onClick={state.takeOver}>
+            {t('useHere')}
+          </Button>
+        </WelcomeFrame>
+      );
+    case 'outdated':
+      return (
+        <WelcomeFrame title={t('outdatedTitle')}>
+          <p>{t('outdated')}</p>
+          <Button look="primary" onClick={() => location.reload()}>
+            {t('reload')}
+          </Button>
+        </WelcomeFrame>
+      );
+  }
+}
+
+/** Shows a helpful text, and logs the browser's error to the console. */
+function StartFailure({ cause }: { readonly cause: unknown }) {
+  useEffect(() => console.error(cause), [cause]);
+  const isFull = cause instanceof DOMException && cause.name === 'QuotaExceededError';
+  const error = isFull
+    ? { message: t('full'), remedy: t('fullRemedy') }
+    : { message: t('unopened'), remedy: t('unopenedRemedy') };
+  return (
+    <WelcomeFrame title={t('failedTitle')}>
+      <Failure error={error} />
+    </WelcomeFrame>
+  );
+}

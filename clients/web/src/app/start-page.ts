@@ -1,0 +1,98 @@
+// Starts what this page shows: its own engine, or that of another tab.
+
+import type { Capabilities } from '@rockpool/client-core';
+import type { ReactNode } from 'react';
+import { isBorrowedComputer } from '../adapters/borrowed-computer.ts';
+import { findMissingFeature } from '../adapters/browser-support.ts';
+import { leaveClearedPage } from '../adapters/delete-site-data.ts';
+import { keepInstallOffer } from '../adapters/install-offer.ts';
+import { holdPageBuild, pageBuild } from '../adapters/page-build.ts';
+import { StorageWarnings } from '../adapters/storage-warnings.ts';
+import { isSecretLink } from '../place/place.ts';
+import type { OpenPlace } from '../service-worker/build.ts';
+import type { AppServices } from '../services.ts';
+import { Tab } from '../tabs/tab.ts';
+import { DEVICE_FAILURE } from '../ui/use-action.ts';
+import { pagePlatform, type StoredEngine, startStored } from './start-app.ts';
+
+export type PageState =
+  | { readonly kind: 'opening'; readonly screen?: ReactNode }
+  | { readonly kind: 'ready'; readonly services: AppServices }
+  | { readonly kind: 'blocked'; readonly by: NonNullable<Capabilities['blockedBy']> }
+  | { readonly kind: 'elsewhere'; readonly takeOver: () => void }
+  | { readonly kind: 'outdated' }
+  | { readonly kind: 'failed'; readonly cause: unknown };
+
+export async function startPage(show: (state: PageState) => void): Promise<void> {
+  followLinks();
+  keepInstallOffer();
+  const by = await findMissingFeature();
+  if (by !== undefined) return show({ kind: 'blocked', by });
+  holdPageBuild();
+  if (!isBorrowedComputer) return startTab(show);
+  // That page shares nothing with other tabs.
+  const { startBorrowed } = await import('./start-borrowed.ts');
+  show({ kind: 'ready', services: startBorrowed(pagePlatform()) });
+}
+
+function startTab(show: (state: PageState) => void): void {
+  const page = { ...leaveClearedPage(), storageWarnings: new StorageWarnings(localStorage) };
+  const takeOver = () => {
+    show({ kind: 'opening' });
+    tab.takeOver().catch(() => {});
+  };
+  const tab: Tab<StoredEngine> = new Tab({
+    locks: navigator.locks,
+    build: pageBuild(),
+    loadedMs: performance.timeOrigin,
+    // An engine reads a link when it starts.
+    takesOver: isSecretLink(location.hash),
+    isVisible: () => document.visibilityState === 'visible',
+    failure: () => ({ ok: false, error: DEVICE_FAILURE }),
+    start: (stayAlone) =>
+      startStored(page.storageWarnings, (screen) => {
+        // Only the tab in which the person has unlocked may show anything.
+        stayAlone();
+        show({ kind: 'opening', screen });
+      }),
+    onState(state) {
+      if (state.kind === 'elsewhere') show({ ...state, takeOver });
+      else if (state.kind !== 'ready') show(state);
+      else show({ kind: 'ready', services: { ...page, ...servicesOf(tab, state.engine) } });
+    },
+  });
+}
+
+function servicesOf(tab: Tab<StoredEngine>, engine: StoredEngine | undefined) {
+  return {
+    rockpool: tab.rockpool,
+    blobs: {
+      asFile: (name) => tab.asFile(name),
+      write: async (...piece) => (await tab.takeOver()).blobs.write(...piece),
+    },
+    lock: engine?.lock,
+    isBorrowed: false,
+    runsEngine: engine !== undefined,
+    seenPools: () => tab.seenPools(),
+    async takeStorage() {
+      const { rockpool, storage } = await tab.takeAlone();
+      await rockpool.stop();
+      return storage;
+    },
+    async startAnew(isAccountClosed) {
+      const own = await tab.takeAlone();
+      await own.stop();
+      return own.deleteAll(isAccountClosed);
+    },
+  } satisfies Partial<AppServices>;
+}
+
+function followLinks(): void {
+  // A link that is pasted into this tab only changes the fragment.
+  addEventListener('hashchange', () => {
+    if (isSecretLink(location.hash)) location.reload();
+  });
+  navigator.serviceWorker?.addEventListener('message', ({ data }: MessageEvent<OpenPlace>) => {
+    if (data.type === 'open') location.hash = new URL(data.path, location.href).hash;
+  });
+}

@@ -1,0 +1,53 @@
+import { Download } from 'lucide-react';
+import { useState } from 'react';
+import { canInstall, install, isWebKit } from '../../adapters/install-offer.ts';
+import { rich } from '../../language/rich.ts';
+import { openDialog } from '../../place/use-place.ts';
+import { Button } from '../../ui/button.tsx';
+import { Dialog } from '../../ui/dialog.tsx';
+import { t } from './texts.ts';
+import './install.css';
+
+/** Installs the page as an app, or says how this browser does it. */
+export function InstallDialog({ onClose }: { readonly onClose: () => void }) {
+  const [isOffered, setIsOffered] = useState(canInstall);
+  const ask = async () => {
+    if (await install()) onClose();
+    else setIsOffered(canInstall());
+  };
+  return (
+    <Dialog title={t('title')} onClose={onClose}>
+      <div className="install-lead">
+        <img src="/icon.svg" alt="" width="56" height="56" />
+        <p>{t('benefit')}</p>
+      </div>
+      {isOffered ? (
+        <div className="dialog-actions">
+          <Button look="primary" icon={<Download aria-hidden="true" />} onClick={ask}>
+            {t('install')}
+          </Button>
+        </div>
+      ) : isWebKit() ? (
+        <AppleSteps />
+      ) : (
+        <p className="soft">{rich(t, 'byMenu')}</p>
+      )}
+    </Dialog>
+  );
+}
+
+/** WebKit gives an installed app a storage of its own, and copies only cookies into it (https://webkit.org/blog/14205). */
+function AppleSteps() {
+  return (
+    <>
+      <ol className="install-steps">
+        <li>{rich(t, 'appleAdd')}</li>
+        <li>{rich(t, 'appleSignIn')}</li>
+        <li>{t('appleFetch')}</li>
+      </ol>
+      <div className="dialog-actions">
+        <Button onClick={() => openDialog('archive')}>{t('export')}</Button>
+      </div>
+    </>
+  );
+}

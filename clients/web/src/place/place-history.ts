@@ -1,0 +1,126 @@
+// Keeps the current place and the browser's history in step. The place changes at once. The history follows in order,
+// because going back takes a moment.
+
+import type { Id } from '@rockpool/client-core';
+import { hashOf, isSecretLink, type Place, placeOf } from './place.ts';
+
+/** What is stored with an entry of the history. It lasts over a reload. */
+interface EntryState {
+  /** The fragment of the entry before, if this page has made both. */
+  readonly from?: string | undefined;
+  /** The message at the top of the screen, unless the reader is at the end. */
+  readonly topEntry?: Id | undefined;
+}
+
+export interface BrowserWindow {
+  readonly location: Pick<Location, 'hash' | 'pathname' | 'search'>;
+  readonly history: Pick<History, 'state' | 'pushState' | 'replaceState' | 'back'>;
+  addEventListener(type: 'popstate', listener: () => void): void;
+}
+
+/** Browsers drop old entries, and then going back ends without an event. */
+const BACK_TIMEOUT_MS = 2_000;
+
+export class PlaceHistory {
+  readonly #window: BrowserWindow;
+  readonly #listeners = new Set<() => void>();
+  #place: Place;
+  /** The changes of the history that wait for this page's own step back. Undefined if it makes none. */
+  #delayed: (() => void)[] | undefined;
+  #backTimer: ReturnType<typeof setTimeout> | undefined;
+
+  constructor(window: BrowserWindow) {
+    this.#window = window;
+    this.#place = placeOf(window.location.hash);
+    window.addEventListener('popstate', () => {
+      if (this.#delayed === undefined) this.#show(placeOf(window.location.hash));
+      else this.#onBack();
+    });
+  }
+
+  /** A new object after each step, also to the same address. */
+  readonly current = (): Place => this.#place;
+
+  readonly subscribe = (listener: () => void): (() => void) => {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  };
+
+  /** Back would leave the app from here, or lead to a place that the app does not know. */
+  get isFirstEntry(): boolean {
+    return this.#delayed === undefined && this.#state.from === undefined;
+  }
+
+  /** The message that was at the top when the person last read at this entry of the history. */
+  topEntryIn(poolId: Id): Id | undefined {
+    return placeOf(this.#window.location.hash).poolId === poolId ? this.#state.topEntry : undefined;
+  }
+
+  setTopEntry(poolId: Id, topEntry: Id | undefined): void {
+    const { hash } = this.#window.location;
+    if (placeOf(hash).poolId !== poolId || topEntry === this.#state.topEntry) return;
+    this.#replace(hash, { ...this.#state, topEntry });
+  }
+
+  /** Back returns from there. */
+  goTo(place: Place): void {
+    this.#change(place, (hash) => {
+      const { location, history } = this.#window;
+      // Back must not open a link with a secret again.
+      if (isSecretLink(location.hash)) this.#replace('', this.#state);
+      const [from, here] = [location.hash, placeOf(location.hash)];
+      const isOverlay = here.poolId === place.poolId && (place.dialog ?? place.pane) !== undefined;
+      const state = { from, topEntry: isOverlay ? this.#state.topEntry : undefined };
+      if (hash !== from) history.pushState(state, '', location.pathname + location.search + hash);
+      else if (place.entryId !== undefined) this.#replace(hash, { from: this.#state.from });
+    });
+  }
+
+  /** For closing something: Back does not open it again. */
+  returnTo(place: Place): void {
+    this.#change(place, (hash) => {
+      if (hash === this.#window.location.hash) return;
+      if (this.#state.from !== hash) return this.#replace(hash, this.#state);
+      this.#delayed = [];
+      this.#backTimer = setTimeout(() => this.#onBack(), BACK_TIMEOUT_MS);
+      this.#window.history.back();
+    });
+  }
+
+  /** Gives the current entry another address. */
+  replace(place: Place): void {
+    this.#change(place, (hash) => this.#replace(hash, this.#state));
+  }
+
+  get #state(): EntryState {
+    return this.#window.history.state ?? {};
+  }
+
+  #change(place: Place, write: (hash: string) => void): void {
+    const hash = hashOf(place);
+    this.#whenBack(() => write(hash));
+    this.#show(placeOf(hash));
+  }
+
+  #whenBack(write: () => void): void {
+    if (this.#delayed === undefined) write();
+    else this.#delayed.push(write);
+  }
+
+  #onBack(): void {
+    const delayed = this.#delayed ?? [];
+    this.#delayed = undefined;
+    clearTimeout(this.#backTimer);
+    for (const write of delayed) this.#whenBack(write);
+  }
+
+  #replace(hash: string, state: EntryState): void {
+    const { history, location } = this.#window;
+    history.replaceState(state, '', location.pathname + location.search + hash);
+  }
+
+  #show(place: Place): void {
+    this.#place = place;
+    for (const listener of this.#listeners) listener();
+  }
+}

@@ -1,0 +1,46 @@
+// The addresses of pools, messages and dialogs: `#/pools/POOL/messages/ENTRY?dialog=NAME`. They are in the fragment, so that
+// no server learns what somebody reads. Fragments that do not begin with `/` are links with a secret, such as invites.
+
+import type { Id } from '@rockpool/client-core';
+
+/** With no field, the pool that was open last. */
+export interface Place {
+  readonly poolId?: Id | undefined;
+  /** A message of that pool. */
+  readonly entryId?: Id | undefined;
+  /** The pane that covers the conversation on a narrow screen. */
+  readonly pane?: 'pools' | 'details' | undefined;
+  readonly dialog?: string | undefined;
+}
+
+/** The page that stores nothing. It has the same places. */
+export const BORROWED_PAGE = '/borrowed';
+
+/** Stands for the id of "My devices" where that is not known, as in the shortcuts of the manifest. */
+export const OWN_POOL = 'own';
+
+const ADDRESS =
+  /^#\/(?:(pools)(?:\/(\w{1,64})(?:\/messages\/([\w-]{1,200}))?(\/details)?)?)?\/?(?:\?dialog=([\w/-]{1,100}))?/;
+
+/** Whether a fragment, with its `#`, is a link for the engine. */
+export function isSecretLink(hash: string): boolean {
+  return hash.length > 1 && !hash.startsWith('#/');
+}
+
+/** Reads as much of a fragment as is valid, so that punctuation after a copied address does no harm. */
+export function placeOf(hash: string): Place {
+  const [, pools, poolId, entryId, details, dialog] = ADDRESS.exec(hash) ?? [];
+  const pane = details ? 'details' : pools && !poolId ? 'pools' : undefined;
+  return { poolId, entryId, pane, dialog };
+}
+
+export function hashOf({ poolId, entryId, pane, dialog }: Place): string {
+  const inPool = (entryId ? `/messages/${entryId}` : '') + (pane === 'details' ? '/details' : '');
+  const path = pane === 'pools' ? 'pools' : poolId ? `pools/${poolId}${inPool}` : '';
+  const rest = path + (dialog ? `?dialog=${dialog}` : '');
+  return rest && `#/${rest}`;
+}
+
+export function pathOf(place: Place): string {
+  return `/${hashOf(place)}`;
+}

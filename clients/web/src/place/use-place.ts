@@ -1,0 +1,45 @@
+import type { Id } from '@rockpool/client-core';
+import { useSyncExternalStore } from 'react';
+import type { Place } from './place.ts';
+import { PlaceHistory } from './place-history.ts';
+
+export const places = new PlaceHistory(window);
+
+export function usePlace(): Place {
+  return useSyncExternalStore(places.subscribe, places.current);
+}
+
+export function goTo(place: Place): void {
+  places.goTo(place);
+}
+
+/** The start page is no place to return to: it would open this pool again. */
+export function openPool(poolId: Id): void {
+  const { poolId: before, pane, dialog } = places.current();
+  // A new pool appears before the action that makes it has ended, so the person may have opened a dialog in it.
+  if (before === poolId && dialog !== undefined) return;
+  if (before === undefined && pane === undefined) places.replace({ poolId });
+  else places.goTo({ poolId });
+}
+
+/** It replaces a dialog that is open, so that one step back closes it. */
+export function openDialog(dialog: string): void {
+  const place = places.current();
+  if (place.dialog === undefined) places.goTo({ ...place, dialog });
+  else places.replace({ ...place, dialog });
+}
+
+/** A dialog with an address: Back closes it, and a reload opens it again. */
+export function useDialog(name: string) {
+  return {
+    isOpen: usePlace().dialog === name,
+    open: () => openDialog(name),
+    close: () => closeDialog(name),
+  };
+}
+
+/** Does nothing if the person has gone elsewhere meanwhile. */
+export function closeDialog(name: string): void {
+  const place = places.current();
+  if (place.dialog === name) places.returnTo({ ...place, dialog: undefined });
+}

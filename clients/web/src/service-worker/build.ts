@@ -1,0 +1,30 @@
+// What the page, the service worker and the bundler agree on.
+
+/** The files of one build of the web client. */
+export interface Build {
+  readonly id: string;
+  /** The path of the page's first script, by which a page knows its build. */
+  readonly entry: string;
+  /** Paths of everything but the page itself. */
+  readonly files: readonly string[];
+}
+
+/** With the entry's path, the name of a Web Lock that each open page holds. The files of its build are kept meanwhile. */
+export const BUILD_LOCK = 'rockpool-build:';
+
+/** From the page. It passes a port for the answer. */
+export type WorkerQuestion = { readonly type: 'entry' } | { readonly type: 'shared' };
+
+/** To the page: the person has chosen a notification. */
+export interface OpenPlace {
+  readonly type: 'open';
+  readonly path: string;
+}
+
+/** What another app has shared with Rockpool. */
+export interface Shared {
+  readonly text: string;
+  readonly files: readonly File[];
+}
+
+export const SHARE_DIALOG = 'share';

@@ -1,0 +1,36 @@
+// The service worker: opens the page without a network, receives what other apps share, and shows pushed messages.
+
+import type { Build, WorkerQuestion } from './build.ts';
+import { cacheBuild, cachedAnswer, deleteUnusedBuilds } from './cached-build.ts';
+import { handlePush } from './push.ts';
+import { receiveShare, SHARE_PATH, takeShared } from './share-target.ts';
+
+declare const self: ServiceWorkerGlobalScope;
+/** Set by plugins/service-worker.ts. */
+declare const BUILD: Build;
+
+// Open pages are not reloaded, and keep the files of their own build. So the new one need not wait for them.
+self.addEventListener('install', (event) => {
+  event.waitUntil(cacheBuild(BUILD).then(() => self.skipWaiting()));
+});
+
+self.addEventListener('activate', (event) => {
+  event.waitUntil(self.clients.claim().then(() => deleteUnusedBuilds(BUILD)));
+});
+
+self.addEventListener('fetch', (event) => {
+  const { request } = event;
+  const { origin, pathname } = new URL(request.url);
+  if (origin !== self.location.origin) return;
+  if (request.method === 'POST' && pathname === SHARE_PATH) return receiveShare(event);
+  const answer = request.method === 'GET' ? cachedAnswer(BUILD, request, pathname) : undefined;
+  if (answer !== undefined) event.respondWith(answer);
+});
+
+self.addEventListener('message', ({ data, ports: [port] }) => {
+  const { type } = data as WorkerQuestion;
+  if (type === 'entry') port?.postMessage(BUILD.entry);
+  if (type === 'shared') port?.postMessage(takeShared());
+});
+
+handlePush(self);

@@ -1,0 +1,53 @@
+// Uses the engine of another tab.
+
+import { Link } from './link.ts';
+import { applyPatch, type Patch } from './patch.ts';
+import type { Backend, Shown } from './protocol.ts';
+
+export interface GuestOptions {
+  /** That of the host's announcement. */
+  readonly term: string;
+  readonly locks: Pick<LockManager, 'request'>;
+  /** Tells the host the name of the link. */
+  join(link: string): void;
+  onChange(): void;
+}
+
+export class Guest implements Backend {
+  readonly term: string;
+  readonly #link: Link;
+  readonly #closed = Promise.withResolvers<void>();
+  #shown: Shown | undefined;
+
+  constructor({ term, locks, join, onChange }: GuestOptions) {
+    const name = `rockpool-guest/${crypto.randomUUID()}`;
+    this.term = term;
+    this.#link = new Link(name, {
+      show: (patch) => {
+        this.#shown = applyPatch(this.#shown, patch as Patch) as Shown;
+        onChange();
+      },
+    });
+    void locks.request(name, () => {
+      join(name);
+      return this.#closed.promise;
+    });
+  }
+
+  view() {
+    return this.#shown?.view;
+  }
+
+  transfers() {
+    return this.#shown?.transfers ?? [];
+  }
+
+  call(name: string, args: readonly unknown[]): Promise<unknown> {
+    return this.#link.call(name, ...args);
+  }
+
+  close(): void {
+    this.#link.close();
+    this.#closed.resolve();
+  }
+}

@@ -1,0 +1,92 @@
+// Calls functions in another tab. Arguments and results are copied. A function among them, such as the `read` of a file,
+// stays in its tab, and the other one gets an asynchronous function that calls it.
+
+import { isPlainObject } from './patch.ts';
+
+export type Callable = (...args: unknown[]) => unknown;
+
+type Message =
+  /** `target`: the name of a function that the other side offers, or the number of one that it has passed. */
+  | { readonly call: number; readonly target: string | number; readonly args: unknown }
+  | { readonly answer: number; readonly value: unknown }
+  | { readonly answer: number; readonly error: string }
+  /** Nothing refers to this passed function any more. */
+  | { readonly release: number };
+
+const PASSED = 'rockpool-passed-function';
+const CLOSED = 'the other tab does not answer any more';
+
+export class Link {
+  readonly #channel: BroadcastChannel;
+  readonly #functions: Map<string | number, Callable>;
+  readonly #waiting = new Map<number, PromiseWithResolvers<unknown>>();
+  readonly #unused = new FinalizationRegistry<number>((release) => this.#post({ release }));
+  #lastNumber = 0;
+  #isClosed = false;
+
+  /** Exactly two tabs open a link of one name. */
+  constructor(name: string, offered: Readonly<Record<string, Callable>>) {
+    this.#functions = new Map(Object.entries(offered));
+    this.#channel = new BroadcastChannel(name);
+    this.#channel.onmessage = ({ data }) => void this.#receive(data);
+  }
+
+  /** Rejects if the function throws, or if the link is closed before it returns. */
+  async call(target: string | number, ...args: unknown[]): Promise<unknown> {
+    if (this.#isClosed) throw new Error(CLOSED);
+    const call = ++this.#lastNumber;
+    const answer = Promise.withResolvers();
+    this.#post({ call, target, args: this.#pack(args) });
+    this.#waiting.set(call, answer);
+    return answer.promise;
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#channel.close();
+    for (const { reject } of this.#waiting.values()) reject(new Error(CLOSED));
+    this.#waiting.clear();
+  }
+
+  #post(message: Message): void {
+    if (!this.#isClosed) this.#channel.postMessage(message);
+  }
+
+  async #receive(message: Message): Promise<void> {
+    if ('release' in message) return void this.#functions.delete(message.release);
+    if ('answer' in message) {
+      const waiting = this.#waiting.get(message.answer);
+      this.#waiting.delete(message.answer);
+      if ('error' in message) return waiting?.reject(new Error(message.error));
+      return waiting?.resolve(this.#unpack(message.value));
+    }
+    try {
+      const run = this.#functions.get(message.target);
+      if (run === undefined) throw new Error(`the other tab has no function ${message.target}`);
+      const value = await run(...(this.#unpack(message.args) as unknown[]));
+      this.#post({ answer: message.call, value: this.#pack(value) });
+    } catch (cause) {
+      this.#post({ answer: message.call, error: String(cause) });
+    }
+  }
+
+  #pack(value: unknown): unknown {
+    if (typeof value !== 'function') return mapParts(value, (part) => this.#pack(part));
+    this.#functions.set(++this.#lastNumber, value as Callable);
+    return { [PASSED]: this.#lastNumber };
+  }
+
+  #unpack(value: unknown): unknown {
+    const passed = isPlainObject(value) ? value[PASSED] : undefined;
+    if (typeof passed !== 'number') return mapParts(value, (part) => this.#unpack(part));
+    const call = (...args: unknown[]) => this.call(passed, ...args);
+    this.#unused.register(call, passed);
+    return call;
+  }
+}
+
+function mapParts(value: unknown, change: (part: unknown) => unknown): unknown {
+  if (Array.isArray(value)) return value.map(change);
+  if (!isPlainObject(value)) return value;
+  return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, change(part)]));
+}

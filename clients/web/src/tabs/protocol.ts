@@ -1,0 +1,107 @@
+// What tabs say to each other. The host is the tab that runs the engine, and the others are its guests (ADR 0013).
+
+import type { ClientView, Rockpool, Transfer } from '@rockpool/client-core';
+
+/** Raise this when a page of the build before could not show the view, or would call an action wrongly. */
+export const TAB_PROTOCOL = 1;
+
+/** The host holds this Web Lock. Pages of the first release use the same name. */
+export const ENGINE_LOCK = 'rockpool-engine';
+export const TAB_CHANNEL = 'rockpool-tabs';
+
+/** The host sends this when its state changes, and after each `ask`. Every version keeps these fields. */
+export interface Announcement {
+  readonly type: 'host';
+  readonly protocol: number;
+  /** Random, and new each time that a tab takes the lock. */
+  readonly term: string;
+  readonly build: string;
+  /** When the page was loaded. Of two builds, the one that was loaded later is what the servers have now. */
+  readonly loadedMs: number;
+  /** `alone`: it takes no guests, because the browser is locked or its data is being changed. */
+  readonly state: 'starting' | 'open' | 'alone';
+}
+
+export type TabMessage =
+  | Announcement
+  | { readonly type: 'ask' }
+  /** The guest has opened the link of this name, and holds a Web Lock of the same name while it uses it. */
+  | { readonly type: 'join'; readonly term: string; readonly link: string };
+
+/** What a guest can read without a call. */
+export interface Shown {
+  readonly view: ClientView;
+  readonly transfers: readonly Transfer[];
+}
+
+/** Each tab has its own form of these. */
+type NoAction = 'view' | 'subscribe' | 'transfers' | 'setActivePool' | 'stop';
+export type ActionName = Exclude<keyof Rockpool, NoAction>;
+
+/**
+ * `forwarded`: the host runs it. `sent`: the same, without a result that could report a failure. `here`: the tab first takes
+ * over the engine, because browsers ask for a passkey only in the tab in front, or because the action reads a whole archive.
+ */
+export const ACTIONS: Readonly<Record<ActionName, 'forwarded' | 'sent' | 'here'>> = {
+  createAccount: 'here',
+  signIn: 'here',
+  recoverAccount: 'here',
+  linkThisDevice: 'here',
+  addDevice: 'here',
+  shutOutDevice: 'here',
+  createPasskey: 'here',
+  addPasskey: 'here',
+  removePasskey: 'here',
+  createPaperKey: 'here',
+  addPaperKey: 'here',
+  removePaperKey: 'here',
+  undoPaperKeyUse: 'here',
+  closeAccount: 'here',
+  signOut: 'here',
+  exportPools: 'here',
+  importPools: 'here',
+  acceptInvite: 'forwarded',
+  findPaperKeyUse: 'forwarded',
+  createPool: 'forwarded',
+  invite: 'forwarded',
+  withdrawInvite: 'forwarded',
+  endMembership: 'forwarded',
+  setRole: 'forwarded',
+  ignore: 'forwarded',
+  sendText: 'forwarded',
+  shareDraft: 'forwarded',
+  saveEntry: 'forwarded',
+  keepPool: 'forwarded',
+  addServerAnchor: 'forwarded',
+  offerFile: 'forwarded',
+  fetchFile: 'forwarded',
+  openFile: 'forwarded',
+  hideAddress: 'forwarded',
+  renameMe: 'forwarded',
+  setPicture: 'forwarded',
+  renameDevice: 'forwarded',
+  renamePool: 'forwarded',
+  checkConnection: 'forwarded',
+  administer: 'forwarded',
+  setNotifyLevel: 'forwarded',
+  setQuietHours: 'forwarded',
+  pushKey: 'forwarded',
+  setPushSubscription: 'forwarded',
+  answerDigits: 'sent',
+  cancelLinking: 'sent',
+  dismissArrival: 'sent',
+  hasServerAnchor: 'sent',
+  stopWaiting: 'sent',
+  showOlder: 'sent',
+};
+
+export const ACTION_NAMES = Object.keys(ACTIONS) as readonly ActionName[];
+
+/** The engine as a tab uses it: its own, or that of the host. */
+export interface Backend {
+  /** Undefined until the engine has opened its store. */
+  view(): ClientView | undefined;
+  transfers(): readonly Transfer[];
+  call(name: ActionName | 'setActivePool' | 'asFile', args: readonly unknown[]): unknown;
+  close(): void;
+}

@@ -1,0 +1,97 @@
+// The engine's API for the components of one tab. It stays the same object when the engine moves to another tab, and keeps
+// the last view meanwhile, so that nothing on the screen is built again.
+
+import type { ActionResult, ClientView, Id, Rockpool } from '@rockpool/client-core';
+import { ACTION_NAMES, ACTIONS, type ActionName, type Backend } from './protocol.ts';
+
+export interface TabRockpoolOptions {
+  /** Resolves when this tab runs the engine. */
+  takeOver(): Promise<unknown>;
+  stop(): Promise<void>;
+  /** The result of an action whose host has gone before it answered. */
+  failure(): ActionResult<never>;
+}
+
+export class TabRockpool {
+  readonly rockpool: Rockpool;
+  readonly #options: TabRockpoolOptions;
+  readonly #listeners = new Set<() => void>();
+  /** Undefined while the engine moves. */
+  #backend: Backend | undefined;
+  #view: ClientView | undefined;
+  #activePool: Id | undefined;
+
+  constructor(options: TabRockpoolOptions) {
+    this.#options = options;
+    const actions = ACTION_NAMES.map((name) => [
+      name,
+      (...args: unknown[]) => this.#run(name, args),
+    ]);
+    this.rockpool = {
+      ...(Object.fromEntries(actions) as Pick<Rockpool, ActionName>),
+      view: () => this.#view as ClientView,
+      subscribe: (listener) => this.#subscribe(listener),
+      transfers: () => this.#backend?.transfers() ?? [],
+      setActivePool: (poolId) => {
+        this.#activePool = poolId;
+        this.#sendActivePool();
+      },
+      stop: options.stop,
+    };
+  }
+
+  /** To be called whenever the backend or its view has changed. It is used from its first view on. */
+  update(backend: Backend | undefined): void {
+    const view = backend?.view();
+    const isNew = backend !== this.#backend;
+    this.#backend = view === undefined ? undefined : backend;
+    if (view === undefined) return;
+    this.#view = view;
+    if (isNew) this.#sendActivePool();
+    for (const listener of [...this.#listeners]) listener();
+  }
+
+  /** Waits while the engine moves. */
+  async call(...call: Parameters<Backend['call']>): Promise<unknown> {
+    while (this.#backend === undefined) await this.#nextView();
+    return this.#backend.call(...call);
+  }
+
+  async #run(name: ActionName, args: readonly unknown[]): Promise<unknown> {
+    try {
+      if (ACTIONS[name] === 'here') await this.#takeOver();
+      return await this.call(name, args);
+    } catch {
+      return ACTIONS[name] === 'sent' ? undefined : this.#options.failure();
+    }
+  }
+
+  /** An engine that has just started would answer that no server can be reached. */
+  async #takeOver(): Promise<void> {
+    const before = this.#backend;
+    await this.#options.takeOver();
+    if (before !== undefined && before === this.#backend) return;
+    while (this.#backend === undefined || this.#view?.server.status === 'connecting') {
+      await this.#nextView();
+    }
+  }
+
+  #sendActivePool(): void {
+    // If the host has gone, the next one is told.
+    Promise.resolve(this.#backend?.call('setActivePool', [this.#activePool])).catch(() => {});
+  }
+
+  #subscribe(listener: () => void): () => void {
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
+  }
+
+  #nextView(): Promise<void> {
+    return new Promise((resolve) => {
+      const unsubscribe = this.#subscribe(() => {
+        unsubscribe();
+        resolve();
+      });
+    });
+  }
+}

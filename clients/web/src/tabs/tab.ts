@@ -1,0 +1,277 @@
+// Decides whether this tab runs the engine or uses that of another one. Only one may run it, because two would write to the
+// same device log. That one holds a Web Lock, which another tab can steal at any time, even while this one is starting.
+
+import type { ActionResult, Id, Rockpool } from '@rockpool/client-core';
+import { Guest } from './guest.ts';
+import { Host, type SharedEngine } from './host.ts';
+import {
+  type Announcement,
+  ENGINE_LOCK,
+  TAB_CHANNEL,
+  TAB_PROTOCOL,
+  type TabMessage,
+} from './protocol.ts';
+import { TabRockpool } from './tab-rockpool.ts';
+
+/** A visible guest asks this often whether the host still answers. */
+const ASK_MS = 250;
+/** Unanswered questions are counted, not the time, so that a guest that was busy itself does not blame the host. */
+const UNANSWERED_MAX = 4;
+/** A tab that loses the engine waits twice as long the next time, so that two busy tabs do not take turns. */
+const UNANSWERED_MAX_AT_MOST = 64;
+
+export interface TabEngine extends SharedEngine {
+  stop(): Promise<void>;
+}
+
+export type TabState<Engine> =
+  | { readonly kind: 'opening' }
+  /** `engine` is undefined in a guest. */
+  | { readonly kind: 'ready'; readonly engine: Engine | undefined }
+  /** The host takes no guests. */
+  | { readonly kind: 'elsewhere' }
+  /** The host is of a newer build, whose view or data this page may not understand. */
+  | { readonly kind: 'outdated' }
+  | { readonly kind: 'failed'; readonly cause: unknown };
+
+export interface TabOptions<Engine> {
+  readonly locks: Pick<LockManager, 'request'>;
+  readonly build: string;
+  readonly loadedMs: number;
+  /** This tab runs the engine even if another one does. */
+  readonly takesOver: boolean;
+  isVisible(): boolean;
+  /** Calls `stayAlone` if this engine must take no guests. */
+  start(stayAlone: () => void): Promise<Engine>;
+  failure(): ActionResult<never>;
+  onState(state: TabState<Engine>): void;
+}
+
+/** The time in which this tab holds the lock. */
+interface Term<Engine> {
+  readonly id: string;
+  state: Announcement['state'];
+  readonly started: PromiseWithResolvers<Engine>;
+  readonly ended: PromiseWithResolvers<void>;
+  engine?: Engine;
+}
+
+export class Tab<Engine extends TabEngine> {
+  readonly #options: TabOptions<Engine>;
+  readonly #channel = new BroadcastChannel(TAB_CHANNEL);
+  readonly #api: TabRockpool;
+  readonly #timer = setInterval(() => this.#watchHost(), ASK_MS);
+  #state: TabState<Engine> = { kind: 'opening' };
+  #backend: Host | Guest | undefined;
+  #term: Term<Engine> | undefined;
+  /** Set while this tab waits in line for the lock. */
+  #waiting: AbortController | undefined;
+  #unanswered = 0;
+  #unansweredMax = UNANSWERED_MAX;
+  #hasMetNewerBuild = false;
+  #isClosed = false;
+
+  constructor(options: TabOptions<Engine>) {
+    this.#options = options;
+    this.#api = new TabRockpool({
+      takeOver: () => this.takeOver(),
+      stop: async () => (await this.takeAlone()).rockpool.stop(),
+      failure: options.failure,
+    });
+    this.#channel.onmessage = ({ data }) => this.#receive(data);
+    if (options.takesOver) this.takeOver().catch(() => {});
+    this.#waitInLine();
+    this.#post({ type: 'ask' });
+  }
+
+  /** Has a view from the first `ready` on. */
+  get rockpool(): Rockpool {
+    return this.#api.rockpool;
+  }
+
+  asFile(name: string): Promise<File | undefined> {
+    return this.#api.call('asFile', [name]) as Promise<File | undefined>;
+  }
+
+  /** The pools that visible tabs show. Only the host knows them. */
+  seenPools(): readonly Id[] {
+    return this.#backend instanceof Host ? this.#backend.seenPools() : [];
+  }
+
+  /** Resolves when this tab runs the engine. */
+  takeOver(): Promise<Engine> {
+    if (this.#term !== undefined) return this.#term.started.promise;
+    const term = this.#newTerm();
+    this.#leaveLine();
+    this.#request({ steal: true }, () => term);
+    return term.started.promise;
+  }
+
+  /** Takes over, and sends the guests away, so that the engine can be stopped and its data changed. */
+  async takeAlone(): Promise<Engine> {
+    const engine = await this.takeOver();
+    this.#announce('alone');
+    return engine;
+  }
+
+  /** Browsers do this when the page ends. */
+  close(): void {
+    this.#isClosed = true;
+    clearInterval(this.#timer);
+    this.#leaveLine();
+    this.#channel.close();
+    this.#endTerm();
+  }
+
+  #waitInLine(): void {
+    if (this.#waiting !== undefined || this.#term !== undefined) return;
+    const waiting = new AbortController();
+    this.#waiting = waiting;
+    this.#request({ signal: waiting.signal }, () => {
+      if (waiting.signal.aborted) return undefined;
+      this.#waiting = undefined;
+      return this.#newTerm();
+    });
+  }
+
+  #leaveLine(): void {
+    this.#waiting?.abort();
+    this.#waiting = undefined;
+  }
+
+  #newTerm(): Term<Engine> {
+    const [started, ended] = [Promise.withResolvers<Engine>(), Promise.withResolvers<void>()];
+    started.promise.catch(() => {});
+    this.#term = { id: crypto.randomUUID(), state: 'starting', started, ended };
+    this.#use(undefined);
+    return this.#term;
+  }
+
+  #request(how: LockOptions, onGranted: () => Term<Engine> | undefined): void {
+    let term: Term<Engine> | undefined;
+    const hold = async () => {
+      term = onGranted();
+      if (term === undefined) return;
+      void this.#run(term);
+      await term.ended.promise;
+    };
+    // It rejects when this tab leaves the line, and when the lock is stolen.
+    this.#options.locks.request(ENGINE_LOCK, how, hold).catch(() => {
+      if (term === undefined || term !== this.#term) return;
+      this.#unansweredMax = Math.min(2 * this.#unansweredMax, UNANSWERED_MAX_AT_MOST);
+      this.#endTerm();
+      this.#waitInLine();
+      this.#post({ type: 'ask' });
+    });
+  }
+
+  async #run(term: Term<Engine>): Promise<void> {
+    if (this.#hasMetNewerBuild) return this.#end({ kind: 'outdated' });
+    this.#announce('starting');
+    try {
+      const engine = await this.#options.start(() => this.#announce('alone'));
+      if (term !== this.#term) return await engine.stop();
+      term.engine = engine;
+      this.#use(new Host(engine, this.#options.locks, () => this.#update()));
+      if (term.state === 'starting') this.#announce('open');
+      term.started.resolve(engine);
+    } catch (cause) {
+      if (term === this.#term) this.#end({ kind: 'failed', cause });
+    }
+  }
+
+  #endTerm(): void {
+    const term = this.#term;
+    this.#term = undefined;
+    this.#unanswered = 0;
+    this.#use(undefined);
+    term?.started.reject(new Error('this tab does not run the engine any more'));
+    term?.ended.resolve();
+    // The store may belong to another tab by now, and refuse further writes.
+    term?.engine?.stop().catch(() => {});
+  }
+
+  /** Only a reload helps. */
+  #end(state: TabState<Engine>): void {
+    this.close();
+    this.#setState(state);
+  }
+
+  #receive(message: TabMessage): void {
+    const term = this.#term;
+    if (term === undefined) {
+      if (message.type === 'host') this.#follow(message);
+    } else if (message.type === 'ask') this.#announce(term.state);
+    else if (message.type === 'join' && message.term === term.id && term.state === 'open') {
+      if (this.#backend instanceof Host) this.#backend.admit(message.link);
+    }
+  }
+
+  #follow(host: Announcement): void {
+    const { build, loadedMs, locks } = this.#options;
+    this.#unanswered = 0;
+    if (host.state === 'alone') {
+      this.#use(undefined);
+      this.#setState({ kind: 'elsewhere' });
+      return;
+    }
+    if (host.build !== build && host.loadedMs < loadedMs) {
+      this.takeOver().catch(() => {});
+      return;
+    }
+    this.#hasMetNewerBuild ||= host.build !== build;
+    if (host.protocol !== TAB_PROTOCOL) return void this.#end({ kind: 'outdated' });
+    if (this.#backend instanceof Guest && this.#backend.term === host.term) return;
+    const join = (link: string) => this.#post({ type: 'join', term: host.term, link });
+    const onChange = () => this.#update();
+    const isOpen = host.state === 'open';
+    this.#use(isOpen ? new Guest({ term: host.term, locks, join, onChange }) : undefined);
+  }
+
+  /** Phones suspend hidden tabs, which then keep the lock. */
+  #watchHost(): void {
+    if (this.#term !== undefined) return;
+    const isElsewhere = this.#state.kind === 'elsewhere';
+    if (!this.#options.isVisible()) {
+      this.#unanswered = 0;
+      // Otherwise it would take the engine from a locked tab that reloads.
+      if (isElsewhere) this.#leaveLine();
+      return;
+    }
+    this.#waitInLine();
+    if (!isElsewhere && this.#unanswered++ >= this.#unansweredMax) this.takeOver().catch(() => {});
+    else this.#post({ type: 'ask' });
+  }
+
+  #announce(state: Announcement['state']): void {
+    if (this.#term === undefined) return;
+    this.#term.state = state;
+    const { build, loadedMs } = this.#options;
+    const term = this.#term.id;
+    this.#post({ type: 'host', protocol: TAB_PROTOCOL, term, build, loadedMs, state });
+  }
+
+  #use(backend: Host | Guest | undefined): void {
+    this.#backend?.close();
+    this.#backend = backend;
+    this.#update();
+  }
+
+  #update(): void {
+    this.#api.update(this.#backend);
+    if (this.#backend?.view() === undefined) return;
+    const engine = this.#term?.engine;
+    const isSame = this.#state.kind === 'ready' && this.#state.engine === engine;
+    if (!isSame) this.#setState({ kind: 'ready', engine });
+  }
+
+  #setState(state: TabState<Engine>): void {
+    if (state.kind === 'elsewhere' && this.#state.kind === 'elsewhere') return;
+    this.#state = state;
+    this.#options.onState(state);
+  }
+
+  #post(message: TabMessage): void {
+    if (!this.#isClosed) this.#channel.postMessage(message);
+  }
+}

@@ -1,0 +1,215 @@
+// Tabs with Node's own Web Locks and broadcast channels, and an engine that only records what it is asked.
+import { setTimeout } from 'node:timers/promises';
+import type { ClientView, FileSource, Rockpool } from '@rockpool/client-core';
+import t, { type Test } from 'tap';
+import { ENGINE_LOCK, TAB_CHANNEL } from '../src/tabs/protocol.ts';
+import { Tab, type TabOptions, type TabState } from '../src/tabs/tab.ts';
+
+const GONE = { ok: false, error: { code: 'DEVICE_FAILED', message: '', remedy: '' } } as const;
+const POLL_MS = 5;
+const POLLS_MAX = 4_000;
+
+class FakeEngine {
+  isStopped = false;
+  readonly calls: unknown[][] = [];
+  readonly blobs = { asFile: async () => undefined };
+  readonly #listeners = new Set<() => void>();
+  #view = {
+    stage: 'signedIn',
+    arrival: { kind: 'firstAdmin' },
+    server: { status: 'online' },
+    pools: [{ id: 'a', unread: 0 }],
+    notices: [],
+  } as unknown as ClientView;
+
+  readonly rockpool = {
+    view: () => this.#view,
+    subscribe: (listener: () => void) => {
+      this.#listeners.add(listener);
+      return () => this.#listeners.delete(listener);
+    },
+    transfers: () => [],
+    setActivePool: (...args: unknown[]) => void this.calls.push(['setActivePool', ...args]),
+    sendText: async (_pool: string, text: string) => {
+      this.calls.push(['sendText', text]);
+      if (text === 'never answered') await new Promise(() => {});
+      this.publish({ notices: [{ id: 1, tone: 'info', text }] });
+      return { ok: true, value: {} };
+    },
+    offerFile: async (_pool: string, file: FileSource) => ({
+      ok: true,
+      value: await file.read(1, 2),
+    }),
+    createPasskey: async () => ({ ok: true, value: this.calls.push(['createPasskey']) }),
+    stop: () => this.stop(),
+  } as unknown as Rockpool;
+
+  publish(change: Partial<ClientView>): void {
+    this.#view = { ...this.#view, ...change };
+    for (const listener of this.#listeners) listener();
+  }
+
+  async stop(): Promise<void> {
+    this.isStopped = true;
+  }
+}
+
+let opened = 0;
+
+function openTab(t: Test, options: Partial<TabOptions<FakeEngine>> = {}) {
+  const engines: FakeEngine[] = [];
+  const states: TabState<FakeEngine>[] = [];
+  const tab = new Tab<FakeEngine>({
+    locks: navigator.locks,
+    build: 'one',
+    loadedMs: ++opened,
+    takesOver: false,
+    isVisible: () => false,
+    failure: () => GONE,
+    start: async () => engines[engines.push(new FakeEngine()) - 1] as FakeEngine,
+    onState: (state) => void states.push(state),
+    ...options,
+  });
+  t.teardown(() => tab.close());
+  const role = () => {
+    const state = states.at(-1);
+    return state?.kind === 'ready' ? (state.engine ? 'host' : 'guest') : state?.kind;
+  };
+  const becomes = (wanted: string) => until(() => role() === wanted);
+  return { tab, rockpool: tab.rockpool, engines, states, becomes };
+}
+
+async function hostAndGuest(t: Test, guestOptions: Partial<TabOptions<FakeEngine>> = {}) {
+  const host = openTab(t);
+  await host.becomes('host');
+  const guest = openTab(t, guestOptions);
+  await guest.becomes('guest');
+  return { host, guest, engine: host.engines[0] as FakeEngine };
+}
+
+async function until(isDone: () => boolean): Promise<void> {
+  for (let polls = 0; !isDone(); polls++) {
+    if (polls === POLLS_MAX) throw new Error(`it never happened that ${isDone}`);
+    await setTimeout(POLL_MS);
+  }
+}
+
+t.test('a second tab uses the engine of the first', async (t) => {
+  const { host, guest, engine } = await hostAndGuest(t);
+  const { pools } = guest.rockpool.view();
+  t.same(await guest.rockpool.sendText('a', 'hello'), { ok: true, value: {} });
+  t.match(guest.rockpool.view().notices, [{ text: 'hello' }], 'the effect is in its view');
+  t.equal(guest.rockpool.view().pools, pools, 'unchanged parts are the same objects');
+  t.same(guest.engines, []);
+  t.same(guest.rockpool.view().arrival, { kind: 'none' }, 'the link of the host stays there');
+  t.equal(host.rockpool.view(), engine.rockpool.view());
+  const read = async (from: number, length: number) =>
+    Uint8Array.of(7, 8, 9).slice(from, from + length);
+  const offered = await guest.rockpool.offerFile('a', { name: '', size: 3, mediaType: '', read });
+  t.same(offered, { ok: true, value: Uint8Array.of(8, 9) }, 'the host reads a file of the guest');
+});
+
+t.test('the pools of all tabs count as seen, until a tab closes', async (t) => {
+  const { host, guest, engine } = await hostAndGuest(t);
+  host.rockpool.setActivePool('a');
+  guest.rockpool.setActivePool('b');
+  await until(() => host.tab.seenPools().length === 2);
+  t.same(engine.calls.at(-1), ['setActivePool', 'b', ['a', 'b']]);
+  guest.tab.close();
+  await until(() => host.tab.seenPools().length === 1);
+  t.same(engine.calls.at(-1), ['setActivePool', 'a', ['a']]);
+});
+
+t.test('when the host closes, a guest goes on with the same API', async (t) => {
+  const { host, guest, engine } = await hostAndGuest(t);
+  guest.rockpool.setActivePool('a');
+  const unanswered = guest.rockpool.sendText('a', 'never answered');
+  await until(() => engine.calls.some(([name]) => name === 'sendText'));
+  host.tab.close();
+  t.same(await unanswered, GONE, 'an action with an unknown outcome fails, and is not repeated');
+  await guest.rockpool.sendText('a', 'next');
+  t.same(guest.engines[0]?.calls, [
+    ['setActivePool', 'a', ['a']],
+    ['sendText', 'next'],
+  ]);
+  t.same(new Set(guest.states.map(({ kind }) => kind)), new Set(['ready']), 'the screen stays');
+});
+
+t.test('a guest takes over for an action that asks for a passkey', async (t) => {
+  const { host, guest, engine } = await hostAndGuest(t);
+  t.match(await guest.rockpool.createPasskey(), { ok: true });
+  t.same(guest.engines[0]?.calls.at(-1), ['createPasskey']);
+  await host.becomes('guest');
+  t.equal(engine.isStopped, true);
+  await host.rockpool.sendText('a', 'from the former host');
+  t.same(guest.engines[0]?.calls.at(-1), ['sendText', 'from the former host']);
+});
+
+t.test('only a visible tab takes over from a silent one', async (t) => {
+  const suspended = navigator.locks.request(ENGINE_LOCK, () => new Promise(() => {}));
+  const stolen = t.rejects(suspended, { name: 'AbortError' });
+  const hidden = openTab(t);
+  const visible = openTab(t, { isVisible: () => true });
+  await Promise.all([visible.becomes('host'), hidden.becomes('guest'), stolen]);
+  t.same(hidden.engines, []);
+});
+
+t.test('a newer build takes over, and the older one never starts again', async (t) => {
+  const older = openTab(t);
+  await older.becomes('host');
+  const newer = openTab(t, { build: 'two' });
+  await Promise.all([newer.becomes('host'), older.becomes('guest')]);
+  newer.tab.close();
+  await older.becomes('outdated');
+  t.equal(older.engines.length, 1);
+});
+
+t.test('a tab does not use a host of another protocol', async (t) => {
+  const release = Promise.withResolvers<void>();
+  void navigator.locks.request(ENGINE_LOCK, () => release.promise);
+  const guest = openTab(t);
+  const channel = new BroadcastChannel(TAB_CHANNEL);
+  const host = { term: 't', build: 'two', loadedMs: Number.MAX_VALUE, state: 'open' };
+  channel.postMessage({ type: 'host', protocol: 99, ...host });
+  await guest.becomes('outdated');
+  channel.close();
+  release.resolve();
+  t.same(guest.engines, []);
+});
+
+t.test('a locked host, or one whose data is being changed, has no guests', async (t) => {
+  const { host, guest } = await hostAndGuest(t);
+  await host.rockpool.stop();
+  await guest.becomes('elsewhere');
+  const start = async (stayAlone: () => void) => {
+    stayAlone();
+    return new FakeEngine();
+  };
+  const locked = openTab(t, { start, takesOver: true });
+  await Promise.all([locked.becomes('host'), host.becomes('elsewhere')]);
+  t.equal(guest.states.at(-1)?.kind, 'elsewhere');
+});
+
+t.test('an engine that loses the lock while it starts is stopped', async (t) => {
+  const started = Promise.withResolvers<FakeEngine>();
+  let isStarting = false;
+  const start = () => {
+    isStarting = true;
+    return started.promise;
+  };
+  const slow = openTab(t, { start });
+  await until(() => isStarting);
+  openTab(t, { takesOver: true });
+  await slow.becomes('guest');
+  const late = new FakeEngine();
+  started.resolve(late);
+  await until(() => late.isStopped);
+  t.same(slow.states, [{ kind: 'ready', engine: undefined }]);
+});
+
+t.test('a tab that cannot start says why, and lets another one try', async (t) => {
+  const failing = openTab(t, { start: () => Promise.reject(new Error('no storage')) });
+  await failing.becomes('failed');
+  t.match(failing.states, [{ cause: { message: 'no storage' } }]);
+  await openTab(t).becomes('host');
+});

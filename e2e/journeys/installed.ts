@@ -1,0 +1,195 @@
+import assert from 'node:assert/strict';
+import { cp, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { accessibilityFaults } from '../kit/accessibility.ts';
+import { openProfile } from '../kit/browser.ts';
+import { canary } from '../kit/canary.ts';
+import { type ClusterTest, type Journey, runOnServers } from '../kit/journey.ts';
+import { Person } from '../kit/person.ts';
+import { MixedCluster, NODES } from '../kit/versions/mixed-cluster.ts';
+import { Program } from '../kit/versions/program.ts';
+import {
+  anotherTab,
+  hasDraft,
+  isKeptOffline,
+  openWithApp,
+  shareFromAnotherApp,
+  showsPool,
+} from '../kit/web-app.ts';
+
+type Test = ClusterTest<MixedCluster>;
+
+const IPHONE = { viewport: { width: 390, height: 760 }, isMobile: true, hasTouch: true };
+
+export const journey: Journey = {
+  name: 'installed',
+  summary: 'the page as an app: installation, sharing, an update while writing, a start offline',
+  runStandalone: async (options, report) => {
+    const program = await Program.current();
+    await using cleanUp = new AsyncDisposableStack();
+    const directory = await mkdtemp(join(tmpdir(), 'rockpool-installed-'));
+    cleanUp.defer(() => rm(directory, { recursive: true, force: true, maxRetries: 5 }));
+    // Private windows install nothing.
+    const profile = await openProfile(join(directory, 'profile'));
+    cleanUp.defer(() => profile.close());
+    const steps = async (test: Test) => {
+      const ada = await Person.in(profile, 'ada');
+      await installation(test, ada);
+      await onIphone(test, ada, directory);
+      await update(test, ada, program, directory);
+      await offline(test, ada, directory);
+    };
+    await runOnServers(await MixedCluster.start(program), steps, options, report);
+  },
+};
+
+async function installation(test: Test, ada: Person): Promise<void> {
+  await test.step('Chromium finds the page installable, and its shortcuts work', async () => {
+    await ada.createAccount(await test.cluster.firstAdminLink());
+    await ada.createPool('Harbour');
+    await ada.say('low water at six');
+    await isKeptOffline(ada);
+    const devTools = await ada.page.context().newCDPSession(ada.page);
+    assert.deepEqual(await devTools.send('Page.getInstallabilityErrors'), {
+      installabilityErrors: [],
+    });
+    const { errors, data = '' } = await devTools.send('Page.getAppManifest');
+    assert.deepEqual(errors, []);
+    for (const { name, url } of JSON.parse(data).shortcuts) {
+      await ada.open(test.cluster.origin + url);
+      await ada.page.getByRole('heading', { name, exact: true }).first().waitFor();
+    }
+    await ada.open(`${test.cluster.origin}/#/pools`);
+    await ada.page.getByRole('button', { name: /Harbour/ }).click();
+  });
+}
+
+/** An iPhone gives the installed app a storage of its own, as a second profile has. */
+async function onIphone(test: Test, ada: Person, directory: string): Promise<void> {
+  const zip = join(directory, 'export.zip');
+  const safari = await test.person('safari', IPHONE);
+  const apps = [await test.person('app', IPHONE), await test.person('app alone', IPHONE)] as const;
+  const hasEverything = async (app: Person) => {
+    await showsPool(app, 'Harbour');
+    await Promise.all([app.reads('low water at six'), app.reads('written in Safari')]);
+    await app.page.getByText('Benedict').filter({ visible: true }).first().waitFor();
+  };
+  await test.step('somebody joins in Safari, and is told how to install', async () => {
+    await safari.page.addInitScript(() => {
+      Object.defineProperty(navigator, 'vendor', { value: 'Apple Computer, Inc.' });
+    });
+    await safari.joinAsNewcomer(await ada.invite());
+    await safari.reads('low water at six');
+    await safari.say('written in Safari');
+    await safari.press('All pools');
+    await safari.rename('Benedict');
+    await Promise.all([
+      ada.reads('written in Safari'),
+      ada.page
+        .getByText(/now called Benedict/)
+        .first()
+        .waitFor(),
+    ]);
+    await safari.press('Install the app');
+    await safari.page.getByText('Add to Home Screen').waitFor();
+    assert.deepEqual(await accessibilityFaults(safari.page), []);
+    await safari.press('Export everything');
+    const download = safari.page.waitForEvent('download');
+    await safari.page.getByRole('button', { name: /^Export \(about/ }).click();
+    await (await download).saveAs(zip);
+    for (const app of apps) await safari.passkeys.copyTo(app.passkeys);
+    await safari.leave();
+  });
+  await test.step('the app has the same names and messages from a member', async () => {
+    await apps[0].signIn(test.cluster.origin);
+    await hasEverything(apps[0]);
+    await apps[0].leave();
+  });
+  await test.step('with nobody online, it has them from the export', async () => {
+    const [, app] = apps;
+    await ada.open('about:blank');
+    await app.signIn(test.cluster.origin);
+    await app.press('Import an export');
+    await app.page.getByLabel('Import a ZIP file').setInputFiles(zip);
+    await app.page.getByText(/^Imported /).waitFor();
+    await app.press('Close');
+    await hasEverything(app);
+    await app.leave();
+    await ada.open(test.cluster.origin);
+  });
+}
+
+async function update(test: Test, ada: Person, program: Program, directory: string) {
+  const scriptOf = ({ page }: Person) => page.locator('script').first().getAttribute('src');
+  await test.step('an upgrade does not interrupt writing, and a reload brings it', async () => {
+    await ada.messageField.fill('still writing');
+    const before = await scriptOf(ada);
+    const webDirectory = await nextBuild(program.webDirectory, join(directory, 'next'));
+    await Promise.all(
+      NODES.map((node) => test.cluster.run(node, { rockpool: program.rockpool, webDirectory })),
+    );
+    await ada.page.getByText('A new version of Rockpool is ready').waitFor();
+    await ada.page.keyboard.type(' on');
+    await hasDraft(ada, 'still writing on');
+    assert.equal((await fetch(test.cluster.origin + before)).status, 200, 'nodes keep old scripts');
+    const newer = await anotherTab(ada, test.cluster.origin);
+    await newer.reads('low water at six');
+    assert.notEqual(await scriptOf(newer), before);
+    await ada.press('Send');
+    await newer.reads('still writing on');
+    await ada.messageField.fill('a draft');
+    await ada.press('Reload now');
+    await ada.page.locator(`script[src="${await scriptOf(newer)}"]`).waitFor({ state: 'attached' });
+    await hasDraft(ada, 'a draft');
+    await newer.page.close();
+  });
+}
+
+async function offline(test: Test, ada: Person, directory: string): Promise<void> {
+  const { origin } = test.cluster;
+  const shared = {
+    title: canary('title'),
+    url: 'https://example.org/',
+    path: join(directory, 'tides.txt'),
+  };
+  await test.step('without servers, the page opens with its history and takes messages', async () => {
+    await test.cluster.discard();
+    await ada.open('about:blank');
+    await ada.open(origin);
+    await ada.reads('low water at six');
+    await ada.hearsOfServers(/No server answers/);
+    await ada.say('written offline');
+    await ada.reads('written offline');
+  });
+  await test.step('another app shares a link and a file, and a file is opened with the app', async () => {
+    await writeFile(shared.path, 'high water at noon');
+    await shareFromAnotherApp(ada.page, origin, shared);
+    await ada.page.getByText('tides.txt · 18 B').waitFor();
+    assert.deepEqual(await accessibilityFaults(ada.page), []);
+    await ada.list('Pools to share in').getByRole('button', { name: 'Harbour' }).click();
+    await hasDraft(ada, `${shared.title}\n${shared.url}`);
+    await ada.press('Send');
+    await ada.button('Save tides.txt').waitFor();
+    await openWithApp(ada.page, origin, 'map.pdf');
+    await ada.list('Pools to share in').getByRole('button', { name: 'My devices' }).click();
+    await showsPool(ada, 'My devices');
+    await ada.button('Remove map.pdf').waitFor();
+  });
+}
+
+/** A copy of a build in which every asset and the service worker's cache have another name. */
+async function nextBuild(built: string, copy: string): Promise<string> {
+  await cp(built, copy, { recursive: true, filter: (path) => !/\.(br|gz|map)$/.test(path) });
+  const assets = await readdir(join(copy, 'assets'));
+  for (const name of ['index.html', 'sw.js', ...assets.map((asset) => `assets/${asset}`)]) {
+    if (!/\.(css|html|js)$/.test(name)) continue;
+    const text = await readFile(join(copy, name), 'utf8');
+    const renamed = assets.reduce((sum, asset) => sum.replaceAll(asset, `next-${asset}`), text);
+    await writeFile(join(copy, name), renamed.replace('rockpool-build-', 'rockpool-build-next'));
+  }
+  for (const asset of assets) {
+    await rename(join(copy, 'assets', asset), join(copy, 'assets', `next-${asset}`));
+  }
+  return copy;
+}

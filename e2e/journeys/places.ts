@@ -1,0 +1,146 @@
+import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
+import { readFile } from 'node:fs/promises';
+import type { ClusterTest, Journey } from '../kit/journey.ts';
+import type { Person } from '../kit/person.ts';
+import { anotherTab, choosePool, hasDraft, showsPool } from '../kit/web-app.ts';
+
+const PHONE = { viewport: { width: 360, height: 700 }, isMobile: true, hasTouch: true };
+const SAVE_TIMEOUT_MS = 60_000;
+const FILE_BYTES = 600_000;
+const LONG_TEXT = 'line\n'.repeat(60).trim();
+
+export const journey: Journey = {
+  name: 'places',
+  summary: 'addresses of pools, messages and dialogs; Back, Forward and reload; several tabs',
+  runOnCluster: async (test) => {
+    const ada = await test.person('ada');
+    const ben = await test.person('ben', PHONE);
+    await test.step('two pools, and a member with a phone', async () => {
+      await ada.createAccount(await test.cluster.firstAdminLink());
+      await ada.createPool('Harbour');
+      await ben.joinAsNewcomer(await ada.invite());
+      await ada.say('the first message');
+      await ben.reads('the first message');
+      await ada.createPool('Garden');
+    });
+    await addresses(test, ada);
+    await phone(test, ben);
+    await tabs(test, ada, ben);
+  },
+};
+
+async function addresses(test: ClusterTest, ada: Person): Promise<void> {
+  const { page } = ada;
+  await test.step('Back and Forward lead through pools, and a reload keeps the draft', async () => {
+    await page.goBack();
+    await showsPool(ada, 'Harbour');
+    await page.goForward();
+    await showsPool(ada, 'Garden');
+    await ada.messageField.fill('half a thought');
+    await ada.reload();
+    await showsPool(ada, 'Garden');
+    await hasDraft(ada, 'half a thought');
+  });
+  await test.step('a dialog stays after a reload, and Back closes it', async () => {
+    const dialog = page.getByRole('dialog', { name: 'Your devices and account' });
+    await ada.press('Your devices and account');
+    await ada.reload();
+    await dialog.waitFor();
+    await page.goBack();
+    await dialog.waitFor({ state: 'detached' });
+    await page.goForward();
+    await ada.press('Close');
+    await page.waitForURL(({ hash }) => !hash.includes('dialog'));
+    await page.goBack();
+    await showsPool(ada, 'Harbour');
+  });
+  await test.step('the address of a message opens it, and a reload keeps the position', async () => {
+    const address = await ada.list('Messages').getByRole('link').first().getAttribute('href');
+    await ada.say(LONG_TEXT);
+    await ada.say('the last message');
+    await ada.reads('the last message');
+    await page.getByRole('region', { name: 'Conversation' }).press('Home');
+    await page.waitForFunction(() => history.state?.topEntry !== undefined);
+    await ada.reload();
+    await isOnScreen(ada, 'the first message');
+    await choosePool(ada, 'Garden');
+    await ada.open(new URL(address ?? '', page.url()).href);
+    await page
+      .locator('[aria-current=location]')
+      .filter({ has: page.getByText('the first message') })
+      .waitFor();
+    await isOnScreen(ada, 'the first message');
+  });
+  await test.step('the address of a foreign pool says what to do; no server learns an address', async () => {
+    await ada.open(`${test.cluster.origin}/#/pools/${'0'.repeat(64)}`);
+    await showsPool(ada, 'This pool is not on this device');
+    await ada.press('Go to your pools');
+    await showsPool(ada, 'Harbour');
+    assert.equal(ada.wire.sent.includes('/pools/'), false);
+  });
+}
+
+async function phone(test: ClusterTest, ben: Person): Promise<void> {
+  await test.step('on a phone, Back leads from the members to the pool, and then to the list', async () => {
+    await ben.press('Members and files');
+    await ben.list('Members').waitFor();
+    await ben.page.goBack();
+    await ben.messageField.waitFor();
+    await ben.page.goBack();
+    await ben.button('New pool').waitFor();
+    await choosePool(ben, 'Harbour');
+  });
+}
+
+async function tabs(test: ClusterTest, first: Person, ben: Person): Promise<void> {
+  const second = await anotherTab(first, test.cluster.origin);
+  await test.step('two tabs read, write, and send and save files side by side', async () => {
+    await showsPool(second, 'Harbour');
+    await second.say('from the second tab');
+    await Promise.all([first, ben].map((it) => it.reads('from the second tab')));
+    await ben.say('to both');
+    await second.reads('to both');
+    const content = randomBytes(FILE_BYTES);
+    await second.drop('plan.bin', 'application/octet-stream', content);
+    for (const person of [ben, second]) {
+      assert.ok(content.equals(await readFile(await person.save('plan.bin', SAVE_TIMEOUT_MS))));
+    }
+    await second.messageField.fill('typed in the second');
+    await hasDraft(first, 'typed in the second');
+    await choosePool(first, 'Garden');
+    await showsPool(second, 'Harbour');
+  });
+  await test.step('the second tab goes on when the first is suspended', async () => {
+    const devTools = await first.page.context().newCDPSession(first.page);
+    await devTools.send('Debugger.enable');
+    await devTools.send('Debugger.pause');
+    await ben.say('while it sleeps');
+    await second.reads('while it sleeps');
+    await hasDraft(second, 'typed in the second');
+    await devTools.detach();
+    await choosePool(first, 'Harbour');
+    await first.reads('while it sleeps');
+  });
+  await test.step('the first tab goes on when the second is closed', async () => {
+    await second.page.close();
+    await ben.say('one is left');
+    await first.reads('one is left');
+    await first.say('still here');
+    await ben.reads('still here');
+  });
+  await test.step('a sign-out in one tab ends it in all', async () => {
+    const third = await anotherTab(first, `${test.cluster.origin}/#/?dialog=devices`);
+    await third.press('Sign out');
+    await third.press('Sign out and delete');
+    await Promise.all([first, third].map((it) => it.button('Sign in with a passkey').waitFor()));
+  });
+}
+
+async function isOnScreen({ page }: Person, text: string): Promise<void> {
+  await page.waitForFunction((wanted) => {
+    const texts = [...document.querySelectorAll('.entry-text')];
+    const box = texts.find((it) => it.textContent.startsWith(wanted))?.getBoundingClientRect();
+    return box !== undefined && box.top > 0 && box.bottom < innerHeight;
+  }, text);
+}
