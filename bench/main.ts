@@ -21,6 +21,7 @@ import { joinBench, reconnectBench } from './src/reconnect/reconnect-bench.ts';
 import { signalBench } from './src/signal/signal-bench.ts';
 import { stunBench } from './src/stun/stun-bench.ts';
 import { transferBench } from './src/transfer/transfer-bench.ts';
+import { webBench } from './src/web/web-bench.ts';
 
 const BENCHES: readonly Bench[] = [
   raftBench,
@@ -35,6 +36,7 @@ const BENCHES: readonly Bench[] = [
   signalBench,
   stunBench,
   transferBench,
+  webBench,
 ];
 const RESULTS = join(import.meta.dirname, 'results');
 const ROUNDS_MAX = 100;
