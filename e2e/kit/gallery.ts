@@ -111,7 +111,7 @@ export class GalleryVisit {
 }
 
 /** Runs in the page. Finds elements that scroll horizontally. */
-function findHorizontalScrolling(): string[] {
+export function findHorizontalScrolling(): string[] {
   const faults: string[] = [];
   const root = document.documentElement;
   if (root.scrollWidth > root.clientWidth) faults.push('the page scrolls horizontally');

@@ -7,6 +7,8 @@ import { ConnectionDialog } from '../features/connection/connection-dialog.tsx';
 import type { Draft } from '../features/conversation/draft.ts';
 import { DevicesDialog } from '../features/devices/devices-dialog.tsx';
 import { InstallDialog } from '../features/install/install-dialog.tsx';
+import { IntroductionDialog } from '../features/introduction/introduction.tsx';
+import { HelpDialog } from '../features/keyboard/help-dialog.tsx';
 import { LeaveDialog } from '../features/members/leave-dialog.tsx';
 import { MemberDialog } from '../features/members/member-dialog.tsx';
 import { CreatePoolDialog } from '../features/pools/create-pool-dialog.tsx';
@@ -44,6 +46,10 @@ export function Dialogs(props: {
       return <ConnectionDialog onClose={onClose} />;
     case 'admin':
       return server.isAdmin && <AdminDialog onClose={onClose} />;
+    case 'help':
+      return <HelpDialog onClose={onClose} />;
+    case 'introduction':
+      return <IntroductionDialog onClose={onClose} />;
     case 'install':
       return isFullDevice && <InstallDialog onClose={onClose} />;
     case SHARE_DIALOG:

@@ -6,6 +6,7 @@ import { useEffect, useMemo, useState } from 'react';
 import { Conversation } from '../features/conversation/conversation.tsx';
 import { useDrafts } from '../features/conversation/use-drafts.ts';
 import { DevicesFromLink } from '../features/devices/devices-from-link.tsx';
+import { useKeyboard } from '../features/keyboard/use-keyboard.ts';
 import { Details } from '../features/members/details.tsx';
 import { JoinInvitedPool } from '../features/pools/join-invited-pool.tsx';
 import { NoPools } from '../features/pools/no-pools.tsx';
@@ -41,6 +42,7 @@ export function Home() {
   const draftOf = useDrafts(listed, seenId);
   const outbox = useOutbox();
   useKeepUnsent(outbox.items, draftOf);
+  useKeyboard({ pools: listed, active, shown, toggleDetails: details.toggle });
 
   // Messages in any other pool count as unread.
   useEffect(() => {

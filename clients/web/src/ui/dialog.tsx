@@ -4,6 +4,7 @@ import { createPortal } from 'react-dom';
 import { IconButton } from './button.tsx';
 import { focusFirst } from './focus-first.ts';
 import { t } from './texts.ts';
+import { isTouchScreen } from './touch.ts';
 import './dialog.css';
 
 /**
@@ -29,7 +30,14 @@ export function Dialog(props: {
     return () => dialog?.close();
   }, []);
   return createPortal(
-    <dialog ref={element} className="dialog" aria-labelledby={titleId} onClose={props.onClose}>
+    <dialog
+      ref={element}
+      className="dialog"
+      aria-labelledby={titleId}
+      // A tap above a sheet closes it.
+      closedby={isTouchScreen() ? 'any' : undefined}
+      onClose={props.onClose}
+    >
       <header className="dialog-header">
         <h2 id={titleId}>{props.title}</h2>
         <IconButton label={t('close')} icon={<X />} onClick={() => element.current?.close()} />

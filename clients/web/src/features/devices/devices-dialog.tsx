@@ -2,7 +2,9 @@ import type { OwnDeviceView } from '@rockpool/client-core';
 import { Plus } from 'lucide-react';
 import { useEffect, useEffectEvent, useState } from 'react';
 import { useServices, useView } from '../../services.ts';
+import { isAtPhoneAddress } from '../../ui/address-kind.ts';
 import { Button } from '../../ui/button.tsx';
+import { Caution } from '../../ui/caution.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { LanguageField } from '../../ui/language-field.tsx';
 import { Step as StepFrame } from '../../ui/step.tsx';
@@ -43,7 +45,6 @@ export function DevicesDialog(props: {
   const { rockpool, takeStorage, lock } = useServices();
   const { arrival, linking, me } = useView();
   const [step, setStep] = useState<Step>(props.first ?? 'list');
-  const isTemporary = me?.temporaryUntilMs !== undefined;
   const showList = () => setStep('list');
   const leave = () => {
     // Once both sides have confirmed, the device is being added; before that, closing cancels.
@@ -77,52 +78,64 @@ export function DevicesDialog(props: {
         <ChangeLock takeStorage={takeStorage} onCancel={showList} />
       )}
       {typeof step === 'object' && <RemoveDevice device={step.removing} onEnd={showList} />}
-      {step === 'list' && (
-        <StepFrame>
-          <p className="soft">{t('list.lead')}</p>
-          <ul className="own-devices" aria-label={t('list.label')}>
-            {me?.devices.map((device) => (
-              <OwnDevice
-                key={device.deviceId}
-                device={device}
-                devices={me.devices}
-                onRename={() => setStep('naming')}
-                onRemove={() => setStep(device.isThis ? 'signingOut' : { removing: device })}
-              />
-            ))}
-          </ul>
-          {!isTemporary && (
-            <div className="dialog-actions">
-              <Button
-                look="primary"
-                icon={<Plus aria-hidden="true" />}
-                onClick={() => setStep('adding')}
-              >
-                {t('addDevice')}
-              </Button>
-            </div>
-          )}
-          {me !== undefined && !isTemporary && (
-            <WaysBack me={me} onCreatePaperKey={() => setStep('paperKey')} />
-          )}
-          {takeStorage && <LockSection onChange={() => setStep('lock')} />}
-          <HideAddress />
-          {/* A reload would end the sign-in on a borrowed computer. */}
-          {!isTemporary && <LanguageField />}
-          {me !== undefined && <AccountId id={me.accountId} />}
-          {!isTemporary && (
-            <div className="dialog-actions">
-              <Button look="quiet" onClick={() => setStep('archive')}>
-                {t('exportOrImport')}
-              </Button>
-              <Button look="quiet" onClick={() => setStep('closing')}>
-                {t('close.action')}
-              </Button>
-            </div>
-          )}
-        </StepFrame>
-      )}
+      {step === 'list' && <DeviceList onStep={setStep} />}
     </Dialog>
+  );
+}
+
+function DeviceList({ onStep }: { readonly onStep: (step: Step) => void }) {
+  const { takeStorage } = useServices();
+  const { me } = useView();
+  const isTemporary = me?.temporaryUntilMs !== undefined;
+  const hasPasskeys = !isAtPhoneAddress();
+  return (
+    <StepFrame>
+      <p className="soft">{t('list.lead')}</p>
+      <ul className="own-devices" aria-label={t('list.label')}>
+        {me?.devices.map((device) => (
+          <OwnDevice
+            key={device.deviceId}
+            device={device}
+            devices={me.devices}
+            canRemove={hasPasskeys || device.isThis}
+            onRename={() => onStep('naming')}
+            onRemove={() => onStep(device.isThis ? 'signingOut' : { removing: device })}
+          />
+        ))}
+      </ul>
+      {!isTemporary && (
+        <div className="dialog-actions">
+          <Button
+            look="primary"
+            icon={<Plus aria-hidden="true" />}
+            onClick={() => onStep('adding')}
+          >
+            {t('addDevice')}
+          </Button>
+        </div>
+      )}
+      {!hasPasskeys && <Caution>{t('phone.noPasskeys')}</Caution>}
+      {me !== undefined && !isTemporary && hasPasskeys && (
+        <WaysBack me={me} onCreatePaperKey={() => onStep('paperKey')} />
+      )}
+      {takeStorage && hasPasskeys && <LockSection onChange={() => onStep('lock')} />}
+      <HideAddress />
+      {/* A reload would end the sign-in on a borrowed computer. */}
+      {!isTemporary && <LanguageField />}
+      {me !== undefined && <AccountId id={me.accountId} />}
+      {!isTemporary && (
+        <div className="dialog-actions">
+          <Button look="quiet" onClick={() => onStep('archive')}>
+            {t('exportOrImport')}
+          </Button>
+          {hasPasskeys && (
+            <Button look="quiet" onClick={() => onStep('closing')}>
+              {t('close.action')}
+            </Button>
+          )}
+        </div>
+      )}
+    </StepFrame>
   );
 }
 

@@ -12,6 +12,7 @@ export function OwnDevice(props: {
   readonly device: OwnDeviceView;
   /** All devices of the account. */
   readonly devices: readonly OwnDeviceView[];
+  readonly canRemove: boolean;
   readonly onRename: () => void;
   readonly onRemove: () => void;
 }) {
@@ -37,13 +38,15 @@ export function OwnDevice(props: {
         </p>
       </div>
       {device.isThis && <IconButton label={t('rename')} icon={<Pencil />} onClick={onRename} />}
-      <Button
-        look="quiet"
-        aria-label={device.isThis ? undefined : t('removeNamed', { name: full })}
-        onClick={onRemove}
-      >
-        {device.isThis ? t('signOut') : t('remove')}
-      </Button>
+      {props.canRemove && (
+        <Button
+          look="quiet"
+          aria-label={device.isThis ? undefined : t('removeNamed', { name: full })}
+          onClick={onRemove}
+        >
+          {device.isThis ? t('signOut') : t('remove')}
+        </Button>
+      )}
     </li>
   );
 }

@@ -7,6 +7,7 @@ import { Avatar } from '../../ui/avatar.tsx';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { PersonName } from '../../ui/person-name.tsx';
 import { nameKey, sharedNames } from '../../ui/shared-names.ts';
+import { ONE_PANE, useMediaQuery } from '../../ui/use-screen.ts';
 import { DEVICE_KINDS } from '../devices/device-kinds.ts';
 import { OwnPoolDetails } from '../own-pool/own-pool-details.tsx';
 import { AlwaysOn } from './always-on.tsx';
@@ -25,14 +26,18 @@ export function Details(props: {
 }) {
   const { pool } = props;
   const Content = pool.id === useView().ownPool?.id ? OwnPoolDetails : PoolDetails;
+  // On a narrow screen, this pane is the page's main content.
+  const isOnlyPane = useMediaQuery(ONE_PANE);
+  const Pane = isOnlyPane ? 'main' : 'aside';
   return (
-    <aside className="details" aria-label={t('details')}>
+    <Pane className="details" aria-label={t('details')}>
       <header className="details-head">
+        {isOnlyPane && <h1 className="visually-hidden">{t('details')}</h1>}
         <h2>{pool.name}</h2>
         <IconButton label={t('closeDetails')} icon={<X />} onClick={props.onClose} />
       </header>
       <Content pool={pool} onShow={props.onShow} />
-    </aside>
+    </Pane>
   );
 }
 

@@ -2,6 +2,7 @@ import type { Id } from '@rockpool/client-core';
 import { MonitorSmartphone } from 'lucide-react';
 import { useView } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
+import { FirstIntroduction } from '../introduction/introduction.tsx';
 import { CreatePoolForm } from './create-pool-form.tsx';
 import { t } from './texts.ts';
 import './no-pools.css';
@@ -11,6 +12,7 @@ export function NoPools({ onOpen }: { readonly onOpen: (poolId: Id) => void }) {
   const { ownPool } = useView();
   return (
     <section className="no-pools">
+      <FirstIntroduction />
       <h1>{t('first.title')}</h1>
       <p className="soft">{t('first.text')}</p>
       <CreatePoolForm onCreated={onOpen} />

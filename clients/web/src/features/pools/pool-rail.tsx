@@ -1,9 +1,10 @@
 import type { Id, PoolView } from '@rockpool/client-core';
-import { Activity, Download, Plus, Server, Settings } from 'lucide-react';
+import { Activity, CircleHelp, Download, Plus, Server, Settings } from 'lucide-react';
 import { isInstalled } from '../../adapters/install-offer.ts';
 import { openDialog } from '../../place/use-place.ts';
 import { useView } from '../../services.ts';
 import { Avatar } from '../../ui/avatar.tsx';
+import { IconButton } from '../../ui/button.tsx';
 import { ONE_PANE, useMediaQuery } from '../../ui/use-screen.ts';
 import { Transfers } from '../files/transfers.tsx';
 import { ServerStatus } from '../status/server-status.tsx';
@@ -12,10 +13,10 @@ import { t } from './texts.ts';
 import './pool-rail.css';
 
 const TOOLS = [
-  { name: 'devices', Icon: Settings },
   { name: 'connection', Icon: Activity },
   { name: 'admin', Icon: Server },
   { name: 'install', Icon: Download },
+  { name: 'help', Icon: CircleHelp },
 ] as const;
 
 /**
@@ -32,7 +33,7 @@ export function PoolRail(props: {
   const view = useView();
   const isOnlyPane = useMediaQuery(ONE_PANE);
   const isOffered = {
-    devices: true,
+    help: true,
     connection: true,
     admin: view.server.isAdmin,
     install: !isInstalled() && view.me?.temporaryUntilMs === undefined,
@@ -78,17 +79,24 @@ export function PoolRail(props: {
                 <span className="soft small">{t('changeProfile')}</span>
               </span>
             </button>
-            {TOOLS.filter(({ name }) => isOffered[name]).map(({ name, Icon }) => (
-              <button
-                key={name}
-                type="button"
-                className="pool-rail-item pool-rail-devices"
-                onClick={() => openDialog(name)}
-              >
-                <Icon aria-hidden="true" />
-                {t(`tool.${name}`)}
-              </button>
-            ))}
+            <button
+              type="button"
+              className="pool-rail-item pool-rail-devices"
+              onClick={() => openDialog('devices')}
+            >
+              <Settings aria-hidden="true" />
+              {t('tool.devices')}
+            </button>
+            <div className="pool-rail-tools">
+              {TOOLS.filter(({ name }) => isOffered[name]).map(({ name, Icon }) => (
+                <IconButton
+                  key={name}
+                  label={t(`tool.${name}`)}
+                  icon={<Icon />}
+                  onClick={() => openDialog(name)}
+                />
+              ))}
+            </div>
           </div>
         )}
         <ServerStatus server={view.server} />

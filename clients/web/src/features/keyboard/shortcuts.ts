@@ -1,0 +1,46 @@
+// Which key does what.
+
+import type { Id, PoolView } from '@rockpool/client-core';
+
+/** `key` is that of a keyboard event. `name` is what a keyboard shows, where that differs. */
+export const SHORTCUTS = [
+  { action: 'nextPool', modifiers: ['alt'], key: 'ArrowDown', name: '↓' },
+  { action: 'previousPool', modifiers: ['alt'], key: 'ArrowUp', name: '↑' },
+  { action: 'nextUnread', modifiers: ['alt', 'shift'], key: 'ArrowDown', name: '↓' },
+  { action: 'help', modifiers: ['ctrl'], key: '/' },
+  { action: 'help', modifiers: [], key: '?' },
+  { action: 'write', modifiers: [], key: 'm' },
+  { action: 'pools', modifiers: [], key: 'p' },
+  { action: 'details', modifiers: [], key: 'd' },
+  { action: 'newPool', modifiers: [], key: 'n' },
+  { action: 'invite', modifiers: [], key: 'i' },
+] as const;
+
+export type Action = (typeof SHORTCUTS)[number]['action'];
+
+type Keys = Pick<KeyboardEvent, 'key' | 'altKey' | 'ctrlKey' | 'metaKey' | 'shiftKey'>;
+
+export function actionOf(pressed: Keys, allowsSingleKeys: boolean): Action | undefined {
+  // Layouts differ in which characters need Shift.
+  const isCharacter = pressed.key.length === 1;
+  const held = [
+    pressed.ctrlKey || pressed.metaKey ? 'ctrl' : [],
+    pressed.altKey ? 'alt' : [],
+    pressed.shiftKey && !isCharacter ? 'shift' : [],
+  ].flat();
+  if (held.length === 0 && !allowsSingleKeys) return undefined;
+  const key = isCharacter ? pressed.key.toLowerCase() : pressed.key;
+  return SHORTCUTS.find((it) => it.key === key && it.modifiers.join() === held.join())?.action;
+}
+
+/** The pool that an action opens. The list has no end: the first pool follows the last. */
+export function poolFor(
+  action: 'nextPool' | 'previousPool' | 'nextUnread',
+  pools: readonly Pick<PoolView, 'id' | 'unread'>[],
+  activeId: Id | undefined,
+): Id | undefined {
+  const at = pools.findIndex(({ id }) => id === activeId);
+  const others = [...pools.slice(at + 1), ...pools.slice(0, Math.max(0, at))];
+  if (action === 'nextUnread') return others.find(({ unread }) => unread > 0)?.id;
+  return others.at(action === 'nextPool' ? 0 : -1)?.id;
+}
