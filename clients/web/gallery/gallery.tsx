@@ -29,6 +29,9 @@ const root = document.getElementById('root');
 if (root === null) throw new Error('the page has no root element');
 localStorage.setItem(OPEN_POOL, name.startsWith('my-devices') ? me.userId : '');
 
+// The gallery has no service worker to install.
+Reflect.deleteProperty(Navigator.prototype, 'serviceWorker');
+
 await loadLanguage(search.get('language') ?? undefined);
 createRoot(root).render(
   scene === undefined ? (
