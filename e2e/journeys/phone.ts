@@ -52,15 +52,9 @@ export const journey: Journey = {
       write(ada, phone));
     await test.step('the keyboard covers neither the field nor the title', () =>
       openKeyboard(phone));
-    await test.step('a photo from the camera arrives, and the screen stays on meanwhile', async () => {
+    await test.step('a photo from the camera arrives', async () => {
       await takePhoto(phone);
       await ada.button('Save image.jpg').waitFor();
-      await phone.page
-        .getByText('Keep Rockpool on the screen')
-        .first()
-        .waitFor({ state: 'detached' });
-      const { asked, held } = await wakeLock();
-      assert.deepEqual({ wasOn: asked > 0, held }, { wasOn: true, held: 0 });
     });
     await test.step('panes take the focus, and dialogs are sheets', () => changePanes(phone));
     await test.step('shortcuts work, and those of one key can be turned off', async () => {
@@ -76,6 +70,14 @@ export const journey: Journey = {
       await ada.reads('buy bait');
     });
     await test.step('at 400 % zoom one can write, and see the introduction again', () => zoom(ada));
+    await test.step('the screen was kept on for the photo, and is not any more', async () => {
+      await phone.page
+        .getByText('Keep Rockpool on the screen')
+        .first()
+        .waitFor({ state: 'detached' });
+      const { asked, held } = await wakeLock();
+      assert.deepEqual({ wasOn: asked > 0, held }, { wasOn: true, held: 0 });
+    });
   },
 };
 

@@ -67,6 +67,8 @@ export function EntryList(props: {
                 key={item.key}
                 ref={virtualizer.measureElement}
                 data-index={item.index}
+                aria-posinset={item.index + 1}
+                aria-setsize={pool.hasOlder ? -1 : entries.length}
                 className="entry-list-item"
                 aria-current={entry.id === entryId ? 'location' : undefined}
                 onFocus={() => setFocused(entry.id)}

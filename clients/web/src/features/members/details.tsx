@@ -103,7 +103,7 @@ const Member = memo(function Member({
           <strong className="two-lines">
             <PersonName person={member} isShared={isShared} />
           </strong>
-          {member.isMe && ` ${t('isYou')}`}
+          {member.isMe && ` ${t('isYou')}`}{' '}
           {member.role === 'owner' && <span className="details-role">{t('owner')}</span>}
         </p>
         <p className="soft small">
