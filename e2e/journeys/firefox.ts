@@ -11,7 +11,7 @@ const NODES = [1, 2, 3];
 
 export const journey: Journey = {
   name: 'firefox',
-  summary: 'people with Firefox and Chromium exchange messages; Firefox uses our STUN server',
+  summary: 'people with Firefox and Chromium exchange messages; STUN, tabs and a start offline',
   missingRequirement: () => Firefox.missingRequirement(),
   runOnCluster: async (test) => {
     const { cluster } = test;
@@ -50,6 +50,18 @@ export const journey: Journey = {
         .finally(() => stun.stop());
       assert.ok(learned.length > 0, 'Firefox learned an address');
       assert.deepEqual(new Set(learned).difference(stun.told), new Set());
+    });
+    await test.step('a second tab of Firefox writes through the first', async () => {
+      await firefox.openTab(cluster.origin);
+      await firefox.type('Message', 'from a second tab');
+      await firefox.press('Send');
+      await ada.reads('from a second tab');
+    });
+    await test.step('without servers, Firefox opens the pool from its service worker', async () => {
+      await firefox.evaluate(() => navigator.serviceWorker.ready.then(() => true), undefined);
+      await cluster.stop();
+      await firefox.openTab(cluster.origin);
+      await firefox.reads('low water at six');
     });
   },
 };

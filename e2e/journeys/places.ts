@@ -9,6 +9,17 @@ const PHONE = { viewport: { width: 360, height: 700 }, isMobile: true, hasTouch:
 const SAVE_TIMEOUT_MS = 60_000;
 const FILE_BYTES = 600_000;
 const LONG_TEXT = 'line\n'.repeat(60).trim();
+/** Browsers end the transactions of a page that they suspend, but the debugger does not. So it waits until there is none. */
+const PAUSE_BETWEEN_WRITES = `{
+  const begin = IDBDatabase.prototype.transaction;
+  const pauseSoon = () => setTimeout(() => { debugger; }, 1500);
+  let timer = pauseSoon();
+  IDBDatabase.prototype.transaction = function (...args) {
+    clearTimeout(timer);
+    timer = pauseSoon();
+    return begin.apply(this, args);
+  };
+}`;
 
 export const journey: Journey = {
   name: 'places',
@@ -114,11 +125,13 @@ async function tabs(test: ClusterTest, first: Person, ben: Person): Promise<void
   await test.step('the second tab goes on when the first is suspended', async () => {
     const devTools = await first.page.context().newCDPSession(first.page);
     await devTools.send('Debugger.enable');
-    await devTools.send('Debugger.pause');
+    const paused = new Promise((resolve) => devTools.once('Debugger.paused', resolve));
+    await devTools.send('Runtime.evaluate', { expression: PAUSE_BETWEEN_WRITES });
+    await paused;
     await ben.say('while it sleeps');
     await second.reads('while it sleeps');
     await hasDraft(second, 'typed in the second');
-    await devTools.detach();
+    await devTools.send('Debugger.disable');
     await choosePool(first, 'Harbour');
     await first.reads('while it sleeps');
   });

@@ -74,6 +74,13 @@ export class Firefox implements Participant {
     await this.#marionette.send('WebDriver:Navigate', { url });
   }
 
+  /** Later commands go to the new tab. */
+  async openTab(url: string): Promise<void> {
+    const opened = await this.#marionette.send('WebDriver:NewWindow', { type: 'tab' });
+    await this.#marionette.send('WebDriver:SwitchToWindow', opened as { handle: string });
+    await this.visit(url);
+  }
+
   /** Adds a virtual authenticator, which confirms every passkey prompt. */
   async addAuthenticator(): Promise<void> {
     await this.#marionette.send('WebAuthn:AddVirtualAuthenticator', {

@@ -6,6 +6,7 @@ import { type Lock, turnLockOff, turnLockOn } from '../../adapters/lock/convert.
 import { createLock, SALT_BYTES } from '../../adapters/lock/lock-record.ts';
 import { askPasskeySecret } from '../../adapters/lock/passkey-secret.ts';
 import { browserPasskeys } from '../../adapters/passkeys.ts';
+import { places } from '../../place/use-place.ts';
 import { useServices, useView } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
 import { Caution } from '../../ui/caution.tsx';
@@ -49,6 +50,8 @@ export function ChangeLock(props: {
     const turn = lock === undefined ? turnLockOn : turnLockOff;
     await turn(await browserPlaces(storage), confirmed, setShare);
     releaseLeaveGuards();
+    // Otherwise this dialog would open again.
+    places.replace({ ...places.current(), dialog: undefined });
     location.reload();
   };
 
