@@ -145,6 +145,17 @@ t.test('a guest takes over for an action that asks for a passkey', async (t) => 
   t.same(guest.engines[0]?.calls.at(-1), ['sendText', 'from the former host']);
 });
 
+t.test('a guest that has missed a change joins again', async (t) => {
+  const { guest, engine } = await hostAndGuest(t, { isVisible: () => true });
+  const restore = t.intercept(BroadcastChannel.prototype, 'postMessage', {
+    value: () => {},
+  }).restore;
+  engine.publish({ notices: [{ id: 1, tone: 'info', text: 'lost' }] });
+  restore();
+  await until(() => guest.rockpool.view().notices.length === 1);
+  t.same(guest.engines, []);
+});
+
 t.test('only a visible tab takes over from a silent one', async (t) => {
   const suspended = navigator.locks.request(ENGINE_LOCK, () => new Promise(() => {}));
   const stolen = t.rejects(suspended, { name: 'AbortError' });

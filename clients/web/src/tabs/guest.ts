@@ -13,11 +13,15 @@ export interface GuestOptions {
   onChange(): void;
 }
 
+/** The request to join, or the first view, may be lost too. */
+const CHECKS_WITHOUT_VIEW_MAX = 8;
+
 export class Guest implements Backend {
   readonly term: string;
   readonly #link: Link;
   readonly #closed = Promise.withResolvers<void>();
   #shown: Shown | undefined;
+  #checksWithoutView = 0;
 
   constructor({ term, locks, join, onChange }: GuestOptions) {
     const name = `rockpool-guest/${crypto.randomUUID()}`;
@@ -32,6 +36,13 @@ export class Guest implements Backend {
       join(name);
       return this.#closed.promise;
     });
+  }
+
+  /** False if a message was lost. The answer to each call of this shows that, even if nothing else has changed since. */
+  check(): boolean {
+    if (this.#shown === undefined) return ++this.#checksWithoutView <= CHECKS_WITHOUT_VIEW_MAX;
+    this.#link.call('ping').catch(() => {});
+    return !this.#link.isClosed;
   }
 
   view() {

@@ -56,7 +56,7 @@ export class Host implements Backend {
       action,
       (...args: unknown[]) => this.call(action, args, name),
     ]);
-    const link = new Link(name, Object.fromEntries(offered));
+    const link = new Link(name, { ...Object.fromEntries(offered), ping: () => {} });
     this.#guests.set(name, { link });
     this.#sendChanges();
     // The lock is granted when the guest has gone, however its tab ended.

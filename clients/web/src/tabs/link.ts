@@ -11,7 +11,9 @@ type Message =
   | { readonly answer: number; readonly value: unknown }
   | { readonly answer: number; readonly error: string }
   /** Nothing refers to this passed function any more. */
-  | { readonly release: number };
+  | { readonly release: number }
+  /** The sender has missed a message. */
+  | { readonly isBroken: true };
 
 const PASSED = 'rockpool-passed-function';
 const CLOSED = 'the other tab does not answer any more';
@@ -22,13 +24,26 @@ export class Link {
   readonly #waiting = new Map<number, PromiseWithResolvers<unknown>>();
   readonly #unused = new FinalizationRegistry<number>((release) => this.#post({ release }));
   #lastNumber = 0;
+  #sent = 0;
+  #received = 0;
   #isClosed = false;
 
-  /** Exactly two tabs open a link of one name. */
+  /**
+   * Exactly two tabs open a link of one name. Chromium drops the messages for a page that is paused, so they are numbered, and
+   * both sides close the link when one is missing.
+   */
   constructor(name: string, offered: Readonly<Record<string, Callable>>) {
     this.#functions = new Map(Object.entries(offered));
     this.#channel = new BroadcastChannel(name);
-    this.#channel.onmessage = ({ data }) => void this.#receive(data);
+    this.#channel.onmessage = ({ data: [number, message] }) => {
+      if (number === this.#received++) return void this.#receive(message);
+      this.#post({ isBroken: true });
+      this.close();
+    };
+  }
+
+  get isClosed(): boolean {
+    return this.#isClosed;
   }
 
   /** Rejects if the function throws, or if the link is closed before it returns. */
@@ -49,10 +64,13 @@ export class Link {
   }
 
   #post(message: Message): void {
-    if (!this.#isClosed) this.#channel.postMessage(message);
+    if (this.#isClosed) return;
+    this.#channel.postMessage([this.#sent, message]);
+    this.#sent++;
   }
 
   async #receive(message: Message): Promise<void> {
+    if ('isBroken' in message) return this.close();
     if ('release' in message) return void this.#functions.delete(message.release);
     if ('answer' in message) {
       const waiting = this.#waiting.get(message.answer);

@@ -221,7 +221,8 @@ export class Tab<Engine extends TabEngine> {
     }
     this.#hasMetNewerBuild ||= host.build !== build;
     if (host.protocol !== TAB_PROTOCOL) return void this.#end({ kind: 'outdated' });
-    if (this.#backend instanceof Guest && this.#backend.term === host.term) return;
+    const guest = this.#backend;
+    if (guest instanceof Guest && guest.term === host.term && guest.check()) return;
     const join = (link: string) => this.#post({ type: 'join', term: host.term, link });
     const onChange = () => this.#update();
     const isOpen = host.state === 'open';
