@@ -33,6 +33,7 @@ export const journey: Journey = {
     });
     await test.step('a wrong code is refused', async () => {
       await openAddDevice(ada);
+      await ada.page.getByText('A phone cannot open “localhost”').waitFor();
       await enterCode(ada, otherCode(code));
       await waitForAlert(ada, 'No device is showing this code.');
     });

@@ -115,6 +115,8 @@ export function findHorizontalScrolling(): string[] {
   const faults: string[] = [];
   const root = document.documentElement;
   if (root.scrollWidth > root.clientWidth) faults.push('the page scrolls horizontally');
+  const dialog = document.querySelector<HTMLElement>('dialog[open]');
+  if (dialog && dialog.offsetWidth > root.clientWidth) faults.push('a dialog is too wide');
   for (const element of document.querySelectorAll('body, body *')) {
     const { overflowX } = getComputedStyle(element);
     const scrolls = overflowX === 'auto' || overflowX === 'scroll';

@@ -3,9 +3,11 @@
 // `screens` journey of e2e takes screenshots of every scene in both themes and on a narrow screen, and checks
 // its accessibility. Not part of the build.
 
+import type { ComponentType } from 'react';
 import { createRoot } from 'react-dom/client';
 import { App } from '../src/app/app.tsx';
 import { OPEN_POOL } from '../src/app/open-pool.ts';
+import { PhoneWelcome } from '../src/features/welcome/phone-welcome.tsx';
 import { loadLanguage } from '../src/language/load-language.ts';
 import { ServicesContext } from '../src/services.ts';
 import '../src/ui/tokens.css';
@@ -16,6 +18,12 @@ import { fakeRockpool } from './fake-rockpool.ts';
 import { me } from './own-devices.ts';
 import { scenes } from './scenes.ts';
 
+const PAGES: Readonly<Record<string, ComponentType>> = {
+  components: Components,
+  locked: LockedPage,
+  'phone-welcome': PhoneWelcome,
+};
+
 const search = new URLSearchParams(location.search);
 const name = search.get('scene') ?? '';
 /** The report of the connection check. */
@@ -25,6 +33,7 @@ let nextScene: typeof scene;
 addEventListener('scene', (event) => {
   nextScene = scenes[(event as CustomEvent<string>).detail];
 });
+const Page = PAGES[name] ?? App;
 const root = document.getElementById('root');
 if (root === null) throw new Error('the page has no root element');
 localStorage.setItem(OPEN_POOL, name.startsWith('my-devices') ? me.userId : '');
@@ -60,7 +69,7 @@ createRoot(root).render(
         isAccountClosed: name === 'account-closed',
       }}
     >
-      {name === 'locked' ? <LockedPage /> : name === 'components' ? <Components /> : <App />}
+      <Page />
     </ServicesContext>
   ),
 );

@@ -169,6 +169,7 @@ const unclaimed: ClientView = { ...blank, server: { ...blank.server, unclaimed: 
 
 export const scenes: Readonly<Record<string, ClientView>> = {
   components: home,
+  'phone-welcome': blank,
   welcome: blank,
   'account-closed': blank,
   'sign-in-ended': { ...blank, signInEndedMs: NOW_MS - DAY_MS },

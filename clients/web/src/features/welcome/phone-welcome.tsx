@@ -1,4 +1,3 @@
-import { Link2 } from 'lucide-react';
 import { rich } from '../../language/rich.ts';
 import { useServices, useView } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
@@ -30,7 +29,6 @@ export function PhoneWelcome() {
       {!server.unclaimed && (
         <Button
           look="primary"
-          icon={<Link2 aria-hidden="true" />}
           busy={busy || server.status !== 'online'}
           onClick={() => run(() => rockpool.linkThisDevice())}
         >
