@@ -145,10 +145,10 @@ export const SHARED_VERSION_AHEAD_MAX_MS = 100 * 365 * 24 * 3600 * 1000;
 /** In pools of up to this size people are notified of all messages unless they choose otherwise; in larger ones, of mentions. */
 export const NOTIFY_ALL_MEMBERS_MAX = 8;
 /** A request to /notify. */
-export const NOTIFY_REQUEST_BYTES_MAX = 128 * 1024;
+export const NOTIFY_REQUEST_BYTES_MAX = 160 * 1024;
 export const PUSHES_PER_REQUEST_MAX = 32;
 /** What a browser decrypts. Every push is padded to this length. */
-export const PUSH_PAYLOAD_BYTES = 1024;
+export const PUSH_PAYLOAD_BYTES = 2048;
 /** The beginning of a message in a push. */
 export const PUSH_TEXT_BYTES_MAX = 512;
 /** The URL at which a push service takes messages for one browser. */

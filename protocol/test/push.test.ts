@@ -2,11 +2,14 @@ import fc from 'fast-check';
 import t from 'tap';
 import {
   decodePushPart,
+  decodePushPayload,
   defaultNotifyLevel,
   encodePushPart,
+  encodePushPayload,
   isQuiet,
   isWanted,
   PUSH_IGNORED_MAX,
+  PUSH_PAYLOAD_BYTES,
   pushAddressShape,
   pushRulesShape,
 } from '../src/push/index.ts';
@@ -59,3 +62,30 @@ t.test(
     fc.assert(fc.property(fc.uint8Array(), (bytes) => !decodePushPart(bytes, pushAddressShape).ok));
   },
 );
+
+t.test('[PUSH-5] the longest payload fits, and anything else is refused', async (t) => {
+  const payload = {
+    v: 1,
+    pool: 'a'.repeat(64),
+    entry: `${'b'.repeat(64)}-${'c'.repeat(32)}-${Number.MAX_SAFE_INTEGER}`,
+    count: Number.MAX_SAFE_INTEGER,
+    kind: 'text',
+    poolName: '"'.repeat(96),
+    author: '"'.repeat(64),
+    text: '\n'.repeat(512),
+  } as const;
+  t.ok(encodePushPayload(payload).length < PUSH_PAYLOAD_BYTES);
+  t.strictSame(decodePushPayload(encodePushPayload(payload)), payload);
+  for (const wrong of [
+    { entry: '1?dialog=leave' },
+    { pool: '../..' },
+    { author: 'Ada\u202e' },
+    { count: -1 },
+    { text: 'x'.repeat(513) },
+    { url: 'https://other.example' },
+  ]) {
+    t.equal(decodePushPayload(encodePushPayload({ ...payload, ...wrong })), undefined);
+  }
+  const json = fc.json().map((text) => new TextEncoder().encode(text));
+  fc.assert(fc.property(fc.oneof(fc.uint8Array(), json), (bytes) => !decodePushPayload(bytes)));
+});

@@ -1,8 +1,8 @@
 // Which devices a sender wakes, with what, and what the pool learns of them.
 
 import { webcrypto } from 'node:crypto';
-import { decodeCbor, fromBase64url, toBase64url, toHex, utf8 } from '@rockpool/protocol';
-import { PUSH_PAYLOAD_BYTES, pushPayloadShape } from '@rockpool/protocol/push';
+import { fromBase64url, toBase64url, toHex, utf8 } from '@rockpool/protocol';
+import { decodePushPayload } from '@rockpool/protocol/push';
 import { createTestSubscription } from '@rockpool/protocol/testing';
 import t from 'tap';
 import { PUSH_PAUSE_MS, PUSH_WAIT_MAX_MS } from '../src/limits.ts';
@@ -25,12 +25,7 @@ async function subscribed() {
   const settle = (ms = MOMENT_MS) => world.time.pass(ms);
   await settle();
   const { notify } = world.cluster;
-  const payloads = () =>
-    notify.pushes.map(({ body }) => {
-      const payload = decodeCbor(browser.decrypt(body), pushPayloadShape, PUSH_PAYLOAD_BYTES);
-      if (!payload.ok) throw new Error(payload.detail);
-      return payload.value;
-    });
+  const payloads = () => notify.pushes.map(({ body }) => decodePushPayload(browser.decrypt(body))!);
   const benLeaves = async () => {
     await settle();
     await b.stop();
@@ -85,7 +80,7 @@ t.test('[PUSH-4] [PUSH-5] only a closed browser is woken, and only it reads why'
   t.match(payloads(), [
     { entry, count: 1, kind: 'text', poolName: 'Harbour', author: 'Ada', text: 'Low tide at six' },
   ]);
-  t.equal(toHex(payloads()[0]!.pool), a.pool.id);
+  t.equal(payloads()[0]?.pool, a.pool.id);
   await a.succeeds(a.rockpool.renameMe('Ö'.repeat(32), 10));
   await a.succeeds(a.rockpool.renamePool(a.pool.id, 'Ü'.repeat(48)));
   await says('🦀'.repeat(5000));
@@ -93,7 +88,7 @@ t.test('[PUSH-4] [PUSH-5] only a closed browser is woken, and only it reads why'
   await a.succeeds(a.rockpool.offerFile(a.pool.id, fileOf('map.txt', utf8('x'))));
   await settle();
   t.match(payloads()[2], { kind: 'file', text: 'map.txt' });
-  t.same([...new Set(notify.pushes.map(({ body }) => body.length))], [1126], 'one length');
+  t.same([...new Set(notify.pushes.map(({ body }) => body.length))], [2150], 'one length');
   t.equal(notify.pushes.length, 3);
   await a.stop();
 });

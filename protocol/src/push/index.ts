@@ -18,9 +18,8 @@ export {
   notifyRequestShape,
   notifySignInput,
   type Push,
-  type PushPayload,
-  pushPayloadShape,
 } from './notify.ts';
+export { decodePushPayload, encodePushPayload, type PushPayload } from './payload.ts';
 export {
   decodePushPart,
   encodePushPart,

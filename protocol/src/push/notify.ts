@@ -1,4 +1,4 @@
-// What is sent to /notify, and what the browser finally reads (docs/protocol/push.md).
+// What is sent to /notify (docs/protocol/push.md).
 
 import type { Bytes } from '../encoding/bytes.ts';
 import { encodeCbor } from '../encoding/cbor.ts';
@@ -7,7 +7,6 @@ import {
   array,
   bytes,
   bytesUpTo,
-  lines,
   map,
   oneOf,
   refShape,
@@ -16,12 +15,9 @@ import {
   uint,
 } from '../encoding/shape.ts';
 import {
-  DISPLAY_NAME_BYTES_MAX,
-  POOL_NAME_BYTES_MAX,
   PUSH_ENDPOINT_BYTES_MAX,
   PUSH_PAYLOAD_BYTES,
   PUSH_SEALED_BYTES_MAX,
-  PUSH_TEXT_BYTES_MAX,
   PUSHES_PER_REQUEST_MAX,
 } from '../limits.ts';
 
@@ -72,16 +68,3 @@ export const forwardRequestShape = map({
   body: encrypted,
 });
 export type ForwardRequest = ShapeType<typeof forwardRequestShape>;
-
-/** The newest of `count` messages. For a file, `text` is its name. */
-export const pushPayloadShape = map({
-  v,
-  pool: bytes(32),
-  entry: text(128, 'required'),
-  count: uint(),
-  kind: oneOf('text', 'file'),
-  poolName: text(POOL_NAME_BYTES_MAX),
-  author: text(DISPLAY_NAME_BYTES_MAX),
-  text: lines(PUSH_TEXT_BYTES_MAX),
-});
-export type PushPayload = ShapeType<typeof pushPayloadShape>;

@@ -65,6 +65,9 @@ t.test('[PUSH-6] a node forwards only for members, to members who want it', asyn
   t.equal(await node.post(randomBytes(NOTIFY_REQUEST_BYTES_MAX + 1)), 'PROTOCOL_TOO_LARGE');
   t.same(await node.send(ada, [{ ...push, device: ada.device.id }]), [0], 'sealed for another');
 
+  const other = { ...push, user: ada.ref };
+  t.equal((await node.send(ada, Array(32).fill(other))).length, 32, 'a full request fits');
+
   const minute = Math.floor(Date.now() / 60_000) + 1440;
   const quiet = { from: (minute - 5) % 1440, to: (minute + 5) % 1440 };
   const unwanted = [
@@ -92,7 +95,7 @@ t.test('[PUSH-6] a node forwards only for members, to members who want it', asyn
 
   stub.unsubscribe(endpoint);
   await node.send(ada, [toAda]);
-  await counted('gone', 2);
+  await counted('gone', 34);
   t.same(await node.send(ada, [toAda]), [0], 'the next sender learns that it is gone');
   t.same([(await stub.next()).status, (await stub.next()).status], [307, 410]);
   t.notMatch(cluster.logged.join(''), '/send/');

@@ -58,7 +58,7 @@ export class NotifyClient {
         encodePushPart('rules', rules),
         pushSealInfo('rules', pool, to.ref[1]),
       ),
-      body: new Uint8Array(randomBytes(1126)),
+      body: new Uint8Array(randomBytes(2150)),
     };
   }
 

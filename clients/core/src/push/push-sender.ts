@@ -10,6 +10,7 @@ import {
 } from '@rockpool/protocol';
 import {
   defaultNotifyLevel,
+  encodePushPayload,
   isWanted,
   NOTIFY_PATH,
   notifyAnswerShape,
@@ -18,7 +19,6 @@ import {
   PUSH_TEXT_BYTES_MAX,
   PUSHES_PER_REQUEST_MAX,
   type Push,
-  type PushPayload,
 } from '@rockpool/protocol/push';
 import type { Core } from '../core.ts';
 import type { FileEntry, TextEntry } from '../entry-view.ts';
@@ -190,14 +190,14 @@ export class PushSender {
 function payloadOf(room: PoolRoom, entry: TextEntry | FileEntry, count: number): Bytes {
   const whole = entry.kind === 'text' ? entry.text.trim() : entry.name;
   const start = truncate(whole, PUSH_TEXT_BYTES_MAX - utf8('…').length);
-  return encodeCbor({
+  return encodePushPayload({
     v: 1,
-    pool: room.ref[1],
+    pool: room.id,
     entry: entry.id,
     count,
     kind: entry.kind,
     poolName: truncate(room.view().name, POOL_NAME_BYTES_MAX),
     author: truncate(entry.author.name, DISPLAY_NAME_BYTES_MAX),
     text: start === whole ? whole : `${start}…`,
-  } satisfies PushPayload);
+  });
 }
