@@ -87,6 +87,12 @@ const DIALOGS: readonly DialogCase[] = [
     scene: 'my-devices',
     buttons: ['Devices and files', 'Add a device'],
   },
+  ...['on', 'denied', 'iphone'].map((state) => ({
+    name: `notifications-${state}`,
+    title: 'Notifications',
+    scene: `notifications-${state}`,
+    buttons: ['All pools', 'Notifications'],
+  })),
   { name: 'rename', title: 'Rename this pool', buttons: ['Members and files', 'Rename this pool'] },
   { name: 'leave', title: /^Leave/, buttons: ['Members and files', 'Leave'] },
   {

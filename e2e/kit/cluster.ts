@@ -30,6 +30,8 @@ export interface ClusterOptions {
   readonly rockpool?: readonly string[];
   /** A loopback address that stands for the machine's address on the local network. */
   readonly phoneAddress?: string;
+  /** Further variables for the launcher. */
+  readonly env?: Readonly<Record<string, string>>;
 }
 
 export class RunningCluster implements Servers {
@@ -67,6 +69,8 @@ export class RunningCluster implements Servers {
       const port = options.port ?? (await freeTcpPort());
       const command = [...(options.rockpool ?? ROCKPOOL), 'up', '--nodes', String(nodes)];
       if (options.phoneAddress) command.push('--phone-address', options.phoneAddress);
+      const variables = Object.entries(options.env ?? {}).map((pair) => pair.join('='));
+      if (variables.length > 0) command.unshift('env', ...variables);
       const running = await launch(command, port, path, options.readyTimeoutMs);
       return new RunningCluster(running, { path, own }, nodes, command);
     } catch (error) {

@@ -10,6 +10,7 @@ import { OPEN_POOL } from '../src/app/open-pool.ts';
 import { PhoneWelcome } from '../src/features/welcome/phone-welcome.tsx';
 import { loadLanguage } from '../src/language/load-language.ts';
 import { ServicesContext } from '../src/services.ts';
+import { pretendNotifications } from './notification-scenes.ts';
 import '../src/ui/tokens.css';
 import { Components } from './components.tsx';
 import { connectionReports } from './connection-reports.ts';
@@ -37,6 +38,7 @@ const Page = PAGES[name] ?? App;
 const root = document.getElementById('root');
 if (root === null) throw new Error('the page has no root element');
 localStorage.setItem(OPEN_POOL, name.startsWith('my-devices') ? me.userId : '');
+pretendNotifications(name);
 
 // The gallery has no service worker to install.
 Reflect.deleteProperty(Navigator.prototype, 'serviceWorker');

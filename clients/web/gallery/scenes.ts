@@ -1,6 +1,7 @@
 import type { ClientView, Entry, FileEntry, LinkingView, PoolView } from '@rockpool/client-core';
 import { ada, leo, members, relayed, unreachable, withoutRelay } from './example-members.ts';
 import { NEW_DEVICE_CODE } from './fake-rockpool.ts';
+import { notificationScenes } from './notification-scenes.ts';
 import { DAY_MS, me, NOW_MS } from './own-devices.ts';
 import { emptyOwnPool, ownPoolScenes } from './own-pool-scenes.ts';
 
@@ -206,6 +207,7 @@ export const scenes: Readonly<Record<string, ClientView>> = {
   },
   conversation: home,
   ...ownPoolScenes(home, pool, second),
+  ...notificationScenes(home),
   'people-ignored': {
     ...home,
     pools: [

@@ -12,7 +12,7 @@ export const quietHoursShape = map({ from: minute, to: minute });
 export type QuietHours = ShapeType<typeof quietHoursShape>;
 
 /** For a person who has chosen no level. */
-export function defaultNotifyLevel(members: number): NotifyLevel {
+export function defaultNotifyLevel(members: number): 'all' | 'mentions' {
   return members <= NOTIFY_ALL_MEMBERS_MAX ? 'all' : 'mentions';
 }
 

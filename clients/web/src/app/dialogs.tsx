@@ -11,6 +11,7 @@ import { IntroductionDialog } from '../features/introduction/introduction.tsx';
 import { HelpDialog } from '../features/keyboard/help-dialog.tsx';
 import { LeaveDialog } from '../features/members/leave-dialog.tsx';
 import { MemberDialog } from '../features/members/member-dialog.tsx';
+import { NotificationsDialog } from '../features/notifications/notifications-dialog.tsx';
 import { CreatePoolDialog } from '../features/pools/create-pool-dialog.tsx';
 import { RenamePoolDialog } from '../features/pools/rename-pool-dialog.tsx';
 import { ProfileDialog } from '../features/profile/profile-dialog.tsx';
@@ -50,6 +51,8 @@ export function Dialogs(props: {
       return <HelpDialog onClose={onClose} />;
     case 'introduction':
       return <IntroductionDialog onClose={onClose} />;
+    case 'notifications':
+      return isFullDevice && <NotificationsDialog onClose={onClose} />;
     case 'install':
       return isFullDevice && <InstallDialog onClose={onClose} />;
     case SHARE_DIALOG:

@@ -1,5 +1,6 @@
 import { useEffect } from 'react';
 import { UpdateBar } from '../features/install/update-bar.tsx';
+import { Notifier } from '../features/notifications/notifier.tsx';
 import { FirstSyncNote } from '../features/own-pool/first-sync-note.tsx';
 import { useServices, useView } from '../services.ts';
 import { useVisibleArea } from '../ui/use-visible-area.ts';
@@ -40,6 +41,7 @@ export function SignedIn() {
       {!isBorrowed && <UpdateBar />}
       <FirstSyncNote />
       <Home />
+      <Notifier />
     </div>
   );
 }

@@ -15,6 +15,7 @@ import { ownError } from '../../ui/own-error.ts';
 import { Step } from '../../ui/step.tsx';
 import { isLeaveGuarded, releaseLeaveGuards } from '../../ui/use-leave-guard.ts';
 import { ProgressBar } from '../files/progress-bar.tsx';
+import { hideNotificationTexts } from '../notifications/hide-texts.ts';
 import { PASSKEY_FAILURES } from './passkey-failures.ts';
 import { t } from './texts.ts';
 
@@ -47,6 +48,7 @@ export function ChangeLock(props: {
     }
     setState('converting');
     const storage = await props.takeStorage();
+    await hideNotificationTexts();
     const turn = lock === undefined ? turnLockOn : turnLockOff;
     await turn(await browserPlaces(storage), confirmed, setShare);
     releaseLeaveGuards();

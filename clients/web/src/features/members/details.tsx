@@ -9,6 +9,7 @@ import { PersonName } from '../../ui/person-name.tsx';
 import { nameKey, sharedNames } from '../../ui/shared-names.ts';
 import { ONE_PANE, useMediaQuery } from '../../ui/use-screen.ts';
 import { DEVICE_KINDS } from '../devices/device-kinds.ts';
+import { PoolLevel } from '../notifications/pool-level.tsx';
 import { OwnPoolDetails } from '../own-pool/own-pool-details.tsx';
 import { AlwaysOn } from './always-on.tsx';
 import { isPresent } from './always-on-words.ts';
@@ -72,6 +73,7 @@ function PoolDetails(props: { readonly pool: PoolView; readonly onShow: (entryId
           ))}
         </ul>
       </section>
+      <PoolLevel pool={pool} />
       <AlwaysOn pool={pool} />
       <IgnoredPeople pool={pool} />
       <FileList pool={pool} onShow={props.onShow} />

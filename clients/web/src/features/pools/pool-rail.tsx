@@ -1,5 +1,5 @@
 import type { Id, PoolView } from '@rockpool/client-core';
-import { Activity, CircleHelp, Download, Plus, Server, Settings } from 'lucide-react';
+import { Activity, Bell, CircleHelp, Download, Plus, Server, Settings } from 'lucide-react';
 import { isInstalled } from '../../adapters/install-offer.ts';
 import { openDialog } from '../../place/use-place.ts';
 import { useView } from '../../services.ts';
@@ -7,12 +7,14 @@ import { Avatar } from '../../ui/avatar.tsx';
 import { IconButton } from '../../ui/button.tsx';
 import { ONE_PANE, useMediaQuery } from '../../ui/use-screen.ts';
 import { Transfers } from '../files/transfers.tsx';
+import { NotificationsOffer } from '../notifications/notifications-offer.tsx';
 import { ServerStatus } from '../status/server-status.tsx';
 import { PoolItem } from './pool-item.tsx';
 import { t } from './texts.ts';
 import './pool-rail.css';
 
 const TOOLS = [
+  { name: 'notifications', Icon: Bell },
   { name: 'connection', Icon: Activity },
   { name: 'admin', Icon: Server },
   { name: 'install', Icon: Download },
@@ -34,6 +36,7 @@ export function PoolRail(props: {
   const isOnlyPane = useMediaQuery(ONE_PANE);
   const isOffered = {
     help: true,
+    notifications: view.me?.temporaryUntilMs === undefined,
     connection: true,
     admin: view.server.isAdmin,
     install: !isInstalled() && view.me?.temporaryUntilMs === undefined,
@@ -68,6 +71,7 @@ export function PoolRail(props: {
           {t('newPool')}
         </button>
       )}
+      <NotificationsOffer />
       <Transfers pools={props.pools} />
       <footer className="pool-rail-foot">
         {view.me !== undefined && (

@@ -1,0 +1,30 @@
+// The states of notifications, which lie in the browser and not in the view.
+
+import type { ClientView } from '@rockpool/client-core';
+import { setSetting } from '../src/features/notifications/settings.ts';
+
+export function notificationScenes(home: ClientView): Record<string, ClientView> {
+  const me = home.me && { me: { ...home.me, quietHours: { from: 22 * 60, to: 7 * 60 } } };
+  return {
+    'notifications-offer': home,
+    'notifications-on': { ...home, ...me },
+    'notifications-denied': home,
+    'notifications-iphone': home,
+  };
+}
+
+/** Makes the browser seem as the scene needs it. The gallery has no service worker, so nothing subscribes. */
+export function pretendNotifications(scene: string): void {
+  const pretend = (object: object, name: string, value: unknown) =>
+    Object.defineProperty(object, name, { value });
+  const isOn = scene === 'notifications-on';
+  const permission = isOn ? 'granted' : scene === 'notifications-denied' ? 'denied' : 'default';
+  pretend(Notification, 'permission', permission);
+  localStorage.removeItem('rockpool.notifications');
+  if (scene !== 'notifications-offer') setSetting('choice', isOn ? 'on' : 'off');
+  setSetting('push', 'on');
+  if (scene !== 'notifications-iphone') return;
+  Reflect.deleteProperty(window, 'Notification');
+  pretend(navigator, 'vendor', 'Apple');
+  pretend(navigator, 'maxTouchPoints', 5);
+}

@@ -1,0 +1,35 @@
+// The notifications that this page and its service worker have shown.
+
+import { withNotifications } from '../service-worker/notification-lock.ts';
+import type { About } from '../service-worker/notifications.ts';
+
+/** A browser may wait for its push service. */
+const END_TIMEOUT_MS = 3_000;
+
+/** Undefined without the permission to notify. Android shows notifications only through a service worker. */
+export async function notifyingWorker(): Promise<ServiceWorkerRegistration | undefined> {
+  const isGranted = 'Notification' in window && Notification.permission === 'granted';
+  return isGranted ? navigator.serviceWorker?.getRegistration() : undefined;
+}
+
+export async function closeNotifications(isDone = (_about: About) => true): Promise<void> {
+  const worker = await notifyingWorker();
+  if (worker === undefined) return;
+  await withNotifications(async () => {
+    for (const shown of await worker.getNotifications())
+      if (isDone(shown.data ?? {})) shown.close();
+  });
+}
+
+/** After a sign-out nothing wakes this browser, and nothing is left in its system. Never rejects. */
+export async function endNotifications(): Promise<void> {
+  const unsubscribed = notifyingWorker()
+    .then((worker) => worker?.pushManager.getSubscription())
+    .then((subscription) => subscription?.unsubscribe());
+  const ended = Promise.allSettled([
+    unsubscribed,
+    closeNotifications(),
+    navigator.clearAppBadge?.(),
+  ]);
+  await Promise.race([ended, new Promise((resolve) => setTimeout(resolve, END_TIMEOUT_MS))]);
+}

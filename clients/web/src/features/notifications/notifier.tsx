@@ -1,0 +1,127 @@
+// Tells of messages and downloads: by notifications, in the title and on the icon.
+
+import type { ClientView, Id } from '@rockpool/client-core';
+import { useEffect, useEffectEvent, useState } from 'react';
+import { createPortal } from 'react-dom';
+import { closeNotifications, notifyingWorker } from '../../adapters/notifications.ts';
+import { usePlace } from '../../place/use-place.ts';
+import {
+  type Preferences,
+  saveState,
+  setBadge,
+  showMessage,
+  showNews,
+} from '../../service-worker/notifications.ts';
+import { useServices, useView } from '../../services.ts';
+import { usePageVisible } from '../../ui/use-screen.ts';
+import { isQuietNow, levelOf, NewsWatcher, unreadCount } from './news.ts';
+import { useNotificationSettings } from './settings.ts';
+import { t } from './texts.ts';
+import { usePush } from './use-push.ts';
+
+const NOTICE_MS = 6_000;
+
+/** A borrowed computer shows nothing outside the page, because its system and its history would keep that. */
+export function Notifier() {
+  const { me } = useView();
+  return me?.temporaryUntilMs === undefined && <OwnNotifier />;
+}
+
+function OwnNotifier() {
+  const { lock, runsEngine } = useServices();
+  const view = useView();
+  const { isOn, hidesText } = useNotificationSettings();
+  const showsText = isOn && !hidesText && lock === undefined;
+  const unread = unreadCount(view);
+  const { poolId, pane } = usePlace();
+  const shown = [view.ownPool, ...view.pools].find((pool) => poolId && pool?.id === poolId);
+  // The browser's history keeps titles, where no lock protects them.
+  useTitle(unread, lock === undefined ? shown?.name : undefined);
+  usePush(isOn);
+  useClosing(isOn, view, usePageVisible() && pane === undefined ? shown?.id : undefined);
+  useEffect(() => {
+    if (runsEngine && isOn) saveState({ ...preferences(showsText), unread }).catch(() => {});
+    if (runsEngine) setBadge(unread);
+  }, [runsEngine, isOn, showsText, unread]);
+  const downloaded = useNews(isOn, showsText);
+  const notices = document.querySelector('.notices');
+  if (downloaded === undefined || notices === null) return null;
+  return createPortal(<p className="notice">{t('downloaded', downloaded)}</p>, notices);
+}
+
+/** The worker fills these in while no page is open, so it needs no catalogs. */
+function preferences(showsText: boolean): Preferences {
+  const slots = { author: '{author}', text: '{text}' };
+  const words = { text: t('message', slots), file: t('file', slots), hidden: t('hiddenMessage') };
+  return { showsText, words };
+}
+
+function useTitle(count: number, pool: string | undefined): void {
+  useEffect(() => {
+    const before = document.title;
+    const title = pool === undefined ? before : t('titleWithPool', { pool, title: before });
+    document.title = count === 0 ? title : t('titleWithCount', { count, title });
+    return () => {
+      document.title = before;
+    };
+  }, [count, pool]);
+}
+
+/** Closes the notifications of the pool on this screen, and of messages that were read anywhere. */
+function useClosing(isOn: boolean, { pools, ownPool }: ClientView, seenId: Id | undefined): void {
+  const close = useEffectEvent(() =>
+    closeNotifications(({ poolId, entryId, isDownload }) => {
+      const pool = [ownPool, ...pools].find((each) => each !== undefined && each.id === poolId);
+      if (!isOn || pool === undefined || pool.id === seenId) return true;
+      // A push may come long before its message.
+      return !isDownload && pool.unread === 0 && pool.entries.some(({ id }) => id === entryId);
+    }),
+  );
+  const read = pools.map(({ unread, entries }) => unread === 0 && entries.at(-1)?.id);
+  const state = [isOn, seenId, ...read].join();
+  useEffect(() => {
+    if (state) close().catch(() => {});
+  }, [state]);
+}
+
+/** Returns the download of which this page tells now. */
+function useNews(isOn: boolean, showsText: boolean) {
+  const { rockpool, runsEngine, seenPools } = useServices();
+  const [downloaded, setDownloaded] = useState<{ readonly name: string }>();
+  const tell = useEffectEvent(async (watcher: NewsWatcher) => {
+    const view = rockpool.view();
+    const { messages, downloads } = watcher.next(view, Date.now());
+    const download = downloads.at(-1);
+    const isVisible = document.visibilityState === 'visible';
+    if (download !== undefined && isVisible) setDownloaded({ name: download.entry.name });
+    if (!isOn || !runsEngine || (messages.length === 0 && download === undefined)) return;
+    const seen = seenPools();
+    const worker = isQuietNow(view, Date.now()) ? undefined : await notifyingWorker();
+    if (worker === undefined) return;
+    for (const { pool, entry } of messages.filter(({ pool }) => !seen.includes(pool.id))) {
+      const text = entry.kind === 'text' ? entry.text : entry.name;
+      const message = { kind: entry.kind, poolName: pool.name, author: entry.author.name, text };
+      const about = { poolId: pool.id, entryId: entry.id };
+      await showMessage(worker, about, message, preferences(showsText));
+    }
+    if (!download || isVisible || seen.length > 0 || levelOf(download.pool) === 'none') return;
+    const { pool, entry } = download;
+    await showNews(
+      worker,
+      { poolId: pool.id, entryId: entry.id, isDownload: true },
+      showsText
+        ? { title: pool.name, body: t('downloaded', { name: entry.name }) }
+        : { body: t('hiddenDownload') },
+    );
+  });
+  useEffect(() => {
+    const watcher = new NewsWatcher();
+    watcher.next(rockpool.view(), Date.now());
+    return rockpool.subscribe(() => void tell(watcher).catch(() => {}));
+  }, [rockpool]);
+  useEffect(() => {
+    const timer = downloaded && setTimeout(() => setDownloaded(undefined), NOTICE_MS);
+    return () => clearTimeout(timer);
+  }, [downloaded]);
+  return downloaded;
+}

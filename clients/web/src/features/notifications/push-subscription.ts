@@ -1,0 +1,36 @@
+// Keeps the browser's subscription to Web Push in step with the person's choice and the servers' key.
+
+import type { Rockpool } from '@rockpool/client-core';
+import { equalBytes } from '@rockpool/protocol';
+import { timeZone } from './news.ts';
+import type { PushState } from './settings.ts';
+
+type Engine = Pick<Rockpool, 'pushKey' | 'setPushSubscription'>;
+type Manager = Pick<PushManager, 'getSubscription' | 'subscribe'>;
+
+const bytesOf = (buffer: ArrayBuffer | null | undefined) => new Uint8Array(buffer ?? []);
+
+/** Rejects if the browser cannot reach its push service, or has none. */
+export async function subscribe(rockpool: Engine, manager: Manager): Promise<PushState> {
+  const answer = await rockpool.pushKey();
+  // The subscription that there is may still work.
+  if (!answer.ok) return 'failed';
+  if (answer.value === undefined) return unsubscribe(rockpool, manager).then(() => 'unoffered');
+  const applicationServerKey = new Uint8Array(answer.value);
+  const before = await manager.getSubscription();
+  if (!equalBytes(bytesOf(before?.options.applicationServerKey), applicationServerKey))
+    await before?.unsubscribe();
+  const subscription = await manager.subscribe({ userVisibleOnly: true, applicationServerKey });
+  const told = await rockpool.setPushSubscription({
+    endpoint: subscription.endpoint,
+    key: bytesOf(subscription.getKey('p256dh')),
+    auth: bytesOf(subscription.getKey('auth')),
+    zone: timeZone(),
+  });
+  return told.ok ? 'on' : 'failed';
+}
+
+export async function unsubscribe(rockpool: Engine, manager: Manager | undefined): Promise<void> {
+  await rockpool.setPushSubscription(undefined);
+  await (await manager?.getSubscription())?.unsubscribe();
+}

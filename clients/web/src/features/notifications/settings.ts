@@ -1,0 +1,71 @@
+// What the person has chosen for this browser, and what the browser allows. All tabs share it.
+
+import { useSyncExternalStore } from 'react';
+import { pageStorage } from '../../adapters/borrowed-computer.ts';
+import { isInstalled, isWebKit } from '../../adapters/install-offer.ts';
+
+const KEYS = {
+  /** `on` or `off`; missing until the person has answered the offer. */
+  choice: 'rockpool.notifications',
+  /** `hidden` or `shown`. */
+  text: 'rockpool.notifications.text',
+  /** A PushState, from the tab that subscribes. */
+  push: 'rockpool.notifications.push',
+} as const;
+
+/** Whether a closed browser is woken. `unoffered`: the servers send no pushes. */
+export type PushState = 'on' | 'unoffered' | 'failed';
+
+/** `uninstalled`: an iPhone or iPad, where only an app on the home screen may notify. */
+type Permission = NotificationPermission | 'unsupported' | 'uninstalled';
+
+const listeners = new Set<() => void>();
+
+function subscribe(listener: () => void): () => void {
+  listeners.add(listener);
+  // A permission is changed in the browser's own window, after which the page gets the focus back.
+  for (const type of ['storage', 'focus']) addEventListener(type, listener);
+  return () => {
+    listeners.delete(listener);
+    for (const type of ['storage', 'focus']) removeEventListener(type, listener);
+  };
+}
+
+export function setSetting(name: keyof typeof KEYS, value: string): void {
+  try {
+    pageStorage().setItem(KEYS[name], value);
+  } catch {
+    // The storage is full, and the page says so elsewhere.
+  }
+  for (const listener of listeners) listener();
+}
+
+function useSetting(name: keyof typeof KEYS): string | null {
+  return useSyncExternalStore(subscribe, () => pageStorage().getItem(KEYS[name]));
+}
+
+function permissionHere(): Permission {
+  if ('Notification' in window && 'serviceWorker' in navigator) return Notification.permission;
+  return isWebKit() && navigator.maxTouchPoints > 0 && !isInstalled()
+    ? 'uninstalled'
+    : 'unsupported';
+}
+
+export function useNotificationSettings() {
+  const permission = useSyncExternalStore(subscribe, permissionHere);
+  const choice = useSetting('choice');
+  return {
+    permission,
+    isOn: choice === 'on' && permission === 'granted',
+    hasAnswered: choice !== null,
+    hidesText: useSetting('text') === 'hidden',
+    push: useSetting('push'),
+  };
+}
+
+/** Only for a click: browsers punish a page that asks by itself. Resolves to whether the person agreed. */
+export async function turnOn(): Promise<boolean> {
+  const isGranted = (await Notification.requestPermission()) === 'granted';
+  setSetting('choice', isGranted ? 'on' : 'off');
+  return isGranted;
+}

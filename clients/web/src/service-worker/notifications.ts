@@ -1,0 +1,87 @@
+// Shows notifications, for pages and for the worker, and keeps what the worker must know while no page is open.
+
+import type { Id } from '@rockpool/client-core';
+import type { PushPayload } from '@rockpool/protocol/push';
+import { openDB } from 'idb';
+import { NOTIFICATIONS_DATABASE, withNotifications } from './notification-lock.ts';
+
+const STORE = 'state';
+const APP_NAME = 'Rockpool';
+/** More than any system shows. */
+const TEXT_CHARACTERS_MAX = 500;
+
+/** The `data` of a notification. */
+export interface About {
+  readonly poolId?: Id;
+  readonly entryId?: Id;
+  readonly isDownload?: true;
+}
+
+export type Message = Pick<PushPayload, 'kind' | 'poolName' | 'author' | 'text'>;
+
+export interface Preferences {
+  readonly showsText: boolean;
+  /** In the person's language. Those for a text and a file have the slots `{author}` and `{text}`. */
+  readonly words: Readonly<Record<Message['kind'] | 'hidden', string>>;
+}
+
+export interface State extends Preferences {
+  readonly unread: number;
+}
+
+type Worker = Pick<ServiceWorkerRegistration, 'showNotification' | 'getNotifications'>;
+
+/** Without preferences it shows the least. */
+export function showMessage(
+  worker: Worker,
+  about: About,
+  message: Message | undefined,
+  preferences: Preferences | undefined,
+): Promise<void> {
+  if (message === undefined || !preferences?.showsText)
+    return showNews(worker, about, { body: preferences?.words.hidden ?? '' });
+  const body = preferences.words[message.kind].replace(/\{(author|text)\}/g, (_slot, name) =>
+    name === 'author' ? message.author : message.text.slice(0, TEXT_CHARACTERS_MAX).toWellFormed(),
+  );
+  return showNews(worker, about, { title: message.poolName, body });
+}
+
+/** Replaces the notification of the same pool. A message that comes both by push and to a page rings once. */
+export async function showNews(
+  worker: Worker,
+  data: About,
+  { title, body }: { readonly title?: string; readonly body: string },
+): Promise<void> {
+  const tag = data.isDownload ? 'download' : (data.poolId ?? 'unknown');
+  await withNotifications(async () => {
+    const [before] = await worker.getNotifications({ tag });
+    const renotify = before !== undefined && before.data?.entryId !== data.entryId;
+    const options = { body, tag, data, renotify, icon: '/icon-192.png', badge: '/icon-badge.png' };
+    await worker.showNotification(title || APP_NAME, options);
+  });
+}
+
+export function setBadge(count: number): void {
+  navigator.setAppBadge?.(count).catch(() => {});
+}
+
+export async function saveState(state: State): Promise<void> {
+  await changeState(() => state);
+}
+
+/** Returns the new state. There is none until a page has turned notifications on. */
+export async function changeState(
+  change: (before: State | undefined) => State | undefined,
+): Promise<State | undefined> {
+  const database = await openDB(NOTIFICATIONS_DATABASE, 1, {
+    upgrade: (created) => void created.createObjectStore(STORE),
+  });
+  try {
+    const { store, done } = database.transaction(STORE, 'readwrite');
+    const state = change(await store.get(STORE));
+    await Promise.all([store.put(state, STORE), done]);
+    return state;
+  } finally {
+    database.close();
+  }
+}

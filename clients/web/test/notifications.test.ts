@@ -1,0 +1,123 @@
+import type { ClientView, Entry, PoolView } from '@rockpool/client-core';
+import t from 'tap';
+import { isQuietNow, NewsWatcher, unreadCount } from '../src/features/notifications/news.ts';
+import { subscribe } from '../src/features/notifications/push-subscription.ts';
+import { showMessage } from '../src/service-worker/notifications.ts';
+
+const START_MS = 1_000_000;
+const ada = { userId: 'ada', name: 'Ada', hue: 0 };
+const empty = { id: 'p', members: [], entries: [], files: [], unread: 0, ignored: {} };
+
+const poolWith = (changes: object) => ({ ...empty, ...changes }) as unknown as PoolView;
+const viewOf = (pool: PoolView, more = {}) =>
+  ({
+    me: { name: 'Ben', deviceId: 'here' },
+    server: {},
+    pools: [pool],
+    ...more,
+  }) as unknown as ClientView;
+const says = (text: string, changes = {}) =>
+  ({ id: text, kind: 'text', text, author: ada, timeMs: START_MS + 1, ...changes }) as Entry;
+
+function newsOf(before: object, after: object, view = {}) {
+  const watcher = new NewsWatcher();
+  watcher.next(viewOf(poolWith(before), view), START_MS);
+  const { messages, downloads } = watcher.next(viewOf(poolWith(after), view), START_MS + 5);
+  return [...messages, ...downloads].map(({ entry }) => entry.id);
+}
+
+t.test('of new messages the newest wanted one is told', async (t) => {
+  const entries = [says('@Ben look'), says('hello')];
+  const told = (changes: object) => newsOf({}, { entries, unread: 2, ...changes });
+  t.same(told({}), ['hello']);
+  t.same(told({ members: Array(8).fill(ada) }), ['hello']);
+  t.same(told({ members: Array(9).fill(ada) }), ['@Ben look']);
+  t.same(told({ notifyLevel: 'mentions' }), ['@Ben look']);
+  t.same(told({ notifyLevel: 'none' }), []);
+  t.same(told({ ignored: { ada: { ...ada, how: 'muted' } } }), []);
+  t.same(told({ unread: 0 }), [], 'seen here or on another device');
+});
+
+t.test('history, own messages and changes of members are not told', async (t) => {
+  const old = { timeMs: START_MS - 1 };
+  for (const changes of [old, { wasStored: true }, { mine: true }, { kind: 'joined' }]) {
+    t.same(newsOf({}, { entries: [says('x', changes)], unread: 1 }), []);
+  }
+  const entries = [says('x')];
+  t.same(newsOf({ entries }, { entries, unread: 1 }), []);
+  t.same(newsOf({ id: 'other' }, { entries, unread: 1 }), [], 'a pool that has just come');
+  const ahead = { server: { clockAheadMs: 60_000 } };
+  t.same(newsOf({}, { entries: [says('x', old)], unread: 1 }, ahead), ['x'], 'a wrong clock here');
+});
+
+t.test('a download is told once it is complete, unless it is tiny or no download', async (t) => {
+  const told = (from: string, to: string, changes = {}) => {
+    const file = (state: string) => says('f', { size: 9e6, transfer: { state }, ...changes });
+    return newsOf({ files: [file(from)] }, { files: [file(to)] });
+  };
+  t.same(told('receiving', 'complete'), ['f']);
+  t.same(told('receiving', 'failed'), []);
+  t.same(told('complete', 'complete'), []);
+  t.same(told('receiving', 'complete', { size: 1e5 }), []);
+  t.same(told('receiving', 'complete', { deviceId: 'here' }), []);
+});
+
+t.test('the count leaves out pools of which the person wants nothing', async (t) => {
+  const pools = [poolWith({ unread: 2 }), poolWith({ unread: 4, notifyLevel: 'none' })];
+  t.equal(unreadCount(viewOf(poolWith({}), { pools, ownPool: poolWith({ unread: 1 }) })), 3);
+});
+
+t.test('quiet hours go by the clock of this device', async (t) => {
+  const view = viewOf(poolWith({}), { me: { quietHours: { from: 22 * 60, to: 7 * 60 } } });
+  t.equal(isQuietNow(view, new Date(2026, 5, 1, 23).getTime()), true);
+  t.equal(isQuietNow(view, new Date(2026, 5, 1, 8).getTime()), false);
+});
+
+t.test('a notification has text only if that is wanted, and rings once', async (t) => {
+  const shown: (NotificationOptions & { title: string })[] = [];
+  const worker = {
+    showNotification: async (title: string, options = {}) =>
+      void shown.unshift({ title, ...options }),
+    getNotifications: async () => shown as unknown as Notification[],
+  };
+  const words = { text: '{author}: {text}', file: '', hidden: 'New message' };
+  const message = { kind: 'text', poolName: 'Harbour', author: '{text}', text: '$& hi' } as const;
+  const show = (entryId: string, showsText: boolean) =>
+    showMessage(worker, { poolId: 'p', entryId }, message, { showsText, words });
+  await show('1', true);
+  t.match(shown[0], { title: 'Harbour', body: '{text}: $& hi', tag: 'p' });
+  await show('1', true);
+  t.match(shown[0], { renotify: false });
+  await show('2', false);
+  t.match(shown[0], { title: 'Rockpool', body: 'New message', renotify: true });
+  await showMessage(worker, {}, message, undefined);
+  t.notMatch(JSON.stringify(shown.slice(0, 2)), /Harbour|hi"/);
+});
+
+t.test('the browser subscribes anew when the servers have another key', async (t) => {
+  const steps: string[] = [];
+  let key: Uint8Array | undefined = Uint8Array.of(1);
+  const subscription = {
+    endpoint: 'https://push.example/1',
+    options: { applicationServerKey: Uint8Array.of(1).buffer },
+    getKey: () => new ArrayBuffer(1),
+    unsubscribe: async () => steps.push('unsubscribe'),
+  } as unknown as PushSubscription;
+  const manager = {
+    getSubscription: async () => subscription,
+    subscribe: async () => subscription,
+  };
+  const rockpool = {
+    pushKey: async () => ({ ok: true, value: key }) as const,
+    setPushSubscription: async (told?: object) => {
+      steps.push(told ? 'tell' : 'take back');
+      return { ok: true, value: undefined } as const;
+    },
+  };
+  const visit = async () => [await subscribe(rockpool, manager), ...steps.splice(0)];
+  t.same(await visit(), ['on', 'tell']);
+  key = Uint8Array.of(2);
+  t.same(await visit(), ['on', 'unsubscribe', 'tell']);
+  key = undefined;
+  t.same(await visit(), ['unoffered', 'take back', 'unsubscribe']);
+});

@@ -1,0 +1,241 @@
+import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { PushServiceStub } from '@rockpool/protocol/testing';
+import { AgentDevice } from '../kit/agent-device.ts';
+import { openProfile } from '../kit/browser.ts';
+import { RunningCluster } from '../kit/cluster.ts';
+import { type ClusterTest, type Journey, runOnServers } from '../kit/journey.ts';
+import { NotifiedBrowser } from '../kit/notified-browser.ts';
+import { Person } from '../kit/person.ts';
+import { anotherTab, choosePool, showsPool } from '../kit/web-app.ts';
+
+interface Scene {
+  readonly test: ClusterTest;
+  readonly stub: PushServiceStub;
+  readonly directory: string;
+  readonly ada: Person;
+  readonly ben: Person;
+  readonly browser: NotifiedBrowser;
+}
+
+export const journey: Journey = {
+  name: 'notifications',
+  summary: 'a person hears of messages while a tab is open, and by Web Push while none is',
+  async runStandalone(options, report) {
+    const stub = await PushServiceStub.start();
+    const directory = await mkdtemp(join(tmpdir(), 'rockpool-notifications-'));
+    try {
+      const env = { ROCKPOOL_PUSH_SERVICES: stub.origin };
+      const cluster = await RunningCluster.start({ nodes: 1, env });
+      await runOnServers(cluster, (test) => run(test, stub, directory), options, report);
+    } finally {
+      await stub.close();
+      await rm(directory, { recursive: true, force: true });
+    }
+  },
+};
+
+async function run(test: ClusterTest, stub: PushServiceStub, directory: string): Promise<void> {
+  // Private windows have no notifications.
+  const profile = await openProfile(join(directory, 'profile'));
+  const browser = await NotifiedBrowser.attach(profile, test.cluster.origin, stub);
+  const [ada, ben] = [await test.person('ada'), await Person.in(profile, 'ben')];
+  const { name, complaints } = ben;
+  const screenshot = (path: string) => ben.screenshot(path);
+  test.addParticipant({ name, complaints, screenshot, close: () => profile.close() });
+  const scene = { test, stub, directory, ada, ben, browser };
+  await test.step('two people are in a pool, and one reads elsewhere', async () => {
+    await ada.createAccount(await test.cluster.firstAdminLink());
+    await ada.createPool('Harbour');
+    await ada.rename('Ada');
+    await ben.joinAsNewcomer(await ada.invite());
+    await ben.rename('Ben');
+    await ada.isConnectedTo(1);
+    await choosePool(ben, 'My devices');
+  });
+  await whileOpen(scene);
+  const agent = await AgentDevice.create();
+  const pushed = await whileClosed(scene, agent).finally(() => agent.leave());
+  await whileDiscreet(scene, pushed);
+  await test.step('signing out ends the subscription', async () => {
+    await ben.press('Your devices and account');
+    await ben.press('Sign out');
+    await ben.press('Sign out and delete');
+    await ben.button('Sign in with a passkey').waitFor();
+    assert.equal(browser.subscription, undefined);
+    assert.deepEqual([...ada.complaints, ...ben.complaints], []);
+  });
+}
+
+function hasTitle({ page }: Person, title: string): Promise<unknown> {
+  return page.waitForFunction((it) => document.title === it, title);
+}
+
+/** The pages of a headless browser are always visible. */
+function setVisibility({ page }: Person, state: DocumentVisibilityState): Promise<void> {
+  return page.evaluate((value) => {
+    Object.defineProperty(document, 'visibilityState', { value, configurable: true });
+    document.dispatchEvent(new Event('visibilitychange'));
+  }, state);
+}
+
+async function inDialog(person: Person, change: () => Promise<unknown>): Promise<void> {
+  await person.press('Notifications');
+  await change();
+  await person.page.keyboard.press('Escape');
+}
+
+async function chooseLevel(person: Person, label: string): Promise<void> {
+  await choosePool(person, 'Harbour');
+  await person.page.getByRole('combobox', { name: 'Notify me of' }).selectOption({ label });
+  await choosePool(person, 'My devices');
+}
+
+async function whileOpen({ test, stub, directory, ada, ben, browser }: Scene): Promise<void> {
+  await test.step('the permission is asked for only after a click', async () => {
+    await ada.say('before');
+    await hasTitle(ben, '(1) My devices · Rockpool');
+    assert.equal(browser.timesAsked, 0);
+    await ben.press('Turn on notifications');
+    await inDialog(ben, () => ben.page.getByText('Also while Rockpool is closed').waitFor());
+    assert.equal(browser.timesAsked, 1);
+    await browser.shows();
+  });
+  await test.step('a pool has one notification, and the title and the icon count', async () => {
+    await ada.say('low water at six');
+    await browser.shows('Harbour | Ada: low water at six');
+    await ada.say('bring the bucket');
+    await browser.shows('Harbour | Ada: bring the bucket');
+    await hasTitle(ben, '(3) My devices · Rockpool');
+    assert.equal(browser.badge, 3);
+  });
+  await test.step('a click opens the message', async () => {
+    await browser.click();
+    await showsPool(ben, 'Harbour');
+    assert.match(ben.page.url(), /\/messages\/\w{64}-\w{32}-\d+$/);
+    await hasTitle(ben, 'Harbour · Rockpool');
+    await browser.shows();
+  });
+  await test.step('a finished download is told on the page, or else by a notification', async () => {
+    const send = async (name: string) => {
+      await writeFile(join(directory, name), randomBytes(5_000_000));
+      await ada.attach(join(directory, name));
+    };
+    await send('film.bin');
+    await ben.page.getByRole('status').getByText('Download complete: film.bin').waitFor();
+    await browser.shows();
+    await setVisibility(ben, 'hidden');
+    await send('map.bin');
+    await browser.shows('Harbour | Ada sent map.bin', 'Harbour | Download complete: map.bin');
+    await setVisibility(ben, 'visible');
+    await browser.shows();
+  });
+  await test.step('a pool that another tab shows is not told', async () => {
+    const tab = await anotherTab(ben, ben.page.url());
+    await showsPool(tab, 'Harbour');
+    await choosePool(ben, 'My devices');
+    await ada.say('seen over there');
+    await tab.reads('seen over there');
+    await browser.shows();
+    await tab.page.close();
+  });
+  await test.step('with mentions only those are told, until they are read', async () => {
+    await chooseLevel(ben, 'Mentions');
+    await ada.say('@Ben, are you coming?');
+    await ada.say('for everybody');
+    await hasTitle(ben, '(2) My devices · Rockpool');
+    await browser.shows('Harbour | Ada: @Ben, are you coming?');
+    await choosePool(ben, 'Harbour');
+    await browser.shows();
+    assert.deepEqual(stub.requests, [], 'an open browser gets no push');
+  });
+}
+
+/** Returns the payload of a push. */
+async function whileClosed(
+  { test, stub, ada, ben, browser }: Scene,
+  agent: AgentDevice,
+): Promise<string> {
+  const { origin } = test.cluster;
+  const pushed = await test.step('a closed browser gets a push that only it can read', async () => {
+    await ben.open('about:blank');
+    await ada.list('Members').getByText('Offline').first().waitFor();
+    await ada.say('nothing for him');
+    await ada.say('@Ben the tide is turning');
+    const { status, body } = await stub.next();
+    assert.equal(status, 201);
+    assert.ok(!Buffer.from(body).includes('tide') && !test.cluster.output.includes('/send/'));
+    const badge = await browser.watchWorkerBadge();
+    const payload = Buffer.from(browser.subscription?.decrypt(body) ?? []).toString();
+    await browser.deliver(payload);
+    await browser.shows('Harbour | Ada: @Ben the tide is turning');
+    assert.equal(await badge(), 1);
+    return payload;
+  });
+  await test.step('an agent that was added later wakes it too', async () => {
+    await agent.joinAccount(ada, 2);
+    await ada.list('Members').locator('[data-path=direct]').nth(1).waitFor();
+    await ada.say('for the agent');
+    await agent.waitForMessage('for the agent');
+    await agent.sendMessage('@Ben from the desk', 'Harbour');
+    const { body } = await stub.next();
+    assert.match(Buffer.from(browser.subscription?.decrypt(body) ?? []).toString(), /the desk"/);
+  });
+  await test.step('a push that is none shows nothing of itself', async () => {
+    await browser.deliver(pushed.replace('"entry":"', '"entry":"?dialog=leave'));
+    await browser.shows('Harbour | Ada: @Ben the tide is turning', 'Rockpool | New message');
+  });
+  await test.step('the next visit closes them, and keeps the subscription', async () => {
+    const { subscription } = browser;
+    await ben.open(origin);
+    await ben.reads('@Ben the tide is turning');
+    await browser.shows();
+    await choosePool(ben, 'My devices');
+    assert.equal(browser.subscription, subscription);
+  });
+  return pushed;
+}
+
+async function whileDiscreet({ test, ada, ben, browser }: Scene, pushed: string): Promise<void> {
+  await test.step('names and text can be left out', async () => {
+    const choose = () => ben.page.getByRole('switch', { name: 'Show names' }).click();
+    await inDialog(ben, choose);
+    await ada.say('@Ben a secret');
+    await browser.shows('Rockpool | New message');
+    await inDialog(ben, choose);
+    await chooseLevel(ben, 'All messages');
+    await browser.shows();
+  });
+  await test.step('a locked browser shows neither, open or closed', async () => {
+    await ben.press('Your devices and account');
+    await ben.press('Lock this browser');
+    await ben.press('Lock with your passkey');
+    await ben.button('Unlock with your passkey').waitFor();
+    await browser.deliver(pushed);
+    await browser.shows('Rockpool | New message');
+    await ben.press('Unlock with your passkey');
+    await ben.page.getByRole('dialog').press('Escape');
+    await choosePool(ben, 'Harbour');
+    await browser.shows();
+    await choosePool(ben, 'My devices');
+    await ada.say('another secret');
+    await browser.shows('Rockpool | New message');
+    await hasTitle(ben, '(1) Rockpool');
+    await chooseLevel(ben, 'All messages');
+  });
+  await test.step('quiet hours are quiet', async () => {
+    const hour = (from: number) =>
+      new Date(Date.now() + from * 3_600_000).toTimeString().slice(0, 5);
+    await inDialog(ben, async () => {
+      await ben.page.getByRole('switch', { name: 'Quiet hours' }).click();
+      await ben.page.getByLabel('From', { exact: true }).fill(hour(-1));
+      await ben.page.getByLabel('Until').fill(hour(1));
+    });
+    await ada.say('good night');
+    await hasTitle(ben, '(1) Rockpool');
+    await browser.shows();
+  });
+}
