@@ -4,6 +4,7 @@ import { toHex } from '@rockpool/protocol';
 import t from 'tap';
 import { rockpoolOf } from '../src/create-rockpool.ts';
 import { Engine } from '../src/engine/engine.ts';
+import { renewDevice } from '../src/identity/renew-device.ts';
 import type { ActionResult } from '../src/view.ts';
 import { fileOf, TestClient, type TestDevice, twoInAPool } from '../testing/index.ts';
 
@@ -81,4 +82,19 @@ t.test('names and files that are written while the keys change reach the others'
     b.files.map(({ name, author }) => [name, author.name]),
     [['map.txt', 'Ada']],
   );
+});
+
+t.test('messages arrive after new keys although the pools opened slowly', async (t) => {
+  const { world, a, b } = await twoInAPool();
+  const { engine, room } = a;
+  const close = room.close.bind(room);
+  room.close = () => close().then(() => new Promise((done) => world.time.after(5_000, done)));
+  const renewed = await world.time.settled(renewDevice(engine, engine.account()!));
+  if (renewed === 'offline' || !renewed.ok) throw new Error('the keys were not renewed');
+  await world.time.settled(engine.replaceDevice(renewed.value));
+  await b.sendText('after');
+  await world.time.pass(30_000);
+  t.same(a.texts, ['after']);
+  await a.stop();
+  await b.stop();
 });

@@ -262,8 +262,10 @@ export class Engine implements DeviceExpiryHost {
     for (const room of this.rooms.values()) await room.logs.close().catch(() => {});
     this.#account = account;
     this.mesh.restart();
-    this.session.reconnect();
     await this.#open.reopenAll();
+    // Only now: a connection that was made earlier belongs to a pool that is closed.
+    this.mesh.restart();
+    this.session.reconnect();
   }
 
   #showSignInEnded({ expiry }: Account): void {
