@@ -132,6 +132,7 @@ services:
       - ${ROCKPOOL_BACKUP_DIR:-backups}:/backups
     networks:
       front: {}
+      push: {}
       peers: { aliases: [node-1.peers] }
 
   node-2:
@@ -142,6 +143,7 @@ services:
     volumes: [node-2:/data, relay:/relay:ro]
     networks:
       front: {}
+      push: {}
       peers: { aliases: [node-2.peers] }
 
   node-3:
@@ -152,6 +154,7 @@ services:
     volumes: [node-3:/data, relay:/relay:ro]
     networks:
       front: {}
+      push: {}
       peers: { aliases: [node-3.peers] }
 
   # The one public origin. Gets and renews its certificate by itself.
@@ -261,8 +264,10 @@ services:
     volumes: [always-on:/data, always-on-key:/key]
 
 networks:
-  # The only network with a way to the outside.
+  # From the outside to the front door.
   edge: {}
+  # From the nodes to the push services of browsers. It has no published port.
+  push: {}
   # From the front door to the nodes.
   front: { internal: true }
   # Among the nodes.
