@@ -217,7 +217,6 @@ async function whileDiscreet({ test, ada, ben, browser }: Scene, pushed: string)
     await browser.deliver(pushed);
     await browser.shows('Rockpool | New message');
     await ben.press('Unlock with your passkey');
-    await ben.page.getByRole('dialog').press('Escape');
     await choosePool(ben, 'Harbour');
     await browser.shows();
     await choosePool(ben, 'My devices');

@@ -8,6 +8,7 @@ export {
   PUSH_TEXT_BYTES_MAX,
   PUSHES_PER_REQUEST_MAX,
 } from '../limits.ts';
+export { notifyLevelShape } from '../records/second-bodies.ts';
 export {
   type ForwardRequest,
   forwardRequestShape,
@@ -35,7 +36,6 @@ export {
   isQuiet,
   isWanted,
   type NotifyLevel,
-  notifyLevelShape,
   type QuietHours,
   quietHoursShape,
 } from './wishes.ts';

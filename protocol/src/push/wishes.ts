@@ -1,9 +1,9 @@
 // Whether a person wants to be told of a message. Senders, nodes and open pages decide by the same functions.
 
-import { map, oneOf, type ShapeType, uint } from '../encoding/shape.ts';
+import { map, type ShapeType, uint } from '../encoding/shape.ts';
 import { NOTIFY_ALL_MEMBERS_MAX } from '../limits.ts';
+import type { notifyLevelShape } from '../records/second-bodies.ts';
 
-export const notifyLevelShape = oneOf('all', 'mentions', 'none');
 export type NotifyLevel = ShapeType<typeof notifyLevelShape>;
 
 const minute = uint(24 * 60 - 1);

@@ -30,13 +30,13 @@ import {
   SETTING_KEY_BYTES_MAX,
   SETTING_VALUE_BYTES_MAX,
 } from '../limits.ts';
-import { notifyLevelShape } from '../push/wishes.ts';
 
 const v = oneOf(1);
 const id = bytes(32);
 /** 0 takes back an earlier 1. */
 const on = oneOf(0, 1);
 const sealed = bytesUpTo(PUSH_SEALED_BYTES_MAX, 1);
+export const notifyLevelShape = oneOf('all', 'mentions', 'none');
 
 export const secondBodyShapes = {
   /** The record `of` answers the record `to`. */

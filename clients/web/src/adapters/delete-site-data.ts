@@ -1,8 +1,6 @@
 import { deleteDB } from 'idb';
 import { isSecretLink } from '../place/place.ts';
-import { NOTIFICATIONS_DATABASE } from '../service-worker/notification-lock.ts';
 import { DATABASE, LOCKED_DATABASE } from './database.ts';
-import { endNotifications } from './notifications.ts';
 
 /** Nodes answer this path with `Clear-Site-Data`. */
 const CLEARED_PAGE = '/signed-out';
@@ -18,8 +16,6 @@ export async function deleteSiteData(): Promise<void> {
   localStorage.clear();
   await deleteDB(DATABASE);
   await deleteDB(LOCKED_DATABASE);
-  await endNotifications();
-  await deleteDB(NOTIFICATIONS_DATABASE);
   const root = await navigator.storage.getDirectory();
   for await (const name of root.keys()) await removeEntry(root, name);
 }

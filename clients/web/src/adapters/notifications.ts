@@ -1,7 +1,11 @@
 // The notifications that this page and its service worker have shown.
 
-import { withNotifications } from '../service-worker/notification-lock.ts';
-import type { About } from '../service-worker/notifications.ts';
+import { deleteDB } from 'idb';
+import {
+  type About,
+  NOTIFICATIONS_DATABASE,
+  withNotifications,
+} from '../service-worker/notifications.ts';
 
 /** A browser may wait for its push service. */
 const END_TIMEOUT_MS = 3_000;
@@ -29,6 +33,7 @@ export async function endNotifications(): Promise<void> {
   const ended = Promise.allSettled([
     unsubscribed,
     closeNotifications(),
+    deleteDB(NOTIFICATIONS_DATABASE),
     navigator.clearAppBadge?.(),
   ]);
   await Promise.race([ended, new Promise((resolve) => setTimeout(resolve, END_TIMEOUT_MS))]);

@@ -1,7 +1,7 @@
 import { type ComponentType, useEffect, useState } from 'react';
 import { Opening } from './opening.tsx';
 
-type PartName = Exclude<keyof typeof import('./later-parts.ts'), 'openLocked'>;
+type PartName = Exclude<keyof typeof import('./later-parts.ts'), 'openLocked' | 'endNotifications'>;
 
 /** `React.lazy` is not used, because it shows its fallback for at least 300 ms. */
 export function LazyPart({ name }: { readonly name: PartName }) {

@@ -51,6 +51,8 @@ export async function startStored(
     blobs.close();
     await database.close();
     await deleteSiteData();
+    // Without a network and a service worker this cannot be loaded, but then there are no notifications either.
+    await import('./later-parts.ts').then((parts) => parts.endNotifications()).catch(() => {});
     return openClearedPage(isAccountClosed);
   };
   const storage = { database, store, blobs };

@@ -3,8 +3,10 @@
 import type { Id } from '@rockpool/client-core';
 import type { PushPayload } from '@rockpool/protocol/push';
 import { openDB } from 'idb';
-import { NOTIFICATIONS_DATABASE, withNotifications } from './notification-lock.ts';
 
+/** Has what the worker needs for a push while no page is open. Also the name of the lock. */
+export const NOTIFICATIONS_DATABASE = 'rockpool-notifications';
+const NOTIFICATIONS_LOCK_WAIT_MS = 2_000;
 const STORE = 'state';
 const APP_NAME = 'Rockpool';
 /** More than any system shows. */
@@ -59,6 +61,15 @@ export async function showNews(
     const options = { body, tag, data, renotify, icon: '/icon-192.png', badge: '/icon-badge.png' };
     await worker.showNotification(title || APP_NAME, options);
   });
+}
+
+/**
+ * Chromium loses track of a notification if somebody lists them while it appears, so pages and worker take turns. They do not
+ * wait long, because a phone may have put the holder of the lock to sleep.
+ */
+export async function withNotifications(run: () => Promise<void>): Promise<void> {
+  const signal = AbortSignal.timeout(NOTIFICATIONS_LOCK_WAIT_MS);
+  await navigator.locks.request(NOTIFICATIONS_DATABASE, { signal }, run).catch(run);
 }
 
 export function setBadge(count: number): void {
