@@ -23,6 +23,7 @@ export type {
   ImportReport,
 } from './archive-view.ts';
 export { changeInWords } from './change-in-words.ts';
+export { CLIENT_ERRORS } from './client-errors.ts';
 export { createRockpool } from './create-rockpool.ts';
 export { deliveryInWords } from './delivery-in-words.ts';
 export { type ConnectionReport, connectionReport } from './doctor/connection-report.ts';

@@ -1,8 +1,11 @@
 // Shows every screen with invented data and without an engine: /gallery/?scene=NAME on the development
 // server. An event `scene` with a name replaces the first scene without a reload, as if new data had arrived. The
 // `screens` journey of e2e takes screenshots of every scene in both themes and on a narrow screen, and checks
-// its accessibility. Not part of the build.
+// its accessibility. `&language=de` chooses a language, also a pseudo-language. Not part of the build.
 
+import { translations } from 'virtual:translations';
+import { translations as pseudoTranslations } from 'virtual:translations/pseudo';
+import type { Rockpool } from '@rockpool/client-core';
 import type { ComponentType } from 'react';
 import { createRoot } from 'react-dom/client';
 import { App } from '../src/app/app.tsx';
@@ -17,6 +20,7 @@ import { connectionReports } from './connection-reports.ts';
 import { LockedPage, lock, storage } from './fake-lock.tsx';
 import { fakeRockpool } from './fake-rockpool.ts';
 import { me } from './own-devices.ts';
+import { withPseudoData } from './pseudo-data.ts';
 import { scenes } from './scenes.ts';
 
 const PAGES: Readonly<Record<string, ComponentType>> = {
@@ -43,7 +47,11 @@ pretendNotifications(name);
 // The gallery has no service worker to install.
 Reflect.deleteProperty(Navigator.prototype, 'serviceWorker');
 
-await loadLanguage(search.get('language') ?? undefined);
+const language = search.get('language') ?? undefined;
+await loadLanguage(language, { ...translations, ...pseudoTranslations });
+const isPseudo = language !== undefined && language in pseudoTranslations;
+const inLanguage = isPseudo ? withPseudoData : (rockpool: Rockpool) => rockpool;
+
 createRoot(root).render(
   scene === undefined ? (
     <main>
@@ -59,7 +67,7 @@ createRoot(root).render(
   ) : (
     <ServicesContext
       value={{
-        rockpool: fakeRockpool(() => nextScene ?? scene, connectionReports[report]),
+        rockpool: inLanguage(fakeRockpool(() => nextScene ?? scene, connectionReports[report])),
         blobs: { asFile: async () => undefined, write: async () => {} },
         takeStorage: async () => storage,
         runsEngine: true,

@@ -180,7 +180,10 @@ export const scenes: Readonly<Record<string, ClientView>> = {
   invited: { ...blank, arrival: { kind: 'invite', poolId: 'p2' } },
   broken: {
     ...blank,
-    arrival: { kind: 'broken', reason: 'The link is incomplete. Ask for it again.' },
+    arrival: {
+      kind: 'broken',
+      reason: 'This invite link is not complete. Ask for the link once more.',
+    },
   },
   offline: { ...blank, server: { ...blank.server, status: 'offline' } },
   blocked: {
@@ -192,8 +195,8 @@ export const scenes: Readonly<Record<string, ClientView>> = {
       phone: false,
       securityKey: false,
       blockedBy: {
-        reason: 'This window is not allowed to store anything, so your messages could not be kept.',
-        remedy: 'Open the link in a normal window instead of a private one.',
+        reason: 'This device could not read or write its storage.',
+        remedy: 'Free some space, allow storage for this page, and reload it.',
       },
     },
   },

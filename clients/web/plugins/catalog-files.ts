@@ -2,6 +2,7 @@
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { ENGLISH } from '../src/language/language.ts';
 
 export const MESSAGES = join(import.meta.dirname, '..', 'messages');
 
@@ -32,4 +33,10 @@ export function mapValues<From, To>(
   change: (value: From) => To,
 ): Record<string, To> {
   return Object.fromEntries(Object.entries(record).map(([key, value]) => [key, change(value)]));
+}
+
+/** The areas that list the English texts of the engine and the nodes. */
+export function readEngineTexts(): Record<string, WrittenCatalog> {
+  const areas = Object.entries(readCatalogs(ENGLISH));
+  return Object.fromEntries(areas.filter(([area]) => area.startsWith('engine-')));
 }

@@ -1,21 +1,24 @@
 // Parses messages at build time, so that browsers need no parser, and makes one chunk of each translation.
 
-import { IntlMessageFormat } from 'intl-messageformat';
+import { basename, dirname, join } from 'node:path';
 import { normalizePath, type Plugin } from 'vite';
-import { type Catalog, ENGLISH } from '../src/language/language.ts';
-import { isPlain } from '../src/language/plain-message.ts';
+import { ENGLISH } from '../src/language/language.ts';
 import {
   catalogPaths,
   languageTags,
   MESSAGES,
   mapValues,
   readCatalogs,
-  type WrittenCatalog,
+  readEngineTexts,
 } from './catalog-files.ts';
+import { compileCatalog } from './compile-catalog.ts';
+import { PSEUDO_TAGS } from './pseudo-language.ts';
 
 const TRANSLATIONS = 'virtual:translations';
+const PSEUDO_TRANSLATIONS = `${TRANSLATIONS}/pseudo`;
 const TRANSLATION = `${TRANSLATIONS}/language-`;
 const PARSER = '@formatjs/icu-messageformat-parser';
+const TRANSLATOR = join(import.meta.dirname, '..', 'src', 'language', 'engine-translator.ts');
 
 export function messages(): Plugin {
   return {
@@ -26,28 +29,37 @@ export function messages(): Plugin {
       return id.startsWith(TRANSLATIONS) ? `\0${id}` : undefined;
     },
     load(id) {
-      if (id === `\0${TRANSLATIONS}`) return translationsModule();
+      if (id === `\0${TRANSLATIONS}`) return listModule(languageTags());
+      if (id === `\0${PSEUDO_TRANSLATIONS}`) return listModule(PSEUDO_TAGS);
       if (!id.startsWith(`\0${TRANSLATION}`)) return undefined;
       const tag = id.slice(TRANSLATION.length + 1);
-      for (const path of catalogPaths(tag)) this.addWatchFile(path);
-      return `export default ${JSON.stringify(mapValues(readCatalogs(tag), parsed))};`;
+      const folder = PSEUDO_TAGS.includes(tag) ? ENGLISH : tag;
+      for (const path of catalogPaths(folder)) this.addWatchFile(path);
+      return translationModule(tag, folder);
     },
     transform(json, id) {
       if (!id.startsWith(`${normalizePath(MESSAGES)}/`)) return undefined;
-      return { code: JSON.stringify(parsed(JSON.parse(json))), map: null };
+      const catalog = compileCatalog(JSON.parse(json), basename(dirname(id)));
+      return { code: JSON.stringify(catalog), map: null };
     },
   };
 }
 
-function translationsModule(): string {
-  const loaders = languageTags()
+function listModule(tags: readonly string[]): string {
+  const loaders = tags
     .filter((tag) => tag !== ENGLISH)
     .map((tag) => `'${tag}': () => import('${TRANSLATION}${tag}')`);
   return `export const translations = { ${loaders.join(', ')} };`;
 }
 
-function parsed(catalog: WrittenCatalog): Catalog {
-  return mapValues(catalog, (message) =>
-    isPlain(message) ? message : new IntlMessageFormat(message, ENGLISH).getAst(),
-  );
+function translationModule(tag: string, folder: string): string {
+  const catalogs = mapValues(readCatalogs(folder), (catalog) => compileCatalog(catalog, tag));
+  // Without a translation, a text with arguments would need the parser to be said in English.
+  const known = Object.entries(readEngineTexts()).map(([area, english]) => [
+    area,
+    Object.fromEntries(Object.entries(english).filter(([key]) => catalogs[area]?.[key])),
+  ]);
+  return `import { engineTranslator } from ${JSON.stringify(normalizePath(TRANSLATOR))};
+export const catalogs = ${JSON.stringify(catalogs)};
+export const fromEngine = engineTranslator(${JSON.stringify(Object.fromEntries(known))});`;
 }

@@ -15,6 +15,8 @@ export interface Language {
   readonly locale: string | undefined;
   /** By area. What they lack is said in English. */
   readonly catalogs: Readonly<Record<string, Catalog>>;
+  /** Made by `engineTranslator`. English needs none. */
+  readonly fromEngine?: (english: string) => string;
 }
 
 export const ENGLISH = 'en';
@@ -28,6 +30,11 @@ export function language(): Language {
 /** Texts that were made before stay as they are, so this comes first. */
 export function setLanguage(next: Language): void {
   current = next;
+}
+
+/** For every text that comes from the engine or a node: errors, notices, alarms and findings. */
+export function fromEngine(english: string): string {
+  return current.fromEngine?.(english) ?? english;
 }
 
 const withoutRegion = (tag: string) => tag.split('-')[0];

@@ -5,13 +5,16 @@ import { chosenLanguage } from './choice.ts';
 import { bestLanguage, bestLocale, directionOf, ENGLISH, setLanguage } from './language.ts';
 
 /** Comes before the first render. A language that cannot be loaded leaves the page in English. */
-export async function loadLanguage(choice = chosenLanguage()): Promise<void> {
+export async function loadLanguage(
+  choice = chosenLanguage(),
+  available = translations,
+): Promise<void> {
   const wanted = [choice, ...navigator.languages];
-  const best = bestLanguage(wanted, [ENGLISH, ...Object.keys(translations)]);
-  const loaded = await translations[best]?.().catch(() => undefined);
+  const best = bestLanguage(wanted, [ENGLISH, ...Object.keys(available)]);
+  const loaded = await available[best]?.().catch(() => undefined);
   const tag = loaded === undefined ? ENGLISH : best;
   const locale = bestLocale(tag, navigator.languages);
-  setLanguage({ tag, locale, catalogs: loaded?.default ?? {} });
+  setLanguage({ tag, locale, catalogs: {}, ...loaded });
   document.documentElement.lang = tag;
   document.documentElement.dir = directionOf(tag);
 }

@@ -1,5 +1,6 @@
 import type { ActionError } from '@rockpool/client-core';
 import { TriangleAlert } from 'lucide-react';
+import { fromEngine } from '../language/language.ts';
 import './failure.css';
 
 /** An error and what to do, announced by screen readers at once. */
@@ -8,7 +9,7 @@ export function Failure({ error }: { readonly error: Pick<ActionError, 'message'
     <div role="alert" className="failure">
       <TriangleAlert aria-hidden="true" />
       <p>
-        <strong>{error.message}</strong> {error.remedy}
+        <strong>{fromEngine(error.message)}</strong> {fromEngine(error.remedy)}
       </p>
     </div>
   );

@@ -1,20 +1,17 @@
 import type { ActionError } from '@rockpool/client-core';
 import type { Texts } from '../language/texts.ts';
 
-/** An error that the web client words itself, unlike those of the engine. */
-export interface OwnError extends ActionError {
-  readonly isTranslated: true;
-}
-
-/** Has the messages `NAME.message` and `NAME.remedy`. They are read when it is shown, so it may be a constant. */
+/**
+ * An error that the web client words itself, with the messages `NAME.message` and `NAME.remedy`. They are read when it
+ * is shown, so it may be a constant.
+ */
 export function ownError<Name extends string>(
   t: Texts<NoInfer<`${Name}.message` | `${Name}.remedy`>>,
   name: Name,
   code: ActionError['code'] = 'DEVICE_FAILED',
-): OwnError {
+): ActionError {
   return {
     code,
-    isTranslated: true,
     get message() {
       return t(`${name}.message`);
     },

@@ -1,5 +1,6 @@
 import type { AccountPage } from '@rockpool/protocol';
 import { useMemo, useRef, useState } from 'react';
+import { fromEngine } from '../../language/language.ts';
 import { rich } from '../../language/rich.ts';
 import { useServices } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
@@ -59,7 +60,8 @@ export function AccountList() {
           <Button onClick={() => turnTo([...starts, next])}>{t('nextPage')}</Button>
         )}
         <p role="status" className="soft small">
-          {error?.message ?? (page && (accounts.length === 0 ? t('noSuchAccount') : found))}
+          {(error && fromEngine(error.message)) ??
+            (page && (accounts.length === 0 ? t('noSuchAccount') : found))}
         </p>
       </div>
     </section>

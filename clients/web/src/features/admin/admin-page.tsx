@@ -1,5 +1,6 @@
 import type { Overview } from '@rockpool/protocol';
 import { useState } from 'react';
+import { fromEngine } from '../../language/language.ts';
 import { Button } from '../../ui/button.tsx';
 import { copyText } from '../../ui/copy-text.ts';
 import { Failure } from '../../ui/failure.tsx';
@@ -48,7 +49,7 @@ function Summary({ overview }: { readonly overview: Overview }) {
     <div className="admin-finding admin-summary" data-tone={tone}>
       <ToneMark tone={tone} />
       <p>
-        <strong>{summaryOf(overview)}</strong> {remedy}
+        <strong>{summaryOf(overview)}</strong> {remedy && fromEngine(remedy)}
       </p>
     </div>
   );
@@ -62,7 +63,7 @@ function FurtherFindings({ overview: { findings } }: { readonly overview: Overvi
         <li key={words} className="admin-finding">
           <ToneMark tone={tone} />
           <p>
-            {sentence(words)} <span className="soft">{remedy}</span>
+            {sentence(fromEngine(words))} <span className="soft">{fromEngine(remedy)}</span>
           </p>
         </li>
       ))}

@@ -1,6 +1,7 @@
 // The overview in words, for the page and for the report that people pass on.
 
 import type { Overview } from '@rockpool/protocol';
+import { fromEngine } from '../../language/language.ts';
 import { numberInWords } from '../../ui/words.ts';
 import { t } from './texts.ts';
 
@@ -22,7 +23,8 @@ export function sentence(words: string): string {
 
 export function summaryOf({ findings: [first] }: Overview): string {
   if (first === undefined) return t('allIsWell');
-  return sentence(first.tone === 'bad' ? first.words : t('worksBut', { finding: first.words }));
+  const finding = fromEngine(first.words);
+  return sentence(first.tone === 'bad' ? finding : t('worksBut', { finding }));
 }
 
 /** [name, value] */
@@ -60,7 +62,7 @@ export function reportOf(overview: Overview): string {
   return [
     t('reportHead', { level, time: new Date(time).toISOString() }),
     ...(findings.length === 0 ? [summaryOf(overview)] : []),
-    ...findings.map(({ words, remedy }) => `${sentence(words)} ${remedy}`),
+    ...findings.map(({ words, remedy }) => `${sentence(fromEngine(words))} ${fromEngine(remedy)}`),
     '',
     ...nodes.map((node) => {
       const figures = figuresOf(node, overview).map((figure) => figure.join(': '));

@@ -1,9 +1,4 @@
-import {
-  type ActionResult,
-  type ArchivedFile,
-  type Export,
-  importInWords,
-} from '@rockpool/client-core';
+import type { ActionResult, ArchivedFile, Export } from '@rockpool/client-core';
 import { useEffect, useRef, useState } from 'react';
 import { useServices } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
@@ -13,6 +8,7 @@ import { Step } from '../../ui/step.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { bytesInWords } from '../../ui/words.ts';
 import { ProgressBar } from '../files/progress-bar.tsx';
+import { importInWords } from './import-in-words.ts';
 import { saveExport } from './save-export.ts';
 import { streamReader } from './stream-reader.ts';
 import { t } from './texts.ts';

@@ -1,13 +1,14 @@
 import type { ConnectionReport, Finding, PeerFinding } from '@rockpool/client-core';
-import { figuresInWords } from '@rockpool/client-core';
 import { LoaderCircle, RefreshCw } from 'lucide-react';
 import { useEffect, useRef, useState } from 'react';
+import { fromEngine } from '../../language/language.ts';
 import { rich } from '../../language/rich.ts';
 import { useServices } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { useAction } from '../../ui/use-action.ts';
+import { figuresInWords } from './peer-words.ts';
 import { t } from './texts.ts';
 import './connection-dialog.css';
 import { ToneMark } from './tone-mark.tsx';
@@ -39,7 +40,7 @@ export function ConnectionDialog({ onClose }: { readonly onClose: () => void }) 
           ) : (
             report !== undefined && (
               <>
-                <ToneMark tone={report.tone} /> <strong>{report.summary}</strong>
+                <ToneMark tone={report.tone} /> <strong>{fromEngine(report.summary)}</strong>
               </>
             )
           )}
@@ -90,10 +91,10 @@ function FindingRow({ finding }: { readonly finding: Finding }) {
       <ToneMark tone={finding.tone} />
       <div>
         <p>
-          <strong>{finding.title}</strong>
+          <strong>{fromEngine(finding.title)}</strong>
         </p>
-        <p className="soft small">{finding.words}</p>
-        {finding.help !== undefined && <p className="small">{finding.help}</p>}
+        <p className="soft small">{fromEngine(finding.words)}</p>
+        {finding.help !== undefined && <p className="small">{fromEngine(finding.help)}</p>}
       </div>
     </li>
   );
@@ -107,10 +108,10 @@ function PeerRow({ peer }: { readonly peer: PeerFinding }) {
       <div>
         <p>{rich(t, 'peer', { name: peer.person.name, kind: peer.kind })}</p>
         <p className="soft small">
-          {peer.words}
+          {fromEngine(peer.words)}
           {figures === '' ? '' : ` · ${figures}`}
         </p>
-        {peer.help !== undefined && <p className="small">{peer.help}</p>}
+        {peer.help !== undefined && <p className="small">{fromEngine(peer.help)}</p>}
       </div>
     </li>
   );
@@ -136,7 +137,7 @@ function SupportDetails({ report: { servers, peers } }: { readonly report: Conne
         ))}
         {pairs.map(({ deviceId, person, pair }) => (
           <li key={deviceId}>
-            {person.name}: {pair}
+            {person.name}: <code>{pair}</code>
           </li>
         ))}
       </ul>

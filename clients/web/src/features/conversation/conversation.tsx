@@ -12,6 +12,7 @@ import { isPresent } from '../members/always-on-words.ts';
 import { EmptyOwnPool } from '../own-pool/empty-own-pool.tsx';
 import { useSaveEntry } from '../own-pool/save-entry.tsx';
 import { PoolAvatar } from '../pools/pool-avatar.tsx';
+import { poolName } from '../pools/pool-name.ts';
 import type { Outbox } from '../sending/outbox.ts';
 import { AlarmBanner } from '../status/alarm-banner.tsx';
 import { Notices } from '../status/notices.tsx';
@@ -46,14 +47,14 @@ export function Conversation(props: {
   const isWritten = pool.entries.some(({ kind }) => kind === 'text' || kind === 'file');
   const awaitsHistory = lacksHistory(pool) || me?.firstSync?.poolIds.includes(pool.id) === true;
   return (
-    <section className="conversation" aria-label={pool.name}>
+    <section className="conversation" aria-label={poolName(pool)}>
       <header className="conversation-head">
         <span className="conversation-back">
           <IconButton label={t('allPools')} icon={<ArrowLeft />} onClick={props.onBack} />
         </span>
         <PoolAvatar pool={pool} isOwn={isOwn} />
         <div className="conversation-title">
-          <h1>{pool.name}</h1>
+          <h1>{poolName(pool)}</h1>
           <p className="soft small">
             {ownDevices ? devicesSummary(ownDevices) : onlineSummary(pool.members)}
           </p>
@@ -92,7 +93,7 @@ export function Conversation(props: {
         draft={draft}
         outbox={props.outbox}
       />
-      <DropTarget poolName={pool.name} onDrop={draft.attach} />
+      <DropTarget poolName={poolName(pool)} onDrop={draft.attach} />
       {inviting.isOpen && mayInvite && (
         <InviteDialog pool={pool} made={invite} onMade={setInvite} onClose={inviting.close} />
       )}

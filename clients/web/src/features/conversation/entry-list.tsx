@@ -2,13 +2,14 @@
 // histories scroll quickly. Older entries are loaded when the reader approaches the first one. At the end,
 // the list follows new entries.
 
-import { changeInWords, type Entry, type Id, type PoolView } from '@rockpool/client-core';
+import type { Entry, Id, PoolView } from '@rockpool/client-core';
 import { ArrowDown } from 'lucide-react';
 import { useCallback, useEffect, useMemo, useState } from 'react';
 import { usePlace } from '../../place/use-place.ts';
 import { Button } from '../../ui/button.tsx';
 import { nameKey, sharedNames } from '../../ui/shared-names.ts';
 import { canBeSaved } from '../own-pool/save-entry.tsx';
+import { changeInWords } from './change-in-words.ts';
 import { EntryRow } from './entry-row.tsx';
 import { hideBlocked } from './hide-blocked.ts';
 import type { RowFacts } from './row-facts.ts';

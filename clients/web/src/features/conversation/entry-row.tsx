@@ -1,4 +1,4 @@
-import { changeInWords, type Entry, type Id, type TextEntry } from '@rockpool/client-core';
+import type { Entry, Id, TextEntry } from '@rockpool/client-core';
 import { Check, CheckCheck, Clock3 } from 'lucide-react';
 import { memo } from 'react';
 import { hashOf } from '../../place/place.ts';
@@ -8,6 +8,7 @@ import { PersonName } from '../../ui/person-name.tsx';
 import { dayInWords, timeInWords } from '../../ui/words.ts';
 import { FileCard } from '../files/file-card.tsx';
 import { canBeSaved, SaveEntryButton } from '../own-pool/save-entry.tsx';
+import { changeInWords } from './change-in-words.ts';
 import type { RowFacts } from './row-facts.ts';
 import { splitAtLinks } from './text-links.ts';
 import { t } from './texts.ts';

@@ -1,10 +1,6 @@
-import {
-  deliveryInWords,
-  type Entry,
-  type OwnDeviceView,
-  type PoolView,
-} from '@rockpool/client-core';
+import type { Entry, OwnDeviceView, PoolView } from '@rockpool/client-core';
 import { ownDeviceName } from '../devices/own-device-name.ts';
+import { deliveryInWords } from './delivery-in-words.ts';
 import { t } from './texts.ts';
 
 /** What a row shows beyond its entry. Plain values, so that an unchanged row is not rendered again. */

@@ -1,3 +1,4 @@
+import { fromEngine } from '../../language/language.ts';
 import { useServices, useView } from '../../services.ts';
 import { Caution } from '../../ui/caution.tsx';
 import { Failure } from '../../ui/failure.tsx';
@@ -23,7 +24,7 @@ export function HideAddress() {
         {t('address.explanation')}
       </Switch>
       <div role="status">
-        {me.cannotConnect !== undefined && <Caution>{me.cannotConnect}</Caution>}
+        {me.cannotConnect !== undefined && <Caution>{fromEngine(me.cannotConnect)}</Caution>}
       </div>
       {error !== undefined && <Failure error={error} />}
     </section>

@@ -1,6 +1,7 @@
 import type { DeviceView, Id, MemberView, PoolView } from '@rockpool/client-core';
 import { ArrowLeftRight, Ellipsis, LoaderCircle, Unplug, X } from 'lucide-react';
 import { memo, useMemo } from 'react';
+import { fromEngine } from '../../language/language.ts';
 import { openDialog } from '../../place/use-place.ts';
 import { useView } from '../../services.ts';
 import { Avatar } from '../../ui/avatar.tsx';
@@ -11,6 +12,7 @@ import { ONE_PANE, useMediaQuery } from '../../ui/use-screen.ts';
 import { DEVICE_KINDS } from '../devices/device-kinds.ts';
 import { PoolLevel } from '../notifications/pool-level.tsx';
 import { OwnPoolDetails } from '../own-pool/own-pool-details.tsx';
+import { poolName } from '../pools/pool-name.ts';
 import { AlwaysOn } from './always-on.tsx';
 import { isPresent } from './always-on-words.ts';
 import { FileList } from './file-list.tsx';
@@ -34,7 +36,7 @@ export function Details(props: {
     <Pane className="details" aria-label={t('details')}>
       <header className="details-head">
         {isOnlyPane && <h1 className="visually-hidden">{t('details')}</h1>}
-        <h2>{pool.name}</h2>
+        <h2>{poolName(pool)}</h2>
         <IconButton label={t('closeDetails')} icon={<X />} onClick={props.onClose} />
       </header>
       <Content pool={pool} onShow={props.onShow} />
@@ -151,7 +153,7 @@ function Trouble({ trouble }: { readonly trouble: NonNullable<DeviceView['troubl
   return (
     <div className="details-trouble" data-trouble={trouble.code}>
       <p>
-        {trouble.reason} {trouble.help}
+        {fromEngine(trouble.reason)} {fromEngine(trouble.help)}
       </p>
       <Button look="quiet" onClick={() => openDialog('connection')}>
         {t('checkConnection')}

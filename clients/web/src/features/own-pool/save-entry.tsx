@@ -3,6 +3,7 @@
 import type { Entry, Id, Notice } from '@rockpool/client-core';
 import { BookmarkPlus } from 'lucide-react';
 import { type KeyboardEvent, useCallback, useEffect, useRef, useState } from 'react';
+import { fromEngine } from '../../language/language.ts';
 import { useServices } from '../../services.ts';
 import { IconButton } from '../../ui/button.tsx';
 import { DEVICE_FAILURE } from '../../ui/use-action.ts';
@@ -39,7 +40,7 @@ export function useSaveEntry(poolId: Id) {
         .catch(() => ({ ok: false, error: DEVICE_FAILURE }) as const);
       if (saved.ok) return tell('good', t('saved'));
       lastId.current = undefined;
-      tell('bad', `${saved.error.message} ${saved.error.remedy}`);
+      tell('bad', `${fromEngine(saved.error.message)} ${fromEngine(saved.error.remedy)}`);
     },
     [rockpool, poolId],
   );

@@ -5,6 +5,7 @@ import { useServices, useView } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
 import { bytesInWords, shortTimeInWords } from '../../ui/words.ts';
 import { ownDeviceName } from '../devices/own-device-name.ts';
+import { poolName } from '../pools/pool-name.ts';
 import { t } from './texts.ts';
 
 /** Number of transfers shown at first, and added by each press of the button. */
@@ -34,7 +35,7 @@ export function TransferHistory() {
       hasDevice: device !== undefined,
       device: device ? ownDeviceName(device, devices).full : '',
       hasPool: pool !== undefined,
-      pool: pool?.name ?? '',
+      pool: pool ? poolName(pool) : '',
     });
   };
   return (

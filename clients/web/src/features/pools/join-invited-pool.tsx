@@ -1,5 +1,6 @@
 import type { Arrival, Id } from '@rockpool/client-core';
 import { useEffect } from 'react';
+import { fromEngine } from '../../language/language.ts';
 import { useServices, useView } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
@@ -36,7 +37,7 @@ export function JoinInvitedPool(props: {
   if (arrival.kind === 'broken') {
     return (
       <Dialog title={t('brokenLink')} onClose={close}>
-        <p>{arrival.reason}</p>
+        <p>{fromEngine(arrival.reason)}</p>
       </Dialog>
     );
   }

@@ -1,8 +1,10 @@
-import { changeInWords, type Entry, type PoolView } from '@rockpool/client-core';
+import type { Entry, PoolView } from '@rockpool/client-core';
 import { rich } from '../../language/rich.ts';
 import { shortTimeInWords } from '../../ui/words.ts';
+import { changeInWords } from '../conversation/change-in-words.ts';
 import { isPresent } from '../members/always-on-words.ts';
 import { PoolAvatar } from './pool-avatar.tsx';
+import { poolName } from './pool-name.ts';
 import { t } from './texts.ts';
 
 const DRAFT_CHARACTERS_MAX = 200;
@@ -32,7 +34,7 @@ export function PoolItem(props: {
       <PoolAvatar pool={pool} isOwn={isOwn} online={online} />
       <span className="pool-rail-words">
         <span className="pool-rail-line">
-          <span className="pool-rail-name">{pool.name}</span>
+          <span className="pool-rail-name">{poolName(pool)}</span>
           {newest !== undefined && (
             <span className="pool-rail-time soft small">
               {shortTimeInWords(newest.timeMs, Date.now())}

@@ -2,6 +2,7 @@ import type { ActionError } from '@rockpool/client-core';
 import { ERRORS, isErrorCode } from '@rockpool/protocol';
 import { X } from 'lucide-react';
 import { useRef } from 'react';
+import { fromEngine } from '../../language/language.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { bytesInWords } from '../../ui/words.ts';
 import { ProgressBar } from '../files/progress-bar.tsx';
@@ -34,7 +35,7 @@ function OutgoingItem({ item, outbox }: { readonly item: Outgoing; readonly outb
         </p>
         {item.error !== undefined ? (
           <p role="alert">
-            {t('notSent')} {item.error.message} {item.error.remedy}
+            {t('notSent')} {fromEngine(item.error.message)} {fromEngine(item.error.remedy)}
           </p>
         ) : item.kind === 'text' ? (
           <p className="soft">{t('sending')}</p>

@@ -9,6 +9,7 @@ import { useSettled } from '../../ui/use-settled.ts';
 import { bytesInWords } from '../../ui/words.ts';
 import type { Draft } from '../conversation/draft.ts';
 import { PoolAvatar } from '../pools/pool-avatar.tsx';
+import { poolName } from '../pools/pool-name.ts';
 import { t } from './texts.ts';
 import './share-dialog.css';
 
@@ -51,7 +52,7 @@ export function ShareDialog(props: {
                   onClick={() => choose(pool.id, shared)}
                 >
                   <PoolAvatar pool={pool} isOwn={pool === ownPool} />
-                  <bdi>{pool.name}</bdi>
+                  <bdi>{poolName(pool)}</bdi>
                 </button>
               </li>
             ))}

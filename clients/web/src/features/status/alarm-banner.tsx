@@ -1,5 +1,6 @@
 import type { Alarm } from '@rockpool/client-core';
 import { Info, OctagonAlert, RefreshCw } from 'lucide-react';
+import { fromEngine } from '../../language/language.ts';
 import './alarm-banner.css';
 
 const ICONS = { notice: Info, check: RefreshCw, stop: OctagonAlert } as const;
@@ -10,7 +11,7 @@ export function AlarmBanner({ alarm }: { readonly alarm: Alarm }) {
   return (
     <p className={`alarm alarm-${alarm.level}`} role={alarm.level === 'stop' ? 'alert' : 'status'}>
       <Icon aria-hidden="true" />
-      {alarm.message}
+      {fromEngine(alarm.message)}
     </p>
   );
 }

@@ -1,4 +1,5 @@
 import type { Notice } from '@rockpool/client-core';
+import { fromEngine } from '../../language/language.ts';
 import './notices.css';
 
 /** Short notices, for example about a node that stopped. Screen readers announce them without interrupting. */
@@ -7,7 +8,7 @@ export function Notices({ notices }: { readonly notices: readonly Notice[] }) {
     <div className="notices" role="status" aria-live="polite">
       {notices.map((notice) => (
         <p key={notice.id} className={`notice notice-${notice.tone}`}>
-          {notice.text}
+          {fromEngine(notice.text)}
         </p>
       ))}
     </div>

@@ -1,4 +1,5 @@
 import { clockInWords, type ServerView } from '@rockpool/client-core';
+import { fromEngine } from '../../language/language.ts';
 import { dateInWords } from '../../ui/words.ts';
 import { t } from './texts.ts';
 import './server-status.css';
@@ -30,7 +31,7 @@ function wordsFor(server: ServerView, stopped: readonly string[], back: readonly
     return { tone: 'bad', text: t('offline') };
   }
   if (server.clockAheadMs !== undefined) {
-    return { tone: 'bad', text: clockInWords(server.clockAheadMs) };
+    return { tone: 'bad', text: fromEngine(clockInWords(server.clockAheadMs)) };
   }
   if (server.status === 'connecting') return { tone: 'warn', text: t('connecting') };
   if (stopped.length > 0) {

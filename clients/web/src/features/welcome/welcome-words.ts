@@ -1,6 +1,7 @@
 // What a device without an account can do, and how the page says so.
 
 import type { Arrival, ClientView, ServerView } from '@rockpool/client-core';
+import { fromEngine } from '../../language/language.ts';
 import { t } from './texts.ts';
 
 interface WelcomeWords {
@@ -61,7 +62,9 @@ function wordsFor(arrival: Arrival, server: ServerView): WelcomeWords {
     case 'broken':
       return {
         title: t('broken.title'),
-        lead: unclaimed ? arrival.reason : `${arrival.reason} ${t('broken.signIn')}`,
+        lead: unclaimed
+          ? fromEngine(arrival.reason)
+          : `${fromEngine(arrival.reason)} ${t('broken.signIn')}`,
       };
     case 'account':
     case 'member':

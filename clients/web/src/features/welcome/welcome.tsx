@@ -1,6 +1,7 @@
 import { type Capabilities, clockInWords } from '@rockpool/client-core';
 import { KeyRound, Link2, MonitorSmartphone, Smartphone, Usb } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
+import { fromEngine } from '../../language/language.ts';
 import { BORROWED_PAGE } from '../../place/place.ts';
 import { useServices, useView } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
@@ -47,7 +48,9 @@ export function Welcome(props: {
       {isStartedAnew && <p role="status">{t('deleted')}</p>}
       <p>{words.lead}</p>
       {error !== undefined && error.code !== 'LINK_CANCELLED' && <Failure error={error} />}
-      {server.clockAheadMs !== undefined && <p role="alert">{clockInWords(server.clockAheadMs)}</p>}
+      {server.clockAheadMs !== undefined && (
+        <p role="alert">{fromEngine(clockInWords(server.clockAheadMs))}</p>
+      )}
       <div className="welcome-actions">
         {mayCreate && (
           <Button

@@ -1,0 +1,18 @@
+import type { ImportReport } from '@rockpool/client-core';
+import { t } from './texts.ts';
+
+/** Says what an import has added, and what it refused and why. */
+export function importInWords(report: ImportReport): string {
+  const { messages, files, present, refusedMessages, refusedFiles } = report;
+  const { foreignPools, damagedPools } = report;
+  const refused = { messages: refusedMessages, files: refusedFiles };
+  return [
+    t('report.imported', { messages, files }),
+    present > 0 && t('report.present', { count: present }),
+    refusedMessages + refusedFiles > 0 && t('report.refused', refused),
+    foreignPools > 0 && t('report.foreign', { count: foreignPools }),
+    damagedPools > 0 && t('report.damaged', { count: damagedPools }),
+  ]
+    .filter((sentence) => sentence !== false)
+    .join(' ');
+}

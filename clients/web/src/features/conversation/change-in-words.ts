@@ -1,0 +1,23 @@
+import type { Entry, FileEntry, MembershipEntry, TextEntry } from '@rockpool/client-core';
+import { t } from './texts.ts';
+
+/** Describes an entry that has no text and no file. */
+export function changeInWords(entry: Exclude<Entry, TextEntry | FileEntry>): string {
+  const values = { mine: entry.mine, name: entry.author.name };
+  switch (entry.kind) {
+    case 'unreadable':
+      return t('change.unreadable', values);
+    case 'joined':
+      return t('change.joined', values);
+    case 'membership':
+      return membershipInWords(entry);
+    case 'renamed':
+      return t('change.renamed', { mine: entry.mine, before: entry.nameBefore, name: entry.name });
+  }
+}
+
+function membershipInWords({ change, by, mine, author: { name } }: MembershipEntry): string {
+  if (by === undefined) return t(`byThemselves.${change}`, { mine, name });
+  const who = mine ? 'toMe' : by.isMe ? 'byMe' : 'other';
+  return t(`byOwner.${change}`, { who, name, owner: by.name });
+}

@@ -1,0 +1,78 @@
+// Translates what the engine and the nodes say. They speak English, also to the command line and across versions, so
+// the English text is the key, as with gettext. The areas `engine-*` list these texts. Loaded with a translation only.
+
+import { texts, type Values } from './texts.ts';
+
+/** Arguments with these names are numbers, which a translation may format and use for plurals. */
+const NUMBERS = ['count', 'total', 'ms'];
+/** Arguments with these names are texts of the engine themselves. */
+const NESTED = ['finding', 'nodes'];
+/** Arguments with these names have no blank. */
+const WORDS = ['url', 'day', 'host', 'node'];
+const ARGUMENT = /\{(\w+)\}/;
+/** Longer texts stay English, which bounds the time of matching. */
+const TEXT_LENGTH_MAX = 1_000;
+
+interface Pattern {
+  readonly english: RegExp;
+  /** Number of characters outside the arguments. */
+  readonly weight: number;
+  say(values: Values): string;
+}
+
+/** `english`: the areas as they are written. A text that they lack is returned as it is. */
+export function engineTranslator(
+  english: Readonly<Record<string, Readonly<Record<string, string>>>>,
+): (text: string) => string {
+  const patterns = Object.entries(english)
+    .flatMap(([area, catalog]) => {
+      const t = texts(area, catalog);
+      return Object.entries(catalog).map(([key, message]) => ({
+        ...patternOf(message),
+        say: (values: Values) => t(key, values),
+      }));
+    })
+    .sort((a, b) => b.weight - a.weight);
+  return (text) => (text.length > TEXT_LENGTH_MAX ? text : (sentences(patterns, text) ?? text));
+}
+
+function patternOf(message: string): Omit<Pattern, 'say'> {
+  // Every second piece is the name of an argument.
+  const pieces = message.split(ARGUMENT);
+  const source = pieces.map((piece, at) =>
+    at % 2 === 0 ? piece.replace(/[$()*+.?[\\\]^{|}]/g, '\\$&') : `(?<${piece}>${shapeOf(piece)})`,
+  );
+  const weight = pieces.filter((_, at) => at % 2 === 0).join('').length;
+  return { english: new RegExp(`^${source.join('')}$`, 's'), weight };
+}
+
+function shapeOf(argument: string): string {
+  if (NUMBERS.includes(argument)) return '\\d+(?:\\.\\d+)?';
+  return WORDS.includes(argument) ? '\\S+' : '.+?';
+}
+
+/** The engine joins texts, such as an error and its remedy. Undefined unless every part is known. */
+function sentences(patterns: readonly Pattern[], text: string): string | undefined {
+  const whole = oneText(patterns, text);
+  if (whole !== undefined) return whole;
+  for (const { index } of text.matchAll(/(?<=\.) /g)) {
+    const first = oneText(patterns, text.slice(0, index));
+    if (first === undefined) continue;
+    const rest = sentences(patterns, text.slice(index + 1));
+    return rest === undefined ? undefined : `${first} ${rest}`;
+  }
+  return undefined;
+}
+
+function oneText(patterns: readonly Pattern[], text: string): string | undefined {
+  for (const { english, say } of patterns) {
+    const match = english.exec(text);
+    if (match === null) continue;
+    const values = Object.entries(match.groups ?? {}).map(([name, value]) => {
+      if (NUMBERS.includes(name)) return [name, Number(value)];
+      return [name, NESTED.includes(name) ? (oneText(patterns, value) ?? value) : value];
+    });
+    return say(Object.fromEntries(values));
+  }
+  return undefined;
+}

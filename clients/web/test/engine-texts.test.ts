@@ -1,0 +1,165 @@
+// The areas `engine-*` repeat what the engine and the nodes say in English. These tests keep them the same.
+import { globSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import * as core from '@rockpool/client-core';
+import { ERRORS } from '@rockpool/protocol';
+import fc from 'fast-check';
+import t from 'tap';
+import { parseAst } from 'vite';
+import { readCatalogs, readEngineTexts } from '../plugins/catalog-files.ts';
+import { importInWords } from '../src/features/archive/import-in-words.ts';
+import { figuresInWords } from '../src/features/connection/peer-words.ts';
+import { changeInWords } from '../src/features/conversation/change-in-words.ts';
+import { deliveryInWords } from '../src/features/conversation/delivery-in-words.ts';
+import { engineTranslator } from '../src/language/engine-translator.ts';
+import { fromEngine, setLanguage } from '../src/language/language.ts';
+import { bytesInWords, dayInWords, listInWords } from '../src/ui/words.ts';
+
+const ROOT = join(import.meta.dirname, '..', '..', '..');
+const english = readEngineTexts();
+const messages = Object.values(english).flatMap((catalog) => Object.values(catalog));
+const german = { catalogs: readCatalogs('de'), fromEngine: engineTranslator(english) };
+
+/** The web client has messages of its own for these, or they are no texts for people. */
+const NOT_THROUGH_THE_ENGINE = /(-in-words|\/conversation-files)\.ts$/;
+/** What only `rockpool doctor` and `rockpool status` print. */
+const ONLY_ON_THE_COMMAND_LINE = [
+  'rockpool status says why.',
+  'is ready, and has no connection to',
+  'the clock agrees with the other nodes',
+  'no limit of open files',
+  'Ask again later: it has had only',
+  'One node should: set its ROCKPOOL_BACKUP_DIR.',
+  'this node makes no daily backups',
+  'and new ones are encrypted',
+];
+
+t.beforeEach(() => setLanguage({ tag: 'de', locale: 'de', ...german }));
+
+t.test('each error is listed by its code, and has a German message and remedy', async (t) => {
+  const errors = Object.entries({ ...core.CLIENT_ERRORS, ...ERRORS });
+  const listed = errors.flatMap(([code, { message, remedy }]) => [
+    [`${code}.message`, message] as const,
+    [`${code}.remedy`, remedy] as const,
+  ]);
+  t.strictSame(english['engine-errors'], Object.fromEntries(listed));
+  for (const [key, text] of listed) {
+    t.equal(fromEngine(text), german.catalogs['engine-errors']?.[key], key);
+    t.not(fromEngine(text), text);
+  }
+});
+
+t.test('each sentence in the source of the engine is listed', async (t) => {
+  const paths = globSync('clients/core/src/**/*.ts', { cwd: ROOT });
+  const sentences = paths
+    .filter((path) => !NOT_THROUGH_THE_ENGINE.test(path))
+    .flatMap(literalsOf)
+    .filter((text) => /^[A-Z][a-z]* .*\.$|[a-z]{2} [a-z]{2}.*\.$/s.test(text.trim()));
+  t.ok(sentences.length > 100);
+  t.same(sentences.filter(isUnlisted), []);
+});
+
+t.test('each finding in the source of the engine and the nodes is listed', async (t) => {
+  const paths = [
+    'clients/core/src/doctor/{connection-report,*-finding,*-findings}.ts',
+    'server/src/admin/overview.ts',
+    'server/src/findings/{next-step,node-findings}.ts',
+  ].flatMap((pattern) => globSync(pattern, { cwd: ROOT }));
+  const phrases = paths.flatMap(literalsOf).filter((text) => /\w+,? \w+,? \w/.test(text));
+  t.ok(phrases.length > 100);
+  const unlisted = phrases.filter(isUnlisted).map((text) => text.trim());
+  t.same(unlisted.sort(), ONLY_ON_THE_COMMAND_LINE.toSorted());
+});
+
+t.test('each listed text is recognised as itself, whatever its arguments are', async (t) => {
+  const examples: Record<string, string> = { count: '7', total: '9', ms: '3', node: 'n2' };
+  const catalogs = Object.fromEntries(
+    Object.entries(english).map(([area, catalog]) => [
+      area,
+      Object.fromEntries(Object.entries(catalog).map(([key, it]) => [key, `«${it}»`])),
+    ]),
+  );
+  setLanguage({ ...german, tag: 'en', locale: 'en', catalogs });
+  const texts = messages.map((it) => it.replace(/\{(\w+)\}/g, (_, name) => examples[name] ?? 'x'));
+  t.same(
+    texts.filter((text) => fromEngine(text) !== `«${text}»`),
+    [],
+  );
+});
+
+t.test('joined and nested texts are translated, and names in them are not', async (t) => {
+  const said = {
+    'This device is full. Free some space.': 'Dieses Gerät ist voll. Gib Speicherplatz frei.',
+    'Direct removed you from “St. {x} Direct”.': 'Direct hat dich aus „St. {x} Direct“ entfernt.',
+    'nodes 1, 2 and 3 are away, and changes are refused':
+      'die Knoten 1, 2 und 3 sind ausgefallen, und Änderungen werden abgelehnt',
+    'at node 2, the disk confirms 99 % of the writes within 250.5 ms':
+      'bei Knoten 2: die Festplatte bestätigt 99 % der Schreibvorgänge binnen 250,5 ms',
+    '1 of 2 address servers answered': '1 von 2 Adressservern hat geantwortet',
+  };
+  for (const [text, translated] of Object.entries(said)) t.equal(fromEngine(text), translated);
+  for (const aheadMs of [60e3, -60e3, 6e5, -6e5, 2e7, -2e7, 9e8, -9e8]) {
+    t.match(fromEngine(core.clockInWords(aheadMs)), /^Die Uhr .* Stelle sie richtig/);
+  }
+});
+
+t.test('what a newer node says stays English as a whole', async (t) => {
+  for (const text of ['', 'the moon is full', 'This device is full. So is the moon.']) {
+    t.equal(fromEngine(text), text);
+  }
+});
+
+t.test('sizes, lists and days are written as in German', async (t) => {
+  t.equal(bytesInWords(1_234_567), '1,2 MB');
+  t.equal(listInWords(['Ada', 'Ben', 'Cy']), 'Ada, Ben und Cy');
+  t.match(dayInWords(new Date(2026, 2, 3, 12).getTime(), Date.UTC(2026, 5)), 'Dienstag, 3. März');
+});
+
+t.test('in English, the web client describes values as the command line does', async (t) => {
+  setLanguage({ tag: 'en', locale: 'en-US', catalogs: {} });
+  const same = <T>(values: fc.Arbitrary<unknown>, web: (it: T) => string, cli: (it: T) => string) =>
+    t.doesNotThrow(() => fc.assert(fc.property(values, (it) => web(it as T) === cli(it as T))));
+  const count = fc.oneof(fc.nat(2), fc.nat(99));
+  const counts = (...names: string[]) => Object.fromEntries(names.map((name) => [name, count]));
+  const name = fc.constantFrom('Ada', 'Ben');
+  const recipients = fc.array(fc.record({ name, waiting: count }), { maxLength: 9 });
+  same(recipients, deliveryInWords, core.deliveryInWords);
+  const report = counts('messages', 'files', 'present', 'refusedMessages', 'refusedFiles');
+  const pools = counts('foreignPools', 'damagedPools');
+  same(fc.record({ ...report, ...pools }), importInWords, core.importInWords);
+  const figures = {
+    ...counts('roundTripMs'),
+    lost: fc.constant(0.02),
+    bytesPerSecond: fc.nat(999),
+  };
+  same(fc.record(figures, { requiredKeys: [] }), figuresInWords, core.figuresInWords);
+  const entry = fc.record({
+    kind: fc.constantFrom('unreadable', 'joined', 'renamed', 'membership', 'membership'),
+    change: fc.constantFrom('ended', 'owner', 'member'),
+    mine: fc.boolean(),
+    author: fc.record({ name }),
+    name,
+    nameBefore: name,
+    by: fc.option(fc.record({ name, isMe: fc.boolean() }), { nil: undefined, freq: 2 }),
+  });
+  // `by` is never the person concerned.
+  const possible = entry.filter(({ mine, by }) => !(mine && by?.isMe));
+  same(possible, changeInWords, core.changeInWords);
+});
+
+/** Strings, and the parts of templates, except those of thrown errors. */
+function literalsOf(path: string): string[] {
+  const visit = (node: unknown): string[] => {
+    if (typeof node !== 'object' || node === null) return [];
+    const { type, value } = node as { type?: string; value?: string & { cooked: string } };
+    if (type === 'ThrowStatement') return [];
+    if (type === 'TemplateElement') return [value?.cooked ?? ''];
+    return type === 'Literal' ? [String(value)] : Object.values(node).flatMap(visit);
+  };
+  return visit(parseAst(readFileSync(join(ROOT, path), 'utf8'), { lang: 'ts' }));
+}
+
+function isUnlisted(text: string): boolean {
+  const sentences = text.trim().split(/(?<=\.) /);
+  return !sentences.every((sentence) => messages.some((message) => message.includes(sentence)));
+}
