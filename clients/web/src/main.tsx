@@ -10,6 +10,10 @@ if (element === null) throw new Error('the page has no root element');
 const root = createRoot(element);
 const show = (state: PageState) => root.render(<Page state={state} />);
 
-await loadLanguage();
-show({ kind: 'opening' });
-startPage(show).catch((cause) => show({ kind: 'failed', cause }));
+// With a top-level await, the bundler would split the first load into many more files.
+loadLanguage()
+  .then(() => {
+    show({ kind: 'opening' });
+    return startPage(show);
+  })
+  .catch((cause) => show({ kind: 'failed', cause }));
