@@ -6,6 +6,7 @@ import { type ErrorTables, errorPage, errorUse } from './error-table.ts';
 import { fileName } from './file-name.ts';
 import { importDirections } from './import-directions.ts';
 import { importFolders } from './import-folders.ts';
+import { jsxText } from './jsx-text.ts';
 import { type LimitValues, limitPage } from './limit-table.ts';
 import { exactVersions, lockFile } from './packages.ts';
 import { noReminders, noSilencers, noStrayTests, noWorkplacePaths } from './plain-text.ts';
@@ -24,6 +25,7 @@ export function allRules(errors: ErrorTables, limits: LimitValues): readonly Rul
     pureFolders,
     durableWrites,
     fileName,
+    jsxText,
     noStrayTests,
     noReminders,
     noSilencers,

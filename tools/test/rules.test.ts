@@ -9,6 +9,7 @@ import { errorPage, errorUse, renderErrorPage } from '../rules/error-table.ts';
 import { fileName } from '../rules/file-name.ts';
 import { importDirections } from '../rules/import-directions.ts';
 import { importFolders } from '../rules/import-folders.ts';
+import { jsxText } from '../rules/jsx-text.ts';
 import { limitPage, renderLimitPage } from '../rules/limit-table.ts';
 import { exactVersions, lockFile } from '../rules/packages.ts';
 import { noReminders, noSilencers, noStrayTests, noWorkplacePaths } from '../rules/plain-text.ts';
@@ -39,6 +40,21 @@ function findingsIn(rule: Rule, files: Record<string, string>): string[] {
     .check(Object.entries(files).map(([path, text]) => ({ path, text })))
     .map((finding) => `${finding.path}:${finding.line}`);
 }
+
+t.test('text in the JSX of the web client is found', async (t) => {
+  const found = (jsx: string) =>
+    findingsIn(jsxText, { 'clients/web/src/a.tsx': `const a = ${jsx};` }).length;
+  const texts = [
+    '<p>Hello</p>',
+    '<>{a} left</>',
+    '<img alt="A boat" />',
+    "<Button label={a ? t('open') : 'Close'} />",
+    "<p>{a && ' more' + b}</p>",
+    '<p>{a.map((b) => <b title={`for all`} />)}</p>',
+  ];
+  for (const jsx of texts) t.equal(found(jsx), 1, jsx);
+  t.equal(found(`<p className="soft">{a === 'b' && t('c')} · Rockpool <code>up</code></p>`), 0);
+});
 
 const importing = (specifier: string) => `import { x } from '${specifier}';\n`;
 
