@@ -6,6 +6,7 @@ import { BuiltPage } from './built-page.ts';
 
 /** Browsers can freeze for half a minute while the machine writes much to its disk. */
 const ACTION_TIMEOUT_MS = 90_000;
+const SETTLE_TURNS_MAX = 50;
 
 /** Theme and size of the screen. */
 export interface Appearance {
@@ -96,13 +97,26 @@ export class GalleryVisit {
 
   /** Checks the current screen. Also returns the browser's errors since the last call. */
   async faults(): Promise<string[]> {
+    return [...(await this.quickFaults()), ...(await accessibilityFaults(this.page))];
+  }
+
+  /** Without the check of accessibility, which takes most of the time. */
+  async quickFaults(): Promise<string[]> {
     const complaints = this.#complaints;
     this.#complaints = [];
-    return [
-      ...complaints,
-      ...(await accessibilityFaults(this.page)),
-      ...(await this.page.evaluate(findHorizontalScrolling)),
-    ];
+    return [...complaints, ...(await this.page.evaluate(findHorizontalScrolling))];
+  }
+
+  /** Waits until the page shows something, has loaded the parts that it asked for, and has drawn them. */
+  async settle(): Promise<void> {
+    await this.page.locator('h1').first().waitFor({ state: 'attached' });
+    for (let turn = 0; turn < SETTLE_TURNS_MAX; turn += 1) {
+      const hasChanged = await this.page.evaluate(changesWithinTwoFrames);
+      const scripts = [...this.#unanswered].filter((it) => it.resourceType() === 'script');
+      if (!hasChanged && scripts.length === 0) return;
+      await Promise.all(scripts.map(async (request) => (await request.response())?.finished()));
+    }
+    throw new Error('the page does not stop changing');
   }
 
   async close(): Promise<void> {
@@ -125,4 +139,11 @@ export function findHorizontalScrolling(): string[] {
     }
   }
   return faults;
+}
+
+/** Runs in the page. */
+async function changesWithinTwoFrames(): Promise<boolean> {
+  const before = document.body.innerHTML;
+  for (let frame = 0; frame < 2; frame += 1) await new Promise(requestAnimationFrame);
+  return document.body.innerHTML !== before;
 }

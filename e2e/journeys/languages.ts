@@ -1,0 +1,61 @@
+import assert from 'node:assert/strict';
+import { Gallery } from '../kit/gallery.ts';
+import type { BrowserTest, Journey } from '../kit/journey.ts';
+import { PseudoLanguageTour } from '../kit/pseudo-language-tour.ts';
+
+const NARROW = {
+  name: 'narrow',
+  colorScheme: 'light',
+  viewport: { width: 360, height: 740 },
+} as const;
+const WIDE = { width: 1280, height: 800 };
+const DIALOGS_MIN = 20;
+
+/** Screens behind a button that differ from scene to scene: the scene, then its buttons. */
+const VARIANTS = [
+  ['hidden-no-relay', 'Your devices and account'],
+  ['browser-locked-by-removed-passkey', 'Your devices and account'],
+  ['before-upgrade', 'Your devices and account'],
+  ['admin-trouble', 'Administration'],
+  ['unreachable&report=good', 'Connection check'],
+  ['unreachable&report=strict', 'Connection check'],
+  ['unreachable&report=blocked', 'Connection check'],
+  ['unreachable&report=offline', 'Connection check'],
+  ['unreachable', 'Members and files'],
+  ['always-on', 'Members and files'],
+  ['people-ignored', 'Members and files'],
+  ['busy', 'All pools'],
+  ['after-restore', 'All pools'],
+] as const;
+
+export const journey: Journey = {
+  name: 'languages',
+  summary: 'every screen in a long right-to-left pseudo-language: translated, fitting, mirrored',
+  runInBrowser: async (test) => {
+    const gallery = await test.step('the gallery opens', () => Gallery.open());
+    try {
+      await tourScreens(test, gallery);
+    } finally {
+      await gallery.close();
+    }
+  },
+};
+
+async function tourScreens(test: BrowserTest, gallery: Gallery): Promise<void> {
+  const visit = await gallery.visit(test.browser, NARROW);
+  // The sheet of components labels them with words of its own.
+  const scenes = (await visit.sceneNames()).filter((scene) => scene !== 'components');
+  const tour = await PseudoLanguageTour.begin(visit);
+  await test.step('every scene and what its buttons open, 360 px', async () => {
+    for (const scene of scenes) await tour.explore(scene);
+    for (const [scene, ...buttons] of VARIANTS) await tour.explore(scene, buttons);
+  });
+  await test.step('three panes, 1280 px', async () => {
+    await visit.page.setViewportSize(WIDE);
+    for (const scene of ['conversation', 'my-devices', 'paper-key-used']) await tour.explore(scene);
+  });
+  test.note(`${scenes.length} scenes, ${tour.dialogCount} dialogs`);
+  assert.deepEqual(tour.faults, []);
+  assert.ok(tour.dialogCount >= DIALOGS_MIN, 'the tour reaches the dialogs');
+  await visit.close();
+}
