@@ -14,6 +14,7 @@ import {
 } from '../../service-worker/notifications.ts';
 import { useServices, useView } from '../../services.ts';
 import { usePageVisible } from '../../ui/use-screen.ts';
+import { poolName } from '../pools/pool-name.ts';
 import { isQuietNow, levelOf, NewsWatcher, unreadCount } from './news.ts';
 import { useNotificationSettings } from './settings.ts';
 import { t } from './texts.ts';
@@ -36,7 +37,7 @@ function OwnNotifier() {
   const { poolId, pane } = usePlace();
   const shown = [view.ownPool, ...view.pools].find((pool) => poolId && pool?.id === poolId);
   // The browser's history keeps titles, where no lock protects them.
-  useTitle(unread, lock === undefined ? shown?.name : undefined);
+  useTitle(unread, lock === undefined ? shown && poolName(shown) : undefined);
   usePush(isOn);
   useClosing(isOn, view, usePageVisible() && pane === undefined ? shown?.id : undefined);
   useEffect(() => {
@@ -100,7 +101,12 @@ function useNews(isOn: boolean, showsText: boolean) {
     if (worker === undefined) return;
     for (const { pool, entry } of messages.filter(({ pool }) => !seen.includes(pool.id))) {
       const text = entry.kind === 'text' ? entry.text : entry.name;
-      const message = { kind: entry.kind, poolName: pool.name, author: entry.author.name, text };
+      const message = {
+        kind: entry.kind,
+        poolName: poolName(pool),
+        author: entry.author.name,
+        text,
+      };
       const about = { poolId: pool.id, entryId: entry.id };
       await showMessage(worker, about, message, preferences(showsText));
     }
@@ -110,7 +116,7 @@ function useNews(isOn: boolean, showsText: boolean) {
       worker,
       { poolId: pool.id, entryId: entry.id, isDownload: true },
       showsText
-        ? { title: pool.name, body: t('downloaded', { name: entry.name }) }
+        ? { title: poolName(pool), body: t('downloaded', { name: entry.name }) }
         : { body: t('hiddenDownload') },
     );
   });
