@@ -48,6 +48,7 @@ const DIALOGS: readonly DialogCase[] = [
     scene: 'always-on',
     buttons: ['All pools', /Change name or picture/],
   },
+  { name: 'install', title: 'Install Rockpool', buttons: ['All pools', 'Install the app'] },
   { name: 'help', title: 'Help and keys', buttons: ['All pools', 'Help and keys'] },
   { name: 'connection', title: 'Connection check', buttons: ['All pools', 'Connection check'] },
   { name: 'devices', title: 'Your devices and account', buttons: TO_DEVICES },

@@ -15,6 +15,7 @@ import { loadLanguage } from '../src/language/load-language.ts';
 import { ServicesContext } from '../src/services.ts';
 import { pretendNotifications } from './notification-scenes.ts';
 import '../src/ui/tokens.css';
+import { APP_PAGES, pretendApp } from './app-scenes.tsx';
 import { Components } from './components.tsx';
 import { connectionReports } from './connection-reports.ts';
 import { LockedPage, lock, storage } from './fake-lock.tsx';
@@ -24,6 +25,7 @@ import { withPseudoData } from './pseudo-data.ts';
 import { scenes } from './scenes.ts';
 
 const PAGES: Readonly<Record<string, ComponentType>> = {
+  ...APP_PAGES,
   components: Components,
   locked: LockedPage,
   'phone-welcome': PhoneWelcome,
@@ -43,9 +45,7 @@ const root = document.getElementById('root');
 if (root === null) throw new Error('the page has no root element');
 localStorage.setItem(OPEN_POOL, name.startsWith('my-devices') ? me.userId : '');
 pretendNotifications(name);
-
-// The gallery has no service worker to install.
-Reflect.deleteProperty(Navigator.prototype, 'serviceWorker');
+pretendApp(name);
 
 const language = search.get('language') ?? undefined;
 await loadLanguage(language, { ...translations, ...pseudoTranslations });

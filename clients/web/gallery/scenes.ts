@@ -1,4 +1,5 @@
 import type { ClientView, Entry, FileEntry, LinkingView, PoolView } from '@rockpool/client-core';
+import { appScenes } from './app-scenes.tsx';
 import { ada, leo, members, relayed, unreachable, withoutRelay } from './example-members.ts';
 import { NEW_DEVICE_CODE } from './fake-rockpool.ts';
 import { notificationScenes } from './notification-scenes.ts';
@@ -211,6 +212,7 @@ export const scenes: Readonly<Record<string, ClientView>> = {
   conversation: home,
   ...ownPoolScenes(home, pool, second),
   ...notificationScenes(home),
+  ...appScenes(home),
   'people-ignored': {
     ...home,
     pools: [

@@ -1,0 +1,42 @@
+// The screens of the page as an app, whose state lies in the browser and not in the view.
+
+import type { ClientView } from '@rockpool/client-core';
+import { Page } from '../src/app/page.tsx';
+import { hashOf, type Place } from '../src/place/place.ts';
+
+export const APP_PAGES = {
+  'other-tab': () => <Page state={{ kind: 'elsewhere', takeOver: () => {} }} />,
+  outdated: () => <Page state={{ kind: 'outdated' }} />,
+};
+
+const PLACES: Readonly<Record<string, Place>> = {
+  share: { dialog: 'share' },
+  'install-iphone': { dialog: 'install' },
+  'missing-pool': { poolId: 'unknown' },
+  update: {},
+};
+
+export function appScenes(home: ClientView): Record<string, ClientView> {
+  return Object.fromEntries(Object.keys({ ...APP_PAGES, ...PLACES }).map((name) => [name, home]));
+}
+
+export function pretendApp(scene: string): void {
+  const place = PLACES[scene];
+  if (place !== undefined) location.hash = hashOf(place);
+  if (scene === 'install-iphone') Object.defineProperty(navigator, 'vendor', { value: 'Apple' });
+  // The gallery has no service worker to install.
+  Reflect.deleteProperty(Navigator.prototype, 'serviceWorker');
+  if (scene !== 'share' && scene !== 'update') return;
+  const answers = {
+    entry: scene === 'update' ? '/assets/newer.js' : undefined,
+    shared: { text: 'https://example.org/', files: [new File(['12:00'], 'tides2026.mp4')] },
+  };
+  const postMessage = ({ type }: { type: keyof typeof answers }, [port]: MessagePort[]) =>
+    port?.postMessage(answers[type]);
+  const value = Object.assign(new EventTarget(), {
+    controller: { postMessage },
+    register: async () => undefined,
+    getRegistration: async () => undefined,
+  });
+  Object.defineProperty(navigator, 'serviceWorker', { value });
+}
