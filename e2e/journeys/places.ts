@@ -72,7 +72,7 @@ async function addresses(test: ClusterTest, ada: Person): Promise<void> {
     await ada.say('the last message');
     await ada.reads('the last message');
     await page.getByRole('region', { name: 'Conversation' }).press('Home');
-    await page.waitForFunction(() => history.state?.topEntry !== undefined);
+    await page.waitForFunction(() => (history.state?.topEntry ?? 'end') !== 'end');
     await ada.reload();
     await isOnScreen(ada, 'the first message');
     await choosePool(ada, 'Garden');
@@ -82,6 +82,12 @@ async function addresses(test: ClusterTest, ada: Person): Promise<void> {
       .filter({ has: page.getByText('the first message') })
       .waitFor();
     await isOnScreen(ada, 'the first message');
+  });
+  await test.step('a reload stays at the end once the reader has gone there', async () => {
+    await ada.press('To the end');
+    await page.waitForFunction(() => history.state?.topEntry === 'end');
+    await ada.reload();
+    await isOnScreen(ada, 'the last message');
   });
   await test.step('the address of a foreign pool says what to do; no server learns an address', async () => {
     await ada.open(`${test.cluster.origin}/#/pools/${'0'.repeat(64)}`);
@@ -121,6 +127,17 @@ async function tabs(test: ClusterTest, first: Person, ben: Person): Promise<void
     await hasDraft(first, 'typed in the second');
     await choosePool(first, 'Garden');
     await showsPool(second, 'Harbour');
+  });
+  await test.step('a window without the focus reads nothing', async () => {
+    const setFocus = (hasFocus: boolean) => {
+      document.hasFocus = () => hasFocus;
+      dispatchEvent(new Event(hasFocus ? 'focus' : 'blur'));
+    };
+    await second.page.evaluate(setFocus, false);
+    await ben.say('nobody looks');
+    await first.page.waitForFunction(() => document.title.startsWith('(1)'));
+    await second.page.evaluate(setFocus, true);
+    await first.page.waitForFunction(() => !document.title.startsWith('('));
   });
   await test.step('the second tab goes on when the first is suspended', async () => {
     const devTools = await first.page.context().newCDPSession(first.page);

@@ -24,9 +24,7 @@ export function pretendApp(scene: string): void {
   const place = PLACES[scene];
   if (place !== undefined) location.hash = hashOf(place);
   if (scene === 'install-iphone') Object.defineProperty(navigator, 'vendor', { value: 'Apple' });
-  // The gallery has no service worker to install.
-  Reflect.deleteProperty(Navigator.prototype, 'serviceWorker');
-  if (scene !== 'share' && scene !== 'update') return;
+  // The gallery has no service worker. This one answers, and never gets ready to subscribe.
   const answers = {
     entry: scene === 'update' ? '/assets/newer.js' : undefined,
     shared: { text: 'https://example.org/', files: [new File(['12:00'], 'tides2026.mp4')] },
@@ -35,6 +33,7 @@ export function pretendApp(scene: string): void {
     port?.postMessage(answers[type]);
   const value = Object.assign(new EventTarget(), {
     controller: { postMessage },
+    ready: new Promise(() => {}),
     register: async () => undefined,
     getRegistration: async () => undefined,
   });

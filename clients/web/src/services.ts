@@ -13,7 +13,7 @@ export interface AppServices {
   readonly takeStorage?: () => Promise<BrowserStorage>;
   /** True in one of the open tabs. The others use its engine. */
   readonly runsEngine: boolean;
-  /** The pools that visible tabs show. Known only where `runsEngine` is true. */
+  /** The pools that the person is looking at in any tab. Known only where `runsEngine` is true. */
   seenPools(): readonly Id[];
   /** Set if stored data is encrypted while the page is closed. */
   readonly lock?: OpenedLock | undefined;

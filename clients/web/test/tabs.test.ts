@@ -36,10 +36,10 @@ class FakeEngine {
       this.publish({ notices: [{ id: 1, tone: 'info', text }] });
       return { ok: true, value: {} };
     },
-    offerFile: async (_pool: string, file: FileSource) => ({
-      ok: true,
-      value: await file.read(1, 2),
-    }),
+    offerFile: async (_pool: string, file: FileSource, options: unknown) => {
+      this.calls.push(['offerFile', options]);
+      return { ok: true, value: await file.read(1, 2) };
+    },
     createPasskey: async () => ({ ok: true, value: this.calls.push(['createPasskey']) }),
     stop: () => this.stop(),
   } as unknown as Rockpool;
@@ -135,6 +135,18 @@ t.test('when the host closes, a guest goes on with the same API', async (t) => {
   t.same(new Set(guest.states.map(({ kind }) => kind)), new Set(['ready']), 'the screen stays');
 });
 
+t.test('a file that is being read when the host closes is offered by the next one', async (t) => {
+  const { host, guest, engine } = await hostAndGuest(t);
+  const content = Promise.withResolvers<Uint8Array>();
+  const file = { name: '', size: 1, mediaType: '', read: () => content.promise };
+  const offered = guest.rockpool.offerFile('a', file);
+  await until(() => engine.calls.some(([name]) => name === 'offerFile'));
+  host.tab.close();
+  content.resolve(Uint8Array.of(1));
+  t.match(await offered, { ok: true });
+  t.same(guest.engines[0]?.calls.at(-1), ['offerFile', { once: true }]);
+});
+
 t.test('a guest takes over for an action that asks for a passkey', async (t) => {
   const { host, guest, engine } = await hostAndGuest(t);
   t.match(await guest.rockpool.createPasskey(), { ok: true });
@@ -199,6 +211,11 @@ t.test('a locked host, or one whose data is being changed, has no guests', async
   const locked = openTab(t, { start, takesOver: true });
   await Promise.all([locked.becomes('host'), host.becomes('elsewhere')]);
   t.equal(guest.states.at(-1)?.kind, 'elsewhere');
+  locked.tab.close();
+  const reloaded = openTab(t, { start });
+  await reloaded.becomes('host');
+  await guest.tab.takeOver();
+  t.match(guest.states.slice(-2), [{ kind: 'opening' }, { kind: 'ready' }]);
 });
 
 t.test('an engine that loses the lock while it starts is stopped', async (t) => {

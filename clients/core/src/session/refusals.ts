@@ -3,7 +3,8 @@
 import { ERRORS, type Refusal, type ServerHello } from '@rockpool/protocol';
 import type { RequestOutcome } from './node-connection.ts';
 
-export const SERVERS_UNREACHABLE = 'The servers are out of reach. Open conversations go on.';
+export const SERVERS_UNREACHABLE =
+  'The servers are out of reach. What cannot be sent waits on this device.';
 
 /** Lasting refusals, as the view shows them. */
 export const REFUSED_VIEWS = {

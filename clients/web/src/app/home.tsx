@@ -16,7 +16,7 @@ import { useKeepUnsent } from '../features/sending/keep-unsent.ts';
 import { useOutbox } from '../features/sending/outbox.ts';
 import { goTo, openPool, places, usePlace } from '../place/use-place.ts';
 import { useServices, useView } from '../services.ts';
-import { ONE_PANE, useMediaQuery, usePageVisible } from '../ui/use-screen.ts';
+import { ONE_PANE, useMediaQuery, usePageInUse } from '../ui/use-screen.ts';
 import { Dialogs } from './dialogs.tsx';
 import { MissingPool } from './missing-pool.tsx';
 import { useOpenPool } from './open-pool.ts';
@@ -37,7 +37,7 @@ export function Home() {
   const details = useDetails(active?.id);
   const isOnePane = useMediaQuery(ONE_PANE);
   const shown = place.pane === 'pools' ? 'pools' : details.isOpen ? 'details' : 'conversation';
-  const isRead = usePageVisible() && (shown === 'conversation' || !isOnePane);
+  const isRead = usePageInUse() && (shown === 'conversation' || !isOnePane);
   const seenId = isRead ? active?.id : undefined;
   const draftOf = useDrafts(listed, seenId);
   const outbox = useOutbox();

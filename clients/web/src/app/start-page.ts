@@ -12,7 +12,8 @@ import { isSecretLink } from '../place/place.ts';
 import type { OpenPlace } from '../service-worker/build.ts';
 import type { AppServices } from '../services.ts';
 import { Tab } from '../tabs/tab.ts';
-import { DEVICE_FAILURE } from '../ui/use-action.ts';
+import { ownError } from '../ui/own-error.ts';
+import { t } from './page-texts.ts';
 import { pagePlatform, type StoredEngine, startStored } from './start-app.ts';
 
 export type PageState =
@@ -37,10 +38,7 @@ export async function startPage(show: (state: PageState) => void): Promise<void>
 
 function startTab(show: (state: PageState) => void): void {
   const page = { ...leaveClearedPage(), storageWarnings: new StorageWarnings(localStorage) };
-  const takeOver = () => {
-    show({ kind: 'opening' });
-    tab.takeOver().catch(() => {});
-  };
+  const takeOver = () => void tab.takeOver().catch(() => {});
   const tab: Tab<StoredEngine> = new Tab({
     locks: navigator.locks,
     build: pageBuild(),
@@ -48,7 +46,7 @@ function startTab(show: (state: PageState) => void): void {
     // An engine reads a link when it starts.
     takesOver: isSecretLink(location.hash),
     isVisible: () => document.visibilityState === 'visible',
-    failure: () => ({ ok: false, error: DEVICE_FAILURE }),
+    failure: () => ({ ok: false, error: ownError(t, 'interrupted') }),
     start: (stayAlone) =>
       startStored(page.storageWarnings, (screen) => {
         // Only the tab in which the person has unlocked may show anything.

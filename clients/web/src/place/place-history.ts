@@ -8,7 +8,7 @@ import { hashOf, isSecretLink, type Place, placeOf } from './place.ts';
 interface EntryState {
   /** The fragment of the entry before, if this page has made both. */
   readonly from?: string | undefined;
-  /** The message at the top of the screen, unless the reader is at the end. */
+  /** The message at the top of the screen, or a mark for the end of the conversation. */
   readonly topEntry?: Id | undefined;
 }
 

@@ -53,17 +53,31 @@ export class TabRockpool {
 
   /** Waits while the engine moves. */
   async call(...call: Parameters<Backend['call']>): Promise<unknown> {
-    while (this.#backend === undefined) await this.#nextView();
-    return this.#backend.call(...call);
+    return (this.#backend ?? (await this.#ready())).call(...call);
   }
 
   async #run(name: ActionName, args: readonly unknown[]): Promise<unknown> {
     try {
       if (ACTIONS[name] === 'here') await this.#takeOver();
-      return await this.call(name, args);
+      return await (name === 'offerFile' ? this.#offerFile(args) : this.call(name, args));
     } catch {
       return ACTIONS[name] === 'sent' ? undefined : this.#options.failure();
     }
+  }
+
+  /** Reading a file takes long, so it begins again if the engine moves meanwhile. `once` prevents a second offer. */
+  async #offerFile([poolId, file, options]: readonly unknown[]): Promise<unknown> {
+    const backend = await this.#ready();
+    const offered = (await this.call('offerFile', [poolId, file, options]).catch(
+      this.#options.failure,
+    )) as ActionResult<unknown>;
+    if (offered.ok || backend === this.#backend) return offered;
+    return this.#offerFile([poolId, file, { once: true }]);
+  }
+
+  async #ready(): Promise<Backend> {
+    while (this.#backend === undefined) await this.#nextView();
+    return this.#backend;
   }
 
   /** An engine that has just started would answer that no server can be reached. */

@@ -19,6 +19,8 @@ const ASK_MS = 250;
 const UNANSWERED_MAX = 4;
 /** A tab that loses the engine waits twice as long the next time, so that two busy tabs do not take turns. */
 const UNANSWERED_MAX_AT_MOST = 64;
+/** A locked tab that reloads is silent for less than this, and should get its engine back. */
+const UNANSWERED_IN_RELOAD = 12;
 
 export interface TabEngine extends SharedEngine {
   stop(): Promise<void>;
@@ -144,6 +146,7 @@ export class Tab<Engine extends TabEngine> {
     started.promise.catch(() => {});
     this.#term = { id: crypto.randomUUID(), state: 'starting', started, ended };
     this.#use(undefined);
+    if (this.#state.kind === 'elsewhere') this.#setState({ kind: 'opening' });
     return this.#term;
   }
 
@@ -211,10 +214,12 @@ export class Tab<Engine extends TabEngine> {
     const { build, loadedMs, locks } = this.#options;
     this.#unanswered = 0;
     if (host.state === 'alone') {
+      this.#leaveLine();
       this.#use(undefined);
       this.#setState({ kind: 'elsewhere' });
       return;
     }
+    this.#waitInLine();
     if (host.build !== build && host.loadedMs < loadedMs) {
       this.takeOver().catch(() => {});
       return;
@@ -232,15 +237,14 @@ export class Tab<Engine extends TabEngine> {
   /** Phones suspend hidden tabs, which then keep the lock. */
   #watchHost(): void {
     if (this.#term !== undefined) return;
-    const isElsewhere = this.#state.kind === 'elsewhere';
     if (!this.#options.isVisible()) {
       this.#unanswered = 0;
-      // Otherwise it would take the engine from a locked tab that reloads.
-      if (isElsewhere) this.#leaveLine();
       return;
     }
-    this.#waitInLine();
-    if (!isElsewhere && this.#unanswered++ >= this.#unansweredMax) this.takeOver().catch(() => {});
+    const isElsewhere = this.#state.kind === 'elsewhere';
+    const unanswered = this.#unanswered++;
+    if (isElsewhere && unanswered >= UNANSWERED_IN_RELOAD) this.#waitInLine();
+    if (!isElsewhere && unanswered >= this.#unansweredMax) this.takeOver().catch(() => {});
     else this.#post({ type: 'ask' });
   }
 

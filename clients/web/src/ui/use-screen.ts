@@ -24,3 +24,16 @@ function subscribeToVisibility(notify: () => void): () => void {
   document.addEventListener('visibilitychange', notify);
   return () => document.removeEventListener('visibilitychange', notify);
 }
+
+/** False also while the page is visible beside the window in which the person works. */
+export function usePageInUse(): boolean {
+  const hasFocus = useSyncExternalStore(subscribeToFocus, () => document.hasFocus());
+  return usePageVisible() && hasFocus;
+}
+
+function subscribeToFocus(notify: () => void): () => void {
+  for (const type of ['focus', 'blur']) addEventListener(type, notify);
+  return () => {
+    for (const type of ['focus', 'blur']) removeEventListener(type, notify);
+  };
+}

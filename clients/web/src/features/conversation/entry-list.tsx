@@ -44,6 +44,11 @@ export function EntryList(props: {
       const isInView = index <= (virtualizer.range?.endIndex ?? 0);
       return isInView && entry !== undefined && canBeSaved(entry) && !hidden.has(entry.id);
     });
+  const toEnd = () => {
+    virtualizer.scrollToEnd();
+    // The button disappears.
+    scroller.current?.focus({ preventScroll: true });
+  };
 
   return (
     <div className="entry-list-frame">
@@ -94,14 +99,14 @@ export function EntryList(props: {
         </ol>
       </section>
       <LastEntryAnnouncement entry={newest && hidden.has(newest.id) ? undefined : newest} />
-      {unseen > 0 && (
+      {!atEnd && (
         <span className="entry-list-new">
           <Button
-            look="primary"
+            look={unseen > 0 ? 'primary' : 'plain'}
             icon={<ArrowDown aria-hidden="true" />}
-            onClick={() => virtualizer.scrollToEnd()}
+            onClick={toEnd}
           >
-            {t('newMessages', { count: unseen })}
+            {unseen > 0 ? t('newMessages', { count: unseen }) : t('toEnd')}
           </Button>
         </span>
       )}

@@ -25,6 +25,8 @@ const OVERSCAN_ROWS = 12;
 
 /** Browsers limit how often a page may change its history. */
 const REMEMBER_DELAY_MS = 300;
+/** Remembered instead of an entry. The address may name a message that the reader has left. */
+const THE_END = 'end';
 
 /** An entry to scroll to. */
 interface Target {
@@ -62,7 +64,7 @@ export function useEntryScroll({ id, entries, hasOlder = false }: PoolView) {
     if (target === undefined) virtualizer.scrollToEnd();
   });
   const top = entries[virtualizer.range?.startIndex ?? 0]?.id;
-  useRememberedTop(id, atEnd ? undefined : top, sought !== undefined);
+  useRememberedTop(id, atEnd ? THE_END : top, sought !== undefined);
   useEffect(() => {
     if (sought === undefined) return;
     // Wait until new rows are measured. With their estimated heights, the list may seem to fit and so to be at its end.
@@ -117,7 +119,8 @@ function useAddressedEntry(poolId: Id, go: (target: Target | undefined) => void)
     const stays = last && last.entryId === place.entryId && (!isAgain || isCovered(last));
     if (stays) return;
     const top = places.topEntryIn(poolId);
-    if (top !== undefined) go({ entryId: top, align: 'start' });
+    if (top === THE_END) go(undefined);
+    else if (top !== undefined) go({ entryId: top, align: 'start' });
     else go(place.entryId === undefined ? undefined : { entryId: place.entryId, align: 'center' });
   });
 }

@@ -3,6 +3,7 @@ import { useState } from 'react';
 import { canInstall, install, isWebKit } from '../../adapters/install-offer.ts';
 import { rich } from '../../language/rich.ts';
 import { openDialog } from '../../place/use-place.ts';
+import { isAtPhoneAddress } from '../../ui/address-kind.ts';
 import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { t } from './texts.ts';
@@ -11,6 +12,8 @@ import './install.css';
 /** Installs the page as an app, or says how this browser does it. */
 export function InstallDialog({ onClose }: { readonly onClose: () => void }) {
   const [isOffered, setIsOffered] = useState(canInstall);
+  // Browsers run no service worker behind a warning about the certificate.
+  const isBehindWarning = isAtPhoneAddress() && !navigator.serviceWorker?.controller;
   const ask = async () => {
     if (await install()) onClose();
     else setIsOffered(canInstall());
@@ -21,7 +24,9 @@ export function InstallDialog({ onClose }: { readonly onClose: () => void }) {
         <img src="/icon.svg" alt="" width="56" height="56" />
         <p>{t('benefit')}</p>
       </div>
-      {isOffered ? (
+      {isBehindWarning ? (
+        <p>{rich(t, 'certificateFirst', { link: (text) => <a href="/rockpool.crt">{text}</a> })}</p>
+      ) : isOffered ? (
         <div className="dialog-actions">
           <Button look="primary" icon={<Download aria-hidden="true" />} onClick={ask}>
             {t('install')}

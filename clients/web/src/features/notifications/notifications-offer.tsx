@@ -13,13 +13,20 @@ export function NotificationsOffer() {
   const isPossible = permission !== 'denied' && permission !== 'unsupported';
   const hasCompany = pools.some(({ members }) => members.length > 1);
   if (hasAnswered || !isPossible || !hasCompany || me?.temporaryUntilMs !== undefined) return null;
+  // The offer disappears with the button that has the focus.
+  const leave = () => document.querySelector<HTMLElement>('.pool-rail-item[aria-current]')?.focus();
+  const decline = () => {
+    leave();
+    setSetting('choice', 'off');
+  };
   const accept = async () => {
+    leave();
     if (permission === 'uninstalled' || !(await turnOn())) openDialog('notifications');
   };
   return (
     <section className="notifications-offer" aria-label={t('title')}>
       <p className="small">{t('offer')}</p>
-      <IconButton label={t('notNow')} icon={<X />} onClick={() => setSetting('choice', 'off')} />
+      <IconButton label={t('notNow')} icon={<X />} onClick={decline} />
       <Button look="quiet" onClick={accept}>
         {t('turnOn')}
       </Button>

@@ -13,7 +13,7 @@ import {
   showNews,
 } from '../../service-worker/notifications.ts';
 import { useServices, useView } from '../../services.ts';
-import { usePageVisible } from '../../ui/use-screen.ts';
+import { usePageInUse } from '../../ui/use-screen.ts';
 import { poolName } from '../pools/pool-name.ts';
 import { isQuietNow, levelOf, NewsWatcher, unreadCount } from './news.ts';
 import { useNotificationSettings } from './settings.ts';
@@ -39,7 +39,7 @@ function OwnNotifier() {
   // The browser's history keeps titles, where no lock protects them.
   useTitle(unread, lock === undefined ? shown && poolName(shown) : undefined);
   usePush(isOn);
-  useClosing(isOn, view, usePageVisible() && pane === undefined ? shown?.id : undefined);
+  useClosing(isOn, view, usePageInUse() && pane === undefined ? shown?.id : undefined);
   useEffect(() => {
     if (runsEngine && isOn) saveState({ ...preferences(showsText), unread }).catch(() => {});
     if (runsEngine) setBadge(unread);
