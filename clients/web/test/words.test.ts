@@ -111,6 +111,11 @@ t.test('a path is shown only after a transfer, with the bytes through the server
     pathWords({ ...file({ sources: ['Calm Otter', 'Brave Puffin'] }), mine: true }),
     'direct to Calm Otter, Brave Puffin · 0 bytes through the server',
   );
+  t.equal(
+    pathWords({ ...file({ sources: ['Calm Otter', 'Brave Puffin'] }), mine: true }, false, 'd2'),
+    'direct from your other device, Brave Puffin · 0 bytes through the server',
+    'a file that the person sent from another device came here',
+  );
   t.match(
     pathWords(file({ ...otter, bytesThroughServer: 1_234_567 })),
     /^from Calm Otter · 1\.2 MB through/,

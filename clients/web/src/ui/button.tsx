@@ -2,7 +2,7 @@ import type { ButtonHTMLAttributes, ReactNode } from 'react';
 import './button.css';
 
 interface ButtonProps extends ButtonHTMLAttributes<HTMLButtonElement> {
-  readonly look?: 'primary' | 'plain' | 'quiet' | undefined;
+  readonly look?: 'primary' | 'plain' | 'quiet' | 'danger' | undefined;
   readonly icon?: ReactNode;
   /** The action is running. The button does nothing, but unlike a disabled one it keeps the focus. */
   readonly busy?: boolean | undefined;

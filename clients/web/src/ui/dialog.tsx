@@ -22,6 +22,8 @@ export function Dialog(props: {
     const dialog = element.current;
     if (dialog === null || dialog.open) return;
     dialog.showModal();
+    // Without a main element the title keeps the focus, rather than Close.
+    dialog.querySelector('h2')?.focus();
     focusFirst(dialog);
   }, []);
   // The browser returns the focus only if a dialog is closed before it is removed, as it is by Back.
@@ -39,7 +41,9 @@ export function Dialog(props: {
       onClose={props.onClose}
     >
       <header className="dialog-header">
-        <h2 id={titleId}>{props.title}</h2>
+        <h2 id={titleId} tabIndex={-1}>
+          {props.title}
+        </h2>
         <IconButton label={t('close')} icon={<X />} onClick={() => element.current?.close()} />
       </header>
       <div className="dialog-body">{props.children}</div>

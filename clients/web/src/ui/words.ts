@@ -50,12 +50,13 @@ export function countdownMilestone(leftMs: number): string {
 }
 
 const DATE_STYLES = {
-  time: { hour: '2-digit', minute: '2-digit' },
+  time: { timeStyle: 'short' },
   weekday: { weekday: 'short' },
-  weekdayAndTime: { weekday: 'short', hour: '2-digit', minute: '2-digit' },
+  weekdayAndTime: { weekday: 'short', hour: 'numeric', minute: '2-digit' },
   weekdayAndDay: { weekday: 'long', day: 'numeric', month: 'long' },
   shortDay: { day: 'numeric', month: 'short' },
   day: { day: 'numeric', month: 'long' },
+  shortDayAndTime: { day: 'numeric', month: 'short', hour: 'numeric', minute: '2-digit' },
   dayAndYear: { day: 'numeric', month: 'long', year: 'numeric' },
 } as const;
 

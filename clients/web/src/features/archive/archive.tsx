@@ -48,7 +48,10 @@ function ExportPart() {
   };
   return (
     <section className="dialog-choice">
-      <p className="soft">{t('exportLead')}</p>
+      <h3 data-first tabIndex={-1}>
+        {t('exportTitle')}
+      </h3>
+      <p className="soft small">{t('exportLead')}</p>
       {busy && exported !== undefined && (
         <ProgressBar
           label={t('exporting')}
@@ -92,7 +95,8 @@ function ImportPart() {
   };
   return (
     <section className="dialog-choice">
-      <p className="soft">{t('importLead')}</p>
+      <h3>{t('importTitle')}</h3>
+      <p className="soft small">{t('importLead')}</p>
       {busy ? (
         <ProgressBar label={t('importing')} value={progress.bytes} max={progress.size} />
       ) : (

@@ -95,7 +95,7 @@ export function Composer(props: {
           autoComplete={NOT_IN_BROWSER_FILES}
           ref={field}
           aria-label={t('message')}
-          placeholder={props.placeholder}
+          placeholder={paused ? t('paused') : props.placeholder}
           dir="auto"
           rows={1}
           value={draft.text}

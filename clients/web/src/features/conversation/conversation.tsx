@@ -4,6 +4,7 @@ import { useMemo, useState } from 'react';
 import { useDialog } from '../../place/use-place.ts';
 import { useView } from '../../services.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
+import { useMediaQuery } from '../../ui/use-screen.ts';
 import { useSettled } from '../../ui/use-settled.ts';
 import { listInWords } from '../../ui/words.ts';
 import { DropTarget } from '../files/drop-target.tsx';
@@ -25,6 +26,9 @@ import { rowFacts } from './row-facts.ts';
 import { t } from './texts.ts';
 import './conversation.css';
 
+/** Here the header and the message field have room for a few words only. */
+const NARROW_PHONE = '(max-width: 480px) and (pointer: coarse)';
+
 export function Conversation(props: {
   readonly pool: PoolView;
   readonly draft: Draft;
@@ -40,6 +44,8 @@ export function Conversation(props: {
   const facts = useMemo(() => rowFacts(pool, ownDevices), [pool, ownDevices]);
   const announced = useSettled(facts.delivery, facts.delivery);
   const { save, notices } = useSaveEntry(pool.id);
+  const isNarrow = useMediaQuery(NARROW_PHONE);
+  const placeholder = isNarrow ? t('message') : t('messagePlaceholder', { pool: pool.name });
   const inviting = useDialog('invite');
   const mayInvite = pool.role === 'owner' && !isOwn;
   const [invite, setInvite] = useState<InviteView>();
@@ -56,7 +62,7 @@ export function Conversation(props: {
         <div className="conversation-title">
           <h1>{poolName(pool)}</h1>
           <p className="soft small">
-            {ownDevices ? devicesSummary(ownDevices) : onlineSummary(pool.members)}
+            {ownDevices ? devicesSummary(ownDevices) : onlineSummary(pool.members, isNarrow)}
           </p>
         </div>
         {mayInvite && (
@@ -89,7 +95,7 @@ export function Conversation(props: {
       <Notices notices={notices} />
       <Composer
         pool={pool}
-        placeholder={isOwn ? t('notePlaceholder') : t('messagePlaceholder', { pool: pool.name })}
+        placeholder={isOwn ? t('notePlaceholder') : placeholder}
         draft={draft}
         outbox={props.outbox}
       />
@@ -104,14 +110,15 @@ export function Conversation(props: {
 const NAMED_MAX = 2;
 
 /** "Mia and Ben online · 4 members" */
-function onlineSummary(members: readonly MemberView[]): string {
+function onlineSummary(members: readonly MemberView[], isShort: boolean): string {
   const count = members.length;
   const online = members.filter((member) => member.online && !member.isMe);
   const others = online.filter(isPresent);
-  if (online.length === 0) return t('nobodyOnline', { count });
+  if (online.length === 0) return isShort ? t('short.nobodyOnline') : t('nobodyOnline', { count });
   if (others.length === 0) return t('onlyAlwaysOnOnline', { count });
   const names = others.slice(0, NAMED_MAX).map(({ name }) => name);
   if (others.length > NAMED_MAX) names.push(t('morePeople', { count: others.length - NAMED_MAX }));
+  if (isShort) return t('short.peopleOnline', { names: listInWords(names) });
   return t('peopleOnline', { names: listInWords(names), count });
 }
 

@@ -3,6 +3,7 @@ import { UserPlus } from 'lucide-react';
 import { useView } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
 import { useSettled } from '../../ui/use-settled.ts';
+import { PoolAvatar } from '../pools/pool-avatar.tsx';
 import { t } from './texts.ts';
 
 /** Shown above the person's own messages while the others' are missing. */
@@ -46,6 +47,7 @@ export function EmptyConversation(props: {
   }
   return (
     <section className="nobody-yet">
+      <PoolAvatar pool={props.pool} isOwn={false} />
       <h2>{t('nobodyYet')}</h2>
       <p className="soft">{t('inviteHint')}</p>
       {props.pool.role === 'owner' && (

@@ -84,8 +84,8 @@ export const EntryRow = memo(function EntryRow(props: EntryRowProps) {
                 ) : (
                   <bdi>{deviceName}</bdi>
                 )}
-                {entry.mine && deviceName === undefined && ` ${t('you')}`}
-              </strong>{' '}
+              </strong>
+              {entry.mine && deviceName === undefined && <span className="soft"> {t('you')}</span>}{' '}
               <a
                 className="entry-time soft small"
                 href={hashOf({ poolId: props.poolId, entryId: entry.id })}
@@ -138,6 +138,7 @@ function TextContent({
           ),
         )}
       </span>
+      {entry.mine && <span className="entry-gap" />}
       {entry.mine && <Copies heldByOthers={copies} inWords={showsCopies} />}
     </p>
   );

@@ -30,7 +30,7 @@ export function CloseAccount({ onCancel }: { readonly onCancel: () => void }) {
       {error !== undefined && <Failure error={error} />}
       <div className="dialog-actions">
         <Button onClick={onCancel}>{t('cancel')}</Button>
-        <Button look="primary" busy={busy} disabled={orphaned.length > 0} onClick={close}>
+        <Button look="danger" busy={busy} disabled={orphaned.length > 0} onClick={close}>
           {t('close.action')}
         </Button>
       </div>

@@ -90,7 +90,18 @@ function DeviceList({ onStep }: { readonly onStep: (step: Step) => void }) {
   const hasPasskeys = !isAtPhoneAddress();
   return (
     <StepFrame>
-      <p className="soft">{t('list.lead')}</p>
+      <div className="own-devices-lead">
+        <p className="soft small">{t('list.lead')}</p>
+        {!isTemporary && (
+          <Button
+            look="primary"
+            icon={<Plus aria-hidden="true" />}
+            onClick={() => onStep('adding')}
+          >
+            {t('addDevice')}
+          </Button>
+        )}
+      </div>
       <ul className="own-devices" aria-label={t('list.label')}>
         {me?.devices.map((device) => (
           <OwnDevice
@@ -103,17 +114,6 @@ function DeviceList({ onStep }: { readonly onStep: (step: Step) => void }) {
           />
         ))}
       </ul>
-      {!isTemporary && (
-        <div className="dialog-actions">
-          <Button
-            look="primary"
-            icon={<Plus aria-hidden="true" />}
-            onClick={() => onStep('adding')}
-          >
-            {t('addDevice')}
-          </Button>
-        </div>
-      )}
       {!hasPasskeys && <Caution>{t('phone.noPasskeys')}</Caution>}
       {me !== undefined && !isTemporary && hasPasskeys && (
         <WaysBack me={me} onCreatePaperKey={() => onStep('paperKey')} />
@@ -124,12 +124,10 @@ function DeviceList({ onStep }: { readonly onStep: (step: Step) => void }) {
       {!isTemporary && <LanguageField />}
       {me !== undefined && <AccountId id={me.accountId} />}
       {!isTemporary && (
-        <div className="dialog-actions">
-          <Button look="quiet" onClick={() => onStep('archive')}>
-            {t('exportOrImport')}
-          </Button>
+        <div className="dialog-actions account-actions">
+          <Button onClick={() => onStep('archive')}>{t('exportOrImport')}</Button>
           {hasPasskeys && (
-            <Button look="quiet" onClick={() => onStep('closing')}>
+            <Button look="danger" onClick={() => onStep('closing')}>
               {t('close.action')}
             </Button>
           )}

@@ -5,10 +5,18 @@ import { QrCode } from '../../ui/qr-code.tsx';
 import { t } from './texts.ts';
 import './phone-address.css';
 
+/** Where a phone opens this Rockpool, if it can. */
+export function useOriginForPhone(): string | undefined {
+  return useView().server.phoneOrigin ?? (isOnLocalhost() ? undefined : location.origin);
+}
+
 /** Tells where a phone opens this Rockpool, or what is needed before one can. */
 export function PhoneAddress() {
-  const { phoneOrigin } = useView().server;
-  const origin = phoneOrigin ?? (isOnLocalhost() ? undefined : location.origin);
+  const { phoneOrigin, status } = useView().server;
+  const origin = useOriginForPhone();
+  if (origin === undefined && status !== 'online') {
+    return <p className="phone-address small">{t('phone.whenOnline')}</p>;
+  }
   if (origin === undefined) {
     const values = {
       clone: <code>npm start -- --phone</code>,

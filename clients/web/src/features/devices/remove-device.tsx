@@ -57,7 +57,7 @@ export function RemoveDevice(props: {
       {error !== undefined && <Failure error={error} />}
       <div className="dialog-actions">
         <Button onClick={onEnd}>{t('cancel')}</Button>
-        <Button look="primary" busy={busy} onClick={remove}>
+        <Button look="danger" busy={busy} onClick={remove}>
           {t('removal.action')}
         </Button>
       </div>

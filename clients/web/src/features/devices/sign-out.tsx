@@ -41,7 +41,7 @@ export function SignOut({ onCancel }: { readonly onCancel: () => void }) {
       {state === 'failed' && <Failure error={DEVICE_FAILURE} />}
       <div className="dialog-actions">
         <Button onClick={onCancel}>{t('cancel')}</Button>
-        <Button look="primary" busy={state === 'deleting'} onClick={signOut}>
+        <Button look="danger" busy={state === 'deleting'} onClick={signOut}>
           {t('leave.action')}
         </Button>
       </div>

@@ -1,6 +1,6 @@
 // Describes a file's transfer for its card and the list of transfers.
 
-import type { FileEntry } from '@rockpool/client-core';
+import type { FileEntry, Id } from '@rockpool/client-core';
 import { bytesInWords, secondsInWords } from '../../ui/words.ts';
 import { t } from './texts.ts';
 
@@ -40,10 +40,18 @@ function sharedWords(entry: FileEntry): string {
 }
 
 /** For example "direct from Calm Otter · 0 bytes through the server". A relay counts as the server. */
-export function pathWords(entry: FileEntry, isOwnPool = false): string | undefined {
+export function pathWords(
+  entry: FileEntry,
+  isOwnPool = false,
+  thisDeviceId: Id = entry.deviceId,
+): string | undefined {
   const { sources, bytesThroughServer } = entry.transfer;
   if (sources.length === 0) return undefined;
-  const way = isOwnPool ? 'own' : entry.mine ? 'to' : 'from';
-  const values = { names: sources.join(', '), size: bytesInWords(bytesThroughServer) };
+  const isFromOwnDevice = entry.mine && entry.deviceId !== thisDeviceId;
+  const way = isOwnPool ? 'own' : entry.mine && !isFromOwnDevice ? 'to' : 'from';
+  const names = sources.map((name) =>
+    isFromOwnDevice && name === entry.author.name ? t('yourOtherDevice') : name,
+  );
+  const values = { names: names.join(', '), size: bytesInWords(bytesThroughServer) };
   return t(bytesThroughServer === 0 ? `direct.${way}` : `relayed.${way}`, values);
 }

@@ -1,39 +1,42 @@
 import type { FileEntry, PoolView } from '@rockpool/client-core';
+import { Phrases } from '../../ui/phrases.tsx';
 import { useLeaveGuard } from '../../ui/use-leave-guard.ts';
 import { useWakeLock } from '../../ui/use-wake-lock.ts';
+import { bytesInWords } from '../../ui/words.ts';
 import { KeepOpenNote } from './keep-open-note.tsx';
 import { ProgressBar } from './progress-bar.tsx';
 import { t } from './texts.ts';
 import { transferWords } from './transfer-words.ts';
 import './transfers.css';
 
-const SHOWN_MAX = 3;
-
-/** Lists the active transfers of all pools, and guards against closing the page meanwhile. */
+/** Sums up the active transfers of all pools in one card, and guards against closing the page meanwhile. */
 export function Transfers({ pools }: { readonly pools: readonly PoolView[] }) {
   const active = pools.flatMap((pool) => pool.files).filter(isMoving);
   useLeaveGuard(active.length > 0);
   useWakeLock(active.length > 0);
-  if (active.length === 0) return null;
+  const [first] = active;
+  if (first === undefined) return null;
+  const bytes = active.reduce((sum, entry) => sum + bytesTransferred(entry), 0);
+  const size = active.reduce((sum, entry) => sum + entry.size, 0);
+  const [name, words] =
+    active.length === 1
+      ? [first.name, transferWords(first)]
+      : [
+          t('several', { count: active.length }),
+          t('partOf', { part: bytesInWords(bytes), size: bytesInWords(size) }),
+        ];
   return (
     <section className="transfers" aria-label={t('transfers')}>
       <h2>{t('transfers')}</h2>
       <ul className="transfers-list">
-        {active.slice(0, SHOWN_MAX).map((entry) => (
-          <li key={entry.id}>
-            <p className="transfers-name">{entry.name}</p>
-            <p className="soft small">{transferWords(entry)}</p>
-            <ProgressBar
-              label={t('progress', { name: entry.name })}
-              value={bytesTransferred(entry)}
-              max={Math.max(1, entry.size)}
-            />
-          </li>
-        ))}
+        <li>
+          <p className="transfers-name">{name}</p>
+          <p className="soft small">
+            <Phrases text={words} />
+          </p>
+          <ProgressBar label={t('progress', { name })} value={bytes} max={Math.max(1, size)} />
+        </li>
       </ul>
-      {active.length > SHOWN_MAX && (
-        <p className="soft small">{t('more', { count: active.length - SHOWN_MAX })}</p>
-      )}
       <KeepOpenNote filesAre="moving" />
     </section>
   );

@@ -103,6 +103,16 @@ export function InviteDialog(props: {
               date: dateInWords(invite.expiryMs, 'weekdayAndDay'),
             })}
           />
+          {copied === false && <p role="alert">{t('copyRefused')}</p>}
+
+          <Button
+            look="primary"
+            icon={copied ? <Check aria-hidden="true" /> : <Copy aria-hidden="true" />}
+            onClick={() => void copyText(invite.link).then(setCopied)}
+          >
+            {copied === true ? t('copied') : t('copy')}
+          </Button>
+
           <SelectField
             label={t('howMany')}
             value={uses}
@@ -114,17 +124,7 @@ export function InviteDialog(props: {
               {t('makeFor', { count: uses })}
             </Button>
           )}
-          {caution !== undefined && <p className="small">{caution}</p>}
-          {copied === false && <p role="alert">{t('copyRefused')}</p>}
-          <div className="dialog-actions">
-            <Button
-              look="primary"
-              icon={copied ? <Check aria-hidden="true" /> : <Copy aria-hidden="true" />}
-              onClick={() => void copyText(invite.link).then(setCopied)}
-            >
-              {copied === true ? t('copied') : t('copy')}
-            </Button>
-          </div>
+          {caution !== undefined && <Caution>{caution}</Caution>}
         </>
       )}
       <OpenInvites pool={props.pool} />

@@ -18,7 +18,9 @@ export function OpenInvites({ pool }: { readonly pool: PoolView }) {
       <ul className="open-invites">
         {pool.invites.map(({ id, usesLeft, expiryMs }) => (
           <li key={id}>
-            <span>{t('openInvite', { count: usesLeft, date: dateInWords(expiryMs, 'day') })}</span>
+            <span>
+              {t('openInvite', { count: usesLeft, date: dateInWords(expiryMs, 'shortDayAndTime') })}
+            </span>
             <Button
               look="quiet"
               busy={busy}

@@ -23,6 +23,17 @@ export function focusFirstOf(...selectors: readonly string[]): void {
   }
 }
 
+/** In the list of pools, the arrow keys, Home and End move the focus. False for any other key. */
+export function moveAmongPools(event: KeyboardEvent): boolean {
+  if (event.altKey || event.ctrlKey || event.metaKey || event.shiftKey) return false;
+  const pools = [...document.querySelectorAll<HTMLElement>('.pool-rail-list button')];
+  const at = pools.indexOf(document.activeElement as HTMLElement);
+  const to = { ArrowDown: at + 1, ArrowUp: at - 1, Home: 0, End: pools.length - 1 }[event.key];
+  if (at === -1 || to === undefined) return false;
+  pools[to]?.focus();
+  return true;
+}
+
 export function isTyping(): boolean {
   return document.activeElement?.matches('input, textarea, select') === true;
 }

@@ -26,15 +26,8 @@ export function HelpDialog({ onClose }: { readonly onClose: () => void }) {
     [t('newLine'), isTouchScreen() ? [enter] : [t('key.shift'), enter]],
     [t('leave'), [t('key.escape')]],
   ];
-  return (
-    <Dialog title={t('title')} onClose={onClose}>
-      <Button
-        data-first
-        icon={<Compass aria-hidden="true" />}
-        onClick={() => openDialog('introduction')}
-      >
-        {t('introduction')}
-      </Button>
+  const keys = (
+    <>
       <Keys title={t('everywhere')} rows={rows(false)} />
       <Keys title={t('writing')} rows={writing} />
       <Keys title={t('outsideFields')} rows={rows(true)} />
@@ -51,6 +44,25 @@ export function HelpDialog({ onClose }: { readonly onClose: () => void }) {
           {t('singleKeysHint')}
         </Switch>
       </div>
+    </>
+  );
+  return (
+    <Dialog title={t('title')} onClose={onClose}>
+      <Button
+        data-first
+        icon={<Compass aria-hidden="true" />}
+        onClick={() => openDialog('introduction')}
+      >
+        {t('introduction')}
+      </Button>
+      {isTouchScreen() ? (
+        <details className="keys-folded">
+          <summary>{t('withKeyboard')}</summary>
+          <div className="dialog-form">{keys}</div>
+        </details>
+      ) : (
+        keys
+      )}
     </Dialog>
   );
 }

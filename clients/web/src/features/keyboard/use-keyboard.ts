@@ -12,6 +12,7 @@ import {
   isFocusLost,
   isTyping,
   MESSAGE_FIELD,
+  moveAmongPools,
   type Pane,
 } from './focus.ts';
 import { type Action, actionOf, poolFor } from './shortcuts.ts';
@@ -62,6 +63,7 @@ function useShortcuts({ pools, active, toggleDetails }: Panes): void {
       else if (focused?.closest('.details')) toggleDetails();
       return;
     }
+    if (moveAmongPools(event)) return event.preventDefault();
     const action = actionOf(event, !isTyping() && !singleKeysOff.isSet());
     if (action === undefined) return;
     event.preventDefault();

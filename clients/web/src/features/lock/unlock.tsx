@@ -58,7 +58,7 @@ export function Unlock(props: {
         <p>{t('deleteEffect')}</p>
         {error !== undefined && <Failure error={error} />}
         <div className="welcome-actions">
-          <Button look="primary" busy={state === 'deleting'} onClick={run(deleteAll)}>
+          <Button look="danger" busy={state === 'deleting'} onClick={run(deleteAll)}>
             {t('deleteAll')}
           </Button>
           <Button onClick={() => setIsDeleting(false)}>{t('back')}</Button>
@@ -86,7 +86,7 @@ export function Unlock(props: {
         >
           {t('unlock')}
         </Button>
-        <Button look="quiet" onClick={() => setIsDeleting(true)}>
+        <Button look="quiet" className="button-danger-text" onClick={() => setIsDeleting(true)}>
           {t('delete')}
         </Button>
       </div>

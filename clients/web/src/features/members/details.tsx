@@ -1,5 +1,5 @@
 import type { DeviceView, Id, MemberView, PoolView } from '@rockpool/client-core';
-import { ArrowLeftRight, Ellipsis, LoaderCircle, Unplug, X } from 'lucide-react';
+import { Ellipsis, LoaderCircle, Unplug, X } from 'lucide-react';
 import { memo, useMemo } from 'react';
 import { fromEngine } from '../../language/language.ts';
 import { openDialog } from '../../place/use-place.ts';
@@ -7,6 +7,7 @@ import { useView } from '../../services.ts';
 import { Avatar } from '../../ui/avatar.tsx';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { PersonName } from '../../ui/person-name.tsx';
+import { Phrases } from '../../ui/phrases.tsx';
 import { nameKey, sharedNames } from '../../ui/shared-names.ts';
 import { ONE_PANE, useMediaQuery } from '../../ui/use-screen.ts';
 import { DEVICE_KINDS } from '../devices/device-kinds.ts';
@@ -17,6 +18,7 @@ import { AlwaysOn } from './always-on.tsx';
 import { isPresent } from './always-on-words.ts';
 import { FileList } from './file-list.tsx';
 import { IgnoredPeople } from './ignored-people.tsx';
+import { presenceOf } from './presence.ts';
 import { t } from './texts.ts';
 import '../../ui/two-lines.css';
 import './details.css';
@@ -52,16 +54,6 @@ function PoolDetails(props: { readonly pool: PoolView; readonly onShow: (entryId
   const members = [...pool.members].sort((a, b) => Number(isPresent(b)) - Number(isPresent(a)));
   return (
     <>
-      <div className="details-actions">
-        <Button look="quiet" onClick={() => openDialog('rename')}>
-          {t('rename')}
-        </Button>
-        {me?.temporaryUntilMs === undefined && (
-          <Button look="quiet" onClick={() => openDialog('leave')}>
-            {t('leave')}
-          </Button>
-        )}
-      </div>
       <section>
         <h3>{t('members')}</h3>
         <ul aria-label={t('members')} className="details-members">
@@ -75,10 +67,20 @@ function PoolDetails(props: { readonly pool: PoolView; readonly onShow: (entryId
           ))}
         </ul>
       </section>
+      <FileList pool={pool} onShow={props.onShow} />
       <PoolLevel pool={pool} />
       <AlwaysOn pool={pool} />
       <IgnoredPeople pool={pool} />
-      <FileList pool={pool} onShow={props.onShow} />
+      <div className="details-actions">
+        <Button look="quiet" onClick={() => openDialog('rename')}>
+          {t('rename')}
+        </Button>
+        {me?.temporaryUntilMs === undefined && (
+          <Button look="quiet" className="button-danger-text" onClick={() => openDialog('leave')}>
+            {t('leave')}
+          </Button>
+        )}
+      </div>
     </>
   );
 }
@@ -94,6 +96,8 @@ const Member = memo(function Member({
   /** This person is one. */
   readonly isOwner: boolean;
 }) {
+  const presence = presenceOf(member);
+  const isToldByDevices = presence !== 'away' && member.devices.length > 0;
   return (
     <li className="details-member">
       <Avatar
@@ -110,13 +114,7 @@ const Member = memo(function Member({
           {member.isMe && ` ${t('isYou')}`}{' '}
           {member.role === 'owner' && <span className="details-role">{t('owner')}</span>}
         </p>
-        <p className="soft small">
-          {member.isMe || isPresent(member)
-            ? t('online')
-            : member.online
-              ? t('away')
-              : t('offline')}
-        </p>
+        <p className={isToldByDevices ? 'visually-hidden' : 'soft small'}>{t(presence)}</p>
         <ul>
           {member.devices.map((device) => (
             <Device key={device.deviceId} device={device} />
@@ -136,12 +134,12 @@ const Member = memo(function Member({
 
 function Device({ device }: { readonly device: DeviceView }) {
   const { Icon, name } = DEVICE_KINDS[device.kind];
+  const path = pathInWords(device);
   return (
     <li className="details-device small" data-path={device.isThis ? 'direct' : device.path}>
       <Icon aria-hidden="true" />
-      <span className="two-lines">{device.name ?? name}</span> · {pathInWords(device)}
-      {device.isOlder && ` · ${t('olderVersion')}`}
-      {!device.isThis && device.path === 'direct' && <ArrowLeftRight aria-hidden="true" />}
+      <span className="two-lines">{device.name ?? name}</span> ·{' '}
+      <Phrases text={device.isOlder ? `${path} · ${t('olderVersion')}` : path} />
       {device.path === 'connecting' && <LoaderCircle aria-hidden="true" />}
       {device.path === 'unreachable' && <Unplug aria-hidden="true" />}
       {device.trouble !== undefined && <Trouble trouble={device.trouble} />}

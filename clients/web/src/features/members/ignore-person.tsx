@@ -20,7 +20,8 @@ export function IgnorePerson({
     run(() => rockpool.ignore(pool.id, userId, now === how ? undefined : how));
   return (
     <section className="dialog-choice">
-      <p className="soft">{t('ignoring', { name })}</p>
+      <h3>{t('ignoring.title')}</h3>
+      <p className="soft small">{t('ignoring', { name })}</p>
       <div className="dialog-actions">
         <Button busy={busy} onClick={() => toggle('muted')}>
           {now === 'muted' ? t('unmute') : t('mute')}

@@ -38,7 +38,10 @@ export function LeaveDialog(props: { readonly pool: PoolView; readonly onClose: 
       )}
       {error !== undefined && <Failure error={error} />}
       <div className="dialog-actions">
-        <Button look="primary" busy={busy} onClick={leave}>
+        <Button data-first onClick={onClose}>
+          {t('cancel')}
+        </Button>
+        <Button look="danger" busy={busy} onClick={leave}>
           {t('leave')}
         </Button>
       </div>

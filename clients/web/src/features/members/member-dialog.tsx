@@ -1,14 +1,18 @@
 import type { MemberView, PoolView } from '@rockpool/client-core';
 import { useState } from 'react';
 import { useServices } from '../../services.ts';
+import { Avatar } from '../../ui/avatar.tsx';
 import { Button } from '../../ui/button.tsx';
+import { Caution } from '../../ui/caution.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { alwaysOnInWords } from './always-on-words.ts';
 import { IgnorePerson } from './ignore-person.tsx';
 import { updateFirst } from './older-versions.ts';
+import { presenceOf } from './presence.ts';
 import { t } from './texts.ts';
+import './details.css';
 
 /** What this person can change about a member. */
 export function MemberDialog(props: {
@@ -18,8 +22,19 @@ export function MemberDialog(props: {
 }) {
   const { pool, member, onClose } = props;
   const keeps = alwaysOnInWords([member]);
+  const presence = presenceOf(member);
   return (
     <Dialog title={member.name} onClose={onClose}>
+      <div className="member-summary">
+        <Avatar
+          name={member.name}
+          hue={member.hue}
+          picture={member.picture}
+          online={presence === 'online'}
+        />
+        <p className="soft">{t(presence)}</p>
+        {member.role === 'owner' && <span className="details-role">{t('owner')}</span>}
+      </div>
       {keeps !== undefined && (
         <p>
           {keeps} {t('keeps.ends')}
@@ -61,23 +76,23 @@ function OwnerChoices(props: {
   };
   return (
     <>
-      {caution !== undefined && <p className="small">{caution}</p>}
+      {caution !== undefined && <Caution>{caution}</Caution>}
       {role === 'member' && (
-        <Choice text={t('role.ownerRights')}>
+        <Choice title={t('role.title')} text={t('role.ownerRights')}>
           <Button busy={busy} onClick={() => change('owner')}>
             {t('role.makeOwner')}
           </Button>
         </Choice>
       )}
       {role === 'owner' && isRemovable && (
-        <Choice text={`${t('role.staysMember', { name })} ${invitesEnd}`}>
+        <Choice title={t('role.title')} text={`${t('role.staysMember', { name })} ${invitesEnd}`}>
           <Button busy={busy} onClick={() => change('member')}>
             {t('role.makeMember')}
           </Button>
         </Choice>
       )}
       {isRemovable ? (
-        <Choice text={t('removal.effect', { name })}>
+        <Choice title={t('removal.title')} text={t('removal.effect', { name })}>
           {role === 'owner' && invitesEnd !== '' && <p className="small">{invitesEnd}</p>}
           {role === 'member' && pool.invites.length > 0 && (
             <label>
@@ -92,7 +107,7 @@ function OwnerChoices(props: {
           {older.length > 0 && (
             <p className="small">{t('removal.older', { names: older.join(', '), name })}</p>
           )}
-          <Button busy={busy} onClick={remove}>
+          <Button look="danger" busy={busy} onClick={remove}>
             {t('removal.action')}
           </Button>
         </Choice>
@@ -104,10 +119,15 @@ function OwnerChoices(props: {
   );
 }
 
-function Choice(props: { readonly text: string; readonly children: React.ReactNode }) {
+function Choice(props: {
+  readonly title: string;
+  readonly text: string;
+  readonly children: React.ReactNode;
+}) {
   return (
     <section className="dialog-choice">
-      <p className="soft">{props.text}</p>
+      <h3>{props.title}</h3>
+      <p className="soft small">{props.text}</p>
       {props.children}
     </section>
   );

@@ -1,5 +1,5 @@
 import type { Id, PoolView } from '@rockpool/client-core';
-import { Activity, Bell, CircleHelp, Download, Plus, Server, Settings } from 'lucide-react';
+import { Bell, CircleHelp, MonitorDown, Pencil, Plus, Server, Settings, Wifi } from 'lucide-react';
 import { isInstalled } from '../../adapters/install-offer.ts';
 import { openDialog } from '../../place/use-place.ts';
 import { useView } from '../../services.ts';
@@ -7,6 +7,7 @@ import { Avatar } from '../../ui/avatar.tsx';
 import { IconButton } from '../../ui/button.tsx';
 import { ONE_PANE, useMediaQuery } from '../../ui/use-screen.ts';
 import { Transfers } from '../files/transfers.tsx';
+import { IntroductionOffer } from '../introduction/introduction.tsx';
 import { NotificationsOffer } from '../notifications/notifications-offer.tsx';
 import { ServerStatus } from '../status/server-status.tsx';
 import { PoolItem } from './pool-item.tsx';
@@ -15,9 +16,9 @@ import './pool-rail.css';
 
 const TOOLS = [
   { name: 'notifications', Icon: Bell },
-  { name: 'connection', Icon: Activity },
+  { name: 'connection', Icon: Wifi },
   { name: 'admin', Icon: Server },
-  { name: 'install', Icon: Download },
+  { name: 'install', Icon: MonitorDown },
   { name: 'help', Icon: CircleHelp },
 ] as const;
 
@@ -71,18 +72,28 @@ export function PoolRail(props: {
           {t('newPool')}
         </button>
       )}
+      {view.pools.length > 0 && view.me?.temporaryUntilMs === undefined && <IntroductionOffer />}
       <NotificationsOffer />
       <Transfers pools={props.pools} />
       <footer className="pool-rail-foot">
+        <div className="pool-rail-me">
+          {view.me !== undefined && (
+            <button
+              type="button"
+              className="pool-rail-item"
+              title={t('changeProfile')}
+              onClick={() => openDialog('profile')}
+            >
+              <Avatar name={view.me.name} hue={view.me.hue} picture={view.me.picture} />
+              <span className="pool-rail-name">{view.me.name}</span>
+              <Pencil aria-hidden="true" />
+              <span className="visually-hidden">{t('changeProfile')}</span>
+            </button>
+          )}
+          <ServerStatus server={view.server} />
+        </div>
         {view.me !== undefined && (
           <div>
-            <button type="button" className="pool-rail-item" onClick={() => openDialog('profile')}>
-              <Avatar name={view.me.name} hue={view.me.hue} picture={view.me.picture} />
-              <span className="pool-rail-words">
-                <span className="pool-rail-name">{view.me.name}</span>
-                <span className="soft small">{t('changeProfile')}</span>
-              </span>
-            </button>
             <button
               type="button"
               className="pool-rail-item pool-rail-devices"
@@ -103,7 +114,6 @@ export function PoolRail(props: {
             </div>
           </div>
         )}
-        <ServerStatus server={view.server} />
       </footer>
     </Pane>
   );

@@ -54,6 +54,8 @@ export function ProfileDialog({ onClose }: { readonly onClose: () => void }) {
         <TextField
           label={t('colour')}
           type="range"
+          className="profile-hue"
+          style={{ color: `hsl(${hue} 55% 30%)` }}
           min={0}
           max={359}
           value={hue}

@@ -1,6 +1,7 @@
 import type { Alarm } from '@rockpool/client-core';
 import { Info, OctagonAlert, RefreshCw } from 'lucide-react';
 import { fromEngine } from '../../language/language.ts';
+import { t } from '../conversation/texts.ts';
 import './alarm-banner.css';
 
 const ICONS = { notice: Info, check: RefreshCw, stop: OctagonAlert } as const;
@@ -11,7 +12,10 @@ export function AlarmBanner({ alarm }: { readonly alarm: Alarm }) {
   return (
     <p className={`alarm alarm-${alarm.level}`} role={alarm.level === 'stop' ? 'alert' : 'status'}>
       <Icon aria-hidden="true" />
-      {fromEngine(alarm.message)}
+      <span>
+        {alarm.level === 'stop' && <strong>{t('paused')} </strong>}
+        {fromEngine(alarm.message)}
+      </span>
     </p>
   );
 }

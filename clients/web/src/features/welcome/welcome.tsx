@@ -1,5 +1,5 @@
 import { type Capabilities, clockInWords } from '@rockpool/client-core';
-import { KeyRound, Link2, MonitorSmartphone, Smartphone, Usb } from 'lucide-react';
+import { KeyRound, MonitorSmartphone, Smartphone, Usb } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
 import { fromEngine } from '../../language/language.ts';
 import { BORROWED_PAGE } from '../../place/place.ts';
@@ -51,6 +51,11 @@ export function Welcome(props: {
       {server.clockAheadMs !== undefined && (
         <p role="alert">{fromEngine(clockInWords(server.clockAheadMs))}</p>
       )}
+      {server.status === 'offline' && (
+        <p role="status" className="welcome-offline">
+          {t('offline')}
+        </p>
+      )}
       <div className="welcome-actions">
         {mayCreate && (
           <Button
@@ -75,7 +80,6 @@ export function Welcome(props: {
         {canPair(arrival, server.unclaimed) && (
           <Button
             look="quiet"
-            icon={<Link2 aria-hidden="true" />}
             busy={busy || waiting}
             onClick={() => run(() => rockpool.linkThisDevice())}
           >
@@ -95,19 +99,19 @@ export function Welcome(props: {
           </Button>
         )}
       </div>
-      {waiting && (
+      {server.status === 'connecting' && (
         <p role="status" className="soft small">
-          {server.status === 'connecting' ? t('connecting') : t('offline')}
+          {t('connecting')}
         </p>
       )}
       {signsIn && !server.unclaimed && (
-        <p className="small">
+        <p className="welcome-link small">
           <a href={BORROWED_PAGE}>{t('borrowed')}</a>
         </p>
       )}
       <PasskeyOptions capabilities={view.capabilities} />
-      <LanguageField />
       <p className="welcome-promise">{t('promise')}</p>
+      <LanguageField />
     </WelcomeFrame>
   );
 }

@@ -1,0 +1,8 @@
+import type { MemberView } from '@rockpool/client-core';
+import { isPresent } from './always-on-words.ts';
+
+/** A person is away if only their always-on device is online. */
+export function presenceOf(member: MemberView): 'online' | 'away' | 'offline' {
+  if (member.isMe || isPresent(member)) return 'online';
+  return member.online ? 'away' : 'offline';
+}
