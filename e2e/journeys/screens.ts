@@ -215,6 +215,10 @@ async function openDialog(
       faults.push(`${name}: Tab moves the focus out of the dialog`);
     await page.keyboard.press('Tab');
   }
+  // The browser hands the focus back from its own controls a moment later, which must not be after Escape.
+  if (await page.evaluate(() => document.activeElement === document.body)) {
+    await page.keyboard.press('Tab');
+  }
   await page.keyboard.press('Escape');
   await dialog.waitFor({ state: 'detached' });
   const back = await opener.evaluate((element) => element === document.activeElement);
