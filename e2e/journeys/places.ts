@@ -66,6 +66,14 @@ async function addresses(test: ClusterTest, ada: Person): Promise<void> {
     await page.goBack();
     await showsPool(ada, 'Harbour');
   });
+  await test.step('a reload of the invite dialog shows the same link', async () => {
+    const field = page.getByRole('textbox', { name: 'Invite link' });
+    await ada.press('Invite');
+    const link = await field.inputValue();
+    await ada.reload();
+    assert.equal(await field.inputValue(), link);
+    await ada.press('Close');
+  });
   await test.step('the address of a message opens it, and a reload keeps the position', async () => {
     const address = await ada.list('Messages').getByRole('link').first().getAttribute('href');
     await ada.say(LONG_TEXT);

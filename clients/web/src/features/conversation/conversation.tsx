@@ -1,6 +1,6 @@
-import type { InviteView, MemberView, OwnDeviceView, PoolView } from '@rockpool/client-core';
+import type { MemberView, OwnDeviceView, PoolView } from '@rockpool/client-core';
 import { ArrowLeft, PanelRight, UserPlus } from 'lucide-react';
-import { useMemo, useState } from 'react';
+import { useMemo } from 'react';
 import { useDialog } from '../../place/use-place.ts';
 import { useView } from '../../services.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
@@ -9,6 +9,7 @@ import { useSettled } from '../../ui/use-settled.ts';
 import { listInWords } from '../../ui/words.ts';
 import { DropTarget } from '../files/drop-target.tsx';
 import { InviteDialog } from '../invite/invite-dialog.tsx';
+import { useMadeInvite } from '../invite/use-made-invite.ts';
 import { isPresent } from '../members/always-on-words.ts';
 import { EmptyOwnPool } from '../own-pool/empty-own-pool.tsx';
 import { useSaveEntry } from '../own-pool/save-entry.tsx';
@@ -48,7 +49,7 @@ export function Conversation(props: {
   const placeholder = isNarrow ? t('message') : t('messagePlaceholder', { pool: pool.name });
   const inviting = useDialog('invite');
   const mayInvite = pool.role === 'owner' && !isOwn;
-  const [invite, setInvite] = useState<InviteView>();
+  const [invite, setInvite] = useMadeInvite(pool.id, inviting.isOpen);
   const isEmpty = pool.members.length === 1 && pool.entries.length === 0;
   const isWritten = pool.entries.some(({ kind }) => kind === 'text' || kind === 'file');
   const awaitsHistory = lacksHistory(pool) || me?.firstSync?.poolIds.includes(pool.id) === true;

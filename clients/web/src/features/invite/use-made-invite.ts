@@ -1,0 +1,23 @@
+import type { Id, InviteView } from '@rockpool/client-core';
+import { useEffect, useState } from 'react';
+import { pageStorage } from '../../adapters/borrowed-computer.ts';
+
+/** The last link that was made in a pool. It is stored while its dialog is open, so that a reload makes no further one. */
+export function useMadeInvite(poolId: Id, isOpen: boolean) {
+  const key = `rockpool-shown-invite/${poolId}`;
+  const state = useState<InviteView | undefined>(() => {
+    const stored = isOpen ? pageStorage().getItem(key) : null;
+    return stored === null ? undefined : JSON.parse(stored);
+  });
+  const shown = isOpen ? state[0] : undefined;
+  useEffect(() => {
+    if (shown === undefined) return;
+    try {
+      pageStorage().setItem(key, JSON.stringify(shown));
+    } catch {
+      // The disk is full, so a reload makes another link.
+    }
+    return () => pageStorage().removeItem(key);
+  }, [key, shown]);
+  return state;
+}
