@@ -39,6 +39,7 @@ function file(
 ): FileEntry {
   return {
     ...at(3),
+    deviceId: author.userId === me.userId ? me.deviceId : '',
     kind: 'file',
     author,
     mine: author.userId === me.userId,
