@@ -29,7 +29,7 @@ export interface AuditEntry {
 
 type Handle = (request: ControlRequest) => Promise<ControlAnswer | ControlStream>;
 
-/** Writes each act and its result to the log. */
+/** Writes each act and its result to the log, before the operator gets the answer. */
 export function auditActs(dataDir: string, node: string, handle: Handle): ControlHandler['handle'] {
   const log = new BoundedLog(join(dataDir, FILE), FILE_BYTES_MAX);
   return async (request, by) => {
@@ -38,15 +38,16 @@ export function auditActs(dataDir: string, node: string, handle: Handle): Contro
     const { op: act, ...fields } = request.op === 'reload' ? { op: request.op } : request;
     const write = (result: string) => {
       const time = new Date().toISOString();
-      log.write(`${JSON.stringify({ time, node, by, act, ...fields, result })}\n`);
+      const line = JSON.stringify({ time, node, by, act, ...fields, result });
+      return new Promise((written) => log.write(`${line}\n`, written));
     };
     try {
       const handled = await handle(request);
       const answer = 'answer' in handled ? handled.answer : handled;
-      write(answer.ok ? 'done' : answer.code);
+      await write(answer.ok ? 'done' : answer.code);
       return handled;
     } catch (error) {
-      write('INTERNAL');
+      await write('INTERNAL');
       throw error;
     }
   };
