@@ -87,6 +87,7 @@ export class Person {
     await field.fill(name);
     await this.press('Create pool');
     await field.waitFor({ state: 'detached' });
+    await this.#leavesDialog();
     await this.messageField.waitFor();
   }
 
@@ -95,6 +96,7 @@ export class Person {
     await this.page.getByRole('textbox', { name: 'Name', exact: true }).fill(name);
     await this.press('Save');
     await this.page.getByRole('button', { name }).waitFor();
+    await this.#leavesDialog();
   }
 
   /** Creates an invite for the open pool and returns its link. */
@@ -104,7 +106,13 @@ export class Person {
     await field.waitFor();
     const link = await field.inputValue();
     await this.page.keyboard.press('Escape');
+    await this.#leavesDialog();
     return link;
+  }
+
+  /** The address follows a moment after a dialog has closed. A reload before that would open the dialog again. */
+  async #leavesDialog(): Promise<void> {
+    await this.page.waitForFunction(() => !location.hash.includes('dialog='));
   }
 
   /** Joins by an invite link without an account: creates one, with one passkey prompt. */
