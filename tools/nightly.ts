@@ -8,7 +8,7 @@ const failed = await runInTurn(
     ['npm', 'run', 'sim:month', '--', '--seeds', '20'],
     ['npm', 'run', 'e2e', '--', 'chaos', '--minutes', '10'],
     ['npm', 'run', 'e2e', '--', 'screens', '--shots', 'dist/shots'],
-    ['npm', 'run', 'e2e', '--', 'accounts', 'archive', 'take-back', 'versions'],
+    ['npm', 'run', 'e2e', '--', 'accounts', 'archive', 'languages', 'take-back', 'versions'],
     ['npm', 'run', 'e2e', '--', 'nat'],
     ['npm', 'run', 'e2e', '--', 'deploy', 'machines', 'machine-faults'],
   ],
