@@ -8,7 +8,7 @@ export function hasFocus(element: Locator): Promise<void> {
   return element.and(element.page().locator(':focus')).waitFor();
 }
 
-/** Begins and ends in the message field of a pool, in a wide window. */
+/** Presses each shortcut. Needs a wide window with the focus in the message field, and leaves the focus there. */
 export async function tryShortcuts(person: Person, pool: string): Promise<void> {
   const { page, messageField } = person;
   const { keyboard } = page;
@@ -43,7 +43,7 @@ export async function tryShortcuts(person: Person, pool: string): Promise<void> 
   assert.equal(await messageField.inputValue(), '');
 }
 
-/** Begins and ends in the message field. */
+/** Checks the switch for shortcuts of one key. Needs the focus in the message field, and leaves it there. */
 export async function turnOffSingleKeys({ page, messageField }: Person): Promise<void> {
   const { keyboard } = page;
   const help = page.getByRole('dialog', { name: 'Help and keys' });

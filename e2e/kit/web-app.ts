@@ -47,7 +47,7 @@ export async function shareFromAnotherApp(
   await page.getByRole('button', { name: 'Share' }).click();
 }
 
-/** Opens a file as a system does with an installed app, which a headless browser cannot have. */
+/** Imitates "Open with Rockpool" by faking `launchQueue`, because a headless browser cannot install the app. */
 export async function openWithApp(page: Page, origin: string, fileName: string): Promise<void> {
   const manifest = await page.evaluate(() =>
     fetch('/manifest.webmanifest').then((answer) => answer.json()),

@@ -1,4 +1,4 @@
-// The screens of the page as an app, whose state lies in the browser and not in the view.
+// Scenes for sharing, installing, updates and tabs. They depend on browser APIs, which this file fakes.
 
 import type { ClientView } from '@rockpool/client-core';
 import { Page } from '../src/app/page.tsx';

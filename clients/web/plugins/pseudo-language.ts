@@ -1,4 +1,4 @@
-// Languages made from English, which show what was not translated and what does not fit. Only the gallery has them.
+// Generates pseudo-languages from the English texts, for the gallery only. They reveal untranslated text and overflow.
 
 import { accented } from '../gallery/accented.ts';
 import { directionOf } from '../src/language/language.ts';

@@ -10,7 +10,7 @@ export const CBOR_TYPE = 'application/cbor';
 const TIMEOUT_MS = 10_000;
 /** How long the push service keeps a message for a browser that is switched off. */
 const LIFE_SECONDS = 24 * 3600;
-/** RFC 8292 allows a day. Apple asks for a new token at most once an hour, so tokens change with the hour. */
+/** RFC 8292 lets a token last up to 24 hours. Apple forbids renewing it more often than hourly, so it is renewed each hour. */
 const TOKEN_LIFE_HOURS = 12;
 const TOKENS_KEPT_MAX = 256;
 const SERVICE_KEY_LIFE_MS = 60_000;

@@ -18,8 +18,10 @@ import { type HeldRecord, logKeyOf, type Position, positionOf } from './device-l
 import { secondBodyOf } from './second-body.ts';
 
 /**
- * Why a record is read at each start, however old it is. `state`: it has a name or a picture, or says how to wake a device or to
- * read other records. `file`: it offers one. `open`: its body is missing, or it is a retraction that may not have been carried out.
+ * Why a record is read at each start, however old it is.
+ * - `state`: it has a name, a picture or a push subscription, or it changes how other records are read.
+ * - `file`: it offers a file.
+ * - `open`: its body is missing, or it is a retraction that may not have been carried out.
  */
 export type Mark = 'state' | 'file' | 'open';
 

@@ -1,4 +1,4 @@
-// The notifications that this page and its service worker have shown.
+// The page's access to the notifications that it and its service worker have shown.
 
 import { deleteDB } from 'idb';
 import {

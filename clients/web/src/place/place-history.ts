@@ -1,5 +1,5 @@
-// Keeps the current place and the browser's history in step. The place changes at once. The history follows in order,
-// because going back takes a moment.
+// Keeps the current place and the browser's history in step. The place changes at once. `history.back()` is
+// asynchronous, so later changes of the history are queued until it has finished.
 
 import type { Id } from '@rockpool/client-core';
 import { hashOf, isSecretLink, type Place, placeOf } from './place.ts';

@@ -13,7 +13,7 @@ export function NotificationsOffer() {
   const isPossible = permission !== 'denied' && permission !== 'unsupported';
   const hasCompany = pools.some(({ members }) => members.length > 1);
   if (hasAnswered || !isPossible || !hasCompany || me?.temporaryUntilMs !== undefined) return null;
-  // The offer disappears with the button that has the focus.
+  // Answering removes the offer and its focused button, so move the focus to the open pool first.
   const leave = () => document.querySelector<HTMLElement>('.pool-rail-item[aria-current]')?.focus();
   const decline = () => {
     leave();
