@@ -6,6 +6,10 @@ export function changeInWords(entry: Exclude<Entry, TextEntry | FileEntry>): str
   switch (entry.kind) {
     case 'unreadable':
       return `${name} wrote something that this version cannot show. Update to see it.`;
+    case 'retracted':
+      return entry.by === undefined
+        ? `${name} deleted a message`
+        : `${entry.by.name} deleted a message of ${entry.mine ? 'yours' : name}`;
     case 'joined':
       return `${name} joined`;
     case 'membership':

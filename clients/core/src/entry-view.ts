@@ -27,14 +27,72 @@ interface EntryBase {
   readonly wasStored?: boolean;
 }
 
-export interface TextEntry extends EntryBase {
-  readonly kind: 'text';
+/** The message that another one answers. It has no fields while that is not on this device. */
+export interface Quote {
+  readonly entryId?: Id;
+  readonly author?: PersonView;
+  readonly kind?: 'text' | 'file' | 'retracted';
+  /** The beginning of the text, or the name of the file. */
+  readonly text?: string;
+}
+
+export interface Reaction {
+  readonly emoji: string;
+  readonly userIds: readonly Id[];
+}
+
+/** An owner has marked the message. It counts as important once enough owners support that. */
+export interface Importance {
+  /** The owners who marked or confirmed it. */
+  readonly userIds: readonly Id[];
+  /** How many more must confirm it; 0 if it counts. */
+  readonly missing: number;
+}
+
+/** What a text and a file can have. */
+export interface MessageMarks {
+  readonly replyTo?: Quote;
+  /** In the order of their first use. At most REACTIONS_SHOWN_MAX, the most frequent ones. */
+  readonly reactions?: readonly Reaction[];
+  /** The number of reactions that are left out. */
+  readonly moreReactions?: number;
+  readonly isPinned?: true;
+  readonly importance?: Importance;
+  /** The members whom the author has tagged. Older versions tag only by `@` and the name in the text. */
+  readonly mentions?: readonly Id[];
+  /** The other members who say that they have seen it. Only for this person's messages, and those with `importance`. */
+  readonly seenBy?: readonly Id[];
+  /** The only member who can read it, beside the author. */
+  readonly whisperTo?: PersonView;
+  /** Only owners were allowed to write, and the author was none. It is not counted as unread. */
+  readonly isUnpermitted?: true;
+}
+
+export interface TextVersion {
   readonly text: string;
+  readonly timeMs: number;
+}
+
+export interface TextEntry extends EntryBase, MessageMarks {
+  readonly kind: 'text';
+  /** The newest version. */
+  readonly text: string;
+  /** If it was edited: the original and the newest edits, oldest first. The last one is `text`. */
+  readonly versions?: readonly TextVersion[];
+}
+
+/** A text or file that its author or an owner has deleted. */
+export interface RetractedEntry extends EntryBase {
+  readonly kind: 'retracted';
+  /** The owner who did that, unless it was the author. */
+  readonly by?: PersonView;
+  /** If this person did that: the number of the pool's devices that are not known to have deleted it. */
+  readonly unreached?: number;
 }
 
 export type TransferState = 'waiting' | 'receiving' | 'complete' | 'failed';
 
-export interface FileEntry extends EntryBase {
+export interface FileEntry extends EntryBase, MessageMarks {
   readonly kind: 'file';
   readonly name: string;
   readonly size: number;
@@ -99,6 +157,7 @@ export interface UnreadableEntry extends EntryBase {
 export type Entry =
   | TextEntry
   | FileEntry
+  | RetractedEntry
   | JoinEntry
   | RenameEntry
   | MembershipEntry

@@ -24,6 +24,14 @@ export type {
 } from './archive-view.ts';
 export { changeInWords } from './change-in-words.ts';
 export { CLIENT_ERRORS } from './client-errors.ts';
+export type {
+  ConversationActions,
+  PoolRules,
+  SearchHit,
+  SearchQuery,
+  SearchResult,
+  SendOptions,
+} from './conversation-view.ts';
 export { createRockpool } from './create-rockpool.ts';
 export { deliveryInWords } from './delivery-in-words.ts';
 export { type ConnectionReport, connectionReport } from './doctor/connection-report.ts';
@@ -45,10 +53,16 @@ export { figuresInWords, type MeasuredPeer, type PeerFinding } from './doctor/pe
 export type {
   Entry,
   FileEntry,
+  Importance,
   JoinEntry,
   MembershipEntry,
+  MessageMarks,
+  Quote,
+  Reaction,
   RenameEntry,
+  RetractedEntry,
   TextEntry,
+  TextVersion,
   TransferState,
   UnreadableEntry,
 } from './entry-view.ts';

@@ -2,7 +2,8 @@
 
 import type { NotifyLevel } from '@rockpool/protocol/push';
 import type { DeviceKind } from './account-view.ts';
-import type { Entry, FileEntry, Id, PersonView } from './entry-view.ts';
+import type { PoolRules } from './conversation-view.ts';
+import type { Entry, FileEntry, Id, PersonView, TextEntry } from './entry-view.ts';
 import type { PathTrouble } from './network/path-trouble.ts';
 
 /**
@@ -33,6 +34,10 @@ export interface MemberView extends PersonView {
   readonly online: boolean;
   /** A `data:` URL, if the person has chosen a picture. */
   readonly picture?: string;
+  /** The name is the one that the person chose for this pool. */
+  readonly hasAlias?: true;
+  /** The picture is the one that the person chose for this pool. */
+  readonly hasAliasPicture?: true;
   readonly devices: readonly DeviceView[];
 }
 
@@ -78,6 +83,12 @@ export interface PoolView {
   /** The name is generated from the id, because the pool has none or it has not arrived yet. */
   readonly hasInventedName?: boolean;
   readonly hue: number;
+  /** A `data:` URL, if an owner has chosen a picture. */
+  readonly picture?: string;
+  /** Omitted while DEFAULT_RULES count. */
+  readonly rules?: PoolRules;
+  /** This device deletes older messages and files. */
+  readonly keptDaysHere?: number;
   /** When the pool was made, by the servers' time. */
   readonly createdMs?: number;
   /** What this person may do from this device. */
@@ -93,6 +104,13 @@ export interface PoolView {
   readonly isReading?: boolean;
   /** All file entries that have been read so far, however old. */
   readonly files: readonly FileEntry[];
+  /** The messages that are pinned or have `importance`, however old, oldest first. Omitted if there are none. */
+  readonly marked?: readonly (TextEntry | FileEntry)[];
+  /**
+   * Devices that may have newer messages: they are offline, and this one has not met them since it came online. Omitted if
+   * there are none, or it has met an always-on device.
+   */
+  readonly unheard?: readonly Id[];
   /** About so many entries exist on other devices and are not stored here yet. Short gaps are not known. */
   readonly missing?: number;
   /** Entries of others that the person has seen on no device. */

@@ -82,6 +82,7 @@ export class JsonScreen implements AgentScreen {
     if (entry.kind === 'text') this.#write({ event: 'message', ...common, text: entry.text });
     else if (entry.kind === 'joined') this.#write({ event: 'joined', ...common });
     else if (entry.kind === 'unreadable') this.#write({ event: 'unreadable', ...common });
+    else if (entry.kind === 'retracted') this.#write({ event: 'retracted', ...common });
     else if (entry.kind === 'membership') {
       const { change, by } = entry;
       const who = by === undefined ? {} : { by: { id: by.userId, name: by.name } };

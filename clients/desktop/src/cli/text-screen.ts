@@ -145,7 +145,9 @@ export class TextScreen implements AgentScreen {
     if (entry.kind === 'text') {
       this.#line.printResult(`${pool}  ${author}: ${plainLines(entry.text, CONTINUATION_INDENT)}`);
     } else if (entry.kind === 'joined') this.#line.printResult(`${pool}  ${author} joined`);
-    else if (entry.kind === 'unreadable') {
+    else if (entry.kind === 'retracted') {
+      this.#line.printResult(`${pool}  A message of ${author} was deleted`);
+    } else if (entry.kind === 'unreadable') {
       this.#line.printResult(
         `${pool}  ${author} wrote something that this version cannot show. Update to see it.`,
       );

@@ -7,6 +7,8 @@ export function changeInWords(entry: Exclude<Entry, TextEntry | FileEntry>): str
   switch (entry.kind) {
     case 'unreadable':
       return t('change.unreadable', values);
+    case 'retracted':
+      return t('change.retracted', values);
     case 'joined':
       return t('change.joined', values);
     case 'membership':

@@ -1,0 +1,96 @@
+// What a user interface can do with messages, and what a pool allows. docs/conversation.md says how people see it.
+
+import type { FileEntry, Id, TextEntry } from './entry-view.ts';
+import type { ActionResult } from './view.ts';
+
+/** Set by the pool's owners. */
+export interface PoolRules {
+  /** With `owners`, members can still react, and whisper to owners. */
+  readonly writers: 'everybody' | 'owners';
+  /** What people get who join from now on: all messages, or those written after they joined. */
+  readonly history: 'all' | 'sinceJoining';
+  /** How many owners make a message important, including the one who marks it. From 1 to CONFIRMATIONS_MAX. */
+  readonly confirmations: number;
+  /** Older messages and their files are deleted on all devices. 0: never; at most KEPT_DAYS_MAX. */
+  readonly keptDays: number;
+}
+
+export interface SendOptions {
+  /** The entry that this one answers. The answer to a whisper must be a whisper to the same person. */
+  readonly replyTo?: Id;
+  /** The members who are notified. Without it: those whose name follows an `@` in the text, or everybody for `@all`. */
+  readonly mentions?: readonly Id[];
+  /** The only member who can read it, beside the author. */
+  readonly whisperTo?: Id;
+}
+
+/** All parts are optional, and a message must fulfil all that are given. */
+export interface SearchQuery {
+  /** Each word must be in the text or file name, in any case, with or without accents. */
+  readonly words?: string;
+  /** Without it, all pools on this device. */
+  readonly poolId?: Id;
+  readonly userId?: Id;
+  readonly kind?: 'text' | 'file';
+  readonly sinceMs?: number;
+  /** Excludes this time itself. */
+  readonly beforeMs?: number;
+  /** The number of hits; SEARCH_HITS by default. */
+  readonly limit?: number;
+}
+
+export interface SearchHit {
+  readonly poolId: Id;
+  readonly entry: TextEntry | FileEntry;
+}
+
+export interface SearchResult {
+  /** The newest ones, the newest first. */
+  readonly hits: readonly SearchHit[];
+  /** A higher limit may find older ones. */
+  readonly hasMore: boolean;
+  /**
+   * The part of the stored messages that was searched, from 0 to 1. Each search reads some more of them into memory, the
+   * newest first. Repeat it until this is 1.
+   */
+  readonly progress: number;
+}
+
+export interface ConversationActions {
+  /** Replaces a text of this person. Its earlier versions stay visible. Not for whispers. */
+  editText(poolId: Id, entryId: Id, text: string): Promise<ActionResult>;
+  /** Deletes a text or file on every device that is reached. For its author, and for owners unless it is a whisper. */
+  retract(poolId: Id, entryId: Id): Promise<ActionResult>;
+  /** Adds or removes this person's reaction, which is one emoji. Not for whispers. */
+  react(poolId: Id, entryId: Id, emoji: string, isOn: boolean): Promise<ActionResult>;
+  /** For owners. `confirm` supports the `important` of another owner. Not for whispers. */
+  markEntry(
+    poolId: Id,
+    entryId: Id,
+    mark: 'pin' | 'important' | 'confirm',
+    isOn: boolean,
+  ): Promise<ActionResult>;
+  /** Tells the pool that this person has seen a message and the earlier ones of its device, even without `shareSeen`. */
+  markSeen(poolId: Id, entryId: Id): Promise<ActionResult>;
+  /** Whether pools learn what this person has seen, on any device. They do not until this says so. */
+  shareSeen(isShared: boolean): Promise<ActionResult>;
+  /** For owners. Changes the given rules. */
+  setRules(poolId: Id, rules: Partial<PoolRules>): Promise<ActionResult>;
+  /** This device deletes older messages and files of the pool, also if the pool keeps them. 0: never. */
+  setKeptDaysHere(poolId: Id, days: number): Promise<ActionResult>;
+  /** For owners. A JPEG of at most PICTURE_BYTES_MAX; without one, the picture is removed. */
+  setPoolPicture(poolId: Id, image?: Uint8Array): Promise<ActionResult>;
+  /** Another name for this person in one pool; without one, the usual name counts. Members can still learn that. */
+  setAlias(poolId: Id, name?: string): Promise<ActionResult>;
+  /** Another picture for this person in one pool; without one, the usual picture counts. */
+  setAliasPicture(poolId: Id, image?: Uint8Array): Promise<ActionResult>;
+  search(query: SearchQuery): Promise<ActionResult<SearchResult>>;
+  /**
+   * Adds older entries to the view of a pool until it has this entry, or all from this time on. That takes seconds in a
+   * long history. Resolves with the entry, or the first one from that time on; with none if there is none.
+   */
+  showFrom(
+    poolId: Id,
+    from: { readonly entryId: Id } | { readonly timeMs: number },
+  ): Promise<ActionResult<{ readonly entryId?: Id }>>;
+}
