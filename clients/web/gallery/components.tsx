@@ -12,6 +12,7 @@ import { OutgoingList } from '../src/features/sending/outgoing-list.tsx';
 import { AlarmBanner } from '../src/features/status/alarm-banner.tsx';
 import { Notices } from '../src/features/status/notices.tsx';
 import { ServerStatus } from '../src/features/status/server-status.tsx';
+import { VoiceButton } from '../src/features/voice/voice-button.tsx';
 import { useView } from '../src/services.ts';
 import { Avatar } from '../src/ui/avatar.tsx';
 import { Button, IconButton } from '../src/ui/button.tsx';
@@ -204,6 +205,9 @@ function Features({ view: { pools, server } }: { readonly view: ClientView }) {
       </Group>
       <Group name="Sending">
         <Attachments files={[FILE]} onRemove={nothing} />
+        <div>
+          <VoiceButton onRecorded={nothing} />
+        </div>
         <OutgoingList items={OUTGOING} outbox={OUTBOX} />
       </Group>
       <Group name="Files">

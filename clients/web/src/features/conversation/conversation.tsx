@@ -18,6 +18,7 @@ import { poolName } from '../pools/pool-name.ts';
 import type { Outbox } from '../sending/outbox.ts';
 import { AlarmBanner } from '../status/alarm-banner.tsx';
 import { Notices } from '../status/notices.tsx';
+import { usePlayingWithin } from '../voice/audio-player.tsx';
 import { Composer } from './composer.tsx';
 import type { Draft } from './draft.ts';
 import { EmptyConversation, EntriesMissing, HistoryMissing } from './empty-conversation.tsx';
@@ -45,6 +46,7 @@ export function Conversation(props: {
   const facts = useMemo(() => rowFacts(pool, ownDevices), [pool, ownDevices]);
   const announced = useSettled(facts.delivery, facts.delivery);
   const { save, notices } = useSaveEntry(pool.id);
+  usePlayingWithin(pool.files);
   const isNarrow = useMediaQuery(NARROW_PHONE);
   const placeholder = isNarrow ? t('message') : t('messagePlaceholder', { pool: pool.name });
   const inviting = useDialog('invite');

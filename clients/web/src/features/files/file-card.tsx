@@ -15,6 +15,8 @@ import { Failure } from '../../ui/failure.tsx';
 import { Phrases } from '../../ui/phrases.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { bytesInWords } from '../../ui/words.ts';
+import { AudioPlayer } from '../voice/audio-player.tsx';
+import { isPlayable } from '../voice/track.ts';
 import { ImagePreview } from './image-preview.tsx';
 import { ProgressBar } from './progress-bar.tsx';
 import { saveToDisk } from './save-to-disk.ts';
@@ -52,6 +54,9 @@ export function FileCard({ entry, poolId }: { readonly entry: FileEntry; readonl
   return (
     <article className="file-card" aria-label={t('file', { name: entry.name })}>
       {transfer.state === 'complete' && <ImagePreview entry={entry} poolId={poolId} />}
+      {transfer.state === 'complete' && isPlayable(entry) && (
+        <AudioPlayer entry={entry} poolId={poolId} />
+      )}
       <div className="file-card-row">
         <Icon aria-hidden="true" className="file-card-icon" />
         <div className="file-card-words">

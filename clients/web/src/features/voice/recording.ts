@@ -1,0 +1,75 @@
+// Records from the microphone into a file.
+
+import type { ActionError } from '@rockpool/client-core';
+import { ownError } from '../../ui/own-error.ts';
+import { t } from './texts.ts';
+
+export const RECORDING_MS_MAX = 15 * 60_000;
+/** Enough for speech. The longest recording then has 3.6 MB. */
+const BITS_PER_SECOND = 32_000;
+/** The formats in which browsers record, with the endings of their files. The first that a browser knows is used. */
+const FORMATS = [
+  ['audio/webm', 'webm'],
+  ['audio/mp4', 'm4a'],
+  ['audio/ogg', 'ogg'],
+] as const;
+
+export const NOTHING_RECORDED = ownError(t, 'empty');
+const UNSUPPORTED = ownError(t, 'unsupported');
+const BUSY = ownError(t, 'busy');
+/** By the names of the errors of `getUserMedia`. */
+const FAILURES = new Map([
+  ['NotAllowedError', ownError(t, 'denied')],
+  ['NotFoundError', ownError(t, 'noMicrophone')],
+  ['NotSupportedError', UNSUPPORTED],
+]);
+
+export interface Recording {
+  /** By `performance.now()`. */
+  readonly startMs: number;
+  /** Resolves once the microphone is released: after `stop`, at the time limit, or when it is unplugged. */
+  readonly file: Promise<File>;
+  stop(): void;
+}
+
+export async function startRecording(): Promise<Recording | ActionError> {
+  const format = FORMATS.find(([type]) => window.MediaRecorder?.isTypeSupported(type));
+  if (format === undefined || navigator.mediaDevices === undefined) return UNSUPPORTED;
+  let stream: MediaStream | undefined;
+  try {
+    stream = await navigator.mediaDevices.getUserMedia({ audio: true });
+    return record(stream, format);
+  } catch (cause) {
+    if (stream !== undefined) release(stream);
+    return (cause instanceof Error && FAILURES.get(cause.name)) || BUSY;
+  }
+}
+
+function record(stream: MediaStream, [type, ending]: (typeof FORMATS)[number]): Recording {
+  const options = { mimeType: type, audioBitsPerSecond: BITS_PER_SECOND };
+  const recorder = new MediaRecorder(stream, options);
+  const name = `${t('fileName', { time: timeInName(new Date()) })}.${ending}`;
+  const parts: Blob[] = [];
+  recorder.ondataavailable = ({ data }) => parts.push(data);
+  recorder.start();
+  const stop = () => recorder.stop();
+  const limit = setTimeout(stop, RECORDING_MS_MAX);
+  const file = new Promise<File>((resolve) => {
+    recorder.onstop = () => {
+      clearTimeout(limit);
+      release(stream);
+      resolve(new File(parts, name, { type }));
+    };
+  });
+  return { startMs: performance.now(), file, stop };
+}
+
+function release(stream: MediaStream): void {
+  for (const track of stream.getTracks()) track.stop();
+}
+
+/** `2026-12-26 14.05.09` in local time. File systems allow no colon. */
+function timeInName(date: Date): string {
+  const local = new Date(date.getTime() - date.getTimezoneOffset() * 60_000);
+  return local.toISOString().slice(0, 19).replace('T', ' ').replaceAll(':', '.');
+}
