@@ -115,6 +115,8 @@ export const RECORD_KIND_BYTES_MAX = 32;
 /** A name that the first log has shortened. */
 export const FULL_NAME_BYTES_MAX = 1024;
 export const REACTION_BYTES_MAX = 64;
+/** Logs that one `seen` record names. */
+export const SEEN_LOGS_MAX = 256;
 export const SETTING_KEY_BYTES_MAX = 32;
 export const SETTING_VALUE_BYTES_MAX = 4096;
 /** A person's picture, as JPEG. */

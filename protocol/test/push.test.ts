@@ -16,23 +16,15 @@ import {
 
 t.test('[PUSH-1] the default is all up to 8 members, and mentions above', async (t) => {
   t.same([2, 8, 9].map(defaultNotifyLevel), ['all', 'all', 'mentions']);
-  t.equal(isWanted('all', '', 'Ben'), true);
-  t.equal(isWanted('none', '@Ben', 'Ben'), false);
-});
-
-t.test('[PUSH-1] a mention is @ and the whole name', async (t) => {
-  const cases = [
-    ['@Ben', 'Ben', true],
-    ['Thanks, @ben!', 'Ben', true],
-    ['@özlem k. (work) look', 'Özlem K. (work)', true],
-    ['你好@小明，', '小明', true],
-    ['Ben', 'Ben', false],
-    ['@Benjamin', 'Ben', false],
-    ['ada@ben.example', 'Ben', false],
-    ['@Bxn', 'B.n', false],
-  ] as const;
-  for (const [text, name, is] of cases) t.equal(isWanted('mentions', text, name), is, text);
-  fc.assert(fc.property(fc.string(), (name) => isWanted('mentions', `@${name} `, name)));
+  const levels = ['all', 'mentions', 'none'] as const;
+  t.same(
+    levels.map((level) => [isWanted(level, false), isWanted(level, true)]),
+    [
+      [true, true],
+      [false, true],
+      [false, false],
+    ],
+  );
 });
 
 t.test('[PUSH-1] quiet hours go by the time zone, also across midnight', async (t) => {

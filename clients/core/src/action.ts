@@ -3,7 +3,17 @@
 
 import { ERRORS, type ErrorCode, type Refusal } from '@rockpool/protocol';
 import { CLIENT_ERRORS, type ClientErrorCode } from './client-errors.ts';
-import type { ActionError, ActionResult } from './view.ts';
+
+/** Why an action failed: a code, and texts for the person. */
+export interface ActionError {
+  readonly code: ErrorCode | ClientErrorCode;
+  readonly message: string;
+  readonly remedy: string;
+}
+
+export type ActionResult<T = undefined> =
+  | { readonly ok: true; readonly value: T }
+  | { readonly ok: false; readonly error: ActionError };
 
 export function succeeded(): ActionResult;
 export function succeeded<T>(value: T): ActionResult<T>;

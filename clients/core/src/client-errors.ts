@@ -63,6 +63,46 @@ export const CLIENT_ERRORS = {
     message: 'This picture cannot be used.',
     remedy: 'Choose a JPEG of at most 16 KiB.',
   },
+  MESSAGE_UNKNOWN: {
+    message: 'This message is not on this device, or was deleted.',
+    remedy: 'Choose another message.',
+  },
+  MESSAGE_NOT_OWN: {
+    message: 'You can change only the texts that you wrote.',
+    remedy: 'Reply to the message instead.',
+  },
+  MESSAGE_EMPTY: {
+    message: 'The new text is empty.',
+    remedy: 'Write something, or delete the message.',
+  },
+  MESSAGE_IS_WHISPER: {
+    message: 'This cannot be done with a whisper, because others could tell whom it is for.',
+    remedy: 'Whisper to the same person instead.',
+  },
+  WHISPER_NO_RECIPIENT: {
+    message: 'This person is no other member of the pool, or has no device.',
+    remedy: 'Choose another member.',
+  },
+  REACTION_NO_EMOJI: {
+    message: 'A reaction is one emoji.',
+    remedy: 'Choose one, such as 👍.',
+  },
+  REACTION_TOO_MANY: {
+    message: 'You have ten reactions at this message.',
+    remedy: 'Remove one first.',
+  },
+  POOL_OWNERS_WRITE: {
+    message: 'Only owners write in this pool.',
+    remedy: 'React to a message, or whisper to an owner.',
+  },
+  POOL_OWNERS_ONLY: {
+    message: 'Only owners of the pool can do this, and not on a borrowed computer.',
+    remedy: 'Ask an owner.',
+  },
+  RULE_REFUSED: {
+    message: 'This setting has no such value.',
+    remedy: 'Choose 1 to 10 owners, or 0 to 3650 days.',
+  },
   POOL_IS_OWN: {
     message: '“My devices” is for you alone.',
     remedy: 'Create a pool to share with other people.',

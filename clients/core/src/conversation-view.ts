@@ -1,19 +1,8 @@
-// What a user interface can do with messages, and what a pool allows. docs/conversation.md says how people see it.
+// What a user interface can do with messages and with the rules of a pool. docs/conversation.md says how people see it.
 
+import type { ActionResult } from './action.ts';
 import type { FileEntry, Id, TextEntry } from './entry-view.ts';
-import type { ActionResult } from './view.ts';
-
-/** Set by the pool's owners. */
-export interface PoolRules {
-  /** With `owners`, members can still react, and whisper to owners. */
-  readonly writers: 'everybody' | 'owners';
-  /** What people get who join from now on: all messages, or those written after they joined. */
-  readonly history: 'all' | 'sinceJoining';
-  /** How many owners make a message important, including the one who marks it. From 1 to CONFIRMATIONS_MAX. */
-  readonly confirmations: number;
-  /** Older messages and their files are deleted on all devices. 0: never; at most KEPT_DAYS_MAX. */
-  readonly keptDays: number;
-}
+import type { PoolRules } from './pool-view.ts';
 
 export interface SendOptions {
   /** The entry that this one answers. The answer to a whisper must be a whisper to the same person. */

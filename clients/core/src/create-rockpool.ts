@@ -1,6 +1,5 @@
 // The public API of the engine. Actions never throw; a failure is a value with a message for people.
 
-import { MESSAGE_TEXT_BYTES_MAX, utf8 } from '@rockpool/protocol';
 import { failed, succeeded } from './action.ts';
 import {
   acceptInvite,
@@ -9,13 +8,12 @@ import {
   registerAccount,
   signInBy,
 } from './arrival-actions.ts';
+import type { ConversationActions } from './conversation-view.ts';
 import { Engine } from './engine/engine.ts';
 import { createInvite } from './identity/own-pools.ts';
 import { signIn } from './identity/sign-in.ts';
 import { signOut } from './identity/sign-out.ts';
-import { cleanLines } from './messages/clean-text.ts';
 import { createNamedPool, renameDevice, renameMe, renamePool } from './name-actions.ts';
-import { offerFile, openFile } from './offer-file.ts';
 import type { OwnDevices } from './own/own-devices.ts';
 import { joinAccount } from './pairing/join-account.ts';
 import type { Outcome, PairingAttempt } from './pairing/pairing-attempt.ts';
@@ -70,14 +68,14 @@ export function rockpoolOf(engine: Engine): Rockpool {
 
   async function withRoom<T>(
     poolId: Id,
-    run: (room: PoolRoom) => Promise<ActionResult<T>>,
+    run: (room: PoolRoom, own: OwnDevices) => Promise<ActionResult<T>>,
     sends = true,
   ): Promise<ActionResult<T>> {
     await engine.replacing;
     const room = engine.rooms.get(poolId);
-    if (room === undefined || !room.isMember) return failed('CHAIN_UNKNOWN');
+    if (!room?.isMember || engine.own === undefined) return failed('CHAIN_UNKNOWN');
     if (sends && room.isSendingPaused) return failed('CHAIN_FORK');
-    return run(room).catch(unexpected).then(withFreshView);
+    return run(room, engine.own).catch(unexpected).then(withFreshView);
   }
 
   return {
@@ -99,6 +97,8 @@ export function rockpoolOf(engine: Engine): Rockpool {
     dismissArrival: () => engine.arrival.forget(),
     createPool: (name) => runInOrder(() => createNamedPool(engine, name)),
     ...poolActions(engine, withRoom, runInOrder),
+    ...messageActions(engine, withRoom),
+    ...conversationActions(engine, withRoom, withFreshView),
     ...longActions(engine, withFreshView),
     hideAddress: (hides) =>
       runInOrder(async () => {
@@ -126,7 +126,7 @@ function refusalOf({ session }: Engine): ReturnType<typeof failed> | undefined {
 
 type WithRoom = <T>(
   poolId: Id,
-  run: (room: PoolRoom) => Promise<ActionResult<T>>,
+  run: (room: PoolRoom, own: OwnDevices) => Promise<ActionResult<T>>,
   sends?: boolean,
 ) => Promise<ActionResult<T>>;
 type RunInOrder = <T>(run: () => Promise<ActionResult<T>>) => Promise<ActionResult<T>>;
@@ -156,7 +156,11 @@ function poolActions(engine: Engine, withRoom: WithRoom, runInOrder: RunInOrder)
   const change = <T>(run: (actions: LaterActions) => Promise<ActionResult<T>>) =>
     runInOrder(() => laterActions().then(run));
   const withOthers: WithRoom = (poolId, run, sends) =>
-    withRoom(poolId, async (room) => (room.isOwn ? failed('POOL_IS_OWN') : run(room)), sends);
+    withRoom(
+      poolId,
+      async (room, own) => (room.isOwn ? failed('POOL_IS_OWN') : run(room, own)),
+      sends,
+    );
   return {
     invite: (poolId, uses) =>
       withOthers(poolId, (room) => runInOrder(() => createInvite(engine, room, uses))),
@@ -176,7 +180,6 @@ function poolActions(engine: Engine, withRoom: WithRoom, runInOrder: RunInOrder)
         (room) => room.values.setIgnored(userId, how).then(() => succeeded()),
         false,
       ),
-    sendText: (poolId, text) => withRoom(poolId, (room) => sendText(engine, room, text)),
     shareDraft: (poolId, text) =>
       withRoom(poolId, async (room) => (await ownActions()).shareDraft(room, text), false),
     saveEntry: (poolId, entryId) =>
@@ -193,14 +196,61 @@ function poolActions(engine: Engine, withRoom: WithRoom, runInOrder: RunInOrder)
         .catch(() => false),
     addServerAnchor: (poolId) =>
       withOthers(poolId, (room) => change((later) => later.addServerAnchor(engine, room))),
-    offerFile: (poolId, file, options) =>
-      withRoom(poolId, (room) => offerFile(engine, room, { ...options, source: file })),
-    fetchFile: (poolId, entryId) =>
-      withRoom(poolId, async (room) => fetchFile(engine, room, entryId), false),
-    openFile: (poolId, entryId) =>
-      withRoom(poolId, async (room) => openFile(engine, room, entryId), false),
     renamePool: (poolId, name) => withOthers(poolId, (room) => renamePool(room, name)),
   } satisfies Partial<Rockpool>;
+}
+
+function messageActions(engine: Engine, withRoom: WithRoom) {
+  return {
+    sendText: (poolId, text, options) =>
+      withRoom(poolId, async (room, own) => {
+        const sent = await own.actions.sendText(room, text, options);
+        if (sent.ok && sent.value.entryId !== undefined) own.onSent(room, sent.value.entryId);
+        return sent;
+      }),
+    offerFile: (poolId, source, options) =>
+      withRoom(poolId, (room, own) => own.actions.offerFile(engine, room, { ...options, source })),
+    fetchFile: (poolId, entryId) =>
+      withRoom(
+        poolId,
+        async ({ files }) => ((await files.fetch(entryId)) ? succeeded() : failed('CHAIN_UNKNOWN')),
+        false,
+      ),
+    openFile: (poolId, entryId) =>
+      withRoom(poolId, async (room, own) => own.actions.openFile(engine, room, entryId), false),
+  } satisfies Partial<Rockpool>;
+}
+
+function conversationActions(
+  engine: Engine,
+  withRoom: WithRoom,
+  withFreshView: <T>(result: ActionResult<T>) => ActionResult<T>,
+): ConversationActions {
+  type Action<A extends unknown[], T> = (room: PoolRoom, ...rest: A) => Promise<ActionResult<T>>;
+  const inPool =
+    <A extends unknown[], T>(pick: (all: OwnDevices['actions']) => Action<A, T>, sends = true) =>
+    (poolId: Id, ...rest: A) =>
+      withRoom(poolId, (room, own) => pick(own.actions)(room, ...rest), sends);
+  const withOwn = async <T>(run: (own: OwnDevices) => Promise<T>) =>
+    engine.own
+      ? run(engine.own).then((value) => succeeded(value), unexpected)
+      : failed('AUTH_REQUIRED');
+  return {
+    editText: inPool((all) => all.editText),
+    retract: inPool((all) => all.retract),
+    react: inPool((all) => all.react),
+    markEntry: inPool((all) => all.markEntry),
+    markSeen: inPool((all) => all.markSeen),
+    setRules: inPool((all) => all.setRules),
+    setPoolPicture: inPool((all) => all.setPoolPicture),
+    setAlias: inPool((all) => all.setAlias),
+    setAliasPicture: inPool((all) => all.setAliasPicture),
+    setKeptDaysHere: inPool((all) => all.setKeptDaysHere, false),
+    showFrom: inPool((all) => all.showFrom, false),
+    search: (query) => withOwn((own) => own.search.run(query)),
+    shareSeen: (isShared) =>
+      withOwn((own) => own.shareSeen(isShared).then(() => undefined)).then(withFreshView),
+  };
 }
 
 function notificationActions(
@@ -228,7 +278,7 @@ function viewActions(engine: Engine) {
   return {
     transfers: () => engine.own?.transfers() ?? [],
     stopWaiting: () => engine.own?.firstSync.end(),
-    showOlder: (poolId) => engine.rooms.get(poolId)?.showOlder(),
+    showOlder: (poolId) => engine.rooms.get(poolId)?.parts.entries.window.showOlder(),
     setActivePool: (poolId, alsoShown = []) => {
       for (const room of engine.rooms.values()) {
         const isShown = room.id === poolId || alsoShown.includes(room.id);
@@ -267,24 +317,4 @@ function longActions(
 function unexpected(cause: unknown): ReturnType<typeof failed> {
   const name = cause instanceof Error ? cause.name : '';
   return failed(name === 'QuotaExceededError' ? 'STORE_FULL' : 'DEVICE_FAILED');
-}
-
-async function sendText(
-  engine: Engine,
-  room: PoolRoom,
-  text: string,
-): Promise<ActionResult<{ readonly entryId?: Id }>> {
-  const clean = cleanLines(text);
-  if (clean === '') return succeeded({});
-  if (utf8(clean).length > MESSAGE_TEXT_BYTES_MAX) return failed('PROTOCOL_TOO_LARGE');
-  const entryId = await room.write('text', { v: 1, text: clean });
-  engine.own?.onSent(room, entryId);
-  return succeeded({ entryId });
-}
-
-async function fetchFile(engine: Engine, room: PoolRoom, entryId: Id): Promise<ActionResult> {
-  const file = room.files.ofEntry(entryId);
-  if (file === undefined) return failed('CHAIN_UNKNOWN');
-  await engine.swarm.fetch(room.id, file.root, file.size);
-  return succeeded();
 }

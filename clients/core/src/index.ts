@@ -24,9 +24,11 @@ export type {
 } from './archive-view.ts';
 export { changeInWords } from './change-in-words.ts';
 export { CLIENT_ERRORS } from './client-errors.ts';
+export { DEFAULT_RULES } from './conversation/default-rules.ts';
+export { asEmoji } from './conversation/emoji.ts';
+export { isMentioned, mentionedIn } from './conversation/mentions.ts';
 export type {
   ConversationActions,
-  PoolRules,
   SearchHit,
   SearchQuery,
   SearchResult,
@@ -67,6 +69,7 @@ export type {
   UnreadableEntry,
 } from './entry-view.ts';
 export { isAutoDownloaded } from './files/offers.ts';
+export { CONFIRMATIONS_MAX, KEPT_DAYS_MAX, SEARCH_HITS } from './limits.ts';
 export { MemoryBlobs } from './memory/memory-blobs.ts';
 export { MemoryKeys } from './memory/memory-keys.ts';
 export { MemoryStore } from './memory/memory-store.ts';
@@ -99,6 +102,7 @@ export type {
   TurnServer,
 } from './ports.ts';
 export { numberedFileName, safeFileName } from './safe-file-name.ts';
+export { foldText } from './search/fold-text.ts';
 export { loadAccount } from './store/account.ts';
 export type {
   ActionError,
@@ -122,6 +126,7 @@ export type {
   OpenInviteView,
   Path,
   PersonView,
+  PoolRules,
   PoolView,
   Rockpool,
   ServerView,

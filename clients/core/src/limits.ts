@@ -147,6 +147,40 @@ export const ENTRIES_SHOWN = 10_000;
 /** Entries that one view reports as having arrived behind those. */
 export const LATE_ENTRIES_MAX = 10_000;
 
+/** Emoji of one person at one message. */
+export const REACTIONS_PER_PERSON_MAX = 10;
+/** Different emoji that a message shows. The others are counted. */
+export const REACTIONS_SHOWN_MAX = 20;
+/** The newest edits of a text that are shown beside the original. */
+export const EDITS_KEPT_MAX = 20;
+/** Replies, edits, reactions and pins of one person in one pool that are in memory. Further ones are not shown. */
+export const NOTES_PER_PERSON_MAX = 200_000;
+/** The part of a message that its answers show. */
+export const QUOTE_CHARACTERS_MAX = 200;
+/** Changes of a person's name for one pool that are shown. */
+export const ALIASES_KEPT_MAX = 16;
+/** Owners that a pool can require for an important message. */
+export const CONFIRMATIONS_MAX = 10;
+/** The longest limit on how long messages are kept. */
+export const KEPT_DAYS_MAX = 3650;
+/** A pool with such a limit looks for older messages this often. */
+export const EXPIRY_CHECK_MS = 10 * 60_000;
+/** What a person sees within this time goes into one `seen` record. */
+export const SEEN_DELAY_MS = 2_000;
+/** In larger pools, only important messages are reported as seen. */
+export const SEEN_MEMBERS_MAX = 32;
+
+/** Hits of a search, unless it asks for another number. */
+export const SEARCH_HITS = 50;
+/** Further words of a search are ignored. */
+export const SEARCH_WORDS_MAX = 16;
+/** Older records that one search reads into memory before it answers. */
+export const RECORDS_PER_SEARCH = 5_000;
+/** The same for one read of one log. */
+export const RECORDS_PER_SEARCH_READ = 500;
+/** The texts leave the memory when nobody has searched for this time. */
+export const SEARCH_INDEX_KEPT_MS = 15 * 60_000;
+
 /** News of who has which messages is combined for this time. */
 export const DELIVERY_DELAY_MS = 500;
 /** Newest entries of a pool among which the person's waiting messages are counted. */

@@ -2,7 +2,6 @@
 
 import type { NotifyLevel } from '@rockpool/protocol/push';
 import type { DeviceKind } from './account-view.ts';
-import type { PoolRules } from './conversation-view.ts';
 import type { Entry, FileEntry, Id, PersonView, TextEntry } from './entry-view.ts';
 import type { PathTrouble } from './network/path-trouble.ts';
 
@@ -75,6 +74,18 @@ export interface Delivery {
   readonly name: string;
   /** Texts and offers of files that no device of the recipient is known to have. */
   readonly waiting: number;
+}
+
+/** Set by the pool's owners. */
+export interface PoolRules {
+  /** With `owners`, members can still react, and whisper to owners. */
+  readonly writers: 'everybody' | 'owners';
+  /** What people get who join from now on: all messages, or those written after they joined. */
+  readonly history: 'all' | 'sinceJoining';
+  /** How many owners make a message important, including the one who marks it. From 1 to CONFIRMATIONS_MAX. */
+  readonly confirmations: number;
+  /** Older messages and their files are deleted on all devices. 0: never; at most KEPT_DAYS_MAX. */
+  readonly keptDays: number;
 }
 
 export interface PoolView {

@@ -2,7 +2,7 @@
 // Unchanged parts keep their object identity, so that a user interface renders only what changed. Names are
 // ready to display; ids are lower-case hex.
 
-import type { AccountPage, AdminRequest, ErrorCode, Overview } from '@rockpool/protocol';
+import type { AccountPage, AdminRequest, Overview } from '@rockpool/protocol';
 import type { NotifyLevel, QuietHours } from '@rockpool/protocol/push';
 import type {
   BrowserSubscription,
@@ -12,12 +12,14 @@ import type {
   PaperKeyUse,
   Transfer,
 } from './account-view.ts';
+import type { ActionResult } from './action.ts';
 import type { ArchivedFile, Export, ImportReport } from './archive-view.ts';
-import type { ClientErrorCode } from './client-errors.ts';
+import type { ConversationActions, SendOptions } from './conversation-view.ts';
 import type { ConnectionReport } from './doctor/connection-report.ts';
 import type { Id } from './entry-view.ts';
 import type { Ignored, InviteView, PoolView } from './pool-view.ts';
 
+export type { ActionError, ActionResult } from './action.ts';
 export type { Id, PersonView } from './entry-view.ts';
 export type * from './pool-view.ts';
 
@@ -119,17 +121,6 @@ export interface ClientView {
   readonly signInEndedMs?: number;
 }
 
-/** Why an action failed: a code, and texts for the person. */
-export interface ActionError {
-  readonly code: ErrorCode | ClientErrorCode;
-  readonly message: string;
-  readonly remedy: string;
-}
-
-export type ActionResult<T = undefined> =
-  | { readonly ok: true; readonly value: T }
-  | { readonly ok: false; readonly error: ActionError };
-
 /** A file to import: anything that can be read in slices. */
 export interface FileSource {
   readonly name: string;
@@ -158,7 +149,7 @@ export interface AdminAnswer {
 }
 
 /** The engine's API. Actions never throw; their result has an error with texts for the person. */
-export interface Rockpool {
+export interface Rockpool extends ConversationActions {
   view(): ClientView;
   subscribe(listener: () => void): () => void;
   /** Creates an account with the first-admin or invite link with which the page was opened. */
@@ -231,7 +222,11 @@ export interface Rockpool {
   /** Tells the person's pools where this device can be woken, or that it cannot. Call it at each start. */
   setPushSubscription(subscription?: BrowserSubscription): Promise<ActionResult>;
   /** Resolves with the id of the new entry; none if the text is blank. */
-  sendText(poolId: Id, text: string): Promise<ActionResult<{ readonly entryId?: Id }>>;
+  sendText(
+    poolId: Id,
+    text: string,
+    options?: SendOptions,
+  ): Promise<ActionResult<{ readonly entryId?: Id }>>;
   /** Shows an unsent text on the person's other devices, as `draft`. A blank one removes it there. */
   shareDraft(poolId: Id, text: string): Promise<ActionResult>;
   /** Copies a text, or a file that is complete here, to the person's own pool. */
@@ -249,7 +244,7 @@ export interface Rockpool {
   offerFile(
     poolId: Id,
     file: FileSource,
-    options?: {
+    options?: SendOptions & {
       /**
        * If this device already offers the same content under the same name, returns that offer instead of a
        * new one.

@@ -158,6 +158,7 @@ t.test('an always-on device has room for more connections than others', async (t
     const user = [0, device] as const;
     const mesh = new Mesh({
       platform: { deviceKind },
+      awaitedDevices: () => [],
       self: () => ({ device: self }),
       device: () => ({ user, device }),
       paths: () => undefined,

@@ -75,7 +75,9 @@ async function withOldRecords() {
   await world.time.settled(a.room.writeSecond('edit', { v: 1, of: secret.id, text: 'secret too' }));
   await a.succeeds(a.rockpool.offerFile(a.pool.id, fileOf('old.txt', CONTENT)));
   await sendAll(a, LATER);
-  await world.time.settled(a.room.writeSecond('seen', { v: 1, upTo: secret.id }));
+  await world.time.settled(
+    a.room.writeSecond('reaction', { v: 1, of: secret.id, emoji: '👍', on: 1 }),
+  );
   await b.until('told', () => b.texts.length > LATER.length);
   await world.time.pass(2_000);
   await b.stop();
@@ -132,7 +134,7 @@ t.test('names and files are known at the start, and older messages are not read'
   await b.until('wider', () => b.texts.length > SHOWN && !b.pool.isReading);
   t.same(b.texts, LATER.slice(-2 * SHOWN));
   await showAll(b);
-  t.same(b.texts, ['secret', ...LATER]);
+  t.same(b.texts, ['secret too', ...LATER]);
   await b.stop();
 });
 
@@ -184,23 +186,24 @@ t.test('a new device gets old messages and files from one that shows neither', a
   await c.until('the file came', () => c.files[0]?.transfer.state === 'complete');
   await world.time.pass(5_000);
   await showAll(c);
-  t.same(c.texts, ['secret', ...LATER]);
+  t.same(c.texts, ['secret too', ...LATER]);
   const again = await openNarrow(placeA);
   const offer = again.rockpool.offerFile(again.pool.id, fileOf('old.txt', CONTENT), { once: true });
   t.match(await again.succeeds(offer), { isEarlier: true });
   for (const client of [again, b, c]) await client.stop();
 });
 
-t.test('[REC-9] a retraction deletes an old text and its edits, and makes room', async (t) => {
+t.test('[REC-9] a retraction deletes an old text and its edits, and leaves a line', async (t) => {
   const { world, a, placeB } = await withOldRecords();
   const b = await openNarrow(placeB);
   t.equal(rowsWith(placeB.store, 'secret').length, 2);
-  for (const text of ['secret', ...LATER.slice(-5)]) {
+  for (const text of ['secret too', ...LATER.slice(-5)]) {
     await world.time.settled(a.room.retract(entryOf(a, text)));
   }
   await world.time.pass(5_000);
   t.same(rowsWith(placeB.store, 'secret'), []);
-  t.same(b.texts, LATER.slice(-SHOWN - 5, -5));
+  t.same(b.texts, LATER.slice(-SHOWN, -5));
+  t.equal(b.pool.entries.filter(({ kind }) => kind === 'retracted').length, 5);
   for (const client of [a, b]) await client.stop();
 });
 
@@ -208,7 +211,7 @@ t.test('[REC-9] a retraction that was interrupted is carried out at the next sta
   const { world, a, placeB } = await withOldRecords();
   const b = await openNarrow(placeB);
   const secrets = rowsWith(placeB.store, 'secret');
-  await world.time.settled(a.room.retract(entryOf(a, 'secret')));
+  await world.time.settled(a.room.retract(entryOf(a, 'secret too')));
   await a.succeeds(a.rockpool.renameDevice('Not the newest record'));
   await world.time.pass(5_000);
   for (const client of [a, b]) await client.stop();
@@ -241,7 +244,7 @@ t.test('a gap among old records is found when they are read, and filled', async 
   await placeB.store.write(rowsWith(placeB.store, 'message 42').map(([key]) => [key, undefined]));
   const b = await openNarrow(placeB);
   await showAll(b);
-  t.same(b.texts, ['secret', ...LATER.slice(0, 42)]);
+  t.same(b.texts, ['secret too', ...LATER.slice(0, 42)]);
   await b.stop();
   const again = await openNarrow(placeB);
   await world.time.pass(100);
@@ -249,7 +252,7 @@ t.test('a gap among old records is found when they are read, and filled', async 
   const author = placeA.open();
   await world.time.pass(10_000);
   await showAll(again);
-  t.same(again.texts, ['secret', ...LATER]);
+  t.same(again.texts, ['secret too', ...LATER]);
   for (const client of [author, again]) await client.stop();
 });
 

@@ -97,7 +97,7 @@ t.test('a view rebuilds only the changed member', (t) => {
     members,
     people,
     deviceNames: { of: () => undefined },
-    pictures: { url: () => undefined },
+    pictures: { url: () => undefined, aliasUrl: () => undefined },
     mesh: { path },
     selfUser: idOf(1),
     selfDevice: '',

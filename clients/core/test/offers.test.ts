@@ -75,7 +75,7 @@ t.test(
     const { swarm: start } = place();
     let swarm = start();
     const file = await swarm.importFile(fileOf('secret.bin', CONTENT));
-    await swarm.shareFile(OURS, file);
+    await swarm.shareFile([OURS], file);
     const { root, size } = file;
     // A member of the other pool knows the root hash and offers it there.
     await swarm.addOffer(OTHER, root, size);
@@ -106,7 +106,7 @@ t.test(
     t.equal(later.stranger.blocks.length, 0, 'nor after a reload');
     t.ok(later.friend.blocks.length > 0);
     const copy = await swarm.importFile(fileOf('secret.bin', CONTENT));
-    await swarm.shareFile(OTHER, copy);
+    await swarm.shareFile([OTHER], copy);
     t.ok((await ask()).stranger.blocks.length > 0, 'until this person offers it there too');
     await swarm.stop();
   },
@@ -118,7 +118,7 @@ t.test(
     const { platform, swarm: start } = place();
     const first = start();
     const file = await first.importFile(fileOf('mine.bin', CONTENT));
-    await first.shareFile(OURS, file);
+    await first.shareFile([OURS], file);
     await first.stop();
     const { root, size } = file;
     const second = start();

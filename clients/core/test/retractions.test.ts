@@ -34,7 +34,7 @@ t.test('[REC-9] a retracted text and its edits disappear from every device', asy
   await world.time.until('told', () => a.texts.length === 2);
   await world.time.pass(2_000);
   t.match(await storedText(placeA.store), 'secret too');
-  await retract(b, 'secret');
+  await retract(b, 'secret too');
   await world.time.until('gone', () => a.texts.length === 1 && b.texts.length === 1);
   await world.time.pass(2_000);
   for (const { store } of [placeA, placeB]) t.notMatch(await storedText(store), 'secret');

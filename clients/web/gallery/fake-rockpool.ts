@@ -1,4 +1,10 @@
-import type { ActionResult, ClientView, ConnectionReport, Rockpool } from '@rockpool/client-core';
+import type {
+  ActionResult,
+  ClientView,
+  ConnectionReport,
+  ConversationActions,
+  Rockpool,
+} from '@rockpool/client-core';
 import { adminAnswer } from './admin-answers.ts';
 import { transfers } from './own-pool-scenes.ts';
 
@@ -29,6 +35,23 @@ const changedFile = {
   },
 } as const satisfies ActionResult;
 
+const refuse = async () => refused;
+const refusedConversation: ConversationActions = {
+  editText: refuse,
+  retract: refuse,
+  react: refuse,
+  markEntry: refuse,
+  markSeen: refuse,
+  shareSeen: refuse,
+  setRules: refuse,
+  setKeptDaysHere: refuse,
+  setPoolPicture: refuse,
+  setAlias: refuse,
+  setAliasPicture: refuse,
+  search: refuse,
+  showFrom: refuse,
+};
+
 /** The code of a fake device, which is added at once. */
 export const NEW_DEVICE_CODE = 'K7QM-3XPA';
 
@@ -40,7 +63,6 @@ const INVITE_EXPIRY_MS = Date.UTC(2026, 10, 30, 9, 0);
  * and add one device, and a connection check returns `report` ('busy': the check never ends). All other actions fail.
  */
 export function fakeRockpool(view: () => ClientView, report?: ConnectionReport | 'busy'): Rockpool {
-  const refuse = async () => refused;
   return {
     view,
     subscribe: (onChange) => {
@@ -112,6 +134,7 @@ export function fakeRockpool(view: () => ClientView, report?: ConnectionReport |
     },
     showOlder: () => {},
     setActivePool: () => {},
+    ...refusedConversation,
     stop: async () => {},
   };
 }

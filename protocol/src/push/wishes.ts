@@ -16,15 +16,8 @@ export function defaultNotifyLevel(members: number): 'all' | 'mentions' {
   return members <= NOTIFY_ALL_MEMBERS_MAX ? 'all' : 'mentions';
 }
 
-/** `name` is that of the reader. */
-export function isWanted(level: NotifyLevel, text: string, name: string): boolean {
-  return level === 'all' || (level === 'mentions' && mentions(text, name));
-}
-
-/** `@` and the whole name, in any case. Not within a longer name or an e-mail address. */
-function mentions(text: string, name: string): boolean {
-  const literal = name.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&');
-  return new RegExp(`(?<![\\p{Script=Latin}\\d])@${literal}(?![\\p{L}\\p{M}\\d])`, 'iu').test(text);
+export function isWanted(level: NotifyLevel, isMentioned: boolean): boolean {
+  return level === 'all' || (level === 'mentions' && isMentioned);
 }
 
 /** `zone` is an IANA time zone. One that this program does not know counts as UTC. */

@@ -27,9 +27,11 @@ import {
   PUSH_SEALED_BYTES_MAX,
   REACTION_BYTES_MAX,
   RECORD_BODY_BYTES_MAX,
+  SEEN_LOGS_MAX,
   SETTING_KEY_BYTES_MAX,
   SETTING_VALUE_BYTES_MAX,
 } from '../limits.ts';
+import { WHISPER_SLOT_BYTES, WHISPER_SLOTS } from './whisper.ts';
 
 const v = oneOf(1);
 const id = bytes(32);
@@ -50,16 +52,27 @@ export const secondBodyShapes = {
   pin: map({ v, of: id, on }),
   important: map({ v, of: id, on }),
   confirm: map({ v, of: id, on }),
-  /** Users who are notified of `of`. */
-  mention: map({ v, of: id, users: array(id, POOL_MEMBERS_MAX, 1) }),
-  /** The person has seen everything up to this record. */
-  seen: map({ v, upTo: id }),
+  /** Users who are notified of `of`, whatever names its text has. */
+  mention: map({ v, of: id, users: array(id, POOL_MEMBERS_MAX) }),
+  /** The person has seen these first logs up to these lengths. */
+  seen: map({ v, upTo: array(tuple(id, bytes(16), uint()), SEEN_LOGS_MAX, 1) }),
+  /** A text or file for one member; see whisper.ts. */
+  whisper: map({
+    v,
+    slots: bytes(WHISPER_SLOTS * WHISPER_SLOT_BYTES),
+    sealed: bytesUpTo(RECORD_BODY_BYTES_MAX),
+  }),
+  /** Another name of the person in this pool. An empty one removes it. */
+  alias: map({ v, name: text(FULL_NAME_BYTES_MAX) }),
   /** The full name where `of`, a record of the same device, has a shortened one. */
   name: map({ v, of: id, name: text(FULL_NAME_BYTES_MAX, 'required') }),
   /** The name of the device that writes it. */
   device: map({ v, name: text(FULL_NAME_BYTES_MAX, 'required') }),
-  /** The picture of the person who writes it, as JPEG. An empty one removes it. */
-  picture: map({ v, image: bytesUpTo(PICTURE_BYTES_MAX) }),
+  /**
+   * The picture of the person who writes it, as JPEG. An empty one removes it. With `of`, it is the person's picture in
+   * this pool only, or the pool's.
+   */
+  picture: map({ v, image: bytesUpTo(PICTURE_BYTES_MAX) }, { of: oneOf('alias', 'pool') }),
   /**
    * What the person wants to be told of, as of `version`, and where the device that writes it can be woken. `service`
    * is the beginning of the hash of the key to which `rules` and `address` are sealed.

@@ -178,18 +178,18 @@ export class DiskLimit {
   }
 
   async #chooseDownloads(): Promise<void> {
-    const { swarm } = this.#host.engine();
+    const { swarm, rooms } = this.#host.engine();
     let leftBytes = this.#bytesForOthers();
     for (const ranked of this.#ranked ?? []) {
       if (this.#isStopped) return;
-      const { id, root, size, offer } = ranked;
+      const { id, size, offer } = ranked;
       const file = swarm.file(id);
       if (isOwn(file)) continue;
       const fits = size <= Math.max(0, leftBytes);
       const isAwaited = file?.wanted === true && !file.complete;
       if (isAwaited && !fits) await this.#delete(ranked);
       else if (offer !== undefined && this.#isToFetch(ranked, offer.entry, file)) {
-        if (fits) await swarm.fetch(offer.pool.id, root, size);
+        if (fits) await rooms.get(offer.pool.id)?.files.fetch(offer.entry.id);
         else if (!offer.entry.wasStored) this.#reportSkipped(ranked);
       }
       leftBytes -= swarm.file(id)?.bytesHeld ?? 0;

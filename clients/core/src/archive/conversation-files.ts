@@ -2,6 +2,7 @@
 // piece, because a long history would not fit into one string.
 
 import { changeInWords } from '../change-in-words.ts';
+import type { Message } from '../conversation/marked-entry.ts';
 import type { Entry, FileEntry } from '../entry-view.ts';
 
 export interface Conversation {
@@ -19,6 +20,7 @@ header{font-size:.875rem}
 time,.change{opacity:.7}
 .change{font-size:.875rem;text-align:center}
 .text{white-space:pre-wrap}
+blockquote{margin:0;padding-inline-start:.5rem;border-inline-start:2px solid;opacity:.7}
 img{display:block;max-width:100%;max-height:20rem}`;
 
 /** Formats that all browsers show and that contain no scripts. */
@@ -45,11 +47,29 @@ export async function* htmlPieces({ pool, entries, pathOf }: Conversation): Asyn
     }
     const content =
       entry.kind === 'text'
-        ? `<p class="text">${escaped(entry.text)}</p>`
+        ? `<p class="text" dir="auto">${escaped(entry.text)}</p>`
         : `<p>${fileHtml(entry, pathOf(entry))}</p>`;
-    yield `<article><header><b>${escaped(entry.author.name)}</b> ${when}</header>${content}</article>\n`;
+    const header = [`<b><bdi>${escaped(entry.author.name)}</bdi></b> ${when}`, ...factsOf(entry)];
+    yield `<article><header>${header.join(' · ')}</header>${quoteHtml(entry)}${content}</article>\n`;
   }
   yield '</html>\n';
+}
+
+/** As HTML. */
+function factsOf(entry: Message): readonly string[] {
+  const { whisperTo, isPinned, importance, reactions = [] } = entry;
+  return [
+    whisperTo && `whispered to <bdi>${escaped(whisperTo.name)}</bdi>`,
+    entry.kind === 'text' && entry.versions && 'edited',
+    isPinned && 'pinned',
+    importance?.missing === 0 && 'important',
+    ...reactions.map(({ emoji, userIds }) => `${escaped(emoji)} ${userIds.length}`),
+  ].filter((fact) => typeof fact === 'string');
+}
+
+function quoteHtml({ replyTo: { author, text } = {} }: Message): string {
+  if (author === undefined || text === undefined) return '';
+  return `<blockquote><bdi>${escaped(author.name)}</bdi>: <bdi>${escaped(text)}</bdi></blockquote>`;
 }
 
 function fileHtml({ name, mediaType }: FileEntry, path: string | undefined): string {
@@ -70,15 +90,30 @@ export async function* jsonPieces({ pool, entries, pathOf }: Conversation): Asyn
     const { kind, author, timeMs } = entry;
     const time = new Date(timeMs).toISOString();
     const from = { id: author.userId, name: author.name };
-    yield separator + JSON.stringify({ time, from, kind, ...contentOf(entry, pathOf) });
+    yield separator +
+      JSON.stringify({ id: entry.id, time, from, kind, ...contentOf(entry, pathOf) });
     separator = ',\n';
   }
   yield '\n]}\n';
 }
 
 function contentOf(entry: Entry, pathOf: Conversation['pathOf']): object {
-  if (entry.kind === 'text') return { text: entry.text };
+  if (entry.kind === 'text') return { text: entry.text, ...marksOf(entry) };
   if (entry.kind !== 'file') return { text: changeInWords(entry) };
   const { name, size, mediaType } = entry;
-  return { name, size, mediaType, path: pathOf(entry) };
+  return { name, size, mediaType, path: pathOf(entry), ...marksOf(entry) };
+}
+
+/** JSON leaves out what is undefined. */
+function marksOf(entry: Message): object {
+  const { replyTo, whisperTo, reactions, isPinned, importance } = entry;
+  const versions = entry.kind === 'text' ? entry.versions : undefined;
+  return {
+    replyTo: replyTo?.entryId,
+    whisperTo: whisperTo && { id: whisperTo.userId, name: whisperTo.name },
+    versions: versions?.map(({ text, timeMs }) => ({ time: new Date(timeMs).toISOString(), text })),
+    reactions,
+    isPinned,
+    isImportant: importance?.missing === 0 || undefined,
+  };
 }

@@ -162,10 +162,7 @@ async function importContent(
 ): Promise<void> {
   const { size } = archived;
   const offered = [...room.files.all()].filter((file) => file.size === size);
-  const isMissing = offered.some(({ id }) => {
-    const file = core.swarm.file(id);
-    return file?.complete !== true || !file.servedPools.has(room.id);
-  });
+  const isMissing = offered.some((file) => !room.files.isServed(file));
   if (!isMissing) {
     if (offered.length === 0) counts.refusedFiles++;
     else counts.present++;
@@ -189,10 +186,7 @@ async function importContent(
       return await file?.removeContent();
     }
     const wasPresent = core.swarm.file(file.id)?.complete === true;
-    await core.swarm.shareFile(room.id, file);
-    // A large file that nobody asked for is not known to the pool's devices yet.
-    await core.swarm.addOffer(room.id, file.root, size);
-    room.files.changed(file.id);
+    await room.files.addContent(file);
     if (wasPresent) counts.present++;
     else counts.files++;
   } finally {

@@ -75,16 +75,23 @@ export class WholeHistory {
   }
 
   async *entries(): AsyncIterable<Entry> {
+    // Showing the second logs adds the edits and reactions of all messages.
+    for (const [key, length] of this.#lengths) {
+      for (let from = 0; this.#logs.isSecond(key) && from < length; from += RECORDS_PER_READ) {
+        await this.#logs.reader.readAndShow(key, from, from + RECORDS_PER_READ);
+      }
+    }
     const others = this.#others.values();
+    const current = (entry: Entry) => this.#entries.find(entry.id) ?? entry;
     let other = others.next().value;
     for await (const record of this.records()) {
-      const message = this.#entries.messageOf(record);
+      const message = await this.#entries.stored.of(record);
       if (message === undefined) continue;
-      for (; other && compareKeys(other.key, message.key) < 0; other = others.next().value) {
-        yield other.entry;
+      for (; other && compareKeys(other.key, keyOf(record)) < 0; other = others.next().value) {
+        yield current(other.entry);
       }
-      yield message.entry;
+      yield message;
     }
-    for (; other; other = others.next().value) yield other.entry;
+    for (; other; other = others.next().value) yield current(other.entry);
   }
 }

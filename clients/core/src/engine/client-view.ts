@@ -88,6 +88,7 @@ function meView({ core, own }: ViewInput): Me | undefined {
     ...(picture === undefined ? {} : { picture }),
     ...(firstSync === undefined ? {} : { firstSync }),
     ...(quietHours && { quietHours }),
+    ...(own?.sharesSeen && { sharesSeen: true }),
     hidesAddress,
     ...(cannotConnect === undefined ? {} : { cannotConnect }),
     ...(signInWarning === undefined ? {} : { signInWarning }),

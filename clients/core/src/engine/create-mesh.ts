@@ -50,6 +50,11 @@ export function createMesh(
     },
     // A server may send any pool's chain, so connect only in pools of which this person is a member.
     device: (pool, device) => core.connectedRoom(pool)?.device(device),
+    awaitedDevices: (pool) => {
+      const room = roomOf(pool);
+      const authors = [...(room?.files.awaitedAuthors() ?? [])];
+      return authors.flatMap((user) => [...(room?.members.get(user)?.devices.keys() ?? [])]);
+    },
     pendingChainReads: () => follower.pendingReads(),
     refreshChains: async (pool, user) => {
       const reading = core.refreshChains(pool, user);

@@ -7,6 +7,7 @@ import { hasOtherKind, renewDevice } from '../identity/renew-device.ts';
 import { isTemporaryDevice } from '../identity/temporary-device.ts';
 import { DEVICE_EXPIRY_CHECK_MS, DEVICE_RENEWAL_MS, DEVICE_WARNING_MS } from '../limits.ts';
 import type { Account } from '../store/account.ts';
+import { retireKeys } from '../store/retired-keys.ts';
 
 const UNREACHED = {
   message: 'It has reached no server for a while.',
@@ -75,7 +76,7 @@ export class DeviceExpiry {
     if (renewed !== 'offline' && renewed.ok) {
       this.#refusal = undefined;
       await this.#host.replaceDevice(renewed.value);
-      await platform.keys.remove(account.keys);
+      await retireKeys(this.#host, account);
     } else this.#refusal = renewed === 'offline' ? undefined : renewed.code;
     this.#host.changed();
   }

@@ -54,7 +54,7 @@ export interface DownloadHost {
    */
   request(peer: Peer, request: BlockRequest): number | undefined;
   cancel(peer: Peer, transfer: number): void;
-  onBlock(download: Download): void;
+  onBlock(from: Peer): void;
   onComplete(download: Download): void;
   onFailed(download: Download): void;
 }
@@ -287,10 +287,9 @@ export class Download {
     }
     if (!file.held.set(block)) return;
     file.users.add(source.peer.user);
-    file.servedPools.add(source.peer.pool);
     if (source.peer.relayed) file.bytesThroughServer += length;
     this.#cancelDuplicates(block);
-    this.#host.onBlock(this);
+    this.#host.onBlock(source.peer);
     if (file.complete && !this.#isStopped) {
       this.#isStopped = true;
       this.#host.onComplete(this);

@@ -3,7 +3,9 @@
 
 import { type Bytes, toHex } from '@rockpool/protocol';
 import { SIZES_PER_ROOT_MAX } from '../limits.ts';
+import type { Peer } from '../mesh/peer.ts';
 import type { Clock } from '../ports.ts';
+import { audienceAmong, audiencesOf } from './audience.ts';
 import { AwaitedFiles } from './awaited-files.ts';
 import { createFileState, type FileState } from './file-state.ts';
 import type { SharedFile } from './shared-file.ts';
@@ -31,20 +33,20 @@ export class FileRegistry {
     return this.#byRoot.get(toHex(root)) ?? [];
   }
 
-  /** The file from which a pool's devices may get the block. If several sizes match the root, the most complete one. */
-  toServe(pool: string, { root, block }: { root: Bytes; block: number }): SharedFile | undefined {
+  /** The file from which a device may get the block. If several sizes match the root, the most complete one. */
+  toServe(peer: Peer, { root, block }: { root: Bytes; block: number }): SharedFile | undefined {
     let best: SharedFile | undefined;
     for (const { file } of this.ofRoot(root)) {
-      if (!file.servedPools.has(pool) || !file.held.has(block)) continue;
+      if (!audienceAmong(file.servedPools, peer) || !file.held.has(block)) continue;
       if (best === undefined || file.complete || file.held.count > best.held.count) best = file;
       if (best.complete) return best;
     }
     return best;
   }
 
-  /** Files offered in a pool, in the order in which the offers were read. */
-  inPool(pool: string): Iterable<FileState> {
-    return this.#byPool.get(pool) ?? [];
+  /** Files that may be asked of a device, in the order in which the offers were read. */
+  sharedWith(peer: Peer): readonly FileState[] {
+    return audiencesOf(peer).flatMap((pool) => [...(this.#byPool.get(pool) ?? [])]);
   }
 
   /** Undefined if too many sizes are claimed for this root. */
@@ -65,12 +67,22 @@ export class FileRegistry {
     this.#byPool.set(pool, inPool.add(fileState));
   }
 
-  remove({ file }: FileState): void {
+  /** The file is neither asked for nor served in these pools any more. Removes it and returns true if no other has it. */
+  withdraw(fileState: FileState, pools: readonly string[]): boolean {
+    const { file } = fileState;
+    for (const pool of pools) {
+      for (const all of [fileState.pools, file.servedPools]) all.delete(pool);
+      this.#byPool.get(pool)?.delete(fileState);
+    }
+    if (fileState.pools.size + file.servedPools.size > 0) return false;
+    file.wanted = false;
+    this.awaited.update(fileState);
     const root = toHex(file.root);
     this.#files.delete(file.id);
     this.#byRoot.set(
       root,
       this.ofRoot(file.root).filter((other) => other.file.id !== file.id),
     );
+    return true;
   }
 }

@@ -1,6 +1,7 @@
 // The state of one known file: the pools in which it was offered, and its transfers.
 
-import type { Bitfield } from './bitfield.ts';
+import type { Peer } from '../mesh/peer.ts';
+import { Bitfield } from './bitfield.ts';
 import type { Download } from './download.ts';
 import type { SharedFile } from './shared-file.ts';
 import { Speed } from './speed.ts';
@@ -32,6 +33,18 @@ export function createFileState(file: SharedFile, nowMs: number): FileState {
     isSaving: false,
     isAnnouncing: false,
   };
+}
+
+/**
+ * Blocks that a peer has of a file that is complete here. Not recorded for other files, because false
+ * offers of huge files would fill the memory.
+ */
+export function partialBlocksOf(peer: Peer, fileState: FileState): Bitfield | undefined {
+  const { file, completeOn, partlyOn } = fileState;
+  if (!file.complete || completeOn.has(peer.device)) return undefined;
+  const part = partlyOn.get(peer.device) ?? new Bitfield(file.blocks);
+  partlyOn.set(peer.device, part);
+  return part;
 }
 
 /** The state of a file's transfer, for the view. */

@@ -53,6 +53,11 @@ export class Offers {
     return this.#processing;
   }
 
+  /** Resolves once the offers so far are processed. */
+  async settled(): Promise<void> {
+    await this.#processing;
+  }
+
   /** Adds the file to the registry. Undefined if too many sizes are claimed for this root. */
   register({ pool, root, size }: Offer): FileState | undefined {
     const { stores, registry } = this.#host;

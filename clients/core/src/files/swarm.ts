@@ -2,26 +2,27 @@
 // download only files offered in the pool of its connection.
 
 import { type Bytes, blockLength, type ChannelFrame } from '@rockpool/protocol';
-import {
-  BITFIELD_SAVE_MS,
-  FILES_SOUGHT_MAX,
-  HAVE_BYTES_PER_UPDATE,
-  HAVE_UPDATE_MS,
-} from '../limits.ts';
+import { FILES_SOUGHT_MAX } from '../limits.ts';
 import type { Peer } from '../mesh/peer.ts';
 import type { Platform } from '../ports.ts';
 import type { RowWriter } from '../store/row-writer.ts';
 import type { FileSource } from '../view.ts';
 import { TransferActivity } from './activity.ts';
-import { Bitfield } from './bitfield.ts';
+import { audienceAmong, audiencesOf } from './audience.ts';
 import { Download } from './download.ts';
 import { DownloadQueue } from './download-queue.ts';
 import { FileRegistry } from './file-registry.ts';
-import { type FileState, type TransferFacts, transferFacts } from './file-state.ts';
+import {
+  type FileState,
+  partialBlocksOf,
+  type TransferFacts,
+  transferFacts,
+} from './file-state.ts';
 import { HashPages } from './hash-pages.ts';
 import { haveFrames } from './have-frames.ts';
 import { importFile } from './import-file.ts';
 import { Offers, type OffersHost } from './offers.ts';
+import { reportProgress } from './report-progress.ts';
 import { BlockRequests } from './requests.ts';
 import { FileSeeker } from './seeker.ts';
 import type { FileStores, SharedFile } from './shared-file.ts';
@@ -114,17 +115,17 @@ export class Swarm {
     this.#trackWrite(file.save()).catch(() => {});
   }
 
-  /** Serves an imported file in this pool from now on. Resolves with true if the file was new here. */
-  async shareFile(pool: string, file: SharedFile): Promise<boolean> {
+  /** Serves an imported file in these pools from now on. Resolves with true if the file was new here. */
+  async shareFile(pools: readonly string[], file: SharedFile): Promise<boolean> {
     const known = this.#registry.get(file.id);
     if (known?.file.complete === true) {
-      known.file.servedPools.add(pool);
+      for (const pool of pools) known.file.servedPools.add(pool);
       await known.file.save().finally(() => file.removeContent());
       this.#announce(known);
       return false;
     }
     if (known !== undefined) this.#endDownload(known);
-    for (const served of [...(known?.file.servedPools ?? []), pool]) file.servedPools.add(served);
+    for (const pool of [...(known?.file.servedPools ?? []), ...pools]) file.servedPools.add(pool);
     try {
       await this.#trackWrite(file.save());
     } catch (cause) {
@@ -143,12 +144,22 @@ export class Swarm {
     return known === undefined;
   }
 
-  /** Deletes an imported file that could not be offered. */
-  async unshareFile(file: SharedFile): Promise<void> {
-    const fileState = this.#registry.get(file.id);
-    if (fileState === undefined || fileState.pools.size > 0) return;
-    this.#registry.remove(fileState);
-    await file.remove();
+  /** Serves what this device has of a file, now and later, in a further pool. */
+  serve(id: string, pool: string): void {
+    const fileState = this.#registry.get(id);
+    if (fileState === undefined || fileState.file.servedPools.has(pool)) return;
+    fileState.file.servedPools.add(pool);
+    this.#announce(fileState);
+  }
+
+  /** These pools offer the file no more. Deletes it unless another one does. */
+  async withdraw(id: string, pools: readonly string[]): Promise<void> {
+    await this.#offers.settled();
+    const fileState = this.#registry.get(id);
+    if (fileState === undefined || this.#stopped) return;
+    if (!this.#registry.withdraw(fileState, pools)) return this.#save(fileState.file);
+    this.#endDownload(fileState);
+    await this.#trackWrite(fileState.file.remove());
   }
 
   /** Adds an offer that was read in a pool. Small files are downloaded at once. */
@@ -212,7 +223,7 @@ export class Swarm {
       const fileState = this.#registry.get(file.id);
       if (fileState === undefined) return;
       const bytes = blockLength(file.size, block);
-      if (this.#peers.has(peer)) this.#partialBlocksOf(peer, fileState)?.set(block);
+      if (this.#peers.has(peer)) partialBlocksOf(peer, fileState)?.set(block);
       fileState.bytesSent += bytes;
       fileState.sentSpeed.add(bytes);
       // For a downloaded file, `users` contains only the people who sent it, not later recipients.
@@ -224,12 +235,12 @@ export class Swarm {
     const seeker = new FileSeeker(platform.clock, peer, hasEnoughDownloads);
     const requests = new BlockRequests(peer, () => this.#downloads.pumpSoon());
     this.#peers.set(peer, { upload, seeker, requests });
-    seeker.add([...this.#registry.inPool(peer.pool)]);
+    seeker.add(this.#registry.sharedWith(peer));
   }
 
   removePeer(peer: Peer): void {
     this.#peers.delete(peer);
-    for (const { partlyOn } of this.#registry.inPool(peer.pool)) partlyOn.delete(peer.device);
+    for (const { partlyOn } of this.#registry.sharedWith(peer)) partlyOn.delete(peer.device);
     for (const download of this.#downloads.all()) {
       if (!download.removePeer(peer)) continue;
       const fileState = this.#registry.get(download.file.id);
@@ -259,7 +270,7 @@ export class Swarm {
         this.#onHave(peer, frame);
         break;
       case 'request':
-        state.upload.request(frame.transfer, this.#registry.toServe(peer.pool, frame), frame.block);
+        state.upload.request(frame.transfer, this.#registry.toServe(peer, frame), frame.block);
         break;
       case 'cancel':
         state.upload.cancel(frame.transfer);
@@ -289,7 +300,11 @@ export class Swarm {
         return this.#peers.get(peer)?.requests.send(block);
       },
       cancel: (peer, transfer) => this.#peers.get(peer)?.requests.cancel(transfer),
-      onBlock: () => this.#onProgress(fileState),
+      onBlock: (from) => {
+        const pool = audienceAmong(fileState.pools, from);
+        if (pool !== undefined) file.servedPools.add(pool);
+        this.#onProgress(fileState);
+      },
       onComplete: () => this.#onComplete(fileState),
       onFailed: () => {
         this.#downloads.remove(download);
@@ -311,14 +326,14 @@ export class Swarm {
   #onHave(peer: Peer, frame: Extract<ChannelFrame, { type: 'have' }>): void {
     for (const fileState of this.#registry.ofRoot(frame.root)) {
       const { file, completeOn } = fileState;
-      if (!fileState.pools.has(peer.pool)) continue;
+      if (!audienceAmong(fileState.pools, peer)) continue;
       const all = frame.blocks >= file.blocks;
       const wasComplete = completeOn.has(peer.device);
       const wasQueued = fileState.download?.isQueued;
       if (all) completeOn.add(peer.device);
       else completeOn.delete(peer.device);
       if (all) fileState.partlyOn.delete(peer.device);
-      else this.#partialBlocksOf(peer, fileState)?.merge(frame.from, frame.bits);
+      else partialBlocksOf(peer, fileState)?.merge(frame.from, frame.bits);
       if (file.wanted && !file.complete) {
         this.#download(fileState).addBlocksOf(peer, all, frame.from, frame.bits);
       }
@@ -329,57 +344,35 @@ export class Swarm {
     this.#downloads.pumpSoon();
   }
 
-  /**
-   * Blocks that a peer has of a file that is complete here. Not recorded for other files, because false
-   * offers of huge files would fill the memory.
-   */
-  #partialBlocksOf(peer: Peer, { file, completeOn, partlyOn }: FileState): Bitfield | undefined {
-    if (!file.complete || completeOn.has(peer.device)) return undefined;
-    const part = partlyOn.get(peer.device) ?? new Bitfield(file.blocks);
-    partlyOn.set(peer.device, part);
-    return part;
-  }
-
   #seek(pool: string, files: readonly FileState[]): void {
-    for (const [peer, { seeker }] of this.#peers) if (peer.pool === pool) seeker.add(files);
+    for (const [peer, { seeker }] of this.#peers)
+      if (audiencesOf(peer).includes(pool)) seeker.add(files);
   }
 
   #answerSeek(peer: Peer, root: Bytes): void {
     for (const { file } of this.#registry.ofRoot(root)) {
-      if (file.servedPools.has(peer.pool)) for (const have of haveFrames(file)) peer.send(have);
+      if (audienceAmong(file.servedPools, peer))
+        for (const have of haveFrames(file)) peer.send(have);
     }
   }
 
   #announce(fileState: FileState): void {
     const frames = haveFrames(fileState.file);
     for (const peer of this.#peers.keys()) {
-      if (fileState.file.servedPools.has(peer.pool)) for (const have of frames) peer.send(have);
+      if (audienceAmong(fileState.file.servedPools, peer))
+        for (const have of frames) peer.send(have);
     }
   }
 
   #onProgress(fileState: FileState): void {
-    const { clock } = this.#host.platform;
     this.#downloads.pumpSoon();
     this.#registry.awaited.update(fileState);
-    if (fileState.file.complete) return;
-    if (!fileState.isSaving) {
-      fileState.isSaving = true;
-      clock.after(BITFIELD_SAVE_MS, () => {
-        fileState.isSaving = false;
-        if (!fileState.file.complete && !this.#stopped) {
-          this.#save(fileState.file);
-        }
-      });
-    }
-    if (!fileState.isAnnouncing && this.#peers.size > 1) {
-      fileState.isAnnouncing = true;
-      // Block lists of large files are large, so send them less often to keep the traffic constant.
-      const share = Math.max(1, fileState.file.held.bits.length / HAVE_BYTES_PER_UPDATE);
-      clock.after(HAVE_UPDATE_MS * share, () => {
-        fileState.isAnnouncing = false;
-        if (!fileState.file.complete) this.#announce(fileState);
-      });
-    }
+    reportProgress(this.#host.platform.clock, fileState, {
+      save: () => {
+        if (!this.#stopped) this.#save(fileState.file);
+      },
+      announce: this.#peers.size > 1 ? () => this.#announce(fileState) : undefined,
+    });
   }
 
   #onComplete(fileState: FileState): void {

@@ -17,6 +17,7 @@ import {
 } from '@rockpool/protocol';
 import type { Core } from '../core.ts';
 import type { Account } from '../store/account.ts';
+import { retireKeys } from '../store/retired-keys.ts';
 import { rowKeys } from '../store/row-keys.ts';
 import { hasOtherKind, renewDevice } from './renew-device.ts';
 import { submitUserLink } from './submit-link.ts';
@@ -40,6 +41,8 @@ export async function replaceExposedKeys(host: ExposedKeysHost): Promise<void> {
   const account = host.account();
   if (account === undefined) return;
   if (!hasOtherKind(host) && !(await platform.keys.isExposed?.(account.keys))) return;
+  // These are no better protected.
+  await retireKeys(host, undefined);
   const renewed = await renewDevice(host, account);
   if (renewed === 'offline' || !renewed.ok) return;
   const { keys, device } = account;

@@ -24,6 +24,8 @@ export interface MeshHost {
   self(): MeshSelf | undefined;
   /** Looks up a verified, unexpired device of a member by its id in hex. None in a pool that this device has left. */
   device(pool: Ref, device: string): MeshDevice | undefined;
+  /** Devices (hex) to connect to although they are no neighbours, because only they have a whispered file. */
+  awaitedDevices(pool: Ref): readonly string[];
   /** Resolves when all chain links that nodes have sent so far are read. */
   pendingChainReads(): Promise<void>;
   /** Reads the chains again because an unknown device appeared. */

@@ -99,7 +99,8 @@ export class Mesh {
     const isKnown = (id: string) => this.#host.device(pool, id) !== undefined;
     const changed = new Set(devices);
     for (const id of changed) if (isKnown(id)) online.markIdentified(id);
-    const wanted = new Set(online.neighbours(isKnown));
+    const awaited = this.#host.awaitedDevices(pool).filter((id) => online.has(id));
+    const wanted = new Set([...online.neighbours(isKnown), ...awaited]);
     for (const [key, target] of this.#targets) {
       if (!key.startsWith(poolId)) continue;
       const id = toHex(target.remote.device);

@@ -1,5 +1,5 @@
 // Which bodies of records this device keeps, and which it lacks. A retraction deletes the body of a record, of its edits,
-// and of what its author wrote again in another log.
+// and of what its author wrote again in another log. Bodies that have expired are deleted in the same way.
 
 import { type Bytes, type SecondBodies, type SecondBody, toHex } from '@rockpool/protocol';
 import { MISSING_BODIES_MAX } from '../limits.ts';
@@ -15,8 +15,11 @@ export interface KeptBodiesHost extends Pick<PoolLogHost, 'writer' | 'pool'> {
   readonly moved: MovedRecords;
   /** The member who owns the device (hex). */
   userOf(device: Bytes): string | undefined;
-  /** Whether the device's owner was an owner of the pool at this link. */
-  isOwner(device: Bytes, poolSeq: number): boolean;
+  isByOwner(record: HeldRecord): boolean;
+  /** The record is older than this device keeps bodies. */
+  isExpired(record: HeldRecord): boolean;
+  /** Others do not send its body here, because it is from before this person joined. */
+  isWithheld(record: HeldRecord): boolean;
   /** Deletes the retracted bodies at these positions, and those of the record with this id and of its edits. */
   deleteRetracted(positions: readonly Position[], id?: Bytes): void;
 }
@@ -49,27 +52,27 @@ export class KeptBodies {
   keeps(record: HeldRecord): boolean {
     const { header, wire } = record;
     if (isLasting(record)) return true;
-    if (this.isRetracted(record)) return false;
+    if (this.isDeleted(record)) return false;
     const author = this.#host.userOf(header.device) ?? toHex(header.device);
     const isKept = this.#budget.take(author, header.ms, wire.body?.length ?? 0);
     if (!isKept && this.#refused.size < MISSING_BODIES_MAX) this.#refused.add(toHex(record.id));
     return isKept;
   }
 
-  /** A record was stored or read, maybe not for the first time. False if it was retracted, so that its body is being deleted. */
+  /** A record was stored or read, maybe not for the first time. False if it must not have a body, which is then being deleted. */
   add(record: HeldRecord): boolean {
     const body = secondBodyOf(record);
     if (body !== undefined) this.#apply(record, body);
-    const isRetracted = this.dropIfRetracted(record);
+    const isDeleted = this.dropIfDeleted(record);
     const position = positionOf(record);
     if (record.wire.body !== undefined) {
       if (this.#missing.size > 0) this.#missing.delete(toHex(record.id));
-      if (isRetracted) this.#host.deleteRetracted([position]);
-    } else if (!isRetracted && this.#missing.size < MISSING_BODIES_MAX) {
+      if (isDeleted) this.#host.deleteRetracted([position]);
+    } else if (this.isMissing(record) && this.#missing.size < MISSING_BODIES_MAX) {
       const id = toHex(record.id);
       if (!this.#refused.has(id)) this.#missing.set(id, { id: record.id, position });
     }
-    return !isRetracted;
+    return !isDeleted;
   }
 
   /** The records of a log from seq `length` on do not count any more. */
@@ -79,11 +82,12 @@ export class KeptBodies {
     }
   }
 
-  #apply({ header }: HeldRecord, body: SecondBody): void {
+  #apply(record: HeldRecord, body: SecondBody): void {
+    const { header } = record;
     if (body.kind === 'retract') {
       const user = this.#host.userOf(header.device);
       if (user === undefined) return;
-      const byOwner = this.#host.isOwner(header.device, header.poolSeq);
+      const byOwner = this.#host.isByOwner(record);
       if (this.#retractions.add(body.of, user, byOwner)) this.carryOut(body.of);
     } else if (body.kind === 'moved') {
       this.addMoved(header.device, body);
@@ -103,11 +107,22 @@ export class KeptBodies {
     this.#host.deleteRetracted(this.#host.moved.claimedCopies(id), id);
   }
 
-  /** Whether a record is retracted. If so, its body does not count as missing any more. */
-  dropIfRetracted(record: HeldRecord): boolean {
-    const isRetracted = this.isRetracted(record);
-    if (isRetracted) this.#missing.delete(toHex(record.id));
-    return isRetracted;
+  /** Like `isDeleted`. If so, its body does not count as missing any more. */
+  dropIfDeleted(record: HeldRecord): boolean {
+    const isDeleted = this.isDeleted(record);
+    if (isDeleted) this.#missing.delete(toHex(record.id));
+    return isDeleted;
+  }
+
+  /** Whether a record is retracted or has expired. */
+  isDeleted(record: HeldRecord): boolean {
+    return this.isRetracted(record) || this.#host.isExpired(record);
+  }
+
+  /** Whether a record lacks a body that others may send. */
+  isMissing(record: HeldRecord): boolean {
+    if (record.wire.body !== undefined) return false;
+    return !this.isDeleted(record) && !this.#host.isWithheld(record);
   }
 
   isRetracted(record: HeldRecord): boolean {

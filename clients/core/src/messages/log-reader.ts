@@ -35,10 +35,25 @@ export class LogReader {
     return (await this.#logOf(logKey)?.read(logKey, from, to, this.show)) ?? [];
   }
 
-  async find(id: Bytes): Promise<HeldRecord | undefined> {
+  /** Those that are held, in any order. */
+  async readAt(positions: readonly Position[]): Promise<readonly HeldRecord[]> {
+    const found = await Promise.all(this.#host.logs.map((log) => log.readAt(positions)));
+    return found.flat().map((record) => this.#withoutRetractedBody(record));
+  }
+
+  /** Like `readAt`, and shows them. */
+  async showAt(positions: readonly Position[]): Promise<void> {
+    for (const log of this.#host.logs) await log.readAt(positions, this.show);
+  }
+
+  /** The record with this id and its edits, in any order, or others if the index is out of date. */
+  async findAll(id: Bytes): Promise<readonly HeldRecord[]> {
     const found = await Promise.all(this.#host.logs.map((log) => log.find(id)));
-    const record = found.flat().find((each) => equalBytes(each.id, id));
-    return record && this.#withoutRetractedBody(record);
+    return found.flat().map((record) => this.#withoutRetractedBody(record));
+  }
+
+  async find(id: Bytes): Promise<HeldRecord | undefined> {
+    return (await this.findAll(id)).find((record) => equalBytes(record.id, id));
   }
 
   /** The records that have a name or a picture, or say how to read others. */
@@ -65,7 +80,7 @@ export class LogReader {
   }
 
   /**
-   * Does what need not be done before a pool is shown, and pauses after each page: shows all offers of files, finds
+   * Does what need not be done before a pool is shown, and pauses after each page: shows all offers of files and whispers, finds
    * missing bodies, carries out retractions, and adds what is missing to the index.
    */
   async *readRest(): AsyncIterable<void> {
@@ -80,7 +95,7 @@ export class LogReader {
         if (body?.kind === 'retract') bodies.carryOut(body.of);
       }
       await Promise.all(logs.map((each) => each.settled()));
-      const done = records.filter((it) => it.wire.body !== undefined || bodies.isRetracted(it));
+      const done = records.filter((record) => !bodies.isMissing(record));
       await log.removeMarks('open', done).catch(() => {});
       yield;
     }
@@ -92,10 +107,11 @@ export class LogReader {
     }
   }
 
-  /** Passes on those that are not retracted. */
+  /** Passes on those that are not retracted, and the others once their bodies are deleted. */
   readonly show = (records: readonly HeldRecord[], isShown = (_: HeldRecord) => true): void => {
     const { bodies, onRead } = this.#host;
-    onRead(records.filter((record) => bodies.add(record) && isShown(record)));
+    const counts = (record: HeldRecord) => bodies.add(record) || record.wire.body === undefined;
+    onRead(records.filter((record) => counts(record) && isShown(record)));
   };
 
   #withoutRetractedBody(record: HeldRecord): HeldRecord {

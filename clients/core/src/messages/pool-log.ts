@@ -106,18 +106,22 @@ export class PoolLog {
     return this.#enqueue(() => this.#own.replaceLogFromFuture());
   }
 
-  /** Looks at these positions, and at the record with this id and its edits. Deletes the bodies that are retracted. */
+  /** Looks at these positions, and at the record with this id and its edits. Deletes the bodies of those that `isDeleted` names. */
   deleteBodies(
     positions: readonly Position[],
     id: Bytes | undefined,
-    isRetracted: (record: HeldRecord) => boolean,
+    isDeleted: (record: HeldRecord) => boolean,
   ): Promise<void> {
     return this.#enqueue(async () => {
       const found = id === undefined ? [] : await this.#held.index.find(id);
-      for (const record of await this.#at([...positions, ...found])) {
-        if (!isRetracted(record) || record.wire.body === undefined) continue;
-        await this.#held.replace(record, { wire: { record: record.wire.record } });
-      }
+      const records = await this.#at([...positions, ...found]);
+      const due = records.filter((it) => isDeleted(it) && it.wire.body !== undefined);
+      const once = new Map(due.map((record) => [positionOf(record).join(), record]));
+      await Promise.all(
+        [...once.values()].map((it) =>
+          this.#held.replace(it, { wire: { record: it.wire.record } }),
+        ),
+      );
     });
   }
 

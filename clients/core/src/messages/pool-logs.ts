@@ -5,6 +5,7 @@ import {
   type Bytes,
   DISPLAY_NAME_BYTES_MAX,
   encodeCbor,
+  equalBytes,
   fromHex,
   type Head,
   isOfSecondLog,
@@ -17,8 +18,15 @@ import {
   toHex,
   type WireRecord,
 } from '@rockpool/protocol';
+import { RECORDS_PER_READ } from '../limits.ts';
 import { truncate } from './clean-text.ts';
-import type { DeviceLog, HeldRecord, Position } from './device-log.ts';
+import {
+  type DeviceLog,
+  type HeldRecord,
+  type Position,
+  positionOf,
+  shownTime,
+} from './device-log.ts';
 import { EarlyRecords, type EarlyRecordsHost } from './early-records.ts';
 import { HybridClock } from './hybrid-clock.ts';
 import { KeptBodies, type KeptBodiesHost } from './kept-bodies.ts';
@@ -42,7 +50,7 @@ export interface PoolLogsHost
       | 'recordContext'
     >,
     Pick<EarlyRecordsHost, 'onEarly' | 'onEarlyRemoved'>,
-    Pick<KeptBodiesHost, 'userOf' | 'isOwner'> {
+    Pick<KeptBodiesHost, 'userOf' | 'isByOwner' | 'isExpired' | 'isWithheld'> {
   /** Like PoolLogHost's. `wasEarly` tells whether the record was shown before. */
   onStored(record: HeldRecord, wasEarly: boolean): void;
   /** Records were read from the store, maybe not for the first time, or come from an export. */
@@ -85,7 +93,7 @@ export class PoolLogs {
       recordContext,
       log: (key) => this.log(key),
       onEarly: (record) => {
-        if (!bodies.isRetracted(record)) host.onEarly(record);
+        if (!bodies.isDeleted(record)) host.onEarly(record);
       },
     });
     this.early = early;
@@ -148,9 +156,48 @@ export class PoolLogs {
     for (const log of [this.#first, this.#second]) {
       // If this fails, the body is deleted when the record is read again.
       log
-        .deleteBodies(positions, id, (record) => this.#bodies.dropIfRetracted(record))
+        .deleteBodies(positions, id, (record) => this.#bodies.dropIfDeleted(record))
         .catch(() => {});
     }
+  }
+
+  isRetracted(record: HeldRecord): boolean {
+    return this.#bodies.isRetracted(record);
+  }
+
+  /** Whether a record is retracted or has expired. */
+  isDeleted(record: HeldRecord): boolean {
+    return this.#bodies.isDeleted(record);
+  }
+
+  /** Deletes expired bodies in one page of a log. Returns the seq up to which its records are older than this time. */
+  async deleteBefore(logKey: string, from: number, timeMs: number): Promise<number> {
+    const log = this.isSecond(logKey) ? this.#second : this.#first;
+    const page = await log.read(logKey, from, from + RECORDS_PER_READ);
+    const newer = page.findIndex((record) => shownTime(record).ms >= timeMs);
+    const old = (newer === -1 ? page : page.slice(0, newer)).map(positionOf);
+    await log.deleteBodies(old, undefined, (record) => this.#bodies.dropIfDeleted(record));
+    return from + old.length;
+  }
+
+  /** The id (hex) that a record had in an earlier log of its device. */
+  formerId(record: HeldRecord): string | undefined {
+    return this.#moved.formerId(record);
+  }
+
+  /** The record with this id, or its copy if it was moved, followed by its edits. Empty if it is not stored. */
+  async findWithEdits(id: Bytes): Promise<readonly HeldRecord[]> {
+    const found = await this.reader.findAll(id);
+    const edits = found.filter((record) => !equalBytes(record.id, id));
+    const [record] =
+      edits.length < found.length
+        ? found.filter((it) => !edits.includes(it))
+        : await this.reader.readAt(this.#moved.claimedCopies(id));
+    return record === undefined ? [] : [record, ...edits];
+  }
+
+  async showWithEdits(id: Bytes): Promise<void> {
+    await this.reader.showAt((await this.findWithEdits(id)).map(positionOf));
   }
 
   /** Hides records that do not count any more, and asks for missing ones that do. */

@@ -19,8 +19,8 @@ import { secondBodyOf } from './second-body.ts';
 
 /**
  * Why a record is read at each start, however old it is.
- * - `state`: it has a name, a picture or a push subscription, or it changes how other records are read.
- * - `file`: it offers a file.
+ * - `state`: it has a name, a picture, a rule, a pin or a push subscription, or it changes how other records are read.
+ * - `file`: it offers a file, or is a whisper.
  * - `open`: its body is missing, or it is a retraction that may not have been carried out.
  */
 export type Mark = 'state' | 'file' | 'open';
@@ -33,15 +33,21 @@ const FIRST_MARKS = new Map<string, Mark>([
 ]);
 const SECOND_MARKS = new Map<string, Mark>([
   ['name', 'state'],
+  ['alias', 'state'],
   ['device', 'state'],
   ['picture', 'state'],
   ['push', 'state'],
+  ['setting', 'state'],
+  ['pin', 'state'],
+  ['important', 'state'],
+  ['confirm', 'state'],
+  ['whisper', 'file'],
   ['moved', 'state'],
   ['closed', 'state'],
   ['retract', 'open'],
 ]);
 
-const lengthShape = map({ v: oneOf(2), length: uint() });
+const lengthShape = map({ v: oneOf(3), length: uint() });
 const MARK_ROW = encodeCbor({ v: 1 });
 const ROW_BYTES_MAX = 128;
 const releasedNamesShape = array(vectorEntryShape, 2_000);
@@ -72,7 +78,7 @@ export class RecordIndex {
   }
 
   lengthRow(logKey: string, length: number): Row {
-    return [this.#keys.indexed + logKey, encodeCbor({ v: 2, length })];
+    return [this.#keys.indexed + logKey, encodeCbor({ v: 3, length })];
   }
 
   /** The rows that add a record to the index. */

@@ -36,35 +36,23 @@ export class Timeline<E extends Entry = Entry> {
     this.#newest = undefined;
   }
 
-  /** Inserts many entries in any order, in time proportional to the length of the timeline. */
+  /** Inserts many entries in any order. Only the entries between the first and the last of them are gone through. */
   insertAll(items: readonly TimelineItem<E>[]): void {
-    if (items.length <= 1) {
-      for (const { key, entry } of items) this.insert(key, entry);
+    const added = items.toSorted((a, b) => compareKeys(a.key, b.key));
+    const [first, last] = [added[0], added.at(-1)];
+    if (first === undefined || last === undefined) return;
+    if (first === last) {
+      this.insert(first.key, first.entry);
       return;
     }
-    const added = items.toSorted((a, b) => compareKeys(a.key, b.key));
-    const keys: TimelineKey[] = [];
-    const entries: E[] = [];
-    let from = 0;
-    for (const { key, entry } of added) {
-      const to = this.#indexAfter(key);
-      for (; from < to; from++) this.#copy(from, keys, entries);
-      keys.push(key);
-      entries.push(entry);
-      this.#keyOf.set(entry.id, key);
-    }
-    for (; from < this.#keys.length; from++) this.#copy(from, keys, entries);
-    this.#keys = keys;
-    this.#entries = entries;
-    this.#newest = undefined;
-  }
-
-  #copy(at: number, keys: TimelineKey[], entries: E[]): void {
-    const key = this.#keys[at];
-    const entry = this.#entries[at];
-    if (key === undefined || entry === undefined) return;
-    keys.push(key);
-    entries.push(entry);
+    const [from, to] = [this.#indexAfter(first.key), this.#indexAfter(last.key)];
+    const merged = [...this.items(from, to), ...added].sort((a, b) => compareKeys(a.key, b.key));
+    const keys = merged.map(({ key }) => key);
+    const entries = merged.map(({ entry }) => entry);
+    if (to >= this.length - (this.#newest?.length ?? 0)) this.#newest = undefined;
+    this.#keys = this.#keys.slice(0, from).concat(keys, this.#keys.slice(to));
+    this.#entries = this.#entries.slice(0, from).concat(entries, this.#entries.slice(to));
+    for (const { key, entry } of added) this.#keyOf.set(entry.id, key);
   }
 
   remove(id: string): void {
@@ -74,6 +62,10 @@ export class Timeline<E extends Entry = Entry> {
     this.#keys.splice(at, 1);
     this.#entries.splice(at, 1);
     this.#newest = undefined;
+  }
+
+  has(id: string): boolean {
+    return this.#keyOf.has(id);
   }
 
   find(id: string): E | undefined {

@@ -1,14 +1,13 @@
 // The actions whose results a person's devices share.
 
-import { MESSAGE_TEXT_BYTES_MAX, PICTURE_BYTES_MAX, utf8 } from '@rockpool/protocol';
+import { MESSAGE_TEXT_BYTES_MAX, utf8 } from '@rockpool/protocol';
 import { failed, succeeded } from '../action.ts';
 import type { Core } from '../core.ts';
 import { cleanLines } from '../messages/clean-text.ts';
-import { offerFile, openFile } from '../offer-file.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
+import { isPicture } from '../pool-actions/conversation-actions.ts';
+import { offerFile, openFile } from '../pool-actions/offer-file.ts';
 import type { ActionResult, Id } from '../view.ts';
-
-const JPEG_START = [0xff, 0xd8, 0xff];
 
 export async function shareDraft({ values }: PoolRoom, text: string): Promise<ActionResult> {
   const draft = cleanLines(text);
@@ -24,7 +23,7 @@ export async function saveEntry(
   entryId: Id,
 ): Promise<ActionResult<{ readonly entryId: Id }>> {
   const own = ownRoom(core);
-  const entry = room.entry(entryId);
+  const { entry } = await room.message(entryId);
   if (own === undefined) return failed('DEVICE_BORROWED');
   if (entry?.kind === 'text') {
     const source = `${entry.author.name} in ${room.view().name}`;
@@ -54,10 +53,7 @@ function quote(own: PoolRoom, source: string, text: string): Promise<Id> {
 }
 
 export async function setPicture(core: Core, image: Uint8Array | undefined): Promise<ActionResult> {
-  const isJpeg = JPEG_START.every((byte, at) => image?.[at] === byte);
-  if (image !== undefined && (!isJpeg || image.length > PICTURE_BYTES_MAX)) {
-    return failed('PICTURE_REFUSED');
-  }
+  if (image !== undefined && !isPicture(image)) return failed('PICTURE_REFUSED');
   if (core.account() === undefined) return failed('AUTH_REQUIRED');
   await core.names.setPicture(image ?? new Uint8Array(0));
   return succeeded();

@@ -7,9 +7,19 @@ import type { Core } from '../core.ts';
 import { LAST_SEEN_INTERVAL_MS } from '../limits.ts';
 import type { Peer, PeerHandlers } from '../mesh/peer.ts';
 import { PoolRoom } from '../pool/pool-room.ts';
+import { POOL_ACTIONS } from '../pool-actions/conversation-actions.ts';
+import { offerFile, openFile } from '../pool-actions/offer-file.ts';
+import { sendText } from '../pool-actions/send-message.ts';
 import { OwnPush } from '../push/own-push.ts';
 import { PushSender } from '../push/push-sender.ts';
-import { listedPools, PoolValues, quietHoursOf } from '../sharing/pool-values.ts';
+import { Search } from '../search/search.ts';
+import {
+  listedPools,
+  PoolValues,
+  quietHoursOf,
+  setSharesSeen,
+  sharesSeen,
+} from '../sharing/pool-values.ts';
 import { SharedValues } from '../sharing/shared-values.ts';
 import { ValueSync } from '../sharing/value-sync.ts';
 import type { Account } from '../store/account.ts';
@@ -32,6 +42,9 @@ export class OwnDevices {
   readonly pools: ConnectedPools;
   readonly firstSync: FirstSyncState;
   readonly push: OwnPush;
+  readonly search: Search;
+  /** Here, so that they are loaded with the pools, and not with the first page. */
+  readonly actions = { ...POOL_ACTIONS, sendText, offerFile, openFile };
   /** By pool (hex). */
   readonly #senders = new Map<string, PushSender>();
   readonly #core: Core;
@@ -51,6 +64,7 @@ export class OwnDevices {
       onChanged: (section, keys, from) => this.#onValuesChanged(section, keys, from),
     });
     this.push = new OwnPush(core);
+    this.search = new Search(core);
     this.firstSync = new FirstSyncState(core, account);
     this.#sync = new ValueSync({
       values: this.values,
@@ -79,11 +93,20 @@ export class OwnDevices {
   stop(): Promise<unknown> {
     this.#cancelSeen?.();
     this.pools.stop();
+    this.search.stop();
     return Promise.all([this.push, ...this.#senders.values()].map((part) => part.stop()));
   }
 
   get quietHours(): QuietHours | undefined {
     return quietHoursOf(this.values);
+  }
+
+  get sharesSeen(): boolean {
+    return sharesSeen(this.values);
+  }
+
+  shareSeen(isShared: boolean): Promise<void> {
+    return setSharesSeen(this.values, isShared);
   }
 
   /** This device has written a text or offered a file. */

@@ -1,6 +1,7 @@
 // The entries of a pool that are in memory: the newest ones, which the view shows, and all that are not messages. Older
 // messages are only in the store. For each log it knows where those end, and reads on in the log whose next one is newest.
 
+import { isMarked } from '../conversation/entry-marks.ts';
 import type { Entry } from '../entry-view.ts';
 import {
   INITIAL_READS_MAX,
@@ -10,6 +11,7 @@ import {
   RECORDS_PER_SHORT_READ,
 } from '../limits.ts';
 import type { DeviceLog, HeldRecord } from '../messages/device-log.ts';
+import { recordPlace } from '../messages/entry-id.ts';
 import {
   compareKeys,
   keyOf,
@@ -17,7 +19,6 @@ import {
   type TimelineItem,
   type TimelineKey,
 } from '../messages/timeline.ts';
-import { recordPlace } from './entry-id.ts';
 
 /** Messages are dropped once the window has grown by this part of its size, so that the total work is linear. */
 const SLACK = 1 / 20;
@@ -29,6 +30,10 @@ export interface EntryWindowHost {
   lengthOf(logKey: string): number;
   /** Reads records, and inserts their entries before it resolves. */
   read(logKey: string, from: number, to: number): Promise<readonly HeldRecord[]>;
+  /** Nothing older needs to be read. */
+  startMs(): number;
+  /** A message has left the memory. */
+  onDropped(entryId: string): void;
   changed(): void;
   /** The store could not be read. */
   failed(): void;
@@ -53,6 +58,9 @@ export class EntryWindow {
   #arrived: TimelineItem[] = [];
   #size: number;
   #lengthAfterDrop = 0;
+  /** While `showFrom` reads: the time from which it needs all entries. */
+  #wantedFromMs = Number.POSITIVE_INFINITY;
+  #filled: Promise<void> = Promise.resolve();
   #state: 'closed' | 'open' = 'closed';
 
   constructor(host: EntryWindowHost) {
@@ -73,6 +81,17 @@ export class EntryWindow {
     }
     this.#state = 'open';
     this.fill();
+  }
+
+  /** Reads the logs once more from their ends. */
+  async readAgain(logs: Iterable<DeviceLog>): Promise<void> {
+    await this.#filled;
+    for (const { key: logKey, length } of logs) {
+      this.#older.set(logKey, { logKey, length, newest: AFTER_ALL });
+    }
+    this.#findNext();
+    this.fill();
+    await this.#filled;
   }
 
   close(): void {
@@ -112,6 +131,21 @@ export class EntryWindow {
     this.#host.changed();
   }
 
+  /** Resolves once all entries from this time on are shown, and some before. */
+  async showFrom(timeMs: number): Promise<void> {
+    while (this.#state === 'open' && (this.#next?.newest.ms ?? -1) >= timeMs) {
+      this.#wantedFromMs = Math.min(this.#wantedFromMs, timeMs);
+      this.fill();
+      await this.#filled;
+    }
+    const count = this.timeline.countFrom({ ms: timeMs, counter: 0, device: '', seq: 0 });
+    this.#size = Math.max(this.#size, count + RECORDS_PER_READ);
+    if (this.#wantedFromMs === timeMs) this.#wantedFromMs = Number.POSITIVE_INFINITY;
+    this.fill();
+    await this.#filled;
+    this.#host.changed();
+  }
+
   insert(items: readonly TimelineItem[]): void {
     this.timeline.insertAll(items);
     // A read decides where its log goes on, and must know of what was dropped.
@@ -122,7 +156,7 @@ export class EntryWindow {
   fill(): void {
     if (this.#state === 'closed' || this.isReading || !this.#lacks(this.#size)) return;
     this.isReading = true;
-    void this.#fill();
+    this.#filled = this.#fill();
   }
 
   async #fill(): Promise<void> {
@@ -143,7 +177,8 @@ export class EntryWindow {
   }
 
   #lacks(count: number): boolean {
-    return this.#next !== undefined && this.#gapless < count;
+    if (this.#next === undefined) return false;
+    return this.#next.newest.ms >= this.#wantedFromMs || this.#gapless < count;
   }
 
   async #readNext(): Promise<void> {
@@ -171,8 +206,11 @@ export class EntryWindow {
 
   #dropOldest(): void {
     const { timeline } = this;
+    if (this.#wantedFromMs !== Number.POSITIVE_INFINITY) return;
     if (timeline.length <= Math.max(this.#lengthAfterDrop, this.#size) + this.#size * SLACK) return;
-    for (const { key, entry } of timeline.removeOldest(timeline.length - this.#size, isMessage)) {
+    const isDropped = (entry: Entry) => isMessage(entry) && !isMarked(entry);
+    for (const { key, entry } of timeline.removeOldest(timeline.length - this.#size, isDropped)) {
+      this.#host.onDropped(entry.id);
       const [logKey, seq] = recordPlace(entry.id);
       const older = this.#older.get(logKey);
       const isCovered = older !== undefined && seq < older.length;
@@ -188,11 +226,12 @@ export class EntryWindow {
     for (const older of this.#older.values()) {
       if (next === undefined || compareKeys(older.newest, next.newest) > 0) next = older;
     }
-    this.#next = next;
+    this.#next = next !== undefined && next.newest.ms >= this.#host.startMs() ? next : undefined;
   }
 }
 
-/** Whether an entry is in memory only while it is among the newest. */
-export function isMessage({ kind }: Entry): boolean {
-  return kind === 'text' || kind === 'unreadable';
+/** Whether an entry is in memory only while it is among the newest, or marked. */
+export function isMessage(entry: Entry): boolean {
+  if (entry.kind === 'text') return entry.whisperTo === undefined;
+  return entry.kind === 'retracted' || entry.kind === 'unreadable';
 }

@@ -39,6 +39,7 @@ export class IgnoredPeople {
 
   /** Whether an entry counts as unread until it is seen. */
   isNews(entry: Entry | undefined): entry is Entry {
+    if (entry?.kind === 'retracted' || (entry && 'isUnpermitted' in entry)) return false;
     return entry?.mine === false && !this.#all.has(entry.author.userId);
   }
 }

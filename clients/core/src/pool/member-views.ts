@@ -15,7 +15,7 @@ export interface MemberViewsHost {
   readonly members: Members;
   readonly people: People;
   readonly deviceNames: Pick<DeviceNames, 'of'>;
-  readonly pictures: Pick<Pictures, 'url'>;
+  readonly pictures: Pick<Pictures, 'url' | 'aliasUrl'>;
   readonly mesh: Pick<Mesh, 'path'>;
   readonly selfUser: string;
   readonly selfDevice: string;
@@ -98,10 +98,13 @@ export class MemberViews {
     }
     const online = devices.some((device) => device.path !== 'offline');
     const self = this.#host.members.all().get(selfUser)?.entry;
-    const picture = this.#host.pictures.url(id);
+    const aliasPicture = this.#host.pictures.aliasUrl(id);
+    const picture = aliasPicture ?? this.#host.pictures.url(id);
     return {
       ...people.person(id),
       ...(picture === undefined ? {} : { picture }),
+      ...(people.aliases.of(id) !== undefined && { hasAlias: true }),
+      ...(aliasPicture !== undefined && { hasAliasPicture: true }),
       role: member.role,
       isMe: id === selfUser,
       isRemovable: id !== selfUser && self !== undefined && mayOverrule(self, member),

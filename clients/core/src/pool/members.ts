@@ -122,6 +122,11 @@ export class Members {
     return isKept && this.activeDevice(id, nowMs) !== undefined ? id : undefined;
   }
 
+  /** The number of devices for which `deviceInUse` returns their own id. */
+  devicesInUse(nowMs: number): number {
+    return [...this.#devices.keys()].filter((id) => this.deviceInUse(id, nowMs) === id).length;
+  }
+
   /** Whether new records of this device (hex) count. One that signed itself out may have written some that are still on their way. */
   mayWrite(id: string): boolean {
     const found = this.#devices.get(id);

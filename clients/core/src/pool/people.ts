@@ -2,8 +2,9 @@
 // object for a person until something changes.
 
 import { friendlyName, fromHex, isFriendlyName } from '@rockpool/protocol';
+import type { Entry, PersonView } from '../entry-view.ts';
 import { compareKeys, type TimelineKey } from '../messages/timeline.ts';
-import type { PersonView } from '../view.ts';
+import { Aliases } from './aliases.ts';
 
 export interface NameTag {
   readonly name: string;
@@ -11,18 +12,27 @@ export interface NameTag {
 }
 
 export class People {
+  readonly aliases = new Aliases();
   readonly #tags = new Map<string, { readonly key: TimelineKey; readonly tag: NameTag }>();
   readonly #views = new Map<string, PersonView>();
 
   person(userId: string): PersonView {
     const held = this.#views.get(userId);
     if (held !== undefined) return held;
-    const chosen = this.#tags.get(userId)?.tag;
-    const tag = chosen ?? friendlyName(fromHex(userId) ?? new Uint8Array(0));
-    const invented = isFriendlyName(tag.name) ? { hasInventedName: true } : {};
-    const view = { userId, name: tag.name, hue: tag.hue, ...invented };
+    const { name: usual, hue } = this.usual(userId);
+    const name = this.aliases.of(userId) ?? usual;
+    const view = { userId, name, hue, ...(isFriendlyName(name) && { hasInventedName: true }) };
     this.#views.set(userId, view);
     return view;
+  }
+
+  /** The name that the person has in other pools too. */
+  usual(userId: string): NameTag {
+    return this.tag(userId) ?? friendlyName(fromHex(userId) ?? new Uint8Array(0));
+  }
+
+  onAliasChanged(userId: string): void {
+    this.#views.delete(userId);
   }
 
   tag(userId: string): NameTag | undefined {
@@ -43,4 +53,21 @@ export class People {
     this.#views.delete(userId);
     return true;
   }
+}
+
+/** The entry with the current names of these users (hex). The entry itself if it names none of them. */
+export function withNames<E extends Entry>(
+  entry: E,
+  users: ReadonlySet<string>,
+  people: People,
+): E {
+  const named: Partial<Record<'author' | 'by' | 'whisperTo', PersonView>> = entry;
+  let renamed = entry;
+  for (const field of ['author', 'by', 'whisperTo'] as const) {
+    const before = named[field];
+    if (before === undefined || !users.has(before.userId)) continue;
+    const person = people.person(before.userId);
+    renamed = { ...renamed, [field]: 'isMe' in before ? { ...person, isMe: before.isMe } : person };
+  }
+  return renamed;
 }

@@ -1,6 +1,6 @@
-// The newest picture of each of a pool's people.
+// The newest picture of a pool, and of each of its people.
 
-import { type Bytes, type Ref, toBase64url, toHex } from '@rockpool/protocol';
+import { type Bytes, toBase64url, toHex } from '@rockpool/protocol';
 import { type HeldRecord, type Position, positionOf, shownTime } from '../messages/device-log.ts';
 import type { HybridTime } from '../messages/hybrid-clock.ts';
 import { secondBodyOf } from '../messages/second-body.ts';
@@ -9,18 +9,24 @@ interface Picture extends HybridTime {
   /** The id of its record (hex). */
   readonly record: string;
   readonly position: Position;
+  readonly user: string;
   readonly image: Bytes;
 }
 
 export interface PicturesHost {
-  /** The member who owns the device (hex). */
-  userOf(device: string): Ref | undefined;
+  /** The member (hex) who wrote the record. */
+  authorOf(record: HeldRecord): string | undefined;
+  isByOwner(record: HeldRecord): boolean;
+  /** A picture that this user (hex) wrote has come or gone. */
   changed(user: string): void;
 }
 
+const POOL = 'pool';
+const aliasKey = (user: string) => `alias/${user}`;
+
 export class Pictures {
   readonly #host: PicturesHost;
-  /** By user (hex). */
+  /** By user (hex), `aliasKey` or POOL. */
   readonly #pictures = new Map<string, Picture>();
   readonly #urls = new WeakMap<Picture, string>();
 
@@ -33,7 +39,16 @@ export class Pictures {
     return this.#pictures.get(user)?.image;
   }
 
-  /** A `data:` URL. */
+  /** A `data:` URL of the user's (hex) picture for this pool only. */
+  aliasUrl(user: string): string | undefined {
+    return this.url(aliasKey(user));
+  }
+
+  get poolUrl(): string | undefined {
+    return this.url(POOL);
+  }
+
+  /** A `data:` URL of the user's (hex) usual picture. */
   url(user: string): string | undefined {
     const picture = this.#pictures.get(user);
     if (picture === undefined || picture.image.length === 0) return undefined;
@@ -47,38 +62,34 @@ export class Pictures {
     const { id, header } = record;
     const body = header.kind === 'picture' ? secondBodyOf(record) : undefined;
     if (body?.kind !== 'picture') return;
-    const user = this.#userOf(header.device);
-    if (user === undefined) return;
+    const user = this.#host.authorOf(record);
+    if (user === undefined || (body.of === 'pool' && !this.#host.isByOwner(record))) return;
+    const key = body.of === 'pool' ? POOL : body.of === 'alias' ? aliasKey(user) : user;
     const { ms, counter } = shownTime(record);
     const position = positionOf(record);
-    const picture = { record: toHex(id), position, ms, counter, image: body.image };
-    const before = this.#pictures.get(user);
-    if (before === undefined || isLater(picture, before)) this.#set(user, picture);
+    const picture = { record: toHex(id), position, ms, counter, user, image: body.image };
+    const before = this.#pictures.get(key);
+    if (before !== undefined && !isLater(picture, before)) return;
+    this.#pictures.set(key, picture);
+    this.#host.changed(user);
   }
 
   /** A record does not count any more. */
   remove({ id, header }: HeldRecord): void {
-    const user = header.kind === 'picture' ? this.#userOf(header.device) : undefined;
-    const shown = this.#pictures.get(user ?? '');
-    if (user !== undefined && shown?.record === toHex(id)) this.#set(user, undefined);
+    if (header.kind === 'picture') this.#remove(({ record }) => record === toHex(id));
   }
 
   /** The records of a log from seq `length` on do not count any more. */
   cut(logKey: string, length: number): void {
-    for (const [user, { position }] of this.#pictures) {
-      if (position[0] === logKey && position[1] >= length) this.#set(user, undefined);
+    this.#remove(({ position }) => position[0] === logKey && position[1] >= length);
+  }
+
+  #remove(isRemoved: (picture: Picture) => boolean): void {
+    for (const [key, picture] of this.#pictures) {
+      if (!isRemoved(picture)) continue;
+      this.#pictures.delete(key);
+      this.#host.changed(picture.user);
     }
-  }
-
-  #userOf(device: Uint8Array): string | undefined {
-    const user = this.#host.userOf(toHex(device));
-    return user && toHex(user[1]);
-  }
-
-  #set(user: string, picture: Picture | undefined): void {
-    if (picture === undefined) this.#pictures.delete(user);
-    else this.#pictures.set(user, picture);
-    this.#host.changed(user);
   }
 }
 

@@ -2,25 +2,25 @@
 
 import {
   decodeRecordBody,
-  FLAG_SHOWN,
   type Ref,
   type StoredLink,
   toHex,
   type VectorEntry,
 } from '@rockpool/protocol';
-import type { Entry, FileEntry } from '../entry-view.ts';
-import { type HeldRecord, shownTime } from '../messages/device-log.ts';
-import type { PoolLogs } from '../messages/pool-logs.ts';
+import type { EntryMarks } from '../conversation/entry-marks.ts';
+import type { StoredMessages } from '../conversation/stored-messages.ts';
+import type { Entry, FileEntry, TextEntry } from '../entry-view.ts';
+import { fileId } from '../files/shared-file.ts';
+import { type HeldRecord, logKeyOf } from '../messages/device-log.ts';
+import { entryId, recordPlace } from '../messages/entry-id.ts';
 import { secondBodyOf } from '../messages/second-body.ts';
-import { isOffer, keyOf, markStored, Timeline, type TimelineItem } from '../messages/timeline.ts';
-import type { Account } from '../store/account.ts';
+import { isOffer, markStored, Timeline, type TimelineItem } from '../messages/timeline.ts';
 import { DeviceNames } from './device-names.ts';
-import { entryId, recordPlace } from './entry-id.ts';
 import { EntryWindow } from './entry-window.ts';
 import { RecordHolders } from './holders.ts';
-import type { IgnoredPeople } from './ignored-people.ts';
 import { membershipItem } from './membership-change.ts';
-import type { People } from './people.ts';
+import { MessageItems, type MessageItemsHost } from './message-items.ts';
+import { type People, withNames } from './people.ts';
 import { PoolFiles } from './pool-files.ts';
 import { PoolNames } from './pool-names.ts';
 import type { PoolRoomHost } from './pool-room-host.ts';
@@ -28,19 +28,21 @@ import { PushRecords } from './push-records.ts';
 import type { Rename } from './renames.ts';
 
 export interface PoolEntriesHost
-  extends Pick<PoolRoomHost, 'platform' | 'writer' | 'swarm' | 'entriesShown'> {
+  extends MessageItemsHost,
+    Pick<PoolRoomHost, 'platform' | 'writer' | 'swarm' | 'entriesShown'> {
   readonly pool: Ref;
-  readonly self: Account;
-  logs(): PoolLogs;
-  /** The member who owns the device (hex). */
-  userOf(device: string): Ref | undefined;
-  readonly ignored: IgnoredPeople;
+  /** Nothing older needs to be read. */
+  startMs(): number;
   /** The newest id of a device (hex), if it is still in use. */
   deviceInUse(device: string): string | undefined;
   /** Whether this device (hex) is a recipient of the person's files. */
   isRecipient(device: string): boolean;
   /** A user's (hex) name has changed. */
-  renamed(user: string): void;
+  memberChanged(user: string): void;
+  /** A new whisper for or by this person was opened. */
+  onWhisper(entry: Entry): void;
+  /** This device may wait for the whispered file of a further member. */
+  onAwaited(): void;
   changed(): void;
   /** Older records could not be read from the store. */
   failed(): void;
@@ -55,9 +57,11 @@ export class PoolEntries {
   readonly #selfUser: string;
   readonly #holders: RecordHolders;
   readonly #names: PoolNames;
+  readonly #items: MessageItems;
   readonly #timeline: Timeline;
   /** The file entries of the timeline. */
   readonly #fileEntries = new Timeline<FileEntry>();
+  readonly #whisperedTexts = new Set<string>();
   /** Users whose entries still have their former names. */
   readonly #renamed = new Set<string>();
   #isAddingStored = false;
@@ -65,12 +69,14 @@ export class PoolEntries {
 
   constructor(host: PoolEntriesHost) {
     this.#host = host;
-    const { platform, writer, pool, self, deviceInUse } = host;
+    const { platform, writer, pool, self, deviceInUse, authors } = host;
     this.#selfUser = toHex(self.user[1]);
     this.window = new EntryWindow({
       size: host.entriesShown,
       lengthOf: (logKey) => this.#lengthOf(logKey),
       read: (logKey, from, to) => host.logs().reader.readAndShow(logKey, from, to),
+      startMs: host.startMs,
+      onDropped: (id) => this.#items.remove(id),
       changed: host.changed,
       failed: host.failed,
     });
@@ -83,25 +89,48 @@ export class PoolEntries {
       deviceInUse,
     });
     this.#names = new PoolNames({
-      userOf: (device) => this.#userOf(toHex(device)),
+      userOf: (device) => authors.userOf(toHex(device)),
       onRenamed: (user) => {
         this.#renamed.add(user);
-        host.renamed(user);
+        host.memberChanged(user);
       },
       show: (rename) => this.#showRename(rename),
     });
     this.deviceNames = new DeviceNames((device) => {
-      const user = this.#userOf(device);
-      if (user !== undefined) host.renamed(user);
+      const user = authors.userOf(device);
+      if (user !== undefined) host.memberChanged(user);
     });
     this.files = new PoolFiles({
       pool: toHex(pool[1]),
+      self: this.#selfUser,
       swarm: host.swarm,
+      onAwaited: host.onAwaited,
       nameOf: (user) => this.people.person(user).name,
       deviceInUse,
       isRecipient: host.isRecipient,
       show: (entryId, transfer) => this.#showTransfer(entryId, transfer),
     });
+    this.#items = new MessageItems(host, {
+      people: this.people,
+      files: this.files,
+      holders: this.#holders,
+      timeline: this.#timeline,
+      update: (id, change) => this.#update(id, change),
+      addWhisper: (item, isNew) => this.#addWhisper(item, isNew),
+    });
+  }
+
+  get marks(): EntryMarks {
+    return this.#items.marks;
+  }
+
+  get stored(): StoredMessages {
+    return this.#items.stored;
+  }
+
+  /** Resolves once the whispers among the records so far are entries. */
+  get opened(): Promise<void> {
+    return this.#items.opened;
   }
 
   /** Loads what is known before the records are read. */
@@ -130,20 +159,28 @@ export class PoolEntries {
     return this.#fileEntries.newest(this.#fileEntries.length);
   }
 
-  /** Finds messages only while they are among the newest. */
+  whisperedTexts(): readonly TextEntry[] {
+    return [...this.#whisperedTexts].map((id) => this.find(id)).filter((it) => it?.kind === 'text');
+  }
+
+  /** Finds texts only while they are among the newest. */
   find(id: string): Entry | undefined {
+    this.marks.refresh();
     return this.#timeline.find(id);
   }
 
   /** Adds a new record. Returns its entry, if its kind has one, also if that is too old to be shown. */
   add(record: HeldRecord, wasEarly: boolean): Entry | undefined {
     this.#addNames([record], false);
+    this.#addMoved(record);
+    this.#items.addWhisper(record, true);
     return this.addEarly(record, !wasEarly);
   }
 
-  /** Adds a record that is not stored yet. A name in it counts once it is. */
+  /** Adds a record that is not stored yet. A name or a whisper in it counts once it is. */
   addEarly(record: HeldRecord, isNew = true): Entry | undefined {
-    const item = this.messageOf(record) ?? this.#offerOf(record);
+    this.marks.addRecord(record);
+    const item = this.#isShown(record) ? undefined : this.#items.add(record);
     this.#insert(item === undefined ? [] : [item]);
     if (item !== undefined && isNew) this.window.onArrived(item);
     return item?.entry;
@@ -152,13 +189,33 @@ export class PoolEntries {
   /** Adds records from the store, unless their entries are here. */
   addStored(records: readonly HeldRecord[]): void {
     this.#addNames(records, true);
-    const isNew = ({ logKey, header }: HeldRecord) => !this.find(entryId(logKey, header.seq));
-    const items = [
-      ...new Map(records.map((it) => [entryId(it.logKey, it.header.seq), it])).values(),
-    ]
-      .filter(isNew)
-      .flatMap((record) => this.messageOf(record) ?? this.#offerOf(record) ?? []);
-    this.#insert(items.map(markStored));
+    for (const record of records) this.marks.addRecord(record);
+    const byId = new Map(records.map((it) => [entryId(it.logKey, it.header.seq), it]));
+    const unknown = [...byId.values()].filter((record) => !this.#isShown(record));
+    for (const record of unknown) this.#items.addWhisper(record, false);
+    this.#insert(unknown.flatMap((record) => this.#items.add(record) ?? []).map(markStored));
+  }
+
+  #isShown({ logKey, header }: HeldRecord): boolean {
+    return this.#timeline.has(entryId(logKey, header.seq));
+  }
+
+  #addWhisper(item: TimelineItem, isNew: boolean): void {
+    if (item.entry.kind === 'text') this.#whisperedTexts.add(item.entry.id);
+    this.#insert([isNew ? item : markStored(item)]);
+    if (!isNew) return;
+    this.window.onArrived(item);
+    this.#host.onWhisper(item.entry);
+  }
+
+  /** [REC-11] The copies may be shown before this device learns their former ids. */
+  #addMoved(record: HeldRecord): void {
+    const body = record.header.kind === 'moved' ? secondBodyOf(record) : undefined;
+    if (body?.kind !== 'moved') return;
+    const logKey = logKeyOf(record.header.device, body.to[0]);
+    for (const [at, id] of body.from.entries()) {
+      this.marks.onMoved(entryId(logKey, body.to[1] + at), toHex(id));
+    }
   }
 
   #insert(items: readonly TimelineItem[]): void {
@@ -169,12 +226,29 @@ export class PoolEntries {
 
   remove(record: HeldRecord): void {
     this.#names.remove(record);
+    this.#showNewNames();
+    this.marks.removeRecord(record, toHex(record.id));
     this.#remove([entryId(record.logKey, record.header.seq)]);
+  }
+
+  /** The body of a record is being deleted. Deletes its file too, once `ready` says that all other offers are known. */
+  deleteFileOf({ logKey, header, wire }: HeldRecord, ready: () => Promise<unknown>): void {
+    const id = entryId(logKey, header.seq);
+    const isFile = header.kind === 'file' && header.flags === undefined;
+    const body = isFile ? wire.body && decodeRecordBody('file', wire.body) : undefined;
+    const file = body?.ok ? fileId(body.value.root, body.value.size) : this.files.ofEntry(id)?.id;
+    const whispered = this.files.whisperOf(id);
+    if (file === undefined) return;
+    ready()
+      .then(() => this.files.withdraw(file, whispered))
+      .catch(() => {});
   }
 
   /** Removes the entries of a log from seq `length` on. */
   cut(logKey: string, length: number): void {
     this.#names.cut(logKey, length);
+    this.#showNewNames();
+    this.#items.cut(logKey, length);
     const ids = this.#timeline.items().map(({ entry }) => entry.id);
     this.#remove(
       ids.filter((id) => {
@@ -188,6 +262,8 @@ export class PoolEntries {
     for (const id of ids) {
       this.#timeline.remove(id);
       this.#fileEntries.remove(id);
+      this.#whisperedTexts.delete(id);
+      this.#items.remove(id);
       this.files.remove(id);
     }
     // Afterwards, because an entry that is replaced comes back at once.
@@ -214,6 +290,7 @@ export class PoolEntries {
       for (let seq = from; seq < end && stepsLeft >= 0; seq++) {
         this.#update(entryId(logKey, seq), this.#recount);
       }
+      if (this.#host.logs().isSecond(logKey)) this.marks.outdateUnreached();
       this.#host.changed();
     });
     if (stepsLeft < 0) this.#recountAll();
@@ -221,6 +298,7 @@ export class PoolEntries {
 
   /** Counts again where the entries are, if a device renewed its keys or is not in use any more. */
   devicesChanged(): void {
+    this.marks.outdateUnreached();
     if (this.#holders.devicesChanged()) this.#recountAll();
   }
 
@@ -252,58 +330,6 @@ export class PoolEntries {
     return this.#host.logs().log(logKey)?.length ?? 0;
   }
 
-  #userOf(device: string): string | undefined {
-    const user = this.#host.userOf(device);
-    return user && toHex(user[1]);
-  }
-
-  /** The entry of a text, or of a kind that only a newer version can show. Changes nothing. */
-  messageOf(record: HeldRecord): TimelineItem | undefined {
-    const { header, wire } = record;
-    if (header.flags !== undefined) {
-      const isShown = header.flags % 2 === FLAG_SHOWN && secondBodyOf(record)?.kind === 'unknown';
-      const base = isShown && this.#baseOf(record);
-      return base ? { key: base.key, entry: { ...base.entry, kind: 'unreadable' } } : undefined;
-    }
-    const body =
-      header.kind === 'text' ? wire.body && decodeRecordBody('text', wire.body) : undefined;
-    const base = body?.ok && this.#baseOf(record);
-    if (!base) return undefined;
-    return { key: base.key, entry: { ...base.entry, kind: 'text', text: body.value.text } };
-  }
-
-  #offerOf(record: HeldRecord): TimelineItem | undefined {
-    const { header, wire } = record;
-    if (header.flags !== undefined || header.kind !== 'file') return undefined;
-    const body = wire.body && decodeRecordBody('file', wire.body);
-    const base = this.#baseOf(record);
-    if (!body?.ok || base === undefined) return undefined;
-    const { root, name, size, type: mediaType } = body.value;
-    const { id, author } = base.entry;
-    const transfer = this.files.add(id, root, size, !this.#host.ignored.isBlocked(author.userId));
-    return {
-      key: base.key,
-      entry: { ...base.entry, kind: 'file', name, size, mediaType, transfer },
-    };
-  }
-
-  /** What the entries of all records have. Undefined if the author is unknown. */
-  #baseOf(record: HeldRecord) {
-    const { logKey, header } = record;
-    const key = keyOf(record);
-    const user = this.#userOf(key.device);
-    if (user === undefined) return undefined;
-    const entry = {
-      id: entryId(logKey, header.seq),
-      author: this.people.person(user),
-      deviceId: key.device,
-      mine: user === this.#selfUser,
-      timeMs: shownTime(record).ms,
-      heldByOthers: this.#holders.count(logKey, header.seq),
-    };
-    return { key, entry };
-  }
-
   #addNames(records: readonly HeldRecord[], wasStored: boolean): void {
     this.#isAddingStored = wasStored;
     for (const record of records) {
@@ -312,6 +338,10 @@ export class PoolEntries {
       this.push.add(record);
     }
     this.#isAddingStored = false;
+    this.#showNewNames();
+  }
+
+  #showNewNames(): void {
     if (this.#renamed.size > 0) this.#renamePeople(this.#renamed);
     this.#renamed.clear();
   }
@@ -333,17 +363,10 @@ export class PoolEntries {
 
   /** Shows the new names of these users in all entries. */
   #renamePeople(users: ReadonlySet<string>): void {
-    const rename = <E extends Entry>(entry: E): E => {
-      const { userId } = entry.author;
-      return users.has(userId) ? { ...entry, author: this.people.person(userId) } : entry;
-    };
-    this.#timeline.updateAll((entry) => {
-      const by = entry.kind === 'membership' ? entry.by : undefined;
-      const renamed = rename(entry);
-      if (by === undefined || !users.has(by.userId)) return renamed;
-      return { ...renamed, by: { ...this.people.person(by.userId), isMe: by.isMe } };
-    });
+    const rename = <E extends Entry>(entry: E): E => withNames(entry, users, this.people);
+    this.#timeline.updateAll(rename);
     this.#fileEntries.updateAll(rename);
+    this.marks.onRenamed();
     this.files.showSources();
   }
 

@@ -2,15 +2,29 @@
 
 import type { Bytes } from '@rockpool/protocol';
 import type { FileEntry } from '../entry-view.ts';
-import { fileId } from '../files/shared-file.ts';
+import { memberAudience } from '../files/audience.ts';
+import { fileId, type SharedFile } from '../files/shared-file.ts';
 import type { Swarm } from '../files/swarm.ts';
 import { type TransferPeople, transferView } from './transfer-view.ts';
+
+/** The two users (hex) of a whisper. */
+export interface Whispered {
+  readonly from: string;
+  readonly to: string;
+}
+
+export interface FileOfEntry {
+  readonly root: Bytes;
+  readonly size: number;
+  /** It comes by itself, if it is small. */
+  readonly isAutomatic: boolean;
+  readonly whispered?: Whispered | undefined;
+}
 
 export interface OfferedFile {
   readonly id: string;
   readonly root: Bytes;
   readonly size: number;
-  /** It comes by itself, if it is small. */
   isAutomatic: boolean;
   /** Ids of the entries that offer it. */
   readonly entries: Set<string>;
@@ -19,36 +33,107 @@ export interface OfferedFile {
 export interface PoolFilesHost extends TransferPeople {
   /** The pool's id in hex. */
   readonly pool: string;
+  /** This person (hex). */
+  readonly self: string;
   readonly swarm: Swarm;
   /** Shows the changed transfer state of an entry's file. */
   show(entryId: string, transfer: FileEntry['transfer']): void;
+  /** `awaitedAuthors` may have a further member. */
+  onAwaited(): void;
 }
 
 export class PoolFiles {
   readonly #host: PoolFilesHost;
   readonly #byId = new Map<string, OfferedFile>();
   readonly #byEntry = new Map<string, OfferedFile>();
+  /** By entry. */
+  readonly #whispered = new Map<string, Whispered>();
 
   constructor(host: PoolFilesHost) {
     this.#host = host;
   }
 
   /** Adds a file entry. Returns its transfer state; later changes are passed to `show`. */
-  add(entryId: string, root: Bytes, size: number, isAutomatic: boolean): FileEntry['transfer'] {
+  add(entryId: string, offer: FileOfEntry): FileEntry['transfer'] {
+    const { root, size, isAutomatic, whispered } = offer;
     const id = fileId(root, size);
     const file = this.#byId.get(id) ?? { id, root, size, isAutomatic, entries: new Set<string>() };
     file.isAutomatic ||= isAutomatic;
     file.entries.add(entryId);
     this.#byId.set(id, file);
     this.#byEntry.set(entryId, file);
+    if (whispered !== undefined) this.#whispered.set(entryId, whispered);
     // Update again afterwards, because the swarm's events do not reach a pool that is still being opened.
-    this.#offer(file);
+    void this.#offer(entryId, file);
     return this.#transfer(file);
   }
 
-  #offer({ id, root, size, isAutomatic }: OfferedFile): void {
-    const { swarm, pool } = this.#host;
-    void swarm.addOffer(pool, root, size, isAutomatic).then(() => this.changed(id));
+  /** [FILE-9] The devices with which a file is exchanged. */
+  audiences(whispered: Whispered | undefined): readonly string[] {
+    const { pool, self } = this.#host;
+    if (whispered === undefined) return [pool];
+    const users = whispered.from === self ? [self, whispered.to] : [whispered.from];
+    return users.map((user) => memberAudience(pool, user));
+  }
+
+  #audiencesOf(entryId: string): readonly string[] {
+    return this.audiences(this.#whispered.get(entryId));
+  }
+
+  async #offer(entryId: string, file: OfferedFile): Promise<void> {
+    const { root, size, isAutomatic } = file;
+    const { swarm } = this.#host;
+    await Promise.all(
+      this.#audiencesOf(entryId).map((to) => swarm.addOffer(to, root, size, isAutomatic)),
+    );
+    this.#onOffered(entryId, file);
+  }
+
+  /** Downloads the file of an entry, even if it is large. False if the entry has none. */
+  async fetch(entryId: string): Promise<boolean> {
+    const file = this.#byEntry.get(entryId);
+    if (file === undefined) return false;
+    for (const audience of this.#audiencesOf(entryId)) {
+      await this.#host.swarm.fetch(audience, file.root, file.size);
+    }
+    this.#onOffered(entryId, file);
+    return true;
+  }
+
+  #onOffered(entryId: string, { id }: OfferedFile): void {
+    const { swarm, self, onAwaited } = this.#host;
+    const whispered = this.#whispered.get(entryId);
+    // Each device of the author passes the file on, whichever of them it came from.
+    if (whispered?.from === self) for (const to of this.audiences(whispered)) swarm.serve(id, to);
+    if (whispered !== undefined) onAwaited();
+    this.changed(id);
+  }
+
+  /** The authors (hex) of whispered files that this device waits for. Nobody else can pass those on. */
+  awaitedAuthors(): ReadonlySet<string> {
+    const isAwaited = ([entryId]: [string, Whispered]) => {
+      const file = this.#host.swarm.file(this.#byEntry.get(entryId)?.id ?? '');
+      return file?.wanted === true && !file.complete;
+    };
+    return new Set([...this.#whispered].filter(isAwaited).map(([, { from }]) => from));
+  }
+
+  /** Whether the file is complete here, and served as its entries say. */
+  isServed({ id, entries }: OfferedFile): boolean {
+    const file = this.#host.swarm.file(id);
+    const audiences = [...entries].flatMap((entryId) => this.#audiencesOf(entryId));
+    return file?.complete === true && audiences.every((it) => file.servedPools.has(it));
+  }
+
+  /** Adds the content of an offered file, which comes from an export. */
+  async addContent(content: SharedFile): Promise<void> {
+    const file = this.#byId.get(content.id);
+    const entries = [...(file?.entries ?? [])];
+    if (file === undefined) return content.removeContent();
+    const audiences = new Set(entries.flatMap((entryId) => this.#audiencesOf(entryId)));
+    await this.#host.swarm.shareFile([...audiences], content);
+    // A large file that nobody asked for is not known to the pool's devices yet.
+    await Promise.all(entries.map((entryId) => this.#offer(entryId, file)));
   }
 
   /** Whether the files of these entries come by themselves from now on. If not, stops downloads that have begun. */
@@ -58,7 +143,7 @@ export class PoolFiles {
       if (file === undefined) continue;
       file.isAutomatic = isAutomatic;
       if (!isAutomatic) this.#host.swarm.cancel(file.id);
-      this.#offer(file);
+      void this.#offer(id, file);
     }
   }
 
@@ -66,8 +151,20 @@ export class PoolFiles {
   remove(entryId: string): void {
     const file = this.#byEntry.get(entryId);
     this.#byEntry.delete(entryId);
+    this.#whispered.delete(entryId);
     file?.entries.delete(entryId);
     if (file?.entries.size === 0) this.#byId.delete(file.id);
+  }
+
+  whisperOf(entryId: string): Whispered | undefined {
+    return this.#whispered.get(entryId);
+  }
+
+  /** An entry that offered this file was deleted. Deletes the content, unless another entry or pool has it. */
+  withdraw(id: string, whispered: Whispered | undefined): Promise<void> {
+    const used = new Set([...this.entriesOf(id)].flatMap((entryId) => this.#audiencesOf(entryId)));
+    const unused = this.audiences(whispered).filter((audience) => !used.has(audience));
+    return this.#host.swarm.withdraw(id, unused);
   }
 
   /** The file that an entry offers. */

@@ -2,9 +2,9 @@
 
 import { type Bytes, decodeRecordBody, equalBytes, toHex } from '@rockpool/protocol';
 import type { HeldRecord } from '../messages/device-log.ts';
+import { entryId, recordPlace } from '../messages/entry-id.ts';
 import { secondBodyOf } from '../messages/second-body.ts';
 import { compareKeys, keyOf, type TimelineKey } from '../messages/timeline.ts';
-import { entryId } from './entry-id.ts';
 import { People } from './people.ts';
 import { type Rename, Renames } from './renames.ts';
 
@@ -38,6 +38,7 @@ export class PoolNames {
   add(record: HeldRecord): void {
     const { header, wire } = record;
     this.#addFullName(record);
+    this.#addAlias(record);
     if (wire.body === undefined || !isName(record)) return;
     const user = this.#host.userOf(header.device);
     if (user === undefined || this.#records.has(toHex(record.id))) return;
@@ -52,13 +53,15 @@ export class PoolNames {
     const body = decodeRecordBody('profile', wire.body);
     if (!body.ok) return;
     const name = this.#inFull(record, body.value.name);
-    if (this.people.setTag(user, key, { ...body.value, name })) this.#host.onRenamed(user);
+    if (this.people.setTag(user, key, { ...body.value, name })) this.#onRenamed(user);
     const id = entryId(record.logKey, header.seq);
     for (const rename of this.#renames.add({ id, user, key, name })) this.#host.show(rename);
   }
 
   /** The current names stay until newer records replace them. */
   remove(record: HeldRecord): void {
+    const id = entryId(record.logKey, record.header.seq);
+    if (record.header.kind === 'alias') this.#removeAliases((other) => other === id);
     if (!isName(record)) return;
     const held = this.#records.get(toHex(record.id));
     const user = this.#host.userOf(record.header.device);
@@ -72,6 +75,27 @@ export class PoolNames {
     for (const record of this.#records.values()) {
       if (record.logKey === logKey && record.header.seq >= length) this.remove(record);
     }
+    this.#removeAliases((id) => recordPlace(id)[0] === logKey && recordPlace(id)[1] >= length);
+  }
+
+  #addAlias(record: HeldRecord): void {
+    const { logKey, header } = record;
+    const body = header.kind === 'alias' ? secondBodyOf(record) : undefined;
+    const user = body && this.#host.userOf(header.device);
+    if (body?.kind !== 'alias' || user === undefined) return;
+    const alias = { id: entryId(logKey, header.seq), user, key: keyOf(record), name: body.name };
+    if (this.people.aliases.add(alias)) this.#onRenamed(user);
+  }
+
+  #removeAliases(isRemoved: (entryId: string) => boolean): void {
+    for (const user of this.people.aliases.remove(isRemoved)) this.#onRenamed(user);
+  }
+
+  #onRenamed(user: string): void {
+    const { people } = this;
+    people.onAliasChanged(user);
+    this.#host.onRenamed(user);
+    for (const it of people.aliases.renames(user, people.usual(user).name)) this.#host.show(it);
   }
 
   #addFullName(record: HeldRecord): void {

@@ -11,123 +11,103 @@ import {
   type WireRecord,
 } from '@rockpool/protocol';
 import { headOf, newestState } from '../chains/held-chain.ts';
+import { DEFAULT_RULES } from '../conversation/default-rules.ts';
 import type { Entry } from '../entry-view.ts';
 import type { MeshDevice } from '../mesh/mesh-host.ts';
 import type { HeldRecord } from '../messages/device-log.ts';
+import { entryId, recordPlace } from '../messages/entry-id.ts';
 import type { RecordsResult } from '../messages/pool-log-host.ts';
 import type { PoolLogs } from '../messages/pool-logs.ts';
 import type { PoolValues } from '../sharing/pool-values.ts';
 import type { Account } from '../store/account.ts';
 import type { PoolView } from '../view.ts';
 import type { DeviceNames } from './device-names.ts';
-import { entryId, recordPlace } from './entry-id.ts';
-import { IgnoredPeople } from './ignored-people.ts';
-import { KnownLengths } from './known-lengths.ts';
-import { type Member, Members } from './members.ts';
+import type { Member, Members } from './members.ts';
 import type { People } from './people.ts';
-import { Pictures } from './pictures.ts';
-import { PoolAlarm } from './pool-alarm.ts';
-import { PoolEntries } from './pool-entries.ts';
+import type { PoolEntries } from './pool-entries.ts';
 import type { PoolFiles } from './pool-files.ts';
 import type { PoolRoomHost } from './pool-room-host.ts';
-import { Recipients } from './recipients.ts';
-import { ReleasedReaders } from './released-readers.ts';
 import { openLogs } from './room-logs.ts';
+import { createRoomParts, type RoomParts } from './room-parts.ts';
 import { RoomPeers } from './room-peers.ts';
 import { RoomView } from './room-view.ts';
+import { SeenWriter } from './seen-writer.ts';
 import { StoredHistory } from './stored-history.ts';
-import { UnreadCount } from './unread-count.ts';
 
 type Host = PoolRoomHost & { readonly rooms: ReadonlyMap<string, PoolRoom> };
 
 export class PoolRoom {
   readonly ref: Ref;
   readonly id: string;
-  readonly unread: UnreadCount;
+  readonly parts: RoomParts;
+  readonly unread: RoomParts['unread'];
   readonly values: PoolValues;
-  readonly pictures: Pictures;
+  readonly pictures: RoomParts['pictures'];
+  readonly alarm: RoomParts['alarm'];
   readonly peers: RoomPeers;
-  readonly #known: KnownLengths;
-  readonly #ignored: IgnoredPeople;
+  readonly seen: SeenWriter;
   readonly #host: Host;
-  readonly #self: Account;
   readonly #log: PoolLogs;
   readonly #entries: PoolEntries;
   readonly #members: Members;
-  readonly #released: ReleasedReaders;
-  readonly alarm: PoolAlarm;
-  #isLoading = true;
   readonly #history: StoredHistory;
   readonly #view: RoomView;
+  #isLoading = true;
 
   constructor(host: Host, ref: Ref, self: Account, values: PoolValues) {
-    const { platform, writer, chains } = host;
-    const chain = chains.pool(ref);
-    if (chain === undefined) throw new Error('the chain of this pool is not stored here');
-    const members = new Members(chains, newestState(chain));
-    const place = { platform, writer, pool: ref };
     const changed = () => this.#invalidate();
-    const memberChanged = (user: string) => this.#view.members.memberChanged(user);
-    const userOf = (device: string) => members.device(device)?.user;
-    const onFailed = () => this.#onReadFailed();
+    const failed = () => this.#onReadFailed();
+    const parts = createRoomParts(
+      { host, pool: ref, self, values },
+      {
+        changed,
+        failed,
+        logs: () => this.#log,
+        memberChanged: (user) => this.#view.members.memberChanged(user),
+        onRulesChanged: () => this.#onRulesChanged(),
+        onRead: (lengths) => this.seen.onRead(lengths),
+      },
+    );
     this.#host = host;
-    this.#self = self;
     this.ref = ref;
     this.id = toHex(ref[1]);
+    this.parts = parts;
     this.values = values;
-    this.#members = members;
-    this.#released = new ReleasedReaders(chains, ref);
-    this.#ignored = new IgnoredPeople(values);
-    this.unread = new UnreadCount({ ...place, values, lengths: () => messageLengths(this.#log) });
-    this.#known = new KnownLengths({ ...place, logs: () => this.#log });
-    this.alarm = new PoolAlarm(chains, ref, members, changed);
-    this.pictures = new Pictures({ userOf, changed: memberChanged });
-    this.#entries = new PoolEntries({
-      ...place,
-      swarm: host.swarm,
-      self,
-      userOf,
-      deviceInUse: (device) => members.deviceInUse(device, host.session.nowMs()),
-      ignored: this.#ignored,
-      logs: () => this.#log,
-      entriesShown: host.entriesShown,
-      isRecipient: (device) => this.#isRecipient(device),
-      renamed: memberChanged,
-      changed,
-      failed: onFailed,
-    });
-    const parts = {
-      host,
-      pool: ref,
-      self,
-      members,
-      values,
-      released: this.#released,
-      entries: this.#entries,
-      unread: this.unread,
-      known: this.#known,
-      ignored: this.#ignored,
-      pictures: this.pictures,
-      alarm: this.alarm,
-      recipients: new Recipients(chains, members),
-    };
+    this.unread = parts.unread;
+    this.pictures = parts.pictures;
+    this.alarm = parts.alarm;
+    this.#members = parts.members;
+    this.#entries = parts.entries;
     this.#log = openLogs({
       ...parts,
       onShortened: (log) => this.peers.sync.requestLost(log),
       onWritten: (logKey) => this.peers.sync.onWritten([logKey]),
+      offersRead: () => this.entries(),
     });
     this.peers = new RoomPeers({ ...parts, log: this.#log, changed });
+    this.seen = new SeenWriter({
+      ...parts,
+      isFirstLog: (logKey) => !this.#log.isSecond(logKey),
+      write: (body) => this.writeSecond('seen', body),
+    });
     this.#history = new StoredHistory({
       logs: this.#log,
       window: this.#entries.window,
-      onFailed,
+      startMs: () => parts.keeping.startMs,
+      onFailed: failed,
       onEnd: () => {
         this.peers.sync.onOlderRead();
         changed();
       },
     });
-    const { deliveries } = this.peers;
-    this.#view = new RoomView({ ...parts, deliveries, history: this.#history });
+    this.#view = new RoomView({ ...parts, peers: this.peers, history: this.#history });
+  }
+
+  #onRulesChanged(): void {
+    this.#entries.marks.outdateAll();
+    this.parts.keeping.check();
+    this.peers.sync.onRulesChanged();
+    this.#history.onStartChanged();
   }
 
   #onReadFailed(): void {
@@ -137,11 +117,13 @@ export class PoolRoom {
 
   /** Resolves once the newest entries are loaded. Older ones are read afterwards. */
   async load(): Promise<void> {
-    await Promise.all([this.peers.deliveries.load(), this.#known.load()]);
+    const { known, keeping } = this.parts;
+    await Promise.all([this.peers.deliveries.load(), known.load(), keeping.load()]);
     await this.#entries.load();
     await this.unread.load();
     this.#entries.addChainLinks(this.#host.chains.pool(this.ref)?.links ?? [], true);
     await this.#history.load();
+    keeping.start(this.entries());
     this.#isLoading = false;
     this.#invalidate();
   }
@@ -149,12 +131,14 @@ export class PoolRoom {
   /** Stops reading and receiving, and saves all pending changes. Resolves once nothing uses the store any more. */
   async close(): Promise<void> {
     this.peers.sync.stop();
-    await this.#history.stop();
+    await Promise.all([this.#history.stop(), this.parts.keeping.stop()]);
     await this.#log.settled();
+    await this.#entries.opened;
     this.#entries.save();
     this.peers.deliveries.save();
-    this.#known.save();
+    this.parts.known.save();
     this.unread.save();
+    this.seen.stop();
   }
 
   get people(): People {
@@ -183,7 +167,12 @@ export class PoolRoom {
   }
 
   get isMember(): boolean {
-    return this.#members.has(this.#self.user);
+    return this.#members.all().has(this.parts.userId);
+  }
+
+  /** Whether this person may act as an owner from this device. */
+  get isOwner(): boolean {
+    return this.view().role === 'owner';
   }
 
   /** Whether this is "My devices". */
@@ -205,7 +194,7 @@ export class PoolRoom {
 
   /** The newest link of the pool's chain that a device of this level can verify. */
   headFor(level: 1 | 2): Head {
-    return level === 1 ? this.#released.head() : this.head;
+    return level === 1 ? this.parts.released.head() : this.head;
   }
 
   get isSendingPaused(): boolean {
@@ -214,13 +203,6 @@ export class PoolRoom {
 
   get name(): string | undefined {
     return this.#entries.poolName;
-  }
-
-  /** This person's files are for the devices of others or, if nobody else is in the pool, for the person's own. */
-  #isRecipient(device: string): boolean {
-    const owner = this.#members.device(device)?.user;
-    if (owner === undefined) return false;
-    return this.#members.all().size === 1 || !equalRefs(owner, this.#self.user);
   }
 
   /** An unexpired device of a member, by its id in hex. */
@@ -234,6 +216,8 @@ export class PoolRoom {
     if (chain === undefined) return;
     const members = this.#members.poolChanged(newestState(chain));
     this.#entries.addChainLinks(chain.links, this.#isLoading);
+    // Who may write and confirm depends on the roles.
+    if (this.parts.rules.current !== DEFAULT_RULES) this.#entries.marks.outdateAll();
     this.#membersChanged(members);
     void this.#log.chainChanged().catch(() => {});
   }
@@ -261,27 +245,33 @@ export class PoolRoom {
     this.#invalidate();
   }
 
-  /** Writes a record and returns the id of its entry. */
+  /** Writes a record and returns the id of its entry. Others get what `writeNotes` writes about it first. */
   async write<K extends 'text' | 'file' | 'profile' | 'pool'>(
     kind: K,
     body: RecordBodies[K],
+    writeNotes?: (record: HeldRecord) => Promise<unknown>,
   ): Promise<string> {
     const room = await this.#current();
-    const { logKey, header } = await room.#log.write(kind, body);
+    const record = await room.#log.write(kind, body);
+    const { logKey, header } = record;
+    // The record is stored, so the person must not be asked to send it again.
+    await writeNotes?.(record).catch(() => {});
     room.peers.sync.onWritten([logKey]);
     room.peers.markTraffic();
     return entryId(logKey, header.seq);
   }
 
-  /** Writes a record that only devices of level 2 receive. */
+  /** Writes a record that only devices of level 2 receive. Returns the id that its entry would have. */
   async writeSecond<K extends SecondKind>(
     kind: K,
     body: SecondBodies[K],
     flags?: number,
-  ): Promise<void> {
+  ): Promise<string> {
     const room = await this.#current();
-    const { logKey } = await room.#log.writeSecond(kind, body, flags);
+    const { logKey, header } = await room.#log.writeSecond(kind, body, flags);
     room.peers.sync.onWritten([logKey]);
+    if (kind === 'whisper') await room.#entries.opened;
+    return entryId(logKey, header.seq);
   }
 
   /** New keys replace all rooms. What an old one wrote after closing its logs would count nowhere. */
@@ -298,42 +288,53 @@ export class PoolRoom {
     );
   }
 
+  /** The entry of a record, however old, and that record. */
+  async message(id: string): Promise<{ entry?: Entry | undefined; record?: HeldRecord }> {
+    const record = Number.isInteger(recordPlace(id)[1]) ? await this.record(id) : undefined;
+    if (record === undefined) return {};
+    const entry = this.entry(id) ?? (await (await this.entries()).stored.withId(toHex(record.id)));
+    return { entry, record };
+  }
+
   /** Deletes the text or file offer of an entry on every device, if this person wrote it or is an owner. */
   async retract(entry: string): Promise<void> {
     const record = await this.record(entry);
     if (record === undefined) return;
     const written = await this.#log.retract(record);
     this.peers.sync.onWritten(written.map(({ logKey }) => logKey));
+    await this.#log.settled();
+    await this.#entries.opened;
   }
 
   /** Called when this device's clock was compared with the servers'. Rewrites records that have a wrong time. */
   async onServerTime(): Promise<void> {
     for (const member of this.#members.all().keys()) this.#view.members.memberChanged(member);
+    this.parts.keeping.check();
     if (await this.#log.onClockSet()) this.peers.sync.onWritten(this.#log.ownKeys);
     this.#invalidate();
   }
 
   /** Values about this pool have changed, here or on another device of the person. */
   valuesChanged(): void {
-    for (const user of this.#ignored.update()) {
+    const { ignored, whispers } = this.parts;
+    const unlocked = whispers.takeUnlocked();
+    if (unlocked.length > 0) this.#log.reader.showAt(unlocked).catch(() => this.#onReadFailed());
+    for (const user of ignored.update()) {
       const files = this.#entries.fileEntries().filter(({ author }) => author.userId === user);
-      this.files.setAutomatic(files, !this.#ignored.isBlocked(user));
+      this.files.setAutomatic(files, !ignored.isBlocked(user));
     }
     this.unread.onMarksChanged();
     this.#invalidate();
-  }
-
-  showOlder(): void {
-    this.#entries.window.showOlder();
   }
 
   entry(id: string): Entry | undefined {
     return this.#entries.find(id);
   }
 
-  /** Resolves once all offers of files are among them. */
+  /** Resolves once all offers of files and all whispers are among them. */
   async entries(): Promise<PoolEntries> {
     await this.#history.read;
+    await this.#entries.opened;
     return this.#entries;
   }
 
@@ -345,10 +346,11 @@ export class PoolRoom {
   /** The entry with which this device already offers the file under this name, however old. */
   async ownOffer(fileId: string, name: string): Promise<string | undefined> {
     await this.#history.read;
-    const own = toHex(this.#self.device);
+    const own = toHex(this.parts.self.device);
     return [...this.files.entriesOf(fileId)].find((id) => {
       const entry = this.entry(id);
-      return entry?.kind === 'file' && entry.deviceId === own && entry.name === name;
+      if (entry?.kind !== 'file' || entry.whisperTo !== undefined) return false;
+      return entry.deviceId === own && entry.name === name;
     });
   }
 
@@ -373,9 +375,4 @@ export class PoolRoom {
     this.#view.invalidate();
     if (!this.#isLoading) this.#host.changed();
   }
-}
-
-function messageLengths(logs: PoolLogs): readonly (readonly [logKey: string, length: number])[] {
-  const first = [...logs.logs()].filter(({ key }) => !logs.isSecond(key));
-  return first.map(({ key, length }) => [key, length]);
 }

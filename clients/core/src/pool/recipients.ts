@@ -7,10 +7,10 @@ import type { Chains } from '../chains/chains.ts';
 import type { Entry } from '../entry-view.ts';
 import { DELIVERY_ENTRIES_MAX } from '../limits.ts';
 import { deviceOf } from '../messages/device-log.ts';
+import { recordPlace } from '../messages/entry-id.ts';
 import type { Delivery, MemberView } from '../pool-view.ts';
 import { countBefore } from '../sorted-index.ts';
 import type { Deliveries } from './deliveries.ts';
-import { recordPlace } from './entry-id.ts';
 import type { Members } from './members.ts';
 
 export class Recipients {

@@ -1,9 +1,8 @@
 // Opens the logs of a pool: connects them with its chain, members and entries.
 
-import { findMember, toHex } from '@rockpool/protocol';
-import type { Entry } from '../entry-view.ts';
+import { toHex } from '@rockpool/protocol';
 import { type DeviceLog, deviceOf } from '../messages/device-log.ts';
-import { PoolLogs } from '../messages/pool-logs.ts';
+import { PoolLogs, type PoolLogsHost } from '../messages/pool-logs.ts';
 import { ChainEnds } from './chain-ends.ts';
 import type { RoomParts } from './room-parts.ts';
 
@@ -11,19 +10,17 @@ interface RoomLogsParts extends RoomParts {
   /** The log is shorter than previously reported to peers. */
   onShortened(log: DeviceLog): void;
   onWritten(logKey: string): void;
+  /** Resolves once all offers of files are known. */
+  offersRead(): Promise<unknown>;
 }
 
 export function openLogs(room: RoomLogsParts): PoolLogs {
-  const { host, pool, self, members, released, entries, unread, ignored, pictures } = room;
+  const { host, pool, self, members, released, entries, authors, keeping } = room;
   const { platform, writer, chains } = host;
   const ends = new ChainEnds();
   const joinedSeq = () => members.all().get(toHex(self.user[1]))?.entry.joinedSeq;
-  // What the person sends from one device to the others is new there.
-  const isNews = (entry: Entry | undefined): entry is Entry =>
-    members.isOwn
-      ? entry !== undefined && entry.deviceId !== toHex(self.device)
-      : ignored.isNews(entry);
-  return new PoolLogs({
+  const logs: PoolLogs = new PoolLogs({
+    ...recordEvents(room, () => logs),
     platform,
     writer,
     pool: pool[1],
@@ -48,6 +45,24 @@ export function openLogs(room: RoomLogsParts): PoolLogs {
       return user && ends.endOf(logKey, toHex(user[1]));
     },
     signingPoint: (device) => members.device(toHex(device))?.sign,
+    userOf: (device) => authors.userOf(toHex(device)),
+    isByOwner: authors.isByOwner,
+    isExpired: (record) => keeping.isExpired(record),
+    isWithheld: (record) => keeping.isWithheld(record),
+    onWritten: (logKey) => room.onWritten(logKey),
+    isClockRight: () => host.session.isClockRight,
+    lengthElsewhere: (logKey) => entries.lengthElsewhere(logKey),
+    onShortened: (log) => room.onShortened(log),
+  });
+  return logs;
+}
+
+/** Passes the records on to the parts that show them. */
+function recordEvents(room: RoomLogsParts, logs: () => PoolLogs) {
+  const { entries, unread, isNews } = room;
+  // Before the entries, whose marks depend on the rules.
+  const readers = [room.rules, room.pictures];
+  return {
     onEarly: (record) => {
       room.known.addEarly(record);
       const entry = entries.addEarly(record);
@@ -55,34 +70,20 @@ export function openLogs(room: RoomLogsParts): PoolLogs {
     },
     onEarlyRemoved: (record) => entries.remove(record),
     onStored: (record, wasEarly) => {
+      for (const reader of readers) reader.add(record);
       const entry = entries.add(record, wasEarly);
-      pictures.add(record);
       if (isNews(entry)) unread.add(entry.id);
     },
     onRead: (records) => {
+      for (const reader of readers) for (const record of records) reader.add(record);
       entries.addStored(records);
-      for (const record of records) pictures.add(record);
     },
     onRemoved: (record) => {
-      entries.remove(record);
-      pictures.remove(record);
+      if (logs().isDeleted(record)) entries.deleteFileOf(record, room.offersRead);
+      for (const reader of [...readers, entries]) reader.remove(record);
     },
     onCut: (logKey, length) => {
-      entries.cut(logKey, length);
-      pictures.cut(logKey, length);
+      for (const reader of [...readers, entries]) reader.cut(logKey, length);
     },
-    userOf: (device) => {
-      const user = members.device(toHex(device))?.user;
-      return user && toHex(user[1]);
-    },
-    isOwner: (device, poolSeq) => {
-      const user = members.device(toHex(device))?.user;
-      const state = chains.pool(pool)?.states[poolSeq];
-      return user !== undefined && state !== undefined && findMember(state, user)?.role === 'owner';
-    },
-    onWritten: (logKey) => room.onWritten(logKey),
-    isClockRight: () => host.session.isClockRight,
-    lengthElsewhere: (logKey) => entries.lengthElsewhere(logKey),
-    onShortened: (log) => room.onShortened(log),
-  });
+  } satisfies Partial<PoolLogsHost>;
 }

@@ -1,31 +1,110 @@
 // The parts of an open pool from which its logs, its connections and its view are made.
 
-import type { Ref } from '@rockpool/protocol';
+import { equalRefs, type Ref, toHex } from '@rockpool/protocol';
+import { newestState } from '../chains/held-chain.ts';
+import { Rules } from '../conversation/rules.ts';
+import { Whispers } from '../conversation/whispers.ts';
+import type { Entry } from '../entry-view.ts';
+import type { PoolLogs } from '../messages/pool-logs.ts';
 import type { PoolValues } from '../sharing/pool-values.ts';
 import type { Account } from '../store/account.ts';
-import type { IgnoredPeople } from './ignored-people.ts';
-import type { KnownLengths } from './known-lengths.ts';
-import type { Members } from './members.ts';
-import type { Pictures } from './pictures.ts';
-import type { PoolAlarm } from './pool-alarm.ts';
-import type { PoolEntries } from './pool-entries.ts';
+import { IgnoredPeople } from './ignored-people.ts';
+import { Keeping } from './keeping.ts';
+import { KnownLengths } from './known-lengths.ts';
+import { Members } from './members.ts';
+import { Pictures } from './pictures.ts';
+import { PoolAlarm } from './pool-alarm.ts';
+import { PoolEntries } from './pool-entries.ts';
 import type { PoolRoomHost } from './pool-room-host.ts';
-import type { Recipients } from './recipients.ts';
-import type { ReleasedReaders } from './released-readers.ts';
-import type { UnreadCount } from './unread-count.ts';
+import { Recipients } from './recipients.ts';
+import { RecordAuthors } from './record-authors.ts';
+import { ReleasedReaders } from './released-readers.ts';
+import { UnreadCount, type UnreadCountHost } from './unread-count.ts';
 
-export interface RoomParts {
+/** What the parts need from the pool that has them. None is called while they are made. */
+export interface RoomEvents extends Pick<UnreadCountHost, 'onRead'> {
+  logs(): PoolLogs;
+  changed(): void;
+  /** A user's (hex) name, picture or devices have changed. */
+  memberChanged(user: string): void;
+  onRulesChanged(): void;
+  /** Older records could not be read from the store. */
+  failed(): void;
+}
+
+export interface RoomPlace {
   readonly host: PoolRoomHost;
   readonly pool: Ref;
   readonly self: Account;
-  readonly members: Members;
   readonly values: PoolValues;
-  readonly released: ReleasedReaders;
-  readonly entries: PoolEntries;
-  readonly unread: UnreadCount;
-  readonly known: KnownLengths;
-  readonly ignored: IgnoredPeople;
-  readonly pictures: Pictures;
-  readonly alarm: PoolAlarm;
-  readonly recipients: Recipients;
+}
+
+export type RoomParts = ReturnType<typeof createRoomParts>;
+
+export function createRoomParts(room: RoomPlace, events: RoomEvents) {
+  const { host, pool, self, values } = room;
+  const { platform, writer, chains, session } = host;
+  const { logs, changed, memberChanged } = events;
+  const chain = chains.pool(pool);
+  if (chain === undefined) throw new Error('the chain of this pool is not stored here');
+  const place = { platform, writer, pool, self, values, logs };
+  const [userId, device] = [toHex(self.user[1]), toHex(self.device)];
+  const members = new Members(chains, newestState(chain));
+  const authors = new RecordAuthors(chains, pool, members);
+  const ignored = new IgnoredPeople(values);
+  const rules = new Rules({ isByOwner: authors.isByOwner, changed: events.onRulesChanged });
+  const keeping = new Keeping({ ...place, session, device, rules, authors });
+  const nowMs = () => session.nowMs();
+  const whispers = new Whispers({ ...place, chains, nowMs, authorOf: authors.authorOf });
+  const unread = new UnreadCount({ ...place, ...events, lengths: () => messageLengths(logs()) });
+  // What the person sends from one device to the others is new there.
+  const isNews = (entry: Entry | undefined): entry is Entry =>
+    members.isOwn
+      ? entry !== undefined && entry.kind !== 'retracted' && entry.deviceId !== device
+      : ignored.isNews(entry);
+  const entries = new PoolEntries({
+    ...place,
+    ...events,
+    swarm: host.swarm,
+    entriesShown: host.entriesShown,
+    authors,
+    ignored,
+    rules,
+    whispers,
+    startMs: () => keeping.startMs,
+    deviceInUse: (id) => members.deviceInUse(id, nowMs()),
+    devicesInUse: () => members.devicesInUse(nowMs()),
+    // This person's files are for the devices of others or, if nobody else is in the pool, for the person's own.
+    isRecipient: (id) => {
+      const owner = members.device(id)?.user;
+      return owner !== undefined && (members.all().size === 1 || !equalRefs(owner, self.user));
+    },
+    onWhisper: (entry) => {
+      if (isNews(entry)) unread.add(entry.id);
+    },
+    onAwaited: () => host.mesh.updateConnections(pool),
+  });
+  return {
+    ...room,
+    userId,
+    members,
+    authors,
+    ignored,
+    rules,
+    keeping,
+    whispers,
+    unread,
+    isNews,
+    entries,
+    released: new ReleasedReaders(chains, pool),
+    known: new KnownLengths(place),
+    pictures: new Pictures({ ...authors, changed: memberChanged }),
+    alarm: new PoolAlarm(chains, pool, members, changed),
+    recipients: new Recipients(chains, members),
+  };
+}
+
+function messageLengths(logs: PoolLogs): readonly (readonly [logKey: string, length: number])[] {
+  const first = [...logs.logs()].filter(({ key }) => !logs.isSecond(key));
+  return first.map(({ key, length }) => [key, length]);
 }

@@ -25,6 +25,7 @@ export class RoomPeers {
   /** What each device had when it connected, as far as this device lacks it. */
   readonly #missing = new Map<Peer, readonly VectorEntry[]>();
   #hasCaughtUp = false;
+  #met: ReadonlySet<string> = new Set();
 
   constructor(parts: RoomPeersParts) {
     const { host, pool, log, members, released, entries, recipients, changed } = parts;
@@ -50,6 +51,7 @@ export class RoomPeers {
         if (author === undefined || log.isSecond(deviceLog.key)) return false;
         return released.canRead(deviceLog, author);
       },
+      sentTo: (device, records) => parts.keeping.sentTo(device, records),
       refreshChains: () => host.refreshChains(pool),
       onHeld: (device, held) => {
         entries.updateHolders(device, held);
@@ -76,6 +78,11 @@ export class RoomPeers {
     return this.#hasCaughtUp;
   }
 
+  /** The devices (hex) that have told this one what they have, since it came online. Replaced when it changes. */
+  get met(): ReadonlySet<string> {
+    return this.#met;
+  }
+
   markTraffic(): void {
     this.trafficMs = this.#parts.host.platform.clock.nowMs();
   }
@@ -91,6 +98,7 @@ export class RoomPeers {
         if (TRAFFIC.has(frame.type)) this.markTraffic();
         if (frame.type === 'vector' && !this.#missing.has(peer)) {
           this.#missing.set(peer, frame.entries);
+          this.#met = new Set(this.#met).add(peer.device);
           this.#parts.changed();
         }
         if (frame.type === 'delivered') deliveries.onDelivered(frame.logs);
@@ -103,6 +111,7 @@ export class RoomPeers {
       onClosed: () => {
         this.#hasCaughtUp = this.hasCaughtUp;
         this.#missing.delete(peer);
+        if (!this.#parts.host.session.online) this.#met = new Set();
         deliveries.removePeer(peer);
         sync.removePeer(peer);
         swarm.removePeer(peer);

@@ -1,18 +1,19 @@
 // Builds the view of one pool when it is asked for, and returns the same object until something has changed.
 
 import { friendlyName, friendlyPoolName, toHex } from '@rockpool/protocol';
-import type { Entry } from '../entry-view.ts';
+import { DEFAULT_RULES } from '../conversation/default-rules.ts';
+import type { Entry, Id } from '../entry-view.ts';
 import { reuseIfEqual } from '../reuse-if-equal.ts';
-import type { PoolView } from '../view.ts';
-import type { Deliveries } from './deliveries.ts';
+import type { MemberView, PoolView } from '../view.ts';
 import { MemberViews } from './member-views.ts';
 import type { RoomParts } from './room-parts.ts';
+import type { RoomPeers } from './room-peers.ts';
 import type { StoredHistory } from './stored-history.ts';
 
 const OWN_POOL_NAME = 'My devices';
 
 export interface RoomViewParts extends RoomParts {
-  readonly deliveries: Deliveries;
+  readonly peers: RoomPeers;
   readonly history: StoredHistory;
 }
 
@@ -22,6 +23,7 @@ export class RoomView {
   #last: PoolView | undefined;
   #isCurrent = false;
   #own: { readonly all: readonly Entry[]; readonly shown: readonly Entry[] } | undefined;
+  #unheard: { readonly from: readonly unknown[]; readonly ids: readonly Id[] } | undefined;
 
   constructor(parts: RoomViewParts) {
     const { host, pool, self, members, entries, pictures } = parts;
@@ -62,16 +64,33 @@ export class RoomView {
     return this.#own.shown;
   }
 
+  #conversation(people: readonly MemberView[]): Partial<PoolView> {
+    const { pictures, rules, keeping, entries, peers } = this.#parts;
+    const picture = pictures.poolUrl;
+    const marked = entries.marks.marked();
+    const from = [people, peers.met];
+    if (!this.#unheard?.from.every((part, at) => part === from[at])) {
+      this.#unheard = { from, ids: reuseIfEqual(this.#unheard?.ids, unheard(people, peers.met)) };
+    }
+    return {
+      ...(picture !== undefined && { picture }),
+      ...(rules.current !== DEFAULT_RULES && { rules: rules.current }),
+      ...(keeping.daysHere > 0 && { keptDaysHere: keeping.daysHere }),
+      ...(marked.length > 0 && { marked }),
+      ...(this.#unheard.ids.length > 0 && { unheard: this.#unheard.ids }),
+    };
+  }
+
   #build(): PoolView {
-    const { host, pool, self, members, values, entries, history, recipients, deliveries } =
-      this.#parts;
+    const { host, pool, self, members, values, entries, history, recipients, peers } = this.#parts;
     const people = this.members.list();
     if (people !== this.#last?.members) entries.devicesChanged();
+    entries.marks.refresh();
     const mine = people.find((member) => member.isMe);
     const alarm = this.#parts.alarm.current();
     const name = members.isOwn ? OWN_POOL_NAME : (entries.poolName ?? values.listedName);
     const newest = this.#newest();
-    const delivery = recipients.delivery(newest, people, deliveries);
+    const delivery = recipients.delivery(newest, people, peers.deliveries);
     const late = entries.window.late();
     const missing = this.#parts.known.missing();
     const { draft, isKept, notifyLevel } = values;
@@ -80,6 +99,7 @@ export class RoomView {
       name: name ?? friendlyPoolName(pool[1]),
       ...(name === undefined ? { hasInventedName: true } : {}),
       hue: friendlyName(pool[1]).hue,
+      ...this.#conversation(people),
       createdMs: host.chains.pool(pool)?.states[0]?.timeMs ?? 0,
       role: members.isTemporary(self.device) ? 'member' : (mine?.role ?? 'member'),
       members: people,
@@ -99,6 +119,16 @@ export class RoomView {
       ...(alarm === undefined ? {} : { alarm }),
     };
   }
+}
+
+function unheard(people: readonly MemberView[], met: ReadonlySet<string>): readonly Id[] {
+  const others = people.flatMap(({ devices }) => devices).filter(({ isThis }) => !isThis);
+  // An always-on device has collected what the others wrote.
+  const hasAll = others.some(({ deviceId, kind, path }) => {
+    return kind === 'anchor' && (met.has(deviceId) || path === 'indirect');
+  });
+  const away = others.filter(({ deviceId, path }) => path === 'offline' && !met.has(deviceId));
+  return hasAll ? [] : away.map(({ deviceId }) => deviceId);
 }
 
 /** Whether no part of the view has changed. */

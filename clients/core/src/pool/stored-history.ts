@@ -6,6 +6,8 @@ import type { EntryWindow } from './entry-window.ts';
 export interface StoredHistoryHost {
   readonly logs: PoolLogs;
   readonly window: EntryWindow;
+  /** Nothing older needs to be read. */
+  startMs(): number;
   /** The store failed. */
   onFailed(): void;
   /** No more is read. */
@@ -18,6 +20,8 @@ export class StoredHistory {
   readonly #host: StoredHistoryHost;
   #isReading = false;
   #stopped = false;
+  /** The latest start that the window has had; undefined until it is open. */
+  #startMs: number | undefined;
 
   constructor(host: StoredHistoryHost) {
     this.#host = host;
@@ -32,8 +36,21 @@ export class StoredHistory {
     const { logs, window } = this.#host;
     await logs.load();
     await window.open(logs.logs());
+    this.#startMs = this.#host.startMs();
     this.#isReading = true;
     this.read = this.#readRest();
+  }
+
+  /** If newcomers get earlier messages now, reads the logs again, which finds the bodies to ask for. */
+  onStartChanged(): void {
+    const { logs, window, startMs, onEnd, onFailed } = this.#host;
+    if (this.#startMs === undefined) return;
+    const isEarlier = startMs() < this.#startMs;
+    this.#startMs = startMs();
+    if (!isEarlier) return;
+    this.read = this.read
+      .then(() => (this.#stopped ? undefined : window.readAgain(logs.logs())))
+      .then(onEnd, onFailed);
   }
 
   async #readRest(): Promise<void> {

@@ -13,11 +13,11 @@ import {
   uint,
 } from '@rockpool/protocol';
 import { RECORD_LOGS_MAX } from '../limits.ts';
+import { recordPlace } from '../messages/entry-id.ts';
 import type { Platform } from '../ports.ts';
 import type { PoolValues } from '../sharing/pool-values.ts';
 import { rowKeys } from '../store/row-keys.ts';
 import type { RowWriter } from '../store/row-writer.ts';
-import { recordPlace } from './entry-id.ts';
 
 const totalShape = map({ v: oneOf(1), unread: uint() });
 /** Log key, count, and the seq after the newest unread entry. */
@@ -32,6 +32,8 @@ export interface UnreadCountHost {
   readonly values: Pick<PoolValues, 'readLength' | 'markRead'>;
   /** The lengths of all logs that are stored here. */
   lengths(): Iterable<readonly [logKey: string, length: number]>;
+  /** The person has read these logs up to these lengths on this device. */
+  onRead(lengths: readonly (readonly [logKey: string, length: number])[]): void;
 }
 
 export class UnreadCount {
@@ -93,6 +95,8 @@ export class UnreadCount {
     this.#onScreen = onScreen;
     if (!onScreen) return false;
     for (const [logKey, length] of this.#host.lengths()) this.#mark(logKey, length);
+    // Whispers are in second logs.
+    for (const [logKey, { end }] of this.#byLog) this.#mark(logKey, end);
     for (const [logKey, seq] of [...this.#early].map(recordPlace)) this.#mark(logKey, seq + 1);
     if (this.count === 0) return false;
     this.#stored = 0;
@@ -140,6 +144,7 @@ export class UnreadCount {
       writer.put(rowKeys.unread(pool[1]), encodeCbor(logs)),
       ...[...this.#seen].map(([logKey, length]) => values.markRead(logKey, length)),
     ]);
+    this.#host.onRead([...this.#seen]);
     this.#seen.clear();
   }
 }

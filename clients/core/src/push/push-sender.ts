@@ -20,8 +20,10 @@ import {
   PUSHES_PER_REQUEST_MAX,
   type Push,
 } from '@rockpool/protocol/push';
+import { isTextOrFile } from '../conversation/marked-entry.ts';
+import { isMentioned } from '../conversation/mentions.ts';
 import type { Core } from '../core.ts';
-import type { FileEntry, TextEntry } from '../entry-view.ts';
+import type { FileEntry, PersonView, TextEntry } from '../entry-view.ts';
 import { NOTIFY_ANSWER_BYTES_MAX, PUSH_PAUSE_MS, PUSH_WAIT_MAX_MS } from '../limits.ts';
 import { truncate } from '../messages/clean-text.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
@@ -42,7 +44,7 @@ interface Target {
   readonly path: Path;
   readonly record: PushRecord;
   readonly wishes: PushRecord;
-  readonly name: string;
+  readonly member: PersonView;
 }
 
 /** For one pool. */
@@ -65,10 +67,12 @@ export class PushSender {
 
   onSent(room: PoolRoom, entryId: string): void {
     const entry = room.entry(entryId);
-    const text = entry?.kind === 'text' ? entry.text : '';
+    if (!isTextOrFile(entry)) return;
     const nowMs = this.#core.platform.clock.nowMs();
-    for (const { deviceId, wishes, name } of this.#targets(room)) {
-      if (!isWanted(wishes.level ?? defaultNotifyLevel(room.members.size), text, name)) continue;
+    for (const { deviceId, wishes, member } of this.#targets(room)) {
+      const level = wishes.level ?? defaultNotifyLevel(room.members.size);
+      const mayRead = member.userId === (entry.whisperTo ?? member).userId;
+      if (!mayRead || !isWanted(level, isMentioned(entry, member))) continue;
       const before = this.#due.get(deviceId);
       const isWaiting = before !== undefined && !room.isHeldBy(deviceId, before.entryId);
       const { count, sinceMs } = isWaiting ? before : { count: 0, sinceMs: nowMs };
@@ -87,12 +91,13 @@ export class PushSender {
   /** The devices of other members that are in use and can be woken. */
   *#targets(room: PoolRoom): Iterable<Target> {
     if (room.push.isEmpty) return;
-    for (const { isMe, name, devices } of room.view().members) {
+    for (const member of room.view().members) {
+      const { isMe, devices } = member;
       const ids = devices.map(({ deviceId }) => deviceId);
       for (const { deviceId, path } of isMe ? [] : devices) {
         const record = room.push.of(deviceId);
         if (record?.target === undefined || this.#gone.has(record)) continue;
-        yield { deviceId, path, record, name, wishes: room.push.wishes(record, ids) };
+        yield { deviceId, path, record, member, wishes: room.push.wishes(record, ids) };
       }
     }
   }
@@ -172,7 +177,7 @@ export class PushSender {
     const entry = room.entry(due.entryId);
     const owner = room.device(target.deviceId);
     const { target: browser } = target.record;
-    if ((entry?.kind !== 'text' && entry?.kind !== 'file') || !owner || !browser) return undefined;
+    if (!isTextOrFile(entry) || !owner || !browser) return undefined;
     const options = {
       ...browser,
       salt: platform.random.bytes(16),

@@ -1,6 +1,8 @@
 // What a person's devices share about one pool.
 
 import {
+  type Bytes,
+  bytes,
   FULL_NAME_BYTES_MAX,
   fromHex,
   lines,
@@ -14,6 +16,7 @@ import {
   toHex,
   uint,
 } from '@rockpool/protocol';
+import { WHISPER_KEY_BYTES } from '@rockpool/protocol/conversation';
 import {
   type NotifyLevel,
   notifyLevelShape,
@@ -29,6 +32,7 @@ const listedShape = map({ name: text(FULL_NAME_BYTES_MAX) });
 /** `after`: the version of the newest draft of another device that `device` knew. */
 const draftShape = map({ text: lines(MESSAGE_TEXT_BYTES_MAX), device: text(64), after: uint() });
 const ignoredShape = oneOf('muted', 'blocked');
+const whisperKeyShape = bytes(WHISPER_KEY_BYTES);
 const bitShape = oneOf(0, 1);
 
 type Draft = ShapeType<typeof draftShape> & { readonly version: number };
@@ -44,6 +48,14 @@ export function listedPools(values: SharedValues): readonly Ref[] {
 
 export function quietHoursOf(values: SharedValues): QuietHours | undefined {
   return values.get('quiet', 'hours', quietHoursShape);
+}
+
+export function sharesSeen(values: SharedValues): boolean {
+  return values.get('privacy', 'seen', bitShape) === 1;
+}
+
+export function setSharesSeen(values: SharedValues, isShared: boolean): Promise<void> {
+  return values.set('privacy', 'seen', isShared ? 1 : 0);
 }
 
 export class PoolValues {
@@ -138,6 +150,23 @@ export class PoolValues {
 
   get quietHours(): QuietHours | undefined {
     return quietHoursOf(this.#values);
+  }
+
+  get sharesSeen(): boolean {
+    return sharesSeen(this.#values);
+  }
+
+  /** The key of the whisper with this record id (hex), if a device of the person has opened it. */
+  whisperKey(id: string): Bytes | undefined {
+    return this.#values.get('whisper', this.#whisperName(id), whisperKeyShape);
+  }
+
+  async shareWhisperKey(id: string, key: Bytes): Promise<void> {
+    if (!this.whisperKey(id)) await this.#values.set('whisper', this.#whisperName(id), key);
+  }
+
+  #whisperName(id: string): string {
+    return `${this.#pool}.${id.slice(0, 2 * SHORT_ID_DIGITS)}`;
   }
 
   /** The newest version among the level, the quiet hours and the ignored people. */

@@ -63,6 +63,8 @@ export const rowKeys = {
   renewal: 'renewal',
   /** Replaced keys that are still valid. */
   formerKeys: 'formerKeys',
+  /** Renewed keys that may still open whispers. */
+  retiredKeys: 'retiredKeys',
   profile: 'profile',
   deviceName: 'deviceName',
   settings: 'settings',
@@ -81,6 +83,8 @@ export const rowKeys = {
   keptForOthers: 'keptForOthers/',
   /** The hash of what this device's newest `push` record says. */
   push: (pool: Bytes) => `push/${toHex(pool)}`,
+  keeping: (pool: Bytes) => `keeping/${toHex(pool)}`,
+  whisperKey: (record: Bytes) => `whisper/${toHex(record)}`,
   retractions: (pool: Bytes) => `retraction/${toHex(pool)}/`,
   vectors: (pool: Bytes) => `vector/${toHex(pool)}/`,
   vector: (pool: Bytes, device: Bytes, page: number) =>

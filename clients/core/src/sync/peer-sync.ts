@@ -186,6 +186,11 @@ export class PeerSync {
     return true;
   }
 
+  /** The device may answer differently from now on. */
+  forgetAskedBodies(): void {
+    this.#askedBodies.clear();
+  }
+
   /** Asks for some of these bodies that it was not asked for yet. False if there are none, or it cannot answer. */
   askForBodies(missing: readonly Bytes[]): boolean {
     if (this.peer.level === 1 || !this.isReady) return false;

@@ -37,6 +37,8 @@ export interface PoolSyncHost {
   readonly log: PoolLogs;
   /** Whether a device of this level can read the log. */
   isReadable(log: DeviceLog, level: 1 | 2): boolean;
+  /** The records as a device (hex) gets them: some may be without their bodies. */
+  sentTo(device: string, records: readonly HeldRecord[]): Promise<readonly HeldRecord[]>;
   /** Reads the chains again. Resolves when records can be validated again. */
   refreshChains(): Promise<void>;
   /** A device reported how much of these logs it stores. */
@@ -69,14 +71,17 @@ export class PoolSync {
   }
 
   addPeer(peer: Peer): void {
-    const { log: logs, clock } = this.#host;
+    const { log: logs, clock, sentTo } = this.#host;
     const sync = new PeerSync(peer, clock, {
       lengthOf: (key) => {
         const log = logs.log(key);
         return log && this.#host.isReadable(log, peer.level) ? log.length : 0;
       },
-      read: (key, from, to) => logs.reader.read(key, from, to),
-      find: (id) => logs.reader.find(id),
+      read: async (key, from, to) => sentTo(peer.device, await logs.reader.read(key, from, to)),
+      find: async (id) => {
+        const record = await logs.reader.find(id);
+        return record && (await sentTo(peer.device, [record]))[0];
+      },
     });
     this.#peers.set(peer, sync);
     sync.sendVector(this.#entriesFor(peer, this.#newestFirst()));
@@ -137,6 +142,11 @@ export class PoolSync {
   /** Records without bodies may have been found in the store. */
   onOlderRead(): void {
     if (!this.#stopped && this.#peers.size > 0) this.#askForBodiesSoon();
+  }
+
+  /** Devices may send bodies now that they withheld before. */
+  onRulesChanged(): void {
+    for (const sync of this.#peers.values()) sync.forgetAskedBodies();
   }
 
   /** Asks all devices for the records after the end of a log that has become shorter. */

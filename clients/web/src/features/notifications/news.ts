@@ -1,6 +1,14 @@
 // What a person is told of when the view changes.
 
-import type { ClientView, FileEntry, Id, PoolView, TextEntry } from '@rockpool/client-core';
+import {
+  type ClientView,
+  type FileEntry,
+  type Id,
+  isMentioned,
+  type PersonView,
+  type PoolView,
+  type TextEntry,
+} from '@rockpool/client-core';
 import { defaultNotifyLevel, isQuiet, isWanted, type NotifyLevel } from '@rockpool/protocol/push';
 
 /** Smaller files are there before anybody waits for them. */
@@ -43,7 +51,7 @@ export class NewsWatcher {
       const { pool: before = pool, sinceMs = nowMs } = known.get(pool.id) ?? {};
       this.#pools.set(pool.id, { pool, sinceMs });
       const fromMs = sinceMs - (view.server.clockAheadMs ?? 0);
-      const entry = newestWanted(before, pool, fromMs, view.me?.name ?? '');
+      const entry = view.me && newestWanted(before, pool, fromMs, view.me);
       if (entry !== undefined) messages.push({ pool, entry });
       downloads.push(
         ...finished(before, pool, view.me?.deviceId).map((entry) => ({ pool, entry })),
@@ -53,7 +61,7 @@ export class NewsWatcher {
   }
 }
 
-function newestWanted(before: PoolView, pool: PoolView, fromMs: number, name: string) {
+function newestWanted(before: PoolView, pool: PoolView, fromMs: number, me: PersonView) {
   // The count leaves out what is on a screen, or was read on another device.
   if (pool.unread <= before.unread) return undefined;
   const known = new Set(before.entries.map(({ id }) => id));
@@ -63,7 +71,7 @@ function newestWanted(before: PoolView, pool: PoolView, fromMs: number, name: st
       (entry) =>
         !(known.has(entry.id) || entry.wasStored || entry.mine || entry.timeMs < fromMs) &&
         pool.ignored[entry.author.userId] === undefined &&
-        isWanted(levelOf(pool), entry.kind === 'text' ? entry.text : '', name),
+        isWanted(levelOf(pool), isMentioned(entry, me)),
     );
 }
 

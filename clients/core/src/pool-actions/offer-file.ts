@@ -7,11 +7,13 @@ import {
   toCleanLine,
   utf8,
 } from '@rockpool/protocol';
-import { failed, succeeded } from './action.ts';
-import type { Core } from './core.ts';
-import { cleanFileName } from './messages/clean-text.ts';
-import type { PoolRoom } from './pool/pool-room.ts';
-import type { ActionResult, FileOffer, FileSource, Id } from './view.ts';
+import { failed, succeeded } from '../action.ts';
+import type { SendOptions } from '../conversation-view.ts';
+import type { Core } from '../core.ts';
+import { cleanFileName } from '../messages/clean-text.ts';
+import type { PoolRoom } from '../pool/pool-room.ts';
+import type { ActionResult, FileOffer, FileSource, Id } from '../view.ts';
+import { prepareMessage } from './send-message.ts';
 
 const PLAIN_MEDIA_TYPE = 'application/octet-stream';
 
@@ -20,26 +22,31 @@ class SourceChanged extends Error {}
 export async function offerFile(
   core: Pick<Core, 'swarm' | 'onOffered'>,
   room: PoolRoom,
-  { source, once = false }: { readonly source: FileSource; readonly once?: boolean },
+  { source, once = false, ...options }: SendOptions & { source: FileSource; once?: boolean },
 ): Promise<ActionResult<FileOffer>> {
   const { swarm } = core;
   if (source.size > FILE_BYTES_MAX) return failed('FILE_TOO_LARGE');
+  const write = await prepareMessage(room, options);
+  if (!write.ok) return write;
+  const { whisperTo: to, replyTo } = options;
+  const audiences = room.files.audiences(to === undefined ? to : { from: room.parts.userId, to });
   const named = toCleanLine(source.mediaType);
   const type = named === '' || utf8(named).length > MEDIA_TYPE_BYTES_MAX ? PLAIN_MEDIA_TYPE : named;
   const name = cleanFileName(source.name, FILE_NAME_BYTES_MAX);
   try {
     const file = await swarm.importFile({ ...source, read: readUnchanged(source) });
-    const isNew = await swarm.shareFile(room.id, file);
+    const isNew = await swarm.shareFile(audiences, file);
     const { root, size } = file;
-    const earlier = once ? await room.ownOffer(file.id, name) : undefined;
+    const isPlain = to === undefined && replyTo === undefined;
+    const earlier = once && isPlain ? await room.ownOffer(file.id, name) : undefined;
     if (earlier !== undefined) return succeeded({ entryId: earlier, isEarlier: true });
+    let result: ActionResult<FileOffer> | undefined;
     try {
-      const entryId = await room.write('file', { v: 1, hash: 'sha256', root, size, type, name });
-      core.onOffered(room, entryId);
-      return succeeded({ entryId });
-    } catch (cause) {
-      if (isNew) await swarm.unshareFile(file).catch(() => {});
-      throw cause;
+      result = await write.value({ file: { v: 1, hash: 'sha256', root, size, type, name } });
+      if (result.ok) core.onOffered(room, result.value.entryId);
+      return result;
+    } finally {
+      if (isNew && !result?.ok) await swarm.withdraw(file.id, audiences).catch(() => {});
     }
   } catch (cause) {
     if (cause instanceof SourceChanged) return failed('FILE_CHANGED');

@@ -1,6 +1,6 @@
 // The id of the entry that shows a record.
 
-import type { Position } from '../messages/device-log.ts';
+import type { Position } from './device-log.ts';
 
 export function entryId(logKey: string, seq: number): string {
   return `${logKey.replace('/', '-')}-${seq}`;

@@ -1,0 +1,240 @@
+// Keeps the marks of the entries in memory up to date. Notes are later than their messages, and history is read from the
+// newest record backwards, so the notes of every shown entry have been read. Older messages are fetched only if they are
+// pinned, important or answered.
+
+import type { Entry, Quote } from '../entry-view.ts';
+import type { HeldRecord } from '../messages/device-log.ts';
+import { entryId, recordPlace } from '../messages/entry-id.ts';
+import type { Timeline } from '../messages/timeline.ts';
+import { reuseIfEqual } from '../reuse-if-equal.ts';
+import {
+  isTextOrFile,
+  type MarkContext,
+  type Message,
+  markEntry,
+  type Origin,
+  quoteOf,
+} from './marked-entry.ts';
+import { Notes, type NotesHost } from './notes.ts';
+import { SeenLengths } from './seen.ts';
+
+export interface EntryMarksHost
+  extends NotesHost,
+    Omit<MarkContext, 'notesAbout' | 'quote' | 'seenBy'> {
+  readonly timeline: Pick<Timeline, 'find'>;
+  update(entryId: string, change: (entry: Entry) => Entry): void;
+  /** Reads the message with this record id (hex) and its edits from the store, and adds them. */
+  fetch(id: string): Promise<void>;
+  isOwnLog(logKey: string): boolean;
+}
+
+/** A message that entries in memory answer. */
+interface Answered {
+  quote: Quote;
+  readonly by: Set<string>;
+}
+
+export class EntryMarks {
+  readonly seen = new SeenLengths();
+  readonly #host: EntryMarksHost;
+  readonly #notes: Notes;
+  readonly #context: MarkContext;
+  /** By entry id. */
+  readonly #origins = new Map<string, Origin>();
+  /** Entry ids by record id (hex). */
+  readonly #entryIds = new Map<string, string>();
+  /** By record id (hex). */
+  readonly #answered = new Map<string, Answered>();
+  /** By entry id: the record id (hex) that it answers. */
+  readonly #answers = new Map<string, string>();
+  /** Record ids (hex) to fetch. */
+  readonly #wanted = new Set<string>();
+  // The following have entry ids.
+  readonly #outdated = new Set<string>();
+  readonly #marked = new Set<string>();
+  readonly #unreached = new Set<string>();
+  #markedEntries: readonly Message[] = [];
+
+  constructor(host: EntryMarksHost) {
+    this.#host = host;
+    this.#notes = new Notes(host);
+    this.#context = {
+      ...host,
+      notesAbout: (ids) => this.#notes.about(ids),
+      quote: (id, by) => this.#quote(id, by),
+      seenBy: (id) => this.seen.usersOf(...recordPlace(id)),
+    };
+  }
+
+  /** Reads a record of any kind. */
+  addRecord(record: HeldRecord): void {
+    if (record.header.flags === undefined) return;
+    this.seen.add(record, this.#host.authorOf, (logKey, from, to) =>
+      this.#onSeen(logKey, from, to),
+    );
+    const [id, note] = this.#notes.add(record) ?? [];
+    if (id === undefined || note === undefined) return;
+    const isMark =
+      note.isByOwner && note.isOn && (note.kind === 'pin' || note.kind === 'important');
+    // A message that came without its body has no entry yet.
+    const isRetraction = note.kind === 'retract';
+    if (!this.#onNoted(id) && (isMark || isRetraction || this.#answered.has(id))) this.#want(id);
+  }
+
+  removeRecord(record: HeldRecord, id: string): void {
+    const noted = this.#notes.remove(record);
+    if (noted !== undefined) this.#onNoted(noted);
+    this.#setQuote([id], {});
+  }
+
+  /** The records of a log from seq `length` on do not count any more. */
+  cut(logKey: string, length: number): void {
+    for (const id of this.#notes.cut(logKey, length)) this.#onNoted(id);
+  }
+
+  /** False if the message is not in memory. */
+  #onNoted(id: string): boolean {
+    const shown = this.#entryIds.get(id);
+    if (shown !== undefined) this.#outdated.add(shown);
+    return shown !== undefined;
+  }
+
+  #onSeen(logKey: string, from: number, to: number): void {
+    const isInRange = (id: string) => {
+      const [key, seq] = recordPlace(id);
+      return key === logKey && from <= seq && seq < to;
+    };
+    const isOwn = this.#host.isOwnLog(logKey);
+    const ids =
+      isOwn && to - from < this.#origins.size
+        ? Array.from({ length: to - from }, (_, at) => entryId(logKey, from + at))
+        : [...(isOwn ? this.#origins : this.#marked).keys()].filter(isInRange);
+    for (const id of ids) this.#outdated.add(id);
+  }
+
+  /** Marks an entry that is about to be kept in memory. */
+  add<E extends Entry>(entry: E, origin: Origin): E {
+    this.#origins.set(entry.id, origin);
+    for (const id of origin.ids) this.#entryIds.set(id, entry.id);
+    return this.#mark(entry, origin);
+  }
+
+  /** Marks an entry that is not kept. Reading the message that it answers is left to the caller. */
+  markOnce<E extends Entry>(entry: E, origin: Origin, quote: (id: string) => Quote): E {
+    return markEntry(entry, origin, { ...this.#context, quote });
+  }
+
+  /** The entry has left the memory. */
+  remove(id: string): void {
+    const { ids = [] } = this.#origins.get(id) ?? {};
+    // It may have been pinned a moment ago.
+    if (this.#outdated.delete(id) && ids[0] !== undefined) this.#want(ids[0]);
+    for (const recordId of ids)
+      if (this.#entryIds.get(recordId) === id) this.#entryIds.delete(recordId);
+    const answers = this.#answers.get(id) ?? '';
+    this.#answered.get(answers)?.by.delete(id);
+    if (this.#answered.get(answers)?.by.size === 0) this.#answered.delete(answers);
+    for (const all of [this.#origins, this.#answers, this.#marked, this.#unreached]) all.delete(id);
+  }
+
+  /** A record was written again, and this was its id (hex) before. */
+  onMoved(id: string, formerId: string): void {
+    const origin = this.#origins.get(id);
+    if (origin === undefined || origin.ids.includes(formerId)) return;
+    this.#origins.set(id, { ...origin, ids: [...origin.ids, formerId] });
+    this.#entryIds.set(formerId, id);
+    this.#outdated.add(id);
+  }
+
+  /** Rules or roles have changed. */
+  outdateAll(): void {
+    for (const id of this.#origins.keys()) this.#outdated.add(id);
+  }
+
+  /** Devices have reported what they store, or have come or gone. */
+  outdateUnreached(): void {
+    for (const id of this.#unreached) this.#outdated.add(id);
+  }
+
+  onRenamed(): void {
+    for (const [id, { quote }] of this.#answered) {
+      const author = quote.author && this.#host.person(quote.author.userId);
+      if (author !== undefined) this.#setQuote([id], { ...quote, author });
+    }
+  }
+
+  /** Marks the outdated entries again. Many notes about one message cost one pass that way. */
+  refresh(): void {
+    for (const id of this.#outdated) {
+      this.#outdated.delete(id);
+      const origin = this.#origins.get(id);
+      if (origin !== undefined) this.#host.update(id, (entry) => this.#mark(entry, origin));
+    }
+  }
+
+  /** Those that are pinned or have `importance`, oldest first. Returns the same array until they change. */
+  marked(): readonly Message[] {
+    const entries = [...this.#marked]
+      .map((id) => this.#host.timeline.find(id))
+      .filter(isTextOrFile);
+    entries.sort((a, b) => a.timeMs - b.timeMs || (a.id < b.id ? -1 : 1));
+    const before = this.#markedEntries;
+    const isSame = entries.length === before.length && entries.every((it, at) => it === before[at]);
+    if (!isSame) this.#markedEntries = entries;
+    return this.#markedEntries;
+  }
+
+  #mark<E extends Entry>(before: E, origin: Origin): E {
+    const marked = markEntry(before, origin, this.#context);
+    const entry: Entry = marked;
+    setMember(this.#marked, entry.id, isMarked(entry));
+    setMember(this.#unreached, entry.id, entry.kind === 'retracted' && (entry.unreached ?? 0) > 0);
+    if (origin.ids.some((id) => this.#answered.has(id))) this.#setQuote(origin.ids, quoteOf(entry));
+    return marked;
+  }
+
+  #quote(id: string, by: string): Quote {
+    const known = this.#answered.get(id);
+    const shown = known ? undefined : this.#host.timeline.find(this.#entryIds.get(id) ?? '');
+    const answered = known ?? { quote: shown ? quoteOf(shown) : {}, by: new Set<string>() };
+    if (known === undefined && shown === undefined) this.#want(id);
+    answered.by.add(by);
+    this.#answered.set(id, answered);
+    this.#answers.set(by, id);
+    return answered.quote;
+  }
+
+  #setQuote(ids: readonly string[], quote: Quote): void {
+    for (const answered of ids.flatMap((id) => this.#answered.get(id) ?? [])) {
+      const before = answered.quote;
+      answered.quote = reuseIfEqual(before, quote);
+      if (answered.quote !== before) for (const id of answered.by) this.#outdated.add(id);
+    }
+  }
+
+  #want(id: string): void {
+    const isIdle = this.#wanted.size === 0;
+    this.#wanted.add(id);
+    if (isIdle) void Promise.resolve().then(() => this.#fetchWanted());
+  }
+
+  /** One at a time: most of them come with the next page of history anyway. */
+  async #fetchWanted(): Promise<void> {
+    for (const id of this.#wanted) {
+      const shown = this.#host.timeline.find(this.#entryIds.get(id) ?? '');
+      // A failed read is reported when the history is read.
+      if (shown === undefined) await this.#host.fetch(id).catch(() => {});
+      else this.#setQuote([id], quoteOf(shown));
+      this.#wanted.delete(id);
+    }
+  }
+}
+
+export function isMarked(entry: Entry): boolean {
+  return isTextOrFile(entry) && (entry.isPinned === true || entry.importance !== undefined);
+}
+
+function setMember(ids: Set<string>, id: string, isMember: boolean): void {
+  if (isMember) ids.add(id);
+  else ids.delete(id);
+}

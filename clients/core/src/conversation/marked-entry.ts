@@ -1,0 +1,124 @@
+// Puts into an entry what later records and the pool's rules say about its message. Pure.
+
+import type {
+  Entry,
+  FileEntry,
+  MessageMarks,
+  PersonView,
+  Quote,
+  RetractedEntry,
+  TextEntry,
+} from '../entry-view.ts';
+import { QUOTE_CHARACTERS_MAX } from '../limits.ts';
+import type { Position } from '../messages/device-log.ts';
+import type { TimelineKey } from '../messages/timeline.ts';
+import { judgeNotes } from './marks.ts';
+import type { Note } from './notes.ts';
+
+export type Message = TextEntry | FileEntry;
+
+/** What is needed of a message's record to mark its entry again. */
+export interface Origin {
+  /** The record's id (hex), and the one that it had before it was moved. */
+  readonly ids: readonly string[];
+  readonly key: TimelineKey;
+  /** The text as it was written. */
+  readonly text: string | undefined;
+  /** The record id (hex) that a whisper answers. Other messages have a note for that. */
+  readonly answers: string | undefined;
+}
+
+export interface MarkContext {
+  /** This person (hex). */
+  readonly self: string;
+  notesAbout(ids: readonly string[]): readonly Note[];
+  /** The message with this record id (hex), which the entry answers. */
+  quote(id: string, entryId: string): Quote;
+  seenBy(entryId: string): readonly string[];
+  confirmationsAt(key: TimelineKey): number;
+  /** Whether the rules let this user (hex) write at that time. */
+  mayWrite(user: string, key: TimelineKey): boolean;
+  person(user: string): PersonView;
+  /** The number of other devices that are not known to store this record. */
+  unreached(position: Position): number;
+}
+
+const MARKS = [
+  'replyTo',
+  'reactions',
+  'moreReactions',
+  'isPinned',
+  'importance',
+  'mentions',
+  'seenBy',
+  'isUnpermitted',
+  'versions',
+  'by',
+  'unreached',
+] as const;
+
+/** Returns the entry itself if nothing changes. */
+export function markEntry<E extends Entry>(entry: E, origin: Origin, context: MarkContext): E {
+  const message: Entry = entry;
+  if (message.kind !== 'retracted' && !isTextOrFile(message)) return entry;
+  const marks: Record<string, unknown> =
+    message.kind === 'retracted'
+      ? retractionMarks(message, origin, context)
+      : messageMarks(message, origin, context);
+  const before: Record<string, unknown> = { ...message };
+  const isSame = (name: string) =>
+    before[name] === marks[name] || JSON.stringify(before[name]) === JSON.stringify(marks[name]);
+  if (MARKS.every(isSame)) return entry;
+  const next = { ...entry };
+  for (const name of MARKS) Reflect.deleteProperty(next, name);
+  return { ...next, ...marks };
+}
+
+export function isTextOrFile(entry: Entry | undefined): entry is Message {
+  return entry?.kind === 'text' || entry?.kind === 'file';
+}
+
+function messageMarks(entry: Message, origin: Origin, context: MarkContext) {
+  const { id, author, whisperTo, timeMs } = entry;
+  const { ids, key, text } = origin;
+  // [CON-6] A note by the recipient would tell everybody whom the whisper is for.
+  const notes = whisperTo === undefined ? context.notesAbout(ids) : [];
+  const { answers = origin.answers, ...judged } = judgeNotes(notes, {
+    author: author.userId,
+    original: text === undefined ? undefined : { text, timeMs },
+    confirmationsAt: context.confirmationsAt,
+  });
+  const showsSeen = whisperTo === undefined && (entry.mine || judged.importance !== undefined);
+  const seenBy = showsSeen ? context.seenBy(id).filter((user) => user !== author.userId) : [];
+  const isPermitted = [author, whisperTo].some((it) => it && context.mayWrite(it.userId, key));
+  return {
+    ...judged,
+    ...(text !== undefined && { text: judged.versions?.at(-1)?.text ?? text }),
+    ...(answers !== undefined && { replyTo: context.quote(answers, id) }),
+    ...(seenBy.length > 0 && { seenBy }),
+    ...(!isPermitted && { isUnpermitted: true }),
+  } satisfies MessageMarks;
+}
+
+function retractionMarks({ author }: RetractedEntry, { ids }: Origin, context: MarkContext) {
+  const valid = context
+    .notesAbout(ids)
+    .filter((it) => it.kind === 'retract' && (it.isByOwner || it.user === author.userId));
+  const own = valid.find(({ user }) => user === context.self);
+  const by = valid.some(({ user }) => user === author.userId) ? undefined : valid[0];
+  return {
+    ...(by && { by: context.person(by.user) }),
+    ...(own && { unreached: context.unreached(own.position) }),
+  };
+}
+
+/** Has no fields for an entry that cannot be answered. */
+export function quoteOf(entry: Entry): Quote {
+  const { id: entryId, author, kind } = entry;
+  if (kind === 'retracted') return { entryId, author, kind };
+  if (!isTextOrFile(entry)) return {};
+  const whole = entry.kind === 'text' ? entry.text : entry.name;
+  // Without half of a surrogate pair at the end.
+  const start = whole.slice(0, QUOTE_CHARACTERS_MAX).replace(/\p{Surrogate}$/u, '');
+  return { entryId, author, kind: entry.kind, text: start === whole ? whole : `${start}…` };
+}

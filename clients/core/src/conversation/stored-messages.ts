@@ -1,0 +1,56 @@
+// Reads single messages with their marks, however old, without keeping them in memory.
+
+import { fromHex } from '@rockpool/protocol';
+import type { Entry, Quote } from '../entry-view.ts';
+import type { HeldRecord } from '../messages/device-log.ts';
+import { entryId, recordPlace } from '../messages/entry-id.ts';
+import type { PoolLogs } from '../messages/pool-logs.ts';
+import { quoteOf } from './marked-entry.ts';
+
+export interface StoredMessagesHost {
+  logs(): PoolLogs;
+  /** The entry, if it is in memory. */
+  find(entryId: string): Entry | undefined;
+  /** The entry of a record that is no file and no whisper. `quote` gets the record id (hex) that it answers. */
+  entryOf(record: HeldRecord, quote: (id: string) => Quote): Entry | undefined;
+  addNotes(records: readonly HeldRecord[]): void;
+}
+
+export class StoredMessages {
+  readonly #host: StoredMessagesHost;
+
+  constructor(host: StoredMessagesHost) {
+    this.#host = host;
+  }
+
+  /** Those that exist, in any order. Outside the view they have only the notes that were read so far. */
+  async at(entryIds: readonly string[]): Promise<readonly Entry[]> {
+    const { find, logs } = this.#host;
+    const shown = entryIds.flatMap((id) => find(id) ?? []);
+    const others = entryIds.filter((id) => find(id) === undefined).map(recordPlace);
+    const records = await logs().reader.readAt(others);
+    const read = await Promise.all(records.map((record) => this.of(record)));
+    return [...shown, ...read.flatMap((entry) => entry ?? [])];
+  }
+
+  /** The message with this record id (hex), with its edits. */
+  async withId(id: string, quotes = true): Promise<Entry | undefined> {
+    const { logs, find, addNotes, entryOf } = this.#host;
+    const [record, ...edits] = await logs().findWithEdits(fromHex(id) ?? new Uint8Array(0));
+    if (record === undefined) return undefined;
+    addNotes(edits);
+    const shown = find(entryId(record.logKey, record.header.seq));
+    return shown ?? (quotes ? this.of(record) : entryOf(record, () => ({})));
+  }
+
+  /** Undefined for a file or whisper, which are always in memory. */
+  async of(record: HeldRecord): Promise<Entry | undefined> {
+    let answers: string | undefined;
+    const entry = this.#host.entryOf(record, (id) => {
+      answers = id;
+      return {};
+    });
+    const answered = answers && (await this.withId(answers, false));
+    return answered ? this.#host.entryOf(record, () => quoteOf(answered)) : entry;
+  }
+}

@@ -1,0 +1,175 @@
+// Makes the entries of texts, files and whispers from their records, with their marks.
+
+import { fromHex, toHex } from '@rockpool/protocol';
+import type { WhisperContent } from '@rockpool/protocol/conversation';
+import { EntryMarks, type EntryMarksHost } from '../conversation/entry-marks.ts';
+import type { Origin } from '../conversation/marked-entry.ts';
+import type { Rules } from '../conversation/rules.ts';
+import { StoredMessages } from '../conversation/stored-messages.ts';
+import type { Whispers } from '../conversation/whispers.ts';
+import type { Entry } from '../entry-view.ts';
+import { deviceOf, type HeldRecord } from '../messages/device-log.ts';
+import { entryId, recordPlace } from '../messages/entry-id.ts';
+import type { PoolLogs } from '../messages/pool-logs.ts';
+import { keyOf, type TimelineItem } from '../messages/timeline.ts';
+import type { Account } from '../store/account.ts';
+import type { RecordHolders } from './holders.ts';
+import type { IgnoredPeople } from './ignored-people.ts';
+import type { People } from './people.ts';
+import type { PoolFiles } from './pool-files.ts';
+import type { RecordAuthors } from './record-authors.ts';
+import {
+  type BareEntry,
+  bareEntry,
+  type RecordEntriesHost,
+  retractedEntry,
+  whisperEntry,
+} from './record-entries.ts';
+
+export interface MessageItemsHost {
+  readonly self: Account;
+  readonly authors: RecordAuthors;
+  readonly ignored: IgnoredPeople;
+  readonly rules: Rules;
+  readonly whispers: Whispers;
+  logs(): PoolLogs;
+  /** The number of the members' devices that are in use, including this one. */
+  devicesInUse(): number;
+}
+
+/** The entries in memory. */
+export interface ShownEntries extends Pick<EntryMarksHost, 'timeline' | 'update'> {
+  readonly people: People;
+  readonly files: PoolFiles;
+  readonly holders: RecordHolders;
+  /** Adds the entry of a whisper. `isNew`: it was not read from the store. */
+  addWhisper(item: TimelineItem, isNew: boolean): void;
+}
+
+export class MessageItems {
+  readonly marks: EntryMarks;
+  readonly stored: StoredMessages;
+  readonly #host: MessageItemsHost;
+  readonly #shown: ShownEntries;
+  readonly #records: RecordEntriesHost;
+  /** The whispers that are being opened, by entry id. */
+  readonly #opening = new Map<string, HeldRecord>();
+  #opened: Promise<void> = Promise.resolve();
+
+  constructor(host: MessageItemsHost, shown: ShownEntries) {
+    const { authors, rules, logs } = host;
+    const { people, holders, timeline } = shown;
+    const self = toHex(host.self.user[1]);
+    const person = (user: string) => people.person(user);
+    this.#host = host;
+    this.#shown = shown;
+    this.#records = {
+      self,
+      person,
+      authorOf: authors.authorOf,
+      heldByOthers: ({ logKey, header }) => holders.count(logKey, header.seq),
+      isRetracted: (record) => logs().isRetracted(record),
+    };
+    this.marks = new EntryMarks({
+      ...authors,
+      self,
+      person,
+      timeline,
+      update: shown.update,
+      confirmationsAt: (key) => Math.max(1, Math.min(rules.at(key).confirmations, authors.owners)),
+      mayWrite: (user, key) =>
+        rules.at(key).writers === 'everybody' || authors.isOwnerBy(user, key.ms),
+      unreached: (position) => Math.max(0, host.devicesInUse() - 1 - holders.count(...position)),
+      fetch: (id) => logs().showWithEdits(fromHex(id) ?? new Uint8Array(0)),
+      isOwnLog: (logKey) => authors.userOf(deviceOf(logKey)) === self,
+    });
+    this.stored = new StoredMessages({
+      logs,
+      find: (id) => {
+        this.marks.refresh();
+        return timeline.find(id);
+      },
+      entryOf: (record, quote) => {
+        const { entry, file } = bareEntry(this.#records, record) ?? {};
+        if (entry === undefined || file !== undefined) return undefined;
+        return this.marks.markOnce(entry, this.#originOf(record, entry), quote);
+      },
+      addNotes: (records) => {
+        for (const record of records) this.marks.addRecord(record);
+      },
+    });
+  }
+
+  /** The item of a record, for the timeline. Undefined if it has none, or is a whisper. */
+  add(record: HeldRecord): TimelineItem | undefined {
+    return this.#itemOf(record, bareEntry(this.#records, record));
+  }
+
+  /** Opens a whisper, and adds its entry afterwards if this person may read it. Ignores other records. */
+  addWhisper(record: HeldRecord, isNew: boolean): void {
+    const id = entryId(record.logKey, record.header.seq);
+    if (record.header.kind !== 'whisper' || this.#opening.has(id)) return;
+    this.#opening.set(id, record);
+    this.#opened = this.#opened.then(async () => {
+      // If the store fails, the whisper is opened at the next start.
+      const [bare, content] = await this.#open(record).catch(() => []);
+      if (this.#opening.get(id) !== record) return;
+      this.#opening.delete(id);
+      const item = this.#itemOf(record, bare, content);
+      if (item !== undefined) this.#shown.addWhisper(item, isNew);
+    });
+  }
+
+  async #open(record: HeldRecord): Promise<[(BareEntry | undefined)?, WhisperContent?]> {
+    const { whispers } = this.#host;
+    if (record.wire.body === undefined) {
+      return (await whispers.wasOpened(record)) ? [retractedEntry(this.#records, record)] : [];
+    }
+    const content = await whispers.open(record);
+    return content === undefined ? [] : [whisperEntry(this.#records, record, content), content];
+  }
+
+  /** Resolves once the whispers that were added so far are shown. */
+  get opened(): Promise<void> {
+    return this.#opened;
+  }
+
+  /** The entry has left the memory. */
+  remove(id: string): void {
+    this.#opening.delete(id);
+    this.marks.remove(id);
+  }
+
+  /** The records of a log from seq `length` on do not count any more. */
+  cut(logKey: string, length: number): void {
+    this.marks.cut(logKey, length);
+    for (const id of this.#opening.keys()) {
+      const [key, seq] = recordPlace(id);
+      if (key === logKey && seq >= length) this.#opening.delete(id);
+    }
+  }
+
+  #itemOf(record: HeldRecord, bare: BareEntry | undefined, whisper?: WhisperContent) {
+    if (bare === undefined) return undefined;
+    const origin = this.#originOf(record, bare.entry, whisper);
+    if (bare.file === undefined)
+      return { key: origin.key, entry: this.marks.add(bare.entry, origin) };
+    const { id, author } = bare.entry;
+    const transfer = this.#shown.files.add(id, {
+      ...bare.file,
+      isAutomatic: !this.#host.ignored.isBlocked(author.userId),
+      whispered: whisper && { from: author.userId, to: toHex(whisper.to) },
+    });
+    return { key: origin.key, entry: this.marks.add<Entry>({ ...bare.entry, transfer }, origin) };
+  }
+
+  #originOf(record: HeldRecord, entry: BareEntry['entry'], whisper?: WhisperContent): Origin {
+    const former = this.#host.logs().formerId(record);
+    return {
+      ids: former === undefined ? [toHex(record.id)] : [toHex(record.id), former],
+      key: keyOf(record),
+      text: entry.kind === 'text' ? entry.text : undefined,
+      answers: whisper?.replyTo && toHex(whisper.replyTo),
+    };
+  }
+}

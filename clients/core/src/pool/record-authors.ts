@@ -1,0 +1,57 @@
+// Who wrote a record, and what the pool's chain says about them at that point.
+
+import { findMember, type Ref, toHex } from '@rockpool/protocol';
+import type { Chains } from '../chains/chains.ts';
+import { deviceOf, type HeldRecord } from '../messages/device-log.ts';
+import { countBefore } from '../sorted-index.ts';
+import type { Members } from './members.ts';
+
+export class RecordAuthors {
+  readonly #chains: Pick<Chains, 'pool'>;
+  readonly #pool: Ref;
+  readonly #members: Members;
+
+  constructor(chains: Pick<Chains, 'pool'>, pool: Ref, members: Members) {
+    this.#chains = chains;
+    this.#pool = pool;
+    this.#members = members;
+  }
+
+  /** The member or former member (hex) who owns the device (hex). */
+  readonly userOf = (device: string): string | undefined => {
+    const user = this.#members.device(device)?.user;
+    return user && toHex(user[1]);
+  };
+
+  readonly authorOf = ({ logKey }: HeldRecord): string | undefined => this.userOf(deviceOf(logKey));
+
+  /** Whether its author was an owner at the link that it cites. Only records of second logs cite the newest link. */
+  readonly isByOwner = ({ logKey, header }: HeldRecord): boolean => {
+    const user = this.#members.device(deviceOf(logKey))?.user;
+    const state = this.#states[header.poolSeq];
+    return user !== undefined && state !== undefined && findMember(state, user)?.role === 'owner';
+  };
+
+  /** Whether a user (hex) is an owner now, or was one at this time. */
+  isOwnerBy(user: string, timeMs: number): boolean {
+    if (this.#members.all().get(user)?.entry.role === 'owner') return true;
+    const states = this.#states;
+    const { members = [] } = states[countBefore(states, (it) => it.timeMs <= timeMs) - 1] ?? {};
+    return members.some((member) => member.role === 'owner' && toHex(member.user[1]) === user);
+  }
+
+  get owners(): number {
+    return this.#members.state.members.filter(({ role }) => role === 'owner').length;
+  }
+
+  /** The link with which the owner of a device (hex) first joined. */
+  joinOf(device: string): { readonly seq: number; readonly timeMs: number } | undefined {
+    const seq = this.#members.device(device)?.joinedSeq;
+    const timeMs = seq === undefined ? undefined : this.#states[seq]?.timeMs;
+    return seq === undefined || timeMs === undefined ? undefined : { seq, timeMs };
+  }
+
+  get #states() {
+    return this.#chains.pool(this.#pool)?.states ?? [];
+  }
+}

@@ -1,0 +1,151 @@
+// Who may write, what newcomers get, how long messages are kept, and names and pictures for one pool.
+
+import t from 'tap';
+import { EXPIRY_CHECK_MS } from '../src/limits.ts';
+import {
+  act,
+  join,
+  messageAt,
+  restart,
+  say,
+  storedText,
+  threeInAPool,
+  userOf,
+} from '../testing/conversation.ts';
+import { fileOf, stopAll, type TestClient, twoInAPool } from '../testing/index.ts';
+
+const DAY_MS = 24 * 3600 * 1000;
+const jpeg = (byte: number) => Uint8Array.of(0xff, 0xd8, 0xff, byte);
+
+t.test('[CON-7] where only owners write, the messages of others are flagged', async (t) => {
+  const { world, a, b, c } = await threeInAPool();
+  const { id } = a.pool;
+  const before = await say(b, 'still allowed');
+  t.equal(await b.failureOf(b.rockpool.setRules(id, { writers: 'owners' })), 'POOL_OWNERS_ONLY');
+  t.equal(await a.failureOf(a.rockpool.setRules(id, { keptDays: 1.5 })), 'RULE_REFUSED');
+  await act(a, (it) => it.setRules(id, { writers: 'owners' }));
+  await world.time.settled(
+    b.room.writeSecond('setting', { v: 1, key: 'writers', value: 'everybody' }),
+  );
+  t.equal(await b.failureOf(b.rockpool.sendText(id, 'no')), 'POOL_OWNERS_WRITE');
+  const toMember = b.rockpool.sendText(id, 'no', { whisperTo: userOf(c) });
+  t.equal(await b.failureOf(toMember), 'POOL_OWNERS_WRITE');
+  const whisper = await say(b, 'a question', { whisperTo: userOf(a) });
+  const news = await say(a, 'an announcement');
+  const { unread } = c.pool;
+  const forced = await world.time.settled(b.room.write('text', { v: 1, text: 'anyway' }));
+  await world.time.pass(1_000);
+  t.equal(c.pool.unread, unread);
+  await act(a, (it) => it.setRules(id, { writers: 'everybody' }));
+  const flags = [before, whisper, news, forced, await say(b, 'again')].map(
+    (entry) => messageAt(a, entry).isUnpermitted,
+  );
+  t.same(flags, [undefined, undefined, undefined, true, undefined]);
+  await stopAll(a, b, c);
+});
+
+t.test('[CON-4] newcomers get earlier messages only if the pool allows it', async (t) => {
+  const { world, a, b, placeB } = await twoInAPool();
+  await act(a, (it) => it.renameMe('Ada', 10));
+  await b.stop();
+  const old = await say(a, 'earlier words');
+  await a.succeeds(a.rockpool.offerFile(a.pool.id, fileOf('earlier.txt', Uint8Array.of(1))));
+  await act(a, (it, pool) => it.setRules(pool, { history: 'sinceJoining' }));
+  const place = world.device();
+  const c = await join(a, place);
+  await act(a, (it, pool) => it.editText(pool, old, 'earlier words, corrected'));
+  await say(a, 'welcome');
+  const member = placeB.open();
+  await world.time.pass(30_000);
+  t.same(member.texts, ['earlier words, corrected', 'welcome']);
+  const again = await restart(c, place);
+  await world.time.pass(30_000);
+  t.same([again.texts, again.files, again.pool.members[0]?.name], [['welcome'], [], 'Ada']);
+  t.notMatch(await storedText(place.store), 'earlier');
+  await act(a, (it, pool) => it.setRules(pool, { history: 'all' }));
+  await world.time.pass(30_000);
+  t.same([again.texts, again.files.length], [member.texts, 1]);
+  await stopAll(a, member, again);
+});
+
+t.test('[CON-5] old messages and files are deleted everywhere, for good', async (t) => {
+  const { world, a, b, placeA, placeB } = await twoInAPool();
+  const old = await say(a, 'ancient words');
+  await act(a, (it, pool) => it.editText(pool, old, 'ancient words, corrected'));
+  await say(a, 'ancient whisper', { whisperTo: userOf(b) });
+  await a.succeeds(a.rockpool.offerFile(a.pool.id, fileOf('ancient.txt', Uint8Array.of(1))));
+  await world.time.pass(5_000);
+  await stopAll(a, b);
+  await world.time.pass(DAY_MS - EXPIRY_CHECK_MS / 2);
+  const [owner, member] = [await restart(a, placeA), await restart(b, placeB)];
+  await say(owner, 'new');
+  await act(owner, (it, pool) => it.setRules(pool, { keptDays: 1 }));
+  t.equal(member.texts.length, 3, 'not before their time');
+  await world.time.pass(EXPIRY_CHECK_MS + 5_000);
+  for (const [client, { store, blobs }] of [
+    [owner, placeA],
+    [member, placeB],
+  ] as const) {
+    t.same([client.texts, client.files, await blobs.names()], [['new'], [], []]);
+    t.notMatch(await storedText(store), 'ancient words');
+  }
+  await stopAll(owner, member);
+});
+
+t.test('[CON-5] one device can keep less, and a wrong clock deletes nothing', async (t) => {
+  const { world, a, b, placeA, placeB } = await twoInAPool();
+  await say(a, 'old');
+  await act(b, (it, pool) => it.setKeptDaysHere(pool, 2));
+  placeB.clockAheadMs = 30 * DAY_MS;
+  const ahead = await restart(b, placeB);
+  await world.time.pass(10_000);
+  t.same([ahead.texts, ahead.pool.keptDaysHere], [['old'], 2]);
+  await stopAll(a, ahead);
+  placeB.clockAheadMs = 0;
+  await world.time.pass(3 * DAY_MS);
+  const [owner, member] = [await restart(a, placeA), await restart(b, placeB)];
+  await act(member, (it, pool) => it.setKeptDaysHere(pool, 0));
+  const again = await restart(member, placeB);
+  await world.time.pass(30_000);
+  t.same([owner.texts, again.texts], [['old'], []]);
+  await stopAll(owner, again);
+});
+
+t.test('[REC-12] a name or picture for one pool stays in that pool', async (t) => {
+  const { world, a, b, placeB } = await twoInAPool();
+  await act(a, (it) => it.renameMe('Ada', 10));
+  await act(a, (it) => it.setPicture(jpeg(1)));
+  const usual = a.view.me?.picture;
+  const entry = await say(a, 'hello');
+  await act(a, (it, pool) => it.setAlias(pool, 'Captain'));
+  await act(a, (it, pool) => it.setAliasPicture(pool, jpeg(2)));
+  await act(a, (it, pool) => it.setPoolPicture(pool, jpeg(3)));
+  t.equal(await b.failureOf(b.rockpool.setPoolPicture(b.pool.id, jpeg(4))), 'POOL_OWNERS_ONLY');
+  await world.time.settled(b.room.writeSecond('picture', { v: 1, of: 'pool', image: jpeg(4) }));
+  const again = await restart(b, placeB);
+  const ada = ({ pool }: TestClient) => pool.members.find(({ userId }) => userId === userOf(a));
+  t.has(ada(again), { name: 'Captain', hasAlias: true, picture: 'data:image/jpeg;base64,/9j/Ag' });
+  t.equal(again.pool.picture, 'data:image/jpeg;base64,/9j/Aw');
+  t.equal(messageAt(again, entry).author.name, 'Captain');
+  t.has(again.pool.entries.at(-1), { kind: 'renamed', nameBefore: 'Ada', name: 'Captain' });
+  const { id } = a.pool;
+  const { poolId } = await a.succeeds(a.rockpool.createPool('Another'));
+  const another = a.view.pools.find((pool) => pool.id === poolId);
+  for (const it of [a.view.me, another?.members[0]]) t.has(it, { name: 'Ada', picture: usual });
+  await act(a, (it) => it.setAlias(id));
+  await act(a, (it) => it.setAliasPicture(id));
+  t.has(ada(again), { name: 'Ada', picture: usual });
+  await stopAll(a, again);
+});
+
+t.test('devices that this one has not met since it came online may have more', async (t) => {
+  const { world, a, b, c, placeA } = await threeInAPool();
+  const away = c.view.me?.deviceId;
+  await c.stop();
+  await world.time.pass(10_000);
+  t.equal(a.pool.unheard, undefined, 'it had all of that device a moment ago');
+  const again = await restart(a, placeA);
+  await world.time.pass(10_000);
+  t.same(again.pool.unheard, [away]);
+  await stopAll(again, b);
+});

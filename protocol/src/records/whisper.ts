@@ -1,0 +1,50 @@
+// What a whisper contains, and where each device finds the key. Whispers look alike whoever they are for: all slots are
+// filled, and the content has one of four lengths.
+
+import { type Bytes, concatBytes, utf8 } from '../encoding/bytes.ts';
+import { decodeCbor, encodeCbor } from '../encoding/cbor.ts';
+import type { Result } from '../encoding/result.ts';
+import { bytes, lines, map, oneOf, type ShapeType } from '../encoding/shape.ts';
+import { MESSAGE_TEXT_BYTES_MAX, USER_DEVICES_MAX } from '../limits.ts';
+import { bodyShapes } from './bodies.ts';
+
+export const WHISPER_KEY_BYTES = 32;
+/** HPKE's encapsulated key, the content key, and the tag. */
+export const WHISPER_SLOT_BYTES = 65 + WHISPER_KEY_BYTES + 16;
+/** One half is for the author's devices, the other for the recipient's. */
+export const WHISPER_SLOTS = 2 * USER_DEVICES_MAX;
+
+const LONGEST_BYTES = MESSAGE_TEXT_BYTES_MAX + 1024;
+const PADDED_BYTES = [1024, 4096, 16_384];
+const END_OF_CONTENT = 0x80;
+
+/** Has either `text` or `file`. */
+const contentShape = map(
+  { v: oneOf(1), to: bytes(32) },
+  { text: lines(MESSAGE_TEXT_BYTES_MAX), file: bodyShapes.file, replyTo: bytes(32) },
+);
+export type WhisperContent = ShapeType<typeof contentShape>;
+
+/** `place`: the index of the device among all that its user's chain has ever listed. */
+export function whisperSlot(side: 'author' | 'recipient', place: number): number {
+  return (side === 'author' ? 0 : USER_DEVICES_MAX) + (place % USER_DEVICES_MAX);
+}
+
+/** Binds keys and content to the author's device, so that nobody can repeat a whisper as their own. */
+export function whisperContext(pool: Bytes, device: Bytes): Bytes {
+  return concatBytes(utf8('rockpool/whisper/v1'), pool, device);
+}
+
+/** Padded as in ISO/IEC 7816-4: the byte 0x80, then zeros. */
+export function encodeWhisperContent(content: WhisperContent): Bytes {
+  const encoded = encodeCbor(content);
+  const padded = new Uint8Array(PADDED_BYTES.find((it) => it > encoded.length) ?? LONGEST_BYTES);
+  padded.set(encoded);
+  padded[encoded.length] = END_OF_CONTENT;
+  return padded;
+}
+
+export function decodeWhisperContent(padded: Bytes): Result<WhisperContent> {
+  const end = Math.max(0, padded.lastIndexOf(END_OF_CONTENT));
+  return decodeCbor(padded.subarray(0, end), contentShape, LONGEST_BYTES);
+}
