@@ -1,7 +1,7 @@
 // For whom a person's messages wait.
 
 import { randomBytes } from 'node:crypto';
-import { fromHex } from '@rockpool/protocol';
+import { fromHex, readChannelFrame } from '@rockpool/protocol';
 import t from 'tap';
 import { deliveryInWords } from '../src/index.ts';
 import {
@@ -67,6 +67,26 @@ t.test('[CLI-18] the news travels through several members', async (t) => {
     [0, 0, 0],
   );
   await ada.stop();
+});
+
+t.test('[CLI-18] a message makes devices tell only the lengths that have grown', async (t) => {
+  const { world, a, b } = await twoInAPool();
+  const away = world.device().open(await a.inviteFragment());
+  await away.succeeds(away.rockpool.createAccount());
+  await a.sendText('one');
+  await world.time.pass(5_000);
+  await away.stop();
+  const told = new Set<number>();
+  world.peers.tamper = (label, bytes) => {
+    const frame = label === 'control' ? readChannelFrame(bytes) : undefined;
+    const logs = frame?.ok && frame.value.type === 'delivered' ? frame.value.logs : [];
+    for (const [, , lengths] of logs) for (const [, length] of lengths) told.add(length);
+    return bytes;
+  };
+  await a.sendText('two');
+  await world.time.pass(5_000);
+  t.equal(told.size, 1, 'not the shorter one of the member who is away');
+  await stopAll(a, b);
 });
 
 t.test('[CLI-18] a false claim covers no message that is written later', async (t) => {

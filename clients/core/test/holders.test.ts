@@ -89,6 +89,18 @@ t.test(
   },
 );
 
+t.test('rows of 100 entries are written again in smaller ones without a loss', async (t) => {
+  const store = new MemoryStore();
+  const entries = logs.slice(0, 110).map(([a, i]): VectorEntry => [a, i, 3]);
+  const key = `vector/${toHex(pool)}/${devices[0]}`;
+  await store.write([
+    [key, encodeCbor(entries.slice(0, 100))],
+    [`${key}/0000000001`, encodeCbor(entries.slice(100))],
+  ]);
+  await save(await openHolders(store));
+  t.equal(counts(await openHolders(store)).filter((count) => count === 2).length, 110);
+});
+
 t.test('only devices in use count, each once, whatever its keys', async (t) => {
   const [me, x = '', y = '', z = ''] = [toHex(self), ...devices];
   const [[, incarnation] = [self, self]] = logs;

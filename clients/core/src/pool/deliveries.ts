@@ -35,12 +35,18 @@ export interface DeliveriesHost {
   changed(): void;
 }
 
+interface Listener {
+  /** By log: the recipients of whom the device is told next. */
+  readonly untold: Map<string, Set<number>>;
+  /** By log: how much of it the device had when it last said so. */
+  readonly held: Map<string, number>;
+}
+
 export class Deliveries {
   readonly #host: DeliveriesHost;
   /** By log and recipient. */
   readonly #lengths = new Map<string, Map<number, number>>();
-  /** The logs of which each connected device is told next. */
-  readonly #untold = new Map<Peer, Set<string>>();
+  readonly #listeners = new Map<Peer, Listener>();
   readonly #unsaved = new Set<string>();
   #cancelTimer: (() => void) | undefined;
 
@@ -68,61 +74,66 @@ export class Deliveries {
   }
 
   addPeer(peer: Peer): void {
-    if (peer.level === 2) this.#untold.set(peer, new Set());
+    if (peer.level === 2) this.#listeners.set(peer, { untold: new Map(), held: new Map() });
   }
 
   removePeer(peer: Peer): void {
-    this.#untold.delete(peer);
+    this.#listeners.delete(peer);
   }
 
   /** A connected device (hex) has this much of these logs. From now on it accepts news of that part, so it is told. */
   onHeld(holder: string, entries: readonly VectorEntry[]): void {
     const recipient = this.#host.recipients.ofDevice(holder);
     if (recipient === undefined || !this.#host.recipients.all().has(recipient)) return;
-    const untold = [...this.#untold].find(([peer]) => peer.device === holder)?.[1];
+    const listener = [...this.#listeners].find(([peer]) => peer.device === holder)?.[1];
     for (const [device, incarnation, length] of entries) {
       const logKey = logKeyOf(device, incarnation);
-      this.#raise(logKey, recipient, length);
-      if (this.#lengths.has(logKey)) untold?.add(logKey);
+      this.#raise(logKey, [[recipient, length]]);
+      const lengths = this.#lengths.get(logKey);
+      if (listener === undefined || lengths === undefined) continue;
+      const before = listener.held.get(logKey) ?? 0;
+      listener.held.set(logKey, length);
+      for (const [other, known] of lengths) if (known > before) tellNext(listener, logKey, other);
     }
     this.#flushSoon();
   }
 
-  onDelivered(logs: readonly DeliveredLog[]): void {
+  onDelivered(from: Peer, logs: readonly DeliveredLog[]): void {
+    for (const [device, incarnation, claims] of logs)
+      this.#raise(logKeyOf(device, incarnation), claims, from);
+  }
+
+  /** Passes on only what has grown: all lengths to all neighbours would be most of what a message costs. */
+  #raise(logKey: string, claims: DeliveredLog[2], from?: Peer): void {
     const recipients = this.#host.recipients.all();
-    for (const [device, incarnation, lengths] of logs) {
-      const logKey = logKeyOf(device, incarnation);
-      for (const [recipient, length] of lengths) {
-        if (recipients.has(recipient)) this.#raise(logKey, recipient, length);
-      }
+    const held = this.#host.lengthOf(logKey);
+    for (const [recipient, claimed] of claims) {
+      // Otherwise one false claim would cover all messages that are not written yet.
+      const length = Math.min(claimed, held);
+      if (!recipients.has(recipient) || length <= this.lengthAt(recipient, logKey)) continue;
+      const lengths = this.#lengths.get(logKey) ?? new Map<number, number>();
+      this.#lengths.set(logKey, lengths.set(recipient, length));
+      this.#unsaved.add(logKey);
+      for (const [peer, listener] of this.#listeners)
+        if (peer !== from) tellNext(listener, logKey, recipient);
+      this.#flushSoon();
+      this.#host.changed();
     }
-  }
-
-  #raise(logKey: string, recipient: number, claimed: number): void {
-    // Otherwise one false claim would cover all messages that are not written yet.
-    const length = Math.min(claimed, this.#host.lengthOf(logKey));
-    if (length <= this.lengthAt(recipient, logKey)) return;
-    const lengths = this.#lengths.get(logKey) ?? new Map<number, number>();
-    this.#lengths.set(logKey, lengths.set(recipient, length));
-    this.#unsaved.add(logKey);
-    for (const untold of this.#untold.values()) untold.add(logKey);
-    this.#flushSoon();
-    this.#host.changed();
   }
 
   #flushSoon(): void {
     this.#cancelTimer ??= this.#host.platform.clock.after(DELIVERY_DELAY_MS, () => {
       this.save();
-      for (const [peer, untold] of this.#untold) this.#tell(peer, untold);
+      for (const [peer, listener] of this.#listeners) this.#tell(peer, listener);
     });
   }
 
-  #tell(peer: Peer, untold: Set<string>): void {
-    const keys = [...untold];
+  #tell(peer: Peer, { untold }: Listener): void {
+    const keys = [...untold.keys()];
     for (let at = 0; at < keys.length; at += DELIVERY_LOGS_PER_FRAME_MAX) {
       if (peer.controlBufferedBytes > CONTROL_BUFFER_HIGH_BYTES) break;
       const page = keys.slice(at, at + DELIVERY_LOGS_PER_FRAME_MAX);
-      peer.send({ type: 'delivered', logs: page.map((key) => this.#logOf(key)) });
+      peer.send({ type: 'delivered', logs: page.map((key) => this.#logOf(key, untold.get(key))) });
       for (const key of page) untold.delete(key);
     }
     if (untold.size > 0) this.#flushSoon();
@@ -139,10 +150,17 @@ export class Deliveries {
     this.#unsaved.clear();
   }
 
-  #logOf(logKey: string): DeliveredLog {
+  #logOf(logKey: string, only?: ReadonlySet<number>): DeliveredLog {
     const [device = new Uint8Array(), incarnation = device] = logKey.split('/').map(fromHex);
     const recipients = this.#host.recipients.all();
-    const lengths = [...(this.#lengths.get(logKey) ?? [])].filter(([id]) => recipients.has(id));
+    const named = [...(only ?? this.#lengths.get(logKey)?.keys() ?? [])];
+    const lengths = named
+      .filter((id) => recipients.has(id))
+      .map((id) => [id, this.lengthAt(id, logKey)] as const);
     return [device, incarnation, lengths];
   }
+}
+
+function tellNext({ untold }: Listener, logKey: string, recipient: number): void {
+  untold.set(logKey, (untold.get(logKey) ?? new Set<number>()).add(recipient));
 }

@@ -24,7 +24,7 @@ const SAVE_DELAY_MS = 2_000;
 const ROW_BYTES_MAX = 128 * 1024;
 const rowShape = array(vectorEntryShape, VECTOR_ENTRIES_MAX);
 /** Entries per row, so that a new message rewrites one small row, whatever the number of logs. */
-const PAGE_ENTRIES = 100;
+const PAGE_ENTRIES = 16;
 
 interface IndexedEntry {
   /** Position among the entries of the same device. */
@@ -73,10 +73,12 @@ export class RecordHolders {
       const decoded = decodeCbor(row, rowShape, ROW_BYTES_MAX);
       const [device = '', page = '0'] = key.slice(prefix.length).split('/');
       if (!decoded.ok || device === this.#self) continue;
+      const isInPlace = (this.#vectors.get(device)?.size ?? 0) === Number(page) * PAGE_ENTRIES;
       for (const entry of decoded.value) this.#update(device, entry);
-      // Earlier versions stored all entries in one row. Such a row stays marked as unsaved, so that it is
-      // written again in pages.
-      if (decoded.value.length <= PAGE_ENTRIES) this.#unsaved.get(device)?.delete(Number(page));
+      // Earlier versions stored more entries in a row. Those stay marked as unsaved, so that they are written again in
+      // pages.
+      if (isInPlace && decoded.value.length <= PAGE_ENTRIES)
+        this.#unsaved.get(device)?.delete(Number(page));
     }
   }
 

@@ -101,7 +101,7 @@ export class RoomPeers {
           this.#met = new Set(this.#met).add(peer.device);
           this.#parts.changed();
         }
-        if (frame.type === 'delivered') deliveries.onDelivered(frame.logs);
+        if (frame.type === 'delivered') deliveries.onDelivered(peer, frame.logs);
         else if (!sync.onFrame(peer, frame)) swarm.onFrame(peer, frame);
       },
       onBulk: (frame) => swarm.onBulk(peer, frame),
