@@ -131,6 +131,8 @@ export interface FileEntry extends EntryBase, MessageMarks {
 /** A member joined, according to the pool's chain. */
 export interface JoinEntry extends EntryBase {
   readonly kind: 'joined';
+  /** The id of the invite that they used. */
+  readonly inviteId?: Id;
 }
 
 /** A member changed their name. */

@@ -28,6 +28,8 @@ export interface DeviceView {
 export interface MemberView extends PersonView {
   readonly role: 'owner' | 'member';
   readonly isMe: boolean;
+  /** The id of the invite with which they joined. The pool's founder has none. */
+  readonly inviteId?: Id;
   /** This person may remove the member, and lower them if they are an owner. */
   readonly isRemovable: boolean;
   readonly online: boolean;

@@ -102,6 +102,7 @@ t.test('a view rebuilds only the changed member', (t) => {
     selfUser: idOf(1),
     selfDevice: '',
     nowMs: () => nowMs,
+    inviteAt: () => undefined,
     selfOnline: () => true,
   });
   const first = views.list();

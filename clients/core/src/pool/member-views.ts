@@ -19,6 +19,8 @@ export interface MemberViewsHost {
   readonly mesh: Pick<Mesh, 'path'>;
   readonly selfUser: string;
   readonly selfDevice: string;
+  /** The invite that the link with this seq used to join. */
+  inviteAt(seq: number): string | undefined;
   nowMs(): number;
   /** Whether this device is connected to a node. */
   selfOnline(): boolean;
@@ -100,8 +102,10 @@ export class MemberViews {
     const self = this.#host.members.all().get(selfUser)?.entry;
     const aliasPicture = this.#host.pictures.aliasUrl(id);
     const picture = aliasPicture ?? this.#host.pictures.url(id);
+    const inviteId = this.#host.inviteAt(member.joinedSeq);
     return {
       ...people.person(id),
+      ...(inviteId !== undefined && { inviteId }),
       ...(picture === undefined ? {} : { picture }),
       ...(people.aliases.of(id) !== undefined && { hasAlias: true }),
       ...(aliasPicture !== undefined && { hasAliasPicture: true }),

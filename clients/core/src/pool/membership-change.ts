@@ -1,11 +1,11 @@
 // What a link of a pool's chain tells people about a membership.
 
 import { type Bytes, peekPoolStatement, type StoredLink, toHex } from '@rockpool/protocol';
-import type { MembershipEntry } from '../entry-view.ts';
+import type { JoinEntry, MembershipEntry } from '../entry-view.ts';
 import type { TimelineItem } from '../messages/timeline.ts';
 import type { People } from './people.ts';
 
-type Change = { readonly kind: 'joined' } | Pick<MembershipEntry, 'kind' | 'change'>;
+type Change = Pick<JoinEntry, 'kind' | 'inviteId'> | Pick<MembershipEntry, 'kind' | 'change'>;
 
 /** `user` is whom the link is about, `author` who made it. Undefined if it changes no membership. */
 export function membershipChange(
@@ -17,7 +17,7 @@ export function membershipChange(
   const [, author] = peeked.value.author.user;
   switch (statement.kind) {
     case 'pool.join':
-      return { kind: 'joined', seq, user: author, author };
+      return { kind: 'joined', inviteId: toHex(statement.invite), seq, user: author, author };
     case 'pool.end':
       return statement.device === undefined
         ? { kind: 'membership', change: 'ended', seq, user: statement.user[1], author }

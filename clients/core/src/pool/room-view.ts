@@ -6,6 +6,7 @@ import type { Entry, Id } from '../entry-view.ts';
 import { reuseIfEqual } from '../reuse-if-equal.ts';
 import type { MemberView, PoolView } from '../view.ts';
 import { MemberViews } from './member-views.ts';
+import { membershipChange } from './membership-change.ts';
 import type { RoomParts } from './room-parts.ts';
 import type { RoomPeers } from './room-peers.ts';
 import type { StoredHistory } from './stored-history.ts';
@@ -37,6 +38,11 @@ export class RoomView {
       mesh: host.mesh,
       selfUser: toHex(self.user[1]),
       selfDevice: toHex(self.device),
+      inviteAt(seq) {
+        const link = host.chains.pool(pool)?.links[seq];
+        const change = link && membershipChange(link.envelope);
+        return change?.kind === 'joined' ? change.inviteId : undefined;
+      },
       nowMs: () => host.session.nowMs(),
       selfOnline: () => host.session.online,
     });
