@@ -38,6 +38,22 @@ export const journey: Journey = {
         await desk.sendMessage('from the desk', POOL);
         await Promise.all([ada.reads('from the desk'), attic.waitForMessage('from the desk')]);
       });
+      await test.step('an agent answers by the id that the other one prints, and reacts', async () => {
+        const { out } = await attic.agent.run(['messages', '--from', POOL]);
+        const [, id = ''] = /^(\w{8}) .*: low water at six$/m.exec(out) ?? [];
+        for (const args of [
+          ['reply', id, 'then we walk'],
+          ['react', id, '👍'],
+        ]) {
+          const { code, errors } = await desk.agent.run(args);
+          assert.equal(code, 0, errors);
+        }
+        await ada.reads('then we walk');
+        await attic.agent.event(
+          'reacted',
+          ({ shortId, emoji }) => shortId === id && emoji === '👍',
+        );
+      });
       await test.step('the browser and the other agent receive a file from an agent', async () => {
         const path = await fileIn(desk.directory, 'from-desk.bin');
         await desk.sendFile(path, POOL);

@@ -10,7 +10,7 @@ import { AgentDevice } from '../kit/agent-device.ts';
 import { RunningCluster } from '../kit/cluster.ts';
 import { digest } from '../kit/digest.ts';
 import type { BrowserTest, Journey } from '../kit/journey.ts';
-import { PackageUser } from '../kit/package-user.ts';
+import { type Installation, PackageUser } from '../kit/package-user.ts';
 import { Person } from '../kit/person.ts';
 import { stunReturnsOurPort } from '../kit/stun-request.ts';
 
@@ -19,6 +19,23 @@ const FILE_BYTES = 1024 * 1024;
 const SAVE_TIMEOUT_MS = 60_000;
 const OLD_NODE = { node: '20.20.2', npm: '10.8.2' };
 const NEW_NODE = { node: process.versions.node, npm: '11.19.1' };
+
+const TSC = join(import.meta.dirname, '..', '..', 'node_modules', '.bin', 'tsc');
+
+/** JavaScript, whose types are checked. Without the package's declarations, `error` would have no type. */
+const program = (data: string, directory: string) => `
+import { connect, RockpoolError } from 'rockpool';
+
+const agent = await connect({ data: ${JSON.stringify(data)} });
+for await (const event of agent.events({ pool: '${POOL}', since: 'all' })) {
+  if (event.event === 'message' && event.text === 'low water at six') await agent.reply(event, 'noted');
+  if (event.event !== 'file') continue;
+  await agent.save(event.shortId, ${JSON.stringify(directory)});
+  break;
+}
+const error = await agent.say('Chess', 'hello').catch((error) => error);
+console.log(error instanceof RockpoolError && error.code);
+`;
 
 export const journey: Journey = {
   name: 'package',
@@ -35,7 +52,7 @@ export const journey: Journey = {
             user.install(file, NEW_NODE),
             user.install(url, OLD_NODE),
           ]));
-      for (const rockpool of installed) await useInstallation(test, user, rockpool);
+      for (const installation of installed) await useInstallation(test, user, installation);
     } finally {
       await user.leave();
     }
@@ -46,8 +63,9 @@ export const journey: Journey = {
 async function useInstallation(
   test: BrowserTest,
   user: PackageUser,
-  rockpool: readonly string[],
+  installation: Installation,
 ): Promise<void> {
+  const { rockpool } = installation;
   await test.step('it prints its version and answers STUN requests', async () => {
     const { out, errors } = await runCommand(['--version'], { rockpool });
     assert.match(out, /^rockpool \d+\.\d+\.\d+\n$/, errors);
@@ -82,6 +100,14 @@ async function useInstallation(
       await desk.joinAccount(ada, 2);
       await desk.sendMessage('from the desk', POOL);
       await ben.reads('from the desk');
+    });
+    await test.step('a program with checked types uses the library without native modules', async () => {
+      await runProgram(installation, agent.data, directory);
+      await ben.reads('noted');
+      assert.equal(
+        await digest(join(directory, 'shells (2).bin')),
+        await digest(join(directory, 'shells.bin')),
+      );
       assert.equal(await desk.stop(), 0);
     });
     await Promise.all([ada.page.context().close(), ben.page.context().close()]);
@@ -91,6 +117,15 @@ async function useInstallation(
     await desk.leave();
     await cluster.discard();
   }
+}
+
+async function runProgram({ project, node }: Installation, data: string, directory: string) {
+  await writeFile(join(project, 'program.mjs'), program(data, directory));
+  const checks = ['--noEmit', '--strict', '--allowJs', '--checkJs', '--module', 'nodenext'];
+  const types = await runCommand([...checks, 'program.mjs'], { rockpool: [TSC], cwd: project });
+  assert.equal(types.code, 0, types.out);
+  const ran = await runCommand(['--no-addons', 'program.mjs'], { rockpool: node, cwd: project });
+  assert.equal(ran.out, 'POOL_UNKNOWN\n', ran.errors);
 }
 
 async function answersStun([program = '', ...args]: readonly string[]): Promise<void> {

@@ -19,6 +19,13 @@ export interface Toolchain {
   readonly npm: string;
 }
 
+/** A project with the package, and the command lines that run these programs there. */
+export interface Installation {
+  readonly project: string;
+  readonly rockpool: readonly string[];
+  readonly node: readonly string[];
+}
+
 export class PackageUser {
   readonly home: string;
   readonly #isRoot = process.getuid?.() === 0;
@@ -50,13 +57,13 @@ export class PackageUser {
     return `git+file://${repository}`;
   }
 
-  /** Installs a package in a new directory. Resolves to the command line that runs `rockpool` there. */
-  async install(source: string, { node, npm }: Toolchain): Promise<readonly string[]> {
+  /** Installs a package in a new directory. */
+  async install(source: string, { node, npm }: Toolchain): Promise<Installation> {
     const project = await this.directory('project-');
     const path = [join(project, 'node_modules', '.bin'), await this.#toolchain({ node, npm })];
     const command = this.#commandLine(path);
     await run([...command, 'npm', 'install', source], project);
-    return [...command, 'rockpool'];
+    return { project, rockpool: [...command, 'rockpool'], node: [...command, 'node'] };
   }
 
   /** Makes a directory that belongs to the user. */

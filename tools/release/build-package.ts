@@ -6,6 +6,7 @@ import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path';
 import { build, type Plugin } from 'rolldown';
 import { buildWebClient } from '../../server/src/launcher/web-build.ts';
+import { buildLibrary } from './build-library.ts';
 import { licensesOf } from './licenses.ts';
 
 interface Manifest {
@@ -48,11 +49,13 @@ const { name, version, license, bin, engines, dependencies, optionalDependencies
   readManifest(ROOT);
 await buildWebClient(ROOT, () => console.log('Building the web client …'));
 rmSync(DIST, { recursive: true, force: true });
+const external = Object.keys({ ...dependencies, ...optionalDependencies });
+await buildLibrary(DIST, external);
 const { output } = await build({
   cwd: ROOT,
   input: ENTRIES,
   platform: 'node',
-  external: Object.keys({ ...dependencies, ...optionalDependencies }),
+  external,
   // Some packages have a main file that bundlers cannot follow.
   resolve: { mainFields: ['module', 'main'] },
   plugins: [moduleUrls],

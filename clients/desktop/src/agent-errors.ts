@@ -145,6 +145,25 @@ export const AGENT_ERRORS = {
   ),
   CHOICE_AMBIGUOUS: entry('Several match.', 'Give more of the name, or the beginning of the id.'),
   ENTRY_UNKNOWN: entry('The agent no longer has this file.', 'Run the command again.'),
+  MESSAGE_UNKNOWN: entry(
+    'No message on this device has this id.',
+    '`rockpool messages` prints the id at the beginning of each line.',
+  ),
+  MESSAGE_AMBIGUOUS: entry(
+    'Several messages have this short id.',
+    'Give the whole id, which is `entry` in `rockpool messages --json`.',
+  ),
+  MESSAGE_RETRACTED: entry('This message was deleted.', 'Choose another message.'),
+  MESSAGE_NOT_A_FILE: entry('This message is a text.', 'Choose a message that offers a file.'),
+  EVENTS_LOST: entry(
+    'The events were read too slowly, and later ones are lost.',
+    'Follow again, with the id of the last message as --since.',
+  ),
+  ARGUMENT_WRONG: entry(
+    'An argument is missing, too large, or of the wrong kind.',
+    'Compare it with the --help of the command, or with docs/programs.md.',
+  ),
+  CLOSED: entry('The program has called close().', 'Call connect() again.'),
   TEXT_EMPTY: entry('There is no text.', 'Give a text, or `-` to read it from standard input.'),
   TEXT_TOO_LONG: entry('The text is longer than 32 KiB.', 'Send the text as a file.'),
   SEND_UNREADABLE: entry(

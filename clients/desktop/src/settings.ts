@@ -43,7 +43,7 @@ export async function accountDirectory(
 /** The public origin for a server address that a person typed. Throws UsageError. */
 export function originOf(text: string): string {
   const scheme = LOCAL.test(text) ? 'http://' : 'https://';
-  const url = URL.parse(HAS_SCHEME.test(text) ? text : scheme + text);
+  const url = parseUrl(HAS_SCHEME.test(text) ? text : scheme + text);
   if (url === null || !['http:', 'https:'].includes(url.protocol) || HAS_ONE_SLASH.test(text)) {
     throw new UsageError(`${text} is not an address like https://pool.example.org`);
   }
@@ -56,6 +56,11 @@ export function originOf(text: string): string {
     throw new UsageError(`${text}: leave out everything except ${url.origin}`);
   }
   return url.origin;
+}
+
+/** URL.parse is missing in the first releases of Node 20, in which the library runs too. */
+function parseUrl(text: string): URL | null {
+  return URL.canParse(text) ? new URL(text) : null;
 }
 
 /** The given server, or else the saved one. Once the device has an account, the two must not differ. */
@@ -108,7 +113,7 @@ export function serverInSettings(text: string): string | undefined {
     const settings: unknown = JSON.parse(text);
     if (typeof settings !== 'object' || settings === null) return undefined;
     const { v, server } = settings as Record<string, unknown>;
-    if (v !== 1 || typeof server !== 'string' || URL.parse(server)?.origin !== server) {
+    if (v !== 1 || typeof server !== 'string' || parseUrl(server)?.origin !== server) {
       return undefined;
     }
     return originOf(server);

@@ -221,8 +221,7 @@ async function benWithRequests() {
     () => ada.connectedDevices === 1 && ben.connectedDevices === 1,
   );
   const saved = await SavedFiles.load(place.store);
-  const nowMs = () => world.time.nowMs();
-  const handle = handleRequests({ rockpool: ben.rockpool, saved, nowMs });
+  const handle = handleRequests({ rockpool: ben.rockpool, saved, clock: world.time });
   return { world, ada, ben, place, handle, pool: ben.pool.id };
 }
 
@@ -306,7 +305,7 @@ t.test('requests fail while this device has no account', async (t) => {
   const { world, ada, place } = await adaAndDevice();
   const device = place.open();
   const saved = await SavedFiles.load(place.store);
-  const handle = handleRequests({ rockpool: device.rockpool, saved, nowMs: () => 0 });
+  const handle = handleRequests({ rockpool: device.rockpool, saved, clock: world.time });
   const request = handle({ op: 'pools' }, command().caller);
   await t.rejects(world.time.settled(request), { code: 'AGENT_NOT_LINKED' });
   await device.stop();

@@ -15,7 +15,7 @@ import {
   FrameReader,
   SLICE_BYTES_MAX,
 } from '../src/control/frames.ts';
-import { readAnswer, readRequest, requestMessage } from '../src/control/messages.ts';
+import { readAnswer, readRequest, requestMessage } from '../src/control/read-messages.ts';
 import { type Failure, failureOf } from '../src/failure.ts';
 import { shortDirectory } from './kit/short-directory.ts';
 

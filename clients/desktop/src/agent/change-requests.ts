@@ -64,8 +64,8 @@ function poolOf({ pools }: ClientView, id: string): PoolView {
 function poolMembers({ role, members, invites }: PoolView): PoolMembers {
   return {
     role,
-    members: members.map(({ userId: id, name, role, isMe, online }) => {
-      return { id, name, role, isMe, online };
+    members: members.map(({ userId: id, name, role, isMe, online, inviteId }) => {
+      return { id, name, role, isMe, online, ...(inviteId && { invite: inviteId }) };
     }),
     invites,
   };

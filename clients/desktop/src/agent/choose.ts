@@ -5,6 +5,7 @@ import { AgentError, type AgentErrorCode } from '../agent-errors.ts';
 
 const CANDIDATES_MAX = 10;
 const ID_CHARACTERS_SHOWN = 8;
+const WHOLE_ID = /^[0-9a-f]{64}$/;
 
 interface Choosable {
   readonly id: Id;
@@ -85,9 +86,11 @@ export function choose<C extends Choosable>(
   throw new AgentError(words.unknown, `"${choice}": ${choices}.`);
 }
 
-/** All with exactly this name, or else those whose name or id begins with it. */
+/** The one with this id, or else all with exactly this name, or else those whose name or id begins with it. */
 function matches<C extends Choosable>(items: readonly C[], choice: string): readonly C[] {
   const wanted = normalized(choice);
+  // A member can choose the id of another as a name.
+  if (WHOLE_ID.test(wanted)) return items.filter(({ id }) => id === wanted);
   const exact = items.filter(({ name }) => normalized(name) === wanted);
   if (exact.length > 0 || wanted === '') return exact;
   return items.filter(({ id, name }) => {

@@ -3,6 +3,7 @@
 import type {
   ActionResult,
   ClientView,
+  Clock,
   FileEntry,
   FileSource,
   Id,
@@ -11,11 +12,13 @@ import type {
 } from '@rockpool/client-core';
 import { AgentError } from '../agent-errors.ts';
 import type { Caller, RequestHandler } from '../control/control-server.ts';
-import type { AgentProgress, ArchiveRequest, Request, Said } from '../control/messages.ts';
+import type { AgentProgress, ArchiveRequest, Request } from '../control/messages.ts';
 import { Archives, isArchiveRequest } from './archives.ts';
 import { answerChange, unwrap } from './change-requests.ts';
 import { chooseRecipient } from './choose.ts';
-import { nextFile } from './next-file.ts';
+import { findPresent, shortMessageId } from './find-messages.ts';
+import { answerAboutMessages, sendOptions } from './message-requests.ts';
+import { nextFile, wholeFile } from './next-file.ts';
 import { allPools, fileEntries, poolSummaries, poolSummary, recipients } from './pool-facts.ts';
 import type { SavedFiles } from './saved-files.ts';
 import { waitForView } from './wait-for-view.ts';
@@ -26,7 +29,7 @@ const PROGRESS_INTERVAL_MS = 250;
 export interface RequestContext {
   readonly rockpool: Rockpool;
   readonly saved: SavedFiles;
-  readonly nowMs: () => number;
+  readonly clock: Clock;
 }
 
 export function handleRequests(context: RequestContext): RequestHandler {
@@ -50,6 +53,7 @@ async function answer(
   caller: Caller,
 ): Promise<unknown> {
   const { rockpool, saved } = context;
+  const source = { rockpool, view, gone: caller.gone };
   switch (request.op) {
     case 'pools':
       return poolSummaries(view);
@@ -60,22 +64,30 @@ async function answer(
       return { ...poolSummary(pool), ...(pool === view.ownPool && { isOwn: true, device }) };
     }
     case 'say':
-      return say(rockpool, request);
+    case 'feed':
+    case 'feedPage':
+    case 'message':
+    case 'react':
+    case 'edit':
+    case 'retract':
+      return answerAboutMessages(context, request, caller);
     case 'textDelivery':
       return waitForView(rockpool, caller.gone, ({ ownPool }) => {
         const recipient = ownPool?.delivery?.find(({ id }) => id === request.device);
         return recipient?.waiting === 0 ? null : undefined;
       });
-    case 'offer':
-      return unwrapOffer(
-        await rockpool.offerFile(request.pool, fileFrom(caller, request), {
-          once: request.again !== true,
-        }),
-      );
+    case 'offer': {
+      const options = { once: request.again !== true, ...(await sendOptions(source, request)) };
+      const file = fileFrom(caller, request);
+      const offer = unwrapOffer(await rockpool.offerFile(request.pool, file, options));
+      return { ...offer, shortId: shortMessageId(offer.entryId) };
+    }
+    case 'file':
+      return wholeFile(rockpool, await findPresent(source, request), caller.gone);
     case 'delivery':
       return waitForDelivery(context, request, caller);
     case 'next': {
-      const onProgress = limitedProgress(context.nowMs, caller);
+      const onProgress = limitedProgress(context.clock, caller);
       return nextFile({ ...context, ...request, caller, onProgress });
     }
     case 'saved':
@@ -84,20 +96,6 @@ async function answer(
     default:
       return answerChange(rockpool, view, request, caller.gone);
   }
-}
-
-async function say(rockpool: Rockpool, request: Extract<Request, { op: 'say' }>): Promise<Said> {
-  const said = unwrap(await rockpool.sendText(request.pool, request.text));
-  const { members = [], delivery = [] } =
-    allPools(rockpool.view()).find(({ id }) => id === request.pool) ?? {};
-  const online = members.flatMap(({ userId, online, devices }) => [
-    ...(online ? [userId] : []),
-    ...devices.filter(({ path }) => path !== 'offline').map(({ deviceId }) => deviceId),
-  ]);
-  return {
-    ...said,
-    waitsFor: delivery.filter(({ id, waiting }) => waiting > 0 && !online.includes(id)),
-  };
 }
 
 function unwrapOffer<T>(result: ActionResult<T>): T {
@@ -121,12 +119,12 @@ async function readSlice(
 
 /** Resolves when at least one recipient's device has all of each file. Reports progress until then. */
 function waitForDelivery(
-  { rockpool, nowMs }: RequestContext,
+  { rockpool, clock }: RequestContext,
   request: Extract<Request, { op: 'delivery' }>,
   caller: Caller,
 ): Promise<null> {
   const wanted = new Set(request.entries);
-  const onProgress = limitedProgress(nowMs, caller);
+  const onProgress = limitedProgress(clock, caller);
   return waitForView(rockpool, caller.gone, (view) => {
     const pool = allPools(view).find(({ id }) => id === request.pool);
     const files = fileEntries(pool).filter(({ id }) => wanted.has(id));
@@ -148,15 +146,15 @@ function sendingProgress(pool: PoolView, entry: FileEntry, device?: Id): AgentPr
 }
 
 /** Sends progress events to the command, but no repeated ones, and not more often than PROGRESS_INTERVAL_MS. */
-function limitedProgress(nowMs: () => number, caller: Caller): (event: AgentProgress) => void {
+function limitedProgress(clock: Clock, caller: Caller): (event: AgentProgress) => void {
   const lastSent = new Map<Id, { readonly atMs: number; readonly json: string }>();
   return (event) => {
     const last = lastSent.get(event.entry);
     const json = JSON.stringify(event);
     const isComplete = event.bytes === event.size;
-    const isTooSoon = last !== undefined && nowMs() - last.atMs < PROGRESS_INTERVAL_MS;
+    const isTooSoon = last !== undefined && clock.nowMs() - last.atMs < PROGRESS_INTERVAL_MS;
     if (json === last?.json || (isTooSoon && !isComplete)) return;
-    lastSent.set(event.entry, { atMs: nowMs(), json });
+    lastSent.set(event.entry, { atMs: clock.nowMs(), json });
     caller.sendProgress(event);
   };
 }

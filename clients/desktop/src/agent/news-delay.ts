@@ -80,6 +80,9 @@ export class NewsDelay {
 function withCurrentNames(view: ClientView, news: News): News {
   const pool = view.pools.find(({ id }) => id === news.pool.id) ?? news.pool;
   if (pool === news.pool) return news;
-  const entry = pool.entries.findLast(({ id }) => id === news.entry.id) ?? news.entry;
+  const now = pool.entries.findLast(({ id }) => id === news.entry.id) ?? news.entry;
+  // An edit or retraction since then is news of its own.
+  const isMessage = news.entry.kind === 'text' || news.entry.kind === 'file';
+  const entry = isMessage ? { ...news.entry, author: now.author } : now;
   return { ...news, pool, entry } as News;
 }

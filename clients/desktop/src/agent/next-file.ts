@@ -13,6 +13,7 @@ import { AgentError } from '../agent-errors.ts';
 import type { Caller } from '../control/control-server.ts';
 import type { AgentProgress, ReadyFile } from '../control/messages.ts';
 import { ReportedError } from '../failure.ts';
+import type { Present } from './find-messages.ts';
 import { allPools, countOnlineDevices, fileEntries } from './pool-facts.ts';
 import type { SavedFiles } from './saved-files.ts';
 import { waitForView } from './wait-for-view.ts';
@@ -66,21 +67,49 @@ export async function nextFile(options: NextFileOptions): Promise<ReadyFile | nu
   if (ready === null) return null;
   const { pool, entry } = ready;
   caller.gone.addEventListener('abort', () => saved.release(pool.id, entry.id));
+  return readyFile(ready);
+}
+
+/** Downloads the file of this message, whether or not a command has saved it. */
+export function wholeFile(
+  rockpool: Rockpool,
+  message: Present,
+  gone: AbortSignal,
+): Promise<ReadyFile> {
+  if (message.entry.kind !== 'file') throw new AgentError('MESSAGE_NOT_A_FILE');
+  const refused = new AbortController();
+  const downloads = new Downloads(rockpool, refused);
+  return waitForView(rockpool, AbortSignal.any([gone, refused.signal]), (view) => {
+    const pool = allPools(view).find(({ id }) => id === message.pool.id);
+    const entry = fileEntries(pool).find(({ id }) => id === message.entry.id);
+    if (pool?.isReading && entry === undefined) return undefined;
+    if (pool === undefined || entry === undefined) throw new AgentError('ENTRY_UNKNOWN');
+    if (entry.transfer.state === 'complete') return readyFile({ pool, entry });
+    downloads.update(pool.id, entry);
+    return undefined;
+  });
+}
+
+function readyFile({ pool, entry }: OfferedFile): ReadyFile {
   return {
     pool: { id: pool.id, name: pool.name },
     entry: entry.id,
     name: entry.name,
     size: entry.size,
     from: entry.author.name,
+    ...(entry.whisperTo && { isWhisper: true }),
   };
 }
 
-/** Files that other devices offer, including other devices of the same person; the oldest first. */
+/**
+ * Files that other devices offer, including other devices of the same person; the oldest first. Without those of
+ * members who were not allowed to write.
+ */
 function filesFromOthers(view: ClientView, only: Id | undefined): readonly OfferedFile[] {
   return allPools(view)
     .filter((pool) => only === undefined || pool.id === only)
     .flatMap((pool) => fileEntries(pool).map((entry) => ({ pool, entry })))
-    .filter(({ entry }) => entry.deviceId !== view.me?.deviceId)
+    .filter(({ entry }) => entry.deviceId !== view.me?.deviceId && !entry.isUnpermitted)
     .sort((a, b) => a.entry.timeMs - b.entry.timeMs);
 }
 

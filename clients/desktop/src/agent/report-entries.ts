@@ -1,29 +1,45 @@
-// Finds new messages, files and members in the engine's view. Reports each once, in the order of the pool.
+// Finds new messages, files and members, and changes of messages, in the engine's view. Reports each once, in the order of the pool.
 
-import type { ClientView, Entry, FileEntry, Id, PoolView } from '@rockpool/client-core';
+import type { ClientView, Entry, FileEntry, Id, PoolView, TextEntry } from '@rockpool/client-core';
 import { allPools } from './pool-facts.ts';
 
 export type News =
   | { readonly kind: 'entry'; readonly pool: PoolView; readonly entry: Entry }
   /** A file was downloaded completely. */
-  | { readonly kind: 'received'; readonly pool: PoolView; readonly entry: FileEntry };
+  | { readonly kind: 'received'; readonly pool: PoolView; readonly entry: FileEntry }
+  | { readonly kind: 'edited'; readonly pool: PoolView; readonly entry: TextEntry }
+  | ({
+      readonly kind: 'reacted';
+      readonly pool: PoolView;
+      readonly entry: Message;
+    } & ReactionChange);
+
+type Message = TextEntry | FileEntry;
+
+interface ReactionChange {
+  readonly userId: Id;
+  readonly emoji: string;
+  readonly isOn: boolean;
+}
 
 /** Entries that are remembered after they have left the view, because they return if newer ones are retracted. */
 const FORMER_ENTRIES_MAX = 1_000;
 
 interface ReportedPool {
   view: Pick<PoolView, 'entries' | 'files' | 'late'>;
-  /** By entry; false for a file that is not downloaded completely yet. */
-  readonly reported: Map<Id, boolean>;
+  /** Each entry as it was last seen. */
+  readonly reported: Map<Id, Entry>;
 }
 
 export class EntryReport {
   readonly #pools = new Map<Id, ReportedPool>();
   readonly #sinceMs: number;
+  readonly #hasOwn: boolean;
 
-  /** Entries from before `sinceMs` are not reported. */
-  constructor(sinceMs: number) {
+  /** Entries from before `sinceMs` are not reported. Those that this device wrote are only reported on request. */
+  constructor(sinceMs: number, own?: 'with own entries') {
     this.#sinceMs = sinceMs;
+    this.#hasOwn = own !== undefined;
   }
 
   /** Returns what is new in this view. */
@@ -45,21 +61,46 @@ export class EntryReport {
     last.view = pool;
     const news: News[] = [];
     for (const entry of changed) {
-      const wasComplete = last.reported.get(entry.id);
-      if (wasComplete === true) continue;
-      const isComplete = entry.kind !== 'file' || entry.transfer.state === 'complete';
+      const before = last.reported.get(entry.id);
+      last.reported.set(entry.id, entry);
+      const isFromLastRun = before === undefined && entry.wasStored === true;
+      if (entry === before || entry.timeMs < this.#sinceMs || isFromLastRun) continue;
       const isFromChain = entry.kind === 'joined' || entry.kind === 'membership';
       const isOwn = isFromChain ? entry.mine : entry.deviceId === ownDevice;
-      last.reported.set(entry.id, isComplete);
-      const isNew = wasComplete === undefined;
-      const isFromLastRun = isNew && entry.wasStored === true;
-      if (isOwn || entry.timeMs < this.#sinceMs || isFromLastRun) continue;
+      const isNew = before === undefined ? this.#hasOwn || !isOwn : before.kind !== entry.kind;
       if (isNew) news.push({ kind: 'entry', pool, entry });
-      if (isComplete && entry.kind === 'file') news.push({ kind: 'received', pool, entry });
+      if (entry.kind === 'file' && !isOwn && isComplete(entry) && !isComplete(before))
+        news.push({ kind: 'received', pool, entry });
+      if (before !== undefined) news.push(...changesOf(pool, before, entry));
     }
     forgetOldest(last);
     return news;
   }
+}
+
+function isComplete(entry: Entry | undefined): boolean {
+  return entry?.kind === 'file' && entry.transfer.state === 'complete';
+}
+
+function changesOf(pool: PoolView, before: Entry, entry: Entry): readonly News[] {
+  if ((entry.kind !== 'text' && entry.kind !== 'file') || before.kind !== entry.kind) return [];
+  const reacted = [...onlyIn(before, entry, false), ...onlyIn(entry, before, true)];
+  const isEdited = entry.kind === 'text' && before.kind === 'text' && entry.text !== before.text;
+  return [
+    ...(isEdited ? [{ kind: 'edited', pool, entry } as const] : []),
+    ...reacted.map((change) => ({ kind: 'reacted', pool, entry, ...change }) as const),
+  ];
+}
+
+/** The reactions that one version of a message has and the other lacks. Skips emojis that the other may have left out. */
+function onlyIn(one: Message, other: Message, isOn: boolean): readonly ReactionChange[] {
+  if (one.reactions === other.reactions) return [];
+  return (one.reactions ?? []).flatMap(({ emoji, userIds }) => {
+    const same = other.reactions?.find((reaction) => reaction.emoji === emoji);
+    if (same === undefined && other.moreReactions !== undefined) return [];
+    const known = new Set(same?.userIds);
+    return userIds.filter((id) => !known.has(id)).map((userId) => ({ userId, emoji, isOn }));
+  });
 }
 
 /** Keeps memory from growing with the number of messages. */

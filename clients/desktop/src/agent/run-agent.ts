@@ -59,10 +59,9 @@ export async function runAgent(options: RunAgentOptions): Promise<void> {
     // Before the engine connects to other devices.
     if (hideAddress !== undefined) await saveHideAddress(rockpool, hideAddress);
     const saved = await SavedFiles.load(platform.store);
-    const nowMs = () => platform.clock.nowMs();
     const control = await startControlServer(
       dataDirectory,
-      handleRequests({ rockpool, saved, nowMs }),
+      handleRequests({ rockpool, saved, clock: platform.clock }),
     );
     try {
       const sinceMs = await signIn(rockpool, options);

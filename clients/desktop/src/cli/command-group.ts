@@ -6,6 +6,8 @@ import { devicesCommand } from './devices-command.ts';
 import { doctorCommand } from './doctor-command.ts';
 import { exportCommand } from './export-command.ts';
 import { importCommand } from './import-command.ts';
+import { editCommand, reactCommand, replyCommand, retractCommand } from './message-commands.ts';
+import { messagesCommand } from './messages-command.ts';
 import { poolsCommand } from './pools-command.ts';
 import { receiveCommand } from './receive-command.ts';
 import { sayCommand } from './say-command.ts';
@@ -17,7 +19,12 @@ export const deviceCommands: CommandGroup = {
     agentCommand,
     devicesCommand,
     poolsCommand,
+    messagesCommand,
     sayCommand,
+    replyCommand,
+    reactCommand,
+    editCommand,
+    retractCommand,
     sendCommand,
     receiveCommand,
     exportCommand,

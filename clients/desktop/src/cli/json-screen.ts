@@ -8,6 +8,7 @@ import {
   type LinkingView,
   type PoolView,
 } from '@rockpool/client-core';
+import { eventOf } from '../agent/event-of.ts';
 import { allPools, fileEntries, poolSummaries } from '../agent/pool-facts.ts';
 import type { News } from '../agent/report-entries.ts';
 import type { TroubleNews } from '../agent/report-troubles.ts';
@@ -70,32 +71,16 @@ export class JsonScreen implements AgentScreen {
     this.#write({ event: 'expired', atMs });
   }
 
-  news({ kind, pool, entry }: News): void {
-    const { id, name } = pool;
-    const { userId, name: authorName } = entry.author;
-    const common = {
-      pool: { id, name },
-      from: { id: userId, name: authorName },
-      entry: entry.id,
-      timeMs: entry.timeMs,
-    };
-    if (entry.kind === 'text') this.#write({ event: 'message', ...common, text: entry.text });
-    else if (entry.kind === 'joined') this.#write({ event: 'joined', ...common });
-    else if (entry.kind === 'unreadable') this.#write({ event: 'unreadable', ...common });
-    else if (entry.kind === 'retracted') this.#write({ event: 'retracted', ...common });
-    else if (entry.kind === 'membership') {
-      const { change, by } = entry;
-      const who = by === undefined ? {} : { by: { id: by.userId, name: by.name } };
-      this.#write({ event: 'membership', ...common, change, ...who });
-    } else if (entry.kind === 'renamed') {
-      this.#write({ event: 'renamed', ...common, nameBefore: entry.nameBefore, name: entry.name });
-    } else {
-      const event = kind === 'received' ? 'received' : 'file';
-      const { name: file, size, mediaType } = entry;
-      const onRequest =
-        kind === 'entry' && !this.#isAlwaysOn && !isAutoDownloaded(size) ? { onRequest: true } : {};
-      this.#write({ event, ...common, name: file, size, mediaType, ...onRequest });
-    }
+  news(news: News): void {
+    const event = eventOf(news);
+    // A program that passes on each `message` must not publish a whisper.
+    const isWhisper = event.event === 'message' && event.whisperTo !== undefined;
+    const onRequest = event.event === 'file' && !this.#isAlwaysOn && !isAutoDownloaded(event.size);
+    this.#write({
+      ...event,
+      ...(isWhisper && { event: 'whisper' }),
+      ...(onRequest && { onRequest }),
+    });
   }
 
   trouble({ pool, person, device, trouble }: TroubleNews): void {

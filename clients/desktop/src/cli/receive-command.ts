@@ -3,7 +3,6 @@
 import { type CommandContext, readOptions, type Subcommand } from '@rockpool/cli';
 import { bytesInWords } from '@rockpool/client-core';
 import type { Bytes } from '@rockpool/protocol';
-import { AgentError } from '../agent-errors.ts';
 import type { AgentProgress, ReadyFile } from '../control/messages.ts';
 import { jsonLine, plainLine } from '../plain-text.ts';
 import { saveFile } from '../saving/save-file.ts';
@@ -14,7 +13,7 @@ import {
   AGENT_OPTIONS,
   AGENT_OPTIONS_USAGE,
   type AgentTask,
-  recipientOf,
+  sourceOf,
   withAgent,
 } from './with-agent.ts';
 
@@ -44,16 +43,13 @@ export const receiveCommand: Subcommand = {
     let receiver: FileReceiver | undefined;
     const receive = async (task: AgentTask) => {
       const { from, into, json, follow } = options;
-      const pool = from === undefined ? undefined : await recipientOf(task.agent, from);
-      if (pool?.device !== undefined) {
-        throw new AgentError('POOL_UNKNOWN', `"${from}" is a device; use --from me.`);
-      }
+      const { pool } = await sourceOf(task.agent, from);
       await removeLeftovers(into);
       receiver = new FileReceiver(task, line, into, json === true);
       try {
         let wait = true;
         for (;;) {
-          const file = await receiver.next(pool?.id, wait);
+          const file = await receiver.next(pool, wait);
           if (file === null) return;
           await receiver.save(file);
           wait = follow === true;
@@ -108,11 +104,12 @@ class FileReceiver {
   }
 
   async save(file: ReadyFile): Promise<void> {
-    const { pool, entry, name, size, from } = file;
+    const { pool, entry, name, size, from, isWhisper } = file;
     this.unfinished = `Not saved: ${name}. The next "rockpool receive" saves it from its beginning.`;
     // Printed before saving, which can take long. A log shows no progress.
+    const how = isWhisper ? 'as a whisper from' : 'from';
     this.#line.printMessage(
-      plainLine(`Saving ${name} (${bytesInWords(size)}) from ${from} in ${pool.name}`),
+      plainLine(`Saving ${name} (${bytesInWords(size)}) ${how} ${from} in ${pool.name}`),
     );
     const { agent, signal } = this.#task;
     const read = async (offset: number, length: number) =>
@@ -129,7 +126,9 @@ class FileReceiver {
     await agent.request({ op: 'saved', pool: pool.id, entry });
     this.#line.hide();
     this.#line.printResult(
-      this.#json ? jsonLine({ event: 'saved', path, name, size, from, pool, entry }) : path,
+      this.#json
+        ? jsonLine({ event: 'saved', path, name, size, from, pool, entry, isWhisper })
+        : path,
     );
   }
 

@@ -3,8 +3,9 @@
 import { type CommandContext, readArguments, type Subcommand, UsageError } from '@rockpool/cli';
 import { countInWords, deliveryInWords } from '@rockpool/client-core';
 import { MESSAGE_TEXT_BYTES_MAX } from '@rockpool/protocol';
+import { choose } from '../agent/choose.ts';
 import { AgentError } from '../agent-errors.ts';
-import type { Said } from '../control/messages.ts';
+import { checkedText, type PoolMembers, type Recipient, type Said } from '../control/messages.ts';
 import { jsonLine, plainLine } from '../plain-text.ts';
 import {
   AGENT_OPTIONS,
@@ -15,15 +16,19 @@ import {
   withAgent,
 } from './with-agent.ts';
 
+export const TEXT_USAGE =
+  '  TEXT               the message, also without quotes; `-` reads it from standard input';
+
 export const sayCommand: Subcommand = {
   name: 'say',
   summary: 'sends a text message to a pool',
   usage: [
-    'rockpool say TEXT --to POOL',
+    'rockpool say TEXT --to POOL [--whisper PERSON]',
     'rockpool say - --to POOL < FILE',
     '',
-    '  TEXT               the message, also without quotes; `-` reads it from standard input',
+    TEXT_USAGE,
     TO_USAGE,
+    '  --whisper PERSON   only this member of the pool can read it; a name, or the beginning of a name or id',
     '  --no-wait          do not wait until the one device that --to names has the message',
     AGENT_OPTIONS_USAGE,
   ].join('\n'),
@@ -31,41 +36,77 @@ export const sayCommand: Subcommand = {
     const { values: options, positionals } = readArguments(context.args, {
       ...AGENT_OPTIONS,
       to: { type: 'string' },
+      whisper: { type: 'string' },
       'no-wait': { type: 'boolean' },
     });
     const { terminal } = context;
-    const { to } = options;
+    const { to, whisper, json } = options;
     if (to === undefined) throw new UsageError('--to POOL is missing');
     if (positionals.length === 0) {
       throw new UsageError('the text is missing; use - to read it from standard input');
     }
     let unfinished = '';
-    const say = async ({ agent, signal }: AgentTask) => {
+    const say = async (task: AgentTask) => {
+      const { agent } = task;
       const pool = await recipientOf(agent, to);
-      const given = positionals.join(' ');
-      const text = given === '-' ? await readText(terminal.input, signal) : given;
-      if (Buffer.byteLength(text) > MESSAGE_TEXT_BYTES_MAX) throw new AgentError('TEXT_TOO_LONG');
-      const sent = (await agent.request({ op: 'say', pool: pool.id, text })) as Said;
-      if (sent.entryId === undefined) throw new AgentError('TEXT_EMPTY');
-      const { id, name, devices, device } = pool;
-      const { entryId: entry, waitsFor = [] } = sent;
-      const print = (event: string, facts: object) => {
-        if (options.json === true)
-          terminal.out(jsonLine({ event, pool: { id, name }, entry, ...facts }));
-      };
-      const awaited = waitsFor.filter((recipient) => recipient.id === (device ?? recipient).id);
-      terminal.error(plainLine(sentMessage(name, devices)));
-      if (awaited.length > 0) terminal.error(plainLine(deliveryInWords(awaited)));
-      print('said', { devices, ...(awaited.length > 0 && { waitsFor: awaited }) });
+      const reader =
+        whisper === undefined ? {} : { whisperTo: await readerOf(task, pool, whisper) };
+      const said = await sayText(context, task, { to: pool, words: positionals, json, ...reader });
+      const { device } = pool;
       if (device === undefined || options['no-wait'] === true) return;
       unfinished = `The agent delivers the message when ${device.name} comes online.`;
       await agent.request({ op: 'textDelivery', device: device.id });
       terminal.error(plainLine(`${device.name} has it.`));
-      print('delivered', { device });
+      if (json === true) terminal.out(jsonLine({ event: 'delivered', ...said, device }));
     };
     return withAgent(context, options, say, () => unfinished);
   },
 };
+
+interface Saying {
+  readonly to: Recipient;
+  readonly words: readonly string[];
+  readonly json: boolean | undefined;
+  readonly replyTo?: string;
+  readonly whisperTo?: string;
+}
+
+/** Sends the text, and prints who gets it. */
+export async function sayText(
+  { terminal }: CommandContext,
+  { agent, signal }: AgentTask,
+  { to: { id, name, devices, device }, words, json, ...addressing }: Saying,
+) {
+  const text = await textOf(words, terminal.input, signal);
+  const sent = (await agent.request({ op: 'say', pool: id, text, ...addressing })) as Said;
+  const { entryId: entry, shortId, whisperTo, waitsFor = [] } = sent;
+  if (entry === undefined) throw new AgentError('TEXT_EMPTY');
+  const awaited = waitsFor.filter((recipient) => recipient.id === (device ?? recipient).id);
+  const whispered = whisperTo && `Whispered to ${whisperTo.name} in ${name}.`;
+  terminal.error(plainLine(whispered ?? sentMessage(name, devices)));
+  if (awaited.length > 0) terminal.error(plainLine(deliveryInWords(awaited)));
+  const said = { pool: { id, name }, entry };
+  const facts = { shortId, whisperTo, devices, ...(awaited.length > 0 && { waitsFor: awaited }) };
+  if (json === true) terminal.out(jsonLine({ event: 'said', ...said, ...facts }));
+  return said;
+}
+
+/** The words of the command line, or standard input for `-`. */
+export async function textOf(
+  words: readonly string[],
+  input: AsyncIterable<Uint8Array>,
+  signal: AbortSignal,
+): Promise<string> {
+  const given = words.join(' ');
+  return checkedText(given === '-' ? await readText(input, signal) : given);
+}
+
+async function readerOf({ agent }: AgentTask, pool: Recipient, choice: string): Promise<string> {
+  if (pool.isOwn) throw new UsageError('--whisper needs a pool with other people');
+  const { members } = (await agent.request({ op: 'members', pool: pool.id })) as PoolMembers;
+  const others = members.filter(({ isMe }) => !isMe);
+  return choose(others, choice).id;
+}
 
 function sentMessage(pool: string, devices: number): string {
   if (devices > 0) {

@@ -3,26 +3,26 @@
 import type { CommandContext } from '@rockpool/cli';
 import {
   type AlwaysOnNews,
-  bytesInWords,
   type ClientView,
   countInWords,
   type FileEntry,
   isAutoDownloaded,
   type LinkingView,
 } from '@rockpool/client-core';
+import { eventOf } from '../agent/event-of.ts';
 import { allPools } from '../agent/pool-facts.ts';
 import type { News } from '../agent/report-entries.ts';
 import type { TroubleNews } from '../agent/report-troubles.ts';
 import type { AgentScreen } from '../agent/run-agent.ts';
 import type { AgentMode } from '../always-on-settings.ts';
-import { plainLine, plainLines } from '../plain-text.ts';
+import { plainLine } from '../plain-text.ts';
 import { firstSyncInWords, modeInWords, newsInWords } from './always-on-words.ts';
 import { codeLines, spaced } from './code-lines.ts';
+import { eventInWords } from './event-words.ts';
 import type { InputLines } from './input-lines.ts';
 import { LiveLine } from './live-line.ts';
 
 const SECOND_MS = 1000;
-const CONTINUATION_INDENT = '  | ';
 const YES = /^y(es)?$/i;
 const NO = /^no?$/i;
 
@@ -139,37 +139,10 @@ export class TextScreen implements AgentScreen {
   }
 
   news(news: News): void {
-    const pool = plainLine(news.pool.name);
-    const author = plainLine(news.entry.author.name);
-    const { entry } = news;
-    if (entry.kind === 'text') {
-      this.#line.printResult(`${pool}  ${author}: ${plainLines(entry.text, CONTINUATION_INDENT)}`);
-    } else if (entry.kind === 'joined') this.#line.printResult(`${pool}  ${author} joined`);
-    else if (entry.kind === 'retracted') {
-      this.#line.printResult(`${pool}  A message of ${author} was deleted`);
-    } else if (entry.kind === 'unreadable') {
-      this.#line.printResult(
-        `${pool}  ${author} wrote something that this version cannot show. Update to see it.`,
-      );
-    } else if (entry.kind === 'membership') {
-      const { change, by } = entry;
-      const who = by === undefined ? '' : ` (by ${plainLine(by.name)})`;
-      const words = { ended: 'is no member any more', owner: 'is an owner', member: 'is no owner' };
-      this.#line.printResult(`${pool}  ${author} ${words[change]}${who}`);
-    } else if (entry.kind === 'renamed') {
-      const { nameBefore, name } = entry;
-      this.#line.printResult(`${pool}  ${plainLine(`${nameBefore} is now called ${name}`)}`);
-    } else {
-      const file = `${plainLine(entry.name)} (${bytesInWords(entry.size)})`;
-      const hint =
-        this.#isAlwaysOn || isAutoDownloaded(entry.size)
-          ? ''
-          : '; use `rockpool receive` to download it';
-      const offer = `${author} offers ${file}${hint}`;
-      this.#line.printResult(
-        `${pool}  ${news.kind === 'received' ? `${file} has been downloaded` : offer}`,
-      );
-    }
+    const event = eventOf(news);
+    const onRequest = event.event === 'file' && !this.#isAlwaysOn && !isAutoDownloaded(event.size);
+    const hint = onRequest ? '; use `rockpool receive` to download it' : '';
+    this.#line.printResult(eventInWords(event) + hint);
   }
 
   trouble({ pool, person, trouble }: TroubleNews): void {

@@ -115,6 +115,17 @@ export async function recipientOf(agent: AgentConnection, choice: string): Promi
   return (await agent.request({ op: 'pool', choice })) as Recipient;
 }
 
+/** The pool that --from names, if it is given. */
+export async function sourceOf(
+  agent: AgentConnection,
+  choice: string | undefined,
+): Promise<{ readonly pool?: string }> {
+  if (choice === undefined) return {};
+  const { id, device } = await recipientOf(agent, choice);
+  if (device === undefined) return { pool: id };
+  throw new AgentError('POOL_UNKNOWN', `"${choice}" is a device; use --from me.`);
+}
+
 /** A pool with other people, so not "My devices". */
 export async function poolOf(agent: AgentConnection, choice: string): Promise<PoolSummary> {
   const pool = await recipientOf(agent, choice);

@@ -1,4 +1,4 @@
-// The client of the agent's control socket, for commands. It sends one request at a time.
+// The client of the agent's control socket, for commands and the library. It sends one request at a time.
 
 import { createConnection, type Socket } from 'node:net';
 import { join } from 'node:path';
@@ -6,13 +6,9 @@ import type { Bytes } from '@rockpool/protocol';
 import { AgentError } from '../agent-errors.ts';
 import { ReportedError } from '../failure.ts';
 import { encodeMessage, encodeSlice, type Frame, FrameReader } from './frames.ts';
-import {
-  type AgentProgress,
-  CONTROL_SOCKET,
-  type Request,
-  readAnswer,
-  requestMessage,
-} from './messages.ts';
+import { type AgentProgress, CONTROL_SOCKET, type Request } from './messages.ts';
+import type { PoolEvent } from './pool-events.ts';
+import { readAnswer, requestMessage, wrongField } from './read-messages.ts';
 
 /** Called by the agent while it handles a request. */
 export interface RequestCallbacks {
@@ -21,8 +17,13 @@ export interface RequestCallbacks {
   read?(offset: number, length: number): Promise<Bytes | undefined>;
 }
 
+interface Settlers {
+  resolve(value: unknown): void;
+  reject(error: Error): void;
+}
+
 interface Pending extends RequestCallbacks {
-  readonly done: PromiseWithResolvers<unknown>;
+  readonly done: Settlers;
 }
 
 export class AgentConnection {
@@ -58,11 +59,22 @@ export class AgentConnection {
   /** Rejects with AgentError or ReportedError. */
   request(request: Request, callbacks: RequestCallbacks = {}): Promise<unknown> {
     if (this.#pending !== undefined) throw new Error('another request is still running');
-    const done = Promise.withResolvers<unknown>();
-    this.#pending = { ...callbacks, done };
-    if (this.#socket.destroyed) this.#fail(new AgentError('AGENT_STOPPED'));
-    else this.#socket.write(encodeMessage(requestMessage(request)));
-    return done.promise;
+    const wrong = wrongField(request);
+    if (wrong !== undefined) return Promise.reject(new AgentError('ARGUMENT_WRONG', wrong));
+    return new Promise((resolve, reject) => {
+      this.#pending = { ...callbacks, done: { resolve, reject } };
+      if (this.#socket.destroyed) this.#fail(new AgentError('AGENT_STOPPED'));
+      else this.#socket.write(encodeMessage(requestMessage(request)));
+    });
+  }
+
+  /** The events of the feed that was opened on this connection. */
+  async *feed(): AsyncGenerator<PoolEvent> {
+    for (;;) {
+      const page = (await this.request({ op: 'feedPage' })) as readonly PoolEvent[];
+      if (page.length === 0) return;
+      yield* page;
+    }
   }
 
   close(): void {
@@ -87,7 +99,7 @@ export class AgentConnection {
     );
   }
 
-  #settle(settlePromise: (done: PromiseWithResolvers<unknown>) => void): void {
+  #settle(settlePromise: (done: Settlers) => void): void {
     const pending = this.#pending;
     this.#pending = undefined;
     if (pending !== undefined) settlePromise(pending.done);

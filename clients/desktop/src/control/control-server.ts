@@ -7,14 +7,8 @@ import type { Bytes } from '@rockpool/protocol';
 import { AgentError } from '../agent-errors.ts';
 import { agentFailure, failureOf } from '../failure.ts';
 import { encodeMessage, encodeSlice, type Frame, FrameReader } from './frames.ts';
-import {
-  type AgentProgress,
-  type Answer,
-  answerMessage,
-  CONTROL_SOCKET,
-  type Request,
-  readRequest,
-} from './messages.ts';
+import { type AgentProgress, type Answer, CONTROL_SOCKET, type Request } from './messages.ts';
+import { answerMessage, readRequest } from './read-messages.ts';
 
 const CONNECTIONS_MAX = 64;
 /** Some systems allow 104 bytes for the path of a socket, including the null byte at its end. */

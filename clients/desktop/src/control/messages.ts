@@ -2,31 +2,21 @@
 // any number of events and then one result. While a command offers a file, the agent requests slices of it.
 
 import type { Delivery, DeviceView, OpenInviteView } from '@rockpool/client-core';
-import {
-  FILE_BYTES_MAX,
-  FILE_NAME_BYTES_MAX,
-  FULL_NAME_BYTES_MAX,
-  INVITE_USES_MAX,
-  MEDIA_TYPE_BYTES_MAX,
-  MESSAGE_TEXT_BYTES_MAX,
-  POOL_NAME_BYTES_MAX,
-} from '@rockpool/protocol';
+import { MESSAGE_TEXT_BYTES_MAX } from '@rockpool/protocol';
+import { AgentError } from '../agent-errors.ts';
 import type { Failure } from '../failure.ts';
-import { SLICE_BYTES_MAX } from './frames.ts';
 
-const CONTROL_VERSION = 1;
 export const CONTROL_SOCKET = 'agent.sock';
 /** Files that one `rockpool send` can offer. */
 export const DELIVERIES_MAX = 1000;
 
 /** Files that one `importFiles` names. */
 export const IMPORTED_PATHS_MAX = 32;
-const PATH_CHARACTERS_MAX = 1024;
 
-const ID_CHARACTERS_MAX = 160;
-/** A pool is chosen by its name or id, or the beginning of one of them. An id has 64 characters. */
-const CHOICE_CHARACTERS_MAX = POOL_NAME_BYTES_MAX;
-const LINK_CHARACTERS_MAX = 8_192;
+/** Messages that are listed unless a time or a number is given. */
+export const LAST_MESSAGES = 20;
+
+export const ID_CHARACTERS_MAX = 160;
 
 export interface PoolSummary {
   readonly id: string;
@@ -51,6 +41,8 @@ export interface Recipient extends PoolSummary {
 export interface Said {
   /** Omitted if the text is blank. */
   readonly entryId?: string;
+  readonly shortId?: string;
+  readonly whisperTo?: PoolName;
   /** Recipients of whom no device is online. */
   readonly waitsFor?: readonly Delivery[];
 }
@@ -67,6 +59,7 @@ export interface ReadyFile {
   readonly name: string;
   readonly size: number;
   readonly from: string;
+  readonly isWhisper?: true;
 }
 
 export interface PoolMembers {
@@ -78,6 +71,7 @@ export interface PoolMembers {
     readonly role: Role;
     readonly isMe: boolean;
     readonly online: boolean;
+    readonly invite?: string;
   }[];
   readonly invites: readonly OpenInviteView[];
 }
@@ -149,23 +143,59 @@ export type ArchiveRequest =
   /** Imports the files that were named. The agent reads slices of them as if they were one file. */
   | { readonly op: 'import' };
 
+/** A message by its whole or short id, in one pool or in all. */
+export interface MessageChoice {
+  readonly message: string;
+  readonly pool?: string;
+}
+
+/** Where a text or file goes. */
+export interface Addressing {
+  readonly pool: string;
+  readonly replyTo?: string;
+  /** The id of a member. */
+  readonly whisperTo?: string;
+}
+
+export interface FeedOptions {
+  readonly pool?: string;
+  readonly sinceMs?: number;
+  /** The id of the message after which the feed begins. */
+  readonly after?: string;
+  /** Only the newest so many stored messages. */
+  readonly last?: number;
+  /** Go on with what happens later. */
+  readonly follow: boolean;
+}
+
+/** Requests that write, read or change messages. Those with a MessageChoice return that message as it was before. */
+export type MessageRequest =
+  | ({ readonly op: 'say'; readonly text: string } & Addressing)
+  /** Opens the one feed of this connection. */
+  | ({ readonly op: 'feed' } & FeedOptions)
+  /** Returns the next events of the feed; none at its end. */
+  | { readonly op: 'feedPage' }
+  | ({ readonly op: 'message' } & MessageChoice)
+  | ({ readonly op: 'retract' } & MessageChoice)
+  | ({ readonly op: 'edit'; readonly text: string } & MessageChoice)
+  | ({ readonly op: 'react'; readonly emoji: string; readonly isOn: boolean } & MessageChoice);
+
 export type Request =
   | ArchiveRequest
+  | MessageRequest
   | ChangeRequest
   | { readonly op: 'pools' }
   /** Tests the network and the connections. */
   | { readonly op: 'check' }
   | { readonly op: 'pool'; readonly choice: string }
-  | { readonly op: 'say'; readonly pool: string; readonly text: string }
-  | {
+  | ({
       readonly op: 'offer';
-      readonly pool: string;
       readonly name: string;
       readonly size: number;
       readonly mediaType: string;
       /** Make a new offer even if this device already offers the same file. */
       readonly again?: boolean;
-    }
+    } & Addressing)
   /** Waits until a recipient's device, or this one of the person, has all of each file. */
   | {
       readonly op: 'delivery';
@@ -177,6 +207,8 @@ export type Request =
   | { readonly op: 'textDelivery'; readonly device: string }
   /** Gets the next file that no command has saved. `wait`: if there is none, wait until somebody offers one. */
   | { readonly op: 'next'; readonly pool?: string; readonly wait: boolean }
+  /** Downloads this file, and waits until it is complete. */
+  | ({ readonly op: 'file' } & MessageChoice)
   | {
       readonly op: 'slice';
       readonly pool: string;
@@ -211,124 +243,9 @@ export interface AgentProgress {
   readonly awaited?: readonly string[];
 }
 
-type Fields = Readonly<Record<string, unknown>>;
-type Check = (value: unknown) => boolean;
-
-const textUpTo = (charactersMax: number) => (value: unknown) =>
-  typeof value === 'string' && value.length <= charactersMax;
-const count = (max: number) => (value: unknown) =>
-  typeof value === 'number' && Number.isSafeInteger(value) && value >= 0 && value <= max;
-const isBoolean = (value: unknown) => typeof value === 'boolean';
-const id = textUpTo(ID_CHARACTERS_MAX);
-const oneOf =
-  (...words: readonly string[]) =>
-  (value: unknown) =>
-    words.some((word) => word === value);
-const arrayOf = (check: Check, max: number) => (value: unknown) =>
-  Array.isArray(value) && value.length <= max && value.every(check);
-
-function isArchivedFile(value: unknown): boolean {
-  const { path, size, ...rest } = fieldsOf(value) ?? {};
-  const hasOthers = Object.keys(rest).length > 0;
-  return !hasOthers && textUpTo(PATH_CHARACTERS_MAX)(path) && count(FILE_BYTES_MAX)(size);
-}
-
-/** The fields of each request except `v` and `op`. A `?` marks an optional field. */
-const REQUESTS: Readonly<
-  Record<Request['op'] | ReadFailure['op'], Readonly<Record<string, Check>>>
-> = {
-  pools: {},
-  check: {},
-  pool: { choice: textUpTo(CHOICE_CHARACTERS_MAX) },
-  say: { pool: id, text: textUpTo(MESSAGE_TEXT_BYTES_MAX) },
-  offer: {
-    pool: id,
-    name: textUpTo(FILE_NAME_BYTES_MAX),
-    size: count(FILE_BYTES_MAX),
-    mediaType: textUpTo(MEDIA_TYPE_BYTES_MAX),
-    'again?': isBoolean,
-  },
-  delivery: { pool: id, entries: arrayOf(id, DELIVERIES_MAX), 'device?': id },
-  textDelivery: { device: id },
-  next: { 'pool?': id, wait: isBoolean },
-  slice: {
-    pool: id,
-    entry: id,
-    offset: count(FILE_BYTES_MAX),
-    length: count(SLICE_BYTES_MAX),
-  },
-  saved: { pool: id, entry: id },
-  members: { pool: id },
-  newPool: { name: textUpTo(POOL_NAME_BYTES_MAX) },
-  join: { invite: textUpTo(LINK_CHARACTERS_MAX) },
-  renamePool: { pool: id, name: textUpTo(POOL_NAME_BYTES_MAX) },
-  invite: { pool: id, uses: count(INVITE_USES_MAX) },
-  withdraw: { pool: id, invite: id },
-  role: { pool: id, user: id, role: oneOf('owner', 'member') },
-  endMembership: { pool: id, user: id },
-  keep: { pool: id, isKept: isBoolean },
-  hasServerAnchor: {},
-  addServerAnchor: { pool: id },
-  export: {},
-  exportFile: {},
-  exportSlice: {},
-  importFiles: { files: arrayOf(isArchivedFile, IMPORTED_PATHS_MAX) },
-  import: {},
-  account: {},
-  renameDevice: { name: textUpTo(FULL_NAME_BYTES_MAX) },
-  accountChange: { change: oneOf('device', 'passkeys'), 'device?': id },
-  broken: {},
-};
-
-export function requestMessage(request: Request | ReadFailure): unknown {
-  return { v: CONTROL_VERSION, ...request };
-}
-
-export function answerMessage(answer: Answer): unknown {
-  return { v: CONTROL_VERSION, ...answer };
-}
-
-/** Undefined if the value is not a valid request of this version. Never throws. */
-export function readRequest(value: unknown): Request | ReadFailure | undefined {
-  const fields = fieldsOf(value);
-  if (fields === undefined) return undefined;
-  const { v, op, ...rest } = fields;
-  if (v !== CONTROL_VERSION) return undefined;
-  const known = typeof op === 'string' && Object.hasOwn(REQUESTS, op) ? op : undefined;
-  if (known === undefined || !hasFields(rest, REQUESTS[known as Request['op']])) return undefined;
-  return { op: known, ...rest } as Request | ReadFailure;
-}
-
-/** Undefined if the value is not a valid answer of this version. Never throws. */
-export function readAnswer(value: unknown): Answer | undefined {
-  const fields = fieldsOf(value);
-  if (fields === undefined || fields['v'] !== CONTROL_VERSION) return undefined;
-  const { v: _, type, ...rest } = fields;
-  const isValid =
-    (type === 'event' && fieldsOf(rest['event']) !== undefined) ||
-    (type === 'read' &&
-      count(FILE_BYTES_MAX)(rest['offset']) &&
-      count(SLICE_BYTES_MAX)(rest['length'])) ||
-    type === 'done' ||
-    (type === 'error' && isFailure(rest['failure']));
-  return isValid ? ({ type, ...rest } as Answer) : undefined;
-}
-
-function isFailure(value: unknown): boolean {
-  const failure = fieldsOf(value);
-  return ['code', 'message', 'remedy'].every((name) => typeof failure?.[name] === 'string');
-}
-
-function hasFields(fields: Fields, checks: Readonly<Record<string, Check>>): boolean {
-  const names = Object.keys(checks).map((name) => name.replace('?', ''));
-  if (!Object.keys(fields).every((name) => names.includes(name))) return false;
-  return Object.entries(checks).every(([name, check]) => {
-    const value = fields[name.replace('?', '')];
-    return name.endsWith('?') && value === undefined ? true : check(value);
-  });
-}
-
-function fieldsOf(value: unknown): Fields | undefined {
-  const object = typeof value === 'object' && value !== null && !Array.isArray(value);
-  return object ? (value as Fields) : undefined;
+/** Throws TEXT_TOO_LONG. */
+export function checkedText(text: string): string {
+  const isTooLong = typeof text === 'string' && Buffer.byteLength(text) > MESSAGE_TEXT_BYTES_MAX;
+  if (isTooLong) throw new AgentError('TEXT_TOO_LONG');
+  return text;
 }

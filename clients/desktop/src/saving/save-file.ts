@@ -23,8 +23,8 @@ export interface ReceivedFile {
 
 export interface SaveOptions {
   readonly directory: string;
-  readonly signal: AbortSignal;
-  onBytes(bytes: number): void;
+  readonly signal?: AbortSignal;
+  onBytes?(bytes: number): void;
 }
 
 /** Resolves to the path. If it fails, it removes the incomplete file, and rejects with SAVE_FULL or SAVE_FAILED. */
@@ -55,13 +55,13 @@ async function write(
   const handle = await open(path, 'wx');
   try {
     for (let offset = 0; offset < file.size; ) {
-      signal.throwIfAborted();
+      signal?.throwIfAborted();
       const length = Math.min(SLICE_BYTES_MAX, file.size - offset);
       const bytes = await file.read(offset, length);
       if (bytes.length !== length) throw new AgentError('ENTRY_UNKNOWN');
       await writeAll(handle, bytes);
       offset += length;
-      onBytes(offset);
+      onBytes?.(offset);
     }
     await handle.sync();
   } finally {

@@ -1,0 +1,7 @@
+// What `import 'rockpool'` loads: the sources in a clone, which need Node 24, or the bundle in the installed package.
+import { existsSync } from 'node:fs';
+
+const isClone = existsSync(new URL('main.ts', import.meta.url));
+const main = isClone ? '../clients/desktop/src/library/index.ts' : '../dist/library/index.js';
+
+export const { connect, RockpoolError } = await import(main);

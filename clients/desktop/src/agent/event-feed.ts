@@ -1,0 +1,102 @@
+// The messages and events that one command reads: first stored messages, then what happens from that moment on. The
+// command asks for each page, so that a slow reader does not fill the socket's buffer.
+
+import type { Clock, Id, Rockpool } from '@rockpool/client-core';
+import { AgentError } from '../agent-errors.ts';
+import type { FeedOptions } from '../control/messages.ts';
+import type { PoolEvent } from '../control/pool-events.ts';
+import { eventOf } from './event-of.ts';
+import { findMessage, isPresent, listMessages, type Source } from './find-messages.ts';
+import { NewsDelay } from './news-delay.ts';
+import { EntryReport, type News } from './report-entries.ts';
+
+/** Fits into a frame. A larger event is a page of its own. */
+const PAGE_BYTES_MAX = 128 * 1024;
+/** Events that wait for a command which reads slowly. */
+const UNREAD_EVENTS_MAX = 200_000;
+
+export class EventFeed {
+  readonly #options: FeedOptions;
+  /** What is sent next, the last one first. */
+  #sending: News[] = [];
+  #unread: News[] = [];
+  /** A message that arrives while older ones are searched can be both a hit and news. */
+  #listed: ReadonlySet<Id> = new Set();
+  #isOverrun = false;
+  #wake = () => {};
+
+  private constructor(options: FeedOptions) {
+    this.#options = options;
+  }
+
+  /** Lists and follows from the same view, so that nothing happens between the two. Follows until `gone` aborts. */
+  static async open(rockpool: Rockpool, clock: Clock, options: FeedOptions, gone: AbortSignal) {
+    const feed = new EventFeed(options);
+    const source = { rockpool, view: rockpool.view(), gone };
+    if (options.follow) feed.#follow(source, clock);
+    const stored = await storedMessages(source, options);
+    feed.#listed = new Set(stored.map(({ entry }) => entry.id));
+    feed.#sending = stored.map((found): News => ({ kind: 'entry', ...found })).reverse();
+    return feed;
+  }
+
+  /** Empty at the end of a feed that does not follow. Rejects with EVENTS_LOST. */
+  async nextPage(gone: AbortSignal): Promise<readonly PoolEvent[]> {
+    while (this.#sending.length === 0 && this.#options.follow) {
+      gone.throwIfAborted();
+      if (this.#unread.length === 0) {
+        if (this.#isOverrun) throw new AgentError('EVENTS_LOST');
+        await new Promise<void>((resolve) => {
+          this.#wake = resolve;
+        });
+      }
+      this.#sending = this.#unread.filter((news) => !this.#wasListed(news)).reverse();
+      this.#unread = [];
+    }
+    const page: PoolEvent[] = [];
+    let bytes = 0;
+    for (let news = this.#sending.at(-1); news !== undefined; news = this.#sending.at(-1)) {
+      const event = eventOf(news);
+      bytes += Buffer.byteLength(JSON.stringify(event));
+      if (bytes > PAGE_BYTES_MAX && page.length > 0) break;
+      page.push(event);
+      this.#sending.pop();
+    }
+    return page;
+  }
+
+  #wasListed({ kind, entry }: News): boolean {
+    return kind === 'entry' && entry.kind !== 'retracted' && this.#listed.has(entry.id);
+  }
+
+  #follow({ rockpool, view: first, gone }: Source, clock: Clock): void {
+    gone.throwIfAborted();
+    const { pool: only, sinceMs = 0 } = this.#options;
+    const report = new EntryReport(sinceMs, 'with own entries');
+    report.update(first);
+    const update = () => {
+      const view = rockpool.view();
+      const news = report.update(view).filter(({ pool }) => pool.id === (only ?? pool.id));
+      for (const due of delay.add(view, news)) {
+        this.#isOverrun ||= this.#unread.length === UNREAD_EVENTS_MAX;
+        if (!this.#isOverrun) this.#unread.push(due);
+      }
+      if (this.#unread.length > 0) this.#wake();
+    };
+    const delay = new NewsDelay(clock, update);
+    const unsubscribe = rockpool.subscribe(update);
+    gone.addEventListener('abort', () => {
+      unsubscribe();
+      delay.stop();
+      this.#wake();
+    });
+  }
+}
+
+async function storedMessages(source: Source, { pool, sinceMs, after, last }: FeedOptions) {
+  const start = after === undefined ? after : await findMessage(source, { message: after });
+  const all = await listMessages(source, { pool, sinceMs: start?.entry.timeMs ?? sinceMs, last });
+  const from = all.findIndex(({ entry }) => entry.id === start?.entry.id) + 1;
+  const present = all.slice(from).filter(isPresent);
+  return present.slice(Math.max(0, present.length - (last ?? present.length)));
+}

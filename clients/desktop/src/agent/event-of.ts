@@ -1,0 +1,84 @@
+// Converts the engine's entries, and news about them, to what programs get.
+
+import {
+  type FileEntry,
+  isMentioned,
+  type PersonView,
+  type PoolView,
+  type TextEntry,
+} from '@rockpool/client-core';
+import type { Message, MessageFacts, Named, PoolEvent } from '../control/pool-events.ts';
+import { shortMessageId } from './find-messages.ts';
+import type { News } from './report-entries.ts';
+
+export function eventOf(news: News): PoolEvent {
+  const { pool, entry } = news;
+  if (news.kind === 'reacted') {
+    const { userId: id, emoji, isOn } = news;
+    const { name = 'A former member' } = pool.members.find(({ userId }) => userId === id) ?? {};
+    return { event: 'reacted', ...messageFacts(pool, news.entry), by: { id, name }, emoji, isOn };
+  }
+  const facts = entryFacts(pool, entry);
+  const by = 'by' in entry && entry.by !== undefined ? { by: named(entry.by) } : {};
+  switch (entry.kind) {
+    case 'text':
+    case 'file': {
+      const message = messageOf(pool, entry);
+      if (news.kind === 'entry') return message;
+      if (message.event === 'file') return { ...message, event: 'received' };
+      return { ...message, event: 'edited' };
+    }
+    case 'retracted':
+      return { event: 'retracted', ...facts, shortId: shortMessageId(entry.id), ...by };
+    case 'membership':
+      return { event: 'membership', ...facts, change: entry.change, ...by };
+    case 'renamed':
+      return { event: 'renamed', ...facts, nameBefore: entry.nameBefore, name: entry.name };
+    case 'joined':
+      return { event: 'joined', ...facts, ...(entry.inviteId && { invite: entry.inviteId }) };
+    case 'unreadable':
+      return { event: 'unreadable', ...facts };
+  }
+}
+
+export function messageOf(pool: PoolView, entry: TextEntry | FileEntry): Message {
+  const facts = messageFacts(pool, entry);
+  if (entry.kind === 'file') {
+    const { name, size, mediaType } = entry;
+    return { event: 'file', ...facts, name, size, mediaType };
+  }
+  const edit = entry.versions?.at(-1);
+  return { event: 'message', ...facts, text: entry.text, ...(edit && { editedMs: edit.timeMs }) };
+}
+
+function messageFacts(pool: PoolView, entry: TextEntry | FileEntry): MessageFacts {
+  const { replyTo, whisperTo, reactions, isPinned, importance, isUnpermitted } = entry;
+  const me = pool.members.find(({ isMe }) => isMe);
+  const answered = replyTo?.entryId;
+  return {
+    ...entryFacts(pool, entry),
+    shortId: shortMessageId(entry.id),
+    isMine: entry.mine,
+    isFromThisDevice: me?.devices.find(({ isThis }) => isThis)?.deviceId === entry.deviceId,
+    ...(replyTo && {
+      replyTo: answered === undefined ? {} : { entry: answered, shortId: shortMessageId(answered) },
+    }),
+    ...(whisperTo && { whisperTo: named(whisperTo) }),
+    // Without the ids of the people, of which a large pool has more than a frame can hold.
+    ...(reactions && {
+      reactions: reactions.map(({ emoji, userIds }) => ({ emoji, count: userIds.length })),
+    }),
+    ...(me !== undefined && isMentioned(entry, me) && { mentionsMe: true }),
+    ...(isPinned && { isPinned }),
+    ...(importance?.missing === 0 && { isImportant: true }),
+    ...(isUnpermitted && { isUnpermitted }),
+  };
+}
+
+function entryFacts({ id, name }: PoolView, entry: News['entry']) {
+  return { pool: { id, name }, from: named(entry.author), entry: entry.id, timeMs: entry.timeMs };
+}
+
+function named({ userId: id, name }: PersonView): Named {
+  return { id, name };
+}

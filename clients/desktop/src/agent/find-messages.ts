@@ -1,0 +1,112 @@
+// Finds messages by time or id, also those that are too old to be in the engine's view.
+
+import { hash } from 'node:crypto';
+import type {
+  ClientView,
+  Entry,
+  FileEntry,
+  Id,
+  PoolView,
+  RetractedEntry,
+  Rockpool,
+  TextEntry,
+} from '@rockpool/client-core';
+import { AgentError } from '../agent-errors.ts';
+import type { MessageChoice } from '../control/messages.ts';
+import { unwrap } from './change-requests.ts';
+import { shortId } from './choose.ts';
+import { allPools } from './pool-facts.ts';
+
+/** A message that exists. */
+export interface Present {
+  readonly pool: PoolView;
+  readonly entry: TextEntry | FileEntry;
+}
+
+export interface Found {
+  readonly pool: PoolView;
+  readonly entry: TextEntry | FileEntry | RetractedEntry;
+}
+
+export interface Source {
+  readonly rockpool: Rockpool;
+  /** Messages in this view are returned as they are there. */
+  readonly view: ClientView;
+  readonly gone: AbortSignal;
+}
+
+export interface Range {
+  /** Without it, all pools. */
+  readonly pool?: Id | undefined;
+  readonly sinceMs?: number | undefined;
+  /** At least the newest so many are needed. */
+  readonly last?: number | undefined;
+}
+
+/** Depends only on the entry's id, so it is the same on every device and at every time. */
+export function shortMessageId(entryId: Id): string {
+  return shortId(hash('sha256', entryId));
+}
+
+/** The oldest first. Includes the retracted messages of the view, because their ids still name a place in the order. */
+export async function listMessages(source: Source, range: Range): Promise<readonly Found[]> {
+  const lists: Found[][] = [];
+  for (const pool of poolsOf(source.view, range.pool)) {
+    const shown = inView(pool).filter(({ entry }) => entry.timeMs >= (range.sinceMs ?? 0));
+    const hasEnough = shown.filter(isPresent).length >= (range.last ?? Number.POSITIVE_INFINITY);
+    lists.push(hasEnough ? [] : await beforeView(source, pool, range.sinceMs), shown);
+  }
+  // The sort is stable, so equal times keep the order of their pool.
+  return lists.flat().sort((a, b) => a.entry.timeMs - b.entry.timeMs);
+}
+
+/** Throws MESSAGE_UNKNOWN or MESSAGE_AMBIGUOUS. */
+export async function findMessage(source: Source, choice: MessageChoice): Promise<Found> {
+  const wanted = choice.message.trim().toLowerCase();
+  const isWhole = ({ entry }: Found) => entry.id === wanted;
+  const shown = poolsOf(source.view, choice.pool).flatMap(inView).find(isWhole);
+  if (shown !== undefined) return shown;
+  // A short id is compared with all messages: a member could make a newer one with the same, to get the answer to another.
+  const all = await listMessages(source, { pool: choice.pool });
+  const matches = all.filter((it) => isWhole(it) || shortMessageId(it.entry.id) === wanted);
+  const [only] = matches;
+  if (only === undefined) throw new AgentError('MESSAGE_UNKNOWN', choice.message);
+  if (matches.length > 1) throw new AgentError('MESSAGE_AMBIGUOUS', choice.message);
+  return only;
+}
+
+/** Also throws MESSAGE_RETRACTED. */
+export async function findPresent(source: Source, choice: MessageChoice): Promise<Present> {
+  const found = await findMessage(source, choice);
+  if (!isPresent(found)) throw new AgentError('MESSAGE_RETRACTED');
+  return found;
+}
+
+export function isPresent(found: Found): found is Present {
+  return found.entry.kind !== 'retracted';
+}
+
+function poolsOf(view: ClientView, only: Id | undefined): readonly PoolView[] {
+  const pools = allPools(view).filter(({ id }) => id === (only ?? id));
+  if (only !== undefined && pools.length === 0) throw new AgentError('POOL_UNKNOWN');
+  return pools;
+}
+
+function inView(pool: PoolView): Found[] {
+  return pool.entries.filter(isMessage).map((entry) => ({ pool, entry }));
+}
+
+function isMessage(entry: Entry): entry is Found['entry'] {
+  return entry.kind === 'text' || entry.kind === 'file' || entry.kind === 'retracted';
+}
+
+/** The oldest first. Takes all hits of one search, so that no border between pages can split messages with the same time. */
+async function beforeView({ rockpool, gone }: Source, pool: PoolView, sinceMs = 0) {
+  const oldestMs = pool.entries[0]?.timeMs ?? Number.MAX_SAFE_INTEGER - 1;
+  if (!pool.hasOlder || oldestMs < sinceMs) return [];
+  const query = { poolId: pool.id, sinceMs, beforeMs: oldestMs + 1 };
+  while (unwrap(await rockpool.search({ ...query, limit: 1 })).progress < 1) gone.throwIfAborted();
+  const { hits } = unwrap(await rockpool.search({ ...query, limit: Number.MAX_SAFE_INTEGER }));
+  const shown = new Set(pool.entries.map(({ id }) => id));
+  return hits.flatMap(({ entry }) => (shown.has(entry.id) ? [] : [{ pool, entry }])).reverse();
+}

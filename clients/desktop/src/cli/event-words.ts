@@ -1,0 +1,63 @@
+// Describes the events of a pool for a person on a terminal. Marks come before the author's name, where no text or name
+// of a member can imitate their absence.
+
+import { bytesInWords } from '@rockpool/client-core';
+import type { MessageFacts, PoolEvent } from '../control/pool-events.ts';
+import { plainLine, plainLines } from '../plain-text.ts';
+
+const CONTINUATION_INDENT = '  | ';
+const CHANGE_WORDS = {
+  ended: 'is no member any more',
+  owner: 'is an owner',
+  member: 'is no owner',
+};
+
+/** Safe to print. Begins with the name of the pool. */
+export function eventInWords(event: PoolEvent): string {
+  const hasText = event.event === 'message' || event.event === 'edited';
+  const text = hasText ? ` ${plainLines(event.text, CONTINUATION_INDENT)}` : '';
+  return `${plainLine(event.pool.name)}  ${plainLine(headOf(event))}${text}`;
+}
+
+function headOf(event: PoolEvent): string {
+  const author = event.from.name;
+  const by = 'by' in event && event.by !== undefined ? ` (by ${event.by.name})` : '';
+  switch (event.event) {
+    case 'message':
+      return `${marksOf(event, event.editedMs !== undefined)}${author}:`;
+    case 'edited':
+      return `${marksOf(event, true)}${author}:`;
+    case 'file':
+      return `${marksOf(event)}${author} offers ${event.name} (${bytesInWords(event.size)})`;
+    case 'received':
+      return `${event.name} (${bytesInWords(event.size)}) has been downloaded`;
+    case 'reacted':
+      return event.isOn
+        ? `${event.by.name} reacts with ${event.emoji} to a message of ${author}`
+        : `${event.by.name} takes back ${event.emoji} from a message of ${author}`;
+    case 'retracted':
+      return `A message of ${author} was deleted${by}`;
+    case 'joined':
+      return `${author} joined`;
+    case 'membership':
+      return `${author} ${CHANGE_WORDS[event.change]}${by}`;
+    case 'renamed':
+      return `${event.nameBefore} is now called ${event.name}`;
+    case 'unreadable':
+      return `${author} wrote something that this version cannot show. Update to see it.`;
+  }
+}
+
+function marksOf(message: MessageFacts, isEdited = false): string {
+  const { whisperTo, replyTo, reactions = [] } = message;
+  const marks = [
+    whisperTo && `whisper to ${message.isMine ? whisperTo.name : 'you'}`,
+    message.isUnpermitted && 'not permitted: only owners may write',
+    message.isImportant && 'important',
+    message.isPinned && 'pinned',
+    replyTo && `reply to ${replyTo.shortId ?? 'a message that is not here'}`,
+    isEdited && 'edited',
+    ...reactions.map(({ emoji, count }) => `${emoji} ${count}`),
+  ].filter(Boolean);
+  return marks.length === 0 ? '' : `[${marks.join(', ')}] `;
+}

@@ -1,0 +1,119 @@
+// Messages and events as programs get them, in JSON lines and from the library. This file imports nothing, because the
+// package's type declarations are made from it.
+
+/** A pool or a person. */
+export interface Named {
+  readonly id: string;
+  readonly name: string;
+}
+
+/** What all entries of a pool have. */
+export interface EntryFacts {
+  readonly pool: Named;
+  /** The author of a message, or the member whom the entry is about. */
+  readonly from: Named;
+  /** The same on all devices. */
+  readonly entry: string;
+  /** Milliseconds since 1970. */
+  readonly timeMs: number;
+}
+
+export interface MessageFacts extends EntryFacts {
+  /** Eight characters that can be typed instead of `entry`. */
+  readonly shortId: string;
+  /** Written by the agent's person, on any device. */
+  readonly isMine: boolean;
+  /** Written through this agent. A program that answers messages should skip these. */
+  readonly isFromThisDevice: boolean;
+  /** The message that this one answers. It has no fields while that is not on this device. */
+  readonly replyTo?: { readonly entry?: string; readonly shortId?: string };
+  /** The only member who can read it, beside the author. */
+  readonly whisperTo?: Named;
+  readonly reactions?: readonly { readonly emoji: string; readonly count: number }[];
+  readonly mentionsMe?: true;
+  readonly isPinned?: true;
+  /** Enough owners have marked it as important. */
+  readonly isImportant?: true;
+  /** Only owners were allowed to write, and the author was none. */
+  readonly isUnpermitted?: true;
+}
+
+export interface TextMessage extends MessageFacts {
+  readonly event: 'message';
+  /** The newest version. */
+  readonly text: string;
+  /** The time of the newest edit. */
+  readonly editedMs?: number;
+}
+
+export interface FileMessage extends MessageFacts {
+  readonly event: 'file';
+  readonly name: string;
+  /** In bytes. */
+  readonly size: number;
+  readonly mediaType: string;
+}
+
+export type Message = TextMessage | FileMessage;
+
+/** A text has a new version. */
+export interface Edited extends Omit<TextMessage, 'event'> {
+  readonly event: 'edited';
+}
+
+/** A file is complete on this device. */
+export interface Received extends Omit<FileMessage, 'event'> {
+  readonly event: 'received';
+}
+
+/** Somebody has added or removed a reaction. The other fields describe the message. */
+export interface Reacted extends MessageFacts {
+  readonly event: 'reacted';
+  readonly by: Named;
+  readonly emoji: string;
+  readonly isOn: boolean;
+}
+
+/** A message was deleted. */
+export interface Retracted extends EntryFacts {
+  readonly event: 'retracted';
+  readonly shortId: string;
+  /** The owner who did that, unless it was the author. */
+  readonly by?: Named;
+}
+
+export interface Joined extends EntryFacts {
+  readonly event: 'joined';
+  /** The id of the invite that they used. */
+  readonly invite?: string;
+}
+
+/** A member left or was removed, became an owner, or is no owner any more. */
+export interface MembershipChanged extends EntryFacts {
+  readonly event: 'membership';
+  readonly change: 'ended' | 'owner' | 'member';
+  /** Who made the change, unless it was that member. */
+  readonly by?: Named;
+}
+
+export interface Renamed extends EntryFacts {
+  readonly event: 'renamed';
+  readonly nameBefore: string;
+  readonly name: string;
+}
+
+/** A member wrote something that only a newer version can show. */
+export interface Unreadable extends EntryFacts {
+  readonly event: 'unreadable';
+}
+
+export type PoolEvent =
+  | Message
+  | Edited
+  | Received
+  | Reacted
+  | Retracted
+  | Joined
+  | MembershipChanged
+  | Renamed
+  | Unreadable;

@@ -1,0 +1,100 @@
+// The types of `import { connect } from 'rockpool'`. docs/programs.md explains them.
+
+import type { Message, Named, PoolEvent } from '../control/pool-events.ts';
+
+export interface ConnectOptions {
+  /** The agent's data directory. Default: as for the commands, ROCKPOOL_AGENT_DATA or the user's data directory. */
+  readonly data?: string | undefined;
+  /** Chooses the account on this server, if this machine has several. */
+  readonly server?: string | undefined;
+}
+
+/** A pool or member, its name, or the beginning of its name or id. Use ids where it matters: names can change. */
+export type Choice = string | { readonly id: string };
+
+/** A message, an event about it, its `entry` or its `shortId`. */
+export type MessageId = string | Sent;
+
+export interface Sent {
+  readonly pool: Named;
+  readonly entry: string;
+  readonly shortId: string;
+}
+
+export interface Pool extends Named {
+  readonly members: number;
+  /** Other members who are online. */
+  readonly online: number;
+  /** Other devices that are online, including the person's own. */
+  readonly devices: number;
+}
+
+export interface Member extends Named {
+  readonly role: 'owner' | 'member';
+  readonly isMe: boolean;
+  readonly online: boolean;
+  /** The id of the invite with which they joined. */
+  readonly invite?: string;
+}
+
+export interface Invite {
+  readonly id: string;
+  /** Whoever has it can join. */
+  readonly link: string;
+  readonly expiryMs: number;
+}
+
+export interface MessageOptions {
+  /** Without it, all pools, including "My devices". */
+  readonly pool?: Choice | undefined;
+  /** From this time on, or after this message. A string is read like `--since`: `2h`, `2026-12-01`, `all` or an id. */
+  readonly since?: Date | MessageId | undefined;
+  /** Only the newest so many stored messages. */
+  readonly last?: number | undefined;
+}
+
+export interface WriteOptions {
+  /** The only member who can read it, beside the author. */
+  readonly whisperTo?: Choice | undefined;
+}
+
+/** A running agent. Calls reject with a RockpoolError. */
+export interface Agent {
+  /** Without "My devices", which other calls know as `me`. */
+  pools(): Promise<Pool[]>;
+  members(pool: Choice): Promise<Member[]>;
+  /** Stored messages, the oldest first. Without `since` and `last`, the newest 20. */
+  messages(options?: MessageOptions): Promise<Message[]>;
+  /**
+   * What happens from this call on, each event once. With `since` or `last`, those stored messages come first. Ends with
+   * `close`; rejects with AGENT_STOPPED if the agent ends.
+   */
+  events(options?: MessageOptions): AsyncIterableIterator<PoolEvent>;
+  /** Resolves when the agent has stored the text. It delivers it when others are online. */
+  say(pool: Choice, text: string, options?: WriteOptions): Promise<Sent>;
+  /** The answer to a whisper is a whisper to the same person. */
+  reply(message: MessageId, text: string): Promise<Sent>;
+  /** Adds one emoji, or removes it if `isOn` is false. */
+  react(message: MessageId, emoji: string, isOn?: boolean): Promise<void>;
+  edit(message: MessageId, text: string): Promise<void>;
+  retract(message: MessageId): Promise<void>;
+  /** Offers a file. Resolves when the agent has read it. */
+  send(pool: Choice, path: string, options?: WriteOptions): Promise<Sent>;
+  /**
+   * Saves a file under a safe name that replaces no other, and resolves to its path. Waits until a device that has the file
+   * is online, or rejects with the reason of `signal`.
+   */
+  save(
+    message: MessageId,
+    directory: string,
+    options?: { readonly signal?: AbortSignal | undefined },
+  ): Promise<string>;
+  /** For owners. The link admits one person, or `people`. */
+  invite(pool: Choice, options?: { readonly people?: number | undefined }): Promise<Invite>;
+  /** For owners. Makes the link of an invite useless. */
+  withdraw(pool: Choice, invite: Choice): Promise<void>;
+  /** For owners. The member gets nothing new, and keeps what they have. Open invites stay valid. */
+  remove(pool: Choice, member: Choice): Promise<void>;
+  /** Ends `events`, and rejects all other calls with CLOSED. The agent keeps running. */
+  close(): void;
+}

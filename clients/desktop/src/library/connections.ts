@@ -1,0 +1,85 @@
+// The library's connections to the agent. Each call has its own, so a program that waits for nothing ends by itself, and
+// goes on after a restart of the agent.
+
+import { UsageError } from '@rockpool/cli';
+import { AgentError } from '../agent-errors.ts';
+import { AgentConnection } from '../control/control-client.ts';
+import { failureOf } from '../failure.ts';
+import { accountDirectory } from '../settings.ts';
+import type { ConnectOptions } from './api.ts';
+import { RockpoolError } from './rockpool-error.ts';
+
+export class Connections {
+  isClosed = false;
+  readonly #directory: string;
+  readonly #open = new Set<AgentConnection>();
+  #lastInTurn: Promise<unknown> = Promise.resolve();
+
+  private constructor(directory: string) {
+    this.#directory = directory;
+  }
+
+  static async to(options: ConnectOptions): Promise<Connections> {
+    try {
+      return new Connections(await accountDirectory(options, process.env));
+    } catch (error) {
+      throw publicError(error);
+    }
+  }
+
+  /** Runs after the earlier ones have ended, so that messages keep the order of the calls. */
+  inTurn<T>(run: () => Promise<T>): Promise<T> {
+    const result = this.#lastInTurn.then(run);
+    this.#lastInTurn = result.catch(() => {});
+    return result;
+  }
+
+  /** Closes the connection after `run`, or when `signal` aborts. */
+  async use<T>(run: (agent: AgentConnection) => Promise<T>, signal?: AbortSignal): Promise<T> {
+    const agent = await this.open();
+    const release = () => this.release(agent);
+    signal?.addEventListener('abort', release);
+    try {
+      signal?.throwIfAborted();
+      return await run(agent);
+    } catch (error) {
+      signal?.throwIfAborted();
+      throw this.errorFor(error);
+    } finally {
+      signal?.removeEventListener('abort', release);
+      release();
+    }
+  }
+
+  async open(): Promise<AgentConnection> {
+    try {
+      const agent = await AgentConnection.open(this.#directory);
+      this.#open.add(agent);
+      if (!this.isClosed) return agent;
+      this.release(agent);
+      throw new AgentError('CLOSED');
+    } catch (error) {
+      throw this.errorFor(error);
+    }
+  }
+
+  release(agent: AgentConnection): void {
+    this.#open.delete(agent);
+    agent.close();
+  }
+
+  close(): void {
+    this.isClosed = true;
+    for (const agent of this.#open) this.release(agent);
+  }
+
+  errorFor(error: unknown): unknown {
+    return publicError(this.isClosed ? new AgentError('CLOSED') : error);
+  }
+}
+
+function publicError(error: unknown): unknown {
+  const isUsage = error instanceof UsageError;
+  const failure = failureOf(isUsage ? new AgentError('ARGUMENT_WRONG', error.message) : error);
+  return failure === undefined ? error : new RockpoolError(failure);
+}

@@ -1,0 +1,21 @@
+// `import { connect } from 'rockpool'`: a client of a running agent. It runs in other people's programs, so everything that
+// it calls must work in Node 20 and without native modules.
+
+import { agentOn } from './agent-client.ts';
+import type { Agent, ConnectOptions } from './api.ts';
+import { Connections } from './connections.ts';
+
+export type * from '../control/pool-events.ts';
+export type * from './api.ts';
+export { RockpoolError } from './rockpool-error.ts';
+
+/**
+ * Connects to the `rockpool agent` of this user. Rejects with AGENT_NOT_RUNNING or AGENT_NOT_LINKED.
+ *
+ * This interface is a draft: it can change until a commit with it is named as released.
+ */
+export async function connect(options: ConnectOptions = {}): Promise<Agent> {
+  const agent = agentOn(await Connections.to(options));
+  await agent.pools();
+  return agent;
+}

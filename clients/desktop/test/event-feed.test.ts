@@ -1,0 +1,184 @@
+// What commands read and write about messages, with a simulated network and a view of few entries.
+
+import { fileOf, type TestClient, TestWorld } from '@rockpool/client-core/testing';
+import { MESSAGE_TEXT_BYTES_MAX } from '@rockpool/protocol';
+import t, { type Test } from 'tap';
+import { shortMessageId } from '../src/agent/find-messages.ts';
+import { handleRequests } from '../src/agent/handle-requests.ts';
+import { SavedFiles } from '../src/agent/saved-files.ts';
+import { eventInWords } from '../src/cli/event-words.ts';
+import { encodeMessage } from '../src/control/frames.ts';
+import type { FeedOptions, Request } from '../src/control/messages.ts';
+import type { PoolEvent } from '../src/control/pool-events.ts';
+
+const ENTRIES_SHOWN = 10;
+
+/** Ada owns the pool, and Ben's device is the agent. */
+async function adaAndAgent(t: Test) {
+  const world = new TestWorld();
+  const ada = world.device().open(world.adminFragment);
+  await ada.succeeds(ada.rockpool.createAccount());
+  await ada.succeeds(ada.rockpool.renameMe('Ada', 1));
+  await ada.succeeds(ada.rockpool.createPool('Harbour'));
+  const place = Object.assign(world.device(), { entriesShown: ENTRIES_SHOWN });
+  const ben = place.open(await ada.inviteFragment());
+  await ben.succeeds(ben.rockpool.createAccount());
+  await ben.succeeds(ben.rockpool.renameMe('Ben', 2));
+  const settle = () => world.time.pass(3_000);
+  await settle();
+  const saved = await SavedFiles.load(place.store);
+  const handle = handleRequests({ rockpool: ben.rockpool, saved, clock: world.time });
+  const end = new AbortController();
+  t.teardown(async () => {
+    end.abort();
+    await Promise.all([ada.stop(), ben.stop()]);
+  });
+  const connect = () => {
+    const caller = { gone: end.signal, sendProgress() {}, read: async () => new Uint8Array() };
+    return async (request: Request) => {
+      const answer = await world.time.settled(handle(request, caller));
+      // Throws if the answer does not fit into a frame.
+      encodeMessage(answer);
+      return 'value' in answer ? answer.value : undefined;
+    };
+  };
+  const open = async (options: FeedOptions) => {
+    const ask = connect();
+    await ask({ op: 'feed', ...options });
+    return () => ask({ op: 'feedPage' }) as Promise<PoolEvent[]>;
+  };
+  const list = async (options: Partial<FeedOptions>) => {
+    const next = await open({ ...options, follow: false });
+    const events: PoolEvent[] = [];
+    for (let page = await next(); page.length > 0; page = await next()) events.push(...page);
+    return events;
+  };
+  return { ada, ben, pool: ada.pool.id, settle, ask: connect(), open, list };
+}
+
+async function write(author: TestClient, ...texts: readonly string[]): Promise<string[]> {
+  const ids: string[] = [];
+  // Virtual time stands still, so all have the same time.
+  for (const text of texts) {
+    const { entryId = '' } = await author.succeeds(author.rockpool.sendText(author.pool.id, text));
+    ids.push(entryId);
+  }
+  return ids;
+}
+
+const numbers = (from: number, to: number) =>
+  Array.from({ length: to - from }, (_, at) => `${from + at}`);
+const textsOf = (events: readonly PoolEvent[]) => events.map((it) => 'text' in it && it.text);
+const wordsOf = (events: readonly PoolEvent[]) =>
+  events.map((event) => eventInWords(event).replace('Harbour  ', ''));
+
+t.test(
+  'messages before the view are listed once and in order, also with equal times',
+  async (t) => {
+    const { ada, settle, ask, list } = await adaAndAgent(t);
+    const [, , third = ''] = await write(ada, ...numbers(0, 30));
+    await settle();
+    const sinceMs = ada.world.time.nowMs();
+    await write(ada, ...numbers(30, 60));
+    await settle();
+    t.same(textsOf(await list({})), numbers(0, 60));
+    t.same(textsOf(await list({ sinceMs })), numbers(30, 60));
+    t.same(textsOf(await list({ after: shortMessageId(third) })), numbers(3, 60));
+    t.same(textsOf(await list({ last: 3 })), numbers(57, 60));
+    t.same(textsOf(await list({ last: 45 })), numbers(15, 60));
+    t.match(await ask({ op: 'message', message: shortMessageId(third) }), { text: '2' });
+    await t.rejects(list({ after: '00000000' }), { code: 'MESSAGE_UNKNOWN' });
+  },
+);
+
+t.test('the longest texts fit into frames', async (t) => {
+  const { ada, settle, list } = await adaAndAgent(t);
+  const texts = numbers(0, 9).map((text) => text.padEnd(MESSAGE_TEXT_BYTES_MAX, '"'));
+  await write(ada, ...texts);
+  await settle();
+  t.same(textsOf(await list({})), texts);
+});
+
+t.test('following misses and repeats nothing while messages keep arriving', async (t) => {
+  const { ada, settle, open } = await adaAndAgent(t);
+  await write(ada, ...numbers(0, 30));
+  await settle();
+  const [next] = await Promise.all([open({ follow: true }), write(ada, ...numbers(30, 70))]);
+  await settle();
+  await write(ada, 'end');
+  const texts: unknown[] = [];
+  while (!texts.includes('end')) texts.push(...textsOf(await next()));
+  t.same(texts, [...numbers(0, 70), 'end']);
+});
+
+t.test('edits, reactions and retractions are reported once each', async (t) => {
+  const { ada, pool, settle, ask, open, list } = await adaAndAgent(t);
+  const [message = ''] = await write(ada, 'at six');
+  await settle();
+  const next = await open({ follow: true, last: 0 });
+  const { rockpool } = ada;
+  for (const change of [
+    () => ada.succeeds(rockpool.editText(pool, message, 'at seven')),
+    () => ask({ op: 'react', message, emoji: '👍', isOn: true }),
+    () => ada.succeeds(rockpool.react(pool, message, '👍', true)),
+    () => ada.succeeds(rockpool.react(pool, message, '👍', false)),
+    () => ada.succeeds(rockpool.retract(pool, message)),
+    () => ask({ op: 'say', pool, text: 'gone?' }),
+  ]) {
+    await change();
+    await settle();
+  }
+  t.same(wordsOf(await next()), [
+    '[edited] Ada: at seven',
+    'Ben reacts with 👍 to a message of Ada',
+    'Ada reacts with 👍 to a message of Ada',
+    'Ada takes back 👍 from a message of Ada',
+    'A message of Ada was deleted',
+    'Ben: gone?',
+  ]);
+  t.same(textsOf(await list({})), ['gone?']);
+  t.same(textsOf(await list({ after: message })), ['gone?'], 'its id still names a place');
+  await t.rejects(ask({ op: 'say', pool, text: 'hm', replyTo: message }), {
+    code: 'MESSAGE_RETRACTED',
+  });
+});
+
+t.test('whispers are marked, and the answers to them are whispers', async (t) => {
+  const { ada, ben, pool, settle, ask, list } = await adaAndAgent(t);
+  const whisperTo = ben.view.me?.userId ?? '';
+  const { entryId = '' } = await ada.succeeds(ada.rockpool.sendText(pool, 'psst', { whisperTo }));
+  await settle();
+  const said = (await ask({ op: 'say', pool, text: 'yes?', replyTo: entryId })) as {
+    entryId: string;
+  };
+  await settle();
+  await ask({ op: 'say', pool, text: 'well?', replyTo: said.entryId });
+  await settle();
+  t.same(wordsOf(await list({})), [
+    '[whisper to you] Ada: psst',
+    `[whisper to Ada, reply to ${shortMessageId(entryId)}] Ben: yes?`,
+    `[whisper to Ada, reply to ${shortMessageId(said.entryId)}] Ben: well?`,
+  ]);
+});
+
+t.test('a retracted file is not saved', async (t) => {
+  const { ada, pool, settle, ask } = await adaAndAgent(t);
+  const offer = await ada.succeeds(ada.rockpool.offerFile(pool, fileOf('a', new Uint8Array(9))));
+  await settle();
+  await ada.succeeds(ada.rockpool.retract(pool, offer.entryId));
+  await settle();
+  t.equal(await ask({ op: 'next', wait: false }), null);
+  await t.rejects(ask({ op: 'file', message: offer.entryId }), { code: 'MESSAGE_RETRACTED' });
+});
+
+t.test('no name or text can steer the terminal or begin a line', async (t) => {
+  const evil = 'a\x1b[2J\u009b\u202e\u061c\nb';
+  const named = { id: '1', name: evil };
+  const facts = { pool: named, from: named, entry: 'e', shortId: 's', timeMs: 0, isMine: true };
+  const marks = { isFromThisDevice: false, whisperTo: named, isUnpermitted: true } as const;
+  const safe = 'a\ufffd[2J\ufffd\ufffd\ufffd';
+  t.equal(
+    eventInWords({ event: 'message', ...facts, ...marks, text: evil }),
+    `${safe} b  [whisper to ${safe} b, not permitted: only owners may write] ${safe} b: ${safe}\n  | b`,
+  );
+});

@@ -1,0 +1,169 @@
+// The commands for messages, the library and the examples of docs/programs.md, with a real node and agent.
+
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import type { TextEntry } from '@rockpool/client-core';
+import { fileOf } from '@rockpool/client-core/testing';
+import t, { type Test } from 'tap';
+import { connect, RockpoolError } from '../src/library/index.ts';
+import { COMMAND, TestNode } from '../testing/index.ts';
+import { linkAgent } from './kit/link-agent.ts';
+import { shortDirectory } from './kit/short-directory.ts';
+import { stopForGood, TestPerson } from './kit/test-person.ts';
+
+const ROOT = join(import.meta.dirname, '..', '..', '..');
+
+// Takes ten seconds on an idle machine.
+t.setTimeout(300_000);
+const dir = shortDirectory(t);
+const node = await TestNode.start(join(dir, 'server'));
+const ada = await TestPerson.create(join(dir, 'ada'), node.origin, await node.adminFragment());
+await ada.rockpool.renameMe('Ada', 200);
+await ada.rockpool.createPool('Book club');
+const pool = ada.poolId;
+const fragment = await ada.invite();
+const [invite] = ada.rockpool.view().pools[0]?.invites ?? [];
+const ben = await TestPerson.create(join(dir, 'ben'), node.origin, fragment);
+await ben.rockpool.renameMe('Ben', 100);
+const people = [ada, ben];
+const agent = await linkAgent(join(dir, 'agent'), ada);
+const { data } = agent;
+mkdirSync(join(dir, 'node_modules'));
+symlinkSync(ROOT, join(dir, 'node_modules', 'rockpool'));
+
+t.teardown(async () => {
+  await agent.end('SIGTERM');
+  await stopForGood(people);
+  await node.stop();
+});
+
+/** Waits until Ben has such a text. */
+async function benReads(text: string, holds = (_: TextEntry) => true): Promise<TextEntry> {
+  const find = () =>
+    ben.rockpool.view().pools[0]?.entries.find((entry) => {
+      return entry.kind === 'text' && entry.text === text && holds(entry);
+    });
+  await ben.until(`Ben reads ${text}`, () => find() !== undefined);
+  return find() as TextEntry;
+}
+
+function startNode(t: Test, ...args: string[]) {
+  const env = { ...process.env, ROCKPOOL_AGENT_DATA: data };
+  const child = spawn(process.execPath, args, {
+    cwd: dir,
+    env,
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
+  t.teardown(() => child.kill('SIGKILL'));
+  const lines = createInterface(child.stdout)[Symbol.asyncIterator]();
+  const exitCode = once(child, 'exit').then(([code]) => code);
+  return { child, exitCode, line: async () => String((await lines.next()).value) };
+}
+
+function startExample(t: Test, name: string, ...args: string[]) {
+  const blocks = readFileSync(join(ROOT, 'docs', 'programs.md'), 'utf8').split(/^```\w*\n/m);
+  writeFileSync(join(dir, name), blocks.find((block) => block.startsWith(`// ${name}`)) ?? '');
+  return startNode(t, name, ...args);
+}
+
+t.test('a message is followed, answered and reacted to by its short id', async (t) => {
+  await ben.rockpool.sendText(pool, 'Thursday?');
+  const following = startNode(t, COMMAND, 'messages', '--follow', '--from', 'book');
+  const line = await following.line();
+  t.match(line, /^[0-9a-f]{8} {2}\d{4}-\d\d-\d\d \d\d:\d\d {2}Book club {2}Ben: Thursday\?$/);
+  const id = line.slice(0, 8);
+  const replied = await agent.run(['reply', id, 'At', 'eight', '--json']);
+  t.match(replied, { code: 0, errors: /Sent to Book club/ });
+  t.match(await benReads('At eight'), { replyTo: { text: 'Thursday?' } });
+  t.match(await following.line(), `[reply to ${id}] Ada: At eight`);
+  t.match(await agent.run(['react', id, '👍']), { code: 0, errors: /👍 to the message of Ben/ });
+  t.match(await following.line(), 'Ada reacts with 👍 to a message of Ben');
+  const { shortId } = JSON.parse(replied.out);
+  t.match(await agent.run(['edit', shortId, '-'], { input: 'At nine' }), { code: 0 });
+  const listed = await agent.run(['messages', '--since', id, '--json']);
+  t.match(JSON.parse(listed.out), { event: 'message', shortId, text: 'At nine', isMine: true });
+  t.match(await agent.run(['retract', shortId]), { code: 0, errors: /Retracted your message/ });
+  t.match(await following.line(), 'edited] Ada: At nine');
+  t.match(await following.line(), 'A message of Ada was deleted');
+  following.child.kill('SIGINT');
+  t.equal(await following.exitCode, 130);
+});
+
+t.test('wrong ids, times and reactions are refused with a reason', async (t) => {
+  const [unknown, time, emoji] = await Promise.all([
+    agent.run(['reply', '00000000', 'hi']),
+    agent.run(['messages', '--since', 'soon']),
+    agent.run(['react', '00000000', 'yes']),
+  ]);
+  t.match(unknown, { code: 1, errors: /`rockpool messages` prints the id.*MESSAGE_UNKNOWN/ });
+  t.match(time, { code: 2, errors: /--since takes 30m/ });
+  t.match(emoji, { code: 2, errors: /one emoji, such as 👍\n$/ });
+});
+
+t.test('the log of the agent has its own event for whispers', async (t) => {
+  t.match(await agent.run(['say', 'psst', '--to', 'book', '--whisper', 'ben']), {
+    errors: /Whispered to Ben in Book club/,
+  });
+  const { id: replyTo, author } = await benReads('psst');
+  await ben.rockpool.sendText(pool, 'yes?', { replyTo, whisperTo: author.userId });
+  t.match(await agent.event('whisper'), { text: 'yes?', whisperTo: { name: 'Ada' } });
+});
+
+t.test('the library keeps the order of calls, sends files and has coded errors', async (t) => {
+  const client = await connect({ data });
+  t.match(await client.pools(), [{ id: pool, name: 'Book club', members: 2 }]);
+  const [founder, member] = await client.members('book');
+  t.same([founder?.invite, member?.invite], [undefined, invite?.id ?? 'an id']);
+  const texts = Array.from({ length: 70 }, (_, at) => `${at}`);
+  const events = client.events();
+  await Promise.all(texts.map((text) => client.say('me', text)));
+  for (const text of texts) t.match((await events.next()).value, { text, isFromThisDevice: true });
+  writeFileSync(join(dir, 'list.txt'), 'three books');
+  const sent = await client.send('book', join(dir, 'list.txt'), { whisperTo: 'Ben' });
+  t.match((await events.next()).value, { ...sent, event: 'file', whisperTo: { name: 'Ben' } });
+  t.equal(readFileSync(await client.save(sent, join(dir, 'copy')), 'utf8'), 'three books');
+  await client.withdraw('book', await client.invite('book'));
+  await ada.until('no invite is open', ({ pools }) => pools[0]?.invites.length === 0);
+
+  const unknown = await client.say('Chess', 'hi').catch((error) => error);
+  t.type(unknown, RockpoolError);
+  t.match(unknown, { code: 'POOL_UNKNOWN', remedy: /rockpool pools/ });
+  await t.rejects(client.say('book', 'ä'.repeat(20_000)), { code: 'TEXT_TOO_LONG' });
+  await t.rejects(client.messages({ last: -1 }), { code: 'ARGUMENT_WRONG', message: /last/ });
+  await t.rejects(client.events({ since: 'soon' }).next(), { code: 'ARGUMENT_WRONG' });
+  await t.rejects(client.remove('book', 'Zoe'), { code: 'CHOICE_UNKNOWN' });
+  await t.rejects(connect({ data: dir }), { code: 'AGENT_NOT_RUNNING' });
+  const waiting = events.next();
+  client.close();
+  t.match(await waiting, { done: true });
+  await t.rejects(client.pools(), { code: 'CLOSED' });
+});
+
+t.test('the examples greet a customer, answer, keep a file and end the membership', async (t) => {
+  const archivist = startExample(t, 'archivist.mjs', 'Book club');
+  await benReads('Write !members, or send a file for the archive.');
+  await ben.rockpool.sendText(pool, '!members');
+  t.match(await benReads('Ada, Ben'), { replyTo: { text: '!members' } });
+  await ben.rockpool.offerFile(pool, fileOf('notes.txt', new TextEncoder().encode('page 12')));
+  t.equal(readFileSync(join(dir, await archivist.line()), 'utf8'), 'page 12');
+  await ben.until('it is marked', ({ pools }) => pools[0]?.files.at(-1)?.reactions?.length === 1);
+
+  const seller = startExample(t, 'sell.mjs', 'Book club', '2020-01-01');
+  const [, bought = ''] = (await seller.line()).split('#');
+  const cem = await TestPerson.create(join(dir, 'cem'), node.origin, await ada.invite());
+  people.push(cem);
+  await cem.rockpool.renameMe('Cem', 10);
+  await benReads('Welcome, Cem!');
+  const customer = await TestPerson.create(join(dir, 'customer'), node.origin, bought);
+  people.push(customer);
+  await customer.rockpool.renameMe('Dora', 20);
+  t.equal(await seller.exitCode, 0);
+  await customer.until('the customer is out', ({ pools }) => pools.length === 0);
+  t.equal(cem.poolId, pool, 'a member with another invite stays');
+  await benReads('Welcome, Dora!');
+  archivist.child.kill('SIGINT');
+  t.equal(await archivist.exitCode, 0);
+});
