@@ -8,7 +8,9 @@ export function changeInWords(entry: Exclude<Entry, TextEntry | FileEntry>): str
     case 'unreadable':
       return t('change.unreadable', values);
     case 'retracted':
-      return t('change.retracted', values);
+      return entry.by === undefined
+        ? t('change.retracted', values)
+        : t('change.retractedBy', { ...values, owner: entry.by.name });
     case 'joined':
       return t('change.joined', values);
     case 'membership':

@@ -1,16 +1,34 @@
 import type { PoolView } from '@rockpool/client-core';
-import { MESSAGE_TEXT_BYTES_MAX } from '@rockpool/protocol';
-import { Paperclip, SendHorizontal } from 'lucide-react';
-import { type ClipboardEvent, type KeyboardEvent, useEffect, useLayoutEffect, useRef } from 'react';
+import { Check, Paperclip, SendHorizontal } from 'lucide-react';
+import {
+  type ClipboardEvent,
+  type KeyboardEvent,
+  type RefObject,
+  useEffect,
+  useId,
+  useLayoutEffect,
+  useRef,
+} from 'react';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { Caution } from '../../ui/caution.tsx';
+import { Failure } from '../../ui/failure.tsx';
 import { isTouchScreen } from '../../ui/touch.ts';
 import { KeepOpenNote } from '../files/keep-open-note.tsx';
 import { isMoving } from '../files/transfers.tsx';
+import { mayWrite } from '../message/allowed-actions.ts';
 import { Attachments } from '../sending/attachments.tsx';
+import {
+  EditNote,
+  OnlyOwnersWrite,
+  ReplyNote,
+  WhisperButton,
+  WhisperNote,
+} from '../sending/composer-notes.tsx';
 import { isBeingPrepared, type Outbox } from '../sending/outbox.ts';
 import { OutgoingList } from '../sending/outgoing-list.tsx';
 import { pastedFiles } from '../sending/transferred-files.ts';
+import { type Sending, useSending } from '../sending/use-sending.ts';
+import { useTagList } from '../sending/use-tag-list.tsx';
 import type { Draft } from './draft.ts';
 import { FileButton, PictureButtons } from './file-button.tsx';
 import { t } from './texts.ts';
@@ -25,53 +43,16 @@ const INPUT_METHOD_KEY_CODE = 229;
 /** Otherwise the browser stores the text with its open tabs, also if this page encrypts drafts. */
 const NOT_IN_BROWSER_FILES = 'off';
 
-/** Enter sends and Shift+Enter starts a new line. On a phone, Enter starts a new line and the button sends. */
-export function Composer(props: {
+interface FieldProps {
   readonly pool: PoolView;
   readonly placeholder: string;
   readonly draft: Draft;
-  readonly outbox: Outbox;
-}) {
+}
+
+export function Composer(props: FieldProps & { readonly outbox: Outbox }) {
   const { pool, draft, outbox } = props;
-  const field = useRef<HTMLTextAreaElement>(null);
-  const paused = pool.alarm?.level === 'stop';
-  const isEmpty = draft.text.trim() === '' && draft.files.length === 0;
-  const isTooLong = utf8Bytes(draft.text) > MESSAGE_TEXT_BYTES_MAX;
-
-  useEffect(() => {
-    // Do not focus on a phone, where the keyboard would cover half of the conversation.
-    const isFree = document.querySelector('dialog[open]') === null && !isTouchScreen();
-    if (isFree) field.current?.focus({ preventScroll: true });
-  }, []);
-  useLayoutEffect(() => fitHeight(field.current));
-
-  const send = () => {
-    if (isEmpty || isTooLong || paused) return;
-    if (draft.text.trim() !== '') outbox.sendText(pool.id, draft.text);
-    outbox.sendFiles(pool.id, draft.files);
-    if (draft.text !== '' || !isTouchScreen()) field.current?.focus();
-    draft.clear();
-  };
-  const onKeyDown = (event: KeyboardEvent) => {
-    const sends = event.ctrlKey || event.metaKey || !(event.shiftKey || isTouchScreen());
-    if (event.key !== 'Enter' || !sends || isConfirmingWord(event)) return;
-    event.preventDefault();
-    send();
-  };
-  const onPaste = (event: ClipboardEvent) => {
-    const pasted = pastedFiles(event.clipboardData);
-    if (pasted === undefined) return;
-    event.preventDefault();
-    draft.attach(pasted);
-  };
-  const choice = {
-    disabled: paused,
-    onChosen(files: readonly File[]) {
-      draft.attach({ files, folders: [] });
-      if (!isTouchScreen()) field.current?.focus();
-    },
-  };
-
+  const sending = useSending(pool, draft, outbox);
+  const hasField = mayWrite(pool) || draft.whisperTo !== undefined;
   return (
     <div className="composer">
       <FilesNote pool={pool} outbox={outbox} />
@@ -82,41 +63,134 @@ export function Composer(props: {
       {draft.folders.length > 0 && (
         <Caution>{t('noFolders', { names: draft.folders.join(', ') })}</Caution>
       )}
-      {isTooLong && (
+      {sending.isTooLong && (
         <div className="composer-too-long">
           <Caution>{t('tooLong')}</Caution>
-          <Button onClick={() => draft.attachText()}>{t('sendAsFile')}</Button>
+          {!draft.edit && <Button onClick={() => draft.attachText()}>{t('sendAsFile')}</Button>}
         </div>
       )}
-      <Attachments files={draft.files} onRemove={draft.detach} />
+      {sending.editError && <Failure error={sending.editError} />}
+      {!draft.edit && <Attachments files={draft.files} onRemove={draft.detach} />}
+      {hasField ? (
+        <Box {...props} sending={sending} />
+      ) : (
+        <OnlyOwnersWrite pool={pool} draft={draft} />
+      )}
+    </div>
+  );
+}
+
+/** The field, with its buttons and the notes about what it will send. */
+function Box(props: FieldProps & { readonly sending: Sending }) {
+  const { pool, draft, sending } = props;
+  const field = useRef<HTMLTextAreaElement>(null);
+  const notesId = useId();
+  const isWhisper = draft.whisperTo !== undefined && !draft.edit;
+  const choice = {
+    disabled: !sending.canAttach || draft.edit !== undefined,
+    onChosen(files: readonly File[]) {
+      draft.attach({ files, folders: [] });
+      if (!isTouchScreen()) field.current?.focus();
+    },
+  };
+  return (
+    <div className="composer-box" data-whisper={isWhisper}>
+      <div id={notesId}>
+        {draft.edit && <EditNote draft={draft} />}
+        {isWhisper && <WhisperNote pool={pool} draft={draft} />}
+        {draft.replyTo && !draft.edit && <ReplyNote draft={draft} original={sending.original} />}
+      </div>
       <div className="composer-row">
         <FileButton label={t('attach')} icon={<Paperclip />} {...choice} />
-        <textarea
-          autoComplete={NOT_IN_BROWSER_FILES}
-          ref={field}
-          aria-label={t('message')}
-          placeholder={paused ? t('paused') : props.placeholder}
-          dir="auto"
-          rows={1}
-          value={draft.text}
-          disabled={paused}
-          onChange={(event) => draft.write(event.target.value)}
-          onKeyDown={onKeyDown}
-          onPaste={onPaste}
-        />
-        {isTouchScreen() && <PictureButtons hidden={draft.text !== ''} {...choice} />}
+        <Field {...props} field={field} describedBy={notesId} />
+        {isTouchScreen() && <PictureButtons hidden={sending.text !== ''} {...choice} />}
+        {!draft.edit && <WhisperButton pool={pool} draft={draft} />}
         <span className="composer-send">
           <IconButton
-            label={t('send')}
-            icon={<SendHorizontal />}
-            disabled={paused || isEmpty || isTooLong}
+            label={draft.edit ? t('saveEdit') : isWhisper ? t('sendWhisper') : t('send')}
+            icon={draft.edit ? <Check /> : <SendHorizontal />}
+            disabled={!sending.canSend}
             // The field keeps the focus, so that a phone's keyboard stays open.
             onMouseDown={(event) => event.preventDefault()}
-            onClick={send}
+            onClick={() => {
+              if (sending.text !== '' || !isTouchScreen()) field.current?.focus();
+              sending.send();
+            }}
           />
         </span>
       </div>
     </div>
+  );
+}
+
+/** Enter sends and Shift+Enter starts a new line. On a phone, Enter starts a new line and the button sends. */
+function Field(
+  props: FieldProps & {
+    readonly sending: Sending;
+    readonly field: RefObject<HTMLTextAreaElement | null>;
+    readonly describedBy: string;
+  },
+) {
+  const { draft, sending, field } = props;
+  const { text, partner, isPaused } = sending;
+  const isPlain = draft.whisperTo === undefined && draft.edit === undefined;
+  const tags = useTagList({
+    field,
+    text,
+    // Whispers and edits notify nobody by a tag.
+    members: isPlain ? props.pool.members : [],
+    onChoose(newText, userId) {
+      draft.write(newText);
+      if (userId !== undefined) draft.tag(userId);
+    },
+  });
+  useEffect(() => {
+    // Do not focus on a phone, where the keyboard would cover half of the conversation.
+    const isFree = document.querySelector('dialog[open]') === null && !isTouchScreen();
+    if (isFree) field.current?.focus({ preventScroll: true });
+  }, [field]);
+  useLayoutEffect(() => fitHeight(field.current));
+
+  const onKeyDown = (event: KeyboardEvent) => {
+    if (isConfirmingWord(event) || tags.takesKey(event)) return;
+    const { key, altKey, shiftKey } = event;
+    const hasControl = event.ctrlKey || event.metaKey;
+    const editsLast = key === 'ArrowUp' && !(altKey || shiftKey || hasControl) && text === '';
+    if (key === 'Enter' && (hasControl || !(shiftKey || isTouchScreen()))) sending.send();
+    else if (key === 'Escape' && draft.edit) draft.setEdit(undefined);
+    else if (key === 'Escape' && draft.replyTo) draft.reply(undefined);
+    else if (!(editsLast && isPlain && sending.editLast())) return;
+    event.preventDefault();
+  };
+  const onPaste = (event: ClipboardEvent) => {
+    const pasted = pastedFiles(event.clipboardData);
+    if (pasted === undefined || draft.edit) return;
+    event.preventDefault();
+    draft.attach(pasted);
+  };
+  const placeholder = partner ? t('whisperPlaceholder', { name: partner.name }) : props.placeholder;
+  return (
+    <>
+      {tags.list}
+      <textarea
+        {...tags.fieldProps}
+        autoComplete={NOT_IN_BROWSER_FILES}
+        ref={field}
+        aria-label={t('message')}
+        aria-describedby={props.describedBy}
+        placeholder={isPaused ? t('paused') : draft.edit ? undefined : placeholder}
+        dir="auto"
+        rows={1}
+        value={text}
+        disabled={isPaused}
+        onChange={({ target }) => {
+          sending.write(target.value);
+          tags.onTyped(target);
+        }}
+        onKeyDown={onKeyDown}
+        onPaste={onPaste}
+      />
+    </>
   );
 }
 
@@ -127,10 +201,6 @@ function FilesNote({ pool, outbox }: { readonly pool: PoolView; readonly outbox:
 
 function isConfirmingWord({ nativeEvent, keyCode }: KeyboardEvent): boolean {
   return nativeEvent.isComposing || keyCode === INPUT_METHOD_KEY_CODE;
-}
-
-function utf8Bytes(text: string): number {
-  return new TextEncoder().encode(text).length;
 }
 
 /** For browsers without `field-sizing`. */

@@ -12,12 +12,10 @@ import { InviteDialog } from '../invite/invite-dialog.tsx';
 import { useMadeInvite } from '../invite/use-made-invite.ts';
 import { isPresent } from '../members/always-on-words.ts';
 import { EmptyOwnPool } from '../own-pool/empty-own-pool.tsx';
-import { useSaveEntry } from '../own-pool/save-entry.tsx';
 import { PoolAvatar } from '../pools/pool-avatar.tsx';
 import { poolName } from '../pools/pool-name.ts';
 import type { Outbox } from '../sending/outbox.ts';
 import { AlarmBanner } from '../status/alarm-banner.tsx';
-import { Notices } from '../status/notices.tsx';
 import { usePlayingWithin } from '../voice/audio-player.tsx';
 import { Composer } from './composer.tsx';
 import type { Draft } from './draft.ts';
@@ -45,7 +43,6 @@ export function Conversation(props: {
   const ownDevices = isOwn ? me?.devices : undefined;
   const facts = useMemo(() => rowFacts(pool, ownDevices), [pool, ownDevices]);
   const announced = useSettled(facts.delivery, facts.delivery);
-  const { save, notices } = useSaveEntry(pool.id);
   usePlayingWithin(pool.files);
   const isNarrow = useMediaQuery(NARROW_PHONE);
   const placeholder = isNarrow ? t('message') : t('messagePlaceholder', { pool: pool.name });
@@ -89,13 +86,12 @@ export function Conversation(props: {
       ) : (
         <>
           {awaitsHistory && me?.firstSync === undefined && <HistoryMissing />}
-          <EntryList pool={pool} factsOf={facts.of} onSave={ownPool && !isOwn ? save : undefined} />
+          <EntryList pool={pool} factsOf={facts.of} draft={draft} />
         </>
       )}
       <p className="visually-hidden" aria-live="polite">
         {announced}
       </p>
-      <Notices notices={notices} />
       <Composer
         pool={pool}
         placeholder={isOwn ? t('notePlaceholder') : placeholder}

@@ -1,27 +1,51 @@
-// Unsent texts and attached files. Texts are stored on this device; files only last as long as the page.
+// Unsent texts and attached files. Texts are stored on this device; files and edits only last as long as the page.
+// A pool has one draft for everybody, and one for each member to whom the person whispers. Nothing moves from one to
+// another, so a whisper cannot become a message to everybody.
 
 import type { Id } from '@rockpool/client-core';
 import { fileKey } from '../files/file-source.ts';
 import type { Transferred } from '../sending/transferred-files.ts';
 
+/** A new text for a message. It covers the draft in the field. */
+export interface Edit {
+  readonly entryId: Id;
+  readonly text: string;
+}
+
 /** `folders` are reported but not sent. */
 export interface Draft extends Transferred {
   readonly text: string;
+  readonly whisperTo: Id | undefined;
+  readonly replyTo: Id | undefined;
+  /** The members who were chosen for a tag, because several may have the same name. */
+  readonly tagged: readonly Id[];
+  readonly edit: Edit | undefined;
   write(text: string): void;
   attach(transferred: Transferred): void;
   /** Turns the text into an attached file. */
   attachText(): void;
   detach(file: File): void;
+  reply(entryId: Id | undefined): void;
+  tag(userId: Id): void;
+  setEdit(edit: Edit | undefined): void;
   clear(): void;
+  /** The draft of this pool for one member, or for everybody. */
+  to(whisperTo: Id | undefined): Draft;
+  /** Puts this draft into the field. */
+  open(): void;
 }
+
+/** Only the text for everybody is shared with the person's other devices. */
+type OnChange = (isSharedTextChanged: boolean) => void;
 
 const NOTHING: Transferred = { files: [], folders: [] };
 
 export class Drafts {
   readonly #storage: Pick<Storage, 'getItem' | 'setItem' | 'removeItem'>;
-  /** Texts that did not fit into the storage. */
+  /** Values that did not fit into the storage. */
   readonly #unstored = new Map<string, string>();
   readonly #attached = new Map<string, Transferred>();
+  readonly #edits = new Map<string, Edit>();
 
   constructor(storage: Pick<Storage, 'getItem' | 'setItem' | 'removeItem'>) {
     this.#storage = storage;
@@ -29,25 +53,38 @@ export class Drafts {
 
   /** Whether closing the page would lose texts or files. */
   get hasUnsavedContent(): boolean {
-    return (
-      this.#unstored.size > 0 || [...this.#attached.values()].some(({ files }) => files.length > 0)
-    );
+    const hasFiles = [...this.#attached.values()].some(({ files }) => files.length > 0);
+    return hasFiles || this.#unstored.size + this.#edits.size > 0;
   }
 
-  /** A draft belongs to an account, because several people may use this device. */
-  of(userId: Id, poolId: Id, onChange: (isTextChanged: boolean) => void): Draft {
-    const key = `rockpool-draft/${userId}/${poolId}`;
-    // Always read from the storage, because another tab may have changed the text.
-    const text = this.#unstored.get(key) ?? this.#storage.getItem(key) ?? '';
+  /** The draft that is in the field. It belongs to an account, because several people may use this device. */
+  of(userId: Id, poolId: Id, onChange: OnChange): Draft {
+    const poolKey = `rockpool-draft/${userId}/${poolId}`;
+    return this.#draft(poolKey, this.#read(`${poolKey}/open`) || undefined, onChange);
+  }
+
+  #draft(poolKey: string, whisperTo: Id | undefined, onChange: OnChange): Draft {
+    const key = whisperTo === undefined ? poolKey : `${poolKey}/whisper/${whisperTo}`;
+    const text = this.#read(key);
+    const tagged = this.#read(`${key}/tagged`).split(' ').filter(Boolean);
     const attached = this.#attached.get(key) ?? NOTHING;
     const change = (newText: string, newAttached: Transferred) => {
       if (newText !== text) this.#store(key, newText);
+      if (newText === '') this.#store(`${key}/tagged`, '');
       this.#attached.set(key, newAttached);
-      onChange(newText !== text);
+      onChange(newText !== text && whisperTo === undefined);
+    };
+    const set = (name: string, value = '') => {
+      this.#store(name, value);
+      onChange(false);
     };
     return {
       ...attached,
       text,
+      whisperTo,
+      replyTo: this.#read(`${key}/reply`) || undefined,
+      tagged,
+      edit: this.#edits.get(poolKey),
       write: (newText) => change(newText, { ...attached, folders: [] }),
       attach: ({ files, folders }) =>
         change(text, { files: withoutRepeats([...attached.files, ...files]), folders }),
@@ -57,18 +94,38 @@ export class Drafts {
       },
       detach: (file) =>
         change(text, { ...attached, files: attached.files.filter((other) => other !== file) }),
-      clear: () => change('', NOTHING),
+      reply: (entryId) => set(`${key}/reply`, entryId),
+      tag: (userId) => set(`${key}/tagged`, [...new Set([...tagged, userId])].join(' ')),
+      setEdit: (edit) => {
+        if (edit === undefined) this.#edits.delete(poolKey);
+        else this.#edits.set(poolKey, edit);
+        onChange(false);
+      },
+      clear: () => {
+        this.#store(`${key}/reply`, '');
+        change('', NOTHING);
+      },
+      to: (other) => this.#draft(poolKey, other, onChange),
+      open: () => {
+        this.#edits.delete(poolKey);
+        set(`${poolKey}/open`, whisperTo);
+      },
     };
   }
 
-  #store(key: string, text: string): void {
+  /** Always from the storage, because another tab may have changed the value. */
+  #read(key: string): string {
+    return this.#unstored.get(key) ?? this.#storage.getItem(key) ?? '';
+  }
+
+  #store(key: string, value: string): void {
     this.#unstored.delete(key);
     this.#storage.removeItem(key);
-    if (text === '') return;
+    if (value === '') return;
     try {
-      this.#storage.setItem(key, text);
+      this.#storage.setItem(key, value);
     } catch {
-      this.#unstored.set(key, text);
+      this.#unstored.set(key, value);
     }
   }
 }

@@ -3,18 +3,26 @@
 // the list follows new entries.
 
 import type { Entry, Id, PoolView } from '@rockpool/client-core';
+import type { Virtualizer } from '@tanstack/react-virtual';
 import { ArrowDown } from 'lucide-react';
 import { useCallback, useEffect, useMemo, useState } from 'react';
 import { usePlace } from '../../place/use-place.ts';
 import { Button } from '../../ui/button.tsx';
 import { nameKey, sharedNames } from '../../ui/shared-names.ts';
-import { canBeSaved } from '../own-pool/save-entry.tsx';
+import type { Message } from '../message/allowed-actions.ts';
+import { MessageContext, useMessageContext } from '../message/message-context.ts';
+import { MessagePopups } from '../message/message-popups.tsx';
+import { useMessageActions } from '../message/use-message-actions.ts';
+import { usePointedRow } from '../message/use-pointed-row.ts';
+import { Notices } from '../status/notices.tsx';
 import { changeInWords } from './change-in-words.ts';
+import type { Draft } from './draft.ts';
 import { EntryRow } from './entry-row.tsx';
 import { hideBlocked } from './hide-blocked.ts';
 import type { RowFacts } from './row-facts.ts';
 import { t } from './texts.ts';
 import { useEntryScroll } from './use-entry-scroll.ts';
+import { useUnreadLine } from './use-unread-line.ts';
 import './entry-list.css';
 
 /** Scrollable areas must be reachable by keyboard, even without interactive content (WCAG 2.1.1). */
@@ -23,27 +31,23 @@ const IN_TAB_ORDER = 0;
 export function EntryList(props: {
   readonly pool: PoolView;
   readonly factsOf: (entry: Entry) => RowFacts;
-  readonly onSave: ((entry: Entry) => void) | undefined;
+  readonly draft: Draft;
 }) {
-  const [opened, setOpened] = useState<ReadonlySet<Id>>(new Set());
-  const { entries, hidden } = useMemo(() => hideBlocked(props.pool, opened), [props.pool, opened]);
-  const pool = useMemo(() => ({ ...props.pool, entries }), [props.pool, entries]);
-  const { scroller, virtualizer, handlers, atEnd, readsOlder } = useEntryScroll(pool);
   const { entryId } = usePlace();
+  const [opened, setOpened] = useState<ReadonlySet<Id>>(new Set());
+  const { entries, hidden } = useMemo(
+    () => hideBlocked(props.pool, opened, entryId),
+    [props.pool, opened, entryId],
+  );
+  const pool = useMemo(() => ({ ...props.pool, entries }), [props.pool, entries]);
+  const actions = useMessageActions(props.pool, props.draft);
+  const unread = useUnreadLine(props.pool);
+  const { scroller, virtualizer, handlers, atEnd, readsOlder } = useEntryScroll(pool, unread, () =>
+    actions.tell('bad', t('notHere')),
+  );
   const newest = entries.at(-1);
-  const shared = useMemo(() => sharedNames(pool.members), [pool.members]);
   const unseen = useUnseenCount(entries, atEnd);
   const open = useCallback((id: Id) => setOpened((before) => new Set(before).add(id)), []);
-  const rows = virtualizer.getVirtualItems();
-  // While a row has the focus, Tab leads out of the list.
-  const [focused, setFocused] = useState<Id>();
-  const tabStop =
-    rows.find(({ key }) => key === focused) ??
-    rows.findLast(({ index }) => {
-      const entry = entries[index];
-      const isInView = index <= (virtualizer.range?.endIndex ?? 0);
-      return isInView && entry !== undefined && canBeSaved(entry) && !hidden.has(entry.id);
-    });
   const toEnd = () => {
     virtualizer.scrollToEnd();
     // The button disappears.
@@ -53,52 +57,27 @@ export function EntryList(props: {
   return (
     <div className="entry-list-frame">
       {readsOlder && <p className="entry-list-older soft small">{t('readingOlder')}</p>}
-      <section
-        ref={scroller}
-        className="entry-list"
-        aria-label={t('conversation')}
-        tabIndex={IN_TAB_ORDER}
-        {...handlers}
-      >
-        <ol
-          aria-label={t('messages')}
-          className="entry-list-space"
-          style={{ height: virtualizer.getTotalSize() }}
+      <MessageContext value={actions.context}>
+        <section
+          ref={scroller}
+          className="entry-list"
+          aria-label={t('conversation')}
+          tabIndex={IN_TAB_ORDER}
+          {...handlers}
         >
-          {rows.map((item) => {
-            const entry = entries[item.index];
-            if (entry === undefined) return null;
-            return (
-              <li
-                key={item.key}
-                ref={virtualizer.measureElement}
-                data-index={item.index}
-                aria-posinset={item.index + 1}
-                aria-setsize={pool.hasOlder ? -1 : entries.length}
-                className="entry-list-item"
-                aria-current={entry.id === entryId ? 'location' : undefined}
-                onFocus={() => setFocused(entry.id)}
-                onBlur={() => setFocused(undefined)}
-                style={{ transform: `translateY(${item.start}px)` }}
-              >
-                <EntryRow
-                  hidden={hidden.get(entry.id)}
-                  onOpen={open}
-                  entry={entry}
-                  before={entries[item.index - 1]}
-                  poolId={pool.id}
-                  isNewest={entry === newest}
-                  isNameShared={shared.has(nameKey(entry.author.name))}
-                  {...props.factsOf(entry)}
-                  onSave={props.onSave}
-                  isTabStop={item === tabStop}
-                />
-              </li>
-            );
-          })}
-        </ol>
-      </section>
+          <Rows
+            {...{ pool, hidden, virtualizer }}
+            factsOf={props.factsOf}
+            firstUnread={unread.entryId}
+            onOpen={open}
+          />
+        </section>
+        {actions.opened && (
+          <MessagePopups pool={pool} opened={actions.opened} onClose={actions.close} />
+        )}
+      </MessageContext>
       <LastEntryAnnouncement entry={newest && hidden.has(newest.id) ? undefined : newest} />
+      <Notices notices={actions.notices} />
       {!atEnd && (
         <span className="entry-list-new">
           <Button
@@ -111,6 +90,75 @@ export function EntryList(props: {
         </span>
       )}
     </div>
+  );
+}
+
+function Rows(props: {
+  readonly pool: PoolView;
+  readonly hidden: ReadonlyMap<Id, number>;
+  readonly virtualizer: Virtualizer<HTMLElement, Element>;
+  readonly factsOf: (entry: Entry) => RowFacts;
+  readonly firstUnread: Id | undefined;
+  readonly onOpen: (id: Id) => void;
+}) {
+  const { pool, hidden, virtualizer } = props;
+  const { entries } = pool;
+  const { entryId } = usePlace();
+  const { run } = useMessageContext();
+  const shared = useMemo(() => sharedNames(pool.members), [pool.members]);
+  const isMessage = (entry: Entry | undefined): entry is Message =>
+    (entry?.kind === 'text' || entry?.kind === 'file') && !hidden.has(entry.id);
+  const { pointed, handlersOf } = usePointedRow((id, pressed) => {
+    const entry = entries.findLast((it) => it.id === id);
+    if (isMessage(entry)) run('menu', entry, pressed);
+  });
+  const rows = virtualizer.getVirtualItems();
+  // While a row has the focus, Tab leads out of the list.
+  const [focused, setFocused] = useState<Id>();
+  const lastInView = virtualizer.range?.endIndex ?? 0;
+  const tabStop =
+    rows.find(({ key, index }) => key === focused && entries[index]?.kind !== 'retracted') ??
+    rows.findLast(({ index }) => index <= lastInView && isMessage(entries[index]));
+  return (
+    <ol
+      aria-label={t('messages')}
+      className="entry-list-space"
+      style={{ height: virtualizer.getTotalSize() }}
+    >
+      {rows.map((item) => {
+        const [before, entry] = [entries[item.index - 1], entries[item.index]];
+        if (entry === undefined) return null;
+        return (
+          <li
+            key={item.key}
+            ref={virtualizer.measureElement}
+            data-index={item.index}
+            aria-posinset={item.index + 1}
+            aria-setsize={pool.hasOlder ? -1 : entries.length}
+            className="entry-list-item"
+            aria-current={entry.id === entryId ? 'location' : undefined}
+            onFocus={() => setFocused(entry.id)}
+            onBlur={() => setFocused(undefined)}
+            {...handlersOf(entry.id)}
+            style={{ transform: `translateY(${item.start}px)` }}
+          >
+            <EntryRow
+              entry={entry}
+              before={before}
+              hidden={hidden.get(entry.id)}
+              followsHidden={hidden.has(before?.id ?? '')}
+              onOpen={props.onOpen}
+              isFirstUnread={entry.id === props.firstUnread}
+              isNewest={item.index === entries.length - 1}
+              isNameShared={shared.has(nameKey(entry.author.name))}
+              isTabStop={item === tabStop}
+              isPointed={entry.id === pointed}
+              {...props.factsOf(entry)}
+            />
+          </li>
+        );
+      })}
+    </ol>
   );
 }
 
@@ -131,17 +179,19 @@ function useUnseenCount(entries: readonly Entry[], atEnd: boolean): number {
  * rows.
  */
 function LastEntryAnnouncement({ entry }: { readonly entry: Entry | undefined }) {
-  const words =
-    entry === undefined || entry.mine
-      ? ''
-      : entry.kind === 'text'
-        ? t('announceText', { name: entry.author.name, text: entry.text })
-        : entry.kind === 'file'
-          ? t('announceFile', { name: entry.author.name, file: entry.name })
-          : changeInWords(entry);
   return (
     <p className="visually-hidden" aria-live="polite">
-      {words}
+      {entry !== undefined && !entry.mine && announcementOf(entry)}
     </p>
   );
+}
+
+function announcementOf(entry: Entry): string {
+  if (entry.kind !== 'text' && entry.kind !== 'file') return changeInWords(entry);
+  const { name } = entry.author;
+  const text = entry.kind === 'text' ? entry.text : entry.name;
+  if (entry.whisperTo !== undefined) return t('announceWhisper', { name, text });
+  return entry.kind === 'text'
+    ? t('announceText', { name, text })
+    : t('announceFile', { name, file: text });
 }

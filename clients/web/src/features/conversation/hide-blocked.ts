@@ -2,23 +2,31 @@ import type { Entry, Id, PoolView } from '@rockpool/client-core';
 
 export interface ShownEntries {
   readonly entries: readonly Entry[];
-  /** By the id of the entry that stands for them: how many of a blocked person are hidden. */
+  /** By the id of the entry that stands for them: how many are hidden. */
   readonly hidden: ReadonlyMap<Id, number>;
 }
 
-/** Leaves one entry of each row of texts and files by a blocked person, unless it is in `opened`. */
+/**
+ * Leaves one entry of each row of messages by a person who is blocked or was not allowed to write, unless it is in `opened`.
+ * The entry that the address names begins a row, so that the list can scroll to it.
+ */
 export function hideBlocked(
   { entries, ignored }: Pick<PoolView, 'entries' | 'ignored'>,
   opened: ReadonlySet<Id>,
+  addressedId?: Id,
 ): ShownEntries {
   const hidden = new Map<Id, number>();
-  if (!Object.values(ignored).some(({ how }) => how === 'blocked')) return { entries, hidden };
+  const isHidden = (entry: Entry) =>
+    (entry.kind === 'text' || entry.kind === 'file') &&
+    (ignored[entry.author.userId]?.how === 'blocked' ||
+      (entry.isUnpermitted === true && !entry.mine));
+  if (!entries.some(isHidden)) return { entries, hidden };
   const shown: Entry[] = [];
   let first: Entry | undefined;
   for (const entry of entries) {
-    const isContent = entry.kind === 'text' || entry.kind === 'file';
-    const isBlocked = isContent && ignored[entry.author.userId]?.how === 'blocked';
-    if (!isBlocked || first?.author.userId !== entry.author.userId) {
+    const isBlocked = isHidden(entry);
+    const isSought = entry.id === addressedId && !opened.has(first?.id ?? '');
+    if (!isBlocked || isSought || first?.author.userId !== entry.author.userId) {
       first = isBlocked ? entry : undefined;
       shown.push(entry);
     } else if (opened.has(first.id)) shown.push(entry);

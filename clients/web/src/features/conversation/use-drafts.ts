@@ -31,8 +31,8 @@ export function useDrafts(
         userId,
         storage: pageStorage(),
         clock: browserClock,
-        textOf: (poolId) => drafts.of(userId, poolId, redraw).text,
-        replaceText: (poolId, text) => drafts.of(userId, poolId, redraw).write(text),
+        textOf: (poolId) => drafts.of(userId, poolId, redraw).to(undefined).text,
+        replaceText: (poolId, text) => drafts.of(userId, poolId, redraw).to(undefined).write(text),
         share: (poolId, text) =>
           rockpool.shareDraft(poolId, text).then(
             ({ ok }) => ok,
@@ -53,8 +53,8 @@ export function useDrafts(
   useEffect(() => (seenId === undefined ? undefined : () => sharing.flush()), [sharing, seenId]);
 
   return (poolId) =>
-    drafts.of(userId, poolId, (isTextChanged) => {
-      if (isTextChanged) sharing.onEdited(poolId);
+    drafts.of(userId, poolId, (isSharedTextChanged) => {
+      if (isSharedTextChanged) sharing.onEdited(poolId);
       redraw();
     });
 }

@@ -1,7 +1,7 @@
 // Controls the scroll position of a conversation. A reader at the end stays there when entries are added or
 // change their height. A reader further up keeps their place.
 
-import type { Id, PoolView } from '@rockpool/client-core';
+import type { PoolView } from '@rockpool/client-core';
 import { useVirtualizer, type Virtualizer } from '@tanstack/react-virtual';
 import {
   type KeyboardEvent,
@@ -12,9 +12,15 @@ import {
   useRef,
   useState,
 } from 'react';
-import type { Place } from '../../place/place.ts';
-import { places, usePlace } from '../../place/use-place.ts';
 import { useServices, useView } from '../../services.ts';
+import {
+  type Target,
+  THE_END,
+  useAddressedEntry,
+  useRememberedTop,
+  useShowFrom,
+} from './use-addressed-entry.ts';
+import type { UnreadLine } from './use-unread-line.ts';
 
 /** Browsers round heights and scroll positions, so the end itself can seem to be this far away. */
 const ROUNDING_PX = 2;
@@ -22,19 +28,12 @@ const ROUNDING_PX = 2;
 const START_DISTANCE_PX = 2_000;
 const ROW_ESTIMATE_PX = 64;
 const OVERSCAN_ROWS = 12;
+/** With more unread messages a pool opens at its end, because reading them from the store would take seconds. */
+const UNREAD_SOUGHT_MAX = 1_000;
 
-/** Browsers limit how often a page may change its history. */
-const REMEMBER_DELAY_MS = 300;
-/** Remembered instead of an entry. The address may name a message that the reader has left. */
-const THE_END = 'end';
-
-/** An entry to scroll to. */
-interface Target {
-  readonly entryId: Id;
-  readonly align: 'start' | 'center';
-}
-
-export function useEntryScroll({ id, entries, hasOlder = false }: PoolView) {
+/** `onMissing` is called if the address names a message that is not on this device. */
+export function useEntryScroll(pool: PoolView, unread: UnreadLine, onMissing: () => void) {
+  const { id, entries, hasOlder = false } = pool;
   const { rockpool } = useServices();
   const { me } = useView();
   const scroller = useRef<HTMLElement>(null);
@@ -49,7 +48,7 @@ export function useEntryScroll({ id, entries, hasOlder = false }: PoolView) {
   });
   const { atEnd, updateAtEnd } = useStayAtEnd(scroller, virtualizer);
   // Where the list goes once the older entries up to there are read, unless the person does something else first.
-  const [sought, setSought] = useState<Target | 'oldest'>();
+  const [sought, setSought] = useState<Target | 'oldest' | 'unread'>();
   const stopSeeking = () => setSought(undefined);
   // Scroll to a message that the person has just written.
   const newest = entries.at(-1);
@@ -59,25 +58,34 @@ export function useEntryScroll({ id, entries, hasOlder = false }: PoolView) {
     setSought(undefined);
     virtualizer.scrollToEnd();
   }, [virtualizer, ownNewest]);
-  useAddressedEntry(id, (target) => {
-    setSought(target);
+  useAddressedEntry(pool, (target, isOpening) => {
+    const opensAtUnread = isOpening && unread.count > 0 && unread.count <= UNREAD_SOUGHT_MAX;
+    setSought(target ?? (opensAtUnread ? 'unread' : undefined));
     if (target === undefined) virtualizer.scrollToEnd();
   });
   const top = entries[virtualizer.range?.startIndex ?? 0]?.id;
   useRememberedTop(id, atEnd ? THE_END : top, sought !== undefined);
+  useShowFrom(pool, typeof sought === 'object' ? sought : undefined, ({ align }) => {
+    stopSeeking();
+    if (align === 'center') onMissing();
+  });
+  const soughtId =
+    sought === 'unread' ? unread.entryId : sought === 'oldest' ? '' : sought?.entryId;
   useEffect(() => {
     if (sought === undefined) return;
     // Wait until new rows are measured. With their estimated heights, the list may seem to fit and so to be at its end.
     const frame = requestAnimationFrame(() => {
-      const at = sought === 'oldest' ? -1 : entries.findIndex(({ id }) => id === sought.entryId);
+      const at = entries.findIndex((entry) => entry.id === soughtId);
+      const isEntry = typeof sought === 'object';
       if (sought === 'oldest') virtualizer.scrollToOffset(0);
-      else if (at !== -1) virtualizer.scrollToIndex(at, { align: sought.align });
+      else if (at !== -1)
+        virtualizer.scrollToIndex(at, { align: isEntry ? sought.align : 'start' });
       updateAtEnd();
-      if (at === -1 && hasOlder) rockpool.showOlder(id);
-      else setSought(undefined);
+      if (at !== -1 || !(hasOlder || isEntry)) setSought(undefined);
+      else if (!isEntry) rockpool.showOlder(id);
     });
     return () => cancelAnimationFrame(frame);
-  }, [virtualizer, updateAtEnd, sought, entries, hasOlder, rockpool, id]);
+  }, [virtualizer, updateAtEnd, sought, soughtId, entries, hasOlder, rockpool, id]);
 
   const onScroll = () => {
     updateAtEnd();
@@ -104,34 +112,6 @@ export function useEntryScroll({ id, entries, hasOlder = false }: PoolView) {
     atEnd,
     readsOlder: hasOlder && (nearBeginning || sought !== undefined),
   };
-}
-
-/** Calls `go` at first, and after each step to a message of this pool or away from one. Without a target, it means the end. */
-function useAddressedEntry(poolId: Id, go: (target: Target | undefined) => void): void {
-  const place = usePlace();
-  const before = useRef<Place>(undefined);
-  useEffect(() => {
-    const last = before.current;
-    before.current = place;
-    // A dialog or a pane opens and closes without moving the list.
-    const isCovered = ({ dialog, pane }: Place) => dialog !== undefined || pane !== undefined;
-    const isAgain = place.entryId !== undefined && last !== place && !isCovered(place);
-    const stays = last && last.entryId === place.entryId && (!isAgain || isCovered(last));
-    if (stays) return;
-    const top = places.topEntryIn(poolId);
-    if (top === THE_END) go(undefined);
-    else if (top !== undefined) go({ entryId: top, align: 'start' });
-    else go(place.entryId === undefined ? undefined : { entryId: place.entryId, align: 'center' });
-  });
-}
-
-/** For Back and for a reload. */
-function useRememberedTop(poolId: Id, top: Id | undefined, isSeeking: boolean): void {
-  useEffect(() => {
-    if (isSeeking) return;
-    const timer = setTimeout(() => places.setTopEntry(poolId, top), REMEMBER_DELAY_MS);
-    return () => clearTimeout(timer);
-  }, [poolId, top, isSeeking]);
 }
 
 function useStayAtEnd(

@@ -24,12 +24,21 @@ export function HelpDialog({ onClose }: { readonly onClose: () => void }) {
   const writing: readonly Row[] = [
     [t('send'), isTouchScreen() ? [t('key.ctrl'), enter] : [enter]],
     [t('newLine'), isTouchScreen() ? [enter] : [t('key.shift'), enter]],
+    [t('tag'), ['@']],
+    [t('editLast'), ['↑']],
+    [t('cancel'), [t('key.escape')]],
     [t('leave'), [t('key.escape')]],
+  ];
+  const reading: readonly Row[] = [
+    [t('toActions'), [t('key.tab')]],
+    [t('otherMessage'), ['↑', '↓']],
+    [t('openActions'), [enter]],
   ];
   const keys = (
     <>
       <Keys title={t('everywhere')} rows={rows(false)} />
       <Keys title={t('writing')} rows={writing} />
+      <Keys title={t('reading')} rows={reading} />
       <Keys title={t('outsideFields')} rows={rows(true)} />
       <div>
         <Switch

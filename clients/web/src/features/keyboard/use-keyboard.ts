@@ -48,7 +48,7 @@ function useShortcuts({ pools, active, toggleDetails }: Panes): void {
         return focusPane('pools');
       case 'write':
         if (active && isHidden(MESSAGE_FIELD)) flushSync(() => openPool(active.id));
-        return focusFirstOf(MESSAGE_FIELD);
+        return focusFirstOf(MESSAGE_FIELD, '.composer-closed button');
       default: {
         const poolId = poolFor(action, pools, active?.id);
         return poolId && openPool(poolId);

@@ -18,7 +18,8 @@ export function useKeepUnsent(items: readonly Outgoing[], draftOf: (poolId: Id) 
 export function keepUnsent(items: readonly Outgoing[], draftOf: (poolId: Id) => Draft): void {
   for (const item of items.toReversed()) {
     if (item.kind !== 'text') continue;
-    const draft = draftOf(item.poolId);
+    const draft = draftOf(item.poolId).to(item.options?.whisperTo);
+    if (item.options?.replyTo !== undefined) draft.reply(item.options.replyTo);
     draft.write(draft.text === '' ? item.text : `${item.text}\n${draft.text}`);
   }
 }

@@ -1,7 +1,7 @@
 // Messages and files that were sent from this page but are not stored on this device yet. They stay when
 // another pool is opened. Closing the page needs confirmation, also for items that failed.
 
-import type { ActionError, FileSource, Id } from '@rockpool/client-core';
+import type { ActionError, FileSource, Id, SendOptions } from '@rockpool/client-core';
 import { useState } from 'react';
 import { useServices } from '../../services.ts';
 import { DEVICE_FAILURE } from '../../ui/use-action.ts';
@@ -12,6 +12,7 @@ import { fileSource } from '../files/file-source.ts';
 interface Item {
   readonly id: number;
   readonly poolId: Id;
+  readonly options?: SendOptions | undefined;
   /** Set if sending failed. */
   readonly error?: ActionError;
 }
@@ -32,8 +33,8 @@ export type Outgoing = OutgoingText | OutgoingFile;
 
 export interface Outbox {
   readonly items: readonly Outgoing[];
-  sendText(poolId: Id, text: string): void;
-  sendFiles(poolId: Id, files: readonly File[]): void;
+  sendText(poolId: Id, text: string, options?: SendOptions): void;
+  sendFiles(poolId: Id, files: readonly File[], options?: Omit<SendOptions, 'mentions'>): void;
   /** Retries a failed item. */
   retry(item: Outgoing): void;
   /** Cancels a file that is being read, or removes a failed item. */
@@ -64,7 +65,7 @@ export function useOutbox(): Outbox {
 
   const sendText = async (item: OutgoingText) => {
     const sent = await rockpool
-      .sendText(item.poolId, item.text)
+      .sendText(item.poolId, item.text, item.options)
       .catch(() => ({ ok: false, error: DEVICE_FAILURE }) as const);
     if (sent.ok) remove(item.id);
     else update(item.id, { error: sent.error });
@@ -82,7 +83,7 @@ export function useOutbox(): Outbox {
       },
     };
     const offered = await rockpool
-      .offerFile(item.poolId, source)
+      .offerFile(item.poolId, source, item.options)
       .catch(() => ({ ok: false, error: DEVICE_FAILURE }) as const);
     if (offered.ok || dropped.has(item.id)) remove(item.id);
     else update(item.id, { error: offered.error });
@@ -96,9 +97,11 @@ export function useOutbox(): Outbox {
 
   return {
     items,
-    sendText: (poolId, text) => send({ id: ++lastId, kind: 'text', poolId, text }),
-    sendFiles: (poolId, files) => {
-      for (const file of files) send({ id: ++lastId, kind: 'file', poolId, file, bytesRead: 0 });
+    sendText: (poolId, text, options) =>
+      send({ id: ++lastId, kind: 'text', poolId, text, options }),
+    sendFiles: (poolId, files, options) => {
+      for (const file of files)
+        send({ id: ++lastId, kind: 'file', poolId, file, options, bytesRead: 0 });
     },
     retry: ({ error: _error, ...item }) => send(item as Outgoing),
     drop: ({ id }) => {

@@ -1,6 +1,6 @@
 import type { ActionError } from '@rockpool/client-core';
 import { ERRORS, isErrorCode } from '@rockpool/protocol';
-import { X } from 'lucide-react';
+import { Lock, X } from 'lucide-react';
 import { useRef } from 'react';
 import { fromEngine } from '../../language/language.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
@@ -29,6 +29,7 @@ function OutgoingItem({ item, outbox }: { readonly item: Outgoing; readonly outb
   const name = item.kind === 'text' ? item.text : item.file.name;
   return (
     <li className="outgoing-item small" data-failed={item.error !== undefined}>
+      {item.options?.whisperTo !== undefined && <Lock role="img" aria-label={t('whisper.label')} />}
       <div className="outgoing-words">
         <p className="outgoing-name" dir="auto">
           {name}
@@ -59,7 +60,7 @@ function OutgoingItem({ item, outbox }: { readonly item: Outgoing; readonly outb
         <ChooseAgain
           onChoose={(file) => {
             outbox.drop(item);
-            outbox.sendFiles(item.poolId, [file]);
+            outbox.sendFiles(item.poolId, [file], item.options);
           }}
         />
       ) : (

@@ -1,0 +1,35 @@
+import {
+  BadgeCheck,
+  BookmarkPlus,
+  Copy,
+  Info,
+  Link,
+  Lock,
+  type LucideIcon,
+  Megaphone,
+  MegaphoneOff,
+  Pencil,
+  Pin,
+  PinOff,
+  Reply,
+  SmilePlus,
+  Trash2,
+} from 'lucide-react';
+import type { MessageAction } from './allowed-actions.ts';
+
+export const ACTION_ICONS: Readonly<Record<MessageAction, LucideIcon>> = {
+  react: SmilePlus,
+  reply: Reply,
+  whisper: Lock,
+  edit: Pencil,
+  copy: Copy,
+  copyLink: Link,
+  save: BookmarkPlus,
+  pin: Pin,
+  unpin: PinOff,
+  important: Megaphone,
+  confirm: BadgeCheck,
+  withdraw: MegaphoneOff,
+  details: Info,
+  retract: Trash2,
+};

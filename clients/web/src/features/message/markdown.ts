@@ -1,0 +1,149 @@
+// A small subset of Markdown. Marks count only where they cannot be meant otherwise, so that sums, paths and pasted code
+// stay as they were typed. Each level of nesting reads a character a fixed number of times.
+
+export type Span =
+  | { readonly kind: 'plain' | 'code'; readonly text: string }
+  | { readonly kind: 'bold' | 'italic'; readonly spans: readonly Span[] };
+
+export interface ListItem {
+  /** As it was typed. Omitted for a bullet. */
+  readonly number?: number;
+  readonly blocks: readonly Block[];
+}
+
+export type Block =
+  | { readonly kind: 'lines'; readonly spans: readonly Span[] }
+  | { readonly kind: 'code'; readonly text: string; readonly language: string }
+  | { readonly kind: 'quote'; readonly blocks: readonly Block[] }
+  | { readonly kind: 'list'; readonly items: readonly ListItem[] };
+
+/** Deeper quotes and lists are shown with their marks. */
+export const NESTING_MAX = 4;
+
+const FENCE = '```';
+const OPENING_FENCE = /^```([\w+#-]{0,20})$/;
+const QUOTED = /^>(?: |$)/;
+const BULLET = /^[-*] (?=\S)/;
+const NUMBER = /^([1-9]\d{0,2})\. (?=\S)/;
+const INDENTED = /^(?: {2}|\t)/;
+
+const CODE = /(?<!`)(?<ticks>```|`)(?<code>[^`]+)\k<ticks>(?!`)/u;
+/** Stars begin before a word and end after one. Chinese and Japanese have no spaces between words. */
+const EMPHASIS =
+  /(?<=^|[\s("“„«\p{scx=Han}\p{scx=Hira}\p{scx=Kana}])(?<stars>\*\*?)(?<inner>[\p{L}\p{N}\p{So}\p{Sc}@#`"“„«¿¡][^*]*)(?<![\s/(])\k<stars>(?=$|[\s).,:;!?"“”»…，！？\p{scx=Han}\p{scx=Hira}\p{scx=Kana}])/u;
+const MARKED = new RegExp(`${CODE.source}|${EMPHASIS.source}`, 'gu');
+
+interface Found {
+  readonly block: Block;
+  /** The line after it. */
+  readonly end: number;
+}
+
+export function parseMarkdown(text: string): readonly Block[] {
+  return blocksOf(text.split('\n'), 0);
+}
+
+function blocksOf(lines: readonly string[], depth: number): Block[] {
+  const blocks: Block[] = [];
+  const lastFence = lines.lastIndexOf(FENCE);
+  let plainFrom = 0;
+  const endPlain = (end: number) => {
+    if (end > plainFrom) blocks.push(linesBlock(lines.slice(plainFrom, end)));
+  };
+  for (let at = 0; at < lines.length; ) {
+    const found =
+      (at < lastFence ? codeAt(lines, at) : undefined) ??
+      (depth < NESTING_MAX ? (quoteAt(lines, at, depth) ?? listAt(lines, at, depth)) : undefined);
+    if (found === undefined) {
+      at += 1;
+      continue;
+    }
+    endPlain(at);
+    blocks.push(found.block);
+    at = plainFrom = found.end;
+  }
+  endPlain(lines.length);
+  return blocks;
+}
+
+function codeAt(lines: readonly string[], start: number): Found | undefined {
+  const language = OPENING_FENCE.exec(lines[start] ?? '')?.[1];
+  if (language === undefined) return undefined;
+  const end = lines.indexOf(FENCE, start + 1);
+  const text = lines.slice(start + 1, end).join('\n');
+  return text.trim() === '' ? undefined : { block: { kind: 'code', text, language }, end: end + 1 };
+}
+
+function quoteAt(lines: readonly string[], start: number, depth: number): Found | undefined {
+  if (!/^> +\S/.test(lines[start] ?? '')) return undefined;
+  const end = endOfRun(lines, start, QUOTED);
+  const inner = lines.slice(start, end).map((line) => line.slice(2));
+  return { block: { kind: 'quote', blocks: blocksOf(inner, depth + 1) }, end };
+}
+
+/** A single item is no list: it may be a date, a dash or a line of a diff. */
+function listAt(lines: readonly string[], start: number, depth: number): Found | undefined {
+  const marker = NUMBER.test(lines[start] ?? '') ? NUMBER : BULLET;
+  const starts: number[] = [];
+  let end = start;
+  while (marker.test(lines[end] ?? '')) {
+    starts.push(end);
+    end = endOfRun(lines, end + 1, INDENTED);
+  }
+  if (starts.length < 2) return undefined;
+  const items = starts.map((from, index) => {
+    const [first = '', ...more] = lines.slice(from, starts[index + 1] ?? end);
+    const [mark = '', number] = marker.exec(first) ?? [];
+    const indent = new RegExp(`^(?: {2,${mark.length}}|\t)`);
+    const inner = [first.slice(mark.length), ...more.map((line) => line.replace(indent, ''))];
+    return { ...(number ? { number: Number(number) } : {}), blocks: blocksOf(inner, depth + 1) };
+  });
+  return { block: { kind: 'list', items }, end };
+}
+
+function endOfRun(lines: readonly string[], start: number, pattern: RegExp): number {
+  let end = start;
+  while (pattern.test(lines[end] ?? '\n')) end += 1;
+  return end;
+}
+
+/** An indented line is probably pasted code, so it has no marks. */
+function linesBlock(lines: readonly string[]): Block {
+  const spans: Span[] = [];
+  const add = (span: Span) => {
+    const last = spans.at(-1);
+    if (span.kind !== 'plain' || last?.kind !== 'plain') spans.push(span);
+    else spans[spans.length - 1] = { kind: 'plain', text: last.text + span.text };
+  };
+  for (const [index, text] of lines.entries()) {
+    if (index > 0) add({ kind: 'plain', text: '\n' });
+    if (INDENTED.test(text)) add({ kind: 'plain', text });
+    else spansOf(text).forEach(add);
+  }
+  return { kind: 'lines', spans };
+}
+
+/** What is between stars has no star, so this calls itself once at most. */
+function spansOf(line: string): Span[] {
+  const spans: Span[] = [];
+  let end = 0;
+  for (const match of line.matchAll(MARKED)) {
+    const { code, stars, inner = '' } = match.groups ?? {};
+    if (match.index > end) spans.push({ kind: 'plain', text: line.slice(end, match.index) });
+    if (code !== undefined) spans.push({ kind: 'code', text: code });
+    else spans.push({ kind: stars === '*' ? 'italic' : 'bold', spans: spansOf(inner) });
+    end = match.index + match[0].length;
+  }
+  if (end < line.length) spans.push({ kind: 'plain', text: line.slice(end) });
+  return spans;
+}
+
+/** The parts of a text that are not code. */
+export function proseOf(parts: readonly (Block | Span)[]): string[] {
+  return parts.flatMap((part) => {
+    if (part.kind === 'plain') return part.text;
+    if (part.kind === 'list') return part.items.flatMap(({ blocks }) => proseOf(blocks));
+    if (part.kind === 'quote') return proseOf(part.blocks);
+    return 'spans' in part ? proseOf(part.spans) : [];
+  });
+}

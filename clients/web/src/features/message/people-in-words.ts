@@ -1,0 +1,32 @@
+import type { DeviceView, Entry, Id, MemberView } from '@rockpool/client-core';
+import { listInWords } from '../../ui/words.ts';
+import type { Message } from './allowed-actions.ts';
+import { t } from './texts.ts';
+
+const NAMES_SHOWN = 4;
+
+/** "Ada, Ben and 3 more" */
+export function namesInWords(
+  userIds: readonly Id[],
+  members: readonly MemberView[],
+  namesMax = NAMES_SHOWN,
+): string {
+  const shown = userIds.length > namesMax ? userIds.slice(0, namesMax - 1) : userIds;
+  const names = shown.map(
+    (id) => members.find(({ userId }) => userId === id)?.name ?? t('formerMember'),
+  );
+  const count = userIds.length - shown.length;
+  return listInWords(count > 0 ? [...names, t('morePeople', { count })] : names);
+}
+
+/** The other members who have not said that they have seen it. They may have seen it all the same. */
+export function notSeenBy({ author, seenBy = [] }: Message, members: readonly MemberView[]): Id[] {
+  const known = new Set([author.userId, ...seenBy]);
+  return members.flatMap(({ userId, isMe }) => (isMe || known.has(userId) ? [] : userId));
+}
+
+/** Undefined if the device has left the pool. */
+export function deviceOf(entry: Entry, members: readonly MemberView[]): DeviceView | undefined {
+  const author = members.find(({ userId }) => userId === entry.author.userId);
+  return author?.devices.find(({ deviceId }) => deviceId === entry.deviceId);
+}

@@ -1,0 +1,79 @@
+// What the message field holds, and what sending it does: a message, a whisper, or an edit.
+
+import type { Id, PoolView } from '@rockpool/client-core';
+import { MESSAGE_TEXT_BYTES_MAX } from '@rockpool/protocol';
+import { useEffect, useMemo } from 'react';
+import { useServices } from '../../services.ts';
+import { useAction } from '../../ui/use-action.ts';
+import type { Draft } from '../conversation/draft.ts';
+import { mayEdit, mayWrite, whisperPartners } from '../message/allowed-actions.ts';
+import { taggedIn } from '../message/tags.ts';
+import type { Outbox } from './outbox.ts';
+
+export function useSending(pool: PoolView, draft: Draft, outbox: Outbox) {
+  const { rockpool } = useServices();
+  const saving = useAction();
+  const { edit, whisperTo, replyTo } = draft;
+  const edited = useEntry(pool, edit?.entryId);
+  const original = useEntry(pool, replyTo);
+  useEffect(() => {
+    if (edited?.kind === 'retracted') draft.setEdit(undefined);
+    if (original?.kind === 'retracted') draft.reply(undefined);
+  });
+
+  const text = edit?.text ?? draft.text;
+  const hasText = text.trim() !== '';
+  const isTooLong = new TextEncoder().encode(text).length > MESSAGE_TEXT_BYTES_MAX;
+  const partner = whisperPartners(pool).find(({ userId }) => userId === whisperTo);
+  const reaches = whisperTo === undefined ? mayWrite(pool) : partner !== undefined;
+  const isPaused = pool.alarm?.level === 'stop';
+  const hasContent = edit ? hasText : reaches && (hasText || draft.files.length > 0);
+  const whisper = whisperTo === undefined ? {} : { whisperTo };
+  const address = replyTo === undefined ? whisper : { ...whisper, replyTo };
+
+  const saveEdit = async (entryId: Id) => {
+    const isSame = edited?.kind === 'text' && edited.text === text;
+    if (isSame || (await saving.run(() => rockpool.editText(pool.id, entryId, text))).ok) {
+      draft.setEdit(undefined);
+    }
+  };
+  const canSend = hasContent && !isTooLong && !isPaused && !saving.busy;
+  return {
+    text,
+    original,
+    partner,
+    isTooLong,
+    isPaused,
+    canSend,
+    canAttach: reaches && !isPaused,
+    editError: edit && saving.error,
+    write(newText: string) {
+      saving.forgetError();
+      if (edit) draft.setEdit({ ...edit, text: newText });
+      else draft.write(newText);
+    },
+    send() {
+      if (!canSend) return;
+      if (edit) return void saveEdit(edit.entryId);
+      const tags = whisperTo ? {} : { mentions: taggedIn(text, pool.members, draft.tagged) };
+      if (hasText) outbox.sendText(pool.id, text, { ...address, ...tags });
+      outbox.sendFiles(pool.id, draft.files, hasText ? whisper : address);
+      draft.clear();
+    },
+    /** False if this person has written nothing that can be edited. */
+    editLast(): boolean {
+      const last = pool.entries.findLast((it) => it.kind === 'text' && mayEdit(it, pool));
+      if (last?.kind === 'text') draft.setEdit({ entryId: last.id, text: last.text });
+      return last !== undefined;
+    },
+  };
+}
+
+export type Sending = ReturnType<typeof useSending>;
+
+function useEntry({ entries }: PoolView, entryId: Id | undefined) {
+  return useMemo(
+    () => (entryId === undefined ? undefined : entries.findLast(({ id }) => id === entryId)),
+    [entries, entryId],
+  );
+}
