@@ -4,7 +4,9 @@ import { TranslatedStun } from '@rockpool/desktop/testing';
 import { Firefox } from '../kit/firefox/firefox.ts';
 import { gatherReflexive } from '../kit/gather.ts';
 import type { Journey } from '../kit/journey.ts';
+import { act, message, messageSays, whisper } from '../kit/message-actions.ts';
 import { stunAnswers } from '../kit/node-metrics.ts';
+import type { Person } from '../kit/person.ts';
 import { stunUrls } from '../kit/stun-urls.ts';
 
 const NODES = [1, 2, 3];
@@ -36,6 +38,8 @@ export const journey: Journey = {
       await firefox.press('Send');
       await ada.reads('I bring the bucket');
     });
+    await test.step('Firefox replies, edits, reacts, whispers and deletes', () =>
+      useActions(ada, firefox));
     await test.step('the nodes answer STUN requests of Firefox', async () => {
       const urls = await stunUrls(cluster.dataDirectory);
       const before = await stunAnswers(cluster.dataDirectory, NODES);
@@ -65,3 +69,26 @@ export const journey: Journey = {
     });
   },
 };
+
+async function useActions(ada: Person, firefox: Firefox): Promise<void> {
+  await firefox.act('low water at six', 'Reply');
+  await firefox.type('Message', 'see you there');
+  await firefox.press('Send');
+  await messageSays(ada, 'see you there', 'low water at six');
+  await firefox.act('see you there', 'Edit');
+  await firefox.type('Message', ' at noon');
+  await firefox.press('Save the edit');
+  await messageSays(ada, 'see you there at noon', 'edited');
+  await firefox.act('low water at six', '👍');
+  await message(ada, 'low water at six').getByRole('button', { name: /^👍 1/ }).waitFor();
+  await act(ada, 'I bring the bucket', 'Whisper to the author');
+  await whisper(ada, 'and a cake');
+  await firefox.act('and a cake', 'Reply');
+  await firefox.type('Message', 'with candles');
+  await firefox.press('Send whisper');
+  await messageSays(ada, 'with candles', 'Whisper to you');
+  await firefox.press('Stop whispering');
+  await firefox.act('see you there at noon', 'Delete');
+  await firefox.press('Delete for everybody');
+  await ada.list('Messages').getByText('was deleted').waitFor();
+}

@@ -42,6 +42,7 @@ async function run(test: ClusterTest, agent: AgentDevice): Promise<void> {
   await test.step('a note, a file and a saved message reach the phone', async () => {
     await laptop.passkeys.copyTo(phone.passkeys);
     await phone.signIn(test.cluster.origin);
+    await laptop.list('Messages').getByText('low water at six').hover();
     await laptop.press('Send to My devices');
     await laptop.page.getByText('Sent to My devices').waitFor();
     await openPool(laptop, OWN);

@@ -25,12 +25,14 @@ export async function ownDeviceFaults(
 
   await visit.show('always-on');
   await page.getByRole('list').getByText('3 messages wait for Quiet Heron.').waitFor();
-  const tabStop = page.locator('[aria-label="Send to My devices"][tabindex="0"]');
+  const tabStop = page.locator('[aria-label="Message actions"][tabindex="0"]');
   await tabStop.press('ArrowUp');
   const row = await page.locator('article:focus-within').textContent();
   if (!row?.includes('packing-list.pdf')) faults.push(`the arrow key leads to "${row}"`);
-  // Saving always fails in the gallery.
   await page.keyboard.press('Enter');
+  await check('message-actions', 'Copy link');
+  // Saving always fails in the gallery.
+  await page.getByRole('dialog').getByRole('button', { name: 'Send to My devices' }).click();
   await check('not-sent-to-my-devices', 'The servers cannot agree');
   await check('always-on-details', 'Brave Puffin’s always-on device', 'Members and files');
   return [...faults, ...(await rowButtonFaults(visit))];
@@ -40,7 +42,7 @@ export async function ownDeviceFaults(
 async function rowButtonFaults(visit: GalleryVisit): Promise<string[]> {
   const { page } = visit;
   const list = page.getByRole('region', { name: 'Conversation' });
-  const tabStop = page.locator('[aria-label="Send to My devices"][tabindex="0"]');
+  const tabStop = page.locator('[aria-label="Message actions"][tabindex="0"]');
   const hasFocus = () => list.evaluate((element) => element.contains(document.activeElement));
   await visit.show('long');
   await tabStop.press('Home');

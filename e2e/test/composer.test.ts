@@ -97,6 +97,37 @@ t.test('a text keeps its indentation, and white space alone is not sent', async 
   await visit.close();
 });
 
+t.test('a whisper that failed is sent again as a whisper and a reply', async (t) => {
+  const visit = await openConversation('messages');
+  const { page } = visit;
+  await page.getByRole('list').getByText('It is his birthday').hover();
+  await page.getByRole('button', { name: 'Reply', exact: true }).click();
+  await page.keyboard.type('a cake\n');
+  await page.getByRole('button', { name: 'Stop whispering' }).click();
+  await page.getByRole('button', { name: 'Try again' }).click();
+  await page.getByRole('img', { name: 'Whisper', exact: true }).waitFor();
+  // What is still unsent becomes a draft again.
+  await reload(page);
+  t.equal(await field(page).inputValue(), '');
+  await page.getByRole('button', { name: 'Whisper to a member' }).click();
+  await page.getByRole('dialog').getByRole('button', { name: 'Brave Puffin' }).click();
+  t.equal(await field(page).inputValue(), 'a cake');
+  await page.getByText('Reply to Brave Puffin: It is his birthday').waitFor();
+  await visit.close();
+});
+
+t.test('replies to nothing, forbidden messages and 10,000 reactions are folded', async (t) => {
+  const visit = await openConversation('messages');
+  const { page } = visit;
+  await page.getByText('A message that is not on this device').waitFor();
+  await visit.show('announcements');
+  await page.getByRole('button', { name: '9,992 more reactions' }).waitFor();
+  t.equal(await page.getByText('May I say something?').count(), 0);
+  await page.getByRole('button', { name: 'Show', exact: true }).click();
+  await page.getByText('May I say something?').waitFor();
+  await visit.close();
+});
+
 /** Opens a pool without downloads, because the browser also asks before it ends one. */
 async function openConversation(scene = 'empty-pool'): Promise<GalleryVisit> {
   const visit = await gallery.visit(browser, APPEARANCE);

@@ -2,6 +2,7 @@ import type { ClientView, Entry, FileEntry, LinkingView, PoolView } from '@rockp
 import { appScenes } from './app-scenes.tsx';
 import { ada, leo, members, relayed, unreachable, withoutRelay } from './example-members.ts';
 import { NEW_DEVICE_CODE } from './fake-rockpool.ts';
+import { messageScenes } from './message-scenes.ts';
 import { notificationScenes } from './notification-scenes.ts';
 import { DAY_MS, me, NOW_MS } from './own-devices.ts';
 import { emptyOwnPool, ownPoolScenes } from './own-pool-scenes.ts';
@@ -211,6 +212,7 @@ export const scenes: Readonly<Record<string, ClientView>> = {
     pools: [{ ...pool, entries: [], files: [], members: members.slice(0, 1) }],
   },
   conversation: home,
+  ...messageScenes(home, pool),
   ...ownPoolScenes(home, pool, second),
   ...notificationScenes(home),
   ...appScenes(home),

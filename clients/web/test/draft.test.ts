@@ -71,3 +71,41 @@ t.test('texts that were not stored yet become drafts again, in their order', asy
   keepUnsent([{ ...text, id: 1, text: 'one' }, { ...text, id: 2, text: 'two' }, sent], draftOf);
   t.equal(draftOf('zoo').text, 'one\ntwo\nthree');
 });
+
+t.test('a whisper’s draft is never shared, and stays a whisper after a reload', async (t) => {
+  const storage = storageOf();
+  const drafts = new Drafts(storage);
+  const shared: boolean[] = [];
+  const draft = () => drafts.of('ada', 'zoo', (isShared) => shared.push(isShared));
+  draft().write('to all');
+  draft().to('ben').open();
+  draft().write('secret');
+  draft().reply('first');
+  draft().attach({ files: [file], folders: [] });
+  t.same(shared, [true, false, false, false, false]);
+  const reloaded = new Drafts(storage).of('ada', 'zoo', ignore);
+  t.match(reloaded, { whisperTo: 'ben', text: 'secret', replyTo: 'first' });
+  draft().to(undefined).open();
+  const { whisperTo, text, replyTo, files } = draft();
+  t.strictSame([whisperTo, text, replyTo, files], [undefined, 'to all', undefined, []]);
+  t.equal(draft().to('cam').text, '');
+});
+
+t.test('a whisper that was not stored yet does not join the draft for everybody', async (t) => {
+  const drafts = new Drafts(storageOf());
+  const draftOf = (poolId: string) => drafts.of('ada', poolId, ignore);
+  const options = { whisperTo: 'ben', replyTo: 'first' };
+  keepUnsent([{ id: 1, kind: 'text', poolId: 'zoo', text: 'secret', options }], draftOf);
+  t.equal(draftOf('zoo').text, '');
+  t.match(draftOf('zoo').to('ben'), { text: 'secret', replyTo: 'first' });
+});
+
+t.test('an edit covers the draft, and needs the page', async (t) => {
+  const drafts = new Drafts(storageOf());
+  const draft = () => drafts.of('ada', 'zoo', ignore);
+  draft().write('half a thought');
+  draft().setEdit({ entryId: 'first', text: 'corrected' });
+  t.equal(drafts.hasUnsavedContent, true);
+  draft().setEdit(undefined);
+  t.same([draft().text, drafts.hasUnsavedContent], ['half a thought', false]);
+});

@@ -17,3 +17,14 @@ t.test('each row of messages by a blocked person is one line until it is opened'
   t.same(shown({ b: 'blocked' }), ['013456', { 1: 2, 4: 1, 6: 1 }]);
   t.same(shown({ b: 'blocked' }, '1'), ['0123456', { 4: 1, 6: 1 }]);
 });
+
+t.test('what others were not allowed to write is hidden too, and has an address', async (t) => {
+  const entries = [...'bbbm'].map((userId, id) => {
+    const mine = userId === 'm';
+    return { kind: 'text', id: `${id}`, author: { userId }, mine, isUnpermitted: true } as Entry;
+  });
+  const hidden = (addressedId?: string) =>
+    Object.fromEntries(hideBlocked({ entries, ignored: {} }, new Set(), addressedId).hidden);
+  t.same(hidden(), { 0: 3 });
+  t.same(hidden('1'), { 0: 1, 1: 2 });
+});

@@ -15,6 +15,8 @@ const WAIT_TRIES_MAX = 300;
 const WAIT_TRY_MS = 200;
 const ELEMENT = 'element-6066-11e4-a52e-4f735466cecf';
 
+const ENTER_KEY = '\uE007';
+
 const PREFERENCES = {
   // Choose a free port. Firefox writes it to a file in the profile.
   'marionette.port': 0,
@@ -109,10 +111,18 @@ export class Firefox implements Participant {
   }
 
   /** Waits until the button is enabled, because WebDriver ignores clicks on disabled buttons without an error. */
-  async press(button: string): Promise<void> {
+  async press(button: string, within = ''): Promise<void> {
     const name = `normalize-space()='${button}' or @aria-label='${button}'`;
-    const xpath = `//button[${name}][not(@disabled or @aria-disabled="true")]`;
+    const xpath = `${within}//button[${name}][not(@disabled or @aria-disabled="true")]`;
     await this.#marionette.send('WebDriver:ElementClick', { id: await this.#find(xpath) });
+  }
+
+  /** Chooses an action in the menu of a message. */
+  async act(text: string, action: string): Promise<void> {
+    const message = `//article[.//*[@class='entry-text']/*[normalize-space()='${text}']]`;
+    const id = await this.#find(`${message}//button[@aria-label='Message actions']`);
+    await this.#marionette.send('WebDriver:ElementSendKeys', { id, text: ENTER_KEY });
+    await this.press(action, '//dialog');
   }
 
   async type(label: string, text: string): Promise<void> {

@@ -29,6 +29,7 @@ import { OutgoingList } from '../sending/outgoing-list.tsx';
 import { pastedFiles } from '../sending/transferred-files.ts';
 import { type Sending, useSending } from '../sending/use-sending.ts';
 import { useTagList } from '../sending/use-tag-list.tsx';
+import { VoiceButton } from '../voice/voice-button.tsx';
 import type { Draft } from './draft.ts';
 import { FileButton, PictureButtons } from './file-button.tsx';
 import { t } from './texts.ts';
@@ -86,6 +87,7 @@ function Box(props: FieldProps & { readonly sending: Sending }) {
   const field = useRef<HTMLTextAreaElement>(null);
   const notesId = useId();
   const isWhisper = draft.whisperTo !== undefined && !draft.edit;
+  const isEmpty = sending.text === '' && draft.files.length === 0 && !draft.edit;
   const choice = {
     disabled: !sending.canAttach || draft.edit !== undefined,
     onChosen(files: readonly File[]) {
@@ -100,11 +102,19 @@ function Box(props: FieldProps & { readonly sending: Sending }) {
         {isWhisper && <WhisperNote pool={pool} draft={draft} />}
         {draft.replyTo && !draft.edit && <ReplyNote draft={draft} original={sending.original} />}
       </div>
-      <div className="composer-row">
+      <div className="composer-row" data-empty={isEmpty}>
         <FileButton label={t('attach')} icon={<Paperclip />} {...choice} />
         <Field {...props} field={field} describedBy={notesId} />
         {isTouchScreen() && <PictureButtons hidden={sending.text !== ''} {...choice} />}
-        {!draft.edit && <WhisperButton pool={pool} draft={draft} />}
+        <span className="composer-whisper-button">
+          {!draft.edit && <WhisperButton pool={pool} draft={draft} />}
+        </span>
+        {/* A recording ends when its audience changes, so that it cannot reach the wrong people. */}
+        <VoiceButton
+          key={draft.whisperTo}
+          disabled={choice.disabled}
+          onRecorded={sending.sendRecording}
+        />
         <span className="composer-send">
           <IconButton
             label={draft.edit ? t('saveEdit') : isWhisper ? t('sendWhisper') : t('send')}

@@ -69,6 +69,7 @@ export function EntryList(props: {
             {...{ pool, hidden, virtualizer }}
             factsOf={props.factsOf}
             firstUnread={unread.entryId}
+            actedOn={actions.opened?.entryId}
             onOpen={open}
           />
         </section>
@@ -99,6 +100,8 @@ function Rows(props: {
   readonly virtualizer: Virtualizer<HTMLElement, Element>;
   readonly factsOf: (entry: Entry) => RowFacts;
   readonly firstUnread: Id | undefined;
+  /** The message whose menu is open. */
+  readonly actedOn: Id | undefined;
   readonly onOpen: (id: Id) => void;
 }) {
   const { pool, hidden, virtualizer } = props;
@@ -152,7 +155,7 @@ function Rows(props: {
               isNewest={item.index === entries.length - 1}
               isNameShared={shared.has(nameKey(entry.author.name))}
               isTabStop={item === tabStop}
-              isPointed={entry.id === pointed}
+              isPointed={entry.id === (props.actedOn ?? pointed)}
               {...props.factsOf(entry)}
             />
           </li>

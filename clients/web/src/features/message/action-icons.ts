@@ -1,5 +1,6 @@
 import {
   BadgeCheck,
+  BadgeMinus,
   BookmarkPlus,
   Copy,
   Info,
@@ -29,7 +30,8 @@ export const ACTION_ICONS: Readonly<Record<MessageAction, LucideIcon>> = {
   unpin: PinOff,
   important: Megaphone,
   confirm: BadgeCheck,
-  withdraw: MegaphoneOff,
+  unconfirm: BadgeMinus,
+  unmark: MegaphoneOff,
   details: Info,
   retract: Trash2,
 };

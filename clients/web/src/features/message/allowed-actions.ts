@@ -17,7 +17,8 @@ const ACTIONS = [
   'unpin',
   'important',
   'confirm',
-  'withdraw',
+  'unconfirm',
+  'unmark',
   'details',
   'retract',
 ] as const;
@@ -72,7 +73,8 @@ export function allowedActions(
     unpin: marks && entry.isPinned === true,
     important: marks && ownPool !== 'this' && importance === undefined,
     confirm: marks && importance !== undefined && importance.missing > 0 && !supports,
-    withdraw: marks && supports,
+    unconfirm: marks && supports && importance !== undefined && importance.userIds.length > 1,
+    unmark: marks && importance !== undefined,
     details: isPublic,
     retract: marks || (sends && entry.mine),
   };

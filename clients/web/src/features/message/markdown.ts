@@ -147,3 +147,17 @@ export function proseOf(parts: readonly (Block | Span)[]): string[] {
     return 'spans' in part ? proseOf(part.spans) : [];
   });
 }
+
+/** A text without its marks, for places that show one line of it. */
+export function withoutMarks(text: string): string {
+  const join = (parts: readonly (Block | Span)[], gap: string): string =>
+    parts
+      .map((part) => {
+        if ('text' in part) return part.text;
+        if ('spans' in part) return join(part.spans, '');
+        const blocks = 'items' in part ? part.items.flatMap((it) => it.blocks) : part.blocks;
+        return join(blocks, '\n');
+      })
+      .join(gap);
+  return join(parseMarkdown(text), '\n');
+}

@@ -15,6 +15,7 @@ export function MessageDetails(props: { readonly entry: Message; readonly onClos
   const { members } = useMessageContext();
   const { reactions = [], moreReactions = 0, seenBy = [], importance } = entry;
   const versions = entry.kind === 'text' ? (entry.versions ?? []) : [];
+  const supporters = importance?.userIds ?? [];
   const device = deviceOf(entry, members);
   const kind = device && DEVICE_KINDS[device.kind].name;
   const names = (ids: readonly Id[]) => namesInWords(ids, members, ids.length);
@@ -37,7 +38,7 @@ export function MessageDetails(props: { readonly entry: Message; readonly onClos
         <Fact name={t('details.delivery')}>
           {t('details.copies', { count: entry.heldByOthers })}
         </Fact>
-        {importance && <Fact name={t('details.markedBy')}>{names(importance.userIds)}</Fact>}
+        {supporters.length > 0 && <Fact name={t('details.markedBy')}>{names(supporters)}</Fact>}
         {seenBy.length > 0 && <Fact name={t('details.seenBy')}>{names(seenBy)}</Fact>}
         {notSeen.length > 0 && <Fact name={t('details.notSeenBy')}>{names(notSeen)}</Fact>}
       </dl>

@@ -77,10 +77,7 @@ export function ImportanceNote(props: MarkProps & { readonly importance: Importa
     return (
       <div className="entry-note small">
         <p className="soft">
-          {t('unconfirmed', {
-            names: namesInWords(importance.userIds, members),
-            count: importance.missing,
-          })}{' '}
+          {t('unconfirmed', { count: importance.missing })}{' '}
           {others.length > 0 && t('mayConfirm', { names: namesInWords(others, members) })}
         </p>
         {allowed(entry).includes('confirm') && (
@@ -118,7 +115,11 @@ export function Reactions({ entry, tabIndex }: MarkProps) {
   return (
     <p className="entry-reactions small">
       {reactions.slice(0, REACTIONS_IN_ROW).map(({ emoji, userIds }) => {
-        const words = t('reaction', { emoji, names: namesInWords(userIds, members) });
+        const words = t('reaction', {
+          emoji,
+          count: userIds.length,
+          names: namesInWords(userIds, members),
+        });
         return (
           <button
             key={emoji}

@@ -5,6 +5,7 @@ import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { TextField } from '../../ui/field.tsx';
+import { isTouchScreen } from '../../ui/touch.ts';
 import { useAction } from '../../ui/use-action.ts';
 import { focusFirstOf, isFocusLost } from '../keyboard/focus.ts';
 import { ACTION_ICONS } from './action-icons.ts';
@@ -51,6 +52,7 @@ function Menu({ entry, beside, onClose }: PopupProps) {
   const actions = allowed(entry);
   return (
     <Popup title={t('actions')} beside={beside} onClose={onClose}>
+      {isTouchScreen() && <About entry={entry} />}
       {actions.includes('react') && <EmojiGrid entry={entry} count={EMOJI_IN_MENU} />}
       <div className="popup-choices">
         {actions.map((action) => {
@@ -69,6 +71,15 @@ function Menu({ entry, beside, onClose }: PopupProps) {
         })}
       </div>
     </Popup>
+  );
+}
+
+/** A dialog may cover the message. */
+function About({ entry }: { readonly entry: Message }) {
+  return (
+    <p className="popup-about soft">
+      <bdi>{entry.author.name}</bdi>: <bdi>{beginningOf(entry)}</bdi>
+    </p>
   );
 }
 
@@ -132,9 +143,7 @@ function Retract({ entry, onClose }: PopupProps) {
   const { busy, error, run } = useAction();
   return (
     <Dialog title={t('retract.title')} onClose={onClose}>
-      <p className="popup-about soft">
-        <bdi>{entry.author.name}</bdi>: <bdi>{beginningOf(entry)}</bdi>
-      </p>
+      <About entry={entry} />
       <p>{t('retract.effect')}</p>
       {error !== undefined && <Failure error={error} />}
       <div className="dialog-actions">

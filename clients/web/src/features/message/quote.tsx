@@ -4,6 +4,7 @@ import type { MouseEvent } from 'react';
 import { hashOf } from '../../place/place.ts';
 import { goTo } from '../../place/use-place.ts';
 import type { Message } from './allowed-actions.ts';
+import { withoutMarks } from './markdown.ts';
 import { useMessageContext } from './message-context.ts';
 import { t } from './texts.ts';
 
@@ -11,12 +12,14 @@ import { t } from './texts.ts';
 const BEGINNING_CHARACTERS = 200;
 
 export function beginningOf(entry: Message): string {
-  return entry.kind === 'file' ? entry.name : entry.text.slice(0, BEGINNING_CHARACTERS);
+  return entry.kind === 'file'
+    ? entry.name
+    : withoutMarks(entry.text).slice(0, BEGINNING_CHARACTERS);
 }
 
 /** The message that a reply answers, as a link to it. */
 export function QuoteLine(props: { readonly quote: Quote; readonly isTabStop: boolean }) {
-  const { entryId, author, kind, text } = props.quote;
+  const { entryId, author, kind, text = '' } = props.quote;
   const { poolId, ignored } = useMessageContext();
   const icon = <Reply role="img" aria-label={t('quote.label')} />;
   if (entryId === undefined || author === undefined || kind === 'retracted') {
@@ -45,7 +48,8 @@ export function QuoteLine(props: { readonly quote: Quote; readonly isTabStop: bo
         <i>{t('quote.blocked')}</i>
       ) : (
         <span>
-          <bdi className="entry-quote-author">{author.name}</bdi>: <bdi>{text}</bdi>
+          <bdi className="entry-quote-author">{author.name}</bdi>:{' '}
+          <bdi>{kind === 'text' ? withoutMarks(text) : text}</bdi>
         </span>
       )}
     </a>

@@ -119,12 +119,10 @@ function useActions(host: {
           return mark(entry, action, true);
         case 'unpin':
           return mark(entry, 'pin', false);
-        case 'withdraw':
-          return mark(
-            entry,
-            entry.importance?.userIds[0] === userId ? 'important' : 'confirm',
-            false,
-          );
+        case 'unconfirm':
+          return mark(entry, 'confirm', false);
+        case 'unmark':
+          return mark(entry, 'important', false);
         case 'seen':
           return void succeeds(rockpool.markSeen(poolId, entry.id), tell);
       }

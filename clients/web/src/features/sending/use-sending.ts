@@ -60,6 +60,10 @@ export function useSending(pool: PoolView, draft: Draft, outbox: Outbox) {
       outbox.sendFiles(pool.id, draft.files, hasText ? whisper : address);
       draft.clear();
     },
+    sendRecording(file: File) {
+      outbox.sendFiles(pool.id, [file], address);
+      draft.reply(undefined);
+    },
     /** False if this person has written nothing that can be edited. */
     editLast(): boolean {
       const last = pool.entries.findLast((it) => it.kind === 'text' && mayEdit(it, pool));

@@ -1,0 +1,122 @@
+import fc from 'fast-check';
+import t from 'tap';
+import {
+  type Block,
+  NESTING_MAX,
+  parseMarkdown,
+  type Span,
+  withoutMarks,
+} from '../src/features/message/markdown.ts';
+import { splitAtTags } from '../src/features/message/tags.ts';
+import { splitAtLinks } from '../src/features/message/text-links.ts';
+
+const RUNS = { seed: 22, numRuns: 3_000 };
+const TEXT_CHARACTERS_MAX = 32 * 1024;
+/** Linear work takes a few milliseconds, and quadratic work many seconds. */
+const CPU_MS_MAX = 500;
+
+function outline(parts: readonly (Block | Span)[]): string {
+  return parts
+    .map((part) => {
+      if (part.kind === 'plain') return part.text;
+      if (part.kind === 'lines') return outline(part.spans);
+      if (part.kind === 'code')
+        return `code[${'language' in part ? part.language : ''}${part.text}]`;
+      if (part.kind === 'quote') return `quote[${outline(part.blocks)}]`;
+      if (part.kind !== 'list')
+        return 'spans' in part ? `${part.kind}[${outline(part.spans)}]` : '';
+      return part.items.map((it) => `item${it.number ?? ''}[${outline(it.blocks)}]`).join('');
+    })
+    .join('');
+}
+
+function depthOf(blocks: readonly Block[]): number {
+  const depths = blocks.map((block) => {
+    if (block.kind === 'quote') return 1 + depthOf(block.blocks);
+    return block.kind === 'list' ? 1 + depthOf(block.items.flatMap((it) => it.blocks)) : 0;
+  });
+  return Math.max(0, ...depths);
+}
+
+t.test('bold, italic, code, lists and quotes are recognised', async (t) => {
+  const cases = {
+    'a **b c**, *d* and `e *f*`': 'a bold[b c], italic[d] and code[e *f*]',
+    '**see `x`**': 'bold[see code[x]]',
+    '这是**重要**的': '这是bold[重要]的',
+    'a\n```\n- **b**\n\n> c\n```\nd': 'acode[- **b**\n\n> c]d',
+    '- a\n- b\n  - c\n  - d\ne': 'item[a]item[bitem[c]item[d]]e',
+    '3. a\n7. b': 'item3[a]item7[b]',
+    '> a\n>\n> > b\nc': 'quote[a\nquote[b]]c',
+  };
+  for (const [text, wanted] of Object.entries(cases)) t.equal(outline(parseMarkdown(text)), wanted);
+  t.equal(withoutMarks('> **a** b\n- `c`\n- d'), 'a b\nc\nd');
+});
+
+t.test('sums, paths, pasted code and HTML stay as they were typed', async (t) => {
+  const texts = [
+    '2*3*4 and 2 * 3 * 4 and 2**3**4',
+    'snake_case_name and __init__',
+    'src/**/*.ts and **/test/** and *.md or *.txt',
+    'C:\\Users\\*\\a_b\\*',
+    'f(*args, **kwargs) or g(**a, **b)',
+    'int *p, *q; x = (*p) * (*q); /* note */',
+    '/**\n * one\n * two\n */',
+    'if (a) {\n  say(`hello`, *b*);\n}',
+    '- old\n+ new',
+    '-5 degrees\n-3 degrees',
+    '24. December',
+    '>>> print(1)\n>_<\n>',
+    '```\nnever closed',
+    '# no heading\n[no](link) <b>no</b> &amp; \\*',
+    '**** ** ` *',
+  ];
+  for (const text of texts) {
+    t.strictSame(parseMarkdown(text), [{ kind: 'lines', spans: [{ kind: 'plain', text }] }]);
+  }
+});
+
+t.test('text without marks stays one text', async (t) => {
+  const texts = fc.string({ unit: 'binary', minLength: 1 }).filter((it) => !/[*`>.-]/.test(it));
+  const stays = fc.property(texts, (text) => outline(parseMarkdown(text)) === text);
+  t.doesNotThrow(() => fc.assert(stays, RUNS));
+});
+
+t.test('nothing but marks is lost, and nesting is limited', async (t) => {
+  const marks = ['*', '**', '`', '```', '\n```\n', '\n', '> ', '- ', '1. ', '  ', ' ', '\t'];
+  const unit = fc.constantFrom(...marks, '\n> ', '\n- ', '\n  - ', 'a', 'ב', '7', '<', '字', '🙂');
+  const content = (text: string) => text.replace(/[\s*`>.-]/g, '');
+  const keeps = fc.property(fc.string({ unit, maxLength: 60, size: 'max' }), (text) => {
+    const blocks = parseMarkdown(text);
+    const shown = outline(blocks).replace(/(bold|italic|code|quote|item)(\d*)\[|\]/g, '$2');
+    return content(shown) === content(text) && depthOf(blocks) <= NESTING_MAX;
+  });
+  t.doesNotThrow(() => fc.assert(keeps, RUNS));
+  t.equal(depthOf(parseMarkdown(`${'> '.repeat(16_000)}a`)), NESTING_MAX);
+});
+
+t.test('the longest texts take linear time, whatever they repeat', async (t) => {
+  const marks = [
+    '> ',
+    '> a\n',
+    '- a\n',
+    '- a\n  ',
+    '```a\n',
+    '```\n',
+    '`',
+    '` ',
+    ' *a',
+    ' **a ',
+    '\n',
+  ];
+  const addresses = ['a.', 'a+', 'a@', '@', '@a ', 'http://', 'http://a.b/(', 'www.a.de/，', 'a:'];
+  const people = [{ userId: 'a', name: 'a' }];
+  for (const unit of [...marks, ...addresses]) {
+    const text = `${unit.repeat(TEXT_CHARACTERS_MAX / unit.length)}@ www.`;
+    const before = process.cpuUsage();
+    parseMarkdown(text);
+    splitAtLinks(text);
+    splitAtTags(text, people);
+    const ms = process.cpuUsage(before).user / 1000;
+    t.ok(ms < CPU_MS_MAX, `${JSON.stringify(unit)}: ${ms} ms`);
+  }
+});

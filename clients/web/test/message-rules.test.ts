@@ -1,0 +1,81 @@
+import type { Entry, MemberView } from '@rockpool/client-core';
+import t from 'tap';
+import { firstUnread } from '../src/features/conversation/first-unread.ts';
+import {
+  allowedActions,
+  type Message,
+  type PoolRights,
+} from '../src/features/message/allowed-actions.ts';
+import { taggedIn } from '../src/features/message/tags.ts';
+import { tagOffers } from '../src/features/sending/tag-offers.ts';
+
+function member(userId: string, name: string, more: Partial<MemberView> = {}): MemberView {
+  return { userId, name, role: 'member', isMe: false, ...more } as MemberView;
+}
+const me = member('me', 'Mia', { isMe: true });
+const owner = member('owner', 'Zoë Lee', { role: 'owner' });
+const ann = member('ann', 'Ann');
+const members = [me, owner, ann, member('ann2', 'ann'), member('lee', 'Ann Lee')];
+
+function message(author: MemberView, more: object = {}): Message {
+  return { kind: 'text', text: 'x', author, mine: author.isMe, ...more } as Message;
+}
+
+t.test('a tag notifies the longest name, but not from code or an address', async (t) => {
+  const tagged = (text: string, ...chosen: string[]) => taggedIn(text, members, chosen).join();
+  t.equal(tagged('hi @ann lee, **@Mia**'), 'lee,me');
+  t.equal(tagged('@Annette, mia@ann.org, https://a.org/@Mia `@all`\n```\n@Mia\n```'), '');
+  t.equal(tagged('@Ann'), 'ann,ann2');
+  t.equal(tagged('@Ann', 'ann2'), 'ann2', 'of two with one name, the chosen one');
+  t.equal(tagged('@all', 'ann2'), 'me,owner,ann,ann2,lee');
+  t.equal(tagged('nobody', 'ann2'), '');
+});
+
+t.test(
+  'an @ offers the other members by any word of their names, and everybody last',
+  async (t) => {
+    const offered = (text: string) => tagOffers(text, members).offers.map(({ name }) => name);
+    t.same(offered('hi @'), ['Zoë Lee', 'Ann', 'ann', 'Ann Lee', 'all']);
+    t.same(offered('@zoe'), ['Zoë Lee']);
+    t.same(offered('@le'), ['Zoë Lee', 'Ann Lee']);
+    t.equal(tagOffers('hi @ann l', members).start, 3);
+    for (const text of ['mia@a', 'at @ ', 'https://a.org/@a', '@ann\n']) t.same(offered(text), []);
+  },
+);
+
+t.test('only allowed actions are offered', async (t) => {
+  const actions = (entry: Message, pool: object = {}) =>
+    allowedActions(entry, { role: 'member', members, ...pool } as PoolRights, 'other').join(' ');
+  const [asOwner, announcing] = [{ role: 'owner' }, { rules: { writers: 'owners' } }];
+  t.equal(actions(message(ann)), 'react reply whisper copy copyLink save details');
+  t.equal(actions(message(me)), 'react reply edit copy copyLink save details retract');
+  t.match(actions(message(ann), asOwner), /save pin important details retract$/);
+  const proposed = { isPinned: true, importance: { userIds: ['owner'], missing: 1 } };
+  t.match(actions(message(ann, proposed), asOwner), /save unpin confirm unmark details/);
+  t.equal(actions(message(ann, { whisperTo: me }), asOwner), 'reply copy save');
+  t.equal(actions(message(me, { whisperTo: ann })), 'reply copy save retract');
+  t.equal(actions(message(me, { whisperTo: { userId: 'left' } })), 'copy save retract');
+  t.equal(actions(message(owner), announcing), 'react whisper copy copyLink save details');
+  t.equal(actions(message(ann, { whisperTo: me }), announcing), 'copy save');
+  t.equal(actions(message(me), { alarm: { level: 'stop' } }), 'copy copyLink save details');
+});
+
+t.test('the first unread message is found among those that count as unread', async (t) => {
+  const entries = [
+    message(ann),
+    message(ann),
+    message(me),
+    message(owner),
+    message(ann, { isUnpermitted: true }),
+    message(ann, { kind: 'joined' }),
+    message(ann),
+    message(ann),
+  ].map((entry, id): Entry => ({ ...entry, id: `${id}` }));
+  const ignored = { owner: { ...owner, how: 'muted' } } as const;
+  const first = (count: number, hasOlder: boolean) =>
+    firstUnread({ entries, ignored, hasOlder }, { count, newestId: '6' });
+  t.same(
+    [first(1, true), first(2, true), first(9, true), first(9, false)],
+    ['6', '1', undefined, '0'],
+  );
+});

@@ -1,0 +1,60 @@
+// What people do with a message, in a wide window with a mouse unless a name says otherwise.
+import type { Locator } from 'playwright-core';
+import type { Person } from './person.ts';
+
+const LONG_PRESS_MS = 700;
+
+/** The newest message with these words in its own text, not in a quote. */
+export function message(person: Person, words: string): Locator {
+  const has = person.page.locator('.entry-text, .file-card').filter({ hasText: words });
+  return person.list('Messages').locator('.entry').filter({ has }).last();
+}
+
+export async function messageSays(
+  person: Person,
+  words: string,
+  says: string | RegExp,
+): Promise<void> {
+  await message(person, words).getByText(says).first().waitFor();
+}
+
+export async function openMenu(person: Person, words: string): Promise<Locator> {
+  await message(person, words).getByRole('button', { name: 'Message actions' }).press('Enter');
+  return menuOf(person);
+}
+
+export async function pressLong(phone: Person, words: string): Promise<Locator> {
+  const text = message(phone, words).locator('.entry-text');
+  await text.scrollIntoViewIfNeeded();
+  const { x = 0, y = 0 } = (await text.boundingBox()) ?? {};
+  const devTools = await phone.page.context().newCDPSession(phone.page);
+  const press = { x: x + 10, y: y + 10, duration: LONG_PRESS_MS };
+  await devTools.send('Input.synthesizeTapGesture', { ...press, gestureSourceType: 'touch' });
+  await devTools.detach();
+  return menuOf(phone);
+}
+
+async function menuOf({ page }: Person): Promise<Locator> {
+  const menu = page.getByRole('dialog', { name: 'Message actions' });
+  await menu.waitFor();
+  return menu;
+}
+
+/** `action` is a button of the menu, or one of its emoji. */
+export async function act(person: Person, words: string, action: string): Promise<void> {
+  const menu = await openMenu(person, words);
+  await menu.getByRole('button', { name: action, exact: true }).click();
+}
+
+export async function offeredActions(person: Person, words: string): Promise<string[]> {
+  const menu = await openMenu(person, words);
+  const actions = await menu.locator('[data-action]').allTextContents();
+  await person.page.keyboard.press('Escape');
+  await menu.waitFor({ state: 'detached' });
+  return actions;
+}
+
+export async function whisper(person: Person, text: string): Promise<void> {
+  await person.messageField.fill(text);
+  await person.press('Send whisper');
+}
