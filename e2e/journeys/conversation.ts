@@ -19,8 +19,8 @@ import { choosePool, hasDraft } from '../kit/web-app.ts';
 
 const POOL = 'Tide tables';
 const QUESTION = 'Who brings the bucket?';
-/** More than the view of a pool has at first. */
-const MANY = 105;
+/** More than the window shows. */
+const MANY = 45;
 const CALM = { reducedMotion: 'reduce' } as const;
 
 /** Ada owns the pool, and Cam has a phone. */

@@ -18,7 +18,7 @@ const ann = member('ann', 'Ann');
 const members = [me, owner, ann, member('ann2', 'ann'), member('lee', 'Ann Lee')];
 
 function message(author: MemberView, more: object = {}): Message {
-  return { kind: 'text', text: 'x', author, mine: author.isMe, ...more } as Message;
+  return { kind: 'text', text: 'x', author, mine: author.isMe, ...more } as unknown as Message;
 }
 
 t.test('a tag notifies the longest name, but not from code or an address', async (t) => {

@@ -16,6 +16,9 @@ import { QuoteLine } from './quote.tsx';
 import { t } from './texts.ts';
 import './message-row.css';
 
+/** A name in a whisper notifies nobody. */
+const NOBODY: readonly Id[] = [];
+
 export interface RowState extends RowFacts {
   readonly isNewest: boolean;
   /** Somebody else in the pool has the author's name. */
@@ -32,7 +35,7 @@ export function MessageRow(props: MessageRowProps) {
   const { poolId, me } = useMessageContext();
   const { author, importance } = entry;
   const tabIndex = isTabStop ? 0 : -1;
-  const tagsMe = !entry.mine && isMentioned(entry, me);
+  const tagsMe = !entry.whisperTo && isMentioned(entry, me);
   const look = entry.whisperTo ? 'whisper' : importance?.missing === 0 ? 'important' : undefined;
   return (
     <article
@@ -126,7 +129,11 @@ function Content({ entry, isNewest, isDelivered, isTabStop, delivery }: MessageR
   }
   return (
     <div className="entry-text">
-      <MessageText text={entry.text} members={members} mentions={entry.mentions} />
+      <MessageText
+        text={entry.text}
+        members={members}
+        mentions={entry.whisperTo ? NOBODY : entry.mentions}
+      />
       {(entry.mine || entry.versions) && <span className="entry-gap" />}
       {entry.versions && (
         <button

@@ -17,7 +17,7 @@ export function useSending(pool: PoolView, draft: Draft, outbox: Outbox) {
   const edited = useEntry(pool, edit?.entryId);
   const original = useEntry(pool, replyTo);
   useEffect(() => {
-    if (edited?.kind === 'retracted') draft.setEdit(undefined);
+    if (edited?.kind === 'retracted' || (edit && !mayWrite(pool))) draft.setEdit(undefined);
     if (original?.kind === 'retracted') draft.reply(undefined);
   });
 
