@@ -18,7 +18,7 @@ export async function messageSays(
   await message(person, words).getByText(says).first().waitFor();
 }
 
-export async function openMenu(person: Person, words: string): Promise<Locator> {
+async function openMenu(person: Person, words: string): Promise<Locator> {
   await message(person, words).getByRole('button', { name: 'Message actions' }).press('Enter');
   return menuOf(person);
 }

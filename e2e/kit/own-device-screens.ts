@@ -27,6 +27,7 @@ export async function ownDeviceFaults(
   await page.getByRole('list').getByText('3 messages wait for Quiet Heron.').waitFor();
   const tabStop = page.locator('[aria-label="Message actions"][tabindex="0"]');
   await tabStop.press('ArrowUp');
+  await page.keyboard.press('ArrowUp');
   const row = await page.locator('article:focus-within').textContent();
   if (!row?.includes('packing-list.pdf')) faults.push(`the arrow key leads to "${row}"`);
   await page.keyboard.press('Enter');
