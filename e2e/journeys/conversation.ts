@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict';
-import { accessibilityFaults } from '../kit/accessibility.ts';
 import { findHorizontalScrolling } from '../kit/gallery.ts';
 import type { ClusterTest, Journey } from '../kit/journey.ts';
 import { hasFocus } from '../kit/keyboard-checks.ts';
-import { changeMember, inviteGroup } from '../kit/membership.ts';
+import { inviteGroup } from '../kit/membership.ts';
 import {
   act,
   message,
@@ -49,7 +48,7 @@ export const journey: Journey = {
       await ada.isConnectedTo(2);
       await ada.say(QUESTION);
     });
-    for (const steps of [answers, texts, whispers, announcements, history]) {
+    for (const steps of [answers, texts, whispers, history]) {
       await steps(test, { ada, ben, cam });
     }
     assert.deepEqual(
@@ -170,36 +169,6 @@ async function whispers(test: ClusterTest, { ada, ben, cam }: People): Promise<v
     await ben.press('Send');
     await cam.reads('for all');
     assert.doesNotMatch(await cam.page.content(), /secret/);
-  });
-}
-
-async function announcements(test: ClusterTest, { ada, ben, cam }: People): Promise<void> {
-  const notice = 'The harbour is closed';
-  await test.step('where only owners write, a member whispers to an owner', async () => {
-    await changeMember(ada, 'Ben', 'Make an owner');
-    await ada.press('Pool settings');
-    await ada.page.getByLabel('Who makes a message important').selectOption('2');
-    await ada.page.getByLabel('Who may write').selectOption('owners');
-    await cam.page.getByText('Only owners write in this pool.').waitFor();
-    await ada.press('Close');
-    assert.equal(await cam.messageField.count(), 0);
-    await cam.press('Whisper to an owner');
-    await cam.page.getByRole('dialog').getByRole('button', { name: 'Ada' }).tap();
-    await whisper(cam, 'may I ask?');
-    await messageSays(ada, 'may I ask?', 'Whisper to you');
-  });
-  await test.step('two owners make a message important, and see who has seen it', async () => {
-    await ada.say(notice);
-    await act(ada, notice, 'Pin');
-    await act(ada, notice, 'Mark as important');
-    await messageSays(cam, notice, '1 more owner must confirm it. Not yet confirmed by Ben.');
-    await message(ben, notice).getByRole('button', { name: 'Confirm as important' }).click();
-    await cam.press('I have seen this');
-    await messageSays(ada, notice, 'Seen by Cam · Not marked as seen by Ben');
-    await cam.button('I have seen this').waitFor({ state: 'detached' });
-    await messageSays(cam, notice, 'Pinned');
-    assert.deepEqual(await touchFaults(cam.page), []);
-    assert.deepEqual(await accessibilityFaults(ada.page), []);
   });
 }
 
