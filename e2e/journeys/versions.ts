@@ -13,6 +13,7 @@ import {
   assertAllArrives,
   assertOlderAreNamed,
   assertQuiet,
+  converseWithReleased,
   type MixedPool,
   useNewKinds,
 } from '../kit/versions/new-kinds.ts';
@@ -150,6 +151,7 @@ async function exchange(
   await test.step('everything still arrives, once', () => assertAllArrives(pool));
   await test.step('current devices name the older ones', () => assertOlderAreNamed(pool));
   await test.step('a quiet pool sends nothing', () => assertQuiet(pool));
+  await test.step('released devices show the texts of answers', () => converseWithReleased(pool));
   await test.step('devices of both versions join a pool of the current page', async () => {
     await eva.person.createPool('Shells');
     for (const device of [ben, cam]) {

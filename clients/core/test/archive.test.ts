@@ -5,6 +5,7 @@ import fc from 'fast-check';
 import t from 'tap';
 import { encodePart, type HistoryPart, readPart } from '../src/archive/history-file.ts';
 import type { ArchivedFile, ArchiveReader } from '../src/index.ts';
+import { act, say, userOf } from '../testing/conversation.ts';
 import {
   fileOf,
   stopAll,
@@ -48,6 +49,25 @@ const textAt = (contents: Contents, path: string) =>
   Buffer.from(contents.get(path) ?? []).toString();
 const words = ({ pool }: TestClient) =>
   pool.entries.map((entry) => [entry.kind, entry.author.name, 'text' in entry ? entry.text : '']);
+
+t.test('an export has edits, answers, reactions and whispers as text', async (t) => {
+  const { a, b } = await twoInAPool();
+  const question = await say(a, 'When?');
+  await act(a, (it, pool) => it.editText(pool, question, '<i>Where?</i>'));
+  const answer = await say(b, 'Here', { replyTo: question });
+  await act(a, (it, pool) => it.react(pool, answer, '👍', true));
+  await say(b, 'Not really', { whisperTo: userOf(a) });
+  const contents = await exported(a);
+  t.match(JSON.parse(textAt(contents, 'Harbour/messages.json')).messages.slice(-3), [
+    { id: question, text: '<i>Where?</i>', versions: [{ text: 'When?' }, {}] },
+    { text: 'Here', replyTo: question, reactions: [{ emoji: '👍', userIds: [userOf(a)] }] },
+    { text: 'Not really', whisperTo: { id: userOf(a) } },
+  ]);
+  const html = textAt(contents, 'Harbour/messages.html');
+  t.match(html, /edited.*👍 1.*<blockquote>.*&#60;i&#62;Where.*whispered to/s);
+  t.notMatch(html, '<i>');
+  await stopAll(a, b);
+});
 
 const NOTHING = {
   messages: 0,

@@ -20,7 +20,7 @@ function judged(records: readonly HeldRecord[]) {
   for (const record of records) notes.add(record);
   const original = { text: 'first', timeMs: 0 };
   const message = { author: 'user0', original, confirmationsAt: () => 2 };
-  return judgeNotes(notes.about(['00'.repeat(32)]), message);
+  return judgeNotes(notes.about('00'.repeat(32)), message);
 }
 
 function noteOf(user: number, seq: number, kind: keyof SecondBodies, fields: object): HeldRecord {

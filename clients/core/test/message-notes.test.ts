@@ -190,3 +190,51 @@ t.test('the author chooses who is tagged', async (t) => {
   t.same(await tagged('`@all`', { mentions: [] }), []);
   await stopAll(a, b, c);
 });
+
+t.test(
+  '[CON-1] a member who claims the id of another message gets none of its marks',
+  async (t) => {
+    const { a, b, placeA } = await twoInAPool();
+    const [real, forged] = [await say(a, 'Pay to account 1'), await say(b, 'Pay to account 2')];
+    await act(a, (it, pool) => it.markEntry(pool, real, 'important', true));
+    const answer = await say(a, 'Please do', { replyTo: real });
+    const { incarnation, seq } = (await b.world.time.settled(b.room.record(forged)))!.header;
+    await write(b, 'moved', { v: 1, from: [await idOf(b, real)], to: [incarnation, seq] });
+    const shownAt = (it: TestClient) => [
+      it.pool.marked?.map(({ id }) => id),
+      messageAt(it, answer).replyTo?.entryId,
+    ];
+    t.same(shownAt(a), [[real], real]);
+    const again = await restart(a, placeA);
+    t.same(shownAt(again), [[real], real]);
+    await stopAll(again, b);
+  },
+);
+
+t.test('[CON-1] an answer that was written with a wrong clock stays one', async (t) => {
+  const { world, a, b, placeA, placeB } = await twoInAPool();
+  await stopAll(a, b);
+  placeB.clockAheadMs = 3600_000;
+  const ahead = await restart(b, placeB);
+  await say(ahead, 'Yes', { replyTo: await say(ahead, 'At seven?') });
+  placeB.clockAheadMs = 0;
+  const [author, reader] = [await restart(ahead, placeB), await restart(a, placeA)];
+  await world.time.pass(10_000);
+  for (const { pool } of [author, reader]) {
+    t.has(pool.entries.at(-1), { text: 'Yes', replyTo: { text: 'At seven?' } });
+  }
+  await stopAll(author, reader);
+});
+
+t.test('notes to oneself can be pinned, edited and deleted', async (t) => {
+  const { a, b } = await twoInAPool();
+  const { id } = a.ownPool;
+  const { entryId = '' } = await a.succeeds(a.rockpool.sendText(id, 'milk'));
+  await a.succeeds(a.rockpool.editText(id, entryId, 'oat milk'));
+  await a.succeeds(a.rockpool.markEntry(id, entryId, 'pin', true));
+  t.match(a.ownPool.marked, [{ text: 'oat milk' }]);
+  await a.succeeds(a.rockpool.retract(id, entryId));
+  t.has(a.ownPool.entries.at(-1), { kind: 'retracted', unreached: 0 });
+  t.equal(a.ownPool.marked, undefined);
+  await stopAll(a, b);
+});

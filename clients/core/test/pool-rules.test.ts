@@ -44,6 +44,20 @@ t.test('[CON-7] where only owners write, the messages of others are flagged', as
   await stopAll(a, b, c);
 });
 
+t.test('[CON-7] a rule cannot be retracted', async (t) => {
+  const { world, a, b } = await twoInAPool();
+  const rule = { v: 1, key: 'writers', value: 'owners' } as const;
+  await world.time.settled(
+    a.room.retract(await world.time.settled(a.room.writeSecond('setting', rule))),
+  );
+  await world.time.pass(1_000);
+  t.same(
+    [a, b].map(({ pool }) => pool.rules?.writers),
+    ['owners', 'owners'],
+  );
+  await stopAll(a, b);
+});
+
 t.test('[CON-4] newcomers get earlier messages only if the pool allows it', async (t) => {
   const { world, a, b, placeB } = await twoInAPool();
   await act(a, (it) => it.renameMe('Ada', 10));

@@ -5,8 +5,10 @@ import { fromBase64url, toBase64url, toHex, utf8 } from '@rockpool/protocol';
 import { decodePushPayload } from '@rockpool/protocol/push';
 import { createTestSubscription } from '@rockpool/protocol/testing';
 import t from 'tap';
+import type { SendOptions } from '../src/index.ts';
 import { PUSH_PAUSE_MS, PUSH_WAIT_MAX_MS } from '../src/limits.ts';
 import { encryptPush } from '../src/push/encrypt-push.ts';
+import { join, say, userOf } from '../testing/conversation.ts';
 import { fileOf, furtherDevice, reopen, stopAll, twoInAPool } from '../testing/index.ts';
 
 const ZONE = 'Europe/Berlin';
@@ -69,6 +71,27 @@ t.test('[PUSH-5] encryption gives the example of RFC 8291', async (t) => {
       'yl95bQpu6cVPTpK4Mqgkf1CXztLVBSt2Ks3oZwbuwXPXLWyouBWLVWGNWQexSgSxsj_Qulcy4a-fN',
   );
 });
+
+t.test(
+  '[PUSH-1] a whisper wakes its recipient alone, and a tag whom the author chose',
+  async (t) => {
+    const { world, a, b, ben, texts, settle, benLeaves } = await subscribed();
+    const c = await join(a, world.device());
+    const sends = async (text: string, options: SendOptions) => {
+      await say(a, text, options);
+      await settle(PUSH_PAUSE_MS + MOMENT_MS);
+    };
+    await b.succeeds(b.rockpool.setNotifyLevel(b.pool.id, 'mentions'));
+    await c.stop();
+    await benLeaves();
+    await sends('@Ben must not know', { whisperTo: userOf(c) });
+    await sends('@Ben, the other one', { mentions: [] });
+    await sends('tagged', { mentions: [ben.userId] });
+    await sends('whispered', { whisperTo: ben.userId });
+    t.same(texts(), ['tagged', 'whispered']);
+    await a.stop();
+  },
+);
 
 t.test('[PUSH-4] [PUSH-5] only a closed browser is woken, and only it reads why', async (t) => {
   const { a, notify, payloads, benLeaves, says, settle } = await subscribed();

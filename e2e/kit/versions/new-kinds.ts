@@ -2,10 +2,11 @@
 // ones do not know.
 import assert from 'node:assert/strict';
 import { setTimeout } from 'node:timers/promises';
+import type { ClientView, SendOptions } from '@rockpool/client-core';
 import type { ClusterTest } from '../journey.ts';
 import { changeMember, inviteGroup, withdrawInvites } from '../membership.ts';
 import type { Person } from '../person.ts';
-import { Device } from './device.ts';
+import { Device, unwrap } from './device.ts';
 import type { Household } from './household.ts';
 import type { MixedCluster } from './mixed-cluster.ts';
 import type { Program } from './program.ts';
@@ -136,6 +137,32 @@ export async function assertQuiet({ ben, cam, dora, eli }: MixedPool): Promise<v
     assert.ok(traffic.pings > 0, `${name} has no connection`);
     assert.deepEqual(traffic.frames, {}, name);
   }
+}
+
+/** In a pool that shows newcomers nothing earlier, a released device still shows every later text, and no whisper. */
+export async function converseWithReleased({ cam, dora }: MixedPool): Promise<void> {
+  const { rockpool } = cam;
+  const { poolId } = unwrap(await rockpool.createPool('Notes'));
+  const say = async (text: string, options?: SendOptions) =>
+    unwrap(await rockpool.sendText(poolId, text, options)).entryId ?? '';
+  await say('before she joined');
+  unwrap(await rockpool.setRules(poolId, { history: 'sinceJoining', keptDays: 30 }));
+  await dora.joinAnother(unwrap(await rockpool.invite(poolId)).link);
+  await dora.say('a question');
+  const poolIn = ({ pools }: ClientView) => pools.find(({ id }) => id === poolId);
+  const questionIn = (view: ClientView) =>
+    poolIn(view)?.entries.find((entry) => entry.kind === 'text' && !entry.mine);
+  const question = questionIn(await cam.until('her question', (view) => !!questionIn(view)));
+  assert.ok(question);
+  const answer = await say('an **answer**, @dora', { replyTo: question.id });
+  unwrap(await rockpool.editText(poolId, answer, 'a better answer'));
+  unwrap(await rockpool.react(poolId, question.id, '👍', true));
+  unwrap(await rockpool.markEntry(poolId, answer, 'pin', true));
+  await say('a whisper', { whisperTo: question.author.userId });
+  await say('the end');
+  await dora.reads(['the end']);
+  const shown = dora.pool.entries.flatMap((entry) => (entry.kind === 'text' ? entry.text : []));
+  assert.deepEqual(shown, ['a question', 'an **answer**, @dora', 'the end']);
 }
 
 async function shows({ page }: Person, words: string): Promise<void> {

@@ -24,7 +24,8 @@ export interface EntryMarksHost
   readonly timeline: Pick<Timeline, 'find'>;
   update(entryId: string, change: (entry: Entry) => Entry): void;
   /** Reads the message with this record id (hex) and its edits from the store, and adds them. */
-  fetch(id: string): Promise<void>;
+  fetch(id: string): Promise<Entry | undefined>;
+  changed(): void;
   isOwnLog(logKey: string): boolean;
 }
 
@@ -43,6 +44,8 @@ export class EntryMarks {
   readonly #origins = new Map<string, Origin>();
   /** Entry ids by record id (hex). */
   readonly #entryIds = new Map<string, string>();
+  /** The same by the id that a record had before it was moved. Any member can claim such an id. */
+  readonly #copies = new Map<string, string>();
   /** By record id (hex). */
   readonly #answered = new Map<string, Answered>();
   /** By entry id: the record id (hex) that it answers. */
@@ -60,7 +63,7 @@ export class EntryMarks {
     this.#notes = new Notes(host);
     this.#context = {
       ...host,
-      notesAbout: (ids) => this.#notes.about(ids),
+      notesAbout: (id) => this.#notes.about(id),
       quote: (id, by) => this.#quote(id, by),
       seenBy: (id) => this.seen.usersOf(...recordPlace(id)),
     };
@@ -84,7 +87,7 @@ export class EntryMarks {
   removeRecord(record: HeldRecord, id: string): void {
     const noted = this.#notes.remove(record);
     if (noted !== undefined) this.#onNoted(noted);
-    this.#setQuote([id], {});
+    this.#setQuote(id, {});
   }
 
   /** The records of a log from seq `length` on do not count any more. */
@@ -95,7 +98,7 @@ export class EntryMarks {
   /** False if the message is not in memory. */
   #onNoted(id: string): boolean {
     const shown = this.#entryIds.get(id);
-    if (shown !== undefined) this.#outdated.add(shown);
+    for (const it of [shown, this.#copies.get(id)]) if (it !== undefined) this.#outdated.add(it);
     return shown !== undefined;
   }
 
@@ -115,7 +118,8 @@ export class EntryMarks {
   /** Marks an entry that is about to be kept in memory. */
   add<E extends Entry>(entry: E, origin: Origin): E {
     this.#origins.set(entry.id, origin);
-    for (const id of origin.ids) this.#entryIds.set(id, entry.id);
+    this.#entryIds.set(origin.id, entry.id);
+    if (origin.formerId !== undefined) this.#copies.set(origin.formerId, entry.id);
     return this.#mark(entry, origin);
   }
 
@@ -126,11 +130,12 @@ export class EntryMarks {
 
   /** The entry has left the memory. */
   remove(id: string): void {
-    const { ids = [] } = this.#origins.get(id) ?? {};
+    const origin = this.#origins.get(id);
+    if (origin === undefined) return;
     // It may have been pinned a moment ago.
-    if (this.#outdated.delete(id) && ids[0] !== undefined) this.#want(ids[0]);
-    for (const recordId of ids)
-      if (this.#entryIds.get(recordId) === id) this.#entryIds.delete(recordId);
+    if (this.#outdated.delete(id)) this.#want(origin.id);
+    this.#entryIds.delete(origin.id);
+    this.#copies.delete(origin.formerId ?? '');
     const answers = this.#answers.get(id) ?? '';
     this.#answered.get(answers)?.by.delete(id);
     if (this.#answered.get(answers)?.by.size === 0) this.#answered.delete(answers);
@@ -140,9 +145,10 @@ export class EntryMarks {
   /** A record was written again, and this was its id (hex) before. */
   onMoved(id: string, formerId: string): void {
     const origin = this.#origins.get(id);
-    if (origin === undefined || origin.ids.includes(formerId)) return;
-    this.#origins.set(id, { ...origin, ids: [...origin.ids, formerId] });
-    this.#entryIds.set(formerId, id);
+    if (origin === undefined) return;
+    this.#origins.set(id, { ...origin, formerId });
+    this.#copies.set(formerId, id);
+    if (this.#answered.has(formerId)) this.#want(formerId);
     this.#outdated.add(id);
   }
 
@@ -159,7 +165,7 @@ export class EntryMarks {
   onRenamed(): void {
     for (const [id, { quote }] of this.#answered) {
       const author = quote.author && this.#host.person(quote.author.userId);
-      if (author !== undefined) this.#setQuote([id], { ...quote, author });
+      if (author !== undefined) this.#setQuote(id, { ...quote, author });
     }
   }
 
@@ -189,7 +195,7 @@ export class EntryMarks {
     const entry: Entry = marked;
     setMember(this.#marked, entry.id, isMarked(entry));
     setMember(this.#unreached, entry.id, entry.kind === 'retracted' && (entry.unreached ?? 0) > 0);
-    if (origin.ids.some((id) => this.#answered.has(id))) this.#setQuote(origin.ids, quoteOf(entry));
+    if (this.#answered.has(origin.id)) this.#setQuote(origin.id, quoteOf(entry));
     return marked;
   }
 
@@ -204,12 +210,12 @@ export class EntryMarks {
     return answered.quote;
   }
 
-  #setQuote(ids: readonly string[], quote: Quote): void {
-    for (const answered of ids.flatMap((id) => this.#answered.get(id) ?? [])) {
-      const before = answered.quote;
-      answered.quote = reuseIfEqual(before, quote);
-      if (answered.quote !== before) for (const id of answered.by) this.#outdated.add(id);
-    }
+  #setQuote(id: string, quote: Quote): void {
+    const answered = this.#answered.get(id);
+    if (answered === undefined || reuseIfEqual(answered.quote, quote) === answered.quote) return;
+    answered.quote = quote;
+    for (const by of answered.by) this.#outdated.add(by);
+    this.#host.changed();
   }
 
   #want(id: string): void {
@@ -223,8 +229,8 @@ export class EntryMarks {
     for (const id of this.#wanted) {
       const shown = this.#host.timeline.find(this.#entryIds.get(id) ?? '');
       // A failed read is reported when the history is read.
-      if (shown === undefined) await this.#host.fetch(id).catch(() => {});
-      else this.#setQuote([id], quoteOf(shown));
+      const entry = shown ?? (await this.#host.fetch(id).catch(() => undefined));
+      if (entry !== undefined) this.#setQuote(id, quoteOf(entry));
       this.#wanted.delete(id);
     }
   }

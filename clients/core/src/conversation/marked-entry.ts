@@ -11,7 +11,7 @@ import type {
 } from '../entry-view.ts';
 import { QUOTE_CHARACTERS_MAX } from '../limits.ts';
 import type { Position } from '../messages/device-log.ts';
-import type { TimelineKey } from '../messages/timeline.ts';
+import { compareKeys, type TimelineKey } from '../messages/timeline.ts';
 import { judgeNotes } from './marks.ts';
 import type { Note } from './notes.ts';
 
@@ -19,8 +19,10 @@ export type Message = TextEntry | FileEntry;
 
 /** What is needed of a message's record to mark its entry again. */
 export interface Origin {
-  /** The record's id (hex), and the one that it had before it was moved. */
-  readonly ids: readonly string[];
+  /** Hex. */
+  readonly id: string;
+  /** The id (hex) that its author says it had before it was moved. */
+  readonly formerId: string | undefined;
   readonly key: TimelineKey;
   /** The text as it was written. */
   readonly text: string | undefined;
@@ -31,7 +33,7 @@ export interface Origin {
 export interface MarkContext {
   /** This person (hex). */
   readonly self: string;
-  notesAbout(ids: readonly string[]): readonly Note[];
+  notesAbout(id: string): readonly Note[];
   /** The message with this record id (hex), which the entry answers. */
   quote(id: string, entryId: string): Quote;
   seenBy(entryId: string): readonly string[];
@@ -78,11 +80,19 @@ export function isTextOrFile(entry: Entry | undefined): entry is Message {
   return entry?.kind === 'text' || entry?.kind === 'file';
 }
 
+/** [CON-1] By claiming a former id, a member must not get what others said about that message. */
+function notesOf({ id, formerId }: Origin, author: string, context: MarkContext): readonly Note[] {
+  if (formerId === undefined) return context.notesAbout(id);
+  const counts = ({ kind, user }: Note) => user === author || kind === 'retract';
+  const all = [...context.notesAbout(formerId).filter(counts), ...context.notesAbout(id)];
+  return all.sort((a, b) => compareKeys(a.key, b.key));
+}
+
 function messageMarks(entry: Message, origin: Origin, context: MarkContext) {
   const { id, author, whisperTo, timeMs } = entry;
-  const { ids, key, text } = origin;
+  const { key, text } = origin;
   // [CON-6] A note by the recipient would tell everybody whom the whisper is for.
-  const notes = whisperTo === undefined ? context.notesAbout(ids) : [];
+  const notes = whisperTo === undefined ? notesOf(origin, author.userId, context) : [];
   const { answers = origin.answers, ...judged } = judgeNotes(notes, {
     author: author.userId,
     original: text === undefined ? undefined : { text, timeMs },
@@ -100,10 +110,10 @@ function messageMarks(entry: Message, origin: Origin, context: MarkContext) {
   } satisfies MessageMarks;
 }
 
-function retractionMarks({ author }: RetractedEntry, { ids }: Origin, context: MarkContext) {
-  const valid = context
-    .notesAbout(ids)
-    .filter((it) => it.kind === 'retract' && (it.isByOwner || it.user === author.userId));
+function retractionMarks({ author }: RetractedEntry, origin: Origin, context: MarkContext) {
+  const valid = notesOf(origin, author.userId, context).filter(
+    (it) => it.kind === 'retract' && (it.isByOwner || it.user === author.userId),
+  );
   const own = valid.find(({ user }) => user === context.self);
   const by = valid.some(({ user }) => user === author.userId) ? undefined : valid[0];
   return {

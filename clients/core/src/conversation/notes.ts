@@ -51,9 +51,9 @@ export class Notes {
     this.#host = host;
   }
 
-  /** The notes about these record ids, oldest first. */
-  about(ids: readonly string[]): readonly Note[] {
-    const notes = ids.flatMap((id) => [...(this.#notes.get(id)?.values() ?? [])].flat());
+  /** The notes about a record id (hex), oldest first. */
+  about(id: string): readonly Note[] {
+    const notes = [...(this.#notes.get(id)?.values() ?? [])].flat();
     return notes.sort((a, b) => compareKeys(a.key, b.key));
   }
 

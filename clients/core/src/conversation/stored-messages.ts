@@ -2,7 +2,7 @@
 
 import { fromHex } from '@rockpool/protocol';
 import type { Entry, Quote } from '../entry-view.ts';
-import type { HeldRecord } from '../messages/device-log.ts';
+import { type HeldRecord, positionOf } from '../messages/device-log.ts';
 import { entryId, recordPlace } from '../messages/entry-id.ts';
 import type { PoolLogs } from '../messages/pool-logs.ts';
 import { quoteOf } from './marked-entry.ts';
@@ -34,13 +34,31 @@ export class StoredMessages {
   }
 
   /** The message with this record id (hex), with its edits. */
-  async withId(id: string, quotes = true): Promise<Entry | undefined> {
-    const { logs, find, addNotes, entryOf } = this.#host;
+  async withId(id: string): Promise<Entry | undefined> {
+    const record = await this.#find(id);
+    return record && (this.#shown(record) ?? this.of(record));
+  }
+
+  /** Also adds the message to those in memory. It stays there if it is pinned or important. */
+  async show(id: string): Promise<Entry | undefined> {
+    const record = await this.#find(id);
+    if (record !== undefined) await this.#host.logs().reader.showAt([positionOf(record)]);
+    return record && this.#withoutQuote(record);
+  }
+
+  async #find(id: string): Promise<HeldRecord | undefined> {
+    const { logs, addNotes } = this.#host;
     const [record, ...edits] = await logs().findWithEdits(fromHex(id) ?? new Uint8Array(0));
-    if (record === undefined) return undefined;
     addNotes(edits);
-    const shown = find(entryId(record.logKey, record.header.seq));
-    return shown ?? (quotes ? this.of(record) : entryOf(record, () => ({})));
+    return record;
+  }
+
+  #shown({ logKey, header }: HeldRecord): Entry | undefined {
+    return this.#host.find(entryId(logKey, header.seq));
+  }
+
+  #withoutQuote(record: HeldRecord): Entry | undefined {
+    return this.#shown(record) ?? this.#host.entryOf(record, () => ({}));
   }
 
   /** Undefined for a file or whisper, which are always in memory. */
@@ -50,7 +68,8 @@ export class StoredMessages {
       answers = id;
       return {};
     });
-    const answered = answers && (await this.withId(answers, false));
+    const original = answers && (await this.#find(answers));
+    const answered = original && this.#withoutQuote(original);
     return answered ? this.#host.entryOf(record, () => quoteOf(answered)) : entry;
   }
 }

@@ -126,7 +126,9 @@ export class KeptBodies {
   }
 
   isRetracted(record: HeldRecord): boolean {
-    if (this.#retractions.isEmpty || isLasting(record)) return false;
+    // A former owner must not bring back earlier rules.
+    const isRule = record.header.kind === 'setting';
+    if (this.#retractions.isEmpty || isLasting(record) || isRule) return false;
     const author = this.#host.userOf(record.header.device);
     const body = secondBodyOf(record);
     const edited = body?.kind === 'edit' ? toHex(body.of) : undefined;

@@ -196,10 +196,6 @@ export class PoolLogs {
     return record === undefined ? [] : [record, ...edits];
   }
 
-  async showWithEdits(id: Bytes): Promise<void> {
-    await this.reader.showAt((await this.findWithEdits(id)).map(positionOf));
-  }
-
   /** Hides records that do not count any more, and asks for missing ones that do. */
   async chainChanged(): Promise<void> {
     if (!this.#host.readChainEnds()) return;

@@ -1,6 +1,6 @@
 // Makes the entries of texts, files and whispers from their records, with their marks.
 
-import { fromHex, toHex } from '@rockpool/protocol';
+import { toHex } from '@rockpool/protocol';
 import type { WhisperContent } from '@rockpool/protocol/conversation';
 import { EntryMarks, type EntryMarksHost } from '../conversation/entry-marks.ts';
 import type { Origin } from '../conversation/marked-entry.ts';
@@ -35,6 +35,7 @@ export interface MessageItemsHost {
   logs(): PoolLogs;
   /** The number of the members' devices that are in use, including this one. */
   devicesInUse(): number;
+  changed(): void;
 }
 
 /** The entries in memory. */
@@ -80,7 +81,8 @@ export class MessageItems {
       mayWrite: (user, key) =>
         rules.at(key).writers === 'everybody' || authors.isOwnerBy(user, key.ms),
       unreached: (position) => Math.max(0, host.devicesInUse() - 1 - holders.count(...position)),
-      fetch: (id) => logs().showWithEdits(fromHex(id) ?? new Uint8Array(0)),
+      fetch: (id) => this.stored.show(id),
+      changed: host.changed,
       isOwnLog: (logKey) => authors.userOf(deviceOf(logKey)) === self,
     });
     this.stored = new StoredMessages({
@@ -164,9 +166,9 @@ export class MessageItems {
   }
 
   #originOf(record: HeldRecord, entry: BareEntry['entry'], whisper?: WhisperContent): Origin {
-    const former = this.#host.logs().formerId(record);
     return {
-      ids: former === undefined ? [toHex(record.id)] : [toHex(record.id), former],
+      id: toHex(record.id),
+      formerId: this.#host.logs().formerId(record),
       key: keyOf(record),
       text: entry.kind === 'text' ? entry.text : undefined,
       answers: whisper?.replyTo && toHex(whisper.replyTo),

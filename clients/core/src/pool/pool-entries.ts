@@ -43,7 +43,6 @@ export interface PoolEntriesHost
   onWhisper(entry: Entry): void;
   /** This device may wait for the whispered file of a further member. */
   onAwaited(): void;
-  changed(): void;
   /** Older records could not be read from the store. */
   failed(): void;
 }
