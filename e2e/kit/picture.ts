@@ -6,9 +6,14 @@ const SIGNATURE = Buffer.from([0x89, 0x50, 0x4e, 0x47, 0x0d, 0x0a, 0x1a, 0x0a]);
 
 /** A grey gradient of 64 by 64 pixels (PNG, third edition, section 5). */
 export function smallPicture(): Uint8Array {
+  return pictureThatClaims(SIZE, SIZE);
+}
+
+/** The same pixels under a header with another size. */
+export function pictureThatClaims(width: number, height: number): Uint8Array {
   const header = Buffer.alloc(13);
-  header.writeUInt32BE(SIZE, 0);
-  header.writeUInt32BE(SIZE, 4);
+  header.writeUInt32BE(width, 0);
+  header.writeUInt32BE(height, 4);
   header[8] = 8;
   const rows = Buffer.alloc((SIZE + 1) * SIZE);
   for (let y = 0; y < SIZE; y += 1) rows.fill(4 * y, y * (SIZE + 1) + 1, (y + 1) * (SIZE + 1));

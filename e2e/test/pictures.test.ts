@@ -1,8 +1,11 @@
 // Photos become pictures of people in the profile dialog. Uses the gallery.
+import { truncate, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { PICTURE_BYTES_MAX } from '@rockpool/protocol';
 import t from 'tap';
 import { openBrowser } from '../kit/browser.ts';
 import { Gallery } from '../kit/gallery.ts';
+import { pictureThatClaims } from '../kit/picture.ts';
 
 /** A JPEG segment with the EXIF orientation 6: the photo is shown turned to the right. */
 const TURNED = Buffer.from(
@@ -45,6 +48,19 @@ t.test('a file that is no photo is refused with advice', async (t) => {
   t.match(await dialog.getByRole('alert').textContent(), 'Choose a photo in JPEG');
 });
 
+t.test('too many pixels, too many bytes and HEIC are refused, each with its reason', async (t) => {
+  const reason = () => dialog.getByRole('alert').textContent();
+  await choose(Buffer.from(pictureThatClaims(100_000, 10)));
+  t.match(await reason(), 'This picture has too many pixels');
+  await choose(Buffer.from('\0\0\0\x18ftypheic\0\0\0\0mif1heic'), 'IMG_0001.HEIC');
+  t.match(await reason(), 'cannot read photos in HEIC format');
+  const path = join(t.testdir(), 'huge.png');
+  await writeFile(path, pictureThatClaims(64, 64));
+  await truncate(path, 1e9);
+  await choose(path);
+  t.match(await reason(), 'This file is too large');
+});
+
 t.test('initials stand in for a broken picture', async (t) => {
   await visit.show('always-on');
   const members = page.getByRole('list', { name: 'Members' });
@@ -72,12 +88,14 @@ async function photo(type: string, content: 'noise' | 'halves'): Promise<Buffer>
   return Buffer.from(url.split(',')[1] ?? '', 'base64');
 }
 
-async function choose(buffer: Buffer): Promise<void> {
+async function choose(file: Buffer | string, name = 'photo'): Promise<void> {
   await visit.show('conversation');
   await page.getByRole('button', { name: 'Change name or picture' }).click();
   const chooser = page.waitForEvent('filechooser');
   await dialog.getByRole('button', { name: 'Choose a picture' }).click();
-  await (await chooser).setFiles({ name: 'photo', mimeType: 'image/jpeg', buffer });
+  await (await chooser).setFiles(
+    typeof file === 'string' ? file : { name, mimeType: 'image/jpeg', buffer: file },
+  );
 }
 
 /** The corners are in reading order. */

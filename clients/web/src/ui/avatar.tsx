@@ -1,8 +1,11 @@
 import { type ReactNode, useState } from 'react';
 import './avatar.css';
 
+/** Rockpool makes smaller pictures. Another program's may state so many pixels that they would fill the memory. */
+const SIDE_PIXELS_MAX = 2_048;
+
 /**
- * The picture of a person, or the initials of a person or pool on their colour. Decorative, because the name is shown
+ * The picture of a person or pool, or their initials on their colour. Decorative, because the name is shown
  * beside it.
  */
 export function Avatar(props: {
@@ -16,6 +19,12 @@ export function Avatar(props: {
 }) {
   const { picture } = props;
   const [broken, setBroken] = useState<string>();
+  // A browser decodes an image only when it is visible.
+  const showIfSmall = (image: HTMLImageElement | null) => {
+    if (!image?.complete) return;
+    if (Math.max(image.naturalWidth, image.naturalHeight) > SIDE_PIXELS_MAX) setBroken(picture);
+    else if (image.naturalWidth > 0) image.style.visibility = 'inherit';
+  };
   const initials = props.name
     .split(/\s+/)
     .slice(0, 2)
@@ -28,7 +37,15 @@ export function Avatar(props: {
           {props.icon ?? initials}
         </span>
       ) : (
-        <img className="avatar-face" src={picture} alt="" onError={() => setBroken(picture)} />
+        <img
+          key={picture}
+          ref={showIfSmall}
+          onLoad={({ currentTarget }) => showIfSmall(currentTarget)}
+          className="avatar-face"
+          src={picture}
+          alt=""
+          onError={() => setBroken(picture)}
+        />
       )}
       {props.online === true && <span className="avatar-online" />}
     </span>

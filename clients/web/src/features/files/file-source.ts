@@ -1,4 +1,4 @@
-import type { FileSource } from '@rockpool/client-core';
+import type { FileEntry, FileSource, Id, Rockpool } from '@rockpool/client-core';
 
 /** The key of a file. It is the same if the file is chosen twice. */
 export function fileKey({ name, size, lastModified }: File): string {
@@ -15,4 +15,16 @@ export function fileSource(file: File): FileSource {
       return new Uint8Array(await file.slice(offset, offset + length).arrayBuffer());
     },
   };
+}
+
+/** Reads a complete file of a pool into memory. The caller limits its size. */
+export async function readWhole(
+  rockpool: Rockpool,
+  poolId: Id,
+  { id, size, mediaType }: Pick<FileEntry, 'id' | 'size' | 'mediaType'>,
+): Promise<Blob> {
+  const opened = await rockpool.openFile(poolId, id);
+  if (!opened.ok) throw new Error(opened.error.message);
+  const content = (await opened.value.read(0, size)) as Uint8Array<ArrayBuffer>;
+  return new Blob([content], { type: mediaType });
 }

@@ -1,34 +1,22 @@
 import type { FileEntry, Id } from '@rockpool/client-core';
 import { useEffect, useState } from 'react';
 import { useServices } from '../../services.ts';
-import { isShownImage } from './shown-images.ts';
+import { readWhole } from './file-source.ts';
+import { isShownImage, useShownImage } from './shown-images.ts';
+import { t } from './texts.ts';
 
-/** Previews a small image. One that cannot be decoded is not shown. */
+/** Previews a small image, or says why it cannot. */
 export function ImagePreview(props: { readonly entry: FileEntry; readonly poolId: Id }) {
   const { rockpool } = useServices();
   const { id, mediaType, size, name } = props.entry;
-  const wanted = isShownImage(mediaType, size);
-  const [url, setUrl] = useState<string>();
+  const [blob, setBlob] = useState<Blob>();
+  const { url, fault } = useShownImage(blob);
   useEffect(() => {
-    if (!wanted) return;
-    let made: string | undefined;
-    let gone = false;
-    const show = async () => {
-      const opened = await rockpool.openFile(props.poolId, id);
-      if (!opened.ok) return;
-      const content = await opened.value.read(0, size);
-      if (gone) return;
-      made = URL.createObjectURL(
-        new Blob([content as Uint8Array<ArrayBuffer>], { type: mediaType }),
-      );
-      setUrl(made);
-    };
-    show().catch(() => setUrl(undefined));
-    return () => {
-      gone = true;
-      if (made !== undefined) URL.revokeObjectURL(made);
-    };
-  }, [rockpool, props.poolId, id, mediaType, size, wanted]);
-  if (!wanted || url === undefined) return null;
-  return <img className="image-preview" src={url} alt={name} onError={() => setUrl(undefined)} />;
+    if (!isShownImage(mediaType, size)) return;
+    // Saving the file reports why it cannot be read.
+    readWhole(rockpool, props.poolId, { id, mediaType, size }).then(setBlob, () => {});
+  }, [rockpool, props.poolId, id, mediaType, size]);
+  if (fault !== undefined) return <p className="soft small">{t(`noPreview.${fault}`)}</p>;
+  if (url === undefined) return null;
+  return <img className="image-preview" src={url} alt={name} onError={() => setBlob(undefined)} />;
 }

@@ -1,7 +1,49 @@
+// Which images are decoded. A small file can state so many pixels that they would fill the memory.
+
+import { useEffect, useState } from 'react';
+
 /** Formats that cannot contain scripts, unlike SVG. */
 const SAFE_IMAGES = new Set(['image/png', 'image/jpeg', 'image/gif', 'image/webp', 'image/avif']);
 const PREVIEW_BYTES_MAX = 10 * 1024 * 1024;
+/** Enough for the photos and panoramas of phones. */
+export const IMAGE_PIXELS_MAX = 65_000_000;
+const SIDE_PIXELS_MAX = 30_000;
+
+/** Browsers report sizes that are far too large as unreadable. */
+export type ImageFault = 'tooManyPixels' | 'unreadable';
 
 export function isShownImage(mediaType: string, size: number): boolean {
   return SAFE_IMAGES.has(mediaType) && size <= PREVIEW_BYTES_MAX;
+}
+
+/** A browser reads only the header of an image that is not drawn. */
+export async function imageFault(blob: Blob): Promise<ImageFault | undefined> {
+  const image = new Image();
+  const isRead = await new Promise((resolve) => {
+    image.onload = () => resolve(true);
+    image.onerror = () => resolve(false);
+    image.src = URL.createObjectURL(blob);
+  });
+  URL.revokeObjectURL(image.src);
+  if (!isRead) return 'unreadable';
+  const { naturalWidth: width, naturalHeight: height } = image;
+  const fits = width * height <= IMAGE_PIXELS_MAX && Math.max(width, height) <= SIDE_PIXELS_MAX;
+  return fits ? undefined : 'tooManyPixels';
+}
+
+/** The URL of an image once it is known to be safe, or why it is not shown. */
+export function useShownImage(blob: Blob | undefined) {
+  const [shown, setShown] = useState<{ readonly url?: string; readonly fault?: ImageFault }>({});
+  useEffect(() => {
+    if (blob === undefined || !isShownImage(blob.type, blob.size)) return;
+    const url = URL.createObjectURL(blob);
+    let isGone = false;
+    void imageFault(blob).then((fault) => isGone || setShown(fault ? { fault } : { url }));
+    return () => {
+      isGone = true;
+      URL.revokeObjectURL(url);
+      setShown({});
+    };
+  }, [blob]);
+  return shown;
 }

@@ -2,27 +2,36 @@ import { useRef, useState } from 'react';
 import { Avatar } from '../../ui/avatar.tsx';
 import { Button } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
-import { PHOTO_REFUSED, type SmallPicture, smallPicture } from './small-picture.ts';
+import { type Refusal, refusalInWords, type SmallPicture, smallPicture } from './small-picture.ts';
 import { t } from './texts.ts';
+import './profile-dialog.css';
 
-/** Shows how the person will look, and chooses or removes their picture. */
+/** Shows how a person or pool will look, and chooses or removes the picture. */
 export function PictureField(props: {
   readonly name: string;
   readonly hue: number;
   readonly picture: string | undefined;
+  /** Shown while there is no `picture`. */
+  readonly usualPicture?: string | undefined;
+  readonly square?: boolean;
   readonly onChange: (picture: SmallPicture | 'removed') => void;
 }) {
   const picker = useRef<HTMLInputElement>(null);
-  const [isRefused, setRefused] = useState(false);
+  const [refusal, setRefusal] = useState<Refusal>();
   const choose = async (file: File) => {
     const picture = await smallPicture(file);
-    setRefused(picture === undefined);
-    if (picture !== undefined) props.onChange(picture);
+    setRefusal(typeof picture === 'string' ? picture : undefined);
+    if (typeof picture !== 'string') props.onChange(picture);
   };
   return (
     <>
       <div className="profile-preview">
-        <Avatar name={props.name} hue={props.hue} picture={props.picture} />
+        <Avatar
+          name={props.name}
+          hue={props.hue}
+          picture={props.picture ?? props.usualPicture}
+          square={props.square === true}
+        />
         <div className="profile-picture-actions">
           <Button onClick={() => picker.current?.click()}>{t('choosePicture')}</Button>
           <Button
@@ -35,7 +44,7 @@ export function PictureField(props: {
           </Button>
         </div>
       </div>
-      {isRefused && <Failure error={PHOTO_REFUSED} />}
+      {refusal !== undefined && <Failure error={refusalInWords(refusal)} />}
       <input
         ref={picker}
         type="file"

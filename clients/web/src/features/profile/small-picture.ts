@@ -1,10 +1,11 @@
-// Makes a person's picture from a photo, on this device. The picture has none of the photo's data, such as its place.
+// Makes the picture of a person or pool from a photo, on this device. It has none of the photo's data, such as its place.
 
 import { PICTURE_BYTES_MAX } from '@rockpool/protocol';
-import { ownError } from '../../ui/own-error.ts';
+import { bytesInWords } from '../../ui/words.ts';
+import { IMAGE_PIXELS_MAX, type ImageFault, imageFault } from '../files/shown-images.ts';
 import { t } from './texts.ts';
 
-const PHOTO_BYTES_MAX = 64 * 1024 * 1024;
+const PHOTO_BYTES_MAX = 100_000_000;
 /** Side in pixels and JPEG quality, the best first. Even noise fits with the last. */
 const ATTEMPTS = [
   [192, 0.85],
@@ -13,26 +14,34 @@ const ATTEMPTS = [
   [64, 0.65],
 ] as const;
 
-export const PHOTO_REFUSED = ownError(t, 'photoRefused');
+export type Refusal = ImageFault | 'tooManyBytes' | 'heic';
 
 export interface SmallPicture {
   readonly jpeg: Uint8Array;
   readonly url: string;
 }
 
-/** The square in the middle of the photo. Undefined if the browser cannot read it. */
-export async function smallPicture(file: Blob): Promise<SmallPicture | undefined> {
-  if (file.size > PHOTO_BYTES_MAX) return undefined;
+export function refusalInWords(refusal: Refusal) {
+  const limits = { size: bytesInWords(PHOTO_BYTES_MAX), megapixels: IMAGE_PIXELS_MAX / 1e6 };
+  return { message: t(`refused.${refusal}`), remedy: t('chooseOther', limits) };
+}
+
+/** The square in the middle of the photo. */
+export async function smallPicture(file: File): Promise<SmallPicture | Refusal> {
+  if (file.size > PHOTO_BYTES_MAX) return 'tooManyBytes';
+  const fault = await imageFault(file);
+  if (fault === 'unreadable' && /\.hei[cf]$/i.test(file.name)) return 'heic';
+  if (fault !== undefined) return fault;
   const photo = await createImageBitmap(file).catch(() => undefined);
-  if (photo === undefined) return undefined;
+  if (photo === undefined) return 'unreadable';
   try {
     for (const [side, quality] of ATTEMPTS) {
       const url = drawSquare(photo, side)?.toDataURL('image/jpeg', quality);
-      if (url === undefined) return undefined;
+      if (url === undefined) break;
       const jpeg = Uint8Array.from(atob(url.split(',')[1] ?? ''), (it) => it.charCodeAt(0));
       if (jpeg.length <= PICTURE_BYTES_MAX) return { jpeg, url };
     }
-    return undefined;
+    return 'unreadable';
   } finally {
     photo.close();
   }

@@ -1,9 +1,8 @@
 import { File as FileIcon, X } from 'lucide-react';
-import { useEffect, useState } from 'react';
 import { IconButton } from '../../ui/button.tsx';
 import { bytesInWords } from '../../ui/words.ts';
 import { fileKey } from '../files/file-source.ts';
-import { isShownImage } from '../files/shown-images.ts';
+import { useShownImage } from '../files/shown-images.ts';
 import { t } from './texts.ts';
 import './attachments.css';
 
@@ -34,13 +33,7 @@ export function Attachments(props: {
 }
 
 function Preview({ file }: { readonly file: File }) {
-  const [url, setUrl] = useState<string>();
-  useEffect(() => {
-    if (!isShownImage(file.type, file.size)) return;
-    const made = URL.createObjectURL(file);
-    setUrl(made);
-    return () => URL.revokeObjectURL(made);
-  }, [file]);
+  const { url } = useShownImage(file);
   if (url === undefined) return <FileIcon aria-hidden="true" className="attachment-icon" />;
   return <img className="attachment-icon" src={url} alt="" />;
 }

@@ -1,6 +1,7 @@
 // Plays audio files, one at a time. The list removes rows that scroll away, so a track can outlive its card.
 
 import type { FileEntry, Id, Rockpool } from '@rockpool/client-core';
+import { readWhole } from '../files/file-source.ts';
 
 /** A file is played from memory. */
 const PLAYED_BYTES_MAX = 100_000_000;
@@ -46,15 +47,10 @@ class Track {
   #state: TrackState = { isPlaying: false, seconds: 0, speed: 1 };
   #audio: HTMLAudioElement | undefined;
 
-  constructor(rockpool: Rockpool, poolId: Id, { id, size, mediaType }: FileEntry) {
-    this.entryId = id;
-    this.#isPreloaded = size <= PRELOADED_BYTES_MAX;
-    this.#read = async () => {
-      const opened = await rockpool.openFile(poolId, id);
-      if (!opened.ok) throw new Error(opened.error.message);
-      const content = (await opened.value.read(0, size)) as Uint8Array<ArrayBuffer>;
-      return new Blob([content], { type: mediaType });
-    };
+  constructor(rockpool: Rockpool, poolId: Id, entry: FileEntry) {
+    this.entryId = entry.id;
+    this.#isPreloaded = entry.size <= PRELOADED_BYTES_MAX;
+    this.#read = () => readWhole(rockpool, poolId, entry);
   }
 
   readonly state = (): TrackState => this.#state;
