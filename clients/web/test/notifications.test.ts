@@ -1,6 +1,11 @@
 import type { ClientView, Entry, PoolView } from '@rockpool/client-core';
 import t from 'tap';
-import { isQuietNow, NewsWatcher, unreadCount } from '../src/features/notifications/news.ts';
+import {
+  isQuietNow,
+  NewsWatcher,
+  unreadCount,
+  withdrawnIds,
+} from '../src/features/notifications/news.ts';
 import { subscribe } from '../src/features/notifications/push-subscription.ts';
 import { showMessage } from '../src/service-worker/notifications.ts';
 
@@ -11,7 +16,7 @@ const empty = { id: 'p', members: [], entries: [], files: [], unread: 0, ignored
 const poolWith = (changes: object) => ({ ...empty, ...changes }) as unknown as PoolView;
 const viewOf = (pool: PoolView, more = {}) =>
   ({
-    me: { name: 'Ben', deviceId: 'here' },
+    me: { userId: 'ben', name: 'Ben', deviceId: 'here' },
     server: {},
     pools: [pool],
     ...more,
@@ -50,6 +55,35 @@ t.test('history, own messages and changes of members are not told', async (t) =>
   t.same(newsOf({}, { entries: [says('x', old)], unread: 1 }, ahead), ['x'], 'a wrong clock here');
 });
 
+t.test('whispers, tags and the name in this pool count as mentions', async (t) => {
+  const told = (entry: Entry, members: object[] = []) =>
+    newsOf({}, { entries: [entry], unread: 1, notifyLevel: 'mentions', members });
+  t.same(told(says('psst', { whisperTo: { userId: 'ben' } })), ['psst']);
+  t.same(told(says('look', { mentions: ['ben'] })), ['look']);
+  t.same(told(says('@Ben', { mentions: ['other'] })), []);
+  t.same(told(says('@Skipper'), [{ userId: 'ben', name: 'Skipper', isMe: true }]), ['@Skipper']);
+});
+
+t.test('a mention that arrives after its text is told once, while it is unread', async (t) => {
+  const [plain, tagged] = [says('look'), says('look', { mentions: ['ben'] })];
+  const told = (from: Entry[], to: Entry[], notifyLevel = 'mentions') =>
+    newsOf({ entries: from, unread: 1 }, { entries: to, unread: 1, notifyLevel });
+  t.same(told([plain], [tagged]), ['look']);
+  t.same(told([tagged], [{ ...tagged }]), []);
+  t.same(told([plain], [tagged], 'all'), [], 'it was told with its text');
+  t.same(told([plain, says('later')], [tagged, says('later')]), [], 'it was read');
+});
+
+t.test('edits, retractions and unpermitted messages are not told', async (t) => {
+  const edited = says('x', { text: '@Ben', versions: [] });
+  const before = { entries: [says('x')], unread: 1 };
+  t.same(newsOf(before, { entries: [edited], unread: 1, notifyLevel: 'mentions' }), []);
+  const entries = [says('x', { kind: 'retracted' }), says('y', { isUnpermitted: true })];
+  t.same(newsOf({}, { entries, unread: 1 }), []);
+  t.same(withdrawnIds(poolWith({ entries: [...entries, says('z')] })), ['x', 'y']);
+  t.same(newsOf(before, { entries: [...entries, says('z')], unread: 1 }), ['z'], 'the same count');
+});
+
 t.test('a download is told once it is complete, unless it is tiny or no download', async (t) => {
   const told = (from: string, to: string, changes = {}) => {
     const file = (state: string) => says('f', { size: 9e6, transfer: { state }, ...changes });
@@ -81,7 +115,12 @@ t.test('a notification has text only if that is wanted, and rings once', async (
     getNotifications: async () => shown as unknown as Notification[],
   };
   const words = { text: '{author}: {text}', file: '', hidden: 'New message' };
-  const message = { kind: 'text', poolName: 'Harbour', author: '{text}', text: '$& hi' } as const;
+  const message = {
+    kind: 'text',
+    poolName: 'Harbour',
+    author: '{text}',
+    text: '$& \u202ehi',
+  } as const;
   const show = (entryId: string, showsText: boolean) =>
     showMessage(worker, { poolId: 'p', entryId }, message, { showsText, words });
   await show('1', true);

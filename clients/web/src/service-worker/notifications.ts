@@ -11,6 +11,8 @@ const STORE = 'state';
 const APP_NAME = 'Rockpool';
 /** More than any system shows. */
 const TEXT_CHARACTERS_MAX = 500;
+/** These would turn the text around them, so that a name or the ending of a file reads as another. */
+const DIRECTION_CONTROLS = /[\u202a-\u202e\u2066-\u2069]/g;
 
 /** The `data` of a notification. */
 export interface About {
@@ -58,7 +60,14 @@ export async function showNews(
   await withNotifications(async () => {
     const [before] = await worker.getNotifications({ tag });
     const renotify = before !== undefined && before.data?.entryId !== data.entryId;
-    const options = { body, tag, data, renotify, icon: '/icon-192.png', badge: '/icon-badge.png' };
+    const options = {
+      body: body.replace(DIRECTION_CONTROLS, ''),
+      tag,
+      data,
+      renotify,
+      icon: '/icon-192.png',
+      badge: '/icon-badge.png',
+    };
     await worker.showNotification(title || APP_NAME, options);
   });
 }

@@ -2,6 +2,7 @@
 
 import {
   type ClientView,
+  type Entry,
   type FileEntry,
   type Id,
   isMentioned,
@@ -14,9 +15,9 @@ import { defaultNotifyLevel, isQuiet, isWanted, type NotifyLevel } from '@rockpo
 /** Smaller files are there before anybody waits for them. */
 const TOLD_DOWNLOAD_BYTES_MIN = 5_000_000;
 
-export interface News<Entry> {
+export interface News<About> {
   readonly pool: PoolView;
-  readonly entry: Entry;
+  readonly entry: About;
 }
 
 export function levelOf(pool: PoolView): NotifyLevel {
@@ -61,18 +62,41 @@ export class NewsWatcher {
   }
 }
 
+/** The entries that were retracted or turned out to be unpermitted, so that no notification may show them. */
+export function withdrawnIds({ entries, late = [] }: PoolView): Id[] {
+  return [...late, ...entries]
+    .filter((entry) => entry.kind === 'retracted' || (isMessage(entry) && entry.isUnpermitted))
+    .map(({ id }) => id);
+}
+
+function isMessage(entry: Entry): entry is TextEntry | FileEntry {
+  return entry.kind === 'text' || entry.kind === 'file';
+}
+
 function newestWanted(before: PoolView, pool: PoolView, fromMs: number, me: PersonView) {
   // The count leaves out what is on a screen, or was read on another device.
-  if (pool.unread <= before.unread) return undefined;
-  const known = new Set(before.entries.map(({ id }) => id));
-  return pool.entries
-    .filter((entry) => entry.kind === 'text' || entry.kind === 'file')
-    .findLast(
-      (entry) =>
-        !(known.has(entry.id) || entry.wasStored || entry.mine || entry.timeMs < fromMs) &&
-        pool.ignored[entry.author.userId] === undefined &&
-        isWanted(levelOf(pool), isMentioned(entry, me)),
+  if (pool.unread === 0 || pool === before) return undefined;
+  // The person may have another name in this pool.
+  const reader = pool.members.find(({ isMe }) => isMe) ?? me;
+  const counts = (entry: TextEntry | FileEntry) =>
+    !(entry.mine || entry.isUnpermitted) && pool.ignored[entry.author.userId] === undefined;
+  const isTold = (entry: TextEntry | FileEntry) =>
+    counts(entry) && isWanted(levelOf(pool), isMentioned(entry, reader));
+  const known = new Map(before.entries.map((entry) => [entry.id, entry]));
+  const messages = pool.entries.filter(isMessage).filter(counts);
+  // A message from a device that was offline may be sorted in before those that were read.
+  const unread = new Set(messages.slice(-pool.unread));
+  return messages.findLast((entry) => {
+    if (entry.wasStored || entry.timeMs < fromMs) return false;
+    const earlier = known.get(entry.id);
+    if (earlier === undefined)
+      return (pool.unread > before.unread || unread.has(entry)) && isTold(entry);
+    // A mention is a record of its own, and may arrive after its text. An edit is no news.
+    const isEdited = entry.kind === 'text' && entry.versions !== undefined;
+    return (
+      unread.has(entry) && !isEdited && isMessage(earlier) && !isTold(earlier) && isTold(entry)
     );
+  });
 }
 
 function finished(before: PoolView, pool: PoolView, ownDevice: Id | undefined): FileEntry[] {

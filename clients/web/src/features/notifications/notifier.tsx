@@ -1,7 +1,7 @@
 // Tells of messages and downloads: by notifications, in the title and on the icon.
 
 import type { ClientView, Id } from '@rockpool/client-core';
-import { useEffect, useEffectEvent, useState } from 'react';
+import { useEffect, useEffectEvent, useMemo, useState } from 'react';
 import { createPortal } from 'react-dom';
 import { closeNotifications, notifyingWorker } from '../../adapters/notifications.ts';
 import { usePlace } from '../../place/use-place.ts';
@@ -15,7 +15,7 @@ import {
 import { useServices, useView } from '../../services.ts';
 import { usePageInUse } from '../../ui/use-screen.ts';
 import { poolName } from '../pools/pool-name.ts';
-import { isQuietNow, levelOf, NewsWatcher, unreadCount } from './news.ts';
+import { isQuietNow, levelOf, NewsWatcher, unreadCount, withdrawnIds } from './news.ts';
 import { useNotificationSettings } from './settings.ts';
 import { t } from './texts.ts';
 import { usePush } from './use-push.ts';
@@ -68,18 +68,20 @@ function useTitle(count: number, pool: string | undefined): void {
   }, [count, pool]);
 }
 
-/** Closes the notifications of the pool on this screen, and of messages that were read anywhere. */
+/** Closes the notifications of the pool on this screen, and of messages that were read anywhere or withdrawn. */
 function useClosing(isOn: boolean, { pools, ownPool }: ClientView, seenId: Id | undefined): void {
   const close = useEffectEvent(() =>
     closeNotifications(({ poolId, entryId, isDownload }) => {
       const pool = [ownPool, ...pools].find((each) => each !== undefined && each.id === poolId);
       if (!isOn || pool === undefined || pool.id === seenId) return true;
+      if (entryId !== undefined && withdrawnIds(pool).includes(entryId)) return true;
       // A push may come long before its message.
       return !isDownload && pool.unread === 0 && pool.entries.some(({ id }) => id === entryId);
     }),
   );
   const read = pools.map(({ unread, entries }) => unread === 0 && entries.at(-1)?.id);
-  const state = [isOn, seenId, ...read].join();
+  const withdrawn = useMemo(() => (isOn ? pools.flatMap(withdrawnIds) : []), [isOn, pools]);
+  const state = [isOn, seenId, ...read, ...withdrawn].join();
   useEffect(() => {
     if (state) close().catch(() => {});
   }, [state]);

@@ -27,7 +27,9 @@ export function PoolLevel({ pool }: { readonly pool: PoolView }) {
       <div className="notifications-level">
         <SelectField
           label={t('level')}
-          hint={t(`hint.${levelOf(pool)}`, { name: me.name })}
+          hint={t(`hint.${levelOf(pool)}`, {
+            name: (pool.members.find(({ isMe }) => isMe) ?? me).name,
+          })}
           value={pool.notifyLevel ?? 'default'}
           options={[
             { value: 'default', text: usual },
