@@ -95,6 +95,19 @@ const DIALOGS: readonly DialogCase[] = [
     buttons: ['All pools', 'Notifications'],
   })),
   { name: 'rename', title: 'Rename this pool', buttons: ['Members and files', 'Rename this pool'] },
+  { name: 'search', title: 'Search', buttons: ['Search this pool'] },
+  { name: 'marked', title: /^Pinned/, scene: 'marked', buttons: ['1 to confirm'] },
+  {
+    name: 'settings',
+    title: 'Pool settings',
+    scene: 'marked',
+    buttons: ['Members and files', 'Pool settings'],
+  },
+  {
+    name: 'alias',
+    title: /in this pool$/,
+    buttons: ['Members and files', 'Appear differently in this pool'],
+  },
   { name: 'leave', title: /^Leave/, buttons: ['Members and files', 'Leave'] },
   {
     name: 'paper-key-use',

@@ -7,6 +7,7 @@ import type {
 } from '@rockpool/client-core';
 import { adminAnswer } from './admin-answers.ts';
 import { transfers } from './own-pool-scenes.ts';
+import { fakeSearch } from './pool-scenes.ts';
 
 const refused = {
   ok: false,
@@ -60,7 +61,8 @@ const INVITE_EXPIRY_MS = Date.UTC(2026, 10, 30, 9, 0);
 
 /**
  * A fake engine for the gallery. Its view changes only with the event `scene`. It can create an invite
- * and add one device, and a connection check returns `report` ('busy': the check never ends). All other actions fail.
+ * and add one device, it searches by words, and a connection check returns `report` ('busy': the check never
+ * ends). All other actions fail.
  */
 export function fakeRockpool(view: () => ClientView, report?: ConnectionReport | 'busy'): Rockpool {
   return {
@@ -135,6 +137,7 @@ export function fakeRockpool(view: () => ClientView, report?: ConnectionReport |
     showOlder: () => {},
     setActivePool: () => {},
     ...refusedConversation,
+    search: fakeSearch(view),
     stop: async () => {},
   };
 }

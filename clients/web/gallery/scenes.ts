@@ -6,6 +6,7 @@ import { messageScenes } from './message-scenes.ts';
 import { notificationScenes } from './notification-scenes.ts';
 import { DAY_MS, me, NOW_MS } from './own-devices.ts';
 import { emptyOwnPool, ownPoolScenes } from './own-pool-scenes.ts';
+import { poolScenes } from './pool-scenes.ts';
 
 const MINUTE_MS = 60_000;
 
@@ -216,6 +217,7 @@ export const scenes: Readonly<Record<string, ClientView>> = {
   ...ownPoolScenes(home, pool, second),
   ...notificationScenes(home),
   ...appScenes(home),
+  ...poolScenes(home, pool),
   'people-ignored': {
     ...home,
     pools: [

@@ -9,12 +9,17 @@ import { DevicesDialog } from '../features/devices/devices-dialog.tsx';
 import { InstallDialog } from '../features/install/install-dialog.tsx';
 import { IntroductionDialog } from '../features/introduction/introduction.tsx';
 import { HelpDialog } from '../features/keyboard/help-dialog.tsx';
+import { MarkedDialog } from '../features/marked/marked-dialog.tsx';
 import { LeaveDialog } from '../features/members/leave-dialog.tsx';
 import { MemberDialog } from '../features/members/member-dialog.tsx';
 import { NotificationsDialog } from '../features/notifications/notifications-dialog.tsx';
 import { CreatePoolDialog } from '../features/pools/create-pool-dialog.tsx';
 import { RenamePoolDialog } from '../features/pools/rename-pool-dialog.tsx';
+import { AliasDialog } from '../features/profile/alias-dialog.tsx';
 import { ProfileDialog } from '../features/profile/profile-dialog.tsx';
+import { SettingsDialog } from '../features/rules/settings-dialog.tsx';
+import { DateDialog } from '../features/search/date-dialog.tsx';
+import { SearchDialog } from '../features/search/search-dialog.tsx';
 import { ShareDialog } from '../features/sharing/share-dialog.tsx';
 import { closeDialog, openPool, usePlace } from '../place/use-place.ts';
 import { SHARE_DIALOG } from '../service-worker/build.ts';
@@ -57,6 +62,27 @@ export function Dialogs(props: {
       return isFullDevice && <InstallDialog onClose={onClose} />;
     case SHARE_DIALOG:
       return <ShareDialog pools={props.pools} draftOf={props.draftOf} onClose={onClose} />;
+    case 'search': {
+      const searched = id === 'all' ? undefined : props.pool?.id;
+      return (
+        <SearchDialog key={searched} pools={props.pools} poolId={searched} onClose={onClose} />
+      );
+    }
+    case 'date': {
+      const named = props.pools.find((it) => it.id === id);
+      return named && <DateDialog pool={named} onClose={onClose} />;
+    }
+    case 'marked':
+      return props.pool && <MarkedDialog pool={props.pool} onClose={onClose} />;
+    case 'settings':
+      return pool && <SettingsDialog key={pool.id} pool={pool} onClose={onClose} />;
+    case 'alias': {
+      const member = pool?.members.find(({ isMe }) => isMe);
+      return (
+        pool &&
+        member && <AliasDialog key={pool.id} pool={pool} member={member} onClose={onClose} />
+      );
+    }
     case 'rename':
       return pool && <RenamePoolDialog key={pool.id} pool={pool} onClose={onClose} />;
     case 'leave':

@@ -1,5 +1,6 @@
 import type { Id } from '@rockpool/client-core';
 import { useSyncExternalStore } from 'react';
+import { flushSync } from 'react-dom';
 import type { Place } from './place.ts';
 import { PlaceHistory } from './place-history.ts';
 
@@ -20,6 +21,14 @@ export function openPool(poolId: Id): void {
   if (before === poolId && dialog !== undefined) return;
   if (before === undefined && pane === undefined) places.replace({ poolId });
   else places.goTo({ poolId });
+}
+
+/** Scrolls to a message, also if the address names it already. */
+export function openEntry(poolId: Id, entryId: Id): void {
+  const { entryId: before, dialog } = places.current();
+  // The list takes this first step for a dialog that closes, and stays where it is.
+  if (before === entryId && dialog !== undefined) flushSync(() => goTo({ poolId, entryId }));
+  goTo({ poolId, entryId });
 }
 
 /** It replaces a dialog that is open, so that one step back closes it. */

@@ -1,7 +1,7 @@
 import type { MemberView, OwnDeviceView, PoolView } from '@rockpool/client-core';
-import { ArrowLeft, PanelRight, UserPlus } from 'lucide-react';
+import { ArrowLeft, PanelRight, Search, UserPlus } from 'lucide-react';
 import { useMemo } from 'react';
-import { useDialog } from '../../place/use-place.ts';
+import { openDialog, useDialog } from '../../place/use-place.ts';
 import { useView } from '../../services.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { useMediaQuery } from '../../ui/use-screen.ts';
@@ -10,10 +10,13 @@ import { listInWords } from '../../ui/words.ts';
 import { DropTarget } from '../files/drop-target.tsx';
 import { InviteDialog } from '../invite/invite-dialog.tsx';
 import { useMadeInvite } from '../invite/use-made-invite.ts';
+import { MarkedBar } from '../marked/marked-bar.tsx';
 import { isPresent } from '../members/always-on-words.ts';
+import { UnheardNote } from '../members/unheard-note.tsx';
 import { EmptyOwnPool } from '../own-pool/empty-own-pool.tsx';
 import { PoolAvatar } from '../pools/pool-avatar.tsx';
 import { poolName } from '../pools/pool-name.ts';
+import { t as searchTexts } from '../search/texts.ts';
 import type { Outbox } from '../sending/outbox.ts';
 import { AlarmBanner } from '../status/alarm-banner.tsx';
 import { usePlayingWithin } from '../voice/audio-player.tsx';
@@ -65,6 +68,11 @@ export function Conversation(props: {
             {ownDevices ? devicesSummary(ownDevices) : onlineSummary(pool.members, isNarrow)}
           </p>
         </div>
+        <IconButton
+          label={searchTexts('inPool')}
+          icon={<Search />}
+          onClick={() => openDialog('search')}
+        />
         {mayInvite && (
           <Button icon={<UserPlus aria-hidden="true" />} onClick={inviting.open}>
             {t('invite')}
@@ -78,6 +86,7 @@ export function Conversation(props: {
         />
       </header>
       {pool.alarm !== undefined && <AlarmBanner alarm={pool.alarm} />}
+      <MarkedBar pool={pool} />
       <EntriesMissing count={pool.missing} />
       {isOwn && !isWritten && !pool.hasOlder ? (
         <EmptyOwnPool pool={pool} />
@@ -92,6 +101,7 @@ export function Conversation(props: {
       <p className="visually-hidden" aria-live="polite">
         {announced}
       </p>
+      {!awaitsHistory && <UnheardNote pool={pool} />}
       <Composer
         pool={pool}
         placeholder={isOwn ? t('notePlaceholder') : placeholder}

@@ -4,7 +4,9 @@ import type { PoolView } from '@rockpool/client-core';
  * Whether the pool's history has probably not arrived yet: there is no name and nothing from anybody else,
  * although the pool has other devices.
  */
-export function lacksHistory({ entries, members, hasInventedName }: PoolView): boolean {
+export function lacksHistory({ entries, members, hasInventedName, rules }: PoolView): boolean {
+  // A newcomer will never get it.
+  if (rules?.history === 'sinceJoining') return false;
   const hasMessagesOfOthers = entries.some(
     ({ kind, mine }) => !mine && (kind === 'text' || kind === 'file'),
   );

@@ -1,5 +1,5 @@
 import type { DeviceView, Id, MemberView, PoolView } from '@rockpool/client-core';
-import { Ellipsis, LoaderCircle, Unplug, X } from 'lucide-react';
+import { Ellipsis, LoaderCircle, Pencil, SlidersHorizontal, Unplug, X } from 'lucide-react';
 import { memo, useMemo } from 'react';
 import { fromEngine } from '../../language/language.ts';
 import { openDialog } from '../../place/use-place.ts';
@@ -30,7 +30,8 @@ export function Details(props: {
   readonly onClose: () => void;
 }) {
   const { pool } = props;
-  const Content = pool.id === useView().ownPool?.id ? OwnPoolDetails : PoolDetails;
+  const isOwn = pool.id === useView().ownPool?.id;
+  const Content = isOwn ? OwnPoolDetails : PoolDetails;
   // On a narrow screen, this pane is the page's main content.
   const isOnlyPane = useMediaQuery(ONE_PANE);
   const Pane = isOnlyPane ? 'main' : 'aside';
@@ -39,6 +40,13 @@ export function Details(props: {
       <header className="details-head">
         {isOnlyPane && <h1 className="visually-hidden">{t('details')}</h1>}
         <h2>{poolName(pool)}</h2>
+        {!isOwn && (
+          <IconButton
+            label={t('settings')}
+            icon={<SlidersHorizontal />}
+            onClick={() => openDialog('settings')}
+          />
+        )}
         <IconButton label={t('closeDetails')} icon={<X />} onClick={props.onClose} />
       </header>
       <Content pool={pool} onShow={props.onShow} />
@@ -72,6 +80,11 @@ function PoolDetails(props: { readonly pool: PoolView; readonly onShow: (entryId
       <AlwaysOn pool={pool} />
       <IgnoredPeople pool={pool} />
       <div className="details-actions">
+        {pool.marked !== undefined && (
+          <Button look="quiet" onClick={() => openDialog('marked')}>
+            {t('marked')}
+          </Button>
+        )}
         <Button look="quiet" onClick={() => openDialog('rename')}>
           {t('rename')}
         </Button>
@@ -121,7 +134,9 @@ const Member = memo(function Member({
           ))}
         </ul>
       </div>
-      {!member.isMe && (
+      {member.isMe ? (
+        <IconButton label={t('alias')} icon={<Pencil />} onClick={() => openDialog('alias')} />
+      ) : (
         <IconButton
           label={t(isOwner ? 'manage' : 'muteOrBlock', { name: member.name })}
           icon={<Ellipsis />}

@@ -12,6 +12,13 @@ export function PoolAvatar(props: {
 }) {
   const look = props.isOwn ? { hue: OWN_POOL_HUE, icon: <MonitorSmartphone /> } : {};
   return (
-    <Avatar name={props.pool.name} hue={props.pool.hue} online={props.online} square {...look} />
+    <Avatar
+      name={props.pool.name}
+      hue={props.pool.hue}
+      picture={props.pool.picture}
+      online={props.online}
+      square
+      {...look}
+    />
   );
 }

@@ -1,5 +1,15 @@
 import type { Id, PoolView } from '@rockpool/client-core';
-import { Bell, CircleHelp, MonitorDown, Pencil, Plus, Server, Settings, Wifi } from 'lucide-react';
+import {
+  Bell,
+  CircleHelp,
+  MonitorDown,
+  Pencil,
+  Plus,
+  Search,
+  Server,
+  Settings,
+  Wifi,
+} from 'lucide-react';
 import { isInstalled } from '../../adapters/install-offer.ts';
 import { openDialog } from '../../place/use-place.ts';
 import { useView } from '../../services.ts';
@@ -9,6 +19,7 @@ import { ONE_PANE, useMediaQuery } from '../../ui/use-screen.ts';
 import { Transfers } from '../files/transfers.tsx';
 import { IntroductionOffer } from '../introduction/introduction.tsx';
 import { NotificationsOffer } from '../notifications/notifications-offer.tsx';
+import { t as searchTexts } from '../search/texts.ts';
 import { ServerStatus } from '../status/server-status.tsx';
 import { PoolItem } from './pool-item.tsx';
 import { t } from './texts.ts';
@@ -48,6 +59,11 @@ export function PoolRail(props: {
       <header className="pool-rail-head">
         <img src="/icon.svg" alt="" width="28" height="28" />
         {isOnlyPane ? <h1>Rockpool</h1> : <strong>Rockpool</strong>}
+        <IconButton
+          label={searchTexts('inAll')}
+          icon={<Search />}
+          onClick={() => openDialog('search/all')}
+        />
       </header>
       <ul className="pool-rail-list">
         {props.pools.map((pool) => (

@@ -1,0 +1,61 @@
+import type { FileEntry, PoolView, TextEntry } from '@rockpool/client-core';
+import { Paperclip } from 'lucide-react';
+import { useMemo } from 'react';
+import { hashOf } from '../../place/place.ts';
+import { openEntry } from '../../place/use-place.ts';
+import { Avatar } from '../../ui/avatar.tsx';
+import { PersonName } from '../../ui/person-name.tsx';
+import { nameKey, sharedNames } from '../../ui/shared-names.ts';
+import { dateInWords } from '../../ui/words.ts';
+import { excerpt } from './excerpt.ts';
+import { t } from './texts.ts';
+import './message-link.css';
+
+/** A message in a list outside the conversation, which leads to its place there. */
+export function MessageLink(props: {
+  readonly pool: PoolView;
+  readonly entry: TextEntry | FileEntry;
+  /** Shown after the author. */
+  readonly note?: string | undefined;
+  /** Highlighted in the text. */
+  readonly words?: string | undefined;
+  readonly onOpen?: () => void;
+}) {
+  const { pool, entry, note, words = '' } = props;
+  const { author, timeMs, whisperTo } = entry;
+  const text = entry.kind === 'text' ? entry.text : entry.name;
+  const parts = useMemo(() => excerpt(text, words), [text, words]);
+  const shared = useMemo(() => sharedNames(pool.members), [pool.members]);
+  const picture = pool.members.find(({ userId }) => userId === author.userId)?.picture;
+  const isThisYear = new Date(timeMs).getFullYear() === new Date().getFullYear();
+  return (
+    <a
+      className="message-link"
+      href={hashOf({ poolId: pool.id, entryId: entry.id })}
+      onClick={(event) => {
+        if (event.ctrlKey || event.metaKey || event.shiftKey) return;
+        event.preventDefault();
+        props.onOpen?.();
+        openEntry(pool.id, entry.id);
+      }}
+    >
+      <Avatar name={author.name} hue={author.hue} picture={picture} />
+      <span className="message-link-head small">
+        <strong>
+          <PersonName person={author} isShared={shared.has(nameKey(author.name))} />
+        </strong>{' '}
+        {note && <bdi className="soft">{note}</bdi>}{' '}
+        {whisperTo !== undefined && <span className="soft">{t('whisper')}</span>}{' '}
+        <time className="soft" dateTime={new Date(timeMs).toISOString()}>
+          {dateInWords(timeMs, isThisYear ? 'shortDayAndTime' : 'dayAndYear')}
+        </time>
+      </span>{' '}
+      <span className="message-link-text" dir="auto">
+        {entry.kind === 'file' && <Paperclip role="img" aria-label={t('file')} />}
+        {parts.map(({ start, text, isFound }) =>
+          isFound ? <mark key={start}>{text}</mark> : text,
+        )}
+      </span>
+    </a>
+  );
+}

@@ -1,0 +1,154 @@
+import { type Id, type PoolView, SEARCH_HITS, type SearchResult } from '@rockpool/client-core';
+import { CalendarDays, ListFilter } from 'lucide-react';
+import { type KeyboardEvent, useEffect, useMemo, useRef, useState } from 'react';
+import { openDialog } from '../../place/use-place.ts';
+import { Button, IconButton } from '../../ui/button.tsx';
+import { Dialog } from '../../ui/dialog.tsx';
+import { Failure } from '../../ui/failure.tsx';
+import { TextField } from '../../ui/field.tsx';
+import { SelectField } from '../../ui/select-field.tsx';
+import { ProgressBar } from '../files/progress-bar.tsx';
+import { poolName } from '../pools/pool-name.ts';
+import { MessageLink } from './message-link.tsx';
+import { SearchFilters } from './search-filters.tsx';
+import { hasFilters, NO_FILTERS, queryOf, type SearchForm } from './search-form.ts';
+import { t } from './texts.ts';
+import { useSearch } from './use-search.ts';
+import './search-dialog.css';
+
+const WORDS_CHARACTERS_MAX = 200;
+const HITS_MAX = 1_000;
+
+/** The search that was left for one of its hits, so that Back returns to it. Not in the address, which browsers store. */
+let interrupted: { readonly from: Id; readonly form: SearchForm } | undefined;
+
+export function SearchDialog(props: {
+  readonly pools: readonly PoolView[];
+  /** The pool that is searched at first; without it, all. */
+  readonly poolId: Id | undefined;
+  readonly onClose: () => void;
+}) {
+  const { pools, poolId: from = '' } = props;
+  const [form, setForm] = useState<SearchForm>(
+    interrupted?.from === from ? interrupted.form : { ...NO_FILTERS, words: '', poolId: from },
+  );
+  const [limit, setLimit] = useState(SEARCH_HITS);
+  const query = useMemo(() => ({ ...queryOf(form), limit }), [form, limit]);
+  const answer = useSearch(query);
+  const frame = useRef<HTMLElement>(null);
+  useEffect(() => {
+    interrupted = undefined;
+    frame.current?.querySelector('input')?.select();
+  }, []);
+
+  const change = (changes: Partial<SearchForm>) => {
+    setForm({ ...form, ...changes });
+    setLimit(SEARCH_HITS);
+  };
+  // The empty query only reads the messages into memory, while the person begins to type.
+  const isAsked = Object.keys(answer?.query ?? {}).some((it) => it !== 'poolId' && it !== 'limit');
+  const result = isAsked ? answer?.result : undefined;
+  const hits = (result?.hits ?? []).flatMap(({ poolId, entry }) => {
+    const pool = pools.find(({ id }) => id === poolId);
+    return pool && pool.ignored[entry.author.userId]?.how !== 'blocked' ? { pool, entry } : [];
+  });
+  const progress = answer?.result?.progress ?? 1;
+  return (
+    <Dialog title={t('title')} onClose={props.onClose}>
+      <search className="search" ref={frame} onKeyDown={moveAmongHits}>
+        <Fields pools={pools} form={form} onChange={change} />
+        {answer?.error !== undefined && <Failure error={answer.error} />}
+        <p role="status" className="soft small">
+          {progress < 1 ? t('reading') : outcomeInWords(result, hits.length)}
+        </p>
+        {progress < 1 && <ProgressBar label={t('progress')} value={progress} max={1} />}
+        {hits.length > 0 && (
+          <ul aria-label={t('hits')}>
+            {hits.map(({ pool, entry }) => (
+              <li key={entry.id}>
+                <MessageLink
+                  pool={pool}
+                  entry={entry}
+                  note={form.poolId === '' ? poolName(pool) : undefined}
+                  words={answer?.query.words}
+                  onOpen={() => {
+                    interrupted = { from, form };
+                  }}
+                />
+              </li>
+            ))}
+          </ul>
+        )}
+        {result?.hasMore && limit < HITS_MAX && (
+          <Button busy={answer?.query !== query} onClick={() => setLimit(limit + SEARCH_HITS)}>
+            {t('more')}
+          </Button>
+        )}
+        {result?.hasMore && limit >= HITS_MAX && <p className="soft small">{t('tooMany')}</p>}
+      </search>
+    </Dialog>
+  );
+}
+
+function Fields(props: Parameters<typeof SearchFilters>[0]) {
+  const { pools, form, onChange } = props;
+  const [showsFilters, setShowsFilters] = useState(hasFilters(form));
+  const searched = pools.filter(({ id }) => [id, ''].includes(form.poolId));
+  return (
+    <>
+      <TextField
+        label={t('words')}
+        type="search"
+        dir="auto"
+        enterKeyHint="search"
+        maxLength={WORDS_CHARACTERS_MAX}
+        value={form.words}
+        onChange={({ target }) => onChange({ words: target.value })}
+      />
+      <div className="search-tools">
+        <SelectField
+          label={t('where')}
+          value={form.poolId}
+          options={[
+            { value: '', text: t('everywhere') },
+            ...pools.map((pool) => ({ value: pool.id, text: poolName(pool) })),
+          ]}
+          onChoose={(poolId) => onChange({ poolId, userId: '' })}
+        />
+        <IconButton
+          label={t('filters')}
+          icon={<ListFilter />}
+          aria-expanded={showsFilters}
+          onClick={() => {
+            // Filters that nobody sees would hide messages without a reason.
+            if (showsFilters) onChange(NO_FILTERS);
+            setShowsFilters(!showsFilters);
+          }}
+        />
+        {form.poolId !== '' && (
+          <IconButton
+            label={t('date.title')}
+            icon={<CalendarDays />}
+            onClick={() => openDialog(`date/${form.poolId}`)}
+          />
+        )}
+      </div>
+      {showsFilters && <SearchFilters pools={searched} form={form} onChange={onChange} />}
+    </>
+  );
+}
+
+function outcomeInWords(result: SearchResult | undefined, count: number): string {
+  if (result === undefined) return t('hint');
+  return t(result.hasMore ? 'newestHits' : 'allHits', { count });
+}
+
+/** The arrow keys lead from the words through the hits, and Enter to the first one. */
+function moveAmongHits(event: KeyboardEvent<HTMLElement>): void {
+  const stops = [...event.currentTarget.querySelectorAll<HTMLElement>('[type=search], a')];
+  const at = stops.indexOf(event.target as HTMLElement);
+  const isDown = event.key === 'ArrowDown' || (event.key === 'Enter' && at === 0);
+  if (at === -1 || event.nativeEvent.isComposing || !(isDown || event.key === 'ArrowUp')) return;
+  event.preventDefault();
+  stops[at + (isDown ? 1 : -1)]?.focus();
+}

@@ -1,0 +1,40 @@
+// What a person has entered in the search, and the query for it.
+
+import type { Id, SearchQuery } from '@rockpool/client-core';
+
+/** Empty texts stand for any value. Days are as a date field gives them: `2026-12-26`. */
+export interface SearchForm {
+  readonly words: string;
+  readonly poolId: Id;
+  readonly userId: Id;
+  readonly kind: '' | 'file' | 'text';
+  readonly firstDay: string;
+  readonly lastDay: string;
+}
+
+export const NO_FILTERS = { userId: '', kind: '', firstDay: '', lastDay: '' } as const;
+
+export function hasFilters({ userId, kind, firstDay, lastDay }: SearchForm): boolean {
+  return userId + kind + firstDay + lastDay !== '';
+}
+
+export function queryOf(form: SearchForm): SearchQuery {
+  const { poolId, userId, kind } = form;
+  const words = form.words.trim();
+  const [sinceMs, beforeMs] = [startOfDay(form.firstDay), startOfDay(form.lastDay, 1)];
+  return {
+    ...(words && { words }),
+    ...(poolId && { poolId }),
+    ...(userId && { userId }),
+    ...(kind && { kind }),
+    ...(sinceMs !== undefined && { sinceMs }),
+    ...(beforeMs !== undefined && { beforeMs }),
+  };
+}
+
+/** By the clock of this device, on which a day may have 23 or 25 hours. Undefined if it is no day. */
+export function startOfDay(day: string, daysLater = 0): number | undefined {
+  const date = new Date(`${day}T00:00`);
+  const timeMs = date.setDate(date.getDate() + daysLater);
+  return Number.isNaN(timeMs) ? undefined : timeMs;
+}
