@@ -37,6 +37,10 @@ function useShortcuts({ pools, active, toggleDetails }: Panes): void {
     switch (action) {
       case 'help':
         return openDialog('help');
+      case 'searchAll':
+        return openDialog('search/all');
+      case 'searchPool':
+        return openDialog('search');
       case 'newPool':
         return me?.temporaryUntilMs === undefined && openDialog('new-pool');
       case 'invite':
