@@ -8,6 +8,7 @@ import { AgentDevice } from '../kit/agent-device.ts';
 import { openProfile } from '../kit/browser.ts';
 import { RunningCluster } from '../kit/cluster.ts';
 import { type ClusterTest, type Journey, runOnServers } from '../kit/journey.ts';
+import { act } from '../kit/message-actions.ts';
 import { NotifiedBrowser } from '../kit/notified-browser.ts';
 import { Person } from '../kit/person.ts';
 import { anotherTab, choosePool, showsPool } from '../kit/web-app.ts';
@@ -141,6 +142,13 @@ async function whileOpen({ test, stub, directory, ada, ben, browser }: Scene): P
     await tab.reads('seen over there');
     await browser.shows();
     await tab.page.close();
+  });
+  await test.step('a notification goes when its message is deleted', async () => {
+    await ada.say('<b>by mistake</b>');
+    await browser.shows('Harbour | Ada: <b>by mistake</b>');
+    await act(ada, 'by mistake', 'Delete');
+    await ada.press('Delete for everybody');
+    await browser.shows();
   });
   await test.step('with mentions only those are told, until they are read', async () => {
     await chooseLevel(ben, 'Mentions');

@@ -81,6 +81,8 @@ async function headlessOptions(options: BrowserOptions) {
     executablePath,
     args: [
       ...['--headless=new', '--disable-gpu', ...FLAGS, ...trust],
+      // No test hears the machine's own microphone.
+      '--use-fake-device-for-media-stream',
       ...(hidesLocalAddresses ? [disabled(DISABLED_FEATURES)] : SHOWN_ADDRESSES),
     ],
     timeout: LAUNCH_TIMEOUT_MS,

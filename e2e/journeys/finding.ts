@@ -1,0 +1,27 @@
+import assert from 'node:assert/strict';
+import type { Journey } from '../kit/journey.ts';
+import { pictureSteps, ruleSteps } from '../kit/pool-settings-steps.ts';
+import { searchSteps } from '../kit/search-steps.ts';
+import { voiceSteps } from '../kit/voice-steps.ts';
+
+export const journey: Journey = {
+  name: 'finding',
+  summary: 'voice messages, search, marked messages, the rules of a pool, and pictures',
+  cluster: { nodes: 1 },
+  runOnCluster: async (test) => {
+    const [ada, ben] = [await test.person('ada'), await test.person('ben')];
+    await test.step('two people are in a pool', async () => {
+      await ada.createAccount(await test.cluster.firstAdminLink());
+      await ada.createPool('Harbour');
+      await ada.rename('Ada');
+      await ben.joinAsNewcomer(await ada.invite());
+      await ben.rename('Ben');
+      await ada.isConnectedTo(1);
+    });
+    await voiceSteps(test, ada, ben);
+    await searchSteps(test, ada, ben);
+    await pictureSteps(test, ada, ben);
+    await ruleSteps(test, ada, ben);
+    assert.deepEqual([...ada.complaints, ...ben.complaints], []);
+  },
+};

@@ -1,0 +1,77 @@
+// Voice messages, with the microphone that Chromium imitates.
+import assert from 'node:assert/strict';
+import { accessibilityFaults } from './accessibility.ts';
+import type { BrowserTest } from './journey.ts';
+import type { Person } from './person.ts';
+
+const RECORD = 'Record a voice message';
+
+export async function voiceSteps(test: BrowserTest, speaker: Person, listener: Person) {
+  const { page } = speaker;
+  await test.step('without the permission, the page says how to allow the microphone', async () => {
+    await page.context().grantPermissions([]);
+    await speaker.press(RECORD);
+    await page.getByRole('alert').getByText('Rockpool may not use the microphone').waitFor();
+    await page.context().grantPermissions(['microphone']);
+  });
+  const tracks = await page.evaluateHandle(watchMicrophone);
+  const states = () => tracks.evaluate((all) => all.map(({ readyState }) => readyState));
+  await test.step('a recording is discarded or sent, and the microphone is released', async () => {
+    await speaker.press(RECORD);
+    await page.getByRole('timer').waitFor();
+    assert.deepEqual(await states(), ['live']);
+    assert.deepEqual(await accessibilityFaults(page), []);
+    await page.keyboard.press('Escape');
+    await speaker.press(RECORD);
+    await page.getByRole('timer').getByText('0:02').waitFor();
+    await speaker.press('Send the voice message');
+    await listener.page
+      .getByLabel(/^File Voice message/)
+      .getByText(/^0:0\d$/)
+      .waitFor();
+    assert.deepEqual(await states(), ['ended', 'ended']);
+    assert.equal(await listener.page.getByLabel(/^File Voice message/).count(), 1);
+  });
+  await test.step('a file that states no duration shows one, and plays while a message arrives', async () => {
+    const content = Uint8Array.from(await page.evaluate(recordInParts));
+    await speaker.drop('parts.webm', 'audio/webm', content);
+    const card = listener.fileCard('parts.webm');
+    await card.getByText(/^0:0\d$/).waitFor();
+    await listener.press('Play parts.webm');
+    await speaker.say('do you hear the gulls?');
+    await listener.reads('do you hear the gulls?');
+    await card.getByText(/^0:01 \//).waitFor();
+    await listener.press('Pause parts.webm');
+    await card.getByRole('slider').press('Home');
+    assert.equal(await card.getByRole('slider').inputValue(), '0');
+  });
+  await test.step('a file that is no sound says so', async () => {
+    await speaker.drop('noise.mp3', 'audio/mpeg', Buffer.from('no sound'));
+    await listener.fileCardSays('noise.mp3', /cannot play this file/);
+  });
+}
+
+/** Runs in the page. */
+function watchMicrophone(): MediaStreamTrack[] {
+  const tracks: MediaStreamTrack[] = [];
+  const open = navigator.mediaDevices.getUserMedia.bind(navigator.mediaDevices);
+  navigator.mediaDevices.getUserMedia = async (wanted) => {
+    const stream = await open(wanted);
+    tracks.push(...stream.getTracks());
+    return stream;
+  };
+  return tracks;
+}
+
+/** Runs in the page. A recorder that delivers parts cannot write the duration at the beginning of the file. */
+async function recordInParts(): Promise<number[]> {
+  const stream = await navigator.mediaDevices.getUserMedia({ audio: true });
+  const recorder = new MediaRecorder(stream);
+  const parts: Blob[] = [];
+  recorder.start(1_000);
+  await new Promise<void>((resolve) => {
+    recorder.ondataavailable = ({ data }) => parts.push(data) === 3 && resolve();
+  });
+  for (const track of stream.getTracks()) track.stop();
+  return [...new Uint8Array(await new Blob(parts).arrayBuffer())];
+}
