@@ -2,6 +2,7 @@ import type { PoolView } from '@rockpool/client-core';
 import { List, Megaphone, Pin } from 'lucide-react';
 import { openDialog, openEntry } from '../../place/use-place.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
+import { withoutMarks } from '../message/markdown.ts';
 import { isImportant, marksOf } from './marks.ts';
 import { t } from './texts.ts';
 import './marked.css';
@@ -15,7 +16,7 @@ export function MarkedBar({ pool }: { readonly pool: PoolView }) {
   const newest = shown[0] ?? unconfirmed[0];
   if (newest === undefined) return null;
   const mark = isImportant(newest) ? 'important' : newest.isPinned ? 'pinned' : 'unconfirmed';
-  const text = newest.kind === 'text' ? newest.text : newest.name;
+  const text = newest.kind === 'text' ? withoutMarks(newest.text) : newest.name;
   const openList = () => openDialog('marked');
   return (
     <section className="marked-bar small" aria-label={t('title')} data-mark={mark}>

@@ -3,6 +3,7 @@ import { rich } from '../../language/rich.ts';
 import { shortTimeInWords } from '../../ui/words.ts';
 import { changeInWords } from '../conversation/change-in-words.ts';
 import { isPresent } from '../members/always-on-words.ts';
+import { withoutMarks } from '../message/markdown.ts';
 import { PoolAvatar } from './pool-avatar.tsx';
 import { poolName } from './pool-name.ts';
 import { t } from './texts.ts';
@@ -63,7 +64,7 @@ export function PoolItem(props: {
 function entryInWords(entry: Entry | undefined, isOwn: boolean): string {
   if (entry === undefined) return isOwn ? t('notes') : t('noMessages');
   if (entry.kind !== 'text' && entry.kind !== 'file') return changeInWords(entry);
-  const content = entry.kind === 'file' ? entry.name : entry.text;
+  const content = entry.kind === 'file' ? entry.name : withoutMarks(entry.text);
   return isOwn
     ? content
     : t(entry.mine ? 'newestOwn' : 'newest', { name: entry.author.name, content });

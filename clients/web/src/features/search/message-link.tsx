@@ -7,6 +7,7 @@ import { Avatar } from '../../ui/avatar.tsx';
 import { PersonName } from '../../ui/person-name.tsx';
 import { nameKey, sharedNames } from '../../ui/shared-names.ts';
 import { dateInWords } from '../../ui/words.ts';
+import { withoutMarks } from '../message/markdown.ts';
 import { excerpt } from './excerpt.ts';
 import { t } from './texts.ts';
 import './message-link.css';
@@ -23,8 +24,10 @@ export function MessageLink(props: {
 }) {
   const { pool, entry, note, words = '' } = props;
   const { author, timeMs, whisperTo } = entry;
-  const text = entry.kind === 'text' ? entry.text : entry.name;
-  const parts = useMemo(() => excerpt(text, words), [text, words]);
+  const parts = useMemo(
+    () => excerpt(entry.kind === 'text' ? withoutMarks(entry.text) : entry.name, words),
+    [entry, words],
+  );
   const shared = useMemo(() => sharedNames(pool.members), [pool.members]);
   const picture = pool.members.find(({ userId }) => userId === author.userId)?.picture;
   const isThisYear = new Date(timeMs).getFullYear() === new Date().getFullYear();
