@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
+import { accessibilityFaults } from '../kit/accessibility.ts';
 import { findHorizontalScrolling } from '../kit/gallery.ts';
 import type { ClusterTest, Journey } from '../kit/journey.ts';
 import { hasFocus } from '../kit/keyboard-checks.ts';
-import { inviteGroup } from '../kit/membership.ts';
+import { changeMember, inviteGroup } from '../kit/membership.ts';
 import {
   act,
   message,
@@ -18,8 +19,9 @@ import { choosePool, hasDraft } from '../kit/web-app.ts';
 
 const POOL = 'Tide tables';
 const QUESTION = 'Who brings the bucket?';
-/** More than the window shows. */
-const MANY = 45;
+const LOW_WINDOW = { width: 1100, height: 440 };
+/** More than that window shows. */
+const MANY = 20;
 const CALM = { reducedMotion: 'reduce' } as const;
 
 /** Ada owns the pool, and Cam has a phone. */
@@ -48,7 +50,7 @@ export const journey: Journey = {
       await ada.isConnectedTo(2);
       await ada.say(QUESTION);
     });
-    for (const steps of [answers, texts, whispers, history]) {
+    for (const steps of [answers, texts, whispers, announcements, history]) {
       await steps(test, { ada, ben, cam });
     }
     assert.deepEqual(
@@ -172,6 +174,43 @@ async function whispers(test: ClusterTest, { ada, ben, cam }: People): Promise<v
   });
 }
 
+async function announcements(test: ClusterTest, { ada, ben, cam }: People): Promise<void> {
+  const notice = 'The harbour is closed';
+  await test.step('where only owners write, a member whispers to an owner', async () => {
+    await changeMember(ada, 'Ben', 'Make an owner');
+    await ada.press('Pool settings');
+    await ada.page.getByLabel('Who makes a message important').selectOption('2');
+    await ada.page.getByLabel('Who may write').selectOption('owners');
+    await cam.page.getByText('Only owners write in this pool.').waitFor();
+    await ada.press('Close');
+    assert.equal(await cam.messageField.count(), 0);
+    await cam.press('Whisper to an owner');
+    await cam.page.getByRole('dialog').getByRole('button', { name: 'Ada' }).tap();
+    await whisper(cam, 'may I ask?');
+    await messageSays(ada, 'may I ask?', 'Whisper to you');
+  });
+  await test.step('two owners make a message important, and see who has seen it', async () => {
+    await ada.say(notice);
+    await act(ada, notice, 'Pin');
+    await act(ada, notice, 'Mark as important');
+    await messageSays(cam, notice, '1 more owner must confirm it. Not yet confirmed by Ben.');
+    await message(ben, notice).getByRole('button', { name: 'Confirm as important' }).click();
+    await cam.press('I have seen this');
+    await messageSays(ada, notice, 'Seen by Cam · Not marked as seen by Ben');
+    await cam.button('I have seen this').waitFor({ state: 'detached' });
+    await messageSays(cam, notice, 'Pinned');
+    assert.deepEqual(await touchFaults(cam.page), []);
+    assert.deepEqual(await accessibilityFaults(ada.page), []);
+  });
+  await test.step('a message is shown as seen by those who share that', async () => {
+    await ben.press('Pool settings');
+    await ben.page.getByRole('switch', { name: 'Let others see what I have seen' }).click();
+    await ben.press('Close');
+    await ada.say('until Monday');
+    await messageSays(ada, 'until Monday', /^Seen by Ben$/);
+  });
+}
+
 async function history(test: ClusterTest, { ada, ben, cam }: People): Promise<void> {
   await test.step('a deleted message ends its edit, and counts the devices that keep it', async () => {
     await cam.leave();
@@ -191,6 +230,7 @@ async function history(test: ClusterTest, { ada, ben, cam }: People): Promise<vo
   const link = await copied(ben, 'The link is copied');
   await test.step('a pool opens at its first unread message', async () => {
     await choosePool(ben, 'My devices');
+    await ben.page.setViewportSize(LOW_WINDOW);
     await ada.messageField.focus();
     for (let number = 1; number <= MANY; number += 1) {
       await ada.page.keyboard.insertText(`note ${number}.`);
