@@ -5,6 +5,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { constants } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { conversationBench } from './src/conversation/conversation-bench.ts';
 import { failoverBench } from './src/failover/failover-bench.ts';
 import { groupsBench } from './src/groups/groups-bench.ts';
 import { growthBench } from './src/growth/growth-bench.ts';
@@ -25,6 +26,7 @@ import { webBench } from './src/web/web-bench.ts';
 
 const BENCHES: readonly Bench[] = [
   raftBench,
+  conversationBench,
   failoverBench,
   groupsBench,
   growthBench,
@@ -67,7 +69,7 @@ async function main(): Promise<number> {
     return 0;
   }
   if (options.list || options.names.length === 0) {
-    for (const { name, summary } of BENCHES) print(`${name.padEnd(10)} ${summary}`);
+    for (const { name, summary } of BENCHES) print(`${name.padEnd(12)} ${summary}`);
     if (!options.list) printError(USAGE);
     return options.list ? 0 : 2;
   }

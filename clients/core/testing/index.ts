@@ -21,5 +21,6 @@ export {
 } from './test-client.ts';
 export { addDeviceTo } from './two-devices.ts';
 export { VirtualTime } from './virtual-time.ts';
+export { writtenConversation } from './written-conversation.ts';
 export { writtenHistory } from './written-history.ts';
 export { writtenPool } from './written-pool.ts';

@@ -20,14 +20,14 @@ import { INCARNATION_BYTES } from '../src/messages/stored-records.ts';
 import { logKeys } from '../src/store/row-keys.ts';
 import type { TestWorld } from './test-client.ts';
 
-/** `invites` are the fragments of two links, with which engines can join. */
-export function writtenPool({ cluster, time }: TestWorld, people: readonly TestPerson[]) {
+/** `invites` are the fragments of two links, with each of which `uses` engines can join. */
+export function writtenPool({ cluster, time }: TestWorld, people: readonly TestPerson[], uses = 1) {
   const [owner, ...others] = people;
   if (owner === undefined) throw new Error('a pool needs an owner');
   const chain = createTestPool(owner, { nowMs: time.nowMs() });
   for (const person of others) chain.admit(person, owner);
   const invite = () => {
-    const { key, envelope } = chain.invite(owner);
+    const { key, envelope } = chain.invite(owner, { uses });
     chain.append(envelope, owner);
     const { d = '' } = key.privateKey.export({ format: 'jwk' });
     const priv = new Uint8Array(Buffer.from(d, 'base64url'));

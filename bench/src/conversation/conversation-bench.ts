@@ -1,0 +1,58 @@
+// Measures a conversation of 100,000 messages in Chromium, and what one message costs in pools of growing size.
+import { join } from 'node:path';
+import type { Bench, Sample } from '../harness/bench.ts';
+import { Child } from '../harness/child.ts';
+import { pageFigures } from './page-figures.ts';
+
+const MESSAGES = 100_000;
+const SEARCH_MS_MAX = 100;
+const POOL_SIZES = [8, 64, 500] as const;
+const MEASURED_MESSAGES = 7;
+/** As in the growth bench: 1 is linear, and measurements scatter. */
+const EXPONENT_MAX = 1.2;
+const TIMEOUT_MS = 20 * 60_000;
+
+export const conversationBench: Bench = {
+  name: 'conversation',
+  summary: 'opens, scrolls and searches 100,000 messages; CPU for a message in large pools',
+  async missingRequirement() {
+    return undefined;
+  },
+  async contestants() {
+    const description = 'the built web client in Chromium; client engines over fakes';
+    return [{ key: 'ours', description, measure }];
+  },
+  defaultRounds: 1,
+  failure: conversationError,
+  ratios: [],
+};
+
+async function measure(): Promise<Sample> {
+  const figures = { ...(await pageFigures(MESSAGES)) };
+  for (const devices of POOL_SIZES)
+    figures[`cpuMsPerMessage.${devices}`] = await cpuMsPerMessage(devices, MEASURED_MESSAGES);
+  return figures;
+}
+
+/** Each pool gets a process of its own, so that the garbage of another is not counted. */
+export async function cpuMsPerMessage(devices: number, messages: number): Promise<number> {
+  const main = join(import.meta.dirname, 'delivery-main.ts');
+  const args = [main, `${devices}`, `${messages}`];
+  const child = await Child.start({ command: process.execPath, args });
+  return Number((await child.finished(TIMEOUT_MS)).trim().split('\n').at(-1));
+}
+
+export function conversationError(
+  figures: Readonly<Record<string, { readonly median: number }>>,
+): string | undefined {
+  const figure = (name: string) => figures[name]?.median ?? Number.NaN;
+  if (!(figure('searchMs') < SEARCH_MS_MAX)) return `a search must take under ${SEARCH_MS_MAX} ms`;
+  const [smallest, ...larger] = POOL_SIZES;
+  const steep = larger.filter((devices) => {
+    const cost = figure(`cpuMsPerMessage.${devices}`) / figure(`cpuMsPerMessage.${smallest}`);
+    return !(cost <= ((devices - 1) / (smallest - 1)) ** EXPONENT_MAX);
+  });
+  return steep.length === 0
+    ? undefined
+    : `the CPU for a message grows faster than its receivers, at ${steep.join(' and ')} devices`;
+}

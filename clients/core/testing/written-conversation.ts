@@ -1,0 +1,108 @@
+// Writes a year of conversation directly as rows of the store, with their index. The signatures are empty, which works
+// because a device does not verify stored records again.
+
+import { randomBytes } from 'node:crypto';
+import {
+  type AnyHeader,
+  type Bytes,
+  decodeCbor,
+  decodeRecord,
+  encodeCbor,
+  encodeRecordHeader,
+  joinRecord,
+  NO_RECORD,
+  type RecordHeader,
+  recordContent,
+  recordLink,
+  SALT_BYTES,
+  wireRecordShape,
+} from '@rockpool/protocol';
+import { MemoryStore } from '../src/memory/memory-store.ts';
+import { logKeyOf } from '../src/messages/device-log.ts';
+import { RecordIndex } from '../src/messages/record-index.ts';
+import { INCARNATION_BYTES } from '../src/messages/stored-records.ts';
+import { logKeys } from '../src/store/row-keys.ts';
+import { seeded } from './seeded.ts';
+
+const ROW_BYTES_MAX = 64 * 1024;
+const SIGNATURE_BYTES = 64;
+const YEAR_MS = 365 * 24 * 3_600_000;
+/** The shares of messages that are answers, are edited, and get a reaction. */
+const [REPLIES, EDITS, REACTIONS] = [0.1, 0.03, 0.15];
+const EMOJIS = ['👍', '❤️', '😂', '🎉'];
+const WORDS = (
+  'the a we you it is was will and but when at on for with not tide boat harbour morning evening Thursday café ' +
+  'rope wind north sail meet bring lunch late early weather **tomorrow** photos anchor thanks maybe `14:30`'
+).split(' ');
+
+type Row = readonly [string, Bytes | undefined];
+
+/**
+ * `models` has the row of one record for each author. The messages come before those, in new logs. Each ends with its
+ * number, as in `#17.`
+ */
+export function* writtenConversation(models: readonly Bytes[], messages: number): Iterable<Row> {
+  const random = seeded(1);
+  const oneOf = <T>(items: readonly T[]) => items[Math.floor(random() * items.length)] as T;
+  const headers = models.map(headerIn);
+  const authors = headers.map((model) => ({
+    first: new WrittenLog(model, 'first'),
+    second: new WrittenLog(model, 'second'),
+  }));
+  const endMs = Math.min(...headers.map(({ ms }) => ms));
+  let previous: Bytes | undefined;
+  for (let at = 0; at < messages; at++) {
+    const { first, second } = oneOf(authors);
+    const ms = Math.floor(endMs - YEAR_MS * (1 - at / messages));
+    // Most are short, and a few have several lines.
+    const words = Array.from({ length: 2 + 60 * random() ** 4 }, () => oneOf(WORDS));
+    const text = `${words.join(' ')} #${at}.`;
+    const of = yield* first.add('text', ms, { text });
+    if (previous && random() < REPLIES) yield* second.add('reply', ms, { of, to: previous });
+    if (random() < EDITS) yield* second.add('edit', ms + 1, { of, text: `Sorry: ${text}` });
+    if (random() < REACTIONS)
+      yield* oneOf(authors).second.add('reaction', ms + 2, { of, emoji: oneOf(EMOJIS), on: 1 });
+    previous = of;
+  }
+  for (const { first, second } of authors) yield* [first.lengthRow(), second.lengthRow()];
+}
+
+function headerIn(row: Bytes): RecordHeader {
+  const wire = decodeCbor(row, wireRecordShape, ROW_BYTES_MAX);
+  const signed = wire.ok ? decodeRecord(wire.value.record) : wire;
+  if (!signed.ok) throw new Error('the given row does not contain a record');
+  return signed.value.header;
+}
+
+class WrittenLog {
+  readonly #keys;
+  readonly #index: RecordIndex;
+  readonly #logKey: string;
+  #next: AnyHeader;
+
+  constructor(model: RecordHeader, log: 'first' | 'second') {
+    const incarnation = new Uint8Array(randomBytes(INCARNATION_BYTES));
+    const start = { ...model, incarnation, seq: 0, previous: NO_RECORD };
+    this.#next = log === 'first' ? start : { ...start, flags: 0 };
+    this.#keys = logKeys(model.pool, log);
+    this.#index = new RecordIndex(new MemoryStore(), this.#keys);
+    this.#logKey = logKeyOf(model.device, incarnation);
+  }
+
+  /** Returns the id of the record. */
+  *add(kind: string, ms: number, fields: object): Generator<Row, Bytes> {
+    const [salt, body] = [new Uint8Array(SALT_BYTES), encodeCbor({ v: 1, ...fields })];
+    const header = { ...this.#next, kind, ms, content: recordContent(salt, body) } as AnyHeader;
+    const headerBytes = encodeRecordHeader(header);
+    const wire = { record: joinRecord(headerBytes, new Uint8Array(SIGNATURE_BYTES)), salt, body };
+    const [id, logKey] = [recordLink(headerBytes), this.#logKey];
+    this.#next = { ...header, seq: header.seq + 1, previous: id };
+    yield [this.#keys.record(logKey, header.seq), encodeCbor(wire)];
+    yield* this.#index.rowsOf({ id, header, wire, logKey, arrivedMs: undefined });
+    return id;
+  }
+
+  lengthRow(): Row {
+    return this.#index.lengthRow(this.#logKey, this.#next.seq);
+  }
+}
