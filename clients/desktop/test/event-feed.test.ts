@@ -171,6 +171,59 @@ t.test('a retracted file is not saved', async (t) => {
   await t.rejects(ask({ op: 'file', message: offer.entryId }), { code: 'MESSAGE_RETRACTED' });
 });
 
+t.test('a file that its author was not allowed to send is marked, and not saved', async (t) => {
+  const { ada, pool, settle, ask, list } = await adaAndAgent(t);
+  const place = ada.world.device();
+  // As a released device, it learns nothing of the rule.
+  place.level = 1;
+  const cem = place.open(await ada.inviteFragment());
+  await cem.succeeds(cem.rockpool.createAccount());
+  await ada.succeeds(ada.rockpool.setRules(pool, { writers: 'owners' }));
+  await settle();
+  await cem.succeeds(cem.rockpool.offerFile(pool, fileOf('a', new Uint8Array(9))));
+  await settle();
+  t.match(await list({}), [{ name: 'a', isUnpermitted: true }]);
+  t.equal(await ask({ op: 'next', wait: false }), null);
+  await cem.stop();
+});
+
+t.test('what a blocked member writes is neither listed nor followed', async (t) => {
+  const { ada, ben, pool, settle, open } = await adaAndAgent(t);
+  await write(ada, 'before');
+  await ben.succeeds(ben.rockpool.ignore(pool, ada.view.me?.userId ?? '', 'blocked'));
+  await settle();
+  const next = await open({ follow: true });
+  await write(ada, 'after');
+  await write(ben, 'mine');
+  await settle();
+  t.same(textsOf(await next()), ['mine']);
+});
+
+t.test('a message that is found by the search while it arrives comes once', async (t) => {
+  const { ada, ben, settle, open } = await adaAndAgent(t);
+  await write(ada, ...numbers(0, 30));
+  await settle();
+  const { search } = ben.rockpool;
+  const found = Promise.withResolvers<void>();
+  // Adds the newest text to the hits, as the search does with one that was written offline long ago.
+  ben.rockpool.search = async (query) => {
+    await found.promise;
+    const result = await search(query);
+    const [entry] = ben.pool.entries.slice(-1).filter((it) => it.kind === 'text');
+    if (!result.ok || entry === undefined) return result;
+    const hits = [{ poolId: ben.pool.id, entry }, ...result.value.hits];
+    return { ok: true, value: { ...result.value, hits } };
+  };
+  const [next] = await Promise.all([
+    open({ follow: true }),
+    write(ada, 'late').then(settle).then(found.resolve),
+  ]);
+  await write(ada, 'end');
+  const texts: unknown[] = [];
+  while (!texts.includes('end')) texts.push(...textsOf(await next()));
+  t.same(texts, [...numbers(0, 30), 'late', 'end']);
+});
+
 t.test('no name or text can steer the terminal or begin a line', async (t) => {
   const evil = 'a\x1b[2J\u009b\u202e\u061c\nb';
   const named = { id: '1', name: evil };

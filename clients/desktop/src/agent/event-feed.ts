@@ -6,7 +6,7 @@ import { AgentError } from '../agent-errors.ts';
 import type { FeedOptions } from '../control/messages.ts';
 import type { PoolEvent } from '../control/pool-events.ts';
 import { eventOf } from './event-of.ts';
-import { findMessage, isPresent, listMessages, type Source } from './find-messages.ts';
+import { findMessage, isBlocked, isPresent, listMessages, type Source } from './find-messages.ts';
 import { NewsDelay } from './news-delay.ts';
 import { EntryReport, type News } from './report-entries.ts';
 
@@ -76,7 +76,9 @@ export class EventFeed {
     report.update(first);
     const update = () => {
       const view = rockpool.view();
-      const news = report.update(view).filter(({ pool }) => pool.id === (only ?? pool.id));
+      const news = report
+        .update(view)
+        .filter((it) => it.pool.id === (only ?? it.pool.id) && !isBlocked(it));
       for (const due of delay.add(view, news)) {
         this.#isOverrun ||= this.#unread.length === UNREAD_EVENTS_MAX;
         if (!this.#isOverrun) this.#unread.push(due);

@@ -93,7 +93,19 @@ function poolsOf(view: ClientView, only: Id | undefined): readonly PoolView[] {
 }
 
 function inView(pool: PoolView): Found[] {
-  return pool.entries.filter(isMessage).map((entry) => ({ pool, entry }));
+  const messages = pool.entries.filter(isMessage).map((entry) => ({ pool, entry }));
+  return messages.filter((found) => !isBlocked(found));
+}
+
+/** The search leaves out what blocked members wrote, so all other messages do too. */
+export function isBlocked({
+  pool,
+  entry,
+}: {
+  readonly pool: PoolView;
+  readonly entry: Entry;
+}): boolean {
+  return isMessage(entry) && pool.ignored[entry.author.userId]?.how === 'blocked';
 }
 
 function isMessage(entry: Entry): entry is Found['entry'] {
