@@ -224,6 +224,19 @@ t.test('a message that is found by the search while it arrives comes once', asyn
   t.same(texts, [...numbers(0, 30), 'late', 'end']);
 });
 
+t.test('an answer is reported with its link, which arrives a moment later', async (t) => {
+  const { ada, pool, settle, open } = await adaAndAgent(t);
+  const [replyTo = ''] = await write(ada, 'when?');
+  await settle();
+  const next = await open({ follow: true, last: 0 });
+  const [answer = ''] = await write(ada, 'at six');
+  await ada.world.time.pass(100);
+  const [of, to] = await Promise.all([answer, replyTo].map((id) => ada.room.message(id)));
+  if (!of?.record || !to?.record) throw new Error('Ada lacks her own messages');
+  await ada.room.writeSecond('reply', { v: 1, of: of.record.id, to: to.record.id });
+  t.match(await next(), [{ pool: { id: pool }, text: 'at six', replyTo: { entry: replyTo } }]);
+});
+
 t.test('no name or text can steer the terminal or begin a line', async (t) => {
   const evil = 'a\x1b[2J\u009b\u202e\u061c\nb';
   const named = { id: '1', name: evil };

@@ -40,6 +40,8 @@ t.teardown(async () => {
   await node.stop();
 });
 
+const isAnswer = ({ replyTo }: TextEntry) => replyTo !== undefined;
+
 /** Waits until Ben has such a text. */
 async function benReads(text: string, holds = (_: TextEntry) => true): Promise<TextEntry> {
   const find = () =>
@@ -77,14 +79,14 @@ t.test('a message is followed, answered and reacted to by its short id', async (
   const id = line.slice(0, 8);
   const replied = await agent.run(['reply', id, 'At', 'eight', '--json']);
   t.match(replied, { code: 0, errors: /Sent to Book club/ });
-  t.match(await benReads('At eight'), { replyTo: { text: 'Thursday?' } });
-  t.match(await following.line(), `[reply to ${id}] Ada: At eight`);
+  t.match(await benReads('At eight', isAnswer), { replyTo: { text: 'Thursday?' } });
+  t.match(await following.line(), 'Ada: At eight');
   t.match(await agent.run(['react', id, '👍']), { code: 0, errors: /👍 to the message of Ben/ });
   t.match(await following.line(), 'Ada reacts with 👍 to a message of Ben');
   const { shortId } = JSON.parse(replied.out);
   t.match(await agent.run(['edit', shortId, '-'], { input: 'At nine' }), { code: 0 });
   const listed = await agent.run(['messages', '--since', id, '--json']);
-  t.match(JSON.parse(listed.out), { event: 'message', shortId, text: 'At nine', isMine: true });
+  t.match(JSON.parse(listed.out), { shortId, text: 'At nine', replyTo: { shortId: id } });
   t.match(await agent.run(['retract', shortId]), { code: 0, errors: /Retracted your message/ });
   t.match(await following.line(), 'edited] Ada: At nine');
   t.match(await following.line(), 'A message of Ada was deleted');
@@ -146,7 +148,7 @@ t.test('the examples greet a customer, answer, keep a file and end the membershi
   const archivist = startExample(t, 'archivist.mjs', 'Book club');
   await benReads('Write !members, or send a file for the archive.');
   await ben.rockpool.sendText(pool, '!members');
-  t.match(await benReads('Ada, Ben'), { replyTo: { text: '!members' } });
+  t.match(await benReads('Ada, Ben', isAnswer), { replyTo: { text: '!members' } });
   await ben.rockpool.offerFile(pool, fileOf('notes.txt', new TextEncoder().encode('page 12')));
   t.equal(readFileSync(join(dir, await archivist.line()), 'utf8'), 'page 12');
   await ben.until('it is marked', ({ pools }) => pools[0]?.files.at(-1)?.reactions?.length === 1);

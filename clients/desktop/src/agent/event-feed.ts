@@ -1,19 +1,22 @@
 // The messages and events that one command reads: first stored messages, then what happens from that moment on. The
 // command asks for each page, so that a slow reader does not fill the socket's buffer.
 
-import type { Clock, Id, Rockpool } from '@rockpool/client-core';
+import type { ClientView, Clock, Id, Rockpool } from '@rockpool/client-core';
 import { AgentError } from '../agent-errors.ts';
 import type { FeedOptions } from '../control/messages.ts';
 import type { PoolEvent } from '../control/pool-events.ts';
 import { eventOf } from './event-of.ts';
 import { findMessage, isBlocked, isPresent, listMessages, type Source } from './find-messages.ts';
 import { NewsDelay } from './news-delay.ts';
+import { allPools } from './pool-facts.ts';
 import { EntryReport, type News } from './report-entries.ts';
 
 /** Fits into a frame. A larger event is a page of its own. */
 const PAGE_BYTES_MAX = 128 * 1024;
 /** Events that wait for a command which reads slowly. */
 const UNREAD_EVENTS_MAX = 200_000;
+/** What a message answers and whom it tags are records of their own, which arrive a moment after it. */
+const NOTES_WAIT_MS = 250;
 
 export class EventFeed {
   readonly #options: FeedOptions;
@@ -65,6 +68,14 @@ export class EventFeed {
     return page;
   }
 
+  #add(news: readonly News[], view: ClientView): void {
+    for (const each of news) {
+      this.#isOverrun ||= this.#unread.length === UNREAD_EVENTS_MAX;
+      if (!this.#isOverrun) this.#unread.push(withNotes(each, view));
+    }
+    this.#wake();
+  }
+
   #wasListed({ kind, entry }: News): boolean {
     return kind === 'entry' && entry.kind !== 'retracted' && this.#listed.has(entry.id);
   }
@@ -79,11 +90,8 @@ export class EventFeed {
       const news = report
         .update(view)
         .filter((it) => it.pool.id === (only ?? it.pool.id) && !isBlocked(it));
-      for (const due of delay.add(view, news)) {
-        this.#isOverrun ||= this.#unread.length === UNREAD_EVENTS_MAX;
-        if (!this.#isOverrun) this.#unread.push(due);
-      }
-      if (this.#unread.length > 0) this.#wake();
+      const due = delay.add(view, news);
+      if (due.length > 0) clock.after(NOTES_WAIT_MS, () => this.#add(due, rockpool.view()));
     };
     const delay = new NewsDelay(clock, update);
     const unsubscribe = rockpool.subscribe(update);
@@ -93,6 +101,21 @@ export class EventFeed {
       this.#wake();
     });
   }
+}
+
+/** Leaves out later edits and reactions, which are news of their own. */
+function withNotes(news: News, view: ClientView): News {
+  const { kind, pool, entry } = news;
+  if (kind !== 'entry' || (entry.kind !== 'text' && entry.kind !== 'file')) return news;
+  const entries = allPools(view).find(({ id }) => id === pool.id)?.entries;
+  const now = entries?.findLast(({ id }) => id === entry.id);
+  if (now?.kind !== 'text' && now?.kind !== 'file') return news;
+  const { replyTo, mentions } = now;
+  return {
+    kind,
+    pool,
+    entry: { ...entry, ...(replyTo && { replyTo }), ...(mentions && { mentions }) },
+  };
 }
 
 async function storedMessages(source: Source, { pool, sinceMs, after, last }: FeedOptions) {
