@@ -205,7 +205,7 @@ function Features({ view: { pools, server } }: { readonly view: ClientView }) {
       </Group>
       <Group name="Sending">
         <Attachments files={[FILE]} onRemove={nothing} />
-        <div>
+        <div className="composer-row">
           <VoiceButton onRecorded={nothing} />
         </div>
         <OutgoingList items={OUTGOING} outbox={OUTBOX} />

@@ -66,13 +66,7 @@ export class StoredRecords {
   /** The record at each position; undefined where the row is missing or damaged. */
   async read(positions: readonly Position[]): Promise<readonly (HeldRecord | undefined)[]> {
     const keys = positions.map((position) => this.#keys.record(...position));
-    // Rows whose keys differ only in the last digit are read with one request.
-    const groups = new Map<string, string | undefined>();
-    for (const key of keys) {
-      const prefix = key.slice(0, -1);
-      groups.set(prefix, groups.has(prefix) ? undefined : key);
-    }
-    const found = [...groups].map(async ([prefix, only]): Promise<readonly Row[]> => {
+    const found = [...requestsFor(keys)].map(async ([prefix, only]): Promise<readonly Row[]> => {
       return only === undefined ? this.#store.list(prefix) : [[only, await this.#store.get(only)]];
     });
     const rows = new Map((await Promise.all(found)).flat());
@@ -131,4 +125,19 @@ export class StoredRecords {
       this.#arrivals.size === 0 ? undefined : this.#arrivals.get(this.#keys.arrival(logKey, seq));
     return { id: recordLink(headerBytes), header, wire: wire.value, logKey, arrivedMs };
   }
+}
+
+/**
+ * By prefix: the only key that is wanted of it, or undefined for all. A request costs a browser as much as many rows, so
+ * rows whose keys differ in the last digit are read together, and those that differ in two if a third of them is wanted.
+ */
+function requestsFor(keys: readonly string[]): ReadonlyMap<string, string | undefined> {
+  const requests = new Map<string, string | undefined>();
+  const wanted = new Map<string, number>();
+  for (const key of keys) wanted.set(key.slice(0, -2), (wanted.get(key.slice(0, -2)) ?? 0) + 1);
+  for (const key of keys) {
+    const prefix = key.slice(0, (wanted.get(key.slice(0, -2)) ?? 0) > 100 / 3 ? -2 : -1);
+    requests.set(prefix, requests.has(prefix) ? undefined : key);
+  }
+  return requests;
 }

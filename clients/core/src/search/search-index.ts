@@ -17,7 +17,7 @@ export interface Candidate {
   readonly logKey: string;
   readonly seq: number;
   /** Set if the text is an edit: the record id (hex) of its message. */
-  readonly edits?: string;
+  readonly edits?: string | undefined;
 }
 
 /** The records of a log in [from, to) are read. */
@@ -53,7 +53,10 @@ export class SearchIndex {
 
   /** Newest first. */
   candidates(): readonly Candidate[] {
-    if (!this.#isSorted) this.#candidates.sort((a, b) => b.timeMs - a.timeMs || b.seq - a.seq);
+    // A copy, because an earlier search may still go through the list.
+    if (!this.#isSorted) {
+      this.#candidates = this.#candidates.toSorted((a, b) => b.timeMs - a.timeMs || b.seq - a.seq);
+    }
     this.#isSorted = true;
     return this.#candidates;
   }
@@ -115,7 +118,8 @@ export class SearchIndex {
       const content = contentOf(record);
       if (content === undefined || user === undefined) continue;
       const timeMs = shownTime(record).ms;
-      this.#candidates.push({ ...content, timeMs, user, logKey: key, seq: record.header.seq });
+      const { folded, edits } = content;
+      this.#candidates.push({ folded, edits, timeMs, user, logKey: key, seq: record.header.seq });
       this.#isSorted = false;
     }
     return records;

@@ -15,8 +15,10 @@ import type { PoolRoom } from '../pool/pool-room.ts';
 import { foldText } from './fold-text.ts';
 import { type Candidate, SearchIndex } from './search-index.ts';
 
-interface Filter extends Omit<SearchQuery, 'words'> {
+interface Filter extends Pick<SearchQuery, 'userId' | 'kind'> {
   readonly words: readonly string[];
+  readonly sinceMs: number;
+  readonly beforeMs: number;
   readonly limit: number;
 }
 
@@ -69,7 +71,9 @@ export class Search {
 function filterOf(query: SearchQuery): Filter {
   const words = foldText(query.words ?? '').split(/\s+/);
   const limit = Math.max(1, Math.floor(query.limit ?? SEARCH_HITS));
-  return { ...query, words: [...new Set(words)].filter(Boolean).slice(0, SEARCH_WORDS_MAX), limit };
+  const { sinceMs = 0, beforeMs = Number.POSITIVE_INFINITY } = query;
+  const distinct = [...new Set(words)].filter(Boolean).slice(0, SEARCH_WORDS_MAX);
+  return { ...query, words: distinct, sinceMs, beforeMs, limit };
 }
 
 /** More than the limit if there are more. */
@@ -83,27 +87,37 @@ async function findIn(
   const isHit = (entry: Message) =>
     matches(entry, filter) && ignored[entry.author.userId]?.how !== 'blocked';
   const found = new Map<string, Message>();
-  const rest = candidates.filter((candidate) => mayMatch(candidate, filter));
-  for (let at = 0; at < rest.length && found.size <= filter.limit; at += filter.limit + 1) {
-    const page = rest.slice(at, at + filter.limit + 1);
+  for (const page of pagesOf(candidates, filter)) {
     const texts = page.filter(({ edits }) => edits === undefined);
     const read = await Promise.all([
       entries.stored.at(texts.map(({ logKey, seq }) => entryId(logKey, seq))),
       ...page.flatMap(({ edits }) => (edits === undefined ? [] : entries.stored.withId(edits))),
     ]);
     for (const entry of read.flat().filter(isTextOrFile).filter(isHit)) found.set(entry.id, entry);
+    if (found.size > filter.limit) break;
   }
   const inMemory = [...entries.fileEntries(), ...entries.whisperedTexts()];
   return [...found.values(), ...inMemory.filter(isHit)];
 }
 
+/** Those that may match, in pages of one more than the limit. Most searches need the first page only. */
+function* pagesOf(
+  candidates: readonly Candidate[],
+  filter: Filter,
+): Iterable<readonly Candidate[]> {
+  const page: Candidate[] = [];
+  for (const candidate of candidates) {
+    if (mayMatch(candidate, filter) && page.push(candidate) > filter.limit) yield page.splice(0);
+  }
+  yield page;
+}
+
 function mayMatch(candidate: Omit<Candidate, 'logKey' | 'seq'>, filter: Filter): boolean {
   const { folded, user, timeMs, edits } = candidate;
-  const { words, userId = user, sinceMs = 0, beforeMs = Number.POSITIVE_INFINITY } = filter;
+  for (const word of filter.words) if (!folded.includes(word)) return false;
+  if (timeMs < filter.sinceMs || user !== (filter.userId ?? user)) return false;
   // An edit is later than its message. Without words, the message itself is a candidate.
-  const isInTime =
-    timeMs >= sinceMs && (edits === undefined ? timeMs < beforeMs : words.length > 0);
-  return isInTime && user === userId && words.every((word) => folded.includes(word));
+  return edits === undefined ? timeMs < filter.beforeMs : filter.words.length > 0;
 }
 
 function matches(entry: Message, filter: Filter): boolean {

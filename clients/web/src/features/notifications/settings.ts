@@ -21,7 +21,15 @@ type Permission = NotificationPermission | 'unsupported' | 'uninstalled';
 
 const listeners = new Set<() => void>();
 
-function subscribe(listener: () => void): () => void {
+/** Reading it blocks until the browser's own process answers, and React would do that for each new view. */
+let knownPermission: Permission | undefined;
+
+function subscribe(onChange: () => void): () => void {
+  const listener = () => {
+    knownPermission = undefined;
+    onChange();
+  };
+  knownPermission = undefined;
   listeners.add(listener);
   // A permission is changed in the browser's own window, after which the page gets the focus back.
   for (const type of ['storage', 'focus']) addEventListener(type, listener);
@@ -52,7 +60,10 @@ function permissionHere(): Permission {
 }
 
 export function useNotificationSettings() {
-  const permission = useSyncExternalStore(subscribe, permissionHere);
+  const permission = useSyncExternalStore(subscribe, () => {
+    knownPermission ??= permissionHere();
+    return knownPermission;
+  });
   const choice = useSetting('choice');
   return {
     permission,
