@@ -99,12 +99,19 @@ export class Deliveries {
   }
 
   onDelivered(from: Peer, logs: readonly DeliveredLog[]): void {
-    for (const [device, incarnation, claims] of logs)
-      this.#raise(logKeyOf(device, incarnation), claims, from);
+    const { untold } = this.#listeners.get(from) ?? {};
+    for (const [device, incarnation, claims] of logs) {
+      const logKey = logKeyOf(device, incarnation);
+      this.#raise(logKey, claims);
+      // The device need not be told what it knows.
+      const due = untold?.get(logKey);
+      for (const [to, length] of claims) if (length >= this.lengthAt(to, logKey)) due?.delete(to);
+      if (due?.size === 0) untold?.delete(logKey);
+    }
   }
 
   /** Passes on only what has grown: all lengths to all neighbours would be most of what a message costs. */
-  #raise(logKey: string, claims: DeliveredLog[2], from?: Peer): void {
+  #raise(logKey: string, claims: DeliveredLog[2]): void {
     const recipients = this.#host.recipients.all();
     const held = this.#host.lengthOf(logKey);
     for (const [recipient, claimed] of claims) {
@@ -114,8 +121,7 @@ export class Deliveries {
       const lengths = this.#lengths.get(logKey) ?? new Map<number, number>();
       this.#lengths.set(logKey, lengths.set(recipient, length));
       this.#unsaved.add(logKey);
-      for (const [peer, listener] of this.#listeners)
-        if (peer !== from) tellNext(listener, logKey, recipient);
+      for (const listener of this.#listeners.values()) tellNext(listener, logKey, recipient);
       this.#flushSoon();
       this.#host.changed();
     }
