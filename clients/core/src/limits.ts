@@ -165,6 +165,9 @@ export const CONFIRMATIONS_MAX = 10;
 export const KEPT_DAYS_MAX = 3650;
 /** A pool with such a limit looks for older messages this often. */
 export const EXPIRY_CHECK_MS = 10 * 60_000;
+/** While records are on their way here, that look is put off by this time, and so often. */
+export const EXPIRY_PAUSE_MS = 2_000;
+export const EXPIRY_PAUSES_MAX = 150;
 /** What a person sees within this time goes into one `seen` record. */
 export const SEEN_DELAY_MS = 2_000;
 /** In larger pools, only important messages are reported as seen. */

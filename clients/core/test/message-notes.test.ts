@@ -238,3 +238,16 @@ t.test('notes to oneself can be pinned, edited and deleted', async (t) => {
   t.equal(a.ownPool.marked, undefined);
   await stopAll(a, b);
 });
+
+t.test('an old pinned text has its edit, also if it is the last of its device', async (t) => {
+  const { a, b, placeA } = await twoInAPool();
+  const last = await say(b, 'original');
+  await act(a, (it, pool) => it.markEntry(pool, last, 'pin', true));
+  await act(b, (it, pool) => it.editText(pool, last, 'edited'));
+  await act(b, (it, pool) => it.react(pool, last, '👍', true));
+  for (let count = 0; count < 40; count++) await a.sendText(`filler ${count}`);
+  placeA.entriesShown = 5;
+  const again = await restart(a, placeA);
+  t.match(again.pool.marked, [{ text: 'edited' }]);
+  await stopAll(again, b);
+});

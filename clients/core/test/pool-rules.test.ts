@@ -163,3 +163,47 @@ t.test('devices that this one has not met since it came online may have more', a
   t.same(again.pool.unheard, [away]);
   await stopAll(again, b);
 });
+
+t.test('[CON-5] a limit that was lifted deletes nothing from afterwards', async (t) => {
+  const { world, a, b, placeA, placeB } = await twoInAPool();
+  await act(a, (it, pool) => it.setRules(pool, { keptDays: 1 }));
+  await b.stop();
+  for (let count = 0; count < 100; count++)
+    await a.succeeds(a.rockpool.renameDevice(`Desk ${count}`));
+  await act(a, (it, pool) => it.setRules(pool, { keptDays: 0 }));
+  await say(a, 'to be kept');
+  await a.stop();
+  await world.time.pass(3 * DAY_MS);
+  // Alone, this device still follows the limit.
+  const member = await restart(b, placeB);
+  const owner = await restart(a, placeA);
+  const newcomer = await join(owner, world.device());
+  await world.time.pass(30_000);
+  t.same([member.texts, newcomer.texts], [['to be kept'], ['to be kept']]);
+  await stopAll(owner, member, newcomer);
+});
+
+t.test(
+  '[CON-4] a newcomer takes nothing from a member who has not heard of the rule',
+  async (t) => {
+    const { world, a, b, placeA, placeB } = await twoInAPool();
+    await a.stop();
+    await say(b, 'earlier words');
+    await b.stop();
+    const owner = await restart(a, placeA);
+    await act(owner, (it, pool) => it.setRules(pool, { history: 'sinceJoining' }));
+    const newcomer = await join(owner, world.device());
+    await world.time.pass(5_000);
+    await owner.stop();
+    const member = placeB.open();
+    await world.time.pass(30_000);
+    const hits = async () =>
+      (await newcomer.succeeds(newcomer.rockpool.search({ words: 'earlier' }))).hits;
+    t.same([newcomer.connectedDevices, newcomer.texts, await hits()], [1, [], []]);
+    const again = await restart(owner, placeA);
+    await act(again, (it, pool) => it.setRules(pool, { history: 'all' }));
+    await world.time.pass(30_000);
+    t.equal((await hits()).length, 1, 'the search finds a text that came later');
+    await stopAll(again, member, newcomer);
+  },
+);

@@ -64,6 +64,7 @@ t.test('the view grows back to a date', async (t) => {
   t.same(await from(world.time.nowMs()), {});
   t.same(await from(timeMs), { entryId: first });
   t.same(again.texts, a.texts);
+  t.same(await from(-1e12), { entryId: again.pool.entries[0]?.id });
   t.same(await again.succeeds(again.rockpool.showFrom(again.pool.id, { entryId: 'a-b-1' })), {});
   await stopAll(a, again);
 });

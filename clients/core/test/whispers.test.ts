@@ -108,6 +108,18 @@ t.test('[FILE-9] nobody else hears of a whispered file, or can fetch it', async 
   await stopAll(a, b, c);
 });
 
+t.test('a whispered file is deleted with its whisper', async (t) => {
+  const { a, b, placeA, placeB } = await twoInAPool();
+  const file = fileOf('plan.txt', CONTENT);
+  const { entryId } = await a.succeeds(
+    a.rockpool.offerFile(a.pool.id, file, { whisperTo: userOf(b) }),
+  );
+  await b.until('it came', () => hasFile(b));
+  await act(a, (it, pool) => it.retract(pool, entryId));
+  t.same([await placeA.blobs.names(), await placeB.blobs.names()], [[], []]);
+  await stopAll(a, b);
+});
+
 t.test('[FILE-9] a whispered file comes from a device that is no neighbour', async (t) => {
   const { world, a, b } = await twoInAPool();
   const all = [a, b];

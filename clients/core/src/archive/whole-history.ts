@@ -5,7 +5,7 @@ import { RECORDS_PER_READ, RECORDS_PER_SHORT_READ } from '../limits.ts';
 import type { HeldRecord } from '../messages/device-log.ts';
 import type { PoolLogs } from '../messages/pool-logs.ts';
 import { compareKeys, keyOf, type TimelineKey } from '../messages/timeline.ts';
-import { isMessage } from '../pool/entry-window.ts';
+import { isDroppable } from '../pool/entry-window.ts';
 import type { PoolEntries } from '../pool/pool-entries.ts';
 import { countBefore } from '../sorted-index.ts';
 
@@ -30,7 +30,7 @@ export class WholeHistory {
     this.#logs = logs;
     this.#entries = entries;
     this.#lengths = new Map([...logs.logs()].map(({ key, length }) => [key, length]));
-    this.#others = entries.window.timeline.items().filter(({ entry }) => !isMessage(entry));
+    this.#others = entries.window.timeline.items().filter(({ entry }) => !isDroppable(entry));
   }
 
   /** About how many bytes the records have, judging by the newest of each log. */

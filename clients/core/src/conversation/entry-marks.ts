@@ -5,7 +5,7 @@
 import type { Entry, Quote } from '../entry-view.ts';
 import type { HeldRecord } from '../messages/device-log.ts';
 import { entryId, recordPlace } from '../messages/entry-id.ts';
-import type { Timeline } from '../messages/timeline.ts';
+import type { Timeline, TimelineKey } from '../messages/timeline.ts';
 import { reuseIfEqual } from '../reuse-if-equal.ts';
 import {
   isTextOrFile,
@@ -21,7 +21,14 @@ import { SeenLengths } from './seen.ts';
 export interface EntryMarksHost
   extends NotesHost,
     Omit<MarkContext, 'notesAbout' | 'quote' | 'seenBy'> {
-  readonly timeline: Pick<Timeline, 'find'>;
+  readonly window: {
+    readonly timeline: Pick<Timeline, 'find'>;
+    /** Resolves once no history is being read. */
+    readonly filled: Promise<void>;
+    readonly isClosed: boolean;
+    /** Whether all records from this one on have been read. */
+    covers(key: TimelineKey): boolean;
+  };
   update(entryId: string, change: (entry: Entry) => Entry): void;
   /** Reads the message with this record id (hex) and its edits from the store, and adds them. */
   fetch(id: string): Promise<Entry | undefined>;
@@ -81,7 +88,8 @@ export class EntryMarks {
       note.isByOwner && note.isOn && (note.kind === 'pin' || note.kind === 'important');
     // A message that came without its body has no entry yet.
     const isRetraction = note.kind === 'retract';
-    if (!this.#onNoted(id) && (isMark || isRetraction || this.#answered.has(id))) this.#want(id);
+    const isShown = this.#onNoted(id);
+    if (isMark || (!isShown && (isRetraction || this.#answered.has(id)))) this.#want(id);
   }
 
   removeRecord(record: HeldRecord, id: string): void {
@@ -181,7 +189,7 @@ export class EntryMarks {
   /** Those that are pinned or have `importance`, oldest first. Returns the same array until they change. */
   marked(): readonly Message[] {
     const entries = [...this.#marked]
-      .map((id) => this.#host.timeline.find(id))
+      .map((id) => this.#host.window.timeline.find(id))
       .filter(isTextOrFile);
     entries.sort((a, b) => a.timeMs - b.timeMs || (a.id < b.id ? -1 : 1));
     const before = this.#markedEntries;
@@ -201,9 +209,9 @@ export class EntryMarks {
 
   #quote(id: string, by: string): Quote {
     const known = this.#answered.get(id);
-    const shown = known ? undefined : this.#host.timeline.find(this.#entryIds.get(id) ?? '');
+    const shown = known ? undefined : this.#host.window.timeline.find(this.#entryIds.get(id) ?? '');
     const answered = known ?? { quote: shown ? quoteOf(shown) : {}, by: new Set<string>() };
-    if (known === undefined && shown === undefined) this.#want(id);
+    if (known === undefined) this.#want(id);
     answered.by.add(by);
     this.#answered.set(id, answered);
     this.#answers.set(by, id);
@@ -224,12 +232,19 @@ export class EntryMarks {
     if (isIdle) void Promise.resolve().then(() => this.#fetchWanted());
   }
 
-  /** One at a time: most of them come with the next page of history anyway. */
+  /** Most of them come with the history that is being read. An older one in memory may still lack its edits. */
   async #fetchWanted(): Promise<void> {
+    const { window, fetch } = this.#host;
     for (const id of this.#wanted) {
-      const shown = this.#host.timeline.find(this.#entryIds.get(id) ?? '');
+      await window.filled;
+      if (window.isClosed) return;
+      const shown = this.#entryIds.get(id) ?? '';
+      const key = this.#origins.get(shown)?.key;
       // A failed read is reported when the history is read.
-      const entry = shown ?? (await this.#host.fetch(id).catch(() => undefined));
+      const entry =
+        key && window.covers(key)
+          ? window.timeline.find(shown)
+          : await fetch(id).catch(() => undefined);
       if (entry !== undefined) this.#setQuote(id, quoteOf(entry));
       this.#wanted.delete(id);
     }

@@ -7,6 +7,8 @@ import { compareKeys, keyOf, type TimelineKey } from '../messages/timeline.ts';
 import type { PoolRules } from '../pool-view.ts';
 import { DEFAULT_RULES } from './default-rules.ts';
 
+export const DAY_MS = 24 * 3600 * 1000;
+
 interface Change {
   readonly position: Position;
   readonly poolSeq: number;
@@ -48,6 +50,17 @@ export class Rules {
 
   at(key: TimelineKey): PoolRules {
     return this.#changes.findLast((it) => compareKeys(it.key, key) < 0)?.after ?? DEFAULT_RULES;
+  }
+
+  /**
+   * The time before which messages have expired by now. A limit that was lifted counts until then, so a device that learns
+   * of that late comes to the same time as the others.
+   */
+  expiredBeforeMs(nowMs: number): number {
+    return this.#changes.reduce((beforeMs, { after: { keptDays } }, at) => {
+      const untilMs = Math.min(nowMs, this.#changes[at + 1]?.key.ms ?? nowMs);
+      return keptDays === 0 ? beforeMs : Math.max(beforeMs, untilMs - keptDays * DAY_MS);
+    }, 0);
   }
 
   /** Whether the member who joined with this link gets no earlier messages. */

@@ -75,8 +75,8 @@ export class DeviceExpiry {
     const renewed = session.online ? await renewDevice(this.#host, account) : 'offline';
     if (renewed !== 'offline' && renewed.ok) {
       this.#refusal = undefined;
-      await this.#host.replaceDevice(renewed.value);
       await retireKeys(this.#host, account);
+      await this.#host.replaceDevice(renewed.value);
     } else this.#refusal = renewed === 'offline' ? undefined : renewed.code;
     this.#host.changed();
   }

@@ -1,5 +1,5 @@
 // Manages the files of all pools: which device has which blocks, downloads, and uploads. A device can
-// download only files offered in the pool of its connection.
+// download only files offered in the pool of its connection. A pool may also be a smaller audience (audience.ts).
 
 import { type Bytes, blockLength, type ChannelFrame } from '@rockpool/protocol';
 import { FILES_SOUGHT_MAX } from '../limits.ts';

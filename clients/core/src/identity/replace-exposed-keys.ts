@@ -41,13 +41,13 @@ export async function replaceExposedKeys(host: ExposedKeysHost): Promise<void> {
   const account = host.account();
   if (account === undefined) return;
   if (!hasOtherKind(host) && !(await platform.keys.isExposed?.(account.keys))) return;
-  // These are no better protected.
-  await retireKeys(host, undefined);
   const renewed = await renewDevice(host, account);
   if (renewed === 'offline' || !renewed.ok) return;
   const { keys, device } = account;
   // Stored first, so that a closed tab does not leave the former keys valid.
   await writer.put(rowKeys.formerKeys, encodeCbor({ v: 1, keys, device }));
+  // Deletes the keys from before the last renewal, which are no better protected.
+  await retireKeys(host, account);
   await host.replaceDevice(renewed.value);
   await endFormerKeys(host);
 }

@@ -20,8 +20,8 @@ export interface KeptBodiesHost extends Pick<PoolLogHost, 'writer' | 'pool'> {
   isExpired(record: HeldRecord): boolean;
   /** Others do not send its body here, because it is from before this person joined. */
   isWithheld(record: HeldRecord): boolean;
-  /** Deletes the retracted bodies at these positions, and those of the record with this id and of its edits. */
-  deleteRetracted(positions: readonly Position[], id?: Bytes): void;
+  /** Deletes the retracted or expired bodies at these positions, and those of the record with this id and of its edits. */
+  deleteBodies(positions: readonly Position[], id?: Bytes): void;
 }
 
 /** Kinds that others need in order to understand the logs. */
@@ -52,7 +52,7 @@ export class KeptBodies {
   keeps(record: HeldRecord): boolean {
     const { header, wire } = record;
     if (isLasting(record)) return true;
-    if (this.isDeleted(record)) return false;
+    if (this.isDeleted(record) || this.#host.isWithheld(record)) return false;
     const author = this.#host.userOf(header.device) ?? toHex(header.device);
     const isKept = this.#budget.take(author, header.ms, wire.body?.length ?? 0);
     if (!isKept && this.#refused.size < MISSING_BODIES_MAX) this.#refused.add(toHex(record.id));
@@ -67,7 +67,7 @@ export class KeptBodies {
     const position = positionOf(record);
     if (record.wire.body !== undefined) {
       if (this.#missing.size > 0) this.#missing.delete(toHex(record.id));
-      if (isDeleted) this.#host.deleteRetracted([position]);
+      if (isDeleted) this.#host.deleteBodies([position]);
     } else if (this.isMissing(record) && this.#missing.size < MISSING_BODIES_MAX) {
       const id = toHex(record.id);
       if (!this.#refused.has(id)) this.#missing.set(id, { id: record.id, position });
@@ -98,13 +98,13 @@ export class KeptBodies {
   addMoved(device: Bytes, body: SecondBodies['moved']): void {
     const author = this.#host.userOf(device);
     for (const [id, copy] of this.#host.moved.add(device, body)) {
-      if (this.#retractions.has(id, author)) this.#host.deleteRetracted([copy]);
+      if (this.#retractions.has(id, author)) this.#host.deleteBodies([copy]);
     }
   }
 
   /** Deletes the stored bodies that the retractions of this id apply to. */
   carryOut(id: Bytes): void {
-    this.#host.deleteRetracted(this.#host.moved.claimedCopies(id), id);
+    this.#host.deleteBodies(this.#host.moved.claimedCopies(id), id);
   }
 
   /** Like `isDeleted`. If so, its body does not count as missing any more. */

@@ -27,7 +27,7 @@ export class LogReader {
   /** The records of a log from seq `from` up to, but without, seq `to`; fewer if it is shorter. */
   async read(logKey: string, from: number, to: number): Promise<readonly HeldRecord[]> {
     const records = (await this.#logOf(logKey)?.read(logKey, from, to)) ?? [];
-    return records.map((record) => this.#withoutRetractedBody(record));
+    return records.map((record) => this.#withoutDeletedBody(record));
   }
 
   /** Like `read`, and shows them. */
@@ -38,7 +38,7 @@ export class LogReader {
   /** Those that are held, in any order. */
   async readAt(positions: readonly Position[]): Promise<readonly HeldRecord[]> {
     const found = await Promise.all(this.#host.logs.map((log) => log.readAt(positions)));
-    return found.flat().map((record) => this.#withoutRetractedBody(record));
+    return found.flat().map((record) => this.#withoutDeletedBody(record));
   }
 
   /** Like `readAt`, and shows them. */
@@ -49,7 +49,7 @@ export class LogReader {
   /** The record with this id and its edits, in any order, or others if the index is out of date. */
   async findAll(id: Bytes): Promise<readonly HeldRecord[]> {
     const found = await Promise.all(this.#host.logs.map((log) => log.find(id)));
-    return found.flat().map((record) => this.#withoutRetractedBody(record));
+    return found.flat().map((record) => this.#withoutDeletedBody(record));
   }
 
   async find(id: Bytes): Promise<HeldRecord | undefined> {
@@ -114,7 +114,7 @@ export class LogReader {
     onRead(records.filter((record) => counts(record) && isShown(record)));
   };
 
-  #withoutRetractedBody(record: HeldRecord): HeldRecord {
+  #withoutDeletedBody(record: HeldRecord): HeldRecord {
     return this.#host.bodies.add(record)
       ? record
       : { ...record, wire: { record: record.wire.record } };

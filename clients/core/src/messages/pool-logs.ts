@@ -67,6 +67,8 @@ export interface PoolLogsHost
 }
 
 export class PoolLogs {
+  /** Grows when a stored record gets the body that it lacked. */
+  filledBodies = 0;
   readonly early: EarlyRecords;
   readonly reader: LogReader;
   readonly #first: PoolLog;
@@ -81,7 +83,7 @@ export class PoolLogs {
     const bodies = new KeptBodies({
       ...host,
       moved: this.#moved,
-      deleteRetracted: (positions, id) => this.#deleteRetracted(positions, id),
+      deleteBodies: (positions, id) => this.#deleteBodies(positions, id),
     });
     this.#bodies = bodies;
     const recordContext = () => ({
@@ -93,7 +95,7 @@ export class PoolLogs {
       recordContext,
       log: (key) => this.log(key),
       onEarly: (record) => {
-        if (!bodies.isDeleted(record)) host.onEarly(record);
+        if (!bodies.isDeleted(record) && !host.isWithheld(record)) host.onEarly(record);
       },
     });
     this.early = early;
@@ -113,6 +115,10 @@ export class PoolLogs {
           if (from === 'export') host.onRead([record]);
           else host.onStored(record, wasEarly);
           this.#readEnds([record]);
+        },
+        onRemoved: (record) => {
+          if (record.wire.body === undefined) this.filledBodies++;
+          host.onRemoved(record);
         },
         onCut: (logKey, length) => {
           bodies.cut(logKey, length);
@@ -150,7 +156,7 @@ export class PoolLogs {
     if (closing.length > 0) void this.#hideBeyondEnds().catch(() => {});
   }
 
-  #deleteRetracted(positions: readonly Position[], id?: Bytes): void {
+  #deleteBodies(positions: readonly Position[], id?: Bytes): void {
     const early = id && this.early.find(toHex(id));
     if (early !== undefined && this.#bodies.isRetracted(early)) this.#host.onEarlyRemoved(early);
     for (const log of [this.#first, this.#second]) {

@@ -61,7 +61,7 @@ export class EntryWindow {
   /** While `showFrom` reads: the time from which it needs all entries. */
   #wantedFromMs = Number.POSITIVE_INFINITY;
   #filled: Promise<void> = Promise.resolve();
-  #state: 'closed' | 'open' = 'closed';
+  #state: 'opening' | 'open' | 'closed' = 'opening';
 
   constructor(host: EntryWindowHost) {
     this.#host = host;
@@ -94,6 +94,10 @@ export class EntryWindow {
     await this.#filled;
   }
 
+  get isClosed(): boolean {
+    return this.#state === 'closed';
+  }
+
   close(): void {
     this.#state = 'closed';
   }
@@ -101,6 +105,16 @@ export class EntryWindow {
   /** The entries that are shown. Returns the same array until they change. */
   newest(): readonly Entry[] {
     return this.timeline.newest(Math.min(this.#size, this.#gapless));
+  }
+
+  /** Resolves once no records are being read. */
+  get filled(): Promise<void> {
+    return this.#filled;
+  }
+
+  /** Whether all records from this one on have been read. */
+  covers(key: TimelineKey): boolean {
+    return this.#next === undefined || compareKeys(key, this.#next.newest) >= 0;
   }
 
   onArrived(item: TimelineItem): void {
@@ -133,7 +147,7 @@ export class EntryWindow {
 
   /** Resolves once all entries from this time on are shown, and some before. */
   async showFrom(timeMs: number): Promise<void> {
-    while (this.#state === 'open' && (this.#next?.newest.ms ?? -1) >= timeMs) {
+    while (this.#state === 'open' && this.#next !== undefined && this.#next.newest.ms >= timeMs) {
       this.#wantedFromMs = Math.min(this.#wantedFromMs, timeMs);
       this.fill();
       await this.#filled;
@@ -154,7 +168,7 @@ export class EntryWindow {
 
   /** Reads entries if the view has room for them. */
   fill(): void {
-    if (this.#state === 'closed' || this.isReading || !this.#lacks(this.#size)) return;
+    if (this.#state !== 'open' || this.isReading || !this.#lacks(this.#size)) return;
     this.isReading = true;
     this.#filled = this.#fill();
   }
@@ -208,7 +222,7 @@ export class EntryWindow {
     const { timeline } = this;
     if (this.#wantedFromMs !== Number.POSITIVE_INFINITY) return;
     if (timeline.length <= Math.max(this.#lengthAfterDrop, this.#size) + this.#size * SLACK) return;
-    const isDropped = (entry: Entry) => isMessage(entry) && !isMarked(entry);
+    const isDropped = (entry: Entry) => isDroppable(entry) && !isMarked(entry);
     for (const { key, entry } of timeline.removeOldest(timeline.length - this.#size, isDropped)) {
       this.#host.onDropped(entry.id);
       const [logKey, seq] = recordPlace(entry.id);
@@ -231,7 +245,7 @@ export class EntryWindow {
 }
 
 /** Whether an entry is in memory only while it is among the newest, or marked. */
-export function isMessage(entry: Entry): boolean {
+export function isDroppable(entry: Entry): boolean {
   if (entry.kind === 'text') return entry.whisperTo === undefined;
   return entry.kind === 'retracted' || entry.kind === 'unreadable';
 }

@@ -12,8 +12,8 @@ import {
   tuple,
   uint,
 } from '@rockpool/protocol';
-import type { Rules } from '../conversation/rules.ts';
-import { EXPIRY_CHECK_MS, RECORD_LOGS_MAX } from '../limits.ts';
+import { DAY_MS, type Rules } from '../conversation/rules.ts';
+import { EXPIRY_CHECK_MS, EXPIRY_PAUSE_MS, EXPIRY_PAUSES_MAX, RECORD_LOGS_MAX } from '../limits.ts';
 import { type HeldRecord, shownTime } from '../messages/device-log.ts';
 import type { PoolLogs } from '../messages/pool-logs.ts';
 import { secondBodyOf } from '../messages/second-body.ts';
@@ -23,12 +23,12 @@ import { rowKeys } from '../store/row-keys.ts';
 import type { RowWriter } from '../store/row-writer.ts';
 import type { RecordAuthors } from './record-authors.ts';
 
-const DAY_MS = 24 * 3600 * 1000;
 const CONTENT_KINDS = ['text', 'file', 'edit', 'whisper'];
 /** `done`: by log, the number of records at its start whose bodies are deleted. */
 const rowShape = map({
   v: oneOf(1),
   days: uint(),
+  hereBeforeMs: uint(),
   deletedBeforeMs: uint(),
   done: array(tuple(text(128), uint()), 2 * RECORD_LOGS_MAX),
 });
@@ -44,14 +44,20 @@ export interface KeepingHost {
   readonly rules: Rules;
   readonly authors: RecordAuthors;
   logs(): PoolLogs;
+  /** Whether a connected device has records that are not here yet. */
+  isBehind(): boolean;
+  onStartChanged(): void;
 }
 
 export class Keeping {
   /** How long this device keeps the pool's messages; 0: as long as the pool does. */
   daysHere = 0;
   readonly #host: KeepingHost;
-  /** Never goes back, so that what was deleted is not fetched again. */
+  /** By this device's own limit. Never goes back, so that what was deleted is not fetched again. */
+  #hereBeforeMs = 0;
+  /** By either limit. */
   #deletedBeforeMs = 0;
+  #pauses = 0;
   #done = new Map<string, number>();
   #running: Promise<unknown> | undefined;
   #cancelCheck: (() => void) | undefined;
@@ -66,6 +72,7 @@ export class Keeping {
     const decoded = row && decodeCbor(row, rowShape, ROW_BYTES_MAX);
     if (!decoded?.ok) return;
     this.daysHere = decoded.value.days;
+    this.#hereBeforeMs = decoded.value.hereBeforeMs;
     this.#deletedBeforeMs = decoded.value.deletedBeforeMs;
     this.#done = new Map(decoded.value.done);
   }
@@ -129,24 +136,31 @@ export class Keeping {
   check(): void {
     if (this.#running === undefined || this.#isStopped) return;
     this.#cancelCheck?.();
+    const { rules, platform, isBehind } = this.#host;
+    // The record that lifts a limit may be among those that are on their way.
+    const isPaused = rules.current.keptDays > 0 && this.#pauses < EXPIRY_PAUSES_MAX && isBehind();
+    this.#pauses = isPaused ? this.#pauses + 1 : 0;
     // If the store fails, the next check goes on at the same place.
-    this.#running = this.#running.then(() => this.#deleteExpired()).catch(() => {});
-    if (this.#days === undefined) return;
-    this.#cancelCheck = this.#host.platform.clock.after(EXPIRY_CHECK_MS, () => this.check());
-  }
-
-  get #days(): number | undefined {
-    const limits = [this.daysHere, this.#host.rules.current.keptDays].filter((days) => days > 0);
-    return limits.length === 0 ? undefined : Math.min(...limits);
+    if (!isPaused) this.#running = this.#running.then(() => this.#deleteExpired()).catch(() => {});
+    if (this.daysHere === 0 && rules.current.keptDays === 0) return;
+    const delayMs = isPaused ? EXPIRY_PAUSE_MS : EXPIRY_CHECK_MS;
+    this.#cancelCheck = platform.clock.after(delayMs, () => this.check());
   }
 
   async #deleteExpired(): Promise<void> {
-    const { session, logs } = this.#host;
-    const days = this.#days;
+    const { session, rules, logs, onStartChanged } = this.#host;
     // A clock that is a month ahead must not delete a month of messages.
-    if (days === undefined || !session.isClockRight || this.#isStopped) return;
-    const beforeMs = Math.floor(session.nowMs()) - days * DAY_MS;
-    this.#deletedBeforeMs = Math.max(this.#deletedBeforeMs, beforeMs);
+    if (!session.isClockRight || this.#isStopped) return;
+    const nowMs = Math.floor(session.nowMs());
+    if (this.daysHere > 0) {
+      this.#hereBeforeMs = Math.max(this.#hereBeforeMs, nowMs - this.daysHere * DAY_MS);
+    }
+    const beforeMs = Math.max(this.#hereBeforeMs, rules.expiredBeforeMs(nowMs));
+    if (beforeMs === 0 && this.#deletedBeforeMs === 0) return;
+    // Bodies that were deleted too early come back from other devices.
+    if (beforeMs < this.#deletedBeforeMs) this.#done.clear();
+    this.#deletedBeforeMs = beforeMs;
+    onStartChanged();
     await this.#save();
     for (const { key } of [...logs().logs()]) {
       for (let from = -1; !this.#isStopped && from < (this.#done.get(key) ?? 0); ) {
@@ -159,7 +173,8 @@ export class Keeping {
 
   #save(): Promise<void> {
     const done = [...this.#done].filter(([, length]) => length > 0);
-    const row = { v: 1, days: this.daysHere, deletedBeforeMs: this.#deletedBeforeMs, done };
+    const times = { hereBeforeMs: this.#hereBeforeMs, deletedBeforeMs: this.#deletedBeforeMs };
+    const row = { v: 1, days: this.daysHere, ...times, done };
     return this.#host.writer.put(rowKeys.keeping(this.#host.pool[1]), encodeCbor(row));
   }
 }

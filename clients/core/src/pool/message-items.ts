@@ -16,7 +16,7 @@ import type { Account } from '../store/account.ts';
 import type { RecordHolders } from './holders.ts';
 import type { IgnoredPeople } from './ignored-people.ts';
 import type { People } from './people.ts';
-import type { PoolFiles } from './pool-files.ts';
+import type { FileOfEntry, PoolFiles } from './pool-files.ts';
 import type { RecordAuthors } from './record-authors.ts';
 import {
   type BareEntry,
@@ -39,7 +39,7 @@ export interface MessageItemsHost {
 }
 
 /** The entries in memory. */
-export interface ShownEntries extends Pick<EntryMarksHost, 'timeline' | 'update'> {
+export interface ShownEntries extends Pick<EntryMarksHost, 'window' | 'update'> {
   readonly people: People;
   readonly files: PoolFiles;
   readonly holders: RecordHolders;
@@ -59,7 +59,7 @@ export class MessageItems {
 
   constructor(host: MessageItemsHost, shown: ShownEntries) {
     const { authors, rules, logs } = host;
-    const { people, holders, timeline } = shown;
+    const { people, holders, window } = shown;
     const self = toHex(host.self.user[1]);
     const person = (user: string) => people.person(user);
     this.#host = host;
@@ -75,11 +75,11 @@ export class MessageItems {
       ...authors,
       self,
       person,
-      timeline,
+      window,
       update: shown.update,
       confirmationsAt: (key) => Math.max(1, Math.min(rules.at(key).confirmations, authors.owners)),
       mayWrite: (user, key) =>
-        rules.at(key).writers === 'everybody' || authors.isOwnerBy(user, key.ms),
+        rules.at(key).writers === 'everybody' || authors.isOrWasOwner(user, key.ms),
       unreached: (position) => Math.max(0, host.devicesInUse() - 1 - holders.count(...position)),
       fetch: (id) => this.stored.show(id),
       changed: host.changed,
@@ -89,7 +89,7 @@ export class MessageItems {
       logs,
       find: (id) => {
         this.marks.refresh();
-        return timeline.find(id);
+        return window.timeline.find(id);
       },
       entryOf: (record, quote) => {
         const { entry, file } = bareEntry(this.#records, record) ?? {};
@@ -129,6 +129,16 @@ export class MessageItems {
     }
     const content = await whispers.open(record);
     return content === undefined ? [] : [whisperEntry(this.#records, record, content), content];
+  }
+
+  /** The file that a record offers this person, whether or not its entry was made. */
+  async offerIn(record: HeldRecord): Promise<Omit<FileOfEntry, 'isAutomatic'> | undefined> {
+    const { kind } = record.header;
+    if (kind !== 'whisper')
+      return kind === 'file' ? bareEntry(this.#records, record)?.file : undefined;
+    const [bare, content] = await this.#open(record);
+    const whispered = bare && content && { from: bare.entry.author.userId, to: toHex(content.to) };
+    return bare?.file && { ...bare.file, whispered };
   }
 
   /** Resolves once the whispers that were added so far are shown. */

@@ -1,12 +1,6 @@
 // Turns a pool's records and joins into its entries, its name, and the names of its people.
 
-import {
-  decodeRecordBody,
-  type Ref,
-  type StoredLink,
-  toHex,
-  type VectorEntry,
-} from '@rockpool/protocol';
+import { type Ref, type StoredLink, toHex, type VectorEntry } from '@rockpool/protocol';
 import type { EntryMarks } from '../conversation/entry-marks.ts';
 import type { StoredMessages } from '../conversation/stored-messages.ts';
 import type { Entry, FileEntry, TextEntry } from '../entry-view.ts';
@@ -113,7 +107,7 @@ export class PoolEntries {
       people: this.people,
       files: this.files,
       holders: this.#holders,
-      timeline: this.#timeline,
+      window: this.window,
       update: (id, change) => this.#update(id, change),
       addWhisper: (item, isNew) => this.#addWhisper(item, isNew),
     });
@@ -231,16 +225,11 @@ export class PoolEntries {
   }
 
   /** The body of a record is being deleted. Deletes its file too, once `ready` says that all other offers are known. */
-  deleteFileOf({ logKey, header, wire }: HeldRecord, ready: () => Promise<unknown>): void {
-    const id = entryId(logKey, header.seq);
-    const isFile = header.kind === 'file' && header.flags === undefined;
-    const body = isFile ? wire.body && decodeRecordBody('file', wire.body) : undefined;
-    const file = body?.ok ? fileId(body.value.root, body.value.size) : this.files.ofEntry(id)?.id;
-    const whispered = this.files.whisperOf(id);
-    if (file === undefined) return;
-    ready()
-      .then(() => this.files.withdraw(file, whispered))
-      .catch(() => {});
+  async deleteFileOf(record: HeldRecord, ready: () => Promise<unknown>): Promise<void> {
+    const offer = await this.#items.offerIn(record);
+    if (offer === undefined) return;
+    await ready();
+    await this.files.withdraw(fileId(offer.root, offer.size), offer.whispered);
   }
 
   /** Removes the entries of a log from seq `length` on. */

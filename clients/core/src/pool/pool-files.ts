@@ -156,10 +156,6 @@ export class PoolFiles {
     if (file?.entries.size === 0) this.#byId.delete(file.id);
   }
 
-  whisperOf(entryId: string): Whispered | undefined {
-    return this.#whispered.get(entryId);
-  }
-
   /** An entry that offered this file was deleted. Deletes the content, unless another entry or pool has it. */
   withdraw(id: string, whispered: Whispered | undefined): Promise<void> {
     const used = new Set([...this.entriesOf(id)].flatMap((entryId) => this.#audiencesOf(entryId)));

@@ -65,6 +65,8 @@ export class PoolRoom {
         logs: () => this.#log,
         memberChanged: (user) => this.#view.members.memberChanged(user),
         onRulesChanged: () => this.#onRulesChanged(),
+        onStartChanged: () => this.#history.onStartChanged(),
+        isBehind: () => this.peers.sync.isBehind,
         onRead: (lengths) => this.seen.onRead(lengths),
       },
     );

@@ -33,7 +33,7 @@ export class RecordAuthors {
   };
 
   /** Whether a user (hex) is an owner now, or was one at this time. */
-  isOwnerBy(user: string, timeMs: number): boolean {
+  isOrWasOwner(user: string, timeMs: number): boolean {
     if (this.#members.all().get(user)?.entry.role === 'owner') return true;
     const states = this.#states;
     const { members = [] } = states[countBefore(states, (it) => it.timeMs <= timeMs) - 1] ?? {};

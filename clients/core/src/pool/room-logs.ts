@@ -79,7 +79,7 @@ function recordEvents(room: RoomLogsParts, logs: () => PoolLogs) {
       entries.addStored(records);
     },
     onRemoved: (record) => {
-      if (logs().isDeleted(record)) entries.deleteFileOf(record, room.offersRead);
+      if (logs().isDeleted(record)) entries.deleteFileOf(record, room.offersRead).catch(() => {});
       for (const reader of [...readers, entries]) reader.remove(record);
     },
     onCut: (logKey, length) => {

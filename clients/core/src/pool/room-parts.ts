@@ -9,7 +9,7 @@ import type { PoolLogs } from '../messages/pool-logs.ts';
 import type { PoolValues } from '../sharing/pool-values.ts';
 import type { Account } from '../store/account.ts';
 import { IgnoredPeople } from './ignored-people.ts';
-import { Keeping } from './keeping.ts';
+import { Keeping, type KeepingHost } from './keeping.ts';
 import { KnownLengths } from './known-lengths.ts';
 import { Members } from './members.ts';
 import { Pictures } from './pictures.ts';
@@ -22,7 +22,9 @@ import { ReleasedReaders } from './released-readers.ts';
 import { UnreadCount, type UnreadCountHost } from './unread-count.ts';
 
 /** What the parts need from the pool that has them. None is called while they are made. */
-export interface RoomEvents extends Pick<UnreadCountHost, 'onRead'> {
+export interface RoomEvents
+  extends Pick<UnreadCountHost, 'onRead'>,
+    Pick<KeepingHost, 'isBehind' | 'onStartChanged'> {
   logs(): PoolLogs;
   changed(): void;
   /** A user's (hex) name, picture or devices have changed. */
@@ -53,7 +55,7 @@ export function createRoomParts(room: RoomPlace, events: RoomEvents) {
   const authors = new RecordAuthors(chains, pool, members);
   const ignored = new IgnoredPeople(values);
   const rules = new Rules({ isByOwner: authors.isByOwner, changed: events.onRulesChanged });
-  const keeping = new Keeping({ ...place, session, device, rules, authors });
+  const keeping = new Keeping({ ...place, ...events, session, device, rules, authors });
   const nowMs = () => session.nowMs();
   const whispers = new Whispers({ ...place, chains, nowMs, authorOf: authors.authorOf });
   const unread = new UnreadCount({ ...place, ...events, lengths: () => messageLengths(logs()) });

@@ -41,7 +41,7 @@ export class StoredHistory {
     this.read = this.#readRest();
   }
 
-  /** If newcomers get earlier messages now, reads the logs again, which finds the bodies to ask for. */
+  /** If this device may have earlier messages now, reads the logs again, which finds the bodies to ask for. */
   onStartChanged(): void {
     const { logs, window, startMs, onEnd, onFailed } = this.#host;
     if (this.#startMs === undefined) return;

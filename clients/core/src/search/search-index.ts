@@ -34,6 +34,7 @@ export class SearchIndex {
   readonly #ranges = new Map<string, Range>();
   #candidates: Candidate[] = [];
   #isSorted = true;
+  #filledBodies = 0;
   #queue: Promise<unknown> = Promise.resolve();
 
   constructor(logs: PoolLogs, authorOf: (record: HeldRecord) => string | undefined) {
@@ -69,6 +70,11 @@ export class SearchIndex {
   }
 
   async #read(count: number): Promise<number> {
+    if (this.#filledBodies !== this.#logs.filledBodies) {
+      this.#filledBodies = this.#logs.filledBodies;
+      this.#ranges.clear();
+      this.#candidates = [];
+    }
     for (const { key, length } of [...this.#logs.logs()]) {
       const range = this.#rangeOf(key, length);
       for (; range.to < length; range.to = Math.min(length, range.to + RECORDS_PER_SEARCH_READ)) {

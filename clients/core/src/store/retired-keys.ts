@@ -21,10 +21,11 @@ export async function loadRetiredKeys(store: StorePort): Promise<Keys | undefine
 /** Deletes the keys that were retired before. */
 export async function retireKeys(
   { platform, writer }: { readonly platform: Platform; readonly writer: RowWriter },
-  retired: Keys | undefined,
+  retired: Keys,
 ): Promise<void> {
   const before = await loadRetiredKeys(platform.store);
-  if (before !== undefined) await platform.keys.remove(before.keys);
-  const row = retired && encodeCbor({ v: 1, keys: retired.keys, device: retired.device });
+  // They are the same if the device was stopped right after this.
+  if (before !== undefined && before.keys !== retired.keys) await platform.keys.remove(before.keys);
+  const row = encodeCbor({ v: 1, keys: retired.keys, device: retired.device });
   await writer.put(rowKeys.retiredKeys, row);
 }

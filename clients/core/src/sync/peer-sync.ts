@@ -66,6 +66,10 @@ export class PeerSync {
     this.#logs = logs;
   }
 
+  holdsMoreThan(lengthOf: (key: string) => number): boolean {
+    return [...this.#heldLengths].some(([key, length]) => length > lengthOf(key));
+  }
+
   heldLength(key: string): number {
     return this.#heldLengths.get(key) ?? 0;
   }

@@ -144,6 +144,12 @@ export class PoolSync {
     if (!this.#stopped && this.#peers.size > 0) this.#askForBodiesSoon();
   }
 
+  /** Whether a connected device has said that it has records that are not here. */
+  get isBehind(): boolean {
+    const lengthOf = (key: string) => this.#host.log.log(key)?.length ?? 0;
+    return [...this.#peers.values()].some((sync) => sync.holdsMoreThan(lengthOf));
+  }
+
   /** Devices may send bodies now that they withheld before. */
   onRulesChanged(): void {
     for (const sync of this.#peers.values()) sync.forgetAskedBodies();
