@@ -80,7 +80,7 @@ export const CLIENT_ERRORS = {
     remedy: 'Whisper to the same person instead.',
   },
   WHISPER_NO_RECIPIENT: {
-    message: 'This person is no other member of the pool, or has no device.',
+    message: 'This person is not another member of the pool, or has no device.',
     remedy: 'Choose another member.',
   },
   REACTION_NO_EMOJI: {

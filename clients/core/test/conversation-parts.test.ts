@@ -89,6 +89,8 @@ t.test('[PUSH-1] a mention is @ and the whole name', async (t) => {
     ['Thanks, @ben!', 'Ben', true],
     ['@özlem k. (work) look', 'Özlem K. (work)', true],
     ['你好@小明，', '小明', true],
+    ['@太郎さん', '太郎', true],
+    ['@สมชายครับ', 'สมชาย', true],
     ['@all of you', 'Ben', true],
     ['@allan', 'Ben', false],
     ['Ben', 'Ben', false],

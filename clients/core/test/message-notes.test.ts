@@ -36,7 +36,10 @@ t.test('an answer quotes its message, and follows its edits and its retraction',
   t.equal(await a.failureOf(a.rockpool.editText(id, question, 'At nine?')), 'MESSAGE_UNKNOWN');
   t.equal(await a.failureOf(a.rockpool.sendText(id, 'x', { replyTo: 'none' })), 'MESSAGE_UNKNOWN');
   t.equal(await a.failureOf(a.rockpool.editText(id, answer, 'No')), 'MESSAGE_NOT_OWN');
-  t.equal(await again.failureOf(again.rockpool.editText(id, answer, ' ')), 'MESSAGE_EMPTY');
+  t.equal(
+    await again.failureOf(again.rockpool.editText(id, answer, ' \u200b\u3164')),
+    'MESSAGE_EMPTY',
+  );
   await stopAll(a, again);
 });
 

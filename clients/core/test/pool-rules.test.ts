@@ -64,6 +64,8 @@ t.test('[CON-4] newcomers get earlier messages only if the pool allows it', asyn
   await b.stop();
   const old = await say(a, 'earlier words');
   await a.succeeds(a.rockpool.offerFile(a.pool.id, fileOf('earlier.txt', Uint8Array.of(1))));
+  const mistake = await say(a, 'a mistake');
+  await act(a, (it, pool) => it.retract(pool, mistake));
   await act(a, (it, pool) => it.setRules(pool, { history: 'sinceJoining' }));
   const place = world.device();
   const c = await join(a, place);
@@ -76,6 +78,7 @@ t.test('[CON-4] newcomers get earlier messages only if the pool allows it', asyn
   await world.time.pass(30_000);
   t.same([again.texts, again.files, again.pool.members[0]?.name], [['welcome'], [], 'Ada']);
   t.notMatch(await storedText(place.store), 'earlier');
+  t.notOk(again.pool.entries.some(({ kind }) => kind === 'retracted'));
   await act(a, (it, pool) => it.setRules(pool, { history: 'all' }));
   await world.time.pass(30_000);
   t.same([again.texts, again.files.length], [member.texts, 1]);
@@ -207,3 +210,27 @@ t.test(
     await stopAll(again, member, newcomer);
   },
 );
+
+t.test('[CON-5] a long history leaves the view at once, and the store in few writes', async (t) => {
+  const { world, a, b, placeB } = await twoInAPool();
+  for (let count = 0; count < 250; count++) await a.sendText(`ancient ${count}`);
+  await world.time.pass(5_000);
+  await stopAll(a, b);
+  await world.time.pass(2 * DAY_MS);
+  placeB.entriesShown = 100;
+  const member = await restart(b, placeB);
+  const write = placeB.store.write.bind(placeB.store);
+  const shownAtWrites: number[] = [];
+  placeB.store.write = (rows) => {
+    const isDeletion = rows.some(([key]) => key.startsWith('record/'));
+    if (isDeletion)
+      shownAtWrites.push(member.room.view().entries.filter(({ kind }) => kind === 'text').length);
+    return write(rows);
+  };
+  await member.succeeds(member.rockpool.setKeptDaysHere(member.pool.id, 1));
+  t.same((await member.succeeds(member.rockpool.search({ words: 'ancient' }))).hits, []);
+  await world.time.pass(5_000);
+  t.same(shownAtWrites, [0, 0, 0]);
+  t.notMatch(await storedText(placeB.store), 'ancient');
+  await member.stop();
+});

@@ -51,6 +51,13 @@ t.test('[CON-6] only author and recipient read a whisper, which others pass on',
 t.test('[CON-6] nothing is written that would name the recipient', async (t) => {
   const { a, b, c } = await threeInAPool();
   const whisper = await say(b, 'a secret', { whisperTo: userOf(a) });
+  await say(b, 'aloud');
+  await b.world.time.pass(2_000);
+  t.same(
+    b.pool.delivery?.map(({ waiting }) => waiting),
+    [0, 0],
+    'it waits for nobody',
+  );
   const { rockpool, pool } = a;
   for (const action of [
     rockpool.react(pool.id, whisper, '👍', true),

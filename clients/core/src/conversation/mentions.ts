@@ -5,6 +5,11 @@ import type { FileEntry, Id, PersonView, TextEntry } from '../entry-view.ts';
 type Person = Pick<PersonView, 'userId' | 'name'>;
 
 const EVERYBODY = 'all';
+/** Scripts without spaces between words, in which a name may be followed by a letter. */
+const UNSPACED = ['Thai', 'Lao', 'Khmer', 'Myanmar', 'Han', 'Hiragana', 'Katakana']
+  .map((script) => `\\p{Script=${script}}`)
+  .join('');
+const NAME_END = `(?![\\p{M}\\d]|(?![${UNSPACED}])\\p{L})`;
 
 /** The people whose whole name follows an `@`; all of them for `@all`. */
 export function mentionedIn(text: string, people: readonly Person[]): readonly Id[] {
@@ -25,5 +30,5 @@ export function isMentioned(entry: TextEntry | FileEntry, { userId, name }: Pers
 /** In any case. Not within a longer name or an e-mail address. */
 function hasTag(text: string, name: string): boolean {
   const literal = name.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&');
-  return new RegExp(`(?<![\\p{Script=Latin}\\d])@${literal}(?![\\p{L}\\p{M}\\d])`, 'iu').test(text);
+  return new RegExp(`(?<![\\p{Script=Latin}\\d])@${literal}${NAME_END}`, 'iu').test(text);
 }

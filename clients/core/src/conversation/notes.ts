@@ -3,6 +3,7 @@
 
 import { type SecondBody, toHex } from '@rockpool/protocol';
 import { EDITS_KEPT_MAX, NOTES_PER_PERSON_MAX, REACTIONS_PER_PERSON_MAX } from '../limits.ts';
+import { isBlank } from '../messages/clean-text.ts';
 import { type HeldRecord, type Position, positionOf } from '../messages/device-log.ts';
 import { secondBodyOf } from '../messages/second-body.ts';
 import { compareKeys, keyOf, type TimelineKey } from '../messages/timeline.ts';
@@ -129,7 +130,7 @@ function contentOf(body: NoteBody): Pick<Note, 'isOn' | 'value' | 'mentioned'> |
     case 'reply':
       return { isOn, value: toHex(body.to) };
     case 'edit':
-      return body.text.trim() === '' ? undefined : { isOn, value: body.text };
+      return isBlank(body.text) ? undefined : { isOn, value: body.text };
     case 'reaction': {
       const value = asEmoji(body.emoji);
       return value === undefined ? undefined : { isOn, value };

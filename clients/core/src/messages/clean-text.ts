@@ -12,6 +12,11 @@ export function cleanLines(text: string): string {
     .replace(/^\s*\n/, '');
 }
 
+/** Whether a text has no visible character. */
+export function isBlank(text: string): boolean {
+  return !/[^\s\p{Default_Ignorable_Code_Point}]/u.test(text);
+}
+
 /** Cleans a file name. Keeps its spaces, and shortens it before the extension. */
 export function cleanFileName(name: string, bytesMax: number): string {
   const oneLine = name

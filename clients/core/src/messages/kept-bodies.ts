@@ -59,7 +59,7 @@ export class KeptBodies {
     return isKept;
   }
 
-  /** A record was stored or read, maybe not for the first time. False if it must not have a body, which is then being deleted. */
+  /** A record was stored or read, maybe not for the first time. False if it must not have a body. */
   add(record: HeldRecord): boolean {
     const body = secondBodyOf(record);
     if (body !== undefined) this.#apply(record, body);
@@ -67,7 +67,8 @@ export class KeptBodies {
     const position = positionOf(record);
     if (record.wire.body !== undefined) {
       if (this.#missing.size > 0) this.#missing.delete(toHex(record.id));
-      if (isDeleted) this.#host.deleteBodies([position]);
+      // Expired ones are deleted a page at a time, by whoever decides that they have expired.
+      if (isDeleted && this.isRetracted(record)) this.#host.deleteBodies([position]);
     } else if (this.isMissing(record) && this.#missing.size < MISSING_BODIES_MAX) {
       const id = toHex(record.id);
       if (!this.#refused.has(id)) this.#missing.set(id, { id: record.id, position });

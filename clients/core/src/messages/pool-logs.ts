@@ -167,8 +167,10 @@ export class PoolLogs {
     }
   }
 
-  isRetracted(record: HeldRecord): boolean {
-    return this.#bodies.isRetracted(record);
+  /** Whether a record is retracted, and would be shown otherwise. */
+  showsRetraction(record: HeldRecord): boolean {
+    const { isExpired, isWithheld } = this.#host;
+    return this.#bodies.isRetracted(record) && !isExpired(record) && !isWithheld(record);
   }
 
   /** Whether a record is retracted or has expired. */

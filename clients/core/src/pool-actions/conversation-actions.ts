@@ -14,7 +14,7 @@ import { isTextOrFile, type Message } from '../conversation/marked-entry.ts';
 import { parseRule } from '../conversation/rules.ts';
 import type { ConversationActions } from '../conversation-view.ts';
 import { REACTIONS_PER_PERSON_MAX } from '../limits.ts';
-import { cleanLines } from '../messages/clean-text.ts';
+import { cleanLines, isBlank } from '../messages/clean-text.ts';
 import type { HeldRecord } from '../messages/device-log.ts';
 import { recordPlace } from '../messages/entry-id.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
@@ -35,7 +35,7 @@ export const POOL_ACTIONS: PoolActions = {
     withOpenMessage(room, entryId, async (entry, { id: of }) => {
       const text = cleanLines(typed);
       if (entry.kind !== 'text' || !entry.mine) return 'MESSAGE_NOT_OWN';
-      if (text === '') return 'MESSAGE_EMPTY';
+      if (isBlank(text)) return 'MESSAGE_EMPTY';
       if (utf8(text).length > MESSAGE_TEXT_BYTES_MAX) return 'PROTOCOL_TOO_LARGE';
       if (text !== entry.text) await room.writeSecond('edit', { v: 1, of, text });
       return undefined;

@@ -5,7 +5,7 @@ import { failed, succeeded } from '../action.ts';
 import { isTextOrFile } from '../conversation/marked-entry.ts';
 import { mentionedIn } from '../conversation/mentions.ts';
 import type { SendOptions } from '../conversation-view.ts';
-import { cleanLines } from '../messages/clean-text.ts';
+import { cleanLines, isBlank } from '../messages/clean-text.ts';
 import type { HeldRecord } from '../messages/device-log.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
 import type { ActionResult, Id } from '../view.ts';
@@ -21,7 +21,7 @@ export async function sendText(
   options: SendOptions = {},
 ): Promise<ActionResult<{ readonly entryId?: Id }>> {
   const text = cleanLines(typed);
-  if (text === '') return succeeded({});
+  if (isBlank(text)) return succeeded({});
   if (utf8(text).length > MESSAGE_TEXT_BYTES_MAX) return failed('PROTOCOL_TOO_LARGE');
   const write = await prepareMessage(room, options);
   return write.ok ? write.value({ text }) : write;

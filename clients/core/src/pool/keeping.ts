@@ -46,7 +46,8 @@ export interface KeepingHost {
   logs(): PoolLogs;
   /** Whether a connected device has records that are not here yet. */
   isBehind(): boolean;
-  onStartChanged(): void;
+  /** Messages from before this time are being deleted. */
+  onExpired(beforeMs: number): void;
 }
 
 export class Keeping {
@@ -101,6 +102,10 @@ export class Keeping {
     return Math.max(this.#deletedBeforeMs, this.#hiddenJoin(this.#host.device)?.timeMs ?? 0);
   }
 
+  get deletedBeforeMs(): number {
+    return this.#deletedBeforeMs;
+  }
+
   /** [CON-5] */
   isExpired(record: HeldRecord): boolean {
     return shownTime(record).ms < this.#deletedBeforeMs && hasContent(record);
@@ -148,7 +153,7 @@ export class Keeping {
   }
 
   async #deleteExpired(): Promise<void> {
-    const { session, rules, logs, onStartChanged } = this.#host;
+    const { session, rules, logs, onExpired } = this.#host;
     // A clock that is a month ahead must not delete a month of messages.
     if (!session.isClockRight || this.#isStopped) return;
     const nowMs = Math.floor(session.nowMs());
@@ -160,7 +165,7 @@ export class Keeping {
     // Bodies that were deleted too early come back from other devices.
     if (beforeMs < this.#deletedBeforeMs) this.#done.clear();
     this.#deletedBeforeMs = beforeMs;
-    onStartChanged();
+    onExpired(beforeMs);
     await this.#save();
     for (const { key } of [...logs().logs()]) {
       for (let from = -1; !this.#isStopped && from < (this.#done.get(key) ?? 0); ) {

@@ -69,7 +69,7 @@ export class MessageItems {
       person,
       authorOf: authors.authorOf,
       heldByOthers: ({ logKey, header }) => holders.count(logKey, header.seq),
-      isRetracted: (record) => logs().isRetracted(record),
+      isRetracted: (record) => logs().showsRetraction(record),
     };
     this.marks = new EntryMarks({
       ...authors,

@@ -2,6 +2,7 @@
 
 import { type Ref, type StoredLink, toHex, type VectorEntry } from '@rockpool/protocol';
 import type { EntryMarks } from '../conversation/entry-marks.ts';
+import { isTextOrFile } from '../conversation/marked-entry.ts';
 import type { StoredMessages } from '../conversation/stored-messages.ts';
 import type { Entry, FileEntry, TextEntry } from '../entry-view.ts';
 import { fileId } from '../files/shared-file.ts';
@@ -244,6 +245,14 @@ export class PoolEntries {
         return key === logKey && seq >= length;
       }),
     );
+  }
+
+  /** Removes expired messages at once, because deleting a long history takes minutes. */
+  removeBefore(timeMs: number): void {
+    const newer = this.#timeline.countFrom({ ms: timeMs, counter: 0, device: '', seq: 0 });
+    const old = this.#timeline.items(0, this.#timeline.length - newer).map(({ entry }) => entry);
+    const expired = old.filter((entry) => isTextOrFile(entry) || entry.kind === 'retracted');
+    if (expired.length > 0) this.#remove(expired.map(({ id }) => id));
   }
 
   #remove(ids: readonly string[]): void {

@@ -65,7 +65,10 @@ export class PoolRoom {
         logs: () => this.#log,
         memberChanged: (user) => this.#view.members.memberChanged(user),
         onRulesChanged: () => this.#onRulesChanged(),
-        onStartChanged: () => this.#history.onStartChanged(),
+        onExpired: (beforeMs) => {
+          this.#entries.removeBefore(beforeMs);
+          this.#history.onStartChanged();
+        },
         isBehind: () => this.peers.sync.isBehind,
         onRead: (lengths) => this.seen.onRead(lengths),
       },

@@ -4,6 +4,7 @@
 import { DELIVERY_RECIPIENTS_MAX, type Ref, toHex } from '@rockpool/protocol';
 import { accountHistory } from '../chains/account-history.ts';
 import type { Chains } from '../chains/chains.ts';
+import { isTextOrFile } from '../conversation/marked-entry.ts';
 import type { Entry } from '../entry-view.ts';
 import { DELIVERY_ENTRIES_MAX } from '../limits.ts';
 import { deviceOf } from '../messages/device-log.ts';
@@ -92,9 +93,10 @@ export class Recipients {
 /** The seqs of this person's texts and files among the newest entries, by log, the highest first. */
 function ownMessages(entries: readonly Entry[]): ReadonlyMap<string, readonly number[]> {
   const byLog = new Map<string, number[]>();
-  for (const { id, mine, kind } of entries.slice(-DELIVERY_ENTRIES_MAX).reverse()) {
-    if (!mine || (kind !== 'text' && kind !== 'file')) continue;
-    const [logKey, seq] = recordPlace(id);
+  for (const entry of entries.slice(-DELIVERY_ENTRIES_MAX).reverse()) {
+    // Deliveries are passed on for first logs only, and whispers are in second ones.
+    if (!entry.mine || !isTextOrFile(entry) || entry.whisperTo !== undefined) continue;
+    const [logKey, seq] = recordPlace(entry.id);
     const seqs = byLog.get(logKey) ?? [];
     seqs.push(seq);
     byLog.set(logKey, seqs);

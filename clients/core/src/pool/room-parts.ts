@@ -24,7 +24,7 @@ import { UnreadCount, type UnreadCountHost } from './unread-count.ts';
 /** What the parts need from the pool that has them. None is called while they are made. */
 export interface RoomEvents
   extends Pick<UnreadCountHost, 'onRead'>,
-    Pick<KeepingHost, 'isBehind' | 'onStartChanged'> {
+    Pick<KeepingHost, 'isBehind' | 'onExpired'> {
   logs(): PoolLogs;
   changed(): void;
   /** A user's (hex) name, picture or devices have changed. */

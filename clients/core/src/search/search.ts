@@ -56,7 +56,8 @@ export class Search {
         stored += index.progress.stored;
       }
       const candidates = query.kind === 'file' ? [] : index.candidates();
-      for (const entry of await findIn(room, candidates, filter)) {
+      const sinceMs = Math.max(filter.sinceMs, room.parts.keeping.deletedBeforeMs);
+      for (const entry of await findIn(room, candidates, { ...filter, sinceMs })) {
         hits.push({ poolId: room.id, entry });
       }
     }
