@@ -95,6 +95,10 @@ async function answers(test: ClusterTest, { ada, ben, cam }: People): Promise<vo
     );
   });
   await test.step('people react, by a long press too; a word is no reaction', async () => {
+    const left = await pressLong(cam, QUESTION);
+    await cam.page.goBack();
+    await left.waitFor({ state: 'detached' });
+    await choosePool(cam, POOL);
     const sheet = await pressLong(cam, QUESTION);
     assert.deepEqual(await touchFaults(cam.page), []);
     await sheet.getByRole('button', { name: '👍' }).tap();
@@ -131,6 +135,17 @@ async function texts(test: ClusterTest, { ada, ben, cam }: People): Promise<void
     assert.equal(await message(cam, 'deep').locator('blockquote').count(), 4);
     assert.deepEqual(await cam.page.evaluate(findHorizontalScrolling), []);
   });
+  await test.step('a very long text is folded, and an invisible one is not sent', async () => {
+    await ada.say(`${'wave '.repeat(900)}ebb`);
+    await messageSays(ben, 'wave', /wave\s…/);
+    await ben.press('Show all');
+    await messageSays(ben, 'wave', /ebb/);
+    await ben.button('To the end').waitFor();
+    await ben.press('Show less');
+    await ben.messageField.fill('\u200b');
+    assert.ok(await ben.button('Send').isDisabled());
+    await ben.messageField.clear();
+  });
   await test.step('a tag is chosen by keyboard, and stands out for that person only', async () => {
     await ada.messageField.pressSequentially('drive, @');
     await ada.page.getByRole('option', { name: /^all/ }).waitFor();
@@ -143,10 +158,10 @@ async function texts(test: ClusterTest, { ada, ben, cam }: People): Promise<void
 
 async function whispers(test: ClusterTest, { ada, ben, cam }: People): Promise<void> {
   await test.step('a whisper stays one over a reload, and reaches one member', async () => {
-    await ben.messageField.fill('for all');
+    await ben.messageField.fill('a secret');
     await ben.press('Whisper to a member');
     await ben.page.getByRole('dialog').getByRole('button', { name: 'Ada' }).click();
-    await ben.page.keyboard.type('a secret cake');
+    await ben.page.keyboard.type(' cake');
     await ben.page.keyboard.press('Escape');
     await ben.reload();
     await ben.page.getByText('Only Ada can read this').waitFor();
@@ -166,9 +181,13 @@ async function whispers(test: ClusterTest, { ada, ben, cam }: People): Promise<v
     await act(ada, 'a secret cake', 'Reply');
     await whisper(ada, 'secret candles');
     await messageSays(ben, 'secret candles', 'Whisper to you');
+    await ben.messageField.pressSequentially('secret');
+    await ben.messageField.press('ControlOrMeta+a');
+    await ben.messageField.press('Delete');
     await Promise.all([ada.press('Stop whispering'), ben.press('Stop whispering')]);
-    await hasDraft(ben, 'for all');
-    await ben.press('Send');
+    await ben.messageField.press('ControlOrMeta+z');
+    assert.equal(await ben.messageField.inputValue(), '', 'Undo brings no whisper back');
+    await ben.say('for all');
     await cam.reads('for all');
     assert.doesNotMatch(await cam.page.content(), /secret/);
   });

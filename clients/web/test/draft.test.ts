@@ -109,3 +109,32 @@ t.test('an edit covers the draft, and needs the page', async (t) => {
   draft().setEdit(undefined);
   t.same([draft().text, drafts.hasUnsavedContent], ['half a thought', false]);
 });
+
+t.test('another tab can begin whispering, but neither end nor redirect it', async (t) => {
+  const storage = storageOf();
+  const [first, second] = [new Drafts(storage), new Drafts(storage)];
+  const draftIn = (tab: Drafts) => tab.of('ada', 'zoo', ignore);
+  t.equal(draftIn(first).whisperTo, undefined);
+  draftIn(second).whisper('ben');
+  t.equal(draftIn(first).whisperTo, 'ben');
+  draftIn(second).whisper('cam');
+  t.equal(draftIn(first).whisperTo, 'ben');
+  draftIn(second).to(undefined).open();
+  draftIn(first).write('secret');
+  t.match(draftIn(new Drafts(storage)), { whisperTo: 'ben', text: 'secret' }, 'after a reload');
+});
+
+t.test('what was written before the member was chosen becomes the whisper', async (t) => {
+  const drafts = new Drafts(storageOf());
+  const draft = () => drafts.of('ada', 'zoo', ignore);
+  const content = ({ text, files, replyTo } = draft()) => [text, files, replyTo];
+  draft().to('ben').write('older');
+  draft().write('secret');
+  draft().attach({ files: [file], folders: [] });
+  draft().reply('first');
+  draft().whisper('ben');
+  t.strictSame(content(), ['older\nsecret', [file], 'first']);
+  t.strictSame(content(draft().to(undefined)), ['', [], undefined]);
+  draft().whisper('cam');
+  t.strictSame(content(), ['', [], undefined], 'it does not move on to another member');
+});

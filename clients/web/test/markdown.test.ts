@@ -1,6 +1,11 @@
 import fc from 'fast-check';
 import t from 'tap';
 import {
+  FOLDED_CHARACTERS,
+  FOLDED_LINES,
+  foldedText,
+} from '../src/features/message/folded-text.ts';
+import {
   type Block,
   NESTING_MAX,
   parseMarkdown,
@@ -119,4 +124,13 @@ t.test('the longest texts take linear time, whatever they repeat', async (t) => 
     const ms = process.cpuUsage(before).user / 1000;
     t.ok(ms < CPU_MS_MAX, `${JSON.stringify(unit)}: ${ms} ms`);
   }
+});
+
+t.test('a very long text is folded without breaking code, an address or an emoji', async (t) => {
+  t.equal(foldedText('a\n'.repeat(FOLDED_LINES + 5)), undefined);
+  t.equal(foldedText('a\n'.repeat(9_000)), `${'a\n'.repeat(FOLDED_LINES)}…`);
+  const code = foldedText(`\`\`\`\n${'a\n'.repeat(100)}\`\`\``) ?? '';
+  t.equal(outline(parseMarkdown(code)), `code[${'a\n'.repeat(FOLDED_LINES - 1)}…]`);
+  t.equal(foldedText(`see https://example.org/${'a'.repeat(9_000)}`), 'see\n…');
+  t.equal(foldedText(`a${'🙂'.repeat(9_000)}`), `a${'🙂'.repeat(FOLDED_CHARACTERS / 2 - 1)}\n…`);
 });

@@ -1,6 +1,7 @@
-import type { Entry, MemberView } from '@rockpool/client-core';
+import type { Entry, MemberView, PoolView } from '@rockpool/client-core';
 import t from 'tap';
 import { firstUnread } from '../src/features/conversation/first-unread.ts';
+import { rowFacts } from '../src/features/conversation/row-facts.ts';
 import {
   allowedActions,
   type Message,
@@ -29,6 +30,25 @@ t.test('a tag notifies the longest name, but not from code or an address', async
   t.equal(tagged('@Ann', 'ann2'), 'ann2', 'of two with one name, the chosen one');
   t.equal(tagged('@all', 'ann2'), 'me,owner,ann,ann2,lee');
   t.equal(tagged('nobody', 'ann2'), '');
+});
+
+t.test('in scripts without spaces, a word may follow the name directly', async (t) => {
+  const people = ['สมชาย', '太郎', 'Борис', 'Ann'].map((name) => member(name, name));
+  t.same(taggedIn('@สมชายครับ @太郎さん @Annさん', people, []), ['สมชาย', '太郎', 'Ann']);
+  t.same(taggedIn('@สมชาย์ @Борисов', people, []), []);
+});
+
+t.test('who has the messages is not said of a whisper', async (t) => {
+  const entries = [message(me), message(me, { whisperTo: ann })];
+  const delivery = [{ id: 'ann', name: 'Ann', waiting: 0 }];
+  const facts = rowFacts({ members, entries, delivery } as unknown as PoolView);
+  t.same(
+    entries.map(facts.of).map((it) => [it.delivery !== undefined, it.isDelivered]),
+    [
+      [true, true],
+      [false, false],
+    ],
+  );
 });
 
 t.test(

@@ -4,6 +4,7 @@ import {
   type ClipboardEvent,
   type KeyboardEvent,
   type RefObject,
+  useCallback,
   useEffect,
   useId,
   useLayoutEffect,
@@ -21,6 +22,7 @@ import {
   EditNote,
   OnlyOwnersWrite,
   ReplyNote,
+  thenWrite,
   WhisperButton,
   WhisperNote,
 } from '../sending/composer-notes.tsx';
@@ -67,7 +69,9 @@ export function Composer(props: FieldProps & { readonly outbox: Outbox }) {
       {sending.isTooLong && (
         <div className="composer-too-long">
           <Caution>{t('tooLong')}</Caution>
-          {!draft.edit && <Button onClick={() => draft.attachText()}>{t('sendAsFile')}</Button>}
+          {!draft.edit && (
+            <Button onClick={() => thenWrite(draft.attachText)}>{t('sendAsFile')}</Button>
+          )}
         </div>
       )}
       {sending.editError && <Failure error={sending.editError} />}
@@ -159,6 +163,14 @@ function Field(
     const isFree = document.querySelector('dialog[open]') === null && !isTouchScreen();
     if (isFree) field.current?.focus({ preventScroll: true });
   }, [field]);
+  const attach = useCallback(
+    (element: HTMLTextAreaElement | null) => {
+      field.current = element;
+      // The person goes on at the end of a draft.
+      element?.setSelectionRange(element.value.length, element.value.length);
+    },
+    [field],
+  );
   useLayoutEffect(() => fitHeight(field.current));
 
   const onKeyDown = (event: KeyboardEvent) => {
@@ -183,9 +195,11 @@ function Field(
     <>
       {tags.list}
       <textarea
+        // Undo must not bring a whisper into the field for everybody.
+        key={draft.whisperTo}
         {...tags.fieldProps}
         autoComplete={NOT_IN_BROWSER_FILES}
-        ref={field}
+        ref={attach}
         aria-label={t('message')}
         aria-describedby={props.describedBy}
         placeholder={isPaused ? t('paused') : draft.edit ? undefined : placeholder}

@@ -1,6 +1,6 @@
 // Unsent texts and attached files. Texts are stored on this device; files and edits only last as long as the page.
-// A pool has one draft for everybody, and one for each member to whom the person whispers. Nothing moves from one to
-// another, so a whisper cannot become a message to everybody.
+// A pool has one draft for everybody, and one for each member to whom the person whispers. Nothing moves out of a
+// whisper's draft, so it cannot become a message to everybody.
 
 import type { Id } from '@rockpool/client-core';
 import { fileKey } from '../files/file-source.ts';
@@ -33,6 +33,8 @@ export interface Draft extends Transferred {
   to(whisperTo: Id | undefined): Draft;
   /** Puts this draft into the field. */
   open(): void;
+  /** Opens the draft for this member. What was meant for everybody moves there. */
+  whisper(userId: Id): void;
 }
 
 /** Only the text for everybody is shared with the person's other devices. */
@@ -46,6 +48,8 @@ export class Drafts {
   readonly #unstored = new Map<string, string>();
   readonly #attached = new Map<string, Transferred>();
   readonly #edits = new Map<string, Edit>();
+  /** To whom this tab whispers, by pool. Another tab must not change that under the person's fingers. */
+  readonly #partners = new Map<string, Id>();
 
   constructor(storage: Pick<Storage, 'getItem' | 'setItem' | 'removeItem'>) {
     this.#storage = storage;
@@ -60,7 +64,9 @@ export class Drafts {
   /** The draft that is in the field. It belongs to an account, because several people may use this device. */
   of(userId: Id, poolId: Id, onChange: OnChange): Draft {
     const poolKey = `rockpool-draft/${userId}/${poolId}`;
-    return this.#draft(poolKey, this.#read(`${poolKey}/open`) || undefined, onChange);
+    const partner = this.#partners.get(poolKey) ?? (this.#read(`${poolKey}/open`) || undefined);
+    if (partner !== undefined) this.#partners.set(poolKey, partner);
+    return this.#draft(poolKey, partner, onChange);
   }
 
   #draft(poolKey: string, whisperTo: Id | undefined, onChange: OnChange): Draft {
@@ -72,13 +78,16 @@ export class Drafts {
       if (newText !== text) this.#store(key, newText);
       if (newText === '') this.#store(`${key}/tagged`, '');
       this.#attached.set(key, newAttached);
+      // For a reload: another tab may have stopped whispering.
+      if (whisperTo && whisperTo === this.#partners.get(poolKey))
+        this.#store(`${poolKey}/open`, whisperTo);
       onChange(newText !== text && whisperTo === undefined);
     };
     const set = (name: string, value = '') => {
       this.#store(name, value);
       onChange(false);
     };
-    return {
+    const draft: Draft = {
       ...attached,
       text,
       whisperTo,
@@ -108,9 +117,16 @@ export class Drafts {
       to: (other) => this.#draft(poolKey, other, onChange),
       open: () => {
         this.#edits.delete(poolKey);
+        if (whisperTo === undefined) this.#partners.delete(poolKey);
+        else this.#partners.set(poolKey, whisperTo);
         set(`${poolKey}/open`, whisperTo);
       },
+      whisper: (userId) => {
+        if (whisperTo === undefined) moveDraft(draft, userId);
+        draft.to(userId).open();
+      },
     };
+    return draft;
   }
 
   /** Always from the storage, because another tab may have changed the value. */
@@ -128,6 +144,14 @@ export class Drafts {
       this.#unstored.set(key, value);
     }
   }
+}
+
+function moveDraft(from: Draft, userId: Id): void {
+  const to = from.to(userId);
+  to.write([to.text, from.text].filter(Boolean).join('\n'));
+  from.to(userId).attach(from);
+  if (from.replyTo !== undefined) to.reply(from.replyTo);
+  from.clear();
 }
 
 function withoutRepeats(files: readonly File[]): readonly File[] {

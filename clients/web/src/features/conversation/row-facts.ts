@@ -14,6 +14,11 @@ export interface RowFacts {
   readonly isDelivered: boolean;
 }
 
+/** `PoolView.delivery` says nothing about whispers. */
+function isForRecipients(entry: Entry): boolean {
+  return entry.mine && (entry.kind === 'text' || entry.kind === 'file') && !entry.whisperTo;
+}
+
 /** `ownDevices`: only for "My devices". */
 export function rowFacts(pool: PoolView, ownDevices: readonly OwnDeviceView[] = []) {
   const pictures = new Map(pool.members.map(({ userId, picture }) => [userId, picture]));
@@ -25,17 +30,14 @@ export function rowFacts(pool: PoolView, ownDevices: readonly OwnDeviceView[] = 
   const delivery = deliveryInWords(
     (pool.delivery ?? []).map((it) => ({ ...it, name: names.get(it.id) ?? it.name })),
   );
-  const newestOwn =
-    delivery === ''
-      ? undefined
-      : pool.entries.findLast((it) => it.mine && ['text', 'file'].includes(it.kind));
+  const newestOwn = delivery === '' ? undefined : pool.entries.findLast(isForRecipients);
   const isDelivered = pool.delivery?.some(({ waiting }) => waiting === 0) === true;
   return {
     delivery,
     of: (entry: Entry): RowFacts => ({
       picture: pictures.get(entry.author.userId),
       deviceName: names.size === 0 ? undefined : (names.get(entry.deviceId) ?? t('formerDevice')),
-      isDelivered: isDelivered && entry.mine,
+      isDelivered: isDelivered && isForRecipients(entry),
       delivery: entry === newestOwn ? delivery : undefined,
     }),
   };

@@ -1,8 +1,11 @@
 // What a message shows around its text or file.
 
-import type { Importance } from '@rockpool/client-core';
+import type { Importance, PersonView } from '@rockpool/client-core';
 import { Check, CheckCheck, Clock3, Eye, Lock, Megaphone, Pin } from 'lucide-react';
+import { rich } from '../../language/rich.ts';
 import { Button } from '../../ui/button.tsx';
+import { PersonName } from '../../ui/person-name.tsx';
+import { nameKey, sharedNames } from '../../ui/shared-names.ts';
 import type { Message } from './allowed-actions.ts';
 import { useMessageContext } from './message-context.ts';
 import { namesInWords, notSeenBy } from './people-in-words.ts';
@@ -26,7 +29,7 @@ export function Labels({ entry }: { readonly entry: Message }) {
       {whisperTo && (
         <span data-label="whisper">
           <Lock aria-hidden="true" />
-          {mine ? t('whisperTo', { name: whisperTo.name }) : t('whisperToMe')}
+          {mine ? <WhisperTo person={whisperTo} /> : t('whisperToMe')}
         </span>
       )}
       {isImportant && (
@@ -43,6 +46,11 @@ export function Labels({ entry }: { readonly entry: Message }) {
       )}
     </p>
   );
+}
+
+function WhisperTo({ person }: { readonly person: PersonView }) {
+  const isShared = sharedNames(useMessageContext().members).has(nameKey(person.name));
+  return <span>{rich(t, 'whisperTo', { name: <PersonName {...{ person, isShared }} /> })}</span>;
 }
 
 /** Who has seen an own message, or else how many other devices store it, because no server does. */

@@ -8,6 +8,8 @@ import { DEVICE_KINDS } from '../devices/device-kinds.ts';
 import { FileCard } from '../files/file-card.tsx';
 import { ActionBar } from './action-bar.tsx';
 import type { Message } from './allowed-actions.ts';
+import { foldedText } from './folded-text.ts';
+import { LongText } from './long-text.tsx';
 import { useMessageContext } from './message-context.ts';
 import { DeliveryMark, ImportanceNote, Labels, Reactions } from './message-marks.tsx';
 import { MessageText } from './message-text.tsx';
@@ -127,13 +129,15 @@ function Content({ entry, isNewest, isDelivered, isTabStop, delivery }: MessageR
       </>
     );
   }
+  const shown = { text: entry.text, members, mentions: entry.whisperTo ? NOBODY : entry.mentions };
+  const folded = foldedText(entry.text);
   return (
     <div className="entry-text">
-      <MessageText
-        text={entry.text}
-        members={members}
-        mentions={entry.whisperTo ? NOBODY : entry.mentions}
-      />
+      {folded === undefined ? (
+        <MessageText {...shown} />
+      ) : (
+        <LongText {...shown} folded={folded} entryId={entry.id} isTabStop={isTabStop} />
+      )}
       {(entry.mine || entry.versions) && <span className="entry-gap" />}
       {entry.versions && (
         <button

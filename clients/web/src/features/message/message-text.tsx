@@ -25,7 +25,7 @@ function blocksOf(blocks: readonly Block[], tags: Tags): ReactNode {
   return each(blocks, (block) => {
     switch (block.kind) {
       case 'lines':
-        return <span dir="auto">{spansOf(block.spans, tags)}</span>;
+        return <span className="entry-lines">{spansOf(block.spans, tags)}</span>;
       case 'code':
         return (
           <pre dir="ltr" data-language={block.language || undefined}>
@@ -33,13 +33,13 @@ function blocksOf(blocks: readonly Block[], tags: Tags): ReactNode {
           </pre>
         );
       case 'quote':
-        return <blockquote>{blocksOf(block.blocks, tags)}</blockquote>;
+        return <blockquote dir="auto">{blocksOf(block.blocks, tags)}</blockquote>;
       case 'list': {
         const List = block.items[0]?.number === undefined ? 'ul' : 'ol';
         const items = each(block.items, (item) => (
           <li value={item.number}>{blocksOf(item.blocks, tags)}</li>
         ));
-        return <List>{items}</List>;
+        return <List dir="auto">{items}</List>;
       }
     }
   });

@@ -9,7 +9,9 @@ export const EVERYBODY = 'all';
 
 /** Not within a word or an e-mail address. */
 const AT_SIGN = /(?<![\p{Script=Latin}\d])@/gu;
-const WORD_GOES_ON = /^[\p{L}\p{M}\d]/u;
+/** In scripts without spaces, the next word follows a name directly. */
+const WORD_GOES_ON =
+  /^(?:[\p{M}\d]|(?![\p{sc=Thai}\p{sc=Lao}\p{sc=Khmer}\p{sc=Myanmar}\p{sc=Han}\p{sc=Hira}\p{sc=Kana}])\p{L})/u;
 
 type Named = Pick<PersonView, 'userId' | 'name'>;
 

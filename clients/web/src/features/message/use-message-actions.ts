@@ -5,6 +5,7 @@ import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'react';
 import { flushSync } from 'react-dom';
 import { fromEngine } from '../../language/language.ts';
 import { pathOf } from '../../place/place.ts';
+import { places } from '../../place/use-place.ts';
 import { useServices, useView } from '../../services.ts';
 import { copyText } from '../../ui/copy-text.ts';
 import { DEVICE_FAILURE } from '../../ui/use-action.ts';
@@ -30,6 +31,8 @@ export type Tell = (tone: Notice['tone'], text: string) => void;
 export function useMessageActions(pool: PoolView, draft: Draft) {
   const { me, ownPool } = useView();
   const [opened, setOpened] = useState<Opened>();
+  // After Back, a narrow screen keeps the conversation behind the list of pools.
+  useEffect(() => places.subscribe(() => setOpened(undefined)), []);
   const [notice, setNotice] = useState<Notice>();
   useEffect(() => {
     if (notice === undefined || notice.tone === 'info') return;

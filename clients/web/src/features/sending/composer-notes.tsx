@@ -2,9 +2,10 @@
 
 import type { Entry, PoolView } from '@rockpool/client-core';
 import { Lock, Megaphone, Pencil, Reply, X } from 'lucide-react';
-import { type ReactNode, useState } from 'react';
+import { type ReactNode, useEffect, useState } from 'react';
 import { flushSync } from 'react-dom';
 import { rich } from '../../language/rich.ts';
+import { places } from '../../place/use-place.ts';
 import { Avatar } from '../../ui/avatar.tsx';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { PersonName } from '../../ui/person-name.tsx';
@@ -23,7 +24,7 @@ interface NoteProps {
 }
 
 /** The button that is pressed goes away, so the field takes the focus. */
-function thenWrite(change: () => void): void {
+export function thenWrite(change: () => void): void {
   flushSync(change);
   focusFirstOf(MESSAGE_FIELD, '.composer-closed button');
 }
@@ -104,6 +105,7 @@ export function OnlyOwnersWrite(props: NoteProps) {
 /** Lets the person choose to whom they whisper. */
 export function WhisperButton({ pool, draft }: NoteProps) {
   const [beside, setBeside] = useState<DOMRect>();
+  useEffect(() => places.subscribe(() => setBeside(undefined)), []);
   const partners = whisperPartners(pool);
   if (partners.length === 0 || pool.alarm?.level === 'stop') return null;
   const shared = sharedNames(pool.members);
@@ -131,7 +133,7 @@ export function WhisperButton({ pool, draft }: NoteProps) {
                 onClick={() =>
                   thenWrite(() => {
                     setBeside(undefined);
-                    draft.to(member.userId).open();
+                    draft.whisper(member.userId);
                   })
                 }
               >

@@ -10,6 +10,8 @@ import { mayEdit, mayWrite, whisperPartners } from '../message/allowed-actions.t
 import { taggedIn } from '../message/tags.ts';
 import type { Outbox } from './outbox.ts';
 
+const VISIBLE = /[^\s\p{Cc}\p{Default_Ignorable_Code_Point}]/u;
+
 export function useSending(pool: PoolView, draft: Draft, outbox: Outbox) {
   const { rockpool } = useServices();
   const saving = useAction();
@@ -22,7 +24,7 @@ export function useSending(pool: PoolView, draft: Draft, outbox: Outbox) {
   });
 
   const text = edit?.text ?? draft.text;
-  const hasText = text.trim() !== '';
+  const hasText = VISIBLE.test(text);
   const isTooLong = new TextEncoder().encode(text).length > MESSAGE_TEXT_BYTES_MAX;
   const partner = whisperPartners(pool).find(({ userId }) => userId === whisperTo);
   const reaches = whisperTo === undefined ? mayWrite(pool) : partner !== undefined;

@@ -1,0 +1,20 @@
+import { splitAtLinks } from './text-links.ts';
+
+export const FOLDED_LINES = 30;
+export const FOLDED_CHARACTERS = 2_000;
+
+/**
+ * The beginning of a text that would fill several screens; undefined for any other. A text of up to twice that size is shown
+ * whole, so that unfolding is worth a click.
+ */
+export function foldedText(text: string): string | undefined {
+  const lines = text.split('\n', 2 * FOLDED_LINES + 1);
+  if (lines.length <= 2 * FOLDED_LINES && text.length <= 2 * FOLDED_CHARACTERS) return undefined;
+  const whole = lines.slice(0, FOLDED_LINES).join('\n');
+  const cut = whole.slice(0, FOLDED_CHARACTERS).replace(/\p{Surrogate}$/u, '');
+  // A part of an address would lead somewhere else.
+  const last = cut === whole ? undefined : splitAtLinks(cut).at(-1);
+  const beginning = (last?.href === undefined ? cut : cut.slice(0, last.start)).trimEnd();
+  const isInCode = (beginning.match(/^```[\w+#-]*$/gm)?.length ?? 0) % 2 === 1;
+  return isInCode ? `${beginning}\n…\n\`\`\`` : `${beginning}\n…`;
+}
