@@ -1,5 +1,6 @@
 // Tests Firefox: joining a pool, messages in both directions, and ICE gathering with the nodes' STUN servers.
 import assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { TranslatedStun } from '@rockpool/desktop/testing';
 import { Firefox } from '../kit/firefox/firefox.ts';
 import { gatherReflexive } from '../kit/gather.ts';
@@ -10,6 +11,7 @@ import type { Person } from '../kit/person.ts';
 import { stunUrls } from '../kit/stun-urls.ts';
 
 const NODES = [1, 2, 3];
+const RECORDED_MS = 1_500;
 
 export const journey: Journey = {
   name: 'firefox',
@@ -40,6 +42,14 @@ export const journey: Journey = {
     });
     await test.step('Firefox replies, edits, reacts, whispers and deletes', () =>
       useActions(ada, firefox));
+    await test.step('Chromium can play a voice message of Firefox', async () => {
+      await firefox.press('Record a voice message');
+      await sleep(RECORDED_MS);
+      await firefox.press('Send the voice message');
+      const card = ada.page.getByLabel(/^File Voice message/);
+      await card.getByRole('button', { name: /^Play/ }).click();
+      await card.getByText(/^0:0\d \/ 0:0\d$/).waitFor();
+    });
     await test.step('the nodes answer STUN requests of Firefox', async () => {
       const urls = await stunUrls(cluster.dataDirectory);
       const before = await stunAnswers(cluster.dataDirectory, NODES);

@@ -8,7 +8,7 @@ import { act, message } from './message-actions.ts';
 import type { Person } from './person.ts';
 import { pictureThatClaims, smallPicture } from './picture.ts';
 import { isAtMessage } from './search-steps.ts';
-import { showsPool } from './web-app.ts';
+import { choosePool, showsPool } from './web-app.ts';
 
 /** In all steps, Ada owns the pool Harbour, and Ben is a member at first. */
 export async function pictureSteps(test: BrowserTest, ada: Person, ben: Person): Promise<void> {
@@ -58,6 +58,9 @@ export async function ruleSteps(test: ClusterTest, ada: Person, ben: Person): Pr
         'Any owner alone',
         '30 days',
       ]);
+      const here = dialog.getByRole('combobox', { name: 'How long this device keeps' });
+      const offered = await here.getByRole('option').allTextContents();
+      assert.deepEqual(offered, ['As long as the pool', '1 day', '7 days']);
       await choose(dialog, 'How long this device keeps', '7 days');
       await ben.press('Delete older messages');
       await dialog.getByRole('alert').waitFor({ state: 'detached' });
@@ -65,6 +68,15 @@ export async function ruleSteps(test: ClusterTest, ada: Person, ben: Person): Pr
       await dialog.getByRole('switch', { name: 'Let others see' }).click();
       await dialog.getByRole('switch', { checked: true }).waitFor();
     });
+  });
+  await test.step('this device can keep less of "My devices" too', async () => {
+    await choosePool(ben, 'My devices');
+    const details = ben.page.getByRole('complementary');
+    await choose(details, 'How long this device keeps', '1 year');
+    await ben.press('Delete older messages');
+    await details.getByRole('alert').waitFor({ state: 'detached' });
+    await details.locator('select:has(option:checked[value="365"])').waitFor();
+    await choosePool(ben, 'Harbour');
   });
   await markSteps(test, ada, ben);
   const cy = await test.person('cy');

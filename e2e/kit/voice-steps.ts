@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { accessibilityFaults } from './accessibility.ts';
 import type { BrowserTest } from './journey.ts';
 import type { Person } from './person.ts';
+import { choosePool } from './web-app.ts';
 
 const RECORD = 'Record a voice message';
 
@@ -16,7 +17,7 @@ export async function voiceSteps(test: BrowserTest, speaker: Person, listener: P
   });
   const tracks = await page.evaluateHandle(watchMicrophone);
   const states = () => tracks.evaluate((all) => all.map(({ readyState }) => readyState));
-  await test.step('a recording is discarded or sent, and the microphone is released', async () => {
+  await test.step('a recording is discarded, or kept until it is sent, and the microphone is released', async () => {
     await speaker.press(RECORD);
     await page.getByRole('timer').waitFor();
     assert.deepEqual(await states(), ['live']);
@@ -24,6 +25,10 @@ export async function voiceSteps(test: BrowserTest, speaker: Person, listener: P
     await page.keyboard.press('Escape');
     await speaker.press(RECORD);
     await page.getByRole('timer').getByText('0:02').waitFor();
+    await choosePool(speaker, 'My devices');
+    assert.equal(await page.getByRole('timer').count(), 0);
+    await choosePool(speaker, 'Harbour');
+    await page.getByText('The recording has ended').waitFor();
     await speaker.press('Send the voice message');
     await listener.page
       .getByLabel(/^File Voice message/)
@@ -31,6 +36,19 @@ export async function voiceSteps(test: BrowserTest, speaker: Person, listener: P
       .waitFor();
     assert.deepEqual(await states(), ['ended', 'ended']);
     assert.equal(await listener.page.getByLabel(/^File Voice message/).count(), 1);
+  });
+  await test.step('a narrow window stops recording when it shows the list of pools', async () => {
+    const size = page.viewportSize();
+    await page.setViewportSize({ width: 360, height: 740 });
+    await speaker.press(RECORD);
+    await page.getByRole('timer').waitFor();
+    await speaker.press('All pools');
+    await page.getByText('The recording has ended').waitFor({ state: 'attached' });
+    assert.equal(await page.getByText('The recording has ended').isVisible(), false);
+    assert.deepEqual(await states(), ['ended', 'ended', 'ended']);
+    await choosePool(speaker, 'Harbour');
+    await speaker.press('Discard the recording');
+    if (size !== null) await page.setViewportSize(size);
   });
   await test.step('a file that states no duration shows one, and plays while a message arrives', async () => {
     const content = Uint8Array.from(await page.evaluate(recordInParts));

@@ -1,6 +1,6 @@
 import t from 'tap';
 import { excerpt } from '../src/features/search/excerpt.ts';
-import { NO_FILTERS, queryOf } from '../src/features/search/search-form.ts';
+import { authorOptions, NO_FILTERS, queryOf } from '../src/features/search/search-form.ts';
 
 const marked = (text: string, words: string) =>
   excerpt(text, words)
@@ -31,4 +31,25 @@ t.test('a query has only what was entered, and includes its last day', async (t)
     sinceMs: Date.UTC(2026, 9, 24, 22),
     beforeMs: Date.UTC(2026, 9, 25, 23),
   });
+});
+
+t.test('quotation marks are searched only if there is nothing else', async (t) => {
+  const wordsOf = (words: string) => queryOf({ ...NO_FILTERS, words, poolId: '' }).words;
+  t.equal(wordsOf('"low water"'), 'low water');
+  t.equal(wordsOf('„Ebbe“'), 'Ebbe');
+  t.equal(wordsOf('"'), '"');
+});
+
+t.test('the filter tells people of the same name apart, and lists each once', async (t) => {
+  const options = authorOptions([
+    { userId: 'f3e9aa', name: 'Eve' },
+    { userId: '0b0bbb', name: 'Ben' },
+    { userId: '6630cc', name: 'Eve' },
+    { userId: '0b0bbb', name: 'Skipper' },
+  ]);
+  t.strictSame(options, [
+    { value: '0b0bbb', text: 'Ben, Skipper' },
+    { value: '6630cc', text: 'Eve 6630' },
+    { value: 'f3e9aa', text: 'Eve F3E9' },
+  ]);
 });

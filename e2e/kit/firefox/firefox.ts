@@ -23,6 +23,9 @@ const PREFERENCES = {
   // Two browsers on one machine connect over loopback, with plain addresses instead of mDNS names.
   'media.peerconnection.ice.loopback': true,
   'media.peerconnection.ice.obfuscate_host_addresses': false,
+  // No test hears the machine's own microphone.
+  'media.navigator.streams.fake': true,
+  'media.navigator.permission.disabled': true,
   'security.webauth.webauthn_enable_softtoken': true,
   'security.webauth.webauthn_enable_usbtoken': false,
   'app.update.enabled': false,

@@ -1,11 +1,7 @@
 import type { PersonView } from '@rockpool/client-core';
+import { fingerprint } from './shared-names.ts';
 import { t } from './texts.ts';
 import './person-name.css';
-
-/** Four letters of a person's id, which nobody can choose. */
-function fingerprint({ userId }: PersonView): string {
-  return userId.slice(0, 4).toUpperCase();
-}
 
 /** A person's name. Marks generated names, and adds part of the id if two people have the same name. */
 export function PersonName(props: {

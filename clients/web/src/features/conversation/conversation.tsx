@@ -20,6 +20,7 @@ import { t as searchTexts } from '../search/texts.ts';
 import type { Outbox } from '../sending/outbox.ts';
 import { AlarmBanner } from '../status/alarm-banner.tsx';
 import { usePlayingWithin } from '../voice/audio-player.tsx';
+import { Audience } from '../voice/voice-button.tsx';
 import { Composer } from './composer.tsx';
 import type { Draft } from './draft.ts';
 import { EmptyConversation, EntriesMissing, HistoryMissing } from './empty-conversation.tsx';
@@ -102,12 +103,14 @@ export function Conversation(props: {
         {announced}
       </p>
       {!awaitsHistory && <UnheardNote pool={pool} />}
-      <Composer
-        pool={pool}
-        placeholder={isOwn ? t('notePlaceholder') : placeholder}
-        draft={draft}
-        outbox={props.outbox}
-      />
+      <Audience value={`${me?.deviceId}/${pool.id}/${draft.whisperTo}`}>
+        <Composer
+          pool={pool}
+          placeholder={isOwn ? t('notePlaceholder') : placeholder}
+          draft={draft}
+          outbox={props.outbox}
+        />
+      </Audience>
       <DropTarget poolName={poolName(pool)} onDrop={draft.attach} />
       {inviting.isOpen && mayInvite && (
         <InviteDialog pool={pool} made={invite} onMade={setInvite} onClose={inviting.close} />

@@ -1,11 +1,12 @@
 import type { Id, OwnDeviceView, PoolView } from '@rockpool/client-core';
 import { openDialog } from '../../place/use-place.ts';
-import { useView } from '../../services.ts';
+import { useServices, useView } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
 import { lastSeenInWords } from '../../ui/words.ts';
 import { DEVICE_KINDS } from '../devices/device-kinds.ts';
 import { ownDeviceName } from '../devices/own-device-name.ts';
 import { FileList } from '../members/file-list.tsx';
+import { KeptField } from '../rules/kept-field.tsx';
 import { t } from './texts.ts';
 import { TransferHistory } from './transfer-history.tsx';
 import '../../ui/two-lines.css';
@@ -16,6 +17,7 @@ export function OwnPoolDetails(props: {
   readonly pool: PoolView;
   readonly onShow: (entryId: Id) => void;
 }) {
+  const { rockpool } = useServices();
   const { me, server } = useView();
   const devices = (me?.devices ?? []).filter(({ isTemporary }) => !isTemporary);
   return (
@@ -49,6 +51,12 @@ export function OwnPoolDetails(props: {
         {server.level === 1 && <p className="details-no-files soft small">{t('afterUpgrade')}</p>}
       </section>
       <FileList pool={props.pool} onShow={props.onShow} />
+
+      <KeptField
+        where="own"
+        days={props.pool.keptDaysHere ?? 0}
+        onChange={(days) => rockpool.setKeptDaysHere(props.pool.id, days)}
+      />
       <TransferHistory />
     </>
   );

@@ -16,12 +16,15 @@ export function keptInWords(days: number): string {
 
 /** How long messages are kept. A shorter time deletes some, so it needs a second step. */
 export function KeptField(props: {
-  readonly where: 'pool' | 'here';
+  /** `own`: this device, in "My devices". */
+  readonly where: 'pool' | 'here' | 'own';
   /** 0: no limit. */
   readonly days: number;
+  /** No longer time is offered. 0: no limit. */
+  readonly daysMax?: number | undefined;
   readonly onChange: (days: number) => Promise<ActionResult>;
 }) {
-  const { where, days } = props;
+  const { where, days, daysMax } = props;
   const { busy, error, run } = useAction();
   const [shorter, setShorter] = useState<number>();
   const frame = useRef<HTMLDivElement>(null);
@@ -34,12 +37,13 @@ export function KeptField(props: {
     setShorter(deletes ? chosen : undefined);
     if (!deletes && chosen !== days) void run(() => props.onChange(chosen));
   };
+  const useful = OFFERED_DAYS.filter((it) => !daysMax || it < daysMax);
   // A program may have set any number of days.
-  const offered = [...new Set([0, days, ...OFFERED_DAYS])].sort((a, b) => a - b);
+  const offered = [...new Set([0, days, ...useful])].sort((a, b) => a - b);
   return (
     <div className="dialog-form" ref={frame}>
       <SelectField
-        label={t(`${where}.kept`)}
+        label={t(where === 'pool' ? 'pool.kept' : 'here.kept')}
         value={shorter ?? days}
         options={offered.map((value) => ({
           value,

@@ -8,6 +8,7 @@ import { useServices } from '../../services.ts';
 import { Failure } from '../../ui/failure.tsx';
 import { SelectField } from '../../ui/select-field.tsx';
 import { useAction } from '../../ui/use-action.ts';
+import { lacksHistory } from '../conversation/lacks-history.ts';
 import { KeptField, keptInWords } from './kept-field.tsx';
 import { t } from './texts.ts';
 
@@ -60,6 +61,7 @@ export function RuleFields({ pool }: { readonly pool: PoolView }) {
 
 /** The rules as members read them. */
 export function RuleList({ pool }: { readonly pool: PoolView }) {
+  if (pool.rules === undefined && lacksHistory(pool)) return <p>{t('notHereYet')}</p>;
   const rules = pool.rules ?? DEFAULT_RULES;
   const rows = [
     [t('writers'), t(`writers.${rules.writers}`)],

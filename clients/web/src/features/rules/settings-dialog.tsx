@@ -34,6 +34,7 @@ export function SettingsDialog(props: { readonly pool: PoolView; readonly onClos
         <KeptField
           where="here"
           days={pool.keptDaysHere ?? 0}
+          daysMax={pool.rules?.keptDays}
           onChange={(days) => rockpool.setKeptDaysHere(pool.id, days)}
         />
         <ShareSeen />

@@ -34,7 +34,7 @@ export function SearchDialog(props: {
   );
   const [limit, setLimit] = useState(SEARCH_HITS);
   const query = useMemo(() => ({ ...queryOf(form), limit }), [form, limit]);
-  const answer = useSearch(query);
+  const { answer, isSlow } = useSearch(query);
   const frame = useRef<HTMLElement>(null);
   useEffect(() => {
     interrupted = undefined;
@@ -59,11 +59,11 @@ export function SearchDialog(props: {
         <Fields pools={pools} form={form} onChange={change} />
         {answer?.error !== undefined && <Failure error={answer.error} />}
         <p role="status" className="soft small">
-          {progress < 1 ? t('reading') : outcomeInWords(result, hits.length)}
+          {progress < 1 || isSlow ? t('searching') : outcomeInWords(result, hits.length)}
         </p>
         {progress < 1 && <ProgressBar label={t('progress')} value={progress} max={1} />}
         {hits.length > 0 && (
-          <ul aria-label={t('hits')}>
+          <ul aria-label={t('hits')} aria-busy={isSlow}>
             {hits.map(({ pool, entry }) => (
               <li key={entry.id}>
                 <MessageLink

@@ -1,7 +1,7 @@
 import type { PoolView } from '@rockpool/client-core';
 import { TextField } from '../../ui/field.tsx';
 import { SelectField } from '../../ui/select-field.tsx';
-import type { SearchForm } from './search-form.ts';
+import { authorOptions, type SearchForm } from './search-form.ts';
 import { t } from './texts.ts';
 
 export function SearchFilters(props: {
@@ -11,11 +11,7 @@ export function SearchFilters(props: {
   readonly onChange: (changes: Partial<SearchForm>) => void;
 }) {
   const { form, onChange } = props;
-  const members = props.pools.flatMap((pool) => pool.members);
-  const people = [...Map.groupBy(members, ({ userId }) => userId)]
-    // A person may have another name in each pool.
-    .map(([value, all]) => ({ value, text: [...new Set(all.map(({ name }) => name))].join(', ') }))
-    .sort((a, b) => a.text.localeCompare(b.text));
+  const people = authorOptions(props.pools.flatMap((pool) => pool.members));
   return (
     <div className="search-filters">
       <SelectField

@@ -1,6 +1,7 @@
 // What a person has entered in the search, and the query for it.
 
-import type { Id, SearchQuery } from '@rockpool/client-core';
+import type { Id, PersonView, SearchQuery } from '@rockpool/client-core';
+import { fingerprint, nameKey, sharedNames } from '../../ui/shared-names.ts';
 
 /** Empty texts stand for any value. Days are as a date field gives them: `2026-12-26`. */
 export interface SearchForm {
@@ -20,7 +21,8 @@ export function hasFilters({ userId, kind, firstDay, lastDay }: SearchForm): boo
 
 export function queryOf(form: SearchForm): SearchQuery {
   const { poolId, userId, kind } = form;
-  const words = form.words.trim();
+  // People put a phrase in quotation marks, which its message does not have.
+  const words = form.words.replace(/["“”„«»]/g, ' ').trim() || form.words.trim();
   const [sinceMs, beforeMs] = [startOfDay(form.firstDay), startOfDay(form.lastDay, 1)];
   return {
     ...(words && { words }),
@@ -30,6 +32,20 @@ export function queryOf(form: SearchForm): SearchQuery {
     ...(sinceMs !== undefined && { sinceMs }),
     ...(beforeMs !== undefined && { beforeMs }),
   };
+}
+
+/** The options of the filter by person. `members` has a person once for each pool, in which the name may differ. */
+export function authorOptions(members: readonly Pick<PersonView, 'userId' | 'name'>[]) {
+  const people = [...Map.groupBy(members, ({ userId }) => userId)].map(([userId, all]) => {
+    return { userId, name: [...new Set(all.map(({ name }) => name))].join(', ') };
+  });
+  const shared = sharedNames(people);
+  return people
+    .map((it) => ({
+      value: it.userId,
+      text: shared.has(nameKey(it.name)) ? `${it.name} ${fingerprint(it)}` : it.name,
+    }))
+    .sort((a, b) => a.text.localeCompare(b.text));
 }
 
 /** By the clock of this device, on which a day may have 23 or 25 hours. Undefined if it is no day. */

@@ -7,11 +7,14 @@ import { t } from './texts.ts';
 export const RECORDING_MS_MAX = 15 * 60_000;
 /** Enough for speech. The longest recording then has 3.6 MB. */
 const BITS_PER_SECOND = 32_000;
-/** The formats in which browsers record, with the endings of their files. The first that a browser knows is used. */
+/**
+ * The formats in which browsers record, with the endings of their files. The first that a browser knows is used. Only
+ * Firefox records Ogg; Chromium cannot play its WebM.
+ */
 const FORMATS = [
+  ['audio/ogg', 'ogg'],
   ['audio/webm', 'webm'],
   ['audio/mp4', 'm4a'],
-  ['audio/ogg', 'ogg'],
 ] as const;
 
 export const NOTHING_RECORDED = ownError(t, 'empty');
@@ -25,10 +28,9 @@ const FAILURES = new Map([
 ]);
 
 export interface Recording {
-  /** By `performance.now()`. */
-  readonly startMs: number;
   /** Resolves once the microphone is released: after `stop`, at the time limit, or when it is unplugged. */
   readonly file: Promise<File>;
+  elapsedMs(): number;
   stop(): void;
 }
 
@@ -52,16 +54,19 @@ function record(stream: MediaStream, [type, ending]: (typeof FORMATS)[number]): 
   const parts: Blob[] = [];
   recorder.ondataavailable = ({ data }) => parts.push(data);
   recorder.start();
+  const startMs = performance.now();
+  let endMs: number | undefined;
   const stop = () => recorder.stop();
   const limit = setTimeout(stop, RECORDING_MS_MAX);
   const file = new Promise<File>((resolve) => {
     recorder.onstop = () => {
+      endMs = performance.now();
       clearTimeout(limit);
       release(stream);
       resolve(new File(parts, name, { type }));
     };
   });
-  return { startMs: performance.now(), file, stop };
+  return { file, stop, elapsedMs: () => (endMs ?? performance.now()) - startMs };
 }
 
 function release(stream: MediaStream): void {

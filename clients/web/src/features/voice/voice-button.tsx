@@ -1,10 +1,12 @@
 import type { ActionError } from '@rockpool/client-core';
 import { Mic, SendHorizontal, Trash2, X } from 'lucide-react';
-import { useEffect, useRef, useState } from 'react';
+import { createContext, use, useEffect, useRef, useState } from 'react';
 import { flushSync } from 'react-dom';
+import { usePlace } from '../../place/use-place.ts';
 import { IconButton } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { useLeaveGuard } from '../../ui/use-leave-guard.ts';
+import { ONE_PANE, useMediaQuery } from '../../ui/use-screen.ts';
 import { useWakeLock } from '../../ui/use-wake-lock.ts';
 import { countdownInWords } from '../../ui/words.ts';
 import { NOTHING_RECORDED, RECORDING_MS_MAX, type Recording, startRecording } from './recording.ts';
@@ -14,6 +16,12 @@ import './voice-button.css';
 const TICK_MS = 250;
 /** The limit is shown for this long before it is reached. */
 const LIMIT_NOTICE_MS = 60_000;
+
+/** Stands for those who would get a recording: a pool, or one of its members. */
+export const Audience = createContext('');
+
+/** By audience. A recording ends when the person goes elsewhere, and waits there to be sent or discarded. */
+const unsent = new Map<string, Recording>();
 
 /**
  * Records a voice message. Meanwhile its controls cover the element that contains this one. `onRecorded` is called when
@@ -25,7 +33,8 @@ export function VoiceButton(props: {
 }) {
   const frame = useRef<HTMLDivElement>(null);
   const isStarting = useRef(false);
-  const [recording, setRecording] = useState<Recording>();
+  const audience = use(Audience);
+  const [recording, setRecording] = useState(unsent.get(audience));
   const [error, setError] = useState<ActionError>();
   useEffect(() => recording?.stop, [recording]);
 
@@ -38,9 +47,13 @@ export function VoiceButton(props: {
     if (!('stop' in started)) setError(started);
     // The person may have left while the browser asked for the permission.
     else if (frame.current === null) started.stop();
-    else setRecording(started);
+    else {
+      unsent.set(audience, started);
+      setRecording(started);
+    }
   };
   const close = () => {
+    unsent.delete(audience);
     flushSync(() => {
       setRecording(undefined);
       setError(undefined);
@@ -75,8 +88,14 @@ function Controls(props: {
   readonly onCancel: () => void;
   readonly onSend: () => void;
 }) {
+  const { pane } = usePlace();
   const { elapsedMs, hasEnded } = useElapsed(props.recording);
   useLeaveGuard(true);
+  // A narrow window keeps the conversation behind other panes. The microphone must not be on unseen.
+  const isCovered = useMediaQuery(ONE_PANE) && pane !== undefined;
+  useEffect(() => {
+    if (isCovered) props.recording.stop();
+  }, [isCovered, props.recording]);
   useWakeLock(!hasEnded);
   const isNearLimit = elapsedMs > RECORDING_MS_MAX - LIMIT_NOTICE_MS;
   const running = isNearLimit
@@ -103,17 +122,16 @@ function Controls(props: {
   );
 }
 
-function useElapsed({ startMs, file }: Recording) {
+function useElapsed(recording: Recording) {
   const [state, setState] = useState({ elapsedMs: 0, hasEnded: false });
   useEffect(() => {
-    const update = (hasEnded: boolean) =>
-      setState({ elapsedMs: performance.now() - startMs, hasEnded });
+    const update = (hasEnded: boolean) => setState({ elapsedMs: recording.elapsedMs(), hasEnded });
     const timer = setInterval(() => update(false), TICK_MS);
-    void file.then(() => {
+    void recording.file.then(() => {
       clearInterval(timer);
       update(true);
     });
     return () => clearInterval(timer);
-  }, [startMs, file]);
+  }, [recording]);
   return state;
 }
