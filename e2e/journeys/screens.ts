@@ -13,7 +13,12 @@ import {
 import type { BrowserTest, Journey } from '../kit/journey.ts';
 import { linkFaults, newMessagesFaults, poolListFaults } from '../kit/layout-checks.ts';
 import { ownDeviceFaults } from '../kit/own-device-screens.ts';
-import { keepScrollPosition, scrollLongConversation, waitForScroll } from '../kit/scroll-checks.ts';
+import {
+  jumpWhileOlderArrive,
+  keepScrollPosition,
+  scrollLongConversation,
+  waitForScroll,
+} from '../kit/scroll-checks.ts';
 
 const WIDE = { width: 1280, height: 800 };
 const NARROW = { width: 360, height: 740 };
@@ -190,6 +195,9 @@ async function testScreens(
     scrollLongConversation(visit));
   await test.step(`the scroll position in a conversation, ${appearance.name}, ${width} px`, () =>
     keepScrollPosition(visit, appearance));
+  if (appearance === APPEARANCES[0]) {
+    await test.step('a jump while older messages arrive', () => jumpWhileOlderArrive(visit));
+  }
   await visit.close();
 }
 

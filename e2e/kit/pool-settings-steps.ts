@@ -80,17 +80,20 @@ export async function ruleSteps(test: ClusterTest, ada: Person, ben: Person): Pr
   });
   await markSteps(test, ada, ben);
   const cy = await test.person('cy');
+  await test.step('with nobody online, a newcomer is not shown the default rules', async () => {
+    const link = await ada.invite();
+    for (const person of [ada, ben]) await person.open('about:blank');
+    await cy.joinAsNewcomer(link);
+    await inSettings(cy, (dialog) => dialog.getByText('learns the rules as soon as').waitFor());
+  });
   await test.step('a newcomer gets no earlier messages, and is not told that they are missing', async () => {
-    await cy.joinAsNewcomer(await ada.invite());
+    await ada.open(test.cluster.origin);
     await showsPool(cy, 'Harbour');
     await ada.say('welcome');
     await cy.reads('welcome');
     assert.equal(await message(cy, 'all aboard').count(), 0);
   });
   await test.step('a device that comes back names those that may have newer messages', async () => {
-    await ben.open('about:blank');
-    await ada.list('Members').getByText('Offline').first().waitFor();
-    await ada.reload();
     const note = ada.page.getByText('There may be newer messages on a device that is offline');
     assert.match((await note.textContent()) ?? '', /: Skipper \(.+\)\.$/);
     // By now the newcomer's page would have shown its notes, which wait for two seconds.

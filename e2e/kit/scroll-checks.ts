@@ -76,6 +76,30 @@ export async function keepScrollPosition(
   assert.deepEqual(await list.evaluate(firstMessageInView), read);
 }
 
+/** The engine goes on reading older entries after the one that the address names. */
+export async function jumpWhileOlderArrive(visit: GalleryVisit): Promise<void> {
+  const { page } = visit;
+  await visit.show('long-recent');
+  const messages = page.getByRole('list', { name: 'Messages' });
+  await messages.getByText('Message number 10000 of').waitFor();
+  const list = page.getByRole('region', { name: 'Conversation' });
+  await list.press('Home');
+  await waitForScroll(list, 'top');
+  const address = await messages.getByRole('link').nth(3).getAttribute('href');
+  await list.press('End');
+  await waitForScroll(list, 'bottom');
+  await page.evaluate(async (hash) => {
+    location.hash = hash ?? '';
+    while (!document.querySelector('[aria-current=location]'))
+      await new Promise(requestAnimationFrame);
+    dispatchEvent(new CustomEvent('scene', { detail: 'long' }));
+  }, address);
+  await waitForFrames(page);
+  const named = page.locator('[aria-current=location]');
+  assert.equal(await named.count(), 1, 'the list has left the message');
+  assert.ok(await isOnScreen(named), 'the message is not on the screen');
+}
+
 async function waitForFrames(page: Page): Promise<void> {
   await page.evaluate(async (frames) => {
     for (let frame = 0; frame < frames; frame += 1) await new Promise(requestAnimationFrame);

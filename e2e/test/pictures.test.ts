@@ -68,6 +68,13 @@ t.test('initials stand in for a broken picture', async (t) => {
   t.equal(await members.locator('img').count(), 2);
 });
 
+t.test('initials stand in for a picture that states too many pixels', async (t) => {
+  await visit.show('always-on');
+  const pool = page.getByRole('navigation').getByRole('button', { name: 'Shall I bring the' });
+  await pool.locator('span.avatar-face').waitFor();
+  t.equal(await pool.locator('img').count(), 0);
+});
+
 /** `halves`: red on the left, transparent on the right. */
 async function photo(type: string, content: 'noise' | 'halves'): Promise<Buffer> {
   const url = await page.evaluate(

@@ -28,6 +28,9 @@ const PICTURE = `data:image/svg+xml,${encodeURIComponent(
   '<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 8 8"><path fill="#f3c98b" d="M0 0h8v8H0z"/>' +
     '<circle cx="4" cy="3" r="1.6" fill="#6b4226"/><circle cx="4" cy="8" r="3" fill="#2f6fb0"/></svg>',
 )}`;
+const HUGE_PICTURE = `data:image/svg+xml,${encodeURIComponent(
+  '<svg xmlns="http://www.w3.org/2000/svg" width="8" height="30000"/>',
+)}`;
 const BROKEN_PICTURE = 'data:image/jpeg;base64,/9j/AAAA';
 
 function note(deviceId: string, minutesAgo: number, text: string): Entry {
@@ -74,7 +77,7 @@ export function ownPoolScenes(home: ClientView, pool: PoolView, second: PoolView
       ...home,
       me: { ...me, picture: PICTURE },
       ownPool: { ...ownPool, unread: 1 },
-      pools: [kept, { ...second, draft: 'Shall I bring the' }],
+      pools: [kept, { ...second, picture: HUGE_PICTURE, draft: 'Shall I bring the' }],
     },
     'new-device': {
       ...home,

@@ -28,8 +28,12 @@ const ROUNDING_PX = 2;
 const START_DISTANCE_PX = 2_000;
 const ROW_ESTIMATE_PX = 64;
 const OVERSCAN_ROWS = 12;
+/** The virtualizer steers towards an index for some frames. Older entries that arrive meanwhile change that index. */
+const STEERING_FRAMES = 10;
 /** With more unread messages a pool opens at its end, because reading them from the store would take seconds. */
 const UNREAD_SOUGHT_MAX = 1_000;
+
+type Sought = Target | 'oldest' | 'unread';
 
 /** `onMissing` is called if the address names a message that is not on this device. */
 export function useEntryScroll(pool: PoolView, unread: UnreadLine, onMissing: () => void) {
@@ -48,7 +52,7 @@ export function useEntryScroll(pool: PoolView, unread: UnreadLine, onMissing: ()
   });
   const { atEnd, updateAtEnd } = useStayAtEnd(scroller, virtualizer);
   // Where the list goes once the older entries up to there are read, unless the person does something else first.
-  const [sought, setSought] = useState<Target | 'oldest' | 'unread'>();
+  const [sought, setSought] = useState<Sought>();
   const stopSeeking = () => setSought(undefined);
   // Scroll to a message that the person has just written.
   const newest = entries.at(-1);
@@ -71,18 +75,15 @@ export function useEntryScroll(pool: PoolView, unread: UnreadLine, onMissing: ()
   });
   const soughtId =
     sought === 'unread' ? unread.entryId : sought === 'oldest' ? '' : sought?.entryId;
+  const soughtAt = sought === undefined ? -1 : entries.findIndex(({ id }) => id === soughtId);
+  useSteering({ virtualizer, updateAtEnd, sought, soughtAt, setSought });
   useEffect(() => {
-    if (sought === undefined) return;
-    // Wait until new rows are measured. With their estimated heights, the list may seem to fit and so to be at its end.
+    if (typeof sought !== 'string' || entries.some(({ id }) => id === soughtId)) return;
     const frame = requestAnimationFrame(() => {
-      const at = entries.findIndex((entry) => entry.id === soughtId);
-      const isEntry = typeof sought === 'object';
       if (sought === 'oldest') virtualizer.scrollToOffset(0);
-      else if (at !== -1)
-        virtualizer.scrollToIndex(at, { align: isEntry ? sought.align : 'start' });
       updateAtEnd();
-      if (at !== -1 || !(hasOlder || isEntry)) setSought(undefined);
-      else if (!isEntry) rockpool.showOlder(id);
+      if (hasOlder) rockpool.showOlder(id);
+      else setSought(undefined);
     });
     return () => cancelAnimationFrame(frame);
   }, [virtualizer, updateAtEnd, sought, soughtId, entries, hasOlder, rockpool, id]);
@@ -110,8 +111,34 @@ export function useEntryScroll(pool: PoolView, unread: UnreadLine, onMissing: ()
     virtualizer,
     handlers: { onScroll, onKeyDown, onWheel: stopSeeking, onTouchMove: stopSeeking },
     atEnd,
-    readsOlder: hasOlder && (nearBeginning || sought !== undefined),
+    readsOlder: hasOlder && (nearBeginning || (sought !== undefined && soughtAt === -1)),
   };
+}
+
+/** Scrolls to the sought entry once the list has it, and then ends the seeking. */
+function useSteering(list: {
+  readonly virtualizer: Virtualizer<HTMLElement, Element>;
+  readonly updateAtEnd: () => void;
+  readonly sought: Sought | undefined;
+  readonly soughtAt: number;
+  readonly setSought: (sought: undefined) => void;
+}): void {
+  const { virtualizer, updateAtEnd, sought, soughtAt, setSought } = list;
+  useEffect(() => {
+    if (sought === undefined || soughtAt === -1) return;
+    const align = typeof sought === 'object' ? sought.align : 'start';
+    let frames = 0;
+    // Wait until new rows are measured. With their estimated heights, the list may seem to fit and so to be at its end.
+    let frame = requestAnimationFrame(function steer() {
+      if (frames === 0) {
+        virtualizer.scrollToIndex(soughtAt, { align });
+        updateAtEnd();
+      }
+      if (frames++ < STEERING_FRAMES) frame = requestAnimationFrame(steer);
+      else setSought(undefined);
+    });
+    return () => cancelAnimationFrame(frame);
+  }, [virtualizer, updateAtEnd, sought, soughtAt, setSought]);
 }
 
 function useStayAtEnd(

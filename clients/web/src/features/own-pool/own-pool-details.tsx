@@ -52,11 +52,13 @@ export function OwnPoolDetails(props: {
       </section>
       <FileList pool={props.pool} onShow={props.onShow} />
 
-      <KeptField
-        where="own"
-        days={props.pool.keptDaysHere ?? 0}
-        onChange={(days) => rockpool.setKeptDaysHere(props.pool.id, days)}
-      />
+      <div className="own-pool-kept">
+        <KeptField
+          where="own"
+          days={props.pool.keptDaysHere ?? 0}
+          onChange={(days) => rockpool.setKeptDaysHere(props.pool.id, days)}
+        />
+      </div>
       <TransferHistory />
     </>
   );
