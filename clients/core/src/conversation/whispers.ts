@@ -79,7 +79,8 @@ export class Whispers {
     const isOwn = this.#host.authorOf(record) === toHex(self.user[1]);
     const context = whisperContext(pool[1], record.header.device);
     const stored = await platform.store.get(rowKeys.whisperKey(record.id));
-    const key = stored ?? values.whisperKey(id) ?? (await this.#keyInSlot(body, isOwn, context));
+    // The shared key last, because it may arrive while the slot is tried.
+    const key = stored ?? (await this.#keyInSlot(body, isOwn, context)) ?? values.whisperKey(id);
     if (key === undefined) this.#unopened.set(id, positionOf(record));
     const content = key && (await openWhisper(platform.crypto, body, { key, context }));
     if (key === undefined || content === undefined) return undefined;
