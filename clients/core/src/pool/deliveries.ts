@@ -32,7 +32,7 @@ export interface DeliveriesHost {
   };
   /** The length of a first log on this device; 0 for any other log. */
   lengthOf(logKey: string): number;
-  changed(): void;
+  changed(logKey: string): void;
 }
 
 interface Listener {
@@ -114,17 +114,20 @@ export class Deliveries {
   #raise(logKey: string, claims: DeliveredLog[2]): void {
     const recipients = this.#host.recipients.all();
     const held = this.#host.lengthOf(logKey);
+    let isRaised = false;
     for (const [recipient, claimed] of claims) {
       // Otherwise one false claim would cover all messages that are not written yet.
       const length = Math.min(claimed, held);
       if (!recipients.has(recipient) || length <= this.lengthAt(recipient, logKey)) continue;
       const lengths = this.#lengths.get(logKey) ?? new Map<number, number>();
       this.#lengths.set(logKey, lengths.set(recipient, length));
-      this.#unsaved.add(logKey);
+      isRaised = true;
       for (const listener of this.#listeners.values()) tellNext(listener, logKey, recipient);
-      this.#flushSoon();
-      this.#host.changed();
     }
+    if (!isRaised) return;
+    this.#unsaved.add(logKey);
+    this.#flushSoon();
+    this.#host.changed(logKey);
   }
 
   #flushSoon(): void {

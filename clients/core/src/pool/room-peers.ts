@@ -2,7 +2,7 @@
 
 import { toHex, type VectorEntry } from '@rockpool/protocol';
 import type { Peer, PeerHandlers } from '../mesh/peer.ts';
-import { logKeyOf } from '../messages/device-log.ts';
+import { deviceOf, logKeyOf } from '../messages/device-log.ts';
 import type { PoolLogs } from '../messages/pool-logs.ts';
 import { PoolSync } from '../sync/pool-sync.ts';
 import { Deliveries } from './deliveries.ts';
@@ -37,7 +37,10 @@ export class RoomPeers {
       pool,
       recipients,
       lengthOf: (key) => (log.isSecond(key) ? 0 : this.#lengthOf(key)),
-      changed,
+      // The view shows the deliveries of this person's messages only.
+      changed: (key) => {
+        if (parts.authors.userOf(deviceOf(key)) === parts.userId) changed();
+      },
     });
     this.sync = new PoolSync({
       clock: {
