@@ -1,7 +1,7 @@
 // Chooses the ports of the nodes on this machine. A node keeps its previous ports if they are free, so that bookmarks, scripts and
 // firewall rules stay valid.
 
-import { createServer } from 'node:net';
+import { createServer, type Server } from 'node:net';
 import { OperatorFailure } from '../operator-errors.ts';
 import { freeTcpPort, isTcpPortFree, isUdpPortFree, LOOPBACK } from './free-ports.ts';
 import type { LocalNode } from './launcher-file.ts';
@@ -44,9 +44,13 @@ async function tcpPort(wanted: number | undefined, taken: Set<number>): Promise<
 
 async function stunPort(taken: Set<number>): Promise<number> {
   for (let port = STUN_PORT_FIRST; port < STUN_PORT_FIRST + STUN_PORTS_MAX; port += 1) {
-    if (taken.has(port) || !(await isUdpPortFree(port)) || !(await reserve(port))) continue;
-    taken.add(port);
-    return port;
+    // Reserve first: trying the UDP port takes it for a moment, in which another launcher's node could not start.
+    const holder = taken.has(port) ? undefined : await reserve(port);
+    if (holder !== undefined && (await isUdpPortFree(port))) {
+      taken.add(port);
+      return port;
+    }
+    holder?.close();
   }
   throw new OperatorFailure(
     'LAUNCHER_NO_STUN_PORT',
@@ -58,11 +62,11 @@ async function stunPort(taken: Set<number>): Promise<number> {
  * Reserves a STUN port for as long as this process runs, by listening on the TCP port of the same number. While a killed node is down
  * its UDP port is free, and another launcher would otherwise choose it, although clients still use it.
  */
-function reserve(port: number): Promise<boolean> {
+function reserve(port: number): Promise<Server | undefined> {
   return new Promise((resolve) => {
     const holder = createServer((socket) => socket.destroy());
-    holder.once('error', () => resolve(false));
-    holder.listen({ port, host: LOOPBACK, exclusive: true }, () => resolve(true));
+    holder.once('error', () => resolve(undefined));
+    holder.listen({ port, host: LOOPBACK, exclusive: true }, () => resolve(holder));
     holder.unref();
   });
 }
