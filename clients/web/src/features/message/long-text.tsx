@@ -34,11 +34,16 @@ export function LongText(
   );
 }
 
-/** The list keeps what is below a growing row in view, and so would skip the text. It measures rows a frame later. */
+/** The list measures a row and follows its end within this number of frames, also on a busy device. */
+const SETTLE_FRAMES = 12;
+
+/** The list keeps what is below a growing row in view, and so would skip the text. */
 function keepInPlace(text: HTMLElement | null): void {
   if (text === null) return;
   const { top } = text.getBoundingClientRect();
-  const restore = () =>
+  const restore = (framesLeft: number) => {
     text.closest('.entry-list')?.scrollBy(0, text.getBoundingClientRect().top - top);
-  requestAnimationFrame(() => requestAnimationFrame(restore));
+    if (framesLeft > 0) requestAnimationFrame(() => restore(framesLeft - 1));
+  };
+  requestAnimationFrame(() => restore(SETTLE_FRAMES));
 }
