@@ -5,8 +5,6 @@ import { randomBytes } from 'node:crypto';
 import {
   type AnyHeader,
   type Bytes,
-  decodeCbor,
-  decodeRecord,
   encodeCbor,
   encodeRecordHeader,
   joinRecord,
@@ -15,7 +13,6 @@ import {
   recordContent,
   recordLink,
   SALT_BYTES,
-  wireRecordShape,
 } from '@rockpool/protocol';
 import { MemoryStore } from '../src/memory/memory-store.ts';
 import { logKeyOf } from '../src/messages/device-log.ts';
@@ -23,9 +20,8 @@ import { RecordIndex } from '../src/messages/record-index.ts';
 import { INCARNATION_BYTES } from '../src/messages/stored-records.ts';
 import { logKeys } from '../src/store/row-keys.ts';
 import { seeded } from './seeded.ts';
+import { EMPTY_SIGNATURE, recordIn } from './written-history.ts';
 
-const ROW_BYTES_MAX = 64 * 1024;
-const SIGNATURE_BYTES = 64;
 const YEAR_MS = 365 * 24 * 3_600_000;
 /** The shares of messages that are answers, are edited, and get a reaction. */
 const [REPLIES, EDITS, REACTIONS] = [0.1, 0.03, 0.15];
@@ -44,7 +40,7 @@ type Row = readonly [string, Bytes | undefined];
 export function* writtenConversation(models: readonly Bytes[], messages: number): Iterable<Row> {
   const random = seeded(1);
   const oneOf = <T>(items: readonly T[]) => items[Math.floor(random() * items.length)] as T;
-  const headers = models.map(headerIn);
+  const headers = models.map((row) => recordIn(row).header);
   const authors = headers.map((model) => ({
     first: new WrittenLog(model, 'first'),
     second: new WrittenLog(model, 'second'),
@@ -67,13 +63,6 @@ export function* writtenConversation(models: readonly Bytes[], messages: number)
   for (const { first, second } of authors) yield* [first.lengthRow(), second.lengthRow()];
 }
 
-function headerIn(row: Bytes): RecordHeader {
-  const wire = decodeCbor(row, wireRecordShape, ROW_BYTES_MAX);
-  const signed = wire.ok ? decodeRecord(wire.value.record) : wire;
-  if (!signed.ok) throw new Error('the given row does not contain a record');
-  return signed.value.header;
-}
-
 class WrittenLog {
   readonly #keys;
   readonly #index: RecordIndex;
@@ -94,7 +83,7 @@ class WrittenLog {
     const [salt, body] = [new Uint8Array(SALT_BYTES), encodeCbor({ v: 1, ...fields })];
     const header = { ...this.#next, kind, ms, content: recordContent(salt, body) } as AnyHeader;
     const headerBytes = encodeRecordHeader(header);
-    const wire = { record: joinRecord(headerBytes, new Uint8Array(SIGNATURE_BYTES)), salt, body };
+    const wire = { record: joinRecord(headerBytes, EMPTY_SIGNATURE), salt, body };
     const [id, logKey] = [recordLink(headerBytes), this.#logKey];
     this.#next = { ...header, seq: header.seq + 1, previous: id };
     yield [this.#keys.record(logKey, header.seq), encodeCbor(wire)];

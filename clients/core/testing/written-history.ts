@@ -14,8 +14,15 @@ import {
 } from '@rockpool/protocol';
 
 const ROW_BYTES_MAX = 64 * 1024;
-const SIGNATURE_BYTES = 64;
+export const EMPTY_SIGNATURE = new Uint8Array(64);
 const SEQ_DIGITS = 10;
+
+export function recordIn(row: Bytes) {
+  const wire = decodeCbor(row, wireRecordShape, ROW_BYTES_MAX);
+  const signed = wire.ok ? decodeRecord(wire.value.record) : wire;
+  if (!signed.ok) throw new Error('the given row does not contain a record');
+  return signed.value;
+}
 
 /**
  * Adds this many messages after the newest record of a log, one per millisecond, because records must not lie
@@ -25,10 +32,7 @@ export function writtenHistory(
   [key, row]: readonly [string, Bytes],
   messages: number,
 ): readonly (readonly [string, Bytes])[] {
-  const wire = decodeCbor(row, wireRecordShape, ROW_BYTES_MAX);
-  const signed = wire.ok ? decodeRecord(wire.value.record) : wire;
-  if (!signed.ok) throw new Error('the given row does not contain a record');
-  let { header, headerBytes } = signed.value;
+  let { header, headerBytes } = recordIn(row);
   const salt = new Uint8Array(SALT_BYTES);
   const rows: [string, Bytes][] = [];
   for (let at = 1; at <= messages; at++) {
@@ -38,7 +42,7 @@ export function writtenHistory(
     const previous = recordLink(headerBytes);
     header = { ...header, seq, previous, ms: header.ms + 1, kind: 'text', content };
     headerBytes = encodeRecordHeader(header);
-    const record = joinRecord(headerBytes, new Uint8Array(SIGNATURE_BYTES));
+    const record = joinRecord(headerBytes, EMPTY_SIGNATURE);
     const name = key.slice(0, -SEQ_DIGITS) + String(seq).padStart(SEQ_DIGITS, '0');
     rows.push([name, encodeCbor({ record, salt, body })]);
   }
