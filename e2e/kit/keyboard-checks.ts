@@ -43,7 +43,7 @@ export async function tryShortcuts(person: Person, pool: string): Promise<void> 
   assert.equal(await messageField.inputValue(), '');
 }
 
-/** Checks the switch for shortcuts of one key. Needs the focus in the message field, and leaves it there. */
+/** Checks that single-key shortcuts can be turned off. The message field has the focus before and after. */
 export async function turnOffSingleKeys({ page, messageField }: Person): Promise<void> {
   const { keyboard } = page;
   const help = page.getByRole('dialog', { name: 'Help and keys' });

@@ -30,7 +30,7 @@ export interface Me extends PersonView {
   readonly passkeysMayBeLost?: true;
   /** This device is signed in until then, for example on a borrowed computer. */
   readonly temporaryUntilMs?: number;
-  /** The person's pools learn which messages the person has seen. */
+  /** The person has turned read receipts on. */
   readonly sharesSeen?: true;
   /** When the person wants no notifications, by the clock of each of their devices. */
   readonly quietHours?: QuietHours;

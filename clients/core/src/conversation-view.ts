@@ -46,7 +46,7 @@ export interface SearchResult {
 }
 
 export interface ConversationActions {
-  /** Replaces a text of this person. Its earlier versions stay visible. Not for whispers. */
+  /** Edits a text that this person wrote. Its earlier versions stay visible. Whispers cannot be edited. */
   editText(poolId: Id, entryId: Id, text: string): Promise<ActionResult>;
   /** Deletes a text or file on every device that is reached. For its author, and for owners unless it is a whisper. */
   retract(poolId: Id, entryId: Id): Promise<ActionResult>;
@@ -59,9 +59,9 @@ export interface ConversationActions {
     mark: 'pin' | 'important' | 'confirm',
     isOn: boolean,
   ): Promise<ActionResult>;
-  /** Tells the pool that this person has seen a message and the earlier ones of its device, even without `shareSeen`. */
+  /** Sends a read receipt for a message and the earlier ones of its device, even if `shareSeen` is off. */
   markSeen(poolId: Id, entryId: Id): Promise<ActionResult>;
-  /** Whether pools learn what this person has seen, on any device. They do not until this says so. */
+  /** Turns read receipts on or off, for all pools and devices of this person. They are off by default. */
   shareSeen(isShared: boolean): Promise<ActionResult>;
   /** For owners. Changes the given rules. */
   setRules(poolId: Id, rules: Partial<PoolRules>): Promise<ActionResult>;

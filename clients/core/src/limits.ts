@@ -153,7 +153,7 @@ export const REACTIONS_PER_PERSON_MAX = 10;
 export const REACTIONS_SHOWN_MAX = 20;
 /** The newest edits of a text that are shown beside the original. */
 export const EDITS_KEPT_MAX = 20;
-/** Replies, edits, reactions and pins of one person in one pool that are in memory. Further ones are not shown. */
+/** A device keeps this many replies, edits, reactions and pins in memory for each person and pool, and ignores more. */
 export const NOTES_PER_PERSON_MAX = 200_000;
 /** The part of a message that its answers show. */
 export const QUOTE_CHARACTERS_MAX = 200;

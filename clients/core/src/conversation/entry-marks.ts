@@ -26,7 +26,7 @@ export interface EntryMarksHost
     /** Resolves once no history is being read. */
     readonly filled: Promise<void>;
     readonly isClosed: boolean;
-    /** Whether all records from this one on have been read. */
+    /** Whether every record from this time on has been read from the store. */
     covers(key: TimelineKey): boolean;
   };
   update(entryId: string, change: (entry: Entry) => Entry): void;

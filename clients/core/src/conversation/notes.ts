@@ -143,8 +143,8 @@ function contentOf(body: NoteBody): Pick<Note, 'isOn' | 'value' | 'mentioned'> |
 }
 
 /**
- * The notes of one person about one message, newest first, with a further one. The result does not depend on the order
- * in which they come. A note that is there already is not in it a second time.
+ * Adds a note to those of one person about one message, and drops the ones that it replaces. Ignores duplicates. The
+ * result does not depend on the order in which notes arrive.
  */
 function withNote(notes: readonly Note[], added: Note): readonly Note[] {
   const { kind, value } = added;

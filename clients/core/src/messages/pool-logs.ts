@@ -167,7 +167,7 @@ export class PoolLogs {
     }
   }
 
-  /** Whether a record is retracted, and would be shown otherwise. */
+  /** Whether to show a line for a retracted record. Expired and withheld records get none. */
   showsRetraction(record: HeldRecord): boolean {
     const { isExpired, isWithheld } = this.#host;
     return this.#bodies.isRetracted(record) && !isExpired(record) && !isWithheld(record);

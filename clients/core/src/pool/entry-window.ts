@@ -112,7 +112,7 @@ export class EntryWindow {
     return this.#filled;
   }
 
-  /** Whether all records from this one on have been read. */
+  /** Whether every record from this time on has been read from the store. */
   covers(key: TimelineKey): boolean {
     return this.#next === undefined || compareKeys(key, this.#next.newest) >= 0;
   }

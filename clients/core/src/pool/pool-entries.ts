@@ -34,9 +34,9 @@ export interface PoolEntriesHost
   isRecipient(device: string): boolean;
   /** A user's (hex) name has changed. */
   memberChanged(user: string): void;
-  /** A new whisper for or by this person was opened. */
+  /** Called when this device has decrypted a whisper that has just arrived or been written. */
   onWhisper(entry: Entry): void;
-  /** This device may wait for the whispered file of a further member. */
+  /** Called when a whispered file is offered or requested, so that this device connects to its author. */
   onAwaited(): void;
   /** Older records could not be read from the store. */
   failed(): void;

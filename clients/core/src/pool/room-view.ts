@@ -129,7 +129,7 @@ export class RoomView {
 
 function unheard(people: readonly MemberView[], met: ReadonlySet<string>): readonly Id[] {
   const others = people.flatMap(({ devices }) => devices).filter(({ isThis }) => !isThis);
-  // An always-on device has collected what the others wrote.
+  // An always-on device passes on the messages of offline devices, so none are missing once it is reached.
   const hasAll = others.some(({ deviceId, kind, path }) => {
     return kind === 'anchor' && (met.has(deviceId) || path === 'indirect');
   });

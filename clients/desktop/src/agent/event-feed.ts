@@ -32,7 +32,7 @@ export class EventFeed {
     this.#options = options;
   }
 
-  /** Lists and follows from the same view, so that nothing happens between the two. Follows until `gone` aborts. */
+  /** Lists old messages and follows new events from one view, so that none is missed or repeated. `gone` ends it. */
   static async open(rockpool: Rockpool, clock: Clock, options: FeedOptions, gone: AbortSignal) {
     const feed = new EventFeed(options);
     const source = { rockpool, view: rockpool.view(), gone };

@@ -13,7 +13,7 @@ export function ImagePreview(props: { readonly entry: FileEntry; readonly poolId
   const { url, fault } = useShownImage(blob);
   useEffect(() => {
     if (!isShownImage(mediaType, size)) return;
-    // Saving the file reports why it cannot be read.
+    // An unreadable file gets no preview. The person sees the error when they try to save it.
     readWhole(rockpool, props.poolId, { id, mediaType, size }).then(setBlob, () => {});
   }, [rockpool, props.poolId, id, mediaType, size]);
   if (fault !== undefined) return <p className="soft small">{t(`noPreview.${fault}`)}</p>;

@@ -4,8 +4,8 @@ export const FOLDED_LINES = 30;
 export const FOLDED_CHARACTERS = 2_000;
 
 /**
- * The beginning of a text that would fill several screens; undefined for any other. A text of up to twice that size is shown
- * whole, so that unfolding is worth a click.
+ * Returns the beginning of a long text, or undefined if the text is shown whole. Only texts of over twice the folded size
+ * are folded, so that "Show all" never reveals just a few lines.
  */
 export function foldedText(text: string): string | undefined {
   const lines = text.split('\n', 2 * FOLDED_LINES + 1);
