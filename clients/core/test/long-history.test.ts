@@ -10,6 +10,7 @@ import type { Peer } from '../src/mesh/peer.ts';
 import { type DeviceLog, emptyLog, type HeldRecord } from '../src/messages/device-log.ts';
 import { Timeline, type TimelineItem } from '../src/messages/timeline.ts';
 import { PeerSync, type SentLogs } from '../src/sync/peer-sync.ts';
+import { openWithSlowWrites } from '../testing/conversation.ts';
 import { TestClient, type TestDevice, twoInAPool } from '../testing/index.ts';
 
 const MESSAGES = 2 * INITIAL_RECORDS;
@@ -57,6 +58,23 @@ t.test('the newest messages and the names are shown at once, and the rest follow
   t.same(again.texts, [...texts, 'written at once']);
   await again.stop();
 });
+
+t.test(
+  'of many texts that are sent at once, the first leave before the last are written',
+  async (t) => {
+    const { world, a: before, b, placeA } = await twoInAPool();
+    await before.stop();
+    const a = await openWithSlowWrites(placeA, 5);
+    await a.until('connected', () => a.connectedDevices === 1);
+    for (const text of texts) void a.rockpool.sendText(a.pool.id, text);
+    await world.time.until('the first came', () => b.texts.length > 0);
+    t.ok(a.texts.length < MESSAGES / 2, `${a.texts.length} are written`);
+    await world.time.until('all came', () => b.texts.length === MESSAGES);
+    t.same(b.texts, texts);
+    await a.stop();
+    await b.stop();
+  },
+);
 
 t.test('a store that cannot find the newest records opens whole too', async (t) => {
   const { world, a, b, placeA } = await twoInAPool();

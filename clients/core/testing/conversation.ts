@@ -1,8 +1,15 @@
 // Steps that the tests of conversations share.
 
-import type { FileEntry, Id, SendOptions, TextEntry } from '../src/index.ts';
+import {
+  createRockpool,
+  type FileEntry,
+  type Id,
+  type SendOptions,
+  type StorePort,
+  type TextEntry,
+} from '../src/index.ts';
 import type { MemoryStore } from './memory-store.ts';
-import { type TestClient, type TestDevice, twoInAPool } from './test-client.ts';
+import { TestClient, type TestDevice, twoInAPool } from './test-client.ts';
 
 /** An owner `a` and the members `b` and `c`, all connected. */
 export async function threeInAPool() {
@@ -63,4 +70,23 @@ export async function restart(client: TestClient, place: TestDevice): Promise<Te
   await again.until('read', () => again.view.pools[0] !== undefined && !again.pool.isReading);
   await again.world.time.pass(1_000);
   return again;
+}
+
+/** Opens a device whose store takes virtual time for each row that it writes, and waits until it has read its pool. */
+export async function openWithSlowWrites(place: TestDevice, rowMs: number): Promise<TestClient> {
+  const { world, store } = place;
+  const tab = {};
+  const slow: StorePort = {
+    get: (key) => store.get(key),
+    list: (prefix) => store.list(prefix),
+    write: async (rows) => {
+      await new Promise<void>((resolve) => world.time.after(rows.length * rowMs, resolve));
+      return store.write(rows);
+    },
+  };
+  const platform = { ...place.platform('', tab), store: slow };
+  const client = new TestClient(world, createRockpool(platform), tab);
+  await client.until('read', () => client.view.pools[0] !== undefined && !client.pool.isReading);
+  await world.time.pass(1_000);
+  return client;
 }

@@ -10,6 +10,8 @@ import type { PoolLogHost, RecordsResult } from './pool-log-host.ts';
 import { ReceivedRecords } from './received-records.ts';
 import type { Mark } from './record-index.ts';
 
+const APPENDS_PER_TURN = 16;
+
 type Use = (records: readonly HeldRecord[]) => void;
 
 export class PoolLog {
@@ -18,6 +20,9 @@ export class PoolLog {
   readonly #own: OwnLog;
   readonly #received: ReceivedRecords;
   #queue: Promise<unknown> = Promise.resolve();
+  /** Further appends join the queue once this resolves. */
+  #turn: Promise<unknown> = Promise.resolve();
+  #appends = 0;
 
   constructor(host: PoolLogHost) {
     this.#host = host;
@@ -89,11 +94,15 @@ export class PoolLog {
     }, use);
   }
 
+  /** Many at once take turns with other work, so that the first are sent while the last are written. */
   append(content: RecordContent): Promise<HeldRecord> {
-    return this.#enqueue(async () => {
+    const write = async () => {
       await this.#own.replaceLogFromFuture();
       return this.#own.write(content);
-    });
+    };
+    const written = this.#turn.then(() => this.#enqueue(write));
+    if (++this.#appends % APPENDS_PER_TURN === 0) this.#turn = written.then(nothing, nothing);
+    return written;
   }
 
   /** Validates and stores a peer's records. */
@@ -149,7 +158,7 @@ export class PoolLog {
 
   /** Resolves once everything that was begun before is done. */
   settled(): Promise<unknown> {
-    return this.#queue;
+    return this.#turn.then(() => this.#queue);
   }
 
   async #at(positions: readonly Position[]): Promise<readonly HeldRecord[]> {
