@@ -1,19 +1,22 @@
-import type { Entry, FileEntry, MembershipEntry, TextEntry } from './entry-view.ts';
+import type { Entry, FileEntry, MembershipEntry, PersonView, TextEntry } from './entry-view.ts';
 
 /** Describes an entry that has no text and no file. */
-export function changeInWords(entry: Exclude<Entry, TextEntry | FileEntry>): string {
-  const name = entry.mine ? 'You' : entry.author.name;
+export function changeInWords(
+  entry: Exclude<Entry, TextEntry | FileEntry>,
+  nameOf = (person: PersonView) => person.name,
+): string {
+  const name = entry.mine ? 'You' : nameOf(entry.author);
   switch (entry.kind) {
     case 'unreadable':
       return `${name} wrote something that this version cannot show. Update to see it.`;
     case 'retracted':
       return entry.by === undefined
         ? `${name} deleted a message`
-        : `${entry.by.name} deleted a message of ${entry.mine ? 'yours' : name}`;
+        : `${nameOf(entry.by)} deleted a message of ${entry.mine ? 'yours' : name}`;
     case 'joined':
       return `${name} joined`;
     case 'membership':
-      return membershipInWords(entry, name);
+      return membershipInWords(entry, name, entry.by && nameOf(entry.by));
     case 'renamed':
       return entry.mine
         ? `You are now called ${entry.name}`
@@ -21,9 +24,13 @@ export function changeInWords(entry: Exclude<Entry, TextEntry | FileEntry>): str
   }
 }
 
-function membershipInWords({ change, by, mine }: MembershipEntry, name: string): string {
+function membershipInWords(
+  { change, by, mine }: MembershipEntry,
+  name: string,
+  byName: string | undefined,
+): string {
   const whom = mine ? 'you' : name;
-  const who = by?.isMe === true ? 'You' : by?.name;
+  const who = by?.isMe === true ? 'You' : byName;
   if (change === 'ended') return who === undefined ? `${name} left` : `${who} removed ${whom}`;
   if (change === 'owner') return `${who ?? name} made ${whom} an owner`;
   return who === undefined

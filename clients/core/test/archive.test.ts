@@ -69,6 +69,29 @@ t.test('an export has edits, answers, reactions and whispers as text', async (t)
   await stopAll(a, b);
 });
 
+t.test(
+  'an export tells equal names apart, plays audio, and marks what was not permitted',
+  async (t) => {
+    const { world, a, b } = await twoInAPool();
+    for (const client of [a, b]) await act(client, (it) => it.renameMe('Kim', 1));
+    for (const type of ['audio/ogg', 'audio/mpegurl']) {
+      const file = fileOf(type.slice(6), randomBytes(9), type);
+      await a.succeeds(a.rockpool.offerFile(a.pool.id, file));
+    }
+    await act(a, (it, pool) => it.setRules(pool, { writers: 'owners' }));
+    await world.time.settled(b.room.write('text', { v: 1, text: 'anyway' }));
+    await world.time.pass(1_000);
+    const contents = await exported(a);
+    const html = textAt(contents, 'Harbour/messages.html');
+    for (const client of [a, b]) t.match(html, `<b><bdi>Kim (${userOf(client).slice(0, 8)})</bdi>`);
+    t.same(html.match(/<audio.*?>/g), ['<audio controls preload="none" src="files/ogg">']);
+    t.match(html.match(/not permitted.*/g), { length: 1, 0: /anyway/ });
+    const { messages } = JSON.parse(textAt(contents, 'Harbour/messages.json'));
+    t.has(messages.at(-1), { text: 'anyway', isUnpermitted: true });
+    await stopAll(a, b);
+  },
+);
+
 const NOTHING = {
   messages: 0,
   files: 0,

@@ -248,3 +248,16 @@ t.test('no name or text can steer the terminal or begin a line', async (t) => {
     `${safe} b  [whisper to ${safe} b, not permitted: only owners may write] ${safe} b: ${safe}\n  | b`,
   );
 });
+
+t.test('people with the same name are printed with the beginning of their ids', async (t) => {
+  const { ada, ben, settle, list } = await adaAndAgent(t);
+  await write(ada, 'one');
+  await write(ben, 'two');
+  await ben.succeeds(ben.rockpool.renameMe('ada', 2));
+  await settle();
+  const [first, second] = [ada, ben].map(({ view }) => view.me?.userId.slice(0, 8));
+  t.same((await list({})).map(eventInWords).sort(), [
+    `Harbour  Ada (${first}): one`,
+    `Harbour  ada (${second}): two`,
+  ]);
+});

@@ -3,7 +3,7 @@
 
 import { changeInWords } from '../change-in-words.ts';
 import type { Message } from '../conversation/marked-entry.ts';
-import type { Entry, FileEntry } from '../entry-view.ts';
+import type { Entry, FileEntry, PersonView } from '../entry-view.ts';
 
 export interface Conversation {
   readonly pool: { readonly id: string; readonly name: string };
@@ -11,6 +11,8 @@ export interface Conversation {
   entries(): AsyncIterable<Entry>;
   /** The path of an offered file beside the conversation; undefined if this device does not have it. */
   pathOf(entry: FileEntry): string | undefined;
+  /** A name that tells the person apart from all others. */
+  nameOf(person: PersonView): string;
 }
 
 const STYLE = `:root{color-scheme:light dark;font:16px/1.5 system-ui,sans-serif}
@@ -21,12 +23,17 @@ time,.change{opacity:.7}
 .change{font-size:.875rem;text-align:center}
 .text{white-space:pre-wrap}
 blockquote{margin:0;padding-inline-start:.5rem;border-inline-start:2px solid;opacity:.7}
+audio{display:block;max-width:100%}
 img{display:block;max-width:100%;max-height:20rem}`;
 
 /** Formats that all browsers show and that contain no scripts. */
 const IMAGES = ['image/png', 'image/jpeg', 'image/gif', 'image/webp', 'image/avif'];
+/** No playlists, which would make the browser fetch the addresses in them. */
+const AUDIO = /^audio\/(ogg|webm|mp4|mpeg|wav|flac)(;|$)/;
 
-export async function* htmlPieces({ pool, entries, pathOf }: Conversation): AsyncIterable<string> {
+export async function* htmlPieces(conversation: Conversation): AsyncIterable<string> {
+  const { pool, entries, pathOf, nameOf } = conversation;
+  const who = (person: PersonView) => `<bdi>${escaped(nameOf(person))}</bdi>`;
   const time = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyle: 'short' });
   const name = escaped(pool.name);
   yield `<!doctype html>
@@ -42,24 +49,25 @@ export async function* htmlPieces({ pool, entries, pathOf }: Conversation): Asyn
     const at = new Date(entry.timeMs);
     const when = `<time datetime="${at.toISOString()}">${escaped(time.format(at))}</time>`;
     if (entry.kind !== 'text' && entry.kind !== 'file') {
-      yield `<p class="change">${escaped(changeInWords(entry))} · ${when}</p>\n`;
+      yield `<p class="change">${escaped(changeInWords(entry, nameOf))} · ${when}</p>\n`;
       continue;
     }
     const content =
       entry.kind === 'text'
         ? `<p class="text" dir="auto">${escaped(entry.text)}</p>`
         : `<p>${fileHtml(entry, pathOf(entry))}</p>`;
-    const header = [`<b><bdi>${escaped(entry.author.name)}</bdi></b> ${when}`, ...factsOf(entry)];
-    yield `<article><header>${header.join(' · ')}</header>${quoteHtml(entry)}${content}</article>\n`;
+    const header = [`<b>${who(entry.author)}</b> ${when}`, ...factsOf(entry, who)];
+    yield `<article><header>${header.join(' · ')}</header>${quoteHtml(entry, who)}${content}</article>\n`;
   }
   yield '</html>\n';
 }
 
 /** As HTML. */
-function factsOf(entry: Message): readonly string[] {
+function factsOf(entry: Message, who: Conversation['nameOf']): readonly string[] {
   const { whisperTo, isPinned, importance, reactions = [] } = entry;
   return [
-    whisperTo && `whispered to <bdi>${escaped(whisperTo.name)}</bdi>`,
+    whisperTo && `whispered to ${who(whisperTo)}`,
+    entry.isUnpermitted && '<strong>not permitted: only owners may write</strong>',
     entry.kind === 'text' && entry.versions && 'edited',
     isPinned && 'pinned',
     importance?.missing === 0 && 'important',
@@ -67,16 +75,22 @@ function factsOf(entry: Message): readonly string[] {
   ].filter((fact) => typeof fact === 'string');
 }
 
-function quoteHtml({ replyTo: { author, text } = {} }: Message): string {
+function quoteHtml(
+  { replyTo: { author, text } = {} }: Message,
+  who: Conversation['nameOf'],
+): string {
   if (author === undefined || text === undefined) return '';
-  return `<blockquote><bdi>${escaped(author.name)}</bdi>: <bdi>${escaped(text)}</bdi></blockquote>`;
+  return `<blockquote>${who(author)}: <bdi>${escaped(text)}</bdi></blockquote>`;
 }
 
 function fileHtml({ name, mediaType }: FileEntry, path: string | undefined): string {
   if (path === undefined) return `${escaped(name)} (not on the device that made this export)`;
   const address = path.split('/').map(encodeURIComponent).join('/');
   const image = IMAGES.includes(mediaType) ? `<img loading="lazy" alt="" src="${address}">` : '';
-  return `<a href="${address}">${image}${escaped(name)}</a>`;
+  const audio = AUDIO.test(mediaType)
+    ? `<audio controls preload="none" src="${address}"></audio>`
+    : '';
+  return `${audio}<a href="${address}">${image}${escaped(name)}</a>`;
 }
 
 function escaped(text: string): string {
@@ -106,7 +120,7 @@ function contentOf(entry: Entry, pathOf: Conversation['pathOf']): object {
 
 /** JSON leaves out what is undefined. */
 function marksOf(entry: Message): object {
-  const { replyTo, whisperTo, reactions, isPinned, importance } = entry;
+  const { replyTo, whisperTo, reactions, isPinned, importance, isUnpermitted } = entry;
   const versions = entry.kind === 'text' ? entry.versions : undefined;
   return {
     replyTo: replyTo?.entryId,
@@ -115,5 +129,6 @@ function marksOf(entry: Message): object {
     reactions,
     isPinned,
     isImportant: importance?.missing === 0 || undefined,
+    isUnpermitted,
   };
 }

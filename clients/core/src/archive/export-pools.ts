@@ -7,6 +7,7 @@ import type { Core } from '../core.ts';
 import type { FileEntry } from '../entry-view.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
 import { numberedFileName, safeFileName } from '../safe-file-name.ts';
+import { nameWithId, sharesNameWith } from '../shared-names.ts';
 import { type Conversation, htmlPieces, jsonPieces } from './conversation-files.ts';
 import { encodePart, PART_ITEMS_MAX } from './history-file.ts';
 import { usersOf } from './users-of.ts';
@@ -34,10 +35,12 @@ async function exportPool(core: Core, room: PoolRoom, folder: string): Promise<E
   const entries = await room.entries();
   const history = new WholeHistory(room.logs, entries);
   const { files, pathOf, bytes: fileBytes } = exportedFiles(core, room, entries.fileEntries());
+  const isNameShared = sharesNameWith([...room.view().members, ...history.everJoined()]);
   const conversation: Conversation = {
     pool: { id: room.id, name: room.view().name },
     entries: () => history.entries(),
     pathOf,
+    nameOf: (person) => (isNameShared(person) ? nameWithId(person) : person.name),
   };
   const all: readonly ExportedFile[] = [
     { path: 'messages.html', content: () => textOf(htmlPieces(conversation)) },

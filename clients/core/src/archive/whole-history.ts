@@ -1,6 +1,6 @@
 // All records and entries of a pool in the order of time, read from the store page by page.
 
-import type { Entry } from '../entry-view.ts';
+import type { Entry, PersonView } from '../entry-view.ts';
 import { RECORDS_PER_READ, RECORDS_PER_SHORT_READ } from '../limits.ts';
 import type { HeldRecord } from '../messages/device-log.ts';
 import type { PoolLogs } from '../messages/pool-logs.ts';
@@ -31,6 +31,12 @@ export class WholeHistory {
     this.#entries = entries;
     this.#lengths = new Map([...logs.logs()].map(({ key, length }) => [key, length]));
     this.#others = entries.window.timeline.items().filter(({ entry }) => !isDroppable(entry));
+  }
+
+  /** Includes former members. */
+  everJoined(): readonly PersonView[] {
+    const changes = this.#others.map(({ entry }) => entry);
+    return changes.filter(({ deviceId }) => deviceId === '').map(({ author }) => author);
   }
 
   /** About how many bytes the records have, judging by the newest of each log. */

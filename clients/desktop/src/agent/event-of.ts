@@ -5,21 +5,31 @@ import {
   isMentioned,
   type PersonView,
   type PoolView,
+  sharesNameWith,
   type TextEntry,
 } from '@rockpool/client-core';
 import type { Message, MessageFacts, Named, PoolEvent } from '../control/pool-events.ts';
 import { shortMessageId } from './find-messages.ts';
 import type { News } from './report-entries.ts';
 
+/** One for each list of members, because a long list of messages would go through it for each. */
+const nameTests = new WeakMap<PoolView['members'], ReturnType<typeof sharesNameWith>>();
+
 export function eventOf(news: News): PoolEvent {
   const { pool, entry } = news;
   if (news.kind === 'reacted') {
     const { userId: id, emoji, isOn } = news;
     const { name = 'A former member' } = pool.members.find(({ userId }) => userId === id) ?? {};
-    return { event: 'reacted', ...messageFacts(pool, news.entry), by: { id, name }, emoji, isOn };
+    return {
+      event: 'reacted',
+      ...messageFacts(pool, news.entry),
+      by: named(pool, { userId: id, name }),
+      emoji,
+      isOn,
+    };
   }
   const facts = entryFacts(pool, entry);
-  const by = 'by' in entry && entry.by !== undefined ? { by: named(entry.by) } : {};
+  const by = 'by' in entry && entry.by !== undefined ? { by: named(pool, entry.by) } : {};
   switch (entry.kind) {
     case 'text':
     case 'file': {
@@ -63,7 +73,7 @@ function messageFacts(pool: PoolView, entry: TextEntry | FileEntry): MessageFact
     ...(replyTo && {
       replyTo: answered === undefined ? {} : { entry: answered, shortId: shortMessageId(answered) },
     }),
-    ...(whisperTo && { whisperTo: named(whisperTo) }),
+    ...(whisperTo && { whisperTo: named(pool, whisperTo) }),
     // Without the ids of the people, of which a large pool has more than a frame can hold.
     ...(reactions && {
       reactions: reactions.map(({ emoji, userIds }) => ({ emoji, count: userIds.length })),
@@ -75,10 +85,22 @@ function messageFacts(pool: PoolView, entry: TextEntry | FileEntry): MessageFact
   };
 }
 
-function entryFacts({ id, name }: PoolView, entry: News['entry']) {
-  return { pool: { id, name }, from: named(entry.author), entry: entry.id, timeMs: entry.timeMs };
+function entryFacts(pool: PoolView, entry: News['entry']) {
+  const { id, name } = pool;
+  return {
+    pool: { id, name },
+    from: named(pool, entry.author),
+    entry: entry.id,
+    timeMs: entry.timeMs,
+  };
 }
 
-function named({ userId: id, name }: PersonView): Named {
-  return { id, name };
+function named({ members }: PoolView, person: Pick<PersonView, 'userId' | 'name'>): Named {
+  const sharesName = nameTests.get(members) ?? sharesNameWith(members);
+  nameTests.set(members, sharesName);
+  return {
+    id: person.userId,
+    name: person.name,
+    ...(sharesName(person) && { isNameShared: true }),
+  };
 }

@@ -1,8 +1,8 @@
 // Describes the events of a pool for a person on a terminal. Marks come before the author's name, where no text or name
 // of a member can imitate their absence.
 
-import { bytesInWords } from '@rockpool/client-core';
-import type { MessageFacts, PoolEvent } from '../control/pool-events.ts';
+import { bytesInWords, nameWithId } from '@rockpool/client-core';
+import type { MessageFacts, Named, PoolEvent } from '../control/pool-events.ts';
 import { plainLine, plainLines } from '../plain-text.ts';
 
 const CONTINUATION_INDENT = '  | ';
@@ -20,8 +20,8 @@ export function eventInWords(event: PoolEvent): string {
 }
 
 function headOf(event: PoolEvent): string {
-  const author = event.from.name;
-  const by = 'by' in event && event.by !== undefined ? ` (by ${event.by.name})` : '';
+  const author = nameOf(event.from);
+  const by = 'by' in event && event.by !== undefined ? ` (by ${nameOf(event.by)})` : '';
   switch (event.event) {
     case 'message':
       return `${marksOf(event, event.editedMs !== undefined)}${author}:`;
@@ -33,8 +33,8 @@ function headOf(event: PoolEvent): string {
       return `${event.name} (${bytesInWords(event.size)}) has been downloaded`;
     case 'reacted':
       return event.isOn
-        ? `${event.by.name} reacts with ${event.emoji} to a message of ${author}`
-        : `${event.by.name} takes back ${event.emoji} from a message of ${author}`;
+        ? `${nameOf(event.by)} reacts with ${event.emoji} to a message of ${author}`
+        : `${nameOf(event.by)} takes back ${event.emoji} from a message of ${author}`;
     case 'retracted':
       return `A message of ${author} was deleted${by}`;
     case 'joined':
@@ -51,7 +51,7 @@ function headOf(event: PoolEvent): string {
 function marksOf(message: MessageFacts, isEdited = false): string {
   const { whisperTo, replyTo, reactions = [] } = message;
   const marks = [
-    whisperTo && `whisper to ${message.isMine ? whisperTo.name : 'you'}`,
+    whisperTo && `whisper to ${message.isMine ? nameOf(whisperTo) : 'you'}`,
     message.isUnpermitted && 'not permitted: only owners may write',
     message.isImportant && 'important',
     message.isPinned && 'pinned',
@@ -60,4 +60,8 @@ function marksOf(message: MessageFacts, isEdited = false): string {
     ...reactions.map(({ emoji, count }) => `${emoji} ${count}`),
   ].filter(Boolean);
   return marks.length === 0 ? '' : `[${marks.join(', ')}] `;
+}
+
+function nameOf({ id: userId, name, isNameShared }: Named): string {
+  return isNameShared ? nameWithId({ userId, name }) : name;
 }

@@ -5,6 +5,8 @@
 export interface Named {
   readonly id: string;
   readonly name: string;
+  /** Of a person: another member of the pool has the same name. */
+  readonly isNameShared?: true;
 }
 
 /** What all entries of a pool have. */
