@@ -9,6 +9,8 @@ export interface ActionError {
   readonly code: ErrorCode | ClientErrorCode;
   readonly message: string;
   readonly remedy: string;
+  /** Set by actions that send a message, if sending the same again cannot succeed. */
+  readonly isFinal?: true;
 }
 
 export type ActionResult<T = undefined> =

@@ -44,6 +44,21 @@ t.test('[CON-7] where only owners write, the messages of others are flagged', as
   await stopAll(a, b, c);
 });
 
+t.test('[CON-7] a newcomer who wrote before the rules came sees the message flagged', async (t) => {
+  const { world, a, b, placeA } = await twoInAPool();
+  await act(a, (it, pool) => it.setRules(pool, { writers: 'owners' }));
+  const invite = await a.inviteFragment();
+  await stopAll(a, b);
+  const newcomer = world.device().open(invite);
+  await newcomer.succeeds(newcomer.rockpool.createAccount());
+  const hello = await say(newcomer, 'hello');
+  t.equal(messageAt(newcomer, hello).isUnpermitted, undefined);
+  const owner = await restart(a, placeA);
+  await world.time.pass(3_000);
+  for (const client of [owner, newcomer]) t.equal(messageAt(client, hello).isUnpermitted, true);
+  await stopAll(owner, newcomer);
+});
+
 t.test('[CON-7] a rule cannot be retracted', async (t) => {
   const { world, a, b } = await twoInAPool();
   const rule = { v: 1, key: 'writers', value: 'owners' } as const;

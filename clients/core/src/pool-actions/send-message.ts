@@ -1,7 +1,7 @@
 // Writes a text or the offer of a file, with what the author says about it, or as a whisper.
 
 import { type FileBody, fromHex, MESSAGE_TEXT_BYTES_MAX, utf8 } from '@rockpool/protocol';
-import { failed, succeeded } from '../action.ts';
+import { type ActionError, failed, succeeded } from '../action.ts';
 import { isTextOrFile } from '../conversation/marked-entry.ts';
 import { mentionedIn } from '../conversation/mentions.ts';
 import type { SendOptions } from '../conversation-view.ts';
@@ -22,7 +22,7 @@ export async function sendText(
 ): Promise<ActionResult<{ readonly entryId?: Id }>> {
   const text = cleanLines(typed);
   if (isBlank(text)) return succeeded({});
-  if (utf8(text).length > MESSAGE_TEXT_BYTES_MAX) return failed('PROTOCOL_TOO_LARGE');
+  if (utf8(text).length > MESSAGE_TEXT_BYTES_MAX) return failedFinally('PROTOCOL_TOO_LARGE');
   const write = await prepareMessage(room, options);
   return write.ok ? write.value({ text }) : write;
 }
@@ -34,7 +34,7 @@ export async function prepareMessage(
 ): Promise<ActionResult<WriteMessage>> {
   const recipient = whisperTo === undefined ? undefined : room.members.get(whisperTo)?.entry;
   if (whisperTo !== undefined && (recipient === undefined || whisperTo === room.parts.userId)) {
-    return failed('WHISPER_NO_RECIPIENT');
+    return failedFinally('WHISPER_NO_RECIPIENT');
   }
   const mayWrite = room.parts.rules.current.writers === 'everybody' || room.isOwner;
   if (!mayWrite && recipient?.role !== 'owner') return failed('POOL_OWNERS_WRITE');
@@ -63,16 +63,20 @@ export async function prepareMessage(
   });
 }
 
+function failedFinally(code: ActionError['code']): ReturnType<typeof failed> {
+  return { ok: false, error: { ...failed(code).error, isFinal: true } };
+}
+
 async function findAnswered(
   room: PoolRoom,
   entryId: Id,
   whisperTo: Id | undefined,
 ): Promise<ActionResult<HeldRecord>> {
   const { entry, record } = await room.message(entryId);
-  if (!isTextOrFile(entry) || record === undefined) return failed('MESSAGE_UNKNOWN');
+  if (!isTextOrFile(entry) || record === undefined) return failedFinally('MESSAGE_UNKNOWN');
   const other = entry.mine ? entry.whisperTo : entry.author;
   const wouldTell = entry.whisperTo !== undefined && other?.userId !== whisperTo;
-  return wouldTell ? failed('MESSAGE_IS_WHISPER') : succeeded(record);
+  return wouldTell ? failedFinally('MESSAGE_IS_WHISPER') : succeeded(record);
 }
 
 /** Undefined if neither the author nor the text tags anybody. */
