@@ -21,7 +21,7 @@ interface EntryBase {
   readonly mine: boolean;
   /** Time of the author's hybrid logical clock. */
   readonly timeMs: number;
-  /** How many other devices are known to store the entry. */
+  /** How many other devices are known to store the entry. Of this person's whisper: only those of its recipient. */
   readonly heldByOthers: number;
   /** The entry was stored on this device before the engine started. */
   readonly wasStored?: boolean;

@@ -4,6 +4,9 @@ import { randomBytes } from 'node:crypto';
 import { fromHex, readChannelFrame } from '@rockpool/protocol';
 import t from 'tap';
 import { deliveryInWords } from '../src/index.ts';
+import { FULL_MESH_DEVICES_MAX } from '../src/limits.ts';
+import { nextHops } from '../src/pool/next-hops.ts';
+import { join } from '../testing/conversation.ts';
 import {
   fileOf,
   furtherDevice,
@@ -76,6 +79,7 @@ t.test('[CLI-18] a message makes devices tell only the lengths that have grown',
   await a.sendText('one');
   await world.time.pass(5_000);
   await away.stop();
+  await world.time.pass(5_000);
   const told = new Set<number>();
   world.peers.tamper = (label, bytes) => {
     const frame = label === 'control' ? readChannelFrame(bytes) : undefined;
@@ -87,6 +91,42 @@ t.test('[CLI-18] a message makes devices tell only the lengths that have grown',
   await world.time.pass(5_000);
   t.equal(told.size, 1, 'not the shorter one of the member who is away');
   await stopAll(a, b);
+});
+
+t.test(
+  '[CLI-18] in a skip graph, news goes to the author, and to all once that has left',
+  async (t) => {
+    const { world, a, b, placeA } = await twoInAPool();
+    const others = [b];
+    while (others.length < FULL_MESH_DEVICES_MAX + 4) others.push(await join(a, world.device()));
+    await world.time.pass(30_000);
+    const reached = ({ pool }: TestClient) =>
+      pool.delivery?.filter((it) => it.waiting === 0).length;
+    let frames = 0;
+    world.peers.tamper = (label, bytes) => {
+      const frame = label === 'control' ? readChannelFrame(bytes) : undefined;
+      if (frame?.ok && frame.value.type === 'delivered') frames++;
+      return bytes;
+    };
+    await a.sendText('one');
+    await world.time.pass(6_000);
+    t.equal(reached(a), others.length);
+    t.ok(frames <= 4 * others.length, `${frames} frames`);
+    await a.sendText('two');
+    await world.time.pass(200);
+    await a.stop();
+    await world.time.pass(10_000);
+    await stopAll(...others.slice(1));
+    const ada = await reopen(placeA);
+    await world.time.pass(3_000);
+    t.equal(reached(ada), others.length, 'any member can tell');
+    await stopAll(ada, b);
+  },
+);
+
+t.test('the next hop is the neighbour whose id is closest, if any is closer', async (t) => {
+  t.same(nextHops('50', ['10', '40', '60', '90'], ['a0', '38', '60']), ['90', '40', '60']);
+  t.equal(nextHops('50', ['10', '40'], ['38', 'a0']), undefined);
 });
 
 t.test('[CLI-18] a false claim covers no message that is written later', async (t) => {

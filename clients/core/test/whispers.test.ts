@@ -161,3 +161,40 @@ t.test('a whisper is read on a device that is added later, and after new keys', 
   t.same(renewed.texts, ['first', 'second']);
   await stopAll(author, renewed);
 });
+
+t.test('[CLI-18] a whisper counts as delivered only once its recipient has it', async (t) => {
+  const { world, a, b, c, placeA, placeB } = await threeInAPool();
+  const ben = userOf(b);
+  const direct = await say(a, 'first', { whisperTo: ben });
+  await b.stop();
+  const carried = await say(a, 'second', { whisperTo: ben });
+  const copies = (client: TestClient) =>
+    [direct, carried].map((id) => messageAt(client, id).heldByOthers);
+  t.same(copies(a), [1, 0], 'the third member has both, and does not count');
+  await a.stop();
+  const back = placeB.open();
+  await back.until('passed on', () => back.texts.length === 2);
+  await world.time.pass(2_000);
+  await back.stop();
+  const author = await restart(a, placeA);
+  await world.time.pass(2_000);
+  t.same(copies(author), [1, 1], 'the third member tells');
+  await c.stop();
+  const alone = await restart(author, placeA);
+  t.same(copies(alone), [1, 1]);
+  await alone.stop();
+});
+
+t.test(
+  'a whisper to a removed member fails finally, and earlier ones stay delivered',
+  async (t) => {
+    const { world, a, b } = await twoInAPool();
+    const whisperTo = userOf(b);
+    const earlier = await say(a, 'in time', { whisperTo });
+    await act(a, (it, pool) => it.endMembership(pool, whisperTo));
+    const result = await world.time.settled(a.rockpool.sendText(a.pool.id, 'late', { whisperTo }));
+    t.has(result, { ok: false, error: { code: 'WHISPER_NO_RECIPIENT', isFinal: true } });
+    t.equal(messageAt(a, earlier).heldByOthers, 1);
+    await stopAll(a, b);
+  },
+);

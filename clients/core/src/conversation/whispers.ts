@@ -38,9 +38,21 @@ export class Whispers {
   readonly #host: WhispersHost;
   /** Whispers without a key, by record id (hex). Another device of the person may still send one. */
   readonly #unopened = new Map<string, Position>();
+  /** By log key. */
+  readonly #ends = new Map<string, number>();
 
   constructor(host: WhispersHost) {
     this.#host = host;
+  }
+
+  /** Reads a whisper, whomever it is for. */
+  add({ logKey, header }: HeldRecord): void {
+    this.#ends.set(logKey, Math.max(this.endOf(logKey), header.seq + 1));
+  }
+
+  /** The length of a log up to its newest whisper. */
+  endOf(logKey: string): number {
+    return this.#ends.get(logKey) ?? 0;
   }
 
   /** Undefined if no device of the recipient is known. */

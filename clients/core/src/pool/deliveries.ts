@@ -1,5 +1,7 @@
 // How much of each log each recipient has. Devices pass this on, so that an author learns of a delivery through whichever
 // member brought it. It is a claim of members and has no effect but words on a screen.
+// While the author is online, news goes only towards the author's devices: if every device learned of every other, the cost
+// of a message would grow with the square of the pool. The other neighbours are told once the author has left.
 
 import {
   DELIVERY_LOGS_PER_FRAME_MAX,
@@ -17,6 +19,7 @@ import { logKeyOf } from '../messages/device-log.ts';
 import type { Platform } from '../ports.ts';
 import { rowKeys } from '../store/row-keys.ts';
 import type { RowWriter } from '../store/row-writer.ts';
+import { isCloser, nextHops } from './next-hops.ts';
 
 const ROW_BYTES_MAX = 4096;
 
@@ -24,14 +27,18 @@ export interface DeliveriesHost {
   readonly platform: Platform;
   readonly writer: RowWriter;
   readonly pool: Ref;
+  /** This device (hex). */
+  readonly device: string;
   readonly recipients: {
     /** The numbers of all recipients. */
     all(): ReadonlySet<number>;
     /** The recipient for whom a device (hex) fetches messages. */
     ofDevice(device: string): number | undefined;
   };
-  /** The length of a first log on this device; 0 for any other log. */
+  /** The length of a log on this device, as far as its author is shown who has it. */
   lengthOf(logKey: string): number;
+  /** The online devices (hex) of the person who writes a log, maybe including this one. */
+  authorDevices(logKey: string): readonly string[];
   changed(logKey: string): void;
 }
 
@@ -48,6 +55,10 @@ export class Deliveries {
   readonly #lengths = new Map<string, Map<number, number>>();
   readonly #listeners = new Map<Peer, Listener>();
   readonly #unsaved = new Set<string>();
+  /** Logs that have news, or whose way to the author may have changed. */
+  readonly #due = new Set<string>();
+  /** Logs whose news came from a device that found no way to the author. */
+  readonly #spreading = new Set<string>();
   #cancelTimer: (() => void) | undefined;
 
   constructor(host: DeliveriesHost) {
@@ -78,7 +89,13 @@ export class Deliveries {
   }
 
   removePeer(peer: Peer): void {
-    this.#listeners.delete(peer);
+    if (this.#listeners.delete(peer)) this.onPathsChanged();
+  }
+
+  /** Devices have come or gone, so other neighbours may need what was held back. */
+  onPathsChanged(): void {
+    for (const logKey of this.#lengths.keys()) this.#due.add(logKey);
+    if (this.#due.size > 0) this.#flushSoon();
   }
 
   /** A connected device (hex) has this much of these logs. From now on it accepts news of that part, so it is told. */
@@ -94,6 +111,7 @@ export class Deliveries {
       const before = listener.held.get(logKey) ?? 0;
       listener.held.set(logKey, length);
       for (const [other, known] of lengths) if (known > before) tellNext(listener, logKey, other);
+      this.#due.add(logKey);
     }
     this.#flushSoon();
   }
@@ -102,7 +120,7 @@ export class Deliveries {
     const { untold } = this.#listeners.get(from) ?? {};
     for (const [device, incarnation, claims] of logs) {
       const logKey = logKeyOf(device, incarnation);
-      this.#raise(logKey, claims);
+      if (this.#raise(logKey, claims) && !this.#isOnWay(from, logKey)) this.#spreading.add(logKey);
       // The device need not be told what it knows.
       const due = untold?.get(logKey);
       for (const [to, length] of claims) if (length >= this.lengthAt(to, logKey)) due?.delete(to);
@@ -110,8 +128,13 @@ export class Deliveries {
     }
   }
 
-  /** Passes on only what has grown: all lengths to all neighbours would be most of what a message costs. */
-  #raise(logKey: string, claims: DeliveredLog[2]): void {
+  #isOnWay(from: Peer, logKey: string): boolean {
+    const { device, authorDevices } = this.#host;
+    return authorDevices(logKey).some((target) => isCloser(device, from.device, target));
+  }
+
+  /** Only what has grown is passed on. False if nothing has. */
+  #raise(logKey: string, claims: DeliveredLog[2]): boolean {
     const recipients = this.#host.recipients.all();
     const held = this.#host.lengthOf(logKey);
     let isRaised = false;
@@ -124,28 +147,57 @@ export class Deliveries {
       isRaised = true;
       for (const listener of this.#listeners.values()) tellNext(listener, logKey, recipient);
     }
-    if (!isRaised) return;
+    if (!isRaised) return false;
+    this.#due.add(logKey);
     this.#unsaved.add(logKey);
     this.#flushSoon();
     this.#host.changed(logKey);
+    return true;
   }
 
   #flushSoon(): void {
     this.#cancelTimer ??= this.#host.platform.clock.after(DELIVERY_DELAY_MS, () => {
       this.save();
-      for (const [peer, listener] of this.#listeners) this.#tell(peer, listener);
+      this.#tellDue();
     });
   }
 
-  #tell(peer: Peer, { untold }: Listener): void {
-    const keys = [...untold.keys()];
+  #tellDue(): void {
+    const neighbours = [...this.#listeners.keys()].map(({ device }) => device);
+    const routes = [...this.#due].map((key) => ({ key, to: this.#routeOf(key, neighbours) }));
+    const unsent = new Set<string>();
+    for (const [peer, listener] of this.#listeners) {
+      const due = routes.filter(
+        ({ key, to }) => listener.untold.has(key) && to.includes(peer.device),
+      );
+      const keys = due.map(({ key }) => key);
+      for (const key of this.#tell(peer, listener, keys)) unsent.add(key);
+    }
+    for (const { key } of routes.filter(({ key }) => !unsent.has(key))) {
+      this.#due.delete(key);
+      this.#spreading.delete(key);
+    }
+    if (unsent.size > 0) this.#flushSoon();
+  }
+
+  /** The neighbours (hex) that are told about a log now. */
+  #routeOf(logKey: string, neighbours: readonly string[]): readonly string[] {
+    const { device, authorDevices } = this.#host;
+    const targets = authorDevices(logKey);
+    if (targets.length === 0 || this.#spreading.has(logKey)) return neighbours;
+    const others = targets.filter((target) => target !== device);
+    return nextHops(device, neighbours, others) ?? neighbours;
+  }
+
+  /** Returns the logs for which the channel had no room. */
+  #tell(peer: Peer, { untold }: Listener, keys: readonly string[]): readonly string[] {
     for (let at = 0; at < keys.length; at += DELIVERY_LOGS_PER_FRAME_MAX) {
-      if (peer.controlBufferedBytes > CONTROL_BUFFER_HIGH_BYTES) break;
+      if (peer.controlBufferedBytes > CONTROL_BUFFER_HIGH_BYTES) return keys.slice(at);
       const page = keys.slice(at, at + DELIVERY_LOGS_PER_FRAME_MAX);
       peer.send({ type: 'delivered', logs: page.map((key) => this.#logOf(key, untold.get(key))) });
       for (const key of page) untold.delete(key);
     }
-    if (untold.size > 0) this.#flushSoon();
+    return [];
   }
 
   /** What a full store refuses, other devices tell again. */

@@ -129,6 +129,11 @@ export class RecordHolders {
     return seq < (this.#vectors.get(device)?.get(logKey)?.entry[2] ?? 0);
   }
 
+  /** The devices (hex) that have said so, in use or not. */
+  devicesWith(logKey: string, seq: number): readonly string[] {
+    return [...this.#vectors.keys()].filter((device) => this.has(device, logKey, seq));
+  }
+
   /** Call this when devices may have come, renewed their keys or ended. True if the counts have changed. */
   devicesChanged(): boolean {
     const isSame = ([device, before]: [string, string | undefined]) =>

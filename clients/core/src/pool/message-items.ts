@@ -3,12 +3,12 @@
 import { toHex } from '@rockpool/protocol';
 import type { WhisperContent } from '@rockpool/protocol/conversation';
 import { EntryMarks, type EntryMarksHost } from '../conversation/entry-marks.ts';
-import type { Origin } from '../conversation/marked-entry.ts';
+import { isTextOrFile, type Origin } from '../conversation/marked-entry.ts';
 import type { Rules } from '../conversation/rules.ts';
 import { StoredMessages } from '../conversation/stored-messages.ts';
 import type { Whispers } from '../conversation/whispers.ts';
 import type { Entry } from '../entry-view.ts';
-import { deviceOf, type HeldRecord } from '../messages/device-log.ts';
+import { deviceOf, type HeldRecord, type Position } from '../messages/device-log.ts';
 import { entryId, recordPlace } from '../messages/entry-id.ts';
 import type { PoolLogs } from '../messages/pool-logs.ts';
 import { keyOf, type TimelineItem } from '../messages/timeline.ts';
@@ -35,6 +35,10 @@ export interface MessageItemsHost {
   logs(): PoolLogs;
   /** The number of the members' devices that are in use, including this one. */
   devicesInUse(): number;
+  /** The newest id of a device (hex), if it is still in use. */
+  deviceInUse(device: string): string | undefined;
+  /** Whether some device has said that a member (hex) has this record. */
+  isDelivered(user: string, position: Position): boolean;
   changed(): void;
 }
 
@@ -111,6 +115,7 @@ export class MessageItems {
   addWhisper(record: HeldRecord, isNew: boolean): void {
     const id = entryId(record.logKey, record.header.seq);
     if (record.header.kind !== 'whisper' || this.#opening.has(id)) return;
+    this.#host.whispers.add(record);
     this.#opening.set(id, record);
     this.#opened = this.#opened.then(async () => {
       // If the store fails, the whisper is opened at the next start.
@@ -118,7 +123,8 @@ export class MessageItems {
       if (this.#opening.get(id) !== record) return;
       this.#opening.delete(id);
       const item = this.#itemOf(record, bare, content);
-      if (item !== undefined) this.#shown.addWhisper(item, isNew);
+      if (item !== undefined)
+        this.#shown.addWhisper({ ...item, entry: this.recount(item.entry) }, isNew);
     });
   }
 
@@ -129,6 +135,25 @@ export class MessageItems {
     }
     const content = await whispers.open(record);
     return content === undefined ? [] : [whisperEntry(this.#records, record, content), content];
+  }
+
+  /** The entry with the current number of its copies. */
+  readonly recount = <E extends Entry>(entry: E): E => {
+    if (entry.deviceId === '') return entry;
+    const heldByOthers = this.#copiesOf(entry);
+    return entry.heldByOthers === heldByOthers ? entry : { ...entry, heldByOthers };
+  };
+
+  /** All devices store a whisper, but its author wants to know whether the recipient has it. */
+  #copiesOf(entry: Entry): number {
+    const { authors, deviceInUse, isDelivered } = this.#host;
+    const { holders } = this.#shown;
+    const position = recordPlace(entry.id);
+    const to = entry.mine && isTextOrFile(entry) ? entry.whisperTo?.userId : undefined;
+    if (to === undefined) return holders.count(...position);
+    const devices = holders.devicesWith(...position).filter((it) => authors.userOf(it) === to);
+    const inUse = new Set(devices.flatMap((device) => deviceInUse(device) ?? []));
+    return Math.max(inUse.size, Number(devices.length > 0 || isDelivered(to, position)));
   }
 
   /** The file that a record offers this person, whether or not its entry was made. */

@@ -28,8 +28,6 @@ export interface PoolEntriesHost
   readonly pool: Ref;
   /** Nothing older needs to be read. */
   startMs(): number;
-  /** The newest id of a device (hex), if it is still in use. */
-  deviceInUse(device: string): string | undefined;
   /** Whether this device (hex) is a recipient of the person's files. */
   isRecipient(device: string): boolean;
   /** A user's (hex) name has changed. */
@@ -252,7 +250,10 @@ export class PoolEntries {
     const newer = this.#timeline.countFrom({ ms: timeMs, counter: 0, device: '', seq: 0 });
     const old = this.#timeline.items(0, this.#timeline.length - newer).map(({ entry }) => entry);
     const expired = old.filter((entry) => isTextOrFile(entry) || entry.kind === 'retracted');
-    if (expired.length > 0) this.#remove(expired.map(({ id }) => id));
+    if (expired.length === 0) return;
+    // A new rule outdates all marks, and an entry that leaves with outdated marks is read again.
+    this.marks.refresh();
+    this.#remove(expired.map(({ id }) => id));
   }
 
   #remove(ids: readonly string[]): void {
@@ -285,7 +286,7 @@ export class PoolEntries {
       const end = Math.min(to, this.#lengthOf(logKey));
       stepsLeft -= Math.max(0, end - from);
       for (let seq = from; seq < end && stepsLeft >= 0; seq++) {
-        this.#update(entryId(logKey, seq), this.#recount);
+        this.#update(entryId(logKey, seq), this.#items.recount);
       }
       if (this.#host.logs().isSecond(logKey)) this.marks.outdateUnreached();
       this.#host.changed();
@@ -300,15 +301,17 @@ export class PoolEntries {
   }
 
   #recountAll(): void {
-    this.#timeline.updateAll(this.#recount);
-    this.#fileEntries.updateAll(this.#recount);
+    this.#timeline.updateAll(this.#items.recount);
+    this.#fileEntries.updateAll(this.#items.recount);
   }
 
-  readonly #recount = <E extends Entry>(entry: E): E => {
-    if (entry.deviceId === '') return entry;
-    const heldByOthers = this.#holders.count(...recordPlace(entry.id));
-    return entry.heldByOthers === heldByOthers ? entry : { ...entry, heldByOthers };
-  };
+  /** There is news of who has this person's whispers. */
+  recountWhispers(): void {
+    const files = this.fileEntries().filter(({ whisperTo }) => whisperTo !== undefined);
+    for (const id of [...this.#whisperedTexts, ...files.map((file) => file.id)]) {
+      this.#update(id, this.#items.recount);
+    }
+  }
 
   /** The greatest length of this device's log on another device. */
   lengthsElsewhere(device: string): readonly (readonly [logKey: string, length: number])[] {

@@ -70,6 +70,7 @@ export class PoolRoom {
           this.#history.onStartChanged();
         },
         isBehind: () => this.peers.sync.isBehind,
+        isDelivered: (user, position) => this.peers.isDelivered(user, position),
         onRead: (lengths) => this.seen.onRead(lengths),
       },
     );
@@ -361,7 +362,10 @@ export class PoolRoom {
 
   /** Devices (hex) came online, went offline or have another path. */
   pathsChanged(devices: Iterable<string> = []): void {
-    for (const device of devices) this.#view.members.deviceChanged(device);
+    for (const device of devices) {
+      this.#view.members.deviceChanged(device);
+      this.peers.onPathChanged(device);
+    }
     this.#invalidate();
   }
 

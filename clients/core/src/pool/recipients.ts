@@ -43,7 +43,7 @@ export class Recipients {
   ofDevice(device: string): number | undefined {
     const user = this.#members.device(device)?.user;
     if (user === undefined) return undefined;
-    return this.#members.isOwn ? this.#arrivals(user)?.get(device) : this.#ofUser(toHex(user[1]));
+    return this.#members.isOwn ? this.#arrivals(user)?.get(device) : this.ofUser(toHex(user[1]));
   }
 
   /** How many of this person's newest texts and files wait for each other recipient. Empty if there is none. */
@@ -72,7 +72,7 @@ export class Recipients {
   #others(members: readonly MemberView[]) {
     if (!this.#members.isOwn) {
       const others = members.filter(({ isMe }) => !isMe);
-      return others.map(({ userId: id, name }) => ({ id, name, number: this.#ofUser(id) }));
+      return others.map(({ userId: id, name }) => ({ id, name, number: this.ofUser(id) }));
     }
     const others = members.flatMap(({ devices }) => devices).filter(({ isThis }) => !isThis);
     return others.map(({ deviceId: id, name = 'another device' }) => {
@@ -80,7 +80,7 @@ export class Recipients {
     });
   }
 
-  #ofUser(user: string): number | undefined {
+  ofUser(user: string): number | undefined {
     return this.#members.all().get(user)?.entry.joinedSeq;
   }
 
@@ -94,7 +94,7 @@ export class Recipients {
 function ownMessages(entries: readonly Entry[]): ReadonlyMap<string, readonly number[]> {
   const byLog = new Map<string, number[]>();
   for (const entry of entries.slice(-DELIVERY_ENTRIES_MAX).reverse()) {
-    // Deliveries are passed on for first logs only, and whispers are in second ones.
+    // A whisper waits for one member only, which its own entry says.
     if (!entry.mine || !isTextOrFile(entry) || entry.whisperTo !== undefined) continue;
     const [logKey, seq] = recordPlace(entry.id);
     const seqs = byLog.get(logKey) ?? [];

@@ -14,7 +14,7 @@ import { KnownLengths } from './known-lengths.ts';
 import { Members } from './members.ts';
 import { Pictures } from './pictures.ts';
 import { PoolAlarm } from './pool-alarm.ts';
-import { PoolEntries } from './pool-entries.ts';
+import { PoolEntries, type PoolEntriesHost } from './pool-entries.ts';
 import type { PoolRoomHost } from './pool-room-host.ts';
 import { Recipients } from './recipients.ts';
 import { RecordAuthors } from './record-authors.ts';
@@ -24,6 +24,7 @@ import { UnreadCount, type UnreadCountHost } from './unread-count.ts';
 /** What the parts need from the pool that has them. None is called while they are made. */
 export interface RoomEvents
   extends Pick<UnreadCountHost, 'onRead'>,
+    Pick<PoolEntriesHost, 'isDelivered'>,
     Pick<KeepingHost, 'isBehind' | 'onExpired'> {
   logs(): PoolLogs;
   changed(): void;

@@ -2,7 +2,7 @@
 
 import { toHex, type VectorEntry } from '@rockpool/protocol';
 import type { Peer, PeerHandlers } from '../mesh/peer.ts';
-import { deviceOf, logKeyOf } from '../messages/device-log.ts';
+import { deviceOf, logKeyOf, type Position } from '../messages/device-log.ts';
 import type { PoolLogs } from '../messages/pool-logs.ts';
 import { PoolSync } from '../sync/pool-sync.ts';
 import { Deliveries } from './deliveries.ts';
@@ -24,22 +24,33 @@ export class RoomPeers {
   readonly #parts: RoomPeersParts;
   /** What each device had when it connected, as far as this device lacks it. */
   readonly #missing = new Map<Peer, readonly VectorEntry[]>();
+  /** Devices (hex), as of their last change. */
+  readonly #online = new Set<string>();
   #hasCaughtUp = false;
   #met: ReadonlySet<string> = new Set();
 
   constructor(parts: RoomPeersParts) {
     const { host, pool, log, members, released, entries, recipients, changed } = parts;
     const { platform, writer } = host;
+    const isOwn = (logKey: string) => parts.authors.userOf(deviceOf(logKey)) === parts.userId;
     this.#parts = parts;
     this.deliveries = new Deliveries({
       platform,
       writer,
       pool,
+      device: toHex(parts.self.device),
       recipients,
-      lengthOf: (key) => (log.isSecond(key) ? 0 : this.#lengthOf(key)),
+      // Nobody is shown who has a reaction. Own logs count in full, because their whispers may not be read yet.
+      lengthOf: (key) =>
+        log.isSecond(key) && !isOwn(key)
+          ? Math.min(this.#lengthOf(key), parts.whispers.endOf(key))
+          : this.#lengthOf(key),
+      authorDevices: (key) => this.#onlineDevices(parts.authors.userOf(deviceOf(key)) ?? ''),
       // The view shows the deliveries of this person's messages only.
       changed: (key) => {
-        if (parts.authors.userOf(deviceOf(key)) === parts.userId) changed();
+        if (!isOwn(key)) return;
+        if (log.isSecond(key)) entries.recountWhispers();
+        changed();
       },
     });
     this.sync = new PoolSync({
@@ -67,6 +78,32 @@ export class RoomPeers {
 
   #lengthOf(logKey: string): number {
     return this.#parts.log.log(logKey)?.length ?? 0;
+  }
+
+  #onlineDevices(user: string): readonly string[] {
+    const devices = [...(this.#parts.members.all().get(user)?.devices.keys() ?? [])];
+    return devices.filter((device) => this.#isOnline(device));
+  }
+
+  #isOnline(device: string): boolean {
+    const { host, pool, self } = this.#parts;
+    const { path } = host.mesh.path(toHex(pool[1]), device);
+    return path !== 'offline' || device === toHex(self.device);
+  }
+
+  /** Most changes of the path to a device (hex) are new round-trip times. */
+  onPathChanged(device: string): void {
+    const isOnline = this.#isOnline(device);
+    if (isOnline === this.#online.has(device)) return;
+    if (isOnline) this.#online.add(device);
+    else this.#online.delete(device);
+    this.deliveries.onPathsChanged();
+  }
+
+  /** Whether some device has said that a member (hex) has this record. */
+  isDelivered(user: string, [logKey, seq]: Position): boolean {
+    const recipient = this.#parts.recipients.ofUser(user);
+    return recipient !== undefined && seq < this.deliveries.lengthAt(recipient, logKey);
   }
 
   /** Whether this device has, since it started, fetched all that some other device had. */

@@ -188,10 +188,12 @@ export class PoolSync {
     const requestedAgain = sync.onVector(entries);
     const keys = entries.map(([device, incarnation]) => logKeyOf(device, incarnation));
     this.#host.onHeld(peer.device, entries);
-    this.#pages.ask(keys);
+    this.#pages.ask(
+      keys.filter((key) => sync.heldLength(key) > (this.#host.log.log(key)?.length ?? 0)),
+    );
     sync.sendLogs(first ? this.#newestFirst().map((log) => log.key) : requestedAgain);
     if (first) this.#showAuthorItsLogs(sync, keys);
-    else this.#forwardSoon(keys);
+    else this.#host.clock.after(FORWARD_DELAY_MS, () => sync.sendLogs(keys));
   }
 
   /** A device that was set back may have written as many new records as it lost. Lengths do not show that. */
