@@ -145,15 +145,16 @@ export class Keeping {
     // The record that lifts a limit may be among those that are on their way.
     const isPaused = rules.current.keptDays > 0 && this.#pauses < EXPIRY_PAUSES_MAX && isBehind();
     this.#pauses = isPaused ? this.#pauses + 1 : 0;
-    // If the store fails, the next check goes on at the same place.
-    if (!isPaused) this.#running = this.#running.then(() => this.#deleteExpired()).catch(() => {});
+    // Afterwards, because the records that are being read may have further rules.
+    if (!isPaused) void Promise.resolve().then(() => this.#expire());
     if (this.daysHere === 0 && rules.current.keptDays === 0) return;
     const delayMs = isPaused ? EXPIRY_PAUSE_MS : EXPIRY_CHECK_MS;
     this.#cancelCheck = platform.clock.after(delayMs, () => this.check());
   }
 
-  async #deleteExpired(): Promise<void> {
-    const { session, rules, logs, onExpired } = this.#host;
+  /** Hides expired messages at once, without waiting for the store or for a deletion that is running. */
+  #expire(): void {
+    const { session, rules, onExpired } = this.#host;
     // A clock that is a month ahead must not delete a month of messages.
     if (!session.isClockRight || this.#isStopped) return;
     const nowMs = Math.floor(session.nowMs());
@@ -163,14 +164,21 @@ export class Keeping {
     const beforeMs = Math.max(this.#hereBeforeMs, rules.expiredBeforeMs(nowMs));
     if (beforeMs === 0 && this.#deletedBeforeMs === 0) return;
     // Bodies that were deleted too early come back from other devices.
-    if (beforeMs < this.#deletedBeforeMs) this.#done.clear();
+    if (beforeMs < this.#deletedBeforeMs) this.#done = new Map();
     this.#deletedBeforeMs = beforeMs;
     onExpired(beforeMs);
+    // If the store fails, the next check goes on at the same place.
+    this.#running = this.#running?.then(() => this.#deleteExpired()).catch(() => {});
+  }
+
+  async #deleteExpired(): Promise<void> {
+    const { logs } = this.#host;
+    const done = this.#done;
     await this.#save();
     for (const { key } of [...logs().logs()]) {
-      for (let from = -1; !this.#isStopped && from < (this.#done.get(key) ?? 0); ) {
-        from = this.#done.get(key) ?? 0;
-        this.#done.set(key, await logs().deleteBefore(key, from, this.#deletedBeforeMs));
+      for (let from = -1; !this.#isStopped && from < (done.get(key) ?? 0); ) {
+        from = done.get(key) ?? 0;
+        done.set(key, await logs().deleteBefore(key, from, this.#deletedBeforeMs));
       }
     }
     await this.#save();

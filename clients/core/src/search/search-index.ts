@@ -35,6 +35,8 @@ export class SearchIndex {
   #candidates: Candidate[] = [];
   #isSorted = true;
   #filledBodies = 0;
+  /** Older messages have expired, and are not read. */
+  #startMs = 0;
   #queue: Promise<unknown> = Promise.resolve();
 
   constructor(logs: PoolLogs, authorOf: (record: HeldRecord) => string | undefined) {
@@ -45,8 +47,8 @@ export class SearchIndex {
   /** Numbers of records. */
   get progress(): { readonly read: number; readonly stored: number } {
     let [read, stored] = [0, 0];
-    for (const { from, to } of this.#ranges.values()) {
-      read += to - from;
+    for (const { from, to, oldestMs } of this.#ranges.values()) {
+      read += oldestMs < this.#startMs ? to : to - from;
       stored += to;
     }
     return { read, stored };
@@ -63,7 +65,8 @@ export class SearchIndex {
   }
 
   /** Reads all records that are new since the last call, and about so many older ones. Returns how many older ones. */
-  read(count: number): Promise<number> {
+  read(count: number, startMs: number): Promise<number> {
+    this.#startMs = startMs;
     const done = this.#queue.then(() => this.#read(count));
     this.#queue = done.catch(() => {});
     return done;
@@ -108,7 +111,9 @@ export class SearchIndex {
   #newestUnread(): readonly [string, Range] | undefined {
     let newest: readonly [string, Range] | undefined;
     for (const entry of this.#ranges) {
-      if (entry[1].from > 0 && entry[1].oldestMs > (newest?.[1].oldestMs ?? -1)) newest = entry;
+      const { from, oldestMs } = entry[1];
+      if (from === 0 || oldestMs < this.#startMs) continue;
+      if (oldestMs > (newest?.[1].oldestMs ?? -1)) newest = entry;
     }
     return newest;
   }

@@ -50,13 +50,14 @@ export class Search {
       const index =
         this.#indexes.get(room) ?? new SearchIndex(room.logs, room.parts.authors.authorOf);
       this.#indexes.set(room, index);
+      const { deletedBeforeMs } = room.parts.keeping;
       if (query.kind !== 'file') {
-        left -= await index.read(left);
+        left -= await index.read(left, deletedBeforeMs);
         read += index.progress.read;
         stored += index.progress.stored;
       }
       const candidates = query.kind === 'file' ? [] : index.candidates();
-      const sinceMs = Math.max(filter.sinceMs, room.parts.keeping.deletedBeforeMs);
+      const sinceMs = Math.max(filter.sinceMs, deletedBeforeMs);
       for (const entry of await findIn(room, candidates, { ...filter, sinceMs })) {
         hits.push({ poolId: room.id, entry });
       }
