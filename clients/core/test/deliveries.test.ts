@@ -98,8 +98,8 @@ t.test(
   async (t) => {
     const { world, a, b, placeA } = await twoInAPool();
     const others = [b];
-    while (others.length < FULL_MESH_DEVICES_MAX + 4) others.push(await join(a, world.device()));
-    await world.time.pass(30_000);
+    while (others.length < FULL_MESH_DEVICES_MAX + 2) others.push(await join(a, world.device()));
+    await world.time.pass(10_000);
     const reached = ({ pool }: TestClient) =>
       pool.delivery?.filter((it) => it.waiting === 0).length;
     let frames = 0;

@@ -40,7 +40,10 @@ t.test(
       progress: 1,
     });
     const tookMs = world.time.nowMs() - startMs;
-    t.ok(tookMs <= RECORDS_PER_READ * ROW_MS, `it waits for one page at most: ${tookMs} ms`);
+    t.ok(
+      tookMs <= 2 * RECORDS_PER_READ * ROW_MS,
+      `the reads of index and hits each wait for one page: ${tookMs} ms`,
+    );
     t.ok(
       (await storedText(store)).includes(`message ${MESSAGES - 1}`),
       'the deletion is still running',
