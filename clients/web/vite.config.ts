@@ -51,6 +51,12 @@ export default defineConfig({
     assetsInlineLimit: 0,
     modulePreload: { polyfill: false },
     sourcemap: true,
+    // e2e/test/first-load.test.ts limits what is transferred.
+    chunkSizeWarningLimit: 600,
+    // The first load is one file. The bundler would split off what later parts share with it, which compresses worse.
+    rolldownOptions: {
+      output: { codeSplitting: { groups: [{ name: 'first', tags: ['$initial'] }] } },
+    },
   },
   worker: { format: 'es' },
 });

@@ -1,4 +1,4 @@
-// Loaded when somebody first needs one of them. All are one part, because with several the bundler would split the first.
+// Loaded when somebody first needs one of them.
 
 export { administer } from './administer.ts';
 export { exportPools } from './archive/export-pools.ts';

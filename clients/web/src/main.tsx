@@ -10,7 +10,7 @@ if (element === null) throw new Error('the page has no root element');
 const root = createRoot(element);
 const show = (state: PageState) => root.render(<Page state={state} />);
 
-// With a top-level await, the bundler would split the first load into many more files.
+// No top-level await: a language's file may import this one, and each would wait for the other.
 loadLanguage()
   .then(() => {
     show({ kind: 'opening' });

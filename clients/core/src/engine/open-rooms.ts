@@ -6,6 +6,7 @@ import { isTemporaryDevice } from '../identity/temporary-device.ts';
 import type { OwnDevices, OwnDevicesHost } from '../own/own-devices.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
 import type { Account } from '../store/account.ts';
+import { loadHpke } from '../webcrypto/load-hpke.ts';
 
 export class OpenRooms {
   readonly byId = new Map<string, PoolRoom>();
@@ -60,12 +61,15 @@ export class OpenRooms {
   }
 
   #loadOwn(account: Account): Promise<OwnDevices> {
-    this.#loading ??= import('../own/own-parts.ts').then(async (parts) => {
-      const own = new parts.OwnDevices(this.#core, this.#host, account);
-      await own.load();
-      this.own = own;
-      return own;
-    });
+    // HPKE is loaded before any pool opens: if it failed to load later, a whisper would count as somebody else's.
+    this.#loading ??= Promise.all([import('../own/own-parts.ts'), loadHpke()]).then(
+      async ([parts]) => {
+        const own = new parts.OwnDevices(this.#core, this.#host, account);
+        await own.load();
+        this.own = own;
+        return own;
+      },
+    );
     return this.#loading;
   }
 

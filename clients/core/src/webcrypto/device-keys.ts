@@ -3,7 +3,7 @@
 
 import type { Bytes } from '@rockpool/protocol';
 import type { DeviceKeyPort } from '../ports.ts';
-import { openSealed } from './hpke.ts';
+import { loadHpke } from './load-hpke.ts';
 import type { Subtle } from './subtle.ts';
 
 /** Stores key pairs by name. With structured clone, private keys stay non-extractable. */
@@ -75,6 +75,7 @@ export function createDeviceKeys(
       return new Uint8Array(await subtle.sign(SIGNATURE, privateKey, data));
     },
     async open(name, sealed, info) {
+      const { openSealed } = await loadHpke();
       return openSealed(await loadPair(name, 'ecdh'), sealed, info);
     },
   };

@@ -2,7 +2,7 @@
 
 import { type Bytes, fromBase64url, parseCoseKey, toBase64url } from '@rockpool/protocol';
 import type { CryptoPort } from '../ports.ts';
-import { seal } from './hpke.ts';
+import { loadHpke } from './load-hpke.ts';
 import type { Subtle, SubtleKey } from './subtle.ts';
 
 const ECDSA = { name: 'ECDSA', namedCurve: 'P-256' };
@@ -44,7 +44,7 @@ export function createWebCrypto(subtle: Subtle): CryptoPort {
 
   return {
     verifyP256,
-    seal,
+    seal: async (point, plain, info) => (await loadHpke()).seal(point, plain, info),
     withSubtle: (run) => run(subtle),
     async sha256(data) {
       return new Uint8Array(await subtle.digest('SHA-256', asArrayBuffer(data)));
