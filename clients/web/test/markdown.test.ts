@@ -43,9 +43,12 @@ function depthOf(blocks: readonly Block[]): number {
   return Math.max(0, ...depths);
 }
 
-t.test('bold, italic, code, lists and quotes are recognised', async (t) => {
+t.test('bold, italic, strike, code, lists and quotes are recognised', async (t) => {
   const cases = {
     'a **b c**, *d* and `e *f*`': 'a bold[b c], italic[d] and code[e *f*]',
+    '_a b_, (~~c d~~) and _e_.': 'italic[a b], (strike[c d]) and italic[e].',
+    '**_a_** ~~**b** _c_~~': 'bold[italic[a]] strike[bold[b] italic[c]]',
+    '~~see https://a.org/b_c_d now~~': 'strike[see https://a.org/b_c_d now]',
     '**see `x`**': 'bold[see code[x]]',
     '这是**重要**的': '这是bold[重要]的',
     'a\n```\n- **b**\n\n> c\n```\nd': 'acode[- **b**\n\n> c]d',
@@ -61,6 +64,11 @@ t.test('sums, paths, pasted code and HTML stay as they were typed', async (t) =>
   const texts = [
     '2*3*4 and 2 * 3 * 4 and 2**3**4',
     'snake_case_name and __init__',
+    '_private_name_ and a_b_ and f(_a, b_) and _id or _key',
+    'ls *_test.go or a_* in ~/a or ~b~ or ~~ c ~~',
+    'https://a.org/_b_ https://a.org/(_b_) https://a.org/~~b~~ https://a.org/東京_大学_本郷',
+    '_id is at https://a.org/b_ or _at www.a.org/b_',
+    '_id is at a.org/b_?c',
     'src/**/*.ts and **/test/** and *.md or *.txt',
     'C:\\Users\\*\\a_b\\*',
     'f(*args, **kwargs) or g(**a, **b)',
@@ -81,18 +89,33 @@ t.test('sums, paths, pasted code and HTML stay as they were typed', async (t) =>
 });
 
 t.test('text without marks stays one text', async (t) => {
-  const texts = fc.string({ unit: 'binary', minLength: 1 }).filter((it) => !/[*`>.-]/.test(it));
+  const texts = fc.string({ unit: 'binary', minLength: 1 }).filter((it) => !/[*_~`>.-]/.test(it));
   const stays = fc.property(texts, (text) => outline(parseMarkdown(text)) === text);
   t.doesNotThrow(() => fc.assert(stays, RUNS));
 });
 
 t.test('nothing but marks is lost, and nesting is limited', async (t) => {
-  const marks = ['*', '**', '`', '```', '\n```\n', '\n', '> ', '- ', '1. ', '  ', ' ', '\t'];
+  const marks = [
+    '*',
+    '**',
+    '_',
+    '~~',
+    '`',
+    '```',
+    '\n```\n',
+    '\n',
+    '> ',
+    '- ',
+    '1. ',
+    '  ',
+    ' ',
+    '\t',
+  ];
   const unit = fc.constantFrom(...marks, '\n> ', '\n- ', '\n  - ', 'a', 'ב', '7', '<', '字', '🙂');
-  const content = (text: string) => text.replace(/[\s*`>.-]/g, '');
+  const content = (text: string) => text.replace(/[\s*_~`>.-]/g, '');
   const keeps = fc.property(fc.string({ unit, maxLength: 60, size: 'max' }), (text) => {
     const blocks = parseMarkdown(text);
-    const shown = outline(blocks).replace(/(bold|italic|code|quote|item)(\d*)\[|\]/g, '$2');
+    const shown = outline(blocks).replace(/(bold|italic|strike|code|quote|item)(\d*)\[|\]/g, '$2');
     return content(shown) === content(text) && depthOf(blocks) <= NESTING_MAX;
   });
   t.doesNotThrow(() => fc.assert(keeps, RUNS));
@@ -111,6 +134,11 @@ t.test('the longest texts take linear time, whatever they repeat', async (t) => 
     '` ',
     ' *a',
     ' **a ',
+    ' _a',
+    ' ~~a ',
+    '_a_',
+    ' _a://b_',
+    '(',
     '\n',
   ];
   const addresses = ['a.', 'a+', 'a@', '@', '@a ', 'http://', 'http://a.b/(', 'www.a.de/，', 'a:'];

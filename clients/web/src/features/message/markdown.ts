@@ -3,7 +3,7 @@
 
 export type Span =
   | { readonly kind: 'plain' | 'code'; readonly text: string }
-  | { readonly kind: 'bold' | 'italic'; readonly spans: readonly Span[] };
+  | { readonly kind: 'bold' | 'italic' | 'strike'; readonly spans: readonly Span[] };
 
 export interface ListItem {
   /** As it was typed. Omitted for a bullet. */
@@ -28,10 +28,13 @@ const NUMBER = /^([1-9]\d{0,2})\. (?=\S)/;
 const INDENTED = /^(?: {2}|\t)/;
 
 const CODE = /(?<!`)(?<ticks>```|`)(?<code>[^`]+)\k<ticks>(?!`)/u;
+const FIRST = /[\p{L}\p{N}\p{So}\p{Sc}@#`"“„«¿¡]/u.source;
+const UNSPACED = String.raw`\p{scx=Han}\p{scx=Hira}\p{scx=Kana}`;
 /** Stars begin before a word and end after one. Chinese and Japanese have no spaces between words. */
-const EMPHASIS =
-  /(?<=^|[\s("“„«\p{scx=Han}\p{scx=Hira}\p{scx=Kana}])(?<stars>\*\*?)(?<inner>[\p{L}\p{N}\p{So}\p{Sc}@#`"“„«¿¡][^*]*)(?<![\s/(])\k<stars>(?=$|[\s).,:;!?"“”»…，！？\p{scx=Han}\p{scx=Hira}\p{scx=Kana}])/u;
-const MARKED = new RegExp(`${CODE.source}|${EMPHASIS.source}`, 'gu');
+const STARS = String.raw`(?<=^|[\s("“„«${UNSPACED}])(?<stars>\*\*?)(?<starred>(?:(?<=\*\*)(?:_|~~))?${FIRST}[^*]*)(?<![\s/(])\k<stars>(?=$|[\s).,:;!?"“”»…，！？${UNSPACED}])`;
+/** Names and addresses contain these marks, so they count only next to a space, and never at the end of an address. */
+const LINES = String.raw`(?<=(?:^|\s)[("“„«]{0,2})(?<line>_|~~)(?<lined>(?:\*\*)?${FIRST}(?:(?!\k<line>).)*)(?<![\s/(])\k<line>(?=[).,:;!?"“”»…]{0,4}(?:\s|$))(?<!(?:://|www\.)\S*)`;
+const MARKED = new RegExp(`${CODE.source}|${STARS}|${LINES}`, 'gu');
 
 interface Found {
   readonly block: Block;
@@ -123,15 +126,16 @@ function linesBlock(lines: readonly string[]): Block {
   return { kind: 'lines', spans };
 }
 
-/** What is between stars has no star, so this calls itself once at most. */
+/** What is between two marks does not contain that mark, so this calls itself three levels deep at most. */
 function spansOf(line: string): Span[] {
   const spans: Span[] = [];
   let end = 0;
   for (const match of line.matchAll(MARKED)) {
-    const { code, stars, inner = '' } = match.groups ?? {};
+    const { code, stars, starred, line: mark = stars, lined: inner = starred } = match.groups ?? {};
+    const kind = mark === '**' ? 'bold' : mark === '~~' ? 'strike' : 'italic';
     if (match.index > end) spans.push({ kind: 'plain', text: line.slice(end, match.index) });
     if (code !== undefined) spans.push({ kind: 'code', text: code });
-    else spans.push({ kind: stars === '*' ? 'italic' : 'bold', spans: spansOf(inner) });
+    else spans.push({ kind, spans: spansOf(inner ?? '') });
     end = match.index + match[0].length;
   }
   if (end < line.length) spans.push({ kind: 'plain', text: line.slice(end) });

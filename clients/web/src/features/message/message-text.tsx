@@ -64,6 +64,8 @@ function spansOf(spans: readonly Span[], tags: Tags): ReactNode {
         return <strong>{spansOf(span.spans, tags)}</strong>;
       case 'italic':
         return <em>{spansOf(span.spans, tags)}</em>;
+      case 'strike':
+        return <s>{spansOf(span.spans, tags)}</s>;
     }
   });
 }
