@@ -7,6 +7,7 @@ import {
   type Message,
   type PoolRights,
 } from '../src/features/message/allowed-actions.ts';
+import { namesInWords } from '../src/features/message/people-in-words.ts';
 import { taggedIn } from '../src/features/message/tags.ts';
 import { tagOffers } from '../src/features/sending/tag-offers.ts';
 
@@ -98,4 +99,14 @@ t.test('the first unread message is found among those that count as unread', asy
     [first(1, true), first(2, true), first(9, true), first(9, false)],
     ['6', '1', undefined, '0'],
   );
+});
+
+t.test('people with the same name are told apart in reactions, seen and delivery', async (t) => {
+  t.equal(namesInWords(['ann2', 'lee'], members), 'ann ANN2 and Ann Lee');
+  const delivery = [
+    { id: 'ann', name: 'Ann', waiting: 1 },
+    { id: 'ann2', name: 'ann', waiting: 0 },
+  ];
+  const pool = { members, entries: [], delivery } as unknown as PoolView;
+  t.match(rowFacts(pool).delivery, /waits for Ann ANN\. ann ANN2 has/);
 });

@@ -1,4 +1,5 @@
 import type { Entry, OwnDeviceView, PoolView } from '@rockpool/client-core';
+import { distinctName } from '../../ui/shared-names.ts';
 import { ownDeviceName } from '../devices/own-device-name.ts';
 import { deliveryInWords } from './delivery-in-words.ts';
 import { t } from './texts.ts';
@@ -28,7 +29,10 @@ export function rowFacts(pool: PoolView, ownDevices: readonly OwnDeviceView[] = 
     ),
   );
   const delivery = deliveryInWords(
-    (pool.delivery ?? []).map((it) => ({ ...it, name: names.get(it.id) ?? it.name })),
+    (pool.delivery ?? []).map((it) => ({
+      ...it,
+      name: names.get(it.id) ?? distinctName({ userId: it.id, name: it.name }, pool.members),
+    })),
   );
   const newestOwn = delivery === '' ? undefined : pool.entries.findLast(isForRecipients);
   const isDelivered = pool.delivery?.some(({ waiting }) => waiting === 0) === true;

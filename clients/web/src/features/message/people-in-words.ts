@@ -1,4 +1,5 @@
 import type { DeviceView, Entry, Id, MemberView } from '@rockpool/client-core';
+import { distinctName } from '../../ui/shared-names.ts';
 import { listInWords } from '../../ui/words.ts';
 import type { Message } from './allowed-actions.ts';
 import { t } from './texts.ts';
@@ -12,9 +13,10 @@ export function namesInWords(
   namesMax = NAMES_SHOWN,
 ): string {
   const shown = userIds.length > namesMax ? userIds.slice(0, namesMax - 1) : userIds;
-  const names = shown.map(
-    (id) => members.find(({ userId }) => userId === id)?.name ?? t('formerMember'),
-  );
+  const names = shown.map((id) => {
+    const member = members.find(({ userId }) => userId === id);
+    return member ? distinctName(member, members) : t('formerMember');
+  });
   const count = userIds.length - shown.length;
   return listInWords(count > 0 ? [...names, t('morePeople', { count })] : names);
 }

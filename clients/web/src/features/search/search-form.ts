@@ -1,7 +1,7 @@
 // What a person has entered in the search, and the query for it.
 
 import type { Id, PersonView, SearchQuery } from '@rockpool/client-core';
-import { fingerprint, nameKey, sharedNames } from '../../ui/shared-names.ts';
+import { distinctName } from '../../ui/shared-names.ts';
 
 /** Empty texts stand for any value. Days are as a date field gives them: `2026-12-26`. */
 export interface SearchForm {
@@ -39,12 +39,8 @@ export function authorOptions(members: readonly Pick<PersonView, 'userId' | 'nam
   const people = [...Map.groupBy(members, ({ userId }) => userId)].map(([userId, all]) => {
     return { userId, name: [...new Set(all.map(({ name }) => name))].join(', ') };
   });
-  const shared = sharedNames(people);
   return people
-    .map((it) => ({
-      value: it.userId,
-      text: shared.has(nameKey(it.name)) ? `${it.name} ${fingerprint(it)}` : it.name,
-    }))
+    .map((it) => ({ value: it.userId, text: distinctName(it, people) }))
     .sort((a, b) => a.text.localeCompare(b.text));
 }
 
