@@ -171,9 +171,16 @@ async function whispers(test: ClusterTest, { ada, ben, cam }: People): Promise<v
       mimeType: 'image/png',
       buffer: Buffer.from(smallPicture()),
     });
+    await ben.page.evaluate(dragFile, 'dragenter');
+    await ben.page.getByText('Drop to whisper to Ada').waitFor();
+    await ben.page.evaluate(dragFile, 'dragleave');
     await ben.press('Send whisper');
     await messageSays(ada, 'a secret cake', 'Whisper to you');
     await ada.previews('secret.png');
+    await ada.page.getByRole('navigation').getByText('Ben whispers: secret.png').waitFor();
+    await ben.page.getByRole('navigation').getByText('You whisper to Ada: secret.png').waitFor();
+    await ada.page.locator('.details-files').getByText('Whisper to you').waitFor();
+    await ben.page.locator('.details-files').getByText('Whisper to Ada').waitFor();
     const offered = await offeredActions(ada, 'a secret cake');
     assert.deepEqual(offered, ['Reply', 'Copy text', 'Send to My devices']);
   });
@@ -199,8 +206,9 @@ async function announcements(test: ClusterTest, { ada, ben, cam }: People): Prom
     await changeMember(ada, 'Ben', 'Make an owner');
     await ada.press('Pool settings');
     await ada.page.getByLabel('Who makes a message important').selectOption('2');
+    await cam.messageField.focus();
     await ada.page.getByLabel('Who may write').selectOption('owners');
-    await cam.page.getByText('Only owners write in this pool.').waitFor();
+    await hasFocus(cam.page.getByText('Only owners write in this pool.'));
     await ada.press('Close');
     assert.equal(await cam.messageField.count(), 0);
     await cam.press('Whisper to an owner');
@@ -268,6 +276,13 @@ async function history(test: ClusterTest, { ada, ben, cam }: People): Promise<vo
     await ben.open(link.replace(/\d+$/, '9999'));
     await ben.page.getByText('This message is not on this device.').waitFor();
   });
+}
+
+/** Runs in the page. */
+function dragFile(type: string): void {
+  const dataTransfer = new DataTransfer();
+  dataTransfer.items.add(new File(['x'], 'notes.txt'));
+  window.dispatchEvent(new DragEvent(type, { dataTransfer }));
 }
 
 async function isAddressed(person: Person, words: string): Promise<void> {

@@ -116,6 +116,41 @@ t.test('a whisper that failed is sent again as a whisper and a reply', async (t)
   await visit.close();
 });
 
+t.test('a changed edit is not discarded, and an empty one says what to do', async (t) => {
+  const visit = await openConversation('messages');
+  const { page } = visit;
+  const reply = async () => {
+    await page.getByRole('list', { name: 'Messages' }).getByText('It is his birthday').hover();
+    await page.getByRole('button', { name: 'Reply', exact: true }).click();
+  };
+  await field(page).press('ArrowUp');
+  await page.keyboard.type(' sharp');
+  await reply();
+  await page.getByText('Save or cancel your edit first.').waitFor();
+  t.equal(await field(page).inputValue(), 'Yes, at seven sharp');
+  await field(page).clear();
+  await page.getByText('A message needs a text.').waitFor();
+  await field(page).fill('Yes, at seven');
+  await reply();
+  await page.getByText('Reply to Brave Puffin').waitFor();
+  await visit.close();
+});
+
+t.test('an emoji replaces the selection, and the thumbs-up stays the first', async (t) => {
+  const visit = await openConversation();
+  const { page } = visit;
+  await page.evaluate(() => localStorage.setItem('rockpool-recent-emoji', '🦀 🐚 🐟 🐙 🦐 🐳'));
+  await field(page).fill('a b c');
+  for (const key of ['ArrowLeft', 'ArrowLeft', 'Shift+ArrowLeft']) await page.keyboard.press(key);
+  await page.getByRole('button', { name: 'Insert an emoji' }).press('Enter');
+  t.equal(await page.locator(':focus').textContent(), '👍');
+  await page.keyboard.press('ArrowRight');
+  await page.keyboard.press('Enter');
+  await page.keyboard.type('!');
+  t.equal(await field(page).inputValue(), 'a 🦀! c');
+  await visit.close();
+});
+
 t.test('replies to nothing, forbidden messages and 10,000 reactions are folded', async (t) => {
   const visit = await openConversation('messages');
   const { page } = visit;

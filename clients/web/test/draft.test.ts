@@ -104,7 +104,7 @@ t.test('an edit covers the draft, and needs the page', async (t) => {
   const drafts = new Drafts(storageOf());
   const draft = () => drafts.of('ada', 'zoo', ignore);
   draft().write('half a thought');
-  draft().setEdit({ entryId: 'first', text: 'corrected' });
+  draft().setEdit({ entryId: 'first', text: 'corrected', original: 'corected' });
   t.equal(drafts.hasUnsavedContent, true);
   draft().setEdit(undefined);
   t.same([draft().text, drafts.hasUnsavedContent], ['half a thought', false]);

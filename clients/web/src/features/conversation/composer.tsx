@@ -16,6 +16,7 @@ import { Failure } from '../../ui/failure.tsx';
 import { isTouchScreen } from '../../ui/touch.ts';
 import { KeepOpenNote } from '../files/keep-open-note.tsx';
 import { isMoving } from '../files/transfers.tsx';
+import { focusFirstOf, isFocusLost } from '../keyboard/focus.ts';
 import { mayWrite } from '../message/allowed-actions.ts';
 import { Attachments } from '../sending/attachments.tsx';
 import {
@@ -26,6 +27,7 @@ import {
   WhisperButton,
   WhisperNote,
 } from '../sending/composer-notes.tsx';
+import { EmojiButton } from '../sending/emoji-button.tsx';
 import { isBeingPrepared, type Outbox } from '../sending/outbox.ts';
 import { OutgoingList } from '../sending/outgoing-list.tsx';
 import { pastedFiles } from '../sending/transferred-files.ts';
@@ -56,6 +58,12 @@ export function Composer(props: FieldProps & { readonly outbox: Outbox }) {
   const { pool, draft, outbox } = props;
   const sending = useSending(pool, draft, outbox);
   const hasField = mayWrite(pool) || draft.whisperTo !== undefined;
+  const hadField = useRef(hasField);
+  useEffect(() => {
+    // Not the button: the person may still be typing, and a space would press it.
+    if (hadField.current && !hasField && isFocusLost()) focusFirstOf('.composer-closed p');
+    hadField.current = hasField;
+  }, [hasField]);
   return (
     <div className="composer">
       <FilesNote pool={pool} outbox={outbox} />
@@ -72,6 +80,11 @@ export function Composer(props: FieldProps & { readonly outbox: Outbox }) {
           {!draft.edit && (
             <Button onClick={() => thenWrite(draft.attachText)}>{t('sendAsFile')}</Button>
           )}
+        </div>
+      )}
+      {sending.isEmptyEdit && (
+        <div role="alert">
+          <Caution>{t('emptyEdit')}</Caution>
         </div>
       )}
       {sending.editError && <Failure error={sending.editError} />}
@@ -110,6 +123,10 @@ function Box(props: FieldProps & { readonly sending: Sending }) {
         <FileButton label={t('attach')} icon={<Paperclip />} {...choice} />
         <Field {...props} field={field} describedBy={notesId} />
         {isTouchScreen() && <PictureButtons hidden={sending.text !== ''} {...choice} />}
+        {/* The keyboard of a touch screen has all emoji. */}
+        {!isTouchScreen() && (
+          <EmojiButton field={field} disabled={sending.isPaused} onWrite={sending.write} />
+        )}
         <span className="composer-whisper-button">
           {!draft.edit && <WhisperButton pool={pool} draft={draft} />}
         </span>

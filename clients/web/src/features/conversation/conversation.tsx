@@ -111,7 +111,7 @@ export function Conversation(props: {
           outbox={props.outbox}
         />
       </Audience>
-      <DropTarget poolName={poolName(pool)} onDrop={draft.attach} />
+      <DropTarget pool={pool} whisperTo={draft.whisperTo} onDrop={draft.attach} />
       {inviting.isOpen && mayInvite && (
         <InviteDialog pool={pool} made={invite} onMade={setInvite} onClose={inviting.close} />
       )}

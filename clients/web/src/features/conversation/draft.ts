@@ -10,6 +10,8 @@ import type { Transferred } from '../sending/transferred-files.ts';
 export interface Edit {
   readonly entryId: Id;
   readonly text: string;
+  /** The message's text when the edit began. */
+  readonly original: string;
 }
 
 /** `folders` are reported but not sent. */

@@ -1,14 +1,18 @@
+import type { Id, PoolView } from '@rockpool/client-core';
 import { useEffect, useRef, useState } from 'react';
+import { distinctName } from '../../ui/shared-names.ts';
+import { poolName } from '../pools/pool-name.ts';
 import { type Transferred, transferredFiles } from '../sending/transferred-files.ts';
 import { t } from './texts.ts';
 import './drop-target.css';
 
 /**
- * Accepts files dropped anywhere in the window, and shows into which pool they go. The browser handles other
+ * Accepts files dropped anywhere in the window, and shows who will get them. The browser handles other
  * drops, such as text that is dragged into a field.
  */
 export function DropTarget(props: {
-  readonly poolName: string;
+  readonly pool: PoolView;
+  readonly whisperTo: Id | undefined;
   readonly onDrop: (transferred: Transferred) => void;
 }) {
   const [over, setOver] = useState(false);
@@ -41,7 +45,20 @@ export function DropTarget(props: {
       }
     };
   }, []);
-  return over ? <p className="drop-target">{t('drop', { pool: props.poolName })}</p> : null;
+  if (!over) return null;
+  return (
+    <p className="drop-target" data-whisper={props.whisperTo !== undefined}>
+      {audienceInWords(props.pool, props.whisperTo)}
+    </p>
+  );
+}
+
+function audienceInWords(pool: PoolView, whisperTo: Id | undefined): string {
+  if (whisperTo === undefined) return t('drop', { pool: poolName(pool) });
+  const member = pool.members.find(({ userId }) => userId === whisperTo);
+  return member
+    ? t('dropWhisper', { name: distinctName(member, pool.members) })
+    : t('dropWhisperGone');
 }
 
 function holdsFiles(

@@ -1,9 +1,10 @@
 import type { FileEntry, Id, PoolView } from '@rockpool/client-core';
-import { Download } from 'lucide-react';
+import { Download, Lock } from 'lucide-react';
 import { memo, useState } from 'react';
 import { useServices } from '../../services.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
+import { distinctName } from '../../ui/shared-names.ts';
 import { useAction } from '../../ui/use-action.ts';
 import { bytesInWords } from '../../ui/words.ts';
 import { saveToDisk } from '../files/save-to-disk.ts';
@@ -29,7 +30,13 @@ export function FileList(props: {
       ) : (
         <ul className="details-files">
           {files.map((file) => (
-            <FileItem key={file.id} file={file} poolId={pool.id} onShow={props.onShow} />
+            <FileItem
+              key={file.id}
+              file={file}
+              poolId={pool.id}
+              members={pool.members}
+              onShow={props.onShow}
+            />
           ))}
         </ul>
       )}
@@ -45,6 +52,7 @@ export function FileList(props: {
 const FileItem = memo(function FileItem(props: {
   readonly file: FileEntry;
   readonly poolId: Id;
+  readonly members: PoolView['members'];
   readonly onShow: (entryId: Id) => void;
 }) {
   const services = useServices();
@@ -57,6 +65,14 @@ const FileItem = memo(function FileItem(props: {
         <span className="soft small">
           {bytesInWords(file.size)} · {file.mine ? t('files.byYou') : file.author.name}
         </span>
+        {file.whisperTo && (
+          <span className="details-file-whisper small">
+            <Lock aria-hidden="true" />
+            {file.mine
+              ? t('files.whisperTo', { name: distinctName(file.whisperTo, props.members) })
+              : t('files.whisperToMe')}
+          </span>
+        )}
       </button>
       {file.transfer.state === 'complete' && (
         <IconButton

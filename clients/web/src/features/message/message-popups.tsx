@@ -10,11 +10,11 @@ import { useAction } from '../../ui/use-action.ts';
 import { focusFirstOf, isFocusLost } from '../keyboard/focus.ts';
 import { ACTION_ICONS } from './action-icons.ts';
 import type { Message } from './allowed-actions.ts';
+import { EmojiGrid } from './emoji-grid.tsx';
 import { useMessageContext } from './message-context.ts';
 import { MessageDetails } from './message-details.tsx';
 import { Popup } from './popup.tsx';
 import { beginningOf } from './quote.tsx';
-import { offeredEmoji } from './recent-emoji.ts';
 import { t } from './texts.ts';
 import type { Opened } from './use-message-actions.ts';
 
@@ -53,7 +53,7 @@ function Menu({ entry, beside, onClose }: PopupProps) {
   return (
     <Popup title={t('actions')} beside={beside} onClose={onClose}>
       {isTouchScreen() && <About entry={entry} />}
-      {actions.includes('react') && <EmojiGrid entry={entry} count={EMOJI_IN_MENU} />}
+      {actions.includes('react') && <ReactionGrid entry={entry} count={EMOJI_IN_MENU} />}
       <div className="popup-choices">
         {actions.map((action) => {
           const Icon = ACTION_ICONS[action];
@@ -83,24 +83,15 @@ function About({ entry }: { readonly entry: Message }) {
   );
 }
 
-function EmojiGrid({ entry, count }: { readonly entry: Message; readonly count?: number }) {
+function ReactionGrid({ entry, count }: { readonly entry: Message; readonly count?: number }) {
   const { me, toggleReaction } = useMessageContext();
-  const [offered] = useState(() => offeredEmoji(count));
   const own = entry.reactions?.filter(({ userIds }) => userIds.includes(me.userId)) ?? [];
   return (
-    <div className="emoji-grid">
-      {offered.map((emoji, index) => (
-        <button
-          key={emoji}
-          type="button"
-          data-first={index === 0 || undefined}
-          aria-pressed={own.some((it) => it.emoji === emoji)}
-          onClick={() => toggleReaction(entry, emoji)}
-        >
-          {emoji}
-        </button>
-      ))}
-    </div>
+    <EmojiGrid
+      count={count}
+      isChosen={(emoji) => own.some((it) => it.emoji === emoji)}
+      onChoose={(emoji) => toggleReaction(entry, emoji)}
+    />
   );
 }
 
@@ -117,7 +108,7 @@ function Picker({ entry, beside, onClose }: PopupProps) {
   };
   return (
     <Popup title={t('action.react')} beside={beside} onClose={onClose}>
-      <EmojiGrid entry={entry} />
+      <ReactionGrid entry={entry} />
       <form className="emoji-other" onSubmit={submit}>
         <TextField
           label={t('otherEmoji')}

@@ -5,9 +5,9 @@ const KEY = 'rockpool-recent-emoji';
 const RECENT_MAX = 6;
 const COMMON = '👍 ❤️ 😂 😮 😢 🙏 🎉 👀 ✅ 👎 🔥 🤔 👏 😊 😍 😅 😡 💯 🙌 💪 🤝 👋 ⭐ ❌'.split(' ');
 
-/** Those that were used last in this browser, then common ones. */
+/** The thumbs-up, which keeps its place; then those that were used last in this browser; then common ones. */
 export function offeredEmoji(count = COMMON.length): readonly string[] {
-  return [...new Set([...recentEmoji(), ...COMMON])].slice(0, count);
+  return [...new Set(['👍', ...recentEmoji(), ...COMMON])].slice(0, count);
 }
 
 export function rememberEmoji(emoji: string): void {

@@ -105,7 +105,9 @@ function useActions(host: {
         case 'reply':
         case 'whisper':
         case 'edit':
-          flushSync(() => compose(action, entry, draft));
+          // Each of them would discard the edit.
+          if (draft.edit?.text !== draft.edit?.original) tell('bad', t('editUnsaved'));
+          else flushSync(() => compose(action, entry, draft));
           return focusFirstOf(MESSAGE_FIELD);
         case 'copy':
           return entry.kind === 'text' && void copy(entry.text, t('copied'));
@@ -140,7 +142,9 @@ function compose(action: 'reply' | 'whisper' | 'edit', entry: Message, draft: Dr
     const answer = draft.to(partnerOf(entry) ?? draft.whisperTo);
     answer.open();
     answer.reply(entry.id);
-  } else if (entry.kind === 'text') draft.setEdit({ entryId: entry.id, text: entry.text });
+  } else if (entry.kind === 'text') {
+    draft.setEdit({ entryId: entry.id, text: entry.text, original: entry.text });
+  }
 }
 
 /** Copies a message to "My devices". A double click makes one copy. */

@@ -1,5 +1,6 @@
 import type { Entry, PoolView } from '@rockpool/client-core';
 import { rich } from '../../language/rich.ts';
+import { distinctName } from '../../ui/shared-names.ts';
 import { shortTimeInWords } from '../../ui/words.ts';
 import { changeInWords } from '../conversation/change-in-words.ts';
 import { isPresent } from '../members/always-on-words.ts';
@@ -45,7 +46,7 @@ export function PoolItem(props: {
         <span className="pool-rail-line soft small">
           <span className="pool-rail-newest" dir="auto">
             {draft !== '' && <span className="pool-rail-draft">{t('draft')} </span>}
-            {draft || entryInWords(newest, isOwn)}
+            {draft || entryInWords(newest, pool, isOwn)}
           </span>
           {pool.unread > 0 && (
             <span className="pool-rail-unread">
@@ -61,10 +62,14 @@ export function PoolItem(props: {
   );
 }
 
-function entryInWords(entry: Entry | undefined, isOwn: boolean): string {
+function entryInWords(entry: Entry | undefined, pool: PoolView, isOwn: boolean): string {
   if (entry === undefined) return isOwn ? t('notes') : t('noMessages');
   if (entry.kind !== 'text' && entry.kind !== 'file') return changeInWords(entry);
   const content = entry.kind === 'file' ? entry.name : withoutMarks(entry.text);
+  if (entry.whisperTo) {
+    const name = distinctName(entry.mine ? entry.whisperTo : entry.author, pool.members);
+    return t(entry.mine ? 'newestOwnWhisper' : 'newestWhisper', { name, content });
+  }
   return isOwn
     ? content
     : t(entry.mine ? 'newestOwn' : 'newest', { name: entry.author.name, content });

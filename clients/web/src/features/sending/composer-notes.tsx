@@ -96,7 +96,9 @@ export function OnlyOwnersWrite(props: NoteProps) {
   return (
     <div className="composer-closed">
       <Megaphone aria-hidden="true" />
-      <p className="soft">{t('onlyOwners')}</p>
+      <p className="soft" tabIndex={-1}>
+        {t('onlyOwners')}
+      </p>
       <WhisperButton {...props} />
     </div>
   );
@@ -124,7 +126,7 @@ export function WhisperButton({ pool, draft }: NoteProps) {
       )}
       {beside && (
         <Popup title={t('whisper.choose')} beside={beside} onClose={() => setBeside(undefined)}>
-          <p className="whisper-lead soft small">{t('whisper.lead')}</p>
+          <p className="popup-note soft small">{t('whisper.lead')}</p>
           <div className="popup-choices">
             {partners.map((member) => (
               <button

@@ -45,6 +45,7 @@ export function useSending(pool: PoolView, draft: Draft, outbox: Outbox) {
     original,
     partner,
     isTooLong,
+    isEmptyEdit: edit !== undefined && !hasText,
     isPaused,
     canSend,
     canAttach: reaches && !isPaused,
@@ -69,7 +70,8 @@ export function useSending(pool: PoolView, draft: Draft, outbox: Outbox) {
     /** False if this person has written nothing that can be edited. */
     editLast(): boolean {
       const last = pool.entries.findLast((it) => it.kind === 'text' && mayEdit(it, pool));
-      if (last?.kind === 'text') draft.setEdit({ entryId: last.id, text: last.text });
+      if (last?.kind === 'text')
+        draft.setEdit({ entryId: last.id, text: last.text, original: last.text });
       return last !== undefined;
     },
   };
