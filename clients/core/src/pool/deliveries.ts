@@ -43,22 +43,32 @@ export interface DeliveriesHost {
 }
 
 interface Listener {
-  /** By log: the recipients of whom the device is told next. */
-  readonly untold: Map<string, Set<number>>;
   /** By log: how much of it the device had when it last said so. */
   readonly held: Map<string, number>;
+  /** By log: the newest change, and what the device held, when it was last told. */
+  readonly told: Map<string, { readonly change: number; readonly held: number }>;
+}
+
+interface Claim {
+  readonly length: number;
+  /** The number of its change, so that a change costs nothing for neighbours that are not told. */
+  readonly change: number;
+  /** The device (hex) that passed it on, and need not be told. */
+  readonly from?: string | undefined;
 }
 
 export class Deliveries {
   readonly #host: DeliveriesHost;
   /** By log and recipient. */
-  readonly #lengths = new Map<string, Map<number, number>>();
+  readonly #lengths = new Map<string, Map<number, Claim>>();
   readonly #listeners = new Map<Peer, Listener>();
   readonly #unsaved = new Set<string>();
   /** Logs that have news, or whose way to the author may have changed. */
   readonly #due = new Set<string>();
   /** Logs whose news came from a device that found no way to the author. */
   readonly #spreading = new Set<string>();
+  /** By log: the number of changes since the start. */
+  readonly #changes = new Map<string, number>();
   #cancelTimer: (() => void) | undefined;
 
   constructor(host: DeliveriesHost) {
@@ -71,12 +81,13 @@ export class Deliveries {
       const decoded = decodeCbor(row, deliveredLogShape, ROW_BYTES_MAX);
       if (!decoded.ok) continue;
       const [device, incarnation, lengths] = decoded.value;
-      this.#lengths.set(logKeyOf(device, incarnation), new Map(lengths));
+      const claims = lengths.map(([id, length]) => [id, { length, change: 0 }] as const);
+      this.#lengths.set(logKeyOf(device, incarnation), new Map(claims));
     }
   }
 
   lengthAt(recipient: number, logKey: string): number {
-    return this.#lengths.get(logKey)?.get(recipient) ?? 0;
+    return this.#lengths.get(logKey)?.get(recipient)?.length ?? 0;
   }
 
   /** Whether any device has said how much of this log it has. */
@@ -85,7 +96,7 @@ export class Deliveries {
   }
 
   addPeer(peer: Peer): void {
-    if (peer.level === 2) this.#listeners.set(peer, { untold: new Map(), held: new Map() });
+    if (peer.level === 2) this.#listeners.set(peer, { told: new Map(), held: new Map() });
   }
 
   removePeer(peer: Peer): void {
@@ -106,25 +117,18 @@ export class Deliveries {
     for (const [device, incarnation, length] of entries) {
       const logKey = logKeyOf(device, incarnation);
       this.#raise(logKey, [[recipient, length]]);
-      const lengths = this.#lengths.get(logKey);
-      if (listener === undefined || lengths === undefined) continue;
-      const before = listener.held.get(logKey) ?? 0;
+      if (listener === undefined || !this.knows(logKey)) continue;
       listener.held.set(logKey, length);
-      for (const [other, known] of lengths) if (known > before) tellNext(listener, logKey, other);
       this.#due.add(logKey);
     }
     this.#flushSoon();
   }
 
   onDelivered(from: Peer, logs: readonly DeliveredLog[]): void {
-    const { untold } = this.#listeners.get(from) ?? {};
     for (const [device, incarnation, claims] of logs) {
       const logKey = logKeyOf(device, incarnation);
-      if (this.#raise(logKey, claims) && !this.#isOnWay(from, logKey)) this.#spreading.add(logKey);
-      // The device need not be told what it knows.
-      const due = untold?.get(logKey);
-      for (const [to, length] of claims) if (length >= this.lengthAt(to, logKey)) due?.delete(to);
-      if (due?.size === 0) untold?.delete(logKey);
+      const isNew = this.#raise(logKey, claims, from.device);
+      if (isNew && !this.#isOnWay(from, logKey)) this.#spreading.add(logKey);
     }
   }
 
@@ -134,20 +138,21 @@ export class Deliveries {
   }
 
   /** Only what has grown is passed on. False if nothing has. */
-  #raise(logKey: string, claims: DeliveredLog[2]): boolean {
+  #raise(logKey: string, claims: DeliveredLog[2], from?: string): boolean {
     const recipients = this.#host.recipients.all();
     const held = this.#host.lengthOf(logKey);
+    const change = (this.#changes.get(logKey) ?? 0) + 1;
     let isRaised = false;
     for (const [recipient, claimed] of claims) {
       // Otherwise one false claim would cover all messages that are not written yet.
       const length = Math.min(claimed, held);
       if (!recipients.has(recipient) || length <= this.lengthAt(recipient, logKey)) continue;
-      const lengths = this.#lengths.get(logKey) ?? new Map<number, number>();
-      this.#lengths.set(logKey, lengths.set(recipient, length));
+      const lengths = this.#lengths.get(logKey) ?? new Map<number, Claim>();
+      this.#lengths.set(logKey, lengths.set(recipient, { length, change, from }));
       isRaised = true;
-      for (const listener of this.#listeners.values()) tellNext(listener, logKey, recipient);
     }
     if (!isRaised) return false;
+    this.#changes.set(logKey, change);
     this.#due.add(logKey);
     this.#unsaved.add(logKey);
     this.#flushSoon();
@@ -167,9 +172,7 @@ export class Deliveries {
     const routes = [...this.#due].map((key) => ({ key, to: this.#routeOf(key, neighbours) }));
     const unsent = new Set<string>();
     for (const [peer, listener] of this.#listeners) {
-      const due = routes.filter(
-        ({ key, to }) => listener.untold.has(key) && to.includes(peer.device),
-      );
+      const due = routes.filter(({ to }) => to.includes(peer.device));
       const keys = due.map(({ key }) => key);
       for (const key of this.#tell(peer, listener, keys)) unsent.add(key);
     }
@@ -190,12 +193,22 @@ export class Deliveries {
   }
 
   /** Returns the logs for which the channel had no room. */
-  #tell(peer: Peer, { untold }: Listener, keys: readonly string[]): readonly string[] {
+  #tell(peer: Peer, { held, told }: Listener, keys: readonly string[]): readonly string[] {
     for (let at = 0; at < keys.length; at += DELIVERY_LOGS_PER_FRAME_MAX) {
       if (peer.controlBufferedBytes > CONTROL_BUFFER_HIGH_BYTES) return keys.slice(at);
-      const page = keys.slice(at, at + DELIVERY_LOGS_PER_FRAME_MAX);
-      peer.send({ type: 'delivered', logs: page.map((key) => this.#logOf(key, untold.get(key))) });
-      for (const key of page) untold.delete(key);
+      const page = keys.slice(at, at + DELIVERY_LOGS_PER_FRAME_MAX).flatMap((key) => {
+        const before = told.get(key) ?? { change: -1, held: 0 };
+        const now = { change: this.#changes.get(key) ?? 0, held: held.get(key) ?? 0 };
+        if (now.change === before.change && now.held === before.held) return [];
+        told.set(key, now);
+        // The device has accepted earlier claims only as far as it had the log.
+        const isUntold = ({ length, change, from }: Claim) =>
+          from !== peer.device &&
+          (change > before.change || Math.min(length, now.held) > before.held);
+        return [this.#logOf(key, isUntold)];
+      });
+      const logs = page.filter(([, , lengths]) => lengths.length > 0);
+      if (logs.length > 0) peer.send({ type: 'delivered', logs });
     }
     return [];
   }
@@ -211,17 +224,13 @@ export class Deliveries {
     this.#unsaved.clear();
   }
 
-  #logOf(logKey: string, only?: ReadonlySet<number>): DeliveredLog {
+  #logOf(logKey: string, isNamed = (_: Claim) => true): DeliveredLog {
     const [device = new Uint8Array(), incarnation = device] = logKey.split('/').map(fromHex);
     const recipients = this.#host.recipients.all();
-    const named = [...(only ?? this.#lengths.get(logKey)?.keys() ?? [])];
-    const lengths = named
-      .filter((id) => recipients.has(id))
-      .map((id) => [id, this.lengthAt(id, logKey)] as const);
+    const lengths: (readonly [number, number])[] = [];
+    for (const [id, claim] of this.#lengths.get(logKey) ?? []) {
+      if (isNamed(claim) && recipients.has(id)) lengths.push([id, claim.length]);
+    }
     return [device, incarnation, lengths];
   }
-}
-
-function tellNext({ untold }: Listener, logKey: string, recipient: number): void {
-  untold.set(logKey, (untold.get(logKey) ?? new Set<number>()).add(recipient));
 }
