@@ -62,6 +62,13 @@ export interface Transfer {
   readonly poolId: Id;
   readonly deviceId: Id;
   readonly timeMs: number;
+  readonly entryId?: Id;
+  /** Names of some who sent it or received it. Omitted, like the speed, until the transfer has ended. */
+  readonly people?: readonly string[];
+  /** The average; 0 if nothing had to be transferred. */
+  readonly bytesPerSecond?: number;
+  /** Where it was last saved on that device. */
+  readonly savedAs?: string;
 }
 
 /** A passkey that does not belong to the account yet. */

@@ -51,6 +51,26 @@ export const CLIENT_ERRORS = {
     message: 'The file was changed or deleted while it was read.',
     remedy: 'Wait until the file is written completely, then choose it again.',
   },
+  FILE_ORIGINAL_LOST: {
+    message: 'The original of this file was moved, changed or deleted.',
+    remedy: 'Send it again, or download it from a device that has it.',
+  },
+  FILE_UNSENT: {
+    message: 'Nobody else has this file yet.',
+    remedy: 'Wait until it is delivered, or delete it for everybody.',
+  },
+  FOLDER_TOO_LARGE: {
+    message: 'This folder has more than 500,000 entries, or its paths are too long.',
+    remedy: 'Send its parts one by one, or an archive of it.',
+  },
+  FOLDER_DAMAGED: {
+    message: 'The list of this folder’s files is damaged or too long.',
+    remedy: 'Ask the sender to send the folder again, in parts if it is huge.',
+  },
+  SIZE_INVALID: {
+    message: 'This is not a size.',
+    remedy: 'Give a whole number of bytes, 0 or more.',
+  },
   NAME_EMPTY: {
     message: 'This name has no visible characters.',
     remedy: 'Write at least one letter.',

@@ -97,7 +97,7 @@ export function rockpoolOf(engine: Engine): Rockpool {
     dismissArrival: () => engine.arrival.forget(),
     createPool: (name) => runInOrder(() => createNamedPool(engine, name)),
     ...poolActions(engine, withRoom, runInOrder),
-    ...messageActions(engine, withRoom),
+    ...textAndFileActions(engine, withRoom, withFreshView),
     ...conversationActions(engine, withRoom, withFreshView),
     ...longActions(engine, withFreshView),
     hideAddress: (hides) =>
@@ -200,7 +200,16 @@ function poolActions(engine: Engine, withRoom: WithRoom, runInOrder: RunInOrder)
   } satisfies Partial<Rockpool>;
 }
 
-function messageActions(engine: Engine, withRoom: WithRoom) {
+function textAndFileActions(
+  engine: Engine,
+  withRoom: WithRoom,
+  withFreshView: <T>(result: ActionResult<T>) => ActionResult<T>,
+) {
+  const here: WithRoom = (poolId, run) => withRoom(poolId, run, false);
+  const withFiles = async <T>(run: (files: OwnDevices['files']) => Promise<ActionResult<T>>) =>
+    engine.own
+      ? run(engine.own.files).catch(unexpected).then(withFreshView)
+      : failed('AUTH_REQUIRED');
   return {
     sendText: (poolId, text, options) =>
       withRoom(poolId, async (room, own) => {
@@ -211,13 +220,22 @@ function messageActions(engine: Engine, withRoom: WithRoom) {
     offerFile: (poolId, source, options) =>
       withRoom(poolId, (room, own) => own.actions.offerFile(engine, room, { ...options, source })),
     fetchFile: (poolId, entryId) =>
-      withRoom(
-        poolId,
-        async ({ files }) => ((await files.fetch(entryId)) ? succeeded() : failed('CHAIN_UNKNOWN')),
-        false,
+      here(poolId, async ({ files }) =>
+        (await files.fetch(entryId)) ? succeeded() : failed('CHAIN_UNKNOWN'),
       ),
-    openFile: (poolId, entryId) =>
-      withRoom(poolId, async (room, own) => own.actions.openFile(engine, room, entryId), false),
+    openFile: (poolId, entryId, options) =>
+      here(poolId, (room, own) => own.actions.openFile(engine, room, entryId, options)),
+    pauseFile: (poolId, entryId) => here(poolId, (room, own) => own.files.pause(room, entryId)),
+    deleteFileHere: (poolId, entryId) =>
+      here(poolId, (room, own) => own.files.deleteHere(room, entryId)),
+    keepFile: (poolId, entryId, isKept) =>
+      here(poolId, (room, own) => own.files.keep(room, entryId, isKept)),
+    noteSaved: (poolId, entryId, savedAs) =>
+      here(poolId, (room, own) => own.files.noteSaved(room, entryId, savedAs)),
+    storage: () => withFiles(async ({ cache }) => succeeded(await cache.view())),
+    setFileSettings: (settings) => withFiles((files) => files.setSettings(settings)),
+    freeUp: (bytes, poolId) =>
+      withFiles(async ({ cache }) => succeeded({ freedBytes: await cache.freeUp(bytes, poolId) })),
   } satisfies Partial<Rockpool>;
 }
 
@@ -276,7 +294,7 @@ function notificationActions(
 
 function viewActions(engine: Engine) {
   return {
-    transfers: () => engine.own?.transfers() ?? [],
+    transfers: () => engine.own?.files.transfers() ?? [],
     stopWaiting: () => engine.own?.firstSync.end(),
     showOlder: (poolId) => engine.rooms.get(poolId)?.parts.entries.window.showOlder(),
     setActivePool: (poolId, alsoShown = []) => {

@@ -97,12 +97,26 @@ export interface FileEntry extends EntryBase, MessageMarks {
   readonly name: string;
   readonly size: number;
   readonly mediaType: string;
+  /** The file is the archive of a folder, which `openFolder` reads. `name` above is that of the archive. */
+  readonly folder?: { readonly name: string; readonly files: number };
   readonly transfer: {
     readonly state: TransferState;
     /** Only while waiting: a connected device has the file, but other files are downloaded first. */
     readonly queued?: true;
     /** Only while waiting: nothing arrives before `fetchFile` is called. */
     readonly onRequest?: true;
+    /** Only with `onRequest`: the person stopped the download, and a part is here. */
+    readonly isPaused?: true;
+    /** Only with `onRequest`: the original that this device offered was moved, changed or deleted. */
+    readonly isOriginalLost?: true;
+    /** The content is the original, which takes no space in Rockpool. */
+    readonly isOriginal?: true;
+    /** The person has chosen to keep it on this device. */
+    readonly isKept?: true;
+    /** This device offered it, and no recipient has had all of it yet. */
+    readonly isUnsent?: true;
+    /** Unless it is complete here: the people with a connected device that has all of it; omitted if there is none. */
+    readonly peopleOnline?: number;
     /** Bytes of verified blocks on this device. */
     readonly bytesHeld: number;
     readonly bytesPerSecond: number;
@@ -117,7 +131,7 @@ export interface FileEntry extends EntryBase, MessageMarks {
     readonly holders?: readonly Id[];
     /** Progress at the recipients: other people's devices, or the author's own if nobody else is in the pool. */
     readonly delivery: {
-      /** Recipients' devices with the complete file. */
+      /** Recipients' devices with the complete file. At least 1 once one has had what this device offered. */
       readonly devices: number;
       /** Bytes on the recipient's device that has most of the file. */
       readonly bytes: number;

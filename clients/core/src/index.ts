@@ -68,8 +68,17 @@ export type {
   TransferState,
   UnreadableEntry,
 } from './entry-view.ts';
-export { isAutoDownloaded } from './files/offers.ts';
-export { CONFIRMATIONS_MAX, KEPT_DAYS_MAX, SEARCH_HITS } from './limits.ts';
+export type { FileActions, FileSettings, StorageUse, StorageView } from './file-view.ts';
+export { isAutoDownloaded } from './files/file-settings.ts';
+export {
+  type ArchivedMember,
+  type FolderMember,
+  openFolder,
+  packFolder,
+} from './folders/folder-archive.ts';
+export type { FolderEntry } from './folders/manifest.ts';
+export { type NameRules, pathInWords, type SafePath, safePaths } from './folders/safe-paths.ts';
+export { CONFIRMATIONS_MAX, FOLDER_ENTRIES_MAX, KEPT_DAYS_MAX, SEARCH_HITS } from './limits.ts';
 export { MemoryBlobs } from './memory/memory-blobs.ts';
 export { MemoryKeys } from './memory/memory-keys.ts';
 export { MemoryStore } from './memory/memory-store.ts';

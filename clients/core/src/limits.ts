@@ -198,8 +198,39 @@ export const TURNS_PER_ROUND = 6;
 export const BUSY_POOLS_MAX = 2;
 export const TRAFFIC_PAUSE_MS = 3_000;
 
-/** Files up to this size are downloaded automatically. */
+/** Files up to this size are downloaded automatically, unless the person has set another. */
 export const AUTO_DOWNLOAD_BYTES_MAX = 1024 * 1024 * 1024;
+/** The same on a phone. */
+export const PHONE_AUTO_DOWNLOAD_BYTES_MAX = 50_000_000;
+/** The same on a network that costs money. */
+export const METERED_AUTO_DOWNLOAD_BYTES_MAX = 10_000_000;
+/** The size of the cache of files, unless the person has set another. */
+export const CACHE_BYTES = 20_000_000_000;
+/** The same on a phone. */
+export const PHONE_CACHE_BYTES = 2_000_000_000;
+/** The cache is checked this long after it has grown. */
+export const CACHE_CHECK_MS = 5_000;
+/** A file stays in a full cache for this long after it was requested or read. */
+export const CACHE_GRACE_MS = 600_000;
+/** The blocks of a file of this size or more are sent while it is hashed. */
+export const DRAFT_BYTES_MIN = 32 * 1024 * 1024;
+/** Blocks that a device takes before the offer has arrived: 4 GiB. */
+export const DRAFT_BLOCKS_MAX = 16_384;
+/** A draft is announced when it has doubled, or has grown by this many blocks. */
+export const DRAFT_STEP_BLOCKS_MAX = 32;
+/** A finished draft is deleted if its offer does not arrive within this time. */
+export const DRAFT_WAIT_MS = 60_000;
+/** Blocks that are fetched of a file that is here already from another pool. At most 8. */
+export const SAMPLE_BLOCKS = 4;
+/** A read of an incomplete file fails if no block arrives for this long. */
+export const READ_WAIT_MS = 30_000;
+/** Files and folders in a folder. */
+export const FOLDER_ENTRIES_MAX = 500_000;
+/** The paths of a folder together, with 15 bytes for each. */
+export const FOLDER_MANIFEST_BYTES_MAX = 64 * 1024 * 1024;
+export const FOLDER_PATH_BYTES_MAX = 4096;
+/** A deeper path is saved with the rest of it as one name. */
+export const FOLDER_DEPTH_MAX = 64;
 /** Free space that automatic downloads leave for messages, which share the storage. */
 export const FREE_BYTES_RESERVED = 64 * 1024 * 1024;
 /** Files per `seek` frame. While a peer provides this many downloads, it gets no further `seek` frame. */
@@ -222,7 +253,8 @@ export const REQUESTS_PER_PEER_MAX = 64;
 export const BULK_BUFFER_HIGH_BYTES = 1024 * 1024;
 /** Blocks that are read from the disk before the channel has room for them. */
 export const READ_AHEAD_BLOCKS = 4;
-export const INVALID_BLOCKS_MAX = 2;
+/** Invalid blocks and silences after which a source is left. */
+export const SOURCE_STRIKES_MAX = 3;
 export const SOURCE_SILENCE_MS = 10_000;
 export const BITFIELD_SAVE_MS = 500;
 export const HAVE_UPDATE_MS = 1_000;

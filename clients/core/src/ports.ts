@@ -128,6 +128,8 @@ export interface PeerConnectionPort {
 export interface NetworkPort {
   /** Calls `changed` when the device may be on another network. The returned function unsubscribes. */
   watch(changed: () => void): () => void;
+  /** Whether the data costs money now. Omitted where the platform cannot tell. */
+  isMetered?(): boolean;
   /** Queries these STUN servers for at most a few seconds. Never rejects. */
   measure(stunUrls: readonly string[]): Promise<NetworkMeasurement>;
 }
@@ -161,6 +163,12 @@ export interface BlobPort {
   remove(name: string): Promise<void>;
   /** Names of all blobs. The engine uses them at startup to delete content that an interrupted import left behind. */
   names?(): Promise<readonly string[]>;
+  /**
+   * Makes a file of the person the content of a new blob, without a copy. `original` is that of a FileSource. False if the
+   * file must be copied. Nothing writes to such a blob, and `remove` leaves the original alone. While the original is moved,
+   * changed or deleted, `size` is undefined and reads are empty; `names` lists the blob all the same.
+   */
+  link?(name: string, original: unknown): Promise<boolean>;
 }
 
 /** This device's two key pairs. Private keys never leave the platform's key store unencrypted. */

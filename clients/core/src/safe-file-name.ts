@@ -21,6 +21,13 @@ export function safeFileName(name: string): string {
   return shortened(RESERVED.test(plain) ? `_${plain}` : plain);
 }
 
+/** For a name inside a received folder, which may be hidden or look like an option, as `.git` does. */
+export function portableFileName(name: string): string {
+  const visible = name.normalize('NFC').replace(CONTROL, '').replace(SEPARATORS, '_');
+  const plain = trimDotsAtEnd(visible.trim()) || '_';
+  return shortened(RESERVED.test(plain) ? `_${plain}` : plain);
+}
+
 /** "film.mkv", "film (2).mkv", … */
 export function numberedFileName(name: string, number: number): string {
   if (number === 1) return name;

@@ -17,6 +17,7 @@ import type { ArchivedFile, Export, ImportReport } from './archive-view.ts';
 import type { ConversationActions, SendOptions } from './conversation-view.ts';
 import type { ConnectionReport } from './doctor/connection-report.ts';
 import type { Id } from './entry-view.ts';
+import type { FileActions } from './file-view.ts';
 import type { Ignored, InviteView, PoolView } from './pool-view.ts';
 
 export type { ActionError, ActionResult } from './action.ts';
@@ -126,8 +127,10 @@ export interface FileSource {
   readonly name: string;
   readonly size: number;
   readonly mediaType: string;
-  /** Name of the content in the BlobPort, for platforms that can open it without copying. */
+  /** Name of the content in the BlobPort, for platforms that can open it without copying. Only if it is complete. */
   readonly blobName?: string;
+  /** What the platform's `BlobPort.link` needs to read the file in place. Without it, the file is copied. */
+  readonly original?: unknown;
   read(offset: number, length: number): Promise<Uint8Array>;
   /**
    * Called after the last read. False if the content may have changed in the meantime. Omitted where that
@@ -149,7 +152,7 @@ export interface AdminAnswer {
 }
 
 /** The engine's API. Actions never throw; their result has an error with texts for the person. */
-export interface Rockpool extends ConversationActions {
+export interface Rockpool extends ConversationActions, FileActions {
   view(): ClientView;
   subscribe(listener: () => void): () => void;
   /** Creates an account with the first-admin or invite link with which the page was opened. */
@@ -252,10 +255,15 @@ export interface Rockpool extends ConversationActions {
       readonly once?: boolean;
     },
   ): Promise<ActionResult<FileOffer>>;
-  /** Starts or resumes the download of a file. */
-  fetchFile(poolId: Id, entryId: Id): Promise<ActionResult>;
-  /** Opens a complete file for reading in slices, for previews and for saving. */
-  openFile(poolId: Id, entryId: Id): Promise<ActionResult<FileSource>>;
+  /**
+   * Opens a complete file for reading in slices, for previews and for saving. With `isEarly` it need not be complete: a read
+   * then downloads the blocks that it needs, and no others, and rejects if no device sends them.
+   */
+  openFile(
+    poolId: Id,
+    entryId: Id,
+    options?: { readonly isEarly?: boolean },
+  ): Promise<ActionResult<FileSource>>;
   /** Everything that this person has in their pools, to be written to a folder or ZIP file. */
   exportPools(): Promise<ActionResult<Export>>;
   /** Adds what is missing here from an export of this person or another member. */

@@ -16,9 +16,15 @@ import { HashPages } from '../src/files/hash-pages.ts';
 import { importFile } from '../src/files/import-file.ts';
 import type { FileStores } from '../src/files/shared-file.ts';
 import { loadStoredFiles } from '../src/files/stored-files.ts';
+import type { FileSource } from '../src/index.ts';
 import type { Platform } from '../src/ports.ts';
 import { RowWriter } from '../src/store/row-writer.ts';
 import { fileOf, MemoryBlobs, MemoryStore } from '../testing/index.ts';
+
+function imported(platform: Platform, stores: FileStores, source: FileSource) {
+  const blob = randomBytes(16).toString('hex');
+  return importFile(platform, source, { blob, stores, onStored: undefined });
+}
 
 function place() {
   const store = new MemoryStore();
@@ -122,13 +128,13 @@ t.test('a failed import leaves nothing behind', async (t) => {
         if (offset > BLOCK_BYTES * 10) throw new Error('gone');
         return source.read(offset, length);
       };
-      await importFile(platform, stores(), { ...source, read });
+      await imported(platform, stores(), { ...source, read });
     },
     'it became shorter': () =>
-      importFile(platform, stores(), { ...source, size: content.length + 1 }),
+      imported(platform, stores(), { ...source, size: content.length + 1 }),
     'the disk is full': async () => {
       blobs.bytesMax = BLOCK_BYTES * 10;
-      await importFile(platform, stores(), source).finally(() => {
+      await imported(platform, stores(), source).finally(() => {
         blobs.bytesMax = Number.POSITIVE_INFINITY;
       });
     },
@@ -138,7 +144,7 @@ t.test('a failed import leaves nothing behind', async (t) => {
         if (rows.some(([, row]) => row !== undefined)) throw new Error('full');
         await write(rows);
       };
-      await importFile(platform, stores(), source).finally(() => {
+      await imported(platform, stores(), source).finally(() => {
         store.write = write;
       });
     },
@@ -153,12 +159,8 @@ t.test('a failed import leaves nothing behind', async (t) => {
 t.test('data of an interrupted import is removed at the next start', async (t) => {
   const { store, blobs, platform, stores } = place();
   // Imported but not saved, as after a power failure before the file's row was written.
-  await importFile(platform, stores(), fileOf('lost.bin', randomBytes(BLOCK_BYTES * 3)));
-  const kept = await importFile(
-    platform,
-    stores(),
-    fileOf('kept.bin', randomBytes(BLOCK_BYTES * 3)),
-  );
+  await imported(platform, stores(), fileOf('lost.bin', randomBytes(BLOCK_BYTES * 3)));
+  const kept = await imported(platform, stores(), fileOf('kept.bin', randomBytes(BLOCK_BYTES * 3)));
   await kept.save();
   t.equal((await blobs.names()).length, 2);
   const files = await loadStoredFiles(stores());
@@ -168,7 +170,11 @@ t.test('data of an interrupted import is removed at the next start', async (t) =
   );
   for (let turn = 0; turn < 30; turn++) await new Promise(setImmediate);
   t.same(await blobs.names(), [kept.blob]);
-  t.same([...store.rows.keys()].sort(), [`file/${kept.id}`, `hashes/${kept.blob}/0000000000`]);
+  t.same([...store.rows.keys()].sort(), [
+    `file/${kept.id}`,
+    `fileUse/${kept.id}`,
+    `hashes/${kept.blob}/0000000000`,
+  ]);
   store.rows.set(`file/${'ff'.repeat(32)}/1`, Uint8Array.of(1));
   await blobs.write('cd', 0, Uint8Array.of(1));
   await loadStoredFiles(stores());

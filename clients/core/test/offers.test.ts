@@ -27,6 +27,7 @@ function place() {
   const platform = {
     store,
     blobs: new MemoryBlobs(),
+    network: {},
     clock: { nowMs: () => 0, after: () => () => {} },
     random: { bytes: (length: number) => new Uint8Array(randomBytes(length)) },
     crypto: { sha256: async (data: Bytes) => createHash('sha256').update(data).digest() },
@@ -37,9 +38,14 @@ function place() {
       writer: new RowWriter(store),
       onChanged: () => {},
       onDownloaded: () => {},
+      onSent: () => {},
       isOwnPool: () => false,
     });
   return { store, platform, swarm };
+}
+
+function offer(pool: string, root: Bytes, size: number) {
+  return { audience: pool, root, size, automaticIn: pool };
 }
 
 function peerIn(pool: string) {
@@ -78,14 +84,14 @@ t.test(
     await swarm.shareFile([OURS], file);
     const { root, size } = file;
     // A member of the other pool knows the root hash and offers it there.
-    await swarm.addOffer(OTHER, root, size);
+    await swarm.addOffer(offer(OTHER, root, size));
     const ask = async () => {
       const stranger = peerIn(OTHER);
       const friend = peerIn(OURS);
       for (const { peer } of [stranger, friend]) {
-        swarm.addPeer(peer);
-        swarm.onFrame(peer, { type: 'seek', roots: [root] });
-        swarm.onFrame(peer, { type: 'request', transfer: 1, root, block: 0 });
+        swarm.exchange.addPeer(peer);
+        swarm.exchange.onFrame(peer, { type: 'seek', roots: [root] });
+        swarm.exchange.onFrame(peer, { type: 'request', transfer: 1, root, block: 0 });
       }
       await settled();
       return { stranger, friend };
@@ -101,7 +107,7 @@ t.test(
     t.ok(friend.blocks.length > 0);
     await swarm.stop();
     swarm = start();
-    for (const pool of [OTHER, OURS]) await swarm.addOffer(pool, root, size);
+    for (const pool of [OTHER, OURS]) await swarm.addOffer(offer(pool, root, size));
     const later = await ask();
     t.equal(later.stranger.blocks.length, 0, 'nor after a reload');
     t.ok(later.friend.blocks.length > 0);
@@ -122,12 +128,12 @@ t.test(
     await first.stop();
     const { root, size } = file;
     const second = start();
-    for (const wrong of [size + 1, size - 1, 7, 0]) await second.addOffer(OURS, root, wrong);
-    await second.addOffer(OURS, root, size);
+    for (const wrong of [size + 1, size - 1, 7, 0]) await second.addOffer(offer(OURS, root, wrong));
+    await second.addOffer(offer(OURS, root, size));
     t.equal(second.file(fileId(root, size))?.complete, true);
     await second.stop();
     const third = start();
-    await third.addOffer(OURS, root, size);
+    await third.addOffer(offer(OURS, root, size));
     const kept = third.file(fileId(root, size));
     t.equal(kept?.complete, true);
     const content = await platform.blobs.read(kept?.blob ?? '', 0, size);
@@ -144,24 +150,24 @@ t.test('[FILE-6] a true offer is downloaded although a false one came first', as
     new Uint8Array(createHash('sha256').update(Uint8Array.of(0)).update(block).digest());
   const tree = merkleTree(blocks.map(leaf));
   const { root } = tree;
-  await swarm.addOffer(OURS, root, CONTENT.length + 5 * BLOCK_BYTES);
-  await swarm.addOffer(OURS, root, CONTENT.length);
+  await swarm.addOffer(offer(OURS, root, CONTENT.length + 5 * BLOCK_BYTES));
+  await swarm.addOffer(offer(OURS, root, CONTENT.length));
   const { peer, frames } = peerIn(OURS);
-  swarm.addPeer(peer);
-  swarm.onFrame(peer, { type: 'have', root, blocks: 2, from: 0, bits: new Uint8Array(0) });
+  swarm.exchange.addPeer(peer);
+  swarm.exchange.onFrame(peer, { type: 'have', root, blocks: 2, from: 0, bits: new Uint8Array(0) });
   for (let round = 0; round < 10; round++) {
     for (const frame of frames.splice(0)) {
       if (frame.type !== 'request') continue;
       const { transfer, block } = frame;
       const data = blocks[block];
       if (data === undefined) continue;
-      swarm.onFrame(peer, { type: 'proof', transfer, hashes: tree.proof(block) });
+      swarm.exchange.onFrame(peer, { type: 'proof', transfer, hashes: tree.proof(block) });
       for (let offset = 0; offset < data.length; offset += 60 * 1024) {
         const bulk = Buffer.alloc(8);
         bulk.writeUInt32BE(transfer, 0);
         bulk.writeUInt32BE(offset, 4);
         const payload = data.subarray(offset, offset + 60 * 1024);
-        swarm.onBulk(peer, new Uint8Array(Buffer.concat([bulk, payload])));
+        swarm.exchange.onBulk(peer, new Uint8Array(Buffer.concat([bulk, payload])));
       }
     }
     await settled();
@@ -175,14 +181,18 @@ t.test('offers of huge files use no memory before somebody requests them', async
   const swarm = start();
   const root = new Uint8Array(randomBytes(32));
   const id = fileId(root, FILE_BYTES_MAX);
-  await swarm.addOffer(OURS, root, FILE_BYTES_MAX);
-  t.equal(swarm.transferFacts(id), undefined);
+  await swarm.addOffer(offer(OURS, root, FILE_BYTES_MAX));
+  t.match(swarm.transferFacts(id), { onRequest: true });
+  const before = process.memoryUsage().arrayBuffers;
+  const roots = Array.from({ length: 200 }, () => randomBytes(32));
+  await Promise.all(roots.map((other) => swarm.addOffer(offer(OURS, other, FILE_BYTES_MAX))));
+  t.ok(process.memoryUsage().arrayBuffers - before < 1_000_000, 'a bitfield would take 512 KiB');
   await swarm.fetch(OURS, root, FILE_BYTES_MAX);
   t.match(swarm.transferFacts(id), { state: 'waiting' });
   await swarm.stop();
   t.ok([...store.rows.keys()].some((key) => key === `file/${id}`));
   const again = start();
-  await again.addOffer(OURS, root, FILE_BYTES_MAX);
+  await again.addOffer(offer(OURS, root, FILE_BYTES_MAX));
   t.match(again.transferFacts(id), { state: 'waiting' }, 'what was begun goes on');
   await again.stop();
 });
@@ -193,7 +203,7 @@ t.test('[FILE-8] automatic downloads leave free space for messages', async (t) =
   (platform.blobs as MemoryBlobs).roomBytes = FREE_BYTES_RESERVED + 250 * MIB;
   const swarm = start();
   const offers = Array.from({ length: 4 }, () => new Uint8Array(randomBytes(32)));
-  await Promise.all(offers.map((root) => swarm.addOffer(OURS, root, 100 * MIB)));
+  await Promise.all(offers.map((root) => swarm.addOffer(offer(OURS, root, 100 * MIB))));
   const wanted = () => offers.map((root) => swarm.file(fileId(root, 100 * MIB))?.wanted === true);
   t.same(wanted(), [true, true, false, false]);
   await swarm.fetch(OURS, offers[3]!, 100 * MIB);

@@ -93,9 +93,9 @@ t.test('[CON-6] a copy of a whisper under another name is no whisper', async (t)
 t.test('[FILE-9] nobody else hears of a whispered file, or can fetch it', async (t) => {
   const { world, a, b, c } = await threeInAPool();
   const told: string[] = [];
-  const { swarm } = c.engine;
-  const onFrame = swarm.onFrame.bind(swarm);
-  swarm.onFrame = (peer, frame) => {
+  const { exchange } = c.engine.swarm;
+  const onFrame = exchange.onFrame.bind(exchange);
+  exchange.onFrame = (peer, frame) => {
     told.push(frame.type);
     onFrame(peer, frame);
   };

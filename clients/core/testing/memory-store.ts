@@ -1,3 +1,4 @@
+import type { Bytes } from '@rockpool/protocol';
 import { MemoryBlobs as Blobs } from '../src/memory/memory-blobs.ts';
 import { MemoryStore as Store } from '../src/memory/memory-store.ts';
 
@@ -10,11 +11,42 @@ export class MemoryStore extends Store {
   }
 }
 
+/** The `original` of a FileSource. Without content, it is lost. */
+export interface MemoryOriginal {
+  content: Bytes | undefined;
+}
+
 export class MemoryBlobs extends Blobs {
   /** Free bytes that the platform reports; undefined if it reports none. */
   roomBytes: number | undefined;
   /** Names in the order in which they were flushed. */
   readonly flushed: string[] = [];
+
+  readonly #originals = new Map<string, MemoryOriginal>();
+
+  async link(name: string, original: unknown): Promise<boolean> {
+    this.#originals.set(name, original as MemoryOriginal);
+    return true;
+  }
+
+  override async read(name: string, offset: number, length: number): Promise<Bytes> {
+    const original = this.#originals.get(name);
+    if (original === undefined) return super.read(name, offset, length);
+    return original.content?.slice(offset, offset + length) ?? new Uint8Array(0);
+  }
+
+  override async size(name: string): Promise<number | undefined> {
+    const original = this.#originals.get(name);
+    return original === undefined ? super.size(name) : original.content?.length;
+  }
+
+  override async remove(name: string): Promise<void> {
+    if (!this.#originals.delete(name)) await super.remove(name);
+  }
+
+  override async names(): Promise<readonly string[]> {
+    return [...(await super.names()), ...this.#originals.keys()];
+  }
 
   override async room(): Promise<number | undefined> {
     return this.roomBytes;

@@ -59,6 +59,18 @@ export const NEW_DEVICE_CODE = 'K7QM-3XPA';
 const LINK = `http://localhost:8080/#${'pGF2AWRwb29sghk0ElggAAECAwQFBgcICQoLDA0ODw'.repeat(5)}`;
 const INVITE_EXPIRY_MS = Date.UTC(2026, 10, 30, 9, 0);
 
+const fileActions = {
+  fetchFile: refuse,
+  openFile: refuse,
+  pauseFile: refuse,
+  deleteFileHere: refuse,
+  keepFile: refuse,
+  noteSaved: refuse,
+  storage: refuse,
+  setFileSettings: refuse,
+  freeUp: refuse,
+};
+
 /**
  * A fake engine for the gallery. Its view changes only with the event `scene`. It can create an invite
  * and add one device, it searches by words, and a connection check returns `report` ('busy': the check never
@@ -118,8 +130,7 @@ export function fakeRockpool(view: () => ClientView, report?: ConnectionReport |
         () => refused,
         () => changedFile,
       ),
-    fetchFile: refuse,
-    openFile: refuse,
+    ...fileActions,
     exportPools: async () => ({ ok: true, value: { bytes: 1_234_000_000, files: [] } }),
     importPools: refuse,
     hideAddress: async () => ({ ok: true, value: undefined }),

@@ -138,6 +138,10 @@ export const channelFrameShape = union('type', {
     { hashes: array(bytes(32), PROOF_HASHES_MAX) },
   ),
   cancel: map({ type: oneOf('cancel'), transfer: uint(2 ** 32 - 1) }),
+  /** Level 2. This side is hashing a file, and serves its first `blocks` to requests that name `id` as the root. */
+  draft: map({ type: oneOf('draft'), id: root, size: uint(FILE_BYTES_MAX), blocks: blockIndex }),
+  /** Level 2. The draft is served no more. With `root`, the offer of that file follows. */
+  draftEnd: map({ type: oneOf('draftEnd'), id: root }, { root }),
   ping: map({ type: oneOf('ping'), time: uint() }),
   pong: map({ type: oneOf('pong'), time: uint() }),
 });

@@ -61,6 +61,7 @@ export class DiskLimit {
       room: () => blobs.room(),
       size: (name) => blobs.size(name),
       ...(blobs.names && { names: blobs.names.bind(blobs) }),
+      ...(blobs.link && { link: blobs.link.bind(blobs) }),
       write: async (name, offset, data) => {
         await this.#reserve(name, offset, data.length);
         await blobs.write(name, offset, data);
@@ -120,7 +121,8 @@ export class DiskLimit {
       blobs.room(),
     ]);
     if (this.#ranked === undefined) {
-      for (const { blob, bytesHeld } of engine.swarm.files()) this.#count(blob, bytesHeld);
+      for (const { blob, bytesHeld, use } of engine.swarm.files())
+        if (!use.isLinked) this.#count(blob, bytesHeld);
     }
     this.#capacityBytes = Math.min(
       limitBytes - stored,
@@ -136,7 +138,10 @@ export class DiskLimit {
 
   #bytesForOthers(): number {
     const own = this.#host.engine().swarm.files().filter(isOwn);
-    return own.reduce((left, { size }) => left - size, this.#capacityBytes);
+    return own.reduce(
+      (left, { size, use }) => left - (use.isLinked ? 0 : size),
+      this.#capacityBytes,
+    );
   }
 
   /** True if the block is counted now, or was before. */
@@ -172,7 +177,8 @@ export class DiskLimit {
     for (const ranked of hasRoom() ? [] : [...(this.#ranked ?? [])].reverse()) {
       if (hasRoom() || ranked.id === forId || this.#isStopped) break;
       const file = swarm.file(ranked.id);
-      if (file !== undefined && file.bytesHeld > 0 && !isOwn(file)) await this.#delete(ranked);
+      if (file !== undefined && file.bytesHeld > 0 && !isOwn(file) && !file.use.isKept)
+        await this.#delete(ranked);
     }
     return hasRoom();
   }

@@ -3,7 +3,6 @@
 import type { Bytes } from '@rockpool/protocol';
 import type { Core } from '../core.ts';
 import type { FileEntry } from '../entry-view.ts';
-import { isAutoDownloaded } from '../files/offers.ts';
 
 export interface RankedFile {
   readonly id: string;
@@ -50,7 +49,8 @@ export function rankFiles(
         size,
         timeMs: Math.max(entry.timeMs, requestedMs.get(id) ?? 0),
         isKept: isKept || requestedMs.has(id),
-        isAutomatic: isKept && offered.isAutomatic && (isAnchor || isAutoDownloaded(size)),
+        isAutomatic:
+          isKept && offered.isAutomatic && (isAnchor || swarm.settings.comesByItself(poolId, size)),
         offer: { pool: { id: poolId, name }, entry },
       };
       const other = files.get(id);

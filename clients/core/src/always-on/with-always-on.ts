@@ -66,7 +66,8 @@ export function withAlwaysOn(platform: Platform, settings: AlwaysOnSettings): Ro
   return {
     ...rockpool,
     async offerFile(poolId, source, options) {
-      if (!(await disk.fits(source.size))) return failed('DISK_LIMIT');
+      const isCopied = source.original === undefined;
+      if (isCopied && !(await disk.fits(source.size))) return failed('DISK_LIMIT');
       const offered = await rockpool.offerFile(poolId, source, options);
       if (!offered.ok) return offered;
       const file = engine.swarm.file(fileOf(poolId, offered.value.entryId)?.id ?? '');

@@ -3,7 +3,7 @@
 
 import { type Ref, type ServerFrame, toHex } from '@rockpool/protocol';
 import { Chains } from '../chains/chains.ts';
-import { Swarm } from '../files/swarm.ts';
+import type { Swarm } from '../files/swarm.ts';
 import { CurrentArrival } from '../identity/current-arrival.ts';
 import { hasExpired, loadUsableAccount } from '../identity/stored-account.ts';
 import { ENTRIES_SHOWN } from '../limits.ts';
@@ -44,7 +44,6 @@ export class Engine implements DeviceExpiryHost {
   readonly chains: Chains;
   readonly mesh: Mesh;
   readonly paths: PathChoice;
-  readonly swarm: Swarm;
   readonly #open = new OpenRooms(this, {
     refreshPool: (ref) => this.#background(this.#follower.refreshPool(ref)),
     onPoolsChanged: () => this.#watchList.sendSoon(),
@@ -139,23 +138,19 @@ export class Engine implements DeviceExpiryHost {
       onPathsChanged: () => this.mesh.reconnectAll(),
     });
     this.mesh = createMesh(this, this.#follower, (work) => this.#background(work));
-    this.swarm = new Swarm({
-      platform,
-      writer: this.writer,
-      onChanged: (id) => {
-        for (const room of this.rooms.values()) room.files.changed(id);
-      },
-      isOwnPool: (pool) => this.#account !== undefined && pool === toHex(this.#account.user[1]),
-      onDownloaded: (id) => this.own?.onDownloaded(id),
-    });
   }
 
   get own(): OwnDevices | undefined {
     return this.#open.own;
   }
 
+  get swarm(): Swarm {
+    if (this.#open.swarm === undefined) throw new Error('a device without an account has no files');
+    return this.#open.swarm;
+  }
+
   onOffered(room: PoolRoom, entryId: string): void {
-    this.own?.addTransfer('sent', room, entryId);
+    this.own?.files.onOffered(room, entryId);
     this.own?.onSent(room, entryId);
   }
 
@@ -180,7 +175,7 @@ export class Engine implements DeviceExpiryHost {
     const account = await loadUsableAccount(this.platform);
     await this.names.load();
     await this.paths.load();
-    await Promise.all([this.chains.load(), this.swarm.load()]);
+    await this.chains.load();
     if (account !== undefined && !(await hasExpired(this.platform, account))) {
       this.#account = account;
       await this.#open.openOwn(account);
@@ -213,7 +208,7 @@ export class Engine implements DeviceExpiryHost {
     this.paths.stop();
     this.session.stop();
     this.mesh.stop();
-    await this.swarm.stop();
+    await this.#open.swarm?.stop();
     await this.#open.close();
     await this.writer.close();
   }

@@ -2,6 +2,7 @@
 
 import { type Ref, toHex } from '@rockpool/protocol';
 import type { Core } from '../core.ts';
+import type { Swarm } from '../files/swarm.ts';
 import { isTemporaryDevice } from '../identity/temporary-device.ts';
 import type { OwnDevices, OwnDevicesHost } from '../own/own-devices.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
@@ -11,6 +12,8 @@ import { loadHpke } from '../webcrypto/load-hpke.ts';
 export class OpenRooms {
   readonly byId = new Map<string, PoolRoom>();
   own: OwnDevices | undefined;
+  /** Loaded with the first account, because the first page needs none of it. */
+  swarm: Swarm | undefined;
   readonly #core: Core;
   readonly #host: OwnDevicesHost;
   readonly #opening = new Map<string, Promise<PoolRoom>>();
@@ -65,7 +68,8 @@ export class OpenRooms {
     this.#loading ??= Promise.all([import('../own/own-parts.ts'), loadHpke()]).then(
       async ([parts]) => {
         const own = new parts.OwnDevices(this.#core, this.#host, account);
-        await own.load();
+        this.swarm ??= parts.createSwarm(this.#core, () => this.own?.files);
+        await Promise.all([own.load(), this.swarm.load()]);
         this.own = own;
         return own;
       },

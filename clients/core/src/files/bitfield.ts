@@ -4,13 +4,18 @@ import type { Bytes } from '@rockpool/protocol';
 
 export class Bitfield {
   readonly length: number;
-  readonly bits: Bytes;
+  #bits: Bytes | undefined;
   #count = 0;
 
   constructor(length: number, bits?: Bytes) {
     this.length = length;
-    this.bits = new Uint8Array(Math.ceil(length / 8));
     if (bits !== undefined) this.merge(0, bits);
+  }
+
+  /** Allocated at first use, because a false offer of a huge file costs its author nothing. */
+  get bits(): Bytes {
+    this.#bits ??= new Uint8Array(Math.ceil(this.length / 8));
+    return this.#bits;
   }
 
   get count(): number {
@@ -22,7 +27,7 @@ export class Bitfield {
   }
 
   has(index: number): boolean {
-    return (((this.bits[index >> 3] ?? 0) >> (7 - (index & 7))) & 1) === 1;
+    return (((this.#bits?.[index >> 3] ?? 0) >> (7 - (index & 7))) & 1) === 1;
   }
 
   /** False if the bit was set already or is out of range. */

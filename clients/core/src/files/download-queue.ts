@@ -48,6 +48,7 @@ export class DownloadQueue {
       if (!download.hasUsableSource) continue;
       if (active >= DOWNLOADS_ACTIVE_MAX && blocks >= BLOCKS_PENDING_MAX) return;
       download.pump();
+      if (!download.wantsAll) continue;
       active++;
       blocks += download.file.blocks - download.file.held.count;
     }

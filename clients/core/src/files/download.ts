@@ -10,16 +10,15 @@ import {
 } from '@rockpool/protocol';
 import {
   BLOCKS_PENDING_MAX,
-  INVALID_BLOCKS_MAX,
   REQUESTS_PER_SOURCE_MAX,
   REQUESTS_PER_SOURCE_MIN,
   SOURCE_SILENCE_MS,
+  SOURCE_STRIKES_MAX,
 } from '../limits.ts';
 import type { Peer } from '../mesh/peer.ts';
 import type { Platform } from '../ports.ts';
 import { Bitfield } from './bitfield.ts';
 import { hasMissingBlock, type PickState, pickBlock, pickEndgame } from './pick-block.ts';
-import type { SharedFile } from './shared-file.ts';
 import { Speed } from './speed.ts';
 
 /** Space before each block for the prefix byte of a leaf, so that hashing needs no copy. */
@@ -47,6 +46,17 @@ export interface Source {
   lastActiveMs: number;
 }
 
+/** A file, a draft, or a sample of a file. */
+export interface DownloadTarget {
+  /** What requests name. */
+  readonly root: Bytes;
+  readonly size: number;
+  readonly blocks: number;
+  readonly held: Bitfield;
+  verifyLeaf(block: number, leaf: Bytes, proof: readonly Bytes[]): Promise<boolean>;
+  write(block: number, data: Bytes): Promise<void>;
+}
+
 export interface DownloadHost {
   readonly platform: Platform;
   /**
@@ -54,13 +64,17 @@ export interface DownloadHost {
    */
   request(peer: Peer, request: BlockRequest): number | undefined;
   cancel(peer: Peer, transfer: number): void;
-  onBlock(from: Peer): void;
-  onComplete(download: Download): void;
-  onFailed(download: Download): void;
+  /** Blocks to request before all others. */
+  urgentBlocks?(): Iterable<number>;
+  /** If false, only the urgent blocks are requested. */
+  wantsAll?(): boolean;
+  onBlock?(from: Peer, bytes: number): void;
+  onComplete?(): void;
+  onFailed?(download: Download): void;
 }
 
 export class Download {
-  readonly file: SharedFile;
+  readonly file: DownloadTarget;
   readonly speed: Speed;
   failure: ErrorCode | 'STORE_FULL' | 'DEVICE_FAILED' | undefined;
   readonly #host: DownloadHost;
@@ -72,11 +86,11 @@ export class Download {
   /** Buffers of written blocks, for reuse: allocating one per block burdens the garbage collector. */
   readonly #freeBuffers: Bytes[] = [];
   /** Received blocks that are not yet verified and written. */
-  #pendingCount = 0;
+  readonly #pending = new Map<number, Promise<void>>();
   #requestCount = 0;
   #isStopped = false;
 
-  constructor(file: SharedFile, start: number, host: DownloadHost) {
+  constructor(file: DownloadTarget, start: number, host: DownloadHost) {
     this.file = file;
     this.#host = host;
     this.speed = new Speed(host.platform.clock.nowMs());
@@ -84,21 +98,30 @@ export class Download {
   }
 
   get receiving(): boolean {
-    return this.#requestCount > 0 || this.#pendingCount > 0;
+    return this.#requestCount > 0 || this.#pending.size > 0;
+  }
+
+  get wantsAll(): boolean {
+    return this.#host.wantsAll?.() ?? true;
+  }
+
+  /** Resolves when the blocks that have arrived so far are written or given up. */
+  written(): Promise<unknown> {
+    return Promise.all(this.#pending.values());
   }
 
   /** Whether a connected source may still be asked. */
   get hasUsableSource(): boolean {
     if (this.failure !== undefined) return false;
-    for (const { strikes } of this.#sources.values()) if (strikes < INVALID_BLOCKS_MAX) return true;
+    for (const { strikes } of this.#sources.values()) if (strikes < SOURCE_STRIKES_MAX) return true;
     return false;
   }
 
   /** Nothing is requested, although a connected source offers missing blocks: other downloads go first. */
   get isQueued(): boolean {
-    if (this.receiving || this.failure !== undefined) return false;
+    if (this.receiving || this.failure !== undefined || !this.wantsAll) return false;
     for (const { has, strikes, refused } of this.#sources.values()) {
-      const isUsable = strikes < INVALID_BLOCKS_MAX && refused.size === 0;
+      const isUsable = strikes < SOURCE_STRIKES_MAX && refused.size === 0;
       if (isUsable && hasMissingBlock(this.file.held, has)) return true;
     }
     return false;
@@ -109,7 +132,7 @@ export class Download {
   }
 
   hasUsableSourceOn(peer: Peer): boolean {
-    return (this.#sources.get(peer)?.strikes ?? INVALID_BLOCKS_MAX) < INVALID_BLOCKS_MAX;
+    return (this.#sources.get(peer)?.strikes ?? SOURCE_STRIKES_MAX) < SOURCE_STRIKES_MAX;
   }
 
   /** Records which blocks a peer has. */
@@ -132,7 +155,7 @@ export class Download {
     source.refused.clear();
   }
 
-  /** Stops requests and writes, because the whole file arrived in another way. */
+  /** Stops requests and further writes for good. */
   stop(): void {
     this.#isStopped = true;
     for (const source of this.#sources.values()) this.#cancelRequests(source);
@@ -151,10 +174,10 @@ export class Download {
   pump(): void {
     if (this.#isStopped || this.failure !== undefined) return;
     for (const source of this.#sources.values()) {
-      if (source.strikes >= INVALID_BLOCKS_MAX || !source.peer.bulkOpen) continue;
+      if (source.strikes >= SOURCE_STRIKES_MAX || !source.peer.bulkOpen) continue;
       while (
         source.outstanding.size < source.window &&
-        this.#requestCount + this.#pendingCount < BLOCKS_PENDING_MAX
+        this.#requestCount + this.#pending.size < BLOCKS_PENDING_MAX
       ) {
         if (!this.#requestBlock(source)) break;
       }
@@ -162,9 +185,7 @@ export class Download {
   }
 
   #requestBlock(source: Source): boolean {
-    const asked = (block: number) => source.outstanding.has(block) || source.refused.has(block);
-    const pick = this.#pickState();
-    const block = pickBlock(pick, source.has, asked) ?? pickEndgame(pick, source.has, asked);
+    const block = this.#nextBlock(source);
     if (block === undefined) return false;
     const request: BlockRequest = {
       download: this,
@@ -182,6 +203,21 @@ export class Download {
     this.#requestCount++;
     this.#inFlight.set(block, (this.#inFlight.get(block) ?? 0) + 1);
     return true;
+  }
+
+  #nextBlock({ has, outstanding, refused }: Source): number | undefined {
+    const asked = (block: number) =>
+      outstanding.has(block) || refused.has(block) || this.#pending.has(block);
+    for (const block of this.#host.urgentBlocks?.() ?? []) {
+      if (this.file.held.has(block) || this.#inFlight.has(block)) continue;
+      if (asked(block) || !has.has(block)) continue;
+      // A player will read on from here.
+      this.#searchStart = block;
+      return block;
+    }
+    if (!this.wantsAll) return undefined;
+    const pick = this.#pickState();
+    return pickBlock(pick, has, asked) ?? pickEndgame(pick, has, asked);
   }
 
   #pickState(): PickState {
@@ -226,13 +262,16 @@ export class Download {
   /** The block and its proof are complete, and the request is closed. */
   finish(request: BlockRequest): void {
     this.#release(request);
-    const { source } = request;
+    const { source, block } = request;
     source.window = Math.min(REQUESTS_PER_SOURCE_MAX, source.window + 1);
-    this.#pendingCount++;
-    void this.#verifyAndStore(request).finally(() => {
-      this.#pendingCount--;
-      this.pump();
-    });
+    // Of two copies of a block, the first counts. If it is invalid, the block is requested again.
+    if (!this.#pending.has(block) && !this.#isStopped) {
+      const storing = this.#verifyAndStore(request).finally(() => {
+        this.#pending.delete(block);
+        this.pump();
+      });
+      this.#pending.set(block, storing);
+    }
     this.pump();
   }
 
@@ -243,10 +282,11 @@ export class Download {
     this.pump();
   }
 
-  /** [CLI-4] A source is dropped after INVALID_BLOCKS_MAX invalid blocks. */
+  /** [CLI-4] A source is dropped after SOURCE_STRIKES_MAX invalid blocks or silences. */
   strike(source: Source): void {
     source.strikes++;
-    if (source.strikes >= INVALID_BLOCKS_MAX) this.#cancelRequests(source);
+    source.window = 1;
+    if (source.strikes >= SOURCE_STRIKES_MAX) this.#cancelRequests(source);
     this.pump();
   }
 
@@ -277,22 +317,20 @@ export class Download {
       }
       if (this.#isStopped || file.held.has(block)) return;
       const data = input.subarray(LEAF_PREFIX_BYTES);
-      await this.#host.platform.blobs.write(file.blob, block * BLOCK_BYTES, data);
+      await file.write(block, data);
       if (length === BLOCK_BYTES) this.#freeBuffers.push(buffer);
     } catch (cause) {
       const full = cause instanceof Error && cause.name === 'QuotaExceededError';
       this.failure = full ? 'STORE_FULL' : 'DEVICE_FAILED';
-      this.#host.onFailed(this);
+      this.#host.onFailed?.(this);
       return;
     }
     if (!file.held.set(block)) return;
-    file.users.add(source.peer.user);
-    if (source.peer.relayed) file.bytesThroughServer += length;
     this.#cancelDuplicates(block);
-    this.#host.onBlock(source.peer);
-    if (file.complete && !this.#isStopped) {
+    this.#host.onBlock?.(source.peer, length);
+    if (file.held.full && !this.#isStopped) {
       this.#isStopped = true;
-      this.#host.onComplete(this);
+      this.#host.onComplete?.();
     }
   }
 

@@ -34,12 +34,13 @@ export class FileRegistry {
   }
 
   /** The file from which a device may get the block. If several sizes match the root, the most complete one. */
-  toServe(peer: Peer, { root, block }: { root: Bytes; block: number }): SharedFile | undefined {
-    let best: SharedFile | undefined;
-    for (const { file } of this.ofRoot(root)) {
+  toServe(peer: Peer, { root, block }: { root: Bytes; block: number }): FileState | undefined {
+    let best: FileState | undefined;
+    for (const fileState of this.ofRoot(root)) {
+      const { file } = fileState;
       if (!audienceAmong(file.servedPools, peer) || !file.held.has(block)) continue;
-      if (best === undefined || file.complete || file.held.count > best.held.count) best = file;
-      if (best.complete) return best;
+      if (file.complete) return fileState;
+      if (best === undefined || file.held.count > best.file.held.count) best = fileState;
     }
     return best;
   }

@@ -1,10 +1,13 @@
 // The state of one known file: the pools in which it was offered, and its transfers.
 
+import type { FileEntry } from '../entry-view.ts';
 import type { Peer } from '../mesh/peer.ts';
 import { Bitfield } from './bitfield.ts';
 import type { Download } from './download.ts';
+import type { FileUse } from './file-use.ts';
 import type { SharedFile } from './shared-file.ts';
 import { Speed } from './speed.ts';
+import { WaitingReads } from './waiting-reads.ts';
 
 export interface FileState {
   /** Pools (hex) in which the file was offered; their devices are asked for it. */
@@ -15,6 +18,11 @@ export interface FileState {
   readonly completeOn: Set<string>;
   /** If the file is complete here: the blocks that connected devices (hex) reported or were sent. */
   readonly partlyOn: Map<string, Bitfield>;
+  /** Unless the file is complete here: the connected devices that have all of it. */
+  readonly connectedHolders: Set<Peer>;
+  readonly reads: WaitingReads;
+  /** What has been downloaded or, if the file is complete, uploaded, and since when. */
+  moved: { readonly sinceMs: number; bytes: number } | undefined;
   readonly sentSpeed: Speed;
   bytesSent: number;
   isSaving: boolean;
@@ -28,6 +36,9 @@ export function createFileState(file: SharedFile, nowMs: number): FileState {
     download: undefined,
     completeOn: new Set(),
     partlyOn: new Map(),
+    connectedHolders: new Set(),
+    reads: new WaitingReads(),
+    moved: undefined,
     sentSpeed: new Speed(nowMs),
     bytesSent: 0,
     isSaving: false,
@@ -65,6 +76,11 @@ export interface TransferFacts {
   readonly partlyOn: ReadonlyMap<string, Bitfield>;
   readonly bytesSent: number;
   readonly failure: Download['failure'];
+  readonly offers: Readonly<FileUse['offers']>;
+  readonly marks: Pick<
+    FileEntry['transfer'],
+    'isPaused' | 'isOriginalLost' | 'isOriginal' | 'isKept' | 'peopleOnline'
+  >;
 }
 
 export function transferFacts(fileState: FileState): TransferFacts {
@@ -84,11 +100,25 @@ export function transferFacts(fileState: FileState): TransferFacts {
     partlyOn,
     bytesSent,
     failure: download?.failure,
+    offers: file.use.offers,
+    marks: marksOf(fileState),
+  };
+}
+
+function marksOf({ file, connectedHolders }: FileState): TransferFacts['marks'] {
+  const { use, complete } = file;
+  const peopleOnline = new Set(Array.from(connectedHolders, ({ user }) => user)).size;
+  return {
+    ...(!complete && !file.wanted && use.isDeclined && file.held.count > 0 && { isPaused: true }),
+    ...(file.isLost && { isOriginalLost: true }),
+    ...(complete && use.isLinked && { isOriginal: true }),
+    ...(use.isKept && { isKept: true }),
+    ...(!complete && peopleOnline > 0 && { peopleOnline }),
   };
 }
 
 function stateOf({ file, download }: FileState): TransferFacts['state'] {
   if (file.complete) return 'complete';
   if (download?.failure !== undefined) return 'failed';
-  return download?.receiving === true ? 'receiving' : 'waiting';
+  return file.wanted && download?.receiving === true ? 'receiving' : 'waiting';
 }

@@ -1,4 +1,4 @@
-import type { ChannelFrame } from '@rockpool/protocol';
+import type { Bytes, ChannelFrame } from '@rockpool/protocol';
 import type { SharedFile } from './shared-file.ts';
 
 const PAGE_BYTES = 32 * 1024;
@@ -14,4 +14,9 @@ export function haveFrames({ root, size, held, complete }: SharedFile): readonly
     frames.push({ type: 'have', root, blocks, from: at * 8, bits });
   }
   return frames;
+}
+
+/** Says that the file was deleted here. */
+export function haveNothing(root: Bytes): ChannelFrame {
+  return { type: 'have', root, blocks: 0, from: 0, bits: new Uint8Array(0) };
 }

@@ -1,14 +1,7 @@
-// Copies a file into this device's store. It is read once, and hashed and written block by block with
-// constant memory. The copy is served to others after a restart.
+// Hashes a file block by block with constant memory. Unless the platform can read it in place, the same pass copies it into
+// this device's store, from which it is served after a restart.
 
-import {
-  BLOCK_BYTES,
-  type Bytes,
-  blockCount,
-  leafInput,
-  sha256Bytes,
-  toHex,
-} from '@rockpool/protocol';
+import { BLOCK_BYTES, type Bytes, blockCount, leafInput, sha256Bytes } from '@rockpool/protocol';
 import { HASH_PARALLEL_BLOCKS } from '../limits.ts';
 import type { Platform } from '../ports.ts';
 import type { FileSource } from '../view.ts';
@@ -19,17 +12,27 @@ import { type FileStores, SharedFile } from './shared-file.ts';
 const CHUNK_BYTES = BLOCK_BYTES * HASH_PARALLEL_BLOCKS;
 const HASH_BYTES = 32;
 
+export interface ImportTarget {
+  readonly blob: string;
+  readonly stores: FileStores;
+  /** This many first blocks can be read from the blob. */
+  readonly onStored: ((blocks: number) => void) | undefined;
+}
+
 /** If the import fails, all its data is deleted. */
 export async function importFile(
   platform: Platform,
-  stores: FileStores,
   source: FileSource,
+  target: ImportTarget,
 ): Promise<SharedFile> {
-  const blob = toHex(platform.random.bytes(16));
+  const { blob, stores } = target;
   const hashes = new HashTree(stores.pages, blob, blockCount(source.size));
   try {
-    const root = await copyAndHash(platform, stores, source, { blob, hashes });
+    const mayLink = source.original !== undefined && source.size > 0;
+    const isLinked = mayLink && (await platform.blobs.link?.(blob, source.original)) === true;
+    const root = await copyAndHash(platform, source, { ...target, hashes, isLinked });
     const file = new SharedFile(root, source.size, blob, stores);
+    file.use.isLinked = isLinked;
     file.held.fill();
     return file;
   } catch (cause) {
@@ -42,10 +45,10 @@ export async function importFile(
 /** Returns the root hash over all blocks. */
 async function copyAndHash(
   platform: Platform,
-  stores: FileStores,
   source: FileSource,
-  { blob, hashes }: { readonly blob: string; readonly hashes: HashTree },
+  target: ImportTarget & { readonly hashes: HashTree; readonly isLinked: boolean },
 ): Promise<Bytes> {
+  const { blob, stores, onStored, hashes, isLinked } = target;
   const blocks = blockCount(source.size);
   if (blocks === 0) return sha256Bytes(new Uint8Array(0));
   const roots = new Uint8Array(Math.ceil(blocks / PAGE_LEAVES) * HASH_BYTES);
@@ -59,8 +62,9 @@ async function copyAndHash(
       if (piece.length !== length) throw new Error('the file changed while it was read');
       await Promise.all(pending);
       const block = offset / BLOCK_BYTES;
+      if (block > 0) onStored?.(block);
       pending = [
-        platform.blobs.write(blob, offset, piece),
+        ...(isLinked ? [] : [platform.blobs.write(blob, offset, piece)]),
         hashBlocks(platform, piece, leaves.subarray((block % PAGE_LEAVES) * HASH_BYTES)),
       ];
       // Awaited above or below. Until then, a failure must not count as an unhandled rejection.

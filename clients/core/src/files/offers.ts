@@ -1,30 +1,30 @@
-// Decides which offered files are downloaded automatically: small ones, if there is enough free space. Others
-// wait for a request.
+// Decides which offered files are downloaded automatically: those that the settings allow, if there is enough free
+// space. Others wait for a request.
 
 import { type Bytes, toHex } from '@rockpool/protocol';
-import { AUTO_DOWNLOAD_BYTES_MAX, FREE_BYTES_RESERVED } from '../limits.ts';
+import { FREE_BYTES_RESERVED } from '../limits.ts';
 import type { Platform } from '../ports.ts';
 import type { FileRegistry } from './file-registry.ts';
+import type { StoredFileSettings } from './file-settings.ts';
 import type { FileState } from './file-state.ts';
+import type { ReceivedDrafts } from './received-drafts.ts';
 import { type FileStores, fileId, SharedFile } from './shared-file.ts';
 
 export interface Offer {
-  readonly pool: string;
+  /** The pool, or a smaller audience in it. */
+  readonly audience: string;
   readonly root: Bytes;
   readonly size: number;
-  /** False for a file that only a request downloads. */
-  readonly isAutomatic?: boolean;
-}
-
-/** Whether a file of this size is downloaded without a request. */
-export function isAutoDownloaded(size: number): boolean {
-  return size <= AUTO_DOWNLOAD_BYTES_MAX;
+  /** The pool whose settings say whether the file comes by itself. Without it, only a request downloads the file. */
+  readonly automaticIn?: string;
 }
 
 export interface OffersHost {
   readonly platform: Platform;
   readonly stores: FileStores;
   readonly registry: FileRegistry;
+  readonly settings: StoredFileSettings;
+  readonly drafts: ReceivedDrafts;
   /** Resolves when the stored files are known. */
   load(): Promise<void>;
   /** Files were offered in a pool, so its devices can be asked for them. */
@@ -59,11 +59,9 @@ export class Offers {
   }
 
   /** Adds the file to the registry. Undefined if too many sizes are claimed for this root. */
-  register({ pool, root, size }: Offer): FileState | undefined {
-    const { stores, registry } = this.#host;
-    const blob = this.newBlobName();
-    const fileState =
-      registry.get(fileId(root, size)) ?? registry.add(new SharedFile(root, size, blob, stores));
+  register({ audience: pool, root, size }: Offer): FileState | undefined {
+    const { registry } = this.#host;
+    const fileState = registry.get(fileId(root, size)) ?? registry.add(this.#newFile(root, size));
     if (fileState === undefined) return undefined;
     registry.addToPool(fileState, pool);
     // [FILE-5] An empty file is no secret, and nothing is from the person's own devices.
@@ -76,12 +74,28 @@ export class Offers {
     return fileState;
   }
 
+  #newFile(root: Bytes, size: number): SharedFile {
+    const { stores, drafts } = this.#host;
+    const draft = drafts.take(fileId(root, size));
+    const file = new SharedFile(root, size, draft?.blob ?? this.newBlobName(), stores);
+    file.draft = draft;
+    return file;
+  }
+
+  /** A file of the same size that is here is most likely the same one, which need not come again. */
+  async acceptsDraft(pool: string, size: number): Promise<boolean> {
+    const { platform, registry, settings } = this.#host;
+    if (platform.fetchesOnRequest || !settings.comesByItself(pool, size)) return false;
+    for (const { file } of registry.all()) if (file.size === size) return false;
+    return size <= (await this.#freeBytesLeft());
+  }
+
   newBlobName(): string {
     return toHex(this.#host.platform.random.bytes(16));
   }
 
   async #process(): Promise<void> {
-    const { platform, registry, load, onOffered } = this.#host;
+    const { platform, registry, settings, load, onOffered } = this.#host;
     await load();
     let freeBytes = await this.#freeBytesLeft();
     const offers = this.#pending;
@@ -89,10 +103,8 @@ export class Offers {
     this.#processing = undefined;
     const byPool = new Map<string, FileState[]>();
     for (const offer of offers) {
-      const { pool, root, size, isAutomatic = true } = offer;
-      const small = isAutomatic && !platform.fetchesOnRequest && isAutoDownloaded(size);
-      // Do not allocate memory for large files that nobody requested: false offers cost their author nothing.
-      if (!small && registry.get(fileId(root, size)) === undefined) continue;
+      const { audience: pool, root, size, automaticIn } = offer;
+      if (platform.fetchesOnRequest && registry.get(fileId(root, size)) === undefined) continue;
       const fileState = this.register(offer);
       if (fileState === undefined) continue;
       const { file } = fileState;
@@ -101,7 +113,12 @@ export class Offers {
       byPool.set(pool, inPool);
       if (file.complete || registry.awaited.has(fileState)) continue;
       const missing = size - file.bytesHeld;
-      file.wanted ||= small && missing <= freeBytes;
+      if (automaticIn !== undefined && !platform.fetchesOnRequest && !file.use.isDeclined) {
+        // More than the cache holds would only be deleted again.
+        const fitsCache = registry.awaited.bytes + missing <= settings.current.cacheBytes;
+        const fits = missing <= freeBytes && (fitsCache || this.#host.isOwnPool(pool));
+        file.wanted ||= fits && settings.comesByItself(automaticIn, size);
+      }
       if (!file.wanted) continue;
       registry.awaited.update(fileState);
       freeBytes -= missing;
@@ -112,10 +129,8 @@ export class Offers {
   /** Free space for further automatic downloads, after those that are pending. */
   async #freeBytesLeft(): Promise<number> {
     const freeBytes = await this.#host.platform.blobs.room().catch(() => undefined);
-    return (
-      (freeBytes ?? Number.POSITIVE_INFINITY) -
-      FREE_BYTES_RESERVED -
-      this.#host.registry.awaited.bytes
-    );
+    const { registry, drafts } = this.#host;
+    const pending = registry.awaited.bytes + drafts.bytes;
+    return (freeBytes ?? Number.POSITIVE_INFINITY) - FREE_BYTES_RESERVED - pending;
   }
 }

@@ -15,7 +15,8 @@ export function reportProgress(clock: Clock, fileState: FileState, reports: Repo
   const { save, announce } = reports;
   if (fileState.file.complete) return;
   // A file that is not wanted any more may be deleted by then.
-  const isLoading = () => fileState.file.wanted && !fileState.file.complete;
+  const isLoading = () =>
+    (fileState.file.wanted || fileState.download !== undefined) && !fileState.file.complete;
   if (!fileState.isSaving) {
     fileState.isSaving = true;
     clock.after(BITFIELD_SAVE_MS, () => {

@@ -24,6 +24,8 @@ import type { BlobPort, StorePort } from '../ports.ts';
 import { rowKeys } from '../store/row-keys.ts';
 import type { RowWriter } from '../store/row-writer.ts';
 import { Bitfield } from './bitfield.ts';
+import { type DraftBlocks, draftProofs } from './draft-blocks.ts';
+import { decodeFileUse, encodeFileUse, newFileUse } from './file-use.ts';
 import { readFirstVersionHashes } from './first-version-hashes.ts';
 import type { HashPages } from './hash-pages.ts';
 import { HashTree } from './hash-tree.ts';
@@ -69,6 +71,9 @@ export class SharedFile {
   readonly held: Bitfield;
   /** The file was requested, or is downloaded automatically. */
   wanted = false;
+  use = newFileUse();
+  /** Blocks that are written but not proven. The block after them proves them. */
+  draft: DraftBlocks | undefined;
   bytesThroughServer = 0;
   /** Users (hex) whose devices sent the file here, or received it if it was offered here. */
   readonly users = new Set<string>();
@@ -101,6 +106,11 @@ export class SharedFile {
     return this.held.full;
   }
 
+  /** The original was moved, changed or deleted. Nothing may be written to this file. */
+  get isLost(): boolean {
+    return this.use.isLinked && !this.complete;
+  }
+
   get bytesHeld(): number {
     const last = this.blocks - 1;
     if (last < 0 || !this.held.has(last)) return this.held.count * BLOCK_BYTES;
@@ -118,7 +128,30 @@ export class SharedFile {
     if (!verifyMerkleProof(leaf, block, this.blocks, proof, this.root)) return false;
     await this.#migrateHashes();
     await this.#hashes.addProof(block, leaf, proof);
+    if (block === this.draft?.leaves.length) await this.#proveDraft(this.draft, { leaf, proof });
     return true;
+  }
+
+  /** [FILE-10] Blocks of the draft that have no valid proof stay missing, and are downloaded again. */
+  async #proveDraft(draft: DraftBlocks, next: Parameters<typeof draftProofs>[2]): Promise<void> {
+    await draft.written;
+    const proofOf = draftProofs(draft.leaves, this.blocks, next);
+    for (const [block, leaf] of draft.leaves.entries()) {
+      if (await this.verifyLeaf(block, leaf, proofOf(block))) this.held.set(block);
+    }
+    this.draft = undefined;
+  }
+
+  write(block: number, data: Bytes): Promise<void> {
+    return this.#stores.blobs.write(this.blob, block * BLOCK_BYTES, data);
+  }
+
+  /** Undefined if the block cannot be read. */
+  async readBlock(block: number): Promise<Bytes | undefined> {
+    const length = blockLength(this.size, block);
+    const reading = this.#stores.blobs.read(this.blob, block * BLOCK_BYTES, length);
+    const data = await reading.catch(() => undefined);
+    return data?.length === length ? data : undefined;
   }
 
   /** Saves all changes. No bit becomes durable before its block and its hashes. */
@@ -131,22 +164,47 @@ export class SharedFile {
 
   async #save(): Promise<void> {
     const { blobs, writer } = this.#stores;
-    const row = this.#row();
+    if (this.isLost) return;
+    const [row, use] = [this.#row(), encodeFileUse(this.use)];
     await this.#migrateHashes();
     await blobs.flush(this.blob);
-    await Promise.all([this.#hashes.save(writer), writer.put(rowKeys.file(this.id), row)]);
+    await Promise.all([
+      this.#hashes.save(writer),
+      writer.put(rowKeys.file(this.id), row),
+      writer.put(rowKeys.fileUse(this.id), use),
+    ]);
   }
 
   /** The same file, of which nothing is here. Its row is saved after those of this one. */
   withoutContent(blob: string): SharedFile {
     const empty = new SharedFile(this.root, this.size, blob, this.#stores);
     empty.#saving = this.#saving;
+    Object.assign(empty.use, { isDeclined: true, offers: this.use.offers });
     return empty;
+  }
+
+  /** The same file after its original was lost. It is never saved. */
+  withoutOriginal(): SharedFile {
+    const lost = this.withoutContent(this.blob);
+    lost.use.isLinked = true;
+    return lost;
+  }
+
+  /** Takes over what was decided about another copy of the same file. */
+  replaces(other: SharedFile): void {
+    const { isKept, offers } = other.use;
+    Object.assign(this.use, { isKept, offers });
+    this.#saving = other.#saving;
+    for (const pool of other.servedPools) this.servedPools.add(pool);
   }
 
   /** Deletes the file from this device. */
   async remove(): Promise<void> {
-    await this.#stores.writer.put(rowKeys.file(this.id), undefined);
+    const { writer } = this.#stores;
+    await this.#saving;
+    await Promise.all(
+      [rowKeys.file, rowKeys.fileUse].map((key) => writer.put(key(this.id), undefined)),
+    );
     await this.removeContent();
   }
 
@@ -194,11 +252,11 @@ export class SharedFile {
   }
 
   /**
-   * Restores a file from its row; undefined if the row is invalid. Its blocks count only if `hasContent`
+   * Restores a file from its row and that of its use; undefined if the row is invalid. Its blocks count only if `hasContent`
    * confirms that the content still exists.
    */
   static async restore(
-    [key, row]: readonly [string, Bytes],
+    [key, row, useRow]: readonly [key: string, row: Bytes, useRow?: Bytes | undefined],
     stores: FileStores,
     hasContent: (blob: string) => Promise<boolean>,
   ): Promise<SharedFile | undefined> {
@@ -209,6 +267,9 @@ export class SharedFile {
     const stored = decoded.value;
     const file = new SharedFile(hash, stored.size, stored.blob, stores);
     file.wanted = stored.wanted === 1;
+    file.use = decodeFileUse(useRow);
+    if (file.use.isLinked && (await stores.blobs.size(file.blob)) !== file.size)
+      return file.withoutOriginal();
     if (stored.size > 0 && !(await hasContent(stored.blob))) return file;
     file.held.merge(0, stored.bits);
     for (const user of stored.users) file.users.add(toHex(user));

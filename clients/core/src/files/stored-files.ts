@@ -18,8 +18,10 @@ export async function loadStoredFiles(stores: FileStores): Promise<readonly Shar
   const files: SharedFile[] = [];
   let unread = 0;
   for (const digit of KEY_PAGES) {
-    for (const row of await store.list(rowKeys.files + digit)) {
-      const file = await SharedFile.restore(row, stores, hasContent);
+    const uses = new Map(await store.list(rowKeys.fileUse(digit)));
+    for (const [key, row] of await store.list(rowKeys.files + digit)) {
+      const use = uses.get(rowKeys.fileUse(key.slice(rowKeys.files.length)));
+      const file = await SharedFile.restore([key, row, use], stores, hasContent);
       if (file === undefined) unread++;
       else files.push(file);
     }

@@ -2,47 +2,45 @@
 // limit.
 
 import {
-  BLOCK_BYTES,
   BLOCK_FRAME_BYTES_MAX,
   BLOCK_FRAME_PAYLOAD_BYTES,
   type Bytes,
-  blockLength,
   encodeBlockFrame,
 } from '@rockpool/protocol';
 import { BULK_BUFFER_HIGH_BYTES, READ_AHEAD_BLOCKS, REQUESTS_SERVED_MAX } from '../limits.ts';
 import type { Peer } from '../mesh/peer.ts';
-import type { Platform } from '../ports.ts';
-import type { SharedFile } from './shared-file.ts';
+
+/** A block that a device may get. If `read` or `proof` fails or has no result, the request is refused. */
+export interface ServedBlock {
+  read(): Promise<Bytes | undefined>;
+  proof(): Promise<readonly Bytes[] | undefined>;
+  onSent(): void;
+}
 
 interface Job {
   readonly transfer: number;
-  readonly file: SharedFile;
-  readonly block: number;
+  readonly block: ServedBlock;
   data: Promise<Bytes | undefined> | undefined;
 }
 
 export class Upload {
-  readonly #platform: Platform;
   readonly #peer: Peer;
-  readonly #onSent: (file: SharedFile, block: number) => void;
   /** Reused for every frame, because a channel copies what it sends. */
   readonly #frame = new Uint8Array(BLOCK_FRAME_BYTES_MAX);
   #jobs: Job[] = [];
   #running = false;
 
-  constructor(platform: Platform, peer: Peer, onSent: (file: SharedFile, block: number) => void) {
-    this.#platform = platform;
+  constructor(peer: Peer) {
     this.#peer = peer;
-    this.#onSent = onSent;
   }
 
-  /** `file` is undefined if this device has no such file or may not serve it. */
-  request(transfer: number, file: SharedFile | undefined, block: number): void {
-    if (file === undefined || !file.held.has(block) || this.#jobs.length >= REQUESTS_SERVED_MAX) {
+  /** `block` is undefined if this device has no such block or may not serve it. */
+  request(transfer: number, block: ServedBlock | undefined): void {
+    if (block === undefined || this.#jobs.length >= REQUESTS_SERVED_MAX) {
       this.#peer.send({ type: 'proof', transfer });
       return;
     }
-    this.#jobs.push({ transfer, file, block, data: undefined });
+    this.#jobs.push({ transfer, block, data: undefined });
     this.pump();
   }
 
@@ -66,10 +64,10 @@ export class Upload {
   }
 
   async #serve(job: Job): Promise<void> {
-    const { transfer, file, block } = job;
+    const { transfer, block } = job;
     const [data, hashes] = await Promise.all([
       job.data ?? this.#read(job),
-      file.proof(block).catch(() => undefined),
+      block.proof().catch(() => undefined),
     ]);
     if (data === undefined || hashes === undefined) {
       this.#peer.send({ type: 'proof', transfer });
@@ -81,16 +79,10 @@ export class Upload {
       const frame = encodeBlockFrame({ transfer, offset, payload }, this.#frame);
       if (!this.#peer.sendBulk(frame)) return;
     }
-    this.#onSent(file, block);
+    block.onSent();
   }
 
-  async #read({ file, block }: Job): Promise<Bytes | undefined> {
-    const length = blockLength(file.size, block);
-    try {
-      const data = await this.#platform.blobs.read(file.blob, block * BLOCK_BYTES, length);
-      return data.length === length ? data : undefined;
-    } catch {
-      return undefined;
-    }
+  #read({ block }: Job): Promise<Bytes | undefined> {
+    return block.read().catch(() => undefined);
   }
 }

@@ -29,7 +29,7 @@ export async function saveEntry(
     const source = `${entry.author.name} in ${room.view().name}`;
     return succeeded({ entryId: await quote(own, source, entry.text) });
   }
-  const opened = openFile(core, room, entryId);
+  const opened = await openFile(core, room, entryId);
   return opened.ok ? offerFile(core, own, { source: opened.value, once: true }) : opened;
 }
 

@@ -2,7 +2,6 @@
 
 import { type Ref, toHex, USER_POOLS_MAX, uint } from '@rockpool/protocol';
 import type { QuietHours } from '@rockpool/protocol/push';
-import type { Transfer } from '../account-view.ts';
 import type { Core } from '../core.ts';
 import { LAST_SEEN_INTERVAL_MS } from '../limits.ts';
 import type { Peer, PeerHandlers } from '../mesh/peer.ts';
@@ -26,7 +25,7 @@ import type { Account } from '../store/account.ts';
 import { ConnectedPools } from './connected-pools.ts';
 import { FirstSyncState } from './first-sync.ts';
 import { saveDraft } from './own-actions.ts';
-import { addTransfer, transfersOf } from './transfer-history.ts';
+import { OwnFiles } from './own-files.ts';
 
 export interface OwnDevicesHost {
   /** Reads the new links of a pool's chain. */
@@ -43,6 +42,7 @@ export class OwnDevices {
   readonly firstSync: FirstSyncState;
   readonly push: OwnPush;
   readonly search: Search;
+  readonly files: OwnFiles;
   /** Here, so that they are loaded with the pools, and not with the first page. */
   readonly actions = { ...POOL_ACTIONS, sendText, offerFile, openFile };
   /** By pool (hex). */
@@ -65,6 +65,7 @@ export class OwnDevices {
     });
     this.push = new OwnPush(core);
     this.search = new Search(core);
+    this.files = new OwnFiles(core, this.values);
     this.firstSync = new FirstSyncState(core, account);
     this.#sync = new ValueSync({
       values: this.values,
@@ -87,6 +88,7 @@ export class OwnDevices {
 
   async load(): Promise<void> {
     await Promise.all([this.values.load(), this.firstSync.load()]);
+    this.files.cache.checkSoon();
   }
 
   /** Resolves once no push is under way. */
@@ -94,6 +96,7 @@ export class OwnDevices {
     this.#cancelSeen?.();
     this.pools.stop();
     this.search.stop();
+    this.files.cache.stop();
     return Promise.all([this.push, ...this.#senders.values()].map((part) => part.stop()));
   }
 
@@ -172,28 +175,6 @@ export class OwnDevices {
     const { session } = this.#core;
     if (session.online)
       this.values.set('seen', device, Math.floor(session.nowMs())).catch(() => {});
-  }
-
-  /** What an always-on device fetches by itself is no part of the person's history. */
-  onDownloaded(fileId: string): void {
-    if (this.#core.platform.deviceKind === 'anchor') return;
-    for (const room of this.#core.rooms.values()) {
-      const [entryId] = room.files.entriesOf(fileId);
-      if (entryId !== undefined) this.addTransfer('received', room, entryId);
-    }
-  }
-
-  addTransfer(direction: Transfer['direction'], room: PoolRoom, entryId: string): void {
-    const account = this.#core.account();
-    const entry = room.entry(entryId);
-    if (account === undefined || entry?.kind !== 'file') return;
-    const timeMs = Math.floor(this.#core.session.nowMs());
-    const facts = { direction, poolId: room.id, deviceId: toHex(account.device), timeMs };
-    addTransfer(this.values, entry, facts).catch(() => {});
-  }
-
-  transfers(): readonly Transfer[] {
-    return transfersOf(this.values);
   }
 
   #onValuesChanged(section: string, keys: readonly string[], from: string | undefined): void {

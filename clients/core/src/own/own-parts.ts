@@ -8,3 +8,4 @@ export {
 } from './notification-actions.ts';
 export { saveEntry, setPicture, shareDraft } from './own-actions.ts';
 export { OwnDevices } from './own-devices.ts';
+export { createSwarm } from './own-files.ts';

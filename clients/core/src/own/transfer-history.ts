@@ -1,38 +1,66 @@
 // Which files the person's devices have sent and received. The newest ones are kept.
 
 import {
+  array,
   FILE_NAME_BYTES_MAX,
+  FULL_NAME_BYTES_MAX,
   map,
   oneOf,
   sha256Bytes,
   text,
+  toCleanLine,
   toHex,
   uint,
   utf8,
 } from '@rockpool/protocol';
 import type { Transfer } from '../account-view.ts';
 import type { FileEntry } from '../entry-view.ts';
+import { truncate } from '../messages/clean-text.ts';
 import type { SharedValues } from '../sharing/shared-values.ts';
 
 const KEY_DIGITS = 16;
 const id = text(128);
-const transferShape = map({
-  direction: oneOf('sent', 'received'),
-  name: text(FILE_NAME_BYTES_MAX),
-  size: uint(),
-  poolId: id,
-  deviceId: id,
-  timeMs: uint(),
-});
+const PEOPLE_MAX = 3;
+const SAVED_AS_BYTES_MAX = 1024;
+const transferShape = map(
+  {
+    direction: oneOf('sent', 'received'),
+    name: text(FILE_NAME_BYTES_MAX),
+    size: uint(),
+    poolId: id,
+    deviceId: id,
+    timeMs: uint(),
+  },
+  {
+    entryId: id,
+    people: array(text(FULL_NAME_BYTES_MAX * 2), PEOPLE_MAX),
+    bytesPerSecond: uint(),
+    savedAs: text(SAVED_AS_BYTES_MAX),
+  },
+);
 
-/** The version is the time of the offer, so that a new device that fetches old files replaces no newer transfers. */
-export function addTransfer(
+/**
+ * Adds a transfer, or further facts to it. The version begins at the time of the offer, so that a new device that fetches old
+ * files replaces no newer transfers.
+ */
+export function noteTransfer(
   values: SharedValues,
-  { id: entryId, name, size, timeMs: offeredMs }: FileEntry,
-  facts: Omit<Transfer, 'name' | 'size'>,
+  { id: entryId, name, folder, size, timeMs: offeredMs }: FileEntry,
+  place: Pick<Transfer, 'poolId' | 'deviceId' | 'timeMs'>,
+  { people, savedAs, ...facts }: Partial<Transfer>,
 ): Promise<void> {
-  const key = toHex(sha256Bytes(utf8(facts.deviceId + entryId))).slice(0, KEY_DIGITS);
-  return values.raise('transfer', key, offeredMs, { ...facts, name, size });
+  const key = toHex(sha256Bytes(utf8(place.deviceId + entryId))).slice(0, KEY_DIGITS);
+  return values.raise('transfer', key, Math.max(offeredMs, values.version('transfer', key) + 1), {
+    direction: 'received',
+    ...place,
+    ...values.get('transfer', key, transferShape),
+    ...facts,
+    entryId,
+    name: folder?.name ?? name,
+    size,
+    ...(people && { people: people.slice(0, PEOPLE_MAX) }),
+    ...(savedAs && { savedAs: truncate(toCleanLine(savedAs), SAVED_AS_BYTES_MAX) }),
+  });
 }
 
 /** The newest first. */

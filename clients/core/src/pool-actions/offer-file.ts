@@ -34,7 +34,7 @@ export async function offerFile(
   const type = named === '' || utf8(named).length > MEDIA_TYPE_BYTES_MAX ? PLAIN_MEDIA_TYPE : named;
   const name = cleanFileName(source.name, FILE_NAME_BYTES_MAX);
   try {
-    const file = await swarm.importFile({ ...source, read: readUnchanged(source) });
+    const file = await swarm.importFile({ ...source, read: readUnchanged(source) }, audiences);
     const isNew = await swarm.shareFile(audiences, file);
     const { root, size } = file;
     const isPlain = to === undefined && replyTo === undefined;
@@ -42,10 +42,12 @@ export async function offerFile(
     if (earlier !== undefined) return succeeded({ entryId: earlier, isEarlier: true });
     let result: ActionResult<FileOffer> | undefined;
     try {
+      await swarm.markOffered(file.id, room.id);
       result = await write.value({ file: { v: 1, hash: 'sha256', root, size, type, name } });
       if (result.ok) core.onOffered(room, result.value.entryId);
       return result;
     } finally {
+      if (!result?.ok) swarm.file(file.id)?.use.offers.delete(room.id);
       if (isNew && !result?.ok) await swarm.withdraw(file.id, audiences).catch(() => {});
     }
   } catch (cause) {
@@ -69,22 +71,25 @@ function readUnchanged(source: FileSource): FileSource['read'] {
   };
 }
 
-export function openFile(
-  { swarm, platform: { blobs } }: Pick<Core, 'swarm' | 'platform'>,
+export async function openFile(
+  { swarm }: Pick<Core, 'swarm'>,
   room: PoolRoom,
   entryId: Id,
-): ActionResult<FileSource> {
+  { isEarly = false }: { readonly isEarly?: boolean } = {},
+): Promise<ActionResult<FileSource>> {
   const entry = room.entry(entryId);
-  const file = swarm.file(room.files.ofEntry(entryId)?.id ?? '');
-  if (entry?.kind !== 'file' || file === undefined || !file.complete) return failed('FILE_BLOCK');
+  const id = room.files.ofEntry(entryId)?.id ?? '';
+  await swarm.checkOriginal(id);
+  if (swarm.file(id)?.isLost) return failed('FILE_ORIGINAL_LOST');
+  if (isEarly) await room.files.prepareReads(entryId);
+  const file = swarm.file(id);
+  if (entry?.kind !== 'file' || file === undefined || !(file.complete || isEarly))
+    return failed('FILE_BLOCK');
   return succeeded<FileSource>({
     name: entry.name,
     size: entry.size,
     mediaType: entry.mediaType,
-    blobName: file.blob,
-    read: (offset, length) =>
-      file.size === 0
-        ? Promise.resolve(new Uint8Array(0))
-        : blobs.read(file.blob, offset, Math.min(length, file.size - offset)),
+    ...(file.complete && { blobName: file.blob }),
+    read: (offset, length) => swarm.read(id, offset, length),
   });
 }

@@ -82,9 +82,10 @@ export class PoolFiles {
 
   async #offer(entryId: string, file: OfferedFile): Promise<void> {
     const { root, size, isAutomatic } = file;
-    const { swarm } = this.#host;
+    const { swarm, pool } = this.#host;
+    const offer = { root, size, ...(isAutomatic && { automaticIn: pool }) };
     await Promise.all(
-      this.#audiencesOf(entryId).map((to) => swarm.addOffer(to, root, size, isAutomatic)),
+      this.#audiencesOf(entryId).map((audience) => swarm.addOffer({ ...offer, audience })),
     );
     this.#onOffered(entryId, file);
   }
@@ -98,6 +99,15 @@ export class PoolFiles {
     }
     this.#onOffered(entryId, file);
     return true;
+  }
+
+  /** Lets `swarm.read` download parts of an entry's file. */
+  async prepareReads(entryId: string): Promise<void> {
+    const file = this.#byEntry.get(entryId);
+    if (file === undefined) return;
+    for (const audience of this.#audiencesOf(entryId)) {
+      await this.#host.swarm.register(audience, file.root, file.size);
+    }
   }
 
   #onOffered(entryId: string, { id }: OfferedFile): void {
@@ -142,7 +152,7 @@ export class PoolFiles {
       const file = this.#byEntry.get(id);
       if (file === undefined) continue;
       file.isAutomatic = isAutomatic;
-      if (!isAutomatic) this.#host.swarm.cancel(file.id);
+      if (!isAutomatic) this.#host.swarm.pause(file.id, false);
       void this.#offer(id, file);
     }
   }
@@ -160,7 +170,9 @@ export class PoolFiles {
   withdraw(id: string, whispered: Whispered | undefined): Promise<void> {
     const used = new Set([...this.entriesOf(id)].flatMap((entryId) => this.#audiencesOf(entryId)));
     const unused = this.audiences(whispered).filter((audience) => !used.has(audience));
-    return this.#host.swarm.withdraw(id, unused);
+    const { swarm, pool } = this.#host;
+    if (used.size === 0) swarm.file(id)?.use.offers.delete(pool);
+    return swarm.withdraw(id, unused);
   }
 
   /** The file that an entry offers. */
@@ -183,6 +195,7 @@ export class PoolFiles {
     if (file === undefined) return;
     const transfer = this.#transfer(file);
     for (const entryId of file.entries) this.#host.show(entryId, transfer);
+    if (transfer.delivery.devices > 0) this.#host.swarm.markSent(id, this.#host.pool);
   }
 
   /** Shows again whose devices sent the files, because names have changed. */
@@ -193,6 +206,9 @@ export class PoolFiles {
   }
 
   #transfer(file: OfferedFile): FileEntry['transfer'] {
-    return transferView(this.#host.swarm.transferFacts(file.id), file, this.#host);
+    const { swarm, pool } = this.#host;
+    const { id, size } = file;
+    const isAutomatic = file.isAutomatic && swarm.settings.comesByItself(pool, size);
+    return transferView(swarm.transferFacts(id), { pool, size, isAutomatic }, this.#host);
   }
 }

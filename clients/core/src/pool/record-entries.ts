@@ -3,6 +3,7 @@
 import { decodeRecordBody, type FileBody, FLAG_SHOWN, toHex } from '@rockpool/protocol';
 import type { WhisperContent } from '@rockpool/protocol/conversation';
 import type { Entry, FileEntry, PersonView } from '../entry-view.ts';
+import { offeredFolder } from '../folders/folder-type.ts';
 import { deviceOf, type HeldRecord, shownTime } from '../messages/device-log.ts';
 import { entryId } from '../messages/entry-id.ts';
 import { secondBodyOf } from '../messages/second-body.ts';
@@ -64,7 +65,11 @@ function messageEntry(
   if (text !== undefined) return { entry: { ...base, kind: 'text', text } };
   if (file === undefined) return undefined;
   const { name, size, type: mediaType } = file;
-  return { entry: { ...base, kind: 'file', name, size, mediaType }, file };
+  const folder = offeredFolder(name, mediaType);
+  return {
+    entry: { ...base, kind: 'file', name, size, mediaType, ...(folder && { folder }) },
+    file,
+  };
 }
 
 function baseOf(host: RecordEntriesHost, record: HeldRecord) {

@@ -129,10 +129,10 @@ export class RoomPeers {
 
   add(peer: Peer): PeerHandlers {
     const { sync, deliveries } = this;
-    const { swarm } = this.#parts.host;
+    const { exchange } = this.#parts.host.swarm;
     deliveries.addPeer(peer);
     sync.addPeer(peer);
-    swarm.addPeer(peer);
+    exchange.addPeer(peer);
     return {
       onFrame: (frame) => {
         if (TRAFFIC.has(frame.type)) this.markTraffic();
@@ -141,12 +141,13 @@ export class RoomPeers {
           this.#met = new Set(this.#met).add(peer.device);
           this.#parts.changed();
         }
+        if (frame.type === 'draft' && this.#parts.ignored.isBlocked(peer.user)) return;
         if (frame.type === 'delivered') deliveries.onDelivered(peer, frame.logs);
-        else if (!sync.onFrame(peer, frame)) swarm.onFrame(peer, frame);
+        else if (!sync.onFrame(peer, frame)) exchange.onFrame(peer, frame);
       },
-      onBulk: (frame) => swarm.onBulk(peer, frame),
-      onBulkOpen: () => swarm.onBulkReady(peer),
-      onBulkDrained: () => swarm.onDrained(peer),
+      onBulk: (frame) => exchange.onBulk(peer, frame),
+      onBulkOpen: () => exchange.onBulkReady(peer),
+      onBulkDrained: () => exchange.onDrained(peer),
       onControlDrained: () => sync.onDrained(peer),
       onClosed: () => {
         this.#hasCaughtUp = this.hasCaughtUp;
@@ -154,7 +155,7 @@ export class RoomPeers {
         if (!this.#parts.host.session.online) this.#met = new Set();
         deliveries.removePeer(peer);
         sync.removePeer(peer);
-        swarm.removePeer(peer);
+        exchange.removePeer(peer);
       },
     };
   }

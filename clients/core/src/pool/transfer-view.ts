@@ -1,7 +1,6 @@
 import { BLOCK_BYTES } from '@rockpool/protocol';
 import type { FileEntry } from '../entry-view.ts';
 import type { TransferFacts } from '../files/file-state.ts';
-import { isAutoDownloaded } from '../files/offers.ts';
 
 /** The state of a file that is offered, but not known to the swarm yet. */
 const NO_TRANSFER: TransferFacts = {
@@ -17,6 +16,8 @@ const NO_TRANSFER: TransferFacts = {
   partlyOn: new Map(),
   bytesSent: 0,
   failure: undefined,
+  marks: {},
+  offers: new Map(),
 };
 
 export interface TransferPeople {
@@ -29,19 +30,23 @@ export interface TransferPeople {
 
 export function transferView(
   facts: TransferFacts | undefined,
-  { size, isAutomatic }: { readonly size: number; readonly isAutomatic: boolean },
+  { pool, size, isAutomatic }: { pool: string; size: number; isAutomatic: boolean },
   { nameOf, deviceInUse, isRecipient }: TransferPeople,
 ): FileEntry['transfer'] {
-  const { users, queued, onRequest, secondsLeft, failure, completeDevices, partlyOn, ...plain } =
-    facts ?? { ...NO_TRANSFER, onRequest: !isAutomatic || !isAutoDownloaded(size) };
+  const known = facts ?? { ...NO_TRANSFER, onRequest: !isAutomatic };
+  const { users, queued, onRequest, secondsLeft, failure, ...rest } = known;
+  const { completeDevices, partlyOn, marks, offers, ...plain } = rest;
   const completeOn = new Set([...completeDevices].flatMap((device) => deviceInUse(device) ?? []));
-  const devices = [...completeOn].filter(isRecipient).length;
+  const wasSent = offers.get(pool) === 'sent';
+  const devices = Math.max([...completeOn].filter(isRecipient).length, wasSent ? 1 : 0);
   let blocks = 0;
   for (const [device, { count }] of partlyOn) {
     if (isRecipient(device)) blocks = Math.max(blocks, count);
   }
   return {
     ...plain,
+    ...marks,
+    ...(devices === 0 && offers.has(pool) ? { isUnsent: true } : {}),
     completeOn: completeOn.size + (plain.state === 'complete' ? 1 : 0),
     sources: users.map(nameOf),
     delivery: { devices, bytes: devices > 0 ? size : Math.min(size, blocks * BLOCK_BYTES) },

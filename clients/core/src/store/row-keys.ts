@@ -91,6 +91,8 @@ export const rowKeys = {
     `vector/${toHex(pool)}/${toHex(device)}${page === 0 ? '' : `/${digits(page)}`}`,
   file: (id: string) => `file/${id}`,
   files: 'file/',
+  fileUse: (id: string) => `fileUse/${id}`,
+  fileSettings: 'fileSettings',
   hashPages: (blob: string) => `hashes/${blob}/`,
   hashPage: (blob: string, page: number) => `hashes/${blob}/${digits(page)}`,
   // Hashes in the first version's format.

@@ -1,0 +1,63 @@
+// What this device has decided about a file, as opposed to which blocks it has. It has a row of its own, because released
+// versions refuse a file's row with further fields.
+
+import {
+  array,
+  type Bytes,
+  decodeCbor,
+  encodeCbor,
+  map,
+  oneOf,
+  text,
+  tuple,
+  uint,
+} from '@rockpool/protocol';
+
+const POOLS_STORED_MAX = 64;
+const ROW_BYTES_MAX = 16 * 1024;
+const FLAGS = ['isKept', 'isDeclined', 'isLinked', 'isOlderThanCache'] as const;
+const rowShape = map({
+  v: oneOf(1),
+  flags: array(text(32), 16),
+  usedMs: uint(),
+  offers: array(tuple(text(64), oneOf('unsent', 'sent')), POOLS_STORED_MAX),
+});
+
+export interface FileUse {
+  /** The person wants it never to be deleted to make room. */
+  isKept: boolean;
+  /** It was paused or deleted here, so only a request downloads it. */
+  isDeclined: boolean;
+  /** Its content is the original, which the platform reads in place. */
+  isLinked: boolean;
+  /** A version without a cache stored it, and promised to keep it. */
+  isOlderThanCache: boolean;
+  /** When it was last requested or opened; 0 if never. */
+  usedMs: number;
+  /** By the pools (hex) in which this device offered it: whether a recipient has had all of it. */
+  readonly offers: Map<string, 'unsent' | 'sent'>;
+}
+
+export function newFileUse(): FileUse {
+  const flags = { isKept: false, isDeclined: false, isLinked: false, isOlderThanCache: false };
+  return { ...flags, usedMs: 0, offers: new Map() };
+}
+
+export function encodeFileUse(use: FileUse): Bytes {
+  return encodeCbor({
+    v: 1,
+    flags: FLAGS.filter((flag) => use[flag]),
+    usedMs: Math.floor(use.usedMs),
+    offers: [...use.offers].slice(-POOLS_STORED_MAX),
+  });
+}
+
+/** Without a valid row, the file is not deleted by itself. */
+export function decodeFileUse(row: Bytes | undefined): FileUse {
+  const decoded = row && decodeCbor(row, rowShape, ROW_BYTES_MAX);
+  if (!decoded?.ok) return { ...newFileUse(), isOlderThanCache: true };
+  const { flags, usedMs, offers } = decoded.value;
+  const use = { ...newFileUse(), usedMs, offers: new Map(offers) };
+  for (const flag of FLAGS) use[flag] = flags.includes(flag);
+  return use;
+}

@@ -1,0 +1,84 @@
+// Where the entries of a folder lie in its archive, and their headers. The format is pax (POSIX.1-2017, "pax Interchange
+// Format"). Nothing here reads a header: readers compute the same places from the manifest.
+
+import { type Bytes, concatBytes, utf8 } from '@rockpool/protocol';
+import type { FolderEntry } from './manifest.ts';
+
+const RECORD_BYTES = 512;
+const NAME_BYTES_MAX = 100;
+/** A header has 11 octal digits for a size or time. */
+const NUMBER_MAX = 8 ** 11 - 1;
+const SPACE = 0x20;
+
+export interface Place {
+  readonly headerOffset: number;
+  /** Of the content. */
+  readonly offset: number;
+}
+
+/** The entries with their places, and the length of the archive with the two empty records that end it. */
+export function layOut<T extends FolderEntry>(entries: readonly T[]) {
+  let end = 0;
+  const placed = entries.map((entry): T & Place => {
+    const headerOffset = end;
+    const { length } = paxFields(entry);
+    const offset = end + RECORD_BYTES + (length === 0 ? 0 : RECORD_BYTES + padded(length));
+    end = offset + padded(entry.size);
+    return { ...entry, headerOffset, offset };
+  });
+  return { placed, length: end + 2 * RECORD_BYTES };
+}
+
+/** All that stands between `headerOffset` and `offset`. */
+export function headerOf(entry: FolderEntry): Bytes {
+  const { path, kind, size, modifiedMs } = entry;
+  const mode = kind === 'file' ? 0o644 : 0o755;
+  const seconds = Math.max(0, Math.floor(modifiedMs / 1000));
+  const own = headerRecord(path, kind === 'folder' ? '5' : '0', mode, size, seconds);
+  const fields = paxFields(entry);
+  if (fields.length === 0) return own;
+  const extended = headerRecord(utf8('PaxHeader'), 'x', 0o644, fields.length, seconds);
+  return concatBytes(extended, fields, new Uint8Array(padded(fields.length) - fields.length), own);
+}
+
+function padded(length: number): number {
+  return Math.ceil(length / RECORD_BYTES) * RECORD_BYTES;
+}
+
+/** What a plain header cannot say. Programs on Windows read a plain name in their own code page. */
+function paxFields({ path, size }: FolderEntry): Bytes {
+  const isPlain = path.length <= NAME_BYTES_MAX && path.every((byte) => byte < 0x80);
+  return concatBytes(
+    ...(isPlain ? [] : [paxField('path', path)]),
+    ...(size <= NUMBER_MAX ? [] : [paxField('size', utf8(String(size)))]),
+  );
+}
+
+/** "LENGTH key=value\n", where LENGTH counts its own digits too. */
+function paxField(key: string, value: Bytes): Bytes {
+  const rest = ` ${key}=\n`.length + value.length;
+  const length = rest + String(rest + String(rest).length).length;
+  return concatBytes(utf8(`${length} ${key}=`), value, utf8('\n'));
+}
+
+function headerRecord(name: Bytes, type: string, mode: number, size: number, seconds: number) {
+  const record = new Uint8Array(RECORD_BYTES);
+  const setText = (at: number, text: string) => {
+    for (let i = 0; i < text.length; i++) record[at + i] = text.charCodeAt(i);
+  };
+  const setNumber = (at: number, digits: number, value: number) =>
+    setText(at, Math.min(value, NUMBER_MAX).toString(8).padStart(digits, '0'));
+  record.set(name.subarray(0, NAME_BYTES_MAX));
+  setNumber(100, 7, mode);
+  setNumber(108, 7, 0);
+  setNumber(116, 7, 0);
+  setNumber(124, 11, size);
+  setNumber(136, 11, seconds);
+  setText(156, type);
+  setText(257, 'ustar\x0000');
+  // The checksum counts its own field as spaces.
+  record.fill(SPACE, 148, 156);
+  const checksum = record.reduce((sum, byte) => sum + byte, 0);
+  setText(148, `${checksum.toString(8).padStart(6, '0')}\0`);
+  return record;
+}

@@ -1,0 +1,121 @@
+// What a person does with the files on this device, and the history of their transfers.
+
+import { toHex } from '@rockpool/protocol';
+import type { Transfer } from '../account-view.ts';
+import { failed, succeeded } from '../action.ts';
+import type { Core } from '../core.ts';
+import type { FileSettings } from '../file-view.ts';
+import { Swarm } from '../files/swarm.ts';
+import type { PoolRoom } from '../pool/pool-room.ts';
+import type { SharedValues } from '../sharing/shared-values.ts';
+import type { ActionResult, Id } from '../view.ts';
+import { FileCache } from './file-cache.ts';
+import { noteTransfer, transfersOf } from './transfer-history.ts';
+
+/** The swarm outlives a sign-in. `files` returns those of the current one. */
+export function createSwarm(core: Core, files: () => OwnFiles | undefined): Swarm {
+  return new Swarm({
+    platform: core.platform,
+    writer: core.writer,
+    onChanged: (id) => {
+      for (const room of core.rooms.values()) room.files.changed(id);
+    },
+    isOwnPool: (pool) => {
+      const account = core.account();
+      return account !== undefined && pool === toHex(account.user[1]);
+    },
+    onDownloaded: (id) => files()?.onDownloaded(id),
+    onSent: (id, pool) => files()?.onSent(id, pool),
+  });
+}
+
+export class OwnFiles {
+  readonly cache: FileCache;
+  readonly #core: Core;
+  readonly #values: SharedValues;
+
+  constructor(core: Core, values: SharedValues) {
+    this.#core = core;
+    this.#values = values;
+    this.cache = new FileCache(core);
+  }
+
+  async pause(room: PoolRoom, entryId: Id): Promise<ActionResult> {
+    return this.#withFile(room, entryId, (id) => this.#core.swarm.pause(id, true));
+  }
+
+  async deleteHere(room: PoolRoom, entryId: Id): Promise<ActionResult> {
+    const { swarm } = this.#core;
+    const file = swarm.file(room.files.ofEntry(entryId)?.id ?? '');
+    if (file?.complete && this.cache.isUnsent(file)) return failed('FILE_UNSENT');
+    return this.#withFile(room, entryId, (id) => swarm.dropContent(id));
+  }
+
+  async keep(room: PoolRoom, entryId: Id, isKept: boolean): Promise<ActionResult> {
+    if (isKept) await room.files.fetch(entryId);
+    else this.cache.checkSoon();
+    return this.#withFile(room, entryId, (id) => this.#core.swarm.setKept(id, isKept));
+  }
+
+  async noteSaved(room: PoolRoom, entryId: Id, savedAs: string): Promise<ActionResult> {
+    return this.#withFile(room, entryId, () => this.#note(room, entryId, { savedAs }));
+  }
+
+  async setSettings(changes: Partial<FileSettings>): Promise<ActionResult> {
+    if (!(await this.#core.swarm.settings.change(changes))) return failed('SIZE_INVALID');
+    this.cache.checkSoon();
+    return succeeded();
+  }
+
+  /** The newest first. */
+  transfers(): readonly Transfer[] {
+    return transfersOf(this.#values);
+  }
+
+  onOffered(room: PoolRoom, entryId: Id): void {
+    void this.#note(room, entryId, { direction: 'sent' });
+  }
+
+  /** What an always-on device fetches by itself is no part of the person's history. */
+  onDownloaded(fileId: string): void {
+    this.cache.checkSoon();
+    if (this.#core.platform.deviceKind === 'anchor') return;
+    for (const room of this.#core.rooms.values()) {
+      const [entryId] = room.files.entriesOf(fileId);
+      if (entryId !== undefined) this.#noteEnd(room, entryId, fileId, 'received');
+    }
+  }
+
+  onSent(fileId: string, pool: string): void {
+    this.cache.checkSoon();
+    const room = this.#core.rooms.get(pool);
+    const entryId = [...(room?.files.entriesOf(fileId) ?? [])].findLast(
+      (id) => room?.entry(id)?.mine,
+    );
+    if (room !== undefined && entryId !== undefined) this.#noteEnd(room, entryId, fileId, 'sent');
+  }
+
+  #noteEnd(room: PoolRoom, entryId: Id, fileId: string, direction: Transfer['direction']): void {
+    const entry = room.entry(entryId);
+    const people = entry?.kind === 'file' ? entry.transfer.sources : [];
+    const bytesPerSecond = this.#core.swarm.averageSpeed(fileId);
+    void this.#note(room, entryId, { direction, people, bytesPerSecond });
+  }
+
+  /** A full store loses the note only. */
+  async #note(room: PoolRoom, entryId: Id, facts: Partial<Transfer>): Promise<void> {
+    const account = this.#core.account();
+    const entry = room.entry(entryId);
+    if (account === undefined || entry?.kind !== 'file') return;
+    const timeMs = Math.floor(this.#core.session.nowMs());
+    const place = { poolId: room.id, deviceId: toHex(account.device), timeMs };
+    await noteTransfer(this.#values, entry, place, facts).catch(() => {});
+  }
+
+  async #withFile(room: PoolRoom, entryId: Id, run: (id: string) => unknown) {
+    const file = room.files.ofEntry(entryId);
+    if (file === undefined) return failed('MESSAGE_UNKNOWN');
+    await run(file.id);
+    return succeeded();
+  }
+}

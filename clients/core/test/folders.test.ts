@@ -1,0 +1,153 @@
+import { execFileSync } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import { readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { BLOCK_BYTES, concatBytes, utf8 } from '@rockpool/protocol';
+import fc from 'fast-check';
+import t from 'tap';
+import { decodeManifest, encodeManifest } from '../src/folders/manifest.ts';
+import {
+  type FolderMember,
+  type NameRules,
+  openFolder,
+  packFolder,
+  safePaths,
+} from '../src/index.ts';
+import { FOLDER_ENTRIES_MAX } from '../src/limits.ts';
+import { hashOf, offer, transferOf } from '../testing/files.ts';
+import { fileOf, stopAll, twoInAPool } from '../testing/index.ts';
+
+const MODIFIED_MS = 1_700_000_000_000;
+
+function member(path: string, content: Uint8Array, kind: FolderMember['kind'] = 'file') {
+  const { size, read } = fileOf(path, content);
+  return { path: utf8(path), kind, size, read, modifiedMs: MODIFIED_MS };
+}
+
+function packed(members: readonly FolderMember[]) {
+  const archive = packFolder('Photos', members);
+  if (!archive.ok) throw new Error(archive.error.code);
+  return archive.value;
+}
+
+const codeOf = async (archive: Uint8Array) => {
+  const opened = await openFolder(fileOf('', archive));
+  return opened.ok ? 'opened' : opened.error.code;
+};
+
+t.test('tar unpacks the archive of a folder, with times and executable bits', async (t) => {
+  const long = `${'long/'.repeat(30)}é 🐚.txt`;
+  const content = randomBytes(1500);
+  const archive = packed([
+    member('empty', new Uint8Array(0), 'folder'),
+    member('bin/run', utf8('#!/bin/sh'), 'executable'),
+    member(long, content),
+  ]);
+  const cwd = t.testdir();
+  execFileSync('tar', ['x'], { cwd, input: await archive.read(0, archive.size) });
+  t.same(readFileSync(join(cwd, long)), content);
+  t.equal(statSync(join(cwd, long)).mtimeMs, MODIFIED_MS);
+  t.equal(statSync(join(cwd, 'bin/run')).mode & 0o100, 0o100);
+  t.ok(statSync(join(cwd, 'empty')).isDirectory());
+});
+
+t.test('any folder comes back, in whatever slices its archive is read', async (t) => {
+  const file = fc.tuple(fc.string({ unit: 'binary', maxLength: 60 }), fc.nat(1500));
+  const property = fc.asyncProperty(
+    fc.array(file, { maxLength: 8 }),
+    fc.integer({ min: 100, max: 3000 }),
+    async (files, step) => {
+      const members = files.map(([path, size]) => member(path, randomBytes(size)));
+      const archive = packed(members);
+      const slices: Uint8Array[] = [];
+      for (let at = 0; at < archive.size; at += step) slices.push(await archive.read(at, step));
+      const whole = concatBytes(...slices);
+      const opened = await openFolder(fileOf('', whole));
+      const summary = async ({ path, read }: FolderMember) =>
+        hashOf(path) + hashOf(await read(0, 9999));
+      const all = async (list: readonly FolderMember[]) =>
+        (await Promise.all(list.map(summary))).join();
+      const isSame = hashOf(whole) === hashOf(await archive.read(0, archive.size));
+      return isSame && opened.ok && (await all(opened.value)) === (await all(members));
+    },
+  );
+  await t.resolves(fc.assert(property, { seed: 23 }));
+});
+
+t.test('[FILE-11] a manifest that does not fit its archive is refused', async (t) => {
+  const file = member('a', randomBytes(10));
+  const claim = (size: number) =>
+    concatBytes(new Uint8Array(2048), encodeManifest([{ ...file, size }]) ?? new Uint8Array(0));
+  t.equal(await codeOf(claim(10)), 'opened');
+  t.equal(await codeOf(claim(2 ** 40)), 'FOLDER_DAMAGED');
+  t.equal(await codeOf(new Uint8Array(3)), 'FOLDER_DAMAGED');
+  t.equal(decodeManifest(new Uint8Array(15 * 1_000_000)), undefined, 'a million entries');
+  t.match(packFolder('', Array(FOLDER_ENTRIES_MAX + 1).fill(file)), {
+    error: { code: 'FOLDER_TOO_LARGE' },
+  });
+  t.doesNotThrow(() =>
+    fc.assert(
+      fc.property(fc.uint8Array(), (bytes) => void decodeManifest(bytes)),
+      { seed: 23 },
+    ),
+  );
+});
+
+function saved(rules: NameRules, ...paths: readonly (string | Uint8Array)[]) {
+  const entries = paths.map((path) => ({ path: Buffer.from(path), kind: 'file' as const }));
+  return safePaths(entries, rules).map(({ names, isRenamed }) => {
+    const path = names.map((name) => Buffer.from(name).toString()).join('/');
+    return isRenamed ? `${path}!` : path;
+  });
+}
+
+t.test('[FILE-12] no path leads out of the folder, and each change is marked', async (t) => {
+  t.same(saved('linux', '../../x', '/etc/x', 'a/./b', 'a\0\x1b', '.git/C:\\con'), [
+    '__/__/x!',
+    '_/etc/x!',
+    'a/_/b!',
+    'a__!',
+    '.git/C:\\con',
+  ]);
+  t.same(saved('portable', '../x', 'C:/x', '..\\x', 'con.txt', 'end. ', '.git/-x'), [
+    '_/x!',
+    'C_/x!',
+    '.._x!',
+    '_con.txt!',
+    'end!',
+    '.git/-x',
+  ]);
+});
+
+t.test('[FILE-12] names that a system takes for the same are numbered', async (t) => {
+  const paths = ['caf\u00e9', 'cafe\u0301', 'A/x', 'a/x', 'A/y', 'A', 'A/x'];
+  t.same(saved('portable', ...paths), [
+    'café',
+    'café (2)!',
+    'A/x',
+    'a (2)/x!',
+    'A/y',
+    'A (3)!',
+    'A/x (2)!',
+  ]);
+  t.same(saved('linux', ...paths), [...paths.slice(0, 5), 'A (2)!', 'A/x (2)!']);
+  const latin1 = Uint8Array.of(0x63, 0xe9);
+  t.same(safePaths([{ path: latin1, kind: 'file' }], 'linux')[0]?.names, [latin1]);
+  t.same(saved('portable', latin1), ['c\ufffd!']);
+  t.equal(new Set(saved('linux', ...Array(20_000).fill('same'))).size, 20_000);
+});
+
+t.test('a folder is one entry, and one file comes out of it without the others', async (t) => {
+  const { world, a, b } = await twoInAPool();
+  await b.succeeds(b.rockpool.setFileSettings({ askAboveBytes: 0 }));
+  const contents = Array.from({ length: 1000 }, () => randomBytes(4096));
+  const id = await offer(a, packed(contents.map((content, at) => member(`d/${at}`, content))));
+  await world.time.until('offered', () => b.files.length > 0);
+  t.match(b.files, [{ name: 'Photos.tar', folder: { name: 'Photos', files: 1000 } }]);
+  const archive = await b.succeeds(b.rockpool.openFile(b.pool.id, id, { isEarly: true }));
+  const members = await b.succeeds(openFolder(archive));
+  const content = await world.time.settled(members[500]!.read(0, 4096));
+  t.equal(hashOf(content), hashOf(contents[500]!));
+  t.ok((transferOf(b, id)?.bytesHeld ?? 0) <= 3 * BLOCK_BYTES);
+  await stopAll(a, b);
+});
