@@ -33,6 +33,7 @@ const CLIENT_SETTINGS = [
   'ROCKPOOL_ALWAYS_ON',
   'ROCKPOOL_ALWAYS_ON_FOR_EVERYBODY',
   'ROCKPOOL_AGENT_DISK_LIMIT',
+  'ROCKPOOL_AGENT_DIRECT_PORT',
 ];
 
 /** The content is an empty object if no file is named. */

@@ -199,7 +199,7 @@ const FOLDER_RULES: readonly FolderRule[] = [
   },
 ];
 
-const OUR_ENTRY = /^@rockpool\/[a-z0-9-]+(\/(testing|suites|cli|push|conversation))?$/;
+const OUR_ENTRY = /^@rockpool\/[a-z0-9-]+(\/(testing|suites|cli|push|conversation|extra))?$/;
 
 export const importDirections: Rule = {
   name: 'imports follow the import rules',

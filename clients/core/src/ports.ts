@@ -96,7 +96,43 @@ export interface PeerConnection {
   remoteFingerprint(): Bytes | 'unavailable';
   /** Statistics of the selected candidate pair. */
   stats(): Promise<PathMeasurement>;
+  /** The IP addresses of that pair. Only a platform with a DirectPort needs it. */
+  addresses?(): { readonly local: string; readonly remote: string } | undefined;
   close(): void;
+}
+
+export interface DirectSocketEvents {
+  /** `chunk` is valid only during the call. */
+  onData(chunk: Bytes): void;
+  /** The number of buffered bytes fell to the low threshold. */
+  onDrained(): void;
+  onClose(): void;
+}
+
+/** A TLS 1.3 connection whose handshake is complete. */
+export interface DirectSocket {
+  /** 32 bytes for the label `EXPORTER-rockpool-direct` (RFC 8446, section 7.5). */
+  readonly exporter: Bytes;
+  readonly bufferedBytes: number;
+  /** Must be called at once. */
+  listen(events: DirectSocketEvents): void;
+  /** At most 64 KiB. The caller may reuse the buffer after the call. */
+  write(data: Bytes): void;
+  close(): void;
+}
+
+/** TLS 1.3 with a pre-shared key, between programs. Sockets that `onSocket` has received stay open until they are closed. */
+export interface DirectPort {
+  /** Accepts those who have the key. `address` is where they will look for this device. Undefined if no port can be opened. */
+  listen(
+    expected: { readonly address: string; readonly key: Bytes },
+    onSocket: (socket: DirectSocket) => void,
+  ): Promise<{ readonly port: number; close(): void } | undefined>;
+  /** Calls `onSocket` if it succeeds. The returned function gives up. */
+  dial(
+    target: { readonly address: string; readonly port: number; readonly key: Bytes },
+    onSocket: (socket: DirectSocket) => void,
+  ): () => void;
 }
 
 /** A TURN server with all its URLs. */
@@ -242,6 +278,8 @@ export interface Platform {
   readonly random: Random;
   readonly sockets: SocketPort;
   readonly peers: PeerConnectionPort;
+  /** Browsers have none. */
+  readonly direct?: DirectPort;
   readonly network: NetworkPort;
   readonly store: StorePort;
   readonly blobs: BlobPort;

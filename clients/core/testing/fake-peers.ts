@@ -11,11 +11,9 @@ import type {
   PeerConnectionEvents,
   PeerConnectionPort,
 } from '../src/ports.ts';
+import { FakeChannel } from './fake-channel.ts';
+import type { FakeLinks } from './fake-links.ts';
 import type { VirtualTime } from './virtual-time.ts';
-
-const LOW_MARK_BYTES = 256 * 1024;
-/** Bytes per event-loop turn and channel. */
-const BYTES_PER_TURN = 256 * 1024;
 
 export class FakePeerNetwork {
   readonly time: VirtualTime;
@@ -25,6 +23,8 @@ export class FakePeerNetwork {
   /** The certificate that a device actually receives; another one in a machine-in-the-middle test. */
   liveFingerprint: (fingerprint: Uint8Array) => Uint8Array = (fingerprint) => fingerprint;
   bytesCarried = 0;
+  /** Without them, frames take no time. */
+  links: FakeLinks | undefined;
   /** Blocks all paths between networks. */
   isBlocked = false;
   /** Whether connections support new servers and ICE restarts. */
@@ -152,7 +152,7 @@ export class FakeConnection implements PeerConnection {
 
   createChannel(label: string, events: ChannelEvents, _sent?: 'once', protocol = ''): Channel {
     const named = this.#level === 1 ? '' : protocol;
-    const channel = new FakeChannel(this.#network, label, named, events);
+    const channel = new FakeChannel(this.#network, this, label, named, events);
     this.#channels.push(channel);
     if (this.#channels.length === 1) {
       this.#network.time.defer(() => {
@@ -184,9 +184,13 @@ export class FakeConnection implements PeerConnection {
   async stats(): Promise<PathMeasurement> {
     if (this.state !== 'connected') return {};
     return {
-      roundTripMs: 1,
+      roundTripMs: 2 * (this.#network.links?.delayMs ?? 0) || 1,
       relayed: this.paths.relayOnly || this.#peer?.paths.relayOnly === true,
     };
+  }
+
+  addresses() {
+    return { local: '192.0.2.1', remote: '192.0.2.2' };
   }
 
   close(): void {
@@ -263,7 +267,7 @@ export class FakeConnection implements PeerConnection {
   #addRemoteEnds(channels: readonly FakeChannel[], to: FakeConnection): void {
     for (const channel of channels) {
       const named = to.#level === 1 ? '' : channel.protocol;
-      const remoteEnd = new FakeChannel(this.#network, channel.label, named, undefined);
+      const remoteEnd = new FakeChannel(this.#network, to, channel.label, named, undefined);
       to.#channels.push(remoteEnd);
       channel.remoteEnd = remoteEnd;
       remoteEnd.remoteEnd = channel;
@@ -276,86 +280,6 @@ export class FakeConnection implements PeerConnection {
         remoteEnd.open = true;
         channel.events?.onOpen();
       });
-    }
-  }
-}
-
-class FakeChannel implements Channel {
-  readonly label: string;
-  readonly protocol: string;
-  readonly #network: FakePeerNetwork;
-  events: ChannelEvents | undefined;
-  remoteEnd: FakeChannel | undefined;
-  open = false;
-  isReachable = true;
-  bufferedBytes = 0;
-  #queue: Uint8Array[] = [];
-  #isDelivering = false;
-
-  constructor(
-    network: FakePeerNetwork,
-    label: string,
-    protocol: string,
-    events: ChannelEvents | undefined,
-  ) {
-    this.#network = network;
-    this.label = label;
-    this.protocol = protocol;
-    this.events = events;
-  }
-
-  send(frame: Uint8Array): boolean {
-    if (!this.open) return false;
-    this.#queue.push(frame.slice());
-    this.bufferedBytes += frame.length;
-    this.pump();
-    return true;
-  }
-
-  close(): void {
-    this.remoteEnd?.closeThisEnd();
-    this.closeThisEnd();
-  }
-
-  closeThisEnd(): void {
-    if (!this.open && this.events === undefined) return;
-    this.open = false;
-    const { events } = this;
-    this.events = undefined;
-    this.#queue = [];
-    if (events !== undefined) this.#network.time.defer(() => events.onClose());
-  }
-
-  losePower(): void {
-    if (this.remoteEnd !== undefined) this.remoteEnd.remoteEnd = undefined;
-    this.remoteEnd = undefined;
-    this.events = undefined;
-  }
-
-  pump(): void {
-    if (this.#isDelivering || this.#queue.length === 0 || !this.isReachable) return;
-    // After a simulated power failure nobody receives the frames, and trying again would never end.
-    if (this.remoteEnd === undefined) return;
-    this.#isDelivering = true;
-    this.#network.time.defer(() => {
-      this.#isDelivering = false;
-      this.#deliver();
-      this.pump();
-    });
-  }
-
-  #deliver(): void {
-    let budget = BYTES_PER_TURN;
-    while (budget > 0 && this.open && this.isReachable && this.remoteEnd?.events !== undefined) {
-      const frame = this.#queue.shift();
-      if (frame === undefined) break;
-      budget -= frame.length;
-      this.#network.bytesCarried += frame.length;
-      const before = this.bufferedBytes;
-      this.bufferedBytes -= frame.length;
-      const carried = this.#network.tamper(this.label, frame);
-      if (carried !== undefined) this.remoteEnd.events.onMessage(carried.slice());
-      if (before > LOW_MARK_BYTES && this.bufferedBytes <= LOW_MARK_BYTES) this.events?.onDrained();
     }
   }
 }

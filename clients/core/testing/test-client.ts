@@ -18,6 +18,7 @@ import {
 import { MemoryKeys } from '../src/memory/memory-keys.ts';
 import type { PoolRoom } from '../src/pool/pool-room.ts';
 import { FAKE_ORIGIN, FakeCluster } from './fake-cluster.ts';
+import { FakeDirectNetwork } from './fake-direct.ts';
 import { FakeNetwork } from './fake-network.ts';
 import { FakeAuthenticator } from './fake-passkeys.ts';
 import { FakePeerNetwork } from './fake-peers.ts';
@@ -29,6 +30,7 @@ export class TestWorld {
   readonly time = new VirtualTime();
   readonly cluster = new FakeCluster(this.time);
   readonly peers = new FakePeerNetwork(this.time);
+  readonly direct = new FakeDirectNetwork(this.time);
 
   get adminFragment(): string {
     return `admin=${toBase64url(this.cluster.adminToken)}`;
@@ -63,6 +65,8 @@ export class TestDevice {
   /** With 1, this device and all others treat each other as released ones. */
   level: 1 | 2 = 2;
   kind: Platform['deviceKind'] = 'browser';
+  /** Whether it can open direct connections, as an agent can. */
+  hasDirectPort = false;
   /** What the device is called until a person names it. */
   deviceName: string | undefined;
   /** How far this device's clock is ahead. */
@@ -87,6 +91,7 @@ export class TestDevice {
       random: { bytes: (length) => new Uint8Array(randomBytes(length)) },
       sockets: fakeSockets(cluster, owner),
       peers: peers.port(owner, this.level),
+      ...(this.hasDirectPort ? { direct: this.world.direct.port(owner) } : {}),
       network: this.network,
       store: tracked(time, this.store),
       blobs: tracked(time, this.blobs),
@@ -110,11 +115,12 @@ export class TestDevice {
 export class TestClient {
   readonly world: TestWorld;
   readonly rockpool: Rockpool;
-  readonly #tab: object;
+  /** Stands for this client in the fake networks. */
+  readonly tab: object;
   readonly #engine: Engine | undefined;
 
   constructor(world: TestWorld, rockpool: Rockpool, tab: object, engine?: Engine) {
-    this.#tab = tab;
+    this.tab = tab;
     this.#engine = engine;
     this.world = world;
     this.rockpool = rockpool;
@@ -195,13 +201,13 @@ export class TestClient {
 
   /** Breaks the path to the node without notifying this side. */
   breakNodePath(): void {
-    this.world.cluster.losePower(this.#tab);
+    this.world.cluster.losePower(this.tab);
   }
 
   /** Simulates a power failure: nobody is notified. */
   losePower(): Promise<void> {
-    this.world.peers.losePower(this.#tab);
-    this.world.cluster.losePower(this.#tab);
+    this.world.peers.losePower(this.tab);
+    this.world.cluster.losePower(this.tab);
     return this.stop();
   }
 

@@ -5,6 +5,7 @@ import { createDeviceKeys, type Platform } from '@rockpool/client-core';
 import { fileBlobs } from './adapters/blobs.ts';
 import { systemClock, systemRandom } from './adapters/clock.ts';
 import { nodeCrypto, subtle } from './adapters/crypto.ts';
+import { directPort } from './adapters/direct-port.ts';
 import { sealedKeyStore } from './adapters/key-store.ts';
 import { type MasterKeySources, openMasterKey } from './adapters/master-key.ts';
 import { nodeNetwork } from './adapters/network.ts';
@@ -23,6 +24,8 @@ export interface DesktopPlatformOptions extends MasterKeySources {
   readonly onStoreFailed: (error: AgentError) => void;
   /** The fragment of an invite link that the agent was started with; empty by default. */
   readonly arrivalFragment?: string;
+  /** The TCP port for direct connections with other agents. Default: any free one. */
+  readonly directPort?: number | 'off' | undefined;
 }
 
 export interface DesktopPlatform {
@@ -46,6 +49,7 @@ export async function openDesktopPlatform(
     for (const [name] of await keyRows.list('')) await keys.get(name);
     const blobs = fileBlobs(directory.blobs);
     const peers = nativePeers();
+    const port = options.directPort ?? 0;
     let arrivalFragment = options.arrivalFragment ?? '';
     return {
       platform: {
@@ -53,6 +57,7 @@ export async function openDesktopPlatform(
         random: systemRandom,
         sockets,
         peers,
+        ...(port === 'off' ? {} : { direct: directPort({ port }) }),
         network: nodeNetwork(systemClock),
         store: store.rows(ROW_KIND.engine),
         blobs,

@@ -16,6 +16,7 @@ export type SignTag =
   | 'head'
   | 'record'
   | 'circuit'
+  | 'direct'
   | 'admit'
   | 'notify';
 export type HashTag =

@@ -34,6 +34,7 @@ import {
   SHARED_SECTION_VALUES_MAX,
   SHARED_SECTIONS_MAX,
   SHARED_VALUE_BYTES_MAX,
+  SIGNAL_BODY_BYTES_MAX,
   VECTOR_ENTRIES_MAX,
 } from '../limits.ts';
 import { SALT_BYTES } from '../records/record.ts';
@@ -142,6 +143,8 @@ export const channelFrameShape = union('type', {
   draft: map({ type: oneOf('draft'), id: root, size: uint(FILE_BYTES_MAX), blocks: blockIndex }),
   /** Level 2. The draft is served no more. With `root`, the offer of that file follows. */
   draftEnd: map({ type: oneOf('draftEnd'), id: root }, { root }),
+  /** Level 2. A signal for an extra connection, see extra-frames.ts. */
+  extra: map({ type: oneOf('extra'), body: bytesUpTo(SIGNAL_BODY_BYTES_MAX) }),
   ping: map({ type: oneOf('ping'), time: uint() }),
   pong: map({ type: oneOf('pong'), time: uint() }),
 });

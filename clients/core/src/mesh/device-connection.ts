@@ -31,6 +31,7 @@ import type {
   PeerConnectionEvents,
   Platform,
 } from '../ports.ts';
+import { LazyExtra } from './extra/lazy-extra.ts';
 import { bindingOf, type ConnectionParties, commonLevel, isHelloValid } from './hello.ts';
 import { Negotiation } from './negotiation.ts';
 import { PathProbe, PROBE_LABEL } from './path-probe.ts';
@@ -67,6 +68,7 @@ export class DeviceConnection implements Peer {
   /** The last known value; the path may be changing. */
   relayed: boolean;
   bulkOpen = false;
+  extra: LazyExtra | undefined;
   /**
    * Why the connection failed before the other device was authenticated; undefined if it ended in another
    * way.
@@ -191,6 +193,7 @@ export class DeviceConnection implements Peer {
     for (const cancel of this.#timers) cancel();
     this.#cancelRecovery?.();
     this.#connection.close();
+    this.extra?.close();
     this.#handlers?.onClosed();
     this.#host.onClosed(this);
   }
@@ -305,6 +308,7 @@ export class DeviceConnection implements Peer {
 
   #handleFrame(frame: ChannelFrame, handlers: PeerHandlers): void {
     if (frame.type === 'ping') this.send({ type: 'pong', time: frame.time });
+    else if (frame.type === 'extra') this.extra?.onSignal(frame.body);
     else if (frame.type === 'pong') {
       this.#pingsLost = 0;
       const rtt = this.#host.platform.clock.nowMs() - frame.time;
@@ -323,6 +327,8 @@ export class DeviceConnection implements Peer {
     if (this.#closed) return;
     const handlers = this.#host.onAuthenticated(this, hello.poolHead);
     this.#handlers = handlers;
+    const parts = { ...this.#host, parties: this.parties, first: connection, handlers };
+    if (this.level > 1) this.extra = new LazyExtra(this, parts);
     for (const frame of this.#earlyFrames.splice(0)) this.#handleFrame(frame, handlers);
     if (this.bulkOpen) handlers.onBulkOpen();
     this.#ping();

@@ -2,19 +2,33 @@
 
 import type { Bytes, ChannelFrame } from '@rockpool/protocol';
 
-export interface Peer {
+/** A connection on which blocks are requested and sent. A request is answered on the connection on which it came. */
+export interface FileConnection {
+  /** False when the connection is closed. */
+  send(frame: ChannelFrame): boolean;
+  sendBulk(frame: Bytes): boolean;
+  readonly bulkBufferedBytes: number;
+  readonly bulkOpen: boolean;
+}
+
+/** Connections beside the first one, which make large transfers faster. */
+export interface Extra {
+  /** Opens those that would help. May be called for each block. */
+  open(): void;
+  /** Where blocks should be requested now; undefined for the first connection. */
+  readonly preferred: readonly FileConnection[] | undefined;
+}
+
+export interface Peer extends FileConnection {
   /** Hex ids. */
   readonly pool: string;
   readonly device: string;
   readonly user: string;
   /** The newest level that both devices know. Nothing newer may be sent. */
   readonly level: 1 | 2;
-  /** False when the connection is closed. */
-  send(frame: ChannelFrame): boolean;
   readonly controlBufferedBytes: number;
-  sendBulk(frame: Bytes): boolean;
-  readonly bulkBufferedBytes: number;
-  readonly bulkOpen: boolean;
+  /** Undefined at level 1. */
+  readonly extra?: Extra | undefined;
   /** Whether the data goes through a relay server. */
   readonly relayed: boolean;
   readonly roundTripMs: number | undefined;
@@ -23,10 +37,13 @@ export interface Peer {
 
 /** Handlers for the events of a connected device. */
 export interface PeerHandlers {
-  onFrame(frame: ChannelFrame): void;
+  /** `via` is the extra connection on which the frame came. */
+  onFrame(frame: ChannelFrame, via?: FileConnection): void;
+  /** `frame` is valid only during the call. */
   onBulk(frame: Bytes): void;
   onBulkOpen(): void;
   onBulkDrained(): void;
   onControlDrained(): void;
+  onExtraClosed(connection: FileConnection): void;
   onClosed(): void;
 }

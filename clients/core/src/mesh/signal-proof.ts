@@ -49,7 +49,7 @@ export interface DescriptionContext {
 }
 
 export interface VerifiedDescription {
-  readonly description: SignedDescription;
+  readonly description: Pick<SignedDescription, 'role' | 'sdp' | 'offer'>;
   readonly sdp: string;
   /** SHA-256 of the certificate that the description announces. */
   readonly fingerprint: Bytes;

@@ -148,6 +148,7 @@ export class RoomPeers {
       onBulk: (frame) => exchange.onBulk(peer, frame),
       onBulkOpen: () => exchange.onBulkReady(peer),
       onBulkDrained: () => exchange.onDrained(peer),
+      onExtraClosed: () => exchange.onBulkReady(peer),
       onControlDrained: () => sync.onDrained(peer),
       onClosed: () => {
         this.#hasCaughtUp = this.hasCaughtUp;

@@ -194,6 +194,11 @@ class NativeConnection implements PeerConnection {
     return { ...measured, relayed, own, other, ipv6: pair.local.address.includes(':') };
   }
 
+  addresses(): { local: string; remote: string } | undefined {
+    const pair = this.#closed ? null : this.#native.getSelectedCandidatePair();
+    return pair === null ? undefined : { local: pair.local.address, remote: pair.remote.address };
+  }
+
   close(): void {
     if (this.#closed) return;
     this.#closed = true;

@@ -17,6 +17,7 @@ import { deleteDeviceData } from '../data-directory.ts';
 import { failureOf } from '../failure.ts';
 import { jsonLine } from '../plain-text.ts';
 import { accountDirectory, chooseServer, saveServer } from '../settings.ts';
+import { readDirectPort } from './direct-port-option.ts';
 import { InputLines } from './input-lines.ts';
 import { JsonScreen } from './json-screen.ts';
 import { passphrasesOf } from './passphrases.ts';
@@ -28,7 +29,7 @@ export const agentCommand: Subcommand = {
   summary:
     'makes this machine a device of yours, without a browser; the first start adds it to your account',
   usage: [
-    'rockpool agent [--server URL] [--data DIR] [--hide-address yes|no] [--json]',
+    'rockpool agent [--server URL] [--data DIR] [--hide-address yes|no] [--direct-port PORT] [--json]',
     'rockpool agent --always-on [--for-everybody] [--disk-limit SIZE]',
     'rockpool agent --sign-out [--server URL] [--data DIR]',
     '',
@@ -38,6 +39,8 @@ export const agentCommand: Subcommand = {
     '                or ~/.local/share/rockpool-agent)',
     '  --hide-address yes|no  yes: connect only through the relay of your server, so that other',
     '                people do not learn the network address of this device; saved for later starts',
+    '  --direct-port PORT  the TCP port on which other agents send large files faster: a number, any',
+    '                or off (default: ROCKPOOL_AGENT_DIRECT_PORT, or any)',
     '  --always-on   keep your pools, with files of any size, for members who come at different times',
     '                (or ROCKPOOL_ALWAYS_ON=yes); saved for later starts',
     '  --no-always-on  be an ordinary device again',
@@ -59,11 +62,13 @@ export const agentCommand: Subcommand = {
       data: { type: 'string' },
       json: { type: 'boolean' },
       'hide-address': { type: 'string' },
+      'direct-port': { type: 'string' },
       'sign-out': { type: 'boolean' },
       ...ALWAYS_ON_OPTIONS,
     });
     const alwaysOn = readAlwaysOn(options, env);
     const hideAddress = yesOrNo(options['hide-address']);
+    const directPort = readDirectPort(options['direct-port'], env);
     const stop = new AbortController();
     void stopped.then(() => stop.abort());
     try {
@@ -78,6 +83,7 @@ export const agentCommand: Subcommand = {
         origin,
         json: options.json === true,
         hideAddress,
+        directPort,
         alwaysOn,
         stop,
       };
@@ -99,6 +105,7 @@ interface AgentStart {
   readonly json: boolean;
   /** Undefined: keep the saved setting. */
   readonly hideAddress: boolean | undefined;
+  readonly directPort: number | 'off';
   readonly alwaysOn: AlwaysOnChoice;
   readonly stop: AbortController;
 }
@@ -142,7 +149,7 @@ async function endDevice(context: CommandContext, start: AgentStart): Promise<vo
 
 async function withPlatform<T>(
   context: CommandContext,
-  { dataDirectory, origin, stop }: AgentStart,
+  { dataDirectory, origin, directPort, stop }: AgentStart,
   use: (platform: Platform) => Promise<T>,
 ): Promise<T> {
   // Imported here, because the other commands need neither WebRTC nor a database.
@@ -151,6 +158,7 @@ async function withPlatform<T>(
   const { platform, close } = await openDesktopPlatform({
     dataDirectory,
     origin,
+    directPort,
     keyring: systemKeyring,
     passphrases: passphrasesOf(context),
     onStoreFailed: (error) => {

@@ -1,0 +1,43 @@
+// The extra connections to one device. Their code is loaded when either side first wants one.
+
+import type { Bytes } from '@rockpool/protocol';
+import type { Peer } from '../peer.ts';
+import type { ExtraConnections } from './extra-connections.ts';
+import type { ExtraParts } from './extra-host.ts';
+
+export class LazyExtra {
+  readonly #peer: Peer;
+  readonly #parts: ExtraParts;
+  #loading: Promise<ExtraConnections> | undefined;
+  #loaded: ExtraConnections | undefined;
+
+  constructor(peer: Peer, parts: ExtraParts) {
+    this.#peer = peer;
+    this.#parts = parts;
+  }
+
+  get preferred() {
+    return this.#loaded?.preferred;
+  }
+
+  open(): void {
+    this.#use((extra) => extra.open());
+  }
+
+  onSignal(body: Bytes): void {
+    this.#use((extra) => extra.onSignal(body));
+  }
+
+  close(): void {
+    if (this.#loading !== undefined) this.#use((extra) => extra.close());
+  }
+
+  /** If the code cannot be loaded, the first connection carries all files. */
+  #use(run: (extra: ExtraConnections) => void): void {
+    this.#loading ??= import('./extra-connections.ts').then(async ({ loadExtraConnections }) => {
+      this.#loaded = await loadExtraConnections(this.#peer, this.#parts);
+      return this.#loaded;
+    });
+    this.#loading.then(run, () => {});
+  }
+}

@@ -1,0 +1,21 @@
+// Limits of extra connections. They are apart from the others, because browsers load them later.
+
+/** WebRTC connections beside the first one. */
+export const PARALLEL_CONNECTIONS_MAX = 3;
+/** The same with all devices together. Browsers allow a page a few hundred. */
+export const PARALLEL_CONNECTIONS_TOTAL_MAX = 24;
+/** From this round trip on, one connection loses much of its rate with each lost packet. */
+export const LONG_ROUND_TRIP_MS = 40;
+/** An extra connection that is not open by then is given up. Its signals may wait behind blocks. */
+export const EXTRA_OPEN_TIMEOUT_MS = 20_000;
+/** Pause between two attempts with one device. */
+export const EXTRA_RETRY_MS = 30_000;
+export const EXTRA_PING_MS = 1_000;
+/** An extra connection on which nothing arrives for this long is closed. Less than SOURCE_SILENCE_MS. */
+export const EXTRA_SILENCE_MS = 7_000;
+/** One that carries no file for this long is closed. At least EXTRA_RETRY_MS, so that it can be opened again at once. */
+export const EXTRA_IDLE_MS = 30_000;
+/** Signals for extra connections that wait, and those that one connection takes. */
+export const EXTRA_SIGNALS_MAX = 128;
+/** Sockets of one attempt whose other end has the key, but has not signed yet. */
+export const DIRECT_HANDSHAKES_MAX = 4;

@@ -1,0 +1,46 @@
+// [DIR-3] Frames in the byte stream of a direct connection: kind (u8), length (u24, big-endian), content.
+
+import { type Bytes, CHANNEL_FRAME_BYTES_MAX } from '@rockpool/protocol';
+
+export const STREAM_KIND = { signature: 0, control: 1, bulk: 2 } as const;
+const HEADER_BYTES = 4;
+
+export function streamHeader(kind: number, length: number): Bytes {
+  return Uint8Array.of(kind, length >> 16, length >> 8, length);
+}
+
+export class StreamReader {
+  readonly #onFrame: (kind: number, content: Bytes) => void;
+  readonly #buffer = new Uint8Array(HEADER_BYTES + CHANNEL_FRAME_BYTES_MAX);
+  #filled = 0;
+  /** Where the header ends, and once that is read, where the frame ends. */
+  #end = HEADER_BYTES;
+
+  /** `content` is valid only during the call. */
+  constructor(onFrame: (kind: number, content: Bytes) => void) {
+    this.#onFrame = onFrame;
+  }
+
+  /** False if a frame is empty or too long. The stream cannot be read further then. */
+  add(chunk: Bytes): boolean {
+    const buffer = this.#buffer;
+    for (let at = 0; at < chunk.length; ) {
+      const count = Math.min(this.#end - this.#filled, chunk.length - at);
+      buffer.set(count === chunk.length ? chunk : chunk.subarray(at, at + count), this.#filled);
+      at += count;
+      this.#filled += count;
+      if (this.#filled < this.#end) break;
+      if (this.#end === HEADER_BYTES) {
+        const length = ((buffer[1] ?? 0) << 16) | ((buffer[2] ?? 0) << 8) | (buffer[3] ?? 0);
+        if (length === 0 || length > CHANNEL_FRAME_BYTES_MAX) return false;
+        this.#end += length;
+      } else {
+        const content = buffer.subarray(HEADER_BYTES, this.#end);
+        this.#filled = 0;
+        this.#end = HEADER_BYTES;
+        this.#onFrame(buffer[0] ?? 0, content);
+      }
+    }
+    return true;
+  }
+}

@@ -1,0 +1,153 @@
+// TLS 1.3 between two agents. The listening side draws a pre-shared key for each attempt, so there are no certificates, and
+// a stranger's handshake fails. A port is open only while a connection is expected.
+
+import { createHash } from 'node:crypto';
+import { once } from 'node:events';
+import { type AddressInfo, isIP, type Socket } from 'node:net';
+import { networkInterfaces } from 'node:os';
+import { connect, createServer, type Server, type TLSSocket } from 'node:tls';
+import type { DirectPort, DirectSocket } from '@rockpool/client-core';
+import { BatchedSocket } from './direct-socket.ts';
+
+/** A pre-shared key needs a cipher suite with SHA-256. */
+const TLS = {
+  minVersion: 'TLSv1.3',
+  ciphers: 'TLS_AES_128_GCM_SHA256:TLS_CHACHA20_POLY1305_SHA256',
+} as const;
+/** Sockets of one port that have not finished the handshake, in all and from one address. */
+export const HANDSHAKES_MAX = 64;
+export const HANDSHAKES_PER_ADDRESS_MAX = 8;
+const HANDSHAKE_TIMEOUT_MS = 5_000;
+
+export interface DirectSettings {
+  /** 0: any free port, on the address of the WebRTC connection. A fixed one is opened on all addresses. */
+  readonly port: number;
+  /** Replaces "all addresses". */
+  readonly host?: string;
+  readonly handshakeTimeoutMs?: number;
+}
+
+type OnSocket = (socket: DirectSocket) => void;
+
+export function directPort(settings: DirectSettings): DirectPort {
+  /** By local address; undefined stands for all. */
+  const listeners = new Map<string | undefined, Listener>();
+  return {
+    async listen({ address, key }, onSocket) {
+      // Behind a router that translates addresses, `address` is the router's.
+      const host = settings.port === 0 && isOwnAddress(address) ? address : settings.host;
+      const listener = listeners.get(host) ?? new Listener(host, settings);
+      listeners.set(host, listener);
+      const identity = identityOf(key);
+      listener.expected.set(identity, { key, onSocket });
+      const close = () => {
+        if (!listener.expected.delete(identity) || listener.expected.size > 0) return;
+        listeners.delete(host);
+        listener.close();
+      };
+      const port = await listener.port;
+      if (port !== undefined) return { port, close };
+      close();
+      return undefined;
+    },
+    dial({ address, port, key }, onSocket) {
+      // A name would be looked up.
+      if (isIP(address) === 0) return () => {};
+      let isHandedOver = false;
+      const socket = connect({
+        ...TLS,
+        host: address,
+        port,
+        pskCallback: () => ({ psk: key, identity: identityOf(key) }),
+        checkServerIdentity: () => undefined,
+      });
+      socket.on('error', () => {});
+      socket.once('secureConnect', () => {
+        // Only a handshake with the key counts as a resumed session, not one with a certificate.
+        isHandedOver = socket.isSessionReused();
+        if (isHandedOver) onSocket(new BatchedSocket(socket));
+        else socket.destroy();
+      });
+      return () => void (isHandedOver || socket.destroy());
+    },
+  };
+}
+
+class Listener {
+  readonly expected = new Map<string, { readonly key: Uint8Array; readonly onSocket: OnSocket }>();
+  /** Undefined if it cannot be opened. */
+  readonly port: Promise<number | undefined>;
+  readonly #server: Server;
+  readonly #identities = new WeakMap<TLSSocket, string>();
+  /** Sockets that have not finished the handshake, by remote address and port. */
+  readonly #unknown = new Map<string, { readonly address: string; readonly socket: Socket }>();
+
+  constructor(host: string | undefined, settings: DirectSettings) {
+    const { port, handshakeTimeoutMs = HANDSHAKE_TIMEOUT_MS } = settings;
+    const server = createServer({
+      ...TLS,
+      pskCallback: (socket, identity) => {
+        this.#identities.set(socket, identity);
+        return this.expected.get(identity)?.key ?? null;
+      },
+    });
+    this.#server = server;
+    server.on('connection', (socket: Socket) => this.#admit(socket, handshakeTimeoutMs));
+    server.on('secureConnection', (socket) => this.#handOver(socket));
+    server.on('tlsClientError', (_error, socket) => socket.destroy());
+    server.on('error', () => {});
+    server.listen({ port, ...(host === undefined ? {} : { host }) });
+    this.port = once(server, 'listening').then(
+      () => (server.address() as AddressInfo | null)?.port,
+      () => undefined,
+    );
+  }
+
+  /** Sockets that were handed over stay open. */
+  close(): void {
+    this.#server.close();
+    for (const { socket } of this.#unknown.values()) socket.destroy();
+  }
+
+  #admit(socket: Socket, timeoutMs: number): void {
+    const address = socket.remoteAddress ?? '';
+    const fromThere = [...this.#unknown.values()].filter((other) => other.address === address);
+    if (this.#unknown.size >= HANDSHAKES_MAX || fromThere.length >= HANDSHAKES_PER_ADDRESS_MAX) {
+      socket.destroy();
+      return;
+    }
+    const name = nameOf(socket);
+    const entry = { address, socket };
+    const isUnknown = () => this.#unknown.get(name) === entry;
+    this.#unknown.set(name, entry);
+    // Not the socket's own timeout, which every byte would start again.
+    const timer = setTimeout(() => isUnknown() && socket.destroy(), timeoutMs).unref();
+    socket.once('close', () => {
+      clearTimeout(timer);
+      if (isUnknown()) this.#unknown.delete(name);
+    });
+  }
+
+  #handOver(socket: TLSSocket): void {
+    socket.on('error', () => {});
+    this.#unknown.delete(nameOf(socket));
+    const expected = this.expected.get(this.#identities.get(socket) ?? '');
+    if (expected === undefined) socket.destroy();
+    else expected.onSocket(new BatchedSocket(socket));
+  }
+}
+
+/** [DIR-1] Names the key in the handshake, where anybody on the path can read it. */
+function identityOf(key: Uint8Array): string {
+  return createHash('sha256').update(key).digest('hex');
+}
+
+function nameOf({ remoteAddress, remotePort }: Socket): string {
+  return `${remoteAddress} ${remotePort}`;
+}
+
+function isOwnAddress(address: string): boolean {
+  return Object.values(networkInterfaces()).some((own) =>
+    own?.some((each) => each.address === address),
+  );
+}

@@ -1,0 +1,73 @@
+// Adapts a TLS socket to the engine's interface. What is written in one event loop turn goes out in one call, from buffers
+// that are used again: a call and an allocation for each frame would cost more than the encryption.
+
+import type { TLSSocket } from 'node:tls';
+import type { DirectSocket, DirectSocketEvents } from '@rockpool/client-core';
+
+const EXPORTER_LABEL = 'EXPORTER-rockpool-direct';
+const EXPORTER_BYTES = 32;
+/** A block with its proof and headers. */
+const BATCH_BYTES = 272 * 1024;
+const SPARE_BATCHES_MAX = 8;
+/** The engine sends more once at most this much is buffered. */
+const BUFFERED_LOW_BYTES = 512 * 1024;
+
+/** Shared by all sockets. */
+const spareBatches: Buffer[] = [];
+
+export class BatchedSocket implements DirectSocket {
+  readonly exporter: Uint8Array;
+  bufferedBytes = 0;
+  readonly #socket: TLSSocket;
+  #events: DirectSocketEvents | undefined;
+  #batch: Buffer | undefined;
+  #filled = 0;
+  #isFlushDue = false;
+
+  constructor(socket: TLSSocket) {
+    this.#socket = socket;
+    const exporter = socket.exportKeyingMaterial(EXPORTER_BYTES, EXPORTER_LABEL, Buffer.alloc(0));
+    this.exporter = new Uint8Array(exporter);
+    socket.setNoDelay(true);
+  }
+
+  listen(events: DirectSocketEvents): void {
+    this.#events = events;
+    this.#socket.on('data', (chunk: Buffer) => events.onData(chunk));
+    this.#socket.once('close', () => events.onClose());
+  }
+
+  write(data: Uint8Array): void {
+    if (this.#filled + data.length > (this.#batch?.length ?? 0)) this.#flush();
+    this.#batch ??= spareBatches.pop() ?? Buffer.allocUnsafeSlow(BATCH_BYTES);
+    this.#batch.set(data, this.#filled);
+    this.#filled += data.length;
+    this.bufferedBytes += data.length;
+    if (this.#isFlushDue) return;
+    this.#isFlushDue = true;
+    setImmediate(() => {
+      this.#isFlushDue = false;
+      this.#flush();
+    });
+  }
+
+  close(): void {
+    this.#socket.destroy();
+  }
+
+  #flush(): void {
+    const [batch, length] = [this.#batch, this.#filled];
+    this.#batch = undefined;
+    this.#filled = 0;
+    if (batch === undefined || this.#socket.destroyed) return;
+    this.#socket.write(batch.subarray(0, length), (error) => {
+      if (error) return;
+      if (spareBatches.length < SPARE_BATCHES_MAX) spareBatches.push(batch);
+      const before = this.bufferedBytes;
+      this.bufferedBytes -= length;
+      if (before > BUFFERED_LOW_BYTES && this.bufferedBytes <= BUFFERED_LOW_BYTES) {
+        this.#events?.onDrained();
+      }
+    });
+  }
+}

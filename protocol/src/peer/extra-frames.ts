@@ -1,0 +1,58 @@
+// `@rockpool/protocol/extra`. Extra connections carry files beside the first connection of two devices: a direct TLS
+// connection, or further WebRTC connections. The signals that open them are the bodies of `extra` frames on the control channel.
+
+import { type Bytes, concatBytes } from '../encoding/bytes.ts';
+import { signInput } from '../encoding/hash.ts';
+import { readFrame } from '../encoding/read-frame.ts';
+import type { Result } from '../encoding/result.ts';
+import {
+  bytes,
+  bytesUpTo,
+  map,
+  oneOf,
+  type ShapeType,
+  text,
+  uint,
+  union,
+} from '../encoding/shape.ts';
+import { SDP_BYTES_MAX, SIGNAL_BODY_BYTES_MAX } from '../limits.ts';
+
+export const DIRECT_KEY_BYTES = 32;
+const number = uint(2 ** 32 - 1);
+
+const extraSignalShape = union('type', {
+  /** This side wants a direct connection. With `port` and `key`, it listens there for TLS with this pre-shared key. */
+  direct: map({ type: oneOf('direct') }, { port: uint(65_535), key: bytes(DIRECT_KEY_BYTES) }),
+  /** Asks the device that began the first connection to offer further ones. */
+  more: map({ type: oneOf('more') }),
+  description: map(
+    {
+      type: oneOf('description'),
+      number,
+      role: oneOf('offer', 'answer'),
+      sdp: bytesUpTo(SDP_BYTES_MAX, 1),
+    },
+    { offer: bytes(32) },
+  ),
+  candidate: map({ type: oneOf('candidate'), number, candidate: text(1024), mid: text(64) }),
+});
+export type ExtraSignal = ShapeType<typeof extraSignalShape>;
+
+export function readExtraSignal(body: Bytes): Result<ExtraSignal> {
+  return readFrame(body, extraSignalShape, SIGNAL_BODY_BYTES_MAX);
+}
+
+/** What the device `from` signs on a direct connection. All byte strings have 32 bytes. */
+export interface DirectBinding {
+  /** The TLS exporter value, which only the two ends of one TLS connection share. */
+  readonly exporter: Bytes;
+  readonly from: Bytes;
+  readonly to: Bytes;
+  readonly pool: Bytes;
+  readonly role: 'client' | 'server';
+}
+
+export function directSignInput({ exporter, from, to, pool, role }: DirectBinding): Bytes {
+  const roleByte = Uint8Array.of(role === 'client' ? 0 : 1);
+  return signInput('direct', concatBytes(exporter, from, to, pool, roleByte));
+}
