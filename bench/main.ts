@@ -21,7 +21,9 @@ import { raftBench } from './src/raft/raft-bench.ts';
 import { joinBench, reconnectBench } from './src/reconnect/reconnect-bench.ts';
 import { signalBench } from './src/signal/signal-bench.ts';
 import { stunBench } from './src/stun/stun-bench.ts';
+import { swarmBench } from './src/swarm/swarm-bench.ts';
 import { transferBench } from './src/transfer/transfer-bench.ts';
+import { wanBench } from './src/wan/wan-bench.ts';
 import { webBench } from './src/web/web-bench.ts';
 
 const BENCHES: readonly Bench[] = [
@@ -37,7 +39,9 @@ const BENCHES: readonly Bench[] = [
   reconnectBench,
   signalBench,
   stunBench,
+  swarmBench,
   transferBench,
+  wanBench,
   webBench,
 ];
 const RESULTS = join(import.meta.dirname, 'results');

@@ -63,8 +63,11 @@ export async function openBrowser(options: BrowserOptions = {}): Promise<Browser
  * Starts a headless Chromium with a profile on the disk. Other contexts keep files and databases in memory. The caller
  * closes it.
  */
-export async function openProfile(profileDirectory: string): Promise<BrowserContext> {
-  const headless = await headlessOptions({});
+export async function openProfile(
+  profileDirectory: string,
+  options: BrowserOptions = {},
+): Promise<BrowserContext> {
+  const headless = await headlessOptions(options);
   return inSandboxIfPossible((chromiumSandbox) =>
     chromium.launchPersistentContext(profileDirectory, { ...headless, chromiumSandbox }),
   );

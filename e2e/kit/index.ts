@@ -3,4 +3,7 @@
 export { openProfile, preferredBrowser } from './browser.ts';
 export { RunningCluster } from './cluster.ts';
 export { digest } from './digest.ts';
+export { installedIn } from './namespace-browser.ts';
+export { joinBySlowLink } from './nat/slow-link.ts';
+export { NetworkNamespaces } from './network-namespaces.ts';
 export { Person } from './person.ts';

@@ -3,7 +3,12 @@ import { chmod, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser } from 'playwright-core';
-import { type BrowserOptions, openBrowser, preferredBrowser } from './browser.ts';
+import {
+  type BrowserOptions,
+  type InstalledBrowser,
+  openBrowser,
+  preferredBrowser,
+} from './browser.ts';
 
 export interface NamespaceBrowser {
   readonly browser: Browser;
@@ -15,13 +20,8 @@ export async function openBrowserIn(
   enter: readonly string[],
   options: Omit<BrowserOptions, 'browser'>,
 ): Promise<NamespaceBrowser> {
-  const installed = await preferredBrowser();
   const directory = await mkdtemp(join(tmpdir(), 'rockpool-browser-'));
-  const executablePath = join(directory, 'chromium');
-  const command = [...enter, installed.executablePath].map(quoted).join(' ');
-  await writeFile(executablePath, `#!/bin/sh\nexec ${command} "$@"\n`);
-  await chmod(executablePath, 0o700);
-  const browser = await openBrowser({ ...options, browser: { ...installed, executablePath } });
+  const browser = await openBrowser({ ...options, browser: await installedIn(enter, directory) });
   return {
     browser,
     async close() {
@@ -29,6 +29,19 @@ export async function openBrowserIn(
       await rm(directory, { recursive: true, force: true });
     },
   };
+}
+
+/** The preferred browser, started through a script that is written to `directory`. */
+export async function installedIn(
+  enter: readonly string[],
+  directory: string,
+): Promise<InstalledBrowser> {
+  const installed = await preferredBrowser();
+  const executablePath = join(directory, 'chromium');
+  const command = [...enter, installed.executablePath].map(quoted).join(' ');
+  await writeFile(executablePath, `#!/bin/sh\nexec ${command} "$@"\n`);
+  await chmod(executablePath, 0o700);
+  return { ...installed, executablePath };
 }
 
 function quoted(word: string): string {

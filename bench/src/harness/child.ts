@@ -11,6 +11,8 @@ const STOP_TIMEOUT_MS = 5_000;
 export interface ChildOptions {
   readonly command: string;
   readonly args: readonly string[];
+  /** Arguments before the command, such as those that run it in a network namespace. They must keep its process id. */
+  readonly enter?: readonly string[];
   readonly directory?: string;
   /** Added to the environment of the bench. */
   readonly environment?: Readonly<Record<string, string>>;
@@ -48,7 +50,8 @@ export class Child {
 
   /** Rejects if the program cannot be started. */
   static async start({ command, args, ...options }: ChildOptions): Promise<Child> {
-    const started = spawn(command, args, {
+    const [program = command, ...rest] = [...(options.enter ?? []), command, ...args];
+    const started = spawn(program, rest, {
       cwd: options.directory,
       env: { ...process.env, ...options.environment },
       stdio: ['ignore', 'pipe', 'pipe', ...(options.servesCalls ? ['ipc' as const] : [])],

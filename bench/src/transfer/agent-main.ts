@@ -17,11 +17,9 @@ import { serveCalls } from '../harness/serve-calls.ts';
 const PASSPHRASE = 'a passphrase for the bench';
 const SLICE_BYTES = 2 ** 20;
 
-const [, , dataDirectory = ''] = process.argv;
+const [, , dataDirectory = '', direct] = process.argv;
 let desktop: DesktopPlatform | undefined;
 let rockpool: Rockpool | undefined;
-let completed: Promise<number> = Promise.reject(new Error('no file was expected'));
-completed.catch(() => {});
 
 serveCalls({
   async start(link) {
@@ -30,6 +28,7 @@ serveCalls({
       dataDirectory,
       origin,
       arrivalFragment: hash.slice(1),
+      directPort: direct === 'off' ? direct : 0,
       keyring: undefined,
       passphrases: { ask: async () => PASSPHRASE },
       onStoreFailed: (error) => {
@@ -46,6 +45,7 @@ serveCalls({
     const { poolId } = unwrap(await engine().createPool('Bench'));
     return unwrap(await engine().invite(poolId)).link;
   },
+  invite: async () => unwrap(await engine().invite(pool()?.id ?? '')).link,
   async connected() {
     await until(() => {
       const devices = pool()?.members.flatMap((member) => member.devices) ?? [];
@@ -72,14 +72,10 @@ serveCalls({
     }
     return '';
   },
-  async waitForOffer(name) {
-    await until(() => entry(name) !== undefined);
-    const startedMs = performance.now();
-    completed = until(() => isComplete(name)).then(() => performance.now() - startedMs);
-    completed.catch(() => {});
+  async waitForCompletion(name) {
+    await until(() => isComplete(name));
     return '';
   },
-  waitForCompletion: async () => `${await completed}`,
   async digest(name) {
     const content = unwrap(await engine().openFile(pool()?.id ?? '', entry(name)?.id ?? ''));
     const hash = createHash('sha256');

@@ -8,11 +8,22 @@ import type { Member } from './engine-member.ts';
 
 const AGENT = join(import.meta.dirname, 'agent-main.ts');
 
-export async function startAgent(link: string): Promise<Member> {
+interface AgentOptions {
+  /** Arguments before a command that run it in a network namespace. */
+  readonly enter?: readonly string[] | undefined;
+  /** Leaves the agent with WebRTC alone. */
+  readonly isDirectOff?: boolean;
+}
+
+export async function startAgent(
+  link: string,
+  { enter = [], isDirectOff }: AgentOptions = {},
+): Promise<Member> {
   const directory = await mkdtemp(join(tmpdir(), 'rockpool-bench-agent-'));
   const agent = await Child.start({
     command: process.execPath,
-    args: [AGENT, directory],
+    args: [AGENT, directory, isDirectOff ? 'off' : 'any'],
+    enter,
     servesCalls: true,
   });
   const stop = async () => {
@@ -27,10 +38,10 @@ export async function startAgent(link: string): Promise<Member> {
   }
   return {
     createPool: () => agent.call('createPool'),
+    invite: () => agent.call('invite'),
     connected: async () => void (await agent.call('connected')),
     offer: async (path) => void (await agent.call('offer', path)),
-    waitForOffer: async (name) => void (await agent.call('waitForOffer', name)),
-    waitForCompletion: async () => Number(await agent.call('waitForCompletion')),
+    waitForCompletion: async (name) => void (await agent.call('waitForCompletion', name)),
     digest: (name) => agent.call('digest', name),
     cpu: async () => cpuOf([agent.pid]),
     stop,

@@ -4,14 +4,14 @@ import type { CpuByProcess } from './cpu-by-process.ts';
 export interface Member {
   /** Creates a pool and resolves to an invite link. */
   createPool(): Promise<string>;
+  /** Resolves to another invite link. */
+  invite(): Promise<string>;
   /** Resolves when there is a direct connection to the other device. */
   connected(): Promise<void>;
-  /** Imports a file into the device's store and offers it in the pool. */
+  /** Offers a file in the pool. */
   offer(path: string): Promise<void>;
-  /** Resolves when an offer with this name has arrived. The download then starts automatically. */
-  waitForOffer(name: string): Promise<void>;
-  /** Resolves to the milliseconds from the offer until the download is complete. */
-  waitForCompletion(): Promise<number>;
+  /** Resolves when the file with this name is complete. Its download starts automatically. */
+  waitForCompletion(name: string): Promise<void>;
   /** The SHA-256 of the file in this device's store, in hex. */
   digest(name: string): Promise<string>;
   cpu(): Promise<CpuByProcess>;

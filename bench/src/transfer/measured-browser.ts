@@ -2,7 +2,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { openProfile } from '@rockpool/e2e';
+import { installedIn, openProfile, preferredBrowser } from '@rockpool/e2e';
 import { type CpuByProcess, cpuOf } from './cpu-by-process.ts';
 
 type Context = Awaited<ReturnType<typeof openProfile>>;
@@ -13,11 +13,19 @@ export interface MeasuredBrowser {
   close(): Promise<void>;
 }
 
-export async function openMeasuredBrowser(): Promise<MeasuredBrowser> {
+export function missingBrowser(): Promise<string | undefined> {
+  return preferredBrowser().then(
+    () => undefined,
+    (error: Error) => error.message,
+  );
+}
+
+/** `enter`: arguments before a command that run it in a network namespace. */
+export async function openMeasuredBrowser(enter: readonly string[] = []): Promise<MeasuredBrowser> {
   await using opening = new AsyncDisposableStack();
   const profile = await mkdtemp(join(tmpdir(), 'rockpool-bench-browser-'));
   opening.defer(() => rm(profile, { recursive: true, force: true, maxRetries: 5 }));
-  const context = await openProfile(profile);
+  const context = await openProfile(profile, { browser: await installedIn(enter, profile) });
   opening.defer(() => context.close());
   const devTools = await context.browser()?.newBrowserCDPSession();
   if (devTools === undefined) throw new Error('the browser does not show its processes');

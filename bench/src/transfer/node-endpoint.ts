@@ -7,10 +7,14 @@ export interface NodeEndpoint extends MemoryEndpoint {
   call(method: string, argument?: string): Promise<string>;
 }
 
-export async function startNodeEndpoint(program: string): Promise<NodeEndpoint> {
+export async function startNodeEndpoint(
+  program: string,
+  enter: readonly string[] = [],
+): Promise<NodeEndpoint> {
   const child = await Child.start({
     command: process.execPath,
     args: [program],
+    enter,
     servesCalls: true,
   });
   return {

@@ -40,8 +40,8 @@ export async function plainTransfer(
   return transfer;
 }
 
-export async function plainAgent(): Promise<PlainEndpoint> {
-  const end = await startNodeEndpoint(PLAIN_AGENT);
+export async function plainAgent(enter?: readonly string[]): Promise<PlainEndpoint> {
+  const end = await startNodeEndpoint(PLAIN_AGENT, enter);
   return {
     ...end,
     offer: () => end.call('offer'),
@@ -52,8 +52,8 @@ export async function plainAgent(): Promise<PlainEndpoint> {
   };
 }
 
-export async function plainBrowser(): Promise<PlainEndpoint> {
-  const measured = await openMeasuredBrowser();
+export async function plainBrowser(enter?: readonly string[]): Promise<PlainEndpoint> {
+  const measured = await openMeasuredBrowser(enter);
   try {
     const page = await measured.context.newPage();
     await page.route(PAGE, (route) => route.fulfill({ contentType: 'text/html', body: '' }));

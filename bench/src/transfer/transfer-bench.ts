@@ -3,13 +3,13 @@
  * platforms, and to a TLS socket between two Node processes. Each endpoint has its own process or browser.
  */
 
-import { preferredBrowser } from '@rockpool/e2e';
 import { getLibraryVersion } from 'node-datachannel';
 import type { Bench, Contestant } from '../harness/bench.ts';
 import { startAgent } from './agent-member.ts';
 import { startBrowser } from './browser-member.ts';
 import { CHANNEL_SETTINGS } from './channel-settings.ts';
 import { engineTransfer } from './engine-transfer.ts';
+import { missingBrowser } from './measured-browser.ts';
 import { plainAgent, plainBrowser, plainTransfer } from './plain-transfer.ts';
 import { tlsTransfer } from './tls-transfer.ts';
 import { measureTransfer, type Transfer } from './transfer.ts';
@@ -18,7 +18,7 @@ const MIB = 2 ** 20;
 /** Converts --seconds to the size of the file, with about the speed of a data channel. */
 const MIB_PER_SECOND = 16;
 
-const AGENT = { start: startAgent, bare: plainAgent };
+const AGENT = { start: (link: string) => startAgent(link), bare: plainAgent };
 const BROWSER = { start: startBrowser, bare: plainBrowser };
 
 interface Pair {
@@ -40,10 +40,7 @@ export const transferBench: Bench = {
   summary: 'files from device to device, compared to plain data channels and a TLS socket',
   async missingRequirement() {
     if (process.platform !== 'linux') return 'CPU time is read from /proc, which only Linux has';
-    return preferredBrowser().then(
-      () => undefined,
-      (error: Error) => error.message,
-    );
+    return missingBrowser();
   },
   async contestants() {
     const { messageBytes, highBytes, lowBytes } = CHANNEL_SETTINGS;

@@ -1,4 +1,4 @@
-// Measures a transfer between two endpoints: the duration by the receiver's clock, and the CPU time of both. Fails if the
+// Measures a transfer between two endpoints: its duration, and the CPU time of both. Fails if the
 // received bytes differ from those that were sent.
 import { type CpuByProcess, cpuSpent } from './cpu-by-process.ts';
 
@@ -10,7 +10,7 @@ const GRACE_MS = 60_000;
 
 /** Two connected endpoints that have not sent anything yet. */
 export interface Transfer {
-  /** Resolves when the receiver's clock has started. */
+  /** Resolves when the clock has started. */
   begin(): Promise<void>;
   /** Resolves to the duration in milliseconds when all bytes have arrived. */
   arrived(): Promise<number>;
@@ -27,9 +27,13 @@ export interface TransferResult {
 }
 
 /** Measures the transfer and stops both endpoints, also after an error. */
-export async function measureTransfer(transfer: Transfer, bytes: number): Promise<TransferResult> {
+export async function measureTransfer(
+  transfer: Transfer,
+  bytes: number,
+  mibPerSecondMin = MIB_PER_SECOND_MIN,
+): Promise<TransferResult> {
   try {
-    const timeoutMs = GRACE_MS + (bytes / MIB / MIB_PER_SECOND_MIN) * 1000;
+    const timeoutMs = GRACE_MS + (bytes / MIB / mibPerSecondMin) * 1000;
     return await withTimeout(timeoutMs, measure(transfer, bytes));
   } finally {
     await transfer.stop();
@@ -49,7 +53,10 @@ async function measure(transfer: Transfer, bytes: number): Promise<TransferResul
   };
 }
 
-async function withTimeout<Result>(timeoutMs: number, work: Promise<Result>): Promise<Result> {
+export async function withTimeout<Result>(
+  timeoutMs: number,
+  work: Promise<Result>,
+): Promise<Result> {
   let timer: NodeJS.Timeout | undefined;
   const timeout = new Promise<never>((_resolve, reject) => {
     timer = setTimeout(

@@ -1,0 +1,68 @@
+// Two network namespaces with a link between them that is slow in some way. Only the traffic between devices uses it: both
+// reach the node at localhost.
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { connect, type Server } from 'node:net';
+import { join } from 'node:path';
+import { NetworkNamespaces } from '@rockpool/e2e';
+
+const DOOR = join(import.meta.dirname, 'namespace-door-main.ts');
+export const SENDER_END = ['sender', 'link0'] as const;
+export const RECEIVER_END = ['receiver', 'link1'] as const;
+const ADDRESSES = { sender: '10.77.0.1', receiver: '10.77.0.2' } as const;
+
+export interface TwoNetworks extends AsyncDisposable {
+  /** Arguments before a command that run it on that side. */
+  readonly sender: readonly string[];
+  readonly receiver: readonly string[];
+  /** Makes a server on this machine's loopback address reachable under the same origin on both sides. */
+  forward(origin: string): Promise<void>;
+}
+
+export function missingForNetworks(): Promise<string | undefined> {
+  return NetworkNamespaces.missingRequirement([{ program: 'tc', from: 'iproute2' }]);
+}
+
+/** `link` creates the interfaces SENDER_END and RECEIVER_END. */
+export async function twoNetworks(
+  link: (spaces: NetworkNamespaces) => Promise<void>,
+): Promise<TwoNetworks> {
+  await using opening = new AsyncDisposableStack();
+  const spaces = await NetworkNamespaces.open('bench');
+  opening.defer(() => spaces.remove());
+  await spaces.add('sender');
+  await spaces.add('receiver');
+  await link(spaces);
+  for (const [side, name] of [SENDER_END, RECEIVER_END]) {
+    await spaces.ip(side, 'address', 'add', `${ADDRESSES[side]}/24`, 'dev', name);
+    await spaces.ip(side, 'link', 'set', name, 'up');
+    // Chromium uses only the interface of the default route.
+    await spaces.ip(side, 'route', 'add', 'default', 'dev', name);
+  }
+  const opened = opening.move();
+  const [sender, receiver] = [spaces.enter('sender'), spaces.enter('receiver')];
+  return {
+    sender,
+    receiver,
+    async forward(origin) {
+      for (const enter of [sender, receiver]) {
+        const server = await forwardPort(enter, Number(new URL(origin).port));
+        opened.defer(() => void server.close());
+      }
+    },
+    [Symbol.asyncDispose]: () => opened.disposeAsync(),
+  };
+}
+
+async function forwardPort([command = '', ...args]: readonly string[], port: number) {
+  const door = spawn(command, [...args, process.execPath, DOOR, `${port}`], {
+    stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
+  });
+  const [, server] = (await once(door, 'message')) as [string, Server];
+  return server.on('connection', (inside) => {
+    const outside = connect(port, 'localhost');
+    inside.on('error', () => outside.destroy());
+    outside.on('error', () => inside.destroy());
+    inside.pipe(outside).pipe(inside);
+  });
+}

@@ -1,0 +1,98 @@
+// Measures a transfer over a link with a long round trip and loss, and compares it to one plain data channel on such a link.
+
+import { joinBySlowLink } from '@rockpool/e2e';
+import type { Bench, Contestant } from '../harness/bench.ts';
+import { startAgent } from '../transfer/agent-member.ts';
+import { startBrowser } from '../transfer/browser-member.ts';
+import { engineTransfer } from '../transfer/engine-transfer.ts';
+import { missingBrowser } from '../transfer/measured-browser.ts';
+import { plainAgent, plainBrowser, plainTransfer } from '../transfer/plain-transfer.ts';
+import { measureTransfer, type Transfer } from '../transfer/transfer.ts';
+import {
+  missingForNetworks,
+  RECEIVER_END,
+  SENDER_END,
+  type TwoNetworks,
+  twoNetworks,
+} from '../transfer/two-networks.ts';
+
+const MIB = 2 ** 20;
+/** In each direction. */
+const LINK = { delayMs: 50, lossPercent: 1 };
+/** Convert --seconds to sizes that take a similar time. The smaller one gains more from the fast start of a connection. */
+const ENGINE_MIB_PER_SECOND = 6;
+const PLAIN_MIB_PER_SECOND = 1.5;
+const MIB_PER_SECOND_MIN = 0.03;
+
+type Open = (networks: TwoNetworks, bytes: number) => Promise<Transfer>;
+
+const ENGINE: Readonly<Record<string, Open>> = {
+  agents: engine((link, enter) => startAgent(link, { enter, isDirectOff: true })),
+  browsers: engine(startBrowser),
+  agentsDirect: engine((link, enter) => startAgent(link, { enter })),
+};
+const PLAIN: Readonly<Record<string, Open>> = {
+  agents: plain(plainAgent),
+  browsers: plain(plainBrowser),
+};
+
+export const wanBench: Bench = {
+  name: 'wan',
+  summary: 'a file over 100 ms of round trip and 1 % of loss, compared to one plain data channel',
+  defaultRounds: 1,
+  missingRequirement: async () => (await missingForNetworks()) ?? missingBrowser(),
+  contestants: async () => [
+    contestant(
+      'ours',
+      'the engine; agents without their direct connection, except in agentsDirect',
+      ENGINE,
+      ENGINE_MIB_PER_SECOND,
+    ),
+    contestant('bare', 'one data channel', PLAIN, PLAIN_MIB_PER_SECOND),
+  ],
+  ratios: [
+    { key: 'oneChannel', figure: 'mibPerSecond.agents', peer: 'bare' },
+    { key: 'oneChannelBrowsers', figure: 'mibPerSecond.browsers', peer: 'bare' },
+  ],
+};
+
+function engine(start: typeof startBrowser): Open {
+  return ({ sender, receiver, forward }, bytes) =>
+    engineTransfer(
+      [(link) => start(link, sender), (link) => start(link, receiver)],
+      bytes,
+      forward,
+    );
+}
+
+function plain(start: typeof plainAgent): Open {
+  return ({ sender, receiver }, bytes) =>
+    plainTransfer([() => start(sender), () => start(receiver)], bytes);
+}
+
+function contestant(
+  key: string,
+  description: string,
+  pairs: Readonly<Record<string, Open>>,
+  mibPerSecond: number,
+): Contestant {
+  return {
+    key,
+    description,
+    async measure(seconds) {
+      const bytes = seconds * mibPerSecond * MIB;
+      const rateOf = async (open: Open) => {
+        await using networks = await twoNetworks((spaces) =>
+          joinBySlowLink(spaces, SENDER_END, RECEIVER_END, LINK),
+        );
+        const transfer = await open(networks, bytes);
+        return (await measureTransfer(transfer, bytes, MIB_PER_SECOND_MIN)).mibPerSecond;
+      };
+      const sample: Record<string, number> = {};
+      for (const [name, open] of Object.entries(pairs)) {
+        sample[`mibPerSecond.${name}`] = await rateOf(open);
+      }
+      return sample;
+    },
+  };
+}
