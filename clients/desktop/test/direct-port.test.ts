@@ -69,7 +69,7 @@ t.test('both ends share an exporter value, and the socket outlives the listening
   await atServer.closed;
 });
 
-t.test('[DIR-1] a socket without the key is never handed over', async (t) => {
+t.test('[EXT-3] a socket without the key is never handed over', async (t) => {
   const { target, accepted } = await listen(t, directPort({ port: 0 }));
   const stop = directPort({ port: 0 }).dial({ ...target, key: randomBytes(32) }, () => {
     t.fail('a wrong key was accepted');

@@ -15,7 +15,7 @@ const TLS = {
   ciphers: 'TLS_AES_128_GCM_SHA256:TLS_CHACHA20_POLY1305_SHA256',
 } as const;
 /** Sockets of one port that have not finished the handshake, in all and from one address. */
-export const HANDSHAKES_MAX = 64;
+const HANDSHAKES_MAX = 64;
 export const HANDSHAKES_PER_ADDRESS_MAX = 8;
 const HANDSHAKE_TIMEOUT_MS = 5_000;
 
@@ -137,7 +137,7 @@ class Listener {
   }
 }
 
-/** [DIR-1] Names the key in the handshake, where anybody on the path can read it. */
+/** [EXT-3] Names the key in the handshake, where anybody on the path can read it. */
 function identityOf(key: Uint8Array): string {
   return createHash('sha256').update(key).digest('hex');
 }

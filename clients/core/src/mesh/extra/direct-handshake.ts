@@ -1,4 +1,4 @@
-// [DIR-2] One TLS socket between two devices. Both sign its exporter value. Then the device that began the first connection
+// [EXT-4] One TLS socket between two devices. Both sign its exporter value. Then the device that began the first connection
 // chooses the socket by sending on it, because each side may have reached the other.
 
 import type { Bytes } from '@rockpool/protocol';

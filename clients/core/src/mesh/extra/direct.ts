@@ -1,4 +1,4 @@
-// [DIR-1] Opens the direct TLS connection of two programs. Both listen for a short time and tell the other their port, and
+// [EXT-3] Opens the direct TLS connection of two programs. Both listen for a short time and tell the other their port, and
 // both dial, so it is enough that one is reachable. No address is taken from a signal.
 
 import type { Bytes } from '@rockpool/protocol';

@@ -1,4 +1,4 @@
-// [PAR-2] One further WebRTC connection. Its descriptions need no signature, because they travel over the verified
+// [EXT-7] One further WebRTC connection. Its descriptions need no signature, because they travel over the verified
 // connection, and their fingerprints bind this one to it.
 
 import { equalBytes, sdpFingerprint } from '@rockpool/protocol';

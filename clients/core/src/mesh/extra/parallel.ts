@@ -1,4 +1,4 @@
-// [PAR-1] Further WebRTC connections to one device. The channels of one connection share a congestion window, which a lost
+// [EXT-6] Further WebRTC connections to one device. The channels of one connection share a congestion window, which a lost
 // packet halves and each round trip grows by one packet. So on a long path with loss, each connection adds its own rate.
 
 import type { ExtraSignal } from '@rockpool/protocol/extra';
