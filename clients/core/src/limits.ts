@@ -242,8 +242,15 @@ export const HASH_PAGES_CACHED = 64;
 /** Different sizes that offers may claim for one root hash. At most one of them is true. */
 export const SIZES_PER_ROOT_MAX = 8;
 export const DOWNLOADS_ACTIVE_MAX = 3;
-export const REQUESTS_PER_SOURCE_MIN = 4;
+/** One block is on its way while the next is read. */
+export const REQUESTS_PER_CONNECTION_MIN = 2;
 export const REQUESTS_PER_SOURCE_MAX = 32;
+/** A source is asked for as many blocks as it sends in this time and one round trip. */
+export const REQUEST_QUEUE_MS = 400;
+/** Extra connections are opened for this many blocks or more. */
+export const EXTRA_BLOCKS_MIN = 8;
+/** A source forgets which blocks of a file it has handed out when nobody has asked for this long. */
+export const HANDED_OUT_KEPT_MS = 30_000;
 /** Blocks of one file that are requested, being verified or being written. */
 export const BLOCKS_PENDING_MAX = 64;
 /** Queued requests of one peer; more are refused. Earlier versions send up to 96 at once. */
@@ -257,9 +264,10 @@ export const READ_AHEAD_BLOCKS = 4;
 export const SOURCE_STRIKES_MAX = 3;
 export const SOURCE_SILENCE_MS = 10_000;
 export const BITFIELD_SAVE_MS = 500;
-export const HAVE_UPDATE_MS = 1_000;
-/** Bytes of a file's block list that a neighbour receives per HAVE_UPDATE_MS: enough for a file of 8 GiB. */
-export const HAVE_BYTES_PER_UPDATE = 4 * 1024;
+/** New blocks are announced after this time. Each device on a block's way through a pool adds it. */
+export const HAVE_UPDATE_MS = 100;
+/** Bytes of a file's block list that are compared per HAVE_UPDATE_MS: enough for a file of 32 GiB. */
+export const HAVE_BYTES_PER_UPDATE = 16 * 1024;
 export const SPEED_SAMPLE_MS = 500;
 export const PICK_SCAN_BLOCKS_MAX = 4096;
 /** Blocks that are hashed at once while a file is imported. */

@@ -31,9 +31,9 @@ export function requestsTo({ engine }: TestClient): readonly number[] {
   const { exchange } = engine.swarm;
   const onFrame = exchange.onFrame.bind(exchange);
   const blocks: number[] = [];
-  exchange.onFrame = (peer, frame) => {
+  exchange.onFrame = (peer, frame, via) => {
     if (frame.type === 'request') blocks.push(frame.block);
-    onFrame(peer, frame);
+    onFrame(peer, frame, via);
   };
   return blocks;
 }

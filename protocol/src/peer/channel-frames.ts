@@ -127,16 +127,15 @@ export const channelFrameShape = union('type', {
   /** Asks which blocks of these files the other side has. */
   seek: map({ type: oneOf('seek'), roots: array(root, 256, 1) }),
   /** Asks for one block. The other side sends it on a bulk channel with this transfer number. */
-  request: map({
-    type: oneOf('request'),
-    transfer: uint(2 ** 32 - 1),
-    root,
-    block: blockIndex,
-  }),
+  request: map(
+    { type: oneOf('request'), transfer: uint(2 ** 32 - 1), root, block: blockIndex },
+    /** Level 2. The other side may name another block instead. */
+    { any: oneOf(1) },
+  ),
   /** The Merkle proof of a block that follows on a bulk channel. Without `hashes`, the block will not be sent. */
   proof: map(
     { type: oneOf('proof'), transfer: uint(2 ** 32 - 1) },
-    { hashes: array(bytes(32), PROOF_HASHES_MAX) },
+    { hashes: array(bytes(32), PROOF_HASHES_MAX), instead: blockIndex },
   ),
   cancel: map({ type: oneOf('cancel'), transfer: uint(2 ** 32 - 1) }),
   /** Level 2. This side is hashing a file, and serves its first `blocks` to requests that name `id` as the root. */

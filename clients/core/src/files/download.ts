@@ -8,17 +8,12 @@ import {
   blockLength,
   type ErrorCode,
 } from '@rockpool/protocol';
-import {
-  BLOCKS_PENDING_MAX,
-  REQUESTS_PER_SOURCE_MAX,
-  REQUESTS_PER_SOURCE_MIN,
-  SOURCE_SILENCE_MS,
-  SOURCE_STRIKES_MAX,
-} from '../limits.ts';
+import { BLOCKS_PENDING_MAX, SOURCE_SILENCE_MS } from '../limits.ts';
 import type { Peer } from '../mesh/peer.ts';
 import type { Platform } from '../ports.ts';
-import { Bitfield } from './bitfield.ts';
+import type { Bitfield } from './bitfield.ts';
 import { hasMissingBlock, type PickState, pickBlock, pickEndgame } from './pick-block.ts';
+import { Source } from './source.ts';
 import { Speed } from './speed.ts';
 
 /** Space before each block for the prefix byte of a leaf, so that hashing needs no copy. */
@@ -29,21 +24,13 @@ export interface BlockRequest {
   readonly source: Source;
   readonly block: number;
   readonly length: number;
+  /** Whether the source may name another block instead. */
+  readonly isAnyWelcome: boolean;
+  readonly askedMs: number;
   /** The prefix byte and the block; allocated with the first frame. */
   buffer: Bytes | undefined;
   received: number;
   proof: readonly Bytes[] | undefined;
-}
-
-export interface Source {
-  readonly peer: Peer;
-  readonly has: Bitfield;
-  /** Transfer numbers of open requests by block. */
-  readonly outstanding: Map<number, number>;
-  readonly refused: Set<number>;
-  window: number;
-  strikes: number;
-  lastActiveMs: number;
 }
 
 /** A file, a draft, or a sample of a file. */
@@ -68,6 +55,8 @@ export interface DownloadHost {
   urgentBlocks?(): Iterable<number>;
   /** If false, only the urgent blocks are requested. */
   wantsAll?(): boolean;
+  /** Whether other connected devices could pass blocks on. */
+  hasOthers?(): boolean;
   onBlock?(from: Peer, bytes: number): void;
   onComplete?(): void;
   onFailed?(download: Download): void;
@@ -113,16 +102,15 @@ export class Download {
   /** Whether a connected source may still be asked. */
   get hasUsableSource(): boolean {
     if (this.failure !== undefined) return false;
-    for (const { strikes } of this.#sources.values()) if (strikes < SOURCE_STRIKES_MAX) return true;
+    for (const { isUsable } of this.#sources.values()) if (isUsable) return true;
     return false;
   }
 
   /** Nothing is requested, although a connected source offers missing blocks: other downloads go first. */
   get isQueued(): boolean {
     if (this.receiving || this.failure !== undefined || !this.wantsAll) return false;
-    for (const { has, strikes, refused } of this.#sources.values()) {
-      const isUsable = strikes < SOURCE_STRIKES_MAX && refused.size === 0;
-      if (isUsable && hasMissingBlock(this.file.held, has)) return true;
+    for (const { has, isUsable, refused } of this.#sources.values()) {
+      if (isUsable && refused.size === 0 && hasMissingBlock(this.file.held, has)) return true;
     }
     return false;
   }
@@ -132,22 +120,14 @@ export class Download {
   }
 
   hasUsableSourceOn(peer: Peer): boolean {
-    return (this.#sources.get(peer)?.strikes ?? SOURCE_STRIKES_MAX) < SOURCE_STRIKES_MAX;
+    return this.#sources.get(peer)?.isUsable === true;
   }
 
   /** Records which blocks a peer has. */
   addBlocksOf(peer: Peer, all: boolean, from: number, bits: Bytes): void {
     let source = this.#sources.get(peer);
     if (source === undefined) {
-      source = {
-        peer,
-        has: new Bitfield(this.file.blocks),
-        outstanding: new Map(),
-        refused: new Set(),
-        window: REQUESTS_PER_SOURCE_MIN,
-        strikes: 0,
-        lastActiveMs: this.#now(),
-      };
+      source = new Source(peer, this.file.blocks);
       this.#sources.set(peer, source);
     }
     if (all) source.has.fill();
@@ -170,28 +150,58 @@ export class Download {
     return true;
   }
 
-  /** Requests as many blocks from each source as its window allows. */
+  /** Requests as many blocks from each source as its window allows, from the fastest first. */
   pump(): void {
     if (this.#isStopped || this.failure !== undefined) return;
-    for (const source of this.#sources.values()) {
-      if (source.strikes >= SOURCE_STRIKES_MAX || !source.peer.bulkOpen) continue;
+    for (const source of [...this.#sources.values()].sort((a, b) => b.window - a.window)) {
+      if (!source.isUsable || !source.peer.bulkOpen) continue;
       while (
         source.outstanding.size < source.window &&
         this.#requestCount + this.#pending.size < BLOCKS_PENDING_MAX
       ) {
-        if (!this.#requestBlock(source)) break;
+        if (!this.#requestNext(source)) break;
       }
     }
   }
 
-  #requestBlock(source: Source): boolean {
-    const block = this.#nextBlock(source);
-    if (block === undefined) return false;
+  #requestNext(source: Source): boolean {
+    for (const block of this.#host.urgentBlocks?.() ?? []) {
+      if (!this.#isNeededFrom(source, block)) continue;
+      // A player will read on from here.
+      this.#searchStart = block;
+      return this.#request(source, block);
+    }
+    if (!this.wantsAll) return false;
+    const asked = (block: number) => this.#isAsked(source, block);
+    const pick = this.#pickState();
+    const block = pickBlock(pick, source.has, asked);
+    if (block !== undefined) {
+      return this.#request(source, block, source.has.full && this.#host.hasOthers?.() === true);
+    }
+    // Before the end, a second copy would only take the upload of a device that passes blocks on.
+    const { held, blocks } = this.file;
+    if (held.count + this.#pending.size + this.#inFlight.size < blocks) return false;
+    const again = pickEndgame(pick, source.has, asked);
+    return again !== undefined && this.#request(source, again);
+  }
+
+  #isAsked({ outstanding, refused }: Source, block: number): boolean {
+    return outstanding.has(block) || refused.has(block) || this.#pending.has(block);
+  }
+
+  #isNeededFrom(source: Source, block: number): boolean {
+    if (this.file.held.has(block) || this.#inFlight.has(block)) return false;
+    return source.has.has(block) && !this.#isAsked(source, block);
+  }
+
+  #request(source: Source, block: number, isAnyWelcome = false): boolean {
     const request: BlockRequest = {
       download: this,
       source,
       block,
       length: blockLength(this.file.size, block),
+      isAnyWelcome,
+      askedMs: this.#now(),
       buffer: undefined,
       received: 0,
       proof: undefined,
@@ -203,21 +213,6 @@ export class Download {
     this.#requestCount++;
     this.#inFlight.set(block, (this.#inFlight.get(block) ?? 0) + 1);
     return true;
-  }
-
-  #nextBlock({ has, outstanding, refused }: Source): number | undefined {
-    const asked = (block: number) =>
-      outstanding.has(block) || refused.has(block) || this.#pending.has(block);
-    for (const block of this.#host.urgentBlocks?.() ?? []) {
-      if (this.file.held.has(block) || this.#inFlight.has(block)) continue;
-      if (asked(block) || !has.has(block)) continue;
-      // A player will read on from here.
-      this.#searchStart = block;
-      return block;
-    }
-    if (!this.wantsAll) return undefined;
-    const pick = this.#pickState();
-    return pickBlock(pick, has, asked) ?? pickEndgame(pick, has, asked);
   }
 
   #pickState(): PickState {
@@ -263,7 +258,7 @@ export class Download {
   finish(request: BlockRequest): void {
     this.#release(request);
     const { source, block } = request;
-    source.window = Math.min(REQUESTS_PER_SOURCE_MAX, source.window + 1);
+    source.onBlock(this.#now() - request.askedMs);
     // Of two copies of a block, the first counts. If it is invalid, the block is requested again.
     if (!this.#pending.has(block) && !this.#isStopped) {
       const storing = this.#verifyAndStore(request).finally(() => {
@@ -275,18 +270,22 @@ export class Download {
     this.pump();
   }
 
-  /** The source refused to send this block. */
-  onRefused(request: BlockRequest): void {
+  /** The source refused to send this block. [FILE-14] With `instead`, it would rather send that one. */
+  onRefused(request: BlockRequest, instead: number | undefined): void {
+    const { source, block, isAnyWelcome } = request;
     this.#release(request);
-    request.source.refused.add(request.block);
+    if (instead === undefined || !isAnyWelcome) source.refused.add(block);
+    else if (this.#isNeededFrom(source, instead)) {
+      this.#searchStart = instead;
+      this.#request(source, instead);
+    } else if (this.#isNeededFrom(source, block)) this.#request(source, block);
     this.pump();
   }
 
-  /** [CLI-4] A source is dropped after SOURCE_STRIKES_MAX invalid blocks or silences. */
+  /** The source sent an invalid block, or was silent. */
   strike(source: Source): void {
-    source.strikes++;
-    source.window = 1;
-    if (source.strikes >= SOURCE_STRIKES_MAX) this.#cancelRequests(source);
+    source.strike();
+    if (!source.isUsable) this.#cancelRequests(source);
     this.pump();
   }
 

@@ -3,7 +3,7 @@
 
 import { type Bytes, blockLength, type ChannelFrame } from '@rockpool/protocol';
 import { FILES_SOUGHT_MAX } from '../limits.ts';
-import type { Peer } from '../mesh/peer.ts';
+import type { FileConnection, Peer } from '../mesh/peer.ts';
 import type { Platform } from '../ports.ts';
 import { TransferActivity } from './activity.ts';
 import { audienceAmong, audiencesOf } from './audience.ts';
@@ -11,7 +11,8 @@ import { Download, type DownloadHost } from './download.ts';
 import { DownloadQueue } from './download-queue.ts';
 import type { FileRegistry } from './file-registry.ts';
 import { type FileState, partialBlocksOf } from './file-state.ts';
-import { haveFrames, haveNothing } from './have-frames.ts';
+import { HandedOut } from './handed-out.ts';
+import { haveFrames, haveNothing, newHaveFrames } from './have-frames.ts';
 import { ReceivedDrafts, type ReceivedDraftsHost } from './received-drafts.ts';
 import { reportProgress } from './report-progress.ts';
 import { BlockRequests } from './requests.ts';
@@ -33,7 +34,7 @@ export interface ExchangeHost extends Pick<ReceivedDraftsHost, 'accepts' | 'newB
 }
 
 interface PeerState {
-  readonly upload: Upload;
+  readonly uploads: Map<FileConnection, Upload>;
   readonly seeker: FileSeeker;
   readonly requests: BlockRequests;
 }
@@ -46,6 +47,7 @@ export class BlockExchange {
   readonly #downloads = new DownloadQueue();
   readonly #peers = new Map<Peer, PeerState>();
   readonly #activity: TransferActivity;
+  readonly #handedOut: HandedOut;
   readonly #requests: Pick<DownloadHost, 'platform' | 'request' | 'cancel'>;
 
   constructor(host: ExchangeHost) {
@@ -53,6 +55,7 @@ export class BlockExchange {
     this.#host = host;
     this.#registry = host.registry;
     this.#activity = new TransferActivity(platform.clock, host.onChanged);
+    this.#handedOut = new HandedOut(platform);
     this.#requests = {
       platform,
       request: (peer, block) => this.#peers.get(peer)?.requests.send(block),
@@ -72,7 +75,7 @@ export class BlockExchange {
     const hasEnoughDownloads = () => this.#downloads.countFrom(peer) >= FILES_SOUGHT_MAX;
     const seeker = new FileSeeker(this.#host.platform.clock, peer, hasEnoughDownloads);
     const requests = new BlockRequests(peer, () => this.#downloads.pumpSoon());
-    this.#peers.set(peer, { upload: new Upload(peer), seeker, requests });
+    this.#peers.set(peer, { uploads: new Map(), seeker, requests });
     seeker.add(this.#registry.sharedWith(peer));
   }
 
@@ -95,16 +98,24 @@ export class BlockExchange {
   }
 
   onBulkReady(peer: Peer): void {
-    this.#peers.get(peer)?.upload.pump();
+    this.onDrained(peer);
     this.receivedDrafts.pump(peer);
     this.#downloads.pumpSoon();
   }
 
   onDrained(peer: Peer): void {
-    this.#peers.get(peer)?.upload.pump();
+    for (const upload of this.#peers.get(peer)?.uploads.values() ?? []) upload.pump();
   }
 
-  onFrame(peer: Peer, frame: ChannelFrame): void {
+  onExtraClosed(peer: Peer, connection: FileConnection): void {
+    const state = this.#peers.get(peer);
+    state?.uploads.delete(connection);
+    state?.requests.onClosed(connection);
+    this.onBulkReady(peer);
+  }
+
+  /** `via` is the connection on which the frame came. */
+  onFrame(peer: Peer, frame: ChannelFrame, via: FileConnection = peer): void {
     const state = this.#peers.get(peer);
     if (state === undefined) return;
     switch (frame.type) {
@@ -117,13 +128,13 @@ export class BlockExchange {
         this.#downloads.pumpSoon();
         break;
       case 'request':
-        state.upload.request(frame.transfer, this.#toServe(peer, frame.root, frame.block));
+        this.#onRequest(peer, state, frame, via);
         break;
       case 'cancel':
-        state.upload.cancel(frame.transfer);
+        state.uploads.get(via)?.cancel(frame.transfer);
         break;
       case 'proof':
-        state.requests.onProof(frame.transfer, frame.hashes);
+        state.requests.onProof(frame);
         break;
       case 'draft':
         this.receivedDrafts.onDraft(peer, frame);
@@ -174,9 +185,29 @@ export class BlockExchange {
     }
   }
 
-  #toServe(peer: Peer, root: Bytes, block: number): ServedBlock | undefined {
+  #onRequest(
+    peer: Peer,
+    { uploads }: PeerState,
+    { transfer, root, block, any }: Extract<ChannelFrame, { type: 'request' }>,
+    via: FileConnection,
+  ): void {
     const fileState = this.#registry.toServe(peer, { root, block });
-    if (fileState === undefined) return this.sentDrafts.toServe(peer, root, block);
+    const instead = fileState && this.#handedOut.take(fileState.file, block, any === 1);
+    if (instead !== undefined) {
+      via.send({ type: 'proof', transfer, instead });
+      return;
+    }
+    const upload = uploads.get(via) ?? new Upload(via);
+    uploads.set(via, upload);
+    upload.request(
+      transfer,
+      fileState
+        ? this.#toServe(peer, fileState, block)
+        : this.sentDrafts.toServe(peer, root, block),
+    );
+  }
+
+  #toServe(peer: Peer, fileState: FileState, block: number): ServedBlock {
     const { file } = fileState;
     if (file.complete) fileState.moved ??= { sinceMs: this.#now(), bytes: 0 };
     return {
@@ -251,17 +282,25 @@ export class BlockExchange {
     const start = this.#peers.size > 1 ? a * 65_536 + b * 256 + c : 0;
     const moved = { sinceMs: this.#now(), bytes: 0 };
     fileState.moved = moved;
+    /** The blocks that were announced, and to how many pools. */
+    let told = { bits: new Uint8Array(0), pools: -1 };
+    const announce = () => {
+      const pools = file.servedPools.size;
+      if (told.pools !== pools) told = { bits: new Uint8Array(file.held.bits.length), pools };
+      if (fileState.file === file) this.#tell(file, newHaveFrames(file, told.bits));
+    };
     return this.#startDownload(fileState, file, start, {
       // No other block is written before the blocks of a draft are proven.
       urgentBlocks: () => (file.draft === undefined ? reads.blocks() : [file.draft.leaves.length]),
       wantsAll: () => file.wanted && file.draft === undefined,
+      hasOthers: () => this.#peers.size > 1,
       onBlock: (from, bytes) => {
         const pool = audienceAmong(fileState.pools, from);
         if (pool !== undefined) file.servedPools.add(pool);
         file.users.add(from.user);
         if (from.relayed) file.bytesThroughServer += bytes;
         moved.bytes += bytes;
-        this.#onProgress(fileState);
+        this.#onProgress(fileState, announce);
       },
       onComplete: () => this.#onComplete(fileState),
       onFailed: (download) => {
@@ -290,13 +329,13 @@ export class BlockExchange {
     return fileState.download;
   }
 
-  #onProgress(fileState: FileState): void {
+  #onProgress(fileState: FileState, announce: () => void): void {
     this.#downloads.pumpSoon();
     this.#registry.awaited.update(fileState);
     fileState.reads.update(fileState.file.held);
     reportProgress(this.#host.platform.clock, fileState, {
       save: () => this.#host.save(fileState.file),
-      announce: this.#peers.size > 1 ? () => this.announce(fileState.file) : undefined,
+      announce: this.#peers.size > 1 ? announce : undefined,
     });
   }
 

@@ -1,15 +1,17 @@
-// Open block requests to one device. The reply is a proof on the control channel and the content on the bulk
-// channel.
+// Open block requests to one device, on all connections to it. The reply is a proof and the content.
 
-import { type Bytes, decodeBlockFrame } from '@rockpool/protocol';
-import { REQUESTS_PER_PEER_MAX } from '../limits.ts';
-import type { Peer } from '../mesh/peer.ts';
+import { type Bytes, type ChannelFrame, decodeBlockFrame } from '@rockpool/protocol';
+import { EXTRA_BLOCKS_MIN, REQUESTS_PER_PEER_MAX } from '../limits.ts';
+import type { FileConnection, Peer } from '../mesh/peer.ts';
 import type { BlockRequest } from './download.ts';
 
 export class BlockRequests {
   readonly #peer: Peer;
   readonly #onEnded: () => void;
-  readonly #open = new Map<number, BlockRequest>();
+  readonly #open = new Map<
+    number,
+    { readonly request: BlockRequest; readonly via: FileConnection }
+  >();
   #next = 0;
 
   /** `onEnded` is called when the device can be asked for another block. */
@@ -22,26 +24,31 @@ export class BlockRequests {
   send(request: BlockRequest): number | undefined {
     if (this.#open.size >= REQUESTS_PER_PEER_MAX) return undefined;
     const transfer = this.#next;
-    const { root } = request.download.file;
-    const { block } = request;
-    if (!this.#peer.send({ type: 'request', transfer, root, block })) return undefined;
+    const { root, blocks, held } = request.download.file;
+    const { block, isAnyWelcome } = request;
+    const via = this.#leastBusy();
+    const any = isAnyWelcome && this.#peer.level > 1 ? { any: 1 as const } : {};
+    if (!via.send({ type: 'request', transfer, root, block, ...any })) return undefined;
     this.#next = (this.#next + 1) % 2 ** 32;
-    this.#open.set(transfer, request);
+    this.#open.set(transfer, { request, via });
+    const expected = Math.max(this.#open.size, blocks - held.count);
+    if (via === this.#peer && expected >= EXTRA_BLOCKS_MIN) this.#peer.extra?.open();
     return transfer;
   }
 
   cancel(transfer: number): void {
+    const via = this.#open.get(transfer)?.via;
     this.#open.delete(transfer);
-    this.#peer.send({ type: 'cancel', transfer });
+    via?.send({ type: 'cancel', transfer });
   }
 
-  /** `hashes` is undefined if the device refuses to send the block. */
-  onProof(transfer: number, hashes: readonly Bytes[] | undefined): void {
-    const request = this.#open.get(transfer);
+  /** Without `hashes`, the device refuses to send the block. */
+  onProof({ transfer, hashes, instead }: Extract<ChannelFrame, { type: 'proof' }>): void {
+    const request = this.#open.get(transfer)?.request;
     if (request === undefined) return;
     if (hashes === undefined) {
       this.#open.delete(transfer);
-      request.download.onRefused(request);
+      request.download.onRefused(request, instead);
       this.#onEnded();
       return;
     }
@@ -57,7 +64,7 @@ export class BlockRequests {
     }
     const frame = decoded.value;
     // Frames of a cancelled transfer may still arrive.
-    const request = this.#open.get(frame.transfer);
+    const request = this.#open.get(frame.transfer)?.request;
     if (request === undefined) return;
     if (!request.download.addFrame(request, frame)) {
       this.#open.delete(frame.transfer);
@@ -67,6 +74,23 @@ export class BlockRequests {
       return;
     }
     this.#finishIfWhole(frame.transfer, request);
+  }
+
+  /** [EXT-1] Ends the requests on an extra connection, so that they can be made on another one. */
+  onClosed(connection: FileConnection): void {
+    for (const [transfer, { request, via }] of this.#open) {
+      if (via !== connection) continue;
+      this.#open.delete(transfer);
+      request.download.release(request);
+    }
+  }
+
+  /** A connection that delivers has fewer open requests, and so gets more. */
+  #leastBusy(): FileConnection {
+    const connections = this.#peer.extra?.preferred ?? [this.#peer];
+    const load = (connection: FileConnection) =>
+      [...this.#open.values()].filter(({ via }) => via === connection).length;
+    return connections.reduce((best, next) => (load(next) < load(best) ? next : best));
   }
 
   #finishIfWhole(transfer: number, request: BlockRequest): void {

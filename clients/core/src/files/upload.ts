@@ -1,4 +1,4 @@
-// Sends requested blocks to one device, in order, reading ahead of the channel without exceeding its buffer
+// Sends requested blocks on one connection, in order, reading ahead of the channel without exceeding its buffer
 // limit.
 
 import {
@@ -8,7 +8,7 @@ import {
   encodeBlockFrame,
 } from '@rockpool/protocol';
 import { BULK_BUFFER_HIGH_BYTES, READ_AHEAD_BLOCKS, REQUESTS_SERVED_MAX } from '../limits.ts';
-import type { Peer } from '../mesh/peer.ts';
+import type { FileConnection } from '../mesh/peer.ts';
 
 /** A block that a device may get. If `read` or `proof` fails or has no result, the request is refused. */
 export interface ServedBlock {
@@ -24,20 +24,20 @@ interface Job {
 }
 
 export class Upload {
-  readonly #peer: Peer;
+  readonly #connection: FileConnection;
   /** Reused for every frame, because a channel copies what it sends. */
   readonly #frame = new Uint8Array(BLOCK_FRAME_BYTES_MAX);
   #jobs: Job[] = [];
   #running = false;
 
-  constructor(peer: Peer) {
-    this.#peer = peer;
+  constructor(connection: FileConnection) {
+    this.#connection = connection;
   }
 
   /** `block` is undefined if this device has no such block or may not serve it. */
   request(transfer: number, block: ServedBlock | undefined): void {
     if (block === undefined || this.#jobs.length >= REQUESTS_SERVED_MAX) {
-      this.#peer.send({ type: 'proof', transfer });
+      this.#connection.send({ type: 'proof', transfer });
       return;
     }
     this.#jobs.push({ transfer, block, data: undefined });
@@ -54,7 +54,10 @@ export class Upload {
 
   async #run(): Promise<void> {
     this.#running = true;
-    while (this.#peer.bulkOpen && this.#peer.bulkBufferedBytes <= BULK_BUFFER_HIGH_BYTES) {
+    while (
+      this.#connection.bulkOpen &&
+      this.#connection.bulkBufferedBytes <= BULK_BUFFER_HIGH_BYTES
+    ) {
       for (const ahead of this.#jobs.slice(0, READ_AHEAD_BLOCKS)) ahead.data ??= this.#read(ahead);
       const job = this.#jobs.shift();
       if (job === undefined) break;
@@ -70,14 +73,14 @@ export class Upload {
       block.proof().catch(() => undefined),
     ]);
     if (data === undefined || hashes === undefined) {
-      this.#peer.send({ type: 'proof', transfer });
+      this.#connection.send({ type: 'proof', transfer });
       return;
     }
-    if (!this.#peer.send({ type: 'proof', transfer, hashes })) return;
+    if (!this.#connection.send({ type: 'proof', transfer, hashes })) return;
     for (let offset = 0; offset < data.length; offset += BLOCK_FRAME_PAYLOAD_BYTES) {
       const payload = data.subarray(offset, offset + BLOCK_FRAME_PAYLOAD_BYTES);
       const frame = encodeBlockFrame({ transfer, offset, payload }, this.#frame);
-      if (!this.#peer.sendBulk(frame)) return;
+      if (!this.#connection.sendBulk(frame)) return;
     }
     block.onSent();
   }

@@ -134,7 +134,7 @@ export class RoomPeers {
     sync.addPeer(peer);
     exchange.addPeer(peer);
     return {
-      onFrame: (frame) => {
+      onFrame: (frame, via) => {
         if (TRAFFIC.has(frame.type)) this.markTraffic();
         if (frame.type === 'vector' && !this.#missing.has(peer)) {
           this.#missing.set(peer, frame.entries);
@@ -143,12 +143,12 @@ export class RoomPeers {
         }
         if (frame.type === 'draft' && this.#parts.ignored.isBlocked(peer.user)) return;
         if (frame.type === 'delivered') deliveries.onDelivered(peer, frame.logs);
-        else if (!sync.onFrame(peer, frame)) exchange.onFrame(peer, frame);
+        else if (!sync.onFrame(peer, frame)) exchange.onFrame(peer, frame, via);
       },
       onBulk: (frame) => exchange.onBulk(peer, frame),
       onBulkOpen: () => exchange.onBulkReady(peer),
       onBulkDrained: () => exchange.onDrained(peer),
-      onExtraClosed: () => exchange.onBulkReady(peer),
+      onExtraClosed: (connection) => exchange.onExtraClosed(peer, connection),
       onControlDrained: () => sync.onDrained(peer),
       onClosed: () => {
         this.#hasCaughtUp = this.hasCaughtUp;

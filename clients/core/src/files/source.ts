@@ -1,0 +1,52 @@
+// A device from which a download gets blocks, and how many it is asked for at once.
+
+import {
+  REQUEST_QUEUE_MS,
+  REQUESTS_PER_CONNECTION_MIN,
+  REQUESTS_PER_SOURCE_MAX,
+  SOURCE_STRIKES_MAX,
+} from '../limits.ts';
+import type { Peer } from '../mesh/peer.ts';
+import { Bitfield } from './bitfield.ts';
+
+export class Source {
+  readonly peer: Peer;
+  readonly has: Bitfield;
+  /** Transfer numbers of open requests by block. */
+  readonly outstanding = new Map<number, number>();
+  readonly refused = new Set<number>();
+  lastActiveMs = 0;
+  #window = REQUESTS_PER_CONNECTION_MIN;
+  #strikes = 0;
+
+  constructor(peer: Peer, blocks: number) {
+    this.peer = peer;
+    this.has = new Bitfield(blocks);
+  }
+
+  /** [CLI-4] False after SOURCE_STRIKES_MAX invalid blocks or silences. */
+  get isUsable(): boolean {
+    return this.#strikes < SOURCE_STRIKES_MAX;
+  }
+
+  /** The number of requests that may be open. It follows the source's rate. */
+  get window(): number {
+    return this.#window;
+  }
+
+  /**
+   * A block took this long from its request. The window grows until blocks wait for REQUEST_QUEUE_MS. So a slow source holds
+   * few blocks back, and one that serves many devices is asked for a block only shortly before it can send it.
+   */
+  onBlock(tookMs: number): void {
+    const { roundTripMs = 0, extra } = this.peer;
+    const min = REQUESTS_PER_CONNECTION_MIN * (extra?.preferred?.length ?? 1);
+    const step = tookMs <= roundTripMs + REQUEST_QUEUE_MS ? 1 : -1;
+    this.#window = Math.min(REQUESTS_PER_SOURCE_MAX, Math.max(min, this.#window + step));
+  }
+
+  strike(): void {
+    this.#strikes++;
+    this.#window = 1;
+  }
+}
