@@ -166,6 +166,8 @@ export const clientFrame = fc.oneof(
   frame('anchorOffer', { re }),
   frame('anchor', { re }),
   frame('anchorInvite', { re, to: id, body: upTo(1024, 1) }),
+  frame('visit', { re, user: ref, body: upTo(1024, 1) }),
+  frame('visitAnswer', { re, to: id, body: upTo(1024, 1) }),
   frame('ping', { re }),
 );
 

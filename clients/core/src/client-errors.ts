@@ -71,6 +71,38 @@ export const CLIENT_ERRORS = {
     message: 'This is not a size.',
     remedy: 'Give a whole number of bytes, 0 or more.',
   },
+  FILE_LINK_LIFE: {
+    message: 'A link can be valid for 30 days at most.',
+    remedy: 'Choose a shorter time.',
+  },
+  FILE_LINKS_TOO_MANY: {
+    message: 'This device has 100 links to files already.',
+    remedy: 'Revoke one that is not needed any more.',
+  },
+  FILE_LINK_UNKNOWN: {
+    message: 'This device has no such link.',
+    remedy: 'It may have ended already. Look at the list of links.',
+  },
+  FILE_LINK_BROKEN: {
+    message: 'This link is incomplete.',
+    remedy: 'Copy the whole link, or ask for it again.',
+  },
+  FILE_LINK_SILENT: {
+    message: 'The sender’s device is offline, or the link has ended.',
+    remedy: 'Ask the sender to open Rockpool, or to make a new link.',
+  },
+  FILE_LINK_GONE: {
+    message: 'The sender’s device has this file no more.',
+    remedy: 'Ask the sender for a new link.',
+  },
+  FILE_LINK_BUSY: {
+    message: 'Somebody else is downloading from the sender’s device.',
+    remedy: 'Try again later. If the link was for one download, ask for a new one.',
+  },
+  FILE_LINK_NO_PATH: {
+    message: 'The sender’s device answered, but no connection to it could be made.',
+    remedy: 'Try another network, such as mobile data.',
+  },
   NAME_EMPTY: {
     message: 'This name has no visible characters.',
     remedy: 'Write at least one letter.',

@@ -232,6 +232,12 @@ function textAndFileActions(
       here(poolId, (room, own) => own.files.keep(room, entryId, isKept)),
     noteSaved: (poolId, entryId, savedAs) =>
       here(poolId, (room, own) => own.files.noteSaved(room, entryId, savedAs)),
+    createFileLink: (...given) => withFiles(({ links }) => links.create(...given)),
+    fileLinks: () => withFiles(async ({ links }) => succeeded(links.list())),
+    revokeFileLink: (id) =>
+      withFiles(async ({ links }) =>
+        (await links.revoke(id)) ? succeeded() : failed('FILE_LINK_UNKNOWN'),
+      ),
     storage: () => withFiles(async ({ cache }) => succeeded(await cache.view())),
     setFileSettings: (settings) => withFiles((files) => files.setSettings(settings)),
     freeUp: (bytes, poolId) =>

@@ -31,6 +31,27 @@ export interface StorageView extends StorageUse {
   readonly pools: readonly (StorageUse & { readonly poolId: Id })[];
 }
 
+export interface FileLinkOptions {
+  /** At most FILE_LINK_LIFE_MAX_MS. */
+  readonly lifeMs: number;
+  /** The link ends after one download. */
+  readonly isOnce: boolean;
+}
+
+/** A link with which somebody without an account gets a file from this device, while it runs. */
+export interface FileLinkView {
+  readonly id: Id;
+  /** A secret: whoever has it gets the file. */
+  readonly link: string;
+  readonly poolId: Id;
+  readonly entryId: Id;
+  readonly name: string;
+  readonly size: number;
+  readonly expiresMs: number;
+  readonly isOnce: boolean;
+  readonly downloads: number;
+}
+
 export interface FileActions {
   /** Starts, continues or retries the download of a file. */
   fetchFile(poolId: Id, entryId: Id): Promise<ActionResult>;
@@ -45,6 +66,16 @@ export interface FileActions {
   keepFile(poolId: Id, entryId: Id, isKept: boolean): Promise<ActionResult>;
   /** Adds to the history of transfers where the file was saved: a path, or the name that a browser gave it. */
   noteSaved(poolId: Id, entryId: Id, savedAs: string): Promise<ActionResult>;
+  /** The file must be complete here. It is not deleted to make room while the link is valid. */
+  createFileLink(
+    poolId: Id,
+    entryId: Id,
+    options: FileLinkOptions,
+  ): Promise<ActionResult<FileLinkView>>;
+  /** The valid links of this device. */
+  fileLinks(): Promise<ActionResult<readonly FileLinkView[]>>;
+  /** Also ends the downloads that use the link. */
+  revokeFileLink(id: Id): Promise<ActionResult>;
   storage(): Promise<ActionResult<StorageView>>;
   /** Changes the given settings. `askAboveBytesByPool` is replaced as a whole. */
   setFileSettings(settings: Partial<FileSettings>): Promise<ActionResult>;

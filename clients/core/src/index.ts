@@ -68,7 +68,15 @@ export type {
   TransferState,
   UnreadableEntry,
 } from './entry-view.ts';
-export type { FileActions, FileSettings, StorageUse, StorageView } from './file-view.ts';
+export { type LinkedFile, openFileLink } from './file-links/open-file-link.ts';
+export type {
+  FileActions,
+  FileLinkOptions,
+  FileLinkView,
+  FileSettings,
+  StorageUse,
+  StorageView,
+} from './file-view.ts';
 export { isAutoDownloaded } from './files/file-settings.ts';
 export {
   type ArchivedMember,
@@ -78,7 +86,13 @@ export {
 } from './folders/folder-archive.ts';
 export type { FolderEntry } from './folders/manifest.ts';
 export { type NameRules, pathInWords, type SafePath, safePaths } from './folders/safe-paths.ts';
-export { CONFIRMATIONS_MAX, FOLDER_ENTRIES_MAX, KEPT_DAYS_MAX, SEARCH_HITS } from './limits.ts';
+export {
+  CONFIRMATIONS_MAX,
+  FILE_LINK_LIFE_MAX_MS,
+  FOLDER_ENTRIES_MAX,
+  KEPT_DAYS_MAX,
+  SEARCH_HITS,
+} from './limits.ts';
 export { MemoryBlobs } from './memory/memory-blobs.ts';
 export { MemoryKeys } from './memory/memory-keys.ts';
 export { MemoryStore } from './memory/memory-store.ts';

@@ -56,6 +56,7 @@ export interface ClusterSocket {
   readonly user: Ref | undefined;
   readonly device: Bytes | undefined;
   readonly watched: readonly Ref[];
+  readonly nonce: Bytes;
   push(frame: ServerFrame): void;
   /** Sends raw bytes, to imitate a server that breaks the protocol. */
   pushBytes(bytes: Bytes): void;

@@ -31,6 +31,7 @@ import {
   type FakeCluster,
   type FakeNode,
 } from './fake-cluster.ts';
+import { passVisit } from './fake-visits.ts';
 
 type Without<T> = T extends { readonly re: number } ? Omit<T, 're'> : never;
 type Answer = Without<ServerFrame>;
@@ -212,6 +213,9 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
         return this.user === undefined
           ? refusal('AUTH_REQUIRED')
           : { type: 'pools', pools: this.#cluster.poolsOf(this.user) };
+      case 'visit':
+      case 'visitAnswer':
+        return passVisit(this.#cluster.sockets, this, frame);
       case 'admin':
       case 'anchorOffer':
         return refusal('AUTH_NOT_ADMIN');

@@ -27,6 +27,7 @@ import {
   PAIRING_BODY_BYTES_MAX,
   PAIRING_CODE_CHARS,
   SIGNAL_BODY_BYTES_MAX,
+  VISIT_BODY_BYTES_MAX,
   WATCHED_POOLS_MAX,
 } from '../limits.ts';
 import { adminRequestShape } from './admin-frames.ts';
@@ -38,6 +39,7 @@ const ANCHOR_INVITE_BYTES_MAX = 1024;
 
 const re = uint(2 ** 32 - 1);
 const envelope = bytesUpTo(ENVELOPE_BYTES_MAX);
+const visitBody = bytesUpTo(VISIT_BODY_BYTES_MAX, 1);
 const chainName = oneOf('user', 'pool');
 
 export const clientFrameShape = union('type', {
@@ -169,6 +171,10 @@ export const clientFrameShape = union('type', {
     to: bytes(32),
     body: bytesUpTo(ANCHOR_INVITE_BYTES_MAX, 1),
   }),
+  /** Level 2: a signal from somebody with a link to a file. The user's devices get it as a `signal` in VISIT_POOL. */
+  visit: map({ type: oneOf('visit'), re, user: refShape, body: visitBody }),
+  /** Level 2: a signal to the visitor with this address, who gets it in the same way. */
+  visitAnswer: map({ type: oneOf('visitAnswer'), re, to: bytes(32), body: visitBody }),
   ping: map({ type: oneOf('ping'), re }),
 });
 export type ClientFrame = ShapeType<typeof clientFrameShape>;

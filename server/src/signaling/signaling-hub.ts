@@ -24,6 +24,7 @@ import { AnchorOffers } from './anchor-offers.ts';
 import type { HubSocket } from './hub-socket.ts';
 import { type ChainReader, linkNews } from './link-news.ts';
 import type { PresenceExchange } from './presence-exchange.ts';
+import { Visits } from './visits.ts';
 import { type Members, WatchedPool } from './watched-pool.ts';
 
 /** The part of this node's applied state that the hub reads. Reads need no quorum. */
@@ -55,6 +56,7 @@ const CHANGE_COUNTERS = 1024;
 
 export class SignalingHub {
   readonly anchors: AnchorOffers;
+  readonly visits: Visits;
   readonly #ports: HubPorts;
   readonly #exchange: PresenceExchange;
   readonly #pushes: PacedQueue;
@@ -69,6 +71,8 @@ export class SignalingHub {
     this.#pushes = new PacedQueue(ports.monotonicMs);
     this.#exchange = exchange;
     this.anchors = new AnchorOffers(ports, exchange);
+    const ownSocket = (user: Ref, id: string) => this.#pools.get(toHex(user[1]))?.socketOf(id);
+    this.visits = new Visits({ ...ports, ownSocket }, exchange);
   }
 
   attach(socket: HubSocket): void {
@@ -149,7 +153,7 @@ export class SignalingHub {
 
   /** Sends a signal to a socket of this node. False if the device is not connected here. */
   deliver(signal: SignalMessage): boolean {
-    if (this.anchors.deliver(signal)) return true;
+    if (this.anchors.deliver(signal) || this.visits.deliver(signal)) return true;
     const pool = this.#pools.get(toHex(signal.pool[1]));
     return pool !== undefined && pushSignal(pool, toHex(signal.to), signal);
   }

@@ -24,6 +24,8 @@ const LEVEL_2_FRAMES: ReadonlySet<string> = new Set<ClientFrame['type']>([
   'anchorOffer',
   'anchor',
   'anchorInvite',
+  'visit',
+  'visitAnswer',
 ]);
 
 /** Fields that this node does not know are ignored on sockets of level 2 and higher. Never throws. */

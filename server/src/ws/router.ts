@@ -97,8 +97,11 @@ function costsOf(session: Session, frame: Request): readonly Cost[] {
     case 'relays':
     case 'watch':
       return [['reads', device]];
+    case 'visit':
+      return [['visits', address]];
     case 'pass':
     case 'part':
+    case 'visitAnswer':
       return [['signals', device]];
   }
 }
@@ -157,6 +160,13 @@ function handle(
       return handlePass(context, session, frame);
     case 'part':
       return handlePart(context, session);
+    case 'visit':
+      // The socket may have closed while the rate limits were checked. It would then never be removed.
+      if (!session.ended) context.hub.visits.visit(session, frame.user, frame.body);
+      return { type: 'ok' };
+    case 'visitAnswer':
+      context.hub.visits.answer(session, frame.to, frame.body);
+      return { type: 'ok' };
     case 'ping':
       return { type: 'pong' };
   }

@@ -39,6 +39,7 @@ export function refusalFor(state: SessionState, frame: ClientFrame): ErrorCode |
     case 'offer':
     case 'pass':
     case 'part':
+    case 'visit':
       return undefined;
     case 'rendezvous':
     case 'auth':
@@ -55,6 +56,7 @@ export function refusalFor(state: SessionState, frame: ClientFrame): ErrorCode |
     case 'anchorOffer':
     case 'anchor':
     case 'anchorInvite':
+    case 'visitAnswer':
       return state.device === undefined ? 'AUTH_REQUIRED' : undefined;
   }
 }

@@ -1,14 +1,20 @@
 // Passes the frames that a node sends without a request to the parts that they concern.
 
-import { equalBytes, type Ref, type ServerFrame } from '@rockpool/protocol';
+import { equalBytes, equalRefs, type Ref, type ServerFrame } from '@rockpool/protocol';
+import { VISIT_POOL } from '@rockpool/protocol/file-link';
 import type { Core } from '../core.ts';
+import type { OwnDevices } from '../own/own-devices.ts';
 import type { Pairing } from '../pairing/pairing.ts';
 import { PAIRING_ELSEWHERE } from './device-notices.ts';
 
 export type ChangedFrame = Extract<ServerFrame, { type: 'changed' }>;
 
 export function handlePush(
-  core: Core & { readonly pairing: Pairing; connectedRoom(pool: Ref): unknown },
+  core: Core & {
+    readonly pairing: Pairing;
+    readonly own: OwnDevices | undefined;
+    connectedRoom(pool: Ref): unknown;
+  },
   frame: ServerFrame,
   onChanged: (frame: ChangedFrame) => void,
 ): void {
@@ -24,6 +30,8 @@ export function handlePush(
     if (isOpen(pool)) mesh.onOnlineChanged(pool, up.map(toOnlineDevice), down);
   } else if (frame.type === 'signal') {
     if (isOpen(frame.pool)) mesh.onSignal(frame);
+    else if (equalRefs(frame.pool, VISIT_POOL))
+      core.own?.files.links.onSignal(frame.from, frame.body);
   } else if (frame.type === 'changed') {
     onChanged(frame);
   } else if (frame.type === 'meets') {

@@ -1,7 +1,7 @@
 // Keeps the files that came by themselves within the size that the person set, and says what takes up the space.
 
 import type { Core } from '../core.ts';
-import type { StorageUse, StorageView } from '../file-view.ts';
+import type { FileLinkView, StorageUse, StorageView } from '../file-view.ts';
 import type { SharedFile } from '../files/shared-file.ts';
 import { CACHE_CHECK_MS, CACHE_GRACE_MS } from '../limits.ts';
 
@@ -16,10 +16,12 @@ interface StoredFile {
 
 export class FileCache {
   readonly #core: Core;
+  readonly #links: () => readonly FileLinkView[];
   #cancelCheck: (() => void) | undefined;
   #isStopped = false;
 
-  constructor(core: Core) {
+  constructor(core: Core, links: () => readonly FileLinkView[]) {
+    this.#links = links;
     this.#core = core;
   }
 
@@ -99,13 +101,14 @@ export class FileCache {
       const timeMs = file.use.usedMs;
       stored.set(file.id, { file, pools: new Set(), timeMs, isFreeable: !this.#isNeeded(file) });
     }
+    const linked = new Set(this.#links().map(({ entryId }) => entryId));
     for (const room of rooms.values()) {
       for (const entry of room.view().files) {
         const known = stored.get(room.files.ofEntry(entry.id)?.id ?? '');
         if (known === undefined) continue;
         known.pools.add(room.id);
         known.timeMs = Math.max(known.timeMs, entry.timeMs);
-        if (room.isOwn || entry.isPinned) known.isFreeable = false;
+        if (room.isOwn || entry.isPinned || linked.has(entry.id)) known.isFreeable = false;
       }
     }
     return [...stored.values()];

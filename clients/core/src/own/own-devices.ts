@@ -65,7 +65,7 @@ export class OwnDevices {
     });
     this.push = new OwnPush(core);
     this.search = new Search(core);
-    this.files = new OwnFiles(core, this.values);
+    this.files = new OwnFiles(core, this.values, account.user);
     this.firstSync = new FirstSyncState(core, account);
     this.#sync = new ValueSync({
       values: this.values,
@@ -87,8 +87,7 @@ export class OwnDevices {
   }
 
   async load(): Promise<void> {
-    await Promise.all([this.values.load(), this.firstSync.load()]);
-    this.files.cache.checkSoon();
+    await Promise.all([this.values.load(), this.firstSync.load(), this.files.load()]);
   }
 
   /** Resolves once no push is under way. */
@@ -96,7 +95,7 @@ export class OwnDevices {
     this.#cancelSeen?.();
     this.pools.stop();
     this.search.stop();
-    this.files.cache.stop();
+    this.files.stop();
     return Promise.all([this.push, ...this.#senders.values()].map((part) => part.stop()));
   }
 

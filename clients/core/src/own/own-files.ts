@@ -1,9 +1,10 @@
 // What a person does with the files on this device, and the history of their transfers.
 
-import { toHex } from '@rockpool/protocol';
+import { type Ref, toHex } from '@rockpool/protocol';
 import type { Transfer } from '../account-view.ts';
 import { failed, succeeded } from '../action.ts';
 import type { Core } from '../core.ts';
+import { FileLinks } from '../file-links/file-links.ts';
 import type { FileSettings } from '../file-view.ts';
 import { Swarm } from '../files/swarm.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
@@ -31,13 +32,25 @@ export function createSwarm(core: Core, files: () => OwnFiles | undefined): Swar
 
 export class OwnFiles {
   readonly cache: FileCache;
+  readonly links: FileLinks;
   readonly #core: Core;
   readonly #values: SharedValues;
 
-  constructor(core: Core, values: SharedValues) {
+  constructor(core: Core, values: SharedValues, user: Ref) {
     this.#core = core;
     this.#values = values;
-    this.cache = new FileCache(core);
+    this.links = new FileLinks(core, user);
+    this.cache = new FileCache(core, () => this.links.list());
+  }
+
+  async load(): Promise<void> {
+    await this.links.load();
+    this.cache.checkSoon();
+  }
+
+  stop(): void {
+    this.cache.stop();
+    this.links.stop();
   }
 
   async pause(room: PoolRoom, entryId: Id): Promise<ActionResult> {

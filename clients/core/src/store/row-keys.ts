@@ -92,6 +92,7 @@ export const rowKeys = {
   file: (id: string) => `file/${id}`,
   files: 'file/',
   fileUse: (id: string) => `fileUse/${id}`,
+  fileLinks: (user: Bytes) => `fileLink/${toHex(user)}/`,
   fileSettings: 'fileSettings',
   hashPages: (blob: string) => `hashes/${blob}/`,
   hashPage: (blob: string, page: number) => `hashes/${blob}/${digits(page)}`,

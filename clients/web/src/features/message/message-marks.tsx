@@ -23,7 +23,8 @@ interface MarkProps {
 export function Labels({ entry }: { readonly entry: Message }) {
   const { whisperTo, isPinned, importance, mine } = entry;
   const isImportant = importance?.missing === 0;
-  if (whisperTo === undefined && !isPinned && !isImportant) return null;
+  const isFolded = mine && entry.isUnpermitted;
+  if (whisperTo === undefined && !isPinned && !isImportant && !isFolded) return null;
   return (
     <p className="entry-labels small">
       {whisperTo && (
@@ -38,6 +39,7 @@ export function Labels({ entry }: { readonly entry: Message }) {
           {t('important')}
         </span>
       )}
+      {isFolded && <span>{t('foldedForOthers')}</span>}
       {isPinned && (
         <span>
           <Pin aria-hidden="true" />

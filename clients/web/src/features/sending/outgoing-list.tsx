@@ -99,6 +99,6 @@ function ChooseAgain({ onChoose }: { readonly onChoose: (file: File) => void }) 
   );
 }
 
-function mayWorkLater({ code }: ActionError): boolean {
-  return !isErrorCode(code) || ERRORS[code].retry !== 'never';
+function mayWorkLater({ code, isFinal }: ActionError): boolean {
+  return !isFinal && (!isErrorCode(code) || ERRORS[code].retry !== 'never');
 }

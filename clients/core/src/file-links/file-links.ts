@@ -1,0 +1,213 @@
+// The links of this device to its files, and the visitors who use them. Only this device knows the links.
+
+import {
+  type Bytes,
+  bytes,
+  decodeCbor,
+  encodeCbor,
+  equalBytes,
+  FILE_NAME_BYTES_MAX,
+  map,
+  oneOf,
+  type Ref,
+  type ShapeType,
+  text,
+  toHex,
+  uint,
+} from '@rockpool/protocol';
+import { encodeFileLink, type VisitSignal } from '@rockpool/protocol/file-link';
+import { failed, succeeded } from '../action.ts';
+import type { Core } from '../core.ts';
+import type { FileLinkOptions, FileLinkView } from '../file-view.ts';
+import { FILE_LINK_LIFE_MAX_MS, FILE_LINKS_MAX, VISITS_MAX } from '../limits.ts';
+import { openFile } from '../pool-actions/offer-file.ts';
+import { rowKeys } from '../store/row-keys.ts';
+import type { ActionResult, FileSource, Id } from '../view.ts';
+import { LinkKey } from './link-key.ts';
+import { ServedVisit } from './served-visit.ts';
+
+const ROW_BYTES_MAX = 2048;
+/** Signals that wait to be opened. Anybody can send them. */
+const SIGNALS_WAITING_MAX = 64;
+const rowShape = map({
+  v: oneOf(1),
+  id: text(16),
+  key: bytes(32),
+  poolId: text(64),
+  entryId: text(200),
+  name: text(FILE_NAME_BYTES_MAX),
+  size: uint(),
+  expiresMs: uint(),
+  once: oneOf(0, 1),
+  downloads: uint(),
+});
+type Link = ShapeType<typeof rowShape>;
+type Offer = Extract<VisitSignal, { type: 'offer' }>;
+
+interface Visit {
+  readonly link: Id;
+  readonly visitor: Bytes;
+  readonly served: ServedVisit;
+}
+
+export class FileLinks {
+  readonly #core: Core;
+  readonly #user: Ref;
+  readonly #prefix: string;
+  readonly #links = new Map<Id, Link>();
+  /** By connection (hex). */
+  readonly #visits = new Map<string, Visit>();
+  #lastSignal: Promise<unknown> = Promise.resolve();
+  #waitingSignals = 0;
+
+  constructor(core: Core, user: Ref) {
+    this.#core = core;
+    this.#user = user;
+    this.#prefix = rowKeys.fileLinks(user[1]);
+  }
+
+  async load(): Promise<void> {
+    for (const [, row] of await this.#core.platform.store.list(this.#prefix)) {
+      const decoded = decodeCbor(row, rowShape, ROW_BYTES_MAX);
+      if (decoded.ok) this.#links.set(decoded.value.id, decoded.value);
+    }
+  }
+
+  stop(): void {
+    this.#links.clear();
+    for (const { served } of [...this.#visits.values()]) served.connection.close();
+  }
+
+  /** The valid links. */
+  list(): readonly FileLinkView[] {
+    return this.#valid().map((link) => this.#viewOf(link));
+  }
+
+  async create(
+    poolId: Id,
+    entryId: Id,
+    { lifeMs, isOnce }: FileLinkOptions,
+  ): Promise<ActionResult<FileLinkView>> {
+    const { platform, session, rooms } = this.#core;
+    if (!rooms.has(toHex(this.#user[1]))) return failed('DEVICE_BORROWED');
+    if (!(lifeMs > 0 && lifeMs <= FILE_LINK_LIFE_MAX_MS)) return failed('FILE_LINK_LIFE');
+    const file = await this.#open({ poolId, entryId });
+    if (!file.ok) return file;
+    if (this.#valid().length >= FILE_LINKS_MAX) return failed('FILE_LINKS_TOO_MANY');
+    await this.#removeExpired();
+    const { name, size } = file.value;
+    const link: Link = {
+      ...{ v: 1, id: toHex(platform.random.bytes(4)), key: platform.random.bytes(32) },
+      ...{ poolId, entryId, name, size, once: isOnce ? 1 : 0, downloads: 0 },
+      expiresMs: Math.floor(session.nowMs() + lifeMs),
+    };
+    await this.#save(link);
+    return succeeded(this.#viewOf(link));
+  }
+
+  /** Also ends the downloads that are running. False if there is no such link. */
+  async revoke(id: Id): Promise<boolean> {
+    if (!this.#links.delete(id)) return false;
+    for (const { link, served } of [...this.#visits.values()])
+      if (link === id) served.connection.close();
+    await this.#core.writer.put(this.#prefix + id, undefined);
+    return true;
+  }
+
+  /** A signal from the visitor with this address. All devices of the person get it, and only one has the key. */
+  onSignal(from: Bytes, body: Bytes): void {
+    if (this.#links.size === 0 || this.#waitingSignals >= SIGNALS_WAITING_MAX) return;
+    this.#waitingSignals++;
+    this.#lastSignal = this.#lastSignal
+      .then(() => this.#handleSignal(from, body))
+      .catch(() => {})
+      .finally(() => this.#waitingSignals--);
+  }
+
+  async #handleSignal(to: Bytes, body: Bytes): Promise<void> {
+    const { platform, session } = this.#core;
+    for (const link of this.#valid()) {
+      const key = new LinkKey(platform, link.key);
+      const signal = await key.open('visitor', body);
+      if (signal === undefined) continue;
+      const send = async (answer: VisitSignal) =>
+        session.sendOnce({ type: 'visitAnswer', to, body: await key.seal('device', answer) });
+      const visit = this.#visits.get(toHex(signal.connection));
+      if (signal.type === 'offer' && visit === undefined) await this.#admit(link, signal, send);
+      if (signal.type === 'candidate' && visit?.link === link.id)
+        visit.served.connection.onSignal(signal);
+      return;
+    }
+  }
+
+  async #admit(link: Link, offer: Offer, send: (signal: VisitSignal) => Promise<unknown>) {
+    const { platform } = this.#core;
+    const { connection, visitor } = offer;
+    // The visitor's former connection has broken, which this side may not know yet.
+    for (const visit of [...this.#visits.values()])
+      if (equalBytes(visit.visitor, visitor)) visit.served.connection.close();
+    const file = await this.#open(link);
+    const paths = this.#core.paths.current();
+    const isBusy = this.#visits.size >= VISITS_MAX || !this.#mayRead(link, visitor);
+    if (!file.ok || paths === undefined || isBusy) {
+      const isGone = !file.ok || !this.#links.has(link.id);
+      return void send({ type: 'refusal', connection, reason: isGone ? 'gone' : 'busy' });
+    }
+    const served = new ServedVisit({
+      ...{ platform, paths, send, id: connection, file: file.value },
+      mayRead: () => this.#mayRead(link, visitor) && this.#isOffered(link),
+      onEnd: (isComplete) => {
+        this.#visits.delete(toHex(connection));
+        if (isComplete) this.#countDownload(link.id).catch(() => {});
+      },
+    });
+    this.#visits.set(toHex(connection), { link: link.id, visitor, served });
+    served.connection.onSignal(offer);
+  }
+
+  /** [LINK-3] A link for one download serves one visitor at a time. A download that has begun may outlast its link's time. */
+  #mayRead({ id, once }: Link, visitor: Bytes): boolean {
+    const isOther = (visit: Visit) =>
+      visit.link === id && visit.served.hasBegun && !equalBytes(visit.visitor, visitor);
+    return this.#links.has(id) && !(once === 1 && [...this.#visits.values()].some(isOther));
+  }
+
+  async #countDownload(id: Id): Promise<void> {
+    const link = this.#links.get(id);
+    if (link?.once === 1) await this.revoke(id);
+    else if (link !== undefined) await this.#save({ ...link, downloads: link.downloads + 1 });
+  }
+
+  async #removeExpired(): Promise<void> {
+    const visited = [...this.#visits.values()].map(({ link }) => link);
+    const needed = new Set([...visited, ...this.#valid().map(({ id }) => id)]);
+    for (const id of [...this.#links.keys()]) if (!needed.has(id)) await this.revoke(id);
+  }
+
+  #isOffered({ poolId, entryId }: Link): boolean {
+    return this.#core.rooms.get(poolId)?.files.ofEntry(entryId) !== undefined;
+  }
+
+  async #open(place: Pick<Link, 'poolId' | 'entryId'>): Promise<ActionResult<FileSource>> {
+    const room = this.#core.rooms.get(place.poolId);
+    if (!room?.isMember) return failed('CHAIN_UNKNOWN');
+    await room.entries();
+    return openFile(this.#core, room, place.entryId);
+  }
+
+  #valid(): readonly Link[] {
+    const nowMs = this.#core.session.nowMs();
+    return [...this.#links.values()].filter(({ expiresMs }) => expiresMs > nowMs);
+  }
+
+  async #save(link: Link): Promise<void> {
+    this.#links.set(link.id, link);
+    await this.#core.writer.put(this.#prefix + link.id, encodeCbor(link));
+  }
+
+  #viewOf({ v: _, key, once, ...facts }: Link): FileLinkView {
+    const fragment = encodeFileLink({ v: 1, user: this.#user, key });
+    const link = `${this.#core.platform.sockets.origin}/#${fragment}`;
+    return { ...facts, link, isOnce: once === 1 };
+  }
+}

@@ -1,0 +1,90 @@
+// A link by which somebody without an account, a visitor, gets one file from a device (docs/protocol/file-links.md).
+
+import { fromBase64url, toBase64url } from '../encoding/base64url.ts';
+import type { Bytes } from '../encoding/bytes.ts';
+import { decodeCbor, decodeKnownFields, encodeCbor } from '../encoding/cbor.ts';
+import { type Result, refuse } from '../encoding/result.ts';
+import {
+  bytes,
+  bytesUpTo,
+  map,
+  oneOf,
+  type Ref,
+  refShape,
+  type ShapeType,
+  text,
+  uint,
+  union,
+} from '../encoding/shape.ts';
+import {
+  FILE_BYTES_MAX,
+  FILE_NAME_BYTES_MAX,
+  MEDIA_TYPE_BYTES_MAX,
+  VISIT_BODY_BYTES_MAX,
+  VISIT_READ_BYTES_MAX,
+} from '../limits.ts';
+
+export { VISIT_READ_BYTES_MAX };
+
+/** The pool of the signals between visitors and devices. No chain has this hash, so nobody can watch it. */
+export const VISIT_POOL: Ref = [0, new Uint8Array(32).fill(1)];
+
+const PREFIX = 'file=';
+/** Other programs may put punctuation after a link. */
+const FRAGMENT = /^file=([\w-]{1,200})/;
+const MESSAGE_BYTES_MAX = 1024;
+
+const linkShape = map({ v: oneOf(1), user: refShape, key: bytes(32) });
+export type FileLink = ShapeType<typeof linkShape>;
+
+/** Without the `#`. */
+export function encodeFileLink(link: FileLink): string {
+  return PREFIX + toBase64url(encodeCbor(link));
+}
+
+export function decodeFileLink(fragment: string): Result<FileLink> {
+  const encoded = fromBase64url(FRAGMENT.exec(fragment)?.[1] ?? '');
+  if (encoded === undefined) return refuse('PROTOCOL_MALFORMED', 'not base64url');
+  return decodeCbor(encoded, linkShape, encoded.length);
+}
+
+/** Random for each connection, so that a node cannot pass an answer to another visitor. */
+const connection = bytes(16);
+const sdp = bytesUpTo(VISIT_BODY_BYTES_MAX);
+
+const signalShape = union('type', {
+  /** `visitor` is random, and the same when the visitor connects again. */
+  offer: map({ type: oneOf('offer'), connection, sdp, visitor: bytes(16) }),
+  answer: map({ type: oneOf('answer'), connection, sdp }),
+  candidate: map({ type: oneOf('candidate'), connection, candidate: text(1024), mid: text(32) }),
+  /** `gone`: the device has the file no more. `busy`: it serves other visitors. */
+  refusal: map({ type: oneOf('refusal'), connection, reason: oneOf('gone', 'busy') }),
+});
+export type VisitSignal = ShapeType<typeof signalShape>;
+
+export function decodeVisitSignal(plain: Bytes): Result<VisitSignal> {
+  return decodeKnownFields(plain, signalShape, VISIT_BODY_BYTES_MAX);
+}
+
+/** The device's first message on the channel. All later ones are the bytes of the reads, in order. */
+const headerShape = map({
+  name: text(FILE_NAME_BYTES_MAX),
+  size: uint(FILE_BYTES_MAX),
+  type: text(MEDIA_TYPE_BYTES_MAX),
+});
+export type VisitHeader = ShapeType<typeof headerShape>;
+
+export function decodeVisitHeader(message: Bytes): Result<VisitHeader> {
+  return decodeKnownFields(message, headerShape, MESSAGE_BYTES_MAX);
+}
+
+const requestShape = union('type', {
+  read: map({ type: oneOf('read'), offset: uint(), length: uint(VISIT_READ_BYTES_MAX) }),
+  /** The visitor has saved the file. */
+  done: map({ type: oneOf('done') }),
+});
+export type VisitRequest = ShapeType<typeof requestShape>;
+
+export function decodeVisitRequest(message: Bytes): Result<VisitRequest> {
+  return decodeKnownFields(message, requestShape, MESSAGE_BYTES_MAX);
+}

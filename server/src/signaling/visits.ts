@@ -1,0 +1,75 @@
+// Passes sealed signals between a visitor, who has a link to a file but no account, and the devices of the link's user
+// (docs/protocol/file-links.md). A visitor's address begins with the id of its node, so no other node keeps anything about it.
+
+import { randomBytes } from 'node:crypto';
+import { type Bytes, concatBytes, equalRefs, type Ref, toHex } from '@rockpool/protocol';
+import { VISIT_POOL } from '@rockpool/protocol/file-link';
+import type { SignalMessage } from '../node-messages/node-messages.ts';
+import { writeSignal } from '../node-messages/signal-codec.ts';
+import { bytesOf } from '../node-states.ts';
+import type { HubSocket } from './hub-socket.ts';
+import type { PresenceExchange } from './presence-exchange.ts';
+
+const NODE_ID_BYTES = 16;
+
+type VisitorSocket = Pick<HubSocket, 'push'>;
+
+export interface VisitPorts {
+  /** Id (hex) of this node. */
+  readonly self: string;
+  send(node: string, signal: Bytes): boolean;
+  /** The socket at this node with which a device (hex) is online in its user's own pool. */
+  ownSocket(user: Ref, device: string): HubSocket | undefined;
+}
+
+export class Visits {
+  readonly #ports: VisitPorts;
+  readonly #exchange: PresenceExchange;
+  readonly #addresses = new Map<VisitorSocket, Bytes>();
+  /** By address (hex). */
+  readonly #visitors = new Map<string, VisitorSocket>();
+
+  constructor(ports: VisitPorts, exchange: PresenceExchange) {
+    this.#ports = ports;
+    this.#exchange = exchange;
+  }
+
+  /** [LINK-2] The visitor does not learn whether any device is online. */
+  visit(socket: VisitorSocket, user: Ref, body: Bytes): void {
+    const from =
+      this.#addresses.get(socket) ?? concatBytes(bytesOf(this.#ports.self), randomBytes(16));
+    this.#addresses.set(socket, from);
+    this.#visitors.set(toHex(from), socket);
+    for (const present of this.#exchange.presence.devices(user)) {
+      // `user` may name a pool, whose members must not get this.
+      if (equalRefs(present.user, user))
+        this.#route(present.node, { user, from, to: present.device, body });
+    }
+  }
+
+  answer({ user, device: from }: HubSocket, to: Bytes, body: Bytes): void {
+    const node = toHex(to.subarray(0, NODE_ID_BYTES));
+    this.#route(node, { user, from, to, body });
+  }
+
+  remove(socket: VisitorSocket): void {
+    const address = this.#addresses.get(socket);
+    this.#addresses.delete(socket);
+    if (address !== undefined) this.#visitors.delete(toHex(address));
+  }
+
+  /** False if the signal belongs to no visit at this node. */
+  deliver(signal: SignalMessage): boolean {
+    if (!equalRefs(signal.pool, VISIT_POOL)) return false;
+    const to = toHex(signal.to);
+    const socket = this.#visitors.get(to) ?? this.#ports.ownSocket(signal.user, to);
+    socket?.push(writeSignal(signal, 'client'));
+    return socket !== undefined;
+  }
+
+  #route(node: string, parties: Pick<SignalMessage, 'user' | 'from' | 'to' | 'body'>): void {
+    const signal: SignalMessage = { v: 1, type: 'signal', pool: VISIT_POOL, ...parties };
+    if (node === this.#ports.self) this.deliver(signal);
+    else this.#ports.send(node, writeSignal(signal, 'node'));
+  }
+}
