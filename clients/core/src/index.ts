@@ -86,11 +86,16 @@ export {
 } from './folders/folder-archive.ts';
 export type { FolderEntry } from './folders/manifest.ts';
 export { type NameRules, pathInWords, type SafePath, safePaths } from './folders/safe-paths.ts';
+export { freeBuffer } from './free-buffer.ts';
 export {
+  CONFIRMATIONS_MAX,
   CONFIRMATIONS_MAX,
   FILE_LINK_LIFE_MAX_MS,
   FOLDER_ENTRIES_MAX,
+  FOLDER_ENTRIES_MAX,
   KEPT_DAYS_MAX,
+  KEPT_DAYS_MAX,
+  SEARCH_HITS,
   SEARCH_HITS,
 } from './limits.ts';
 export { MemoryBlobs } from './memory/memory-blobs.ts';

@@ -47,6 +47,7 @@ export interface SocketPort {
 
 export interface ChannelEvents {
   onOpen(): void;
+  /** The handler owns the frame, and may free it. */
   onMessage(frame: Bytes): void;
   onClose(): void;
   /** The number of buffered bytes fell to the low threshold. */
@@ -189,6 +190,7 @@ export interface StorePort {
 export interface BlobPort {
   /** The caller may reuse `data` once this resolves. */
   write(name: string, offset: number, data: Bytes): Promise<void>;
+  /** The caller owns the result, and may free it. */
   read(name: string, offset: number, length: number): Promise<Bytes>;
   /** Resolves once everything written so far survives a power failure. */
   flush(name: string): Promise<void>;

@@ -129,7 +129,10 @@ export interface FileSource {
   readonly mediaType: string;
   /** Name of the content in the BlobPort, for platforms that can open it without copying. Only if it is complete. */
   readonly blobName?: string;
-  /** What the platform's `BlobPort.link` needs to read the file in place. Without it, the file is copied. */
+  /**
+   * What the platform's `BlobPort.link` needs to read the file in place. Without it, the file is copied. With it, the
+   * engine may free what `read` returns.
+   */
   readonly original?: unknown;
   read(offset: number, length: number): Promise<Uint8Array>;
   /**

@@ -32,7 +32,7 @@ export class MemoryBlobs extends Blobs {
   override async read(name: string, offset: number, length: number): Promise<Bytes> {
     const original = this.#originals.get(name);
     if (original === undefined) return super.read(name, offset, length);
-    return original.content?.slice(offset, offset + length) ?? new Uint8Array(0);
+    return new Uint8Array(original.content?.subarray(offset, offset + length) ?? []);
   }
 
   override async size(name: string): Promise<number | undefined> {

@@ -2,6 +2,7 @@
 // this device's store, from which it is served after a restart.
 
 import { BLOCK_BYTES, type Bytes, blockCount, leafInput, sha256Bytes } from '@rockpool/protocol';
+import { freeBuffer } from '../free-buffer.ts';
 import { HASH_PARALLEL_BLOCKS } from '../limits.ts';
 import type { Platform } from '../ports.ts';
 import type { FileSource } from '../view.ts';
@@ -67,6 +68,8 @@ async function copyAndHash(
         ...(isLinked ? [] : [platform.blobs.write(blob, offset, piece)]),
         hashBlocks(platform, piece, leaves.subarray((block % PAGE_LEAVES) * HASH_BYTES)),
       ];
+      // The blocks are copied for hashing by now.
+      if (isLinked && length < source.size) freeBuffer(piece);
       // Awaited above or below. Until then, a failure must not count as an unhandled rejection.
       for (const work of pending) work.catch(() => {});
       const end = Math.ceil((offset + length) / BLOCK_BYTES);
@@ -88,6 +91,7 @@ async function hashBlocks(platform: Platform, piece: Bytes, leaves: Bytes): Prom
   for (let at = 0; at < piece.length; at += BLOCK_BYTES) {
     const input = leafInput(piece.subarray(at, at + BLOCK_BYTES));
     const hashed = platform.crypto.sha256(input).then((leaf) => {
+      freeBuffer(input);
       leaves.set(leaf, (at / BLOCK_BYTES) * HASH_BYTES);
     });
     hashes.push(hashed);

@@ -7,11 +7,13 @@ import {
   type Bytes,
   encodeBlockFrame,
 } from '@rockpool/protocol';
+import { freeBuffer } from '../free-buffer.ts';
 import { BULK_BUFFER_HIGH_BYTES, READ_AHEAD_BLOCKS, REQUESTS_SERVED_MAX } from '../limits.ts';
 import type { FileConnection } from '../mesh/peer.ts';
 
 /** A block that a device may get. If `read` or `proof` fails or has no result, the request is refused. */
 export interface ServedBlock {
+  /** The caller owns the result. */
   read(): Promise<Bytes | undefined>;
   proof(): Promise<readonly Bytes[] | undefined>;
   onSent(): void;
@@ -82,6 +84,7 @@ export class Upload {
       const frame = encodeBlockFrame({ transfer, offset, payload }, this.#frame);
       if (!this.#connection.sendBulk(frame)) return;
     }
+    freeBuffer(data);
     block.onSent();
   }
 

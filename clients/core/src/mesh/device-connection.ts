@@ -14,6 +14,7 @@ import {
   toHex,
 } from '@rockpool/protocol';
 import type { PathMeasurement } from '../doctor/measurement.ts';
+import { freeBuffer } from '../free-buffer.ts';
 import {
   CONNECT_TIMEOUT_MS,
   CONTROL_BUFFER_MAX_BYTES,
@@ -260,7 +261,10 @@ export class DeviceConnection implements Peer {
         this.bulkOpen = true;
         this.#handlers?.onBulkOpen();
       },
-      onMessage: (frame) => this.#handlers?.onBulk(frame),
+      onMessage: (frame) => {
+        this.#handlers?.onBulk(frame);
+        freeBuffer(frame);
+      },
       onClose: () => this.close(),
       onDrained: () => this.#handlers?.onBulkDrained(),
     };

@@ -2,7 +2,7 @@
 // that are used again: a call and an allocation for each frame would cost more than the encryption.
 
 import type { TLSSocket } from 'node:tls';
-import type { DirectSocket, DirectSocketEvents } from '@rockpool/client-core';
+import { type DirectSocket, type DirectSocketEvents, freeBuffer } from '@rockpool/client-core';
 
 const EXPORTER_LABEL = 'EXPORTER-rockpool-direct';
 const EXPORTER_BYTES = 32;
@@ -33,7 +33,10 @@ export class BatchedSocket implements DirectSocket {
 
   listen(events: DirectSocketEvents): void {
     this.#events = events;
-    this.#socket.on('data', (chunk: Buffer) => events.onData(chunk));
+    this.#socket.on('data', (chunk: Buffer) => {
+      events.onData(chunk);
+      freeBuffer(chunk);
+    });
     this.#socket.once('close', () => events.onClose());
   }
 

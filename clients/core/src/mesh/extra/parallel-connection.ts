@@ -3,6 +3,7 @@
 
 import { equalBytes, sdpFingerprint } from '@rockpool/protocol';
 import type { ExtraSignal } from '@rockpool/protocol/extra';
+import { freeBuffer } from '../../free-buffer.ts';
 import type { Channel, ChannelEvents, IcePaths, PeerConnection } from '../../ports.ts';
 import { Negotiation } from '../negotiation.ts';
 import { ExtraConnection } from './extra-connection.ts';
@@ -88,9 +89,13 @@ export class ParallelConnection {
         this.#open();
       },
       onMessage: (frame) => {
-        if (label === 'bulk') return this.#extra?.onBulk(frame);
-        this.usable = this.#extra;
-        this.#extra?.onControl(frame);
+        if (label === 'bulk') {
+          this.#extra?.onBulk(frame);
+          freeBuffer(frame);
+        } else {
+          this.usable = this.#extra;
+          this.#extra?.onControl(frame);
+        }
       },
       onClose: () => this.close(),
       onDrained: () => this.#extra?.onDrained(),
