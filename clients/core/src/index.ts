@@ -89,13 +89,9 @@ export { type NameRules, pathInWords, type SafePath, safePaths } from './folders
 export { freeBuffer } from './free-buffer.ts';
 export {
   CONFIRMATIONS_MAX,
-  CONFIRMATIONS_MAX,
   FILE_LINK_LIFE_MAX_MS,
   FOLDER_ENTRIES_MAX,
-  FOLDER_ENTRIES_MAX,
   KEPT_DAYS_MAX,
-  KEPT_DAYS_MAX,
-  SEARCH_HITS,
   SEARCH_HITS,
 } from './limits.ts';
 export { MemoryBlobs } from './memory/memory-blobs.ts';
