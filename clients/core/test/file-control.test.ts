@@ -138,7 +138,17 @@ t.test('an original is not copied, and its loss is noticed', async (t) => {
   const third = await restart(second, placeA);
   await untilComplete(newcomer, id);
   t.match(transferOf(third, id), { isOriginal: true, state: 'complete' }, 'it is back');
-  await stopAll(third, newcomer);
+
+  original.content = undefined;
+  const fourth = await restart(third, placeA);
+  await newcomer.stop();
+  const latecomer = await join(fourth, world.device());
+  await world.time.pass(5_000);
+  original.content = CONTENT;
+  await fourth.succeeds(fourth.rockpool.openFile(a.pool.id, id));
+  await untilComplete(latecomer, id);
+  t.match(transferOf(fourth, id), { isOriginal: true }, 'opening it finds it without a start');
+  await stopAll(fourth, latecomer);
 });
 
 t.test('[FILE-5] content from another pool is not fetched again, but is delivered', async (t) => {

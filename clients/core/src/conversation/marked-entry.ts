@@ -127,7 +127,7 @@ export function quoteOf(entry: Entry): Quote {
   const { id: entryId, author, kind } = entry;
   if (kind === 'retracted') return { entryId, author, kind };
   if (!isTextOrFile(entry)) return {};
-  const whole = entry.kind === 'text' ? entry.text : entry.name;
+  const whole = entry.kind === 'text' ? entry.text : (entry.folder?.name ?? entry.name);
   // Without half of a surrogate pair at the end.
   const start = whole.slice(0, QUOTE_CHARACTERS_MAX).replace(/\p{Surrogate}$/u, '');
   return { entryId, author, kind: entry.kind, text: start === whole ? whole : `${start}…` };

@@ -33,6 +33,15 @@ export async function loadStoredFiles(stores: FileStores): Promise<readonly Shar
   return files;
 }
 
+/** One file whose content is known to exist. */
+export async function loadStoredFile(stores: FileStores, id: string) {
+  const key = rowKeys.file(id);
+  const [row, use] = await Promise.all(
+    [key, rowKeys.fileUse(id)].map((it) => stores.store.get(it)),
+  );
+  return row && SharedFile.restore([key, row, use], stores, async () => true);
+}
+
 async function removeOrphans(names: readonly string[], stores: FileStores): Promise<void> {
   for (const name of names) {
     const size = (await stores.blobs.size(name)) ?? 0;

@@ -11,7 +11,7 @@ import { HashPages } from './hash-pages.ts';
 import { importFile } from './import-file.ts';
 import { type Offer, Offers } from './offers.ts';
 import type { FileStores, SharedFile } from './shared-file.ts';
-import { loadStoredFiles } from './stored-files.ts';
+import { loadStoredFile, loadStoredFiles } from './stored-files.ts';
 
 export interface SwarmHost extends FileSettingsHost {
   /** The state of the file with this id has changed. */
@@ -201,15 +201,19 @@ export class Swarm {
     await this.#trackWrite(file.removeContent().then(() => fileState.file.save()));
   }
 
-  /** Notices that an original was moved, changed or deleted. Its row stays, so the next start finds it if it is back. */
+  /** Notices that an original was moved, changed or deleted, or that it is back. Its row stays meanwhile. */
   async checkOriginal(id: string): Promise<void> {
     const file = this.file(id);
-    if (!file?.use.isLinked || !file.complete) return;
-    if ((await this.#stores.blobs.size(file.blob)) === file.size) return;
+    if (!file?.use.isLinked) return;
+    const isThere = (await this.#stores.blobs.size(file.blob)) === file.size;
+    if (isThere === file.complete) return;
+    const now = isThere ? await loadStoredFile(this.#stores, id) : file.withoutOriginal();
     const fileState = this.#registry.get(file.id);
-    if (fileState?.file !== file) return;
-    this.#replace(fileState, file.withoutOriginal());
-    this.exchange.announceDeletion(file);
+    if (fileState?.file !== file || now?.complete !== isThere) return;
+    if (isThere) now.replaces(file);
+    this.#replace(fileState, now);
+    if (isThere) this.exchange.announce(now);
+    else this.exchange.announceDeletion(file);
   }
 
   /** Downloads a file on request, even if it is large, was paused or failed before. */

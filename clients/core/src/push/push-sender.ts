@@ -193,7 +193,7 @@ export class PushSender {
 }
 
 function payloadOf(room: PoolRoom, entry: TextEntry | FileEntry, count: number): Bytes {
-  const whole = entry.kind === 'text' ? entry.text.trim() : entry.name;
+  const whole = entry.kind === 'text' ? entry.text.trim() : (entry.folder?.name ?? entry.name);
   const start = truncate(whole, PUSH_TEXT_BYTES_MAX - utf8('…').length);
   return encodePushPayload({
     v: 1,
