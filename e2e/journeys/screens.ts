@@ -100,6 +100,8 @@ const DIALOGS: readonly DialogCase[] = [
     buttons: ['All pools', 'Notifications'],
   })),
   { name: 'rename', title: 'Rename this pool', buttons: ['Members and files', 'Rename this pool'] },
+  { name: 'folder', title: 'Island', scene: 'files', buttons: ['Show the files'] },
+  { name: 'storage', title: 'Storage for files', buttons: ['All pools', 'Storage for files'] },
   { name: 'search', title: 'Search', buttons: ['Search this pool'] },
   { name: 'marked', title: /^Pinned/, scene: 'marked', buttons: ['1 to confirm'] },
   {

@@ -8,6 +8,7 @@ import type {
   Page,
 } from 'playwright-core';
 import { VirtualAuthenticator } from './authenticator.ts';
+import { useFileInputs } from './save-dialog.ts';
 import { Wire } from './wire.ts';
 
 /** Long, because a busy machine can freeze and journeys do not measure speed. */
@@ -158,10 +159,22 @@ export class Person {
 
   /** Sends files with the attach button. */
   async attach(...paths: string[]): Promise<void> {
+    await useFileInputs(this.page);
     const chooser = this.page.waitForEvent('filechooser');
     await this.press('Attach files');
     await (await chooser).setFiles(paths);
     await this.press('Send');
+  }
+
+  /** Attaches files and folders of this computer, as if they were dragged from its file manager. */
+  async dropPaths(...files: string[]): Promise<void> {
+    const { x = 0, y = 0 } = (await this.messageField.boundingBox()) ?? {};
+    const devTools = await this.#context.newCDPSession(this.page);
+    const data = { items: [], files, dragOperationsMask: 1 };
+    for (const type of ['dragEnter', 'dragOver', 'drop'] as const) {
+      await devTools.send('Input.dispatchDragEvent', { type, x: x + 5, y: y + 5, data });
+    }
+    await devTools.detach();
   }
 
   /** Sends a file by drag and drop. */

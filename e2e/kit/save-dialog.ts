@@ -19,6 +19,13 @@ export async function openSaveDialogs(page: Page): Promise<void> {
   });
 }
 
+/** Tests cannot use the system's dialogs that give handles. Until the next reload, the page uses inputs instead. */
+export async function useFileInputs(page: Page): Promise<void> {
+  await page.evaluate(() => {
+    Object.assign(window, { showOpenFilePicker: undefined, showDirectoryPicker: undefined });
+  });
+}
+
 /** Waits until a file with this end of its name is saved completely, and returns its content. */
 export async function savedFile(page: Page, nameEnd: string): Promise<Uint8Array<ArrayBuffer>> {
   const address = await page.evaluate(async (end) => {

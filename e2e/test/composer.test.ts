@@ -6,6 +6,7 @@ import type { Page } from 'playwright-core';
 import t from 'tap';
 import { openBrowser } from '../kit/browser.ts';
 import { Gallery, type GalleryVisit } from '../kit/gallery.ts';
+import { useFileInputs } from '../kit/save-dialog.ts';
 
 const APPEARANCE = {
   name: 'light',
@@ -181,6 +182,7 @@ async function write(name: string, content: string): Promise<string> {
 }
 
 async function attach(page: Page, path: string): Promise<void> {
+  await useFileInputs(page);
   const chooser = page.waitForEvent('filechooser');
   await page.getByRole('button', { name: 'Attach files' }).click();
   await (await chooser).setFiles(path);

@@ -35,8 +35,9 @@ import './components.css';
 const nothing = () => {};
 const ERROR = { code: 'OFFLINE', message: 'No server answers.', remedy: 'Try again.' } as const;
 const FILE = new File(['High water at six'], 'tides.txt');
+const NO_CHANGES = { detach: nothing, group: nothing, ungroup: nothing };
 const OUTGOING: readonly Outgoing[] = [
-  { id: 1, poolId: '', kind: 'file', file: FILE, bytesRead: 9 },
+  { id: 1, poolId: '', kind: 'file', file: FILE, shareRead: 0.5 },
   { id: 2, poolId: '', kind: 'text', text: 'See you there' },
   { id: 3, poolId: '', kind: 'text', text: 'Are you coming?', error: ERROR },
 ];
@@ -204,7 +205,7 @@ function Features({ view: { pools, server } }: { readonly view: ClientView }) {
         ))}
       </Group>
       <Group name="Sending">
-        <Attachments files={[FILE]} onRemove={nothing} />
+        <Attachments draft={{ ...NO_CHANGES, files: [FILE], folders: [] }} />
         <div className="composer-row">
           <VoiceButton onRecorded={nothing} />
         </div>

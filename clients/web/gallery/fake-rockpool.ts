@@ -6,6 +6,7 @@ import type {
   Rockpool,
 } from '@rockpool/client-core';
 import { adminAnswer } from './admin-answers.ts';
+import { fileAnswers } from './file-scenes.ts';
 import { transfers } from './own-pool-scenes.ts';
 import { fakeSearch } from './pool-scenes.ts';
 
@@ -61,15 +62,12 @@ const INVITE_EXPIRY_MS = Date.UTC(2026, 10, 30, 9, 0);
 
 const fileActions = {
   fetchFile: refuse,
-  openFile: refuse,
   pauseFile: refuse,
   deleteFileHere: refuse,
   keepFile: refuse,
-  createFileLink: refuse,
-  fileLinks: refuse,
+  ...fileAnswers(refuse),
   revokeFileLink: refuse,
   noteSaved: refuse,
-  storage: refuse,
   setFileSettings: refuse,
   freeUp: refuse,
 };

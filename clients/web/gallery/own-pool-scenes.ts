@@ -19,8 +19,22 @@ export const emptyOwnPool: PoolView = {
 
 const sent = { direction: 'sent', size: 182_400, poolId: 'p1', deviceId: 'd1' } as const;
 export const transfers: readonly Transfer[] = [
-  { ...sent, name: 'packing-list.pdf', timeMs: NOW_MS },
-  { ...sent, direction: 'received', name: 'ticket.pdf', deviceId: 'd5', timeMs: NOW_MS - DAY_MS },
+  {
+    ...sent,
+    name: 'packing-list.pdf',
+    timeMs: NOW_MS,
+    entryId: 'e9',
+    people: ['Calm Otter'],
+    bytesPerSecond: 11_400_000,
+  },
+  {
+    ...sent,
+    direction: 'received',
+    name: 'ticket.pdf',
+    savedAs: 'ticket.pdf',
+    deviceId: 'd5',
+    timeMs: NOW_MS - DAY_MS,
+  },
   { ...sent, name: 'x'.repeat(200), poolId: 'left', deviceId: 'gone', timeMs: NOW_MS - 9 * DAY_MS },
 ];
 

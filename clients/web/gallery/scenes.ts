@@ -2,6 +2,7 @@ import type { ClientView, Entry, FileEntry, LinkingView, PoolView } from '@rockp
 import { appScenes } from './app-scenes.tsx';
 import { ada, leo, members, relayed, unreachable, withoutRelay } from './example-members.ts';
 import { NEW_DEVICE_CODE } from './fake-rockpool.ts';
+import { fileScenes } from './file-scenes.ts';
 import { messageScenes } from './message-scenes.ts';
 import { notificationScenes } from './notification-scenes.ts';
 import { DAY_MS, me, NOW_MS } from './own-devices.ts';
@@ -217,6 +218,7 @@ export const scenes: Readonly<Record<string, ClientView>> = {
   ...ownPoolScenes(home, pool, second),
   ...notificationScenes(home),
   ...appScenes(home),
+  ...fileScenes(home, pool),
   ...poolScenes(home, pool),
   'people-ignored': {
     ...home,

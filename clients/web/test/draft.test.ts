@@ -34,7 +34,7 @@ t.test('a text outlasts the page, for its account and pool only, until it is sen
 t.test('attached files need the page until they are sent or removed', async (t) => {
   const drafts = new Drafts(storageOf());
   const draft = () => drafts.of('ada', 'zoo', ignore);
-  draft().attach({ files: [file], folders: ['Photos'] });
+  draft().attach({ files: [file], folders: [] });
   draft().attach({ files: [file], folders: [] });
   t.match(draft(), { files: [file], folders: [] });
   t.equal(draft().files.length, 1, 'the same file counts once');
@@ -67,7 +67,7 @@ t.test('texts that were not stored yet become drafts again, in their order', asy
   const draftOf = (poolId: string) => drafts.of('ada', poolId, ignore);
   draftOf('zoo').write('three');
   const text = { kind: 'text', poolId: 'zoo' } as const;
-  const sent = { id: 3, kind: 'file', poolId: 'zoo', file, bytesRead: 0 } as const;
+  const sent = { id: 3, kind: 'file', poolId: 'zoo', file, shareRead: 0 } as const;
   keepUnsent([{ ...text, id: 1, text: 'one' }, { ...text, id: 2, text: 'two' }, sent], draftOf);
   t.equal(draftOf('zoo').text, 'one\ntwo\nthree');
 });

@@ -19,12 +19,13 @@ function transfer(items: readonly Item[], text = ''): DataTransfer {
 
 const picture = new File(['x'], 'cells.png', { type: 'image/png' });
 
-t.test('of a file and a folder, the file is accepted and the folder is named', async (t) => {
+t.test('of a file and a folder, both are attached', async (t) => {
   const dropped = transfer([
     { kind: 'file', file: picture },
     { kind: 'file', folder: 'Photos' },
   ]);
-  t.same(transferredFiles(dropped), { files: [picture], folders: ['Photos'] });
+  const { files, folders } = transferredFiles(dropped);
+  t.same([files, folders.map(({ name }) => name)], [[picture], ['Photos']]);
 });
 
 t.test('spreadsheet cells are pasted as text, not as the picture beside it', async (t) => {

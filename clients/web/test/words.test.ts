@@ -1,7 +1,8 @@
 import { countInWords, type FileEntry } from '@rockpool/client-core';
 import fc from 'fast-check';
 import t from 'tap';
-import { pathWords, transferWords } from '../src/features/files/transfer-words.ts';
+import { fileMenu, nextStep } from '../src/features/files/next-step.ts';
+import { noteWords, pathWords, transferWords } from '../src/features/files/transfer-words.ts';
 import {
   bytesInWords,
   countdownInWords,
@@ -82,12 +83,34 @@ t.test('a file shows the state of its transfer', async (t) => {
     '88.0 MB of 210 MB · 11.4 MB/s · 11 s left',
   );
   t.match(transferWords(file({ state: 'waiting' })), /^Arrives as soon as a device/);
-  t.match(transferWords(file({ state: 'waiting', onRequest: true })), /once you press Fetch/);
+  t.equal(transferWords(file({ state: 'waiting', onRequest: true })), 'Download 210 MB?');
   const queued = file({ state: 'waiting', queued: true });
   t.equal(transferWords(queued), 'Waiting for other downloads');
-  t.match(transferWords(file({ state: 'failed' })), /Press Fetch to try again/);
+  t.equal(transferWords(file({ state: 'failed' })), 'The download has failed');
   t.match(transferWords(file({ state: 'failed', failure: 'STORE_FULL' })), /device is full/);
   t.match(transferWords(file({ state: 'complete' })), /checked block by block/);
+});
+
+t.test('the card offers one step, and the menu those that fit beside it', async (t) => {
+  const offered = (transfer: Partial<FileEntry['transfer']>) => {
+    const menu = Object.entries(fileMenu(file(transfer))).filter(([, isOffered]) => isOffered);
+    return [nextStep(file(transfer)), ...menu.map(([action]) => action)].join(' ');
+  };
+  const asked = { state: 'waiting', onRequest: true, bytesHeld: 0 } as const;
+  t.equal(offered(asked), 'download keep');
+  t.equal(offered({ state: 'receiving' }), 'pause cancelDownload keep');
+  t.equal(offered({ ...asked, isPaused: true, bytesHeld: 1 }), 'continue cancelDownload keep');
+  t.equal(offered({ state: 'failed' }), 'retry cancelDownload keep');
+  t.equal(offered({ state: 'complete', isKept: true }), 'save fileLink unkeep deleteHere');
+  t.equal(offered({ state: 'complete', isUnsent: true }), 'save fileLink keep');
+  t.equal(offered({ state: 'complete', isOriginal: true }), 'save fileLink');
+});
+
+t.test('the question before a download says who has the file', async (t) => {
+  const asked = { state: 'waiting', onRequest: true } as const;
+  t.equal(noteWords(file({ ...asked, peopleOnline: 2 })), '2 people online have all of it');
+  t.match(noteWords(file(asked)), /^Nobody who is online has all of it/);
+  t.match(noteWords(file({ ...asked, isOriginalLost: true })), /Attach it again/);
 });
 
 t.test('a file of this person shows how much others have received', async (t) => {

@@ -1,6 +1,7 @@
 import { deleteDB } from 'idb';
 import { isSecretLink } from '../place/place.ts';
 import { DATABASE, LOCKED_DATABASE } from './database.ts';
+import { forgetOriginals } from './stored-originals.ts';
 
 /** Nodes answer this path with `Clear-Site-Data`. */
 const CLEARED_PAGE = '/signed-out';
@@ -16,6 +17,7 @@ export async function deleteSiteData(): Promise<void> {
   localStorage.clear();
   await deleteDB(DATABASE);
   await deleteDB(LOCKED_DATABASE);
+  await forgetOriginals();
   const root = await navigator.storage.getDirectory();
   for await (const name of root.keys()) await removeEntry(root, name);
 }

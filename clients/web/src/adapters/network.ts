@@ -36,9 +36,24 @@ export function watchReturn(
   return () => page.removeEventListener('visibilitychange', onVisibilityChange);
 }
 
+/** Of the Network Information API, which only Chromium has. */
+interface Connection extends EventTarget {
+  readonly type?: string;
+  readonly saveData?: boolean;
+}
+
+export function networkConnection(): Connection | undefined {
+  return (navigator as { readonly connection?: Connection }).connection;
+}
+
 export const browserNetwork: NetworkPort = {
+  isMetered() {
+    const connection = networkConnection();
+    return connection?.saveData === true || connection?.type === 'cellular';
+  },
+
   watch(changed) {
-    const connection = (navigator as { readonly connection?: EventTarget }).connection;
+    const connection = networkConnection();
     window.addEventListener('online', changed);
     connection?.addEventListener('change', changed);
     // Only Chromium reports network changes. Other browsers may have changed networks while the page was

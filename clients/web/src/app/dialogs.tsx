@@ -6,9 +6,11 @@ import { AdminDialog } from '../features/admin/admin-dialog.tsx';
 import { ConnectionDialog } from '../features/connection/connection-dialog.tsx';
 import type { Draft } from '../features/conversation/draft.ts';
 import { DevicesDialog } from '../features/devices/devices-dialog.tsx';
+import { FolderDialog } from '../features/folders/folder-dialog.tsx';
 import { InstallDialog } from '../features/install/install-dialog.tsx';
 import { IntroductionDialog } from '../features/introduction/introduction.tsx';
 import { HelpDialog } from '../features/keyboard/help-dialog.tsx';
+import { LinkDialog } from '../features/link-sharing/link-dialog.tsx';
 import { MarkedDialog } from '../features/marked/marked-dialog.tsx';
 import { LeaveDialog } from '../features/members/leave-dialog.tsx';
 import { MemberDialog } from '../features/members/member-dialog.tsx';
@@ -21,6 +23,7 @@ import { SettingsDialog } from '../features/rules/settings-dialog.tsx';
 import { DateDialog } from '../features/search/date-dialog.tsx';
 import { SearchDialog } from '../features/search/search-dialog.tsx';
 import { ShareDialog } from '../features/sharing/share-dialog.tsx';
+import { StorageDialog } from '../features/storage/storage-dialog.tsx';
 import { closeDialog, openPool, usePlace } from '../place/use-place.ts';
 import { SHARE_DIALOG } from '../service-worker/build.ts';
 import { useView } from '../services.ts';
@@ -52,6 +55,15 @@ export function Dialogs(props: {
       return <ConnectionDialog onClose={onClose} />;
     case 'admin':
       return server.isAdmin && <AdminDialog onClose={onClose} />;
+    case 'storage':
+      return <StorageDialog pools={props.pools} onClose={onClose} />;
+    case 'folder':
+    case 'file-link':
+      return (
+        props.pool && (
+          <FileDialog key={dialog} name={name} pool={props.pool} entryId={id} onClose={onClose} />
+        )
+      );
     case 'help':
       return <HelpDialog onClose={onClose} />;
     case 'introduction':
@@ -94,4 +106,17 @@ export function Dialogs(props: {
     default:
       return null;
   }
+}
+
+function FileDialog(props: {
+  readonly name: 'folder' | 'file-link';
+  readonly pool: PoolView;
+  readonly entryId: Id | undefined;
+  readonly onClose: () => void;
+}) {
+  const entry = props.pool.files.find(({ id }) => id === props.entryId);
+  if (entry === undefined) return null;
+  const shown = { poolId: props.pool.id, entry, onClose: props.onClose };
+  if (props.name === 'file-link') return <LinkDialog {...shown} />;
+  return entry.folder && <FolderDialog {...shown} />;
 }

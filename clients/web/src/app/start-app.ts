@@ -15,6 +15,7 @@ import { browserClock, browserRandom } from '../adapters/clock.ts';
 import { LOCK_ROW, openDatabase } from '../adapters/database.ts';
 import { deleteSiteData, openClearedPage } from '../adapters/delete-site-data.ts';
 import { browserKeyStore } from '../adapters/key-store.ts';
+import { linkedBlobs } from '../adapters/linked-blobs.ts';
 import { browserNetwork } from '../adapters/network.ts';
 import { browserPasskeys } from '../adapters/passkeys.ts';
 import { browserPeers } from '../adapters/peer-connections.ts';
@@ -23,6 +24,7 @@ import { fillReserve, releaseReserveWhenFull } from '../adapters/reserve.ts';
 import { browserSockets } from '../adapters/sockets.ts';
 import type { StorageWarnings } from '../adapters/storage-warnings.ts';
 import { openStoreAsOwner } from '../adapters/store.ts';
+import { forgetOriginals, storedOriginals } from '../adapters/stored-originals.ts';
 import { isSecretLink } from '../place/place.ts';
 
 /** An engine that keeps its data in this browser. */
@@ -63,10 +65,12 @@ export async function startStored(
       openLocked(storage, lockRow, { show, deleteAll }),
     ));
   const engine = unlocked ?? { store, blobs, keys: browserKeyStore(database) };
+  if (unlocked) await forgetOriginals();
+  const files = await linkedBlobs(engine.blobs, unlocked ? undefined : storedOriginals);
   const rockpool = createRockpool({
     ...pagePlatform(),
     store: { ...engine.store, write: (rows) => retryWhenFull(() => engine.store.write(rows)) },
-    blobs: engine.blobs,
+    blobs: files,
     keys: createDeviceKeys(crypto.subtle, engine.keys, { exportable: unlocked !== undefined }),
   });
   void requestPersistence(rockpool, navigator.storage).then(async (kept) => {
@@ -75,7 +79,7 @@ export async function startStored(
   });
   // Other tabs cannot open the worker's files until it ends.
   const stop = () => rockpool.stop().finally(() => blobs.close());
-  return { rockpool, blobs: engine.blobs, storage, lock: unlocked?.lock, stop, deleteAll };
+  return { rockpool, blobs: files, storage, lock: unlocked?.lock, stop, deleteAll };
 }
 
 export function pagePlatform(): Omit<Platform, 'store' | 'blobs' | 'keys'> {

@@ -8,10 +8,13 @@ import {
   type Platform,
 } from '@rockpool/client-core';
 import { borrowedBlobs } from '../adapters/borrowed-blobs.ts';
+import { linkedBlobs } from '../adapters/linked-blobs.ts';
 import type { AppServices } from '../services.ts';
 
-export function startBorrowed(page: Omit<Platform, 'store' | 'blobs' | 'keys'>): AppServices {
-  const blobs = borrowedBlobs();
+export async function startBorrowed(
+  page: Omit<Platform, 'store' | 'blobs' | 'keys'>,
+): Promise<AppServices> {
+  const blobs = await linkedBlobs(borrowedBlobs());
   const rockpool = createRockpool({
     ...page,
     store: new MemoryStore(),

@@ -33,7 +33,7 @@ export async function startPage(show: (state: PageState) => void): Promise<void>
   if (!isBorrowedComputer) return startTab(show);
   // That page shares nothing with other tabs.
   const { startBorrowed } = await import('./start-borrowed.ts');
-  show({ kind: 'ready', services: startBorrowed(pagePlatform()) });
+  show({ kind: 'ready', services: await startBorrowed(pagePlatform()) });
 }
 
 function startTab(show: (state: PageState) => void): void {

@@ -20,7 +20,7 @@ export const BORROWED_PAGE = '/borrowed';
 export const OWN_POOL = 'own';
 
 const ADDRESS =
-  /^#\/(?:(pools)(?:\/(\w{1,64})(?:\/messages\/([\w-]{1,200}))?(\/details)?)?)?\/?(?:\?dialog=([\w/-]{1,100}))?/;
+  /^#\/(?:(pools)(?:\/(\w{1,64})(?:\/messages\/([\w-]{1,200}))?(\/details)?)?)?\/?(?:\?dialog=([\w/-]{1,220}))?/;
 
 /** Whether a fragment, with its `#`, is a link for the engine. */
 export function isSecretLink(hash: string): boolean {

@@ -9,7 +9,7 @@ import { useAction } from '../../ui/use-action.ts';
 import { bytesInWords } from '../../ui/words.ts';
 import { ProgressBar } from '../files/progress-bar.tsx';
 import { importInWords } from './import-in-words.ts';
-import { saveExport } from './save-export.ts';
+import { saveZip } from './save-zip.ts';
 import { streamReader } from './stream-reader.ts';
 import { t } from './texts.ts';
 
@@ -43,8 +43,9 @@ function ExportPart() {
     setBytes(0);
     setIsSaved(false);
     const { signal } = cancel.current;
-    const saved = await run(() => saveExport(services, it, { signal, onBytes: setBytes }));
-    setIsSaved(saved.ok && saved.value);
+    const zip = { ...it, name: `rockpool-${new Date().toISOString().slice(0, 10)}.zip` };
+    const saved = await run(() => saveZip(services, zip, { signal, onBytes: setBytes }));
+    setIsSaved(saved.ok && saved.value !== undefined);
   };
   return (
     <section className="dialog-choice">

@@ -1,17 +1,28 @@
-// Writes and reads exports as ZIP files, as streams. Loaded only when somebody exports or imports.
+// Writes and reads ZIP files, as streams. Loaded only when somebody exports, imports or saves a folder.
 
-import type { ArchivedFile, Export } from '@rockpool/client-core';
+import type { ArchivedFile, ExportedFile } from '@rockpool/client-core';
 import { BlobReader, configure, ZipReader, ZipWriter } from '@zip.js/zip.js/lib/zip-core-native.js';
 import { streamReader } from './stream-reader.ts';
 
 // The page's Content-Security-Policy allows no scripts of this library.
 configure({ useWebWorkers: false });
 
-/** Some programs cannot read ZIP64, which larger files need. `Export.bytes` is an estimate. */
+/** Some programs cannot read ZIP64, which larger files and more than 65,535 entries need. */
 const PLAIN_ZIP_BYTES_MAX = 1024 * 1024 * 1024;
 
+export interface ZipContent {
+  /** An estimate. */
+  readonly bytes: number;
+  readonly files: readonly ZipEntry[];
+}
+
+export interface ZipEntry extends Pick<ExportedFile, 'path' | 'content'> {
+  readonly kind?: 'file' | 'executable' | 'folder';
+  readonly modifiedMs?: number;
+}
+
 export async function writeZip(
-  { bytes, files }: Export,
+  { bytes, files }: ZipContent,
   out: WritableStream<Uint8Array>,
   { signal, onBytes }: { readonly signal: AbortSignal; onBytes(bytes: number): void },
 ): Promise<void> {
@@ -19,10 +30,15 @@ export async function writeZip(
     // Most files are compressed already.
     level: 0,
     signal,
-    ...(bytes < PLAIN_ZIP_BYTES_MAX ? { zip64: false } : {}),
+    ...(bytes < PLAIN_ZIP_BYTES_MAX && files.length < 0xffff ? { zip64: false } : {}),
   });
   let written = 0;
-  for (const { path, content } of files) {
+  for (const { path, content, kind, modifiedMs } of files) {
+    const time = modifiedMs === undefined ? {} : { lastModDate: zipDate(modifiedMs) };
+    if (kind === 'folder') {
+      await zip.add(path, undefined, { ...time, directory: true });
+      continue;
+    }
     const pieces = content()[Symbol.asyncIterator]();
     const readable = new ReadableStream<Uint8Array>({
       async pull(controller) {
@@ -33,9 +49,14 @@ export async function writeZip(
         controller.enqueue(value);
       },
     });
-    await zip.add(path, readable);
+    await zip.add(path, readable, { ...time, executable: kind === 'executable' });
   }
   await zip.close();
+}
+
+/** A sender may state any time, but a ZIP file has none after 2107. */
+function zipDate(timeMs: number): Date {
+  return new Date(Math.min(timeMs, Date.UTC(2107, 0)));
 }
 
 export async function readZip(file: Blob): Promise<readonly ArchivedFile[]> {

@@ -16,6 +16,7 @@ import { Failure } from '../../ui/failure.tsx';
 import { isTouchScreen } from '../../ui/touch.ts';
 import { KeepOpenNote } from '../files/keep-open-note.tsx';
 import { isMoving } from '../files/transfers.tsx';
+import { FolderButton } from '../folders/folder-button.tsx';
 import { focusFirstOf, isFocusLost } from '../keyboard/focus.ts';
 import { mayWrite } from '../message/allowed-actions.ts';
 import { Attachments } from '../sending/attachments.tsx';
@@ -30,7 +31,7 @@ import {
 import { EmojiButton } from '../sending/emoji-button.tsx';
 import { isBeingPrepared, type Outbox } from '../sending/outbox.ts';
 import { OutgoingList } from '../sending/outgoing-list.tsx';
-import { pastedFiles } from '../sending/transferred-files.ts';
+import { pastedFiles, type Transferred } from '../sending/transferred-files.ts';
 import { type Sending, useSending } from '../sending/use-sending.ts';
 import { useTagList } from '../sending/use-tag-list.tsx';
 import { VoiceButton } from '../voice/voice-button.tsx';
@@ -71,9 +72,6 @@ export function Composer(props: FieldProps & { readonly outbox: Outbox }) {
         items={outbox.items.filter(({ poolId }) => poolId === pool.id)}
         outbox={outbox}
       />
-      {draft.folders.length > 0 && (
-        <Caution>{t('noFolders', { names: draft.folders.join(', ') })}</Caution>
-      )}
       {sending.isTooLong && (
         <div className="composer-too-long">
           <Caution>{t('tooLong')}</Caution>
@@ -88,7 +86,7 @@ export function Composer(props: FieldProps & { readonly outbox: Outbox }) {
         </div>
       )}
       {sending.editError && <Failure error={sending.editError} />}
-      {!draft.edit && <Attachments files={draft.files} onRemove={draft.detach} />}
+      {!draft.edit && <Attachments draft={draft} />}
       {hasField ? (
         <Box {...props} sending={sending} />
       ) : (
@@ -104,13 +102,12 @@ function Box(props: FieldProps & { readonly sending: Sending }) {
   const field = useRef<HTMLTextAreaElement>(null);
   const notesId = useId();
   const isWhisper = draft.whisperTo !== undefined && !draft.edit;
-  const isEmpty = sending.text === '' && draft.files.length === 0 && !draft.edit;
+  const isEmpty =
+    sending.text === '' && draft.files.length + draft.folders.length === 0 && !draft.edit;
+  const attach = useAttach(draft, field);
   const choice = {
     disabled: !sending.canAttach || draft.edit !== undefined,
-    onChosen(files: readonly File[]) {
-      draft.attach({ files, folders: [] });
-      if (!isTouchScreen()) field.current?.focus();
-    },
+    onChosen: (files: readonly File[]) => attach({ files, folders: [] }),
   };
   return (
     <div className="composer-box" data-whisper={isWhisper}>
@@ -121,6 +118,12 @@ function Box(props: FieldProps & { readonly sending: Sending }) {
       </div>
       <div className="composer-row" data-empty={isEmpty}>
         <FileButton label={t('attach')} icon={<Paperclip />} {...choice} />
+        <span className="composer-folder-button">
+          <FolderButton
+            disabled={choice.disabled}
+            onChosen={(folder) => attach({ files: [], folders: [folder] })}
+          />
+        </span>
         <Field {...props} field={field} describedBy={notesId} />
         {isTouchScreen() && <PictureButtons hidden={sending.text !== ''} {...choice} />}
         {/* The keyboard of a touch screen has all emoji. */}
@@ -152,6 +155,14 @@ function Box(props: FieldProps & { readonly sending: Sending }) {
       </div>
     </div>
   );
+}
+
+/** The draft may have changed while the system's dialog was open. */
+function useAttach(draft: Draft, field: RefObject<HTMLTextAreaElement | null>) {
+  return (chosen: Transferred) => {
+    draft.to(draft.whisperTo).attach(chosen);
+    if (!isTouchScreen()) field.current?.focus();
+  };
 }
 
 /** Enter sends and Shift+Enter starts a new line. On a phone, Enter starts a new line and the button sends. */

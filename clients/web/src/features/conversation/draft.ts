@@ -3,7 +3,9 @@
 // whisper's draft, so it cannot become a message to everybody.
 
 import type { Id } from '@rockpool/client-core';
-import { fileKey } from '../files/file-source.ts';
+import type { ChosenFolder } from '../folders/chosen-folder.ts';
+import { grouped, ungrouped, withAdded, without } from '../sending/attached.ts';
+import type { Attachment } from '../sending/offer-attachment.ts';
 import type { Transferred } from '../sending/transferred-files.ts';
 
 /** A new text for a message. It covers the draft in the field. */
@@ -14,7 +16,6 @@ export interface Edit {
   readonly original: string;
 }
 
-/** `folders` are reported but not sent. */
 export interface Draft extends Transferred {
   readonly text: string;
   readonly whisperTo: Id | undefined;
@@ -26,7 +27,11 @@ export interface Draft extends Transferred {
   attach(transferred: Transferred): void;
   /** Turns the text into an attached file. */
   attachText(): void;
-  detach(file: File): void;
+  detach(attachment: Attachment): void;
+  /** Makes one folder of the attached files. */
+  group(): void;
+  /** Undoes that. */
+  ungroup(folder: ChosenFolder): void;
   reply(entryId: Id | undefined): void;
   tag(userId: Id): void;
   setEdit(edit: Edit | undefined): void;
@@ -59,7 +64,9 @@ export class Drafts {
 
   /** Whether closing the page would lose texts or files. */
   get hasUnsavedContent(): boolean {
-    const hasFiles = [...this.#attached.values()].some(({ files }) => files.length > 0);
+    const hasFiles = [...this.#attached.values()].some(
+      (it) => it.files.length + it.folders.length > 0,
+    );
     return hasFiles || this.#unstored.size + this.#edits.size > 0;
   }
 
@@ -96,15 +103,15 @@ export class Drafts {
       replyTo: this.#read(`${key}/reply`) || undefined,
       tagged,
       edit: this.#edits.get(poolKey),
-      write: (newText) => change(newText, { ...attached, folders: [] }),
-      attach: ({ files, folders }) =>
-        change(text, { files: withoutRepeats([...attached.files, ...files]), folders }),
+      write: (newText) => change(newText, attached),
+      attach: (added) => change(text, withAdded(attached, added)),
       attachText: () => {
         const file = new File([text], 'message.txt', { type: 'text/plain' });
-        change('', { files: withoutRepeats([...attached.files, file]), folders: [] });
+        change('', withAdded(attached, { files: [file], folders: [] }));
       },
-      detach: (file) =>
-        change(text, { ...attached, files: attached.files.filter((other) => other !== file) }),
+      detach: (attachment) => change(text, without(attached, attachment)),
+      group: () => change(text, grouped(attached)),
+      ungroup: (folder) => change(text, ungrouped(attached, folder)),
       reply: (entryId) => set(`${key}/reply`, entryId),
       tag: (userId) => set(`${key}/tagged`, [...new Set([...tagged, userId])].join(' ')),
       setEdit: (edit) => {
@@ -154,8 +161,4 @@ function moveDraft(from: Draft, userId: Id): void {
   from.to(userId).attach(from);
   if (from.replyTo !== undefined) to.reply(from.replyTo);
   from.clear();
-}
-
-function withoutRepeats(files: readonly File[]): readonly File[] {
-  return [...new Map(files.map((file) => [fileKey(file), file])).values()];
 }

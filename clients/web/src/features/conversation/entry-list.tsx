@@ -9,6 +9,7 @@ import { useCallback, useEffect, useMemo, useState } from 'react';
 import { usePlace } from '../../place/use-place.ts';
 import { Button } from '../../ui/button.tsx';
 import { nameKey, sharedNames } from '../../ui/shared-names.ts';
+import { fileName } from '../files/file-name.ts';
 import type { Message } from '../message/allowed-actions.ts';
 import { MessageContext, useMessageContext } from '../message/message-context.ts';
 import { MessagePopups } from '../message/message-popups.tsx';
@@ -192,7 +193,7 @@ function LastEntryAnnouncement({ entry }: { readonly entry: Entry | undefined })
 function announcementOf(entry: Entry): string {
   if (entry.kind !== 'text' && entry.kind !== 'file') return changeInWords(entry);
   const { name } = entry.author;
-  const text = entry.kind === 'text' ? entry.text : entry.name;
+  const text = entry.kind === 'text' ? entry.text : fileName(entry);
   if (entry.whisperTo !== undefined) return t('announceWhisper', { name, text });
   return entry.kind === 'text'
     ? t('announceText', { name, text })

@@ -1,6 +1,8 @@
 import { Camera, Image } from 'lucide-react';
 import { type ReactNode, useRef } from 'react';
 import { IconButton } from '../../ui/button.tsx';
+import { isTouchScreen } from '../../ui/touch.ts';
+import { canPickHandles, pickFiles } from '../files/file-handles.ts';
 import { t } from './texts.ts';
 
 interface Choice {
@@ -33,6 +35,12 @@ export function FileButton(
   },
 ) {
   const picker = useRef<HTMLInputElement>(null);
+  const choose = async () => {
+    const givesHandles = props.accept === undefined && !isTouchScreen() && canPickHandles();
+    const picked = givesHandles ? await pickFiles() : undefined;
+    if (picked === undefined) picker.current?.click();
+    else props.onChosen(picked);
+  };
   return (
     <>
       <input
@@ -51,7 +59,7 @@ export function FileButton(
         label={props.label}
         icon={props.icon}
         disabled={props.disabled}
-        onClick={() => picker.current?.click()}
+        onClick={choose}
       />
     </>
   );

@@ -1,27 +1,28 @@
 import type { FileEntry, Id } from '@rockpool/client-core';
 import {
-  CloudDownload,
-  Download,
   FileArchive,
   FileAudio,
   File as FileIcon,
   FileImage,
   FileText,
   FileVideo,
+  Folder,
 } from 'lucide-react';
+import { openDialog } from '../../place/use-place.ts';
 import { useServices } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { Phrases } from '../../ui/phrases.tsx';
 import { useAction } from '../../ui/use-action.ts';
-import { bytesInWords } from '../../ui/words.ts';
 import { AudioPlayer } from '../voice/audio-player.tsx';
 import { isPlayable } from '../voice/track.ts';
+import { AllowOriginal } from './allow-original.tsx';
+import { fileName } from './file-name.ts';
 import { ImagePreview } from './image-preview.tsx';
+import { NextStepButton, showFolder } from './next-step-button.tsx';
 import { ProgressBar } from './progress-bar.tsx';
-import { saveToDisk } from './save-to-disk.ts';
 import { t } from './texts.ts';
-import { pathWords, transferWords } from './transfer-words.ts';
+import { factWords, noteWords, pathWords, transferWords } from './transfer-words.ts';
 import './file-card.css';
 
 const ICONS = new Map([
@@ -38,21 +39,24 @@ const ICONS_BY_NAME = [
   [/\.(mp4|mkv|mov|webm)$/i, FileVideo],
 ] as const;
 
-function iconOf({ mediaType, name }: FileEntry) {
+function iconOf({ mediaType, name, folder }: FileEntry) {
+  if (folder) return Folder;
   const byName = ICONS_BY_NAME.find(([ending]) => ending.test(name))?.[1];
   return ICONS.get(mediaType.split('/')[0] ?? '') ?? byName ?? FileIcon;
 }
 
 export function FileCard({ entry, poolId }: { readonly entry: FileEntry; readonly poolId: Id }) {
   const services = useServices();
-  const { busy, error, run } = useAction();
+  const action = useAction();
   const { transfer } = entry;
   // Not `useView`, which would render every card again with each change.
   const here = services.rockpool.view().me?.devices.find(({ isThis }) => isThis);
   const path = pathWords(entry, poolId === entry.author.userId, here?.deviceId);
+  const note = noteWords(entry);
+  const name = fileName(entry);
   const Icon = iconOf(entry);
   return (
-    <article className="file-card" aria-label={t('file', { name: entry.name })}>
+    <article className="file-card" aria-label={t(entry.folder ? 'folder' : 'file', { name })}>
       {transfer.state === 'complete' && <ImagePreview entry={entry} poolId={poolId} />}
       {transfer.state === 'complete' && isPlayable(entry) && (
         <AudioPlayer entry={entry} poolId={poolId} />
@@ -60,9 +64,9 @@ export function FileCard({ entry, poolId }: { readonly entry: FileEntry; readonl
       <div className="file-card-row">
         <Icon aria-hidden="true" className="file-card-icon" />
         <div className="file-card-words">
-          <p className="file-card-name">{entry.name}</p>
+          <p className="file-card-name">{name}</p>
           <p className="soft small">
-            {transfer.state !== 'receiving' && `${bytesInWords(entry.size)} · `}
+            {factWords(entry)}
             <span data-state={transfer.state}>
               {transfer.state === 'receiving' ? (
                 <Phrases text={transferWords(entry)} />
@@ -72,41 +76,35 @@ export function FileCard({ entry, poolId }: { readonly entry: FileEntry; readonl
             </span>
           </p>
         </div>
-        {transfer.state === 'complete' && (
-          <Button
-            icon={<Download aria-hidden="true" />}
-            busy={busy}
-            aria-label={t('saveNamed', { name: entry.name })}
-            onClick={() => run(() => saveToDisk(services, poolId, entry))}
-          >
-            {t('save')}
-          </Button>
-        )}
-        {(transfer.state === 'failed' || (transfer.state === 'waiting' && !transfer.queued)) && (
-          <Button
-            className="file-card-fetch"
-            icon={<CloudDownload aria-hidden="true" />}
-            busy={busy}
-            aria-label={t('fetchNamed', { name: entry.name })}
-            onClick={() => run(() => services.rockpool.fetchFile(poolId, entry.id))}
-          >
-            {t('fetch')}
-          </Button>
-        )}
+        <NextStepButton entry={entry} poolId={poolId} action={action} />
       </div>
-      {transfer.state === 'receiving' && (
+      {(transfer.state === 'receiving' || transfer.isPaused) && (
         <ProgressBar
-          label={t('receiving', { name: entry.name })}
+          label={t(transfer.isPaused ? 'progress' : 'receiving', { name })}
           value={transfer.bytesHeld}
           max={Math.max(1, entry.size)}
         />
       )}
+      {note !== undefined && <p className="soft small">{note}</p>}
       {path !== undefined && (
         <p className="file-card-path small">
           <Phrases text={path} />
         </p>
       )}
-      {error !== undefined && <Failure error={error} />}
+      <div className="file-card-more">
+        {transfer.isOriginalLost && <AllowOriginal entry={entry} poolId={poolId} action={action} />}
+        {entry.folder && transfer.state !== 'complete' && !transfer.isOriginalLost && (
+          <Button look="quiet" onClick={() => showFolder(entry)}>
+            {t('showFiles')}
+          </Button>
+        )}
+        {(transfer.failure === 'STORE_FULL' || action.error?.code === 'STORE_FULL') && (
+          <Button look="quiet" onClick={() => openDialog('storage')}>
+            {t('freeSpace')}
+          </Button>
+        )}
+      </div>
+      {action.error !== undefined && <Failure error={action.error} />}
     </article>
   );
 }

@@ -13,6 +13,8 @@ const SLICE_BYTES = 4 * 1024 * 1024;
  */
 const LINK_LIFE_MS = 60_000;
 
+type Content = Pick<FileSource, 'size' | 'read'>;
+
 interface SavePicker {
   showSaveFilePicker?(options: { suggestedName: string }): Promise<FileSystemFileHandle>;
 }
@@ -24,13 +26,30 @@ export async function saveToDisk(
 ): Promise<ActionResult> {
   const opened = await rockpool.openFile(poolId, entry.id);
   if (!opened.ok) return opened;
-  const target = await pickTarget(entry.name);
-  if (target === 'cancelled') return { ok: true, value: undefined };
-  if (target !== undefined) return stream(opened.value, target);
-  const file = await fileOf(opened.value, blobs);
-  if (!file) return unreadable;
-  download(file, entry.name);
+  const saved = await saveContent(opened.value, () => fileOf(opened.value, blobs));
+  if (!saved.ok) return saved;
+  if (saved.value !== undefined) void rockpool.noteSaved(poolId, entry.id, saved.value);
   return { ok: true, value: undefined };
+}
+
+/** Resolves to the name under which it was saved; undefined if the person cancelled it. */
+export async function saveContent(
+  content: Content & { readonly name: string },
+  asBlob: () => Promise<Blob | undefined>,
+): Promise<ActionResult<string | undefined>> {
+  const target = await pickTarget(content.name);
+  if (target === 'cancelled') return { ok: true, value: undefined };
+  try {
+    if (target !== undefined) await writeContent(content, target);
+    else {
+      const file = await asBlob();
+      if (!file) return unreadable;
+      download(file, content.name);
+    }
+    return { ok: true, value: target?.name ?? content.name };
+  } catch (cause) {
+    return saveFailed(cause);
+  }
 }
 
 /** Asks where to save a file. Undefined if the browser cannot ask, or not now. */
@@ -76,32 +95,33 @@ async function fileOf({ size, blobName }: FileSource, blobs: AppServices['blobs'
   return blobName === undefined ? undefined : blobs.asFile(blobName);
 }
 
-async function stream(source: FileSource, target: FileSystemFileHandle): Promise<ActionResult> {
-  try {
-    await writeTarget(target, async (out) => {
-      for (let offset = 0; offset < source.size; offset += SLICE_BYTES) {
-        const length = Math.min(SLICE_BYTES, source.size - offset);
-        await out.write((await source.read(offset, length)) as Uint8Array<ArrayBuffer>);
-      }
-      await out.close();
-    });
-    return { ok: true, value: undefined };
-  } catch (cause) {
-    return saveFailed(cause);
+export async function* slicesOf({ size, read }: Content): AsyncGenerator<Uint8Array<ArrayBuffer>> {
+  for (let offset = 0; offset < size; offset += SLICE_BYTES) {
+    const length = Math.min(SLICE_BYTES, size - offset);
+    const slice = await read(offset, length);
+    if (slice.length !== length) throw new Error('the file ended before its size');
+    yield slice as Uint8Array<ArrayBuffer>;
   }
 }
 
-export function saveFailed(cause: unknown): ActionResult {
+export function writeContent(content: Content, target: FileSystemFileHandle): Promise<void> {
+  return writeTarget(target, async (out) => {
+    for await (const slice of slicesOf(content)) await out.write(slice);
+    await out.close();
+  });
+}
+
+export function saveFailed(cause: unknown): ActionResult<never> {
   const full = cause instanceof DOMException && cause.name === 'QuotaExceededError';
   return full ? diskFull : unreadable;
 }
 
-const diskFull: ActionResult = {
+const diskFull: ActionResult<never> = {
   ok: false,
   error: ownError(t, 'diskFull', 'STORE_FULL'),
 };
 
-const unreadable: ActionResult = {
+const unreadable: ActionResult<never> = {
   ok: false,
   error: ownError(t, 'notSaved'),
 };

@@ -9,7 +9,7 @@ export function transferWords(entry: FileEntry): string {
   switch (transfer.state) {
     case 'waiting':
       if (transfer.queued) return t('queued');
-      return transfer.onRequest ? t('onRequest') : t('waiting');
+      return transfer.onRequest ? requestWords(entry) : t('waiting');
     case 'receiving': {
       const parts = [
         t('partOf', { part: bytesInWords(transfer.bytesHeld), size: bytesInWords(entry.size) }),
@@ -24,6 +24,30 @@ export function transferWords(entry: FileEntry): string {
     case 'complete':
       return entry.mine ? sharedWords(entry) : t('complete');
   }
+}
+
+function requestWords({ transfer, size: bytes }: FileEntry): string {
+  const size = bytesInWords(bytes);
+  if (transfer.isOriginalLost) return t('originalLost');
+  if (!transfer.isPaused) return t('question', { size });
+  return t('paused', { part: bytesInWords(transfer.bytesHeld), size });
+}
+
+/** What stands before `transferWords`: the number of files, and the size unless those words have it. */
+export function factWords({ folder, size, transfer }: FileEntry): string {
+  const hasSize =
+    transfer.state === 'receiving' || (transfer.onRequest && !transfer.isOriginalLost);
+  const facts = [folder && t('several', { count: folder.files }), !hasSize && bytesInWords(size)];
+  return facts.map((fact) => (fact ? `${fact} · ` : '')).join('');
+}
+
+/** What helps to decide on the next step. */
+export function noteWords({ transfer }: FileEntry): string | undefined {
+  const { peopleOnline: count = 0, isOriginal, isUnsent, isOriginalLost, isKept } = transfer;
+  if (isOriginalLost && count === 0) return t('attachAgain');
+  if (transfer.onRequest) return t('peopleOnline', { count });
+  if (isOriginal) return t(isUnsent ? 'originalUnsent' : 'original');
+  return isKept ? t('kept') : undefined;
 }
 
 function sharedWords(entry: FileEntry): string {

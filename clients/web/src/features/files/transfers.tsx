@@ -3,6 +3,7 @@ import { Phrases } from '../../ui/phrases.tsx';
 import { useLeaveGuard } from '../../ui/use-leave-guard.ts';
 import { useWakeLock } from '../../ui/use-wake-lock.ts';
 import { bytesInWords } from '../../ui/words.ts';
+import { fileName } from './file-name.ts';
 import { KeepOpenNote } from './keep-open-note.tsx';
 import { ProgressBar } from './progress-bar.tsx';
 import { t } from './texts.ts';
@@ -11,8 +12,11 @@ import './transfers.css';
 
 /** Sums up the active transfers of all pools in one card, and guards against closing the page meanwhile. */
 export function Transfers({ pools }: { readonly pools: readonly PoolView[] }) {
-  const active = pools.flatMap((pool) => pool.files).filter(isMoving);
-  useLeaveGuard(active.length > 0);
+  const files = pools.flatMap((pool) => pool.files);
+  const active = files.filter(isMoving);
+  // The browser may not let another page read an original.
+  const servesOriginal = files.some(({ transfer }) => transfer.isOriginal && transfer.isUnsent);
+  useLeaveGuard(active.length > 0 || servesOriginal);
   useWakeLock(active.length > 0);
   const [first] = active;
   if (first === undefined) return null;
@@ -20,7 +24,7 @@ export function Transfers({ pools }: { readonly pools: readonly PoolView[] }) {
   const size = active.reduce((sum, entry) => sum + entry.size, 0);
   const [name, words] =
     active.length === 1
-      ? [first.name, transferWords(first)]
+      ? [fileName(first), transferWords(first)]
       : [
           t('several', { count: active.length }),
           t('partOf', { part: bytesInWords(bytes), size: bytesInWords(size) }),

@@ -2,6 +2,7 @@ import type { PoolView } from '@rockpool/client-core';
 import { List, Megaphone, Pin } from 'lucide-react';
 import { openDialog, openEntry } from '../../place/use-place.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
+import { fileName } from '../files/file-name.ts';
 import { withoutMarks } from '../message/markdown.ts';
 import { isImportant, marksOf } from './marks.ts';
 import { t } from './texts.ts';
@@ -16,7 +17,7 @@ export function MarkedBar({ pool }: { readonly pool: PoolView }) {
   const newest = shown[0] ?? unconfirmed[0];
   if (newest === undefined) return null;
   const mark = isImportant(newest) ? 'important' : newest.isPinned ? 'pinned' : 'unconfirmed';
-  const text = newest.kind === 'text' ? withoutMarks(newest.text) : newest.name;
+  const text = newest.kind === 'text' ? withoutMarks(newest.text) : fileName(newest);
   const openList = () => openDialog('marked');
   return (
     <section className="marked-bar small" aria-label={t('title')} data-mark={mark}>

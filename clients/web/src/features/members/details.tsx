@@ -14,6 +14,7 @@ import { DEVICE_KINDS } from '../devices/device-kinds.ts';
 import { PoolLevel } from '../notifications/pool-level.tsx';
 import { OwnPoolDetails } from '../own-pool/own-pool-details.tsx';
 import { poolName } from '../pools/pool-name.ts';
+import { PoolLimit } from '../storage/pool-limit.tsx';
 import { AlwaysOn } from './always-on.tsx';
 import { isPresent } from './always-on-words.ts';
 import { FileList } from './file-list.tsx';
@@ -77,6 +78,7 @@ function PoolDetails(props: { readonly pool: PoolView; readonly onShow: (entryId
       </section>
       <FileList pool={pool} onShow={props.onShow} />
       <PoolLevel pool={pool} />
+      <PoolLimit key={pool.id} poolId={pool.id} />
       <AlwaysOn pool={pool} />
       <IgnoredPeople pool={pool} />
       <div className="details-actions">

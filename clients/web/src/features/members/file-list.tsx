@@ -1,5 +1,5 @@
 import type { FileEntry, Id, PoolView } from '@rockpool/client-core';
-import { Download, Lock } from 'lucide-react';
+import { Download, FolderOpen, Lock } from 'lucide-react';
 import { memo, useState } from 'react';
 import { useServices } from '../../services.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
@@ -7,6 +7,8 @@ import { Failure } from '../../ui/failure.tsx';
 import { distinctName } from '../../ui/shared-names.ts';
 import { useAction } from '../../ui/use-action.ts';
 import { bytesInWords } from '../../ui/words.ts';
+import { fileName } from '../files/file-name.ts';
+import { showFolder } from '../files/next-step-button.tsx';
 import { saveToDisk } from '../files/save-to-disk.ts';
 import { t } from './texts.ts';
 
@@ -61,7 +63,7 @@ const FileItem = memo(function FileItem(props: {
   return (
     <li>
       <button type="button" className="details-file" onClick={() => props.onShow(file.id)}>
-        <span className="details-file-name">{file.name}</span>
+        <span className="details-file-name">{fileName(file)}</span>
         <span className="soft small">
           {bytesInWords(file.size)} · {file.mine ? t('files.byYou') : file.author.name}
         </span>
@@ -74,7 +76,14 @@ const FileItem = memo(function FileItem(props: {
           </span>
         )}
       </button>
-      {file.transfer.state === 'complete' && (
+      {file.folder && (
+        <IconButton
+          label={t('files.open', { name: fileName(file) })}
+          icon={<FolderOpen />}
+          onClick={() => showFolder(file)}
+        />
+      )}
+      {!file.folder && file.transfer.state === 'complete' && (
         <IconButton
           label={t('files.save', { name: file.name })}
           icon={<Download />}

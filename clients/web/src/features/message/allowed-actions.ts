@@ -1,6 +1,7 @@
 // What a person may do with a message. The engine checks it again.
 
 import type { FileEntry, Id, MemberView, PoolView, TextEntry } from '@rockpool/client-core';
+import { fileMenu } from '../files/next-step.ts';
 
 export type Message = TextEntry | FileEntry;
 
@@ -12,7 +13,13 @@ const ACTIONS = [
   'edit',
   'copy',
   'copyLink',
+  'fileLink',
   'save',
+  'fetch',
+  'keep',
+  'unkeep',
+  'cancelDownload',
+  'deleteHere',
   'pin',
   'unpin',
   'important',
@@ -61,7 +68,8 @@ export function allowedActions(
   const marks = sends && isPublic && pool.role === 'owner';
   const { importance } = entry;
   const supports = pool.members.some((it) => it.isMe && importance?.userIds.includes(it.userId));
-  const isAllowed: Record<MessageAction, boolean> = {
+  const isAllowed: Partial<Record<MessageAction, boolean>> = {
+    ...(entry.kind === 'file' && fileMenu(entry)),
     react: sends && isPublic,
     reply: sends && (isPublic ? mayWrite(pool) : reaches(partner)),
     whisper: sends && isPublic && reaches(entry.author.userId),

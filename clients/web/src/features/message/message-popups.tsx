@@ -41,9 +41,13 @@ export function MessagePopups(props: {
     if (isFocusLost()) focusFirstOf('.entry-list');
   });
   if (isGone) return null;
-  const Shown = { menu: Menu, react: Picker, details: MessageDetails, retract: Retract }[
-    opened.kind
-  ];
+  const Shown = {
+    menu: Menu,
+    react: Picker,
+    details: MessageDetails,
+    retract: Retract,
+    deleteHere: DeleteOnlyCopy,
+  }[opened.kind];
   return <Shown entry={entry} beside={opened.beside} onClose={onClose} />;
 }
 
@@ -65,7 +69,9 @@ function Menu({ entry, beside, onClose }: PopupProps) {
               onClick={() => run(action, entry)}
             >
               <Icon aria-hidden="true" />
-              {t(`action.${action}`)}
+              {action === 'retract' && entry.kind === 'file'
+                ? t('retract.confirm')
+                : t(`action.${action}`)}
             </button>
           );
         })}
@@ -124,6 +130,30 @@ function Picker({ entry, beside, onClose }: PopupProps) {
         <Button type="submit">{t('addReaction')}</Button>
       </form>
     </Popup>
+  );
+}
+
+function DeleteOnlyCopy({ entry, onClose }: PopupProps) {
+  const { rockpool } = useServices();
+  const { poolId } = useMessageContext();
+  const { busy, error, run } = useAction();
+  const remove = async () => {
+    if ((await run(() => rockpool.deleteFileHere(poolId, entry.id))).ok) onClose();
+  };
+  return (
+    <Dialog title={t('deleteHere.title')} onClose={onClose}>
+      <About entry={entry} />
+      <p>{t('deleteHere.effect')}</p>
+      {error !== undefined && <Failure error={error} />}
+      <div className="dialog-actions">
+        <Button data-first onClick={onClose}>
+          {t('cancel')}
+        </Button>
+        <Button look="danger" busy={busy} onClick={remove}>
+          {t('action.deleteHere')}
+        </Button>
+      </div>
+    </Dialog>
   );
 }
 

@@ -3,6 +3,7 @@ import { Reply } from 'lucide-react';
 import type { MouseEvent } from 'react';
 import { hashOf } from '../../place/place.ts';
 import { goTo } from '../../place/use-place.ts';
+import { fileName } from '../files/file-name.ts';
 import type { Message } from './allowed-actions.ts';
 import { withoutMarks } from './markdown.ts';
 import { useMessageContext } from './message-context.ts';
@@ -13,7 +14,7 @@ const BEGINNING_CHARACTERS = 200;
 
 export function beginningOf(entry: Message): string {
   return entry.kind === 'file'
-    ? entry.name
+    ? fileName(entry)
     : withoutMarks(entry.text).slice(0, BEGINNING_CHARACTERS);
 }
 

@@ -1,11 +1,11 @@
 // Carries out the actions at the messages of a pool.
 
-import type { ActionResult, Id, Notice, PoolView } from '@rockpool/client-core';
+import type { ActionResult, FileEntry, Id, Notice, PoolView } from '@rockpool/client-core';
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'react';
 import { flushSync } from 'react-dom';
 import { fromEngine } from '../../language/language.ts';
 import { pathOf } from '../../place/place.ts';
-import { places } from '../../place/use-place.ts';
+import { openDialog, places } from '../../place/use-place.ts';
 import { useServices, useView } from '../../services.ts';
 import { copyText } from '../../ui/copy-text.ts';
 import { DEVICE_FAILURE } from '../../ui/use-action.ts';
@@ -21,7 +21,7 @@ const NOTICE_MS = { good: 3_000, bad: 10_000 };
 
 /** The menu, picker or dialog that is open for a message. */
 export interface Opened {
-  readonly kind: 'menu' | 'react' | 'details' | 'retract';
+  readonly kind: 'menu' | 'react' | 'details' | 'retract' | 'deleteHere';
   readonly entryId: Id;
   readonly beside: DOMRect | undefined;
 }
@@ -76,6 +76,7 @@ function useActions(host: {
   const { poolId, userId, draft, tell, setOpened } = host;
   const { rockpool } = useServices();
   const save = useSave(poolId, tell);
+  const runForFile = useFileActions(poolId, tell);
   const copy = async (text: string, done: string) =>
     (await copyText(text)) ? tell('good', done) : tell('bad', t('notCopied'));
   const mark = ({ id }: Message, what: 'pin' | 'important' | 'confirm', isOn: boolean) =>
@@ -90,7 +91,9 @@ function useActions(host: {
     run(action, entry, opener) {
       // An open menu must return the focus before anything else takes it.
       flushSync(() => setOpened(undefined));
+      if (entry.kind === 'file' && runForFile(action, entry)) return;
       switch (action) {
+        case 'deleteHere':
         case 'menu':
         case 'react':
         case 'details':
@@ -145,6 +148,22 @@ function compose(action: 'reply' | 'whisper' | 'edit', entry: Message, draft: Dr
   } else if (entry.kind === 'text') {
     draft.setEdit({ entryId: entry.id, text: entry.text, original: entry.text });
   }
+}
+
+/** The function returns false for other actions, and if the person must confirm first. */
+function useFileActions(poolId: Id, tell: Tell) {
+  const { rockpool } = useServices();
+  return (action: string, { id, transfer }: FileEntry): boolean => {
+    const isOnlyCopy = transfer.completeOn <= 1;
+    if (action === 'fileLink') openDialog(`file-link/${id}`);
+    else if (action === 'fetch') void succeeds(rockpool.fetchFile(poolId, id), tell);
+    else if (action === 'keep' || action === 'unkeep') {
+      void succeeds(rockpool.keepFile(poolId, id, action === 'keep'), tell);
+    } else if (action === 'cancelDownload' || (action === 'deleteHere' && !isOnlyCopy)) {
+      void succeeds(rockpool.deleteFileHere(poolId, id), tell);
+    } else return false;
+    return true;
+  };
 }
 
 /** Copies a message to "My devices". A double click makes one copy. */

@@ -14,6 +14,7 @@ import {
 } from '../../service-worker/notifications.ts';
 import { useServices, useView } from '../../services.ts';
 import { usePageInUse } from '../../ui/use-screen.ts';
+import { fileName } from '../files/file-name.ts';
 import { poolName } from '../pools/pool-name.ts';
 import { isQuietNow, levelOf, NewsWatcher, unreadCount, withdrawnIds } from './news.ts';
 import { useNotificationSettings } from './settings.ts';
@@ -96,13 +97,13 @@ function useNews(isOn: boolean, showsText: boolean) {
     const { messages, downloads } = watcher.next(view, Date.now());
     const download = downloads.at(-1);
     const isVisible = document.visibilityState === 'visible';
-    if (download !== undefined && isVisible) setDownloaded({ name: download.entry.name });
+    if (download !== undefined && isVisible) setDownloaded({ name: fileName(download.entry) });
     if (!isOn || !runsEngine || (messages.length === 0 && download === undefined)) return;
     const seen = seenPools();
     const worker = isQuietNow(view, Date.now()) ? undefined : await notifyingWorker();
     if (worker === undefined) return;
     for (const { pool, entry } of messages.filter(({ pool }) => !seen.includes(pool.id))) {
-      const text = entry.kind === 'text' ? entry.text : entry.name;
+      const text = entry.kind === 'text' ? entry.text : fileName(entry);
       const message = {
         kind: entry.kind,
         poolName: poolName(pool),
@@ -118,7 +119,7 @@ function useNews(isOn: boolean, showsText: boolean) {
       worker,
       { poolId: pool.id, entryId: entry.id, isDownload: true },
       showsText
-        ? { title: poolName(pool), body: t('downloaded', { name: entry.name }) }
+        ? { title: poolName(pool), body: t('downloaded', { name: fileName(entry) }) }
         : { body: t('hiddenDownload') },
     );
   });

@@ -1,9 +1,10 @@
 import type { Transfer } from '@rockpool/client-core';
 import { ArrowDownToLine, ArrowUpFromLine } from 'lucide-react';
 import { useEffect, useState } from 'react';
+import { hashOf } from '../../place/place.ts';
 import { useServices, useView } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
-import { bytesInWords, shortTimeInWords } from '../../ui/words.ts';
+import { bytesInWords, listInWords, shortTimeInWords } from '../../ui/words.ts';
 import { ownDeviceName } from '../devices/own-device-name.ts';
 import { poolName } from '../pools/pool-name.ts';
 import { t } from './texts.ts';
@@ -43,17 +44,28 @@ export function TransferHistory() {
       <h3>{t('history')}</h3>
       <ul aria-label={t('history')} className="details-members">
         {transfers.slice(0, shown).map((transfer) => {
-          const { direction, name, size, timeMs, deviceId, poolId } = transfer;
+          const { direction, name, size, timeMs, deviceId, poolId, entryId, savedAs } = transfer;
+          const course = courseInWords(transfer);
           const Icon = direction === 'sent' ? ArrowUpFromLine : ArrowDownToLine;
           return (
-            <li key={[deviceId, poolId, timeMs, name].join()} className="details-member">
+            <li key={[deviceId, poolId, entryId, timeMs, name].join()} className="details-member">
               <Icon aria-hidden="true" className="own-pool-icon" />
               <div className="details-member-words">
-                <span className="two-lines">{name}</span>
+                {entryId === undefined ? (
+                  <span className="two-lines">{name}</span>
+                ) : (
+                  <a className="two-lines own-pool-transfer" href={hashOf({ poolId, entryId })}>
+                    {name}
+                  </a>
+                )}
                 <p className="soft small">
                   {bytesInWords(size)} · {shortTimeInWords(timeMs, Date.now())}
                 </p>
                 <p className="soft small two-lines">{placeInWords(transfer)}</p>
+                {course !== '' && <p className="soft small two-lines">{course}</p>}
+                {savedAs !== undefined && (
+                  <p className="soft small two-lines">{t('savedAs', { name: savedAs })}</p>
+                )}
               </div>
             </li>
           );
@@ -66,4 +78,12 @@ export function TransferHistory() {
       )}
     </section>
   );
+}
+
+/** With whom and how fast, as far as that is known. */
+function courseInWords({ direction, people = [], bytesPerSecond }: Transfer): string {
+  const who =
+    people.length > 0 && t(direction === 'sent' ? 'to' : 'from', { names: listInWords(people) });
+  const speed = bytesPerSecond && t('perSecond', { size: bytesInWords(bytesPerSecond) });
+  return [who, speed].filter(Boolean).join(' · ');
 }

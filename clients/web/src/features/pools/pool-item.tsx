@@ -3,6 +3,7 @@ import { rich } from '../../language/rich.ts';
 import { distinctName } from '../../ui/shared-names.ts';
 import { shortTimeInWords } from '../../ui/words.ts';
 import { changeInWords } from '../conversation/change-in-words.ts';
+import { fileName } from '../files/file-name.ts';
 import { isPresent } from '../members/always-on-words.ts';
 import { withoutMarks } from '../message/markdown.ts';
 import { PoolAvatar } from './pool-avatar.tsx';
@@ -65,7 +66,7 @@ export function PoolItem(props: {
 function entryInWords(entry: Entry | undefined, pool: PoolView, isOwn: boolean): string {
   if (entry === undefined) return isOwn ? t('notes') : t('noMessages');
   if (entry.kind !== 'text' && entry.kind !== 'file') return changeInWords(entry);
-  const content = entry.kind === 'file' ? entry.name : withoutMarks(entry.text);
+  const content = entry.kind === 'file' ? fileName(entry) : withoutMarks(entry.text);
   if (entry.whisperTo) {
     const name = distinctName(entry.mine ? entry.whisperTo : entry.author, pool.members);
     return t(entry.mine ? 'newestOwnWhisper' : 'newestWhisper', { name, content });

@@ -2,6 +2,7 @@ import type { Id, PoolView } from '@rockpool/client-core';
 import {
   Bell,
   CircleHelp,
+  HardDrive,
   MonitorDown,
   Pencil,
   Plus,
@@ -27,6 +28,7 @@ import './pool-rail.css';
 
 const TOOLS = [
   { name: 'notifications', Icon: Bell },
+  { name: 'storage', Icon: HardDrive },
   { name: 'connection', Icon: Wifi },
   { name: 'admin', Icon: Server },
   { name: 'install', Icon: MonitorDown },
@@ -49,6 +51,7 @@ export function PoolRail(props: {
   const isOffered = {
     help: true,
     notifications: view.me?.temporaryUntilMs === undefined,
+    storage: view.me !== undefined,
     connection: true,
     admin: view.server.isAdmin,
     install: !isInstalled() && view.me?.temporaryUntilMs === undefined,

@@ -7,6 +7,7 @@ import { Avatar } from '../../ui/avatar.tsx';
 import { PersonName } from '../../ui/person-name.tsx';
 import { nameKey, sharedNames } from '../../ui/shared-names.ts';
 import { dateInWords } from '../../ui/words.ts';
+import { fileName } from '../files/file-name.ts';
 import { withoutMarks } from '../message/markdown.ts';
 import { excerpt } from './excerpt.ts';
 import { t } from './texts.ts';
@@ -25,7 +26,7 @@ export function MessageLink(props: {
   const { pool, entry, note, words = '' } = props;
   const { author, timeMs, whisperTo } = entry;
   const parts = useMemo(
-    () => excerpt(entry.kind === 'text' ? withoutMarks(entry.text) : entry.name, words),
+    () => excerpt(entry.kind === 'text' ? withoutMarks(entry.text) : fileName(entry), words),
     [entry, words],
   );
   const shared = useMemo(() => sharedNames(pool.members), [pool.members]);

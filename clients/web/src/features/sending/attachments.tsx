@@ -1,20 +1,31 @@
-import { File as FileIcon, X } from 'lucide-react';
-import { IconButton } from '../../ui/button.tsx';
+import { File as FileIcon, Folder, X } from 'lucide-react';
+import { Button, IconButton } from '../../ui/button.tsx';
 import { bytesInWords } from '../../ui/words.ts';
+import type { Draft } from '../conversation/draft.ts';
 import { fileKey } from '../files/file-source.ts';
 import { useShownImage } from '../files/shown-images.ts';
+import type { ChosenFolder } from '../folders/chosen-folder.ts';
+import { useFolderWords } from '../folders/folder-words.ts';
 import { t } from './texts.ts';
 import './attachments.css';
 
-/** Files attached to the next message. */
-export function Attachments(props: {
-  readonly files: readonly File[];
-  readonly onRemove: (file: File) => void;
+const GROUPED_FILES_MIN = 3;
+
+/** Files and folders attached to the next message. */
+export function Attachments({
+  draft,
+}: {
+  readonly draft: Pick<Draft, 'files' | 'folders' | 'detach' | 'group' | 'ungroup'>;
 }) {
-  if (props.files.length === 0) return null;
+  const { files, folders } = draft;
+  if (files.length + folders.length === 0) return null;
+  const loose = folders.find((folder) => folder.loose);
   return (
     <ul className="attachments" aria-label={t('attached')}>
-      {props.files.map((file) => (
+      {folders.map((folder) => (
+        <AttachedFolder key={folder.key} folder={folder} onRemove={() => draft.detach(folder)} />
+      ))}
+      {files.map((file) => (
         <li key={fileKey(file)} className="attachment">
           <Preview file={file} />
           <div className="attachment-words">
@@ -24,11 +35,33 @@ export function Attachments(props: {
           <IconButton
             label={t('removeNamed', { name: file.name })}
             icon={<X />}
-            onClick={() => props.onRemove(file)}
+            onClick={() => draft.detach(file)}
           />
         </li>
       ))}
+      {(loose || files.length >= GROUPED_FILES_MIN) && (
+        <li className="attachments-choice">
+          <Button look="quiet" onClick={() => (loose ? draft.ungroup(loose) : draft.group())}>
+            {t(loose ? 'oneByOne' : 'asFolder')}
+          </Button>
+        </li>
+      )}
     </ul>
+  );
+}
+
+function AttachedFolder(props: { readonly folder: ChosenFolder; readonly onRemove: () => void }) {
+  const { name } = props.folder;
+  const words = useFolderWords(props.folder);
+  return (
+    <li className="attachment">
+      <Folder aria-hidden="true" className="attachment-icon" />
+      <div className="attachment-words">
+        <p className="attachment-name">{name}</p>
+        <p className="soft small">{words}</p>
+      </div>
+      <IconButton label={t('removeNamed', { name })} icon={<X />} onClick={props.onRemove} />
+    </li>
   );
 }
 

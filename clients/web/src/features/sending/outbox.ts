@@ -1,13 +1,14 @@
 // Messages and files that were sent from this page but are not stored on this device yet. They stay when
 // another pool is opened. Closing the page needs confirmation, also for items that failed.
 
-import type { ActionError, FileSource, Id, SendOptions } from '@rockpool/client-core';
+import type { ActionError, Id, SendOptions } from '@rockpool/client-core';
 import { useState } from 'react';
 import { useServices } from '../../services.ts';
 import { DEVICE_FAILURE } from '../../ui/use-action.ts';
 import { useLeaveGuard } from '../../ui/use-leave-guard.ts';
 import { useWakeLock } from '../../ui/use-wake-lock.ts';
-import { fileSource } from '../files/file-source.ts';
+import { ChosenFolder } from '../folders/chosen-folder.ts';
+import { type Attachment, offerAttachment } from './offer-attachment.ts';
 
 interface Item {
   readonly id: number;
@@ -22,11 +23,12 @@ export interface OutgoingText extends Item {
   readonly text: string;
 }
 
-/** A file that is being read, hashed and copied, so that others can download it. */
+/** A file or folder that is being read, hashed and copied, so that others can download it. */
 export interface OutgoingFile extends Item {
   readonly kind: 'file';
-  readonly file: File;
-  readonly bytesRead: number;
+  readonly file: Attachment;
+  /** From 0 to 1. */
+  readonly shareRead: number;
 }
 
 export type Outgoing = OutgoingText | OutgoingFile;
@@ -34,7 +36,11 @@ export type Outgoing = OutgoingText | OutgoingFile;
 export interface Outbox {
   readonly items: readonly Outgoing[];
   sendText(poolId: Id, text: string, options?: SendOptions): void;
-  sendFiles(poolId: Id, files: readonly File[], options?: Omit<SendOptions, 'mentions'>): void;
+  sendFiles(
+    poolId: Id,
+    files: readonly Attachment[],
+    options?: Omit<SendOptions, 'mentions'>,
+  ): void;
   /** Retries a failed item. */
   retry(item: Outgoing): void;
   /** Cancels a file that is being read, or removes a failed item. */
@@ -73,18 +79,14 @@ export function useOutbox(): Outbox {
 
   const sendFile = async (item: OutgoingFile) => {
     if (dropped.has(item.id)) return;
-    const source: FileSource = {
-      ...fileSource(item.file),
-      async read(offset, length) {
-        if (dropped.has(item.id)) throw new Error('the person cancelled this file');
-        const content = await fileSource(item.file).read(offset, length);
-        update(item.id, { bytesRead: offset + content.length });
-        return content;
-      },
-    };
-    const offered = await rockpool
-      .offerFile(item.poolId, source, item.options)
-      .catch(() => ({ ok: false, error: DEVICE_FAILURE }) as const);
+    const offered = await offerAttachment(item.file, {
+      offer: (source) => rockpool.offerFile(item.poolId, source, item.options),
+      isCancelled: () => dropped.has(item.id),
+      onRead: (bytes, size) => update(item.id, { shareRead: bytes / size }),
+    }).catch(() => ({ ok: false, error: DEVICE_FAILURE }) as const);
+    // The person cancelled it after its last read.
+    if (offered.ok && dropped.has(item.id))
+      void rockpool.retract(item.poolId, offered.value.entryId);
     if (offered.ok || dropped.has(item.id)) remove(item.id);
     else update(item.id, { error: offered.error });
   };
@@ -101,12 +103,13 @@ export function useOutbox(): Outbox {
       send({ id: ++lastId, kind: 'text', poolId, text, options }),
     sendFiles: (poolId, files, options) => {
       for (const file of files)
-        send({ id: ++lastId, kind: 'file', poolId, file, options, bytesRead: 0 });
+        send({ id: ++lastId, kind: 'file', poolId, file, options, shareRead: 0 });
     },
     retry: ({ error: _error, ...item }) => send(item as Outgoing),
-    drop: ({ id }) => {
-      dropped.add(id);
-      remove(id);
+    drop: (item) => {
+      if (item.kind === 'file' && item.file instanceof ChosenFolder) item.file.cancel();
+      dropped.add(item.id);
+      remove(item.id);
     },
   };
 }

@@ -6,6 +6,8 @@ import { fromEngine } from '../../language/language.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { bytesInWords } from '../../ui/words.ts';
 import { ProgressBar } from '../files/progress-bar.tsx';
+import { ChosenFolder } from '../folders/chosen-folder.ts';
+import { useFolderWords } from '../folders/folder-words.ts';
 import type { Outbox, Outgoing } from './outbox.ts';
 import { t } from './texts.ts';
 import './outgoing-list.css';
@@ -40,35 +42,34 @@ function OutgoingItem({ item, outbox }: { readonly item: Outgoing; readonly outb
           </p>
         ) : item.kind === 'text' ? (
           <p className="soft">{t('sending')}</p>
+        ) : item.file instanceof ChosenFolder && item.shareRead === 0 ? (
+          <Listing folder={item.file} />
         ) : (
           <>
             <p className="soft">
               {t('preparing', {
-                part: bytesInWords(item.bytesRead),
+                part: bytesInWords(item.shareRead * item.file.size),
                 size: bytesInWords(item.file.size),
               })}
             </p>
-            <ProgressBar
-              label={t('preparingNamed', { name })}
-              value={item.bytesRead}
-              max={Math.max(1, item.file.size)}
-            />
+            <ProgressBar label={t('preparingNamed', { name })} value={item.shareRead} max={1} />
           </>
         )}
       </div>
-      {item.error?.code === 'FILE_CHANGED' ? (
-        <ChooseAgain
-          onChoose={(file) => {
-            outbox.drop(item);
-            outbox.sendFiles(item.poolId, [file], item.options);
-          }}
-        />
-      ) : (
-        item.error !== undefined &&
-        mayWorkLater(item.error) && (
-          <Button onClick={() => outbox.retry(item)}>{t('tryAgain')}</Button>
-        )
-      )}
+      {item.error?.code === 'FILE_CHANGED'
+        ? item.kind === 'file' &&
+          item.file instanceof File && (
+            <ChooseAgain
+              onChoose={(file) => {
+                outbox.drop(item);
+                outbox.sendFiles(item.poolId, [file], item.options);
+              }}
+            />
+          )
+        : item.error !== undefined &&
+          mayWorkLater(item.error) && (
+            <Button onClick={() => outbox.retry(item)}>{t('tryAgain')}</Button>
+          )}
       {(item.error !== undefined || item.kind === 'file') && (
         <IconButton
           label={item.error === undefined ? t('cancelNamed', { name }) : t('remove')}
@@ -78,6 +79,10 @@ function OutgoingItem({ item, outbox }: { readonly item: Outgoing; readonly outb
       )}
     </li>
   );
+}
+
+function Listing({ folder }: { readonly folder: ChosenFolder }) {
+  return <p className="soft">{useFolderWords(folder)}</p>;
 }
 
 /** Browsers refuse to read a file that changed after it was chosen, until it is chosen again. */

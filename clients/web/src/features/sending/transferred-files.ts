@@ -1,21 +1,28 @@
-// Extracts dropped or pasted files from a DataTransfer.
+// Extracts dropped or pasted files and folders from a DataTransfer.
+
+import { LINKED_BYTES_MIN } from '../../adapters/linked-blobs.ts';
+import { keepHandle } from '../files/file-handles.ts';
+import type { ChosenFolder } from '../folders/chosen-folder.ts';
+import { droppedFolder } from '../folders/list-folder.ts';
 
 export interface Transferred {
   readonly files: readonly File[];
-  /** Names of folders, which cannot be shared. */
-  readonly folders: readonly string[];
+  readonly folders: readonly ChosenFolder[];
 }
 
 /** Must be called during the event, because browsers clear the items afterwards. */
 export function transferredFiles(transfer: DataTransfer): Transferred {
   const files: File[] = [];
-  const folders: string[] = [];
+  const folders: ChosenFolder[] = [];
   for (const item of transfer.items) {
     if (item.kind !== 'file') continue;
     const entry = item.webkitGetAsEntry();
     const file = item.getAsFile();
-    if (entry?.isDirectory) folders.push(entry.name);
-    else if (file !== null) files.push(file);
+    if (entry?.isDirectory) folders.push(droppedFolder(entry as FileSystemDirectoryEntry));
+    else if (file !== null) {
+      if (file.size >= LINKED_BYTES_MIN) keepHandle(file, item);
+      files.push(file);
+    }
   }
   return { files, folders };
 }

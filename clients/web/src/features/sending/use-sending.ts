@@ -29,7 +29,8 @@ export function useSending(pool: PoolView, draft: Draft, outbox: Outbox) {
   const partner = whisperPartners(pool).find(({ userId }) => userId === whisperTo);
   const reaches = whisperTo === undefined ? mayWrite(pool) : partner !== undefined;
   const isPaused = pool.alarm?.level === 'stop';
-  const hasContent = edit ? hasText : reaches && (hasText || draft.files.length > 0);
+  const attached = [...draft.files, ...draft.folders];
+  const hasContent = edit ? hasText : reaches && (hasText || attached.length > 0);
   const whisper = whisperTo === undefined ? {} : { whisperTo };
   const address = replyTo === undefined ? whisper : { ...whisper, replyTo };
 
@@ -60,7 +61,7 @@ export function useSending(pool: PoolView, draft: Draft, outbox: Outbox) {
       if (edit) return void saveEdit(edit.entryId);
       const tags = whisperTo ? {} : { mentions: taggedIn(text, pool.members, draft.tagged) };
       if (hasText) outbox.sendText(pool.id, text, { ...address, ...tags });
-      outbox.sendFiles(pool.id, draft.files, hasText ? whisper : address);
+      outbox.sendFiles(pool.id, attached, hasText ? whisper : address);
       draft.clear();
     },
     sendRecording(file: File) {

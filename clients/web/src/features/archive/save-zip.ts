@@ -1,40 +1,41 @@
-// Saves an export as one ZIP file without holding it in memory: where the person chooses, or as a download from the
+// Saves one ZIP file without holding it in memory: where the person chooses, or as a download from the
 // browser's file storage.
 
-import type { ActionResult, Export } from '@rockpool/client-core';
+import type { ActionResult } from '@rockpool/client-core';
 import { toHex } from '@rockpool/protocol';
 import type { AppServices } from '../../services.ts';
 import { download, pickTarget, saveFailed, writeTarget } from '../files/save-to-disk.ts';
+import type { ZipContent } from './zip-file.ts';
 
 export interface SaveOptions {
   readonly signal: AbortSignal;
   onBytes(bytes: number): void;
 }
 
-/** Resolves to false if the person cancelled it. */
-export async function saveExport(
+/** Resolves to the name under which it was saved; undefined if the person cancelled it. */
+export async function saveZip(
   { blobs }: AppServices,
-  exported: Export,
+  content: ZipContent & { readonly name: string },
   options: SaveOptions,
-): Promise<ActionResult<boolean>> {
-  const name = `rockpool-${new Date().toISOString().slice(0, 10)}.zip`;
+): Promise<ActionResult<string | undefined>> {
+  const { name } = content;
   const target = await pickTarget(name);
-  if (target === 'cancelled') return { ok: true, value: false };
+  if (target === 'cancelled') return { ok: true, value: undefined };
   try {
     const { writeZip } = await import('./zip-file.ts');
     if (target !== undefined) {
-      await writeTarget(target, (out) => writeZip(exported, out, options));
-      return { ok: true, value: true };
+      await writeTarget(target, (out) => writeZip(content, out, options));
+      return { ok: true, value: target.name };
     }
     // The engine deletes this content when it starts again.
     const blob = toHex(crypto.getRandomValues(new Uint8Array(16)));
-    await writeZip(exported, streamTo(blobs, blob), options);
+    await writeZip(content, streamTo(blobs, blob), options);
     const file = await blobs.asFile(blob);
-    if (file !== undefined) download(file, name);
-    return { ok: true, value: true };
+    if (file === undefined) throw new Error('the ZIP file was deleted');
+    download(file, name);
+    return { ok: true, value: name };
   } catch (cause) {
-    if (options.signal.aborted) return { ok: true, value: false };
-    return saveFailed(cause) as ActionResult<boolean>;
+    return options.signal.aborted ? { ok: true, value: undefined } : saveFailed(cause);
   }
 }
 

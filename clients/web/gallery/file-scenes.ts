@@ -1,0 +1,89 @@
+// A pool with a folder and files in each state that needs a decision, and the engine's answers about files.
+
+import {
+  type ClientView,
+  type FileActions,
+  type FileEntry,
+  type FileLinkView,
+  type FolderMember,
+  type PoolView,
+  packFolder,
+  type Rockpool,
+} from '@rockpool/client-core';
+import { utf8 } from '@rockpool/protocol';
+import { DAY_MS, NOW_MS } from './own-devices.ts';
+
+const FOLDER_ID = 'folder';
+const PATHS = [
+  'notes: day 1.txt',
+  'Route.gpx',
+  ...Array.from({ length: 2000 }, (_, at) => `2026/IMG_${1000 + at}.jpg`),
+];
+
+export function fileScenes(home: ClientView, pool: PoolView): Record<string, ClientView> {
+  const [receiving, own, asked] = pool.files;
+  if (!receiving || !own || !asked) throw new Error('the example pool needs three files');
+  const like = (entry: FileEntry, name: string, transfer: Partial<FileEntry['transfer']>) => ({
+    ...entry,
+    id: name.replace(/\W/g, ''),
+    name,
+    transfer: { ...entry.transfer, ...transfer },
+  });
+  const files: FileEntry[] = [
+    like(own, 'film.mov', { state: 'waiting', onRequest: true, isOriginalLost: true, sources: [] }),
+    like(receiving, 'maps.zip', { state: 'failed', failure: 'STORE_FULL', sources: [] }),
+    like(receiving, 'harbour.mp4', {
+      state: 'waiting',
+      onRequest: true,
+      isPaused: true,
+      peopleOnline: 1,
+      sources: [],
+    }),
+    {
+      ...like(asked, FOLDER_ID, { bytesHeld: 0, peopleOnline: 2 }),
+      folder: { name: 'Island', files: PATHS.length },
+    },
+    own,
+  ];
+  return { files: { ...home, pools: [{ ...pool, entries: files, files }] } };
+}
+
+const members = PATHS.map(
+  (path): FolderMember => ({
+    path: utf8(path),
+    kind: 'file',
+    size: 949_000,
+    modifiedMs: NOW_MS,
+    read: async (_offset, length) => new Uint8Array(length),
+  }),
+);
+
+const settings = {
+  cacheBytes: 20_000_000_000,
+  askAboveBytes: 2 ** 30,
+  askAboveMeteredBytes: 10_000_000,
+  askAboveBytesByPool: {},
+};
+const pools = [
+  { poolId: 'p1', bytes: 7_100_000_000, freeableBytes: 5_300_000_000, files: 212 },
+  { poolId: 'p2', bytes: 300_000_000, freeableBytes: 0, files: 3 },
+];
+const use = { bytes: 7_400_000_000, freeableBytes: 5_300_000_000, files: 215 };
+
+export function fileAnswers(refuse: Rockpool['openFile']) {
+  const links: FileLinkView[] = [];
+  return {
+    openFile: async (poolId, entryId) =>
+      entryId === FOLDER_ID ? packFolder('Island', members) : refuse(poolId, entryId),
+    storage: async () => ({ ok: true, value: { ...use, settings, pools } }),
+    async createFileLink(poolId, entryId, { isOnce }) {
+      const link = `http://localhost:8080/#${'pGF2AWRwb29sghk0'.repeat(6)}`;
+      const file = { poolId, entryId, name: 'packing-list.pdf', size: 182_400 };
+      const id = String(links.length);
+      const value = { ...file, id, link, isOnce, expiresMs: NOW_MS + 7 * DAY_MS, downloads: 0 };
+      links.push(value);
+      return { ok: true, value };
+    },
+    fileLinks: async () => ({ ok: true, value: [...links] }),
+  } satisfies Partial<FileActions & Pick<Rockpool, 'openFile'>>;
+}

@@ -1,0 +1,118 @@
+// Reads large files where they are, instead of copying them into the browser's storage.
+//
+// With a handle, a later page can read the file too, as far as the browser permits. Without one, only this page can, so the
+// file is copied unless the copy does not fit.
+
+import type { FileSource } from '@rockpool/client-core';
+import type { BrowserBlobs } from './blobs.ts';
+
+/** Smaller files are always copied: a copy needs no permission, and outlasts its original. */
+export const LINKED_BYTES_MIN = 200_000_000;
+
+/** The `original` of a FileSource in a browser. It can be passed to another tab. */
+export interface Original {
+  /** A file, or the archive of a folder. */
+  readonly content: File | Pick<FileSource, 'size' | 'read'>;
+  readonly handle?: FileSystemFileHandle | undefined;
+  /** A copy has failed. Browsers report more free space than there is. */
+  readonly doesNotFit?: boolean;
+}
+
+export interface StoredOriginal {
+  readonly handle: FileSystemFileHandle;
+  readonly size: number;
+  readonly lastModified: number;
+}
+
+/** By the names of the blobs. */
+export interface StoredOriginals {
+  all(): Promise<ReadonlyMap<string, StoredOriginal>>;
+  put(name: string, original: StoredOriginal): Promise<void>;
+  remove(name: string): Promise<void>;
+}
+
+type Content = Original['content'];
+/** Resolves to undefined while the original cannot be read. */
+type Link = () => Promise<Content | undefined>;
+
+/** Without `stored`, nothing about an original outlasts the page. */
+export async function linkedBlobs(
+  blobs: BrowserBlobs,
+  stored?: StoredOriginals,
+): Promise<BrowserBlobs> {
+  const links = new Map<string, Link>();
+  for (const [name, original] of (await stored?.all()) ?? []) links.set(name, linkTo(original));
+  const readLinked = async (link: Link, offset: number, length: number) => {
+    const content = await link();
+    return (content && (await readFrom(content, offset, length))) ?? new Uint8Array(0);
+  };
+  return {
+    async link(name, original) {
+      const { content, handle, doesNotFit } = original as Original;
+      if (content.size < LINKED_BYTES_MIN) return false;
+      if (stored && handle && content instanceof File) {
+        const kept = { handle, size: content.size, lastModified: content.lastModified };
+        const isStored = await stored.put(name, kept).then(
+          () => true,
+          () => false,
+        );
+        if (isStored) {
+          links.set(name, linkTo(kept));
+          return true;
+        }
+      }
+      if (!doesNotFit && content.size <= ((await blobs.room()) ?? content.size)) return false;
+      links.set(name, linkWhileUnchanged(content));
+      return true;
+    },
+    async size(name) {
+      const link = links.get(name);
+      if (link === undefined) return blobs.size(name);
+      const content = await link();
+      // Reading fails if a file has changed since it was chosen.
+      return content && (await readFrom(content, 0, 1)) ? content.size : undefined;
+    },
+    read(name, offset, length) {
+      const link = links.get(name);
+      return link ? readLinked(link, offset, length) : blobs.read(name, offset, length);
+    },
+    async asFile(name) {
+      const content = await (links.get(name)?.() ?? blobs.asFile(name));
+      return content instanceof File ? content : undefined;
+    },
+    remove: async (name) => (links.delete(name) ? stored?.remove(name) : blobs.remove(name)),
+    flush: async (name) => (links.has(name) ? undefined : blobs.flush(name)),
+    names: async () => [...((await blobs.names?.()) ?? []), ...links.keys()],
+    write: (name, offset, data) => blobs.write(name, offset, data),
+    room: () => blobs.room(),
+    close: () => blobs.close(),
+  };
+}
+
+function linkTo({ handle, size, lastModified }: StoredOriginal): Link {
+  return async () => {
+    const file = await handle.getFile().catch(() => undefined);
+    return file?.size === size && file.lastModified === lastModified ? file : undefined;
+  };
+}
+
+/** Only a read shows that one of a folder's files has changed, so a failure is remembered. */
+function linkWhileUnchanged(content: Content): Link {
+  if (content instanceof File) return async () => content;
+  let isChanged = false;
+  const read = (offset: number, length: number) =>
+    content.read(offset, length).catch((cause) => {
+      isChanged = true;
+      throw cause;
+    });
+  return async () => (isChanged ? undefined : { size: content.size, read });
+}
+
+async function readFrom(content: Content, offset: number, length: number) {
+  try {
+    if (!(content instanceof File)) return await content.read(offset, length);
+    return new Uint8Array(await content.slice(offset, offset + length).arrayBuffer());
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,54 @@
+// Handles of the files that are read in place. Only IndexedDB can store them, and they cannot be encrypted, so a locked browser
+// has none. They have a database of their own, because released pages cannot open a newer version of the main one.
+
+import { deleteDB, type IDBPDatabase, openDB } from 'idb';
+import type { StoredOriginal, StoredOriginals } from './linked-blobs.ts';
+
+const DATABASE = 'rockpool-originals';
+const HANDLES = 'handles';
+
+interface Permissions {
+  queryPermission?(): Promise<PermissionState>;
+  requestPermission?(): Promise<PermissionState>;
+}
+
+async function withDatabase<T>(work: (database: IDBPDatabase) => Promise<T>): Promise<T> {
+  const database = await openDB(DATABASE, 1, {
+    upgrade: (made) => void made.createObjectStore(HANDLES),
+  });
+  return work(database).finally(() => database.close());
+}
+
+export const storedOriginals: StoredOriginals = {
+  async all() {
+    const read = async (database: IDBPDatabase) => {
+      const { store } = database.transaction(HANDLES);
+      const [names, values] = await Promise.all([store.getAllKeys(), store.getAll()]);
+      return new Map<string, StoredOriginal>(names.map((name, at) => [String(name), values[at]]));
+    };
+    // Other browsers give no handles. The page starts even if they cannot be read.
+    return 'showOpenFilePicker' in window ? withDatabase(read).catch(() => new Map()) : new Map();
+  },
+  async put(name, original) {
+    await withDatabase((database) => database.put(HANDLES, original, name));
+  },
+  remove: (name) => withDatabase((database) => database.delete(HANDLES, name)),
+};
+
+export function forgetOriginals(): Promise<void> {
+  return deleteDB(DATABASE);
+}
+
+/** If the browser would read an original of this size again after a question, a function that asks it. It needs a click. */
+export async function permissionQuestion(size: number) {
+  const asked: Permissions[] = [];
+  for (const original of (await storedOriginals.all()).values()) {
+    const handle = original.handle as Permissions;
+    if (original.size === size && (await handle.queryPermission?.()) === 'prompt')
+      asked.push(handle);
+  }
+  if (asked.length === 0) return undefined;
+  return async () => {
+    for (const handle of asked) await handle.requestPermission?.().catch(() => {});
+  };
+}

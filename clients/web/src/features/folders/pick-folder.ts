@@ -1,0 +1,20 @@
+interface FolderPicker {
+  showDirectoryPicker?(options: {
+    readonly mode: 'read' | 'readwrite';
+  }): Promise<FileSystemDirectoryHandle>;
+}
+
+export function canPickFolders(): boolean {
+  return (window as FolderPicker).showDirectoryPicker !== undefined;
+}
+
+/** Undefined if the browser cannot ask, or not now. */
+export async function pickFolder(
+  mode: 'read' | 'readwrite',
+): Promise<FileSystemDirectoryHandle | 'cancelled' | undefined> {
+  try {
+    return await (window as FolderPicker).showDirectoryPicker?.({ mode });
+  } catch (cause) {
+    return cause instanceof DOMException && cause.name === 'AbortError' ? 'cancelled' : undefined;
+  }
+}

@@ -1,0 +1,42 @@
+// Offers an attached file or folder in a pool.
+
+import type { ActionResult, FileOffer, FileSource } from '@rockpool/client-core';
+import { LINKED_BYTES_MIN, type Original } from '../../adapters/linked-blobs.ts';
+import { handleOf } from '../files/file-handles.ts';
+import { fileSource } from '../files/file-source.ts';
+import { ChosenFolder } from '../folders/chosen-folder.ts';
+
+export type Attachment = File | ChosenFolder;
+
+export interface Offering {
+  offer(source: FileSource): Promise<ActionResult<FileOffer>>;
+  isCancelled(): boolean;
+  onRead(bytes: number, size: number): void;
+}
+
+export async function offerAttachment(
+  attachment: Attachment,
+  { offer, isCancelled, onRead }: Offering,
+): Promise<ActionResult<FileOffer>> {
+  const isFolder = attachment instanceof ChosenFolder;
+  const opened = isFolder
+    ? await attachment.source()
+    : ({ ok: true, value: fileSource(attachment) } as const);
+  if (!opened.ok) return opened;
+  const source = opened.value;
+  const read: FileSource['read'] = async (offset, length) => {
+    if (isCancelled()) throw new Error('the person cancelled this file');
+    const content = await source.read(offset, length);
+    onRead(offset + content.length, source.size);
+    return content;
+  };
+  const original: Original = isFolder
+    ? { content: source }
+    : { content: attachment, handle: await handleOf(attachment) };
+  const isLarge = source.size >= LINKED_BYTES_MIN;
+  let offered = await offer({ ...source, read, ...(isLarge && { original }) });
+  if (!offered.ok && offered.error.code === 'STORE_FULL' && isLarge) {
+    offered = await offer({ ...source, read, original: { ...original, doesNotFit: true } });
+  }
+  return (!offered.ok && isFolder && attachment.failure()) || offered;
+}

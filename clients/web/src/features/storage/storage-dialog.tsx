@@ -1,0 +1,176 @@
+import type { FileSettings, Id, PoolView, StorageView } from '@rockpool/client-core';
+import { useState } from 'react';
+import { networkConnection } from '../../adapters/network.ts';
+import { useServices } from '../../services.ts';
+import { Button } from '../../ui/button.tsx';
+import { Caution } from '../../ui/caution.tsx';
+import { Dialog } from '../../ui/dialog.tsx';
+import { Failure } from '../../ui/failure.tsx';
+import { SelectField } from '../../ui/select-field.tsx';
+import { bytesInWords } from '../../ui/words.ts';
+import { ProgressBar } from '../files/progress-bar.tsx';
+import { LinkList } from '../link-sharing/link-list.tsx';
+import { useFileLinks } from '../link-sharing/use-file-links.ts';
+import { poolName } from '../pools/pool-name.ts';
+import { askOptions, cacheOptions } from './size-options.ts';
+import { t } from './texts.ts';
+import { useStorage } from './use-storage.ts';
+import './storage.css';
+
+const REFRESH_MS = 2_000;
+/** What one click frees at most. */
+const FREED_BYTES = 2_000_000_000;
+
+/** What files use on this device, and its limits for them. */
+export function StorageDialog(props: {
+  readonly pools: readonly PoolView[];
+  readonly onClose: () => void;
+}) {
+  const { rockpool, isBorrowed } = useServices();
+  const { storage, busy, error, change } = useStorage(REFRESH_MS);
+  const { links, refresh } = useFileLinks();
+  const [freed, setFreed] = useState<number>();
+  const freeUp = async (bytes: number, poolId?: Id) => {
+    if (busy) return;
+    const result = await change(() => rockpool.freeUp(bytes, poolId));
+    if (!result.ok) return;
+    setFreed(result.value.freedBytes);
+    // The button may be gone now.
+    document.querySelector<HTMLElement>('.storage-use')?.focus();
+  };
+  return (
+    <Dialog title={t('title')} onClose={props.onClose}>
+      {error !== undefined && <Failure error={error} />}
+      {storage !== undefined && (
+        <>
+          <Use storage={storage} freed={freed} busy={busy} onFree={freeUp} />
+          <PoolUses storage={storage} pools={props.pools} onFree={freeUp} />
+          {!isBorrowed && (
+            <Limits storage={storage} onSet={(to) => change(() => rockpool.setFileSettings(to))} />
+          )}
+        </>
+      )}
+      <LinkList links={links} onRevoked={refresh} />
+    </Dialog>
+  );
+}
+
+interface UseProps {
+  readonly storage: StorageView;
+  readonly onFree: (bytes: number, poolId?: Id) => void;
+}
+
+function Use(props: UseProps & { readonly freed: number | undefined; readonly busy: boolean }) {
+  const { bytes, files, freeableBytes, settings } = props.storage;
+  const offered = Math.min(FREED_BYTES, freeableBytes);
+  const limit = bytesInWords(settings.cacheBytes);
+  return (
+    <div className="dialog-choice storage-use" tabIndex={-1}>
+      <strong>{t('used', { size: bytesInWords(bytes), limit, count: files })}</strong>
+      <ProgressBar label={t('use')} value={bytes} max={Math.max(1, settings.cacheBytes)} />
+      {offered > 0 && (
+        <Button look="primary" busy={props.busy} onClick={() => props.onFree(offered)}>
+          {t('freeUp', { size: bytesInWords(offered) })}
+        </Button>
+      )}
+      <p role="status">
+        {props.freed !== undefined && t('freed', { size: bytesInWords(props.freed) })}
+      </p>
+      {bytes > 0 && <p className="soft small">{t(offered > 0 ? 'freeHint' : 'nothingToFree')}</p>}
+    </div>
+  );
+}
+
+function PoolUses({ storage, pools, onFree }: UseProps & { readonly pools: readonly PoolView[] }) {
+  const uses = storage.pools.filter(({ bytes }) => bytes > 0);
+  if (uses.length === 0) return null;
+  return (
+    <section className="dialog-choice">
+      <h3>{t('byPool')}</h3>
+      <ul className="storage-pools">
+        {uses.map(({ poolId, bytes, files, freeableBytes }) => {
+          const known = pools.find(({ id }) => id === poolId);
+          const pool = known ? poolName(known) : t('formerPool');
+          const size = bytesInWords(freeableBytes);
+          return (
+            <li key={poolId}>
+              <div>
+                <bdi>{pool}</bdi>
+                <p className="soft small">
+                  {t('poolUse', { size: bytesInWords(bytes), count: files })}
+                </p>
+              </div>
+              {freeableBytes > 0 && (
+                <Button
+                  look="quiet"
+                  aria-label={t('freeUpIn', { size, pool })}
+                  onClick={() => onFree(freeableBytes, poolId)}
+                >
+                  {t('freeUp', { size })}
+                </Button>
+              )}
+            </li>
+          );
+        })}
+      </ul>
+    </section>
+  );
+}
+
+/** A limit below the use deletes files, so it needs a second step: an arrow key passes through every option. */
+function Limits(props: {
+  readonly storage: StorageView;
+  readonly onSet: (settings: Partial<FileSettings>) => void;
+}) {
+  const { storage, onSet } = props;
+  const { cacheBytes, askAboveBytes, askAboveMeteredBytes } = storage.settings;
+  const [lower, setLower] = useState<number>();
+  const chooseCache = (bytes: number) => {
+    const deletes = bytes < Math.min(storage.bytes, cacheBytes) && storage.freeableBytes > 0;
+    setLower(deletes ? bytes : undefined);
+    if (!deletes) onSet({ cacheBytes: bytes });
+  };
+  const answer = (bytes: number) => {
+    setLower(undefined);
+    onSet({ cacheBytes: bytes });
+    document.querySelector<HTMLElement>('.storage-limits select')?.focus();
+  };
+  return (
+    <section className="dialog-choice storage-limits">
+      <h3>{t('limits')}</h3>
+      <SelectField
+        label={t('cache')}
+        hint={t('cacheHint')}
+        value={lower ?? cacheBytes}
+        options={cacheOptions(cacheBytes)}
+        onChoose={chooseCache}
+      />
+      {lower !== undefined && (
+        <div role="alert" className="dialog-form">
+          <Caution>{t('cacheDeletes', { size: bytesInWords(lower) })}</Caution>
+          <div className="dialog-actions">
+            <Button onClick={() => answer(cacheBytes)}>{t('cancel')}</Button>
+            <Button look="danger" onClick={() => answer(lower)}>
+              {t('cacheConfirm')}
+            </Button>
+          </div>
+        </div>
+      )}
+      <SelectField
+        label={t('ask')}
+        hint={t('askHint')}
+        value={askAboveBytes}
+        options={askOptions(askAboveBytes)}
+        onChoose={(bytes) => onSet({ askAboveBytes: bytes })}
+      />
+      {networkConnection() !== undefined && (
+        <SelectField
+          label={t('askMetered')}
+          value={askAboveMeteredBytes}
+          options={askOptions(askAboveMeteredBytes)}
+          onChoose={(bytes) => onSet({ askAboveMeteredBytes: bytes })}
+        />
+      )}
+    </section>
+  );
+}
