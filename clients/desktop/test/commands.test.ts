@@ -142,11 +142,15 @@ t.test('an export that fails leaves no empty directory', async (t) => {
 });
 
 t.test('a download continues where it stopped when the agent was killed', async (t) => {
-  const size = 48 * 1024 * 1024;
+  // Over a direct connection, or if it began while the file is hashed, the download would end before it can be interrupted.
+  const slowly = ['--direct-port', 'off'];
+  await b.end('SIGTERM');
+  const size = 112 * 1024 * 1024;
   const content = randomBytes(size);
   writeFileSync(join(dir, 'large.bin'), content);
   const offered = await a.run(['send', 'large.bin', '--to', 'Book', '--no-wait'], { cwd: dir });
   t.match(offered, { code: 0, errors: /large\.bin is offered in Book club/ });
+  b.start(...slowly);
   const large = (event: { readonly [field: string]: unknown }) => event['name'] === 'large.bin';
   const first = await b.event('progress', (event) => large(event) && Number(event['bytes']) > 0);
   const began = performance.now();
@@ -157,7 +161,7 @@ t.test('a download continues where it stopped when the agent was killed', async 
   t.match(await b.run(['pools']), { code: 3, errors: /`rockpool agent` .*AGENT_NOT_RUNNING/ });
   const named = await b.run(['pools', '--server', 'pool.example']);
   t.match(named, { code: 3, errors: /`rockpool agent --server pool\.example`/ });
-  b.start();
+  b.start(...slowly);
   const resumed = await b.event('progress', large);
   t.ok(Number(resumed['bytes']) >= Number(first['bytes']), 'the received blocks are kept');
   const into = join(dir, 'resumed');

@@ -1,6 +1,11 @@
 // A test user whose device runs in this process, with the desktop's adapters and a fake passkey.
 
-import { type ClientView, createRockpool, type Rockpool } from '@rockpool/client-core';
+import {
+  type ClientView,
+  createRockpool,
+  type Platform,
+  type Rockpool,
+} from '@rockpool/client-core';
 import { FakeAuthenticator } from '@rockpool/client-core/testing';
 import { cleanup } from 'node-datachannel';
 import { type DesktopPlatform, openDesktopPlatform } from '../../src/index.ts';
@@ -19,7 +24,12 @@ export class TestPerson {
   }
 
   /** Creates an account with the URL fragment of an invite or first-admin link. */
-  static async create(dir: string, origin: string, fragment: string): Promise<TestPerson> {
+  static async create(
+    dir: string,
+    origin: string,
+    fragment: string,
+    watch?: (platform: Platform) => void,
+  ): Promise<TestPerson> {
     const desktop = await openDesktopPlatform({
       dataDirectory: dir,
       origin,
@@ -32,6 +42,7 @@ export class TestPerson {
     });
     const passkeys = new FakeAuthenticator().port(origin);
     const { platform } = desktop;
+    watch?.(platform);
     const rockpool = createRockpool({ ...platform, arrivalFragment: fragment, passkeys });
     const person = new TestPerson(origin, rockpool, desktop);
     await person.until('a server answers', ({ server }) => server.status === 'online');
