@@ -10,6 +10,7 @@ import {
   VERSION,
 } from '@rockpool/cli';
 import { askSecret } from './ask-secret.ts';
+import { typedBytes } from './typed-bytes.ts';
 
 const STOP_TIMEOUT_MS = 15_000;
 const EXIT_TIMEOUT_MS = 500;
@@ -50,9 +51,11 @@ for (const stream of [process.stdout, process.stderr]) {
 
 const context: CommandContext = {
   args: process.argv.slice(2),
+  typedBytes,
   env: process.env,
   terminal: {
     out: (text) => void process.stdout.write(`${text}\n`),
+    write: (bytes) => new Promise((resolve) => process.stdout.write(bytes, () => resolve())),
     error: (text) => void process.stderr.write(`${text}\n`),
     interactive: process.stdout.isTTY === true,
     draw: process.stderr.isTTY === true ? (text) => void process.stderr.write(text) : undefined,

@@ -39,10 +39,22 @@ function cacheDirectory() {
   return home && path.isAbsolute(home) ? path.join(home, 'rockpool') : undefined;
 }
 
+/** The standard streams, and the open files that arguments name, as the shell's `<(…)` does. */
+function inheritedFiles() {
+  const stdio = ['inherit', 'inherit', 'inherit'];
+  process.argv.forEach((argument) => {
+    const match = /^\/(?:dev|proc\/self)\/fd\/(\d{1,3})$/.exec(argument);
+    if (match === null || !fs.existsSync(argument)) return;
+    while (stdio.length < Number(match[1])) stdio.push('ignore');
+    stdio[Number(match[1])] = Number(match[1]);
+  });
+  return stdio;
+}
+
 function runWith(node) {
   const child = childProcess.spawn(node, [MAIN].concat(process.argv.slice(2)), {
     // The command ends when this channel closes, so it does not survive this process.
-    stdio: ['inherit', 'inherit', 'inherit', 'ipc'],
+    stdio: inheritedFiles().concat('ipc'),
   });
   // After SIGHUP a node reads its settings again.
   ['SIGINT', 'SIGTERM'].concat(process.argv[2] === 'node' ? ['SIGHUP'] : []).forEach((signal) => {

@@ -29,16 +29,21 @@ const DISK_LIMIT_BYTES_MIN = 1_000_000;
 const SIZE = /^([\d.,_' ]*\d) ?(?:([kmgt])(i|ibi|ebi|ilo|ega|iga|era|igs?)?)?(b|bytes?)?$/;
 const GROUPED = /^[1-9]\d{0,2}([,_' ]\d{3})+(\.\d+)?$/;
 
-/** Reads `20GB`, `20 g`, `1,5 TiB`, `1,500 megabytes`. Undefined for anything else, also for a number without a unit. */
 export function parseDiskLimit(typed: string): number | undefined {
+  const isNone = ['none', 'no', 'off', 'unlimited'].includes(typed.trim().toLowerCase());
+  const bytes = isNone ? Number.POSITIVE_INFINITY : parseSize(typed);
+  return bytes !== undefined && bytes >= DISK_LIMIT_BYTES_MIN ? bytes : undefined;
+}
+
+/** Reads `20GB`, `20 g`, `1,5 TiB`, `1,500 megabytes`. Undefined for anything else, also for a number without a unit. */
+export function parseSize(typed: string): number | undefined {
   const text = typed.trim().toLowerCase().replace(/\s+/g, ' ');
-  if (['none', 'no', 'off', 'unlimited'].includes(text)) return Number.POSITIVE_INFINITY;
   const [, digits = '', prefix, rest = '', unit] = SIZE.exec(text) ?? [];
   if (prefix === undefined && unit === undefined) return undefined;
   const number = GROUPED.test(digits) ? digits.replace(/[,_' ]/g, '') : digits.replace(',', '.');
   const base = ['i', 'ibi', 'ebi'].includes(rest) ? 1024 : 1000;
   const bytes = Math.round(Number(number) * base ** ' kmgt'.indexOf(prefix ?? ' '));
-  return Number.isSafeInteger(bytes) && bytes >= DISK_LIMIT_BYTES_MIN ? bytes : undefined;
+  return Number.isSafeInteger(bytes) ? bytes : undefined;
 }
 
 /** Translates these command-line options into environment variables. */

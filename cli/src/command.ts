@@ -6,6 +6,8 @@ export type Environment = Readonly<Record<string, string | undefined>>;
 export interface Terminal {
   /** Prints a line of the result to standard output. */
   out(text: string): void;
+  /** Writes bytes to standard output. The caller may reuse them once this resolves. */
+  write?(bytes: Uint8Array): Promise<void>;
   /** Prints a line for the user to standard error: progress, hints, errors. */
   error(text: string): void;
   /** Standard output is a terminal, not a file or a log. */
@@ -24,6 +26,8 @@ export interface Terminal {
 
 export interface CommandContext {
   readonly args: readonly string[];
+  /** The bytes of the arguments that Node decoded to this text; none where the system does not show them. */
+  readonly typedBytes?: (argument: string) => readonly Buffer[];
   readonly env: Environment;
   readonly terminal: Terminal;
   /** Resolves when the process is asked to stop. */

@@ -5,6 +5,7 @@ export {
   type AlwaysOnChoice,
   DISK_LIMIT_FORM,
   parseDiskLimit,
+  parseSize,
   readAlwaysOn,
 } from './always-on-options.ts';
 export {

@@ -134,6 +134,8 @@ export interface FileSource {
    * engine may free what `read` returns.
    */
   readonly original?: unknown;
+  /** `original` is a temporary file that `link` takes over, so it counts as a copy. */
+  readonly isHandedOver?: true;
   read(offset: number, length: number): Promise<Uint8Array>;
   /**
    * Called after the last read. False if the content may have changed in the meantime. Omitted where that

@@ -166,13 +166,32 @@ export const AGENT_ERRORS = {
   CLOSED: entry('The program has called close().', 'Call connect() again.'),
   TEXT_EMPTY: entry('There is no text.', 'Give a text, or `-` to read it from standard input.'),
   TEXT_TOO_LONG: entry('The text is longer than 32 KiB.', 'Send the text as a file.'),
-  SEND_UNREADABLE: entry(
-    'A file cannot be read.',
-    'Name files that you may read; send a folder as an archive.',
-  ),
+  SEND_UNREADABLE: entry('A file cannot be read.', 'Name files and folders that you may read.'),
   SEND_CHANGED: entry(
     'A file changed while it was read.',
     'Send the file again once it is complete.',
+  ),
+  SEND_ORIGINAL_LOST: entry(
+    'An original was lost before anybody had it.',
+    'Send it again, with --copy if it cannot stay as it is. `rockpool files retract ID` removes the old offer.',
+  ),
+  FILE_UNKNOWN: entry(
+    'No file has this id or name.',
+    '`rockpool files` lists the files with their ids.',
+  ),
+  FILE_AMBIGUOUS: entry('Several files match.', 'Give the id of one of them.'),
+  FILE_UNAVAILABLE: entry(
+    'No device that is online sends this file.',
+    'Try again later. After `rockpool files get ID` the agent downloads it as soon as it can.',
+  ),
+  FILE_NOT_SAVED: entry(
+    'This file was not saved on this device, or is no longer there.',
+    'Save it with `rockpool files save ID`.',
+  ),
+  FILE_MANAGER_MISSING: entry('No file manager could be started.', 'Open the folder yourself.'),
+  FOLDER_PATH_UNKNOWN: entry(
+    'The folder has no such file.',
+    '`rockpool files list ID` prints the paths in a folder.',
   ),
   SAVE_FULL: entry(
     'The disk is full.',

@@ -4,7 +4,6 @@ import { randomBytes } from 'node:crypto';
 import type { LinkingView } from '@rockpool/client-core';
 import { addDeviceTo, fileOf, TestWorld } from '@rockpool/client-core/testing';
 import t from 'tap';
-import { handleRequests } from '../src/agent/handle-requests.ts';
 import { type LinkDialog, linkDevice } from '../src/agent/link-device.ts';
 import { EntryReport, type News } from '../src/agent/report-entries.ts';
 import { type AgentScreen, runAgent } from '../src/agent/run-agent.ts';
@@ -13,6 +12,7 @@ import { signOut } from '../src/agent/sign-out.ts';
 import type { Caller } from '../src/control/control-server.ts';
 import type { AgentProgress, ReadyFile } from '../src/control/messages.ts';
 import { failureOf } from '../src/failure.ts';
+import { handlerOf } from './kit/request-handler.ts';
 import { shortDirectory } from './kit/short-directory.ts';
 
 /** Ada with a pool, and a new device that is not linked to her account yet. */
@@ -220,8 +220,7 @@ async function benWithRequests() {
     'connected',
     () => ada.connectedDevices === 1 && ben.connectedDevices === 1,
   );
-  const saved = await SavedFiles.load(place.store);
-  const handle = handleRequests({ rockpool: ben.rockpool, saved, clock: world.time });
+  const handle = await handlerOf(ben.rockpool, place, world.time);
   return { world, ada, ben, place, handle, pool: ben.pool.id };
 }
 
@@ -304,8 +303,7 @@ t.test('a full disk is reported, and the file is downloaded after space was free
 t.test('requests fail while this device has no account', async (t) => {
   const { world, ada, place } = await adaAndDevice();
   const device = place.open();
-  const saved = await SavedFiles.load(place.store);
-  const handle = handleRequests({ rockpool: device.rockpool, saved, clock: world.time });
+  const handle = await handlerOf(device.rockpool, place, world.time);
   const request = handle({ op: 'pools' }, command().caller);
   await t.rejects(world.time.settled(request), { code: 'AGENT_NOT_LINKED' });
   await device.stop();

@@ -4,12 +4,11 @@ import { fileOf, type TestClient, TestWorld } from '@rockpool/client-core/testin
 import { MESSAGE_TEXT_BYTES_MAX } from '@rockpool/protocol';
 import t, { type Test } from 'tap';
 import { shortMessageId } from '../src/agent/find-messages.ts';
-import { handleRequests } from '../src/agent/handle-requests.ts';
-import { SavedFiles } from '../src/agent/saved-files.ts';
 import { eventInWords } from '../src/cli/event-words.ts';
 import { encodeMessage } from '../src/control/frames.ts';
 import type { FeedOptions, Request } from '../src/control/messages.ts';
 import type { PoolEvent } from '../src/control/pool-events.ts';
+import { handlerOf } from './kit/request-handler.ts';
 
 const ENTRIES_SHOWN = 10;
 
@@ -26,8 +25,7 @@ async function adaAndAgent(t: Test) {
   await ben.succeeds(ben.rockpool.renameMe('Ben', 2));
   const settle = () => world.time.pass(3_000);
   await settle();
-  const saved = await SavedFiles.load(place.store);
-  const handle = handleRequests({ rockpool: ben.rockpool, saved, clock: world.time });
+  const handle = await handlerOf(ben.rockpool, place, world.time);
   const end = new AbortController();
   t.teardown(async () => {
     end.abort();

@@ -1,7 +1,7 @@
-import { appendFileSync, mkdirSync, truncateSync, writeFileSync } from 'node:fs';
+import { appendFileSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import t from 'tap';
-import { findFilesToSend, openFileToSend } from '../src/cli/file-to-send.ts';
+import { findFilesToSend, openFileToSend } from '../src/sending/file-to-send.ts';
 
 t.test('a file that changes while it is read is refused', async (t) => {
   const path = join(t.testdir({ 'notes.txt': '' }), 'notes.txt');
@@ -54,11 +54,11 @@ t.test('files with names that look the same are sent only if every one was given
 
 t.test('one error lists all files that cannot be sent', async (t) => {
   const folder = t.testdir({ 'notes.txt': '' });
-  mkdirSync(join(folder, 'music'));
+  symlinkSync('/dev/null', join(folder, 'music'));
   const paths = ['notes.txt', 'music', 'gone.txt', 'caf\ufffd'].map((name) => join(folder, name));
   await t.rejects(findFilesToSend(paths), {
     code: 'SEND_UNREADABLE',
     detail:
-      /music is a folder\. .*gone\.txt does not exist\. .*caf\ufffd does not exist\. Nothing was sent/,
+      /music is not a regular file\. .*gone\.txt does not exist\. .*caf\ufffd does not exist\. Nothing was sent/,
   });
 });

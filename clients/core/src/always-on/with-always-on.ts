@@ -66,7 +66,7 @@ export function withAlwaysOn(platform: Platform, settings: AlwaysOnSettings): Ro
   return {
     ...rockpool,
     async offerFile(poolId, source, options) {
-      const isCopied = source.original === undefined;
+      const isCopied = source.original === undefined || source.isHandedOver;
       if (isCopied && !(await disk.fits(source.size))) return failed('DISK_LIMIT');
       const offered = await rockpool.offerFile(poolId, source, options);
       if (!offered.ok) return offered;

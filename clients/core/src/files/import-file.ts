@@ -33,7 +33,7 @@ export async function importFile(
     const isLinked = mayLink && (await platform.blobs.link?.(blob, source.original)) === true;
     const root = await copyAndHash(platform, source, { ...target, hashes, isLinked });
     const file = new SharedFile(root, source.size, blob, stores);
-    file.use.isLinked = isLinked;
+    file.use.isLinked = isLinked && !source.isHandedOver;
     file.held.fill();
     return file;
   } catch (cause) {

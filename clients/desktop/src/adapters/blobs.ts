@@ -1,10 +1,13 @@
 // Stores the contents of files, one file each, written in place. The engine's names are random numbers or hashes
-// in hex. Any other name is refused, because it could be a path.
+// in hex. Any other name is refused, because it could be a path. A blob can also be an original that is read in place.
 
-import { readdir, rm, stat, statfs } from 'node:fs/promises';
-import { join } from 'node:path';
+import { link, readdir, rm, stat, statfs } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import type { BlobPort } from '@rockpool/client-core';
+import { syncDirectory } from '@rockpool/storage';
 import { DiskFullError, isDiskFull } from '../disk-full.ts';
+import type { Original } from '../originals/original.ts';
+import { LinkedOriginals } from './linked-originals.ts';
 import { type OpenFile, OpenFiles } from './open-files.ts';
 
 const NAME = /^[0-9a-f]{1,64}$/;
@@ -32,6 +35,7 @@ const realDisk: Disk = {
 
 export function fileBlobs(directory: string, disk: Disk = realDisk): FileBlobs {
   const files = new OpenFiles();
+  const originals = new LinkedOriginals(directory);
   const rethrow = (error: unknown) => {
     throw isDiskFull(error) ? new DiskFullError(directory, { cause: error }) : error;
   };
@@ -42,35 +46,60 @@ export function fileBlobs(directory: string, disk: Disk = realDisk): FileBlobs {
       await files.use(path, 'write', (file) => writeAll(file, data, offset, disk)).catch(rethrow);
     },
     async read(name, offset, length) {
-      const read = await files.use(pathOf(directory, name), 'read', async (file) => {
-        const data = new Uint8Array(length);
-        let done = 0;
-        while (done < length) {
-          const { bytesRead } = await file.read(data, done, length - done, offset + done);
-          if (bytesRead === 0) break;
-          done += bytesRead;
-        }
-        return done === length ? data : data.slice(0, done);
-      });
+      const path = pathOf(directory, name);
+      if (await originals.has(name)) return originals.read(name, offset, length);
+      const read = await files.use(path, 'read', (file) => readAll(file, offset, length));
       return read ?? new Uint8Array(0);
+    },
+    async link(name, given) {
+      const path = pathOf(directory, name);
+      const original = given as Original | { readonly blob: string };
+      if (!('blob' in original)) return originals.add(name, original).then(() => true, rethrow);
+      const source = pathOf(directory, original.blob);
+      await files.flush(source).catch(rethrow);
+      return hardLink(source, path);
     },
     async flush(name) {
       await files.flush(pathOf(directory, name)).catch(rethrow);
     },
     room: () => disk.freeBytes(directory),
     async size(name) {
+      if (await originals.has(name)) return originals.size(name);
       return (await stat(pathOf(directory, name)).catch(ignoreMissing))?.size;
     },
     async remove(name) {
       const path = pathOf(directory, name);
+      await originals.remove(name);
       await files.discard(path);
       await rm(path, { force: true });
     },
     async names() {
-      return (await readdir(directory)).filter((name) => NAME.test(name));
+      const names = [...(await readdir(directory)), ...(await originals.names())];
+      return names.filter((name) => NAME.test(name));
     },
     close: () => files.close(),
   };
+}
+
+/** False on a file system without hard links. */
+async function hardLink(source: string, path: string): Promise<boolean> {
+  const isLinked = await link(source, path).then(
+    () => true,
+    () => false,
+  );
+  if (isLinked) await syncDirectory(dirname(path));
+  return isLinked;
+}
+
+async function readAll(file: OpenFile, offset: number, length: number): Promise<Uint8Array> {
+  const data = new Uint8Array(Buffer.allocUnsafeSlow(length).buffer);
+  let done = 0;
+  while (done < length) {
+    const { bytesRead } = await file.read(data, done, length - done, offset + done);
+    if (bytesRead === 0) break;
+    done += bytesRead;
+  }
+  return done === length ? data : data.slice(0, done);
 }
 
 async function writeAll(

@@ -54,8 +54,8 @@ export function eventOf(news: News): PoolEvent {
 export function messageOf(pool: PoolView, entry: TextEntry | FileEntry): Message {
   const facts = messageFacts(pool, entry);
   if (entry.kind === 'file') {
-    const { name, size, mediaType } = entry;
-    return { event: 'file', ...facts, name, size, mediaType };
+    const { name, size, mediaType, folder } = entry;
+    return { event: 'file', ...facts, name, size, mediaType, ...(folder && { folder }) };
   }
   const edit = entry.versions?.at(-1);
   return { event: 'message', ...facts, text: entry.text, ...(edit && { editedMs: edit.timeMs }) };

@@ -4,6 +4,7 @@
 import type {
   ActionError,
   ClientView,
+  Clock,
   FileEntry,
   Id,
   PoolView,
@@ -14,6 +15,7 @@ import type { Caller } from '../control/control-server.ts';
 import type { AgentProgress, ReadyFile } from '../control/messages.ts';
 import { ReportedError } from '../failure.ts';
 import type { Present } from './find-messages.ts';
+import { Patience } from './patience.ts';
 import { allPools, countOnlineDevices, fileEntries } from './pool-facts.ts';
 import type { SavedFiles } from './saved-files.ts';
 import { waitForView } from './wait-for-view.ts';
@@ -26,6 +28,10 @@ export interface NextFileOptions {
   readonly pool?: Id;
   /** If every file is saved, wait until somebody offers another one. */
   readonly wait: boolean;
+  readonly isOnce?: boolean;
+  readonly clock: Clock;
+  /** When the agent started. */
+  readonly startedMs: number;
   readonly onProgress: (event: AgentProgress) => void;
 }
 
@@ -34,70 +40,78 @@ interface OfferedFile {
   readonly entry: FileEntry;
 }
 
-/** Resolves to null if every file is saved and `wait` is false. */
+/** Resolves to null if every file is saved and `wait` is false, or if `isOnce` is set and no more file comes. */
 export async function nextFile(options: NextFileOptions): Promise<ReadyFile | null> {
   const { rockpool, saved, caller } = options;
   const refused = new AbortController();
   const downloads = new Downloads(rockpool, refused);
-  const ready = await waitForView(
-    rockpool,
-    AbortSignal.any([caller.gone, refused.signal]),
-    (view) => {
-      const unsaved = filesFromOthers(view, options.pool).filter(({ pool, entry }) => {
-        return saved.isAvailable(pool.id, entry.id);
-      });
-      if (unsaved.length === 0) {
-        const mayGetMore = options.wait || allPools(view).some((pool) => pool.isReading);
-        return mayGetMore ? undefined : null;
-      }
-      const complete = unsaved.find(({ entry }) => entry.transfer.state === 'complete');
-      if (complete !== undefined) {
-        // Reserved in the same turn, so that two commands never get the same file.
-        saved.reserve(complete.pool.id, complete.entry.id);
-        return complete;
-      }
-      for (const { pool, entry } of unsaved) {
-        downloads.update(pool.id, entry);
-        if (entry.transfer.state === 'receiving')
-          options.onProgress(receivingProgress(pool, entry));
-      }
-      return undefined;
-    },
-  );
-  if (ready === null) return null;
-  const { pool, entry } = ready;
-  caller.gone.addEventListener('abort', () => saved.release(pool.id, entry.id));
-  return readyFile(ready);
+  const patience = new Patience(options.clock, options.startedMs);
+  const signal = AbortSignal.any([caller.gone, refused.signal, patience.over]);
+  const select = (view: ClientView) => {
+    const unsaved = filesFromOthers(view, options.pool).filter(({ pool, entry }) => {
+      return saved.isAvailable(pool.id, entry.id) && !entry.transfer.isPaused;
+    });
+    const complete = unsaved.find(({ entry }) => entry.transfer.state === 'complete');
+    if (complete !== undefined) {
+      // Reserved in the same turn, so that two commands never get the same file.
+      saved.reserve(complete.pool.id, complete.entry.id, caller);
+      return complete;
+    }
+    for (const { pool, entry } of unsaved) {
+      downloads.update(pool.id, entry);
+      if (entry.transfer.state === 'receiving') options.onProgress(receivingProgress(pool, entry));
+    }
+    if (allPools(view).some((pool) => pool.isReading)) return undefined;
+    if (options.isOnce) patience.update(unsaved.map(({ entry }) => entry));
+    return unsaved.length > 0 || options.wait || options.isOnce ? undefined : null;
+  };
+  try {
+    const ready = await waitForView(rockpool, signal, select);
+    return ready && (await readyFile(rockpool, ready));
+  } catch (error) {
+    if (patience.over.aborted) return null;
+    throw error;
+  } finally {
+    patience.stop();
+  }
 }
 
 /** Downloads the file of this message, whether or not a command has saved it. */
-export function wholeFile(
+export async function wholeFile(
   rockpool: Rockpool,
   message: Present,
   gone: AbortSignal,
+  onProgress: NextFileOptions['onProgress'],
 ): Promise<ReadyFile> {
   if (message.entry.kind !== 'file') throw new AgentError('MESSAGE_NOT_A_FILE');
   const refused = new AbortController();
   const downloads = new Downloads(rockpool, refused);
-  return waitForView(rockpool, AbortSignal.any([gone, refused.signal]), (view) => {
+  const file = await waitForView(rockpool, AbortSignal.any([gone, refused.signal]), (view) => {
     const pool = allPools(view).find(({ id }) => id === message.pool.id);
     const entry = fileEntries(pool).find(({ id }) => id === message.entry.id);
     if (pool?.isReading && entry === undefined) return undefined;
     if (pool === undefined || entry === undefined) throw new AgentError('ENTRY_UNKNOWN');
-    if (entry.transfer.state === 'complete') return readyFile({ pool, entry });
+    if (entry.transfer.state === 'complete') return { pool, entry };
     downloads.update(pool.id, entry);
+    onProgress(receivingProgress(pool, entry));
     return undefined;
   });
+  return readyFile(rockpool, file);
 }
 
-function readyFile({ pool, entry }: OfferedFile): ReadyFile {
+async function readyFile(rockpool: Rockpool, { pool, entry }: OfferedFile): Promise<ReadyFile> {
+  const opened = await rockpool.openFile(pool.id, entry.id);
+  const blob = opened.ok ? opened.value.blobName : undefined;
   return {
     pool: { id: pool.id, name: pool.name },
     entry: entry.id,
     name: entry.name,
     size: entry.size,
     from: entry.author.name,
+    mediaType: entry.mediaType,
     ...(entry.whisperTo && { isWhisper: true }),
+    ...(entry.folder && { folder: entry.folder }),
+    ...(blob !== undefined && { blob }),
   };
 }
 

@@ -4,7 +4,12 @@ import type { ClientView, Entry, FileEntry, Id, PoolView, TextEntry } from '@roc
 import { allPools } from './pool-facts.ts';
 
 export type News =
-  | { readonly kind: 'entry'; readonly pool: PoolView; readonly entry: Entry }
+  | {
+      readonly kind: 'entry';
+      readonly pool: PoolView;
+      readonly entry: Entry;
+      readonly onRequest?: true;
+    }
   /** A file was downloaded completely. */
   | { readonly kind: 'received'; readonly pool: PoolView; readonly entry: FileEntry }
   | { readonly kind: 'edited'; readonly pool: PoolView; readonly entry: TextEntry }

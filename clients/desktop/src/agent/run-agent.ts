@@ -14,8 +14,10 @@ import {
 import { AgentError } from '../agent-errors.ts';
 import { type AgentMode, storeBytes } from '../always-on-settings.ts';
 import { startControlServer } from '../control/control-server.ts';
+import { FileLimits } from './file-limits.ts';
 import { handleRequests } from './handle-requests.ts';
 import { linkDevice } from './link-device.ts';
+import { type LostOriginal, LostOriginals } from './lost-originals.ts';
 import { NAME_WAIT_MS, NewsDelay } from './news-delay.ts';
 import { EntryReport, type News } from './report-entries.ts';
 import { type TroubleNews, TroubleReport } from './report-troubles.ts';
@@ -31,6 +33,7 @@ export interface AgentScreen {
   /** This device belonged to the account until then; it can be linked again. */
   signInEnded(atMs: number): void;
   news(news: News): void;
+  originalLost?(news: LostOriginal): void;
   /** A device that is online cannot be reached, or can be reached again. */
   trouble(news: TroubleNews): void;
   /** Called first, if the agent is always on or has a disk limit. */
@@ -59,13 +62,16 @@ export async function runAgent(options: RunAgentOptions): Promise<void> {
     // Before the engine connects to other devices.
     if (hideAddress !== undefined) await saveHideAddress(rockpool, hideAddress);
     const saved = await SavedFiles.load(platform.store);
+    const lost = await LostOriginals.load(platform.store);
+    const limits = new FileLimits(rockpool);
     const control = await startControlServer(
       dataDirectory,
-      handleRequests({ rockpool, saved, clock: platform.clock }),
+      handleRequests({ rockpool, saved, limits, blobs: platform.blobs, clock: platform.clock }),
     );
     try {
       const sinceMs = await signIn(rockpool, options);
-      await showNews(rockpool, sinceMs, options);
+      await limits.load();
+      await showNews(rockpool, { sinceMs, limits, lost }, options);
     } finally {
       await control.close();
     }
@@ -146,14 +152,15 @@ async function waitForServer(
 /** Resolves when `stop` aborts. Rejects with AGENT_EXPIRED or AGENT_REMOVED if the sign-in ends. */
 async function showNews(
   rockpool: Rockpool,
-  sinceMs: number,
+  { sinceMs, limits, lost }: { sinceMs: number; limits: FileLimits; lost: LostOriginals },
   { platform, screen, stop }: RunAgentOptions,
 ): Promise<void> {
   const entries = new EntryReport(sinceMs);
   const troubles = new TroubleReport();
   const update = () => {
     const view = rockpool.view();
-    for (const news of delay.add(view, entries.update(view))) screen.news(news);
+    for (const news of delay.add(view, entries.update(view))) screen.news(limits.mark(news));
+    for (const news of lost.update(view)) screen.originalLost?.(news);
     for (const news of troubles.update(view)) screen.trouble(news);
     screen.status(view);
   };

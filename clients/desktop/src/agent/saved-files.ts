@@ -9,8 +9,8 @@ const SAVED = new Uint8Array([1]);
 export class SavedFiles {
   readonly #store: StorePort;
   readonly #saved = new Set<string>();
-  /** Files that a command is saving now. */
-  readonly #reserved = new Set<string>();
+  /** Files that a command is saving now, with a signal that aborts when it has disconnected. */
+  readonly #reserved = new Map<string, AbortSignal>();
 
   private constructor(store: StorePort) {
     this.#store = store;
@@ -25,16 +25,12 @@ export class SavedFiles {
   /** Whether the file is neither saved nor reserved. */
   isAvailable(pool: Id, entry: Id): boolean {
     const key = `${pool}/${entry}`;
-    return !this.#saved.has(key) && !this.#reserved.has(key);
+    return !this.#saved.has(key) && this.#reserved.get(key)?.aborted !== false;
   }
 
-  /** No other command gets the file until it is released. */
-  reserve(pool: Id, entry: Id): void {
-    this.#reserved.add(`${pool}/${entry}`);
-  }
-
-  release(pool: Id, entry: Id): void {
-    this.#reserved.delete(`${pool}/${entry}`);
+  /** No other command gets the file until this one has disconnected. */
+  reserve(pool: Id, entry: Id, { gone }: { readonly gone: AbortSignal }): void {
+    this.#reserved.set(`${pool}/${entry}`, gone);
   }
 
   async markSaved(pool: Id, entry: Id): Promise<void> {

@@ -5,6 +5,7 @@ import { agentCommand } from './agent-command.ts';
 import { devicesCommand } from './devices-command.ts';
 import { doctorCommand } from './doctor-command.ts';
 import { exportCommand } from './export-command.ts';
+import { filesCommand } from './files-command.ts';
 import { importCommand } from './import-command.ts';
 import { editCommand, reactCommand, replyCommand, retractCommand } from './message-commands.ts';
 import { messagesCommand } from './messages-command.ts';
@@ -27,6 +28,7 @@ export const deviceCommands: CommandGroup = {
     retractCommand,
     sendCommand,
     receiveCommand,
+    filesCommand,
     exportCommand,
     importCommand,
     doctorCommand,

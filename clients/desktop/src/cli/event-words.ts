@@ -1,8 +1,8 @@
 // Describes the events of a pool for a person on a terminal. Marks come before the author's name, where no text or name
 // of a member can imitate their absence.
 
-import { bytesInWords, nameWithId } from '@rockpool/client-core';
-import type { MessageFacts, Named, PoolEvent } from '../control/pool-events.ts';
+import { bytesInWords, countInWords, nameWithId } from '@rockpool/client-core';
+import type { FileMessage, MessageFacts, Named, PoolEvent } from '../control/pool-events.ts';
 import { plainLine, plainLines } from '../plain-text.ts';
 
 const CONTINUATION_INDENT = '  | ';
@@ -28,9 +28,9 @@ function headOf(event: PoolEvent): string {
     case 'edited':
       return `${marksOf(event, true)}${author}:`;
     case 'file':
-      return `${marksOf(event)}${author} offers ${event.name} (${bytesInWords(event.size)})`;
+      return `${marksOf(event)}${author} offers ${fileInWords(event)}`;
     case 'received':
-      return `${event.name} (${bytesInWords(event.size)}) has been downloaded`;
+      return `${fileInWords(event)} has been downloaded`;
     case 'reacted':
       return event.isOn
         ? `${nameOf(event.by)} reacts with ${event.emoji} to a message of ${author}`
@@ -46,6 +46,16 @@ function headOf(event: PoolEvent): string {
     case 'unreadable':
       return `${author} wrote something that this version cannot show. Update to see it.`;
   }
+}
+
+/** Such as `film.mkv (3.0 MB)` or `photos/ (12 files, 40.1 MB)`. */
+export function fileInWords({
+  name,
+  size,
+  folder,
+}: Pick<FileMessage, 'name' | 'size' | 'folder'>): string {
+  if (folder === undefined) return `${name} (${bytesInWords(size)})`;
+  return `${folder.name}/ (${countInWords(folder.files, 'file', 'files')}, ${bytesInWords(size)})`;
 }
 
 function marksOf(message: MessageFacts, isEdited = false): string {

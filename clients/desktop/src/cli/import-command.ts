@@ -6,7 +6,7 @@ import type { Subcommand } from '@rockpool/cli';
 import { type ImportReport, importInWords } from '@rockpool/client-core';
 import { AgentError } from '../agent-errors.ts';
 import { IMPORTED_PATHS_MAX } from '../control/messages.ts';
-import { type FileToSend, openFileToSend } from './file-to-send.ts';
+import { type FileToSend, openFileToSend } from '../sending/file-to-send.ts';
 import type { LiveLine } from './live-line.ts';
 import { progressLine } from './progress-line.ts';
 import { AGENT_OPTIONS_USAGE, type AgentTask } from './with-agent.ts';

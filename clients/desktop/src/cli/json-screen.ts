@@ -1,14 +1,9 @@
 // The agent's output for programs: prints one JSON object per line, and reads answers from standard input.
 
 import type { CommandContext } from '@rockpool/cli';
-import {
-  type AlwaysOnNews,
-  type ClientView,
-  isAutoDownloaded,
-  type LinkingView,
-  type PoolView,
-} from '@rockpool/client-core';
+import type { AlwaysOnNews, ClientView, LinkingView, PoolView } from '@rockpool/client-core';
 import { eventOf } from '../agent/event-of.ts';
+import type { LostOriginal } from '../agent/lost-originals.ts';
 import { allPools, fileEntries, poolSummaries } from '../agent/pool-facts.ts';
 import type { News } from '../agent/report-entries.ts';
 import type { TroubleNews } from '../agent/report-troubles.ts';
@@ -75,12 +70,18 @@ export class JsonScreen implements AgentScreen {
     const event = eventOf(news);
     // A program that passes on each `message` must not publish a whisper.
     const isWhisper = event.event === 'message' && event.whisperTo !== undefined;
-    const onRequest = event.event === 'file' && !this.#isAlwaysOn && !isAutoDownloaded(event.size);
+    const onRequest = news.kind === 'entry' && news.onRequest === true && !this.#isAlwaysOn;
     this.#write({
       ...event,
       ...(isWhisper && { event: 'whisper' }),
       ...(onRequest && { onRequest }),
     });
+  }
+
+  originalLost({ pool, entry }: LostOriginal): void {
+    const { id, name, size, transfer } = entry;
+    const facts = { entry: id, name, size, isUnsent: transfer.isUnsent };
+    this.#write({ event: 'originalLost', pool: { id: pool.id, name: pool.name }, ...facts });
   }
 
   trouble({ pool, person, device, trouble }: TroubleNews): void {

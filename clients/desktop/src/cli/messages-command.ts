@@ -6,10 +6,10 @@ import type { PoolEvent } from '../control/pool-events.ts';
 import { readSince, SINCE_FORMS } from '../control/read-since.ts';
 import { jsonLine } from '../plain-text.ts';
 import { eventInWords } from './event-words.ts';
+import { localTime } from './local-time.ts';
 import { AGENT_OPTIONS, AGENT_OPTIONS_USAGE, sourceOf, withAgent } from './with-agent.ts';
 
 const NO_ID = ' '.repeat(8);
-const MINUTE_MS = 60_000;
 
 export const messagesCommand: Subcommand = {
   name: 'messages',
@@ -64,7 +64,6 @@ function readRange(since: string | undefined, last: string | undefined): Partial
 
 /** An event about a message has the id and the time of that message. */
 function eventLine(event: PoolEvent): string {
-  const offsetMs = new Date(event.timeMs).getTimezoneOffset() * MINUTE_MS;
-  const time = new Date(event.timeMs - offsetMs).toISOString().slice(0, 16).replace('T', ' ');
+  const time = localTime(event.timeMs);
   return `${'shortId' in event ? event.shortId : NO_ID}  ${time}  ${eventInWords(event)}`;
 }

@@ -1,12 +1,47 @@
 // The messages of `rockpool send` about the delivery of files.
 
-import { countInWords } from '@rockpool/client-core';
+import { bytesInWords, countInWords } from '@rockpool/client-core';
 import type { Recipient } from '../control/messages.ts';
 import { plainLine } from '../plain-text.ts';
+import type { Skipped } from '../sending/list-folder.ts';
 
 const NAMES_SHOWN_MAX = 10;
 
 type Pool = Pick<Recipient, 'name' | 'members' | 'isOwn' | 'device'>;
+
+interface OfferFacts {
+  readonly name: string;
+  readonly size: number;
+  readonly files: number | undefined;
+  readonly isEarlier: boolean | undefined;
+  readonly isInPlace: boolean | undefined;
+  readonly onRequest: boolean | undefined;
+}
+
+export function offeredMessage(offer: OfferFacts, pool: Pool): string {
+  const { name, size, files, isEarlier, isInPlace, onRequest } = offer;
+  const count = files === undefined ? '' : `${countInWords(files, 'file', 'files')}, `;
+  const where = `offered in ${pool.name} (${count}${bytesInWords(size)})`;
+  return [
+    isEarlier
+      ? `${name} is already ${where}; use --again to offer it again.`
+      : `${name} is ${where}.`,
+    isInPlace && 'It is read in place, so leave it as it is until it is delivered.',
+    onRequest &&
+      'A file of this size is not downloaded automatically: recipients use Fetch in the browser, or rockpool receive.',
+  ]
+    .filter(Boolean)
+    .join(' ');
+}
+
+/** What was left out of the folder with this path. */
+export function skippedMessages(folder: string, skipped: readonly Skipped[]): readonly string[] {
+  const shown = skipped
+    .slice(0, NAMES_SHOWN_MAX)
+    .map(({ path, reason }) => `Skipped: ${folder.replace(/\/+$/, '')}/${path} ${reason}.`);
+  const more = skipped.length - shown.length;
+  return more > 0 ? [...shown, `Skipped ${more} more; rockpool send --json lists all.`] : shown;
+}
 
 export function deliveredMessage(
   file: string,
@@ -40,10 +75,12 @@ function whoIsAwaited(awaited: readonly string[], { name, members, isOwn, device
 export function unfinishedMessage(
   notOffered: readonly string[],
   notDelivered: readonly string[],
+  hasOriginals = false,
 ): string {
   const sentences: string[] = [];
   if (notDelivered.length > 0) {
     sentences.push(`The agent continues to deliver ${joinNames(notDelivered)}.`);
+    if (hasOriginals) sentences.push('Leave the originals as they are, or send them with --copy.');
   }
   if (notOffered.length > 0) {
     sentences.push(

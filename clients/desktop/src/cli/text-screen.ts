@@ -6,10 +6,10 @@ import {
   type ClientView,
   countInWords,
   type FileEntry,
-  isAutoDownloaded,
   type LinkingView,
 } from '@rockpool/client-core';
 import { eventOf } from '../agent/event-of.ts';
+import type { LostOriginal } from '../agent/lost-originals.ts';
 import { allPools } from '../agent/pool-facts.ts';
 import type { News } from '../agent/report-entries.ts';
 import type { TroubleNews } from '../agent/report-troubles.ts';
@@ -140,9 +140,19 @@ export class TextScreen implements AgentScreen {
 
   news(news: News): void {
     const event = eventOf(news);
-    const onRequest = event.event === 'file' && !this.#isAlwaysOn && !isAutoDownloaded(event.size);
+    const onRequest = news.kind === 'entry' && news.onRequest === true && !this.#isAlwaysOn;
     const hint = onRequest ? '; use `rockpool receive` to download it' : '';
     this.#line.printResult(eventInWords(event) + hint);
+  }
+
+  originalLost({ pool, entry }: LostOriginal): void {
+    const name = plainLine(entry.folder?.name ?? entry.name);
+    const result = entry.transfer.isUnsent
+      ? 'Nobody else has it: send it again.'
+      : 'This device no longer passes it on.';
+    this.#line.printMessage(
+      `${plainLine(pool.name)}  The original of ${name} was moved, changed or deleted. ${result}`,
+    );
   }
 
   trouble({ pool, person, trouble }: TroubleNews): void {

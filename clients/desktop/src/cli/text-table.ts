@@ -3,7 +3,9 @@ import { columnsOf, plainLine } from '../plain-text.ts';
 /** A table whose columns are as wide as their longest cell. */
 export function textTable(titles: readonly string[], rows: readonly (readonly string[])[]): string {
   const lines = [titles, ...rows.map((row) => row.map(plainLine))];
-  const widths = titles.map((_, i) => Math.max(...lines.map((row) => columnsOf(row[i] ?? ''))));
+  const widths = titles.map((_, i) =>
+    lines.reduce((widest, row) => Math.max(widest, columnsOf(row[i] ?? '')), 0),
+  );
   const padded = (cell: string, i: number) => cell + ' '.repeat((widths[i] ?? 0) - columnsOf(cell));
   return lines.map((row) => row.map(padded).join('  ').trimEnd()).join('\n');
 }

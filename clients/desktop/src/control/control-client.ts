@@ -27,11 +27,13 @@ interface Pending extends RequestCallbacks {
 }
 
 export class AgentConnection {
+  readonly dataDirectory: string;
   readonly #socket: Socket;
   readonly #reader = new FrameReader();
   #pending: Pending | undefined;
 
-  private constructor(socket: Socket) {
+  private constructor(socket: Socket, dataDirectory: string) {
+    this.dataDirectory = dataDirectory;
     this.#socket = socket;
     socket.on('data', (chunk) => {
       const frames = this.#reader.push(chunk as Bytes & Buffer);
@@ -48,7 +50,7 @@ export class AgentConnection {
       const socket = createConnection(join(dataDirectory, CONTROL_SOCKET));
       socket.once('connect', () => {
         socket.removeAllListeners('error');
-        resolve(new AgentConnection(socket));
+        resolve(new AgentConnection(socket, dataDirectory));
       });
       socket.once('error', () => {
         reject(new AgentError('AGENT_NOT_RUNNING', dataDirectory));
@@ -74,6 +76,17 @@ export class AgentConnection {
       const page = (await this.request({ op: 'feedPage' })) as readonly PoolEvent[];
       if (page.length === 0) return;
       yield* page;
+    }
+  }
+
+  /** All items of a list, which the agent sends in pages. */
+  async list<T>(request: Omit<Extract<Request, { op: 'list' }>, 'op'>): Promise<readonly T[]> {
+    await this.request({ op: 'list', ...request });
+    const items: T[] = [];
+    for (;;) {
+      const page = (await this.request({ op: 'listPage' })) as readonly T[];
+      if (page.length === 0) return items;
+      items.push(...page);
     }
   }
 

@@ -19,8 +19,8 @@ export interface Caller {
   /** Aborts when the command has disconnected. */
   readonly gone: AbortSignal;
   sendProgress(event: AgentProgress): void;
-  /** Reads a slice of the file that the command offers. */
-  read(offset: number, length: number): Promise<Bytes>;
+  /** Reads a slice of what the command offers. A pipe gives fewer bytes at its end. */
+  read(offset: number, length: number, short?: 'or fewer'): Promise<Bytes>;
 }
 
 /** Handles a request. Resolves to a value, or to a slice of a file. */
@@ -76,7 +76,9 @@ class Connection implements Caller {
   readonly #reader = new FrameReader();
   readonly #gone = new AbortController();
   #busy = false;
-  #reading: { readonly length: number; readonly done: PromiseWithResolvers<Bytes> } | undefined;
+  #reading:
+    | { fits(length: number): boolean; readonly done: PromiseWithResolvers<Bytes> }
+    | undefined;
 
   constructor(socket: Socket, handle: RequestHandler) {
     this.#socket = socket;
@@ -100,10 +102,10 @@ class Connection implements Caller {
     this.#send({ type: 'event', event });
   }
 
-  read(offset: number, length: number): Promise<Bytes> {
+  read(offset: number, length: number, short?: 'or fewer'): Promise<Bytes> {
     if (this.gone.aborted || this.#reading !== undefined) throw new AgentError('SEND_CHANGED');
     const done = Promise.withResolvers<Bytes>();
-    this.#reading = { length, done };
+    this.#reading = { fits: (got) => (short ? got <= length : got === length), done };
     this.#send({ type: 'read', offset, length });
     return done.promise;
   }
@@ -137,7 +139,7 @@ class Connection implements Caller {
     const reading = this.#reading;
     this.#reading = undefined;
     if (reading === undefined) this.#refuse();
-    else if (bytes?.length === reading.length) reading.done.resolve(bytes);
+    else if (bytes !== undefined && reading.fits(bytes.length)) reading.done.resolve(bytes);
     else reading.done.reject(new AgentError('SEND_CHANGED'));
   }
 

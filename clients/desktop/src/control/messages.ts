@@ -5,9 +5,10 @@ import type { Delivery, DeviceView, OpenInviteView } from '@rockpool/client-core
 import { MESSAGE_TEXT_BYTES_MAX } from '@rockpool/protocol';
 import { AgentError } from '../agent-errors.ts';
 import type { Failure } from '../failure.ts';
+import type { FileRequest } from './file-messages.ts';
 
 export const CONTROL_SOCKET = 'agent.sock';
-/** Files that one `rockpool send` can offer. */
+/** Files whose delivery one request can await. */
 export const DELIVERIES_MAX = 1000;
 
 /** Files that one `importFiles` names. */
@@ -17,6 +18,7 @@ export const IMPORTED_PATHS_MAX = 32;
 export const LAST_MESSAGES = 20;
 
 export const ID_CHARACTERS_MAX = 160;
+export const SAVED_PATH_CHARACTERS_MAX = 4096;
 
 export interface PoolSummary {
   readonly id: string;
@@ -60,6 +62,10 @@ export interface ReadyFile {
   readonly size: number;
   readonly from: string;
   readonly isWhisper?: true;
+  readonly mediaType?: string;
+  readonly folder?: { readonly name: string; readonly files: number };
+  /** The name of its content in the data directory. */
+  readonly blob?: string;
 }
 
 export interface PoolMembers {
@@ -180,7 +186,24 @@ export type MessageRequest =
   | ({ readonly op: 'edit'; readonly text: string } & MessageChoice)
   | ({ readonly op: 'react'; readonly emoji: string; readonly isOn: boolean } & MessageChoice);
 
+/** Requests that offer a file. They return an Offered. */
+export type OfferRequest = Addressing & {
+  readonly name: string;
+  readonly mediaType: string;
+  /** Make a new offer even if this device already offers the same file. */
+  readonly again?: boolean;
+} & /** The agent reads slices of the file from the command. */
+  (
+    | { readonly op: 'offer'; readonly size: number }
+    /** The same, until a slice is short. */
+    | { readonly op: 'offerPipe' }
+    /** The agent reads slices of the record of an original, then the original itself. Returns null if it cannot. */
+    | { readonly op: 'offerOriginal'; readonly recordBytes: number; readonly isInPlace: boolean }
+  );
+
 export type Request =
+  | OfferRequest
+  | FileRequest
   | ArchiveRequest
   | MessageRequest
   | ChangeRequest
@@ -188,15 +211,7 @@ export type Request =
   /** Tests the network and the connections. */
   | { readonly op: 'check' }
   | { readonly op: 'pool'; readonly choice: string }
-  | ({
-      readonly op: 'offer';
-      readonly name: string;
-      readonly size: number;
-      readonly mediaType: string;
-      /** Make a new offer even if this device already offers the same file. */
-      readonly again?: boolean;
-    } & Addressing)
-  /** Waits until a recipient's device, or this one of the person, has all of each file. */
+  /** Waits until a recipient's device, or this one of the person, has all of each file, or an original is lost. */
   | {
       readonly op: 'delivery';
       readonly pool: string;
@@ -205,8 +220,16 @@ export type Request =
     }
   /** Waits until this device of the person has the texts in "My devices". */
   | { readonly op: 'textDelivery'; readonly device: string }
-  /** Gets the next file that no command has saved. `wait`: if there is none, wait until somebody offers one. */
-  | { readonly op: 'next'; readonly pool?: string; readonly wait: boolean }
+  /**
+   * Gets the next file that no command has saved. `wait`: if there is none, wait until somebody offers one. `isOnce`: do not
+   * wait for files that no connected device sends.
+   */
+  | {
+      readonly op: 'next';
+      readonly pool?: string;
+      readonly wait: boolean;
+      readonly isOnce?: boolean;
+    }
   /** Downloads this file, and waits until it is complete. */
   | ({ readonly op: 'file' } & MessageChoice)
   | {
@@ -215,8 +238,17 @@ export type Request =
       readonly entry: string;
       readonly offset: number;
       readonly length: number;
+      /** The file need not be complete: the agent downloads this slice. */
+      readonly isEarly?: boolean;
     }
-  | { readonly op: 'saved'; readonly pool: string; readonly entry: string };
+  /** `isPart`: only something out of the folder was saved. */
+  | {
+      readonly op: 'saved';
+      readonly pool: string;
+      readonly entry: string;
+      readonly path?: string;
+      readonly isPart?: boolean;
+    };
 
 /** Sent instead of a slice if the command cannot read the offered file any more. */
 export type ReadFailure = { readonly op: 'broken' };
@@ -241,6 +273,8 @@ export interface AgentProgress {
   readonly online: number;
   /** If no recipient is online: names of some recipients; empty if nobody else is in the pool. */
   readonly awaited?: readonly string[];
+  /** Of a file that is sent: it cannot be delivered any more. */
+  readonly isOriginalLost?: true;
 }
 
 /** Throws TEXT_TOO_LONG. */

@@ -54,6 +54,8 @@ export interface FileMessage extends MessageFacts {
   /** In bytes. */
   readonly size: number;
   readonly mediaType: string;
+  /** It is a folder with this many files. `name` and `size` are those of its archive. */
+  readonly folder?: { readonly name: string; readonly files: number };
 }
 
 export type Message = TextMessage | FileMessage;

@@ -9,6 +9,8 @@ import {
   MESSAGE_TEXT_BYTES_MAX,
   POOL_NAME_BYTES_MAX,
 } from '@rockpool/protocol';
+import { RECORD_BYTES_MAX } from '../originals/original.ts';
+import { FILE_ACTIONS, FILE_LISTS } from './file-messages.ts';
 import { SLICE_BYTES_MAX } from './frames.ts';
 import {
   type Answer,
@@ -17,6 +19,7 @@ import {
   IMPORTED_PATHS_MAX,
   type ReadFailure,
   type Request,
+  SAVED_PATH_CHARACTERS_MAX,
 } from './messages.ts';
 
 const CONTROL_VERSION = 1;
@@ -34,6 +37,7 @@ const textUpTo = (charactersMax: number) => (value: unknown) =>
   typeof value === 'string' && value.length <= charactersMax;
 const count = (max: number) => (value: unknown) =>
   typeof value === 'number' && Number.isSafeInteger(value) && value >= 0 && value <= max;
+const anyCount = count(Number.MAX_SAFE_INTEGER);
 const isBoolean = (value: unknown) => typeof value === 'boolean';
 const id = textUpTo(ID_CHARACTERS_MAX);
 const oneOf =
@@ -51,6 +55,12 @@ function isArchivedFile(value: unknown): boolean {
 
 const MESSAGE_CHOICE = { message: id, 'pool?': id };
 const ADDRESSING = { pool: id, 'replyTo?': id, 'whisperTo?': id };
+const OFFER = {
+  ...ADDRESSING,
+  name: textUpTo(FILE_NAME_BYTES_MAX),
+  mediaType: textUpTo(MEDIA_TYPE_BYTES_MAX),
+  'again?': isBoolean,
+};
 
 /** The fields of each request except `v` and `op`. A `?` marks an optional field. */
 const REQUESTS: Readonly<
@@ -62,9 +72,9 @@ const REQUESTS: Readonly<
   say: { ...ADDRESSING, text: textUpTo(MESSAGE_TEXT_BYTES_MAX) },
   feed: {
     'pool?': id,
-    'sinceMs?': count(Number.MAX_SAFE_INTEGER),
+    'sinceMs?': anyCount,
     'after?': id,
-    'last?': count(Number.MAX_SAFE_INTEGER),
+    'last?': anyCount,
     follow: isBoolean,
   },
   feedPage: {},
@@ -73,23 +83,38 @@ const REQUESTS: Readonly<
   edit: { ...MESSAGE_CHOICE, text: textUpTo(MESSAGE_TEXT_BYTES_MAX) },
   react: { ...MESSAGE_CHOICE, emoji: textUpTo(EMOJI_CHARACTERS_MAX), isOn: isBoolean },
   file: MESSAGE_CHOICE,
-  offer: {
-    ...ADDRESSING,
-    name: textUpTo(FILE_NAME_BYTES_MAX),
-    size: count(FILE_BYTES_MAX),
-    mediaType: textUpTo(MEDIA_TYPE_BYTES_MAX),
-    'again?': isBoolean,
+  offer: { ...OFFER, size: count(FILE_BYTES_MAX) },
+  offerPipe: OFFER,
+  offerOriginal: { ...OFFER, recordBytes: count(RECORD_BYTES_MAX), isInPlace: isBoolean },
+  list: { of: oneOf(...FILE_LISTS), 'pool?': id },
+  listPage: {},
+  findFile: { choice: textUpTo(PATH_CHARACTERS_MAX), 'pool?': id },
+  changeFile: { action: oneOf(...FILE_ACTIONS), pool: id, entry: id },
+  ownPool: {},
+  link: { pool: id, entry: id, lifeMs: anyCount, isOnce: isBoolean },
+  unlink: { id },
+  cache: {
+    'pool?': id,
+    'limitBytes?': anyCount,
+    'askAboveBytes?': (value) => value === null || anyCount(value),
+    'freeBytes?': anyCount,
   },
   delivery: { pool: id, entries: arrayOf(id, DELIVERIES_MAX), 'device?': id },
   textDelivery: { device: id },
-  next: { 'pool?': id, wait: isBoolean },
+  next: { 'pool?': id, wait: isBoolean, 'isOnce?': isBoolean },
   slice: {
     pool: id,
     entry: id,
     offset: count(FILE_BYTES_MAX),
     length: count(SLICE_BYTES_MAX),
+    'isEarly?': isBoolean,
   },
-  saved: { pool: id, entry: id },
+  saved: {
+    pool: id,
+    entry: id,
+    'path?': textUpTo(SAVED_PATH_CHARACTERS_MAX),
+    'isPart?': isBoolean,
+  },
   members: { pool: id },
   newPool: { name: textUpTo(POOL_NAME_BYTES_MAX) },
   join: { invite: textUpTo(LINK_CHARACTERS_MAX) },

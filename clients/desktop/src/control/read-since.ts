@@ -29,6 +29,12 @@ export function readSince(
   return Number.isNaN(ms) ? undefined : { sinceMs: Math.max(0, ms) };
 }
 
+/** Reads `30m`, `2h` or `3 days`. */
+export function durationMs(typed: string): number | undefined {
+  const [, count, unit] = DURATION.exec(typed.toLowerCase()) ?? [];
+  return unit === undefined ? unit : Number(count) * (UNIT_SECONDS[unit.charAt(0)] ?? 0) * 1000;
+}
+
 function timeOf(text: string, nowMs: number): number {
   if (text === 'all') return 0;
   if (MILLISECONDS.test(text)) return Number(text);
@@ -37,8 +43,8 @@ function timeOf(text: string, nowMs: number): number {
     const day = now.getDate() - (text === 'today' ? 0 : 1);
     return new Date(now.getFullYear(), now.getMonth(), day).getTime();
   }
-  const [, count, unit] = DURATION.exec(text) ?? [];
-  if (unit !== undefined) return nowMs - Number(count) * (UNIT_SECONDS[unit.charAt(0)] ?? 0) * 1000;
+  const agoMs = durationMs(text);
+  if (agoMs !== undefined) return nowMs - agoMs;
   const [, day = '', time = '00:00'] = DATE.exec(text) ?? [];
   // Date takes February 30 for a day in March.
   const exists = new Date(day).toJSON()?.startsWith(day);

@@ -2,9 +2,8 @@
 
 import { choose } from '../agent/choose.ts';
 import { AgentError } from '../agent-errors.ts';
-import { openFileToSend } from '../cli/file-to-send.ts';
-import { mediaTypeOf } from '../cli/media-type.ts';
 import type { AgentConnection } from '../control/control-client.ts';
+import { type FileId, LINK_LIFE_MS } from '../control/file-messages.ts';
 import {
   checkedText,
   LAST_MESSAGES,
@@ -15,22 +14,25 @@ import {
 } from '../control/messages.ts';
 import type { Message, Named, PoolEvent } from '../control/pool-events.ts';
 import { readSince, SINCE_FORMS } from '../control/read-since.ts';
-import { saveFile } from '../saving/save-file.ts';
+import { saveReceived } from '../saving/save-received.ts';
+import { findFilesToSend } from '../sending/file-to-send.ts';
+import { offerItem } from '../sending/offer.ts';
 import type {
   Agent,
   Choice,
+  FileLink,
   Invite,
   MessageId,
   MessageOptions,
   Pool,
+  SendOptions,
   Sent,
   WriteOptions,
 } from './api.ts';
 import type { Connections } from './connections.ts';
 
 export function agentOn(connections: Connections): Agent {
-  const call = <T>(run: (agent: AgentConnection) => Promise<T>) =>
-    connections.inTurn(() => connections.use(run));
+  const call: Call = (run) => connections.inTurn(() => connections.use(run));
   return {
     pools: () => call(async (agent) => (await agent.request({ op: 'pools' })) as Pool[]),
     members: (pool) =>
@@ -71,6 +73,7 @@ export function agentOn(connections: Connections): Agent {
     send: (pool, path, options) => connections.use((agent) => send(agent, pool, path, options)),
     save: (message, directory, { signal } = {}) =>
       connections.use((agent) => save(agent, message, directory), signal),
+    ...fileCalls(call),
     invite: (choice, { people: uses = 1 } = {}) =>
       call(async (agent) => {
         const { id: pool } = await poolOf(agent, choice);
@@ -88,6 +91,27 @@ export function agentOn(connections: Connections): Agent {
         await agent.request({ op: 'endMembership', pool: pool.id, user });
       }),
     close: () => connections.close(),
+  };
+}
+
+type Call = <T>(run: (agent: AgentConnection) => Promise<T>) => Promise<T>;
+
+function fileCalls(call: Call): Pick<Agent, 'deleteHere' | 'link' | 'unlink'> {
+  return {
+    deleteHere: (message) =>
+      call(async (agent) => {
+        const file = await fileOf(agent, message);
+        await agent.request({ op: 'changeFile', action: 'delete', ...file });
+      }),
+    link: (message, { lifeMs = LINK_LIFE_MS, once: isOnce = false } = {}) =>
+      call(async (agent) => {
+        const file = await fileOf(agent, message);
+        return (await agent.request({ op: 'link', ...file, lifeMs, isOnce })) as FileLink;
+      }),
+    unlink: (link) =>
+      call(async (agent) => {
+        await agent.request({ op: 'unlink', id: typed(link) });
+      }),
   };
 }
 
@@ -133,24 +157,28 @@ function startOf(since: Date | MessageId) {
   return start;
 }
 
-async function send(agent: AgentConnection, choice: Choice, path: string, options?: WriteOptions) {
+async function send(agent: AgentConnection, choice: Choice, path: string, options?: SendOptions) {
   const pool = await poolOf(agent, choice);
   const to = await addressing(agent, pool, options);
-  const { name, size, read, close } = await openFileToSend({ path, location: path });
-  try {
-    const offer = { name, size, mediaType: mediaTypeOf(name), again: true };
-    return sent(pool, await agent.request({ op: 'offer', ...to, ...offer }, { read }));
-  } finally {
-    await close();
-  }
+  const [item = { path, location: path }] = await findFilesToSend([path]);
+  const offered = await offerItem(agent, item, {
+    to,
+    again: true,
+    isInPlace: options?.inPlace === true,
+  });
+  await offered.file?.close();
+  return sent(pool, offered);
 }
 
 async function save(agent: AgentConnection, message: MessageId, directory: string) {
   const ready = (await agent.request({ op: 'file', ...chosen(message) })) as ReadyFile;
-  const { pool, entry, name, size } = ready;
-  const read = async (offset: number, length: number) =>
-    (await agent.request({ op: 'slice', pool: pool.id, entry, offset, length })) as Uint8Array;
-  return saveFile({ name, size, read }, { directory });
+  return (await saveReceived(agent, ready, { directory })).path;
+}
+
+async function fileOf(agent: AgentConnection, id: MessageId): Promise<FileId> {
+  const { pool, entry, event } = (await agent.request({ op: 'message', ...chosen(id) })) as Message;
+  if (event !== 'file') throw new AgentError('MESSAGE_NOT_A_FILE');
+  return { pool: pool.id, entry };
 }
 
 function sent(pool: Named, answer: unknown): Sent {

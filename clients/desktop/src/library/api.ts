@@ -44,6 +44,13 @@ export interface Invite {
   readonly expiryMs: number;
 }
 
+export interface FileLink {
+  readonly id: string;
+  /** Whoever has it gets the file, while the agent runs. */
+  readonly link: string;
+  readonly expiresMs: number;
+}
+
 export interface MessageOptions {
   /** Without it, all pools, including "My devices". */
   readonly pool?: Choice | undefined;
@@ -56,6 +63,11 @@ export interface MessageOptions {
 export interface WriteOptions {
   /** The only member who can read it, beside the author. */
   readonly whisperTo?: Choice | undefined;
+}
+
+export interface SendOptions extends WriteOptions {
+  /** The agent makes no copy of what has 4 MiB or more. It must then stay as it is until others have it. */
+  readonly inPlace?: boolean | undefined;
 }
 
 /** A running agent. Calls reject with a RockpoolError. */
@@ -78,10 +90,10 @@ export interface Agent {
   react(message: MessageId, emoji: string, isOn?: boolean): Promise<void>;
   edit(message: MessageId, text: string): Promise<void>;
   retract(message: MessageId): Promise<void>;
-  /** Offers a file. Resolves when the agent has read it. */
-  send(pool: Choice, path: string, options?: WriteOptions): Promise<Sent>;
+  /** Offers a file or a folder. Resolves when the agent has read it. */
+  send(pool: Choice, path: string, options?: SendOptions): Promise<Sent>;
   /**
-   * Saves a file under a safe name that replaces no other, and resolves to its path. Waits until a device that has the file
+   * Saves a file or folder under a safe name that replaces no other, and resolves to its path. Waits until a device that has the file
    * is online, or rejects with the reason of `signal`.
    */
   save(
@@ -89,6 +101,15 @@ export interface Agent {
     directory: string,
     options?: { readonly signal?: AbortSignal | undefined },
   ): Promise<string>;
+  /** Deletes the agent's copy of a file, or cancels its download. Saved files and originals stay. */
+  deleteHere(message: MessageId): Promise<void>;
+  /** A link to a file that the agent has completely, for somebody without an account. It works for a day, or `lifeMs`. */
+  link(
+    message: MessageId,
+    options?: { readonly lifeMs?: number | undefined; readonly once?: boolean | undefined },
+  ): Promise<FileLink>;
+  /** Makes such a link useless. */
+  unlink(link: Choice): Promise<void>;
   /** For owners. The link admits one person, or `people`. */
   invite(pool: Choice, options?: { readonly people?: number | undefined }): Promise<Invite>;
   /** For owners. Makes the link of an invite useless. */

@@ -1,34 +1,46 @@
 // Saves a received file: writes it under a temporary name, flushes it to the disk, then renames it. Never replaces an
 // existing file. The command writes the file, not the agent, so the permissions of its user apply.
 
-import { type FileHandle, link, mkdir, open, rename, rm } from 'node:fs/promises';
-import { join } from 'node:path';
+import {
+  constants,
+  copyFile,
+  type FileHandle,
+  link,
+  mkdir,
+  open,
+  rename,
+  rm,
+  stat,
+} from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import { numberedFileName, safeFileName } from '@rockpool/client-core';
 import type { Bytes } from '@rockpool/protocol';
 import { syncDirectory } from '@rockpool/storage';
 import { AgentError } from '../agent-errors.ts';
 import { SLICE_BYTES_MAX } from '../control/frames.ts';
 import { isDiskFull } from '../disk-full.ts';
+import type { Attributes } from '../preserved-attributes.ts';
+import type { ReceivedFile } from './received-file.ts';
 import { temporaryPath } from './temporary-files.ts';
 
-const NAMES_TRIED_MAX = 10_000;
+export const NAMES_TRIED_MAX = 10_000;
+/** A copy by the system shows no progress and cannot be interrupted, so it must be short. */
+const COPY_AT_ONCE_BYTES_MAX = 1024 ** 3;
 /** The error codes of link() on file systems without hard links. */
 const NO_HARD_LINKS = ['EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS', 'EMLINK', 'EINVAL'];
 
-export interface ReceivedFile {
-  readonly name: string;
-  readonly size: number;
-  read(offset: number, length: number): Promise<Bytes>;
-}
-
 export interface SaveOptions {
   readonly directory: string;
-  readonly signal?: AbortSignal;
-  onBytes?(bytes: number): void;
+  readonly signal?: AbortSignal | undefined;
+  readonly onBytes?: ((bytes: number) => void) | undefined;
+}
+
+interface FileOptions extends SaveOptions {
+  readonly attributes?: Attributes | undefined;
 }
 
 /** Resolves to the path. If it fails, it removes the incomplete file, and rejects with SAVE_FULL or SAVE_FAILED. */
-export async function saveFile(file: ReceivedFile, options: SaveOptions): Promise<string> {
+export async function saveFile(file: ReceivedFile, options: FileOptions): Promise<string> {
   const { directory } = options;
   const temporary = temporaryPath(directory);
   try {
@@ -46,26 +58,64 @@ export async function saveFile(file: ReceivedFile, options: SaveOptions): Promis
   }
 }
 
-async function write(
-  path: string,
-  file: ReceivedFile,
-  { signal, onBytes }: SaveOptions,
-): Promise<void> {
+async function write(path: string, file: ReceivedFile, options: FileOptions): Promise<void> {
+  const { signal, onBytes, attributes } = options;
+  const mode = attributes?.isExecutable ? 0o777 : 0o666;
+  const isCopied = await copyAtOnce(file, path);
   // `wx` fails if the path exists, and so never follows a symbolic link.
-  const handle = await open(path, 'wx');
+  const handle = await open(
+    path,
+    isCopied ? constants.O_WRONLY | constants.O_NOFOLLOW : 'wx',
+    mode,
+  );
   try {
-    for (let offset = 0; offset < file.size; ) {
-      signal?.throwIfAborted();
-      const length = Math.min(SLICE_BYTES_MAX, file.size - offset);
-      const bytes = await file.read(offset, length);
-      if (bytes.length !== length) throw new AgentError('ENTRY_UNKNOWN');
-      await writeAll(handle, bytes);
-      offset += length;
-      onBytes?.(offset);
-    }
+    // The copy has the mode of the blob. Some file systems have neither modes nor times to set.
+    if (isCopied) await handle.chmod(mode & ~process.umask()).catch(() => {});
+    else await copySlices(file, (bytes) => writeAll(handle, bytes), { signal, onBytes });
+    if (attributes) await handle.utimes(new Date(), timeOf(attributes.modifiedMs)).catch(() => {});
     await handle.sync();
   } finally {
     await handle.close();
+  }
+}
+
+/** In seconds. Half a microsecond more keeps the rounding from losing a millisecond. */
+export function timeOf(ms: number): number {
+  return ms / 1000 + 5e-7;
+}
+
+/** Lets the system copy the file, or share its blocks where the file system can. False if it did neither. */
+async function copyAtOnce({ path: source, size }: ReceivedFile, path: string): Promise<boolean> {
+  if (source === undefined) return false;
+  try {
+    const isSameDisk = (await stat(source)).dev === (await stat(dirname(path))).dev;
+    const mayCopy = isSameDisk && size <= COPY_AT_ONCE_BYTES_MAX;
+    const { COPYFILE_EXCL, COPYFILE_FICLONE, COPYFILE_FICLONE_FORCE } = constants;
+    await copyFile(
+      source,
+      path,
+      COPYFILE_EXCL | (mayCopy ? COPYFILE_FICLONE : COPYFILE_FICLONE_FORCE),
+    );
+    return true;
+  } catch (error) {
+    if (isDiskFull(error)) throw error;
+    return false;
+  }
+}
+
+export async function copySlices(
+  file: Pick<ReceivedFile, 'size' | 'read'>,
+  write: (bytes: Bytes) => Promise<void>,
+  { signal, onBytes }: Omit<SaveOptions, 'directory'>,
+): Promise<void> {
+  for (let offset = 0; offset < file.size; ) {
+    signal?.throwIfAborted();
+    const length = Math.min(SLICE_BYTES_MAX, file.size - offset);
+    const bytes = await file.read(offset, length);
+    if (bytes.length !== length) throw new AgentError('ENTRY_UNKNOWN');
+    await write(bytes);
+    offset += length;
+    onBytes?.(offset);
   }
 }
 
@@ -104,7 +154,7 @@ async function renameToFreeName(temporary: string, path: string): Promise<boolea
   return true;
 }
 
-function codeOf(error: unknown): string {
+export function codeOf(error: unknown): string {
   return error instanceof Error && 'code' in error ? String(error.code) : '';
 }
 

@@ -18,7 +18,7 @@ export function temporaryPath(directory: string): string {
   return join(directory, `.rockpool-${COMPUTER}-${process.pid}-${random}.part`);
 }
 
-/** Deletes the temporary files of killed commands. Never rejects, because saving a file reports the same problems. */
+/** Deletes the temporary files and folders of killed commands. Never rejects, because saving a file reports the same problems. */
 export async function removeLeftovers(directory: string): Promise<void> {
   const names = await readdir(directory).catch(() => []);
   for (const name of names) {
@@ -26,7 +26,8 @@ export async function removeLeftovers(directory: string): Promise<void> {
     if (isTemporary === undefined) continue;
     const path = join(directory, name);
     const hasEnded = computer === COMPUTER && !isRunning(Number(pid));
-    if (hasEnded || (await isUnchanged(path))) await rm(path, { force: true }).catch(() => {});
+    if (hasEnded || (await isUnchanged(path)))
+      await rm(path, { recursive: true, force: true }).catch(() => {});
   }
 }
 

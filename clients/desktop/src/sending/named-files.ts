@@ -1,6 +1,7 @@
 // Finds the files for a path on the command line. Node decodes arguments as UTF-8 and replaces invalid bytes with U+FFFD.
-// Files with such names are found by decoding the names in the directory in the same way.
+// Linux shows the bytes in /proc. If they are lost, as behind npx, the names in the directory are decoded in the same way.
 
+import { isUtf8 } from 'node:buffer';
 import { readdir, stat } from 'node:fs/promises';
 
 const REPLACEMENT = '\ufffd';
@@ -14,8 +15,14 @@ export interface NamedFile {
 }
 
 /** All files that the path may mean. There can be several if their names differ only in invalid bytes. */
-export async function filesNamed(path: string): Promise<readonly NamedFile[]> {
-  if (!path.includes(REPLACEMENT) || (await exists(path))) return [{ path, location: path }];
+export async function filesNamed(
+  path: string,
+  typedBytes?: (argument: string) => readonly Buffer[],
+): Promise<readonly NamedFile[]> {
+  if (!path.includes(REPLACEMENT)) return [{ path, location: path }];
+  const typed = typedBytes?.(path) ?? [];
+  if (typed.some((bytes) => !isUtf8(bytes))) return typed.map((location) => ({ path, location }));
+  if (await exists(path)) return [{ path, location: path }];
   let matches: Buffer[] = [Buffer.alloc(0)];
   for (const [at, part] of path.split(SLASH).entries()) {
     const next: Buffer[] = [];
@@ -53,4 +60,12 @@ export function fileNameOf(location: string | Buffer): string {
   } catch {
     return new TextDecoder('windows-1252').decode(name);
   }
+}
+
+/** Why a file could not be opened, to follow its name. */
+export function reasonOf(error: unknown): string {
+  const code = error instanceof Error && 'code' in error ? String(error.code) : 'unreadable';
+  if (code === 'ENOENT') return 'does not exist';
+  const isDenied = code === 'EACCES' || code === 'EPERM';
+  return isDenied ? 'cannot be read: permission denied' : `cannot be read: ${code}`;
 }

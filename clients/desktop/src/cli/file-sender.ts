@@ -1,0 +1,198 @@
+// Offers what `rockpool send` names, one after another, and reports the deliveries.
+
+import type { Terminal } from '@rockpool/cli';
+import { bytesInWords, isAutoDownloaded } from '@rockpool/client-core';
+import { AgentError } from '../agent-errors.ts';
+import type { AgentConnection } from '../control/control-client.ts';
+import { type AgentProgress, DELIVERIES_MAX, type Recipient } from '../control/messages.ts';
+import { failureOf } from '../failure.ts';
+import { jsonLine, plainLine } from '../plain-text.ts';
+import type { FileToSend, ItemToSend } from '../sending/file-to-send.ts';
+import {
+  changeInWords,
+  copyOpenFile,
+  type OfferedItem,
+  type OfferOptions,
+  offerItem,
+} from '../sending/offer.ts';
+import { LiveLine } from './live-line.ts';
+import { progressLine } from './progress-line.ts';
+import {
+  deliveredMessage,
+  nobodyOnlineMessage,
+  offeredMessage,
+  skippedMessages,
+} from './send-messages.ts';
+
+/** Errors that concern only one file; the other files are still sent. */
+const SINGLE_FILE_ERRORS = ['SEND_UNREADABLE', 'SEND_CHANGED'];
+/** Originals stay open, so that one that is moved or deleted during the delivery can still be copied. */
+const OPEN_FILES_MAX = 256;
+
+interface Offer extends OfferedItem {
+  readonly path: string;
+  state: 'offered' | 'lost' | 'delivered' | 'failed';
+}
+
+export interface SenderOptions {
+  readonly isInPlace: boolean;
+  readonly json?: boolean | undefined;
+  readonly again?: boolean | undefined;
+  readonly preserve?: boolean | undefined;
+  readonly name?: string | undefined;
+}
+
+export class FileSender {
+  /** The error of the first file that could not be offered or delivered. */
+  failure: unknown;
+  /** The paths that the person typed. */
+  readonly offeredPaths = new Set<string>();
+  readonly #line: LiveLine;
+  readonly #agent: AgentConnection;
+  readonly #pool: Recipient;
+  readonly #json: boolean;
+  readonly #options: OfferOptions;
+  /** By entry. */
+  readonly #offers = new Map<string, Offer>();
+  readonly #open = new Set<FileToSend>();
+  #hasWarnedNobodyOnline = false;
+
+  constructor(terminal: Terminal, agent: AgentConnection, pool: Recipient, options: SenderOptions) {
+    this.#line = new LiveLine(terminal);
+    this.#agent = agent;
+    this.#pool = pool;
+    this.#json = options.json === true;
+    this.#options = {
+      to: { pool: pool.id },
+      again: options.again === true,
+      isInPlace: options.isInPlace,
+      isPreserved: options.preserve,
+      name: options.name,
+      input: terminal.input,
+      onRead: (progress) => this.#showReading(progress),
+    };
+  }
+
+  /** Offered files that nobody else has yet. */
+  notDelivered(): { readonly paths: readonly string[]; readonly hasOriginals: boolean } {
+    const offers = this.#offersIn('offered');
+    return {
+      paths: offers.map(({ path }) => path),
+      hasOriginals: offers.some((it) => it.isInPlace),
+    };
+  }
+
+  async close(): Promise<void> {
+    this.#line.hide();
+    await Promise.all(Array.from(this.#open, (file) => file.close()));
+  }
+
+  async offerAll(items: readonly ItemToSend[]): Promise<void> {
+    for (const item of items) {
+      try {
+        await this.#offer(item);
+      } catch (error) {
+        const failure = failureOf(error);
+        if (items.length === 1 || !SINGLE_FILE_ERRORS.includes(failure?.code ?? '')) throw error;
+        this.failure ??= error;
+        this.#tell(`${item.path} was not offered. ${failure?.message}`);
+      }
+    }
+  }
+
+  async waitForDelivery(): Promise<void> {
+    const { id: pool, device } = this.#pool;
+    for (;;) {
+      const offers = this.#offersIn('offered').slice(0, DELIVERIES_MAX);
+      if (offers.length === 0) return;
+      const entries = offers.map(({ entryId }) => entryId);
+      await this.#agent.request(
+        { op: 'delivery', pool, entries, ...(device && { device: device.id }) },
+        { onProgress: (progress) => this.#showProgress(progress) },
+      );
+      for (const offer of this.#offersIn('lost')) await this.#replaceOriginal(offer);
+    }
+  }
+
+  #offersIn(state: Offer['state']): readonly Offer[] {
+    return [...this.#offers.values()].filter((offer) => offer.state === state);
+  }
+
+  async #offer(item: ItemToSend): Promise<void> {
+    const { path, folder } = item;
+    const skipped = folder?.skipped ?? [];
+    for (const message of skippedMessages(path, skipped)) this.#tell(message);
+    for (const each of skipped) this.#printEvent('skipped', path, each);
+    const offered = await offerItem(this.#agent, item, this.#options);
+    const { entryId: entry, shortId, name, size, file, isEarlier, isInPlace } = offered;
+    if (file !== undefined && this.#open.size < OPEN_FILES_MAX) this.#open.add(file);
+    else await file?.close();
+    this.offeredPaths.add(path);
+    this.#offers.set(entry, { ...offered, path, state: 'offered' });
+    const files = folder?.original.members.filter(({ kind }) => kind !== 'folder').length;
+    // The settings of the recipients are unknown here.
+    const onRequest = (!this.#pool.isOwn && !isAutoDownloaded(size)) || undefined;
+    const facts = { size, files, isEarlier: isEarlier || undefined, isInPlace, onRequest };
+    this.#printEvent('offered', path, { entry, shortId, ...facts });
+    this.#tell(offeredMessage({ name, ...facts }, this.#pool));
+  }
+
+  /** Gives the agent a copy if the file is still open here with its content. Otherwise the offer has failed. */
+  async #replaceOriginal(offer: Offer): Promise<void> {
+    const { file, original, path, entryId, shortId } = offer;
+    offer.state = 'failed';
+    if (file !== undefined && this.#open.has(file) && (await file.isUnchanged())) {
+      const copy = await copyOpenFile(this.#agent, file, { ...this.#options, again: false });
+      this.#offers.set(copy.entryId, { ...copy, path, state: 'offered' });
+      return;
+    }
+    const change = original === undefined ? `${path} has changed.` : await changeInWords(original);
+    const error = new AgentError(
+      'SEND_ORIGINAL_LOST',
+      `${change} Its offer has the id ${shortId}.`,
+    );
+    this.#printEvent('originalLost', path, { entry: entryId, shortId });
+    if (this.#offers.size > 1) this.#tell(`${path} was not delivered. ${error.detail}`);
+    this.failure ??= error;
+  }
+
+  #showReading({ name, bytes, size }: Parameters<NonNullable<OfferOptions['onRead']>>[0]): void {
+    if (!this.#line.isVisible) return;
+    this.#line.show(
+      size === undefined
+        ? plainLine(`reading ${name}  ${bytesInWords(bytes)}`)
+        : progressLine({ name, size, bytes, bytesPerSecond: 0 }, this.#line.columns, 'reading'),
+    );
+  }
+
+  #showProgress(progress: AgentProgress): void {
+    const offer = this.#offers.get(progress.entry);
+    if (offer?.state !== 'offered') return;
+    const { entry, devices } = progress;
+    if (devices > 0) {
+      offer.state = 'delivered';
+      this.#printEvent('delivered', offer.path, { entry, devices });
+      this.#tell(deliveredMessage(offer.name, devices, this.#pool));
+    } else if (progress.isOriginalLost) offer.state = 'lost';
+    else if (progress.online === 0 && progress.bytes === 0) {
+      const { device, name } = this.#pool;
+      this.#line.show(plainLine(`Waiting for ${device?.name ?? `somebody in ${name}`}`));
+      if (this.#hasWarnedNobodyOnline) return;
+      this.#hasWarnedNobodyOnline = true;
+      this.#line.printMessage(nobodyOnlineMessage(progress.awaited ?? [], this.#pool));
+    } else if (this.#line.isVisible) {
+      this.#line.show(progressLine({ ...progress, name: offer.name }, this.#line.columns));
+    }
+  }
+
+  #tell(message: string): void {
+    this.#line.hide();
+    this.#line.printMessage(plainLine(message));
+  }
+
+  /** Prints a JSON event if --json was given. */
+  #printEvent(event: string, file: string, facts: object): void {
+    const { id, name } = this.#pool;
+    if (this.#json) this.#line.printResult(jsonLine({ event, file, pool: { id, name }, ...facts }));
+  }
+}

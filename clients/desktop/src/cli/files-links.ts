@@ -1,0 +1,116 @@
+// The actions of `rockpool files` for links with which somebody without an account gets a file.
+
+import { lstatSync } from 'node:fs';
+import { UsageError } from '@rockpool/cli';
+import { bytesInWords } from '@rockpool/client-core';
+import { choose, shortId } from '../agent/choose.ts';
+import { type FileId, LINK_LIFE_MS, type ListedLink } from '../control/file-messages.ts';
+import { durationMs } from '../control/read-since.ts';
+import { jsonLine, plainLine } from '../plain-text.ts';
+import { findFilesToSend, STANDARD_INPUT } from '../sending/file-to-send.ts';
+import { offerItem } from '../sending/offer.ts';
+import { type FilesAction, type FilesTask, fileNamed, printList, report } from './files-action.ts';
+import { download } from './files-change.ts';
+import { localTime } from './local-time.ts';
+import { skippedMessages } from './send-messages.ts';
+import { textTable } from './text-table.ts';
+
+const LIFE_MS_MAX = 30 * 24 * 3_600_000;
+
+const link: FilesAction = {
+  takes: ['ID|PATH'],
+  options: ['for', 'once', 'in-place'],
+  prepare([choice = ''], { for: time, once: isOnce = false, 'in-place': isInPlace = false }) {
+    const lifeMs = time === undefined ? LINK_LIFE_MS : (durationMs(time) ?? 0);
+    if (lifeMs === 0 || lifeMs > LIFE_MS_MAX) {
+      throw new UsageError('--for takes a time of at most 30 days, such as 30m, 12h or 7d');
+    }
+    return async (task) => {
+      const file = isPath(choice)
+        ? await offerPath(task, choice, isInPlace)
+        : await fetched(task, choice);
+      const made = (await task.agent.request({
+        op: 'link',
+        ...file,
+        lifeMs,
+        isOnce,
+      })) as ListedLink;
+      task.line.hide();
+      task.line.printResult(task.json ? jsonLine({ event: 'link', ...made }) : made.link);
+      const use = `${isOnce ? 'once ' : ''}until ${localTime(made.expiresMs)}`;
+      task.line.printMessage(
+        plainLine(`Whoever has this link can download ${made.name} ${use}, while the agent runs.`),
+      );
+    };
+  },
+};
+
+function isPath(choice: string): boolean {
+  if (choice === STANDARD_INPUT || /[/\ufffd]./.test(choice)) return true;
+  try {
+    return lstatSync(choice) !== undefined;
+  } catch {
+    return false;
+  }
+}
+
+async function fetched(task: FilesTask, choice: string): Promise<FileId> {
+  const file = await fileNamed(task, choice);
+  await download(task, file);
+  return { pool: file.pool.id, entry: file.entry };
+}
+
+/** Offers it in "My devices", where nobody else sees it. */
+async function offerPath(task: FilesTask, path: string, isInPlace: boolean): Promise<FileId> {
+  const { agent, context, signal, line } = task;
+  const pool = (await agent.request({ op: 'ownPool' })) as string;
+  const found = await findFilesToSend([path], { typedBytes: context.typedBytes, signal });
+  const [item = { path, location: path }] = found;
+  for (const message of skippedMessages(path, item.folder?.skipped ?? [])) {
+    line.printMessage(plainLine(message));
+  }
+  const { input } = context.terminal;
+  const offered = await offerItem(agent, item, { to: { pool }, again: false, isInPlace, input });
+  await offered.file?.close();
+  return { pool, entry: offered.entryId };
+}
+
+const links: FilesAction = {
+  takes: [],
+  options: [],
+  prepare: () => async (task) => {
+    const all = await task.agent.list<ListedLink>({ of: 'links', ...task.source });
+    const rowOf = (it: ListedLink) => [
+      shortId(it.id),
+      it.name,
+      bytesInWords(it.size),
+      localTime(it.expiresMs),
+      it.isOnce ? 'once' : String(it.downloads),
+      it.link,
+    ];
+    printList(task, all, {
+      event: 'link',
+      none: 'There are no links. Make one: rockpool files link FILE',
+      table: () => textTable(['id', 'name', 'size', 'until', 'downloads', 'link'], all.map(rowOf)),
+    });
+  },
+};
+
+const unlink: FilesAction = {
+  takes: ['LINK…'],
+  options: [],
+  prepare: (choices) => async (task) => {
+    const all = await task.agent.list<ListedLink>({ of: 'links' });
+    const chosen = choices.map((choice) => {
+      // An error would repeat the choice, and a link is a secret.
+      const typed = choice.includes('#') ? 'this link' : choice;
+      return all.find(({ link, id }) => link === choice || id === choice) ?? choose(all, typed);
+    });
+    for (const { id, name } of new Set(chosen)) {
+      await task.agent.request({ op: 'unlink', id });
+      report(task, { event: 'unlinked', id, name }, `The link to ${name} no longer works.`);
+    }
+  },
+};
+
+export const LINK_ACTIONS = { link, links, unlink };

@@ -1,0 +1,98 @@
+// Describes a file or folder of the person exactly enough to read it in place later, and to notice that it has changed.
+
+import type { BigIntStats } from 'node:fs';
+import { FOLDER_ENTRIES_MAX, type FolderEntry } from '@rockpool/client-core';
+
+/** The record of a folder with the most entries and the longest paths that can be sent. */
+export const RECORD_BYTES_MAX = 256 * 1024 * 1024;
+
+const RECORD_VERSION = 1;
+const KINDS: readonly unknown[] = ['file', 'executable', 'folder'];
+const SLASH = Buffer.from('/');
+
+export interface OriginalFile {
+  /** Absolute. Bytes, because a name on Linux need not be UTF-8. */
+  readonly path: Buffer;
+  readonly size: number;
+  readonly stamp: string;
+}
+
+export interface OriginalMember extends FolderEntry {
+  /** Empty for a folder. */
+  readonly stamp: string;
+}
+
+export interface OriginalFolder {
+  readonly path: Buffer;
+  readonly members: readonly OriginalMember[];
+}
+
+export type Original = OriginalFile | OriginalFolder;
+
+/**
+ * Differs for another file, and after any change. It has the time of the last change of status, because programs can set
+ * the time of modification back. It lacks the device number, which can differ after a restart.
+ */
+export function stampOf({ ino, size, mtimeNs, ctimeNs }: BigIntStats): string {
+  return `${ino}:${size}:${mtimeNs}:${ctimeNs}`;
+}
+
+export function pathBelow(folder: Uint8Array, path: Uint8Array): Buffer {
+  return Buffer.concat([folder, SLASH, path]);
+}
+
+export function fileOfMember(folder: OriginalFolder, member: OriginalMember): OriginalFile {
+  return { path: pathBelow(folder.path, member.path), size: member.size, stamp: member.stamp };
+}
+
+/** JSON, with one character for each byte of a path. */
+export function encodeOriginal(original: Original): Buffer {
+  const text = (path: Uint8Array) => Buffer.from(path).toString('latin1');
+  const facts =
+    'members' in original
+      ? {
+          members: original.members.map(({ path, kind, size, modifiedMs, stamp }) => {
+            return [text(path), kind, size, modifiedMs, stamp];
+          }),
+        }
+      : { size: original.size, stamp: original.stamp };
+  return Buffer.from(JSON.stringify({ v: RECORD_VERSION, path: text(original.path), ...facts }));
+}
+
+/** Undefined if the bytes are no record of this version. Never throws. */
+export function decodeOriginal(record: Buffer): Original | undefined {
+  try {
+    const { v, path, size, stamp, members } = JSON.parse(record.toString());
+    if (v !== RECORD_VERSION) return undefined;
+    if (members === undefined) return { path: bytes(path), size: whole(size), stamp: text(stamp) };
+    if (members.length > FOLDER_ENTRIES_MAX) return undefined;
+    return { path: bytes(path), members: members.map(decodeMember) };
+  } catch {
+    return undefined;
+  }
+}
+
+function decodeMember([path, kind, size, modifiedMs, stamp]: unknown[]): OriginalMember {
+  if (!KINDS.includes(kind)) throw new TypeError('unknown kind');
+  return {
+    path: bytes(path),
+    kind: kind as FolderEntry['kind'],
+    size: whole(size),
+    modifiedMs: whole(modifiedMs),
+    stamp: text(stamp),
+  };
+}
+
+function bytes(value: unknown): Buffer {
+  return Buffer.from(text(value), 'latin1');
+}
+
+function text(value: unknown): string {
+  if (typeof value !== 'string') throw new TypeError('not a text');
+  return value;
+}
+
+function whole(value: unknown): number {
+  if (!Number.isSafeInteger(value) || Number(value) < 0) throw new TypeError('not a count');
+  return Number(value);
+}

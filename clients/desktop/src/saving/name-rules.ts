@@ -1,0 +1,19 @@
+import { existsSync, rmSync, writeFileSync } from 'node:fs';
+import type { NameRules } from '@rockpool/client-core';
+
+/** Finds out with a test file whether the file system of this empty directory takes all names and tells them apart. */
+export function nameRulesIn(directory: string): NameRules {
+  if (process.platform !== 'linux') return 'portable';
+  const pathOf = (name: string) =>
+    Buffer.concat([Buffer.from(`${directory}/`), Buffer.from(name, 'latin1')]);
+  // A file system that ignores case may compare names exactly if they are not UTF-8, so case has its own test.
+  const names = ['case', 'colon:\xff.'];
+  try {
+    for (const name of names) writeFileSync(pathOf(name), '', { flag: 'wx' });
+    return existsSync(pathOf('CASE')) || existsSync(pathOf('colon:\xff')) ? 'portable' : 'linux';
+  } catch {
+    return 'portable';
+  } finally {
+    for (const path of names.map(pathOf)) if (existsSync(path)) rmSync(path);
+  }
+}

@@ -1,0 +1,99 @@
+// Lists what a folder to send contains. Nothing outside the folder is sent, whatever links it has.
+
+import { accessSync, constants, lstatSync, readdirSync, realpathSync, statSync } from 'node:fs';
+import { setImmediate } from 'node:timers/promises';
+import { FOLDER_ENTRIES_MAX, pathInWords } from '@rockpool/client-core';
+import { AgentError } from '../agent-errors.ts';
+import {
+  type OriginalFolder,
+  type OriginalMember,
+  pathBelow,
+  stampOf,
+} from '../originals/original.ts';
+import { fileNameOf, type NamedFile, reasonOf } from './named-files.ts';
+
+/** The calls are synchronous, which is five times as fast. Ctrl-C is noticed after this many entries. */
+const ENTRIES_PER_TURN = 1000;
+const OWNER_EXECUTES = 0o100n;
+
+export interface Skipped {
+  /** Relative to the folder. */
+  readonly path: string;
+  readonly reason: string;
+}
+
+export interface ListedFolder {
+  readonly name: string;
+  readonly original: OriginalFolder;
+  readonly skipped: readonly Skipped[];
+}
+
+/** The order depends only on the names. Rejects with SEND_UNREADABLE. */
+export async function listFolder(named: NamedFile, signal?: AbortSignal): Promise<ListedFolder> {
+  const members: OriginalMember[] = [];
+  const skipped: Skipped[] = [];
+  let path: Buffer | undefined;
+  try {
+    const root = realPath(named.location);
+    const pending = namesIn(root);
+    for (let count = 1; pending.length > 0; count++) {
+      path = pending.pop() ?? Buffer.alloc(0);
+      const member = memberAt(root, path);
+      if (typeof member === 'string') skipped.push({ path: pathInWords(path), reason: member });
+      else members.push(member);
+      if (typeof member !== 'string' && member.kind === 'folder') {
+        for (const name of namesIn(pathBelow(root, path))) pending.push(pathBelow(path, name));
+      }
+      if (count + pending.length > FOLDER_ENTRIES_MAX) {
+        const detail = `${named.path} has more than ${FOLDER_ENTRIES_MAX} entries: send its parts.`;
+        throw new AgentError('SEND_UNREADABLE', detail);
+      }
+      if (count % ENTRIES_PER_TURN === 0) await setImmediate();
+      signal?.throwIfAborted();
+    }
+    return { name: fileNameOf(root) || 'folder', original: { path: root, members }, skipped };
+  } catch (error) {
+    if (error instanceof AgentError) throw error;
+    const inside = path === undefined ? '' : `/${pathInWords(path)}`;
+    const detail = `${named.path.replace(/(?<=.)\/+$/, '')}${inside} ${reasonOf(error)}.`;
+    throw new AgentError('SEND_UNREADABLE', detail, { cause: error });
+  }
+}
+
+/** The last name first. */
+function namesIn(folder: Buffer): Buffer[] {
+  return readdirSync(folder, { encoding: 'buffer' }).sort(Buffer.compare).reverse();
+}
+
+function realPath(path: string | Buffer): Buffer {
+  return realpathSync.native(path, { encoding: 'buffer' });
+}
+
+/** The entry, or the reason why it is skipped. */
+function memberAt(root: Buffer, path: Buffer): OriginalMember | string {
+  const location = pathBelow(root, path);
+  let stats = lstatSync(location, { bigint: true });
+  if (stats.isSymbolicLink()) {
+    const target = targetOf(location);
+    if (target === undefined) return 'is a link to nothing';
+    const inside = pathBelow(root, Buffer.alloc(0));
+    const isInside = target.equals(root) || target.subarray(0, inside.length).equals(inside);
+    if (!isInside) return 'is a link out of the folder';
+    stats = statSync(target, { bigint: true });
+    if (stats.isDirectory()) return 'is a link to a folder';
+  }
+  const modifiedMs = Math.max(0, Number(stats.mtimeMs));
+  if (stats.isDirectory()) return { path, kind: 'folder', size: 0, modifiedMs, stamp: '' };
+  if (!stats.isFile()) return 'is not a regular file';
+  accessSync(location, constants.R_OK);
+  const kind = stats.mode & OWNER_EXECUTES ? 'executable' : 'file';
+  return { path, kind, size: Number(stats.size), modifiedMs, stamp: stampOf(stats) };
+}
+
+function targetOf(link: Buffer): Buffer | undefined {
+  try {
+    return realPath(link);
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,33 @@
+// Reads standard input and pipes in slices.
+
+import { constants, openSync } from 'node:fs';
+import { Socket } from 'node:net';
+import type { Bytes } from '@rockpool/protocol';
+
+/** Reads through a socket: a read of a file would block a thread, and with it the end of the process. */
+export function openPipe(location: string | Buffer): Socket {
+  const fd = openSync(location, constants.O_RDONLY | constants.O_NONBLOCK);
+  return new Socket({ fd, readable: true, writable: false });
+}
+
+/** The returned function reads the next bytes. It returns fewer than `length` only at the end. */
+export function slicesOf(input: AsyncIterable<Uint8Array>): (length: number) => Promise<Bytes> {
+  const chunks = input[Symbol.asyncIterator]();
+  let rest: Uint8Array = new Uint8Array(0);
+  return async (length) => {
+    const slice = new Uint8Array(length);
+    let filled = 0;
+    while (filled < length) {
+      if (rest.length === 0) {
+        const next = await chunks.next();
+        if (next.done) break;
+        rest = next.value;
+      }
+      const part = rest.subarray(0, length - filled);
+      slice.set(part, filled);
+      filled += part.length;
+      rest = rest.subarray(part.length);
+    }
+    return slice.subarray(0, filled);
+  };
+}
