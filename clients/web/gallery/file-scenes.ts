@@ -45,7 +45,9 @@ export function fileScenes(home: ClientView, pool: PoolView): Record<string, Cli
     },
     own,
   ];
-  return { files: { ...home, pools: [{ ...pool, entries: files, files }] } };
+  return {
+    files: { ...home, pools: [{ ...pool, entries: files, files }, ...home.pools.slice(1)] },
+  };
 }
 
 const members = PATHS.map(

@@ -48,11 +48,10 @@ pretendNotifications(name);
 pretendApp(name);
 
 const language = search.get('language') ?? undefined;
-await loadLanguage(language, { ...translations, ...pseudoTranslations });
 const isPseudo = language !== undefined && language in pseudoTranslations;
 const inLanguage = isPseudo ? withPseudoData : (rockpool: Rockpool) => rockpool;
 
-createRoot(root).render(
+const content = () =>
   scene === undefined ? (
     <main>
       <h1>Screens</h1>
@@ -81,5 +80,9 @@ createRoot(root).render(
     >
       <Page />
     </ServicesContext>
-  ),
+  );
+
+// No top-level await: a language's file may import this one, and each would wait for the other.
+void loadLanguage(language, { ...translations, ...pseudoTranslations }).then(() =>
+  createRoot(root).render(content()),
 );
