@@ -10,6 +10,8 @@ configure({ useWebWorkers: false });
 /** Some programs cannot read ZIP64, which larger files and more than 65,535 entries need. */
 const PLAIN_ZIP_BYTES_MAX = 1024 * 1024 * 1024;
 
+const BATCH_BYTES = 1024 * 1024;
+
 export interface ZipContent {
   /** An estimate. */
   readonly bytes: number;
@@ -21,10 +23,25 @@ export interface ZipEntry extends Pick<ExportedFile, 'path' | 'content'> {
   readonly modifiedMs?: number;
 }
 
+interface Progress {
+  readonly signal: AbortSignal;
+  onBytes(bytes: number): void;
+}
+
+/** After a failure, the caller can abort `out`. */
 export async function writeZip(
+  content: ZipContent,
+  out: WritableStream<Uint8Array>,
+  progress: Progress,
+): Promise<void> {
+  const writer = out.getWriter();
+  await writeEntries(content, batched(writer), progress).finally(() => writer.releaseLock());
+}
+
+async function writeEntries(
   { bytes, files }: ZipContent,
   out: WritableStream<Uint8Array>,
-  { signal, onBytes }: { readonly signal: AbortSignal; onBytes(bytes: number): void },
+  { signal, onBytes }: Progress,
 ): Promise<void> {
   const zip = new ZipWriter(out, {
     // Most files are compressed already.
@@ -52,6 +69,27 @@ export async function writeZip(
     await zip.add(path, readable, { ...time, executable: kind === 'executable' });
   }
   await zip.close();
+}
+
+/** Each entry is several small writes, and each write to a file takes about a millisecond. */
+function batched(writer: WritableStreamDefaultWriter<Uint8Array>): WritableStream<Uint8Array> {
+  let batch = new Uint8Array(BATCH_BYTES);
+  let length = 0;
+  const flush = async () => {
+    if (length === 0) return;
+    const full = batch.subarray(0, length);
+    [batch, length] = [new Uint8Array(BATCH_BYTES), 0];
+    await writer.write(full);
+  };
+  return new WritableStream({
+    async write(chunk) {
+      if (length + chunk.length > BATCH_BYTES) await flush();
+      if (chunk.length > BATCH_BYTES) return writer.write(chunk);
+      batch.set(chunk, length);
+      length += chunk.length;
+    },
+    close: () => flush().then(() => writer.close()),
+  });
 }
 
 /** A sender may state any time, but a ZIP file has none after 2107. */

@@ -97,16 +97,17 @@ export class ChosenFolder {
 
   /** Browsers tell neither the time of a folder nor whether a file is executable. */
   #memberOf({ path, file }: Found, folderMs: number): FolderMember {
+    const content = file ?? new Blob();
     return {
       path: utf8(path),
       kind: file ? 'file' : 'folder',
-      size: file?.size ?? 0,
+      size: content.size,
       modifiedMs: file?.lastModified ?? folderMs,
       read: async (offset, length) => {
         try {
-          return new Uint8Array(
-            await (file ?? new Blob()).slice(offset, offset + length).arrayBuffer(),
-          );
+          // Making a slice costs as much as reading a small file.
+          const part = length === content.size ? content : content.slice(offset, offset + length);
+          return new Uint8Array(await part.arrayBuffer());
         } catch (cause) {
           this.unreadable = path;
           throw cause;

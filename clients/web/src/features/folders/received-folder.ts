@@ -10,6 +10,7 @@ import {
   type Rockpool,
   safePaths,
 } from '@rockpool/client-core';
+import { BLOCK_BYTES } from '@rockpool/protocol';
 import { ownError } from '../../ui/own-error.ts';
 import { t } from './texts.ts';
 
@@ -21,6 +22,7 @@ export interface ReceivedMember extends ArchivedMember {
   readonly isRenamed: boolean;
 }
 
+const BLOCKS_KEPT = 4;
 const UTF8 = new TextDecoder();
 
 export async function openReceived(
@@ -40,7 +42,9 @@ export async function openReceived(
       source = again.value;
       return source.read(offset, length);
     });
-  const members = await openFolder({ size: source.size, read }).catch(() => undefined);
+  const members = await openFolder({ size: source.size, read: inBlocks(read) }).catch(
+    () => undefined,
+  );
   if (members === undefined) return { ok: false, error: ownError(t, 'notListed') };
   if (!members.ok) return members;
   const paths = safePaths(members.value, 'portable');
@@ -51,4 +55,18 @@ export async function openReceived(
     isRenamed: paths[at]?.isRenamed === true,
   }));
   return { ok: true, value };
+}
+
+/** Small files lie side by side, so one read from the engine serves many of them. */
+function inBlocks(read: FileSource['read']): FileSource['read'] {
+  const kept = new Map<number, Promise<Uint8Array>>();
+  return async (offset, length) => {
+    const start = offset - (offset % BLOCK_BYTES);
+    if (offset + length > start + BLOCK_BYTES) return read(offset, length);
+    const block = kept.get(start) ?? read(start, BLOCK_BYTES);
+    kept.set(start, block);
+    for (const oldest of [...kept.keys()].slice(0, -BLOCKS_KEPT)) kept.delete(oldest);
+    block.catch(() => kept.delete(start));
+    return (await block).slice(offset - start, offset - start + length);
+  };
 }

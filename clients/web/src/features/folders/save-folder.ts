@@ -11,6 +11,7 @@ import { type WrittenFolder, writeFolder } from './write-folder.ts';
 
 /** A larger file is downloaded from this device's storage, if the folder is complete there. */
 const IN_MEMORY_BYTES_MAX = 64 * 1024 * 1024;
+const PROGRESS_MS = 100;
 
 export interface Received {
   readonly poolId: Id;
@@ -50,9 +51,12 @@ export async function saveAll(
   if (parent === 'cancelled') return { ok: true, value: undefined };
   // Reads alone would download a few blocks at a time. It begins with the first one, after the person has chosen a place.
   let isFetched = entry.transfer.state === 'complete';
+  let toldMs = 0;
   const onBytes = (bytes: number) => {
     if (!isFetched) void rockpool.fetchFile(poolId, entry.id);
     isFetched = true;
+    if (Date.now() - toldMs < PROGRESS_MS) return;
+    toldMs = Date.now();
     options.onBytes(bytes);
   };
   const progress = { signal: options.signal, onBytes };
