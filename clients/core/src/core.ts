@@ -11,6 +11,8 @@ export interface Core extends PoolRoomHost {
   readonly paths: PathChoice;
   /** The open pools by id (hex), also the person's own. */
   readonly rooms: ReadonlyMap<string, PoolRoom>;
+  /** The stored pools are not all open yet. */
+  readonly isStarting: boolean;
   account(): Account | undefined;
   /** Signs this device in to the account: stores it and authenticates the socket. */
   adoptAccount(account: Account): Promise<void>;

@@ -208,6 +208,8 @@ export const METERED_AUTO_DOWNLOAD_BYTES_MAX = 10_000_000;
 export const CACHE_BYTES = 20_000_000_000;
 /** The same on a phone. */
 export const PHONE_CACHE_BYTES = 2_000_000_000;
+/** Such a file comes by itself even if the files that are awaited would fill the cache. */
+export const SMALL_FILE_BYTES_MAX = 20_000_000;
 /** The cache is checked this long after it has grown. */
 export const CACHE_CHECK_MS = 5_000;
 /** A file stays in a full cache for this long after it was requested or read. */

@@ -18,14 +18,13 @@ export function safeFileName(name: string): string {
   // A leading dot hides a file, and programs run or read some hidden files. A leading `-` looks like an option.
   const plain = trimDotsAtEnd(visible.trim().replace(/^[.\-~\s]+/u, '_'));
   if (plain === '' || /^_+$/.test(plain)) return 'file';
-  return shortened(RESERVED.test(plain) ? `_${plain}` : plain);
+  return unreserved(shortened(plain));
 }
 
 /** For a name inside a received folder, which may be hidden or look like an option, as `.git` does. */
 export function portableFileName(name: string): string {
   const visible = name.normalize('NFC').replace(CONTROL, '').replace(SEPARATORS, '_');
-  const plain = trimDotsAtEnd(visible.trim()) || '_';
-  return shortened(RESERVED.test(plain) ? `_${plain}` : plain);
+  return unreserved(shortened(trimDotsAtEnd(visible.trim())) || '_');
 }
 
 /** "film.mkv", "film (2).mkv", … */
@@ -33,6 +32,11 @@ export function numberedFileName(name: string, number: number): string {
   if (number === 1) return name;
   const { stem, extension } = splitExtension(name);
   return `${stem} (${number})${extension}`;
+}
+
+/** The last step, because shortening can leave a reserved name. */
+function unreserved(name: string): string {
+  return RESERVED.test(name) ? shortened(`_${name}`) : name;
 }
 
 function shortened(name: string): string {
@@ -51,7 +55,10 @@ function shortened(name: string): string {
 
 /** Windows ignores dots and spaces at the end of a name. */
 function trimDotsAtEnd(name: string): string {
-  return name.replace(/[.\s]+$/u, '');
+  // A pattern that is anchored at the end would take quadratic time.
+  let end = name.length;
+  while (end > 0 && /[.\s]/u.test(name.charAt(end - 1))) end--;
+  return name.slice(0, end);
 }
 
 function splitExtension(name: string): { readonly stem: string; readonly extension: string } {

@@ -1,9 +1,10 @@
 import { randomBytes } from 'node:crypto';
 import t from 'tap';
+import { createRockpool } from '../src/index.ts';
 import { CACHE_CHECK_MS, CACHE_GRACE_MS } from '../src/limits.ts';
-import { act, restart } from '../testing/conversation.ts';
+import { act, restart, threeInAPool, userOf } from '../testing/conversation.ts';
 import { offer, transferOf, untilComplete } from '../testing/files.ts';
-import { fileOf, stopAll, type TestClient, twoInAPool } from '../testing/index.ts';
+import { fileOf, stopAll, TestClient, type TestDevice, twoInAPool } from '../testing/index.ts';
 
 /** Sends files of 1,000 bytes one after another. */
 async function send(from: TestClient, to: TestClient, names: string) {
@@ -14,6 +15,13 @@ async function send(from: TestClient, to: TestClient, names: string) {
     await from.world.time.pass(1_000);
   }
   return ids;
+}
+
+async function asIfStoredEarlier(client: TestClient, place: TestDevice) {
+  await client.stop();
+  const rows = await place.store.list('fileUse/');
+  await place.store.write(rows.map(([key]) => [key, undefined]));
+  return restart(client, place);
 }
 
 const here = ({ files }: TestClient) =>
@@ -68,13 +76,58 @@ t.test(
   },
 );
 
+t.test('a whisper is unsent until its recipient has it, whoever else does', async (t) => {
+  const { world, a, b, c } = await threeInAPool();
+  const file = fileOf('a', randomBytes(1000));
+  const whisper = (to: string) =>
+    a.succeeds(a.rockpool.offerFile(a.pool.id, file, { whisperTo: to }));
+  const away = userOf(b);
+  await b.stop();
+  await untilComplete(c, (await whisper(userOf(c))).entryId);
+  const { entryId } = await whisper(away);
+  await world.time.pass(2_000);
+  t.match(transferOf(a, entryId), { isUnsent: true, delivery: { devices: 0 } });
+  t.same(await a.succeeds(a.rockpool.freeUp(1)), { freedBytes: 0 });
+  await stopAll(a, c);
+});
+
+t.test('a slow start deletes nothing that a pool still needs', async (t) => {
+  const { world, a, b, placeA } = await twoInAPool();
+  await b.stop();
+  await offer(a, fileOf('u', randomBytes(1000)));
+  await act(a, (rockpool) => rockpool.setFileSettings({ cacheBytes: 0 }));
+  await a.stop();
+  const platform = placeA.platform();
+  const list = platform.store.list.bind(platform.store);
+  const slowly = (prefix: string) =>
+    new Promise<void>((done) =>
+      world.time.after(prefix.startsWith('retraction/') ? 20_000 : 0, done),
+    );
+  const store = {
+    get: platform.store.get,
+    write: platform.store.write,
+    list: (prefix: string) => slowly(prefix).then(() => list(prefix)),
+  };
+  const again = new TestClient(world, createRockpool({ ...platform, store }), {});
+  await again.until('started', () => again.files.length > 0, 120_000);
+  await world.time.pass(2 * CACHE_CHECK_MS);
+  t.equal(here(again), 'u');
+  await again.stop();
+});
+
+t.test('an undelivered offer of a version without a cache is not freed', async (t) => {
+  const { a, b, placeA } = await twoInAPool();
+  await b.stop();
+  await offer(a, fileOf('u', randomBytes(1000)));
+  const again = await asIfStoredEarlier(a, placeA);
+  t.same(await again.succeeds(again.rockpool.freeUp(1)), { freedBytes: 0 });
+  await again.stop();
+});
+
 t.test('files that a version without a cache stored are deleted only on request', async (t) => {
   const { world, a, b, placeB } = await twoInAPool();
   await send(a, b, 'ab');
-  await b.stop();
-  const rows = await placeB.store.list('fileUse/');
-  await placeB.store.write(rows.map(([key]) => [key, undefined]));
-  const again = await restart(b, placeB);
+  const again = await asIfStoredEarlier(b, placeB);
   await act(again, (rockpool) => rockpool.setFileSettings({ cacheBytes: 0 }));
   await world.time.pass(2 * CACHE_CHECK_MS);
   t.equal(here(again), 'ab');

@@ -38,6 +38,40 @@ t.test('a paused download stays paused after a start, and then goes on', async (
   await stopAll(a, again);
 });
 
+t.test('a download that is paused during its last write is complete after a start', async (t) => {
+  const { world, a, b, placeB } = await twoInAPool();
+  const write = placeB.blobs.write.bind(placeB.blobs);
+  placeB.blobs.write = async (name, offset, data) => {
+    b.engine.swarm.pause([...b.room.files.all()][0]?.id ?? '', true);
+    await write(name, offset, data);
+  };
+  const id = await offer(a, fileOf('note', randomBytes(100)));
+  await world.time.pass(2_000);
+  await a.stop();
+  const again = await restart(b, placeB);
+  t.equal(transferOf(again, id)?.state, 'complete');
+  await again.stop();
+});
+
+t.test('a file that is sent again while its first offer is retracted arrives', async (t) => {
+  const { a, b, placeB } = await twoInAPool();
+  await b.stop();
+  const first = await offer(a, FILM);
+  const { swarm } = a.engine;
+  const shareFile = swarm.shareFile.bind(swarm);
+  swarm.shareFile = async (...shared) => {
+    const isNew = await shareFile(...shared);
+    await a.rockpool.retract(a.pool.id, first);
+    await new Promise<void>((done) => a.world.time.after(1_000, done));
+    return isNew;
+  };
+  const second = await offer(a, FILM);
+  const again = await restart(b, placeB);
+  await untilComplete(again, second);
+  t.equal(await contentHash(again, second), hashOf(CONTENT));
+  await stopAll(a, again);
+});
+
 t.test('a deleted copy comes again only on request, and stays delivered', async (t) => {
   const { world, a, b, placeB } = await twoInAPool();
   const id = await offer(a, FILM);

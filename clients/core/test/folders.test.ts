@@ -119,6 +119,11 @@ t.test('[FILE-12] no path leads out of the folder, and each change is marked', a
   ]);
 });
 
+t.test('[FILE-12] a shortened name is neither empty nor reserved', async (t) => {
+  const [dots, spaces] = [`${'.'.repeat(300)}${'x'.repeat(20)}`, `con${' '.repeat(300)}x`];
+  t.same(saved('portable', `a/${dots}/f`, spaces), ['a/_/f!', '_con!']);
+});
+
 t.test('[FILE-12] names that a system takes for the same are numbered', async (t) => {
   const paths = ['caf\u00e9', 'cafe\u0301', 'A/x', 'a/x', 'A/y', 'A', 'A/x'];
   t.same(saved('portable', ...paths), [

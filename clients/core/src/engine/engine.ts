@@ -144,6 +144,10 @@ export class Engine implements DeviceExpiryHost {
     return this.#open.own;
   }
 
+  get isStarting(): boolean {
+    return this.#stage === 'starting' || this.#stage === 'blocked';
+  }
+
   get swarm(): Swarm {
     if (this.#open.swarm === undefined) throw new Error('a device without an account has no files');
     return this.#open.swarm;

@@ -74,13 +74,13 @@ export class FileLinks {
   }
 
   stop(): void {
-    this.#links.clear();
     for (const { served } of [...this.#visits.values()]) served.connection.close();
+    this.#links.clear();
   }
 
-  /** The valid links. */
+  /** The valid links, and those whose download outlasts them. */
   list(): readonly FileLinkView[] {
-    return this.#valid().map((link) => this.#viewOf(link));
+    return this.#inUse().map((link) => this.#viewOf(link));
   }
 
   async create(
@@ -155,7 +155,7 @@ export class FileLinks {
     }
     const served = new ServedVisit({
       ...{ platform, paths, send, id: connection, file: file.value },
-      mayRead: () => this.#mayRead(link, visitor) && this.#isOffered(link),
+      mayRead: () => this.#mayRead(link, visitor) && this.#isHere(link),
       onEnd: (isComplete) => {
         this.#visits.delete(toHex(connection));
         if (isComplete) this.#countDownload(link.id).catch(() => {});
@@ -179,13 +179,20 @@ export class FileLinks {
   }
 
   async #removeExpired(): Promise<void> {
-    const visited = [...this.#visits.values()].map(({ link }) => link);
-    const needed = new Set([...visited, ...this.#valid().map(({ id }) => id)]);
-    for (const id of [...this.#links.keys()]) if (!needed.has(id)) await this.revoke(id);
+    const inUse = this.#inUse();
+    for (const link of [...this.#links.values()])
+      if (!inUse.includes(link)) await this.revoke(link.id);
   }
 
-  #isOffered({ poolId, entryId }: Link): boolean {
-    return this.#core.rooms.get(poolId)?.files.ofEntry(entryId) !== undefined;
+  #inUse(): readonly Link[] {
+    const visited = [...this.#visits.values()].flatMap(({ link }) => this.#links.get(link) ?? []);
+    return [...new Set([...this.#valid(), ...visited])];
+  }
+
+  /** False once the entry is retracted, or the file deleted here. A read would download it again. */
+  #isHere({ poolId, entryId }: Link): boolean {
+    const { rooms, swarm } = this.#core;
+    return swarm.file(rooms.get(poolId)?.files.ofEntry(entryId)?.id ?? '')?.complete === true;
   }
 
   async #open(place: Pick<Link, 'poolId' | 'entryId'>): Promise<ActionResult<FileSource>> {

@@ -22,6 +22,8 @@ export class ServedVisit {
   readonly #host: ServedVisitHost;
   readonly #reads: { readonly offset: number; readonly length: number }[] = [];
   #sentBytes = 0;
+  /** The part of them that may not have left this device. */
+  #bufferedBytes = 0;
   #isDone = false;
   #isSending = false;
   #cancelIdle = () => {};
@@ -36,10 +38,16 @@ export class ServedVisit {
         this.connection.channel?.send(encodeCbor({ name, size, type }));
       },
       onMessage: (message) => this.#onRequest(message),
-      onDrained: () => void this.#send(),
+      onDrained: () => {
+        this.#bufferedBytes = 0;
+        this.#restartIdleTimer();
+        void this.#send();
+      },
       onClose: () => {
         this.#cancelIdle();
-        host.onEnd(this.#isDone || (this.hasBegun && this.#sentBytes >= size));
+        host.onEnd(
+          this.#isDone || (this.hasBegun && this.#sentBytes - this.#bufferedBytes >= size),
+        );
       },
     });
   }
@@ -71,6 +79,7 @@ export class ServedVisit {
           return this.connection.close();
       }
       this.#sentBytes += data.length;
+      this.#bufferedBytes = channel.bufferedBytes;
     }
     this.#isSending = false;
   }

@@ -48,7 +48,8 @@ export class DownloadQueue {
       if (!download.hasUsableSource) continue;
       if (active >= DOWNLOADS_ACTIVE_MAX && blocks >= BLOCKS_PENDING_MAX) return;
       download.pump();
-      if (!download.wantsAll) continue;
+      // Its sources may have nothing more to give.
+      if (!download.wantsAll || !(download.receiving || download.isQueued)) continue;
       active++;
       blocks += download.file.blocks - download.file.held.count;
     }

@@ -327,7 +327,8 @@ export class Download {
     if (!file.held.set(block)) return;
     this.#cancelDuplicates(block);
     this.#host.onBlock?.(source.peer, length);
-    if (file.held.full && !this.#isStopped) {
+    // Also if it was stopped during this write, or the complete file would never be saved.
+    if (file.held.full) {
       this.#isStopped = true;
       this.#host.onComplete?.();
     }

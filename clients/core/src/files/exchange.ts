@@ -302,7 +302,9 @@ export class BlockExchange {
         moved.bytes += bytes;
         this.#onProgress(fileState, announce);
       },
-      onComplete: () => this.#onComplete(fileState),
+      onComplete: () => {
+        if (this.#registry.get(file.id)?.file === file) this.#onComplete(fileState);
+      },
       onFailed: (download) => {
         this.#downloads.remove(download);
         reads.cancel();

@@ -20,7 +20,7 @@ const rowShape = map({
   v: oneOf(1),
   flags: array(text(32), 16),
   usedMs: uint(),
-  offers: array(tuple(text(64), oneOf('unsent', 'sent')), POOLS_STORED_MAX),
+  offers: array(tuple(text(129), oneOf('unsent', 'sent')), POOLS_STORED_MAX),
 });
 
 export interface FileUse {
@@ -34,8 +34,17 @@ export interface FileUse {
   isOlderThanCache: boolean;
   /** When it was last requested or opened; 0 if never. */
   usedMs: number;
-  /** By the pools (hex) in which this device offered it: whether a recipient has had all of it. */
+  /** By `offerKey`, for each offer of this device: whether a recipient has had all of it. */
   readonly offers: Map<string, 'unsent' | 'sent'>;
+}
+
+/** Names to whom a file is offered: a pool or, for a whisper, one user there. Both in hex. */
+export function offerKey(pool: string, whisperTo?: string): string {
+  return whisperTo === undefined ? pool : `${pool}/${whisperTo}`;
+}
+
+export function poolOfOffer(key: string): string {
+  return key.split('/')[0] ?? key;
 }
 
 export function newFileUse(): FileUse {

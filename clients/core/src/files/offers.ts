@@ -2,7 +2,7 @@
 // space. Others wait for a request.
 
 import { type Bytes, toHex } from '@rockpool/protocol';
-import { FREE_BYTES_RESERVED } from '../limits.ts';
+import { FREE_BYTES_RESERVED, SMALL_FILE_BYTES_MAX } from '../limits.ts';
 import type { Platform } from '../ports.ts';
 import type { FileRegistry } from './file-registry.ts';
 import type { StoredFileSettings } from './file-settings.ts';
@@ -86,6 +86,7 @@ export class Offers {
   async acceptsDraft(pool: string, size: number): Promise<boolean> {
     const { platform, registry, settings } = this.#host;
     if (platform.fetchesOnRequest || !settings.comesByItself(pool, size)) return false;
+    if (!this.#fitsCache(pool, size)) return false;
     for (const { file } of registry.all()) if (file.size === size) return false;
     return size <= (await this.#freeBytesLeft());
   }
@@ -114,9 +115,7 @@ export class Offers {
       if (file.complete || registry.awaited.has(fileState)) continue;
       const missing = size - file.bytesHeld;
       if (automaticIn !== undefined && !platform.fetchesOnRequest && !file.use.isDeclined) {
-        // More than the cache holds would only be deleted again.
-        const fitsCache = registry.awaited.bytes + missing <= settings.current.cacheBytes;
-        const fits = missing <= freeBytes && (fitsCache || this.#host.isOwnPool(pool));
+        const fits = missing <= freeBytes && this.#fitsCache(pool, missing);
         file.wanted ||= fits && settings.comesByItself(automaticIn, size);
       }
       if (!file.wanted) continue;
@@ -124,6 +123,13 @@ export class Offers {
       freeBytes -= missing;
     }
     for (const [pool, files] of byPool) onOffered(pool, files);
+  }
+
+  /** More than the cache holds would only be deleted again. But large files that never arrive must not hold up a photo. */
+  #fitsCache(pool: string, bytes: number): boolean {
+    const { registry, settings, isOwnPool } = this.#host;
+    if (bytes <= SMALL_FILE_BYTES_MAX || isOwnPool(pool)) return true;
+    return registry.awaited.bytes + bytes <= settings.current.cacheBytes;
   }
 
   /** Free space for further automatic downloads, after those that are pending. */

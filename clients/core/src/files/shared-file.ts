@@ -117,6 +117,12 @@ export class SharedFile {
     return (this.held.count - 1) * BLOCK_BYTES + blockLength(this.size, last);
   }
 
+  /** What it takes in this device's store. */
+  get bytesStored(): number {
+    if (this.use.isLinked) return 0;
+    return Math.max(this.bytesHeld, (this.draft?.leaves.length ?? 0) * BLOCK_BYTES);
+  }
+
   /** Sibling hashes of a block; undefined if they are unknown. */
   async proof(block: number): Promise<readonly Bytes[] | undefined> {
     await this.#migrateHashes();
@@ -198,13 +204,14 @@ export class SharedFile {
     for (const pool of other.servedPools) this.servedPools.add(pool);
   }
 
-  /** Deletes the file from this device. */
-  async remove(): Promise<void> {
+  /** Deletes the file from this device. `written`: its pending writes, which would recreate the content. */
+  async remove(written?: Promise<unknown>): Promise<void> {
     const { writer } = this.#stores;
     await this.#saving;
     await Promise.all(
       [rowKeys.file, rowKeys.fileUse].map((key) => writer.put(key(this.id), undefined)),
     );
+    await written;
     await this.removeContent();
   }
 

@@ -7,6 +7,7 @@ import { BlockExchange } from './exchange.ts';
 import { FileRegistry } from './file-registry.ts';
 import { type FileSettingsHost, StoredFileSettings } from './file-settings.ts';
 import { type FileState, type TransferFacts, transferFacts } from './file-state.ts';
+import { poolOfOffer } from './file-use.ts';
 import { HashPages } from './hash-pages.ts';
 import { importFile } from './import-file.ts';
 import { type Offer, Offers } from './offers.ts';
@@ -30,6 +31,7 @@ export class Swarm {
   readonly #offers: Offers;
   /** Pending writes. `stop` waits for them before the store is closed. */
   readonly #writes = new Set<Promise<unknown>>();
+  readonly #runningOffers = new Map<string, Promise<unknown>>();
   #loading: Promise<void> | undefined;
   #stopped = false;
 
@@ -135,20 +137,28 @@ export class Swarm {
     return known === undefined;
   }
 
-  /** This device offers the file in a pool (hex). It keeps the file until `markSent` is called. */
-  async markOffered(id: string, pool: string): Promise<void> {
-    const file = this.file(id);
-    file?.use.offers.set(pool, 'unsent');
-    if (file !== undefined) await this.#trackWrite(file.save());
+  /** Nothing may delete the file with this id while `offer` shares it and writes its entry. */
+  async whileOffering<T>(id: string, offer: () => Promise<T>): Promise<T> {
+    const running = Promise.resolve(this.#runningOffers.get(id)).then(offer);
+    const ended = running.catch(() => {});
+    this.#runningOffers.set(id, ended);
+    await ended;
+    if (this.#runningOffers.get(id) === ended) this.#runningOffers.delete(id);
+    return running;
   }
 
-  /** A recipient in the pool (hex) has all of the file. */
-  markSent(id: string, pool: string): void {
+  /** Settles when the file is not being offered any more; undefined if it is not. */
+  runningOffer(id: string): Promise<unknown> | undefined {
+    return this.#runningOffers.get(id);
+  }
+
+  /** A recipient has all of the file. `offer` is an `offerKey`. */
+  markSent(id: string, offer: string): void {
     const file = this.file(id);
-    if (file?.use.offers.get(pool) !== 'unsent' || this.#stopped) return;
-    file.use.offers.set(pool, 'sent');
+    if (file?.use.offers.get(offer) !== 'unsent' || this.#stopped) return;
+    file.use.offers.set(offer, 'sent');
     this.#save(file);
-    this.#host.onSent(id, pool);
+    this.#host.onSent(id, poolOfOffer(offer));
   }
 
   /** Serves what this device has of a file, now and later, in a further pool. */
@@ -165,9 +175,10 @@ export class Swarm {
     const fileState = this.#registry.get(id);
     if (fileState === undefined || this.#stopped) return;
     if (!this.#registry.withdraw(fileState, pools)) return this.#save(fileState.file);
+    const written = fileState.download?.written();
     this.exchange.endDownload(fileState);
     fileState.reads.cancel();
-    await this.#trackWrite(fileState.file.remove());
+    await this.#trackWrite(fileState.file.remove(written));
   }
 
   /** Adds an offer that was read in a pool. */
@@ -244,7 +255,8 @@ export class Swarm {
   async read(id: string, offset: number, wanted: number): Promise<Bytes> {
     const { clock, blobs } = this.#host.platform;
     const fileState = this.#registry.get(id);
-    if (fileState === undefined || this.#stopped) throw new Error('the file was deleted');
+    if (fileState === undefined || fileState.file.isLost || this.#stopped)
+      throw new Error('the file was deleted');
     const length = Math.min(wanted, fileState.file.size - offset);
     if (length <= 0) return new Uint8Array(0);
     fileState.file.use.usedMs = clock.nowMs();

@@ -1,7 +1,7 @@
 // Turns the paths that another person chose into paths that stay inside one folder and never name the same file twice.
 
 import { type Bytes, utf8 } from '@rockpool/protocol';
-import { FOLDER_DEPTH_MAX } from '../limits.ts';
+import { FOLDER_DEPTH_MAX, FOLDER_ENTRIES_MAX } from '../limits.ts';
 import { numberedFileName, portableFileName } from '../safe-file-name.ts';
 import type { FolderEntry } from './manifest.ts';
 
@@ -41,12 +41,18 @@ export function safePaths(
   rules: NameRules,
 ): readonly SafePath[] {
   const top = newFolder({ names: [], isRenamed: false });
+  let folders = 0;
   return entries.map(({ path, kind }) => {
     const parts = oneCharacterPerByte(path).split('/');
-    const last = parts.splice(FOLDER_DEPTH_MAX - 1).join('/') || undefined;
+    // Few deep paths can imply millions of folders.
+    const depthMax = folders < FOLDER_ENTRIES_MAX ? FOLDER_DEPTH_MAX : 1;
+    const last = parts.splice(depthMax - 1).join('/') || undefined;
     const name = last ?? parts.pop() ?? '';
     let parent = top;
-    for (const part of parts) parent = folderIn(parent, part, rules);
+    for (const part of parts) {
+      if (!parent.folders.has(part)) folders++;
+      parent = folderIn(parent, part, rules);
+    }
     const { names, isRenamed } =
       kind === 'folder' ? folderIn(parent, name, rules) : takeName(parent, name, rules);
     return { names, isRenamed };

@@ -2,6 +2,7 @@
 
 import type { Core } from '../core.ts';
 import type { FileLinkView, StorageUse, StorageView } from '../file-view.ts';
+import { poolOfOffer } from '../files/file-use.ts';
 import type { SharedFile } from '../files/shared-file.ts';
 import { CACHE_CHECK_MS, CACHE_GRACE_MS } from '../limits.ts';
 
@@ -61,6 +62,7 @@ export class FileCache {
   async #check(): Promise<void> {
     const { swarm, platform } = this.#core;
     const { cacheBytes } = swarm.settings.current;
+    if (this.#core.isStarting) return this.checkSoon();
     if (bytesOf(swarm.files().filter(takesSpace)) <= cacheBytes) return;
     const cached = (await this.#stored()).filter(({ file }) => !file.use.isOlderThanCache);
     const excess = useOf(cached).freeableBytes - cacheBytes;
@@ -76,25 +78,35 @@ export class FileCache {
     for (const { file, isFreeable } of stored.toSorted((a, b) => a.timeMs - b.timeMs)) {
       if (freed >= bytes || this.#isStopped) break;
       if (!isFreeable || swarm.file(file.id) !== file || this.#isNeeded(file)) continue;
-      freed += file.bytesHeld;
+      freed += file.bytesStored;
       await swarm.dropContent(file.id);
     }
     return freed;
   }
 
   /** Whether this device has offered the file in a pool of the person, and no recipient has had it yet. */
-  isUnsent({ use }: SharedFile): boolean {
-    const { rooms } = this.#core;
-    return [...use.offers].some(([pool, state]) => state === 'unsent' && rooms.get(pool)?.isMember);
+  isUnsent({ id, use, wanted }: SharedFile): boolean {
+    const { rooms, swarm } = this.#core;
+    // A released version did not store who has a file.
+    if (use.isOlderThanCache && !wanted) return swarm.transferFacts(id)?.completeDevices.size === 0;
+    const isOpen = (offer: string) => rooms.get(poolOfOffer(offer))?.isMember;
+    return [...use.offers].some(([offer, state]) => state === 'unsent' && isOpen(offer));
   }
 
+  /** A part that nobody asked for, and that does not grow, may never become complete. */
   #isNeeded(file: SharedFile): boolean {
-    return file.use.isKept || this.isUnsent(file) || (file.wanted && !file.complete);
+    const { swarm, isStarting } = this.#core;
+    const { id, use, wanted, complete } = file;
+    if (isStarting || use.isKept || swarm.runningOffer(id) !== undefined) return true;
+    if (complete) return this.isUnsent(file);
+    const { state, queued } = swarm.transferFacts(id) ?? {};
+    return wanted && (use.usedMs > 0 || state === 'receiving' || queued === true);
   }
 
   /** Waits until all pools are read, because any of them may have pinned a file. */
   async #stored(): Promise<readonly StoredFile[]> {
-    const { swarm, rooms } = this.#core;
+    const { swarm, rooms, replacing } = this.#core;
+    await replacing;
     await Promise.all([...rooms.values()].map((room) => room.entries()));
     const stored = new Map<string, StoredFile>();
     for (const file of swarm.files().filter(takesSpace)) {
@@ -115,12 +127,12 @@ export class FileCache {
   }
 }
 
-function takesSpace({ held, use }: SharedFile): boolean {
-  return held.count > 0 && !use.isLinked;
+function takesSpace({ bytesStored }: SharedFile): boolean {
+  return bytesStored > 0;
 }
 
 function bytesOf(files: readonly SharedFile[]): number {
-  return files.reduce((sum, { bytesHeld }) => sum + bytesHeld, 0);
+  return files.reduce((sum, { bytesStored }) => sum + bytesStored, 0);
 }
 
 function useOf(stored: readonly StoredFile[]): StorageUse {

@@ -20,6 +20,7 @@ export function createSwarm(core: Core, files: () => OwnFiles | undefined): Swar
     writer: core.writer,
     onChanged: (id) => {
       for (const room of core.rooms.values()) room.files.changed(id);
+      files()?.cache.checkSoon();
     },
     isOwnPool: (pool) => {
       const account = core.account();
@@ -66,7 +67,6 @@ export class OwnFiles {
 
   async keep(room: PoolRoom, entryId: Id, isKept: boolean): Promise<ActionResult> {
     if (isKept) await room.files.fetch(entryId);
-    else this.cache.checkSoon();
     return this.#withFile(room, entryId, (id) => this.#core.swarm.setKept(id, isKept));
   }
 
@@ -91,7 +91,6 @@ export class OwnFiles {
 
   /** What an always-on device fetches by itself is no part of the person's history. */
   onDownloaded(fileId: string): void {
-    this.cache.checkSoon();
     if (this.#core.platform.deviceKind === 'anchor') return;
     for (const room of this.#core.rooms.values()) {
       const [entryId] = room.files.entriesOf(fileId);

@@ -10,6 +10,8 @@ import {
 import { failed, succeeded } from '../action.ts';
 import type { SendOptions } from '../conversation-view.ts';
 import type { Core } from '../core.ts';
+import { offerKey } from '../files/file-use.ts';
+import type { SharedFile } from '../files/shared-file.ts';
 import { cleanFileName } from '../messages/clean-text.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
 import type { ActionResult, FileOffer, FileSource, Id } from '../view.ts';
@@ -35,25 +37,36 @@ export async function offerFile(
   const name = cleanFileName(source.name, FILE_NAME_BYTES_MAX);
   try {
     const file = await swarm.importFile({ ...source, read: readUnchanged(source) }, audiences);
-    const isNew = await swarm.shareFile(audiences, file);
-    const { root, size } = file;
-    const isPlain = to === undefined && replyTo === undefined;
-    const earlier = once && isPlain ? await room.ownOffer(file.id, name) : undefined;
-    if (earlier !== undefined) return succeeded({ entryId: earlier, isEarlier: true });
-    let result: ActionResult<FileOffer> | undefined;
-    try {
-      await swarm.markOffered(file.id, room.id);
-      result = await write.value({ file: { v: 1, hash: 'sha256', root, size, type, name } });
-      if (result.ok) core.onOffered(room, result.value.entryId);
-      return result;
-    } finally {
-      if (!result?.ok) swarm.file(file.id)?.use.offers.delete(room.id);
-      if (isNew && !result?.ok) await swarm.withdraw(file.id, audiences).catch(() => {});
-    }
+    return await swarm.whileOffering(file.id, async () => {
+      const isNew = await swarm.shareFile(audiences, file);
+      const { id, root, size } = file;
+      const isPlain = to === undefined && replyTo === undefined;
+      const earlier = once && isPlain ? await room.ownOffer(id, name) : undefined;
+      if (earlier !== undefined) return succeeded({ entryId: earlier, isEarlier: true });
+      let result: ActionResult<FileOffer> | undefined;
+      const restore = markUnsent(swarm.file(id), offerKey(room.id, to));
+      try {
+        await swarm.file(id)?.save();
+        result = await write.value({ file: { v: 1, hash: 'sha256', root, size, type, name } });
+        if (result.ok) core.onOffered(room, result.value.entryId);
+        return result;
+      } finally {
+        if (!result?.ok) restore();
+        if (isNew && !result?.ok) await swarm.withdraw(id, audiences).catch(() => {});
+      }
+    });
   } catch (cause) {
     if (cause instanceof SourceChanged) return failed('FILE_CHANGED');
     throw cause;
   }
+}
+
+/** Returns a function that undoes it. */
+function markUnsent(file: SharedFile | undefined, offer: string): () => void {
+  const offers = file?.use.offers;
+  const before = offers?.get(offer);
+  offers?.set(offer, 'unsent');
+  return () => void (before === undefined ? offers?.delete(offer) : offers?.set(offer, before));
 }
 
 /** Wraps `source.read`: throws SourceChanged if a read fails, or if the file has changed after the last one. */

@@ -100,6 +100,7 @@ export class PoolEntries {
       nameOf: (user) => this.people.person(user).name,
       deviceInUse,
       isRecipient: host.isRecipient,
+      userOf: (device) => authors.userOf(device),
       show: (entryId, transfer) => this.#showTransfer(entryId, transfer),
     });
     this.#items = new MessageItems(host, {

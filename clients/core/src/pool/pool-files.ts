@@ -3,6 +3,7 @@
 import type { Bytes } from '@rockpool/protocol';
 import type { FileEntry } from '../entry-view.ts';
 import { memberAudience } from '../files/audience.ts';
+import { offerKey } from '../files/file-use.ts';
 import { fileId, type SharedFile } from '../files/shared-file.ts';
 import type { Swarm } from '../files/swarm.ts';
 import { type TransferPeople, transferView } from './transfer-view.ts';
@@ -36,6 +37,8 @@ export interface PoolFilesHost extends TransferPeople {
   /** This person (hex). */
   readonly self: string;
   readonly swarm: Swarm;
+  /** The user (hex) of a device. */
+  userOf(device: string): string | undefined;
   /** Shows the changed transfer state of an entry's file. */
   show(entryId: string, transfer: FileEntry['transfer']): void;
   /** `awaitedAuthors` may have a further member. */
@@ -65,7 +68,7 @@ export class PoolFiles {
     if (whispered !== undefined) this.#whispered.set(entryId, whispered);
     // Update again afterwards, because the swarm's events do not reach a pool that is still being opened.
     void this.#offer(entryId, file);
-    return this.#transfer(file);
+    return this.#transfer(file, whispered);
   }
 
   /** [FILE-9] The devices with which a file is exchanged. */
@@ -167,12 +170,15 @@ export class PoolFiles {
   }
 
   /** An entry that offered this file was deleted. Deletes the content, unless another entry or pool has it. */
-  withdraw(id: string, whispered: Whispered | undefined): Promise<void> {
+  async withdraw(id: string, whispered: Whispered | undefined): Promise<void> {
+    const { swarm, pool } = this.#host;
+    const offering = swarm.runningOffer(id);
+    // Not awaited, because that offer may wait for the log that this deletion is changing.
+    if (offering) return void offering.then(() => this.withdraw(id, whispered)).catch(() => {});
     const used = new Set([...this.entriesOf(id)].flatMap((entryId) => this.#audiencesOf(entryId)));
     const unused = this.audiences(whispered).filter((audience) => !used.has(audience));
-    const { swarm, pool } = this.#host;
-    if (used.size === 0) swarm.file(id)?.use.offers.delete(pool);
-    return swarm.withdraw(id, unused);
+    if (unused.length > 0) swarm.file(id)?.use.offers.delete(offerKey(pool, whispered?.to));
+    await swarm.withdraw(id, unused);
   }
 
   /** The file that an entry offers. */
@@ -193,9 +199,14 @@ export class PoolFiles {
   changed(id: string): void {
     const file = this.#byId.get(id);
     if (file === undefined) return;
-    const transfer = this.#transfer(file);
-    for (const entryId of file.entries) this.#host.show(entryId, transfer);
-    if (transfer.delivery.devices > 0) this.#host.swarm.markSent(id, this.#host.pool);
+    const { swarm, pool } = this.#host;
+    const forAll = this.#transfer(file);
+    for (const entryId of file.entries) {
+      const whispered = this.#whispered.get(entryId);
+      const transfer = whispered === undefined ? forAll : this.#transfer(file, whispered);
+      this.#host.show(entryId, transfer);
+      if (transfer.delivery.devices > 0) swarm.markSent(id, offerKey(pool, whispered?.to));
+    }
   }
 
   /** Shows again whose devices sent the files, because names have changed. */
@@ -205,10 +216,13 @@ export class PoolFiles {
     }
   }
 
-  #transfer(file: OfferedFile): FileEntry['transfer'] {
+  #transfer(file: OfferedFile, whispered?: Whispered): FileEntry['transfer'] {
     const { swarm, pool } = this.#host;
     const { id, size } = file;
     const isAutomatic = file.isAutomatic && swarm.settings.comesByItself(pool, size);
-    return transferView(swarm.transferFacts(id), { pool, size, isAutomatic }, this.#host);
+    const offer = { key: offerKey(pool, whispered?.to), size, isAutomatic };
+    const isRecipient = (device: string) => this.#host.userOf(device) === whispered?.to;
+    const people = whispered === undefined ? this.#host : { ...this.#host, isRecipient };
+    return transferView(swarm.transferFacts(id), offer, people);
   }
 }

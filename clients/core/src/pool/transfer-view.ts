@@ -30,14 +30,14 @@ export interface TransferPeople {
 
 export function transferView(
   facts: TransferFacts | undefined,
-  { pool, size, isAutomatic }: { pool: string; size: number; isAutomatic: boolean },
+  { key, size, isAutomatic }: { key: string; size: number; isAutomatic: boolean },
   { nameOf, deviceInUse, isRecipient }: TransferPeople,
 ): FileEntry['transfer'] {
   const known = facts ?? { ...NO_TRANSFER, onRequest: !isAutomatic };
   const { users, queued, onRequest, secondsLeft, failure, ...rest } = known;
   const { completeDevices, partlyOn, marks, offers, ...plain } = rest;
   const completeOn = new Set([...completeDevices].flatMap((device) => deviceInUse(device) ?? []));
-  const wasSent = offers.get(pool) === 'sent';
+  const wasSent = offers.get(key) === 'sent';
   const devices = Math.max([...completeOn].filter(isRecipient).length, wasSent ? 1 : 0);
   let blocks = 0;
   for (const [device, { count }] of partlyOn) {
@@ -46,7 +46,7 @@ export function transferView(
   return {
     ...plain,
     ...marks,
-    ...(devices === 0 && offers.has(pool) ? { isUnsent: true } : {}),
+    ...(devices === 0 && offers.has(key) ? { isUnsent: true } : {}),
     completeOn: completeOn.size + (plain.state === 'complete' ? 1 : 0),
     sources: users.map(nameOf),
     delivery: { devices, bytes: devices > 0 ? size : Math.min(size, blocks * BLOCK_BYTES) },
