@@ -7,7 +7,9 @@ import { messages } from './plugins/messages.ts';
 import { serviceWorker } from './plugins/service-worker.ts';
 
 /** Files that browsers load; source maps are only for developers. */
-const COMPRESSED = /\.(css|html|js|svg|webmanifest)$/;
+const COMPRESSED = /\.(css|html|js|mjs|svg|wasm|webmanifest)$/;
+/** Brotli would add ten seconds to each build. */
+const GZIP_ONLY = /\.(mjs|wasm)$/;
 
 /** Compresses each text file at build time instead of for every response. */
 function precompress(): Plugin {
@@ -22,7 +24,8 @@ function precompress(): Plugin {
       for (const name of readdirSync(directory, { recursive: true, encoding: 'utf8' })) {
         if (!COMPRESSED.test(name)) continue;
         const content = readFileSync(join(directory, name));
-        writeFileSync(join(directory, `${name}.br`), brotliCompressSync(content));
+        if (!GZIP_ONLY.test(name))
+          writeFileSync(join(directory, `${name}.br`), brotliCompressSync(content));
         writeFileSync(join(directory, `${name}.gz`), gzipSync(content, { level: 9 }));
       }
     },

@@ -8,6 +8,7 @@ import { digest } from '../kit/digest.ts';
 import type { ClusterTest, Journey } from '../kit/journey.ts';
 import { act } from '../kit/message-actions.ts';
 import type { Person } from '../kit/person.ts';
+import { earlyPlayStep, previewSteps, visitorStep } from '../kit/preview-steps.ts';
 
 /** More than one call of `readEntries` returns. */
 const NOTES = 120;
@@ -17,7 +18,7 @@ const SAVE_TIMEOUT_MS = 30_000;
 
 export const journey: Journey = {
   name: 'files',
-  summary: 'a folder is sent, listed and saved; a download is asked for, paused and deleted',
+  summary: 'folders, the control of downloads, previews, and a link for a visitor',
   runOnCluster: async (test) => {
     const directory = await mkdtemp(join(tmpdir(), 'rockpool-files-'));
     try {
@@ -30,6 +31,10 @@ export const journey: Journey = {
       });
       await sendFolder(test, { ada, ben, directory });
       await controlDownload(test, { ada, ben, directory });
+      await previewSteps(test, ben, ada);
+      await earlyPlayStep(test, ada, ben);
+      await visitorStep(test, ada);
+      assert.deepEqual([...ada.complaints, ...ben.complaints], []);
     } finally {
       await rm(directory, { recursive: true, force: true });
     }

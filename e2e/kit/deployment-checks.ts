@@ -29,7 +29,7 @@ export async function checkFrontDoor(cluster: Deployment): Promise<void> {
   const connect = `connect-src 'self' wss://${cluster.host}`;
   for (const rule of [
     "default-src 'none'",
-    "script-src 'self'",
+    "script-src 'self' 'wasm-unsafe-eval'",
     "frame-ancestors 'none'",
     connect,
   ]) {

@@ -67,8 +67,11 @@ const { output } = await build({
   },
 });
 const modules = output.flatMap((chunk) => (chunk.type === 'chunk' ? chunk.moduleIds : []));
-const font = join(ROOT, 'node_modules', '@fontsource-variable', 'inter');
-writeFileSync(join(DIST, 'LICENSES.txt'), licensesOf([...modules, font]));
+// The web client contains files of these as they are.
+const copied = ['@fontsource-variable/inter', 'libheif-js', 'pdfjs-dist'].map((it) =>
+  join(ROOT, 'node_modules', it),
+);
+writeFileSync(join(DIST, 'LICENSES.txt'), licensesOf([...modules, ...copied]));
 
 const installed = { name, version, license, bin, engines, dependencies, optionalDependencies };
 writeLock(join(DIST, 'package'), installed);

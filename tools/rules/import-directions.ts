@@ -32,8 +32,10 @@ const WEB_PACKAGES = [
   '@zip.js/zip.js',
   'idb',
   'intl-messageformat',
+  'libheif-js',
   'linkifyjs',
   'lucide-react',
+  'pdfjs-dist',
   'react',
   'react-dom',
   'uqr',
@@ -199,7 +201,8 @@ const FOLDER_RULES: readonly FolderRule[] = [
   },
 ];
 
-const OUR_ENTRY = /^@rockpool\/[a-z0-9-]+(\/(testing|suites|cli|push|conversation|extra))?$/;
+const OUR_ENTRY =
+  /^@rockpool\/[a-z0-9-]+(\/(testing|suites|cli|push|conversation|extra|file-link))?$/;
 
 export const importDirections: Rule = {
   name: 'imports follow the import rules',

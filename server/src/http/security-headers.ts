@@ -9,11 +9,12 @@ export function securityHeaders(...origins: readonly string[]): Readonly<Record<
   const secure = origins.every((origin) => origin.startsWith('https:'));
   const policy = [
     "default-src 'none'",
-    "script-src 'self'",
+    // The decoders of HEIC and of scanned PDFs are WebAssembly. This does not allow eval().
+    "script-src 'self' 'wasm-unsafe-eval'",
     "style-src 'self'",
     "img-src 'self' blob: data:",
     "font-src 'self'",
-    'media-src blob:',
+    "media-src 'self' blob:",
     `connect-src 'self' ${origins.map((origin) => origin.replace(/^http/, 'ws')).join(' ')}`,
     "worker-src 'self'",
     "manifest-src 'self'",

@@ -18,7 +18,7 @@ const types = (globalThis as { trustedTypes?: TrustedTypes }).trustedTypes;
 const policy = types?.createPolicy(POLICY, {
   createScriptURL(url) {
     const { origin, pathname } = new URL(url, location.href);
-    if (origin !== location.origin || !pathname.endsWith('.js')) {
+    if (origin !== location.origin || !/\.m?js$/.test(pathname)) {
       throw new TypeError(
         'the worker was not started, because its script does not belong to this page',
       );

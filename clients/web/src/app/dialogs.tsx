@@ -17,6 +17,7 @@ import { MemberDialog } from '../features/members/member-dialog.tsx';
 import { NotificationsDialog } from '../features/notifications/notifications-dialog.tsx';
 import { CreatePoolDialog } from '../features/pools/create-pool-dialog.tsx';
 import { RenamePoolDialog } from '../features/pools/rename-pool-dialog.tsx';
+import { ViewerDialog } from '../features/preview/viewer-dialog.tsx';
 import { AliasDialog } from '../features/profile/alias-dialog.tsx';
 import { ProfileDialog } from '../features/profile/profile-dialog.tsx';
 import { SettingsDialog } from '../features/rules/settings-dialog.tsx';
@@ -58,6 +59,7 @@ export function Dialogs(props: {
     case 'storage':
       return <StorageDialog pools={props.pools} onClose={onClose} />;
     case 'folder':
+    case 'view':
     case 'file-link':
       return (
         props.pool && (
@@ -109,7 +111,7 @@ export function Dialogs(props: {
 }
 
 function FileDialog(props: {
-  readonly name: 'folder' | 'file-link';
+  readonly name: 'folder' | 'file-link' | 'view';
   readonly pool: PoolView;
   readonly entryId: Id | undefined;
   readonly onClose: () => void;
@@ -118,5 +120,6 @@ function FileDialog(props: {
   if (entry === undefined) return null;
   const shown = { poolId: props.pool.id, entry, onClose: props.onClose };
   if (props.name === 'file-link') return <LinkDialog {...shown} />;
+  if (props.name === 'view') return <ViewerDialog {...shown} />;
   return entry.folder && <FolderDialog {...shown} />;
 }

@@ -24,8 +24,15 @@ export type PageState =
   | { readonly kind: 'outdated' }
   | { readonly kind: 'failed'; readonly cause: unknown };
 
+const FILE_LINK = '#file=';
+
 export async function startPage(show: (state: PageState) => void): Promise<void> {
   followLinks();
+  if (location.hash.startsWith(FILE_LINK)) {
+    // A visitor needs neither passkeys nor storage.
+    const { visitorPage } = await import('./visitor.tsx');
+    return show({ kind: 'opening', screen: visitorPage(pagePlatform(), location.hash.slice(1)) });
+  }
   keepInstallOffer();
   const by = await findMissingFeature();
   if (by !== undefined) return show({ kind: 'blocked', by });

@@ -21,6 +21,24 @@ export interface OpenPlace {
   readonly path: string;
 }
 
+/** Followed by a random name: the address of a file that a page plays. */
+export const MEDIA_PATH = '/media/';
+
+/** To the page, with a port for the answer: a MediaPart, or undefined if the page cannot read it. */
+export interface MediaQuestion {
+  readonly type: 'media';
+  readonly url: string;
+  readonly offset: number;
+  readonly length: number;
+}
+
+export interface MediaPart {
+  readonly data: Uint8Array<ArrayBuffer>;
+  /** Of the whole file. */
+  readonly size: number;
+  readonly mediaType: string;
+}
+
 /** What another app has shared with Rockpool. */
 export interface Shared {
   readonly text: string;

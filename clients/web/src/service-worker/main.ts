@@ -1,7 +1,9 @@
-// The service worker: opens the page without a network, receives what other apps share, and shows pushed messages.
+// The service worker: opens the page without a network, receives what other apps share, shows pushed messages, and
+// passes files to players.
 
-import type { Build, WorkerQuestion } from './build.ts';
+import { type Build, MEDIA_PATH, type WorkerQuestion } from './build.ts';
 import { cacheBuild, cachedAnswer, deleteUnusedBuilds } from './cached-build.ts';
+import { mediaAnswer } from './media-stream.ts';
 import { handlePush } from './push.ts';
 import { receiveShare, SHARE_PATH, takeShared } from './share-target.ts';
 
@@ -23,6 +25,7 @@ self.addEventListener('fetch', (event) => {
   const { origin, pathname } = new URL(request.url);
   if (origin !== self.location.origin) return;
   if (request.method === 'POST' && pathname === SHARE_PATH) return receiveShare(event);
+  if (pathname.startsWith(MEDIA_PATH)) return event.respondWith(mediaAnswer(event));
   const answer = request.method === 'GET' ? cachedAnswer(BUILD, request, pathname) : undefined;
   if (answer !== undefined) event.respondWith(answer);
 });

@@ -14,7 +14,7 @@ export interface SaveOptions {
 
 /** Resolves to the name under which it was saved; undefined if the person cancelled it. */
 export async function saveZip(
-  { blobs }: AppServices,
+  { blobs }: Pick<AppServices, 'blobs'>,
   content: ZipContent & { readonly name: string },
   options: SaveOptions,
 ): Promise<ActionResult<string | undefined>> {

@@ -14,11 +14,9 @@ import { Button } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { Phrases } from '../../ui/phrases.tsx';
 import { useAction } from '../../ui/use-action.ts';
-import { AudioPlayer } from '../voice/audio-player.tsx';
-import { isPlayable } from '../voice/track.ts';
+import { CardPreview, ViewButton } from '../preview/file-preview.tsx';
 import { AllowOriginal } from './allow-original.tsx';
 import { fileName } from './file-name.ts';
-import { ImagePreview } from './image-preview.tsx';
 import { NextStepButton, showFolder } from './next-step-button.tsx';
 import { ProgressBar } from './progress-bar.tsx';
 import { t } from './texts.ts';
@@ -57,10 +55,7 @@ export function FileCard({ entry, poolId }: { readonly entry: FileEntry; readonl
   const Icon = iconOf(entry);
   return (
     <article className="file-card" aria-label={t(entry.folder ? 'folder' : 'file', { name })}>
-      {transfer.state === 'complete' && <ImagePreview entry={entry} poolId={poolId} />}
-      {transfer.state === 'complete' && isPlayable(entry) && (
-        <AudioPlayer entry={entry} poolId={poolId} />
-      )}
+      <CardPreview entry={entry} poolId={poolId} />
       <div className="file-card-row">
         <Icon aria-hidden="true" className="file-card-icon" />
         <div className="file-card-words">
@@ -92,6 +87,7 @@ export function FileCard({ entry, poolId }: { readonly entry: FileEntry; readonl
         </p>
       )}
       <div className="file-card-more">
+        <ViewButton entry={entry} />
         {transfer.isOriginalLost && <AllowOriginal entry={entry} poolId={poolId} action={action} />}
         {entry.folder && transfer.state !== 'complete' && !transfer.isOriginalLost && (
           <Button look="quiet" onClick={() => showFolder(entry)}>

@@ -3,7 +3,14 @@
 import { useEffect, useState } from 'react';
 
 /** Formats that cannot contain scripts, unlike SVG. */
-const SAFE_IMAGES = new Set(['image/png', 'image/jpeg', 'image/gif', 'image/webp', 'image/avif']);
+const SAFE_IMAGES = new Set([
+  'image/png',
+  'image/jpeg',
+  'image/gif',
+  'image/webp',
+  'image/avif',
+  'image/heic',
+]);
 const PREVIEW_BYTES_MAX = 10 * 1024 * 1024;
 /** Enough for the photos and panoramas of phones. */
 export const IMAGE_PIXELS_MAX = 65_000_000;
@@ -11,10 +18,6 @@ const SIDE_PIXELS_MAX = 30_000;
 
 /** Browsers report sizes that are far too large as unreadable. */
 export type ImageFault = 'tooManyPixels' | 'unreadable';
-
-export function isShownImage(mediaType: string, size: number): boolean {
-  return SAFE_IMAGES.has(mediaType) && size <= PREVIEW_BYTES_MAX;
-}
 
 /** A browser reads only the header of an image that is not drawn. */
 export async function imageFault(blob: Blob): Promise<ImageFault | undefined> {
@@ -32,10 +35,10 @@ export async function imageFault(blob: Blob): Promise<ImageFault | undefined> {
 }
 
 /** The URL of an image once it is known to be safe, or why it is not shown. */
-export function useShownImage(blob: Blob | undefined) {
+export function useShownImage(blob: Blob | undefined, bytesMax = PREVIEW_BYTES_MAX) {
   const [shown, setShown] = useState<{ readonly url?: string; readonly fault?: ImageFault }>({});
   useEffect(() => {
-    if (blob === undefined || !isShownImage(blob.type, blob.size)) return;
+    if (blob === undefined || !SAFE_IMAGES.has(blob.type) || blob.size > bytesMax) return;
     const url = URL.createObjectURL(blob);
     let isGone = false;
     void imageFault(blob).then((fault) => isGone || setShown(fault ? { fault } : { url }));
@@ -44,6 +47,6 @@ export function useShownImage(blob: Blob | undefined) {
       URL.revokeObjectURL(url);
       setShown({});
     };
-  }, [blob]);
+  }, [blob, bytesMax]);
   return shown;
 }

@@ -1,5 +1,6 @@
 // The ways in which browsers give a folder.
 
+import { fileToSend } from '../files/photo-location.ts';
 import { ChosenFolder, type Found, Unreadable } from './chosen-folder.ts';
 import { t } from './texts.ts';
 
@@ -25,11 +26,11 @@ export function inputFolder(files: readonly File[]): ChosenFolder | undefined {
   });
 }
 
-/** Equal names are numbered when the folder is saved. */
+/** Equal names are numbered when the folder is saved. Photos lose their location, as they would one by one. */
 export function looseFolder(files: readonly File[]): ChosenFolder {
   const name = t('looseName', { date: new Date().toISOString().slice(0, 10) });
   const list = async (add: Add) => {
-    for (const file of files) add({ path: file.name, file });
+    for (const file of files) add({ path: file.name, file: await fileToSend(file) });
   };
   return new ChosenFolder(name, list, files);
 }

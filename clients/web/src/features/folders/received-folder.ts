@@ -42,9 +42,13 @@ export async function openReceived(
       source = again.value;
       return source.read(offset, length);
     });
-  const members = await openFolder({ size: source.size, read: inBlocks(read) }).catch(
-    () => undefined,
-  );
+  return receivedMembers({ size: source.size, read: inBlocks(read) });
+}
+
+export async function receivedMembers(
+  archive: Pick<FileSource, 'size' | 'read'>,
+): Promise<ActionResult<readonly ReceivedMember[]>> {
+  const members = await openFolder(archive).catch(() => undefined);
   if (members === undefined) return { ok: false, error: ownError(t, 'notListed') };
   if (!members.ok) return members;
   const paths = safePaths(members.value, 'portable');

@@ -77,7 +77,7 @@ async function intoFolder(...request: Parameters<typeof writeFolder>): Promise<S
   }
 }
 
-function zipOf(name: string, bytes: number, members: readonly ReceivedMember[]) {
+export function zipOf(name: string, bytes: number, members: readonly ReceivedMember[]) {
   const byPath = new Map(members.map((member) => [[name, ...member.names].join('/'), member]));
   // A sender may list one folder twice.
   const files = Array.from(byPath, ([path, member]) => {

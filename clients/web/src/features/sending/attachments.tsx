@@ -6,6 +6,7 @@ import { fileKey } from '../files/file-source.ts';
 import { useShownImage } from '../files/shown-images.ts';
 import type { ChosenFolder } from '../folders/chosen-folder.ts';
 import { useFolderWords } from '../folders/folder-words.ts';
+import { LocationChoice } from './location-choice.tsx';
 import { t } from './texts.ts';
 import './attachments.css';
 
@@ -31,6 +32,7 @@ export function Attachments({
           <div className="attachment-words">
             <p className="attachment-name">{file.name}</p>
             <p className="soft small">{bytesInWords(file.size)}</p>
+            <LocationChoice file={file} />
           </div>
           <IconButton
             label={t('removeNamed', { name: file.name })}

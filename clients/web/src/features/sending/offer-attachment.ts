@@ -4,6 +4,7 @@ import type { ActionResult, FileOffer, FileSource } from '@rockpool/client-core'
 import { LINKED_BYTES_MIN, type Original } from '../../adapters/linked-blobs.ts';
 import { handleOf } from '../files/file-handles.ts';
 import { fileSource } from '../files/file-source.ts';
+import { fileToSend } from '../files/photo-location.ts';
 import { ChosenFolder } from '../folders/chosen-folder.ts';
 
 export type Attachment = File | ChosenFolder;
@@ -15,9 +16,10 @@ export interface Offering {
 }
 
 export async function offerAttachment(
-  attachment: Attachment,
+  chosen: Attachment,
   { offer, isCancelled, onRead }: Offering,
 ): Promise<ActionResult<FileOffer>> {
+  const attachment = chosen instanceof File ? await fileToSend(chosen) : chosen;
   const isFolder = attachment instanceof ChosenFolder;
   const opened = isFolder
     ? await attachment.source()
