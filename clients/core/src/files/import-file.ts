@@ -1,7 +1,7 @@
 // Hashes a file block by block with constant memory. Unless the platform can read it in place, the same pass copies it into
 // this device's store, from which it is served after a restart.
 
-import { BLOCK_BYTES, type Bytes, blockCount, leafInput, sha256Bytes } from '@rockpool/protocol';
+import { BLOCK_BYTES, type Bytes, blockCount, sha256Bytes } from '@rockpool/protocol';
 import { freeBuffer } from '../free-buffer.ts';
 import { HASH_PARALLEL_BLOCKS } from '../limits.ts';
 import type { Platform } from '../ports.ts';
@@ -54,6 +54,7 @@ async function copyAndHash(
   if (blocks === 0) return sha256Bytes(new Uint8Array(0));
   const roots = new Uint8Array(Math.ceil(blocks / PAGE_LEAVES) * HASH_BYTES);
   const leaves = new Uint8Array(Math.min(blocks, PAGE_LEAVES) * HASH_BYTES);
+  const inputs: Bytes[] = [];
   // Read the next piece while the previous one is hashed and written.
   let pending: readonly Promise<void>[] = [];
   try {
@@ -66,7 +67,7 @@ async function copyAndHash(
       if (block > 0) onStored?.(block);
       pending = [
         ...(isLinked ? [] : [platform.blobs.write(blob, offset, piece)]),
-        hashBlocks(platform, piece, leaves.subarray((block % PAGE_LEAVES) * HASH_BYTES)),
+        hashBlocks(platform, piece, inputs, leaves.subarray((block % PAGE_LEAVES) * HASH_BYTES)),
       ];
       // The blocks are copied for hashing by now.
       if (isLinked && length < source.size) freeBuffer(piece);
@@ -86,12 +87,20 @@ async function copyAndHash(
   return hashes.fillTop(roots);
 }
 
-async function hashBlocks(platform: Platform, piece: Bytes, leaves: Bytes): Promise<void> {
+/** `inputs` are buffers for a leaf's prefix, which is 0, and a block. They are used again for the next piece. */
+async function hashBlocks(
+  platform: Platform,
+  piece: Bytes,
+  inputs: Bytes[],
+  leaves: Bytes,
+): Promise<void> {
   const hashes: Promise<void>[] = [];
   for (let at = 0; at < piece.length; at += BLOCK_BYTES) {
-    const input = leafInput(piece.subarray(at, at + BLOCK_BYTES));
-    const hashed = platform.crypto.sha256(input).then((leaf) => {
-      freeBuffer(input);
+    const block = piece.subarray(at, at + BLOCK_BYTES);
+    const input = inputs[hashes.length] ?? new Uint8Array(1 + block.length);
+    inputs[hashes.length] = input;
+    input.set(block, 1);
+    const hashed = platform.crypto.sha256(input.subarray(0, 1 + block.length)).then((leaf) => {
       leaves.set(leaf, (at / BLOCK_BYTES) * HASH_BYTES);
     });
     hashes.push(hashed);
