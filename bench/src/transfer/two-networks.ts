@@ -23,12 +23,14 @@ export function missingForNetworks(): Promise<string | undefined> {
   return NetworkNamespaces.missingRequirement([{ program: 'tc', from: 'iproute2' }]);
 }
 
+let openedCount = 0;
+
 /** `link` creates the interfaces SENDER_END and RECEIVER_END. */
 export async function twoNetworks(
   link: (spaces: NetworkNamespaces) => Promise<void>,
 ): Promise<TwoNetworks> {
   await using opening = new AsyncDisposableStack();
-  const spaces = await NetworkNamespaces.open('bench');
+  const spaces = await NetworkNamespaces.open(`bench${++openedCount}`);
   opening.defer(() => spaces.remove());
   await spaces.add('sender');
   await spaces.add('receiver');

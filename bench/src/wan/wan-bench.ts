@@ -20,8 +20,8 @@ const MIB = 2 ** 20;
 /** In each direction. */
 const LINK = { delayMs: 50, lossPercent: 1 };
 /** Convert --seconds to sizes that take a similar time. The smaller one gains more from the fast start of a connection. */
-const ENGINE_MIB_PER_SECOND = 6;
-const PLAIN_MIB_PER_SECOND = 1.5;
+const ENGINE_MIB_PER_SECOND = 4;
+const PLAIN_MIB_PER_SECOND = 1;
 const MIB_PER_SECOND_MIN = 0.03;
 
 type Open = (networks: TwoNetworks, bytes: number) => Promise<Transfer>;
@@ -81,18 +81,22 @@ function contestant(
     description,
     async measure(seconds) {
       const bytes = seconds * mibPerSecond * MIB;
-      const rateOf = async (open: Open) => {
-        await using networks = await twoNetworks((spaces) =>
+      await using running = new AsyncDisposableStack();
+      const transfers = new Map<string, Transfer>();
+      for (const [name, open] of Object.entries(pairs)) {
+        const link = await twoNetworks((spaces) =>
           joinBySlowLink(spaces, SENDER_END, RECEIVER_END, LINK),
         );
-        const transfer = await open(networks, bytes);
-        return (await measureTransfer(transfer, bytes, MIB_PER_SECOND_MIN)).mibPerSecond;
-      };
-      const sample: Record<string, number> = {};
-      for (const [name, open] of Object.entries(pairs)) {
-        sample[`mibPerSecond.${name}`] = await rateOf(open);
+        const transfer = await open(running.use(link), bytes);
+        running.defer(() => transfer.stop());
+        transfers.set(name, { ...transfer, stop: async () => {} });
       }
-      return sample;
+      // At the same time, each on its own link: they wait for the network, and hardly use the CPU.
+      const rates = [...transfers].map(async ([name, transfer]) => {
+        const { mibPerSecond } = await measureTransfer(transfer, bytes, MIB_PER_SECOND_MIN);
+        return [`mibPerSecond.${name}`, mibPerSecond] as const;
+      });
+      return Object.fromEntries(await Promise.all(rates));
     },
   };
 }
