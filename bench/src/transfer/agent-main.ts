@@ -1,17 +1,15 @@
 // A desktop agent that the bench controls: the engine with the desktop's platform. It creates its account with a fake
 // passkey.
 import { createHash } from 'node:crypto';
-import { open } from 'node:fs/promises';
-import { basename } from 'node:path';
 import {
   type ActionResult,
   createRockpool,
   type FileEntry,
-  type FileSource,
   type Rockpool,
 } from '@rockpool/client-core';
 import { FakeAuthenticator } from '@rockpool/client-core/testing';
 import { type DesktopPlatform, openDesktopPlatform } from '@rockpool/desktop';
+import { originalSource } from '@rockpool/desktop/testing';
 import { serveCalls } from '../harness/serve-calls.ts';
 
 const PASSPHRASE = 'a passphrase for the bench';
@@ -54,22 +52,7 @@ serveCalls({
     return '';
   },
   async offer(path) {
-    const file = await open(path);
-    try {
-      const source: FileSource = {
-        name: basename(path),
-        size: (await file.stat()).size,
-        mediaType: 'application/octet-stream',
-        read: async (offset, length) => {
-          const data = new Uint8Array(length);
-          const { bytesRead } = await file.read(data, 0, length, offset);
-          return data.subarray(0, bytesRead);
-        },
-      };
-      unwrap(await engine().offerFile(pool()?.id ?? '', source));
-    } finally {
-      await file.close();
-    }
+    unwrap(await engine().offerFile(pool()?.id ?? '', await originalSource(path)));
     return '';
   },
   async waitForCompletion(name) {

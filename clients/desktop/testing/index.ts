@@ -3,6 +3,7 @@
 export { systemClock } from '../src/adapters/clock.ts';
 export { nodeSockets } from '../src/adapters/sockets.ts';
 export { AgentProcess } from './agent-process.ts';
+export { originalSource } from './original-source.ts';
 export { revealedBy } from './revealed-addresses.ts';
 export { COMMAND, runCommand } from './run-command.ts';
 export { TestNode } from './test-node.ts';
