@@ -18,6 +18,8 @@ export class Source {
   lastActiveMs = 0;
   #window = REQUESTS_PER_CONNECTION_MIN;
   #strikes = 0;
+  /** No block has come since the last strike. */
+  #isDoubted = false;
 
   constructor(peer: Peer, blocks: number) {
     this.peer = peer;
@@ -31,7 +33,8 @@ export class Source {
 
   /** The number of requests that may be open. It follows the source's rate. */
   get window(): number {
-    return this.#window;
+    const connections = this.peer.extra?.preferred?.length ?? 1;
+    return this.#isDoubted ? 1 : Math.max(this.#window, REQUESTS_PER_CONNECTION_MIN * connections);
   }
 
   /**
@@ -39,14 +42,13 @@ export class Source {
    * few blocks back, and one that serves many devices is asked for a block only shortly before it can send it.
    */
   onBlock(tookMs: number): void {
-    const { roundTripMs = 0, extra } = this.peer;
-    const min = REQUESTS_PER_CONNECTION_MIN * (extra?.preferred?.length ?? 1);
-    const step = tookMs <= roundTripMs + REQUEST_QUEUE_MS ? 1 : -1;
-    this.#window = Math.min(REQUESTS_PER_SOURCE_MAX, Math.max(min, this.#window + step));
+    const step = tookMs <= (this.peer.roundTripMs ?? 0) + REQUEST_QUEUE_MS ? 1 : -1;
+    this.#window = Math.min(REQUESTS_PER_SOURCE_MAX, this.window + step);
+    this.#isDoubted = false;
   }
 
   strike(): void {
     this.#strikes++;
-    this.#window = 1;
+    this.#isDoubted = true;
   }
 }

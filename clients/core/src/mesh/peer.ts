@@ -41,6 +41,7 @@ export interface PeerHandlers {
   onFrame(frame: ChannelFrame, via?: FileConnection): void;
   /** `frame` is valid only during the call. */
   onBulk(frame: Bytes): void;
+  /** Also called for each parallel connection. */
   onBulkOpen(): void;
   onBulkDrained(): void;
   onControlDrained(): void;

@@ -93,8 +93,10 @@ export class ParallelConnection {
           this.#extra?.onBulk(frame);
           freeBuffer(frame);
         } else {
+          const isFirst = this.usable !== this.#extra;
           this.usable = this.#extra;
           this.#extra?.onControl(frame);
+          if (isFirst) this.#host.handlers.onBulkOpen();
         }
       },
       onClose: () => this.close(),
