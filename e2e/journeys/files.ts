@@ -12,6 +12,8 @@ import { earlyPlayStep, previewSteps, visitorStep } from '../kit/preview-steps.t
 
 /** More than one call of `readEntries` returns. */
 const NOTES = 120;
+/** Several blocks, so that listing the folder leaves some missing. */
+const MAP_BYTES = 1_000_000;
 const FILM_BYTES = 3_000_000;
 const MODIFIED = new Date('2024-05-06T07:08:10Z');
 const SAVE_TIMEOUT_MS = 30_000;
@@ -54,18 +56,19 @@ async function sendFolder(test: ClusterTest, { ada, ben, directory }: Scene): Pr
   for (let at = 0; at < NOTES; at++)
     await writeFile(join(folder, 'notes', `${at}.txt`), `day ${at}`);
   await writeFile(join(folder, 'plan: b.txt'), 'stay at home');
+  await writeFile(join(folder, 'map.bin'), randomBytes(MAP_BYTES));
   await utimes(join(folder, 'plan: b.txt'), MODIFIED, MODIFIED);
 
   await test.step('a dropped folder is one card', async () => {
     await ada.dropPaths(folder);
     await ada
       .list('Attached files')
-      .getByText(/^121 files/)
+      .getByText(/^122 files/)
       .waitFor();
     await ada.press('Send');
     await ben.page
       .getByLabel('Folder Trip', { exact: true })
-      .getByText(/^121 files · Download/)
+      .getByText(/^122 files · Download/)
       .waitFor();
   });
   await test.step('one of its files is saved before the folder is downloaded', async () => {
@@ -77,12 +80,24 @@ async function sendFolder(test: ClusterTest, { ada, ben, directory }: Scene): Pr
       'day 117',
     );
   });
+  await test.step('its download is paused while the sender is away, and continued', async () => {
+    await ben.press('Close');
+    const address = ada.page.url();
+    await ada.open('about:blank');
+    await ben.press('Download Trip');
+    await ben.press('Pause the download of Trip');
+    await ada.open(address);
+    await ben.page.getByText('1 person online has all of it').waitFor();
+    await ben.page.getByText(/^Paused at \d+ KB of 1\.1 MB$/).waitFor();
+    await ben.press('Continue the download of Trip');
+    await ben.press('Open Trip');
+  });
   await test.step('its ZIP file has the structure, the content and the times', async () => {
     const download = ben.page.waitForEvent('download');
     await ben.press('Save as ZIP');
     const zip = new Blob([await readFile(await (await download).path())]);
     const entries = await new ZipReader(new BlobReader(zip)).getEntries();
-    assert.equal(entries.length, NOTES + 3);
+    assert.equal(entries.length, NOTES + 4);
     assert.equal(entries.find(({ filename }) => filename === 'Trip/empty/')?.directory, true);
     const plan = entries.find(({ filename }) => filename === 'Trip/plan_ b.txt');
     assert.ok(plan !== undefined && !plan.directory);
@@ -90,7 +105,6 @@ async function sendFolder(test: ClusterTest, { ada, ben, directory }: Scene): Pr
     assert.deepEqual(plan.lastModDate, MODIFIED);
     await ben.page.getByText('Saved as Trip.zip').waitFor();
     await ben.press('Close');
-    await ben.button('Open Trip').first().waitFor();
   });
 }
 
@@ -106,21 +120,12 @@ async function controlDownload(test: ClusterTest, { ada, ben, directory }: Scene
     assert.equal(await digest(await ben.save('film.bin', SAVE_TIMEOUT_MS)), await digest(film));
     await act(ben, 'film.bin', 'Delete from this device');
     await ben.button('Download film.bin').waitFor();
-  });
-  await test.step('a download is paused while the sender is away, and goes on later', async () => {
-    const address = ada.page.url();
-    await ada.open('about:blank');
-    await ben.press('Download film.bin');
-    await ben.press('Pause the download of film.bin');
-    await ben.button('Download film.bin').waitFor();
-    await ada.open(address);
-    await ben.fileCardSays('film.bin', /^1 person online has all of it$/);
     await act(ben, 'film.bin', 'Keep on this device');
     await ben.fileCardSays('film.bin', /^Complete/);
   });
   await test.step('freeing space deletes the folder, but not the kept file', async () => {
     await ben.press('Storage for files');
-    await ben.page.getByRole('button', { name: /^Free up \d+ KB$/ }).click();
+    await ben.press('Free up 1.1 MB');
     await ben.page.getByText('3.0 MB of 20.0 GB used by 1 file').waitFor();
     await ben.press('Close');
     await ben.button('Download Trip').waitFor();
