@@ -1,5 +1,5 @@
 import type { FileEntry, Id } from '@rockpool/client-core';
-import { CloudDownload, Download, FolderOpen, Pause, Play, RotateCw } from 'lucide-react';
+import { CloudDownload, Download, FolderOpen, Pause, RotateCw } from 'lucide-react';
 import { openDialog } from '../../place/use-place.ts';
 import { useServices } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
@@ -14,7 +14,7 @@ const ICONS = {
   open: FolderOpen,
   download: CloudDownload,
   pause: Pause,
-  continue: Play,
+  continue: CloudDownload,
   retry: RotateCw,
 };
 
