@@ -32,8 +32,8 @@ export interface StoredOriginals {
 }
 
 type Content = Original['content'];
-/** Resolves to undefined while the original cannot be read. */
-type Link = () => Promise<Content | undefined>;
+/** Resolves to undefined while the original cannot be read. With `isFresh`, it looks at the disk again. */
+type Link = (isFresh?: boolean) => Promise<Content | undefined>;
 
 /** Without `stored`, nothing about an original outlasts the page. */
 export async function linkedBlobs(
@@ -68,7 +68,7 @@ export async function linkedBlobs(
     async size(name) {
       const link = links.get(name);
       if (link === undefined) return blobs.size(name);
-      const content = await link();
+      const content = await link(true);
       // Reading fails if a file has changed since it was chosen.
       return content && (await readFrom(content, 0, 1)) ? content.size : undefined;
     },
@@ -77,7 +77,7 @@ export async function linkedBlobs(
       return link ? readLinked(link, offset, length) : blobs.read(name, offset, length);
     },
     async asFile(name) {
-      const content = await (links.get(name)?.() ?? blobs.asFile(name));
+      const content = await (links.get(name)?.(true) ?? blobs.asFile(name));
       return content instanceof File ? content : undefined;
     },
     remove: async (name) => (links.delete(name) ? stored?.remove(name) : blobs.remove(name)),
@@ -90,8 +90,9 @@ export async function linkedBlobs(
 }
 
 function linkTo({ handle, size, lastModified }: StoredOriginal): Link {
-  return async () => {
-    const file = await handle.getFile().catch(() => undefined);
+  let file: File | undefined;
+  return async (isFresh) => {
+    if (isFresh || !file) file = await handle.getFile().catch(() => undefined);
     return file?.size === size && file.lastModified === lastModified ? file : undefined;
   };
 }
