@@ -10,6 +10,8 @@ import { t } from './texts.ts';
 const ROW_PX = 48;
 /** A shorter list needs no search. */
 const FILTER_ROWS_MIN = 8;
+/** Sorting more would block the page. They keep the sender's order. */
+const SORTED_ROWS_MAX = 50_000;
 
 /** The files of a folder, and its empty folders. Only the rows in view are rendered. */
 export function MemberList(props: {
@@ -17,7 +19,7 @@ export function MemberList(props: {
   readonly onSave: (member: ReceivedMember) => void;
 }) {
   const [words, setWords] = useState('');
-  const all = useMemo(() => withoutFilledFolders(props.members), [props.members]);
+  const all = useMemo(() => sorted(withoutFilledFolders(props.members)), [props.members]);
   const rows = useMemo(() => {
     const wanted = words.trim().toLowerCase().normalize();
     return all.filter(({ shownPath }) => shownPath.toLowerCase().normalize().includes(wanted));
@@ -101,4 +103,10 @@ function Member(props: {
 function withoutFilledFolders(members: readonly ReceivedMember[]): readonly ReceivedMember[] {
   const filled = new Set(members.map(({ names }) => names.slice(0, -1).join('/')));
   return members.filter(({ kind, names }) => kind !== 'folder' || !filled.has(names.join('/')));
+}
+
+function sorted(rows: readonly ReceivedMember[]): readonly ReceivedMember[] {
+  if (rows.length > SORTED_ROWS_MAX) return rows;
+  const { compare } = new Intl.Collator(undefined, { numeric: true });
+  return rows.toSorted((a, b) => compare(a.shownPath, b.shownPath));
 }
