@@ -1,6 +1,12 @@
-import { type ActionResult, type FileSource, packFolder } from '@rockpool/client-core';
+import {
+  type ActionResult,
+  type FileEntry,
+  type FileSource,
+  packFolder,
+} from '@rockpool/client-core';
 import { utf8 } from '@rockpool/protocol';
 import t from 'tap';
+import { saveContent } from '../src/features/files/save-to-disk.ts';
 import { droppedFolder } from '../src/features/folders/list-folder.ts';
 import { openReceived } from '../src/features/folders/received-folder.ts';
 import { writeFolder } from '../src/features/folders/write-folder.ts';
@@ -90,11 +96,26 @@ t.test('a folder with an unreadable file is not offered, and the file is named',
   t.match(offered, { ok: false, error: { message: /^in\/lost cannot be read/ } });
 });
 
+t.test('an original is never saved by the dialog, which could empty it', async (t) => {
+  const asked: string[] = [];
+  const showSaveFilePicker = async ({ suggestedName }: { suggestedName: string }) => {
+    asked.push(suggestedName);
+  };
+  Object.assign(globalThis, { window: { showSaveFilePicker } });
+  t.teardown(() => void Reflect.deleteProperty(globalThis, 'window'));
+  for (const [name, transfer] of Object.entries({ original: { isOriginal: true }, copy: {} })) {
+    const content = { name, size: 0, read: async () => new Uint8Array() };
+    await saveContent(content, async () => undefined, { transfer } as FileEntry);
+  }
+  t.same(asked, ['copy']);
+});
+
 t.test('many files at once become one folder, which can be undone', async (t) => {
   const files = Array.from({ length: 31 }, (_, at) => new File(['x'], `${at}.txt`));
   const nothing = { files: [], folders: [] };
   t.equal(withAdded(nothing, { files: files.slice(1), folders: [] }).files.length, 30);
   const attached = withAdded(nothing, { files, folders: [] });
+  await attached.folders[0]?.source();
   t.match(attached, { files: { length: 0 }, folders: [{ files: 31, size: 31 }] });
   const undone = attached.folders.map((folder) => ungrouped(attached, folder));
   t.match(undone, [{ files: { length: 31 }, folders: { length: 0 } }]);
