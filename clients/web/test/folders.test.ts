@@ -1,9 +1,4 @@
-import {
-  type ActionResult,
-  type FileEntry,
-  type FileSource,
-  packFolder,
-} from '@rockpool/client-core';
+import { type ActionResult, type FileSource, packFolder } from '@rockpool/client-core';
 import { utf8 } from '@rockpool/protocol';
 import t from 'tap';
 import { saveContent } from '../src/features/files/save-to-disk.ts';
@@ -103,9 +98,12 @@ t.test('an original is never saved by the dialog, which could empty it', async (
   };
   Object.assign(globalThis, { window: { showSaveFilePicker } });
   t.teardown(() => void Reflect.deleteProperty(globalThis, 'window'));
-  for (const [name, transfer] of Object.entries({ original: { isOriginal: true }, copy: {} })) {
+  for (const [name, transfer] of Object.entries({
+    original: { isOriginal: true } as const,
+    copy: {},
+  })) {
     const content = { name, size: 0, read: async () => new Uint8Array() };
-    await saveContent(content, async () => undefined, { transfer } as FileEntry);
+    await saveContent(content, async () => undefined, transfer);
   }
   t.same(asked, ['copy']);
 });

@@ -26,7 +26,7 @@ export async function saveToDisk(
 ): Promise<ActionResult> {
   const opened = await rockpool.openFile(poolId, entry.id);
   if (!opened.ok) return opened;
-  const saved = await saveContent(opened.value, () => fileOf(opened.value, blobs), entry);
+  const saved = await saveContent(opened.value, () => fileOf(opened.value, blobs), entry.transfer);
   if (!saved.ok) return saved;
   if (saved.value !== undefined) void rockpool.noteSaved(poolId, entry.id, saved.value);
   return { ok: true, value: undefined };
@@ -36,10 +36,10 @@ export async function saveToDisk(
 export async function saveContent(
   content: Content & { readonly name: string },
   asBlob: () => Promise<Blob | undefined>,
-  { transfer }: FileEntry,
+  { isOriginal }: Pick<FileEntry['transfer'], 'isOriginal'> = {},
 ): Promise<ActionResult<string | undefined>> {
   // The save dialog empties the file that is chosen, which may be the original that is to be read.
-  const target = transfer.isOriginal ? undefined : await pickTarget(content.name);
+  const target = isOriginal ? undefined : await pickTarget(content.name);
   if (target === 'cancelled') return { ok: true, value: undefined };
   try {
     if (target !== undefined) await writeContent(content, target);

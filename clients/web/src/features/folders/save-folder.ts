@@ -37,7 +37,7 @@ export async function saveMember(
     for await (const slice of slicesOf({ size, read })) pieces.push(new Blob([slice]));
     return new Blob(pieces);
   };
-  return named(await saveContent({ name: names.at(-1) ?? '', size, read }, asBlob, entry));
+  return named(await saveContent({ name: names.at(-1) ?? '', size, read }, asBlob, entry.transfer));
 }
 
 export async function saveAll(
