@@ -19,6 +19,7 @@ import { identityBench } from './src/identity/identity-bench.ts';
 import { loadBench } from './src/load/load-bench.ts';
 import { raftBench } from './src/raft/raft-bench.ts';
 import { joinBench, reconnectBench } from './src/reconnect/reconnect-bench.ts';
+import { shareBench } from './src/share/share-bench.ts';
 import { signalBench } from './src/signal/signal-bench.ts';
 import { stunBench } from './src/stun/stun-bench.ts';
 import { swarmBench } from './src/swarm/swarm-bench.ts';
@@ -37,6 +38,7 @@ const BENCHES: readonly Bench[] = [
   joinBench,
   loadBench,
   reconnectBench,
+  shareBench,
   signalBench,
   stunBench,
   swarmBench,
@@ -55,7 +57,7 @@ const USAGE = `usage: npm run bench -- NAME … [--json] [--rounds 5] [--seconds
   NAME         the bench to run; --list shows all
   --json       print one line of JSON; bench/results gets the result in any case
   --rounds N   the number of measurements of each contestant
-  --seconds N  the duration of one measurement
+  --seconds N  the duration of one measurement; share: N times 256 MiB and 500 files
   --kills N    failover: how often a leader is killed (${FAILOVER_DEFAULTS.kills})
   --minutes N  failover: the time under full load in which elections are counted (${FAILOVER_DEFAULTS.minutes})`;
 

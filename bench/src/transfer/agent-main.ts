@@ -11,8 +11,8 @@ import { FakeAuthenticator } from '@rockpool/client-core/testing';
 import { type DesktopPlatform, openDesktopPlatform } from '@rockpool/desktop';
 import { originalSource } from '@rockpool/desktop/testing';
 import { serveCalls } from '../harness/serve-calls.ts';
+import { PASSPHRASE } from './agent-settings.ts';
 
-const PASSPHRASE = 'a passphrase for the bench';
 const SLICE_BYTES = 2 ** 20;
 
 const [, , dataDirectory = '', direct] = process.argv;

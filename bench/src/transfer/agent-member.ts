@@ -3,10 +3,9 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Child } from '../harness/child.ts';
+import { AGENT_MAIN } from './agent-settings.ts';
 import { cpuOf } from './cpu-by-process.ts';
 import type { Member } from './engine-member.ts';
-
-const AGENT = join(import.meta.dirname, 'agent-main.ts');
 
 interface AgentOptions {
   /** Arguments before a command that run it in a network namespace. */
@@ -22,7 +21,7 @@ export async function startAgent(
   const directory = await mkdtemp(join(tmpdir(), 'rockpool-bench-agent-'));
   const agent = await Child.start({
     command: process.execPath,
-    args: [AGENT, directory, isDirectOff ? 'off' : 'any'],
+    args: [AGENT_MAIN, directory, isDirectOff ? 'off' : 'any'],
     enter,
     servesCalls: true,
   });
