@@ -23,6 +23,8 @@ const LINES = [
   ['agent --hide-address y', '<agent><--hide-address><yes>'],
   ['service inst', '<service><install>'],
   ['service install no', '<service><install><node>'],
+  ['files his', '<files><history>'],
+  ['files link no', '<files><link><notes.txt>'],
   ['help comp', '<help><completion>'],
 ] as const;
 

@@ -28,6 +28,8 @@ export interface CommandWords {
 
 /** An option in the first lines of a usage text, as in `[--data DIR] [--json]`. */
 const OPTION = /(--[a-z][a-z-]*)(?: ((?!-)[^\s[\]]+))?/g;
+/** The first argument of one of several forms of a command, as in `rockpool files pause|delete ID`. */
+const ACTION = /^rockpool \S+ \[?([a-z][a-z|-]*)/gm;
 /** The line that explains an option, as in `  --data DIR  the data directory`. */
 const EXPLANATION = /^ {2}(--[a-z][a-z-]*)(?: ([A-Z]\S*|\w+\|\S+))? +(.+)/;
 
@@ -57,9 +59,16 @@ function argumentsIn(synopsis: string): readonly Value[] {
     .replace(OPTION, '')
     .split(/[\s[\]]+/)
     .filter((word) => /\w/.test(word));
-  return [...new Set(words.map((word) => word.replace('…', '')))].flatMap((word) => {
+  const values = [...new Set(words.map((word) => word.replace('…', '')))].flatMap((word) => {
     return valueNamed(word) ?? [];
   });
+  const actions = Array.from(synopsis.matchAll(ACTION), ([, names = '']) => names);
+  if (new Set(actions).size < 2) return values;
+  const choices = [...new Set(actions.flatMap((names) => names.split('|')))];
+  const others = values.filter(({ name }) => !actions.includes(name));
+  // Their places differ between the forms, so those that a shell can complete come first.
+  const known = others.filter(({ kind }) => kind !== 'other');
+  return [{ name: 'ACTION', kind: 'choice', choices }, ...(known.length > 0 ? known : others)];
 }
 
 function valueNamed(name: string | undefined): Value | undefined {
