@@ -22,7 +22,9 @@ const others: readonly GroupLoader[] = [
   async () => (await import('@rockpool/desktop/cli')).deviceCommands,
   async () => (await import('@rockpool/server/cli')).serverCommands,
 ];
-const loaders = [...others, async () => installationCommands(others)];
+const loaders: readonly GroupLoader[] = ['send', 'receive', 'files'].includes(process.argv[2] ?? '')
+  ? [async () => (await import('@rockpool/desktop/transfer')).transferCommands]
+  : [...others, async () => installationCommands(others)];
 
 const stopping = Promise.withResolvers<void>();
 const stop = () => {

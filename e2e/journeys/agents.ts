@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { writeFile } from 'node:fs/promises';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { AgentDevice } from '../kit/agent-device.ts';
 import { digest } from '../kit/digest.ts';
@@ -72,6 +72,21 @@ export const journey: Journey = {
           assert.equal(await digest(received), await digest(path));
         }
         await ada.fileCardSays('from-browser.bin', /On 2 other devices/);
+      });
+      await test.step('the browser and the other agent receive a folder that is read in place', async () => {
+        const folder = join(desk.directory, 'charts');
+        await mkdir(join(folder, 'north'), { recursive: true });
+        const path = await fileIn(folder, 'north/bay.bin');
+        const sent = await desk.agent.run(['send', folder, '--to', POOL, '--json']);
+        assert.match(sent.out, /"isInPlace":true/, sent.errors);
+        assert.equal(
+          await digest(join(await attic.receiveFile(), 'north/bay.bin')),
+          await digest(path),
+        );
+        await ada.page
+          .getByLabel('Folder charts', { exact: true })
+          .getByText(/^1 file/)
+          .waitFor();
       });
       await test.step('the connection check of an agent reports the network and each connection', async () => {
         const { code, out } = await desk.agent.run(['doctor', '--network', '--json']);

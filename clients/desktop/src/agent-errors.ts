@@ -173,7 +173,7 @@ export const AGENT_ERRORS = {
   ),
   SEND_ORIGINAL_LOST: entry(
     'An original was lost before anybody had it.',
-    'Send it again, with --copy if it cannot stay as it is. `rockpool files retract ID` removes the old offer.',
+    'Send it again, with --copy if it cannot stay as it is.',
   ),
   FILE_UNKNOWN: entry(
     'No file has this id or name.',

@@ -156,11 +156,14 @@ function sendAnd(path: string, change: () => void) {
   return runHere(a.data, ['send', path, '--to', 'book'], { onError });
 }
 
-t.test('an original that changes while `send` waits is named, and logged once', async (t) => {
+t.test('an original that changes while `send` waits is named, logged and retracted', async (t) => {
   const path = write('log.bin');
   const sent = await sendAnd(path, () => fs.appendFileSync(path, 'more'));
-  t.match(sent, { code: 1, errors: /log\.bin grew\. .*Send it again.*SEND_ORIGINAL_LOST/ });
+  t.match(sent, { code: 1, errors: /log\.bin grew\. Send it again.*SEND_ORIGINAL_LOST/ });
   t.match(await a.event('originalLost'), { name: 'log.bin', isUnsent: true });
+  t.equal(await listed(a, 'log.bin'), undefined);
+  await send(path, '--no-wait', '--in-place');
+  fs.rmSync(path);
   t.match(await listed(a, 'log.bin'), { state: 'originalLost' });
 });
 

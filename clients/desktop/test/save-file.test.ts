@@ -137,3 +137,16 @@ t.test('only the temporary files of killed commands are removed', async (t) => {
   t.same(readdirSync(directory).sort(), kept.sort());
   await removeLeftovers(join(directory, 'not there'));
 });
+
+t.test('a large blob is copied exactly, and an interruption leaves nothing', async (t) => {
+  const directory = t.testdir();
+  const content = randomBytes(33 * 1024 * 1024 + 5);
+  const path = join(directory, 'blob');
+  writeFileSync(path, content, { mode: 0o600 });
+  const read = async (offset: number, length: number) => content.subarray(offset, offset + length);
+  const file = { name: 'copy', size: content.length, path, read };
+  t.ok(readFileSync(await saveFile(file, { directory })).equals(content));
+  const signal = AbortSignal.abort();
+  await t.rejects(saveFile(file, { directory, signal }), { name: 'AbortError' });
+  t.same(readdirSync(directory).sort(), ['blob', 'copy']);
+});

@@ -123,6 +123,7 @@ export class OpenFiles {
     } else if (!isCurrent && entry.users === 0) {
       await this.#closeEntry(path, entry);
     }
+    if (this.#entries.size <= IDLE_FILES_MAX) return;
     const idle = [...this.#entries].filter(([, each]) => each.users === 0);
     for (const [oldPath, old] of idle.slice(0, Math.max(0, idle.length - IDLE_FILES_MAX))) {
       this.#entries.delete(oldPath);

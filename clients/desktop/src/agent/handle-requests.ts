@@ -95,7 +95,7 @@ async function answer(
     case 'next':
       return nextFile({ ...context, ...request, caller, onProgress });
     case 'saved':
-      if (!request.isPart) await saved.markSaved(request.pool, request.entry);
+      if (!request.isOnlyNoted) await saved.markSaved(request.pool, request.entry);
       // The file is saved, even if the history cannot note that.
       if (request.path) await rockpool.noteSaved(request.pool, request.entry, request.path);
       return null;

@@ -31,7 +31,11 @@ export async function findFile(
   const byName = files.filter(({ entry }) => nameOf(entry).normalize() === name);
   const [found, ...more] = byId.length > 0 ? byId : byName;
   if (found === undefined) throw new AgentError('FILE_UNKNOWN', choice);
-  if (more.length === 0) return listedFile(found);
+  if (more.length === 0) {
+    await checkOriginals(rockpool, found.pool.id, [found.entry]);
+    const now = filesOf(await poolsRead(rockpool, gone, found.pool.id));
+    return listedFile(now.find(({ entry }) => entry.id === found.entry.id) ?? found);
+  }
   const ids = [found, ...more].slice(-NAMES_SHOWN_MAX).map(({ pool, entry }) => {
     return `${byId.length > 0 ? entry.id : shortMessageId(entry.id)} in ${pool.name}`;
   });

@@ -61,6 +61,10 @@ export async function nextFile(options: NextFileOptions): Promise<ReadyFile | nu
       downloads.update(pool.id, entry);
       if (entry.transfer.state === 'receiving') options.onProgress(receivingProgress(pool, entry));
     }
+    const [oldest] = unsaved;
+    if (oldest !== undefined && unsaved.every(({ entry }) => !entry.transfer.peopleOnline)) {
+      options.onProgress({ ...receivingProgress(oldest.pool, oldest.entry), isUnavailable: true });
+    }
     if (allPools(view).some((pool) => pool.isReading)) return undefined;
     if (options.isOnce) patience.update(unsaved.map(({ entry }) => entry));
     return unsaved.length > 0 || options.wait || options.isOnce ? undefined : null;

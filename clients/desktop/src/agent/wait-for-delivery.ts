@@ -56,6 +56,9 @@ function sent(entry: FileEntry, device?: Id): Omit<AgentProgress, 'online'> {
   if (device !== undefined && holders.includes(device)) delivery = { devices: 1, bytes: size };
   // The bytes may be those of another device.
   else if (device !== undefined && delivery.devices > 0) delivery = { devices: 0, bytes: 0 };
-  const lost = isOriginalLost && delivery.devices === 0 && { isOriginalLost };
+  // Another device of the person may still deliver it.
+  const lost = isOriginalLost &&
+    delivery.devices === 0 &&
+    holders.length === 0 && { isOriginalLost };
   return { entry: id, name, size, bytesPerSecond, ...delivery, ...lost };
 }

@@ -5,14 +5,12 @@ import { agentCommand } from './agent-command.ts';
 import { devicesCommand } from './devices-command.ts';
 import { doctorCommand } from './doctor-command.ts';
 import { exportCommand } from './export-command.ts';
-import { filesCommand } from './files-command.ts';
 import { importCommand } from './import-command.ts';
 import { editCommand, reactCommand, replyCommand, retractCommand } from './message-commands.ts';
 import { messagesCommand } from './messages-command.ts';
 import { poolsCommand } from './pools-command.ts';
-import { receiveCommand } from './receive-command.ts';
 import { sayCommand } from './say-command.ts';
-import { sendCommand } from './send-command.ts';
+import { transferCommands } from './transfer-commands.ts';
 
 export const deviceCommands: CommandGroup = {
   title: 'A device of yours:',
@@ -26,9 +24,7 @@ export const deviceCommands: CommandGroup = {
     reactCommand,
     editCommand,
     retractCommand,
-    sendCommand,
-    receiveCommand,
-    filesCommand,
+    ...transferCommands.commands,
     exportCommand,
     importCommand,
     doctorCommand,

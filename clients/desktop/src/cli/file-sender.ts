@@ -147,10 +147,15 @@ export class FileSender {
       return;
     }
     const change = original === undefined ? `${path} has changed.` : await changeInWords(original);
-    const error = new AgentError(
-      'SEND_ORIGINAL_LOST',
-      `${change} Its offer has the id ${shortId}.`,
-    );
+    const error = new AgentError('SEND_ORIGINAL_LOST', change);
+    // Otherwise recipients would wait for it for good.
+    const retraction = {
+      op: 'changeFile',
+      action: 'retract',
+      pool: this.#pool.id,
+      entry: entryId,
+    } as const;
+    if (!offer.isEarlier) await this.#agent.request(retraction);
     this.#printEvent('originalLost', path, { entry: entryId, shortId });
     if (this.#offers.size > 1) this.#tell(`${path} was not delivered. ${error.detail}`);
     this.failure ??= error;

@@ -65,7 +65,7 @@ async function saveInside(task: FilesTask, file: ListedFile, inside: string, dir
     const ready = { pool, entry, name, size, from: from.name, ...(isWhisper && { isWhisper }) };
     await new FileSaver(task, line, directory, json).save(ready, async (options) => {
       const saved = await savePart(archive, part, options);
-      await noteSaved(agent, file, saved.path, 'a part');
+      await noteSaved(agent, file, saved.path, { isOnlyNoted: true });
       return saved;
     });
   });

@@ -1,7 +1,9 @@
 // `rockpool receive`: saves each file and folder that others offer once.
 
 import { type CommandContext, readOptions, type Subcommand, UsageError } from '@rockpool/cli';
-import type { ReadyFile } from '../control/messages.ts';
+import { shortMessageId } from '../agent/find-messages.ts';
+import type { AgentProgress, ReadyFile } from '../control/messages.ts';
+import { plainLine } from '../plain-text.ts';
 import { removeLeftovers } from '../saving/temporary-files.ts';
 import { FileSaver } from './file-saver.ts';
 import { LiveLine } from './live-line.ts';
@@ -15,6 +17,8 @@ import {
 
 /** Delays the message about waiting, so that it does not appear if a file is ready. */
 const WAITING_MESSAGE_DELAY_MS = 300;
+/** Connected devices say within this time that they have a file. */
+const UNAVAILABLE_MESSAGE_DELAY_MS = 2000;
 
 export const receiveCommand: Subcommand = {
   name: 'receive',
@@ -41,11 +45,21 @@ export const receiveCommand: Subcommand = {
     if (follow && isOnce) throw new UsageError('--follow contradicts --once');
     const line = new LiveLine(context.terminal);
     let saver: FileSaver | undefined;
+    let unavailable: NodeJS.Timeout | undefined;
+    const explained = new Set<string>();
     const receive = async (task: AgentTask) => {
       const source = await sourceOf(task.agent, from);
       await removeLeftovers(into);
       saver = new FileSaver(task, line, into, json === true);
-      const onProgress = saver.showDownload.bind(saver);
+      const onProgress = (progress: AgentProgress) => {
+        clearTimeout(unavailable);
+        if (!progress.isUnavailable) return saver?.showDownload(progress);
+        if (isOnce || explained.has(progress.entry)) return;
+        unavailable = setTimeout(() => {
+          explained.add(progress.entry);
+          line.printMessage(unavailableMessage(progress));
+        }, UNAVAILABLE_MESSAGE_DELAY_MS);
+      };
       let hasAnnounced = isOnce === true;
       const announceWaiting = () => {
         if (hasAnnounced) return;
@@ -57,7 +71,7 @@ export const receiveCommand: Subcommand = {
         const waiting = setTimeout(announceWaiting, WAITING_MESSAGE_DELAY_MS);
         const file = await task.agent
           .request({ op: 'next', wait, ...source, ...(isOnce && { isOnce }) }, { onProgress })
-          .finally(() => clearTimeout(waiting));
+          .finally(() => [waiting, unavailable].forEach(clearTimeout));
         if (file === null) return;
         await saver.save(file as ReadyFile);
       }
@@ -66,3 +80,8 @@ export const receiveCommand: Subcommand = {
     return withAgent(context, options, run, () => saver?.unfinished ?? '');
   },
 };
+
+function unavailableMessage({ name, entry }: AgentProgress): string {
+  const giveUp = `\`rockpool files delete ${shortMessageId(entry)}\` gives it up`;
+  return plainLine(`Nobody who is online has ${name}. ${giveUp}; --once does not wait for it.`);
+}

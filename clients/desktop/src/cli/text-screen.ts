@@ -9,6 +9,7 @@ import {
   type LinkingView,
 } from '@rockpool/client-core';
 import { eventOf } from '../agent/event-of.ts';
+import { shortMessageId } from '../agent/find-messages.ts';
 import type { LostOriginal } from '../agent/lost-originals.ts';
 import { allPools } from '../agent/pool-facts.ts';
 import type { News } from '../agent/report-entries.ts';
@@ -148,7 +149,7 @@ export class TextScreen implements AgentScreen {
   originalLost({ pool, entry }: LostOriginal): void {
     const name = plainLine(entry.folder?.name ?? entry.name);
     const result = entry.transfer.isUnsent
-      ? 'Nobody else has it: send it again.'
+      ? `Nobody else has it: send it again, or run \`rockpool files retract ${shortMessageId(entry.id)}\`.`
       : 'This device no longer passes it on.';
     this.#line.printMessage(
       `${plainLine(pool.name)}  The original of ${name} was moved, changed or deleted. ${result}`,

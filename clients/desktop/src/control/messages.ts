@@ -192,8 +192,7 @@ export type OfferRequest = Addressing & {
   readonly mediaType: string;
   /** Make a new offer even if this device already offers the same file. */
   readonly again?: boolean;
-} & /** The agent reads slices of the file from the command. */
-  (
+} /** The agent reads slices of the file from the command. */ & (
     | { readonly op: 'offer'; readonly size: number }
     /** The same, until a slice is short. */
     | { readonly op: 'offerPipe' }
@@ -241,13 +240,13 @@ export type Request =
       /** The file need not be complete: the agent downloads this slice. */
       readonly isEarly?: boolean;
     }
-  /** `isPart`: only something out of the folder was saved. */
+  /** `isOnlyNoted`: the history gets the path, but `next` still returns the file. */
   | {
       readonly op: 'saved';
       readonly pool: string;
       readonly entry: string;
       readonly path?: string;
-      readonly isPart?: boolean;
+      readonly isOnlyNoted?: boolean;
     };
 
 /** Sent instead of a slice if the command cannot read the offered file any more. */
@@ -275,6 +274,8 @@ export interface AgentProgress {
   readonly awaited?: readonly string[];
   /** Of a file that is sent: it cannot be delivered any more. */
   readonly isOriginalLost?: true;
+  /** Of a file that is received: no connected device has it, nor any other file that is awaited. */
+  readonly isUnavailable?: true;
 }
 
 /** Throws TEXT_TOO_LONG. */

@@ -113,7 +113,7 @@ const REQUESTS: Readonly<
     pool: id,
     entry: id,
     'path?': textUpTo(SAVED_PATH_CHARACTERS_MAX),
-    'isPart?': isBoolean,
+    'isOnlyNoted?': isBoolean,
   },
   members: { pool: id },
   newPool: { name: textUpTo(POOL_NAME_BYTES_MAX) },

@@ -172,7 +172,7 @@ async function send(agent: AgentConnection, choice: Choice, path: string, option
 
 async function save(agent: AgentConnection, message: MessageId, directory: string) {
   const ready = (await agent.request({ op: 'file', ...chosen(message) })) as ReadyFile;
-  return (await saveReceived(agent, ready, { directory })).path;
+  return (await saveReceived(agent, ready, { directory, isOnlyNoted: true })).path;
 }
 
 async function fileOf(agent: AgentConnection, id: MessageId): Promise<FileId> {

@@ -1,20 +1,17 @@
 // Reads originals, and finds those that have changed. No file stays open between reads, so the person can delete it or
 // remove its disk.
 
-import { closeSync, constants, fstatSync, open, read } from 'node:fs';
-import { access, stat } from 'node:fs/promises';
-import { promisify } from 'node:util';
+import { closeSync, constants, fstatSync } from 'node:fs';
+import { setImmediate } from 'node:timers/promises';
 import { type FileSource, packFolder } from '@rockpool/client-core';
 import type { Bytes } from '@rockpool/protocol';
 import { ReportedError } from '../failure.ts';
+import { type FileCalls, fileCalls } from './file-calls.ts';
 import { fileOfMember, type Original, type OriginalFile, stampOf } from './original.ts';
 
 /** A slice of a folder can have thousands of files. */
 const OPEN_FILES_MAX = 16;
-const CHECKS_AT_ONCE = 64;
-
-const openFile = promisify(open);
-const readFile = promisify(read);
+const CHECKS_AT_ONCE = 32;
 
 export interface Change {
   readonly path: Buffer;
@@ -23,33 +20,40 @@ export interface Change {
 
 /** A read rejects if a file that it needs has changed. Throws FOLDER_TOO_LARGE. */
 export function sourceOfOriginal(original: Original, name: string, mediaType = ''): FileSource {
-  if (!('members' in original)) {
-    const { size } = original;
-    const readPart = (offset: number, length: number) =>
-      readUnchanged(original, offset, Math.max(0, Math.min(length, size - offset)));
-    return { name, size, mediaType, read: readPart };
-  }
-  const inTurn = limitTo(OPEN_FILES_MAX);
-  const packed = packFolder(
-    name,
-    original.members.map((member) => ({
-      ...member,
-      read: (offset, length) =>
-        inTurn(() => readUnchanged(fileOfMember(original, member), offset, length)),
-    })),
-  );
-  if (!packed.ok) throw new ReportedError(packed.error);
-  return { ...packed.value, isUnchanged: async () => (await firstChange(original)) === undefined };
+  const [withCalls, inTurn] = [fileCalls(), limitTo(OPEN_FILES_MAX)];
+  const readerOf = (file: () => OriginalFile) => (offset: number, length: number) =>
+    inTurn(() => withCalls((calls) => readUnchanged(calls, file(), offset, length)));
+  let source: FileSource;
+  if ('members' in original) {
+    const members = original.members.map((member) => {
+      return { ...member, read: readerOf(() => fileOfMember(original, member)) };
+    });
+    const packed = packFolder(name, members);
+    if (!packed.ok) throw new ReportedError(packed.error);
+    source = { ...packed.value, isUnchanged: async () => !(await firstChange(original)) };
+  } else source = { name, mediaType, size: original.size, read: readerOf(() => original) };
+  return {
+    ...source,
+    async read(offset, length) {
+      await setImmediate();
+      return source.read(offset, Math.max(0, Math.min(length, source.size - offset)));
+    },
+  };
 }
 
-async function readUnchanged(file: OriginalFile, offset: number, length: number): Promise<Bytes> {
+async function readUnchanged(
+  calls: FileCalls,
+  file: OriginalFile,
+  offset: number,
+  length: number,
+): Promise<Bytes> {
   // O_NONBLOCK: if a named pipe has replaced the file, opening it would otherwise wait for a writer.
-  const descriptor = await openFile(file.path, constants.O_RDONLY | constants.O_NONBLOCK);
+  const descriptor = await calls.open(file.path, constants.O_RDONLY | constants.O_NONBLOCK);
   try {
     const bytes = new Uint8Array(Buffer.allocUnsafeSlow(length).buffer);
     let done = 0;
     while (done < length) {
-      const { bytesRead } = await readFile(descriptor, bytes, done, length - done, offset + done);
+      const bytesRead = await calls.read(descriptor, bytes.subarray(done), offset + done);
       if (bytesRead === 0) break;
       done += bytesRead;
     }
@@ -64,29 +68,43 @@ async function readUnchanged(file: OriginalFile, offset: number, length: number)
 
 /** Undefined if all files are as they were. Never rejects. */
 export function firstChange(original: Original): Promise<Change | undefined> {
-  return firstOf(original, async ({ path, size, stamp }): Promise<Change | undefined> => {
-    const stats = await stat(path, { bigint: true }).catch(() => undefined);
-    if (stats === undefined) return { path, how: 'was moved or deleted' };
+  return firstOf(original, changeOf);
+}
+
+async function changeOf(calls: FileCalls, file: OriginalFile): Promise<Change | undefined> {
+  const { path, size, stamp } = file;
+  try {
+    const stats = await calls.stat(path);
     if (stampOf(stats) === stamp) return undefined;
     if (stats.size < size) return { path, how: 'became shorter' };
     return { path, how: stats.size > size ? 'grew' : 'was changed' };
-  });
+  } catch {
+    return { path, how: 'was moved or deleted' };
+  }
 }
 
 /** Whether this process finds these very files under their paths, and may read them. */
-export async function canRead(original: Original): Promise<boolean> {
-  const isDenied = ({ path }: OriginalFile) => access(path, constants.R_OK).catch(() => true);
-  return (await firstChange(original)) === undefined && !(await firstOf(original, isDenied));
+export function canRead(original: Original): Promise<boolean> {
+  const check = async (calls: FileCalls, file: OriginalFile) => {
+    await calls.access(file.path, constants.R_OK);
+    return changeOf(calls, file);
+  };
+  return firstOf(original, check).then(
+    (change) => change === undefined,
+    () => false,
+  );
 }
 
-async function firstOf<T>(original: Original, check: (file: OriginalFile) => Promise<T>) {
-  if (!('members' in original)) return check(original);
+async function firstOf(original: Original, check: typeof changeOf): Promise<Change | undefined> {
+  const withCalls = fileCalls();
+  if (!('members' in original)) return withCalls((calls) => check(calls, original));
   const files = original.members.filter(({ kind }) => kind !== 'folder');
   for (let at = 0; at < files.length; at += CHECKS_AT_ONCE) {
-    const some = files.slice(at, at + CHECKS_AT_ONCE);
-    const results = await Promise.all(some.map((it) => check(fileOfMember(original, it))));
-    const found = results.find((result) => result !== undefined);
+    const some = files.slice(at, at + CHECKS_AT_ONCE).map((it) => fileOfMember(original, it));
+    const changes = await withCalls((calls) => Promise.all(some.map((it) => check(calls, it))));
+    const found = changes.find((change) => change !== undefined);
     if (found !== undefined) return found;
+    await setImmediate();
   }
   return undefined;
 }

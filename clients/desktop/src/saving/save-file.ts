@@ -1,18 +1,8 @@
 // Saves a received file: writes it under a temporary name, flushes it to the disk, then renames it. Never replaces an
 // existing file. The command writes the file, not the agent, so the permissions of its user apply.
 
-import {
-  constants,
-  copyFile,
-  type FileHandle,
-  link,
-  mkdir,
-  open,
-  rename,
-  rm,
-  stat,
-} from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { constants, type FileHandle, link, mkdir, open, rename, rm } from 'node:fs/promises';
+import { join } from 'node:path';
 import { numberedFileName, safeFileName } from '@rockpool/client-core';
 import type { Bytes } from '@rockpool/protocol';
 import { syncDirectory } from '@rockpool/storage';
@@ -20,19 +10,16 @@ import { AgentError } from '../agent-errors.ts';
 import { SLICE_BYTES_MAX } from '../control/frames.ts';
 import { isDiskFull } from '../disk-full.ts';
 import type { Attributes } from '../preserved-attributes.ts';
+import { type CopyOptions, copyCheaply } from './copy-file.ts';
 import type { ReceivedFile } from './received-file.ts';
 import { temporaryPath } from './temporary-files.ts';
 
 export const NAMES_TRIED_MAX = 10_000;
-/** A copy by the system shows no progress and cannot be interrupted, so it must be short. */
-const COPY_AT_ONCE_BYTES_MAX = 1024 ** 3;
 /** The error codes of link() on file systems without hard links. */
 const NO_HARD_LINKS = ['EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS', 'EMLINK', 'EINVAL'];
 
-export interface SaveOptions {
+export interface SaveOptions extends CopyOptions {
   readonly directory: string;
-  readonly signal?: AbortSignal | undefined;
-  readonly onBytes?: ((bytes: number) => void) | undefined;
 }
 
 interface FileOptions extends SaveOptions {
@@ -61,7 +48,9 @@ export async function saveFile(file: ReceivedFile, options: FileOptions): Promis
 async function write(path: string, file: ReceivedFile, options: FileOptions): Promise<void> {
   const { signal, onBytes, attributes } = options;
   const mode = attributes?.isExecutable ? 0o777 : 0o666;
-  const isCopied = await copyAtOnce(file, path);
+  const { path: source, size } = file;
+  const isCopied =
+    source !== undefined && (await copyCheaply({ path: source, size }, path, options));
   // `wx` fails if the path exists, and so never follows a symbolic link.
   const handle = await open(
     path,
@@ -84,29 +73,10 @@ export function timeOf(ms: number): number {
   return ms / 1000 + 5e-7;
 }
 
-/** Lets the system copy the file, or share its blocks where the file system can. False if it did neither. */
-async function copyAtOnce({ path: source, size }: ReceivedFile, path: string): Promise<boolean> {
-  if (source === undefined) return false;
-  try {
-    const isSameDisk = (await stat(source)).dev === (await stat(dirname(path))).dev;
-    const mayCopy = isSameDisk && size <= COPY_AT_ONCE_BYTES_MAX;
-    const { COPYFILE_EXCL, COPYFILE_FICLONE, COPYFILE_FICLONE_FORCE } = constants;
-    await copyFile(
-      source,
-      path,
-      COPYFILE_EXCL | (mayCopy ? COPYFILE_FICLONE : COPYFILE_FICLONE_FORCE),
-    );
-    return true;
-  } catch (error) {
-    if (isDiskFull(error)) throw error;
-    return false;
-  }
-}
-
 export async function copySlices(
   file: Pick<ReceivedFile, 'size' | 'read'>,
   write: (bytes: Bytes) => Promise<void>,
-  { signal, onBytes }: Omit<SaveOptions, 'directory'>,
+  { signal, onBytes }: CopyOptions,
 ): Promise<void> {
   for (let offset = 0; offset < file.size; ) {
     signal?.throwIfAborted();

@@ -19,17 +19,22 @@ export interface Saved extends SavedFolder {
   readonly notUnpacked?: 'damaged' | 'pathsRefused';
 }
 
+interface Noting {
+  /** `rockpool receive` still saves the file. */
+  readonly isOnlyNoted?: boolean;
+}
+
 export async function saveReceived(
   agent: AgentConnection,
   ready: ReadyFile,
-  options: SaveOptions,
+  options: SaveOptions & Noting,
 ): Promise<Saved> {
   const saved = await withReceivedFile(agent, ready, async (file) => {
     if (ready.folder !== undefined) return unpackOrSave(file, ready.folder.name, options);
     const attributes = attributesIn(ready.mediaType ?? '');
     return { path: await saveFile(file, { ...options, attributes }), renamed: [] };
   });
-  await noteSaved(agent, ready, saved.path);
+  await noteSaved(agent, ready, saved.path, options);
   return saved;
 }
 
@@ -62,8 +67,8 @@ export async function noteSaved(
   agent: AgentConnection,
   { pool, entry }: Pick<ReadyFile, 'pool' | 'entry'>,
   savedAs: string,
-  part?: 'a part',
+  { isOnlyNoted = false }: Noting,
 ): Promise<void> {
   const path = resolve(savedAs).slice(0, SAVED_PATH_CHARACTERS_MAX);
-  await agent.request({ op: 'saved', pool: pool.id, entry, path, ...(part && { isPart: true }) });
+  await agent.request({ op: 'saved', pool: pool.id, entry, path, isOnlyNoted });
 }

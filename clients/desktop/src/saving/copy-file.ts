@@ -1,0 +1,78 @@
+// Copies a blob to a new file in the cheapest way that the file system allows.
+
+import { constants, copyFile, type FileHandle, open, rm } from 'node:fs/promises';
+import { isDiskFull } from '../disk-full.ts';
+
+/** A copy by the system shows no progress and cannot be interrupted, so it must be short. */
+const AT_ONCE_BYTES_MAX = 32 * 1024 * 1024;
+const PIECE_BYTES = 8 * 1024 * 1024;
+/** A direct write must have whole sectors. */
+const SECTOR_BYTES = 4096;
+const WASM_PAGE_BYTES = 65_536;
+
+export interface CopyOptions {
+  readonly signal?: AbortSignal | undefined;
+  readonly onBytes?: ((bytes: number) => void) | undefined;
+}
+
+/** Node's types lack it. */
+declare const WebAssembly: { Memory: new (size: { initial: number }) => { buffer: ArrayBuffer } };
+
+/** False if no file was made, and the caller must copy slices. The caller must set the mode. */
+export async function copyCheaply(
+  source: { readonly path: string; readonly size: number },
+  path: string,
+  options: CopyOptions,
+): Promise<boolean> {
+  const succeeds = (copying: Promise<void>) =>
+    copying.then(
+      () => true,
+      async (error: unknown) => {
+        if (isDiskFull(error) || options.signal?.aborted) throw error;
+        await rm(path, { force: true });
+        return false;
+      },
+    );
+  options.signal?.throwIfAborted();
+  const { COPYFILE_EXCL, COPYFILE_FICLONE, COPYFILE_FICLONE_FORCE } = constants;
+  const isSmall = source.size <= AT_ONCE_BYTES_MAX;
+  // A clone shares the blocks of the blob, and takes neither time nor space.
+  const clone = isSmall ? COPYFILE_FICLONE : COPYFILE_FICLONE_FORCE;
+  if (await succeeds(copyFile(source.path, path, COPYFILE_EXCL | clone))) return true;
+  return !isSmall && 'O_DIRECT' in constants && succeeds(copyDirectly(source, path, options));
+}
+
+/** Writes past the system's cache. That saves a copy in memory, and the long flush at the end. */
+async function copyDirectly(
+  { path: from, size }: { readonly path: string; readonly size: number },
+  path: string,
+  { signal, onBytes }: CopyOptions,
+): Promise<void> {
+  // A direct write needs memory that begins at a page, which a Buffer does not.
+  const { buffer } = new WebAssembly.Memory({ initial: (2 * PIECE_BYTES) / WASM_PAGE_BYTES });
+  const { O_WRONLY, O_CREAT, O_EXCL, O_DIRECT } = constants;
+  const source = await open(from);
+  let target: FileHandle | undefined;
+  const readPiece = async (at: number) => {
+    const length = Math.max(0, Math.min(PIECE_BYTES, size - at));
+    const sectors = Math.ceil(length / SECTOR_BYTES);
+    const piece = new Uint8Array(buffer, at % (2 * PIECE_BYTES), sectors * SECTOR_BYTES);
+    const { bytesRead } = await source.read(piece, 0, length, at);
+    if (bytesRead < length) throw new Error('the blob is too short');
+    return piece;
+  };
+  try {
+    target = await open(path, O_WRONLY | O_CREAT | O_EXCL | O_DIRECT, 0o600);
+    for (let at = 0, piece = await readPiece(0); at < size; at += PIECE_BYTES) {
+      signal?.throwIfAborted();
+      onBytes?.(at);
+      const writing = target.write(piece, 0, piece.length, at);
+      const [{ bytesWritten }, next] = await Promise.all([writing, readPiece(at + PIECE_BYTES)]);
+      if (bytesWritten < piece.length) throw new Error('a part was not written');
+      piece = next;
+    }
+    await target.truncate(size);
+  } finally {
+    await Promise.all([source.close(), target?.close()]);
+  }
+}
