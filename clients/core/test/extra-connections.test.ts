@@ -27,7 +27,7 @@ async function open(client: TestClient): Promise<void> {
 }
 
 function signal(client: TestClient, body: ExtraSignal): void {
-  connectionOf(client).send({ type: 'extra', body: encodeCbor(body) });
+  connectionOf(client).send({ type: 'extra', signals: [encodeCbor(body)] });
 }
 
 t.test('[EXT-3] one direct connection opens, whichever side is reachable', async (t) => {

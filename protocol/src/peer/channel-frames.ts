@@ -142,8 +142,8 @@ export const channelFrameShape = union('type', {
   draft: map({ type: oneOf('draft'), id: root, size: uint(FILE_BYTES_MAX), blocks: blockIndex }),
   /** Level 2. The draft is served no more. With `root`, the offer of that file follows. */
   draftEnd: map({ type: oneOf('draftEnd'), id: root }, { root }),
-  /** Level 2. A signal for an extra connection, see extra-frames.ts. */
-  extra: map({ type: oneOf('extra'), body: bytesUpTo(SIGNAL_BODY_BYTES_MAX) }),
+  /** Level 2. Signals for extra connections, see extra-frames.ts. */
+  extra: map({ type: oneOf('extra'), signals: array(bytesUpTo(SIGNAL_BODY_BYTES_MAX), 32, 1) }),
   ping: map({ type: oneOf('ping'), time: uint() }),
   pong: map({ type: oneOf('pong'), time: uint() }),
 });

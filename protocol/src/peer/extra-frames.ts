@@ -1,5 +1,5 @@
 // `@rockpool/protocol/extra`. Extra connections carry files beside the first connection of two devices: a direct TLS
-// connection, or further WebRTC connections. The signals that open them are the bodies of `extra` frames on the control channel.
+// connection, or further WebRTC connections. The signals that open them are in `extra` frames on the control channel.
 
 import { type Bytes, concatBytes } from '../encoding/bytes.ts';
 import { signInput } from '../encoding/hash.ts';

@@ -312,7 +312,7 @@ export class DeviceConnection implements Peer {
 
   #handleFrame(frame: ChannelFrame, handlers: PeerHandlers): void {
     if (frame.type === 'ping') this.send({ type: 'pong', time: frame.time });
-    else if (frame.type === 'extra') this.extra?.onSignal(frame.body);
+    else if (frame.type === 'extra') this.extra?.onSignals(frame.signals);
     else if (frame.type === 'pong') {
       this.#pingsLost = 0;
       const rtt = this.#host.platform.clock.nowMs() - frame.time;

@@ -1,24 +1,19 @@
 // Decides which extra connections to one device are opened and used. Loaded with the first large transfer.
 
-import { type Bytes, type ChannelFrame, encodeCbor } from '@rockpool/protocol';
+import type { Bytes } from '@rockpool/protocol';
 import { readExtraSignal } from '@rockpool/protocol/extra';
 import type { FileConnection, Peer } from '../peer.ts';
 import type { Direct } from './direct.ts';
 import type { ExtraHost, ExtraParts } from './extra-host.ts';
 import { EXTRA_RETRY_MS, EXTRA_SIGNALS_MAX, LONG_ROUND_TRIP_MS } from './limits.ts';
 import { Parallel } from './parallel.ts';
+import { signalSender } from './signal-sender.ts';
 
 export async function loadExtraConnections(
   peer: Peer,
   parts: ExtraParts,
 ): Promise<ExtraConnections> {
-  const host: ExtraHost = {
-    ...parts,
-    sendSignal(signal) {
-      const frame: ChannelFrame = { type: 'extra', body: encodeCbor(signal) };
-      peer.send(frame);
-    },
-  };
+  const host: ExtraHost = { ...parts, sendSignal: signalSender(parts.platform.clock, peer) };
   const port = parts.platform.direct;
   const direct = port && new (await import('./direct.ts')).Direct(host, port);
   return new ExtraConnections(peer, host, direct);

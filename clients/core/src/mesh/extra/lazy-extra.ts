@@ -24,8 +24,8 @@ export class LazyExtra {
     this.#use((extra) => extra.open());
   }
 
-  onSignal(body: Bytes): void {
-    this.#use((extra) => extra.onSignal(body));
+  onSignals(signals: readonly Bytes[]): void {
+    for (const signal of signals) this.#use((extra) => extra.onSignal(signal));
   }
 
   close(): void {

@@ -17,5 +17,9 @@ export const EXTRA_SILENCE_MS = 7_000;
 export const EXTRA_IDLE_MS = 30_000;
 /** Signals for extra connections that wait, and those that one connection takes. */
 export const EXTRA_SIGNALS_MAX = 128;
+/** Signals within this time share a frame, up to this many and this size. */
+export const SIGNAL_BATCH_MS = 20;
+export const SIGNAL_BATCH_MAX = 32;
+export const SIGNAL_BATCH_BYTES = 32 * 1024;
 /** Sockets of one attempt whose other end has the key, but has not signed yet. */
 export const DIRECT_HANDSHAKES_MAX = 4;
