@@ -224,6 +224,8 @@ export const DRAFT_STEP_BLOCKS_MAX = 32;
 export const DRAFT_WAIT_MS = 60_000;
 /** Blocks that are fetched of a file that is here already from another pool. At most 8. */
 export const SAMPLE_BLOCKS = 4;
+/** A block that could not be read from the disk is offered again after this time. */
+export const UNREADABLE_PAUSE_MS = 5_000;
 /** A read of an incomplete file fails if no block arrives for this long. */
 export const READ_WAIT_MS = 30_000;
 /** Valid links of one device for people without an account. */

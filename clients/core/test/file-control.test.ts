@@ -185,6 +185,41 @@ t.test('an original is not copied, and its loss is noticed', async (t) => {
   await stopAll(fourth, latecomer);
 });
 
+t.test('a file does not count as delivered to a device whose original is lost', async (t) => {
+  const { world, a, b } = await twoInAPool();
+  const original: { content: Uint8Array | undefined } = { content: CONTENT };
+  await untilComplete(a, await offer(b, { ...FILM, original }));
+  original.content = undefined;
+  const id = await offer(a, FILM);
+  await world.time.pass(5_000);
+  t.match(transferOf(a, id), { isUnsent: true, delivery: { devices: 0 } });
+  await stopAll(a, b);
+});
+
+t.test('an original that is still awaited is not replaced by a second one', async (t) => {
+  const { a, b } = await twoInAPool();
+  await b.stop();
+  const id = await offer(a, { ...FILM, original: { content: CONTENT } });
+  const second: { content: Uint8Array | undefined } = { content: CONTENT };
+  await offer(a, { ...FILM, original: second }, a.ownPool.id);
+  second.content = undefined;
+  t.equal(await contentHash(a, id), hashOf(CONTENT));
+  await a.stop();
+});
+
+t.test('a block that could not be read once arrives later', async (t) => {
+  const { a, b, placeA } = await twoInAPool();
+  const read = placeA.blobs.read.bind(placeA.blobs);
+  placeA.blobs.read = () => {
+    placeA.blobs.read = read;
+    return Promise.reject(new Error('EIO'));
+  };
+  const id = await offer(a, FILM);
+  await untilComplete(b, id);
+  t.equal(await contentHash(b, id), hashOf(CONTENT));
+  await stopAll(a, b);
+});
+
 t.test('[FILE-5] content from another pool is not fetched again, but is delivered', async (t) => {
   const { world, a, b } = await twoInAPool();
   await offer(b, fileOf('other name', CONTENT), b.ownPool.id);

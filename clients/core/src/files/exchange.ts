@@ -2,7 +2,7 @@
 // in the pool of its connection. A pool may also be a smaller audience (audience.ts).
 
 import { type Bytes, blockLength, type ChannelFrame } from '@rockpool/protocol';
-import { FILES_SOUGHT_MAX } from '../limits.ts';
+import { FILES_SOUGHT_MAX, UNREADABLE_PAUSE_MS } from '../limits.ts';
 import type { FileConnection, Peer } from '../mesh/peer.ts';
 import type { Platform } from '../ports.ts';
 import { TransferActivity } from './activity.ts';
@@ -29,8 +29,8 @@ export interface ExchangeHost extends Pick<ReceivedDraftsHost, 'accepts' | 'newB
   /** The state of the file with this id has changed. */
   onChanged(id: string): void;
   onDownloaded(id: string): void;
-  /** A block that should be here could not be read. */
-  onUnreadable(file: SharedFile): void;
+  /** Replaces the file with this id if its original is lost. */
+  checkOriginal(id: string): Promise<void>;
 }
 
 interface PeerState {
@@ -180,9 +180,27 @@ export class BlockExchange {
 
   #answerSeek(peer: Peer, root: Bytes): void {
     for (const { file } of this.#registry.ofRoot(root)) {
-      if (audienceAmong(file.servedPools, peer))
+      if (!audienceAmong(file.servedPools, peer)) continue;
+      const answer = () => {
+        if (this.#registry.get(file.id)?.file !== file) return;
         for (const have of haveFrames(file)) peer.send(have);
+      };
+      // The other device may delete its own copy when it hears that this one has the file.
+      if (file.use.isLinked) this.#host.checkOriginal(file.id).then(answer, () => {});
+      else answer();
     }
+  }
+
+  /** A device asks for no refused block again until it is told of the file anew. */
+  #onUnreadable(fileState: FileState): void {
+    const { file } = fileState;
+    this.#host.checkOriginal(file.id).catch(() => {});
+    if (fileState.isAnnouncing) return;
+    fileState.isAnnouncing = true;
+    this.#host.platform.clock.after(UNREADABLE_PAUSE_MS, () => {
+      fileState.isAnnouncing = false;
+      this.announce(fileState.file);
+    });
   }
 
   #onRequest(
@@ -213,7 +231,7 @@ export class BlockExchange {
     return {
       read: async () => {
         const data = await file.readBlock(block);
-        if (data === undefined) this.#host.onUnreadable(file);
+        if (data === undefined) this.#onUnreadable(fileState);
         return data;
       },
       proof: () => file.proof(block),

@@ -47,6 +47,14 @@ export function poolOfOffer(key: string): string {
   return key.split('/')[0] ?? key;
 }
 
+/**
+ * Whether new content replaces the same content that is here. A copy is safer than an original, and a new original than an
+ * old one, which may be deleted soon; but not if somebody still waits for the old one.
+ */
+export function isBetterContent(added: FileUse, known: FileUse): boolean {
+  return known.isLinked && !(added.isLinked && [...known.offers.values()].includes('unsent'));
+}
+
 export function newFileUse(): FileUse {
   const flags = { isKept: false, isDeclined: false, isLinked: false, isOlderThanCache: false };
   return { ...flags, usedMs: 0, offers: new Map() };

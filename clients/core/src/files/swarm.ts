@@ -7,7 +7,7 @@ import { BlockExchange } from './exchange.ts';
 import { FileRegistry } from './file-registry.ts';
 import { type FileSettingsHost, StoredFileSettings } from './file-settings.ts';
 import { type FileState, type TransferFacts, transferFacts } from './file-state.ts';
-import { poolOfOffer } from './file-use.ts';
+import { isBetterContent, poolOfOffer } from './file-use.ts';
 import { HashPages } from './hash-pages.ts';
 import { importFile } from './import-file.ts';
 import { type Offer, Offers } from './offers.ts';
@@ -53,7 +53,7 @@ export class Swarm {
       save: (file) => {
         if (!this.#stopped) this.#save(file);
       },
-      onUnreadable: (file) => void this.checkOriginal(file.id).catch(() => {}),
+      checkOriginal: (id) => this.checkOriginal(id),
     });
     this.#offers = new Offers({
       platform,
@@ -109,9 +109,9 @@ export class Swarm {
 
   /** Serves an imported file in these pools from now on. Resolves with true if the file was new here. */
   async shareFile(pools: readonly string[], file: SharedFile): Promise<boolean> {
+    await this.checkOriginal(file.id);
     const known = this.#registry.get(file.id);
-    // An earlier original may be deleted soon, so the newer content replaces it.
-    if (known?.file.complete === true && !known.file.use.isLinked) {
+    if (known?.file.complete === true && !isBetterContent(file.use, known.file.use)) {
       for (const pool of pools) known.file.servedPools.add(pool);
       await known.file.save().finally(() => file.removeContent());
       this.exchange.announce(known.file);
@@ -145,6 +145,14 @@ export class Swarm {
     await ended;
     if (this.#runningOffers.get(id) === ended) this.#runningOffers.delete(id);
     return running;
+  }
+
+  /** Asks again who has the file. Those who had it may have deleted it since. */
+  forgetHolders(id: string): void {
+    const fileState = this.#registry.get(id);
+    if (fileState === undefined) return;
+    fileState.completeOn.clear();
+    for (const pool of fileState.pools) this.exchange.seek(pool, [fileState]);
   }
 
   /** Settles when the file is not being offered any more; undefined if it is not. */

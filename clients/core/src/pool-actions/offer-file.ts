@@ -44,6 +44,7 @@ export async function offerFile(
       const earlier = once && isPlain ? await room.ownOffer(id, name) : undefined;
       if (earlier !== undefined) return succeeded({ entryId: earlier, isEarlier: true });
       let result: ActionResult<FileOffer> | undefined;
+      swarm.forgetHolders(id);
       const restore = markUnsent(swarm.file(id), offerKey(room.id, to));
       try {
         await swarm.file(id)?.save();
