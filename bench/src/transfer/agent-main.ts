@@ -51,6 +51,10 @@ serveCalls({
     });
     return '';
   },
+  async say(text) {
+    unwrap(await engine().sendText(pool()?.id ?? '', text));
+    return '';
+  },
   async offer(path) {
     unwrap(await engine().offerFile(pool()?.id ?? '', await originalSource(path)));
     return '';

@@ -39,6 +39,7 @@ export async function startAgent(
     createPool: () => agent.call('createPool'),
     invite: () => agent.call('invite'),
     connected: async () => void (await agent.call('connected')),
+    say: async (text) => void (await agent.call('say', text)),
     offer: async (path) => void (await agent.call('offer', path)),
     waitForCompletion: async (name) => void (await agent.call('waitForCompletion', name)),
     digest: (name) => agent.call('digest', name),

@@ -27,6 +27,7 @@ function member(browser: MeasuredBrowser, person: Person): Member {
     },
     invite: () => person.invite(),
     connected: () => person.isConnectedTo(1),
+    say: (text) => person.say(text),
     offer: (path) => person.attach(path),
     waitForCompletion: (name) => person.page.evaluate(watchFile, name),
     digest: async (name) => digest(await person.save(name, SAVE_TIMEOUT_MS)),

@@ -8,6 +8,7 @@ export interface Member {
   invite(): Promise<string>;
   /** Resolves when there is a direct connection to the other device. */
   connected(): Promise<void>;
+  say(text: string): Promise<void>;
   /** Offers a file in the pool. */
   offer(path: string): Promise<void>;
   /** Resolves when the file with this name is complete. Its download starts automatically. */

@@ -9,6 +9,8 @@ import { ChosenFolder } from '../folders/chosen-folder.ts';
 
 export type Attachment = File | ChosenFolder;
 
+const PROGRESS_MS = 250;
+
 export interface Offering {
   offer(source: FileSource): Promise<ActionResult<FileOffer>>;
   isCancelled(): boolean;
@@ -26,10 +28,15 @@ export async function offerAttachment(
     : ({ ok: true, value: fileSource(attachment) } as const);
   if (!opened.ok) return opened;
   const source = opened.value;
+  let shownMs = Number.NEGATIVE_INFINITY;
   const read: FileSource['read'] = async (offset, length) => {
     if (isCancelled()) throw new Error('the person cancelled this file');
     const content = await source.read(offset, length);
-    onRead(offset + content.length, source.size);
+    // Each report renders the page, which costs more than reading and hashing the piece.
+    if (performance.now() - shownMs >= PROGRESS_MS) {
+      shownMs = performance.now();
+      onRead(offset + content.length, source.size);
+    }
     return content;
   };
   const original: Original = isFolder
