@@ -10,6 +10,7 @@ import {
   VERSION,
 } from '@rockpool/cli';
 import { askSecret } from './ask-secret.ts';
+import { standardInput } from './standard-input.ts';
 import { typedBytes } from './typed-bytes.ts';
 
 const STOP_TIMEOUT_MS = 15_000;
@@ -27,10 +28,11 @@ const loaders: readonly GroupLoader[] = ['send', 'receive', 'files'].includes(pr
   : [...others, async () => installationCommands(others)];
 
 const stopping = Promise.withResolvers<void>();
+let exitTimer: NodeJS.Timeout | undefined;
 const stop = () => {
   stopping.resolve();
   // End a process that hangs, because a supervisor is waiting for it. No acknowledged data is lost.
-  setTimeout(() => process.exit(1), STOP_TIMEOUT_MS).unref();
+  exitTimer ??= setTimeout(() => process.exit(1), STOP_TIMEOUT_MS).unref();
 };
 let firstInterruptMs: number | undefined;
 process.on('SIGINT', () => {
@@ -43,14 +45,15 @@ process.on('SIGINT', () => {
 process.on('SIGTERM', stop);
 // If this process was started by the launcher or by rockpool.cjs, an IPC channel connects them. It closes when that process ends.
 process.once('disconnect', stop);
-// The reader of the output may close the pipe, as in `rockpool receive --follow | head -1`.
+// The reader of the output may close the pipe, as in `rockpool receive --follow | head -1`. A closed terminal gives EIO.
 for (const stream of [process.stdout, process.stderr]) {
   stream.on('error', (error: NodeJS.ErrnoException) => {
-    if (error.code !== 'EPIPE') throw error;
+    if (error.code !== 'EPIPE' && !(error.code === 'EIO' && stream.isTTY)) throw error;
     stop();
   });
 }
 
+const input = standardInput();
 const context: CommandContext = {
   args: process.argv.slice(2),
   typedBytes,
@@ -63,10 +66,12 @@ const context: CommandContext = {
     draw: process.stderr.isTTY === true ? (text) => void process.stderr.write(text) : undefined,
     columns: () => process.stderr.columns ?? COLUMNS_WITHOUT_TERMINAL,
     rows: () => process.stderr.rows ?? Number.POSITIVE_INFINITY,
-    input: process.stdin,
+    input: input.chunks,
     ...(askSecret === undefined ? {} : { askSecret }),
   },
   stopped: stopping.promise,
+  postponeExit: () => void exitTimer?.refresh(),
+  isInputDirectory: input.isDirectory,
   onHangUp: (listener) => void process.on('SIGHUP', listener),
 };
 process.exitCode = await runCli(loaders, context, VERSION);

@@ -32,6 +32,10 @@ export interface CommandContext {
   readonly terminal: Terminal;
   /** Resolves when the process is asked to stop. */
   readonly stopped: Promise<void>;
+  /** Soon after `stopped` the process is ended. A command that still makes progress calls this to start that time again. */
+  readonly postponeExit?: () => void;
+  /** Standard input is a directory, so `terminal.input` is empty. */
+  readonly isInputDirectory?: boolean;
   /** From then on SIGHUP calls the listener, and does not end the process. */
   readonly onHangUp?: (listener: () => void) => void;
 }

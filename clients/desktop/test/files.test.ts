@@ -184,6 +184,82 @@ t.test('a file that is deleted while `send` waits, or after --no-wait, arrives',
   t.same([code, out, errors], [0, '', '']);
 });
 
+t.test('a `send` that is interrupted leaves copies, unless it has --in-place', async (t) => {
+  const [dump, inside] = [write('dump'), write('dumps/one')];
+  const contents = [dump, inside].map((path) => fs.readFileSync(path));
+  const interrupted = (...args: string[]) => {
+    const { promise: stopped, resolve } = Promise.withResolvers<void>();
+    const onError = (line: string) => /^(dumps|placed) is offered/.test(line) && resolve();
+    return runHere(a.data, ['send', ...args, '--to', 'book'], { stopped, onError });
+  };
+  const sent = await interrupted(dump, `${dir}/dumps`);
+  t.match(sent, { code: 130, errors: /Copying \S+dump to the agent.*\nCopying \S+dumps to/ });
+  t.notMatch(sent.errors, /Leave the originals/);
+  for (const name of ['dump', 'dumps']) fs.rmSync(join(dir, name), { recursive: true });
+  await offered('dumps.tar');
+  t.ok(contents[0]?.equals((await files(b, 'save', 'dump', '-')).bytes));
+  t.ok(contents[1]?.equals((await files(b, 'save', 'dumps', 'one', '-')).bytes));
+  t.match(await interrupted(write('placed'), '--in-place'), { errors: /Leave the originals/ });
+  t.match(await listed(a, 'placed'), { state: 'original' });
+  t.match(await send(`${dir}/placed`, '--timeout', '1'), { code: 4, errors: /Copying/ });
+  t.match(await listed(a, 'placed'), { state: 'here' });
+});
+
+t.test('a file that is rewritten with its size and time is named and retracted', async (t) => {
+  const path = write('same.bin');
+  fs.utimesSync(path, TIME, TIME);
+  const sent = await sendAnd(path, () => {
+    fs.writeFileSync(path, 'other', { flag: 'r+' });
+    fs.utimesSync(path, TIME, TIME);
+  });
+  t.match(sent, { code: 1, errors: /same\.bin was changed.*SEND_ORIGINAL_LOST/ });
+  t.equal(await listed(a, 'same.bin'), undefined);
+});
+
+t.test('a folder that cannot be read for a while stays offered', async (t) => {
+  write('disk/box/one');
+  const [disk, away] = [`${dir}/disk`, `${dir}/away`];
+  let fetching: ReturnType<typeof files> | undefined;
+  // A link to itself makes `stat` fail, with another error than ENOENT.
+  const onError = (line: string) => {
+    if (line.includes('is offered')) {
+      fs.renameSync(disk, away);
+      fs.symlinkSync(disk, disk);
+    } else if (line.includes('cannot be read now')) {
+      fs.unlinkSync(disk);
+      fs.renameSync(away, disk);
+      fetching = offered('box.tar').then(() => files(b, 'get', 'box'));
+    }
+  };
+  t.match(await runHere(a.data, ['send', `${disk}/box`, '--to', 'book'], { onError }), { code: 0 });
+  t.match(await fetching, { code: 0 });
+});
+
+t.test('`receive` downloads a file whose content was an original that is lost', async (t) => {
+  const path = write('twice.bin');
+  const content = fs.readFileSync(path);
+  await send(path, '--no-wait');
+  await offered('twice.bin');
+  await runHere(b.data, ['send', path, '--to', 'book', '--name', 'own', '--no-wait', '--in-place']);
+  t.match(await listed(b, 'twice.bin'), { state: 'original' });
+  fs.rmSync(path);
+  t.match(await receive(), { code: 0 });
+  t.ok(content.equals(fs.readFileSync(`${into}/twice.bin`)));
+});
+
+t.test(
+  'a folder as standard input is refused, as is a link to a name with two meanings',
+  async (t) => {
+    const enter = ['bash', '-c', '"$@" < trip', 'bash'];
+    const [sent, linked] = await Promise.all([
+      a.run(['send', '-', '--to', 'book'], { enter, cwd: dir }),
+      a.run(['files', 'link', 'trip'], { cwd: dir }),
+    ]);
+    t.match(sent, { code: 1, errors: /Standard input is a folder.*SEND_UNREADABLE/ });
+    t.match(linked, { code: 1, errors: /names the offer \w{8} in Book club.*write \.\/trip/ });
+  },
+);
+
 t.test('links are made, listed and revoked', async (t) => {
   const made = await files(a, 'link', write('letter.txt', 'Dear'), '--once', '--for', '2h');
   t.match(made, { code: 0, out: /^http:.*#\S+\n$/, errors: /letter\.txt once until/ });

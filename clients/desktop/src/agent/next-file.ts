@@ -70,8 +70,12 @@ export async function nextFile(options: NextFileOptions): Promise<ReadyFile | nu
     return unsaved.length > 0 || options.wait || options.isOnce ? undefined : null;
   };
   try {
-    const ready = await waitForView(rockpool, signal, select);
-    return ready && (await readyFile(rockpool, ready));
+    for (;;) {
+      const file = await waitForView(rockpool, signal, select);
+      const ready = file && (await readyFile(rockpool, file, signal));
+      if (ready !== undefined) return ready;
+      if (file !== null) saved.release(file.pool.id, file.entry.id);
+    }
   } catch (error) {
     if (patience.over.aborted) return null;
     throw error;
@@ -90,7 +94,8 @@ export async function wholeFile(
   if (message.entry.kind !== 'file') throw new AgentError('MESSAGE_NOT_A_FILE');
   const refused = new AbortController();
   const downloads = new Downloads(rockpool, refused);
-  const file = await waitForView(rockpool, AbortSignal.any([gone, refused.signal]), (view) => {
+  const signal = AbortSignal.any([gone, refused.signal]);
+  const select = (view: ClientView) => {
     const pool = allPools(view).find(({ id }) => id === message.pool.id);
     const entry = fileEntries(pool).find(({ id }) => id === message.entry.id);
     if (pool?.isReading && entry === undefined) return undefined;
@@ -99,12 +104,28 @@ export async function wholeFile(
     downloads.update(pool.id, entry);
     onProgress(receivingProgress(pool, entry));
     return undefined;
-  });
-  return readyFile(rockpool, file);
+  };
+  for (;;) {
+    const ready = await readyFile(rockpool, await waitForView(rockpool, signal, select), signal);
+    if (ready !== undefined) return ready;
+  }
 }
 
-async function readyFile(rockpool: Rockpool, { pool, entry }: OfferedFile): Promise<ReadyFile> {
+/** Undefined if its content was an original of this device that is lost, so that it must be downloaded. */
+async function readyFile(
+  rockpool: Rockpool,
+  { pool, entry }: OfferedFile,
+  signal: AbortSignal,
+): Promise<ReadyFile | undefined> {
   const opened = await rockpool.openFile(pool.id, entry.id);
+  if (!opened.ok && opened.error.code === 'FILE_ORIGINAL_LOST') {
+    // The view shows the loss a little later.
+    await waitForView(rockpool, signal, (view) => {
+      const files = fileEntries(allPools(view).find(({ id }) => id === pool.id));
+      return files.some((it) => it.id === entry.id && it.transfer.isOriginal) ? undefined : true;
+    });
+    return undefined;
+  }
   const blob = opened.ok ? opened.value.blobName : undefined;
   return {
     pool: { id: pool.id, name: pool.name },

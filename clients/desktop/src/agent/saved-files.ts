@@ -33,6 +33,10 @@ export class SavedFiles {
     this.#reserved.set(`${pool}/${entry}`, gone);
   }
 
+  release(pool: Id, entry: Id): void {
+    this.#reserved.delete(`${pool}/${entry}`);
+  }
+
   async markSaved(pool: Id, entry: Id): Promise<void> {
     const key = `${pool}/${entry}`;
     await this.#store.write([[`${PREFIX}${key}`, SAVED]]);

@@ -1,20 +1,17 @@
 // Offers what `rockpool send` names, one after another, and reports the deliveries.
 
+import { setTimeout } from 'node:timers/promises';
 import type { Terminal } from '@rockpool/cli';
 import { bytesInWords, isAutoDownloaded } from '@rockpool/client-core';
 import { AgentError } from '../agent-errors.ts';
-import type { AgentConnection } from '../control/control-client.ts';
+import { AgentConnection } from '../control/control-client.ts';
 import { type AgentProgress, DELIVERIES_MAX, type Recipient } from '../control/messages.ts';
 import { failureOf } from '../failure.ts';
+import { firstChange } from '../originals/read-original.ts';
 import { jsonLine, plainLine } from '../plain-text.ts';
+import { copyOriginal, retractOffer, stateOfOffer } from '../sending/copy-original.ts';
 import type { FileToSend, ItemToSend } from '../sending/file-to-send.ts';
-import {
-  changeInWords,
-  copyOpenFile,
-  type OfferedItem,
-  type OfferOptions,
-  offerItem,
-} from '../sending/offer.ts';
+import { changeInWords, type OfferedItem, type OfferOptions, offerItem } from '../sending/offer.ts';
 import { LiveLine } from './live-line.ts';
 import { progressLine } from './progress-line.ts';
 import {
@@ -28,9 +25,15 @@ import {
 const SINGLE_FILE_ERRORS = ['SEND_UNREADABLE', 'SEND_CHANGED'];
 /** Originals stay open, so that one that is moved or deleted during the delivery can still be copied. */
 const OPEN_FILES_MAX = 256;
+const UNREADABLE_PAUSE_MS = 1000;
 
-interface Offer extends OfferedItem {
+interface Offer extends Omit<OfferedItem, 'file' | 'original'> {
   readonly path: string;
+  readonly item: ItemToSend;
+  /** While it is read in place. */
+  original: OfferedItem['original'];
+  readonly file: FileToSend | undefined;
+  isUnreadable?: boolean;
   state: 'offered' | 'lost' | 'delivered' | 'failed';
 }
 
@@ -75,10 +78,10 @@ export class FileSender {
 
   /** Offered files that nobody else has yet. */
   notDelivered(): { readonly paths: readonly string[]; readonly hasOriginals: boolean } {
-    const offers = this.#offersIn('offered');
+    const offers = this.#offersIn('offered', 'lost');
     return {
       paths: offers.map(({ path }) => path),
-      hasOriginals: offers.some((it) => it.isInPlace),
+      hasOriginals: offers.some((it) => it.original !== undefined),
     };
   }
 
@@ -114,8 +117,39 @@ export class FileSender {
     }
   }
 
-  #offersIn(state: Offer['state']): readonly Offer[] {
-    return [...this.#offers.values()].filter((offer) => offer.state === state);
+  /** For a command that ends before the delivery: the person may delete the originals next. Never rejects. */
+  async leaveCopies(onProgress?: () => void): Promise<void> {
+    const offers = this.#offersIn('offered', 'lost').filter((it) => it.original !== undefined);
+    if (offers.length === 0) return;
+    const onRead: OfferOptions['onRead'] = (progress) => {
+      onProgress?.();
+      this.#showReading(progress);
+    };
+    let agent: AgentConnection | undefined;
+    for (const offer of offers) {
+      try {
+        // An interruption has closed the first connection.
+        agent ??= await AgentConnection.open(this.#agent.dataDirectory);
+        const state = await stateOfOffer(agent, this.#pool.id, offer.entryId);
+        if (state !== 'original' && state !== 'originalLost') continue;
+        this.#tell(
+          `Copying ${offer.path} to the agent, which delivers it later. Ctrl-C skips this.`,
+        );
+        if (await copyOriginal(agent, offer, { ...this.#options, onRead }))
+          offer.original = undefined;
+        else if (!(await this.#failIfChanged(agent, offer)))
+          this.#tell(`${offer.path} cannot be copied now.`);
+        else if (this.#offers.size === 1)
+          this.#tell(`${offer.path} has changed and cannot be delivered.`);
+      } catch (error) {
+        this.#tell(`The agent has no copy of ${offer.path}. ${failureOf(error)?.message ?? error}`);
+      }
+    }
+    agent?.close();
+  }
+
+  #offersIn(...states: readonly Offer['state'][]): readonly Offer[] {
+    return [...this.#offers.values()].filter(({ state }) => states.includes(state));
   }
 
   async #offer(item: ItemToSend): Promise<void> {
@@ -124,11 +158,12 @@ export class FileSender {
     for (const message of skippedMessages(path, skipped)) this.#tell(message);
     for (const each of skipped) this.#printEvent('skipped', path, each);
     const offered = await offerItem(this.#agent, item, this.#options);
-    const { entryId: entry, shortId, name, size, file, isEarlier, isInPlace } = offered;
-    if (file !== undefined && this.#open.size < OPEN_FILES_MAX) this.#open.add(file);
+    const { entryId: entry, shortId, name, size, file, original, isEarlier, isInPlace } = offered;
+    const open = this.#open.size < OPEN_FILES_MAX ? file : undefined;
+    if (open !== undefined) this.#open.add(open);
     else await file?.close();
     this.offeredPaths.add(path);
-    this.#offers.set(entry, { ...offered, path, state: 'offered' });
+    this.#offers.set(entry, { ...offered, path, item, original, file: open, state: 'offered' });
     const files = folder?.original.members.filter(({ kind }) => kind !== 'folder').length;
     // The settings of the recipients are unknown here.
     const onRequest = (!this.#pool.isOwn && !isAutoDownloaded(size)) || undefined;
@@ -137,28 +172,36 @@ export class FileSender {
     this.#tell(offeredMessage({ name, ...facts }, this.#pool));
   }
 
-  /** Gives the agent a copy if the file is still open here with its content. Otherwise the offer has failed. */
+  /** Gives the agent a copy if the file is still open here with its content. Waits for a disk that does not answer. */
   async #replaceOriginal(offer: Offer): Promise<void> {
-    const { file, original, path, entryId, shortId } = offer;
-    offer.state = 'failed';
-    if (file !== undefined && this.#open.has(file) && (await file.isUnchanged())) {
-      const copy = await copyOpenFile(this.#agent, file, { ...this.#options, again: false });
-      this.#offers.set(copy.entryId, { ...copy, path, state: 'offered' });
-      return;
+    const agent = this.#agent;
+    if (offer.file !== undefined && (await copyOriginal(agent, offer, this.#options))) {
+      offer.original = undefined;
+    } else if (await this.#failIfChanged(agent, offer)) return;
+    else {
+      if (!offer.isUnreadable) this.#tell(`${offer.path} cannot be read now. Its offer stays.`);
+      offer.isUnreadable = true;
+      await setTimeout(UNREADABLE_PAUSE_MS);
+      await stateOfOffer(agent, this.#pool.id, offer.entryId);
     }
-    const change = original === undefined ? `${path} has changed.` : await changeInWords(original);
-    const error = new AgentError('SEND_ORIGINAL_LOST', change);
+    offer.state = 'offered';
+  }
+
+  /** Resolves to false if the original may still be as it was. */
+  async #failIfChanged(agent: AgentConnection, offer: Offer): Promise<boolean> {
+    const { original, path, entryId, shortId } = offer;
+    const change = original && (await firstChange(original));
+    if (original !== undefined && (change?.how ?? 'cannot be read') === 'cannot be read')
+      return false;
+    offer.state = 'failed';
+    const words = original === undefined ? `${path} has changed.` : await changeInWords(original);
+    const error = new AgentError('SEND_ORIGINAL_LOST', words);
     // Otherwise recipients would wait for it for good.
-    const retraction = {
-      op: 'changeFile',
-      action: 'retract',
-      pool: this.#pool.id,
-      entry: entryId,
-    } as const;
-    if (!offer.isEarlier) await this.#agent.request(retraction);
+    if (!offer.isEarlier) await retractOffer(agent, this.#pool.id, entryId);
     this.#printEvent('originalLost', path, { entry: entryId, shortId });
     if (this.#offers.size > 1) this.#tell(`${path} was not delivered. ${error.detail}`);
     this.failure ??= error;
+    return true;
   }
 
   #showReading({ name, bytes, size }: Parameters<NonNullable<OfferOptions['onRead']>>[0]): void {

@@ -1,11 +1,13 @@
 // The actions of `rockpool files` for links with which somebody without an account gets a file.
 
-import { lstatSync } from 'node:fs';
+import { lstat } from 'node:fs/promises';
 import { UsageError } from '@rockpool/cli';
 import { bytesInWords } from '@rockpool/client-core';
 import { choose, shortId } from '../agent/choose.ts';
+import { AgentError } from '../agent-errors.ts';
 import { type FileId, LINK_LIFE_MS, type ListedLink } from '../control/file-messages.ts';
 import { durationMs } from '../control/read-since.ts';
+import { failureOf } from '../failure.ts';
 import { jsonLine, plainLine } from '../plain-text.ts';
 import { findFilesToSend, STANDARD_INPUT } from '../sending/file-to-send.ts';
 import { offerItem } from '../sending/offer.ts';
@@ -26,7 +28,7 @@ const link: FilesAction = {
       throw new UsageError('--for takes a time of at most 30 days, such as 30m, 12h or 7d');
     }
     return async (task) => {
-      const file = isPath(choice)
+      const file = (await isPath(task, choice))
         ? await offerPath(task, choice, isInPlace)
         : await fetched(task, choice);
       const made = (await task.agent.request({
@@ -45,13 +47,21 @@ const link: FilesAction = {
   },
 };
 
-function isPath(choice: string): boolean {
+/** Throws FILE_AMBIGUOUS if it names both something in this directory and an offer. */
+async function isPath(task: FilesTask, choice: string): Promise<boolean> {
   if (choice === STANDARD_INPUT || /[/\ufffd]./.test(choice)) return true;
+  if ((await lstat(choice).catch(() => undefined)) === undefined) return false;
+  let offer = 'several offers';
   try {
-    return lstatSync(choice) !== undefined;
-  } catch {
-    return false;
+    const { shortId, pool } = await fileNamed(task, choice);
+    offer = `the offer ${shortId} in ${pool.name}`;
+  } catch (error) {
+    const code = failureOf(error)?.code;
+    if (code === 'FILE_UNKNOWN') return true;
+    if (code !== 'FILE_AMBIGUOUS') throw error;
   }
+  const detail = `"${choice}" names ${offer}, and something in this directory: for that, write ./${choice}.`;
+  throw new AgentError('FILE_AMBIGUOUS', detail);
 }
 
 async function fetched(task: FilesTask, choice: string): Promise<FileId> {
@@ -64,7 +74,7 @@ async function fetched(task: FilesTask, choice: string): Promise<FileId> {
 async function offerPath(task: FilesTask, path: string, isInPlace: boolean): Promise<FileId> {
   const { agent, context, signal, line } = task;
   const pool = (await agent.request({ op: 'ownPool' })) as string;
-  const found = await findFilesToSend([path], { typedBytes: context.typedBytes, signal });
+  const found = await findFilesToSend([path], { ...context, signal });
   const [item = { path, location: path }] = found;
   for (const message of skippedMessages(path, item.folder?.skipped ?? [])) {
     line.printMessage(plainLine(message));

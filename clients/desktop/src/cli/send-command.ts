@@ -24,7 +24,7 @@ export const sendCommand: Subcommand = {
     '  --no-wait          do not wait for the delivery; the agent keeps a copy and delivers it later',
     '  --again            offer a file again even if this device already offers it',
     '  --copy             the agent keeps a copy, so that you can change or delete the original at once',
-    '  --in-place         the agent reads what has 4 MiB or more where it is (default, unless with --no-wait)',
+    '  --in-place         the agent keeps no copy of what has 4 MiB or more, even if this command ends before the delivery',
     '  --preserve         send a single file with its time and executable bit; folders always have them',
     '  --name NAME        the name that recipients see, for one file, folder or pipe',
     AGENT_OPTIONS_USAGE,
@@ -37,17 +37,21 @@ export const sendCommand: Subcommand = {
     const send = async ({ agent, signal }: AgentTask) => {
       const pool = await recipientOf(agent, to);
       // Checks all files first, so that one wrong path does not leave only some files offered.
-      const items = await findFilesToSend(paths, { typedBytes: context.typedBytes, signal });
+      const items = await findFilesToSend(paths, { ...context, signal });
       sender = new FileSender(context.terminal, agent, pool, { ...options, isInPlace });
       try {
         await sender.offerAll(items);
         if (waits) await sender.waitForDelivery();
       } finally {
+        if (!options['in-place']) await sender.leaveCopies(context.postponeExit);
         await sender.close();
       }
       if (sender.failure !== undefined) throw sender.failure;
     };
-    return withAgent(context, options, send, () => {
+    // A closed terminal interrupts the command too, so that it leaves copies.
+    const hungUp = new Promise<void>((resolve) => context.onHangUp?.(resolve));
+    const stopped = Promise.race([context.stopped, hungUp]);
+    return withAgent({ ...context, stopped }, options, send, () => {
       const notOffered = new Set(paths);
       for (const path of sender?.offeredPaths ?? []) notOffered.delete(path);
       const { paths: notDelivered = [], hasOriginals = false } = sender?.notDelivered() ?? {};

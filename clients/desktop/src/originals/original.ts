@@ -31,10 +31,11 @@ export type Original = OriginalFile | OriginalFolder;
 
 /**
  * Differs for another file, and after any change. It has the time of the last change of status, because programs can set
- * the time of modification back. It lacks the device number, which can differ after a restart.
+ * the time of modification back. It lacks the numbers of the device and the inode: the first can differ after a
+ * restart, the second on FAT and exFAT at any time.
  */
-export function stampOf({ ino, size, mtimeNs, ctimeNs }: BigIntStats): string {
-  return `${ino}:${size}:${mtimeNs}:${ctimeNs}`;
+export function stampOf({ size, mtimeNs, ctimeNs }: BigIntStats): string {
+  return `${size}:${mtimeNs}:${ctimeNs}`;
 }
 
 export function pathBelow(folder: Uint8Array, path: Uint8Array): Buffer {

@@ -15,7 +15,13 @@ const CHECKS_AT_ONCE = 32;
 
 export interface Change {
   readonly path: Buffer;
-  readonly how: 'was moved or deleted' | 'became shorter' | 'grew' | 'was changed';
+  /** `cannot be read` says nothing about the file: its disk or server may answer again. */
+  readonly how:
+    | 'cannot be read'
+    | 'was moved or deleted'
+    | 'became shorter'
+    | 'grew'
+    | 'was changed';
 }
 
 /** A read rejects if a file that it needs has changed. Throws FOLDER_TOO_LARGE. */
@@ -78,8 +84,9 @@ async function changeOf(calls: FileCalls, file: OriginalFile): Promise<Change | 
     if (stampOf(stats) === stamp) return undefined;
     if (stats.size < size) return { path, how: 'became shorter' };
     return { path, how: stats.size > size ? 'grew' : 'was changed' };
-  } catch {
-    return { path, how: 'was moved or deleted' };
+  } catch (error) {
+    const isGone = ['ENOENT', 'ENOTDIR'].includes((error as NodeJS.ErrnoException).code ?? '');
+    return { path, how: isGone ? 'was moved or deleted' : 'cannot be read' };
   }
 }
 

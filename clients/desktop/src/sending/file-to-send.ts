@@ -34,19 +34,24 @@ export interface FileToSend {
 
 interface FindOptions {
   readonly typedBytes?: ((argument: string) => readonly Buffer[]) | undefined;
+  readonly isInputDirectory?: boolean;
   readonly signal?: AbortSignal;
 }
 
 /** Finds what these paths name. Rejects with SEND_UNREADABLE, which lists why files cannot be sent. */
 export async function findFilesToSend(
   paths: readonly string[],
-  { typedBytes, signal }: FindOptions = {},
+  { typedBytes, isInputDirectory, signal }: FindOptions = {},
 ): Promise<readonly ItemToSend[]> {
   const found: ItemToSend[] = [];
   const failures: string[] = [];
   const counts = new Map<string, number>();
   for (const path of paths) counts.set(path, (counts.get(path) ?? 0) + 1);
   for (const [path, count] of counts) {
+    if (path === STANDARD_INPUT && isInputDirectory) {
+      failures.push('Standard input is a folder: name it in place of the dash.');
+      continue;
+    }
     const files = await filesNamed(path, typedBytes);
     // A shell pattern such as *.txt gives one equal path for each of the files. With fewer paths it is unclear which
     // file is meant.

@@ -16,7 +16,7 @@ import {
   STANDARD_INPUT,
 } from './file-to-send.ts';
 import { mediaTypeOf } from './media-type.ts';
-import { fileNameOf } from './named-files.ts';
+import { fileNameOf, reasonOf } from './named-files.ts';
 import { openPipe, slicesOf } from './read-pipe.ts';
 
 const NAME_OF_PIPES = 'data';
@@ -145,13 +145,19 @@ async function offerPipe(agent: AgentConnection, item: ItemToSend, options: Offe
   const chunks = pipe ?? input;
   if (chunks === undefined) throw new AgentError('SEND_UNREADABLE', 'There is no standard input.');
   const next = slicesOf(chunks);
+  let unreadable: AgentError | undefined;
   const read = (offset: number, length: number) => {
     onRead?.({ name, bytes: offset });
-    return next(length);
+    return next(length).catch((cause: unknown) => {
+      unreadable = new AgentError('SEND_UNREADABLE', `${item.path} ${reasonOf(cause)}.`, { cause });
+      return undefined;
+    });
   };
   try {
     const request = { op: 'offerPipe', ...to, name, mediaType: mediaTypeOf(name), again } as const;
     return { ...((await agent.request(request, { read })) as Offered), name };
+  } catch (error) {
+    throw unreadable ?? error;
   } finally {
     pipe?.destroy();
   }

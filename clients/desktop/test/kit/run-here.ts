@@ -7,6 +7,7 @@ import { deviceCommands } from '../../src/cli/command-group.ts';
 interface RunOptions {
   readonly env?: Readonly<Record<string, string>>;
   readonly input?: readonly Uint8Array[];
+  readonly stopped?: Promise<void>;
   onError?(line: string): void;
 }
 
@@ -25,7 +26,7 @@ export async function runHere(data: string, args: readonly string[], options: Ru
     input: Readable.from(options.input ?? []),
   };
   const env = { ROCKPOOL_AGENT_DATA: data, ...options.env };
-  const context = { args, env, terminal, stopped: new Promise<void>(() => {}) };
+  const context = { args, env, terminal, stopped: options.stopped ?? new Promise<void>(() => {}) };
   const code = await runCli([async () => deviceCommands], context, '');
   const bytes = Buffer.concat(out);
   const lines = args.includes('--json') ? bytes.toString().split('\n').filter(Boolean) : [];
