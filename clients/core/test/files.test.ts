@@ -156,6 +156,30 @@ t.test('a third device downloads from both devices that have the file', async (t
   for (const client of [a, b, c]) await client.stop();
 });
 
+t.test('a card names nobody who got the same content in another pool or message', async (t) => {
+  const { world, a, b } = await twoInAPool();
+  const { id } = a.pool;
+  const file = () => fileOf('x.bin', new Uint8Array(9));
+  const sourcesIn = (poolId: string) =>
+    a.view.pools
+      .find((pool) => pool.id === poolId)
+      ?.entries.flatMap((entry) => (entry.kind === 'file' ? [entry.transfer.sources] : []));
+  await a.succeeds(a.rockpool.offerFile(id, file()));
+  await b.until('it came', () => complete(b));
+  const c = world.device().open(await a.inviteFragment());
+  await c.succeeds(c.rockpool.createAccount());
+  await c.until('it came', () => complete(c));
+  await world.time.pass(5_000);
+  await a.succeeds(a.rockpool.offerFile(id, file(), { whisperTo: b.view.me?.userId ?? '' }));
+  const { poolId: other } = await a.succeeds(a.rockpool.createPool('Other'));
+  await a.succeeds(a.rockpool.offerFile(other, file()));
+  await world.time.pass(1_000);
+  t.ok(sourcesIn(id)?.[0]?.includes(b.view.me?.name ?? ''));
+  t.same(sourcesIn(id)?.[1], [b.view.me?.name]);
+  t.same(sourcesIn(other), [[]]);
+  for (const client of [a, b, c]) await client.stop();
+});
+
 t.test('a full disk is reported, and the download can be retried', async (t) => {
   const { world, a, b, placeB } = await twoInAPool();
   placeB.blobs.bytesMax = BLOCK_BYTES * 4;

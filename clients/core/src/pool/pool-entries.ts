@@ -97,7 +97,8 @@ export class PoolEntries {
       self: this.#selfUser,
       swarm: host.swarm,
       onAwaited: host.onAwaited,
-      nameOf: (user) => this.people.person(user).name,
+      nameOf: (user) =>
+        authors.isMember(user) || this.people.tag(user) ? this.people.person(user).name : undefined,
       deviceInUse,
       isRecipient: host.isRecipient,
       userOf: (device) => authors.userOf(device),

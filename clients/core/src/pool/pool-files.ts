@@ -217,12 +217,17 @@ export class PoolFiles {
   }
 
   #transfer(file: OfferedFile, whispered?: Whispered): FileEntry['transfer'] {
-    const { swarm, pool } = this.#host;
+    const { swarm, pool, self } = this.#host;
     const { id, size } = file;
     const isAutomatic = file.isAutomatic && swarm.settings.comesByItself(pool, size);
     const offer = { key: offerKey(pool, whispered?.to), size, isAutomatic };
     const isRecipient = (device: string) => this.#host.userOf(device) === whispered?.to;
-    const people = whispered === undefined ? this.#host : { ...this.#host, isRecipient };
+    // The card of an own whisper must not say that it went to somebody else.
+    const nameOf = (user: string) =>
+      whispered?.to === self || [whispered?.to, self].includes(user)
+        ? this.#host.nameOf(user)
+        : undefined;
+    const people = whispered === undefined ? this.#host : { ...this.#host, isRecipient, nameOf };
     return transferView(swarm.transferFacts(id), offer, people);
   }
 }

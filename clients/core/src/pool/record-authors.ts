@@ -32,6 +32,10 @@ export class RecordAuthors {
     return user !== undefined && state !== undefined && findMember(state, user)?.role === 'owner';
   };
 
+  isMember(user: string): boolean {
+    return this.#members.all().has(user);
+  }
+
   /** Whether a user (hex) is an owner now, or was one at this time. */
   isOrWasOwner(user: string, timeMs: number): boolean {
     if (this.#members.all().get(user)?.entry.role === 'owner') return true;

@@ -21,7 +21,8 @@ const NO_TRANSFER: TransferFacts = {
 };
 
 export interface TransferPeople {
-  nameOf(userId: string): string;
+  /** Undefined for somebody with whom the same content was exchanged elsewhere. */
+  nameOf(userId: string): string | undefined;
   /** The newest id of a device (hex), if it is still in use in this pool. */
   deviceInUse(device: string): string | undefined;
   /** Whether this device (hex) is a recipient of the person's files. */
@@ -48,7 +49,7 @@ export function transferView(
     ...marks,
     ...(devices === 0 && offers.has(key) ? { isUnsent: true } : {}),
     completeOn: completeOn.size + (plain.state === 'complete' ? 1 : 0),
-    sources: users.map(nameOf),
+    sources: users.flatMap((user) => nameOf(user) ?? []),
     delivery: { devices, bytes: devices > 0 ? size : Math.min(size, blocks * BLOCK_BYTES) },
     ...(completeOn.size > 0 ? { holders: [...completeOn] } : {}),
     ...(queued ? { queued } : {}),
