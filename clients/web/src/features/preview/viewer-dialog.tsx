@@ -1,8 +1,9 @@
 // Shows an image, a video, a PDF or a text, as large as the window allows.
 
 import type { ActionResult, FileEntry, FileSource, Id } from '@rockpool/client-core';
-import { useEffect, useState } from 'react';
+import { useEffect, useRef, useState } from 'react';
 import { useServices } from '../../services.ts';
+import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { bytesInWords } from '../../ui/words.ts';
@@ -53,13 +54,31 @@ function Player({ file }: { readonly file: FileSource }) {
   const [url, setUrl] = useState<string>();
   const [fault, setFault] = useState<'unplayable' | 'unavailable'>();
   const fail = (first: typeof fault) => setFault((before) => before ?? first);
+  const isStopped = fault !== undefined;
+  /** Where it goes on after it has stopped. */
+  const seconds = useRef(0);
   useEffect(() => {
+    if (isStopped) return;
     const typed = { ...file, mediaType: shownType(file) ?? '' };
     const opening = mediaUrl(typed, blobs, () => setFault('unavailable')).catch(() => undefined);
     void opening.then((media) => (media ? setUrl(media.url) : setFault('unavailable')));
-    return () => void opening.then((media) => media?.release());
-  }, [file, blobs]);
-  if (fault !== undefined) return <p role="alert">{t(fault)}</p>;
+    return () => {
+      setUrl(undefined);
+      void opening.then((media) => media?.release());
+    };
+  }, [file, blobs, isStopped]);
+  if (isStopped) {
+    return (
+      <>
+        <p role="alert">{t(fault)}</p>
+        {fault === 'unavailable' && (
+          <div className="dialog-actions">
+            <Button onClick={() => setFault(undefined)}>{t('tryAgain')}</Button>
+          </div>
+        )}
+      </>
+    );
+  }
   const Element = previewKind(file) === 'video' ? 'video' : 'audio';
   return (
     url && (
@@ -69,6 +88,12 @@ function Player({ file }: { readonly file: FileSource }) {
         controls
         autoPlay
         playsInline
+        onLoadedMetadata={({ currentTarget }) => {
+          if (seconds.current > 0) currentTarget.currentTime = seconds.current;
+        }}
+        onTimeUpdate={({ currentTarget }) => {
+          seconds.current = currentTarget.currentTime;
+        }}
         onError={() => fail('unplayable')}
       />
     )
