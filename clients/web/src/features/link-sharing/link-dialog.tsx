@@ -72,7 +72,7 @@ export function LinkDialog(props: {
           </Button>
         </Step>
       )}
-      <Caution>{t('stayOpen')}</Caution>
+      <Caution>{t(entry.transfer.isOriginal ? 'stayOpenOriginal' : 'stayOpen')}</Caution>
       <LinkList links={links} onShow={setShownId} onRevoked={refresh} />
     </Dialog>
   );
