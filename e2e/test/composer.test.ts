@@ -98,6 +98,22 @@ t.test('a text keeps its indentation, and white space alone is not sent', async 
   await visit.close();
 });
 
+t.test(
+  'the field takes the focus when an attached file or an unsent text is removed',
+  async (t) => {
+    const visit = await openConversation();
+    const { page } = visit;
+    await attach(page, await write('notes.txt', 'notes'));
+    await field(page).fill('unsent');
+    await page.getByRole('button', { name: 'Remove notes.txt' }).press('Enter');
+    t.equal(await page.locator('textarea:focus').count(), 1);
+    await page.keyboard.press('Enter');
+    await page.getByRole('button', { name: 'Remove', exact: true }).press('Enter');
+    t.equal(await page.locator('textarea:focus').count(), 1);
+    await visit.close();
+  },
+);
+
 t.test('a whisper that failed is sent again as a whisper and a reply', async (t) => {
   const visit = await openConversation('messages');
   const { page } = visit;
@@ -161,6 +177,14 @@ t.test('replies to nothing, forbidden messages and 10,000 reactions are folded',
   t.equal(await page.getByText('May I say something?').count(), 0);
   await page.getByRole('button', { name: 'Show', exact: true }).click();
   await page.getByText('May I say something?').waitFor();
+  await visit.close();
+});
+
+t.test('the storage dialog says that a download has found the browser full', async (t) => {
+  const visit = await openConversation('files');
+  await visit.page.getByRole('button', { name: 'Free up space' }).click();
+  const note = visit.page.getByRole('dialog').getByText('had no more space');
+  t.match(await note.textContent(), /below the limit/);
   await visit.close();
 });
 

@@ -13,6 +13,14 @@ export function focusPane(pane: Pane): void {
   else focusFirstOf(...(isTouchScreen() ? [] : [MESSAGE_FIELD]), '.home-main h1');
 }
 
+/** For a button of the conversation that goes away when it is pressed. */
+export function leavingButton(change: () => void): () => void {
+  return () => {
+    change();
+    focusPane('conversation');
+  };
+}
+
 /** Skips elements that are missing, hidden or disabled. */
 export function focusFirstOf(...selectors: readonly string[]): void {
   for (const selector of selectors) {

@@ -6,6 +6,7 @@ import { fileKey } from '../files/file-source.ts';
 import { useShownImage } from '../files/shown-images.ts';
 import type { ChosenFolder } from '../folders/chosen-folder.ts';
 import { useFolderWords } from '../folders/folder-words.ts';
+import { leavingButton } from '../keyboard/focus.ts';
 import { LocationChoice } from './location-choice.tsx';
 import { t } from './texts.ts';
 import './attachments.css';
@@ -37,7 +38,7 @@ export function Attachments({
           <IconButton
             label={t('removeNamed', { name: file.name })}
             icon={<X />}
-            onClick={() => draft.detach(file)}
+            onClick={leavingButton(() => draft.detach(file))}
           />
         </li>
       ))}
@@ -62,7 +63,11 @@ function AttachedFolder(props: { readonly folder: ChosenFolder; readonly onRemov
         <p className="attachment-name">{name}</p>
         <p className="soft small">{words}</p>
       </div>
-      <IconButton label={t('removeNamed', { name })} icon={<X />} onClick={props.onRemove} />
+      <IconButton
+        label={t('removeNamed', { name })}
+        icon={<X />}
+        onClick={leavingButton(props.onRemove)}
+      />
     </li>
   );
 }

@@ -8,6 +8,7 @@ import { bytesInWords } from '../../ui/words.ts';
 import { ProgressBar } from '../files/progress-bar.tsx';
 import { ChosenFolder } from '../folders/chosen-folder.ts';
 import { useFolderWords } from '../folders/folder-words.ts';
+import { leavingButton } from '../keyboard/focus.ts';
 import type { Outbox, Outgoing } from './outbox.ts';
 import { t } from './texts.ts';
 import './outgoing-list.css';
@@ -68,13 +69,13 @@ function OutgoingItem({ item, outbox }: { readonly item: Outgoing; readonly outb
           )
         : item.error !== undefined &&
           mayWorkLater(item.error) && (
-            <Button onClick={() => outbox.retry(item)}>{t('tryAgain')}</Button>
+            <Button onClick={leavingButton(() => outbox.retry(item))}>{t('tryAgain')}</Button>
           )}
       {(item.error !== undefined || item.kind === 'file') && (
         <IconButton
           label={item.error === undefined ? t('cancelNamed', { name }) : t('remove')}
           icon={<X />}
-          onClick={() => outbox.drop(item)}
+          onClick={leavingButton(() => outbox.drop(item))}
         />
       )}
     </li>

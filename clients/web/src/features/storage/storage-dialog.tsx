@@ -41,6 +41,7 @@ export function StorageDialog(props: {
   return (
     <Dialog title={t('title')} onClose={props.onClose}>
       {error !== undefined && <Failure error={error} />}
+      {props.pools.some(hasStoppedFile) && <Caution>{t('deviceFull')}</Caution>}
       {storage !== undefined && (
         <>
           <Use storage={storage} freed={freed} busy={busy} onFree={freeUp} />
@@ -53,6 +54,10 @@ export function StorageDialog(props: {
       <LinkList links={links} onRevoked={refresh} />
     </Dialog>
   );
+}
+
+function hasStoppedFile({ entries }: PoolView): boolean {
+  return entries.some((it) => it.kind === 'file' && it.transfer.failure === 'STORE_FULL');
 }
 
 interface UseProps {
