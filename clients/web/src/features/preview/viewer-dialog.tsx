@@ -7,6 +7,7 @@ import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { bytesInWords } from '../../ui/words.ts';
+import { isFocusLost } from '../keyboard/focus.ts';
 import { decodeText } from './decode-text.ts';
 import { ImagePreview } from './image-preview.tsx';
 import { mediaUrl } from './media-url.ts';
@@ -57,6 +58,9 @@ function Player({ file }: { readonly file: FileSource }) {
   const isStopped = fault !== undefined;
   /** Where it goes on after it has stopped. */
   const seconds = useRef(0);
+  const notePosition = (event: { readonly currentTarget: HTMLMediaElement }) => {
+    seconds.current = event.currentTarget.currentTime;
+  };
   useEffect(() => {
     if (isStopped) return;
     const typed = { ...file, mediaType: shownType(file) ?? '' };
@@ -90,10 +94,10 @@ function Player({ file }: { readonly file: FileSource }) {
         playsInline
         onLoadedMetadata={({ currentTarget }) => {
           if (seconds.current > 0) currentTarget.currentTime = seconds.current;
+          if (isFocusLost()) currentTarget.focus();
         }}
-        onTimeUpdate={({ currentTarget }) => {
-          seconds.current = currentTarget.currentTime;
-        }}
+        onSeeking={notePosition}
+        onTimeUpdate={notePosition}
         onError={() => fail('unplayable')}
       />
     )
