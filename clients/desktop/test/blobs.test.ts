@@ -2,6 +2,7 @@ import { mkdtemp, open, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import t from 'tap';
 import { fileBlobs } from '../src/adapters/blobs.ts';
+import { RESERVE_BYTES } from '../src/adapters/disk-reserve.ts';
 import { IDLE_FILES_MAX, OpenFiles } from '../src/adapters/open-files.ts';
 
 const root = t.testdir();
@@ -34,14 +35,33 @@ t.test('a name that is not hex is refused, because it could be a path', async (t
   }
 });
 
+t.test('files leave the last free space to the store', async (t) => {
+  const block = new Uint8Array(2 ** 20);
+  let free = RESERVE_BYTES + 20 * block.length;
+  const blobs = fileBlobs(await fresh(), {
+    freeBytes: async () => free,
+    async write(_file, { length }) {
+      free -= length;
+      return length;
+    },
+  });
+  await Promise.allSettled(Array.from({ length: 30 }, () => blobs.write('a', 0, block)));
+  t.ok(free >= RESERVE_BYTES, 'also with many writes at once');
+  while (free > RESERVE_BYTES) await blobs.write('a', 0, block);
+  await t.rejects(blobs.write('a', 0, block), { name: 'QuotaExceededError' });
+  free += block.length;
+  await t.resolves(blobs.write('a', 0, block));
+  await blobs.close();
+});
+
 t.test('a full disk causes the error name that the engine expects', async (t) => {
   const directory = await fresh();
   for (const code of ['ENOSPC', 'EDQUOT']) {
     const blobs = fileBlobs(directory, {
-      freeBytes: async () => 0,
+      freeBytes: async () => 2 ** 30,
       write: () => Promise.reject(full(code)),
     });
-    t.equal(await blobs.room(), 0);
+    t.equal(await blobs.room(), 2 ** 30);
     await t.rejects(blobs.write('a1', 0, Uint8Array.of(1)), {
       name: 'QuotaExceededError',
       code: 'AGENT_DISK_FULL',
@@ -49,7 +69,7 @@ t.test('a full disk causes the error name that the engine expects', async (t) =>
     await blobs.close();
   }
   const broken = fileBlobs(directory, {
-    freeBytes: async () => 0,
+    freeBytes: async () => 2 ** 30,
     write: () => Promise.reject(full('EIO')),
   });
   await t.rejects(broken.write('a1', 0, Uint8Array.of(1)), { code: 'EIO' });
@@ -58,7 +78,7 @@ t.test('a full disk causes the error name that the engine expects', async (t) =>
 
 t.test('a partial write is continued', async (t) => {
   const blobs = fileBlobs(await fresh(), {
-    freeBytes: async () => 1,
+    freeBytes: async () => 2 ** 30,
     write: async (file, data, position) =>
       (await file.write(data, 0, Math.min(3, data.length), position)).bytesWritten,
   });

@@ -17,6 +17,7 @@ t.test('a file that changes while it is read is refused', async (t) => {
     const first = await file.read(0, 5);
     t.equal(Buffer.from(first ?? []).toString(), 'older');
     change();
+    t.equal((await file.read(0, 1)) !== undefined, name === 'none', `${name}, before the end`);
     const last = await file.read(5, file.size - 5);
     t.equal(last !== undefined, name === 'none', name);
     await file.close();

@@ -7,6 +7,7 @@ import type { BlobPort } from '@rockpool/client-core';
 import { syncDirectory } from '@rockpool/storage';
 import { DiskFullError, isDiskFull } from '../disk-full.ts';
 import type { Original } from '../originals/original.ts';
+import { diskReserve } from './disk-reserve.ts';
 import { LinkedOriginals } from './linked-originals.ts';
 import { type OpenFile, OpenFiles } from './open-files.ts';
 
@@ -36,6 +37,7 @@ const realDisk: Disk = {
 export function fileBlobs(directory: string, disk: Disk = realDisk): FileBlobs {
   const files = new OpenFiles();
   const originals = new LinkedOriginals(directory);
+  const ifRoom = diskReserve(directory, () => disk.freeBytes(directory));
   const rethrow = (error: unknown) => {
     throw isDiskFull(error) ? new DiskFullError(directory, { cause: error }) : error;
   };
@@ -43,7 +45,9 @@ export function fileBlobs(directory: string, disk: Disk = realDisk): FileBlobs {
   return {
     async write(name, offset, data) {
       const path = pathOf(directory, name);
-      await files.use(path, 'write', (file) => writeAll(file, data, offset, disk)).catch(rethrow);
+      const write = (file: OpenFile) =>
+        ifRoom(data.length, () => writeAll(file, data, offset, disk));
+      await files.use(path, 'write', write).catch(rethrow);
     },
     async read(name, offset, length) {
       const path = pathOf(directory, name);

@@ -46,6 +46,7 @@ export const receiveCommand: Subcommand = {
     const line = new LiveLine(context.terminal);
     let saver: FileSaver | undefined;
     let unavailable: NodeJS.Timeout | undefined;
+    let waiting: NodeJS.Timeout | undefined;
     const explained = new Set<string>();
     const receive = async (task: AgentTask) => {
       const source = await sourceOf(task.agent, from);
@@ -53,7 +54,10 @@ export const receiveCommand: Subcommand = {
       saver = new FileSaver(task, line, into, json === true);
       const onProgress = (progress: AgentProgress) => {
         clearTimeout(unavailable);
-        if (!progress.isUnavailable) return saver?.showDownload(progress);
+        if (!progress.isUnavailable) {
+          clearTimeout(waiting);
+          return saver?.showDownload(progress);
+        }
         if (isOnce || explained.has(progress.entry)) return;
         unavailable = setTimeout(() => {
           explained.add(progress.entry);
@@ -68,7 +72,7 @@ export const receiveCommand: Subcommand = {
         else line.printMessage('Waiting for a file.');
       };
       for (let wait = !isOnce; ; wait = follow) {
-        const waiting = setTimeout(announceWaiting, WAITING_MESSAGE_DELAY_MS);
+        waiting = setTimeout(announceWaiting, WAITING_MESSAGE_DELAY_MS);
         const file = await task.agent
           .request({ op: 'next', wait, ...source, ...(isOnce && { isOnce }) }, { onProgress })
           .finally(() => [waiting, unavailable].forEach(clearTimeout));

@@ -27,7 +27,7 @@ export interface FileToSend {
   readonly attributes: Attributes;
   /** Whether the content is as it was. The file may have been moved or deleted. */
   isUnchanged(): Promise<boolean>;
-  /** Resolves to undefined if the file became shorter, or has changed by the time its last bytes are read. */
+  /** Resolves to undefined if the file has changed. */
   read(offset: number, length: number): Promise<Bytes | undefined>;
   close(): Promise<void>;
 }
@@ -138,7 +138,7 @@ function fileOf(name: string, path: Buffer, handle: FileHandle, before: BigIntSt
         if (bytesRead === 0) return undefined;
         at += bytesRead;
       }
-      return offset + length < size || (await isUnchanged()) ? bytes : undefined;
+      return (await isUnchanged()) ? bytes : undefined;
     },
     close: () => handle.close(),
   };
