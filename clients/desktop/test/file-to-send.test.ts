@@ -1,6 +1,7 @@
 import { appendFileSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import t from 'tap';
+import { nameBytes } from '../src/name-bytes.ts';
 import { findFilesToSend, openFileToSend } from '../src/sending/file-to-send.ts';
 
 t.test('a file that changes while it is read is refused', async (t) => {
@@ -39,6 +40,12 @@ t.test('a file whose name is not UTF-8 is found, and its name is decoded', async
   t.equal(file.name, 'café.txt');
   t.equal(Buffer.from((await file.read(0, file.size)) ?? []).toString(), 'coffee');
   await file.close();
+});
+
+t.test('a decoded name gives its bytes back, unless they would hide something', async (t) => {
+  t.same(nameBytes('café €'), Buffer.from('caf\xe9 \x80', 'latin1'));
+  t.equal(nameBytes('é â€®txt.exe'), undefined, 'these bytes reverse the text');
+  t.equal(nameBytes('🐚é'), undefined);
 });
 
 t.test('files with names that look the same are sent only if every one was given', async (t) => {

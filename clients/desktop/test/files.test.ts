@@ -120,7 +120,7 @@ t.test('a shell can give a pipe, and one of two names that are not UTF-8', async
   const enter = ['bash', '-c', script, 'bash'];
   t.match(await a.run(['send', '--to', 'book'], { enter, cwd: dir }), { code: 0 });
   await receive();
-  t.equal(fs.readFileSync(`${into}/café`, 'utf8'), '2\n');
+  t.equal(fs.readFileSync(Buffer.from(`${into}/café`, 'latin1'), 'utf8'), '2\n');
   t.equal(fs.readFileSync(`${into}/data`, 'utf8'), 'piped\n');
 });
 

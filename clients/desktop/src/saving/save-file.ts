@@ -9,6 +9,7 @@ import { syncDirectory } from '@rockpool/storage';
 import { AgentError } from '../agent-errors.ts';
 import { SLICE_BYTES_MAX } from '../control/frames.ts';
 import { isDiskFull } from '../disk-full.ts';
+import { nameBytes } from '../name-bytes.ts';
 import type { Attributes } from '../preserved-attributes.ts';
 import { type CopyOptions, copyCheaply } from './copy-file.ts';
 import type { ReceivedFile } from './received-file.ts';
@@ -24,6 +25,8 @@ export interface SaveOptions extends CopyOptions {
 
 interface FileOptions extends SaveOptions {
   readonly attributes?: Attributes | undefined;
+  /** The name stands for bytes that are not UTF-8. */
+  readonly isNameDecoded?: boolean;
 }
 
 /** Resolves to the path. If it fails, it removes the incomplete file, and rejects with SAVE_FULL or SAVE_FAILED. */
@@ -34,7 +37,12 @@ export async function saveFile(file: ReceivedFile, options: FileOptions): Promis
     await mkdir(directory, { recursive: true });
     try {
       await write(temporary, file, options);
-      const path = await moveToFreeName(temporary, directory, safeFileName(file.name));
+      const name = safeFileName(file.name);
+      const move = (encode?: typeof nameBytes) =>
+        moveToFreeName(temporary, directory, name, encode);
+      // Some file systems take only UTF-8.
+      const keepsBytes = options.isNameDecoded && process.platform === 'linux';
+      const path = await (keepsBytes ? move(nameBytes).catch(() => move()) : move());
       await syncDirectory(directory);
       return path;
     } finally {
@@ -96,24 +104,33 @@ export async function writeAll(handle: FileHandle, bytes: Bytes): Promise<void> 
 }
 
 /** Uses link(), which fails if the name exists, even as a broken symbolic link; rename() would replace a file. */
-async function moveToFreeName(temporary: string, directory: string, name: string): Promise<string> {
+async function moveToFreeName(
+  temporary: string,
+  directory: string,
+  name: string,
+  encode?: typeof nameBytes,
+): Promise<string> {
   for (let number = 1; number <= NAMES_TRIED_MAX; number++) {
-    const path = join(directory, numberedFileName(name, number));
+    const numbered = numberedFileName(name, number);
+    const bytes = encode?.(numbered);
+    const path = bytes
+      ? Buffer.concat([Buffer.from(join(directory, '/')), bytes])
+      : join(directory, numbered);
     try {
       await link(temporary, path);
-      return path;
+      return path.toString();
     } catch (error) {
       const code = codeOf(error);
       if (code === 'EEXIST') continue;
       if (!NO_HARD_LINKS.includes(code)) throw error;
-      if (await renameToFreeName(temporary, path)) return path;
+      if (await renameToFreeName(temporary, path)) return path.toString();
     }
   }
   throw new AgentError('SAVE_FAILED', `${directory} has too many files with the name ${name}.`);
 }
 
 /** Creates an empty file, which reserves the name, and replaces it. Resolves to false if the name exists. */
-async function renameToFreeName(temporary: string, path: string): Promise<boolean> {
+async function renameToFreeName(temporary: string, path: string | Buffer): Promise<boolean> {
   try {
     await (await open(path, 'wx')).close();
   } catch (error) {

@@ -4,6 +4,7 @@ import { resolve } from 'node:path';
 import { openFolder } from '@rockpool/client-core';
 import type { AgentConnection } from '../control/control-client.ts';
 import { type ReadyFile, SAVED_PATH_CHARACTERS_MAX } from '../control/messages.ts';
+import { NAME_BYTES_PARAMETER } from '../name-bytes.ts';
 import { attributesIn } from '../preserved-attributes.ts';
 import { type ReceivedFile, withReceivedFile } from './received-file.ts';
 import { codeOf, type SaveOptions, saveFile } from './save-file.ts';
@@ -32,7 +33,8 @@ export async function saveReceived(
   const saved = await withReceivedFile(agent, ready, async (file) => {
     if (ready.folder !== undefined) return unpackOrSave(file, ready.folder.name, options);
     const attributes = attributesIn(ready.mediaType ?? '');
-    return { path: await saveFile(file, { ...options, attributes }), renamed: [] };
+    const isNameDecoded = ready.mediaType?.includes(NAME_BYTES_PARAMETER) === true;
+    return { path: await saveFile(file, { ...options, attributes, isNameDecoded }), renamed: [] };
   });
   await noteSaved(agent, ready, saved.path, options);
   return saved;

@@ -22,6 +22,8 @@ export interface ItemToSend extends NamedFile {
 
 export interface FileToSend {
   readonly name: string;
+  /** The name on the disk is not UTF-8. */
+  readonly isNameDecoded: boolean;
   readonly size: number;
   readonly original: OriginalFile;
   readonly attributes: Attributes;
@@ -106,7 +108,7 @@ export async function openFileToSend({ path, location }: NamedFile): Promise<Fil
     if (problem !== undefined) throw new AgentError('SEND_UNREADABLE', `${path} ${problem}.`);
     // A deleted file behind /dev/fd has no path. The agent then cannot read it, and gets its slices.
     const absolute = await realpath(location, 'buffer').catch(() => Buffer.alloc(0));
-    return fileOf(fileNameOf(location), absolute, handle, stats);
+    return fileOf(location, absolute, handle, stats);
   } catch (error) {
     await handle?.close();
     if (error instanceof AgentError) throw error;
@@ -119,14 +121,21 @@ function problemOf(stats: BigIntStats): string | undefined {
   return stats.size > FILE_BYTES_MAX ? 'is too large' : undefined;
 }
 
-function fileOf(name: string, path: Buffer, handle: FileHandle, before: BigIntStats): FileToSend {
+function fileOf(
+  location: NamedFile['location'],
+  path: Buffer,
+  handle: FileHandle,
+  before: BigIntStats,
+): FileToSend {
   const size = Number(before.size);
   const isUnchanged = async () => {
     const after = await handle.stat({ bigint: true });
     return after.size === before.size && after.mtimeNs === before.mtimeNs;
   };
+  const name = fileNameOf(location);
   return {
     name,
+    isNameDecoded: !location.toString().endsWith(name),
     size,
     original: { path, size, stamp: stampOf(before) },
     attributes: { modifiedMs: Number(before.mtimeMs), isExecutable: (before.mode & 0o100n) > 0n },

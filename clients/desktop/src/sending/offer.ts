@@ -6,6 +6,7 @@ import type { AgentConnection } from '../control/control-client.ts';
 import { IN_PLACE_BYTES_MIN, type Offered } from '../control/file-messages.ts';
 import type { Addressing } from '../control/messages.ts';
 import { failureOf } from '../failure.ts';
+import { NAME_BYTES_PARAMETER } from '../name-bytes.ts';
 import { encodeOriginal, type Original } from '../originals/original.ts';
 import { firstChange, sourceOfOriginal } from '../originals/read-original.ts';
 import { withAttributes } from '../preserved-attributes.ts';
@@ -91,7 +92,8 @@ export function copyOpenFile(agent: AgentConnection, file: FileToSend, options: 
 }
 
 function labelOf(file: FileToSend, { name = file.name, isPreserved }: OfferOptions) {
-  const mediaType = mediaTypeOf(name);
+  const isDecoded = file.isNameDecoded && name === file.name;
+  const mediaType = mediaTypeOf(name) + (isDecoded ? NAME_BYTES_PARAMETER : '');
   return { name, mediaType: isPreserved ? withAttributes(mediaType, file.attributes) : mediaType };
 }
 
