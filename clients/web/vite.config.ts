@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { brotliCompressSync, gzipSync } from 'node:zlib';
 import react from '@vitejs/plugin-react';
@@ -21,6 +21,8 @@ function precompress(): Plugin {
       directory = resolve(root, build.outDir);
     },
     closeBundle() {
+      // Test pages are served as they are.
+      if (!existsSync(join(directory, 'index.html'))) return;
       for (const name of readdirSync(directory, { recursive: true, encoding: 'utf8' })) {
         if (!COMPRESSED.test(name)) continue;
         const content = readFileSync(join(directory, name));
