@@ -111,7 +111,7 @@ function sentBytes(pids: readonly number[]): number {
   throw new Error('no process of the device is in its network');
 }
 
-/** A browser ends some of its processes at any time. */
+/** Undefined if the read fails, because a browser may end one of its processes at any time. */
 function unlessEnded<T>(read: () => T): T | undefined {
   try {
     return read();

@@ -14,7 +14,8 @@ export interface DraftBlocks {
 
 /**
  * `leaf` and `proof` are those of the block after `leaves`, and are verified. Returns a function that gives the proof of an
- * earlier block. That proof is valid if the draft was right in the whole subtree beside the path of the verified block.
+ * earlier block. The earlier blocks form subtrees, one for each left sibling in `proof`. One wrong block makes the proofs of
+ * its whole subtree invalid, and no others.
  */
 export function draftProofs(
   leaves: readonly Bytes[],

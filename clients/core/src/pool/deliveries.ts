@@ -201,7 +201,7 @@ export class Deliveries {
         const now = { change: this.#changes.get(key) ?? 0, held: held.get(key) ?? 0 };
         if (now.change === before.change && now.held === before.held) return [];
         told.set(key, now);
-        // The device has accepted earlier claims only as far as it had the log.
+        // A device cuts a claim to the length of its own log, so it is told again when that log has grown.
         const isUntold = ({ length, change, from }: Claim) =>
           from !== peer.device &&
           (change > before.change || Math.min(length, now.held) > before.held);

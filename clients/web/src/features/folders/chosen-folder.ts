@@ -105,7 +105,7 @@ export class ChosenFolder {
       modifiedMs: file?.lastModified ?? folderMs,
       read: async (offset, length) => {
         try {
-          // Making a slice costs as much as reading a small file.
+          // A whole file is read without `slice`, which would double the time for a small one.
           const part = length === content.size ? content : content.slice(offset, offset + length);
           return new Uint8Array(await part.arrayBuffer());
         } catch (cause) {
