@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { accessibilityFaults } from '../kit/accessibility.ts';
+import { causesNotice } from '../kit/brief-states.ts';
 import { findHorizontalScrolling } from '../kit/gallery.ts';
 import type { ClusterTest, Journey } from '../kit/journey.ts';
 import { hasFocus } from '../kit/keyboard-checks.ts';
@@ -128,8 +129,7 @@ async function texts(test: ClusterTest, { ada, ben, cam }: People): Promise<void
       .locator(':not(span)')
       .evaluateAll((all) => all.map((it) => it.getAttribute('href') ?? it.localName));
     assert.deepEqual(elements, ['strong', 'code', 'ul', 'li', 'li', 'https://example.org/a']);
-    await act(ben, 'Bring rope', 'Copy text');
-    assert.equal(await copied(ben, 'The text is copied'), text);
+    assert.equal(await copy(ben, 'Bring rope', 'text'), text);
     await ada.say(`${'> '.repeat(200)}deep`);
     await message(cam, 'deep').waitFor();
     assert.equal(await message(cam, 'deep').locator('blockquote').count(), 4);
@@ -253,8 +253,7 @@ async function history(test: ClusterTest, { ada, ben, cam }: People): Promise<vo
     await hasDraft(ben, '');
     assert.doesNotMatch(await ben.page.content(), /a mistake/);
   });
-  await act(ben, 'really?', 'Copy link');
-  const link = await copied(ben, 'The link is copied');
+  const link = await copy(ben, 'really?', 'link');
   await test.step('a pool opens at its first unread message', async () => {
     await choosePool(ben, 'My devices');
     await ben.page.setViewportSize(LOW_WINDOW);
@@ -289,7 +288,7 @@ async function isAddressed(person: Person, words: string): Promise<void> {
   await message(person, words).and(person.page.locator('[aria-current=location] > *')).waitFor();
 }
 
-async function copied({ page }: Person, notice: string): Promise<string> {
-  await page.getByText(notice).waitFor();
-  return page.evaluate(() => navigator.clipboard.readText());
+async function copy(person: Person, words: string, what: 'text' | 'link'): Promise<string> {
+  await causesNotice(person, `The ${what} is copied`, () => act(person, words, `Copy ${what}`));
+  return person.page.evaluate(() => navigator.clipboard.readText());
 }

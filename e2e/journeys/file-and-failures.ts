@@ -4,6 +4,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { assertNoCanarySent } from '../kit/assert-no-canary-sent.ts';
+import { slowUploads } from '../kit/brief-states.ts';
 import { canary } from '../kit/canary.ts';
 import { digest } from '../kit/digest.ts';
 import type { ClusterTest, Journey } from '../kit/journey.ts';
@@ -76,9 +77,12 @@ async function runSteps(test: ClusterTest, directory: string): Promise<void> {
     const counted = await webSocketBytes(cluster.dataDirectory, NODES);
     assert.ok(counted > 0, 'the nodes count what goes through them');
     const before = await webSocketBytes(cluster.dataDirectory, survivors);
+    const speedUp = await slowUploads(ada);
     await ada.attach(path);
     await ben.receives(names.file);
     await cluster.killNode(home);
+    await ben.receives(names.file);
+    await speedUp();
     const [saved] = await Promise.all([
       ben.save(names.file, TRANSFER_TIMEOUT_MS),
       stunAnswers(cluster.dataDirectory),

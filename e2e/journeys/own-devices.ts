@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { AgentDevice } from '../kit/agent-device.ts';
+import { causesNotice } from '../kit/brief-states.ts';
 import type { ClusterTest, Journey } from '../kit/journey.ts';
 import type { Person } from '../kit/person.ts';
 import { smallPicture } from '../kit/picture.ts';
@@ -43,8 +44,7 @@ async function run(test: ClusterTest, agent: AgentDevice): Promise<void> {
     await laptop.passkeys.copyTo(phone.passkeys);
     await phone.signIn(test.cluster.origin);
     await laptop.list('Messages').getByText('low water at six').hover();
-    await laptop.press('Send to My devices');
-    await laptop.page.getByText('Sent to My devices').waitFor();
+    await causesNotice(laptop, 'Sent to My devices', () => laptop.press('Send to My devices'));
     await openPool(laptop, OWN);
     await laptop.say('milk and bread');
     await laptop.drop('ticket.png', 'image/png', smallPicture());

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import type { Locator } from 'playwright-core';
 import { accessibilityFaults } from '../kit/accessibility.ts';
+import { slowUploads } from '../kit/brief-states.ts';
 import {
   assertSameDigits,
   confirmDigits,
@@ -126,8 +127,10 @@ async function takePhoto(phone: Person): Promise<void> {
     mimeType: 'image/jpeg',
     buffer: Buffer.alloc(3_000_000, 7),
   });
-  const warned = phone.page.locator('.composer').getByText('Keep Rockpool on the screen').waitFor();
-  await Promise.all([warned, phone.button('Send').tap()]);
+  const speedUp = await slowUploads(phone);
+  await phone.button('Send').tap();
+  await phone.page.locator('.composer').getByText('files pause until you are back').waitFor();
+  await speedUp();
 }
 
 async function changePanes(phone: Person): Promise<void> {

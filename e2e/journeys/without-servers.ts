@@ -4,6 +4,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { assertNoCanarySent } from '../kit/assert-no-canary-sent.ts';
+import { slowUploads } from '../kit/brief-states.ts';
 import { canary } from '../kit/canary.ts';
 import { digest } from '../kit/digest.ts';
 import type { ClusterTest, Journey } from '../kit/journey.ts';
@@ -44,10 +45,13 @@ async function runSteps(test: ClusterTest, directory: string): Promise<void> {
     await ben.reads(texts.before);
   });
   await test.step('all servers stop in the middle of a transfer', async () => {
+    const speedUp = await slowUploads(ada);
     await ada.attach(path);
     await ben.receives(names.file);
     await cluster.stop();
     await Promise.all([ada, ben].map((person) => person.hearsOfServers(/No server answers/)));
+    await ben.receives(names.file);
+    await speedUp();
   });
   await test.step('messages and the file still arrive', async () => {
     await ada.say(texts.alone);

@@ -194,10 +194,10 @@ export class Person {
     if (!(await picture.evaluate(isDrawn))) throw new Error(`${fileName} has no visible preview`);
   }
 
-  /** Waits until the download of a file has started. */
+  /** Waits until a part of the file has arrived, and not all of it. Its sender needs `slowUploads`. */
   async receives(fileName: string): Promise<void> {
     const bar = this.page.getByRole('progressbar', { name: `Receiving ${fileName}` });
-    await bar.waitFor();
+    await bar.and(this.page.locator(':not([value="0"])')).waitFor();
   }
 
   /** Waits for this text in the status line about the servers, and returns the whole line. */

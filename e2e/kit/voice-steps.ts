@@ -1,11 +1,14 @@
 // Voice messages, with the microphone that Chromium imitates.
+
 import assert from 'node:assert/strict';
 import { accessibilityFaults } from './accessibility.ts';
+import { repeatSounds } from './brief-states.ts';
 import type { BrowserTest } from './journey.ts';
 import type { Person } from './person.ts';
 import { choosePool } from './web-app.ts';
 
 const RECORD = 'Record a voice message';
+const TWO_SECONDS_OR_MORE = /^0:(?!0[01])\d\d/;
 
 export async function voiceSteps(test: BrowserTest, speaker: Person, listener: Person) {
   const { page } = speaker;
@@ -24,7 +27,7 @@ export async function voiceSteps(test: BrowserTest, speaker: Person, listener: P
     assert.deepEqual(await accessibilityFaults(page), []);
     await page.keyboard.press('Escape');
     await speaker.press(RECORD);
-    await page.getByRole('timer').getByText('0:02').waitFor();
+    await page.getByRole('timer').getByText(TWO_SECONDS_OR_MORE).waitFor();
     await choosePool(speaker, 'My devices');
     assert.equal(await page.getByRole('timer').count(), 0);
     await choosePool(speaker, 'Harbour');
@@ -32,7 +35,7 @@ export async function voiceSteps(test: BrowserTest, speaker: Person, listener: P
     await speaker.press('Send the voice message');
     await listener.page
       .getByLabel(/^File Voice message/)
-      .getByText(/^0:0\d$/)
+      .getByText(/^0:(?!00)\d\d$/)
       .waitFor();
     assert.deepEqual(await states(), ['ended', 'ended']);
     assert.equal(await listener.page.getByLabel(/^File Voice message/).count(), 1);
@@ -55,6 +58,7 @@ export async function voiceSteps(test: BrowserTest, speaker: Person, listener: P
     await speaker.drop('parts.webm', 'audio/webm', content);
     const card = listener.fileCard('parts.webm');
     await card.getByText(/^0:0\d$/).waitFor();
+    await repeatSounds(listener);
     await listener.press('Play parts.webm');
     await speaker.say('do you hear the gulls?');
     await listener.reads('do you hear the gulls?');
