@@ -166,6 +166,8 @@ export const PUSH_IGNORED_MAX = 64;
 
 /** Files are hashed and transferred in blocks of this size. The last block may be shorter. */
 export const BLOCK_BYTES = 256 * 1024;
+/** Hashes of blocks in one frame. A power of two, so that they form a subtree. */
+export const LEAVES_PER_FRAME_MAX = 1024;
 /** A file. The largest one has 4 Mi blocks and a bitfield of 512 KiB. */
 export const FILE_BYTES_MAX = 2 ** 40;
 export const FILE_NAME_BYTES_MAX = 255;

@@ -263,6 +263,8 @@ export const channelFrame = fc.oneof(
   frame('request', { transfer: re, root: id, block }),
   frame('proof', { transfer: re }, { hashes: fc.array(id, { maxLength: 22 }) }),
   frame('cancel', { transfer: re }),
+  frame('askLeaves', { transfer: re, root: id, from: block }),
+  frame('leaves', { transfer: re, leaves: upTo(1000), hashes: fc.array(id, { maxLength: 22 }) }),
   frame('ping', { time: uints }),
   frame('pong', { time: uints }),
 );

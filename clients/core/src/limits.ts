@@ -224,6 +224,17 @@ export const DRAFT_STEP_BLOCKS_MAX = 32;
 export const DRAFT_WAIT_MS = 60_000;
 /** Blocks that are fetched of a file that is here already from another pool. At most 8. */
 export const SAMPLE_BLOCKS = 4;
+/** The blocks of a file with at least this many are looked for in the files that are here. */
+export const REUSE_BLOCKS_MIN = 8;
+/** Blocks among which they are looked for: 64 GiB of files, which take about 25 MB of memory. */
+export const REUSE_INDEX_BLOCKS_MAX = 262_144;
+/** That memory is freed after this time without a search. */
+export const REUSE_INDEX_KEPT_MS = 60_000;
+export const REUSE_PARALLEL_BLOCKS = 4;
+/** A draft is stopped once one in this many of its blocks is here already. */
+export const DRAFT_BLOCKS_PER_KNOWN_MIN = 16;
+/** Requests of one device for leaves that are answered at once; more are refused. */
+export const LEAF_REQUESTS_SERVED_MAX = 16;
 /** A block that could not be read from the disk is offered again after this time. */
 export const UNREADABLE_PAUSE_MS = 5_000;
 /** A read of an incomplete file fails if no block arrives for this long. */
@@ -247,6 +258,8 @@ export const FOLDER_ENTRIES_MAX = 500_000;
 /** The paths of a folder together, with 15 bytes for each. */
 export const FOLDER_MANIFEST_BYTES_MAX = 64 * 1024 * 1024;
 export const FOLDER_PATH_BYTES_MAX = 4096;
+/** In the archive of a folder, a file of this size begins with a block, and one of the smaller files in about as many bytes. */
+export const FOLDER_ALIGNED_BYTES = 4 * 1024 * 1024;
 /** A deeper path is saved with the rest of it as one name. */
 export const FOLDER_DEPTH_MAX = 64;
 /** Free space that automatic downloads leave for messages, which share the storage. */

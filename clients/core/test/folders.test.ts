@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { readFileSync, statSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { BLOCK_BYTES, concatBytes, utf8 } from '@rockpool/protocol';
 import fc from 'fast-check';
@@ -13,7 +13,7 @@ import {
   packFolder,
   safePaths,
 } from '../src/index.ts';
-import { FOLDER_ENTRIES_MAX } from '../src/limits.ts';
+import { FOLDER_ALIGNED_BYTES, FOLDER_ENTRIES_MAX } from '../src/limits.ts';
 import { hashOf, offer, transferOf } from '../testing/files.ts';
 import { fileOf, stopAll, twoInAPool } from '../testing/index.ts';
 
@@ -49,6 +49,29 @@ t.test('tar unpacks the archive of a folder, with times and executable bits', as
   t.equal(statSync(join(cwd, long)).mtimeMs, MODIFIED_MS);
   t.equal(statSync(join(cwd, 'bin/run')).mode & 0o100, 0o100);
   t.ok(statSync(join(cwd, 'empty')).isDirectory());
+});
+
+t.test('a large file begins with a block, and tar ignores the padding', async (t) => {
+  const content = randomBytes(FOLDER_ALIGNED_BYTES);
+  const paths = ['plain', `${'long/'.repeat(30)}é`];
+  const archive = packed([...paths.map((path) => member(path, content)), member('z', utf8('z'))]);
+  const members = await openFolder(archive);
+  t.same(members.ok && members.value.map(({ offset }) => offset % BLOCK_BYTES), [0, 0, 512]);
+  const cwd = t.testdir();
+  execFileSync('tar', ['x'], { cwd, input: await archive.read(0, archive.size) });
+  t.same(readdirSync(cwd).sort(), ['long', 'plain', 'z']);
+  for (const path of paths) t.equal(hashOf(readFileSync(join(cwd, path))), hashOf(content));
+});
+
+t.test('alignment adds a few percent to a folder, whatever the size of its files', async (t) => {
+  for (const size of [512, 4096, 102_400, 1_024_000, 3_072_000, 5_120_000]) {
+    const count = Math.min(50_000, Math.floor(1e9 / size));
+    const sized = (at: number) => ({ ...member(`d/${at}`, new Uint8Array(0)), size });
+    const members = Array.from({ length: count }, (_, at) => sized(at));
+    const bare = count * (512 + size) + (encodeManifest(members)?.length ?? 0);
+    const share = packed(members).size / bare - 1;
+    t.ok(share > 0.01 && share < 0.045, `${share} for files of ${size} bytes`);
+  }
 });
 
 t.test('any folder comes back, in whatever slices its archive is read', async (t) => {

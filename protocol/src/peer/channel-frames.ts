@@ -26,6 +26,7 @@ import {
   DELIVERY_LOGS_PER_FRAME_MAX,
   DELIVERY_RECIPIENTS_MAX,
   FILE_BYTES_MAX,
+  LEAVES_PER_FRAME_MAX,
   RECORD_BODY_BYTES_MAX,
   RECORD_HEADER_BYTES_MAX,
   RECORDS_PER_FRAME_MAX,
@@ -41,6 +42,8 @@ import { SALT_BYTES } from '../records/record.ts';
 
 const root = bytes(32);
 const blockIndex = uint(FILE_BYTES_MAX / BLOCK_BYTES);
+/** The leaf hashes of consecutive blocks, concatenated. */
+const leaves = bytesUpTo(LEAVES_PER_FRAME_MAX * 32);
 
 /** [device, incarnation, next seq]: the first record of one device's log that this side is missing. */
 export const vectorEntryShape = tuple(bytes(32), bytes(16), uint());
@@ -138,8 +141,21 @@ export const channelFrameShape = union('type', {
     { hashes: array(bytes(32), PROOF_HASHES_MAX), instead: blockIndex },
   ),
   cancel: map({ type: oneOf('cancel'), transfer: uint(2 ** 32 - 1) }),
+  /** Level 2. Asks for the leaves of a file from block `from` on, a multiple of LEAVES_PER_FRAME_MAX. */
+  askLeaves: map({ type: oneOf('askLeaves'), transfer: uint(2 ** 32 - 1), root, from: blockIndex }),
+  /** Level 2. The answer to `askLeaves`, with the proof of the first leaf. A refusal has no leaves. */
+  leaves: map({
+    type: oneOf('leaves'),
+    transfer: uint(2 ** 32 - 1),
+    leaves,
+    hashes: array(bytes(32), PROOF_HASHES_MAX),
+  }),
   /** Level 2. This side is hashing a file, and serves its first `blocks` to requests that name `id` as the root. */
-  draft: map({ type: oneOf('draft'), id: root, size: uint(FILE_BYTES_MAX), blocks: blockIndex }),
+  draft: map(
+    { type: oneOf('draft'), id: root, size: uint(FILE_BYTES_MAX), blocks: blockIndex },
+    /** Of the blocks that are new since the last `draft`. */
+    { leaves },
+  ),
   /** Level 2. The draft is served no more. With `root`, the offer of that file follows. */
   draftEnd: map({ type: oneOf('draftEnd'), id: root }, { root }),
   /** Level 2. Signals for extra connections, see extra-frames.ts. */

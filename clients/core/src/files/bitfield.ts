@@ -38,6 +38,12 @@ export class Bitfield {
     return true;
   }
 
+  clear(index: number): void {
+    if (!this.has(index)) return;
+    this.bits[index >> 3] = (this.bits[index >> 3] ?? 0) & ~(128 >> (index & 7));
+    this.#count--;
+  }
+
   fill(): void {
     this.bits.fill(255);
     const unused = this.bits.length * 8 - this.length;

@@ -12,6 +12,7 @@ import { BLOCKS_PENDING_MAX, SOURCE_SILENCE_MS } from '../limits.ts';
 import type { Peer } from '../mesh/peer.ts';
 import type { Platform } from '../ports.ts';
 import type { Bitfield } from './bitfield.ts';
+import type { DownloadTarget } from './download-target.ts';
 import { hasMissingBlock, type PickState, pickBlock, pickEndgame } from './pick-block.ts';
 import { Source } from './source.ts';
 import { Speed } from './speed.ts';
@@ -33,16 +34,8 @@ export interface BlockRequest {
   proof: readonly Bytes[] | undefined;
 }
 
-/** A file, a draft, or a sample of a file. */
-export interface DownloadTarget {
-  /** What requests name. */
-  readonly root: Bytes;
-  readonly size: number;
-  readonly blocks: number;
-  readonly held: Bitfield;
-  verifyLeaf(block: number, leaf: Bytes, proof: readonly Bytes[]): Promise<boolean>;
-  write(block: number, data: Bytes): Promise<void>;
-}
+type BlockContent = Pick<BlockRequest, 'source' | 'block' | 'length' | 'buffer' | 'proof'>;
+type Origin = 'source' | 'copy';
 
 export interface DownloadHost {
   readonly platform: Platform;
@@ -57,6 +50,7 @@ export interface DownloadHost {
   wantsAll?(): boolean;
   /** Whether other connected devices could pass blocks on. */
   hasOthers?(): boolean;
+  /** `bytes` is 0 for a block that was copied. */
   onBlock?(from: Peer, bytes: number): void;
   onComplete?(): void;
   onFailed?(download: Download): void;
@@ -66,6 +60,8 @@ export class Download {
   readonly file: DownloadTarget;
   readonly speed: Speed;
   failure: ErrorCode | 'STORE_FULL' | 'DEVICE_FAILED' | undefined;
+  /** While blocks are copied from other files: those that are held or may be copied. Only a read requests them. */
+  notToRequest: Bitfield | undefined;
   readonly #host: DownloadHost;
   readonly #sources = new Map<Peer, Source>();
   /** Number of open requests per block. */
@@ -87,7 +83,11 @@ export class Download {
   }
 
   get receiving(): boolean {
-    return this.#requestCount > 0 || this.#pending.size > 0;
+    return this.#requestCount > 0 || this.#pending.size > 0 || this.notToRequest !== undefined;
+  }
+
+  get isOver(): boolean {
+    return this.#isStopped || this.failure !== undefined;
   }
 
   get wantsAll(): boolean {
@@ -152,7 +152,7 @@ export class Download {
 
   /** Requests as many blocks from each source as its window allows, from the fastest first. */
   pump(): void {
-    if (this.#isStopped || this.failure !== undefined) return;
+    if (this.isOver) return;
     for (const source of [...this.#sources.values()].sort((a, b) => b.window - a.window)) {
       if (!source.isUsable || !source.peer.bulkOpen) continue;
       while (
@@ -171,8 +171,8 @@ export class Download {
       this.#searchStart = block;
       return this.#request(source, block);
     }
-    if (!this.wantsAll) return false;
-    const asked = (block: number) => this.#isAsked(source, block);
+    if (!this.wantsAll || this.notToRequest?.full === true) return false;
+    const asked = (block: number) => this.#isAsked(source, block) || this.file.held.has(block);
     const pick = this.#pickState();
     const block = pickBlock(pick, source.has, asked);
     if (block !== undefined) {
@@ -216,7 +216,8 @@ export class Download {
   }
 
   #pickState(): PickState {
-    const { held, blocks } = this.file;
+    const { blocks } = this.file;
+    const held = this.notToRequest ?? this.file.held;
     // Advance past stored blocks once, not in each search.
     while (!held.full && held.has(this.#searchStart))
       this.#searchStart = (this.#searchStart + 1) % blocks;
@@ -256,24 +257,42 @@ export class Download {
 
   /** The block and its proof are complete, and the request is closed. */
   finish(request: BlockRequest): void {
-    this.#release(request);
+    this.release(request);
     const { source, block } = request;
     source.onBlock(this.#now() - request.askedMs);
     // Of two copies of a block, the first counts. If it is invalid, the block is requested again.
-    if (!this.#pending.has(block) && !this.#isStopped) {
-      const storing = this.#verifyAndStore(request).finally(() => {
-        this.#pending.delete(block);
-        this.pump();
-      });
-      this.#pending.set(block, storing);
-    }
+    if (!this.#pending.has(block) && !this.#isStopped) void this.#store(request, 'source');
     this.pump();
+  }
+
+  /** Stores a block that was read from another file, if it is valid. `source` has sent the proof. */
+  async addCopy(
+    source: Source,
+    block: number,
+    data: Bytes,
+    proof: readonly Bytes[],
+  ): Promise<void> {
+    const length = blockLength(this.file.size, block);
+    if (this.isOver || this.#pending.has(block) || data.length !== length) return;
+    const buffer = this.#buffer(length);
+    buffer.set(data, LEAF_PREFIX_BYTES);
+    this.speed.add(length);
+    await this.#store({ source, block, length, buffer, proof }, 'copy');
+  }
+
+  #store(content: BlockContent, origin: Origin): Promise<void> {
+    const storing = this.#verifyAndStore(content, origin).finally(() => {
+      this.#pending.delete(content.block);
+      this.pump();
+    });
+    this.#pending.set(content.block, storing);
+    return storing;
   }
 
   /** The source refused to send this block. [FILE-14] With `instead`, it would rather send that one. */
   onRefused(request: BlockRequest, instead: number | undefined): void {
     const { source, block, isAnyWelcome } = request;
-    this.#release(request);
+    this.release(request);
     if (instead === undefined || !isAnyWelcome) source.refused.add(block);
     else if (this.#isNeededFrom(source, instead)) {
       this.#searchStart = instead;
@@ -300,18 +319,15 @@ export class Download {
     }
   }
 
-  release(request: BlockRequest): void {
-    this.#release(request);
-  }
-
-  async #verifyAndStore({ block, length, buffer, proof, source }: BlockRequest): Promise<void> {
+  async #verifyAndStore(content: BlockContent, origin: Origin): Promise<void> {
+    const { block, length, buffer, proof, source } = content;
     const { file } = this;
     if (buffer === undefined || file.held.has(block)) return;
     const input = buffer.subarray(0, LEAF_PREFIX_BYTES + length);
     try {
       const leaf = await this.#host.platform.crypto.sha256(input);
       if (!(await file.verifyLeaf(block, leaf, proof ?? []))) {
-        this.strike(source);
+        if (origin === 'source') this.strike(source);
         return;
       }
       if (this.#isStopped || file.held.has(block)) return;
@@ -325,8 +341,9 @@ export class Download {
       return;
     }
     if (!file.held.set(block)) return;
+    this.notToRequest?.set(block);
     this.#cancelDuplicates(block);
-    this.#host.onBlock?.(source.peer, length);
+    this.#host.onBlock?.(source.peer, origin === 'source' ? length : 0);
     // Also if it was stopped during this write, or the complete file would never be saved.
     if (file.held.full) {
       this.#isStopped = true;
@@ -350,7 +367,7 @@ export class Download {
     }
   }
 
-  #release({ source, block }: BlockRequest): void {
+  release({ source, block }: BlockRequest): void {
     if (source.outstanding.has(block)) this.#removeRequest(source, block);
   }
 

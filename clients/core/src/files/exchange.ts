@@ -4,9 +4,9 @@
 import { type Bytes, blockLength, type ChannelFrame } from '@rockpool/protocol';
 import { FILES_SOUGHT_MAX, UNREADABLE_PAUSE_MS } from '../limits.ts';
 import type { FileConnection, Peer } from '../mesh/peer.ts';
-import type { Platform } from '../ports.ts';
 import { TransferActivity } from './activity.ts';
 import { audienceAmong, audiencesOf } from './audience.ts';
+import { BlockReuse, type ReuseHost } from './block-reuse.ts';
 import { Download, type DownloadHost } from './download.ts';
 import { DownloadQueue } from './download-queue.ts';
 import type { FileRegistry } from './file-registry.ts';
@@ -22,9 +22,9 @@ import { SentDrafts } from './sent-drafts.ts';
 import type { SharedFile } from './shared-file.ts';
 import { type ServedBlock, Upload } from './upload.ts';
 
-export interface ExchangeHost extends Pick<ReceivedDraftsHost, 'accepts' | 'newBlobName'> {
-  readonly platform: Platform;
-  readonly registry: FileRegistry;
+export interface ExchangeHost
+  extends Pick<ReceivedDraftsHost, 'accepts' | 'newBlobName'>,
+    ReuseHost {
   save(file: SharedFile): void;
   /** The state of the file with this id has changed. */
   onChanged(id: string): void;
@@ -48,6 +48,7 @@ export class BlockExchange {
   readonly #peers = new Map<Peer, PeerState>();
   readonly #activity: TransferActivity;
   readonly #handedOut: HandedOut;
+  readonly #reuse: BlockReuse;
   readonly #requests: Pick<DownloadHost, 'platform' | 'request' | 'cancel'>;
 
   constructor(host: ExchangeHost) {
@@ -62,11 +63,19 @@ export class BlockExchange {
       cancel: (peer, transfer) => this.#peers.get(peer)?.requests.cancel(transfer),
     };
     this.sentDrafts = new SentDrafts(platform, () => this.#peers.keys());
-    this.receivedDrafts = new ReceivedDrafts({ ...this.#requests, accepts, newBlobName });
+    this.#reuse = new BlockReuse(host);
+    const watchDraft = (peer: Peer, size: number) => this.#reuse.watchDraft(peer, size);
+    this.receivedDrafts = new ReceivedDrafts({
+      ...this.#requests,
+      accepts,
+      newBlobName,
+      watchDraft,
+    });
   }
 
   stop(): void {
     this.#activity.stop();
+    this.#reuse.stop();
     this.receivedDrafts.stop();
     for (const download of this.#downloads.all()) download.stop();
   }
@@ -81,6 +90,7 @@ export class BlockExchange {
 
   removePeer(peer: Peer): void {
     this.#peers.delete(peer);
+    this.#reuse.leafRequests.removePeer(peer);
     this.receivedDrafts.discard(peer);
     for (const fileState of this.#registry.sharedWith(peer)) {
       fileState.partlyOn.delete(peer.device);
@@ -143,6 +153,7 @@ export class BlockExchange {
         this.receivedDrafts.onDraftEnd(peer, frame);
         break;
       default:
+        this.#reuse.leafRequests.onFrame(peer, frame);
     }
   }
 
@@ -342,6 +353,7 @@ export class BlockExchange {
       ...this.#requests,
       request: (peer, block) => {
         this.#activity.markActive(fileState);
+        this.#reuse.onRequest(fileState, block);
         return this.#requests.request(peer, block);
       },
     });

@@ -39,6 +39,11 @@ export class HashPage {
     return hashes.every((hash) => hash.some((byte) => byte !== 0)) ? hashes : undefined;
   }
 
+  /** A copy of up to `count` leaves. */
+  slice(from: number, count: number): Bytes {
+    return this.nodes.slice(from * HASH_BYTES, Math.min(this.leaves, from + count) * HASH_BYTES);
+  }
+
   /** Adds the verified siblings of a leaf, and the leaf if `hash` is given. Returns the siblings above this page. */
   addProof(leaf: number, proof: readonly Bytes[], hash?: Bytes): readonly Bytes[] {
     const siblings = this.#siblings(leaf);

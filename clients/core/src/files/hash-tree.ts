@@ -31,6 +31,13 @@ export class HashTree {
     return below && above && [...below, ...above];
   }
 
+  /** The leaves of up to `count` blocks within one page, concatenated. Unknown ones are zero. */
+  leaves(from: number, count: number): Promise<Bytes> {
+    return this.#use(Math.floor(from / PAGE_LEAVES), (page) =>
+      page.slice(from % PAGE_LEAVES, count),
+    );
+  }
+
   /** Adds a block's leaf and its proof, which the caller has verified. */
   async addProof(block: number, leaf: Bytes, proof: readonly Bytes[]): Promise<void> {
     if (this.#blockCount <= 1) return;

@@ -16,8 +16,8 @@ const HASH_BYTES = 32;
 export interface ImportTarget {
   readonly blob: string;
   readonly stores: FileStores;
-  /** This many first blocks can be read from the blob. */
-  readonly onStored: ((blocks: number) => void) | undefined;
+  /** This many first blocks can be read from the blob. `leaves` are those of the new ones. */
+  readonly onStored: ((blocks: number, leaves: Bytes) => void) | undefined;
 }
 
 /** If the import fails, all its data is deleted. */
@@ -64,7 +64,9 @@ async function copyAndHash(
       if (piece.length !== length) throw new Error('the file changed while it was read');
       await Promise.all(pending);
       const block = offset / BLOCK_BYTES;
-      if (block > 0) onStored?.(block);
+      const last = ((block - HASH_PARALLEL_BLOCKS) % PAGE_LEAVES) * HASH_BYTES;
+      if (block > 0)
+        onStored?.(block, leaves.slice(last, last + HASH_PARALLEL_BLOCKS * HASH_BYTES));
       pending = [
         ...(isLinked ? [] : [platform.blobs.write(blob, offset, piece)]),
         hashBlocks(platform, piece, inputs, leaves.subarray((block % PAGE_LEAVES) * HASH_BYTES)),

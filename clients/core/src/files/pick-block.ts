@@ -53,7 +53,7 @@ function findBlock(
     // Skip eight blocks at once if the source has none of the missing ones: large files have millions of
     // blocks.
     if (block % 8 === 0 && !hasMissing(held, source, block / 8)) {
-      step += 7;
+      step += Math.min(7, count - 1 - block);
       continue;
     }
     const copies = inFlight.get(block) ?? 0;

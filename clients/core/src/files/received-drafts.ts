@@ -23,6 +23,8 @@ export interface ReceivedDraftsHost extends Pick<DownloadHost, 'request' | 'canc
   newBlobName(): string;
   /** Whether a file of this size from this device would come without a request. */
   accepts(peer: Peer, size: number): Promise<boolean>;
+  /** Returns a function that takes the leaves of a new draft, and says whether enough of its blocks are here already. */
+  watchDraft(peer: Peer, size: number): (leaves: Bytes) => Promise<boolean>;
 }
 
 interface Draft {
@@ -34,6 +36,7 @@ interface Draft {
   readyBlocks: number;
   /** Undefined unless the draft is accepted. */
   download?: Download;
+  isKnown?: (leaves: Bytes) => Promise<boolean>;
   /** Set once the sender has named the root. */
   ended?: { readonly file: string; readonly blocks: number; cancelTimer(): void };
 }
@@ -53,7 +56,7 @@ export class ReceivedDrafts {
     return running.reduce((sum, { size }) => sum + size, 0);
   }
 
-  onDraft(peer: Peer, { id, size, blocks }: Frame<'draft'>): void {
+  onDraft(peer: Peer, { id, size, blocks, leaves }: Frame<'draft'>): void {
     if (this.#drafts.get(peer)?.ended !== undefined) this.discard(peer);
     let draft = this.#drafts.get(peer);
     if (draft === undefined) {
@@ -64,7 +67,14 @@ export class ReceivedDrafts {
     if (!equalBytes(draft.id, id)) return;
     // The last block is fetched with its proof, so that there always is one that proves the others.
     draft.readyBlocks = Math.min(blocks, blockCount(draft.size) - 1, DRAFT_BLOCKS_MAX);
+    if (leaves !== undefined) void this.#stopIfKnown(peer, draft, leaves);
     this.pump(peer);
+  }
+
+  /** [FILE-17] After the offer, the blocks that are here can be proven and copied. */
+  async #stopIfKnown(peer: Peer, draft: Draft, leaves: Bytes): Promise<void> {
+    draft.isKnown ??= this.#host.watchDraft(peer, draft.size);
+    if (await draft.isKnown(leaves)) draft.download?.stop();
   }
 
   onDraftEnd(peer: Peer, { id, root }: Frame<'draftEnd'>): void {

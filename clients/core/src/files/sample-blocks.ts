@@ -4,7 +4,7 @@
 import { sha256Bytes, utf8 } from '@rockpool/protocol';
 import { SAMPLE_BLOCKS } from '../limits.ts';
 import { Bitfield } from './bitfield.ts';
-import type { DownloadTarget } from './download.ts';
+import type { DownloadTarget } from './download-target.ts';
 import type { SharedFile } from './shared-file.ts';
 
 /** The blocks follow from the secret name of the blob, so a device that lacks one of them gains nothing by trying again. */

@@ -1,6 +1,13 @@
 // [FILE-10] Serves the blocks of a file that this device still hashes, so that a large file leaves at once.
 
-import { BLOCK_BYTES, type Bytes, blockLength, type ChannelFrame, toHex } from '@rockpool/protocol';
+import {
+  BLOCK_BYTES,
+  type Bytes,
+  blockLength,
+  type ChannelFrame,
+  concatBytes,
+  toHex,
+} from '@rockpool/protocol';
 import { DRAFT_STEP_BLOCKS_MAX } from '../limits.ts';
 import type { Peer } from '../mesh/peer.ts';
 import type { Platform } from '../ports.ts';
@@ -16,8 +23,8 @@ interface Draft {
 }
 
 export interface SentDraft {
-  /** This many first blocks can be read from the blob. */
-  onStored(blocks: number): void;
+  /** This many first blocks can be read from the blob. `leaves` are those of the new ones. */
+  onStored(blocks: number, leaves: Bytes): void;
   /** Without a root, the file will not be offered. */
   end(root?: Bytes): void;
 }
@@ -37,11 +44,14 @@ export class SentDrafts {
     const id = this.#platform.random.bytes(32);
     const draft = { blob, size, pools: new Set(pools), blocks: 0 };
     this.#drafts.set(toHex(id), draft);
+    const untold: Bytes[] = [];
     return {
-      onStored: (blocks) => {
+      onStored: (blocks, newLeaves) => {
+        untold.push(newLeaves);
         if (blocks - draft.blocks < Math.min(draft.blocks, DRAFT_STEP_BLOCKS_MAX)) return;
         draft.blocks = blocks;
-        this.#tell(draft, { type: 'draft', id, size, blocks });
+        const leaves = concatBytes(...untold.splice(0));
+        this.#tell(draft, { type: 'draft', id, size, blocks, leaves });
       },
       end: (root) => {
         this.#drafts.delete(toHex(id));

@@ -13,6 +13,7 @@ import {
   encodeCbor,
   FILE_BYTES_MAX,
   fromHex,
+  LEAVES_PER_FRAME_MAX,
   map,
   oneOf,
   text,
@@ -127,6 +128,12 @@ export class SharedFile {
   async proof(block: number): Promise<readonly Bytes[] | undefined> {
     await this.#migrateHashes();
     return this.#hashes.proof(block);
+  }
+
+  /** The leaves of one frame, concatenated. The file must be complete, and have several blocks. */
+  async leaves(from: number): Promise<Bytes> {
+    await this.#migrateHashes();
+    return this.#hashes.leaves(from, LEAVES_PER_FRAME_MAX);
   }
 
   /** Verifies the leaf hash of a block. If it is valid, stores it with its proof, to prove the block to others. */

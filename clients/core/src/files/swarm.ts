@@ -46,6 +46,7 @@ export class Swarm {
     this.exchange = new BlockExchange({
       platform,
       registry,
+      isOwnPool,
       onChanged,
       onDownloaded,
       newBlobName: () => this.#offers.newBlobName(),

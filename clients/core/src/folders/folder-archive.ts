@@ -4,6 +4,7 @@ import type { Bytes } from '@rockpool/protocol';
 import { failed, succeeded } from '../action.ts';
 import { countBefore } from '../sorted-index.ts';
 import type { ActionResult, FileSource } from '../view.ts';
+import { withAlignment } from './alignment.ts';
 import { folderOffer } from './folder-type.ts';
 import {
   decodeManifest,
@@ -27,9 +28,10 @@ export function packFolder(
   name: string,
   members: readonly FolderMember[],
 ): ActionResult<FileSource> {
-  const manifest = encodeManifest(members);
+  const entries = withAlignment(members);
+  const manifest = encodeManifest(entries);
   if (manifest === undefined) return failed('FOLDER_TOO_LARGE');
-  const { placed, length: tarBytes } = layOut(members);
+  const { placed, length: tarBytes } = layOut(entries);
   const size = tarBytes + manifest.length;
   return succeeded<FileSource>({
     ...folderOffer(name, members.filter(({ kind }) => kind !== 'folder').length),
@@ -78,7 +80,7 @@ export async function openFolder(
   // [FILE-11] So no two entries share bytes, and a small archive cannot fill a disk.
   if (layout?.length !== end - length) return failed('FOLDER_DAMAGED');
   return succeeded(
-    layout.placed.map(({ headerOffset: _, ...entry }): ArchivedMember => {
+    layout.placed.map(({ headerOffset: _, isAligned: __, ...entry }): ArchivedMember => {
       const read = (offset: number, wanted: number) =>
         archive.read(entry.offset + offset, Math.max(0, Math.min(wanted, entry.size - offset)));
       return { ...entry, read };

@@ -12,6 +12,13 @@ export interface FolderEntry {
   readonly modifiedMs: number;
 }
 
+export interface ManifestEntry extends FolderEntry {
+  /** Its content begins with a block of the archive. */
+  readonly isAligned?: boolean;
+}
+
+/** Added to the kind. */
+const ALIGNED = 128;
 const KINDS = ['file', 'executable', 'folder'] as const;
 /** Kind (1 byte), length of the path (2), size (6), time (6). */
 const ENTRY_BYTES = 15;
@@ -22,15 +29,15 @@ export const TRAILER_BYTES = 8;
 const UINT48_MAX = 2 ** 48 - 1;
 
 /** Undefined if the entries are too many, or a path is too long. */
-export function encodeManifest(entries: readonly FolderEntry[]): Bytes | undefined {
+export function encodeManifest(entries: readonly ManifestEntry[]): Bytes | undefined {
   const length = entries.reduce((sum, { path }) => sum + ENTRY_BYTES + path.length, 0);
   if (entries.length > FOLDER_ENTRIES_MAX || length > FOLDER_MANIFEST_BYTES_MAX) return undefined;
   if (entries.some(({ path }) => path.length > FOLDER_PATH_BYTES_MAX)) return undefined;
   const bytes = new Uint8Array(length + TRAILER_BYTES);
   const view = new DataView(bytes.buffer);
   let at = 0;
-  for (const { path, kind, size, modifiedMs } of entries) {
-    view.setUint8(at, KINDS.indexOf(kind));
+  for (const { path, kind, size, modifiedMs, isAligned } of entries) {
+    view.setUint8(at, KINDS.indexOf(kind) + (isAligned ? ALIGNED : 0));
     view.setUint16(at + 1, path.length);
     setUint48(view, at + 3, size);
     setUint48(view, at + 9, modifiedMs);
@@ -51,12 +58,13 @@ export function manifestLength(trailer: Bytes): number | undefined {
 }
 
 /** Decodes the entries without the trailer. Undefined if they are malformed or too many. */
-export function decodeManifest(bytes: Bytes): readonly FolderEntry[] | undefined {
+export function decodeManifest(bytes: Bytes): readonly ManifestEntry[] | undefined {
   const view = viewOf(bytes);
-  const entries: FolderEntry[] = [];
+  const entries: ManifestEntry[] = [];
   for (let at = 0; at < bytes.length; ) {
     if (entries.length === FOLDER_ENTRIES_MAX || at + ENTRY_BYTES > bytes.length) return undefined;
-    const kind = KINDS[view.getUint8(at)];
+    const kind = KINDS[view.getUint8(at) % ALIGNED];
+    const isAligned = view.getUint8(at) >= ALIGNED;
     const pathBytes = view.getUint16(at + 1);
     const end = at + ENTRY_BYTES + pathBytes;
     const size = getUint48(view, at + 3);
@@ -64,7 +72,7 @@ export function decodeManifest(bytes: Bytes): readonly FolderEntry[] | undefined
       return undefined;
     if (kind === 'folder' && size > 0) return undefined;
     const path = bytes.subarray(at + ENTRY_BYTES, end);
-    entries.push({ path, kind, size, modifiedMs: getUint48(view, at + 9) });
+    entries.push({ path, kind, size, modifiedMs: getUint48(view, at + 9), isAligned });
     at = end;
   }
   return entries;

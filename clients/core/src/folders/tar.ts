@@ -1,14 +1,16 @@
 // Where the entries of a folder lie in its archive, and their headers. The format is pax (POSIX.1-2017, "pax Interchange
 // Format"). Nothing here reads a header: readers compute the same places from the manifest.
 
-import { type Bytes, concatBytes, utf8 } from '@rockpool/protocol';
-import type { FolderEntry } from './manifest.ts';
+import { BLOCK_BYTES, type Bytes, concatBytes, utf8 } from '@rockpool/protocol';
+import type { FolderEntry, ManifestEntry } from './manifest.ts';
 
-const RECORD_BYTES = 512;
+export const RECORD_BYTES = 512;
 const NAME_BYTES_MAX = 100;
 /** A header has 11 octal digits for a size or time. */
 const NUMBER_MAX = 8 ** 11 - 1;
 const SPACE = 0x20;
+/** Room for the shortest field that pads an extended header. */
+const COMMENT_BYTES_MIN = 16;
 
 export interface Place {
   readonly headerOffset: number;
@@ -17,12 +19,13 @@ export interface Place {
 }
 
 /** The entries with their places, and the length of the archive with the two empty records that end it. */
-export function layOut<T extends FolderEntry>(entries: readonly T[]) {
+export function layOut<T extends ManifestEntry>(entries: readonly T[]) {
   let end = 0;
   const placed = entries.map((entry): T & Place => {
     const headerOffset = end;
-    const { length } = paxFields(entry);
-    const offset = end + RECORD_BYTES + (length === 0 ? 0 : RECORD_BYTES + padded(length));
+    const length = paxFields(entry).length + (entry.isAligned ? COMMENT_BYTES_MIN : 0);
+    const earliest = end + RECORD_BYTES + (length === 0 ? 0 : RECORD_BYTES + padded(length));
+    const offset = entry.isAligned ? padded(earliest, BLOCK_BYTES) : earliest;
     end = offset + padded(entry.size);
     return { ...entry, headerOffset, offset };
   });
@@ -30,19 +33,28 @@ export function layOut<T extends FolderEntry>(entries: readonly T[]) {
 }
 
 /** All that stands between `headerOffset` and `offset`. */
-export function headerOf(entry: FolderEntry): Bytes {
+export function headerOf(entry: ManifestEntry & Place): Bytes {
   const { path, kind, size, modifiedMs } = entry;
   const mode = kind === 'file' ? 0o644 : 0o755;
   const seconds = Math.max(0, Math.floor(modifiedMs / 1000));
   const own = headerRecord(path, kind === 'folder' ? '5' : '0', mode, size, seconds);
-  const fields = paxFields(entry);
+  const room = entry.offset - entry.headerOffset - 2 * RECORD_BYTES;
+  const fields = entry.isAligned ? withComment(paxFields(entry), room) : paxFields(entry);
   if (fields.length === 0) return own;
   const extended = headerRecord(utf8('PaxHeader'), 'x', 0o644, fields.length, seconds);
   return concatBytes(extended, fields, new Uint8Array(padded(fields.length) - fields.length), own);
 }
 
-function padded(length: number): number {
-  return Math.ceil(length / RECORD_BYTES) * RECORD_BYTES;
+function padded(length: number, unit = RECORD_BYTES): number {
+  return Math.ceil(length / unit) * unit;
+}
+
+/** Fills the fields up to `length` with a comment, which tar ignores. */
+function withComment(fields: Bytes, length: number): Bytes {
+  const filled = new Uint8Array(length).fill(SPACE);
+  filled.set(concatBytes(fields, utf8(`${length - fields.length} comment=`)));
+  filled.set(utf8('\n'), length - 1);
+  return filled;
 }
 
 /** What a plain header cannot say. Programs on Windows read a plain name in their own code page. */

@@ -83,9 +83,10 @@ export class ChosenFolder {
     const sorted = this.#found.toSorted((a, b) => (a.path < b.path ? -1 : 1));
     const nowMs = Date.now();
     const newestMs = sorted.reduce((ms, { file }) => Math.max(ms, file?.lastModified ?? 0), 0);
+    const times = folderTimes(sorted);
     return packFolder(
       this.name,
-      sorted.map((found) => this.#memberOf(found, newestMs || nowMs)),
+      sorted.map((found) => this.#memberOf(found, times.get(found.path) ?? (newestMs || nowMs))),
     );
   }
 
@@ -131,4 +132,17 @@ export class ChosenFolder {
     this.changes++;
     for (const listener of this.#listeners) listener();
   }
+}
+
+/** The time of the newest file in or below each folder. So a changed file leaves the headers of other folders as they were. */
+function folderTimes(found: readonly Found[]): ReadonlyMap<string, number> {
+  const times = new Map<string, number>();
+  for (const { path, file } of found) {
+    if (file === undefined) continue;
+    for (let end = path.indexOf('/'); end >= 0; end = path.indexOf('/', end + 1)) {
+      const folder = path.slice(0, end);
+      times.set(folder, Math.max(times.get(folder) ?? 0, file.lastModified));
+    }
+  }
+  return times;
 }

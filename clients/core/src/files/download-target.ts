@@ -1,0 +1,13 @@
+import type { Bytes } from '@rockpool/protocol';
+import type { Bitfield } from './bitfield.ts';
+
+/** A file, a draft, or a sample of a file. */
+export interface DownloadTarget {
+  /** What requests name. */
+  readonly root: Bytes;
+  readonly size: number;
+  readonly blocks: number;
+  readonly held: Bitfield;
+  verifyLeaf(block: number, leaf: Bytes, proof: readonly Bytes[]): Promise<boolean>;
+  write(block: number, data: Bytes): Promise<void>;
+}
