@@ -241,6 +241,7 @@ const records = fc.array(
 );
 export const channelFrame = fc.oneof(
   frame('hello', { version: uints, device: id, sig, poolHead: head }),
+  frame('want', { logs: fc.array(fc.tuple(id, bytesOf(16)), { minLength: 1, maxLength: 20 }) }),
   frame('vector', { entries: fc.array(fc.tuple(id, bytesOf(16), uints), { maxLength: 20 }) }),
   frame('records', { records }),
   frame('page', { device: id, incarnation: bytesOf(16) }, { before: uints }),

@@ -92,8 +92,10 @@ export const CONTROL_BUFFER_HIGH_BYTES = 256 * 1024;
 /** A peer with this many unread bytes on the control channel is disconnected. */
 export const CONTROL_BUFFER_MAX_BYTES = 8 * 1024 * 1024;
 export const VECTOR_DELAY_MS = 80;
-/** How long a device waits for the author to deliver a record before it forwards the record itself. */
+/** Released devices ask for no records. They get those of other authors if they still lack them after this time. */
 export const FORWARD_DELAY_MS = 500;
+/** If a log has not grown this long after a device was asked for it, the next device is asked too. */
+export const WANT_TIMEOUT_MS = 1_000;
 /**
  * Frames of one peer that wait to be verified. Earlier versions accept 512, and send history without waiting
  * for confirmation.

@@ -92,6 +92,11 @@ export const channelFrameShape = union('type', {
     type: oneOf('records'),
     records: array(wireRecordShape, RECORDS_PER_FRAME_MAX, 1),
   }),
+  /** Level 2. Asks for the records of these logs that this side lacks, as far as they were not sent to it yet. */
+  want: map({
+    type: oneOf('want'),
+    logs: array(tuple(bytes(32), bytes(16)), VECTOR_ENTRIES_MAX, 1),
+  }),
   /** Level 2. Asks for records whose bodies this side lacks. The answer is a `records` frame with those that the other has. */
   bodies: map({ type: oneOf('bodies'), ids: array(bytes(32), RECORDS_PER_FRAME_MAX, 1) }),
   /** Level 2. Asks for one page of a log: its newest records, or those before a seq. */

@@ -1,6 +1,13 @@
 // The log of one device incarnation in one pool. Only its end is in memory; the records are in the store.
 
-import { type AnyHeader, type Bytes, NO_RECORD, toHex, type WireRecord } from '@rockpool/protocol';
+import {
+  type AnyHeader,
+  type Bytes,
+  fromHex,
+  NO_RECORD,
+  toHex,
+  type WireRecord,
+} from '@rockpool/protocol';
 
 import type { HybridTime } from './hybrid-clock.ts';
 
@@ -38,6 +45,11 @@ export interface DeviceLog {
 
 export function logKeyOf(device: Bytes, incarnation: Bytes): string {
   return `${toHex(device)}/${toHex(incarnation)}`;
+}
+
+export function logIdOf(logKey: string): [device: Bytes, incarnation: Bytes] {
+  const [device = new Uint8Array(), incarnation = device] = logKey.split('/').map(fromHex);
+  return [device, incarnation];
 }
 
 /** The device (hex) that writes a log. */

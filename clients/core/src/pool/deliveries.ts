@@ -9,13 +9,12 @@ import {
   decodeCbor,
   deliveredLogShape,
   encodeCbor,
-  fromHex,
   type Ref,
   type VectorEntry,
 } from '@rockpool/protocol';
 import { CONTROL_BUFFER_HIGH_BYTES, DELIVERY_DELAY_MS } from '../limits.ts';
 import type { Peer } from '../mesh/peer.ts';
-import { logKeyOf } from '../messages/device-log.ts';
+import { logIdOf, logKeyOf } from '../messages/device-log.ts';
 import type { Platform } from '../ports.ts';
 import { rowKeys } from '../store/row-keys.ts';
 import type { RowWriter } from '../store/row-writer.ts';
@@ -225,7 +224,7 @@ export class Deliveries {
   }
 
   #logOf(logKey: string, isNamed = (_: Claim) => true): DeliveredLog {
-    const [device = new Uint8Array(), incarnation = device] = logKey.split('/').map(fromHex);
+    const [device, incarnation] = logIdOf(logKey);
     const recipients = this.#host.recipients.all();
     const lengths: (readonly [number, number])[] = [];
     for (const [id, claim] of this.#lengths.get(logKey) ?? []) {

@@ -3,7 +3,6 @@
 
 import {
   type Bytes,
-  fromHex,
   RECORDS_PER_FRAME_MAX,
   toHex,
   VECTOR_ENTRIES_MAX,
@@ -20,7 +19,7 @@ import {
   RECORDS_PER_SHORT_READ,
 } from '../limits.ts';
 import type { Peer } from '../mesh/peer.ts';
-import { type HeldRecord, logKeyOf } from '../messages/device-log.ts';
+import { type HeldRecord, logIdOf, logKeyOf } from '../messages/device-log.ts';
 import { isFarAhead } from '../messages/hybrid-clock.ts';
 import type { LogReader } from '../messages/log-reader.ts';
 import type { Clock } from '../ports.ts';
@@ -42,6 +41,10 @@ export class PeerSync {
   readonly logsWithoutPages = new Set<string>();
   /** Number of pages that the device was asked for and has not sent. */
   pagesAsked = 0;
+  /** By log: how long it was here when the device was last asked for it. */
+  readonly wantedAt = new Map<string, number>();
+  /** Number of its frames of records that wait to be verified and stored. */
+  framesUnstored = 0;
   readonly #logs: SentLogs;
   readonly #heldLengths = new Map<string, number>();
   readonly #sentLengths = new Map<string, number>();
@@ -204,11 +207,17 @@ export class PeerSync {
     return next.length > 0 && this.peer.send({ type: 'bodies', ids: next });
   }
 
+  /** Asks for what the device has of these logs, and has not sent yet. */
+  want(keys: readonly string[]): void {
+    for (let at = 0; at < keys.length; at += VECTOR_ENTRIES_MAX) {
+      this.peer.send({ type: 'want', logs: keys.slice(at, at + VECTOR_ENTRIES_MAX).map(logIdOf) });
+    }
+  }
+
   /** Asks for the newest page of a log, or the one before a seq. False if the device cannot answer. */
   askForPage(key: string, page: { readonly before?: number }): boolean {
     if (this.peer.level === 1) return false;
-    const [device, incarnation] = key.split('/').map(fromHex);
-    if (device === undefined || incarnation === undefined) return false;
+    const [device, incarnation] = logIdOf(key);
     return this.peer.send({ type: 'page', device, incarnation, ...page });
   }
 

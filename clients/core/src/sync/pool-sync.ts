@@ -1,6 +1,5 @@
 // Synchronizes records between the devices of one pool. New records are sent to all connected devices,
-// vectors report which records a device stores, and every device forwards records to peers that have no
-// connection to the author.
+// vectors report which records a device stores, and devices without a connection to the author ask a neighbour.
 
 import {
   type ChannelFrame,
@@ -31,6 +30,7 @@ import type { PoolLogs } from '../messages/pool-logs.ts';
 import type { Clock } from '../ports.ts';
 import { EarlyPages } from './early-pages.ts';
 import { PeerSync } from './peer-sync.ts';
+import { WantedLogs } from './wanted-logs.ts';
 
 export interface PoolSyncHost {
   readonly clock: Clock;
@@ -53,6 +53,7 @@ export class PoolSync {
   readonly #host: PoolSyncHost;
   readonly #peers = new Map<Peer, PeerSync>();
   readonly #pages: EarlyPages;
+  readonly #wanted: WantedLogs;
   readonly #unannounced = new Set<string>();
   #cancelAnnouncement: (() => void) | undefined;
   #cancelQuestion: (() => void) | undefined;
@@ -68,6 +69,18 @@ export class PoolSync {
       peers: () => this.#peers.values(),
       refreshChains: () => host.refreshChains(),
     });
+    this.#wanted = new WantedLogs({
+      clock: host.clock,
+      lengthOf: (key) => this.#neededFrom(key),
+      peers: () => this.#peers.values(),
+    });
+  }
+
+  /** The seq of the first record that a log lacks; infinite if it has ended before that. */
+  #neededFrom(key: string): number {
+    const length = this.#host.log.log(key)?.length ?? 0;
+    const end = this.#host.log.endOf(key)?.count ?? Number.POSITIVE_INFINITY;
+    return length < end ? length : Number.POSITIVE_INFINITY;
   }
 
   addPeer(peer: Peer): void {
@@ -97,7 +110,10 @@ export class PoolSync {
   onFrame(peer: Peer, frame: ChannelFrame): boolean {
     const sync = this.#peers.get(peer);
     if (frame.type === 'vector') this.#onVector(peer, frame.entries);
-    else if (frame.type === 'bodies') sync?.onBodiesWanted(frame.ids);
+    else if (frame.type === 'want') {
+      const keys = frame.logs.map(([device, incarnation]) => logKeyOf(device, incarnation));
+      sync?.sendLogs(keys.filter((key) => this.#host.log.log(key) !== undefined));
+    } else if (frame.type === 'bodies') sync?.onBodiesWanted(frame.ids);
     else if (frame.type === 'page') {
       sync?.onPageWanted(logKeyOf(frame.device, frame.incarnation), frame.before);
     } else if (frame.type === 'early') {
@@ -121,8 +137,10 @@ export class PoolSync {
   removePeer(peer: Peer): void {
     const sync = this.#peers.get(peer);
     this.#peers.delete(peer);
-    sync?.stop();
-    if (sync !== undefined) this.#pages.removePeer(sync);
+    if (sync === undefined) return;
+    sync.stop();
+    this.#pages.removePeer(sync);
+    this.#wanted.removePeer(sync);
   }
 
   /** Drops received records that are not stored yet. They are sent again at the next start. */
@@ -130,6 +148,7 @@ export class PoolSync {
     this.#stopped = true;
     this.#inbox.length = 0;
     this.#pages.stop();
+    this.#wanted.stop();
     for (const sync of this.#peers.values()) sync.stop();
     this.#cancelAnnouncement?.();
     this.#cancelQuestion?.();
@@ -188,12 +207,14 @@ export class PoolSync {
     const requestedAgain = sync.onVector(entries);
     const keys = entries.map(([device, incarnation]) => logKeyOf(device, incarnation));
     this.#host.onHeld(peer.device, entries);
-    this.#pages.ask(
-      keys.filter((key) => sync.heldLength(key) > (this.#host.log.log(key)?.length ?? 0)),
+    const ahead = keys.filter(
+      (key) => sync.heldLength(key) > (this.#host.log.log(key)?.length ?? 0),
     );
+    this.#pages.ask(ahead);
+    this.#wanted.ask(ahead);
     sync.sendLogs(first ? this.#newestFirst().map((log) => log.key) : requestedAgain);
     if (first) this.#showAuthorItsLogs(sync, keys);
-    else this.#host.clock.after(FORWARD_DELAY_MS, () => sync.sendLogs(keys));
+    else this.#forwardSoon([sync], keys);
   }
 
   /** A device that was set back may have written as many new records as it lost. Lengths do not show that. */
@@ -213,6 +234,7 @@ export class PoolSync {
     if (sync === undefined || this.#stopped) return true;
     if (this.#inbox.length >= INBOX_FRAMES_MAX) return false;
     this.#inbox.push({ sync, records });
+    sync.framesUnstored++;
     if (!this.#isStoring) void this.#storeAll();
     return true;
   }
@@ -226,6 +248,7 @@ export class PoolSync {
         this.#host.onStoreFailed();
         this.#requestLater(sync, records);
       });
+      sync.framesUnstored--;
     }
     this.#isStoring = false;
   }
@@ -271,8 +294,9 @@ export class PoolSync {
     const keys = new Set(stored.map((record) => record.logKey));
     this.#askForBodiesSoon();
     this.#announceSoon(keys);
-    this.#forwardSoon(keys);
+    this.#forwardSoon(this.#peers.values(), keys);
     this.#pages.ask(keys);
+    this.#wanted.ask(keys);
   }
 
   /**
@@ -297,10 +321,12 @@ export class PoolSync {
     });
   }
 
-  /** After a delay, forwards records to the devices that still lack them: they probably have no connection to the author. */
-  #forwardSoon(keys: Iterable<string>): void {
+  /** Devices of level 1 do not ask. If they still lack records after a delay, they probably have no connection to the author. */
+  #forwardSoon(peers: Iterable<PeerSync>, keys: Iterable<string>): void {
+    const older = [...peers].filter(({ peer }) => peer.level === 1);
+    if (older.length === 0) return;
     this.#host.clock.after(FORWARD_DELAY_MS, () => {
-      for (const sync of this.#peers.values()) sync.sendLogs(keys);
+      for (const sync of older) sync.sendLogs(keys);
     });
   }
 
