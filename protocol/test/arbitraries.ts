@@ -266,6 +266,12 @@ export const channelFrame = fc.oneof(
   frame('cancel', { transfer: re }),
   frame('askLeaves', { transfer: re, root: id, from: block }),
   frame('leaves', { transfer: re, leaves: upTo(1000), hashes: fc.array(id, { maxLength: 22 }) }),
+  frame('draft', { id, blocks: block }, { size: block, leaves: upTo(1000) }),
+  frame(
+    'draftEnd',
+    { id },
+    { file: fc.record({ root: id, size: block }, { noNullPrototype: true }) },
+  ),
   frame('ping', { time: uints }),
   frame('pong', { time: uints }),
 );

@@ -159,6 +159,7 @@ export type {
   Rockpool,
   ServerView,
   Stage,
+  StreamSource,
 } from './view.ts';
 export type { KeyStore } from './webcrypto/device-keys.ts';
 export { createDeviceKeys } from './webcrypto/device-keys.ts';

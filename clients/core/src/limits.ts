@@ -216,12 +216,14 @@ export const SMALL_FILE_BYTES_MAX = 20_000_000;
 export const CACHE_CHECK_MS = 5_000;
 /** A file stays in a full cache for this long after it was requested or read. */
 export const CACHE_GRACE_MS = 600_000;
-/** The blocks of a file of this size or more are sent while it is hashed. */
+/** The blocks of a file of this size or more, and those of a stream, are sent while it is hashed. */
 export const DRAFT_BYTES_MIN = 32 * 1024 * 1024;
 /** Blocks that a device takes before the offer has arrived: 4 GiB. */
 export const DRAFT_BLOCKS_MAX = 16_384;
 /** A draft is announced when it has doubled, or has grown by this many blocks. */
 export const DRAFT_STEP_BLOCKS_MAX = 32;
+/** A draft that has grown less is announced after this time. */
+export const DRAFT_ANNOUNCE_MS = 200;
 /** A finished draft is deleted if its offer does not arrive within this time. */
 export const DRAFT_WAIT_MS = 60_000;
 /** Blocks that are fetched of a file that is here already from another pool. At most 8. */

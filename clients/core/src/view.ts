@@ -134,14 +134,19 @@ export interface FileSource {
    * engine may free what `read` returns.
    */
   readonly original?: unknown;
-  /** `original` is a temporary file that `link` takes over, so it counts as a copy. */
-  readonly isHandedOver?: true;
   read(offset: number, length: number): Promise<Uint8Array>;
   /**
    * Called after the last read. False if the content may have changed in the meantime. Omitted where that
    * cannot be detected.
    */
   isUnchanged?(): Promise<boolean>;
+}
+
+/** Content whose size is known only at its end, such as a pipe. It is read once, in order. */
+export interface StreamSource extends Pick<FileSource, 'name' | 'mediaType'> {
+  readonly size?: undefined;
+  /** Returns fewer than `length` bytes only at the end. */
+  read(offset: number, length: number): Promise<Uint8Array>;
 }
 
 export interface FileOffer {
@@ -251,7 +256,7 @@ export interface Rockpool extends ConversationActions, FileActions {
   stopWaiting(): void;
   offerFile(
     poolId: Id,
-    file: FileSource,
+    file: FileSource | StreamSource,
     options?: SendOptions & {
       /**
        * If this device already offers the same content under the same name, returns that offer instead of a

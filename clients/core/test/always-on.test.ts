@@ -55,6 +55,14 @@ function held({ view }: TestClient): readonly string[] {
   return files.filter(({ transfer }) => transfer.state === 'complete').map(({ name }) => name);
 }
 
+t.test('a stream ends at the disk limit, and leaves nothing', async (t) => {
+  const { anchor, place } = await withAnchor(3);
+  const read = async (_offset: number, length: number) => randomBytes(length);
+  const offering = anchor.rockpool.offerFile(anchor.pool.id, { name: 'x', mediaType: '', read });
+  t.equal(await anchor.failureOf(offering), 'DISK_LIMIT');
+  t.same(await place.blobs.names(), []);
+});
+
 t.test('an agent that becomes always-on is one device of that kind', async (t) => {
   const { b, rest } = await withAnchor(1);
   await rest();

@@ -165,7 +165,7 @@ t.test('[FILE-17] a draft stops if its blocks are here, and goes on if not', asy
   };
   await send(FIRST);
   const content = randomBytes(DRAFT_BYTES_MIN + 1_000);
-  t.equal((await sendSlowly(content)).inDraft, 96);
+  t.equal((await sendSlowly(content)).inDraft, 128);
   const { all } = await sendSlowly(concatBytes(content, utf8('more')));
   t.ok(all <= 1 + 2 * EARLY_BLOCKS_MAX, `${all} requests`);
   await stopAll(a, b);

@@ -47,13 +47,13 @@ t.test('[FILE-10] blocks leave before the file is hashed, and do not come twice'
   const { a, b } = await twoInAPool();
   const requests = requestsTo(a);
   const { offering, goOn } = await halfRead(a);
-  t.equal(requests.length, 64, 'all that was announced is fetched');
+  t.equal(requests.length, 68, 'all that was read is fetched');
   t.same(b.files, [], 'nothing of it is shown');
   goOn(true);
   const { entryId } = await a.succeeds(offering);
   await untilComplete(b, entryId);
   t.equal(await contentHash(b, entryId), hashOf(CONTENT));
-  t.equal(requests.filter((block) => block < 64).length, 64);
+  t.equal(requests.filter((block) => block < 68).length, 68);
   t.equal(new Set(requests).size, BLOCKS);
   await stopAll(a, b);
 });

@@ -3,6 +3,7 @@
 import { randomBytes } from 'node:crypto';
 import * as fs from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import t from 'tap';
 import { connect } from '../src/library/index.ts';
 import { type AgentProcess, TestNode } from '../testing/index.ts';
@@ -113,6 +114,21 @@ t.test('standard input is stored once, and counts for the cache', async (t) => {
   t.ok((await files(b, 'save', 'x.tar', '-')).bytes.equals(Buffer.concat(input)));
   t.match(await receive(), { out: `${into}/x.tar\n` });
   t.equal(fs.statSync(`${into}/x.tar`).mode, fs.statSync(`${dir}/secret`).mode);
+});
+
+t.test('a pipe reaches the other agent before it has ended', async (t) => {
+  const content = randomBytes(700_000);
+  const before = blobBytes(b);
+  async function* input() {
+    yield content.subarray(0, 600_000);
+    while (blobBytes(b) < before + 512 * 1024) await setTimeout(20);
+    yield content.subarray(600_000);
+  }
+  const args = ['send', '-', '--name', 'slow.tar', '--to', 'book', '--json'];
+  const { events } = await runHere(a.data, args, { input: input() });
+  t.match(events, [{ event: 'offered', size: 700_000 }, { event: 'delivered' }]);
+  t.match(await receive(), { out: `${into}/slow.tar\n` });
+  t.ok(fs.readFileSync(`${into}/slow.tar`).equals(content));
 });
 
 t.test('a shell can give a pipe, and one of two names that are not UTF-8', async (t) => {

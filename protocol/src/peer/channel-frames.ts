@@ -157,12 +157,15 @@ export const channelFrameShape = union('type', {
   }),
   /** Level 2. This side is hashing a file, and serves its first `blocks` to requests that name `id` as the root. */
   draft: map(
-    { type: oneOf('draft'), id: root, size: uint(FILE_BYTES_MAX), blocks: blockIndex },
-    /** Of the blocks that are new since the last `draft`. */
-    { leaves },
+    { type: oneOf('draft'), id: root, blocks: blockIndex },
+    /** A stream has no size. The leaves are those of the blocks that are new since the last `draft`. */
+    { size: uint(FILE_BYTES_MAX), leaves },
   ),
-  /** Level 2. The draft is served no more. With `root`, the offer of that file follows. */
-  draftEnd: map({ type: oneOf('draftEnd'), id: root }, { root }),
+  /** Level 2. The draft is served no more. With `file`, the offer of that file follows. */
+  draftEnd: map(
+    { type: oneOf('draftEnd'), id: root },
+    { file: map({ root, size: uint(FILE_BYTES_MAX) }) },
+  ),
   /** Level 2. Signals for extra connections, see extra-frames.ts. */
   extra: map({ type: oneOf('extra'), signals: array(bytesUpTo(SIGNAL_BODY_BYTES_MAX), 32, 1) }),
   ping: map({ type: oneOf('ping'), time: uint() }),

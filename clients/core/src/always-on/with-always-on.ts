@@ -23,6 +23,19 @@ export interface AlwaysOnSettings {
   report(news: AlwaysOnNews): void;
 }
 
+/** A stream is stopped by the first write that does not fit. */
+async function offerWithinLimit(
+  rockpool: Rockpool,
+  disk: DiskLimit,
+  [poolId, source, options]: Parameters<Rockpool['offerFile']>,
+): ReturnType<Rockpool['offerFile']> {
+  const isCopied = source.size !== undefined && source.original === undefined;
+  if (isCopied && !(await disk.fits(source.size))) return failed('DISK_LIMIT');
+  const offered = await rockpool.offerFile(poolId, source, options);
+  const isStopped = source.size === undefined && !offered.ok && offered.error.code === 'STORE_FULL';
+  return isStopped ? failed('DISK_LIMIT') : offered;
+}
+
 /** Use it in place of `createRockpool`. */
 export function withAlwaysOn(platform: Platform, settings: AlwaysOnSettings): Rockpool {
   const { diskLimitBytes: limitBytes, storeBytes, report, isForEverybody } = settings;
@@ -66,9 +79,7 @@ export function withAlwaysOn(platform: Platform, settings: AlwaysOnSettings): Ro
   return {
     ...rockpool,
     async offerFile(poolId, source, options) {
-      const isCopied = source.original === undefined || source.isHandedOver;
-      if (isCopied && !(await disk.fits(source.size))) return failed('DISK_LIMIT');
-      const offered = await rockpool.offerFile(poolId, source, options);
+      const offered = await offerWithinLimit(rockpool, disk, [poolId, source, options]);
       if (!offered.ok) return offered;
       const file = engine.swarm.file(fileOf(poolId, offered.value.entryId)?.id ?? '');
       // It was downloaded before, and is an own offer from now on.

@@ -1,11 +1,11 @@
-// Hashes a file block by block with constant memory. Unless the platform can read it in place, the same pass copies it into
-// this device's store, from which it is served after a restart.
+// Hashes a file or a stream block by block with constant memory. Unless the platform can read it in place, the same pass copies
+// it into this device's store, from which it is served after a restart.
 
-import { BLOCK_BYTES, type Bytes, blockCount, sha256Bytes } from '@rockpool/protocol';
+import { BLOCK_BYTES, type Bytes, blockCount, concatBytes, sha256Bytes } from '@rockpool/protocol';
 import { freeBuffer } from '../free-buffer.ts';
 import { HASH_PARALLEL_BLOCKS } from '../limits.ts';
 import type { Platform } from '../ports.ts';
-import type { FileSource } from '../view.ts';
+import type { FileSource, StreamSource } from '../view.ts';
 import { PAGE_LEAVES } from './hash-page.ts';
 import { HashTree } from './hash-tree.ts';
 import { type FileStores, SharedFile } from './shared-file.ts';
@@ -16,77 +16,107 @@ const HASH_BYTES = 32;
 export interface ImportTarget {
   readonly blob: string;
   readonly stores: FileStores;
-  /** This many first blocks can be read from the blob. `leaves` are those of the new ones. */
+  /** This many first blocks have their full length, and can be read from the blob. `leaves` are those of the new ones. */
   readonly onStored: ((blocks: number, leaves: Bytes) => void) | undefined;
+}
+
+interface Import extends ImportTarget {
+  isLinked: boolean;
+  /** The bytes that were read so far. */
+  size: number;
 }
 
 /** If the import fails, all its data is deleted. */
 export async function importFile(
   platform: Platform,
-  source: FileSource,
+  source: FileSource | StreamSource,
   target: ImportTarget,
 ): Promise<SharedFile> {
   const { blob, stores } = target;
-  const hashes = new HashTree(stores.pages, blob, blockCount(source.size));
+  const state: Import = { ...target, isLinked: false, size: 0 };
   try {
-    const mayLink = source.original !== undefined && source.size > 0;
-    const isLinked = mayLink && (await platform.blobs.link?.(blob, source.original)) === true;
-    const root = await copyAndHash(platform, source, { ...target, hashes, isLinked });
-    const file = new SharedFile(root, source.size, blob, stores);
-    file.use.isLinked = isLinked && !source.isHandedOver;
+    const original = source.size ? source.original : undefined;
+    state.isLinked =
+      original !== undefined && (await platform.blobs.link?.(blob, original)) === true;
+    const root = await copyAndHash(platform, source, state);
+    const file = new SharedFile(root, state.size, blob, stores);
+    file.use.isLinked = state.isLinked;
     file.held.fill();
     return file;
   } catch (cause) {
-    await hashes.remove(stores.writer).catch(() => {});
+    await treeOf(state)
+      .remove(stores.writer)
+      .catch(() => {});
     await platform.blobs.remove(blob).catch(() => {});
     throw cause;
   }
 }
 
+/** The tree of the blocks so far. Its full pages are those of the whole file, whatever follows. */
+function treeOf({ stores, blob, size }: Import): HashTree {
+  return new HashTree(stores.pages, blob, blockCount(size));
+}
+
 /** Returns the root hash over all blocks. */
 async function copyAndHash(
   platform: Platform,
-  source: FileSource,
-  target: ImportTarget & { readonly hashes: HashTree; readonly isLinked: boolean },
+  source: FileSource | StreamSource,
+  state: Import,
 ): Promise<Bytes> {
-  const { blob, stores, onStored, hashes, isLinked } = target;
-  const blocks = blockCount(source.size);
-  if (blocks === 0) return sha256Bytes(new Uint8Array(0));
-  const roots = new Uint8Array(Math.ceil(blocks / PAGE_LEAVES) * HASH_BYTES);
-  const leaves = new Uint8Array(Math.min(blocks, PAGE_LEAVES) * HASH_BYTES);
+  const { blob, stores, onStored, isLinked } = state;
+  const pageLeaves = Math.min(blockCount(source.size ?? Number.POSITIVE_INFINITY), PAGE_LEAVES);
+  const leaves = new Uint8Array(pageLeaves * HASH_BYTES);
+  const roots: Bytes[] = [];
   const inputs: Bytes[] = [];
-  // Read the next piece while the previous one is hashed and written.
+  // The next piece is read while the previous one is hashed and written.
   let pending: readonly Promise<void>[] = [];
+  const endPage = async () => {
+    await Promise.all(pending);
+    const count = blockCount(state.size) - roots.length * PAGE_LEAVES;
+    if (count === 0) return;
+    roots.push(await treeOf(state).fillPage(roots.length, leaves.subarray(0, count * HASH_BYTES)));
+    await treeOf(state).save(stores.writer);
+  };
   try {
-    for (let offset = 0; offset < source.size; offset += CHUNK_BYTES) {
-      const length = Math.min(CHUNK_BYTES, source.size - offset);
-      const piece = await source.read(offset, length);
-      if (piece.length !== length) throw new Error('the file changed while it was read');
+    for await (const piece of piecesOf(source)) {
       await Promise.all(pending);
-      const block = offset / BLOCK_BYTES;
-      const last = ((block - HASH_PARALLEL_BLOCKS) % PAGE_LEAVES) * HASH_BYTES;
-      if (block > 0)
-        onStored?.(block, leaves.slice(last, last + HASH_PARALLEL_BLOCKS * HASH_BYTES));
-      pending = [
-        ...(isLinked ? [] : [platform.blobs.write(blob, offset, piece)]),
-        hashBlocks(platform, piece, inputs, leaves.subarray((block % PAGE_LEAVES) * HASH_BYTES)),
-      ];
+      const offset = state.size;
+      state.size += piece.length;
+      const blocks = Math.floor(state.size / BLOCK_BYTES);
+      const stored = isLinked ? Promise.resolve() : platform.blobs.write(blob, offset, piece);
+      const newLeaves = leaves.subarray(((offset / BLOCK_BYTES) % PAGE_LEAVES) * HASH_BYTES);
+      const leafBytes = Math.floor(piece.length / BLOCK_BYTES) * HASH_BYTES;
+      const work = [stored, hashBlocks(platform, piece, inputs, newLeaves)];
+      const done = Promise.all(work).then(() => onStored?.(blocks, newLeaves.slice(0, leafBytes)));
+      pending = [...work, done];
       // The blocks are copied for hashing by now.
-      if (isLinked && length < source.size) freeBuffer(piece);
+      if (isLinked && piece.length !== source.size) freeBuffer(piece);
       // Awaited above or below. Until then, a failure must not count as an unhandled rejection.
-      for (const work of pending) work.catch(() => {});
-      const end = Math.ceil((offset + length) / BLOCK_BYTES);
-      if (end % PAGE_LEAVES !== 0 && end !== blocks) continue;
-      await Promise.all(pending);
-      const page = Math.floor(block / PAGE_LEAVES);
-      roots.set(await hashes.fillPage(page, leaves), page * HASH_BYTES);
-      await hashes.save(stores.writer);
+      done.catch(() => {});
+      if (blockCount(state.size) % PAGE_LEAVES === 0) await endPage();
     }
+    await endPage();
   } finally {
     // A pending write would recreate the content after its deletion.
     await Promise.allSettled(pending);
   }
-  return hashes.fillTop(roots);
+  if (state.size === 0) return sha256Bytes(new Uint8Array(0));
+  return treeOf(state).fillTop(concatBytes(...roots));
+}
+
+/** A stream is read block by block, so that the blocks of a slow one leave soon. */
+async function* piecesOf(source: FileSource | StreamSource): AsyncGenerator<Bytes> {
+  const { size } = source;
+  for (let offset = 0; offset !== size; ) {
+    const wanted = size === undefined ? BLOCK_BYTES : Math.min(CHUNK_BYTES, size - offset);
+    const piece = await source.read(offset, wanted);
+    const { length } = piece;
+    if (size === undefined ? length > wanted : length !== wanted)
+      throw new Error('the file changed while it was read');
+    if (length > 0) yield piece;
+    if (length < wanted) return;
+    offset += length;
+  }
 }
 
 /** `inputs` are buffers for a leaf's prefix, which is 0, and a block. They are used again for the next piece. */

@@ -7,7 +7,7 @@ import type { Platform } from '../ports.ts';
 import type { FileRegistry } from './file-registry.ts';
 import type { StoredFileSettings } from './file-settings.ts';
 import type { FileState } from './file-state.ts';
-import type { ReceivedDrafts } from './received-drafts.ts';
+import type { DraftGrowth, ReceivedDrafts } from './received-drafts.ts';
 import { type FileStores, fileId, SharedFile } from './shared-file.ts';
 
 export interface Offer {
@@ -83,12 +83,12 @@ export class Offers {
   }
 
   /** A file of the same size that is here is most likely the same one, which need not come again. */
-  async acceptsDraft(pool: string, size: number): Promise<boolean> {
+  async acceptsDraft(pool: string, { size, addedBytes, isStream }: DraftGrowth): Promise<boolean> {
     const { platform, registry, settings } = this.#host;
     if (platform.fetchesOnRequest || !settings.comesByItself(pool, size)) return false;
     if (!this.#fitsCache(pool, size)) return false;
-    for (const { file } of registry.all()) if (file.size === size) return false;
-    return size <= (await this.#freeBytesLeft());
+    if (!isStream) for (const { file } of registry.all()) if (file.size === size) return false;
+    return addedBytes <= (await this.#freeBytesLeft());
   }
 
   newBlobName(): string {
@@ -113,7 +113,7 @@ export class Offers {
       inPool.push(fileState);
       byPool.set(pool, inPool);
       if (file.complete || registry.awaited.has(fileState)) continue;
-      const missing = size - file.bytesHeld;
+      const missing = size - file.bytesStored;
       if (automaticIn !== undefined && !platform.fetchesOnRequest && !file.use.isDeclined) {
         const fits = missing <= freeBytes && this.#fitsCache(pool, missing);
         file.wanted ||= fits && settings.comesByItself(automaticIn, size);

@@ -1,14 +1,7 @@
-// [FILE-10] Serves the blocks of a file that this device still hashes, so that a large file leaves at once.
+// [FILE-10] Serves the blocks of a file that this device still hashes, so that a large file or a stream leaves at once.
 
-import {
-  BLOCK_BYTES,
-  type Bytes,
-  blockLength,
-  type ChannelFrame,
-  concatBytes,
-  toHex,
-} from '@rockpool/protocol';
-import { DRAFT_STEP_BLOCKS_MAX } from '../limits.ts';
+import { BLOCK_BYTES, type Bytes, type ChannelFrame, concatBytes, toHex } from '@rockpool/protocol';
+import { DRAFT_ANNOUNCE_MS, DRAFT_STEP_BLOCKS_MAX } from '../limits.ts';
 import type { Peer } from '../mesh/peer.ts';
 import type { Platform } from '../ports.ts';
 import { audienceAmong } from './audience.ts';
@@ -16,17 +9,16 @@ import type { ServedBlock } from './upload.ts';
 
 interface Draft {
   readonly blob: string;
-  readonly size: number;
   readonly pools: ReadonlySet<string>;
-  /** The number of first blocks that were announced. */
+  /** The number of first blocks that can be served. Each has the full length. */
   blocks: number;
 }
 
 export interface SentDraft {
   /** This many first blocks can be read from the blob. `leaves` are those of the new ones. */
   onStored(blocks: number, leaves: Bytes): void;
-  /** Without a root, the file will not be offered. */
-  end(root?: Bytes): void;
+  /** Without a file, nothing will be offered. */
+  end(file?: { readonly root: Bytes; readonly size: number }): void;
 }
 
 export class SentDrafts {
@@ -40,22 +32,34 @@ export class SentDrafts {
     this.#peers = peers;
   }
 
-  begin(pools: readonly string[], blob: string, size: number): SentDraft {
+  /** A stream has no `size`. */
+  begin(pools: readonly string[], blob: string, size: number | undefined): SentDraft {
     const id = this.#platform.random.bytes(32);
-    const draft = { blob, size, pools: new Set(pools), blocks: 0 };
+    const draft = { blob, pools: new Set(pools), blocks: 0 };
     this.#drafts.set(toHex(id), draft);
     const untold: Bytes[] = [];
+    let announced = 0;
+    let cancelTimer: (() => void) | undefined;
+    const announce = () => {
+      cancelTimer?.();
+      cancelTimer = undefined;
+      announced = draft.blocks;
+      const leaves = concatBytes(...untold.splice(0));
+      this.#tell(draft, { type: 'draft', id, blocks: announced, leaves, ...(size && { size }) });
+    };
     return {
       onStored: (blocks, newLeaves) => {
-        untold.push(newLeaves);
-        if (blocks - draft.blocks < Math.min(draft.blocks, DRAFT_STEP_BLOCKS_MAX)) return;
+        if (blocks === draft.blocks) return;
         draft.blocks = blocks;
-        const leaves = concatBytes(...untold.splice(0));
-        this.#tell(draft, { type: 'draft', id, size, blocks, leaves });
+        untold.push(newLeaves);
+        if (blocks - announced >= Math.min(announced, DRAFT_STEP_BLOCKS_MAX)) announce();
+        else cancelTimer ??= this.#platform.clock.after(DRAFT_ANNOUNCE_MS, announce);
       },
-      end: (root) => {
+      end: (offered) => {
+        cancelTimer?.();
         this.#drafts.delete(toHex(id));
-        this.#tell(draft, { type: 'draftEnd', id, ...(root && { root }) });
+        const file = offered && { root: offered.root, size: offered.size };
+        if (announced > 0) this.#tell(draft, { type: 'draftEnd', id, ...(file && { file }) });
       },
     };
   }
@@ -65,11 +69,10 @@ export class SentDrafts {
     const draft = this.#drafts.size === 0 ? undefined : this.#drafts.get(toHex(id));
     if (draft === undefined || block >= draft.blocks || !audienceAmong(draft.pools, peer))
       return undefined;
-    const length = blockLength(draft.size, block);
     return {
       read: async () => {
-        const data = await this.#platform.blobs.read(draft.blob, block * BLOCK_BYTES, length);
-        return data.length === length ? data : undefined;
+        const data = await this.#platform.blobs.read(draft.blob, block * BLOCK_BYTES, BLOCK_BYTES);
+        return data.length === BLOCK_BYTES ? data : undefined;
       },
       proof: async () => [],
       onSent: () => {},

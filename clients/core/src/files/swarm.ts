@@ -2,7 +2,7 @@
 
 import { BLOCK_BYTES, type Bytes } from '@rockpool/protocol';
 import { DRAFT_BYTES_MIN } from '../limits.ts';
-import type { FileSource } from '../view.ts';
+import type { FileSource, StreamSource } from '../view.ts';
 import { BlockExchange } from './exchange.ts';
 import { FileRegistry } from './file-registry.ts';
 import { type FileSettingsHost, StoredFileSettings } from './file-settings.ts';
@@ -50,7 +50,7 @@ export class Swarm {
       onChanged,
       onDownloaded,
       newBlobName: () => this.#offers.newBlobName(),
-      accepts: (peer, size) => this.#offers.acceptsDraft(peer.pool, size),
+      accepts: (peer, growth) => this.#offers.acceptsDraft(peer.pool, growth),
       save: (file) => {
         if (!this.#stopped) this.#save(file);
       },
@@ -89,14 +89,17 @@ export class Swarm {
   }
 
   /** Hashes a file, and copies it into this device's store or links it. Devices in `pools` get its blocks meanwhile. */
-  async importFile(source: FileSource, pools: readonly string[] = []): Promise<SharedFile> {
+  async importFile(
+    source: FileSource | StreamSource,
+    pools: readonly string[] = [],
+  ): Promise<SharedFile> {
     await this.load();
     const read: FileSource['read'] = async (offset, length) => {
       if (this.#stopped) throw new Error('the engine was stopped');
       return source.read(offset, length);
     };
     const blob = this.#offers.newBlobName();
-    const isLarge = source.size >= DRAFT_BYTES_MIN;
+    const isLarge = source.size === undefined || source.size >= DRAFT_BYTES_MIN;
     const draft = isLarge ? this.exchange.sentDrafts.begin(pools, blob, source.size) : undefined;
     const target = { blob, stores: this.#stores, onStored: draft?.onStored };
     let file: SharedFile | undefined;
@@ -104,7 +107,7 @@ export class Swarm {
       file = await this.#trackWrite(importFile(this.#host.platform, { ...source, read }, target));
       return file;
     } finally {
-      draft?.end(file?.root);
+      draft?.end(file);
     }
   }
 

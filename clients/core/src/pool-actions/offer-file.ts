@@ -14,20 +14,23 @@ import { offerKey } from '../files/file-use.ts';
 import type { SharedFile } from '../files/shared-file.ts';
 import { cleanFileName } from '../messages/clean-text.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
-import type { ActionResult, FileOffer, FileSource, Id } from '../view.ts';
+import type { ActionResult, FileOffer, FileSource, Id, StreamSource } from '../view.ts';
 import { prepareMessage } from './send-message.ts';
 
 const PLAIN_MEDIA_TYPE = 'application/octet-stream';
 
+type Source = FileSource | StreamSource;
+
 class SourceChanged extends Error {}
+class SourceTooLarge extends Error {}
 
 export async function offerFile(
   core: Pick<Core, 'swarm' | 'onOffered'>,
   room: PoolRoom,
-  { source, once = false, ...options }: SendOptions & { source: FileSource; once?: boolean },
+  { source, once = false, ...options }: SendOptions & { source: Source; once?: boolean },
 ): Promise<ActionResult<FileOffer>> {
   const { swarm } = core;
-  if (source.size > FILE_BYTES_MAX) return failed('FILE_TOO_LARGE');
+  if ((source.size ?? 0) > FILE_BYTES_MAX) return failed('FILE_TOO_LARGE');
   const write = await prepareMessage(room, options);
   if (!write.ok) return write;
   const { whisperTo: to, replyTo } = options;
@@ -36,7 +39,8 @@ export async function offerFile(
   const type = named === '' || utf8(named).length > MEDIA_TYPE_BYTES_MAX ? PLAIN_MEDIA_TYPE : named;
   const name = cleanFileName(source.name, FILE_NAME_BYTES_MAX);
   try {
-    const file = await swarm.importFile({ ...source, read: readUnchanged(source) }, audiences);
+    const read = source.size === undefined ? readStream(source) : readUnchanged(source);
+    const file = await swarm.importFile({ ...source, read }, audiences);
     return await swarm.whileOffering(file.id, async () => {
       const isNew = await swarm.shareFile(audiences, file);
       const { id, root, size } = file;
@@ -58,6 +62,7 @@ export async function offerFile(
     });
   } catch (cause) {
     if (cause instanceof SourceChanged) return failed('FILE_CHANGED');
+    if (cause instanceof SourceTooLarge) return failed('FILE_TOO_LARGE');
     throw cause;
   }
 }
@@ -82,6 +87,17 @@ function readUnchanged(source: FileSource): FileSource['read'] {
       throw new SourceChanged('the file could not be read', { cause });
     }
     throw new SourceChanged('the file changed while it was read');
+  };
+}
+
+/** Wraps `source.read`: throws SourceChanged if a read fails, and SourceTooLarge if the stream does not end in time. */
+function readStream(source: StreamSource): StreamSource['read'] {
+  return async (offset, length) => {
+    const piece = await source.read(offset, length).catch((cause: unknown) => {
+      throw new SourceChanged('the stream could not be read', { cause });
+    });
+    if (offset + piece.length > FILE_BYTES_MAX) throw new SourceTooLarge();
+    return piece;
   };
 }
 

@@ -1,10 +1,9 @@
 // Stores the contents of files, one file each, written in place. The engine's names are random numbers or hashes
 // in hex. Any other name is refused, because it could be a path. A blob can also be an original that is read in place.
 
-import { link, readdir, rm, stat, statfs } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { readdir, rm, stat, statfs } from 'node:fs/promises';
+import { join } from 'node:path';
 import type { BlobPort } from '@rockpool/client-core';
-import { syncDirectory } from '@rockpool/storage';
 import { DiskFullError, isDiskFull } from '../disk-full.ts';
 import type { Original } from '../originals/original.ts';
 import { diskReserve } from './disk-reserve.ts';
@@ -55,13 +54,9 @@ export function fileBlobs(directory: string, disk: Disk = realDisk): FileBlobs {
       const read = await files.use(path, 'read', (file) => readAll(file, offset, length));
       return read ?? new Uint8Array(0);
     },
-    async link(name, given) {
-      const path = pathOf(directory, name);
-      const original = given as Original | { readonly blob: string };
-      if (!('blob' in original)) return originals.add(name, original).then(() => true, rethrow);
-      const source = pathOf(directory, original.blob);
-      await files.flush(source).catch(rethrow);
-      return hardLink(source, path);
+    async link(name, original) {
+      pathOf(directory, name);
+      return originals.add(name, original as Original).then(() => true, rethrow);
     },
     async flush(name) {
       await files.flush(pathOf(directory, name)).catch(rethrow);
@@ -83,16 +78,6 @@ export function fileBlobs(directory: string, disk: Disk = realDisk): FileBlobs {
     },
     close: () => files.close(),
   };
-}
-
-/** False on a file system without hard links. */
-async function hardLink(source: string, path: string): Promise<boolean> {
-  const isLinked = await link(source, path).then(
-    () => true,
-    () => false,
-  );
-  if (isLinked) await syncDirectory(dirname(path));
-  return isLinked;
 }
 
 async function readAll(file: OpenFile, offset: number, length: number): Promise<Uint8Array> {

@@ -1,8 +1,6 @@
 // Handles the requests that offer a file, a folder or what comes out of a pipe.
 
-import { randomBytes } from 'node:crypto';
-import type { BlobPort, Clock, FileSource, Rockpool } from '@rockpool/client-core';
-import { FILE_BYTES_MAX } from '@rockpool/protocol';
+import type { BlobPort, Clock, FileSource, Rockpool, StreamSource } from '@rockpool/client-core';
 import { AgentError } from '../agent-errors.ts';
 import type { Caller } from '../control/control-server.ts';
 import { IN_PLACE_BYTES_MIN, type Offered } from '../control/file-messages.ts';
@@ -34,7 +32,7 @@ export async function answerOffer(
   const { rockpool, blobs } = context;
   const source = { rockpool, view: rockpool.view(), gone: caller.gone };
   const options = { once: request.again !== true, ...(await sendOptions(source, request)) };
-  const offer = async (file: FileSource): Promise<Offered> => {
+  const offer = async (file: FileSource | StreamSource) => {
     const read: FileSource['read'] = async (offset, length) => {
       caller.gone.throwIfAborted();
       return file.read(offset, length);
@@ -42,27 +40,35 @@ export async function answerOffer(
     const result = await rockpool.offerFile(request.pool, { ...file, read }, options);
     if (!result.ok && result.error.code === 'FILE_CHANGED') throw new AgentError('SEND_CHANGED');
     const offered = unwrap(result);
-    return { ...offered, shortId: shortMessageId(offered.entryId), size: file.size };
+    return { ...offered, shortId: shortMessageId(offered.entryId) };
   };
   const { name, mediaType } = request;
   if (request.op === 'offer') {
     const read: FileSource['read'] = (offset, length) => caller.read(offset, length);
-    return offer({ name, mediaType, size: request.size, read });
+    const { size } = request;
+    return { ...(await offer({ name, mediaType, size, read })), size };
   }
   if (request.op === 'offerOriginal') {
     const file = await originalOf(context, request, caller);
-    return (
-      file && { ...(await offer(file)), ...(file.original !== undefined && { isInPlace: true }) }
-    );
+    if (file === null) return null;
+    const inPlace = file.original !== undefined && { isInPlace: true as const };
+    return { ...(await offer(file)), size: file.size, ...inPlace };
   }
-  // The engine deletes a blob without a row at its next start, should the agent be killed.
-  const blob = randomBytes(16).toString('hex');
+  let size = 0;
+  let isDiskFull = false;
+  const read: StreamSource['read'] = async (offset, length) => {
+    if (offset % ROOM_CHECK_BYTES === 0 && ((await blobs.room()) ?? Infinity) < FREE_BYTES_MIN) {
+      isDiskFull = true;
+      throw new AgentError('AGENT_DISK_FULL');
+    }
+    const slice = await caller.read(offset, length, 'or fewer');
+    size += slice.length;
+    return slice;
+  };
   try {
-    const size = await storePipe(blobs, blob, caller);
-    const read: FileSource['read'] = (offset, length) => blobs.read(blob, offset, length);
-    return await offer({ name, mediaType, size, read, original: { blob }, isHandedOver: true });
-  } finally {
-    await blobs.remove(blob);
+    return { ...(await offer({ name, mediaType, read })), size };
+  } catch (error) {
+    throw isDiskFull ? new AgentError('AGENT_DISK_FULL') : error;
   }
 }
 
@@ -97,18 +103,4 @@ async function originalOf(
       return file.read(offset, length);
     },
   };
-}
-
-/** Resolves to the size. */
-async function storePipe(blobs: BlobPort, blob: string, caller: Caller): Promise<number> {
-  for (let size = 0; ; ) {
-    if (size % ROOM_CHECK_BYTES === 0 && ((await blobs.room()) ?? Infinity) < FREE_BYTES_MIN) {
-      throw new AgentError('AGENT_DISK_FULL');
-    }
-    const slice = await caller.read(size, SLICE_BYTES_MAX, 'or fewer');
-    await blobs.write(blob, size, slice);
-    size += slice.length;
-    if (size > FILE_BYTES_MAX) throw new AgentError('SEND_UNREADABLE', 'The input is too large.');
-    if (slice.length < SLICE_BYTES_MAX) return size;
-  }
 }

@@ -6,7 +6,7 @@ import { deviceCommands } from '../../src/cli/command-group.ts';
 
 interface RunOptions {
   readonly env?: Readonly<Record<string, string>>;
-  readonly input?: readonly Uint8Array[];
+  readonly input?: Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
   readonly stopped?: Promise<void>;
   onError?(line: string): void;
 }
