@@ -13,7 +13,7 @@ import { provenLeaves } from '../src/files/leaf-requests.ts';
 import { type FileSource, packFolder } from '../src/index.ts';
 import { DRAFT_BYTES_MIN, FOLDER_ALIGNED_BYTES, SOURCE_SILENCE_MS } from '../src/limits.ts';
 import type { Peer } from '../src/mesh/peer.ts';
-import { userOf } from '../testing/conversation.ts';
+import { join, userOf } from '../testing/conversation.ts';
 import { FakeLinks } from '../testing/fake-links.ts';
 import { contentHash, hashOf, offer, requestsTo, untilComplete } from '../testing/files.ts';
 import { fileOf, stopAll, type TestClient, TestWorld, twoInAPool } from '../testing/index.ts';
@@ -137,6 +137,69 @@ t.test('a file is not fetched again inside a folder, nor a file of a folder alon
   const alone = await send(other);
   t.ok(alone.length <= 1 + EARLY_BLOCKS_MAX, alone.join());
   await stopAll(a, b);
+});
+
+t.test('a file with nothing to copy takes no longer for the search', async (t) => {
+  const took = async (isSearched: boolean) => {
+    const { world, a, b, send } = await pair();
+    await send(FIRST, isSearched ? {} : { whisperTo: userOf(b) });
+    const startedMs = world.time.nowMs();
+    await send(randomBytes(FIRST.length));
+    const tookMs = world.time.nowMs() - startedMs;
+    await stopAll(a, b);
+    return tookMs;
+  };
+  const [without, withSearch] = [await took(false), await took(true)];
+  t.ok(withSearch <= 1.01 * without, `${withSearch} ms and ${without} ms`);
+});
+
+t.test('the blocks of later frames wait for their leaves, and come if those do not', async (t) => {
+  const { a, b, send } = await pair();
+  await send(FIRST);
+  const asked: number[] = [];
+  changeFrames(a, (frame) => {
+    if (frame.type !== 'askLeaves') return frame;
+    return asked.push(frame.from) === 1 ? frame : undefined;
+  });
+  const size = (LEAVES_PER_FRAME_MAX + 8) * BLOCK_BYTES;
+  const read = async (_offset: number, length: number) => FIRST.subarray(0, length);
+  const requests = requestsTo(a);
+  const entryId = await offer(a, { name: 'repeated', mediaType: '', size, read });
+  await a.until('the second frame is asked for', () => asked.length === 2);
+  await a.world.time.pass(SOURCE_SILENCE_MS / 2);
+  t.ok(requests.length <= 2 * EARLY_BLOCKS_MAX, requests.join());
+  await untilComplete(b, entryId);
+  t.same(asked, [0, LEAVES_PER_FRAME_MAX]);
+  t.equal(requests.filter((block) => block >= LEAVES_PER_FRAME_MAX).length, 8);
+  await stopAll(a, b);
+});
+
+t.test('[FILE-14] a block that a source names instead is not fetched if it is here', async (t) => {
+  const { world, a, b, send } = await pair();
+  await send(FIRST);
+  // With a third device, any block is welcome.
+  const c = await join(a, world.device());
+  await c.succeeds(c.rockpool.setFileSettings({ askAboveBytes: 0 }));
+  await world.time.pass(5_000);
+  const slowDisk = Promise.withResolvers<void>();
+  const first = b.engine.swarm.files()[0]!;
+  const read = first.readBlock.bind(first);
+  first.readBlock = (block) => slowDisk.promise.then(() => read(block));
+  const asked: number[] = [];
+  changeFrames(a, (frame, peer) => {
+    if (frame.type !== 'request' || peer.user !== userOf(b)) return frame;
+    asked.push(frame.block);
+    if (frame.block !== 10 || frame.any !== 1) return frame;
+    const instead = (10 + asked.length) % BLOCKS;
+    peer.send({ type: 'proof', transfer: frame.transfer, instead });
+    return undefined;
+  });
+  const entryId = await offer(a, fileOf('data', SECOND));
+  await world.time.pass(2_000);
+  t.ok(asked.length <= 2 + EARLY_BLOCKS_MAX, asked.join());
+  slowDisk.resolve();
+  await untilComplete(b, entryId);
+  await stopAll(a, b, c);
 });
 
 t.test('[FILE-17] a draft stops if its blocks are here, and goes on if not', async (t) => {

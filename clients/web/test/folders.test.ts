@@ -2,6 +2,7 @@ import { type ActionResult, type FileSource, packFolder } from '@rockpool/client
 import { utf8 } from '@rockpool/protocol';
 import t from 'tap';
 import { saveContent } from '../src/features/files/save-to-disk.ts';
+import { ChosenFolder } from '../src/features/folders/chosen-folder.ts';
 import { droppedFolder } from '../src/features/folders/list-folder.ts';
 import { openReceived } from '../src/features/folders/received-folder.ts';
 import { writeFolder } from '../src/features/folders/write-folder.ts';
@@ -63,6 +64,16 @@ t.test('a dropped folder is saved as it was, beside what has its name', async (t
   const disk = { Trip: { a: 'mine' }, 'Trip (2)': 'a file' };
   await writeFolder(directoryOf('Downloads', disk), { name: 'Trip', members }, progress);
   t.strictSame(disk, { Trip: { a: 'mine' }, 'Trip (2)': 'a file', 'Trip (3)': trip });
+});
+
+t.test('a folder gets the time of its own newest file, not that of another folder', async (t) => {
+  const chosen = new ChosenFolder('Trip', async (add) => {
+    for (const path of ['new', 'old', 'old/in']) add({ path });
+    add({ path: 'new/a', file: new File([], 'a', { lastModified: 9000 }) });
+    add({ path: 'old/in/b', file: new File([], 'b', { lastModified: 2000 }) });
+  });
+  const times = (await membersOf(await chosen.source())).map(({ modifiedMs }) => modifiedMs);
+  t.same(times, [9000, 9000, 2000, 2000, 2000]);
 });
 
 t.test('unsafe paths are renamed, and those that the browser refuses are named', async (t) => {

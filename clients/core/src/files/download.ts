@@ -294,7 +294,7 @@ export class Download {
     const { source, block, isAnyWelcome } = request;
     this.release(request);
     if (instead === undefined || !isAnyWelcome) source.refused.add(block);
-    else if (this.#isNeededFrom(source, instead)) {
+    else if (this.#isNeededFrom(source, instead) && this.notToRequest?.has(instead) !== true) {
       this.#searchStart = instead;
       this.#request(source, instead);
     } else if (this.#isNeededFrom(source, block)) this.#request(source, block);
