@@ -264,6 +264,7 @@ export const channelFrame = fc.oneof(
   frame('request', { transfer: re, root: id, block }),
   frame('proof', { transfer: re }, { hashes: fc.array(id, { maxLength: 22 }) }),
   frame('cancel', { transfer: re }),
+  frame('noRoom', { root: id }),
   frame('askLeaves', { transfer: re, root: id, from: block }),
   frame('leaves', { transfer: re, leaves: upTo(1000), hashes: fc.array(id, { maxLength: 22 }) }),
   frame('draft', { id, blocks: block }, { size: block, leaves: upTo(1000) }),

@@ -109,6 +109,10 @@ export interface FileEntry extends EntryBase, MessageMarks {
     readonly isPaused?: true;
     /** Only with `onRequest`: the original that this device offered was moved, changed or deleted. */
     readonly isOriginalLost?: true;
+    /** It would come, or go on, if this device had more free space. */
+    readonly lacksRoom?: true;
+    /** Names of the people whose connected devices have too little free space for it; omitted if there is none. */
+    readonly withoutRoom?: readonly string[];
     /** The content is the original, which takes no space in Rockpool. */
     readonly isOriginal?: true;
     /** The person has chosen to keep it on this device. */

@@ -4,13 +4,15 @@ import { randomBytes } from 'node:crypto';
 import { fileOf, TestWorld } from '@rockpool/client-core/testing';
 import t, { type Test } from 'tap';
 import { LostOriginals } from '../src/agent/lost-originals.ts';
+import { MissingRoomReport } from '../src/agent/report-missing-room.ts';
 import type { AgentProgress, Request } from '../src/control/messages.ts';
 import { encodeOriginal } from '../src/originals/original.ts';
 import { handlerOf } from './kit/request-handler.ts';
 
 async function benWithRequests(t: Test) {
   const world = new TestWorld();
-  const ada = world.device().open(world.adminFragment);
+  const adaPlace = world.device();
+  const ada = adaPlace.open(world.adminFragment);
   await ada.succeeds(ada.rockpool.createAccount());
   await ada.succeeds(ada.rockpool.createPool('Harbour'));
   const place = world.device();
@@ -27,7 +29,7 @@ async function benWithRequests(t: Test) {
     const answer = await world.time.settled(handle(request, { ...caller, read }));
     return 'value' in answer ? answer.value : answer.slice;
   };
-  return { world, ada, ben, place, ask, progress, pool: ben.pool.id };
+  return { world, ada, adaPlace, ben, place, ask, progress, pool: ben.pool.id };
 }
 
 t.test(
@@ -78,6 +80,21 @@ t.test('a pipe is refused if the disk is almost full, and leaves nothing', async
   const offer = ask({ op: 'offerPipe', pool, name: 'a', mediaType: '' }, randomBytes(2_000_000));
   await t.rejects(offer, { code: 'AGENT_DISK_FULL' });
   t.same([ben.files, await place.blobs.names()], [[], []]);
+});
+
+t.test('`send` learns who lacks room, and that agent reports it once', async (t) => {
+  const { world, ada, ben, ask, progress, pool, adaPlace } = await benWithRequests(t);
+  adaPlace.blobs.roomBytes = 1_000_000;
+  const { entryId } = await ben.succeeds(ben.rockpool.offerFile(pool, fileOf('a', randomBytes(9))));
+  const report = new MissingRoomReport();
+  const reported: string[] = [];
+  ada.rockpool.subscribe(() => {
+    reported.push(...report.update(ada.view).map(({ entry }) => entry.name));
+  });
+  world.time.after(3_000, () => void ada.rockpool.fetchFile(pool, entryId));
+  await ask({ op: 'delivery', pool, entries: [entryId] });
+  t.ok(progress.some(({ withoutRoom }) => withoutRoom?.[0] === ada.view.me?.name));
+  t.same(reported, ['a']);
 });
 
 t.test('a lost original is reported once, also after a restart', async (t) => {

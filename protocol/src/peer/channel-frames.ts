@@ -146,6 +146,8 @@ export const channelFrameShape = union('type', {
     { hashes: array(bytes(32), PROOF_HASHES_MAX), instead: blockIndex },
   ),
   cancel: map({ type: oneOf('cancel'), transfer: uint(2 ** 32 - 1) }),
+  /** Level 2. This side has too little free space to download the file. */
+  noRoom: map({ type: oneOf('noRoom'), root }),
   /** Level 2. Asks for the leaves of a file from block `from` on, a multiple of LEAVES_PER_FRAME_MAX. */
   askLeaves: map({ type: oneOf('askLeaves'), transfer: uint(2 ** 32 - 1), root, from: blockIndex }),
   /** Level 2. The answer to `askLeaves`, with the proof of the first leaf. A refusal has no leaves. */

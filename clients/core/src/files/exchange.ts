@@ -13,6 +13,7 @@ import type { FileRegistry } from './file-registry.ts';
 import { type FileState, partialBlocksOf } from './file-state.ts';
 import { HandedOut } from './handed-out.ts';
 import { haveFrames, haveNothing, newHaveFrames } from './have-frames.ts';
+import { setNoRoom, tellIfNoRoom } from './missing-room.ts';
 import { ReceivedDrafts, type ReceivedDraftsHost } from './received-drafts.ts';
 import { reportProgress } from './report-progress.ts';
 import { BlockRequests } from './requests.ts';
@@ -92,6 +93,7 @@ export class BlockExchange {
     this.#peers.delete(peer);
     this.#reuse.leafRequests.removePeer(peer);
     this.receivedDrafts.discard(peer);
+    setNoRoom(this.#registry.sharedWith(peer), peer, false, this.#host);
     for (const fileState of this.#registry.sharedWith(peer)) {
       fileState.partlyOn.delete(peer.device);
       if (this.#removeSource(fileState, peer)) this.#host.onChanged(fileState.file.id);
@@ -136,6 +138,9 @@ export class BlockExchange {
         for (const fileState of this.#registry.ofRoot(frame.root))
           this.#onHave(peer, fileState, frame);
         this.#downloads.pumpSoon();
+        break;
+      case 'noRoom':
+        setNoRoom(this.#registry.ofRoot(frame.root), peer, true, this.#host);
         break;
       case 'request':
         this.#onRequest(peer, state, frame, via);
@@ -190,6 +195,7 @@ export class BlockExchange {
   }
 
   #answerSeek(peer: Peer, root: Bytes): void {
+    setNoRoom(this.#registry.ofRoot(root), peer, false, this.#host);
     for (const { file } of this.#registry.ofRoot(root)) {
       if (!audienceAmong(file.servedPools, peer)) continue;
       const answer = () => {
@@ -286,6 +292,7 @@ export class BlockExchange {
     } else if (file.complete && all && !audienceAmong(file.servedPools, peer)) {
       this.#fetchSample(fileState, peer, pool);
     }
+    tellIfNoRoom(fileState, [peer]);
     if (before !== shown()) this.#host.onChanged(file.id);
   }
 
@@ -337,6 +344,7 @@ export class BlockExchange {
       onFailed: (download) => {
         this.#downloads.remove(download);
         reads.cancel();
+        tellIfNoRoom(fileState, this.#peers.keys());
         this.#host.onChanged(file.id);
       },
     });

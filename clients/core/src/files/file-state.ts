@@ -20,6 +20,10 @@ export interface FileState {
   readonly partlyOn: Map<string, Bitfield>;
   /** Unless the file is complete here: the connected devices that have all of it. */
   readonly connectedHolders: Set<Peer>;
+  /** The connected devices that have too little free space for it. */
+  readonly withoutRoom: Set<Peer>;
+  /** It would have come without a request if there had been more free space. */
+  wasTooLargeForDisk: boolean;
   readonly reads: WaitingReads;
   /** What has been downloaded or, if the file is complete, uploaded, and since when. */
   moved: { readonly sinceMs: number; bytes: number } | undefined;
@@ -37,6 +41,8 @@ export function createFileState(file: SharedFile, nowMs: number): FileState {
     completeOn: new Set(),
     partlyOn: new Map(),
     connectedHolders: new Set(),
+    withoutRoom: new Set(),
+    wasTooLargeForDisk: false,
     reads: new WaitingReads(),
     moved: undefined,
     sentSpeed: new Speed(nowMs),
@@ -58,6 +64,13 @@ export function partialBlocksOf(peer: Peer, fileState: FileState): Bitfield | un
   return part;
 }
 
+/** Whether only the free space of this device keeps the file from coming. */
+export function lacksRoom({ file, download, wasTooLargeForDisk }: FileState): boolean {
+  if (file.complete) return false;
+  if (file.wanted) return download?.failure === 'STORE_FULL';
+  return wasTooLargeForDisk && !file.use.isDeclined;
+}
+
 /** The state of a file's transfer, for the view. */
 export interface TransferFacts {
   readonly state: 'waiting' | 'receiving' | 'complete' | 'failed';
@@ -74,12 +87,13 @@ export interface TransferFacts {
   readonly completeDevices: ReadonlySet<string>;
   /** Blocks of connected devices without the complete file. */
   readonly partlyOn: ReadonlyMap<string, Bitfield>;
+  readonly withoutRoom: ReadonlySet<Peer>;
   readonly bytesSent: number;
   readonly failure: Download['failure'];
   readonly offers: Readonly<FileUse['offers']>;
   readonly marks: Pick<
     FileEntry['transfer'],
-    'isPaused' | 'isOriginalLost' | 'isOriginal' | 'isKept' | 'peopleOnline'
+    'isPaused' | 'isOriginalLost' | 'isOriginal' | 'isKept' | 'peopleOnline' | 'lacksRoom'
   >;
 }
 
@@ -98,6 +112,7 @@ export function transferFacts(fileState: FileState): TransferFacts {
     bytesThroughServer: file.bytesThroughServer,
     completeDevices: completeOn,
     partlyOn,
+    withoutRoom: fileState.withoutRoom,
     bytesSent,
     failure: download?.failure,
     offers: file.use.offers,
@@ -105,13 +120,15 @@ export function transferFacts(fileState: FileState): TransferFacts {
   };
 }
 
-function marksOf({ file, connectedHolders }: FileState): TransferFacts['marks'] {
+function marksOf(fileState: FileState): TransferFacts['marks'] {
+  const { file, connectedHolders } = fileState;
   const { use, complete } = file;
   const peopleOnline = new Set(Array.from(connectedHolders, ({ user }) => user)).size;
   return {
     ...(!complete && !file.wanted && use.isDeclined && file.held.count > 0 && { isPaused: true }),
     ...(file.isLost && { isOriginalLost: true }),
     ...(complete && use.isLinked && { isOriginal: true }),
+    ...(lacksRoom(fileState) && { lacksRoom: true }),
     ...(use.isKept && { isKept: true }),
     ...(!complete && peopleOnline > 0 && { peopleOnline }),
   };

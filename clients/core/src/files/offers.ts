@@ -115,8 +115,9 @@ export class Offers {
       if (file.complete || registry.awaited.has(fileState)) continue;
       const missing = size - file.bytesStored;
       if (automaticIn !== undefined && !platform.fetchesOnRequest && !file.use.isDeclined) {
-        const fits = missing <= freeBytes && this.#fitsCache(pool, missing);
-        file.wanted ||= fits && settings.comesByItself(automaticIn, size);
+        const comes = this.#fitsCache(pool, missing) && settings.comesByItself(automaticIn, size);
+        file.wanted ||= comes && missing <= freeBytes;
+        fileState.wasTooLargeForDisk = comes && !file.wanted;
       }
       if (!file.wanted) continue;
       registry.awaited.update(fileState);

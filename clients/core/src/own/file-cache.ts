@@ -93,13 +93,14 @@ export class FileCache {
     return [...use.offers].some(([offer, state]) => state === 'unsent' && isOpen(offer));
   }
 
-  /** A part that nobody asked for, and that does not grow, may never become complete. */
+  /** A part that nobody asked for, and that does not grow, may never become complete. A stopped one is to go on. */
   #isNeeded(file: SharedFile): boolean {
     const { swarm, isStarting } = this.#core;
     const { id, use, wanted, complete } = file;
     if (isStarting || use.isKept || swarm.runningOffer(id) !== undefined) return true;
     if (complete) return this.isUnsent(file);
-    const { state, queued } = swarm.transferFacts(id) ?? {};
+    const { state, queued, marks } = swarm.transferFacts(id) ?? {};
+    if (state === 'failed' || marks?.isPaused) return true;
     return wanted && (use.usedMs > 0 || state === 'receiving' || queued === true);
   }
 

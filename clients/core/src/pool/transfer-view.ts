@@ -14,6 +14,7 @@ const NO_TRANSFER: TransferFacts = {
   bytesThroughServer: 0,
   completeDevices: new Set(),
   partlyOn: new Map(),
+  withoutRoom: new Set(),
   bytesSent: 0,
   failure: undefined,
   marks: {},
@@ -36,7 +37,9 @@ export function transferView(
 ): FileEntry['transfer'] {
   const known = facts ?? { ...NO_TRANSFER, onRequest: !isAutomatic };
   const { users, queued, onRequest, secondsLeft, failure, ...rest } = known;
-  const { completeDevices, partlyOn, marks, offers, ...plain } = rest;
+  const { completeDevices, partlyOn, marks, offers, withoutRoom, ...plain } = rest;
+  const lacking = [...withoutRoom].filter(({ device }) => !completeDevices.has(device));
+  const names = [...new Set(lacking.map(({ user }) => user))].flatMap((user) => nameOf(user) ?? []);
   const completeOn = new Set([...completeDevices].flatMap((device) => deviceInUse(device) ?? []));
   const wasSent = offers.get(key) === 'sent';
   const devices = Math.max([...completeOn].filter(isRecipient).length, wasSent ? 1 : 0);
@@ -52,6 +55,7 @@ export function transferView(
     sources: users.flatMap((user) => nameOf(user) ?? []),
     delivery: { devices, bytes: devices > 0 ? size : Math.min(size, blocks * BLOCK_BYTES) },
     ...(completeOn.size > 0 ? { holders: [...completeOn] } : {}),
+    ...(names.length > 0 ? { withoutRoom: names } : {}),
     ...(queued ? { queued } : {}),
     ...(onRequest ? { onRequest } : {}),
     ...(secondsLeft === undefined ? {} : { secondsLeft }),

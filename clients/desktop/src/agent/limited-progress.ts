@@ -10,7 +10,10 @@ export function limitedProgress(clock: Clock, caller: Caller): (event: AgentProg
   const lastSent = new Map<Id, { readonly atMs: number; readonly json: string }>();
   return (event) => {
     const last = lastSent.get(event.entry);
-    const isLast = event.bytes === event.size || event.isOriginalLost === true;
+    const isLast =
+      event.bytes === event.size ||
+      event.isOriginalLost === true ||
+      event.withoutRoom !== undefined;
     const isTooSoon = last !== undefined && clock.nowMs() - last.atMs < PROGRESS_INTERVAL_MS;
     if (isTooSoon && !isLast) return;
     const json = JSON.stringify(event);

@@ -20,6 +20,7 @@ import { linkDevice } from './link-device.ts';
 import { type LostOriginal, LostOriginals } from './lost-originals.ts';
 import { NAME_WAIT_MS, NewsDelay } from './news-delay.ts';
 import { EntryReport, type News } from './report-entries.ts';
+import { type FileWithoutRoom, MissingRoomReport } from './report-missing-room.ts';
 import { type TroubleNews, TroubleReport } from './report-troubles.ts';
 import { SavedFiles } from './saved-files.ts';
 import { waitForView } from './wait-for-view.ts';
@@ -34,6 +35,7 @@ export interface AgentScreen {
   signInEnded(atMs: number): void;
   news(news: News): void;
   originalLost?(news: LostOriginal): void;
+  noRoom?(news: FileWithoutRoom): void;
   /** A device that is online cannot be reached, or can be reached again. */
   trouble(news: TroubleNews): void;
   /** Called first, if the agent is always on or has a disk limit. */
@@ -157,10 +159,12 @@ async function showNews(
 ): Promise<void> {
   const entries = new EntryReport(sinceMs);
   const troubles = new TroubleReport();
+  const missingRoom = new MissingRoomReport();
   const update = () => {
     const view = rockpool.view();
     for (const news of delay.add(view, entries.update(view))) screen.news(limits.mark(news));
     for (const news of lost.update(view)) screen.originalLost?.(news);
+    for (const news of missingRoom.update(view)) screen.noRoom?.(news);
     for (const news of troubles.update(view)) screen.trouble(news);
     screen.status(view);
   };

@@ -9,6 +9,8 @@ import { checkOriginals } from './lost-originals.ts';
 import { allPools, fileEntries, recipients } from './pool-facts.ts';
 import { waitForView } from './wait-for-view.ts';
 
+/** Names in one progress event. */
+const WITHOUT_ROOM_MAX = 10;
 const CHECK_INTERVAL_MS = 1000;
 /** The check of a large folder takes seconds. The pause after it is this many times as long. */
 const CHECK_PAUSE_FACTOR = 20;
@@ -51,7 +53,7 @@ export async function waitForDelivery(
 
 function sent(entry: FileEntry, device?: Id): Omit<AgentProgress, 'online'> {
   const { id, name, size, transfer } = entry;
-  const { bytesPerSecond, holders = [], isOriginalLost } = transfer;
+  const { bytesPerSecond, holders = [], isOriginalLost, withoutRoom } = transfer;
   let { delivery } = transfer;
   if (device !== undefined && holders.includes(device)) delivery = { devices: 1, bytes: size };
   // The bytes may be those of another device.
@@ -60,5 +62,6 @@ function sent(entry: FileEntry, device?: Id): Omit<AgentProgress, 'online'> {
   const lost = isOriginalLost &&
     delivery.devices === 0 &&
     holders.length === 0 && { isOriginalLost };
-  return { entry: id, name, size, bytesPerSecond, ...delivery, ...lost };
+  const lacking = withoutRoom && { withoutRoom: withoutRoom.slice(0, WITHOUT_ROOM_MAX) };
+  return { entry: id, name, size, bytesPerSecond, ...delivery, ...lost, ...lacking };
 }

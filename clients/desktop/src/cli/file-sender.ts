@@ -17,6 +17,7 @@ import { progressLine } from './progress-line.ts';
 import {
   deliveredMessage,
   nobodyOnlineMessage,
+  noRoomMessage,
   offeredMessage,
   skippedMessages,
 } from './send-messages.ts';
@@ -34,6 +35,8 @@ interface Offer extends Omit<OfferedItem, 'file' | 'original'> {
   original: OfferedItem['original'];
   readonly file: FileToSend | undefined;
   isUnreadable?: boolean;
+  /** The people of whom it was said that they lack room for it. */
+  toldWithoutRoom?: Set<string>;
   state: 'offered' | 'lost' | 'delivered' | 'failed';
 }
 
@@ -216,7 +219,8 @@ export class FileSender {
   #showProgress(progress: AgentProgress): void {
     const offer = this.#offers.get(progress.entry);
     if (offer?.state !== 'offered') return;
-    const { entry, devices } = progress;
+    const { entry, devices, withoutRoom = [] } = progress;
+    if (devices === 0) for (const person of withoutRoom) this.#tellNoRoom(offer, person);
     if (devices > 0) {
       offer.state = 'delivered';
       this.#printEvent('delivered', offer.path, { entry, devices });
@@ -231,6 +235,14 @@ export class FileSender {
     } else if (this.#line.isVisible) {
       this.#line.show(progressLine({ ...progress, name: offer.name }, this.#line.columns));
     }
+  }
+
+  #tellNoRoom(offer: Offer, person: string): void {
+    offer.toldWithoutRoom ??= new Set();
+    if (offer.toldWithoutRoom.has(person)) return;
+    offer.toldWithoutRoom.add(person);
+    this.#printEvent('noRoom', offer.path, { entry: offer.entryId, person });
+    this.#tell(noRoomMessage(offer.name, person));
   }
 
   #tell(message: string): void {

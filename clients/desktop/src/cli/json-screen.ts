@@ -6,6 +6,7 @@ import { eventOf } from '../agent/event-of.ts';
 import type { LostOriginal } from '../agent/lost-originals.ts';
 import { allPools, fileEntries, poolSummaries } from '../agent/pool-facts.ts';
 import type { News } from '../agent/report-entries.ts';
+import type { FileWithoutRoom } from '../agent/report-missing-room.ts';
 import type { TroubleNews } from '../agent/report-troubles.ts';
 import type { AgentScreen } from '../agent/run-agent.ts';
 import type { AgentMode } from '../always-on-settings.ts';
@@ -76,6 +77,10 @@ export class JsonScreen implements AgentScreen {
       ...(isWhisper && { event: 'whisper' }),
       ...(onRequest && { onRequest }),
     });
+  }
+
+  noRoom({ pool, entry: { id, name, size } }: FileWithoutRoom): void {
+    this.#write({ event: 'noRoom', pool: { id: pool.id, name: pool.name }, entry: id, name, size });
   }
 
   originalLost({ pool, entry }: LostOriginal): void {

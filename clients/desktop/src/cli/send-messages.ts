@@ -56,6 +56,10 @@ export function deliveredMessage(
   return plainLine(`${file} is on ${where} in ${name}.`);
 }
 
+export function noRoomMessage(file: string, person: string): string {
+  return `A device of ${person} has too little free space for ${file}. The file waits until somebody makes room there and asks for it.`;
+}
+
 /** No recipient is online. `awaited`: the names of some recipients. */
 export function nobodyOnlineMessage(awaited: readonly string[], pool: Pool): string {
   return plainLine(

@@ -3,6 +3,7 @@
 import type { CommandContext } from '@rockpool/cli';
 import {
   type AlwaysOnNews,
+  bytesInWords,
   type ClientView,
   countInWords,
   type FileEntry,
@@ -13,6 +14,7 @@ import { shortMessageId } from '../agent/find-messages.ts';
 import type { LostOriginal } from '../agent/lost-originals.ts';
 import { allPools } from '../agent/pool-facts.ts';
 import type { News } from '../agent/report-entries.ts';
+import type { FileWithoutRoom } from '../agent/report-missing-room.ts';
 import type { TroubleNews } from '../agent/report-troubles.ts';
 import type { AgentScreen } from '../agent/run-agent.ts';
 import type { AgentMode } from '../always-on-settings.ts';
@@ -144,6 +146,15 @@ export class TextScreen implements AgentScreen {
     const onRequest = news.kind === 'entry' && news.onRequest === true && !this.#isAlwaysOn;
     const hint = onRequest ? '; use `rockpool receive` to download it' : '';
     this.#line.printResult(eventInWords(event) + hint);
+  }
+
+  noRoom({ pool, entry }: FileWithoutRoom): void {
+    const file = `${entry.folder?.name ?? entry.name} (${bytesInWords(entry.size)}) in ${pool.name}`;
+    this.#line.printMessage(
+      plainLine(
+        `The disk has too little free space for ${file}. Make room, then run \`rockpool receive\`.`,
+      ),
+    );
   }
 
   originalLost({ pool, entry }: LostOriginal): void {

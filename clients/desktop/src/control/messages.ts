@@ -274,6 +274,8 @@ export interface AgentProgress {
   readonly awaited?: readonly string[];
   /** Of a file that is sent: it cannot be delivered any more. */
   readonly isOriginalLost?: true;
+  /** Of a file that is sent: some of the people whose devices have too little free space for it. */
+  readonly withoutRoom?: readonly string[];
   /** Of a file that is received: no connected device has it, nor any other file that is awaited. */
   readonly isUnavailable?: true;
 }

@@ -42,10 +42,12 @@ export function factWords({ folder, size, transfer }: FileEntry): string {
 }
 
 /** What helps to decide on the next step. */
-export function noteWords({ transfer }: FileEntry): string | undefined {
+export function noteWords({ transfer, mine }: FileEntry): string | undefined {
   const { peopleOnline: count = 0, isOriginal, isUnsent, isOriginalLost, isKept } = transfer;
   if (isOriginalLost && count === 0) return t('attachAgain');
-  if (transfer.onRequest) return t('peopleOnline', { count });
+  if (transfer.onRequest) return transfer.lacksRoom ? t('lacksRoom') : t('peopleOnline', { count });
+  if (mine && transfer.withoutRoom)
+    return t('withoutRoom', { names: transfer.withoutRoom.join(', ') });
   if (isOriginal) return t(isUnsent ? 'originalUnsent' : 'original');
   return isKept ? t('kept') : undefined;
 }
