@@ -255,6 +255,8 @@ export const VISIT_READS_MAX = 16;
 export const VISIT_ANSWER_MS = 8_000;
 /** A device closes the connection of a visitor who asks for nothing for this long. */
 export const VISIT_IDLE_MS = 120_000;
+/** A visitor is told that the device is silent after this time, while the tries go on. */
+export const VISIT_STALL_MS = 3_000;
 /** Connections that a visitor tries for one read. */
 export const VISIT_TRIES_MAX = 4;
 /** Files and folders in a folder. */

@@ -66,6 +66,25 @@ t.test('[LINK-3] a link for one download ends with it, but not by being opened',
   await a.stop();
 });
 
+t.test(
+  'a visitor knows within seconds that the sender has left, and goes on if it returns',
+  async (t) => {
+    const { world, a, placeA, open } = await linked();
+    const file = await a.succeeds(open());
+    await world.time.settled(file.read(0, 10));
+    await world.time.pass(10_000);
+    t.notOk(file.isStalled(), 'nothing is read');
+    await a.stop();
+    const reading = file.read(0, file.size);
+    await world.time.pass(4_000);
+    t.ok(file.isStalled());
+    const again = await restart(a, placeA);
+    t.equal(hashOf(await world.time.settled(reading)), hashOf(CONTENT));
+    t.notOk(file.isStalled());
+    await again.stop();
+  },
+);
+
 t.test('[LINK-3] revoking a link ends its running download', async (t) => {
   const { world, a, id, open } = await linked();
   const file = await a.succeeds(open());

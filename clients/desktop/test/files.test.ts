@@ -293,7 +293,9 @@ t.test('the library sends, saves, links and deletes a folder', async (t) => {
   const message = await sender.send('book', `${dir}/notes`);
   t.match(await offered('notes.tar'), { folder: { name: 'notes', files: 1 } });
   t.equal(fs.readFileSync(`${await receiver.save(message, into)}/a/b.txt`, 'utf8'), 'b');
-  await receiver.unlink(await receiver.link(message));
+  const link = await receiver.link(message);
+  t.match(await files(b, 'links'), { out: / notes\.zip / });
+  await receiver.unlink(link);
   await receiver.deleteHere(message);
   t.match(await listed(b, 'notes'), { state: 'onRequest', bytes: 0 });
 });

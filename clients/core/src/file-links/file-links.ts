@@ -19,6 +19,7 @@ import { encodeFileLink, type VisitSignal } from '@rockpool/protocol/file-link';
 import { failed, succeeded } from '../action.ts';
 import type { Core } from '../core.ts';
 import type { FileLinkOptions, FileLinkView } from '../file-view.ts';
+import { offeredFolder } from '../folders/folder-type.ts';
 import { FILE_LINK_LIFE_MAX_MS, FILE_LINKS_MAX, VISITS_MAX } from '../limits.ts';
 import { openFile } from '../pool-actions/offer-file.ts';
 import { rowKeys } from '../store/row-keys.ts';
@@ -35,7 +36,7 @@ const rowShape = map({
   key: bytes(32),
   poolId: text(64),
   entryId: text(200),
-  name: text(FILE_NAME_BYTES_MAX),
+  name: text(FILE_NAME_BYTES_MAX + '.zip'.length),
   size: uint(),
   expiresMs: uint(),
   once: oneOf(0, 1),
@@ -95,7 +96,10 @@ export class FileLinks {
     if (!file.ok) return file;
     if (this.#valid().length >= FILE_LINKS_MAX) return failed('FILE_LINKS_TOO_MANY');
     await this.#removeExpired();
-    const { name, size } = file.value;
+    const { size, mediaType } = file.value;
+    const folder = offeredFolder(file.value.name, mediaType);
+    // What the visitor gets.
+    const name = folder === undefined ? file.value.name : `${folder.name}.zip`;
     const link: Link = {
       ...{ v: 1, id: toHex(platform.random.bytes(4)), key: platform.random.bytes(32) },
       ...{ poolId, entryId, name, size, once: isOnce ? 1 : 0, downloads: 0 },

@@ -9,7 +9,7 @@ import {
 import { failed, succeeded } from '../action.ts';
 import type { FileEntry } from '../entry-view.ts';
 import { offeredFolder } from '../folders/folder-type.ts';
-import { VISIT_READS_MAX, VISIT_TRIES_MAX } from '../limits.ts';
+import { VISIT_READS_MAX, VISIT_STALL_MS, VISIT_TRIES_MAX } from '../limits.ts';
 import type { ActionResult, FileSource } from '../view.ts';
 import type { LinkPlatform } from './link-key.ts';
 import { Visit } from './visit.ts';
@@ -18,6 +18,8 @@ import { Visit } from './visit.ts';
 export interface LinkedFile extends FileSource, Pick<FileEntry, 'folder'> {
   /** Tells the device that the file is saved, which ends a link for one download. */
   finish(): Promise<void>;
+  /** Whether a read waits, and the device has sent nothing for some seconds. It may come back, as after a reload. */
+  isStalled(): boolean;
 }
 
 /** Pieces that are requested before they are read. */
@@ -40,10 +42,26 @@ export async function openFileLink(
     await current.opened;
     return current;
   };
-  return succeeded(linkedFile(header.value, openVisit));
+  const file = linkedFile(header.value, openVisit);
+  const waiting = new Set<{ readonly sinceMs: number }>();
+  return succeeded<LinkedFile>({
+    ...file,
+    read(offset, length) {
+      const read = { sinceMs: platform.clock.nowMs() };
+      waiting.add(read);
+      return file.read(offset, length).finally(() => waiting.delete(read));
+    },
+    isStalled() {
+      const beforeMs = platform.clock.nowMs() - VISIT_STALL_MS;
+      return visit.lastDataMs < beforeMs && [...waiting].some(({ sinceMs }) => sinceMs < beforeMs);
+    },
+  });
 }
 
-function linkedFile(header: VisitHeader, openVisit: () => Promise<Visit>): LinkedFile {
+function linkedFile(
+  header: VisitHeader,
+  openVisit: () => Promise<Visit>,
+): Omit<LinkedFile, 'isStalled'> {
   const { name, size, type: mediaType } = header;
   const folder = offeredFolder(name, mediaType);
   /** By offset: the piece that was read last, and those after it. */

@@ -24,6 +24,8 @@ export class Visit {
   /** Resolves once the device has named its file, or the visit has failed. */
   readonly opened: Promise<ActionResult<VisitHeader>>;
   isClosed = false;
+  /** When content arrived last. */
+  lastDataMs = 0;
   readonly #platform: LinkPlatform;
   readonly #key: LinkKey;
   readonly #id: Bytes;
@@ -135,6 +137,7 @@ export class Visit {
       this.close();
       return;
     }
+    this.lastDataMs = this.#platform.clock.nowMs();
     read.data.set(message, read.received);
     read.received += message.length;
     if (read.received === read.data.length) this.#reads.shift()?.resolve(read.data);

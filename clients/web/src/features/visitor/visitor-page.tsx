@@ -20,6 +20,7 @@ import { saveLinkedFile } from './save-linked-file.ts';
 import { t } from './texts.ts';
 import './visitor-page.css';
 
+const STALL_CHECK_MS = 500;
 const INTERRUPTED = { ok: false, error: ownError(t, 'interrupted') } as const;
 
 export function VisitorPage(props: {
@@ -40,10 +41,20 @@ export function VisitorPage(props: {
   );
 }
 
+function useIsStalled(file: LinkedFile): boolean {
+  const [isStalled, setIsStalled] = useState(false);
+  useEffect(() => {
+    const timer = setInterval(() => setIsStalled(file.isStalled()), STALL_CHECK_MS);
+    return () => clearInterval(timer);
+  }, [file]);
+  return isStalled;
+}
+
 function Offer({ file }: { readonly file: LinkedFile }) {
   const [running, setRunning] = useState<AbortController>();
   const [bytes, setBytes] = useState(0);
   const [saved, setSaved] = useState<ActionResult<string | undefined>>();
+  const isStalled = useIsStalled(file);
   useLeaveGuard(running !== undefined);
   useWakeLock(running !== undefined);
 
@@ -73,7 +84,9 @@ function Offer({ file }: { readonly file: LinkedFile }) {
       </div>
       {running && <ProgressBar label={t('progress')} value={bytes} max={Math.max(1, file.size)} />}
       {running && <p className="soft small">{t('arrived', { part: bytesInWords(bytes), size })}</p>}
-      <p role="status">{savedAs ? t('saved', { name: savedAs }) : t('direct')}</p>
+      <p role="status">
+        {savedAs ? t('saved', { name: savedAs }) : t(running && isStalled ? 'stalled' : 'direct')}
+      </p>
       {saved?.ok === false && <Failure error={saved.error} />}
       {savedAs === undefined && (
         <Button
