@@ -55,6 +55,20 @@ function held({ view }: TestClient): readonly string[] {
   return files.filter(({ transfer }) => transfer.state === 'complete').map(({ name }) => name);
 }
 
+t.test('a file with a link stays, and a pinned one is deleted after newer ones', async (t) => {
+  const { a, anchor, offer, rest } = await withAnchor(3);
+  for (const name of ['linked', 'pinned', 'plain']) await offer(a, name, 1);
+  const idOf = (name: string) => anchor.files.find((file) => file.name === name)?.id ?? '';
+  const options = { lifeMs: 3_600_000, isOnce: false };
+  await anchor.succeeds(anchor.rockpool.createFileLink(anchor.pool.id, idOf('linked'), options));
+  await a.succeeds(a.rockpool.markEntry(a.pool.id, idOf('pinned'), 'pin', true));
+  await rest();
+  await offer(a, 'new', 1);
+  t.same(held(anchor), ['linked', 'pinned', 'new']);
+  await offer(anchor, 'own', 2);
+  t.same(held(anchor), ['linked', 'own']);
+});
+
 t.test('a stream ends at the disk limit, and leaves nothing', async (t) => {
   const { anchor, place } = await withAnchor(3);
   const read = async (_offset: number, length: number) => randomBytes(length);

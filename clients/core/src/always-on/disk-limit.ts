@@ -12,6 +12,8 @@ import { type RankedFile, rankFiles } from './rank-files.ts';
 export interface DiskLimitHost {
   readonly blobs: BlobPort;
   readonly limitBytes: number;
+  /** Whether the files of pinned messages are deleted last. */
+  readonly countsPins: boolean;
   engine(): Engine;
   /** What the store with the messages takes on the disk. */
   storeBytes(): Promise<number>;
@@ -20,11 +22,6 @@ export interface DiskLimitHost {
 
 class DiskLimitError extends Error {
   override readonly name = 'QuotaExceededError';
-}
-
-/** Only a file that this device has offered is complete without being wanted. */
-function isOwn(file: SharedFile | undefined): boolean {
-  return file?.complete === true && !file.wanted;
 }
 
 export class DiskLimit {
@@ -91,7 +88,7 @@ export class DiskLimit {
   onRequested(id: string): void {
     this.#requestedMs.set(id, this.#host.engine().session.nowMs());
     if (this.#ranked !== undefined)
-      this.#ranked = rankFiles(this.#host.engine(), this.#requestedMs);
+      this.#ranked = rankFiles(this.#host.engine(), this.#requestedMs, this.#host);
   }
 
   /** To be called when files, pools or messages have changed, but not before all pools are read. */
@@ -128,7 +125,7 @@ export class DiskLimit {
       limitBytes - stored,
       this.#usedBytes + free - DISK_LEFT_FREE_BYTES,
     );
-    this.#ranked = rankFiles(engine, this.#requestedMs);
+    this.#ranked = rankFiles(engine, this.#requestedMs, this.#host);
   }
 
   #count(blob: string, bytes: number): void {
@@ -136,9 +133,19 @@ export class DiskLimit {
     this.#usedBytes += bytes;
   }
 
+  /** Returns a test of whether a file is never deleted: the person has offered it, keeps it, or has a valid link to it. */
+  #stays(): (file: SharedFile | undefined) => boolean {
+    const { own, rooms } = this.#host.engine();
+    const links = own?.files.links.list() ?? [];
+    const linked = new Set(links.map((it) => rooms.get(it.poolId)?.files.ofEntry(it.entryId)?.id));
+    // Only a file that this device has offered is complete without being wanted.
+    return (file) =>
+      file?.complete === true && (!file.wanted || file.use.isKept || linked.has(file.id));
+  }
+
   #bytesForOthers(): number {
-    const own = this.#host.engine().swarm.files().filter(isOwn);
-    return own.reduce(
+    const staying = this.#host.engine().swarm.files().filter(this.#stays());
+    return staying.reduce(
       (left, { size, use }) => left - (use.isLinked ? 0 : size),
       this.#capacityBytes,
     );
@@ -174,10 +181,12 @@ export class DiskLimit {
   async #makeRoom(bytes: number, forId?: string): Promise<boolean> {
     const { swarm } = this.#host.engine();
     const hasRoom = () => this.#usedBytes + bytes <= this.#capacityBytes;
-    for (const ranked of hasRoom() ? [] : [...(this.#ranked ?? [])].reverse()) {
+    if (hasRoom()) return true;
+    const stays = this.#stays();
+    for (const ranked of [...(this.#ranked ?? [])].reverse()) {
       if (hasRoom() || ranked.id === forId || this.#isStopped) break;
       const file = swarm.file(ranked.id);
-      if (file !== undefined && file.bytesHeld > 0 && !isOwn(file) && !file.use.isKept)
+      if (file !== undefined && file.bytesHeld > 0 && !stays(file) && !file.use.isKept)
         await this.#delete(ranked);
     }
     return hasRoom();
@@ -185,12 +194,13 @@ export class DiskLimit {
 
   async #chooseDownloads(): Promise<void> {
     const { swarm, rooms } = this.#host.engine();
+    const stays = this.#stays();
     let leftBytes = this.#bytesForOthers();
     for (const ranked of this.#ranked ?? []) {
       if (this.#isStopped) return;
       const { id, size, offer } = ranked;
       const file = swarm.file(id);
-      if (isOwn(file)) continue;
+      if (stays(file)) continue;
       const fits = size <= Math.max(0, leftBytes);
       const isAwaited = file?.wanted === true && !file.complete;
       if (isAwaited && !fits) await this.#delete(ranked);

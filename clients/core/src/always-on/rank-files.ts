@@ -11,6 +11,7 @@ export interface RankedFile {
   /** Of its newest offer or request. */
   readonly timeMs: number;
   readonly isKept: boolean;
+  readonly isPinned: boolean;
   /** The device fetches it without a request. */
   readonly isAutomatic: boolean;
   /** The offer that counts; none if the person has left its pool, or it was deleted. */
@@ -21,19 +22,32 @@ export interface RankedFile {
 }
 
 function byRank(a: RankedFile, b: RankedFile): number {
-  return Number(b.isKept) - Number(a.isKept) || b.timeMs - a.timeMs;
+  return (
+    Number(b.isKept) - Number(a.isKept) ||
+    Number(b.isPinned) - Number(a.isPinned) ||
+    b.timeMs - a.timeMs
+  );
 }
 
-/** Files of kept pools first, and among equals the newest. `requestedMs`: when the person asked for a file, by its id. */
+/** Files of kept pools first, then those of pinned messages, then the newest. `requestedMs`: when the person asked for a file. */
 export function rankFiles(
   { rooms, swarm, platform }: Pick<Core, 'rooms' | 'swarm' | 'platform'>,
   requestedMs: ReadonlyMap<string, number>,
+  { countsPins }: { readonly countsPins: boolean },
 ): readonly RankedFile[] {
   const isAnchor = platform.deviceKind === 'anchor';
   const files = new Map<string, RankedFile>();
   for (const { id, root, size, bytesHeld } of swarm.files()) {
     if (bytesHeld > 0)
-      files.set(id, { id, root, size, timeMs: 0, isKept: false, isAutomatic: false });
+      files.set(id, {
+        id,
+        root,
+        size,
+        timeMs: 0,
+        isKept: false,
+        isPinned: false,
+        isAutomatic: false,
+      });
   }
   for (const room of rooms.values()) {
     if (!room.isMember) continue;
@@ -49,6 +63,7 @@ export function rankFiles(
         size,
         timeMs: Math.max(entry.timeMs, requestedMs.get(id) ?? 0),
         isKept: isKept || requestedMs.has(id),
+        isPinned: countsPins && entry.isPinned === true,
         isAutomatic:
           isKept && offered.isAutomatic && (isAnchor || swarm.settings.comesByItself(poolId, size)),
         offer: { pool: { id: poolId, name }, entry },

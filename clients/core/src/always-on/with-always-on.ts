@@ -40,7 +40,16 @@ async function offerWithinLimit(
 export function withAlwaysOn(platform: Platform, settings: AlwaysOnSettings): Rockpool {
   const { diskLimitBytes: limitBytes, storeBytes, report, isForEverybody } = settings;
   const { blobs, clock } = platform;
-  const disk = new DiskLimit({ blobs, limitBytes, storeBytes, report, engine: () => engine });
+  // The pins of strangers could take the whole disk for good.
+  const countsPins = !isForEverybody;
+  const disk = new DiskLimit({
+    blobs,
+    limitBytes,
+    countsPins,
+    storeBytes,
+    report,
+    engine: () => engine,
+  });
   const engine: Engine = new Engine({ ...platform, blobs: disk.blobs, fetchesOnRequest: true });
   const rockpool = rockpoolOf(engine);
   const offer = new OpenOffer(engine, rockpool, report);
