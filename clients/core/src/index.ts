@@ -130,7 +130,7 @@ export type {
 } from './ports.ts';
 export { numberedFileName, safeFileName } from './safe-file-name.ts';
 export { foldText } from './search/fold-text.ts';
-export { nameWithId, sharesNameWith } from './shared-names.ts';
+export { nameKey, nameWithId, sharesNameWith } from './shared-names.ts';
 export { loadAccount } from './store/account.ts';
 export type {
   ActionError,

@@ -11,11 +11,11 @@ const ID_CHARACTERS = 8;
 export function sharesNameWith(people: Iterable<Person>): (person: Person) => boolean {
   const usersByName = new Map<string, Set<string>>();
   for (const person of people) {
-    const key = nameKey(person);
+    const key = nameKey(person.name);
     usersByName.set(key, (usersByName.get(key) ?? new Set<string>()).add(person.userId));
   }
   return (person) => {
-    const users = usersByName.get(nameKey(person));
+    const users = usersByName.get(nameKey(person.name));
     return users !== undefined && users.size > Number(users.has(person.userId));
   };
 }
@@ -24,6 +24,7 @@ export function nameWithId({ userId, name }: Person): string {
   return `${name} (${userId.slice(0, ID_CHARACTERS)})`;
 }
 
-function nameKey({ name }: Person): string {
+/** Equal for names that look the same. */
+export function nameKey(name: string): string {
   return name.toLowerCase().replace(/\s+/g, ' ');
 }

@@ -127,7 +127,7 @@ export function fakeRockpool(view: () => ClientView, report?: ConnectionReport |
     stopWaiting: () => {},
     setPicture: refuse,
     offerFile: (_pool, file) =>
-      file.read(0, file.size).then(
+      file.read(0, file.size ?? 0).then(
         () => refused,
         () => changedFile,
       ),

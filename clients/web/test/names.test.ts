@@ -2,7 +2,7 @@ import type { PersonView, PoolView } from '@rockpool/client-core';
 import { DISPLAY_NAME_BYTES_MAX } from '@rockpool/protocol';
 import t from 'tap';
 import { lacksHistory } from '../src/features/conversation/lacks-history.ts';
-import { nameKey, sharedNames } from '../src/ui/shared-names.ts';
+import { sharesName } from '../src/ui/distinct-name.ts';
 import { tooLongInWords } from '../src/ui/too-long.ts';
 
 t.test('a name that is too long is reported with the number of letters that fit', async (t) => {
@@ -18,9 +18,8 @@ t.test('people with the same name are found, regardless of capitals and spaces',
   const people = ['Swift Swallow', 'Ada', 'swift  swallow', 'Ben'].map((name, at): PersonView => {
     return { userId: `${at}`, name, hue: 0 };
   });
-  const shared = sharedNames(people);
   t.same(
-    people.map(({ name }) => shared.has(nameKey(name))),
+    people.map((person) => sharesName(person, people)),
     [true, false, true, false],
   );
 });

@@ -1,5 +1,5 @@
 import type { PersonView } from '@rockpool/client-core';
-import { fingerprint } from './shared-names.ts';
+import { fingerprint } from './distinct-name.ts';
 import { t } from './texts.ts';
 import './person-name.css';
 

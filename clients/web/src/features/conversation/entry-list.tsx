@@ -8,7 +8,7 @@ import { ArrowDown } from 'lucide-react';
 import { useCallback, useEffect, useMemo, useState } from 'react';
 import { usePlace } from '../../place/use-place.ts';
 import { Button } from '../../ui/button.tsx';
-import { nameKey, sharedNames } from '../../ui/shared-names.ts';
+import { sharesName } from '../../ui/distinct-name.ts';
 import { fileName } from '../files/file-name.ts';
 import type { Message } from '../message/allowed-actions.ts';
 import { MessageContext, useMessageContext } from '../message/message-context.ts';
@@ -109,7 +109,6 @@ function Rows(props: {
   const { entries } = pool;
   const { entryId } = usePlace();
   const { run } = useMessageContext();
-  const shared = useMemo(() => sharedNames(pool.members), [pool.members]);
   const isMessage = (entry: Entry | undefined): entry is Message =>
     (entry?.kind === 'text' || entry?.kind === 'file') && !hidden.has(entry.id);
   const { pointed, handlersOf } = usePointedRow((id, pressed) => {
@@ -154,7 +153,7 @@ function Rows(props: {
               onOpen={props.onOpen}
               isFirstUnread={entry.id === props.firstUnread}
               isNewest={item.index === entries.length - 1}
-              isNameShared={shared.has(nameKey(entry.author.name))}
+              isNameShared={sharesName(entry.author, pool.members)}
               isTabStop={item === tabStop}
               isPointed={entry.id === (props.actedOn ?? pointed)}
               {...props.factsOf(entry)}

@@ -1,5 +1,5 @@
 import type { Entry, OwnDeviceView, PoolView } from '@rockpool/client-core';
-import { distinctName } from '../../ui/shared-names.ts';
+import { distinctName } from '../../ui/distinct-name.ts';
 import { ownDeviceName } from '../devices/own-device-name.ts';
 import { deliveryInWords } from './delivery-in-words.ts';
 import { t } from './texts.ts';

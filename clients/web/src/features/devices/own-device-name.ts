@@ -1,5 +1,4 @@
-import type { OwnDeviceView } from '@rockpool/client-core';
-import { nameKey } from '../../ui/shared-names.ts';
+import { nameKey, type OwnDeviceView } from '@rockpool/client-core';
 import { DEVICE_KINDS } from './device-kinds.ts';
 
 const ID_DIGITS = 4;

@@ -1,6 +1,6 @@
 import type { Id, PoolView } from '@rockpool/client-core';
 import { useEffect, useRef, useState } from 'react';
-import { distinctName } from '../../ui/shared-names.ts';
+import { distinctName } from '../../ui/distinct-name.ts';
 import { poolName } from '../pools/pool-name.ts';
 import { type Transferred, transferredFiles } from '../sending/transferred-files.ts';
 import { t } from './texts.ts';

@@ -1,14 +1,14 @@
 import type { DeviceView, Id, MemberView, PoolView } from '@rockpool/client-core';
 import { Ellipsis, LoaderCircle, Pencil, SlidersHorizontal, Unplug, X } from 'lucide-react';
-import { memo, useMemo } from 'react';
+import { memo } from 'react';
 import { fromEngine } from '../../language/language.ts';
 import { openDialog } from '../../place/use-place.ts';
 import { useView } from '../../services.ts';
 import { Avatar } from '../../ui/avatar.tsx';
 import { Button, IconButton } from '../../ui/button.tsx';
+import { sharesName } from '../../ui/distinct-name.ts';
 import { PersonName } from '../../ui/person-name.tsx';
 import { Phrases } from '../../ui/phrases.tsx';
-import { nameKey, sharedNames } from '../../ui/shared-names.ts';
 import { ONE_PANE, useMediaQuery } from '../../ui/use-screen.ts';
 import { DEVICE_KINDS } from '../devices/device-kinds.ts';
 import { PoolLevel } from '../notifications/pool-level.tsx';
@@ -59,7 +59,6 @@ export function Details(props: {
 function PoolDetails(props: { readonly pool: PoolView; readonly onShow: (entryId: Id) => void }) {
   const { pool } = props;
   const { me } = useView();
-  const shared = useMemo(() => sharedNames(pool.members), [pool.members]);
   const members = [...pool.members].sort((a, b) => Number(isPresent(b)) - Number(isPresent(a)));
   return (
     <>
@@ -71,7 +70,7 @@ function PoolDetails(props: { readonly pool: PoolView; readonly onShow: (entryId
               key={member.userId}
               member={member}
               isOwner={pool.role === 'owner'}
-              isShared={shared.has(nameKey(member.name))}
+              isShared={sharesName(member, pool.members)}
             />
           ))}
         </ul>

@@ -1,9 +1,9 @@
 import type { IgnoredPerson, PoolView } from '@rockpool/client-core';
 import { useServices } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
+import { sharesName } from '../../ui/distinct-name.ts';
 import { Failure } from '../../ui/failure.tsx';
 import { PersonName } from '../../ui/person-name.tsx';
-import { nameKey, sharedNames } from '../../ui/shared-names.ts';
 import { useAction } from '../../ui/use-action.ts';
 import { t } from './texts.ts';
 
@@ -13,8 +13,7 @@ export function IgnoredPeople({ pool }: { readonly pool: PoolView }) {
   const { busy, error, run } = useAction();
   const people = Object.values(pool.ignored);
   if (people.length === 0) return null;
-  const everybody = new Map([...pool.members, ...people].map((person) => [person.userId, person]));
-  const shared = sharedNames([...everybody.values()]);
+  const everybody = [...pool.members, ...people];
   return (
     <section>
       <h3>{t('ignored')}</h3>
@@ -23,7 +22,7 @@ export function IgnoredPeople({ pool }: { readonly pool: PoolView }) {
           <li key={person.userId} className="details-ignored">
             <p>
               <strong className="two-lines">
-                <PersonName person={person} isShared={shared.has(nameKey(person.name))} />
+                <PersonName person={person} isShared={sharesName(person, everybody)} />
               </strong>
               <span className="soft small">
                 {person.how === 'muted' ? t('muted') : t('blocked')}

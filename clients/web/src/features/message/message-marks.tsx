@@ -4,8 +4,8 @@ import type { Importance, PersonView } from '@rockpool/client-core';
 import { Check, CheckCheck, Clock3, Eye, Lock, Megaphone, Pin } from 'lucide-react';
 import { rich } from '../../language/rich.ts';
 import { Button } from '../../ui/button.tsx';
+import { sharesName } from '../../ui/distinct-name.ts';
 import { PersonName } from '../../ui/person-name.tsx';
-import { nameKey, sharedNames } from '../../ui/shared-names.ts';
 import type { Message } from './allowed-actions.ts';
 import { useMessageContext } from './message-context.ts';
 import { namesInWords, notSeenBy } from './people-in-words.ts';
@@ -51,7 +51,7 @@ export function Labels({ entry }: { readonly entry: Message }) {
 }
 
 function WhisperTo({ person }: { readonly person: PersonView }) {
-  const isShared = sharedNames(useMessageContext().members).has(nameKey(person.name));
+  const isShared = sharesName(person, useMessageContext().members);
   return <span>{rich(t, 'whisperTo', { name: <PersonName {...{ person, isShared }} /> })}</span>;
 }
 

@@ -1,5 +1,5 @@
 import type { DeviceView, Entry, Id, MemberView } from '@rockpool/client-core';
-import { distinctName } from '../../ui/shared-names.ts';
+import { distinctName } from '../../ui/distinct-name.ts';
 import { listInWords } from '../../ui/words.ts';
 import type { Message } from './allowed-actions.ts';
 import { t } from './texts.ts';

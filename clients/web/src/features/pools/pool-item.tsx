@@ -1,6 +1,6 @@
 import type { Entry, PoolView } from '@rockpool/client-core';
 import { rich } from '../../language/rich.ts';
-import { distinctName } from '../../ui/shared-names.ts';
+import { distinctName } from '../../ui/distinct-name.ts';
 import { shortTimeInWords } from '../../ui/words.ts';
 import { changeInWords } from '../conversation/change-in-words.ts';
 import { fileName } from '../files/file-name.ts';

@@ -4,8 +4,8 @@ import { useMemo } from 'react';
 import { hashOf } from '../../place/place.ts';
 import { openEntry } from '../../place/use-place.ts';
 import { Avatar } from '../../ui/avatar.tsx';
+import { sharesName } from '../../ui/distinct-name.ts';
 import { PersonName } from '../../ui/person-name.tsx';
-import { nameKey, sharedNames } from '../../ui/shared-names.ts';
 import { dateInWords } from '../../ui/words.ts';
 import { fileName } from '../files/file-name.ts';
 import { withoutMarks } from '../message/markdown.ts';
@@ -29,7 +29,6 @@ export function MessageLink(props: {
     () => excerpt(entry.kind === 'text' ? withoutMarks(entry.text) : fileName(entry), words),
     [entry, words],
   );
-  const shared = useMemo(() => sharedNames(pool.members), [pool.members]);
   const picture = pool.members.find(({ userId }) => userId === author.userId)?.picture;
   const isThisYear = new Date(timeMs).getFullYear() === new Date().getFullYear();
   return (
@@ -46,7 +45,7 @@ export function MessageLink(props: {
       <Avatar name={author.name} hue={author.hue} picture={picture} />
       <span className="message-link-head small">
         <strong>
-          <PersonName person={author} isShared={shared.has(nameKey(author.name))} />
+          <PersonName person={author} isShared={sharesName(author, pool.members)} />
         </strong>{' '}
         {note && <bdi className="soft">{note}</bdi>}{' '}
         {whisperTo !== undefined && <span className="soft">{t('whisper')}</span>}{' '}

@@ -1,7 +1,7 @@
 // What a person has entered in the search, and the query for it.
 
 import type { Id, PersonView, SearchQuery } from '@rockpool/client-core';
-import { distinctName } from '../../ui/shared-names.ts';
+import { distinctName } from '../../ui/distinct-name.ts';
 
 /** Empty texts stand for any value. Days are as a date field gives them: `2026-12-26`. */
 export interface SearchForm {

@@ -8,8 +8,8 @@ import { rich } from '../../language/rich.ts';
 import { places } from '../../place/use-place.ts';
 import { Avatar } from '../../ui/avatar.tsx';
 import { Button, IconButton } from '../../ui/button.tsx';
+import { sharesName } from '../../ui/distinct-name.ts';
 import { PersonName } from '../../ui/person-name.tsx';
-import { nameKey, sharedNames } from '../../ui/shared-names.ts';
 import type { Draft } from '../conversation/draft.ts';
 import { focusFirstOf, MESSAGE_FIELD } from '../keyboard/focus.ts';
 import { mayWrite, whisperPartners } from '../message/allowed-actions.ts';
@@ -75,7 +75,7 @@ export function ReplyNote(props: { readonly draft: Draft; readonly original: Ent
 /** Only its button ends whispering: neither sending nor Escape does. */
 export function WhisperNote({ pool, draft }: NoteProps) {
   const member = whisperPartners(pool).find(({ userId }) => userId === draft.whisperTo);
-  const isShared = member !== undefined && sharedNames(pool.members).has(nameKey(member.name));
+  const isShared = member !== undefined && sharesName(member, pool.members);
   return (
     <div className="composer-note composer-whisper small">
       <Lock aria-hidden="true" />
@@ -110,7 +110,6 @@ export function WhisperButton({ pool, draft }: NoteProps) {
   useEffect(() => places.subscribe(() => setBeside(undefined)), []);
   const partners = whisperPartners(pool);
   if (partners.length === 0 || pool.alarm?.level === 'stop') return null;
-  const shared = sharedNames(pool.members);
   const opener = {
     icon: <Lock aria-hidden="true" />,
     'aria-haspopup': 'dialog',
@@ -140,7 +139,7 @@ export function WhisperButton({ pool, draft }: NoteProps) {
                 }
               >
                 <Avatar name={member.name} hue={member.hue} picture={member.picture} />
-                <PersonName person={member} isShared={shared.has(nameKey(member.name))} />
+                <PersonName person={member} isShared={sharesName(member, pool.members)} />
               </button>
             ))}
           </div>

@@ -5,8 +5,8 @@ import { Users } from 'lucide-react';
 import { type KeyboardEvent, type RefObject, useId, useState } from 'react';
 import { flushSync } from 'react-dom';
 import { Avatar } from '../../ui/avatar.tsx';
+import { sharesName } from '../../ui/distinct-name.ts';
 import { PersonName } from '../../ui/person-name.tsx';
-import { nameKey, sharedNames } from '../../ui/shared-names.ts';
 import { type TagOffer, tagOffers } from './tag-offers.ts';
 import { t } from './texts.ts';
 import './tag-list.css';
@@ -72,7 +72,6 @@ function TagList(props: {
   readonly members: readonly MemberView[];
   readonly onChoose: (offer: TagOffer) => void;
 }) {
-  const shared = sharedNames(props.members);
   return (
     <div id={props.id} role="listbox" className="tag-list" aria-label={t('tag.list')}>
       {props.offers.map(({ name, member }, index) => (
@@ -91,7 +90,7 @@ function TagList(props: {
           {member ? (
             <>
               <Avatar name={name} hue={member.hue} picture={member.picture} />
-              <PersonName person={member} isShared={shared.has(nameKey(name))} />
+              <PersonName person={member} isShared={sharesName(member, props.members)} />
             </>
           ) : (
             <>
