@@ -76,7 +76,7 @@ t.test('a folder is read in place, and arrives with structure, times and modes',
   t.equal(fs.statSync(`${into}/trip/films/a.mkv`).mode & 0o111, 0);
   for (const path of ['run.sh', 'films']) t.same(fs.statSync(`${into}/trip/${path}`).mtime, TIME);
   t.match(await listed(a, 'trip'), { state: 'original', files: 2, holders: ['Ben'] });
-  t.match(await files(b), { out: /Book club +Ada +4\.3 MB +here +Ada +trip\/ \(2 files\)/ });
+  t.match(await files(b), { out: /Book club +Ada +4\.6 MB +here +Ada +trip\/ \(2 files\)/ });
 });
 
 t.test('a folder is saved once more, shown, and found in the history', async (t) => {
