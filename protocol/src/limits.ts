@@ -104,6 +104,16 @@ export const SDP_BYTES_MAX = 16 * 1024;
 
 /** A frame on the control channel between two devices. */
 export const CHANNEL_FRAME_BYTES_MAX = 64 * 1024;
+/** Devices that a `links` frame can list. */
+export const LINKS_MAX = 256;
+/** Connections that a signal may cross on its way through devices. */
+export const SIGNAL_HOPS_MAX = 12;
+/** Plain bytes in one piece of a circuit. A block frame fits. */
+export const CIRCUIT_PIECE_BYTES_MAX = 61 * 1024;
+/** Bytes of a circuit's control lane for which the relay has given no credit yet. */
+export const CIRCUIT_CONTROL_WINDOW_BYTES = 128 * 1024;
+/** The same for its bulk lane. */
+export const CIRCUIT_BULK_WINDOW_BYTES = 1024 * 1024;
 /** Device logs of one pool that a vector frame can list. */
 export const VECTOR_ENTRIES_MAX = 1000;
 /** A record's header, which is about 300 bytes. */

@@ -48,6 +48,7 @@ const BODIES: SecondBodies = {
   push: { v, service: repeat(0x05, 8), version: 7, rules: repeat(0xff, 2), level: 'all' },
   setting: { v, key: 'write', value: 'owners' },
   moved: { v, from: [of], to: [repeat(0x04, 16), 7] },
+  report: { v, signer: of, records: [repeat(0x04, 16)] },
   closed: { v, logs: [[repeat(0x04, 16), 8, of]] },
 };
 
@@ -71,6 +72,7 @@ const VECTORS: Readonly<Record<SecondKind, string>> = {
   push: `a5617601656c6576656c63616c6c6572756c657342ffff677365727669636548${'05'.repeat(8)}6776657273696f6e07`,
   setting: `a3617601636b65796577726974656576616c7565666f776e657273`,
   moved: `a361760162746f8250${LOG}076466726f6d815820${ID}`,
+  report: `a3617601667369676e65725820${ID}677265636f7264738150${LOG}`,
   closed: `a2617601646c6f6773818350${LOG}085820${ID}`,
 };
 

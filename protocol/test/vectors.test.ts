@@ -275,9 +275,11 @@ t.test(
     for (const [name, value] of Object.entries(computed())) {
       t.equal(written.get(name), value, name);
     }
+    // circuit.test.ts computes these.
+    const isOfCircuit = (name: string) => name.startsWith('circuit ');
     const signed = ['user genesis signature', 'pool genesis signature', 'signal sealed'];
     t.same(
-      [...written.keys()].filter((name) => !signed.includes(name)).sort(),
+      [...written.keys()].filter((name) => !signed.includes(name) && !isOfCircuit(name)).sort(),
       Object.keys(computed()).sort(),
     );
   },

@@ -100,11 +100,7 @@ export function rockpoolOf(engine: Engine): Rockpool {
     ...textAndFileActions(engine, withRoom, withFreshView),
     ...conversationActions(engine, withRoom, withFreshView),
     ...longActions(engine, withFreshView),
-    hideAddress: (hides) =>
-      runInOrder(async () => {
-        await engine.paths.hideAddress(hides);
-        return succeeded();
-      }),
+    ...pathActions(engine, runInOrder),
     renameMe: (name, hue) => runInOrder(() => renameMe(engine, name, hue)),
     renameDevice: (name) => runInOrder(() => renameDevice(engine, name)),
     setPicture: (image) => runInOrder(async () => (await ownActions()).setPicture(engine, image)),
@@ -152,6 +148,22 @@ function accountActions(engine: Engine, runInOrder: RunInOrder) {
   } satisfies Partial<Rockpool>;
 }
 
+function pathActions(engine: Engine, runInOrder: RunInOrder) {
+  return {
+    hideAddress: (hides) =>
+      runInOrder(async () => {
+        await engine.paths.hideAddress(hides);
+        return succeeded();
+      }),
+    relaying: async () =>
+      succeeded({ ...engine.relayQuota.view(), pairs: engine.mesh.relayedPairs() }),
+    setRelayQuota: (bytesPerDay) =>
+      runInOrder(async () =>
+        (await engine.relayQuota.set(bytesPerDay)) ? succeeded() : failed('SIZE_INVALID'),
+      ),
+  } satisfies Partial<Rockpool>;
+}
+
 function poolActions(engine: Engine, withRoom: WithRoom, runInOrder: RunInOrder) {
   const change = <T>(run: (actions: LaterActions) => Promise<ActionResult<T>>) =>
     runInOrder(() => laterActions().then(run));
@@ -178,6 +190,16 @@ function poolActions(engine: Engine, withRoom: WithRoom, runInOrder: RunInOrder)
       withOthers(
         poolId,
         (room) => room.values.setIgnored(userId, how).then(() => succeeded()),
+        false,
+      ),
+    dismissReport: (poolId, reportId) =>
+      withRoom(
+        poolId,
+        async (room) => {
+          if (room.view().reports?.some(({ id }) => id === reportId))
+            await room.values.dismissReport(reportId);
+          return succeeded();
+        },
         false,
       ),
     shareDraft: (poolId, text) =>

@@ -156,6 +156,8 @@ export type {
   PersonView,
   PoolRules,
   PoolView,
+  Relaying,
+  Report,
   Rockpool,
   ServerView,
   Stage,

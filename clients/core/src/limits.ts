@@ -86,6 +86,64 @@ export const CONNECTIONS_REMEMBERED_MAX = 256;
 /** Connections that one peer may open per minute. */
 export const OFFERS_PER_MINUTE_MAX = 30;
 export const PEER_PING_MS = 10_000;
+/** In a larger mesh, a device with fewer direct connections looks for spare neighbours. */
+export const DIRECT_NEIGHBOURS_MIN = 3;
+/** After this many devices that could not be reached, spare neighbours are tried one at a time. */
+export const SPARES_TRIED_QUICKLY = 48;
+/** A connection that neither side wants is closed once it has carried no file and no circuit for this long. */
+export const UNWANTED_CONNECTION_MS = 60_000;
+/** Changes of a device's connections are told to its neighbours after this time for each of them. */
+export const LINKS_DELAY_MS = 20;
+/** Signals and offers of circuits that one neighbour may send through or to this device per minute. */
+export const CARRIED_PER_MINUTE_MAX = 1_200;
+
+/** A pair without a direct connection after this time tries a circuit. A direct one replaces it. */
+export const CIRCUIT_AFTER_MS = 1_000;
+/** The same in a larger mesh, where others pass messages on anyway. */
+export const CIRCUIT_AFTER_LARGE_MS = 4_000;
+export const CIRCUIT_ANSWER_MS = 4_000;
+/** A circuit stays open this long beside the direct connection that replaces it, so that no transfer pauses. */
+export const CIRCUIT_OVERLAP_MS = 2_000;
+/** The longest pause between two attempts to replace a circuit by a direct connection. */
+export const DIRECT_RETRY_MAX_MS = 60_000;
+export const CIRCUIT_PING_MS = 5_000;
+/** A later answer to a ping does not count. */
+export const CIRCUIT_LATE_MS = 10_000;
+/** A circuit ends after this long without an answer, or without any of the bulk frames that were sent. */
+export const CIRCUIT_SILENCE_MS = 30_000;
+/** A circuit gets a new key after this many bytes of a lane, and after CIRCUIT_KEY_MS. */
+export const CIRCUIT_KEY_BYTES = 1024 ** 3;
+export const CIRCUIT_KEY_MS = 60 * 60_000;
+/** Received bytes of a lane that wait for decryption. */
+export const CIRCUIT_INBOX_BYTES_MAX = 32 * 1024 * 1024;
+/** Circuits that one neighbour may open through this device, or pass to it at once. */
+export const CIRCUITS_PER_NEIGHBOUR_MAX = 16;
+/** Circuits that a device relays, in all pools together. */
+export const RELAYED_CIRCUITS_MAX = 64;
+export const ALWAYS_ON_RELAYED_CIRCUITS_MAX = 512;
+/** A relay ends a circuit that has carried nothing for this long. Those in use carry pings. */
+export const RELAY_IDLE_MS = 40_000;
+/** A relay gives no credit while the next connection has this much to send. */
+export const RELAY_BUFFER_HIGH_BYTES = 512 * 1024;
+/** What a device relays for others in a day, unless its person sets another quota. */
+export const RELAY_BYTES_PER_DAY = 5_000_000_000;
+export const PHONE_RELAY_BYTES_PER_DAY = 500_000_000;
+export const ALWAYS_ON_RELAY_BYTES_PER_DAY = 100_000_000_000;
+
+/** After this many broken promises within STRIKES_KEPT_MS, a source, relay or neighbour rests. */
+export const STRIKES_MAX = 3;
+export const STRIKES_KEPT_MS = 10 * 60_000;
+/** Requests that fail within this time count as one, because they have one cause. */
+export const STRIKE_PAUSE_MS = 3_000;
+/** Doubled for each further rest, until the device has had no strike for RESTS_KEPT_MS. */
+export const REST_FIRST_MS = 30_000;
+export const REST_MAX_MS = 16 * 60_000;
+export const RESTS_KEPT_MS = 60 * 60_000;
+export const SCORED_DEVICES_MAX = 4_096;
+/** A device that has found a proof against another waits between this and twice this time before it reports it. */
+export const REPORT_DELAY_MS = 20_000;
+/** Reports of one device that are read in a pool. */
+export const REPORTS_PER_DEVICE_MAX = 32;
 
 /** Above this many buffered bytes on a control channel, no further history is sent. */
 export const CONTROL_BUFFER_HIGH_BYTES = 256 * 1024;
@@ -297,7 +355,7 @@ export const REQUESTS_PER_PEER_MAX = 64;
 export const BULK_BUFFER_HIGH_BYTES = 1024 * 1024;
 /** Blocks that are read from the disk before the channel has room for them. */
 export const READ_AHEAD_BLOCKS = 4;
-/** Invalid blocks and silences after which a source is left. */
+/** Invalid blocks of a file after which a source is not asked for it again. */
 export const SOURCE_STRIKES_MAX = 3;
 export const SOURCE_SILENCE_MS = 10_000;
 export const BITFIELD_SAVE_MS = 500;

@@ -6,8 +6,8 @@ import type { Entry, FileEntry, Id, PersonView, TextEntry } from './entry-view.t
 import type { PathTrouble } from './network/path-trouble.ts';
 
 /**
- * `relayed`: connected through a TURN server, which cannot read the data. `indirect`: online, but reached
- * through other devices, because a large pool is no full mesh.
+ * `relayed`: connected through a TURN server or a member's device, which cannot read the data. `indirect`: online, but
+ * reached through other devices, because a large pool is no full mesh.
  */
 export type Path = 'direct' | 'relayed' | 'indirect' | 'connecting' | 'unreachable' | 'offline';
 
@@ -18,11 +18,26 @@ export interface DeviceView {
   readonly kind: DeviceKind;
   readonly isThis: boolean;
   readonly path: Path;
+  /** The device of a member that relays, if `path` is `relayed`. Without it, a TURN server does. */
+  readonly throughDeviceId?: Id;
   readonly roundTripMs?: number;
   /** The device runs an older version, which cannot show everything. */
   readonly isOlder?: boolean;
   /** Why attempts to connect have failed so far, if `path` is `unreachable`. They continue. */
   readonly trouble?: PathTrouble;
+}
+
+/** What this device passes on, encrypted, between devices that have no direct path to each other. */
+export interface Relaying {
+  readonly bytesPerDay: number;
+  /** Since the day began, in UTC. */
+  readonly usedBytes: number;
+  /** When the next day begins. */
+  readonly resetMs: number;
+  /** Why it relays nothing now. `off`: the quota is 0. */
+  readonly pause?: 'off' | 'usedUp' | 'metered' | 'battery';
+  /** The pairs of devices that are connected through this one. */
+  readonly pairs: readonly { readonly poolId: Id; readonly deviceIds: readonly [Id, Id] }[];
 }
 
 export interface MemberView extends PersonView {
@@ -61,6 +76,19 @@ export type Alarm = {
   readonly level: 'notice' | 'check' | 'stop';
   readonly message: string;
 };
+
+/**
+ * A device has provably broken the rules; this device has checked the proof. `twoRecords`: it has signed two records for one
+ * place of its log, so that members may see different messages. `forged`: it has signed a record in the name of another
+ * device, which all devices refuse.
+ */
+export interface Report {
+  readonly id: string;
+  readonly kind: 'twoRecords' | 'forged';
+  readonly person: PersonView;
+  readonly deviceId: Id;
+  readonly deviceName?: string;
+}
 
 /** `muted`: counts as read. `blocked`: also hidden, and files come on request only. */
 export type Ignored = 'muted' | 'blocked';
@@ -140,4 +168,6 @@ export interface PoolView {
   readonly ignored: Readonly<Record<Id, IgnoredPerson>>;
   readonly invites: readonly OpenInviteView[];
   readonly alarm?: Alarm;
+  /** For owners, until the device or its person is removed, or the report is dismissed. Omitted if there are none. */
+  readonly reports?: readonly Report[];
 }

@@ -167,6 +167,8 @@ export interface NetworkPort {
   watch(changed: () => void): () => void;
   /** Whether the data costs money now. Omitted where the platform cannot tell. */
   isMetered?(): boolean;
+  /** Whether the device runs on a battery with at most a fifth left. Omitted where the platform cannot tell. */
+  isBatteryLow?(): boolean;
   /** Queries these STUN servers for at most a few seconds. Never rejects. */
   measure(stunUrls: readonly string[]): Promise<NetworkMeasurement>;
 }

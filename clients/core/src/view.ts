@@ -18,7 +18,7 @@ import type { ConversationActions, SendOptions } from './conversation-view.ts';
 import type { ConnectionReport } from './doctor/connection-report.ts';
 import type { Id } from './entry-view.ts';
 import type { FileActions } from './file-view.ts';
-import type { Ignored, InviteView, PoolView } from './pool-view.ts';
+import type { Ignored, InviteView, PoolView, Relaying } from './pool-view.ts';
 
 export type { ActionError, ActionResult } from './action.ts';
 export type { Id, PersonView } from './entry-view.ts';
@@ -224,6 +224,8 @@ export interface Rockpool extends ConversationActions, FileActions {
   /** Ends the membership of a user, or that of this person. What was written stays with the others. */
   endMembership(poolId: Id, userId: Id): Promise<ActionResult>;
   setRole(poolId: Id, userId: Id, role: 'owner' | 'member'): Promise<ActionResult>;
+  /** Hides one of the pool's `reports`, on all devices of this person. */
+  dismissReport(poolId: Id, reportId: string): Promise<ActionResult>;
   /** On all devices of this person; nobody else learns it. Without `how`, the person is ignored no more. */
   ignore(poolId: Id, userId: Id, how?: Ignored): Promise<ActionResult>;
   /** Which messages of a pool the person is told of, on all their devices. Without `level`, the default counts again. */
@@ -283,6 +285,10 @@ export interface Rockpool extends ConversationActions, FileActions {
   ): Promise<ActionResult<ImportReport>>;
   /** With `true`, others reach this device through a relay only. Reconnects to all devices. */
   hideAddress(hides: boolean): Promise<ActionResult>;
+  /** What this device relays for other members, and its quota. */
+  relaying(): Promise<ActionResult<Relaying>>;
+  /** How much this device may relay in a day. With 0, it relays nothing. */
+  setRelayQuota(bytesPerDay: number): Promise<ActionResult>;
   renameMe(name: string, hue: number): Promise<ActionResult>;
   /** A JPEG of at most PICTURE_BYTES_MAX; without one, the picture is removed. */
   setPicture(image?: Uint8Array): Promise<ActionResult>;

@@ -157,7 +157,7 @@ t.test('an always-on device has room for more connections than others', async (t
     const [self, device] = [randomBytes(32), randomBytes(32)];
     const user = [0, device] as const;
     const mesh = new Mesh({
-      platform: { deviceKind },
+      platform: { deviceKind, clock: { nowMs: () => 0, after: () => () => {} } },
       awaitedDevices: () => [],
       self: () => ({ device: self }),
       device: () => ({ user, device }),

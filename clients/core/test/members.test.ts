@@ -4,12 +4,14 @@ import fc from 'fast-check';
 import t from 'tap';
 import type { Chains } from '../src/chains/chains.ts';
 import type { UserChain } from '../src/chains/held-chain.ts';
+import { UNWANTED_CONNECTION_MS } from '../src/limits.ts';
 import { Ring } from '../src/mesh/neighbours.ts';
 import { OnlineDevices } from '../src/mesh/online-devices.ts';
 import { MemberViews } from '../src/pool/member-views.ts';
 import { Members } from '../src/pool/members.ts';
 import { People } from '../src/pool/people.ts';
 import { type TestClient, TestWorld } from '../testing/index.ts';
+import { deviceOf } from '../testing/relayed-pair.ts';
 
 const DAY_MS = 24 * 3_600_000;
 const idOf = (n: number) => toHex(new Uint8Array(32).fill(n));
@@ -157,7 +159,7 @@ t.test("a changed chain brings and takes its own user's devices", (t) => {
   t.end();
 });
 
-t.test('in a large pool this device does not connect to every online device', async (t) => {
+t.test('[MESH-3] [MESH-6] in a large pool only neighbours stay connected', async (t) => {
   const world = new TestWorld();
   const place = world.device();
   const devices = [place.open(world.adminFragment)];
@@ -185,5 +187,17 @@ t.test('in a large pool this device does not connect to every online device', as
     peers.some(({ tone }) => tone !== 'good'),
     'and the connection check finds nothing wrong',
   );
+  await world.time.pass(2 * UNWANTED_CONNECTION_MS);
+  const ring = new Ring();
+  for (const device of devices) ring.add(deviceOf(device));
+  for (const device of devices) {
+    const connections = device.engine.mesh
+      .connections()
+      .filter(({ pool }) => pool === device.pool.id);
+    t.same(
+      connections.map((it) => it.device).toSorted(),
+      ring.neighbours(deviceOf(device)).toSorted(),
+    );
+  }
   for (const device of devices) await device.stop();
 });

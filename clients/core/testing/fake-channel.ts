@@ -12,7 +12,7 @@ interface Network {
   readonly time: VirtualTime;
   readonly links: FakeLinks | undefined;
   bytesCarried: number;
-  tamper(label: string, frame: Uint8Array): Uint8Array | undefined;
+  tamper(label: string, frame: Uint8Array, sender: object): Uint8Array | undefined;
 }
 
 export class FakeChannel implements Channel {
@@ -93,7 +93,7 @@ export class FakeChannel implements Channel {
       this.#isDelivering = false;
       this.#network.bytesCarried += frame.length;
       time.after(links.delayMs, () => {
-        const carried = this.#network.tamper(this.label, frame);
+        const carried = this.#network.tamper(this.label, frame, this.#connection.owner);
         if (carried !== undefined) this.remoteEnd?.events?.onMessage(carried);
       });
       const before = this.bufferedBytes;
@@ -112,7 +112,7 @@ export class FakeChannel implements Channel {
       this.#network.bytesCarried += frame.length;
       const before = this.bufferedBytes;
       this.bufferedBytes -= frame.length;
-      const carried = this.#network.tamper(this.label, frame);
+      const carried = this.#network.tamper(this.label, frame, this.#connection.owner);
       if (carried !== undefined) this.remoteEnd.events.onMessage(carried.slice());
       if (before > LOW_MARK_BYTES && this.bufferedBytes <= LOW_MARK_BYTES) this.events?.onDrained();
     }

@@ -19,7 +19,10 @@ export class FakePeerNetwork {
   readonly time: VirtualTime;
   readonly connections = new Map<string, FakeConnection>();
   /** Lets a test change frames in transit, or drop them (undefined). */
-  tamper: (label: string, frame: Uint8Array) => Uint8Array | undefined = (_, frame) => frame;
+  tamper: (label: string, frame: Uint8Array, sender: object) => Uint8Array | undefined = (
+    _,
+    frame,
+  ) => frame;
   /** The certificate that a device actually receives; another one in a machine-in-the-middle test. */
   liveFingerprint: (fingerprint: Uint8Array) => Uint8Array = (fingerprint) => fingerprint;
   bytesCarried = 0;
@@ -27,6 +30,8 @@ export class FakePeerNetwork {
   links: FakeLinks | undefined;
   /** Blocks all paths between networks. */
   isBlocked = false;
+  /** Whether two owners can connect directly. */
+  hasPath: (a: object, b: object) => boolean = () => true;
   /** Whether connections support new servers and ICE restarts. */
   restartsIce = true;
 
@@ -247,6 +252,7 @@ export class FakeConnection implements PeerConnection {
     const agreed = peer.#remote.sdp === this.#local?.sdp && this.#remote?.sdp === peer.#local?.sdp;
     // As in DTLS, each side sends its certificate, and the other compares it with the description.
     if (!agreed || this.#network.isBlocked) return;
+    if (!this.#network.hasPath(this.owner, peer.owner)) return;
     if (this.#candidates + peer.#candidates === 0) return;
     if (this.state === 'connected') return;
     const first = this.#peer === undefined;

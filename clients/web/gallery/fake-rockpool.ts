@@ -72,6 +72,13 @@ const fileActions = {
   freeUp: refuse,
 };
 
+const pathActions = {
+  hideAddress: async () => ({ ok: true, value: undefined }),
+  relaying: refuse,
+  setRelayQuota: refuse,
+  dismissReport: refuse,
+} satisfies Partial<Rockpool>;
+
 /**
  * A fake engine for the gallery. Its view changes only with the event `scene`. It can create an invite
  * and add one device, it searches by words, and a connection check returns `report` ('busy': the check never
@@ -134,7 +141,7 @@ export function fakeRockpool(view: () => ClientView, report?: ConnectionReport |
     ...fileActions,
     exportPools: async () => ({ ok: true, value: { bytes: 1_234_000_000, files: [] } }),
     importPools: refuse,
-    hideAddress: async () => ({ ok: true, value: undefined }),
+    ...pathActions,
     renameMe: refuse,
     renameDevice: refuse,
     renamePool: refuse,

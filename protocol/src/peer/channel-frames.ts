@@ -27,6 +27,7 @@ import {
   DELIVERY_RECIPIENTS_MAX,
   FILE_BYTES_MAX,
   LEAVES_PER_FRAME_MAX,
+  LINKS_MAX,
   RECORD_BODY_BYTES_MAX,
   RECORD_HEADER_BYTES_MAX,
   RECORDS_PER_FRAME_MAX,
@@ -36,11 +37,15 @@ import {
   SHARED_SECTIONS_MAX,
   SHARED_VALUE_BYTES_MAX,
   SIGNAL_BODY_BYTES_MAX,
+  SIGNAL_HOPS_MAX,
   VECTOR_ENTRIES_MAX,
 } from '../limits.ts';
 import { SALT_BYTES } from '../records/record.ts';
 
 const root = bytes(32);
+const device = bytes(32);
+const circuit = bytes(16);
+const flag = oneOf(0, 1);
 const blockIndex = uint(FILE_BYTES_MAX / BLOCK_BYTES);
 /** The leaf hashes of consecutive blocks, concatenated. */
 const leaves = bytesUpTo(LEAVES_PER_FRAME_MAX * 32);
@@ -170,7 +175,58 @@ export const channelFrameShape = union('type', {
   ),
   /** Level 2. Signals for extra connections, see extra-frames.ts. */
   extra: map({ type: oneOf('extra'), signals: array(bytesUpTo(SIGNAL_BODY_BYTES_MAX), 32, 1) }),
-  ping: map({ type: oneOf('ping'), time: uint() }),
+  /**
+   * Level 2. The neighbours with which this side is connected directly, whether it relays for others now, and whether it
+   * has chosen the other side as a neighbour.
+   */
+  links: map({
+    type: oneOf('links'),
+    devices: array(device, LINKS_MAX),
+    relays: flag,
+    wants: flag,
+  }),
+  /** Level 2. A sealed signal on its way from the first device of `passed` to the last one of `ahead`. */
+  signal: map({
+    type: oneOf('signal'),
+    passed: array(device, SIGNAL_HOPS_MAX, 1),
+    ahead: array(device, SIGNAL_HOPS_MAX, 1),
+    body: bytesUpTo(SIGNAL_BODY_BYTES_MAX, 1),
+  }),
+  /** Level 2, like the four after it; see circuit.ts. The relay `via` passes it on unchanged. */
+  circuitOffer: map({
+    type: oneOf('circuitOffer'),
+    circuit,
+    from: device,
+    to: device,
+    via: device,
+    key: bytes(65),
+    time: uint(),
+    poolHead: headShape,
+    sig: bytes(64),
+  }),
+  circuitAnswer: map({
+    type: oneOf('circuitAnswer'),
+    circuit,
+    key: bytes(65),
+    poolHead: headShape,
+    sig: bytes(64),
+  }),
+  /** A piece of the circuit's control lane. */
+  circuitData: map({
+    type: oneOf('circuitData'),
+    circuit,
+    piece: bytesUpTo(CHANNEL_FRAME_BYTES_MAX, 1),
+  }),
+  /** The relay has passed on this many bytes of a lane, and accepts as many more. */
+  circuitCredit: map({
+    type: oneOf('circuitCredit'),
+    circuit,
+    lane: oneOf('control', 'bulk'),
+    bytes: uint(),
+  }),
+  circuitEnd: map({ type: oneOf('circuitEnd'), circuit }),
+  /** `bulk`: inside a circuit, the number of bulk frames that this side has sent so far. */
+  ping: map({ type: oneOf('ping'), time: uint() }, { bulk: uint() }),
   pong: map({ type: oneOf('pong'), time: uint() }),
 });
 export type ChannelFrame = ShapeType<typeof channelFrameShape>;

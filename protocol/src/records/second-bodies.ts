@@ -27,6 +27,7 @@ import {
   PUSH_SEALED_BYTES_MAX,
   REACTION_BYTES_MAX,
   RECORD_BODY_BYTES_MAX,
+  RECORD_HEADER_BYTES_MAX,
   SEEN_LOGS_MAX,
   SETTING_KEY_BYTES_MAX,
   SETTING_VALUE_BYTES_MAX,
@@ -95,6 +96,8 @@ export const secondBodyShapes = {
    * of the first].
    */
   moved: map({ v, from: array(id, MOVED_RECORDS_MAX, 1), to: tuple(bytes(16), uint()) }),
+  /** Signed headers that prove a fault of the device `signer`: two for one place, or one that names another author. */
+  report: map({ v, signer: id, records: array(bytesUpTo(RECORD_HEADER_BYTES_MAX + 64), 2, 1) }),
   /** The last record of a device. Its other logs end as named here; those that are not named do not count. */
   closed: map({ v, logs: array(logEndShape, CLOSED_LOGS_MAX) }),
 } as const;

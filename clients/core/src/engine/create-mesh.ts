@@ -2,9 +2,8 @@
 
 import { type Head, type Ref, toHex } from '@rockpool/protocol';
 import type { Core } from '../core.ts';
-import type { DeviceConnection } from '../mesh/device-connection.ts';
 import { Mesh } from '../mesh/mesh.ts';
-import type { PeerHandlers } from '../mesh/peer.ts';
+import type { Peer, PeerHandlers } from '../mesh/peer.ts';
 import type { OwnDevices } from '../own/own-devices.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
 import type { ChainFollower } from './chain-follower.ts';
@@ -24,7 +23,7 @@ export function createMesh(
   const { platform, paths, chains } = core;
   const roomOf = (ref: Ref) => core.rooms.get(toHex(ref[1]));
 
-  function onPeer(connection: DeviceConnection, head: Head): PeerHandlers {
+  function onPeer(connection: Peer, head: Head): PeerHandlers {
     const room = core.rooms.get(connection.pool);
     if (room === undefined) throw new Error('the pool of this peer is not open');
     const comparison = chains.comparePeerHead(room.ref, head);
@@ -66,6 +65,8 @@ export function createMesh(
     get lacksRelay() {
       return paths.lacksRelay;
     },
+    relayQuota: core.relayQuota,
+    isServerOnline: () => core.session.online,
     sendSignal: (pool, to, body) => sendSignal(core.session, pool, to, body),
     onPeer,
     onChanged: (pool, devices) => roomOf(pool)?.pathsChanged(devices),

@@ -11,6 +11,7 @@ import type { Mesh } from '../mesh/mesh.ts';
 import type { OwnDevices } from '../own/own-devices.ts';
 import { Pairing } from '../pairing/pairing.ts';
 import { PathChoice } from '../paths/path-choice.ts';
+import { RelayQuota } from '../paths/relay-quota.ts';
 import { OwnNames } from '../pool/own-names.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
 import type { Platform } from '../ports.ts';
@@ -44,6 +45,7 @@ export class Engine implements DeviceExpiryHost {
   readonly chains: Chains;
   readonly mesh: Mesh;
   readonly paths: PathChoice;
+  readonly relayQuota: RelayQuota;
   readonly #open = new OpenRooms(this, {
     refreshPool: (ref) => this.#background(this.#follower.refreshPool(ref)),
     onPoolsChanged: () => this.#watchList.sendSoon(),
@@ -137,6 +139,7 @@ export class Engine implements DeviceExpiryHost {
       onCredentialsRenewed: () => this.mesh.renewRelays(),
       onPathsChanged: () => this.mesh.reconnectAll(),
     });
+    this.relayQuota = new RelayQuota(platform, this.writer, () => this.mesh.onQuotaChanged());
     this.mesh = createMesh(this, this.#follower, (work) => this.#background(work));
   }
 
@@ -178,7 +181,7 @@ export class Engine implements DeviceExpiryHost {
     if (!this.#capabilities.usable) return this.#setStage('blocked');
     const account = await loadUsableAccount(this.platform);
     await this.names.load();
-    await this.paths.load();
+    await Promise.all([this.paths.load(), this.relayQuota.load()]);
     await this.chains.load();
     if (account !== undefined && !(await hasExpired(this.platform, account))) {
       this.#account = account;
@@ -194,6 +197,7 @@ export class Engine implements DeviceExpiryHost {
     this.#setStage(this.#account === undefined ? 'signedOut' : 'signedIn');
     this.session.start();
     this.#unwatchNetwork = this.platform.network.watch(() => {
+      this.relayQuota.check();
       void this.session.networkChanged().then(() => this.mesh.networkChanged());
     });
   }
@@ -212,6 +216,7 @@ export class Engine implements DeviceExpiryHost {
     this.paths.stop();
     this.session.stop();
     this.mesh.stop();
+    this.relayQuota.stop();
     await this.#open.swarm?.stop();
     await this.#open.close();
     await this.writer.close();

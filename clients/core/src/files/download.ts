@@ -302,8 +302,8 @@ export class Download {
   }
 
   /** The source sent an invalid block, or was silent. */
-  strike(source: Source): void {
-    source.strike();
+  strike(source: Source, reason: 'invalid' | 'silent' = 'invalid'): void {
+    source.strike(reason);
     if (!source.isUsable) this.#cancelRequests(source);
     this.pump();
   }
@@ -315,7 +315,7 @@ export class Download {
       if (source.outstanding.size === 0 || now - source.lastActiveMs < SOURCE_SILENCE_MS) continue;
       this.#cancelRequests(source);
       source.lastActiveMs = now;
-      this.strike(source);
+      this.strike(source, 'silent');
     }
   }
 

@@ -17,7 +17,7 @@ export class Source {
   readonly refused = new Set<number>();
   lastActiveMs = 0;
   #window = REQUESTS_PER_CONNECTION_MIN;
-  #strikes = 0;
+  #invalidBlocks = 0;
   /** No block has come since the last strike. */
   #isDoubted = false;
 
@@ -26,9 +26,9 @@ export class Source {
     this.has = new Bitfield(blocks);
   }
 
-  /** [CLI-4] False after SOURCE_STRIKES_MAX invalid blocks or silences. */
+  /** [CLI-4] False after SOURCE_STRIKES_MAX invalid blocks of this file, and while the device rests. */
   get isUsable(): boolean {
-    return this.#strikes < SOURCE_STRIKES_MAX;
+    return this.#invalidBlocks < SOURCE_STRIKES_MAX && this.peer.score?.rests('source') !== true;
   }
 
   /** The number of requests that may be open. It follows the source's rate. */
@@ -47,8 +47,9 @@ export class Source {
     this.#isDoubted = false;
   }
 
-  strike(): void {
-    this.#strikes++;
+  strike(reason: 'invalid' | 'silent'): void {
+    if (reason === 'invalid') this.#invalidBlocks++;
+    this.peer.score?.strike('source');
     this.#isDoubted = true;
   }
 }

@@ -248,6 +248,7 @@ export class Swarm {
     file.use.isDeclined = false;
     file.use.usedMs = this.#host.platform.clock.nowMs();
     this.#registry.awaited.update(fileState);
+    for (const peer of fileState.connectedHolders) peer.score?.endRest('source');
     if (download?.hasUsableSource === false) this.exchange.endDownload(fileState);
     this.exchange.seek(pool, [fileState]);
     this.#host.onChanged(file.id);

@@ -37,6 +37,7 @@ import { bindingOf, type ConnectionParties, commonLevel, isHelloValid } from './
 import { Negotiation } from './negotiation.ts';
 import { PathProbe, PROBE_LABEL } from './path-probe.ts';
 import type { Peer, PeerHandlers } from './peer.ts';
+import type { Score } from './scores.ts';
 import { signDescription, type VerifiedDescription } from './signal-proof.ts';
 
 export interface DeviceConnectionHost {
@@ -46,6 +47,7 @@ export interface DeviceConnectionHost {
   poolHead(level: 1 | 2): Head;
   /** Undefined while no connection is allowed. */
   paths(): IcePaths | undefined;
+  readonly score: Score;
   /** Timeout for an offer without an answer. */
   readonly answerTimeoutMs: number;
   sendSignal(signal: PeerSignal): Promise<void>;
@@ -69,6 +71,7 @@ export class DeviceConnection implements Peer {
   /** The last known value; the path may be changing. */
   relayed: boolean;
   bulkOpen = false;
+  closed = false;
   extra: LazyExtra | undefined;
   /**
    * Why the connection failed before the other device was authenticated; undefined if it ended in another
@@ -88,7 +91,6 @@ export class DeviceConnection implements Peer {
   #helloSent: Promise<void> | undefined;
   #isHelloReceived = false;
   #earlyFrames: ChannelFrame[] = [];
-  #closed = false;
   #pingsLost = 0;
   readonly #timers = new Set<() => void>();
   #cancelRecovery: (() => void) | undefined;
@@ -137,8 +139,8 @@ export class DeviceConnection implements Peer {
     });
   }
 
-  get closed(): boolean {
-    return this.#closed;
+  get score(): Score {
+    return this.#host.score;
   }
 
   get controlBufferedBytes(): number {
@@ -151,11 +153,11 @@ export class DeviceConnection implements Peer {
 
   send(frame: ChannelFrame): boolean {
     if (this.controlBufferedBytes > CONTROL_BUFFER_MAX_BYTES) this.close();
-    return !this.#closed && this.#control?.send(encodeCbor(frame)) === true;
+    return !this.closed && this.#control?.send(encodeCbor(frame)) === true;
   }
 
   sendBulk(frame: Bytes): boolean {
-    return !this.#closed && this.#bulk?.send(frame) === true;
+    return !this.closed && this.#bulk?.send(frame) === true;
   }
 
   onRemoteDescription(verified: VerifiedDescription): void {
@@ -168,7 +170,7 @@ export class DeviceConnection implements Peer {
 
   /** Restarts ICE after a network change, before the connection is lost. */
   networkChanged(): void {
-    if (!this.#closed && this.#handlers !== undefined) this.#connection.restartIce();
+    if (!this.closed && this.#handlers !== undefined) this.#connection.restartIce();
   }
 
   measure(): Promise<PathMeasurement> {
@@ -182,14 +184,14 @@ export class DeviceConnection implements Peer {
   /** Restarts ICE with new relay credentials before the old ones expire. False if the platform cannot. */
   renew(): boolean {
     const paths = this.#host.paths();
-    if (this.#closed || paths === undefined || !this.#connection.takePaths(paths)) return false;
+    if (this.closed || paths === undefined || !this.#connection.takePaths(paths)) return false;
     this.#connection.restartIce();
     return true;
   }
 
   close(): void {
-    if (this.#closed) return;
-    this.#closed = true;
+    if (this.closed) return;
+    this.closed = true;
     this.#negotiation.close();
     for (const cancel of this.#timers) cancel();
     this.#cancelRecovery?.();
@@ -282,7 +284,7 @@ export class DeviceConnection implements Peer {
   }
 
   #receive(bytes: Bytes): void {
-    if (this.#closed) return;
+    if (this.closed) return;
     const decoded = readChannelFrame(bytes);
     if (!decoded.ok) {
       if (decoded.code !== 'PROTOCOL_UNKNOWN_FRAME') this.close();
@@ -328,7 +330,7 @@ export class DeviceConnection implements Peer {
       return;
     }
     await this.#helloSent;
-    if (this.#closed) return;
+    if (this.closed) return;
     const handlers = this.#host.onAuthenticated(this, hello.poolHead);
     this.#handlers = handlers;
     const parts = { ...this.#host, parties: this.parties, first: connection, handlers };
@@ -339,8 +341,9 @@ export class DeviceConnection implements Peer {
   }
 
   #ping(): void {
-    if (this.#closed) return;
+    if (this.closed) return;
     if (this.#pingsLost >= PINGS_LOST_MAX) {
+      this.score.strike('neighbour');
       this.close();
       return;
     }
@@ -358,7 +361,7 @@ export class DeviceConnection implements Peer {
   }
 
   #stateChanged(state: Parameters<PeerConnectionEvents['onState']>[0]): void {
-    if (this.#closed) return;
+    if (this.closed) return;
     if (state === 'connected') {
       this.#cancelRecovery?.();
       this.#cancelRecovery = undefined;

@@ -2,8 +2,7 @@
 
 import type { Bytes, Head, Ref } from '@rockpool/protocol';
 import type { IcePaths, Platform } from '../ports.ts';
-import type { DeviceConnection } from './device-connection.ts';
-import type { PeerHandlers } from './peer.ts';
+import type { Peer, PeerHandlers } from './peer.ts';
 
 /** A device of a member, from verified chains. */
 export interface MeshDevice {
@@ -11,6 +10,7 @@ export interface MeshDevice {
   readonly device: Bytes;
   readonly sign: Bytes;
   readonly ecdh: Bytes;
+  readonly kind: Platform['deviceKind'];
 }
 
 export interface MeshSelf {
@@ -36,9 +36,15 @@ export interface MeshHost {
   paths(): IcePaths | undefined;
   /** A relay is required and the servers have none. */
   readonly lacksRelay: boolean;
+  readonly relayQuota: {
+    readonly mayRelay: boolean;
+    /** This device has passed on these bytes for others. */
+    add(bytes: number): void;
+  };
+  isServerOnline(): boolean;
   /** Resolves when a node has accepted the signal or refused it. */
   sendSignal(pool: Ref, to: Bytes, body: Bytes): Promise<void>;
-  onPeer(connection: DeviceConnection, head: Head): PeerHandlers;
+  onPeer(peer: Peer, head: Head): PeerHandlers;
   /** Devices (hex) came online, went offline or have another path. */
   onChanged(pool: Ref, devices: Iterable<string>): void;
 }

@@ -15,6 +15,10 @@ export class Ring {
   /** The last four bytes of each id, which are compared for shared bits. The first bytes determine the order. */
   readonly #suffixes: number[] = [];
 
+  get ids(): readonly string[] {
+    return this.#ids;
+  }
+
   add(id: string): void {
     const index = this.#indexOf(id);
     if (this.#ids[index] === id) return;

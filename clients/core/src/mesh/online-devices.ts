@@ -40,6 +40,15 @@ export class OnlineDevices {
     return this.#users.has(device);
   }
 
+  /** The number of devices in verified chains, with this one. */
+  get identifiedCount(): number {
+    return this.#ring.ids.length;
+  }
+
+  identified(): readonly string[] {
+    return this.#ring.ids;
+  }
+
   /** Returns the changes once the last page is here; undefined before. */
   addPage(page: readonly OnlineDevice[], isMore: boolean): OnlineChange | undefined {
     const list = this.#pages ?? new Map<string, OnlineDevice>();

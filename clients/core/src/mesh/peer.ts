@@ -1,6 +1,7 @@
 // A connected device as the rest of the engine sees it: frames in and out.
 
 import type { Bytes, ChannelFrame } from '@rockpool/protocol';
+import type { Score } from './scores.ts';
 
 /** A connection on which blocks are requested and sent. A request is answered on the connection on which it came. */
 export interface FileConnection {
@@ -31,6 +32,10 @@ export interface Peer extends FileConnection {
   readonly extra?: Extra | undefined;
   /** Whether the data goes through a relay server. */
   readonly relayed: boolean;
+  /** The device (hex) that relays, if this is a circuit. */
+  readonly through?: string;
+  /** What this device has seen of the other, on any connection. */
+  readonly score?: Score;
   readonly roundTripMs: number | undefined;
   close(): void;
 }

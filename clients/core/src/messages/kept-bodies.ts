@@ -24,8 +24,8 @@ export interface KeptBodiesHost extends Pick<PoolLogHost, 'writer' | 'pool'> {
   deleteBodies(positions: readonly Position[], id?: Bytes): void;
 }
 
-/** Kinds that others need in order to understand the logs. */
-const LASTING_KINDS = ['retract', 'moved', 'closed'];
+/** Kinds that others need in order to understand the logs, and reports, which an owner whom they name must not delete. */
+const LASTING_KINDS = ['retract', 'moved', 'closed', 'report'];
 
 export class KeptBodies {
   readonly #host: KeptBodiesHost;

@@ -13,6 +13,7 @@ import type { RowWriter } from '../store/row-writer.ts';
 import type { DeviceLog, HeldRecord } from './device-log.ts';
 import type { HybridClock } from './hybrid-clock.ts';
 import type { MovedRecords } from './moved-records.ts';
+import type { Proof } from './proofs.ts';
 import type { RecordContext } from './validate-record.ts';
 
 export interface PoolLogHost {
@@ -68,6 +69,10 @@ export interface RecordsResult {
   readonly refused: readonly ErrorCode[];
   /** Stored records that conflict with what the peer sent. Their author must receive them. */
   readonly contradicting: readonly HeldRecord[];
+  /** Each such conflict, as a proof whose signatures are not checked yet. */
+  readonly conflicts: readonly Proof[];
+  /** Records whose signature is not that of the device that they name. */
+  readonly missigned: readonly Bytes[];
   /**
    * Logs of this device, if a peer's records prove that the store was rolled back. Their lengths must be sent to
    * all peers again.

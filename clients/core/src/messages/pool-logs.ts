@@ -193,6 +193,11 @@ export class PoolLogs {
     return this.#moved.formerId(record);
   }
 
+  /** Whether the device of this log has written the record with this id again in another log. */
+  isMoved(logKey: string, id: Bytes): boolean {
+    return this.#moved.copiesOf(logKey, id).length > 0;
+  }
+
   /** The record with this id, or its copy if it was moved, followed by its edits. Empty if it is not stored. */
   async findWithEdits(id: Bytes): Promise<readonly HeldRecord[]> {
     const found = await this.reader.findAll(id);
@@ -332,6 +337,8 @@ export class PoolLogs {
       needsChains: first.needsChains || second.needsChains,
       refused: [...first.refused, ...second.refused],
       contradicting: [...first.contradicting, ...second.contradicting],
+      conflicts: [...first.conflicts, ...second.conflicts],
+      missigned: [...first.missigned, ...second.missigned],
       rolledBack: [...first.rolledBack, ...second.rolledBack],
     };
   }

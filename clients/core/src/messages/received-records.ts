@@ -34,7 +34,7 @@ export class ReceivedRecords {
   async add(wires: readonly WireRecord[], from?: 'peer' | 'export'): Promise<RecordsResult> {
     const refused: ErrorCode[] = [];
     const received = await this.#unknownAmong(wires, refused);
-    const contradicting = received.flatMap(({ held }) => held ?? []);
+    const pairs = received.flatMap(({ held, wire }) => (held ? [[held, wire] as const] : []));
     const rolledBack = await this.#own.recoverFromRollback(received);
     const signatures = await Promise.all(received.map(({ isSignatureValid }) => isSignatureValid));
     const context = this.#host.recordContext();
@@ -48,7 +48,7 @@ export class ReceivedRecords {
       if (log === undefined || !valid?.ok) {
         refused.push(valid?.ok === false ? valid.code : 'LIMIT_RATE');
         const isFork = header.seq === log?.length && !equalBytes(header.previous, log.head);
-        if (isFork && log.newest !== undefined) contradicting.push(log.newest);
+        if (isFork && log.newest !== undefined) pairs.push([log.newest, wire]);
       } else if (!signatures[at]) {
         refused.push('RECORD_SIGNATURE');
       } else {
@@ -67,7 +67,16 @@ export class ReceivedRecords {
       stored,
       needsChains: refused.includes('RECORD_CHAIN'),
       refused,
-      contradicting,
+      contradicting: pairs.map(([held]) => held),
+      conflicts: pairs.map(([{ header, wire }, { record }]) => ({
+        signer: header.device,
+        records: [wire.record, record],
+      })),
+      missigned: received
+        .filter(
+          ({ signed }, at) => !signatures[at] && this.#host.signingPoint(signed.header.device),
+        )
+        .map(({ wire }) => wire.record),
       rolledBack: rolledBack === undefined ? [] : [rolledBack],
     };
   }

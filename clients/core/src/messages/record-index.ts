@@ -44,10 +44,11 @@ const SECOND_MARKS = new Map<string, Mark>([
   ['whisper', 'file'],
   ['moved', 'state'],
   ['closed', 'state'],
+  ['report', 'state'],
   ['retract', 'open'],
 ]);
 
-const lengthShape = map({ v: oneOf(3), length: uint() });
+const lengthShape = map({ v: oneOf(4), length: uint() });
 const MARK_ROW = encodeCbor({ v: 1 });
 const ROW_BYTES_MAX = 128;
 const releasedNamesShape = array(vectorEntryShape, 2_000);
@@ -78,7 +79,7 @@ export class RecordIndex {
   }
 
   lengthRow(logKey: string, length: number): Row {
-    return [this.#keys.indexed + logKey, encodeCbor({ v: 3, length })];
+    return [this.#keys.indexed + logKey, encodeCbor({ v: 4, length })];
   }
 
   /** The rows that add a record to the index. */

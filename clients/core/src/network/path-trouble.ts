@@ -1,5 +1,5 @@
-// Explains why an online device cannot be reached, and what helps, in texts for people. Members do not relay
-// for each other, so some pairs of networks cannot connect without a TURN server.
+// Explains why an online device cannot be reached, and what helps, in texts for people. They are shown only
+// while no member relays for the pair.
 
 import type { SeenCandidates } from './seen-candidates.ts';
 

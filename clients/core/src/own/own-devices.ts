@@ -136,9 +136,9 @@ export class OwnDevices {
     this.#sync.addPeer(peer);
     return {
       ...handlers,
-      onFrame: (frame) => {
+      onFrame: (frame, via) => {
         this.#sync.onFrame(peer, frame);
-        handlers.onFrame(frame);
+        handlers.onFrame(frame, via);
       },
       onControlDrained: () => {
         this.#sync.pump(peer);

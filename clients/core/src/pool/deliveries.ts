@@ -13,12 +13,12 @@ import {
   type VectorEntry,
 } from '@rockpool/protocol';
 import { CONTROL_BUFFER_HIGH_BYTES, DELIVERY_DELAY_MS } from '../limits.ts';
+import { isCloser, nextHops } from '../mesh/next-hops.ts';
 import type { Peer } from '../mesh/peer.ts';
 import { logIdOf, logKeyOf } from '../messages/device-log.ts';
 import type { Platform } from '../ports.ts';
 import { rowKeys } from '../store/row-keys.ts';
 import type { RowWriter } from '../store/row-writer.ts';
-import { isCloser, nextHops } from './next-hops.ts';
 
 const ROW_BYTES_MAX = 4096;
 

@@ -204,8 +204,8 @@ export class Members {
     for (const entry of chain === undefined ? [] : newestState(chain).devices) {
       // [OWN-1] A borrowed computer takes no part in the person's own pool.
       if (entry.capability !== 'full' && equalRefs(user, this.#state.ref)) continue;
-      const { sign, ecdh } = entry.keys;
-      devices.set(toHex(entry.id), { user, device: entry.id, sign, ecdh, entry, joinedSeq });
+      const { sign, ecdh, kind } = entry.keys;
+      devices.set(toHex(entry.id), { user, device: entry.id, sign, ecdh, kind, entry, joinedSeq });
     }
     for (const [key, device] of devices) this.#devices.set(key, device);
     this.#devicesOf.set(id, devices);

@@ -72,6 +72,7 @@ export class PoolRoom {
         isBehind: () => this.peers.sync.isBehind,
         isDelivered: (user, position) => this.peers.isDelivered(user, position),
         onRead: (lengths) => this.seen.onRead(lengths),
+        writeReport: (proof) => this.writeSecond('report', { v: 1, ...proof }),
       },
     );
     this.#host = host;
@@ -137,6 +138,7 @@ export class PoolRoom {
   /** Stops reading and receiving, and saves all pending changes. Resolves once nothing uses the store any more. */
   async close(): Promise<void> {
     this.peers.sync.stop();
+    this.parts.reports.stop();
     await Promise.all([this.#history.stop(), this.parts.keeping.stop()]);
     await this.#log.settled();
     await this.#entries.opened;
@@ -248,6 +250,7 @@ export class PoolRoom {
       ...(this.#members.all().get(id)?.devices.keys() ?? []),
     ]);
     this.#host.mesh.updateConnections(this.ref, devices);
+    this.parts.reports.onMembersChanged();
     this.#invalidate();
   }
 

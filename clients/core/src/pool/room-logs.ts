@@ -70,12 +70,13 @@ function recordEvents(room: RoomLogsParts, logs: () => PoolLogs) {
     },
     onEarlyRemoved: (record) => entries.remove(record),
     onStored: (record, wasEarly) => {
-      for (const reader of readers) reader.add(record);
+      for (const reader of [...readers, room.reports]) reader.add(record);
       const entry = entries.add(record, wasEarly);
       if (isNews(entry)) unread.add(entry.id);
     },
     onRead: (records) => {
-      for (const reader of readers) for (const record of records) reader.add(record);
+      for (const reader of [...readers, room.reports])
+        for (const record of records) reader.add(record);
       entries.addStored(records);
     },
     onRemoved: (record) => {

@@ -19,12 +19,14 @@ import type { PoolRoomHost } from './pool-room-host.ts';
 import { Recipients } from './recipients.ts';
 import { RecordAuthors } from './record-authors.ts';
 import { ReleasedReaders } from './released-readers.ts';
+import { Reports, type ReportsHost } from './reports.ts';
 import { UnreadCount, type UnreadCountHost } from './unread-count.ts';
 
 /** What the parts need from the pool that has them. None is called while they are made. */
 export interface RoomEvents
   extends Pick<UnreadCountHost, 'onRead'>,
     Pick<PoolEntriesHost, 'isDelivered'>,
+    Pick<ReportsHost, 'writeReport'>,
     Pick<KeepingHost, 'isBehind' | 'onExpired'> {
   logs(): PoolLogs;
   changed(): void;
@@ -103,6 +105,7 @@ export function createRoomParts(room: RoomPlace, events: RoomEvents) {
     known: new KnownLengths(place),
     pictures: new Pictures({ ...authors, changed: memberChanged }),
     alarm: new PoolAlarm(chains, pool, members, changed),
+    reports: new Reports({ ...events, platform, pool: pool[1], device, members }),
     recipients: new Recipients(chains, members),
   };
 }

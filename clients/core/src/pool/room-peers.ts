@@ -71,6 +71,7 @@ export class RoomPeers {
         entries.updateHolders(device, held);
         this.deliveries.onHeld(device, held);
       },
+      onSuspect: (device, result) => parts.reports.onRefused(device, result),
       onStoreFailed: () =>
         host.notify('bad', 'This device could not store new messages. Free some space.'),
     });

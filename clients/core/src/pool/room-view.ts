@@ -4,7 +4,7 @@ import { friendlyName, friendlyPoolName, toHex } from '@rockpool/protocol';
 import { DEFAULT_RULES } from '../conversation/default-rules.ts';
 import type { Entry, Id } from '../entry-view.ts';
 import { reuseIfEqual } from '../reuse-if-equal.ts';
-import type { MemberView, PoolView } from '../view.ts';
+import type { MemberView, PoolView, Report } from '../view.ts';
 import { MemberViews } from './member-views.ts';
 import { membershipChange } from './membership-change.ts';
 import type { RoomParts } from './room-parts.ts';
@@ -87,12 +87,25 @@ export class RoomView {
     };
   }
 
+  #reports(role: PoolView['role']): Pick<PoolView, 'reports'> {
+    const { reports, values, authors, entries } = this.#parts;
+    const shown = (role === 'owner' ? reports.current() : [])
+      .filter(({ id }) => !values.isReportDismissed(id))
+      .map(({ id, kind, signer: deviceId }): Report => {
+        const deviceName = entries.deviceNames.of(deviceId);
+        const person = entries.people.person(authors.userOf(deviceId) ?? '');
+        return { id, kind, person, deviceId, ...(deviceName !== undefined && { deviceName }) };
+      });
+    return shown.length > 0 ? { reports: reuseIfEqual(this.#last?.reports, shown) } : {};
+  }
+
   #build(): PoolView {
     const { host, pool, self, members, values, entries, history, recipients, peers } = this.#parts;
     const people = this.members.list();
     if (people !== this.#last?.members) entries.devicesChanged();
     entries.marks.refresh();
     const mine = people.find((member) => member.isMe);
+    const role = members.isTemporary(self.device) ? 'member' : (mine?.role ?? 'member');
     const alarm = this.#parts.alarm.current();
     const name = members.isOwn ? OWN_POOL_NAME : (entries.poolName ?? values.listedName);
     const newest = this.#newest();
@@ -107,7 +120,8 @@ export class RoomView {
       hue: friendlyName(pool[1]).hue,
       ...this.#conversation(people),
       createdMs: host.chains.pool(pool)?.states[0]?.timeMs ?? 0,
-      role: members.isTemporary(self.device) ? 'member' : (mine?.role ?? 'member'),
+      role,
+      ...this.#reports(role),
       members: people,
       entries: newest,
       ...(late.length > 0 ? { late } : {}),

@@ -139,6 +139,14 @@ export class PoolValues {
     return this.#values.set('ignored', `${this.#pool}.${user}`, how);
   }
 
+  isReportDismissed(id: string): boolean {
+    return this.#values.get('report', `${this.#pool}.${id}`, bitShape) === 1;
+  }
+
+  dismissReport(id: string): Promise<void> {
+    return this.#values.set('report', `${this.#pool}.${id}`, 1);
+  }
+
   /** Undefined unless the person has chosen one. */
   get notifyLevel(): NotifyLevel | undefined {
     return this.#values.get('notify', this.#pool, notifyLevelShape);

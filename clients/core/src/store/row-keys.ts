@@ -94,6 +94,7 @@ export const rowKeys = {
   fileUse: (id: string) => `fileUse/${id}`,
   fileLinks: (user: Bytes) => `fileLink/${toHex(user)}/`,
   fileSettings: 'fileSettings',
+  relayQuota: 'relayQuota',
   hashPages: (blob: string) => `hashes/${blob}/`,
   hashPage: (blob: string, page: number) => `hashes/${blob}/${digits(page)}`,
   // Hashes in the first version's format.

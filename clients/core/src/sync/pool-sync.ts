@@ -43,6 +43,8 @@ export interface PoolSyncHost {
   refreshChains(): Promise<void>;
   /** A device reported how much of these logs it stores. */
   onHeld(device: string, entries: readonly VectorEntry[]): void;
+  /** A device (hex) has sent records that contradict stored ones, or that their author has not signed. */
+  onSuspect?(device: string, result: RecordsResult): void;
   /** Received records could not be stored. */
   onStoreFailed(): void;
 }
@@ -280,6 +282,9 @@ export class PoolSync {
     if (this.#stopped) return;
     if (result.needsChains) this.#requestLater(sync, records);
     this.#sendContradicting(sync, result.contradicting);
+    if (result.missigned.length > 0) sync.peer.score?.strike('neighbour');
+    if (result.missigned.length + result.conflicts.length > 0)
+      this.#host.onSuspect?.(sync.peer.device, result);
     if (result.stored.length === 0) return;
     const held = result.stored.map(({ header, logKey }): VectorEntry => {
       sync.markHeld(logKey, header.seq + 1);

@@ -1,4 +1,4 @@
-// Finds the way to devices that are no neighbours. In the skip graph (mesh/neighbours.ts) a device is connected to the next
+// Finds the way to devices that are no neighbours. In the skip graph (neighbours.ts) a device is connected to the next
 // ids on both sides, so the neighbour whose id is closest to the target's is a step towards it. All ids are hex. Pure.
 
 /** As many as a number holds exactly. */

@@ -1,0 +1,84 @@
+// What the neighbours in one pool have said of their connections, and what follows from it: who can relay to a device, and
+// where a signal goes next. All ids are hex.
+
+import { type ChannelFrame, toHex } from '@rockpool/protocol';
+import type { MeshDevice } from './mesh-host.ts';
+import { isCloser } from './next-hops.ts';
+import type { Peer } from './peer.ts';
+
+interface Said {
+  readonly devices: ReadonlySet<string>;
+  readonly relays: boolean;
+  readonly wants: boolean;
+}
+
+/** Added to a relay's round trip: devices that stay on, with a wire and a fixed connection, are preferred. */
+const KIND_COST_MS: Readonly<Record<MeshDevice['kind'], number>> = {
+  anchor: 0,
+  desktop: 30,
+  browser: 60,
+  phone: 300,
+};
+const STRIKE_COST_MS = 1_000;
+/** A relay that is itself reached through a TURN server uses the operator's bandwidth too. */
+const TURN_COST_MS = 200;
+
+export class Links {
+  readonly #said = new Map<Peer, Said>();
+
+  set(peer: Peer, { devices, relays, wants }: Extract<ChannelFrame, { type: 'links' }>): void {
+    const said = { devices: new Set(devices.map(toHex)), relays: relays === 1, wants: wants === 1 };
+    this.#said.set(peer, said);
+  }
+
+  delete(peer: Peer): void {
+    this.#said.delete(peer);
+  }
+
+  /** Whether that device has chosen this one as a neighbour. */
+  isWantedBy(peer: Peer): boolean {
+    return this.#said.get(peer)?.wants === true;
+  }
+
+  /** The devices with which some neighbour is connected. */
+  heard(): ReadonlySet<string> {
+    return new Set([...this.#said.values()].flatMap(({ devices }) => [...devices]));
+  }
+
+  /** The neighbours that are connected with a device, the best first. */
+  carriersTo(device: string, kindOf: (device: string) => MeshDevice['kind']): readonly Peer[] {
+    const cost = (peer: Peer) =>
+      (peer.roundTripMs ?? 0) +
+      KIND_COST_MS[kindOf(peer.device)] +
+      (peer.relayed ? TURN_COST_MS : 0) +
+      (peer.score?.penalty('relay') ?? 0) * STRIKE_COST_MS;
+    return this.#usable()
+      .filter((peer) => this.#said.get(peer)?.devices.has(device))
+      .sort((a, b) => cost(a) - cost(b));
+  }
+
+  /** [CIR-1] A circuit needs a direct connection on both sides of its relay. */
+  mayRelay(peer: Peer): boolean {
+    return peer.through === undefined && peer.bulkOpen && this.#said.get(peer)?.relays === true;
+  }
+
+  /**
+   * The neighbour that is, or is connected with, the device whose id is closest to the target's. In the skip graph
+   * (neighbours.ts), that is a step towards it.
+   */
+  towards(target: string, passed: readonly string[]): Peer | undefined {
+    let best: { peer: Peer; device: string } | undefined;
+    for (const peer of this.#usable()) {
+      if (passed.includes(peer.device)) continue;
+      for (const device of [peer.device, ...(this.#said.get(peer)?.devices ?? [])]) {
+        if (passed.includes(device)) continue;
+        if (best === undefined || isCloser(device, best.device, target)) best = { peer, device };
+      }
+    }
+    return best?.peer;
+  }
+
+  #usable(): readonly Peer[] {
+    return [...this.#said.keys()].filter((peer) => peer.score?.rests('relay') !== true);
+  }
+}

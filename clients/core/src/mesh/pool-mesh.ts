@@ -1,0 +1,323 @@
+// The connections of one pool: opens those that are wanted, closes the others, and handles the frames by which devices carry
+// signals and circuits for each other.
+
+import {
+  type Bytes,
+  type ChannelFrame,
+  fromHex,
+  type Head,
+  LEVEL,
+  LINKS_MAX,
+  type Ref,
+  toHex,
+} from '@rockpool/protocol';
+import {
+  CIRCUIT_AFTER_LARGE_MS,
+  CIRCUIT_AFTER_MS,
+  LINKS_DELAY_MS,
+  UNWANTED_CONNECTION_MS,
+} from '../limits.ts';
+import { PoolCircuits } from './circuits/pool-circuits.ts';
+import type { Relay } from './circuits/relay.ts';
+import { Links } from './links.ts';
+import type { MeshHost, MeshSelf } from './mesh-host.ts';
+import type { MinuteLimit } from './minute-limit.ts';
+import { NeighbourChoice } from './neighbour-choice.ts';
+import { OnlineDevices } from './online-devices.ts';
+import type { Peer, PeerHandlers } from './peer.ts';
+import type { RecentIds } from './recent-ids.ts';
+import type { Scores } from './scores.ts';
+import type { SignalQueues } from './signal-queues.ts';
+import { type Route, SignalRoutes } from './signal-routes.ts';
+import { type DevicePath, Target } from './target.ts';
+
+/** What the pools share. */
+export interface MeshParts {
+  readonly mesh: MeshHost;
+  readonly scores: Scores;
+  readonly relay: Relay;
+  readonly signals: SignalQueues;
+  readonly usedIds: RecentIds;
+  readonly offerLimit: MinuteLimit;
+  readonly carriedLimit: MinuteLimit;
+  /** Whether there may be one more connection. */
+  hasRoom(): boolean;
+}
+
+export class PoolMesh {
+  readonly online: OnlineDevices;
+  /** By device id in hex. */
+  readonly targets = new Map<string, Target>();
+  readonly #parts: MeshParts;
+  readonly #pool: Ref;
+  readonly #self: MeshSelf;
+  readonly #links = new Links();
+  readonly #choice: NeighbourChoice;
+  readonly #routes: SignalRoutes;
+  readonly #circuits: PoolCircuits;
+  /** The last `links` frame that each connection got, as a text. */
+  readonly #told = new WeakMap<Peer, string>();
+  #cancelLinks: (() => void) | undefined;
+  #cancelUpdate: (() => void) | undefined;
+  #isStopped = false;
+
+  constructor(parts: MeshParts, pool: Ref, self: MeshSelf) {
+    const { mesh, scores } = parts;
+    const [id, links, targets] = [toHex(self.device), this.#links, this.targets];
+    const current = (peer?: Peer) => (peer?.level === LEVEL ? peer : undefined);
+    this.#parts = parts;
+    this.#pool = pool;
+    this.#self = self;
+    this.online = new OnlineDevices(id);
+    this.#choice = new NeighbourChoice({
+      ...{ self: id, online: this.online, links, targets },
+      device: (other) => mesh.device(pool, other),
+      rests: (other) => scores.of(other).rests('neighbour'),
+    });
+    this.#routes = new SignalRoutes({
+      ...{ self: self.device, links },
+      peerOf: (other) => current(targets.get(other)?.peer),
+      carriersTo: (other) => this.#carriersTo(other),
+      isServerOnline: () => mesh.isServerOnline(),
+      sendThroughServer: (to, body) => mesh.sendSignal(pool, to, body),
+      onSignal: (from, body, back) => this.onSignal(toHex(from), body, back),
+    });
+    this.#circuits = new PoolCircuits({
+      ...{ ...parts, self: id },
+      directTo: (other) => current(targets.get(other)?.direct.active),
+      onOffer: (relay, offer) => {
+        const target = relay.score?.rests('relay') ? undefined : this.#target(toHex(offer.from));
+        target?.circuit.onOffer(relay, offer);
+        return target !== undefined;
+      },
+    });
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#cancelLinks?.();
+    this.#cancelUpdate?.();
+    this.closeAll();
+  }
+
+  closeAll(): void {
+    for (const target of [...this.targets.values()]) this.#remove(target);
+  }
+
+  /** [MESH-3] A device that is no neighbour gets messages through those that are. */
+  path(device: string): DevicePath {
+    const isOnline = this.online.has(device);
+    const target = this.targets.get(device);
+    const isNeighbour = this.#choice.neighbours.has(device);
+    if (target !== undefined && (isNeighbour || target.peer)) return target.path(isOnline);
+    return { path: isOnline ? 'indirect' : 'offline' };
+  }
+
+  /** Opens and closes connections. `devices` (hex) came online, went offline or are in a chain that has grown. */
+  update(devices: Iterable<string> = []): void {
+    if (this.#isStopped) return;
+    const { mesh } = this.#parts;
+    const [pool, choice] = [this.#pool, this.#choice];
+    const isKnown = (id: string) => mesh.device(pool, id) !== undefined;
+    const changed = new Set(devices);
+    for (const id of changed) if (isKnown(id)) this.online.markIdentified(id);
+    const before = choice.neighbours;
+    choice.update();
+    for (const id of [...before, ...choice.neighbours])
+      if (before.has(id) !== choice.neighbours.has(id)) changed.add(id);
+    const awaited = mesh.awaitedDevices(pool).filter((id) => this.online.has(id));
+    const needed = new Set([...choice.neighbours, ...awaited]);
+    const wanted = new Set([...needed, ...choice.spares]);
+    for (const target of [...this.targets.values()]) {
+      const { id } = target;
+      if (wanted.has(id)) target.neededMs = mesh.platform.clock.nowMs();
+      else if (isKnown(id) && !choice.isAvoided(id) && this.#isKept(target))
+        target.wantCircuit(undefined);
+      else {
+        this.#remove(target);
+        changed.add(id);
+      }
+    }
+    const delayMs = choice.isLarge ? CIRCUIT_AFTER_LARGE_MS : CIRCUIT_AFTER_MS;
+    for (const id of wanted) {
+      const target = this.#target(id);
+      if (target?.direct.connectIfIdle()) changed.add(id);
+      target?.wantCircuit(needed.has(id) ? delayMs : undefined);
+    }
+    if ([...this.targets.keys()].some((id) => !wanted.has(id))) this.#updateLater();
+    this.tellLinksSoon();
+    mesh.onChanged(pool, changed);
+  }
+
+  /** After a network change, open connections look for new paths, and failed ones are retried at once. */
+  networkChanged(): void {
+    this.#choice.networkChanged();
+    for (const target of [...this.targets.values()]) target.direct.networkChanged();
+    this.update();
+  }
+
+  onRestChanged(device: string): void {
+    const target = this.targets.get(device);
+    if (target === undefined && !this.online.has(device)) return;
+    this.update([device]);
+    target?.onRestEnded();
+    this.#offerCircuits();
+  }
+
+  /** `back` is the way on which the signal came; `before` runs first, in the order of this sender's signals. */
+  onSignal(from: string, body: Bytes, back: Route, before?: () => Promise<void>): void {
+    this.#parts.signals.add(`${toHex(this.#pool[1])}/${from}`, async () => {
+      await before?.();
+      await this.#target(from)?.direct.onSignal(body, back);
+      if (!this.#choice.has(from)) this.#updateLater();
+    });
+  }
+
+  /** Each neighbour gets the list, so a device with more of them combines more changes. */
+  tellLinksSoon(): void {
+    if (this.#isStopped || this.#cancelLinks || this.#peers().length === 0) return;
+    this.#cancelLinks = this.#parts.mesh.platform.clock.after(
+      LINKS_DELAY_MS * this.targets.size,
+      () => {
+        this.#cancelLinks = undefined;
+        this.#tellLinks();
+      },
+    );
+  }
+
+  /** [MESH-1] Other connections are left out: one that fetches a whispered file would show who got the whisper. */
+  #tellLinks(): void {
+    const peers = this.#peers();
+    const isListed = (peer: Peer) =>
+      peer.through === undefined && (this.#choice.has(peer.device) || this.#links.isWantedBy(peer));
+    const ids = peers
+      .filter(isListed)
+      .map(({ device }) => device)
+      .slice(0, LINKS_MAX);
+    const devices = ids.flatMap((id) => fromHex(id) ?? []);
+    const relays = this.#parts.mesh.relayQuota.mayRelay ? 1 : 0;
+    const list = ids.join();
+    for (const peer of peers) {
+      const wants = this.#choice.has(peer.device) ? 1 : 0;
+      const told = `${relays}${wants}${list}`;
+      if (this.#told.get(peer) !== told) peer.send({ type: 'links', devices, relays, wants });
+      this.#told.set(peer, told);
+    }
+  }
+
+  /** The connections of level 2. */
+  #peers(): readonly Peer[] {
+    return [...this.targets.values()].flatMap(({ peer }) => (peer?.level === LEVEL ? [peer] : []));
+  }
+
+  /** [MESH-6] Whether a connection or attempt stays although this device does not want it. */
+  #isKept(target: Target): boolean {
+    const { id, peer, direct, circuit } = target;
+    const nowMs = this.#parts.mesh.platform.clock.nowMs();
+    if (peer === undefined) {
+      const isThere = this.online.has(id) || direct.isIntroducedByPeer;
+      return circuit.isOpening || (direct.pending !== undefined && isThere);
+    }
+    // Older versions choose neighbours differently, and do not say which.
+    if (peer.level < LEVEL || this.#links.isWantedBy(peer)) target.neededMs = nowMs;
+    return nowMs - target.neededMs < UNWANTED_CONNECTION_MS;
+  }
+
+  #updateLater(): void {
+    if (this.#isStopped) return;
+    this.#cancelUpdate ??= this.#parts.mesh.platform.clock.after(UNWANTED_CONNECTION_MS / 2, () => {
+      this.#cancelUpdate = undefined;
+      this.update();
+    });
+  }
+
+  #carriersTo(device: string): readonly Peer[] {
+    const kindOf = (id: string) => this.#parts.mesh.device(this.#pool, id)?.kind ?? 'browser';
+    return this.#links.carriersTo(device, kindOf);
+  }
+
+  #target(id: string): Target | undefined {
+    const held = this.targets.get(id);
+    if (held !== undefined || this.#isStopped) return held;
+    const { mesh, scores, hasRoom } = this.#parts;
+    const remote = id === toHex(this.#self.device) ? undefined : mesh.device(this.#pool, id);
+    if (remote === undefined || !hasRoom() || this.#choice.isAvoided(id)) return undefined;
+    const target: Target = new Target({
+      ...{ ...this.#parts, pool: this.#pool, self: this.#self, remote, score: scores.of(id) },
+      ...{ routes: this.#routes, circuits: this.#circuits },
+      relays: () => this.#carriersTo(id).filter((peer) => this.#links.mayRelay(peer)),
+      onPeer: (peer, head) => this.#onPeer(target, peer, head),
+      onChanged: () => this.#onChanged(target),
+      onRetry: () => this.update(),
+    });
+    this.targets.set(id, target);
+    return target;
+  }
+
+  #remove(target: Target): void {
+    this.targets.delete(target.id);
+    target.close();
+  }
+
+  #onChanged({ id, peer }: Target): void {
+    if (peer !== undefined && peer.level < LEVEL && this.online.markOlder(id)) this.update();
+    this.#parts.mesh.onChanged(this.#pool, [id]);
+  }
+
+  #offerCircuits(): void {
+    for (const target of this.targets.values()) target.circuit.offerIfDue();
+  }
+
+  #onPeer(target: Target, peer: Peer, head: Head): PeerHandlers {
+    const { mesh, relay } = this.#parts;
+    const handlers = mesh.onPeer(peer, head);
+    if (peer.level < LEVEL) return handlers;
+    const markNeeded = () => {
+      target.neededMs = mesh.platform.clock.nowMs();
+    };
+    markNeeded();
+    this.tellLinksSoon();
+    if (!this.#choice.has(target.id)) this.#updateLater();
+    return {
+      ...handlers,
+      onFrame: (frame, via) => {
+        if (frame.type === 'request' || frame.type === 'proof' || 'circuit' in frame) markNeeded();
+        if (!this.#onFrame(peer, frame)) handlers.onFrame(frame, via);
+      },
+      onBulk: (frame) => {
+        if (!this.#circuits.onBulk(peer, frame)) handlers.onBulk(frame);
+      },
+      // Circuits first: this device's own uploads would fill the channel again.
+      onBulkDrained: () => {
+        relay.onDrained(peer);
+        handlers.onBulkDrained();
+      },
+      onControlDrained: () => {
+        relay.onDrained(peer);
+        handlers.onControlDrained();
+      },
+      onClosed: () => {
+        this.#links.delete(peer);
+        this.#circuits.onPeerClosed(peer);
+        this.tellLinksSoon();
+        handlers.onClosed();
+      },
+    };
+  }
+
+  /** False if the frame is not for the mesh. */
+  #onFrame(peer: Peer, frame: ChannelFrame): boolean {
+    const isCarried = frame.type === 'signal' || frame.type === 'circuitOffer';
+    if (isCarried && !this.#parts.carriedLimit.allows(peer.device)) return true;
+    if (frame.type === 'links') {
+      this.#links.set(peer, frame);
+      // In a large pool, what neighbours say changes no choice of neighbours.
+      if (this.#choice.isLarge) this.tellLinksSoon();
+      else this.update();
+      this.#offerCircuits();
+    } else if (frame.type === 'signal') this.#routes.onFrame(peer, frame);
+    else if (!('circuit' in frame)) return false;
+    else if (peer.through === undefined) this.#circuits.onFrame(peer, frame);
+    return true;
+  }
+}

@@ -1,0 +1,107 @@
+// [MESH-7] Counts the promises that other devices have broken. A score comes only from what this device has seen itself,
+// and is never sent or stored.
+
+import {
+  REST_FIRST_MS,
+  REST_MAX_MS,
+  RESTS_KEPT_MS,
+  SCORED_DEVICES_MAX,
+  STRIKE_PAUSE_MS,
+  STRIKES_KEPT_MS,
+  STRIKES_MAX,
+} from '../limits.ts';
+import type { Clock } from '../ports.ts';
+
+/** A `source` sends blocks, a `relay` carries circuits and signals, and a `neighbour` passes records on. */
+export type Role = 'source' | 'relay' | 'neighbour';
+
+export interface Score {
+  /** The device has broken a promise. */
+  strike(role: Role): void;
+  /** Recent strikes and rests: 0 for a device that has kept its promises. */
+  penalty(role: Role): number;
+  rests(role: Role): boolean;
+  /** The person wants another try. */
+  endRest(role: Role): void;
+}
+
+interface Tally {
+  strikesMs: readonly number[];
+  lastStrikeMs: number;
+  rests: number;
+  /** Set during a rest. */
+  cancelRest?: (() => void) | undefined;
+}
+
+export class Scores {
+  readonly #clock: Clock;
+  readonly #onRestChanged: (device: string) => void;
+  readonly #tallies = new Map<string, Partial<Record<Role, Tally>>>();
+
+  /** `onRestChanged` is called with a device (hex) soon after its rest has begun, and when it ends. */
+  constructor(clock: Clock, onRestChanged: (device: string) => void) {
+    this.#clock = clock;
+    this.#onRestChanged = onRestChanged;
+  }
+
+  of(device: string): Score {
+    return {
+      strike: (role) => this.#strike(device, role),
+      penalty: (role) => {
+        const tally = this.#tallies.get(device)?.[role];
+        if (tally === undefined) return 0;
+        this.#forgetOld(tally);
+        return tally.strikesMs.length + tally.rests * STRIKES_MAX;
+      },
+      rests: (role) => this.#tallies.get(device)?.[role]?.cancelRest !== undefined,
+      endRest: (role) => this.#endRest(device, role),
+    };
+  }
+
+  stop(): void {
+    for (const device of this.#tallies.keys()) this.#forget(device);
+  }
+
+  #strike(device: string, role: Role): void {
+    const nowMs = this.#clock.nowMs();
+    const tally = this.#tallyOf(device, role);
+    if (tally.cancelRest || Math.abs(nowMs - tally.lastStrikeMs) < STRIKE_PAUSE_MS) return;
+    this.#forgetOld(tally);
+    tally.lastStrikeMs = nowMs;
+    tally.strikesMs = [...tally.strikesMs, nowMs];
+    if (tally.strikesMs.length < STRIKES_MAX) return;
+    tally.strikesMs = [];
+    const restMs = Math.min(REST_MAX_MS, REST_FIRST_MS * 2 ** tally.rests++);
+    tally.cancelRest = this.#clock.after(restMs, () => this.#endRest(device, role));
+    // The caller may be in the middle of using the device's connection.
+    this.#clock.after(0, () => this.#onRestChanged(device));
+  }
+
+  #endRest(device: string, role: Role): void {
+    const tally = this.#tallies.get(device)?.[role];
+    if (tally?.cancelRest === undefined) return;
+    tally.cancelRest();
+    tally.cancelRest = undefined;
+    this.#onRestChanged(device);
+  }
+
+  #forgetOld(tally: Tally): void {
+    const nowMs = this.#clock.nowMs();
+    tally.strikesMs = tally.strikesMs.filter((ms) => nowMs - ms < STRIKES_KEPT_MS);
+    if (nowMs - tally.lastStrikeMs > RESTS_KEPT_MS) tally.rests = 0;
+  }
+
+  #tallyOf(device: string, role: Role): Tally {
+    const tallies = this.#tallies.get(device) ?? {};
+    this.#tallies.set(device, tallies);
+    const [oldest = ''] = this.#tallies.keys();
+    if (this.#tallies.size > SCORED_DEVICES_MAX) this.#forget(oldest);
+    tallies[role] ??= { strikesMs: [], lastStrikeMs: Number.NEGATIVE_INFINITY, rests: 0 };
+    return tallies[role];
+  }
+
+  #forget(device: string): void {
+    for (const tally of Object.values(this.#tallies.get(device) ?? {})) tally.cancelRest?.();
+    this.#tallies.delete(device);
+  }
+}

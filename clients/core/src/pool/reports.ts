@@ -1,0 +1,117 @@
+// [REC-14] Passes proofs against a device on to the pool's owners, as `report` records, and checks those of others.
+
+import { type Bytes, fromHex } from '@rockpool/protocol';
+import { REPORT_DELAY_MS, REPORTS_PER_DEVICE_MAX } from '../limits.ts';
+import { deviceOf, type HeldRecord } from '../messages/device-log.ts';
+import type { RecordsResult } from '../messages/pool-log-host.ts';
+import type { PoolLogs } from '../messages/pool-logs.ts';
+import { type Claim, claimOf, type Proof } from '../messages/proofs.ts';
+import { secondBodyOf } from '../messages/second-body.ts';
+import type { Platform } from '../ports.ts';
+import type { Members } from './members.ts';
+
+export interface ReportsHost {
+  readonly platform: Platform;
+  readonly pool: Bytes;
+  /** This device, in hex. */
+  readonly device: string;
+  readonly members: Members;
+  logs(): PoolLogs;
+  writeReport(proof: Proof): Promise<unknown>;
+  changed(): void;
+}
+
+export class Reports {
+  readonly #host: ReportsHost;
+  /** By the claim's id. */
+  readonly #proven = new Map<string, Claim>();
+  /** Claims about devices whose chains are not read yet. */
+  #unchecked: readonly Claim[] = [];
+  /** The seqs of the reports that were read, by their log. */
+  readonly #read = new Map<string, Set<string>>();
+  /** What this device has found, by the claim's id; each cancels the writing of its report. */
+  readonly #found = new Map<string, () => void>();
+  #isStopped = false;
+
+  constructor(host: ReportsHost) {
+    this.#host = host;
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    for (const cancel of this.#found.values()) cancel();
+  }
+
+  /** The proven claims against devices that may still write. */
+  current(): readonly Claim[] {
+    return [...this.#proven.values()].filter((claim) => this.#counts(claim));
+  }
+
+  /** Reads a record of any kind. */
+  add(record: HeldRecord): void {
+    const body = record.header.kind === 'report' ? secondBodyOf(record) : undefined;
+    if (body?.kind !== 'report') return;
+    const reporter = deviceOf(record.logKey);
+    const place = `${record.logKey}/${record.header.seq}`;
+    const read = this.#read.get(reporter) ?? new Set();
+    if (read.has(place) || read.size >= REPORTS_PER_DEVICE_MAX) return;
+    this.#read.set(reporter, read.add(place));
+    const claim = claimOf(this.#host.pool, body);
+    if (claim !== undefined) this.#check(claim);
+  }
+
+  onMembersChanged(): void {
+    const claims = this.#unchecked;
+    this.#unchecked = [];
+    for (const claim of claims) this.#check(claim);
+  }
+
+  /** Looks for proofs among the records that a device (hex) has sent and that were refused. */
+  onRefused(sender: string, { conflicts, missigned }: RecordsResult): void {
+    const signer = fromHex(sender) ?? new Uint8Array(0);
+    const proofs = [
+      ...conflicts,
+      ...missigned.slice(0, 1).map((it) => ({ signer, records: [it] })),
+    ];
+    for (const proof of proofs) void this.#reportIfProven(proof).catch(() => {});
+  }
+
+  async #reportIfProven(proof: Proof): Promise<void> {
+    const { platform, pool, device, writeReport } = this.#host;
+    const claim = claimOf(pool, proof);
+    if (claim === undefined || claim.signer === device || this.#found.has(claim.id)) return;
+    if (!(await this.#isSigned(claim)) || this.#isStopped || this.#found.has(claim.id)) return;
+    if (this.#found.size >= REPORTS_PER_DEVICE_MAX) return;
+    // A device that was restored from a backup repairs its log meanwhile. The random part lets one finder write first.
+    const [spread = 0] = platform.random.bytes(1);
+    const delayMs = Math.round(REPORT_DELAY_MS * (1 + spread / 256));
+    const cancel = platform.clock.after(delayMs, () => {
+      if (!this.#proven.has(claim.id) && this.#counts(claim)) writeReport(proof).catch(() => {});
+    });
+    this.#found.set(claim.id, cancel);
+  }
+
+  #check(claim: Claim): void {
+    if (this.#host.members.device(claim.signer) === undefined) {
+      this.#unchecked = [...this.#unchecked, claim];
+      return;
+    }
+    void this.#isSigned(claim).then((isSigned) => {
+      if (!isSigned || this.#proven.has(claim.id)) return;
+      this.#proven.set(claim.id, claim);
+      this.#host.changed();
+    });
+  }
+
+  async #isSigned(claim: Claim): Promise<boolean> {
+    const point = this.#host.members.device(claim.signer)?.sign;
+    return point !== undefined && claim.isSignedBy(this.#host.platform.crypto, point);
+  }
+
+  /** Two records for one place do no harm once their device has moved one of them (REC-11). */
+  #counts({ kind, signer, logKey, recordIds }: Claim): boolean {
+    const { members, logs } = this.#host;
+    const isRepaired = kind === 'twoRecords' && recordIds.some((id) => logs().isMoved(logKey, id));
+    return members.mayWrite(signer) && !isRepaired;
+  }
+}
