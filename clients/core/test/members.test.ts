@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import t from 'tap';
 import type { Chains } from '../src/chains/chains.ts';
 import type { UserChain } from '../src/chains/held-chain.ts';
-import { UNWANTED_CONNECTION_MS } from '../src/limits.ts';
+import { DIRECT_NEIGHBOURS_MIN, UNWANTED_CONNECTION_MS } from '../src/limits.ts';
 import { Ring } from '../src/mesh/neighbours.ts';
 import { OnlineDevices } from '../src/mesh/online-devices.ts';
 import { MemberViews } from '../src/pool/member-views.ts';
@@ -190,14 +190,17 @@ t.test('[MESH-3] [MESH-6] in a large pool only neighbours stay connected', async
   await world.time.pass(2 * UNWANTED_CONNECTION_MS);
   const ring = new Ring();
   for (const device of devices) ring.add(deviceOf(device));
+  const hasSpare = (id: string) => ring.neighbours(id).length < DIRECT_NEIGHBOURS_MIN;
   for (const device of devices) {
-    const connections = device.engine.mesh
+    const own = deviceOf(device);
+    const connected = device.engine.mesh
       .connections()
       .filter(({ pool }) => pool === device.pool.id);
-    t.same(
-      connections.map((it) => it.device).toSorted(),
-      ring.neighbours(deviceOf(device)).toSorted(),
-    );
+    const neighbours = ring.neighbours(own);
+    const isSpare = (id: string) => !neighbours.includes(id) && (hasSpare(own) || hasSpare(id));
+    const ids = connected.map((it) => it.device).filter((id) => !isSpare(id));
+    t.same(ids.toSorted(), neighbours.toSorted());
+    t.ok(connected.length >= DIRECT_NEIGHBOURS_MIN);
   }
   for (const device of devices) await device.stop();
 });
