@@ -55,8 +55,11 @@ export async function causesNotice(
   const watch = await page.evaluateHandle((text) => {
     const state = { wasShown: false };
     const observer = new MutationObserver(() => {
-      // biome-ignore lint/performance/useDomNodeTextContent: only visible text counts
-      state.wasShown = document.body.innerText.includes(text);
+      const texts = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
+      for (let node = texts.nextNode(); node !== null; node = texts.nextNode()) {
+        if (node.textContent?.includes(text) && node.parentElement?.checkVisibility())
+          state.wasShown = true;
+      }
       if (state.wasShown) observer.disconnect();
     });
     observer.observe(document.body, { subtree: true, childList: true, characterData: true });

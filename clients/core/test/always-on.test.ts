@@ -89,6 +89,7 @@ t.test('an agent that becomes always-on is one device of that kind', async (t) =
 t.test('a block that is written twice counts once against the disk limit', async (t) => {
   const { b } = await twoInAPool();
   const disk = new DiskLimit({
+    countsPins: true,
     blobs: new MemoryBlobs(),
     limitBytes: 2 * BLOCK_BYTES,
     engine: () => b.engine,
