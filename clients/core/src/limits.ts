@@ -154,6 +154,10 @@ export const VECTOR_DELAY_MS = 80;
 export const FORWARD_DELAY_MS = 500;
 /** If a log has not grown this long after a device was asked for it, the next device is asked too. */
 export const WANT_TIMEOUT_MS = 1_000;
+/** A device that has sent none of the records that it announced is asked again this often. */
+export const SILENCE_CHECK_MS = 10_000;
+/** From this many such questions on, each is a strike. */
+export const SILENT_CHECKS_MAX = 5;
 /**
  * Frames of one peer that wait to be verified. Earlier versions accept 512, and send history without waiting
  * for confirmation.

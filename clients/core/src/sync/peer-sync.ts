@@ -69,8 +69,9 @@ export class PeerSync {
     this.#logs = logs;
   }
 
-  holdsMoreThan(lengthOf: (key: string) => number): boolean {
-    return [...this.#heldLengths].some(([key, length]) => length > lengthOf(key));
+  /** The logs that are longer on the device. */
+  logsLongerThan(lengthOf: (key: string) => number): readonly string[] {
+    return [...this.#heldLengths.keys()].filter((key) => this.heldLength(key) > lengthOf(key));
   }
 
   heldLength(key: string): number {

@@ -30,6 +30,7 @@ import type { PoolLogs } from '../messages/pool-logs.ts';
 import type { Clock } from '../ports.ts';
 import { EarlyPages } from './early-pages.ts';
 import { PeerSync } from './peer-sync.ts';
+import { SilenceWatch } from './silence-watch.ts';
 import { WantedLogs } from './wanted-logs.ts';
 
 export interface PoolSyncHost {
@@ -54,6 +55,8 @@ const RETRY_REFUSED_MS = 5_000;
 export class PoolSync {
   readonly #host: PoolSyncHost;
   readonly #peers = new Map<Peer, PeerSync>();
+  /** Of devices of level 2. Released ones hold records back for reasons that this device cannot know. */
+  readonly #silences = new Map<Peer, SilenceWatch>();
   readonly #pages: EarlyPages;
   readonly #wanted: WantedLogs;
   readonly #unannounced = new Set<string>();
@@ -99,7 +102,19 @@ export class PoolSync {
       },
     });
     this.#peers.set(peer, sync);
+    if (peer.level > 1) this.#silences.set(peer, this.#watchSilence(sync));
     sync.sendVector(this.#entriesFor(peer, this.#newestFirst()));
+  }
+
+  #watchSilence(sync: PeerSync): SilenceWatch {
+    const neededFrom = (key: string) => this.#neededFrom(key);
+    return new SilenceWatch({
+      clock: this.#host.clock,
+      missing: () => new Map(sync.logsLongerThan(neededFrom).map((key) => [key, neededFrom(key)])),
+      isBusyHere: () => sync.framesUnstored > 0 || sync.peer.controlBufferedBytes > 0,
+      askAgain: (entries) => sync.sendVector(entries),
+      strike: () => sync.peer.score?.strike('neighbour'),
+    });
   }
 
   /** All logs, in the order in which a device should get them: it asks for pages in the order of a vector. */
@@ -141,6 +156,8 @@ export class PoolSync {
     this.#peers.delete(peer);
     if (sync === undefined) return;
     sync.stop();
+    this.#silences.get(peer)?.stop();
+    this.#silences.delete(peer);
     this.#pages.removePeer(sync);
     this.#wanted.removePeer(sync);
   }
@@ -151,7 +168,7 @@ export class PoolSync {
     this.#inbox.length = 0;
     this.#pages.stop();
     this.#wanted.stop();
-    for (const sync of this.#peers.values()) sync.stop();
+    for (const part of [...this.#peers.values(), ...this.#silences.values()]) part.stop();
     this.#cancelAnnouncement?.();
     this.#cancelQuestion?.();
   }
@@ -168,7 +185,7 @@ export class PoolSync {
   /** Whether a connected device has said that it has records that are not here. */
   get isBehind(): boolean {
     const lengthOf = (key: string) => this.#host.log.log(key)?.length ?? 0;
-    return [...this.#peers.values()].some((sync) => sync.holdsMoreThan(lengthOf));
+    return [...this.#peers.values()].some((sync) => sync.logsLongerThan(lengthOf).length > 0);
   }
 
   /** Devices may send bodies now that they withheld before. */
@@ -214,6 +231,7 @@ export class PoolSync {
     );
     this.#pages.ask(ahead);
     this.#wanted.ask(ahead);
+    if (ahead.length > 0 && !this.#stopped) this.#silences.get(peer)?.onAnnounced();
     sync.sendLogs(first ? this.#newestFirst().map((log) => log.key) : requestedAgain);
     if (first) this.#showAuthorItsLogs(sync, keys);
     else this.#forwardSoon([sync], keys);
@@ -247,6 +265,7 @@ export class PoolSync {
       const { sync, records } = next;
       await this.#storeRecords(sync, records).catch(() => {
         if (this.#stopped) return;
+        this.#silences.get(sync.peer)?.onRecords();
         this.#host.onStoreFailed();
         this.#requestLater(sync, records);
       });
@@ -280,6 +299,7 @@ export class PoolSync {
   async #storeRecords(sync: PeerSync, records: readonly WireRecord[]): Promise<void> {
     const result = await this.#add(records, 'peer');
     if (this.#stopped) return;
+    if (!result.refused.includes('RECORD_SIGNATURE')) this.#silences.get(sync.peer)?.onRecords();
     if (result.needsChains) this.#requestLater(sync, records);
     this.#sendContradicting(sync, result.contradicting);
     if (result.missigned.length > 0) sync.peer.score?.strike('neighbour');
