@@ -108,6 +108,10 @@ export const CHANNEL_FRAME_BYTES_MAX = 64 * 1024;
 export const LINKS_MAX = 256;
 /** Connections that a signal may cross on its way through devices. */
 export const SIGNAL_HOPS_MAX = 12;
+/** Files that a `locate` frame asks for. */
+export const LOCATED_FILES_MAX = 32;
+/** Relays that it names. */
+export const LOCATE_RELAYS_MAX = 3;
 /** Plain bytes in one piece of a circuit. A block frame fits. */
 export const CIRCUIT_PIECE_BYTES_MAX = 61 * 1024;
 /** Bytes of a circuit's control lane for which the relay has given no credit yet. */

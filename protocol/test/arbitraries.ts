@@ -241,6 +241,13 @@ const records = fc.array(
 );
 export const channelFrame = fc.oneof(
   frame('hello', { version: uints, device: id, sig, poolHead: head }),
+  frame('locate', {
+    id: bytesOf(16),
+    from: id,
+    roots: fc.array(id, { minLength: 1, maxLength: 32 }),
+    relays: fc.array(id, { maxLength: 3 }),
+    hops: fc.nat(12),
+  }),
   frame('want', { logs: fc.array(fc.tuple(id, bytesOf(16)), { minLength: 1, maxLength: 20 }) }),
   frame('vector', { entries: fc.array(fc.tuple(id, bytesOf(16), uints), { maxLength: 20 }) }),
   frame('records', { records }),

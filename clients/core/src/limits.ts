@@ -96,6 +96,15 @@ export const UNWANTED_CONNECTION_MS = 60_000;
 export const LINKS_DELAY_MS = 20;
 /** Signals and offers of circuits that one neighbour may send through or to this device per minute. */
 export const CARRIED_PER_MINUTE_MAX = 1_200;
+/** How often a device in a larger mesh looks whether a requested file has no source. */
+export const LOCATE_CHECK_MS = 2_000;
+/** The longest pause between two questions for its sources. */
+export const LOCATE_PAUSE_MAX_MS = 60_000;
+/** Such questions that one neighbour may bring per minute. */
+export const LOCATES_PER_MINUTE_MAX = 120;
+/** A device that has the file tries this long to connect to the one that asks, and to so many of them at once. */
+export const ASKER_KEPT_MS = 30_000;
+export const ASKERS_MAX = 4;
 
 /** A pair without a direct connection after this time tries a circuit. A direct one replaces it. */
 export const CIRCUIT_AFTER_MS = 1_000;

@@ -28,6 +28,8 @@ import {
   FILE_BYTES_MAX,
   LEAVES_PER_FRAME_MAX,
   LINKS_MAX,
+  LOCATE_RELAYS_MAX,
+  LOCATED_FILES_MAX,
   RECORD_BODY_BYTES_MAX,
   RECORD_HEADER_BYTES_MAX,
   RECORDS_PER_FRAME_MAX,
@@ -191,6 +193,15 @@ export const channelFrameShape = union('type', {
     passed: array(device, SIGNAL_HOPS_MAX, 1),
     ahead: array(device, SIGNAL_HOPS_MAX, 1),
     body: bytesUpTo(SIGNAL_BODY_BYTES_MAX, 1),
+  }),
+  /** Level 2. Asks those who have one of these files to connect to `from`, which the `relays` reach. It crosses `hops` connections. */
+  locate: map({
+    type: oneOf('locate'),
+    id: bytes(16),
+    from: device,
+    roots: array(root, LOCATED_FILES_MAX, 1),
+    relays: array(device, LOCATE_RELAYS_MAX),
+    hops: uint(SIGNAL_HOPS_MAX),
   }),
   /** Level 2, like the four after it; see circuit.ts. The relay `via` passes it on unchanged. */
   circuitOffer: map({

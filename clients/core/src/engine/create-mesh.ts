@@ -2,6 +2,7 @@
 
 import { type Head, type Ref, toHex } from '@rockpool/protocol';
 import type { Core } from '../core.ts';
+import type { Swarm } from '../files/swarm.ts';
 import { Mesh } from '../mesh/mesh.ts';
 import type { Peer, PeerHandlers } from '../mesh/peer.ts';
 import type { OwnDevices } from '../own/own-devices.ts';
@@ -11,6 +12,7 @@ import { sendSignal } from './send-signal.ts';
 
 interface MeshCore extends Core {
   readonly own: OwnDevices | undefined;
+  readonly swarm: Swarm;
   connectedRoom(pool: Ref): PoolRoom | undefined;
 }
 
@@ -54,6 +56,8 @@ export function createMesh(
       const authors = [...(room?.files.awaitedAuthors() ?? [])];
       return authors.flatMap((user) => [...(room?.members.get(user)?.devices.keys() ?? [])]);
     },
+    stalledFiles: (pool) => (roomOf(pool) ? core.swarm.stalledRoots(toHex(pool[1])) : []),
+    servesFile: (pool, root) => !!roomOf(pool) && core.swarm.servesRoot(toHex(pool[1]), root),
     pendingChainReads: () => follower.pendingReads(),
     refreshChains: async (pool, user) => {
       const reading = core.refreshChains(pool, user);

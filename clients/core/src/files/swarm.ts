@@ -303,6 +303,20 @@ export class Swarm {
     return Array.from(this.#registry.all(), ({ file }) => file);
   }
 
+  /** Files that were requested in a pool, and that no connected device sends. Whispered ones are not in the pool. */
+  stalledRoots(pool: string): readonly Bytes[] {
+    return [...this.#registry.awaited.all()]
+      .filter(({ file, pools }) => file.use.usedMs > 0 && pools.has(pool))
+      .filter(({ download: it }) => !it || !(it.receiving || it.isQueued || it.failure))
+      .map(({ file }) => file.root);
+  }
+
+  servesRoot(pool: string, root: Bytes): boolean {
+    return this.#registry
+      .ofRoot(root)
+      .some(({ file }) => file.complete && file.servedPools.has(pool));
+  }
+
   transferFacts(id: string): TransferFacts | undefined {
     const fileState = this.#registry.get(id);
     return fileState && transferFacts(fileState);

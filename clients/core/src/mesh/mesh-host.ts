@@ -26,6 +26,10 @@ export interface MeshHost {
   device(pool: Ref, device: string): MeshDevice | undefined;
   /** Devices (hex) to connect to although they are no neighbours, because only they have a whispered file. */
   awaitedDevices(pool: Ref): readonly string[];
+  /** The roots of files that the person has asked for in a pool, and that no connected device sends. */
+  stalledFiles(pool: Ref): readonly Bytes[];
+  /** Whether all devices of a pool may get the whole file from this one. */
+  servesFile(pool: Ref, root: Bytes): boolean;
   /** Resolves when all chain links that nodes have sent so far are read. */
   pendingChainReads(): Promise<void>;
   /** Reads the chains again because an unknown device appeared. */

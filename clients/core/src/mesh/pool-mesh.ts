@@ -19,6 +19,7 @@ import {
 } from '../limits.ts';
 import { PoolCircuits } from './circuits/pool-circuits.ts';
 import type { Relay } from './circuits/relay.ts';
+import { DistantSources } from './distant-sources.ts';
 import { Links } from './links.ts';
 import type { MeshHost, MeshSelf } from './mesh-host.ts';
 import type { MinuteLimit } from './minute-limit.ts';
@@ -55,6 +56,7 @@ export class PoolMesh {
   readonly #choice: NeighbourChoice;
   readonly #routes: SignalRoutes;
   readonly #circuits: PoolCircuits;
+  readonly #sources: DistantSources;
   /** The last `links` frame that each connection got, as a text. */
   readonly #told = new WeakMap<Peer, string>();
   #cancelLinks: (() => void) | undefined;
@@ -82,6 +84,14 @@ export class PoolMesh {
       sendThroughServer: (to, body) => mesh.sendSignal(pool, to, body),
       onSignal: (from, body, back) => this.onSignal(toHex(from), body, back),
     });
+    this.#sources = new DistantSources({
+      ...{ platform: mesh.platform, self: self.device },
+      peers: () => this.#peers(),
+      mayRelay: (peer) => links.mayRelay(peer),
+      stalled: () => mesh.stalledFiles(pool),
+      serves: (root) => mesh.servesFile(pool, root),
+      onChanged: () => this.update(),
+    });
     this.#circuits = new PoolCircuits({
       ...{ ...parts, self: id },
       directTo: (other) => current(targets.get(other)?.direct.active),
@@ -97,6 +107,7 @@ export class PoolMesh {
     this.#isStopped = true;
     this.#cancelLinks?.();
     this.#cancelUpdate?.();
+    this.#sources.stop();
     this.closeAll();
   }
 
@@ -126,7 +137,12 @@ export class PoolMesh {
     for (const id of [...before, ...choice.neighbours])
       if (before.has(id) !== choice.neighbours.has(id)) changed.add(id);
     const awaited = mesh.awaitedDevices(pool).filter((id) => this.online.has(id));
-    const needed = new Set([...choice.neighbours, ...awaited]);
+    this.#sources.setAsking(choice.isLarge);
+    const needed = new Set([
+      ...choice.neighbours,
+      ...awaited,
+      ...this.#sources.wanted().filter(isKnown),
+    ]);
     const wanted = new Set([...needed, ...choice.spares]);
     for (const target of [...this.targets.values()]) {
       const { id } = target;
@@ -316,6 +332,7 @@ export class PoolMesh {
       else this.update();
       this.#offerCircuits();
     } else if (frame.type === 'signal') this.#routes.onFrame(peer, frame);
+    else if (frame.type === 'locate') this.#sources.onLocate(peer, frame);
     else if (!('circuit' in frame)) return false;
     else if (peer.through === undefined) this.#circuits.onFrame(peer, frame);
     return true;
