@@ -5,6 +5,7 @@ import { runInTurn } from './run-in-turn.ts';
 const failed = await runInTurn(
   [
     ['npm', 'run', 'sim', '--', '--seeds', '2000'],
+    ['npm', 'run', 'sim:mesh', '--', '--seeds', '500'],
     ['npm', 'run', 'sim:month', '--', '--seeds', '20'],
     ['npm', 'run', 'e2e', '--', 'chaos', '--minutes', '10'],
     ['npm', 'run', 'e2e', '--', 'screens', '--shots', 'dist/shots'],

@@ -1,0 +1,224 @@
+// One run of a device's program: the real mesh, logs, synchronization and exchange of blocks, without chains and views.
+// Every device is a member from the start.
+
+import { type Bytes, type Head, type Ref, toHex } from '@rockpool/protocol';
+import { Swarm } from '../../src/files/swarm.ts';
+import { Mesh } from '../../src/mesh/mesh.ts';
+import type { Peer, PeerHandlers } from '../../src/mesh/peer.ts';
+import { deviceOf, type HeldRecord, type Position } from '../../src/messages/device-log.ts';
+import { PoolLogs } from '../../src/messages/pool-logs.ts';
+import type { Platform } from '../../src/ports.ts';
+import { RowWriter } from '../../src/store/row-writer.ts';
+import { PoolSync } from '../../src/sync/pool-sync.ts';
+import { open, sign } from './cheap-crypto.ts';
+import type { Device, OfferedFile, Surroundings } from './device.ts';
+import type { Machine } from './network.ts';
+import { platformOf } from './platform.ts';
+import type { Client } from './servers.ts';
+
+const PATHS = { stun: [], turn: undefined, relayOnly: false };
+const nothing = () => {};
+
+export class Program implements Client {
+  readonly owner: Device;
+  readonly user: Ref;
+  readonly device: Bytes;
+  readonly machine: Machine;
+  readonly mesh: Mesh;
+  readonly logs: PoolLogs;
+  readonly swarm: Swarm;
+  /** The connected devices, by id. */
+  readonly peers = new Map<string, Peer>();
+  isServerOnline = false;
+  isLoaded = false;
+  readonly #world: Surroundings;
+  readonly #pool: string;
+  readonly #head: Head;
+  readonly #platform: Platform;
+  readonly #sync: PoolSync;
+  #isRunning = true;
+
+  constructor(owner: Device, world: Surroundings) {
+    this.owner = owner;
+    this.user = owner.user;
+    this.device = owner.device;
+    this.machine = owner.machine;
+    this.#world = world;
+    this.#pool = toHex(world.pool[1]);
+    this.#head = [0, world.pool[1]];
+    const platform = platformOf(owner, world.network, () => this.#isRunning);
+    this.#platform = platform;
+    const writer = new RowWriter(platform.store);
+    this.logs = this.#createLogs(writer);
+    this.#sync = new PoolSync({
+      clock: platform.clock,
+      log: this.logs,
+      isReadable: () => true,
+      sentTo: async (_, records) => records,
+      refreshChains: async () => {},
+      onHeld: nothing,
+      onStoreFailed: () => {
+        throw new Error('received records could not be stored');
+      },
+    });
+    const events = { onChanged: nothing, onDownloaded: nothing, onSent: nothing };
+    this.swarm = new Swarm({ platform, writer, isOwnPool: () => false, ...events });
+    this.mesh = this.#createMesh();
+  }
+
+  async start(): Promise<void> {
+    await Promise.all([this.logs.load(), this.swarm.load()]);
+    if (!this.#isRunning) return;
+    this.isLoaded = true;
+    for (const file of this.#world.files) if (this.holds(file.position)) this.addOffer(file);
+    this.#world.servers.add(this);
+  }
+
+  stop(isPowerLost: boolean): void {
+    if (!isPowerLost) this.mesh.stop();
+    this.#isRunning = false;
+    this.#world.servers.remove(this, isPowerLost);
+    for (const connection of [...this.#world.network.connections.values()]) {
+      if (connection.machine === this.machine) connection.losePower();
+    }
+  }
+
+  holds([logKey, seq]: Position): boolean {
+    return seq < (this.logs.log(logKey)?.length ?? 0);
+  }
+
+  /** Calls `onStored` before any other device can have the record. */
+  async write(text: string, onStored: (record: HeldRecord) => void): Promise<void> {
+    const record = await this.logs.write('text', { v: 1, text });
+    onStored(record);
+    this.#sync.onWritten([record.logKey]);
+  }
+
+  /** Stores a file and serves it. Resolves with its root. */
+  async share(content: Bytes): Promise<Bytes> {
+    const file = await this.swarm.importFile({
+      name: 'file',
+      mediaType: '',
+      size: content.length,
+      read: async (offset, length) => content.slice(offset, offset + length),
+    });
+    await this.swarm.shareFile([this.#pool], file);
+    return file.root;
+  }
+
+  addOffer({ root, content: { length: size }, wantedBy }: OfferedFile): void {
+    const pool = this.#pool;
+    void this.swarm.addOffer({
+      audience: pool,
+      root,
+      size,
+      ...(!wantedBy && { automaticIn: pool }),
+    });
+    if (wantedBy?.has(this.owner)) void this.swarm.fetch(pool, root, size);
+  }
+
+  #createLogs(writer: RowWriter): PoolLogs {
+    const { pool, devices, files } = this.#world;
+    const context = {
+      pool: pool[1],
+      headAt: () => pool[1],
+      joinedSeq: () => 0,
+      mayGrow: () => true,
+    };
+    return new PoolLogs({
+      platform: this.#platform,
+      writer,
+      pool: pool[1],
+      self: this.device,
+      sign: async (message) => sign(this.owner.sign, message),
+      citedHead: () => this.#head,
+      recordContext: () => context,
+      readChainEnds: () => false,
+      chainEndOf: () => undefined,
+      signingPoint: (device) => devices.get(toHex(device))?.sign,
+      userOf: (device) => toHex(device),
+      isByOwner: () => false,
+      isExpired: () => false,
+      isWithheld: () => false,
+      isClockRight: () => true,
+      lengthElsewhere: () => 0,
+      onStored: ({ logKey, header }) => {
+        if (deviceOf(logKey) !== this.owner.id) this.#world.onDelivered(this.owner);
+        const file = files.find(
+          ({ position }) => position[0] === logKey && position[1] === header.seq,
+        );
+        if (file !== undefined) this.addOffer(file);
+      },
+      onWritten: (logKey) => this.#sync.onWritten([logKey]),
+      onShortened: (log) => this.#sync.requestLost(log),
+      onEarly: nothing,
+      onEarlyRemoved: nothing,
+      onRead: nothing,
+      onRemoved: nothing,
+      onCut: nothing,
+    });
+  }
+
+  #createMesh(): Mesh {
+    const { devices, servers } = this.#world;
+    const { owner } = this;
+    const self = {
+      device: owner.device,
+      sign: async (message: Bytes) => sign(owner.sign, message),
+      open: async (sealed: Bytes, info: Bytes) => open(owner.ecdh, sealed, info),
+    };
+    return new Mesh({
+      platform: this.#platform,
+      self: () => (this.#isRunning ? self : undefined),
+      device: (_, id) => devices.get(id),
+      awaitedDevices: () => [],
+      stalledFiles: () => this.swarm.stalledRoots(this.#pool),
+      servesFile: (_, root) => this.swarm.servesRoot(this.#pool, root),
+      pendingChainReads: async () => {},
+      refreshChains: async () => {},
+      poolHead: () => this.#head,
+      paths: () => PATHS,
+      lacksRelay: false,
+      relayQuota: {
+        get mayRelay() {
+          return owner.mayRelay;
+        },
+        add: nothing,
+      },
+      isServerOnline: () => this.isServerOnline,
+      sendSignal: async (_, to, body) => {
+        const recipient = devices.get(toHex(to));
+        if (recipient !== undefined) servers.signal(this, recipient.machine, body);
+      },
+      onPeer: (peer) => this.#addPeer(peer),
+      onChanged: nothing,
+    });
+  }
+
+  #addPeer(peer: Peer): PeerHandlers {
+    const sync = this.#sync;
+    const { exchange } = this.swarm;
+    this.peers.set(peer.device, peer);
+    sync.addPeer(peer);
+    exchange.addPeer(peer);
+    return {
+      onFrame: (frame, via) => {
+        this.#world.onFrame(this.owner, peer.device, frame);
+        if (!sync.onFrame(peer, frame)) exchange.onFrame(peer, frame, via);
+      },
+      onBulk: (frame) => {
+        this.#world.onBlockBytes(this.owner, frame.length);
+        exchange.onBulk(peer, frame);
+      },
+      onBulkOpen: () => exchange.onBulkReady(peer),
+      onBulkDrained: () => exchange.onDrained(peer),
+      onExtraClosed: (connection) => exchange.onExtraClosed(peer, connection),
+      onControlDrained: () => sync.onDrained(peer),
+      onClosed: () => {
+        if (this.peers.get(peer.device) === peer) this.peers.delete(peer.device);
+        sync.removePeer(peer);
+        exchange.removePeer(peer);
+      },
+    };
+  }
+}
