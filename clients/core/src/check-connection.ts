@@ -3,6 +3,7 @@
 // would count as traffic.
 
 import type { Core } from './core.ts';
+import { findMemberDevice } from './device-in-words.ts';
 import { type ConnectionReport, connectionReport } from './doctor/connection-report.ts';
 import type { MeasuredPeer } from './doctor/peer-findings.ts';
 import type { RelayFacts } from './doctor/relay-finding.ts';
@@ -51,6 +52,15 @@ function optional<Name extends string, Value>(name: Name, measured: Value | unde
 
 type OnlinePeer = Omit<MeasuredPeer, 'elapsedMs' | 'before' | 'after' | 'lost'>;
 
+/** A device has a path in each pool. The one that tells most about the connection is shown. */
+const PATH_RANKS: Readonly<Record<OnlinePeer['path'], number>> = {
+  direct: 0,
+  relayed: 1,
+  unreachable: 2,
+  connecting: 3,
+  indirect: 4,
+};
+
 /** Online devices, each once, even if it shares several pools with this one. */
 function onlinePeers(core: Core): readonly OnlinePeer[] {
   const peers = new Map<Id, OnlinePeer>();
@@ -58,25 +68,25 @@ function onlinePeers(core: Core): readonly OnlinePeer[] {
     if (!room.isMember) continue;
     const pool = room.view();
     for (const { name, hue, devices } of pool.members) {
-      for (const { deviceId, kind, isThis, path, trouble, isOlder } of devices) {
+      for (const device of devices) {
+        const { deviceId, kind, isThis, path, trouble, isOlder, throughDeviceId } = device;
         if (isThis || path === 'offline') continue;
         const held = peers.get(deviceId);
-        const best =
-          held?.path === 'direct' || held?.path === 'relayed'
-            ? held
-            : { path, ...(trouble && { trouble }), ...(isOlder && { isOlder }) };
         const pools = [...(held?.pools ?? []), pool.name];
-        peers.set(deviceId, { deviceId, kind, person: { name, hue }, pools, ...pathFields(best) });
+        const peer = {
+          deviceId,
+          kind,
+          person: { name, hue },
+          path,
+          ...optional('trouble', trouble),
+          ...optional('isOlder', isOlder),
+          ...optional('through', findMemberDevice(pool.members, throughDeviceId)),
+          ...optional('roundTripMs', device.roundTripMs),
+        };
+        const keepsHeld = held !== undefined && PATH_RANKS[held.path] <= PATH_RANKS[path];
+        peers.set(deviceId, { ...(keepsHeld ? held : peer), pools });
       }
     }
   }
   return [...peers.values()];
-}
-
-function pathFields({
-  path,
-  trouble,
-  isOlder,
-}: Omit<OnlinePeer, 'deviceId' | 'kind' | 'person' | 'pools'>) {
-  return { path, ...(trouble && { trouble }), ...(isOlder && { isOlder }) };
 }

@@ -127,8 +127,10 @@ export interface FileEntry extends EntryBase, MessageMarks {
     readonly secondsLeft?: number;
     /** Names of the people whose devices sent the file here, or received it from here. */
     readonly sources: readonly string[];
-    /** File bytes that went through a relay server; 0 when all connections were direct. */
+    /** File bytes that went through a relay server. */
     readonly bytesThroughServer: number;
+    /** A member's device has relayed at least a part. */
+    readonly isThroughMember?: true;
     /** Devices with the complete file, including this one. */
     readonly completeOn: number;
     /** The other ones of them. */

@@ -36,6 +36,7 @@ export type {
 } from './conversation-view.ts';
 export { createRockpool } from './create-rockpool.ts';
 export { deliveryInWords } from './delivery-in-words.ts';
+export { deviceInWords, findMemberDevice, type MemberDevice } from './device-in-words.ts';
 export { type ConnectionReport, connectionReport } from './doctor/connection-report.ts';
 export type {
   Filtering,

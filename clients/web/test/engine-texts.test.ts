@@ -11,6 +11,7 @@ import { importInWords } from '../src/features/archive/import-in-words.ts';
 import { figuresInWords } from '../src/features/connection/peer-words.ts';
 import { changeInWords } from '../src/features/conversation/change-in-words.ts';
 import { deliveryInWords } from '../src/features/conversation/delivery-in-words.ts';
+import { deviceInWords } from '../src/features/members/device-words.ts';
 import { engineTranslator } from '../src/language/engine-translator.ts';
 import { fromEngine, setLanguage } from '../src/language/language.ts';
 import { bytesInWords, dayInWords, listInWords } from '../src/ui/words.ts';
@@ -133,6 +134,12 @@ t.test('in English, the web client describes values as the command line does', a
     bytesPerSecond: fc.nat(999),
   };
   same(fc.record(figures, { requiredKeys: [] }), figuresInWords, core.figuresInWords);
+  const kind = fc.constantFrom('browser', 'desktop', 'phone', 'anchor');
+  const device = fc.record(
+    { kind, name, person: fc.record({ name }), isMine: fc.boolean() },
+    { requiredKeys: ['kind', 'person', 'isMine'] },
+  );
+  same(fc.option(device, { nil: undefined }), deviceInWords, core.deviceInWords);
   const entry = fc.record({
     kind: fc.constantFrom('unreadable', 'joined', 'renamed', 'membership', 'membership'),
     change: fc.constantFrom('ended', 'owner', 'member'),

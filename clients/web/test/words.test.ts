@@ -145,6 +145,10 @@ t.test('a path is shown only after a transfer, with the bytes through the server
     pathWords(file({ ...otter, bytesThroughServer: 1_234_567 })),
     /^from Calm Otter · 1\.2 MB through/,
   );
+  t.equal(
+    pathWords(file({ ...otter, isThroughMember: true })),
+    'from Calm Otter, through a member’s device · 0 bytes through the server',
+  );
 });
 
 function file(transfer: Partial<FileEntry['transfer']>): FileEntry {

@@ -1,5 +1,6 @@
 // Turns connection measurements into findings in plain words.
 
+import { deviceInWords, type MemberDevice } from '../device-in-words.ts';
 import type { PathTrouble } from '../network/path-trouble.ts';
 import { bytesInWords } from '../words.ts';
 import type { PathMeasurement } from './measurement.ts';
@@ -13,6 +14,9 @@ export interface MeasuredPeer {
   readonly pools: readonly string[];
   readonly path: 'direct' | 'relayed' | 'indirect' | 'connecting' | 'unreachable';
   readonly trouble?: PathTrouble;
+  /** The member's device that relays. Such a path has no measurements but `roundTripMs`. */
+  readonly through?: MemberDevice;
+  readonly roundTripMs?: number;
   /** The device runs an older version. */
   readonly isOlder?: boolean;
   readonly before?: PathMeasurement;
@@ -32,7 +36,9 @@ export interface PeerFinding {
   /** How the device is reached, or why it is not. */
   readonly words: string;
   readonly help?: string;
+  /** By a TURN server, or by the member's device `through`. */
   readonly relayed: boolean;
+  readonly through?: MemberDevice;
   readonly roundTripMs?: number;
   /** Share of probes without a reply, from 0 to 1. */
   readonly lost?: number;
@@ -45,7 +51,7 @@ export interface PeerFinding {
 const LOSS_NOTICEABLE = 0.05;
 
 export function peerFinding(peer: MeasuredPeer): PeerFinding {
-  const { deviceId, kind, person, pools, path, trouble, after, lost } = peer;
+  const { deviceId, kind, person, pools, path, trouble, after, lost, through, roundTripMs } = peer;
   const base = { deviceId, kind, person, pools };
   if (path === 'unreachable') {
     const words = trouble?.reason ?? 'The device cannot be reached.';
@@ -55,6 +61,12 @@ export function peerFinding(peer: MeasuredPeer): PeerFinding {
   if (path === 'indirect') {
     const words = 'Online. Messages and files come and go through other devices.';
     return { ...base, tone: 'good', words, relayed: false };
+  }
+  if (through !== undefined) {
+    const words = `Connected through ${deviceInWords(through)}`;
+    const figures = roundTripMs === undefined ? {} : { roundTripMs };
+    const help = helpFor(false, peer.isOlder);
+    return { ...base, tone: 'fair', words, ...help, relayed: true, through, ...figures };
   }
   if (path === 'connecting' || after === undefined) {
     return { ...base, tone: 'unknown', words: 'Connecting', relayed: false };

@@ -16,7 +16,8 @@ export function relayFinding(relay: RelayFacts): Finding {
       about,
       tone: 'unknown',
       title: 'Your server has no relay',
-      words: 'Devices on some networks can reach each other only through a relay.',
+      words:
+        'Devices on some networks can reach each other only through a third device of their pool, or a relay.',
       help: 'Whoever runs the server can start a relay there with ROCKPOOL_RELAY=yes.',
     };
   }

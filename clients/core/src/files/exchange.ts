@@ -260,7 +260,7 @@ export class BlockExchange {
         if (file.complete && fileState.moved !== undefined) fileState.moved.bytes += bytes;
         // For a downloaded file, `users` contains only the people who sent it, not later recipients.
         if (file.complete && !file.wanted) file.users.add(peer.user);
-        if (peer.relayed) file.bytesThroughServer += bytes;
+        file.countPath(peer, bytes);
         this.#activity.markActive(fileState);
       },
     };
@@ -334,7 +334,7 @@ export class BlockExchange {
         const pool = audienceAmong(fileState.pools, from);
         if (pool !== undefined) file.servedPools.add(pool);
         file.users.add(from.user);
-        if (from.relayed) file.bytesThroughServer += bytes;
+        file.countPath(from, bytes);
         moved.bytes += bytes;
         this.#onProgress(fileState, announce);
       },

@@ -83,6 +83,7 @@ export interface TransferFacts {
   readonly secondsLeft: number | undefined;
   readonly users: readonly string[];
   readonly bytesThroughServer: number;
+  readonly isThroughMember?: true;
   /** Other devices (hex) with the complete file. */
   readonly completeDevices: ReadonlySet<string>;
   /** Blocks of connected devices without the complete file. */
@@ -110,6 +111,7 @@ export function transferFacts(fileState: FileState): TransferFacts {
     secondsLeft: file.complete ? undefined : speed?.secondsLeft(missing),
     users: [...file.users],
     bytesThroughServer: file.bytesThroughServer,
+    ...(file.use.isThroughMember && { isThroughMember: true }),
     completeDevices: completeOn,
     partlyOn,
     withoutRoom: fileState.withoutRoom,

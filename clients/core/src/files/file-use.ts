@@ -15,7 +15,7 @@ import {
 
 const POOLS_STORED_MAX = 64;
 const ROW_BYTES_MAX = 16 * 1024;
-const FLAGS = ['isKept', 'isDeclined', 'isLinked', 'isOlderThanCache'] as const;
+const FLAGS = ['isKept', 'isDeclined', 'isLinked', 'isOlderThanCache', 'isThroughMember'] as const;
 const rowShape = map({
   v: oneOf(1),
   flags: array(text(32), 16),
@@ -32,6 +32,8 @@ export interface FileUse {
   isLinked: boolean;
   /** A version without a cache stored it, and promised to keep it. */
   isOlderThanCache: boolean;
+  /** A member's device has relayed at least one of its blocks. */
+  isThroughMember: boolean;
   /** When it was last requested or opened; 0 if never. */
   usedMs: number;
   /** By `offerKey`, for each offer of this device: whether a recipient has had all of it. */
@@ -57,7 +59,7 @@ export function isBetterContent(added: FileUse, known: FileUse): boolean {
 
 export function newFileUse(): FileUse {
   const flags = { isKept: false, isDeclined: false, isLinked: false, isOlderThanCache: false };
-  return { ...flags, usedMs: 0, offers: new Map() };
+  return { ...flags, isThroughMember: false, usedMs: 0, offers: new Map() };
 }
 
 export function encodeFileUse(use: FileUse): Bytes {

@@ -247,6 +247,12 @@ export class SharedFile {
     await Promise.all([this.#hashes.save(writer), ...changes]);
   }
 
+  /** Notes by which way a block has come or gone. */
+  countPath(peer: { readonly relayed: boolean; readonly through?: string }, bytes: number): void {
+    if (peer.relayed) this.bytesThroughServer += bytes;
+    this.use.isThroughMember ||= peer.through !== undefined;
+  }
+
   #row(): Bytes {
     return encodeCbor({
       v: 1,

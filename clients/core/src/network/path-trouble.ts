@@ -18,8 +18,8 @@ export interface PathTrouble {
   readonly help: string;
 }
 
-const ANOTHER_NETWORK =
-  'Connect one of the two devices to another network, such as a phone’s hotspot, or both to the same one.';
+const OTHER_WAYS =
+  'A third device of the pool that is online and reaches both can connect you, such as an always-on device. Or connect one of the two devices to another network, such as a phone’s hotspot, or both to the same one.';
 
 const TROUBLES: Readonly<Record<PathTroubleCode, Omit<PathTrouble, 'code'>>> = {
   ownBlocked: {
@@ -36,9 +36,9 @@ const TROUBLES: Readonly<Record<PathTroubleCode, Omit<PathTrouble, 'code'>>> = {
   },
   strictRouters: {
     reason: 'The routers of your two networks do not let the devices find each other.',
-    help: ANOTHER_NETWORK,
+    help: OTHER_WAYS,
   },
-  noPath: { reason: 'No direct way between your two networks was found.', help: ANOTHER_NETWORK },
+  noPath: { reason: 'No direct way between your two networks was found.', help: OTHER_WAYS },
   noRelay: {
     reason: 'Your own device hides its address, and your server has no relay for it.',
     help: 'Ask whoever runs the server for a relay (TURN), or stop hiding the address.',

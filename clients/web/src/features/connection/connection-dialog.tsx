@@ -8,6 +8,7 @@ import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { useAction } from '../../ui/use-action.ts';
+import { deviceInWords } from '../members/device-words.ts';
 import { figuresInWords } from './peer-words.ts';
 import { t } from './texts.ts';
 import './connection-dialog.css';
@@ -108,7 +109,9 @@ function PeerRow({ peer }: { readonly peer: PeerFinding }) {
       <div>
         <p>{rich(t, 'peer', { name: peer.person.name, kind: peer.kind })}</p>
         <p className="soft small">
-          {fromEngine(peer.words)}
+          {peer.through
+            ? t('through', { device: deviceInWords(peer.through) })
+            : fromEngine(peer.words)}
           {figures === '' ? '' : ` · ${figures}`}
         </p>
         {peer.help !== undefined && <p className="small">{fromEngine(peer.help)}</p>}

@@ -71,7 +71,7 @@ export function pathWords(
   isOwnPool = false,
   thisDeviceId: Id = entry.deviceId,
 ): string | undefined {
-  const { sources, bytesThroughServer } = entry.transfer;
+  const { sources, bytesThroughServer, isThroughMember } = entry.transfer;
   if (sources.length === 0) return undefined;
   const isFromOwnDevice = entry.mine && entry.deviceId !== thisDeviceId;
   const way = isOwnPool ? 'own' : entry.mine && !isFromOwnDevice ? 'to' : 'from';
@@ -79,5 +79,6 @@ export function pathWords(
     isFromOwnDevice && name === entry.author.name ? t('yourOtherDevice') : name,
   );
   const values = { names: names.join(', '), size: bytesInWords(bytesThroughServer) };
-  return t(bytesThroughServer === 0 ? `direct.${way}` : `relayed.${way}`, values);
+  if (bytesThroughServer > 0) return t(`relayed.${way}`, values);
+  return t(isThroughMember ? `through.${way}` : `direct.${way}`, values);
 }

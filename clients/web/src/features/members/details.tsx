@@ -1,4 +1,10 @@
-import type { DeviceView, Id, MemberView, PoolView } from '@rockpool/client-core';
+import {
+  type DeviceView,
+  findMemberDevice,
+  type Id,
+  type MemberView,
+  type PoolView,
+} from '@rockpool/client-core';
 import { Ellipsis, LoaderCircle, Pencil, SlidersHorizontal, Unplug, X } from 'lucide-react';
 import { memo } from 'react';
 import { fromEngine } from '../../language/language.ts';
@@ -17,12 +23,15 @@ import { poolName } from '../pools/pool-name.ts';
 import { PoolLimit } from '../storage/pool-limit.tsx';
 import { AlwaysOn } from './always-on.tsx';
 import { isPresent } from './always-on-words.ts';
+import { deviceInWords } from './device-words.ts';
 import { FileList } from './file-list.tsx';
 import { IgnoredPeople } from './ignored-people.tsx';
 import { presenceOf } from './presence.ts';
 import { t } from './texts.ts';
 import '../../ui/two-lines.css';
 import './details.css';
+
+const NOBODY: readonly MemberView[] = [];
 
 export function Details(props: {
   readonly pool: PoolView;
@@ -71,6 +80,7 @@ function PoolDetails(props: { readonly pool: PoolView; readonly onShow: (entryId
               member={member}
               isOwner={pool.role === 'owner'}
               isShared={sharesName(member, pool.members)}
+              relays={member.devices.some((it) => it.throughDeviceId) ? pool.members : NOBODY}
             />
           ))}
         </ul>
@@ -104,11 +114,14 @@ const Member = memo(function Member({
   member,
   isShared,
   isOwner,
+  relays,
 }: {
   readonly member: MemberView;
   readonly isShared: boolean;
   /** This person is one. */
   readonly isOwner: boolean;
+  /** The members whose devices may relay for this one's. Empty while none does, so that the row stays memoized. */
+  readonly relays: readonly MemberView[];
 }) {
   const presence = presenceOf(member);
   const isToldByDevices = presence !== 'away' && member.devices.length > 0;
@@ -131,7 +144,7 @@ const Member = memo(function Member({
         <p className={isToldByDevices ? 'visually-hidden' : 'soft small'}>{t(presence)}</p>
         <ul>
           {member.devices.map((device) => (
-            <Device key={device.deviceId} device={device} />
+            <Device key={device.deviceId} device={device} path={pathInWords(device, relays)} />
           ))}
         </ul>
       </div>
@@ -148,9 +161,8 @@ const Member = memo(function Member({
   );
 });
 
-function Device({ device }: { readonly device: DeviceView }) {
+function Device({ device, path }: { readonly device: DeviceView; readonly path: string }) {
   const { Icon, name } = DEVICE_KINDS[device.kind];
-  const path = pathInWords(device);
   return (
     <li className="details-device small" data-path={device.isThis ? 'direct' : device.path}>
       <Icon aria-hidden="true" />
@@ -176,12 +188,16 @@ function Trouble({ trouble }: { readonly trouble: NonNullable<DeviceView['troubl
   );
 }
 
-function pathInWords(device: DeviceView): string {
+function pathInWords(device: DeviceView, relays: readonly MemberView[]): string {
   if (device.isThis) return t('path.this');
 
   // It may be running, and keep other pools only.
   if (device.path === 'offline' && device.kind === 'anchor') return t('path.elsewhere');
-  const way = t(`path.${device.path}`);
+  const through = findMemberDevice(relays, device.throughDeviceId);
+  const way =
+    device.throughDeviceId === undefined
+      ? t(`path.${device.path}`)
+      : t('path.through', { device: deviceInWords(through, relays) });
   const ms = ['direct', 'relayed'].includes(device.path) ? device.roundTripMs : undefined;
   return ms === undefined ? way : t('pathWithTime', { way, ms });
 }

@@ -1,0 +1,16 @@
+import type { MemberDevice, MemberView } from '@rockpool/client-core';
+import { distinctName } from '../../ui/distinct-name.ts';
+import { t } from './texts.ts';
+
+/** `Calm Otter (Laptop)`, or `your phone`. With `members`, people of the same name are told apart. */
+export function deviceInWords(
+  device: MemberDevice | undefined,
+  members: readonly MemberView[] = [],
+): string {
+  if (device === undefined) return t('device.unknown');
+  const name = device.name ?? t('device.kind', { kind: device.kind });
+  if (device.isMine) return t('device.mine', { device: name });
+  const member = members.find(({ userId }) => userId === device.person.userId);
+  const person = member === undefined ? device.person.name : distinctName(member, members);
+  return t('device.of', { name: person, device: name });
+}
