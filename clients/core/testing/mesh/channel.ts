@@ -22,7 +22,9 @@ export class SimChannel implements Channel {
   bufferedBytes = 0;
   readonly #path: ChannelPath;
   #frames: { readonly bytes: Bytes; readonly arrivalMs: number }[] = [];
-  /** When all frames so far have left the machine. */
+  /** The bulk channels of a machine share its rate. */
+  #unsent: Bytes[] = [];
+  /** Other channels wait only for their own frames, which have left the machine at this time. */
   #sentMs = 0;
 
   constructor(path: ChannelPath, label: string, protocol: string) {
@@ -36,17 +38,37 @@ export class SimChannel implements Channel {
     const { machine, network } = this.#path;
     const bytes = machine.tamper ? machine.tamper(this.label, frame.slice()) : frame.slice();
     if (bytes === undefined) return true;
-    if (this.#frames.length === 0) machine.busyChannels++;
-    const nowMs = network.clock.nowMs();
-    const sendingMs = (bytes.length * machine.busyChannels) / machine.bytesPerMs;
-    this.#sentMs = Math.max(nowMs, this.#sentMs) + sendingMs;
-    const other = this.remote.#path.machine;
-    let arrivalMs = Math.floor(this.#sentMs) + machine.delayMs + other.delayMs;
-    while (network.dice.chance(machine.loss + other.loss)) arrivalMs += RETRANSMISSION_MS;
-    this.#frames.push({ bytes, arrivalMs });
     this.bufferedBytes += bytes.length;
-    network.clock.after(arrivalMs - nowMs, () => this.deliver());
+    if (this.label === 'bulk') {
+      if (this.#unsent.push(bytes) === 1) this.#waitForTurn();
+    } else {
+      const nowMs = network.clock.nowMs();
+      this.#sentMs = Math.max(nowMs, this.#sentMs) + bytes.length / machine.bytesPerMs;
+      this.#travel(bytes, Math.floor(this.#sentMs) - nowMs);
+    }
     return true;
+  }
+
+  #waitForTurn(): void {
+    const { machine, network } = this.#path;
+    const sendFrame = () =>
+      network.clock.after((this.#unsent[0]?.length ?? 0) / machine.bytesPerMs, () => {
+        const bytes = this.#unsent.shift();
+        if (bytes !== undefined) this.#travel(bytes, 0);
+        if (this.#unsent.length > 0) this.#waitForTurn();
+        machine.turns.shift();
+        machine.turns[0]?.();
+      });
+    if (machine.turns.push(sendFrame) === 1) sendFrame();
+  }
+
+  #travel(bytes: Bytes, sendingMs: number): void {
+    const { machine, network } = this.#path;
+    const other = this.remote ? this.remote.#path.machine : machine;
+    let tookMs = sendingMs + machine.delayMs + other.delayMs;
+    while (network.dice.chance(machine.loss + other.loss)) tookMs += RETRANSMISSION_MS;
+    this.#frames.push({ bytes, arrivalMs: network.clock.nowMs() + tookMs });
+    network.clock.after(tookMs, () => this.deliver());
   }
 
   /** Hands the other end what has arrived. */
@@ -55,7 +77,6 @@ export class SimChannel implements Channel {
     for (let next = this.#frames[0]; next && next.arrivalMs <= nowMs; next = this.#frames[0]) {
       if (this.#path.reached === undefined) return;
       this.#frames.shift();
-      if (this.#frames.length === 0) this.#path.machine.busyChannels--;
       const before = this.bufferedBytes;
       this.bufferedBytes -= next.bytes.length;
       this.remote?.events?.onMessage(next.bytes);
@@ -78,7 +99,7 @@ export class SimChannel implements Channel {
 
   /** Closes this end, and tells nobody. */
   end(): void {
-    if (this.#frames.length > 0) this.#path.machine.busyChannels--;
+    this.#unsent = [];
     this.#frames = [];
     this.events = undefined;
     this.remote = undefined;

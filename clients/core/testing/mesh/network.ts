@@ -20,8 +20,8 @@ export interface Machine {
   loss: number;
   /** Its side of a partition. */
   side: 0 | 1;
-  /** Its channels that have frames on their way, and share its rate. */
-  busyChannels: number;
+  /** Each call sends one frame of a bulk channel. The channels take turns, and the first one is sending. */
+  readonly turns: (() => void)[];
   /** Lets a bad member change what it sends, or drop it (undefined). */
   tamper: ((label: string, frame: Bytes) => Bytes | undefined) | undefined;
 }

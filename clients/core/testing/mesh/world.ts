@@ -54,7 +54,7 @@ export class World implements Surroundings {
 
   addDevice(link: Pick<Machine, 'nat' | 'delayMs' | 'bytesPerMs'> & Partial<Machine>): Device {
     const number = this.devices.size;
-    const usual = { site: number, loss: 0, side: 0 as const, busyChannels: 0, tamper: undefined };
+    const usual = { site: number, loss: 0, side: 0 as const, turns: [], tamper: undefined };
     const device = new Device({ number, ...usual, ...link }, this.#dice.split());
     this.devices.set(device.id, device);
     return device;
