@@ -8,7 +8,7 @@ import {
   blockLength,
   type ErrorCode,
 } from '@rockpool/protocol';
-import { BLOCKS_PENDING_MAX, SOURCE_SILENCE_MS } from '../limits.ts';
+import { BLOCKS_PENDING_MAX } from '../limits.ts';
 import type { Peer } from '../mesh/peer.ts';
 import type { Platform } from '../ports.ts';
 import type { Bitfield } from './bitfield.ts';
@@ -312,7 +312,7 @@ export class Download {
   checkSilence(): void {
     const now = this.#now();
     for (const source of this.#sources.values()) {
-      if (source.outstanding.size === 0 || now - source.lastActiveMs < SOURCE_SILENCE_MS) continue;
+      if (!source.isSilent(now)) continue;
       this.#cancelRequests(source);
       source.lastActiveMs = now;
       this.strike(source, 'silent');

@@ -1,9 +1,11 @@
 // A device from which a download gets blocks, and how many it is asked for at once.
 
 import {
+  BUSY_SOURCE_SILENCE_MS,
   REQUEST_QUEUE_MS,
   REQUESTS_PER_CONNECTION_MIN,
   REQUESTS_PER_SOURCE_MAX,
+  SOURCE_SILENCE_MS,
   SOURCE_STRIKES_MAX,
 } from '../limits.ts';
 import type { Peer } from '../mesh/peer.ts';
@@ -29,6 +31,13 @@ export class Source {
   /** [CLI-4] False after SOURCE_STRIKES_MAX invalid blocks of this file, and while the device rests. */
   get isUsable(): boolean {
     return this.#invalidBlocks < SOURCE_STRIKES_MAX && this.peer.score?.rests('source') !== true;
+  }
+
+  /** A request that is cancelled while it waits behind other blocks would only add one more to those. */
+  isSilent(nowMs: number): boolean {
+    const isBusy = nowMs - (this.peer.bulkMovedMs ?? Number.NEGATIVE_INFINITY) < SOURCE_SILENCE_MS;
+    const limitMs = isBusy ? BUSY_SOURCE_SILENCE_MS : SOURCE_SILENCE_MS;
+    return this.outstanding.size > 0 && nowMs - this.lastActiveMs >= limitMs;
   }
 
   /** The number of requests that may be open. It follows the source's rate. */

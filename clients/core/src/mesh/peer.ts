@@ -37,6 +37,8 @@ export interface Peer extends FileConnection {
   /** What this device has seen of the other, on any connection. */
   readonly score?: Score;
   readonly roundTripMs: number | undefined;
+  /** When blocks of any transfer or circuit were last on their way from the device. A new block waits behind those. */
+  bulkMovedMs?: number;
   close(): void;
 }
 

@@ -301,6 +301,7 @@ export class PoolMesh {
         if (!this.#onFrame(peer, frame)) handlers.onFrame(frame, via);
       },
       onBulk: (frame) => {
+        peer.bulkMovedMs = mesh.platform.clock.nowMs();
         if (!this.#circuits.onBulk(peer, frame)) handlers.onBulk(frame);
       },
       // Circuits first: this device's own uploads would fill the channel again.

@@ -52,6 +52,7 @@ export class Circuit implements Peer {
   readonly score: Score;
   readonly level = 2;
   roundTripMs: number | undefined;
+  bulkMovedMs = 0;
   readonly #host: CircuitHost;
   #finish: ((answer: CircuitAnswer) => Promise<Agreement | undefined>) | undefined;
   #senders: Record<Lane, LaneSender> | undefined;
@@ -211,6 +212,8 @@ export class Circuit implements Peer {
   #handleFrame(frame: ChannelFrame): void {
     if (frame.type === 'ping') {
       this.#bulkFramesAnnounced = frame.bulk ?? 0;
+      if (this.#bulkFramesAnnounced > (this.#receivers?.bulk.frames ?? 0))
+        this.bulkMovedMs = this.#host.platform.clock.nowMs();
       this.send({ type: 'pong', time: frame.time });
     } else if (frame.type === 'pong') {
       const tookMs = this.#host.platform.clock.nowMs() - frame.time;
