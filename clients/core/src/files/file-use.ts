@@ -15,7 +15,14 @@ import {
 
 const POOLS_STORED_MAX = 64;
 const ROW_BYTES_MAX = 16 * 1024;
-const FLAGS = ['isKept', 'isDeclined', 'isLinked', 'isOlderThanCache', 'isThroughMember'] as const;
+const FLAGS = [
+  'isKept',
+  'isDeclined',
+  'isPaused',
+  'isLinked',
+  'isOlderThanCache',
+  'isThroughMember',
+] as const;
 const rowShape = map({
   v: oneOf(1),
   flags: array(text(32), 16),
@@ -28,6 +35,8 @@ export interface FileUse {
   isKept: boolean;
   /** It was paused or deleted here, so only a request downloads it. */
   isDeclined: boolean;
+  /** The person has paused its download, so the part that is here is not deleted to make room. */
+  isPaused: boolean;
   /** Its content is the original, which the platform reads in place. */
   isLinked: boolean;
   /** A version without a cache stored it, and promised to keep it. */
@@ -59,7 +68,7 @@ export function isBetterContent(added: FileUse, known: FileUse): boolean {
 
 export function newFileUse(): FileUse {
   const flags = { isKept: false, isDeclined: false, isLinked: false, isOlderThanCache: false };
-  return { ...flags, isThroughMember: false, usedMs: 0, offers: new Map() };
+  return { ...flags, isPaused: false, isThroughMember: false, usedMs: 0, offers: new Map() };
 }
 
 export function encodeFileUse(use: FileUse): Bytes {

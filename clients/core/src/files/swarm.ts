@@ -205,6 +205,7 @@ export class Swarm {
     const { file } = fileState;
     file.wanted = false;
     file.use.isDeclined ||= isDeclined;
+    file.use.isPaused ||= isDeclined;
     this.#replace(fileState, file);
     this.#save(file);
   }
@@ -246,6 +247,7 @@ export class Swarm {
     const { file, download } = fileState;
     file.wanted = true;
     file.use.isDeclined = false;
+    file.use.isPaused = false;
     file.use.usedMs = this.#host.platform.clock.nowMs();
     this.#registry.awaited.update(fileState);
     for (const peer of fileState.connectedHolders) peer.score?.endRest('source');

@@ -99,8 +99,8 @@ export class FileCache {
     const { id, use, wanted, complete } = file;
     if (isStarting || use.isKept || swarm.runningOffer(id) !== undefined) return true;
     if (complete) return this.isUnsent(file);
-    const { state, queued, marks } = swarm.transferFacts(id) ?? {};
-    if (state === 'failed' || marks?.isPaused) return true;
+    const { state, queued } = swarm.transferFacts(id) ?? {};
+    if (state === 'failed' || use.isPaused) return true;
     return wanted && (use.usedMs > 0 || state === 'receiving' || queued === true);
   }
 
