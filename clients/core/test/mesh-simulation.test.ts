@@ -4,7 +4,8 @@ import t from 'tap';
 import { simulateMesh } from '../testing/mesh/simulate.ts';
 
 const KEPT_SEEDS: Readonly<Record<number, string>> = {
-  27: 'a requested file arrives although no neighbour has it',
+  4: 'a requested file arrives although no neighbour has it',
+  20: 'a device that has only an extra connection left cannot be reached',
 };
 
 t.test('the same seed gives the same run', async (t) => {

@@ -3,6 +3,7 @@
 
 import type { Bytes } from '@rockpool/protocol';
 import type { PathMeasurement } from '../../src/doctor/measurement.ts';
+import { PROBE_LABEL } from '../../src/mesh/path-probe.ts';
 import type { ChannelEvents, PeerConnection, PeerConnectionEvents } from '../../src/ports.ts';
 import { SimChannel } from './channel.ts';
 import type { Machine, Network } from './network.ts';
@@ -42,6 +43,11 @@ export class SimConnection implements PeerConnection {
     this.#events = events;
     this.#id = ++network.connectionsCreated;
     network.connections.set(this.#id, this);
+  }
+
+  /** False for an extra connection, which carries only blocks. */
+  get isFirst(): boolean {
+    return this.#channels.some(({ label }) => label === PROBE_LABEL);
   }
 
   async setLocalDescription() {
@@ -115,6 +121,15 @@ export class SimConnection implements PeerConnection {
     this.#peer?.checkPath();
   }
 
+  /** A NAT has forgotten the port. Only new candidates bring the path back. */
+  breakPath(): void {
+    const peer = this.#peer;
+    if (peer === undefined || this.reached === undefined) return;
+    this.#site = -1;
+    this.#pathSites = 'none';
+    peer.#pathSites = 'none';
+  }
+
   checkPath(): void {
     const peer = this.#peer;
     if (peer === undefined || this.#state === 'closed') return;
@@ -148,12 +163,12 @@ export class SimConnection implements PeerConnection {
     this.#later(HANDSHAKE_ROUND_TRIPS * 2 * (this.machine.delayMs + peer.machine.delayMs), () => {
       this.#isChecking = false;
       if (!this.#mayConnect(peer)) return;
-      const isFirst = this.#pathSites === '';
+      const isNew = this.#pathSites === '';
       this.#pathSites = `${this.machine.site} ${peer.machine.site}`;
       peer.#pathSites = `${peer.machine.site} ${this.machine.site}`;
       this.checkPath();
       peer.checkPath();
-      if (!isFirst) return;
+      if (!isNew) return;
       const [own, others] = [[...this.#channels], [...peer.#channels]];
       for (const channel of own) peer.#accept(channel);
       for (const channel of others) this.#accept(channel);

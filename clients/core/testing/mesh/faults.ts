@@ -41,6 +41,7 @@ export class Faults {
       () => each('restart', (device) => this.#restart(device)),
       () => each('another network', (device) => this.#move(device)),
       () => each('may relay or not', (device) => this.#toggleRelay(device)),
+      () => each('paths break', (device) => this.#breakPaths(device)),
       () => this.#setLoss(dice.pick([0, 0.02, 0.1])),
       () => this.#setServers(!world.servers.areUp),
       () => this.#partition(dice.pick([0, 0.1, 0.5])),
@@ -49,8 +50,15 @@ export class Faults {
     return happened;
   }
 
-  endLoss(): void {
+  /** Ends the loss. In some pools, the servers stop and paths break as the last faults. Returns what has happened. */
+  finish(): string {
     this.#setLoss(0);
+    if (!this.#dice.chance(0.2)) return 'no more loss';
+    const device = this.#dice.pick(this.#devices);
+    this.#setServers(false);
+    this.#breakPaths(device);
+    this.#changed();
+    return `no more loss; servers down; paths break: ${device}`;
   }
 
   heal(): void {
@@ -79,6 +87,12 @@ export class Faults {
     clock.after(this.#dice.between(500, 2_000), () => {
       if (programs.get(device) === program) program.mesh.networkChanged();
     });
+  }
+
+  #breakPaths({ machine }: Device): void {
+    for (const connection of this.#world.network.connections.values()) {
+      if (connection.machine === machine && this.#dice.chance(0.5)) connection.breakPath();
+    }
   }
 
   #toggleRelay(device: Device): void {

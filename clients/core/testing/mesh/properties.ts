@@ -2,8 +2,9 @@
 
 import { equalBytes } from '@rockpool/protocol';
 import { fileId } from '../../src/files/shared-file.ts';
-import { CONNECTIONS_MAX, FULL_MESH_DEVICES_MAX } from '../../src/limits.ts';
+import { CONNECTIONS_MAX, DIRECT_NEIGHBOURS_MIN, FULL_MESH_DEVICES_MAX } from '../../src/limits.ts';
 import { PARALLEL_CONNECTIONS_TOTAL_MAX } from '../../src/mesh/extra/limits.ts';
+import { Ring } from '../../src/mesh/neighbours.ts';
 import type { OfferedFile } from './device.ts';
 import type { Machine } from './network.ts';
 import type { Program } from './program.ts';
@@ -107,6 +108,29 @@ export function tooManyNeighbours(world: World): string | undefined {
   return mean > neighboursMax(world.devices.size)
     ? `a device has ${mean.toFixed(1)} neighbours on average`
     : undefined;
+}
+
+/** Holds at rest: a connection outside the skip graph stands in for missing ones, carries a circuit, or may bring a file. */
+export function needlessConnection(world: World): string | undefined {
+  const programs = new Map(world.honest().map((program) => [program.owner.id, program]));
+  const waits = (program: Program) =>
+    world.files.some((file) => file.wantedBy?.has(program.owner) && !copyOn(program, file));
+  if ([...world.programs.values()].some(waits)) return undefined;
+  const ring = new Ring();
+  for (const { id } of world.programs.keys()) ring.add(id);
+  const isDirect = ({ peers }: Program, id: string) => peers.has(id) && !peers.get(id)?.through;
+  const needs = (program: Program, other: string) => {
+    const named = ring.neighbours(program.owner.id);
+    const reached = named.filter((id) => programs.has(id) && isDirect(program, id));
+    const isRelay = [...program.peers.values()].some(({ through }) => through === other);
+    return named.includes(other) || reached.length < DIRECT_NEIGHBOURS_MIN || isRelay;
+  };
+  for (const [id, a] of programs) {
+    for (const b of [...a.peers.keys()].flatMap((other) => programs.get(other) ?? [])) {
+      if (!needs(a, b.owner.id) && !needs(b, id)) return `${a.owner} and ${b.owner} stay connected`;
+    }
+  }
+  return undefined;
 }
 
 /** Holds at all times: slow, busy and vanishing devices are not taken for ones that keep records back. */

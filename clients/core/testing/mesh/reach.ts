@@ -29,8 +29,8 @@ const arePeers: Relation = (a, b) => a.peers.has(b.owner.id) && b.peers.has(a.ow
 /** Pairs with a direct connection that carries packets. */
 function directPairs({ network }: World): Relation {
   const reached = new Map<Machine, Set<Machine | undefined>>();
-  for (const { machine, reached: other } of network.connections.values()) {
-    reached.set(machine, (reached.get(machine) ?? new Set()).add(other));
+  for (const { machine, reached: other, isFirst } of network.connections.values()) {
+    if (isFirst) reached.set(machine, (reached.get(machine) ?? new Set()).add(other));
   }
   const isDirect: Relation = (a, b) => a.peers.get(b.owner.id)?.through === undefined;
   return (a, b) =>

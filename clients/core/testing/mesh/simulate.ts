@@ -2,7 +2,6 @@
 // heals, and the pool comes to rest. The seed decides all of it.
 
 import { BLOCK_BYTES } from '@rockpool/protocol';
-import { UNWANTED_CONNECTION_MS } from '../../src/limits.ts';
 import { Dice } from './dice.ts';
 import { Faults } from './faults.ts';
 import { poolSizeOf, populate } from './population.ts';
@@ -10,6 +9,7 @@ import {
   assertHolds,
   missingFile,
   missingRecord,
+  needlessConnection,
   neighboursMax,
   tooManyConnections,
   tooManyNeighbours,
@@ -25,7 +25,7 @@ const SETTLING_MAX_MS = 10 * 60_000;
 const CHECK_EVERY_MS = 2_000;
 /** Until every program has read its store. */
 const STARTING_MS = 10_000;
-const REST_MS = UNWANTED_CONNECTION_MS + 15_000;
+const REST_MS = 60_000;
 /** Bounds for a pool at rest: copies of a record for each device, and attempts to connect for each neighbour and minute. */
 const COPIES_MAX = 1.5;
 const ATTEMPTS_MAX = 8;
@@ -72,7 +72,7 @@ class Run {
     for (const device of devices) if (this.#dice.chance(0.85)) world.start(device);
     await this.#settle('at the start');
     await this.#causeFaults();
-    this.#faults.endLoss();
+    this.#note(this.#faults.finish());
     this.#write();
     await this.#settle('while the last faults stay');
     this.#faults.heal();
@@ -178,7 +178,6 @@ class Run {
     const { counts, network, devices } = world;
     const attemptsBefore = network.connectionsCreated;
     await this.#pass(REST_MS);
-    assertHolds('connections', tooManyNeighbours(world));
     const minutes = REST_MS / 60_000;
     const attempts = (network.connectionsCreated - attemptsBefore) / minutes / devices.size;
     if (attempts > ATTEMPTS_MAX * neighboursMax(devices.size)) {
@@ -187,6 +186,11 @@ class Run {
         `at rest, a device makes ${attempts.toFixed(0)} attempts a minute`,
       );
     }
+    for (let waitedMs = 0; needlessConnection(world); waitedMs += CHECK_EVERY_MS) {
+      if (waitedMs >= SETTLING_MAX_MS) assertHolds('connections', needlessConnection(world));
+      await this.#pass(CHECK_EVERY_MS);
+    }
+    assertHolds('connections', tooManyNeighbours(world));
     const before = { ...counts };
     this.#write();
     this.#write();
