@@ -94,8 +94,10 @@ export const SPARES_TRIED_QUICKLY = 48;
 export const UNWANTED_CONNECTION_MS = 60_000;
 /** Changes of a device's connections are told to its neighbours after this time for each of them. */
 export const LINKS_DELAY_MS = 20;
-/** Signals and offers of circuits that one neighbour may send through or to this device per minute. */
-export const CARRIED_PER_MINUTE_MAX = 1_200;
+/** Signals and offers of circuits that this device passes on for one neighbour per minute. */
+export const PASSED_PER_MINUTE_MAX = 400;
+/** Those that it takes from one neighbour for itself. More, so that no single sender can use up what a relay may bring. */
+export const BROUGHT_PER_MINUTE_MAX = 2_400;
 /** How often a device in a larger mesh looks whether a requested file has no source. */
 export const LOCATE_CHECK_MS = 2_000;
 /** The longest pause between two questions for its sources. */
@@ -134,6 +136,8 @@ export const ALWAYS_ON_RELAYED_CIRCUITS_MAX = 512;
 export const RELAY_IDLE_MS = 40_000;
 /** A relay gives no credit while the next connection has this much to send. */
 export const RELAY_BUFFER_HIGH_BYTES = 512 * 1024;
+/** It accepts no new circuit to a connection that has this many blocks to send. */
+export const RELAY_BUFFER_MAX_BYTES = 2 * 1024 * 1024;
 /** What a device relays for others in a day, unless its person sets another quota. */
 export const RELAY_BYTES_PER_DAY = 5_000_000_000;
 export const PHONE_RELAY_BYTES_PER_DAY = 500_000_000;
@@ -148,10 +152,10 @@ export const STRIKE_PAUSE_MS = 3_000;
 export const REST_FIRST_MS = 30_000;
 export const REST_MAX_MS = 16 * 60_000;
 export const RESTS_KEPT_MS = 60 * 60_000;
-export const SCORED_DEVICES_MAX = 4_096;
+export const SCORES_MAX = 4_096;
 /** A device that has found a proof against another waits between this and twice this time before it reports it. */
 export const REPORT_DELAY_MS = 20_000;
-/** Reports of one device that are read in a pool. */
+/** Reports of one device about another that are read in a pool. */
 export const REPORTS_PER_DEVICE_MAX = 32;
 
 /** Above this many buffered bytes on a control channel, no further history is sent. */

@@ -159,3 +159,14 @@ t.test('[CIR-3] a circuit goes on with new keys after an hour', async (t) => {
   t.same(b.texts, ['later']);
   await stopAll(a, b, relay);
 });
+
+t.test('[CIR-4] a circuit stays open while a slow link carries many messages', async (t) => {
+  const { world, relay, a, b } = await relayedPair();
+  world.peers.links = Object.assign(new FakeLinks(), { connectionRate: 20_000 });
+  const frames = sentBy(relay);
+  const long = 'x'.repeat(30_000);
+  for (let i = 0; i < 40; i++) await a.sendText(`${i}${long}`);
+  await b.until('it has all', () => b.texts.length === 40, 300_000);
+  t.notOk(frames.some(({ type }) => type === 'circuitEnd'));
+  await stopAll(a, b, relay);
+});

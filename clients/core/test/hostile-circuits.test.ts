@@ -5,6 +5,7 @@ import { type ChannelFrame, fromHex } from '@rockpool/protocol';
 import { type CircuitOffer, encodeBulkPiece } from '@rockpool/protocol/circuit';
 import t from 'tap';
 import { RELAY_IDLE_MS } from '../src/limits.ts';
+import { relayTo } from '../src/mesh/scores.ts';
 import { userOf } from '../testing/conversation.ts';
 import { FakeLinks } from '../testing/fake-links.ts';
 import { contentHash, hashOf, untilComplete } from '../testing/files.ts';
@@ -16,6 +17,7 @@ import {
   deviceOf,
   pathTo,
   relayedPair,
+  relayPenalties,
   sentBy,
 } from '../testing/relayed-pair.ts';
 
@@ -63,10 +65,8 @@ for (const [deed, changes] of Object.entries(HOSTILE_RELAYS)) {
     await untilThrough(honest, 45_000);
     await untilComplete(b, entryId);
     t.equal(await contentHash(b, entryId), hashOf(content));
-    const penalties = (of: TestClient) =>
-      [a, b].map((it) => connectionTo(it, of).score.penalty('relay'));
-    t.ok(penalties(relay).some((penalty) => penalty > 0));
-    t.same(penalties(honest), [0, 0]);
+    t.ok(relayPenalties(relay, a, b).some((penalty) => penalty > 0));
+    t.same(relayPenalties(honest, a, b), [0, 0]);
     await stopAll(a, b, relay, honest);
   });
 }
@@ -179,5 +179,42 @@ t.test('[CIR-5] two members cannot hold endless circuits, or exceed the window',
   t.equal(pairsOf(relay), 0, 'sending without credit ends the circuit');
   t.ok(connectionTo(relay, b).bulkBufferedBytes < 1.6 * 1024 * 1024);
   t.equal(connectionTo(relay, a).score.penalty('neighbour'), 1);
+
+  // Each new circuit gets its answer ahead of the blocks that wait.
+  for (let round = 0; round < 10; round++) {
+    const next = await open();
+    for (let i = 0; i < 16; i++) toRelay.sendBulk(encodeBulkPiece(next, randomBytes(60_000)));
+    await world.time.pass(10);
+  }
+  t.ok(
+    connectionTo(relay, b).bulkBufferedBytes < 3.6 * 1024 * 1024,
+    'new circuits bring no endless credit',
+  );
   await stopAll(a, b, relay);
+});
+
+t.test('[MESH-7] a member can neither frame a relay nor keep two others apart', async (t) => {
+  const { world, relay, a, b, joinPool, untilThrough } = await relayedPair();
+  const hostile = await joinPool('strict');
+  const forger = await joinPool();
+  await forger.succeeds(forger.rockpool.setRelayQuota(0));
+  changeSent(hostile, {
+    control: (it) => (it.type === 'circuitData' ? { ...it, piece: flipped(it.piece) } : it),
+  });
+  const { score } = connectionTo(a, relay);
+  await a.until('the relay rests for that pair', () => score.rests(relayTo(deviceOf(hostile))));
+  await relay.succeeds(relay.rockpool.setRelayQuota(0));
+  await world.time.pass(100);
+  for (let i = 0; i < 30; i++) {
+    world.time.after(i * 200, () => {
+      connectionTo(forger, a).send(madeUpOffer(b, a, forger));
+      connectionTo(forger, b).send(madeUpOffer(a, b, forger));
+    });
+  }
+  await world.time.pass(100);
+  await relay.succeeds(relay.rockpool.setRelayQuota(1e9));
+  await untilThrough(relay, 2_000);
+  await world.time.pass(6_000);
+  t.same(relayPenalties(relay, a, b), [0, 0]);
+  await stopAll(a, b, relay, hostile, forger);
 });

@@ -3,10 +3,18 @@
 import { randomBytes } from 'node:crypto';
 import { fromHex } from '@rockpool/protocol';
 import t from 'tap';
-import { CARRIED_PER_MINUTE_MAX } from '../src/limits.ts';
+import { PASSED_PER_MINUTE_MAX } from '../src/limits.ts';
+import { sealSignal, signalInfo } from '../src/mesh/signal-proof.ts';
 import { join, say, threeInAPool } from '../testing/conversation.ts';
 import { stopAll, type TestClient, type TestWorld } from '../testing/index.ts';
-import { changeSent, connectionTo, deviceOf, pathTo, sentBy } from '../testing/relayed-pair.ts';
+import {
+  changeSent,
+  connectionTo,
+  deviceOf,
+  pathTo,
+  relayPenalties,
+  sentBy,
+} from '../testing/relayed-pair.ts';
 
 function countServerSignals({ cluster }: TestWorld) {
   const seen = { signals: 0 };
@@ -47,7 +55,7 @@ t.test(
     await world.time.pass(5_000);
     changeSent(a, { control: (frame) => (frame.type === 'signal' ? undefined : frame) });
     await breakAndMeet(b, c, 7_000);
-    t.ok([b, c].some((it) => connectionTo(it, a).score.penalty('relay') === 1));
+    t.ok(relayPenalties(a, b, c).includes(1));
     await stopAll(a, b, c);
   },
 );
@@ -98,6 +106,26 @@ t.test('[MESH-4] a device passes on only so many signals, and none in a circle',
   t.equal(await passedOn([idC], [idB]), 0, 'the sender must name itself');
   t.equal(await passedOn([idA, idB], [idC]), 0, 'it has been here before');
   t.equal(await passedOn(Array(12).fill(idB), [idC]), 0, 'its way is too long');
-  t.ok((await passedOn([idB], [idC], 2 * CARRIED_PER_MINUTE_MAX)) <= CARRIED_PER_MINUTE_MAX);
+  t.ok((await passedOn([idB], [idC], 2 * PASSED_PER_MINUTE_MAX)) <= PASSED_PER_MINUTE_MAX);
+  await stopAll(a, b, c);
+});
+
+t.test('[MESH-4] a made-up restart does not replace a working connection', async (t) => {
+  const { world, a, b, c } = await threeInAPool();
+  await world.time.pass(5_000);
+  // The device with the higher id answers a restart.
+  const [victim, claimed] = deviceOf(b) > deviceOf(c) ? [b, c] : [c, b];
+  const [to, from, own] = [victim, claimed, a].map((it) => a.room.device(deviceOf(it))!);
+  const pool = a.room.ref[1];
+  const restart = { type: 'restart', pool, connection: new Uint8Array(16) } as const;
+  const info = signalInfo(pool, from!.device, to!.device);
+  const body = await world.time.settled(
+    sealSignal(a.engine.platform.crypto, restart, to!.ecdh, info),
+  );
+  const before = connectionTo(victim, claimed);
+  const passed = [from!.device, own!.device];
+  connectionTo(a, victim).send({ type: 'signal', passed, ahead: [to!.device], body });
+  await world.time.pass(2_000);
+  t.ok(connectionTo(victim, claimed) === before);
   await stopAll(a, b, c);
 });

@@ -15,25 +15,25 @@ t.test('[MESH-7] three broken promises begin a rest, and each further one is lon
   const strike = async (times: number, pauseMs = STRIKE_PAUSE_MS) => {
     for (let i = 0; i < times; i++) {
       await time.pass(pauseMs);
-      score.strike('relay');
+      score.strike('neighbour');
     }
   };
   const restMs = async () => {
     const startMs = time.nowMs();
-    await time.until('the rest ends', () => !score.rests('relay'));
+    await time.until('the rest ends', () => !score.rests('neighbour'));
     return time.nowMs() - startMs;
   };
   await strike(5, 0);
-  t.equal(score.penalty('relay'), 1, 'requests that fail together count once');
+  t.equal(score.penalty('neighbour'), 1, 'requests that fail together count once');
   await strike(4, STRIKES_KEPT_MS);
-  t.equal(score.penalty('relay'), 1, 'old strikes are forgotten');
+  t.equal(score.penalty('neighbour'), 1, 'old strikes are forgotten');
   await strike(2);
-  t.same([score.rests('relay'), score.rests('source')], [true, false]);
+  t.same([score.rests('neighbour'), score.rests('source')], [true, false]);
   t.equal(await restMs(), REST_FIRST_MS);
   await strike(3);
   t.equal(await restMs(), 2 * REST_FIRST_MS);
   await time.pass(RESTS_KEPT_MS);
-  t.equal(score.penalty('relay'), 0);
+  t.equal(score.penalty('neighbour'), 0);
 });
 
 t.test('[MESH-7] a source that was silent rests, and is asked again afterwards', async (t) => {

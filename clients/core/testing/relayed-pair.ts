@@ -4,6 +4,7 @@ import { type ChannelFrame, decodeChannelFrame, encodeCbor } from '@rockpool/pro
 import { readBulkPiece } from '@rockpool/protocol/circuit';
 import type { DeviceView } from '../src/index.ts';
 import type { DeviceConnection } from '../src/mesh/device-connection.ts';
+import { relayTo } from '../src/mesh/scores.ts';
 import { type TestClient, type TestDevice, TestWorld } from './test-client.ts';
 
 export const deviceOf = ({ pool }: TestClient): string =>
@@ -20,6 +21,13 @@ export function connectionTo(client: TestClient, other: TestClient): DeviceConne
   const found = client.engine.mesh.connections().find(({ device }) => device === id);
   if (found === undefined) throw new Error('the devices have no direct connection');
   return found;
+}
+
+/** What each of two devices holds against the relay between them. */
+export function relayPenalties(relay: TestClient, a: TestClient, b: TestClient): readonly number[] {
+  const penalty = (at: TestClient, to: TestClient) =>
+    connectionTo(at, relay).score.penalty(relayTo(deviceOf(to)));
+  return [penalty(a, b), penalty(b, a)];
 }
 
 /** `a` and `b` are behind strict routers, and connected through `relay`, the owner. `joinPool` adds a device. */

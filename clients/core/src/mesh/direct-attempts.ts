@@ -25,7 +25,7 @@ import type { MeshDevice, MeshHost, MeshSelf } from './mesh-host.ts';
 import type { MinuteLimit } from './minute-limit.ts';
 import type { PeerHandlers } from './peer.ts';
 import type { RecentIds } from './recent-ids.ts';
-import type { Score } from './scores.ts';
+import { relayTo, type Score } from './scores.ts';
 import { decodeSignal, sealSignal, signalInfo, verifyDescription } from './signal-proof.ts';
 import type { Route, SignalRoutes } from './signal-routes.ts';
 import { Suspects } from './suspects.ts';
@@ -72,7 +72,7 @@ export class DirectAttempts {
 
   constructor(host: DirectAttemptsHost) {
     this.#host = host;
-    this.#suspects = new Suspects(host.mesh.platform.clock);
+    this.#suspects = new Suspects(host.mesh.platform.clock, toHex(host.remote.device));
     this.isInitiator = toHex(host.self.device) > toHex(host.remote.device);
   }
 
@@ -140,7 +140,8 @@ export class DirectAttempts {
     const { routes, remote } = this.#host;
     const last = this.#route?.way ?? 'server';
     const isLastLost = this.#unanswered > 0;
-    if (isLastLost && last !== 'server') this.#suspects.add(last.first);
+    if (isLastLost && last !== 'server' && last.first.device !== toHex(remote.device))
+      this.#suspects.add(last.first);
     this.hasFailed ||= isLastLost;
     const isTrusted = back === 'server' || !isLastLost || last === 'server';
     this.#take((isTrusted ? back : undefined) ?? routes.choose(remote.device, this.#unanswered));
@@ -271,7 +272,8 @@ export class DirectAttempts {
     const isNew = (held?: DeviceConnection) =>
       held !== undefined && this.#nowMs() - held.createdMs < RESTART_AFTER_MS;
     // Nobody signs a `restart`, so the member who brought it may have made it up.
-    if (back !== 'server' && back.first.score?.rests('relay')) return;
+    const role = relayTo(toHex(this.#host.remote.device));
+    if (back !== 'server' && (this.active !== undefined || back.first.score?.rests(role))) return;
     if (!this.isInitiator || isNew(this.active) || isNew(this.pending)) return;
     if (!this.#isOfferAllowed()) return;
     this.#begin(back);

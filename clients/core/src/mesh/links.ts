@@ -5,6 +5,7 @@ import { type ChannelFrame, toHex } from '@rockpool/protocol';
 import type { MeshDevice } from './mesh-host.ts';
 import { isCloser } from './next-hops.ts';
 import type { Peer } from './peer.ts';
+import { relayTo } from './scores.ts';
 
 interface Said {
   readonly devices: ReadonlySet<string>;
@@ -51,8 +52,8 @@ export class Links {
       (peer.roundTripMs ?? 0) +
       KIND_COST_MS[kindOf(peer.device)] +
       (peer.relayed ? TURN_COST_MS : 0) +
-      (peer.score?.penalty('relay') ?? 0) * STRIKE_COST_MS;
-    return this.#usable()
+      (peer.score?.penalty(relayTo(device)) ?? 0) * STRIKE_COST_MS;
+    return this.#usableTo(device)
       .filter((peer) => this.#said.get(peer)?.devices.has(device))
       .sort((a, b) => cost(a) - cost(b));
   }
@@ -68,7 +69,7 @@ export class Links {
    */
   towards(target: string, passed: readonly string[]): Peer | undefined {
     let best: { peer: Peer; device: string } | undefined;
-    for (const peer of this.#usable()) {
+    for (const peer of this.#usableTo(target)) {
       if (passed.includes(peer.device)) continue;
       for (const device of [peer.device, ...(this.#said.get(peer)?.devices ?? [])]) {
         if (passed.includes(device)) continue;
@@ -78,7 +79,7 @@ export class Links {
     return best?.peer;
   }
 
-  #usable(): readonly Peer[] {
-    return [...this.#said.keys()].filter((peer) => peer.score?.rests('relay') !== true);
+  #usableTo(device: string): readonly Peer[] {
+    return [...this.#said.keys()].filter((peer) => peer.score?.rests(relayTo(device)) !== true);
   }
 }

@@ -3,9 +3,10 @@
 import { type Bytes, type Ref, type ServerFrame, toHex } from '@rockpool/protocol';
 import {
   ALWAYS_ON_CONNECTIONS_MAX,
-  CARRIED_PER_MINUTE_MAX,
+  BROUGHT_PER_MINUTE_MAX,
   CONNECTIONS_MAX,
   OFFERS_PER_MINUTE_MAX,
+  PASSED_PER_MINUTE_MAX,
 } from '../limits.ts';
 import type { Relaying } from '../pool-view.ts';
 import { Relay } from './circuits/relay.ts';
@@ -41,7 +42,8 @@ export class Mesh {
       signals: new SignalQueues(),
       usedIds: new RecentIds(),
       offerLimit: new MinuteLimit(clock, OFFERS_PER_MINUTE_MAX),
-      carriedLimit: new MinuteLimit(clock, CARRIED_PER_MINUTE_MAX),
+      passedLimit: new MinuteLimit(clock, PASSED_PER_MINUTE_MAX),
+      broughtLimit: new MinuteLimit(clock, BROUGHT_PER_MINUTE_MAX),
       hasRoom: () => this.#targets().length < max,
     };
   }

@@ -4,6 +4,7 @@
 import {
   type Bytes,
   type ChannelFrame,
+  equalBytes,
   fromHex,
   type Head,
   LEVEL,
@@ -27,7 +28,7 @@ import { NeighbourChoice } from './neighbour-choice.ts';
 import { OnlineDevices } from './online-devices.ts';
 import type { Peer, PeerHandlers } from './peer.ts';
 import type { RecentIds } from './recent-ids.ts';
-import type { Scores } from './scores.ts';
+import { relayTo, type Scores } from './scores.ts';
 import type { SignalQueues } from './signal-queues.ts';
 import { type Route, SignalRoutes } from './signal-routes.ts';
 import { type DevicePath, Target } from './target.ts';
@@ -40,7 +41,8 @@ export interface MeshParts {
   readonly signals: SignalQueues;
   readonly usedIds: RecentIds;
   readonly offerLimit: MinuteLimit;
-  readonly carriedLimit: MinuteLimit;
+  readonly passedLimit: MinuteLimit;
+  readonly broughtLimit: MinuteLimit;
   /** Whether there may be one more connection. */
   hasRoom(): boolean;
 }
@@ -59,6 +61,7 @@ export class PoolMesh {
   readonly #sources: DistantSources;
   /** The last `links` frame that each connection got, as a text. */
   readonly #told = new WeakMap<Peer, string>();
+  #wanted: ReadonlySet<string> = new Set();
   #cancelLinks: (() => void) | undefined;
   #cancelUpdate: (() => void) | undefined;
   #isStopped = false;
@@ -80,6 +83,7 @@ export class PoolMesh {
       ...{ self: self.device, links },
       peerOf: (other) => current(targets.get(other)?.peer),
       carriersTo: (other) => this.#carriersTo(other),
+      isChosen: (other) => this.#choice.has(other),
       isServerOnline: () => mesh.isServerOnline(),
       sendThroughServer: (to, body) => mesh.sendSignal(pool, to, body),
       onSignal: (from, body, back) => this.onSignal(toHex(from), body, back),
@@ -96,7 +100,8 @@ export class PoolMesh {
       ...{ ...parts, self: id },
       directTo: (other) => current(targets.get(other)?.direct.active),
       onOffer: (relay, offer) => {
-        const target = relay.score?.rests('relay') ? undefined : this.#target(toHex(offer.from));
+        const from = toHex(offer.from);
+        const target = relay.score?.rests(relayTo(from)) ? undefined : this.#target(from);
         target?.circuit.onOffer(relay, offer);
         return target !== undefined;
       },
@@ -144,6 +149,7 @@ export class PoolMesh {
       ...this.#sources.wanted().filter(isKnown),
     ]);
     const wanted = new Set([...needed, ...choice.spares]);
+    this.#wanted = wanted;
     for (const target of [...this.targets.values()]) {
       const { id } = target;
       if (wanted.has(id)) target.neededMs = mesh.platform.clock.nowMs();
@@ -160,7 +166,10 @@ export class PoolMesh {
       if (target?.direct.connectIfIdle()) changed.add(id);
       target?.wantCircuit(needed.has(id) ? delayMs : undefined);
     }
-    if ([...this.targets.keys()].some((id) => !wanted.has(id))) this.#updateLater();
+    // Unwanted connections expire, and may leave room for wanted ones.
+    const isSettled =
+      this.targets.size === wanted.size && [...wanted].every((id) => this.targets.has(id));
+    if (!isSettled) this.#updateLater();
     this.tellLinksSoon();
     mesh.onChanged(pool, changed);
   }
@@ -184,8 +193,9 @@ export class PoolMesh {
   onSignal(from: string, body: Bytes, back: Route, before?: () => Promise<void>): void {
     this.#parts.signals.add(`${toHex(this.#pool[1])}/${from}`, async () => {
       await before?.();
-      await this.#target(from)?.direct.onSignal(body, back);
-      if (!this.#choice.has(from)) this.#updateLater();
+      const target = this.#target(from);
+      await target?.direct.onSignal(body, back);
+      if (target !== undefined) this.#removeIfIdle(target);
     });
   }
 
@@ -275,7 +285,17 @@ export class PoolMesh {
     target.close();
   }
 
-  #onChanged({ id, peer }: Target): void {
+  /** A signal or an offer that began nothing must not take the place of a connection. */
+  #removeIfIdle(target: Target): void {
+    const { id, peer, direct, circuit } = target;
+    if (this.#wanted.has(id) || this.targets.get(id) !== target) return;
+    if (peer || direct.pending || circuit.isOpening) this.#updateLater();
+    else this.#remove(target);
+  }
+
+  #onChanged(target: Target): void {
+    const { id, peer } = target;
+    this.#removeIfIdle(target);
     if (peer !== undefined && peer.level < LEVEL && this.online.markOlder(id)) this.update();
     this.#parts.mesh.onChanged(this.#pool, [id]);
   }
@@ -293,7 +313,6 @@ export class PoolMesh {
     };
     markNeeded();
     this.tellLinksSoon();
-    if (!this.#choice.has(target.id)) this.#updateLater();
     return {
       ...handlers,
       onFrame: (frame, via) => {
@@ -303,6 +322,10 @@ export class PoolMesh {
       onBulk: (frame) => {
         peer.bulkMovedMs = mesh.platform.clock.nowMs();
         if (!this.#circuits.onBulk(peer, frame)) handlers.onBulk(frame);
+      },
+      onBulkOpen: () => {
+        this.#offerCircuits();
+        handlers.onBulkOpen();
       },
       // Circuits first: this device's own uploads would fill the channel again.
       onBulkDrained: () => {
@@ -324,8 +347,11 @@ export class PoolMesh {
 
   /** False if the frame is not for the mesh. */
   #onFrame(peer: Peer, frame: ChannelFrame): boolean {
-    const isCarried = frame.type === 'signal' || frame.type === 'circuitOffer';
-    if (isCarried && !this.#parts.carriedLimit.allows(peer.device)) return true;
+    if (frame.type === 'signal' || frame.type === 'circuitOffer') {
+      const to = frame.type === 'signal' ? frame.ahead.at(-1) : frame.to;
+      const isBrought = to !== undefined && equalBytes(to, this.#self.device);
+      if (!this.#parts[isBrought ? 'broughtLimit' : 'passedLimit'].allows(peer.device)) return true;
+    }
     if (frame.type === 'links') {
       this.#links.set(peer, frame);
       // In a large pool, what neighbours say changes no choice of neighbours.
@@ -333,8 +359,10 @@ export class PoolMesh {
       else this.update();
       this.#offerCircuits();
     } else if (frame.type === 'signal') this.#routes.onFrame(peer, frame);
-    else if (frame.type === 'locate') this.#sources.onLocate(peer, frame);
-    else if (!('circuit' in frame)) return false;
+    else if (frame.type === 'locate') {
+      if (this.#parts.mesh.device(this.#pool, toHex(frame.from)))
+        this.#sources.onLocate(peer, frame);
+    } else if (!('circuit' in frame)) return false;
     else if (peer.through === undefined) this.#circuits.onFrame(peer, frame);
     return true;
   }

@@ -5,15 +5,18 @@ import {
   REST_FIRST_MS,
   REST_MAX_MS,
   RESTS_KEPT_MS,
-  SCORED_DEVICES_MAX,
+  SCORES_MAX,
   STRIKE_PAUSE_MS,
   STRIKES_KEPT_MS,
   STRIKES_MAX,
 } from '../limits.ts';
 import type { Clock } from '../ports.ts';
 
-/** A `source` sends blocks, a `relay` carries circuits and signals, and a `neighbour` passes records on. */
-export type Role = 'source' | 'relay' | 'neighbour';
+/** A `source` sends blocks, a `neighbour` passes records on, and a relay carries circuits and signals. */
+export type Role = 'source' | 'neighbour' | `relay to ${string}`;
+
+/** A relay has a score for each device (hex) behind it. That device can cause strikes too, and must not harm other pairs. */
+export const relayTo = (device: string): Role => `relay to ${device}`;
 
 export interface Score {
   /** The device has broken a promise. */
@@ -36,7 +39,8 @@ interface Tally {
 export class Scores {
   readonly #clock: Clock;
   readonly #onRestChanged: (device: string) => void;
-  readonly #tallies = new Map<string, Partial<Record<Role, Tally>>>();
+  /** By `keyOf`. */
+  readonly #tallies = new Map<string, Tally>();
 
   /** `onRestChanged` is called with a device (hex) soon after its rest has begun, and when it ends. */
   constructor(clock: Clock, onRestChanged: (device: string) => void) {
@@ -48,18 +52,18 @@ export class Scores {
     return {
       strike: (role) => this.#strike(device, role),
       penalty: (role) => {
-        const tally = this.#tallies.get(device)?.[role];
+        const tally = this.#tallies.get(keyOf(device, role));
         if (tally === undefined) return 0;
         this.#forgetOld(tally);
         return tally.strikesMs.length + tally.rests * STRIKES_MAX;
       },
-      rests: (role) => this.#tallies.get(device)?.[role]?.cancelRest !== undefined,
+      rests: (role) => this.#tallies.get(keyOf(device, role))?.cancelRest !== undefined,
       endRest: (role) => this.#endRest(device, role),
     };
   }
 
   stop(): void {
-    for (const device of this.#tallies.keys()) this.#forget(device);
+    for (const key of this.#tallies.keys()) this.#forget(key);
   }
 
   #strike(device: string, role: Role): void {
@@ -78,7 +82,7 @@ export class Scores {
   }
 
   #endRest(device: string, role: Role): void {
-    const tally = this.#tallies.get(device)?.[role];
+    const tally = this.#tallies.get(keyOf(device, role));
     if (tally?.cancelRest === undefined) return;
     tally.cancelRest();
     tally.cancelRest = undefined;
@@ -92,16 +96,22 @@ export class Scores {
   }
 
   #tallyOf(device: string, role: Role): Tally {
-    const tallies = this.#tallies.get(device) ?? {};
-    this.#tallies.set(device, tallies);
+    const key = keyOf(device, role);
+    const tally = this.#tallies.get(key) ?? {
+      strikesMs: [],
+      lastStrikeMs: Number.NEGATIVE_INFINITY,
+      rests: 0,
+    };
+    this.#tallies.set(key, tally);
     const [oldest = ''] = this.#tallies.keys();
-    if (this.#tallies.size > SCORED_DEVICES_MAX) this.#forget(oldest);
-    tallies[role] ??= { strikesMs: [], lastStrikeMs: Number.NEGATIVE_INFINITY, rests: 0 };
-    return tallies[role];
+    if (this.#tallies.size > SCORES_MAX) this.#forget(oldest);
+    return tally;
   }
 
-  #forget(device: string): void {
-    for (const tally of Object.values(this.#tallies.get(device) ?? {})) tally.cancelRest?.();
-    this.#tallies.delete(device);
+  #forget(key: string): void {
+    this.#tallies.get(key)?.cancelRest?.();
+    this.#tallies.delete(key);
   }
 }
+
+const keyOf = (device: string, role: Role) => `${device} ${role}`;

@@ -22,6 +22,8 @@ export interface SignalRoutesHost {
   peerOf(device: string): Peer | undefined;
   /** The neighbours that are connected with a device (hex), the best first. */
   carriersTo(device: string): readonly Peer[];
+  /** Whether this device has chosen the other (hex) as a neighbour. */
+  isChosen(device: string): boolean;
   isServerOnline(): boolean;
   sendThroughServer(to: Bytes, body: Bytes): Promise<void>;
   /** `back` is the way on which the signal came, reversed. */
@@ -45,6 +47,8 @@ export class SignalRoutes {
     if (isOnline && peer !== undefined && peer.through === undefined) return 'server';
     if (isOnline && unanswered % 2 === 1) return 'server';
     if (peer?.through !== undefined) return { first: peer, ahead: [to] };
+    // No member must learn who fetches a whispered file.
+    if (isOnline && !this.#host.isChosen(id)) return 'server';
     const carriers = this.#host.carriersTo(id);
     const turn = isOnline ? Math.floor(unanswered / 2) : unanswered;
     const carrier = carriers[turn % carriers.length];

@@ -3,15 +3,19 @@
 
 import type { Clock } from '../ports.ts';
 import type { Peer } from './peer.ts';
+import { relayTo } from './scores.ts';
 
 const SUSPICION_MS = 30_000;
 
 export class Suspects {
   readonly #clock: Clock;
+  readonly #device: string;
   #suspects: readonly { readonly relay: Peer; readonly sinceMs: number }[] = [];
 
-  constructor(clock: Clock) {
+  /** `device` (hex) is the one behind the relays. */
+  constructor(clock: Clock, device: string) {
     this.#clock = clock;
+    this.#device = device;
   }
 
   add(relay: Peer): void {
@@ -22,7 +26,7 @@ export class Suspects {
   /** The device has answered; `through` is the relay (hex) that has brought the answer, if any. */
   onAnswer(through: string | undefined): void {
     for (const { relay } of this.#recent())
-      if (relay.device !== through) relay.score?.strike('relay');
+      if (relay.device !== through) relay.score?.strike(relayTo(this.#device));
     this.#suspects = [];
   }
 

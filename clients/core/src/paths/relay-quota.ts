@@ -60,8 +60,10 @@ export class RelayQuota {
     this.#saveCount();
   }
 
+  /** Whoever gets `false` is told when that changes. */
   get mayRelay(): boolean {
-    return this.view().pause === undefined;
+    this.check();
+    return this.#mayRelay;
   }
 
   view(): Omit<Relaying, 'pairs'> {

@@ -1,6 +1,6 @@
 // [REC-14] Passes proofs against a device on to the pool's owners, as `report` records, and checks those of others.
 
-import { type Bytes, fromHex } from '@rockpool/protocol';
+import { type Bytes, fromHex, toHex } from '@rockpool/protocol';
 import { REPORT_DELAY_MS, REPORTS_PER_DEVICE_MAX } from '../limits.ts';
 import { deviceOf, type HeldRecord } from '../messages/device-log.ts';
 import type { RecordsResult } from '../messages/pool-log-host.ts';
@@ -23,14 +23,13 @@ export interface ReportsHost {
 
 export class Reports {
   readonly #host: ReportsHost;
-  /** By the claim's id. */
-  readonly #proven = new Map<string, Claim>();
+  readonly #proven: Claim[] = [];
   /** Claims about devices whose chains are not read yet. */
   #unchecked: readonly Claim[] = [];
-  /** The seqs of the reports that were read, by their log. */
+  /** The places of the reports that were read, by reporter and signer. */
   readonly #read = new Map<string, Set<string>>();
-  /** What this device has found, by the claim's id; each cancels the writing of its report. */
-  readonly #found = new Map<string, () => void>();
+  /** What this device has found and not yet reported, by the claim's id. */
+  readonly #found = new Map<string, { readonly signer: string; cancel(): void }>();
   #isStopped = false;
 
   constructor(host: ReportsHost) {
@@ -39,23 +38,25 @@ export class Reports {
 
   stop(): void {
     this.#isStopped = true;
-    for (const cancel of this.#found.values()) cancel();
+    for (const { cancel } of this.#found.values()) cancel();
   }
 
-  /** The proven claims against devices that may still write. */
+  /** One proven claim for each fault of a device that may still write. */
   current(): readonly Claim[] {
-    return [...this.#proven.values()].filter((claim) => this.#counts(claim));
+    const counting = this.#proven.filter((claim) => this.#counts(claim));
+    return [...new Map(counting.map((claim) => [claim.id, claim])).values()];
   }
 
   /** Reads a record of any kind. */
   add(record: HeldRecord): void {
     const body = record.header.kind === 'report' ? secondBodyOf(record) : undefined;
     if (body?.kind !== 'report') return;
-    const reporter = deviceOf(record.logKey);
+    const signer = toHex(body.signer);
+    const key = `${deviceOf(record.logKey)}/${this.#host.members.device(signer) ? signer : ''}`;
     const place = `${record.logKey}/${record.header.seq}`;
-    const read = this.#read.get(reporter) ?? new Set();
+    const read = this.#read.get(key) ?? new Set();
     if (read.has(place) || read.size >= REPORTS_PER_DEVICE_MAX) return;
-    this.#read.set(reporter, read.add(place));
+    this.#read.set(key, read.add(place));
     const claim = claimOf(this.#host.pool, body);
     if (claim !== undefined) this.#check(claim);
   }
@@ -81,14 +82,26 @@ export class Reports {
     const claim = claimOf(pool, proof);
     if (claim === undefined || claim.signer === device || this.#found.has(claim.id)) return;
     if (!(await this.#isSigned(claim)) || this.#isStopped || this.#found.has(claim.id)) return;
-    if (this.#found.size >= REPORTS_PER_DEVICE_MAX) return;
+    if (this.#isReported(claim) || this.#written(claim.signer) >= REPORTS_PER_DEVICE_MAX) return;
     // A device that was restored from a backup repairs its log meanwhile. The random part lets one finder write first.
     const [spread = 0] = platform.random.bytes(1);
     const delayMs = Math.round(REPORT_DELAY_MS * (1 + spread / 256));
     const cancel = platform.clock.after(delayMs, () => {
-      if (!this.#proven.has(claim.id) && this.#counts(claim)) writeReport(proof).catch(() => {});
+      this.#found.delete(claim.id);
+      if (!this.#isReported(claim) && this.#counts(claim)) writeReport(proof).catch(() => {});
     });
-    this.#found.set(claim.id, cancel);
+    this.#found.set(claim.id, { signer: claim.signer, cancel });
+  }
+
+  /** The reports about a device (hex) that this one has written or is about to write. */
+  #written(signer: string): number {
+    const written = this.#read.get(`${this.#host.device}/${signer}`)?.size ?? 0;
+    return written + [...this.#found.values()].filter((it) => it.signer === signer).length;
+  }
+
+  /** A fault that was repaired must not hide a later one in the same log. */
+  #isReported({ id }: Claim): boolean {
+    return this.#proven.some((claim) => claim.id === id && this.#counts(claim));
   }
 
   #check(claim: Claim): void {
@@ -97,8 +110,8 @@ export class Reports {
       return;
     }
     void this.#isSigned(claim).then((isSigned) => {
-      if (!isSigned || this.#proven.has(claim.id)) return;
-      this.#proven.set(claim.id, claim);
+      if (!isSigned) return;
+      this.#proven.push(claim);
       this.#host.changed();
     });
   }

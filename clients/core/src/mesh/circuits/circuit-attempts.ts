@@ -1,7 +1,7 @@
 // [CIR-1] Keeps one circuit to a device while there is no direct connection to it: chooses the relay, and another one after a
 // failure.
 
-import { type Bytes, fromHex, type Head, type Ref } from '@rockpool/protocol';
+import { type Bytes, fromHex, type Head, type Ref, toHex } from '@rockpool/protocol';
 import type { CircuitOffer } from '@rockpool/protocol/circuit';
 import {
   CIRCUIT_ANSWER_MS,
@@ -12,7 +12,7 @@ import {
 import { backoffMs } from '../../session/backoff.ts';
 import type { MeshDevice, MeshHost, MeshSelf } from '../mesh-host.ts';
 import type { Peer, PeerHandlers } from '../peer.ts';
-import type { Score } from '../scores.ts';
+import { relayTo, type Score } from '../scores.ts';
 import { Suspects } from '../suspects.ts';
 import { Circuit, type CircuitFault } from './circuit.ts';
 import type { PoolCircuits } from './pool-circuits.ts';
@@ -50,7 +50,7 @@ export class CircuitAttempts {
 
   constructor(host: CircuitAttemptsHost) {
     this.#host = host;
-    this.#suspects = new Suspects(host.mesh.platform.clock);
+    this.#suspects = new Suspects(host.mesh.platform.clock, toHex(host.remote.device));
   }
 
   get isOpening(): boolean {
@@ -67,7 +67,7 @@ export class CircuitAttempts {
 
   /** To be called when a relay may have become available. */
   offerIfDue(): void {
-    if (this.#delayMs === undefined || this.#cancelPause || this.#all.size > 0) return;
+    if (this.#delayMs === undefined || this.#cancelPause || this.#hasCircuit()) return;
     const failuresOf = ({ device }: Peer) => this.#failures.get(device) ?? 0;
     const [relay] = this.#host.relays().toSorted((a, b) => failuresOf(a) - failuresOf(b));
     const via = relay && fromHex(relay.device);
@@ -96,6 +96,11 @@ export class CircuitAttempts {
     this.want(undefined);
     this.#cancelOverlap?.();
     this.#closeAllBut(undefined);
+  }
+
+  /** Offers that came from a relay do not count before they open, because it may have made them up. */
+  #hasCircuit(): boolean {
+    return [...this.#all].some(([circuit, { isOwn }]) => isOwn || circuit.wasOpened);
   }
 
   #closeAllBut(kept: Circuit | undefined): void {
@@ -150,20 +155,24 @@ export class CircuitAttempts {
   }
 
   #onClosed(circuit: Circuit, fault: CircuitFault | undefined): void {
-    const { circuits, mesh } = this.#host;
     const held = this.#all.get(circuit);
     this.#all.delete(circuit);
-    circuits.delete(circuit);
+    this.#host.circuits.delete(circuit);
     if (this.active === circuit) this.active = undefined;
-    if (fault === 'changed') circuit.relay.score?.strike('relay');
+    if (fault === 'changed') circuit.relay.score?.strike(relayTo(circuit.device));
     else if (fault === 'silent') this.#suspects.add(circuit.relay);
-    if (held === undefined || this.#ageMs(held) > LASTING_MS) this.#failures.clear();
-    const failures = this.#failures.get(circuit.through) ?? 0;
-    this.#failures.set(circuit.through, failures + 1);
-    const range = { firstMs: CONNECT_RETRY_FIRST_MS, maxMs: CONNECT_RETRY_MAX_MS };
-    if (this.#delayMs !== undefined)
-      this.#offerAfter(backoffMs(range, failures, mesh.platform.random));
+    if (held !== undefined && (held.isOwn || circuit.wasOpened))
+      this.#tryAgain(circuit, this.#ageMs(held));
     this.#host.onChanged();
+  }
+
+  #tryAgain({ through }: Circuit, lastedMs: number): void {
+    if (lastedMs > LASTING_MS) this.#failures.clear();
+    const failures = this.#failures.get(through) ?? 0;
+    this.#failures.set(through, failures + 1);
+    const range = { firstMs: CONNECT_RETRY_FIRST_MS, maxMs: CONNECT_RETRY_MAX_MS };
+    const pauseMs = backoffMs(range, failures, this.#host.mesh.platform.random);
+    if (this.#delayMs !== undefined) this.#offerAfter(pauseMs);
   }
 
   #ageMs({ sinceMs }: { readonly sinceMs: number }): number {

@@ -41,6 +41,7 @@ export interface CircuitHost extends Ends {
 }
 
 const SILENT_PINGS_MAX = CIRCUIT_SILENCE_MS / CIRCUIT_PING_MS;
+const PROGRESS_BYTES = 16 * 1024;
 
 export class Circuit implements Peer {
   readonly id: Bytes;
@@ -63,6 +64,8 @@ export class Circuit implements Peer {
   /** Pings since the last sign of progress on each lane. */
   readonly #silentPings: Record<Lane, number> = { control: 0, bulk: 0 };
   #bulkFramesAnnounced = 0;
+  /** On the control lane, since the last ping. */
+  #movedBytes = 0;
 
   constructor(id: Bytes, host: CircuitHost) {
     this.id = id;
@@ -72,12 +75,22 @@ export class Circuit implements Peer {
     this.device = toHex(host.remote.device);
     this.user = toHex(host.remote.user[1]);
     this.through = host.relay.device;
-    this.score = host.score;
+    this.score = {
+      ...host.score,
+      // While pings get no answer, the relay may be the one that fails.
+      strike: (role) => {
+        if (this.#silentPings.control <= 1) host.score.strike(role);
+      },
+    };
     this.#cancelTimer = host.platform.clock.after(CIRCUIT_ANSWER_MS, () => this.close('silent'));
   }
 
+  get wasOpened(): boolean {
+    return this.#handlers !== undefined;
+  }
+
   get isOpen(): boolean {
-    return this.#handlers !== undefined && !this.#isClosed;
+    return this.wasOpened && !this.#isClosed;
   }
 
   get relayed(): boolean {
@@ -109,7 +122,7 @@ export class Circuit implements Peer {
   answer(offer: CircuitOffer): void {
     this.#step(async () => {
       const answered = await answerOffer(this.#host, offer);
-      if (answered === undefined || this.#isClosed) return this.close();
+      if (answered === undefined || this.#isClosed) return this.close('changed');
       this.#createLanes(answered.agreement);
       this.relay.send(answered.answer);
     });
@@ -132,6 +145,7 @@ export class Circuit implements Peer {
   }
 
   onCredit(lane: Lane, bytes: number): void {
+    if (lane === 'control' && this.controlBufferedBytes > 0) this.#onBacklogMoved(bytes);
     this.#senders?.[lane].onCredit(bytes);
   }
 
@@ -204,9 +218,16 @@ export class Circuit implements Peer {
       this.#handlers?.onBulk(bytes);
       return;
     }
+    this.#onBacklogMoved(bytes.length);
     const decoded = readChannelFrame(bytes);
     if (decoded.ok) this.#handleFrame(decoded.value);
     else if (decoded.code !== 'PROTOCOL_UNKNOWN_FRAME') this.close();
+  }
+
+  /** On a slow link, pings wait behind a long history. Then its progress counts as their answer. */
+  #onBacklogMoved(bytes: number): void {
+    this.#movedBytes += bytes;
+    if (this.#movedBytes >= PROGRESS_BYTES) this.#silentPings.control = 0;
   }
 
   #handleFrame(frame: ChannelFrame): void {
@@ -228,6 +249,7 @@ export class Circuit implements Peer {
   #ping(): void {
     if (this.#isClosed) return;
     const silent = this.#silentPings;
+    this.#movedBytes = 0;
     if ((this.#receivers?.bulk.frames ?? 0) >= this.#bulkFramesAnnounced) silent.bulk = 0;
     if (Math.max(silent.control++, silent.bulk++) >= SILENT_PINGS_MAX) {
       this.close('silent');

@@ -30,11 +30,11 @@ export class PoolCircuits {
 
   add(circuit: Circuit): void {
     this.#circuits.set(toHex(circuit.id), circuit);
-    this.#host.usedIds.add(circuit.id);
   }
 
   delete(circuit: Circuit): void {
     this.#circuits.delete(toHex(circuit.id));
+    if (circuit.wasOpened) this.#host.usedIds.add(circuit.id);
   }
 
   /** `peer` is a direct connection. */

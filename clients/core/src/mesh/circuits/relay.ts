@@ -13,6 +13,7 @@ import {
   ALWAYS_ON_RELAYED_CIRCUITS_MAX,
   CIRCUITS_PER_NEIGHBOUR_MAX,
   RELAY_BUFFER_HIGH_BYTES,
+  RELAY_BUFFER_MAX_BYTES,
   RELAY_IDLE_MS,
   RELAYED_CIRCUITS_MAX,
 } from '../../limits.ts';
@@ -62,7 +63,7 @@ export class Relay {
     const id = offer.circuit;
     for (const held of this.#of(from)) if (held.ends[1].peer === to) this.#end(held);
     const isValid = to !== undefined && to !== from && toHex(offer.from) === from.device;
-    if (!isValid || !this.#hasRoom(from) || this.#circuits.has(toHex(id))) {
+    if (!isValid || !this.#hasRoom(from, to) || this.#circuits.has(toHex(id))) {
       from.send({ type: 'circuitEnd', circuit: id });
       return;
     }
@@ -116,7 +117,10 @@ export class Relay {
     for (const relayed of peer ? this.#of(peer) : [...this.#circuits.values()]) this.#end(relayed);
   }
 
-  #hasRoom(from: Peer): boolean {
+  #hasRoom(from: Peer, to: Peer): boolean {
+    // Each new circuit brings new credit, whatever its predecessors have left in the buffers.
+    if (to.bulkBufferedBytes > RELAY_BUFFER_MAX_BYTES) return false;
+    if (to.controlBufferedBytes > RELAY_BUFFER_HIGH_BYTES) return false;
     const { platform, relayQuota } = this.#host;
     const isAlwaysOn = platform.deviceKind === 'anchor';
     const max = isAlwaysOn ? ALWAYS_ON_RELAYED_CIRCUITS_MAX : RELAYED_CIRCUITS_MAX;
