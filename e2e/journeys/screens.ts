@@ -13,6 +13,7 @@ import {
 import type { BrowserTest, Journey } from '../kit/journey.ts';
 import { linkFaults, newMessagesFaults, poolListFaults } from '../kit/layout-checks.ts';
 import { ownDeviceFaults } from '../kit/own-device-screens.ts';
+import { reachingFaults } from '../kit/reaching-screens.ts';
 import {
   jumpWhileOlderArrive,
   keepScrollPosition,
@@ -102,6 +103,7 @@ const DIALOGS: readonly DialogCase[] = [
   { name: 'rename', title: 'Rename this pool', buttons: ['Members and files', 'Rename this pool'] },
   { name: 'folder', title: 'Island', scene: 'files', buttons: ['Show the files'] },
   { name: 'storage', title: 'Storage for files', buttons: ['All pools', 'Storage for files'] },
+  { name: 'reports', title: 'Reports', scene: 'reaching', buttons: ['See why'] },
   { name: 'search', title: 'Search', buttons: ['Search this pool'] },
   { name: 'marked', title: /^Pinned/, scene: 'marked', buttons: ['1 to confirm'] },
   {
@@ -181,6 +183,9 @@ async function testScreens(
   });
   await test.step(`own devices, ${appearance.name}, ${width} px`, async () => {
     assert.deepEqual(await ownDeviceFaults(visit, takeScreenshot), []);
+  });
+  await test.step(`relaying and reports, ${appearance.name}, ${width} px`, async () => {
+    assert.deepEqual(await reachingFaults(visit, takeScreenshot), []);
   });
   await test.step(`links and new messages, ${appearance.name}, ${width} px`, async () => {
     assert.deepEqual([...(await linkFaults(visit)), ...(await newMessagesFaults(visit))], []);

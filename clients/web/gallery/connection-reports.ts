@@ -43,6 +43,14 @@ const direct: MeasuredPeer = {
   lost: 0.02,
   elapsedMs: 3_000,
 };
+const through: MeasuredPeer = {
+  ...leo,
+  pools,
+  path: 'relayed',
+  through: { ...ada, name: 'Laptop', person: { ...ada.person, userId: 'b2' }, isMine: false },
+  roundTripMs: 64,
+  elapsedMs: 3_000,
+};
 const unreachable: MeasuredPeer = {
   ...leo,
   pools,
@@ -62,7 +70,7 @@ export const connectionReports: Readonly<Record<string, ConnectionReport | 'busy
   empty: connectionReport({ network: ordinary, peers: [], serverOnline: true }),
   strict: connectionReport({
     network: { ...ordinary, mapping: 'changing', ipv6: 'none' },
-    peers: [direct],
+    peers: [direct, through],
     serverOnline: true,
   }),
   blocked: connectionReport({ network: blocked, peers: [unreachable], serverOnline: true }),

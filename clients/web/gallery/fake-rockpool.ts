@@ -9,6 +9,7 @@ import { adminAnswer } from './admin-answers.ts';
 import { fileAnswers } from './file-scenes.ts';
 import { transfers } from './own-pool-scenes.ts';
 import { fakeSearch } from './pool-scenes.ts';
+import { fakeRelaying } from './reaching-scenes.ts';
 
 const refused = {
   ok: false,
@@ -74,8 +75,6 @@ const fileActions = {
 
 const pathActions = {
   hideAddress: async () => ({ ok: true, value: undefined }),
-  relaying: refuse,
-  setRelayQuota: refuse,
   dismissReport: refuse,
 } satisfies Partial<Rockpool>;
 
@@ -142,6 +141,7 @@ export function fakeRockpool(view: () => ClientView, report?: ConnectionReport |
     exportPools: async () => ({ ok: true, value: { bytes: 1_234_000_000, files: [] } }),
     importPools: refuse,
     ...pathActions,
+    ...fakeRelaying(view),
     renameMe: refuse,
     renameDevice: refuse,
     renamePool: refuse,

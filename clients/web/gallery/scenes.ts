@@ -8,6 +8,7 @@ import { notificationScenes } from './notification-scenes.ts';
 import { DAY_MS, me, NOW_MS } from './own-devices.ts';
 import { emptyOwnPool, ownPoolScenes } from './own-pool-scenes.ts';
 import { poolScenes } from './pool-scenes.ts';
+import { reachingScenes } from './reaching-scenes.ts';
 
 const MINUTE_MS = 60_000;
 
@@ -220,6 +221,7 @@ export const scenes: Readonly<Record<string, ClientView>> = {
   ...appScenes(home),
   ...fileScenes(home, pool),
   ...poolScenes(home, pool),
+  ...reachingScenes(home, pool),
   'people-ignored': {
     ...home,
     pools: [

@@ -1,11 +1,11 @@
 // Shows the dialog that the address names. It is outside the panes, so that it stays open when the screen is rotated and
 // shows another number of them.
 
-import type { Id, PoolView } from '@rockpool/client-core';
+import type { Id, Me, PoolView } from '@rockpool/client-core';
 import { AdminDialog } from '../features/admin/admin-dialog.tsx';
 import { ConnectionDialog } from '../features/connection/connection-dialog.tsx';
 import type { Draft } from '../features/conversation/draft.ts';
-import { DevicesDialog } from '../features/devices/devices-dialog.tsx';
+import { DevicesDialog, type Step } from '../features/devices/devices-dialog.tsx';
 import { FolderDialog } from '../features/folders/folder-dialog.tsx';
 import { InstallDialog } from '../features/install/install-dialog.tsx';
 import { IntroductionDialog } from '../features/introduction/introduction.tsx';
@@ -20,6 +20,7 @@ import { RenamePoolDialog } from '../features/pools/rename-pool-dialog.tsx';
 import { ViewerDialog } from '../features/preview/viewer-dialog.tsx';
 import { AliasDialog } from '../features/profile/alias-dialog.tsx';
 import { ProfileDialog } from '../features/profile/profile-dialog.tsx';
+import { ReportsDialog } from '../features/reports/reports-dialog.tsx';
 import { SettingsDialog } from '../features/rules/settings-dialog.tsx';
 import { DateDialog } from '../features/search/date-dialog.tsx';
 import { SearchDialog } from '../features/search/search-dialog.tsx';
@@ -28,6 +29,7 @@ import { StorageDialog } from '../features/storage/storage-dialog.tsx';
 import { closeDialog, openPool, usePlace } from '../place/use-place.ts';
 import { SHARE_DIALOG } from '../service-worker/build.ts';
 import { useView } from '../services.ts';
+import { isAtPhoneAddress } from '../ui/address-kind.ts';
 
 export function Dialogs(props: {
   readonly pool: PoolView | undefined;
@@ -47,7 +49,7 @@ export function Dialogs(props: {
     case 'profile':
       return <ProfileDialog onClose={onClose} />;
     case 'devices':
-      return <DevicesDialog key={dialog} onClose={onClose} />;
+      return <DevicesDialog key={dialog} first={removalOf(id, me)} onClose={onClose} />;
     case 'add-device':
       return isFullDevice && <DevicesDialog key={dialog} first="adding" onClose={onClose} />;
     case 'archive':
@@ -88,14 +90,13 @@ export function Dialogs(props: {
     }
     case 'marked':
       return props.pool && <MarkedDialog pool={props.pool} onClose={onClose} />;
+    case 'reports':
+      return props.pool && <ReportsDialog pool={props.pool} onClose={onClose} />;
     case 'settings':
       return pool && <SettingsDialog key={pool.id} pool={pool} onClose={onClose} />;
     case 'alias': {
       const member = pool?.members.find(({ isMe }) => isMe);
-      return (
-        pool &&
-        member && <AliasDialog key={pool.id} pool={pool} member={member} onClose={onClose} />
-      );
+      return pool && member && <AliasDialog key={pool.id} {...{ pool, member, onClose }} />;
     }
     case 'rename':
       return pool && <RenamePoolDialog key={pool.id} pool={pool} onClose={onClose} />;
@@ -108,6 +109,13 @@ export function Dialogs(props: {
     default:
       return null;
   }
+}
+
+/** The step that removes the device which the address names, or else the list. */
+function removalOf(deviceId: Id | undefined, me: Me | undefined): Step {
+  const device = me?.devices.find((it) => it.deviceId === deviceId);
+  if (device?.isThis) return 'signingOut';
+  return device === undefined || isAtPhoneAddress() ? 'list' : { removing: device };
 }
 
 function FileDialog(props: {

@@ -8,6 +8,7 @@ import {
   type Rockpool,
 } from '@rockpool/client-core';
 import type { ReactNode } from 'react';
+import { watchBattery } from '../adapters/battery.ts';
 import { type BrowserBlobs, browserBlobs } from '../adapters/blobs.ts';
 import { browserName } from '../adapters/browser-name.ts';
 import type { BrowserStorage, OpenedLock } from '../adapters/browser-storage.ts';
@@ -89,7 +90,7 @@ export function pagePlatform(): Omit<Platform, 'store' | 'blobs' | 'keys'> {
     random: browserRandom,
     sockets: browserSockets,
     peers: browserPeers,
-    network: browserNetwork,
+    network: { ...browserNetwork, isBatteryLow: watchBattery(navigator) },
     crypto: createWebCrypto(crypto.subtle),
     passkeys: browserPasskeys,
     deviceKind: isPhone ? 'phone' : 'browser',

@@ -16,6 +16,7 @@ import { UnheardNote } from '../members/unheard-note.tsx';
 import { EmptyOwnPool } from '../own-pool/empty-own-pool.tsx';
 import { PoolAvatar } from '../pools/pool-avatar.tsx';
 import { poolName } from '../pools/pool-name.ts';
+import { ReportsBar } from '../reports/reports-bar.tsx';
 import { t as searchTexts } from '../search/texts.ts';
 import type { Outbox } from '../sending/outbox.ts';
 import { AlarmBanner } from '../status/alarm-banner.tsx';
@@ -87,6 +88,7 @@ export function Conversation(props: {
         />
       </header>
       {pool.alarm !== undefined && <AlarmBanner alarm={pool.alarm} />}
+      <ReportsBar pool={pool} />
       <MarkedBar pool={pool} />
       <EntriesMissing count={pool.missing} />
       {isOwn && !isWritten && !pool.hasOlder ? (

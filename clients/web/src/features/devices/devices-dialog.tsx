@@ -11,6 +11,7 @@ import { Step as StepFrame } from '../../ui/step.tsx';
 import { Archive } from '../archive/archive.tsx';
 import { ChangeLock } from '../lock/change-lock.tsx';
 import { LockSection } from '../lock/lock-section.tsx';
+import { RelayingSection } from '../relaying/relaying-section.tsx';
 import { AccountId } from './account-id.tsx';
 import { AddDevice } from './add-device.tsx';
 import { CloseAccount } from './close-account.tsx';
@@ -120,6 +121,7 @@ function DeviceList({ onStep }: { readonly onStep: (step: Step) => void }) {
       )}
       {takeStorage && hasPasskeys && <LockSection onChange={() => onStep('lock')} />}
       <HideAddress />
+      <RelayingSection />
       {/* A reload would end the sign-in on a borrowed computer. */}
       {!isTemporary && <LanguageField />}
       {me !== undefined && <AccountId id={me.accountId} />}

@@ -1,5 +1,6 @@
 import type { MemberDevice, MemberView } from '@rockpool/client-core';
 import { distinctName } from '../../ui/distinct-name.ts';
+import { nameInSentence } from '../devices/own-device-name.ts';
 import { t } from './texts.ts';
 
 /** `Calm Otter (Laptop)`, or `your phone`. With `members`, people of the same name are told apart. */
@@ -8,7 +9,7 @@ export function deviceInWords(
   members: readonly MemberView[] = [],
 ): string {
   if (device === undefined) return t('device.unknown');
-  const name = device.name ?? t('device.kind', { kind: device.kind });
+  const name = nameInSentence(device.name ?? t('device.kind', { kind: device.kind }));
   if (device.isMine) return t('device.mine', { device: name });
   const member = members.find(({ userId }) => userId === device.person.userId);
   const person = member === undefined ? device.person.name : distinctName(member, members);
