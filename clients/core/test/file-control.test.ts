@@ -116,6 +116,17 @@ t.test('[FILE-13] size, network and pool decide what comes without a question', 
   await stopAll(a, again);
 });
 
+t.test('[FILE-13] an agent has no lower limit on a metered network', async (t) => {
+  const { a, b, placeB } = await twoInAPool();
+  const comes = ({ engine, pool }: typeof b) => engine.swarm.settings.comesByItself(pool.id, 20e6);
+  Object.assign(placeB.network, { isMetered: () => true });
+  t.equal(comes(b), false, 'a browser has');
+  placeB.kind = 'desktop';
+  const agent = await restart(b, placeB);
+  t.equal(comes(agent), true);
+  await stopAll(a, agent);
+});
+
 t.test('[FILE-13] a phone asks before 300 MB, but not in “My devices”', async (t) => {
   const { world, a, b, placeA } = await twoInAPool();
   const { client: phone } = await furtherDevice(placeA, 'phone');

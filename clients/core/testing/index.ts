@@ -11,6 +11,7 @@ export { FakePeerNetwork } from './fake-peers.ts';
 export { MemoryBlobs, MemoryStore } from './memory-store.ts';
 export { type DeliveryCost, sendsPerDelivery } from './mesh/sends-per-delivery.ts';
 export { furtherDevice, reopen, stopAll, textsOf } from './own-devices.ts';
+export { deviceOf, relayedPair } from './relayed-pair.ts';
 export {
   fileOf,
   TestClient,

@@ -41,11 +41,13 @@ export class StoredFileSettings {
 
   constructor(host: FileSettingsHost) {
     const isPhone = host.platform.deviceKind === 'phone';
+    // Programs rely on an agent's downloads on any network, and no command changes this limit.
+    const isAgent = ['desktop', 'anchor'].includes(host.platform.deviceKind);
     this.#host = host;
     this.current = {
       cacheBytes: isPhone ? PHONE_CACHE_BYTES : CACHE_BYTES,
       askAboveBytes: isPhone ? PHONE_AUTO_DOWNLOAD_BYTES_MAX : AUTO_DOWNLOAD_BYTES_MAX,
-      askAboveMeteredBytes: METERED_AUTO_DOWNLOAD_BYTES_MAX,
+      askAboveMeteredBytes: isAgent ? Number.MAX_SAFE_INTEGER : METERED_AUTO_DOWNLOAD_BYTES_MAX,
       askAboveBytesByPool: {},
     };
   }

@@ -8,18 +8,34 @@ import {
   type NetworkPort,
 } from '@rockpool/client-core';
 import { probeStun, testNat } from '@rockpool/stun';
+import { readBatteryLow } from './battery.ts';
+import { type HostSystem, hostSystem } from './host-system.ts';
+import { readMetered } from './metered.ts';
 import { parseStunUrl } from './stun-url.ts';
 
 /** Node has no event for a changed address, so the interfaces are polled. */
 const POLL_INTERVAL_MS = 2_000;
+/** The battery and the kind of network are read once in so many polls, and when an address changes. */
+const POLLS_PER_READING = 30;
 
-export function nodeNetwork(clock: Clock): NetworkPort {
+export function nodeNetwork(clock: Clock, system: HostSystem = hostSystem): NetworkPort {
+  // The engine asks for each piece that it relays, so it gets the last reading.
+  let [isBatteryLow, isMetered] = [false, false];
+  const read = async () => {
+    [isBatteryLow, isMetered] = await Promise.all([readBatteryLow(system), readMetered(system)]);
+  };
   return {
+    isBatteryLow: () => isBatteryLow,
+    isMetered: () => isMetered,
     watch(changed) {
+      void read();
+      let polls = 0;
       let before = addresses().join(' ');
       let cancel: () => void;
       const poll = () => {
         const now = addresses().join(' ');
+        polls += 1;
+        if (now !== before || polls % POLLS_PER_READING === 0) void read();
         if (now !== before) changed();
         before = now;
         cancel = clock.after(POLL_INTERVAL_MS, poll);

@@ -4,6 +4,8 @@ import type { ActionResult, ClientView, PoolView, Rockpool } from '@rockpool/cli
 import { AgentError } from '../agent-errors.ts';
 import type { AccountSummary, ChangeRequest, PoolMembers } from '../control/messages.ts';
 import { ReportedError } from '../failure.ts';
+import { allPools } from './pool-facts.ts';
+import { connectionsOf, relayingSummary } from './reaching-facts.ts';
 import { waitForView } from './wait-for-view.ts';
 
 export async function answerChange(
@@ -35,6 +37,15 @@ export async function answerChange(
       return rockpool.hasServerAnchor();
     case 'addServerAnchor':
       return unwrap(await rockpool.addServerAnchor(request.pool)) ?? null;
+    case 'dismiss':
+      for (const { id, person } of poolOf(view, request.pool).reports ?? []) {
+        if (person.userId === request.user) unwrap(await rockpool.dismissReport(request.pool, id));
+      }
+      return null;
+    case 'relaying':
+      if (request.bytesPerDay !== undefined)
+        unwrap(await rockpool.setRelayQuota(request.bytesPerDay));
+      return relayingSummary(unwrap(await rockpool.relaying()), allPools(view));
     case 'account':
       return accountSummary(view);
     case 'renameDevice':
@@ -61,13 +72,23 @@ function poolOf({ pools }: ClientView, id: string): PoolView {
   return pool;
 }
 
-function poolMembers({ role, members, invites }: PoolView): PoolMembers {
+function poolMembers(pool: PoolView): PoolMembers {
   return {
-    role,
-    members: members.map(({ userId: id, name, role, isMe, online, inviteId }) => {
-      return { id, name, role, isMe, online, ...(inviteId && { invite: inviteId }) };
+    role: pool.role,
+    members: pool.members.map((member) => {
+      const { userId: id, name, role, isMe, online, inviteId } = member;
+      const connections = connectionsOf(member, pool);
+      return {
+        id,
+        name,
+        role,
+        isMe,
+        online,
+        ...(inviteId && { invite: inviteId }),
+        ...(connections.length > 0 && { connections }),
+      };
     }),
-    invites,
+    invites: pool.invites,
   };
 }
 

@@ -26,7 +26,7 @@ const POOL_WORDS: Words = {
   none: 'you have no pools yet',
   all: 'your pools are ',
 };
-const OTHER_WORDS: Words = {
+export const OTHER_WORDS: Words = {
   unknown: 'CHOICE_UNKNOWN',
   ambiguous: 'CHOICE_AMBIGUOUS',
   none: 'there is none',

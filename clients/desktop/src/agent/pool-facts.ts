@@ -2,6 +2,7 @@
 
 import type { ClientView, FileEntry, Id, PoolView } from '@rockpool/client-core';
 import type { AgentProgress, PoolSummary } from '../control/messages.ts';
+import { reportsOf } from './reaching-facts.ts';
 
 /** With "My devices". */
 export function allPools({ pools, ownPool }: ClientView): readonly PoolView[] {
@@ -24,6 +25,7 @@ export function poolSummary(pool: PoolView): PoolSummary {
     members: pool.members.length,
     online: pool.members.filter(({ isMe, online }) => online && !isMe).length,
     devices: countOnlineDevices(pool),
+    ...(pool.reports && { reports: reportsOf(pool) }),
   };
 }
 

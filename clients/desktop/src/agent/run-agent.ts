@@ -18,6 +18,7 @@ import { FileLimits } from './file-limits.ts';
 import { handleRequests } from './handle-requests.ts';
 import { linkDevice } from './link-device.ts';
 import { type LostOriginal, LostOriginals } from './lost-originals.ts';
+import { NewReports, type ReportNews } from './new-reports.ts';
 import { NAME_WAIT_MS, NewsDelay } from './news-delay.ts';
 import { EntryReport, type News } from './report-entries.ts';
 import { type FileWithoutRoom, MissingRoomReport } from './report-missing-room.ts';
@@ -38,6 +39,7 @@ export interface AgentScreen {
   noRoom?(news: FileWithoutRoom): void;
   /** A device that is online cannot be reached, or can be reached again. */
   trouble(news: TroubleNews): void;
+  report?(news: ReportNews): void;
   /** Called first, if the agent is always on or has a disk limit. */
   mode?(mode: AgentMode): void;
   alwaysOn?(news: AlwaysOnNews): void;
@@ -159,6 +161,7 @@ async function showNews(
 ): Promise<void> {
   const entries = new EntryReport(sinceMs);
   const troubles = new TroubleReport();
+  const reports = new NewReports();
   const missingRoom = new MissingRoomReport();
   const update = () => {
     const view = rockpool.view();
@@ -166,6 +169,7 @@ async function showNews(
     for (const news of lost.update(view)) screen.originalLost?.(news);
     for (const news of missingRoom.update(view)) screen.noRoom?.(news);
     for (const news of troubles.update(view)) screen.trouble(news);
+    for (const news of reports.update(view)) screen.report?.(news);
     screen.status(view);
   };
   const delay = new NewsDelay(platform.clock, update);

@@ -9,6 +9,7 @@ import { importCommand } from './import-command.ts';
 import { editCommand, reactCommand, replyCommand, retractCommand } from './message-commands.ts';
 import { messagesCommand } from './messages-command.ts';
 import { poolsCommand } from './pools-command.ts';
+import { relayingCommand } from './relaying-command.ts';
 import { sayCommand } from './say-command.ts';
 import { transferCommands } from './transfer-commands.ts';
 
@@ -27,6 +28,7 @@ export const deviceCommands: CommandGroup = {
     ...transferCommands.commands,
     exportCommand,
     importCommand,
+    relayingCommand,
     doctorCommand,
   ],
 };

@@ -1,9 +1,16 @@
 // The agent's output for programs: prints one JSON object per line, and reads answers from standard input.
 
 import type { CommandContext } from '@rockpool/cli';
-import type { AlwaysOnNews, ClientView, LinkingView, PoolView } from '@rockpool/client-core';
+import {
+  type AlwaysOnNews,
+  type ClientView,
+  findMemberDevice,
+  type LinkingView,
+  type PoolView,
+} from '@rockpool/client-core';
 import { eventOf } from '../agent/event-of.ts';
 import type { LostOriginal } from '../agent/lost-originals.ts';
+import type { ReportNews } from '../agent/new-reports.ts';
 import { allPools, fileEntries, poolSummaries } from '../agent/pool-facts.ts';
 import type { News } from '../agent/report-entries.ts';
 import type { FileWithoutRoom } from '../agent/report-missing-room.ts';
@@ -89,11 +96,16 @@ export class JsonScreen implements AgentScreen {
     this.#write({ event: 'originalLost', pool: { id: pool.id, name: pool.name }, ...facts });
   }
 
+  report({ pool, report }: ReportNews): void {
+    this.#write({ event: 'report', pool, ...report });
+  }
+
   trouble({ pool, person, device, trouble }: TroubleNews): void {
     const { id, name } = pool;
     const event = trouble === undefined ? 'reached' : 'unreachable';
     const from = { id: person.id, name: person.name };
-    this.#write({ event, pool: { id, name }, from, device: device.deviceId, ...trouble });
+    const through = findMemberDevice(pool.members, device.throughDeviceId);
+    this.#write({ event, pool: { id, name }, from, device: device.deviceId, through, ...trouble });
   }
 
   status(view: ClientView): void {

@@ -3,11 +3,12 @@
 import { type CommandContext, UsageError } from '@rockpool/cli';
 import { countInWords, type InviteView } from '@rockpool/client-core';
 import { INVITE_USES_MAX } from '@rockpool/protocol';
-import { choose, shortId } from '../agent/choose.ts';
+import { choose, OTHER_WORDS, shortId } from '../agent/choose.ts';
 import { AgentError } from '../agent-errors.ts';
 import type { AgentConnection } from '../control/control-client.ts';
 import type { ChangeRequest, PoolMembers, PoolName, PoolSummary } from '../control/messages.ts';
 import { jsonLine, plainLine } from '../plain-text.ts';
+import { connectionRow, faultInWords } from './reaching-words.ts';
 import { textTable } from './text-table.ts';
 import { type AgentOptions, poolOf } from './with-agent.ts';
 
@@ -32,6 +33,12 @@ interface PoolAction {
 }
 
 const dateTime = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyle: 'short' });
+
+const REPORTED_WORDS = {
+  ...OTHER_WORDS,
+  none: 'this pool has no reports',
+  all: 'there are reports about ',
+};
 
 /** An action on the pool that the first argument names. */
 function inPool(
@@ -82,10 +89,10 @@ export const POOL_ACTIONS: Readonly<Record<string, PoolAction | undefined>> = {
   },
   show: inPool([], async (use, pool, _, options) => {
     const { role, members, invites } = await membersOf(use, pool);
-    const { id, name } = pool;
+    const { id, name, reports } = pool;
     if (options.json === true) {
       return use.terminal.out(
-        jsonLine({ event: 'members', pool: { id, name }, role, members, invites }),
+        jsonLine({ event: 'members', pool: { id, name }, role, members, invites, reports }),
       );
     }
     const people = members.map((member) => {
@@ -93,6 +100,9 @@ export const POOL_ACTIONS: Readonly<Record<string, PoolAction | undefined>> = {
       return [member.name, shortId(member.id), member.role, state];
     });
     use.terminal.out(textTable(['member', 'id', 'role', ''], people));
+    const paths = members.flatMap(({ connections = [] }) => connections.map(connectionRow));
+    if (paths.length > 0) use.terminal.out(`\n${textTable(['device', 'path'], paths)}`);
+    for (const it of reports ?? []) use.terminal.error(faultInWords(pool, it));
     if (invites.length === 0) return;
     const open = invites.map(({ id: invite, usesLeft, expiryMs }) => {
       return [shortId(invite), String(usesLeft), dateTime.format(expiryMs)];
@@ -148,6 +158,13 @@ export const POOL_ACTIONS: Readonly<Record<string, PoolAction | undefined>> = {
     const open = countInWords(withdrawn.length, 'open invite was', 'open invites were');
     const more = withdrawn.length > 0 ? ` ${open} withdrawn.` : '';
     report(use, options, { event: 'removed', user: person.id, name: person.name }, text + more);
+  }),
+  dismiss: inPool(['PERSON'], async (use, pool, choice, options) => {
+    const reported = new Map(pool.reports?.map(({ from }) => [from.id, from]));
+    const { id: user, name } = choose([...reported.values()], choice, REPORTED_WORDS);
+    await use.agent.request({ op: 'dismiss', pool: pool.id, user });
+    const text = `The reports about ${name} are dismissed, on all your devices.`;
+    report(use, options, { event: 'dismissed', user, name }, text);
   }),
   leave: inPool([], async (use, pool, _, options) => {
     const { members } = await membersOf(use, pool);

@@ -5,6 +5,7 @@ import { shortId } from '../agent/choose.ts';
 import type { PoolSummary } from '../control/messages.ts';
 import { jsonLine } from '../plain-text.ts';
 import { POOL_ACTIONS, type PoolOptions } from './pool-actions.ts';
+import { faultInWords } from './reaching-words.ts';
 import { textTable } from './text-table.ts';
 import { AGENT_OPTIONS, AGENT_OPTIONS_USAGE, withAgent } from './with-agent.ts';
 
@@ -23,13 +24,15 @@ export const poolsCommand: Subcommand = {
     'rockpool pools withdraw POOL INVITE',
     'rockpool pools remove POOL PERSON [--keep-invites]',
     'rockpool pools owner|member POOL PERSON',
+    'rockpool pools dismiss POOL PERSON',
     '',
-    '  show               lists the members and the open invites',
+    '  show               lists the members, how their devices are connected, and the open invites',
     '  keep, drop         says whether your always-on devices take part in a pool; at first they do',
     '  invite             prints a link with which one person can join, or N people',
     '  withdraw           makes an open invite useless',
     '  remove             ends a membership and withdraws the open invites; what the person wrote stays',
     '  owner, member      says whether a member can invite and remove people',
+    '  dismiss            hides the reports that a device of this person has broken the rules',
     '  --no-keep          your always-on devices do not take part in the new pool',
     '  --on-server        invites the always-on device of whoever runs the server, if there is one: it becomes a',
     '                     member, and can read everything that it keeps',
@@ -69,7 +72,12 @@ function listPools(context: CommandContext, options: PoolOptions): Promise<numbe
       for (const pool of pools) terminal.out(jsonLine({ event: 'pool', ...pool }));
     } else if (pools.length === 0) {
       terminal.error('You have no pools yet. Make one: rockpool pools new NAME');
-    } else terminal.out(poolTable(pools));
+    } else {
+      terminal.out(poolTable(pools));
+      for (const pool of pools) {
+        for (const report of pool.reports ?? []) terminal.error(faultInWords(pool, report));
+      }
+    }
   });
 }
 

@@ -53,7 +53,7 @@ function peerLines(peer: PeerFinding): readonly string[] {
   const figures = [words, figuresInWords(peer), pair ?? ''].filter((text) => text !== '');
   return [
     labelled(tone, plainLine(`${person.name}, ${DEVICE_KINDS[kind]}`)),
-    indented(figures.join(' · ')),
+    indented(plainLine(figures.join(' · '))),
     ...(help === undefined ? [] : [indented(help)]),
   ];
 }

@@ -6,12 +6,15 @@ import {
   bytesInWords,
   type ClientView,
   countInWords,
+  deviceInWords,
   type FileEntry,
+  findMemberDevice,
   type LinkingView,
 } from '@rockpool/client-core';
 import { eventOf } from '../agent/event-of.ts';
 import { shortMessageId } from '../agent/find-messages.ts';
 import type { LostOriginal } from '../agent/lost-originals.ts';
+import type { ReportNews } from '../agent/new-reports.ts';
 import { allPools } from '../agent/pool-facts.ts';
 import type { News } from '../agent/report-entries.ts';
 import type { FileWithoutRoom } from '../agent/report-missing-room.ts';
@@ -24,6 +27,7 @@ import { codeLines, spaced } from './code-lines.ts';
 import { eventInWords } from './event-words.ts';
 import type { InputLines } from './input-lines.ts';
 import { LiveLine } from './live-line.ts';
+import { faultInWords } from './reaching-words.ts';
 
 const SECOND_MS = 1000;
 const YES = /^y(es)?$/i;
@@ -167,10 +171,17 @@ export class TextScreen implements AgentScreen {
     );
   }
 
-  trouble({ pool, person, trouble }: TroubleNews): void {
+  report({ pool, report }: ReportNews): void {
+    this.#line.printMessage(faultInWords(pool, report));
+  }
+
+  trouble({ pool, person, device, trouble }: TroubleNews): void {
     const subject = `${plainLine(pool.name)}  A device of ${plainLine(person.name)}`;
-    if (trouble === undefined) this.#line.printMessage(`${subject} can be reached again.`);
-    else {
+    if (trouble === undefined) {
+      const through = findMemberDevice(pool.members, device.throughDeviceId);
+      const way = through ? `, connected through ${plainLine(deviceInWords(through))}` : '';
+      this.#line.printMessage(`${subject} can be reached again${way}.`);
+    } else {
       this.#line.printMessage(`${subject} cannot be reached. ${trouble.reason} ${trouble.help}`);
       this.#line.printMessage('`rockpool doctor --network` tests the connection in detail.');
     }

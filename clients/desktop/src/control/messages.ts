@@ -6,6 +6,7 @@ import { MESSAGE_TEXT_BYTES_MAX } from '@rockpool/protocol';
 import { AgentError } from '../agent-errors.ts';
 import type { Failure } from '../failure.ts';
 import type { FileRequest } from './file-messages.ts';
+import type { Connection, ReportSummary } from './reaching-messages.ts';
 
 export const CONTROL_SOCKET = 'agent.sock';
 /** Files whose delivery one request can await. */
@@ -30,6 +31,8 @@ export interface PoolSummary {
   readonly devices: number;
   /** Whether the person's always-on devices take part; omitted if there is none. */
   readonly kept?: boolean;
+  /** For owners: devices that have provably broken the rules. Omitted if there are none. */
+  readonly reports?: readonly ReportSummary[];
 }
 
 /** What `--to` names. */
@@ -78,6 +81,8 @@ export interface PoolMembers {
     readonly isMe: boolean;
     readonly online: boolean;
     readonly invite?: string;
+    /** Omitted if there are none. */
+    readonly connections?: readonly Connection[];
   }[];
   readonly invites: readonly OpenInviteView[];
 }
@@ -121,6 +126,10 @@ export type ChangeRequest =
   /** Whether the server's always-on device offers itself. */
   | { readonly op: 'hasServerAnchor' }
   | { readonly op: 'addServerAnchor'; readonly pool: string }
+  /** Dismisses the reports about the devices of this member. */
+  | { readonly op: 'dismiss'; readonly pool: string; readonly user: string }
+  /** Returns a RelayingSummary, after it has set the quota if one is given. */
+  | { readonly op: 'relaying'; readonly bytesPerDay?: number }
   | { readonly op: 'account' }
   | { readonly op: 'renameDevice'; readonly name: string }
   /**

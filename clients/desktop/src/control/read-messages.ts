@@ -126,6 +126,8 @@ const REQUESTS: Readonly<
   keep: { pool: id, isKept: isBoolean },
   hasServerAnchor: {},
   addServerAnchor: { pool: id },
+  dismiss: { pool: id, user: id },
+  relaying: { 'bytesPerDay?': anyCount },
   export: {},
   exportFile: {},
   exportSlice: {},

@@ -1,6 +1,7 @@
 // The types of `import { connect } from 'rockpool'`. docs/programs.md explains them.
 
 import type { Message, Named, PoolEvent } from '../control/pool-events.ts';
+import type { Connection, ReportSummary } from '../control/reaching-messages.ts';
 
 export interface ConnectOptions {
   /** The agent's data directory. Default: as for the commands, ROCKPOOL_AGENT_DATA or the user's data directory. */
@@ -27,6 +28,8 @@ export interface Pool extends Named {
   readonly online: number;
   /** Other devices that are online, including the person's own. */
   readonly devices: number;
+  /** For owners: devices that have provably broken the rules. Omitted if there are none. */
+  readonly reports?: readonly ReportSummary[];
 }
 
 export interface Member extends Named {
@@ -35,6 +38,8 @@ export interface Member extends Named {
   readonly online: boolean;
   /** The id of the invite with which they joined. */
   readonly invite?: string;
+  /** How this device reaches those of theirs that are its neighbours. Omitted if there are none. */
+  readonly connections?: readonly Connection[];
 }
 
 export interface Invite {

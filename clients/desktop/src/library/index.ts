@@ -6,6 +6,7 @@ import type { Agent, ConnectOptions } from './api.ts';
 import { Connections } from './connections.ts';
 
 export type * from '../control/pool-events.ts';
+export type { Connection, ReportSummary } from '../control/reaching-messages.ts';
 export type * from './api.ts';
 export { RockpoolError } from './rockpool-error.ts';
 
