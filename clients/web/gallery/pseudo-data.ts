@@ -3,7 +3,7 @@
 import type { Rockpool } from '@rockpool/client-core';
 import { accented } from './accented.ts';
 
-const WRITTEN_FIELDS = ['name', 'nameBefore', 'text', 'draft', 'sources'];
+const WRITTEN_FIELDS = ['name', 'deviceName', 'nameBefore', 'text', 'draft', 'sources'];
 /** The engine's name, in a field that is otherwise written by people. */
 const OWN_POOL_NAME = 'My devices';
 
