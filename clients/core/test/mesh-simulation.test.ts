@@ -6,6 +6,7 @@ import { simulateMesh } from '../testing/mesh/simulate.ts';
 const KEPT_SEEDS: Readonly<Record<number, string>> = {
   4: 'a requested file arrives although no neighbour has it',
   20: 'a device that has only an extra connection left cannot be reached',
+  114: '[MESH-9] four devices that have three neighbours each find the others',
 };
 
 t.test('the same seed gives the same run', async (t) => {

@@ -3,6 +3,7 @@
 import { FULL_MESH_DEVICES_MAX } from '../limits.ts';
 import type { Links } from './links.ts';
 import type { MeshDevice } from './mesh-host.ts';
+import { NextReachable } from './next-reachable.ts';
 import type { OnlineDevices } from './online-devices.ts';
 import { type Reach, Spares } from './spares.ts';
 import type { Target } from './target.ts';
@@ -24,6 +25,7 @@ export class NeighbourChoice {
   spares: ReadonlySet<string> = new Set();
   readonly #host: NeighbourChoiceHost;
   readonly #spares = new Spares();
+  readonly #next = new NextReachable();
 
   constructor(host: NeighbourChoiceHost) {
     this.#host = host;
@@ -45,6 +47,7 @@ export class NeighbourChoice {
 
   networkChanged(): void {
     this.#spares.reset();
+    this.#next.reset();
   }
 
   update(): void {
@@ -53,8 +56,23 @@ export class NeighbourChoice {
     this.neighbours = new Set(chosen.filter((id) => !this.isAvoided(id)));
     const reachOf = (id: string) => this.#reachOf(id);
     this.spares = new Set(
-      this.isLarge ? this.#spares.choose(named, reachOf, () => this.#candidates()) : [],
+      this.isLarge
+        ? [
+            ...this.#spares.choose(named, reachOf, () => this.#candidates()),
+            ...this.#nextReachable(),
+          ]
+        : [],
     );
+  }
+
+  /** A device without any connection has no neighbours to be cut off with, and already tries all others. */
+  #nextReachable(): readonly string[] {
+    const { self, online, targets } = this.#host;
+    if (![...targets.values()].some(({ direct }) => direct.active)) return [];
+    return this.#next.choose(online.identified(), self, (id) => {
+      if (this.#isUsable(id) && targets.get(id)?.peer) return 'connected';
+      return this.#reachOf(id) === 'failed' ? 'failed' : 'trying';
+    });
   }
 
   /** [MESH-5] Devices that are there although the servers do not say so, as many as the full mesh has room for. */

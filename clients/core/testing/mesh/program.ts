@@ -27,7 +27,7 @@ export class Program implements Client {
   readonly mesh: Mesh;
   readonly logs: PoolLogs;
   readonly swarm: Swarm;
-  /** The connected devices, by id. */
+  /** The connected devices, by id. A direct connection counts before a circuit. */
   readonly peers = new Map<string, Peer>();
   isServerOnline = false;
   isLoaded = false;
@@ -36,6 +36,7 @@ export class Program implements Client {
   readonly #head: Head;
   readonly #platform: Platform;
   readonly #sync: PoolSync;
+  readonly #open = new Set<Peer>();
   #isRunning = true;
 
   constructor(owner: Device, world: Surroundings) {
@@ -195,10 +196,18 @@ export class Program implements Client {
     });
   }
 
+  #listPeer(id: string): void {
+    const open = [...this.#open].filter(({ device }) => device === id);
+    const peer = open.find(({ through }) => through === undefined) ?? open.at(-1);
+    if (peer === undefined) this.peers.delete(id);
+    else this.peers.set(id, peer);
+  }
+
   #addPeer(peer: Peer): PeerHandlers {
     const sync = this.#sync;
     const { exchange } = this.swarm;
-    this.peers.set(peer.device, peer);
+    this.#open.add(peer);
+    this.#listPeer(peer.device);
     sync.addPeer(peer);
     exchange.addPeer(peer);
     return {
@@ -215,7 +224,8 @@ export class Program implements Client {
       onExtraClosed: (connection) => exchange.onExtraClosed(peer, connection),
       onControlDrained: () => sync.onDrained(peer),
       onClosed: () => {
-        if (this.peers.get(peer.device) === peer) this.peers.delete(peer.device);
+        this.#open.delete(peer);
+        this.#listPeer(peer.device);
         sync.removePeer(peer);
         exchange.removePeer(peer);
       },

@@ -123,7 +123,10 @@ export function needlessConnection(world: World): string | undefined {
     const named = ring.neighbours(program.owner.id);
     const reached = named.filter((id) => programs.has(id) && isDirect(program, id));
     const isRelay = [...program.peers.values()].some(({ through }) => through === other);
-    return named.includes(other) || reached.length < DIRECT_NEIGHBOURS_MIN || isRelay;
+    const next = ring.ids[(ring.ids.indexOf(program.owner.id) + 1) % ring.ids.length] ?? '';
+    const lacksSome =
+      reached.length < DIRECT_NEIGHBOURS_MIN || !(programs.has(next) && program.peers.has(next));
+    return named.includes(other) || lacksSome || isRelay;
   };
   for (const [id, a] of programs) {
     for (const b of [...a.peers.keys()].flatMap((other) => programs.get(other) ?? [])) {
