@@ -17,6 +17,7 @@ import { tableOf } from './src/harness/table.ts';
 import { historyBench } from './src/history/history-bench.ts';
 import { identityBench } from './src/identity/identity-bench.ts';
 import { loadBench } from './src/load/load-bench.ts';
+import { meshBench } from './src/mesh/mesh-bench.ts';
 import { needsBench } from './src/needs/needs-bench.ts';
 import { raftBench } from './src/raft/raft-bench.ts';
 import { joinBench, reconnectBench } from './src/reconnect/reconnect-bench.ts';
@@ -38,6 +39,7 @@ const BENCHES: readonly Bench[] = [
   identityBench,
   joinBench,
   loadBench,
+  meshBench,
   needsBench,
   reconnectBench,
   shareBench,

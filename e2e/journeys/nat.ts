@@ -1,4 +1,4 @@
-// Tests which pairs of home networks can connect directly, how fast, and what the devices report otherwise.
+// Tests which pairs of home networks can connect, directly or through a third member, how fast, and what the devices report otherwise.
 import assert from 'node:assert/strict';
 import type { Journey } from '../kit/journey.ts';
 import { checkRouterVerdicts } from '../kit/nat/doctor-verdicts.ts';
@@ -12,11 +12,13 @@ import {
   pairsNamed,
   type Row,
   rowInWords,
+  withThirdMember,
 } from '../kit/nat/matrix.ts';
 import { NatLab } from '../kit/nat/nat-lab.ts';
 import { writeNatMatrix } from '../kit/nat/nat-matrix-doc.ts';
 import type { LinkQuality } from '../kit/nat/slow-link.ts';
 import { warnsInContainer } from '../kit/nat/stun-in-container.ts';
+import { throughMember, withoutServers } from '../kit/nat/third-member.ts';
 
 type Report = (line: string) => void;
 
@@ -27,21 +29,26 @@ const ORDINARY = { nat: 'port-restricted' } as const;
 interface Situation {
   readonly name: string;
   readonly quality?: LinkQuality;
+  /** Runs after the third member has come. */
+  readonly isLate?: true;
   run(lab: NatLab, servers: LabServers, people: LabPeople): Promise<string>;
 }
 
-/** The order matters, because the killed node stays down. */
+/** The order matters, because killed nodes stay down. */
 const SITUATIONS: readonly Situation[] = [
   { name: 'doctor', run: checkRouterVerdicts },
   { name: 'STUN in a container', run: warnsInContainer },
   { name: 'another network', run: changeNetwork },
-  { name: 'a killed node', run: loseStun },
+  { name: 'a third member', isLate: true, run: throughMember },
+  { name: 'a killed node', isLate: true, run: loseStun },
+  { name: 'no servers', isLate: true, run: withoutServers },
   { name: 'slow link', quality: SLOW, run: overSlowLink },
 ];
 
 export const journey: Journey = {
   name: 'nat',
-  summary: 'two homes behind all kinds of routers: a direct connection, or a helpful error',
+  summary:
+    'two homes behind all kinds of routers: a direct connection, one through a member, or a helpful error',
   missingRequirement: () => NatLab.missingRequirement(),
   async runStandalone({ write = false, pairs: words }, report) {
     const pairs = words === undefined ? PAIRS : pairsNamed(words);
@@ -60,10 +67,19 @@ export const journey: Journey = {
       await inLab(quality, async (lab, servers, people) => {
         for (const pair of pairsOfThis)
           rows.push(await tryPair(lab, servers, people, pair, report));
-        for (const situation of situationsOfThis) {
-          more.push(await situation.run(lab, servers, people));
+        const run = async ({ run: use }: Situation) => {
+          more.push(await use(lab, servers, people));
           report(`  ok  ${more.at(-1)}`);
+        };
+        for (const situation of situationsOfThis) if (!situation.isLate) await run(situation);
+        const helped = pairsOfThis.flatMap((pair) => withThirdMember(pair) ?? []);
+        if (helped.length > 0) {
+          await setUpPair(lab, servers, people, { a: ORDINARY, b: ORDINARY });
+          await people.addThirdMember();
+          report('  with a third member:');
         }
+        for (const pair of helped) rows.push(await tryPair(lab, servers, people, pair, report));
+        for (const situation of situationsOfThis) if (situation.isLate) await run(situation);
       });
     }
     assertExpected(rows);

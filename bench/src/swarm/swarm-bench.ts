@@ -14,12 +14,12 @@ import {
   RECEIVER_END,
   SENDER_END,
   twoNetworks,
+  UPLOAD_20_MBIT,
 } from '../transfer/two-networks.ts';
 
 const MIB = 2 ** 20;
 /** Converts --seconds to the size of the file. The default takes about 20 seconds. */
 const MIB_PER_SECOND = 12;
-const UPLOAD = ['tbf', 'rate', '20mbit', 'burst', '32kb', 'latency', '50ms'];
 const TIMEOUT_MS_PER_MIB = 10_000;
 
 export const swarmBench: Bench = {
@@ -49,7 +49,7 @@ async function measure(path: string, mib: number, count: number): Promise<Sample
     await twoNetworks(async (spaces) => {
       await spaces.cable(...SENDER_END, ...RECEIVER_END);
       const [side, name] = SENDER_END;
-      await spaces.run(side, ['tc', 'qdisc', 'add', 'dev', name, 'root', ...UPLOAD]);
+      await spaces.run(side, ['tc', 'qdisc', 'add', 'dev', name, 'root', ...UPLOAD_20_MBIT]);
     }),
   );
   const cluster = await RunningCluster.start({ nodes: 1 });

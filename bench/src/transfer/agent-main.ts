@@ -51,6 +51,26 @@ serveCalls({
     });
     return '';
   },
+  async sees(words) {
+    const [count, path] = words.split(' ');
+    await until(() => {
+      const devices = pool()?.members.flatMap((member) => member.devices) ?? [];
+      const online = devices.filter((device) => !device.isThis && device.path !== 'offline');
+      return online.length === Number(count) && (!path || online.at(-1)?.path === path);
+    });
+    return '';
+  },
+  async reads(text) {
+    await until(
+      () => pool()?.entries.some((it) => it.kind === 'text' && it.text === text) === true,
+    );
+    return '';
+  },
+  async declineFiles() {
+    unwrap(await engine().setFileSettings({ askAboveBytes: 0 }));
+    return '';
+  },
+  relayedBytes: async () => `${unwrap(await engine().relaying()).usedBytes}`,
   async say(text) {
     unwrap(await engine().sendText(pool()?.id ?? '', text));
     return '';

@@ -14,10 +14,19 @@ interface AgentOptions {
   readonly isDirectOff?: boolean;
 }
 
+export interface AgentMember extends Member {
+  /** Resolves when this many other devices are online, and the one that joined last has this path. */
+  sees(devices: number, path?: 'direct' | 'relayed'): Promise<void>;
+  reads(text: string): Promise<void>;
+  /** From now on no file is fetched without a request. */
+  declineFiles(): Promise<void>;
+  relayedBytes(): Promise<number>;
+}
+
 export async function startAgent(
   link: string,
   { enter = [], isDirectOff }: AgentOptions = {},
-): Promise<Member> {
+): Promise<AgentMember> {
   const directory = await mkdtemp(join(tmpdir(), 'rockpool-bench-agent-'));
   const agent = await Child.start({
     command: process.execPath,
@@ -43,6 +52,10 @@ export async function startAgent(
     offer: async (path) => void (await agent.call('offer', path)),
     waitForCompletion: async (name) => void (await agent.call('waitForCompletion', name)),
     digest: (name) => agent.call('digest', name),
+    sees: async (devices, path) => void (await agent.call('sees', `${devices} ${path ?? ''}`)),
+    reads: async (text) => void (await agent.call('reads', text)),
+    declineFiles: async () => void (await agent.call('declineFiles')),
+    relayedBytes: async () => Number(await agent.call('relayedBytes')),
     cpu: async () => cpuOf([agent.pid]),
     stop,
   };

@@ -9,6 +9,8 @@ import { NetworkNamespaces } from '@rockpool/e2e';
 const DOOR = join(import.meta.dirname, 'namespace-door-main.ts');
 export const SENDER_END = ['sender', 'link0'] as const;
 export const RECEIVER_END = ['receiver', 'link1'] as const;
+/** Arguments of `tc qdisc add`. */
+export const UPLOAD_20_MBIT = ['tbf', 'rate', '20mbit', 'burst', '32kb', 'latency', '50ms'];
 const ADDRESSES = { sender: '10.77.0.1', receiver: '10.77.0.2' } as const;
 
 export interface TwoNetworks extends AsyncDisposable {
@@ -56,7 +58,7 @@ export async function twoNetworks(
   };
 }
 
-async function forwardPort([command = '', ...args]: readonly string[], port: number) {
+export async function forwardPort([command = '', ...args]: readonly string[], port: number) {
   const door = spawn(command, [...args, process.execPath, DOOR, `${port}`], {
     stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
   });

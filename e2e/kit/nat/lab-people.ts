@@ -1,28 +1,37 @@
-// Two people in one pool: Ada with a browser in one home, Ben with a browser and an agent in the other.
+// Two people in one pool: Ada with a browser in one home, Ben with a browser and an agent in the other. Cleo's agent, on
+// the internet between them, joins when a test asks for it.
 import type { Locator } from 'playwright-core';
 import { AgentDevice } from '../agent-device.ts';
 import { type NamespaceBrowser, openBrowserIn } from '../namespace-browser.ts';
 import { Person } from '../person.ts';
 import type { LabServers } from './lab-servers.ts';
 import type { Outcome, Seen } from './matrix.ts';
-import type { NatLab } from './nat-lab.ts';
+import { INTERNET, type NatLab } from './nat-lab.ts';
 
 export const POOL = 'Two shores';
 const OUTCOME_TIMEOUT_MS = 60_000;
 const RELOADS_MAX = 5;
-const DEVICE_NAMES = { browser: 'Browser', agent: 'Computer' } as const;
+/** In the order of the list of members. */
+const DEVICES = ['browser', 'agent'] as const;
+const PATHS: Partial<Record<Outcome, string>> = { direct: 'direct', member: 'relayed' };
+
+type Device = (typeof DEVICES)[number];
 
 export class LabPeople {
   readonly ada: Person;
   readonly ben: Person;
   readonly agent: AgentDevice;
   readonly #browsers: readonly NamespaceBrowser[];
+  readonly #lab: NatLab;
+  #third: AgentDevice | undefined;
 
   private constructor(
+    lab: NatLab,
     people: { readonly ada: Person; readonly ben: Person },
     agent: AgentDevice,
     browsers: readonly NamespaceBrowser[],
   ) {
+    this.#lab = lab;
     this.ada = people.ada;
     this.ben = people.ben;
     this.agent = agent;
@@ -45,14 +54,31 @@ export class LabPeople {
       await ada.createAccount(await servers.firstAdminLink());
       await ada.createPool(POOL);
       await ben.joinAsNewcomer(await ada.invite());
+      await ben.rename('Ben');
       await agent.joinAccount(ben, 2);
       // Close the dialog in which the agent was added.
       await ben.page.keyboard.press('Escape');
-      return new LabPeople({ ada, ben }, agent, browsers);
+      return new LabPeople(lab, { ada, ben }, agent, browsers);
     } catch (error) {
       for (const browser of browsers) await browser.close();
       await agent.leave();
       throw error;
+    }
+  }
+
+  async addThirdMember(): Promise<void> {
+    if (this.#third !== undefined) return;
+    const enter = this.#lab.spaces.enter(INTERNET);
+    this.#third = await AgentDevice.create(enter);
+    const opened = await openBrowserIn(enter, {});
+    try {
+      const cleo = await Person.arrive(opened.browser, 'cleo');
+      await cleo.joinAsNewcomer(await this.ada.invite());
+      await cleo.rename('Cleo');
+      await this.#third.joinAccount(cleo, 2);
+      await this.#third.sendMessage('Cleo is here', POOL);
+    } finally {
+      await opened.close();
     }
   }
 
@@ -62,10 +88,10 @@ export class LabPeople {
   }
 
   /** Waits for an expected outcome of Ada's connection to Ben's browser or agent. */
-  async sees(device: keyof typeof DEVICE_NAMES, expected: readonly Outcome[]): Promise<Seen> {
+  async sees(device: Device, expected: readonly Outcome[]): Promise<Seen> {
     const startedMs = performance.now();
     const row = this.#deviceOfBen(device);
-    const wanted = expected.includes('direct') ? 'direct' : 'unreachable';
+    const wanted = PATHS[expected[0] ?? 'noPath'] ?? 'unreachable';
     const end = row.and(this.ada.page.locator(`[data-path=${wanted}]`));
     for (;;) {
       const spentMs = performance.now() - startedMs;
@@ -77,18 +103,19 @@ export class LabPeople {
       // The state may have changed since, because connections are retried.
       if (came && path !== wanted) continue;
       const seconds = (performance.now() - startedMs) / 1000;
-      return { outcome: trouble ?? path, seconds };
+      return { outcome: trouble ?? (path === 'relayed' ? 'member' : path), seconds };
     }
   }
 
   async leave(): Promise<void> {
     for (const browser of this.#browsers) await browser.close();
     await this.agent.leave();
+    await this.#third?.leave();
   }
 
-  #deviceOfBen(device: keyof typeof DEVICE_NAMES): Locator {
-    const ben = this.ada.list('Members').locator('> li').filter({ hasNotText: '(you)' });
-    return ben.locator('[data-path]').filter({ hasText: DEVICE_NAMES[device] });
+  #deviceOfBen(device: Device): Locator {
+    const ben = this.ada.list('Members').locator('> li').filter({ hasText: 'Ben' }).first();
+    return ben.locator('[data-path]').nth(DEVICES.indexOf(device));
   }
 }
 

@@ -2,8 +2,14 @@
 import type { Home } from './nat-lab.ts';
 import { NAT_KINDS, type NatKind } from './router-rules.ts';
 
-/** 'direct', or the reason that the first device reports (clients/core/src/network/path-trouble.ts). */
-export type Outcome = 'direct' | 'ownBlocked' | 'otherBlocked' | 'strictRouters' | 'noPath';
+/** The path, where `member` is a circuit, or the reason that the first device reports (clients/core/src/network/path-trouble.ts). */
+export type Outcome =
+  | 'direct'
+  | 'member'
+  | 'ownBlocked'
+  | 'otherBlocked'
+  | 'strictRouters'
+  | 'noPath';
 
 export interface Pair {
   readonly a: Home;
@@ -44,6 +50,12 @@ export const PAIRS: readonly Pair[] = [
   },
 ];
 
+/** The same pair once a third member is online; undefined if it connects directly. Nobody reaches a network without UDP. */
+export function withThirdMember(pair: Pair): Pair | undefined {
+  if (pair.expected.includes('direct')) return undefined;
+  return pair.expected === STRICT ? { ...pair, expected: ['member'] } : pair;
+}
+
 /** The pairs whose name, such as `symmetric, full cone`, contains these words. */
 export function pairsNamed(words: string): readonly Pair[] {
   return PAIRS.filter(({ a, b }) => `${nameOf(a)}, ${nameOf(b)}`.includes(words));
@@ -74,6 +86,7 @@ export function isAsExpected({ pair, browser, agent }: Row): boolean {
 
 const WORDS: Readonly<Record<string, string>> = {
   direct: 'direct',
+  member: 'through a member',
   ownBlocked: 'no: own network blocks UDP',
   otherBlocked: 'no: other network blocks UDP',
   strictRouters: 'no: a router changes addresses',

@@ -10,15 +10,16 @@ const PATH = join(import.meta.dirname, '..', '..', '..', 'docs', 'nat-matrix.md'
 const page = (table: string, more: string) => `# Which networks connect
 
 Two homes, each behind a router, connect to three nodes between them. The table has the seconds from opening the page to
-a direct connection, from Chromium to Chromium and to the agent (one number if they are equal). Everything ran on one
-machine with ${availableParallelism()} cores: read the times as orders of magnitude.
+a connection, from Chromium to Chromium and to the agent (one number if they are equal). It is direct, or goes through
+the agent of a third **member**, which has a public address. Everything ran on one machine with ${availableParallelism()} cores:
+read the times as orders of magnitude.
 
 ${table}
 
 Kinds of routers (NAT) are those of RFC 3489; *none* is a device with a public address.
 
-Devices that cannot connect say so after about 20 seconds, with what would help. A [relay](relay-and-stun.md) of the
-operator connects them.
+Where UDP is blocked, or [no third member](reaching.md) is online, devices say so after about 20 seconds, with what would
+help. A [relay](relay-and-stun.md) of the operator connects them.
 
 ## Other situations
 
@@ -37,7 +38,7 @@ export async function writeNatMatrix(
   return PATH;
 }
 
-/** Each pair appears once, below the diagonal. */
+/** Each pair appears once, below the diagonal, with its last row. */
 function tableOf(rows: readonly Row[]): string {
   const seen = new Map(rows.map((row) => [pairName(row), secondsOf(row)]));
   const lines = NAT_KINDS.map((b, at) => {
@@ -62,7 +63,7 @@ function pairName({ pair }: Row): string {
 
 function secondsOf({ browser, agent }: Row): string {
   const seen = [browser, agent].map(({ outcome, seconds }) =>
-    outcome === 'direct' ? seconds.toFixed(1) : 'no',
+    outcome === 'direct' || outcome === 'member' ? seconds.toFixed(1) : 'no',
   );
-  return [...new Set(seen)].join(', ');
+  return `${browser.outcome === 'member' ? 'member: ' : ''}${[...new Set(seen)].join(', ')}`;
 }
