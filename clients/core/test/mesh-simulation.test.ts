@@ -7,6 +7,8 @@ const KEPT_SEEDS: Readonly<Record<number, string>> = {
   4: 'a requested file arrives although no neighbour has it',
   20: 'a device that has only an extra connection left cannot be reached',
   114: '[MESH-9] four devices that have three neighbours each find the others',
+  139: '[MESH-9] two devices whose other neighbours are bad members find honest ones',
+  456: '[MESH-6] a spare neighbour is given up once the neighbours are reached',
 };
 
 t.test('the same seed gives the same run', async (t) => {

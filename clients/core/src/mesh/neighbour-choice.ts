@@ -5,6 +5,7 @@ import type { Links } from './links.ts';
 import type { MeshDevice } from './mesh-host.ts';
 import { NextReachable } from './next-reachable.ts';
 import type { OnlineDevices } from './online-devices.ts';
+import { type Role, relayTo } from './scores.ts';
 import { type Reach, Spares } from './spares.ts';
 import type { Target } from './target.ts';
 
@@ -16,6 +17,8 @@ export interface NeighbourChoiceHost {
   /** A verified, unexpired device of a member. */
   device(id: string): MeshDevice | undefined;
   rests(id: string): boolean;
+  /** Whether it has lately had to rest in this role. */
+  hasRested(id: string, role: Role): boolean;
 }
 
 export class NeighbourChoice {
@@ -69,8 +72,9 @@ export class NeighbourChoice {
   #nextReachable(): readonly string[] {
     const { self, online, targets } = this.#host;
     if (![...targets.values()].some(({ direct }) => direct.active)) return [];
-    return this.#next.choose(online.identified(), self, (id) => {
-      if (this.#isUsable(id) && targets.get(id)?.peer) return 'connected';
+    return this.#next.choose(online.identified(), self, (id, next) => {
+      if (!this.#counts(id) || this.#host.hasRested(id, relayTo(next))) return 'failed';
+      if (targets.get(id)?.peer) return 'connected';
       return this.#reachOf(id) === 'failed' ? 'failed' : 'trying';
     });
   }
@@ -86,7 +90,7 @@ export class NeighbourChoice {
 
   #reachOf(id: string): Reach {
     const { direct } = this.#host.targets.get(id) ?? {};
-    if (!this.#isUsable(id)) return 'failed';
+    if (!this.#counts(id)) return 'failed';
     if (direct?.active) return 'direct';
     return direct?.hasFailed ? 'failed' : 'trying';
   }
@@ -99,7 +103,7 @@ export class NeighbourChoice {
     const { self, online, links, targets, device } = this.#host;
     const heard = links.heard();
     const ids = [...new Set([...online.identified(), ...heard])]
-      .filter((id) => this.#isUsable(id))
+      .filter((id) => this.#counts(id))
       .sort();
     const ranks = [
       ids.filter((id) => targets.get(id)?.direct.active),
@@ -109,6 +113,11 @@ export class NeighbourChoice {
       ids,
     ];
     return [...new Set(ranks.flat())];
+  }
+
+  /** A neighbour that sends no blocks stays, but must not be the only way to the others. */
+  #counts(id: string): boolean {
+    return this.#isUsable(id) && !this.#host.hasRested(id, 'source');
   }
 
   #isUsable(id: string): boolean {

@@ -17,16 +17,18 @@ export class NextReachable {
   choose(
     ring: readonly string[],
     self: string,
-    contactOf: (device: string) => Contact,
+    contactOf: (device: string, nextId: string) => Contact,
   ): readonly string[] {
-    // The devices before it failed in a network that has changed since.
-    if (this.#reached !== undefined && contactOf(this.#reached) !== 'connected') this.reset();
     const own = countBefore(ring, (id) => id < self);
+    const idAt = (step: number) => ring[(own + step) % ring.length] ?? '';
+    // The devices before it failed in a network that has changed since.
+    if (this.#reached !== undefined && contactOf(this.#reached, idAt(1)) !== 'connected')
+      this.reset();
     const pace = this.#failures < SPARES_TRIED_QUICKLY ? ATTEMPTS_MAX : 1;
     const tried: string[] = [];
     for (let step = 1; step < ring.length && tried.length < pace; step++) {
-      const id = ring[(own + step) % ring.length] ?? '';
-      const contact = contactOf(id);
+      const id = idAt(step);
+      const contact = contactOf(id, idAt(1));
       // The next id is a neighbour, which is tried anyway.
       if (step === 1 && contact !== 'failed') {
         this.reset();

@@ -16,6 +16,7 @@ import {
   CIRCUIT_AFTER_LARGE_MS,
   CIRCUIT_AFTER_MS,
   LINKS_DELAY_MS,
+  STRIKES_MAX,
   UNWANTED_CONNECTION_MS,
 } from '../limits.ts';
 import { PoolCircuits } from './circuits/pool-circuits.ts';
@@ -78,6 +79,7 @@ export class PoolMesh {
       ...{ self: id, online: this.online, links, targets },
       device: (other) => mesh.device(pool, other),
       rests: (other) => scores.of(other).rests('neighbour'),
+      hasRested: (other, role) => scores.of(other).penalty(role) >= STRIKES_MAX,
     });
     this.#routes = new SignalRoutes({
       ...{ self: self.device, links },
@@ -169,7 +171,8 @@ export class PoolMesh {
     // Unwanted connections expire, and may leave room for wanted ones.
     const isSettled =
       this.targets.size === wanted.size && [...wanted].every((id) => this.targets.has(id));
-    if (!isSettled) this.#updateLater();
+    // Spares are given up once the neighbours are reached.
+    if (!isSettled || choice.spares.size > 0) this.#updateLater();
     this.tellLinksSoon();
     mesh.onChanged(pool, changed);
   }

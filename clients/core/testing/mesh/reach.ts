@@ -6,6 +6,10 @@ import type { Machine } from './network.ts';
 import type { Program } from './program.ts';
 import type { World } from './world.ts';
 
+/** A device tries about this many others within minutes. In a larger pool, it must have a path to this share of them. */
+const SEARCHED_DEVICES = 64;
+const PARTNERS_MIN = 1 / 8;
+
 export type Group = readonly Program[];
 type Relation = (a: Program, b: Program) => boolean;
 
@@ -48,7 +52,15 @@ function canBeIntroduced({ servers, network }: World): Relation {
  */
 export function reachableGroups(world: World): readonly Group[] {
   const [areDirect, canMeet] = [directPairs(world), canBeIntroduced(world)];
-  return componentsOf(world.honest(), (a, b) => canMeet(a, b) || areDirect(a, b));
+  const honest = world.honest();
+  const { size } = world.programs;
+  const hasPartners = (a: Program) =>
+    size <= SEARCHED_DEVICES || honest.filter((b) => canMeet(a, b)).length >= size * PARTNERS_MIN;
+  const found = new Set(honest.filter(hasPartners));
+  return componentsOf(
+    honest,
+    (a, b) => (found.has(a) && found.has(b) && canMeet(a, b)) || areDirect(a, b),
+  );
 }
 
 /** Blocks pass at most one device that does not keep them: the relay, which must be a neighbour of the receiver. */
