@@ -24,8 +24,8 @@ const BROWSER = { start: startBrowser, bare: plainBrowser };
 interface Pair {
   /** The name in the figures. */
   readonly name: string;
-  readonly from: typeof AGENT;
-  readonly to: typeof AGENT;
+  readonly from: typeof BROWSER;
+  readonly to: typeof BROWSER;
 }
 
 const PAIRS: readonly Pair[] = [
