@@ -10,7 +10,7 @@ const failed = await runInTurn(
     ['npm', 'run', 'e2e', '--', 'chaos', '--minutes', '10'],
     ['npm', 'run', 'e2e', '--', 'screens', '--shots', 'dist/shots'],
     ['npm', 'run', 'e2e', '--', 'accounts', 'archive', 'languages', 'take-back', 'versions'],
-    ['npm', 'run', 'e2e', '--', 'always-on', 'finding', 'notifications'],
+    ['npm', 'run', 'e2e', '--', 'always-on', 'finding', 'installed', 'notifications', 'places'],
     ['npm', 'test', '--', 'bench/'],
     ['npm', 'run', 'e2e', '--', 'nat'],
     ['npm', 'run', 'e2e', '--', 'deploy', 'machines', 'machine-faults'],
