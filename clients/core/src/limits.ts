@@ -339,7 +339,7 @@ export const FOLDER_ENTRIES_MAX = 500_000;
 /** The paths of a folder together, with 15 bytes for each. */
 export const FOLDER_MANIFEST_BYTES_MAX = 64 * 1024 * 1024;
 export const FOLDER_PATH_BYTES_MAX = 4096;
-/** In the archive of a folder, a file of this size begins with a block, and one of the smaller files in about as many bytes. */
+/** In a folder's archive, files from this size on start at a block boundary. Smaller ones do so about once in as many bytes. */
 export const FOLDER_ALIGNED_BYTES = 4 * 1024 * 1024;
 /** A deeper path is saved with the rest of it as one name. */
 export const FOLDER_DEPTH_MAX = 64;

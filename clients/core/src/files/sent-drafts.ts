@@ -10,7 +10,7 @@ import type { ServedBlock } from './upload.ts';
 interface Draft {
   readonly blob: string;
   readonly pools: ReadonlySet<string>;
-  /** The number of first blocks that can be served. Each has the full length. */
+  /** How many blocks, from the start of the file, can be served. None of them is partial. */
   blocks: number;
 }
 

@@ -64,8 +64,8 @@ export class Links {
   }
 
   /**
-   * The neighbour that is, or is connected with, the device whose id is closest to the target's. In the skip graph
-   * (neighbours.ts), that is a step towards it.
+   * The next hop for a signal. Looks among the neighbours and their neighbours for the id closest to the target's, and
+   * returns the neighbour that leads there. The skip graph (neighbours.ts) makes that a step towards the target.
    */
   towards(target: string, passed: readonly string[]): Peer | undefined {
     let best: { peer: Peer; device: string } | undefined;

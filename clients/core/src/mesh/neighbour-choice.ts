@@ -79,7 +79,7 @@ export class NeighbourChoice {
     });
   }
 
-  /** [MESH-5] Devices that are there although the servers do not say so, as many as the full mesh has room for. */
+  /** [MESH-5] Devices that the servers do not report, but that this one or a neighbour is connected with. They fill the full mesh. */
   #unreported(named: number): readonly string[] {
     const { targets, links, online } = this.#host;
     const connected = [...targets.values()].flatMap(({ id, peer }) => (peer ? [id] : []));

@@ -47,7 +47,7 @@ export interface OfferedFile {
   readonly position: Position;
   readonly root: Bytes;
   readonly content: Bytes;
-  /** The devices that ask for it. Undefined if it comes by itself to all. */
+  /** The devices that request the file. Undefined if all download it automatically. */
   readonly wantedBy: ReadonlySet<Device> | undefined;
 }
 

@@ -12,7 +12,7 @@ export interface Machine {
   nat: Nat;
   /** Machines in one local network reach each other, whatever their NAT. A path ends when this changes. */
   site: number;
-  /** To the middle of the network. */
+  /** This machine's part of a packet's delay. The other machine adds its own. */
   readonly delayMs: number;
   /** Of what it sends. */
   readonly bytesPerMs: number;

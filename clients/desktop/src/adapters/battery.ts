@@ -6,7 +6,7 @@ import type { HostSystem } from './host-system.ts';
 
 const LOW_PERCENT = 20;
 
-/** False where the system does not tell. Never rejects. */
+/** False if the operating system does not report it. Never rejects. */
 export async function readBatteryLow({ platform, root, run }: HostSystem): Promise<boolean> {
   if (platform === 'linux') return isLowOnLinux(join(root, 'sys/class/power_supply'));
   if (platform !== 'darwin') return false;

@@ -9,7 +9,7 @@ const PROPERTY = [SERVICE, '/org/freedesktop/NetworkManager', SERVICE, 'Metered'
 /** NMMetered: 1 is yes; 3 is a guess, as for a phone's hotspot. */
 const METERED = ['u 1', 'u 3'];
 
-/** False where the system does not tell. Never rejects. */
+/** False if the operating system does not report it. Never rejects. */
 export async function readMetered({ platform, root, run }: HostSystem): Promise<boolean> {
   if (platform !== 'linux') return false;
   // Servers and containers rarely run NetworkManager. No process is started there.
