@@ -34,6 +34,8 @@ function writeDeclarations(directory: string): void {
       readFileSync(join(SOURCES, file), 'utf8'),
     );
     if (errors.length > 0) throw new Error(`${file}: ${errors[0]?.message}`);
+    // The package has none of the workspaces, so a program's type checker would not find them.
+    if (code.includes('from "@rockpool/')) throw new Error(`${file}: its types name a workspace`);
     for (const [, name] of code.matchAll(RELATIVE_IMPORT))
       files.add(join(dirname(file), `${name}.ts`));
     const path = join(directory, file.replace(/\.ts$/, '.d.ts'));

@@ -1,6 +1,14 @@
-// What the agent answers about paths, relaying and reports.
+// What the agent answers about paths, relaying and reports. The library publishes these types, so they name none of the engine.
 
-import type { MemberDevice, Relaying, Report } from '@rockpool/client-core';
+export interface MemberDevice {
+  readonly deviceId: string;
+  readonly kind: 'browser' | 'desktop' | 'phone' | 'anchor';
+  /** Omitted while it is not known. */
+  readonly name?: string;
+  readonly person: { readonly userId: string; readonly name: string };
+  /** It belongs to this person. */
+  readonly isMine: boolean;
+}
 
 /** To a device with which this one is or should be connected. */
 export interface Connection {
@@ -13,7 +21,7 @@ export interface Connection {
 
 export interface ReportSummary {
   readonly id: string;
-  readonly kind: Report['kind'];
+  readonly kind: 'twoRecords' | 'forged';
   /** The person whose device has broken the rules. */
   readonly from: { readonly id: string; readonly name: string };
   readonly device: string;
@@ -23,7 +31,12 @@ export interface ReportSummary {
   readonly isRemovable: boolean;
 }
 
-export interface RelayingSummary extends Omit<Relaying, 'pairs'> {
+export interface RelayingSummary {
+  readonly bytesPerDay: number;
+  /** Since the day began, in UTC. */
+  readonly usedBytes: number;
+  readonly resetMs: number;
+  readonly pause?: 'off' | 'usedUp' | 'metered' | 'battery';
   readonly pairs: readonly {
     readonly pool: { readonly id: string; readonly name: string };
     readonly devices: readonly MemberDevice[];
