@@ -118,6 +118,20 @@ export const CIRCUIT_PIECE_BYTES_MAX = 61 * 1024;
 export const CIRCUIT_CONTROL_WINDOW_BYTES = 128 * 1024;
 /** The same for its bulk lane. */
 export const CIRCUIT_BULK_WINDOW_BYTES = 1024 * 1024;
+/** What a device announces to a pool about one topic, such as its broadcast. */
+export const ANNOUNCEMENT_BYTES_MAX = 4 * 1024;
+/** The body of a `live` frame. */
+export const LIVE_FRAME_BYTES_MAX = 60 * 1024;
+/** Devices to which one device sends a broadcast. */
+export const BROADCAST_COPIES_MAX = 3;
+/** One encoded picture or piece of sound in a broadcast. */
+export const BROADCAST_CHUNK_BYTES_MAX = 1024 * 1024;
+/** Bytes of chunks in one packet. A larger one would look like silence on a slow link. */
+export const BROADCAST_PACKET_BYTES_MAX = 16 * 1024;
+/** Devices with a free place that a broadcast's source names. */
+export const BROADCAST_PLACES_MAX = 8;
+/** The title of a broadcast. */
+export const BROADCAST_TITLE_BYTES_MAX = 400;
 /** Device logs of one pool that a vector frame can list. */
 export const VECTOR_ENTRIES_MAX = 1000;
 /** A record's header, which is about 300 bytes. */

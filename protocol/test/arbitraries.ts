@@ -248,6 +248,8 @@ export const channelFrame = fc.oneof(
     relays: fc.array(id, { maxLength: 3 }),
     hops: fc.nat(12),
   }),
+  frame('announcement', { from: id, topic: fc.constant('call'), time: uints, body: id, sig }),
+  frame('live', { topic: fc.constant('broadcast'), body: id }),
   frame('want', { logs: fc.array(fc.tuple(id, bytesOf(16)), { minLength: 1, maxLength: 20 }) }),
   frame('vector', { entries: fc.array(fc.tuple(id, bytesOf(16), uints), { maxLength: 20 }) }),
   frame('records', { records }),

@@ -202,7 +202,7 @@ const FOLDER_RULES: readonly FolderRule[] = [
 ];
 
 const OUR_ENTRY =
-  /^@rockpool\/[a-z0-9-]+(\/(testing|suites|cli|transfer|push|conversation|extra|file-link|circuit|limits))?$/;
+  /^@rockpool\/[a-z0-9-]+(\/(testing|suites|cli|transfer|push|conversation|extra|file-link|circuit|limits|live))?$/;
 
 export const importDirections: Rule = {
   name: 'imports follow the import rules',

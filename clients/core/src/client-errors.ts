@@ -47,6 +47,23 @@ export const CLIENT_ERRORS = {
     message: 'An unexpected error occurred on this device.',
     remedy: 'Try again. If it fails again, restart Rockpool on this device.',
   },
+  BROADCAST_RUNNING: {
+    message: 'This device already broadcasts in this pool.',
+    remedy: 'End that broadcast first.',
+  },
+  BROADCAST_ENDED: {
+    message: 'The broadcast has ended.',
+    remedy: 'Wait for a new one, or start one.',
+  },
+  BROADCAST_INVALID: {
+    message: 'The broadcast cannot be announced like this.',
+    remedy:
+      'Give it a title of at most 100 characters, and sound or video with a codec and whole numbers.',
+  },
+  BROADCAST_CHUNK: {
+    message: 'A picture or a piece of sound cannot be broadcast.',
+    remedy: 'Use an announced track, a whole timestamp from 0 on, and 1 byte to 1 MiB of data.',
+  },
   FILE_CHANGED: {
     message: 'The file was changed or deleted while it was read.',
     remedy: 'Wait until the file is written completely, then choose it again.',

@@ -2,7 +2,6 @@
 
 import type { Ref } from '@rockpool/protocol';
 import type { PathChoice } from './paths/path-choice.ts';
-import type { RelayQuota } from './paths/relay-quota.ts';
 import type { OwnNames } from './pool/own-names.ts';
 import type { PoolRoom } from './pool/pool-room.ts';
 import type { PoolRoomHost } from './pool/pool-room-host.ts';
@@ -10,7 +9,6 @@ import type { Account } from './store/account.ts';
 
 export interface Core extends PoolRoomHost {
   readonly paths: PathChoice;
-  readonly relayQuota: RelayQuota;
   /** The open pools by id (hex), also the person's own. */
   readonly rooms: ReadonlyMap<string, PoolRoom>;
   /** The stored pools are not all open yet. */

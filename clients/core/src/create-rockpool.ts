@@ -13,6 +13,7 @@ import { Engine } from './engine/engine.ts';
 import { createInvite } from './identity/own-pools.ts';
 import { signIn } from './identity/sign-in.ts';
 import { signOut } from './identity/sign-out.ts';
+import { liveActions } from './live-actions.ts';
 import { createNamedPool, renameDevice, renameMe, renamePool } from './name-actions.ts';
 import type { OwnDevices } from './own/own-devices.ts';
 import { joinAccount } from './pairing/join-account.ts';
@@ -99,6 +100,7 @@ export function rockpoolOf(engine: Engine): Rockpool {
     ...poolActions(engine, withRoom, runInOrder),
     ...textAndFileActions(engine, withRoom, withFreshView),
     ...conversationActions(engine, withRoom, withFreshView),
+    ...liveActions(withRoom),
     ...longActions(engine, withFreshView),
     ...pathActions(engine, runInOrder),
     renameMe: (name, hue) => runInOrder(() => renameMe(engine, name, hue)),

@@ -2,6 +2,7 @@
 
 import type { NotifyLevel } from '@rockpool/protocol/push';
 import type { DeviceKind } from './account-view.ts';
+import type { BroadcastView } from './broadcast-view.ts';
 import type { Entry, FileEntry, Id, PersonView, TextEntry } from './entry-view.ts';
 import type { PathTrouble } from './network/path-trouble.ts';
 
@@ -170,4 +171,6 @@ export interface PoolView {
   readonly alarm?: Alarm;
   /** For owners, until the device or its person is removed, or the report is dismissed. Omitted if there are none. */
   readonly reports?: readonly Report[];
+  /** Those that run now. Omitted if there are none. */
+  readonly broadcasts?: readonly BroadcastView[];
 }

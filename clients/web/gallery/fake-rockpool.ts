@@ -73,6 +73,18 @@ const fileActions = {
   freeUp: refuse,
 };
 
+const arrivalActions = {
+  createAccount: refuse,
+  signIn: refuse,
+  acceptInvite: refuse,
+  linkThisDevice: refuse,
+};
+
+const liveActions = {
+  startBroadcast: refuse,
+  listen: refuse,
+};
+
 const pathActions = {
   hideAddress: async () => ({ ok: true, value: undefined }),
   dismissReport: refuse,
@@ -90,10 +102,7 @@ export function fakeRockpool(view: () => ClientView, report?: ConnectionReport |
       addEventListener('scene', onChange);
       return () => removeEventListener('scene', onChange);
     },
-    createAccount: refuse,
-    signIn: refuse,
-    acceptInvite: refuse,
-    linkThisDevice: refuse,
+    ...arrivalActions,
     addDevice: async (code) =>
       code === NEW_DEVICE_CODE ? { ok: true, value: undefined } : unknownCode,
     answerDigits: () => {},
@@ -141,6 +150,7 @@ export function fakeRockpool(view: () => ClientView, report?: ConnectionReport |
     exportPools: async () => ({ ok: true, value: { bytes: 1_234_000_000, files: [] } }),
     importPools: refuse,
     ...pathActions,
+    ...liveActions,
     ...fakeRelaying(view),
     renameMe: refuse,
     renameDevice: refuse,

@@ -17,6 +17,9 @@ export type SignTag =
   | 'record'
   | 'circuit'
   | 'direct'
+  | 'announcement'
+  | 'packet'
+  | 'ticket'
   | 'admit'
   | 'notify';
 export type HashTag =

@@ -21,6 +21,7 @@ import {
 } from '../encoding/shape.ts';
 import { PROOF_HASHES_MAX } from '../files/merkle.ts';
 import {
+  ANNOUNCEMENT_BYTES_MAX,
   BLOCK_BYTES,
   CHANNEL_FRAME_BYTES_MAX,
   DELIVERY_LOGS_PER_FRAME_MAX,
@@ -28,6 +29,7 @@ import {
   FILE_BYTES_MAX,
   LEAVES_PER_FRAME_MAX,
   LINKS_MAX,
+  LIVE_FRAME_BYTES_MAX,
   LOCATE_RELAYS_MAX,
   LOCATED_FILES_MAX,
   RECORD_BODY_BYTES_MAX,
@@ -47,6 +49,7 @@ import { SALT_BYTES } from '../records/record.ts';
 const root = bytes(32);
 const device = bytes(32);
 const circuit = bytes(16);
+const topic = text(16);
 const flag = oneOf(0, 1);
 const blockIndex = uint(FILE_BYTES_MAX / BLOCK_BYTES);
 /** The leaf hashes of consecutive blocks, concatenated. */
@@ -236,6 +239,17 @@ export const channelFrameShape = union('type', {
     bytes: uint(),
   }),
   circuitEnd: map({ type: oneOf('circuitEnd'), circuit }),
+  /** Level 2. What `from` does now, for the whole pool; see live/announcement.ts. An empty body withdraws it. */
+  announcement: map({
+    type: oneOf('announcement'),
+    from: device,
+    topic,
+    time: uint(),
+    body: bytesUpTo(ANNOUNCEMENT_BYTES_MAX),
+    sig: bytes(64),
+  }),
+  /** Level 2. A frame of a call, a broadcast or a whiteboard, which the files in live/ read. */
+  live: map({ type: oneOf('live'), topic, body: bytesUpTo(LIVE_FRAME_BYTES_MAX) }),
   /** `bulk`: inside a circuit, the number of bulk frames that this side has sent so far. */
   ping: map({ type: oneOf('ping'), time: uint() }, { bulk: uint() }),
   pong: map({ type: oneOf('pong'), time: uint() }),

@@ -54,7 +54,10 @@ export function createMesh(
     awaitedDevices: (pool) => {
       const room = roomOf(pool);
       const authors = [...(room?.files.awaitedAuthors() ?? [])];
-      return authors.flatMap((user) => [...(room?.members.get(user)?.devices.keys() ?? [])]);
+      const devices = authors.flatMap((user) => [
+        ...(room?.members.get(user)?.devices.keys() ?? []),
+      ]);
+      return [...devices, ...(room?.peers.live.topics.wanted() ?? [])];
     },
     stalledFiles: (pool) => (roomOf(pool) ? core.swarm.stalledRoots(toHex(pool[1])) : []),
     servesFile: (pool, root) => !!roomOf(pool) && core.swarm.servesRoot(toHex(pool[1]), root),

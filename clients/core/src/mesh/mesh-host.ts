@@ -24,7 +24,7 @@ export interface MeshHost {
   self(): MeshSelf | undefined;
   /** Looks up a verified, unexpired device of a member by its id in hex. None in a pool that this device has left. */
   device(pool: Ref, device: string): MeshDevice | undefined;
-  /** Devices (hex) to connect to although they are no neighbours, because only they have a whispered file. */
+  /** Devices (hex) to connect to although they are no neighbours, because only they have a whispered file, or for something live. */
   awaitedDevices(pool: Ref): readonly string[];
   /** The roots of files that the person has asked for in a pool, and that no connected device sends. */
   stalledFiles(pool: Ref): readonly Bytes[];

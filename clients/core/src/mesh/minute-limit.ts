@@ -17,11 +17,19 @@ export class MinuteLimit {
 
   /** Counts one more time. False once the device has done it too often in this minute. */
   allows(device: string): boolean {
+    const count = this.#countOf(device) + 1;
+    this.#counts.set(device, count);
+    return count <= this.#max;
+  }
+
+  isUsedUp(device: string): boolean {
+    return this.#countOf(device) >= this.#max;
+  }
+
+  #countOf(device: string): number {
     const minute = Math.floor(this.#clock.nowMs() / MINUTE_MS);
     if (minute !== this.#minute) this.#counts.clear();
     this.#minute = minute;
-    const count = (this.#counts.get(device) ?? 0) + 1;
-    this.#counts.set(device, count);
-    return count <= this.#max;
+    return this.#counts.get(device) ?? 0;
   }
 }

@@ -12,8 +12,8 @@ import {
 } from '../limits.ts';
 import type { Clock } from '../ports.ts';
 
-/** A `source` sends blocks, a `neighbour` passes records on, and a relay carries circuits and signals. */
-export type Role = 'source' | 'neighbour' | `relay to ${string}`;
+/** A `source` sends blocks, a `neighbour` passes records on, a `forwarder` broadcasts, and a relay circuits and signals. */
+export type Role = 'source' | 'neighbour' | 'forwarder' | `relay to ${string}`;
 
 /** A relay has a score for each device (hex) behind it. That device can cause strikes too, and must not harm other pairs. */
 export const relayTo = (device: string): Role => `relay to ${device}`;

@@ -114,6 +114,7 @@ export class PoolRoom {
     this.#entries.marks.outdateAll();
     this.parts.keeping.check();
     this.peers.sync.onRulesChanged();
+    this.peers.live.topics.onMembersChanged();
     this.#history.onStartChanged();
   }
 
@@ -138,6 +139,7 @@ export class PoolRoom {
   /** Stops reading and receiving, and saves all pending changes. Resolves once nothing uses the store any more. */
   async close(): Promise<void> {
     this.peers.sync.stop();
+    this.peers.live.topics.stop();
     this.parts.reports.stop();
     await Promise.all([this.#history.stop(), this.parts.keeping.stop()]);
     await this.#log.settled();
@@ -251,6 +253,7 @@ export class PoolRoom {
     ]);
     this.#host.mesh.updateConnections(this.ref, devices);
     this.parts.reports.onMembersChanged();
+    this.peers.live.topics.onMembersChanged();
     this.#invalidate();
   }
 
@@ -333,6 +336,7 @@ export class PoolRoom {
       this.files.setAutomatic(files, !ignored.isBlocked(user));
     }
     this.unread.onMarksChanged();
+    this.peers.live.topics.onMembersChanged();
     this.#invalidate();
   }
 

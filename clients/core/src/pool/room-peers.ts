@@ -6,6 +6,7 @@ import { deviceOf, logKeyOf, type Position } from '../messages/device-log.ts';
 import type { PoolLogs } from '../messages/pool-logs.ts';
 import { PoolSync } from '../sync/pool-sync.ts';
 import { Deliveries } from './deliveries.ts';
+import { RoomLive } from './room-live.ts';
 import type { RoomParts } from './room-parts.ts';
 
 export interface RoomPeersParts extends RoomParts {
@@ -21,6 +22,7 @@ export class RoomPeers {
   trafficMs = Number.NEGATIVE_INFINITY;
   readonly sync: PoolSync;
   readonly deliveries: Deliveries;
+  readonly live: RoomLive;
   readonly #parts: RoomPeersParts;
   /** What each device had when it connected, as far as this device lacks it. */
   readonly #missing = new Map<Peer, readonly VectorEntry[]>();
@@ -34,6 +36,7 @@ export class RoomPeers {
     const { platform, writer } = host;
     const isOwn = (logKey: string) => parts.authors.userOf(deviceOf(logKey)) === parts.userId;
     this.#parts = parts;
+    this.live = new RoomLive(parts, changed);
     this.deliveries = new Deliveries({
       platform,
       writer,
@@ -131,11 +134,14 @@ export class RoomPeers {
   add(peer: Peer): PeerHandlers {
     const { sync, deliveries } = this;
     const { exchange } = this.#parts.host.swarm;
+    const { topics } = this.live;
     deliveries.addPeer(peer);
     sync.addPeer(peer);
     exchange.addPeer(peer);
+    if (peer.level > 1) topics.addPeer(peer);
     return {
       onFrame: (frame, via) => {
+        if (topics.onFrame(peer, frame)) return;
         if (TRAFFIC.has(frame.type)) this.markTraffic();
         if (frame.type === 'vector' && !this.#missing.has(peer)) {
           this.#missing.set(peer, frame.entries);
@@ -158,6 +164,7 @@ export class RoomPeers {
         deliveries.removePeer(peer);
         sync.removePeer(peer);
         exchange.removePeer(peer);
+        topics.removePeer(peer);
       },
     };
   }

@@ -122,6 +122,7 @@ export class RoomView {
       createdMs: host.chains.pool(pool)?.states[0]?.timeMs ?? 0,
       role,
       ...this.#reports(role),
+      ...peers.live.view(),
       members: people,
       entries: newest,
       ...(late.length > 0 ? { late } : {}),

@@ -113,6 +113,8 @@ export const ACTIONS: Readonly<Record<ActionName, 'forwarded' | 'sent' | 'here'>
   setQuietHours: 'forwarded',
   pushKey: 'forwarded',
   setPushSubscription: 'forwarded',
+  startBroadcast: 'forwarded',
+  listen: 'forwarded',
   answerDigits: 'sent',
   cancelLinking: 'sent',
   dismissArrival: 'sent',

@@ -1,0 +1,19 @@
+// The actions for what happens live in a pool.
+
+import type { ActionResult } from './action.ts';
+import type { PoolRoom } from './pool/pool-room.ts';
+import type { Id, Rockpool } from './view.ts';
+
+type WithRoom = <T>(
+  poolId: Id,
+  run: (room: PoolRoom) => Promise<ActionResult<T>>,
+) => Promise<ActionResult<T>>;
+
+export function liveActions(withRoom: WithRoom) {
+  return {
+    startBroadcast: (poolId, options) =>
+      withRoom(poolId, async ({ peers }) => peers.live.broadcasts.start(options)),
+    listen: (poolId, id, events) =>
+      withRoom(poolId, async ({ peers }) => peers.live.broadcasts.listen(id, events)),
+  } satisfies Partial<Rockpool>;
+}

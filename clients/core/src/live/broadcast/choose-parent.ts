@@ -1,0 +1,74 @@
+// [CAST-2] Decides which offer a listener takes. No device below the listener is ahead of it or nearer to the source, so each
+// reason to move also keeps the tree free of loops.
+
+import type { Frame } from './children.ts';
+import { BEHIND_MS, LOSS_PERCENT_MAX } from './limits.ts';
+
+export interface Offer extends Omit<Frame<'offer'>, 'type' | 'id'> {
+  readonly roundTripMs: number;
+  /** The connection leads through a member or a TURN server, whose bandwidth it uses too. */
+  readonly isRelayed: boolean;
+  /** The promises that the device has broken lately. */
+  readonly penalty: number;
+}
+
+/** The listener's newest packet and its way. */
+export interface Standing extends Pick<Offer, 'seq' | 'time' | 'depth' | 'loss'> {
+  /** It has no parent, or none that sends. */
+  readonly isCutOff: boolean;
+}
+
+export type Reason = 'cutOff' | 'behind' | 'loss' | 'nearer';
+
+/** Costs are in milliseconds of round trip. */
+const HOP_COST = 100;
+const SLOT_GAIN = 30;
+const RELAYED_COST = 300;
+const LOSS_COST = 20;
+const INSTEAD_COST = 1_000;
+const STRIKE_COST = 2_000;
+
+export function chooseParent<T extends Offer>(
+  own: Standing,
+  offers: readonly T[],
+): { readonly offer: T; readonly reason: Reason } | undefined {
+  const newestTime = Math.max(...offers.map(({ time }) => time));
+  // An offer can claim any time, so the cost of being behind is limited to that of a strike.
+  const costOf = (offer: Offer) => cost(offer) + Math.min(newestTime - offer.time, STRIKE_COST - 1);
+  for (const offer of offers.toSorted((a, b) => costOf(a) - costOf(b))) {
+    const reason = reasonToTake(own, offer);
+    if (reason !== undefined) return { offer, reason };
+  }
+  return undefined;
+}
+
+/** Whether the parent that is left for this reason has said itself that it has the same trouble. */
+export function isExcused(reason: Reason, own: Standing, said: Offer | undefined): boolean {
+  if (reason === 'nearer') return true;
+  if (said === undefined) return false;
+  return reason === 'loss' ? said.loss > own.loss / 2 : said.time - own.time < BEHIND_MS / 2;
+}
+
+function reasonToTake(own: Standing, offer: Offer): Reason | undefined {
+  if (offer.place === 'none') return undefined;
+  if (own.isCutOff) return offer.seq > own.seq ? 'cutOff' : undefined;
+  if (offer.place !== 'free' || offer.penalty > 0) return undefined;
+  if (offer.time - own.time > BEHIND_MS) return 'behind';
+  if (own.time - offer.time > BEHIND_MS / 2) return undefined;
+  const losesLess = own.loss > LOSS_PERCENT_MAX && offer.loss < own.loss / 2;
+  if (losesLess && offer.depth <= own.depth) return 'loss';
+  const isSound = offer.loss <= LOSS_PERCENT_MAX && !offer.isRelayed;
+  return isSound && offer.depth + 1 < own.depth ? 'nearer' : undefined;
+}
+
+function cost({ place, depth, slots, loss, roundTripMs, isRelayed, penalty }: Offer): number {
+  return (
+    roundTripMs +
+    depth * HOP_COST -
+    slots * SLOT_GAIN +
+    loss * LOSS_COST +
+    (isRelayed ? RELAYED_COST : 0) +
+    (place === 'instead' ? INSTEAD_COST : 0) +
+    penalty * STRIKE_COST
+  );
+}

@@ -1,0 +1,52 @@
+// The limits and times of broadcasts. Those of frames are in protocol/src/limits.ts.
+
+/** The source combines the chunks of this time in one packet, because each packet costs a signature. */
+export const PACKET_PAUSE_MS = 40;
+/** A source with nothing to send sends an empty packet after this time, so that listeners can tell a pause from a failure. */
+export const EMPTY_PACKET_MS = 200;
+/** How often a listener checks its parent, acknowledges, and seeks while it has none. */
+export const CHECK_MS = 200;
+/** A listener that got no packet for this long seeks another parent. */
+export const SILENCE_MS = 500;
+/** How long it collects offers after the first one. */
+export const OFFER_WAIT_MS = 60;
+/** A new parent that sends nothing within this time and two round trips has broken its promise. */
+export const JOIN_WAIT_MS = 800;
+/** How often a listener with a parent looks for a better one. */
+export const SEEK_PAUSE_MS = 5_000;
+/** How often it seeks once it has found nothing for that long. */
+export const SEEK_SLOW_MS = 1_000;
+/** A listener that is this far behind a device with a free place moves there. */
+export const BEHIND_MS = 1_000;
+/** So does one that loses more than this share of the packets. */
+export const LOSS_PERCENT_MAX = 5;
+/** The time over which that share is counted. */
+export const LOSS_WINDOW_MS = 5_000;
+/** Connections that a listener keeps to devices that could replace its parent. */
+export const STANDBYS = 2;
+/** A listener gives up such a device if it has made no offer for this long. */
+export const STANDBY_WAIT_MS = 12_000;
+
+/** A child that has not acknowledged for this long and a round trip loses its place to a device that asks. */
+export const CHILD_SILENCE_MS = 800;
+/** After this time it loses it in any case. */
+export const CHILD_GONE_MS = 5_000;
+/** A child that is this far behind gets nothing more until it has caught up and the next key frame comes. */
+export const CHILD_LAG_MS = 2_000;
+/** The time over which a device measures what its children get. */
+export const UPLINK_WINDOW_MS = 2_000;
+/** How long the result counts, before the device tries more children again. */
+export const UPLINK_KEPT_MS = 60_000;
+
+/** A device keeps the packets of this time for children that change their parent, and those since the newest key frame. */
+export const CACHE_MS = 3_000;
+export const CACHE_BYTES_MAX = 3 * 1024 * 1024;
+export const CACHE_PACKETS_MAX = 1_000;
+/** Packets that wait for the check of their signature. Further ones are lost. */
+export const UNCHECKED_PACKETS_MAX = 2 * CACHE_PACKETS_MAX;
+
+export const STATUS_MS = 1_000;
+/** How often a source announces new free places or numbers of listeners. */
+export const PLACES_PAUSE_MS = 2_000;
+/** A source is asked again about a device that it has refused after this time. */
+export const REFUSAL_KEPT_MS = 5_000;

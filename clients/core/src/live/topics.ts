@@ -1,0 +1,73 @@
+// Passes the live frames and announcements of one pool to their topics.
+
+import { type ChannelFrame, encodeCbor } from '@rockpool/protocol';
+import { Announcements } from './announcements.ts';
+import type { LiveHost, LivePeer, Topic, TopicHost } from './topic.ts';
+
+export class Topics {
+  readonly #host: LiveHost;
+  readonly #peers = new Map<string, LivePeer>();
+  readonly #topics = new Map<string, Topic>();
+  readonly #announcements: Announcements;
+
+  constructor(host: LiveHost) {
+    this.#host = host;
+    this.#announcements = new Announcements(host, this.#peers, (topic, device) =>
+      this.#topics.get(topic)?.onAnnounced(device),
+    );
+  }
+
+  add<T extends Topic>(topic: string, create: (host: TopicHost) => T): T {
+    const created = create({
+      ...this.#host,
+      peers: this.#peers,
+      send: (peer, frame) => peer.send({ type: 'live', topic, body: encodeCbor(frame) }),
+      announce: (body) => this.#announcements.announce(topic, body),
+      announced: () => this.#announcements.of(topic),
+    });
+    this.#topics.set(topic, created);
+    return created;
+  }
+
+  stop(): void {
+    for (const topic of this.#topics.values()) topic.stop();
+    this.#announcements.stop();
+  }
+
+  wanted(): readonly string[] {
+    return [...this.#topics.values()].flatMap((topic) => topic.wanted());
+  }
+
+  /** Members, roles, rules or blocked people have changed. */
+  onMembersChanged(): void {
+    const isMember = this.#host.device(this.#host.self) !== undefined;
+    for (const topic of this.#topics.values()) {
+      if (!isMember) topic.stop();
+      topic.onMembersChanged?.();
+    }
+  }
+
+  /** For connections of level 2. */
+  addPeer(peer: LivePeer): void {
+    const before = this.#peers.get(peer.device);
+    if (before !== undefined) this.removePeer(before);
+    this.#peers.set(peer.device, peer);
+    this.#announcements.onPeer(peer);
+    for (const topic of this.#topics.values()) topic.onPeer?.(peer);
+  }
+
+  removePeer(peer: LivePeer): void {
+    if (this.#peers.get(peer.device) !== peer) return;
+    this.#peers.delete(peer.device);
+    for (const topic of this.#topics.values()) topic.onPeerClosed?.(peer);
+  }
+
+  /** False if the frame is for another part of the engine. */
+  onFrame(peer: LivePeer, frame: ChannelFrame): boolean {
+    if (frame.type !== 'live' && frame.type !== 'announcement') return false;
+    if (this.#peers.get(peer.device) !== peer) return true;
+    if (frame.type === 'live') this.#topics.get(frame.topic)?.onFrame(peer, frame.body);
+    else void this.#announcements.onFrame(peer, frame).catch(() => {});
+    return true;
+  }
+}

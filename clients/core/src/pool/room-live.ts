@@ -1,0 +1,45 @@
+// Connects what happens live in a pool with its members, rules and connections.
+
+import { toHex } from '@rockpool/protocol';
+import { Broadcasts } from '../live/broadcast/broadcasts.ts';
+import { Topics } from '../live/topics.ts';
+import type { PoolView } from '../view.ts';
+import type { RoomParts } from './room-parts.ts';
+
+export class RoomLive {
+  readonly topics: Topics;
+  readonly broadcasts: Broadcasts;
+
+  constructor(parts: RoomParts, changed: () => void) {
+    const { host, pool, self, members, authors, rules, ignored } = parts;
+    const { clock, random, crypto } = host.platform;
+    const userOf = (device: string) => authors.userOf(device) ?? '';
+    const isOwner = (device: string) =>
+      members.isOwn || members.all().get(userOf(device))?.entry.role === 'owner';
+    this.topics = new Topics({
+      ...{ clock, random, crypto, isOwner, changed },
+      pool: pool[1],
+      self: toHex(self.device),
+      sign: (message) => host.sign(message),
+      serverMs: () => host.session.nowMs(),
+      device: (id) => members.activeDevice(id, host.session.nowMs()),
+      mayWrite: (device) => rules.current.writers === 'everybody' || isOwner(device),
+      isBlocked: (device) => ignored.isBlocked(userOf(device)),
+      relayQuota: host.relayQuota,
+      // Later, because the mesh may be in the middle of an update.
+      onWantedChanged: () => queueUpdate(parts),
+    });
+    this.broadcasts = this.topics.add('broadcast', (topic) => new Broadcasts(topic));
+  }
+
+  view(): Partial<PoolView> {
+    const broadcasts = this.broadcasts.view();
+    return {
+      ...(broadcasts.length > 0 && { broadcasts }),
+    };
+  }
+}
+
+function queueUpdate({ host, pool }: RoomParts): void {
+  host.platform.clock.after(0, () => host.mesh.updateConnections(pool));
+}

@@ -1,0 +1,15 @@
+// An announcement tells a whole pool what a device does now. It is never stored.
+
+import type { Bytes } from '../encoding/bytes.ts';
+import { encodeCbor } from '../encoding/cbor.ts';
+import { signInput } from '../encoding/hash.ts';
+import type { ChannelFrame } from '../peer/channel-frames.ts';
+
+export type LiveAnnouncement = Extract<ChannelFrame, { type: 'announcement' }>;
+
+export function announcementSignInput(
+  pool: Bytes,
+  { from, topic, time, body }: Pick<LiveAnnouncement, 'from' | 'topic' | 'time' | 'body'>,
+): Bytes {
+  return signInput('announcement', pool, encodeCbor([from, topic, time, body]));
+}
