@@ -3,6 +3,7 @@
 
 import type { Id, Me, PoolView } from '@rockpool/client-core';
 import { AdminDialog } from '../features/admin/admin-dialog.tsx';
+import { BroadcastDialog } from '../features/broadcast/broadcast-dialog.tsx';
 import { ConnectionDialog } from '../features/connection/connection-dialog.tsx';
 import type { Draft } from '../features/conversation/draft.ts';
 import { DevicesDialog, type Step } from '../features/devices/devices-dialog.tsx';
@@ -24,6 +25,7 @@ import { ReportsDialog } from '../features/reports/reports-dialog.tsx';
 import { SettingsDialog } from '../features/rules/settings-dialog.tsx';
 import { DateDialog } from '../features/search/date-dialog.tsx';
 import { SearchDialog } from '../features/search/search-dialog.tsx';
+import type { Outbox } from '../features/sending/outbox.ts';
 import { ShareDialog } from '../features/sharing/share-dialog.tsx';
 import { StorageDialog } from '../features/storage/storage-dialog.tsx';
 import { closeDialog, openPool, usePlace } from '../place/use-place.ts';
@@ -35,6 +37,7 @@ export function Dialogs(props: {
   readonly pool: PoolView | undefined;
   readonly pools: readonly PoolView[];
   readonly draftOf: (poolId: Id) => Draft;
+  readonly outbox: Outbox;
 }) {
   const { me, server, ownPool } = useView();
   const { dialog = '', poolId = props.pool?.id } = usePlace();
@@ -92,6 +95,8 @@ export function Dialogs(props: {
       return props.pool && <MarkedDialog pool={props.pool} onClose={onClose} />;
     case 'reports':
       return props.pool && <ReportsDialog pool={props.pool} onClose={onClose} />;
+    case 'broadcast':
+      return props.pool && <BroadcastDialog {...props} pool={props.pool} onClose={onClose} />;
     case 'settings':
       return pool && <SettingsDialog key={pool.id} pool={pool} onClose={onClose} />;
     case 'alias': {

@@ -3,6 +3,7 @@
 
 import type { Id } from '@rockpool/client-core';
 import { useEffect, useMemo, useState } from 'react';
+import { BroadcastPanels } from '../features/broadcast/broadcast-panels.tsx';
 import { Conversation } from '../features/conversation/conversation.tsx';
 import { useDrafts } from '../features/conversation/use-drafts.ts';
 import { DevicesFromLink } from '../features/devices/devices-from-link.tsx';
@@ -58,6 +59,7 @@ export function Home() {
         onOpen={openPool}
       />
       <main className="home-main">
+        <BroadcastPanels />
         {open === 'missing' && <MissingPool />}
         {open === undefined && <NoPools onOpen={openPool} />}
         {active !== undefined && (
@@ -79,7 +81,7 @@ export function Home() {
           onClose={details.toggle}
         />
       )}
-      <Dialogs pool={active} pools={listed} draftOf={draftOf} />
+      <Dialogs pool={active} pools={listed} draftOf={draftOf} outbox={outbox} />
       <JoinInvitedPool arrival={view.arrival} onOpen={openPool} />
       <DevicesFromLink />
     </div>

@@ -27,6 +27,7 @@ import type { Draft } from './draft.ts';
 import { EmptyConversation, EntriesMissing, HistoryMissing } from './empty-conversation.tsx';
 import { EntryList } from './entry-list.tsx';
 import { lacksHistory } from './lacks-history.ts';
+import { PoolLiveBars, PoolLiveMenu } from './pool-live.tsx';
 import { rowFacts } from './row-facts.ts';
 import { t } from './texts.ts';
 import './conversation.css';
@@ -75,6 +76,7 @@ export function Conversation(props: {
           icon={<Search />}
           onClick={() => openDialog('search')}
         />
+        <PoolLiveMenu pool={pool} />
         {mayInvite && (
           <Button icon={<UserPlus aria-hidden="true" />} onClick={inviting.open}>
             {t('invite')}
@@ -89,6 +91,7 @@ export function Conversation(props: {
       </header>
       {pool.alarm !== undefined && <AlarmBanner alarm={pool.alarm} />}
       <ReportsBar pool={pool} />
+      <PoolLiveBars pool={pool} />
       <MarkedBar pool={pool} />
       <EntriesMissing count={pool.missing} />
       {isOwn && !isWritten && !pool.hasOlder ? (

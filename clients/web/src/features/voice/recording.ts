@@ -2,6 +2,8 @@
 
 import type { ActionError } from '@rockpool/client-core';
 import { ownError } from '../../ui/own-error.ts';
+import { timeInName } from '../files/file-name.ts';
+import { release } from '../live/capture.ts';
 import { t } from './texts.ts';
 
 export const RECORDING_MS_MAX = 15 * 60_000;
@@ -67,14 +69,4 @@ function record(stream: MediaStream, [type, ending]: (typeof FORMATS)[number]): 
     };
   });
   return { file, stop, elapsedMs: () => (endMs ?? performance.now()) - startMs };
-}
-
-function release(stream: MediaStream): void {
-  for (const track of stream.getTracks()) track.stop();
-}
-
-/** `2026-12-26 14.05.09` in local time. File systems allow no colon. */
-function timeInName(date: Date): string {
-  const local = new Date(date.getTime() - date.getTimezoneOffset() * 60_000);
-  return local.toISOString().slice(0, 19).replace('T', ' ').replaceAll(':', '.');
 }

@@ -1,0 +1,54 @@
+// What a pool's conversation offers of broadcasts: to start one, and to listen to those that run.
+
+import type { BroadcastView, PoolView } from '@rockpool/client-core';
+import { RadioTower } from 'lucide-react';
+import { openDialog } from '../../place/use-place.ts';
+import { useServices } from '../../services.ts';
+import { Button } from '../../ui/button.tsx';
+import { useHeld } from '../live/held.ts';
+import { LiveBar } from '../live/live-frames.tsx';
+import type { LiveChoice } from '../live/live-menu.tsx';
+import { listening, startListening } from './listening.ts';
+import { sending } from './sending.ts';
+import { t } from './texts.ts';
+
+/** More would cover the conversation. Those with the most listeners are shown. */
+const BARS_MAX = 3;
+
+export function useBroadcastChoice(pool: PoolView): LiveChoice | undefined {
+  const isSending = useHeld(sending) !== undefined;
+  if (isSending || (pool.rules?.writers === 'owners' && pool.role !== 'owner')) return undefined;
+  const icon = <RadioTower aria-hidden="true" />;
+  return { text: t('start'), icon, choose: () => openDialog('broadcast') };
+}
+
+export function broadcastInWords(pool: PoolView | undefined, broadcast: BroadcastView): string {
+  const name = pool?.members.find(({ userId }) => userId === broadcast.userId)?.name ?? '';
+  const { title } = broadcast;
+  return title === '' ? t('isLive', { name }) : t('isLiveWith', { name, title });
+}
+
+export function BroadcastBars({ pool }: { readonly pool: PoolView }) {
+  const { rockpool } = useServices();
+  const heard = useHeld(listening)?.broadcast.id;
+  const others = (pool.broadcasts ?? []).filter(({ id, isHere }) => !isHere && id !== heard);
+  const shown = others.toSorted((a, b) => b.listeners - a.listeners).slice(0, BARS_MAX);
+  return others
+    .filter((broadcast) => shown.includes(broadcast))
+    .map((broadcast) => (
+      <LiveBar
+        key={broadcast.id}
+        icon={<RadioTower aria-hidden="true" />}
+        text={
+          <>
+            <bdi>{broadcastInWords(pool, broadcast)}</bdi>
+            {broadcast.isRecorded && ` · ${t('recorded')}`}
+          </>
+        }
+      >
+        <Button look="primary" onClick={() => startListening(rockpool, pool.id, broadcast)}>
+          {t(broadcast.video ? 'watch' : 'listen')}
+        </Button>
+      </LiveBar>
+    ));
+}

@@ -1,0 +1,22 @@
+// Lowers the bit rate of a broadcast fast while the source's uplink is too slow, and raises it slowly afterwards.
+
+export interface Quality {
+  /** Of the full bit rate. */
+  readonly share: number;
+  /** Since it last changed, or the uplink was too slow. */
+  readonly seconds: number;
+}
+
+const SHARE_MIN = 0.1;
+/** A lower rate needs this long to show. */
+const LOWER_AFTER_SECONDS = 3;
+const RAISE_AFTER_SECONDS = 15;
+
+/** To be called every second. */
+export function nextQuality({ share, seconds }: Quality, isCongested: boolean): Quality {
+  if (isCongested && seconds >= LOWER_AFTER_SECONDS)
+    return { share: Math.max(SHARE_MIN, share * 0.6), seconds: 0 };
+  if (seconds >= RAISE_AFTER_SECONDS && share < 1)
+    return { share: Math.min(1, share * 1.25), seconds: 0 };
+  return { share, seconds: seconds + 1 };
+}

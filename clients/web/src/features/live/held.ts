@@ -1,0 +1,31 @@
+import { useSyncExternalStore } from 'react';
+
+/** A value that lives outside of React, such as the state of something that runs. */
+export class Held<T> {
+  #value: T;
+  readonly #listeners = new Set<() => void>();
+
+  constructor(value: T) {
+    this.#value = value;
+  }
+
+  readonly get = (): T => this.#value;
+
+  readonly subscribe = (listener: () => void): (() => void) => {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  };
+
+  set(value: T): void {
+    this.#value = value;
+    for (const listener of this.#listeners) listener();
+  }
+
+  change(part: Partial<T>): void {
+    this.set({ ...this.#value, ...part });
+  }
+}
+
+export function useHeld<T>(held: Held<T>): T {
+  return useSyncExternalStore(held.subscribe, held.get);
+}
