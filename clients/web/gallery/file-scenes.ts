@@ -50,15 +50,19 @@ export function fileScenes(home: ClientView, pool: PoolView): Record<string, Cli
   };
 }
 
-const members = PATHS.map(
-  (path): FolderMember => ({
-    path: utf8(path),
-    kind: 'file',
-    size: 949_000,
-    modifiedMs: NOW_MS,
-    read: async (_offset, length) => new Uint8Array(length),
-  }),
-);
+/** `spell` changes each name in it. */
+export function exampleFolder(spell = (name: string) => name) {
+  const members = PATHS.map(
+    (path): FolderMember => ({
+      path: utf8(spell(path)),
+      kind: 'file',
+      size: 949_000,
+      modifiedMs: NOW_MS,
+      read: async (_offset, length) => new Uint8Array(length),
+    }),
+  );
+  return packFolder(spell('Island'), members);
+}
 
 const settings = {
   cacheBytes: 20_000_000_000,
@@ -76,7 +80,7 @@ export function fileAnswers(refuse: Rockpool['openFile']) {
   const links: FileLinkView[] = [];
   return {
     openFile: async (poolId, entryId) =>
-      entryId === FOLDER_ID ? packFolder('Island', members) : refuse(poolId, entryId),
+      entryId === FOLDER_ID ? exampleFolder() : refuse(poolId, entryId),
     storage: async () => ({ ok: true, value: { ...use, settings, pools } }),
     async createFileLink(poolId, entryId, { isOnce }) {
       const link = `http://localhost:8080/#${'pGF2AWRwb29sghk0'.repeat(6)}`;

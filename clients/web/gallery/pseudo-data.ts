@@ -2,8 +2,18 @@
 
 import type { Rockpool } from '@rockpool/client-core';
 import { accented } from './accented.ts';
+import { exampleFolder } from './file-scenes.ts';
 
-const WRITTEN_FIELDS = ['name', 'deviceName', 'nameBefore', 'text', 'draft', 'sources'];
+const WRITTEN_FIELDS = [
+  'name',
+  'deviceName',
+  'nameBefore',
+  'text',
+  'draft',
+  'sources',
+  'people',
+  'savedAs',
+];
 /** The engine's name, in a field that is otherwise written by people. */
 const OWN_POOL_NAME = 'My devices';
 
@@ -12,6 +22,11 @@ export function withPseudoData(rockpool: Rockpool): Rockpool {
     ...rockpool,
     view: () => disguised(rockpool.view()),
     transfers: () => disguised(rockpool.transfers()),
+    async openFile(poolId, entryId) {
+      const opened = await rockpool.openFile(poolId, entryId);
+      // Only the example folder opens.
+      return opened.ok ? exampleFolder(accented) : opened;
+    },
     checkConnection: async () => disguised(await rockpool.checkConnection()),
   };
 }
