@@ -5,7 +5,6 @@ import { Failure } from '../../ui/failure.tsx';
 import { Switch } from '../../ui/switch.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { t } from './texts.ts';
-import './hide-address.css';
 
 /** The setting that hides this device's address: others then reach it through a relay only. */
 export function HideAddress() {
@@ -14,7 +13,7 @@ export function HideAddress() {
   const { busy, error, run } = useAction();
   if (me === undefined) return null;
   return (
-    <section className="hide-address" aria-label={t('address.section')}>
+    <section className="dialog-section" aria-label={t('address.section')}>
       <Switch
         label={t('address.hide')}
         isOn={me.hidesAddress}

@@ -1,21 +1,9 @@
-import type { FileLinkView } from '@rockpool/client-core';
-import { useCallback, useEffect, useState } from 'react';
+import { useCallback } from 'react';
 import { useServices } from '../../services.ts';
-
-/** Links are no part of the view, so nothing reports that one was used. */
-const REFRESH_MS = 2_000;
+import { usePolled } from '../../ui/use-polled.ts';
 
 export function useFileLinks() {
   const { rockpool } = useServices();
-  const [links, setLinks] = useState<readonly FileLinkView[]>([]);
-  const refresh = useCallback(async () => {
-    const listed = await rockpool.fileLinks();
-    if (listed.ok) setLinks(listed.value);
-  }, [rockpool]);
-  useEffect(() => {
-    void refresh();
-    const timer = setInterval(refresh, REFRESH_MS);
-    return () => clearInterval(timer);
-  }, [refresh]);
-  return { links, refresh };
+  const { value, refresh } = usePolled(useCallback(() => rockpool.fileLinks(), [rockpool]));
+  return { links: value ?? [], refresh };
 }

@@ -1,15 +1,12 @@
-import type { Relaying } from '@rockpool/client-core';
-import { useCallback, useEffect, useId, useState } from 'react';
+import { useCallback, useId } from 'react';
 import { useServices, useView } from '../../services.ts';
 import { Failure } from '../../ui/failure.tsx';
 import { SelectField } from '../../ui/select-field.tsx';
 import { useAction } from '../../ui/use-action.ts';
+import { usePolled } from '../../ui/use-polled.ts';
 import { pairInWords, quotaOptions, stateInWords, usedInWords } from './relaying-words.ts';
 import { t } from './texts.ts';
 import './relaying-section.css';
-
-/** The count is no part of the view, because it changes with every piece. */
-const REFRESH_MS = 2_000;
 
 /** What this device relays for others, and its quota. */
 export function RelayingSection() {
@@ -17,21 +14,14 @@ export function RelayingSection() {
   const { pools, ownPool } = useView();
   const { error, run } = useAction();
   const titleId = useId();
-  const [relaying, setRelaying] = useState<Relaying>();
-  const refresh = useCallback(async () => {
-    const read = await rockpool.relaying();
-    if (read.ok) setRelaying(read.value);
-  }, [rockpool]);
-  useEffect(() => {
-    void refresh();
-    const timer = setInterval(refresh, REFRESH_MS);
-    return () => clearInterval(timer);
-  }, [refresh]);
+  const { value: relaying, refresh } = usePolled(
+    useCallback(() => rockpool.relaying(), [rockpool]),
+  );
   if (relaying === undefined) return null;
   const { bytesPerDay, pause, pairs } = relaying;
   const allPools = ownPool === undefined ? pools : [ownPool, ...pools];
   return (
-    <section className="relaying" aria-labelledby={titleId}>
+    <section className="dialog-section" aria-labelledby={titleId}>
       <h3 id={titleId}>{t('title')}</h3>
       <p className="soft small">{t('explanation')}</p>
       <SelectField
@@ -45,7 +35,7 @@ export function RelayingSection() {
         {stateInWords(relaying)}
       </p>
       {pause === undefined && pairs.length > 0 && (
-        <ul className="soft small" aria-label={t('pairs')}>
+        <ul className="relaying-pairs soft small" aria-label={t('pairs')}>
           {pairs.map((pair) => (
             <li key={`${pair.poolId}/${pair.deviceIds.join()}`}>{pairInWords(pair, allPools)}</li>
           ))}

@@ -3,7 +3,7 @@ import { ShieldAlert } from 'lucide-react';
 import { openDialog } from '../../place/use-place.ts';
 import { Button } from '../../ui/button.tsx';
 import { t } from './texts.ts';
-import './reports.css';
+import './reports-bar.css';
 
 /** Tells an owner that there are reports. It has one line, however many there are. */
 export function ReportsBar({ pool }: { readonly pool: PoolView }) {

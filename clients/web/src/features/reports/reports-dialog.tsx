@@ -8,7 +8,6 @@ import { Failure } from '../../ui/failure.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { reportInWords } from './report-words.ts';
 import { t } from './texts.ts';
-import './reports.css';
 
 /** The proven faults of devices in a pool, and what an owner can do about each. */
 export function ReportsDialog(props: { readonly pool: PoolView; readonly onClose: () => void }) {
@@ -33,7 +32,7 @@ export function ReportsDialog(props: { readonly pool: PoolView; readonly onClose
         const { fault, meaning, advice, step } = reportInWords(report, pool);
         const faultId = `${id}-${at}`;
         return (
-          <div key={report.id} className="report">
+          <div key={report.id} className="dialog-section">
             <p id={faultId}>
               <strong>{fault}</strong>
             </p>

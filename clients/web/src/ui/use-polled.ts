@@ -1,0 +1,19 @@
+import type { ActionResult } from '@rockpool/client-core';
+import { useCallback, useEffect, useState } from 'react';
+
+const POLL_MS = 2_000;
+
+/** Keeps reading something that is no part of the view, so that nothing reports its changes. `read` must be stable. */
+export function usePolled<T>(read: () => Promise<ActionResult<T>>) {
+  const [value, setValue] = useState<T>();
+  const refresh = useCallback(async () => {
+    const result = await read();
+    if (result.ok) setValue(result.value);
+  }, [read]);
+  useEffect(() => {
+    void refresh();
+    const timer = setInterval(refresh, POLL_MS);
+    return () => clearInterval(timer);
+  }, [refresh]);
+  return { value, refresh };
+}
