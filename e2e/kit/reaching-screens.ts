@@ -24,7 +24,9 @@ export async function reachingFaults(
   const faults = await visit.quickFaults();
   await takeScreenshot('relaying');
   const quota = section.getByRole('combobox', { name: 'Relay at most' });
-  await quota.selectOption({ label: '500 MB a day' });
+  // From 5 GB to 500 MB. Each key comes before the last choice is saved.
+  await quota.focus();
+  for (let step = 0; step < 3; step += 1) await page.keyboard.press('ArrowUp');
   await section.getByText(/^Paused until .*: the quota is used up/).waitFor();
   await quota.selectOption({ label: 'Nothing (off)' });
   await section.getByText('This device relays nothing.').waitFor();

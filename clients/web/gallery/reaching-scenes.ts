@@ -4,6 +4,8 @@ import type { ClientView, MemberView, PoolView, Relaying } from '@rockpool/clien
 import { ada, leo } from './example-members.ts';
 import { me } from './own-devices.ts';
 
+/** Longer than the time between two quick keys. */
+const SAVING_MS = 150;
 const other = { role: 'member', isMe: false, isRemovable: true, online: true } as const;
 const browser = { kind: 'browser', isThis: false } as const;
 const relayed = { ...browser, path: 'relayed', roundTripMs: 64 } as const;
@@ -59,6 +61,7 @@ export function fakeRelaying(view: () => ClientView) {
   return {
     relaying: async () => ({ ok: true, value: now() }) as const,
     setRelayQuota: async (bytes: number) => {
+      await new Promise((saved) => setTimeout(saved, SAVING_MS));
       bytesPerDay = bytes;
       return { ok: true, value: undefined } as const;
     },

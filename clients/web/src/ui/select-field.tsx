@@ -1,4 +1,4 @@
-import { useId } from 'react';
+import { useId, useState } from 'react';
 import './field.css';
 
 /** Chooses one of a few values. */
@@ -7,20 +7,29 @@ export function SelectField<T extends string | number>(props: {
   readonly hint?: string;
   readonly value: T;
   readonly options: readonly { readonly value: T; readonly text: string; readonly lang?: string }[];
-  readonly onChoose: (value: T) => void;
+  /** If it returns a promise, the choice is shown until that settles, so that the next arrow key goes on from it. */
+  readonly onChoose: (value: T) => unknown;
 }) {
   const id = useId();
   const { label, hint, value, options, onChoose } = props;
+  const [pending, setPending] = useState<{ readonly value: T }>();
+  const choose = (chosen: T) => {
+    const saving = onChoose(chosen);
+    if (!(saving instanceof Promise)) return;
+    const choice = { value: chosen };
+    setPending(choice);
+    void saving.finally(() => setPending((latest) => (latest === choice ? undefined : latest)));
+  };
   return (
     <div className="field">
       <label htmlFor={id}>{label}</label>
       <select
         id={id}
-        value={value}
+        value={pending?.value ?? value}
         aria-describedby={hint === undefined ? undefined : `${id}-hint`}
         onChange={({ target }) => {
           const chosen = options[target.selectedIndex];
-          if (chosen !== undefined) onChoose(chosen.value);
+          if (chosen !== undefined) choose(chosen.value);
         }}
       >
         {options.map((option) => (
