@@ -57,7 +57,7 @@ export const unreachable: MemberView = {
       trouble: {
         code: 'strictRouters',
         reason: 'The routers of your two networks do not let the devices find each other.',
-        help: 'A third device of the pool that is online and reaches both can connect you, such as an always-on device. Or connect one of the two devices to another network, such as a phone’s hotspot, or both to the same one.',
+        help: 'A third device of the pool that reaches both and relays for others can connect you, such as an always-on device. Or connect one of the two devices to another network, such as a phone’s hotspot, or both to the same one.',
       },
     },
   ],

@@ -1,6 +1,8 @@
-import type { PoolView, Relaying, Report } from '@rockpool/client-core';
+import type { DeviceView, MemberView, PoolView, Relaying, Report } from '@rockpool/client-core';
 import t from 'tap';
 import { watchBattery } from '../src/adapters/battery.ts';
+import { troubleToExplain } from '../src/features/members/device-words.ts';
+import { onlineFirst } from '../src/features/members/presence.ts';
 import { quotaOptions, stateInWords } from '../src/features/relaying/relaying-words.ts';
 import { reportInWords } from '../src/features/reports/report-words.ts';
 import { timeInWords } from '../src/ui/words.ts';
@@ -41,4 +43,26 @@ t.test('a report offers only the step that this person may take', async (t) => {
   });
   t.match(words({ isRemovable: false }), { advice: /cannot remove/, step: undefined });
   t.match(words({ isMe: true }), { fault: /^Your device \(Pi\)/, step: { dialog: 'devices/d2' } });
+});
+
+t.test('a trouble that devices of one person share is explained once', async (t) => {
+  const devices = (['noPath', 'noAnswer', 'noPath', undefined] as const).map(
+    (code) => ({ trouble: code && { code } }) as DeviceView,
+  );
+  t.same(
+    devices.map((device) => troubleToExplain(device, devices)?.code),
+    [undefined, 'noAnswer', 'noPath', undefined],
+  );
+});
+
+t.test('this person stays among those who are online while no server answers', async (t) => {
+  const members = [
+    { name: 'Ada', online: false, devices: [] },
+    { name: 'me', online: false, isMe: true, devices: [] },
+    { name: 'Ben', online: true, devices: [{ kind: 'browser', path: 'relayed' }] },
+  ] as never as MemberView[];
+  t.same(
+    onlineFirst(members).map(({ name }) => name),
+    ['me', 'Ben', 'Ada'],
+  );
 });

@@ -136,7 +136,7 @@ async function stateOf(row: Locator): Promise<{ path: string; trouble: string | 
   const [state] = await row.evaluateAll((rows) =>
     rows.map((element) => ({
       path: element.getAttribute('data-path') ?? 'not shown',
-      trouble: element.querySelector('[data-trouble]')?.getAttribute('data-trouble') ?? undefined,
+      trouble: element.getAttribute('data-trouble') ?? undefined,
     })),
   );
   return state ?? { path: 'not shown', trouble: undefined };

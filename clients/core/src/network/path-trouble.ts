@@ -19,7 +19,7 @@ export interface PathTrouble {
 }
 
 const OTHER_WAYS =
-  'A third device of the pool that is online and reaches both can connect you, such as an always-on device. Or connect one of the two devices to another network, such as a phone’s hotspot, or both to the same one.';
+  'A third device of the pool that reaches both and relays for others can connect you, such as an always-on device. Or connect one of the two devices to another network, such as a phone’s hotspot, or both to the same one.';
 
 const TROUBLES: Readonly<Record<PathTroubleCode, Omit<PathTrouble, 'code'>>> = {
   ownBlocked: {

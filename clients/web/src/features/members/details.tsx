@@ -22,11 +22,10 @@ import { OwnPoolDetails } from '../own-pool/own-pool-details.tsx';
 import { poolName } from '../pools/pool-name.ts';
 import { PoolLimit } from '../storage/pool-limit.tsx';
 import { AlwaysOn } from './always-on.tsx';
-import { isPresent } from './always-on-words.ts';
-import { deviceInWords } from './device-words.ts';
+import { deviceInWords, troubleToExplain } from './device-words.ts';
 import { FileList } from './file-list.tsx';
 import { IgnoredPeople } from './ignored-people.tsx';
-import { presenceOf } from './presence.ts';
+import { onlineFirst, presenceOf } from './presence.ts';
 import { t } from './texts.ts';
 import '../../ui/two-lines.css';
 import './details.css';
@@ -68,7 +67,7 @@ export function Details(props: {
 function PoolDetails(props: { readonly pool: PoolView; readonly onShow: (entryId: Id) => void }) {
   const { pool } = props;
   const { me } = useView();
-  const members = [...pool.members].sort((a, b) => Number(isPresent(b)) - Number(isPresent(a)));
+  const members = onlineFirst(pool.members);
   return (
     <>
       <section>
@@ -131,7 +130,7 @@ const Member = memo(function Member({
         name={member.name}
         hue={member.hue}
         picture={member.picture}
-        online={isPresent(member)}
+        online={presence === 'online'}
       />
       <div className="details-member-words">
         <p>
@@ -144,7 +143,12 @@ const Member = memo(function Member({
         <p className={isToldByDevices ? 'visually-hidden' : 'soft small'}>{t(presence)}</p>
         <ul>
           {member.devices.map((device) => (
-            <Device key={device.deviceId} device={device} path={pathInWords(device, relays)} />
+            <Device
+              key={device.deviceId}
+              device={device}
+              path={pathInWords(device, relays)}
+              trouble={troubleToExplain(device, member.devices)}
+            />
           ))}
         </ul>
       </div>
@@ -161,23 +165,32 @@ const Member = memo(function Member({
   );
 });
 
-function Device({ device, path }: { readonly device: DeviceView; readonly path: string }) {
+function Device(props: {
+  readonly device: DeviceView;
+  readonly path: string;
+  readonly trouble: DeviceView['trouble'];
+}) {
+  const { device, path, trouble } = props;
   const { Icon, name } = DEVICE_KINDS[device.kind];
   return (
-    <li className="details-device small" data-path={device.isThis ? 'direct' : device.path}>
+    <li
+      className="details-device small"
+      data-path={device.isThis ? 'direct' : device.path}
+      data-trouble={device.trouble?.code}
+    >
       <Icon aria-hidden="true" />
       <span className="two-lines">{device.name ?? name}</span> ·{' '}
       <Phrases text={device.isOlder ? `${path} · ${t('olderVersion')}` : path} />
       {device.path === 'connecting' && <LoaderCircle aria-hidden="true" />}
       {device.path === 'unreachable' && <Unplug aria-hidden="true" />}
-      {device.trouble !== undefined && <Trouble trouble={device.trouble} />}
+      {trouble !== undefined && <Trouble trouble={trouble} />}
     </li>
   );
 }
 
 function Trouble({ trouble }: { readonly trouble: NonNullable<DeviceView['trouble']> }) {
   return (
-    <div className="details-trouble" data-trouble={trouble.code}>
+    <div className="details-trouble">
       <p>
         {fromEngine(trouble.reason)} {fromEngine(trouble.help)}
       </p>

@@ -1,4 +1,4 @@
-import type { MemberDevice, MemberView } from '@rockpool/client-core';
+import type { DeviceView, MemberDevice, MemberView } from '@rockpool/client-core';
 import { distinctName } from '../../ui/distinct-name.ts';
 import { nameInSentence } from '../devices/own-device-name.ts';
 import { t } from './texts.ts';
@@ -14,4 +14,10 @@ export function deviceInWords(
   const member = members.find(({ userId }) => userId === device.person.userId);
   const person = member === undefined ? device.person.name : distinctName(member, members);
   return t('device.of', { name: person, device: name });
+}
+
+/** A person's devices are often in one network. A trouble that they share is explained once, below the last of them. */
+export function troubleToExplain(device: DeviceView, devices: readonly DeviceView[]) {
+  const last = devices.findLast(({ trouble }) => trouble?.code === device.trouble?.code);
+  return last === device ? device.trouble : undefined;
 }

@@ -6,3 +6,8 @@ export function presenceOf(member: MemberView): 'online' | 'away' | 'offline' {
   if (member.isMe || isPresent(member)) return 'online';
   return member.online ? 'away' : 'offline';
 }
+
+export function onlineFirst(members: readonly MemberView[]): readonly MemberView[] {
+  const rank = (member: MemberView) => Number(presenceOf(member) !== 'online');
+  return members.toSorted((a, b) => rank(a) - rank(b));
+}
