@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { Subcommand } from '@rockpool/cli';
 import t, { type Test } from 'tap';
 import { receiveCommand } from '../src/cli/receive-command.ts';
-import { sayCommand } from '../src/cli/say-command.ts';
+import { sayCommand, textOf } from '../src/cli/say-command.ts';
 import { sendCommand } from '../src/cli/send-command.ts';
 import { type RequestHandler, startControlServer } from '../src/control/control-server.ts';
 import { shortDirectory } from './kit/short-directory.ts';
@@ -91,4 +91,13 @@ t.test('receive names the file that it was saving when it ended', async (t) => {
 t.test('say can be ended while it waits for input', async (t) => {
   t.match(await run(t, sayCommand, ['-', '--to', 'book', '--timeout', '0.5']), { code: 4 });
   t.match(await run(t, sayCommand, ['-', '--to', 'book'], /./), { code: 130, errors: '' });
+});
+
+t.test('say sends nothing if Ctrl-C arrives just after the end of its input', async (t) => {
+  const interrupted = new AbortController();
+  async function* input() {
+    yield new TextEncoder().encode('half a te');
+    setImmediate(() => interrupted.abort(new Error('interrupted')));
+  }
+  await t.rejects(textOf(['-'], input(), interrupted.signal), { message: 'interrupted' });
 });

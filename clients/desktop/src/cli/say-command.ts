@@ -7,6 +7,7 @@ import { choose } from '../agent/choose.ts';
 import { AgentError } from '../agent-errors.ts';
 import { checkedText, type PoolMembers, type Recipient, type Said } from '../control/messages.ts';
 import { jsonLine, plainLine } from '../plain-text.ts';
+import { waitForSignals } from '../sending/end-of-input.ts';
 import {
   AGENT_OPTIONS,
   AGENT_OPTIONS_USAGE,
@@ -125,6 +126,7 @@ async function readText(input: AsyncIterable<Uint8Array>, signal: AbortSignal): 
       bytes += chunk.length;
       if (bytes > MESSAGE_TEXT_BYTES_MAX) throw new AgentError('TEXT_TOO_LONG');
     }
+    await waitForSignals();
   };
   const aborted = Promise.withResolvers<never>();
   const onAbort = () => aborted.reject(signal.reason);

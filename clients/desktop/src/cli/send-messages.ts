@@ -96,7 +96,8 @@ export function unfinishedMessage(
 
 function joinNames(names: readonly string[]): string {
   const more = names.length - NAMES_SHOWN_MAX;
-  return names.slice(0, NAMES_SHOWN_MAX).join(', ') + (more > 0 ? ` and ${more} more` : '');
+  const shown = names.slice(0, NAMES_SHOWN_MAX).map((it) => (it === '-' ? 'standard input' : it));
+  return shown.join(', ') + (more > 0 ? ` and ${more} more` : '');
 }
 
 function joinWithOr(names: readonly string[], people: number): string {

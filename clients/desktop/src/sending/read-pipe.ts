@@ -3,6 +3,7 @@
 import { constants, openSync } from 'node:fs';
 import { Socket } from 'node:net';
 import type { Bytes } from '@rockpool/protocol';
+import { waitForSignals } from './end-of-input.ts';
 
 /** Reads through a socket: a read of a file would block a thread, and with it the end of the process. */
 export function openPipe(location: string | Buffer): Socket {
@@ -20,7 +21,10 @@ export function slicesOf(input: AsyncIterable<Uint8Array>): (length: number) => 
     while (filled < length) {
       if (rest.length === 0) {
         const next = await chunks.next();
-        if (next.done) break;
+        if (next.done) {
+          await waitForSignals();
+          break;
+        }
         rest = next.value;
       }
       const part = rest.subarray(0, length - filled);
