@@ -4,6 +4,7 @@ import { randomBytes } from 'node:crypto';
 import type { LinkingView } from '@rockpool/client-core';
 import { addDeviceTo, fileOf, TestWorld } from '@rockpool/client-core/testing';
 import t from 'tap';
+import { RESERVE_BYTES } from '../src/adapters/disk-reserve.ts';
 import { type LinkDialog, linkDevice } from '../src/agent/link-device.ts';
 import { EntryReport, type News } from '../src/agent/report-entries.ts';
 import { type AgentScreen, runAgent } from '../src/agent/run-agent.ts';
@@ -346,4 +347,19 @@ t.test('an agent that was removed from the account stops, and can be signed out'
   );
   t.equal(await offline, false);
   await ada.stop();
+});
+
+t.test('a file that does not fit is named, takes no space, and holds up no other', async (t) => {
+  const { world, ada, ben, place, handle } = await benWithRequests();
+  place.blobs.roomBytes = RESERVE_BYTES + 500_000;
+  await ada.succeeds(ada.rockpool.offerFile(ada.pool.id, fileOf('big', randomBytes(900_000))));
+  await ada.succeeds(ada.rockpool.offerFile(ada.pool.id, fileOf('small', randomBytes(10))));
+  await world.time.pass(2_000);
+  const { caller } = command();
+  const next = () => world.time.settled(handle({ op: 'next', wait: false, isOnce: true }, caller));
+  t.match(await next(), { value: { name: 'small' } });
+  await t.rejects(next(), { code: 'AGENT_DISK_FULL', detail: 'big (900 KB) does not fit.' });
+  t.equal(ben.files[0]?.transfer.bytesHeld, 0);
+  await ada.stop();
+  await ben.stop();
 });

@@ -12,7 +12,11 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { basename, join } from 'node:path';
+import type { Terminal } from '@rockpool/cli';
 import t from 'tap';
+import { FileSaver } from '../src/cli/file-saver.ts';
+import { LiveLine } from '../src/cli/live-line.ts';
+import type { AgentTask } from '../src/cli/with-agent.ts';
 import { saveFile } from '../src/saving/save-file.ts';
 import { removeLeftovers, temporaryPath } from '../src/saving/temporary-files.ts';
 
@@ -149,4 +153,23 @@ t.test('a large blob is copied exactly, and an interruption leaves nothing', asy
   const signal = AbortSignal.abort();
   await t.rejects(saveFile(file, { directory, signal }), { name: 'AbortError' });
   t.same(readdirSync(directory).sort(), ['blob', 'copy']);
+});
+
+t.test('receive skips a file that does not fit, saves the next, and then fails', async (t) => {
+  const directory = t.testdir();
+  const request = async ({ op, entry }: { op: string; entry: string }) => {
+    if (entry === 'big') throw Object.assign(new Error('full'), { code: 'ENOSPC' });
+    return op === 'slice' ? new Uint8Array(3) : null;
+  };
+  const agent = { dataDirectory: directory, request };
+  const task = { agent, signal: new AbortController().signal } as unknown as AgentTask;
+  const errors: string[] = [];
+  const terminal = { out() {}, error: (text: string) => errors.push(text) } as unknown as Terminal;
+  const saver = new FileSaver(task, new LiveLine(terminal), directory, false);
+  const pool = { id: 'aa11', name: 'Book club' };
+  for (const name of ['big', 'small'])
+    await saver.saveOrSkip({ pool, entry: name, name, size: 3, from: 'Ada' });
+  t.same(readdirSync(directory), ['small']);
+  t.ok(errors.includes(`Not saved: big (3 B) does not fit into ${directory}.`));
+  t.throws(() => saver.failIfSkipped(), { code: 'SAVE_FULL' });
 });

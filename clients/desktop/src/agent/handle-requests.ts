@@ -89,7 +89,7 @@ async function answer(
     case 'unlink':
       return answerAboutFiles(context, request, caller);
     case 'file':
-      return wholeFile(rockpool, await findPresent(source, request), caller.gone, onProgress);
+      return wholeFile(context, await findPresent(source, request), caller.gone, onProgress);
     case 'delivery':
       return waitForDelivery(context, request, caller);
     case 'next':

@@ -2,7 +2,7 @@
 // automatically.
 
 import type {
-  ActionError,
+  BlobPort,
   ClientView,
   Clock,
   FileEntry,
@@ -13,7 +13,7 @@ import type {
 import { AgentError } from '../agent-errors.ts';
 import type { Caller } from '../control/control-server.ts';
 import type { AgentProgress, ReadyFile } from '../control/messages.ts';
-import { ReportedError } from '../failure.ts';
+import { Downloads } from './downloads.ts';
 import type { Present } from './find-messages.ts';
 import { Patience } from './patience.ts';
 import { allPools, countOnlineDevices, fileEntries } from './pool-facts.ts';
@@ -22,6 +22,7 @@ import { waitForView } from './wait-for-view.ts';
 
 export interface NextFileOptions {
   readonly rockpool: Rockpool;
+  readonly blobs: BlobPort;
   readonly saved: SavedFiles;
   readonly caller: Caller;
   /** Only return files from this pool. */
@@ -44,7 +45,7 @@ interface OfferedFile {
 export async function nextFile(options: NextFileOptions): Promise<ReadyFile | null> {
   const { rockpool, saved, caller } = options;
   const refused = new AbortController();
-  const downloads = new Downloads(rockpool, refused);
+  const downloads = new Downloads(options, refused);
   const patience = new Patience(options.clock, options.startedMs);
   const signal = AbortSignal.any([caller.gone, refused.signal, patience.over]);
   const select = (view: ClientView) => {
@@ -57,8 +58,8 @@ export async function nextFile(options: NextFileOptions): Promise<ReadyFile | nu
       saved.reserve(complete.pool.id, complete.entry.id, caller);
       return complete;
     }
+    downloads.update(unsaved);
     for (const { pool, entry } of unsaved) {
-      downloads.update(pool.id, entry);
       if (entry.transfer.state === 'receiving') options.onProgress(receivingProgress(pool, entry));
     }
     const [oldest] = unsaved;
@@ -77,8 +78,10 @@ export async function nextFile(options: NextFileOptions): Promise<ReadyFile | nu
       if (file !== null) saved.release(file.pool.id, file.entry.id);
     }
   } catch (error) {
-    if (patience.over.aborted) return null;
-    throw error;
+    if (!patience.over.aborted) throw error;
+    const { failure } = downloads;
+    if (failure !== undefined) throw failure;
+    return null;
   } finally {
     patience.stop();
   }
@@ -86,14 +89,15 @@ export async function nextFile(options: NextFileOptions): Promise<ReadyFile | nu
 
 /** Downloads the file of this message, whether or not a command has saved it. */
 export async function wholeFile(
-  rockpool: Rockpool,
+  context: Pick<NextFileOptions, 'rockpool' | 'blobs'>,
   message: Present,
   gone: AbortSignal,
   onProgress: NextFileOptions['onProgress'],
 ): Promise<ReadyFile> {
+  const { rockpool } = context;
   if (message.entry.kind !== 'file') throw new AgentError('MESSAGE_NOT_A_FILE');
   const refused = new AbortController();
-  const downloads = new Downloads(rockpool, refused);
+  const downloads = new Downloads(context, refused);
   const signal = AbortSignal.any([gone, refused.signal]);
   const select = (view: ClientView) => {
     const pool = allPools(view).find(({ id }) => id === message.pool.id);
@@ -101,7 +105,7 @@ export async function wholeFile(
     if (pool?.isReading && entry === undefined) return undefined;
     if (pool === undefined || entry === undefined) throw new AgentError('ENTRY_UNKNOWN');
     if (entry.transfer.state === 'complete') return { pool, entry };
-    downloads.update(pool.id, entry);
+    downloads.update([{ pool, entry }]);
     onProgress(receivingProgress(pool, entry));
     return undefined;
   };
@@ -150,39 +154,6 @@ function filesFromOthers(view: ClientView, only: Id | undefined): readonly Offer
     .flatMap((pool) => fileEntries(pool).map((entry) => ({ pool, entry })))
     .filter(({ entry }) => entry.deviceId !== view.me?.deviceId && !entry.isUnpermitted)
     .sort((a, b) => a.entry.timeMs - b.entry.timeMs);
-}
-
-/** Requests the download of each file once. This also retries a download that failed earlier. */
-class Downloads {
-  readonly #rockpool: Rockpool;
-  /** By entry; true once the engine has accepted the request. */
-  readonly #accepted = new Map<Id, boolean>();
-
-  readonly #refused: AbortController;
-  #refusals = 0;
-
-  /** `refused` aborts if none of the files fits into the disk limit. */
-  constructor(rockpool: Rockpool, refused: AbortController) {
-    this.#refused = refused;
-    this.#rockpool = rockpool;
-  }
-
-  /** Throws AGENT_DISK_FULL if the download fails again. */
-  update(pool: Id, { id, transfer }: FileEntry): void {
-    const accepted = this.#accepted.get(id);
-    if (accepted === undefined) {
-      this.#accepted.set(id, false);
-      void this.#rockpool.fetchFile(pool, id).then((result) => {
-        if (!result.ok && result.error.code === 'DISK_LIMIT') this.#onRefused(result.error);
-        else this.#accepted.set(id, true);
-      });
-    } else if (accepted && transfer.state === 'failed') throw new AgentError('AGENT_DISK_FULL');
-  }
-
-  #onRefused(error: ActionError): void {
-    this.#refusals++;
-    if (this.#refusals === this.#accepted.size) this.#refused.abort(new ReportedError(error));
-  }
 }
 
 function receivingProgress(pool: PoolView, entry: FileEntry): AgentProgress {

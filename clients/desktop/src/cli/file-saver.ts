@@ -2,6 +2,7 @@
 
 import { bytesInWords, countInWords } from '@rockpool/client-core';
 import type { AgentProgress, ReadyFile } from '../control/messages.ts';
+import { failureOf } from '../failure.ts';
 import { jsonLine, plainLine } from '../plain-text.ts';
 import type { SaveOptions } from '../saving/save-file.ts';
 import { type Saved, saveReceived } from '../saving/save-received.ts';
@@ -25,6 +26,7 @@ export class FileSaver {
   readonly #json: boolean;
   /** Entries whose download was announced in a log. */
   readonly #announcedDownloads = new Set<string>();
+  #skipped: unknown;
 
   constructor(task: AgentTask, line: LiveLine, directory: string, json: boolean) {
     this.#task = task;
@@ -66,6 +68,23 @@ export class FileSaver {
     const changes = { notUnpacked, ...(renamed.length > 0 && { renamed }) };
     const facts = { path, name, size, from, pool, entry, isWhisper, files, ...changes };
     this.#line.printResult(this.#json ? jsonLine({ event: 'saved', ...facts }) : path);
+  }
+
+  /** A file for which the directory has no room must not hold up later ones. The agent does not offer it to this command again. */
+  async saveOrSkip(file: ReadyFile): Promise<void> {
+    try {
+      await this.save(file);
+    } catch (error) {
+      if (failureOf(error)?.code !== 'SAVE_FULL') throw error;
+      this.#skipped ??= error;
+      this.unfinished = '';
+      this.#line.hide();
+      this.#tell(`Not saved: ${fileInWords(file)} does not fit into ${this.#directory}.`);
+    }
+  }
+
+  failIfSkipped(): void {
+    if (this.#skipped !== undefined) throw this.#skipped;
   }
 
   #tellChanges(name: string, { path, renamed, notUnpacked }: Saved): void {

@@ -76,8 +76,8 @@ export const receiveCommand: Subcommand = {
         const file = await task.agent
           .request({ op: 'next', wait, ...source, ...(isOnce && { isOnce }) }, { onProgress })
           .finally(() => [waiting, unavailable].forEach(clearTimeout));
-        if (file === null) return;
-        await saver.save(file as ReadyFile);
+        if (file === null) return saver.failIfSkipped();
+        await saver.saveOrSkip(file as ReadyFile);
       }
     };
     const run = (task: AgentTask) => receive(task).finally(() => line.hide());
