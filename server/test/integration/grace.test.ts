@@ -131,6 +131,12 @@ t.test('[GW-15] newer links come back into a restored cluster, and nothing is lo
   });
 
   t.match(await run('grace', '--end', '--data', dataDir), { code: 0, out: /is over/ });
+  const early = await (await cluster.client('1')).auth(anna, added.device);
+  t.match(
+    early.type === 'error' ? early.code : early.type,
+    /^(CHAIN_GRACE|ok)$/,
+    'her lost device is not unknown while the branch is about to be chosen',
+  );
   await until('all is settled', async () => (await askStatus(dataDir)).grace === undefined);
   t.match(await again.fetch('pool', pool.ref), {
     links: pool.links.map(({ envelope }) => ({ envelope })),
@@ -156,7 +162,9 @@ t.test('[GW-17] the operator chooses between two equal histories', async (t) => 
   const { cluster, anna, client, file } = await backedUp(t);
   await client.close();
   const [one, two] = [anna.fork(), anna.fork()];
-  for (const each of [one, two]) each.append(each.deviceAdd().envelope);
+  const added = one.deviceAdd();
+  one.append(added.envelope);
+  two.append(two.deviceAdd().envelope);
   await restored(cluster, file);
   const again = await cluster.client('1');
   await again.auth(anna);
@@ -180,6 +188,10 @@ t.test('[GW-17] the operator chooses between two equal histories', async (t) => 
     anna.deviceAdd({ by: anna.device }).envelope,
   );
   t.match(closed, { code: 'CHAIN_UNDECIDED' });
+  const auth = async (device: typeof added.device) =>
+    (await cluster.client('1')).auth(anna, device);
+  t.match(await auth(added.device), { code: 'CHAIN_UNDECIDED' }, 'a device of a branch waits');
+  t.match(await auth(anna.deviceAdd().device), { code: 'AUTH_DEVICE_UNKNOWN' });
   const listed = await run('branches', '--data', dataDir);
   t.match(
     listed.out,
@@ -199,6 +211,7 @@ t.test('[GW-17] the operator chooses between two equal histories', async (t) => 
   t.match(await again.fetch('user', anna.ref), {
     links: two.links.map(({ envelope }) => ({ envelope })),
   });
+  t.match(await auth(added.device), { code: 'AUTH_DEVICE_UNKNOWN' }, 'its branch was not chosen');
   t.match(await run('branches', '--data', dataDir), {
     out: /No account or pool.*evidence: 1 link of histories.*1 account or pool/s,
   });

@@ -8,9 +8,19 @@ import {
   verifySocketProof,
 } from '@rockpool/auth';
 import type { ConcurrencyLimit } from '@rockpool/cluster';
-import { accept, type ClientFrame, type Ref, type Result, refuse } from '@rockpool/protocol';
+import {
+  accept,
+  type ClientFrame,
+  findDevice,
+  type Ref,
+  type Result,
+  refuse,
+} from '@rockpool/protocol';
 import type { DirectoryView } from '../../commands/directory-view.ts';
 import { register } from '../../commands/register.ts';
+import { tipsOf } from '../../directory/branch-rows.ts';
+import { isCollecting } from '../../directory/grace.ts';
+import { withoutRevoked } from '../../directory/revoked-by-branches.ts';
 import type { Answer, RefusedAnswer, Session } from '../session.ts';
 import { type AuthenticatedDevice, remember } from '../session-state.ts';
 import { chainAnswer } from './chains.ts';
@@ -30,7 +40,10 @@ export async function handleAuth(
   if (!read.ok && read.code === 'AUTH_DEVICE_UNKNOWN') {
     // The device may just have been added through another node.
     await context.commands.view.catchUp(frame.user);
+    // Read first: a branch that is chosen in between is then seen by the second try.
+    const waiting = await turns.run(() => refusalIfInBranch(context, session, frame));
     read = await turns.run(() => authenticate(context, session, frame));
+    if (!read.ok && waiting !== undefined) return waiting;
   }
   if (!read.ok) return read;
   const { device: authenticated, isSuspended, changes } = read.value;
@@ -86,6 +99,32 @@ async function authenticate(
   if (!entry.ok) return entry;
   const { id, capability, expiry } = entry.value;
   return accept({ device: { user, entry: { id, capability, expiry } }, isSuspended, changes });
+}
+
+/**
+ * [GW-15] Between the end of a grace period and the choice of a branch, a device whose link was collected must not hear
+ * that it is unknown: it would take itself for removed. Only the holder of the device's key gets this answer.
+ */
+async function refusalIfInBranch(
+  { commands, nodeId }: GatewayContext,
+  session: Session,
+  frame: Frame<'auth'>,
+): Promise<RefusedAnswer | undefined> {
+  const { view, realm, nowMs, verify } = commands;
+  const branches = await view.branches(frame.user);
+  if (branches === undefined || isCollecting(await view.grace(frame.user), nowMs()))
+    return undefined;
+  for (const tip of tipsOf(branches.links)) {
+    const state = await view.userBranch(frame.user, tip);
+    if (state === undefined || findDevice(state, frame.device) === undefined) continue;
+    const socket = proofSocket(realm, nodeId, session);
+    if (!verifySocketProof(socket, frame, withoutRevoked(state, branches), nowMs(), verify).ok)
+      break;
+    return branches.open === undefined
+      ? refuse('CHAIN_GRACE', 'a branch of the account is about to be chosen')
+      : refuse('CHAIN_UNDECIDED', 'the operator has not chosen a branch of the account yet');
+  }
+  return undefined;
 }
 
 /** Answered only to a device, passkey or paper key of the account, so that nobody else learns of it. */
