@@ -211,7 +211,7 @@ export class FileSender {
     if (!this.#line.isVisible) return;
     this.#line.show(
       size === undefined
-        ? plainLine(`reading ${name}  ${bytesInWords(bytes)}`)
+        ? plainLine(`reading ${bytesInWords(bytes)} of ${name}`)
         : progressLine({ name, size, bytes, bytesPerSecond: 0 }, this.#line.columns, 'reading'),
     );
   }
