@@ -2,6 +2,7 @@
 
 import { constants, copyFile, type FileHandle, open, rm } from 'node:fs/promises';
 import { isDiskFull } from '../disk-full.ts';
+import { isHole } from './holes.ts';
 
 /** A copy by the system shows no progress and cannot be interrupted, so it must be short. */
 const AT_ONCE_BYTES_MAX = 32 * 1024 * 1024;
@@ -66,7 +67,9 @@ async function copyDirectly(
     for (let at = 0, piece = await readPiece(0); at < size; at += PIECE_BYTES) {
       signal?.throwIfAborted();
       onBytes?.(at);
-      const writing = target.write(piece, 0, piece.length, at);
+      const writing = isHole(piece)
+        ? { bytesWritten: piece.length }
+        : target.write(piece, 0, piece.length, at);
       const [{ bytesWritten }, next] = await Promise.all([writing, readPiece(at + PIECE_BYTES)]);
       if (bytesWritten < piece.length) throw new Error('a part was not written');
       piece = next;

@@ -12,6 +12,7 @@ import { isDiskFull } from '../disk-full.ts';
 import { nameBytes } from '../name-bytes.ts';
 import type { Attributes } from '../preserved-attributes.ts';
 import { type CopyOptions, copyCheaply } from './copy-file.ts';
+import { isHole } from './holes.ts';
 import type { ReceivedFile } from './received-file.ts';
 import { temporaryPath } from './temporary-files.ts';
 
@@ -54,7 +55,7 @@ export async function saveFile(file: ReceivedFile, options: FileOptions): Promis
 }
 
 async function write(path: string, file: ReceivedFile, options: FileOptions): Promise<void> {
-  const { signal, onBytes, attributes } = options;
+  const { attributes } = options;
   const mode = attributes?.isExecutable ? 0o777 : 0o666;
   const { path: source, size } = file;
   const isCopied =
@@ -68,12 +69,26 @@ async function write(path: string, file: ReceivedFile, options: FileOptions): Pr
   try {
     // The copy has the mode of the blob. Some file systems have neither modes nor times to set.
     if (isCopied) await handle.chmod(mode & ~process.umask()).catch(() => {});
-    else await copySlices(file, (bytes) => writeAll(handle, bytes), { signal, onBytes });
+    else await writeSlices(file, handle, options);
     if (attributes) await handle.utimes(new Date(), timeOf(attributes.modifiedMs)).catch(() => {});
     await handle.sync();
   } finally {
     await handle.close();
   }
+}
+
+async function writeSlices(
+  file: ReceivedFile,
+  handle: FileHandle,
+  options: CopyOptions,
+): Promise<void> {
+  let offset = 0;
+  const writeSlice = async (bytes: Bytes) => {
+    if (!isHole(bytes)) await writeAll(handle, bytes, offset);
+    offset += bytes.length;
+  };
+  await copySlices(file, writeSlice, options);
+  await handle.truncate(file.size);
 }
 
 /** In seconds. Half a microsecond more keeps the rounding from losing a millisecond. */
@@ -97,9 +112,10 @@ export async function copySlices(
   }
 }
 
-export async function writeAll(handle: FileHandle, bytes: Bytes): Promise<void> {
+export async function writeAll(handle: FileHandle, bytes: Bytes, offset?: number): Promise<void> {
   for (let at = 0; at < bytes.length; ) {
-    at += (await handle.write(bytes, at)).bytesWritten;
+    const position = offset === undefined ? null : offset + at;
+    at += (await handle.write(bytes, at, bytes.length - at, position)).bytesWritten;
   }
 }
 

@@ -2,7 +2,15 @@
 // Files are written with synchronous calls, which is several times as fast for small ones.
 
 import { execFile } from 'node:child_process';
-import { closeSync, futimesSync, mkdirSync, openSync, utimesSync, writeSync } from 'node:fs';
+import {
+  closeSync,
+  ftruncateSync,
+  futimesSync,
+  mkdirSync,
+  openSync,
+  utimesSync,
+  writeSync,
+} from 'node:fs';
 import { mkdir, open, rename, rm, rmdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -18,6 +26,7 @@ import { syncDirectory } from '@rockpool/storage';
 import { AgentError } from '../agent-errors.ts';
 import { SLICE_BYTES_MAX } from '../control/frames.ts';
 import { pathBelow } from '../originals/original.ts';
+import { isHole } from './holes.ts';
 import { nameRulesIn } from './name-rules.ts';
 import type { ReceivedFile } from './received-file.ts';
 import { codeOf, NAMES_TRIED_MAX, type SaveOptions, saveError, timeOf } from './save-file.ts';
@@ -140,7 +149,11 @@ async function writeMember(path: Buffer, member: ArchivedMember, readAt: ReadAt)
   const file = openSync(path, 'wx', member.kind === 'executable' ? 0o777 : 0o666);
   try {
     for (let done = 0; done < member.size; ) {
-      done += writeSync(file, await readAt(member.offset + done, member.size - done));
+      const piece = await readAt(member.offset + done, member.size - done);
+      if (isHole(piece)) {
+        done += piece.length;
+        ftruncateSync(file, done);
+      } else done += writeSync(file, piece, 0, piece.length, done);
     }
     ifSupported(() => futimesSync(file, new Date(), timeOf(member.modifiedMs)));
   } finally {
