@@ -9,7 +9,7 @@ const USAGE = `usage: npm run e2e -- [NAME …] [--shots DIR] [--minutes N] [--s
 
   NAME           journeys to run; default: all that need nothing but a browser
   --list         lists all journeys
-  --shots DIR    directory for the screenshots of the journey screens
+  --shots DIR    directory for the screenshots of screens, call and broadcast
   --minutes N    duration of the journey chaos
   --seed N       repeats the random faults of chaos or disk
   --pairs WORDS  runs only the parts of nat or machine-faults with these words in their name

@@ -122,6 +122,8 @@ export const CIRCUIT_BULK_WINDOW_BYTES = 1024 * 1024;
 export const ANNOUNCEMENT_BYTES_MAX = 4 * 1024;
 /** The body of a `live` frame. */
 export const LIVE_FRAME_BYTES_MAX = 60 * 1024;
+/** Devices in a call. Each sends a copy to every other one. */
+export const CALL_DEVICES_MAX = 6;
 /** Devices to which one device sends a broadcast. */
 export const BROADCAST_COPIES_MAX = 3;
 /** One encoded picture or piece of sound in a broadcast. */

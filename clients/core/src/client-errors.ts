@@ -64,6 +64,10 @@ export const CLIENT_ERRORS = {
     message: 'A picture or a piece of sound cannot be broadcast.',
     remedy: 'Use an announced track, a whole timestamp from 0 on, and 1 byte to 1 MiB of data.',
   },
+  CALL_FULL: {
+    message: 'The call is full: six devices are in it.',
+    remedy: 'Wait until somebody leaves. A broadcast reaches any number of people.',
+  },
   FILE_CHANGED: {
     message: 'The file was changed or deleted while it was read.',
     remedy: 'Wait until the file is written completely, then choose it again.',

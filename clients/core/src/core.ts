@@ -1,14 +1,12 @@
 // The interface through which the parts of the engine use each other. Engine implements it.
 
 import type { Ref } from '@rockpool/protocol';
-import type { PathChoice } from './paths/path-choice.ts';
 import type { OwnNames } from './pool/own-names.ts';
 import type { PoolRoom } from './pool/pool-room.ts';
 import type { PoolRoomHost } from './pool/pool-room-host.ts';
 import type { Account } from './store/account.ts';
 
 export interface Core extends PoolRoomHost {
-  readonly paths: PathChoice;
   /** The open pools by id (hex), also the person's own. */
   readonly rooms: ReadonlyMap<string, PoolRoom>;
   /** The stored pools are not all open yet. */

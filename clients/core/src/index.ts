@@ -23,6 +23,7 @@ export type {
   ImportReport,
 } from './archive-view.ts';
 export type * from './broadcast-view.ts';
+export type * from './call-view.ts';
 export { changeInWords } from './change-in-words.ts';
 export { CLIENT_ERRORS } from './client-errors.ts';
 export { DEFAULT_RULES } from './conversation/default-rules.ts';

@@ -15,5 +15,7 @@ export function liveActions(withRoom: WithRoom) {
       withRoom(poolId, async ({ peers }) => peers.live.broadcasts.start(options)),
     listen: (poolId, id, events) =>
       withRoom(poolId, async ({ peers }) => peers.live.broadcasts.listen(id, events)),
+    joinCall: (poolId, media, events) =>
+      withRoom(poolId, async ({ peers }) => peers.live.call.join(media, events)),
   } satisfies Partial<Rockpool>;
 }

@@ -3,6 +3,7 @@
 import type { NotifyLevel } from '@rockpool/protocol/push';
 import type { DeviceKind } from './account-view.ts';
 import type { BroadcastView } from './broadcast-view.ts';
+import type { Caller } from './call-view.ts';
 import type { Entry, FileEntry, Id, PersonView, TextEntry } from './entry-view.ts';
 import type { PathTrouble } from './network/path-trouble.ts';
 
@@ -173,4 +174,6 @@ export interface PoolView {
   readonly reports?: readonly Report[];
   /** Those that run now. Omitted if there are none. */
   readonly broadcasts?: readonly BroadcastView[];
+  /** The devices in the pool's call, in the order in which they came. Omitted if there are none. */
+  readonly callers?: readonly Caller[];
 }

@@ -7,7 +7,10 @@ import type {
   PathMeasurement,
   RelayMeasurement,
 } from './doctor/measurement.ts';
+import type { IcePaths, TurnServer } from './ice-paths.ts';
 import type { Capabilities } from './view.ts';
+
+export type { IcePaths, TurnServer };
 
 export interface Clock {
   nowMs(): number;
@@ -134,21 +137,6 @@ export interface DirectPort {
     target: { readonly address: string; readonly port: number; readonly key: Bytes },
     onSocket: (socket: DirectSocket) => void,
   ): () => void;
-}
-
-/** A TURN server with all its URLs. */
-export interface TurnServer {
-  readonly urls: readonly string[];
-  readonly username: string;
-  readonly credential: string;
-}
-
-/** The STUN and TURN servers that a connection may use. */
-export interface IcePaths {
-  readonly stun: readonly string[];
-  readonly turn: TurnServer | undefined;
-  /** Relay candidates only, so that the other device does not learn this device's address. */
-  readonly relayOnly: boolean;
 }
 
 export interface PeerConnectionPort {

@@ -15,6 +15,7 @@ import type {
 import type { ActionResult } from './action.ts';
 import type { ArchivedFile, Export, ImportReport } from './archive-view.ts';
 import type { BroadcastActions } from './broadcast-view.ts';
+import type { CallActions } from './call-view.ts';
 import type { ConversationActions, SendOptions } from './conversation-view.ts';
 import type { ConnectionReport } from './doctor/connection-report.ts';
 import type { Id } from './entry-view.ts';
@@ -163,7 +164,7 @@ export interface AdminAnswer {
 }
 
 /** The engine's API. Actions never throw; their result has an error with texts for the person. */
-export interface Rockpool extends BroadcastActions, ConversationActions, FileActions {
+export interface Rockpool extends BroadcastActions, CallActions, ConversationActions, FileActions {
   view(): ClientView;
   subscribe(listener: () => void): () => void;
   /** Creates an account with the first-admin or invite link with which the page was opened. */

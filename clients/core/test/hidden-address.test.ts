@@ -92,6 +92,33 @@ function withRelay(world: TestWorld, lifeMs: number, urls = ['turn:relay.example
   };
 }
 
+t.test('[CALL-3] a call sends no address of a device that hides it', async (t) => {
+  const world = new TestWorld();
+  withRelay(world, HOUR_MS);
+  const { a, b } = await twoInAPool(world);
+  const media = { hasMicrophone: true, hasCamera: false, hasScreen: false };
+  const [links, texts] = [new Set<string>(), [] as string[]];
+  const call = await a.succeeds(
+    a.rockpool.joinCall(a.pool.id, media, {
+      onState: ({ others }) => others.map(({ link }) => links.add(link)),
+      onSignal: () => {},
+    }),
+  );
+  const onSignal = (_link: string, { text }: { text: string }) => texts.push(text);
+  await b.succeeds(b.rockpool.joinCall(b.pool.id, media, { onState: () => {}, onSignal }));
+  await world.time.pass(1_000);
+  await a.succeeds(a.rockpool.hideAddress(true));
+  await world.time.pass(10_000);
+  const [, link = ''] = links;
+  t.equal(links.size, 2, 'the connection of before is replaced');
+  t.has(await call.paths(), { relayOnly: true });
+  call.signal(link, { kind: 'offer', round: 1, text: 'c=IN IP4 10.0.0.5\r\n' });
+  for (const text of ['candidate:1 1 udp 9 10.0.0.5 9 typ host', `${RELAY} raddr 10.0.0.5 rport 9`])
+    call.signal(link, { kind: 'candidate', round: 1, text });
+  await world.time.pass(1_000);
+  t.same(texts, ['c=IN IP4 0.0.0.0\r\n', `${RELAY} raddr 0.0.0.0 rport 0`]);
+});
+
 /** The paths that the platform received for each connection. */
 function pathsOf(world: TestWorld) {
   return [...world.peers.connections.values()]

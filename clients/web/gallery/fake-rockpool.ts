@@ -83,6 +83,7 @@ const arrivalActions = {
 const liveActions = {
   startBroadcast: refuse,
   listen: refuse,
+  joinCall: refuse,
 };
 
 const pathActions = {

@@ -17,3 +17,4 @@ export {
   readPacket,
   ticketSignInput,
 } from './broadcast-frames.ts';
+export { type AnnouncedCaller, type CallFrame, readCaller, readCallFrame } from './call-frames.ts';

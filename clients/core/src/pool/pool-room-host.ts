@@ -4,6 +4,7 @@ import type { Bytes, Ref } from '@rockpool/protocol';
 import type { Chains } from '../chains/chains.ts';
 import type { Swarm } from '../files/swarm.ts';
 import type { Mesh } from '../mesh/mesh.ts';
+import type { PathChoice } from '../paths/path-choice.ts';
 import type { RelayQuota } from '../paths/relay-quota.ts';
 import type { Platform } from '../ports.ts';
 import type { Session } from '../session/session.ts';
@@ -17,6 +18,7 @@ export interface PoolRoomHost {
   readonly chains: Chains;
   readonly mesh: Mesh;
   readonly swarm: Swarm;
+  readonly paths: PathChoice;
   readonly relayQuota: RelayQuota;
   /** Entries in a pool's view, and how many `showOlder` adds. */
   readonly entriesShown: number;

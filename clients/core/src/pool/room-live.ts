@@ -2,6 +2,7 @@
 
 import { toHex } from '@rockpool/protocol';
 import { Broadcasts } from '../live/broadcast/broadcasts.ts';
+import { PoolCall } from '../live/call.ts';
 import { Topics } from '../live/topics.ts';
 import type { PoolView } from '../view.ts';
 import type { RoomParts } from './room-parts.ts';
@@ -9,6 +10,7 @@ import type { RoomParts } from './room-parts.ts';
 export class RoomLive {
   readonly topics: Topics;
   readonly broadcasts: Broadcasts;
+  readonly call: PoolCall;
 
   constructor(parts: RoomParts, changed: () => void) {
     const { host, pool, self, members, authors, rules, ignored } = parts;
@@ -30,12 +32,19 @@ export class RoomLive {
       onWantedChanged: () => queueUpdate(parts),
     });
     this.broadcasts = this.topics.add('broadcast', (topic) => new Broadcasts(topic));
+    const paths = {
+      paths: () => host.paths.current(),
+      hidesAddress: () => host.paths.hidesAddress,
+    };
+    this.call = this.topics.add('call', (topic) => new PoolCall({ ...topic, ...paths }));
   }
 
   view(): Partial<PoolView> {
     const broadcasts = this.broadcasts.view();
+    const callers = this.call.view();
     return {
       ...(broadcasts.length > 0 && { broadcasts }),
+      ...(callers.length > 0 && { callers }),
     };
   }
 }

@@ -83,7 +83,7 @@ function firstCandidate(connection: RTCPeerConnection): Promise<void> {
   });
 }
 
-function configurationOf({ stun, turn, relayOnly }: IcePaths): RTCConfiguration {
+export function configurationOf({ stun, turn, relayOnly }: IcePaths): RTCConfiguration {
   const iceServers: RTCIceServer[] = stun.length === 0 ? [] : [{ urls: [...stun] }];
   if (turn !== undefined) iceServers.push({ ...turn, urls: [...turn.urls] });
   return {

@@ -4,6 +4,7 @@
 import type { Id } from '@rockpool/client-core';
 import { useEffect, useMemo, useState } from 'react';
 import { BroadcastPanels } from '../features/broadcast/broadcast-panels.tsx';
+import { CallPanel } from '../features/call/call-panel.tsx';
 import { Conversation } from '../features/conversation/conversation.tsx';
 import { useDrafts } from '../features/conversation/use-drafts.ts';
 import { DevicesFromLink } from '../features/devices/devices-from-link.tsx';
@@ -59,6 +60,7 @@ export function Home() {
         onOpen={openPool}
       />
       <main className="home-main">
+        <CallPanel />
         <BroadcastPanels />
         {open === 'missing' && <MissingPool />}
         {open === undefined && <NoPools onOpen={openPool} />}

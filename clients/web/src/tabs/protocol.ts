@@ -115,6 +115,7 @@ export const ACTIONS: Readonly<Record<ActionName, 'forwarded' | 'sent' | 'here'>
   setPushSubscription: 'forwarded',
   startBroadcast: 'forwarded',
   listen: 'forwarded',
+  joinCall: 'forwarded',
   answerDigits: 'sent',
   cancelLinking: 'sent',
   dismissArrival: 'sent',

@@ -97,7 +97,10 @@ export class Broadcasts implements Topic {
   }
 
   onMembersChanged(): void {
-    if (!this.#host.mayWrite(this.#host.self)) void this.#source?.end();
+    const { mayWrite, isBlocked, self } = this.#host;
+    if (!mayWrite(self)) void this.#source?.end();
+    for (const listener of this.#listeners.values())
+      if (!mayWrite(listener.source) || isBlocked(listener.source)) listener.stop();
     this.#update();
   }
 

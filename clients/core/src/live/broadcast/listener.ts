@@ -73,6 +73,10 @@ export class Listener {
     this.#cancelCheck = host.clock.after(0, () => this.#check());
   }
 
+  get source(): string {
+    return this.#host.source;
+  }
+
   get wanted(): readonly string[] {
     if (this.#needsTicket) return [this.#host.source];
     return [...this.#parent.wanted, ...this.#children.devices];

@@ -160,7 +160,8 @@ export class Parent {
     const isUseful = ({ peer, place, depth, seq }: Offer & { peer: LivePeer }) =>
       place !== 'none' &&
       !children().includes(peer.device) &&
-      (this.isCutOff ? seq > reception.seq : depth <= reception.depth + 1);
+      // A deeper device may be below this one, and fail with it.
+      (this.isCutOff ? seq > reception.seq : depth <= reception.depth);
     const useful = [...this.#offers.values()].filter(isUseful).map(({ peer }) => peer.device);
     this.#standbys.update(useful, places(), this.isCutOff);
     this.#choose();

@@ -47,9 +47,11 @@ export class Standbys {
       .map(([device]) => toHex(device))
       .filter((device) => device !== self && !peers.has(device) && !this.#chosen.has(device));
     // At random, so that listeners who come together do not all ask one device.
-    const device = others[(random.bytes(1)[0] ?? 0) % others.length];
-    if (device === undefined) return;
-    this.#addedMs = nowMs;
-    this.add(device);
+    for (const byte of random.bytes(STANDBYS - (isCutOff ? 0 : useful.length))) {
+      const [device] = others.splice(byte % others.length, 1);
+      if (device === undefined) return;
+      this.#addedMs = nowMs;
+      this.add(device);
+    }
   }
 }

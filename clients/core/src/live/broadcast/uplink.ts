@@ -38,7 +38,8 @@ export class Uplink {
       this.isCongested = window !== undefined;
       if (window === undefined || children < 2 || window.ackedBytes === 0) return;
       const copies = Math.floor((USED_SHARE * window.ackedBytes) / Math.max(1, window.streamBytes));
-      if (copies < children) this.#limit = { copies, measuredMs: nowMs };
+      // Children that wait for a key frame leave the uplink idle for a while, so one child is always tried.
+      if (copies < children) this.#limit = { copies: Math.max(1, copies), measuredMs: nowMs };
     }
   }
 }

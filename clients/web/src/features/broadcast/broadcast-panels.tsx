@@ -1,16 +1,15 @@
 // The broadcast that this page sends, and the one to which it listens.
 
-import type { Id, ListenerStatus, PoolView } from '@rockpool/client-core';
+import type { ListenerStatus } from '@rockpool/client-core';
 import { Maximize, MicOff, VolumeX } from 'lucide-react';
 import { useEffect, useRef } from 'react';
-import { useView } from '../../services.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { ownError } from '../../ui/own-error.ts';
 import { useLeaveGuard } from '../../ui/use-leave-guard.ts';
 import { useWakeLock } from '../../ui/use-wake-lock.ts';
 import { useHeld } from '../live/held.ts';
-import { LivePanel } from '../live/live-frames.tsx';
+import { LivePanel, usePool } from '../live/live-frames.tsx';
 import { poolName } from '../pools/pool-name.ts';
 import { broadcastInWords } from './broadcast-bars.tsx';
 import { type Listening, type ListeningState, listening } from './listening.ts';
@@ -39,11 +38,6 @@ export function BroadcastPanels() {
       {heard && <ListeningPanel key={heard.broadcast.id} heard={heard} />}
     </>
   );
-}
-
-function usePool(poolId: Id): PoolView | undefined {
-  const { pools, ownPool } = useView();
-  return [ownPool, ...pools].find((pool) => pool?.id === poolId);
 }
 
 function SendingPanel({ sent }: { readonly sent: Sending }) {

@@ -2,12 +2,18 @@
 
 import type { PoolView } from '@rockpool/client-core';
 import { BroadcastBars, useBroadcastChoice } from '../broadcast/broadcast-bars.tsx';
+import { CallBar, useCallChoice } from '../call/call-bar.tsx';
 import { LiveMenu } from '../live/live-menu.tsx';
 
 export function PoolLiveMenu({ pool }: { readonly pool: PoolView }) {
-  return <LiveMenu choices={[useBroadcastChoice(pool)]} />;
+  return <LiveMenu choices={[useCallChoice(pool), useBroadcastChoice(pool)]} />;
 }
 
 export function PoolLiveBars({ pool }: { readonly pool: PoolView }) {
-  return <BroadcastBars pool={pool} />;
+  return (
+    <>
+      <CallBar pool={pool} />
+      <BroadcastBars pool={pool} />
+    </>
+  );
 }

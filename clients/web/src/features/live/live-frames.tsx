@@ -1,4 +1,6 @@
+import type { Id, PoolView } from '@rockpool/client-core';
 import type { ReactNode, Ref } from 'react';
+import { useView } from '../../services.ts';
 import './live.css';
 
 /** One line under a pool's header: something runs there, and the person can take part. */
@@ -37,4 +39,10 @@ export function LivePanel(props: {
       {props.children}
     </section>
   );
+}
+
+/** The pool of a panel, which need not be the open one. */
+export function usePool(poolId: Id): PoolView | undefined {
+  const { pools, ownPool } = useView();
+  return [ownPool, ...pools].find((pool) => pool?.id === poolId);
 }

@@ -26,6 +26,7 @@ export function PoolItem(props: {
   const newest = pool.entries.findLast(
     ({ kind, author }) => kind !== 'renamed' && pool.ignored[author.userId]?.how !== 'blocked',
   );
+  const live = pool.callers ? 'call' : pool.broadcasts && 'live';
   const online = pool.members.some((member) => !member.isMe && isPresent(member));
   return (
     <button
@@ -46,6 +47,7 @@ export function PoolItem(props: {
         </span>
         <span className="pool-rail-line soft small">
           <span className="pool-rail-newest" dir="auto">
+            {live && <span className="pool-rail-draft">{t(live)} </span>}
             {draft !== '' && <span className="pool-rail-draft">{t('draft')} </span>}
             {draft || entryInWords(newest, pool, isOwn)}
           </span>

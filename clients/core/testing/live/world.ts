@@ -1,0 +1,166 @@
+// Devices with the real topics of src/live over a simulated mesh: neighbours as in a pool, further connections after a delay,
+// round trips, limited uplinks, and devices that crash without a word.
+
+import { type ChannelFrame, toHex } from '@rockpool/protocol';
+import { CONNECTIONS_MAX } from '../../src/limits.ts';
+import { Broadcasts } from '../../src/live/broadcast/broadcasts.ts';
+import type { LivePeer } from '../../src/live/topic.ts';
+import { Topics } from '../../src/live/topics.ts';
+import type { MeshDevice } from '../../src/mesh/mesh-host.ts';
+import { Ring } from '../../src/mesh/neighbours.ts';
+import { Scores } from '../../src/mesh/scores.ts';
+import { cheapCrypto, createPoint, sign } from '../mesh/cheap-crypto.ts';
+import { SimClock } from '../mesh/clock.ts';
+import { Dice } from '../mesh/dice.ts';
+
+/** Signals, ICE, DTLS and hello. */
+const CONNECT_ROUND_TRIPS = 8;
+/** Until pings show that the other end is gone. */
+const NOTICE_MS = 30_000;
+const FRAME_OVERHEAD_BYTES = 100;
+
+export interface DeviceOptions {
+  readonly uplinkBitsPerSecond?: number;
+  readonly mayRelay?: boolean;
+  readonly isOwner?: boolean;
+}
+
+export class LiveDevice {
+  readonly id: string;
+  readonly identity: MeshDevice;
+  readonly topics: Topics;
+  readonly broadcasts: Broadcasts;
+  readonly scores: Scores;
+  readonly peers = new Map<LiveDevice, LivePeer>();
+  /** One way to the middle of the network. */
+  readonly latencyMs: number;
+  readonly options: DeviceOptions;
+  /** Changes what it sends. Undefined drops the frame. */
+  tamper?: (frame: ChannelFrame, to: LiveDevice) => ChannelFrame | undefined;
+  /** Added to all that it sends. */
+  heldBackMs = 0;
+  forwardedBytes = 0;
+  isCrashed = false;
+  /** Until then, its uplink is busy. */
+  busyUntilMs = 0;
+
+  constructor(world: LiveWorld, options: DeviceOptions) {
+    const { clock, dice } = world;
+    const point = createPoint(dice);
+    const user = [0, dice.bytes(32)] as const;
+    this.identity = { user, device: dice.bytes(32), sign: point, ecdh: point, kind: 'browser' };
+    this.id = toHex(this.identity.device);
+    this.options = options;
+    this.latencyMs = dice.between(5, 30);
+    this.scores = new Scores(clock, () => {});
+    const { verifyP256 = async () => false } = cheapCrypto(dice);
+    this.topics = new Topics({
+      ...{ clock, random: dice, crypto: { verifyP256 }, pool: world.pool, self: this.id },
+      sign: async (message) => sign(point, message),
+      serverMs: () => clock.nowMs(),
+      device: (id) => world.devices.get(id)?.identity,
+      isOwner: (id) => world.devices.get(id)?.options.isOwner === true,
+      mayWrite: () => true,
+      isBlocked: () => false,
+      relayQuota: {
+        mayRelay: options.mayRelay ?? true,
+        add: (bytes) => {
+          this.forwardedBytes += bytes;
+        },
+      },
+      onWantedChanged: () => clock.after(0, () => world.connect(this, this.topics.wanted())),
+      changed: () => {},
+    });
+    this.broadcasts = this.topics.add('broadcast', (host) => new Broadcasts(host));
+  }
+}
+
+export class LiveWorld {
+  readonly clock = new SimClock();
+  readonly dice: Dice;
+  readonly pool: Uint8Array;
+  readonly devices = new Map<string, LiveDevice>();
+  readonly #ring = new Ring();
+  readonly #connecting = new Set<string>();
+
+  constructor(seed: number) {
+    this.dice = new Dice(seed);
+    this.pool = this.dice.bytes(32);
+  }
+
+  /** Resolves when the devices are connected with their neighbours. */
+  async add(count: number, options: (index: number) => DeviceOptions = () => ({})) {
+    const added = Array.from({ length: count }, (_, at) => new LiveDevice(this, options(at)));
+    for (const device of added) {
+      this.devices.set(device.id, device);
+      this.#ring.add(device.id);
+    }
+    this.#connectNeighbours();
+    await this.clock.pass(1_500);
+    return added;
+  }
+
+  crash(device: LiveDevice): void {
+    device.isCrashed = true;
+    device.topics.stop();
+    this.clock.after(NOTICE_MS, () => {
+      for (const other of device.peers.keys()) this.disconnect(device, other);
+      this.#ring.delete(device.id);
+      this.#connectNeighbours();
+    });
+  }
+
+  disconnect(a: LiveDevice, b: LiveDevice): void {
+    for (const [from, to] of [[a, b] as const, [b, a] as const]) {
+      const peer = from.peers.get(to);
+      from.peers.delete(to);
+      if (peer !== undefined) from.topics.removePeer(peer);
+    }
+  }
+
+  connect(a: LiveDevice, others: readonly string[]): void {
+    for (const b of others.flatMap((id) => this.devices.get(id) ?? [])) {
+      const pair = [a.id, b.id].sort().join();
+      if (a === b || a.peers.has(b) || this.#connecting.has(pair)) continue;
+      this.#connecting.add(pair);
+      this.clock.after(CONNECT_ROUND_TRIPS * 2 * (a.latencyMs + b.latencyMs), () => {
+        this.#connecting.delete(pair);
+        if ([a, b].some((end) => end.isCrashed || end.peers.size >= CONNECTIONS_MAX)) return;
+        const [toB, toA] = [this.#peer(a, b), this.#peer(b, a)];
+        a.topics.addPeer(toB);
+        b.topics.addPeer(toA);
+      });
+    }
+  }
+
+  #connectNeighbours(): void {
+    for (const device of this.devices.values())
+      this.connect(device, this.#ring.neighbours(device.id));
+  }
+
+  #peer(from: LiveDevice, to: LiveDevice): LivePeer {
+    const { clock } = this;
+    const latencyMs = from.latencyMs + to.latencyMs;
+    const peer: LivePeer = {
+      device: to.id,
+      controlBufferedBytes: 0,
+      roundTripMs: 2 * latencyMs,
+      relayed: false,
+      score: from.scores.of(to.id),
+      send: (sent) => {
+        const frame = from.tamper ? from.tamper(sent, to) : sent;
+        if (frame === undefined || from.isCrashed) return true;
+        const bytes = ('body' in frame ? frame.body.length : 0) + FRAME_OVERHEAD_BYTES;
+        const takesMs = (8_000 * bytes) / (from.options.uplinkBitsPerSecond ?? 20e6);
+        from.busyUntilMs = Math.max(from.busyUntilMs, clock.nowMs()) + takesMs;
+        clock.after(from.busyUntilMs - clock.nowMs() + latencyMs + from.heldBackMs, () => {
+          const back = to.peers.get(from);
+          if (back && from.peers.get(to) === peer && !to.isCrashed) to.topics.onFrame(back, frame);
+        });
+        return true;
+      },
+    };
+    from.peers.set(to, peer);
+    return peer;
+  }
+}

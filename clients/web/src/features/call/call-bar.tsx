@@ -1,0 +1,49 @@
+// What a pool's conversation offers of its call: to start it, or to join.
+
+import type { Id, PoolView } from '@rockpool/client-core';
+import { CALL_DEVICES_MAX } from '@rockpool/protocol/limits';
+import { Phone } from 'lucide-react';
+import { useServices } from '../../services.ts';
+import { Button } from '../../ui/button.tsx';
+import { distinctName } from '../../ui/distinct-name.ts';
+import { listInWords } from '../../ui/words.ts';
+import { useHeld } from '../live/held.ts';
+import { LiveBar } from '../live/live-frames.tsx';
+import type { LiveChoice } from '../live/live-menu.tsx';
+import { calling, joinCall } from './calling.ts';
+import { t } from './texts.ts';
+
+export function useCallChoice(pool: PoolView): LiveChoice | undefined {
+  const { rockpool } = useServices();
+  const isIn = useHeld(calling)?.poolId === pool.id;
+  const mayStart = pool.rules?.writers !== 'owners' || pool.role === 'owner';
+  if (isIn || (pool.callers === undefined && !mayStart)) return undefined;
+  const text = t(pool.callers ? 'joinCall' : 'start');
+  return { text, icon: <Phone aria-hidden="true" />, choose: () => joinCall(rockpool, pool.id) };
+}
+
+export function nameOf(pool: PoolView | undefined, userId: Id): string {
+  const member = pool?.members.find((it) => it.userId === userId);
+  return pool && member ? distinctName(member, pool.members) : '';
+}
+
+export function CallBar({ pool }: { readonly pool: PoolView }) {
+  const { rockpool } = useServices();
+  const isIn = useHeld(calling)?.poolId === pool.id;
+  if (pool.callers === undefined || isIn) return null;
+  const names = [...new Set(pool.callers.map(({ userId }) => nameOf(pool, userId)))];
+  return (
+    <LiveBar
+      icon={<Phone aria-hidden="true" />}
+      text={t('running', { names: listInWords(names), count: names.length })}
+    >
+      {pool.callers.length >= CALL_DEVICES_MAX ? (
+        <span className="small">{t('isFull')}</span>
+      ) : (
+        <Button look="primary" onClick={() => joinCall(rockpool, pool.id)}>
+          {t('join')}
+        </Button>
+      )}
+    </LiveBar>
+  );
+}

@@ -1,0 +1,25 @@
+// How much each track of a call may send. A device sends a copy to each other one, so the copies share its uplink. Below these
+// limits, the browser lowers the rate by itself when a path is slow.
+
+export type Slot = 'microphone' | 'camera' | 'screen';
+/** In the order of the media sections. */
+export const SLOTS: readonly Slot[] = ['microphone', 'camera', 'screen'];
+
+const CAMERA_BITS_PER_SECOND = 2_000_000;
+const SCREEN_BITS_PER_SECOND = 3_000_000;
+
+export function encodingOf(
+  slot: Slot,
+  others: number,
+  hasScreen: boolean,
+): RTCRtpEncodingParameters {
+  const copies = Math.max(1, others);
+  if (slot === 'microphone') return { priority: 'high' };
+  if (slot === 'screen') return { maxBitrate: Math.round(SCREEN_BITS_PER_SECOND / copies) };
+  // Beside a screen, and among many, a face is shown small.
+  const isSmall = hasScreen || copies > 2;
+  return {
+    maxBitrate: Math.round(CAMERA_BITS_PER_SECOND / copies / (hasScreen ? 4 : 1)),
+    scaleResolutionDownBy: isSmall ? 2 : 1,
+  };
+}

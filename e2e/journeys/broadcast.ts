@@ -1,0 +1,112 @@
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { accessibilityFaults } from '../kit/accessibility.ts';
+import type { ClusterTest, Journey } from '../kit/journey.ts';
+import {
+  broadcastCounter,
+  chooseLive,
+  copiesOf,
+  crashRelay,
+  gatherAudience,
+} from '../kit/live/audience.ts';
+import { CounterReader, unplugCamera } from '../kit/live/counter-camera.ts';
+import { countPlayedBlocks } from '../kit/live/sound.ts';
+import type { Person } from '../kit/person.ts';
+
+const LISTENERS = 8;
+const GAP_MAX_MS = 2_000;
+
+export const journey: Journey = {
+  name: 'broadcast',
+  summary: 'one page broadcasts to eight while a page that forwards is killed; recording; a file',
+  runOnCluster: async (test) => {
+    const { source, others } = await test.step('nine people are in a pool', async () =>
+      gatherAudience(await test.cluster.firstAdminLink(), LISTENERS, (name) => test.person(name)));
+    const viewers = await test.step('eight see the picture', () =>
+      broadcastCounter(source, others));
+    await test.step('the source sends three copies, and listeners the others', async () => {
+      const copies = await Promise.all(viewers.map(copiesOf));
+      assert.equal(
+        copies.reduce((sum, count) => sum + count),
+        LISTENERS - 3,
+        `${copies}`,
+      );
+    });
+    const { remaining } = await test.step('a page that forwards is killed', async () => {
+      const after = await crashRelay(viewers);
+      test.note(`the longest gap: ${after.gapMs} ms`);
+      assert.ok(after.gapMs < GAP_MAX_MS);
+      return after;
+    });
+    const [ben, cem, ...rest] = remaining.map(({ person }) => person);
+    if (ben === undefined || cem === undefined) throw new Error('listeners are missing');
+    await Promise.all(rest.map((person) => person.leave()));
+    await test.step('the panels have no accessibility faults', async () => {
+      for (const person of [source, ben]) {
+        assert.deepEqual(await accessibilityFaults(person.page), []);
+        const directory = test.options.shotsDirectory;
+        if (directory) await person.screenshot(join(directory, `broadcast-${person.name}.png`));
+      }
+    });
+    await test.step('the camera disappears, and the sound goes on', async () => {
+      await unplugCamera(source.page);
+      await source.page.getByText('The camera is gone').waitFor();
+      await (await countPlayedBlocks(ben.page)).untilHeard();
+    });
+    await withoutWebCodecs(test, cem);
+    await test.step('the broadcast ends', async () => {
+      await source.press('End the broadcast');
+      await ben.page.getByText('The broadcast has ended.').waitFor();
+    });
+    await recordAndReplay(test, source, ben);
+    assert.deepEqual([...source.complaints, ...ben.complaints, ...cem.complaints], []);
+  },
+};
+
+async function withoutWebCodecs(test: ClusterTest, person: Person): Promise<void> {
+  const { page } = person;
+  const remove = (name: string) => page.evaluate((it) => Reflect.deleteProperty(window, it), name);
+  await test.step('a browser without a video decoder plays the sound', async () => {
+    await person.press('Stop listening');
+    await remove('VideoDecoder');
+    await person.press('Watch');
+    await page.getByText('you get the sound only').waitFor();
+    await (await countPlayedBlocks(page)).untilHeard();
+  });
+  await test.step('a browser without WebCodecs is told', async () => {
+    await person.press('Stop listening');
+    await Promise.all(['AudioDecoder', 'AudioEncoder'].map(remove));
+    await person.press('Watch');
+    await page.getByText('This browser cannot play this broadcast.').waitFor();
+    await chooseLive(person, 'Start a broadcast');
+    await page.getByText('This browser cannot broadcast.').waitFor();
+  });
+}
+
+async function recordAndReplay(test: ClusterTest, source: Person, listener: Person): Promise<void> {
+  const reader = await CounterReader.start(listener.page, '.broadcast-picture canvas');
+  const path = await test.step('a recorded broadcast becomes a file of the pool', async () => {
+    await chooseLive(source, 'Start a broadcast');
+    await source.page.getByLabel('What to broadcast').selectOption('camera');
+    await source.page.getByRole('switch', { name: 'Record it' }).check();
+    await source.press('Go live');
+    await listener.page.getByText('being recorded').waitFor();
+    await listener.press('Watch');
+    await reader.after(Date.now(), 25);
+    await source.press('End the broadcast');
+    const card = listener.page.getByLabel(/^File Broadcast .*\.webm/).first();
+    const [name = ''] =
+      /Broadcast .*\.webm/.exec((await card.getAttribute('aria-label')) ?? '') ?? [];
+    return listener.save(name, 60_000);
+  });
+  await test.step('that file is broadcast, until it ends', async () => {
+    await chooseLive(source, 'Start a broadcast');
+    await source.page.getByLabel('What to broadcast').selectOption('file');
+    await source.page.getByLabel('File', { exact: true }).setInputFiles(path);
+    const sound = await countPlayedBlocks(listener.page);
+    await source.press('Go live');
+    await listener.press('Watch');
+    await Promise.all([reader.after(Date.now(), 5), sound.untilHeard()]);
+    await listener.page.getByText('The broadcast has ended.').waitFor();
+  });
+}

@@ -1,0 +1,38 @@
+// The announcement of a device that is in a call, and the signals with which two such devices set up their own connection.
+
+import type { Bytes } from '../encoding/bytes.ts';
+import { decodeKnownFields } from '../encoding/cbor.ts';
+import { readFrame } from '../encoding/read-frame.ts';
+import type { Result } from '../encoding/result.ts';
+import { bytes, bytesUpTo, map, oneOf, type ShapeType, uint, union } from '../encoding/shape.ts';
+import { ANNOUNCEMENT_BYTES_MAX, LIVE_FRAME_BYTES_MAX, SIGNAL_BODY_BYTES_MAX } from '../limits.ts';
+
+/** Random, and new each time that a device joins. */
+const session = bytes(16);
+const flag = oneOf(0, 1);
+
+const callerShape = map({ session, since: uint(), microphone: flag, camera: flag, screen: flag });
+export type AnnouncedCaller = ShapeType<typeof callerShape>;
+
+const frameShape = union('type', {
+  /** `round` counts the offers of one pair of sessions. `text` is UTF-8: a description or a candidate. */
+  signal: map({
+    type: oneOf('signal'),
+    from: session,
+    to: session,
+    kind: oneOf('request', 'offer', 'answer', 'candidate'),
+    round: uint(),
+    text: bytesUpTo(SIGNAL_BODY_BYTES_MAX),
+  }),
+  /** Needs no signature, so a page can still send it while it closes. */
+  left: map({ type: oneOf('left'), from: session }),
+});
+export type CallFrame = ShapeType<typeof frameShape>;
+
+export function readCaller(body: Bytes): Result<AnnouncedCaller> {
+  return decodeKnownFields(body, callerShape, ANNOUNCEMENT_BYTES_MAX);
+}
+
+export function readCallFrame(body: Bytes): Result<CallFrame> {
+  return readFrame(body, frameShape, LIVE_FRAME_BYTES_MAX);
+}
