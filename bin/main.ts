@@ -45,10 +45,18 @@ process.on('SIGINT', () => {
 process.on('SIGTERM', stop);
 // If this process was started by the launcher or by rockpool.cjs, an IPC channel connects them. It closes when that process ends.
 process.once('disconnect', stop);
+let isOutputLost = false;
+// A write can fail after the command has ended.
+process.on('exit', () => {
+  if (isOutputLost) process.exitCode = 1;
+});
 // The reader of the output may close the pipe, as in `rockpool receive --follow | head -1`. A closed terminal gives EIO.
 for (const stream of [process.stdout, process.stderr]) {
   stream.on('error', (error: NodeJS.ErrnoException) => {
-    if (error.code !== 'EPIPE' && !(error.code === 'EIO' && stream.isTTY)) throw error;
+    const isClosed = error.code === 'EPIPE' || (error.code === 'EIO' && stream.isTTY);
+    if (!isClosed && !isOutputLost && stream === process.stdout)
+      process.stderr.write(`Standard output cannot be written: ${error.message}\n`);
+    isOutputLost ||= !isClosed;
     stop();
   });
 }
