@@ -58,7 +58,7 @@ export interface FileActions {
   /** Stops a download until `fetchFile` is called. What has arrived stays. */
   pauseFile(poolId: Id, entryId: Id): Promise<ActionResult>;
   /**
-   * Cancels a download, or deletes this device's copy; never an original. The file comes again only with `fetchFile`. Refused
+   * Cancels a download, or deletes this device's copy; never an original. The file comes again with `fetchFile` or a new offer. Refused
    * while no recipient has a file that this device offers.
    */
   deleteFileHere(poolId: Id, entryId: Id): Promise<ActionResult>;

@@ -23,17 +23,20 @@ const FLAGS = [
   'isOlderThanCache',
   'isThroughMember',
 ] as const;
-const rowShape = map({
-  v: oneOf(1),
-  flags: array(text(32), 16),
-  usedMs: uint(),
-  offers: array(tuple(text(129), oneOf('unsent', 'sent')), POOLS_STORED_MAX),
-});
+const rowShape = map(
+  {
+    v: oneOf(1),
+    flags: array(text(32), 16),
+    usedMs: uint(),
+    offers: array(tuple(text(129), oneOf('unsent', 'sent')), POOLS_STORED_MAX),
+  },
+  { offeredMs: uint() },
+);
 
 export interface FileUse {
   /** The person wants it never to be deleted to make room. */
   isKept: boolean;
-  /** It was paused or deleted here, so only a request downloads it. */
+  /** It was paused or deleted here, so the offers until then do not download it. */
   isDeclined: boolean;
   /** The person has paused its download, so the part that is here is not deleted to make room. */
   isPaused: boolean;
@@ -45,6 +48,8 @@ export interface FileUse {
   isThroughMember: boolean;
   /** When it was last requested or opened; 0 if never. */
   usedMs: number;
+  /** The time of its newest offer. A newer one brings a deleted file back. */
+  offeredMs: number;
   /** By `offerKey`, for each offer of this device: whether a recipient has had all of it. */
   readonly offers: Map<string, 'unsent' | 'sent'>;
 }
@@ -66,9 +71,23 @@ export function isBetterContent(added: FileUse, known: FileUse): boolean {
   return known.isLinked && !(added.isLinked && [...known.offers.values()].includes('unsent'));
 }
 
+/** Whoever sends a file again that was deleted here waits for its delivery. A pause stays. */
+export function noteOffer(use: FileUse, offeredMs: number): void {
+  if (offeredMs <= use.offeredMs) return;
+  if (use.offeredMs > 0 && !use.isPaused) use.isDeclined = false;
+  use.offeredMs = offeredMs;
+}
+
 export function newFileUse(): FileUse {
   const flags = { isKept: false, isDeclined: false, isLinked: false, isOlderThanCache: false };
-  return { ...flags, isPaused: false, isThroughMember: false, usedMs: 0, offers: new Map() };
+  return {
+    ...flags,
+    isPaused: false,
+    isThroughMember: false,
+    usedMs: 0,
+    offeredMs: 0,
+    offers: new Map(),
+  };
 }
 
 export function encodeFileUse(use: FileUse): Bytes {
@@ -76,6 +95,7 @@ export function encodeFileUse(use: FileUse): Bytes {
     v: 1,
     flags: FLAGS.filter((flag) => use[flag]),
     usedMs: Math.floor(use.usedMs),
+    offeredMs: Math.floor(use.offeredMs),
     offers: [...use.offers].slice(-POOLS_STORED_MAX),
   });
 }
@@ -84,8 +104,8 @@ export function encodeFileUse(use: FileUse): Bytes {
 export function decodeFileUse(row: Bytes | undefined): FileUse {
   const decoded = row && decodeCbor(row, rowShape, ROW_BYTES_MAX);
   if (!decoded?.ok) return { ...newFileUse(), isOlderThanCache: true };
-  const { flags, usedMs, offers } = decoded.value;
-  const use = { ...newFileUse(), usedMs, offers: new Map(offers) };
+  const { flags, usedMs, offeredMs = 0, offers } = decoded.value;
+  const use = { ...newFileUse(), usedMs, offeredMs, offers: new Map(offers) };
   for (const flag of FLAGS) use[flag] = flags.includes(flag);
   return use;
 }

@@ -7,6 +7,7 @@ import type { Platform } from '../ports.ts';
 import type { FileRegistry } from './file-registry.ts';
 import type { StoredFileSettings } from './file-settings.ts';
 import type { FileState } from './file-state.ts';
+import { noteOffer } from './file-use.ts';
 import type { DraftGrowth, ReceivedDrafts } from './received-drafts.ts';
 import { type FileStores, fileId, SharedFile } from './shared-file.ts';
 
@@ -17,6 +18,8 @@ export interface Offer {
   readonly size: number;
   /** The pool whose settings say whether the file comes by itself. Without it, only a request downloads the file. */
   readonly automaticIn?: string;
+  /** The time of its message. */
+  readonly offeredMs?: number;
 }
 
 export interface OffersHost {
@@ -112,6 +115,7 @@ export class Offers {
       const inPool = byPool.get(pool) ?? [];
       inPool.push(fileState);
       byPool.set(pool, inPool);
+      if (automaticIn !== undefined) noteOffer(file.use, offer.offeredMs ?? 0);
       if (file.complete || registry.awaited.has(fileState)) continue;
       const missing = size - file.bytesStored;
       if (automaticIn !== undefined && !platform.fetchesOnRequest && !file.use.isDeclined) {

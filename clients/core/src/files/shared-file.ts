@@ -192,7 +192,8 @@ export class SharedFile {
   withoutContent(blob: string): SharedFile {
     const empty = new SharedFile(this.root, this.size, blob, this.#stores);
     empty.#saving = this.#saving;
-    Object.assign(empty.use, { isDeclined: true, offers: this.use.offers });
+    const { offers, offeredMs } = this.use;
+    Object.assign(empty.use, { isDeclined: true, offers, offeredMs });
     return empty;
   }
 

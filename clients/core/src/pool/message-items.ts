@@ -194,6 +194,7 @@ export class MessageItems {
     const { id, author } = bare.entry;
     const transfer = this.#shown.files.add(id, {
       ...bare.file,
+      timeMs: bare.entry.timeMs,
       isAutomatic: !this.#host.ignored.isBlocked(author.userId),
       whispered: whisper && { from: author.userId, to: toHex(whisper.to) },
     });

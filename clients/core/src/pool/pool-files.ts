@@ -20,6 +20,7 @@ export interface FileOfEntry {
   /** It comes by itself, if it is small. */
   readonly isAutomatic: boolean;
   readonly whispered?: Whispered | undefined;
+  readonly timeMs?: number;
 }
 
 export interface OfferedFile {
@@ -67,7 +68,7 @@ export class PoolFiles {
     this.#byEntry.set(entryId, file);
     if (whispered !== undefined) this.#whispered.set(entryId, whispered);
     // Update again afterwards, because the swarm's events do not reach a pool that is still being opened.
-    void this.#offer(entryId, file);
+    void this.#offer(entryId, file, isAutomatic ? offer.timeMs : undefined);
     return this.#transfer(file, whispered);
   }
 
@@ -83,10 +84,10 @@ export class PoolFiles {
     return this.audiences(this.#whispered.get(entryId));
   }
 
-  async #offer(entryId: string, file: OfferedFile): Promise<void> {
+  async #offer(entryId: string, file: OfferedFile, offeredMs = 0): Promise<void> {
     const { root, size, isAutomatic } = file;
     const { swarm, pool } = this.#host;
-    const offer = { root, size, ...(isAutomatic && { automaticIn: pool }) };
+    const offer = { root, size, offeredMs, ...(isAutomatic && { automaticIn: pool }) };
     await Promise.all(
       this.#audiencesOf(entryId).map((audience) => swarm.addOffer({ ...offer, audience })),
     );
