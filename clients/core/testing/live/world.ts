@@ -41,8 +41,8 @@ export class LiveDevice {
   heldBackMs = 0;
   forwardedBytes = 0;
   isCrashed = false;
-  /** Until then, its uplink is busy. */
-  busyUntilMs = 0;
+  /** Until when each connection has something to send. Those that have share the uplink. */
+  readonly busyUntilMs = new Map<LiveDevice, number>();
 
   constructor(world: LiveWorld, options: DeviceOptions) {
     const { clock, dice } = world;
@@ -151,9 +151,13 @@ export class LiveWorld {
         const frame = from.tamper ? from.tamper(sent, to) : sent;
         if (frame === undefined || from.isCrashed) return true;
         const bytes = ('body' in frame ? frame.body.length : 0) + FRAME_OVERHEAD_BYTES;
-        const takesMs = (8_000 * bytes) / (from.options.uplinkBitsPerSecond ?? 20e6);
-        from.busyUntilMs = Math.max(from.busyUntilMs, clock.nowMs()) + takesMs;
-        clock.after(from.busyUntilMs - clock.nowMs() + latencyMs + from.heldBackMs, () => {
+        const { busyUntilMs, options } = from;
+        for (const [other, ms] of busyUntilMs) if (ms <= clock.nowMs()) busyUntilMs.delete(other);
+        const startMs = busyUntilMs.get(to) ?? clock.nowMs();
+        const sharing = busyUntilMs.set(to, startMs).size;
+        const endMs = startMs + (8_000 * bytes * sharing) / (options.uplinkBitsPerSecond ?? 20e6);
+        busyUntilMs.set(to, endMs);
+        clock.after(endMs - clock.nowMs() + latencyMs + from.heldBackMs, () => {
           const back = to.peers.get(from);
           if (back && from.peers.get(to) === peer && !to.isCrashed) to.topics.onFrame(back, frame);
         });

@@ -23,8 +23,8 @@ export type Frame<T extends BroadcastFrame['type']> = Extract<BroadcastFrame, { 
 
 export interface ChildrenHost extends TopicHost {
   readonly id: Bytes;
-  /** How many children this device has at least and at most, whatever its uplink carries. */
-  capacity(): readonly [least: number, most: number];
+  /** How many children this device may have, if its uplink carries them. */
+  capacity(): number;
   /** The way from the source to this device. */
   way(): { readonly depth: number; readonly delay: number; readonly loss: number };
   /** Whether a device may pass the broadcast on. */
@@ -56,8 +56,7 @@ export class Children {
   }
 
   get slots(): number {
-    const [least, most] = this.#host.capacity();
-    return Math.max(least, Math.min(most, this.uplink.copies(this.#host.clock.nowMs())));
+    return Math.min(this.#host.capacity(), this.uplink.copies(this.#host.clock.nowMs()));
   }
 
   /** The number of listeners below this device, and the best places at it and below it. */

@@ -59,7 +59,7 @@ export class Listener {
     this.#events = events;
     this.#children = new Children({
       ...{ ...host, id, mayRelay: relays },
-      capacity: () => [0, relays(host.self) && host.relayQuota.mayRelay ? this.#copiesMax() : 0],
+      capacity: () => (relays(host.self) && host.relayQuota.mayRelay ? this.#copiesMax() : 0),
       way: () => ({ depth: reception.depth, delay: reception.wayMs, loss: reception.lossPercent }),
       onSent: (bytes) => host.relayQuota.add(bytes),
     });

@@ -60,7 +60,7 @@ export class Source {
     this.#children = new Children({
       ...host,
       id: broadcast.id,
-      capacity: () => [1, BROADCAST_COPIES_MAX],
+      capacity: () => BROADCAST_COPIES_MAX,
       way: () => ({ depth: 0, delay: 0, loss: 0 }),
       mayRelay: (device) => mayRelay(host, broadcast, host.self, device),
       onSent: () => {},

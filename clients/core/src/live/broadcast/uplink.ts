@@ -39,7 +39,7 @@ export class Uplink {
       if (window === undefined || children < 2 || window.ackedBytes === 0) return;
       const copies = Math.floor((USED_SHARE * window.ackedBytes) / Math.max(1, window.streamBytes));
       // Children that wait for a key frame leave the uplink idle for a while, so one child is always tried.
-      if (copies < children) this.#limit = { copies: Math.max(1, copies), measuredMs: nowMs };
+      this.#limit = { copies: Math.max(1, Math.min(copies, children - 1)), measuredMs: nowMs };
     }
   }
 }
