@@ -12,7 +12,8 @@ const page = (table: string, more: string) => `# Which networks connect
 Two homes, each behind a router, connect to three nodes between them. The table has the seconds from opening the page to
 a connection, from Chromium to Chromium and to the agent (one number if they are equal). It is direct, or goes through
 the agent of a third **member**, which has a public address. Everything ran on one machine with ${availableParallelism()} cores:
-read the times as orders of magnitude.
+read the times as orders of magnitude. The routers change just before the pages open, which breaks connections without
+notice; an attempt that gets no answer is repeated after 4 seconds.
 
 ${table}
 
