@@ -25,12 +25,14 @@ export const journey: Journey = {
     const viewers = await test.step('eight see the picture', () =>
       broadcastCounter(source, others));
     await test.step('the source sends three copies, and listeners the others', async () => {
-      const copies = await Promise.all(viewers.map(copiesOf));
-      assert.equal(
-        copies.reduce((sum, count) => sum + count),
-        LISTENERS - 3,
-        `${copies}`,
-      );
+      // Each page reports once a second, so a listener that has just moved is counted twice.
+      const count = async () => (await Promise.all(viewers.map(copiesOf))).reduce((a, b) => a + b);
+      let copies = await count();
+      for (let tries = 0; copies !== LISTENERS - 3 && tries < 20; tries++) {
+        await source.page.waitForTimeout(500);
+        copies = await count();
+      }
+      assert.equal(copies, LISTENERS - 3);
     });
     const { remaining } = await test.step('a page that forwards is killed', async () => {
       const after = await crashRelay(viewers);

@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import type { TextEntry } from '@rockpool/client-core';
+import type { MediaChunk, TextEntry } from '@rockpool/client-core';
 import { fileOf } from '@rockpool/client-core/testing';
 import t, { type Test } from 'tap';
 import { connect, RockpoolError } from '../src/library/index.ts';
@@ -57,7 +57,7 @@ function startNode(t: Test, ...args: string[]) {
   const child = spawn(process.execPath, args, {
     cwd: dir,
     env,
-    stdio: ['ignore', 'pipe', 'inherit'],
+    stdio: ['pipe', 'pipe', 'inherit'],
   });
   t.teardown(() => child.kill('SIGKILL'));
   const lines = createInterface(child.stdout)[Symbol.asyncIterator]();
@@ -70,6 +70,56 @@ function startExample(t: Test, name: string, ...args: string[]) {
   writeFileSync(join(dir, name), blocks.find((block) => block.startsWith(`// ${name}`)) ?? '');
   return startNode(t, name, ...args);
 }
+
+/** Ben listens to the broadcast that runs, or the next one. */
+async function benListens() {
+  const current = () => ben.rockpool.view().pools[0]?.broadcasts?.[0];
+  await ben.until('a broadcast runs', () => current() !== undefined);
+  const [first, end] = [Promise.withResolvers<MediaChunk | undefined>(), Promise.withResolvers()];
+  const broadcast = current();
+  await ben.rockpool.listen(pool, broadcast?.id ?? '', {
+    onChunks: ([chunk]) => first.resolve(chunk),
+    onStatus: ({ state }) => (state === 'ended' || state === 'refused') && end.resolve(state),
+  });
+  const over = () => ben.until('it is over', () => current() === undefined);
+  return { broadcast, first: first.promise, end: end.promise, over };
+}
+
+t.test('the example show.mjs broadcasts its input to the members whom it admits', async (t) => {
+  const header = Buffer.alloc(32);
+  header.writeUInt16LE(160, 12);
+  header.writeUInt16LE(90, 14);
+  header.writeUInt32LE(25, 16);
+  header.writeUInt32LE(1, 20);
+  const frame = Buffer.concat([
+    Buffer.from([3, 0, 0, 0, 2, 0, 0, 0, 0, 0, 0, 0]),
+    Buffer.from('\0ab'),
+  ]);
+  const show = startExample(t, 'show.mjs', 'Book', ben.rockpool.view().me?.userId ?? '');
+  show.child.stdin.write(Buffer.concat([header, frame]));
+  const { broadcast, first, end, over } = await benListens();
+  t.has(broadcast, { title: 'Film night', isClosed: true, video: { width: 160, height: 90 } });
+  const chunk = await first;
+  t.same([chunk?.isKey, chunk?.timestampUs, [...(chunk?.data ?? [])]], [true, 80_000, [0, 97, 98]]);
+  show.child.stdin.end();
+  t.same(await Promise.all([show.exitCode, end]), [0, 'ended']);
+  await over();
+});
+
+t.test('a program refuses a listener, and its broadcast ends with its connection', async (t) => {
+  const library = await connect({ data });
+  const audio = { codec: 'opus', sampleRate: 48_000, channels: 1 };
+  await t.rejects(library.broadcast('Book', {}), { code: 'BROADCAST_INVALID' });
+  const asked: string[] = [];
+  const admit = ({ name }: { name: string }) => Promise.reject(new Error(`${asked.push(name)}`));
+  const broadcast = await library.broadcast('Book', { audio, admit });
+  const chunk = { track: 'video', timestampUs: 0, data: new Uint8Array(1) } as const;
+  await t.rejects(broadcast.push(chunk), { code: 'BROADCAST_CHUNK' });
+  const { end, over } = await benListens();
+  t.same([await end, asked], ['refused', ['Ben']]);
+  library.close();
+  await over();
+});
 
 t.test('a message is followed, answered and reacted to by its short id', async (t) => {
   await ben.rockpool.sendText(pool, 'Thursday?');

@@ -180,7 +180,13 @@ export class DirectAttempts {
       onClosed: (closed: DeviceConnection) => this.#onClosed(closed),
       onPathChanged: () => this.#host.onChanged(),
     };
-    this.pending = new DeviceConnection(parties, host, paths);
+    try {
+      this.pending = new DeviceConnection(parties, host, paths);
+    } catch {
+      // Chromium allows 500 connections, and counts closed ones until it has collected them.
+      this.#retryLater();
+      return undefined;
+    }
     before?.close();
     return this.pending;
   }

@@ -5,6 +5,7 @@ import { AgentError } from '../agent-errors.ts';
 import type { Caller, RequestHandler } from '../control/control-server.ts';
 import type { ArchiveRequest, Request } from '../control/messages.ts';
 import { Archives, isArchiveRequest } from './archives.ts';
+import { answerAboutBroadcast, isBroadcastRequest } from './broadcast-requests.ts';
 import { answerChange, unwrap } from './change-requests.ts';
 import { chooseRecipient } from './choose.ts';
 import type { FileLimits } from './file-limits.ts';
@@ -53,6 +54,7 @@ async function answer(
   const { rockpool, saved } = context;
   const source = { rockpool, view, gone: caller.gone };
   const onProgress = limitedProgress(context.clock, caller);
+  if (isBroadcastRequest(request)) return answerAboutBroadcast(rockpool, request, caller);
   switch (request.op) {
     case 'pools':
       return poolSummaries(view);

@@ -5,6 +5,7 @@ import type { Delivery, DeviceView, OpenInviteView } from '@rockpool/client-core
 import { MESSAGE_TEXT_BYTES_MAX } from '@rockpool/protocol';
 import { AgentError } from '../agent-errors.ts';
 import type { Failure } from '../failure.ts';
+import type { BroadcastRequest } from './broadcast-messages.ts';
 import type { FileRequest } from './file-messages.ts';
 import type { Connection, ReportSummary } from './reaching-messages.ts';
 
@@ -211,6 +212,7 @@ export type OfferRequest = Addressing & {
 
 export type Request =
   | OfferRequest
+  | BroadcastRequest
   | FileRequest
   | ArchiveRequest
   | MessageRequest

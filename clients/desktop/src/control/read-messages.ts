@@ -53,6 +53,13 @@ function isArchivedFile(value: unknown): boolean {
   return !hasOthers && textUpTo(PATH_CHARACTERS_MAX)(path) && count(FILE_BYTES_MAX)(size);
 }
 
+/** The engine checks the rest. */
+const trackWith = (numbers: readonly string[]) => (value: unknown) => {
+  const checks = Object.fromEntries(numbers.map((name) => [name, anyCount]));
+  const all = { ...checks, codec: id, 'description?': textUpTo(LINK_CHARACTERS_MAX) };
+  return firstWrong(fieldsOf(value) ?? {}, all) === undefined;
+};
+
 const MESSAGE_CHOICE = { message: id, 'pool?': id };
 const ADDRESSING = { pool: id, 'replyTo?': id, 'whisperTo?': id };
 const OFFER = {
@@ -128,6 +135,24 @@ const REQUESTS: Readonly<
   addServerAnchor: { pool: id },
   dismiss: { pool: id, user: id },
   relaying: { 'bytesPerDay?': anyCount },
+  broadcast: {
+    pool: id,
+    'title?': textUpTo(PATH_CHARACTERS_MAX),
+    'relays?': oneOf('members', 'owners', 'nobody'),
+    'isRecorded?': isBoolean,
+    isClosed: isBoolean,
+    'audio?': trackWith(['sampleRate', 'channels']),
+    'video?': trackWith(['width', 'height']),
+  },
+  broadcastChunk: {
+    track: oneOf('audio', 'video'),
+    isKey: isBoolean,
+    timestampUs: anyCount,
+    bytes: count(SLICE_BYTES_MAX),
+  },
+  broadcastNews: {},
+  broadcastAdmit: { device: id, isAdmitted: isBoolean },
+  broadcastEnd: {},
   export: {},
   exportFile: {},
   exportSlice: {},

@@ -19,6 +19,7 @@ import { findFilesToSend } from '../sending/file-to-send.ts';
 import { offerItem } from '../sending/offer.ts';
 import type {
   Agent,
+  BroadcastOptions,
   Choice,
   FileLink,
   Invite,
@@ -29,6 +30,7 @@ import type {
   Sent,
   WriteOptions,
 } from './api.ts';
+import { startBroadcast } from './broadcast.ts';
 import type { Connections } from './connections.ts';
 
 export function agentOn(connections: Connections): Agent {
@@ -90,6 +92,7 @@ export function agentOn(connections: Connections): Agent {
         const user = await otherMember(agent, pool, member);
         await agent.request({ op: 'endMembership', pool: pool.id, user });
       }),
+    broadcast: (pool, options) => broadcast(connections, pool, options),
     close: () => connections.close(),
   };
 }
@@ -136,6 +139,16 @@ function events(connections: Connections, options: MessageOptions) {
       if (agent !== undefined) connections.release(agent);
     }
   })();
+}
+
+async function broadcast(connections: Connections, choice: Choice, options: BroadcastOptions) {
+  const agent = await connections.open();
+  try {
+    return await startBroadcast(connections, agent, (await poolOf(agent, choice)).id, options);
+  } catch (error) {
+    connections.release(agent);
+    throw connections.errorFor(error);
+  }
 }
 
 async function openFeed(agent: AgentConnection, options: MessageOptions, follow: boolean) {

@@ -1,5 +1,6 @@
 // The types of `import { connect } from 'rockpool'`. docs/programs.md explains them.
 
+import type { BroadcastStatus } from '../control/broadcast-messages.ts';
 import type { Message, Named, PoolEvent } from '../control/pool-events.ts';
 import type { Connection, ReportSummary } from '../control/reaching-messages.ts';
 
@@ -75,6 +76,42 @@ export interface SendOptions extends WriteOptions {
   readonly inPlace?: boolean | undefined;
 }
 
+/** At least one track is needed. Both are described as for the decoders of WebCodecs; `opus` and `vp8` play everywhere. */
+export interface BroadcastOptions {
+  readonly title?: string | undefined;
+  readonly audio?: Track & { readonly sampleRate: number; readonly channels: number };
+  readonly video?: Track & { readonly width: number; readonly height: number };
+  /** Whose devices may pass it on. Default: `members`. */
+  readonly relays?: 'members' | 'owners' | 'nobody' | undefined;
+  /** Tells listeners that the program records. */
+  readonly isRecorded?: boolean | undefined;
+  /** Called for each device that wants to listen. Only `true` admits it. Without this function, all members may listen. */
+  readonly admit?: ((member: Named) => boolean | Promise<boolean>) | undefined;
+}
+
+export interface Track {
+  readonly codec: string;
+  readonly description?: Uint8Array | undefined;
+}
+
+export interface MediaChunk {
+  readonly track: 'audio' | 'video';
+  /** For video. New listeners begin at a key frame, so send one every two seconds. */
+  readonly isKey?: boolean | undefined;
+  /** A whole number. Both tracks count from the same moment. */
+  readonly timestampUs: number;
+  /** One encoded frame, of at most 1 MiB. */
+  readonly data: Uint8Array;
+}
+
+export interface Broadcast {
+  /** Send chunks in order, at the pace at which they are played. */
+  push(chunk: MediaChunk): Promise<void>;
+  /** As of the last second. */
+  status(): BroadcastStatus;
+  end(): Promise<void>;
+}
+
 /** A running agent. Calls reject with a RockpoolError. */
 export interface Agent {
   /** Without "My devices", which other calls know as `me`. */
@@ -121,6 +158,8 @@ export interface Agent {
   withdraw(pool: Choice, invite: Choice): Promise<void>;
   /** For owners. The member gets nothing new, and keeps what they have. Open invites stay valid. */
   remove(pool: Choice, member: Choice): Promise<void>;
-  /** Ends `events`, and rejects all other calls with CLOSED. The agent keeps running. */
+  /** Makes the agent the source of a broadcast, until `end`, `close` or the end of this program. */
+  broadcast(pool: Choice, options: BroadcastOptions): Promise<Broadcast>;
+  /** Ends `events` and broadcasts, and rejects all other calls with CLOSED. The agent keeps running. */
   close(): void;
 }

@@ -5,6 +5,7 @@ import { agentOn } from './agent-client.ts';
 import type { Agent, ConnectOptions } from './api.ts';
 import { Connections } from './connections.ts';
 
+export type { BroadcastStatus } from '../control/broadcast-messages.ts';
 export type * from '../control/pool-events.ts';
 export type { Connection, ReportSummary } from '../control/reaching-messages.ts';
 export type * from './api.ts';

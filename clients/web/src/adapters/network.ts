@@ -42,6 +42,17 @@ interface Connection extends EventTarget {
   readonly saveData?: boolean;
 }
 
+/** Chromium also fires `change` whenever its estimate of the speed moves, which is no reason to reconnect. */
+export function watchType(connection: Connection, changed: () => void): () => void {
+  let { type } = connection;
+  const onChange = () => {
+    if (connection.type !== type) changed();
+    type = connection.type;
+  };
+  connection.addEventListener('change', onChange);
+  return () => connection.removeEventListener('change', onChange);
+}
+
 export function networkConnection(): Connection | undefined {
   return (navigator as { readonly connection?: Connection }).connection;
 }
@@ -55,14 +66,11 @@ export const browserNetwork: NetworkPort = {
   watch(changed) {
     const connection = networkConnection();
     window.addEventListener('online', changed);
-    connection?.addEventListener('change', changed);
-    // Only Chromium reports network changes. Other browsers may have changed networks while the page was
-    // hidden.
-    const unwatch = connection === undefined ? watchReturn(document, changed) : undefined;
+    // Other browsers report nothing, and may have changed networks while the page was hidden.
+    const unwatch = connection ? watchType(connection, changed) : watchReturn(document, changed);
     return () => {
       window.removeEventListener('online', changed);
-      connection?.removeEventListener('change', changed);
-      unwatch?.();
+      unwatch();
     };
   },
 

@@ -148,18 +148,14 @@ function liveFingerprint(connection: RTCPeerConnection): Uint8Array | 'unavailab
 
 async function selectedPairStats(connection: RTCPeerConnection): Promise<PathMeasurement> {
   const report = await connection.getStats();
-  let pair: RTCIceCandidatePairStats | undefined;
-  const candidates = new Map<string, CandidateStats>();
-  for (const stats of report.values()) {
-    if (stats.type === 'candidate-pair' && stats.nominated && stats.state === 'succeeded') {
-      pair = stats;
-    } else if (stats.type === 'local-candidate' || stats.type === 'remote-candidate') {
-      candidates.set(stats.id, stats);
-    }
-  }
+  const all = [...report.values()];
+  // After an ICE restart, several pairs are nominated. Firefox marks the selected one, and has no stats of the transport.
+  const selectedId = all.find(({ type }) => type === 'transport')?.selectedCandidatePairId;
+  const pair: RTCIceCandidatePairStats | undefined =
+    report.get(selectedId) ?? all.find((it) => it.type === 'candidate-pair' && it.selected);
   if (pair === undefined) return {};
-  const own = candidates.get(pair.localCandidateId);
-  const other = candidates.get(pair.remoteCandidateId);
+  const own: CandidateStats | undefined = report.get(pair.localCandidateId);
+  const other: CandidateStats | undefined = report.get(pair.remoteCandidateId);
   const seconds = pair.currentRoundTripTime;
   return {
     relayed: own?.candidateType === 'relay' || other?.candidateType === 'relay',

@@ -84,7 +84,9 @@ export async function startStored(
 }
 
 export function pagePlatform(): Omit<Platform, 'store' | 'blobs' | 'keys'> {
-  const isPhone = matchMedia('(pointer: coarse) and (max-width: 767px)').matches;
+  // By the screen's shorter side, because a phone may be held sideways.
+  const isPhone =
+    matchMedia('(pointer: coarse)').matches && Math.min(screen.width, screen.height) < 768;
   return {
     clock: browserClock,
     random: browserRandom,
