@@ -170,3 +170,28 @@ t.test('[CIR-4] a circuit stays open while a slow link carries many messages', a
   t.notOk(frames.some(({ type }) => type === 'circuitEnd'));
   await stopAll(a, b, relay);
 });
+
+t.test('[CIR-4] a circuit stays open while its pings wait behind blocks', async (t) => {
+  const { world, relay, a, b } = await relayedPair();
+  const links = Object.assign(new FakeLinks(), { hasOneQueue: true });
+  links.uploadRates.set(relay.tab, 40_000);
+  world.peers.links = links;
+  const ids: string[] = [];
+  for (let i = 0; i < 4; i++) ids.push(await whisperFile(a, b, randomBytes(2 * MIB)));
+  const frames = sentBy(relay);
+  const isComplete = (id: string) => transferOf(b, id)?.state === 'complete';
+  await b.until('it has all', () => ids.every(isComplete), 600_000);
+  t.notOk(frames.some(({ type }) => type === 'circuitEnd'));
+  await stopAll(a, b, relay);
+});
+
+t.test('devices connect once their platform creates connections again', async (t) => {
+  const { world, relay, a, b } = await relayedPair();
+  world.peers.isExhausted = true;
+  world.peers.closeAll();
+  await world.time.pass(120_000);
+  t.not(pathTo(a, relay)?.path, 'direct');
+  world.peers.isExhausted = false;
+  await a.until('all are connected', () => pathTo(a, b)?.path === 'relayed');
+  await stopAll(a, b, relay);
+});

@@ -10,6 +10,8 @@ export class FakeLinks {
   connectionRate = Number.POSITIVE_INFINITY;
   /** Bytes per second that all connections of an owner can send together. */
   readonly uploadRates = new Map<object, number>();
+  /** Small frames wait behind large ones, as in libdatachannel, which has one queue for all channels. */
+  hasOneQueue = false;
   readonly bytesSentBy = new Map<object, number>();
   readonly #freeAtMs = new WeakMap<object, number>();
 
@@ -26,6 +28,6 @@ export class FakeLinks {
       occupy(owner, this.uploadRates.get(owner)),
       occupy(connection, this.connectionRate),
     );
-    return bytes < QUEUED_BYTES_MIN ? 0 : Math.round(waitMs);
+    return bytes < QUEUED_BYTES_MIN && !this.hasOneQueue ? 0 : Math.round(waitMs);
   }
 }

@@ -34,6 +34,8 @@ export class FakePeerNetwork {
   hasPath: (a: object, b: object) => boolean = () => true;
   /** Whether connections support new servers and ICE restarts. */
   restartsIce = true;
+  /** The platform refuses to create connections. */
+  isExhausted = false;
 
   constructor(time: VirtualTime) {
     this.time = time;
@@ -47,6 +49,7 @@ export class FakePeerNetwork {
     return {
       canRelay: (url) => url.startsWith('turn:'),
       create: (paths, events) => {
+        if (this.isExhausted) throw new Error('too many connections');
         const connection = new FakeConnection(this, events, owner, paths, level);
         this.connections.set(connection.id, connection);
         return connection;

@@ -6,7 +6,7 @@ import t, { type Test } from 'tap';
 import { readBatteryLow } from '../src/adapters/battery.ts';
 import { type HostSystem, hostSystem } from '../src/adapters/host-system.ts';
 import { readMetered } from '../src/adapters/metered.ts';
-import { nodeNetwork } from '../src/adapters/network.ts';
+import { addresses, nodeNetwork } from '../src/adapters/network.ts';
 
 type Files = Parameters<Test['testdir']>[0];
 
@@ -74,6 +74,15 @@ t.test('macOS is asked once a minute, however often the engine asks', async (t) 
   stop();
   await time.pass(120_000);
   t.equal(runs, 2);
+});
+
+t.test('a container that starts does not count as a change of network', (t) => {
+  const of = (address: string) => [
+    { address, netmask: '', family: 'IPv4' as const, mac: '', internal: false, cidr: null },
+  ];
+  const interfaces = { eth0: of('192.0.2.7'), wlan0: of('2001:db8::7'), veth1: of('fe80::1:2') };
+  t.same(addresses(interfaces), ['192.0.2.7', '2001:db8::7']);
+  t.end();
 });
 
 t.test('a program that is missing or fails has no output', async (t) => {

@@ -2,7 +2,7 @@
 import type { ClientView, Stage } from '@rockpool/client-core';
 import { MemoryBlobs } from '@rockpool/client-core/testing';
 import t from 'tap';
-import { watchReturn } from '../src/adapters/network.ts';
+import { watchReturn, watchType } from '../src/adapters/network.ts';
 import { requestPersistence } from '../src/adapters/persistent-storage.ts';
 import { fillReserve, RESERVE_NAME, releaseReserveWhenFull } from '../src/adapters/reserve.ts';
 import { StorageWarnings } from '../src/adapters/storage-warnings.ts';
@@ -91,6 +91,17 @@ t.test('a page that becomes visible after a while checks its network', async (t)
   unwatch();
   leaveFor(60_000);
   t.equal(returned, 1);
+});
+
+t.test('a new estimate of the speed is no change of network', async (t) => {
+  const connection = Object.assign(new EventTarget(), { type: 'wifi' });
+  let changes = 0;
+  watchType(connection, () => changes++);
+  for (const type of ['wifi', 'cellular', 'cellular']) {
+    connection.type = type;
+    connection.dispatchEvent(new Event('change'));
+  }
+  t.equal(changes, 1);
 });
 
 t.test('the browser is asked once for persistent storage, after sign-in', async (t) => {

@@ -78,11 +78,14 @@ function ipv6(answered: boolean): NetworkMeasurement['ipv6'] {
     : 'none';
 }
 
-/** The addresses of this machine except loopback. */
-function addresses(): readonly string[] {
-  return Object.values(networkInterfaces())
+/**
+ * The addresses of this machine, without loopback and link-local IPv6. Each container that starts or stops adds or removes one
+ * of those, and a change makes the agent reconnect to everybody.
+ */
+export function addresses(interfaces = networkInterfaces()): readonly string[] {
+  return Object.values(interfaces)
     .flatMap((each) => each ?? [])
-    .filter(({ internal }) => !internal)
+    .filter(({ internal, address }) => !internal && !/^fe[89ab].:/i.test(address))
     .map(({ address }) => address)
     .sort();
 }

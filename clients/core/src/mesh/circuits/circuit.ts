@@ -215,6 +215,8 @@ export class Circuit implements Peer {
   #receive(lane: Lane, bytes: Bytes): void {
     if (lane === 'bulk') {
       this.#silentPings.bulk = 0;
+      // An agent has one queue for all channels, so pings wait behind blocks. Blocks cease once requests do not get through.
+      this.#silentPings.control = 0;
       this.#handlers?.onBulk(bytes);
       return;
     }
@@ -242,7 +244,11 @@ export class Circuit implements Peer {
       this.#silentPings.control = 0;
       this.roundTripMs = tookMs;
       this.#host.onPathChanged();
-    } else this.#handlers?.onFrame(frame);
+    } else {
+      // The other end asks for a block when an earlier one has arrived.
+      if (frame.type === 'request') this.#silentPings.control = 0;
+      this.#handlers?.onFrame(frame);
+    }
   }
 
   /** [CIR-4] Pings count the bulk frames, so that a relay which holds back only those is noticed too. */
