@@ -104,6 +104,7 @@ const DIALOGS: readonly DialogCase[] = [
   { name: 'folder', title: 'Island', scene: 'files', buttons: ['Show the files'] },
   { name: 'storage', title: 'Storage for files', buttons: ['All pools', 'Storage for files'] },
   { name: 'reports', title: 'Reports', scene: 'reaching', buttons: ['See why'] },
+  { name: 'board', title: 'Whiteboard', scene: 'board', buttons: ['Open the whiteboard'] },
   { name: 'search', title: 'Search', buttons: ['Search this pool'] },
   { name: 'marked', title: /^Pinned/, scene: 'marked', buttons: ['1 to confirm'] },
   {

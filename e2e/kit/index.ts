@@ -1,5 +1,6 @@
 // Runs a cluster and people in real browsers, for the benches.
 
+export { BoardPage } from './board-page.ts';
 export { openProfile, preferredBrowser } from './browser.ts';
 export { RunningCluster } from './cluster.ts';
 export { digest } from './digest.ts';

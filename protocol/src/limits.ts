@@ -134,6 +134,12 @@ export const BROADCAST_PACKET_BYTES_MAX = 16 * 1024;
 export const BROADCAST_PLACES_MAX = 8;
 /** The title of a broadcast. */
 export const BROADCAST_TITLE_BYTES_MAX = 400;
+/** One stored change of a whiteboard. A larger change is split. */
+export const BOARD_UPDATE_BYTES_MAX = 47 * 1024;
+/** What a device shows to others of a change that is not finished. */
+export const BOARD_PREVIEW_BYTES_MAX = 24 * 1024;
+/** The distance from the middle of a whiteboard to its edges, in pixels at 100 %. */
+export const BOARD_DISTANCE_MAX = 1_000_000;
 /** Device logs of one pool that a vector frame can list. */
 export const VECTOR_ENTRIES_MAX = 1000;
 /** A record's header, which is about 300 bytes. */

@@ -36,10 +36,12 @@ const WEB_PACKAGES = [
   'linkifyjs',
   'lucide-react',
   'pdfjs-dist',
+  'perfect-freehand',
   'react',
   'react-dom',
   'uqr',
   'virtual:translations',
+  'yjs',
 ];
 
 const FOLDER_RULES: readonly FolderRule[] = [

@@ -47,6 +47,14 @@ export const CLIENT_ERRORS = {
     message: 'An unexpected error occurred on this device.',
     remedy: 'Try again. If it fails again, restart Rockpool on this device.',
   },
+  BOARD_UPDATE: {
+    message: 'This change of the whiteboard is empty or too large.',
+    remedy: 'Change fewer shapes at once.',
+  },
+  BOARD_DAILY_LIMIT: {
+    message: 'This device has added as much to the whiteboard today as it may.',
+    remedy: 'Go on tomorrow, or send pictures as files.',
+  },
   BROADCAST_RUNNING: {
     message: 'This device already broadcasts in this pool.',
     remedy: 'End that broadcast first.',

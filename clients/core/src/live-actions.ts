@@ -11,6 +11,14 @@ type WithRoom = <T>(
 
 export function liveActions(withRoom: WithRoom) {
   return {
+    openBoard: (poolId, events) =>
+      withRoom(poolId, async ({ peers }) => peers.live.board.open(events)),
+    changeBoard: (poolId, updates) =>
+      withRoom(poolId, (room) =>
+        room.peers.live.board.change(updates, (update) =>
+          room.writeSecond('board', { v: 1, update }),
+        ),
+      ),
     startBroadcast: (poolId, options) =>
       withRoom(poolId, async ({ peers }) => peers.live.broadcasts.start(options)),
     listen: (poolId, id, events) =>

@@ -172,6 +172,8 @@ export interface PoolView {
   readonly alarm?: Alarm;
   /** For owners, until the device or its person is removed, or the report is dismissed. Omitted if there are none. */
   readonly reports?: readonly Report[];
+  /** The people who have the whiteboard open on another device. Omitted if there are none. */
+  readonly boardUserIds?: readonly Id[];
   /** Those that run now. Omitted if there are none. */
   readonly broadcasts?: readonly BroadcastView[];
   /** The devices in the pool's call, in the order in which they came. Omitted if there are none. */

@@ -14,6 +14,7 @@ import type {
 } from './account-view.ts';
 import type { ActionResult } from './action.ts';
 import type { ArchivedFile, Export, ImportReport } from './archive-view.ts';
+import type { BoardActions } from './board-view.ts';
 import type { BroadcastActions } from './broadcast-view.ts';
 import type { CallActions } from './call-view.ts';
 import type { ConversationActions, SendOptions } from './conversation-view.ts';
@@ -164,7 +165,12 @@ export interface AdminAnswer {
 }
 
 /** The engine's API. Actions never throw; their result has an error with texts for the person. */
-export interface Rockpool extends BroadcastActions, CallActions, ConversationActions, FileActions {
+export interface Rockpool
+  extends BoardActions,
+    BroadcastActions,
+    CallActions,
+    ConversationActions,
+    FileActions {
   view(): ClientView;
   subscribe(listener: () => void): () => void;
   /** Creates an account with the first-admin or invite link with which the page was opened. */

@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto';
 import fc from 'fast-check';
 import t from 'tap';
 import { encodePart, type HistoryPart, readPart } from '../src/archive/history-file.ts';
-import type { ArchivedFile, ArchiveReader } from '../src/index.ts';
+import type { ArchivedFile, ArchiveReader, BoardUpdate } from '../src/index.ts';
 import { act, say, userOf } from '../testing/conversation.ts';
 import {
   fileOf,
@@ -101,6 +101,28 @@ const NOTHING = {
   foreignPools: 0,
   damagedPools: 0,
 };
+
+t.test('an export keeps the whiteboard', async (t) => {
+  const { world, placeA, a, b } = await twoInAPool();
+  await act(b, (it, pool) => it.changeBoard(pool, [Uint8Array.of(1, 2)]));
+  const contents = await exported(a);
+  await stopAll(a, b);
+  const again = world.device(placeA.authenticator).open();
+  await again.succeeds(again.rockpool.signIn());
+  await again.until('the pool is there', () => again.view.pools.length === 1);
+  await again.succeeds(again.rockpool.importPools(archiveOf(contents)));
+  const updates: BoardUpdate[] = [];
+  const ignore = () => {};
+  const events = { onRead: ignore, onViewers: ignore, onClosed: ignore };
+  const onUpdates = (some: readonly BoardUpdate[]) => updates.push(...some);
+  await again.succeeds(again.rockpool.openBoard(again.pool.id, { ...events, onUpdates }));
+  await world.time.pass(1_000);
+  t.same(
+    updates.map(({ update }) => [...update]),
+    [[1, 2]],
+  );
+  await again.stop();
+});
 
 t.test('a device that lost its storage gets everything back from an export', async (t) => {
   const { world, placeA, a, b } = await twoInAPool();

@@ -6,6 +6,7 @@ import type {
   Rockpool,
 } from '@rockpool/client-core';
 import { adminAnswer } from './admin-answers.ts';
+import { fakeBoard } from './board-scenes.ts';
 import { fileAnswers } from './file-scenes.ts';
 import { transfers } from './own-pool-scenes.ts';
 import { fakeSearch } from './pool-scenes.ts';
@@ -81,6 +82,7 @@ const arrivalActions = {
 };
 
 const liveActions = {
+  ...fakeBoard(),
   startBroadcast: refuse,
   listen: refuse,
   joinCall: refuse,

@@ -1,5 +1,6 @@
 import type { ClientView, Entry, FileEntry, LinkingView, PoolView } from '@rockpool/client-core';
 import { appScenes } from './app-scenes.tsx';
+import { boardScenes } from './board-scenes.ts';
 import { ada, leo, members, relayed, unreachable, withoutRelay } from './example-members.ts';
 import { NEW_DEVICE_CODE } from './fake-rockpool.ts';
 import { fileScenes } from './file-scenes.ts';
@@ -219,6 +220,7 @@ export const scenes: Readonly<Record<string, ClientView>> = {
   ...ownPoolScenes(home, pool, second),
   ...notificationScenes(home),
   ...appScenes(home),
+  ...boardScenes(home, pool),
   ...fileScenes(home, pool),
   ...poolScenes(home, pool),
   ...reachingScenes(home, pool),

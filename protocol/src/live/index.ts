@@ -1,6 +1,7 @@
 // The formats of what happens live in a pool.
 
 export { announcementSignInput, type LiveAnnouncement } from './announcement.ts';
+export { type BoardFrame, readBoardFrame } from './board-frames.ts';
 export {
   type AnnouncedBroadcast,
   BROADCAST_DEPTH_MAX,

@@ -18,6 +18,7 @@ import {
   uint,
 } from '../encoding/shape.ts';
 import {
+  BOARD_UPDATE_BYTES_MAX,
   CLOSED_LOGS_MAX,
   FULL_NAME_BYTES_MAX,
   MESSAGE_TEXT_BYTES_MAX,
@@ -85,6 +86,8 @@ export const secondBodyShapes = {
       target: map({ address: sealed, key: bytes(65), auth: bytes(16) }),
     },
   ),
+  /** A change of the whiteboard, which only programs that show it read. */
+  board: map({ v, update: bytesUpTo(BOARD_UPDATE_BYTES_MAX, 1) }),
   /** What the pool allows, by owners. */
   setting: map({
     v,

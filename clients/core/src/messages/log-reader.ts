@@ -19,6 +19,8 @@ export interface LogReaderHost {
 
 export class LogReader {
   readonly #host: LogReaderHost;
+  /** The logs in which a record of the whiteboard was met. In others, looking for its marks would only cost time. */
+  readonly #withBoard = new Set<string>();
 
   constructor(host: LogReaderHost) {
     this.#host = host;
@@ -33,6 +35,12 @@ export class LogReader {
   /** Like `read`, and shows them. */
   async readAndShow(logKey: string, from: number, to: number): Promise<readonly HeldRecord[]> {
     return (await this.#logOf(logKey)?.read(logKey, from, to, this.show)) ?? [];
+  }
+
+  /** Like `readAndShow`, but passes over those of the whiteboard. The first of the result is where it has stopped. */
+  async showOlder(logKey: string, from: number, to: number): Promise<readonly HeldRecord[]> {
+    if (!this.#withBoard.has(logKey)) return this.readAndShow(logKey, from, to);
+    return (await this.#logOf(logKey)?.readWithout('board', logKey, from, to, this.show)) ?? [];
   }
 
   /** Those that are held, in any order. */
@@ -67,6 +75,11 @@ export class LogReader {
   newest(): readonly HeldRecord[] {
     const logs = this.#host.logs.flatMap((log) => [...log.logs()]);
     return logs.flatMap(({ newest }) => newest ?? []);
+  }
+
+  /** The positions of the records with a mark, log by log, in the order of their seq. */
+  async positionsOf(mark: Mark): Promise<readonly Position[]> {
+    return (await Promise.all(this.#host.logs.map((log) => log.marked(mark)))).flat();
   }
 
   /** The positions of the records with a mark, a page at a time. */
@@ -110,6 +123,8 @@ export class LogReader {
   /** Passes on those that are not retracted, and the others once their bodies are deleted. */
   readonly show = (records: readonly HeldRecord[], isShown = (_: HeldRecord) => true): void => {
     const { bodies, onRead } = this.#host;
+    for (const { header, logKey } of records)
+      if (header.kind === 'board') this.#withBoard.add(logKey);
     const counts = (record: HeldRecord) => bodies.add(record) || record.wire.body === undefined;
     onRead(records.filter((record) => counts(record) && isShown(record)));
   };

@@ -3,7 +3,13 @@
 
 import type { Bytes, VectorEntry, WireRecord } from '@rockpool/protocol';
 import type { RecordContent } from './compose-records.ts';
-import { type DeviceLog, type HeldRecord, type Position, positionOf } from './device-log.ts';
+import {
+  type DeviceLog,
+  type HeldRecord,
+  type Position,
+  positionOf,
+  positionsIn,
+} from './device-log.ts';
 import { HeldLogs } from './held-logs.ts';
 import { OwnLog } from './own-log.ts';
 import type { PoolLogHost, RecordsResult } from './pool-log-host.ts';
@@ -55,6 +61,25 @@ export class PoolLog {
     return this.#reading(async () => {
       const log = this.log(logKey);
       return log === undefined ? [] : this.#held.read(log, from, to);
+    }, use);
+  }
+
+  /**
+   * Like `read`, but passes over records with a mark, and so may reach further back for as many others. The first of the
+   * result is where it has stopped, and may have the mark.
+   */
+  readWithout(mark: Mark, logKey: string, from: number, to: number, use: Use) {
+    return this.#reading(async () => {
+      const log = this.log(logKey);
+      if (log === undefined || to <= from) return [];
+      const start = Math.floor((to - 1) / 1000) * 1000;
+      const marked = await this.#held.index.markedFrom(mark, logKey, start);
+      const wanted = positionsIn(logKey, start, to)
+        .filter(([, seq]) => seq === start || !marked.has(seq))
+        .slice(from - to);
+      const records = await this.#at(wanted);
+      // `read` mends a log whose rows are damaged.
+      return records.length === wanted.length ? records : this.#held.read(log, from, to);
     }, use);
   }
 

@@ -18,12 +18,12 @@ import { type HeldRecord, logKeyOf, type Position, positionOf } from './device-l
 import { secondBodyOf } from './second-body.ts';
 
 /**
- * Why a record is read at each start, however old it is.
+ * Why a record is read, however old it is: `board` when the whiteboard is opened, the others at each start.
  * - `state`: it has a name, a picture, a rule, a pin or a push subscription, or it changes how other records are read.
  * - `file`: it offers a file, or is a whisper.
  * - `open`: its body is missing, or it is a retraction that may not have been carried out.
  */
-export type Mark = 'state' | 'file' | 'open';
+export type Mark = 'state' | 'file' | 'open' | 'board';
 
 /** A change of these tables needs another version in `lengthShape`, so that the index is built again. */
 const FIRST_MARKS = new Map<string, Mark>([
@@ -46,9 +46,10 @@ const SECOND_MARKS = new Map<string, Mark>([
   ['closed', 'state'],
   ['report', 'state'],
   ['retract', 'open'],
+  ['board', 'board'],
 ]);
 
-const lengthShape = map({ v: oneOf(4), length: uint() });
+const lengthShape = map({ v: oneOf(5), length: uint() });
 const MARK_ROW = encodeCbor({ v: 1 });
 const ROW_BYTES_MAX = 128;
 const releasedNamesShape = array(vectorEntryShape, 2_000);
@@ -79,7 +80,7 @@ export class RecordIndex {
   }
 
   lengthRow(logKey: string, length: number): Row {
-    return [this.#keys.indexed + logKey, encodeCbor({ v: 4, length })];
+    return [this.#keys.indexed + logKey, encodeCbor({ v: 5, length })];
   }
 
   /** The rows that add a record to the index. */
@@ -104,6 +105,12 @@ export class RecordIndex {
 
   async marked(mark: Mark): Promise<readonly Position[]> {
     return (await this.#store.list(this.#keys.marks(mark))).map(([key]) => positionIn(key));
+  }
+
+  /** The seqs with a mark in one log, among the thousand that begin at `from`, a multiple of 1000. */
+  async markedFrom(mark: Mark, logKey: string, from: number): Promise<ReadonlySet<number>> {
+    const rows = await this.#store.list(this.#keys.mark(mark, logKey, from).slice(0, -3));
+    return new Set(rows.map(([key]) => positionIn(key)[1]));
   }
 
   /** The record with this id, and its edits. */

@@ -66,7 +66,7 @@ export class PoolEntries {
     this.window = new EntryWindow({
       size: host.entriesShown,
       lengthOf: (logKey) => this.#lengthOf(logKey),
-      read: (logKey, from, to) => host.logs().reader.readAndShow(logKey, from, to),
+      read: (logKey, from, to) => host.logs().reader.showOlder(logKey, from, to),
       startMs: host.startMs,
       onDropped: (id) => this.#items.remove(id),
       changed: host.changed,

@@ -1,6 +1,7 @@
 // Connects what happens live in a pool with its members, rules and connections.
 
 import { toHex } from '@rockpool/protocol';
+import { Board } from '../live/board/board.ts';
 import { Broadcasts } from '../live/broadcast/broadcasts.ts';
 import { PoolCall } from '../live/call.ts';
 import { Topics } from '../live/topics.ts';
@@ -9,6 +10,7 @@ import type { RoomParts } from './room-parts.ts';
 
 export class RoomLive {
   readonly topics: Topics;
+  readonly board: Board;
   readonly broadcasts: Broadcasts;
   readonly call: PoolCall;
 
@@ -31,6 +33,7 @@ export class RoomLive {
       // Later, because the mesh may be in the middle of an update.
       onWantedChanged: () => queueUpdate(parts),
     });
+    this.board = this.topics.add('board', (topic) => new Board(topic, parts.boardRecords));
     this.broadcasts = this.topics.add('broadcast', (topic) => new Broadcasts(topic));
     const paths = {
       paths: () => host.paths.current(),
@@ -42,7 +45,9 @@ export class RoomLive {
   view(): Partial<PoolView> {
     const broadcasts = this.broadcasts.view();
     const callers = this.call.view();
+    const boardUserIds = this.board.userIds;
     return {
+      ...(boardUserIds.length > 0 && { boardUserIds }),
       ...(broadcasts.length > 0 && { broadcasts }),
       ...(callers.length > 0 && { callers }),
     };

@@ -61,7 +61,7 @@ export function openLogs(room: RoomLogsParts): PoolLogs {
 function recordEvents(room: RoomLogsParts, logs: () => PoolLogs) {
   const { entries, unread, isNews } = room;
   // Before the entries, whose marks depend on the rules.
-  const readers = [room.rules, room.pictures];
+  const readers = [room.rules, room.pictures, room.boardRecords];
   return {
     onEarly: (record) => {
       room.known.addEarly(record);

@@ -8,6 +8,7 @@ import type { Entry } from '../entry-view.ts';
 import type { PoolLogs } from '../messages/pool-logs.ts';
 import type { PoolValues } from '../sharing/pool-values.ts';
 import type { Account } from '../store/account.ts';
+import { BoardRecords } from './board-records.ts';
 import { IgnoredPeople } from './ignored-people.ts';
 import { Keeping, type KeepingHost } from './keeping.ts';
 import { KnownLengths } from './known-lengths.ts';
@@ -107,6 +108,7 @@ export function createRoomParts(room: RoomPlace, events: RoomEvents) {
     alarm: new PoolAlarm(chains, pool, members, changed),
     reports: new Reports({ ...events, platform, pool: pool[1], device, members }),
     recipients: new Recipients(chains, members),
+    boardRecords: new BoardRecords({ logs, rules, authors, ignored }),
   };
 }
 

@@ -3,6 +3,7 @@
 
 import type { Id, Me, PoolView } from '@rockpool/client-core';
 import { AdminDialog } from '../features/admin/admin-dialog.tsx';
+import { BoardDialog } from '../features/board/board-dialog.tsx';
 import { BroadcastDialog } from '../features/broadcast/broadcast-dialog.tsx';
 import { ConnectionDialog } from '../features/connection/connection-dialog.tsx';
 import type { Draft } from '../features/conversation/draft.ts';
@@ -32,6 +33,8 @@ import { closeDialog, openPool, usePlace } from '../place/use-place.ts';
 import { SHARE_DIALOG } from '../service-worker/build.ts';
 import { useView } from '../services.ts';
 import { isAtPhoneAddress } from '../ui/address-kind.ts';
+
+const OF_ANY_POOL = { board: BoardDialog, marked: MarkedDialog, reports: ReportsDialog };
 
 export function Dialogs(props: {
   readonly pool: PoolView | undefined;
@@ -91,10 +94,10 @@ export function Dialogs(props: {
       const named = props.pools.find((it) => it.id === id);
       return named && <DateDialog pool={named} onClose={onClose} />;
     }
+    case 'board':
     case 'marked':
-      return props.pool && <MarkedDialog pool={props.pool} onClose={onClose} />;
     case 'reports':
-      return props.pool && <ReportsDialog pool={props.pool} onClose={onClose} />;
+      return props.pool && <PoolDialog name={name} pool={props.pool} onClose={onClose} />;
     case 'broadcast':
       return props.pool && <BroadcastDialog {...props} pool={props.pool} onClose={onClose} />;
     case 'settings':
@@ -121,6 +124,15 @@ function removalOf(deviceId: Id | undefined, me: Me | undefined): Step {
   const device = me?.devices.find((it) => it.deviceId === deviceId);
   if (device?.isThis) return 'signingOut';
   return device === undefined || isAtPhoneAddress() ? 'list' : { removing: device };
+}
+
+function PoolDialog(props: {
+  readonly name: keyof typeof OF_ANY_POOL;
+  readonly pool: PoolView;
+  readonly onClose: () => void;
+}) {
+  const Shown = OF_ANY_POOL[props.name];
+  return <Shown key={props.pool.id} pool={props.pool} onClose={props.onClose} />;
 }
 
 function FileDialog(props: {

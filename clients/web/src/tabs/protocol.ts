@@ -113,6 +113,8 @@ export const ACTIONS: Readonly<Record<ActionName, 'forwarded' | 'sent' | 'here'>
   setQuietHours: 'forwarded',
   pushKey: 'forwarded',
   setPushSubscription: 'forwarded',
+  openBoard: 'forwarded',
+  changeBoard: 'forwarded',
   startBroadcast: 'forwarded',
   listen: 'forwarded',
   joinCall: 'forwarded',

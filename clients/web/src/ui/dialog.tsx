@@ -38,7 +38,8 @@ export function Dialog(props: {
       aria-labelledby={titleId}
       // A tap above a sheet closes it.
       closedby={isTouchScreen() ? 'any' : undefined}
-      onClose={props.onClose}
+      // React passes on the event of a dialog that was opened from this one.
+      onClose={({ target, currentTarget }) => target === currentTarget && props.onClose()}
     >
       <header className="dialog-header">
         <h2 id={titleId} tabIndex={-1}>

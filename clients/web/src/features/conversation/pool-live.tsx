@@ -1,12 +1,13 @@
 // What a conversation offers of everything that is live in its pool.
 
 import type { PoolView } from '@rockpool/client-core';
+import { BoardBar, boardChoice } from '../board/board-dialog.tsx';
 import { BroadcastBars, useBroadcastChoice } from '../broadcast/broadcast-bars.tsx';
 import { CallBar, useCallChoice } from '../call/call-bar.tsx';
 import { LiveMenu } from '../live/live-menu.tsx';
 
 export function PoolLiveMenu({ pool }: { readonly pool: PoolView }) {
-  return <LiveMenu choices={[useCallChoice(pool), useBroadcastChoice(pool)]} />;
+  return <LiveMenu choices={[useCallChoice(pool), useBroadcastChoice(pool), boardChoice()]} />;
 }
 
 export function PoolLiveBars({ pool }: { readonly pool: PoolView }) {
@@ -14,6 +15,7 @@ export function PoolLiveBars({ pool }: { readonly pool: PoolView }) {
     <>
       <CallBar pool={pool} />
       <BroadcastBars pool={pool} />
+      <BoardBar pool={pool} />
     </>
   );
 }

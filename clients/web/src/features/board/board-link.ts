@@ -1,0 +1,157 @@
+// Connects the shapes on the screen with the engine: reads and stores updates, and exchanges pointers and previews. Opens
+// the board again when the engine asks for that, or has moved to another tab.
+
+import type {
+  ActionError,
+  BoardActivity,
+  BoardEvents,
+  BoardUpdate,
+  BoardViewer,
+  Id,
+  OpenBoard,
+  Rockpool,
+} from '@rockpool/client-core';
+import { ownError } from '../../ui/own-error.ts';
+import type { BoardModel } from './model/board-model.ts';
+import type { Patch } from './model/shape.ts';
+import { encodePatch } from './model/updates.ts';
+import { t } from './texts.ts';
+
+/** Updates are applied for this long, before the page may do something else. */
+const WORK_MS_MAX = 25;
+const SHOW_PAUSE_MS = 40;
+const CHECK_MS = 2_000;
+/** A finished change stays a preview for this long, so that others see it until its record is there. */
+const LINGER_MS = 1_000;
+/** Larger changes have no preview. */
+export const PREVIEW_KEYS_MAX = 200;
+
+export interface LinkState {
+  readonly isRead: boolean;
+  readonly isCut: boolean;
+  readonly error?: ActionError | undefined;
+}
+
+interface Activity extends Pick<BoardActivity, 'pointer'> {
+  readonly patch?: Patch | undefined;
+}
+
+export class BoardLink {
+  state: LinkState = { isRead: false, isCut: false };
+  viewers: readonly BoardViewer[] = [];
+  readonly #rockpool: Rockpool;
+  readonly #poolId: Id;
+  readonly #model: BoardModel;
+  readonly #listeners = new Set<() => void>();
+  /** Events of an earlier opening are ignored. */
+  #opening: object | undefined;
+  #board: OpenBoard | undefined;
+  #activity: () => Activity = () => ({});
+  #stored: { readonly patch: Patch; readonly untilMs: number } | undefined;
+  #timer: ReturnType<typeof setTimeout> | undefined;
+  #isShowDue = false;
+
+  constructor(rockpool: Rockpool, poolId: Id, model: BoardModel) {
+    this.#rockpool = rockpool;
+    this.#poolId = poolId;
+    this.#model = model;
+  }
+
+  readonly subscribe = (listener: () => void): (() => void) => {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  };
+
+  async open(): Promise<void> {
+    this.close();
+    const opening = {};
+    this.#opening = opening;
+    this.#model.clear();
+    this.viewers = [];
+    this.#set({ isRead: false });
+    const opened = await this.#rockpool.openBoard(this.#poolId, this.#eventsOf(opening));
+    if (opening !== this.#opening) return void (opened.ok && opened.value.close().catch(() => {}));
+    this.#board = opened.ok ? opened.value : undefined;
+    if (!opened.ok) this.#set({ error: opened.error });
+    this.#showAfter(opened.ok ? 0 : CHECK_MS);
+  }
+
+  close(): void {
+    clearTimeout(this.#timer);
+    this.#board?.close().catch(() => {});
+    this.#board = undefined;
+    this.#opening = undefined;
+  }
+
+  /** Shows a change at once, and takes it back if it cannot be stored. */
+  async store(patch: Patch): Promise<void> {
+    this.#stored = { patch, untilMs: performance.now() + LINGER_MS };
+    this.show(this.#activity);
+    const parts = this.#model.change(patch);
+    const updates = parts.map(({ update }) => update);
+    const stored = await this.#rockpool.changeBoard(this.#poolId, updates);
+    if (!stored.ok) {
+      this.#stored = undefined;
+      this.#model.takeBack(parts);
+    }
+    if (!stored.ok || this.state.error) this.#set({ error: stored.ok ? undefined : stored.error });
+  }
+
+  /** `activity` is asked when it is time to send, because a pointer moves more often than that. */
+  show(activity: () => Activity): void {
+    this.#activity = activity;
+    if (this.#isShowDue || this.#board === undefined) return;
+    this.#showAfter(SHOW_PAUSE_MS);
+    this.#isShowDue = true;
+  }
+
+  #showAfter(delayMs: number): void {
+    clearTimeout(this.#timer);
+    this.#isShowDue = false;
+    this.#timer = setTimeout(() => void this.#show(), delayMs);
+  }
+
+  async #show(): Promise<void> {
+    const opening = this.#opening;
+    if (this.#stored && this.#stored.untilMs <= performance.now()) this.#stored = undefined;
+    this.#showAfter(this.#stored ? LINGER_MS / 4 : CHECK_MS);
+    const { pointer, patch = this.#stored?.patch } = this.#activity();
+    const hasPreview = patch !== undefined && patch.size > 0 && patch.size <= PREVIEW_KEYS_MAX;
+    const activity = { pointer, preview: hasPreview ? encodePatch(patch) : undefined };
+    const isOpen = await this.#board?.show(activity).catch(() => false);
+    if (!isOpen && opening === this.#opening) await this.open();
+  }
+
+  #eventsOf(opening: object): BoardEvents {
+    const isCurrent = () => opening === this.#opening;
+    return {
+      onUpdates: (updates) => this.#apply(updates, isCurrent),
+      onRead: (isCut) => isCurrent() && this.#set({ isRead: true, isCut, error: undefined }),
+      onViewers: (viewers) => {
+        if (!isCurrent() || viewers.length + this.viewers.length === 0) return;
+        this.viewers = viewers;
+        for (const listener of this.#listeners) listener();
+      },
+      onClosed: (why) => {
+        if (!isCurrent()) return;
+        // An outdated board is opened again by the next `#show`, when further changes have had time to come.
+        if (why !== 'failed') return;
+        this.close();
+        this.#set({ error: ownError(t, 'unread') });
+      },
+    };
+  }
+
+  async #apply(updates: readonly BoardUpdate[], isCurrent: () => boolean): Promise<void> {
+    for (let rest = updates; rest.length > 0 && isCurrent(); ) {
+      const untilMs = performance.now() + WORK_MS_MAX;
+      rest = rest.slice(this.#model.apply(rest, () => performance.now() > untilMs));
+      if (rest.length > 0) await new Promise((resolve) => setTimeout(resolve));
+    }
+  }
+
+  #set(change: Partial<LinkState>): void {
+    this.state = { ...this.state, ...change };
+    for (const listener of this.#listeners) listener();
+  }
+}

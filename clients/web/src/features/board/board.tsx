@@ -1,0 +1,127 @@
+// A pool's whiteboard: the canvas, and what floats above it.
+
+import type { PoolView } from '@rockpool/client-core';
+import { type ClipboardEvent, type DragEvent, useId, useState, useSyncExternalStore } from 'react';
+import { Failure } from '../../ui/failure.tsx';
+import { bytesInWords } from '../../ui/words.ts';
+import type { BoardLink } from './board-link.ts';
+import { BoardMenu } from './controls/board-menu.tsx';
+import { KeyList, ShapeList } from './controls/panels.tsx';
+import { Pointers } from './controls/pointers.tsx';
+import { StylePanel } from './controls/style-panel.tsx';
+import { TextField } from './controls/text-field.tsx';
+import { SelectionBar, Toolbar, ZoomBar } from './controls/toolbars.tsx';
+import { addImage, beginTyping, endTyping, type } from './edit/commands.ts';
+import { type Editor, SHAPES_MAX } from './edit/editor.ts';
+import { TEXT_LENGTH_MAX } from './model/shape.ts';
+import { IMAGE_FILE_BYTES_MAX } from './paint/images.ts';
+import { t } from './texts.ts';
+import { useBoard } from './use-board.ts';
+import './board.css';
+
+export function Board({ pool }: { readonly pool: PoolView }) {
+  const { editor, link, root, surface, stage } = useBoard(pool);
+  const state = useSyncExternalStore(editor.subscribe, () => editor.state);
+  const [panel, setPanel] = useState<'shapes' | 'keys'>();
+  const [countId, hintId] = [useId(), useId()];
+  const { selected } = editor;
+  const toSurface = () => surface.current?.focus();
+  const closePanel = () => {
+    setPanel(undefined);
+    toSurface();
+  };
+  return (
+    <div ref={root} className="board" {...transferHandlers(editor)}>
+      {state.mayWrite && <Toolbar editor={editor} />}
+      <div
+        ref={surface}
+        className="board-surface"
+        role="application"
+        aria-label={t('surface')}
+        aria-describedby={`${countId} ${hintId}`}
+        data-tool={editor.tool}
+        data-first
+      >
+        <canvas />
+        <canvas />
+        <canvas />
+        <Pointers editor={editor} link={link} members={pool.members} />
+      </div>
+      {state.typing && <TextField editor={editor} shape={state.typing} onEnd={toSurface} />}
+      {state.mayWrite && (
+        <div className="board-options">
+          <StylePanel editor={editor} selected={selected} />
+          {selected.length > 0 && (
+            <SelectionBar editor={editor} selected={selected} onErased={toSurface} />
+          )}
+        </div>
+      )}
+      <ZoomBar editor={editor} />
+      <div className="board-head">
+        <p id={countId} className="soft small">
+          {t('count', { count: editor.model.count })}
+        </p>
+        <BoardMenu editor={editor} stage={stage} onPanel={setPanel} />
+      </div>
+      {panel === 'shapes' && <ShapeList editor={editor} onClose={closePanel} />}
+      {panel === 'keys' && <KeyList onClose={closePanel} />}
+      <Notes editor={editor} link={link} />
+      <p id={hintId} hidden>
+        {t('hint')}
+      </p>
+      <p className="visually-hidden" aria-live="polite">
+        {state.said}
+      </p>
+    </div>
+  );
+}
+
+/** Images and texts that are pasted or dropped. The conversation behind the board must not get them. */
+function transferHandlers(editor: Editor) {
+  const add = (event: ClipboardEvent | DragEvent, data: DataTransfer) => {
+    event.stopPropagation();
+    if (editor.state.typing !== undefined && data.files.length === 0) return;
+    event.preventDefault();
+    endTyping(editor);
+    const [file] = data.files;
+    if (file !== undefined) return void addImage(editor, file);
+    const { x, y } = editor.state.camera;
+    beginTyping(editor, editor.motion.pointer ?? [x, y]);
+    type(editor, data.getData('text/plain').replaceAll('\r', '').slice(0, TEXT_LENGTH_MAX));
+    endTyping(editor);
+  };
+  const allow = (event: DragEvent) => {
+    event.stopPropagation();
+    event.preventDefault();
+  };
+  return {
+    onPaste: (event: ClipboardEvent) => add(event, event.clipboardData),
+    onDrop: (event: DragEvent) => add(event, event.dataTransfer),
+    onDragEnter: allow,
+    onDragOver: allow,
+  };
+}
+
+function Notes({ editor, link }: { readonly editor: Editor; readonly link: BoardLink }) {
+  const { isRead, isCut, error } = useSyncExternalStore(link.subscribe, () => link.state);
+  const { problem, mayWrite } = editor.state;
+  const limits = { count: SHAPES_MAX, size: bytesInWords(IMAGE_FILE_BYTES_MAX) };
+  const shown = problem && {
+    message: t(`${problem}.message`, limits),
+    remedy: t(`${problem}.remedy`, limits),
+  };
+  const isEmpty = editor.model.count === 0 && editor.state.typing === undefined;
+  const notes = [
+    !isRead && error === undefined && t('reading'),
+    isCut && t('cut'),
+    !mayWrite && t('readOnly'),
+    isRead && mayWrite && isEmpty && t('empty'),
+  ];
+  return (
+    <div className="board-notes">
+      <p role="status">{notes.filter(Boolean).join(' ')}</p>
+      {shown && <Failure error={shown} />}
+      {error && <Failure error={error} />}
+    </div>
+  );
+}

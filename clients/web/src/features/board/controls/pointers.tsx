@@ -1,0 +1,33 @@
+import type { MemberView } from '@rockpool/client-core';
+import { MousePointer2 } from 'lucide-react';
+import { useSyncExternalStore } from 'react';
+import { distinctName } from '../../../ui/distinct-name.ts';
+import type { BoardLink } from '../board-link.ts';
+import type { Editor } from '../edit/editor.ts';
+import { toScreen } from '../model/camera.ts';
+
+/** Where the others point, each in the person's colour. */
+export function Pointers(props: {
+  readonly editor: Editor;
+  readonly link: BoardLink;
+  readonly members: readonly MemberView[];
+}) {
+  const { editor, link, members } = props;
+  const viewers = useSyncExternalStore(link.subscribe, () => link.viewers);
+  return (
+    <div className="board-layer" dir="ltr" aria-hidden="true">
+      {viewers.map(({ deviceId, userId, pointer }) => {
+        const member = members.find((it) => it.userId === userId);
+        if (member === undefined || pointer === undefined) return null;
+        const [x, y] = toScreen(editor.state.camera, pointer);
+        const color = `hsl(${member.hue} 55% 30%)`;
+        return (
+          <div key={deviceId} className="board-pointer" style={{ translate: `${x}px ${y}px` }}>
+            <MousePointer2 fill={color} />
+            <bdi style={{ backgroundColor: color }}>{distinctName(member, members)}</bdi>
+          </div>
+        );
+      })}
+    </div>
+  );
+}

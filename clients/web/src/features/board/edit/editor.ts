@@ -1,0 +1,162 @@
+// What this person does on a board: the tool, the selection, the camera, and the change that is not finished yet.
+
+import type { BoardModel } from '../model/board-model.ts';
+import { type Camera, fittedTo } from '../model/camera.ts';
+import { frameOf, touches } from '../model/geometry.ts';
+import {
+  type Draft,
+  LAYER_MAX,
+  type Patch,
+  type Point,
+  patchOf,
+  type Shape,
+  type Style,
+} from '../model/shape.ts';
+import { UndoHistory } from '../model/undo-history.ts';
+
+/** A board with so many takes no further ones from this device. */
+export const SHAPES_MAX = 50_000;
+export const NO_DRAFT: Draft = new Map();
+
+export const TOOLS = [
+  'select',
+  'hand',
+  'pen',
+  'rectangle',
+  'ellipse',
+  'arrow',
+  'line',
+  'text',
+  'eraser',
+] as const;
+export type Tool = (typeof TOOLS)[number];
+
+/** What React shows. A new object after each change. */
+export interface EditorState {
+  readonly tool: Tool;
+  readonly style: Style;
+  readonly camera: Camera;
+  /** Ids, also of shapes that are erased by now. */
+  readonly selection: ReadonlySet<string>;
+  /** The text in the text field. */
+  readonly typing?: Shape | undefined;
+  readonly mayWrite: boolean;
+  /** For screen readers. */
+  readonly said: string;
+  readonly problem?: 'full' | 'image' | 'export' | undefined;
+}
+
+/** What only the canvas shows, and changes with each move of the pointer. */
+export interface Motion {
+  readonly draft: Draft;
+  /** On the board. */
+  readonly pointer?: Point | undefined;
+  /** The keys have moved it, so no mouse pointer shows where it is. */
+  readonly isKeyboard?: boolean;
+  /** The other corner of the area that is being selected. */
+  readonly selectingFrom?: Point | undefined;
+}
+
+export class Editor {
+  readonly model: BoardModel;
+  readonly history: UndoHistory;
+  state: EditorState = {
+    tool: 'pen',
+    style: [0, 1, 0],
+    camera: { x: 0, y: 0, zoom: 1, width: 1, height: 1 },
+    selection: new Set(),
+    mayWrite: true,
+    said: '',
+  };
+  motion: Motion = { draft: NO_DRAFT };
+  readonly #store: (patch: Patch) => void;
+  readonly #listeners = new Set<() => void>();
+
+  constructor(model: BoardModel, store: (patch: Patch) => void) {
+    this.model = model;
+    this.history = new UndoHistory(model.get);
+    this.#store = store;
+    model.subscribe(() => this.set({}));
+  }
+
+  /** Called for changes of `state`, `motion` and the shapes. */
+  readonly subscribe = (listener: () => void): (() => void) => {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  };
+
+  set(change: Partial<EditorState>): void {
+    this.state = { ...this.state, ...change };
+    this.move({});
+  }
+
+  move(change: Partial<Motion>): void {
+    this.motion = { ...this.motion, ...change };
+    for (const listener of this.#listeners) listener();
+  }
+
+  /** A screen reader repeats no text that stays the same. */
+  say(text: string): void {
+    this.set({ said: text === this.state.said ? `${text}\u00a0` : text });
+  }
+
+  /** Those who may only look select and pan. */
+  get tool(): Tool {
+    const { tool, mayWrite } = this.state;
+    return mayWrite || tool === 'select' ? tool : 'hand';
+  }
+
+  /** From the bottom to the top, as they are stored. */
+  get selected(): readonly Shape[] {
+    const shapes = [...this.state.selection].flatMap((id) => this.model.shape(id) ?? []);
+    return shapes.sort((a, b) => a.layer - b.layer);
+  }
+
+  select(shapes: readonly Shape[]): void {
+    const selection = new Set(shapes.map(({ id }) => id));
+    this.set({ selection, ...(shapes.length > 0 && { tool: 'select' }) });
+  }
+
+  /** The layer of the next shape. */
+  layer(offset = 0): number {
+    return Math.min(LAYER_MAX, (this.model.sorted.at(-1)?.layer ?? 0) + 1 + offset);
+  }
+
+  /** The topmost one within these pixels of the screen. */
+  shapeAt(point: Point, pixels: number): Shape | undefined {
+    return this.model.sorted.findLast((it) => touches(it, point, pixels / this.state.camera.zoom));
+  }
+
+  showAll(): void {
+    const frame = frameOf(this.model.sorted) ?? [0, 0, 0, 0];
+    this.set({ camera: fittedTo(this.state.camera, frame) });
+  }
+
+  /** Stores a change as one step that can be undone. False if there is none, or it is refused. */
+  commit(draft: Draft, pieces: Patch = new Map()): boolean {
+    const { model } = this;
+    const added = [...draft].filter(([id, shape]) => shape && !model.shape(id)).length;
+    const isFull = added > 0 && model.count + added > SHAPES_MAX;
+    const patch = patchOf(draft, model.shape);
+    const isStored = !isFull && this.state.mayWrite && patch.size > 0;
+    this.motion = { ...this.motion, draft: NO_DRAFT };
+    if (isStored) {
+      this.history.add(patch);
+      this.#store(new Map([...pieces, ...patch]));
+    }
+    this.set({ problem: isFull ? 'full' : undefined });
+    return isStored;
+  }
+
+  /** False if there is nothing to undo or redo. */
+  step(way: 'undo' | 'redo'): boolean {
+    const patch = this.state.mayWrite ? this.history[way]() : new Map();
+    if (patch.size > 0) this.#store(patch);
+    this.set({});
+    return patch.size > 0;
+  }
+}
+
+export function draftOf(shapes: readonly Shape[]): Draft {
+  return new Map(shapes.map((shape) => [shape.id, shape]));
+}

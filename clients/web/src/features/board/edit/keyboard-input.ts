@@ -1,0 +1,244 @@
+// The board by keys alone. The arrows move the selection or, without one, a cursor; Enter presses and lifts the tool there.
+
+import { singleKeysOff } from '../../keyboard/single-keys.ts';
+import { panned, showing, zoomed } from '../model/camera.ts';
+import { middleOf, moved } from '../model/geometry.ts';
+import type { Point } from '../model/shape.ts';
+import { t } from '../texts.ts';
+import {
+  beginTyping,
+  bringToFront,
+  chooseTool,
+  duplicate,
+  eraseSelection,
+  goToShape,
+  saySelection,
+  selectionFrame,
+  step,
+} from './commands.ts';
+import { describe } from './describe.ts';
+import { draftOf, type Editor, NO_DRAFT, TOOLS, type Tool } from './editor.ts';
+import { beginGesture } from './gestures.ts';
+import { commitSelection, type Gesture, resized } from './selecting.ts';
+
+export const TOOL_KEYS: Readonly<Record<Tool, string>> = {
+  select: 'v',
+  hand: 'h',
+  pen: 'p',
+  rectangle: 'r',
+  ellipse: 'o',
+  arrow: 'a',
+  line: 'l',
+  text: 't',
+  eraser: 'e',
+};
+export const ZOOM_STEP = 1.25;
+const ARROWS: Readonly<Record<string, Point>> = {
+  ArrowLeft: [-1, 0],
+  ArrowRight: [1, 0],
+  ArrowUp: [0, -1],
+  ArrowDown: [0, 1],
+};
+const STEP_PIXELS = 10;
+const LONG_STEP_PIXELS = 50;
+const CURSOR_RADIUS_PIXELS = 8;
+/** Steps of the selection that follow each other within this time become one record. */
+const STEPS_PAUSE_MS = 500;
+
+export class KeyboardInput {
+  /** A pointer then moves the camera. */
+  isSpaceHeld = false;
+  readonly #editor: Editor;
+  readonly #surface: HTMLElement;
+  #gesture: Gesture | undefined;
+  #stepsTimer: ReturnType<typeof setTimeout> | undefined;
+
+  /** `root` also has the buttons, on which all keys count but those that a button needs. */
+  constructor(editor: Editor, surface: HTMLElement, root: HTMLElement, signal: AbortSignal) {
+    this.#editor = editor;
+    this.#surface = surface;
+    surface.tabIndex = 0;
+    const onKeyDown = (event: KeyboardEvent) => {
+      const isField = event.target instanceof HTMLTextAreaElement;
+      if (event.defaultPrevented || event.isComposing || isField) return;
+      if ((event.target === surface && this.#onSurfaceKey(event)) || this.#onKey(event)) {
+        event.preventDefault();
+      }
+    };
+    const onKeyUp = ({ key }: KeyboardEvent) => {
+      if (key === ' ') this.isSpaceHeld = false;
+    };
+    root.addEventListener('keydown', onKeyDown, { signal });
+    root.addEventListener('keyup', onKeyUp, { signal });
+    const onBlur = () => {
+      this.isSpaceHeld = false;
+      this.finish();
+    };
+    surface.addEventListener('blur', onBlur, { signal });
+    signal.addEventListener('abort', onBlur);
+  }
+
+  get isDrawing(): boolean {
+    return this.#gesture !== undefined;
+  }
+
+  /** Stores what the keys have begun. */
+  finish(): void {
+    const [gesture, timer] = [this.#gesture, this.#stepsTimer];
+    this.#gesture = undefined;
+    this.#stepsTimer = undefined;
+    clearTimeout(timer);
+    if (timer !== undefined) commitSelection(this.#editor);
+    gesture?.end();
+  }
+
+  #onSurfaceKey(event: KeyboardEvent): boolean {
+    const { key } = event;
+    const arrow = ARROWS[key];
+    if (arrow !== undefined) this.#onArrow(arrow, event);
+    else if (key === 'Enter') this.#onEnter();
+    else if (key === ' ') this.isSpaceHeld = true;
+    else if (key === 'PageDown' || key === 'PageUp') this.#goOn(key === 'PageDown' ? 1 : -1);
+    else return false;
+    return true;
+  }
+
+  #onKey(event: KeyboardEvent): boolean {
+    if (event.key === 'Escape') return this.#onEscape();
+    const run = event.ctrlKey || event.metaKey ? this.#withControl(event) : this.#alone(event);
+    if (run === undefined || event.altKey) return false;
+    this.finish();
+    // The button that has the focus may be about to vanish, and a new tool is of use only on the board.
+    this.#surface.focus();
+    run();
+    return true;
+  }
+
+  #withControl({ key, shiftKey }: KeyboardEvent): (() => void) | undefined {
+    const editor = this.#editor;
+    const commands: Readonly<Record<string, () => void>> = {
+      z: () => step(editor, shiftKey ? 'redo' : 'undo'),
+      y: () => step(editor, 'redo'),
+      d: () => duplicate(editor),
+      a: () => {
+        editor.select(editor.model.sorted);
+        saySelection(editor);
+      },
+    };
+    return commands[key.toLowerCase()];
+  }
+
+  #alone({ key, shiftKey, target }: KeyboardEvent): (() => void) | undefined {
+    const editor = this.#editor;
+    if (key === 'Delete' || key === 'Backspace') return () => eraseSelection(editor);
+    if (singleKeysOff.isSet() && target !== this.#surface) return undefined;
+    const tool = TOOLS.find((it) => TOOL_KEYS[it] === key.toLowerCase());
+    if (tool !== undefined) {
+      return () => {
+        chooseTool(editor, tool);
+        editor.say(t(`tool.${editor.tool}`));
+      };
+    }
+    const zoom = (factor: number) => () => {
+      editor.set({ camera: zoomed(editor.state.camera, factor) });
+      editor.say(t('zoom.level', { zoom: editor.state.camera.zoom }));
+    };
+    const commands: Readonly<Record<string, () => void>> = {
+      n: () => this.#goOn(shiftKey ? -1 : 1),
+      f: () => bringToFront(editor),
+      '+': zoom(ZOOM_STEP),
+      '=': zoom(ZOOM_STEP),
+      '-': zoom(1 / ZOOM_STEP),
+      0: zoom(1 / editor.state.camera.zoom),
+      1: () => editor.showAll(),
+    };
+    return commands[key.toLowerCase()];
+  }
+
+  /** With nothing to drop, Escape is left to the dialog. */
+  #onEscape(): boolean {
+    const editor = this.#editor;
+    if (this.#gesture !== undefined) {
+      this.#gesture = undefined;
+      editor.move({ draft: NO_DRAFT, selectingFrom: undefined });
+      editor.say(t('said.cancelled'));
+      return true;
+    }
+    this.finish();
+    if (editor.selected.length === 0) return false;
+    this.#surface.focus();
+    editor.select([]);
+    saySelection(editor);
+    return true;
+  }
+
+  get #cursor(): Point {
+    const { motion, state } = this.#editor;
+    return motion.pointer ?? [state.camera.x, state.camera.y];
+  }
+
+  #moveCursor(pointer: Point): void {
+    const editor = this.#editor;
+    editor.move({ pointer, isKeyboard: true });
+    editor.set({ camera: showing(editor.state.camera, pointer) });
+  }
+
+  #onArrow([right, down]: Point, { shiftKey, altKey, ctrlKey, metaKey }: KeyboardEvent): void {
+    const editor = this.#editor;
+    const { camera, mayWrite } = editor.state;
+    const pixels = shiftKey ? LONG_STEP_PIXELS : STEP_PIXELS;
+    if (ctrlKey || metaKey || editor.tool === 'hand') {
+      editor.set({ camera: panned(camera, right * pixels * 5, down * pixels * 5) });
+      if (!this.isDrawing) editor.move({ pointer: undefined });
+      return;
+    }
+    const by: Point = [(right * pixels) / camera.zoom, (down * pixels) / camera.zoom];
+    const { shapes, frame } = selectionFrame(editor);
+    if (frame !== undefined && mayWrite && !this.isDrawing) {
+      const next = altKey ? resized(shapes, frame, 3, by) : shapes.map((it) => moved(it, ...by));
+      editor.move({ draft: draftOf(next) });
+      this.#moveCursor(middleOf(selectionFrame(editor).frame ?? frame));
+      clearTimeout(this.#stepsTimer);
+      this.#stepsTimer = setTimeout(() => this.finish(), STEPS_PAUSE_MS);
+      return;
+    }
+    const point: Point = [this.#cursor[0] + by[0], this.#cursor[1] + by[1]];
+    this.#gesture?.move([{ point, radius: CURSOR_RADIUS_PIXELS }]);
+    this.#moveCursor(point);
+    const under = editor.shapeAt(point, CURSOR_RADIUS_PIXELS);
+    const place = { x: Math.round(point[0]) + 0, y: Math.round(point[1]) + 0 };
+    editor.say(under ? t('said.over', { ...place, shape: describe(under) }) : t('said.at', place));
+  }
+
+  #onEnter(): void {
+    const editor = this.#editor;
+    const wasDrawing = this.isDrawing;
+    this.finish();
+    if (wasDrawing) return;
+    const [only, ...more] = editor.selected;
+    if (only?.body.kind === 'text' && more.length === 0) {
+      beginTyping(editor, only);
+      return;
+    }
+    const point = this.#cursor;
+    const isOnShape = editor.shapeAt(point, CURSOR_RADIUS_PIXELS) !== undefined;
+    this.#moveCursor(point);
+    this.#gesture = beginGesture(editor, { point, radius: CURSOR_RADIUS_PIXELS });
+    const { tool } = editor;
+    const isAtOnce = tool === 'text' || tool === 'eraser' || (tool === 'select' && isOnShape);
+    if (isAtOnce) this.finish();
+    else if (this.isDrawing) editor.say(t('said.begun'));
+  }
+
+  /** To the next or previous shape, from the bottom to the top and round again. */
+  #goOn(by: 1 | -1): void {
+    const editor = this.#editor;
+    this.finish();
+    const { sorted } = editor.model;
+    const last = editor.selected.at(-1);
+    const at = last === undefined ? Math.min(0, by) : sorted.indexOf(last) + by;
+    const shape = sorted.at(at % sorted.length);
+    if (shape === undefined) editor.say(t('count', { count: 0 }));
+    else goToShape(editor, shape);
+  }
+}

@@ -1,0 +1,142 @@
+// The gestures of the selection tool: choosing shapes, moving them, and dragging the handles of their frame.
+
+import {
+  between,
+  contains,
+  fitted,
+  grown,
+  isLine,
+  moved,
+  storedBox,
+  upright,
+} from '../model/geometry.ts';
+import type { Box, Point, Shape } from '../model/shape.ts';
+import { saySelection, selectionFrame } from './commands.ts';
+import { draftOf, type Editor } from './editor.ts';
+
+export interface Press {
+  /** On the board. */
+  readonly point: Point;
+  /** How far it reaches, in pixels of the screen. */
+  readonly radius: number;
+  /** From 0 to 1, if a pen reports it. */
+  readonly pressure?: number | undefined;
+  /** Shift is held. */
+  readonly isConstrained?: boolean;
+}
+
+export interface Gesture {
+  /** All positions since the last call. */
+  move(presses: readonly Press[]): void;
+  end(): void;
+}
+
+/** Between the selected shapes and their frame, on the screen. */
+export const FRAME_GAP_PIXELS = 8;
+const DRAG_PIXELS_MIN = 3;
+const SIDE_MIN = 4;
+
+/** The ends of a single line, else the corners of the frame. Bit 1 of the index means right, and bit 2 below. */
+export function handlesOf(shapes: readonly Shape[], frame: Box, zoom: number): readonly Point[] {
+  const [only] = shapes;
+  const isOneLine = only !== undefined && shapes.length === 1 && isLine(only);
+  const [x, y, width, height] = isOneLine ? only.box : grown(frame, FRAME_GAP_PIXELS / zoom);
+  const corners = isOneLine ? [0, 3] : [0, 1, 2, 3];
+  return corners.map((corner) => [corner & 1 ? x + width : x, corner & 2 ? y + height : y]);
+}
+
+/** The selected shapes after a handle has moved. Texts and images keep their proportions. */
+export function resized(
+  shapes: readonly Shape[],
+  frame: Box,
+  handle: number,
+  by: Point,
+  isConstrained = false,
+): readonly Shape[] {
+  const [only] = shapes;
+  if (only !== undefined && shapes.length === 1 && isLine(only)) {
+    const [x, y, width, height] = only.box;
+    const box: Box =
+      handle === 0
+        ? [x + by[0], y + by[1], width - by[0], height - by[1]]
+        : [x, y, width + by[0], height + by[1]];
+    return [{ ...only, box: storedBox(box) }];
+  }
+  const [x, y, before, tall] = frame;
+  let width = Math.max(SIDE_MIN, before + (handle & 1 ? by[0] : -by[0]));
+  let height = Math.max(SIDE_MIN, tall + (handle & 2 ? by[1] : -by[1]));
+  const isRigid = shapes.some(({ body }) => body.kind === 'text' || body.kind === 'image');
+  if ((isRigid || isConstrained) && before > 0 && tall > 0) {
+    const scale = Math.abs(by[0]) > Math.abs(by[1]) ? width / before : height / tall;
+    [width, height] = [before * scale, tall * scale];
+  }
+  const [left, top] = [handle & 1 ? x : x + before - width, handle & 2 ? y : y + tall - height];
+  return shapes.map((shape) => fitted(shape, frame, [left, top, width, height]));
+}
+
+export function beginSelecting(editor: Editor, press: Press): Gesture {
+  const { point, radius, isConstrained: isAdding } = press;
+  const { camera, mayWrite, selection } = editor.state;
+  const { shapes, frame } = selectionFrame(editor);
+  const handle = (frame && mayWrite ? handlesOf(shapes, frame, camera.zoom) : []).findIndex(
+    ([x, y]) => Math.hypot(x - point[0], y - point[1]) * camera.zoom <= radius + 2,
+  );
+  if (frame !== undefined && handle !== -1) {
+    return beginDragging(editor, point, (by, isEven) => resized(shapes, frame, handle, by, isEven));
+  }
+  const hit = editor.shapeAt(point, radius);
+  const isInFrame = frame !== undefined && !isAdding && contains(frame, [...point, 0, 0]);
+  if (hit === undefined && !isInFrame) return beginArea(editor, point, isAdding ? shapes : []);
+  if (hit !== undefined && isAdding) {
+    editor.select(selection.has(hit.id) ? shapes.filter((it) => it !== hit) : [...shapes, hit]);
+  } else if (hit !== undefined && !selection.has(hit.id)) editor.select([hit]);
+  const { selected } = editor;
+  return beginDragging(editor, point, (by) => selected.map((shape) => moved(shape, ...by)));
+}
+
+function beginDragging(
+  editor: Editor,
+  from: Point,
+  change: (by: Point, isConstrained: boolean | undefined) => readonly Shape[],
+): Gesture {
+  const { camera, mayWrite } = editor.state;
+  let hasMoved = false;
+  return {
+    move(presses) {
+      const last = presses.at(-1);
+      const [, , across, down] = between(from, last?.point ?? from);
+      hasMoved ||= mayWrite && Math.hypot(across, down) * camera.zoom >= DRAG_PIXELS_MIN;
+      if (hasMoved) editor.move({ draft: draftOf(change([across, down], last?.isConstrained)) });
+    },
+    end() {
+      commitSelection(editor);
+    },
+  };
+}
+
+/** Stores only the boxes, because others may have changed or erased the shapes while they were dragged. */
+export function commitSelection(editor: Editor): void {
+  const shapes = [...editor.motion.draft].flatMap(([id, dragged]) => {
+    const stored = editor.model.shape(id);
+    return stored && dragged ? { ...stored, box: dragged.box } : [];
+  });
+  editor.commit(draftOf(shapes));
+  saySelection(editor);
+}
+
+function beginArea(editor: Editor, from: Point, kept: readonly Shape[]): Gesture {
+  let to = from;
+  editor.select(kept);
+  return {
+    move(presses) {
+      to = presses.at(-1)?.point ?? to;
+      editor.move({ selectingFrom: from, pointer: to });
+    },
+    end() {
+      const area = upright(between(from, to));
+      editor.move({ selectingFrom: undefined });
+      editor.select([...kept, ...editor.model.sorted.filter(({ box }) => contains(area, box))]);
+      saySelection(editor);
+    },
+  };
+}

@@ -1,0 +1,158 @@
+// The shapes of a board: those of its records, in a Yjs document, and on top this person's changes that are being stored.
+
+import type { BoardUpdate } from '@rockpool/client-core';
+import { equalBytes } from '@rockpool/protocol';
+import * as Y from 'yjs';
+import { idOf, isPieceKey, isSameShape, type Patch, type Shape, shapeOf } from './shape.ts';
+import { asClient, decodePatch, ROOT, splitPatch } from './updates.ts';
+
+/** Records of the same order that count. Each takes the next free client. */
+const SAME_ORDER_MAX = 256;
+
+export interface ShapeChange {
+  readonly before?: Shape | undefined;
+  readonly after?: Shape | undefined;
+  /** It is new, and covers all others. */
+  readonly isOnTop?: boolean;
+}
+
+export interface ModelChange {
+  readonly shapes: readonly ShapeChange[];
+  /** The ids of images with new pieces. */
+  readonly images: readonly string[];
+}
+
+export interface Unstored {
+  readonly patch: Patch;
+  readonly update: Uint8Array;
+}
+
+export class BoardModel {
+  readonly #listeners = new Set<(change: ModelChange) => void>();
+  readonly #shapes = new Map<string, Shape>();
+  #doc = new Y.Doc();
+  #values = this.#doc.getMap(ROOT);
+  #unstored: readonly Unstored[] = [];
+  /** The newest value of each key in `#unstored`. */
+  readonly #own = new Map<string, unknown>();
+  #sorted: Shape[] | undefined = [];
+
+  subscribe(listener: (change: ModelChange) => void): () => void {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  }
+
+  readonly get = (key: string): unknown => this.#own.get(key) ?? this.#values.get(key);
+
+  readonly shape = (id: string): Shape | undefined => this.#shapes.get(id);
+
+  get count(): number {
+    return this.#shapes.size;
+  }
+
+  /** From the bottom to the top. A shape that is added on top is appended to the same array. */
+  get sorted(): readonly Shape[] {
+    this.#sorted ??= [...this.#shapes.values()].sort(byLayer);
+    return this.#sorted;
+  }
+
+  /** Applies updates from the start until `isTimeUp`, and returns their number. Invalid ones are left out. */
+  apply(updates: readonly BoardUpdate[], isTimeUp = () => false): number {
+    const keys: string[] = [];
+    const arrived: Unstored[] = [];
+    let count = 0;
+    // One transaction for all, because each costs time in proportion to the number of clients.
+    Y.transact(
+      this.#doc,
+      () => {
+        for (const { update, order } of updates) {
+          if (count > 0 && isTimeUp()) break;
+          count++;
+          const patch = decodePatch(update);
+          const client = this.#freeClient(order);
+          if (patch === undefined || client === undefined) continue;
+          Y.applyUpdate(this.#doc, asClient(update, client));
+          keys.push(...patch.keys());
+          const own = this.#unstored.find(
+            (it) => equalBytes(it.update, update) && !arrived.includes(it),
+          );
+          if (own !== undefined) arrived.push(own);
+        }
+      },
+      null,
+      false,
+    );
+    this.#forget(arrived);
+    this.#refresh(keys);
+    return count;
+  }
+
+  /** Shows an own change at once. It stays until its updates arrive as records, or until `takeBack`. */
+  change(patch: Patch): readonly Unstored[] {
+    const parts = splitPatch(patch).map(([part, update]) => ({ patch: part, update }));
+    this.#unstored = [...this.#unstored, ...parts];
+    for (const [key, value] of patch) this.#own.set(key, value);
+    this.#refresh(patch.keys());
+    return parts;
+  }
+
+  takeBack(parts: readonly Unstored[]): void {
+    this.#forget(parts);
+    this.#refresh(parts.flatMap(({ patch }) => [...patch.keys()]));
+  }
+
+  /** Forgets everything, before the board is read again. */
+  clear(): void {
+    const keys = [...this.#values.keys(), ...this.#own.keys()];
+    this.#doc = new Y.Doc();
+    this.#values = this.#doc.getMap(ROOT);
+    this.#forget(this.#unstored);
+    this.#refresh(keys);
+  }
+
+  #freeClient(order: number): number | undefined {
+    const { clientID, store } = this.#doc;
+    for (let client = order; client < order + SAME_ORDER_MAX; client++) {
+      if (client !== clientID && !store.clients.has(client)) return client;
+    }
+    return undefined;
+  }
+
+  #forget(parts: readonly Unstored[]): void {
+    if (parts.length === 0) return;
+    this.#unstored = this.#unstored.filter((it) => !parts.includes(it));
+    for (const key of parts.flatMap(({ patch }) => [...patch.keys()])) {
+      const later = this.#unstored.findLast(({ patch }) => patch.has(key));
+      if (later === undefined) this.#own.delete(key);
+      else this.#own.set(key, later.patch.get(key));
+    }
+  }
+
+  #refresh(keys: Iterable<string>): void {
+    const [ids, images] = [new Set<string>(), new Set<string>()];
+    for (const key of keys) (isPieceKey(key) ? images : ids).add(idOf(key));
+    const shapes: ShapeChange[] = [];
+    for (const id of ids) {
+      const [before, after] = [this.#shapes.get(id), shapeOf(id, this.get)];
+      if (isSameShape(before, after)) continue;
+      if (after === undefined) this.#shapes.delete(id);
+      else this.#shapes.set(id, after);
+      shapes.push({ before, after, isOnTop: this.#append(before, after) });
+    }
+    if (shapes.length + images.size === 0) return;
+    for (const listener of this.#listeners) listener({ shapes, images: [...images] });
+  }
+
+  #append(before: Shape | undefined, after: Shape | undefined): boolean {
+    const top = this.#sorted?.at(-1);
+    if (before === undefined && after !== undefined && (!top || byLayer(top, after) < 0)) {
+      return this.#sorted?.push(after) !== undefined;
+    }
+    this.#sorted = undefined;
+    return false;
+  }
+}
+
+function byLayer(a: Shape, b: Shape): number {
+  return a.layer - b.layer || (a.id < b.id ? -1 : 1);
+}

@@ -1,0 +1,129 @@
+// What is on a whiteboard, and how each value is checked. Every shape has five fields, each under a key of its own, so
+// that one person can move a shape while another one changes its colour.
+
+import {
+  array,
+  bytesUpTo,
+  type Shape as Check,
+  map,
+  oneOf,
+  type ShapeType,
+  tuple,
+  uint,
+  union,
+} from '@rockpool/protocol';
+import { BOARD_DISTANCE_MAX } from '@rockpool/protocol/limits';
+
+export const COLORS = ['ink', 'red', 'orange', 'green', 'blue', 'violet'] as const;
+export const SIZES = ['thin', 'medium', 'thick'] as const;
+export const POINTS_MAX = 1_500;
+export const PRESSURE_MAX = 63;
+export const TEXT_LENGTH_MAX = 2_000;
+export const IMAGE_PIECES_MAX = 8;
+export const IMAGE_PIECE_BYTES = 40 * 1024;
+export const LAYER_MAX = 2 ** 40;
+/** Positions are multiples of a quarter of a pixel. */
+export const STEPS_PER_PIXEL = 4;
+
+const ID = /^[0-9a-f]{12}$/;
+const within =
+  (max: number): Check<number> =>
+  (value) =>
+    typeof value === 'number' && Math.abs(value) <= max ? undefined : 'is out of range';
+const id: Check<string> = (value) =>
+  typeof value === 'string' && ID.test(value) ? undefined : 'is no id';
+const text: Check<string> = (value) =>
+  typeof value === 'string' && value.length <= TEXT_LENGTH_MAX ? undefined : 'is no text';
+const position = within(BOARD_DISTANCE_MAX);
+const length = within(2 * BOARD_DISTANCE_MAX);
+
+const body = union('kind', {
+  pen: map({
+    kind: oneOf('pen'),
+    /** x and y from each point to the next. The points are stretched to fill the box. */
+    steps: array(within(2 * BOARD_DISTANCE_MAX * STEPS_PER_PIXEL), 2 * POINTS_MAX),
+    /** One for each point, or none if the speed stands for the pressure. */
+    pressures: array(uint(PRESSURE_MAX), POINTS_MAX),
+  }),
+  rectangle: map({ kind: oneOf('rectangle') }),
+  ellipse: map({ kind: oneOf('ellipse') }),
+  line: map({ kind: oneOf('line') }),
+  arrow: map({ kind: oneOf('arrow') }),
+  text: map({ kind: oneOf('text'), text }),
+  image: map({ kind: oneOf('image'), image: id, pieces: uint(IMAGE_PIECES_MAX) }),
+});
+const box = tuple(position, position, length, length);
+const style = tuple(uint(COLORS.length - 1), uint(SIZES.length - 1), oneOf(0, 1));
+
+export type Body = ShapeType<typeof body>;
+export type Point = readonly [x: number, y: number];
+/** A line or arrow runs from x and y by width and height, which may be negative. */
+export type Box = readonly [x: number, y: number, width: number, height: number];
+export type Style = readonly [color: number, size: number, fill: 0 | 1];
+
+export interface Shape {
+  readonly id: string;
+  readonly body: Body;
+  readonly box: Box;
+  readonly style: Style;
+  /** Higher ones cover lower ones. */
+  readonly layer: number;
+}
+
+/** New values by key: the letter of a field and the id of a shape, or the number of a piece and the id of an image. */
+export type Patch = ReadonlyMap<string, unknown>;
+/** Shapes as they should be, by id. Undefined erases one. */
+export type Draft = ReadonlyMap<string, Shape | undefined>;
+
+export const ERASED = 'e';
+const FIELDS = [
+  ['b', 'body'],
+  ['x', 'box'],
+  ['s', 'style'],
+  ['l', 'layer'],
+] as const;
+const CHECKS: Readonly<Record<string, Check<unknown>>> = {
+  b: body,
+  x: box,
+  s: style,
+  l: within(LAYER_MAX),
+  [ERASED]: oneOf(0, 1),
+};
+const piece = bytesUpTo(IMAGE_PIECE_BYTES, 1);
+
+export const idOf = (key: string): string => key.slice(1);
+export const isPieceKey = (key: string): boolean => Number(key[0]) < IMAGE_PIECES_MAX;
+export const newId = (): string => crypto.randomUUID().slice(-12);
+
+export function isValid(key: string, value: unknown): boolean {
+  const check = /^\d/.test(key) && isPieceKey(key) ? piece : CHECKS[key[0] ?? ''];
+  return check !== undefined && ID.test(idOf(key)) && check(value) === undefined;
+}
+
+/** Undefined if it is erased, or if the record with one of its fields is missing. `get` gives checked values only. */
+export function shapeOf(id: string, get: (key: string) => unknown): Shape | undefined {
+  const [body, box, style, layer] = FIELDS.map(([letter]) => get(letter + id));
+  if (get(ERASED + id) === 1 || [body, box, style, layer].includes(undefined)) return undefined;
+  return { id, body, box, style, layer } as Shape;
+}
+
+/** Only the fields that differ. */
+export function patchOf(draft: Draft, stored: (id: string) => Shape | undefined): Patch {
+  const patch = new Map<string, unknown>();
+  for (const [id, shape] of draft) {
+    const before = stored(id);
+    if (shape === undefined && before !== undefined) patch.set(ERASED + id, 1);
+    for (const [letter, field] of shape === undefined ? [] : FIELDS) {
+      if (!isSame(shape?.[field], before?.[field])) patch.set(letter + id, shape?.[field]);
+    }
+  }
+  return patch;
+}
+
+export function isSame(a: unknown, b: unknown): boolean {
+  return a === b || JSON.stringify(a) === JSON.stringify(b);
+}
+
+export function isSameShape(a: Shape | undefined, b: Shape | undefined): boolean {
+  return FIELDS.every(([, field]) => isSame(a?.[field], b?.[field]));
+}

@@ -1,0 +1,79 @@
+// [BOARD-1] Writes and reads the Yjs updates of a board. Each sets keys of one map and refers to no other update, so it
+// counts whichever records are missing. It is written as client 0, and applied as the client that its record's order
+// names: of two values for one key, Yjs keeps that of the greater client.
+
+import { BOARD_UPDATE_BYTES_MAX } from '@rockpool/protocol/limits';
+import * as Y from 'yjs';
+import { idOf, isValid, type Patch } from './shape.ts';
+
+export const ROOT = 'b';
+
+/** One update, however large. */
+export function encodePatch(patch: Patch): Uint8Array {
+  const doc = new Y.Doc();
+  doc.clientID = 0;
+  const values = doc.getMap(ROOT);
+  doc.transact(() => {
+    for (const [key, value] of patch) values.set(key, value);
+  });
+  return Y.encodeStateAsUpdate(doc);
+}
+
+/** Parts that each fit into a record. The fields of a shape stay together. */
+export function splitPatch(patch: Patch): readonly (readonly [Patch, Uint8Array])[] {
+  if (patch.size === 0) return [];
+  const update = encodePatch(patch);
+  if (update.length <= BOARD_UPDATE_BYTES_MAX || patch.size === 1) return [[patch, update]];
+  const owner = ([key, value]: [string, unknown]) =>
+    value instanceof Uint8Array ? key : idOf(key);
+  const groups = [...Map.groupBy(patch, owner).values()];
+  if (groups.length === 1) return [[patch, update]];
+  const parts = Math.ceil((1.1 * update.length) / BOARD_UPDATE_BYTES_MAX);
+  const size = Math.ceil(groups.length / parts);
+  return Array.from({ length: Math.ceil(groups.length / size) }).flatMap((_, at) =>
+    splitPatch(new Map(groups.slice(at * size, (at + 1) * size).flat())),
+  );
+}
+
+/** Undefined unless the update does nothing but set keys, each once and to a valid value. Never throws. */
+export function decodePatch(update: Uint8Array): Patch | undefined {
+  if (update.length > BOARD_UPDATE_BYTES_MAX || clientAt(update) === undefined) return undefined;
+  try {
+    // A copy, because the decoder would read on into the buffer behind a view.
+    const { structs, ds } = Y.decodeUpdate(new Uint8Array(update));
+    const patch = new Map<string, unknown>();
+    for (const item of structs) {
+      if (!(item instanceof Y.Item) || item.length !== 1) return undefined;
+      const { content, parentSub: key } = item;
+      const isPlain = content instanceof Y.ContentAny || content instanceof Y.ContentBinary;
+      // Only an item without neighbours names its parent.
+      if (!isPlain || key === null || (item.parent as unknown) !== ROOT) return undefined;
+      const [value] = content.getContent();
+      if (patch.has(key) || !isValid(key, value)) return undefined;
+      patch.set(key, value);
+    }
+    return ds.clients.size === 0 && patch.size > 0 ? patch : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** The same update of another client. For those that `decodePatch` accepts. */
+export function asClient(update: Uint8Array, client: number): Uint8Array {
+  const at = clientAt(update) ?? 0;
+  const head = [...update.subarray(0, at)];
+  let rest = client;
+  for (; rest > 127; rest = Math.floor(rest / 128)) head.push(128 + (rest % 128));
+  head.push(rest);
+  const changed = new Uint8Array(head.length + update.length - at - 1);
+  changed.set(head);
+  changed.set(update.subarray(at + 1), head.length);
+  return changed;
+}
+
+/** An update begins with its number of clients, 1; its number of items, in one or two bytes; the client; the clock, 0. */
+function clientAt(update: Uint8Array): number | undefined {
+  const at = (update[1] ?? 0) < 128 ? 2 : 3;
+  const hasCount = (update[at - 1] ?? 128) < 128;
+  return update[0] === 1 && hasCount && update[at] === 0 && update[at + 1] === 0 ? at : undefined;
+}

@@ -1,0 +1,122 @@
+// Paints shapes on a canvas.
+
+import type { Camera } from '../model/camera.ts';
+import { lineWidthOf, upright } from '../model/geometry.ts';
+import type { Body, Shape } from '../model/shape.ts';
+import type { Images } from './images.ts';
+import {
+  BASELINE_PIXELS,
+  FILL_OPACITY,
+  FONT_FAMILY,
+  FONT_PIXELS,
+  isFilled,
+  LINE_PIXELS,
+  pathOf,
+  textScaleOf,
+} from './outline.ts';
+
+const FONT = `${FONT_PIXELS}px ${FONT_FAMILY}`;
+/** A shape that is smaller on the screen is painted as a dot. */
+const DOT_PIXELS = 3;
+
+/** By body, which a shape keeps while it is moved. */
+const penPaths = new WeakMap<Body, { readonly size: string; readonly path: Path2D }>();
+
+export interface Look {
+  readonly palette: readonly string[];
+  readonly images: Pick<Images, 'get'>;
+}
+
+/** Makes a context paint in the coordinates of the board. */
+export function aim(context: CanvasRenderingContext2D, camera: Camera): void {
+  const { width, height } = context.canvas;
+  const scale = (camera.zoom * width) / camera.width;
+  const [left, top] = [width / 2 - camera.x * scale, height / 2 - camera.y * scale];
+  context.setTransform(scale, 0, 0, scale, left, top);
+  Object.assign(context, { lineCap: 'round', lineJoin: 'round', font: FONT, textAlign: 'left' });
+}
+
+/** Empties a canvas, and gives it the pixels of the screen. */
+export function clear(context: CanvasRenderingContext2D, camera: Camera): void {
+  const { canvas } = context;
+  const width = Math.round(camera.width * devicePixelRatio);
+  const height = Math.round(camera.height * devicePixelRatio);
+  if (canvas.width !== width || canvas.height !== height) Object.assign(canvas, { width, height });
+  context.resetTransform();
+  context.clearRect(0, 0, width, height);
+  aim(context, camera);
+}
+
+function isDot({ box }: Shape, zoom: number): boolean {
+  return Math.max(Math.abs(box[2]), Math.abs(box[3]), 8) * zoom < DOT_PIXELS;
+}
+
+/** Roughly the work of painting it, in rectangles. A canvas does most of that later, where no clock can measure it. */
+export function costOf(shape: Shape, zoom: number): number {
+  const { body } = shape;
+  if (isDot(shape, zoom)) return 0.1;
+  if (body.kind === 'pen') return 1 + body.steps.length / 40;
+  return body.kind === 'text' ? 1 + body.text.length / 20 : body.kind === 'image' ? 20 : 1;
+}
+
+export function paint(context: CanvasRenderingContext2D, shape: Shape, zoom: number, look: Look) {
+  const { body, box } = shape;
+  const color = look.palette[shape.style[0]] ?? '';
+  context.fillStyle = color;
+  if (isDot(shape, zoom)) {
+    const [x, y, width, height] = upright(box);
+    context.fillRect(x, y, Math.max(width, 1 / zoom), Math.max(height, 1 / zoom));
+    return;
+  }
+  context.save();
+  if (body.kind === 'text') paintText(context, shape, body.text);
+  else if (body.kind === 'image') {
+    const image = look.images.get(body);
+    if (image === undefined) context.globalAlpha = FILL_OPACITY;
+    if (image === undefined) context.fillRect(...upright(box));
+    else context.drawImage(image, ...upright(box));
+  } else {
+    context.translate(box[0], box[1]);
+    if (body.kind === 'pen') context.fill(penPathOf(shape));
+    else paintLine(context, shape, color);
+  }
+  context.restore();
+}
+
+function paintLine(context: CanvasRenderingContext2D, shape: Shape, color: string): void {
+  const path = new Path2D(pathOf(shape));
+  context.strokeStyle = color;
+  context.lineWidth = lineWidthOf(shape);
+  context.stroke(path);
+  context.globalAlpha = FILL_OPACITY;
+  if (isFilled(shape)) context.fill(path);
+}
+
+function paintText(context: CanvasRenderingContext2D, shape: Shape, text: string): void {
+  const [x, y, width] = upright(shape.box);
+  const scale = textScaleOf(shape, text);
+  context.translate(x, y);
+  context.scale(scale, scale);
+  for (const [at, line] of text.split('\n').entries()) {
+    context.fillText(line, 0, BASELINE_PIXELS + at * LINE_PIXELS, width / scale + 1);
+  }
+}
+
+function penPathOf(shape: Shape): Path2D {
+  const size = `${shape.box[2]} ${shape.box[3]} ${shape.style[1]}`;
+  const known = penPaths.get(shape.body);
+  if (known?.size === size) return known.path;
+  const path = new Path2D(pathOf(shape));
+  penPaths.set(shape.body, { size, path });
+  return path;
+}
+
+let measuring: CanvasRenderingContext2D | null | undefined;
+
+/** [width, height] before it is scaled. */
+export function measureText(text: string): readonly [number, number] {
+  measuring ??= document.createElement('canvas').getContext('2d');
+  if (measuring) measuring.font = FONT;
+  const widths = text.split('\n').map((line) => measuring?.measureText(line).width ?? 0);
+  return [Math.max(...widths), widths.length * LINE_PIXELS];
+}

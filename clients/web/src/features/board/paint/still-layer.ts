@@ -1,0 +1,136 @@
+// The picture of all shapes that nobody is changing. It is painted once, so a stroke takes the same time on a full board
+// as on an empty one. A new picture is painted on a second canvas over as many frames as it needs; meanwhile the old one
+// is moved and scaled.
+
+import type { ShapeChange } from '../model/board-model.ts';
+import { areaOf, type Camera, toBoard, toScreen } from '../model/camera.ts';
+import { boundsOf, grown, reaches, unionOf } from '../model/geometry.ts';
+import type { Box, Shape } from '../model/shape.ts';
+import { clear, costOf, type Look, paint } from './painter.ts';
+
+/** The work of one frame, by `costOf` and by the clock. */
+export const FRAME_COST_MAX = 1_000;
+const FRAME_MS_MAX = 8;
+
+export interface Scene {
+  readonly camera: Camera;
+  readonly shapes: readonly Shape[];
+  /** The ids of those that are painted elsewhere. */
+  readonly hidden: ReadonlySet<string>;
+  readonly look: Look;
+}
+
+interface Job {
+  readonly camera: Camera;
+  readonly shapes: readonly Shape[];
+  readonly count: number;
+  next: number;
+  /** Since it began. */
+  changes: readonly ShapeChange[];
+}
+
+export class StillLayer {
+  #front: CanvasRenderingContext2D;
+  #back: CanvasRenderingContext2D;
+  /** Of the picture in front. */
+  #camera: Camera | undefined;
+  #job: Job | undefined;
+  #changes: ShapeChange[] = [];
+  #isStale = true;
+
+  constructor(front: CanvasRenderingContext2D, back: CanvasRenderingContext2D) {
+    this.#front = front;
+    this.#back = back;
+    back.canvas.style.opacity = '0';
+  }
+
+  /** Without a change, everything is painted again. */
+  invalidate(change?: ShapeChange): void {
+    if (change === undefined || this.#changes.length > FRAME_COST_MAX) this.#isStale = true;
+    else this.#changes.push(change);
+  }
+
+  /** Returns whether it needs another frame. */
+  render(scene: Scene): boolean {
+    const { camera, shapes } = scene;
+    const changes = this.#changes;
+    this.#changes = [];
+    this.#mend(scene, changes);
+    if (this.#job !== undefined) this.#job.changes = [...this.#job.changes, ...changes];
+    else if (this.#isStale || this.#camera !== camera) {
+      this.#job = { camera, shapes, count: shapes.length, next: 0, changes: [] };
+      this.#isStale = false;
+      clear(this.#back, camera);
+    }
+    if (this.#job !== undefined) this.#work(this.#job, scene);
+    this.#place(camera);
+    return this.#job !== undefined || this.#isStale || this.#camera !== camera;
+  }
+
+  #work(job: Job, scene: Scene): void {
+    const { zoom } = job.camera;
+    const area = areaOf(job.camera);
+    const untilMs = performance.now() + FRAME_MS_MAX;
+    for (let cost = 0; job.next < job.count; job.next++) {
+      const shape = job.shapes[job.next];
+      if (shape === undefined || !reaches(shape, area) || scene.hidden.has(shape.id)) continue;
+      if (cost > FRAME_COST_MAX || (cost > 0 && performance.now() > untilMs)) return;
+      cost += costOf(shape, zoom);
+      paint(this.#back, shape, zoom, scene.look);
+    }
+    [this.#front, this.#back] = [this.#back, this.#front];
+    this.#front.canvas.style.opacity = '1';
+    this.#back.canvas.style.opacity = '0';
+    this.#camera = job.camera;
+    this.#job = undefined;
+    this.#mend(scene, job.changes);
+  }
+
+  /** Paints only the area that has changed, unless too much is in it. */
+  #mend({ shapes, hidden, look }: Scene, changes: readonly ShapeChange[]): void {
+    const camera = this.#camera;
+    if (camera === undefined || changes.length === 0) return;
+    const isLight = (some: readonly Shape[]) =>
+      some.reduce((sum, shape) => sum + costOf(shape, camera.zoom), 0) <= FRAME_COST_MAX;
+    const paintAll = (some: readonly Shape[]) => {
+      for (const shape of some) paint(this.#front, shape, camera.zoom, look);
+    };
+    const added = changes.flatMap(({ after }) => (after && !hidden.has(after.id) ? after : []));
+    if (changes.every(({ isOnTop }) => isOnTop) && isLight(added)) {
+      paintAll(added);
+      return;
+    }
+    const changed = changes.flatMap(({ before, after }) => [before ?? [], after ?? []].flat());
+    const area = this.#wholePixels(camera, unionOf(changed.map(boundsOf)) ?? [0, 0, 0, 0]);
+    const inArea = shapes.filter((shape) => reaches(shape, area) && !hidden.has(shape.id));
+    if (!isLight(inArea)) {
+      this.#isStale = true;
+      if (isLight(added)) paintAll(added);
+      return;
+    }
+    this.#front.save();
+    this.#front.beginPath();
+    this.#front.rect(...area);
+    this.#front.clip();
+    this.#front.clearRect(...area);
+    paintAll(inArea);
+    this.#front.restore();
+  }
+
+  /** An edge inside a pixel would leave a seam. */
+  #wholePixels(camera: Camera, box: Box): Box {
+    const { a: scale, e: left, f: top } = this.#front.getTransform();
+    const [x, y, width, height] = grown(box, 2 / camera.zoom);
+    const snap = (value: number, by: number) => (Math.round(value * scale + by) - by) / scale;
+    return [snap(x, left), snap(y, top), snap(width, 0), snap(height, 0)];
+  }
+
+  #place(camera: Camera): void {
+    const painted = this.#camera;
+    if (painted === undefined) return;
+    const [x, y] = toScreen(camera, toBoard(painted, [0, 0]));
+    const scale = camera.zoom / painted.zoom;
+    const [across, down] = [painted.width / camera.width, painted.height / camera.height];
+    this.#front.canvas.style.transform = `matrix(${scale * across},0,0,${scale * down},${x},${y})`;
+  }
+}

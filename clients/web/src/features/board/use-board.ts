@@ -1,0 +1,73 @@
+// Puts the parts of a board together for as long as it is on the screen.
+
+import type { PoolView } from '@rockpool/client-core';
+import { useEffect, useRef, useState } from 'react';
+import { useServices } from '../../services.ts';
+import { BoardLink } from './board-link.ts';
+import { endTyping } from './edit/commands.ts';
+import { Editor } from './edit/editor.ts';
+import { KeyboardInput } from './edit/keyboard-input.ts';
+import { PointerInput } from './edit/pointer-input.ts';
+import { BoardModel } from './model/board-model.ts';
+import { patchOf } from './model/shape.ts';
+import { Stage } from './stage.ts';
+
+/** The component must have the pool's id as its key. */
+export function useBoard(pool: PoolView) {
+  const { rockpool } = useServices();
+  const root = useRef<HTMLDivElement>(null);
+  const surface = useRef<HTMLDivElement>(null);
+  const stage = useRef<Stage>(undefined);
+  const [{ editor, link }] = useState(() => {
+    const model = new BoardModel();
+    const made = new BoardLink(rockpool, pool.id, model);
+    return { link: made, editor: new Editor(model, (patch) => void made.store(patch)) };
+  });
+  const mayWrite = pool.rules?.writers !== 'owners' || pool.role === 'owner';
+  useEffect(() => editor.set({ mayWrite }), [editor, mayWrite]);
+
+  useEffect(() => {
+    if (root.current === null || surface.current === null) return;
+    const ending = new AbortController();
+    const { signal } = ending;
+    stage.current = new Stage(editor, link, surface.current, signal);
+    const keys = new KeyboardInput(editor, surface.current, root.current, signal);
+    new PointerInput(editor, surface.current, keys, signal);
+    const ends = [shareActivity(editor, link), showAllOnceRead(editor, link)];
+    void link.open();
+    surface.current.focus();
+    return () => {
+      endTyping(editor);
+      ending.abort();
+      for (const end of ends) end();
+      link.close();
+    };
+  }, [editor, link]);
+
+  return { editor, link, root, surface, stage };
+}
+
+function shareActivity(editor: Editor, link: BoardLink): () => void {
+  let shown = editor.motion;
+  return editor.subscribe(() => {
+    const { motion } = editor;
+    if (motion.pointer === shown.pointer && motion.draft === shown.draft) return;
+    shown = motion;
+    link.show(() => ({
+      pointer: motion.pointer,
+      patch: motion.draft.size > 0 ? patchOf(motion.draft, editor.model.shape) : undefined,
+    }));
+  });
+}
+
+/** Unless the person has begun to look around or to draw. */
+function showAllOnceRead(editor: Editor, link: BoardLink): () => void {
+  const end = link.subscribe(() => {
+    if (!link.state.isRead) return;
+    end();
+    const { x, y, zoom } = editor.state.camera;
+    const isUntouched = !editor.history.canUndo && editor.motion.draft.size === 0;
+    if (x === 0 && y === 0 && zoom === 1 && isUntouched) editor.showAll();
+  });
+  return end;
+}

@@ -1,0 +1,23 @@
+// The frame with which the viewers of a whiteboard show each other their pointers and unfinished changes.
+
+import type { Bytes } from '../encoding/bytes.ts';
+import { readFrame } from '../encoding/read-frame.ts';
+import type { Result } from '../encoding/result.ts';
+import { bytesUpTo, map, oneOf, type ShapeType, tuple, uint, union } from '../encoding/shape.ts';
+import { BOARD_DISTANCE_MAX, BOARD_PREVIEW_BYTES_MAX, LIVE_FRAME_BYTES_MAX } from '../limits.ts';
+
+/** From the left or upper edge of the board. */
+const coordinate = uint(2 * BOARD_DISTANCE_MAX);
+
+const frameShape = union('type', {
+  /** Replaces the sender's frame before. */
+  show: map(
+    { type: oneOf('show') },
+    { pointer: tuple(coordinate, coordinate), preview: bytesUpTo(BOARD_PREVIEW_BYTES_MAX, 1) },
+  ),
+});
+export type BoardFrame = ShapeType<typeof frameShape>;
+
+export function readBoardFrame(body: Bytes): Result<BoardFrame> {
+  return readFrame(body, frameShape, LIVE_FRAME_BYTES_MAX);
+}
