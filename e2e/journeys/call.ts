@@ -28,7 +28,7 @@ export const journey: Journey = {
     await using running = new AsyncDisposableStack();
     const lab = running.adopt(await NatLab.build(), (it) => it.remove());
     const servers = running.adopt(await LabServers.start(lab), (it) => it.end());
-    for (const home of ['a', 'b'] as const) await lab.setHome(home, ORDINARY);
+    for (const home of ['a', 'b'] as const) await lab.setHome(home, { nat: 'symmetric' });
     const arrive = async (name: string, place: string) => {
       const opened = running.adopt(await openBrowserIn(lab.spaces.enter(place), {}), (it) =>
         it.close(),
@@ -41,9 +41,17 @@ export const journey: Journey = {
     if (browser === null) throw new Error('the page has no browser');
     const scene = { test: new BrowserTest(browser, options, report), lab, servers, people };
     await scene.test.step('three people are in a pool', () => gather(scene));
-    await withoutDirectPath(scene);
-    await survive(scene);
-    await useControls(scene);
+    try {
+      await withoutDirectPath(scene);
+      await survive(scene);
+      await useControls(scene);
+    } catch (error) {
+      for (const { name, page, complaints } of people)
+        report(
+          `${name} sees: ${await page.getByRole('main').locator('> :first-child').ariaSnapshot()}\n${complaints.join('\n')}`,
+        );
+      throw error;
+    }
   },
 };
 
@@ -60,20 +68,21 @@ async function gather({ servers, people }: Scene): Promise<void> {
   }
 }
 
-async function withoutDirectPath({ test, lab, people: [ada, ben] }: Scene): Promise<void> {
-  await test.step('two people without a path between them are told', async () => {
-    await ada.isConnectedTo(2);
-    const homes = ['from', '198.51.100.0/24', 'to', '198.51.100.0/24', 'blackhole'];
-    await lab.spaces.ip(INTERNET, 'rule', 'add', ...homes);
+async function withoutDirectPath({ test, people: [ada, ben] }: Scene): Promise<void> {
+  await test.step('two people behind strict routers are told that they cannot connect', async () => {
     await chooseLive(ada, 'Start a call');
     await ben.press('Join');
     await ada.page.getByRole('alert').getByText('You and Ben cannot hear each other').waitFor();
-    await lab.spaces.ip(INTERNET, 'rule', 'delete', ...homes);
   });
 }
 
 async function survive({ test, lab, servers, people }: Scene): Promise<void> {
   const [ada, , cleo] = people;
+  // Their call connects by itself once the routers allow it.
+  for (const home of ['a', 'b'] as const) {
+    await lab.setHome(home, ORDINARY);
+    await servers.cutConnections(home);
+  }
   await cleo.press('Join');
   for (const person of people) await person.press('Camera');
   const readers = await Promise.all(

@@ -41,6 +41,7 @@ export interface CircuitHost extends Ends {
 }
 
 const SILENT_PINGS_MAX = CIRCUIT_SILENCE_MS / CIRCUIT_PING_MS;
+const STEADY_PINGS = 3;
 const PROGRESS_BYTES = 16 * 1024;
 
 export class Circuit implements Peer {
@@ -66,6 +67,9 @@ export class Circuit implements Peer {
   #bulkFramesAnnounced = 0;
   /** On the control lane, since the last ping. */
   #movedBytes = 0;
+  #hasBulkMoved = false;
+  /** Pings in a row before which a bulk frame has come. */
+  #busyPings = 0;
 
   constructor(id: Bytes, host: CircuitHost) {
     this.id = id;
@@ -215,8 +219,7 @@ export class Circuit implements Peer {
   #receive(lane: Lane, bytes: Bytes): void {
     if (lane === 'bulk') {
       this.#silentPings.bulk = 0;
-      // An agent has one queue for all channels, so pings wait behind blocks. Blocks cease once requests do not get through.
-      this.#silentPings.control = 0;
+      this.#hasBulkMoved = true;
       this.#handlers?.onBulk(bytes);
       return;
     }
@@ -256,6 +259,11 @@ export class Circuit implements Peer {
     if (this.#isClosed) return;
     const silent = this.#silentPings;
     this.#movedBytes = 0;
+    // An agent has one queue for all channels, so on a slow link pings wait behind blocks. Those then come steadily, whereas
+    // a relay that delays the requests causes pauses.
+    this.#busyPings = this.#hasBulkMoved ? this.#busyPings + 1 : 0;
+    this.#hasBulkMoved = false;
+    if (this.#busyPings >= STEADY_PINGS) silent.control = 0;
     if ((this.#receivers?.bulk.frames ?? 0) >= this.#bulkFramesAnnounced) silent.bulk = 0;
     if (Math.max(silent.control++, silent.bulk++) >= SILENT_PINGS_MAX) {
       this.close('silent');
