@@ -16,6 +16,7 @@ import { type BenchResult, resultOf } from './src/harness/result.ts';
 import { tableOf } from './src/harness/table.ts';
 import { historyBench } from './src/history/history-bench.ts';
 import { identityBench } from './src/identity/identity-bench.ts';
+import { liveBench } from './src/live/live-bench.ts';
 import { loadBench } from './src/load/load-bench.ts';
 import { meshBench } from './src/mesh/mesh-bench.ts';
 import { needsBench } from './src/needs/needs-bench.ts';
@@ -38,6 +39,7 @@ const BENCHES: readonly Bench[] = [
   historyBench,
   identityBench,
   joinBench,
+  liveBench,
   loadBench,
   meshBench,
   needsBench,

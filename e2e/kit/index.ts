@@ -1,9 +1,10 @@
 // Runs a cluster and people in real browsers, for the benches.
 
 export { BoardPage } from './board-page.ts';
-export { openProfile, preferredBrowser } from './browser.ts';
+export { openBrowser, openProfile, preferredBrowser } from './browser.ts';
 export { RunningCluster } from './cluster.ts';
 export { digest } from './digest.ts';
+export { broadcastCounter, crashRelay, gatherAudience } from './live/audience.ts';
 export { installedIn } from './namespace-browser.ts';
 export { joinBySlowLink } from './nat/slow-link.ts';
 export { NetworkNamespaces } from './network-namespaces.ts';

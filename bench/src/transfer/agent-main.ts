@@ -1,6 +1,6 @@
 // A desktop agent that the bench controls: the engine with the desktop's platform. It creates its account with a fake
 // passkey.
-import { createHash } from 'node:crypto';
+import { createHash, randomBytes } from 'node:crypto';
 import {
   type ActionResult,
   createRockpool,
@@ -14,6 +14,7 @@ import { serveCalls } from '../harness/serve-calls.ts';
 import { PASSPHRASE } from './agent-settings.ts';
 
 const SLICE_BYTES = 2 ** 20;
+const FRAMES_PER_SECOND = 25;
 
 const [, , dataDirectory = '', direct] = process.argv;
 let desktop: DesktopPlatform | undefined;
@@ -71,6 +72,25 @@ serveCalls({
     return '';
   },
   relayedBytes: async () => `${unwrap(await engine().relaying()).usedBytes}`,
+  async broadcast(bitsPerSecond) {
+    const video = { codec: 'vp8', width: 960, height: 540 };
+    const { push } = unwrap(await engine().startBroadcast(pool()?.id ?? '', { video }));
+    const data = randomBytes(Number(bitsPerSecond) / 8 / FRAMES_PER_SECOND);
+    let frame = 0;
+    setInterval(() => {
+      const timestampUs = (frame * 1e6) / FRAMES_PER_SECOND;
+      void push([{ track: 'video', isKey: frame++ % 50 === 0, timestampUs, data }]);
+    }, 1000 / FRAMES_PER_SECOND);
+    return '';
+  },
+  async listen() {
+    await until(() => pool()?.broadcasts !== undefined);
+    const { promise, resolve: onChunks } = Promise.withResolvers();
+    const { id = '', broadcasts = [] } = pool() ?? {};
+    unwrap(await engine().listen(id, broadcasts[0]?.id ?? '', { onChunks, onStatus: () => {} }));
+    await promise;
+    return '';
+  },
   async say(text) {
     unwrap(await engine().sendText(pool()?.id ?? '', text));
     return '';

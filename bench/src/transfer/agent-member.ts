@@ -21,6 +21,10 @@ export interface AgentMember extends Member {
   /** From now on no file is fetched without a request. */
   declineFiles(): Promise<void>;
   relayedBytes(): Promise<number>;
+  /** Broadcasts random bytes as video, until the agent stops. */
+  broadcast(bitsPerSecond: number): Promise<void>;
+  /** Resolves when the first chunk of the pool's broadcast has arrived. */
+  listen(): Promise<void>;
 }
 
 export async function startAgent(
@@ -56,6 +60,8 @@ export async function startAgent(
     reads: async (text) => void (await agent.call('reads', text)),
     declineFiles: async () => void (await agent.call('declineFiles')),
     relayedBytes: async () => Number(await agent.call('relayedBytes')),
+    broadcast: async (bits) => void (await agent.call('broadcast', `${bits}`)),
+    listen: async () => void (await agent.call('listen')),
     cpu: async () => cpuOf([agent.pid]),
     stop,
   };

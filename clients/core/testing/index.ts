@@ -8,6 +8,7 @@ export { AUTH_TIMEOUT_MS, HELLO_TIMEOUT_MS } from '../src/limits.ts';
 export { FAKE_ORIGIN, FAKE_RP_ID, FakeCluster } from './fake-cluster.ts';
 export { FakeAuthenticator } from './fake-passkeys.ts';
 export { FakePeerNetwork } from './fake-peers.ts';
+export { broadcastWithChurn } from './live/churn.ts';
 export { MemoryBlobs, MemoryStore } from './memory-store.ts';
 export { type DeliveryCost, sendsPerDelivery } from './mesh/sends-per-delivery.ts';
 export { furtherDevice, reopen, stopAll, textsOf } from './own-devices.ts';

@@ -27,6 +27,7 @@ export function PoolItem(props: {
     ({ kind, author }) => kind !== 'renamed' && pool.ignored[author.userId]?.how !== 'blocked',
   );
   const live = pool.callers ? 'call' : pool.broadcasts && 'live';
+  const mark = live ?? (draft === '' ? undefined : 'draft');
   const online = pool.members.some((member) => !member.isMe && isPresent(member));
   return (
     <button
@@ -47,9 +48,8 @@ export function PoolItem(props: {
         </span>
         <span className="pool-rail-line soft small">
           <span className="pool-rail-newest" dir="auto">
-            {live && <span className="pool-rail-draft">{t(live)} </span>}
-            {draft !== '' && <span className="pool-rail-draft">{t('draft')} </span>}
-            {draft || entryInWords(newest, pool, isOwn)}
+            {mark && <span className="pool-rail-draft">{t(mark)} </span>}
+            {!live && (draft || entryInWords(newest, pool, isOwn))}
           </span>
           {pool.unread > 0 && (
             <span className="pool-rail-unread">
