@@ -5,7 +5,7 @@ import { type BroadcastFrame, readBroadcastFrame } from '@rockpool/protocol/live
 import type { Broadcast, BroadcastOptions, ListenerStatus, SourceStatus } from '../../src/index.ts';
 import type { LiveDevice, LiveWorld } from './world.ts';
 
-export const FRAME_MS = 100;
+const FRAME_MS = 100;
 export const KEY_FRAME_EVERY = 20;
 
 export interface Heard {

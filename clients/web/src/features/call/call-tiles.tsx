@@ -56,8 +56,6 @@ function OtherTiles(props: {
   const { pool, caller, speaker } = props;
   const { phase, tracks, isSpeaking } = useHeld(props.link.state);
   const [name, isConnected] = [nameOf(pool, caller.userId), phase === 'connected'];
-  const sound = useTrack<HTMLAudioElement>(tracks.microphone);
-  useEffect(() => void sound.current?.setSinkId?.(speaker).catch(() => {}), [sound, speaker]);
   return (
     <>
       {caller.hasScreen && isConnected && (
@@ -74,8 +72,7 @@ function OtherTiles(props: {
         track={caller.hasCamera && isConnected ? tracks.camera : undefined}
         isMuted={!caller.hasMicrophone}
       >
-        {/* biome-ignore lint/a11y/useMediaCaption: a person who speaks now has no captions. */}
-        <audio ref={sound} autoPlay />
+        <Voice track={tracks.microphone} speaker={speaker} />
       </Tile>
     </>
   );
@@ -92,7 +89,7 @@ function Tile(props: {
   readonly children?: ReactNode;
 }) {
   const member = props.pool?.members.find(({ userId }) => userId === props.userId);
-  const video = useTrack<HTMLVideoElement>(props.track);
+  const video = useTrack(props.track);
   return (
     <li className="call-tile" data-look={props.look} data-speaking={props.isSpeaking}>
       {props.track ? (
@@ -116,6 +113,22 @@ function Tile(props: {
   );
 }
 
+function Voice(props: { readonly track: MediaStreamTrack | undefined; readonly speaker: string }) {
+  const { track, speaker } = props;
+  const place = useRef<HTMLSpanElement>(null);
+  useEffect(() => {
+    if (track === undefined) return;
+    const audio = Object.assign(new Audio(), {
+      srcObject: new MediaStream([track]),
+      autoplay: true,
+    });
+    audio.setSinkId?.(speaker).catch(() => {});
+    place.current?.append(audio);
+    return () => Object.assign(audio, { srcObject: null }).remove();
+  }, [track, speaker]);
+  return <span ref={place} />;
+}
+
 function NoPath({ name, link }: { readonly name: string; readonly link: CallLink }) {
   if (useHeld(link.state).phase !== 'noPath') return null;
   return (
@@ -125,8 +138,8 @@ function NoPath({ name, link }: { readonly name: string; readonly link: CallLink
   );
 }
 
-function useTrack<T extends HTMLMediaElement>(track: MediaStreamTrack | undefined) {
-  const element = useRef<T>(null);
+function useTrack(track: MediaStreamTrack | undefined) {
+  const element = useRef<HTMLVideoElement>(null);
   useEffect(() => {
     if (element.current) element.current.srcObject = track ? new MediaStream([track]) : null;
   }, [track]);
