@@ -26,7 +26,7 @@ export interface OtherCaller extends Caller {
 
 export interface CallSignal {
   readonly kind: 'request' | 'offer' | 'answer' | 'candidate';
-  /** Counts the offers of one connection. */
+  /** Grows with each offer. */
   readonly round: number;
   /** A session description, or a candidate of the first media section, with which all others are bundled. */
   readonly text: string;

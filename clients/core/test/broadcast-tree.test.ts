@@ -1,4 +1,6 @@
 // The tree of a broadcast, in a simulated mesh: its growth, its repair, and members that forward badly.
+import { encodeCbor, fromHex, toHex } from '@rockpool/protocol';
+import { readBroadcast } from '@rockpool/protocol/live';
 import t from 'tap';
 import { broadcastWithChurn } from '../testing/live/churn.ts';
 import {
@@ -216,4 +218,38 @@ t.test('[LIVE-2] listeners are told when a source ends, or has crashed', async (
   t.same(new Set(crashed.heard.map(({ status }) => status?.state)), new Set(['seeking']));
   await crashed.world.clock.pass(25_000);
   t.same(new Set(crashed.heard.map(({ status }) => status?.state)), new Set(['ended']));
+});
+
+t.test('[CAST-3] a child that joins again and again gets the cache 12 times', async (t) => {
+  const { world, source, sent, heard } = await audience(1);
+  const [child] = heard;
+  const peer = child?.device.peers.get(source);
+  const id = fromHex(sent.broadcast.id);
+  child?.stop();
+  const before = sent.counts.copies;
+  for (let count = 0; count < 100; count++) {
+    for (const frame of [
+      { type: 'join', id, slots: 0, after: 0 },
+      { type: 'leave', id },
+    ])
+      peer?.send({ type: 'live', topic: 'broadcast', body: encodeCbor(frame) });
+  }
+  await world.clock.pass(500);
+  t.ok(sent.counts.copies - before <= 12 * KEY_FRAME_EVERY, `${sent.counts.copies - before}`);
+});
+
+t.test('a listener that names false places does not hide the true ones', async (t) => {
+  const { world, source, heard } = await audience(3);
+  const named = new Set<string>();
+  const lies = Array.from({ length: 8 }, () => [world.dice.bytes(32), 0] as const);
+  const [liar, ...honest] = heard.map(({ device }) => device);
+  if (liar) changeFrames(liar, (it) => (it.type === 'ack' ? { ...it, places: lies } : it));
+  await world.clock.pass(3_000);
+  source.tamper = (frame) => {
+    const read = frame.type === 'announcement' ? readBroadcast(frame.body) : undefined;
+    for (const [device] of read?.ok ? read.value.places : []) named.add(toHex(device));
+    return frame;
+  };
+  await world.clock.pass(11_000);
+  t.ok(honest.every(({ id }) => named.has(id)));
 });

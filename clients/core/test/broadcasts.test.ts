@@ -178,3 +178,19 @@ t.test('[LIVE-2] a device withdraws what it had announced before it started agai
   placeC.open();
   await a.until('it is withdrawn', () => a.pool.broadcasts === undefined, 8_000);
 });
+
+t.test('nobody can announce the broadcast of another device as their own', async (t) => {
+  const { world, a, b, c } = await threeInAPool();
+  const frames = sentBy(a);
+  await start(a);
+  const { body } = frames.find((frame) => frame.type === 'announcement') ?? {};
+  b.room.peers.live.topics.add('broadcast', (host) => {
+    host.announce(body);
+    return { onFrame() {}, onAnnounced() {}, wanted: () => [], stop() {} };
+  });
+  await world.time.pass(1_000);
+  t.same(
+    c.pool.broadcasts?.map(({ userId }) => userId),
+    [userOf(a)],
+  );
+});

@@ -1,4 +1,5 @@
 // Who is in a call, and the signals between its devices.
+import { encodeCbor } from '@rockpool/protocol';
 import t from 'tap';
 import type { CallEvents, CallSignal } from '../src/index.ts';
 import { act, join, threeInAPool, userOf } from '../testing/conversation.ts';
@@ -78,4 +79,22 @@ t.test('[CALL-1] where only owners write, members join calls but start none', as
   t.equal(ada.seen.state.others.length, 1);
   await act(a, (rockpool, pool) => rockpool.endMembership(pool, userOf(b)));
   t.same([ada.seen.state.others, ben.seen.state.end], [[], 'left']);
+});
+
+t.test('[CALL-1] a newcomer who claims to have come first pushes nobody out', async (t) => {
+  const { world, a, b } = await twoInAPool();
+  const all = [a, b];
+  while (all.length < 6) all.push(await join(a, world.device()));
+  const intruder = await join(a, world.device());
+  const callers = [];
+  for (const client of all) callers.push(await enter(client));
+  await world.time.pass(11_000);
+  const claim = { session: new Uint8Array(16), since: 0, microphone: 1, camera: 0, screen: 0 };
+  intruder.room.peers.live.topics.add('call', (host) => {
+    host.announce(encodeCbor(claim));
+    return { onFrame() {}, onAnnounced() {}, wanted: () => [], stop() {} };
+  });
+  await world.time.pass(2_000);
+  const partners = callers.flatMap(({ seen }) => seen.state.others.map(({ userId }) => userId));
+  t.same([partners.length, partners.includes(userOf(intruder))], [30, false]);
 });

@@ -95,6 +95,24 @@ t.test('[OWN-6] a phone connects at once in the pool that it shows, and stays', 
   await stopAll(a, phone);
 });
 
+t.test('[OWN-6] a phone stays in the pool of its call while it shows another', async (t) => {
+  const { world, a, b, placeB, ids } = await inPools(2);
+  const [called = '', shown] = ids;
+  await b.stop();
+  placeB.kind = 'phone';
+  const phone = await reopen(placeB);
+  phone.rockpool.setActivePool(called);
+  const media = { hasMicrophone: true, hasCamera: false, hasScreen: false };
+  await phone.succeeds(phone.rockpool.joinCall(called, media, { onState() {}, onSignal() {} }));
+  phone.rockpool.setActivePool(shown);
+  await world.time.pass(ROUND_MS);
+  for (let turn = 0; turn < TURNS_PER_ROUND; turn++) {
+    await world.time.pass(TURN_MS);
+    t.ok(connectedPools(phone).has(called));
+  }
+  await stopAll(a, phone);
+});
+
 t.test('[OWN-6] without servers, a phone stays connected after the turn of a pool', async (t) => {
   const { world, a, b, placeB } = await inPools(1);
   await b.stop();

@@ -15,7 +15,7 @@ const callerShape = map({ session, since: uint(), microphone: flag, camera: flag
 export type AnnouncedCaller = ShapeType<typeof callerShape>;
 
 const frameShape = union('type', {
-  /** `round` counts the offers of one pair of sessions. `text` is UTF-8: a description or a candidate. */
+  /** `round` grows with each offer. `text` is UTF-8: a description or a candidate. */
   signal: map({
     type: oneOf('signal'),
     from: session,

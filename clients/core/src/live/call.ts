@@ -34,7 +34,7 @@ export class PoolCall implements Topic {
   readonly #limit: MinuteLimit;
   /** The session that each device has last said to have left. */
   readonly #left = new Map<string, Bytes>();
-  /** The other devices, those who came first at the start. */
+  /** The other devices: first the partners, then in the order in which they came. */
   #others: readonly (readonly [device: string, AnnouncedCaller])[] = [];
   #own: Own | undefined;
   #view: readonly Caller[] = [];
@@ -42,6 +42,10 @@ export class PoolCall implements Topic {
   constructor(host: CallHost) {
     this.#host = host;
     this.#limit = new MinuteLimit(host.clock, CALL_SIGNALS_PER_MINUTE_MAX);
+  }
+
+  get isJoined(): boolean {
+    return this.#own !== undefined;
   }
 
   view(): readonly Caller[] {
@@ -151,7 +155,11 @@ export class PoolCall implements Topic {
     });
     if (own !== undefined) all.push([self, own.announced]);
     all.sort(([a, first], [b, second]) => first.since - second.since || (a < b ? -1 : 1));
-    this.#others = all.filter(([device]) => device !== self);
+    // A device names its `since` itself, so that must not let it take the place of a partner.
+    const partners = new Set(this.#partners().map(([device]) => device));
+    this.#others = all
+      .filter(([device]) => device !== self)
+      .sort(([a], [b]) => Number(partners.has(b)) - Number(partners.has(a)));
     // A call with a blocked person is shown, so that nobody is heard by them unknowingly. One of blocked people alone is not.
     const shown = all.every(([device]) => isBlocked(device)) ? [] : all;
     const view = shown.slice(0, CALL_DEVICES_MAX).map((it) => this.#callerOf(...it));

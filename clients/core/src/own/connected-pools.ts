@@ -69,7 +69,7 @@ export class ConnectedPools {
     const nowMs = platform.clock.nowMs();
     const facts = pools.map(({ id, peers }) => ({ id, quietMs: nowMs - peers.trafficMs }));
     const inTurn = poolsInTurn(facts, this.#active, session.nowMs());
-    return ({ id }) => inTurn.has(id) || awaits(id);
+    return ({ id, peers }) => inTurn.has(id) || awaits(id) || peers.live.isRunning;
   }
 
   stop(): void {

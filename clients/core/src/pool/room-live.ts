@@ -30,8 +30,7 @@ export class RoomLive {
       mayWrite: (device) => rules.current.writers === 'everybody' || isOwner(device),
       isBlocked: (device) => ignored.isBlocked(userOf(device)),
       relayQuota: host.relayQuota,
-      // Later, because the mesh may be in the middle of an update.
-      onWantedChanged: () => queueUpdate(parts),
+      onWantedChanged: meshUpdater(parts),
     });
     this.board = this.topics.add('board', (topic) => new Board(topic, parts.boardRecords));
     this.broadcasts = this.topics.add('broadcast', (topic) => new Broadcasts(topic));
@@ -40,6 +39,11 @@ export class RoomLive {
       hidesAddress: () => host.paths.hidesAddress,
     };
     this.call = this.topics.add('call', (topic) => new PoolCall({ ...topic, ...paths }));
+  }
+
+  /** Whether this device takes part in a call or a broadcast. */
+  get isRunning(): boolean {
+    return this.call.isJoined || this.broadcasts.isRunning;
   }
 
   view(): Partial<PoolView> {
@@ -54,6 +58,15 @@ export class RoomLive {
   }
 }
 
-function queueUpdate({ host, pool }: RoomParts): void {
-  host.platform.clock.after(0, () => host.mesh.updateConnections(pool));
+/** The update runs later, because the mesh may be in the middle of one. */
+function meshUpdater({ host, pool }: RoomParts): () => void {
+  let isDue = false;
+  return () => {
+    if (isDue) return;
+    isDue = true;
+    host.platform.clock.after(0, () => {
+      isDue = false;
+      host.mesh.updateConnections(pool);
+    });
+  };
 }

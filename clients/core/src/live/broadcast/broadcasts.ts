@@ -1,6 +1,6 @@
 // The broadcasts of one pool: those that are announced, the one of this device, and those to which it listens.
 
-import { type Bytes, encodeCbor, toHex } from '@rockpool/protocol';
+import { type Bytes, concatBytes, encodeCbor, fromHex, toHex } from '@rockpool/protocol';
 import {
   type AnnouncedBroadcast,
   readBroadcast,
@@ -30,6 +30,10 @@ export class Broadcasts implements Topic {
     this.#host = host;
   }
 
+  get isRunning(): boolean {
+    return this.#source !== undefined || this.#listeners.size > 0;
+  }
+
   view(): readonly BroadcastView[] {
     return this.#view;
   }
@@ -38,7 +42,10 @@ export class Broadcasts implements Topic {
     const host = this.#host;
     if (this.#source !== undefined) return failed('BROADCAST_RUNNING');
     if (!host.mayWrite(host.self)) return failed('POOL_OWNERS_WRITE');
-    const broadcast = announcementOf(options, host.random.bytes(16));
+    const broadcast = announcementOf(
+      options,
+      concatBytes(fromHex(prefixOf(host.self)) ?? new Uint8Array(0), host.random.bytes(8)),
+    );
     if (broadcast === undefined) return failed('BROADCAST_INVALID');
     const source = new Source({ ...host, onChanged: () => this.#update() }, broadcast, options);
     this.#source = source;
@@ -112,6 +119,7 @@ export class Broadcasts implements Topic {
     for (const [device, body] of announced()) {
       const read = readBroadcast(body);
       if (!read.ok || !mayWrite(device) || isBlocked(device)) continue;
+      if (!toHex(read.value.id).startsWith(prefixOf(device))) continue;
       if (read.value.audio || read.value.video) this.#announced.set(device, read.value);
     }
     const view = [...this.#announced].map((entry) => this.#viewOf(...entry));
@@ -138,6 +146,9 @@ export class Broadcasts implements Topic {
     };
   }
 }
+
+/** The id of a broadcast begins with that of its source, so that nobody else can announce it. */
+const prefixOf = (device: string) => device.slice(0, 16);
 
 /** Undefined if listeners would refuse it. */
 function announcementOf(options: BroadcastOptions, id: Bytes): AnnouncedBroadcast | undefined {

@@ -8,6 +8,7 @@ import {
   LISTENERS_MAX,
   type Place,
 } from '@rockpool/protocol/live';
+import { MinuteLimit } from '../../mesh/minute-limit.ts';
 import type { LivePeer, TopicHost } from '../topic.ts';
 import {
   CACHE_BYTES_MAX,
@@ -15,6 +16,7 @@ import {
   CHILD_GONE_MS,
   CHILD_LAG_MS,
   CHILD_SILENCE_MS,
+  JOINS_PER_MINUTE_MAX,
 } from './limits.ts';
 import { PacketCache, type SignedPacket } from './packet-cache.ts';
 import { Uplink } from './uplink.ts';
@@ -46,8 +48,10 @@ export class Children {
   readonly uplink = new Uplink();
   readonly #host: ChildrenHost;
   readonly #children = new Map<LivePeer, Child>();
+  readonly #joins: MinuteLimit;
 
   constructor(host: ChildrenHost) {
+    this.#joins = new MinuteLimit(host.clock, JOINS_PER_MINUTE_MAX);
     this.#host = host;
   }
 
@@ -68,11 +72,14 @@ export class Children {
       this.#placeFor(1).place
     ];
     const own: Place[] = self === undefined || rank === undefined ? [] : [[self, rank]];
-    const places = [...own, ...children.flatMap((child) => child.places)];
+    // From the children in turn, so that one that lies cannot displace the places of the others.
+    const below = children.flatMap(({ places }) => places.map((place, turn) => ({ place, turn })));
+    below.sort((a, b) => a.turn - b.turn || a.place[1] - b.place[1]);
+    const places = [...own, ...below.map(({ place }) => place)].slice(0, BROADCAST_PLACES_MAX);
     const listeners = children.reduce((sum, child) => sum + child.listeners, 0);
     return {
       listeners: Math.min(listeners, LISTENERS_MAX - 1),
-      places: places.sort((a, b) => a[1] - b[1]).slice(0, BROADCAST_PLACES_MAX),
+      places: places.sort((a, b) => a[1] - b[1]),
     };
   }
 
@@ -81,9 +88,10 @@ export class Children {
     const { newest } = this.cache;
     if (newest === undefined) return;
     const { depth, loss } = way();
-    const { place } = this.#children.has(peer)
-      ? NO_PLACE
-      : this.#placeFor(this.#counted(peer, slots));
+    const { place } =
+      this.#children.has(peer) || this.#joins.isUsedUp(peer.device)
+        ? NO_PLACE
+        : this.#placeFor(this.#counted(peer, slots));
     const { seq, time } = newest;
     this.#send(peer, { type: 'offer', id, place, depth, slots: this.slots, seq, time, loss });
   }
@@ -91,11 +99,11 @@ export class Children {
   /** The caller has checked the ticket. */
   onJoin(peer: LivePeer, join: Frame<'join'>): void {
     const { id, clock } = this.#host;
-    // A repeated join must not make this device send its cache again and again.
     if (this.#children.has(peer)) return;
     const slots = this.#counted(peer, join.slots);
     const { place, replaced } = this.#placeFor(slots);
-    if (place === 'none') {
+    // Each join costs this device its cache.
+    if (place === 'none' || !this.#joins.allows(peer.device)) {
       this.#send(peer, { type: 'leave', id });
       return;
     }

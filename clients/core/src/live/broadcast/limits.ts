@@ -31,6 +31,8 @@ export const STANDBY_WAIT_MS = 12_000;
 export const CHILD_SILENCE_MS = 800;
 /** After this time it loses it in any case. */
 export const CHILD_GONE_MS = 5_000;
+/** How often one device may become the child of another in a minute. */
+export const JOINS_PER_MINUTE_MAX = 12;
 /** A child that is this far behind gets nothing more until it has caught up and the next key frame comes. */
 export const CHILD_LAG_MS = 2_000;
 /** The time over which a device measures what its children get. */

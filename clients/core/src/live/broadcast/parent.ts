@@ -45,6 +45,7 @@ export class Parent {
   readonly #forgers = new Set<string>();
   #joining: Joining | undefined;
   #soughtMs = Number.NEGATIVE_INFINITY;
+  #soughtDepth = 0;
   #isRoundOpen = false;
   #cutOffMs: number | undefined;
   #cancelChoice: (() => void) | undefined;
@@ -138,6 +139,7 @@ export class Parent {
 
   #seek(): void {
     this.#soughtMs = this.#host.clock.nowMs();
+    this.#soughtDepth = this.#host.reception.depth;
     this.#isRoundOpen = true;
     // Answers of distant devices arrive during the next round.
     if (!this.isCutOff) this.#offers.clear();
@@ -168,13 +170,17 @@ export class Parent {
   }
 
   #choose(): void {
-    const { id, clock, reception, slots, ticket } = this.#host;
+    const { id, clock, reception, slots, ticket, children } = this.#host;
     this.#cancelChoice?.();
     this.#cancelChoice = undefined;
     if (this.#joining !== undefined) return;
     const { seq, time, depth, lossPercent: loss } = reception;
     const own: Standing = { seq, time, depth, loss, isCutOff: this.isCutOff };
-    const offers = [...this.#offers.values()].filter(({ peer }) => peer !== this.peer);
+    // Offers that were made while this device stood elsewhere in the tree may be those of devices below it.
+    if (!own.isCutOff && depth > this.#soughtDepth) return;
+    const offers = [...this.#offers.values()].filter(
+      ({ peer }) => peer !== this.peer && (own.isCutOff || !children().includes(peer.device)),
+    );
     const chosen = chooseParent(own, offers);
     if (chosen === undefined) return;
     const { peer } = chosen.offer;

@@ -1,6 +1,6 @@
 import type { BroadcastRelays, PoolView } from '@rockpool/client-core';
 import { BROADCAST_TITLE_BYTES_MAX } from '@rockpool/protocol/limits';
-import { useId, useState } from 'react';
+import { useEffect, useId, useRef, useState } from 'react';
 import { useServices } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
@@ -22,7 +22,7 @@ import { t } from './texts.ts';
 const KINDS: readonly InputKind[] = ['microphone', 'camera', 'screen', 'file'];
 const RELAYS: readonly BroadcastRelays[] = ['members', 'owners', 'nobody'];
 
-type Form = Omit<SendingChoice, 'poolId' | 'onRecorded'>;
+type Form = Omit<SendingChoice, 'poolId' | 'signal' | 'onRecorded'>;
 
 export function BroadcastDialog(props: {
   readonly pool: PoolView;
@@ -39,6 +39,8 @@ export function BroadcastDialog(props: {
   });
   // Back or a typed address must not start a second one.
   const isSending = useHeld(sending) !== undefined;
+  const starting = useRef<AbortController>(null);
+  useEffect(() => () => starting.current?.abort(), []);
   const poolId = props.pool.id;
   const onRecorded = (file: File) => props.outbox.sendFiles(poolId, [file]);
   const isGood =
@@ -49,8 +51,11 @@ export function BroadcastDialog(props: {
         className="dialog-form"
         onSubmit={async (event) => {
           event.preventDefault();
-          const choice = { ...form, title: form.title.trim(), poolId, onRecorded };
-          if (!busy && (await run(() => startSending(rockpool, choice))).ok) props.onClose();
+          if (busy) return;
+          starting.current = new AbortController();
+          const { signal } = starting.current;
+          const choice = { ...form, title: form.title.trim(), poolId, signal, onRecorded };
+          if ((await run(() => startSending(rockpool, choice))).ok) props.onClose();
         }}
       >
         <p className="soft">{t('lead')}</p>

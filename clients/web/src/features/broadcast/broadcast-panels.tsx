@@ -1,8 +1,9 @@
 // The broadcast that this page sends, and the one to which it listens.
 
 import type { ListenerStatus } from '@rockpool/client-core';
-import { Maximize, MicOff, VolumeX } from 'lucide-react';
+import { Maximize, Mic, MicOff, Volume2, VolumeX } from 'lucide-react';
 import { useEffect, useRef } from 'react';
+import { useServices, useView } from '../../services.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { ownError } from '../../ui/own-error.ts';
@@ -24,6 +25,9 @@ const LONG_WAIT_SECONDS = 8;
 
 export function BroadcastPanels() {
   const [sent, heard] = [useHeld(sending), useHeld(listening)];
+  const [{ pools }, { runsEngine }] = [useView(), useServices()];
+  // Another tab may be the source, and its broadcast would end with this tab's engine.
+  useLeaveGuard(runsEngine && pools.some((pool) => pool.broadcasts?.some(({ isHere }) => isHere)));
   // The person has signed out.
   useEffect(
     () => () => {
@@ -42,7 +46,7 @@ export function BroadcastPanels() {
 
 function SendingPanel({ sent }: { readonly sent: Sending }) {
   const { listeners, isMuted, isReduced, lost, isBroken = false } = useHeld(sent.state);
-  const { poolId, isRecorded, kind } = sent.choice;
+  const { poolId, isRecorded } = sent.choice;
   const { tracks, canvas } = sent.encoder;
   const pool = usePool(poolId);
   useLeaveGuard(!isBroken);
@@ -58,7 +62,7 @@ function SendingPanel({ sent }: { readonly sent: Sending }) {
           {tracks.audio && !isBroken && (
             <IconButton
               label={t('mute')}
-              icon={kind === 'file' ? <VolumeX /> : <MicOff />}
+              icon={isMuted ? <MicOff /> : <Mic />}
               aria-pressed={isMuted}
               onClick={() => sent.setMuted(!isMuted)}
             />
@@ -103,7 +107,7 @@ function ListeningPanel({ heard }: { readonly heard: Listening }) {
           {broadcast.audio && missing !== 'audio' && !isOver && (
             <IconButton
               label={t('mute')}
-              icon={<VolumeX />}
+              icon={isMuted ? <VolumeX /> : <Volume2 />}
               aria-pressed={isMuted}
               onClick={() => heard.setMuted(!isMuted)}
             />

@@ -12,6 +12,7 @@ import { ownError } from '../../ui/own-error.ts';
 import { Held } from '../live/held.ts';
 import { type Player, picturePlayer, soundPlayer } from './players.ts';
 import { Playout } from './playout.ts';
+import { runningContext } from './running-context.ts';
 import { t } from './texts.ts';
 
 export interface ListeningState {
@@ -45,7 +46,7 @@ export class Listening {
   readonly poolId: Id;
   readonly broadcast: BroadcastView;
   readonly #rockpool: Rockpool;
-  readonly #context = new AudioContext();
+  readonly #context = runningContext();
   readonly #volume = this.#context.createGain();
   readonly #playout = new Playout();
   #players: Partial<Record<MediaChunk['track'], Player | undefined>> = {};

@@ -14,6 +14,7 @@ import { canEncode, Encoder } from './encoder.ts';
 import { type Input, type InputKind, openInput } from './input.ts';
 import { nextQuality } from './quality.ts';
 import { record } from './recorder.ts';
+import { runningContext } from './running-context.ts';
 import { t } from './texts.ts';
 
 export interface SendingChoice {
@@ -23,6 +24,8 @@ export interface SendingChoice {
   readonly title: string;
   readonly relays: BroadcastRelays;
   readonly isRecorded: boolean;
+  /** Aborts if the person has closed the dialog. It does not end a broadcast that has begun. */
+  readonly signal: AbortSignal;
   onRecorded(file: File): void;
 }
 
@@ -45,8 +48,7 @@ export async function startSending(
   choice: SendingChoice,
 ): Promise<ActionResult> {
   if (!canEncode()) return { ok: false, error: CANNOT_ENCODE };
-  // Before anything is awaited: browsers start sound only right after a click.
-  const context = new AudioContext();
+  const context = runningContext();
   const input = await openInput(context, choice.kind, choice.file);
   if (input.ok) return new Sending(context, input.value, choice).start(rockpool);
   void context.close();
@@ -105,12 +107,14 @@ export class Sending {
     const isPrepared = await encoder.prepare((chunk) => {
       this.#broadcast?.push([chunk]).catch(broken);
     }, broken);
-    if (!isPrepared) return undefined;
+    const isOver = () => choice.signal.aborted || this.#isEnded;
+    if (!isPrepared || isOver()) return undefined;
     const started = await rockpool.startBroadcast(poolId, {
       ...{ title, relays, isRecorded, ...encoder.tracks },
       onStatus: (status) => this.#onStatus(status),
     });
     if (!started.ok) return started;
+    if (isOver()) return started.value.end().then(() => undefined);
     this.#broadcast = started.value;
     void this.#context.resume();
     encoder.start();

@@ -92,9 +92,11 @@ export class CallLink {
   onSignal({ kind, round, text }: CallSignal): void {
     const { isOffering } = this.#host;
     if (kind === 'request' && isOffering) {
-      // The other side has got no offer yet, probably because it did not know of this side then.
-      const isMissed = round === 0 && performance.now() - this.#offeredMs >= REQUEST_PAUSE_MS;
-      if (isMissed && this.#round === 1) this.#offeredMs = Number.NEGATIVE_INFINITY;
+      // The other side has no connection: it has missed the offer, or has given this device up for a while.
+      if (round === 0 && performance.now() - this.#offeredMs >= REQUEST_PAUSE_MS) {
+        this.#offeredMs = Number.NEGATIVE_INFINITY;
+        this.#step(async () => void (this.#connection?.remoteDescription && this.#discard()));
+      }
       this.restart();
     }
     this.#step(async () => {
@@ -119,6 +121,12 @@ export class CallLink {
   close(): void {
     this.#isClosed = true;
     this.#connection?.close();
+  }
+
+  /** The other side has a new connection. */
+  #discard(): void {
+    this.#connection?.close();
+    this.#connection = undefined;
   }
 
   /** A step that fails leaves the connection unconnected, which `check` notices. */
@@ -149,11 +157,14 @@ export class CallLink {
     const connection = await this.#configured();
     this.#early = [];
     await connection.setLocalDescription(await connection.createOffer({ iceRestart: true }));
-    this.#round++;
+    // By the clock, so that the rounds of a new link follow those of one that this side has given up.
+    this.#round = Math.max(this.#round + 1, Date.now());
     this.#sendDescription('offer', connection);
   }
 
   async #answer(round: number, sdp: string): Promise<void> {
+    const before = this.#connection?.remoteDescription?.sdp ?? sdp;
+    if (certificateOf(before) !== certificateOf(sdp)) this.#discard();
     const connection = await this.#configured();
     [this.#round, this.#early] = [round, []];
     await connection.setRemoteDescription({ type: 'offer', sdp });
@@ -195,3 +206,5 @@ export class CallLink {
     );
   }
 }
+
+const certificateOf = (sdp: string) => /^a=fingerprint:.*$/m.exec(sdp)?.[0];

@@ -61,9 +61,9 @@ function Panel({ call }: { readonly call: Calling }) {
 }
 
 function Controls({ media }: { readonly media: OwnMedia }) {
-  const { tracks, isMuted, isPushToTalk } = useHeld(media.state);
+  const { tracks, isMuted, isPushToTalk, lacksMicrophone } = useHeld(media.state);
   const [showsSettings, setShowsSettings] = useState(false);
-  const isSilent = isMuted || tracks.microphone === undefined;
+  const isSilent = isMuted || lacksMicrophone;
   const toggle = (slot: 'camera' | 'screen') => ({
     'aria-pressed': tracks[slot] !== undefined,
     onClick: () => (tracks[slot] ? media.turnOff(slot) : media.turnOn(slot)),
@@ -102,6 +102,8 @@ function TalkButton({ media }: { readonly media: OwnMedia }) {
     const options = { signal: gone.signal };
     const onKeyDown = (event: KeyboardEvent) => {
       const control = (event.target as Element).closest('input, textarea, select, button, summary');
+      // The whiteboard takes the space bar to move its view.
+      if (event.defaultPrevented) return;
       if (event.code !== 'Space' || (control && !control.matches('.call-talk'))) return;
       event.preventDefault();
       media.setTalking(true);

@@ -124,7 +124,8 @@ function Voice(props: { readonly track: MediaStreamTrack | undefined; readonly s
     });
     audio.setSinkId?.(speaker).catch(() => {});
     place.current?.append(audio);
-    return () => Object.assign(audio, { srcObject: null }).remove();
+    // A media element that leaves the document pauses.
+    return () => audio.remove();
   }, [track, speaker]);
   return <span ref={place} />;
 }

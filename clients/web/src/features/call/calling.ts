@@ -42,6 +42,7 @@ export class Calling {
   readonly #ended = new AbortController();
   #call: Call | undefined;
   #attempt = 0;
+  #wasRefused = false;
   #watch: ReturnType<typeof setTimeout> | undefined;
 
   constructor(rockpool: Rockpool, poolId: Id) {
@@ -80,7 +81,10 @@ export class Calling {
     };
     this.#watchEngine();
     const joined = await this.#rockpool.joinCall(this.poolId, this.#sentMedia(), events);
-    if (!joined.ok) return isCurrent() ? this.#end(joined.error) : undefined;
+    // An engine that has just started has not heard of the call yet, so one refusal is not final then.
+    const isFinal = attempt === 1 || this.#wasRefused;
+    this.#wasRefused = !joined.ok;
+    if (!joined.ok) return isCurrent() && isFinal ? this.#end(joined.error) : undefined;
     if (attempt === this.#attempt) this.#call = joined.value;
     this.#use((call) =>
       this.#ended.signal.aborted ? call.leave() : call.setMedia(this.#sentMedia()),

@@ -14,6 +14,8 @@ export type DeviceKind = 'microphone' | 'camera' | 'speaker';
 export interface OwnMediaState {
   readonly tracks: Tracks;
   readonly isMuted: boolean;
+  /** The browser has refused it. While the browser still asks, this is false, so that the person can mute. */
+  readonly lacksMicrophone: boolean;
   /** The microphone is on only while `isTalking`. */
   readonly isPushToTalk: boolean;
   readonly isTalking: boolean;
@@ -32,6 +34,7 @@ export class OwnMedia {
   readonly state = new Held<OwnMediaState>({
     tracks: {},
     isMuted: false,
+    lacksMicrophone: false,
     isPushToTalk: stored('push-to-talk') !== '',
     isTalking: false,
     chosen: {
@@ -46,9 +49,14 @@ export class OwnMedia {
   async turnOn(slot: Slot): Promise<void> {
     this.turnOff(slot);
     const change = this.#changes[slot];
+    if (slot === 'microphone') this.#change({ lacksMicrophone: false });
     const captured = await this.#capture(slot);
     if (change !== this.#changes[slot]) return captured.ok ? release(captured.value) : undefined;
-    if (!captured.ok) return this.#change({ error: captured.error });
+    if (!captured.ok)
+      return this.#change({
+        error: captured.error,
+        ...(slot === 'microphone' && { lacksMicrophone: true }),
+      });
     const [track] = captured.value.getTracks();
     if (track === undefined) return;
     if (slot === 'screen') track.contentHint = 'detail';
@@ -65,7 +73,7 @@ export class OwnMedia {
 
   setMuted(isMuted: boolean): void {
     this.#change({ isMuted });
-    if (!isMuted && !this.state.get().tracks.microphone) void this.turnOn('microphone');
+    if (!isMuted && this.state.get().lacksMicrophone) void this.turnOn('microphone');
   }
 
   setTalking(isTalking: boolean): void {
@@ -74,8 +82,8 @@ export class OwnMedia {
 
   setPushToTalk(isPushToTalk: boolean): void {
     store('push-to-talk', isPushToTalk ? 'on' : '');
-    this.#change({ isPushToTalk, isTalking: false });
-    if (isPushToTalk) this.setMuted(false);
+    // The person was not heard a moment ago, and must not be without asking for it.
+    this.#change({ isPushToTalk, isTalking: false, isMuted: !isPushToTalk });
   }
 
   choose(kind: DeviceKind, id: string): void {
