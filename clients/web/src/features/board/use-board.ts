@@ -3,7 +3,7 @@
 import type { PoolView } from '@rockpool/client-core';
 import { useEffect, useRef, useState } from 'react';
 import { useServices } from '../../services.ts';
-import { BoardLink } from './board-link.ts';
+import { BoardLink, PREVIEW_KEYS_MAX } from './board-link.ts';
 import { endTyping } from './edit/commands.ts';
 import { Editor } from './edit/editor.ts';
 import { KeyboardInput } from './edit/keyboard-input.ts';
@@ -53,9 +53,10 @@ function shareActivity(editor: Editor, link: BoardLink): () => void {
     const { motion } = editor;
     if (motion.pointer === shown.pointer && motion.draft === shown.draft) return;
     shown = motion;
+    const hasPreview = motion.draft.size > 0 && motion.draft.size <= PREVIEW_KEYS_MAX;
     link.show(() => ({
       pointer: motion.pointer,
-      patch: motion.draft.size > 0 ? patchOf(motion.draft, editor.model.shape) : undefined,
+      patch: hasPreview ? patchOf(motion.draft, editor.model.shape) : undefined,
     }));
   });
 }

@@ -1,6 +1,15 @@
 // What each tool does between pressing and lifting, whether a mouse, a finger, a pen or the keys lead it.
 
-import { between, moved, storedBox, touches, unionOf, upright } from '../model/geometry.ts';
+import {
+  between,
+  grown,
+  moved,
+  reaches,
+  storedBox,
+  touches,
+  unionOf,
+  upright,
+} from '../model/geometry.ts';
 import {
   newId,
   POINTS_MAX,
@@ -19,6 +28,8 @@ import { beginSelecting, type Gesture, type Press } from './selecting.ts';
 const PLACED_PIXELS = 120;
 const DRAG_PIXELS_MIN = 4;
 const ERASER_CHECKS_MAX = 32;
+/** For one move. Where thousands of strokes overlap, the lower ones are left for the next. */
+const ERASER_MS_MAX = 50;
 
 /** Undefined for the hand, which moves the camera. */
 export function beginGesture(editor: Editor, press: Press): Gesture | undefined {
@@ -136,11 +147,15 @@ function beginErasing(editor: Editor, first: Press): Gesture {
     const [x, y, across, down] = between(from, to);
     // A fast pointer jumps over thin lines.
     const count = Math.min(ERASER_CHECKS_MAX, Math.ceil(Math.hypot(across, down) / radius) || 1);
-    for (let at = 1; at <= count; at++) {
-      const point: Point = [x + (across * at) / count, y + (down * at) / count];
-      for (const shape of editor.model.sorted) {
-        if (touches(shape, point, radius) && !erased.has(shape.id)) erased.set(shape.id, undefined);
-      }
+    const points = Array.from({ length: count }, (_, at): Point => {
+      return [x + (across * (at + 1)) / count, y + (down * (at + 1)) / count];
+    });
+    const area = grown(upright([x, y, across, down]), radius);
+    const untilMs = performance.now() + ERASER_MS_MAX;
+    for (const shape of editor.model.sorted.filter((it) => reaches(it, area)).reverse()) {
+      if (erased.has(shape.id)) continue;
+      if (points.some((point) => touches(shape, point, radius))) erased.set(shape.id, undefined);
+      if (performance.now() > untilMs) break;
     }
     from = to;
     editor.move({ draft: new Map(erased) });
