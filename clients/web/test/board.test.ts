@@ -1,8 +1,9 @@
-import type { BoardUpdate } from '@rockpool/client-core';
+import type { BoardActions, BoardEvents, BoardUpdate } from '@rockpool/client-core';
 import { BOARD_UPDATE_BYTES_MAX } from '@rockpool/protocol/limits';
 import fc from 'fast-check';
 import t from 'tap';
 import * as Y from 'yjs';
+import { BoardLink } from '../src/features/board/board-link.ts';
 import { draftOf, Editor, SHAPES_MAX } from '../src/features/board/edit/editor.ts';
 import { BoardModel } from '../src/features/board/model/board-model.ts';
 import { toBoard, zoomed } from '../src/features/board/model/camera.ts';
@@ -214,3 +215,30 @@ t.test('a text stays text in the SVG file', async (t) => {
   const svg = await (await toSvg([text], () => undefined)).text();
   t.match(svg, '>&#60;script&#62;&#38; </tspan><tspan x="0" y="44.75">b</tspan>');
 });
+
+t.test(
+  'the page has all records once the board is read, and reports a refused change',
+  async (t) => {
+    const error = { code: 'BOARD_DAILY_LIMIT', message: '', remedy: '' } as const;
+    const opened = Promise.withResolvers<BoardEvents>();
+    const engine: BoardActions = {
+      changeBoard: async () => ({ ok: false, error }),
+      openBoard: async (_, events) => {
+        opened.resolve(events);
+        return { ok: true, value: { show: async () => true, close: async () => {} } };
+      },
+    };
+    const model = new BoardModel();
+    const link = new BoardLink(engine, 'pool', model);
+    t.teardown(() => link.close());
+    await link.open();
+    const events = await opened.promise;
+    for (let order = 1; order <= 50; order++) {
+      await events.onUpdates([{ id: '', order, update: encodePatch(creation(rectangle(order))) }]);
+    }
+    await events.onRead(true);
+    t.same([model.count, link.state.isRead, link.state.isCut], [50, true, true]);
+    await link.store(creation(rectangle(51)));
+    t.same([model.count, link.state.error], [50, error]);
+  },
+);

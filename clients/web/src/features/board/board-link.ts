@@ -3,13 +3,13 @@
 
 import type {
   ActionError,
+  BoardActions,
   BoardActivity,
   BoardEvents,
   BoardUpdate,
   BoardViewer,
   Id,
   OpenBoard,
-  Rockpool,
 } from '@rockpool/client-core';
 import { ownError } from '../../ui/own-error.ts';
 import type { BoardModel } from './model/board-model.ts';
@@ -18,7 +18,10 @@ import { encodePatch } from './model/updates.ts';
 import { t } from './texts.ts';
 
 /** Updates are applied for this long, before the page may do something else. */
-const WORK_MS_MAX = 25;
+const WORK_MS_MIN = 25;
+/** Each turn costs Yjs time for every record that it has. So on a large board turns are longer, and take more records. */
+const WORK_MS_PER_RECORD = 0.0015;
+const BATCH_SHARE = 1 / 4;
 const SHOW_PAUSE_MS = 40;
 const CHECK_MS = 2_000;
 /** A finished change stays a preview for this long, so that others see it until its record is there. */
@@ -39,7 +42,7 @@ interface Activity extends Pick<BoardActivity, 'pointer'> {
 export class BoardLink {
   state: LinkState = { isRead: false, isCut: false };
   viewers: readonly BoardViewer[] = [];
-  readonly #rockpool: Rockpool;
+  readonly #rockpool: BoardActions;
   readonly #poolId: Id;
   readonly #model: BoardModel;
   readonly #listeners = new Set<() => void>();
@@ -51,7 +54,7 @@ export class BoardLink {
   #timer: ReturnType<typeof setTimeout> | undefined;
   #isShowDue = false;
 
-  constructor(rockpool: Rockpool, poolId: Id, model: BoardModel) {
+  constructor(rockpool: BoardActions, poolId: Id, model: BoardModel) {
     this.#rockpool = rockpool;
     this.#poolId = poolId;
     this.#model = model;
@@ -124,9 +127,26 @@ export class BoardLink {
 
   #eventsOf(opening: object): BoardEvents {
     const isCurrent = () => opening === this.#opening;
+    let waiting: readonly BoardUpdate[] = [];
+    let applied = 0;
+    const applyWaiting = async () => {
+      while (waiting.length > 0 && isCurrent()) {
+        const untilMs = performance.now() + WORK_MS_MIN + applied * WORK_MS_PER_RECORD;
+        const count = this.#model.apply(waiting, () => performance.now() > untilMs);
+        waiting = waiting.slice(count);
+        applied += count;
+        if (waiting.length > 0) await new Promise((resolve) => setTimeout(resolve));
+      }
+    };
     return {
-      onUpdates: (updates) => this.#apply(updates, isCurrent),
-      onRead: (isCut) => isCurrent() && this.#set({ isRead: true, isCut, error: undefined }),
+      onUpdates: async (updates) => {
+        waiting = [...waiting, ...updates];
+        if (this.state.isRead || waiting.length >= applied * BATCH_SHARE) await applyWaiting();
+      },
+      onRead: async (isCut) => {
+        await applyWaiting();
+        if (isCurrent()) this.#set({ isRead: true, isCut, error: undefined });
+      },
       onViewers: (viewers) => {
         if (!isCurrent() || viewers.length + this.viewers.length === 0) return;
         this.viewers = viewers;
@@ -140,14 +160,6 @@ export class BoardLink {
         this.#set({ error: ownError(t, 'unread') });
       },
     };
-  }
-
-  async #apply(updates: readonly BoardUpdate[], isCurrent: () => boolean): Promise<void> {
-    for (let rest = updates; rest.length > 0 && isCurrent(); ) {
-      const untilMs = performance.now() + WORK_MS_MAX;
-      rest = rest.slice(this.#model.apply(rest, () => performance.now() > untilMs));
-      if (rest.length > 0) await new Promise((resolve) => setTimeout(resolve));
-    }
   }
 
   #set(change: Partial<LinkState>): void {
