@@ -10,7 +10,8 @@ export const PALETTES = {
   dark: ['#e6f0ee', '#ff9479', '#f5c35b', '#4ade9a', '#7db8ff', '#c3adff'],
 } as const;
 export const FILL_OPACITY = 0.18;
-export const FONT_FAMILY = 'Inter, system-ui, sans-serif';
+/** An SVG file is mostly opened without Inter, and Arial is no wider. */
+export const FONT_FAMILY = 'Inter, Arial, sans-serif';
 /** Text is set at this size, and scaled to its box. */
 export const FONT_PIXELS = 20;
 export const LINE_PIXELS = 25;

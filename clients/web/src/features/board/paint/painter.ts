@@ -1,7 +1,7 @@
 // Paints shapes on a canvas.
 
 import type { Camera } from '../model/camera.ts';
-import { lineWidthOf, upright } from '../model/geometry.ts';
+import { lineWidthOf, pointsOf, upright } from '../model/geometry.ts';
 import type { Body, Shape } from '../model/shape.ts';
 import type { Images } from './images.ts';
 import {
@@ -17,7 +17,9 @@ import {
 
 const FONT = `${FONT_PIXELS}px ${FONT_FAMILY}`;
 /** A shape that is smaller on the screen is painted as a dot. */
-const DOT_PIXELS = 3;
+const DOT_PIXELS = 4;
+/** A stroke that is thinner on the screen is painted as a plain line, which takes far less time than its outline. */
+const HAIRLINE_PIXELS = 0.75;
 
 /** By body, which a shape keeps while it is moved. */
 const penPaths = new WeakMap<Body, { readonly size: string; readonly path: Path2D }>();
@@ -77,16 +79,37 @@ export function paint(context: CanvasRenderingContext2D, shape: Shape, zoom: num
     else context.drawImage(image, ...upright(box));
   } else {
     context.translate(box[0], box[1]);
-    if (body.kind === 'pen') context.fill(penPathOf(shape));
-    else paintLine(context, shape, color);
+    context.strokeStyle = color;
+    context.lineWidth = lineWidthOf(shape);
+    if (body.kind !== 'pen') paintLine(context, shape);
+    else if (context.lineWidth * zoom >= HAIRLINE_PIXELS) context.fill(penPathOf(shape));
+    else paintHairline(context, shape, body.steps, zoom);
   }
   context.restore();
 }
 
-function paintLine(context: CanvasRenderingContext2D, shape: Shape, color: string): void {
+/** Leaves out the points that are less than a pixel from the one before. */
+function paintHairline(
+  context: CanvasRenderingContext2D,
+  { box }: Shape,
+  steps: readonly number[],
+  zoom: number,
+): void {
+  const points = pointsOf(steps, box[2], box[3]);
+  let last = points[0] ?? [0, 0];
+  context.beginPath();
+  context.moveTo(...last);
+  for (const point of points) {
+    const isNear = (Math.abs(point[0] - last[0]) + Math.abs(point[1] - last[1])) * zoom < 1;
+    if (isNear && point !== points.at(-1)) continue;
+    context.lineTo(...point);
+    last = point;
+  }
+  context.stroke();
+}
+
+function paintLine(context: CanvasRenderingContext2D, shape: Shape): void {
   const path = new Path2D(pathOf(shape));
-  context.strokeStyle = color;
-  context.lineWidth = lineWidthOf(shape);
   context.stroke(path);
   context.globalAlpha = FILL_OPACITY;
   if (isFilled(shape)) context.fill(path);
