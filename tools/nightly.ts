@@ -23,7 +23,7 @@ const failed = await runInTurn(
       'places',
     ],
     ['npm', 'test', '--', 'bench/'],
-    ['npm', 'run', 'e2e', '--', 'broadcast', 'call', 'nat'],
+    ['npm', 'run', 'e2e', '--', 'broadcast', 'call', 'nearby', 'nat'],
     ['npm', 'run', 'e2e', '--', 'deploy', 'machines', 'machine-faults'],
   ],
   (line) => process.stdout.write(`${line}\n`),

@@ -157,6 +157,7 @@ const FOLDER_RULES: readonly FolderRule[] = [
       '@rockpool/stun',
       '@rockpool/client-core',
       '@napi-rs/keyring',
+      'bonjour-service',
       'node-datachannel',
       'ws',
     ],

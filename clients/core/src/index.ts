@@ -130,6 +130,7 @@ export type {
   SocketEvents,
   SocketPort,
   StorePort,
+  TransferLimitPort,
   TurnServer,
 } from './ports.ts';
 export { numberedFileName, safeFileName } from './safe-file-name.ts';

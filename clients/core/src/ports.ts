@@ -161,6 +161,17 @@ export interface NetworkPort {
   measure(stunUrls: readonly string[]): Promise<NetworkMeasurement>;
 }
 
+/** How fast and when the content of files may move. */
+export interface TransferLimitPort {
+  readonly isPaused: boolean;
+  /** Counts these bytes if they may move now. After false, `watch` tells when to try again. */
+  take(direction: 'up' | 'down', bytes: number): boolean;
+  /** Counts these bytes. Unless they may move now, returns a promise that resolves when they may. */
+  turn(direction: 'up' | 'down', bytes: number): Promise<void> | undefined;
+  /** Calls `onReady` when something that was held back may move. The returned function unsubscribes. */
+  watch(onReady: () => void): () => void;
+}
+
 /** A durable key-value store. Keys are ASCII and sort bytewise. */
 export interface StorePort {
   get(key: string): Promise<Bytes | undefined>;
@@ -273,6 +284,8 @@ export interface Platform {
   /** Browsers have none. */
   readonly direct?: DirectPort;
   readonly network: NetworkPort;
+  /** Browsers have none. */
+  readonly transferLimits?: TransferLimitPort;
   readonly store: StorePort;
   readonly blobs: BlobPort;
   readonly keys: DeviceKeyPort;

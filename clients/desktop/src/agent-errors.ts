@@ -209,6 +209,33 @@ export const AGENT_ERRORS = {
     'The server delivers no web client.',
     'Open the address in a browser, and try again when it works there.',
   ),
+  NEARBY_NOBODY: entry(
+    'That receiver was not found on this network.',
+    'Run `rockpool nearby receive` there. If the network blocks discovery, name it as --to ADDRESS:PORT.',
+  ),
+  NEARBY_SEVERAL: entry('Several machines receive here.', 'Choose one with --to.'),
+  NEARBY_UNREACHABLE: entry(
+    'The receiver does not answer.',
+    'Check that it still waits, and that its firewall allows that port.',
+  ),
+  NEARBY_PORT: entry('This machine cannot receive there.', 'Choose another address or port.'),
+  NEARBY_OWN_ONLY: entry(
+    'That machine takes files only from the devices of its own person.',
+    'If it is yours, start `rockpool agent` here. If not, ask for `rockpool nearby receive` there.',
+  ),
+  NEARBY_BUSY: entry('The receiver is busy with somebody else.', 'Try again in a moment.'),
+  NEARBY_DECLINED: entry(
+    'One of you has said no, so nothing was handed over.',
+    'If the digits differed, somebody else on this network has answered: choose the receiver by its address.',
+  ),
+  NEARBY_NOT_SAVED: entry(
+    'The receiver could not save it.',
+    'Its disk may be full. Look at what it says, and send again.',
+  ),
+  NEARBY_BROKEN: entry(
+    'The connection to the other machine has ended.',
+    'Send again what is missing; no part of a file was kept.',
+  ),
   TIME_OVER: entry('The time of --timeout is over.', 'Give the command more time if it needs it.'),
 } as const satisfies Readonly<Record<string, AgentErrorEntry>>;
 

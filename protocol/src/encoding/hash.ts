@@ -21,6 +21,7 @@ export type SignTag =
   | 'packet'
   | 'ticket'
   | 'admit'
+  | 'nearby'
   | 'notify';
 export type HashTag =
   | 'link'

@@ -1,7 +1,7 @@
 // Exchanges blocks with the connected devices: who has which, downloads, and uploads. A device can download only files offered
 // in the pool of its connection. A pool may also be a smaller audience (audience.ts).
 
-import { type Bytes, blockLength, type ChannelFrame } from '@rockpool/protocol';
+import type { Bytes, ChannelFrame } from '@rockpool/protocol';
 import { FILES_SOUGHT_MAX, UNREADABLE_PAUSE_MS } from '../limits.ts';
 import type { FileConnection, Peer } from '../mesh/peer.ts';
 import { TransferActivity } from './activity.ts';
@@ -14,14 +14,16 @@ import { type FileState, partialBlocksOf } from './file-state.ts';
 import { HandedOut } from './handed-out.ts';
 import { haveFrames, haveNothing, newHaveFrames } from './have-frames.ts';
 import { setNoRoom, tellIfNoRoom } from './missing-room.ts';
+import { PausedFiles } from './paused-files.ts';
 import { ReceivedDrafts, type ReceivedDraftsHost } from './received-drafts.ts';
 import { reportProgress } from './report-progress.ts';
 import { BlockRequests } from './requests.ts';
 import { sampleOf } from './sample-blocks.ts';
 import { FileSeeker } from './seeker.ts';
 import { SentDrafts } from './sent-drafts.ts';
+import { type ServingHost, servedBlock } from './served-block.ts';
 import type { SharedFile } from './shared-file.ts';
-import { type ServedBlock, Upload } from './upload.ts';
+import { Upload } from './upload.ts';
 
 export interface ExchangeHost
   extends Pick<ReceivedDraftsHost, 'accepts' | 'newBlobName'>,
@@ -50,6 +52,8 @@ export class BlockExchange {
   readonly #activity: TransferActivity;
   readonly #handedOut: HandedOut;
   readonly #reuse: BlockReuse;
+  readonly #paused: PausedFiles;
+  readonly #serving: ServingHost;
   readonly #requests: Pick<DownloadHost, 'platform' | 'request' | 'cancel'>;
 
   constructor(host: ExchangeHost) {
@@ -58,6 +62,16 @@ export class BlockExchange {
     this.#registry = host.registry;
     this.#activity = new TransferActivity(platform.clock, host.onChanged);
     this.#handedOut = new HandedOut(platform);
+    this.#serving = {
+      clock: platform.clock,
+      isConnected: (peer) => this.#peers.has(peer),
+      onUnreadable: (fileState) => this.#onUnreadable(fileState),
+      onSent: (fileState) => this.#activity.markActive(fileState),
+    };
+    this.#paused = new PausedFiles(platform.transferLimits, (denied) => {
+      for (const { file } of denied) this.announce(file);
+      for (const peer of this.#peers.keys()) this.onBulkReady(peer);
+    });
     this.#requests = {
       platform,
       request: (peer, block) => this.#peers.get(peer)?.requests.send(block),
@@ -77,14 +91,16 @@ export class BlockExchange {
   stop(): void {
     this.#activity.stop();
     this.#reuse.stop();
+    this.#paused.stop();
     this.receivedDrafts.stop();
     for (const download of this.#downloads.all()) download.stop();
   }
 
   addPeer(peer: Peer): void {
     const hasEnoughDownloads = () => this.#downloads.countFrom(peer) >= FILES_SOUGHT_MAX;
-    const seeker = new FileSeeker(this.#host.platform.clock, peer, hasEnoughDownloads);
-    const requests = new BlockRequests(peer, () => this.#downloads.pumpSoon());
+    const { clock, transferLimits } = this.#host.platform;
+    const seeker = new FileSeeker(clock, peer, hasEnoughDownloads);
+    const requests = new BlockRequests(peer, () => this.#downloads.pumpSoon(), transferLimits);
     this.#peers.set(peer, { uploads: new Map(), seeker, requests });
     seeker.add(this.#registry.sharedWith(peer));
   }
@@ -227,43 +243,20 @@ export class BlockExchange {
     via: FileConnection,
   ): void {
     const fileState = this.#registry.toServe(peer, { root, block });
+    if (this.#paused.denies(peer, root, fileState)) return;
     const instead = fileState && this.#handedOut.take(fileState.file, block, any === 1);
     if (instead !== undefined) {
       via.send({ type: 'proof', transfer, instead });
       return;
     }
-    const upload = uploads.get(via) ?? new Upload(via);
+    const upload = uploads.get(via) ?? new Upload(via, this.#host.platform.transferLimits);
     uploads.set(via, upload);
     upload.request(
       transfer,
       fileState
-        ? this.#toServe(peer, fileState, block)
+        ? servedBlock(this.#serving, peer, fileState, block)
         : this.sentDrafts.toServe(peer, root, block),
     );
-  }
-
-  #toServe(peer: Peer, fileState: FileState, block: number): ServedBlock {
-    const { file } = fileState;
-    if (file.complete) fileState.moved ??= { sinceMs: this.#now(), bytes: 0 };
-    return {
-      read: async () => {
-        const data = await file.readBlock(block);
-        if (data === undefined) this.#onUnreadable(fileState);
-        return data;
-      },
-      proof: () => file.proof(block),
-      onSent: () => {
-        const bytes = blockLength(file.size, block);
-        if (this.#peers.has(peer)) partialBlocksOf(peer, fileState)?.set(block);
-        fileState.bytesSent += bytes;
-        fileState.sentSpeed.add(bytes);
-        if (file.complete && fileState.moved !== undefined) fileState.moved.bytes += bytes;
-        // For a downloaded file, `users` contains only the people who sent it, not later recipients.
-        if (file.complete && !file.wanted) file.users.add(peer.user);
-        file.countPath(peer, bytes);
-        this.#activity.markActive(fileState);
-      },
-    };
   }
 
   #onHave(peer: Peer, fileState: FileState, frame: Extract<ChannelFrame, { type: 'have' }>): void {

@@ -1,8 +1,9 @@
 // Open block requests to one device, on all connections to it. The reply is a proof and the content.
 
-import { type Bytes, type ChannelFrame, decodeBlockFrame } from '@rockpool/protocol';
+import { type Bytes, blockLength, type ChannelFrame, decodeBlockFrame } from '@rockpool/protocol';
 import { EXTRA_BLOCKS_MIN, REQUESTS_PER_PEER_MAX } from '../limits.ts';
 import type { FileConnection, Peer } from '../mesh/peer.ts';
+import type { TransferLimitPort } from '../ports.ts';
 import type { BlockRequest } from './download.ts';
 
 export class BlockRequests {
@@ -12,10 +13,12 @@ export class BlockRequests {
     number,
     { readonly request: BlockRequest; readonly via: FileConnection }
   >();
+  readonly #limits: TransferLimitPort | undefined;
   #next = 0;
 
   /** `onEnded` is called when the device can be asked for another block. */
-  constructor(peer: Peer, onEnded: () => void) {
+  constructor(peer: Peer, onEnded: () => void, limits?: TransferLimitPort) {
+    this.#limits = limits;
     this.#peer = peer;
     this.#onEnded = onEnded;
   }
@@ -24,8 +27,9 @@ export class BlockRequests {
   send(request: BlockRequest): number | undefined {
     if (this.#open.size >= REQUESTS_PER_PEER_MAX) return undefined;
     const transfer = this.#next;
-    const { root, blocks, held } = request.download.file;
+    const { root, blocks, held, size } = request.download.file;
     const { block, isAnyWelcome } = request;
+    if (this.#limits?.take('down', blockLength(size, block)) === false) return undefined;
     const via = this.#leastBusy();
     const any = isAnyWelcome && this.#peer.level > 1 ? { any: 1 as const } : {};
     if (!via.send({ type: 'request', transfer, root, block, ...any })) return undefined;

@@ -10,6 +10,7 @@ import {
 import { freeBuffer } from '../free-buffer.ts';
 import { BULK_BUFFER_HIGH_BYTES, READ_AHEAD_BLOCKS, REQUESTS_SERVED_MAX } from '../limits.ts';
 import type { FileConnection } from '../mesh/peer.ts';
+import type { TransferLimitPort } from '../ports.ts';
 
 /** A block that a device may get. If `read` or `proof` fails or has no result, the request is refused. */
 export interface ServedBlock {
@@ -29,10 +30,12 @@ export class Upload {
   readonly #connection: FileConnection;
   /** Reused for every frame, because a channel copies what it sends. */
   readonly #frame = new Uint8Array(BLOCK_FRAME_BYTES_MAX);
+  readonly #limits: TransferLimitPort | undefined;
   #jobs: Job[] = [];
   #running = false;
 
-  constructor(connection: FileConnection) {
+  constructor(connection: FileConnection, limits?: TransferLimitPort) {
+    this.#limits = limits;
     this.#connection = connection;
   }
 
@@ -81,6 +84,9 @@ export class Upload {
     if (!this.#connection.send({ type: 'proof', transfer, hashes })) return;
     for (let offset = 0; offset < data.length; offset += BLOCK_FRAME_PAYLOAD_BYTES) {
       const payload = data.subarray(offset, offset + BLOCK_FRAME_PAYLOAD_BYTES);
+      // For each frame, so that no device that waits for its turn takes this one for silent.
+      const turn = this.#limits?.turn('up', payload.length);
+      if (turn !== undefined) await turn;
       const frame = encodeBlockFrame({ transfer, offset, payload }, this.#frame);
       if (!this.#connection.sendBulk(frame)) return;
     }

@@ -4,6 +4,8 @@ import type { BlobPort, ClientView, Clock, Rockpool } from '@rockpool/client-cor
 import { AgentError } from '../agent-errors.ts';
 import type { Caller, RequestHandler } from '../control/control-server.ts';
 import type { ArchiveRequest, Request } from '../control/messages.ts';
+import type { TransferLimits } from '../limits/transfer-limits.ts';
+import type { OwnReceiver } from '../nearby/own-receiver.ts';
 import { Archives, isArchiveRequest } from './archives.ts';
 import { answerAboutBroadcast, isBroadcastRequest } from './broadcast-requests.ts';
 import { answerChange, unwrap } from './change-requests.ts';
@@ -27,6 +29,8 @@ export interface RequestContext {
   readonly limits: FileLimits;
   readonly blobs: BlobPort;
   readonly clock: Clock;
+  readonly transferLimits: TransferLimits;
+  readonly nearby: OwnReceiver;
 }
 
 export function handleRequests(context: RequestContext): RequestHandler {
@@ -58,6 +62,14 @@ async function answer(
   switch (request.op) {
     case 'pools':
       return poolSummaries(view);
+    case 'limits':
+      if (Object.keys(request.changes).length > 0)
+        await context.transferLimits.change(request.changes);
+      return context.transferLimits.summary();
+    case 'nearby':
+    case 'nearbyProve':
+    case 'nearbyCheck':
+      return context.nearby.answer(request);
     case 'check':
       return unwrap(await rockpool.checkConnection());
     case 'pool': {

@@ -14,6 +14,8 @@ import {
 import { AgentError } from '../agent-errors.ts';
 import { type AgentMode, storeBytes } from '../always-on-settings.ts';
 import { startControlServer } from '../control/control-server.ts';
+import { TransferLimits } from '../limits/transfer-limits.ts';
+import { type NearbyNews, OwnReceiver } from '../nearby/own-receiver.ts';
 import { FileLimits } from './file-limits.ts';
 import { handleRequests } from './handle-requests.ts';
 import { linkDevice } from './link-device.ts';
@@ -40,6 +42,7 @@ export interface AgentScreen {
   /** A device that is online cannot be reached, or can be reached again. */
   trouble(news: TroubleNews): void;
   report?(news: ReportNews): void;
+  nearby?(news: NearbyNews): void;
   /** Called first, if the agent is always on or has a disk limit. */
   mode?(mode: AgentMode): void;
   alwaysOn?(news: AlwaysOnNews): void;
@@ -60,8 +63,12 @@ export interface RunAgentOptions {
 
 /** Resolves after `stop` has aborted and the agent has stopped. Rejects with an error that failureOf() knows. */
 export async function runAgent(options: RunAgentOptions): Promise<void> {
-  const { platform, dataDirectory, hideAddress, stop } = options;
+  const { dataDirectory, hideAddress, screen, stop } = options;
+  const transferLimits = await TransferLimits.load(options.platform);
+  // Not a copy of the platform, because `arrivalFragment` changes.
+  const platform = Object.assign(options.platform, { transferLimits });
   const rockpool = startEngine(options);
+  const nearby = new OwnReceiver(platform, rockpool, (news) => screen.nearby?.(news));
   try {
     // Before the engine connects to other devices.
     if (hideAddress !== undefined) await saveHideAddress(rockpool, hideAddress);
@@ -70,11 +77,11 @@ export async function runAgent(options: RunAgentOptions): Promise<void> {
     const limits = new FileLimits(rockpool);
     const control = await startControlServer(
       dataDirectory,
-      handleRequests({ rockpool, saved, limits, blobs: platform.blobs, clock: platform.clock }),
+      handleRequests({ ...platform, rockpool, saved, limits, nearby }),
     );
     try {
       const sinceMs = await signIn(rockpool, options);
-      await limits.load();
+      await Promise.all([limits.load(), nearby.load()]);
       await showNews(rockpool, { sinceMs, limits, lost }, options);
     } finally {
       await control.close();
@@ -82,7 +89,8 @@ export async function runAgent(options: RunAgentOptions): Promise<void> {
   } catch (error) {
     if (!stop.aborted) throw error;
   } finally {
-    await rockpool.stop();
+    transferLimits.stop();
+    await Promise.all([nearby.stop(), rockpool.stop()]);
   }
 }
 

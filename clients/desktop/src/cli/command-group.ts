@@ -6,8 +6,10 @@ import { devicesCommand } from './devices-command.ts';
 import { doctorCommand } from './doctor-command.ts';
 import { exportCommand } from './export-command.ts';
 import { importCommand } from './import-command.ts';
+import { limitsCommand } from './limits-command.ts';
 import { editCommand, reactCommand, replyCommand, retractCommand } from './message-commands.ts';
 import { messagesCommand } from './messages-command.ts';
+import { nearbyCommand } from './nearby-command.ts';
 import { poolsCommand } from './pools-command.ts';
 import { relayingCommand } from './relaying-command.ts';
 import { sayCommand } from './say-command.ts';
@@ -26,6 +28,8 @@ export const deviceCommands: CommandGroup = {
     editCommand,
     retractCommand,
     ...transferCommands.commands,
+    nearbyCommand,
+    limitsCommand,
     exportCommand,
     importCommand,
     relayingCommand,

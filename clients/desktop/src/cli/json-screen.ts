@@ -17,6 +17,7 @@ import type { FileWithoutRoom } from '../agent/report-missing-room.ts';
 import type { TroubleNews } from '../agent/report-troubles.ts';
 import type { AgentScreen } from '../agent/run-agent.ts';
 import type { AgentMode } from '../always-on-settings.ts';
+import type { NearbyNews } from '../nearby/own-receiver.ts';
 import { jsonLine } from '../plain-text.ts';
 import type { InputLines } from './input-lines.ts';
 
@@ -98,6 +99,10 @@ export class JsonScreen implements AgentScreen {
 
   report({ pool, report }: ReportNews): void {
     this.#write({ event: 'report', pool, ...report });
+  }
+
+  nearby(news: NearbyNews): void {
+    this.#write({ event: 'nearby', ...news });
   }
 
   trouble({ pool, person, device, trouble }: TroubleNews): void {

@@ -6,6 +6,7 @@ import type { AgentProgress, ReadyFile } from '../control/messages.ts';
 import { plainLine } from '../plain-text.ts';
 import { removeLeftovers } from '../saving/temporary-files.ts';
 import { FileSaver } from './file-saver.ts';
+import { tellOfPause } from './limits-command.ts';
 import { LiveLine } from './live-line.ts';
 import {
   AGENT_OPTIONS,
@@ -50,6 +51,7 @@ export const receiveCommand: Subcommand = {
     const explained = new Set<string>();
     const receive = async (task: AgentTask) => {
       const source = await sourceOf(task.agent, from);
+      await tellOfPause(task.agent, (text) => line.printMessage(text));
       await removeLeftovers(into);
       saver = new FileSaver(task, line, into, json === true);
       const onProgress = (progress: AgentProgress) => {

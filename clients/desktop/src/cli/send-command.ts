@@ -3,6 +3,7 @@
 import { type CommandContext, readArguments, type Subcommand, UsageError } from '@rockpool/cli';
 import { findFilesToSend } from '../sending/file-to-send.ts';
 import { FileSender } from './file-sender.ts';
+import { tellOfPause } from './limits-command.ts';
 import { unfinishedMessage } from './send-messages.ts';
 import {
   AGENT_OPTIONS,
@@ -36,6 +37,7 @@ export const sendCommand: Subcommand = {
     let sender: FileSender | undefined;
     const send = async ({ agent, signal }: AgentTask) => {
       const pool = await recipientOf(agent, to);
+      await tellOfPause(agent, context.terminal.error);
       // Checks all files first, so that one wrong path does not leave only some files offered.
       const items = await findFilesToSend(paths, { ...context, signal });
       sender = new FileSender(context.terminal, agent, pool, { ...options, isInPlace });

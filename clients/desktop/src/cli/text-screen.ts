@@ -21,6 +21,7 @@ import type { FileWithoutRoom } from '../agent/report-missing-room.ts';
 import type { TroubleNews } from '../agent/report-troubles.ts';
 import type { AgentScreen } from '../agent/run-agent.ts';
 import type { AgentMode } from '../always-on-settings.ts';
+import type { NearbyNews } from '../nearby/own-receiver.ts';
 import { plainLine } from '../plain-text.ts';
 import { firstSyncInWords, modeInWords, newsInWords } from './always-on-words.ts';
 import { codeLines, spaced } from './code-lines.ts';
@@ -173,6 +174,12 @@ export class TextScreen implements AgentScreen {
 
   report({ pool, report }: ReportNews): void {
     this.#line.printMessage(faultInWords(pool, report));
+  }
+
+  nearby(news: NearbyNews): void {
+    const what =
+      'path' in news ? `has sent ${news.path}` : `could not send: ${news.failure.message}`;
+    this.#line.printMessage(plainLine(`Nearby  ${news.from} ${what}`));
   }
 
   trouble({ pool, person, device, trouble }: TroubleNews): void {

@@ -46,10 +46,31 @@ export interface AgentTask {
 }
 
 /** Resolves to the exit code. `unfinished` returns the message to print if the command is interrupted. */
-export async function withAgent(
-  { env, terminal, stopped }: CommandContext,
+export function withAgent(
+  context: CommandContext,
   options: AgentOptions,
   run: (task: AgentTask) => Promise<void>,
+  unfinished?: () => string,
+): Promise<number> {
+  const connectAndRun = async (signal: AbortSignal) => {
+    const directory = await accountDirectory(options, context.env);
+    const agent = await AgentConnection.open(directory);
+    try {
+      signal.addEventListener('abort', () => agent.close());
+      if (signal.aborted) agent.close();
+      await run({ agent, server: await savedServer(directory), signal });
+    } finally {
+      agent.close();
+    }
+  };
+  return withExitCode(context, options, connectAndRun, unfinished);
+}
+
+/** The same for a command that needs no agent. */
+export async function withExitCode(
+  { terminal, stopped }: CommandContext,
+  options: AgentOptions,
+  run: (signal: AbortSignal) => Promise<void>,
   unfinished: () => string = () => '',
 ): Promise<number> {
   const seconds = options.timeout === undefined ? undefined : readSeconds(options.timeout);
@@ -61,15 +82,8 @@ export async function withAgent(
   };
   void stopped.then(() => abort('interrupted'));
   const timer = seconds && setTimeout(() => abort('timeOver'), seconds * 1000);
-  let agent: AgentConnection | undefined;
   try {
-    const directory = await accountDirectory(options, env);
-    agent = await AgentConnection.open(directory);
-    const close = () => agent?.close();
-    controller.signal.addEventListener('abort', close);
-    if (controller.signal.aborted) close();
-    const server = await savedServer(directory);
-    await run({ agent, server, signal: controller.signal });
+    await run(controller.signal);
     return EXIT.done;
   } catch (error) {
     if (abortReason === 'interrupted') {
@@ -86,7 +100,6 @@ export async function withAgent(
     return NO_AGENT.includes(failure.code) ? EXIT.noAgent : EXIT.failed;
   } finally {
     clearTimeout(timer);
-    agent?.close();
   }
 }
 

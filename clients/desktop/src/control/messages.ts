@@ -5,8 +5,10 @@ import type { Delivery, DeviceView, OpenInviteView } from '@rockpool/client-core
 import { MESSAGE_TEXT_BYTES_MAX } from '@rockpool/protocol';
 import { AgentError } from '../agent-errors.ts';
 import type { Failure } from '../failure.ts';
+import type { LimitSettings } from '../limits/limit-settings.ts';
 import type { BroadcastRequest } from './broadcast-messages.ts';
 import type { FileRequest } from './file-messages.ts';
+import type { NearbyRequest } from './nearby-messages.ts';
 import type { Connection, ReportSummary } from './reaching-messages.ts';
 
 export const CONTROL_SOCKET = 'agent.sock';
@@ -213,6 +215,9 @@ export type OfferRequest = Addressing & {
 export type Request =
   | OfferRequest
   | BroadcastRequest
+  | NearbyRequest
+  /** Returns a LimitsSummary. */
+  | { readonly op: 'limits'; readonly changes: Partial<LimitSettings> }
   | FileRequest
   | ArchiveRequest
   | MessageRequest

@@ -9,6 +9,7 @@ import {
   MESSAGE_TEXT_BYTES_MAX,
   POOL_NAME_BYTES_MAX,
 } from '@rockpool/protocol';
+import { limitsShape, NO_LIMITS } from '../limits/limit-settings.ts';
 import { RECORD_BYTES_MAX } from '../originals/original.ts';
 import { FILE_ACTIONS, FILE_LISTS } from './file-messages.ts';
 import { SLICE_BYTES_MAX } from './frames.ts';
@@ -153,6 +154,12 @@ const REQUESTS: Readonly<
   broadcastNews: {},
   broadcastAdmit: { device: id, isAdmitted: isBoolean },
   broadcastEnd: {},
+  limits: {
+    changes: (value) => !!fieldsOf(value) && !limitsShape({ ...NO_LIMITS, ...fieldsOf(value) }),
+  },
+  nearby: { 'directory?': (value) => value === null || textUpTo(SAVED_PATH_CHARACTERS_MAX)(value) },
+  nearbyProve: { challenge: id },
+  nearbyCheck: { challenge: id, proof: textUpTo(PATH_CHARACTERS_MAX) },
   export: {},
   exportFile: {},
   exportSlice: {},

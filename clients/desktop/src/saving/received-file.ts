@@ -36,6 +36,19 @@ export async function withReceivedFile<T>(
   }
 }
 
+export async function withLocalFile<T>(
+  path: string,
+  name: string,
+  use: (file: ReceivedFile) => Promise<T>,
+): Promise<T> {
+  const handle = await open(path);
+  try {
+    return await use({ name, size: (await handle.stat()).size, path, read: readerOf(handle) });
+  } finally {
+    await handle.close();
+  }
+}
+
 function readerOf(handle: FileHandle): ReceivedFile['read'] {
   const shared = new Uint8Array(SLICE_BYTES_MAX);
   return async (offset, length) => {

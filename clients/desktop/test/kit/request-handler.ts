@@ -1,14 +1,20 @@
-import type { Clock, Platform, Rockpool } from '@rockpool/client-core';
+import type { Clock, Rockpool } from '@rockpool/client-core';
+import type { TestDevice } from '@rockpool/client-core/testing';
 import { FileLimits } from '../../src/agent/file-limits.ts';
 import { handleRequests } from '../../src/agent/handle-requests.ts';
 import { SavedFiles } from '../../src/agent/saved-files.ts';
+import { TransferLimits } from '../../src/limits/transfer-limits.ts';
+import { OwnReceiver } from '../../src/nearby/own-receiver.ts';
 
 /** Handles the requests of commands with this engine, as an agent does. */
-export async function handlerOf(
-  rockpool: Rockpool,
-  { store, blobs }: Pick<Platform, 'store' | 'blobs'>,
-  clock: Clock,
-) {
-  const saved = await SavedFiles.load(store);
-  return handleRequests({ rockpool, saved, limits: new FileLimits(rockpool), blobs, clock });
+export async function handlerOf(rockpool: Rockpool, place: TestDevice, clock: Clock) {
+  // Its own store and blobs, for which virtual time does not wait.
+  const platform = { ...place.platform(), store: place.store, blobs: place.blobs };
+  return handleRequests({
+    ...{ rockpool, blobs: platform.blobs, clock },
+    saved: await SavedFiles.load(platform.store),
+    limits: new FileLimits(rockpool),
+    transferLimits: await TransferLimits.load(platform),
+    nearby: new OwnReceiver(platform, rockpool, () => {}),
+  });
 }

@@ -1,0 +1,66 @@
+// `rockpool nearby receive`.
+
+import { type CommandContext, UsageError } from '@rockpool/cli';
+import { bytesInWords, countInWords } from '@rockpool/client-core';
+import { failureOf } from '../failure.ts';
+import { advertise } from '../nearby/discovery.ts';
+import { type Offer, type Receiving, startReceiver } from '../nearby/receiver.ts';
+import { plainLine, plainLines, truncate } from '../plain-text.ts';
+import { type NearbyOptions, NearbyTask, parseAddress, spacedDigits } from './nearby-task.ts';
+
+const NAME_COLUMNS_MAX = 80;
+
+export function receive(context: CommandContext, options: NearbyOptions): Promise<number> {
+  const at = options.listen === undefined ? undefined : parseAddress(options.listen);
+  if (options.listen !== undefined && at === undefined)
+    throw new UsageError('--listen takes an address and a port, such as 0.0.0.0:4000');
+  return NearbyTask.run(context, options, async (task) => {
+    const [self, done] = [await task.self(), Promise.withResolvers<void>()];
+    task.signal.throwIfAborted();
+    task.signal.addEventListener('abort', () => done.reject(task.signal.reason));
+    const { port, close } = await startReceiver({
+      ...{ self, directory: options.into ?? '.', host: at?.address, port: at?.port },
+      ...reports(task),
+      onEnd(from, error) {
+        const failure = failureOf(error);
+        // Somebody who was turned away must not end the wait for the right one.
+        const goesOn = options.follow || failure?.code === 'NEARBY_DECLINED';
+        if (error === undefined) return options.follow ? undefined : done.resolve();
+        if (failure === undefined || !goesOn) return done.reject(error);
+        const words = `${from.name}: ${failure.message} Waiting for the next sender.`;
+        task.tell({ event: 'ended', from: from.name, ...failure }, words);
+      },
+    });
+    const withdraw = at ? undefined : advertise({ name: self.name, port, isOpen: true });
+    const words = `Waiting as ${self.name}, on port ${port}. On the other machine, run: rockpool nearby send FILE`;
+    task.tell({ event: 'waiting', name: self.name, port }, words);
+    await done.promise.finally(() => Promise.all([withdraw?.(), close()]));
+  });
+}
+
+function reports(task: NearbyTask): Omit<Receiving, 'self' | 'directory' | 'onEnd'> {
+  return {
+    strangers: {
+      onStranger({ name, digits }) {
+        const words = `${name} wants to send something, and should show ${spacedDigits(digits)}.`;
+        task.tell({ event: 'digits', from: name, digits }, words);
+      },
+      confirm({ name }, offer) {
+        task.tell({ event: 'offer', from: name, ...offer }, `They offer ${offerInWords(offer)}.`);
+        return task.confirm('Same digits there, and do you want it?');
+      },
+    },
+    onProgress: task.showProgress,
+    onText: (text, { name: from, isOwn }) =>
+      task.tell({ event: 'text', text, from, isOwn }, plainLines(text, ''), 'result'),
+    onSaved: ({ kind, size }, path, { name: from, isOwn }) =>
+      task.tell({ event: 'saved', kind, size, path, from, isOwn }, plainLine(path), 'result'),
+  };
+}
+
+function offerInWords({ kind, first, count, size }: Offer): string {
+  const what =
+    kind === 'text' ? 'a text' : `the ${kind} ${truncate(plainLine(first), NAME_COLUMNS_MAX)}`;
+  const more = count > 1 ? ` and ${countInWords(count - 1, 'more item', 'more items')}` : '';
+  return `${what}${more}, ${bytesInWords(size)}`;
+}

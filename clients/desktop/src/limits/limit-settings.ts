@@ -1,0 +1,55 @@
+// The person's limits for the transfers of this device, and what follows from them at a given moment.
+
+import { map, oneOf, type ShapeType, tuple, uint } from '@rockpool/protocol';
+
+export const MINUTES_PER_DAY = 24 * 60;
+/** With less, other devices would take a source for silent. */
+export const RATE_MIN = 50_000;
+
+const minute = uint(MINUTES_PER_DAY);
+const flag = oneOf(0, 1);
+
+/** A rate of 0 is no limit. `hours` are minutes after local midnight: the first and the one after the last. */
+export const limitsShape = map({
+  up: uint(),
+  down: uint(),
+  hours: tuple(minute, minute),
+  pauseMetered: flag,
+  pauseBattery: flag,
+});
+export type LimitSettings = ShapeType<typeof limitsShape>;
+
+export const NO_LIMITS: LimitSettings = {
+  up: 0,
+  down: 0,
+  hours: [0, MINUTES_PER_DAY],
+  pauseMetered: 0,
+  pauseBattery: 0,
+};
+
+export type Pause = 'hours' | 'metered' | 'battery';
+
+export interface LimitsSummary extends LimitSettings {
+  readonly pause?: Pause;
+}
+
+export function pauseOf(
+  { hours: [from, until], pauseMetered, pauseBattery }: LimitSettings,
+  now: { readonly minute: number; readonly isMetered: boolean; readonly isBatteryLow: boolean },
+): Pause | undefined {
+  const [isAfter, isBefore] = [now.minute >= from, now.minute < until];
+  if (!(from < until ? isAfter && isBefore : isAfter || isBefore)) return 'hours';
+  if (pauseMetered && now.isMetered) return 'metered';
+  return pauseBattery && now.isBatteryLow ? 'battery' : undefined;
+}
+
+/** Reads `22:00-07:00`, `22-7` or `22.30 – 7`. */
+export function parseHours(typed: string): LimitSettings['hours'] | undefined {
+  const [from, until, ...more] = typed.split(/[-–]/).map((part) => {
+    const [, hour, minutes = '0'] = /^(\d{1,2})(?:[:.]([0-5]\d))?$/.exec(part.trim()) ?? [];
+    return Number(hour) * 60 + Number(minutes);
+  });
+  if (from === undefined || until === undefined || more.length > 0) return undefined;
+  const isValid = from < MINUTES_PER_DAY && until <= MINUTES_PER_DAY && from !== until;
+  return isValid ? [from, until] : undefined;
+}

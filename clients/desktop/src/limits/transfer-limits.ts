@@ -1,0 +1,130 @@
+// Holds the content of files back, as the person's limits say. Messages are never held back.
+
+import type { Platform, TransferLimitPort } from '@rockpool/client-core';
+import { decodeCbor, encodeCbor, map, oneOf } from '@rockpool/protocol';
+import {
+  type LimitSettings,
+  type LimitsSummary,
+  limitsShape,
+  NO_LIMITS,
+  pauseOf,
+} from './limit-settings.ts';
+
+type Direction = 'up' | 'down';
+type Host = Pick<Platform, 'clock' | 'network' | 'store'>;
+
+const ROW = 'agent/limits';
+const ROW_BYTES_MAX = 256;
+const rowShape = map({ v: oneOf(1), limits: limitsShape });
+/** Nothing tells of the end of a pause. */
+const PAUSE_CHECK_MS = 5_000;
+/** Timers fire late, so a lane may catch up on this much. */
+const SLACK_MS = 50;
+
+interface Lane {
+  /** When what has passed so far is paid for at the rate. */
+  freeMs: number;
+  /** In order, so that each connection gets its share. */
+  readonly waiting: { readonly bytes: number; go(): void }[];
+}
+
+export class TransferLimits implements TransferLimitPort {
+  readonly #host: Host;
+  readonly #lanes: Record<Direction, Lane> = {
+    up: { freeMs: 0, waiting: [] },
+    down: { freeMs: 0, waiting: [] },
+  };
+  readonly #watchers = new Set<() => void>();
+  #settings: LimitSettings;
+  #check: { readonly atMs: number; cancel(): void } | undefined;
+  #isStopped = false;
+
+  private constructor(host: Host, settings: LimitSettings) {
+    this.#host = host;
+    this.#settings = settings;
+  }
+
+  static async load(host: Host): Promise<TransferLimits> {
+    const row = await host.store.get(ROW);
+    const decoded = row && decodeCbor(row, rowShape, ROW_BYTES_MAX);
+    return new TransferLimits(host, decoded?.ok ? decoded.value.limits : NO_LIMITS);
+  }
+
+  summary(): LimitsSummary {
+    const { clock, network } = this.#host;
+    const now = new Date(clock.nowMs());
+    const pause = pauseOf(this.#settings, {
+      minute: now.getHours() * 60 + now.getMinutes(),
+      isMetered: network.isMetered?.() === true,
+      isBatteryLow: network.isBatteryLow?.() === true,
+    });
+    return { ...this.#settings, ...(pause && { pause }) };
+  }
+
+  async change(changes: Partial<LimitSettings>): Promise<void> {
+    const limits = { ...this.#settings, ...changes };
+    await this.#host.store.write([[ROW, encodeCbor({ v: 1, limits })]]);
+    this.#settings = limits;
+    for (const lane of Object.values(this.#lanes)) lane.freeMs = 0;
+    this.#checkAfter(0);
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#check?.cancel();
+  }
+
+  get isPaused(): boolean {
+    const isPaused = this.#settings !== NO_LIMITS && this.summary().pause !== undefined;
+    if (isPaused) this.#checkAfter(PAUSE_CHECK_MS);
+    return isPaused;
+  }
+
+  watch(onReady: () => void): () => void {
+    this.#watchers.add(onReady);
+    return () => this.#watchers.delete(onReady);
+  }
+
+  take(direction: Direction, bytes: number): boolean {
+    return this.#lanes[direction].waiting.length === 0 && this.#pass(direction, bytes);
+  }
+
+  turn(direction: Direction, bytes: number): Promise<void> | undefined {
+    if (this.take(direction, bytes)) return undefined;
+    return new Promise((go) => this.#lanes[direction].waiting.push({ bytes, go }));
+  }
+
+  #pass(direction: Direction, bytes: number): boolean {
+    const [lane, rate, nowMs] = [this.#lanes[direction], this.#settings[direction], this.#now()];
+    if (this.isPaused) return false;
+    if (rate === 0) return true;
+    if (lane.freeMs <= nowMs) {
+      lane.freeMs = Math.max(lane.freeMs, nowMs - SLACK_MS) + (1000 * bytes) / rate;
+      return true;
+    }
+    // The clock may have been put back.
+    lane.freeMs = Math.min(lane.freeMs, nowMs + 60_000);
+    this.#checkAfter(lane.freeMs - nowMs);
+    return false;
+  }
+
+  #checkAfter(delayMs: number): void {
+    const atMs = this.#now() + delayMs;
+    if (this.#isStopped || (this.#check !== undefined && this.#check.atMs <= atMs)) return;
+    this.#check?.cancel();
+    const cancel = this.#host.clock.after(Math.ceil(delayMs), () => {
+      this.#check = undefined;
+      if (this.isPaused) return;
+      for (const direction of ['up', 'down'] as const) {
+        const { waiting } = this.#lanes[direction];
+        while (waiting[0] && this.#pass(direction, waiting[0].bytes)) waiting.shift()?.go();
+      }
+      for (const onReady of this.#watchers) onReady();
+    });
+    this.#check = { atMs, cancel };
+  }
+
+  #now(): number {
+    return this.#host.clock.nowMs();
+  }
+}

@@ -1,0 +1,166 @@
+// Listens for programs nearby, and saves what they hand over. The agent uses it for the person's own devices, and
+// `rockpool nearby receive` also for strangers.
+
+import { once } from 'node:events';
+import { rm } from 'node:fs/promises';
+import type { AddressInfo, Socket } from 'node:net';
+import { createServer } from 'node:tls';
+import { FILE_BYTES_MAX, MESSAGE_TEXT_BYTES_MAX } from '@rockpool/protocol';
+import { AgentError } from '../agent-errors.ts';
+import { type ReceivedFile, withLocalFile } from '../saving/received-file.ts';
+import { saveFile } from '../saving/save-file.ts';
+import { unpackOrSave } from '../saving/save-received.ts';
+import { greet, type Other, type Self } from './greeting.ts';
+import type { Item } from './send-nearby.ts';
+import {
+  countField,
+  type Fields,
+  OPEN_KEY,
+  PATIENCE_MS,
+  SILENCE_MS,
+  TLS,
+  textField,
+  Wire,
+} from './wire.ts';
+
+const CONNECTIONS_MAX = 16;
+const ITEMS_MAX = 100_000;
+const NAME_CHARACTERS_MAX = 4096;
+const KINDS = ['file', 'folder', 'text'] as const;
+
+export interface Offer {
+  readonly count: number;
+  readonly size: number;
+  readonly first: string;
+  readonly kind: Item['kind'];
+}
+
+export interface Receiving {
+  readonly self: Self;
+  readonly directory: string;
+  /** Where to listen. Default: a free port on all addresses. */
+  readonly port?: number | undefined;
+  readonly host?: string | undefined;
+  /** Without it, only the person's own devices are served. One stranger at a time is asked about. */
+  readonly strangers?: {
+    onStranger(other: Other): void;
+    confirm(other: Other, offer: Offer): Promise<boolean>;
+  };
+  /** Without it, a text is saved as a file. */
+  onText?(text: string, from: Other): void;
+  onProgress?(item: Item, bytes: number): void;
+  onSaved(item: Item, path: string, from: Other): void;
+  /** A sender that had greeted is done, or has failed with this error. */
+  onEnd(from: Other, error?: unknown): void;
+}
+
+export async function startReceiver(receiving: Receiving) {
+  const sockets = new Set<Socket>();
+  const running = new Set<Promise<void>>();
+  const shared = { hasStranger: false };
+  const server = createServer({
+    ...TLS,
+    pskCallback: () => OPEN_KEY,
+    handshakeTimeout: SILENCE_MS,
+  });
+  server.maxConnections = CONNECTIONS_MAX;
+  server.on('connection', (socket: Socket) => {
+    sockets.add(socket.once('close', () => sockets.delete(socket)));
+  });
+  server.on('tlsClientError', (_error, socket) => socket.destroy());
+  server.on('secureConnection', (socket) => {
+    const served = serve(new Wire(socket), receiving, shared).finally(() => running.delete(served));
+    running.add(served);
+  });
+  const { port = 0, host } = receiving;
+  server.listen({ port, ...(host && { host }) });
+  await once(server, 'listening').catch((cause: unknown) => {
+    throw new AgentError('NEARBY_PORT', `port ${port}`, { cause });
+  });
+  return {
+    port: (server.address() as AddressInfo).port,
+    /** Resolves once incomplete files are removed. */
+    async close() {
+      server.close();
+      for (const socket of sockets) socket.destroy();
+      await Promise.all(running);
+    },
+  };
+}
+
+/** [NEAR-3] Never rejects. */
+async function serve(wire: Wire, receiving: Receiving, shared: { hasStranger: boolean }) {
+  const { strangers } = receiving;
+  const refuse = (reason: string) => wire.send('refusal', { reason }).catch(() => {});
+  const other = await greet(wire, 'receiver', receiving.self)
+    .then((greeted) => wire.receive('ask').then(() => greeted))
+    .catch(() => undefined);
+  if (other === undefined) return wire.abort();
+  if (!other.isOwn && (strangers === undefined || shared.hasStranger)) {
+    await refuse(strangers === undefined ? 'ownOnly' : 'busy');
+    return wire.close();
+  }
+  shared.hasStranger ||= !other.isOwn;
+  let failure: unknown;
+  try {
+    if (!other.isOwn) strangers?.onStranger(other);
+    await wire.send('listening');
+    const offer = offerOf(await wire.receive('offer', PATIENCE_MS));
+    if (!other.isOwn && !(await strangers?.confirm(other, offer)))
+      throw new AgentError('NEARBY_DECLINED');
+    await wire.send('accepted');
+    for (let { count, size } = offer; count > 0; count--)
+      size -= await receiveItem(wire, size, other, receiving);
+  } catch (error) {
+    failure = error;
+    const isDeclined = error instanceof AgentError && error.code === 'NEARBY_DECLINED';
+    await refuse(isDeclined ? 'declined' : 'notSaved');
+  }
+  if (!other.isOwn) shared.hasStranger = false;
+  wire.close();
+  receiving.onEnd(other, failure);
+}
+
+function kindOf(fields: Fields): Item['kind'] {
+  const kind = KINDS.find((it) => it === fields['kind']);
+  if (kind === undefined) throw new AgentError('NEARBY_BROKEN');
+  return kind;
+}
+
+function offerOf(fields: Fields): Offer {
+  return {
+    count: countField(fields, 'count', ITEMS_MAX),
+    size: countField(fields, 'size', Number.MAX_SAFE_INTEGER),
+    first: textField(fields, 'first', NAME_CHARACTERS_MAX),
+    kind: kindOf(fields),
+  };
+}
+
+/** Resolves to its size, which may not exceed what is left of the offer that the person has accepted. */
+async function receiveItem(wire: Wire, bytesLeft: number, from: Other, receiving: Receiving) {
+  const fields = await wire.receive('item');
+  const [kind, name] = [kindOf(fields), textField(fields, 'name', NAME_CHARACTERS_MAX)];
+  const bytesMax = kind === 'text' ? MESSAGE_TEXT_BYTES_MAX : FILE_BYTES_MAX;
+  const item = { kind, name, size: countField(fields, 'size', Math.min(bytesMax, bytesLeft)) };
+  const { directory, onText } = receiving;
+  const read: ReceivedFile['read'] = async (_offset, length) => {
+    const slice = await wire.receiveSlice();
+    if (slice.length !== length) throw new AgentError('NEARBY_BROKEN');
+    return slice;
+  };
+  const options = { directory, onBytes: (bytes: number) => receiving.onProgress?.(item, bytes) };
+  if (kind === 'text' && onText !== undefined) {
+    onText(item.size === 0 ? '' : new TextDecoder().decode(await read(0, item.size)), from);
+  } else if (kind !== 'folder') {
+    receiving.onSaved(item, await saveFile({ ...item, read }, options), from);
+  } else {
+    // Unpacking reads an archive out of order.
+    const archive = await saveFile({ ...item, name: `${name}.tar`, read }, options);
+    const { path } = await withLocalFile(archive, `${name}.tar`, (file) =>
+      unpackOrSave(file, name, { directory }),
+    ).finally(() => rm(archive, { force: true }));
+    receiving.onSaved(item, path, from);
+  }
+  await wire.send('saved');
+  return item.size;
+}

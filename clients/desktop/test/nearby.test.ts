@@ -1,0 +1,173 @@
+// Handing things over nearby, on loopback and without discovery, which the journey `nearby` tries.
+
+import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { connect, createServer } from 'node:tls';
+import { furtherDevice, stopAll, twoInAPool } from '@rockpool/client-core/testing';
+import t, { type Test } from 'tap';
+import { chooseReceiver } from '../src/cli/nearby-send.ts';
+import type { Self } from '../src/nearby/greeting.ts';
+import { ownDevice } from '../src/nearby/own-device.ts';
+import { type Receiving, startReceiver } from '../src/nearby/receiver.ts';
+import { type Sending, sendNearby } from '../src/nearby/send-nearby.ts';
+import { OPEN_KEY, TLS } from '../src/nearby/wire.ts';
+import { runCommand } from '../testing/index.ts';
+
+const address = '127.0.0.1';
+
+async function listen(t: Test, more: Partial<Receiving> = {}) {
+  const directory = t.testdir();
+  const ended = Promise.withResolvers<unknown>();
+  const { port, close } = await startReceiver({
+    ...{ self: { name: 'Ben' }, directory, host: address, onSaved() {} },
+    onEnd: (_from, error) => ended.resolve(error),
+    ...more,
+  });
+  t.teardown(close);
+  return { port, ended: ended.promise, files: () => readdirSync(directory) };
+}
+
+function send(port: number, more: Partial<Sending> = {}) {
+  const item = {
+    kind: 'file',
+    name: '../a.txt',
+    size: 2,
+    read: async () => new Uint8Array(2),
+  } as const;
+  return sendNearby(
+    { address, port },
+    {
+      ...{ self: { name: 'Ada' }, items: [item], signal: new AbortController().signal },
+      ...{ confirm: async () => true, onProgress() {}, onSaved() {}, ...more },
+    },
+  );
+}
+
+const everybody = { onStranger() {}, confirm: async () => true };
+
+/** Passes everything on, with a TLS connection of its own to each side. */
+async function inBetween(t: Test, port: number): Promise<number> {
+  const server = createServer({ ...TLS, pskCallback: () => OPEN_KEY }, (socket) => {
+    const pskCallback = () => ({ psk: OPEN_KEY, identity: 'rockpool' });
+    const onward = connect({
+      ...TLS,
+      host: address,
+      port,
+      pskCallback,
+      checkServerIdentity: () => undefined,
+    });
+    for (const end of [socket, onward]) end.on('error', () => {});
+    socket.pipe(onward).pipe(socket);
+  });
+  await once(server.listen(0, address), 'listening');
+  t.teardown(() => server.close());
+  return (server.address() as AddressInfo).port;
+}
+
+t.test('two commands without an account hand over a text, a file and a folder', async (t) => {
+  const dir = t.testdir({ photos: { 'a b.txt': 'a', empty: {} } });
+  const content = randomBytes(2_500_000);
+  writeFileSync(join(dir, 'big.bin'), content);
+  mkdirSync(join(dir, 'in'));
+  const options = { cwd: dir, env: { ROCKPOOL_AGENT_DATA: join(dir, 'none') }, input: 'y\n' };
+  const waiting = Promise.withResolvers<string>();
+  const receiving = runCommand(['nearby', 'receive', '--into', 'in', '--listen', `${address}:0`], {
+    ...options,
+    onErrors: (errors) => waiting.resolve(/port (\d+)/.exec(errors)?.[1] ?? ''),
+  });
+  const to = ['--to', `${address}:${await waiting.promise}`, '--name', 'Ada'];
+  const sent = await runCommand(
+    ['nearby', 'send', 'big.bin', 'photos', '--text', 'Hi', ...to],
+    options,
+  );
+  const received = await receiving;
+  t.same([sent.code, received.code], [0, 0], sent.errors + received.errors);
+  t.equal(received.out, 'Hi\nin/big.bin\nin/photos\n');
+  t.match(received.errors, /Ada wants to send.*They offer a text and 2 more items, 2.5 MB/s);
+  const digitsIn = (text: string) => /\d{3} \d{3}/.exec(text)?.[0];
+  t.ok(digitsIn(sent.errors) !== undefined && digitsIn(sent.errors) === digitsIn(received.errors));
+  t.ok(readFileSync(join(dir, 'in', 'big.bin')).equals(content));
+  t.same(readdirSync(join(dir, 'in'), { recursive: true }).sort(), [
+    ...['big.bin', 'photos', 'photos/a b.txt', 'photos/empty'],
+  ]);
+});
+
+t.test('[NEAR-3] nothing is saved unless both say yes', async (t) => {
+  let offers = 0;
+  const { port, files } = await listen(t, {
+    strangers: { onStranger() {}, confirm: async () => ++offers > 1 },
+  });
+  await t.rejects(send(port, { confirm: async () => false }), { code: 'NEARBY_DECLINED' });
+  t.equal(offers, 0, 'not even the name of the file has left');
+  await t.rejects(send(port), { code: 'NEARBY_DECLINED' });
+  t.same(files(), []);
+  await send(port);
+  t.match(files(), [/^[^/]*a\.txt$/]);
+});
+
+t.test('[NEAR-1] somebody in between makes the digits differ', async (t) => {
+  const digits: string[] = [];
+  const { port } = await listen(t, {
+    strangers: { ...everybody, onStranger: (other) => digits.push(other.digits) },
+  });
+  await send(await inBetween(t, port), { confirm: async (other) => digits.push(other.digits) > 0 });
+  t.equal(new Set(digits).size, 2);
+});
+
+t.test('[NEAR-2] own devices need no yes; other people and a go-between are refused', async (t) => {
+  const { a, b, placeA } = await twoInAPool();
+  const { client: second } = await furtherDevice(placeA);
+  await a.until('it knows the new device', () => a.view.me?.devices.length === 2);
+  const selfOf = ({ engine, rockpool }: typeof a): Self => {
+    return { name: 'claimed', device: ownDevice(engine.platform, rockpool) };
+  };
+  const { port, files } = await listen(t, { self: selfOf(a) });
+  const confirm = () => Promise.reject(new Error('nobody must be asked'));
+  await send(port, { self: selfOf(second), confirm });
+  t.equal(files().length, 1);
+  await t.rejects(send(port, { self: selfOf(b) }), { code: 'NEARBY_OWN_ONLY' });
+  const passedOn = send(await inBetween(t, port), { self: selfOf(second) });
+  await t.rejects(passedOn, { code: 'NEARBY_OWN_ONLY' });
+  await stopAll(a, b, second);
+});
+
+t.test('a file that changes while it is sent leaves nothing behind', async (t) => {
+  const { port, ended, files } = await listen(t, { strangers: everybody });
+  const read = async (_: number, length: number) => new Uint8Array(length);
+  const item = {
+    kind: 'file',
+    name: 'a',
+    size: 3_000_000,
+    read,
+    isUnchanged: async () => false,
+  } as const;
+  await t.rejects(send(port, { items: [item] }), { code: 'SEND_CHANGED' });
+  t.match(await ended, { code: 'NEARBY_BROKEN' });
+  t.same(files(), []);
+});
+
+t.test('a receiver that cannot save tells the sender at once', async (t) => {
+  const { port } = await listen(t, { strangers: everybody, directory: '/dev/null/none' });
+  const read = async (_: number, length: number) => new Uint8Array(length);
+  const items = [{ kind: 'file', name: 'a', size: 10 ** 12, read } as const];
+  await t.rejects(send(port, { items }), { code: 'NEARBY_NOT_SAVED' });
+});
+
+t.test('[NEAR-4] a receiver is chosen by its name, and equal names need an address', (t) => {
+  const at = (name: string, last: number, isOpen = true) => ({
+    name,
+    address: `192.0.2.${last}`,
+    port: 9,
+    isOpen,
+  });
+  const all = [at('Büro', 1, false), at('Büro', 1), at('Büro 2', 2), at('pi', 3), at('pi', 4)];
+  t.equal(chooseReceiver(all, 'buro'), all[1]);
+  t.equal(chooseReceiver(all.slice(0, 2)), all[1]);
+  for (const typed of ['', 'b', 'pi'])
+    t.throws(() => chooseReceiver(all, typed), { code: 'NEARBY_SEVERAL' });
+  t.throws(() => chooseReceiver(all, 'x'), { code: 'NEARBY_NOBODY' });
+  t.end();
+});
