@@ -21,6 +21,7 @@ const failed = await runInTurn(
       'installed',
       'notifications',
       'places',
+      'window',
     ],
     ['npm', 'test', '--', 'bench/'],
     ['npm', 'run', 'e2e', '--', 'broadcast', 'call', 'nearby', 'nat'],

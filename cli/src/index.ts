@@ -22,3 +22,5 @@ export { qrCode } from './qr-code.ts';
 export { readArguments, readOptions, readPort, readSeconds } from './read-options.ts';
 export { FileTooLongError, readShortFile } from './read-short-file.ts';
 export { type GroupLoader, runCli } from './run-cli.ts';
+export { securityHeaders } from './security-headers.ts';
+export { lastingCommand } from './service/machine.ts';

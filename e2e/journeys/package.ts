@@ -101,6 +101,14 @@ async function useInstallation(
       await desk.sendMessage('from the desk', POOL);
       await ben.reads('from the desk');
     });
+    await test.step('the agent serves its window', async () => {
+      const { out, errors } = await agent.run(['open', '--print']);
+      assert.match(out, /^http:/, errors);
+      const window = await Person.arrive(test.browser, 'window');
+      await window.open(out.trim());
+      await window.reads('from the desk');
+      await window.leave();
+    });
     await test.step('a program with checked types uses the library without native modules', async () => {
       await runProgram(installation, agent.data, directory);
       await ben.reads('noted');

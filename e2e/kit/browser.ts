@@ -159,6 +159,18 @@ const FLAGS = [
   '--disable-sync',
 ];
 
+/** For a Chromium that is not started by Playwright. */
+export function ownFlags(): readonly string[] {
+  const sandbox = process.getuid?.() === 0 ? ['--no-sandbox'] : [];
+  return [
+    '--disable-gpu',
+    '--use-fake-device-for-media-stream',
+    ...sandbox,
+    ...FLAGS,
+    ...SHOWN_ADDRESSES,
+  ];
+}
+
 const SHOWN_ADDRESSES = [
   // WebRTC ignores loopback by default, but a machine without a network has no other address.
   '--allow-loopback-in-peer-connection',

@@ -34,6 +34,7 @@ const CLIENT_SETTINGS = [
   'ROCKPOOL_ALWAYS_ON_FOR_EVERYBODY',
   'ROCKPOOL_AGENT_DISK_LIMIT',
   'ROCKPOOL_AGENT_DIRECT_PORT',
+  'ROCKPOOL_BROWSER',
 ];
 
 /** The content is an empty object if no file is named. */

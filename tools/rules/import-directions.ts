@@ -120,7 +120,7 @@ const FOLDER_RULES: readonly FolderRule[] = [
   {
     path: 'clients/core/src',
     files: ['clients/core/src'],
-    packages: [PROTOCOL, '@hpke/core', '@noble/curves'],
+    packages: [PROTOCOL, '@hpke/core', '@noble/curves', 'cborg'],
     node: false,
   },
   { path: 'clients/core/testing', files: ['clients/core'], packages: 'any', node: true },
@@ -205,7 +205,7 @@ const FOLDER_RULES: readonly FolderRule[] = [
 ];
 
 const OUR_ENTRY =
-  /^@rockpool\/[a-z0-9-]+(\/(testing|suites|cli|transfer|push|conversation|extra|file-link|circuit|limits|live))?$/;
+  /^@rockpool\/[a-z0-9-]+(\/(testing|suites|cli|transfer|push|conversation|extra|file-link|circuit|limits|remote|window|live))?$/;
 
 export const importDirections: Rule = {
   name: 'imports follow the import rules',

@@ -20,6 +20,15 @@ export interface Machine {
   systemctl(args: readonly string[]): string | undefined;
 }
 
+/** npx may delete what it keeps there. */
+export const COPIES_OF_NPX = '/_npx/';
+
+/** The words that start this `rockpool` also after a restart of the machine. Undefined if npx has fetched it. */
+export function lastingCommand(env: Environment): readonly string[] | undefined {
+  const { node, command } = thisMachine(env);
+  return command.includes(COPIES_OF_NPX) ? undefined : [node, command];
+}
+
 export function thisMachine(env: Environment): Machine {
   // Containers may have systemctl without systemd. The directory exists only while systemd runs: sd_booted(3).
   const runsSystemd =

@@ -6,7 +6,7 @@ import { ALWAYS_ON_OPTIONS, alwaysOnVariables } from '../always-on-options.ts';
 import { type CommandContext, type Environment, type Subcommand, UsageError } from '../command.ts';
 import { readArguments } from '../read-options.ts';
 import { shellWord } from '../shell-word.ts';
-import { type Machine, thisMachine } from './machine.ts';
+import { COPIES_OF_NPX, type Machine, thisMachine } from './machine.ts';
 import { type Service, serviceOf, stepsAfterInstall, stepsAfterRemove } from './services.ts';
 import { settingsText, withSettings } from './settings-file.ts';
 import { stateOf, writeUnit } from './unit-file.ts';
@@ -14,8 +14,6 @@ import { unitText } from './units.ts';
 
 /** The unit of a node hides these directories from it. */
 const HIDDEN_FROM_NODE = /^\/(home|root|run\/user|tmp|var\/tmp)\//;
-/** npx may delete what it keeps there. */
-const COPIES_OF_NPX = '/_npx/';
 
 /** `machineOf` is for tests. */
 export function serviceCommand(machineOf = thisMachine): Subcommand {

@@ -205,6 +205,30 @@ export const AGENT_ERRORS = {
     'The export cannot be read.',
     'Name the directory that was exported, and check that you may read it.',
   ),
+  WINDOW_NO_ACCOUNT: entry(
+    'This computer belongs to no account yet.',
+    'Add it to yours with `rockpool agent --server URL`, where URL is the address at which you open Rockpool. Then run `rockpool open` again.',
+  ),
+  WINDOW_NOT_BUILT: entry(
+    'This installation has no web client.',
+    'In a clone, run `npm run build`. Otherwise install Rockpool again.',
+  ),
+  WINDOW_NO_AGENT: entry(
+    'The agent did not start.',
+    'Run `rockpool agent` in a terminal to see why.',
+  ),
+  WINDOW_NO_BROWSER: entry(
+    'No browser opened the window.',
+    'Name one with --browser, or open the address that `rockpool open --print` prints.',
+  ),
+  WINDOW_LINK_UNKNOWN: entry(
+    'This link is neither an invite nor the address of a pool or message.',
+    'Copy the whole link once more, or open it in a browser.',
+  ),
+  WINDOW_NOT_INSTALLED: entry(
+    'Rockpool cannot be added to this desktop.',
+    'Let your system run `rockpool open` by its own means.',
+  ),
   WEB_CLIENT_UNAVAILABLE: entry(
     'The server delivers no web client.',
     'Open the address in a browser, and try again when it works there.',

@@ -48,7 +48,7 @@ export async function openDataDirectory(location: string): Promise<DataDirectory
 
 /** Deletes the data of a device, keys first. Other files in the directory stay. */
 export async function deleteDeviceData(location: string): Promise<void> {
-  for (const name of ['master-key', 'store', 'blobs', 'last-batch', 'agent.json']) {
+  for (const name of ['master-key', 'store', 'blobs', 'last-batch', 'agent.json', 'agent.log']) {
     await rm(join(resolve(location), name), { recursive: true, force: true });
   }
 }

@@ -1,6 +1,7 @@
 import { createRoot } from 'react-dom/client';
 import { Page } from './app/page.tsx';
-import { type PageState, startPage } from './app/start-page.ts';
+import type { PageState } from './app/page-state.ts';
+import { startPage } from './app/start-page.ts';
 import { loadLanguage } from './language/load-language.ts';
 import './ui/tokens.css';
 

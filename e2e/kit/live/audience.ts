@@ -44,7 +44,7 @@ export async function broadcastCounter(source: Person, others: readonly Person[]
     await reader.after(Date.now(), 2);
     viewers.push({ person, reader });
   }
-  await source.page.getByText(`${others.length} listeners`).waitFor();
+  await source.page.getByText(`${others.length} listener`).waitFor();
   return viewers;
 }
 

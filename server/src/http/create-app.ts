@@ -1,12 +1,12 @@
 // Creates the Fastify app of a node, with security headers, errors with codes, and logs without secrets.
 
 import { Writable } from 'node:stream';
+import { securityHeaders } from '@rockpool/cli';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import Fastify, { LogController } from 'fastify';
 import { type Config, pageOrigins } from '../config.ts';
 import { pinoFormat } from '../observability/log-format.ts';
 import { sendError } from './error-answer.ts';
-import { securityHeaders } from './security-headers.ts';
 
 /** Only /notify accepts a body, with a limit of its own. This limits what a client can send before it is refused. */
 const BODY_BYTES_MAX = 1024;

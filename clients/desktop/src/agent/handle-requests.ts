@@ -6,6 +6,7 @@ import type { Caller, RequestHandler } from '../control/control-server.ts';
 import type { ArchiveRequest, Request } from '../control/messages.ts';
 import type { TransferLimits } from '../limits/transfer-limits.ts';
 import type { OwnReceiver } from '../nearby/own-receiver.ts';
+import type { WindowRequests } from '../window/window-requests.ts';
 import { Archives, isArchiveRequest } from './archives.ts';
 import { answerAboutBroadcast, isBroadcastRequest } from './broadcast-requests.ts';
 import { answerChange, unwrap } from './change-requests.ts';
@@ -31,6 +32,7 @@ export interface RequestContext {
   readonly clock: Clock;
   readonly transferLimits: TransferLimits;
   readonly nearby: OwnReceiver;
+  readonly windows: Pick<WindowRequests, 'answer'>;
 }
 
 export function handleRequests(context: RequestContext): RequestHandler {
@@ -70,6 +72,10 @@ async function answer(
     case 'nearbyProve':
     case 'nearbyCheck':
       return context.nearby.answer(request);
+    case 'window':
+    case 'windowOpened':
+    case 'processId':
+      return context.windows.answer(request, caller);
     case 'check':
       return unwrap(await rockpool.checkConnection());
     case 'pool': {

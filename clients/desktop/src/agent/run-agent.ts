@@ -16,6 +16,7 @@ import { type AgentMode, storeBytes } from '../always-on-settings.ts';
 import { startControlServer } from '../control/control-server.ts';
 import { TransferLimits } from '../limits/transfer-limits.ts';
 import { type NearbyNews, OwnReceiver } from '../nearby/own-receiver.ts';
+import { WindowRequests } from '../window/window-requests.ts';
 import { FileLimits } from './file-limits.ts';
 import { handleRequests } from './handle-requests.ts';
 import { linkDevice } from './link-device.ts';
@@ -75,9 +76,10 @@ export async function runAgent(options: RunAgentOptions): Promise<void> {
     const saved = await SavedFiles.load(platform.store);
     const lost = await LostOriginals.load(platform.store);
     const limits = new FileLimits(rockpool);
+    const windows = new WindowRequests(rockpool, platform);
     const control = await startControlServer(
       dataDirectory,
-      handleRequests({ ...platform, rockpool, saved, limits, nearby }),
+      handleRequests({ ...platform, rockpool, saved, limits, nearby, windows }),
     );
     try {
       const sinceMs = await signIn(rockpool, options);
@@ -85,6 +87,7 @@ export async function runAgent(options: RunAgentOptions): Promise<void> {
       await showNews(rockpool, { sinceMs, limits, lost }, options);
     } finally {
       await control.close();
+      await windows.close();
     }
   } catch (error) {
     if (!stop.aborted) throw error;

@@ -1,4 +1,4 @@
-// The `rockpool` commands for running a device without a window.
+// The `rockpool` commands for running a device.
 
 import type { CommandGroup } from '@rockpool/cli';
 import { agentCommand } from './agent-command.ts';
@@ -10,6 +10,7 @@ import { limitsCommand } from './limits-command.ts';
 import { editCommand, reactCommand, replyCommand, retractCommand } from './message-commands.ts';
 import { messagesCommand } from './messages-command.ts';
 import { nearbyCommand } from './nearby-command.ts';
+import { openCommand } from './open-command.ts';
 import { poolsCommand } from './pools-command.ts';
 import { relayingCommand } from './relaying-command.ts';
 import { sayCommand } from './say-command.ts';
@@ -19,6 +20,7 @@ export const deviceCommands: CommandGroup = {
   title: 'A device of yours:',
   commands: [
     agentCommand,
+    openCommand,
     devicesCommand,
     poolsCommand,
     messagesCommand,

@@ -1,7 +1,7 @@
-// Gets the passphrase that protects this device's keys without a keyring: from a file or the terminal.
+// Gets the passphrase that protects this device's keys without a keyring: from a file, from standard input (the file `-`),
+// or from the terminal.
 
 import { createReadStream } from 'node:fs';
-import { buffer } from 'node:stream/consumers';
 import type { CommandContext } from '@rockpool/cli';
 import type { PassphrasePort } from '../adapters/master-key.ts';
 import { hasValidLength } from '../adapters/passphrase-seal.ts';
@@ -13,6 +13,7 @@ export function passphrasesOf({ env, terminal }: CommandContext): PassphrasePort
   return {
     async ask(purpose) {
       const file = env['ROCKPOOL_PASSPHRASE_FILE'];
+      if (file === '-') return fromFile(file, terminal.input);
       if (file !== undefined && file !== '') return fromFile(file);
       return purpose === 'unlock'
         ? terminal.askSecret?.('Passphrase of this device: ')
@@ -21,10 +22,10 @@ export function passphrasesOf({ env, terminal }: CommandContext): PassphrasePort
   };
 }
 
-async function fromFile(path: string): Promise<string> {
+async function fromFile(path: string, input?: AsyncIterable<Uint8Array>): Promise<string> {
   try {
     // A stream, because the file may be a pipe from a program that first asks a person.
-    const bytes = await buffer(createReadStream(path, { end: FILE_BYTES_MAX }));
+    const bytes = await firstBytes(input ?? createReadStream(path, { end: FILE_BYTES_MAX }));
     // TextDecoder removes the byte order mark that some editors add.
     const text = new TextDecoder().decode(bytes);
     if (bytes.length <= FILE_BYTES_MAX) return text.replace(/\r?\n$/, '');
@@ -32,6 +33,16 @@ async function fromFile(path: string): Promise<string> {
     throw new AgentError('AGENT_PASSPHRASE_NEEDED', path, { cause: error });
   }
   throw new AgentError('AGENT_PASSPHRASE_UNFIT', path);
+}
+
+/** Stops once it has more than a file may have. */
+async function firstBytes(chunks: AsyncIterable<Uint8Array>): Promise<Buffer> {
+  let bytes = Buffer.alloc(0);
+  for await (const chunk of chunks) {
+    bytes = Buffer.concat([bytes, chunk]);
+    if (bytes.length > FILE_BYTES_MAX) break;
+  }
+  return bytes;
 }
 
 async function choose(terminal: CommandContext['terminal']): Promise<string | undefined> {

@@ -212,7 +212,16 @@ export type OfferRequest = Addressing & {
     | { readonly op: 'offerOriginal'; readonly recordBytes: number; readonly isInPlace: boolean }
   );
 
+/** Requests of `rockpool open`. */
+export type WindowRequest =
+  /** Returns an address that opens one window. `fragment`: that of an invite or a place, which the window shows. */
+  | { readonly op: 'window'; readonly fragment?: string }
+  /** Waits until a browser has opened the address that this connection got. Returns false if none did in time. */
+  | { readonly op: 'windowOpened' }
+  | { readonly op: 'processId' };
+
 export type Request =
+  | WindowRequest
   | OfferRequest
   | BroadcastRequest
   | NearbyRequest

@@ -76,6 +76,9 @@ const REQUESTS: Readonly<
 > = {
   pools: {},
   check: {},
+  window: { 'fragment?': textUpTo(LINK_CHARACTERS_MAX) },
+  windowOpened: {},
+  processId: {},
   pool: { choice: textUpTo(CHOICE_CHARACTERS_MAX) },
   say: { ...ADDRESSING, text: textUpTo(MESSAGE_TEXT_BYTES_MAX) },
   feed: {

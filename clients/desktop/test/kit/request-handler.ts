@@ -15,6 +15,7 @@ export async function handlerOf(rockpool: Rockpool, place: TestDevice, clock: Cl
     saved: await SavedFiles.load(platform.store),
     limits: new FileLimits(rockpool),
     transferLimits: await TransferLimits.load(platform),
+    windows: { answer: () => Promise.reject(new Error('this agent has no windows')) },
     nearby: new OwnReceiver(platform, rockpool, () => {}),
   });
 }

@@ -17,7 +17,7 @@ export function pageStorage(): PageStorage {
 
 let lockedStorage: PageStorage | undefined;
 
-/** A locked browser encrypts them. */
+/** A locked browser encrypts them, and a window leaves them to its agent. */
 export function setPageStorage(storage: PageStorage): void {
   lockedStorage = storage;
 }

@@ -2,6 +2,7 @@
 // shows another number of them.
 
 import type { Id, Me, PoolView } from '@rockpool/client-core';
+import { isAgentWindow } from '../adapters/agent-window.ts';
 import { AdminDialog } from '../features/admin/admin-dialog.tsx';
 import { BoardDialog } from '../features/board/board-dialog.tsx';
 import { BroadcastDialog } from '../features/broadcast/broadcast-dialog.tsx';
@@ -29,12 +30,16 @@ import { SearchDialog } from '../features/search/search-dialog.tsx';
 import type { Outbox } from '../features/sending/outbox.ts';
 import { ShareDialog } from '../features/sharing/share-dialog.tsx';
 import { StorageDialog } from '../features/storage/storage-dialog.tsx';
+import { WindowDialog } from '../features/window/window-note.tsx';
 import { closeDialog, openPool, usePlace } from '../place/use-place.ts';
 import { SHARE_DIALOG } from '../service-worker/build.ts';
 import { useView } from '../services.ts';
 import { isAtPhoneAddress } from '../ui/address-kind.ts';
 
 const OF_ANY_POOL = { board: BoardDialog, marked: MarkedDialog, reports: ReportsDialog };
+
+/** A window is installed already, and says what that means. */
+const AboutInstalling = isAgentWindow ? WindowDialog : InstallDialog;
 
 export function Dialogs(props: {
   readonly pool: PoolView | undefined;
@@ -81,7 +86,7 @@ export function Dialogs(props: {
     case 'notifications':
       return isFullDevice && <NotificationsDialog onClose={onClose} />;
     case 'install':
-      return isFullDevice && <InstallDialog onClose={onClose} />;
+      return isFullDevice && <AboutInstalling onClose={onClose} />;
     case SHARE_DIALOG:
       return <ShareDialog pools={props.pools} draftOf={props.draftOf} onClose={onClose} />;
     case 'search': {

@@ -8,8 +8,8 @@ import { Button } from '../ui/button.tsx';
 import { Failure } from '../ui/failure.tsx';
 import { App } from './app.tsx';
 import { Opening } from './opening.tsx';
+import type { PageState } from './page-state.ts';
 import { t } from './page-texts.ts';
-import type { PageState } from './start-page.ts';
 
 export function Page({ state }: { readonly state: PageState }) {
   switch (state.kind) {

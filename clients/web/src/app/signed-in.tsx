@@ -1,4 +1,5 @@
 import { useEffect } from 'react';
+import { isAgentWindow } from '../adapters/agent-window.ts';
 import { UpdateBar } from '../features/install/update-bar.tsx';
 import { Notifier } from '../features/notifications/notifier.tsx';
 import { FirstSyncNote } from '../features/own-pool/first-sync-note.tsx';
@@ -38,7 +39,7 @@ export function SignedIn() {
       {server.isOtherCluster && <StartAnewBar reason="otherCluster" />}
       {server.isSuspended && me !== undefined && <SuspendedBar accountId={me.accountId} />}
       {server.isDeviceUnknown && <StartAnewBar reason="unknownDevice" />}
-      {!isBorrowed && <UpdateBar />}
+      {!isBorrowed && !isAgentWindow && <UpdateBar />}
       <FirstSyncNote />
       <Home />
       <Notifier />

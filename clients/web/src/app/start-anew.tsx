@@ -1,4 +1,6 @@
 import { useState } from 'react';
+import { isAgentWindow } from '../adapters/agent-window.ts';
+import { InTerminal } from '../features/window/not-here.tsx';
 import { useServices } from '../services.ts';
 import { Button } from '../ui/button.tsx';
 import { Dialog } from '../ui/dialog.tsx';
@@ -34,6 +36,13 @@ function StartAnew(props: { readonly reason: Reason; readonly onClose: () => voi
       () => setState('failed'),
     );
   };
+  if (isAgentWindow) {
+    return (
+      <Dialog title={t(`${reason}.title`)} onClose={onClose}>
+        <InTerminal what="signingOut" />
+      </Dialog>
+    );
+  }
   return (
     <Dialog title={t(`${reason}.title`)} onClose={onClose}>
       <p>{t(`${reason}.effect`)}</p>

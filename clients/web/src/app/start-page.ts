@@ -1,7 +1,6 @@
-// Starts what this page shows: its own engine, or that of another tab.
+// Starts what this page shows: its own engine, that of another tab, or that of the agent.
 
-import type { Capabilities } from '@rockpool/client-core';
-import type { ReactNode } from 'react';
+import { isAgentWindow } from '../adapters/agent-window.ts';
 import { isBorrowedComputer } from '../adapters/borrowed-computer.ts';
 import { findMissingFeature } from '../adapters/browser-support.ts';
 import { leaveClearedPage } from '../adapters/delete-site-data.ts';
@@ -13,20 +12,14 @@ import type { OpenPlace } from '../service-worker/build.ts';
 import type { AppServices } from '../services.ts';
 import { Tab } from '../tabs/tab.ts';
 import { ownError } from '../ui/own-error.ts';
+import type { PageState } from './page-state.ts';
 import { t } from './page-texts.ts';
 import { pagePlatform, type StoredEngine, startStored } from './start-app.ts';
-
-export type PageState =
-  | { readonly kind: 'opening'; readonly screen?: ReactNode }
-  | { readonly kind: 'ready'; readonly services: AppServices }
-  | { readonly kind: 'blocked'; readonly by: NonNullable<Capabilities['blockedBy']> }
-  | { readonly kind: 'elsewhere'; readonly takeOver: () => void }
-  | { readonly kind: 'outdated' }
-  | { readonly kind: 'failed'; readonly cause: unknown };
 
 const FILE_LINK = '#file=';
 
 export async function startPage(show: (state: PageState) => void): Promise<void> {
+  if (isAgentWindow) return (await import('./start-window.tsx')).startWindow(show);
   followLinks();
   if (location.hash.startsWith(FILE_LINK)) {
     // A visitor needs neither passkeys nor storage.

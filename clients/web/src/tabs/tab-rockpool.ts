@@ -2,7 +2,7 @@
 // the last view meanwhile, so that nothing on the screen is built again.
 
 import type { ActionResult, ClientView, Id, Rockpool } from '@rockpool/client-core';
-import { ACTION_NAMES, ACTIONS, type ActionName, type Backend } from './protocol.ts';
+import { ACTION_NAMES, ACTIONS, type ActionName, type Backend } from '@rockpool/client-core/remote';
 
 export interface TabRockpoolOptions {
   /** Resolves when this tab runs the engine. */
@@ -12,12 +12,12 @@ export interface TabRockpoolOptions {
   failure(): ActionResult<never>;
 }
 
-export class TabRockpool {
+export class TabRockpool<Used extends Backend> {
   readonly rockpool: Rockpool;
   readonly #options: TabRockpoolOptions;
   readonly #listeners = new Set<() => void>();
   /** Undefined while the engine moves. */
-  #backend: Backend | undefined;
+  #backend: Used | undefined;
   #view: ClientView | undefined;
   #activePool: Id | undefined;
 
@@ -41,7 +41,7 @@ export class TabRockpool {
   }
 
   /** To be called whenever the backend or its view has changed. It is used from its first view on. */
-  update(backend: Backend | undefined): void {
+  update(backend: Used | undefined): void {
     const view = backend?.view();
     const isNew = backend !== this.#backend;
     this.#backend = view === undefined ? undefined : backend;
@@ -51,15 +51,14 @@ export class TabRockpool {
     for (const listener of [...this.#listeners]) listener();
   }
 
-  /** Waits while the engine moves. */
-  async call(...call: Parameters<Backend['call']>): Promise<unknown> {
-    return (this.#backend ?? (await this.#ready())).call(...call);
+  async #call(...call: Parameters<Backend['call']>): Promise<unknown> {
+    return (this.#backend ?? (await this.ready())).call(...call);
   }
 
   async #run(name: ActionName, args: readonly unknown[]): Promise<unknown> {
     try {
       if (ACTIONS[name] === 'here') await this.#takeOver();
-      return await (name === 'offerFile' ? this.#offerFile(args) : this.call(name, args));
+      return await (name === 'offerFile' ? this.#offerFile(args) : this.#call(name, args));
     } catch {
       return ACTIONS[name] === 'sent' ? undefined : this.#options.failure();
     }
@@ -67,15 +66,16 @@ export class TabRockpool {
 
   /** Reading a file takes long, so it begins again if the engine moves meanwhile. `once` prevents a second offer. */
   async #offerFile([poolId, file, options]: readonly unknown[]): Promise<unknown> {
-    const backend = await this.#ready();
-    const offered = (await this.call('offerFile', [poolId, file, options]).catch(
+    const backend = await this.ready();
+    const offered = (await this.#call('offerFile', [poolId, file, options]).catch(
       this.#options.failure,
     )) as ActionResult<unknown>;
     if (offered.ok || backend === this.#backend) return offered;
     return this.#offerFile([poolId, file, { once: true }]);
   }
 
-  async #ready(): Promise<Backend> {
+  /** Waits while the engine moves. */
+  async ready(): Promise<Used> {
     while (this.#backend === undefined) await this.#nextView();
     return this.#backend;
   }

@@ -2,15 +2,9 @@
 // same device log. That one holds a Web Lock, which another tab can steal at any time, even while this one is starting.
 
 import type { ActionResult, Id, Rockpool } from '@rockpool/client-core';
-import { Guest } from './guest.ts';
-import { Host, type SharedEngine } from './host.ts';
-import {
-  type Announcement,
-  ENGINE_LOCK,
-  TAB_CHANNEL,
-  TAB_PROTOCOL,
-  type TabMessage,
-} from './protocol.ts';
+import { TAB_PROTOCOL } from '@rockpool/client-core/remote';
+import { type Announcement, ENGINE_LOCK, TAB_CHANNEL, type TabMessage } from './messages.ts';
+import { GuestTab, HostTab, type SharedEngine } from './tab-links.ts';
 import { TabRockpool } from './tab-rockpool.ts';
 
 /** A visible guest asks this often whether the host still answers. */
@@ -61,10 +55,10 @@ interface Term<Engine> {
 export class Tab<Engine extends TabEngine> {
   readonly #options: TabOptions<Engine>;
   readonly #channel = new BroadcastChannel(TAB_CHANNEL);
-  readonly #api: TabRockpool;
+  readonly #api: TabRockpool<HostTab | GuestTab>;
   readonly #timer = setInterval(() => this.#watchHost(), ASK_MS);
   #state: TabState<Engine> = { kind: 'opening' };
-  #backend: Host | Guest | undefined;
+  #backend: HostTab | GuestTab | undefined;
   #term: Term<Engine> | undefined;
   /** Set while this tab waits in line for the lock. */
   #waiting: AbortController | undefined;
@@ -91,13 +85,13 @@ export class Tab<Engine extends TabEngine> {
     return this.#api.rockpool;
   }
 
-  asFile(name: string): Promise<File | undefined> {
-    return this.#api.call('asFile', [name]) as Promise<File | undefined>;
+  async asFile(name: string): Promise<File | undefined> {
+    return (await this.#api.ready()).asFile(name);
   }
 
   /** The pools that visible tabs show. Only the host knows them. */
   seenPools(): readonly Id[] {
-    return this.#backend instanceof Host ? this.#backend.seenPools() : [];
+    return this.#backend instanceof HostTab ? this.#backend.seenPools() : [];
   }
 
   /** Resolves when this tab runs the engine. */
@@ -175,7 +169,7 @@ export class Tab<Engine extends TabEngine> {
       const engine = await this.#options.start(() => this.#announce('alone'));
       if (term !== this.#term) return await engine.stop();
       term.engine = engine;
-      this.#use(new Host(engine, this.#options.locks, () => this.#update()));
+      this.#use(new HostTab(engine, () => this.#update()));
       if (term.state === 'starting') this.#announce('open');
       term.started.resolve(engine);
     } catch (cause) {
@@ -206,7 +200,8 @@ export class Tab<Engine extends TabEngine> {
       if (message.type === 'host') this.#follow(message);
     } else if (message.type === 'ask') this.#announce(term.state);
     else if (message.type === 'join' && message.term === term.id && term.state === 'open') {
-      if (this.#backend instanceof Host) this.#backend.admit(message.link);
+      if (this.#backend instanceof HostTab)
+        this.#backend.admitTab(message.link, this.#options.locks);
     }
   }
 
@@ -227,11 +222,11 @@ export class Tab<Engine extends TabEngine> {
     this.#hasMetNewerBuild ||= host.build !== build;
     if (host.protocol !== TAB_PROTOCOL) return void this.#end({ kind: 'outdated' });
     const guest = this.#backend;
-    if (guest instanceof Guest && guest.term === host.term && guest.check()) return;
+    if (guest instanceof GuestTab && guest.term === host.term && guest.check()) return;
     const join = (link: string) => this.#post({ type: 'join', term: host.term, link });
     const onChange = () => this.#update();
     const isOpen = host.state === 'open';
-    this.#use(isOpen ? new Guest({ term: host.term, locks, join, onChange }) : undefined);
+    this.#use(isOpen ? new GuestTab({ term: host.term, locks, join, onChange }) : undefined);
   }
 
   /** Phones suspend hidden tabs, which then keep the lock. */
@@ -256,7 +251,7 @@ export class Tab<Engine extends TabEngine> {
     this.#post({ type: 'host', protocol: TAB_PROTOCOL, term, build, loadedMs, state });
   }
 
-  #use(backend: Host | Guest | undefined): void {
+  #use(backend: HostTab | GuestTab | undefined): void {
     this.#backend?.close();
     this.#backend = backend;
     this.#update();

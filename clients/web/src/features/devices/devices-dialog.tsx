@@ -1,6 +1,7 @@
 import type { OwnDeviceView } from '@rockpool/client-core';
 import { Plus } from 'lucide-react';
 import { useEffect, useEffectEvent, useState } from 'react';
+import { isAgentWindow } from '../../adapters/agent-window.ts';
 import { useServices, useView } from '../../services.ts';
 import { isAtPhoneAddress } from '../../ui/address-kind.ts';
 import { Button } from '../../ui/button.tsx';
@@ -12,6 +13,7 @@ import { Archive } from '../archive/archive.tsx';
 import { ChangeLock } from '../lock/change-lock.tsx';
 import { LockSection } from '../lock/lock-section.tsx';
 import { RelayingSection } from '../relaying/relaying-section.tsx';
+import { InTerminal, InWebClient } from '../window/not-here.tsx';
 import { AccountId } from './account-id.tsx';
 import { AddDevice } from './add-device.tsx';
 import { CloseAccount } from './close-account.tsx';
@@ -55,6 +57,17 @@ export function DevicesDialog(props: {
   // Back removes the dialog without its `onClose`.
   const onRemoved = useEffectEvent(leave);
   useEffect(() => () => onRemoved(), []);
+  if (isAgentWindow && step !== 'list' && step !== 'naming') {
+    return (
+      <Dialog title={titleOf(step, me?.devices ?? [])} onClose={props.onClose}>
+        {step === 'signingOut' || step === 'archive' ? (
+          <InTerminal what={step} />
+        ) : (
+          <InWebClient what={step === 'adding' ? step : 'passkeys'} />
+        )}
+      </Dialog>
+    );
+  }
   return (
     <Dialog
       title={step === 'lock' && lock ? t('title.unlock') : titleOf(step, me?.devices ?? [])}
@@ -88,7 +101,7 @@ function DeviceList({ onStep }: { readonly onStep: (step: Step) => void }) {
   const { takeStorage } = useServices();
   const { me } = useView();
   const isTemporary = me?.temporaryUntilMs !== undefined;
-  const hasPasskeys = !isAtPhoneAddress();
+  const hasPasskeys = !isAtPhoneAddress() && !isAgentWindow;
   return (
     <StepFrame>
       <div className="own-devices-lead">
@@ -115,7 +128,8 @@ function DeviceList({ onStep }: { readonly onStep: (step: Step) => void }) {
           />
         ))}
       </ul>
-      {!hasPasskeys && <Caution>{t('phone.noPasskeys')}</Caution>}
+      {isAgentWindow && <InWebClient what="passkeys" />}
+      {!hasPasskeys && !isAgentWindow && <Caution>{t('phone.noPasskeys')}</Caution>}
       {me !== undefined && !isTemporary && hasPasskeys && (
         <WaysBack me={me} onCreatePaperKey={() => onStep('paperKey')} />
       )}

@@ -1,3 +1,4 @@
+import { publicOrigin } from '../../adapters/agent-window.ts';
 import { rich } from '../../language/rich.ts';
 import { useView } from '../../services.ts';
 import { isAtPhoneAddress, isOnLocalhost } from '../../ui/address-kind.ts';
@@ -7,7 +8,7 @@ import './phone-address.css';
 
 /** Where a phone opens this Rockpool, if it can. */
 export function useOriginForPhone(): string | undefined {
-  return useView().server.phoneOrigin ?? (isOnLocalhost() ? undefined : location.origin);
+  return useView().server.phoneOrigin ?? (isOnLocalhost() ? undefined : publicOrigin());
 }
 
 /** Tells where a phone opens this Rockpool, or what is needed before one can. */

@@ -3,6 +3,7 @@
 import type { ActionResult, FileEntry, Id, Notice, PoolView } from '@rockpool/client-core';
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'react';
 import { flushSync } from 'react-dom';
+import { publicOrigin } from '../../adapters/agent-window.ts';
 import { fromEngine } from '../../language/language.ts';
 import { pathOf } from '../../place/place.ts';
 import { openDialog, places } from '../../place/use-place.ts';
@@ -115,10 +116,7 @@ function useActions(host: {
         case 'copy':
           return entry.kind === 'text' && void copy(entry.text, t('copied'));
         case 'copyLink':
-          return void copy(
-            location.origin + pathOf({ poolId, entryId: entry.id }),
-            t('linkCopied'),
-          );
+          return void copy(publicOrigin() + pathOf({ poolId, entryId: entry.id }), t('linkCopied'));
         case 'save':
           return void save(entry);
         case 'pin':

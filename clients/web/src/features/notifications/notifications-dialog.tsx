@@ -1,4 +1,5 @@
 import type { QuietHours } from '@rockpool/protocol/push';
+import { isAgentWindow } from '../../adapters/agent-window.ts';
 import { openDialog } from '../../place/use-place.ts';
 import { useServices, useView } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
@@ -7,6 +8,7 @@ import { Failure } from '../../ui/failure.tsx';
 import { TextField } from '../../ui/field.tsx';
 import { Switch } from '../../ui/switch.tsx';
 import { useAction } from '../../ui/use-action.ts';
+import { InWebClient } from '../window/not-here.tsx';
 import { setSetting, turnOn, useNotificationSettings } from './settings.ts';
 import { t } from './texts.ts';
 import './notifications.css';
@@ -20,7 +22,7 @@ export function NotificationsDialog({ onClose }: { readonly onClose: () => void 
       <p className="soft small" data-first tabIndex={-1}>
         {t('levelsElsewhere')}
       </p>
-      <ThisBrowser />
+      {isAgentWindow ? <InWebClient what="notifications" /> : <ThisBrowser />}
       <Quiet />
     </Dialog>
   );

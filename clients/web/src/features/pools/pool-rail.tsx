@@ -11,6 +11,7 @@ import {
   Settings,
   Wifi,
 } from 'lucide-react';
+import { isAgentWindow } from '../../adapters/agent-window.ts';
 import { isInstalled } from '../../adapters/install-offer.ts';
 import { openDialog } from '../../place/use-place.ts';
 import { useView } from '../../services.ts';
@@ -22,6 +23,7 @@ import { IntroductionOffer } from '../introduction/introduction.tsx';
 import { NotificationsOffer } from '../notifications/notifications-offer.tsx';
 import { t as searchTexts } from '../search/texts.ts';
 import { ServerStatus } from '../status/server-status.tsx';
+import { WindowNote } from '../window/window-note.tsx';
 import { PoolItem } from './pool-item.tsx';
 import { t } from './texts.ts';
 import './pool-rail.css';
@@ -54,7 +56,7 @@ export function PoolRail(props: {
     storage: view.me !== undefined,
     connection: true,
     admin: view.server.isAdmin,
-    install: !isInstalled() && view.me?.temporaryUntilMs === undefined,
+    install: !isInstalled() && !isAgentWindow && view.me?.temporaryUntilMs === undefined,
   };
   const Pane = isOnlyPane ? 'main' : 'nav';
   return (
@@ -92,9 +94,10 @@ export function PoolRail(props: {
         </button>
       )}
       {view.pools.length > 0 && view.me?.temporaryUntilMs === undefined && <IntroductionOffer />}
-      <NotificationsOffer />
+      {!isAgentWindow && <NotificationsOffer />}
       <Transfers pools={props.pools} />
       <footer className="pool-rail-foot">
+        {isAgentWindow && <WindowNote />}
         <div className="pool-rail-me">
           {view.me !== undefined && (
             <button

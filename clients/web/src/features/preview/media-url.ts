@@ -1,6 +1,9 @@
 // An address from which a player gets a file. The service worker answers it with the parts that this page reads.
+// In a window, the agent answers it.
 
 import type { FileSource } from '@rockpool/client-core';
+import { WINDOW_FILES_PATH } from '@rockpool/client-core/window';
+import { isAgentWindow } from '../../adapters/agent-window.ts';
 import { MEDIA_PATH, type MediaPart, type MediaQuestion } from '../../service-worker/build.ts';
 import type { AppServices } from '../../services.ts';
 
@@ -11,7 +14,7 @@ export interface MediaUrl {
 
 /** False in some private windows, on a borrowed computer, and after a forced reload. */
 export function canStream(): boolean {
-  return Boolean(navigator.serviceWorker?.controller);
+  return isAgentWindow || Boolean(navigator.serviceWorker?.controller);
 }
 
 /** `onUnavailable` is called when no device sends a part. Undefined if the file cannot be played here. */
@@ -21,6 +24,7 @@ export async function mediaUrl(
   onUnavailable: () => void,
 ): Promise<MediaUrl | undefined> {
   const { blobName, size, mediaType } = file;
+  if (isAgentWindow) return { url: WINDOW_FILES_PATH + blobName, release: () => {} };
   if (!canStream()) {
     const whole = blobName === undefined ? undefined : await blobs.asFile(blobName);
     const url = whole && URL.createObjectURL(whole.slice(0, size, mediaType));

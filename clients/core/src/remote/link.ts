@@ -1,9 +1,18 @@
-// Calls functions in another tab. Arguments and results are copied. A function among them, such as the `read` of a file,
-// stays in its tab, and the other one gets an asynchronous function that calls it.
+// Calls functions in another tab or process. Arguments and results are copied. A function among them, such as the `read` of a file,
+// stays on its side, and the other one gets an asynchronous function that calls it.
 
 import { isPlainObject } from './patch.ts';
 
 export type Callable = (...args: unknown[]) => unknown;
+
+/** Carries copies of values to the other side, in order. */
+export interface Channel {
+  post(packet: Packet): void;
+  listen(receive: (packet: Packet) => void): void;
+  close(): void;
+}
+
+export type Packet = readonly [number: number, message: Message];
 
 type Message =
   /** `target`: the name of a function that the other side offers, or the number of one that it has passed. */
@@ -16,10 +25,10 @@ type Message =
   | { readonly isBroken: true };
 
 const PASSED = 'rockpool-passed-function';
-const CLOSED = 'the other tab does not answer any more';
+const CLOSED = 'the other side does not answer any more';
 
 export class Link {
-  readonly #channel: BroadcastChannel;
+  readonly #channel: Channel;
   readonly #functions: Map<string | number, Callable>;
   readonly #waiting = new Map<number, PromiseWithResolvers<unknown>>();
   readonly #unused = new FinalizationRegistry<number>((release) => this.#post({ release }));
@@ -28,18 +37,15 @@ export class Link {
   #received = 0;
   #isClosed = false;
 
-  /**
-   * Exactly two tabs open a link of one name. Chromium drops the messages for a page that is paused, so they are numbered, and
-   * both sides close the link when one is missing.
-   */
-  constructor(name: string, offered: Readonly<Record<string, Callable>>) {
+  /** Chromium drops the messages for a page that is paused, so they are numbered, and both sides close when one is missing. */
+  constructor(channel: Channel, offered: Readonly<Record<string, Callable>>) {
     this.#functions = new Map(Object.entries(offered));
-    this.#channel = new BroadcastChannel(name);
-    this.#channel.onmessage = ({ data: [number, message] }) => {
+    this.#channel = channel;
+    channel.listen(([number, message]) => {
       if (number === this.#received++) return void this.#receive(message);
       this.#post({ isBroken: true });
       this.close();
-    };
+    });
   }
 
   get isClosed(): boolean {
@@ -65,7 +71,7 @@ export class Link {
 
   #post(message: Message): void {
     if (this.#isClosed) return;
-    this.#channel.postMessage([this.#sent, message]);
+    this.#channel.post([this.#sent, message]);
     this.#sent++;
   }
 
@@ -80,7 +86,7 @@ export class Link {
     }
     try {
       const run = this.#functions.get(message.target);
-      if (run === undefined) throw new Error(`the other tab has no function ${message.target}`);
+      if (run === undefined) throw new Error(`the other side has no function ${message.target}`);
       const value = await run(...(this.#unpack(message.args) as unknown[]));
       this.#post({ answer: message.call, value: this.#pack(value) });
     } catch (cause) {

@@ -1,32 +1,10 @@
-// What tabs say to each other. The host is the tab that runs the engine, and the others are its guests (ADR 0013).
+// What a guest can ask of the host that runs the engine: another tab (ADR 0013), or the agent behind a window (ADR 0045).
 
-import type { ClientView, Rockpool, Transfer } from '@rockpool/client-core';
+import type { Transfer } from '../account-view.ts';
+import type { ClientView, Rockpool } from '../view.ts';
 
 /** Raise this when a page of the build before could not show the view, or would call an action wrongly. */
 export const TAB_PROTOCOL = 1;
-
-/** The host holds this Web Lock. Pages of the first release use the same name. */
-export const ENGINE_LOCK = 'rockpool-engine';
-export const TAB_CHANNEL = 'rockpool-tabs';
-
-/** The host sends this when its state changes, and after each `ask`. Every version keeps these fields. */
-export interface Announcement {
-  readonly type: 'host';
-  readonly protocol: number;
-  /** Random, and new each time that a tab takes the lock. */
-  readonly term: string;
-  readonly build: string;
-  /** When the page was loaded. Of two builds, the one that was loaded later is what the servers have now. */
-  readonly loadedMs: number;
-  /** `alone`: it takes no guests, because the browser is locked or its data is being changed. */
-  readonly state: 'starting' | 'open' | 'alone';
-}
-
-export type TabMessage =
-  | Announcement
-  | { readonly type: 'ask' }
-  /** The guest has opened the link of this name, and holds a Web Lock of the same name while it uses it. */
-  | { readonly type: 'join'; readonly term: string; readonly link: string };
 
 /** What a guest can read without a call. */
 export interface Shown {
@@ -41,6 +19,7 @@ export type ActionName = Exclude<keyof Rockpool, NoAction>;
 /**
  * `forwarded`: the host runs it. `sent`: the same, without a result that could report a failure. `here`: the tab first takes
  * over the engine, because browsers ask for a passkey only in the tab in front, or because the action reads a whole archive.
+ * A window cannot take over, so it does not offer these.
  */
 export const ACTIONS: Readonly<Record<ActionName, 'forwarded' | 'sent' | 'here'>> = {
   createAccount: 'here',
@@ -133,6 +112,6 @@ export interface Backend {
   /** Undefined until the engine has opened its store. */
   view(): ClientView | undefined;
   transfers(): readonly Transfer[];
-  call(name: ActionName | 'setActivePool' | 'asFile', args: readonly unknown[]): unknown;
+  call(name: ActionName | 'setActivePool', args: readonly unknown[]): unknown;
   close(): void;
 }

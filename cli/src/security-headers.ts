@@ -1,4 +1,4 @@
-// Security headers of every response: the browser runs only scripts of this origin, no other page may embed this one, and Trusted Types
+// Security headers of every response of a node, and of the agent to its window: the browser runs only scripts of this origin, no other page may embed this one, and Trusted Types
 // keep text from becoming markup or code.
 
 /** The only Trusted Types policy of the web client. It creates nothing but the URL of the client's worker script. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import t from 'tap';
-import { applyPatch, patchBetween } from '../src/tabs/patch.ts';
+import { applyPatch, patchBetween } from '../src/remote/patch.ts';
 
 const SEED = 21;
 

@@ -1,4 +1,4 @@
-// Sends a changed view to another tab. The patch names what stayed the same, so that it is small, and so that unchanged
+// Sends a changed view to a guest. The patch names what stayed the same, so that it is small, and so that unchanged
 // parts keep their object identity there too.
 
 /** Undefined if nothing changed. */

@@ -1,0 +1,85 @@
+// Serves the engine to its guests, and to the tab in which it runs.
+
+import type { ClientView, Id, Rockpool } from '../view.ts';
+import { ACTION_NAMES, ACTIONS, type Backend, type Shown } from './actions.ts';
+import { type Callable, type Channel, Link } from './link.ts';
+import { patchBetween } from './patch.ts';
+
+const NO_ARRIVAL = { kind: 'none' } as const;
+
+export class Host implements Backend {
+  readonly #rockpool: Rockpool;
+  /** With what each guest has got so far. */
+  readonly #guests = new Map<Link, Shown | undefined>();
+  /** The pool that each visible page shows; the newest choice last. The host's own page has no link. */
+  readonly #seen = new Map<Link | undefined, Id>();
+  readonly #unsubscribe: () => void;
+
+  constructor(rockpool: Rockpool, onChange: () => void) {
+    this.#rockpool = rockpool;
+    this.#unsubscribe = rockpool.subscribe(() => {
+      onChange();
+      this.#sendChanges();
+    });
+  }
+
+  view(): ClientView | undefined {
+    const view = this.#rockpool.view();
+    return view.stage === 'starting' ? undefined : view;
+  }
+
+  transfers() {
+    return this.#rockpool.transfers();
+  }
+
+  call(name: Parameters<Backend['call']>[0], args: readonly unknown[], guest?: Link): unknown {
+    if (name === 'setActivePool') return this.#setSeen(guest, args[0] as Id | undefined);
+    return (this.#rockpool[name] as Callable)(...args);
+  }
+
+  seenPools(): readonly Id[] {
+    return [...this.#seen.values()];
+  }
+
+  /** `own`: functions that add to the actions, or replace some. Returns a function to call when the guest has gone. */
+  admit(channel: Channel, own: Readonly<Record<string, Callable>>): () => void {
+    const actions = ACTION_NAMES.filter((action) => ACTIONS[action] !== 'here');
+    const offered = [...actions, 'setActivePool' as const].map((action) => [
+      action,
+      (...args: unknown[]) => this.call(action, args, link),
+    ]);
+    const link: Link = new Link(channel, { ...Object.fromEntries(offered), ...own });
+    this.#guests.set(link, undefined);
+    this.#sendChanges();
+    return () => {
+      link.close();
+      if (this.#guests.delete(link)) this.#setSeen(link, undefined);
+    };
+  }
+
+  close(): void {
+    this.#unsubscribe();
+    for (const link of this.#guests.keys()) link.close();
+    this.#guests.clear();
+  }
+
+  #setSeen(guest: Link | undefined, poolId: Id | undefined): void {
+    this.#seen.delete(guest);
+    if (poolId !== undefined) this.#seen.set(guest, poolId);
+    const seen = this.seenPools();
+    this.#rockpool.setActivePool(seen.at(-1), seen);
+  }
+
+  #sendChanges(): void {
+    const view = this.view();
+    if (view === undefined || this.#guests.size === 0) return;
+    // A link and a pairing concern only the tab in which they began.
+    const { linking: _linking, ...shared } = view;
+    const shown = { view: { ...shared, arrival: NO_ARRIVAL }, transfers: this.transfers() };
+    for (const [link, before] of this.#guests) {
+      const patch = patchBetween(before, shown);
+      this.#guests.set(link, shown);
+      if (patch !== undefined) link.call('show', patch).catch(() => {});
+    }
+  }
+}

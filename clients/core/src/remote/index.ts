@@ -1,0 +1,6 @@
+// The protocol by which a page uses an engine that runs elsewhere: patches of the view, and calls of actions.
+
+export { ACTION_NAMES, ACTIONS, type ActionName, type Backend, TAB_PROTOCOL } from './actions.ts';
+export { Guest } from './guest.ts';
+export { Host } from './host.ts';
+export type { Callable, Channel } from './link.ts';

@@ -1,0 +1,50 @@
+// What a window and its agent add to the protocol between tabs: the frames on their WebSocket, and the first answer.
+// It is an entry of its own, so that the first load of the web client does not contain it.
+
+import { decode, encode } from 'cborg';
+import type { Packet } from './link.ts';
+import { isPlainObject } from './patch.ts';
+
+export { arrivalView, readArrival } from '../identity/arrival.ts';
+
+export const WINDOW_SOCKET_PATH = '/agent';
+/** The page offers two subprotocols: this one, and its secret. So the agent decides before it reads a frame. */
+export const WINDOW_SUBPROTOCOL = 'rockpool-window';
+/** The fragment of the address that opens a window begins with this, and ends with the token. */
+export const TOKEN_FRAGMENT = '#window=';
+/** Followed by the `blobName` of a file that the window has opened. */
+export const WINDOW_FILES_PATH = '/files/';
+/** The code with which the agent closes the socket when it stops: "going away" of RFC 6455. */
+export const AGENT_STOPS = 1001;
+
+/** The result of `welcome`, which a window calls first. */
+export interface Welcome {
+  readonly protocol: number;
+  /** Takes the place of the token for a reload. It is valid until the agent stops. */
+  readonly key: string;
+  /** Comes again with each use of `key`. A program that has taken the port of a stopped agent does not know it. */
+  readonly proof: string;
+  /** The address of the web client. */
+  readonly origin: string;
+  /** Drafts and small settings. The window changes them by calling `setValue`. */
+  readonly values: Readonly<Record<string, string>>;
+  /** The fragment of the link with which `rockpool open` was called, without `#`. Only after a token. */
+  readonly fragment?: string | undefined;
+}
+
+export function encodePacket(packet: Packet): Uint8Array {
+  // The order of keys is that of the view.
+  return encode(packet, { mapSorter: () => 0 });
+}
+
+/** Undefined if the bytes are no packet. Never throws. */
+export function decodePacket(bytes: Uint8Array): Packet | undefined {
+  try {
+    const packet: unknown = decode(bytes);
+    const isPacket =
+      Array.isArray(packet) && typeof packet[0] === 'number' && isPlainObject(packet[1]);
+    return isPacket ? (packet as unknown as Packet) : undefined;
+  } catch {
+    return undefined;
+  }
+}

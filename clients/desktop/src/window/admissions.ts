@@ -1,0 +1,86 @@
+// The secrets with which a page gets to the agent. `rockpool open` asks for a token, which works once. The page that uses
+// it gets a key for reloads. No cookie is used, because browsers send cookies to every port of a host.
+
+import { createHash, randomBytes } from 'node:crypto';
+import type { Clock } from '@rockpool/client-core';
+
+/** A browser that starts on a slow computer needs less. */
+export const TOKEN_LIFE_MS = 120_000;
+/** Beyond these numbers, the token or key that is unused for the longest time ends. */
+const TOKENS_MAX = 16;
+const KEYS_MAX = 64;
+const SECRET_BYTES = 32;
+
+export interface Admission {
+  readonly key: string;
+  readonly proof: string;
+  readonly fragment?: string | undefined;
+}
+
+interface Token {
+  readonly fragment: string | undefined;
+  readonly used: PromiseWithResolvers<boolean>;
+  cancelTimer(): void;
+}
+
+export function newSecret(): string {
+  return randomBytes(SECRET_BYTES).toString('hex');
+}
+
+/** Secrets are looked up by their hash, so that the time of a lookup says nothing about them. */
+export function hashOf(secret: string): string {
+  return createHash('sha256').update(secret).digest('hex');
+}
+
+/** Makes the entry the newest. Returns the oldest key if the map has too many. */
+export function putNewest<Value>(map: Map<string, Value>, key: string, value: Value, max: number) {
+  map.delete(key);
+  map.set(key, value);
+  return map.size > max ? map.keys().next().value : undefined;
+}
+
+export class Admissions {
+  readonly #clock: Clock;
+  readonly #tokens = new Map<string, Token>();
+  /** The proof of each key. */
+  readonly #keys = new Map<string, string>();
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** `used` resolves to false if the token ends unused. */
+  issue(fragment: string | undefined): { token: string; used: Promise<boolean> } {
+    const token = newSecret();
+    const hash = hashOf(token);
+    const used = Promise.withResolvers<boolean>();
+    const cancelTimer = this.#clock.after(TOKEN_LIFE_MS, () => this.#end(hash, false));
+    const oldest = putNewest(this.#tokens, hash, { fragment, used, cancelTimer }, TOKENS_MAX);
+    if (oldest !== undefined) this.#end(oldest, false);
+    return { token, used: used.promise };
+  }
+
+  /** Undefined if the secret is neither an unused token nor a key. */
+  admit(secret: string): Admission | undefined {
+    const hash = hashOf(secret);
+    const token = this.#end(hash, true);
+    const proof = token === undefined ? this.#keys.get(hash) : newSecret();
+    if (proof === undefined) return undefined;
+    const key = token === undefined ? secret : newSecret();
+    const oldest = putNewest(this.#keys, hashOf(key), proof, KEYS_MAX);
+    if (oldest !== undefined) this.#keys.delete(oldest);
+    return { key, proof, fragment: token?.fragment };
+  }
+
+  close(): void {
+    for (const hash of this.#tokens.keys()) this.#end(hash, false);
+  }
+
+  #end(hash: string, isUsed: boolean): Token | undefined {
+    const token = this.#tokens.get(hash);
+    this.#tokens.delete(hash);
+    token?.cancelTimer();
+    token?.used.resolve(isUsed);
+    return token;
+  }
+}

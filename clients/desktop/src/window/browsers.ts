@@ -1,0 +1,56 @@
+// Chooses the program that shows a window: Chromium, Chrome or Edge in app mode, or else the default browser. It runs with
+// the person's own profile, so that links, and the web client with its passkeys, open where the person expects them.
+
+import { existsSync } from 'node:fs';
+import { posix, win32 } from 'node:path';
+import type { Environment } from '@rockpool/cli';
+
+const WINDOW_SIZE = '1200,800';
+const LINUX_NAMES = [
+  'chromium',
+  'chromium-browser',
+  'google-chrome',
+  'google-chrome-stable',
+  'microsoft-edge',
+  'microsoft-edge-stable',
+];
+const MACOS_NAMES = ['Chromium', 'Google Chrome', 'Microsoft Edge'];
+const WINDOWS_PATHS = [
+  'Chromium/Application/chrome.exe',
+  'Google/Chrome/Application/chrome.exe',
+  'Microsoft/Edge/Application/msedge.exe',
+];
+
+export interface Computer {
+  readonly platform: NodeJS.Platform;
+  readonly env: Environment;
+  exists?(path: string): boolean;
+}
+
+/** The program and its arguments. `choice`: a program that has an app mode, or `default`. */
+export function browserCommand(url: string, choice: string | undefined, computer: Computer) {
+  const program = choice || candidates(computer).find(computer.exists ?? existsSync);
+  if (program !== undefined && program !== 'default') {
+    return [program, `--app=${url}`, `--window-size=${WINDOW_SIZE}`] as const;
+  }
+  if (computer.platform === 'win32')
+    return ['rundll32', 'url.dll,FileProtocolHandler', url] as const;
+  return [computer.platform === 'darwin' ? 'open' : 'xdg-open', url] as const;
+}
+
+function candidates({ platform, env }: Computer): readonly string[] {
+  if (platform === 'win32') {
+    const roots = ['LOCALAPPDATA', 'PROGRAMFILES', 'PROGRAMFILES(X86)'].flatMap(
+      (name) => env[name] ?? [],
+    );
+    return WINDOWS_PATHS.flatMap((path) => roots.map((root) => win32.join(root, path)));
+  }
+  if (platform === 'darwin') {
+    const roots = ['/Applications', `${env['HOME'] ?? ''}/Applications`];
+    return MACOS_NAMES.flatMap((name) =>
+      roots.map((root) => `${root}/${name}.app/Contents/MacOS/${name}`),
+    );
+  }
+  const roots = (env['PATH'] ?? '').split(':').filter((path) => path.startsWith('/'));
+  return LINUX_NAMES.flatMap((name) => roots.map((root) => posix.join(root, name)));
+}

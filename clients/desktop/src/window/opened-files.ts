@@ -1,0 +1,67 @@
+// Serves the files that a window has opened, so that players can seek and downloads need not fit into memory. The name
+// of each is a secret, which ends with the window's connection.
+
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { pipeline } from 'node:stream/promises';
+import type { FileSource } from '@rockpool/client-core';
+import { hashOf, newSecret, putNewest } from './admissions.ts';
+
+/** Each preview opens a file. Beyond this number, the one that is unused for the longest time is closed. */
+const FILES_MAX = 1024;
+/** Of a file that is not complete, a player gets nothing before a whole slice has arrived. */
+const SLICE_BYTES = 512 * 1024;
+const RANGE = /^bytes=(\d{1,16})-(\d{0,16})$/;
+/** The sender chooses the type. No browser makes a document of these. */
+const PLAYED_TYPE = /^(audio|video)\/[a-z0-9.-]{1,64}$/;
+
+export class OpenedFiles {
+  readonly #files = new Map<string, FileSource>();
+
+  /** Returns its name. */
+  add(file: FileSource): string {
+    const name = newSecret();
+    const oldest = putNewest(this.#files, hashOf(name), file, FILES_MAX);
+    if (oldest !== undefined) this.#files.delete(oldest);
+    return name;
+  }
+
+  find(name: string): FileSource | undefined {
+    const hash = hashOf(name);
+    const file = this.#files.get(hash);
+    if (file !== undefined) putNewest(this.#files, hash, file, FILES_MAX);
+    return file;
+  }
+}
+
+export async function sendFile(
+  file: FileSource,
+  request: IncomingMessage,
+  response: ServerResponse,
+): Promise<void> {
+  const { size, mediaType } = file;
+  // A server may ignore other forms of ranges (RFC 9110, 14.2).
+  const [, first, last] = RANGE.exec(request.headers.range ?? '') ?? [];
+  const start = Number(first ?? 0);
+  const end = last ? Math.min(Number(last) + 1, size) : size;
+  if (first !== undefined && start >= end) {
+    return void response.writeHead(416, { 'content-range': `bytes */${size}` }).end();
+  }
+  response.writeHead(first === undefined ? 200 : 206, {
+    'content-type': PLAYED_TYPE.test(mediaType) ? mediaType : 'application/octet-stream',
+    'content-disposition': 'attachment',
+    'content-security-policy': "default-src 'none'; sandbox",
+    'content-length': end - start,
+    'accept-ranges': 'bytes',
+    ...(first !== undefined && { 'content-range': `bytes ${start}-${end - 1}/${size}` }),
+  });
+  await pipeline(slicesOf(file, start, end), response);
+}
+
+async function* slicesOf({ read }: FileSource, start: number, end: number) {
+  for (let offset = start; offset < end; offset += SLICE_BYTES) {
+    const length = Math.min(SLICE_BYTES, end - offset);
+    const slice = await read(offset, length);
+    if (slice.length !== length) throw new Error('the file ended before its size');
+    yield slice;
+  }
+}

@@ -1,0 +1,62 @@
+// The drafts and small settings of windows. The agent keeps them, because a window has another origin after each start
+// of the agent, and because the next program that listens on its port could read what the browser keeps for it.
+
+import type { Clock, StorePort } from '@rockpool/client-core';
+
+const PREFIX = 'agent/window/';
+/** As much as browsers allow in localStorage. */
+const CHARACTERS_MAX = 5_000_000;
+/** A draft changes with each key, and each write waits for the disk. */
+const WRITE_DELAY_MS = 1_000;
+
+export class PageValues {
+  readonly #store: StorePort;
+  readonly #clock: Clock;
+  readonly #values = new Map<string, string>();
+  readonly #unwritten = new Set<string>();
+  #cancelTimer: (() => void) | undefined;
+
+  private constructor(store: StorePort, clock: Clock) {
+    this.#store = store;
+    this.#clock = clock;
+  }
+
+  static async load(store: StorePort, clock: Clock): Promise<PageValues> {
+    const values = new PageValues(store, clock);
+    for (const [key, bytes] of await store.list(PREFIX)) {
+      values.#values.set(key.slice(PREFIX.length), new TextDecoder().decode(bytes));
+    }
+    return values;
+  }
+
+  all(): Record<string, string> {
+    return Object.fromEntries(this.#values);
+  }
+
+  /** Without a text as value, it removes the key. Throws if there is no room. */
+  set(key: unknown, value: unknown): void {
+    if (typeof key !== 'string') throw new TypeError('the key of a value must be a text');
+    if (typeof value === 'string') {
+      let characters = key.length + value.length;
+      for (const [other, text] of this.#values) {
+        if (other !== key) characters += other.length + text.length;
+      }
+      if (characters > CHARACTERS_MAX) throw new RangeError('the values of windows are too large');
+      this.#values.set(key, value);
+    } else if (!this.#values.delete(key)) return;
+    this.#unwritten.add(key);
+    this.#cancelTimer ??= this.#clock.after(WRITE_DELAY_MS, () => void this.write());
+  }
+
+  /** Never rejects: the agent reports a store that fails. */
+  async write(): Promise<void> {
+    this.#cancelTimer?.();
+    this.#cancelTimer = undefined;
+    const rows = Array.from(this.#unwritten, (key) => {
+      const value = this.#values.get(key);
+      return [PREFIX + key, value === undefined ? value : new TextEncoder().encode(value)] as const;
+    });
+    this.#unwritten.clear();
+    if (rows.length > 0) await this.#store.write(rows).catch(() => {});
+  }
+}

@@ -1,0 +1,65 @@
+// Serves the engine to one window, over its WebSocket.
+
+import type { FileSource, Rockpool } from '@rockpool/client-core';
+import { type Callable, type Channel, type Host, TAB_PROTOCOL } from '@rockpool/client-core/remote';
+import { decodePacket, encodePacket, type Welcome } from '@rockpool/client-core/window';
+import type { WebSocket } from 'ws';
+import type { Admission } from './admissions.ts';
+import type { OpenedFiles } from './opened-files.ts';
+import type { PageValues } from './page-values.ts';
+
+/** A window that reads nothing any more is disconnected. It connects again when it runs. */
+const UNSENT_BYTES_MAX = 256 * 1024 * 1024;
+/** RFC 6455, 7.4.1. */
+const INVALID_DATA = 1007;
+
+export interface GuestContext {
+  readonly rockpool: Rockpool;
+  readonly host: Host;
+  /** The address of the web client. */
+  readonly origin: string;
+  readonly values: PageValues;
+  readonly files: OpenedFiles;
+}
+
+export function serveWindow(socket: WebSocket, admission: Admission, context: GuestContext): void {
+  const { rockpool, host, origin, values, files } = context;
+  const own = {
+    welcome: (): Welcome => ({
+      ...admission,
+      protocol: TAB_PROTOCOL,
+      origin,
+      values: values.all(),
+    }),
+    setValue: (key: unknown, value: unknown) => values.set(key, value),
+    async openFile(...args: Parameters<Rockpool['openFile']>) {
+      const opened = await rockpool.openFile(...args);
+      if (!opened.ok) return opened;
+      return { ok: true, value: { ...opened.value, blobName: files.add(opened.value) } };
+    },
+    // Here an original is a path, and a page must not name one.
+    offerFile: (poolId: string, { original: _, ...file }: FileSource, options = {}) =>
+      rockpool.offerFile(poolId, file, options),
+  };
+  socket.once('close', host.admit(channelOf(socket), own as Record<string, unknown> as Own));
+}
+
+type Own = Readonly<Record<string, Callable>>;
+
+function channelOf(socket: WebSocket): Channel {
+  return {
+    post(packet) {
+      if (socket.bufferedAmount > UNSENT_BYTES_MAX) socket.terminate();
+      else socket.send(encodePacket(packet));
+    },
+    listen(receive) {
+      socket.on('message', (data: Buffer, isBinary) => {
+        if (socket.readyState !== socket.OPEN) return;
+        const packet = isBinary ? decodePacket(data) : undefined;
+        if (packet === undefined) socket.close(INVALID_DATA);
+        else receive(packet);
+      });
+    },
+    close: () => socket.close(),
+  };
+}

@@ -1,0 +1,27 @@
+// Says where to do what a window cannot do.
+
+import { publicOrigin } from '../../adapters/agent-window.ts';
+import { rich } from '../../language/rich.ts';
+import { pathOf } from '../../place/place.ts';
+import { COMMANDS } from './commands.tsx';
+import { t } from './texts.ts';
+
+const WEB_CLIENT_DIALOGS = {
+  passkeys: 'devices',
+  adding: 'add-device',
+  notifications: 'notifications',
+} as const;
+
+export function InWebClient({ what }: { readonly what: keyof typeof WEB_CLIENT_DIALOGS }) {
+  const href = publicOrigin() + pathOf({ dialog: WEB_CLIENT_DIALOGS[what] });
+  const address = (
+    <a href={href} target="_blank" rel="noreferrer" data-web-client>
+      {new URL(href).host}
+    </a>
+  );
+  return <p>{rich(t, `inWebClient.${what}`, { address })}</p>;
+}
+
+export function InTerminal({ what }: { readonly what: 'signingOut' | 'archive' }) {
+  return <p>{rich(t, `inTerminal.${what}`, COMMANDS)}</p>;
+}

@@ -1,0 +1,79 @@
+// Connects a window to the agent that has served it.
+
+import { type Channel, Guest } from '@rockpool/client-core/remote';
+import {
+  decodePacket,
+  encodePacket,
+  TOKEN_FRAGMENT,
+  type Welcome,
+  WINDOW_SOCKET_PATH,
+  WINDOW_SUBPROTOCOL,
+} from '@rockpool/client-core/window';
+
+/** In sessionStorage, which belongs to one tab and one port, and lasts through a reload. */
+const ADMISSION = 'rockpool-window';
+const TOKEN = /^[0-9a-f]{64}$/;
+
+export interface Admission {
+  readonly key: string;
+  /** Undefined as long as `key` is the token. */
+  readonly proof?: string;
+}
+
+export interface AgentConnection {
+  readonly guest: Guest;
+  readonly welcome: Welcome;
+  /** Resolves to the code with which the socket was closed. */
+  readonly closed: Promise<number>;
+}
+
+/** Takes the token out of the address. Undefined if the page has neither a token nor a key. */
+export function firstAdmission(): Admission | undefined {
+  if (location.hash.startsWith(TOKEN_FRAGMENT)) {
+    const key = location.hash.slice(TOKEN_FRAGMENT.length);
+    history.replaceState(null, '', '/');
+    if (TOKEN.test(key)) return { key };
+  }
+  return JSON.parse(sessionStorage.getItem(ADMISSION) ?? 'null') ?? undefined;
+}
+
+/** Resolves to undefined if the agent does not answer or refuses. Browsers do not say which. */
+export async function connectToAgent(
+  { key, proof }: Admission,
+  onChange: () => void,
+): Promise<AgentConnection | undefined> {
+  const socket = new WebSocket(`ws://${location.host}${WINDOW_SOCKET_PATH}`, [
+    WINDOW_SUBPROTOCOL,
+    key,
+  ]);
+  socket.binaryType = 'arraybuffer';
+  const guest = new Guest(channelOf(socket), onChange);
+  const closed = new Promise<number>((resolve) => {
+    socket.onclose = ({ code }) => {
+      guest.close();
+      resolve(code);
+    };
+  });
+  await Promise.race([closed, new Promise((resolve) => socket.addEventListener('open', resolve))]);
+  const welcome = (await guest.call('welcome', []).catch(() => undefined)) as Welcome | undefined;
+  if (welcome === undefined || (proof !== undefined && welcome.proof !== proof)) {
+    guest.close();
+    return undefined;
+  }
+  sessionStorage.setItem(ADMISSION, JSON.stringify({ key: welcome.key, proof: welcome.proof }));
+  return { guest, welcome, closed };
+}
+
+function channelOf(socket: WebSocket): Channel {
+  return {
+    post: (packet) => socket.send(encodePacket(packet) as Uint8Array<ArrayBuffer>),
+    listen(receive) {
+      socket.onmessage = ({ data }) => {
+        const packet = decodePacket(new Uint8Array(data));
+        if (packet === undefined) socket.close();
+        else receive(packet);
+      };
+    },
+    close: () => socket.close(),
+  };
+}

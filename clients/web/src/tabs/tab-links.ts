@@ -1,0 +1,82 @@
+// The host and its guests as tabs. Each link is a broadcast channel of its own, and a Web Lock shows that its guest exists.
+
+import type { Rockpool } from '@rockpool/client-core';
+import { type Channel, Guest, Host } from '@rockpool/client-core/remote';
+
+export interface SharedEngine {
+  readonly rockpool: Rockpool;
+  readonly blobs: { asFile(name: string): Promise<File | undefined> };
+}
+
+type Locks = Pick<LockManager, 'request'>;
+
+export class HostTab extends Host {
+  readonly asFile: (name: unknown) => Promise<File | undefined>;
+
+  constructor({ rockpool, blobs }: SharedEngine, onChange: () => void) {
+    super(rockpool, onChange);
+    this.asFile = (name) => blobs.asFile(name as string);
+  }
+
+  admitTab(name: string, locks: Locks): void {
+    const dismiss = this.admit(channelNamed(name), { asFile: this.asFile, ping: () => {} });
+    // The lock is granted when the guest has gone, however its tab ended.
+    void locks.request(name, dismiss);
+  }
+}
+
+export interface GuestOptions {
+  /** That of the host's announcement. */
+  readonly term: string;
+  readonly locks: Locks;
+  /** Tells the host the name of the link. */
+  join(link: string): void;
+  onChange(): void;
+}
+
+/** The request to join, or the first view, may be lost too. */
+const CHECKS_WITHOUT_VIEW_MAX = 8;
+
+export class GuestTab extends Guest {
+  readonly term: string;
+  readonly #closed = Promise.withResolvers<void>();
+  #checksWithoutView = 0;
+
+  constructor({ term, locks, join, onChange }: GuestOptions) {
+    const name = `rockpool-guest/${crypto.randomUUID()}`;
+    super(channelNamed(name), onChange);
+    this.term = term;
+    void locks.request(name, () => {
+      join(name);
+      return this.#closed.promise;
+    });
+  }
+
+  /** False if a message was lost. The answer to each call of this shows that, even if nothing else has changed since. */
+  check(): boolean {
+    if (this.view() === undefined) return ++this.#checksWithoutView <= CHECKS_WITHOUT_VIEW_MAX;
+    this.link.call('ping').catch(() => {});
+    return !this.link.isClosed;
+  }
+
+  asFile(name: string) {
+    return this.link.call('asFile', name) as Promise<File | undefined>;
+  }
+
+  override close(): void {
+    super.close();
+    this.#closed.resolve();
+  }
+}
+
+/** Exactly two tabs open a channel of one name. */
+function channelNamed(name: string): Channel {
+  const channel = new BroadcastChannel(name);
+  return {
+    post: (packet) => channel.postMessage(packet),
+    listen(receive) {
+      channel.onmessage = ({ data }) => receive(data);
+    },
+    close: () => channel.close(),
+  };
+}

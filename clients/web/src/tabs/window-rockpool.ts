@@ -1,0 +1,74 @@
+// The engine's API for a window. Unlike a tab, a window cannot take over the engine, so it keeps an invite itself until
+// the person has answered, and refuses the actions that need the engine in the page.
+
+import type { ActionResult, Arrival, ClientView, Rockpool } from '@rockpool/client-core';
+import { ACTION_NAMES, ACTIONS, type Backend } from '@rockpool/client-core/remote';
+import { arrivalView, readArrival } from '@rockpool/client-core/window';
+import { TabRockpool } from './tab-rockpool.ts';
+
+export interface WindowFailures {
+  /** The connection ended before the agent answered. */
+  readonly interrupted: ActionResult<never>;
+  readonly notHere: ActionResult<never>;
+}
+
+export class WindowRockpool {
+  readonly rockpool: Rockpool;
+  readonly #api: TabRockpool<Backend>;
+  #backend: Backend | undefined;
+  #invite: { readonly fragment: string; readonly arrival: Arrival } | undefined;
+  #shown: { readonly of: ClientView; readonly view: ClientView } | undefined;
+
+  constructor({ interrupted, notHere }: WindowFailures) {
+    const nothing = async () => {};
+    this.#api = new TabRockpool({ takeOver: nothing, stop: nothing, failure: () => interrupted });
+    const remote = this.#api.rockpool;
+    const refused = ACTION_NAMES.filter((name) => ACTIONS[name] === 'here');
+    this.rockpool = {
+      ...remote,
+      ...Object.fromEntries(refused.map((name) => [name, async () => notHere])),
+      view: () => this.#withInvite(remote.view()),
+      dismissArrival: () => this.#setInvite(undefined),
+      acceptInvite: async (fragment = this.#invite?.fragment) => {
+        const joined = await remote.acceptInvite(fragment);
+        if (joined.ok) this.#setInvite(undefined);
+        return joined;
+      },
+      // The agent cannot read a browser's file in place, so it copies it.
+      offerFile: (poolId, file, options) =>
+        remote.offerFile(poolId, { ...file, original: undefined } as typeof file, options),
+    };
+  }
+
+  /** To be called whenever the backend or its view has changed. */
+  update(backend: Backend | undefined): void {
+    this.#backend = backend;
+    this.#api.update(backend);
+  }
+
+  /** Lets the page ask whether to join. False if the fragment is no invite. */
+  arrive(fragment: string): boolean {
+    const arrival = arrivalView(readArrival(fragment));
+    if (arrival.kind === 'invite') this.#setInvite({ fragment, arrival });
+    return arrival.kind === 'invite';
+  }
+
+  #setInvite(invite: { fragment: string; arrival: Arrival } | undefined): void {
+    this.#invite = invite;
+    this.#shown = undefined;
+    this.#api.update(this.#backend);
+  }
+
+  /** React needs the same object as long as nothing has changed. */
+  #withInvite(view: ClientView): ClientView {
+    const invited = this.#invite?.arrival;
+    if (invited?.kind !== 'invite') return view;
+    if (this.#shown?.of !== view) {
+      const { poolId } = invited;
+      const isMember = view.pools.some(({ id }) => id === poolId);
+      const arrival = isMember ? ({ kind: 'member', poolId } as const) : invited;
+      this.#shown = { of: view, view: { ...view, arrival } };
+    }
+    return this.#shown.view;
+  }
+}

@@ -1,0 +1,233 @@
+// Ada uses her agent through the window of `rockpool open`, and Ben a browser.
+import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { accessibilityFaults } from '../kit/accessibility.ts';
+import { AgentDevice } from '../kit/agent-device.ts';
+import { BoardPage } from '../kit/board-page.ts';
+import { Desktop } from '../kit/desktop.ts';
+import { digest } from '../kit/digest.ts';
+import type { ClusterTest, Journey } from '../kit/journey.ts';
+import { broadcastCounter, chooseLive } from '../kit/live/audience.ts';
+import { CounterReader, useCounterCamera } from '../kit/live/counter-camera.ts';
+import { isAudible } from '../kit/live/sound.ts';
+import type { Person } from '../kit/person.ts';
+import { previewSteps } from '../kit/preview-steps.ts';
+import { showsPool } from '../kit/web-app.ts';
+
+const POOL = 'Harbour';
+const FILE_BYTES = 3_000_000;
+const SAVE_TIMEOUT_MS = 60_000;
+
+interface Scene {
+  readonly test: ClusterTest;
+  readonly ben: Person;
+  readonly desk: AgentDevice;
+  readonly desktop: Desktop;
+  /** Runs `rockpool open`, and resolves to its window. */
+  open(...args: string[]): Promise<Person>;
+  /** Takes a screenshot if the journey was started with --shots. */
+  shoot(person: Person, name: string): Promise<void>;
+}
+
+export const journey: Journey = {
+  name: 'window',
+  summary: 'rockpool open shows the agent in a window: messages, files, calls and links',
+  runOnCluster: async (test) => {
+    const desk = await AgentDevice.create();
+    const desktop = await Desktop.start(desk.directory);
+    const [ada, ben] = [await test.person('ada'), await test.person('ben')];
+    const close = async () => {
+      await desktop.end();
+      await desk.agent.run(['open', '--quit']);
+      await desk.leave();
+    };
+    test.addParticipant({ name: 'desktop', complaints: [], screenshot: async () => {}, close });
+    let windows = 0;
+    const open = async (...args: string[]) => {
+      const opened = await desk.agent.run(['open', ...args], { env: desktop.env });
+      assert.equal(opened.code, 0, opened.errors);
+      const window = await desktop.newWindow(`window-${++windows}`);
+      const { name, complaints } = window;
+      test.addParticipant({
+        name,
+        complaints,
+        screenshot: (path) => window.screenshot(path),
+        close: async () => {},
+      });
+      return window;
+    };
+    const { shotsDirectory } = test.options;
+    const shoot = async (person: Person, name: string) => {
+      if (shotsDirectory) await person.screenshot(join(shotsDirectory, `window-${name}.png`));
+    };
+    const scene = { test, ben, desk, desktop, open, shoot };
+    await test.step('without an account, the command says how to get one', async () => {
+      const { code, errors } = await desk.agent.run(['open'], { env: desktop.env });
+      assert.deepEqual([code, /rockpool agent --server URL/.test(errors)], [3, true]);
+      await ada.createAccount(await test.cluster.firstAdminLink());
+      await ada.createPool(POOL);
+      await ada.rename('Ada');
+      await ben.joinAsNewcomer(await ada.invite());
+      await ben.rename('Ben');
+      await desk.joinAccount(ada, 2);
+      await desk.sendMessage('from the terminal', POOL);
+      await ben.reads('from the terminal');
+      await ada.page.goto('about:blank');
+      assert.equal(await desk.stop(), 0);
+    });
+    const window = await test.step('it starts the agent, and opens a window', async () => {
+      const opened = await open();
+      await opened.reads('from the terminal');
+      assert.match(await desktop.commandLines(), /^--app=file:\S+open\.html --window-size=\S+\n$/);
+      return opened;
+    });
+    await converse(scene, window);
+    await meet(scene, window);
+    await leadElsewhere(scene, window);
+    assert.deepEqual(window.complaints, []);
+    await followLinks(scene);
+    await stop(scene, window);
+  },
+};
+
+async function converse({ test, ben, desk, shoot }: Scene, window: Person): Promise<void> {
+  const { page } = window;
+  await test.step('messages go both ways, and a reload keeps the draft', async () => {
+    await window.say('low water at six');
+    await ben.reads('low water at six');
+    await window.messageField.fill('not sent yet');
+    await ben.say('see you at the Café');
+    await window.reads('see you at the Café');
+    await window.reload();
+    await window.reads('see you at the Café');
+    assert.equal(await window.messageField.inputValue(), 'not sent yet');
+    await window.messageField.clear();
+  });
+  await test.step('a file is sent and saved', async () => {
+    const path = join(desk.directory, 'shells.bin');
+    await writeFile(path, randomBytes(FILE_BYTES));
+    await window.attach(path);
+    for (const person of [ben, window]) {
+      assert.equal(
+        await digest(await person.save('shells.bin', SAVE_TIMEOUT_MS)),
+        await digest(path),
+      );
+    }
+  });
+  await previewSteps(test, ben, window);
+  await test.step('a film plays', async () => {
+    await ben.drop(
+      'film.webm',
+      'video/webm',
+      await readFile(new URL('../media/film.webm', import.meta.url)),
+    );
+    await window.press('Play film.webm');
+    await page.waitForFunction(() => (document.querySelector('video')?.currentTime ?? 0) > 0.2);
+    await page.keyboard.press('Escape');
+    await page.getByRole('dialog').waitFor({ state: 'detached' });
+    await shoot(window, 'conversation');
+  });
+  await test.step('a word is found', async () => {
+    await page.keyboard.press('Control+k');
+    await page.getByRole('searchbox').fill('cafe');
+    await window.list('Results').getByRole('link').click();
+    await page.locator('[aria-current=location]').filter({ hasText: 'Café' }).waitFor();
+  });
+}
+
+async function meet({ test, ben }: Scene, window: Person): Promise<void> {
+  await test.step('both draw on the whiteboard', async () => {
+    const boards = [new BoardPage(window.page), new BoardPage(ben.page)];
+    for (const board of boards) {
+      await board.open();
+      await board.draw([300, 300], [400, 350]);
+    }
+    for (const board of boards) await board.has(2);
+    for (const board of boards) await board.page.goBack();
+  });
+  await test.step('both see and hear each other in a call', async () => {
+    for (const { page } of [window, ben]) await useCounterCamera(page);
+    await chooseLive(window, 'Start a call');
+    await ben.press('Join');
+    for (const person of [window, ben]) await person.press('Camera');
+    for (const { page, name } of [window, ben]) {
+      const reader = await CounterReader.start(
+        page,
+        '.call-tile:not([data-look]):nth-of-type(1) video',
+      );
+      await reader.after(Date.now(), 2);
+      assert.ok(await isAudible(page, '.call-tile audio'), name);
+    }
+    for (const person of [window, ben]) await person.press('Leave');
+  });
+  await test.step('Ben sees a broadcast from the window', async () => {
+    await broadcastCounter(window, [ben]);
+    await window.reload();
+    await window.messageField.waitFor();
+  });
+}
+
+async function leadElsewhere({ test, shoot }: Scene, window: Person): Promise<void> {
+  const { page } = window;
+  const { origin } = test.cluster;
+  const dialog = page.getByRole('dialog');
+  await test.step('invites and passkeys lead to the servers, and nothing is installed', async () => {
+    assert.equal(new URL(await window.invite()).origin, origin);
+    for (const [button, name] of [
+      ['Served by this computer', 'note'],
+      ['Your devices and account', 'devices'],
+      ['Notifications', 'notifications'],
+    ] as const) {
+      await window.press(button);
+      const href = await dialog.getByRole('link').getAttribute('href');
+      assert.match(href ?? '', new RegExp(`^${origin}/#/\\?dialog=`));
+      assert.deepEqual(await accessibilityFaults(page), []);
+      await shoot(window, name);
+      await page.keyboard.press('Escape');
+      await dialog.waitFor({ state: 'detached' });
+    }
+    const kept = await page.evaluate(async () => ({
+      workers: (await navigator.serviceWorker.getRegistrations()).length,
+      databases: (await indexedDB.databases()).length,
+      values: Object.keys(localStorage),
+    }));
+    assert.deepEqual(kept, { workers: 0, databases: 0, values: ['rockpool-window-language'] });
+  });
+}
+
+async function followLinks({ test, ben, desk, open, shoot }: Scene): Promise<void> {
+  const asLink = (address: string) => address.replace(/^https?:/, 'rockpool:');
+  const harbour = ben.page.url();
+  await test.step('a rockpool: link to an invite asks before it joins', async () => {
+    await ben.createPool('Chess');
+    const window = await open('--', asLink(await ben.invite()));
+    await window.button('Join pool').waitFor();
+    await shoot(window, 'invite');
+    assert.doesNotMatch((await desk.agent.run(['pools'])).out, /Chess/);
+    await window.press('Join pool');
+    await showsPool(window, 'Chess');
+    await window.page.close();
+  });
+  await test.step('a link to a pool opens it; closing that window leaves the agent running', async () => {
+    const window = await open('--', asLink(harbour));
+    await showsPool(window, POOL);
+    await window.page.close();
+    assert.match((await desk.agent.run(['pools'])).out, /Chess/);
+  });
+}
+
+async function stop({ test, desk, open, shoot }: Scene, window: Person): Promise<void> {
+  await test.step('the window says that the agent has stopped, and the next one has the draft', async () => {
+    await window.messageField.fill('for later');
+    await window.press('Served by this computer');
+    assert.equal((await desk.agent.run(['open', '--quit'])).out, 'The agent has stopped.\n');
+    await window.page.getByRole('alert').getByText('rockpool open').waitFor();
+    await shoot(window, 'stopped');
+    const [place] = new URL(window.page.url()).hash.split('?');
+    const next = await open(`${test.cluster.origin}/${place}`);
+    await next.reads('low water at six');
+    assert.equal(await next.messageField.inputValue(), 'for later');
+  });
+}
