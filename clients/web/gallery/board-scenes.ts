@@ -20,7 +20,7 @@ export function boardScenes(home: ClientView, pool: PoolView): Record<string, Cl
   return { board: { ...home, pools: [{ ...pool, boardUserIds: [leo.userId] }] } };
 }
 
-export function fakeBoard(): BoardActions {
+export function fakeBoard(written = (text: string) => text): BoardActions {
   let open: BoardEvents | undefined;
   let order = 0;
   const changeBoard: BoardActions['changeBoard'] = async (_, updates) => {
@@ -31,7 +31,8 @@ export function fakeBoard(): BoardActions {
     changeBoard,
     openBoard: async (poolId, events) => {
       const { encodePatch } = await import('../src/features/board/model/updates.ts');
-      const shapes = SHAPES.map(([body, box, style], layer) => {
+      const shapes = SHAPES.map(([plain, box, style], layer) => {
+        const body = plain.kind === 'text' ? { ...plain, text: written(plain.text) } : plain;
         const id = `${layer}`.padStart(12, '0');
         return [id, { id, body, box, style, layer }] as const;
       });

@@ -2,6 +2,7 @@
 
 import type { Rockpool } from '@rockpool/client-core';
 import { accented } from './accented.ts';
+import { fakeBoard } from './board-scenes.ts';
 import { exampleFolder } from './file-scenes.ts';
 
 const WRITTEN_FIELDS = [
@@ -20,6 +21,7 @@ const OWN_POOL_NAME = 'My devices';
 export function withPseudoData(rockpool: Rockpool): Rockpool {
   return {
     ...rockpool,
+    ...fakeBoard(accented),
     view: () => disguised(rockpool.view()),
     transfers: () => disguised(rockpool.transfers()),
     async openFile(poolId, entryId) {

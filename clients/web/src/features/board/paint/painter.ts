@@ -35,7 +35,7 @@ export function aim(context: CanvasRenderingContext2D, camera: Camera): void {
   const scale = (camera.zoom * width) / camera.width;
   const [left, top] = [width / 2 - camera.x * scale, height / 2 - camera.y * scale];
   context.setTransform(scale, 0, 0, scale, left, top);
-  Object.assign(context, { lineCap: 'round', lineJoin: 'round', font: FONT, textAlign: 'left' });
+  Object.assign(context, { lineCap: 'round', lineJoin: 'round', font: FONT, direction: 'ltr' });
 }
 
 /** Empties a canvas, and gives it the pixels of the screen. */
