@@ -247,6 +247,10 @@ export const AGENT_ERRORS = {
     'That machine takes files only from the devices of its own person.',
     'If it is yours, start `rockpool agent` here. If not, ask for `rockpool nearby receive` there.',
   ),
+  NEARBY_GUESSING: entry(
+    'Somebody on this network has connected many times, perhaps to guess the digits.',
+    'Hand it over on another network, or start again if you know that it was no attack.',
+  ),
   NEARBY_BUSY: entry('The receiver is busy with somebody else.', 'Try again in a moment.'),
   NEARBY_DECLINED: entry(
     'One of you has said no, so nothing was handed over.',

@@ -22,6 +22,12 @@ export function plainLines(text: string, indent: string): string {
     .join(`\n${indent}`);
 }
 
+/** Keeps line breaks, tabs and spaces, for a text that may be code or a password. */
+export function withoutControls(text: string): string {
+  const kept = (found: string) => (found === '\n' || found === '\t' ? found : REPLACEMENT);
+  return text.replaceAll('\r\n', '\n').replace(CONTROL, kept);
+}
+
 /** One line of JSON that is safe to print. */
 export function jsonLine(value: unknown): string {
   return JSON.stringify(value).replace(NOT_ESCAPED, (character) => {

@@ -90,3 +90,20 @@ t.test('hours may cross midnight, and are read as people type them', (t) => {
   );
   t.end();
 });
+
+t.test('many files from a sender with a low rate cost it no strike', async (t) => {
+  const { world, sender, receiver } = await twoLimited();
+  const { client } = sender;
+  await world.time.settled(sender.limits.change({ up: 50_000 }));
+  for (let count = 0; count < 40; count++)
+    await client.succeeds(
+      client.rockpool.offerFile(client.pool.id, fileOf('a', randomBytes(200_000))),
+    );
+  const complete = () =>
+    receiver.client.files.filter(({ transfer }) => transfer.state === 'complete');
+  await client.until('all are there', () => complete().length === 40, 170_000);
+  t.same(
+    receiver.client.engine.mesh.connections().map(({ score }) => score.penalty('source')),
+    [0],
+  );
+});

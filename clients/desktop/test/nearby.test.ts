@@ -9,11 +9,11 @@ import { connect, createServer } from 'node:tls';
 import { furtherDevice, stopAll, twoInAPool } from '@rockpool/client-core/testing';
 import t, { type Test } from 'tap';
 import { chooseReceiver } from '../src/cli/nearby-send.ts';
-import type { Self } from '../src/nearby/greeting.ts';
+import { greet, type Self } from '../src/nearby/greeting.ts';
 import { ownDevice } from '../src/nearby/own-device.ts';
 import { type Receiving, startReceiver } from '../src/nearby/receiver.ts';
 import { type Sending, sendNearby } from '../src/nearby/send-nearby.ts';
-import { OPEN_KEY, TLS } from '../src/nearby/wire.ts';
+import { OPEN_KEY, TLS, Wire } from '../src/nearby/wire.ts';
 import { runCommand } from '../testing/index.ts';
 
 const address = '127.0.0.1';
@@ -23,7 +23,7 @@ async function listen(t: Test, more: Partial<Receiving> = {}) {
   const ended = Promise.withResolvers<unknown>();
   const { port, close } = await startReceiver({
     ...{ self: { name: 'Ben' }, directory, host: address, onSaved() {} },
-    onEnd: (_from, error) => ended.resolve(error),
+    onEnd: (_from, { error }) => ended.resolve(error),
     ...more,
   });
   t.teardown(close);
@@ -46,7 +46,7 @@ function send(port: number, more: Partial<Sending> = {}) {
   );
 }
 
-const everybody = { onStranger() {}, confirm: async () => true };
+const everybody = { onStranger() {}, onGuessing() {}, confirm: async () => true };
 
 /** Passes everything on, with a TLS connection of its own to each side. */
 async function inBetween(t: Test, port: number): Promise<number> {
@@ -80,12 +80,12 @@ t.test('two commands without an account hand over a text, a file and a folder', 
   });
   const to = ['--to', `${address}:${await waiting.promise}`, '--name', 'Ada'];
   const sent = await runCommand(
-    ['nearby', 'send', 'big.bin', 'photos', '--text', 'Hi', ...to],
+    ['nearby', 'send', 'big.bin', 'photos', '--text', 'Hi\n\ta  b', ...to],
     options,
   );
   const received = await receiving;
   t.same([sent.code, received.code], [0, 0], sent.errors + received.errors);
-  t.equal(received.out, 'Hi\nin/big.bin\nin/photos\n');
+  t.equal(received.out, 'Hi\n\ta  b\nin/big.bin\nin/photos\n');
   t.match(received.errors, /Ada wants to send.*They offer a text and 2 more items, 2.5 MB/s);
   const digitsIn = (text: string) => /\d{3} \d{3}/.exec(text)?.[0];
   t.ok(digitsIn(sent.errors) !== undefined && digitsIn(sent.errors) === digitsIn(received.errors));
@@ -98,7 +98,7 @@ t.test('two commands without an account hand over a text, a file and a folder', 
 t.test('[NEAR-3] nothing is saved unless both say yes', async (t) => {
   let offers = 0;
   const { port, files } = await listen(t, {
-    strangers: { onStranger() {}, confirm: async () => ++offers > 1 },
+    strangers: { ...everybody, confirm: async () => ++offers > 1 },
   });
   await t.rejects(send(port, { confirm: async () => false }), { code: 'NEARBY_DECLINED' });
   t.equal(offers, 0, 'not even the name of the file has left');
@@ -170,4 +170,62 @@ t.test('[NEAR-4] a receiver is chosen by its name, and equal names need an addre
     t.throws(() => chooseReceiver(all, typed), { code: 'NEARBY_SEVERAL' });
   t.throws(() => chooseReceiver(all, 'x'), { code: 'NEARBY_NOBODY' });
   t.end();
+});
+
+async function dial(port: number): Promise<Wire> {
+  const pskCallback = () => ({ psk: OPEN_KEY, identity: 'rockpool' });
+  const socket = connect({
+    ...TLS,
+    host: address,
+    port,
+    pskCallback,
+    checkServerIdentity: () => undefined,
+  });
+  await once(socket, 'secureConnect');
+  return new Wire(socket);
+}
+
+async function offerByHand(port: number): Promise<Wire> {
+  const wire = await dial(port);
+  await greet(wire, 'sender', { name: 'Eve' });
+  await wire.send('ask');
+  await wire.receive('listening');
+  await wire.send('offer', { count: 1, size: 1, first: 'photo.jpg', kind: 'file' });
+  return wire;
+}
+
+t.test('[NEAR-1] after ten greetings whose digits nobody saw, no stranger is served', async (t) => {
+  let warnings = 0;
+  const { port } = await listen(t, { strangers: { ...everybody, onGuessing: () => warnings++ } });
+  for (let count = 0; count < 10; count++) {
+    const wire = await dial(port);
+    await wire.send('commit', { commit: '' });
+    await wire.receive('hello');
+    wire.abort();
+  }
+  await t.rejects(send(port), { code: 'NEARBY_BUSY' });
+  t.equal(warnings, 1);
+});
+
+t.test('[NEAR-3] another file than the accepted one is not saved', async (t) => {
+  const { port, files } = await listen(t, { strangers: everybody });
+  const wire = await offerByHand(port);
+  await wire.receive('accepted');
+  await wire.send('item', { kind: 'file', name: 'setup.exe', size: 1 });
+  await t.rejects(wire.receive('saved'), { code: 'NEARBY_NOT_SAVED' });
+  t.same(files(), []);
+  wire.abort();
+});
+
+t.test('the question to the receiver ends when the sender leaves', async (t) => {
+  const asked = Promise.withResolvers<void>();
+  const confirm = (_other: unknown, _offer: unknown, over: AbortSignal) => {
+    asked.resolve();
+    return once(over, 'abort').then(() => false);
+  };
+  const { port, ended } = await listen(t, { strangers: { ...everybody, confirm } });
+  const wire = await offerByHand(port);
+  await asked.promise;
+  wire.abort();
+  t.match(await ended, { code: 'NEARBY_BROKEN' });
 });

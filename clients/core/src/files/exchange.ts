@@ -69,7 +69,8 @@ export class BlockExchange {
       onSent: (fileState) => this.#activity.markActive(fileState),
     };
     this.#paused = new PausedFiles(platform.transferLimits, (denied) => {
-      for (const { file } of denied) this.announce(file);
+      for (const fileState of denied)
+        this.#ifStillHere(fileState.file, () => this.announce(fileState.file));
       for (const peer of this.#peers.keys()) this.onBulkReady(peer);
     });
     this.#requests = {
@@ -214,14 +215,17 @@ export class BlockExchange {
     setNoRoom(this.#registry.ofRoot(root), peer, false, this.#host);
     for (const { file } of this.#registry.ofRoot(root)) {
       if (!audienceAmong(file.servedPools, peer)) continue;
-      const answer = () => {
-        if (this.#registry.get(file.id)?.file !== file) return;
+      this.#ifStillHere(file, () => {
         for (const have of haveFrames(file)) peer.send(have);
-      };
-      // The other device may delete its own copy when it hears that this one has the file.
-      if (file.use.isLinked) this.#host.checkOriginal(file.id).then(answer, () => {});
-      else answer();
+      });
     }
+  }
+
+  /** The other device may delete its own copy when it hears that this one has the file. */
+  #ifStillHere(file: SharedFile, tell: () => void): void {
+    const tellIfSame = () => this.#registry.get(file.id)?.file === file && tell();
+    if (file.use.isLinked) this.#host.checkOriginal(file.id).then(tellIfSame, () => {});
+    else tellIfSame();
   }
 
   /** A device asks for no refused block again until it is told of the file anew. */

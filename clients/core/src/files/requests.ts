@@ -100,6 +100,7 @@ export class BlockRequests {
   #finishIfWhole(transfer: number, request: BlockRequest): void {
     if (!request.download.isWhole(request)) return;
     this.#open.delete(transfer);
+    this.#peer.blockArrivedMs = request.source.lastActiveMs;
     request.download.finish(request);
     this.#onEnded();
   }

@@ -37,7 +37,9 @@ export class Source {
   isSilent(nowMs: number): boolean {
     const isBusy = nowMs - (this.peer.bulkMovedMs ?? Number.NEGATIVE_INFINITY) < SOURCE_SILENCE_MS;
     const limitMs = isBusy ? BUSY_SOURCE_SILENCE_MS : SOURCE_SILENCE_MS;
-    return this.outstanding.size > 0 && nowMs - this.lastActiveMs >= limitMs;
+    // Requests are served in order, and on a slow uplink those of other files take minutes.
+    const activeMs = Math.max(this.lastActiveMs, (isBusy && this.peer.blockArrivedMs) || 0);
+    return this.outstanding.size > 0 && nowMs - activeMs >= limitMs;
   }
 
   /** The number of requests that may be open. It follows the source's rate. */

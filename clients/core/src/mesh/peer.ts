@@ -39,6 +39,8 @@ export interface Peer extends FileConnection {
   readonly roundTripMs: number | undefined;
   /** When blocks of any transfer or circuit were last on their way from the device. A new block waits behind those. */
   bulkMovedMs?: number;
+  /** When it has last completed a block that this device had requested. */
+  blockArrivedMs?: number;
   close(): void;
 }
 

@@ -7,6 +7,7 @@ import { CHANGE_ACTIONS } from './files-change.ts';
 import { LINK_ACTIONS } from './files-links.ts';
 import { historyAction, listAction } from './files-list.ts';
 import { saveAction, showAction } from './files-save.ts';
+import { tellOfPause } from './limits-command.ts';
 import { LiveLine } from './live-line.ts';
 import { AGENT_OPTIONS, AGENT_OPTIONS_USAGE, sourceOf, withAgent } from './with-agent.ts';
 
@@ -70,6 +71,7 @@ export const filesCommand: Subcommand = {
     const line = new LiveLine(context.terminal);
     return withAgent(context, options, async (task) => {
       const source = await sourceOf(task.agent, options.pool ?? options.from);
+      if (word === 'get' || word === 'save') await tellOfPause(task.agent, context.terminal.error);
       const json = options.json === true;
       await run({ ...task, context, line, source, json }).finally(() => line.hide());
     });

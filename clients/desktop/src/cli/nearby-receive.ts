@@ -2,10 +2,11 @@
 
 import { type CommandContext, UsageError } from '@rockpool/cli';
 import { bytesInWords, countInWords } from '@rockpool/client-core';
+import { AgentError } from '../agent-errors.ts';
 import { failureOf } from '../failure.ts';
 import { advertise } from '../nearby/discovery.ts';
 import { type Offer, type Receiving, startReceiver } from '../nearby/receiver.ts';
-import { plainLine, plainLines, truncate } from '../plain-text.ts';
+import { plainLine, truncate, withoutControls } from '../plain-text.ts';
 import { type NearbyOptions, NearbyTask, parseAddress, spacedDigits } from './nearby-task.ts';
 
 const NAME_COLUMNS_MAX = 80;
@@ -20,11 +21,11 @@ export function receive(context: CommandContext, options: NearbyOptions): Promis
     task.signal.addEventListener('abort', () => done.reject(task.signal.reason));
     const { port, close } = await startReceiver({
       ...{ self, directory: options.into ?? '.', host: at?.address, port: at?.port },
-      ...reports(task),
-      onEnd(from, error) {
+      ...reports(task, () => done.reject(new AgentError('NEARBY_GUESSING'))),
+      onEnd(from, { isAccepted, error }) {
         const failure = failureOf(error);
         // Somebody who was turned away must not end the wait for the right one.
-        const goesOn = options.follow || failure?.code === 'NEARBY_DECLINED';
+        const goesOn = options.follow || !isAccepted;
         if (error === undefined) return options.follow ? undefined : done.resolve();
         if (failure === undefined || !goesOn) return done.reject(error);
         const words = `${from.name}: ${failure.message} Waiting for the next sender.`;
@@ -34,25 +35,29 @@ export function receive(context: CommandContext, options: NearbyOptions): Promis
     const withdraw = at ? undefined : advertise({ name: self.name, port, isOpen: true });
     const words = `Waiting as ${self.name}, on port ${port}. On the other machine, run: rockpool nearby send FILE`;
     task.tell({ event: 'waiting', name: self.name, port }, words);
-    await done.promise.finally(() => Promise.all([withdraw?.(), close()]));
+    await done.promise.finally(withdraw).finally(close);
   });
 }
 
-function reports(task: NearbyTask): Omit<Receiving, 'self' | 'directory' | 'onEnd'> {
+function reports(
+  task: NearbyTask,
+  onGuessing: () => void,
+): Omit<Receiving, 'self' | 'directory' | 'onEnd'> {
   return {
     strangers: {
+      onGuessing,
       onStranger({ name, digits }) {
         const words = `${name} wants to send something, and should show ${spacedDigits(digits)}.`;
         task.tell({ event: 'digits', from: name, digits }, words);
       },
-      confirm({ name }, offer) {
+      confirm({ name, digits }, offer, over) {
         task.tell({ event: 'offer', from: name, ...offer }, `They offer ${offerInWords(offer)}.`);
-        return task.confirm('Same digits there, and do you want it?');
+        return task.confirm(`Do they see ${spacedDigits(digits)}, and do you want it?`, over);
       },
     },
     onProgress: task.showProgress,
     onText: (text, { name: from, isOwn }) =>
-      task.tell({ event: 'text', text, from, isOwn }, plainLines(text, ''), 'result'),
+      task.tell({ event: 'text', text, from, isOwn }, withoutControls(text), 'result'),
     onSaved: ({ kind, size }, path, { name: from, isOwn }) =>
       task.tell({ event: 'saved', kind, size, path, from, isOwn }, plainLine(path), 'result'),
   };

@@ -20,7 +20,7 @@ export function list(context: CommandContext, options: NearbyOptions): Promise<n
     for (const found of all) task.tell({ event: 'found', ...found }, foundInWords(found), 'result');
     if (all.length === 0)
       task.line.printMessage(
-        'Nobody receives here. Run `rockpool nearby receive` on the other machine.',
+        'Nobody receives here. Run `rockpool nearby receive` on the other machine. If the network blocks discovery, see --listen and --to.',
       );
   });
 }

@@ -14,6 +14,7 @@ import { LiveLine } from './live-line.ts';
 import { progressLine } from './progress-line.ts';
 import { AGENT_OPTIONS, withExitCode } from './with-agent.ts';
 
+const TYPED_AHEAD_MS = 50;
 const TEXT = { type: 'string' } as const;
 export const NEARBY_OPTIONS = {
   ...AGENT_OPTIONS,
@@ -78,12 +79,15 @@ export class NearbyTask {
   }
 
   /** Without an input, nobody can have said yes. */
-  async confirm(question: string): Promise<boolean> {
+  async confirm(question: string, over = this.signal): Promise<boolean> {
+    const isTyped = this.#context.terminal.askSecret !== undefined;
+    // What a person has typed earlier was meant for another question. A script writes its answers in advance.
+    while (isTyped && (await this.#input.next(AbortSignal.timeout(TYPED_AHEAD_MS))) !== undefined);
     for (;;) {
-      if (this.line.isVisible) this.line.show(`${question} [y/n] `);
-      else this.line.printMessage(`${question} [y/n]`);
-      const answer = await this.#input.next(this.signal);
-      this.line.onEnter();
+      // Not as the live line, which a narrow terminal would cut.
+      this.line.hide();
+      this.line.printMessage(`${question} [y/n]`);
+      const answer = await this.#input.next(AbortSignal.any([this.signal, over]));
       if (answer === undefined || /^no?$/i.test(answer)) return false;
       if (/^y(es)?$/i.test(answer)) return true;
     }

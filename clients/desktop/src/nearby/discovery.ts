@@ -2,8 +2,9 @@
 
 import { randomBytes } from 'node:crypto';
 import { isIP } from 'node:net';
+import { networkInterfaces } from 'node:os';
 import { setTimeout } from 'node:timers/promises';
-import { Bonjour, type Service } from 'bonjour-service';
+import { Bonjour, type Service, type ServiceConfig } from 'bonjour-service';
 import { NAME_CHARACTERS_MAX } from './greeting.ts';
 
 const TYPE = 'rockpool';
@@ -23,36 +24,60 @@ export interface Found {
   readonly isOpen: boolean;
 }
 
+/** One for each network, because multicast leaves by one interface only, which under a VPN is the wrong one. */
+function openAll(): readonly Bonjour[] {
+  return ownAddresses().map((address) => {
+    const options = { interface: address, bind: '0.0.0.0' };
+    const bonjour = new Bonjour(options as Partial<ServiceConfig>, () => {});
+    // The library lets the process crash if another program holds the port of mDNS for itself.
+    bonjour['server'].mdns.on('error', () => {});
+    return bonjour;
+  });
+}
+
+function ownAddresses(): readonly string[] {
+  return Object.values(networkInterfaces()).flatMap(
+    (all = []) => all.find(({ family, internal }) => family === 'IPv4' && !internal)?.address ?? [],
+  );
+}
+
 /** The returned function withdraws it. Without a network, nobody finds it, which is no error. */
-export function advertise({ name, port, isOpen }: Omit<Found, 'address'>): () => Promise<void> {
-  const bonjour = new Bonjour({}, () => {});
+export function advertise({ name, port, isOpen }: Omit<Found, 'address'>): () => void {
+  const all = openAll();
   // Random, so that it never collides with the machine's own name or that of another program.
   const id = `rockpool-${randomBytes(6).toString('hex')}`;
   const txt = {
     name: [...name].slice(0, NAME_CHARACTERS_SHOWN).join(''),
     open: isOpen ? '1' : '0',
   };
-  bonjour.publish({ name: id, host: `${id}.local`, type: TYPE, port, txt, probe: false });
-  return () => new Promise((resolve) => bonjour.unpublishAll(() => bonjour.destroy(resolve)));
+  const service = { name: id, host: `${id}.local`, type: TYPE, port, txt, probe: false };
+  for (const bonjour of all) bonjour.publish(service);
+  return () => {
+    for (const bonjour of all) bonjour.unpublishAll(() => bonjour.destroy());
+  };
 }
 
+/** Without this machine's own agent. */
 export async function findNearby(signal: AbortSignal): Promise<readonly Found[]> {
-  const bonjour = new Bonjour({}, () => {});
-  const found: Found[] = [];
-  const browser = bonjour.find({ type: TYPE }, ({ txt, port, referer }: Service) => {
+  const all = openAll();
+  const found = new Map<string, Found>();
+  const onService = ({ fqdn, txt, port, referer }: Service) => {
     // [NEAR-4] Not the addresses that the answer names, which could be anybody's.
     const address = referer?.address ?? '';
     const name = typeof txt?.name === 'string' ? txt.name.slice(0, NAME_CHARACTERS_MAX) : '';
-    if (isIP(address) !== 0 && name !== '' && port > 0 && found.length < FOUND_MAX)
-      found.push({ name, address, port, isOpen: txt.open === '1' });
-  });
+    const isOpen = txt?.open === '1';
+    if (isIP(address) === 0 || name === '' || !(port > 0) || found.size >= FOUND_MAX) return;
+    if (isOpen || !ownAddresses().includes(address))
+      found.set(fqdn, { name, address, port, isOpen });
+  };
+  const browsers = all.map((bonjour) => bonjour.find({ type: TYPE }, onService));
   try {
     for (let asked = 1; asked <= QUESTIONS; asked++) {
       await setTimeout(ANSWER_WAIT_MS, undefined, { signal });
-      if (asked < QUESTIONS) browser.update();
+      for (const browser of asked < QUESTIONS ? browsers : []) browser.update();
     }
   } finally {
-    bonjour.destroy();
+    for (const bonjour of all) bonjour.destroy();
   }
-  return found.sort((a, b) => a.name.localeCompare(b.name) || Number(b.isOpen) - Number(a.isOpen));
+  return [...found.values()].sort((a, b) => a.name.localeCompare(b.name));
 }

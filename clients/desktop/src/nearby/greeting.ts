@@ -6,7 +6,7 @@ import { AgentError } from '../agent-errors.ts';
 import { textField, type Wire } from './wire.ts';
 
 export const NAME_CHARACTERS_MAX = 200;
-export const PROOF_CHARACTERS_MAX = 2 * (65 + 64);
+const PROOF_CHARACTERS_MAX = 2 * (65 + 64);
 
 /** This machine's account. All values are hex. */
 export interface OwnDevice {

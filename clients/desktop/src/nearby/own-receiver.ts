@@ -86,12 +86,21 @@ export class OwnReceiver {
       self: { name, device: this.#device },
       directory,
       onSaved: (_item, path, from) => this.#tell({ from: from.name, path }),
-      onEnd: (from, error) => {
+      onEnd: (from, { error }) => {
         const failure = failureOf(error);
         if (failure !== undefined) this.#tell({ from: from.name, failure });
       },
     });
-    const withdraw = advertise({ name, port, isOpen: false });
-    return { directory, port, stop: () => withdraw().finally(close) };
+    let withdraw = advertise({ name, port, isOpen: false });
+    const unwatch = this.#platform.network.watch(() => {
+      withdraw();
+      withdraw = advertise({ name, port, isOpen: false });
+    });
+    const stop = () => {
+      unwatch();
+      withdraw();
+      return close();
+    };
+    return { directory, port, stop };
   }
 }

@@ -24,6 +24,7 @@ import {
 } from './wire.ts';
 
 const CONNECTIONS_MAX = 16;
+const UNSEEN_GREETINGS_MAX = 10;
 const ITEMS_MAX = 100_000;
 const NAME_CHARACTERS_MAX = 4096;
 const KINDS = ['file', 'folder', 'text'] as const;
@@ -44,20 +45,23 @@ export interface Receiving {
   /** Without it, only the person's own devices are served. One stranger at a time is asked about. */
   readonly strangers?: {
     onStranger(other: Other): void;
-    confirm(other: Other, offer: Offer): Promise<boolean>;
+    /** `over` aborts when the answer is not needed any more. */
+    confirm(other: Other, offer: Offer, over: AbortSignal): Promise<boolean>;
+    /** No stranger is served any more. */
+    onGuessing(): void;
   };
   /** Without it, a text is saved as a file. */
   onText?(text: string, from: Other): void;
   onProgress?(item: Item, bytes: number): void;
   onSaved(item: Item, path: string, from: Other): void;
-  /** A sender that had greeted is done, or has failed with this error. */
-  onEnd(from: Other, error?: unknown): void;
+  /** A sender that had greeted is done, or has failed. */
+  onEnd(from: Other, end: { readonly isAccepted: boolean; readonly error?: unknown }): void;
 }
 
 export async function startReceiver(receiving: Receiving) {
   const sockets = new Set<Socket>();
   const running = new Set<Promise<void>>();
-  const shared = { hasStranger: false };
+  const state = { isServingOne: false, unseen: 0 };
   const server = createServer({
     ...TLS,
     pskCallback: () => OPEN_KEY,
@@ -69,7 +73,7 @@ export async function startReceiver(receiving: Receiving) {
   });
   server.on('tlsClientError', (_error, socket) => socket.destroy());
   server.on('secureConnection', (socket) => {
-    const served = serve(new Wire(socket), receiving, shared).finally(() => running.delete(served));
+    const served = serve(new Wire(socket), receiving, state).finally(() => running.delete(served));
     running.add(served);
   });
   const { port = 0, host } = receiving;
@@ -88,37 +92,54 @@ export async function startReceiver(receiving: Receiving) {
   };
 }
 
+interface Strangers {
+  isServingOne: boolean;
+  /** Greetings whose digits nobody has been shown. */
+  unseen: number;
+}
+
 /** [NEAR-3] Never rejects. */
-async function serve(wire: Wire, receiving: Receiving, shared: { hasStranger: boolean }) {
+async function serve(wire: Wire, receiving: Receiving, state: Strangers) {
   const { strangers } = receiving;
   const refuse = (reason: string) => wire.send('refusal', { reason }).catch(() => {});
+  state.unseen++;
   const other = await greet(wire, 'receiver', receiving.self)
     .then((greeted) => wire.receive('ask').then(() => greeted))
     .catch(() => undefined);
   if (other === undefined) return wire.abort();
-  if (!other.isOwn && (strangers === undefined || shared.hasStranger)) {
+  // [NEAR-1] Somebody in between could connect again and again, until the digits are those that the sender shows.
+  const isGuessed = state.unseen > UNSEEN_GREETINGS_MAX;
+  state.unseen--;
+  if (!other.isOwn && (strangers === undefined || state.isServingOne || isGuessed)) {
     await refuse(strangers === undefined ? 'ownOnly' : 'busy');
+    if (isGuessed) strangers?.onGuessing();
     return wire.close();
   }
-  shared.hasStranger ||= !other.isOwn;
-  let failure: unknown;
+  state.isServingOne ||= !other.isOwn;
+  const end: { isAccepted: boolean; error?: unknown } = { isAccepted: false };
   try {
     if (!other.isOwn) strangers?.onStranger(other);
     await wire.send('listening');
     const offer = offerOf(await wire.receive('offer', PATIENCE_MS));
-    if (!other.isOwn && !(await strangers?.confirm(other, offer)))
-      throw new AgentError('NEARBY_DECLINED');
+    const over = AbortSignal.any([wire.closed, AbortSignal.timeout(PATIENCE_MS)]);
+    if (!other.isOwn && !(await strangers?.confirm(other, offer, over)))
+      throw new AgentError(over.aborted ? 'NEARBY_BROKEN' : 'NEARBY_DECLINED');
     await wire.send('accepted');
-    for (let { count, size } = offer; count > 0; count--)
-      size -= await receiveItem(wire, size, other, receiving);
+    end.isAccepted = true;
+    for (let count = 0, bytesLeft = offer.size; count < offer.count; count++) {
+      const item = itemOf(await wire.receive('item'), bytesLeft);
+      if (count === 0 && (item.kind !== offer.kind || item.name !== offer.first))
+        throw new AgentError('NEARBY_BROKEN');
+      await receiveItem(wire, item, other, receiving);
+      bytesLeft -= item.size;
+    }
   } catch (error) {
-    failure = error;
-    const isDeclined = error instanceof AgentError && error.code === 'NEARBY_DECLINED';
-    await refuse(isDeclined ? 'declined' : 'notSaved');
+    end.error = error;
+    await refuse(end.isAccepted ? 'notSaved' : 'declined');
   }
-  if (!other.isOwn) shared.hasStranger = false;
+  if (!other.isOwn) state.isServingOne = false;
   wire.close();
-  receiving.onEnd(other, failure);
+  receiving.onEnd(other, end);
 }
 
 function kindOf(fields: Fields): Item['kind'] {
@@ -136,12 +157,15 @@ function offerOf(fields: Fields): Offer {
   };
 }
 
-/** Resolves to its size, which may not exceed what is left of the offer that the person has accepted. */
-async function receiveItem(wire: Wire, bytesLeft: number, from: Other, receiving: Receiving) {
-  const fields = await wire.receive('item');
+/** Its size may not exceed what is left of the offer that the person has accepted. */
+function itemOf(fields: Fields, bytesLeft: number): Item {
   const [kind, name] = [kindOf(fields), textField(fields, 'name', NAME_CHARACTERS_MAX)];
   const bytesMax = kind === 'text' ? MESSAGE_TEXT_BYTES_MAX : FILE_BYTES_MAX;
-  const item = { kind, name, size: countField(fields, 'size', Math.min(bytesMax, bytesLeft)) };
+  return { kind, name, size: countField(fields, 'size', Math.min(bytesMax, bytesLeft)) };
+}
+
+async function receiveItem(wire: Wire, item: Item, from: Other, receiving: Receiving) {
+  const { kind, name } = item;
   const { directory, onText } = receiving;
   const read: ReceivedFile['read'] = async (_offset, length) => {
     const slice = await wire.receiveSlice();
@@ -155,12 +179,11 @@ async function receiveItem(wire: Wire, bytesLeft: number, from: Other, receiving
     receiving.onSaved(item, await saveFile({ ...item, read }, options), from);
   } else {
     // Unpacking reads an archive out of order.
-    const archive = await saveFile({ ...item, name: `${name}.tar`, read }, options);
-    const { path } = await withLocalFile(archive, `${name}.tar`, (file) =>
+    const archive = await saveFile({ ...item, name: `${name}.part`, read }, options);
+    const { path, notUnpacked } = await withLocalFile(archive, `${name}.tar`, (file) =>
       unpackOrSave(file, name, { directory }),
     ).finally(() => rm(archive, { force: true }));
-    receiving.onSaved(item, path, from);
+    receiving.onSaved({ ...item, kind: notUnpacked ? 'file' : kind }, path, from);
   }
   await wire.send('saved');
-  return item.size;
 }

@@ -20,6 +20,7 @@ export type Fields = Readonly<Record<string, unknown>>;
 export class Wire {
   /** Equal on both sides, unless somebody is in between. */
   readonly exporter: Bytes;
+  readonly closed: AbortSignal;
   readonly #socket: TLSSocket;
   readonly #chunks: AsyncIterator<Buffer>;
   readonly #reader = new FrameReader();
@@ -29,7 +30,9 @@ export class Wire {
     this.#socket = socket;
     this.#chunks = socket[Symbol.asyncIterator]();
     this.exporter = socket.exportKeyingMaterial(32, 'EXPORTER-rockpool-nearby', Buffer.alloc(0));
-    socket.on('error', () => {});
+    const closing = new AbortController();
+    this.closed = closing.signal;
+    socket.on('error', () => {}).once('close', () => closing.abort());
   }
 
   send(type: string, fields: Fields = {}): Promise<void> {
