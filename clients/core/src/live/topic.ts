@@ -2,8 +2,8 @@
 
 import type { Bytes } from '@rockpool/protocol';
 import type { MeshDevice } from '../mesh/mesh-host.ts';
-import type { Peer } from '../mesh/peer.ts';
-import type { Clock, CryptoPort, Random } from '../ports.ts';
+import type { FileConnection, Peer } from '../mesh/peer.ts';
+import type { Clock, CryptoPort, Platform, Random } from '../ports.ts';
 
 export type LivePeer = Pick<
   Peer,
@@ -32,6 +32,28 @@ export interface LiveHost {
   onWantedChanged(): void;
   /** The pool's view has changed. */
   changed(): void;
+}
+
+/** A topic of the program itself, whose code is not in the engine. It may also use the connections for files. */
+export interface ProgramTopic extends Topic {
+  /** False if the frame is not of this topic. It is valid only during the call. */
+  onBulk(peer: LivePeer, frame: Bytes): boolean;
+  /** A connection for files has opened, or takes more. */
+  onBulkReady(peer: LivePeer): void;
+  /** What was on its way on an extra connection is lost. */
+  onExtraClosed(peer: LivePeer): void;
+}
+
+export interface ProgramTopicHost extends TopicHost {
+  /** The connections for files to a device of `peers`. */
+  files(peer: LivePeer): FileConnection & Pick<Peer, 'extra'>;
+  /** A device of a member or former member, expired or not. */
+  knownDevice(id: string): MeshDevice | undefined;
+}
+
+export interface PlatformWithTopics extends Platform {
+  /** By name. Each is made once for each pool that opens, and may use its host only after that call. */
+  readonly topics?: Readonly<Record<string, (host: ProgramTopicHost) => ProgramTopic>>;
 }
 
 export interface TopicHost extends LiveHost {

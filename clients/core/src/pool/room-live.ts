@@ -4,7 +4,9 @@ import { toHex } from '@rockpool/protocol';
 import { Board } from '../live/board/board.ts';
 import { Broadcasts } from '../live/broadcast/broadcasts.ts';
 import { PoolCall } from '../live/call.ts';
+import type { PlatformWithTopics, ProgramTopic } from '../live/topic.ts';
 import { Topics } from '../live/topics.ts';
+import type { Peer } from '../mesh/peer.ts';
 import type { PoolView } from '../view.ts';
 import type { RoomParts } from './room-parts.ts';
 
@@ -13,6 +15,7 @@ export class RoomLive {
   readonly board: Board;
   readonly broadcasts: Broadcasts;
   readonly call: PoolCall;
+  readonly ofProgram: readonly ProgramTopic[];
 
   constructor(parts: RoomParts, changed: () => void) {
     const { host, pool, self, members, authors, rules, ignored } = parts;
@@ -39,6 +42,17 @@ export class RoomLive {
       hidesAddress: () => host.paths.hidesAddress,
     };
     this.call = this.topics.add('call', (topic) => new PoolCall({ ...topic, ...paths }));
+    const { topics = {} }: PlatformWithTopics = host.platform;
+    this.ofProgram = Object.entries(topics).map(([name, create]) =>
+      this.topics.add(name, (topic) =>
+        // RoomPeers adds whole peers.
+        create({
+          ...topic,
+          files: (peer) => peer as Peer,
+          knownDevice: (id) => members.device(id),
+        }),
+      ),
+    );
   }
 
   /** Whether this device takes part in a call or a broadcast. */

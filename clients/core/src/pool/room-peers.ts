@@ -134,7 +134,7 @@ export class RoomPeers {
   add(peer: Peer): PeerHandlers {
     const { sync, deliveries } = this;
     const { exchange } = this.#parts.host.swarm;
-    const { topics } = this.live;
+    const { topics, ofProgram } = this.live;
     deliveries.addPeer(peer);
     sync.addPeer(peer);
     exchange.addPeer(peer);
@@ -152,10 +152,21 @@ export class RoomPeers {
         if (frame.type === 'delivered') deliveries.onDelivered(peer, frame.logs);
         else if (!sync.onFrame(peer, frame)) exchange.onFrame(peer, frame, via);
       },
-      onBulk: (frame) => exchange.onBulk(peer, frame),
-      onBulkOpen: () => exchange.onBulkReady(peer),
-      onBulkDrained: () => exchange.onDrained(peer),
-      onExtraClosed: (connection) => exchange.onExtraClosed(peer, connection),
+      onBulk: (frame) => {
+        if (!ofProgram.some((topic) => topic.onBulk(peer, frame))) exchange.onBulk(peer, frame);
+      },
+      onBulkOpen: () => {
+        exchange.onBulkReady(peer);
+        for (const topic of ofProgram) topic.onBulkReady(peer);
+      },
+      onBulkDrained: () => {
+        exchange.onDrained(peer);
+        for (const topic of ofProgram) topic.onBulkReady(peer);
+      },
+      onExtraClosed: (connection) => {
+        exchange.onExtraClosed(peer, connection);
+        for (const topic of ofProgram) topic.onExtraClosed(peer);
+      },
       onControlDrained: () => sync.onDrained(peer),
       onClosed: () => {
         this.#hasCaughtUp = this.hasCaughtUp;
