@@ -4,6 +4,7 @@ export { BoardPage } from './board-page.ts';
 export { openBrowser, openProfile, preferredBrowser } from './browser.ts';
 export { RunningCluster } from './cluster.ts';
 export { digest } from './digest.ts';
+export { forwardPort } from './forward-port.ts';
 export { broadcastCounter, crashRelay, gatherAudience } from './live/audience.ts';
 export { installedIn } from './namespace-browser.ts';
 export { joinBySlowLink } from './nat/slow-link.ts';

@@ -1,6 +1,6 @@
 // Three network namespaces on one switch, each with an upload of 20 Mbit/s. All reach the node at localhost.
-import { NetworkNamespaces } from '@rockpool/e2e';
-import { forwardPort, UPLOAD_20_MBIT } from '../transfer/two-networks.ts';
+import { forwardPort, NetworkNamespaces } from '@rockpool/e2e';
+import { UPLOAD_20_MBIT } from '../transfer/two-networks.ts';
 
 const SIDES = ['sender', 'receiver', 'relay'] as const;
 const SWITCH = 'switch';

@@ -1,12 +1,7 @@
 // Two network namespaces with a link between them that is slow in some way. Only the traffic between devices uses it: both
 // reach the node at localhost.
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { connect, type Server } from 'node:net';
-import { join } from 'node:path';
-import { NetworkNamespaces } from '@rockpool/e2e';
+import { forwardPort, NetworkNamespaces } from '@rockpool/e2e';
 
-const DOOR = join(import.meta.dirname, 'namespace-door-main.ts');
 export const SENDER_END = ['sender', 'link0'] as const;
 export const RECEIVER_END = ['receiver', 'link1'] as const;
 /** Arguments of `tc qdisc add`. */
@@ -56,17 +51,4 @@ export async function twoNetworks(
     },
     [Symbol.asyncDispose]: () => opened.disposeAsync(),
   };
-}
-
-export async function forwardPort([command = '', ...args]: readonly string[], port: number) {
-  const door = spawn(command, [...args, process.execPath, DOOR, `${port}`], {
-    stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
-  });
-  const [, server] = (await once(door, 'message')) as [string, Server];
-  return server.on('connection', (inside) => {
-    const outside = connect(port, 'localhost');
-    inside.on('error', () => outside.destroy());
-    outside.on('error', () => inside.destroy());
-    inside.pipe(outside).pipe(inside);
-  });
 }
