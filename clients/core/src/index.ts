@@ -98,7 +98,7 @@ export {
   KEPT_DAYS_MAX,
   SEARCH_HITS,
 } from './limits.ts';
-export type { LivePeer, PlatformWithTopics, ProgramTopic, ProgramTopicHost } from './live/topic.ts';
+export type { LivePeer, ProgramTopic, ProgramTopicHost } from './live/topic.ts';
 export { MemoryBlobs } from './memory/memory-blobs.ts';
 export { MemoryKeys } from './memory/memory-keys.ts';
 export { MemoryStore } from './memory/memory-store.ts';

@@ -193,6 +193,34 @@ export const AGENT_ERRORS = {
     'The folder has no such file.',
     '`rockpool files list ID` prints the paths in a folder.',
   ),
+  SHARED_FOLDER_JOINED: entry(
+    'This device has the folder already.',
+    'To keep it elsewhere, run `rockpool folders leave FOLDER` first.',
+  ),
+  SHARED_FOLDER_OVERLAPS: entry(
+    "The directory contains, or is in, another shared folder or the agent's data.",
+    'Name another directory.',
+  ),
+  SHARED_FOLDER_UNUSABLE: entry(
+    'The directory of the shared folder cannot be used.',
+    'Check that it is there and that you may write to it. `rockpool folders status` says more.',
+  ),
+  SHARED_FOLDER_INVALID: entry(
+    'The shared folder cannot have this name or so many writers.',
+    'With --name, give one line of at most 100 bytes; name at most 31 writers.',
+  ),
+  SHARED_FOLDERS_TOO_MANY: entry(
+    'This device has too many shared folders in the pool, or has asked for too many single paths.',
+    'Leave a folder, or get a whole directory.',
+  ),
+  SHARED_PATH_UNKNOWN: entry(
+    'The shared folder or its bin has no such path.',
+    'See `rockpool folders list FOLDER` and `rockpool folders versions FOLDER`.',
+  ),
+  SHARED_PATH_FAILED: entry(
+    'A file of the shared folder cannot be written.',
+    '`rockpool folders status FOLDER` says why. The agent keeps trying.',
+  ),
   SAVE_FULL: entry(
     'The disk is full.',
     'Free some space and receive again; the agent still has the file.',

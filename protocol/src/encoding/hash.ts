@@ -20,6 +20,7 @@ export type SignTag =
   | 'announcement'
   | 'packet'
   | 'ticket'
+  | 'folder'
   | 'admit'
   | 'nearby'
   | 'notify';
@@ -32,6 +33,7 @@ export type HashTag =
   | 'state'
   | 'recordlink'
   | 'body'
+  | 'folder'
   | 'meetcommit'
   | 'meetdigits';
 export type MacTag = 'meetmac';

@@ -19,3 +19,34 @@ export {
   ticketSignInput,
 } from './broadcast-frames.ts';
 export { type AnnouncedCaller, type CallFrame, readCaller, readCallFrame } from './call-frames.ts';
+export {
+  encodeFolderChanges,
+  FOLDER_BATCH_BYTES_MAX,
+  FOLDER_BATCH_CHANGES_MAX,
+  FOLDER_FILE_BYTES_MAX,
+  FOLDER_OWN_NAME,
+  FOLDER_VECTOR_ENTRIES_MAX,
+  type FolderChange,
+  type FolderContent,
+  folderBatchSignInput,
+  isFolderPath,
+  readFolderBatch,
+  readFolderChanges,
+  type VersionVector,
+} from './folder-changes.ts';
+export {
+  FOLDER_IDS_PER_FRAME_MAX,
+  FOLDER_PART,
+  FOLDER_PIECE_HEADER_BYTES,
+  FOLDER_PIECES_MARK,
+  FOLDER_WRITERS_MAX,
+  FOLDERS_PER_POOL_MAX,
+  type FolderDefinition,
+  type FolderFrame,
+  type FolderPiece,
+  folderIdOf,
+  readAnnouncedFolders,
+  readFolderFrame,
+  readFolderPieces,
+  writeFolderPiece,
+} from './folder-frames.ts';

@@ -6,6 +6,7 @@ import type { Caller, RequestHandler } from '../control/control-server.ts';
 import type { ArchiveRequest, Request } from '../control/messages.ts';
 import type { TransferLimits } from '../limits/transfer-limits.ts';
 import type { OwnReceiver } from '../nearby/own-receiver.ts';
+import type { SharedFolders } from '../shared-folders/shared-folders.ts';
 import type { WindowRequests } from '../window/window-requests.ts';
 import { Archives, isArchiveRequest } from './archives.ts';
 import { answerAboutBroadcast, isBroadcastRequest } from './broadcast-requests.ts';
@@ -14,6 +15,7 @@ import { chooseRecipient } from './choose.ts';
 import type { FileLimits } from './file-limits.ts';
 import { answerAboutFiles } from './file-requests.ts';
 import { findPresent } from './find-messages.ts';
+import { answerAboutFolders } from './folder-requests.ts';
 import { limitedProgress } from './limited-progress.ts';
 import { answerAboutMessages } from './message-requests.ts';
 import { nextFile, wholeFile } from './next-file.ts';
@@ -28,6 +30,7 @@ export interface RequestContext {
   readonly rockpool: Rockpool;
   readonly saved: SavedFiles;
   readonly limits: FileLimits;
+  readonly folders: SharedFolders;
   readonly blobs: BlobPort;
   readonly clock: Clock;
   readonly transferLimits: TransferLimits;
@@ -108,6 +111,8 @@ async function answer(
     case 'link':
     case 'unlink':
       return answerAboutFiles(context, request, caller);
+    case 'folders':
+      return answerAboutFolders(context, request, caller);
     case 'file':
       return wholeFile(context, await findPresent(source, request), caller.gone, onProgress);
     case 'delivery':

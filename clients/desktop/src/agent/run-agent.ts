@@ -16,6 +16,7 @@ import { type AgentMode, storeBytes } from '../always-on-settings.ts';
 import { startControlServer } from '../control/control-server.ts';
 import { TransferLimits } from '../limits/transfer-limits.ts';
 import { type NearbyNews, OwnReceiver } from '../nearby/own-receiver.ts';
+import { SharedFolders } from '../shared-folders/shared-folders.ts';
 import { WindowRequests } from '../window/window-requests.ts';
 import { FileLimits } from './file-limits.ts';
 import { handleRequests } from './handle-requests.ts';
@@ -66,8 +67,9 @@ export interface RunAgentOptions {
 export async function runAgent(options: RunAgentOptions): Promise<void> {
   const { dataDirectory, hideAddress, screen, stop } = options;
   const transferLimits = await TransferLimits.load(options.platform);
+  const folders = await SharedFolders.load({ store: options.platform.store, dataDirectory });
   // Not a copy of the platform, because `arrivalFragment` changes.
-  const platform = Object.assign(options.platform, { transferLimits });
+  const platform = Object.assign(options.platform, { transferLimits, topics: folders.topics });
   const rockpool = startEngine(options);
   const nearby = new OwnReceiver(platform, rockpool, (news) => screen.nearby?.(news));
   try {
@@ -79,7 +81,7 @@ export async function runAgent(options: RunAgentOptions): Promise<void> {
     const windows = new WindowRequests(rockpool, platform);
     const control = await startControlServer(
       dataDirectory,
-      handleRequests({ ...platform, rockpool, saved, limits, nearby, windows }),
+      handleRequests({ ...platform, rockpool, saved, limits, folders, nearby, windows }),
     );
     try {
       const sinceMs = await signIn(rockpool, options);
@@ -93,6 +95,7 @@ export async function runAgent(options: RunAgentOptions): Promise<void> {
     if (!stop.aborted) throw error;
   } finally {
     transferLimits.stop();
+    await folders.close();
     await Promise.all([nearby.stop(), rockpool.stop()]);
   }
 }

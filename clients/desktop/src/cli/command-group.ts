@@ -5,6 +5,7 @@ import { agentCommand } from './agent-command.ts';
 import { devicesCommand } from './devices-command.ts';
 import { doctorCommand } from './doctor-command.ts';
 import { exportCommand } from './export-command.ts';
+import { foldersCommand } from './folders-command.ts';
 import { importCommand } from './import-command.ts';
 import { limitsCommand } from './limits-command.ts';
 import { editCommand, reactCommand, replyCommand, retractCommand } from './message-commands.ts';
@@ -32,6 +33,7 @@ export const deviceCommands: CommandGroup = {
     ...transferCommands.commands,
     nearbyCommand,
     limitsCommand,
+    foldersCommand,
     exportCommand,
     importCommand,
     relayingCommand,

@@ -8,6 +8,7 @@ import type { Failure } from '../failure.ts';
 import type { LimitSettings } from '../limits/limit-settings.ts';
 import type { BroadcastRequest } from './broadcast-messages.ts';
 import type { FileRequest } from './file-messages.ts';
+import type { FolderRequest } from './folder-messages.ts';
 import type { NearbyRequest } from './nearby-messages.ts';
 import type { Connection, ReportSummary } from './reaching-messages.ts';
 
@@ -228,6 +229,7 @@ export type Request =
   /** Returns a LimitsSummary. */
   | { readonly op: 'limits'; readonly changes: Partial<LimitSettings> }
   | FileRequest
+  | FolderRequest
   | ArchiveRequest
   | MessageRequest
   | ChangeRequest

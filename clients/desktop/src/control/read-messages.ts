@@ -9,9 +9,11 @@ import {
   MESSAGE_TEXT_BYTES_MAX,
   POOL_NAME_BYTES_MAX,
 } from '@rockpool/protocol';
+import { FOLDER_WRITERS_MAX } from '@rockpool/protocol/live';
 import { limitsShape, NO_LIMITS } from '../limits/limit-settings.ts';
 import { RECORD_BYTES_MAX } from '../originals/original.ts';
 import { FILE_ACTIONS, FILE_LISTS } from './file-messages.ts';
+import { FOLDER_ACTIONS } from './folder-messages.ts';
 import { SLICE_BYTES_MAX } from './frames.ts';
 import {
   type Answer,
@@ -102,6 +104,20 @@ const REQUESTS: Readonly<
   findFile: { choice: textUpTo(PATH_CHARACTERS_MAX), 'pool?': id },
   changeFile: { action: oneOf(...FILE_ACTIONS), pool: id, entry: id },
   ownPool: {},
+  folders: {
+    action: oneOf(...FOLDER_ACTIONS),
+    'folder?': textUpTo(SAVED_PATH_CHARACTERS_MAX),
+    'path?': textUpTo(SAVED_PATH_CHARACTERS_MAX),
+    'pool?': id,
+    'name?': textUpTo(PATH_CHARACTERS_MAX),
+    'writers?': arrayOf(textUpTo(CHOICE_CHARACTERS_MAX), FOLDER_WRITERS_MAX),
+    'isReadOnly?': isBoolean,
+    'isOnDemand?': isBoolean,
+    'binBytes?': anyCount,
+    'version?': anyCount,
+    'how?': oneOf('fetch', 'delete'),
+    'wait?': isBoolean,
+  },
   link: { pool: id, entry: id, lifeMs: anyCount, isOnce: isBoolean },
   unlink: { id },
   cache: {

@@ -5,6 +5,7 @@ import { handleRequests } from '../../src/agent/handle-requests.ts';
 import { SavedFiles } from '../../src/agent/saved-files.ts';
 import { TransferLimits } from '../../src/limits/transfer-limits.ts';
 import { OwnReceiver } from '../../src/nearby/own-receiver.ts';
+import { SharedFolders } from '../../src/shared-folders/shared-folders.ts';
 
 /** Handles the requests of commands with this engine, as an agent does. */
 export async function handlerOf(rockpool: Rockpool, place: TestDevice, clock: Clock) {
@@ -15,6 +16,7 @@ export async function handlerOf(rockpool: Rockpool, place: TestDevice, clock: Cl
     saved: await SavedFiles.load(platform.store),
     limits: new FileLimits(rockpool),
     transferLimits: await TransferLimits.load(platform),
+    folders: await SharedFolders.load({ ...platform, dataDirectory: import.meta.dirname }),
     windows: { answer: () => Promise.reject(new Error('this agent has no windows')) },
     nearby: new OwnReceiver(platform, rockpool, () => {}),
   });

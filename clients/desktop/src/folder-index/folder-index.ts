@@ -1,0 +1,108 @@
+// The index of a shared folder: for each path the versions that no other one replaces, and which of them counts. It is the
+// same on all devices that have the same batches, in whatever order these came.
+
+import type { FolderChange, FolderContent } from '@rockpool/protocol/live';
+import { ancestorsOf } from './paths.ts';
+import { covers, sumOf } from './version-vector.ts';
+
+const NO_CONTENT = { size: 0, data: '', isExecutable: false, modifiedMs: 0 };
+export const DELETED: FolderContent = { kind: 'deleted', ...NO_CONTENT };
+export const FOLDER: FolderContent = { kind: 'folder', ...NO_CONTENT };
+
+const RANKS = { deleted: 0, link: 1, file: 2, folder: 3 } as const;
+
+interface Version extends FolderChange {
+  readonly batch: string;
+}
+
+export function isSameContent(a: FolderContent, b: FolderContent): boolean {
+  return a.kind === b.kind && a.data === b.data && a.size === b.size;
+}
+
+export function isSameState(a: FolderContent, b: FolderContent): boolean {
+  return isSameContent(a, b) && a.isExecutable === b.isExecutable;
+}
+
+/** [FOLD-5] The version that counts comes first. */
+function byPrecedence(a: FolderChange, b: FolderChange): number {
+  return (
+    RANKS[b.kind] - RANKS[a.kind] ||
+    sumOf(b.vector) - sumOf(a.vector) ||
+    Number(b.data > a.data) - Number(b.data < a.data) ||
+    b.size - a.size ||
+    Number(b.isExecutable) - Number(a.isExecutable)
+  );
+}
+
+/** Equal vectors with different content come from a device whose data was restored from a backup. Both stay. */
+function replaces(a: FolderChange, b: FolderChange): boolean {
+  return covers(a.vector, b.vector) && (!covers(b.vector, a.vector) || isSameState(a, b));
+}
+
+function exists(versions: readonly Version[]): boolean {
+  return (versions[0]?.kind ?? 'deleted') !== 'deleted';
+}
+
+export class FolderIndex {
+  readonly #versions = new Map<string, readonly Version[]>();
+  /** How many paths exist below each path. */
+  readonly #below = new Map<string, number>();
+  /** How many versions of each batch are in the index. */
+  readonly #uses = new Map<string, number>();
+  #size = 0;
+
+  /** The number of versions. */
+  get size(): number {
+    return this.#size;
+  }
+
+  paths(): Iterable<string> {
+    return this.#versions.keys();
+  }
+
+  versions(path: string): readonly FolderChange[] {
+    return this.#versions.get(path) ?? [];
+  }
+
+  /** What should be at this path. That is a folder as long as something exists below it. */
+  target(path: string): FolderChange | undefined {
+    const [first] = this.versions(path);
+    const isImplied = first?.kind !== 'folder' && this.#below.has(path);
+    return isImplied ? { ...FOLDER, path, vector: [] } : first;
+  }
+
+  /** Returns the paths whose target may be another one now, and the batches that no version needs, perhaps this one too. */
+  add(batch: string, changes: readonly FolderChange[]): { touched: string[]; unused: string[] } {
+    const [touched, unused]: [string[], string[]] = [[], []];
+    const use = (id: string, by: number) => {
+      if (count(this.#uses, id, by) === 0) unused.push(id);
+    };
+    use(batch, 1);
+    for (const change of changes) {
+      const before = this.#versions.get(change.path) ?? [];
+      if (before.some((it) => replaces(it, change))) continue;
+      const after = [{ ...change, batch }];
+      use(batch, 1);
+      for (const version of before) {
+        if (replaces(change, version)) use(version.batch, -1);
+        else after.push(version);
+      }
+      this.#versions.set(change.path, after.sort(byPrecedence));
+      this.#size += after.length - before.length;
+      touched.push(change.path);
+      const by = Number(exists(after)) - Number(exists(before));
+      for (const ancestor of by === 0 ? [] : ancestorsOf(change.path)) {
+        if (count(this.#below, ancestor, by) <= 1) touched.push(ancestor);
+      }
+    }
+    use(batch, -1);
+    return { touched, unused };
+  }
+}
+
+function count(counts: Map<string, number>, key: string, by: number): number {
+  const sum = (counts.get(key) ?? 0) + by;
+  if (sum === 0) counts.delete(key);
+  else counts.set(key, sum);
+  return sum;
+}

@@ -1,0 +1,31 @@
+// Version vectors say which version of a path was made with knowledge of which other one. No clock takes part.
+
+import { FOLDER_VECTOR_ENTRIES_MAX, type VersionVector } from '@rockpool/protocol/live';
+
+export function counterOf(vector: VersionVector, writer: number): number {
+  return vector.find(([it]) => it === writer)?.[1] ?? 0;
+}
+
+/** Whether `a` knows all that `b` knows. */
+export function covers(a: VersionVector, b: VersionVector): boolean {
+  return b.every(([writer, counter]) => counterOf(a, writer) >= counter);
+}
+
+export function merged(vectors: readonly VersionVector[]): VersionVector {
+  const counters = new Map<number, number>();
+  for (const [writer, counter] of vectors.flat()) {
+    counters.set(writer, Math.max(counter, counters.get(writer) ?? 0));
+  }
+  return [...counters].sort(([a], [b]) => a - b);
+}
+
+/** Stays within the limits of the format. A vector that had to be cut covers less, which at worst makes a conflict copy. */
+export function withCounter(vector: VersionVector, writer: number, counter: number): VersionVector {
+  const others = vector.filter(([it]) => it !== writer).slice(0, FOLDER_VECTOR_ENTRIES_MAX - 1);
+  return merged([others, [[writer, Math.min(counter, Number.MAX_SAFE_INTEGER)]]]);
+}
+
+/** Is greater for a version than for each one that it replaces. */
+export function sumOf(vector: VersionVector): number {
+  return vector.reduce((sum, [, counter]) => sum + counter, 0);
+}

@@ -1,0 +1,40 @@
+// Who may write in a shared folder, and which batches a device accepts.
+
+import type { ProgramTopicHost } from '@rockpool/client-core';
+import { type Bytes, equalBytes, toHex } from '@rockpool/protocol';
+import {
+  type FolderChange,
+  type FolderDefinition,
+  folderBatchSignInput,
+  readFolderBatch,
+  readFolderChanges,
+} from '@rockpool/protocol/live';
+import type { FolderSettings } from './folder-settings.ts';
+
+type Host = Pick<ProgramTopicHost, 'device' | 'knownDevice' | 'crypto' | 'pool'>;
+
+export function isWriter(host: Host, { writers }: FolderDefinition, device: string): boolean {
+  const user = host.knownDevice(device)?.user[1];
+  return user !== undefined && (writers?.some((it) => equalBytes(it, user)) ?? true);
+}
+
+/** [FOLD-2] The changes of a batch that came from the device `sender`; undefined if it is refused. */
+export async function acceptedChanges(
+  host: Host,
+  { id, definition }: FolderSettings,
+  sender: string,
+  bytes: Bytes,
+): Promise<readonly FolderChange[] | undefined> {
+  const batch = readFolderBatch(bytes);
+  if (!batch.ok) return undefined;
+  const { changes, sig } = batch.value;
+  const author = toHex(batch.value.author);
+  const key = host.knownDevice(author)?.sign;
+  if (key === undefined || !isWriter(host, definition, author)) return undefined;
+  // A removed device still has its key. What it wrote before counts on the word of somebody who could write the same.
+  if (host.device(author) === undefined && !isWriter(host, definition, sender)) return undefined;
+  const signed = folderBatchSignInput(host.pool, Buffer.from(id, 'hex'), changes);
+  if (!(await host.crypto.verifyP256(key, signed, sig))) return undefined;
+  const read = readFolderChanges(changes);
+  return read.ok ? read.value : undefined;
+}

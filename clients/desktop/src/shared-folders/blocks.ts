@@ -1,0 +1,60 @@
+// [FOLD-7] How a file is divided into blocks and hashed.
+
+import { hash } from 'node:crypto';
+import { readSync } from 'node:fs';
+import { pace } from './pace.ts';
+import { Problem } from './problem.ts';
+
+export const HASH_BYTES = 32;
+const BLOCK_BYTES_MIN = 256 * 1024;
+const BLOCK_BYTES_MAX = 16 * 2 ** 20;
+const BLOCKS_AIM = 8_192;
+
+export function blockBytesOf(size: number): number {
+  let bytes = BLOCK_BYTES_MIN;
+  while (bytes < BLOCK_BYTES_MAX && bytes * BLOCKS_AIM < size) bytes *= 2;
+  return bytes;
+}
+
+/** An empty file has one empty block. */
+export function blockCountOf(size: number): number {
+  return Math.max(1, Math.ceil(size / blockBytesOf(size)));
+}
+
+export function lengthOf(size: number, block: number): number {
+  return Math.min(blockBytesOf(size), size - block * blockBytesOf(size));
+}
+
+export function sha256(data: Uint8Array): string {
+  return hash('sha256', data, 'hex');
+}
+
+let scratch = Buffer.alloc(0);
+
+/** The result is valid until the next call. It is short if the file is. */
+export function readBlock(file: number, size: number, block: number): Buffer {
+  const length = lengthOf(size, block);
+  if (scratch.length < length) scratch = Buffer.allocUnsafeSlow(blockBytesOf(size));
+  return scratch.subarray(0, readSync(file, scratch, 0, length, block * blockBytesOf(size)));
+}
+
+/** `hashes` are those of the blocks in hex, if there are several. */
+export async function hashFile(
+  file: number,
+  size: number,
+  stop: AbortSignal,
+): Promise<{ readonly data: string; readonly hashes?: string }> {
+  const all = [];
+  for (let block = 0; block < blockCountOf(size); block++) {
+    await pace(stop);
+    const content = readBlock(file, size, block);
+    if (content.length < lengthOf(size, block)) throw new Problem('changing');
+    all.push(sha256(content));
+  }
+  const hashes = all.join('');
+  return all.length === 1 ? { data: hashes } : { data: sha256(Buffer.from(hashes, 'hex')), hashes };
+}
+
+export function hashAt(hashes: string, block: number): string {
+  return hashes.slice(block * 2 * HASH_BYTES, (block + 1) * 2 * HASH_BYTES);
+}

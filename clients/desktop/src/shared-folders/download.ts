@@ -1,0 +1,194 @@
+// Builds one version of a file under a temporary name, from blocks that are on this disk and blocks of other devices.
+
+import {
+  closeSync,
+  constants,
+  fchmodSync,
+  fstatSync,
+  fsync,
+  ftruncateSync,
+  futimesSync,
+  openSync,
+  unlinkSync,
+  writeSync,
+} from 'node:fs';
+import { promisify } from 'node:util';
+import { freeBuffer } from '@rockpool/client-core';
+import type { Bytes } from '@rockpool/protocol';
+import { FOLDER_PART, type FolderChange } from '@rockpool/protocol/live';
+import {
+  blockBytesOf,
+  blockCountOf,
+  HASH_BYTES,
+  hashAt,
+  lengthOf,
+  readBlock,
+  sha256,
+} from './blocks.ts';
+import type { FolderParts } from './folder-parts.ts';
+import { BLOCKS_AT_ONCE_MAX, FREE_BYTES_MIN } from './limits.ts';
+import { pace } from './pace.ts';
+import { Problem, reasonOf } from './problem.ts';
+import { UNFINISHED_PATH } from './tree.ts';
+
+const WRITE_FLAGS = constants.O_RDWR | constants.O_CREAT | constants.O_NOFOLLOW;
+const syncFile = promisify(fsync);
+
+export interface Downloaded {
+  readonly target: FolderChange;
+  readonly hashes: string | undefined;
+}
+
+/** A file on this disk that may have blocks of the target. Without `blocks`, they are at the same places. */
+interface Donor {
+  readonly file: number;
+  readonly size: number;
+  readonly blocks?: ReadonlyMap<string, number>;
+}
+
+/** The same for all versions, so that an interrupted download leaves one file, and the next one uses its blocks. */
+export function unfinishedPathOf(path: string): string {
+  return `${UNFINISHED_PATH}/${sha256(Buffer.from(path)).slice(0, 32)}`;
+}
+
+export function withExecuteBits(mode: number, isExecutable: boolean): number {
+  return isExecutable ? (mode & 0o777) | ((mode & 0o444) >> 2) : mode & 0o666;
+}
+
+/** Resolves when the file is complete and durable. `promised` counts the space that running downloads need. */
+export async function download(
+  parts: FolderParts,
+  target: FolderChange,
+  promised: { bytes: number },
+): Promise<Downloaded> {
+  const { tree } = parts;
+  const path = unfinishedPathOf(target.path);
+  let left = tree.stat(path);
+  // After a crash in `place`, it is a second name of the person's file.
+  if (left !== undefined && (left.nlink > 1 || (left.mode & 0o600) !== 0o600)) {
+    unlinkSync(tree.at(path));
+    left = undefined;
+  }
+  const neededBytes = target.size - (left?.blocks ?? 0) * 512;
+  if (tree.freeBytes() - promised.bytes - neededBytes < FREE_BYTES_MIN)
+    throw new Problem('diskFull');
+  using files = new DisposableStack();
+  promised.bytes += neededBytes;
+  files.defer(() => {
+    promised.bytes -= neededBytes;
+  });
+  const donors = openDonors(parts, target, files);
+  if (donors.length === 0 && parts.sources.size === 0 && target.size > 0)
+    throw new Problem('unavailable');
+  const hashes = await hashesOf(parts, target);
+  const file = files.adopt(openSync(tree.at(path), WRITE_FLAGS, 0o666), closeSync);
+  if (left !== undefined) {
+    ftruncateSync(file, target.size);
+    donors.unshift({ file, size: target.size });
+  }
+  await fill(parts, target, { file, donors, hashes: hashes ?? target.data });
+  // A private file stays private when it is replaced.
+  const before =
+    parts.ledger.held(target.path)?.kind === 'file' ? tree.stat(target.path) : undefined;
+  const { mode } = before?.isFile() ? before : fstatSync(file);
+  try {
+    futimesSync(file, new Date(), target.modifiedMs / 1000);
+    fchmodSync(file, withExecuteBits(mode, target.isExecutable));
+  } catch (error) {
+    // Some file systems keep neither.
+    reasonOf(error);
+  }
+  await syncFile(file);
+  return { target, hashes };
+}
+
+async function hashesOf(parts: FolderParts, target: FolderChange): Promise<string | undefined> {
+  const count = blockCountOf(target.size);
+  if (count === 1) return undefined;
+  const [twin = ''] = parts.ledger.pathsOf(target.data);
+  const here = parts.ledger.held(twin)?.hashes;
+  if (here?.length === 2 * count * HASH_BYTES) return here;
+  const expected = { hash: target.data, length: count * HASH_BYTES };
+  return Buffer.from(await fetchPart(parts, target, FOLDER_PART.hashes, expected)).toString('hex');
+}
+
+function openDonors(
+  { tree, ledger, bin }: FolderParts,
+  target: FolderChange,
+  files: DisposableStack,
+) {
+  const donors: Donor[] = [];
+  const add = (path: string | undefined, donor: Omit<Donor, 'file'>) => {
+    if (path === undefined) return;
+    try {
+      donors.push({
+        ...donor,
+        file: files.adopt(tree.open(path, ledger.held(path)?.stamp), closeSync),
+      });
+    } catch (error) {
+      reasonOf(error);
+    }
+  };
+  const [twin] = ledger.pathsOf(target.data);
+  for (const path of [twin, bin.find(target.data)]) add(path, { size: target.size });
+  const old = ledger.held(target.path);
+  if (old?.kind === 'file') {
+    const places = Array.from({ length: blockCountOf(old.size) }, (_, block) => {
+      return [hashAt(old.hashes ?? old.data, block), block] as const;
+    });
+    add(target.path, { size: old.size, blocks: new Map(places) });
+  }
+  return donors;
+}
+
+async function fill(
+  parts: FolderParts,
+  target: FolderChange,
+  { file, donors, hashes }: { file: number; donors: readonly Donor[]; hashes: string },
+): Promise<void> {
+  const count = target.size === 0 ? 0 : blockCountOf(target.size);
+  const write = (block: number, content: Bytes) => {
+    const start = block * blockBytesOf(target.size);
+    for (let at = 0; at < content.length; ) {
+      at += writeSync(file, content, at, content.length - at, start + at);
+    }
+  };
+  const fillBlock = async (block: number) => {
+    await pace(parts.stop);
+    const expected = { hash: hashAt(hashes, block), length: lengthOf(target.size, block) };
+    for (const donor of donors) {
+      const at = donor.blocks === undefined ? block : donor.blocks.get(expected.hash);
+      const content = at === undefined ? undefined : readBlock(donor.file, donor.size, at);
+      if (content?.length !== expected.length || sha256(content) !== expected.hash) continue;
+      if (donor.file !== file) write(block, content);
+      return;
+    }
+    const content = await fetchPart(parts, target, FOLDER_PART.firstBlock + block, expected);
+    write(block, content);
+    freeBuffer(content);
+  };
+  let next = 0;
+  const errors: unknown[] = [];
+  const work = async () => {
+    while (next < count && errors.length === 0)
+      await fillBlock(next++).catch((it) => errors.push(it));
+  };
+  // All must have ended before the file is closed.
+  await Promise.all(Array.from({ length: Math.min(count, BLOCKS_AT_ONCE_MAX) }, work));
+  if (errors.length > 0) throw errors[0];
+}
+
+async function fetchPart(
+  { sources, stop }: FolderParts,
+  target: FolderChange,
+  part: number,
+  { hash, length }: { readonly hash: string; readonly length: number },
+): Promise<Bytes> {
+  for (const source of [...sources]) {
+    const content = await source.get(target.data, part, length);
+    stop.throwIfAborted();
+    if (content?.length === length && sha256(content) === hash) return content;
+    if (sources.delete(source)) sources.add(source);
+  }
+  throw new Problem('unavailable');
+}

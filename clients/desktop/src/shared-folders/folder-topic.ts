@@ -1,0 +1,131 @@
+// The shared folders of one pool as a live topic: announces them, and links them with the devices that have them too.
+
+import type { LivePeer, ProgramTopic, ProgramTopicHost } from '@rockpool/client-core';
+import { type Bytes, encodeCbor, toHex } from '@rockpool/protocol';
+import {
+  type FolderDefinition,
+  folderBatchSignInput,
+  folderIdOf,
+  readAnnouncedFolders,
+  readFolderFrame,
+  readFolderPieces,
+} from '@rockpool/protocol/live';
+import { isWriter } from './batch-rules.ts';
+import type { Folder, FolderPool } from './folder.ts';
+import { FolderLink } from './folder-link.ts';
+import { WANTED_DEVICES_MAX } from './limits.ts';
+
+export class FolderTopic implements ProgramTopic, FolderPool {
+  readonly host: ProgramTopicHost;
+  /** What the other devices have joined, by device and folder. */
+  readonly announced = new Map<string, ReadonlyMap<string, FolderDefinition>>();
+  readonly links = new Map<LivePeer, FolderLink>();
+  readonly #joined: () => readonly Folder[];
+  readonly #folders = new Map<string, Folder>();
+  #isStopped = false;
+
+  constructor(host: ProgramTopicHost, joined: () => readonly Folder[]) {
+    this.host = host;
+    this.#joined = joined;
+  }
+
+  /** This device has joined or left a folder. */
+  update(): void {
+    const joined = this.#isStopped ? [] : this.#joined();
+    for (const [id, folder] of this.#folders) {
+      if (joined.includes(folder)) continue;
+      this.#folders.delete(id);
+      folder.setPool(undefined);
+    }
+    for (const folder of joined) {
+      this.#folders.set(folder.settings.id, folder);
+      folder.setPool(this);
+    }
+    const definitions = joined.map(({ settings }) => settings.definition);
+    this.host.announce(joined.length === 0 ? undefined : encodeCbor(definitions));
+    for (const peer of this.links.keys()) this.#updateLink(peer);
+    if (joined.length > 0) this.host.onWantedChanged();
+  }
+
+  mayWrite({ settings }: Folder): boolean {
+    return isWriter(this.host, settings.definition, this.host.self);
+  }
+
+  async sign({ settings }: Folder, changes: Bytes): Promise<Bytes> {
+    const { pool, self, sign } = this.host;
+    const sig = await sign(folderBatchSignInput(pool, Buffer.from(settings.id, 'hex'), changes));
+    return encodeCbor({ author: Buffer.from(self, 'hex'), changes, sig });
+  }
+
+  onStored({ settings }: Folder): void {
+    for (const link of this.links.values()) link.onStored(settings.id);
+  }
+
+  onAnnounced(device: string): void {
+    const body = this.host.announced().get(device);
+    const read = body && readAnnouncedFolders(body);
+    const idOf = (definition: FolderDefinition) => toHex(folderIdOf(this.host.pool, definition));
+    if (read?.ok) this.announced.set(device, new Map(read.value.map((it) => [idOf(it), it])));
+    else this.announced.delete(device);
+    const peer = this.host.peers.get(device);
+    if (peer !== undefined) this.#updateLink(peer);
+    if (this.#folders.size > 0) this.host.onWantedChanged();
+  }
+
+  onPeer(peer: LivePeer): void {
+    this.links.set(peer, new FolderLink(this.host, peer, this.#folders));
+    this.#updateLink(peer);
+  }
+
+  onPeerClosed(peer: LivePeer): void {
+    this.links.get(peer)?.close();
+    this.links.delete(peer);
+  }
+
+  onFrame(peer: LivePeer, body: Bytes): void {
+    const frame = readFolderFrame(body);
+    if (frame.ok && this.host.device(peer.device)) this.links.get(peer)?.onFrame(frame.value);
+  }
+
+  onBulk(peer: LivePeer, frame: Bytes): boolean {
+    const pieces = readFolderPieces(frame);
+    for (const piece of pieces ?? []) this.links.get(peer)?.requests.onPiece(piece);
+    return pieces !== undefined;
+  }
+
+  onBulkReady(peer: LivePeer): void {
+    this.links.get(peer)?.answers.send();
+  }
+
+  onExtraClosed(peer: LivePeer): void {
+    this.links.get(peer)?.requests.askAgain();
+    this.onBulkReady(peer);
+  }
+
+  onMembersChanged(): void {
+    if (!this.#isStopped || this.host.device(this.host.self) === undefined) return;
+    this.#isStopped = false;
+    this.update();
+  }
+
+  /** For each folder the devices that follow this one by id, so that all of them form a ring. */
+  wanted(): readonly string[] {
+    const { self } = this.host;
+    const devices = [...this.announced.keys()].sort();
+    const ring = [...devices.filter((it) => it > self), ...devices.filter((it) => it < self)];
+    const each = Math.max(1, Math.floor(WANTED_DEVICES_MAX / this.#folders.size));
+    const wanted = [...this.#folders.keys()].flatMap((id) => {
+      return ring.filter((device) => this.announced.get(device)?.has(id)).slice(0, each);
+    });
+    return [...new Set(wanted)];
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.update();
+  }
+
+  #updateLink(peer: LivePeer): void {
+    this.links.get(peer)?.update(new Set(this.announced.get(peer.device)?.keys()));
+  }
+}

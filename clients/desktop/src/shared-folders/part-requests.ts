@@ -1,0 +1,130 @@
+// Asks one device for batches and content. Every request of shared folders leaves through `#sendWaiting`.
+
+import type { Bytes } from '@rockpool/protocol';
+import { FOLDER_PART, type FolderFrame, type FolderPiece } from '@rockpool/protocol/live';
+import { DIRECT_FROM_BYTES, OPEN_BYTES_MAX, OPEN_REQUESTS_MAX, SILENCE_MS } from './limits.ts';
+
+interface Request {
+  readonly names: readonly [folder: Bytes, hash: Bytes, part: number];
+  readonly bytesMax: number;
+  resolve(content: Bytes | undefined): void;
+}
+
+interface Open extends Request {
+  content?: Buffer;
+  receivedBytes: number;
+}
+
+export interface RequestsHost {
+  send(frame: FolderFrame): void;
+  openDirect(): void;
+}
+
+export class PartRequests {
+  readonly #host: RequestsHost;
+  readonly #waiting: Request[] = [];
+  readonly #open = new Map<number, Open>();
+  #openBytes = 0;
+  #next = 0;
+  #isSendDue = false;
+  #isClosed = false;
+  #silence: NodeJS.Timeout | undefined;
+
+  constructor(host: RequestsHost) {
+    this.#host = host;
+  }
+
+  get(folder: Bytes, hash: string, part: number, bytesMax: number): Promise<Bytes | undefined> {
+    if (this.#isClosed) return Promise.resolve(undefined);
+    return new Promise((resolve) => {
+      const request: Request = {
+        names: [folder, Buffer.from(hash, 'hex'), part],
+        bytesMax,
+        resolve,
+      };
+      // Names come first.
+      if (part === FOLDER_PART.batch) this.#waiting.unshift(request);
+      else this.#waiting.push(request);
+      this.#sendSoon();
+    });
+  }
+
+  onPiece({ request, size, offset, data }: FolderPiece): void {
+    const open = this.#open.get(request);
+    if (open === undefined) return;
+    this.#silence?.refresh();
+    if (data.length === 0 || size > open.bytesMax || size !== (open.content?.length ?? size)) {
+      this.#end(request, open, undefined);
+      return;
+    }
+    open.content ??= Buffer.allocUnsafeSlow(size);
+    open.content.set(data, offset);
+    open.receivedBytes += data.length;
+    if (open.receivedBytes >= size) this.#end(request, open, open.content);
+  }
+
+  /** For when answers may have been lost. */
+  askAgain(): void {
+    this.#waiting.unshift(...this.#open.values());
+    this.#open.clear();
+    this.#openBytes = 0;
+    this.#sendSoon();
+  }
+
+  /** Ends the requests of one folder, or all. */
+  failAll(folder?: Bytes): void {
+    const isMeant = ({ names }: Request) =>
+      folder === undefined || Buffer.compare(names[0], folder) === 0;
+    for (const request of this.#waiting.splice(0)) {
+      if (isMeant(request)) request.resolve(undefined);
+      else this.#waiting.push(request);
+    }
+    for (const [number, open] of this.#open) if (isMeant(open)) this.#end(number, open, undefined);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.failAll();
+  }
+
+  #end(number: number, open: Open, content: Bytes | undefined): void {
+    this.#open.delete(number);
+    this.#openBytes -= open.bytesMax;
+    open.resolve(content);
+    this.#sendSoon();
+  }
+
+  #onSilence(): void {
+    this.#silence = undefined;
+    this.failAll();
+  }
+
+  #sendSoon(): void {
+    if (this.#isSendDue) return;
+    this.#isSendDue = true;
+    setImmediate(() => {
+      this.#isSendDue = false;
+      this.#sendWaiting();
+      if (this.#open.size > 0) this.#silence ??= setTimeout(() => this.#onSilence(), SILENCE_MS);
+      else this.#silence = void clearTimeout(this.#silence);
+    });
+  }
+
+  #sendWaiting(): void {
+    // A frame for each block would cost more than the block.
+    if (this.#openBytes > OPEN_BYTES_MAX / 2) return;
+    const parts: (readonly [number, Bytes, Bytes, number])[] = [];
+    while (this.#open.size < OPEN_REQUESTS_MAX && this.#openBytes < OPEN_BYTES_MAX) {
+      const request = this.#waiting.shift();
+      if (request === undefined) break;
+      const { names, bytesMax, resolve } = request;
+      this.#next = (this.#next + 1) % 2 ** 32;
+      this.#open.set(this.#next, { names, bytesMax, resolve, receivedBytes: 0 });
+      this.#openBytes += bytesMax;
+      parts.push([this.#next, ...names]);
+    }
+    if (parts.length === 0) return;
+    if (this.#openBytes >= DIRECT_FROM_BYTES) this.#host.openDirect();
+    this.#host.send({ type: 'get', parts });
+  }
+}

@@ -1,0 +1,323 @@
+// Devices with a shared folder in this process: real directories and signatures, and a network and stores in memory.
+
+import { generateKeyPairSync, type KeyObject, sign, verify } from 'node:crypto';
+import {
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { dirname, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import {
+  type LivePeer,
+  MemoryStore,
+  type ProgramTopic,
+  type ProgramTopicHost,
+  type StorePort,
+} from '@rockpool/client-core';
+import { type Bytes, encodeCbor, toHex } from '@rockpool/protocol';
+import type { FolderDefinition } from '@rockpool/protocol/live';
+import { stateOf } from '../../src/agent/folder-facts.ts';
+import type { Folder } from '../../src/shared-folders/folder.ts';
+import type { Timing } from '../../src/shared-folders/limits.ts';
+import { type Joining, SharedFolders } from '../../src/shared-folders/shared-folders.ts';
+import { Tree } from '../../src/shared-folders/tree.ts';
+
+const POOL = new Uint8Array(32).fill(9);
+const TIMING: Timing = {
+  gatherMs: 2,
+  settleMs: 12,
+  restMs: 2,
+  deletionQuietMs: 15,
+  retryMs: 30_000,
+  markerMs: 20,
+};
+const WAIT_MAX_MS = 20_000;
+const POLL_MS = 5;
+
+export async function until(what: string | (() => string), holds: () => boolean): Promise<void> {
+  const endMs = performance.now() + WAIT_MAX_MS;
+  while (!holds()) {
+    if (performance.now() > endMs)
+      throw new Error(`timeout: ${typeof what === 'string' ? what : what()}`);
+    await sleep(POLL_MS);
+  }
+}
+
+/** By path: the text of a file, with `*` if it is executable; `/` for a folder; `-> target` for a link. */
+export function treeOf(root: string, folder = ''): Record<string, string> {
+  const tree: Record<string, string> = {};
+  for (const name of readdirSync(join(root, folder)).sort()) {
+    const path = join(folder, name);
+    const stat = lstatSync(join(root, path));
+    if (name === '.rockpool') continue;
+    if (stat.isDirectory()) Object.assign(tree, { [path]: '/' }, treeOf(root, path));
+    else if (stat.isSymbolicLink()) tree[path] = `-> ${readlinkSync(join(root, path))}`;
+    else tree[path] = readFileSync(join(root, path), 'latin1') + (stat.mode & 0o100 ? '*' : '');
+  }
+  return tree;
+}
+
+export class TestDevice {
+  readonly id: string;
+  readonly user: Bytes;
+  readonly root: string;
+  readonly keys: { publicKey: KeyObject; privateKey: KeyObject };
+  readonly peers = new Map<string, LivePeer>();
+  announcement: Bytes | undefined;
+  topic: ProgramTopic | undefined;
+  isRemoved = false;
+  /** Of content and batches. */
+  receivedBytes = 0;
+  freeBytes: number | undefined;
+  /** Runs before each call of the file system, and may name another path. */
+  onDisk = (path: string) => path;
+  /** Changes a frame of content on its way to this device. */
+  onBulk = (_frame: Buffer) => {};
+  readonly #network: TestNetwork;
+  readonly #store = new MemoryStore();
+  #running: { folders: SharedFolders; isKilled: boolean } | undefined;
+
+  constructor(network: TestNetwork, number: number) {
+    this.#network = network;
+    this.user = new Uint8Array(32).fill(number + 1);
+    this.id = toHex(this.user);
+    this.root = join(network.directory, `device${number}`);
+    this.keys = generateKeyPairSync('ec', { namedCurve: 'P-256' });
+    mkdirSync(this.root);
+  }
+
+  get folders(): SharedFolders {
+    if (this.#running === undefined) throw new Error('the device does not run');
+    return this.#running.folders;
+  }
+
+  get folder(): Folder {
+    const [folder] = this.folders.joined.values();
+    if (folder === undefined) throw new Error('the device has no folder');
+    return folder;
+  }
+
+  get state() {
+    return stateOf(this.folders, this.folder);
+  }
+
+  get isRunning(): boolean {
+    return this.#running?.isKilled === false;
+  }
+
+  at(path: string): string {
+    return join(this.root, path);
+  }
+
+  write(path: string, content: string | Bytes): void {
+    mkdirSync(dirname(this.at(path)), { recursive: true });
+    writeFileSync(this.at(path), content);
+  }
+
+  /** Undefined if it changes while it is read. */
+  tree(): Record<string, string> | undefined {
+    try {
+      return treeOf(this.root);
+    } catch {
+      return undefined;
+    }
+  }
+
+  async start(): Promise<void> {
+    await this.stop();
+    const life = { isKilled: false };
+    const requireAlive = () => {
+      if (life.isKilled) throw Object.assign(new Error('killed'), { code: 'EIO', syscall: 'any' });
+    };
+    const store: StorePort = {
+      get: (key) => this.#store.get(key),
+      list: (prefix) => this.#store.list(prefix),
+      write: async (rows) => {
+        await sleep(0);
+        requireAlive();
+        await this.#store.write(rows);
+      },
+    };
+    const openTree = (root: string, writer: number) => {
+      const tree = new Tree(root, writer);
+      const [at, freeBytes] = [tree.at.bind(tree), tree.freeBytes.bind(tree)];
+      tree.freeBytes = () => this.freeBytes ?? freeBytes();
+      tree.at = (path) => {
+        const named = life.isKilled ? path : this.onDisk(path);
+        requireAlive();
+        return at(named);
+      };
+      return tree;
+    };
+    const dataDirectory = join(this.#network.directory, 'data');
+    const folders = await SharedFolders.load({ store, dataDirectory, timing: TIMING, openTree });
+    this.#running = Object.assign(life, { folders });
+    this.topic = folders.topics.folders(this.#host());
+    for (const other of this.#network.devices) this.topic.onAnnounced(other.id);
+  }
+
+  /** From now on, it can use neither its disk nor its store. */
+  kill(): void {
+    if (this.#running !== undefined) this.#running.isKilled = true;
+  }
+
+  async stop(): Promise<void> {
+    this.kill();
+    for (const other of this.#network.devices) this.#network.cut(this, other);
+    await this.#running?.folders.close();
+    this.#running = undefined;
+    this.topic = undefined;
+  }
+
+  async join(more: Partial<Joining> = {}): Promise<void> {
+    const { definition } = this.#network;
+    const usual = { isReadOnly: false, wanted: [''], binBytes: 2 ** 30 };
+    await this.folders.join({ pool: toHex(POOL), definition, root: this.root, ...usual, ...more });
+  }
+
+  #host(): ProgramTopicHost {
+    const network = this.#network;
+    const find = (id: string) => network.devices.find((device) => device.id === id);
+    const knownDevice = (id: string) => {
+      const user = find(id)?.user;
+      return (
+        user && {
+          user: [0, user] as const,
+          device: user,
+          sign: user,
+          ecdh: user,
+          kind: 'desktop' as const,
+        }
+      );
+    };
+    const format = { dsaEncoding: 'ieee-p1363' } as const;
+    const host = {
+      pool: POOL,
+      self: this.id,
+      peers: this.peers,
+      crypto: {
+        verifyP256: async (point, message, signature) => {
+          const key = find(toHex(point))?.keys.publicKey;
+          return key !== undefined && verify('sha256', message, { key, ...format }, signature);
+        },
+      },
+      sign: async (message) => sign('sha256', message, { key: this.keys.privateKey, ...format }),
+      knownDevice,
+      device: (id) => (find(id)?.isRemoved ? undefined : knownDevice(id)),
+      isBlocked: () => false,
+      onWantedChanged: () => {},
+      send: (peer, frame) =>
+        network.deliver(this, peer, (to, from) => to.topic?.onFrame(from, encodeCbor(frame))),
+      files: (peer) => ({
+        ...{ bulkOpen: true, bulkBufferedBytes: 0, send: () => false },
+        sendBulk: (frame) => {
+          const copy = Buffer.from(frame);
+          return network.deliver(this, peer, (to, from) => {
+            to.receivedBytes += copy.length;
+            to.onBulk(copy);
+            to.topic?.onBulk(from, copy);
+          });
+        },
+      }),
+      announce: (body) => {
+        this.announcement = body;
+        for (const other of network.devices) setImmediate(() => other.topic?.onAnnounced(this.id));
+      },
+      announced: () =>
+        new Map(
+          network.devices.flatMap((it) =>
+            it !== this && it.announcement ? [[it.id, it.announcement]] : [],
+          ),
+        ),
+    } satisfies Partial<ProgramTopicHost>;
+    return host as unknown as ProgramTopicHost;
+  }
+}
+
+export class TestNetwork {
+  readonly directory: string;
+  readonly devices: TestDevice[] = [];
+  definition: FolderDefinition = { name: 'Test', nonce: new Uint8Array(16) };
+
+  constructor(directory: string) {
+    this.directory = directory;
+  }
+
+  /** A running device that has joined nothing. */
+  async add(): Promise<TestDevice> {
+    const device = new TestDevice(this, this.devices.length);
+    this.devices.push(device);
+    await device.start();
+    return device;
+  }
+
+  connect(a: TestDevice, b: TestDevice): void {
+    if (a === b || a.peers.has(b.id) || !a.isRunning || !b.isRunning) return;
+    const [toA, toB] = [{ device: a.id } as LivePeer, { device: b.id } as LivePeer];
+    a.peers.set(b.id, toB);
+    b.peers.set(a.id, toA);
+    a.topic?.onPeer?.(toB);
+    b.topic?.onPeer?.(toA);
+  }
+
+  cut(a: TestDevice, b: TestDevice): void {
+    for (const [one, other] of [
+      [a, b],
+      [b, a],
+    ] as const) {
+      const peer = one.peers.get(other.id);
+      one.peers.delete(other.id);
+      if (peer !== undefined) one.topic?.onPeerClosed?.(peer);
+    }
+  }
+
+  deliver(
+    sender: TestDevice,
+    peer: LivePeer,
+    arrive: (to: TestDevice, from: LivePeer) => void,
+  ): boolean {
+    const to = this.devices.find(({ id }) => id === peer.device);
+    setImmediate(() => {
+      const from = to?.peers.get(sender.id);
+      if (to?.isRunning && from && sender.peers.get(to.id) === peer) arrive(to, from);
+    });
+    return sender.isRunning;
+  }
+
+  /** Resolves when these devices rest with equal trees, twice in a row. Returns that tree. */
+  async agree(devices: readonly TestDevice[] = this.devices): Promise<Record<string, string>> {
+    const report = () =>
+      JSON.stringify(
+        devices.map(({ state, folder }, at) => {
+          const tree = Object.entries(devices[at]?.tree() ?? {}).map(
+            ([path, it]) => `${path}=${it.slice(0, 20)}`,
+          );
+          return [
+            state,
+            folder.failure,
+            [...folder.puller.problems],
+            [...folder.scanner.problems],
+            tree,
+          ];
+        }),
+      );
+    let [last, count] = ['', 0];
+    await until(report, () => {
+      const rests = devices.every(({ state }) => state === 'upToDate');
+      const trees = rests ? devices.map((device) => JSON.stringify(device.tree())) : [];
+      const [tree = ''] = trees;
+      count = tree !== '' && tree === last && trees.every((it) => it === tree) ? count + 1 : 0;
+      last = tree;
+      return count >= 2;
+    });
+    return JSON.parse(last);
+  }
+
+  async stop(): Promise<void> {
+    for (const device of this.devices) await device.stop();
+  }
+}

@@ -1,0 +1,36 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { Joining } from '../../src/shared-folders/shared-folders.ts';
+import { type TestDevice, TestNetwork, until } from './folder-devices.ts';
+import { shortDirectory } from './short-directory.ts';
+
+type Test = Parameters<typeof shortDirectory>[0];
+
+export function networkFor(test: Test): TestNetwork {
+  const network = new TestNetwork(shortDirectory(test));
+  test.teardown(() => network.stop());
+  return network;
+}
+
+/** Two connected devices that have these files. `joining` is for the second one. */
+export async function pair(
+  test: Test,
+  files: Record<string, string | Uint8Array>,
+  joining: Partial<Joining> = {},
+) {
+  const network = networkFor(test);
+  const [a, b] = [await network.add(), await network.add()];
+  for (const [path, content] of Object.entries(files)) a.write(path, content);
+  await a.join();
+  await b.join(joining);
+  network.connect(a, b);
+  await network.agree();
+  return { network, a, b };
+}
+
+/** Resolves when the device has exactly this tree. */
+export function holds(device: TestDevice, tree: Record<string, string>): Promise<void> {
+  return until(
+    () => JSON.stringify(device.tree()),
+    () => isDeepStrictEqual(device.tree(), tree),
+  );
+}

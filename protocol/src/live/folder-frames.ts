@@ -1,0 +1,108 @@
+// What the devices of shared folders announce, and the frames with which they exchange changes and content.
+
+import type { Bytes } from '../encoding/bytes.ts';
+import { decodeCbor, encodeCbor } from '../encoding/cbor.ts';
+import { taggedHash } from '../encoding/hash.ts';
+import { readFrame } from '../encoding/read-frame.ts';
+import type { Result } from '../encoding/result.ts';
+import {
+  array,
+  bytes,
+  map,
+  oneOf,
+  type ShapeType,
+  text,
+  tuple,
+  uint,
+  union,
+} from '../encoding/shape.ts';
+import { ANNOUNCEMENT_BYTES_MAX, LIVE_FRAME_BYTES_MAX } from '../limits.ts';
+
+export const FOLDERS_PER_POOL_MAX = 32;
+const FOLDER_NAME_BYTES_MAX = 100;
+export const FOLDER_WRITERS_MAX = 32;
+export const FOLDER_IDS_PER_FRAME_MAX = 1024;
+const FOLDER_PARTS_PER_FRAME_MAX = 256;
+/** What a request names: a batch, the hashes of a file's blocks, or from `firstBlock` on one of these blocks. */
+export const FOLDER_PART = { batch: 0, hashes: 1, firstBlock: 2 } as const;
+
+const id = bytes(32);
+/** Without `writers`, which are users, all members may write. */
+const definitionShape = map(
+  { name: text(FOLDER_NAME_BYTES_MAX, 'required'), nonce: bytes(16) },
+  { writers: array(id, FOLDER_WRITERS_MAX, 1) },
+);
+export type FolderDefinition = ShapeType<typeof definitionShape>;
+
+/** [FOLD-1] The id covers the writers, so no device can name others for the same folder. */
+export function folderIdOf(pool: Bytes, definition: FolderDefinition): Bytes {
+  return taggedHash('folder', pool, encodeCbor(definition));
+}
+
+export function readAnnouncedFolders(body: Bytes): Result<readonly FolderDefinition[]> {
+  return decodeCbor(body, array(definitionShape, FOLDERS_PER_POOL_MAX), ANNOUNCEMENT_BYTES_MAX);
+}
+
+const frameShape = union('type', {
+  list: map({ type: oneOf('list'), folder: id, after: uint(), hasMore: oneOf(0, 1) }),
+  ids: map({
+    type: oneOf('ids'),
+    folder: id,
+    after: uint(),
+    upTo: uint(),
+    hasMore: oneOf(0, 1),
+    ids: array(id, FOLDER_IDS_PER_FRAME_MAX),
+  }),
+  /** Each is the number of the request, the folder, a hash and a FOLDER_PART. */
+  get: map({
+    type: oneOf('get'),
+    parts: array(tuple(uint(2 ** 32 - 1), id, id, uint()), FOLDER_PARTS_PER_FRAME_MAX),
+  }),
+  more: map({ type: oneOf('more'), folder: id }),
+});
+export type FolderFrame = ShapeType<typeof frameShape>;
+
+export function readFolderFrame(body: Bytes): Result<FolderFrame> {
+  return readFrame(body, frameShape, LIVE_FRAME_BYTES_MAX);
+}
+
+/** Begins a frame of pieces on a bulk channel. As the start of a block frame, it would reach past every block. */
+export const FOLDER_PIECES_MARK: Bytes = Uint8Array.of(255, 255, 255, 254, 255, 255, 255, 254);
+/** Four times u32, big-endian: request, size of the whole part, offset, length. */
+export const FOLDER_PIECE_HEADER_BYTES = 16;
+
+export interface FolderPiece {
+  readonly request: number;
+  /** 0 if the sender lacks the part. */
+  readonly size: number;
+  readonly offset: number;
+  readonly data: Bytes;
+}
+
+/** Returns where the piece ends in `frame`. */
+export function writeFolderPiece(frame: Bytes, at: number, piece: FolderPiece): number {
+  const view = new DataView(frame.buffer, frame.byteOffset + at, FOLDER_PIECE_HEADER_BYTES);
+  view.setUint32(0, piece.request);
+  view.setUint32(4, piece.size);
+  view.setUint32(8, piece.offset);
+  view.setUint32(12, piece.data.length);
+  frame.set(piece.data, at + FOLDER_PIECE_HEADER_BYTES);
+  return at + FOLDER_PIECE_HEADER_BYTES + piece.data.length;
+}
+
+/** Undefined for any other frame. The pieces share the memory of `frame`. */
+export function readFolderPieces(frame: Bytes): readonly FolderPiece[] | undefined {
+  if (FOLDER_PIECES_MARK.some((byte, at) => frame[at] !== byte)) return undefined;
+  const view = new DataView(frame.buffer, frame.byteOffset, frame.length);
+  const pieces: FolderPiece[] = [];
+  for (let at = FOLDER_PIECES_MARK.length; at < frame.length; ) {
+    const start = at + FOLDER_PIECE_HEADER_BYTES;
+    if (start > frame.length) return undefined;
+    const [request, size] = [view.getUint32(at), view.getUint32(at + 4)];
+    const [offset, length] = [view.getUint32(at + 8), view.getUint32(at + 12)];
+    at = start + length;
+    if (at > frame.length || offset + length > size) return undefined;
+    pieces.push({ request, size, offset, data: frame.subarray(start, at) });
+  }
+  return pieces;
+}
