@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { conversationBench } from './src/conversation/conversation-bench.ts';
 import { failoverBench } from './src/failover/failover-bench.ts';
+import { folderBench } from './src/folder/folder-bench.ts';
 import { groupsBench } from './src/groups/groups-bench.ts';
 import { growthBench } from './src/growth/growth-bench.ts';
 import { type Bench, FAILOVER_DEFAULTS, type FailoverOptions } from './src/harness/bench.ts';
@@ -34,6 +35,7 @@ const BENCHES: readonly Bench[] = [
   raftBench,
   conversationBench,
   failoverBench,
+  folderBench,
   groupsBench,
   growthBench,
   historyBench,
@@ -63,7 +65,8 @@ const USAGE = `usage: npm run bench -- NAME … [--json] [--rounds 5] [--seconds
   NAME         the bench to run; --list shows all
   --json       print one line of JSON; bench/results gets the result in any case
   --rounds N   the number of measurements of each contestant
-  --seconds N  the duration of one measurement; share: N times 256 MiB and 500 files
+  --seconds N  the duration of one measurement; share: N times 256 MiB and 500 files;
+               folder: N times 256 MiB in 2,500 files, and 25,000 watched files
   --kills N    failover: how often a leader is killed (${FAILOVER_DEFAULTS.kills})
   --minutes N  failover: the time under full load in which elections are counted (${FAILOVER_DEFAULTS.minutes})`;
 

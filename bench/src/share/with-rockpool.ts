@@ -9,11 +9,7 @@ import { runTogether, type Sharing, type StartServer, untilPrinted } from './sha
 const ROCKPOOL = join(dirname(COMMAND), 'rockpool.cjs');
 
 /** The caller must stop the node. */
-export async function withRockpool(
-  node: TestNode,
-  directory: string,
-  start: StartServer,
-): Promise<Sharing> {
+export async function startAgents(node: TestNode, directory: string, start: StartServer) {
   const [sender, receiver] = [join(directory, 'a'), join(directory, 'b')];
   await createAccounts(await node.firstAdminLink(), [sender, receiver], start);
   const passphrase = join(directory, 'passphrase');
@@ -29,6 +25,12 @@ export async function withRockpool(
     ),
   );
   await Promise.all(servers.map((agent) => untilPrinted(agent, '"online":1')));
+  return { sender, receiver, passphrase, rockpool, servers };
+}
+
+export async function withRockpool(...where: Parameters<typeof startAgents>): Promise<Sharing> {
+  const { sender, receiver, passphrase, rockpool, servers } = await startAgents(...where);
+  const [, directory] = where;
   const into = join(directory, 'into');
   const share = (path: string) =>
     runTogether(

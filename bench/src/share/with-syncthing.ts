@@ -6,7 +6,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, readdir, stat, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { freeTcpPort } from '@rockpool/server';
-import { execute, type OpenSharing, until, untilPrinted } from './sharing.ts';
+import { execute, type OpenSharing, type StartServer, until, untilPrinted } from './sharing.ts';
 
 const OPTIONS = {
   globalAnnounceEnabled: false,
@@ -31,11 +31,12 @@ interface Device {
   readonly apiPort: number;
 }
 
-export const withSyncthing: OpenSharing = async (directory, start) => {
+/** `watching` has the attributes of the folder that say how it notices changes. */
+export async function startSyncthing(directory: string, start: StartServer, watching: string) {
   const [from, to] = [await newDevice(join(directory, 'a')), await newDevice(join(directory, 'b'))];
   const key = randomUUID();
   const serve = async (device: Device) => {
-    await writeFile(join(device.home, 'config.xml'), configOf(device, [from, to], key));
+    await writeFile(join(device.home, 'config.xml'), configOf(device, [from, to], key, watching));
     const server = await start({
       command: 'syncthing',
       args: ['serve', '--home', device.home, '--no-browser', '--no-restart', '--no-upgrade'],
@@ -46,14 +47,23 @@ export const withSyncthing: OpenSharing = async (directory, start) => {
     return server;
   };
   const servers = [await serve(from), await serve(to)] as const;
+  const scan = async () => {
+    const url = `http://127.0.0.1:${from.apiPort}/rest/db/scan?folder=bench`;
+    const answer = await fetch(url, { method: 'POST', headers: { 'X-API-Key': key } });
+    if (!answer.ok) throw new Error(await answer.text());
+  };
+  return { from, to, servers, scan };
+}
+
+export const withSyncthing: OpenSharing = async (directory, start) => {
+  const watching = 'rescanIntervalS="0" fsWatcherEnabled="false"';
+  const { from, to, servers, scan } = await startSyncthing(directory, start, watching);
   const prepare = async (path: string) => void (await execute('cp', ['-rl', path, from.folder]));
   const share = async (path: string) => {
     const target = join(to.folder, basename(path));
     const names = (await stat(path)).isFile() ? [''] : await readdir(path);
     const pending = names.map((name) => join(target, name));
-    const url = `http://127.0.0.1:${from.apiPort}/rest/db/scan?folder=bench`;
-    const answer = await fetch(url, { method: 'POST', headers: { 'X-API-Key': key } });
-    if (!answer.ok) throw new Error(await answer.text());
+    await scan();
     await until(servers[1], () => {
       while (pending.length > 0 && existsSync(pending.at(-1) ?? '')) pending.pop();
       return pending.length === 0;
@@ -74,10 +84,10 @@ async function newDevice(home: string): Promise<Device> {
   return { id, home, folder, port: await freeTcpPort(), apiPort: await freeTcpPort() };
 }
 
-function configOf(own: Device, devices: readonly Device[], key: string): string {
+function configOf(own: Device, devices: readonly Device[], key: string, watching: string): string {
   const address = ({ port }: Device) => `tcp://127.0.0.1:${port}`;
   return `<configuration version="36">
-  <folder id="bench" path="${own.folder}" rescanIntervalS="0" fsWatcherEnabled="false">
+  <folder id="bench" path="${own.folder}" ${watching}>
     ${devices.map(({ id }) => `<device id="${id}"/>`).join('')}
   </folder>
   ${devices.map((it) => `<device id="${it.id}"><address>${address(it)}</address></device>`).join('')}
