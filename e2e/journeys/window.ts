@@ -105,6 +105,14 @@ async function converse({ test, ben, desk, shoot }: Scene, window: Person): Prom
     assert.equal(await window.messageField.inputValue(), 'not sent yet');
     await window.messageField.clear();
   });
+  await test.step('the window connects again when its socket breaks', async () => {
+    await page.evaluate(breakSocketAtNextUse);
+    await Promise.all([page.waitForEvent('websocket'), window.messageField.fill('y')]);
+    await ben.say('still there?');
+    await window.reads('still there?');
+    await window.say('yes');
+    await ben.reads('yes');
+  });
   await test.step('a file is sent and saved', async () => {
     const path = join(desk.directory, 'shells.bin');
     await writeFile(path, randomBytes(FILE_BYTES));
@@ -204,6 +212,7 @@ async function followLinks({ test, ben, desk, open, shoot }: Scene): Promise<voi
     await ben.createPool('Chess');
     const window = await open('--', asLink(await ben.invite()));
     await window.button('Join pool').waitFor();
+    await window.page.keyboard.press('Enter');
     await shoot(window, 'invite');
     assert.doesNotMatch((await desk.agent.run(['pools'])).out, /Chess/);
     await window.press('Join pool');
@@ -219,15 +228,29 @@ async function followLinks({ test, ben, desk, open, shoot }: Scene): Promise<voi
 }
 
 async function stop({ test, desk, open, shoot }: Scene, window: Person): Promise<void> {
-  await test.step('the window says that the agent has stopped, and the next one has the draft', async () => {
+  await test.step('the window says that the agent has stopped, and the next one has draft and language', async () => {
     await window.messageField.fill('for later');
-    await window.press('Served by this computer');
+    await window.press('Your devices and account');
+    const reloaded = window.page.waitForEvent('load');
+    await window.page.getByRole('combobox', { name: 'Language' }).selectOption('de');
+    await reloaded;
+    await window.page.getByText('Von diesem Computer').waitFor();
     assert.equal((await desk.agent.run(['open', '--quit'])).out, 'The agent has stopped.\n');
     await window.page.getByRole('alert').getByText('rockpool open').waitFor();
+    await window.page.locator('img').evaluate((icon: HTMLImageElement) => icon.decode());
     await shoot(window, 'stopped');
     const [place] = new URL(window.page.url()).hash.split('?');
     const next = await open(`${test.cluster.origin}/${place}`);
-    await next.reads('low water at six');
-    assert.equal(await next.messageField.inputValue(), 'for later');
+    const field = next.page.getByRole('textbox', { name: 'Nachricht', exact: true });
+    assert.equal(await field.inputValue(), 'for later');
   });
+}
+
+/** Runs in the page. */
+function breakSocketAtNextUse(): void {
+  const { send } = WebSocket.prototype;
+  WebSocket.prototype.send = function () {
+    WebSocket.prototype.send = send;
+    this.close();
+  };
 }

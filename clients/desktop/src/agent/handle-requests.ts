@@ -77,7 +77,7 @@ async function answer(
       return context.nearby.answer(request);
     case 'window':
     case 'windowOpened':
-    case 'processId':
+    case 'quit':
       return context.windows.answer(request, caller);
     case 'check':
       return unwrap(await rockpool.checkConnection());

@@ -104,7 +104,7 @@ async function open(context: CommandContext, options: Options, text: string | un
 
 function quitAgent(context: CommandContext, { data, server }: Options): Promise<number> {
   return withAgent(context, { data, server }, async ({ agent, signal }) => {
-    process.kill((await agent.request({ op: 'processId' })) as number, 'SIGTERM');
+    await agent.request({ op: 'quit' });
     while (await isRunning(agent.dataDirectory)) await setTimeout(QUIT_POLL_MS, null, { signal });
     context.terminal.out('The agent has stopped.');
   });

@@ -11,6 +11,7 @@ import { savedServer } from '../settings.ts';
 
 /** Has the errors of the last agent that was started here. Its other output has messages, and is not kept. */
 const LOG = 'agent.log';
+const STARTS_MAX = 10;
 const POLL_MS = 50;
 /** The keyring may ask the person to unlock it. */
 const POLLS_MAX = 2_400;
@@ -25,6 +26,11 @@ export async function ensureAgent(directory: string, context: Context, signal: A
     throw new AgentError('WINDOW_NO_ACCOUNT');
   }
   let failure = await start(directory, context.env, signal);
+  // Another agent has the directory, and is about to listen or to end.
+  for (let tries = 1; failure === 'AGENT_RUNNING' && tries < STARTS_MAX; tries++) {
+    if (await isRunning(directory)) return false;
+    failure = await start(directory, context.env, signal);
+  }
   if (failure === 'AGENT_PASSPHRASE_NEEDED') {
     const passphrase = await context.terminal.askSecret?.('Passphrase of this device: ');
     if (passphrase !== undefined) failure = await start(directory, context.env, signal, passphrase);
@@ -55,9 +61,7 @@ async function start(
   for (let polls = 0; polls < POLLS_MAX && !signal.aborted; polls++) {
     if (await isRunning(directory)) return whyUnusable(directory, () => agent.kill());
     if (agent.exitCode !== null || agent.signalCode !== null) {
-      const code = lastCode(await readFile(logPath, 'utf8'));
-      // Another command has started one at the same time, which is about to listen.
-      if (code !== 'AGENT_RUNNING') return code;
+      return lastCode(await readFile(logPath, 'utf8'));
     }
     await setTimeout(POLL_MS);
   }
@@ -69,7 +73,7 @@ async function start(
 async function whyUnusable(directory: string, stop: () => void) {
   const agent = await AgentConnection.open(directory);
   try {
-    await agent.request({ op: 'processId' });
+    await agent.request({ op: 'account' });
     return undefined;
   } catch {
     stop();

@@ -219,7 +219,8 @@ export type WindowRequest =
   | { readonly op: 'window'; readonly fragment?: string }
   /** Waits until a browser has opened the address that this connection got. Returns false if none did in time. */
   | { readonly op: 'windowOpened' }
-  | { readonly op: 'processId' };
+  /** Stops the agent. */
+  | { readonly op: 'quit' };
 
 export type Request =
   | WindowRequest

@@ -80,7 +80,7 @@ const REQUESTS: Readonly<
   check: {},
   window: { 'fragment?': textUpTo(LINK_CHARACTERS_MAX) },
   windowOpened: {},
-  processId: {},
+  quit: {},
   pool: { choice: textUpTo(CHOICE_CHARACTERS_MAX) },
   say: { ...ADDRESSING, text: textUpTo(MESSAGE_TEXT_BYTES_MAX) },
   feed: {

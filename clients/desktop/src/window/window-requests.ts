@@ -19,7 +19,8 @@ export class WindowRequests {
   }
 
   async answer(request: WindowRequest, { gone }: Caller): Promise<unknown> {
-    if (request.op === 'processId') return process.pid;
+    // The command cannot send the signal: in another container, the same process id means another process.
+    if (request.op === 'quit') return process.kill(process.pid, 'SIGTERM');
     if (request.op === 'windowOpened') return (await this.#used.get(gone)) ?? false;
     this.#server ??= this.#start().catch((error) => {
       this.#server = undefined;

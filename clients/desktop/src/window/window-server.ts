@@ -29,6 +29,7 @@ export const FRAME_BYTES_MAX = 16 * 1024 * 1024;
 const WINDOWS_MAX = 32;
 const CONNECTIONS_MAX = 256;
 const REQUEST_TIMEOUT_MS = 10_000;
+const IMAGE_CACHE = 'max-age=31536000';
 
 export interface WindowServerOptions {
   readonly rockpool: Rockpool;
@@ -114,6 +115,8 @@ export class WindowServer {
     }
     const file = await this.#pageFiles(url);
     if (file === undefined) return refuse(404);
+    // The page that says that the agent has stopped shows the icon, which the browser must have by then.
+    if (file.type.startsWith('image/')) response.setHeader('cache-control', IMAGE_CACHE);
     response.writeHead(200, { 'content-type': file.type }).end(file.content);
   }
 

@@ -1,5 +1,6 @@
 import type { Arrival, Id } from '@rockpool/client-core';
 import { useEffect } from 'react';
+import { isAgentWindow } from '../../adapters/agent-window.ts';
 import { fromEngine } from '../../language/language.ts';
 import { useServices, useView } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
@@ -47,7 +48,8 @@ export function JoinInvitedPool(props: {
   };
   return (
     <Dialog title={t('invited.title')} onClose={close}>
-      <p>{t('invited.text')}</p>
+      {/* A link can open a window while the person types, so Enter must not join there. */}
+      <p {...(isAgentWindow && { 'data-first': true, tabIndex: -1 })}>{t('invited.text')}</p>
       {error !== undefined && <Failure error={error} />}
       <div className="dialog-actions">
         <Button onClick={close}>{t('notNow')}</Button>
