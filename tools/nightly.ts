@@ -18,6 +18,7 @@ const failed = await runInTurn(
       'always-on',
       'board',
       'finding',
+      'hand-over',
       'installed',
       'notifications',
       'places',

@@ -122,6 +122,10 @@ export const CIRCUIT_BULK_WINDOW_BYTES = 1024 * 1024;
 export const ANNOUNCEMENT_BYTES_MAX = 4 * 1024;
 /** The body of a `live` frame. */
 export const LIVE_FRAME_BYTES_MAX = 60 * 1024;
+/** The digits of the code with which a page takes something over from a member nearby. */
+export const HAND_OVER_CODE_DIGITS = 6;
+/** A text that is handed over with such a code. */
+export const HANDED_TEXT_BYTES_MAX = 7_000;
 /** Devices in a call. Each sends a copy to every other one. */
 export const CALL_DEVICES_MAX = 6;
 /** Devices to which one device sends a broadcast. */

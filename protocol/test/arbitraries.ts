@@ -153,6 +153,8 @@ export const clientFrame = fc.oneof(
   frame('watch', { re, pools: fc.array(ref, { maxLength: 64 }) }),
   frame('signal', { re, pool: ref, to: id, body: upTo(2000, 1) }),
   frame('rendezvous', { re }),
+  frame('handOver', { re }),
+  frame('takeOver', { re, code: line(6) }),
   frame('meet', { re, code: line(8) }),
   frame('pass', { re, body: upTo(2000, 1) }),
   frame('part', { re }),

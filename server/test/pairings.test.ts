@@ -209,7 +209,9 @@ t.test('a socket that closed while its request was checked gets no code', async 
   const pairings = network.node(1);
   const gone = { from: { address: 'a' }, push: () => {}, ended: true } as unknown as Session;
   const context = { pairings } as unknown as GatewayContext;
-  t.match(await handleRendezvous(context, gone), { code: 'LINK_ENDED' });
+  t.match(await handleRendezvous(context, gone, { type: 'rendezvous', re: 1 }), {
+    code: 'LINK_ENDED',
+  });
   t.notOk(pairings.has(gone));
 });
 

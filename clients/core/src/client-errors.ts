@@ -216,6 +216,31 @@ export const CLIENT_ERRORS = {
     message: 'Adding the device was cancelled.',
     remedy: 'Begin again with a new code.',
   },
+  NEARBY_CODE_UNKNOWN: {
+    message: 'Nobody waits under this code.',
+    remedy: 'Check the digits. A code works once, for two minutes.',
+  },
+  NEARBY_SAID_NO: {
+    message: 'One of you has said no, so nothing was handed over.',
+    remedy:
+      'If the check numbers differed, somebody else has used the code. Begin again with a new one.',
+  },
+  NEARBY_LEFT: {
+    message: 'The other side has left before it was handed over.',
+    remedy: 'Begin again with a new code.',
+  },
+  NEARBY_TIME_OVER: {
+    message: 'Two minutes have passed without an answer.',
+    remedy: 'Begin again with a new code.',
+  },
+  NEARBY_RUNNING: {
+    message: 'This device is already handing something over, or adding a device.',
+    remedy: 'Finish that first; it may be in another tab.',
+  },
+  NEARBY_TEXT_SIZE: {
+    message: 'This text is empty or too long to hand over.',
+    remedy: 'Hand a long text over as a file.',
+  },
   OFFLINE: {
     message: 'The servers cannot be reached.',
     remedy: 'Check the network and try again; open conversations go on.',

@@ -350,6 +350,10 @@ function longActions(
       laterActions()
         .then(({ administer }) => administer(engine.session, request))
         .catch(unexpected),
+    handOver: (handed, events) =>
+      laterActions()
+        .then(({ handOver }) => handOver(engine, handed, events))
+        .catch(unexpected),
     exportPools: () =>
       laterActions()
         .then(async ({ exportPools }) => succeeded(await exportPools(engine)))

@@ -103,6 +103,8 @@ export { MemoryBlobs } from './memory/memory-blobs.ts';
 export { MemoryKeys } from './memory/memory-keys.ts';
 export { MemoryStore } from './memory/memory-store.ts';
 export { cleanLines } from './messages/clean-text.ts';
+export { takeOver } from './nearby/hand-over.ts';
+export type * from './nearby-view.ts';
 export { type Candidate, isPublicAddress, parseCandidate } from './network/candidate.ts';
 export type { PathTrouble } from './network/path-trouble.ts';
 export { type Mapping, SeenCandidates } from './network/seen-candidates.ts';

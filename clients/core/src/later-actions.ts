@@ -15,3 +15,4 @@ export { replaceExposedKeys } from './identity/replace-exposed-keys.ts';
 export { addServerAnchor, findServerAnchor } from './identity/server-anchor.ts';
 export { endMembership, setRole, withdrawInvite } from './identity/take-back.ts';
 export { findPaperKeyUse, undoPaperKeyUse } from './identity/undo-paper-key-use.ts';
+export { handOver } from './nearby/hand-over.ts';

@@ -21,6 +21,7 @@ import type { ConversationActions, SendOptions } from './conversation-view.ts';
 import type { ConnectionReport } from './doctor/connection-report.ts';
 import type { Id } from './entry-view.ts';
 import type { FileActions } from './file-view.ts';
+import type { NearbyActions } from './nearby-view.ts';
 import type { Ignored, InviteView, PoolView, Relaying } from './pool-view.ts';
 
 export type { ActionError, ActionResult } from './action.ts';
@@ -170,7 +171,8 @@ export interface Rockpool
     BroadcastActions,
     CallActions,
     ConversationActions,
-    FileActions {
+    FileActions,
+    NearbyActions {
   view(): ClientView;
   subscribe(listener: () => void): () => void;
   /** Creates an account with the first-admin or invite link with which the page was opened. */

@@ -238,12 +238,13 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
       case 'signal':
         return this.#signal(frame);
       case 'rendezvous':
-        if (this.device !== undefined) return refusal('AUTH_PROOF');
-        return {
-          type: 'rendezvous',
-          code: this.#cluster.pairing.createCode(this),
-          expiry: this.#cluster.time.nowMs() + PAIRING_LIFE_MS,
-        };
+        return this.device === undefined ? this.#rendezvous(8) : refusal('AUTH_PROOF');
+      case 'handOver':
+        return this.device === undefined ? refusal('AUTH_REQUIRED') : this.#rendezvous(6);
+      case 'takeOver':
+        return this.#cluster.pairing.meet(this, frame.code) === 'met'
+          ? { type: 'ok' }
+          : refusal('LINK_UNKNOWN');
       case 'meet':
         return this.#meet(frame.code);
       case 'pass':
@@ -256,6 +257,12 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
       case 'ping':
         return { type: 'pong' };
     }
+  }
+
+  #rendezvous(characters: number): Answer {
+    const { pairing, time } = this.#cluster;
+    const code = pairing.createCode(this, characters);
+    return { type: 'rendezvous', code, expiry: time.nowMs() + PAIRING_LIFE_MS };
   }
 
   #meet(code: string): Answer {

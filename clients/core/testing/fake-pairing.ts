@@ -15,8 +15,8 @@ export class FakePairing {
   readonly #tries = new Map<string, number>();
   #codes = 0;
 
-  createCode(end: PairingDevice): string {
-    const code = `1${(++this.#codes).toString().padStart(7, '0')}`;
+  createCode(end: PairingDevice, characters = 8): string {
+    const code = `1${(++this.#codes).toString().padStart(characters - 1, '0')}`;
     this.#waiting.set(code, end);
     return code;
   }

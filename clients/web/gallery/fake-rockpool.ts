@@ -86,6 +86,7 @@ const liveActions = {
   startBroadcast: refuse,
   listen: refuse,
   joinCall: refuse,
+  handOver: refuse,
 };
 
 const pathActions = {

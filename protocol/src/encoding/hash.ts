@@ -34,6 +34,9 @@ export type HashTag =
   | 'recordlink'
   | 'body'
   | 'folder'
+  | 'handed'
+  | 'handcommit'
+  | 'handcheck'
   | 'meetcommit'
   | 'meetdigits';
 export type MacTag = 'meetmac';

@@ -50,3 +50,12 @@ export {
   readFolderPieces,
   writeFolderPiece,
 } from './folder-frames.ts';
+export {
+  decodeHandedContent,
+  decodeHandOverStep,
+  type HandedContent,
+  type HandOverStep,
+  handedHash,
+  handOverCheck,
+  handOverCommit,
+} from './hand-over.ts';

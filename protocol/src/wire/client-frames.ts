@@ -22,6 +22,7 @@ import {
   CREDENTIAL_ID_BYTES_MAX,
   ENVELOPE_BYTES_MAX,
   FRAME_BYTES_MAX,
+  HAND_OVER_CODE_DIGITS,
   OFFER_EVIDENCE_LINKS_MAX,
   OFFER_LINKS_MAX,
   PAIRING_BODY_BYTES_MAX,
@@ -154,6 +155,10 @@ export const clientFrameShape = union('type', {
   rendezvous: map({ type: oneOf('rendezvous'), re }),
   /** Connects an existing device of the person to the new device that has this code. */
   meet: map({ type: oneOf('meet'), re, code: text(PAIRING_CODE_CHARS) }),
+  /** Level 2. A member asks for a code with which a page nearby can connect to this socket. The answer is `rendezvous`. */
+  handOver: map({ type: oneOf('handOver'), re }),
+  /** Level 2. Connects this socket, which needs no account, to the one that has this code. */
+  takeOver: map({ type: oneOf('takeOver'), re, code: text(HAND_OVER_CODE_DIGITS) }),
   /** A message to the other device of this socket's pairing. */
   pass: map({ type: oneOf('pass'), re, body: bytesUpTo(PAIRING_BODY_BYTES_MAX, 1) }),
   /** Ends this socket's pairing, or its wait for one. */

@@ -29,6 +29,8 @@ export const RATE_LIMITS = {
   anchorInvites: { points: 10, seconds: 3600 },
   /** Signals of people with a link to a file, by address. A visit takes about ten. */
   visits: { points: 600, seconds: 60 },
+  /** Codes of six digits that are tried, by address. */
+  takeOvers: { points: 20, seconds: 60 },
   /** Requests to /notify, by address. Behind one may be an office, or a cluster that uses `rockpool notify`. */
   notifyAddresses: { points: 3000, seconds: 60 },
   /** The same, by the device that signed. */

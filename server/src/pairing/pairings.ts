@@ -14,6 +14,7 @@ import {
   type ServerFrame,
   toHex,
 } from '@rockpool/protocol';
+import { HAND_OVER_CODE_DIGITS } from '@rockpool/protocol/limits';
 import { encodeNodeMessage, type PairingMessage } from '../node-messages/node-messages.ts';
 import { bytesOf } from '../node-states.ts';
 
@@ -49,6 +50,9 @@ export interface PairingsPorts {
   /** Runs once after the delay; the returned function cancels. */
   after(delayMs: number, run: () => void): () => void;
 }
+
+/** To add a new device, or to hand something to a page nearby. */
+type CodeUse = 'device' | 'handOver';
 
 /** The other device: a socket of this node, or a pairing id at another node. */
 type OtherSide = { readonly socket: PairingSocket } | { readonly node: string; readonly id: Bytes };
@@ -98,9 +102,12 @@ export class Pairings {
   }
 
   /** Lets the socket's device wait under a new code. An earlier code of the socket becomes void. */
-  openCode(socket: PairingSocket): Result<{ readonly code: string; readonly expiry: number }> {
+  openCode(
+    socket: PairingSocket,
+    use: CodeUse = 'device',
+  ): Result<{ readonly code: string; readonly expiry: number }> {
     this.leave(socket);
-    const code = this.#mayOpenCodeFor(socket.from.address) ? this.#freshCode() : undefined;
+    const code = this.#mayOpenCodeFor(socket.from.address) ? this.#freshCode(use) : undefined;
     if (code === undefined)
       return refuse('LIMIT_RATE', 'too many devices are waiting to be paired');
     const cancel = this.#ports.after(PAIRING_LIFE_MS, () => void this.#forget(socket));
@@ -181,8 +188,9 @@ export class Pairings {
   }
 
   #askOthers(socket: PairingSocket, code: string): Promise<Result<NewDevice>> {
-    // The first character of a code identifies its node, though several nodes may share one.
-    const mayKnow = (node: string) => code[0] === codeCharOfNode(bytesOf(node));
+    // The first character of a device's code identifies its node, though several nodes may share one.
+    const mayKnow = (node: string) =>
+      code.length === HAND_OVER_CODE_DIGITS || code[0] === codeCharOfNode(bytesOf(node));
     const nodes = this.#ports.connected().filter(mayKnow);
     if (nodes.length === 0)
       return Promise.resolve(refuse('LINK_UNKNOWN', 'no device waits under this code'));
@@ -262,10 +270,11 @@ export class Pairings {
     return own.length < CODES_PER_ADDRESS_MAX;
   }
 
-  #freshCode(): string | undefined {
+  #freshCode(use: CodeUse): string | undefined {
     const self = bytesOf(this.#ports.self);
     for (let tries = 0; tries < CODE_TRIES_MAX; tries += 1) {
-      const code = pairingCode(self, this.#ports.randomBytes(7));
+      const random = this.#ports.randomBytes(7);
+      const code = use === 'device' ? pairingCode(self, random) : digitsOf(random);
       if (!this.#byCode.has(code)) return code;
     }
     return undefined;
@@ -274,6 +283,11 @@ export class Pairings {
   #sendTo(node: string, message: PairingMessage): boolean {
     return this.#ports.send(node, encodeNodeMessage(message));
   }
+}
+
+function digitsOf(random: Bytes): string {
+  const number = random.subarray(0, 6).reduce((sum, byte) => sum * 256 + byte, 0);
+  return `${number % 10 ** HAND_OVER_CODE_DIGITS}`.padStart(HAND_OVER_CODE_DIGITS, '0');
 }
 
 function isPairedWith({ other }: Paired, node: string): boolean {

@@ -26,6 +26,8 @@ const LEVEL_2_FRAMES: ReadonlySet<string> = new Set<ClientFrame['type']>([
   'anchorInvite',
   'visit',
   'visitAnswer',
+  'handOver',
+  'takeOver',
 ]);
 
 /** Fields that this node does not know are ignored on sockets of level 2 and higher. Never throws. */

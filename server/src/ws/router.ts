@@ -16,7 +16,13 @@ import {
 } from './handlers/ceremonies.ts';
 import { handleFetch, handleOffer, handlePools, handleStatement } from './handlers/chains.ts';
 import type { GatewayContext } from './handlers/gateway-context.ts';
-import { handleMeet, handlePart, handlePass, handleRendezvous } from './handlers/pairing.ts';
+import {
+  handleMeet,
+  handlePart,
+  handlePass,
+  handleRendezvous,
+  handleTakeOver,
+} from './handlers/pairing.ts';
 import type { Outcome, Route, Session } from './session.ts';
 
 type Request = Exclude<ClientFrame, { type: 'signal' | 'ping' }>;
@@ -83,6 +89,7 @@ function costsOf(session: Session, frame: Request): readonly Cost[] {
       return [[session.state.device === undefined ? 'ceremonies' : 'statements', device]];
     case 'statement':
     case 'meet':
+    case 'handOver':
       return [['statements', device]];
     case 'fetch':
       // A linearizable read needs a majority of the nodes, like a statement.
@@ -99,6 +106,8 @@ function costsOf(session: Session, frame: Request): readonly Cost[] {
       return [['reads', device]];
     case 'visit':
       return [['visits', address]];
+    case 'takeOver':
+      return [['takeOvers', address]];
     case 'pass':
     case 'part':
     case 'visitAnswer':
@@ -153,7 +162,10 @@ function handle(
       return sent instanceof Promise ? sent.then(outcomeOf) : outcomeOf(sent);
     }
     case 'rendezvous':
-      return handleRendezvous(context, session);
+    case 'handOver':
+      return handleRendezvous(context, session, frame);
+    case 'takeOver':
+      return handleTakeOver(context, session, frame);
     case 'meet':
       return handleMeet(context, session, frame);
     case 'pass':

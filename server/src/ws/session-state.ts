@@ -40,6 +40,7 @@ export function refusalFor(state: SessionState, frame: ClientFrame): ErrorCode |
     case 'pass':
     case 'part':
     case 'visit':
+    case 'takeOver':
       return undefined;
     case 'rendezvous':
     case 'auth':
@@ -52,6 +53,7 @@ export function refusalFor(state: SessionState, frame: ClientFrame): ErrorCode |
     case 'watch':
     case 'signal':
     case 'meet':
+    case 'handOver':
     case 'admin':
     case 'anchorOffer':
     case 'anchor':

@@ -47,3 +47,28 @@ t.test('a new device is paired across two nodes, and tries are counted', async (
   t.match(await watching.request({ type: 'meet', code }), { code: 'LINK_TRIES' });
   t.match(await known.request({ type: 'meet', code: 'K7QM-3XP' }), { code: 'LINK_UNKNOWN' });
 });
+
+t.test('[NEAR-5] a page without an account meets a member at another node, once', async (t) => {
+  const cluster = await TestCluster.start(3);
+  t.teardown(() => cluster.discard());
+  const anna = createTestPerson(HERE);
+  const [member, guest] = [
+    await cluster.client('1', ORIGIN, '?level=2'),
+    await cluster.client('2', ORIGIN, '?level=2'),
+  ];
+  await member.register(anna, { token: await cluster.firstAdminToken('1') });
+  await member.auth(anna);
+  t.match(await guest.request({ type: 'handOver' }), { code: 'AUTH_REQUIRED' });
+  const opened = await member.request({ type: 'handOver' });
+  const code = opened.type === 'rendezvous' ? opened.code : '';
+  t.match(code, /^\d{6}$/);
+  t.match(await guest.request({ type: 'takeOver', code }), { type: 'ok', address: undefined });
+  await member.push('met');
+  t.match(await guest.request({ type: 'pass', body }), { type: 'ok' });
+  t.match(await member.push('passed'), { body });
+  await guest.request({ type: 'part' });
+  const answers: unknown[] = [];
+  for (let tries = 0; tries < 20; tries++)
+    answers.push(await guest.request({ type: 'takeOver', code }));
+  t.match([answers[0], answers.at(-1)], [{ code: 'LINK_UNKNOWN' }, { code: 'LIMIT_RATE' }]);
+});

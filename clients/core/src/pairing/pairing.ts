@@ -6,9 +6,12 @@ import { failed, succeeded } from '../action.ts';
 import type { ActionResult } from '../view.ts';
 import { type Outcome, PairingAttempt, type PairingHost } from './pairing-attempt.ts';
 
+type PairingFrame = Extract<ServerFrame, { type: 'met' | 'passed' | 'parted' }>;
+
 export class Pairing {
   readonly #host: PairingHost;
   #attempt: PairingAttempt | undefined;
+  #diverted: ((frame: PairingFrame) => void) | undefined;
   #running: Promise<void> = Promise.resolve();
 
   constructor(host: PairingHost) {
@@ -20,7 +23,7 @@ export class Pairing {
   }
 
   run(flow: (attempt: PairingAttempt) => Promise<Outcome<unknown>>): Promise<ActionResult> {
-    if (this.#attempt !== undefined) return Promise.resolve(failed('LINK_BUSY'));
+    if (this.#attempt || this.#diverted) return Promise.resolve(failed('LINK_BUSY'));
     const running = this.#run(flow);
     const ended = () => {};
     this.#running = running.then(ended, ended);
@@ -49,7 +52,17 @@ export class Pairing {
     return this.#running;
   }
 
-  onFrame(frame: Extract<ServerFrame, { type: 'met' | 'passed' | 'parted' }>): void {
+  /** Lends the socket's one pairing to something else, until the returned function is called. Undefined if it is in use. */
+  divert(onFrame: (frame: PairingFrame) => void): (() => void) | undefined {
+    if (this.#attempt || this.#diverted) return undefined;
+    this.#diverted = onFrame;
+    return () => {
+      this.#diverted = undefined;
+    };
+  }
+
+  onFrame(frame: PairingFrame): void {
+    this.#diverted?.(frame);
     this.#attempt?.onFrame(frame);
   }
 }

@@ -97,6 +97,7 @@ export const ACTIONS: Readonly<Record<ActionName, 'forwarded' | 'sent' | 'here'>
   startBroadcast: 'forwarded',
   listen: 'forwarded',
   joinCall: 'forwarded',
+  handOver: 'forwarded',
   answerDigits: 'sent',
   cancelLinking: 'sent',
   dismissArrival: 'sent',

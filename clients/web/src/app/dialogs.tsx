@@ -17,6 +17,7 @@ import { LinkDialog } from '../features/link-sharing/link-dialog.tsx';
 import { MarkedDialog } from '../features/marked/marked-dialog.tsx';
 import { LeaveDialog } from '../features/members/leave-dialog.tsx';
 import { MemberDialog } from '../features/members/member-dialog.tsx';
+import { HandOverDialog } from '../features/nearby/hand-over-dialog.tsx';
 import { NotificationsDialog } from '../features/notifications/notifications-dialog.tsx';
 import { CreatePoolDialog } from '../features/pools/create-pool-dialog.tsx';
 import { RenamePoolDialog } from '../features/pools/rename-pool-dialog.tsx';
@@ -57,6 +58,8 @@ export function Dialogs(props: {
   switch (name) {
     case 'new-pool':
       return isFullDevice && <CreatePoolDialog onClose={onClose} onOpen={openPool} />;
+    case 'nearby':
+      return ownPool && <HandOverDialog ownPoolId={ownPool.id} onClose={onClose} />;
     case 'profile':
       return <ProfileDialog onClose={onClose} />;
     case 'devices':
@@ -105,19 +108,34 @@ export function Dialogs(props: {
       return props.pool && <PoolDialog name={name} pool={props.pool} onClose={onClose} />;
     case 'broadcast':
       return props.pool && <BroadcastDialog {...props} pool={props.pool} onClose={onClose} />;
+    default:
+      return pool && <MembershipDialog {...{ name, id, pool, isFullDevice, onClose }} />;
+  }
+}
+
+/** The dialogs that "My devices" does not have. */
+function MembershipDialog(props: {
+  readonly name: string | undefined;
+  readonly id: string | undefined;
+  readonly pool: PoolView;
+  readonly isFullDevice: boolean;
+  readonly onClose: () => void;
+}) {
+  const { id, pool, isFullDevice, onClose } = props;
+  switch (props.name) {
     case 'settings':
-      return pool && <SettingsDialog key={pool.id} pool={pool} onClose={onClose} />;
+      return <SettingsDialog key={pool.id} pool={pool} onClose={onClose} />;
     case 'alias': {
-      const member = pool?.members.find(({ isMe }) => isMe);
-      return pool && member && <AliasDialog key={pool.id} {...{ pool, member, onClose }} />;
+      const member = pool.members.find(({ isMe }) => isMe);
+      return member && <AliasDialog key={pool.id} {...{ pool, member, onClose }} />;
     }
     case 'rename':
-      return pool && <RenamePoolDialog key={pool.id} pool={pool} onClose={onClose} />;
+      return <RenamePoolDialog key={pool.id} pool={pool} onClose={onClose} />;
     case 'leave':
-      return pool && isFullDevice && <LeaveDialog key={pool.id} pool={pool} onClose={onClose} />;
+      return isFullDevice && <LeaveDialog key={pool.id} pool={pool} onClose={onClose} />;
     case 'member': {
-      const member = pool?.members.find(({ userId, isMe }) => userId === id && !isMe);
-      return pool && member && <MemberDialog pool={pool} member={member} onClose={onClose} />;
+      const member = pool.members.find(({ userId, isMe }) => userId === id && !isMe);
+      return member && <MemberDialog pool={pool} member={member} onClose={onClose} />;
     }
     default:
       return null;

@@ -7,7 +7,7 @@ import { leaveClearedPage } from '../adapters/delete-site-data.ts';
 import { keepInstallOffer } from '../adapters/install-offer.ts';
 import { holdPageBuild, pageBuild } from '../adapters/page-build.ts';
 import { StorageWarnings } from '../adapters/storage-warnings.ts';
-import { isSecretLink } from '../place/place.ts';
+import { isSecretLink, NEARBY_PAGE } from '../place/place.ts';
 import type { OpenPlace } from '../service-worker/build.ts';
 import type { AppServices } from '../services.ts';
 import { Tab } from '../tabs/tab.ts';
@@ -21,7 +21,7 @@ const FILE_LINK = '#file=';
 export async function startPage(show: (state: PageState) => void): Promise<void> {
   if (isAgentWindow) return (await import('./start-window.tsx')).startWindow(show);
   followLinks();
-  if (location.hash.startsWith(FILE_LINK)) {
+  if ([FILE_LINK, NEARBY_PAGE].some((start) => location.hash.startsWith(start))) {
     // A visitor needs neither passkeys nor storage.
     const { visitorPage } = await import('./visitor.tsx');
     return show({ kind: 'opening', screen: visitorPage(pagePlatform(), location.hash.slice(1)) });

@@ -1,9 +1,15 @@
-import type { Platform } from '@rockpool/client-core';
+import { createDeviceKeys, MemoryKeys, type Platform } from '@rockpool/client-core';
+import { TakeOverPage } from '../features/nearby/take-over-page.tsx';
 import { VisitorPage } from '../features/visitor/visitor-page.tsx';
+import { NEARBY_PAGE } from '../place/place.ts';
 
 export function visitorPage(
   platform: Omit<Platform, 'store' | 'blobs' | 'keys'>,
   fragment: string,
 ) {
-  return <VisitorPage platform={platform} fragment={fragment} />;
+  const linkPage = (link: string) => <VisitorPage platform={platform} fragment={link} />;
+  if (!`#${fragment}`.startsWith(NEARBY_PAGE)) return linkPage(fragment);
+  const keys = createDeviceKeys(crypto.subtle, new MemoryKeys());
+  const [code = ''] = /\d{6}/.exec(fragment) ?? [];
+  return <TakeOverPage platform={{ ...platform, keys }} code={code} linkPage={linkPage} />;
 }

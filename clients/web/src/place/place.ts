@@ -16,6 +16,9 @@ export interface Place {
 /** The page that stores nothing. It has the same places. */
 export const BORROWED_PAGE = '/borrowed';
 
+/** The fragment of the page on which somebody enters the code of a member nearby. `=` and the code may follow. */
+export const NEARBY_PAGE = '#nearby';
+
 /** Stands for the id of "My devices" where that is not known, as in the shortcuts of the manifest. */
 export const OWN_POOL = 'own';
 

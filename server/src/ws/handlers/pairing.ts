@@ -1,4 +1,4 @@
-// Frames of two devices that are being paired, so that one can add the other to its account.
+// Frames of two devices that are being paired, so that one can add the other to its account, or hand something over to it.
 
 import { type ClientFrame, readPairingCode, refuse } from '@rockpool/protocol';
 import { countPairingTry } from '../../commands/count-pairing-try.ts';
@@ -8,10 +8,14 @@ import type { GatewayContext } from './gateway-context.ts';
 type Frame<T extends ClientFrame['type']> = Extract<ClientFrame, { type: T }>;
 type Handled = Promise<Answer | RefusedAnswer>;
 
-export async function handleRendezvous({ pairings }: GatewayContext, session: Session): Handled {
+export async function handleRendezvous(
+  { pairings }: GatewayContext,
+  session: Session,
+  { type }: Frame<'rendezvous' | 'handOver'>,
+): Handled {
   // The socket may have closed while the rate limits were checked. Its pairing would then never be removed.
   if (session.ended) return refuse('LINK_ENDED', 'the socket has closed');
-  const opened = pairings.openCode(session);
+  const opened = pairings.openCode(session, type === 'handOver' ? 'handOver' : 'device');
   return opened.ok ? { type: 'rendezvous', ...opened.value } : opened;
 }
 
@@ -34,6 +38,19 @@ export async function handleMeet(
   if (!met.ok) return met;
   const { address, nearby } = met.value;
   return { type: 'meeting', address, nearby: nearby ? 1 : 0 };
+}
+
+/** [NEAR-5] These codes are shorter than those of new devices, so neither kind can be used as the other. */
+export async function handleTakeOver(
+  { pairings }: GatewayContext,
+  session: Session,
+  { code }: Frame<'takeOver'>,
+): Handled {
+  if (!/^\d{6}$/.test(code)) return refuse('LINK_UNKNOWN', 'the code is invalid');
+  if (session.ended) return refuse('LINK_ENDED', 'the socket has closed');
+  // A stranger does not learn the member's address.
+  const met = await pairings.meet(session, code);
+  return met.ok ? { type: 'ok' } : met;
 }
 
 export async function handlePass(

@@ -1,0 +1,53 @@
+// The messages with which a member's page hands a text or a link to a file to a page without an account. They pass through
+// nodes, so both people compare a check number. docs/protocol/nearby.md has the rules.
+
+import type { Bytes } from '../encoding/bytes.ts';
+import { decodeCbor, encodeCbor } from '../encoding/cbor.ts';
+import { taggedHash } from '../encoding/hash.ts';
+import type { Result } from '../encoding/result.ts';
+import { bytes, bytesUpTo, map, oneOf, type ShapeType, union } from '../encoding/shape.ts';
+import { HANDED_TEXT_BYTES_MAX, PAIRING_BODY_BYTES_MAX } from '../limits.ts';
+
+const stepShape = union('step', {
+  /** From the sender, like `reveal` and `sealed`. */
+  commit: map({ step: oneOf('commit'), commit: bytes(32) }),
+  /** `key` is a new one for HPKE. */
+  key: map({ step: oneOf('key'), key: bytes(65) }),
+  reveal: map({ step: oneOf('reveal'), contentHash: bytes(32) }),
+  yes: map({ step: oneOf('yes') }),
+  no: map({ step: oneOf('no') }),
+  sealed: map({ step: oneOf('sealed'), sealed: bytesUpTo(PAIRING_BODY_BYTES_MAX) }),
+  done: map({ step: oneOf('done') }),
+});
+export type HandOverStep = ShapeType<typeof stepShape>;
+
+/** `value` is UTF-8: the text, or the fragment of the link. The salt keeps the hash from revealing it. */
+const contentShape = map({
+  salt: bytes(32),
+  kind: oneOf('text', 'link'),
+  value: bytesUpTo(HANDED_TEXT_BYTES_MAX, 1),
+});
+export type HandedContent = ShapeType<typeof contentShape>;
+
+export function decodeHandOverStep(body: Bytes): Result<HandOverStep> {
+  return decodeCbor(body, stepShape, PAIRING_BODY_BYTES_MAX);
+}
+
+export function decodeHandedContent(plain: Bytes): Result<HandedContent> {
+  return decodeCbor(plain, contentShape, PAIRING_BODY_BYTES_MAX);
+}
+
+export function handedHash(content: HandedContent): Bytes {
+  return taggedHash('handed', encodeCbor(content));
+}
+
+export function handOverCommit(contentHash: Bytes): Bytes {
+  return taggedHash('handcommit', contentHash);
+}
+
+/** Four digits, so that nobody takes them for the code. A code works once, so somebody in between has one try. */
+export function handOverCheck(contentHash: Bytes, key: Bytes): string {
+  const hash = taggedHash('handcheck', contentHash, key);
+  const number = new DataView(hash.buffer, hash.byteOffset).getUint32(0);
+  return `${number % 10_000}`.padStart(4, '0');
+}
