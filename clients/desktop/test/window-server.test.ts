@@ -1,6 +1,7 @@
 // The listener for windows, with an engine on a simulated network.
 
 import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
 import { type IncomingMessage, request } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { securityHeaders } from '@rockpool/cli';
@@ -145,6 +146,13 @@ t.test('a frame that is too large or no packet closes only its window', async (t
     t.equal((await once(socket, 'close'))[0], code);
   }
   await t.resolves(other.guest.call('welcome', []));
+});
+
+t.test('after an update, a window gets the files of the new build', async (t) => {
+  const { get } = await start(t);
+  writeFileSync(`${webDirectory}/assets/second.js`, 'new');
+  await get('/');
+  t.equal((await get('/assets/second.js')).body, 'new');
 });
 
 t.test('a window cannot stop the engine, sign out or name a path', async (t) => {

@@ -139,12 +139,12 @@ t.test('a file that is being read when the host closes is offered by the next on
   const { host, guest, engine } = await hostAndGuest(t);
   const content = Promise.withResolvers<Uint8Array>();
   const file = { name: '', size: 1, mediaType: '', read: () => content.promise };
-  const offered = guest.rockpool.offerFile('a', file);
+  const offered = guest.rockpool.offerFile('a', file, { whisperTo: 'ben' });
   await until(() => engine.calls.some(([name]) => name === 'offerFile'));
   host.tab.close();
   content.resolve(Uint8Array.of(1));
   t.match(await offered, { ok: true });
-  t.same(guest.engines[0]?.calls.at(-1), ['offerFile', { once: true }]);
+  t.same(guest.engines[0]?.calls.at(-1), ['offerFile', { whisperTo: 'ben', once: true }]);
 });
 
 t.test('a guest takes over for an action that asks for a passkey', async (t) => {

@@ -42,7 +42,7 @@ export class Link {
     this.#functions = new Map(Object.entries(offered));
     this.#channel = channel;
     channel.listen(([number, message]) => {
-      if (number === this.#received++) return void this.#receive(message);
+      if (number === this.#received++) return void this.#receive(message).catch(() => this.close());
       this.#post({ isBroken: true });
       this.close();
     });
@@ -80,9 +80,10 @@ export class Link {
     if ('release' in message) return void this.#functions.delete(message.release);
     if ('answer' in message) {
       const waiting = this.#waiting.get(message.answer);
-      this.#waiting.delete(message.answer);
-      if ('error' in message) return waiting?.reject(new Error(message.error));
-      return waiting?.resolve(this.#unpack(message.value));
+      if ('error' in message) waiting?.reject(new Error(message.error));
+      else waiting?.resolve(this.#unpack(message.value));
+      // Last, so that `close` rejects the call if the answer cannot be read.
+      return void this.#waiting.delete(message.answer);
     }
     try {
       const run = this.#functions.get(message.target);

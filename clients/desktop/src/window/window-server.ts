@@ -43,7 +43,7 @@ export interface WindowServerOptions {
 
 export class WindowServer {
   readonly #options: WindowServerOptions;
-  readonly #pageFiles: PageFiles;
+  #pageFiles: PageFiles;
   readonly #values: PageValues;
   readonly #host: Host;
   readonly #admissions: Admissions;
@@ -70,7 +70,7 @@ export class WindowServer {
     this.#http.on('upgrade', (request, socket, head) => this.#upgrade(request, socket, head));
   }
 
-  /** The port is random, so that no other program can prepare the browser for this origin, as with a service worker. */
+  /** The port is random, which makes it hard for another program to prepare the browser for this origin (ADR 0045). */
   static async start(options: WindowServerOptions): Promise<WindowServer> {
     const pageFiles = await listPageFiles(options.webDirectory);
     const values = await PageValues.load(options.store, options.clock);
@@ -113,6 +113,8 @@ export class WindowServer {
       const file = Array.from(this.#windows.values(), (files) => files.find(name)).find(Boolean);
       return file === undefined ? refuse(404) : sendFile(file, request, response);
     }
+    // An update replaces the build while the agent runs.
+    if (url === '/') this.#pageFiles = await listPageFiles(this.#options.webDirectory);
     const file = await this.#pageFiles(url);
     if (file === undefined) return refuse(404);
     // The page that says that the agent has stopped shows the icon, which the browser must have by then.

@@ -37,9 +37,15 @@ export async function startWindow(show: (state: PageState) => void): Promise<voi
   if (connection === undefined) return end(admission?.proof ? 'stopped' : 'refused');
   const { welcome } = connection;
   if (welcome.protocol !== TAB_PROTOCOL) return end('otherVersion');
-  const storage = agentValues(welcome.values, (...change) => {
-    connection?.guest.call('setValue', change).catch(() => {});
-  });
+  /** By key: changes that the agent has not confirmed, which the next connection gets again. */
+  const unsaved = new Map<string, readonly [key: string, value?: string | undefined]>();
+  const save = (...change: [key: string, value?: string | undefined]) => {
+    const [key] = change;
+    unsaved.set(key, change);
+    const confirmed = () => unsaved.get(key) === change && unsaved.delete(key);
+    connection?.guest.call('setValue', change).then(confirmed, () => {});
+  };
+  const storage = agentValues(welcome.values, save);
   setPageStorage(storage);
   setPublicOrigin(welcome.origin);
   await keepLanguage(storage);
@@ -55,6 +61,7 @@ export async function startWindow(show: (state: PageState) => void): Promise<voi
       await new Promise((resolve) => setTimeout(resolve, RECONNECT_DELAY_MS));
       connection = await connectToAgent(welcome, update);
     }
+    for (const change of [...unsaved.values()]) save(...change);
     update();
   }
   end('stopped');

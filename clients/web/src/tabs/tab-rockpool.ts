@@ -71,7 +71,7 @@ export class TabRockpool<Used extends Backend> {
       this.#options.failure,
     )) as ActionResult<unknown>;
     if (offered.ok || backend === this.#backend) return offered;
-    return this.#offerFile([poolId, file, { once: true }]);
+    return this.#offerFile([poolId, file, { ...(options as object), once: true }]);
   }
 
   /** Waits while the engine moves. */
