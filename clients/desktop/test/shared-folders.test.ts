@@ -217,6 +217,26 @@ t.test('a full disk keeps the old version, and the new one comes when there is r
   t.strictSame(await network.agree(), { file: 'new' });
 });
 
+t.test('the limits of either device hold content back, but no names', async (t) => {
+  const { network, a, b } = await pair(t, {});
+  for (const [device, direction] of [
+    [a, 'up'],
+    [b, 'down'],
+  ] as const) {
+    const minute = (new Date().getHours() * 60 + 120) % 1440;
+    await device.limits?.change({ hours: [minute, minute + 1] });
+    a.write(direction, randomBytes(3 * BLOCK_BYTES));
+    await until('the name arrives', () => countsOf(b.folder).neededFiles === 1);
+    await until('b has asked', () => direction === 'down' || b.state === 'incomplete');
+    const beganMs = performance.now();
+    await device.limits?.change({ hours: [0, 1440], [direction]: 8 * BLOCK_BYTES });
+    await until('it arrives', () => existsSync(b.at(direction)));
+    t.ok(performance.now() - beganMs > 190, `${direction}: two blocks take a quarter of a second`);
+    await device.limits?.change({ [direction]: 0 });
+    await network.agree();
+  }
+});
+
 t.test('a download that was killed goes on with the blocks that it has', async (t) => {
   const { network, a, b } = await pair(t, {});
   b.onBulk = () => {

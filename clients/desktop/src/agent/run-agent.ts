@@ -67,7 +67,11 @@ export interface RunAgentOptions {
 export async function runAgent(options: RunAgentOptions): Promise<void> {
   const { dataDirectory, hideAddress, screen, stop } = options;
   const transferLimits = await TransferLimits.load(options.platform);
-  const folders = await SharedFolders.load({ store: options.platform.store, dataDirectory });
+  const folders = await SharedFolders.load({
+    store: options.platform.store,
+    dataDirectory,
+    transferLimits,
+  });
   // Not a copy of the platform, because `arrivalFragment` changes.
   const platform = Object.assign(options.platform, { transferLimits, topics: folders.topics });
   const rockpool = startEngine(options);

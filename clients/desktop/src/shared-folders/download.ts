@@ -43,6 +43,7 @@ export interface Downloaded {
 interface Donor {
   readonly file: number;
   readonly size: number;
+  readonly isTarget?: true;
   readonly blocks?: ReadonlyMap<string, number>;
 }
 
@@ -81,12 +82,18 @@ export async function download(
   if (donors.length === 0 && parts.sources.size === 0 && target.size > 0)
     throw new Problem('unavailable');
   const hashes = await hashesOf(parts, target);
-  const file = files.adopt(openSync(tree.at(path), WRITE_FLAGS, 0o666), closeSync);
+  let opened: number | undefined;
+  // Made with the first block, so that files which no device sends leave nothing.
+  const open = () => {
+    opened ??= files.adopt(openSync(tree.at(path), WRITE_FLAGS, 0o666), closeSync);
+    return opened;
+  };
   if (left !== undefined) {
-    ftruncateSync(file, target.size);
-    donors.unshift({ file, size: target.size });
+    ftruncateSync(open(), target.size);
+    donors.unshift({ file: open(), size: target.size, isTarget: true });
   }
-  await fill(parts, target, { file, donors, hashes: hashes ?? target.data });
+  await fill(parts, target, { open, donors, hashes: hashes ?? target.data });
+  const file = open();
   // A private file stays private when it is replaced.
   const before =
     parts.ledger.held(target.path)?.kind === 'file' ? tree.stat(target.path) : undefined;
@@ -144,13 +151,13 @@ function openDonors(
 async function fill(
   parts: FolderParts,
   target: FolderChange,
-  { file, donors, hashes }: { file: number; donors: readonly Donor[]; hashes: string },
+  { open, donors, hashes }: { open(): number; donors: readonly Donor[]; hashes: string },
 ): Promise<void> {
   const count = target.size === 0 ? 0 : blockCountOf(target.size);
   const write = (block: number, content: Bytes) => {
     const start = block * blockBytesOf(target.size);
     for (let at = 0; at < content.length; ) {
-      at += writeSync(file, content, at, content.length - at, start + at);
+      at += writeSync(open(), content, at, content.length - at, start + at);
     }
   };
   const fillBlock = async (block: number) => {
@@ -160,7 +167,7 @@ async function fill(
       const at = donor.blocks === undefined ? block : donor.blocks.get(expected.hash);
       const content = at === undefined ? undefined : readBlock(donor.file, donor.size, at);
       if (content?.length !== expected.length || sha256(content) !== expected.hash) continue;
-      if (donor.file !== file) write(block, content);
+      if (!donor.isTarget) write(block, content);
       return;
     }
     const content = await fetchPart(parts, target, FOLDER_PART.firstBlock + block, expected);

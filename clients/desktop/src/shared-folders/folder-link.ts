@@ -1,6 +1,6 @@
 // The exchange with one connected device about all shared folders of a pool.
 
-import type { LivePeer, ProgramTopicHost } from '@rockpool/client-core';
+import type { LivePeer, ProgramTopicHost, TransferLimitPort } from '@rockpool/client-core';
 import { type Bytes, toHex } from '@rockpool/protocol';
 import {
   FOLDER_BATCH_BYTES_MAX,
@@ -41,18 +41,27 @@ export class FolderLink {
   readonly #following = new Map<string, Following>();
   /** The other device's `list` that has no answer yet. */
   readonly #lists = new Map<string, Extract<FolderFrame, { type: 'list' }>>();
+  readonly #limits: TransferLimitPort | undefined;
+  readonly #wasPausedFor = new Set<string>();
   readonly #lackedContent = new Set<string>();
 
-  constructor(host: ProgramTopicHost, peer: LivePeer, folders: ReadonlyMap<string, Folder>) {
+  constructor(
+    host: ProgramTopicHost,
+    peer: LivePeer,
+    folders: ReadonlyMap<string, Folder>,
+    limits: TransferLimitPort | undefined,
+  ) {
     this.#host = host;
     this.#peer = peer;
+    this.#limits = limits;
     this.#folders = folders;
     const files = host.files(peer);
     this.requests = new PartRequests({
+      limits,
       send: (frame) => this.#send(frame),
       openDirect: () => files.extra?.open(),
     });
-    this.answers = new PartAnswers({ files, read: (...names) => this.#read(...names) });
+    this.answers = new PartAnswers({ files, limits, read: (...names) => this.#read(...names) });
   }
 
   /** Undefined if the other device has not joined the folder. */
@@ -97,6 +106,14 @@ export class FolderLink {
     this.#answerList(id);
     if (this.#lackedContent.delete(id))
       this.#send({ type: 'more', folder: Buffer.from(id, 'hex') });
+  }
+
+  /** The person's limits may let more through. */
+  onLimitsReady(): void {
+    this.requests.sendSoon();
+    this.answers.send();
+    for (const id of this.#wasPausedFor) this.onStored(id);
+    this.#wasPausedFor.clear();
   }
 
   close(): void {
@@ -190,7 +207,10 @@ export class FolderLink {
     const id = toHex(folderId);
     const folder = this.#folders.get(id);
     if (folder === undefined) return undefined;
-    const content = readPart(folder.parts, toHex(hash), part);
+    // So that the other device asks a third one.
+    const isPaused = part !== FOLDER_PART.batch && this.#limits?.isPaused === true;
+    if (isPaused) this.#wasPausedFor.add(id);
+    const content = isPaused ? undefined : readPart(folder.parts, toHex(hash), part);
     if (content === undefined && part !== FOLDER_PART.batch) this.#lackedContent.add(id);
     return content;
   }

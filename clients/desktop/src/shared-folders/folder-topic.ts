@@ -1,6 +1,11 @@
 // The shared folders of one pool as a live topic: announces them, and links them with the devices that have them too.
 
-import type { LivePeer, ProgramTopic, ProgramTopicHost } from '@rockpool/client-core';
+import type {
+  LivePeer,
+  ProgramTopic,
+  ProgramTopicHost,
+  TransferLimitPort,
+} from '@rockpool/client-core';
 import { type Bytes, encodeCbor, toHex } from '@rockpool/protocol';
 import {
   type FolderDefinition,
@@ -22,9 +27,15 @@ export class FolderTopic implements ProgramTopic, FolderPool {
   readonly links = new Map<LivePeer, FolderLink>();
   readonly #joined: () => readonly Folder[];
   readonly #folders = new Map<string, Folder>();
+  readonly #limits: TransferLimitPort | undefined;
   #isStopped = false;
 
-  constructor(host: ProgramTopicHost, joined: () => readonly Folder[]) {
+  constructor(
+    host: ProgramTopicHost,
+    joined: () => readonly Folder[],
+    limits: TransferLimitPort | undefined,
+  ) {
+    this.#limits = limits;
     this.host = host;
     this.#joined = joined;
   }
@@ -73,7 +84,7 @@ export class FolderTopic implements ProgramTopic, FolderPool {
   }
 
   onPeer(peer: LivePeer): void {
-    this.links.set(peer, new FolderLink(this.host, peer, this.#folders));
+    this.links.set(peer, new FolderLink(this.host, peer, this.#folders, this.#limits));
     this.#updateLink(peer);
   }
 

@@ -10,7 +10,7 @@ import { Bin } from './bin.ts';
 import type { Finding, FolderParts } from './folder-parts.ts';
 import { type FolderSettings, saveSettings } from './folder-settings.ts';
 import { type Held, inBatches, type Ledger } from './ledger.ts';
-import { RESCAN_MS, type Timing, UNWATCHED_RESCAN_MS } from './limits.ts';
+import { RESCAN_MS, RETRIED_PATHS, type Timing, UNWATCHED_RESCAN_MS } from './limits.ts';
 import { Problem, reasonOf } from './problem.ts';
 import { Puller } from './puller.ts';
 import { Scanner } from './scanner.ts';
@@ -198,12 +198,14 @@ export class Folder {
       this.#lastMs.rescan = nowMs;
       scanner.suspect('');
     }
-    if (nowMs - this.#lastMs.retry >= this.parts.timing.retryMs) {
+    const problems = scanner.problems.size + puller.problems.size;
+    const retryMs = this.parts.timing.retryMs * (1 + problems / RETRIED_PATHS);
+    if (nowMs - this.#lastMs.retry >= retryMs) {
       this.#lastMs.retry = nowMs;
       for (const path of scanner.problems.keys()) scanner.suspect(path);
       puller.retry();
     }
-    this.#wake(this.#lastMs.retry + this.parts.timing.retryMs - nowMs);
+    this.#wake(Math.min(this.#lastMs.retry + retryMs - nowMs, this.parts.timing.retryMs));
   }
 
   async #work(): Promise<void> {

@@ -19,6 +19,8 @@ export type Timing = typeof FOLDER_TIMING;
 
 /** Like `settleMs`, on a file system that counts whole seconds. FAT counts two. */
 export const COARSE_SETTLE_MS = 2_100;
+/** For each so many paths that have failed, `retryMs` is added once more. */
+export const RETRIED_PATHS = 10_000;
 /** Deletions wait at most this long for the end of further ones. */
 export const DELETION_WAIT_MAX_MS = 60_000;
 /** A folder counts as emptied if it had at least this many files. */

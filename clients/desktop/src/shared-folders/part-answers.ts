@@ -1,9 +1,10 @@
-// Answers the requests of one device, in their order. All content of shared folders leaves through `send`. Small parts
+// Answers the requests of one device: batches first, then content in its order. All of it leaves through `send`. Small parts
 // share a frame.
 
-import type { ProgramTopicHost } from '@rockpool/client-core';
+import type { ProgramTopicHost, TransferLimitPort } from '@rockpool/client-core';
 import { BLOCK_FRAME_PAYLOAD_BYTES, type Bytes } from '@rockpool/protocol';
 import {
+  FOLDER_PART,
   FOLDER_PIECE_HEADER_BYTES,
   FOLDER_PIECES_MARK,
   type FolderFrame,
@@ -12,11 +13,19 @@ import {
 import { SENT_BUFFER_HIGH_BYTES, TURN_MS, WAITING_REQUESTS_MAX } from './limits.ts';
 
 type Asked = Extract<FolderFrame, { type: 'get' }>['parts'][number];
+type Connection = Pick<AnswersHost['files'], 'sendBulk' | 'bulkOpen' | 'bulkBufferedBytes'>;
 
 export interface AnswersHost {
   readonly files: ReturnType<ProgramTopicHost['files']>;
+  readonly limits: TransferLimitPort | undefined;
   /** The result need only be valid until the next call. */
   read(folder: Bytes, hash: Bytes, part: number): Bytes | undefined;
+}
+
+interface Answer {
+  readonly request: number;
+  readonly content: Bytes;
+  readonly offset: number;
 }
 
 const NOTHING = new Uint8Array(0);
@@ -26,7 +35,11 @@ frame.set(FOLDER_PIECES_MARK);
 
 export class PartAnswers {
   readonly #host: AnswersHost;
-  readonly #waiting: Asked[] = [];
+  readonly #batches: Asked[] = [];
+  readonly #contents: Asked[] = [];
+  /** What the limit of the bandwidth has interrupted. */
+  #held: Answer | undefined;
+  #filled = FOLDER_PIECES_MARK.length;
   #isSending = false;
 
   constructor(host: AnswersHost) {
@@ -34,46 +47,76 @@ export class PartAnswers {
   }
 
   add(parts: readonly Asked[]): void {
-    this.#waiting.push(...parts.slice(0, WAITING_REQUESTS_MAX - this.#waiting.length));
+    const room = WAITING_REQUESTS_MAX - this.#batches.length - this.#contents.length;
+    for (const asked of parts.slice(0, room)) {
+      (asked[3] === FOLDER_PART.batch ? this.#batches : this.#contents).push(asked);
+    }
     this.send();
   }
 
   close(): void {
-    this.#waiting.length = 0;
+    this.#batches.length = 0;
+    this.#contents.length = 0;
+    this.#held = undefined;
   }
 
-  /** Sends as much as the connection takes. */
+  /** Sends as much as the connection takes and the limits allow. */
   send(): void {
-    if (this.#isSending || this.#waiting.length === 0) return;
+    if (this.#isSending) return;
     this.#isSending = true;
-    const { files, read } = this.#host;
+    const { files } = this.#host;
     const connections = files.extra?.preferred ?? [files];
     const via = connections.reduce((a, b) => (b.bulkBufferedBytes < a.bulkBufferedBytes ? b : a));
     const endMs = performance.now() + TURN_MS;
-    let filled = FOLDER_PIECES_MARK.length;
-    const flush = () => {
-      if (filled > FOLDER_PIECES_MARK.length) via.sendBulk(frame.subarray(0, filled));
-      filled = FOLDER_PIECES_MARK.length;
-    };
-    while (via.bulkOpen && via.bulkBufferedBytes < SENT_BUFFER_HIGH_BYTES) {
-      if (performance.now() > endMs) {
-        setImmediate(() => this.send());
-        break;
-      }
-      const asked = this.#waiting.shift();
-      if (asked === undefined) break;
-      const [request, ...names] = asked;
-      const content = read(...names) ?? NOTHING;
-      let offset = 0;
-      do {
-        if (filled + FOLDER_PIECE_HEADER_BYTES >= frame.length) flush();
-        const room = frame.length - filled - FOLDER_PIECE_HEADER_BYTES;
-        const data = content.subarray(offset, offset + room);
-        filled = writeFolderPiece(frame, filled, { request, size: content.length, offset, data });
-        offset += data.length;
-      } while (offset < content.length);
+    while (via.bulkOpen && via.bulkBufferedBytes < SENT_BUFFER_HIGH_BYTES && this.#sendNext(via)) {
+      if (performance.now() < endMs) continue;
+      setImmediate(() => this.send());
+      break;
     }
-    flush();
+    this.#flush(via);
     this.#isSending = false;
+  }
+
+  /** False if nothing more can be sent now. */
+  #sendNext(via: Connection): boolean {
+    const batch = this.#batches.shift();
+    if (batch !== undefined) return this.#write(via, this.#answerTo(batch)) === undefined;
+    const asked = this.#held === undefined ? this.#contents.shift() : undefined;
+    const answer = asked === undefined ? this.#held : this.#answerTo(asked);
+    if (answer === undefined) return false;
+    const rest = this.#write(via, answer, this.#host.limits);
+    // What was read is valid only until the next reading.
+    this.#held = rest && asked ? { ...rest, content: Buffer.from(rest.content) } : rest;
+    return rest === undefined;
+  }
+
+  #answerTo([request, ...names]: Asked): Answer {
+    return { request, content: this.#host.read(...names) ?? NOTHING, offset: 0 };
+  }
+
+  /** Returns what the limits hold back. */
+  #write(via: Connection, answer: Answer, limits?: TransferLimitPort): Answer | undefined {
+    const { request, content } = answer;
+    let { offset } = answer;
+    do {
+      if (this.#filled + FOLDER_PIECE_HEADER_BYTES >= frame.length) this.#flush(via);
+      const room = frame.length - this.#filled - FOLDER_PIECE_HEADER_BYTES;
+      const data = content.subarray(offset, offset + room);
+      if (data.length > 0 && limits?.take('up', data.length) === false)
+        return { ...answer, offset };
+      this.#filled = writeFolderPiece(frame, this.#filled, {
+        request,
+        size: content.length,
+        offset,
+        data,
+      });
+      offset += data.length;
+    } while (offset < content.length);
+    return undefined;
+  }
+
+  #flush(via: Connection): void {
+    if (this.#filled > FOLDER_PIECES_MARK.length) via.sendBulk(frame.subarray(0, this.#filled));
+    this.#filled = FOLDER_PIECES_MARK.length;
   }
 }

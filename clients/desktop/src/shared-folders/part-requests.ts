@@ -1,5 +1,6 @@
 // Asks one device for batches and content. Every request of shared folders leaves through `#sendWaiting`.
 
+import type { TransferLimitPort } from '@rockpool/client-core';
 import type { Bytes } from '@rockpool/protocol';
 import { FOLDER_PART, type FolderFrame, type FolderPiece } from '@rockpool/protocol/live';
 import { DIRECT_FROM_BYTES, OPEN_BYTES_MAX, OPEN_REQUESTS_MAX, SILENCE_MS } from './limits.ts';
@@ -18,6 +19,7 @@ interface Open extends Request {
 export interface RequestsHost {
   send(frame: FolderFrame): void;
   openDirect(): void;
+  readonly limits: TransferLimitPort | undefined;
 }
 
 export class PartRequests {
@@ -45,7 +47,7 @@ export class PartRequests {
       // Names come first.
       if (part === FOLDER_PART.batch) this.#waiting.unshift(request);
       else this.#waiting.push(request);
-      this.#sendSoon();
+      this.sendSoon();
     });
   }
 
@@ -68,7 +70,7 @@ export class PartRequests {
     this.#waiting.unshift(...this.#open.values());
     this.#open.clear();
     this.#openBytes = 0;
-    this.#sendSoon();
+    this.sendSoon();
   }
 
   /** Ends the requests of one folder, or all. */
@@ -91,7 +93,7 @@ export class PartRequests {
     this.#open.delete(number);
     this.#openBytes -= open.bytesMax;
     open.resolve(content);
-    this.#sendSoon();
+    this.sendSoon();
   }
 
   #onSilence(): void {
@@ -99,7 +101,7 @@ export class PartRequests {
     this.failAll();
   }
 
-  #sendSoon(): void {
+  sendSoon(): void {
     if (this.#isSendDue) return;
     this.#isSendDue = true;
     setImmediate(() => {
@@ -115,9 +117,12 @@ export class PartRequests {
     if (this.#openBytes > OPEN_BYTES_MAX / 2) return;
     const parts: (readonly [number, Bytes, Bytes, number])[] = [];
     while (this.#open.size < OPEN_REQUESTS_MAX && this.#openBytes < OPEN_BYTES_MAX) {
-      const request = this.#waiting.shift();
+      const [request] = this.#waiting;
       if (request === undefined) break;
       const { names, bytesMax, resolve } = request;
+      if (names[2] !== FOLDER_PART.batch && this.#host.limits?.take('down', bytesMax) === false)
+        break;
+      this.#waiting.shift();
       this.#next = (this.#next + 1) % 2 ** 32;
       this.#open.set(this.#next, { names, bytesMax, resolve, receivedBytes: 0 });
       this.#openBytes += bytesMax;

@@ -3,7 +3,12 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, sep } from 'node:path';
-import type { ProgramTopic, ProgramTopicHost, StorePort } from '@rockpool/client-core';
+import type {
+  ProgramTopic,
+  ProgramTopicHost,
+  StorePort,
+  TransferLimitPort,
+} from '@rockpool/client-core';
 import { encodeCbor, toHex } from '@rockpool/protocol';
 import { type FolderDefinition, folderIdOf, readAnnouncedFolders } from '@rockpool/protocol/live';
 import { AgentError } from '../agent-errors.ts';
@@ -19,6 +24,7 @@ export interface SharedFoldersOptions {
   readonly store: StorePort;
   /** No folder may contain it or be in it. */
   readonly dataDirectory: string;
+  readonly transferLimits?: TransferLimitPort;
   readonly timing?: Timing;
   openTree?(root: string, writer: number): Tree;
 }
@@ -36,6 +42,7 @@ export interface OfferedFolder {
 export class SharedFolders {
   readonly joined = new Map<string, Folder>();
   readonly #options: SharedFoldersOptions;
+  readonly #unwatch: (() => void) | undefined;
   /** By pool. */
   readonly #topics = new Map<string, FolderTopic>();
   /** Joining and leaving happen one after another, so that their checks hold. */
@@ -43,6 +50,10 @@ export class SharedFolders {
 
   private constructor(options: SharedFoldersOptions) {
     this.#options = options;
+    this.#unwatch = options.transferLimits?.watch(() => {
+      for (const { links } of this.#topics.values())
+        for (const link of links.values()) link.onLimitsReady();
+    });
   }
 
   static async load(options: SharedFoldersOptions): Promise<SharedFolders> {
@@ -55,9 +66,8 @@ export class SharedFolders {
   readonly topics = {
     folders: (host: ProgramTopicHost): ProgramTopic => {
       const pool = toHex(host.pool);
-      const topic = new FolderTopic(host, () => {
-        return this.#topics.get(pool) === topic ? this.#inPool(pool) : [];
-      });
+      const joined = () => (this.#topics.get(pool) === topic ? this.#inPool(pool) : []);
+      const topic: FolderTopic = new FolderTopic(host, joined, this.#options.transferLimits);
       this.#topics.set(pool, topic);
       setImmediate(() => topic.update());
       return topic;
@@ -123,6 +133,7 @@ export class SharedFolders {
   }
 
   async close(): Promise<void> {
+    this.#unwatch?.();
     await this.#changes;
     const closed = [...this.joined.values()].map((folder) => folder.close());
     this.joined.clear();

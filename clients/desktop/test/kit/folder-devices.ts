@@ -14,13 +14,16 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import {
   type LivePeer,
   MemoryStore,
+  type NetworkPort,
   type ProgramTopic,
   type ProgramTopicHost,
   type StorePort,
 } from '@rockpool/client-core';
 import { type Bytes, encodeCbor, toHex } from '@rockpool/protocol';
 import type { FolderDefinition } from '@rockpool/protocol/live';
+import { systemClock } from '../../src/adapters/clock.ts';
 import { stateOf } from '../../src/agent/folder-facts.ts';
+import { TransferLimits } from '../../src/limits/transfer-limits.ts';
 import type { Folder } from '../../src/shared-folders/folder.ts';
 import type { Timing } from '../../src/shared-folders/limits.ts';
 import { type Joining, SharedFolders } from '../../src/shared-folders/shared-folders.ts';
@@ -69,6 +72,7 @@ export class TestDevice {
   readonly peers = new Map<string, LivePeer>();
   announcement: Bytes | undefined;
   topic: ProgramTopic | undefined;
+  limits: TransferLimits | undefined;
   isRemoved = false;
   /** Of content and batches. */
   receivedBytes = 0;
@@ -153,9 +157,18 @@ export class TestDevice {
       };
       return tree;
     };
+    const network = {} as NetworkPort;
+    const transferLimits = await TransferLimits.load({ clock: systemClock, network, store });
     const dataDirectory = join(this.#network.directory, 'data');
-    const folders = await SharedFolders.load({ store, dataDirectory, timing: TIMING, openTree });
+    const folders = await SharedFolders.load({
+      store,
+      dataDirectory,
+      timing: TIMING,
+      openTree,
+      transferLimits,
+    });
     this.#running = Object.assign(life, { folders });
+    this.limits = transferLimits;
     this.topic = folders.topics.folders(this.#host());
     for (const other of this.#network.devices) this.topic.onAnnounced(other.id);
   }
@@ -168,6 +181,7 @@ export class TestDevice {
   async stop(): Promise<void> {
     this.kill();
     for (const other of this.#network.devices) this.#network.cut(this, other);
+    this.limits?.stop();
     await this.#running?.folders.close();
     this.#running = undefined;
     this.topic = undefined;
