@@ -26,6 +26,7 @@ t.test('two agents of one person keep a folder the same, also after kill -9', as
     await stopForGood([person]);
     await node.stop();
   });
+  await person.rockpool.renameMe('Ada', 200);
   for (const name of ['a', 'b']) agents.push(await linkAgent(join(dir, name), person));
   const [a, b] = agents as [AgentProcess, AgentProcess];
   const folders = (agent: AgentProcess, ...args: string[]) =>

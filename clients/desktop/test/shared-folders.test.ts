@@ -126,7 +126,7 @@ t.test('ignored files are neither sent nor fetched nor deleted', async (t) => {
 
 t.test('rules that are gone for a moment, as while an editor saves them, still hold', async (t) => {
   const tree = new Tree(shortDirectory(t), 1);
-  await tree.writeMarker();
+  await tree.writeMarker(1);
   const read = (rules: string, formerMs: number) => {
     writeFileSync(tree.at('.rockpool/ignore'), rules);
     tree.readIgnoreRules(formerMs);
@@ -200,6 +200,21 @@ t.test(
     await empty();
     await a.folder.resume('delete');
     t.strictSame(await network.agree(), {});
+  },
+);
+
+t.test(
+  '[FOLD-9] after a lost directory is fetched again, old copies replace nothing',
+  async (t) => {
+    const { network, a } = await pair(t, { file: 'new' });
+    renameSync(a.root, `${a.root}.disk`);
+    a.write('file', 'from a backup');
+    await until('a pauses', () => a.state === 'missing');
+    await a.folder.resume('fetch');
+    t.strictSame(Object.values(await network.agree()).sort(), ['from a backup', 'new']);
+    renameSync(a.root, `${a.root}.below`);
+    renameSync(`${a.root}.disk`, a.root);
+    await until('the old disk does not pass', () => a.state === 'missing');
   },
 );
 

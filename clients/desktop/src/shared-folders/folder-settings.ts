@@ -1,5 +1,6 @@
 // What a device has chosen for each shared folder that it has joined.
 
+import { randomBytes } from 'node:crypto';
 import type { StorePort } from '@rockpool/client-core';
 import { encodeCbor } from '@rockpool/protocol';
 import { type FolderDefinition, readAnnouncedFolders } from '@rockpool/protocol/live';
@@ -20,6 +21,10 @@ export interface FolderSettings {
   readonly binBytes: number;
   /** All files were gone, and the person has not yet said what that means. */
   readonly isEmptied: boolean;
+}
+
+export function drawWriter(): number {
+  return randomBytes(4).readUInt32BE();
 }
 
 export function settingsKey(id: string): string {

@@ -42,6 +42,7 @@ export class FolderTopic implements ProgramTopic, FolderPool {
 
   /** This device has joined or left a folder. */
   update(): void {
+    this.#isStopped ||= this.host.device(this.host.self) === undefined;
     const joined = this.#isStopped ? [] : this.#joined();
     for (const [id, folder] of this.#folders) {
       if (joined.includes(folder)) continue;

@@ -8,7 +8,7 @@ import { versionFor } from '../folder-index/decide.ts';
 import { isWithin } from '../folder-index/paths.ts';
 import { Bin } from './bin.ts';
 import type { Finding, FolderParts } from './folder-parts.ts';
-import { type FolderSettings, saveSettings } from './folder-settings.ts';
+import { drawWriter, type FolderSettings, saveSettings } from './folder-settings.ts';
 import { type Held, inBatches, type Ledger } from './ledger.ts';
 import { RESCAN_MS, RETRIED_PATHS, type Timing, UNWATCHED_RESCAN_MS } from './limits.ts';
 import { Problem, reasonOf } from './problem.ts';
@@ -46,6 +46,8 @@ export class Folder {
   readonly #stop = new AbortController();
   #pool: FolderPool | undefined;
   #turns: Promise<unknown> = Promise.resolve();
+  /** Outlasts the pool, since a turn may be running when that closes. */
+  #isWriter = false;
   #turnsOpen = 0;
   #isTurnWaiting = false;
   #alarm: { readonly atMs: number; readonly timer: NodeJS.Timeout } | undefined;
@@ -60,7 +62,7 @@ export class Folder {
       bin: new Bin(tree),
       stop: this.#stop.signal,
       sources: new Set(),
-      mayWrite: () => !this.settings.isReadOnly && this.#pool?.mayWrite(this) === true,
+      mayWrite: () => !this.settings.isReadOnly && this.#isWriter,
       record: (findings) => this.#record(findings),
       suspect: (path) => this.scanner.suspect(path),
       wake: (delayMs) => this.#wake(delayMs),
@@ -88,6 +90,7 @@ export class Folder {
   /** The folder rests while it has no pool. */
   setPool(pool: FolderPool | undefined): void {
     this.#pool = pool;
+    if (pool !== undefined) this.#isWriter = pool.mayWrite(this);
     this.#wake();
   }
 
@@ -114,7 +117,9 @@ export class Folder {
         // Stored before the marker is written: with it, missing files count as deleted.
         for (const path of ledger.below('')) ledger.hold(path, undefined);
         await this.#save();
-        await tree.writeMarker();
+        // As if it joined again: the old disk must not pass if it comes back, and files that are here replace nothing.
+        await this.change({ writer: drawWriter() });
+        await tree.writeMarker(this.settings.writer);
       }
       this.#requireMarker();
       tree.readIgnoreRules(Infinity);

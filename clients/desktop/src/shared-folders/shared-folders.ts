@@ -1,6 +1,5 @@
 // All shared folders of an agent: those that it has joined, and those that other devices offer.
 
-import { randomBytes } from 'node:crypto';
 import { existsSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, sep } from 'node:path';
 import type {
@@ -13,7 +12,13 @@ import { encodeCbor, toHex } from '@rockpool/protocol';
 import { type FolderDefinition, folderIdOf, readAnnouncedFolders } from '@rockpool/protocol/live';
 import { AgentError } from '../agent-errors.ts';
 import { Folder } from './folder.ts';
-import { type FolderSettings, loadSettings, saveSettings, settingsKey } from './folder-settings.ts';
+import {
+  drawWriter,
+  type FolderSettings,
+  loadSettings,
+  saveSettings,
+  settingsKey,
+} from './folder-settings.ts';
 import { FolderTopic } from './folder-topic.ts';
 import { Ledger } from './ledger.ts';
 import { FOLDER_TIMING, type Timing } from './limits.ts';
@@ -104,10 +109,10 @@ export class SharedFolders {
       const all = [...this.#inPool(pool).map(({ settings }) => settings.definition), definition];
       if (!readAnnouncedFolders(encodeCbor(all)).ok)
         throw new AgentError('SHARED_FOLDERS_TOO_MANY');
-      const [writer, root] = [randomBytes(4).readUInt32BE(), this.#checkedRoot(joining.root)];
+      const [writer, root] = [drawWriter(), this.#checkedRoot(joining.root)];
       const settings = { ...joining, id, root, writer, isEmptied: false };
       await this.#treeOf(settings)
-        .writeMarker()
+        .writeMarker(writer)
         .catch((error: unknown) => {
           throw new AgentError('SHARED_FOLDER_UNUSABLE', `${root}: ${reasonOf(error)}`);
         });

@@ -42,9 +42,13 @@ export function hasExecuteBit(stat: Stats): boolean {
   return stat.isFile() && (stat.mode & constants.S_IXUSR) !== 0;
 }
 
+function markerOf(writer: number): string {
+  return `${FOLDER_OWN_NAME}/marker-${writer}`;
+}
+
 export class Tree {
   readonly root: string;
-  readonly #marker: string;
+  #marker: string;
   readonly #changedFolders = new Set<string>();
   #fileSystem: number | undefined;
   /** The newest first. */
@@ -53,7 +57,7 @@ export class Tree {
   /** `writer` is part of the marker, so that the directory of another device or of an earlier time does not pass. */
   constructor(root: string, writer: number) {
     this.root = root;
-    this.#marker = `${FOLDER_OWN_NAME}/marker-${writer}`;
+    this.#marker = markerOf(writer);
   }
 
   /** The path for calls of the file system. */
@@ -66,7 +70,8 @@ export class Tree {
     return lstatSync(this.at(path), { throwIfNoEntry: false });
   }
 
-  async writeMarker(): Promise<void> {
+  async writeMarker(writer: number): Promise<void> {
+    this.#marker = markerOf(writer);
     mkdirSync(this.root, { recursive: true });
     this.makeFolders(FOLDER_OWN_NAME, 0o700);
     if (!this.hasMarker()) writeFileSync(this.at(this.#marker), '', { flag: 'wx' });
