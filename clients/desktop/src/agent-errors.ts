@@ -284,6 +284,10 @@ export const AGENT_ERRORS = {
     'One of you has said no, so nothing was handed over.',
     'If the digits differed, somebody else on this network has answered: choose the receiver by its address.',
   ),
+  NEARBY_NO_ANSWER: entry(
+    'The input ended before the question was answered, so nothing was handed over.',
+    'Run the command in a terminal, or write y to its standard input once the digits are compared.',
+  ),
   NEARBY_NOT_SAVED: entry(
     'The receiver could not save it.',
     'Its disk may be full. Look at what it says, and send again.',

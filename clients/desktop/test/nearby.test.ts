@@ -2,18 +2,20 @@
 
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { connect, createServer } from 'node:tls';
 import { furtherDevice, stopAll, twoInAPool } from '@rockpool/client-core/testing';
 import t, { type Test } from 'tap';
 import { chooseReceiver } from '../src/cli/nearby-send.ts';
+import { parseAddress } from '../src/cli/nearby-task.ts';
 import { greet, type Self } from '../src/nearby/greeting.ts';
 import { ownDevice } from '../src/nearby/own-device.ts';
 import { type Receiving, startReceiver } from '../src/nearby/receiver.ts';
 import { type Sending, sendNearby } from '../src/nearby/send-nearby.ts';
 import { OPEN_KEY, TLS, Wire } from '../src/nearby/wire.ts';
+import { temporaryPath } from '../src/saving/temporary-files.ts';
 import { runCommand } from '../testing/index.ts';
 
 const address = '127.0.0.1';
@@ -27,7 +29,7 @@ async function listen(t: Test, more: Partial<Receiving> = {}) {
     ...more,
   });
   t.teardown(close);
-  return { port, ended: ended.promise, files: () => readdirSync(directory) };
+  return { port, close, ended: ended.promise, files: () => readdirSync(directory) };
 }
 
 function send(port: number, more: Partial<Sending> = {}) {
@@ -71,14 +73,14 @@ t.test('two commands without an account hand over a text, a file and a folder', 
   const dir = t.testdir({ photos: { 'a b.txt': 'a', empty: {} } });
   const content = randomBytes(2_500_000);
   writeFileSync(join(dir, 'big.bin'), content);
-  mkdirSync(join(dir, 'in'));
+  symlinkSync('../big.bin', join(dir, 'photos', 'link'));
   const options = { cwd: dir, env: { ROCKPOOL_AGENT_DATA: join(dir, 'none') }, input: 'y\n' };
   const waiting = Promise.withResolvers<string>();
   const receiving = runCommand(['nearby', 'receive', '--into', 'in', '--listen', `${address}:0`], {
     ...options,
-    onErrors: (errors) => waiting.resolve(/port (\d+)/.exec(errors)?.[1] ?? ''),
+    onErrors: (errors) => waiting.resolve(/send FILE --to (\S+)/.exec(errors)?.[1] ?? ''),
   });
-  const to = ['--to', `${address}:${await waiting.promise}`, '--name', 'Ada'];
+  const to = ['--to', await waiting.promise, '--name', 'Ada'];
   const sent = await runCommand(
     ['nearby', 'send', 'big.bin', 'photos', '--text', 'Hi\n\ta  b', ...to],
     options,
@@ -87,6 +89,7 @@ t.test('two commands without an account hand over a text, a file and a folder', 
   t.same([sent.code, received.code], [0, 0], sent.errors + received.errors);
   t.equal(received.out, 'Hi\n\ta  b\nin/big.bin\nin/photos\n');
   t.match(received.errors, /Ada wants to send.*They offer a text and 2 more items, 2.5 MB/s);
+  t.match(sent.errors, /^Skipped: photos\/link /);
   const digitsIn = (text: string) => /\d{3} \d{3}/.exec(text)?.[0];
   t.ok(digitsIn(sent.errors) !== undefined && digitsIn(sent.errors) === digitsIn(received.errors));
   t.ok(readFileSync(join(dir, 'in', 'big.bin')).equals(content));
@@ -168,8 +171,68 @@ t.test('[NEAR-4] a receiver is chosen by its name, and equal names need an addre
   t.equal(chooseReceiver(all.slice(0, 2)), all[1]);
   for (const typed of ['', 'b', 'pi'])
     t.throws(() => chooseReceiver(all, typed), { code: 'NEARBY_SEVERAL' });
+  t.equal(chooseReceiver([at('192.0.2.4', 9), ...all], '192.0.2.4'), all[4]);
+  t.throws(() => chooseReceiver([at('192.0.2.4', 9)], '192.0.2.4'), { code: 'NEARBY_NOBODY' });
   t.throws(() => chooseReceiver(all, 'x'), { code: 'NEARBY_NOBODY' });
   t.end();
+});
+
+t.test('an address with a port may be a host name', async (t) => {
+  t.same(parseAddress('desk-2.lan:4000'), { address: 'desk-2.lan', port: 4000 });
+  t.same(parseAddress('[::1]:4000'), { address: '::1', port: 4000 });
+  for (const typed of ['desk', '1.2.3:4000', '[desk]:4000', 'desk:70000'])
+    t.equal(parseAddress(typed), undefined, typed);
+});
+
+t.test('a directory that cannot be used is refused before anybody sends', async (t) => {
+  const listening = ['--listen', `${address}:0`, '--timeout', '5', '--data', t.testdir()];
+  const { code, errors } = await runCommand([
+    'nearby',
+    'receive',
+    '--into',
+    '/dev/null/in',
+    ...listening,
+  ]);
+  t.equal(code, 1);
+  t.match(errors, /^[^\n]*SAVE_FAILED\)\n$/);
+});
+
+t.test('a sender without an input is not told that somebody has said no', async (t) => {
+  const { port } = await listen(t, { strangers: everybody });
+  const to = ['--to', `${address}:${port}`, '--data', join(t.testdirName, 'none')];
+  const { code, errors } = await runCommand(['nearby', 'send', '--text', 'Hi', ...to]);
+  t.equal(code, 1);
+  t.match(errors, /NEARBY_NO_ANSWER/);
+});
+
+t.test('the question to the sender ends when the receiver leaves', async (t) => {
+  const { port, close } = await listen(t, { strangers: everybody });
+  const confirm = async (_other: unknown, over: AbortSignal) => {
+    await Promise.all([once(over, 'abort'), close()]);
+    return false;
+  };
+  await t.rejects(send(port, { confirm }), { code: 'NEARBY_BROKEN' });
+});
+
+t.test('a receiver deletes the incomplete file of one that was killed', async (t) => {
+  const directory = t.testdir({ 'kept.txt': '' });
+  writeFileSync(temporaryPath(directory).replace(`-${process.pid}-`, '-99999999-'), 'a part');
+  const { close } = await startReceiver({
+    self: { name: 'Ben' },
+    directory,
+    host: address,
+    onSaved() {},
+    onEnd() {},
+  });
+  await close();
+  t.same(readdirSync(directory), ['kept.txt']);
+});
+
+t.test('a name that is not UTF-8 keeps its bytes', async (t) => {
+  const { port } = await listen(t, { strangers: everybody });
+  const read = async () => new Uint8Array(1);
+  await send(port, { items: [{ kind: 'file', name: 'café', isNameDecoded: true, size: 1, read }] });
+  t.same(readdirSync(t.testdirName, 'buffer'), [Buffer.from('café', 'latin1')]);
 });
 
 async function dial(port: number): Promise<Wire> {

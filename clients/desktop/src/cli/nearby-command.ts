@@ -1,13 +1,11 @@
 // `rockpool nearby`: hands files and text to another machine on the same network, without a server or an invite.
 
-import { mkdir } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { type CommandContext, readArguments, type Subcommand, UsageError } from '@rockpool/cli';
 import type { NearbyState } from '../control/nearby-messages.ts';
 import { jsonLine, plainLine } from '../plain-text.ts';
-import { saveError } from '../saving/save-file.ts';
-import { NEARBY_OPTIONS, type NearbyOptions } from './nearby-task.ts';
+import { NEARBY_OPTIONS, type NearbyOptions, prepareDirectory } from './nearby-task.ts';
 import { AGENT_OPTIONS_USAGE, withAgent } from './with-agent.ts';
 
 /** The options that each action takes beside the common ones. */
@@ -33,6 +31,7 @@ export const nearbyCommand: Subcommand = {
     '  send               sends files, folders or a text; --to is needed if several receive',
     '  receive            waits for one sender, or with --follow for any number; saves into the current directory',
     '  on, off            the agent always takes what your own devices send (default: into ~/Downloads)',
+    '  --to NAME          the beginning of a name in the list, or an address in it; ADDRESS:PORT needs no discovery',
     '  --name NAME        how the other side sees you (default: the name of this device)',
     '  --listen ADDRESS:PORT  receive there, unannounced; for networks that block discovery',
     '',
@@ -65,11 +64,7 @@ function switchOwn(context: CommandContext, options: NearbyOptions, action: 'on'
   return withAgent(context, options, async ({ agent }) => {
     const directory =
       action === 'off' ? null : resolve(options.into ?? join(homedir(), 'Downloads'));
-    if (directory !== null) {
-      await mkdir(directory, { recursive: true }).catch((error: unknown) => {
-        throw saveError(error, directory);
-      });
-    }
+    if (directory !== null) await prepareDirectory(directory);
     const state = (await agent.request({ op: 'nearby', directory })) as NearbyState;
     const words =
       directory === null

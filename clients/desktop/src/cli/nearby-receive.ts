@@ -4,10 +4,16 @@ import { type CommandContext, UsageError } from '@rockpool/cli';
 import { bytesInWords, countInWords } from '@rockpool/client-core';
 import { AgentError } from '../agent-errors.ts';
 import { failureOf } from '../failure.ts';
-import { advertise } from '../nearby/discovery.ts';
+import { advertise, ownAddresses } from '../nearby/discovery.ts';
 import { type Offer, type Receiving, startReceiver } from '../nearby/receiver.ts';
 import { plainLine, truncate, withoutControls } from '../plain-text.ts';
-import { type NearbyOptions, NearbyTask, parseAddress, spacedDigits } from './nearby-task.ts';
+import {
+  type NearbyOptions,
+  NearbyTask,
+  parseAddress,
+  prepareDirectory,
+  spacedDigits,
+} from './nearby-task.ts';
 
 const NAME_COLUMNS_MAX = 80;
 
@@ -16,11 +22,13 @@ export function receive(context: CommandContext, options: NearbyOptions): Promis
   if (options.listen !== undefined && at === undefined)
     throw new UsageError('--listen takes an address and a port, such as 0.0.0.0:4000');
   return NearbyTask.run(context, options, async (task) => {
+    const directory = options.into ?? '.';
+    await prepareDirectory(directory);
     const [self, done] = [await task.self(), Promise.withResolvers<void>()];
     task.signal.throwIfAborted();
     task.signal.addEventListener('abort', () => done.reject(task.signal.reason));
     const { port, close } = await startReceiver({
-      ...{ self, directory: options.into ?? '.', host: at?.address, port: at?.port },
+      ...{ self, directory, host: at?.address, port: at?.port },
       ...reports(task, () => done.reject(new AgentError('NEARBY_GUESSING'))),
       onEnd(from, { isAccepted, error }) {
         const failure = failureOf(error);
@@ -33,10 +41,15 @@ export function receive(context: CommandContext, options: NearbyOptions): Promis
       },
     });
     const withdraw = at ? undefined : advertise({ name: self.name, port, isOpen: true });
-    const words = `Waiting as ${self.name}, on port ${port}. On the other machine, run: rockpool nearby send FILE`;
+    const words = `Waiting as ${self.name}, on port ${port}. On the other machine, run: rockpool nearby send FILE${at ? ` --to ${addressToType(at.address)}:${port}` : ''}`;
     task.tell({ event: 'waiting', name: self.name, port }, words);
     await done.promise.finally(withdraw).finally(close);
   });
+}
+
+function addressToType(listened: string): string {
+  if (listened === '0.0.0.0' || listened === '::') return ownAddresses()[0] ?? 'ADDRESS';
+  return listened.includes(':') ? `[${listened}]` : listened;
 }
 
 function reports(

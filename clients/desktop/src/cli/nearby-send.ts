@@ -1,5 +1,6 @@
 // `rockpool nearby list` and `rockpool nearby send`.
 
+import { isIP } from 'node:net';
 import { type CommandContext, UsageError } from '@rockpool/cli';
 import { foldText } from '@rockpool/client-core';
 import { AgentError } from '../agent-errors.ts';
@@ -10,6 +11,7 @@ import { sourceOfOriginal } from '../originals/read-original.ts';
 import { plainLine } from '../plain-text.ts';
 import { findFilesToSend, type ItemToSend, openFileToSend } from '../sending/file-to-send.ts';
 import { type NearbyOptions, NearbyTask, parseAddress, spacedDigits } from './nearby-task.ts';
+import { skippedMessages } from './send-messages.ts';
 
 const foundInWords = ({ name, address, port, isOpen }: Found) =>
   plainLine(`${name} (${address}:${port})${isOpen ? '' : ', only from its own person'}`);
@@ -31,18 +33,20 @@ export function send(context: CommandContext, options: NearbyOptions, paths: rea
   return NearbyTask.run(context, options, async (task) => {
     const { signal } = task;
     const items = options.text ? [textItem(options.text)] : [];
-    for (const found of await findFilesToSend(paths, { ...context, signal }))
+    for (const found of await findFilesToSend(paths, { ...context, signal })) {
       items.push(await itemOf(found));
+      tellOfSkipped(task, found, options);
+    }
     const to =
       parseAddress(options.to ?? '') ?? chooseReceiver(await findNearby(signal), options.to);
     await sendNearby(to, {
       ...{ items, signal, self: await task.self(), onProgress: task.showProgress },
-      async confirm({ name, digits }) {
+      async confirm({ name, digits }, over) {
         task.tell(
           { event: 'digits', to: name, digits },
           `${name} should show ${spacedDigits(digits)}.`,
         );
-        const isSame = await task.confirm('Does it show the same digits?');
+        const isSame = await task.confirm('Does it show the same digits?', over);
         if (isSame) task.line.printMessage('Waiting for the other side to accept.');
         return isSame;
       },
@@ -57,6 +61,12 @@ export function send(context: CommandContext, options: NearbyOptions, paths: rea
   });
 }
 
+function tellOfSkipped(task: NearbyTask, { path, folder }: ItemToSend, { json }: NearbyOptions) {
+  const skipped = folder?.skipped ?? [];
+  if (json) for (const each of skipped) task.tell({ event: 'skipped', file: path, ...each }, '');
+  else for (const words of skippedMessages(path, skipped)) task.line.printMessage(plainLine(words));
+}
+
 function textItem(text: string): Sending['items'][number] {
   const bytes = new TextEncoder().encode(checkedText(text));
   return { kind: 'text', name: 'text.txt', size: bytes.length, read: async () => bytes };
@@ -69,17 +79,20 @@ async function itemOf(found: ItemToSend): Promise<Sending['items'][number]> {
     const { original, name } = found.folder;
     return { ...sourceOfOriginal(original, name), name, kind: 'folder' };
   }
-  const { original, name, close } = await openFileToSend(found);
+  const { original, name, isNameDecoded, close } = await openFileToSend(found);
   await close();
-  return { ...sourceOfOriginal(original, name), kind: 'file' };
+  return { ...sourceOfOriginal(original, name), kind: 'file', isNameDecoded };
 }
 
-/** By the whole name, else by its beginning. A machine whose agent and command both receive is one choice. */
+/** By the address or the whole name, else by its beginning. A machine whose agent and command both receive is one choice. */
 export function chooseReceiver(all: readonly Found[], typed = ''): Found {
   const wanted = foldText(typed.trim());
   const begun = all.filter(({ name }) => foldText(name).startsWith(wanted));
-  const whole = begun.filter(({ name }) => foldText(name) === wanted);
-  const matching = whole.length > 0 ? whole : begun;
+  const whole = isIP(wanted)
+    ? all.filter(({ address }) => address === wanted)
+    : begun.filter(({ name }) => foldText(name) === wanted);
+  // Anybody can take an address as a name.
+  const matching = whole.length > 0 || isIP(wanted) ? whole : begun;
   const chosen = matching.find(({ isOpen }) => isOpen) ?? matching[0];
   const listed = (found: readonly Found[]) =>
     `Found: ${found.slice(0, 8).map(foundInWords).join('; ')}.`;

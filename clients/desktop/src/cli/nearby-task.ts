@@ -1,13 +1,16 @@
 // What sending and receiving nearby share: this machine's identity, the question about the digits, progress, and the exit code.
 
+import { access, constants, mkdir } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import { hostname } from 'node:os';
 import type { CommandContext, readArguments } from '@rockpool/cli';
+import { AgentError } from '../agent-errors.ts';
 import { AgentConnection } from '../control/control-client.ts';
 import type { NearbyRequest, NearbyState } from '../control/nearby-messages.ts';
 import type { Self } from '../nearby/greeting.ts';
 import type { Item } from '../nearby/send-nearby.ts';
 import { jsonLine, plainLine } from '../plain-text.ts';
+import { saveError } from '../saving/save-file.ts';
 import { accountDirectory } from '../settings.ts';
 import { InputLines } from './input-lines.ts';
 import { LiveLine } from './live-line.ts';
@@ -78,8 +81,8 @@ export class NearbyTask {
     else this.line.printMessage(plainLine(words));
   }
 
-  /** Without an input, nobody can have said yes. */
-  async confirm(question: string, over = this.signal): Promise<boolean> {
+  /** False also if `over` aborts. Rejects with NEARBY_NO_ANSWER once the input has ended. */
+  async confirm(question: string, over: AbortSignal): Promise<boolean> {
     const isTyped = this.#context.terminal.askSecret !== undefined;
     // What a person has typed earlier was meant for another question. A script writes its answers in advance.
     while (isTyped && (await this.#input.next(AbortSignal.timeout(TYPED_AHEAD_MS))) !== undefined);
@@ -87,7 +90,9 @@ export class NearbyTask {
       // Not as the live line, which a narrow terminal would cut.
       this.line.hide();
       this.line.printMessage(`${question} [y/n]`);
-      const answer = await this.#input.next(AbortSignal.any([this.signal, over]));
+      const ended = AbortSignal.any([this.signal, over]);
+      const answer = await this.#input.next(ended);
+      if (answer === undefined && !ended.aborted) throw new AgentError('NEARBY_NO_ANSWER');
       if (answer === undefined || /^no?$/i.test(answer)) return false;
       if (/^y(es)?$/i.test(answer)) return true;
     }
@@ -102,11 +107,22 @@ export class NearbyTask {
   };
 }
 
+/** Fails now, rather than after somebody has begun to send. */
+export async function prepareDirectory(directory: string): Promise<void> {
+  try {
+    await mkdir(directory, { recursive: true });
+    await access(directory, constants.W_OK);
+  } catch (error) {
+    throw saveError(error, directory);
+  }
+}
+
 export const spacedDigits = (digits: string) => `${digits.slice(0, 3)} ${digits.slice(3)}`;
 
-/** Reads `192.0.2.7:4000` or `[2001:db8::7]:4000`. */
+/** Reads `192.0.2.7:4000`, `[2001:db8::7]:4000` or `desk.lan:4000`. */
 export function parseAddress(typed: string): { address: string; port: number } | undefined {
-  const [, v6, v4, port] = /^(?:\[(.+)\]|([\d.]+)):(\d{1,5})$/.exec(typed.trim()) ?? [];
-  const address = v6 ?? v4 ?? '';
-  return isIP(address) !== 0 && Number(port) < 65_536 ? { address, port: Number(port) } : undefined;
+  const [, v6, host, port] = /^(?:\[(.+)\]|([\w.-]+)):(\d{1,5})$/.exec(typed.trim()) ?? [];
+  const address = v6 ?? host ?? '';
+  const isAddress = isIP(address) !== 0 || /[a-z]/i.test(host ?? '');
+  return isAddress && Number(port) < 65_536 ? { address, port: Number(port) } : undefined;
 }

@@ -35,7 +35,7 @@ function openAll(): readonly Bonjour[] {
   });
 }
 
-function ownAddresses(): readonly string[] {
+export function ownAddresses(): readonly string[] {
   return Object.values(networkInterfaces()).flatMap(
     (all = []) => all.find(({ family, internal }) => family === 'IPv4' && !internal)?.address ?? [],
   );

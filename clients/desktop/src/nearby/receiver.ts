@@ -10,6 +10,7 @@ import { AgentError } from '../agent-errors.ts';
 import { type ReceivedFile, withLocalFile } from '../saving/received-file.ts';
 import { saveFile } from '../saving/save-file.ts';
 import { unpackOrSave } from '../saving/save-received.ts';
+import { removeLeftovers } from '../saving/temporary-files.ts';
 import { greet, type Other, type Self } from './greeting.ts';
 import type { Item } from './send-nearby.ts';
 import {
@@ -59,6 +60,7 @@ export interface Receiving {
 }
 
 export async function startReceiver(receiving: Receiving) {
+  await removeLeftovers(receiving.directory);
   const sockets = new Set<Socket>();
   const running = new Set<Promise<void>>();
   const state = { isServingOne: false, unseen: 0 };
@@ -161,11 +163,12 @@ function offerOf(fields: Fields): Offer {
 function itemOf(fields: Fields, bytesLeft: number): Item {
   const [kind, name] = [kindOf(fields), textField(fields, 'name', NAME_CHARACTERS_MAX)];
   const bytesMax = kind === 'text' ? MESSAGE_TEXT_BYTES_MAX : FILE_BYTES_MAX;
-  return { kind, name, size: countField(fields, 'size', Math.min(bytesMax, bytesLeft)) };
+  const size = countField(fields, 'size', Math.min(bytesMax, bytesLeft));
+  return { kind, name, size, isNameDecoded: fields['isNameDecoded'] === true };
 }
 
 async function receiveItem(wire: Wire, item: Item, from: Other, receiving: Receiving) {
-  const { kind, name } = item;
+  const { kind, name, isNameDecoded = false } = item;
   const { directory, onText } = receiving;
   const read: ReceivedFile['read'] = async (_offset, length) => {
     const slice = await wire.receiveSlice();
@@ -176,7 +179,8 @@ async function receiveItem(wire: Wire, item: Item, from: Other, receiving: Recei
   if (kind === 'text' && onText !== undefined) {
     onText(item.size === 0 ? '' : new TextDecoder().decode(await read(0, item.size)), from);
   } else if (kind !== 'folder') {
-    receiving.onSaved(item, await saveFile({ ...item, read }, options), from);
+    const path = await saveFile({ ...item, read }, { ...options, isNameDecoded });
+    receiving.onSaved(item, path, from);
   } else {
     // Unpacking reads an archive out of order.
     const archive = await saveFile({ ...item, name: `${name}.part`, read }, options);

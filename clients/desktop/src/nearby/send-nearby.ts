@@ -14,14 +14,16 @@ export interface Item {
   readonly kind: 'file' | 'folder' | 'text';
   readonly name: string;
   readonly size: number;
+  /** The name stands for bytes that are not UTF-8. */
+  readonly isNameDecoded?: boolean;
 }
 
 export interface Sending {
   readonly self: Self;
   readonly items: readonly (Item & Pick<FileSource, 'read' | 'isUnchanged'>)[];
   readonly signal: AbortSignal;
-  /** Asked unless the receiver is a device of the same person. */
-  confirm(other: Other): Promise<boolean>;
+  /** Asked unless the receiver is a device of the same person. `over` aborts when the receiver has gone. */
+  confirm(other: Other, over: AbortSignal): Promise<boolean>;
   onProgress(item: Item, bytes: number): void;
   onSaved(item: Item, to: Other): void;
 }
@@ -38,7 +40,7 @@ export async function sendNearby(to: { address: string; port: number }, sending:
     await wire.send('ask');
     await wire.receive('listening');
     // [NEAR-3] Even the names of the files wait for the answer.
-    if (!other.isOwn && !(await sending.confirm(other))) {
+    if (!other.isOwn && !(await sending.confirm(other, wire.closed))) {
       await wire.send('refusal', { reason: 'declined' });
       throw new AgentError('NEARBY_DECLINED');
     }
@@ -61,8 +63,8 @@ export async function sendNearby(to: { address: string; port: number }, sending:
 }
 
 async function sendItem(wire: Wire, item: Sending['items'][number], { onProgress }: Sending) {
-  const { kind, name, size } = item;
-  await wire.send('item', { kind, name, size });
+  const { kind, name, size, isNameDecoded } = item;
+  await wire.send('item', { kind, name, size, isNameDecoded });
   // A receiver that cannot save says so at once, and this side must hear it although its writes fail.
   const saved = wire.receive('saved', 2 ** 31 - 1);
   saved.catch(() => wire.abort());
