@@ -39,7 +39,7 @@ export const journey: Journey = {
       await ada.page.getByRole('textbox', { name: 'Text' }).fill(TEXT);
       await look('start');
       await ada.press('Hand over the text');
-      await meet((code) => guest.page.getByLabel('Code').fill(code));
+      await meet((code) => guest.page.locator('input:focus').fill(code));
       assert.equal(await guest.page.getByRole('textbox', { name: 'Text' }).inputValue(), TEXT);
       await ada.page.getByText('The text has arrived.').waitFor();
       await ada.page.keyboard.press('Escape');
@@ -52,6 +52,8 @@ export const journey: Journey = {
         await guest.open(`${test.cluster.origin}/#nearby=${code.replace(' ', '')}`);
         await guest.button('Connect').waitFor();
       });
+      await guest.button('Download').waitFor();
+      await guest.reload();
       const download = guest.page.waitForEvent('download');
       await guest.press('Download');
       assert.equal(await digest(await (await download).path()), await digest(FILE));

@@ -30,7 +30,11 @@ export function TakeOverPage(props: {
   const take = async () => {
     const taken = await run(() => takeOver(props.platform, code, { confirm }));
     setQuestion(undefined);
-    if (taken.ok) setHanded(taken.value);
+    if (!taken.ok) return;
+    const { kind, value } = taken.value;
+    // The code is used up, so a reload needs the link. The sender must not choose any other page.
+    if (kind === 'link' && value.startsWith('file=')) history.replaceState(null, '', `#${value}`);
+    setHanded(taken.value);
   };
   if (handed?.kind === 'link') return props.linkPage(handed.value);
   return (
@@ -53,6 +57,7 @@ export function TakeOverPage(props: {
             hint={t('codeHint')}
             className="link-code-field"
             inputMode="numeric"
+            autoFocus={props.code === '' || error !== undefined}
             value={typed}
             onChange={({ target }) => setTyped(target.value)}
           />
