@@ -40,7 +40,7 @@ export function skippedMessages(folder: string, skipped: readonly Skipped[]): re
     .slice(0, NAMES_SHOWN_MAX)
     .map(({ path, reason }) => `Skipped: ${folder.replace(/\/+$/, '')}/${path} ${reason}.`);
   const more = skipped.length - shown.length;
-  return more > 0 ? [...shown, `Skipped ${more} more; rockpool send --json lists all.`] : shown;
+  return more > 0 ? [...shown, `Skipped ${more} more; --json lists all.`] : shown;
 }
 
 export function deliveredMessage(
