@@ -70,6 +70,7 @@ t.test(
     t.ok(await accepts(reader, byWriter));
     a.isRemoved = true;
     t.notOk(await accepts(reader, byWriter), 'a reader does not vouch for a removed device');
+    t.notOk(await accepts(a, byWriter), 'nor does that device itself');
     t.ok(await accepts(c, byWriter));
     a.isRemoved = false;
 
@@ -131,6 +132,25 @@ t.test(
     t.strictSame(await network.agree(), { file: 'new text' });
   },
 );
+
+t.test('a device is not up to date while changes that it knows of have not arrived', async (t) => {
+  const { network, a, b } = await pair(t, {});
+  let damaged = 0;
+  b.onBulk = (frame) => {
+    if (!frame.includes('new name')) return;
+    frame.write('bad', frame.indexOf('new name'));
+    damaged++;
+  };
+  a.write('new name', 'text');
+  const states = new Set<string>();
+  await until('it was asked for three times', () => {
+    if (damaged > 0) states.add(b.state);
+    return damaged >= 3;
+  });
+  t.strictSame([...states], ['working']);
+  b.onBulk = () => {};
+  t.strictSame(await network.agree(), { 'new name': 'text' });
+});
 
 t.test('changes come back from their encoding, and random bytes never throw', async (t) => {
   const content = fc.oneof(

@@ -10,16 +10,14 @@ import {
   statSync,
   symlinkSync,
   utimesSync,
-  writeFileSync,
 } from 'node:fs';
 import { dirname } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import t from 'tap';
 import { countsOf, pathsOf, problemsOf } from '../src/agent/folder-facts.ts';
 import { restore } from '../src/shared-folders/restore.ts';
-import { Tree } from '../src/shared-folders/tree.ts';
 import { type TestDevice, treeOf, until } from './kit/folder-devices.ts';
 import { holds, pair } from './kit/folder-pair.ts';
-import { shortDirectory } from './kit/short-directory.ts';
 
 const BLOCK_BYTES = 256 * 1024;
 
@@ -108,36 +106,6 @@ t.test(
   },
 );
 
-t.test('ignored files are neither sent nor fetched nor deleted', async (t) => {
-  const { network, a, b } = await pair(t, { 'was.log': 'shared', stays: '' });
-  a.write('.rockpool/ignore', '*.log\n!keep.log\n/build/\n');
-  for (const path of ['a.log', 'keep.log', 'build/x']) a.write(path, path);
-  rmSync(a.at('was.log'));
-  b.write('b.log', 'b');
-  await holds(b, { 'b.log': 'b', 'keep.log': 'keep.log', stays: '', 'was.log': 'shared' });
-  await until(
-    'a has the name',
-    () => a.state === 'upToDate' && !!a.folder.parts.ledger.index.target('b.log'),
-  );
-  t.notOk(existsSync(a.at('b.log')));
-  rmSync(a.at('.rockpool/ignore'));
-  t.equal(Object.keys(await network.agree()).length, 7, 'without the rules, all arrive');
-});
-
-t.test('rules that are gone for a moment, as while an editor saves them, still hold', async (t) => {
-  const tree = new Tree(shortDirectory(t), 1);
-  await tree.writeMarker(1);
-  const read = (rules: string, formerMs: number) => {
-    writeFileSync(tree.at('.rockpool/ignore'), rules);
-    tree.readIgnoreRules(formerMs);
-    return tree.isIgnored('secret', false);
-  };
-  t.strictSame(
-    [read('secret', 0), read('', 0), read('', 60_000), read('', 0)],
-    [true, true, true, false],
-  );
-});
-
 t.test('a device that leaves keeps its files, and catches up when it joins again', async (t) => {
   const { network, a, b } = await pair(t, { one: '1' });
   await b.folders.leave(b.folder);
@@ -202,6 +170,21 @@ t.test(
     t.strictSame(await network.agree(), {});
   },
 );
+
+t.test('[FOLD-9] a folder that is emptied during a long scan deletes nothing', async (t) => {
+  const files = { one: '1', two: '2', three: '3' };
+  const { a, b } = await pair(t, files);
+  const { record } = a.folder.parts;
+  a.folder.parts.record = async (findings) => {
+    for (const name of findings.length > 0 ? ['two', 'three'] : []) rmSync(a.at(name));
+    await sleep(4 * a.folder.parts.timing.deletionQuietMs);
+    await record(findings);
+  };
+  rmSync(a.at('one'));
+  mkdirSync(a.at('.hidden'));
+  await until('a pauses', () => a.state === 'emptied');
+  await holds(b, { ...files, '.hidden': '/' });
+});
 
 t.test(
   '[FOLD-9] after a lost directory is fetched again, old copies replace nothing',

@@ -32,7 +32,8 @@ export async function acceptedChanges(
   const key = host.knownDevice(author)?.sign;
   if (key === undefined || !isWriter(host, definition, author)) return undefined;
   // A removed device still has its key. What it wrote before counts on the word of somebody who could write the same.
-  if (host.device(author) === undefined && !isWriter(host, definition, sender)) return undefined;
+  const isVouchedFor = host.device(sender) !== undefined && isWriter(host, definition, sender);
+  if (host.device(author) === undefined && !isVouchedFor) return undefined;
   const signed = folderBatchSignInput(host.pool, Buffer.from(id, 'hex'), changes);
   if (!(await host.crypto.verifyP256(key, signed, sig))) return undefined;
   const read = readFolderChanges(changes);

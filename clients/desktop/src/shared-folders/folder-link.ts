@@ -27,6 +27,8 @@ interface Following extends Source {
   hasCaughtUp: boolean;
   /** Batches that did not come or were refused. Their author may be known later. */
   readonly missed: Set<string>;
+  /** Those that did not come. Until they have, this device cannot say that it is up to date. */
+  readonly lost: Set<string>;
   retry?: NodeJS.Timeout | undefined;
   retryMs: number;
 }
@@ -66,7 +68,8 @@ export class FolderLink {
 
   /** Undefined if the other device has not joined the folder. */
   hasCaughtUp(id: string): boolean | undefined {
-    return this.#following.get(id)?.hasCaughtUp;
+    const following = this.#following.get(id);
+    return following?.hasCaughtUp && following.lost.size === 0;
   }
 
   /** Follows the folders that both devices have joined, and no others. */
@@ -125,7 +128,7 @@ export class FolderLink {
   #follow(folder: Folder): void {
     const id = Buffer.from(folder.settings.id, 'hex');
     const following: Following = {
-      ...{ folder, id, awaited: 0, hasCaughtUp: false, missed: new Set() },
+      ...{ folder, id, awaited: 0, hasCaughtUp: false, missed: new Set(), lost: new Set() },
       retryMs: folder.parts.timing.markerMs,
       get: async (...names) =>
         this.#isCurrent(following) ? this.requests.get(id, ...names) : undefined,
@@ -172,21 +175,27 @@ export class FolderLink {
   }
 
   async #fetchAll(following: Following, ids: readonly string[]): Promise<void> {
-    const { folder, missed } = following;
+    const { folder, missed, lost } = following;
     const { ledger, wake } = folder.parts;
     const fetchOne = async (id: string) => {
       const bytes = await following.get(id, FOLDER_PART.batch, FOLDER_BATCH_BYTES_MAX);
-      if (bytes === undefined || sha256(bytes) !== id) return { id };
+      // The other device has dropped it for newer ones, which it lists next.
+      if (bytes?.length === 0) return { id, isDropped: true };
+      if (bytes === undefined || sha256(bytes) !== id) return { id, isLost: true };
       const changes = await acceptedChanges(this.#host, folder.settings, this.#peer.device, bytes);
       return { id, accepted: changes && { bytes, changes } };
     };
     for (let at = 0; at < ids.length; at += BATCHES_AT_ONCE_MAX) {
-      const lacking = ids.slice(at, at + BATCHES_AT_ONCE_MAX).filter((id) => !ledger.batch(id));
+      const some = ids.slice(at, at + BATCHES_AT_ONCE_MAX);
+      const lacking = some.filter((id) => !ledger.batch(id));
+      const fetched = await Promise.all(lacking.map(fetchOne));
+      for (const id of some) lost.delete(id);
       // They enter the index in their order.
-      for (const { id, accepted } of await Promise.all(lacking.map(fetchOne))) {
+      for (const { id, accepted, isDropped, isLost } of fetched) {
         if (accepted && ledger.index.size < VERSIONS_MAX)
           ledger.addBatch(accepted.bytes, accepted.changes);
-        else if (missed.size < MISSED_BATCHES_MAX) missed.add(id);
+        else if (!isDropped && missed.size < MISSED_BATCHES_MAX) missed.add(id);
+        if (isLost && missed.has(id)) lost.add(id);
       }
       if (lacking.length > 0) wake();
     }
@@ -194,7 +203,7 @@ export class FolderLink {
     following.retry = setTimeout(() => this.#fetchMissed(following), following.retryMs);
   }
 
-  /** The pauses grow, because a batch that the other device has dropped or that is refused may never come. */
+  /** The pauses grow, because a batch that is refused may never be accepted. */
   #fetchMissed(following: Following): void {
     const ids = [...following.missed];
     following.missed.clear();

@@ -16,7 +16,7 @@ export interface Finding {
 
 /** A connected device that has joined the folder. */
 export interface Source {
-  /** Undefined if the device lacks the part, or sends more than `bytesMax` or nothing. The caller must check the hash. */
+  /** Empty if the device lacks the part, undefined if it sends more than `bytesMax` or nothing. The caller must check the hash. */
   get(hash: string, part: number, bytesMax: number): Promise<Bytes | undefined>;
 }
 

@@ -21,6 +21,8 @@ export interface FolderSettings {
   readonly binBytes: number;
   /** All files were gone, and the person has not yet said what that means. */
   readonly isEmptied: boolean;
+  /** A copy of `.rockpool/ignore`, for when that vanishes together with the marker. */
+  readonly ignoreRules?: string;
 }
 
 export function drawWriter(): number {

@@ -119,10 +119,10 @@ export class Folder {
         await this.#save();
         // As if it joined again: the old disk must not pass if it comes back, and files that are here replace nothing.
         await this.change({ writer: drawWriter() });
-        await tree.writeMarker(this.settings.writer);
+        await tree.writeMarker(this.settings.writer, this.settings.ignoreRules);
       }
       this.#requireMarker();
-      tree.readIgnoreRules(Infinity);
+      await this.#readIgnoreRules();
       this.scanner.suspect('');
       await this.scanner.scan();
       if (how === 'delete') await this.scanner.tellDeletions();
@@ -175,11 +175,7 @@ export class Folder {
     }
     try {
       if (wasMissing || this.failure !== undefined) this.#lastMs.rescan = -Infinity;
-      if (tree.readIgnoreRules(timing.deletionQuietMs)) {
-        this.#lastMs.rescan = -Infinity;
-        this.#touchAll();
-      }
-      if (tree.hasFormerRules) this.#wake(timing.deletionQuietMs);
+      await this.#readIgnoreRules();
       this.#repeatWhatIsDue();
       await this.#work();
       this.failure = undefined;
@@ -187,6 +183,16 @@ export class Folder {
       this.failure = reasonOf(error);
       this.#wake(timing.markerMs);
     }
+  }
+
+  async #readIgnoreRules(): Promise<void> {
+    const { tree, timing } = this.parts;
+    if (tree.readIgnoreRules(timing.deletionQuietMs)) {
+      this.#lastMs.rescan = -Infinity;
+      this.#touchAll();
+      await this.change({ ignoreRules: tree.ignoreRules });
+    }
+    if (tree.hasFormerRules) this.#wake(timing.deletionQuietMs);
   }
 
   #endStart(): void {
@@ -241,13 +247,18 @@ export class Folder {
 
   async #record(findings: readonly Finding[]): Promise<void> {
     if (findings.length === 0) return;
-    const { ledger, mayWrite } = this.parts;
+    const { ledger, tree, mayWrite } = this.parts;
     const pool = this.#pool;
     if (pool === undefined) throw new Problem('unavailable');
     this.#requireMarker();
+    // A first scan can take hours, and a person may add rules meanwhile.
+    await this.#readIgnoreRules();
+    const shared = findings.filter(({ path, found, disk }) => {
+      return !tree.isIgnored(path, (disk ? found : ledger.held(path))?.kind === 'folder');
+    });
     const writer = mayWrite() ? this.settings.writer : undefined;
     const changes: FolderChange[] = [];
-    const rows = findings.map(({ path, found, disk }): [string, Held | undefined] => {
+    const rows = shared.map(({ path, found, disk }): [string, Held | undefined] => {
       const known = ledger.held(path);
       const { vector, is } = versionFor(ledger.index, path, { known, found }, writer);
       if (is === 'new') changes.push({ ...found, path, vector });

@@ -36,6 +36,7 @@ export class PartRequests {
     this.#host = host;
   }
 
+  /** Empty if the device lacks the part. Undefined if it sends more than `bytesMax`, or nothing. */
   get(folder: Bytes, hash: string, part: number, bytesMax: number): Promise<Bytes | undefined> {
     if (this.#isClosed) return Promise.resolve(undefined);
     return new Promise((resolve) => {
@@ -56,7 +57,7 @@ export class PartRequests {
     if (open === undefined) return;
     this.#silence?.refresh();
     if (data.length === 0 || size > open.bytesMax || size !== (open.content?.length ?? size)) {
-      this.#end(request, open, undefined);
+      this.#end(request, open, data.length === 0 ? new Uint8Array() : undefined);
       return;
     }
     open.content ??= Buffer.allocUnsafeSlow(size);

@@ -9,7 +9,7 @@ import { conflictPath, parentOf } from '../folder-index/paths.ts';
 import { merged } from '../folder-index/version-vector.ts';
 import { withExecuteBits } from './download.ts';
 import type { FolderParts } from './folder-parts.ts';
-import { CONFLICT_NAMES_MAX } from './limits.ts';
+import { CONFLICT_NAMES_MAX, FREE_BYTES_MIN } from './limits.ts';
 import { Problem } from './problem.ts';
 import { hasExecuteBit, identityOf, stampOf } from './tree.ts';
 
@@ -76,6 +76,9 @@ function freeConflictPath({ tree, ledger }: FolderParts, path: string): string {
 /** For a folder or a link. */
 export function create(parts: FolderParts, target: FolderChange): void {
   const { tree } = parts;
+  // The disk may have been unmounted during this turn. Files need no such check: they come from within `.rockpool`.
+  if (!tree.hasMarker()) throw new Problem('changing');
+  if (tree.freeBytes() < FREE_BYTES_MIN) throw new Problem('diskFull');
   remove(parts, target.path);
   if (target.kind === 'folder') mkdirSync(tree.at(target.path));
   else symlinkSync(Buffer.from(target.data, 'hex'), tree.at(target.path));

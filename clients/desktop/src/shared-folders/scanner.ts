@@ -29,6 +29,7 @@ export class Scanner {
   /** Changed paths that wait for the end of their rest. */
   readonly #deferred = new Set<string>();
   #vanishedMs = { first: 0, last: 0 };
+  #walkedMs = 0;
 
   constructor(parts: FolderParts) {
     this.#parts = parts;
@@ -74,8 +75,12 @@ export class Scanner {
   /** Whether the deletions should be told now. If it is too early, it asks for a later turn. */
   areDeletionsDue(): boolean {
     if (this.vanished.size === 0) return false;
+    const { deletionQuietMs } = this.#parts.timing;
+    // While a large file was read, the folder may have been emptied, or a file may have come back. The next turn looks.
+    if (this.#suspects.size > 0 && performance.now() - this.#walkedMs > deletionQuietMs)
+      return false;
     const { first, last } = this.#vanishedMs;
-    const dueMs = Math.min(last + this.#parts.timing.deletionQuietMs, first + DELETION_WAIT_MAX_MS);
+    const dueMs = Math.min(last + deletionQuietMs, first + DELETION_WAIT_MAX_MS);
     if (dueMs > performance.now()) this.#parts.wake(dueMs - performance.now());
     return dueMs <= performance.now();
   }
@@ -98,6 +103,7 @@ export class Scanner {
     for (const path of paths) this.problems.delete(path);
     const walk = new Walk(this.#parts, this.watcher, this.vanished);
     await walk.run(paths);
+    this.#walkedMs = performance.now();
     for (const path of this.vanished) {
       const isBack = walk.visited.has(path) && !walk.absent.has(path);
       if (isBack || !this.#parts.ledger.held(path)) this.vanished.delete(path);

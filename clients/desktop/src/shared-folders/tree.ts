@@ -70,10 +70,13 @@ export class Tree {
     return lstatSync(this.at(path), { throwIfNoEntry: false });
   }
 
-  async writeMarker(writer: number): Promise<void> {
+  /** Writes the rules first, unless there are some: a folder with a marker and no rules would share everything. */
+  async writeMarker(writer: number, ignoreRules = ''): Promise<void> {
     this.#marker = markerOf(writer);
     mkdirSync(this.root, { recursive: true });
     this.makeFolders(FOLDER_OWN_NAME, 0o700);
+    if (ignoreRules !== '' && this.stat(IGNORE_PATH) === undefined)
+      writeFileSync(this.at(IGNORE_PATH), ignoreRules, { flag: 'wx', flush: true });
     if (!this.hasMarker()) writeFileSync(this.at(this.#marker), '', { flag: 'wx' });
     this.noteChange(this.#marker);
     await this.sync();
@@ -149,13 +152,25 @@ export class Tree {
   async sync(): Promise<void> {
     const folders = [...this.#changedFolders];
     this.#changedFolders.clear();
-    // A directory may be gone by now, and some file systems cannot sync one.
-    for (const path of folders) await syncDirectory(this.at(path)).catch(reasonOf);
+    for (const path of folders) {
+      try {
+        // It may be gone by now, or be a link to a named pipe, whose opening would never end.
+        if (this.isFolder(path)) await syncDirectory(this.at(path));
+      } catch (error) {
+        // Some file systems cannot sync a directory.
+        reasonOf(error);
+      }
+    }
   }
 
   freeBytes(): number {
     const { bavail, bsize } = statfsSync(this.root);
     return bavail * bsize;
+  }
+
+  /** The newest rules that hold and are not empty. */
+  get ignoreRules(): string {
+    return this.#rules.find(({ text }) => text !== '')?.text ?? '';
   }
 
   get hasFormerRules(): boolean {
