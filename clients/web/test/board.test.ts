@@ -242,3 +242,20 @@ t.test(
     t.same([model.count, link.state.error], [50, error]);
   },
 );
+
+t.test('a change is stored although the engine moves to another tab meanwhile', async (t) => {
+  const error = { code: 'DEVICE_FAILED', message: '', remedy: '' } as const;
+  const stored: BoardUpdate[] = [];
+  let hasMoved = false;
+  const engine: BoardActions = {
+    changeBoard: async (_, updates) => {
+      if (hasMoved) stored.push(...updates.map((update) => ({ id: '', order: 1, update })));
+      hasMoved = true;
+      return stored.length > 0 ? { ok: true, value: undefined } : { ok: false, error };
+    },
+    openBoard: async () => ({ ok: false, error }),
+  };
+  const link = new BoardLink(engine, 'pool', new BoardModel());
+  await link.store(creation(rectangle(1)));
+  t.same([modelOf(stored).count, link.state.error], [1, undefined]);
+});

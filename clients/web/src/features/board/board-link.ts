@@ -92,7 +92,10 @@ export class BoardLink {
     this.show(this.#activity);
     const parts = this.#model.change(patch);
     const updates = parts.map(({ update }) => update);
-    const stored = await this.#rockpool.changeBoard(this.#poolId, updates);
+    const change = () => this.#rockpool.changeBoard(this.#poolId, updates);
+    let stored = await change();
+    // The tab that ran the engine may have been closed. A change that is stored twice has the same result.
+    if (!stored.ok && stored.error.code === 'DEVICE_FAILED') stored = await change();
     if (!stored.ok) {
       this.#stored = undefined;
       this.#model.takeBack(parts);
