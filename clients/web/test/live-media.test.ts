@@ -1,6 +1,6 @@
 // The decisions behind broadcasts and calls that need no browser.
 import t from 'tap';
-import { PLAYOUT_MS, Playout } from '../src/features/broadcast/playout.ts';
+import { PLAYOUT_MAX_MS, PLAYOUT_MS, Playout } from '../src/features/broadcast/playout.ts';
 import { nextQuality } from '../src/features/broadcast/quality.ts';
 
 t.test('a late listener skips the old chunks with which it begins', (t) => {
@@ -20,6 +20,33 @@ t.test('one late chunk changes nothing, and a longer way is followed after some 
   t.equal(arrive(0, 5_000, 40), 40);
   t.equal(arrive(5_000, 5_500, 900), 40);
   t.equal(arrive(5_500, 10_000, 900), 900);
+  t.end();
+});
+
+t.test('after late sound a listener waits longer, until the path has been steady', (t) => {
+  const playout = new Playout();
+  /** The source stalls once in 3 s. Returns the number of chunks that came after they were due. */
+  const arrive = (fromMs: number, toMs: number, stallMs: number) => {
+    let late = 0;
+    for (let ms = fromMs; ms < toMs; ms += 20) {
+      const nowMs = ms + Math.max(0, stallMs - (ms % 3_000));
+      if (playout.dueMs(ms * 1000) < nowMs) late++;
+      playout.onArrived(ms * 1000, nowMs, true);
+    }
+    return late;
+  };
+  t.same([arrive(0, 3_000, 0), playout.waitMs], [0, PLAYOUT_MS]);
+  t.same([arrive(3_000, 60_000, 600), playout.waitMs], [1, 650]);
+  arrive(60_000, 63_000, 1_500);
+  t.equal(playout.waitMs, PLAYOUT_MAX_MS);
+  t.same([arrive(63_000, 90_000, 0), playout.waitMs], [0, PLAYOUT_MS]);
+  t.end();
+});
+
+t.test('the old sound with which a listener begins does not count as late', (t) => {
+  const playout = new Playout();
+  for (let ms = 0; ms < 2_000; ms += 20) playout.onArrived(ms * 1000, 5_000 + ms / 100, true);
+  t.equal(playout.waitMs, PLAYOUT_MS);
   t.end();
 });
 
