@@ -105,6 +105,12 @@ const DIALOGS: readonly DialogCase[] = [
   { name: 'storage', title: 'Storage for files', buttons: ['All pools', 'Storage for files'] },
   { name: 'reports', title: 'Reports', scene: 'reaching', buttons: ['See why'] },
   { name: 'board', title: 'Whiteboard', scene: 'board', buttons: ['Open the whiteboard'] },
+  {
+    name: 'broadcast',
+    title: 'Start a broadcast',
+    scene: 'live',
+    buttons: ['Together, live', 'Start a broadcast'],
+  },
   { name: 'search', title: 'Search', buttons: ['Search this pool'] },
   { name: 'marked', title: /^Pinned/, scene: 'marked', buttons: ['1 to confirm'] },
   {

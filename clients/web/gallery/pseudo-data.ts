@@ -10,6 +10,7 @@ const WRITTEN_FIELDS = [
   'deviceName',
   'nameBefore',
   'text',
+  'title',
   'draft',
   'sources',
   'people',

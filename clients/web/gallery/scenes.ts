@@ -4,6 +4,7 @@ import { boardScenes } from './board-scenes.ts';
 import { ada, leo, members, relayed, unreachable, withoutRelay } from './example-members.ts';
 import { NEW_DEVICE_CODE } from './fake-rockpool.ts';
 import { fileScenes } from './file-scenes.ts';
+import { liveScenes } from './live-scenes.ts';
 import { messageScenes } from './message-scenes.ts';
 import { notificationScenes } from './notification-scenes.ts';
 import { DAY_MS, me, NOW_MS } from './own-devices.ts';
@@ -221,6 +222,7 @@ export const scenes: Readonly<Record<string, ClientView>> = {
   ...notificationScenes(home),
   ...appScenes(home),
   ...boardScenes(home, pool),
+  ...liveScenes(home, pool),
   ...fileScenes(home, pool),
   ...poolScenes(home, pool),
   ...reachingScenes(home, pool),
