@@ -56,9 +56,12 @@ export const journey: Journey = {
       await (await countPlayedBlocks(ben.page)).untilHeard();
     });
     await withoutWebCodecs(test, cem);
-    await test.step('the broadcast ends', async () => {
-      await source.press('End the broadcast');
+    await test.step('the broadcast is ended from the list of pools of a narrow window', async () => {
+      await source.page.setViewportSize({ width: 360, height: 740 });
+      await source.press('All pools');
+      await source.page.locator('.live-brief').getByLabel('End the broadcast').click();
       await ben.page.getByText('The broadcast has ended.').waitFor();
+      await source.page.setViewportSize({ width: 1100, height: 760 });
     });
     await recordAndReplay(test, source, ben);
     assert.deepEqual([...source.complaints, ...ben.complaints, ...cem.complaints], []);

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { accessibilityFaults } from '../kit/accessibility.ts';
+import { BoardPage } from '../kit/board-page.ts';
 import { BrowserTest, type Journey } from '../kit/journey.ts';
 import { chooseLive } from '../kit/live/audience.ts';
 import { CounterReader, unplugCamera, useCounterCamera } from '../kit/live/counter-camera.ts';
@@ -84,6 +85,7 @@ async function survive({ test, lab, servers, people }: Scene): Promise<void> {
     await servers.cutConnections(home);
   }
   await cleo.press('Join');
+  await cleo.page.locator('.live-panel:focus').waitFor();
   for (const person of people) await person.press('Camera');
   const readers = await Promise.all(
     people.flatMap(({ page }) =>
@@ -119,7 +121,11 @@ async function useControls({ test, people: [ada, ben, cleo] }: Scene): Promise<v
     assert.equal(await isAudible(ben.page, adaAtBen), isHeard);
   };
   await test.step('mute, and push to talk', async () => {
-    await ada.press('Mute');
+    // The whiteboard covers the call's panel, so it has these controls too.
+    const board = new BoardPage(ada.page);
+    await board.open();
+    await board.press('Mute');
+    await board.press('Close');
     await ben.page.getByRole('img', { name: 'Muted' }).waitFor();
     await untilHeard(false);
     await ada.press('Microphone, camera and speaker');
@@ -149,6 +155,7 @@ async function useControls({ test, people: [ada, ben, cleo] }: Scene): Promise<v
     await unplugCamera(cleo.page);
     await cleo.page.getByText('The camera is gone').waitFor();
     await cleo.press('Leave');
+    await cleo.messageField.and(cleo.page.locator(':focus')).waitFor();
     await ben.page.getByText('With 1 other device').waitFor();
   });
 }

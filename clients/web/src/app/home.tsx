@@ -9,6 +9,7 @@ import { Conversation } from '../features/conversation/conversation.tsx';
 import { useDrafts } from '../features/conversation/use-drafts.ts';
 import { DevicesFromLink } from '../features/devices/devices-from-link.tsx';
 import { useKeyboard } from '../features/keyboard/use-keyboard.ts';
+import { LiveBriefs, LivePanels } from '../features/live/live-frames.tsx';
 import { Details } from '../features/members/details.tsx';
 import { JoinInvitedPool } from '../features/pools/join-invited-pool.tsx';
 import { NoPools } from '../features/pools/no-pools.tsx';
@@ -60,8 +61,10 @@ export function Home() {
         onOpen={openPool}
       />
       <main className="home-main">
-        <CallPanel />
-        <BroadcastPanels />
+        <LivePanels>
+          <CallPanel />
+          <BroadcastPanels />
+        </LivePanels>
         {open === 'missing' && <MissingPool />}
         {open === undefined && <NoPools onOpen={openPool} />}
         {active !== undefined && (
@@ -83,6 +86,7 @@ export function Home() {
           onClose={details.toggle}
         />
       )}
+      {isOnePane && shown !== 'conversation' && <LiveBriefs />}
       <Dialogs pool={active} pools={listed} draftOf={draftOf} outbox={outbox} />
       <JoinInvitedPool arrival={view.arrival} onOpen={openPool} />
       <DevicesFromLink />

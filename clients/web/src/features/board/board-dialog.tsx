@@ -6,11 +6,11 @@ import { useEffect, useState } from 'react';
 import { openDialog } from '../../place/use-place.ts';
 import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
-import { distinctName } from '../../ui/distinct-name.ts';
 import { Failure } from '../../ui/failure.tsx';
 import { ownError } from '../../ui/own-error.ts';
-import { LiveBar } from '../live/live-frames.tsx';
+import { LiveBar, LiveBriefs } from '../live/live-frames.tsx';
 import type { LiveChoice } from '../live/live-menu.tsx';
+import { nameOf } from '../live/names.ts';
 import { t } from './dialog-texts.ts';
 
 const NOT_LOADED = ownError(t, 'notLoaded');
@@ -25,7 +25,7 @@ export function BoardBar({ pool }: { readonly pool: PoolView }) {
   );
   if (others[0] === undefined) return null;
   const text = t('viewing', {
-    name: distinctName(others[0], pool.members),
+    name: nameOf(pool, others[0].userId),
     more: others.length - 1,
   });
   return (
@@ -50,6 +50,7 @@ export function BoardDialog(props: { readonly pool: PoolView; readonly onClose: 
   return (
     <Dialog title={t('title')} onClose={props.onClose}>
       {Board === undefined ? waiting : <Board pool={props.pool} />}
+      <LiveBriefs />
     </Dialog>
   );
 }

@@ -3,6 +3,7 @@
 import type { PoolView } from '@rockpool/client-core';
 import { useEffect, useRef, useState } from 'react';
 import { useServices } from '../../services.ts';
+import { mayWrite } from '../live/may-write.ts';
 import { BoardLink, PREVIEW_KEYS_MAX } from './board-link.ts';
 import { endTyping } from './edit/commands.ts';
 import { Editor } from './edit/editor.ts';
@@ -23,8 +24,8 @@ export function useBoard(pool: PoolView) {
     const made = new BoardLink(rockpool, pool.id, model);
     return { link: made, editor: new Editor(model, (patch) => void made.store(patch)) };
   });
-  const mayWrite = pool.rules?.writers !== 'owners' || pool.role === 'owner';
-  useEffect(() => editor.set({ mayWrite }), [editor, mayWrite]);
+  const mayDraw = mayWrite(pool);
+  useEffect(() => editor.set({ mayWrite: mayDraw }), [editor, mayDraw]);
 
   useEffect(() => {
     if (root.current === null || surface.current === null) return;

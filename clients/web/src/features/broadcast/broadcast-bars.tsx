@@ -5,9 +5,12 @@ import { RadioTower } from 'lucide-react';
 import { openDialog } from '../../place/use-place.ts';
 import { useServices } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
+import { useSettled } from '../../ui/use-settled.ts';
 import { useHeld } from '../live/held.ts';
 import { LiveBar } from '../live/live-frames.tsx';
 import type { LiveChoice } from '../live/live-menu.tsx';
+import { mayWrite } from '../live/may-write.ts';
+import { isolated, nameOf } from '../live/names.ts';
 import { listening, startListening } from './listening.ts';
 import { sending } from './sending.ts';
 import { t } from './texts.ts';
@@ -15,17 +18,29 @@ import { t } from './texts.ts';
 /** More would cover the conversation. Those with the most listeners are shown. */
 const BARS_MAX = 3;
 
+const isSource = (pool: PoolView) => pool.broadcasts?.some(({ isHere }) => isHere) === true;
+
 export function useBroadcastChoice(pool: PoolView): LiveChoice | undefined {
-  const isSending = useHeld(sending) !== undefined;
-  if (isSending || (pool.rules?.writers === 'owners' && pool.role !== 'owner')) return undefined;
+  const isSending = useHeld(sending) !== undefined || isSource(pool);
+  if (isSending || !mayWrite(pool)) return undefined;
   const icon = <RadioTower aria-hidden="true" />;
   return { text: t('start'), icon, choose: () => openDialog('broadcast') };
 }
 
-export function broadcastInWords(pool: PoolView | undefined, broadcast: BroadcastView): string {
-  const name = pool?.members.find(({ userId }) => userId === broadcast.userId)?.name ?? '';
-  const { title } = broadcast;
-  return title === '' ? t('isLive', { name }) : t('isLiveWith', { name, title });
+export function broadcastInWords(
+  pool: PoolView | undefined,
+  { userId, title }: BroadcastView,
+): string {
+  const name = nameOf(pool, userId);
+  return title === '' ? t('isLive', { name }) : t('isLiveWith', { name, title: isolated(title) });
+}
+
+/** No panel of this page shows such a broadcast. */
+export function OwnBroadcastBar({ pool }: { readonly pool: PoolView }) {
+  const isElsewhere = useHeld(sending)?.choice.poolId !== pool.id && isSource(pool);
+  // That is also so for a moment while this page starts or ends one.
+  if (!(useSettled(isElsewhere, false) && isElsewhere)) return null;
+  return <LiveBar icon={<RadioTower aria-hidden="true" />} text={t('liveElsewhere')} />;
 }
 
 export function BroadcastBars({ pool }: { readonly pool: PoolView }) {
@@ -41,7 +56,7 @@ export function BroadcastBars({ pool }: { readonly pool: PoolView }) {
         icon={<RadioTower aria-hidden="true" />}
         text={
           <>
-            <bdi>{broadcastInWords(pool, broadcast)}</bdi>
+            {broadcastInWords(pool, broadcast)}
             {broadcast.isRecorded && ` · ${t('recorded')}`}
           </>
         }

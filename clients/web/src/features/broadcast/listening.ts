@@ -11,7 +11,7 @@ import type {
 import { ownError } from '../../ui/own-error.ts';
 import { Held } from '../live/held.ts';
 import { type Player, picturePlayer, soundPlayer } from './players.ts';
-import { Playout } from './playout.ts';
+import { PLAYOUT_MS, Playout } from './playout.ts';
 import { runningContext } from './running-context.ts';
 import { t } from './texts.ts';
 
@@ -20,6 +20,10 @@ export interface ListeningState {
   /** How long nothing has arrived. */
   readonly waitedSeconds: number;
   readonly isMuted: boolean;
+  /** From the arrival of a chunk until it is played. */
+  readonly playoutMs: number;
+  /** The browser does not run its sound. */
+  readonly isSuspended?: boolean;
   /** The track that this browser cannot decode. */
   readonly missing?: MediaChunk['track'];
   readonly error?: ActionError;
@@ -41,7 +45,11 @@ export function startListening(rockpool: Rockpool, poolId: Id, broadcast: Broadc
 }
 
 export class Listening {
-  readonly state = new Held<ListeningState>({ waitedSeconds: 0, isMuted: false });
+  readonly state = new Held<ListeningState>({
+    waitedSeconds: 0,
+    isMuted: false,
+    playoutMs: PLAYOUT_MS,
+  });
   readonly canvas = document.createElement('canvas');
   readonly poolId: Id;
   readonly broadcast: BroadcastView;
@@ -106,7 +114,8 @@ export class Listening {
   }
 
   #onChunks(chunks: readonly MediaChunk[]): void {
-    for (const { timestampUs } of chunks) this.#playout.onArrived(timestampUs, performance.now());
+    for (const { timestampUs, track } of chunks)
+      this.#playout.onArrived(timestampUs, performance.now(), track === 'audio');
     for (const chunk of chunks) this.#players[chunk.track]?.add(chunk);
   }
 
@@ -115,7 +124,8 @@ export class Listening {
     if (status.state === 'ended' || status.state === 'refused') this.#stop({ status });
     else {
       this.#watchEngine();
-      this.state.change({ status, waitedSeconds });
+      const isSuspended = this.#players.audio !== undefined && this.#context.state !== 'running';
+      this.state.change({ status, waitedSeconds, isSuspended, playoutMs: this.#playout.waitMs });
     }
   }
 

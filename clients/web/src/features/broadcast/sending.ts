@@ -33,6 +33,8 @@ export interface SendingState {
   readonly listeners: number;
   readonly isMuted: boolean;
   readonly isReduced: boolean;
+  /** The browser does not run its sound, which gives both tracks their pace. */
+  readonly isSuspended?: boolean;
   readonly lost?: 'sound' | 'picture';
   /** It has ended, and not by the person's wish. */
   readonly isBroken?: boolean;
@@ -129,6 +131,7 @@ export class Sending {
     this.#quality = nextQuality(before, isCongested);
     const { share } = this.#quality;
     if (share !== before.share) this.encoder.setQuality(share);
-    this.state.change({ listeners, isReduced: share < 1 });
+    const isSuspended = this.#context.state !== 'running';
+    this.state.change({ listeners, isReduced: share < 1, isSuspended });
   }
 }

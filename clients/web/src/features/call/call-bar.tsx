@@ -1,30 +1,25 @@
 // What a pool's conversation offers of its call: to start it, or to join.
 
-import type { Id, PoolView } from '@rockpool/client-core';
+import type { PoolView } from '@rockpool/client-core';
 import { CALL_DEVICES_MAX } from '@rockpool/protocol/limits';
 import { Phone } from 'lucide-react';
 import { useServices } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
-import { distinctName } from '../../ui/distinct-name.ts';
 import { listInWords } from '../../ui/words.ts';
 import { useHeld } from '../live/held.ts';
 import { LiveBar } from '../live/live-frames.tsx';
 import type { LiveChoice } from '../live/live-menu.tsx';
+import { mayWrite } from '../live/may-write.ts';
+import { nameOf } from '../live/names.ts';
 import { calling, joinCall } from './calling.ts';
 import { t } from './texts.ts';
 
 export function useCallChoice(pool: PoolView): LiveChoice | undefined {
   const { rockpool } = useServices();
   const isIn = useHeld(calling)?.poolId === pool.id;
-  const mayStart = pool.rules?.writers !== 'owners' || pool.role === 'owner';
-  if (isIn || (pool.callers === undefined && !mayStart)) return undefined;
+  if (isIn || (pool.callers === undefined && !mayWrite(pool))) return undefined;
   const text = t(pool.callers ? 'joinCall' : 'start');
   return { text, icon: <Phone aria-hidden="true" />, choose: () => joinCall(rockpool, pool.id) };
-}
-
-export function nameOf(pool: PoolView | undefined, userId: Id): string {
-  const member = pool?.members.find((it) => it.userId === userId);
-  return pool && member ? distinctName(member, pool.members) : '';
 }
 
 export function CallBar({ pool }: { readonly pool: PoolView }) {

@@ -9,7 +9,8 @@ import { useLeaveGuard } from '../../ui/use-leave-guard.ts';
 import { useWakeLock } from '../../ui/use-wake-lock.ts';
 import { canCaptureScreen } from '../live/capture.ts';
 import { useHeld } from '../live/held.ts';
-import { LivePanel, usePool } from '../live/live-frames.tsx';
+import { LivePanel, POOL_GONE, usePool } from '../live/live-frames.tsx';
+import { isolated } from '../live/names.ts';
 import { poolName } from '../pools/pool-name.ts';
 import { CallSettings } from './call-settings.tsx';
 import { CallTiles } from './call-tiles.tsx';
@@ -28,15 +29,15 @@ export function CallPanel() {
 function Panel({ call }: { readonly call: Calling }) {
   const { others, error } = useHeld(call.state);
   const media = useHeld(call.media.state);
-  const pool = usePool(call.poolId);
+  const { pool, isGone } = usePool(call.poolId);
   useLeaveGuard(error === undefined);
   useWakeLock(error === undefined);
-  const title = t('title', { pool: pool ? poolName(pool) : '' });
+  const title = t('title', { pool: pool ? isolated(poolName(pool)) : '' });
   if (error !== undefined) {
     const close = <Button onClick={() => call.leave()}>{t('close')}</Button>;
     return (
       <LivePanel title={title} facts="" controls={close}>
-        <Failure error={error} />
+        <Failure error={isGone ? POOL_GONE : error} />
       </LivePanel>
     );
   }
@@ -44,6 +45,7 @@ function Panel({ call }: { readonly call: Calling }) {
     <LivePanel
       title={title}
       facts={<span role="status">{t('others', { count: others.length })}</span>}
+      brief={<BriefControls call={call} />}
       controls={
         <>
           <Controls media={call.media} />
@@ -61,29 +63,12 @@ function Panel({ call }: { readonly call: Calling }) {
 }
 
 function Controls({ media }: { readonly media: OwnMedia }) {
-  const { tracks, isMuted, isPushToTalk, lacksMicrophone } = useHeld(media.state);
   const [showsSettings, setShowsSettings] = useState(false);
-  const isSilent = isMuted || lacksMicrophone;
-  const toggle = (slot: 'camera' | 'screen') => ({
-    'aria-pressed': tracks[slot] !== undefined,
-    onClick: () => (tracks[slot] ? media.turnOff(slot) : media.turnOn(slot)),
-  });
   return (
     <>
-      {isPushToTalk && !isSilent ? (
-        <TalkButton media={media} />
-      ) : (
-        <IconButton
-          label={t('mute')}
-          icon={isSilent ? <MicOff /> : <Mic />}
-          aria-pressed={isSilent}
-          onClick={() => media.setMuted(!isSilent)}
-        />
-      )}
-      <IconButton label={t('camera')} icon={<Video />} {...toggle('camera')} />
-      {canCaptureScreen() && (
-        <IconButton label={t('shareScreen')} icon={<ScreenShare />} {...toggle('screen')} />
-      )}
+      <MicrophoneButton media={media} />
+      <PictureButton media={media} slot="camera" />
+      {canCaptureScreen() && <PictureButton media={media} slot="screen" />}
       <IconButton
         label={t('settings')}
         icon={<Settings2 />}
@@ -91,6 +76,46 @@ function Controls({ media }: { readonly media: OwnMedia }) {
       />
       {showsSettings && <CallSettings media={media} onClose={() => setShowsSettings(false)} />}
     </>
+  );
+}
+
+function BriefControls({ call }: { readonly call: Calling }) {
+  const { media } = call;
+  const { tracks } = useHeld(media.state);
+  return (
+    <>
+      <MicrophoneButton media={media} />
+      <PictureButton media={media} slot="camera" />
+      {tracks.screen && <PictureButton media={media} slot="screen" />}
+      <IconButton label={t('leave')} icon={<PhoneOff />} onClick={() => call.leave()} />
+    </>
+  );
+}
+
+function MicrophoneButton({ media }: { readonly media: OwnMedia }) {
+  const { isMuted, isPushToTalk, lacksMicrophone } = useHeld(media.state);
+  const isSilent = isMuted || lacksMicrophone;
+  if (isPushToTalk && !isSilent) return <TalkButton media={media} />;
+  return (
+    <IconButton
+      label={t('mute')}
+      icon={isSilent ? <MicOff /> : <Mic />}
+      aria-pressed={isSilent}
+      onClick={() => media.setMuted(!isSilent)}
+    />
+  );
+}
+
+function PictureButton(props: { readonly media: OwnMedia; readonly slot: 'camera' | 'screen' }) {
+  const { media, slot } = props;
+  const isOn = useHeld(media.state).tracks[slot] !== undefined;
+  return (
+    <IconButton
+      label={t(slot === 'camera' ? 'camera' : 'shareScreen')}
+      icon={slot === 'camera' ? <Video /> : <ScreenShare />}
+      aria-pressed={isOn}
+      onClick={() => (isOn ? media.turnOff(slot) : media.turnOn(slot))}
+    />
   );
 }
 

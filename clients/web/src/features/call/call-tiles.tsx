@@ -7,7 +7,7 @@ import { useView } from '../../services.ts';
 import { Avatar } from '../../ui/avatar.tsx';
 import { IconButton } from '../../ui/button.tsx';
 import { useHeld } from '../live/held.ts';
-import { nameOf } from './call-bar.tsx';
+import { nameOf } from '../live/names.ts';
 import type { CallLink } from './call-link.ts';
 import type { CallingState } from './calling.ts';
 import type { OwnMediaState } from './own-media.ts';
@@ -99,7 +99,7 @@ function Tile(props: {
       )}
       <p className="small">
         {props.isMuted && <MicOff role="img" aria-label={t('isMuted')} />}
-        <bdi>{props.name}</bdi>
+        <span>{props.name}</span>
       </p>
       {props.look === 'screen' && document.fullscreenEnabled && (
         <IconButton

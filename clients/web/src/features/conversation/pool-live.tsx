@@ -5,7 +5,11 @@ import { HandHelping } from 'lucide-react';
 import { openDialog } from '../../place/use-place.ts';
 import { useView } from '../../services.ts';
 import { BoardBar, boardChoice } from '../board/board-dialog.tsx';
-import { BroadcastBars, useBroadcastChoice } from '../broadcast/broadcast-bars.tsx';
+import {
+  BroadcastBars,
+  OwnBroadcastBar,
+  useBroadcastChoice,
+} from '../broadcast/broadcast-bars.tsx';
 import { CallBar, useCallChoice } from '../call/call-bar.tsx';
 import { LiveMenu } from '../live/live-menu.tsx';
 import { t as nearbyTexts } from '../nearby/texts.ts';
@@ -25,6 +29,7 @@ export function PoolLiveBars({ pool }: { readonly pool: PoolView }) {
   return (
     <>
       <CallBar pool={pool} />
+      <OwnBroadcastBar pool={pool} />
       <BroadcastBars pool={pool} />
       <BoardBar pool={pool} />
     </>
