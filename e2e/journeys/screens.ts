@@ -41,6 +41,8 @@ interface DialogCase {
   readonly scene?: string;
   /** The buttons that open it. All but the last are skipped if the last one is already visible. */
   readonly buttons: readonly (string | RegExp)[];
+  /** The button that gets the focus back, if the last one was in a menu that has closed. */
+  readonly menu?: string;
 }
 
 const TO_DEVICES = ['All pools', 'Your devices and account'] as const;
@@ -110,6 +112,7 @@ const DIALOGS: readonly DialogCase[] = [
     title: 'Start a broadcast',
     scene: 'live',
     buttons: ['Together, live', 'Start a broadcast'],
+    menu: 'Together, live',
   },
   { name: 'search', title: 'Search', buttons: ['Search this pool'] },
   { name: 'marked', title: /^Pinned/, scene: 'marked', buttons: ['1 to confirm'] },
@@ -231,7 +234,7 @@ function screenshotTaker(
 
 async function openDialog(
   visit: GalleryVisit,
-  { name, title, scene = 'conversation', buttons }: DialogCase,
+  { name, title, scene = 'conversation', buttons, menu }: DialogCase,
   takeScreenshot: TakeScreenshot,
 ): Promise<string[]> {
   const { page } = visit;
@@ -256,7 +259,8 @@ async function openDialog(
   }
   await page.keyboard.press('Escape');
   await dialog.waitFor({ state: 'detached' });
-  const back = await opener.evaluate((element) => element === document.activeElement);
+  const before = menu === undefined ? opener : page.getByRole('button', { name: menu });
+  const back = await before.evaluate((element) => element === document.activeElement);
   if (!back) faults.push(`${name}: the focus does not return to the button`);
   return faults;
 }
