@@ -1,7 +1,7 @@
 // Measures a shared folder beside Syncthing: the first sync, how soon a small change arrives, and the CPU time at rest.
 // Both run on loopback, with their watchers on.
 
-import { writeFile } from 'node:fs/promises';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { TestNode } from '@rockpool/desktop/testing';
 import type { Bench } from '../harness/bench.ts';
@@ -61,6 +61,7 @@ async function openRockpool(
     return (await execute(command, args)).stdout;
   };
   const [from, to] = [join(directory, 'from'), join(directory, 'to')];
+  await mkdir(from);
   await folders(sender, 'share', from, '--to', 'Bench');
   while (!(await folders(receiver)).includes('offered'));
   await folders(receiver, 'join', 'from', to);

@@ -12,7 +12,10 @@ const LINK_AGAIN =
   'Link this device again, with an empty data directory. It then gets its pools from other devices.';
 
 export const AGENT_ERRORS = {
-  AGENT_RUNNING: entry('An agent is running on this data directory.', 'Use or stop that agent.'),
+  AGENT_RUNNING: entry(
+    'An agent is running on this data directory.',
+    'Use that agent, or stop it. `rockpool open --quit` stops one that runs in the background.',
+  ),
   AGENT_DIRECTORY_UNUSABLE: entry(
     'The data directory cannot be used.',
     'Name a directory on a local disk that belongs to you alone.',
@@ -198,8 +201,12 @@ export const AGENT_ERRORS = {
     'To keep it elsewhere, run `rockpool folders leave FOLDER` first.',
   ),
   SHARED_FOLDER_OVERLAPS: entry(
-    "The directory contains, or is in, another shared folder or the agent's data.",
+    "The directory is, contains or is in a shared folder or the agent's data.",
     'Name another directory.',
+  ),
+  SHARED_FOLDER_NO_DIRECTORY: entry(
+    'There is no directory at this path.',
+    'Check the path, or create the directory first. To share a single file, use `rockpool send`.',
   ),
   SHARED_FOLDER_UNUSABLE: entry(
     'The directory of the shared folder cannot be used.',
@@ -241,13 +248,17 @@ export const AGENT_ERRORS = {
     'This installation has no web client.',
     'In a clone, run `npm run build`. Otherwise install Rockpool again.',
   ),
+  WINDOW_SIGNED_OUT: entry(
+    'This computer is no longer signed in: its sign-in has expired, or it was removed from the account.',
+    'Run `rockpool agent` in a terminal and add it to your account again. Then run `rockpool open` again.',
+  ),
   WINDOW_NO_AGENT: entry(
     'The agent did not start.',
     'Run `rockpool agent` in a terminal to see why.',
   ),
   WINDOW_NO_BROWSER: entry(
     'No browser opened the window.',
-    'Name one with --browser, or open the address that `rockpool open --print` prints.',
+    'A window needs a desktop session. Name a browser with --browser, or open the address that `rockpool open --print` prints.',
   ),
   WINDOW_LINK_UNKNOWN: entry(
     'This link is neither an invite nor the address of a pool or message.',

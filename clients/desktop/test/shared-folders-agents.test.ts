@@ -39,6 +39,8 @@ t.test('two agents of one person keep a folder the same, also after kill -9', as
     existsSync(join(there, 'note')) && readFileSync(join(there, 'note'), 'utf8');
 
   t.match((await folders(a, 'share', dir)).errors, /SHARED_FOLDER_OVERLAPS/);
+  for (const path of [join(dir, 'Papres'), join(here, 'note')])
+    t.match((await folders(a, 'share', path)).errors, /SHARED_FOLDER_NO_DIRECTORY/);
   t.equal((await folders(a, 'resume', 'Papers')).code, 2);
   const [shared] = (await folders(a, 'share', here, '--json')).events;
   t.match(shared, { event: 'folder', name: 'Papers', path: here, pool: { name: 'My devices' } });
@@ -74,5 +76,9 @@ t.test('two agents of one person keep a folder the same, also after kill -9', as
   t.match((await folders(b, 'leave', 'Papers')).out, /The files stay/);
   rmSync(there, { recursive: true });
   t.match((await folders(a, 'status', '--json')).events, [{ name: 'Papers' }, { files: 2 }]);
+  writeFileSync(join(here, 'note.conflict-1a2b3c4d'), '');
+  let status = '';
+  while (!status.includes('conflict copies: 1')) status = (await folders(a, 'status')).out;
+  t.match(status, /note.conflict-1a2b3c4d: a conflict copy/);
   t.equal(await a.end('SIGTERM'), 0);
 });

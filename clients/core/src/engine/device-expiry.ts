@@ -54,7 +54,7 @@ export class DeviceExpiry {
     if (leftMs > DEVICE_WARNING_MS || isTemporaryDevice(this.#host)) return undefined;
     const day = new Date(account.expiry).toISOString().slice(0, 10);
     const { message, remedy } = this.#refusal === undefined ? UNREACHED : ERRORS[this.#refusal];
-    return `This device could not renew its sign-in, which ends on ${day}. ${message} ${remedy}`;
+    return `This device could not renew its sign-in, which ${leftMs > 0 ? 'ends' : 'ended'} on ${day}. ${message} ${remedy}`;
   }
 
   async #check(): Promise<void> {

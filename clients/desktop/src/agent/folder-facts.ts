@@ -75,6 +75,11 @@ export function problemsOf({ scanner, puller }: Folder, top = '') {
     .map(([path, reason]) => ({ event: 'problem', path, reason }) as const);
 }
 
+export function conflictsOf({ parts: { ledger } }: Folder) {
+  const copies = [...ledger.allHeld().keys()].filter(isConflictCopy);
+  return copies.sort().map((path) => ({ event: 'conflict', path }) as const);
+}
+
 /** The names of the index, whether their content is here or not. */
 export function pathsOf({ parts: { ledger } }: Folder, top: string) {
   const paths = [...ledger.index.paths()].filter((path) => isWithin(path, top));

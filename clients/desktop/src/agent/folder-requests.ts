@@ -1,6 +1,7 @@
 // Handles the requests of `rockpool folders`.
 
 import { randomBytes } from 'node:crypto';
+import { stat as statOf } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClientView, Rockpool } from '@rockpool/client-core';
@@ -17,6 +18,7 @@ import { restore } from '../shared-folders/restore.ts';
 import type { SharedFolders } from '../shared-folders/shared-folders.ts';
 import { choose } from './choose.ts';
 import {
+  conflictsOf,
   countsOf,
   joinedRow,
   offeredRow,
@@ -75,6 +77,7 @@ async function rowsFor(
     rowOf(it),
     { event: 'counts', ...countsOf(it) },
     ...problemsOf(it),
+    ...conflictsOf(it),
   ];
   if (action === 'status' && choice === undefined) return joined.flatMap(statusOf);
   const named = joined.map((it) => ({ ...it.settings, ...it.settings.definition, it }));
@@ -124,6 +127,10 @@ async function act(
 
 async function join({ rockpool, folders }: Context, request: FolderRequest): Promise<Folder> {
   const { path: root = '', isReadOnly = false, binBytes = BIN_BYTES } = request;
+  // `join` creates the directory. For `share`, a missing one is most likely a typing error.
+  const stat = await statOf(root).catch(() => undefined);
+  if (stat ? !stat.isDirectory() : request.action === 'share')
+    throw new AgentError('SHARED_FOLDER_NO_DIRECTORY', root);
   const offered = folders.offered().map((it) => ({ ...it, name: it.definition.name }));
   const { pool, definition } =
     request.action === 'share'

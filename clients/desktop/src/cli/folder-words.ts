@@ -6,7 +6,7 @@ import type { FolderCounts, FolderRow, FolderState } from '../control/folder-mes
 import { plainLine } from '../plain-text.ts';
 import { textTable } from './text-table.ts';
 
-const PROBLEMS_SHOWN = 20;
+const PATHS_SHOWN = 20;
 
 const STATES: Readonly<Record<FolderState, string>> = {
   offered: 'offered',
@@ -64,11 +64,11 @@ export function versionTable(rows: readonly FolderRow[]): string {
 }
 
 export function folderLines(rows: readonly FolderRow[]): string {
-  let problems = 0;
+  let paths = 0;
   const lines = rows.flatMap((row): readonly string[] => {
-    problems = row.event === 'problem' ? problems + 1 : 0;
-    if (problems <= PROBLEMS_SHOWN) return linesOf(row);
-    return problems === PROBLEMS_SHOWN + 1 ? ['and more; --json lists all'] : [];
+    paths = row.event === 'problem' || row.event === 'conflict' ? paths + 1 : 0;
+    if (paths <= PATHS_SHOWN) return linesOf(row);
+    return paths === PATHS_SHOWN + 1 ? ['and more; --json lists all'] : [];
   });
   return lines.map(plainLine).join('\n');
 }
@@ -76,6 +76,8 @@ export function folderLines(rows: readonly FolderRow[]): string {
 function linesOf(row: FolderRow): readonly string[] {
   if (row.event === 'counts') return [countsInWords(row)];
   if (row.event === 'problem') return [`${row.path}: ${REASONS[row.reason] ?? row.reason}`];
+  if (row.event === 'conflict')
+    return [`${row.path}: a conflict copy; keep what you need of it, then delete it`];
   if (row.event === 'restored') return [`Restored ${row.path}`];
   if (row.event === 'left')
     return [`This device has left ${row.name}. The files stay in ${row.path}.`];
@@ -83,7 +85,7 @@ function linesOf(row: FolderRow): readonly string[] {
   const { name, id, pool, state, path, writers, failure } = row;
   const notes = [
     `other devices online: ${row.devices}`,
-    `writers: ${writers?.map((it) => it.name).join(', ') ?? 'everybody'}`,
+    `writers: ${writers?.map((it) => it.name).join(', ') ?? `everybody in ${pool.name}`}`,
     ...(row.isReadOnly ? ['this device only reads'] : []),
     ...(row.isOnDemand ? ['files come on demand'] : []),
   ];

@@ -7,6 +7,7 @@ import { setTimeout } from 'node:timers/promises';
 import { COMMAND_PATH, type CommandContext } from '@rockpool/cli';
 import { AGENT_ERRORS, AgentError, type AgentErrorCode } from '../agent-errors.ts';
 import { AgentConnection } from '../control/control-client.ts';
+import { failureOf } from '../failure.ts';
 import { savedServer } from '../settings.ts';
 
 /** Has the errors of the last agent that was started here. Its other output has messages, and is not kept. */
@@ -75,9 +76,10 @@ async function whyUnusable(directory: string, stop: () => void) {
   try {
     await agent.request({ op: 'account' });
     return undefined;
-  } catch {
+  } catch (error) {
     stop();
-    return 'WINDOW_NO_AGENT' as const;
+    const isSignedOut = failureOf(error)?.code === 'AGENT_NOT_LINKED';
+    return isSignedOut ? 'WINDOW_SIGNED_OUT' : 'WINDOW_NO_AGENT';
   } finally {
     agent.close();
   }

@@ -66,6 +66,7 @@ export type FolderRow =
     }
   | ({ readonly event: 'counts' } & FolderCounts)
   | { readonly event: 'problem'; readonly path: string; readonly reason: string }
+  | { readonly event: 'conflict'; readonly path: string }
   | {
       readonly event: 'path';
       readonly path: string;
