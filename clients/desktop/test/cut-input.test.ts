@@ -4,6 +4,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import t from 'tap';
 import { startControlServer } from '../src/control/control-server.ts';
+import { NO_LIMITS } from '../src/limits/limit-settings.ts';
 import { COMMAND } from '../testing/run-command.ts';
 import { shortDirectory } from './kit/short-directory.ts';
 
@@ -16,6 +17,7 @@ t.test('send offers nothing if its input ends at the moment of Ctrl-C', async (t
   let hasEnded = false;
   const server = await startControlServer(directory, async (request, caller) => {
     if (request.op === 'pool') return { value: POOL };
+    if (request.op === 'limits') return { value: NO_LIMITS };
     await caller.read(0, SLICE_BYTES, 'or fewer');
     const rest = caller.read(SLICE_BYTES, SLICE_BYTES, 'or fewer');
     reading.resolve();

@@ -8,6 +8,7 @@ import { receiveCommand } from '../src/cli/receive-command.ts';
 import { sayCommand, textOf } from '../src/cli/say-command.ts';
 import { sendCommand } from '../src/cli/send-command.ts';
 import { type RequestHandler, startControlServer } from '../src/control/control-server.ts';
+import { NO_LIMITS } from '../src/limits/limit-settings.ts';
 import { shortDirectory } from './kit/short-directory.ts';
 
 const never = new Promise<never>(() => {});
@@ -16,6 +17,7 @@ const POOL = { id: 'aa11', name: 'Book club', members: 2, online: 1, devices: 1 
 /** Accepts every offered file except slow.bin, which it never finishes reading. */
 const agent: RequestHandler = async (request, caller) => {
   if (request.op === 'pool') return { value: POOL };
+  if (request.op === 'limits') return { value: NO_LIMITS };
   if (request.op === 'next') {
     const { id, name } = POOL;
     return { value: { pool: { id, name }, entry: 'e', name: 'film.mkv', size: 9, from: 'Ada' } };
