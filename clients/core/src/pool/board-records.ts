@@ -19,7 +19,7 @@ export interface BoardRecordsHost {
   logs(): PoolLogs;
 }
 
-/** Keeps `order` a safe integer. It is in the year 2109. */
+/** The latest time that `order` can hold as a safe integer, which is in the year 2109. */
 const ORDER_MS_MAX = 2 ** 42 - 2 ** 20;
 
 export class BoardRecords implements BoardSource {

@@ -60,7 +60,7 @@ export async function startBroadcast(
         throw connections.errorFor(error);
       }
     },
-    // The agent also ends it when the connection closes, but then the caller would not know when.
+    // Closing the connection would end the broadcast too. The request lets the caller wait until it has ended.
     end: () => inTurn({ op: 'broadcastEnd' }).then(close, close),
   };
 }

@@ -1,4 +1,4 @@
-// Says where to do what a window cannot do.
+// For an action that the agent's window lacks: tells the person where to do it instead.
 
 import { publicOrigin } from '../../adapters/agent-window.ts';
 import { rich } from '../../language/rich.ts';
