@@ -39,7 +39,7 @@ export function rockpoolOf(engine: Engine): Rockpool {
   let last: Promise<unknown> = started;
   void started.then(() => checkInvite(engine)).catch(() => {});
   // An open page needs them when its servers have gone, or have only the files of a newer release.
-  engine.platform.clock.after(LATER_PARTS_DELAY_MS, loadLaterParts);
+  const cancelLaterParts = engine.platform.clock.after(LATER_PARTS_DELAY_MS, loadLaterParts);
 
   /** Runs passkey ceremonies and joins one after another. An unexpected exception becomes an error result. */
   function runInOrder<T>(run: () => Promise<ActionResult<T>>): Promise<ActionResult<T>> {
@@ -109,6 +109,7 @@ export function rockpoolOf(engine: Engine): Rockpool {
     ...notificationActions(engine, withRoom, withFreshView),
     ...viewActions(engine),
     stop: async () => {
+      cancelLaterParts();
       await started.catch(() => {});
       await engine.stop();
     },

@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { chmod, mkdtemp, rm, stat, writeFile } from 'node:fs/promises';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import { createRockpool } from '@rockpool/client-core';
 import { FRAME_BYTES_MAX } from '@rockpool/protocol';
 import t from 'tap';
@@ -100,6 +101,9 @@ t.test('the engine starts with the desktop platform', async (t) => {
   platform.clock.after(1, () => t.fail('a cancelled timer fires'))();
   platform.clock.after(1, timer.resolve);
   await timer.promise;
+  const timers = () => process.getActiveResourcesInfo().filter((it) => it === 'Timeout').length;
+  await setImmediate();
+  const timersBefore = timers();
   const rockpool = createRockpool(platform);
   const started = Promise.withResolvers<string>();
   const onView = () => {
@@ -110,6 +114,7 @@ t.test('the engine starts with the desktop platform', async (t) => {
   t.equal(await started.promise, 'signedOut');
   await rockpool.stop();
   await close();
+  t.equal(timers(), timersBefore, 'no timer of the engine keeps the process running');
 });
 
 t.test('sockets send their origin, and accept only binary frames up to the limit', async (t) => {
