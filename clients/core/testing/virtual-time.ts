@@ -16,6 +16,8 @@ export class VirtualTime implements Clock {
   #nowMs = START_MS;
   #order = 0;
   #busy = 0;
+  /** Resolves when no work is pending any more. */
+  #idle = Promise.withResolvers<void>();
   readonly #timers = new Set<Timer>();
 
   nowMs(): number {
@@ -30,9 +32,9 @@ export class VirtualTime implements Clock {
 
   /** Stops time until the promise settles. */
   track<T>(work: Promise<T>): Promise<T> {
-    this.#busy++;
+    if (this.#busy++ === 0) this.#idle = Promise.withResolvers();
     const done = () => {
-      this.#busy--;
+      if (--this.#busy === 0) this.#idle.resolve();
     };
     work.then(done, done);
     return work;
@@ -89,7 +91,9 @@ export class VirtualTime implements Clock {
   async #settle(): Promise<void> {
     for (let idle = 0; idle < IDLE_TURNS; idle++) {
       await new Promise((resolve) => setImmediate(resolve));
-      if (this.#busy > 0) idle = -1;
+      if (this.#busy === 0) continue;
+      await this.#idle.promise;
+      idle = -1;
     }
   }
 
