@@ -18,14 +18,20 @@ const EXIT_TIMEOUT_MS = 500;
 const SIGNAL_ECHO_MS = 1000;
 const COLUMNS_WITHOUT_TERMINAL = 80;
 
-// The commands for devices come first: they load fast, while those for servers load the whole server.
-const others: readonly GroupLoader[] = [
-  async () => (await import('@rockpool/desktop/cli')).deviceCommands,
-  async () => (await import('@rockpool/server/cli')).serverCommands,
-];
-const loaders: readonly GroupLoader[] = ['send', 'receive', 'files'].includes(process.argv[2] ?? '')
-  ? [async () => (await import('@rockpool/desktop/transfer')).transferCommands]
-  : [...others, async () => installationCommands(others)];
+/** The most frequent commands of servers. No command for devices has one of these names. */
+const OF_SERVERS = ['up', 'node', 'init', 'invite', 'status', 'backup', 'join', 'stun', 'may-stop'];
+const OF_TRANSFERS = ['send', 'receive', 'files'];
+
+const devices: GroupLoader = async () => (await import('@rockpool/desktop/cli')).deviceCommands;
+const servers: GroupLoader = async () => (await import('@rockpool/server/cli')).serverCommands;
+
+/** Each group takes tenths of a second to load, so a command loads only its own if that is known. */
+function loadersOf(name = ''): readonly GroupLoader[] {
+  if (OF_SERVERS.includes(name)) return [servers];
+  if (OF_TRANSFERS.includes(name))
+    return [async () => (await import('@rockpool/desktop/transfer')).transferCommands];
+  return [devices, servers, async () => installationCommands([devices, servers])];
+}
 
 const stopping = Promise.withResolvers<void>();
 let exitTimer: NodeJS.Timeout | undefined;
@@ -82,7 +88,7 @@ const context: CommandContext = {
   isInputDirectory: input.isDirectory,
   onHangUp: (listener) => void process.on('SIGHUP', listener),
 };
-process.exitCode = await runCli(loaders, context, VERSION);
+process.exitCode = await runCli(loadersOf(process.argv[2]), context, VERSION);
 // The command has ended, so the channel's end is no request to stop.
 process.off('disconnect', stop);
 if (process.connected) process.disconnect();

@@ -12,7 +12,6 @@ import {
   UsageError,
 } from '@rockpool/cli';
 import { type Bytes, fromBase64url, toBase64url } from '@rockpool/protocol';
-import { createNotifyService } from '../push/notify-service.ts';
 import { parsePushServices } from '../push-services.ts';
 import { Problem, parseAddress, parseLogFormat, parseProxies } from '../setting-values.ts';
 
@@ -66,6 +65,8 @@ export const notifyCommand: Subcommand = {
       return 1;
     }
     if (isNew) terminal.out(`Made a key in ${keyFile}. Keep it: subscriptions depend on it.`);
+    // Loaded here because the other commands do not need it.
+    const { createNotifyService } = await import('../push/notify-service.ts');
     const app = createNotifyService({ ...settings, secret }, (line) => terminal.error(line.trim()));
     const url = await app.listen({ host, port }).catch(() => undefined);
     if (url === undefined) {
