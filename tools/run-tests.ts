@@ -4,8 +4,8 @@
 import { globSync } from 'node:fs';
 import t from 'tap';
 import { LONGEST_TESTS } from './longest-tests.ts';
+import { PARALLEL_FILES_MAX, runInSlots } from './test-slots.ts';
 
-const PARALLEL_FILES = 2;
 const LONG_TESTS = ['bench/', 'e2e/'];
 /** For a whole file. A slow file can extend it with `t.setTimeout`. */
 const FILE_TIMEOUT_MS = 120_000;
@@ -25,11 +25,11 @@ if (files.length === 0) {
 }
 
 t.setTimeout(0);
-t.jobs = PARALLEL_FILES;
+t.jobs = PARALLEL_FILES_MAX;
 // Do not print tap's report of this process. After a failure it still exits with code 1.
 t.register();
 t.resume();
-const failed = (await Promise.all(files.map(run))).filter((file) => file !== undefined);
+const failed = (await runInSlots(files, run)).filter((file) => file !== undefined);
 for (const file of failed) print(`FAIL  ${file}`);
 print(`${t.counts.pass} passed, ${Math.max(t.counts.fail, failed.length)} failed`);
 if (failed.length > 0) process.exitCode = 1;
