@@ -20,6 +20,8 @@ export const journey: Journey = {
     try {
       await test.step('somebody has an account and a pool', async () => {
         await ada.createAccount(await test.cluster.firstAdminLink());
+        // A new agent waits five seconds for a name that does not come.
+        await ada.rename('Ada');
         await ada.createPool(POOL);
       });
       await test.step('two agents are added by their codes', async () => {

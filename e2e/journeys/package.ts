@@ -87,8 +87,11 @@ async function useInstallation(
     const ben = await Person.arrive(test.browser, 'ben');
     await test.step('two people exchange a message and a file', async () => {
       await ada.createAccount(await cluster.firstAdminLink());
+      // A new agent waits five seconds for a name that does not come.
+      await ada.rename('Ada');
       await ada.createPool(POOL);
       await ben.joinAsNewcomer(await ada.invite());
+      await ben.rename('Ben');
       await ben.say('low water at six');
       await ada.reads('low water at six');
       const path = join(directory, 'shells.bin');

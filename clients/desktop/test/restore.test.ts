@@ -21,6 +21,7 @@ interface Status {
 t.test('clients return the changes that were made after the backup', async (t) => {
   const node = await TestNode.start(join(dir, 'server'));
   const ada = await TestPerson.create(join(dir, 'ada'), node.origin, await node.adminFragment());
+  await ada.rockpool.renameMe('Ada', 200);
   await ada.rockpool.createPool('Book club');
   const file = join(dir, 'backup');
   t.match(await node.command('backup', file), { code: 0 });

@@ -35,6 +35,7 @@ export class TestPerson {
       origin,
       keyring: undefined,
       passphrases: { ask: async () => 'a passphrase for tests' },
+      sealCost: { costLog2: 4 },
       onStoreFailed: (error) => {
         throw error;
       },
