@@ -31,6 +31,7 @@ const VARIANTS = [
 export const journey: Journey = {
   name: 'languages',
   summary: 'every screen in a long right-to-left pseudo-language: translated, fitting, mirrored',
+  browser: { hasBriefPages: true },
   runInBrowser: async (test) => {
     const gallery = await test.step('the gallery opens', () => Gallery.open());
     try {

@@ -145,6 +145,7 @@ export const journey: Journey = {
   name: 'screens',
   summary:
     'every screen in light, dark and 360 px: errors, WCAG 2.2 AA, keyboard, horizontal scrolling',
+  browser: { hasBriefPages: true },
   runInBrowser: async (test) => {
     const gallery = await test.step('the gallery opens', () => Gallery.open());
     try {

@@ -1,13 +1,23 @@
 // Checks a page with axe: the rules of WCAG 2.2 AA that can be checked automatically, and axe's best practices.
-import { AxeBuilder } from '@axe-core/playwright';
+import { readFileSync } from 'node:fs';
+import type Axe from 'axe-core';
 import type { Page } from 'playwright-core';
 
 const TAGS = ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa', 'best-practice'];
 
+const AXE_FILE = new URL(import.meta.resolve('axe-core/axe.min.js'));
+
+/** The web client has no frames, so only the page itself gets axe. */
 export async function accessibilityFaults(page: Page): Promise<string[]> {
-  // The default mode opens a second page for each check, which only pages with frames need.
-  const axe = new AxeBuilder({ page }).setLegacyMode().options({ resultTypes: ['violations'] });
-  const { violations } = await axe.withTags(TAGS).analyze();
+  if (!(await page.evaluate(() => 'axe' in window)))
+    await page.evaluate(readFileSync(AXE_FILE, 'utf8'));
+  return page.evaluate(findViolations, TAGS);
+}
+
+/** Runs in the page. Returns only the faults, because axe's whole result takes long to transfer. */
+async function findViolations(tags: string[]): Promise<string[]> {
+  const axe: typeof Axe = Reflect.get(window, 'axe');
+  const { violations } = await axe.run({ runOnly: tags, resultTypes: ['violations'] });
   return violations.flatMap(({ id, help, nodes }) =>
     nodes.map((node) => `${id}: ${help}: ${node.target.join(' ')}`),
   );

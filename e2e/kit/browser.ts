@@ -49,6 +49,8 @@ export interface BrowserOptions {
   readonly trustedKeys?: readonly string[];
   /** Whether pages see mDNS names instead of local addresses, and no loopback addresses. This is the default of Chromium. */
   readonly hidesLocalAddresses?: boolean;
+  /** Turns off the optimizing compilers, which cost more than they save if each page runs for only a second. */
+  readonly hasBriefPages?: boolean;
 }
 
 /** Starts a headless Chromium. The caller closes it. */
@@ -84,6 +86,7 @@ async function headlessOptions(options: BrowserOptions) {
     executablePath,
     args: [
       ...['--headless=new', '--disable-gpu', ...FLAGS, ...trust],
+      ...(options.hasBriefPages ? ['--js-flags=--max-opt=1'] : []),
       // No test hears the machine's own microphone.
       '--use-fake-device-for-media-stream',
       ...(hidesLocalAddresses ? [disabled(DISABLED_FEATURES)] : SHOWN_ADDRESSES),
@@ -149,6 +152,11 @@ const DISABLED_FEATURES = [
   'OptimizationHints',
   'PaintHolding',
   'PreconnectToSearch',
+  // These load pages of the browser's own controls for each context, which no test sees.
+  'PreloadTopChromeWebUI',
+  'WebUIOmniboxAimPopup',
+  'WebUIOmniboxFullPopup',
+  'WebUIOmniboxPopup',
 ];
 
 const FLAGS = [

@@ -40,13 +40,16 @@ export class BuiltPage {
         outDir: directory,
         emptyOutDir: false,
         minify,
+        sourcemap: false,
+        reportCompressedSize: false,
         rolldownOptions: { input: join(WEB_CLIENT, path) },
       },
     });
     const server = await preview({
       ...shared,
       build: { outDir: directory },
-      preview: { host: '127.0.0.1', port: 0 },
+      // The browser then keeps the scripts and their compiled code from one load to the next.
+      preview: { host: '127.0.0.1', port: 0, headers: { 'Cache-Control': 'max-age=3600' } },
     });
     const bound = server.httpServer.address();
     if (typeof bound !== 'object' || bound === null)

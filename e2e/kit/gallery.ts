@@ -40,6 +40,7 @@ export class Gallery {
       reducedMotion: 'reduce',
     });
     context.setDefaultTimeout(ACTION_TIMEOUT_MS);
+    await context.addInitScript(turnOffReactProfiling);
     return new GalleryVisit(await context.newPage(), this.#address);
   }
 
@@ -97,6 +98,7 @@ export class GalleryVisit {
 
   /** Checks the current screen. Also returns the browser's errors since the last call. */
   async faults(): Promise<string[]> {
+    await this.settle();
     return [...(await this.quickFaults()), ...(await accessibilityFaults(this.page))];
   }
 
@@ -146,4 +148,9 @@ async function changesWithinTwoFrames(): Promise<boolean> {
   const before = document.body.innerHTML;
   for (let frame = 0; frame < 2; frame += 1) await new Promise(requestAnimationFrame);
   return document.body.innerHTML !== before;
+}
+
+/** Runs in the page. With these functions, React's development build records each element and render for developer tools. */
+function turnOffReactProfiling(): void {
+  for (const name of ['createTask', 'timeStamp']) Reflect.deleteProperty(console, name);
 }

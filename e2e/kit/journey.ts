@@ -4,7 +4,7 @@ import { mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser, BrowserContextOptions } from 'playwright-core';
-import { openBrowser } from './browser.ts';
+import { type BrowserOptions, openBrowser } from './browser.ts';
 import type { Places } from './canary.ts';
 import { type ClusterOptions, RunningCluster } from './cluster.ts';
 import { Deployment } from './deployment.ts';
@@ -44,6 +44,7 @@ interface StandaloneJourney extends Named {
 
 /** Uses a browser without servers. */
 interface ScreenJourney extends Named {
+  readonly browser?: BrowserOptions;
   runInBrowser(test: BrowserTest): Promise<void>;
 }
 
@@ -175,9 +176,9 @@ export async function runJourney(
   report(`${journey.name}: ${journey.summary}`);
   try {
     if ('runInBrowser' in journey) {
-      await withBrowser({ trustedKeys: [] }, (browser) =>
-        journey.runInBrowser(new BrowserTest(browser, options, report)),
-      );
+      const browser = await openBrowser(journey.browser);
+      const test = new BrowserTest(browser, options, report);
+      await journey.runInBrowser(test).finally(() => browser.close());
     } else if ('runStandalone' in journey) {
       await journey.runStandalone(options, report);
     } else if ('runOnDeployment' in journey) {

@@ -15,7 +15,7 @@ const APPEARANCE = {
 } as const;
 
 const gallery = await Gallery.open();
-const browser = await openBrowser();
+const browser = await openBrowser({ hasBriefPages: true });
 const directory = await mkdtemp(join(tmpdir(), 'rockpool-composer-'));
 t.teardown(async () => {
   await browser.close();

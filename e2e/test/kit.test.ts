@@ -4,6 +4,7 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Browser, Page } from 'playwright-core';
 import t from 'tap';
+import { accessibilityFaults } from '../kit/accessibility.ts';
 import { VirtualAuthenticator } from '../kit/authenticator.ts';
 import { installedBrowsers, openBrowser, preferredBrowser } from '../kit/browser.ts';
 
@@ -39,6 +40,17 @@ for (const installed of browsers) {
       const offer = await left.evaluate(makeOffer);
       const answer = await right.evaluate(answerOffer, offer);
       t.equal(await left.evaluate(exchange, answer), 'echo: ahoy');
+    });
+
+    t.test('runs axe, which finds faults of WCAG and of best practice each time', async (t) => {
+      for (const id of ['first', 'second']) {
+        await right.evaluate((id) => {
+          document.body.innerHTML = `<button id="${id}"></button>`;
+        }, id);
+        const faults = (await accessibilityFaults(right)).join('\n');
+        t.match(faults, new RegExp(`^button-name: .*#${id}$`, 'm'));
+        t.match(faults, /^page-has-heading-one: /m);
+      }
     });
 
     t.test('keeps a file in its origin private file system', async (t) => {
