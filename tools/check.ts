@@ -27,7 +27,7 @@ const checks: Check[] = [
   { name: 'unused code (knip)', run: () => tool('knip', ['--no-progress']) },
   ...typeScriptProjects(repository).map(({ path }) => ({
     name: `types (${path})`,
-    run: () => tool('tsc', ['--project', path, '--pretty', 'false', ...incrementalOptions(path)]),
+    run: () => checkTypes(path),
   })),
   ...allRules(ERROR_TABLES, LIMIT_TABLE).map((rule) => ({
     name: rule.name,
@@ -68,16 +68,26 @@ async function runAll(all: readonly Check[]): Promise<{ name: string; output: st
   return failed;
 }
 
+/**
+ * The projects run in parallel already. Several threads in one would check the same files again. With one thread and fewer
+ * collections of garbage, the type checker needs half the processor time.
+ */
+function checkTypes(path: string): Promise<Outcome> {
+  const args = ['--project', path, '--pretty', 'false', '--singleThreaded'];
+  return tool('tsc', [...args, ...incrementalOptions(path)], { GOGC: '400' });
+}
+
 /** The type checker caches its results in node_modules, so that the next run only checks changed files. */
 function incrementalOptions(path: string): string[] {
   const file = join('node_modules', '.cache', 'types', `${path.replaceAll('/', '-')}.tsbuildinfo`);
   return ['--incremental', '--tsBuildInfoFile', file];
 }
 
-function tool(name: string, args: readonly string[]): Promise<Outcome> {
+function tool(name: string, args: readonly string[], env = {}): Promise<Outcome> {
   return new Promise((resolve) => {
     const child = spawn(join(ROOT, 'node_modules', '.bin', name), args, {
       cwd: ROOT,
+      env: { ...process.env, ...env },
       stdio: ['ignore', 'pipe', 'pipe'],
     });
     let output = '';
