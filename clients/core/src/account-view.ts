@@ -19,6 +19,8 @@ export interface Me extends PersonView {
   readonly cannotConnect?: string;
   /** This device will be signed out soon, because it could not renew its keys. */
   readonly signInWarning?: string;
+  /** A copy of this agent runs with the same keys. */
+  readonly copyWarning?: string;
   /** Devices of this account: this one first, then the newest. */
   readonly devices: readonly OwnDeviceView[];
   readonly passkeys: readonly PasskeyView[];

@@ -8,9 +8,12 @@ import { type ConnectionReport, connectionReport } from './doctor/connection-rep
 import type { MeasuredPeer } from './doctor/peer-findings.ts';
 import type { RelayFacts } from './doctor/relay-finding.ts';
 import { measureLosses, measurePaths } from './mesh/measure-connections.ts';
+import type { OwnDevices } from './own/own-devices.ts';
 import type { Id } from './view.ts';
 
-export async function checkConnection(core: Core): Promise<ConnectionReport> {
+export async function checkConnection(
+  core: Core & { readonly own: OwnDevices | undefined },
+): Promise<ConnectionReport> {
   const { clock, network } = core.platform;
   const losses = await measureLosses(core.mesh.connections());
   const startedMs = clock.nowMs();
@@ -35,6 +38,7 @@ export async function checkConnection(core: Core): Promise<ConnectionReport> {
     isOtherCluster,
     isSuspended,
     clockAheadMs,
+    copyWarning: core.own?.copies.warning,
     relay,
   });
 }

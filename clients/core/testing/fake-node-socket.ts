@@ -378,7 +378,8 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
     const { user, device } = this;
     if (user === undefined || device === undefined) return refusal('AUTH_REQUIRED');
     if (!this.#cluster.isMember(frame.pool, user)) return refusal('SIGNAL_NOT_MEMBER');
-    for (const other of this.#cluster.sockets) {
+    // [HUB-8] The newest socket gets it.
+    for (const other of [...this.#cluster.sockets].reverse()) {
       if (!other.watched.some((pool) => equalRefs(pool, frame.pool))) continue;
       if (other.device === undefined || !equalBytes(other.device, frame.to)) continue;
       other.push({ type: 'signal', pool: frame.pool, user, from: device, body: frame.body });

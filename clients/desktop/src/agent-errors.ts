@@ -249,8 +249,8 @@ export const AGENT_ERRORS = {
     'In a clone, run `npm run build`. Otherwise install Rockpool again.',
   ),
   WINDOW_SIGNED_OUT: entry(
-    'This computer is no longer signed in: its sign-in has expired, or it was removed from the account.',
-    'Run `rockpool agent` in a terminal and add it to your account again. Then run `rockpool open` again.',
+    'This computer is no longer signed in, because its sign-in has expired.',
+    'Run `rockpool agent` in a terminal and add it to your account again; its messages and files stay. Then run `rockpool open` again.',
   ),
   WINDOW_NO_AGENT: entry(
     'The agent did not start.',

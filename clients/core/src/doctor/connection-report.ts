@@ -30,6 +30,7 @@ export interface Measured {
   /** Another cluster answers at this address, which does not know this device. */
   readonly isOtherCluster?: boolean | undefined;
   readonly isSuspended?: boolean | undefined;
+  readonly copyWarning?: string | undefined;
   /** Set if this device's clock is wrong. */
   readonly clockAheadMs?: number | undefined;
   /** Omitted if this platform cannot test a relay. */
@@ -63,7 +64,7 @@ function troubleBeforeAll(measured: Measured): string | undefined {
   }
   return measured.isSuspended
     ? 'Your account is suspended. Open connections go on; ask whoever runs the servers.'
-    : undefined;
+    : measured.copyWarning;
 }
 
 function conclusion(

@@ -77,6 +77,7 @@ function meView({ core, own }: ViewInput): Me | undefined {
   const { warning: signInWarning } = core.expiry;
   const { picture } = core.names;
   const firstSync = own?.firstSync.check();
+  const copyWarning = own?.copies.warning;
   const quietHours = own?.quietHours;
   return {
     userId,
@@ -92,6 +93,7 @@ function meView({ core, own }: ViewInput): Me | undefined {
     hidesAddress,
     ...(cannotConnect === undefined ? {} : { cannotConnect }),
     ...(signInWarning === undefined ? {} : { signInWarning }),
+    ...(copyWarning && { copyWarning }),
     devices: accountDevices(core, (device) => own?.lastSeenMs(device)),
     passkeys: accountPasskeys(core),
     ...accountPaperKey(core),

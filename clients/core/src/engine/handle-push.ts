@@ -29,7 +29,9 @@ export function handlePush(
     const { pool, up, down } = frame;
     if (isOpen(pool)) mesh.onOnlineChanged(pool, up.map(toOnlineDevice), down);
   } else if (frame.type === 'signal') {
-    if (isOpen(frame.pool)) mesh.onSignal(frame);
+    const self = core.account()?.device;
+    if (self !== undefined && equalBytes(frame.from, self)) core.own?.copies.onSignal(frame.body);
+    else if (isOpen(frame.pool)) mesh.onSignal(frame);
     else if (equalRefs(frame.pool, VISIT_POOL))
       core.own?.files.links.onSignal(frame.from, frame.body);
   } else if (frame.type === 'changed') {

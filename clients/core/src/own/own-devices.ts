@@ -23,6 +23,7 @@ import { SharedValues } from '../sharing/shared-values.ts';
 import { ValueSync } from '../sharing/value-sync.ts';
 import type { Account } from '../store/account.ts';
 import { ConnectedPools } from './connected-pools.ts';
+import { CopyWatch } from './copy-watch.ts';
 import { FirstSyncState } from './first-sync.ts';
 import { saveDraft } from './own-actions.ts';
 import { OwnFiles } from './own-files.ts';
@@ -40,6 +41,7 @@ export class OwnDevices {
   readonly values: SharedValues;
   readonly pools: ConnectedPools;
   readonly firstSync: FirstSyncState;
+  readonly copies: CopyWatch;
   readonly push: OwnPush;
   readonly search: Search;
   readonly files: OwnFiles;
@@ -63,6 +65,7 @@ export class OwnDevices {
       nowMs: () => session.nowMs(),
       onChanged: (section, keys, from) => this.#onValuesChanged(section, keys, from),
     });
+    this.copies = new CopyWatch(core, account);
     this.push = new OwnPush(core);
     this.search = new Search(core);
     this.files = new OwnFiles(core, this.values, account.user);
@@ -93,6 +96,7 @@ export class OwnDevices {
   /** Resolves once no push is under way. */
   stop(): Promise<unknown> {
     this.#cancelSeen?.();
+    this.copies.stop();
     this.pools.stop();
     this.search.stop();
     this.files.stop();
@@ -160,6 +164,7 @@ export class OwnDevices {
     if (account === undefined || !session.online) return;
     this.#markSeen(toHex(account.device));
     this.#cancelSeen = platform.clock.after(LAST_SEEN_INTERVAL_MS, () => this.onOnline());
+    this.copies.start();
     this.pools.update();
     this.push.updateSoon();
   }

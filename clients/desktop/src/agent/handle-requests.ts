@@ -8,6 +8,7 @@ import type { TransferLimits } from '../limits/transfer-limits.ts';
 import type { OwnReceiver } from '../nearby/own-receiver.ts';
 import type { SharedFolders } from '../shared-folders/shared-folders.ts';
 import type { WindowRequests } from '../window/window-requests.ts';
+import { agentStatus } from './agent-status.ts';
 import { Archives, isArchiveRequest } from './archives.ts';
 import { answerAboutBroadcast, isBroadcastRequest } from './broadcast-requests.ts';
 import { answerChange, unwrap } from './change-requests.ts';
@@ -67,6 +68,8 @@ async function answer(
   switch (request.op) {
     case 'pools':
       return poolSummaries(view);
+    case 'status':
+      return agentStatus(context, caller.gone);
     case 'limits':
       if (Object.keys(request.changes).length > 0)
         await context.transferLimits.change(request.changes);

@@ -15,6 +15,7 @@ import { openCommand } from './open-command.ts';
 import { poolsCommand } from './pools-command.ts';
 import { relayingCommand } from './relaying-command.ts';
 import { sayCommand } from './say-command.ts';
+import { statusCommand } from './status-command.ts';
 import { transferCommands } from './transfer-commands.ts';
 
 export const deviceCommands: CommandGroup = {
@@ -37,6 +38,7 @@ export const deviceCommands: CommandGroup = {
     exportCommand,
     importCommand,
     relayingCommand,
+    statusCommand,
     doctorCommand,
   ],
 };

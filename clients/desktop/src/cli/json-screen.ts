@@ -25,6 +25,7 @@ export class JsonScreen implements AgentScreen {
   readonly #terminal: CommandContext['terminal'];
   readonly #input: InputLines;
   #lastStatus = '';
+  #copyWarning: string | undefined;
   #isAlwaysOn = false;
   /** The bytes in the last progress event, by entry. */
   readonly #reportedBytes = new Map<string, number>();
@@ -116,6 +117,11 @@ export class JsonScreen implements AgentScreen {
   status(view: ClientView): void {
     const { server, me } = view;
     for (const pool of allPools(view)) this.#progress(pool);
+    const copyWarning = me?.copyWarning;
+    // For the log of an agent in the background, whose standard output is not kept.
+    if (copyWarning !== undefined && this.#copyWarning === undefined)
+      this.#terminal.error(copyWarning);
+    this.#copyWarning = copyWarning;
     const status = {
       event: 'status',
       server: server.status,
@@ -123,6 +129,7 @@ export class JsonScreen implements AgentScreen {
       ...(me === undefined ? {} : { hidesAddress: me.hidesAddress }),
       ...(me?.cannotConnect === undefined ? {} : { cannotConnect: me.cannotConnect }),
       ...(me?.signInWarning === undefined ? {} : { signInWarning: me.signInWarning }),
+      ...(copyWarning === undefined ? {} : { copyWarning }),
       ...(me?.firstSync === undefined
         ? {}
         : { waitsFor: { devices: me.firstSync.deviceIds, pools: me.firstSync.poolIds } }),

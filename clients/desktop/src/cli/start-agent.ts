@@ -1,6 +1,6 @@
 // Starts an agent in the background, unless one runs.
 
-import { spawn } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
 import { open, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
@@ -16,6 +16,8 @@ const STARTS_MAX = 10;
 const POLL_MS = 50;
 /** The keyring may ask the person to unlock it. */
 const POLLS_MAX = 2_400;
+/** An agent ends itself if stopping takes 15 seconds. */
+const END_POLLS_MAX = 400;
 
 type Context = Pick<CommandContext, 'env' | 'terminal'>;
 
@@ -60,28 +62,43 @@ async function start(
   agent.stdin?.on('error', () => {}).end(passphrase);
   await log.close();
   for (let polls = 0; polls < POLLS_MAX && !signal.aborted; polls++) {
-    if (await isRunning(directory)) return whyUnusable(directory, () => agent.kill());
-    if (agent.exitCode !== null || agent.signalCode !== null) {
-      return lastCode(await readFile(logPath, 'utf8'));
+    if (await isRunning(directory)) {
+      const refusal = await whyUnusable(directory);
+      if (refusal === undefined) return undefined;
+      // An agent whose sign-in has expired would wait to be linked, with a code that nobody sees.
+      if (refusal === 'AGENT_NOT_LINKED') agent.kill();
+      // The person's next command needs the directory, and the log has the reason only then.
+      await endOf(agent, signal);
+      if (refusal === 'AGENT_NOT_LINKED') return 'WINDOW_SIGNED_OUT';
+      if (!hasEnded(agent)) break;
     }
+    if (hasEnded(agent)) return lastCode(await readFile(logPath, 'utf8'));
     await setTimeout(POLL_MS);
   }
   agent.kill();
   return 'WINDOW_NO_AGENT';
 }
 
-/** An agent whose sign-in has ended would wait to be linked, with a code that nobody sees. */
-async function whyUnusable(directory: string, stop: () => void) {
-  const agent = await AgentConnection.open(directory);
+async function whyUnusable(directory: string): Promise<string | undefined> {
+  let agent: AgentConnection | undefined;
   try {
-    await agent.request({ op: 'account' });
+    agent = await AgentConnection.open(directory);
+    await agent.request({ op: 'status' });
     return undefined;
   } catch (error) {
-    stop();
-    const isSignedOut = failureOf(error)?.code === 'AGENT_NOT_LINKED';
-    return isSignedOut ? 'WINDOW_SIGNED_OUT' : 'WINDOW_NO_AGENT';
+    return failureOf(error)?.code ?? 'AGENT_FAILED';
   } finally {
-    agent.close();
+    agent?.close();
+  }
+}
+
+function hasEnded({ exitCode, signalCode }: ChildProcess): boolean {
+  return exitCode !== null || signalCode !== null;
+}
+
+async function endOf(agent: ChildProcess, signal: AbortSignal): Promise<void> {
+  for (let polls = 0; polls < END_POLLS_MAX && !hasEnded(agent) && !signal.aborted; polls++) {
+    await setTimeout(POLL_MS);
   }
 }
 

@@ -43,6 +43,7 @@ export class TextScreen implements AgentScreen {
   #connection = '';
   #trouble: string | undefined;
   #warning: string | undefined;
+  #copyWarning: string | undefined;
   /** While this device is being linked, the last line shows the countdown instead of the status. */
   #linking = false;
   #hasAskedForDigits = false;
@@ -203,6 +204,10 @@ export class TextScreen implements AgentScreen {
     const warning = view.me?.signInWarning;
     if (warning !== undefined && warning !== this.#warning) this.#line.printMessage(warning);
     this.#warning = warning;
+    const copyWarning = view.me?.copyWarning;
+    if (copyWarning !== this.#copyWarning)
+      this.#line.printMessage(copyWarning ?? 'The copy of this device is no longer online.');
+    this.#copyWarning = copyWarning;
     const awaited = firstSyncInWords(view);
     if (awaited !== undefined && awaited !== this.#awaited)
       this.#line.printMessage(plainLine(awaited));

@@ -91,6 +91,14 @@ export interface PoolMembers {
   readonly invites: readonly OpenInviteView[];
 }
 
+export interface AgentStatus {
+  readonly server: 'connecting' | 'online' | 'offline';
+  readonly node?: string;
+  readonly pools: number;
+  /** What a person must act on, each with its remedy. */
+  readonly warnings: readonly string[];
+}
+
 export interface AccountSummary {
   readonly devices: readonly {
     readonly id: string;
@@ -237,6 +245,7 @@ export type Request =
   | { readonly op: 'pools' }
   /** Tests the network and the connections. */
   | { readonly op: 'check' }
+  | { readonly op: 'status' }
   | { readonly op: 'pool'; readonly choice: string }
   /** Waits until a recipient's device, or this one of the person, has all of each file, or an original is lost. */
   | {

@@ -185,6 +185,7 @@ const REQUESTS: Readonly<
   importFiles: { files: arrayOf(isArchivedFile, IMPORTED_PATHS_MAX) },
   import: {},
   account: {},
+  status: {},
   renameDevice: { name: textUpTo(FULL_NAME_BYTES_MAX) },
   accountChange: { change: oneOf('device', 'passkeys'), 'device?': id },
   broken: {},

@@ -3,6 +3,7 @@ import { isAgentWindow } from '../adapters/agent-window.ts';
 import { UpdateBar } from '../features/install/update-bar.tsx';
 import { Notifier } from '../features/notifications/notifier.tsx';
 import { FirstSyncNote } from '../features/own-pool/first-sync-note.tsx';
+import { fromEngine } from '../language/language.ts';
 import { useServices, useView } from '../services.ts';
 import { useVisibleArea } from '../ui/use-visible-area.ts';
 import { BorrowedBar } from './borrowed-bar.tsx';
@@ -38,6 +39,11 @@ export function SignedIn() {
       {server.movedTo !== undefined && <MovedBar origin={server.movedTo} />}
       {server.isOtherCluster && <StartAnewBar reason="otherCluster" />}
       {server.isSuspended && me !== undefined && <SuspendedBar accountId={me.accountId} />}
+      {me?.copyWarning !== undefined && (
+        <div className="device-note" role="status">
+          <p>{fromEngine(me.copyWarning)}</p>
+        </div>
+      )}
       {server.isDeviceUnknown && <StartAnewBar reason="unknownDevice" />}
       {!isBorrowed && !isAgentWindow && <UpdateBar />}
       <FirstSyncNote />
