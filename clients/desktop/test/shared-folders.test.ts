@@ -99,9 +99,9 @@ t.test(
     a.write('in/one', 'new');
     await network.agree();
     const { bin, stop } = b.folder.parts;
-    await bin.prune(7, 60_000, stop);
+    await bin.prune(5_000, 60_000, stop);
     t.equal((await binOf(b)).length, 3, 'what has just come stays');
-    await bin.prune(7, 0, stop);
+    await bin.prune(5_000, 0, stop);
     t.strictSame(await binOf(b), ['in/one']);
   },
 );

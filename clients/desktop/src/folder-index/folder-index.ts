@@ -81,7 +81,9 @@ export class FolderIndex {
     for (const change of changes) {
       const before = this.#versions.get(change.path) ?? [];
       if (before.some((it) => replaces(it, change))) continue;
-      const after = [{ ...change, batch }];
+      // An object that is built by spreading takes half as much again.
+      const { path, vector, kind, size, data, isExecutable, modifiedMs } = change;
+      const after = [{ path, vector, kind, size, data, isExecutable, modifiedMs, batch }];
       use(batch, 1);
       for (const version of before) {
         if (replaces(change, version)) use(version.batch, -1);

@@ -3,7 +3,7 @@
 import { readdirSync, rmSync } from 'node:fs';
 import { FOLDER_OWN_NAME } from '@rockpool/protocol/live';
 import { childOf, isWithin, parentOf } from '../folder-index/paths.ts';
-import { BIN_DAYS } from './limits.ts';
+import { BIN_DAYS, BINNED_BYTES_MIN } from './limits.ts';
 import { pace } from './pace.ts';
 import type { Tree } from './tree.ts';
 
@@ -19,6 +19,10 @@ export interface BinnedFile {
 
 export function binPathOf({ path, version }: Pick<BinnedFile, 'path' | 'version'>): string {
   return `${BIN_PATH}/${version}/${path}`;
+}
+
+function countedBytes({ size }: BinnedFile): number {
+  return Math.max(size, BINNED_BYTES_MIN);
 }
 
 export class Bin {
@@ -76,7 +80,7 @@ export class Bin {
   async prune(limitBytes: number, keptMs: number, stop: AbortSignal): Promise<void> {
     if (this.#files === undefined) await this.list('', stop);
     const files = this.#files ?? [];
-    let bytes = files.reduce((sum, { size }) => sum + size, 0);
+    let bytes = files.reduce((sum, file) => sum + countedBytes(file), 0);
     let count = 0;
     for (const file of files) {
       const ageMs = Math.abs(Date.now() - file.version);
@@ -85,7 +89,7 @@ export class Bin {
       const isLast = files[++count]?.version !== file.version;
       const path = binPathOf(isLast ? { ...file, path: '' } : file);
       rmSync(this.#tree.at(path), { recursive: true, force: true });
-      bytes -= file.size;
+      bytes -= countedBytes(file);
     }
     const gone = new Set(files.splice(0, count).map(binPathOf));
     for (const [data, file] of count > 0 ? this.#byData : []) {

@@ -38,19 +38,29 @@ export function readBlock(file: number, size: number, block: number): Buffer {
   return scratch.subarray(0, readSync(file, scratch, 0, length, block * blockBytesOf(size)));
 }
 
-/** `hashes` are those of the blocks in hex, if there are several. */
-export async function hashFile(
-  file: number,
-  size: number,
-  stop: AbortSignal,
-): Promise<{ readonly data: string; readonly hashes?: string }> {
+export interface Hashed {
+  readonly data: string;
+  /** Of the blocks, in hex, if there are several. */
+  readonly hashes?: string;
+}
+
+export async function hashFile(file: number, size: number, stop: AbortSignal): Promise<Hashed> {
   const all = [];
   for (let block = 0; block < blockCountOf(size); block++) {
     await pace(stop);
-    const content = readBlock(file, size, block);
-    if (content.length < lengthOf(size, block)) throw new Problem('changing');
-    all.push(sha256(content));
+    all.push(hashBlock(file, size, block));
   }
+  return hashedOf(all);
+}
+
+export function hashBlock(file: number, size: number, block: number): string {
+  const content = readBlock(file, size, block);
+  if (content.length < lengthOf(size, block)) throw new Problem('changing');
+  return sha256(content);
+}
+
+/** From the hashes of all blocks. */
+export function hashedOf(all: readonly string[]): Hashed {
   const hashes = all.join('');
   return all.length === 1 ? { data: hashes } : { data: sha256(Buffer.from(hashes, 'hex')), hashes };
 }

@@ -1,4 +1,5 @@
-// Runs one shared folder. All its work on the disk happens in turns, one after another: scan, follow the index, store.
+// Runs one shared folder. It works in turns, one after another: scan, follow the index, store. Only downloads and the
+// reading of large files go on beside them.
 
 import { setImmediate } from 'node:timers/promises';
 import type { StorePort } from '@rockpool/client-core';
@@ -13,6 +14,7 @@ import { type Held, inBatches, type Ledger } from './ledger.ts';
 import { RESCAN_MS, RETRIED_PATHS, type Timing, UNWATCHED_RESCAN_MS } from './limits.ts';
 import { Problem, reasonOf } from './problem.ts';
 import { Puller } from './puller.ts';
+import { releaseMemoryAtRest } from './release-memory.ts';
 import { Scanner } from './scanner.ts';
 import type { Tree } from './tree.ts';
 
@@ -139,7 +141,7 @@ export class Folder {
     this.#stop.abort();
     clearTimeout(this.#alarm?.timer);
     await this.#turns;
-    await this.puller.settled();
+    await Promise.all([this.puller.settled(), this.scanner.large.settled()]);
     this.scanner.watcher.close();
   }
 
@@ -179,6 +181,7 @@ export class Folder {
       this.#repeatWhatIsDue();
       await this.#work();
       this.failure = undefined;
+      releaseMemoryAtRest();
     } catch (error) {
       this.failure = reasonOf(error);
       this.#wake(timing.markerMs);
@@ -196,7 +199,7 @@ export class Folder {
   }
 
   #endStart(): void {
-    if (!this.isStarting || this.#pool === undefined) return;
+    if (!this.isStarting || this.#pool === undefined || this.scanner.large.isBusy) return;
     this.isStarting = false;
     this.#pool.onStored(this);
   }

@@ -9,11 +9,13 @@ import {
   type FolderChange,
   readFolderBatch,
   readFolderChanges,
+  type VersionVector,
 } from '@rockpool/protocol/live';
 import type { Known } from '../folder-index/decide.ts';
 import { FolderIndex } from '../folder-index/folder-index.ts';
 import { parentOf } from '../folder-index/paths.ts';
 import { sha256 } from './blocks.ts';
+import { SHARED_VECTORS_MAX } from './limits.ts';
 
 export interface Held extends Known {
   readonly stamp: string;
@@ -34,7 +36,9 @@ export class Ledger {
   readonly #prefix: string;
   readonly #held = new Map<string, Held>();
   readonly #children = new Map<string, Set<string>>();
-  readonly #byData = new Map<string, Set<string>>();
+  /** Most content is at one path, and a set takes 170 bytes. */
+  readonly #byData = new Map<string, string | Set<string>>();
+  readonly #vectors = new Map<string, VersionVector>();
   /** By id, with rising `seq`. */
   readonly #batches = new Map<string, { readonly bytes: Bytes; readonly seq: number }>();
   readonly #unwritten = new Map<string, Bytes | undefined>();
@@ -53,9 +57,12 @@ export class Ledger {
       if (!changes.ok) throw new Error(`a stored batch cannot be read: ${changes.detail}`);
       ledger.addBatch(bytes, changes.value);
     }
-    for (const [, bytes] of await store.list(`${ledger.#prefix}h/`)) {
-      const [path, held] = JSON.parse(Buffer.from(bytes).toString()) as [string, Held];
-      ledger.#remember(path, held);
+    // In parts, because the system does not get back all the memory that the rows take at one time.
+    for (const digit of '0123456789abcdef') {
+      for (const [, bytes] of await store.list(`${ledger.#prefix}h/${digit}`)) {
+        const [path, held] = JSON.parse(Buffer.from(bytes).toString()) as [string, Held];
+        ledger.#remember(path, held);
+      }
     }
     ledger.#unwritten.clear();
     ledger.#storedSeq = lastSeq;
@@ -81,7 +88,8 @@ export class Ledger {
 
   /** The paths of the files with this hash. */
   pathsOf(data: string): Iterable<string> {
-    return this.#byData.get(data) ?? [];
+    const paths = this.#byData.get(data) ?? [];
+    return typeof paths === 'string' ? [paths] : paths;
   }
 
   hold(path: string, held: Held | undefined): void {
@@ -101,7 +109,10 @@ export class Ledger {
     if (this.#batches.has(id)) return;
     this.#batches.set(id, { bytes, seq: ++lastSeq });
     this.#unwritten.set(`b/${id}`, bytes);
-    const { touched, unused } = this.index.add(id, changes);
+    const { touched, unused } = this.index.add(
+      id,
+      changes.map((change) => ({ ...change, vector: this.#shared(change.vector) })),
+    );
     for (const path of touched) this.touched.add(path);
     for (const old of unused) {
       this.#batches.delete(old);
@@ -138,14 +149,48 @@ export class Ledger {
     await this.#store.write([also, ...keys].map((key) => [key, undefined]));
   }
 
-  #remember(path: string, held: Held | undefined): void {
+  /** Uses the texts of the index where they are equal, so that memory has each only once. */
+  #remember(givenPath: string, given: Held | undefined): void {
+    const [version] = this.index.versions(givenPath);
+    const path = version?.path ?? givenPath;
+    const held = given && {
+      kind: given.kind,
+      size: given.size,
+      data: version?.data === given.data ? version.data : given.data,
+      isExecutable: given.isExecutable,
+      modifiedMs: given.modifiedMs,
+      vector: this.#shared(given.vector),
+      isUnshared: given.isUnshared === true,
+      stamp: given.stamp,
+      hasExecuteBit: given.hasExecuteBit,
+      hashes: given.hashes,
+    };
     const before = this.#held.get(path);
-    if (before?.kind === 'file') setMember(this.#byData, before.data, path, false);
-    if (held?.kind === 'file') setMember(this.#byData, held.data, path, true);
+    if (before?.kind === 'file') this.#setPathOf(before.data, path, false);
+    if (held?.kind === 'file') this.#setPathOf(held.data, path, true);
     setMember(this.#children, parentOf(path), path, held !== undefined);
     if (held === undefined) this.#held.delete(path);
     else this.#held.set(path, held);
     this.touched.add(path);
+  }
+
+  #setPathOf(data: string, path: string, isIn: boolean): void {
+    const paths = this.#byData.get(data);
+    if (typeof paths === 'object') {
+      if (isIn) paths.add(path);
+      else if (paths.delete(path) && paths.size === 0) this.#byData.delete(data);
+    } else if (isIn) this.#byData.set(data, paths === undefined ? path : new Set([paths, path]));
+    else this.#byData.delete(data);
+  }
+
+  /** Most files have one of a few vectors, and a decoded one takes 400 bytes. */
+  #shared(vector: VersionVector): VersionVector {
+    const key = vector.join();
+    const known = this.#vectors.get(key);
+    if (known !== undefined) return known;
+    if (this.#vectors.size >= SHARED_VECTORS_MAX) this.#vectors.clear();
+    this.#vectors.set(key, vector);
+    return vector;
   }
 }
 

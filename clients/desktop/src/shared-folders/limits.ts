@@ -34,12 +34,18 @@ export const EVENTS_IN_A_ROW_MAX = 8_000;
 export const TURN_MS = 15;
 /** A scan tells what it has found after it has read this much, so that transfers begin early. */
 export const UNTOLD_BYTES_MAX = 32 * 2 ** 20;
+/** A file of this size is read between the turns of its folder, so that other changes pass it. */
+export const LARGE_FILE_BYTES = 32 * 2 ** 20;
+/** Versions with equal vectors share one. So many different ones are remembered for that. */
+export const SHARED_VECTORS_MAX = 1_024;
 /** Further batches of other devices are refused. */
 export const VERSIONS_MAX = 2_000_000;
 export const IGNORE_FILE_BYTES_MAX = 256 * 1024;
 export const WANTED_PATHS_MAX = 1_000;
 
 export const BIN_BYTES = 10 ** 9;
+/** A file in the bin counts as at least one block of a disk, so that the limit also bounds their number. */
+export const BINNED_BYTES_MIN = 4_096;
 export const BIN_DAYS = 30;
 export const CONFLICT_NAMES_MAX = 100;
 /** Downloads leave this much of the disk free. */
@@ -48,7 +54,7 @@ export const FREE_BYTES_MIN = 64 * 2 ** 20;
 /** Files that a folder fetches at a time, and blocks of one file. */
 export const DOWNLOADS_MAX = 128;
 export const BLOCKS_AT_ONCE_MAX = 16;
-/** What one device is asked for at a time. */
+/** What one device is asked for at a time. The bytes count for the beginnings of files, and again for their further blocks. */
 export const OPEN_BYTES_MAX = 8 * 2 ** 20;
 export const OPEN_REQUESTS_MAX = 256;
 /** Requests of one device that wait for their answer. Further ones are dropped. */

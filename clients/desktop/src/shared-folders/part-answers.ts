@@ -1,5 +1,5 @@
-// Answers the requests of one device: batches first, then content in its order. All of it leaves through `send`. Small parts
-// share a frame.
+// Answers the requests of one device: batches first, then the beginnings of files, so that small files pass large ones,
+// then further blocks. All of it leaves through `send`. Small parts share a frame.
 
 import type { ProgramTopicHost, TransferLimitPort } from '@rockpool/client-core';
 import { BLOCK_FRAME_PAYLOAD_BYTES, type Bytes } from '@rockpool/protocol';
@@ -36,7 +36,8 @@ frame.set(FOLDER_PIECES_MARK);
 export class PartAnswers {
   readonly #host: AnswersHost;
   readonly #batches: Asked[] = [];
-  readonly #contents: Asked[] = [];
+  readonly #beginnings: Asked[] = [];
+  readonly #further: Asked[] = [];
   /** What the limit of the bandwidth has interrupted. */
   #held: Answer | undefined;
   #filled = FOLDER_PIECES_MARK.length;
@@ -47,16 +48,18 @@ export class PartAnswers {
   }
 
   add(parts: readonly Asked[]): void {
-    const room = WAITING_REQUESTS_MAX - this.#batches.length - this.#contents.length;
-    for (const asked of parts.slice(0, room)) {
-      (asked[3] === FOLDER_PART.batch ? this.#batches : this.#contents).push(asked);
+    const waiting = this.#batches.length + this.#beginnings.length + this.#further.length;
+    for (const asked of parts.slice(0, WAITING_REQUESTS_MAX - waiting)) {
+      if (asked[3] === FOLDER_PART.batch) this.#batches.push(asked);
+      else (asked[3] > FOLDER_PART.firstBlock ? this.#further : this.#beginnings).push(asked);
     }
     this.send();
   }
 
   close(): void {
     this.#batches.length = 0;
-    this.#contents.length = 0;
+    this.#beginnings.length = 0;
+    this.#further.length = 0;
     this.#held = undefined;
   }
 
@@ -81,7 +84,8 @@ export class PartAnswers {
   #sendNext(via: Connection): boolean {
     const batch = this.#batches.shift();
     if (batch !== undefined) return this.#write(via, this.#answerTo(batch)) === undefined;
-    const asked = this.#held === undefined ? this.#contents.shift() : undefined;
+    const asked =
+      this.#held === undefined ? (this.#beginnings.shift() ?? this.#further.shift()) : undefined;
     const answer = asked === undefined ? this.#held : this.#answerTo(asked);
     if (answer === undefined) return false;
     const rest = this.#write(via, answer, this.#host.limits);

@@ -16,6 +16,12 @@ interface Open extends Request {
   receivedBytes: number;
 }
 
+/** Requests that wait, and the bytes of those that are open. */
+interface Lane {
+  readonly waiting: Request[];
+  openBytes: number;
+}
+
 export interface RequestsHost {
   send(frame: FolderFrame): void;
   openDirect(): void;
@@ -24,9 +30,10 @@ export interface RequestsHost {
 
 export class PartRequests {
   readonly #host: RequestsHost;
-  readonly #waiting: Request[] = [];
+  /** Batches and the beginnings of files. They do not wait for the further blocks of large files. */
+  readonly #first: Lane = { waiting: [], openBytes: 0 };
+  readonly #further: Lane = { waiting: [], openBytes: 0 };
   readonly #open = new Map<number, Open>();
-  #openBytes = 0;
   #next = 0;
   #isSendDue = false;
   #isClosed = false;
@@ -46,8 +53,8 @@ export class PartRequests {
         resolve,
       };
       // Names come first.
-      if (part === FOLDER_PART.batch) this.#waiting.unshift(request);
-      else this.#waiting.push(request);
+      if (part === FOLDER_PART.batch) this.#first.waiting.unshift(request);
+      else this.#laneOf(request).waiting.push(request);
       this.sendSoon();
     });
   }
@@ -68,9 +75,10 @@ export class PartRequests {
 
   /** For when answers may have been lost. */
   askAgain(): void {
-    this.#waiting.unshift(...this.#open.values());
+    for (const open of [...this.#open.values()].reverse()) this.#laneOf(open).waiting.unshift(open);
     this.#open.clear();
-    this.#openBytes = 0;
+    this.#first.openBytes = 0;
+    this.#further.openBytes = 0;
     this.sendSoon();
   }
 
@@ -78,9 +86,9 @@ export class PartRequests {
   failAll(folder?: Bytes): void {
     const isMeant = ({ names }: Request) =>
       folder === undefined || Buffer.compare(names[0], folder) === 0;
-    for (const request of this.#waiting.splice(0)) {
+    for (const request of [...this.#first.waiting.splice(0), ...this.#further.waiting.splice(0)]) {
       if (isMeant(request)) request.resolve(undefined);
-      else this.#waiting.push(request);
+      else this.#laneOf(request).waiting.push(request);
     }
     for (const [number, open] of this.#open) if (isMeant(open)) this.#end(number, open, undefined);
   }
@@ -90,9 +98,13 @@ export class PartRequests {
     this.failAll();
   }
 
+  #laneOf({ names: [, , part] }: Request): Lane {
+    return part > FOLDER_PART.firstBlock ? this.#further : this.#first;
+  }
+
   #end(number: number, open: Open, content: Bytes | undefined): void {
     this.#open.delete(number);
-    this.#openBytes -= open.bytesMax;
+    this.#laneOf(open).openBytes -= open.bytesMax;
     open.resolve(content);
     this.sendSoon();
   }
@@ -114,23 +126,29 @@ export class PartRequests {
   }
 
   #sendWaiting(): void {
+    const parts = [...this.#openNext(this.#first), ...this.#openNext(this.#further)];
+    if (parts.length === 0) return;
+    const openBytes = this.#first.openBytes + this.#further.openBytes;
+    if (openBytes >= DIRECT_FROM_BYTES) this.#host.openDirect();
+    this.#host.send({ type: 'get', parts });
+  }
+
+  #openNext(lane: Lane) {
     // A frame for each block would cost more than the block.
-    if (this.#openBytes > OPEN_BYTES_MAX / 2) return;
+    if (lane.openBytes > OPEN_BYTES_MAX / 2) return [];
     const parts: (readonly [number, Bytes, Bytes, number])[] = [];
-    while (this.#open.size < OPEN_REQUESTS_MAX && this.#openBytes < OPEN_BYTES_MAX) {
-      const [request] = this.#waiting;
+    while (this.#open.size < OPEN_REQUESTS_MAX && lane.openBytes < OPEN_BYTES_MAX) {
+      const [request] = lane.waiting;
       if (request === undefined) break;
       const { names, bytesMax, resolve } = request;
       if (names[2] !== FOLDER_PART.batch && this.#host.limits?.take('down', bytesMax) === false)
         break;
-      this.#waiting.shift();
+      lane.waiting.shift();
       this.#next = (this.#next + 1) % 2 ** 32;
       this.#open.set(this.#next, { names, bytesMax, resolve, receivedBytes: 0 });
-      this.#openBytes += bytesMax;
+      lane.openBytes += bytesMax;
       parts.push([this.#next, ...names]);
     }
-    if (parts.length === 0) return;
-    if (this.#openBytes >= DIRECT_FROM_BYTES) this.#host.openDirect();
-    this.#host.send({ type: 'get', parts });
+    return parts;
   }
 }

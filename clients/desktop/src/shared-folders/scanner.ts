@@ -4,12 +4,14 @@ import { closeSync, fstatSync, readlinkSync, type Stats } from 'node:fs';
 import { FOLDER_BATCH_CHANGES_MAX, FOLDER_OWN_NAME } from '@rockpool/protocol/live';
 import { DELETED, FOLDER } from '../folder-index/folder-index.ts';
 import { parentOf } from '../folder-index/paths.ts';
-import { hashFile } from './blocks.ts';
+import { type Hashed, hashFile } from './blocks.ts';
 import type { Finding, FolderParts } from './folder-parts.ts';
+import { LargeFiles, type LargeResult } from './large-files.ts';
 import {
   COARSE_SETTLE_MS,
   DELETION_WAIT_MAX_MS,
   EMPTIED_FILES_MIN,
+  LARGE_FILE_BYTES,
   UNTOLD_BYTES_MAX,
 } from './limits.ts';
 import { Problem, type Reason, reasonOf } from './problem.ts';
@@ -19,6 +21,7 @@ import { Watcher } from './watcher.ts';
 
 export class Scanner {
   readonly watcher: Watcher;
+  readonly large: LargeFiles;
   readonly problems = new Map<string, Reason>();
   /** Known paths that are gone, and whose deletion is not told yet. */
   readonly vanished = new Set<string>();
@@ -33,11 +36,12 @@ export class Scanner {
 
   constructor(parts: FolderParts) {
     this.#parts = parts;
+    this.large = new LargeFiles(parts);
     this.watcher = new Watcher(parts.tree, (path) => this.suspect(path));
   }
 
   get isBusy(): boolean {
-    return this.#suspects.size + this.#deferred.size + this.vanished.size > 0;
+    return this.large.isBusy || this.#suspects.size + this.#deferred.size + this.vanished.size > 0;
   }
 
   suspect(path: string): void {
@@ -52,19 +56,28 @@ export class Scanner {
       this.#resting.delete(path);
       if (this.#deferred.delete(path)) this.#suspects.add(path);
     }
+    const results = this.large.takeResults();
+    for (const [path, { spentMs }] of results) {
+      this.#suspects.add(path);
+      this.#rest(path, spentMs);
+    }
     const walk = await this.#walk();
-    if (walk !== undefined) await this.#readAll(walk.changed);
+    if (walk !== undefined) await this.#readAll(walk.changed, results);
     for (const path of this.#deferred) {
       this.#parts.wake((this.#resting.get(path) ?? 0) - performance.now());
     }
-    return walk !== undefined && walk.changed.length > 0;
+    return walk?.changed.some((path) => !this.large.has(path)) ?? false;
   }
 
   /** Whether all is gone that `rm -r *` would delete. */
   looksEmptied(): boolean {
-    const { ledger } = this.#parts;
+    const { ledger, tree } = this.#parts;
     if (this.vanishedFiles() < EMPTIED_FILES_MIN) return false;
-    const visible = ledger.childrenOf('').filter((path) => !path.startsWith('.'));
+    const unread = this.large.pending().map(([path]) => path);
+    const visible = [
+      ...ledger.childrenOf(''),
+      ...unread.filter((path) => parentOf(path) === '' && tree.stat(path) !== undefined),
+    ].filter((path) => !path.startsWith('.'));
     return visible.length > 0 && visible.every((path) => this.vanished.has(path));
   }
 
@@ -74,15 +87,21 @@ export class Scanner {
 
   /** Whether the deletions should be told now. If it is too early, it asks for a later turn. */
   areDeletionsDue(): boolean {
-    if (this.vanished.size === 0) return false;
+    if (this.vanished.size === 0 || this.#mayBeRenaming()) return false;
     const { deletionQuietMs } = this.#parts.timing;
-    // While a large file was read, the folder may have been emptied, or a file may have come back. The next turn looks.
+    // While many files were read, the folder may have been emptied, or a file may have come back. The next turn looks.
     if (this.#suspects.size > 0 && performance.now() - this.#walkedMs > deletionQuietMs)
       return false;
     const { first, last } = this.#vanishedMs;
     const dueMs = Math.min(last + deletionQuietMs, first + DELETION_WAIT_MAX_MS);
     if (dueMs > performance.now()) this.#parts.wake(dueMs - performance.now());
     return dueMs <= performance.now();
+  }
+
+  /** Whether a large file that is not read yet may be one that has vanished. Its result asks for the next turn. */
+  #mayBeRenaming(): boolean {
+    const sizes = new Set(this.large.pending().map(([, { size }]) => size));
+    return this.vanished.values().some((it) => sizes.has(this.#parts.ledger.held(it)?.size ?? -1));
   }
 
   async tellDeletions(): Promise<void> {
@@ -118,12 +137,15 @@ export class Scanner {
     return walk;
   }
 
-  async #readAll(paths: readonly string[]): Promise<void> {
+  async #readAll(
+    paths: readonly string[],
+    results: ReadonlyMap<string, LargeResult>,
+  ): Promise<void> {
     const { ledger, record } = this.#parts;
     const moved = Map.groupBy(this.vanished, (path) => ledger.held(path)?.data);
     let [findings, bytes]: [Finding[], number] = [[], 0];
     for (const path of paths) {
-      const finding = await this.#read(path).catch((error: unknown) => {
+      const finding = await this.#read(path, results.get(path)).catch((error: unknown) => {
         return this.#onProblem(path, reasonOf(error));
       });
       if (finding === undefined) continue;
@@ -146,7 +168,7 @@ export class Scanner {
     await record(findings);
   }
 
-  async #read(path: string): Promise<Finding | undefined> {
+  async #read(path: string, result: LargeResult | undefined): Promise<Finding | undefined> {
     const { tree, timing } = this.#parts;
     // A folder above it may have become a link since the walk.
     const stat = tree.isFolder(parentOf(path)) ? tree.stat(path) : undefined;
@@ -157,33 +179,48 @@ export class Scanner {
       const data = readlinkSync(tree.at(path), 'buffer').toString('hex');
       return { path, found: { ...FOLDER, kind: 'link', data }, disk };
     }
+    if (result?.stamp === disk.stamp) {
+      if (typeof result.outcome === 'string') throw new Problem(result.outcome);
+      return this.#findingOf(path, stat, result.outcome);
+    }
     const settleMs = stat.ctimeMs % 1000 === 0 ? COARSE_SETTLE_MS : timing.settleMs;
     if (this.#resting.has(path) || Math.abs(Date.now() - stat.ctimeMs) < settleMs) {
       return this.#defer(path, settleMs);
     }
+    if (stat.size >= LARGE_FILE_BYTES) return void this.large.add(path, stat.size, disk.stamp);
     const beganMs = performance.now();
     try {
-      const { hashes, ...found } = await this.#readFile(path, stat);
-      return { path, found, disk: { ...disk, hashes } };
+      return this.#findingOf(path, stat, await this.#hash(path, stat));
     } finally {
-      const nowMs = performance.now();
-      this.#resting.set(path, nowMs + timing.restMs + 10 * (nowMs - beganMs));
+      this.#rest(path, performance.now() - beganMs);
     }
   }
 
-  async #readFile(path: string, stat: Stats) {
-    const { tree, ledger, stop } = this.#parts;
+  async #hash(path: string, stat: Stats): Promise<Hashed> {
+    const { tree, stop } = this.#parts;
     const file = tree.open(path, stampOf(stat));
     try {
       const hashed = await hashFile(file, stat.size, stop);
       if (stampOf(fstatSync(file)) !== stampOf(stat)) throw new Problem('changing');
-      const [held, hasBit] = [ledger.held(path), hasExecuteBit(stat)];
-      const isExecutable = held?.hasExecuteBit === hasBit ? held.isExecutable : hasBit;
-      const modifiedMs = Math.min(Math.max(0, Math.round(stat.mtimeMs)), Number.MAX_SAFE_INTEGER);
-      return { kind: 'file' as const, size: stat.size, isExecutable, modifiedMs, ...hashed };
+      return hashed;
     } finally {
       closeSync(file);
     }
+  }
+
+  #findingOf(path: string, stat: Stats, { data, hashes }: Hashed): Finding {
+    const [held, hasBit] = [this.#parts.ledger.held(path), hasExecuteBit(stat)];
+    const isExecutable = held?.hasExecuteBit === hasBit ? held.isExecutable : hasBit;
+    const modifiedMs = Math.min(Math.max(0, Math.round(stat.mtimeMs)), Number.MAX_SAFE_INTEGER);
+    return {
+      path,
+      found: { kind: 'file', size: stat.size, isExecutable, modifiedMs, data },
+      disk: { stamp: stampOf(stat), hasExecuteBit: hasBit, hashes },
+    };
+  }
+
+  #rest(path: string, spentMs: number): void {
+    this.#resting.set(path, performance.now() + this.#parts.timing.restMs + 10 * spentMs);
   }
 
   #onProblem(path: string, reason: Reason): undefined {

@@ -1,0 +1,33 @@
+// V8 collects garbage only while a program allocates. So after the scan of a large folder, an agent at rest would keep
+// hundreds of MiB for hours.
+
+import { getHeapStatistics, setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+
+/** The collection stops all other work for a moment, so the agent must have been this idle for this long. */
+const REST = { ms: 5_000, utilization: 0.05 };
+const GROWTH_BYTES_MIN = 48 * 2 ** 20;
+
+let timer: NodeJS.Timeout | undefined;
+/** The size of the heap after the last collection. An agent without files needs less than the first value. */
+let keptBytes = 32 * 2 ** 20;
+
+export function releaseMemoryAtRest(restMs = REST.ms): void {
+  if (timer !== undefined || heapBytes() < keptBytes + GROWTH_BYTES_MIN) return;
+  const before = performance.eventLoopUtilization();
+  const release = () => {
+    timer = undefined;
+    if (performance.eventLoopUtilization(before).utilization > REST.utilization) {
+      return releaseMemoryAtRest(restMs);
+    }
+    // The flag gives `gc` to new contexts only. This flavour also shrinks the space for new objects.
+    setFlagsFromString('--expose-gc');
+    runInNewContext('gc')({ type: 'major', execution: 'sync', flavor: 'last-resort' });
+    keptBytes = heapBytes();
+  };
+  timer = setTimeout(release, restMs).unref();
+}
+
+function heapBytes(): number {
+  return getHeapStatistics().total_physical_size;
+}
