@@ -87,7 +87,8 @@ export const journey: Journey = {
     await meet(scene, window);
     await leadElsewhere(scene, window);
     assert.deepEqual(window.complaints, []);
-    await followLinks(scene);
+    await followLinks(scene, window);
+    await notify(scene, window);
     await stop(scene, window);
   },
 };
@@ -117,12 +118,15 @@ async function converse({ test, ben, desk, shoot }: Scene, window: Person): Prom
     const path = join(desk.directory, 'shells.bin');
     await writeFile(path, randomBytes(FILE_BYTES));
     await window.attach(path);
+    const download = page.waitForEvent('download', { timeout: SAVE_TIMEOUT_MS });
     for (const person of [ben, window]) {
       assert.equal(
         await digest(await person.save('shells.bin', SAVE_TIMEOUT_MS)),
         await digest(path),
       );
     }
+    assert.match((await download).url(), /^http:.*\/files\//, 'the browser made a copy first');
+    assert.equal((await download).suggestedFilename(), 'shells.bin');
   });
   await previewSteps(test, ben, window);
   await test.step('a film plays', async () => {
@@ -186,7 +190,6 @@ async function leadElsewhere({ test, shoot }: Scene, window: Person): Promise<vo
     for (const [button, name] of [
       ['Served by this computer', 'note'],
       ['Your devices and account', 'devices'],
-      ['Notifications', 'notifications'],
     ] as const) {
       await window.press(button);
       const href = await dialog.getByRole('link').getAttribute('href');
@@ -205,7 +208,7 @@ async function leadElsewhere({ test, shoot }: Scene, window: Person): Promise<vo
   });
 }
 
-async function followLinks({ test, ben, desk, open, shoot }: Scene): Promise<void> {
+async function followLinks({ test, ben, desk, open, shoot }: Scene, first: Person): Promise<void> {
   const asLink = (address: string) => address.replace(/^https?:/, 'rockpool:');
   const harbour = ben.page.url();
   await test.step('a rockpool: link to an invite asks before it joins', async () => {
@@ -219,11 +222,48 @@ async function followLinks({ test, ben, desk, open, shoot }: Scene): Promise<voi
     await showsPool(window, 'Chess');
     await window.page.close();
   });
-  await test.step('a link to a pool opens it; closing that window leaves the agent running', async () => {
+  await test.step('a link to a pool opens it; two windows have one draft; closing one leaves the agent running', async () => {
     const window = await open('--', asLink(harbour));
     await showsPool(window, POOL);
+    for (const [writer, reader, text] of [
+      [window, first, 'high'],
+      [first, window, 'high water'],
+    ] as const) {
+      await writer.messageField.fill(text);
+      await reader.messageField.and(reader.page.getByText(text, { exact: true })).waitFor();
+    }
+    await window.messageField.clear();
     await window.page.close();
     assert.match((await desk.agent.run(['pools'])).out, /Chess/);
+  });
+}
+
+async function notify({ test, ben, shoot }: Scene, window: Person): Promise<void> {
+  const { page } = window;
+  await test.step('a message in another pool is notified, and a click leads to it', async () => {
+    await page.context().grantPermissions(['notifications']);
+    // The page reads the permission again when the person comes back from the browser's settings.
+    await page.evaluate(() => dispatchEvent(new Event('focus')));
+    await page.evaluate(keepNotifications);
+    await window.press('Turn on notifications');
+    await window.press('Notifications');
+    await page.getByText('While a window is open.').waitFor();
+    assert.deepEqual(await accessibilityFaults(page), []);
+    await shoot(window, 'notifications');
+    await page.keyboard.press('Escape');
+    const harbour = new URL(page.url()).hash.split('?')[0] ?? '';
+    await ben.say('your move');
+    const shown = await page.waitForFunction(
+      () => Reflect.get(globalThis, 'notified') as Notification,
+    );
+    assert.deepEqual(await shown.evaluate(({ title, body }) => [title, body]), [
+      'Chess',
+      'Ben: your move',
+    ]);
+    await shown.evaluate((notification) => notification.dispatchEvent(new Event('click')));
+    await window.reads('your move');
+    await page.evaluate((hash) => location.assign(hash), harbour);
+    await showsPool(window, POOL);
   });
 }
 
@@ -244,6 +284,16 @@ async function stop({ test, desk, open, shoot }: Scene, window: Person): Promise
     const field = next.page.getByRole('textbox', { name: 'Nachricht', exact: true });
     assert.equal(await field.inputValue(), 'for later');
   });
+}
+
+/** Runs in the page. */
+function keepNotifications(): void {
+  globalThis.Notification = class extends Notification {
+    constructor(title: string, options?: NotificationOptions) {
+      super(title, options);
+      Reflect.set(globalThis, 'notified', this);
+    }
+  };
 }
 
 /** Runs in the page. */

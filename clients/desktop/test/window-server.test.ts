@@ -212,6 +212,20 @@ t.test(
   },
 );
 
+t.test('a window gets the present values, and then the changes of other windows', async (t) => {
+  const { connect, token } = await start(t);
+  const [one, other] = [(await connect(token())).guest, (await connect(token())).guest];
+  const got: unknown[] = [];
+  const note = (...args: unknown[]) => void got.push(args);
+  await other.call('setValue', ['early', 'x']);
+  await t.rejects(one.call('watchValues', [note, 'no function']), /must be a function/);
+  await one.call('watchValues', [note, note]);
+  await other.call('setValue', ['draft', 'new']);
+  await other.call('setValue', ['early']);
+  await one.call('setValue', ['own', 'y']);
+  t.strictSame(got, [[{ early: 'x' }], ['draft', 'new'], ['early', undefined]]);
+});
+
 t.test(
   'packets keep their values and the order of keys, and no bytes make the decoder throw',
   async (t) => {

@@ -9,7 +9,12 @@ const CHARACTERS_MAX = 5_000_000;
 /** A draft changes with each key, and each write waits for the disk. */
 const WRITE_DELAY_MS = 1_000;
 
+/** Gets no value for a key that is removed. */
+export type ValueWatcher = (key: string, value?: string) => void;
+
 export class PageValues {
+  /** By window. */
+  readonly watchers = new Map<object, ValueWatcher>();
   readonly #store: StorePort;
   readonly #clock: Clock;
   readonly #values = new Map<string, string>();
@@ -33,8 +38,8 @@ export class PageValues {
     return Object.fromEntries(this.#values);
   }
 
-  /** Without a text as value, it removes the key. Throws if there is no room. */
-  set(key: unknown, value: unknown): void {
+  /** Without a text as value, it removes the key. Tells the windows other than `by`. Throws if there is no room. */
+  set(key: unknown, value: unknown, by: object): void {
     if (typeof key !== 'string') throw new TypeError('the key of a value must be a text');
     if (typeof value === 'string') {
       let characters = key.length + value.length;
@@ -44,6 +49,7 @@ export class PageValues {
       if (characters > CHARACTERS_MAX) throw new RangeError('the values of windows are too large');
       this.#values.set(key, value);
     } else if (!this.#values.delete(key)) return;
+    for (const [window, tell] of this.watchers) if (window !== by) tell(key, this.#values.get(key));
     this.#unwritten.add(key);
     this.#cancelTimer ??= this.#clock.after(WRITE_DELAY_MS, () => void this.write());
   }

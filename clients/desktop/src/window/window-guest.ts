@@ -31,7 +31,13 @@ export function serveWindow(socket: WebSocket, admission: Admission, context: Gu
       origin,
       values: values.all(),
     }),
-    setValue: (key: unknown, value: unknown) => values.set(key, value),
+    setValue: (key: unknown, value: unknown) => values.set(key, value, socket),
+    /** Also tells the present values, since some may have changed after `welcome`. */
+    watchValues(onAll: Passed, onChange: Passed) {
+      if (typeof onChange !== 'function') throw new TypeError('a watcher must be a function');
+      values.watchers.set(socket, (...change) => void onChange(...change).catch(() => {}));
+      return onAll(values.all());
+    },
     async openFile(...args: Parameters<Rockpool['openFile']>) {
       const opened = await rockpool.openFile(...args);
       if (!opened.ok) return opened;
@@ -41,9 +47,11 @@ export function serveWindow(socket: WebSocket, admission: Admission, context: Gu
     offerFile: (poolId: string, { original: _, ...file }: FileSource, options = {}) =>
       rockpool.offerFile(poolId, file, options),
   };
+  socket.once('close', () => values.watchers.delete(socket));
   socket.once('close', host.admit(channelOf(socket), own as Record<string, unknown> as Own));
 }
 
+type Passed = (...args: unknown[]) => Promise<unknown>;
 type Own = Readonly<Record<string, Callable>>;
 
 function channelOf(socket: WebSocket): Channel {

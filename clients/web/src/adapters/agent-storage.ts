@@ -1,5 +1,6 @@
 // What a page keeps in the browser, a window gets from its agent: the contents of files, drafts and small settings.
 
+import type { Guest } from '@rockpool/client-core/remote';
 import { WINDOW_FILES_PATH } from '@rockpool/client-core/window';
 import type { BrowserBlobs } from './blobs.ts';
 import type { PageStorage } from './borrowed-computer.ts';
@@ -24,20 +25,70 @@ export function agentBlobs(): Pick<BrowserBlobs, 'asFile' | 'write'> {
   };
 }
 
-/** `send` gets each change; no value for a key that is removed. */
-export function agentValues(
-  first: Readonly<Record<string, string>>,
-  send: (key: string, value?: string) => void,
-): PageStorage {
-  const values = new Map(Object.entries(first));
-  return {
-    getItem: (key) => values.get(key) ?? null,
-    setItem(key, value) {
-      if (values.get(key) !== value) send(key, value);
-      values.set(key, value);
-    },
-    removeItem(key) {
-      if (values.delete(key)) send(key);
-    },
-  };
+type Values = Readonly<Record<string, string>>;
+/** Without a value, the key is removed. */
+type Change = readonly [key: string, value?: string | undefined];
+
+/** All windows of an agent have the same values, as tabs have the same localStorage. */
+export class AgentValues implements PageStorage {
+  readonly #values: Map<string, string>;
+  readonly #onChangedElsewhere: () => void;
+  /** By key: changes that the agent has not confirmed. They count over those of other windows, which it got earlier. */
+  readonly #unsaved = new Map<string, Change>();
+  #agent: Pick<Guest, 'call'> | undefined;
+
+  constructor(first: Values, onChangedElsewhere: () => void) {
+    this.#values = new Map(Object.entries(first));
+    this.#onChangedElsewhere = onChangedElsewhere;
+  }
+
+  /** To be called with each new connection. */
+  connect(agent: Pick<Guest, 'call'>): void {
+    this.#agent = agent;
+    const onAll = (all: Values) => {
+      const keys = new Set([...this.#values.keys(), ...Object.keys(all)]);
+      for (const key of keys) this.#take(key, all[key]);
+    };
+    agent
+      .call('watchValues', [onAll, (...change: Change) => this.#take(...change)])
+      .catch(() => {});
+    for (const change of this.#unsaved.values()) this.#send(change);
+  }
+
+  getItem(key: string): string | null {
+    return this.#values.get(key) ?? null;
+  }
+
+  setItem(key: string, value: string): void {
+    this.#change([key, value]);
+  }
+
+  removeItem(key: string): void {
+    this.#change([key]);
+  }
+
+  /** False if it was so already. */
+  #apply(key: string, value?: string): boolean {
+    if (this.#values.get(key) === value) return false;
+    if (value === undefined) this.#values.delete(key);
+    else this.#values.set(key, value);
+    return true;
+  }
+
+  #take(key: string, value?: string): void {
+    if (!this.#unsaved.has(key) && this.#apply(key, value)) this.#onChangedElsewhere();
+  }
+
+  #change(change: Change): void {
+    if (!this.#apply(...change)) return;
+    this.#unsaved.set(change[0], change);
+    // A draft is removed before it is set, and other windows must not see it empty.
+    queueMicrotask(() => this.#send(change));
+  }
+
+  #send(change: Change): void {
+    const isNewest = () => this.#unsaved.get(change[0]) === change;
+    const confirmed = () => isNewest() && this.#unsaved.delete(change[0]);
+    if (isNewest()) this.#agent?.call('setValue', change).then(confirmed, () => {});
+  }
 }

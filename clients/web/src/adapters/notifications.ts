@@ -4,6 +4,7 @@ import { deleteDB } from 'idb';
 import {
   type About,
   NOTIFICATIONS_DATABASE,
+  type Notifying,
   withNotifications,
 } from '../service-worker/notifications.ts';
 
@@ -16,8 +17,11 @@ export async function notifyingWorker(): Promise<ServiceWorkerRegistration | und
   return isGranted ? navigator.serviceWorker?.getRegistration() : undefined;
 }
 
-export async function closeNotifications(isDone = (_about: About) => true): Promise<void> {
-  const worker = await notifyingWorker();
+export async function closeNotifications(
+  isDone = (_about: About) => true,
+  shownBy?: Notifying,
+): Promise<void> {
+  const worker = shownBy ?? (await notifyingWorker());
   if (worker === undefined) return;
   await withNotifications(async () => {
     for (const shown of await worker.getNotifications())

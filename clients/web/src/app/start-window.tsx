@@ -2,7 +2,7 @@
 
 import { TAB_PROTOCOL } from '@rockpool/client-core/remote';
 import { AGENT_STOPS, type Welcome } from '@rockpool/client-core/window';
-import { agentBlobs, agentValues } from '../adapters/agent-storage.ts';
+import { AgentValues, agentBlobs } from '../adapters/agent-storage.ts';
 import { publicOrigin, setPublicOrigin } from '../adapters/agent-window.ts';
 import { type PageStorage, setPageStorage } from '../adapters/borrowed-computer.ts';
 import { NoAgent } from '../features/window/no-agent.tsx';
@@ -37,15 +37,8 @@ export async function startWindow(show: (state: PageState) => void): Promise<voi
   if (connection === undefined) return end(admission?.proof ? 'stopped' : 'refused');
   const { welcome } = connection;
   if (welcome.protocol !== TAB_PROTOCOL) return end('otherVersion');
-  /** By key: changes that the agent has not confirmed, which the next connection gets again. */
-  const unsaved = new Map<string, readonly [key: string, value?: string | undefined]>();
-  const save = (...change: [key: string, value?: string | undefined]) => {
-    const [key] = change;
-    unsaved.set(key, change);
-    const confirmed = () => unsaved.get(key) === change && unsaved.delete(key);
-    connection?.guest.call('setValue', change).then(confirmed, () => {});
-  };
-  const storage = agentValues(welcome.values, save);
+  const storage = new AgentValues(welcome.values, () => dispatchEvent(new Event('storage')));
+  storage.connect(connection.guest);
   setPageStorage(storage);
   setPublicOrigin(welcome.origin);
   await keepLanguage(storage);
@@ -61,7 +54,7 @@ export async function startWindow(show: (state: PageState) => void): Promise<voi
       await new Promise((resolve) => setTimeout(resolve, RECONNECT_DELAY_MS));
       connection = await connectToAgent(welcome, update);
     }
-    for (const change of [...unsaved.values()]) save(...change);
+    if (connection !== undefined) storage.connect(connection.guest);
     update();
   }
   end('stopped');

@@ -33,11 +33,11 @@ export interface State extends Preferences {
   readonly unread: number;
 }
 
-type Worker = Pick<ServiceWorkerRegistration, 'showNotification' | 'getNotifications'>;
+export type Notifying = Pick<ServiceWorkerRegistration, 'showNotification' | 'getNotifications'>;
 
 /** Without preferences it shows the least. */
 export function showMessage(
-  worker: Worker,
+  worker: Notifying,
   about: About,
   message: Message | undefined,
   preferences: Preferences | undefined,
@@ -52,7 +52,7 @@ export function showMessage(
 
 /** Replaces the notification of the same pool. A message that comes both by push and to a page rings once. */
 export async function showNews(
-  worker: Worker,
+  worker: Notifying,
   data: About,
   { title, body }: { readonly title?: string; readonly body: string },
 ): Promise<void> {

@@ -2,6 +2,8 @@
 // picker, otherwise as a download that the browser reads from disk.
 
 import type { ActionResult, FileEntry, FileSource, Id } from '@rockpool/client-core';
+import { WINDOW_FILES_PATH } from '@rockpool/client-core/window';
+import { isAgentWindow } from '../../adapters/agent-window.ts';
 import type { AppServices } from '../../services.ts';
 import { ownError } from '../../ui/own-error.ts';
 import { t } from './texts.ts';
@@ -35,7 +37,7 @@ export async function saveToDisk(
 /** Resolves to the name under which it was saved; undefined if the person cancelled it. */
 export async function saveContent(
   content: Content & { readonly name: string },
-  asBlob: () => Promise<Blob | undefined>,
+  toDownload: () => Promise<Blob | URL | undefined>,
   { isOriginal }: Pick<FileEntry['transfer'], 'isOriginal'> = {},
 ): Promise<ActionResult<string | undefined>> {
   // The save dialog empties the file that is chosen, which may be the original that is to be read.
@@ -44,7 +46,7 @@ export async function saveContent(
   try {
     if (target !== undefined) await writeContent(content, target);
     else {
-      const file = await asBlob();
+      const file = await toDownload();
       if (!file) return unreadable;
       download(file, content.name);
     }
@@ -82,19 +84,25 @@ export async function writeTarget(
   }
 }
 
-export function download(file: Blob, name: string): void {
-  // Use a generic type, so that no browser opens received HTML in this origin.
+export function download(file: Blob | URL, name: string): void {
   const link = document.createElement('a');
-  link.href = URL.createObjectURL(file.slice(0, file.size, 'application/octet-stream'));
+  if (file instanceof URL) link.href = file.href;
+  else {
+    // Use a generic type, so that no browser opens received HTML in this origin.
+    link.href = URL.createObjectURL(file.slice(0, file.size, 'application/octet-stream'));
+    setTimeout(() => URL.revokeObjectURL(link.href), LINK_LIFE_MS);
+  }
   link.download = name;
   link.click();
-  setTimeout(() => URL.revokeObjectURL(link.href), LINK_LIFE_MS);
 }
 
-/** An empty file has no content on the disk. */
+/** An empty file has no content on the disk. A window downloads from its agent, or the browser would copy the file first. */
 async function fileOf({ size, blobName }: FileSource, blobs: AppServices['blobs']) {
   if (size === 0) return new Blob();
-  return blobName === undefined ? undefined : blobs.asFile(blobName);
+  if (blobName === undefined) return undefined;
+  return isAgentWindow
+    ? new URL(WINDOW_FILES_PATH + blobName, location.href)
+    : blobs.asFile(blobName);
 }
 
 export async function* slicesOf({ size, read }: Content): AsyncGenerator<Uint8Array<ArrayBuffer>> {

@@ -8,7 +8,6 @@ import { Failure } from '../../ui/failure.tsx';
 import { TextField } from '../../ui/field.tsx';
 import { Switch } from '../../ui/switch.tsx';
 import { useAction } from '../../ui/use-action.ts';
-import { InWebClient } from '../window/not-here.tsx';
 import { setSetting, turnOn, useNotificationSettings } from './settings.ts';
 import { t } from './texts.ts';
 import './notifications.css';
@@ -22,7 +21,7 @@ export function NotificationsDialog({ onClose }: { readonly onClose: () => void 
       <p className="soft small" data-first tabIndex={-1}>
         {t('levelsElsewhere')}
       </p>
-      {isAgentWindow ? <InWebClient what="notifications" /> : <ThisBrowser />}
+      <ThisBrowser />
       <Quiet />
     </Dialog>
   );
@@ -53,7 +52,7 @@ function ThisBrowser() {
           busy={false}
           onChange={(wants) => (wants ? void turnOn() : setSetting('choice', 'off'))}
         >
-          {isOn ? t(`push.${reach}`) : t('offHere')}
+          {isOn ? t(isAgentWindow ? 'inWindow' : `push.${reach}`) : t('offHere')}
         </Switch>
       </div>
       {isOn && lock !== undefined && <p className="small">{t('locked')}</p>}

@@ -3,6 +3,7 @@
 import type { ClientView, Id } from '@rockpool/client-core';
 import { useEffect, useEffectEvent, useMemo, useState } from 'react';
 import { createPortal } from 'react-dom';
+import { isAgentWindow } from '../../adapters/agent-window.ts';
 import { closeNotifications, notifyingWorker } from '../../adapters/notifications.ts';
 import { usePlace } from '../../place/use-place.ts';
 import {
@@ -20,8 +21,11 @@ import { isQuietNow, levelOf, NewsWatcher, unreadCount, withdrawnIds } from './n
 import { useNotificationSettings } from './settings.ts';
 import { t } from './texts.ts';
 import { usePush } from './use-push.ts';
+import { windowNotifications } from './window-notifications.ts';
 
 const NOTICE_MS = 6_000;
+/** Undefined: the service worker shows them. */
+const shownBy = isAgentWindow ? windowNotifications : undefined;
 
 /** A borrowed computer shows nothing outside the page, because its system and its history would keep that. */
 export function Notifier() {
@@ -78,7 +82,7 @@ function useClosing(isOn: boolean, { pools, ownPool }: ClientView, seenId: Id | 
       if (entryId !== undefined && withdrawnIds(pool).includes(entryId)) return true;
       // A push may come long before its message.
       return !isDownload && pool.unread === 0 && pool.entries.some(({ id }) => id === entryId);
-    }),
+    }, shownBy),
   );
   const read = pools.map(({ unread, entries }) => unread === 0 && entries.at(-1)?.id);
   const withdrawn = useMemo(() => (isOn ? pools.flatMap(withdrawnIds) : []), [isOn, pools]);
@@ -98,9 +102,12 @@ function useNews(isOn: boolean, showsText: boolean) {
     const download = downloads.at(-1);
     const isVisible = document.visibilityState === 'visible';
     if (download !== undefined && isVisible) setDownloaded({ name: fileName(download.entry) });
-    if (!isOn || !runsEngine || (messages.length === 0 && download === undefined)) return;
+    const tells = isOn && (runsEngine || isAgentWindow);
+    if (!tells || (messages.length === 0 && download === undefined)) return;
     const seen = seenPools();
-    const worker = isQuietNow(view, Date.now()) ? undefined : await notifyingWorker();
+    const worker = isQuietNow(view, Date.now())
+      ? undefined
+      : (shownBy ?? (await notifyingWorker()));
     if (worker === undefined) return;
     for (const { pool, entry } of messages.filter(({ pool }) => !seen.includes(pool.id))) {
       const text = entry.kind === 'text' ? entry.text : fileName(entry);

@@ -1,6 +1,5 @@
 import type { PoolView } from '@rockpool/client-core';
 import { defaultNotifyLevel } from '@rockpool/protocol/push';
-import { isAgentWindow } from '../../adapters/agent-window.ts';
 import { openDialog } from '../../place/use-place.ts';
 import { useServices, useView } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
@@ -40,7 +39,7 @@ export function PoolLevel({ pool }: { readonly pool: PoolView }) {
             run(() => rockpool.setNotifyLevel(pool.id, level === 'default' ? undefined : level))
           }
         />
-        {!isOn && !isAgentWindow && levelOf(pool) !== 'none' && (
+        {!isOn && levelOf(pool) !== 'none' && (
           <Button look="quiet" onClick={() => openDialog('notifications')}>
             {t('offInBrowser')}
           </Button>

@@ -1,6 +1,7 @@
 // What the person has chosen for this browser, and what the browser allows. All tabs share it.
 
 import { useSyncExternalStore } from 'react';
+import { isAgentWindow } from '../../adapters/agent-window.ts';
 import { pageStorage } from '../../adapters/borrowed-computer.ts';
 import { isInstalled, isWebKit } from '../../adapters/install-offer.ts';
 
@@ -68,7 +69,8 @@ export function useNotificationSettings() {
   return {
     permission,
     isOn: choice === 'on' && permission === 'granted',
-    hasAnswered: choice !== null,
+    // A window has a new origin after each start of its agent, so the browser must be asked again.
+    hasAnswered: choice !== null && !(isAgentWindow && choice === 'on' && permission === 'default'),
     hidesText: useSetting('text') === 'hidden',
     push: useSetting('push'),
   };

@@ -94,7 +94,7 @@ export function PoolRail(props: {
         </button>
       )}
       {view.pools.length > 0 && view.me?.temporaryUntilMs === undefined && <IntroductionOffer />}
-      {!isAgentWindow && <NotificationsOffer />}
+      <NotificationsOffer />
       <Transfers pools={props.pools} />
       <footer className="pool-rail-foot">
         {isAgentWindow && <WindowNote />}

@@ -9,7 +9,6 @@ import { t } from './texts.ts';
 const WEB_CLIENT_DIALOGS = {
   passkeys: 'devices',
   adding: 'add-device',
-  notifications: 'notifications',
 } as const;
 
 export function InWebClient({ what }: { readonly what: keyof typeof WEB_CLIENT_DIALOGS }) {
