@@ -1,15 +1,10 @@
-// Opening and closing of direct and parallel connections.
+// Opening and closing of parallel connections, and who may have extra ones at all.
 import { randomBytes } from 'node:crypto';
-import { CHANNEL_FRAME_BYTES_MAX, concatBytes, encodeCbor, toHex } from '@rockpool/protocol';
-import { directSignInput, type ExtraSignal, readExtraSignal } from '@rockpool/protocol/extra';
+import { encodeCbor } from '@rockpool/protocol';
+import { type ExtraSignal, readExtraSignal } from '@rockpool/protocol/extra';
 import fc from 'fast-check';
 import t from 'tap';
-import {
-  EXTRA_IDLE_MS,
-  EXTRA_OPEN_TIMEOUT_MS,
-  EXTRA_SILENCE_MS,
-} from '../src/mesh/extra/limits.ts';
-import { StreamReader, streamHeader } from '../src/mesh/extra/stream-frames.ts';
+import { EXTRA_IDLE_MS, EXTRA_SILENCE_MS } from '../src/mesh/extra/limits.ts';
 import type { TestClient } from '../testing/index.ts';
 import { connectionOf, twoPrograms } from '../testing/two-programs.ts';
 
@@ -30,72 +25,17 @@ function signal(client: TestClient, body: ExtraSignal): void {
   connectionOf(client).send({ type: 'extra', signals: [encodeCbor(body)] });
 }
 
-t.test('[EXT-3] one direct connection opens, whichever side is reachable', async (t) => {
-  for (const hidden of ['a', 'b', undefined] as const) {
-    const pair = await twoPrograms();
-    const { world, a, b } = pair;
-    t.equal(world.direct.listenCount, 0, 'nobody listens before a transfer');
-    if (hidden !== undefined) world.direct.unreachable.add(pair[hidden].tab);
-    await open(a);
-    t.same([extrasOf(a).length, extrasOf(b).length, world.direct.sockets.size], [1, 1, 2]);
-    t.equal(world.direct.listeners.size, 0, 'nor afterwards');
-    t.same(new Set(world.direct.dialled), new Set([connectionAddress(a)]));
-    await pair.stop();
-    await world.time.pass(1);
-    t.equal(world.direct.sockets.size, 0, 'it ends with the first connection');
-  }
-});
-
-function connectionAddress({ world }: TestClient) {
-  return [...world.peers.connections.values()][0]?.addresses().remote;
-}
-
-t.test('[EXT-3] a device that gets no answer stops listening', async (t) => {
-  const { world, a, stop } = await twoPrograms({ direct: [true, false] });
-  await open(a);
-  t.equal(world.direct.listeners.size, 1);
-  await world.time.pass(EXTRA_OPEN_TIMEOUT_MS);
-  t.same([world.direct.listeners.size, world.direct.dialled.length], [0, 0]);
-  await stop();
-});
-
-t.test('[EXT-3] many signals make a device listen and dial once', async (t) => {
-  const { world, b, stop } = await twoPrograms({ direct: [true, false] });
-  for (let port = 100; port < 150; port++)
-    signal(b, { type: 'direct', port, key: randomBytes(32) });
-  await world.time.pass(3_000);
-  t.same([world.direct.listenCount, world.direct.dialled.length], [1, 1]);
-  await stop();
-});
-
-t.test('[EXT-4] a TLS connection with somebody in the middle is never used', async (t) => {
-  const { world, a, b, stop } = await twoPrograms();
-  world.direct.isIntercepted = true;
-  await open(a);
-  t.ok(world.direct.bytesCarried > 0, 'both have signed');
-  t.same([extrasOf(a), extrasOf(b), world.direct.sockets.size], [[], [], 0]);
-  await stop();
-});
-
-t.test('[EXT-4] the signature covers exporter value, devices, pool and role', async (t) => {
-  const of = (byte: number) => new Uint8Array(32).fill(byte);
-  const binding = { exporter: of(0xa1), from: of(0xb2), to: of(0xc3), pool: of(0xd4) };
-  const parts = ['a1', 'b2', 'c3', 'd4'].map((byte) => byte.repeat(32)).join('');
-  const start = `${Buffer.from('rockpool/direct/v1').toString('hex')}00${parts}`;
-  t.equal(toHex(directSignInput({ ...binding, role: 'client' })), `${start}00`);
-  t.equal(toHex(directSignInput({ ...binding, role: 'server' })), `${start}01`);
-});
-
 t.test('[EXT-1] a silent connection is closed soon, an idle one later', async (t) => {
-  const { world, a, b, stop } = await twoPrograms();
+  const { world, a, b, stop } = await twoPrograms(BROWSERS);
+  const first = new Set(world.peers.connections.values());
   await open(a);
   await world.time.pass(2 * EXTRA_SILENCE_MS);
-  t.equal(extrasOf(a).length, 1);
+  t.equal(extrasOf(a).length, 3);
   await world.time.pass(EXTRA_IDLE_MS);
-  t.equal(world.direct.sockets.size, 0);
+  t.equal(world.peers.connections.size, 2);
   await open(b);
-  t.equal(extrasOf(a).length, 1, 'it is opened again');
-  world.direct.isSilent = true;
+  t.equal(extrasOf(a).length, 3, 'they are opened again');
+  for (const end of [...world.peers.connections.values()]) if (!first.has(end)) end.losePower();
   await world.time.pass(EXTRA_SILENCE_MS + 1_000);
   t.same([extrasOf(a), extrasOf(b), a.connectedDevices], [[], [], 1]);
   await stop();
@@ -109,25 +49,30 @@ t.test('[EXT-2] with a hidden address neither side listens, dials or connects ag
       cluster.relays = () => ({ ...relay, expiry: time.nowMs() + 3_600_000 });
     },
   });
+  await world.time.pass(3_000);
   await a.succeeds(a.rockpool.hideAddress(true));
   await world.time.pass(30_000);
   t.equal(connectionOf(b).relayed, true);
+  const before = [world.direct.listenCount, world.direct.dialled.length];
   for (const client of [a, b]) {
     signal(client, { type: 'direct', port: 1, key: randomBytes(32) });
     signal(client, { type: 'more' });
     await open(client);
   }
-  t.same([world.direct.listenCount, world.direct.dialled, world.peers.openCount], [0, [], 2]);
+  t.same([world.direct.listenCount, world.direct.dialled.length], before);
+  t.same(before, [2, 2], 'only the connection before the address was hidden has moved');
+  t.same([world.direct.sockets.size, world.peers.openCount], [0, 2]);
   await stop();
 });
 
 t.test('a released device gets no signal', async (t) => {
-  const { a, b, stop } = await twoPrograms({
+  const { world, a, b, stop } = await twoPrograms({
     prepare(_, first) {
       first.level = 1;
     },
   });
   t.same([connectionOf(a).extra, connectionOf(b).extra], [undefined, undefined]);
+  t.equal(world.direct.listenCount, 0);
   await stop();
 });
 
@@ -163,23 +108,6 @@ t.test('[EXT-7] a parallel connection with another certificate is never used', a
   t.ok(checks >= 3);
   t.same([extrasOf(a), extrasOf(b), world.peers.connections.size], [[], [], 2]);
   await stop();
-});
-
-t.test('[EXT-5] frames come back however the stream is cut', async (t) => {
-  const frame = fc.tuple(fc.nat(255), fc.uint8Array({ minLength: 1, maxLength: 300 }));
-  fc.assert(
-    fc.property(fc.array(frame), fc.integer({ min: 1, max: 400 }), (frames, step) => {
-      const parts = frames.flatMap(([kind, bytes]) => [streamHeader(kind, bytes.length), bytes]);
-      const stream = concatBytes(...parts);
-      const read: string[] = [];
-      const reader = new StreamReader((kind, bytes) => read.push(`${kind} ${toHex(bytes)}`));
-      for (let at = 0; at < stream.length; at += step) reader.add(stream.subarray(at, at + step));
-      return read.join() === frames.map(([kind, bytes]) => `${kind} ${toHex(bytes)}`).join();
-    }),
-  );
-  const accepts = (length: number) => new StreamReader(() => {}).add(streamHeader(2, length));
-  const lengths = [0, 1, CHANNEL_FRAME_BYTES_MAX, CHANNEL_FRAME_BYTES_MAX + 1];
-  t.same(lengths.map(accepts), [false, true, true, false]);
 });
 
 t.test('signals come back, and random bytes are refused', async (t) => {

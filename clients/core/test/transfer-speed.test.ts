@@ -6,7 +6,7 @@ import { SOURCE_SILENCE_MS } from '../src/limits.ts';
 import { FakeLinks } from '../testing/fake-links.ts';
 import { contentHash, hashOf, offer, transferOf, untilComplete } from '../testing/files.ts';
 import { fileOf, stopAll, type TestClient, TestWorld } from '../testing/index.ts';
-import { twoPrograms } from '../testing/two-programs.ts';
+import { connectionOf, twoPrograms } from '../testing/two-programs.ts';
 
 const CONTENT = randomBytes(96 * BLOCK_BYTES - 1_000);
 const MBIT = 125_000;
@@ -49,31 +49,44 @@ t.test('two programs move a large file over their direct connection', async (t) 
 });
 
 t.test('a small file opens no extra connection', async (t) => {
-  const { world, a, b, stop } = await twoPrograms({ delayMs: 50 });
+  const { world, a, b, stop } = await twoPrograms({ direct: [true, false], delayMs: 50 });
   await send(a, [b], CONTENT.subarray(0, 3 * BLOCK_BYTES));
   t.same([world.direct.listenCount, world.peers.connections.size], [0, 2]);
   await stop();
 });
 
-t.test('[EXT-1] a transfer goes on over WebRTC when the direct connection breaks', async (t) => {
-  for (const [way, secondsMax] of [
-    ['closed', 2],
-    ['silent', SOURCE_SILENCE_MS / 1000],
-  ] as const) {
-    const { world, links, a, b, stop } = await twoPrograms({ delayMs: 1 });
-    const { direct } = world;
-    links.connectionRate = 200 * MBIT;
-    direct.onCarried = () => {
-      if (direct.bytesCarried < CONTENT.length / 3) return;
-      if (way === 'closed') direct.closeAll();
-      else direct.isSilent = true;
-    };
-    const { id, seconds } = await send(a, [b]);
-    t.ok(direct.bytesCarried >= CONTENT.length / 3 && direct.bytesCarried < CONTENT.length / 2);
-    t.ok(seconds < secondsMax, `${way}: ${seconds} s`);
-    t.equal(await contentHash(b, id), hashOf(CONTENT));
-    await stop();
-  }
+t.test(
+  '[EXT-10] a transfer goes on over a new connection when the direct one breaks',
+  async (t) => {
+    for (const [way, secondsMax] of [
+      ['closed', 2],
+      ['silent', SOURCE_SILENCE_MS / 1000],
+    ] as const) {
+      const { world, links, a, b, stop } = await twoPrograms({ delayMs: 1 });
+      const { direct } = world;
+      links.connectionRate = 200 * MBIT;
+      direct.onCarried = () => {
+        if (direct.bytesCarried < CONTENT.length / 3) return;
+        direct.onCarried = () => {};
+        if (way === 'closed') direct.closeAll();
+        direct.isSilent = true;
+      };
+      const { id, seconds } = await send(a, [b]);
+      t.ok(direct.bytesCarried >= CONTENT.length / 3 && direct.bytesCarried < CONTENT.length / 2);
+      t.ok(seconds < secondsMax, `${way}: ${seconds} s`);
+      t.equal(await contentHash(b, id), hashOf(CONTENT));
+      await stop();
+    }
+  },
+);
+
+t.test('[EXT-10] a socket that was in use is not replaced when it falls idle', async (t) => {
+  const { world, a, b, stop } = await twoPrograms({ delayMs: 1 });
+  const first = connectionOf(a);
+  await send(a, [b], CONTENT.subarray(0, 20 * BLOCK_BYTES));
+  await world.time.pass(60_000);
+  t.same([first.closed, world.direct.sockets.size], [false, 4]);
+  await stop();
 });
 
 t.test('[EXT-6] parallel connections add their rates on a long path', async (t) => {

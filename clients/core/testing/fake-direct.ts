@@ -25,6 +25,8 @@ export class FakeDirectNetwork {
   isIntercepted = false;
   /** Nothing arrives any more, and nobody is told. */
   isSilent = false;
+  /** Larger writes, and all after them, never arrive: the path drops full packets. */
+  writeBytesMax = Number.POSITIVE_INFINITY;
   onCarried = () => {};
 
   constructor(time: VirtualTime) {
@@ -70,6 +72,7 @@ class FakeSocket implements DirectSocket {
   other: FakeSocket | undefined;
   readonly #network: FakeDirectNetwork;
   #events: DirectSocketEvents | undefined;
+  #isStuck = false;
 
   constructor(network: FakeDirectNetwork, exporter: Uint8Array) {
     this.#network = network;
@@ -85,6 +88,8 @@ class FakeSocket implements DirectSocket {
     const network = this.#network;
     const copy = new Uint8Array(data);
     this.bufferedBytes += copy.length;
+    this.#isStuck ||= copy.length > network.writeBytesMax;
+    if (this.#isStuck) return;
     network.time.defer(() => {
       const { other } = this;
       if (network.isSilent || other === undefined || !network.sockets.has(other)) return;

@@ -11,21 +11,26 @@ interface Options {
   /** Whether they can open direct connections; by default both can. */
   readonly direct?: readonly [boolean, boolean];
   readonly delayMs?: number;
+  /** Which of the two is behind a router that lets no TCP connection in. */
+  readonly hidden?: number | undefined;
   prepare?(world: TestWorld, first: TestDevice): void;
 }
 
-export async function twoPrograms({ direct = [true, true], delayMs = 0, prepare }: Options = {}) {
+export async function twoPrograms(options: Options = {}) {
+  const { direct = [true, true], delayMs = 0, hidden = -1, prepare } = options;
   const world = new TestWorld();
   const links = new FakeLinks();
   links.delayMs = delayMs;
   world.peers.links = links;
   const [placeA, placeB] = [world.device(), world.device()];
   [placeA.hasDirectPort, placeB.hasDirectPort] = direct;
+  for (const place of [placeA, placeB]) if (place.hasDirectPort) place.kind = 'desktop';
   prepare?.(world, placeA);
   const a = placeA.open(world.adminFragment);
   await a.succeeds(a.rockpool.createAccount());
   await a.succeeds(a.rockpool.createPool('Harbour'));
   const b = placeB.open(await a.inviteFragment());
+  for (const { tab } of [a, b].filter((_, at) => at === hidden)) world.direct.unreachable.add(tab);
   await b.succeeds(b.rockpool.createAccount());
   await a.until('both are connected', () => a.connectedDevices + b.connectedDevices === 2);
   return { world, links, a, b, stop: () => Promise.all([a.stop(), b.stop()]) };

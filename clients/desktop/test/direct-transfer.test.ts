@@ -1,6 +1,8 @@
 // Two devices with the desktop's adapters and a real node.
 import { randomBytes } from 'node:crypto';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { DirectSocket, Platform } from '@rockpool/client-core';
 import { fileOf } from '@rockpool/client-core/testing';
 import t from 'tap';
@@ -10,8 +12,13 @@ import { stopForGood, TestPerson } from './kit/test-person.ts';
 
 const SIZE = 4 * 2 ** 20;
 
+function isWebrtcRunning(): boolean {
+  const nameOf = (thread: string) => readFileSync(`/proc/self/task/${thread}/comm`, 'utf8');
+  return readdirSync('/proc/self/task').some((thread) => nameOf(thread).startsWith('SCTP'));
+}
+
 t.setTimeout(120_000);
-t.test('two agents open a TLS connection, and the next file goes through it', async (t) => {
+t.test('two agents move to TLS, stop WebRTC, and start it again for a third', async (t) => {
   const dir = shortDirectory(t);
   const node = await TestNode.start(dir);
   const people: TestPerson[] = [];
@@ -40,17 +47,24 @@ t.test('two agents open a TLS connection, and the next file goes through it', as
   await a.rockpool.createPool('Harbour');
   const b = await TestPerson.create(join(dir, 'b'), node.origin, await a.invite(), watch);
   people.push(b);
+  while (written === 0) await sleep(10);
+  t.ok(isWebrtcRunning());
+  while (isWebrtcRunning()) await sleep(100);
 
-  // The first files may be complete before the connection is open.
-  for (let count = 1; count <= 10 && written < SIZE; count++) {
-    const content = randomBytes(SIZE);
-    written = 0;
-    await a.rockpool.offerFile(a.poolId, fileOf(`${count}.bin`, content));
-    const { pools } = await b.until('the file is complete', ({ pools }) => {
-      return pools[0]?.files[count - 1]?.transfer.state === 'complete';
+  const content = randomBytes(SIZE);
+  const receive = async (person: TestPerson) => {
+    const { pools } = await person.until('the file is complete', ({ pools }) => {
+      return pools[0]?.files[0]?.transfer.state === 'complete';
     });
-    const opened = await b.rockpool.openFile(b.poolId, pools[0]?.files[count - 1]?.id ?? '');
+    const opened = await person.rockpool.openFile(person.poolId, pools[0]?.files[0]?.id ?? '');
     t.ok(opened.ok && content.equals(await opened.value.read(0, SIZE)));
-  }
+  };
+  await a.rockpool.offerFile(a.poolId, fileOf('film.bin', content));
+  await receive(b);
   t.ok(written >= SIZE, `${written} bytes went over TLS`);
+  t.notOk(isWebrtcRunning());
+
+  const c = await TestPerson.create(join(dir, 'c'), node.origin, await a.invite());
+  people.push(c);
+  await receive(c);
 });

@@ -1,5 +1,5 @@
-// `@rockpool/protocol/extra`. Extra connections carry files beside the first connection of two devices: a direct TLS
-// connection, or further WebRTC connections. The signals that open them are in `extra` frames on the control channel.
+// `@rockpool/protocol/extra`. Extra connections are the TLS sockets to which two programs move their connection, or further
+// WebRTC connections for files. The signals that open them are in `extra` frames on the control channel.
 
 import { type Bytes, concatBytes } from '../encoding/bytes.ts';
 import { signInput } from '../encoding/hash.ts';

@@ -1,5 +1,5 @@
 // A WebRTC connection to one device in one pool. It counts as connected once the other device's hello has
-// signed both descriptions over the open channel.
+// signed both descriptions over the open channel. Two programs then move it to TLS if they can.
 
 import {
   type Bytes,
@@ -7,21 +7,13 @@ import {
   CHANNEL_VERSION,
   type ChannelFrame,
   encodeCbor,
-  type Head,
   LEVEL,
-  type PeerSignal,
   readChannelFrame,
   toHex,
 } from '@rockpool/protocol';
 import type { PathMeasurement } from '../doctor/measurement.ts';
 import { freeBuffer } from '../free-buffer.ts';
-import {
-  CONNECT_TIMEOUT_MS,
-  CONTROL_BUFFER_MAX_BYTES,
-  DISCONNECTED_WAIT_MS,
-  ICE_RESTART_WAIT_MS,
-  PEER_PING_MS,
-} from '../limits.ts';
+import { CONNECT_TIMEOUT_MS, CONTROL_BUFFER_MAX_BYTES, PEER_PING_MS } from '../limits.ts';
 import { explainTrouble, type PathTrouble } from '../network/path-trouble.ts';
 import { openConnection } from '../paths/hidden-address.ts';
 import type {
@@ -30,32 +22,19 @@ import type {
   IcePaths,
   PeerConnection,
   PeerConnectionEvents,
-  Platform,
 } from '../ports.ts';
+import type { ConnectionHost } from './connection-host.ts';
 import { LazyExtra } from './extra/lazy-extra.ts';
 import { bindingOf, type ConnectionParties, commonLevel, isHelloValid } from './hello.ts';
+import { MovableChannel } from './movable-channel.ts';
 import { Negotiation } from './negotiation.ts';
 import { PathProbe, PROBE_LABEL } from './path-probe.ts';
+import { PathRecovery } from './path-recovery.ts';
 import type { Peer, PeerHandlers } from './peer.ts';
 import type { Score } from './scores.ts';
 import { signDescription, type VerifiedDescription } from './signal-proof.ts';
 
-export interface DeviceConnectionHost {
-  readonly platform: Platform;
-  sign(message: Bytes): Promise<Bytes>;
-  /** The pool's head that a device of this level can verify. */
-  poolHead(level: 1 | 2): Head;
-  /** Undefined while no connection is allowed. */
-  paths(): IcePaths | undefined;
-  readonly score: Score;
-  /** Timeout for an offer without an answer. */
-  readonly answerTimeoutMs: number;
-  sendSignal(signal: PeerSignal): Promise<void>;
-  /** The other device is authenticated. `head` is the newest link of the pool's chain that it knows. */
-  onAuthenticated(connection: DeviceConnection, head: Head): PeerHandlers;
-  onClosed(connection: DeviceConnection): void;
-  onPathChanged(): void;
-}
+type DeviceConnectionHost = ConnectionHost<DeviceConnection>;
 
 const EARLY_FRAMES_MAX = 64;
 const PINGS_LOST_MAX = 3;
@@ -83,8 +62,8 @@ export class DeviceConnection implements Peer {
   readonly #relayOnly: boolean;
   readonly #connection: PeerConnection;
   readonly #negotiation: Negotiation;
-  #control: Channel | undefined;
-  #bulk: Channel | undefined;
+  readonly #control = new MovableChannel('control', this.#controlEvents());
+  readonly #bulk = new MovableChannel('bulk', this.#bulkEvents());
   readonly #probe: PathProbe;
   #handlers: PeerHandlers | undefined;
   /** Settles once our own hello is sent. Nothing else may be sent before it. */
@@ -92,8 +71,12 @@ export class DeviceConnection implements Peer {
   #isHelloReceived = false;
   #earlyFrames: ChannelFrame[] = [];
   #pingsLost = 0;
+  /** Each report builds a new view, which an idle device is spared. */
+  #reportedPath = '';
   readonly #timers = new Set<() => void>();
-  #cancelRecovery: (() => void) | undefined;
+  readonly #recovery: PathRecovery;
+  /** Defined once the channels have moved to TLS. */
+  #measureMoved: (() => PathMeasurement) | undefined;
 
   constructor(parties: ConnectionParties, host: DeviceConnectionHost, paths: IcePaths) {
     this.parties = parties;
@@ -111,6 +94,8 @@ export class DeviceConnection implements Peer {
       onChannel: (channel, listen) => this.#acceptChannel(channel, listen),
       onState: (state) => this.#stateChanged(state),
     });
+    const restartIce = () => void (parties.initiator && this.#connection.restartIce());
+    this.#recovery = new PathRecovery(host.platform.clock, restartIce, () => this.close());
     const polite = toHex(parties.self) < this.device;
     this.#negotiation = new Negotiation(this.#connection, polite, {
       sendDescription: (role, sdp, offer) => this.#sendDescription(role, sdp, offer),
@@ -121,14 +106,10 @@ export class DeviceConnection implements Peer {
       onBroken: () => this.close(),
     });
     if (parties.initiator) {
-      this.#control = this.#connection.createChannel(
-        'control',
-        this.#controlEvents(),
-        undefined,
-        String(LEVEL),
-      );
-      this.#bulk = this.#connection.createChannel('bulk', this.#bulkEvents());
-      this.#probe.attach(this.#connection.createChannel(PROBE_LABEL, this.#probe.events(), 'once'));
+      const [connection, control, bulk] = [this.#connection, this.#control, this.#bulk];
+      control.outlet = connection.createChannel('control', control.events(), undefined, `${LEVEL}`);
+      bulk.outlet = connection.createChannel('bulk', bulk.events());
+      this.#probe.attach(connection.createChannel(PROBE_LABEL, this.#probe.events(), 'once'));
     }
     this.#after(CONNECT_TIMEOUT_MS, () => {
       if (this.#handlers === undefined) this.#giveUp();
@@ -144,20 +125,20 @@ export class DeviceConnection implements Peer {
   }
 
   get controlBufferedBytes(): number {
-    return this.#control?.bufferedBytes ?? 0;
+    return this.#control.bufferedBytes;
   }
 
   get bulkBufferedBytes(): number {
-    return this.#bulk?.bufferedBytes ?? 0;
+    return this.#bulk.bufferedBytes;
   }
 
   send(frame: ChannelFrame): boolean {
     if (this.controlBufferedBytes > CONTROL_BUFFER_MAX_BYTES) this.close();
-    return !this.closed && this.#control?.send(encodeCbor(frame)) === true;
+    return !this.closed && this.#control.send(encodeCbor(frame));
   }
 
   sendBulk(frame: Bytes): boolean {
-    return !this.closed && this.#bulk?.send(frame) === true;
+    return !this.closed && this.#bulk.send(frame);
   }
 
   onRemoteDescription(verified: VerifiedDescription): void {
@@ -168,17 +149,22 @@ export class DeviceConnection implements Peer {
     this.#negotiation.onRemoteCandidate(candidate, mid);
   }
 
-  /** Restarts ICE after a network change, before the connection is lost. */
+  /** Restarts ICE after a network change, before the connection is lost. TLS sockets cannot change their path. */
   networkChanged(): void {
-    if (!this.closed && this.#handlers !== undefined) this.#connection.restartIce();
+    if (this.#measureMoved) this.close();
+    else if (!this.closed && this.#handlers !== undefined) this.#connection.restartIce();
   }
 
-  measure(): Promise<PathMeasurement> {
-    return this.#connection.stats();
+  async measure(): Promise<PathMeasurement> {
+    if (this.#measureMoved === undefined) return this.#connection.stats();
+    const { roundTripMs } = this;
+    return { ...this.#measureMoved(), ...(roundTripMs === undefined ? {} : { roundTripMs }) };
   }
 
-  lossRatio(): Promise<number | undefined> {
-    return this.#probe.lossRatio();
+  /** TCP hides its losses. */
+  async lossRatio(): Promise<number | undefined> {
+    const ratio = this.#measureMoved ? undefined : await this.#probe.lossRatio();
+    return this.#measureMoved ? undefined : ratio;
   }
 
   /** Restarts ICE with new relay credentials before the old ones expire. False if the platform cannot. */
@@ -194,7 +180,7 @@ export class DeviceConnection implements Peer {
     this.closed = true;
     this.#negotiation.close();
     for (const cancel of this.#timers) cancel();
-    this.#cancelRecovery?.();
+    this.#recovery.stop();
     this.#connection.close();
     this.extra?.close();
     this.#handlers?.onClosed();
@@ -231,13 +217,13 @@ export class DeviceConnection implements Peer {
 
   /** Accepts the channels that the initiator created. */
   #acceptChannel(channel: Channel, listen: (events: ChannelEvents) => void): void {
-    if (channel.label === 'control' && this.#control === undefined) {
-      this.#control = channel;
+    if (channel.label === 'control' && this.#control.outlet === undefined) {
+      this.#control.outlet = channel;
       this.level = commonLevel(Number(channel.protocol));
-      listen(this.#controlEvents());
-    } else if (channel.label === 'bulk' && this.#bulk === undefined) {
-      this.#bulk = channel;
-      listen(this.#bulkEvents());
+      listen(this.#control.events());
+    } else if (channel.label === 'bulk' && this.#bulk.outlet === undefined) {
+      this.#bulk.outlet = channel;
+      listen(this.#bulk.events());
     } else if (channel.label === PROBE_LABEL && this.#probe.attach(channel)) {
       listen(this.#probe.events());
     } else {
@@ -261,7 +247,7 @@ export class DeviceConnection implements Peer {
     return {
       onOpen: () => {
         this.bulkOpen = true;
-        this.#handlers?.onBulkOpen();
+        if (this.#handlers) this.#onReady(this.#handlers);
       },
       onMessage: (frame) => {
         this.#handlers?.onBulk(frame);
@@ -318,7 +304,8 @@ export class DeviceConnection implements Peer {
     else if (frame.type === 'pong') {
       this.#pingsLost = 0;
       const rtt = this.#host.platform.clock.nowMs() - frame.time;
-      if (this.roundTripMs === undefined && rtt >= 0) this.roundTripMs = rtt;
+      if (rtt >= 0 && (this.#measureMoved || this.roundTripMs === undefined))
+        this.roundTripMs = rtt;
     } else handlers.onFrame(frame);
   }
 
@@ -333,27 +320,47 @@ export class DeviceConnection implements Peer {
     if (this.closed) return;
     const handlers = this.#host.onAuthenticated(this, hello.poolHead);
     this.#handlers = handlers;
-    const parts = { ...this.#host, parties: this.parties, first: connection, handlers };
-    if (this.level > 1) this.extra = new LazyExtra(this, parts);
+    if (this.level > 1) this.extra = this.#createExtra(handlers);
     for (const frame of this.#earlyFrames.splice(0)) this.#handleFrame(frame, handlers);
-    if (this.bulkOpen) handlers.onBulkOpen();
+    if (this.bulkOpen) this.#onReady(handlers);
     this.#ping();
+  }
+
+  #createExtra(handlers: PeerHandlers): LazyExtra {
+    return new LazyExtra(this, {
+      ...{ ...this.#host, parties: this.parties, first: this.#connection, handlers },
+      channels: [this.#control, this.#bulk],
+      onMoved: (measure) => {
+        this.#measureMoved = measure;
+        this.#recovery.stop();
+      },
+      close: () => this.close(),
+    });
+  }
+
+  /** The other device is authenticated, and both channels are open. */
+  #onReady(handlers: PeerHandlers): void {
+    handlers.onBulkOpen();
+    if (this.parties.initiator && this.#host.isBetweenPrograms) this.extra?.move();
   }
 
   #ping(): void {
     if (this.closed) return;
     if (this.#pingsLost >= PINGS_LOST_MAX) {
-      this.score.strike('neighbour');
+      // Only ICE can tell a broken path from a device that does not answer.
+      if (this.#measureMoved === undefined) this.score.strike('neighbour');
       this.close();
       return;
     }
     this.#pingsLost++;
     this.send({ type: 'ping', time: this.#host.platform.clock.nowMs() });
-    void this.#connection.stats().then(
+    void this.measure().then(
       (stats) => {
         this.relayed = stats.relayed ?? this.relayed;
         this.roundTripMs = stats.roundTripMs ?? this.roundTripMs;
-        this.#host.onPathChanged();
+        const path = `${this.relayed} ${Math.round(this.roundTripMs ?? -1)}`;
+        if (path !== this.#reportedPath) this.#host.onPathChanged();
+        this.#reportedPath = path;
       },
       () => {},
     );
@@ -361,31 +368,12 @@ export class DeviceConnection implements Peer {
   }
 
   #stateChanged(state: Parameters<PeerConnectionEvents['onState']>[0]): void {
-    if (this.closed) return;
-    if (state === 'connected') {
-      this.#cancelRecovery?.();
-      this.#cancelRecovery = undefined;
-    } else if (state === 'closed') {
-      this.close();
-    } else if (state === 'disconnected' || state === 'failed') {
-      this.#recover(state);
-    }
-  }
-
-  /** Restarts ICE when the path breaks, and closes the connection only if that fails. */
-  #recover(state: 'disconnected' | 'failed'): void {
-    if (this.#handlers === undefined) {
-      if (state === 'failed') this.#giveUp();
-      return;
-    }
-    this.#cancelRecovery?.();
-    const { clock } = this.#host.platform;
-    const restart = () => {
-      if (this.parties.initiator) this.#connection.restartIce();
-      this.#cancelRecovery = clock.after(ICE_RESTART_WAIT_MS, () => this.close());
-    };
-    if (state === 'failed') restart();
-    else this.#cancelRecovery = clock.after(DISCONNECTED_WAIT_MS, restart);
+    if (this.closed || this.#measureMoved) return;
+    if (state === 'connected') this.#recovery.stop();
+    else if (state === 'closed') this.close();
+    else if (state !== 'disconnected' && state !== 'failed') return;
+    else if (this.#handlers !== undefined) this.#recovery.start(state);
+    else if (state === 'failed') this.#giveUp();
   }
 
   #after(delayMs: number, run: () => void): void {

@@ -50,6 +50,7 @@ export interface DirectAttemptsHost {
 const RESTART_AFTER_MS = 4_000;
 /** Unanswered `restart` signals before this is shown as a problem. */
 const UNANSWERED_RESTARTS_MAX = 3;
+const PROGRAM_KINDS: readonly MeshDevice['kind'][] = ['desktop', 'anchor'];
 
 export class DirectAttempts {
   active: DeviceConnection | undefined;
@@ -61,6 +62,7 @@ export class DirectAttempts {
   readonly isInitiator: boolean;
   readonly #host: DirectAttemptsHost;
   readonly #suspects: Suspects;
+  readonly #movedMs: number[] = [];
   #attempt = 0;
   /** Attempts in a row without an answer, including the current one. */
   #unanswered = 0;
@@ -170,6 +172,8 @@ export class DirectAttempts {
     const host = {
       platform: mesh.platform,
       score,
+      isBetweenPrograms: mesh.platform.direct !== undefined && PROGRAM_KINDS.includes(remote.kind),
+      movedMs: this.#movedMs,
       sign: (message: Bytes) => self.sign(message),
       poolHead: (level: 1 | 2) => mesh.poolHead(pool, level),
       paths: () => mesh.paths(),
@@ -179,6 +183,7 @@ export class DirectAttempts {
         this.#onAuthenticated(opened, head),
       onClosed: (closed: DeviceConnection) => this.#onClosed(closed),
       onPathChanged: () => this.#host.onChanged(),
+      onStalled: () => void (this.pending ?? this.#connect()),
     };
     try {
       this.pending = new DeviceConnection(parties, host, paths);

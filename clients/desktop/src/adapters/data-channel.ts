@@ -11,12 +11,20 @@ export class NativeChannel implements Channel {
   readonly label: string;
   readonly protocol: string;
   readonly #native: DataChannel;
+  #events: ChannelEvents | undefined;
   #ended = false;
 
   constructor(native: DataChannel) {
     this.#native = native;
     this.label = native.getLabel();
     this.protocol = native.getProtocol();
+    // Also for a channel that nobody listens to. The handler keeps the handle alive until the library has forgotten it; the
+    // library's cleanup() would use a handle that was collected earlier.
+    native.onClosed(() => {
+      if (this.#ended) return;
+      this.#ended = true;
+      this.#events?.onClose();
+    });
   }
 
   get bufferedBytes(): number {
@@ -26,6 +34,7 @@ export class NativeChannel implements Channel {
   /** Must be called in the event loop turn in which the channel is created or announced, or messages are lost. */
   listen(events: ChannelEvents): void {
     const native = this.#native;
+    this.#events = events;
     let opened = false;
     // A channel that the other side created is already open, but the library may still report that later.
     const open = () => {
@@ -35,11 +44,6 @@ export class NativeChannel implements Channel {
     };
     native.setBufferedAmountLowThreshold(BUFFERED_LOW_BYTES);
     native.onOpen(open);
-    native.onClosed(() => {
-      if (this.#ended) return;
-      this.#ended = true;
-      events.onClose();
-    });
     native.onBufferedAmountLow(() => {
       if (!this.#ended) events.onDrained();
     });

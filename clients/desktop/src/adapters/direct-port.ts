@@ -14,9 +14,9 @@ const TLS = {
   minVersion: 'TLSv1.3',
   ciphers: 'TLS_AES_128_GCM_SHA256:TLS_CHACHA20_POLY1305_SHA256',
 } as const;
-/** Sockets of one port that have not finished the handshake, in all and from one address. */
-const HANDSHAKES_MAX = 64;
-export const HANDSHAKES_PER_ADDRESS_MAX = 8;
+/** Sockets of one port that have not finished the handshake, in all and from one address, which opens two for each pool. */
+const HANDSHAKES_MAX = 128;
+export const HANDSHAKES_PER_ADDRESS_MAX = 32;
 const HANDSHAKE_TIMEOUT_MS = 5_000;
 
 export interface DirectSettings {

@@ -11,6 +11,12 @@ const BATCH_BYTES = 272 * 1024;
 const SPARE_BATCHES_MAX = 8;
 /** The engine sends more once at most this much is buffered. */
 const BUFFERED_LOW_BYTES = 512 * 1024;
+/** It may have stopped sending from this much on, as it does on the control channel. */
+const BUFFERED_STOP_BYTES = 256 * 1024;
+/** The bulk channel may be silent for hours, and routers forget silent connections. The kernel sends these packets. */
+const KEEP_ALIVE_MS = 25_000;
+/** For the last frames of a closed socket to leave. */
+const CLOSING_MS = 2_000;
 
 /** Shared by all sockets. */
 const spareBatches: Buffer[] = [];
@@ -29,6 +35,7 @@ export class BatchedSocket implements DirectSocket {
     const exporter = socket.exportKeyingMaterial(EXPORTER_BYTES, EXPORTER_LABEL, Buffer.alloc(0));
     this.exporter = new Uint8Array(exporter);
     socket.setNoDelay(true);
+    socket.setKeepAlive(true, KEEP_ALIVE_MS);
   }
 
   listen(events: DirectSocketEvents): void {
@@ -55,20 +62,23 @@ export class BatchedSocket implements DirectSocket {
   }
 
   close(): void {
-    this.#socket.destroy();
+    const socket = this.#socket;
+    this.#flush();
+    socket.end(() => socket.destroy());
+    setTimeout(() => socket.destroy(), CLOSING_MS).unref();
   }
 
   #flush(): void {
     const [batch, length] = [this.#batch, this.#filled];
     this.#batch = undefined;
     this.#filled = 0;
-    if (batch === undefined || this.#socket.destroyed) return;
+    if (batch === undefined || !this.#socket.writable) return;
     this.#socket.write(batch.subarray(0, length), (error) => {
       if (error) return;
       if (spareBatches.length < SPARE_BATCHES_MAX) spareBatches.push(batch);
       const before = this.bufferedBytes;
       this.bufferedBytes -= length;
-      if (before > BUFFERED_LOW_BYTES && this.bufferedBytes <= BUFFERED_LOW_BYTES) {
+      if (before > BUFFERED_STOP_BYTES && this.bufferedBytes <= BUFFERED_LOW_BYTES) {
         this.#events?.onDrained();
       }
     });

@@ -11,7 +11,12 @@ import type {
   PeerConnectionEvents,
   PeerConnectionPort,
 } from '@rockpool/client-core';
-import { type IceServer, PeerConnection as Native, type RtcConfig } from 'node-datachannel';
+import {
+  cleanup,
+  type IceServer,
+  PeerConnection as Native,
+  type RtcConfig,
+} from 'node-datachannel';
 import { NativeChannel } from './data-channel.ts';
 import { type CheckedDescription, checkDescription, isCandidate } from './session-description.ts';
 import { StunChoice } from './stun-choice.ts';
@@ -23,6 +28,8 @@ import { parseTurnUrl, type TurnHost } from './turn-url.ts';
 /** Candidates that a connection accepts from the other side. A browser sends fewer than ten. */
 const CANDIDATES_MAX = 128;
 const FINGERPRINT_BYTES = 32;
+/** By then the library has finished closing the last connection, so stopping it blocks for a few milliseconds only. */
+const LIBRARY_IDLE_MS = 5_000;
 
 type State = Parameters<PeerConnectionEvents['onState']>[0];
 
@@ -40,14 +47,35 @@ export function nativePeers(): NativePeers {
     tryRelay,
     create(paths, events) {
       const chosen = { ...paths, stun: choice.pick(paths.stun) };
-      const connection = new NativeConnection(chosen, events, () => open.delete(connection));
+      const connection = new NativeConnection(chosen, events, () => {
+        open.delete(connection);
+        countConnections(-1);
+      });
       open.add(connection);
+      countConnections(1);
       return connection;
     },
     close() {
       for (const connection of [...open]) connection.close();
     },
   };
+}
+
+/** Of the whole process, as the library is. */
+const library = { connections: 0, stopTimer: undefined as NodeJS.Timeout | undefined };
+
+/** Stops the library while nothing uses it: its SCTP timer wakes 100 times a second. The next connection starts it again. */
+function countConnections(change: 1 | -1): void {
+  library.connections += change;
+  clearTimeout(library.stopTimer);
+  if (library.connections > 0) return;
+  library.stopTimer = setTimeout(() => {
+    try {
+      cleanup();
+    } catch {
+      // It has not stopped in time, and still works.
+    }
+  }, LIBRARY_IDLE_MS).unref();
 }
 
 class NativeConnection implements PeerConnection {
@@ -84,8 +112,8 @@ class NativeConnection implements PeerConnection {
       if (!this.#closed) events.onState(state as State);
     });
     this.#native.onDataChannel((channel) => {
-      if (this.#closed) return;
       const received = new NativeChannel(channel);
+      if (this.#closed) return;
       this.#channels.push(received);
       events.onChannel(received, (channelEvents) => received.listen(channelEvents));
     });

@@ -1,17 +1,27 @@
-// [EXT-3] Opens the direct TLS connection of two programs. Both listen for a short time and tell the other their port, and
-// both dial, so it is enough that one is reachable. No address is taken from a signal.
+// [EXT-3] Opens the two TLS sockets to which two programs move their connection. Both listen for a short time and tell the other
+// their port, and both dial, so it is enough that one is reachable. No address is taken from a signal.
 
 import type { Bytes } from '@rockpool/protocol';
 import { DIRECT_KEY_BYTES, type ExtraSignal } from '@rockpool/protocol/extra';
+import type { PathMeasurement } from '../../doctor/measurement.ts';
 import type { DirectPort, DirectSocket } from '../../ports.ts';
-import { DirectHandshake } from './direct-handshake.ts';
-import type { ExtraConnection } from './extra-connection.ts';
+import { DirectStream, type Role } from './direct-stream.ts';
 import type { ExtraHost } from './extra-host.ts';
-import { DIRECT_HANDSHAKES_MAX, EXTRA_OPEN_TIMEOUT_MS } from './limits.ts';
+import { DIRECT_SOCKETS_MAX, EXTRA_OPEN_TIMEOUT_MS, MOVES_MAX, MOVES_PERIOD_MS } from './limits.ts';
+import { Move } from './move.ts';
+import { STREAM_KIND } from './stream-frames.ts';
+
+/** Fills several packets, so that a path which drops large ones is noticed while WebRTC is still in use. */
+const CHOICE_BYTES = 4096;
 
 interface Attempt {
   readonly remoteAddress: string;
-  readonly handshakes: DirectHandshake[];
+  readonly path: PathMeasurement;
+  readonly streams: DirectStream[];
+  /** The stream of each channel by its number, as this device has chosen it. */
+  offered: readonly DirectStream[];
+  /** The same, as the other device has named it. */
+  readonly named: Map<number, DirectStream>;
   /** Functions that stop the timer, the listening and the dialling. */
   readonly stops: (() => void)[];
   hasDialled: boolean;
@@ -21,7 +31,7 @@ export class Direct {
   readonly #host: ExtraHost;
   readonly #port: DirectPort;
   #attempt: Attempt | undefined;
-  #connection: ExtraConnection | undefined;
+  #move: Move | undefined;
   #lastAnswerMs = Number.NEGATIVE_INFINITY;
 
   constructor(host: ExtraHost, port: DirectPort) {
@@ -29,47 +39,50 @@ export class Direct {
     this.#port = port;
   }
 
-  get connection(): ExtraConnection | undefined {
-    return this.#connection?.bulkOpen === true ? this.#connection : undefined;
+  get hasMoved(): boolean {
+    return this.#move?.hasBegun === true;
   }
 
-  /** Starts an attempt, unless one runs or the connection is open. */
-  open(): void {
-    if (this.#attempt === undefined && this.connection === undefined) this.#start();
+  /** Starts an attempt, unless one runs. `path` is that of the WebRTC connection. */
+  open(path: PathMeasurement): void {
+    if (this.#attempt === undefined) this.#start(path);
   }
 
-  onSignal({ port, key }: Extract<ExtraSignal, { type: 'direct' }>): void {
+  onSignal({ port, key }: Extract<ExtraSignal, { type: 'direct' }>, path: PathMeasurement): void {
     if (this.#attempt === undefined) {
       // Otherwise another device could make this one dial and listen without end.
       const nowMs = this.#host.platform.clock.nowMs();
       if (Math.abs(nowMs - this.#lastAnswerMs) < EXTRA_OPEN_TIMEOUT_MS) return;
-      if (this.connection !== undefined) return;
       this.#lastAnswerMs = nowMs;
-      this.#start();
+      this.#start(path);
     }
     const attempt = this.#attempt;
     if (attempt === undefined || attempt.hasDialled || !port || key === undefined) return;
     attempt.hasDialled = true;
     const target = { address: attempt.remoteAddress, port, key };
-    attempt.stops.push(this.#port.dial(target, (socket) => this.#shake(attempt, socket, 'client')));
+    const dial = () => this.#port.dial(target, (socket) => this.#add(attempt, socket, 'client'));
+    attempt.stops.push(...this.#host.channels.map(dial));
   }
 
   close(): void {
     this.#endAttempt();
-    this.#connection?.close();
+    this.#move?.close();
   }
 
-  #start(): void {
-    const addresses = this.#host.first.addresses?.();
-    if (addresses === undefined) return;
-    const { clock, random } = this.#host.platform;
+  #start(path: PathMeasurement): void {
+    const { first, platform, movedMs } = this.#host;
+    const { clock, random } = platform;
+    const addresses = first.addresses?.();
+    const recent = movedMs.filter((ms) => Math.abs(clock.nowMs() - ms) < MOVES_PERIOD_MS);
+    if (addresses === undefined || recent.length >= MOVES_MAX) return;
     const stops = [clock.after(EXTRA_OPEN_TIMEOUT_MS, () => this.#endAttempt())];
-    this.#attempt = { remoteAddress: addresses.remote, handshakes: [], stops, hasDialled: false };
+    const sockets = { streams: [], offered: [], named: new Map(), hasDialled: false };
+    this.#attempt = { remoteAddress: addresses.remote, path, stops, ...sockets };
     void this.#listen(this.#attempt, addresses.local, random.bytes(DIRECT_KEY_BYTES));
   }
 
   async #listen(attempt: Attempt, address: string, key: Bytes): Promise<void> {
-    const onSocket = (socket: DirectSocket) => this.#shake(attempt, socket, 'server');
+    const onSocket = (socket: DirectSocket) => this.#add(attempt, socket, 'server');
     const listener = await this.#port.listen({ address, key }, onSocket);
     if (this.#attempt !== attempt) return listener?.close();
     if (listener === undefined) return this.#host.sendSignal({ type: 'direct' });
@@ -77,22 +90,63 @@ export class Direct {
     this.#host.sendSignal({ type: 'direct', port: listener.port, key });
   }
 
-  #shake(attempt: Attempt, socket: DirectSocket, role: 'client' | 'server'): void {
-    if (this.#attempt !== attempt || attempt.handshakes.length >= DIRECT_HANDSHAKES_MAX) {
+  #add(attempt: Attempt, socket: DirectSocket, role: Role): void {
+    if (this.#attempt !== attempt || attempt.streams.length >= DIRECT_SOCKETS_MAX) {
       socket.close();
       return;
     }
-    const handshake = new DirectHandshake(this.#host, socket, role, (connection) => {
-      this.#connection = connection;
-      this.#endAttempt(handshake);
+    const stream: DirectStream = new DirectStream(this.#host, socket, role, {
+      onVerified: () => this.#offer(attempt),
+      onFrame: (kind, [channel = -1]) => {
+        if (kind !== STREAM_KIND.choice || !this.#onChoice(attempt, stream, channel))
+          stream.close();
+      },
     });
-    attempt.handshakes.push(handshake);
+    attempt.streams.push(stream);
   }
 
-  #endAttempt(chosen?: DirectHandshake): void {
+  /** [EXT-8] One device chooses, because each side may have reached the other. */
+  #offer(attempt: Attempt): void {
+    const { parties, channels } = this.#host;
+    const verified = attempt.streams.filter(({ isVerified }) => isVerified);
+    if (!parties.initiator || verified.length < channels.length || attempt.offered.length > 0)
+      return;
+    attempt.offered = verified.slice(0, channels.length);
+    attempt.offered.forEach(sendChoice);
+  }
+
+  /** False if the other device may not name this stream for this channel. */
+  #onChoice(attempt: Attempt, stream: DirectStream, channel: number): boolean {
+    const { parties, channels } = this.#host;
+    const { named, offered, path } = attempt;
+    const isNew = !named.has(channel) && ![...named.values()].includes(stream);
+    const isAllowed = parties.initiator ? offered[channel] === stream : channel in channels;
+    if (!isNew || !isAllowed) return false;
+    named.set(channel, stream);
+    const streams = channels.flatMap((_, number) => named.get(number) ?? []);
+    if (streams.filter(({ isVerified }) => isVerified).length < channels.length) return true;
+    this.#move = new Move(this.#host, streams, path, () => this.#onBegun(streams));
+    if (parties.initiator) this.#move.begin();
+    else streams.forEach(sendChoice);
+    return true;
+  }
+
+  #onBegun(streams: readonly DirectStream[]): void {
+    const { movedMs, platform } = this.#host;
+    if (movedMs.push(platform.clock.nowMs()) > MOVES_MAX) movedMs.shift();
+    this.#endAttempt(streams);
+  }
+
+  #endAttempt(kept: readonly DirectStream[] = []): void {
     const attempt = this.#attempt;
     this.#attempt = undefined;
     for (const stop of attempt?.stops ?? []) stop();
-    for (const handshake of attempt?.handshakes ?? []) if (handshake !== chosen) handshake.close();
+    for (const stream of attempt?.streams ?? []) if (!kept.includes(stream)) stream.close();
   }
+}
+
+function sendChoice(stream: DirectStream, channel: number): void {
+  const content = new Uint8Array(CHOICE_BYTES);
+  content[0] = channel;
+  stream.write(STREAM_KIND.choice, content);
 }

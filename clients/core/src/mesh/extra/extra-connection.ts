@@ -1,18 +1,15 @@
-// An open extra connection of either kind. It carries requests for blocks and their answers, and nothing else. It closes
+// The open channels of a parallel connection. It carries requests for blocks and their answers, and nothing else. It closes
 // itself when it is silent or idle.
 
 import { type Bytes, type ChannelFrame, encodeCbor, readChannelFrame } from '@rockpool/protocol';
 import { CONTROL_BUFFER_MAX_BYTES } from '../../limits.ts';
-import type { Clock } from '../../ports.ts';
+import type { Channel, Clock } from '../../ports.ts';
 import type { FileConnection, PeerHandlers } from '../peer.ts';
 import { EXTRA_IDLE_MS, EXTRA_PING_MS, EXTRA_SILENCE_MS } from './limits.ts';
 
-/** The socket or the channels. The caller may reuse a buffer after the call. */
 export interface Transport {
-  sendControl(frame: Bytes): boolean;
-  sendBulk(frame: Bytes): boolean;
-  controlBufferedBytes(): number;
-  bulkBufferedBytes(): number;
+  readonly control: Channel;
+  readonly bulk: Channel;
   close(): void;
 }
 
@@ -36,28 +33,23 @@ export class ExtraConnection implements FileConnection {
   }
 
   get bulkBufferedBytes(): number {
-    return this.#transport.bulkBufferedBytes();
+    return this.#transport.bulk.bufferedBytes;
   }
 
   send(frame: ChannelFrame): boolean {
     // The other device asks, and does not read the answers.
-    if (this.#transport.controlBufferedBytes() > CONTROL_BUFFER_MAX_BYTES) this.close();
-    return this.bulkOpen && this.#transport.sendControl(encodeCbor(frame));
+    if (this.#transport.control.bufferedBytes > CONTROL_BUFFER_MAX_BYTES) this.close();
+    return this.bulkOpen && this.#transport.control.send(encodeCbor(frame));
   }
 
   sendBulk(frame: Bytes): boolean {
     this.#idleMs = 0;
-    return this.bulkOpen && this.#transport.sendBulk(frame);
-  }
-
-  /** Something has arrived, if only a part of a frame. */
-  markAlive(): void {
-    this.#silentMs = 0;
+    return this.bulkOpen && this.#transport.bulk.send(frame);
   }
 
   onControl(bytes: Bytes): void {
     if (!this.bulkOpen) return;
-    this.markAlive();
+    this.#silentMs = 0;
     const frame = readChannelFrame(bytes);
     if (!frame.ok) {
       if (frame.code !== 'PROTOCOL_UNKNOWN_FRAME') this.close();
@@ -69,7 +61,7 @@ export class ExtraConnection implements FileConnection {
 
   onBulk(frame: Bytes): void {
     if (!this.bulkOpen) return;
-    this.markAlive();
+    this.#silentMs = 0;
     this.#idleMs = 0;
     this.#handlers.onBulk(frame);
   }

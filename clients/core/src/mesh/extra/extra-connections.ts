@@ -1,7 +1,8 @@
-// Decides which extra connections to one device are opened and used. Loaded with the first large transfer.
+// Decides which extra connections to one device are opened and used. A browser loads it with the first large transfer.
 
 import type { Bytes } from '@rockpool/protocol';
 import { readExtraSignal } from '@rockpool/protocol/extra';
+import type { PathMeasurement } from '../../doctor/measurement.ts';
 import type { FileConnection, Peer } from '../peer.ts';
 import type { Direct } from './direct.ts';
 import type { ExtraHost, ExtraParts } from './extra-host.ts';
@@ -40,18 +41,22 @@ export class ExtraConnections {
 
   /** The connections on which blocks should be requested now. */
   get preferred(): readonly FileConnection[] {
-    const direct = this.#direct?.connection;
-    return direct === undefined ? [this.#peer, ...this.#parallel.connections] : [direct];
+    return this.#direct?.hasMoved ? [this.#peer] : [this.#peer, ...this.#parallel.connections];
+  }
+
+  /** Tries to move the first connection to TLS. */
+  move(): void {
+    this.#ifAllowed((path) => this.#direct?.open(path));
   }
 
   /** Many blocks are to be fetched. May be called for each of them. */
   open(): void {
     const nowMs = this.#host.platform.clock.nowMs();
     const isRecent = Math.abs(nowMs - this.#attemptMs) < EXTRA_RETRY_MS;
-    if (isRecent || this.#direct?.connection !== undefined) return;
+    if (isRecent || this.#direct?.hasMoved) return;
     this.#attemptMs = nowMs;
-    this.#ifAllowed(() => {
-      this.#direct?.open();
+    this.#ifAllowed((path) => {
+      this.#direct?.open(path);
       const isLong = this.#roundTripMs >= LONG_ROUND_TRIP_MS;
       if (isLong && Number.isFinite(this.#roundTripMs)) this.#parallel.open();
     });
@@ -61,8 +66,8 @@ export class ExtraConnections {
     const signal = readExtraSignal(body);
     if (!signal.ok) return;
     const { value } = signal;
-    this.#ifAllowed(() => {
-      if (value.type === 'direct') this.#direct?.onSignal(value);
+    this.#ifAllowed((path) => {
+      if (value.type === 'direct') this.#direct?.onSignal(value, path);
       else this.#parallel.onSignal(value);
     });
   }
@@ -73,19 +78,20 @@ export class ExtraConnections {
     this.#parallel.close();
   }
 
-  /** [EXT-2] Runs the steps in order, unless this device hides its address or the first connection is relayed. */
-  #ifAllowed(step: () => void): void {
+  /** [EXT-2] Runs the steps in order, unless this device hides its address, or the first connection is relayed or has moved. */
+  #ifAllowed(step: (path: PathMeasurement) => void): void {
     if (this.#stepsWaiting >= EXTRA_SIGNALS_MAX) return;
     this.#stepsWaiting++;
     const run = async () => {
       this.#stepsWaiting--;
-      const { relayed, roundTripMs } = await this.#host.first.stats();
-      for (const ms of [roundTripMs, this.#peer.roundTripMs]) {
+      const path = await this.#host.first.stats();
+      for (const ms of [path.roundTripMs, this.#peer.roundTripMs]) {
         // A platform reports 0 before it has measured.
         if (ms) this.#roundTripMs = Math.min(this.#roundTripMs, ms);
       }
-      const isAllowed = relayed === false && this.#host.paths()?.relayOnly === false;
-      if (isAllowed && !this.#isClosed) step();
+      const isAllowed = path.relayed === false && this.#host.paths()?.relayOnly === false;
+      const isOpen = !this.#isClosed && this.#peer.bulkOpen;
+      if (isAllowed && isOpen && !this.#direct?.hasMoved) step(path);
     };
     // The first connection carries the transfer if the platform refuses a step.
     this.#steps = this.#steps.then(run).catch(() => {});

@@ -24,6 +24,10 @@ export class LazyExtra {
     this.#use((extra) => extra.open());
   }
 
+  move(): void {
+    this.#use((extra) => extra.move());
+  }
+
   onSignals(signals: readonly Bytes[]): void {
     for (const signal of signals) this.#use((extra) => extra.onSignal(signal));
   }

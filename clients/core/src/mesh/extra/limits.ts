@@ -21,5 +21,8 @@ export const EXTRA_SIGNALS_MAX = 128;
 export const SIGNAL_BATCH_MS = 20;
 export const SIGNAL_BATCH_MAX = 32;
 export const SIGNAL_BATCH_BYTES = 32 * 1024;
-/** Sockets of one attempt whose other end has the key, but has not signed yet. */
-export const DIRECT_HANDSHAKES_MAX = 4;
+/** Sockets of one attempt whose other end has the key. Each side dials two. */
+export const DIRECT_SOCKETS_MAX = 6;
+/** After this many moves to TLS in this time, a pair stays with WebRTC: something on the path may cut the sockets. */
+export const MOVES_MAX = 3;
+export const MOVES_PERIOD_MS = 10 * 60_000;

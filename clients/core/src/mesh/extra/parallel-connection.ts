@@ -115,16 +115,8 @@ export class ParallelConnection {
       return;
     }
     this.#cancelTimeout();
-    this.#extra = new ExtraConnection(
-      this.#host.platform.clock,
-      {
-        sendControl: (frame) => control.send(frame),
-        sendBulk: (frame) => bulk.send(frame),
-        controlBufferedBytes: () => control.bufferedBytes,
-        bulkBufferedBytes: () => bulk.bufferedBytes,
-        close: () => this.close(),
-      },
-      this.#host.handlers,
-    );
+    const { platform, handlers } = this.#host;
+    const transport = { control, bulk, close: () => this.close() };
+    this.#extra = new ExtraConnection(platform.clock, transport, handlers);
   }
 }

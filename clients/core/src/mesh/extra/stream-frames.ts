@@ -2,7 +2,7 @@
 
 import { type Bytes, CHANNEL_FRAME_BYTES_MAX } from '@rockpool/protocol';
 
-export const STREAM_KIND = { signature: 0, control: 1, bulk: 2 } as const;
+export const STREAM_KIND = { signature: 0, choice: 1, ready: 2, frame: 3, count: 4 } as const;
 const HEADER_BYTES = 4;
 
 export function streamHeader(kind: number, length: number): Bytes {
