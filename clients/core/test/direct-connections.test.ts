@@ -122,9 +122,7 @@ t.test('[EXT-9] a pair whose sockets are cut again and again stays with WebRTC',
   }
   t.same(openEnds(world), NOT_MOVED);
   await talk(a, b, 'over WebRTC');
-  await world.time.pass(MOVES_PERIOD_MS);
-  connectionOf(a).extra?.open();
-  await world.time.pass(3_000);
+  await world.time.pass(MOVES_PERIOD_MS + 3_000);
   t.same(openEnds(world), MOVED, 'but not for ever');
   await stop();
 });

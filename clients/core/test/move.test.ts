@@ -5,6 +5,7 @@ import type { Stream } from '../src/mesh/extra/direct-stream.ts';
 import { Move } from '../src/mesh/extra/move.ts';
 import { STREAM_KIND } from '../src/mesh/extra/stream-frames.ts';
 import { MovableChannel } from '../src/mesh/movable-channel.ts';
+import { VirtualTime } from '../testing/virtual-time.ts';
 
 const CHANNELS = [0, 1] as const;
 
@@ -17,15 +18,17 @@ class Side {
   readonly received: number[][] = [[], []];
   readonly channels = CHANNELS.map((at) => this.#channel(at));
   readonly streams = CHANNELS.map((at) => this.#stream(at));
+  readonly time = new VirtualTime();
+  stalls = 0;
   isClosed = false;
   isWebrtcClosed = false;
   readonly move = new Move(
     {
       channels: this.channels,
       first: { close: () => this.#closeWebrtc() },
-      platform: { clock: { nowMs: () => 0, after: () => () => {} } },
+      platform: { clock: this.time },
       onMoved: () => {},
-      onStalled: () => {},
+      onStalled: () => this.stalls++,
       close: () => {
         this.isClosed = true;
       },
@@ -74,7 +77,11 @@ class Side {
       ...{ events: { onFrame() {} }, bufferedBytes: 0, bytesSent: 0, bytesReceived: 0 },
       write: (kind, content) => {
         const copy = content.slice();
-        this.streamQueues[at]?.push(() => this.other.streams[at]?.events.onFrame(kind, copy));
+        this.streamQueues[at]?.push(() => {
+          const other = this.other.streams[at];
+          if (other !== undefined) other.bytesReceived += copy.length;
+          other?.events.onFrame(kind, copy);
+        });
         return true;
       },
       close() {
@@ -143,3 +150,47 @@ t.test(
     }
   },
 );
+
+function moved() {
+  const sides = twoSides();
+  sides.a.move.begin();
+  sides.settle();
+  return sides;
+}
+
+t.test('[EXT-9] a move that is not finished in a minute ends the connection', async (t) => {
+  const [unfinished, finished] = [twoSides().a, moved().a];
+  unfinished.move.begin();
+  for (const { time } of [unfinished, finished]) await time.pass(61_000);
+  t.same([unfinished.isClosed, finished.isClosed], [true, false]);
+});
+
+t.test('the last control frames count although the bulk socket has ended', async (t) => {
+  const { a, b, settle } = moved();
+  a.send(0);
+  b.streams[1]?.close();
+  t.equal(b.isClosed, false);
+  settle();
+  await b.time.pass(1_000);
+  t.same([b.received[0], b.isClosed], [[0], true]);
+});
+
+t.test('[EXT-10] a stall is reported, and ends the connection if it lasts', async (t) => {
+  const { a } = moved();
+  a.send(1);
+  await a.time.pass(7_500);
+  t.same([a.stalls, a.isClosed], [1, false]);
+  await a.time.pass(30_000);
+  t.same([a.stalls, a.isClosed], [4, true]);
+});
+
+t.test('[EXT-10] a frame that arrives slowly is no stall', async (t) => {
+  const { a, b } = moved();
+  a.send(1);
+  for (let second = 0; second < 40; second++) {
+    b.streams[1]?.events.onPart?.();
+    for (const { time } of [a, b]) await time.pass(1_000);
+    b.streamQueues[1]?.shift()?.();
+  }
+  t.same([a.stalls, a.isClosed], [0, false]);
+});

@@ -2,6 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer } from 'node:net';
+import { setImmediate } from 'node:timers/promises';
 import type { DirectPort, DirectSocket } from '@rockpool/client-core';
 import t, { type Test } from 'tap';
 import { directPort, HANDSHAKES_PER_ADDRESS_MAX } from '../src/adapters/direct-port.ts';
@@ -66,6 +67,32 @@ t.test('both ends share an exporter value, and the socket outlives the listening
   await atClient.drained;
   await t.rejects(once(connect(target.port, address), 'connect'), { code: 'ECONNREFUSED' });
   client.close();
+  await atServer.closed;
+});
+
+t.test('small frames for a device that does not read take little memory', async (t) => {
+  const { target, accepted } = await listen(t, directPort({ port: 0 }));
+  const [client, server] = await Promise.all([dial(target), accepted]);
+  const large = new Uint8Array(2 ** 16);
+  for (let count = 0; count < 256; count++) client.write(large);
+  await setImmediate();
+  const before = process.memoryUsage().arrayBuffers;
+  for (let count = 0; count < 500; count++) {
+    client.write(Uint8Array.of(1));
+    await setImmediate();
+  }
+  t.ok(client.bufferedBytes > 500, 'they wait');
+  t.ok(process.memoryUsage().arrayBuffers - before < 2 ** 22);
+  for (const socket of [server, client]) socket.close();
+});
+
+t.test('what is written just before closing arrives', async (t) => {
+  const { target, accepted } = await listen(t, directPort({ port: 0 }));
+  const [client, server] = await Promise.all([dial(target), accepted]);
+  const atServer = receive(server, 2);
+  client.write(Uint8Array.of(7, 8));
+  client.close();
+  t.same([...(await atServer.all)], [7, 8]);
   await atServer.closed;
 });
 

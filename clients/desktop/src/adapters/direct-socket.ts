@@ -11,7 +11,7 @@ const BATCH_BYTES = 272 * 1024;
 const SPARE_BATCHES_MAX = 8;
 /** The engine sends more once at most this much is buffered. */
 const BUFFERED_LOW_BYTES = 512 * 1024;
-/** It may have stopped sending from this much on, as it does on the control channel. */
+/** Senders on the control channel pause above this size, and need a drain event. */
 const BUFFERED_STOP_BYTES = 256 * 1024;
 /** The bulk channel may be silent for hours, and routers forget silent connections. The kernel sends these packets. */
 const KEEP_ALIVE_MS = 25_000;
@@ -20,6 +20,10 @@ const CLOSING_MS = 2_000;
 
 /** Shared by all sockets. */
 const spareBatches: Buffer[] = [];
+
+function reuse(batch: Buffer): void {
+  if (spareBatches.length < SPARE_BATCHES_MAX) spareBatches.push(batch);
+}
 
 export class BatchedSocket implements DirectSocket {
   readonly exporter: Uint8Array;
@@ -73,9 +77,15 @@ export class BatchedSocket implements DirectSocket {
     this.#batch = undefined;
     this.#filled = 0;
     if (batch === undefined || !this.#socket.writable) return;
-    this.#socket.write(batch.subarray(0, length), (error) => {
+    // A few bytes that wait for a slow reader must not hold a whole batch.
+    const isCopied = length < BATCH_BYTES / 8;
+    const content = batch.subarray(0, length);
+    const written = isCopied ? Buffer.from(content) : content;
+    const held = isCopied ? undefined : batch;
+    if (isCopied) reuse(batch);
+    this.#socket.write(written, (error) => {
       if (error) return;
-      if (spareBatches.length < SPARE_BATCHES_MAX) spareBatches.push(batch);
+      if (held !== undefined) reuse(held);
       const before = this.bufferedBytes;
       this.bufferedBytes -= length;
       if (before > BUFFERED_STOP_BYTES && this.bufferedBytes <= BUFFERED_LOW_BYTES) {

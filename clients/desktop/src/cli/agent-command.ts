@@ -39,7 +39,7 @@ export const agentCommand: Subcommand = {
     '                or ~/.local/share/rockpool-agent)',
     '  --hide-address yes|no  yes: connect only through the relay of your server, so that other',
     '                people do not learn the network address of this device; saved for later starts',
-    '  --direct-port PORT  the TCP port on which other agents connect faster: a number, any',
+    '  --direct-port PORT  the TCP port for TLS connections with other agents: a number, any',
     '                or off (default: ROCKPOOL_AGENT_DIRECT_PORT, or any)',
     '  --always-on   keep your pools, with files of any size, for members who come at different times',
     '                (or ROCKPOOL_ALWAYS_ON=yes); saved for later starts',

@@ -14,6 +14,8 @@ export interface StreamEvents {
   onVerified?(): void;
   /** `content` is valid only during the call. */
   onFrame(kind: number, content: Bytes): void;
+  /** A part of a frame has come. */
+  onPart?(): void;
   onDrained?(): void;
   onClosed?(): void;
 }
@@ -41,7 +43,9 @@ export class DirectStream {
     socket.listen({
       onData: (chunk) => {
         this.bytesReceived += chunk.length;
-        if (this.#state !== 'closed' && !reader.add(chunk)) this.close();
+        if (this.#state === 'closed') return;
+        if (!reader.add(chunk)) this.close();
+        else if (reader.isWithinFrame) this.events.onPart?.();
       },
       onDrained: () => this.events.onDrained?.(),
       onClose: () => this.close(),

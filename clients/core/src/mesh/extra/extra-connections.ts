@@ -6,7 +6,13 @@ import type { PathMeasurement } from '../../doctor/measurement.ts';
 import type { FileConnection, Peer } from '../peer.ts';
 import type { Direct } from './direct.ts';
 import type { ExtraHost, ExtraParts } from './extra-host.ts';
-import { EXTRA_RETRY_MS, EXTRA_SIGNALS_MAX, LONG_ROUND_TRIP_MS } from './limits.ts';
+import {
+  EXTRA_RETRY_MS,
+  EXTRA_SIGNALS_MAX,
+  LONG_ROUND_TRIP_MS,
+  MOVE_PAUSE_MAX_MS,
+  MOVES_PERIOD_MS,
+} from './limits.ts';
 import { Parallel } from './parallel.ts';
 import { signalSender } from './signal-sender.ts';
 
@@ -31,6 +37,7 @@ export class ExtraConnections {
   #steps: Promise<void> = Promise.resolve();
   #stepsWaiting = 0;
   #isClosed = false;
+  #cancelMove = () => {};
 
   constructor(peer: Peer, host: ExtraHost, direct: Direct | undefined) {
     this.#peer = peer;
@@ -44,8 +51,11 @@ export class ExtraConnections {
     return this.#direct?.hasMoved ? [this.#peer] : [this.#peer, ...this.#parallel.connections];
   }
 
-  /** Tries to move the first connection to TLS. */
-  move(): void {
+  /** Tries to move the first connection to TLS, and again after growing pauses. */
+  move(pauseMs = MOVES_PERIOD_MS): void {
+    if (this.#isClosed || this.#direct?.hasMoved) return;
+    const again = () => this.move(Math.min(2 * pauseMs, MOVE_PAUSE_MAX_MS));
+    this.#cancelMove = this.#host.platform.clock.after(pauseMs, again);
     this.#ifAllowed((path) => this.#direct?.open(path));
   }
 
@@ -74,6 +84,7 @@ export class ExtraConnections {
 
   close(): void {
     this.#isClosed = true;
+    this.#cancelMove();
     this.#direct?.close();
     this.#parallel.close();
   }

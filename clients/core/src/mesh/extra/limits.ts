@@ -26,3 +26,5 @@ export const DIRECT_SOCKETS_MAX = 6;
 /** After this many moves to TLS in this time, a pair stays with WebRTC: something on the path may cut the sockets. */
 export const MOVES_MAX = 3;
 export const MOVES_PERIOD_MS = 10 * 60_000;
+/** The longest pause between two attempts to move an idle connection. */
+export const MOVE_PAUSE_MAX_MS = 24 * 3_600_000;

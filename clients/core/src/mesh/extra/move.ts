@@ -9,9 +9,13 @@ import type { ExtraHost } from './extra-host.ts';
 import { StallWatch } from './stall-watch.ts';
 import { STREAM_KIND } from './stream-frames.ts';
 
-/** No frame of either channel is this short, so a device that expects no mark ends the connection. */
+/** No valid frame is one byte long. A device that expects no mark takes it for a bad frame, and closes. */
 const END_MARK = Uint8Array.of(0xff);
 const READY = Uint8Array.of(0);
+/** A mark may wait behind blocks. */
+const MOVE_TIMEOUT_MS = 60_000;
+/** When the other side closes, the last control frames may come later than the end of the bulk socket. */
+const LAST_FRAMES_MS = 500;
 
 type MoveHost = Pick<ExtraHost, 'channels' | 'onMoved' | 'onStalled' | 'close'> & {
   readonly platform: Pick<ExtraHost['platform'], 'clock'>;
@@ -27,6 +31,8 @@ export class Move {
   readonly #onBegun: () => void;
   readonly #path: PathMeasurement;
   #isMoved = false;
+  #isClosed = false;
+  #cancelMoveTimeout = () => {};
 
   /** `streams` are in the order of `host.channels`. `path` is what was measured of the WebRTC connection. */
   constructor(
@@ -42,7 +48,10 @@ export class Move {
     const events = {
       onEnded: () => this.#onEnded(),
       onReady: () => this.#closeDataChannelsIfDone(),
-      onClosed: () => this.close(),
+      onClosed: (label: MovableChannel['label']) => {
+        if (label === 'bulk' && this.hasBegun && !this.#isClosed) this.#closeAfter(LAST_FRAMES_MS);
+        else this.close();
+      },
     };
     this.#channels = host.channels.flatMap((channel, at) => {
       const stream = streams[at];
@@ -60,13 +69,21 @@ export class Move {
     if (this.hasBegun) return;
     this.hasBegun = true;
     this.#onBegun();
+    this.#cancelMoveTimeout = this.#closeAfter(MOVE_TIMEOUT_MS);
     if (!this.#channels.every((channel) => channel.leave())) this.close();
   }
 
   close(): void {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    this.#cancelMoveTimeout();
     for (const stream of this.#streams) stream.close();
     if (this.hasBegun) this.#host.close();
     else for (const channel of this.#host.channels) channel.listener = channel.handlers;
+  }
+
+  #closeAfter(delayMs: number): () => void {
+    return this.#host.platform.clock.after(delayMs, () => this.close());
   }
 
   #onEnded(): void {
@@ -79,7 +96,9 @@ export class Move {
 
   #closeDataChannelsIfDone(): void {
     const isDone = this.#isMoved && this.#channels.every(({ isReady }) => isReady);
-    if (isDone) this.#host.first.close();
+    if (!isDone) return;
+    this.#cancelMoveTimeout();
+    this.#host.first.close();
   }
 
   #measure(): PathMeasurement {
@@ -95,7 +114,7 @@ export class Move {
 interface ChannelMoveEvents {
   onEnded(): void;
   onReady(): void;
-  onClosed(): void;
+  onClosed(label: MovableChannel['label']): void;
 }
 
 class ChannelMove implements Outlet {
@@ -128,10 +147,11 @@ class ChannelMove implements Outlet {
     };
     stream.events = {
       onFrame: (kind, content) => this.#onStreamFrame(kind, content),
+      onPart: () => watch?.onPart(),
       onDrained: () => handlers.onDrained(),
       onClosed: () => {
         watch?.stop();
-        events.onClosed();
+        events.onClosed(channel.label);
       },
     };
   }

@@ -8,14 +8,15 @@ import { EXTRA_PING_MS, EXTRA_SILENCE_MS } from './limits.ts';
 import { STREAM_KIND } from './stream-frames.ts';
 
 const COUNT_MODULUS = 2 ** 16;
+/** About as long as the control channel may be silent. */
+const GIVE_UP_MS = 5 * EXTRA_SILENCE_MS;
 
 export class StallWatch {
   readonly #clock: Clock;
   readonly #stream: Stream;
   readonly #onStalled: () => void;
-  /** Numbers of frames: those that each side has sent, and those that the other side has confirmed. */
-  readonly #own = { sent: 0, confirmed: 0 };
-  readonly #other = { sent: 0, confirmed: 0 };
+  readonly #frames = { sent: 0, confirmed: 0, received: 0 };
+  #isCountDue = false;
   /** Counts timer periods, not the clock, so that a process that was suspended reports nothing. */
   #silentMs = 0;
   #cancelTimer: (() => void) | undefined;
@@ -27,17 +28,23 @@ export class StallWatch {
   }
 
   onSent(): void {
-    this.#own.sent = (this.#own.sent + 1) % COUNT_MODULUS;
+    this.#frames.sent = (this.#frames.sent + 1) % COUNT_MODULUS;
     this.#checkLater();
   }
 
   onReceived(): void {
-    this.#other.sent = (this.#other.sent + 1) % COUNT_MODULUS;
+    this.#frames.received = (this.#frames.received + 1) % COUNT_MODULUS;
+    this.onPart();
+  }
+
+  /** On a slow path one frame takes many seconds, in which the sender must hear something. */
+  onPart(): void {
+    this.#isCountDue = true;
     this.#checkLater();
   }
 
   onCount([high = 0, low = 0]: Bytes): void {
-    this.#own.confirmed = (high << 8) | low;
+    this.#frames.confirmed = (high << 8) | low;
   }
 
   stop(): void {
@@ -54,13 +61,15 @@ export class StallWatch {
   }
 
   #check(bytesBefore: number): void {
-    const { sent, confirmed } = this.#other;
-    if (sent !== confirmed) this.#stream.write(STREAM_KIND.count, Uint8Array.of(sent >> 8, sent));
-    this.#other.confirmed = sent;
-    const isWaiting = this.#own.sent !== this.#own.confirmed;
+    const { sent, confirmed, received } = this.#frames;
+    const count = Uint8Array.of(received >> 8, received);
+    if (this.#isCountDue) this.#stream.write(STREAM_KIND.count, count);
+    this.#isCountDue = false;
+    const isWaiting = sent !== confirmed;
     const isSilent = isWaiting && this.#stream.bytesReceived === bytesBefore;
     this.#silentMs = isSilent ? this.#silentMs + EXTRA_PING_MS : 0;
     if (isWaiting) this.#checkLater();
-    if (isSilent && this.#silentMs % EXTRA_SILENCE_MS === 0) this.#onStalled();
+    if (this.#silentMs >= GIVE_UP_MS) this.#stream.close();
+    else if (isSilent && this.#silentMs % EXTRA_SILENCE_MS === 0) this.#onStalled();
   }
 }

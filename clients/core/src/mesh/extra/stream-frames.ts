@@ -21,6 +21,10 @@ export class StreamReader {
     this.#onFrame = onFrame;
   }
 
+  get isWithinFrame(): boolean {
+    return this.#filled > 0;
+  }
+
   /** False if a frame is empty or too long. The stream cannot be read further then. */
   add(chunk: Bytes): boolean {
     const buffer = this.#buffer;
