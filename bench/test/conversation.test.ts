@@ -23,7 +23,8 @@ t.test('the engine shows the written conversation with replies, edits and reacti
 });
 
 t.test('a message reaches all devices of a small pool, and is measured', async (t) => {
-  t.ok((await cpuMsPerMessage(10, 1)) > 0);
+  const { first, warm } = await cpuMsPerMessage(10, 1, 0);
+  t.ok(first > 0 && warm > 0);
 });
 
 t.test('the bench fails if a search is slow, or the CPU outgrows the receivers', async (t) => {

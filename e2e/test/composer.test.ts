@@ -175,6 +175,7 @@ t.test('replies to nothing, forbidden messages and 10,000 reactions are folded',
   await visit.show('announcements');
   await page.getByRole('button', { name: '9,992 more reactions' }).waitFor();
   t.equal(await page.getByText('May I say something?').count(), 0);
+  await page.getByText('so others see this folded').waitFor();
   await page.getByRole('button', { name: 'Show', exact: true }).click();
   await page.getByText('May I say something?').waitFor();
   await visit.close();

@@ -8,6 +8,10 @@ const MESSAGES = 100_000;
 const SEARCH_MS_MAX = 100;
 const POOL_SIZES = [8, 64, 500] as const;
 const MEASURED_MESSAGES = 7;
+/** With fewer, much of the CPU time goes to the compiler, and a small pool seems more expensive than it is. */
+const WARM_DELIVERIES = 2_000;
+/** 500 engines need about 5 GiB. */
+const HEAP_MIB = 8_192;
 /** As in the growth bench: 1 is linear, and measurements scatter. */
 const EXPONENT_MAX = 1.2;
 const TIMEOUT_MS = 20 * 60_000;
@@ -29,17 +33,25 @@ export const conversationBench: Bench = {
 
 async function measure(): Promise<Sample> {
   const figures = { ...(await pageFigures(MESSAGES)) };
-  for (const devices of POOL_SIZES)
-    figures[`cpuMsPerMessage.${devices}`] = await cpuMsPerMessage(devices, MEASURED_MESSAGES);
+  for (const devices of POOL_SIZES) {
+    const { first, warm } = await cpuMsPerMessage(devices, MEASURED_MESSAGES, WARM_DELIVERIES);
+    figures[`cpuMsPerMessage.${devices}`] = first;
+    figures[`warmCpuMsPerMessage.${devices}`] = warm;
+  }
   return figures;
 }
 
 /** Each pool gets a process of its own, so that the garbage of another is not counted. */
-export async function cpuMsPerMessage(devices: number, messages: number): Promise<number> {
+export async function cpuMsPerMessage(
+  devices: number,
+  messages: number,
+  warmDeliveries: number,
+): Promise<{ readonly first: number; readonly warm: number }> {
   const main = join(import.meta.dirname, 'delivery-main.ts');
-  const args = [main, `${devices}`, `${messages}`];
+  const numbers = [devices, messages, warmDeliveries].map(String);
+  const args = [`--max-old-space-size=${HEAP_MIB}`, main, ...numbers];
   const child = await Child.start({ command: process.execPath, args });
-  return Number((await child.finished(TIMEOUT_MS)).trim().split('\n').at(-1));
+  return JSON.parse((await child.finished(TIMEOUT_MS)).trim().split('\n').at(-1) ?? '');
 }
 
 export function conversationError(

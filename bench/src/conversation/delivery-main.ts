@@ -1,77 +1,86 @@
-// Prints the CPU milliseconds that all devices of a pool together need for one message. The devices are real engines in
-// virtual time; nodes and connections are fakes.
-import { type Clock, createRockpool } from '@rockpool/client-core';
-import { TestClient, type TestDevice, TestWorld, writtenPool } from '@rockpool/client-core/testing';
-import { createTestPerson } from '@rockpool/protocol/testing';
+// Prints the CPU milliseconds that all devices of a pool together need for one message: after a start, and once the
+// JavaScript is compiled. The devices are real engines in virtual time; nodes and connections are fakes.
+import type { Clock, Platform } from '@rockpool/client-core';
+import {
+  type TestClient,
+  type TestDevice,
+  TestWorld,
+  writtenMembers,
+} from '@rockpool/client-core/testing';
 import { cpuOf } from '../growth/cpu-of.ts';
 import { spreadOf } from '../harness/spread.ts';
 
-/**
- * 500 engines need over 8 GiB, because each knows all others. So in a larger pool the further devices are offline members
- * with a message each, and count with the cost of those that run. Those have about as many neighbours as they would have.
- */
-const ENGINES_MAX = 64;
 const WARM_UP_MESSAGES = 2;
 const CONNECT_MS = 30_000;
 /** Long enough for all receipts, and for saving them. */
 const MESSAGE_INTERVAL_MS = 5_000;
+const ONLINE_PER_FRAME = 100;
 
-const [devices = 0, messages = 0] = process.argv.slice(2).map(Number);
-const engines = Math.min(devices, ENGINES_MAX);
+const [count = 0, messages = 0, warmDeliveries = 0] = process.argv.slice(2).map(Number);
 const world = new TestWorld();
 const clock = sharedTimers(world.time);
-/** Signatures are only verified while messages are measured: each device would verify the chains of all others. */
-let verifies = false;
+/** Until messages are measured, signatures are not verified and signals not encrypted, which would take minutes. */
+let isMeasuring = false;
 
-const clients = (await joinAll()).map((device) => open(device));
-await world.time.until('all are connected', () => clients.every((it) => it.connectedDevices > 0));
-await world.time.pass(CONNECT_MS);
-verifies = true;
-const costs: number[] = [];
-for (let at = 0; at < WARM_UP_MESSAGES + messages; at++) costs.push(await cpuOf(() => deliver(at)));
-const { median } = spreadOf(costs.slice(WARM_UP_MESSAGES));
-process.stdout.write(`${(median * (devices - 1)) / (engines - 1)}\n`, () => process.exit());
+const clients = await connectAll();
+isMeasuring = true;
+let sent = 0;
+while (sent < WARM_UP_MESSAGES) await deliver(sent++);
+const first = await medianCost();
+while (sent * (count - 1) < warmDeliveries) await deliver(sent++);
+const warm = await medianCost();
+process.stdout.write(`${JSON.stringify({ first, warm })}\n`, () => process.exit());
+
+async function medianCost(): Promise<number> {
+  const costs: number[] = [];
+  while (costs.length < messages) costs.push(await cpuOf(() => deliver(sent++)));
+  return spreadOf(costs).median;
+}
 
 async function deliver(at: number): Promise<void> {
   const text = `measured ${at}`;
-  await clients[at % engines]?.sendText(text);
+  await clients[at % count]?.sendText(text);
   await world.time.pass(MESSAGE_INTERVAL_MS);
   const reached = clients.filter(({ pool: { entries } }) => {
     return entries.findLast((entry) => entry.kind === 'text')?.text === text;
   }).length;
-  if (reached < engines) throw new Error(`a message reached ${reached} of ${engines} devices`);
+  if (reached < count) throw new Error(`a message reached ${reached} of ${count} devices`);
 }
 
-/** Each device joins while all others are offline, because each arrival would change the mesh. */
-async function joinAll(): Promise<readonly TestDevice[]> {
-  // At least the owner is offline.
-  const people = Array.from({ length: Math.max(1, devices - engines) }, () => {
-    return createTestPerson({ nowMs: world.time.nowMs() });
+/** The devices learn of each other at once, because each arrival would change the mesh. */
+async function connectAll(): Promise<readonly TestClient[]> {
+  const { cluster, time } = world;
+  const { ref: pool, devices, open } = await writtenMembers(world, count);
+  cluster.sendPresence = () => {};
+  const opened = devices.map((device) => {
+    const tab = {};
+    return open(platformOf(device, tab), tab);
   });
-  const pool = writtenPool(world, people, engines);
-  const rows = [...pool.messages(people.length)];
-  const joined: TestDevice[] = [];
-  while (joined.length < engines) {
-    const device = world.device();
-    const client = open(device, pool.invites[0]);
-    await client.succeeds(client.rockpool.createAccount());
-    await client.stop();
-    await device.store.write(rows);
-    joined.push(device);
+  await time.pass(1_000);
+  const online = cluster.watchersOf(pool).map(({ user, device }) => [user, device] as const);
+  for (const socket of cluster.sockets) {
+    for (let from = 0; from < online.length; from += ONLINE_PER_FRAME) {
+      const to = from + ONLINE_PER_FRAME;
+      const more = to < online.length ? 1 : 0;
+      socket.push({ type: 'online', pool, devices: online.slice(from, to), more });
+    }
   }
-  return joined;
+  await time.until('all are connected', () => opened.every((it) => it.connectedDevices > 0));
+  await time.pass(CONNECT_MS);
+  return opened;
 }
 
-function open(device: TestDevice, fragment = ''): TestClient {
-  const tab = {};
-  const platform = device.platform(fragment, tab);
-  const { crypto: real } = platform;
-  const crypto: typeof real = {
+function platformOf(device: TestDevice, tab: object): Platform {
+  const platform = device.platform('', tab);
+  const { crypto: real, keys: realKeys } = platform;
+  const crypto: Platform['crypto'] = {
     ...real,
-    verifyP256: async (...args) => !verifies || real.verifyP256(...args),
-    verifyCose: async (...args) => !verifies || real.verifyCose(...args),
+    verifyP256: async (...args) => !isMeasuring || real.verifyP256(...args),
+    verifyCose: async (...args) => !isMeasuring || real.verifyCose(...args),
+    seal: async (_, plain) => plain,
   };
-  return new TestClient(world, createRockpool({ ...platform, clock, crypto }), tab);
+  const keys: Platform['keys'] = { ...realKeys, open: async (_, sealed) => sealed };
+  return { ...platform, clock, crypto, keys };
 }
 
 /** One timer for all that are due at the same time. Virtual time searches its timers, which would be the largest cost. */

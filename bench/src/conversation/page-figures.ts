@@ -13,6 +13,8 @@ const SCROLL_PX_PER_FRAME = 120;
 const SLOW_FRAME_MS = 45;
 /** Searched in turn with the number of one message. */
 const COMMON_WORDS = ['harbour', 'café', 'north', 'Thursday', 'boat'];
+/** More than a jump reads. */
+const READ_ON_MESSAGES = 300;
 const WAIT_MAX_MS = 300_000;
 
 type Page = Person['page'];
@@ -34,16 +36,21 @@ export async function pageFigures(messages: number): Promise<Sample> {
   await page.addInitScript(watchPage, { newest: NEWEST_TEXT, waitMaxMs: WAIT_MAX_MS });
   await page.goto(cluster.origin);
   const openMs = await page.evaluate(() => globalThis.openedMs);
-  const frames = await page.evaluate(scrollUp, { frames: SCROLL_FRAMES, px: SCROLL_PX_PER_FRAME });
+  const frames = await page.evaluate(scrollList, {
+    frames: SCROLL_FRAMES,
+    px: -SCROLL_PX_PER_FRAME,
+  });
   if (await page.locator('.entry-list').getByText(NEWEST_TEXT).isVisible())
     throw new Error('the list did not scroll');
-  return {
+  const figures = {
     openMs,
     slowFrames: frames.filter((ms) => ms > SLOW_FRAME_MS).length,
     frameP99Ms: percentile(frames, 0.99),
     ...(await search(page, messages)),
     jumpToOldestMs: await jumpToOldest(page),
   };
+  await readOn(page);
+  return figures;
 }
 
 async function search(page: Page, messages: number): Promise<Sample> {
@@ -76,6 +83,26 @@ async function jumpToOldest(page: Page): Promise<number> {
   });
 }
 
+/** Throws unless scrolling down from the oldest message leads to later ones, without a gap. */
+async function readOn(page: Page): Promise<void> {
+  const list = page.locator('.entry-list');
+  for (let last = 0, steps = 0; last < READ_ON_MESSAGES; steps++) {
+    await page.evaluate(scrollList, { frames: 5, px: SCROLL_PX_PER_FRAME });
+    const texts = await list.locator('.entry-list-item').allTextContents();
+    const numbers = texts.flatMap(
+      (text) =>
+        text
+          .match(/#\d+(?=\.)/g)
+          ?.at(-1)
+          ?.slice(1) ?? [],
+    );
+    const [from, to] = [Number(numbers[0]), Number(numbers.at(-1))];
+    if (from > last + 1 || to - from >= numbers.length || steps > READ_ON_MESSAGES)
+      throw new Error(`after message ${last}, the list shows ${numbers.join(' ')}`);
+    last = to;
+  }
+}
+
 /** Runs in the page, before its scripts. */
 function watchPage({ newest, waitMaxMs }: { newest: string; waitMaxMs: number }): void {
   globalThis.shown = (selector, text) =>
@@ -94,13 +121,13 @@ function watchPage({ newest, waitMaxMs }: { newest: string; waitMaxMs: number })
 }
 
 /** Runs in the page. Resolves to the times between frames. */
-async function scrollUp({ frames, px }: { frames: number; px: number }): Promise<number[]> {
+async function scrollList({ frames, px }: { frames: number; px: number }): Promise<number[]> {
   const list = document.querySelector('.entry-list');
   const times = [await new Promise<number>(requestAnimationFrame)];
   for (let frame = 0; frame < frames; frame++) {
     // The list tells a person's scrolling from its own by this event.
-    list?.dispatchEvent(new WheelEvent('wheel', { deltaY: -px, bubbles: true }));
-    list?.scrollBy({ top: -px, behavior: 'instant' });
+    list?.dispatchEvent(new WheelEvent('wheel', { deltaY: px, bubbles: true }));
+    list?.scrollBy({ top: px, behavior: 'instant' });
     times.push(await new Promise<number>(requestAnimationFrame));
   }
   return times.slice(1).map((ms, at) => ms - (times[at] ?? 0));

@@ -75,8 +75,8 @@ export interface ConversationActions {
   setAliasPicture(poolId: Id, image?: Uint8Array): Promise<ActionResult>;
   search(query: SearchQuery): Promise<ActionResult<SearchResult>>;
   /**
-   * Adds older entries to the view of a pool until it has this entry, or all from this time on. That takes seconds in a
-   * long history. Resolves with the entry, or the first one from that time on; with none if there is none.
+   * Brings this entry, or the first one from this time on, into the view of a pool: into `earlier` with its neighbours, if it
+   * is older than `entries`. Resolves with it; with none if there is none.
    */
   showFrom(
     poolId: Id,

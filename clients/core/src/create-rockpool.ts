@@ -295,7 +295,8 @@ function conversationActions(
     setAlias: inPool((all) => all.setAlias),
     setAliasPicture: inPool((all) => all.setAliasPicture),
     setKeptDaysHere: inPool((all) => all.setKeptDaysHere, false),
-    showFrom: inPool((all) => all.showFrom, false),
+    showFrom: (poolId, from) =>
+      withRoom(poolId, (room, own) => own.search.showFrom(room, from), false).then(withFreshView),
     search: (query) => withOwn((own) => own.search.run(query)),
     shareSeen: (isShared) =>
       withOwn((own) => own.shareSeen(isShared).then(() => undefined)).then(withFreshView),

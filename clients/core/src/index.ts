@@ -96,13 +96,13 @@ export {
   FILE_LINK_LIFE_MAX_MS,
   FOLDER_ENTRIES_MAX,
   KEPT_DAYS_MAX,
-  SEARCH_HITS,
 } from './limits.ts';
 export type { LivePeer, ProgramTopic, ProgramTopicHost } from './live/topic.ts';
 export { MemoryBlobs } from './memory/memory-blobs.ts';
 export { MemoryKeys } from './memory/memory-keys.ts';
 export { MemoryStore } from './memory/memory-store.ts';
 export { cleanLines } from './messages/clean-text.ts';
+export { foldText } from './messages/fold-text.ts';
 export { takeOver } from './nearby/hand-over.ts';
 export type * from './nearby-view.ts';
 export { type Candidate, isPublicAddress, parseCandidate } from './network/candidate.ts';
@@ -137,7 +137,7 @@ export type {
   TurnServer,
 } from './ports.ts';
 export { numberedFileName, safeFileName } from './safe-file-name.ts';
-export { foldText } from './search/fold-text.ts';
+export { SEARCH_HITS } from './search/limits.ts';
 export { nameKey, nameWithId, sharesNameWith } from './shared-names.ts';
 export { loadAccount } from './store/account.ts';
 export type {

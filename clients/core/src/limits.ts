@@ -219,6 +219,8 @@ export const INITIAL_READS_MAX = 64;
 export const RECORDS_PER_READ = 100;
 /** The same while a few may be enough. */
 export const RECORDS_PER_SHORT_READ = 10;
+/** Records of one log that one row summarizes for the search. Rows of another size need another name. */
+export const RECORDS_PER_SUMMARY = 100;
 /** Entries in a pool's view, and how many older ones `showOlder` adds. Older messages are only in the store. */
 export const ENTRIES_SHOWN = 10_000;
 /** Entries that one view reports as having arrived behind those. */
@@ -249,17 +251,6 @@ export const EXPIRY_PAUSES_MAX = 150;
 export const SEEN_DELAY_MS = 2_000;
 /** In larger pools, only important messages are reported as seen. */
 export const SEEN_MEMBERS_MAX = 32;
-
-/** Hits of a search, unless it asks for another number. */
-export const SEARCH_HITS = 50;
-/** Further words of a search are ignored. */
-export const SEARCH_WORDS_MAX = 16;
-/** Older records that one search reads into memory before it answers. */
-export const RECORDS_PER_SEARCH = 5_000;
-/** The same for one read of one log. */
-export const RECORDS_PER_SEARCH_READ = 500;
-/** The texts leave the memory when nobody has searched for this time. */
-export const SEARCH_INDEX_KEPT_MS = 15 * 60_000;
 
 /** News of who has which messages is combined for this time. */
 export const DELIVERY_DELAY_MS = 500;

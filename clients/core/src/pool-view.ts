@@ -120,6 +120,25 @@ export interface PoolRules {
   readonly keptDays: number;
 }
 
+/** An edit of a text, or a reaction to it. A search for its time finds the text as it is now. */
+export interface LateChange {
+  readonly entryId: Id;
+  /** Of the text. */
+  readonly timeMs: number;
+  /** Omitted for an edit. */
+  readonly reaction?: { readonly userId: Id; readonly emoji: string; readonly isOn: boolean };
+}
+
+/** A part of a long history. `showFrom` with one of its times adds the entries on that side. */
+export interface EarlierView {
+  /** Oldest first. */
+  readonly entries: readonly Entry[];
+  /** The time of the message before them. Omitted if they begin the history. */
+  readonly olderMs?: number;
+  /** The time of the message after them. Omitted if the pool's `entries` follow without a gap. */
+  readonly newerMs?: number;
+}
+
 export interface PoolView {
   readonly id: Id;
   readonly name: string;
@@ -141,8 +160,12 @@ export interface PoolView {
   readonly entries: readonly Entry[];
   /** Entries that have arrived since the view before, but are too old to be among `entries`. */
   readonly late?: readonly Entry[];
+  /** What has happened to texts older than `entries` since the view before. */
+  readonly lateChanges?: readonly LateChange[];
   /** There may be older entries. They are still being read from the store, or `showOlder` adds them. */
   readonly hasOlder?: boolean;
+  /** Entries before `entries`, at the place to which `showFrom` has led last. */
+  readonly earlier?: EarlierView;
   /** Older entries or offers of files are being read from this device's storage. */
   readonly isReading?: boolean;
   /** All file entries that have been read so far, however old. */

@@ -209,14 +209,14 @@ t.test('claims of a peer about ever more logs use bounded memory', (t) => {
   const sync = new PeerSync(
     { send: () => true } as unknown as Peer,
     { after: () => () => {}, nowMs: () => 1 },
-    {} as SentLogs,
+    { storedLength: (_: string) => 0 } as SentLogs,
   );
   const device = randomBytes(32);
   let last = '';
   for (let i = 0; i < 2 * RECORD_LOGS_MAX; i++) {
     const incarnation = randomBytes(16);
     last = logKeyOf(device, incarnation);
-    sync.onVector([[device, incarnation, 7]]);
+    sync.onVector([[last, 7]]);
   }
   t.equal(sync.heldLength(last), 0, 'what lies above the limit is forgotten');
   t.end();

@@ -196,7 +196,7 @@ t.test('a new device gets old messages and files from one that shows neither', a
 t.test('[REC-9] a retraction deletes an old text and its edits, and leaves a line', async (t) => {
   const { world, a, placeB } = await withOldRecords();
   const b = await openNarrow(placeB);
-  t.equal(rowsWith(placeB.store, 'secret').length, 2);
+  t.equal(rowsWith(placeB.store, 'secret').length, 3, 'two records and a summary');
   for (const text of ['secret too', ...LATER.slice(-5)]) {
     await world.time.settled(a.room.retract(entryOf(a, text)));
   }

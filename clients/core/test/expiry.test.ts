@@ -41,8 +41,8 @@ t.test(
     });
     const tookMs = world.time.nowMs() - startMs;
     t.ok(
-      tookMs <= 2 * RECORDS_PER_READ * ROW_MS,
-      `the reads of index and hits each wait for one page: ${tookMs} ms`,
+      tookMs <= 2 * (RECORDS_PER_READ + 1) * ROW_MS,
+      `the reads of index and hits each wait for one page and its summary: ${tookMs} ms`,
     );
     t.ok(
       (await storedText(store)).includes(`message ${MESSAGES - 1}`),

@@ -50,7 +50,7 @@ t.test(
       const length = 1 + (told % 10);
       const name = `${device} ${logKeyOf(author, incarnation)}`;
       lengths.set(name, Math.max(length, lengths.get(name) ?? 0));
-      holders.update(device, [[author, incarnation, length]], () => {});
+      holders.update(device, [[logKeyOf(author, incarnation), length]], () => {});
     }
     const wanted = logs.flatMap(([author, incarnation]) =>
       [0, 4, 9].map((seq) => {
@@ -69,7 +69,7 @@ t.test(
       await written(batch);
     };
     const [[author, incarnation] = [self, self]] = logs;
-    again.update(devices[0] ?? '', [[author, incarnation, 99]], () => {});
+    again.update(devices[0] ?? '', [[logKeyOf(author, incarnation), 99]], () => {});
     await save(again);
     t.equal(rows, 1, 'one more message writes one small row');
   },
@@ -109,14 +109,14 @@ t.test('only devices in use count, each once, whatever its keys', async (t) => {
   const own = Buffer.from(x, 'hex');
   const count = (seq = 0) => holders.count(logKeyOf(own, incarnation), seq);
   t.equal(count(), 1, 'the author');
-  holders.update(y, [[own, incarnation, 1]], () => {});
+  holders.update(y, [[logKeyOf(own, incarnation), 1]], () => {});
   t.equal(count(), 2);
   t.notOk(holders.devicesChanged());
 
   newest = { ...newest, [y]: z };
   t.ok(holders.devicesChanged());
   t.equal(count(), 2, 'a renewed device has what it had, before it says so');
-  holders.update(z, [[own, incarnation, 2]], () => {});
+  holders.update(z, [[logKeyOf(own, incarnation), 2]], () => {});
   t.equal(count(), 2, 'it does not count twice');
   t.equal(count(1), 2);
 

@@ -133,6 +133,7 @@ function sentLogs(logs: readonly DeviceLog[]): SentLogs {
   const lengthOf = (key: string) => logs.find((log) => log.key === key)?.length ?? 0;
   return {
     lengthOf,
+    storedLength: lengthOf,
     read: async (key, from, to) =>
       Array<HeldRecord>(Math.min(to, lengthOf(key)) - from).fill({
         wire: { record, body: key },
@@ -162,11 +163,11 @@ t.test('a peer that verifies slowly is not sent more than it can queue', async (
     },
   };
   const sync = new PeerSync(peer as unknown as Peer, clock, sentLogs([log]));
-  sync.onVector([[device, log.incarnation, 0]]);
+  sync.onVector([[log.key, 0]]);
   sync.sendLogs([log.key]);
   await nextTurn();
   t.equal(frames, FRAMES_UNCONFIRMED_MAX, 'then it waits for word');
-  sync.onVector([[device, log.incarnation, 10]]);
+  sync.onVector([[log.key, 10]]);
   sync.pump();
   await nextTurn();
   t.equal(frames, FRAMES_UNCONFIRMED_MAX + 10);
@@ -198,6 +199,22 @@ t.test('a short log does not wait for a long one', async (t) => {
   t.equal(sent.length, 11);
   t.equal(sent.indexOf(logs[1]?.key), 1);
 });
+
+t.test(
+  'a log is longer on a device until it has grown here, and again once it is cut',
+  async (t) => {
+    const log = { key: 'a/b', length: 3 } as DeviceLog;
+    const clock = { after: () => () => {}, nowMs: () => 1 };
+    const sync = new PeerSync({} as Peer, clock, sentLogs([log]));
+    sync.onVector([[log.key, 5]]);
+    t.same(sync.longerLogs(), [log.key]);
+    log.length = 5;
+    t.same(sync.longerLogs(), []);
+    log.length = 4;
+    sync.forgetSent(log.key);
+    t.same(sync.longerLogs(), [log.key]);
+  },
+);
 
 t.test('entries have the same order whether inserted one by one or all at once', async (t) => {
   const random = (below: number) => (randomBytes(4).readUInt32BE() / 2 ** 32) * below;

@@ -177,8 +177,15 @@ t.test('pinned and answered messages are found however old they are', async (t) 
   await act(again, (it, pool) => it.react(pool, question, '👍', true));
   const shown = await again.succeeds(again.rockpool.showFrom(again.pool.id, { entryId: question }));
   t.same(shown, { entryId: question });
-  t.equal(messageAt(again, question).reactions?.length, 1);
-  t.same(again.texts, a.texts);
+  const listed = [...(again.pool.earlier?.entries ?? []), ...again.pool.entries];
+  t.match(
+    listed.find(({ id }) => id === question),
+    { reactions: { length: 1 } },
+  );
+  t.same(
+    listed.flatMap((entry) => (entry.kind === 'text' ? [entry.text] : [])),
+    a.texts,
+  );
   await stopAll(a, again);
 });
 

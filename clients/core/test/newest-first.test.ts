@@ -7,7 +7,6 @@ import {
   encodeCbor,
   isOfSecondLog,
   RECORDS_PER_FRAME_MAX,
-  type VectorEntry,
   type WireRecord,
 } from '@rockpool/protocol';
 import { createTestPerson } from '@rockpool/protocol/testing';
@@ -260,7 +259,9 @@ t.test('one device that answers nothing does not keep others from being asked', 
   const asked = [0, 0];
   const peers = asked.map((_, at) => {
     const send = () => ++asked[at]!;
-    return new PeerSync({ level: 2, send } as unknown as Peer, time, {} as SentLogs);
+    return new PeerSync({ level: 2, send } as unknown as Peer, time, {
+      storedLength: (_: string) => 0,
+    } as SentLogs);
   });
   const early = {
     isFull: false,
@@ -273,10 +274,13 @@ t.test('one device that answers nothing does not keep others from being asked', 
     refreshChains: async () => {},
   });
   const logs = (count: number) =>
-    Array.from({ length: count }, (): VectorEntry => [randomBytes(32), randomBytes(16), 1_000]);
+    Array.from(
+      { length: count },
+      () => [logKeyOf(randomBytes(32), randomBytes(16)), 1_000] as const,
+    );
   for (const [at, entries] of [logs(5 * PAGES_ASKED_MAX), logs(2)].entries()) {
     peers[at]!.onVector(entries);
-    pages.ask(entries.map(([device, incarnation]) => logKeyOf(device, incarnation)));
+    pages.ask(entries.map(([key]) => key));
   }
   t.same(asked, [PAGES_ASKED_MAX, 2]);
   await time.pass(PAGE_TIMEOUT_MS + 1);

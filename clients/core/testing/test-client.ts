@@ -73,7 +73,7 @@ export class TestDevice {
   clockAheadMs = 0;
   /** Lets a short history be longer than the view. */
   entriesShown: number | undefined;
-  readonly #keys = new MemoryKeys();
+  readonly keys = new MemoryKeys();
 
   constructor(world: TestWorld, authenticator: FakeAuthenticator) {
     this.world = world;
@@ -95,7 +95,7 @@ export class TestDevice {
       network: this.network,
       store: tracked(time, this.store),
       blobs: tracked(time, this.blobs),
-      keys: tracked(time, createDeviceKeys(subtle, this.#keys)),
+      keys: tracked(time, createDeviceKeys(subtle, this.keys)),
       crypto: tracked(time, createWebCrypto(subtle)),
       passkeys: this.authenticator.port(FAKE_ORIGIN),
       deviceKind: this.kind,

@@ -14,8 +14,10 @@ import {
   recordLink,
   SALT_BYTES,
 } from '@rockpool/protocol';
+import { RECORDS_PER_SUMMARY } from '../src/limits.ts';
 import { MemoryStore } from '../src/memory/memory-store.ts';
-import { logKeyOf } from '../src/messages/device-log.ts';
+import { type HeldRecord, logKeyOf } from '../src/messages/device-log.ts';
+import { LogSummaries } from '../src/messages/log-summaries.ts';
 import { RecordIndex } from '../src/messages/record-index.ts';
 import { INCARNATION_BYTES } from '../src/messages/stored-records.ts';
 import { logKeys } from '../src/store/row-keys.ts';
@@ -66,6 +68,8 @@ export function* writtenConversation(models: readonly Bytes[], messages: number)
 class WrittenLog {
   readonly #keys;
   readonly #index: RecordIndex;
+  readonly #summaries: LogSummaries;
+  readonly #page: HeldRecord[] = [];
   readonly #logKey: string;
   #next: AnyHeader;
 
@@ -75,6 +79,7 @@ class WrittenLog {
     this.#next = log === 'first' ? start : { ...start, flags: 0 };
     this.#keys = logKeys(model.pool, log);
     this.#index = new RecordIndex(new MemoryStore(), this.#keys);
+    this.#summaries = new LogSummaries(new MemoryStore(), this.#keys);
     this.#logKey = logKeyOf(model.device, incarnation);
   }
 
@@ -87,7 +92,10 @@ class WrittenLog {
     const [id, logKey] = [recordLink(headerBytes), this.#logKey];
     this.#next = { ...header, seq: header.seq + 1, previous: id };
     yield [this.#keys.record(logKey, header.seq), encodeCbor(wire)];
-    yield* this.#index.rowsOf({ id, header, wire, logKey, arrivedMs: undefined });
+    const record = { id, header, wire, logKey };
+    yield* this.#index.rowsOf(record);
+    if (this.#page.push(record) === RECORDS_PER_SUMMARY)
+      yield this.#summaries.rowOf(this.#page.splice(0));
     return id;
   }
 

@@ -259,3 +259,19 @@ t.test('people with the same name are printed with the beginning of their ids', 
     `Harbour  ada (${second}): two`,
   ]);
 });
+
+t.test('changes of a message that is older than the view are followed', async (t) => {
+  const { ada, ben, pool, settle, open } = await adaAndAgent(t);
+  const [old = ''] = await write(ada, 'old', ...numbers(0, 3 * ENTRIES_SHOWN));
+  await settle();
+  t.notOk(ben.texts.includes('old'));
+  const next = await open({ follow: true, last: 0 });
+  await ada.succeeds(ada.rockpool.editText(pool, old, 'corrected'));
+  t.match(await next(), { length: 1, 0: { event: 'edited', entry: old, text: 'corrected' } });
+  await ada.succeeds(ada.rockpool.react(pool, old, '🎉', true));
+  const reactions = [{ emoji: '🎉', count: 1 }];
+  const reacted = { event: 'reacted', entry: old, by: { name: 'Ada' }, isOn: true, reactions };
+  t.match(await next(), { length: 1, 0: reacted });
+  await ada.succeeds(ada.rockpool.retract(pool, old));
+  t.match(await next(), { length: 1, 0: { event: 'retracted', entry: old } });
+});

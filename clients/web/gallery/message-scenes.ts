@@ -42,6 +42,7 @@ const talk: readonly Entry[] = [
 ];
 const announcements: readonly Entry[] = [
   says(leo, 'May I say something?', { isUnpermitted: true }),
+  says(me, 'Hello, I am new here', { isUnpermitted: true }),
   { ...base(leo), kind: 'retracted', by: ada },
   says(ada, 'The harbour is closed on Monday', {
     importance: { userIds: [ada.userId], missing: 0 },

@@ -136,6 +136,13 @@ export class EntryMarks {
     return markEntry(entry, origin, { ...this.#context, quote });
   }
 
+  /** The record ids (hex) of an entry in memory, if it is so old that not all notes about it may have been read. */
+  idsWithUnreadNotes(entryId: string): readonly string[] {
+    const origin = this.#origins.get(entryId);
+    if (origin === undefined || this.#host.window.covers(origin.key)) return [];
+    return origin.formerId === undefined ? [origin.id] : [origin.id, origin.formerId];
+  }
+
   /** The entry has left the memory. */
   remove(id: string): void {
     const origin = this.#origins.get(id);

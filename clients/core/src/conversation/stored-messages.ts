@@ -1,6 +1,6 @@
 // Reads single messages with their marks, however old, without keeping them in memory.
 
-import { fromHex } from '@rockpool/protocol';
+import { fromHex, toHex } from '@rockpool/protocol';
 import type { Entry, Quote } from '../entry-view.ts';
 import { type HeldRecord, positionOf } from '../messages/device-log.ts';
 import { entryId, recordPlace } from '../messages/entry-id.ts';
@@ -13,6 +13,7 @@ export interface StoredMessagesHost {
   find(entryId: string): Entry | undefined;
   /** The entry of a record that is no file and no whisper. `quote` gets the record id (hex) that it answers. */
   entryOf(record: HeldRecord, quote: (id: string) => Quote): Entry | undefined;
+  idsWithUnreadNotes(entryId: string): readonly string[];
   addNotes(records: readonly HeldRecord[]): void;
 }
 
@@ -23,12 +24,20 @@ export class StoredMessages {
     this.#host = host;
   }
 
-  /** Those that exist, in any order. Outside the view they have only the notes that were read so far. */
-  async at(entryIds: readonly string[]): Promise<readonly Entry[]> {
-    const { find, logs } = this.#host;
-    const shown = entryIds.flatMap((id) => find(id) ?? []);
+  /** Those that exist, in any order. `readNotes` adds the notes about record ids (hex) to those in memory. */
+  async at(
+    entryIds: readonly string[],
+    readNotes: (ids: readonly string[]) => Promise<void>,
+  ): Promise<readonly Entry[]> {
+    const { find, logs, idsWithUnreadNotes } = this.#host;
+    const before = entryIds.flatMap((id) => find(id) ?? []);
     const others = entryIds.filter((id) => find(id) === undefined).map(recordPlace);
     const records = await logs().reader.readAt(others);
+    await readNotes([
+      ...before.flatMap(({ id }) => idsWithUnreadNotes(id)),
+      ...records.flatMap((record) => [toHex(record.id), logs().formerId(record) ?? []].flat()),
+    ]);
+    const shown = before.map((entry) => find(entry.id) ?? entry);
     const read = await Promise.all(records.map((record) => this.of(record)));
     return [...shown, ...read.flatMap((entry) => entry ?? [])];
   }

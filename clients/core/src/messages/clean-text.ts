@@ -33,6 +33,7 @@ export function cleanFileName(name: string, bytesMax: number): string {
 
 /** Cuts between graphemes: a family emoji is one, but has eleven code points. */
 export function truncate(text: string, bytesMax: number): string {
+  if (utf8(text).length <= bytesMax) return text.trim();
   let end = 0;
   let bytes = 0;
   for (const { segment, index } of new Intl.Segmenter().segment(text)) {

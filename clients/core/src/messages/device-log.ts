@@ -24,6 +24,9 @@ export interface HeldRecord {
 /** Where a record is. */
 export type Position = readonly [logKey: string, seq: number];
 
+/** How many records of a log a device has. */
+export type LogLength = readonly [logKey: string, length: number];
+
 /** The time at which a record is shown. */
 export function shownTime({ header, arrivedMs }: HeldRecord): HybridTime {
   return arrivedMs === undefined ? header : { ms: arrivedMs, counter: 0 };

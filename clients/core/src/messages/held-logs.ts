@@ -2,7 +2,7 @@
 // Stored logs have no gaps, so one number says how much of a log is stored. Calls must not overlap.
 
 import { equalBytes, NO_RECORD, type WireRecord } from '@rockpool/protocol';
-import { HIDDEN_RECORDS_KEPT_MS, RECORDS_PER_READ } from '../limits.ts';
+import { HIDDEN_RECORDS_KEPT_MS, RECORDS_PER_READ, RECORDS_PER_SUMMARY } from '../limits.ts';
 import { logKeys } from '../store/row-keys.ts';
 import type { Row } from '../store/row-writer.ts';
 import {
@@ -16,6 +16,7 @@ import {
 } from './device-log.ts';
 import { isFarAhead } from './hybrid-clock.ts';
 import type { End } from './log-ends.ts';
+import { LogSummaries, pageStart, type Summaries, summariesOf } from './log-summaries.ts';
 import type { PoolLogHost } from './pool-log-host.ts';
 import { markOf, RecordIndex } from './record-index.ts';
 import { StoredRecords } from './stored-records.ts';
@@ -26,6 +27,7 @@ export class HeldLogs {
   readonly index: RecordIndex;
   /** Key of the log that this device currently writes. */
   ownKey = '';
+  readonly #summaries: LogSummaries;
   readonly #host: PoolLogHost;
 
   constructor(host: PoolLogHost) {
@@ -33,6 +35,7 @@ export class HeldLogs {
     const keys = logKeys(host.pool, host.which);
     this.rows = new StoredRecords(host.platform.store, keys);
     this.index = new RecordIndex(host.platform.store, keys);
+    this.#summaries = new LogSummaries(host.platform.store, keys);
   }
 
   async load(): Promise<void> {
@@ -65,6 +68,37 @@ export class HeldLogs {
     await this.#cutAtGap(log);
     if (log.length === length) throw new Error('the store returned different rows for one key');
     return this.read(log, from, to);
+  }
+
+  /** Summarizes the records before seq `to`, as far back as one read goes, and at most to seq `from`. */
+  async summarize(log: DeviceLog, from: number, to: number): Promise<Summaries> {
+    const end = Math.min(to, log.length);
+    const stored = await this.#summaries.read(log.key, from, end);
+    if (stored !== undefined) return stored;
+    const start = Math.max(from, pageStart(end - 1));
+    const records = await this.read(log, start, end);
+    // If the store is full, the page is read again for the next search.
+    if (records.length === RECORDS_PER_SUMMARY) {
+      await this.write([this.#summaries.rowOf(records)]).catch(() => {});
+    }
+    return { from: start, items: summariesOf(records), recordsRead: records.length };
+  }
+
+  /** The rows for the pages that these records complete. */
+  async #summaryRows(records: readonly HeldRecord[]): Promise<readonly Row[]> {
+    const rows: Row[] = [];
+    for (const { logKey, header } of records) {
+      if (pageStart(header.seq + 1) <= header.seq) continue;
+      const from = pageStart(header.seq);
+      const added = records.filter(
+        (it) => it.logKey === logKey && pageStart(it.header.seq) === from,
+      );
+      const stored = await this.rows.read(positionsIn(logKey, from, header.seq + 1 - added.length));
+      const page = [...stored, ...added].filter((record) => record !== undefined);
+      const isWhole = page.length === RECORDS_PER_SUMMARY;
+      rows.push(isWhole ? this.#summaries.rowOf(page) : this.#summaries.removalOf([logKey, from]));
+    }
+    return rows;
   }
 
   /** Stops before the first record that is missing, or does not continue the one before it. */
@@ -137,6 +171,7 @@ export class HeldLogs {
     }
     await this.write([
       ...others,
+      ...(await this.#summaryRows(records)),
       ...records.flatMap((record) => this.index.rowsOf(record)),
       ...[...lengths].map(([logKey, length]) => this.index.lengthRow(logKey, length)),
     ]);
@@ -170,6 +205,7 @@ export class HeldLogs {
     const records = await this.rows.read(positions);
     return [
       ...positions.flatMap((position) => this.rows.removalOf(position)),
+      ...positions.map((position) => this.#summaries.removalOf(position)),
       ...records.flatMap((record) => (record === undefined ? [] : this.index.removalOf(record))),
     ];
   }
@@ -184,6 +220,7 @@ export class HeldLogs {
     await this.write([
       ...(mark === undefined ? [] : [this.index.removalOfMark(mark, positionOf(before))]),
       ...this.rows.rowsOf(record),
+      this.#summaries.removalOf(positionOf(record)),
       // A body that was deleted here is not missing.
       ...(record.wire.body === undefined ? [] : this.index.rowsOf(record)),
     ]);

@@ -5,6 +5,7 @@ import { type Bytes, equalBytes } from '@rockpool/protocol';
 import { RECORDS_PER_READ } from '../limits.ts';
 import type { HeldRecord, Position } from './device-log.ts';
 import type { KeptBodies } from './kept-bodies.ts';
+import type { Summaries } from './log-summaries.ts';
 import type { PoolLog } from './pool-log.ts';
 import { type Mark, markOf } from './record-index.ts';
 import { secondBodyOf } from './second-body.ts';
@@ -41,6 +42,12 @@ export class LogReader {
   async showOlder(logKey: string, from: number, to: number): Promise<readonly HeldRecord[]> {
     if (!this.#withBoard.has(logKey)) return this.readAndShow(logKey, from, to);
     return (await this.#logOf(logKey)?.readWithout('board', logKey, from, to, this.show)) ?? [];
+  }
+
+  /** Like PoolLog's. A text in it may have been retracted a moment ago. */
+  async summarize(logKey: string, from: number, to: number): Promise<Summaries> {
+    const read = await this.#logOf(logKey)?.summarize(logKey, from, to);
+    return read ?? { from, items: [], recordsRead: 0 };
   }
 
   /** Those that are held, in any order. */

@@ -11,6 +11,7 @@ import {
   positionsIn,
 } from './device-log.ts';
 import { HeldLogs } from './held-logs.ts';
+import type { Summaries } from './log-summaries.ts';
 import { OwnLog } from './own-log.ts';
 import type { PoolLogHost, RecordsResult } from './pool-log-host.ts';
 import { ReceivedRecords } from './received-records.ts';
@@ -81,6 +82,14 @@ export class PoolLog {
       // `read` mends a log whose rows are damaged.
       return records.length === wanted.length ? records : this.#held.read(log, from, to);
     }, use);
+  }
+
+  /** Summarizes the records before seq `to`, as far back as one read goes, and at most to seq `from`. */
+  summarize(logKey: string, from: number, to: number): Promise<Summaries | undefined> {
+    return this.#enqueue(async () => {
+      const log = this.log(logKey);
+      return log && from < log.length ? this.#held.summarize(log, from, to) : undefined;
+    });
   }
 
   /** Those that are held. */

@@ -94,6 +94,11 @@ export class Timeline<E extends Entry = Entry> {
     return this.length - countBefore(this.#keys, (held) => compareKeys(held, key) < 0);
   }
 
+  /** Number of entries from this time on. */
+  countSince(timeMs: number): number {
+    return this.length - countBefore(this.#keys, ({ ms }) => ms < timeMs);
+  }
+
   /** Removes those among the oldest `count` entries for which `isRemoved` holds, and returns them. */
   removeOldest(count: number, isRemoved: (entry: E) => boolean): readonly TimelineItem<E>[] {
     const oldest = this.items(0, count);

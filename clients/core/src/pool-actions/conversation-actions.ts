@@ -22,7 +22,7 @@ import type { ActionError, ActionResult, Id } from '../view.ts';
 
 /** The actions of ConversationActions that take a pool, with the open pool in place of its id. */
 export type PoolActions = {
-  readonly [Name in Exclude<keyof ConversationActions, 'search' | 'shareSeen'>]: (
+  readonly [Name in Exclude<keyof ConversationActions, 'search' | 'showFrom' | 'shareSeen'>]: (
     room: PoolRoom,
     ...rest: Parameters<ConversationActions[Name]> extends [Id, ...infer Rest] ? Rest : never
   ) => ReturnType<ConversationActions[Name]>;
@@ -106,17 +106,6 @@ export const POOL_ACTIONS: PoolActions = {
       await room.writeSecond('alias', { v: 1, name });
     }
     return succeeded();
-  },
-
-  showFrom: async (room, from) => {
-    const wanted = 'entryId' in from ? from.entryId : undefined;
-    const entry = wanted ? (room.entry(wanted) ?? (await room.message(wanted)).entry) : undefined;
-    const timeMs = 'timeMs' in from ? from.timeMs : entry?.timeMs;
-    if (timeMs === undefined) return succeeded({});
-    await room.parts.entries.window.showFrom(timeMs);
-    const { entries } = room.view();
-    const first = entries.find((it) => (wanted ? it.id === wanted : it.timeMs >= timeMs));
-    return succeeded(first === undefined ? {} : { entryId: first.id });
   },
 };
 

@@ -10,12 +10,11 @@ import {
   deliveredLogShape,
   encodeCbor,
   type Ref,
-  type VectorEntry,
 } from '@rockpool/protocol';
 import { CONTROL_BUFFER_HIGH_BYTES, DELIVERY_DELAY_MS } from '../limits.ts';
 import { isCloser, nextHops } from '../mesh/next-hops.ts';
 import type { Peer } from '../mesh/peer.ts';
-import { logIdOf, logKeyOf } from '../messages/device-log.ts';
+import { type LogLength, logIdOf, logKeyOf } from '../messages/device-log.ts';
 import type { Platform } from '../ports.ts';
 import { rowKeys } from '../store/row-keys.ts';
 import type { RowWriter } from '../store/row-writer.ts';
@@ -109,12 +108,12 @@ export class Deliveries {
   }
 
   /** A connected device (hex) has this much of these logs. From now on it accepts news of that part, so it is told. */
-  onHeld(holder: string, entries: readonly VectorEntry[]): void {
+  onHeld(holder: string, lengths: readonly LogLength[]): void {
+    if (this.#host.recipients.all().size === 0) return;
     const recipient = this.#host.recipients.ofDevice(holder);
     if (recipient === undefined || !this.#host.recipients.all().has(recipient)) return;
     const listener = [...this.#listeners].find(([peer]) => peer.device === holder)?.[1];
-    for (const [device, incarnation, length] of entries) {
-      const logKey = logKeyOf(device, incarnation);
+    for (const [logKey, length] of lengths) {
       this.#raise(logKey, [[recipient, length]]);
       if (listener === undefined || !this.knows(logKey)) continue;
       listener.held.set(logKey, length);

@@ -19,6 +19,7 @@ import {
   type TimelineItem,
   type TimelineKey,
 } from '../messages/timeline.ts';
+import { EarlierEntries } from './earlier-entries.ts';
 
 /** Messages are dropped once the window has grown by this part of its size, so that the total work is linear. */
 const SLACK = 1 / 20;
@@ -49,6 +50,7 @@ interface OlderPart {
 
 export class EntryWindow {
   readonly timeline = new Timeline();
+  readonly earlier = new EarlierEntries(this.timeline, () => this.#onJumped());
   isReading = false;
   readonly #host: EntryWindowHost;
   readonly #older = new Map<string, OlderPart>();
@@ -58,8 +60,6 @@ export class EntryWindow {
   #arrived: TimelineItem[] = [];
   #size: number;
   #lengthAfterDrop = 0;
-  /** While `showFrom` reads: the time from which it needs all entries. */
-  #wantedFromMs = Number.POSITIVE_INFINITY;
   #filled: Promise<void> = Promise.resolve();
   #state: 'opening' | 'open' | 'closed' = 'opening';
 
@@ -145,25 +145,16 @@ export class EntryWindow {
     this.#host.changed();
   }
 
-  /** Resolves once all entries from this time on are shown, and some before. */
-  async showFrom(timeMs: number): Promise<void> {
-    while (this.#state === 'open' && this.#next !== undefined && this.#next.newest.ms >= timeMs) {
-      this.#wantedFromMs = Math.min(this.#wantedFromMs, timeMs);
-      this.fill();
-      await this.#filled;
-    }
-    const count = this.timeline.countFrom({ ms: timeMs, counter: 0, device: '', seq: 0 });
-    this.#size = Math.max(this.#size, count + RECORDS_PER_READ);
-    if (this.#wantedFromMs === timeMs) this.#wantedFromMs = Number.POSITIVE_INFINITY;
-    this.fill();
-    await this.#filled;
-    this.#host.changed();
-  }
-
   insert(items: readonly TimelineItem[]): void {
     this.timeline.insertAll(items);
     // A read decides where its log goes on, and must know of what was dropped.
     if (this.#state === 'open' && !this.isReading) this.#dropOldest();
+  }
+
+  #onJumped(): void {
+    this.#lengthAfterDrop = 0;
+    this.insert([]);
+    this.#host.changed();
   }
 
   /** Reads entries if the view has room for them. */
@@ -191,8 +182,7 @@ export class EntryWindow {
   }
 
   #lacks(count: number): boolean {
-    if (this.#next === undefined) return false;
-    return this.#next.newest.ms >= this.#wantedFromMs || this.#gapless < count;
+    return this.#next !== undefined && this.#gapless < count;
   }
 
   async #readNext(): Promise<void> {
@@ -220,9 +210,9 @@ export class EntryWindow {
 
   #dropOldest(): void {
     const { timeline } = this;
-    if (this.#wantedFromMs !== Number.POSITIVE_INFINITY) return;
     if (timeline.length <= Math.max(this.#lengthAfterDrop, this.#size) + this.#size * SLACK) return;
-    const isDropped = (entry: Entry) => isDroppable(entry) && !isMarked(entry);
+    const isDropped = (entry: Entry) =>
+      isDroppable(entry) && !isMarked(entry) && !this.earlier.keeps(entry);
     for (const { key, entry } of timeline.removeOldest(timeline.length - this.#size, isDropped)) {
       this.#host.onDropped(entry.id);
       const [logKey, seq] = recordPlace(entry.id);

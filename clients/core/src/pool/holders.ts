@@ -10,11 +10,10 @@ import {
   fromHex,
   toHex,
   VECTOR_ENTRIES_MAX,
-  type VectorEntry,
   vectorEntryShape,
 } from '@rockpool/protocol';
 import { RECORD_LOGS_MAX } from '../limits.ts';
-import { deviceOf, logKeyOf } from '../messages/device-log.ts';
+import { deviceOf, type LogLength, logIdOf, logKeyOf } from '../messages/device-log.ts';
 import type { Platform } from '../ports.ts';
 import { countBefore } from '../sorted-index.ts';
 import { rowKeys } from '../store/row-keys.ts';
@@ -26,14 +25,18 @@ const rowShape = array(vectorEntryShape, VECTOR_ENTRIES_MAX);
 /** Entries per row, so that a new message rewrites one small row, whatever the number of logs. */
 const PAGE_ENTRIES = 16;
 
-interface IndexedEntry {
-  /** Position among the entries of the same device. */
-  readonly index: number;
-  readonly entry: VectorEntry;
+/** What one device has. A pool has this for each neighbour and log, so it takes no object for a log. */
+interface Vector {
+  /** By log key: the position in the two lists, which is also that in the rows. */
+  readonly indexOf: Map<string, number>;
+  readonly keys: string[];
+  readonly lengths: number[];
 }
 
 /** How much of a log the devices in use have, except its author's and this one. */
 interface Copies {
+  /** The author's device (hex), if it is in use. */
+  readonly author: string | undefined;
   readonly lengthOn: Map<string, number>;
   readonly ascending: number[];
 }
@@ -50,8 +53,10 @@ export interface RecordHoldersHost {
 export class RecordHolders {
   readonly #host: RecordHoldersHost;
   readonly #self: string;
-  /** Entries by device and log key, in the order in which they are stored. */
-  readonly #vectors = new Map<string, Map<string, IndexedEntry>>();
+  /** By device. */
+  readonly #vectors = new Map<string, Vector>();
+  /** By log key, for the rows. */
+  readonly #logIds = new Map<string, ReturnType<typeof logIdOf>>();
   /** By log key: its greatest length on any device except its author's, in use or not. */
   readonly #longest = new Map<string, number>();
   readonly #copies = new Map<string, Copies>();
@@ -73,8 +78,11 @@ export class RecordHolders {
       const decoded = decodeCbor(row, rowShape, ROW_BYTES_MAX);
       const [device = '', page = '0'] = key.slice(prefix.length).split('/');
       if (!decoded.ok || device === this.#self) continue;
-      const isInPlace = (this.#vectors.get(device)?.size ?? 0) === Number(page) * PAGE_ENTRIES;
-      for (const entry of decoded.value) this.#update(device, entry);
+      const isInPlace =
+        (this.#vectors.get(device)?.keys.length ?? 0) === Number(page) * PAGE_ENTRIES;
+      for (const [author, incarnation, length] of decoded.value) {
+        this.#update(device, logKeyOf(author, incarnation), length);
+      }
       // Earlier versions stored more entries in a row. Those stay marked as unsaved, so that they are written again in
       // pages.
       if (isInPlace && decoded.value.length <= PAGE_ENTRIES)
@@ -85,29 +93,32 @@ export class RecordHolders {
   /** Updates what a device stores. `onNewlyHeld` gets the range [from, to) of new records in each log. */
   update(
     device: string,
-    entries: readonly VectorEntry[],
+    lengths: readonly LogLength[],
     onNewlyHeld: (logKey: string, from: number, to: number) => void,
   ): void {
     if (device === this.#self) return;
-    for (const entry of entries) {
-      const before = this.#update(device, entry);
-      if (before !== undefined) onNewlyHeld(logKeyOf(entry[0], entry[1]), before, entry[2]);
+    for (const [logKey, length] of lengths) {
+      const before = this.#update(device, logKey, length);
+      if (before !== undefined) onNewlyHeld(logKey, before, length);
     }
     if (this.#unsaved.size > 0) this.#saveSoon();
   }
 
   /** Returns the previously known length of the log, if the new one is longer. */
-  #update(device: string, entry: VectorEntry): number | undefined {
-    const known = this.#vectors.get(device) ?? new Map<string, IndexedEntry>();
-    this.#vectors.set(device, known);
-    const [author, incarnation, length] = entry;
-    const logKey = logKeyOf(author, incarnation);
-    const held = known.get(logKey);
-    const before = held?.entry[2] ?? 0;
-    if (length <= before || (held === undefined && known.size >= RECORD_LOGS_MAX)) return undefined;
-    const index = held?.index ?? known.size;
-    known.set(logKey, { index, entry });
-    if (device !== deviceOf(logKey)) {
+  #update(device: string, logKey: string, length: number): number | undefined {
+    const vector: Vector = this.#vectors.get(device) ?? {
+      indexOf: new Map(),
+      keys: [],
+      lengths: [],
+    };
+    this.#vectors.set(device, vector);
+    const index = vector.indexOf.get(logKey) ?? vector.keys.length;
+    const before = vector.lengths[index] ?? 0;
+    if (length <= before || index >= RECORD_LOGS_MAX) return undefined;
+    vector.indexOf.set(logKey, index);
+    vector.keys[index] = logKey;
+    vector.lengths[index] = length;
+    if (!logKey.startsWith(device)) {
       this.#longest.set(logKey, Math.max(length, this.lengthElsewhere(logKey)));
     }
     this.#addCopy(device, logKey, length);
@@ -118,15 +129,15 @@ export class RecordHolders {
 
   /** Number of other devices in use that store the record. The author's has all of its own. */
   count(logKey: string, seq: number): number {
-    const { ascending = [] } = this.#copies.get(logKey) ?? {};
+    const { ascending, author } = this.#copiesOf(logKey);
     const copies = ascending.length - countUpTo(ascending, seq);
-    const author = this.#deviceInUse(deviceOf(logKey));
     return author === undefined || author === this.#self ? copies : copies + 1;
   }
 
   /** Whether the device (hex) has said that it stores the record. */
   has(device: string, logKey: string, seq: number): boolean {
-    return seq < (this.#vectors.get(device)?.get(logKey)?.entry[2] ?? 0);
+    const vector = this.#vectors.get(device);
+    return seq < (vector?.lengths[vector.indexOf.get(logKey) ?? -1] ?? 0);
   }
 
   /** The devices (hex) that have said so, in use or not. */
@@ -141,8 +152,8 @@ export class RecordHolders {
     if ([...this.#inUse].every(isSame)) return false;
     this.#inUse.clear();
     this.#copies.clear();
-    for (const [device, entries] of this.#vectors) {
-      for (const [logKey, { entry }] of entries) this.#addCopy(device, logKey, entry[2]);
+    for (const [device, { indexOf, lengths }] of this.#vectors) {
+      for (const [logKey, index] of indexOf) this.#addCopy(device, logKey, lengths[index] ?? 0);
     }
     return true;
   }
@@ -153,7 +164,7 @@ export class RecordHolders {
   }
 
   /** The greatest lengths of all logs of a device (hex) elsewhere, by log key. */
-  lengthsElsewhere(device: string): readonly (readonly [logKey: string, length: number])[] {
+  lengthsElsewhere(device: string): readonly LogLength[] {
     return [...this.#longest].filter(([key]) => deviceOf(key) === device);
   }
 
@@ -163,15 +174,20 @@ export class RecordHolders {
     return this.#inUse.get(device);
   }
 
+  #copiesOf(logKey: string): Copies {
+    const known = this.#copies.get(logKey);
+    if (known !== undefined) return known;
+    const author = this.#deviceInUse(deviceOf(logKey));
+    const copies = { author, lengthOn: new Map(), ascending: [] };
+    this.#copies.set(logKey, copies);
+    return copies;
+  }
+
   #addCopy(device: string, logKey: string, length: number): void {
     const holder = this.#deviceInUse(device);
     if (holder === undefined || holder === this.#self) return;
-    if (holder === this.#deviceInUse(deviceOf(logKey))) return;
-    const { lengthOn, ascending } = this.#copies.get(logKey) ?? {
-      lengthOn: new Map<string, number>(),
-      ascending: [],
-    };
-    this.#copies.set(logKey, { lengthOn, ascending });
+    const { author, lengthOn, ascending } = this.#copiesOf(logKey);
+    if (holder === author) return;
     const before = lengthOn.get(holder) ?? 0;
     if (length <= before) return;
     lengthOn.set(holder, length);
@@ -187,10 +203,14 @@ export class RecordHolders {
     const { writer, pool } = this.#host;
     this.#cancelSave = undefined;
     for (const [device, pages] of this.#unsaved) {
-      const entries = [...(this.#vectors.get(device)?.values() ?? [])];
+      const { keys = [], lengths = [] } = this.#vectors.get(device) ?? {};
       for (const page of pages) {
         const from = page * PAGE_ENTRIES;
-        const row = entries.slice(from, from + PAGE_ENTRIES).map(({ entry }) => entry);
+        const row = keys.slice(from, from + PAGE_ENTRIES).map((logKey, at) => {
+          const id = this.#logIds.get(logKey) ?? logIdOf(logKey);
+          this.#logIds.set(logKey, id);
+          return [...id, lengths[from + at] ?? 0];
+        });
         const key = rowKeys.vector(pool, fromHex(device) ?? new Uint8Array(0), page);
         writer.put(key, encodeCbor(row)).catch(() => {});
       }

@@ -62,8 +62,8 @@ export class MemberViews {
       this.#expiryMs = Number.POSITIVE_INFINITY;
       for (const id of all.keys()) this.#changed.add(id);
     }
-    const list = [...this.#list];
-    let isComplete = list.length === all.size;
+    const replaced = new Map<MemberView, MemberView>();
+    let isComplete = this.#list.length === all.size;
     let isSame = isComplete;
     for (const id of this.#changed) {
       const before = this.#views.get(id);
@@ -74,11 +74,13 @@ export class MemberViews {
       if (view === before) continue;
       isSame = false;
       if (view === undefined || before === undefined) isComplete = false;
-      else if (isComplete) list[list.indexOf(before)] = view;
+      else replaced.set(before, view);
     }
     this.#changed.clear();
     if (isSame) return this.#list;
-    this.#list = isComplete ? list : [...all.keys()].flatMap((id) => this.#views.get(id) ?? []);
+    this.#list = isComplete
+      ? this.#list.map((view) => replaced.get(view) ?? view)
+      : [...all.keys()].flatMap((id) => this.#views.get(id) ?? []);
     return this.#list;
   }
 

@@ -184,7 +184,7 @@ export class Members {
   #read(entry: MemberEntry): string {
     const { user } = entry;
     const id = toHex(user[1]);
-    this.#members.set(id, { entry, devices: this.#readDevices(user) });
+    this.#members.set(id, { entry, devices: this.#readDevices(user, entry.joinedSeq) });
     setMarked(this.#unreadChains, id, this.#chains.user(user) === undefined);
     setMarked(this.#forked, id, this.#chains.isForked('user', user));
     setMarked(this.#newer, id, this.#chains.isNewer('user', user));
@@ -192,11 +192,10 @@ export class Members {
   }
 
   /** The devices of a member or former member. */
-  #readDevices(user: Ref): ReadonlyMap<string, MemberDevice> {
-    const { members, former = [] } = this.#state;
-    const joined = [...former, ...members].filter((member) => equalRefs(member.user, user));
+  #readDevices(user: Ref, joinedLastSeq = Infinity): ReadonlyMap<string, MemberDevice> {
+    const before = this.#state.former?.filter((member) => equalRefs(member.user, user)) ?? [];
     // Who joined again may have written before the first end, too.
-    const joinedSeq = Math.min(...joined.map((member) => member.joinedSeq));
+    const joinedSeq = Math.min(joinedLastSeq, ...before.map((member) => member.joinedSeq));
     const chain = this.#chains.user(user);
     const id = toHex(user[1]);
     for (const key of this.#devicesOf.get(id)?.keys() ?? []) this.#devices.delete(key);

@@ -100,6 +100,7 @@ export class MessageItems {
         if (entry === undefined || file !== undefined) return undefined;
         return this.marks.markOnce(entry, this.#originOf(record, entry), quote);
       },
+      idsWithUnreadNotes: (id) => this.marks.idsWithUnreadNotes(id),
       addNotes: (records) => {
         for (const record of records) this.marks.addRecord(record);
       },

@@ -1,12 +1,12 @@
 // Turns a pool's records and joins into its entries, its name, and the names of its people.
 
-import { type Ref, type StoredLink, toHex, type VectorEntry } from '@rockpool/protocol';
+import { type Ref, type StoredLink, toHex } from '@rockpool/protocol';
 import type { EntryMarks } from '../conversation/entry-marks.ts';
 import { isTextOrFile } from '../conversation/marked-entry.ts';
 import type { StoredMessages } from '../conversation/stored-messages.ts';
 import type { Entry, FileEntry, TextEntry } from '../entry-view.ts';
 import { fileId } from '../files/shared-file.ts';
-import { type HeldRecord, logKeyOf } from '../messages/device-log.ts';
+import { type HeldRecord, type LogLength, logKeyOf } from '../messages/device-log.ts';
 import { entryId, recordPlace } from '../messages/entry-id.ts';
 import { secondBodyOf } from '../messages/second-body.ts';
 import { isOffer, markStored, Timeline, type TimelineItem } from '../messages/timeline.ts';
@@ -249,7 +249,7 @@ export class PoolEntries {
 
   /** Removes expired messages at once, because deleting a long history takes minutes. */
   removeBefore(timeMs: number): void {
-    const newer = this.#timeline.countFrom({ ms: timeMs, counter: 0, device: '', seq: 0 });
+    const newer = this.#timeline.countSince(timeMs);
     const old = this.#timeline.items(0, this.#timeline.length - newer).map(({ entry }) => entry);
     const expired = old.filter((entry) => isTextOrFile(entry) || entry.kind === 'retracted');
     if (expired.length === 0) return;
@@ -281,10 +281,10 @@ export class PoolEntries {
   }
 
   /** Updates which records a device stores. */
-  updateHolders(device: string, entries: readonly VectorEntry[]): void {
+  updateHolders(device: string, lengths: readonly LogLength[]): void {
     // If more records are concerned than there are entries, it is faster to go through those.
     let stepsLeft = this.#timeline.length;
-    this.#holders.update(device, entries, (logKey, from, to) => {
+    this.#holders.update(device, lengths, (logKey, from, to) => {
       const end = Math.min(to, this.#lengthOf(logKey));
       stepsLeft -= Math.max(0, end - from);
       for (let seq = from; seq < end && stepsLeft >= 0; seq++) {
@@ -316,7 +316,7 @@ export class PoolEntries {
   }
 
   /** The greatest length of this device's log on another device. */
-  lengthsElsewhere(device: string): readonly (readonly [logKey: string, length: number])[] {
+  lengthsElsewhere(device: string): readonly LogLength[] {
     return this.#holders.lengthsElsewhere(device);
   }
 

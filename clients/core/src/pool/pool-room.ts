@@ -384,6 +384,7 @@ export class PoolRoom {
   publishView(): PoolView {
     const view = this.view();
     this.#entries.window.onPublished();
+    this.parts.lateChanges.unpublished = [];
     return view;
   }
 

@@ -52,12 +52,13 @@ export class Recipients {
     members: readonly MemberView[],
     deliveries: Pick<Deliveries, 'lengthAt' | 'knows'>,
   ): readonly Delivery[] {
+    if (this.all().size === 0) return [];
     const self = members.find(({ isMe }) => isMe)?.devices.find(({ isThis }) => isThis)?.deviceId;
     // Of an imported log, only other devices can tell.
     const written = [...ownMessages(entries)].filter(
       ([logKey]) => deviceOf(logKey) === self || deliveries.knows(logKey),
     );
-    if (written.length === 0 || this.all().size === 0) return [];
+    if (written.length === 0) return [];
     return this.#others(members).flatMap(({ number, ...recipient }) => {
       if (number === undefined) return [];
       let waiting = 0;

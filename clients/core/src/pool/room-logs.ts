@@ -73,6 +73,7 @@ function recordEvents(room: RoomLogsParts, logs: () => PoolLogs) {
       for (const reader of [...readers, room.reports]) reader.add(record);
       const entry = entries.add(record, wasEarly);
       if (isNews(entry)) unread.add(entry.id);
+      room.lateChanges.add(record).catch(() => {});
     },
     onRead: (records) => {
       for (const reader of [...readers, room.reports])

@@ -12,6 +12,7 @@ import { BoardRecords } from './board-records.ts';
 import { IgnoredPeople } from './ignored-people.ts';
 import { Keeping, type KeepingHost } from './keeping.ts';
 import { KnownLengths } from './known-lengths.ts';
+import { LateChanges } from './late-changes.ts';
 import { Members } from './members.ts';
 import { Pictures } from './pictures.ts';
 import { PoolAlarm } from './pool-alarm.ts';
@@ -102,6 +103,7 @@ export function createRoomParts(room: RoomPlace, events: RoomEvents) {
     unread,
     isNews,
     entries,
+    lateChanges: new LateChanges({ entries, authors, changed, sinceMs: nowMs() }),
     released: new ReleasedReaders(chains, pool),
     known: new KnownLengths(place),
     pictures: new Pictures({ ...authors, changed: memberChanged }),

@@ -70,6 +70,20 @@ export class RoomView {
     return this.#own.shown;
   }
 
+  #older(): Partial<PoolView> {
+    const { entries, members, lateChanges } = this.#parts;
+    const { window } = entries;
+    const late = window.late();
+    const isShown = ({ kind }: Entry) => !members.isOwn || kind !== 'renamed';
+    const earlier = window.earlier.view(window.newest().length, isShown);
+    return {
+      ...(late.length > 0 && { late }),
+      ...(lateChanges.unpublished.length > 0 && { lateChanges: lateChanges.unpublished }),
+      ...(earlier && { earlier }),
+      ...(window.hasOlder && { hasOlder: true }),
+    };
+  }
+
   #conversation(people: readonly MemberView[]): Partial<PoolView> {
     const { pictures, rules, keeping, entries, peers } = this.#parts;
     const picture = pictures.poolUrl;
@@ -110,7 +124,6 @@ export class RoomView {
     const name = members.isOwn ? OWN_POOL_NAME : (entries.poolName ?? values.listedName);
     const newest = this.#newest();
     const delivery = recipients.delivery(newest, people, peers.deliveries);
-    const late = entries.window.late();
     const missing = this.#parts.known.missing();
     const { draft, isKept, notifyLevel } = values;
     return {
@@ -125,8 +138,7 @@ export class RoomView {
       ...peers.live.view(),
       members: people,
       entries: newest,
-      ...(late.length > 0 ? { late } : {}),
-      ...(entries.window.hasOlder ? { hasOlder: true } : {}),
+      ...this.#older(),
       ...(history.isReading ? { isReading: true } : {}),
       ...(missing > 0 ? { missing } : {}),
       files: entries.fileEntries(),

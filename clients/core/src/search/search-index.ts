@@ -1,47 +1,32 @@
-// The texts of one pool in memory, folded, for the search. They are read from the store when somebody searches, the newest
-// first, so that no second copy of a text is stored that a retraction would have to find. The index only names
-// candidates; what a message says now is read from its record.
+// The summaries of one pool's records in memory. They are read from the store when somebody searches or jumps, the newest
+// first. The index only names candidates; what a message says now is read from its record and its notes.
 
-import { decodeRecordBody, toHex } from '@rockpool/protocol';
-import { RECORDS_PER_SEARCH_READ } from '../limits.ts';
-import { type HeldRecord, shownTime } from '../messages/device-log.ts';
+import type { Summaries, Summary } from '../messages/log-summaries.ts';
 import type { PoolLogs } from '../messages/pool-logs.ts';
-import { secondBodyOf } from '../messages/second-body.ts';
-import { foldText } from './fold-text.ts';
-
-export interface Candidate {
-  readonly folded: string;
-  readonly timeMs: number;
-  /** The author (hex). */
-  readonly user: string;
-  readonly logKey: string;
-  readonly seq: number;
-  /** Set if the text is an edit: the record id (hex) of its message. */
-  readonly edits?: string | undefined;
-}
+import { RECORDS_PER_SEARCH, SUMMARIZED_PER_SEARCH } from './limits.ts';
 
 /** The records of a log in [from, to) are read. */
 interface Range {
   from: number;
   to: number;
-  /** The time of the record at `from`. */
+  /** The time of the oldest summary among them. */
   oldestMs: number;
 }
 
 export class SearchIndex {
   readonly #logs: PoolLogs;
-  readonly #authorOf: (record: HeldRecord) => string | undefined;
   readonly #ranges = new Map<string, Range>();
-  #candidates: Candidate[] = [];
+  /** The notes that may not be in memory, by the record id (hex) of their message. */
+  readonly #notes = new Map<string, Summary[]>();
+  #candidates: Summary[] = [];
   #isSorted = true;
   #filledBodies = 0;
   /** Older messages have expired, and are not read. */
   #startMs = 0;
   #queue: Promise<unknown> = Promise.resolve();
 
-  constructor(logs: PoolLogs, authorOf: (record: HeldRecord) => string | undefined) {
+  constructor(logs: PoolLogs) {
     this.#logs = logs;
-    this.#authorOf = authorOf;
   }
 
   /** Numbers of records. */
@@ -54,8 +39,8 @@ export class SearchIndex {
     return { read, stored };
   }
 
-  /** Newest first. */
-  candidates(): readonly Candidate[] {
+  /** Messages and edits, newest first. */
+  candidates(): readonly Summary[] {
     // A copy, because an earlier search may still go through the list.
     if (!this.#isSorted) {
       this.#candidates = this.#candidates.toSorted((a, b) => b.timeMs - a.timeMs || b.seq - a.seq);
@@ -64,36 +49,51 @@ export class SearchIndex {
     return this.#candidates;
   }
 
-  /** Reads all records that are new since the last call, and about so many older ones. Returns how many older ones. */
-  read(count: number, startMs: number): Promise<number> {
+  /** Adds the notes about these record ids (hex) to those in memory. */
+  readonly readNotes = async (ids: readonly string[]): Promise<void> => {
+    const notes = ids.flatMap((id) => this.#notes.get(id) ?? []);
+    if (notes.length === 0) return;
+    await this.#logs.reader.showAt(notes.map(({ logKey, seq }) => [logKey, seq]));
+    for (const id of ids) this.#notes.delete(id);
+  };
+
+  /**
+   * Reads all records that are new since the last call, and older ones with this share of the work that one search may do.
+   * Returns the share that is left.
+   */
+  read(share: number, startMs: number): Promise<number> {
     this.#startMs = startMs;
-    const done = this.#queue.then(() => this.#read(count));
+    const done = this.#queue.then(() => this.#read(share));
     this.#queue = done.catch(() => {});
     return done;
   }
 
-  async #read(count: number): Promise<number> {
+  async #read(share: number): Promise<number> {
     if (this.#filledBodies !== this.#logs.filledBodies) {
       this.#filledBodies = this.#logs.filledBodies;
       this.#ranges.clear();
+      this.#notes.clear();
       this.#candidates = [];
     }
     for (const { key, length } of [...this.#logs.logs()]) {
       const range = this.#rangeOf(key, length);
-      for (; range.to < length; range.to = Math.min(length, range.to + RECORDS_PER_SEARCH_READ)) {
-        await this.#add(key, range.to, Math.min(length, range.to + RECORDS_PER_SEARCH_READ));
+      const added: Summaries[] = [];
+      for (let to = length; to > range.to; to = added.at(-1)?.from ?? 0) {
+        added.push(await this.#logs.reader.summarize(key, range.to, to));
       }
+      for (const { items } of added) this.#add(items);
+      range.to = length;
     }
-    let read = 0;
-    for (let next = this.#newestUnread(); next && read < count; next = this.#newestUnread()) {
+    let left = share;
+    for (let next = this.#newestUnread(); next && left > 0; next = this.#newestUnread()) {
       const [key, range] = next;
-      const from = Math.max(0, range.from - RECORDS_PER_SEARCH_READ);
-      const [oldest] = await this.#add(key, from, range.from);
-      read += range.from - from;
+      const { from, items, recordsRead } = await this.#logs.reader.summarize(key, 0, range.from);
+      this.#add(items);
+      left -= recordsRead / RECORDS_PER_SEARCH || (range.from - from) / SUMMARIZED_PER_SEARCH;
       range.from = from;
-      range.oldestMs = oldest === undefined ? 0 : shownTime(oldest).ms;
+      range.oldestMs = items[0]?.timeMs ?? range.oldestMs;
     }
-    return read;
+    return left;
   }
 
   /** Begins anew if the log has become shorter. */
@@ -118,34 +118,15 @@ export class SearchIndex {
     return newest;
   }
 
-  async #add(key: string, from: number, to: number): Promise<readonly HeldRecord[]> {
-    const { reader } = this.#logs;
-    // Showing a second log adds its notes.
-    const records = await (this.#logs.isSecond(key)
-      ? reader.readAndShow(key, from, to)
-      : reader.read(key, from, to));
-    const user = records[0] && this.#authorOf(records[0]);
-    for (const record of records) {
-      const content = contentOf(record);
-      if (content === undefined || user === undefined) continue;
-      const timeMs = shownTime(record).ms;
-      const { folded, edits } = content;
-      this.#candidates.push({ folded, edits, timeMs, user, logKey: key, seq: record.header.seq });
+  #add(items: readonly Summary[]): void {
+    for (const item of items) {
+      const { about, folded } = item;
+      const others = about === '' ? undefined : this.#notes.get(about);
+      if (others !== undefined) others.push(item);
+      else if (about !== '') this.#notes.set(about, [item]);
+      if (about !== '' && folded === '') continue;
+      this.#candidates.push(item);
       this.#isSorted = false;
     }
-    return records;
   }
-}
-
-function contentOf(record: HeldRecord): Pick<Candidate, 'folded' | 'edits'> | undefined {
-  const { header, wire } = record;
-  if (header.flags !== undefined) {
-    const body = header.kind === 'edit' ? secondBodyOf(record) : undefined;
-    return body?.kind === 'edit'
-      ? { folded: foldText(body.text), edits: toHex(body.of) }
-      : undefined;
-  }
-  const body =
-    header.kind === 'text' ? wire.body && decodeRecordBody('text', wire.body) : undefined;
-  return body?.ok ? { folded: foldText(body.value.text) } : undefined;
 }

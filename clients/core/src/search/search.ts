@@ -1,19 +1,19 @@
 // Finds messages in the pools of this device. Files and whispers are always in memory; other texts come from an index,
-// which is dropped again when nobody searches.
+// which is dropped again when nobody searches or jumps to an old message.
 
+import { type ActionResult, succeeded } from '../action.ts';
 import { isTextOrFile, type Message } from '../conversation/marked-entry.ts';
 import type { SearchHit, SearchQuery, SearchResult } from '../conversation-view.ts';
 import type { Core } from '../core.ts';
-import {
-  RECORDS_PER_SEARCH,
-  SEARCH_HITS,
-  SEARCH_INDEX_KEPT_MS,
-  SEARCH_WORDS_MAX,
-} from '../limits.ts';
+import type { Id } from '../entry-view.ts';
+import { deviceOf } from '../messages/device-log.ts';
 import { entryId, recordPlace } from '../messages/entry-id.ts';
+import { foldText } from '../messages/fold-text.ts';
+import type { Summary } from '../messages/log-summaries.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
-import { foldText } from './fold-text.ts';
-import { type Candidate, SearchIndex } from './search-index.ts';
+import { type JumpTarget, jump } from './jump.ts';
+import { SEARCH_HITS, SEARCH_INDEX_KEPT_MS, SEARCH_WORDS_MAX } from './limits.ts';
+import { SearchIndex } from './search-index.ts';
 
 interface Filter extends Pick<SearchQuery, 'userId' | 'kind'> {
   readonly words: readonly string[];
@@ -25,6 +25,7 @@ interface Filter extends Pick<SearchQuery, 'userId' | 'kind'> {
 export class Search {
   readonly #core: Pick<Core, 'rooms' | 'platform'>;
   #indexes = new WeakMap<PoolRoom, SearchIndex>();
+  readonly #newestJump = new WeakMap<PoolRoom, JumpTarget>();
   #cancelDrop: (() => void) | undefined;
 
   constructor(core: Pick<Core, 'rooms' | 'platform'>) {
@@ -37,28 +38,41 @@ export class Search {
     this.#indexes = new WeakMap();
   }
 
-  async run(query: SearchQuery): Promise<SearchResult> {
+  #indexOf(room: PoolRoom): SearchIndex {
     this.#cancelDrop?.();
     this.#cancelDrop = this.#core.platform.clock.after(SEARCH_INDEX_KEPT_MS, () => this.stop());
+    const index = this.#indexes.get(room) ?? new SearchIndex(room.logs);
+    this.#indexes.set(room, index);
+    return index;
+  }
+
+  async showFrom(room: PoolRoom, to: JumpTarget): Promise<ActionResult<{ readonly entryId?: Id }>> {
+    this.#newestJump.set(room, to);
+    const entryId = await jump(room, to, {
+      hasIndex: () => this.#indexes.has(room),
+      index: () => this.#indexOf(room),
+      isReplaced: () => this.#newestJump.get(room) !== to,
+    });
+    return succeeded(entryId === undefined ? {} : { entryId });
+  }
+
+  async run(query: SearchQuery): Promise<SearchResult> {
     const filter = filterOf(query);
     const rooms = [...this.#core.rooms.values()].filter(
       ({ id, isMember }) => isMember && id === (query.poolId ?? id),
     );
     const hits: SearchHit[] = [];
-    let [read, stored, left] = [0, 0, RECORDS_PER_SEARCH];
+    let [read, stored, left] = [0, 0, 1];
     for (const room of rooms) {
-      const index =
-        this.#indexes.get(room) ?? new SearchIndex(room.logs, room.parts.authors.authorOf);
-      this.#indexes.set(room, index);
+      const index = this.#indexOf(room);
       const { deletedBeforeMs } = room.parts.keeping;
       if (query.kind !== 'file') {
-        left -= await index.read(left, deletedBeforeMs);
+        left = await index.read(left, deletedBeforeMs);
         read += index.progress.read;
         stored += index.progress.stored;
       }
-      const candidates = query.kind === 'file' ? [] : index.candidates();
       const sinceMs = Math.max(filter.sinceMs, deletedBeforeMs);
-      for (const entry of await findIn(room, candidates, { ...filter, sinceMs })) {
+      for (const entry of await findIn(room, index, { ...filter, sinceMs })) {
         hits.push({ poolId: room.id, entry });
       }
     }
@@ -81,7 +95,7 @@ function filterOf(query: SearchQuery): Filter {
 /** More than the limit if there are more. */
 async function findIn(
   room: PoolRoom,
-  candidates: readonly Candidate[],
+  index: SearchIndex,
   filter: Filter,
 ): Promise<readonly Message[]> {
   const entries = await room.entries();
@@ -89,43 +103,62 @@ async function findIn(
   const isHit = (entry: Message) =>
     matches(entry, filter) && ignored[entry.author.userId]?.how !== 'blocked';
   const found = new Map<string, Message>();
-  for (const page of pagesOf(candidates, filter)) {
-    const texts = page.filter(({ edits }) => edits === undefined);
+  const { stored } = entries;
+  for (const page of pagesOf(filter.kind === 'file' ? [] : index.candidates(), room, filter)) {
+    const texts = page.filter(({ about }) => about === '');
+    const edited = page.flatMap(({ about }) => (about === '' ? [] : [about]));
     const read = await Promise.all([
-      entries.stored.at(texts.map(({ logKey, seq }) => entryId(logKey, seq))),
-      ...page.flatMap(({ edits }) => (edits === undefined ? [] : entries.stored.withId(edits))),
+      stored.at(
+        texts.map(({ logKey, seq }) => entryId(logKey, seq)),
+        index.readNotes,
+      ),
+      index.readNotes(edited).then(() => Promise.all(edited.map((id) => stored.withId(id)))),
     ]);
     for (const entry of read.flat().filter(isTextOrFile).filter(isHit)) found.set(entry.id, entry);
     if (found.size > filter.limit) break;
   }
-  const inMemory = [...entries.fileEntries(), ...entries.whisperedTexts()];
-  return [...found.values(), ...inMemory.filter(isHit)];
+  const files = entries
+    .fileEntries()
+    .filter(isHit)
+    .slice(-filter.limit - 1);
+  const fileIds = files.map(({ id }) => id);
+  const withNotes = (await stored.at(fileIds, index.readNotes)).filter(isTextOrFile);
+  return [...found.values(), ...withNotes, ...entries.whisperedTexts().filter(isHit)];
 }
 
 /** Those that may match, in pages of one more than the limit. Most searches need the first page only. */
 function* pagesOf(
-  candidates: readonly Candidate[],
+  candidates: readonly Summary[],
+  { parts: { authors } }: PoolRoom,
   filter: Filter,
-): Iterable<readonly Candidate[]> {
-  const page: Candidate[] = [];
+): Iterable<readonly Summary[]> {
+  const page: Summary[] = [];
+  const users = new Map<string, string | undefined>();
+  const userOf = (logKey: string) => {
+    if (!users.has(logKey)) users.set(logKey, authors.userOf(deviceOf(logKey)));
+    return users.get(logKey);
+  };
   for (const candidate of candidates) {
-    if (mayMatch(candidate, filter) && page.push(candidate) > filter.limit) yield page.splice(0);
+    if (candidate.folded === '' || !mayMatch(candidate, filter)) continue;
+    if (filter.userId !== undefined && userOf(candidate.logKey) !== filter.userId) continue;
+    if (page.push(candidate) > filter.limit) yield page.splice(0);
   }
   yield page;
 }
 
-function mayMatch(candidate: Omit<Candidate, 'logKey' | 'seq'>, filter: Filter): boolean {
-  const { folded, user, timeMs, edits } = candidate;
+function mayMatch(candidate: Omit<Summary, 'logKey' | 'seq'>, filter: Filter): boolean {
+  const { folded, timeMs, about } = candidate;
   for (const word of filter.words) if (!folded.includes(word)) return false;
-  if (timeMs < filter.sinceMs || user !== (filter.userId ?? user)) return false;
+  if (timeMs < filter.sinceMs) return false;
   // An edit is later than its message. Without words, the message itself is a candidate.
-  return edits === undefined ? timeMs < filter.beforeMs : filter.words.length > 0;
+  return about === '' ? timeMs < filter.beforeMs : filter.words.length > 0;
 }
 
 function matches(entry: Message, filter: Filter): boolean {
-  const { author, timeMs } = entry;
+  const { author, kind, timeMs } = entry;
+  if (kind !== (filter.kind ?? kind) || author.userId !== (filter.userId ?? author.userId))
+    return false;
   const folded =
     filter.words.length === 0 ? '' : foldText(entry.kind === 'text' ? entry.text : entry.name);
-  const candidate = { folded, user: author.userId, timeMs };
-  return entry.kind === (filter.kind ?? entry.kind) && mayMatch(candidate, filter);
+  return mayMatch({ folded, timeMs, about: '' }, filter);
 }

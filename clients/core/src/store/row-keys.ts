@@ -28,12 +28,14 @@ export interface LogKeys {
   byId(id: Bytes, edit?: Bytes): string;
   marks(mark: string): string;
   mark(mark: string, logKey: string, seq: number): string;
+  summary(logKey: string, page: number): string;
 }
 
 /** Second logs have rows of other names, because the first release would misread them. */
 export function logKeys(pool: Bytes, log: 'first' | 'second'): LogKeys {
   const named = (name: string) => `${name}${log === 'first' ? '' : '2'}/${toHex(pool)}`;
   const [records, arrivals, ids] = [`${named('record')}/`, `${named('arrival')}/`, named('id')];
+  const summaries = named('summary');
   const marks = (mark: string) => `${named('mark')}/${mark}/`;
   const short = (id: Bytes) => toHex(id.subarray(0, ID_BYTES));
   return {
@@ -48,6 +50,7 @@ export function logKeys(pool: Bytes, log: 'first' | 'second'): LogKeys {
     byId: (id, edit) => `${ids}/${short(id)}${edit === undefined ? '' : `/${short(edit)}`}`,
     marks,
     mark: (mark, logKey, seq) => `${marks(mark)}${logKey}/${digits(seq)}`,
+    summary: (logKey, page) => `${summaries}/${logKey}/${digits(page)}`,
   };
 }
 

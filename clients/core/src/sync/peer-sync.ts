@@ -19,7 +19,7 @@ import {
   RECORDS_PER_SHORT_READ,
 } from '../limits.ts';
 import type { Peer } from '../mesh/peer.ts';
-import { type HeldRecord, logIdOf, logKeyOf } from '../messages/device-log.ts';
+import { type HeldRecord, type LogLength, logIdOf } from '../messages/device-log.ts';
 import { isFarAhead } from '../messages/hybrid-clock.ts';
 import type { LogReader } from '../messages/log-reader.ts';
 import type { Clock } from '../ports.ts';
@@ -31,6 +31,8 @@ const RECORD_OVERHEAD_BYTES = 128;
 export interface SentLogs extends Pick<LogReader, 'read' | 'find'> {
   /** 0 if the device cannot read the log. */
   lengthOf(key: string): number;
+  /** Whether or not the device can read it. */
+  storedLength(key: string): number;
 }
 
 export class PeerSync {
@@ -47,6 +49,8 @@ export class PeerSync {
   framesUnstored = 0;
   readonly #logs: SentLogs;
   readonly #heldLengths = new Map<string, number>();
+  /** The logs that were longer on the device than here, when that was last compared. */
+  readonly #ahead = new Set<string>();
   readonly #sentLengths = new Map<string, number>();
   readonly #queuedLogs = new Set<string>();
   readonly #askedBodies = new Set<string>();
@@ -70,8 +74,14 @@ export class PeerSync {
   }
 
   /** The logs that are longer on the device. */
-  logsLongerThan(lengthOf: (key: string) => number): readonly string[] {
-    return [...this.#heldLengths.keys()].filter((key) => this.heldLength(key) > lengthOf(key));
+  longerLogs(): readonly string[] {
+    for (const key of this.#ahead) this.#compare(key);
+    return [...this.#ahead];
+  }
+
+  #compare(key: string): void {
+    if (this.heldLength(key) > this.#logs.storedLength(key)) this.#ahead.add(key);
+    else this.#ahead.delete(key);
   }
 
   heldLength(key: string): number {
@@ -82,11 +92,10 @@ export class PeerSync {
    * Handles a vector. An entry that repeats a length requests the records after it again; returns the keys of
    * these logs.
    */
-  onVector(entries: readonly VectorEntry[]): readonly string[] {
+  onVector(lengths: readonly LogLength[]): readonly string[] {
     this.isReady = true;
     const requestedAgain: string[] = [];
-    for (const [device, incarnation, next] of entries) {
-      const key = logKeyOf(device, incarnation);
+    for (const [key, next] of lengths) {
       const before = this.#heldLengths.get(key);
       if (before === undefined && this.#heldLengths.size >= RECORD_LOGS_MAX) continue;
       if (before !== undefined && next <= before) {
@@ -94,6 +103,7 @@ export class PeerSync {
         requestedAgain.push(key);
       }
       this.#heldLengths.set(key, next);
+      this.#compare(key);
     }
     this.#unconfirmed = this.#unconfirmed.filter(({ key, next }) => {
       return next > this.heldLength(key) && !requestedAgain.includes(key);
@@ -104,6 +114,7 @@ export class PeerSync {
   /** The log was cut here, so other records may come in the places of those that were sent. */
   forgetSent(key: string): void {
     this.#sentLengths.delete(key);
+    this.#compare(key);
   }
 
   /** Marks records as stored on the device, because it sent them. */

@@ -21,6 +21,7 @@ import {
   type DeviceLog,
   deviceOf,
   type HeldRecord,
+  type LogLength,
   logKeyOf,
   shownTime,
 } from '../messages/device-log.ts';
@@ -43,7 +44,7 @@ export interface PoolSyncHost {
   /** Reads the chains again. Resolves when records can be validated again. */
   refreshChains(): Promise<void>;
   /** A device reported how much of these logs it stores. */
-  onHeld(device: string, entries: readonly VectorEntry[]): void;
+  onHeld(device: string, lengths: readonly LogLength[]): void;
   /** A device (hex) has sent records that contradict stored ones, or that their author has not signed. */
   onSuspect?(device: string, result: RecordsResult): void;
   /** Received records could not be stored. */
@@ -95,6 +96,7 @@ export class PoolSync {
         const log = logs.log(key);
         return log && this.#host.isReadable(log, peer.level) ? log.length : 0;
       },
+      storedLength: (key) => logs.log(key)?.length ?? 0,
       read: async (key, from, to) => sentTo(peer.device, await logs.reader.read(key, from, to)),
       find: async (id) => {
         const record = await logs.reader.find(id);
@@ -107,10 +109,13 @@ export class PoolSync {
   }
 
   #watchSilence(sync: PeerSync): SilenceWatch {
-    const neededFrom = (key: string) => this.#neededFrom(key);
+    const missing = () => {
+      const needed = sync.longerLogs().map((key): LogLength => [key, this.#neededFrom(key)]);
+      return new Map(needed.filter(([key, from]) => from < sync.heldLength(key)));
+    };
     return new SilenceWatch({
       clock: this.#host.clock,
-      missing: () => new Map(sync.logsLongerThan(neededFrom).map((key) => [key, neededFrom(key)])),
+      missing,
       isBusyHere: () => sync.framesUnstored > 0 || sync.peer.controlBufferedBytes > 0,
       askAgain: (entries) => sync.sendVector(entries),
       strike: () => sync.peer.score?.strike('neighbour'),
@@ -184,8 +189,7 @@ export class PoolSync {
 
   /** Whether a connected device has said that it has records that are not here. */
   get isBehind(): boolean {
-    const lengthOf = (key: string) => this.#host.log.log(key)?.length ?? 0;
-    return [...this.#peers.values()].some((sync) => sync.logsLongerThan(lengthOf).length > 0);
+    return [...this.#peers.values()].some((sync) => sync.longerLogs().length > 0);
   }
 
   /** Devices may send bodies now that they withheld before. */
@@ -223,9 +227,14 @@ export class PoolSync {
     if (sync === undefined) return;
     const first = !sync.isReady;
     if (first) this.#askForBodiesSoon();
-    const requestedAgain = sync.onVector(entries);
-    const keys = entries.map(([device, incarnation]) => logKeyOf(device, incarnation));
-    this.#host.onHeld(peer.device, entries);
+    const lengths = entries.map(([device, incarnation, length]): LogLength => {
+      const key = logKeyOf(device, incarnation);
+      // Each neighbour names each log, so all share the log's own string.
+      return [this.#host.log.log(key)?.key ?? key, length];
+    });
+    const requestedAgain = sync.onVector(lengths);
+    const keys = lengths.map(([key]) => key);
+    this.#host.onHeld(peer.device, lengths);
     const ahead = keys.filter(
       (key) => sync.heldLength(key) > (this.#host.log.log(key)?.length ?? 0),
     );
@@ -306,9 +315,9 @@ export class PoolSync {
     if (result.missigned.length + result.conflicts.length > 0)
       this.#host.onSuspect?.(sync.peer.device, result);
     if (result.stored.length === 0) return;
-    const held = result.stored.map(({ header, logKey }): VectorEntry => {
+    const held = result.stored.map(({ header, logKey }): LogLength => {
       sync.markHeld(logKey, header.seq + 1);
-      return [header.device, header.incarnation, header.seq + 1];
+      return [logKey, header.seq + 1];
     });
     this.#host.onHeld(sync.peer.device, held);
     this.#announceStored(result.stored);

@@ -1,12 +1,19 @@
 // The messages and events that one command reads: first stored messages, then what happens from that moment on. The
 // command asks for each page, so that a slow reader does not fill the socket's buffer.
 
-import type { ClientView, Clock, Id, Rockpool } from '@rockpool/client-core';
+import type { ClientView, Clock, Id, PoolView, Rockpool } from '@rockpool/client-core';
 import { AgentError } from '../agent-errors.ts';
 import type { FeedOptions } from '../control/messages.ts';
 import type { PoolEvent } from '../control/pool-events.ts';
 import { eventOf } from './event-of.ts';
-import { findMessage, isBlocked, isPresent, listMessages, type Source } from './find-messages.ts';
+import {
+  findMessage,
+  isBlocked,
+  isPresent,
+  listMessages,
+  type Source,
+  writtenBetween,
+} from './find-messages.ts';
 import { NewsDelay } from './news-delay.ts';
 import { allPools } from './pool-facts.ts';
 import { EntryReport, type News } from './report-entries.ts';
@@ -25,7 +32,8 @@ export class EventFeed {
   #unread: News[] = [];
   /** A message that arrives while older ones are searched can be both a hit and news. */
   #listed: ReadonlySet<Id> = new Set();
-  #isOverrun = false;
+  #hasLost = false;
+  #lateRead: Promise<void> = Promise.resolve();
   #wake = () => {};
 
   private constructor(options: FeedOptions) {
@@ -48,7 +56,7 @@ export class EventFeed {
     while (this.#sending.length === 0 && this.#options.follow) {
       gone.throwIfAborted();
       if (this.#unread.length === 0) {
-        if (this.#isOverrun) throw new AgentError('EVENTS_LOST');
+        if (this.#hasLost) throw new AgentError('EVENTS_LOST');
         await new Promise<void>((resolve) => {
           this.#wake = resolve;
         });
@@ -70,10 +78,30 @@ export class EventFeed {
 
   #add(news: readonly News[], view: ClientView): void {
     for (const each of news) {
-      this.#isOverrun ||= this.#unread.length === UNREAD_EVENTS_MAX;
-      if (!this.#isOverrun) this.#unread.push(withNotes(each, view));
+      this.#hasLost ||= this.#unread.length === UNREAD_EVENTS_MAX;
+      if (!this.#hasLost) this.#unread.push(withNotes(each, view));
     }
     this.#wake();
+  }
+
+  /** Their texts are read from the store, so they may come after later events. */
+  #addLateChanges(source: Source, pool: PoolView): void {
+    const read = async () => {
+      for (const { entryId, timeMs, reaction } of pool.lateChanges ?? []) {
+        if (timeMs < (this.#options.sinceMs ?? 0)) continue;
+        const found = await writtenBetween(source, pool, timeMs, timeMs);
+        const entry = found.find((it) => it.entry.id === entryId)?.entry;
+        if (entry?.kind !== 'text') continue;
+        const change = reaction
+          ? { kind: 'reacted' as const, ...reaction }
+          : { kind: 'edited' as const };
+        this.#add([{ ...change, pool, entry }], source.view);
+      }
+    };
+    this.#lateRead = this.#lateRead.then(read).catch(() => {
+      this.#hasLost = true;
+      this.#wake();
+    });
   }
 
   #wasListed({ kind, entry }: News): boolean {
@@ -85,8 +113,15 @@ export class EventFeed {
     const { pool: only, sinceMs = 0 } = this.#options;
     const report = new EntryReport(sinceMs, 'with own entries');
     report.update(first);
+    const seen = new WeakSet(allPools(first).map(({ lateChanges = [] }) => lateChanges));
     const update = () => {
       const view = rockpool.view();
+      for (const pool of allPools(view)) {
+        const { id, lateChanges } = pool;
+        if (lateChanges === undefined || seen.has(lateChanges) || id !== (only ?? id)) continue;
+        seen.add(lateChanges);
+        this.#addLateChanges({ rockpool, view, gone }, pool);
+      }
       const news = report
         .update(view)
         .filter((it) => it.pool.id === (only ?? it.pool.id) && !isBlocked(it));

@@ -112,13 +112,27 @@ function isMessage(entry: Entry): entry is Found['entry'] {
   return entry.kind === 'text' || entry.kind === 'file' || entry.kind === 'retracted';
 }
 
-/** The oldest first. Takes all hits of one search, so that no border between pages can split messages with the same time. */
-async function beforeView({ rockpool, gone }: Source, pool: PoolView, sinceMs = 0) {
+/** The oldest first. */
+async function beforeView(source: Source, pool: PoolView, sinceMs = 0) {
   const oldestMs = pool.entries[0]?.timeMs ?? Number.MAX_SAFE_INTEGER - 1;
   if (!pool.hasOlder || oldestMs < sinceMs) return [];
-  const query = { poolId: pool.id, sinceMs, beforeMs: oldestMs + 1 };
+  const all = await writtenBetween(source, pool, sinceMs, oldestMs);
+  const shown = new Set(pool.entries.map(({ id }) => id));
+  return all.filter(({ entry }) => !shown.has(entry.id));
+}
+
+/**
+ * The oldest first, including both times. Takes all hits of one search, so that no border between pages can split messages
+ * with the same time.
+ */
+export async function writtenBetween(
+  { rockpool, gone }: Pick<Source, 'rockpool' | 'gone'>,
+  pool: PoolView,
+  sinceMs: number,
+  untilMs: number,
+): Promise<readonly Present[]> {
+  const query = { poolId: pool.id, sinceMs, beforeMs: untilMs + 1 };
   while (unwrap(await rockpool.search({ ...query, limit: 1 })).progress < 1) gone.throwIfAborted();
   const { hits } = unwrap(await rockpool.search({ ...query, limit: Number.MAX_SAFE_INTEGER }));
-  const shown = new Set(pool.entries.map(({ id }) => id));
-  return hits.flatMap(({ entry }) => (shown.has(entry.id) ? [] : [{ pool, entry }])).reverse();
+  return hits.map(({ entry }) => ({ pool, entry })).reverse();
 }

@@ -20,6 +20,7 @@ import { changeInWords } from './change-in-words.ts';
 import type { Draft } from './draft.ts';
 import { EntryRow } from './entry-row.tsx';
 import { hideBlocked } from './hide-blocked.ts';
+import { listedEntries } from './listed-entries.ts';
 import type { RowFacts } from './row-facts.ts';
 import { t } from './texts.ts';
 import { useEntryScroll } from './use-entry-scroll.ts';
@@ -37,7 +38,7 @@ export function EntryList(props: {
   const { entryId } = usePlace();
   const [opened, setOpened] = useState<ReadonlySet<Id>>(new Set());
   const { entries, hidden } = useMemo(
-    () => hideBlocked(props.pool, opened, entryId),
+    () => hideBlocked({ ...props.pool, entries: listedEntries(props.pool) }, opened, entryId),
     [props.pool, opened, entryId],
   );
   const pool = useMemo(() => ({ ...props.pool, entries }), [props.pool, entries]);

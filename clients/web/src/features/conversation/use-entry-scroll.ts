@@ -20,12 +20,11 @@ import {
   useRememberedTop,
   useShowFrom,
 } from './use-addressed-entry.ts';
+import { useMissingEntries } from './use-missing-entries.ts';
 import type { UnreadLine } from './use-unread-line.ts';
 
 /** Browsers round heights and scroll positions, so the end itself can seem to be this far away. */
 const ROUNDING_PX = 2;
-/** Within this distance from the start, older entries are loaded. */
-const START_DISTANCE_PX = 2_000;
 const ROW_ESTIMATE_PX = 64;
 const OVERSCAN_ROWS = 12;
 /** The virtualizer steers towards an index for some frames. Older entries that arrive meanwhile change that index. */
@@ -37,11 +36,11 @@ type Sought = Target | 'oldest' | 'unread';
 
 /** `onMissing` is called if the address names a message that is not on this device. */
 export function useEntryScroll(pool: PoolView, unread: UnreadLine, onMissing: () => void) {
-  const { id, entries, hasOlder = false } = pool;
+  const { id, entries, earlier } = pool;
+  const hasOlder = earlier ? earlier.olderMs !== undefined : pool.hasOlder === true;
   const { rockpool } = useServices();
   const { me } = useView();
   const scroller = useRef<HTMLElement>(null);
-  const [nearBeginning, setNearBeginning] = useState(false);
   const virtualizer = useVirtualizer({
     count: entries.length,
     getScrollElement: () => scroller.current,
@@ -82,18 +81,18 @@ export function useEntryScroll(pool: PoolView, unread: UnreadLine, onMissing: ()
     const frame = requestAnimationFrame(() => {
       if (sought === 'oldest') virtualizer.scrollToOffset(0);
       updateAtEnd();
-      if (hasOlder) rockpool.showOlder(id);
-      else setSought(undefined);
+      if (!hasOlder) setSought(undefined);
+      else if (sought === 'unread') rockpool.showOlder(id);
     });
     return () => cancelAnimationFrame(frame);
   }, [virtualizer, updateAtEnd, sought, soughtId, entries, hasOlder, rockpool, id]);
+  const lacksOldest = sought === 'oldest' && hasOlder;
+  useEffect(() => {
+    if (lacksOldest) rockpool.showFrom(id, { timeMs: 0 }).catch(() => setSought(undefined));
+  }, [lacksOldest, rockpool, id]);
+  const isMoving = sought !== undefined || atEnd;
+  const readsMissing = useMissingEntries(pool, (!isMoving && virtualizer.range) || undefined);
 
-  const onScroll = () => {
-    updateAtEnd();
-    const isNearBeginning = (scroller.current?.scrollTop ?? 0) < START_DISTANCE_PX;
-    setNearBeginning(isNearBeginning);
-    if (hasOlder && isNearBeginning) rockpool.showOlder(id);
-  };
   // Browsers animate these keys, and stop on the way when a row is measured and the list corrects its position.
   const onKeyDown = (event: KeyboardEvent) => {
     // The row with the focus may leave the page.
@@ -109,9 +108,9 @@ export function useEntryScroll(pool: PoolView, unread: UnreadLine, onMissing: ()
   return {
     scroller,
     virtualizer,
-    handlers: { onScroll, onKeyDown, onWheel: stopSeeking, onTouchMove: stopSeeking },
+    handlers: { onScroll: updateAtEnd, onKeyDown, onWheel: stopSeeking, onTouchMove: stopSeeking },
     atEnd,
-    readsOlder: hasOlder && (nearBeginning || (sought !== undefined && soughtAt === -1)),
+    readsOlder: readsMissing || (pool.hasOlder === true && sought !== undefined && soughtAt === -1),
   };
 }
 

@@ -1,6 +1,6 @@
 // What the message field holds, and what sending it does: a message, a whisper, or an edit.
 
-import type { Id, PoolView } from '@rockpool/client-core';
+import type { Entry, Id, PoolView } from '@rockpool/client-core';
 import { MESSAGE_TEXT_BYTES_MAX } from '@rockpool/protocol';
 import { useEffect, useMemo } from 'react';
 import { useServices } from '../../services.ts';
@@ -80,9 +80,10 @@ export function useSending(pool: PoolView, draft: Draft, outbox: Outbox) {
 
 export type Sending = ReturnType<typeof useSending>;
 
-function useEntry({ entries }: PoolView, entryId: Id | undefined) {
-  return useMemo(
-    () => (entryId === undefined ? undefined : entries.findLast(({ id }) => id === entryId)),
-    [entries, entryId],
-  );
+function useEntry({ entries, earlier }: PoolView, entryId: Id | undefined) {
+  return useMemo(() => {
+    if (entryId === undefined) return undefined;
+    const isWanted = ({ id }: Entry) => id === entryId;
+    return entries.findLast(isWanted) ?? earlier?.entries.find(isWanted);
+  }, [entries, earlier, entryId]);
 }

@@ -1,0 +1,14 @@
+// The limits of the search, and of a jump to an old message.
+
+/** Hits of a search, unless it asks for another number. */
+export const SEARCH_HITS = 50;
+/** Further words of a search are ignored. */
+export const SEARCH_WORDS_MAX = 16;
+/** Older records that one search takes from their summaries before it answers. */
+export const SUMMARIZED_PER_SEARCH = 200_000;
+/** The same for records that have no summary yet. */
+export const RECORDS_PER_SEARCH = 5_000;
+/** Messages that a jump to an old one reads on each side of it, and that scrolling adds there. */
+export const ENTRIES_PER_JUMP = 100;
+/** The texts leave the memory when nobody has searched for this time. */
+export const SEARCH_INDEX_KEPT_MS = 15 * 60_000;
