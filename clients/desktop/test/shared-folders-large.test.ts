@@ -42,13 +42,17 @@ t.test('changes pass a huge file that is being read, in both directions', async 
   t.equal(a.state, 'working');
 
   writeZeros(a, 'large', LARGE_FILE_BYTES);
+  await until('it is read first', () => a.folder.parts.ledger.held('large') !== undefined);
+  rmSync(a.at('huge'));
   await arrival(b, 'large');
   const { ino } = statSync(b.at('large'));
   renameSync(a.at('large'), a.at('renamed'));
   await arrival(b, 'renamed');
   t.equal(statSync(b.at('renamed')).ino, ino, 'a large file is renamed, and not copied');
 
-  for (const path of ['huge', 'renamed', 'from a', 'from b', 'stays']) rmSync(a.at(path));
+  writeZeros(a, 'next', 2 ** 39);
+  await until('the next one is being read', () => a.folder.scanner.large.has('next'));
+  for (const path of ['next', 'renamed', 'from a', 'from b', 'stays']) rmSync(a.at(path));
   await until('the folder counts as emptied', () => a.state === 'emptied');
   await until('the reading ends', () => !a.folder.scanner.large.isBusy);
 });

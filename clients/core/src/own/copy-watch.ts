@@ -38,7 +38,7 @@ export class CopyWatch {
     return this.#warnedRounds > 0 ? COPY_WARNING : undefined;
   }
 
-  /** Browsers do not take part: they are many, and people rarely copy their profiles. */
+  /** To be called when a node is reached. Browsers do not take part: they are many, and people rarely copy their profiles. */
   start(): void {
     const { deviceKind } = this.#core.platform;
     const isAgent = deviceKind === 'desktop' || deviceKind === 'anchor';
@@ -61,7 +61,8 @@ export class CopyWatch {
     this.#cancel = this.#core.platform.clock.after(delayMs, async () => {
       this.#misses = (await this.#goesElsewhere()) ? this.#misses + 1 : 0;
       this.#setWarnedRounds(this.#misses >= MISSES_MIN ? QUIET_ROUNDS : this.#warnedRounds - 1);
-      this.#roundAfter(ROUND_MS);
+      if (this.#core.session.online || this.#warnedRounds > 0) this.#roundAfter(ROUND_MS);
+      else this.#cancel = undefined;
     });
   }
 
