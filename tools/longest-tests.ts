@@ -2,4 +2,7 @@
 export const LONGEST_TESTS: readonly string[] = [
   'clients/desktop/test/commands.test.ts',
   'server/test/integration/changing-nodes.test.ts',
+  'e2e/test/ports.test.ts',
+  'e2e/test/composer.test.ts',
+  'e2e/test/first-load.test.ts',
 ];
