@@ -1,6 +1,6 @@
 // An ordinary user who installs Rockpool's npm package outside the clone, with a Node of their choice.
 import { execFile } from 'node:child_process';
-import { mkdir, mkdtemp, rm } from 'node:fs/promises';
+import { copyFile, mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
@@ -90,9 +90,13 @@ export class PackageUser {
   async #fetchToolchain({ node, npm }: Toolchain): Promise<string> {
     const directory = join(this.home, `node-${node}`);
     await mkdir(directory, { recursive: true });
-    const packages = [`node-${process.platform}-${process.arch}@${node}`, `npm@${npm}`];
-    await run(['npm', 'install', '--prefix', directory, ...packages], directory);
-    return join(directory, 'node_modules', '.bin');
+    const isOurs = node === process.versions.node;
+    const fetched = isOurs ? [] : [`node-${process.platform}-${process.arch}@${node}`];
+    await run(['npm', 'install', '--prefix', directory, ...fetched, `npm@${npm}`], directory);
+    const programs = join(directory, 'node_modules', '.bin');
+    // A copy, because the user may not be able to read this clone.
+    if (isOurs) await copyFile(process.execPath, join(programs, 'node'));
+    return programs;
   }
 
   #commandLine(path: readonly string[]): readonly string[] {
