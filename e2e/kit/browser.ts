@@ -49,7 +49,7 @@ export interface BrowserOptions {
   readonly trustedKeys?: readonly string[];
   /** Whether pages see mDNS names instead of local addresses, and no loopback addresses. This is the default of Chromium. */
   readonly hidesLocalAddresses?: boolean;
-  /** Turns off the optimizing compilers, which cost more than they save if each page runs for only a second. */
+  /** For pages that run for only a second: no optimizing compilers, and no new frame for each document. */
   readonly hasBriefPages?: boolean;
 }
 
@@ -77,7 +77,8 @@ export async function openProfile(
 
 async function headlessOptions(options: BrowserOptions) {
   const { executablePath, env } = options.browser ?? (await preferredBrowser());
-  const { trustedKeys = [], hidesLocalAddresses = false } = options;
+  const { trustedKeys = [], hidesLocalAddresses = false, hasBriefPages = false } = options;
+  const features = [...DISABLED_FEATURES, ...(hasBriefPages ? ['RenderDocument'] : [])];
   const trust =
     trustedKeys.length === 0
       ? []
@@ -86,10 +87,10 @@ async function headlessOptions(options: BrowserOptions) {
     executablePath,
     args: [
       ...['--headless=new', '--disable-gpu', ...FLAGS, ...trust],
-      ...(options.hasBriefPages ? ['--js-flags=--max-opt=1'] : []),
+      ...(hasBriefPages ? ['--js-flags=--max-opt=1'] : []),
       // No test hears the machine's own microphone.
       '--use-fake-device-for-media-stream',
-      ...(hidesLocalAddresses ? [disabled(DISABLED_FEATURES)] : SHOWN_ADDRESSES),
+      ...(hidesLocalAddresses ? [disabled(features)] : shownAddresses(features)),
     ],
     timeout: LAUNCH_TIMEOUT_MS,
     env: { ...process.env, ...env },
@@ -105,7 +106,7 @@ export async function openWindow(
     chromium.launchPersistentContext(profileDirectory, {
       executablePath,
       headless: false,
-      args: ['--ozone-platform-hint=auto', ...FLAGS, ...SHOWN_ADDRESSES],
+      args: ['--ozone-platform-hint=auto', ...FLAGS, ...shownAddresses()],
       chromiumSandbox,
       // Resize the page with its window.
       viewport: null,
@@ -157,6 +158,8 @@ const DISABLED_FEATURES = [
   'WebUIOmniboxAimPopup',
   'WebUIOmniboxFullPopup',
   'WebUIOmniboxPopup',
+  // Starts a process ahead for each context, which no page uses.
+  'SpareRendererForSitePerProcess',
 ];
 
 const FLAGS = [
@@ -175,16 +178,18 @@ export function ownFlags(): readonly string[] {
     '--use-fake-device-for-media-stream',
     ...sandbox,
     ...FLAGS,
-    ...SHOWN_ADDRESSES,
+    ...shownAddresses(),
   ];
 }
 
-const SHOWN_ADDRESSES = [
-  // WebRTC ignores loopback by default, but a machine without a network has no other address.
-  '--allow-loopback-in-peer-connection',
-  // Show loopback and host addresses instead of mDNS names, so that two contexts can connect.
-  disabled(['WebRtcHideLocalIpsWithMdns', ...DISABLED_FEATURES]),
-];
+function shownAddresses(disabledFeatures: readonly string[] = DISABLED_FEATURES): string[] {
+  return [
+    // WebRTC ignores loopback by default, but a machine without a network has no other address.
+    '--allow-loopback-in-peer-connection',
+    // Show loopback and host addresses instead of mDNS names, so that two contexts can connect.
+    disabled(['WebRtcHideLocalIpsWithMdns', ...disabledFeatures]),
+  ];
+}
 
 function disabled(features: readonly string[]): string {
   return `--disable-features=${features.join(',')}`;

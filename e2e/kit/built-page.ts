@@ -2,13 +2,20 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type BuildEnvironmentOptions, build, type PreviewServer, preview } from 'vite';
+import {
+  type BuildEnvironmentOptions,
+  build,
+  type Plugin,
+  type PreviewServer,
+  preview,
+} from 'vite';
 
 const WEB_CLIENT = join(import.meta.dirname, '..', '..', 'clients', 'web');
 
 export interface BuildVariant {
   readonly define?: Readonly<Record<string, string>>;
   readonly minify?: BuildEnvironmentOptions['minify'];
+  readonly plugins?: Plugin[];
 }
 
 export class BuiltPage {
@@ -25,7 +32,7 @@ export class BuiltPage {
   /** `path` is an HTML file, relative to the folder of the web client. */
   static async open(
     path: string,
-    { define = {}, minify = true }: BuildVariant = {},
+    { define = {}, minify = true, plugins = [] }: BuildVariant = {},
   ): Promise<BuiltPage> {
     const directory = await mkdtemp(join(tmpdir(), 'rockpool-page-'));
     const shared = {
@@ -36,6 +43,7 @@ export class BuiltPage {
     await build({
       ...shared,
       define,
+      plugins,
       build: {
         outDir: directory,
         emptyOutDir: false,

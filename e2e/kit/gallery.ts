@@ -1,12 +1,23 @@
 // Serves the gallery: the web client's screens with example data, without an engine or a cluster. It is a development build,
 // to get React's warnings.
 import type { Browser, Page, Request } from 'playwright-core';
+import type { Plugin } from 'vite';
 import { accessibilityFaults } from './accessibility.ts';
 import { BuiltPage } from './built-page.ts';
 
 /** Browsers can freeze for half a minute while the machine writes much to its disk. */
 const ACTION_TIMEOUT_MS = 90_000;
 const SETTLE_TURNS_MAX = 50;
+
+/** React records the call stack of each element for developer tools, which takes almost half the time of a render. */
+const WITHOUT_OWNER_STACKS: Plugin = {
+  name: 'without-owner-stacks',
+  transform: {
+    filter: { id: /\/react\/cjs\/.*\.development\.js$/ },
+    handler: (code) =>
+      code.replaceAll('1e4 > ReactSharedInternals.recentlyCreatedOwnerStacks++', 'false'),
+  },
+};
 
 /** Theme and size of the screen. */
 export interface Appearance {
@@ -29,7 +40,8 @@ export class Gallery {
 
   static async open(): Promise<Gallery> {
     const define = { 'process.env.NODE_ENV': '"development"' };
-    return new Gallery(await BuiltPage.open('gallery/index.html', { define, minify: false }));
+    const variant = { define, minify: false, plugins: [WITHOUT_OWNER_STACKS] };
+    return new Gallery(await BuiltPage.open('gallery/index.html', variant));
   }
 
   async visit(browser: Browser, appearance: Appearance): Promise<GalleryVisit> {
