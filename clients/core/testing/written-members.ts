@@ -20,18 +20,18 @@ import { writtenPool } from './written-pool.ts';
 const KEYS_NAME = 'written';
 
 /**
- * Each member has one device. The owner is a further member, who stays offline. The engines that `open` starts share one
- * copy of the chains, which must not grow: 500 equal copies would take minutes to load, and several GiB.
+ * Each member has one device. The engines that `open` starts share one copy of the chains, which must not grow: 500 equal
+ * copies would take minutes to load, and several GiB.
  */
 export async function writtenMembers(world: TestWorld, count: number) {
   const nowMs = world.time.nowMs();
-  const people = Array.from({ length: count + 1 }, () => createTestPerson({ nowMs }));
+  const people = Array.from({ length: count }, () => createTestPerson({ nowMs }));
   const { ref, messages } = writtenPool(world, people);
   const common = new MemoryStore();
   await common.write([...messages(people.length)]);
   await common.write(await indexRows(common, ref[1]));
   const devices: TestDevice[] = [];
-  for (const person of people.slice(1)) {
+  for (const person of people) {
     const device = world.device();
     // The copies share the bytes of their rows.
     device.store = common.copy();

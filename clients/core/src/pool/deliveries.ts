@@ -88,6 +88,11 @@ export class Deliveries {
     return this.#lengths.get(logKey)?.get(recipient)?.length ?? 0;
   }
 
+  /** Grows whenever `lengthAt` does for this log. */
+  changesOf(logKey: string): number {
+    return this.#changes.get(logKey) ?? 0;
+  }
+
   /** Whether any device has said how much of this log it has. */
   knows(logKey: string): boolean {
     return this.#lengths.has(logKey);

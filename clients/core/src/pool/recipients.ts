@@ -10,6 +10,7 @@ import { DELIVERY_ENTRIES_MAX } from '../limits.ts';
 import { deviceOf } from '../messages/device-log.ts';
 import { recordPlace } from '../messages/entry-id.ts';
 import type { Delivery, MemberView } from '../pool-view.ts';
+import { reuseIfEqual } from '../reuse-if-equal.ts';
 import { countBefore } from '../sorted-index.ts';
 import type { Deliveries } from './deliveries.ts';
 import type { Members } from './members.ts';
@@ -18,6 +19,9 @@ export class Recipients {
   readonly #chains: Pick<Chains, 'user'>;
   readonly #members: Members;
   #numbers: { readonly seq: number; readonly all: ReadonlySet<number> } | undefined;
+  #last:
+    | { members: readonly MemberView[]; basis: string; delivery: readonly Delivery[] }
+    | undefined;
 
   constructor(chains: Pick<Chains, 'user'>, members: Members) {
     this.#chains = chains;
@@ -46,11 +50,14 @@ export class Recipients {
     return this.#members.isOwn ? this.#arrivals(user)?.get(device) : this.ofUser(toHex(user[1]));
   }
 
-  /** How many of this person's newest texts and files wait for each other recipient. Empty if there is none. */
+  /**
+   * How many of this person's newest texts and files wait for each other recipient. Empty if there is none. Returns
+   * the same array until it changes.
+   */
   delivery(
     entries: readonly Entry[],
     members: readonly MemberView[],
-    deliveries: Pick<Deliveries, 'lengthAt' | 'knows'>,
+    deliveries: Pick<Deliveries, 'lengthAt' | 'knows' | 'changesOf'>,
   ): readonly Delivery[] {
     if (this.all().size === 0) return [];
     const self = members.find(({ isMe }) => isMe)?.devices.find(({ isThis }) => isThis)?.deviceId;
@@ -59,7 +66,11 @@ export class Recipients {
       ([logKey]) => deviceOf(logKey) === self || deliveries.knows(logKey),
     );
     if (written.length === 0) return [];
-    return this.#others(members).flatMap(({ number, ...recipient }) => {
+    // Otherwise each message of others would cost each device a step for each member.
+    const logs = written.map(([logKey, seqs]) => [logKey, deliveries.changesOf(logKey), seqs]);
+    const basis = `${this.#members.state.seq} ${logs.join(' ')}`;
+    if (this.#last?.members === members && this.#last.basis === basis) return this.#last.delivery;
+    const delivery = this.#others(members).flatMap(({ number, ...recipient }) => {
       if (number === undefined) return [];
       let waiting = 0;
       for (const [logKey, descending] of written) {
@@ -68,6 +79,8 @@ export class Recipients {
       }
       return [{ ...recipient, waiting }];
     });
+    this.#last = { members, basis, delivery: reuseIfEqual(this.#last?.delivery, delivery) };
+    return this.#last.delivery;
   }
 
   #others(members: readonly MemberView[]) {

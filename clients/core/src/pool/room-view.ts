@@ -143,7 +143,7 @@ export class RoomView {
       ...(missing > 0 ? { missing } : {}),
       files: entries.fileEntries(),
       unread: this.#parts.unread.count,
-      ...(delivery.length > 0 ? { delivery: reuseIfEqual(this.#last?.delivery, delivery) } : {}),
+      ...(delivery.length > 0 ? { delivery } : {}),
       ...(draft === '' ? {} : { draft }),
       ...(isKept ? {} : { isNotKept: true }),
       ...(notifyLevel && { notifyLevel }),
