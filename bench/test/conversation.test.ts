@@ -23,19 +23,28 @@ t.test('the engine shows the written conversation with replies, edits and reacti
 });
 
 t.test('a message reaches all devices of a small pool, and is measured', async (t) => {
-  const { first, warm } = await cpuMsPerMessage(10, 1, 0);
+  const { first, warm } = await cpuMsPerMessage(10, 1, { deliveries: 0, devices: 0 });
   t.ok(first > 0 && warm > 0);
 });
 
-t.test('the bench fails if a search is slow, or the CPU outgrows the receivers', async (t) => {
-  const errorFor = (searchMs: number, cpuMs: number) =>
-    conversationError({
-      searchMs: { median: searchMs },
-      'cpuMsPerMessage.8': { median: 7 },
-      'cpuMsPerMessage.64': { median: 63 },
-      'cpuMsPerMessage.500': { median: cpuMs },
-    });
-  t.equal(errorFor(99, 499), undefined);
-  t.match(errorFor(100, 499), /search/);
-  t.match(errorFor(99, 1_500), /at 500 devices$/);
-});
+t.test(
+  'the bench fails if a search or jump is slow, or the CPU outgrows the receivers',
+  async (t) => {
+    const errorFor = (searchMs: number, cpuMs: number, warmMs = 499, jumpMs = 999) =>
+      conversationError({
+        searchMs: { median: searchMs },
+        'cpuMsPerMessage.8': { median: 7 },
+        'cpuMsPerMessage.64': { median: 63 },
+        'cpuMsPerMessage.500': { median: cpuMs },
+        'warmCpuMsPerMessage.8': { median: 7 },
+        'warmCpuMsPerMessage.64': { median: 63 },
+        'warmCpuMsPerMessage.500': { median: warmMs },
+        jumpToOldestMs: { median: jumpMs },
+      });
+    t.equal(errorFor(99, 499), undefined);
+    t.match(errorFor(100, 499), /search/);
+    t.match(errorFor(99, 499, 499, 1_000), /jump/);
+    t.match(errorFor(99, 1_500), /at 500 devices$/);
+    t.match(errorFor(99, 499, 1_500), /at 500 devices$/);
+  },
+);

@@ -6,10 +6,11 @@ import { pageFigures } from './page-figures.ts';
 
 const MESSAGES = 100_000;
 const SEARCH_MS_MAX = 100;
+const JUMP_MS_MAX = 1_000;
 const POOL_SIZES = [8, 64, 500] as const;
 const MEASURED_MESSAGES = 7;
-/** With fewer, much of the CPU time goes to the compiler, and a small pool seems more expensive than it is. */
-const WARM_DELIVERIES = 2_000;
+/** With fewer deliveries a small pool pays for the compiler; with fewer devices it gains from the processor's caches. */
+const WARM = { deliveries: 2_000, devices: 64 };
 /** 500 engines need about 5 GiB. */
 const HEAP_MIB = 8_192;
 /** As in the growth bench: 1 is linear, and measurements scatter. */
@@ -34,7 +35,7 @@ export const conversationBench: Bench = {
 async function measure(): Promise<Sample> {
   const figures = { ...(await pageFigures(MESSAGES)) };
   for (const devices of POOL_SIZES) {
-    const { first, warm } = await cpuMsPerMessage(devices, MEASURED_MESSAGES, WARM_DELIVERIES);
+    const { first, warm } = await cpuMsPerMessage(devices, MEASURED_MESSAGES, WARM);
     figures[`cpuMsPerMessage.${devices}`] = first;
     figures[`warmCpuMsPerMessage.${devices}`] = warm;
   }
@@ -45,10 +46,10 @@ async function measure(): Promise<Sample> {
 export async function cpuMsPerMessage(
   devices: number,
   messages: number,
-  warmDeliveries: number,
+  warm: typeof WARM,
 ): Promise<{ readonly first: number; readonly warm: number }> {
   const main = join(import.meta.dirname, 'delivery-main.ts');
-  const numbers = [devices, messages, warmDeliveries].map(String);
+  const numbers = [devices, messages, warm.deliveries, warm.devices].map(String);
   const args = [`--max-old-space-size=${HEAP_MIB}`, main, ...numbers];
   const child = await Child.start({ command: process.execPath, args });
   return JSON.parse((await child.finished(TIMEOUT_MS)).trim().split('\n').at(-1) ?? '');
@@ -59,11 +60,14 @@ export function conversationError(
 ): string | undefined {
   const figure = (name: string) => figures[name]?.median ?? Number.NaN;
   if (!(figure('searchMs') < SEARCH_MS_MAX)) return `a search must take under ${SEARCH_MS_MAX} ms`;
+  if (!(figure('jumpToOldestMs') < JUMP_MS_MAX)) return `a jump must take under ${JUMP_MS_MAX} ms`;
   const [smallest, ...larger] = POOL_SIZES;
-  const steep = larger.filter((devices) => {
-    const cost = figure(`cpuMsPerMessage.${devices}`) / figure(`cpuMsPerMessage.${smallest}`);
-    return !(cost <= ((devices - 1) / (smallest - 1)) ** EXPONENT_MAX);
-  });
+  const steep = larger.filter((devices) =>
+    ['cpuMsPerMessage', 'warmCpuMsPerMessage'].some((name) => {
+      const cost = figure(`${name}.${devices}`) / figure(`${name}.${smallest}`);
+      return !(cost <= ((devices - 1) / (smallest - 1)) ** EXPONENT_MAX);
+    }),
+  );
   return steep.length === 0
     ? undefined
     : `the CPU for a message grows faster than its receivers, at ${steep.join(' and ')} devices`;

@@ -16,17 +16,18 @@ const CONNECT_MS = 30_000;
 const MESSAGE_INTERVAL_MS = 5_000;
 const ONLINE_PER_FRAME = 100;
 
-const [count = 0, messages = 0, warmDeliveries = 0] = process.argv.slice(2).map(Number);
-const world = new TestWorld();
-const clock = sharedTimers(world.time);
+const [count = 0, messages = 0, warmDeliveries = 0, warmDevices = 0] = process.argv
+  .slice(2)
+  .map(Number);
 /** Until messages are measured, signatures are not verified and signals not encrypted, which would take minutes. */
 let isMeasuring = false;
 
-const clients = await connectAll();
-isMeasuring = true;
+const pools = [await connectAll()];
 let sent = 0;
 while (sent < WARM_UP_MESSAGES) await deliver(sent++);
 const first = await medianCost();
+// One small pool stays in the processor's caches, which a large one in one process cannot. So several take turns.
+while (pools.length * count < warmDevices) pools.push(await connectAll());
 while (sent * (count - 1) < warmDeliveries) await deliver(sent++);
 const warm = await medianCost();
 process.stdout.write(`${JSON.stringify({ first, warm })}\n`, () => process.exit());
@@ -39,7 +40,11 @@ async function medianCost(): Promise<number> {
 
 async function deliver(at: number): Promise<void> {
   const text = `measured ${at}`;
-  await clients[at % count]?.sendText(text);
+  const clients = pools[at % pools.length] ?? [];
+  const author = clients[Math.floor(at / pools.length) % count];
+  if (author === undefined) throw new Error('the pool has no devices');
+  const { world } = author;
+  await author.sendText(text);
   await world.time.pass(MESSAGE_INTERVAL_MS);
   const reached = clients.filter(({ pool: { entries } }) => {
     return entries.findLast((entry) => entry.kind === 'text')?.text === text;
@@ -49,12 +54,15 @@ async function deliver(at: number): Promise<void> {
 
 /** The devices learn of each other at once, because each arrival would change the mesh. */
 async function connectAll(): Promise<readonly TestClient[]> {
+  isMeasuring = false;
+  const world = new TestWorld();
   const { cluster, time } = world;
+  const clock = sharedTimers(time);
   const { ref: pool, devices, open } = await writtenMembers(world, count);
   cluster.sendPresence = () => {};
   const opened = devices.map((device) => {
     const tab = {};
-    return open(platformOf(device, tab), tab);
+    return open({ ...platformOf(device, tab), clock }, tab);
   });
   await time.pass(1_000);
   const online = cluster.watchersOf(pool).map(({ user, device }) => [user, device] as const);
@@ -67,6 +75,7 @@ async function connectAll(): Promise<readonly TestClient[]> {
   }
   await time.until('all are connected', () => opened.every((it) => it.connectedDevices > 0));
   await time.pass(CONNECT_MS);
+  isMeasuring = true;
   return opened;
 }
 
@@ -80,7 +89,7 @@ function platformOf(device: TestDevice, tab: object): Platform {
     seal: async (_, plain) => plain,
   };
   const keys: Platform['keys'] = { ...realKeys, open: async (_, sealed) => sealed };
-  return { ...platform, clock, crypto, keys };
+  return { ...platform, crypto, keys };
 }
 
 /** One timer for all that are due at the same time. Virtual time searches its timers, which would be the largest cost. */
