@@ -15,6 +15,8 @@ import { SecondDevice } from './second-device.ts';
 const LONG_NAME = `Ada ${'of the long name '.repeat(6)}`.trim();
 const SETTLE_MS = 10_000;
 const QUIET_MS = 30_000;
+/** One round there and back, at each end of the quiet time. */
+const OWN_SIGNALS_MAX = 4;
 
 export interface MixedPool {
   readonly name: string;
@@ -127,7 +129,7 @@ export async function assertOlderAreNamed({ eva, cam, eli }: MixedPool): Promise
   }
 }
 
-/** Only the pings remain that keep connections open. */
+/** Only the pings remain that keep connections open, and the signal with which an agent looks for a copy (OWN-11). */
 export async function assertQuiet({ ben, cam, dora, eli }: MixedPool): Promise<void> {
   const devices = [ben, cam, dora, eli];
   await setTimeout(SETTLE_MS);
@@ -136,6 +138,7 @@ export async function assertQuiet({ ben, cam, dora, eli }: MixedPool): Promise<v
   for (const { name, traffic } of devices) {
     assert.ok(traffic.pings > 0, `${name} has no connection`);
     assert.deepEqual(traffic.frames, {}, name);
+    assert.ok(traffic.ownSignals <= OWN_SIGNALS_MAX, `${name}: ${traffic.ownSignals} own signals`);
   }
 }
 

@@ -3,9 +3,13 @@ import type { Channel, ChannelEvents, Platform } from '@rockpool/client-core';
 import { decodeClientFrame, readChannelFrame, readServerFrame } from '@rockpool/protocol';
 
 const PING = / (ping|pong)$/;
+/** The body of the signal that an agent sends to itself to notice a copy. Signals to others are sealed, and longer. */
+const OWN_SIGNAL_BYTES = 16;
 
 export class Traffic {
   readonly #frames = new Map<string, number>();
+  /** Signals of the device to itself since the last reset(), sent and received. They are not among `frames`. */
+  ownSignals = 0;
 
   /** The number of frames by direction and type since the last reset(), without pings. */
   get frames(): Readonly<Record<string, number>> {
@@ -19,6 +23,7 @@ export class Traffic {
 
   reset(): void {
     this.#frames.clear();
+    this.ownSignals = 0;
   }
 
   /** To be called before the engine uses the platform. */
@@ -76,9 +81,18 @@ export class Traffic {
   }
 
   #count(direction: string, frame: Frame): void {
+    if (frame.ok && isOwnSignal(frame.value)) {
+      this.ownSignals += 1;
+      return;
+    }
     const name = `${direction}: ${frame.ok ? frame.value.type : frame.code}`;
     this.#frames.set(name, (this.#frames.get(name) ?? 0) + 1);
   }
+}
+
+function isOwnSignal(frame: { readonly type: string }): boolean {
+  const body = frame.type === 'signal' && 'body' in frame ? frame.body : undefined;
+  return body instanceof Uint8Array && body.length === OWN_SIGNAL_BYTES;
 }
 
 type Frame =
