@@ -47,10 +47,8 @@ async function run(file: string): Promise<string | undefined> {
   });
   const { subtest } = running;
   if (subtest === null) throw new Error(`${file} was not started`);
-  let [output, startedMs] = ['', 0];
-  subtest.on('process', () => {
-    startedMs = performance.now();
-  });
+  const startedMs = performance.now();
+  let output = '';
   subtest.parser.on('line', (line) => {
     output += line;
   });
