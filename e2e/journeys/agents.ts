@@ -91,7 +91,7 @@ export const journey: Journey = {
           .waitFor();
       });
       await test.step('the connection check of an agent reports the network and each connection', async () => {
-        const { code, out } = await desk.agent.run(['doctor', '--network', '--json']);
+        const { code, out } = await checkAfterMove(desk);
         const report = JSON.parse(out);
         assert.equal(code, 0, out);
         assert.ok(report.servers.length > 0 && report.servers.every(isAnswering), out);
@@ -116,6 +116,15 @@ export const journey: Journey = {
     }
   },
 };
+
+/** Two agents whose first attempt to move to TLS has failed try again after 30 seconds. */
+async function checkAfterMove({ agent }: AgentDevice) {
+  const endMs = performance.now() + 45_000;
+  for (;;) {
+    const result = await agent.run(['doctor', '--network', '--json']);
+    if (result.out.match(/"lost":/g)?.length !== 2 || performance.now() > endMs) return result;
+  }
+}
 
 function isAnswering(server: { answered: boolean; roundTripMs: number }): boolean {
   return server.answered && server.roundTripMs >= 0;

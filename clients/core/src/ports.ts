@@ -100,8 +100,8 @@ export interface PeerConnection {
   remoteFingerprint(): Bytes | 'unavailable';
   /** Statistics of the selected candidate pair. */
   stats(): Promise<PathMeasurement>;
-  /** The IP addresses of that pair. Only a platform with a DirectPort needs it. */
-  addresses?(): { readonly local: string; readonly remote: string } | undefined;
+  /** The other side's IP address in that pair. Only a platform with a DirectPort needs it. */
+  remoteAddress?(): string | undefined;
   close(): void;
 }
 
@@ -127,9 +127,9 @@ export interface DirectSocket {
 
 /** TLS 1.3 with a pre-shared key, between programs. Sockets that `onSocket` has received stay open until they are closed. */
 export interface DirectPort {
-  /** Accepts those who have the key. `address` is where they will look for this device. Undefined if no port can be opened. */
+  /** Accepts those who have the key, at any address of this device. Undefined if no port can be opened. */
   listen(
-    expected: { readonly address: string; readonly key: Bytes },
+    key: Bytes,
     onSocket: (socket: DirectSocket) => void,
   ): Promise<{ readonly port: number; close(): void } | undefined>;
   /** Calls `onSocket` if it succeeds. The returned function gives up. */

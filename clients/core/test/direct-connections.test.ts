@@ -5,7 +5,12 @@ import { directSignInput } from '@rockpool/protocol/extra';
 import fc from 'fast-check';
 import t from 'tap';
 import { PEER_PING_MS } from '../src/limits.ts';
-import { EXTRA_OPEN_TIMEOUT_MS, MOVES_MAX, MOVES_PERIOD_MS } from '../src/mesh/extra/limits.ts';
+import {
+  EXTRA_OPEN_TIMEOUT_MS,
+  EXTRA_RETRY_MS,
+  MOVES_MAX,
+  MOVES_PERIOD_MS,
+} from '../src/mesh/extra/limits.ts';
 import { StreamReader, streamHeader } from '../src/mesh/extra/stream-frames.ts';
 import type { TestClient, TestWorld } from '../testing/index.ts';
 import { connectionOf, twoPrograms } from '../testing/two-programs.ts';
@@ -16,6 +21,8 @@ function openEnds({ direct, peers }: TestWorld) {
 }
 const MOVED = { tls: 4, webrtc: 0 };
 const NOT_MOVED = { tls: 0, webrtc: 2 };
+/** The second program runs with `--direct-port off`. */
+const ONE_PORT = { direct: [true, false], kind: 'desktop' } as const;
 
 async function talk(from: TestClient, to: TestClient, text: string): Promise<void> {
   await from.sendText(text);
@@ -41,14 +48,15 @@ t.test('[EXT-3] a connection moves, whichever side is reachable', async (t) => {
 });
 
 t.test('[EXT-3] a program does not listen for a browser', async (t) => {
-  const { world, stop } = await twoPrograms({ direct: [true, false] });
+  const { world, a, stop } = await twoPrograms({ direct: [true, false] });
+  connectionOf(a).extra?.open();
   await world.time.pass(3_000);
   t.equal(world.direct.listenCount, 0);
   await stop();
 });
 
 t.test('[EXT-3] a device that gets no answer stops listening', async (t) => {
-  const { world, a, stop } = await twoPrograms({ direct: [true, false] });
+  const { world, a, stop } = await twoPrograms(ONE_PORT);
   connectionOf(a).extra?.open();
   await world.time.pass(3_000);
   t.equal(world.direct.listeners.size, 1);
@@ -58,7 +66,7 @@ t.test('[EXT-3] a device that gets no answer stops listening', async (t) => {
 });
 
 t.test('[EXT-3] many signals make a device listen once, and dial one port', async (t) => {
-  const { world, b, stop } = await twoPrograms({ direct: [true, false] });
+  const { world, b, stop } = await twoPrograms(ONE_PORT);
   for (let port = 100; port < 150; port++) {
     const signal = { type: 'direct', port, key: randomBytes(32) };
     connectionOf(b).send({ type: 'extra', signals: [encodeCbor(signal)] });
@@ -78,6 +86,19 @@ t.test('[EXT-4] a TLS connection with somebody in the middle is never used', asy
   t.ok(world.direct.bytesCarried > 0, 'both have signed');
   t.same(openEnds(world), NOT_MOVED);
   await talk(a, b, 'over WebRTC');
+  await stop();
+});
+
+t.test('an attempt that has failed is repeated soon', async (t) => {
+  const { world, stop } = await twoPrograms({
+    prepare({ direct }) {
+      direct.isIntercepted = true;
+    },
+  });
+  await world.time.pass(3_000);
+  world.direct.isIntercepted = false;
+  await world.time.pass(EXTRA_RETRY_MS);
+  t.same(openEnds(world), MOVED);
   await stop();
 });
 
@@ -122,7 +143,7 @@ t.test('[EXT-9] a pair whose sockets are cut again and again stays with WebRTC',
   }
   t.same(openEnds(world), NOT_MOVED);
   await talk(a, b, 'over WebRTC');
-  await world.time.pass(MOVES_PERIOD_MS + 3_000);
+  await world.time.pass(MOVES_PERIOD_MS + 60_000);
   t.same(openEnds(world), MOVED, 'but not for ever');
   await stop();
 });

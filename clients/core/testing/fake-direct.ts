@@ -35,7 +35,7 @@ export class FakeDirectNetwork {
 
   port(owner: object): DirectPort {
     return {
-      listen: async ({ key }, onSocket) => {
+      listen: async (key, onSocket) => {
         const port = ++this.listenCount;
         this.listeners.set(port, { owner, key, onSocket });
         return { port, close: () => void this.listeners.delete(port) };

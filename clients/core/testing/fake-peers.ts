@@ -197,8 +197,8 @@ export class FakeConnection implements PeerConnection {
     };
   }
 
-  addresses() {
-    return { local: '192.0.2.1', remote: '192.0.2.2' };
+  remoteAddress() {
+    return '192.0.2.2';
   }
 
   close(): void {

@@ -10,6 +10,8 @@ import { type TestClient, type TestDevice, TestWorld } from './test-client.ts';
 interface Options {
   /** Whether they can open direct connections; by default both can. */
   readonly direct?: readonly [boolean, boolean];
+  /** By default, a device without direct connections is a browser. */
+  readonly kind?: 'desktop';
   readonly delayMs?: number;
   /** Which of the two is behind a router that lets no TCP connection in. */
   readonly hidden?: number | undefined;
@@ -24,7 +26,8 @@ export async function twoPrograms(options: Options = {}) {
   world.peers.links = links;
   const [placeA, placeB] = [world.device(), world.device()];
   [placeA.hasDirectPort, placeB.hasDirectPort] = direct;
-  for (const place of [placeA, placeB]) if (place.hasDirectPort) place.kind = 'desktop';
+  for (const place of [placeA, placeB])
+    place.kind = place.hasDirectPort ? 'desktop' : (options.kind ?? 'browser');
   prepare?.(world, placeA);
   const a = placeA.open(world.adminFragment);
   await a.succeeds(a.rockpool.createAccount());

@@ -13,7 +13,7 @@ const address = '127.0.0.1';
 async function listen(t: Test, port: DirectPort) {
   const key = randomBytes(32);
   const accepted = Promise.withResolvers<DirectSocket>();
-  const listener = await port.listen({ address, key }, accepted.resolve);
+  const listener = await port.listen(key, accepted.resolve);
   if (listener === undefined) throw new Error('no port was opened');
   t.teardown(() => listener.close());
   return { target: { address, port: listener.port, key }, listener, accepted: accepted.promise };
@@ -68,6 +68,13 @@ t.test('both ends share an exporter value, and the socket outlives the listening
   await t.rejects(once(connect(target.port, address), 'connect'), { code: 'ECONNREFUSED' });
   client.close();
   await atServer.closed;
+});
+
+t.test('the port answers at whichever address the other side has selected', async (t) => {
+  const { target, accepted } = await listen(t, directPort({ port: 0 }));
+  const sockets = await Promise.all([dial({ ...target, address: '127.0.0.2' }), accepted]);
+  t.same(sockets[0].exporter, sockets[1].exporter);
+  for (const socket of sockets) socket.close();
 });
 
 t.test('small frames for a device that does not read take little memory', async (t) => {
@@ -131,7 +138,7 @@ t.test('a fixed port serves several attempts, and one that is in use is reported
   await once(other, 'listening');
   const fixed = (other.address() as AddressInfo).port;
   const port = directPort({ port: fixed, host: address });
-  t.equal(await port.listen({ address, key: randomBytes(32) }, () => {}), undefined);
+  t.equal(await port.listen(randomBytes(32), () => {}), undefined);
   await once(other.close(), 'close');
   const [first, second] = [await listen(t, port), await listen(t, port)];
   t.same([first.target.port, second.target.port], [fixed, fixed]);

@@ -39,7 +39,7 @@ t.test('two agents move to TLS, stop WebRTC, and start it again for a third', as
       };
       use(socket);
     };
-    direct.listen = (expected, use) => listen(expected, counted(use));
+    direct.listen = (key, use) => listen(key, counted(use));
     direct.dial = (target, use) => dial(target, counted(use));
   };
   const a = await TestPerson.create(join(dir, 'a'), node.origin, await node.adminFragment(), watch);

@@ -4,7 +4,6 @@
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { type AddressInfo, isIP, type Socket } from 'node:net';
-import { networkInterfaces } from 'node:os';
 import { connect, createServer, type Server, type TLSSocket } from 'node:tls';
 import type { DirectPort, DirectSocket } from '@rockpool/client-core';
 import { BatchedSocket } from './direct-socket.ts';
@@ -20,9 +19,9 @@ export const HANDSHAKES_PER_ADDRESS_MAX = 32;
 const HANDSHAKE_TIMEOUT_MS = 5_000;
 
 export interface DirectSettings {
-  /** 0: any free port, on the address of the WebRTC connection. A fixed one is opened on all addresses. */
+  /** 0: any free port. */
   readonly port: number;
-  /** Replaces "all addresses". */
+  /** By default all addresses: the two ends of a WebRTC connection may have selected different ones, such as IPv4 and IPv6. */
   readonly host?: string;
   readonly handshakeTimeoutMs?: number;
 }
@@ -30,19 +29,16 @@ export interface DirectSettings {
 type OnSocket = (socket: DirectSocket) => void;
 
 export function directPort(settings: DirectSettings): DirectPort {
-  /** By local address; undefined stands for all. */
-  const listeners = new Map<string | undefined, Listener>();
+  let shared: Listener | undefined;
   return {
-    async listen({ address, key }, onSocket) {
-      // Behind a router that translates addresses, `address` is the router's.
-      const host = settings.port === 0 && isOwnAddress(address) ? address : settings.host;
-      const listener = listeners.get(host) ?? new Listener(host, settings);
-      listeners.set(host, listener);
+    async listen(key, onSocket) {
+      shared ??= new Listener(settings);
+      const listener = shared;
       const identity = identityOf(key);
       listener.expected.set(identity, { key, onSocket });
       const close = () => {
         if (!listener.expected.delete(identity) || listener.expected.size > 0) return;
-        listeners.delete(host);
+        shared = undefined;
         listener.close();
       };
       const port = await listener.port;
@@ -82,8 +78,7 @@ class Listener {
   /** Sockets that have not finished the handshake, by remote address and port. */
   readonly #unknown = new Map<string, { readonly address: string; readonly socket: Socket }>();
 
-  constructor(host: string | undefined, settings: DirectSettings) {
-    const { port, handshakeTimeoutMs = HANDSHAKE_TIMEOUT_MS } = settings;
+  constructor({ host, port, handshakeTimeoutMs = HANDSHAKE_TIMEOUT_MS }: DirectSettings) {
     const server = createServer({
       ...TLS,
       pskCallback: (socket, identity) => {
@@ -144,10 +139,4 @@ function identityOf(key: Uint8Array): string {
 
 function nameOf({ remoteAddress, remotePort }: Socket): string {
   return `${remoteAddress} ${remotePort}`;
-}
-
-function isOwnAddress(address: string): boolean {
-  return Object.values(networkInterfaces()).some((own) =>
-    own?.some((each) => each.address === address),
-  );
 }

@@ -222,9 +222,8 @@ class NativeConnection implements PeerConnection {
     return { ...measured, relayed, own, other, ipv6: pair.local.address.includes(':') };
   }
 
-  addresses(): { local: string; remote: string } | undefined {
-    const pair = this.#closed ? null : this.#native.getSelectedCandidatePair();
-    return pair === null ? undefined : { local: pair.local.address, remote: pair.remote.address };
+  remoteAddress(): string | undefined {
+    return this.#closed ? undefined : this.#native.getSelectedCandidatePair()?.remote.address;
   }
 
   close(): void {

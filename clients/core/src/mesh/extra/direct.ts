@@ -72,18 +72,18 @@ export class Direct {
   #start(path: PathMeasurement): void {
     const { first, platform, movedMs } = this.#host;
     const { clock, random } = platform;
-    const addresses = first.addresses?.();
+    const remoteAddress = first.remoteAddress?.();
     const recent = movedMs.filter((ms) => Math.abs(clock.nowMs() - ms) < MOVES_PERIOD_MS);
-    if (addresses === undefined || recent.length >= MOVES_MAX) return;
+    if (remoteAddress === undefined || recent.length >= MOVES_MAX) return;
     const stops = [clock.after(EXTRA_OPEN_TIMEOUT_MS, () => this.#endAttempt())];
     const sockets = { streams: [], offered: [], named: new Map(), hasDialled: false };
-    this.#attempt = { remoteAddress: addresses.remote, path, stops, ...sockets };
-    void this.#listen(this.#attempt, addresses.local, random.bytes(DIRECT_KEY_BYTES));
+    this.#attempt = { remoteAddress, path, stops, ...sockets };
+    void this.#listen(this.#attempt, random.bytes(DIRECT_KEY_BYTES));
   }
 
-  async #listen(attempt: Attempt, address: string, key: Bytes): Promise<void> {
+  async #listen(attempt: Attempt, key: Bytes): Promise<void> {
     const onSocket = (socket: DirectSocket) => this.#add(attempt, socket, 'server');
-    const listener = await this.#port.listen({ address, key }, onSocket);
+    const listener = await this.#port.listen(key, onSocket);
     if (this.#attempt !== attempt) return listener?.close();
     if (listener === undefined) return this.#host.sendSignal({ type: 'direct' });
     attempt.stops.push(() => listener.close());

@@ -11,7 +11,6 @@ import {
   EXTRA_SIGNALS_MAX,
   LONG_ROUND_TRIP_MS,
   MOVE_PAUSE_MAX_MS,
-  MOVES_PERIOD_MS,
 } from './limits.ts';
 import { Parallel } from './parallel.ts';
 import { signalSender } from './signal-sender.ts';
@@ -21,7 +20,7 @@ export async function loadExtraConnections(
   parts: ExtraParts,
 ): Promise<ExtraConnections> {
   const host: ExtraHost = { ...parts, sendSignal: signalSender(parts.platform.clock, peer) };
-  const port = parts.platform.direct;
+  const port = parts.isBetweenPrograms ? parts.platform.direct : undefined;
   const direct = port && new (await import('./direct.ts')).Direct(host, port);
   return new ExtraConnections(peer, host, direct);
 }
@@ -52,9 +51,9 @@ export class ExtraConnections {
   }
 
   /** Tries to move the first connection to TLS, and again after growing pauses. */
-  move(pauseMs = MOVES_PERIOD_MS): void {
+  move(pauseMs = EXTRA_RETRY_MS): void {
     if (this.#isClosed || this.#direct?.hasMoved) return;
-    const again = () => this.move(Math.min(2 * pauseMs, MOVE_PAUSE_MAX_MS));
+    const again = () => this.move(Math.min(4 * pauseMs, MOVE_PAUSE_MAX_MS));
     this.#cancelMove = this.#host.platform.clock.after(pauseMs, again);
     this.#ifAllowed((path) => this.#direct?.open(path));
   }

@@ -11,9 +11,10 @@ import type { PeerHandlers } from '../peer.ts';
 export interface ExtraParts {
   readonly platform: Platform;
   readonly parties: ConnectionParties;
-  readonly first: Pick<PeerConnection, 'addresses' | 'stats' | 'close'>;
+  readonly first: Pick<PeerConnection, 'remoteAddress' | 'stats' | 'close'>;
   /** Its control and bulk channel. */
   readonly channels: readonly MovableChannel[];
+  readonly isBetweenPrograms: boolean;
   /** When the newest connections with this device moved to TLS. The list outlives them. */
   readonly movedMs: number[];
   readonly handlers: PeerHandlers;
