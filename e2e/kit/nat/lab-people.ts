@@ -69,7 +69,8 @@ export class LabPeople {
   async addThirdMember(): Promise<void> {
     if (this.#third !== undefined) return;
     const enter = this.#lab.spaces.enter(INTERNET);
-    this.#third = await AgentDevice.create(enter);
+    // A TLS connection with Ben's agent would outlast the change to a router that blocks UDP, and each pair must connect anew.
+    this.#third = await AgentDevice.create([...enter, 'env', 'ROCKPOOL_AGENT_DIRECT_PORT=off']);
     const opened = await openBrowserIn(enter, {});
     try {
       const cleo = await Person.arrive(opened.browser, 'cleo');

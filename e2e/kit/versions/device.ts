@@ -79,8 +79,6 @@ export class Device {
       dataDirectory: join(directory, this.name),
       origin,
       keyring: undefined,
-      // `traffic` counts the frames of data channels only.
-      directPort: 'off',
       passphrases: { ask: async () => 'a passphrase for tests' },
       onStoreFailed: (error) => {
         // A device of e7a8086 may try to write what it has just received after it was closed.

@@ -1,10 +1,11 @@
 // Counts the frames that a device exchanges with other devices and with its node.
-import type { Channel, ChannelEvents, Platform } from '@rockpool/client-core';
+import type { Channel, ChannelEvents, DirectSocket, Platform } from '@rockpool/client-core';
 import { decodeClientFrame, readChannelFrame, readServerFrame } from '@rockpool/protocol';
 
 const PING = / (ping|pong)$/;
 /** The body of the signal that an agent sends to itself to notice a copy. Signals to others are sealed, and longer. */
 const OWN_SIGNAL_BYTES = 16;
+const STREAM_HEADER_BYTES = 4;
 
 export class Traffic {
   readonly #frames = new Map<string, number>();
@@ -27,7 +28,12 @@ export class Traffic {
   }
 
   /** To be called before the engine uses the platform. */
-  watch({ peers, sockets }: Pick<Platform, 'peers' | 'sockets'>): void {
+  watch({ peers, sockets, direct }: Pick<Platform, 'peers' | 'sockets' | 'direct'>): void {
+    if (direct !== undefined) {
+      const { listen, dial } = direct;
+      direct.listen = (key, use) => listen(key, (socket) => use(this.#counted(socket)));
+      direct.dial = (target, use) => dial(target, (socket) => use(this.#counted(socket)));
+    }
     const create = peers.create.bind(peers);
     peers.create = (paths, events) => {
       const connection = create(paths, {
@@ -55,6 +61,38 @@ export class Traffic {
         send(frame);
       };
       return socket;
+    };
+  }
+
+  #counted(socket: DirectSocket): DirectSocket {
+    const [write, listen] = [socket.write.bind(socket), socket.listen.bind(socket)];
+    const [sent, received] = [this.#streamCounter('to device'), this.#streamCounter('from device')];
+    socket.write = (data) => {
+      sent(data);
+      write(data);
+    };
+    socket.listen = (events) => {
+      const onData = (chunk: Uint8Array) => {
+        received(chunk);
+        events.onData(chunk);
+      };
+      listen({ ...events, onData });
+    };
+    return socket;
+  }
+
+  /** Reads one direction of a TLS socket (EXT-5). What is no control frame counts under its error code. */
+  #streamCounter(direction: string): (chunk: Uint8Array) => void {
+    let rest = Buffer.alloc(0);
+    return (chunk) => {
+      rest = Buffer.concat([rest, chunk]);
+      while (rest.length >= STREAM_HEADER_BYTES) {
+        const end = STREAM_HEADER_BYTES + rest.readUIntBE(1, 3);
+        if (rest.length < end) return;
+        const content = new Uint8Array(rest.subarray(STREAM_HEADER_BYTES, end));
+        this.#count(direction, readChannelFrame(content));
+        rest = rest.subarray(end);
+      }
     };
   }
 
