@@ -5,6 +5,7 @@ import { decodeCbor, encodeCbor, fromHex, wireRecordShape } from '@rockpool/prot
 import { createTestPerson } from '@rockpool/protocol/testing';
 import t, { type Test } from 'tap';
 import { RECORDS_PER_READ } from '../src/limits.ts';
+import { countReads } from '../testing/count-reads.ts';
 import {
   fileOf,
   type MemoryStore,
@@ -47,22 +48,6 @@ const entryOf = ({ pool }: TestClient, text: string) =>
 const textOf = (row: Uint8Array) => Buffer.from(row).toString('latin1');
 const rowsWith = ({ rows }: MemoryStore, text: string) =>
   [...rows].filter(([, row]) => textOf(row).includes(text));
-
-/** Counts the rows of records that are read from now on. */
-function countReads(store: MemoryStore) {
-  const reads = { count: 0 };
-  const [get, list] = [store.get.bind(store), store.list.bind(store)];
-  store.get = (key) => {
-    if (key.startsWith('record/')) reads.count++;
-    return get(key);
-  };
-  store.list = async (prefix) => {
-    const rows = await list(prefix);
-    if (prefix.startsWith('record/')) reads.count += rows.length;
-    return rows;
-  };
-  return reads;
-}
 
 /** Ada wrote a name, a secret and an offer, and then many messages. Ben has them all, and is stopped. */
 async function withOldRecords() {

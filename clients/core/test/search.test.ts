@@ -6,6 +6,7 @@ import type { Entry, SearchQuery } from '../src/index.ts';
 import { RECORDS_PER_SUMMARY } from '../src/limits.ts';
 import { ENTRIES_PER_JUMP } from '../src/search/limits.ts';
 import { act, restart, say, storedText, userOf } from '../testing/conversation.ts';
+import { countReads } from '../testing/count-reads.ts';
 import {
   fileOf,
   stopAll,
@@ -78,22 +79,6 @@ async function longHistory() {
   return { place, all, client: await restart(whole, place) };
 }
 
-/** Counts the rows of records that are read from now on. */
-function countReads({ store }: TestDevice): { rows: number } {
-  const count = { rows: 0 };
-  const [get, list] = [store.get.bind(store), store.list.bind(store)];
-  store.get = (key) => {
-    if (key.startsWith('record')) count.rows++;
-    return get(key);
-  };
-  store.list = async (prefix) => {
-    const rows = await list(prefix);
-    if (prefix.startsWith('record')) count.rows += rows.length;
-    return rows;
-  };
-  return count;
-}
-
 const summaryKeys = async ({ store }: TestDevice) =>
   (await store.list('summary')).map(([key]) => key);
 const withoutOrigin = (entries: readonly Entry[] = []) =>
@@ -101,9 +86,9 @@ const withoutOrigin = (entries: readonly Entry[] = []) =>
 
 t.test('the first search reads summaries, and finds old messages with their notes', async (t) => {
   const { place, all, client } = await longHistory();
-  const reads = countReads(place);
+  const reads = countReads(place.store);
   t.match(await found(client, { words: '#0.' }), { length: 1, 0: /#0\.$/ });
-  t.ok(reads.rows < 200, `only the last pages are read as records: ${reads.rows}`);
+  t.ok(reads.count < 200, `only the last pages are read as records: ${reads.count}`);
   const { hits } = await client.succeeds(client.rockpool.search({ limit: 2_000 }));
   t.same(
     withoutOrigin(hits.map(({ entry }) => entry).reverse()),
@@ -148,9 +133,9 @@ t.test('a jump reads only the messages around its place, and more on both sides'
     return entryId;
   };
   const newest = client.pool.entries;
-  const reads = countReads(place);
+  const reads = countReads(place.store);
   t.equal(await from((all[400]?.timeMs ?? 0) - 1), all[400]?.id);
-  t.ok(reads.rows < 700, `of about 1,280 records, ${reads.rows} are read`);
+  t.ok(reads.count < 700, `of about 1,280 records, ${reads.count} are read`);
   t.same(withoutOrigin(client.pool.earlier?.entries), withoutOrigin(all.slice(299, 500)));
   t.same(client.pool.entries, newest);
   while (client.pool.earlier?.olderMs !== undefined) await from(client.pool.earlier.olderMs);

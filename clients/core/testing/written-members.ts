@@ -77,7 +77,7 @@ function* chainRows({ cluster }: TestWorld): Iterable<Row> {
   }
 }
 
-/** Each log has one record. */
+/** Builds the index rows of the stored logs. Each log must have exactly one record. */
 async function indexRows(store: MemoryStore, pool: Bytes): Promise<readonly Row[]> {
   const keys = logKeys(pool, 'first');
   const index = new RecordIndex(store, keys);

@@ -15,7 +15,7 @@ import { SecondDevice } from './second-device.ts';
 const LONG_NAME = `Ada ${'of the long name '.repeat(6)}`.trim();
 const SETTLE_MS = 10_000;
 const QUIET_MS = 30_000;
-/** One round there and back, at each end of the quiet time. */
+/** An agent signals itself every 30 seconds, so at most twice in QUIET_MS. Each signal counts as sent and as received. */
 const OWN_SIGNALS_MAX = 4;
 
 export interface MixedPool {

@@ -8,7 +8,7 @@ export const SEARCH_WORDS_MAX = 16;
 export const SUMMARIZED_PER_SEARCH = 200_000;
 /** The same for records that have no summary yet. */
 export const RECORDS_PER_SEARCH = 5_000;
-/** Messages that a jump to an old one reads on each side of it, and that scrolling adds there. */
+/** A jump reads this many messages before and after its target. Each step of scrolling from there reads as many more. */
 export const ENTRIES_PER_JUMP = 100;
 /** The texts leave the memory when nobody has searched for this time. */
 export const SEARCH_INDEX_KEPT_MS = 15 * 60_000;

@@ -16,7 +16,7 @@ interface Range {
 export class SearchIndex {
   readonly #logs: PoolLogs;
   readonly #ranges = new Map<string, Range>();
-  /** The notes that may not be in memory, by the record id (hex) of their message. */
+  /** Summaries of notes, such as edits, that `readNotes` has not loaded yet. The key is their message's record id in hex. */
   readonly #notes = new Map<string, Summary[]>();
   #candidates: Summary[] = [];
   #isSorted = true;

@@ -18,8 +18,8 @@ export class NativeChannel implements Channel {
     this.#native = native;
     this.label = native.getLabel();
     this.protocol = native.getProtocol();
-    // Also for a channel that nobody listens to. The handler keeps the handle alive until the library has forgotten it; the
-    // library's cleanup() would use a handle that was collected earlier.
+    // Every channel needs this handler, even one that nobody listens to, because it prevents garbage collection until the
+    // channel has closed. Otherwise the library's cleanup() would access freed memory.
     native.onClosed(() => {
       if (this.#ended) return;
       this.#ended = true;

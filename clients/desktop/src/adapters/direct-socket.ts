@@ -15,7 +15,7 @@ const BUFFERED_LOW_BYTES = 512 * 1024;
 const BUFFERED_STOP_BYTES = 256 * 1024;
 /** The bulk channel may be silent for hours, and routers forget silent connections. The kernel sends these packets. */
 const KEEP_ALIVE_MS = 25_000;
-/** For the last frames of a closed socket to leave. */
+/** After close(), the socket has this long to send its last frames. Then it is destroyed. */
 const CLOSING_MS = 2_000;
 
 /** Shared by all sockets. */

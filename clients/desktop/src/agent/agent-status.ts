@@ -5,7 +5,7 @@ import { AgentError } from '../agent-errors.ts';
 import type { AgentStatus } from '../control/messages.ts';
 import { waitForView } from './wait-for-view.ts';
 
-/** A window must also open where no server answers. */
+/** The wait is short, because `rockpool open` must also work offline. */
 const SERVER_WAIT_MS = 2_000;
 
 /** Waits a moment for a server, since only that can say that this device was removed. */

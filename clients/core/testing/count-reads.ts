@@ -1,0 +1,17 @@
+import type { MemoryStore } from './index.ts';
+
+/** From this call on, counts how many records of first and second logs are read from the store. */
+export function countReads(store: MemoryStore): { readonly count: number } {
+  const reads = { count: 0 };
+  const [get, list] = [store.get.bind(store), store.list.bind(store)];
+  store.get = (key) => {
+    if (key.startsWith('record')) reads.count++;
+    return get(key);
+  };
+  store.list = async (prefix) => {
+    const rows = await list(prefix);
+    if (prefix.startsWith('record')) reads.count += rows.length;
+    return rows;
+  };
+  return reads;
+}
