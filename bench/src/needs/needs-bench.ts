@@ -25,6 +25,8 @@ import {
 const MIB = 2 ** 20;
 /** Converts --seconds to the size of the files. */
 const MIB_PER_SECOND = 32;
+/** Two agents first move their connection to TLS, which must not count as a cost of each minute. */
+const SETTLE_MS = 10_000;
 const IDLE_MS = 15_000;
 const MESSAGES = 20;
 const MEMORY_SAMPLE_MS = 250;
@@ -61,6 +63,7 @@ async function measure(start: Start, mib: number): Promise<Sample> {
   const device = await start(await other.createPool(), networks.sender);
   running.defer(() => device.stop());
   await device.connected();
+  await delay(SETTLE_MS);
   const transfer = (feature: string, from: Member, to: Member) =>
     withDirectory(async (directory) => {
       const path = await writeRandomFile(directory, mib * MIB, `${feature}.bin`);
