@@ -1,7 +1,8 @@
 /*
  * Measures the latency of signals in one pool while other clients disturb the node, or are very many. Each `p99Factor`
  * compares it with the calm seconds before. The other clients run at the lowest priority, since real ones would have
- * machines of their own.
+ * machines of their own. The control has the measured pool on a second node, which shares only the machine with the
+ * disturbed one: no design can do better on that machine.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
@@ -39,8 +40,26 @@ export const loadBench: Bench = {
   async contestants() {
     directory = await mkdtemp(join(tmpdir(), 'rockpool-bench-'));
     const node = await prepare(directory);
-    const description = 'rockpool node, a cluster of one, production settings';
-    return [{ key: 'ours', description, measure: (seconds) => measure(node, seconds) }];
+    const second = await prepareNode(await mkdtemp(join(directory, 'second-')), 1);
+    return [
+      {
+        key: 'ours',
+        description: 'rockpool node, a cluster of one, production settings',
+        measure: (seconds) =>
+          whileRunning(node, (running) => {
+            const bystanders = { port: running.port, path: `${node.membersPath}.bystanders` };
+            return measure(running, bystanders, seconds);
+          }),
+      },
+      {
+        key: 'control',
+        description: 'the same, with the measured pool on a second node that nobody disturbs',
+        measure: (seconds) =>
+          whileRunning(second, ({ port, membersPath: path }) =>
+            whileRunning(node, (running) => measure(running, { port, path }, seconds)),
+          ),
+      },
+    ];
   },
   async cleanUp() {
     if (directory !== undefined) await rm(directory, { recursive: true, force: true });
@@ -67,59 +86,75 @@ async function prepare(directory: string): Promise<PreparedNode> {
   return node;
 }
 
-async function measure({ start, membersPath }: PreparedNode, seconds: number): Promise<Sample> {
+interface RunningNode {
+  readonly pid: number;
+  readonly port: number;
+  readonly membersPath: string;
+}
+
+async function whileRunning(
+  { start, membersPath }: PreparedNode,
+  use: (node: RunningNode) => Promise<Sample>,
+): Promise<Sample> {
   const port = await freeTcpPort();
   const node = await start(port);
-  const sample: Record<string, number> = {};
   try {
-    const p99During = await connectBystanders(port, `${membersPath}.bystanders`);
-    const wait = () => sleep(seconds * 1000);
-    const compare = async (name: string, work: () => Promise<unknown>, calm?: number) => {
-      if (calm === undefined) await waitUntilIdle(node.pid);
-      const calmMs = calm ?? (await p99During(wait));
-      const p99Ms = await p99During(work);
-      Object.assign(sample, { [`p99Ms.${name}`]: p99Ms, [`p99Factor.${name}`]: p99Ms / calmMs });
-      return calmMs;
-    };
-    await p99During(wait);
-    let calmMs = 0;
-    for (const name of ['busyCore', 'slowReader', 'flood', 'halfOpen']) {
-      const args = [DISTURB, `${port}`, membersPath];
-      await withOthers(
-        Child.start({ command: process.execPath, args, servesCalls: true }),
-        async (others) => {
-          calmMs = await compare(name, () => Promise.all([others.call(name), wait()]));
-        },
-      );
-    }
-    const crowdOf = (path: string) =>
-      startCrowd({ membersPath: path, ports: [port], watches: true });
-    await withOthers(crowdOf(`${membersPath}.large`), (crowd) =>
-      compare('largePool', async () => {
-        const [devices, startedMs] = [
-          LARGE_POOL.people * LARGE_POOL.devicesPerPerson,
-          performance.now(),
-        ];
-        await arrive(crowd, devices);
-        await crowd.call('untilAllSee', `${devices}`);
-        sample['largePoolSeconds'] = (performance.now() - startedMs) / 1000;
-      }),
-    );
-    await withOthers(crowdOf(membersPath), async (crowd) => {
-      calmMs = await compare('return', async () => {
-        const { seconds: returnSeconds, retries } = await arrive(crowd, RETURNING);
-        Object.assign(sample, { returnSeconds, retries });
-      });
-      const sockets = socketsThatFit();
-      await arrive(crowd, sockets - RETURNING);
-      await crowd.call('untilAllSee', `${DEVICES_PER_POOL}`);
-      await compare('full', () => sleep(HEARTBEAT_ROUND_MS), calmMs);
-      Object.assign(sample, { sockets, fullMiB: processResidentKib(node.pid) / 1024 });
-    });
-    return { ...sample, 'p99Ms.calm': calmMs };
+    return await use({ pid: node.pid, port, membersPath });
   } finally {
     await node.stop();
   }
+}
+
+async function measure(
+  { pid, port, membersPath }: RunningNode,
+  bystanders: { readonly port: number; readonly path: string },
+  seconds: number,
+): Promise<Sample> {
+  const sample: Record<string, number> = {};
+  const p99During = await connectBystanders(bystanders.port, bystanders.path);
+  const wait = () => sleep(seconds * 1000);
+  const compare = async (name: string, work: () => Promise<unknown>, calm?: number) => {
+    if (calm === undefined) await waitUntilIdle(pid);
+    const calmMs = calm ?? (await p99During(wait));
+    const p99Ms = await p99During(work);
+    Object.assign(sample, { [`p99Ms.${name}`]: p99Ms, [`p99Factor.${name}`]: p99Ms / calmMs });
+    return calmMs;
+  };
+  await p99During(wait);
+  let calmMs = 0;
+  for (const name of ['busyCore', 'slowReader', 'flood', 'halfOpen']) {
+    const args = [DISTURB, `${port}`, membersPath];
+    await withOthers(
+      Child.start({ command: process.execPath, args, servesCalls: true }),
+      async (others) => {
+        calmMs = await compare(name, () => Promise.all([others.call(name), wait()]));
+      },
+    );
+  }
+  const crowdOf = (path: string) => startCrowd({ membersPath: path, ports: [port], watches: true });
+  await withOthers(crowdOf(`${membersPath}.large`), (crowd) =>
+    compare('largePool', async () => {
+      const [devices, startedMs] = [
+        LARGE_POOL.people * LARGE_POOL.devicesPerPerson,
+        performance.now(),
+      ];
+      await arrive(crowd, devices);
+      await crowd.call('untilAllSee', `${devices}`);
+      sample['largePoolSeconds'] = (performance.now() - startedMs) / 1000;
+    }),
+  );
+  await withOthers(crowdOf(membersPath), async (crowd) => {
+    calmMs = await compare('return', async () => {
+      const { seconds: returnSeconds, retries } = await arrive(crowd, RETURNING);
+      Object.assign(sample, { returnSeconds, retries });
+    });
+    const sockets = socketsThatFit();
+    await arrive(crowd, sockets - RETURNING);
+    await crowd.call('untilAllSee', `${DEVICES_PER_POOL}`);
+    await compare('full', () => sleep(HEARTBEAT_ROUND_MS), calmMs);
+    Object.assign(sample, { sockets, fullMiB: processResidentKib(pid) / 1024 });
+  });
+  return { ...sample, 'p99Ms.calm': calmMs };
 }
 
 /** Rejects if the process of the other clients has ended meanwhile. */
