@@ -120,6 +120,8 @@ export const CIRCUIT_CONTROL_WINDOW_BYTES = 128 * 1024;
 export const CIRCUIT_BULK_WINDOW_BYTES = 1024 * 1024;
 /** What a device announces to a pool about one topic, such as its broadcast. */
 export const ANNOUNCEMENT_BYTES_MAX = 4 * 1024;
+/** The longest time for which an announcement counts without being repeated. */
+export const ANNOUNCEMENT_LIFE_MAX_MS = 5 * 60_000;
 /** The body of a `live` frame. */
 export const LIVE_FRAME_BYTES_MAX = 60 * 1024;
 /** The digits of the code with which a page takes something over from a member nearby. */

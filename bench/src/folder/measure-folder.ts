@@ -130,9 +130,10 @@ async function rest({ servers }: FolderPair): Promise<void> {
 
 /** From the scheduler's nanoseconds of each thread, because the usual hundredths of a second are too coarse here. */
 async function cpuShare(servers: readonly Child[], ms: number): Promise<number> {
+  const pids = servers.flatMap(({ pid }) => [pid, ...childrenOf(pid)]);
   const read = () =>
     new Map(
-      servers.flatMap(({ pid }) =>
+      pids.flatMap((pid) =>
         readdirSync(`/proc/${pid}/task`).map((thread) => {
           const stat = readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'utf8');
           return [thread, Number.parseInt(stat, 10)] as const;
@@ -144,4 +145,9 @@ async function cpuShare(servers: readonly Child[], ms: number): Promise<number> 
   return (
     [...read()].reduce((sum, [thread, ns]) => sum + ns - (before.get(thread) ?? 0), 0) / 1e6 / ms
   );
+}
+
+function childrenOf(pid: number): readonly number[] {
+  const listed = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8');
+  return listed.split(' ').filter(Boolean).map(Number);
 }

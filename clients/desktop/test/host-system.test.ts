@@ -1,17 +1,25 @@
-// The battery and metered networks, with invented files and programs.
+// The battery, metered networks and addresses, with invented files and programs.
 
+import { readFileSync } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
 import { VirtualTime } from '@rockpool/client-core/testing';
+import { ClassicLevel } from 'classic-level';
 import t, { type Test } from 'tap';
+import { addresses, watchAddresses } from '../src/adapters/addresses.ts';
 import { readBatteryLow } from '../src/adapters/battery.ts';
-import { type HostSystem, hostSystem } from '../src/adapters/host-system.ts';
+import { type HostSystem, hostSystem, type ProgramEvents } from '../src/adapters/host-system.ts';
 import { readMetered } from '../src/adapters/metered.ts';
-import { addresses, nodeNetwork } from '../src/adapters/network.ts';
+import { nodeNetwork } from '../src/adapters/network.ts';
 
 type Files = Parameters<Test['testdir']>[0];
 
 function linux(t: Test, files: Files, outputs: Record<string, string> = {}): HostSystem {
-  return { platform: 'linux', root: t.testdir(files), run: async (program) => outputs[program] };
+  return {
+    ...hostSystem,
+    platform: 'linux',
+    root: t.testdir(files),
+    run: async (program) => outputs[program],
+  };
 }
 
 const battery = (percent: number, status = 'Discharging') => ({
@@ -62,7 +70,7 @@ t.test('macOS is asked once a minute, however often the engine asks', async (t) 
     runs += 1;
     return `Now drawing from 'Battery Power'\n -InternalBattery-0 (id=1)\t${state}; present: true\n`;
   };
-  const network = nodeNetwork(time, { platform: 'darwin', root: '', run });
+  const network = nodeNetwork(time, { ...hostSystem, platform: 'darwin', root: '', run });
   const stop = network.watch(() => {});
   await setImmediate();
   t.same([network.isBatteryLow?.(), network.isMetered?.()], [true, false]);
@@ -84,6 +92,82 @@ t.test('a container that starts does not count as a change of network', (t) => {
   t.same(addresses(interfaces), ['192.0.2.7', '2001:db8::7']);
   t.end();
 });
+
+function watched(platform: NodeJS.Platform) {
+  const time = new VirtualTime();
+  const machine = { address: '192.0.2.7', looks: 0, changes: 0 };
+  const monitors = new Set<ProgramEvents>();
+  const follow: HostSystem['follow'] = (_program, _args, events) => {
+    monitors.add(events);
+    return () => monitors.delete(events);
+  };
+  const list = () => {
+    machine.looks += 1;
+    return [machine.address];
+  };
+  const stop = watchAddresses(
+    time,
+    { ...hostSystem, platform, follow },
+    () => machine.changes++,
+    list,
+  );
+  return { time, machine, monitors, stop };
+}
+
+t.test('on Linux the addresses are read only when the monitor reports something', async (t) => {
+  const { time, machine, monitors, stop } = watched('linux');
+  await time.pass(3_000);
+  machine.address = '192.0.2.8';
+  await time.pass(2_000);
+  t.equal(machine.changes, 1, 'a change while the monitor starts is noticed');
+  machine.looks = 0;
+  await time.pass(600_000);
+  t.equal(machine.looks, 0);
+  for (const address of ['192.0.2.9', '192.0.2.10']) {
+    machine.address = address;
+    for (const { printed } of monitors) printed();
+    await time.pass(300);
+  }
+  t.same([machine.looks, machine.changes], [1, 2], 'changes in a row count once');
+  stop();
+  t.equal(monitors.size, 0);
+});
+
+for (const platform of ['linux', 'darwin'] as const) {
+  t.test(`without a monitor on ${platform}, the addresses are polled`, async (t) => {
+    const { time, machine, monitors, stop } = watched(platform);
+    await time.pass(60_000);
+    for (const { ended } of monitors) ended();
+    await time.pass(60_000);
+    machine.address = '192.0.2.8';
+    await time.pass(2_000);
+    t.same([machine.changes, monitors.size], [1, platform === 'linux' ? 1 : 0]);
+    stop();
+    machine.looks = 0;
+    await time.pass(60_000);
+    t.equal(machine.looks, 0);
+  });
+}
+
+t.test('a program that is followed ends if it is missing', async (t) => {
+  const missing = `${t.testdir()}/missing`;
+  await t.resolves(
+    new Promise<void>((ended) => hostSystem.follow(missing, [], { printed: t.fail, ended })),
+  );
+});
+
+if (process.platform === 'linux') {
+  t.test('a program that is followed inherits no file of the store', async (t) => {
+    const directory = t.testdir();
+    const store = new ClassicLevel(`${directory}/store`);
+    await store.open();
+    const args = ['-c', 'ls -l /proc/self/fd >"$0"; echo', `${directory}/files`];
+    await new Promise<void>((printed) => hostSystem.follow('sh', args, { printed, ended() {} }));
+    await store.close();
+    t.match(readFileSync(`${directory}/files`, 'utf8'), '/dev/null');
+    t.notMatch(readFileSync(`${directory}/files`, 'utf8'), '/store/');
+  });
+}
 
 t.test('a program that is missing or fails has no output', async (t) => {
   t.equal(await hostSystem.run('echo', ['u 1']), 'u 1\n');

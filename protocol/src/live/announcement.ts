@@ -9,7 +9,7 @@ export type LiveAnnouncement = Extract<ChannelFrame, { type: 'announcement' }>;
 
 export function announcementSignInput(
   pool: Bytes,
-  { from, topic, time, body }: Pick<LiveAnnouncement, 'from' | 'topic' | 'time' | 'body'>,
+  { from, topic, time, life, body }: Omit<LiveAnnouncement, 'type' | 'sig'>,
 ): Bytes {
-  return signInput('announcement', pool, encodeCbor([from, topic, time, body]));
+  return signInput('announcement', pool, encodeCbor([from, topic, time, life, body]));
 }

@@ -22,6 +22,7 @@ import {
 import { PROOF_HASHES_MAX } from '../files/merkle.ts';
 import {
   ANNOUNCEMENT_BYTES_MAX,
+  ANNOUNCEMENT_LIFE_MAX_MS,
   BLOCK_BYTES,
   CHANNEL_FRAME_BYTES_MAX,
   DELIVERY_LOGS_PER_FRAME_MAX,
@@ -245,6 +246,7 @@ export const channelFrameShape = union('type', {
     from: device,
     topic,
     time: uint(),
+    life: uint(ANNOUNCEMENT_LIFE_MAX_MS),
     body: bytesUpTo(ANNOUNCEMENT_BYTES_MAX),
     sig: bytes(64),
   }),

@@ -6,15 +6,15 @@ import { CONTROL_BUFFER_HIGH_BYTES } from '../limits.ts';
 import { MinuteLimit } from '../mesh/minute-limit.ts';
 import {
   ANNOUNCEMENT_CHECKS_MAX,
-  ANNOUNCEMENT_LIFE_MS,
   ANNOUNCEMENT_PAUSE_MS,
+  ANNOUNCEMENT_REPEAT_MAX_MS,
   ANNOUNCEMENT_REPEAT_MS,
   ANNOUNCEMENT_SKEW_MS,
   ANNOUNCEMENTS_PER_MINUTE_MAX,
   FORGED_ANNOUNCEMENTS_MAX,
   TOPICS_PER_DEVICE_MAX,
 } from './limits.ts';
-import type { LiveHost, LivePeer } from './topic.ts';
+import type { AnnounceOptions, LiveHost, LivePeer } from './topic.ts';
 
 interface Held {
   readonly frame: LiveAnnouncement;
@@ -25,7 +25,10 @@ interface Held {
 
 interface Own {
   body: Bytes;
+  isLasting: boolean;
   sentMs: number;
+  /** How often it was sent since it changed, or since the last new connection. */
+  sends: number;
   cancel?: (() => void) | undefined;
 }
 
@@ -73,18 +76,26 @@ export class Announcements {
     return bodies;
   }
 
-  announce(topic: string, body: Bytes = WITHDRAWN): void {
-    const own = this.#own.get(topic) ?? { body: WITHDRAWN, sentMs: Number.NEGATIVE_INFINITY };
+  announce(
+    topic: string,
+    body: Bytes = WITHDRAWN,
+    { isLasting = false }: AnnounceOptions = {},
+  ): void {
+    const own = this.#ownOf(topic);
     if (equalBytes(own.body, body)) return;
-    this.#own.set(topic, Object.assign(own, { body }));
-    const sinceMs = Math.abs(this.#host.clock.nowMs() - own.sentMs);
-    this.#sendAfter(topic, own, ANNOUNCEMENT_PAUSE_MS - sinceMs);
+    Object.assign(own, { body, isLasting });
+    this.#beginAgain(topic, own, ANNOUNCEMENT_PAUSE_MS);
   }
 
   onPeer(peer: LivePeer): void {
     const nowMs = this.#host.clock.nowMs();
     for (const { frame, heardMs } of this.#all())
-      if (nowMs - heardMs < ANNOUNCEMENT_LIFE_MS) peer.send(frame);
+      if (nowMs - heardMs < frame.life) peer.send(frame);
+    // This device may have slept or been cut off, so that its announcements have ended everywhere.
+    for (const [topic, own] of this.#own) {
+      if (own.isLasting && own.body.length > 0)
+        this.#beginAgain(topic, own, ANNOUNCEMENT_REPEAT_MS);
+    }
   }
 
   async onFrame(peer: LivePeer, frame: LiveAnnouncement): Promise<void> {
@@ -106,10 +117,21 @@ export class Announcements {
 
   /** This device has announced something before it started again, such as a call in a page that was reloaded. */
   #replaceEarlier({ topic, time }: LiveAnnouncement): void {
-    const own = this.#own.get(topic) ?? { body: WITHDRAWN, sentMs: 0 };
-    this.#own.set(topic, own);
     this.#lastTime = Math.max(this.#lastTime, time);
-    this.#sendAfter(topic, own, 0);
+    this.#beginAgain(topic, this.#ownOf(topic), 0);
+  }
+
+  #ownOf(topic: string): Own {
+    const none = { body: WITHDRAWN, isLasting: false, sentMs: Number.NEGATIVE_INFINITY, sends: 0 };
+    const own = this.#own.get(topic) ?? none;
+    this.#own.set(topic, own);
+    return own;
+  }
+
+  /** Sends it once `pauseMs` have passed since the last time, and then with the shortest pauses. */
+  #beginAgain(topic: string, own: Own, pauseMs: number): void {
+    own.sends = 0;
+    this.#sendAfter(topic, own, pauseMs - Math.abs(this.#host.clock.nowMs() - own.sentMs));
   }
 
   #sendAfter(topic: string, own: Own, delayMs: number): void {
@@ -123,10 +145,14 @@ export class Announcements {
     const { clock, pool, self } = this.#host;
     const { body } = own;
     own.sentMs = clock.nowMs();
-    if (body.length > 0) this.#sendAfter(topic, own, ANNOUNCEMENT_REPEAT_MS);
+    const pauseMs = nextPauseMs(own);
+    own.sends += 1;
+    // It outlasts one lost repetition.
+    const life = pauseMs + 1.5 * nextPauseMs(own);
+    if (body.length > 0) this.#sendAfter(topic, own, pauseMs);
     const time = Math.max(this.#lastTime + 1, Math.floor(this.#host.serverMs()));
     this.#lastTime = time;
-    const unsigned = { from: fromHex(self) ?? WITHDRAWN, topic, time, body };
+    const unsigned = { from: fromHex(self) ?? WITHDRAWN, topic, time, life, body };
     const sig = await this.#host.sign(announcementSignInput(pool, unsigned));
     const frame = { type: 'announcement', ...unsigned, sig } as const;
     if (this.#isNew(frame)) this.#keep(frame);
@@ -151,7 +177,7 @@ export class Announcements {
     this.#held.set(device, topics.set(topic, held));
     before?.cancelEnd?.();
     if (body.length > 0) {
-      held.cancelEnd = clock.after(ANNOUNCEMENT_LIFE_MS, () => {
+      held.cancelEnd = clock.after(frame.life, () => {
         held.cancelEnd = undefined;
         changed();
       });
@@ -169,4 +195,9 @@ export class Announcements {
   #all(): readonly Held[] {
     return [...this.#held.values()].flatMap((topics) => [...topics.values()]);
   }
+}
+
+function nextPauseMs({ isLasting, sends }: Own): number {
+  const factor = isLasting ? 2 ** sends : 1;
+  return Math.min(ANNOUNCEMENT_REPEAT_MS * factor, ANNOUNCEMENT_REPEAT_MAX_MS);
 }

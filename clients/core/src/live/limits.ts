@@ -2,8 +2,8 @@
 
 /** A device repeats its announcement after this time. */
 export const ANNOUNCEMENT_REPEAT_MS = 10_000;
-/** An announcement that was not repeated ends after this time. */
-export const ANNOUNCEMENT_LIFE_MS = 25_000;
+/** For a lasting announcement that time doubles up to this one, so that a pool at rest does not wake all its devices. */
+export const ANNOUNCEMENT_REPEAT_MAX_MS = 120_000;
 /** Changes within this time are announced together. */
 export const ANNOUNCEMENT_PAUSE_MS = 500;
 /** An announcement whose time differs by more from this device's is ignored, so that old ones cannot be replayed. */

@@ -47,6 +47,8 @@ export interface ProgramTopic extends Topic {
 export interface ProgramTopicHost extends TopicHost {
   /** The connections for files to a device of `peers`. */
   files(peer: LivePeer): FileConnection & Pick<Peer, 'extra'>;
+  /** Whether the servers report the device. */
+  isOnline(id: string): boolean;
   /** A device of a member or former member, expired or not. */
   knownDevice(id: string): MeshDevice | undefined;
 }
@@ -56,13 +58,18 @@ export interface PlatformWithTopics extends Platform {
   readonly topics?: Readonly<Record<string, (host: ProgramTopicHost) => ProgramTopic>>;
 }
 
+export interface AnnounceOptions {
+  /** For what stays the same for days. It is repeated rarely, and so may count for minutes after its device has gone. */
+  readonly isLasting?: boolean;
+}
+
 export interface TopicHost extends LiveHost {
   /** The connections of level 2, by device. */
   readonly peers: ReadonlyMap<string, LivePeer>;
   /** Sends a frame of this topic, in CBOR. False if the connection is closed. */
   send(peer: LivePeer, frame: object): boolean;
   /** Tells the whole pool, again and again, until the next call. Without `body`, it withdraws the announcement. */
-  announce(body?: Bytes): void;
+  announce(body?: Bytes, options?: AnnounceOptions): void;
   /** What the other devices announce now. */
   announced(): ReadonlyMap<string, Bytes>;
 }

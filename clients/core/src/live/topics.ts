@@ -22,7 +22,7 @@ export class Topics {
       ...this.#host,
       peers: this.#peers,
       send: (peer, frame) => peer.send({ type: 'live', topic, body: encodeCbor(frame) }),
-      announce: (body) => this.#announcements.announce(topic, body),
+      announce: (body, options) => this.#announcements.announce(topic, body, options),
       announced: () => this.#announcements.of(topic),
     });
     this.#topics.set(topic, created);

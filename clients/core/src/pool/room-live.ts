@@ -49,6 +49,7 @@ export class RoomLive {
         create({
           ...topic,
           files: (peer) => peer as Peer,
+          isOnline: (id) => host.mesh.isOnline(toHex(pool[1]), id),
           knownDevice: (id) => members.device(id),
         }),
       ),

@@ -1,6 +1,5 @@
 // Measures this computer's network: its interfaces, and the responses of STUN servers.
 
-import { networkInterfaces } from 'node:os';
 import {
   type Clock,
   isPublicAddress,
@@ -8,15 +7,14 @@ import {
   type NetworkPort,
 } from '@rockpool/client-core';
 import { probeStun, testNat } from '@rockpool/stun';
+import { addresses, watchAddresses } from './addresses.ts';
 import { readBatteryLow } from './battery.ts';
 import { type HostSystem, hostSystem } from './host-system.ts';
 import { readMetered } from './metered.ts';
 import { parseStunUrl } from './stun-url.ts';
 
-/** Node has no event for a changed address, so the interfaces are polled. */
-const POLL_INTERVAL_MS = 2_000;
-/** The battery and the kind of network are read once in so many polls, and when an address changes. */
-const POLLS_PER_READING = 30;
+/** The battery and the kind of network are read this often, and when an address changes. */
+const READING_INTERVAL_MS = 60_000;
 
 export function nodeNetwork(clock: Clock, system: HostSystem = hostSystem): NetworkPort {
   // The engine asks for each piece that it relays, so it gets the last reading.
@@ -28,20 +26,20 @@ export function nodeNetwork(clock: Clock, system: HostSystem = hostSystem): Netw
     isBatteryLow: () => isBatteryLow,
     isMetered: () => isMetered,
     watch(changed) {
-      void read();
-      let polls = 0;
-      let before = addresses().join(' ');
-      let cancel: () => void;
-      const poll = () => {
-        const now = addresses().join(' ');
-        polls += 1;
-        if (now !== before || polls % POLLS_PER_READING === 0) void read();
-        if (now !== before) changed();
-        before = now;
-        cancel = clock.after(POLL_INTERVAL_MS, poll);
+      let cancelReading: () => void;
+      const readRegularly = () => {
+        void read();
+        cancelReading = clock.after(READING_INTERVAL_MS, readRegularly);
       };
-      cancel = clock.after(POLL_INTERVAL_MS, poll);
-      return () => cancel();
+      readRegularly();
+      const stopWatching = watchAddresses(clock, system, () => {
+        void read();
+        changed();
+      });
+      return () => {
+        cancelReading();
+        stopWatching();
+      };
     },
     measure: measureNetwork,
   };
@@ -76,16 +74,4 @@ function ipv6(answered: boolean): NetworkMeasurement['ipv6'] {
   return addresses().some((address) => address.includes(':') && isPublicAddress(address))
     ? 'address'
     : 'none';
-}
-
-/**
- * The addresses of this machine, without loopback and link-local IPv6. Each container that starts or stops adds or removes one
- * of those, and a change makes the agent reconnect to everybody.
- */
-export function addresses(interfaces = networkInterfaces()): readonly string[] {
-  return Object.values(interfaces)
-    .flatMap((each) => each ?? [])
-    .filter(({ internal, address }) => !internal && !/^fe[89ab].:/i.test(address))
-    .map(({ address }) => address)
-    .sort();
 }

@@ -54,7 +54,9 @@ export class FolderTopic implements ProgramTopic, FolderPool {
       folder.setPool(this);
     }
     const definitions = joined.map(({ settings }) => settings.definition);
-    this.host.announce(joined.length === 0 ? undefined : encodeCbor(definitions));
+    this.host.announce(joined.length === 0 ? undefined : encodeCbor(definitions), {
+      isLasting: true,
+    });
     for (const peer of this.links.keys()) this.#updateLink(peer);
     if (joined.length > 0) this.host.onWantedChanged();
   }
@@ -120,10 +122,10 @@ export class FolderTopic implements ProgramTopic, FolderPool {
     this.update();
   }
 
-  /** For each folder the devices that follow this one by id, so that all of them form a ring. */
+  /** For each folder the online devices that follow this one by id, so that all of them form a ring. */
   wanted(): readonly string[] {
-    const { self } = this.host;
-    const devices = [...this.announced.keys()].sort();
+    const { self, isOnline } = this.host;
+    const devices = [...this.announced.keys()].filter(isOnline).sort();
     const ring = [...devices.filter((it) => it > self), ...devices.filter((it) => it < self)];
     const each = Math.max(1, Math.floor(WANTED_DEVICES_MAX / this.#folders.size));
     const wanted = [...this.#folders.keys()].flatMap((id) => {

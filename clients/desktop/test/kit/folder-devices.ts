@@ -222,6 +222,7 @@ export class TestDevice {
       sign: async (message) => sign('sha256', message, { key: this.keys.privateKey, ...format }),
       knownDevice,
       device: (id) => (find(id)?.isRemoved ? undefined : knownDevice(id)),
+      isOnline: () => true,
       isBlocked: () => false,
       onWantedChanged: () => {},
       send: (peer, frame) =>

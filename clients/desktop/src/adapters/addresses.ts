@@ -1,0 +1,65 @@
+// The addresses of this machine. Node has no event for a change, so on Linux `ip monitor` reports one. Elsewhere, and
+// without that program, the interfaces are polled.
+
+import { networkInterfaces } from 'node:os';
+import type { Clock } from '@rockpool/client-core';
+import type { HostSystem } from './host-system.ts';
+
+const POLL_INTERVAL_MS = 2_000;
+/** A new network brings several changes in a row. */
+const SETTLE_MS = 500;
+/** `setpriv` makes the monitor end with this process, also after SIGKILL. */
+const MONITOR = ['--pdeathsig', 'TERM', 'ip', 'monitor', 'link', 'address'];
+
+/**
+ * The addresses of this machine, without loopback and link-local IPv6. Each container that starts or stops adds or removes one
+ * of those, and a change makes the agent reconnect to everybody.
+ */
+export function addresses(interfaces = networkInterfaces()): readonly string[] {
+  return Object.values(interfaces)
+    .flatMap((each) => each ?? [])
+    .filter(({ internal, address }) => !internal && !/^fe[89ab].:/i.test(address))
+    .map(({ address }) => address)
+    .sort();
+}
+
+/** Returns a function that ends the watch. */
+export function watchAddresses(
+  clock: Clock,
+  system: HostSystem,
+  changed: () => void,
+  list = addresses,
+): () => void {
+  let before = list().join(' ');
+  let isMonitored = false;
+  let cancelCheck: (() => void) | undefined;
+  let stopMonitor: (() => void) | undefined;
+  const checkAfter = (delayMs: number) => {
+    cancelCheck ??= clock.after(delayMs, check);
+  };
+  const check = () => {
+    cancelCheck = undefined;
+    if (!isMonitored) checkAfter(POLL_INTERVAL_MS);
+    // It starts only now, which spares short commands. The next poll finds what it misses while it starts.
+    if (system.platform === 'linux') stopMonitor ??= monitor();
+    const now = list().join(' ');
+    if (now === before) return;
+    before = now;
+    changed();
+  };
+  const monitor = () => {
+    isMonitored = true;
+    return system.follow('setpriv', MONITOR, {
+      printed: () => checkAfter(SETTLE_MS),
+      ended: () => {
+        isMonitored = false;
+        checkAfter(POLL_INTERVAL_MS);
+      },
+    });
+  };
+  checkAfter(POLL_INTERVAL_MS);
+  return () => {
+    cancelCheck?.();
+    stopMonitor?.();
+  };
+}
