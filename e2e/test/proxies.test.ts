@@ -101,8 +101,8 @@ async function freePort(): Promise<number> {
 
 const page = await readFile(PAGE, 'utf8');
 for (const { program, block, around, args } of PROXIES) {
-  if (!(await isOnPath(program))) continue;
   t.test(`${program} passes on pages, sockets and the visitor's address`, async (t) => {
+    if (!(await isOnPath(program))) throw new Error(`Install ${program} for this test.`);
     const dir = await mkdtemp(join(tmpdir(), 'rockpool-proxy-'));
     t.teardown(() => rm(dir, { recursive: true, force: true }));
     const inner = await openInner();
