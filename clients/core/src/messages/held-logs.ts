@@ -7,6 +7,7 @@ import { logKeys } from '../store/row-keys.ts';
 import type { Row } from '../store/row-writer.ts';
 import {
   type DeviceLog,
+  deviceOf,
   emptyLog,
   type HeldRecord,
   type Position,
@@ -27,6 +28,8 @@ export class HeldLogs {
   readonly index: RecordIndex;
   /** Key of the log that this device currently writes. */
   ownKey = '';
+  /** The keys of `byKey`, by device (hex). */
+  readonly #keysOf = new Map<string, Set<string>>();
   readonly #summaries: LogSummaries;
   readonly #host: PoolLogHost;
 
@@ -41,10 +44,22 @@ export class HeldLogs {
   async load(): Promise<void> {
     await this.index.load();
     for (const log of await this.rows.load()) {
-      this.byKey.set(log.key, log);
+      this.#keep(log);
       if (log.newest === undefined) await this.#cutAtGap(log);
       if (log.newest !== undefined) this.#advanceClock(log.newest);
     }
+  }
+
+  #keep(log: DeviceLog): void {
+    if (this.byKey.get(log.key) === log) return;
+    this.byKey.set(log.key, log);
+    const device = deviceOf(log.key);
+    this.#keysOf.set(device, (this.#keysOf.get(device) ?? new Set<string>()).add(log.key));
+  }
+
+  /** The number of logs of a device (hex). */
+  countOf(device: string): number {
+    return this.#keysOf.get(device)?.size ?? 0;
   }
 
   /** The record at each position; undefined where none is held. */
@@ -134,7 +149,10 @@ export class HeldLogs {
     const [newest] = length === 0 ? [] : await this.rows.read([[log.key, length - 1]]);
     Object.assign(log, { length, newest, head: NO_RECORD, poolSeq: 0 });
     if (newest !== undefined) setNewest(log, newest);
-    if (length === 0) this.byKey.delete(log.key);
+    if (length === 0) {
+      this.byKey.delete(log.key);
+      this.#keysOf.get(deviceOf(log.key))?.delete(log.key);
+    }
     this.#host.onCut(log.key, length);
   }
 
@@ -144,7 +162,7 @@ export class HeldLogs {
     for (const record of records) {
       const { device, incarnation } = record.header;
       const log = this.byKey.get(record.logKey) ?? emptyLog(device, incarnation);
-      this.byKey.set(log.key, log);
+      this.#keep(log);
       setNewest(log, record);
       this.#advanceClock(record);
     }

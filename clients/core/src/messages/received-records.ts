@@ -11,7 +11,14 @@ import {
   type WireRecord,
 } from '@rockpool/protocol';
 import { RECORD_LOGS_MAX, RECORD_LOGS_PER_DEVICE_MAX } from '../limits.ts';
-import { type DeviceLog, emptyLog, type HeldRecord, logKeyOf, setNewest } from './device-log.ts';
+import {
+  type DeviceLog,
+  deviceOf,
+  emptyLog,
+  type HeldRecord,
+  logKeyOf,
+  setNewest,
+} from './device-log.ts';
 import type { HeldLogs } from './held-logs.ts';
 import { isFarAhead } from './hybrid-clock.ts';
 import { isHeld } from './own-conflict.ts';
@@ -130,9 +137,10 @@ export class ReceivedRecords {
     const { byKey } = this.#held;
     const held = byKey.get(key);
     if (held !== undefined) return { ...held };
-    const logs = [...byKey.values(), ...[...grown.values()].filter((log) => !byKey.has(log.key))];
-    const ofDevice = logs.filter(({ device }) => equalBytes(device, header.device)).length;
-    return logs.length < RECORD_LOGS_MAX && ofDevice < RECORD_LOGS_PER_DEVICE_MAX
+    const device = deviceOf(key);
+    const added = [...grown.keys()].filter((other) => !byKey.has(other)).map(deviceOf);
+    const ofDevice = this.#held.countOf(device) + added.filter((it) => it === device).length;
+    return byKey.size + added.length < RECORD_LOGS_MAX && ofDevice < RECORD_LOGS_PER_DEVICE_MAX
       ? emptyLog(header.device, header.incarnation)
       : undefined;
   }

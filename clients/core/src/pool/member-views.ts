@@ -51,6 +51,11 @@ export class MemberViews {
     if (owner !== undefined) this.#changed.add(toHex(owner[1]));
   }
 
+  /** This person in the last list. */
+  get own(): MemberView | undefined {
+    return this.#views.get(this.#host.selfUser);
+  }
+
   /** Returns the same array if nothing changed. */
   list(): readonly MemberView[] {
     const { members, selfUser, nowMs, selfOnline } = this.#host;

@@ -45,6 +45,8 @@ export class Members {
   readonly #unreadChains = new Set<string>();
   readonly #forked = new Set<string>();
   readonly #newer = new Set<string>();
+  /** A pool may have a used invite for each member, so those are left out once for each state. */
+  #unused: PoolState['invites'] | undefined;
   #invites: readonly OpenInviteView[] = [];
 
   constructor(chains: MemberChains, state: PoolState) {
@@ -148,9 +150,8 @@ export class Members {
 
   /** The same array until the pool's chain grows or an invite expires. */
   openInvites(nowMs: number): readonly OpenInviteView[] {
-    const open = this.#state.invites.filter(
-      ({ usesLeft, expiry }) => usesLeft > 0 && expiry > nowMs,
-    );
+    this.#unused ??= this.#state.invites.filter(({ usesLeft }) => usesLeft > 0);
+    const open = this.#unused.filter(({ expiry }) => expiry > nowMs);
     this.#invites = reuseIfEqual(
       this.#invites,
       open.map(({ hash, usesLeft, expiry }) => ({ id: toHex(hash), usesLeft, expiryMs: expiry })),
@@ -162,6 +163,7 @@ export class Members {
   poolChanged(state: PoolState): readonly string[] {
     const { members: before, former = [] } = this.#state;
     this.#state = state;
+    this.#unused = undefined;
     // Who joined and left while this device was away was never among the members here.
     for (const { user } of state.former?.slice(former.length) ?? []) this.#readDevices(user);
     const changed = state.members.filter((entry, i) => entry !== before[i]);

@@ -57,10 +57,11 @@ export class Recipients {
   delivery(
     entries: readonly Entry[],
     members: readonly MemberView[],
+    own: MemberView | undefined,
     deliveries: Pick<Deliveries, 'lengthAt' | 'knows' | 'changesOf'>,
   ): readonly Delivery[] {
     if (this.all().size === 0) return [];
-    const self = members.find(({ isMe }) => isMe)?.devices.find(({ isThis }) => isThis)?.deviceId;
+    const self = own?.devices.find(({ isThis }) => isThis)?.deviceId;
     // Of an imported log, only other devices can tell.
     const written = [...ownMessages(entries)].filter(
       ([logKey]) => deviceOf(logKey) === self || deliveries.knows(logKey),

@@ -118,12 +118,12 @@ export class RoomView {
     const people = this.members.list();
     if (people !== this.#last?.members) entries.devicesChanged();
     entries.marks.refresh();
-    const mine = people.find((member) => member.isMe);
+    const mine = this.members.own;
     const role = members.isTemporary(self.device) ? 'member' : (mine?.role ?? 'member');
     const alarm = this.#parts.alarm.current();
     const name = members.isOwn ? OWN_POOL_NAME : (entries.poolName ?? values.listedName);
     const newest = this.#newest();
-    const delivery = recipients.delivery(newest, people, peers.deliveries);
+    const delivery = recipients.delivery(newest, people, mine, peers.deliveries);
     const missing = this.#parts.known.missing();
     const { draft, isKept, notifyLevel } = values;
     return {
