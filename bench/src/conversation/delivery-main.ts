@@ -11,6 +11,8 @@ import { cpuOf } from '../growth/cpu-of.ts';
 import { spreadOf } from '../harness/spread.ts';
 
 const WARM_UP_MESSAGES = 2;
+/** The same in all pools, so that only the receivers differ: a first message also begins a log and imports a key. */
+const AUTHORS = 2;
 const CONNECT_MS = 30_000;
 /** Long enough for all receipts, and for saving them. */
 const MESSAGE_INTERVAL_MS = 5_000;
@@ -41,7 +43,7 @@ async function medianCost(): Promise<number> {
 async function deliver(at: number): Promise<void> {
   const text = `measured ${at}`;
   const clients = pools[at % pools.length] ?? [];
-  const author = clients[Math.floor(at / pools.length) % count];
+  const author = clients[Math.floor(at / pools.length) % AUTHORS];
   if (author === undefined) throw new Error('the pool has no devices');
   const { world } = author;
   await author.sendText(text);
