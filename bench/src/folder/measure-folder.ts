@@ -26,7 +26,10 @@ const MIXED_FILES = [
   [1, 123 * 2 ** 20],
 ] as const;
 const WATCHED_FILES = 25_000;
-const IDLE_MS = 15_000;
+/** Both programs collect the garbage of a scan some time after it. This time is reported on its own. */
+const AFTER_SCAN_MS = 30_000;
+/** The default of 4 minutes spans two periods of the slowest regular work of both, except for the hourly scans. */
+const IDLE_MS = 60_000;
 const FILES_PER_DIRECTORY = 100;
 const CHANGES = 7;
 const CHANGE_PAUSE_MS = 1_500;
@@ -68,11 +71,13 @@ export async function measureFolder(
   renameSync(join(directory, WATCHED), join(pair.from, WATCHED));
   await pair.scanned();
   await rest(pair);
-  const idleCpuPercent = 100 * (await cpuShare(pair.servers.slice(0, 1), IDLE_MS * scale));
+  const cpuPercent = async (ms: number) => 100 * (await cpuShare(pair.servers.slice(0, 1), ms));
+  const afterScanCpuPercent = await cpuPercent(AFTER_SCAN_MS * scale);
+  const idleCpuPercent = await cpuPercent(IDLE_MS * scale);
   const status = readFileSync(`/proc/${pair.servers[0]?.pid}/status`, 'utf8');
   const idleMib = Number(/VmRSS:\s*(\d+)/.exec(status)?.[1]) / 1024;
   const median = changes.sort((a, b) => a - b)[CHANGES >> 1] ?? 0;
-  return { ...first, changeMs: median, idleCpuPercent, idleMib };
+  return { ...first, changeMs: median, afterScanCpuPercent, idleCpuPercent, idleMib };
 }
 
 function writeFiles(root: string, sizes: readonly number[]): readonly string[] {
