@@ -76,6 +76,13 @@ t.test('the search ignores case and accents, but not the vowels of Thai or Hindi
     ['ＡＢＣ', 'abc'],
     ['it’s', "it's"],
     ['كَتَبَ', 'كتب'],
+    ['\u2764\ufe0f', '\u2764'],
+    ['‘a’ „b“', `'a' "b"`],
+    ['جم\u0640\u0640يل', 'جميل'],
+    ['می\u200cخواهم', 'ميخواهم'],
+    ['\u06a9تاب', '\u0643تاب'],
+    ['١٢٣ ۴۵۹', '123 459'],
+    ['co\u2011op\u00aderative', 'co-operative'],
   ] as const;
   for (const [one, other] of alike) t.equal(foldText(one), foldText(other));
   for (const text of ['กิน', 'किताब', 'が', '한글']) t.equal(foldText(text), text);

@@ -1,23 +1,39 @@
 /** Accents, and the optional vowel marks of Hebrew and Arabic. The vowel signs of other scripts are part of their words. */
 const OPTIONAL_MARKS = /[\u0300-\u036f]|[\u0591-\u05c7]|[\u064b-\u065f]/g;
-const LETTERS: Readonly<Record<string, string>> = {
-  ß: 'ss',
-  ς: 'σ',
-  ı: 'i',
-  ł: 'l',
-  ø: 'o',
-  đ: 'd',
-  '’': "'",
+/** They change only how a text is drawn: soft hyphen, tatweel, joiners, direction marks, variation selectors. */
+const LAYOUT_CHARACTERS =
+  /[\u00ad\u0640\u200b-\u200f\u2060]|\p{Bidi_Control}|\p{Variation_Selector}/gu;
+/** Arabic and Persian. The last four bits of each are its value. */
+const OTHER_DIGITS = /[\u0660-\u0669\u06f0-\u06f9]/g;
+/** For each plain form, the characters that are searched as it. */
+const FORMS = {
+  ss: 'ß',
+  σ: 'ς',
+  i: 'ı',
+  l: 'ł',
+  o: 'ø',
+  d: 'đ',
+  "'": '‘’‚ʼ',
+  '"': '“”„',
+  '-': '\u2010\u2011\u2012\u2013\u2014',
+  // Persian keyboards have their own kaf and yeh.
+  '\u0643': '\u06a9',
+  '\u064a': '\u06cc',
 };
-const OTHER_LETTERS = new RegExp(`[${Object.keys(LETTERS).join('')}]`, 'g');
+const PLAIN_FORMS = new Map(
+  Object.entries(FORMS).flatMap(([plain, others]) => Array.from(others, (it) => [it, plain])),
+);
+const OTHER_FORMS = new RegExp(`[${Object.values(FORMS).join('')}]`, 'g');
 
-/** The form in which the search compares texts: lower case, without accents. */
+/** The form in which the search compares texts: lower case, without accents, and one character for those that look alike. */
 export function foldText(text: string): string {
   if (!/[^ -~\n]/.test(text)) return text.toLowerCase();
   return text
     .normalize('NFKD')
     .toLowerCase()
     .replace(OPTIONAL_MARKS, '')
-    .replace(OTHER_LETTERS, (letter) => LETTERS[letter] ?? letter)
+    .replace(LAYOUT_CHARACTERS, '')
+    .replace(OTHER_DIGITS, (digit) => `${digit.charCodeAt(0) % 16}`)
+    .replace(OTHER_FORMS, (other) => PLAIN_FORMS.get(other) ?? other)
     .normalize('NFC');
 }

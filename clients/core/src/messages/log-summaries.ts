@@ -47,7 +47,8 @@ const ROWS_PER_READ = 100;
 const anyText: Shape<string> = (value) =>
   typeof value === 'string' ? undefined : 'must be a text';
 /** One text, because decoding a CBOR item for each field would take most of the time of a first search. */
-const rowShape = map({ v: oneOf(1), lines: anyText });
+/** A change of `foldText` needs another version. */
+const rowShape = map({ v: oneOf(2), lines: anyText });
 const LINE = /(\d+) (\d+) ([0-9a-f]*) (.*)\n/g;
 
 /** The first seq of the page that has this one. */
@@ -97,7 +98,7 @@ export class LogSummaries {
     const lines = summariesOf(page).map(
       (it) => `${it.seq} ${it.timeMs} ${it.about} ${it.folded}\n`,
     );
-    const row = encodeCbor({ v: 1, lines: lines.join('') });
+    const row = encodeCbor({ v: 2, lines: lines.join('') });
     return [
       this.#keyOf([first.logKey, first.header.seq]),
       row.length > ROW_BYTES_MAX ? undefined : row,
