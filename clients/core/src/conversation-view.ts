@@ -59,7 +59,7 @@ export interface ConversationActions {
     mark: 'pin' | 'important' | 'confirm',
     isOn: boolean,
   ): Promise<ActionResult>;
-  /** Sends a read receipt for a message and the earlier ones of its device, even if `shareSeen` is off. */
+  /** Sends a read receipt for the current text of this one message, even if `shareSeen` is off. */
   markSeen(poolId: Id, entryId: Id): Promise<ActionResult>;
   /** Turns read receipts on or off, for all pools and devices of this person. They are off by default. */
   shareSeen(isShared: boolean): Promise<ActionResult>;

@@ -154,8 +154,28 @@ t.test('[CON-3] only those who allow it tell what they have seen', async (t) => 
   const second = await say(a, 'two');
   await act(c, (it, pool) => it.markSeen(pool, second));
   const again = await restart(a, placeA);
-  t.same(messageAt(again, first).seenBy, [userOf(b), userOf(c)].sort());
+  t.same(messageAt(again, first).seenBy, [userOf(b)], 'an acknowledgement is for one message');
   t.same(messageAt(again, second).seenBy, [userOf(c)]);
+  await stopAll(again, b, c);
+});
+
+t.test('[CON-3] an important message must be seen again after an edit', async (t) => {
+  const { world, a, b, c, placeA } = await threeInAPool();
+  await act(b, (it) => it.shareSeen(true));
+  b.rockpool.setActivePool(b.pool.id);
+  const entry = await say(a, 'Closed on Monday');
+  await act(a, (it, pool) => it.markEntry(pool, entry, 'important', true));
+  await act(c, (it, pool) => it.markSeen(pool, entry));
+  await world.time.pass(5_000);
+  t.same(messageAt(a, entry).seenBy, [userOf(b), userOf(c)].sort());
+  await act(a, (it, pool) => it.editText(pool, entry, 'Closed on Tuesday'));
+  for (const client of [a, b, c]) t.equal(messageAt(client, entry).seenBy, undefined);
+  await act(c, (it, pool) => it.markSeen(pool, entry));
+  for (let count = 0; count < 20; count++) await say(a, `later ${count}`);
+  placeA.entriesShown = 5;
+  const again = await restart(a, placeA);
+  await world.time.pass(5_000);
+  t.match(again.pool.marked, [{ text: 'Closed on Tuesday', seenBy: [userOf(c)] }]);
   await stopAll(again, b, c);
 });
 

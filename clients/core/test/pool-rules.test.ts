@@ -100,6 +100,27 @@ t.test('[CON-4] newcomers get earlier messages only if the pool allows it', asyn
   await stopAll(a, member, again);
 });
 
+t.test('[CON-4] a newcomer has no copy of an earlier message, and has not seen it', async (t) => {
+  const { world, a, b } = await twoInAPool();
+  const old = await say(a, 'earlier words');
+  await act(a, (it, pool) => it.setRules(pool, { history: 'sinceJoining' }));
+  const c = await join(a, world.device());
+  await act(c, (it) => it.shareSeen(true));
+  c.rockpool.setActivePool(c.pool.id);
+  const later = await say(a, 'welcome');
+  await world.time.pass(30_000);
+  const states = () =>
+    [old, later].map((id) => [messageAt(a, id).heldByOthers, messageAt(a, id).seenBy?.length]);
+  t.same(states(), [
+    [1, undefined],
+    [2, 1],
+  ]);
+  await act(a, (it, pool) => it.setRules(pool, { history: 'all' }));
+  await world.time.pass(30_000);
+  t.equal(messageAt(a, old).heldByOthers, 2);
+  await stopAll(a, b, c);
+});
+
 t.test('[CON-5] old messages and files are deleted everywhere, for good', async (t) => {
   const { world, a, b, placeA, placeB } = await twoInAPool();
   const old = await say(a, 'ancient words');

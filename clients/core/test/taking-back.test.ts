@@ -120,6 +120,18 @@ t.test('owners name owners, and the last one cannot leave the others alone', asy
   await b.stop();
 });
 
+t.test('an invite leaves the list at the moment it expires', async (t) => {
+  const { world, a, b } = await twoInAPool();
+  await b.stop();
+  const { expiryMs } = await a.succeeds(a.rockpool.invite(a.pool.id));
+  world.time.jump(expiryMs - world.time.nowMs() - 200_000);
+  await world.time.pass(198_000);
+  t.equal(a.pool.invites.length, 1);
+  await world.time.pass(4_000);
+  t.same(a.pool.invites, []);
+  await a.stop();
+});
+
 t.test('who was removed does not come back by an invite that was withdrawn', async (t) => {
   const { world, placeB, a, b } = await twoInAPool();
   const fragment = await a.inviteFragment();

@@ -56,6 +56,8 @@ export const secondBodyShapes = {
   confirm: map({ v, of: id, on }),
   /** Users who are notified of `of`, whatever names its text has. */
   mention: map({ v, of: id, users: array(id, POOL_MEMBERS_MAX) }),
+  /** The person has seen `of`, with its edits so far. */
+  acknowledge: map({ v, of: id }),
   /** The person has seen these first logs up to these lengths. */
   seen: map({ v, upTo: array(tuple(id, bytes(16), uint()), SEEN_LOGS_MAX, 1) }),
   /** A text or file for one member; see whisper.ts. */

@@ -16,6 +16,7 @@ import {
   quoteOf,
 } from './marked-entry.ts';
 import { Notes, type NotesHost } from './notes.ts';
+import type { Written } from './rules.ts';
 import { SeenLengths } from './seen.ts';
 
 export interface EntryMarksHost
@@ -34,6 +35,8 @@ export interface EntryMarksHost
   fetch(id: string): Promise<Entry | undefined>;
   changed(): void;
   isOwnLog(logKey: string): boolean;
+  /** Whether a member (hex) gets no text of a message, because it is from before they joined. */
+  isHiddenFrom(user: string, written: Written): boolean;
 }
 
 /** A message that entries in memory answer. */
@@ -72,7 +75,8 @@ export class EntryMarks {
       ...host,
       notesAbout: (id) => this.#notes.about(id),
       quote: (id, by) => this.#quote(id, by),
-      seenBy: (id) => this.seen.usersOf(...recordPlace(id)),
+      seenBy: (id, written) =>
+        this.seen.usersOf(...recordPlace(id)).filter((user) => !host.isHiddenFrom(user, written)),
     };
   }
 
@@ -141,6 +145,11 @@ export class EntryMarks {
     const origin = this.#origins.get(entryId);
     if (origin === undefined || this.#host.window.covers(origin.key)) return [];
     return origin.formerId === undefined ? [origin.id] : [origin.id, origin.formerId];
+  }
+
+  /** Of an entry in memory. */
+  writtenOf(entryId: string): Written | undefined {
+    return this.#origins.get(entryId)?.written;
   }
 
   /** The entry has left the memory. */

@@ -12,8 +12,9 @@ import type {
 import { QUOTE_CHARACTERS_MAX } from '../limits.ts';
 import type { Position } from '../messages/device-log.ts';
 import { compareKeys, type TimelineKey } from '../messages/timeline.ts';
-import { judgeNotes } from './marks.ts';
+import { acknowledgedBy, judgeNotes } from './marks.ts';
 import type { Note } from './notes.ts';
+import type { Written } from './rules.ts';
 
 export type Message = TextEntry | FileEntry;
 
@@ -24,6 +25,7 @@ export interface Origin {
   /** The id (hex) that its author says it had before it was moved. */
   readonly formerId: string | undefined;
   readonly key: TimelineKey;
+  readonly written: Written;
   /** The text as it was written. */
   readonly text: string | undefined;
   /** The record id (hex) that a whisper answers. Other messages have a note for that. */
@@ -36,7 +38,8 @@ export interface MarkContext {
   notesAbout(id: string): readonly Note[];
   /** The message with this record id (hex), which the entry answers. */
   quote(id: string, entryId: string): Quote;
-  seenBy(entryId: string): readonly string[];
+  /** The users (hex) who have read its log that far, and get its text. */
+  seenBy(entryId: string, written: Written): readonly string[];
   confirmationsAt(key: TimelineKey): number;
   /** Whether the rules let this user (hex) write at that time. */
   mayWrite(user: string, key: TimelineKey): boolean;
@@ -99,7 +102,14 @@ function messageMarks(entry: Message, origin: Origin, context: MarkContext) {
     confirmationsAt: context.confirmationsAt,
   });
   const showsSeen = whisperTo === undefined && (entry.mine || judged.importance !== undefined);
-  const seenBy = showsSeen ? context.seenBy(id).filter((user) => user !== author.userId) : [];
+  // [CON-3] The length of a log does not say which text of a message somebody has seen.
+  const isChangedNotice = judged.importance !== undefined && judged.versions !== undefined;
+  const readers = showsSeen && !isChangedNotice ? context.seenBy(id, origin.written) : [];
+  const seenBy = [
+    ...new Set([...readers, ...(showsSeen ? acknowledgedBy(notes, author.userId) : [])]),
+  ]
+    .filter((user) => user !== author.userId)
+    .sort();
   const isPermitted = [author, whisperTo].some((it) => it && context.mayWrite(it.userId, key));
   return {
     ...judged,

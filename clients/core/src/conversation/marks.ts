@@ -44,6 +44,14 @@ export function judgeNotes(notes: readonly Note[], message: NotedMessage): Judge
   };
 }
 
+/** [CON-3] The users (hex) who have acknowledged the current text of a message. */
+export function acknowledgedBy(notes: readonly Note[], author: string): readonly string[] {
+  const lastEdit = notes.findLastIndex(({ kind, user }) => kind === 'edit' && user === author);
+  return notes
+    .slice(lastEdit + 1)
+    .flatMap(({ kind, user }) => (kind === 'acknowledge' ? user : []));
+}
+
 /** [CON-2] */
 function importanceOf(
   byOwners: readonly Note[],

@@ -17,6 +17,7 @@ const KINDS = [
   'pin',
   'important',
   'confirm',
+  'acknowledge',
   'mention',
 ] as const;
 type NoteKind = (typeof KINDS)[number];

@@ -34,6 +34,9 @@ export interface RulesHost {
   changed(): void;
 }
 
+/** The link that a record cites, and its time. They tell whether it was written before somebody joined. */
+export type Written = Pick<HeldRecord['header'], 'poolSeq' | 'ms'>;
+
 export class Rules {
   readonly #host: RulesHost;
   /** By the cited link first, so that a former owner, who must cite an old one, cannot overrule a later change. */

@@ -35,10 +35,9 @@ export class SeenLengths {
     return this.#lengths.get(logKey)?.get(user) ?? 0;
   }
 
-  /** Sorted, so that the order of the records does not matter. */
   usersOf(logKey: string, seq: number): readonly string[] {
     const byUser = [...(this.#lengths.get(logKey) ?? [])];
-    return byUser.flatMap(([user, length]) => (seq < length ? [user] : [])).sort();
+    return byUser.flatMap(([user, length]) => (seq < length ? [user] : []));
   }
 }
 

@@ -41,6 +41,7 @@ const SECOND_MARKS = new Map<string, Mark>([
   ['pin', 'state'],
   ['important', 'state'],
   ['confirm', 'state'],
+  ['acknowledge', 'state'],
   ['whisper', 'file'],
   ['moved', 'state'],
   ['closed', 'state'],
@@ -49,7 +50,7 @@ const SECOND_MARKS = new Map<string, Mark>([
   ['board', 'board'],
 ]);
 
-const lengthShape = map({ v: oneOf(6), length: uint() });
+const lengthShape = map({ v: oneOf(7), length: uint() });
 const MARK_ROW = encodeCbor({ v: 1 });
 const ROW_BYTES_MAX = 128;
 const releasedNamesShape = array(vectorEntryShape, 2_000);
@@ -80,7 +81,7 @@ export class RecordIndex {
   }
 
   lengthRow(logKey: string, length: number): Row {
-    return [this.#keys.indexed + logKey, encodeCbor({ v: 6, length })];
+    return [this.#keys.indexed + logKey, encodeCbor({ v: 7, length })];
   }
 
   /** The rows that add a record to the index. */

@@ -16,7 +16,6 @@ import type { ConversationActions } from '../conversation-view.ts';
 import { REACTIONS_PER_PERSON_MAX } from '../limits.ts';
 import { cleanLines, isBlank } from '../messages/clean-text.ts';
 import type { HeldRecord } from '../messages/device-log.ts';
-import { recordPlace } from '../messages/entry-id.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
 import type { ActionError, ActionResult, Id } from '../view.ts';
 
@@ -70,9 +69,8 @@ export const POOL_ACTIONS: PoolActions = {
     }),
 
   markSeen: (room, entryId) =>
-    withOpenMessage(room, entryId, async () => {
-      const [logKey, seq] = recordPlace(entryId);
-      await room.seen.write([[logKey, seq + 1]]);
+    withOpenMessage(room, entryId, async ({ seenBy = [] }, { id: of }) => {
+      if (!seenBy.includes(room.parts.userId)) await room.writeSecond('acknowledge', { v: 1, of });
       return undefined;
     }),
 

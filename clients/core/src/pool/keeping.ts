@@ -12,7 +12,7 @@ import {
   tuple,
   uint,
 } from '@rockpool/protocol';
-import { DAY_MS, type Rules } from '../conversation/rules.ts';
+import { DAY_MS, type Rules, type Written } from '../conversation/rules.ts';
 import { EXPIRY_CHECK_MS, EXPIRY_PAUSE_MS, EXPIRY_PAUSES_MAX, RECORD_LOGS_MAX } from '../limits.ts';
 import { type HeldRecord, shownTime } from '../messages/device-log.ts';
 import type { PoolLogs } from '../messages/pool-logs.ts';
@@ -113,10 +113,13 @@ export class Keeping {
 
   /** [CON-4] Whether a device (hex) is not sent the body of this record. */
   isWithheld(record: HeldRecord, device = this.#host.device): boolean {
+    return this.isHiddenFrom(device, record.header) && hasContent(record);
+  }
+
+  isHiddenFrom(device: string, { poolSeq, ms }: Written): boolean {
     const join = this.#hiddenJoin(device);
-    const { poolSeq, ms } = record.header;
     // Neither suffices alone: first logs may cite an old link, and a clock may be behind.
-    return join !== undefined && poolSeq < join.seq && ms < join.timeMs && hasContent(record);
+    return join !== undefined && poolSeq < join.seq && ms < join.timeMs;
   }
 
   /** The records as a device (hex) gets them. */

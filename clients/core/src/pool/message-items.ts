@@ -4,7 +4,7 @@ import { toHex } from '@rockpool/protocol';
 import type { WhisperContent } from '@rockpool/protocol/conversation';
 import { EntryMarks, type EntryMarksHost } from '../conversation/entry-marks.ts';
 import { isTextOrFile, type Origin } from '../conversation/marked-entry.ts';
-import type { Rules } from '../conversation/rules.ts';
+import type { Rules, Written } from '../conversation/rules.ts';
 import { StoredMessages } from '../conversation/stored-messages.ts';
 import type { Whispers } from '../conversation/whispers.ts';
 import type { Entry } from '../entry-view.ts';
@@ -37,6 +37,8 @@ export interface MessageItemsHost {
   devicesInUse(): number;
   /** The newest id of a device (hex), if it is still in use. */
   deviceInUse(device: string): string | undefined;
+  /** Whether a device (hex) gets a message without its body, because its owner joined later. */
+  isHiddenFrom(device: string, written: Written): boolean;
   /** Whether some device has said that a member (hex) has this record. */
   isDelivered(user: string, position: Position): boolean;
   changed(): void;
@@ -72,7 +74,7 @@ export class MessageItems {
       self,
       person,
       authorOf: authors.authorOf,
-      heldByOthers: ({ logKey, header }) => holders.count(logKey, header.seq),
+      heldByOthers: ({ logKey, header }) => this.#copiesWithBody([logKey, header.seq], header),
       isRetracted: (record) => logs().showsRetraction(record),
     };
     this.marks = new EntryMarks({
@@ -87,6 +89,7 @@ export class MessageItems {
       unreached: (position) => Math.max(0, host.devicesInUse() - 1 - holders.count(...position)),
       fetch: (id) => this.stored.show(id),
       changed: host.changed,
+      isHiddenFrom: (user, written) => host.isHiddenFrom(authors.deviceOf(user) ?? '', written),
       isOwnLog: (logKey) => authors.userOf(deviceOf(logKey)) === self,
     });
     this.stored = new StoredMessages({
@@ -151,10 +154,20 @@ export class MessageItems {
     const { holders } = this.#shown;
     const position = recordPlace(entry.id);
     const to = entry.mine && isTextOrFile(entry) ? entry.whisperTo?.userId : undefined;
-    if (to === undefined) return holders.count(...position);
+    if (to === undefined) return this.#copiesWithBody(position, this.marks.writtenOf(entry.id));
     const devices = holders.devicesWith(...position).filter((it) => authors.userOf(it) === to);
     const inUse = new Set(devices.flatMap((device) => deviceInUse(device) ?? []));
     return Math.max(inUse.size, Number(devices.length > 0 || isDelivered(to, position)));
+  }
+
+  /** [CON-4] Newcomers store the headers of earlier messages, which are no copies. */
+  #copiesWithBody(position: Position, written: Written | undefined): number {
+    const { rules, deviceInUse, isHiddenFrom } = this.#host;
+    const { holders } = this.#shown;
+    const all = holders.count(...position);
+    if (written === undefined || rules.current.history === 'all') return all;
+    const hidden = holders.devicesWith(...position).filter((it) => isHiddenFrom(it, written));
+    return Math.max(0, all - new Set(hidden.flatMap((it) => deviceInUse(it) ?? [])).size);
   }
 
   /** The file that a record offers this person, whether or not its entry was made. */
@@ -207,6 +220,7 @@ export class MessageItems {
       id: toHex(record.id),
       formerId: this.#host.logs().formerId(record),
       key: keyOf(record),
+      written: { poolSeq: record.header.poolSeq, ms: record.header.ms },
       text: entry.kind === 'text' ? entry.text : undefined,
       answers: whisper?.replyTo && toHex(whisper.replyTo),
     };

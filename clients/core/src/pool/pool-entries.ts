@@ -302,6 +302,11 @@ export class PoolEntries {
     if (this.#holders.devicesChanged()) this.#recountAll();
   }
 
+  onRulesChanged(): void {
+    this.marks.outdateAll();
+    this.#recountAll();
+  }
+
   #recountAll(): void {
     this.#timeline.updateAll(this.#items.recount);
     this.#fileEntries.updateAll(this.#items.recount);

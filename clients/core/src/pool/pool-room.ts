@@ -45,7 +45,7 @@ export class PoolRoom {
   readonly pictures: RoomParts['pictures'];
   readonly alarm: RoomParts['alarm'];
   readonly peers: RoomPeers;
-  readonly seen: SeenWriter;
+  readonly #seen: SeenWriter;
   readonly #host: Host;
   readonly #log: PoolLogs;
   readonly #entries: PoolEntries;
@@ -71,7 +71,7 @@ export class PoolRoom {
         },
         isBehind: () => this.peers.sync.isBehind,
         isDelivered: (user, position) => this.peers.isDelivered(user, position),
-        onRead: (lengths) => this.seen.onRead(lengths),
+        onRead: (lengths) => this.#seen.onRead(lengths),
         writeReport: (proof) => this.writeSecond('report', { v: 1, ...proof }),
       },
     );
@@ -92,7 +92,7 @@ export class PoolRoom {
       offersRead: () => this.entries(),
     });
     this.peers = new RoomPeers({ ...parts, log: this.#log, changed });
-    this.seen = new SeenWriter({
+    this.#seen = new SeenWriter({
       ...parts,
       isFirstLog: (logKey) => !this.#log.isSecond(logKey),
       write: (body) => this.writeSecond('seen', body),
@@ -107,11 +107,11 @@ export class PoolRoom {
         changed();
       },
     });
-    this.#view = new RoomView({ ...parts, peers: this.peers, history: this.#history });
+    this.#view = new RoomView({ ...parts, peers: this.peers, history: this.#history, changed });
   }
 
   #onRulesChanged(): void {
-    this.#entries.marks.outdateAll();
+    this.#entries.onRulesChanged();
     this.parts.keeping.check();
     this.peers.sync.onRulesChanged();
     this.peers.live.topics.onMembersChanged();
@@ -148,7 +148,8 @@ export class PoolRoom {
     this.peers.deliveries.save();
     this.parts.known.save();
     this.unread.save();
-    this.seen.stop();
+    this.#seen.stop();
+    this.#view.stop();
   }
 
   get people(): People {

@@ -32,6 +32,11 @@ export class RecordAuthors {
     return user !== undefined && state !== undefined && findMember(state, user)?.role === 'owner';
   };
 
+  /** Any device (hex) of a member (hex). */
+  deviceOf(user: string): string | undefined {
+    return this.#members.all().get(user)?.devices.keys().next().value;
+  }
+
   isMember(user: string): boolean {
     return this.#members.all().has(user);
   }

@@ -79,6 +79,7 @@ export function createRoomParts(room: RoomPlace, events: RoomEvents) {
     rules,
     whispers,
     startMs: () => keeping.startMs,
+    isHiddenFrom: (id, written) => keeping.isHiddenFrom(id, written),
     deviceInUse: (id) => members.deviceInUse(id, nowMs()),
     devicesInUse: () => members.devicesInUse(nowMs()),
     // This person's files are for the devices of others or, if nobody else is in the pool, for the person's own.

@@ -16,6 +16,8 @@ const OWN_POOL_NAME = 'My devices';
 export interface RoomViewParts extends RoomParts {
   readonly peers: RoomPeers;
   readonly history: StoredHistory;
+  /** The view has changed because time has passed. */
+  changed(): void;
 }
 
 export class RoomView {
@@ -23,6 +25,8 @@ export class RoomView {
   readonly #parts: RoomViewParts;
   #last: PoolView | undefined;
   #isCurrent = false;
+  #isStopped = false;
+  #cancelExpiry: (() => void) | undefined;
   #own: { readonly all: readonly Entry[]; readonly shown: readonly Entry[] } | undefined;
   #unheard: { readonly from: readonly unknown[]; readonly ids: readonly Id[] } | undefined;
 
@@ -50,6 +54,11 @@ export class RoomView {
 
   invalidate(): void {
     this.#isCurrent = false;
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#cancelExpiry?.();
   }
 
   current(): PoolView {
@@ -113,6 +122,19 @@ export class RoomView {
     return shown.length > 0 ? { reports: reuseIfEqual(this.#last?.reports, shown) } : {};
   }
 
+  /** Nothing else would build the view again when one of them expires. */
+  #invites(): PoolView['invites'] {
+    const { host, members, changed } = this.#parts;
+    const nowMs = host.session.nowMs();
+    const invites = members.openInvites(nowMs);
+    this.#cancelExpiry?.();
+    if (invites.length > 0 && !this.#isStopped) {
+      const firstMs = Math.min(...invites.map(({ expiryMs }) => expiryMs));
+      this.#cancelExpiry = host.platform.clock.after(Math.ceil(firstMs - nowMs), changed);
+    }
+    return invites;
+  }
+
   #build(): PoolView {
     const { host, pool, self, members, values, entries, history, recipients, peers } = this.#parts;
     const people = this.members.list();
@@ -148,7 +170,7 @@ export class RoomView {
       ...(isKept ? {} : { isNotKept: true }),
       ...(notifyLevel && { notifyLevel }),
       ignored: this.#parts.ignored.view(entries.people),
-      invites: members.openInvites(host.session.nowMs()),
+      invites: this.#invites(),
       ...(alarm === undefined ? {} : { alarm }),
     };
   }

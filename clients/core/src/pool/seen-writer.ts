@@ -38,8 +38,10 @@ export class SeenWriter {
     const author = authors.userOf(deviceOf(logKey)) ?? userId;
     if (author === userId || ignored.isBlocked(author) || !isFirstLog(logKey)) return false;
     if (members.all().size <= SEEN_MEMBERS_MAX) return true;
-    return entries.marks.marked().some(({ id, importance, seenBy = [] }) => {
-      return importance && recordPlace(id)[0] === logKey && !seenBy.includes(userId);
+    return entries.marks.marked().some((entry) => {
+      const { id, importance, seenBy = [] } = entry;
+      const isEdited = entry.kind === 'text' && entry.versions !== undefined;
+      return importance && !isEdited && recordPlace(id)[0] === logKey && !seenBy.includes(userId);
     });
   }
 
@@ -52,10 +54,10 @@ export class SeenWriter {
     this.#cancel = undefined;
     const due = this.#host.values.sharesSeen ? [...this.#due] : [];
     this.#due.clear();
-    this.write(due).catch(() => {});
+    this.#write(due).catch(() => {});
   }
 
-  async write(lengths: Lengths): Promise<void> {
+  async #write(lengths: Lengths): Promise<void> {
     const { entries, userId, write } = this.#host;
     const news = lengths.filter(
       ([key, length]) => length > entries.marks.seen.lengthOf(key, userId),

@@ -99,6 +99,8 @@ export function ImportanceNote(props: MarkProps & { readonly importance: Importa
     );
   }
   const { seenBy = [] } = entry;
+  // Only an acknowledgement tells that somebody has seen the new text.
+  const isEdited = entry.kind === 'text' && entry.versions !== undefined;
   const notSeen = notSeenBy(entry, members);
   const parts = [
     seenBy.length > 0 ? t('seenBy', { names: namesInWords(seenBy, members) }) : [],
@@ -107,7 +109,7 @@ export function ImportanceNote(props: MarkProps & { readonly importance: Importa
   return (
     <div className="entry-note small">
       <p className="soft">{parts.flat().join(' · ')}</p>
-      {!entry.mine && !sharesSeen && !seenBy.includes(me.userId) && (
+      {!entry.mine && (!sharesSeen || isEdited) && !seenBy.includes(me.userId) && (
         <Button tabIndex={tabIndex} onClick={() => run('seen', entry)}>
           {t('markSeen')}
         </Button>
