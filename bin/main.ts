@@ -19,15 +19,18 @@ const SIGNAL_ECHO_MS = 1000;
 const COLUMNS_WITHOUT_TERMINAL = 80;
 
 /** The most frequent commands of servers. No command for devices has one of these names. */
-const OF_SERVERS = ['up', 'node', 'init', 'invite', 'status', 'backup', 'join', 'stun', 'may-stop'];
+const OF_SERVERS = ['up', 'node', 'init', 'invite', 'backup', 'join', 'stun', 'may-stop'];
+/** Both groups have a `status`. Only these options need that of devices. */
+const AGENT_STATUS_OPTIONS = ['--agent', '--help', '-h'];
 const OF_TRANSFERS = ['send', 'receive', 'files'];
 
 const devices: GroupLoader = async () => (await import('@rockpool/desktop/cli')).deviceCommands;
 const servers: GroupLoader = async () => (await import('@rockpool/server/cli')).serverCommands;
 
 /** Each group takes tenths of a second to load, so a command loads only its own if that is known. */
-function loadersOf(name = ''): readonly GroupLoader[] {
-  if (OF_SERVERS.includes(name)) return [servers];
+function loadersOf([name = '', ...args]: readonly string[]): readonly GroupLoader[] {
+  const isNodeStatus = name === 'status' && !args.some((it) => AGENT_STATUS_OPTIONS.includes(it));
+  if (isNodeStatus || OF_SERVERS.includes(name)) return [servers];
   if (OF_TRANSFERS.includes(name))
     return [async () => (await import('@rockpool/desktop/transfer')).transferCommands];
   return [devices, servers, async () => installationCommands([devices, servers])];
@@ -88,7 +91,7 @@ const context: CommandContext = {
   isInputDirectory: input.isDirectory,
   onHangUp: (listener) => void process.on('SIGHUP', listener),
 };
-process.exitCode = await runCli(loadersOf(process.argv[2]), context, VERSION);
+process.exitCode = await runCli(loadersOf(context.args), context, VERSION);
 // The command has ended, so the channel's end is no request to stop.
 process.off('disconnect', stop);
 if (process.connected) process.disconnect();
