@@ -12,6 +12,7 @@ const MINUTE_MS = 60_000;
 function twoDevices() {
   const time = new VirtualTime();
   const startMs = time.nowMs();
+  const offline = new Set<string>();
   const [a, b] = ['aa', 'bb'].map((digits) => {
     const host = {
       ...{ clock: time, pool: new Uint8Array(32), self: digits.repeat(32) },
@@ -19,6 +20,7 @@ function twoDevices() {
       sign: async () => new Uint8Array(64),
       serverMs: () => time.nowMs(),
       device: () => ({ sign: new Uint8Array(65) }),
+      isReachable: (id: string) => !offline.has(id),
     } as unknown as LiveHost;
     const peers = new Map<string, LivePeer>();
     const changes: boolean[] = [];
@@ -37,7 +39,15 @@ function twoDevices() {
   };
   const peer = { device: b.id, controlBufferedBytes: 0, send } as LivePeer;
   a.peers.set(b.id, peer);
-  return { time, a: a.all, changes: b.changes, link, peer };
+  return {
+    time,
+    a: a.all,
+    b: b.all,
+    changes: b.changes,
+    link,
+    peer,
+    setOffline: () => offline.add(a.id),
+  };
 }
 
 t.test('[LIVE-2] an announcement is repeated every 10 seconds, and ends after 25', async (t) => {
@@ -83,4 +93,23 @@ t.test('[LIVE-2] a new connection makes a device repeat it soon again', async (t
   a.onPeer({ ...peer, send: () => true });
   await time.pass(35_000);
   t.same(link.sentAtSeconds, [300, 310, 330]);
+});
+
+t.test('[LIVE-1] of a device that has gone, a new connection gets only withdrawals', async (t) => {
+  const { time, a, b, peer, setOffline } = twoDevices();
+  const passedOn = () => {
+    const topics: string[] = [];
+    const send = (frame: ChannelFrame) =>
+      frame.type === 'announcement' && topics.push(frame.topic) > 0;
+    b.onPeer({ ...peer, device: 'cc'.repeat(32), send });
+    return topics;
+  };
+  a.announce('folders', BODY, { isLasting: true });
+  a.announce('call', BODY);
+  await time.pass(1_000);
+  a.announce('call');
+  await time.pass(1_000);
+  t.same(passedOn(), ['folders', 'call']);
+  setOffline();
+  t.same(passedOn(), ['call']);
 });

@@ -185,3 +185,13 @@ t.test('changes come back from their encoding, and random bytes never throw', as
   );
   t.equal(readFolderPieces(new Uint8Array(24)), undefined, 'a block frame has no pieces');
 });
+
+t.test('a folder is offered only while a device that has it is online', async (t) => {
+  const { a, b } = await pair(t, { note: 'text' });
+  const offering = () => b.folders.offered().map(({ devices }) => devices);
+  t.strictSame(offering(), [[a.id]]);
+  await a.stop();
+  t.strictSame(offering(), []);
+  await a.start();
+  await until('it is offered again', () => offering().length === 1);
+});

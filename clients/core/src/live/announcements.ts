@@ -88,9 +88,15 @@ export class Announcements {
   }
 
   onPeer(peer: LivePeer): void {
-    const nowMs = this.#host.clock.nowMs();
-    for (const { frame, heardMs } of this.#all())
-      if (nowMs - heardMs < frame.life) peer.send(frame);
+    const { clock, self, isReachable } = this.#host;
+    for (const [device, topics] of this.#held) {
+      // The receiver counts the whole life anew, so an announcement of a device that has gone could be kept alive.
+      const isThere = device === self || isReachable(device);
+      for (const { frame, heardMs } of topics.values()) {
+        const hasEnded = clock.nowMs() - heardMs >= frame.life;
+        if (!hasEnded && (isThere || frame.body.length === 0)) peer.send(frame);
+      }
+    }
     // This device may have slept or been cut off, so that its announcements have ended everywhere.
     for (const [topic, own] of this.#own) {
       if (own.isLasting && own.body.length > 0)

@@ -22,6 +22,8 @@ export interface LiveHost {
   serverMs(): number;
   /** An unexpired device of a member. */
   device(id: string): MeshDevice | undefined;
+  /** Whether the servers report the device, or this one or a neighbour is connected with it. */
+  isReachable(device: string): boolean;
   isOwner(device: string): boolean;
   /** Whether the pool's rules let the device's person write. */
   mayWrite(device: string): boolean;

@@ -58,6 +58,10 @@ export class Mesh {
     return this.#pools.get(pool)?.online.has(device) ?? false;
   }
 
+  isReachable(pool: string, device: string): boolean {
+    return this.#pools.get(pool)?.isReachable(device) ?? false;
+  }
+
   path(pool: string, device: string): DevicePath {
     return this.#pools.get(pool)?.path(device) ?? { path: 'offline' };
   }

@@ -122,6 +122,12 @@ export class PoolMesh {
     for (const target of [...this.targets.values()]) this.#remove(target);
   }
 
+  /** The servers do not report a device that has lost its socket, although its connections last. */
+  isReachable(device: string): boolean {
+    const isConnected = this.targets.get(device)?.peer !== undefined;
+    return isConnected || this.online.has(device) || this.#links.heard().has(device);
+  }
+
   /** [MESH-3] A device that is no neighbour gets messages through those that are. */
   path(device: string): DevicePath {
     const isOnline = this.online.has(device);

@@ -30,6 +30,7 @@ export class RoomLive {
       sign: (message) => host.sign(message),
       serverMs: () => host.session.nowMs(),
       device: (id) => members.activeDevice(id, host.session.nowMs()),
+      isReachable: (device) => host.mesh.isReachable(toHex(pool[1]), device),
       mayWrite: (device) => rules.current.writers === 'everybody' || isOwner(device),
       isBlocked: (device) => ignored.isBlocked(userOf(device)),
       relayQuota: host.relayQuota,

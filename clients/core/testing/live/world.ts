@@ -60,6 +60,7 @@ export class LiveDevice {
       serverMs: () => clock.nowMs(),
       device: (id) => world.devices.get(id)?.identity,
       isOwner: (id) => world.devices.get(id)?.options.isOwner === true,
+      isReachable: () => true,
       mayWrite: () => true,
       isBlocked: () => false,
       relayQuota: {

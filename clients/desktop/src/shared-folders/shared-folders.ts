@@ -83,7 +83,8 @@ export class SharedFolders {
     const offered = new Map<string, OfferedFolder>();
     for (const [pool, { announced, host }] of this.#topics) {
       for (const [device, definitions] of announced) {
-        for (const [id, definition] of host.isBlocked(device) ? [] : definitions) {
+        if (host.isBlocked(device) || !host.isReachable(device)) continue;
+        for (const [id, definition] of definitions) {
           const folder = offered.get(id) ?? { id, pool, definition, devices: [] };
           offered.set(id, folder);
           folder.devices.push(device);

@@ -223,6 +223,7 @@ export class TestDevice {
       knownDevice,
       device: (id) => (find(id)?.isRemoved ? undefined : knownDevice(id)),
       isOnline: () => true,
+      isReachable: (id) => find(id)?.isRunning === true,
       isBlocked: () => false,
       onWantedChanged: () => {},
       send: (peer, frame) =>
