@@ -80,9 +80,13 @@ t.test('a connection finding has path, round-trip time, loss and throughput', as
   const ways: readonly (readonly [Partial<PathMeasurement>, string, string])[] = [
     [{ relayed: true, own: 'relay' }, 'fair', 'Through a relay server'],
     [{ own: 'host', other: 'host' }, 'good', 'Direct, without a router in between'],
+    [{ own: 'host', other: 'prflx', isOtherPrivate: true }, 'good', 'Direct'],
     [{ ipv6: true }, 'good', 'Direct, by newer addresses (IPv6)'],
   ];
-  for (const [change, tone, words] of ways) t.match(peerFinding(after(change)), { tone, words });
+  for (const [change, ...expected] of ways) {
+    const { tone, words } = peerFinding(after(change));
+    t.same([tone, words], expected);
+  }
 });
 
 t.test('loss is shown, with help if it is high', async (t) => {

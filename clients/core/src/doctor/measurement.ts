@@ -43,6 +43,8 @@ export interface PathMeasurement {
   readonly own?: CandidateKind;
   readonly other?: CandidateKind;
   readonly ipv6?: boolean;
+  /** The other side's address is none of the internet. Omitted where the platform hides it. */
+  readonly isOtherPrivate?: boolean;
   /** Since the connection was opened. */
   readonly bytesSent?: number;
   readonly bytesReceived?: number;

@@ -94,11 +94,12 @@ function helpFor(hasHighLoss: boolean, isOlder = false): { readonly help?: strin
   return isOlder ? { help: 'It runs an older version, which cannot show everything.' } : {};
 }
 
-function directWayInWords({ own, other, ipv6 }: PathMeasurement): string {
+function directWayInWords({ own, other, ipv6, isOtherPrivate }: PathMeasurement): string {
   if (ipv6 === true) return 'Direct, by newer addresses (IPv6)';
   if (own === undefined || other === undefined) return 'Direct';
   if (own === 'host' && other === 'host') return 'Direct, without a router in between';
-  return 'Direct, over the internet';
+  // A neighbour is `prflx` too if its first packet comes before its candidate.
+  return isOtherPrivate === true ? 'Direct' : 'Direct, over the internet';
 }
 
 function pairOf({ own, other, ipv6 }: PathMeasurement): { readonly pair?: string } {

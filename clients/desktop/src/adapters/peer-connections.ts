@@ -2,14 +2,15 @@
 // RTCPeerConnection does not report the fingerprint of a live connection, which the engine has to verify.) This file makes
 // no decisions. It also rejects input with which the library would crash the process.
 
-import type {
-  Channel,
-  ChannelEvents,
-  IcePaths,
-  PathMeasurement,
-  PeerConnection,
-  PeerConnectionEvents,
-  PeerConnectionPort,
+import {
+  type Channel,
+  type ChannelEvents,
+  type IcePaths,
+  isPublicAddress,
+  type PathMeasurement,
+  type PeerConnection,
+  type PeerConnectionEvents,
+  type PeerConnectionPort,
 } from '@rockpool/client-core';
 import {
   cleanup,
@@ -219,7 +220,9 @@ class NativeConnection implements PeerConnection {
     if (pair === null) return measured;
     const [own, other] = [kindOf(pair.local.type), kindOf(pair.remote.type)];
     const relayed = own === 'relay' || other === 'relay';
-    return { ...measured, relayed, own, other, ipv6: pair.local.address.includes(':') };
+    const ipv6 = pair.local.address.includes(':');
+    const isOtherPrivate = !isPublicAddress(pair.remote.address);
+    return { ...measured, relayed, own, other, ipv6, isOtherPrivate };
   }
 
   remoteAddress(): string | undefined {
