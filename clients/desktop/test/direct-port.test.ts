@@ -2,11 +2,14 @@
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer } from 'node:net';
+import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import type { DirectPort, DirectSocket } from '@rockpool/client-core';
 import t, { type Test } from 'tap';
 import { directPort, HANDSHAKES_PER_ADDRESS_MAX } from '../src/adapters/direct-port.ts';
 import { readDirectPort } from '../src/cli/direct-port-option.ts';
+import { AgentProcess } from '../testing/index.ts';
+import { shortDirectory } from './kit/short-directory.ts';
 
 const address = '127.0.0.1';
 
@@ -159,4 +162,22 @@ t.test('the setting is a port, any or off', async (t) => {
     t.throws(() => readDirectPort(wrong, {}), /--direct-port takes a TCP port/);
   }
   t.throws(() => readDirectPort(undefined, { ROCKPOOL_AGENT_DIRECT_PORT: 'x' }), /ROCKPOOL_AGENT/);
+});
+
+t.test('an agent warns at its start if its port is in use, and runs on', async (t) => {
+  const other = createServer().listen(0, address);
+  await once(other, 'listening');
+  const port = String((other.address() as AddressInfo).port);
+  const agent = await AgentProcess.on(join(shortDirectory(t), 'agent'));
+  const errorsOfRun = async () => {
+    agent.errors = '';
+    agent.start('--server', `http://localhost:${port}`, '--direct-port', port);
+    await agent.event('status');
+    await agent.end('SIGTERM');
+    return agent.errors;
+  };
+  other.on('connection', (socket) => socket.destroy());
+  t.match(await errorsOfRun(), `TCP port ${port} cannot be opened`);
+  await once(other.close(), 'close');
+  t.equal(await errorsOfRun(), '');
 });

@@ -17,7 +17,7 @@ import { deleteDeviceData } from '../data-directory.ts';
 import { failureOf } from '../failure.ts';
 import { jsonLine } from '../plain-text.ts';
 import { accountDirectory, chooseServer, saveServer } from '../settings.ts';
-import { readDirectPort } from './direct-port-option.ts';
+import { directPortWarning, readDirectPort } from './direct-port-option.ts';
 import { InputLines } from './input-lines.ts';
 import { JsonScreen } from './json-screen.ts';
 import { passphrasesOf } from './passphrases.ts';
@@ -121,6 +121,8 @@ async function run(context: CommandContext, start: AgentStart): Promise<void> {
   const { terminal } = context;
   await withPlatform(context, start, async (platform) => {
     await saveServer(dataDirectory, origin);
+    const warning = await directPortWarning(platform, start.directPort);
+    if (warning !== undefined) terminal.error(warning);
     const mode = await chooseMode(platform.store, start.alwaysOn);
     const input = new InputLines(terminal.input);
     const screen = json ? new JsonScreen(terminal, input) : new TextScreen(terminal, input, origin);

@@ -1,6 +1,8 @@
 // The setting for direct connections between agents.
 
 import { type Environment, UsageError } from '@rockpool/cli';
+import type { Platform } from '@rockpool/client-core';
+import { DIRECT_KEY_BYTES } from '@rockpool/protocol/extra';
 
 const PORT_MAX = 65_535;
 
@@ -12,4 +14,16 @@ export function readDirectPort(option: string | undefined, env: Environment): nu
   if (/^\d+$/.test(text) && Number(text) <= PORT_MAX) return Number(text);
   const name = option === undefined ? 'ROCKPOOL_AGENT_DIRECT_PORT' : '--direct-port';
   throw new UsageError(`${name} takes a TCP port up to ${PORT_MAX}, any or off`);
+}
+
+/** Opens a fixed port for a moment, because it is otherwise first needed when another agent connects. */
+export async function directPortWarning(
+  { direct, random }: Pick<Platform, 'direct' | 'random'>,
+  port: number | 'off',
+): Promise<string | undefined> {
+  if (direct === undefined || port === 0) return undefined;
+  const listener = await direct.listen(random.bytes(DIRECT_KEY_BYTES), (socket) => socket.close());
+  listener?.close();
+  if (listener !== undefined) return undefined;
+  return `TCP port ${port} cannot be opened: it is in use, or needs more rights. Connections with other agents may be slower. Name another one with --direct-port.`;
 }
