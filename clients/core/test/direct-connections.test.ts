@@ -175,6 +175,31 @@ t.test('a moved connection is measured, and is replaced on another network', asy
   await stop();
 });
 
+/** The old sockets carry nothing more, not even their end. Takes one second. */
+async function changeNetwork(world: TestWorld, client: TestClient): Promise<void> {
+  for (const socket of world.direct.sockets) socket.other = undefined;
+  client.engine.mesh.networkChanged();
+  await world.time.pass(1_000);
+}
+
+t.test(
+  'after a network change of either side, a moved connection is replaced at once',
+  async (t) => {
+    const { world, a, b, stop } = await twoPrograms();
+    for (const client of [a, b]) {
+      await world.time.pass(5_000);
+      const before = [a, b].map(connectionOf);
+      await changeNetwork(world, client);
+      t.same(
+        before.map(({ closed }) => closed),
+        [true, true],
+      );
+      t.equal(a.connectedDevices + b.connectedDevices, 2);
+    }
+    await stop();
+  },
+);
+
 t.test('[EXT-5] frames come back however the stream is cut', async (t) => {
   const frame = fc.tuple(fc.nat(255), fc.uint8Array({ minLength: 1, maxLength: 300 }));
   fc.assert(

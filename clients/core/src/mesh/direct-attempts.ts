@@ -90,13 +90,16 @@ export class DirectAttempts {
     return true;
   }
 
-  /** An open connection looks for a new path, and the pause after a failure ends. */
+  /** An open connection looks for a new path or is replaced, and the pause after a failure ends. */
   networkChanged(): void {
+    const before = this.active;
+    this.#route = undefined;
+    before?.networkChanged();
     this.#attempt = 0;
     this.hasFailed = false;
-    this.#route = undefined;
     this.#endPause();
-    this.active?.networkChanged();
+    // The other device may still take the closed connection for open, and then ignores a `restart` that a member brings.
+    if (before?.closed) this.#connect('server');
   }
 
   /** Gives a relayed connection the new relay credentials before the old ones expire. */
@@ -123,11 +126,11 @@ export class DirectAttempts {
     else this.#withId(value.connection)?.onRemoteCandidate(value.candidate, value.mid);
   }
 
-  #connect(): void {
+  #connect(way?: Route): void {
     const { mesh, pool } = this.#host;
     if (mesh.lacksRelay) this.trouble = trouble('noRelay');
     if (mesh.paths() === undefined) return;
-    this.#begin(undefined);
+    this.#begin(way);
     if (this.isInitiator) {
       this.#open(mesh.platform.random.bytes(16));
       return;
