@@ -200,6 +200,23 @@ t.test(
   },
 );
 
+t.test('[EXT-9] network changes of either side do not leave a pair with WebRTC', async (t) => {
+  for (const side of ['a', 'b'] as const) {
+    const pair = await twoPrograms();
+    const { world } = pair;
+    await world.time.pass(10_000);
+    for (let changes = 1; changes <= 2 * MOVES_MAX; changes++) {
+      await changeNetwork(world, pair[side]);
+      await world.time.pass(10_000);
+      t.same(openEnds(world), MOVED, `change ${changes}`);
+    }
+    world.direct.closeAll();
+    await world.time.pass(10_000);
+    t.same(openEnds(world), MOVED, 'nor does one cut after them');
+    await pair.stop();
+  }
+});
+
 t.test('[EXT-5] frames come back however the stream is cut', async (t) => {
   const frame = fc.tuple(fc.nat(255), fc.uint8Array({ minLength: 1, maxLength: 300 }));
   fc.assert(

@@ -341,7 +341,7 @@ export class DeviceConnection implements Peer {
   /** The other device is authenticated, and both channels are open. */
   #onReady(handlers: PeerHandlers): void {
     handlers.onBulkOpen();
-    if (this.parties.initiator && this.#host.isBetweenPrograms) this.extra?.move();
+    if (this.#host.isBetweenPrograms) this.extra?.move();
   }
 
   #ping(): void {

@@ -94,6 +94,8 @@ export class DirectAttempts {
   networkChanged(): void {
     const before = this.active;
     this.#route = undefined;
+    // What has cut the sockets on the old path says nothing about the new one.
+    this.#movedMs.length = 0;
     before?.networkChanged();
     this.#attempt = 0;
     this.hasFailed = false;

@@ -43,9 +43,14 @@ export class Direct {
     return this.#move?.hasBegun === true;
   }
 
-  /** Starts an attempt, unless one runs. `path` is that of the WebRTC connection. */
+  /**
+   * Starts an attempt, unless one runs. `path` is that of the WebRTC connection. The limit of moves does not hold for
+   * answers: only the other device knows whether its network has changed.
+   */
   open(path: PathMeasurement): void {
-    if (this.#attempt === undefined) this.#start(path);
+    const { platform, movedMs } = this.#host;
+    const recent = movedMs.filter((ms) => Math.abs(platform.clock.nowMs() - ms) < MOVES_PERIOD_MS);
+    if (this.#attempt === undefined && recent.length < MOVES_MAX) this.#start(path);
   }
 
   onSignal({ port, key }: Extract<ExtraSignal, { type: 'direct' }>, path: PathMeasurement): void {
@@ -70,11 +75,10 @@ export class Direct {
   }
 
   #start(path: PathMeasurement): void {
-    const { first, platform, movedMs } = this.#host;
+    const { first, platform } = this.#host;
     const { clock, random } = platform;
     const remoteAddress = first.remoteAddress?.();
-    const recent = movedMs.filter((ms) => Math.abs(clock.nowMs() - ms) < MOVES_PERIOD_MS);
-    if (remoteAddress === undefined || recent.length >= MOVES_MAX) return;
+    if (remoteAddress === undefined) return;
     const stops = [clock.after(EXTRA_OPEN_TIMEOUT_MS, () => this.#endAttempt())];
     const sockets = { streams: [], offered: [], named: new Map(), hasDialled: false };
     this.#attempt = { remoteAddress, path, stops, ...sockets };
