@@ -188,7 +188,7 @@ export const ERRORS = {
     0,
     'never',
     'This invite link has been used already.',
-    'Each link lets in one person: ask for a new one.',
+    'Ask the person who invited you for a new one.',
   ),
   CHAIN_QUOTA: entry(
     403,

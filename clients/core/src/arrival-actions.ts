@@ -1,11 +1,11 @@
 // The actions with which a person or a device arrives: a new account, a sign-in, an invite, a new device.
 
 import { ERRORS, equalBytes, type InviteLink, type Refusal, toHex } from '@rockpool/protocol';
-import { failed, failedBy, succeeded } from './action.ts';
+import { failed, succeeded } from './action.ts';
 import type { Engine } from './engine/engine.ts';
 import { type ArrivalSecret, readArrival } from './identity/arrival.ts';
 import { createAccount } from './identity/create-account.ts';
-import { joinPool, proveInvite } from './identity/join-pool.ts';
+import { inviteRefused, joinPool, proveInvite } from './identity/join-pool.ts';
 import { addDevice } from './pairing/add-device.ts';
 import { failure, type Outcome, type PairingAttempt } from './pairing/pairing-attempt.ts';
 import type { NodeConnection } from './session/node-connection.ts';
@@ -32,7 +32,7 @@ function inviteFailed(
 ): ReturnType<typeof failed> {
   if (isOfOtherCluster(engine, invite)) return failed('INVITE_ELSEWHERE');
   const isEnded = refusal !== 'offline' && refusal.code === 'CHAIN_UNKNOWN';
-  return isEnded ? failed('INVITE_ENDED') : failedBy(refusal);
+  return isEnded ? failed('INVITE_ENDED') : inviteRefused(refusal);
 }
 
 function isOfOtherCluster({ session }: Engine, { realm }: InviteLink): boolean {

@@ -32,8 +32,8 @@ export const CLIENT_ERRORS = {
     remedy: 'Make another member an owner first.',
   },
   INVITE_ENDED: {
-    message: 'This invite was withdrawn or has ended.',
-    remedy: 'Ask a member for a new link.',
+    message: 'This invite link no longer works: it has been used, was withdrawn or has expired.',
+    remedy: 'Ask the person who invited you for a new link.',
   },
   INVITE_ELSEWHERE: {
     message: 'This invite belongs to another server than the one at this address.',

@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto';
+import { INVITE_LIFE_MAX_MS } from '@rockpool/protocol';
 import t from 'tap';
 import { FakeAuthenticator, fileOf, TestWorld, twoInAPool } from '../testing/index.ts';
 
@@ -44,6 +45,33 @@ t.test('a used invite says so before a person acts, and lets its member sign in'
     notices: [{ text: /member .* already/ }],
   });
   for (const client of [a, c, late, member]) await client.stop();
+});
+
+t.test('an invite that has expired or is gone says so, with or without an account', async (t) => {
+  const { world, a, b } = await twoInAPool();
+  const fragment = await a.inviteFragment();
+  await a.succeeds(a.rockpool.endMembership(a.pool.id, b.view.me?.userId ?? ''));
+  await b.until('it is removed', () => b.view.pools.length === 0);
+  const remedy = 'Ask the person who invited you for a new link.';
+  const refuses = async (codes: readonly [string, string], message: string) => {
+    const late = world.device(new FakeAuthenticator()).open(fragment);
+    await late.until('refused', () => late.view.arrival.kind === 'broken');
+    t.match(late.view.arrival, { reason: `${message} ${remedy}` });
+    t.equal(await late.failureOf(late.rockpool.createAccount()), codes[0]);
+    const accepted = await world.time.settled(b.rockpool.acceptInvite(fragment));
+    t.same(accepted, { ok: false, error: { code: codes[1], message, remedy } });
+    await late.stop();
+  };
+  world.time.jump(INVITE_LIFE_MAX_MS);
+  await world.time.pass(60_000);
+  await refuses(['CHAIN_EXPIRED', 'CHAIN_EXPIRED'], 'This invite link has expired.');
+  // The next link drops expired invites.
+  await a.inviteFragment();
+  await refuses(
+    ['INVITE_ENDED', 'CHAIN_UNKNOWN'],
+    'This invite link no longer works: it has been used, was withdrawn or has expired.',
+  );
+  for (const client of [a, b]) await client.stop();
 });
 
 t.test('a used, broken or foreign link is reported before any prompt', async (t) => {

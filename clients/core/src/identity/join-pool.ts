@@ -16,6 +16,7 @@ import {
 } from '@rockpool/protocol';
 import { failed, failedBy, succeeded } from '../action.ts';
 import { fetchLinks } from '../chains/fetch-links.ts';
+import { CLIENT_ERRORS } from '../client-errors.ts';
 import type { Core } from '../core.ts';
 import type { NodeConnection } from '../session/node-connection.ts';
 import type { ActionResult } from '../view.ts';
@@ -81,13 +82,23 @@ export async function joinPool(
     if (last !== 'offline' && !RETRYABLE.has(last.code)) {
       // This person may have used the invite: on another device, or in an attempt whose response was lost.
       const opened = await openJoinedPool(core, invite, tries === 0 ? 1 : TRIES_MAX);
-      return opened.ok ? opened : failedBy(last);
+      if (opened.ok) return opened;
+      return last === preview ? inviteRefused(last) : failedBy(last);
     }
     const account = core.account();
     if (account !== undefined) await core.chains.refreshUser(account.user);
     await core.session.backOff(tries);
   }
   return failedBy(last);
+}
+
+/** For a refusal by `proveInvite`. The general texts of its codes speak of chains and devices. */
+export function inviteRefused(refusal: Refusal | 'offline'): ReturnType<typeof failed> {
+  const { error } = failedBy(refusal);
+  const ended = CLIENT_ERRORS.INVITE_ENDED;
+  if (error.code === 'CHAIN_UNKNOWN') return { ok: false, error: { ...error, ...ended } };
+  if (error.code !== 'CHAIN_EXPIRED') return { ok: false, error };
+  return { ok: false, error: { ...error, ...ended, message: 'This invite link has expired.' } };
 }
 
 const RETRYABLE: ReadonlySet<string> = new Set([
