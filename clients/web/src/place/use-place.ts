@@ -1,5 +1,5 @@
 import type { Id } from '@rockpool/client-core';
-import { useSyncExternalStore } from 'react';
+import { useEffect, useSyncExternalStore } from 'react';
 import { flushSync } from 'react-dom';
 import type { Place } from './place.ts';
 import { PlaceHistory } from './place-history.ts';
@@ -38,10 +38,17 @@ export function openDialog(dialog: string): void {
   else places.replace({ ...place, dialog });
 }
 
-/** A dialog with an address: Back closes it, and a reload opens it again. */
-export function useDialog(name: string) {
+/**
+ * A dialog with an address: Back closes it, and a reload opens it again. While it is not allowed, it leaves the address, or
+ * it would open by itself later.
+ */
+export function useDialog(name: string, isAllowed: boolean) {
+  const isNamed = usePlace().dialog === name;
+  useEffect(() => {
+    if (isNamed && !isAllowed) closeDialog(name);
+  }, [name, isNamed, isAllowed]);
   return {
-    isOpen: usePlace().dialog === name,
+    isOpen: isNamed && isAllowed,
     open: () => openDialog(name),
     close: () => closeDialog(name),
   };

@@ -52,8 +52,8 @@ export function Conversation(props: {
   usePlayingWithin(pool.files);
   const isNarrow = useMediaQuery(NARROW_PHONE);
   const placeholder = isNarrow ? t('message') : t('messagePlaceholder', { pool: pool.name });
-  const inviting = useDialog('invite');
   const mayInvite = pool.role === 'owner' && !isOwn;
+  const inviting = useDialog('invite', mayInvite);
   const [invite, setInvite] = useMadeInvite(pool.id, inviting.isOpen);
   const isEmpty = pool.members.length === 1 && pool.entries.length === 0;
   const isWritten = pool.entries.some(({ kind }) => kind === 'text' || kind === 'file');
@@ -117,7 +117,7 @@ export function Conversation(props: {
         />
       </Audience>
       <DropTarget pool={pool} whisperTo={draft.whisperTo} onDrop={draft.attach} />
-      {inviting.isOpen && mayInvite && (
+      {inviting.isOpen && (
         <InviteDialog pool={pool} made={invite} onMade={setInvite} onClose={inviting.close} />
       )}
     </section>

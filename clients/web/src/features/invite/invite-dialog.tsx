@@ -1,4 +1,4 @@
-import type { InviteView, PoolView } from '@rockpool/client-core';
+import type { PoolView } from '@rockpool/client-core';
 import { Check, Copy } from 'lucide-react';
 import { useEffect, useRef, useState } from 'react';
 import { rich } from '../../language/rich.ts';
@@ -17,16 +17,17 @@ import { dateInWords } from '../../ui/words.ts';
 import { updateFirst } from '../members/older-versions.ts';
 import { OpenInvites } from './open-invites.tsx';
 import { t } from './texts.ts';
+import type { MadeInvite } from './use-made-invite.ts';
 
 /** How many people one link can admit. */
 const GROUPS = [1, 5, 20, 100];
 
-/** Creates a link for one person when it opens, and shows it as text and as QR code. */
+/** Shows the last link while it works. Otherwise it creates a link for one person when it opens. */
 export function InviteDialog(props: {
   readonly pool: PoolView;
   /** The last link that was made here. */
-  readonly made: InviteView | undefined;
-  readonly onMade: (invite: InviteView) => void;
+  readonly made: MadeInvite | undefined;
+  readonly onMade: (invite: MadeInvite) => void;
   readonly onClose: () => void;
 }) {
   const { rockpool } = useServices();
@@ -35,19 +36,14 @@ export function InviteDialog(props: {
   const { busy, error, run } = useAction();
   const open = props.pool.invites.find(({ id }) => id === props.made?.id);
   const invite = open && props.made && { ...props.made, usesLeft: open.usesLeft };
-  const [copied, setCopied] = useState<boolean>();
+  const [earlierId] = useState(invite?.id);
   // Effects may run twice in development; a second link would be a second valid invite.
   const asked = useRef(invite !== undefined);
-  const [uses, setUses] = useState(1);
-  /** How many people the link admits that is shown. */
-  const [made, setMade] = useState(1);
+  const [uses, setUses] = useState(invite?.uses ?? 1);
   const ask = async () => {
     asked.current = true;
-    setCopied(undefined);
     const result = await run(() => rockpool.invite(props.pool.id, uses));
-    if (!result.ok) return;
-    setMade(uses);
-    props.onMade(result.value);
+    if (result.ok) props.onMade({ ...result.value, uses });
   };
   useEffect(() => {
     if (!asked.current && isOnline) void ask();
@@ -56,25 +52,14 @@ export function InviteDialog(props: {
   const isSpent = invite === undefined && error === undefined && asked.current && !busy;
   return (
     <Dialog title={t('title', { pool: props.pool.name })} onClose={props.onClose}>
-      {error !== undefined && (
-        <>
-          <Failure error={error} />
-          <div className="dialog-actions">
-            <Button look="primary" onClick={() => ask()}>
-              {t('tryAgain')}
-            </Button>
-          </div>
-        </>
-      )}
-      {isSpent && (
-        <>
-          <p role="status">{t('spent')}</p>
-          <div className="dialog-actions">
-            <Button look="primary" onClick={() => ask()}>
-              {t('another')}
-            </Button>
-          </div>
-        </>
+      {error !== undefined && <Failure error={error} />}
+      {isSpent && <p role="status">{t('spent')}</p>}
+      {(isSpent || error !== undefined) && (
+        <div className="dialog-actions">
+          <Button look="primary" onClick={ask}>
+            {isSpent ? t('another') : t('tryAgain')}
+          </Button>
+        </div>
       )}
       {invite === undefined && error === undefined && !isSpent && (
         <p role="status">
@@ -87,48 +72,57 @@ export function InviteDialog(props: {
       )}
       {invite !== undefined && (
         <>
-          {isOnLocalhost() || isAtPhoneAddress() ? (
-            <LocalLinkCaution />
-          ) : (
-            <QrCode text={invite.link} label={t('qrCode')} />
-          )}
-          <TextField
-            label={t('link')}
-            value={invite.link}
-            readOnly
-            dir="ltr"
-            onFocus={(event) => event.target.select()}
-            hint={t('linkHint', {
-              count: invite.usesLeft,
-              date: dateInWords(invite.expiryMs, 'weekdayAndDay'),
-            })}
-          />
-          {copied === false && <p role="alert">{t('copyRefused')}</p>}
-
-          <Button
-            look="primary"
-            icon={copied ? <Check aria-hidden="true" /> : <Copy aria-hidden="true" />}
-            onClick={() => void copyText(invite.link).then(setCopied)}
-          >
-            {copied === true ? t('copied') : t('copy')}
-          </Button>
-
+          <ShownLink key={invite.id} invite={invite} isChosen={uses === invite.uses} />
+          {invite.id === earlierId && <p className="soft small">{t('earlier')}</p>}
           <SelectField
             label={t('howMany')}
             value={uses}
             options={GROUPS.map((count) => ({ value: count, text: t('people', { count }) }))}
             onChoose={setUses}
           />
-          {uses !== made && (
-            <Button busy={busy} onClick={() => ask()}>
-              {t('makeFor', { count: uses })}
-            </Button>
-          )}
+          <Button look={uses === invite.uses ? 'plain' : 'primary'} busy={busy} onClick={ask}>
+            {uses === invite.uses ? t('another') : t('makeFor', { count: uses })}
+          </Button>
           {caution !== undefined && <Caution>{caution}</Caution>}
         </>
       )}
       <OpenInvites pool={props.pool} />
     </Dialog>
+  );
+}
+
+function ShownLink(props: {
+  readonly invite: MadeInvite & { readonly usesLeft: number };
+  /** False while the dialog names another number of people than this link was made for. */
+  readonly isChosen: boolean;
+}) {
+  const { link, usesLeft, expiryMs } = props.invite;
+  const [copied, setCopied] = useState<boolean>();
+  return (
+    <>
+      {isOnLocalhost() || isAtPhoneAddress() ? (
+        <LocalLinkCaution />
+      ) : (
+        <QrCode text={link} label={t('qrCode')} />
+      )}
+      <TextField
+        label={t('link')}
+        value={link}
+        readOnly
+        dir="ltr"
+        onFocus={(event) => event.target.select()}
+        hint={t('linkHint', { count: usesLeft, date: dateInWords(expiryMs, 'weekdayAndDay') })}
+      />
+      {copied === false && <p role="alert">{t('copyRefused')}</p>}
+      <Button
+        look="primary"
+        disabled={!props.isChosen}
+        icon={copied ? <Check aria-hidden="true" /> : <Copy aria-hidden="true" />}
+        onClick={() => void copyText(link).then(setCopied)}
+      >
+        {copied === true ? t('copied') : t('copy')}
+      </Button>
+    </>
   );
 }
 

@@ -2,10 +2,15 @@ import type { Id, InviteView } from '@rockpool/client-core';
 import { useEffect, useState } from 'react';
 import { pageStorage } from '../../adapters/borrowed-computer.ts';
 
+export interface MadeInvite extends InviteView {
+  /** For how many people it was made. */
+  readonly uses: number;
+}
+
 /** The last link that was made in a pool. It is stored while its dialog is open, so that a reload makes no further one. */
 export function useMadeInvite(poolId: Id, isOpen: boolean) {
   const key = `rockpool-shown-invite/${poolId}`;
-  const state = useState<InviteView | undefined>(() => {
+  const state = useState<MadeInvite | undefined>(() => {
     const stored = isOpen ? pageStorage().getItem(key) : null;
     return stored === null ? undefined : JSON.parse(stored);
   });

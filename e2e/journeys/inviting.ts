@@ -1,0 +1,66 @@
+import assert from 'node:assert/strict';
+import { accessibilityFaults } from '../kit/accessibility.ts';
+import type { BrowserTest, Journey } from '../kit/journey.ts';
+import { changeMember, inviteGroup } from '../kit/membership.ts';
+import type { Person } from '../kit/person.ts';
+
+export const journey: Journey = {
+  name: 'inviting',
+  summary: 'several invite links in a row, and an owner who loses the role while inviting',
+  cluster: { nodes: 1 },
+  runOnCluster: async (test) => {
+    const [ada, ben] = [await test.person('ada'), await test.person('ben')];
+    await ada.createAccount(await test.cluster.firstAdminLink());
+    await ada.createPool('Harbour');
+    await ada.rename('Ada');
+    const used = await ada.invite();
+    await ben.joinAsNewcomer(used);
+    await ben.rename('Ben');
+    await linkSteps(test, ada);
+    await test.step('the dialog of a former owner does not open again by itself', async () => {
+      await changeMember(ada, 'Ben', 'Make an owner');
+      await ben.press('Invite');
+      await ben.page.getByRole('textbox', { name: 'Invite link' }).waitFor();
+      await changeMember(ada, 'Ben', 'Take back the owner’s rights');
+      await ben.page.waitForFunction(() => !location.hash.includes('dialog='));
+      await changeMember(ada, 'Ben', 'Make an owner');
+      await ben.button('Invite').waitFor();
+      assert.equal(await ben.page.getByRole('dialog').count(), 0);
+    });
+    await test.step('a used link that the pool has forgotten says what may have happened', async () => {
+      const cy = await test.person('cy');
+      await cy.open(used);
+      await cy.page.getByText(/it has been used, was withdrawn.* for a new link/).waitFor();
+    });
+    assert.deepEqual([...ada.complaints, ...ben.complaints], []);
+  },
+};
+
+async function linkSteps(test: BrowserTest, ada: Person): Promise<void> {
+  const { page } = ada;
+  const link = () => page.getByRole('textbox', { name: 'Invite link' }).inputValue();
+  const people = page.getByRole('combobox', { name: 'For how many' });
+  const earlier = page.getByText('You made this link earlier');
+  await test.step('a second person gets another link', async () => {
+    await ada.list('Members').getByText('Ben').first().waitFor();
+    const first = await ada.invite();
+    await ada.press('Invite');
+    await earlier.waitFor();
+    await ada.press('Make another link');
+    await earlier.waitFor({ state: 'detached' });
+    assert.notEqual(await link(), first);
+    await ada.press('Close');
+  });
+  await test.step('a link for a group is not taken for a link for one person', async () => {
+    const group = await inviteGroup(ada, 20);
+    await ada.press('Invite');
+    assert.deepEqual([await link(), await people.inputValue()], [group, '20']);
+    await people.selectOption('1');
+    assert.ok(await ada.button('Copy link').isDisabled());
+    assert.deepEqual(await accessibilityFaults(page), []);
+    await ada.press('Make a link for 1 person');
+    await page.getByText(/^For 1 person, until .* Whoever has the link/).waitFor();
+    assert.notEqual(await link(), group);
+    await ada.press('Close');
+  });
+}
