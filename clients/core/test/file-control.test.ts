@@ -253,3 +253,20 @@ t.test('the history says who, how fast and where it was saved', async (t) => {
   t.ok([sent, received].every((it) => (it?.bytesPerSecond ?? 0) > 0));
   await stopAll(a, b);
 });
+
+t.test('a file that is deleted for everybody leaves the history, for good', async (t) => {
+  const { world, a, b, placeB } = await twoInAPool();
+  const names = (client: typeof a) => client.rockpool.transfers().map(({ name }) => name);
+  const entryId = await offer(a, FILM);
+  await untilComplete(b, entryId);
+  await untilComplete(b, await offer(a, fileOf('stays.bin', randomBytes(10))));
+  await world.time.pass(1_000);
+  t.same([names(a).length, names(b).length], [2, 2]);
+  await world.time.pass(1_000);
+  await b.stop();
+  await a.succeeds(a.rockpool.retract(a.pool.id, entryId));
+  const again = placeB.open();
+  await world.time.pass(10_000);
+  t.same([names(a), names(again)], [['stays.bin'], ['stays.bin']]);
+  await stopAll(a, again);
+});

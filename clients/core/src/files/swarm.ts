@@ -20,6 +20,8 @@ export interface SwarmHost extends FileSettingsHost {
   onDownloaded(id: string): void;
   /** A recipient in the pool (hex) has all of a file that this device offered there. */
   onSent(id: string, pool: string): void;
+  /** An entry that offered a file was deleted. */
+  onWithdrawn?(): void;
 }
 
 export class Swarm {
@@ -183,6 +185,7 @@ export class Swarm {
 
   /** These pools offer the file no more. Deletes it unless another one does. */
   async withdraw(id: string, pools: readonly string[]): Promise<void> {
+    this.#host.onWithdrawn?.();
     await this.#offers.settled();
     const fileState = this.#registry.get(id);
     if (fileState === undefined || this.#stopped) return;

@@ -11,7 +11,10 @@ import type { PoolRoom } from '../pool/pool-room.ts';
 import type { SharedValues } from '../sharing/shared-values.ts';
 import type { ActionResult, Id } from '../view.ts';
 import { FileCache } from './file-cache.ts';
-import { noteTransfer, transfersOf } from './transfer-history.ts';
+import { forgetTransfers, noteTransfer, transfersOf } from './transfer-history.ts';
+
+/** Many files may be deleted at once. */
+const FORGET_DELAY_MS = 500;
 
 /** The swarm outlives a sign-in. `files` returns those of the current one. */
 export function createSwarm(core: Core, files: () => OwnFiles | undefined): Swarm {
@@ -28,6 +31,7 @@ export function createSwarm(core: Core, files: () => OwnFiles | undefined): Swar
     },
     onDownloaded: (id) => files()?.onDownloaded(id),
     onSent: (id, pool) => files()?.onSent(id, pool),
+    onWithdrawn: () => files()?.forgetDeletedSoon(),
   });
 }
 
@@ -36,6 +40,9 @@ export class OwnFiles {
   readonly links: FileLinks;
   readonly #core: Core;
   readonly #values: SharedValues;
+  #cancelForgetting: (() => void) | undefined;
+  #wasHistoryRead = false;
+  #isStopped = false;
 
   constructor(core: Core, values: SharedValues, user: Ref) {
     this.#core = core;
@@ -50,6 +57,8 @@ export class OwnFiles {
   }
 
   stop(): void {
+    this.#isStopped = true;
+    this.#cancelForgetting?.();
     this.cache.stop();
     this.links.stop();
   }
@@ -82,7 +91,28 @@ export class OwnFiles {
 
   /** The newest first. */
   transfers(): readonly Transfer[] {
+    // A file may have been deleted before this start.
+    if (!this.#wasHistoryRead) this.forgetDeletedSoon();
+    this.#wasHistoryRead = true;
     return transfersOf(this.#values);
+  }
+
+  /** The history has its own copy of each name, which must not outlast a file that was deleted for everybody. */
+  forgetDeletedSoon(): void {
+    if (this.#isStopped) return;
+    this.#cancelForgetting ??= this.#core.platform.clock.after(FORGET_DELAY_MS, () => {
+      this.#cancelForgetting = undefined;
+      // What fails is tried again after the next start.
+      forgetTransfers(this.#values, (transfer) => this.#isRetracted(transfer)).catch(() => {});
+    });
+  }
+
+  async #isRetracted({ poolId, entryId }: Transfer): Promise<boolean> {
+    const room = this.#core.rooms.get(poolId);
+    if (this.#isStopped || room === undefined || entryId === undefined) return false;
+    if (room.files.ofEntry(entryId) !== undefined) return false;
+    const record = await room.record(entryId);
+    return !this.#isStopped && record !== undefined && room.logs.showsRetraction(record);
   }
 
   onOffered(room: PoolRoom, entryId: Id): void {

@@ -63,6 +63,18 @@ export function noteTransfer(
   });
 }
 
+/** Removes these transfers on all devices. A version by the clock would push real transfers out of the history. */
+export async function forgetTransfers(
+  values: SharedValues,
+  isDeleted: (transfer: Transfer) => Promise<boolean>,
+): Promise<void> {
+  for (const key of values.keys('transfer')) {
+    const transfer = values.get('transfer', key, transferShape);
+    if (transfer === undefined || !(await isDeleted(transfer))) continue;
+    await values.raise('transfer', key, values.version('transfer', key) + 1);
+  }
+}
+
 /** The newest first. */
 export function transfersOf(values: SharedValues): readonly Transfer[] {
   return values
