@@ -3,11 +3,14 @@ import fc from 'fast-check';
 import t from 'tap';
 import { fileMenu, nextStep } from '../src/features/files/next-step.ts';
 import { noteWords, pathWords, transferWords } from '../src/features/files/transfer-words.ts';
+import { t as ownPoolTexts } from '../src/features/own-pool/texts.ts';
+import { directionOfLine } from '../src/language/isolated.ts';
 import {
   bytesInWords,
   countdownInWords,
   countdownMilestone,
   dayInWords,
+  listInWords,
   secondsInWords,
 } from '../src/ui/words.ts';
 
@@ -176,3 +179,15 @@ function file(transfer: Partial<FileEntry['transfer']>): FileEntry {
     },
   };
 }
+
+t.test('a name that runs from right to left is isolated in texts and lists', async (t) => {
+  t.equal(ownPoolTexts('from', { names: 'ليلى' }), 'From \u2068ليلى\u2069');
+  t.equal(ownPoolTexts('from', { names: 'Ada' }), 'From Ada');
+  t.equal(listInWords(['ليلى', 'דן', 'Ada']), '\u2068ليلى\u2069, \u2068דן\u2069 and Ada');
+});
+
+t.test('an isolated name does not turn its line around', async (t) => {
+  t.equal(directionOfLine('\u2068ليلى\u2069 joined'), 'ltr');
+  t.equal(directionOfLine('\u2068ليلى\u2069: \u2068مرحبا\u2069'), 'auto');
+  t.equal(directionOfLine('مرحبا Ada'), 'auto');
+});

@@ -1,6 +1,7 @@
 // Turns the messages of an area into texts in the language in use. See docs/translating.md.
 
 import { IntlMessageFormat } from 'intl-messageformat';
+import { hasRightToLeft, isolated } from './isolated.ts';
 import { type Language, language, type Message } from './language.ts';
 import { isPlain } from './plain-message.ts';
 
@@ -23,9 +24,18 @@ export function texts<Key extends string>(
   function parts(key: Key, values?: Readonly<Record<string, unknown>>): unknown[] {
     const message = language().catalogs[area]?.[key] ?? english[key];
     if (typeof message === 'string' && isPlain(message)) return [message];
-    return [formatOf(message).format<unknown>(values)].flat();
+    return [formatOf(message).format<unknown>(values && withIsolatedTexts(values))].flat();
   }
   return Object.assign((key: Key, values?: Values) => parts(key, values).join(''), { parts });
+}
+
+/** Other values stay as they are, because `select` compares them. */
+function withIsolatedTexts(values: Readonly<Record<string, unknown>>): Record<string, unknown> {
+  const entries = Object.entries(values).map(([name, value]) => [
+    name,
+    typeof value === 'string' && hasRightToLeft(value) ? isolated(value) : value,
+  ]);
+  return Object.fromEntries(entries);
 }
 
 function formatOf(message: Message): IntlMessageFormat {

@@ -1,6 +1,7 @@
 // Formats numbers, times and lists in the language in use.
 
 import { formatter } from '../language/formatter.ts';
+import { isolated } from '../language/isolated.ts';
 import { ENGLISH, language } from '../language/language.ts';
 import { t } from './texts.ts';
 
@@ -106,5 +107,11 @@ export function listInWords(
 ): string {
   const { tag, locale } = language();
   // The English texts are British: no comma before "and".
-  return new Intl.ListFormat(tag === ENGLISH ? 'en-GB' : locale, { type }).format(names);
+  return new Intl.ListFormat(tag === ENGLISH ? 'en-GB' : locale, { type }).format(
+    names.map(isolated),
+  );
+}
+
+export function withCommas(names: readonly string[]): string {
+  return names.map(isolated).join(', ');
 }

@@ -2,6 +2,7 @@
 
 import type { BroadcastView, PoolView } from '@rockpool/client-core';
 import { RadioTower } from 'lucide-react';
+import { isolated } from '../../language/isolated.ts';
 import { openDialog } from '../../place/use-place.ts';
 import { useServices } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
@@ -10,7 +11,7 @@ import { useHeld } from '../live/held.ts';
 import { LiveBar } from '../live/live-frames.tsx';
 import type { LiveChoice } from '../live/live-menu.tsx';
 import { mayWrite } from '../live/may-write.ts';
-import { isolated, nameOf } from '../live/names.ts';
+import { nameOf } from '../live/names.ts';
 import { listening, startListening } from './listening.ts';
 import { sending } from './sending.ts';
 import { t } from './texts.ts';

@@ -3,6 +3,7 @@
 import type { ListenerStatus } from '@rockpool/client-core';
 import { CircleStop, Maximize, Mic, MicOff, Volume2, VolumeX } from 'lucide-react';
 import { useEffect } from 'react';
+import { isolated } from '../../language/isolated.ts';
 import { useServices, useView } from '../../services.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
@@ -13,7 +14,7 @@ import { useWakeLock } from '../../ui/use-wake-lock.ts';
 import { useHeld } from '../live/held.ts';
 import { LivePanel, POOL_GONE, usePool } from '../live/live-frames.tsx';
 import { mayWrite } from '../live/may-write.ts';
-import { isolated, nameOf } from '../live/names.ts';
+import { nameOf } from '../live/names.ts';
 import { poolName } from '../pools/pool-name.ts';
 import { broadcastInWords } from './broadcast-bars.tsx';
 import { type Listening, type ListeningState, listening } from './listening.ts';

@@ -1,6 +1,7 @@
 import type { PoolView } from '@rockpool/client-core';
 import { Mic, MicOff, PhoneOff, ScreenShare, Settings2, Video } from 'lucide-react';
 import { useEffect, useState } from 'react';
+import { isolated } from '../../language/isolated.ts';
 import { useServices } from '../../services.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
@@ -10,7 +11,6 @@ import { useWakeLock } from '../../ui/use-wake-lock.ts';
 import { canCaptureScreen } from '../live/capture.ts';
 import { useHeld } from '../live/held.ts';
 import { LivePanel, POOL_GONE, usePool } from '../live/live-frames.tsx';
-import { isolated } from '../live/names.ts';
 import { poolName } from '../pools/pool-name.ts';
 import { CallSettings } from './call-settings.tsx';
 import { CallTiles } from './call-tiles.tsx';

@@ -140,7 +140,7 @@ function SupportDetails({ report: { servers, peers } }: { readonly report: Conne
         ))}
         {pairs.map(({ deviceId, person, pair }) => (
           <li key={deviceId}>
-            {person.name}: <code>{pair}</code>
+            <bdi>{person.name}</bdi>: <code>{pair}</code>
           </li>
         ))}
       </ul>

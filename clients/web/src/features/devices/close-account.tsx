@@ -3,6 +3,7 @@ import { Button } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { Step } from '../../ui/step.tsx';
 import { useAction } from '../../ui/use-action.ts';
+import { withCommas } from '../../ui/words.ts';
 import { isOnlyOwner } from '../members/only-owner.ts';
 import { t } from './texts.ts';
 import { UnsentCaution } from './unsent-caution.tsx';
@@ -26,7 +27,7 @@ export function CloseAccount({ onCancel }: { readonly onCancel: () => void }) {
         {t('close.effect')}
       </p>
       <UnsentCaution pools={pools} />
-      {orphaned.length > 0 && <p>{t('close.onlyOwner', { pools: orphaned.join(', ') })}</p>}
+      {orphaned.length > 0 && <p>{t('close.onlyOwner', { pools: withCommas(orphaned) })}</p>}
       {error !== undefined && <Failure error={error} />}
       <div className="dialog-actions">
         <Button onClick={onCancel}>{t('cancel')}</Button>

@@ -5,7 +5,7 @@ import { useState } from 'react';
 import { useServices } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
 import type { ActionState } from '../../ui/use-action.ts';
-import { dateInWords } from '../../ui/words.ts';
+import { dateInWords, withCommas } from '../../ui/words.ts';
 import { ownDeviceName } from './own-device-name.ts';
 import { t } from './texts.ts';
 
@@ -84,5 +84,5 @@ function usesInWords({ devices }: Me, { passkeyId }: PasskeyView): string {
   );
   return names.length === 0
     ? t('passkeys.unused')
-    : t('passkeys.usedBy', { names: names.join(', ') });
+    : t('passkeys.usedBy', { names: withCommas(names) });
 }

@@ -6,6 +6,7 @@ import { Button } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { Step } from '../../ui/step.tsx';
 import { useAction } from '../../ui/use-action.ts';
+import { withCommas } from '../../ui/words.ts';
 import { poolName } from '../pools/pool-name.ts';
 import { t } from './texts.ts';
 
@@ -37,7 +38,7 @@ export function RemoveDevice(props: {
         {t('removal.effect')}
       </p>
       {readable.length > 0 && (
-        <p>{t('removal.couldRead', { pools: readable.map(poolName).join(', ') })}</p>
+        <p>{t('removal.couldRead', { pools: withCommas(readable.map(poolName)) })}</p>
       )}
       {passkey !== undefined && !isOnlyPasskey && !isLocking && (
         <div className="dialog-choice">

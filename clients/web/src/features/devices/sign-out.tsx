@@ -8,6 +8,7 @@ import { Failure } from '../../ui/failure.tsx';
 import { Step } from '../../ui/step.tsx';
 import { DEVICE_FAILURE } from '../../ui/use-action.ts';
 import { isLeaveGuarded, releaseLeaveGuards } from '../../ui/use-leave-guard.ts';
+import { withCommas } from '../../ui/words.ts';
 import { t } from './texts.ts';
 import { UnsentCaution } from './unsent-caution.tsx';
 
@@ -33,7 +34,7 @@ export function SignOut({ onCancel }: { readonly onCancel: () => void }) {
       <UnsentCaution pools={pools} />
       {isLeaveGuarded() && <Caution>{t('leave.sending')}</Caution>}
       {abandoned.length > 0 && (
-        <Caution>{t('leave.onlyHere', { pools: abandoned.join(', ') })}</Caution>
+        <Caution>{t('leave.onlyHere', { pools: withCommas(abandoned) })}</Caution>
       )}
       {server.status !== 'online' && !server.isDeviceUnknown && (
         <Caution>{t('leave.offline')}</Caution>

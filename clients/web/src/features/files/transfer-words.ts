@@ -1,7 +1,7 @@
 // Describes a file's transfer for its card and the list of transfers.
 
 import type { FileEntry, Id } from '@rockpool/client-core';
-import { bytesInWords, secondsInWords } from '../../ui/words.ts';
+import { bytesInWords, secondsInWords, withCommas } from '../../ui/words.ts';
 import { t } from './texts.ts';
 
 export function transferWords(entry: FileEntry): string {
@@ -47,7 +47,7 @@ export function noteWords({ transfer, mine }: FileEntry): string | undefined {
   if (isOriginalLost && count === 0) return t('attachAgain');
   if (transfer.onRequest) return transfer.lacksRoom ? t('lacksRoom') : t('peopleOnline', { count });
   if (mine && transfer.withoutRoom)
-    return t('withoutRoom', { names: transfer.withoutRoom.join(', ') });
+    return t('withoutRoom', { names: withCommas(transfer.withoutRoom) });
   if (isOriginal) return t(isUnsent ? 'originalUnsent' : 'original');
   return isKept ? t('kept') : undefined;
 }
@@ -78,7 +78,7 @@ export function pathWords(
   const names = sources.map((name) =>
     isFromOwnDevice && name === entry.author.name ? t('yourOtherDevice') : name,
   );
-  const values = { names: names.join(', '), size: bytesInWords(bytesThroughServer) };
+  const values = { names: withCommas(names), size: bytesInWords(bytesThroughServer) };
   if (bytesThroughServer > 0) return t(`relayed.${way}`, values);
   return t(isThroughMember ? `through.${way}` : `direct.${way}`, values);
 }

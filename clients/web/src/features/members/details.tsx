@@ -179,7 +179,7 @@ function Device(props: {
       data-trouble={device.trouble?.code}
     >
       <Icon aria-hidden="true" />
-      <span className="two-lines">{device.name ?? name}</span> ·{' '}
+      <bdi className="two-lines">{device.name ?? name}</bdi> ·{' '}
       <Phrases text={device.isOlder ? `${path} · ${t('olderVersion')}` : path} />
       {device.path === 'connecting' && <LoaderCircle aria-hidden="true" />}
       {device.path === 'unreachable' && <Unplug aria-hidden="true" />}

@@ -65,7 +65,7 @@ const FileItem = memo(function FileItem(props: {
       <button type="button" className="details-file" onClick={() => props.onShow(file.id)}>
         <span className="details-file-name">{fileName(file)}</span>
         <span className="soft small">
-          {bytesInWords(file.size)} · {file.mine ? t('files.byYou') : file.author.name}
+          {bytesInWords(file.size)} · {file.mine ? t('files.byYou') : <bdi>{file.author.name}</bdi>}
         </span>
         {file.whisperTo && (
           <span className="details-file-whisper small">

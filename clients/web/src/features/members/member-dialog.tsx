@@ -7,6 +7,7 @@ import { Caution } from '../../ui/caution.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { useAction } from '../../ui/use-action.ts';
+import { withCommas } from '../../ui/words.ts';
 import { alwaysOnInWords } from './always-on-words.ts';
 import { IgnorePerson } from './ignore-person.tsx';
 import { updateFirst } from './older-versions.ts';
@@ -105,7 +106,7 @@ function OwnerChoices(props: {
             </label>
           )}
           {older.length > 0 && (
-            <p className="small">{t('removal.older', { names: older.join(', '), name })}</p>
+            <p className="small">{t('removal.older', { names: withCommas(older), name })}</p>
           )}
           <Button look="danger" busy={busy} onClick={remove}>
             {t('removal.action')}

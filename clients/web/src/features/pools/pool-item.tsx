@@ -1,4 +1,5 @@
 import type { Entry, PoolView } from '@rockpool/client-core';
+import { directionOfLine } from '../../language/isolated.ts';
 import { rich } from '../../language/rich.ts';
 import { distinctName } from '../../ui/distinct-name.ts';
 import { shortTimeInWords } from '../../ui/words.ts';
@@ -29,6 +30,7 @@ export function PoolItem(props: {
   const live = pool.callers ? 'call' : pool.broadcasts && 'live';
   const mark = live ?? (draft === '' ? undefined : 'draft');
   const online = pool.members.some((member) => !member.isMe && isPresent(member));
+  const line = live ? '' : draft || entryInWords(newest, pool, isOwn);
   return (
     <button
       type="button"
@@ -47,9 +49,9 @@ export function PoolItem(props: {
           )}
         </span>
         <span className="pool-rail-line soft small">
-          <span className="pool-rail-newest" dir="auto">
+          <span className="pool-rail-newest" dir={mark ? 'auto' : directionOfLine(line)}>
             {mark && <span className="pool-rail-draft">{t(mark)} </span>}
-            {!live && (draft || entryInWords(newest, pool, isOwn))}
+            {line}
           </span>
           {pool.unread > 0 && (
             <span className="pool-rail-unread">

@@ -1,0 +1,23 @@
+// What `<bdi>` does, for names and titles in plain text.
+
+import { directionOf, language } from './language.ts';
+
+/** Hebrew, Arabic and the other scripts that run from right to left. */
+const RIGHT_TO_LEFT =
+  /[\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufefc\u{10800}-\u{10fff}\u{1e800}-\u{1efff}]/u;
+
+export function hasRightToLeft(text: string): boolean {
+  return RIGHT_TO_LEFT.test(text);
+}
+
+/** Keeps the direction of a text from reordering the words and numbers around it. */
+export function isolated(text: string): string {
+  const isSafe = !hasRightToLeft(text) && directionOf(language().tag) === 'ltr';
+  return isSafe ? text : `\u2068${text}\u2069`;
+}
+
+/** For `dir`, whose `auto` would follow an isolated name at the start of an English sentence. */
+export function directionOfLine(line: string): 'ltr' | 'auto' {
+  const letter = /\p{L}/u.exec(line.replace(/\u2068[^\u2069]*/g, ''))?.[0];
+  return letter === undefined || hasRightToLeft(letter) ? 'auto' : 'ltr';
+}
