@@ -55,6 +55,8 @@ export async function searchSteps(test: BrowserTest, ada: Person, ben: Person): 
     assert.match((await hits.first().textContent()) ?? '', /noise\.mp3$/);
     await dialog.getByLabel('Last day').fill('2020-01-01');
     await finds('Nothing was found');
+    await dialog.getByLabel('First day').fill('2020-01-02');
+    await finds('The first day is after the last day');
   });
   await test.step('a date leads to the first entry from that day on', async () => {
     await ben.press('Jump to a date');

@@ -1,5 +1,5 @@
 import t from 'tap';
-import { excerpt } from '../src/features/search/excerpt.ts';
+import { excerpt, indexOfFound } from '../src/features/search/excerpt.ts';
 import { authorOptions, NO_FILTERS, queryOf } from '../src/features/search/search-form.ts';
 
 const marked = (text: string, words: string) =>
@@ -52,4 +52,10 @@ t.test('the filter tells people of the same name apart, and lists each once', as
     { value: '6630cc', text: 'Eve 6630' },
     { value: 'f3e9aa', text: 'Eve F3E9' },
   ]);
+});
+
+t.test('the place of a found word counts as strings do', async (t) => {
+  t.equal(indexOfFound('🌊 Straße, Café', 'cafe'), 11);
+  t.equal(indexOfFound('tide', 'crab'), -1);
+  t.equal(indexOfFound('tide', ''), -1);
 });

@@ -5,6 +5,7 @@ import { useEffect, useEffectEvent, useRef } from 'react';
 import type { Place } from '../../place/place.ts';
 import { places, usePlace } from '../../place/use-place.ts';
 import { useServices } from '../../services.ts';
+import { takeFoundWords } from '../search/found-words.ts';
 
 /** Browsers limit how often a page may change its history. */
 const REMEMBER_DELAY_MS = 300;
@@ -15,6 +16,8 @@ export const THE_END = 'end';
 export interface Target {
   readonly entryId: Id;
   readonly align: 'start' | 'center';
+  /** Those of the search that led there. */
+  readonly words?: string | undefined;
 }
 
 /** Asks the engine for a target that is older than the view. */
@@ -64,7 +67,11 @@ export function useAddressedEntry(
     const top = places.topEntryIn(poolId);
     if (top !== undefined && top !== THE_END) go({ entryId: top, align: 'start' }, isOpening);
     else if (top === THE_END || place.entryId === undefined) go(undefined, isOpening);
-    else go({ entryId: place.entryId, align: 'center' }, isOpening);
+    else
+      go(
+        { entryId: place.entryId, align: 'center', words: takeFoundWords(place.entryId) },
+        isOpening,
+      );
   });
 }
 

@@ -13,6 +13,7 @@ import {
   useState,
 } from 'react';
 import { useServices, useView } from '../../services.ts';
+import { rangeOfFound } from '../search/found-words.ts';
 import {
   type Target,
   THE_END,
@@ -125,7 +126,7 @@ function useSteering(list: {
   const { virtualizer, updateAtEnd, sought, soughtAt, setSought } = list;
   useEffect(() => {
     if (sought === undefined || soughtAt === -1) return;
-    const align = typeof sought === 'object' ? sought.align : 'start';
+    const { align = 'start', words = '' } = typeof sought === 'object' ? sought : {};
     let frames = 0;
     // Wait until new rows are measured. With their estimated heights, the list may seem to fit and so to be at its end.
     let frame = requestAnimationFrame(function steer() {
@@ -133,11 +134,30 @@ function useSteering(list: {
         virtualizer.scrollToIndex(soughtAt, { align });
         updateAtEnd();
       }
+      const offset = align === 'center' ? offsetInTallRow(virtualizer, soughtAt, words) : undefined;
+      if (offset !== undefined) {
+        virtualizer.scrollToOffset(offset);
+        updateAtEnd();
+      }
       if (frames++ < STEERING_FRAMES) frame = requestAnimationFrame(steer);
       else setSought(undefined);
     });
     return () => cancelAnimationFrame(frame);
   }, [virtualizer, updateAtEnd, sought, soughtAt, setSought]);
+}
+
+/** For a row that is taller than the list: the scroll position that shows the found words, or else its start. */
+function offsetInTallRow(
+  { scrollElement: list }: Virtualizer<HTMLElement, Element>,
+  index: number,
+  words: string,
+): number | undefined {
+  const row = list?.querySelector(`[data-index="${index}"]`);
+  if (!list || !row || row.clientHeight <= list.clientHeight) return undefined;
+  const offsetOf = (part: Element | Range) =>
+    list.scrollTop + part.getBoundingClientRect().top - list.getBoundingClientRect().top;
+  const found = rangeOfFound(row.querySelector('.entry-text') ?? row, words);
+  return Math.max(offsetOf(row), found ? offsetOf(found) - list.clientHeight / 2 : 0);
 }
 
 function useStayAtEnd(

@@ -30,6 +30,13 @@ export function excerpt(text: string, words: string): Part[] {
   return parts;
 }
 
+/** The index in the text at which the first of the words stands, or -1. */
+export function indexOfFound(text: string, words: string): number {
+  const characters = Array.from(text);
+  const first = foundCharacters(characters, words).indexOf(true);
+  return first === -1 ? -1 : characters.slice(0, first).join('').length;
+}
+
 /** Folding changes the length of a text, so each character is folded by itself. */
 function foundCharacters(characters: readonly string[], words: string): boolean[] {
   const isFound = characters.map(() => false);

@@ -10,6 +10,7 @@ import { dateInWords } from '../../ui/words.ts';
 import { fileName } from '../files/file-name.ts';
 import { withoutMarks } from '../message/markdown.ts';
 import { excerpt } from './excerpt.ts';
+import { setFoundWords } from './found-words.ts';
 import { t } from './texts.ts';
 import './message-link.css';
 
@@ -39,6 +40,7 @@ export function MessageLink(props: {
         if (event.ctrlKey || event.metaKey || event.shiftKey) return;
         event.preventDefault();
         props.onOpen?.();
+        setFoundWords(entry.id, words);
         openEntry(pool.id, entry.id);
       }}
     >

@@ -11,7 +11,13 @@ import { ProgressBar } from '../files/progress-bar.tsx';
 import { poolName } from '../pools/pool-name.ts';
 import { MessageLink } from './message-link.tsx';
 import { SearchFilters } from './search-filters.tsx';
-import { hasFilters, NO_FILTERS, queryOf, type SearchForm } from './search-form.ts';
+import {
+  hasFilters,
+  hasReversedDays,
+  NO_FILTERS,
+  queryOf,
+  type SearchForm,
+} from './search-form.ts';
 import { t } from './texts.ts';
 import { useSearch } from './use-search.ts';
 import './search-dialog.css';
@@ -20,7 +26,9 @@ const WORDS_CHARACTERS_MAX = 200;
 const HITS_MAX = 1_000;
 
 /** The search that was left for one of its hits, so that Back returns to it. Not in the address, which browsers store. */
-let interrupted: { readonly from: Id; readonly form: SearchForm } | undefined;
+let interrupted:
+  | { readonly from: Id; readonly form: SearchForm; readonly limit: number; readonly entryId: Id }
+  | undefined;
 
 export function SearchDialog(props: {
   readonly pools: readonly PoolView[];
@@ -29,10 +37,12 @@ export function SearchDialog(props: {
   readonly onClose: () => void;
 }) {
   const { pools, poolId: from = '' } = props;
+  const before = interrupted?.from === from ? interrupted : undefined;
   const [form, setForm] = useState<SearchForm>(
-    interrupted?.from === from ? interrupted.form : { ...NO_FILTERS, words: '', poolId: from },
+    before?.form ?? { ...NO_FILTERS, words: '', poolId: from },
   );
-  const [limit, setLimit] = useState(SEARCH_HITS);
+  const [limit, setLimit] = useState(before?.limit ?? SEARCH_HITS);
+  const [leftAt, setLeftAt] = useState(before?.entryId);
   const query = useMemo(() => ({ ...queryOf(form), limit }), [form, limit]);
   const { answer, isSlow } = useSearch(query);
   const frame = useRef<HTMLElement>(null);
@@ -44,35 +54,33 @@ export function SearchDialog(props: {
   const change = (changes: Partial<SearchForm>) => {
     setForm({ ...form, ...changes });
     setLimit(SEARCH_HITS);
+    setLeftAt(undefined);
   };
   // The empty query only reads the messages into memory, while the person begins to type.
   const isAsked = Object.keys(answer?.query ?? {}).some((it) => it !== 'poolId' && it !== 'limit');
   const result = isAsked ? answer?.result : undefined;
-  const hits = (result?.hits ?? []).flatMap(({ poolId, entry }) => {
-    const pool = pools.find(({ id }) => id === poolId);
-    return pool && pool.ignored[entry.author.userId]?.how !== 'blocked' ? { pool, entry } : [];
-  });
+  const hits = shownHits(result, pools);
   const progress = answer?.result?.progress ?? 1;
   return (
     <Dialog title={t('title')} onClose={props.onClose}>
       <search className="search" ref={frame} onKeyDown={moveAmongHits}>
-        <Fields pools={pools} form={form} onChange={change} />
+        <Fields pools={pools} result={result} form={form} onChange={change} />
         {answer?.error !== undefined && <Failure error={answer.error} />}
         <p role="status" className="soft small">
-          {progress < 1 || isSlow ? t('searching') : outcomeInWords(result, hits.length)}
+          {progress < 1 || isSlow ? t('searching') : outcomeInWords(form, result, hits.length)}
         </p>
         {progress < 1 && <ProgressBar label={t('progress')} value={progress} max={1} />}
         {hits.length > 0 && (
           <ul aria-label={t('hits')} aria-busy={isSlow}>
             {hits.map(({ pool, entry }) => (
-              <li key={entry.id}>
+              <li key={entry.id} ref={entry.id === leftAt ? scrollIntoView : undefined}>
                 <MessageLink
                   pool={pool}
                   entry={entry}
                   note={form.poolId === '' ? poolName(pool) : undefined}
                   words={answer?.query.words}
                   onOpen={() => {
-                    interrupted = { from, form };
+                    interrupted = { from, form, limit, entryId: entry.id };
                   }}
                 />
               </li>
@@ -133,12 +141,28 @@ function Fields(props: Parameters<typeof SearchFilters>[0]) {
           />
         )}
       </div>
-      {showsFilters && <SearchFilters pools={searched} form={form} onChange={onChange} />}
+      {showsFilters && <SearchFilters {...props} pools={searched} />}
     </>
   );
 }
 
-function outcomeInWords(result: SearchResult | undefined, count: number): string {
+/** The view knows of a deleted message before the search is repeated. */
+function shownHits(result: SearchResult | undefined, pools: readonly PoolView[]) {
+  const entries = pools.flatMap((pool) => [...(pool.earlier?.entries ?? []), ...pool.entries]);
+  const deleted = new Set(entries.filter(({ kind }) => kind === 'retracted').map(({ id }) => id));
+  return (result?.hits ?? []).flatMap(({ poolId, entry }) => {
+    const pool = pools.find(({ id }) => id === poolId);
+    const isBlocked = pool?.ignored[entry.author.userId]?.how === 'blocked';
+    return pool && !isBlocked && !deleted.has(entry.id) ? { pool, entry } : [];
+  });
+}
+
+function scrollIntoView(hit: HTMLElement | null): void {
+  hit?.scrollIntoView({ block: 'nearest' });
+}
+
+function outcomeInWords(form: SearchForm, result: SearchResult | undefined, count: number): string {
+  if (hasReversedDays(form)) return t('reversedDays');
   if (result === undefined) return t('hint');
   return t(result.hasMore ? 'newestHits' : 'allHits', { count });
 }

@@ -1,13 +1,17 @@
 // What a person has entered in the search, and the query for it.
 
-import type { Id, PersonView, SearchQuery } from '@rockpool/client-core';
+import type { Entry, Id, PersonView, PoolView, SearchQuery } from '@rockpool/client-core';
 import { distinctName } from '../../ui/distinct-name.ts';
+
+type Author = Pick<PersonView, 'userId' | 'name'>;
 
 /** Empty texts stand for any value. Days are as a date field gives them: `2026-12-26`. */
 export interface SearchForm {
   readonly words: string;
   readonly poolId: Id;
   readonly userId: Id;
+  /** The person who was chosen last. The filter may know them only from hits that are gone. */
+  readonly chosen?: Author | undefined;
   readonly kind: '' | 'file' | 'text';
   readonly firstDay: string;
   readonly lastDay: string;
@@ -17,6 +21,10 @@ export const NO_FILTERS = { userId: '', kind: '', firstDay: '', lastDay: '' } as
 
 export function hasFilters({ userId, kind, firstDay, lastDay }: SearchForm): boolean {
   return userId + kind + firstDay + lastDay !== '';
+}
+
+export function hasReversedDays({ firstDay, lastDay }: SearchForm): boolean {
+  return (startOfDay(firstDay) ?? -Infinity) > (startOfDay(lastDay) ?? Infinity);
 }
 
 export function queryOf(form: SearchForm): SearchQuery {
@@ -34,8 +42,25 @@ export function queryOf(form: SearchForm): SearchQuery {
   };
 }
 
+/** The members, and whoever else wrote one of the entries in view or is among `others`: people who have left. */
+export function knownAuthors(
+  pools: readonly Pick<PoolView, 'members' | 'entries' | 'earlier' | 'files'>[],
+  others: readonly Author[],
+): readonly Author[] {
+  const members = pools.flatMap((pool) => pool.members);
+  const entries = pools.flatMap((pool): Entry[] => [
+    ...pool.files,
+    ...(pool.earlier?.entries ?? []),
+    ...pool.entries,
+  ]);
+  const authors = [...others, ...entries.map(({ author }) => author)];
+  const former = new Map(authors.map((it) => [it.userId, it]));
+  for (const { userId } of members) former.delete(userId);
+  return [...members, ...former.values()];
+}
+
 /** The options of the filter by person. `members` has a person once for each pool, in which the name may differ. */
-export function authorOptions(members: readonly Pick<PersonView, 'userId' | 'name'>[]) {
+export function authorOptions(members: readonly Author[]) {
   const people = [...Map.groupBy(members, ({ userId }) => userId)].map(([userId, all]) => {
     return { userId, name: [...new Set(all.map(({ name }) => name))].join(', ') };
   });
