@@ -200,6 +200,24 @@ t.test(
   },
 );
 
+t.test(
+  '[HUB-6] a device that needs a new socket signals only when that watches the pool',
+  async (t) => {
+    for (const side of ['a', 'b'] as const) {
+      const { world, placeA, placeB, stop, ...clients } = await twoPrograms();
+      await world.time.pass(10_000);
+      const before = connectionOf(clients[side]);
+      for (const socket of world.direct.sockets) socket.other = undefined;
+      clients[side].breakNodePath();
+      (side === 'a' ? placeA : placeB).network.change();
+      await world.time.until('the connection is closed', () => before.closed);
+      await world.time.pass(1_000);
+      t.equal(clients[side].connectedDevices, 1);
+      await stop();
+    }
+  },
+);
+
 t.test('[EXT-9] network changes of either side do not leave a pair with WebRTC', async (t) => {
   for (const side of ['a', 'b'] as const) {
     const pair = await twoPrograms();

@@ -377,7 +377,9 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
   #signal(frame: Extract<ClientFrame, { type: 'signal' }>): Answer {
     const { user, device } = this;
     if (user === undefined || device === undefined) return refusal('AUTH_REQUIRED');
-    if (!this.#cluster.isMember(frame.pool, user)) return refusal('SIGNAL_NOT_MEMBER');
+    const isWatching = this.watched.some((pool) => equalRefs(pool, frame.pool));
+    if (!isWatching || !this.#cluster.isMember(frame.pool, user))
+      return refusal('SIGNAL_NOT_MEMBER');
     // [HUB-8] The newest socket gets it.
     for (const other of [...this.#cluster.sockets].reverse()) {
       if (!other.watched.some((pool) => equalRefs(pool, frame.pool))) continue;

@@ -36,7 +36,7 @@ export async function twoPrograms(options: Options = {}) {
   for (const { tab } of [a, b].filter((_, at) => at === hidden)) world.direct.unreachable.add(tab);
   await b.succeeds(b.rockpool.createAccount());
   await a.until('both are connected', () => a.connectedDevices + b.connectedDevices === 2);
-  return { world, links, a, b, stop: () => Promise.all([a.stop(), b.stop()]) };
+  return { world, links, a, b, placeA, placeB, stop: () => Promise.all([a.stop(), b.stop()]) };
 }
 
 /** The first connection of a client with one neighbour. */

@@ -69,6 +69,8 @@ export class Engine implements DeviceExpiryHost {
   #capabilities: Capabilities = INITIAL_VIEW.capabilities;
   #isSigningIn = false;
   #stopped = false;
+  /** Resolves when the newest socket has sent its watch list. */
+  #watching = Promise.resolve();
   #unwatchNetwork: () => void = () => {};
 
   constructor(platform: Platform, entriesShown = ENTRIES_SHOWN) {
@@ -198,7 +200,9 @@ export class Engine implements DeviceExpiryHost {
     this.session.start();
     this.#unwatchNetwork = this.platform.network.watch(() => {
       this.relayQuota.check();
-      void this.session.networkChanged().then(() => this.mesh.networkChanged());
+      // [HUB-6] A node refuses the signals of a new socket until that watches the pool.
+      const ready = this.session.networkChanged().then(() => this.#watching);
+      void ready.then(() => this.mesh.networkChanged());
     });
   }
 
@@ -337,7 +341,7 @@ export class Engine implements DeviceExpiryHost {
     this.own?.onOnline();
     this.listener?.onOnline();
     // Some peers are reachable only through a relay, so ask for relays before looking for peers.
-    void this.paths.refresh().then(() => this.#watchList.sendSoon());
+    this.#watching = this.paths.refresh().then(() => this.#watchList.sendAndWait());
     this.#background(catchUp(this, this.#follower, this.#retries));
   }
 

@@ -20,6 +20,7 @@ export interface WatchListHost {
 
 export class WatchList {
   readonly #host: WatchListHost;
+  readonly #waiting: (() => void)[] = [];
   #cancel: () => void = () => {};
 
   constructor(host: WatchListHost) {
@@ -30,9 +31,17 @@ export class WatchList {
   sendSoon(): void {
     const { clock, retries, background } = this.#host;
     this.#cancel();
-    this.#cancel = clock.after(DELAY_MS, () =>
-      background(retries.run('watch', () => this.#send())),
-    );
+    this.#cancel = clock.after(DELAY_MS, () => {
+      const waiting = this.#waiting.splice(0);
+      const tried = retries.run('watch', () => this.#send());
+      background(tried.finally(() => waiting.map((resolve) => resolve())));
+    });
+  }
+
+  /** The same. Resolves after the first try. */
+  sendAndWait(): Promise<void> {
+    this.sendSoon();
+    return new Promise((resolve) => this.#waiting.push(resolve));
   }
 
   async #send(): Promise<Tried> {
