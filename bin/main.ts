@@ -2,14 +2,9 @@
 // Only this file of the command line uses the process directly: arguments, environment, terminal, signals, exit code. (`up` also
 // redraws lines on standard output.)
 
-import {
-  type CommandContext,
-  type GroupLoader,
-  installationCommands,
-  runCli,
-  VERSION,
-} from '@rockpool/cli';
+import { type CommandContext, runCli, VERSION } from '@rockpool/cli';
 import { askSecret } from './ask-secret.ts';
+import { loadersOf } from './command-groups.ts';
 import { standardInput } from './standard-input.ts';
 import { typedBytes } from './typed-bytes.ts';
 
@@ -17,24 +12,6 @@ const STOP_TIMEOUT_MS = 15_000;
 const EXIT_TIMEOUT_MS = 500;
 const SIGNAL_ECHO_MS = 1000;
 const COLUMNS_WITHOUT_TERMINAL = 80;
-
-/** The most frequent commands of servers. No command for devices has one of these names. */
-const OF_SERVERS = ['up', 'node', 'init', 'invite', 'backup', 'join', 'stun', 'may-stop'];
-/** Both groups have a `status`. Only these options need that of devices. */
-const AGENT_STATUS_OPTIONS = ['--agent', '--help', '-h'];
-const OF_TRANSFERS = ['send', 'receive', 'files'];
-
-const devices: GroupLoader = async () => (await import('@rockpool/desktop/cli')).deviceCommands;
-const servers: GroupLoader = async () => (await import('@rockpool/server/cli')).serverCommands;
-
-/** Each group takes tenths of a second to load, so a command loads only its own if that is known. */
-function loadersOf([name = '', ...args]: readonly string[]): readonly GroupLoader[] {
-  const isNodeStatus = name === 'status' && !args.some((it) => AGENT_STATUS_OPTIONS.includes(it));
-  if (isNodeStatus || OF_SERVERS.includes(name)) return [servers];
-  if (OF_TRANSFERS.includes(name))
-    return [async () => (await import('@rockpool/desktop/transfer')).transferCommands];
-  return [devices, servers, async () => installationCommands([devices, servers])];
-}
 
 const stopping = Promise.withResolvers<void>();
 let exitTimer: NodeJS.Timeout | undefined;

@@ -169,6 +169,7 @@ const FOLDER_RULES: readonly FolderRule[] = [
 
   { path: 'cli/src', files: ['cli/src'], packages: ['uqr'], node: true },
   { path: 'cli/test', files: ['cli'], packages: 'any', node: true },
+  { path: 'bin/test', files: ['bin'], packages: TEST_PACKAGES, node: true },
   // The `rockpool` command combines the commands for servers and for devices.
   {
     path: 'bin',

@@ -1,0 +1,21 @@
+// Chooses the groups of commands that the program loads.
+
+import { type GroupLoader, installationCommands } from '@rockpool/cli';
+
+/** The most frequent commands of servers. No command for devices has one of these names. */
+const OF_SERVERS = ['up', 'node', 'init', 'invite', 'backup', 'join', 'stun', 'may-stop'];
+/** Both groups have a `status`. Only these options need that of devices. */
+const AGENT_STATUS_OPTIONS = ['--agent', '--help', '-h'];
+const OF_TRANSFERS = ['send', 'receive', 'files'];
+
+const devices: GroupLoader = async () => (await import('@rockpool/desktop/cli')).deviceCommands;
+const servers: GroupLoader = async () => (await import('@rockpool/server/cli')).serverCommands;
+
+/** Each group takes tenths of a second to load, so a command loads only its own if that is known. */
+export function loadersOf([name = '', ...args]: readonly string[]): readonly GroupLoader[] {
+  const isNodeStatus = name === 'status' && !args.some((it) => AGENT_STATUS_OPTIONS.includes(it));
+  if (isNodeStatus || OF_SERVERS.includes(name)) return [servers];
+  if (OF_TRANSFERS.includes(name))
+    return [async () => (await import('@rockpool/desktop/transfer')).transferCommands];
+  return [devices, servers, async () => installationCommands([devices, servers])];
+}

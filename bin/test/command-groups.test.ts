@@ -1,0 +1,36 @@
+// The program loads only some groups of commands for some names. That must hide no command.
+
+import { spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+import t from 'tap';
+import { loadersOf } from '../command-groups.ts';
+
+const rockpool = (...args: readonly string[]) => {
+  const command = join(import.meta.dirname, '..', 'rockpool.cjs');
+  return spawnSync(process.execPath, [command, ...args], { encoding: 'utf8' });
+};
+
+async function commandsFor(...args: readonly string[]) {
+  const groups = await Promise.all(loadersOf(args).map((load) => load()));
+  return groups.flatMap(({ commands }) => commands);
+}
+
+t.test('each command that the help lists is loaded for its name', async (t) => {
+  const all = await commandsFor('help');
+  t.ok(all.length > 40);
+  for (const { name, summary } of all) {
+    const loaded = await commandsFor(name, '--help');
+    t.ok(
+      loaded.some((it) => it.name === name && it.summary === summary),
+      `${name}: ${summary}`,
+    );
+  }
+});
+
+t.test('status asks the agent with --agent, and a node without it', async (t) => {
+  const data = t.testdir();
+  const ofAgent = rockpool('status', '--data', data, '--agent', '--json');
+  t.match(ofAgent.stdout, /"code":"AGENT_NOT_RUNNING"/);
+  const ofNode = rockpool('status', '--data', data, '--groups');
+  t.match(ofNode, { status: 1, stderr: /node/i });
+});
