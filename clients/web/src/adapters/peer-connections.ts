@@ -1,12 +1,13 @@
 // Adapts RTCPeerConnection to the engine's port. All decisions (which side yields, what is signed, which
 // description is applied) are made by the engine.
 
-import type {
-  Channel,
-  ChannelEvents,
-  IcePaths,
-  PathMeasurement,
-  PeerConnectionPort,
+import {
+  type Channel,
+  type ChannelEvents,
+  type IcePaths,
+  isPublicAddress,
+  type PathMeasurement,
+  type PeerConnectionPort,
 } from '@rockpool/client-core';
 import { sha256Bytes } from '@rockpool/protocol';
 
@@ -163,6 +164,7 @@ async function selectedPairStats(connection: RTCPeerConnection): Promise<PathMea
     ...optional('own', own?.candidateType),
     ...optional('other', other?.candidateType),
     ...optional('ipv6', own?.address?.includes(':') || other?.address?.includes(':')),
+    ...optional('isOtherPrivate', other?.address ? !isPublicAddress(other.address) : undefined),
     ...optional('bytesSent', pair.bytesSent),
     ...optional('bytesReceived', pair.bytesReceived),
   };
