@@ -17,6 +17,10 @@ export async function accessibilityFaults(page: Page): Promise<string[]> {
 /** Runs in the page. Returns only the faults, because axe's whole result takes long to transfer. */
 async function findViolations(tags: string[]): Promise<string[]> {
   const axe: typeof Axe = Reflect.get(window, 'axe');
+  // A dialog that still fades in has too little contrast.
+  for (const dialog of document.querySelectorAll('dialog')) {
+    for (const animation of dialog.getAnimations()) animation.finish();
+  }
   const { violations } = await axe.run({ runOnly: tags, resultTypes: ['violations'] });
   return violations.flatMap(({ id, help, nodes }) =>
     nodes.map((node) => `${id}: ${help}: ${node.target.join(' ')}`),
