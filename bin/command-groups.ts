@@ -4,7 +4,7 @@ import { type GroupLoader, installationCommands } from '@rockpool/cli';
 
 /** The most frequent commands of servers. No command for devices has one of these names. */
 const OF_SERVERS = ['up', 'node', 'init', 'invite', 'backup', 'join', 'stun', 'may-stop'];
-/** Both groups have a `status`. Only these options need that of devices. */
+/** Servers and devices both have a `status` command. Only these options need the one for devices. */
 const AGENT_STATUS_OPTIONS = ['--agent', '--help', '-h'];
 const OF_TRANSFERS = ['send', 'receive', 'files'];
 

@@ -1,4 +1,4 @@
-// The program loads only some groups of commands for some names. That must hide no command.
+// To start faster, the program loads only the command group that it needs. Every command must still be found.
 
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';

@@ -95,7 +95,7 @@ async function openResult(person: Person, word: string): Promise<void> {
   await isAtMessage(person, word);
 }
 
-/** Waits until the word of the addressed message has stayed in view for longer than the list steers. */
+/** Waits until the word is visible in the opened message, and is still visible after the list has stopped scrolling. */
 async function showsWord({ page }: Person, word: string): Promise<void> {
   const text = page.locator('[aria-current=location] .entry-lines').filter({ hasText: word });
   const state = await text.evaluateHandle((lines, word) => {

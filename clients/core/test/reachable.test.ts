@@ -1,4 +1,4 @@
-// Which devices count as there, for announcements and the offers of shared folders.
+// Which devices count as reachable, for announcements and the offers of shared folders.
 
 import t from 'tap';
 import { stopAll } from '../testing/index.ts';

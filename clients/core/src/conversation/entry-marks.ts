@@ -147,7 +147,7 @@ export class EntryMarks {
     return origin.formerId === undefined ? [origin.id] : [origin.id, origin.formerId];
   }
 
-  /** Of an entry in memory. */
+  /** The link and time of an entry's record. Undefined if the entry is not in memory. */
   writtenOf(entryId: string): Written | undefined {
     return this.#origins.get(entryId)?.written;
   }

@@ -38,7 +38,7 @@ export interface MarkContext {
   notesAbout(id: string): readonly Note[];
   /** The message with this record id (hex), which the entry answers. */
   quote(id: string, entryId: string): Quote;
-  /** The users (hex) who have read its log that far, and get its text. */
+  /** The users (hex) whose read receipts cover this entry, except those from whom it is hidden. */
   seenBy(entryId: string, written: Written): readonly string[];
   confirmationsAt(key: TimelineKey): number;
   /** Whether the rules let this user (hex) write at that time. */

@@ -43,7 +43,7 @@ export interface PathMeasurement {
   readonly own?: CandidateKind;
   readonly other?: CandidateKind;
   readonly ipv6?: boolean;
-  /** The other side's address is none of the internet. Omitted where the platform hides it. */
+  /** Whether the other device has a private IP address. Omitted if the platform hides the address. */
   readonly isOtherPrivate?: boolean;
   /** Since the connection was opened. */
   readonly bytesSent?: number;

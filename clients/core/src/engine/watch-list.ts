@@ -38,7 +38,7 @@ export class WatchList {
     });
   }
 
-  /** The same. Resolves after the first try. */
+  /** Like `sendSoon`, but resolves after the first try. */
   sendAndWait(): Promise<void> {
     this.sendSoon();
     return new Promise((resolve) => this.#waiting.push(resolve));

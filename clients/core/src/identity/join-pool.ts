@@ -92,7 +92,7 @@ export async function joinPool(
   return failedBy(last);
 }
 
-/** For a refusal by `proveInvite`. The general texts of its codes speak of chains and devices. */
+/** Words a refusal by `proveInvite` for a person who opened an invite link. The default texts do not mention invites. */
 export function inviteRefused(refusal: Refusal | 'offline'): ReturnType<typeof failed> {
   const { error } = failedBy(refusal);
   const ended = CLIENT_ERRORS.INVITE_ENDED;

@@ -90,7 +90,7 @@ export class Announcements {
   onPeer(peer: LivePeer): void {
     const { clock, self, isReachable } = this.#host;
     for (const [device, topics] of this.#held) {
-      // The receiver counts the whole life anew, so an announcement of a device that has gone could be kept alive.
+      // The receiver restarts the lifetime, so forwarding would keep an offline device's announcement alive.
       const isThere = device === self || isReachable(device);
       for (const { frame, heardMs } of topics.values()) {
         const hasEnded = clock.nowMs() - heardMs >= frame.life;

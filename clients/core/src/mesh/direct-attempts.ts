@@ -90,7 +90,7 @@ export class DirectAttempts {
     return true;
   }
 
-  /** An open connection looks for a new path or is replaced, and the pause after a failure ends. */
+  /** Restarts ICE on a WebRTC connection, replaces a TLS connection, and retries a failed attempt at once. */
   networkChanged(): void {
     const before = this.active;
     this.#route = undefined;
@@ -100,7 +100,7 @@ export class DirectAttempts {
     this.#attempt = 0;
     this.hasFailed = false;
     this.#endPause();
-    // The other device may still take the closed connection for open, and then ignores a `restart` that a member brings.
+    // Signal through a server: while the other device thinks the old connection is open, it ignores a relayed `restart`.
     if (before?.closed) this.#connect('server');
   }
 

@@ -1,9 +1,9 @@
 /** Accents, and the optional vowel marks of Hebrew and Arabic. The vowel signs of other scripts are part of their words. */
 const OPTIONAL_MARKS = /[\u0300-\u036f]|[\u0591-\u05c7]|[\u064b-\u065f]/g;
-/** They change only how a text is drawn: soft hyphen, tatweel, joiners, direction marks, variation selectors. */
+/** Characters that affect only the layout: soft hyphen, tatweel, joiners, direction marks, variation selectors. */
 const LAYOUT_CHARACTERS =
   /[\u00ad\u0640\u200b-\u200f\u2060]|\p{Bidi_Control}|\p{Variation_Selector}/gu;
-/** Arabic and Persian. The last four bits of each are its value. */
+/** Arabic and Persian digits. The last four bits of each code point are the digit's value. */
 const OTHER_DIGITS = /[\u0660-\u0669\u06f0-\u06f9]/g;
 /** For each plain form, the characters that are searched as it. */
 const FORMS = {
@@ -25,7 +25,7 @@ const PLAIN_FORMS = new Map(
 );
 const OTHER_FORMS = new RegExp(`[${Object.values(FORMS).join('')}]`, 'g');
 
-/** The form in which the search compares texts: lower case, without accents, and one character for those that look alike. */
+/** Normalises a text for the search: lowers its case, removes accents, and replaces variants such as ‘ by their plain form. */
 export function foldText(text: string): string {
   if (!/[^ -~\n]/.test(text)) return text.toLowerCase();
   return text

@@ -13,7 +13,7 @@ import type { ActionResult, Id } from '../view.ts';
 import { FileCache } from './file-cache.ts';
 import { forgetTransfers, noteTransfer, transfersOf } from './transfer-history.ts';
 
-/** Many files may be deleted at once. */
+/** One pass over the history then covers all files that are deleted together. */
 const FORGET_DELAY_MS = 500;
 
 /** The swarm outlives a sign-in. `files` returns those of the current one. */

@@ -63,7 +63,10 @@ export function noteTransfer(
   });
 }
 
-/** Removes these transfers on all devices. A version by the clock would push real transfers out of the history. */
+/**
+ * Removes these transfers on all devices. A removal gets the next version: with the current time as its version, it would
+ * push real transfers out of the history.
+ */
 export async function forgetTransfers(
   values: SharedValues,
   isDeleted: (transfer: Transfer) => Promise<boolean>,

@@ -51,7 +51,7 @@ export class MemberViews {
     if (owner !== undefined) this.#changed.add(toHex(owner[1]));
   }
 
-  /** This person in the last list. */
+  /** The view of this device's user, as of the last call of `list`. */
   get own(): MemberView | undefined {
     return this.#views.get(this.#host.selfUser);
   }

@@ -45,7 +45,7 @@ export class Members {
   readonly #unreadChains = new Set<string>();
   readonly #forked = new Set<string>();
   readonly #newer = new Set<string>();
-  /** A pool may have a used invite for each member, so those are left out once for each state. */
+  /** The invites with uses left. Cached per state, because a pool may have a used invite for each member. */
   #unused: PoolState['invites'] | undefined;
   #invites: readonly OpenInviteView[] = [];
 

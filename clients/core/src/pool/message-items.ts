@@ -37,7 +37,7 @@ export interface MessageItemsHost {
   devicesInUse(): number;
   /** The newest id of a device (hex), if it is still in use. */
   deviceInUse(device: string): string | undefined;
-  /** Whether a device (hex) gets a message without its body, because its owner joined later. */
+  /** Whether the pool's rules hide a message from a device (hex), because its user joined after it was written. */
   isHiddenFrom(device: string, written: Written): boolean;
   /** Whether some device has said that a member (hex) has this record. */
   isDelivered(user: string, position: Position): boolean;
@@ -160,7 +160,7 @@ export class MessageItems {
     return Math.max(inUse.size, Number(devices.length > 0 || isDelivered(to, position)));
   }
 
-  /** [CON-4] Newcomers store the headers of earlier messages, which are no copies. */
+  /** [CON-4] Counts the other devices that have the message. Newcomers who store only its header do not count. */
   #copiesWithBody(position: Position, written: Written | undefined): number {
     const { rules, deviceInUse, isHiddenFrom } = this.#host;
     const { holders } = this.#shown;

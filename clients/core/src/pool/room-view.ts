@@ -122,7 +122,7 @@ export class RoomView {
     return shown.length > 0 ? { reports: reuseIfEqual(this.#last?.reports, shown) } : {};
   }
 
-  /** Nothing else would build the view again when one of them expires. */
+  /** Returns the open invites, and sets a timer that rebuilds the view when the first one expires. */
   #invites(): PoolView['invites'] {
     const { host, members, changed } = this.#parts;
     const nowMs = host.session.nowMs();

@@ -44,8 +44,8 @@ export class Direct {
   }
 
   /**
-   * Starts an attempt, unless one runs. `path` is that of the WebRTC connection. The limit of moves does not hold for
-   * answers: only the other device knows whether its network has changed.
+   * Starts an attempt, unless one runs. `path` is that of the WebRTC connection. MOVES_MAX limits only the attempts
+   * that this device starts: the other device may be starting one because its network has changed.
    */
   open(path: PathMeasurement): void {
     const { platform, movedMs } = this.#host;

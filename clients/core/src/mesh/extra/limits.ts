@@ -23,7 +23,7 @@ export const SIGNAL_BATCH_MAX = 32;
 export const SIGNAL_BATCH_BYTES = 32 * 1024;
 /** Sockets of one attempt whose other end has the key. Each side dials two. */
 export const DIRECT_SOCKETS_MAX = 6;
-/** After this many moves to TLS in this time and one network, a device begins no other: something on the path may cut the sockets. */
+/** A device starts at most this many moves to TLS per period and network, because the path may keep cutting the sockets. */
 export const MOVES_MAX = 3;
 export const MOVES_PERIOD_MS = 10 * 60_000;
 /** The longest pause between two attempts to move an idle connection. */

@@ -16,7 +16,7 @@ export const THE_END = 'end';
 export interface Target {
   readonly entryId: Id;
   readonly align: 'start' | 'center';
-  /** Those of the search that led there. */
+  /** The search words, if a search result led to the entry. */
   readonly words?: string | undefined;
 }
 

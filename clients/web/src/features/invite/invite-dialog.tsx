@@ -93,7 +93,7 @@ export function InviteDialog(props: {
 
 function ShownLink(props: {
   readonly invite: MadeInvite & { readonly usesLeft: number };
-  /** False while the dialog names another number of people than this link was made for. */
+  /** Whether this link was made for the number of people that is selected in the dialog. */
   readonly isChosen: boolean;
 }) {
   const { link, usesLeft, expiryMs } = props.invite;

@@ -99,7 +99,7 @@ export function ImportanceNote(props: MarkProps & { readonly importance: Importa
     );
   }
   const { seenBy = [] } = entry;
-  // Only an acknowledgement tells that somebody has seen the new text.
+  // Automatic read receipts do not count for an edited important message, so everybody gets the button.
   const isEdited = entry.kind === 'text' && entry.versions !== undefined;
   const notSeen = notSeenBy(entry, members);
   const parts = [

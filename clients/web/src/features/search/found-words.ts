@@ -9,7 +9,7 @@ export function setFoundWords(entryId: Id, words: string): void {
   found = { entryId, words };
 }
 
-/** They count for one jump. */
+/** Returns the search words that led to this entry, and clears them so that a later jump does not use them. */
 export function takeFoundWords(entryId: Id): string | undefined {
   const words = found?.entryId === entryId ? found.words : undefined;
   found = undefined;
