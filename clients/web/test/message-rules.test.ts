@@ -52,6 +52,18 @@ t.test('who has the messages is not said of a whisper', async (t) => {
   );
 });
 
+t.test('a newcomer who gets no earlier messages is not said to have them', async (t) => {
+  const shown = (heldByOthers: number) => {
+    const entry = message(me, { heldByOthers });
+    const delivery = [{ id: 'ann', name: 'Ann', waiting: 0 }];
+    const pool = { members, entries: [entry], delivery, rules: { history: 'sinceJoining' } };
+    const facts = rowFacts(pool as unknown as PoolView).of(entry);
+    return [facts.delivery !== undefined, facts.isDelivered];
+  };
+  t.same(shown(0), [false, false]);
+  t.same(shown(1), [true, false]);
+});
+
 t.test(
   'an @ offers the other members by any word of their names, and everybody last',
   async (t) => {

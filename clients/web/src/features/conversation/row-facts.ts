@@ -36,13 +36,16 @@ export function rowFacts(pool: PoolView, ownDevices: readonly OwnDeviceView[] = 
   );
   const newestOwn = delivery === '' ? undefined : pool.entries.findLast(isForRecipients);
   const isDelivered = pool.delivery?.some(({ waiting }) => waiting === 0) === true;
+  // Nothing waits for a newcomer who gets no earlier messages, but that does not mean that they have a copy.
+  const hidesHistory = pool.rules?.history === 'sinceJoining';
+  const isMisleading = hidesHistory && isDelivered && newestOwn?.heldByOthers === 0;
   return {
     delivery,
     of: (entry: Entry): RowFacts => ({
       picture: pictures.get(entry.author.userId),
       deviceName: names.size === 0 ? undefined : (names.get(entry.deviceId) ?? t('formerDevice')),
-      isDelivered: isDelivered && isForRecipients(entry),
-      delivery: entry === newestOwn ? delivery : undefined,
+      isDelivered: isDelivered && !hidesHistory && isForRecipients(entry),
+      delivery: entry === newestOwn && !isMisleading ? delivery : undefined,
     }),
   };
 }
