@@ -2,13 +2,14 @@
 // Exit codes: 0 all passed; 1 a journey failed; 2 invalid arguments, or this machine cannot run a named journey.
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { type Journey, runJourney } from './kit/journey.ts';
+import { type Journey, runJourney, TIERS } from './kit/journey.ts';
 import { loadJourneys } from './kit/load-journeys.ts';
 
-const USAGE = `usage: npm run e2e -- [NAME …] [--shots DIR] [--minutes N] [--seed N] [--pairs WORDS] [--write] | --list
+const USAGE = `usage: npm run e2e -- [NAME … | --tier TIER] [--shots DIR] [--minutes N] [--seed N] [--pairs WORDS] [--write] | --list
 
-  NAME           journeys to run; default: all that need nothing but a browser
-  --list         lists all journeys
+  NAME           journeys to run; default: those of the tier ci that need nothing but a browser
+  --tier TIER    all journeys of a tier: ${TIERS.join(' or ')}
+  --list         lists all journeys, or those of a tier
   --shots DIR    directory for the screenshots of screens, call and broadcast
   --minutes N    duration of the journey chaos
   --seed N       repeats the random faults of chaos or disk
@@ -31,12 +32,13 @@ const unknown = names.filter((name) => !journeys.some((journey) => journey.name 
 
 if (values.help) {
   process.stdout.write(USAGE);
+} else if (values.tier !== undefined && !TIERS.some((tier) => tier === values.tier)) {
+  print(`--tier needs ${TIERS.join(' or ')}`);
+  process.exitCode = 2;
 } else if (values.list) {
-  for (const { name, summary, missingRequirement } of journeys) {
-    print(
-      `${name.padEnd(20)} ${summary}${missingRequirement === undefined ? '' : ' (runs only if named)'}`,
-    );
-  }
+  const listed = values.tier === undefined ? journeys : journeys.filter(isChosen);
+  for (const { name, tier, summary } of listed)
+    print(`${name.padEnd(20)} ${tier.padEnd(8)} ${summary}`);
 } else if (Number.isNaN(options.minutes) || Number.isNaN(options.seed)) {
   print('--minutes and --seed need a number above 0');
   process.exitCode = 2;
@@ -47,9 +49,7 @@ if (values.help) {
   print(`unknown journey: ${unknown.join(', ')}; npm run e2e -- --list shows all`);
   process.exitCode = 2;
 } else {
-  const chosen = journeys.filter((journey) =>
-    names.length === 0 ? journey.missingRequirement === undefined : names.includes(journey.name),
-  );
+  const chosen = journeys.filter(isChosen);
   const lacking = await missingRequirements(chosen);
   if (lacking.length > 0) {
     for (const line of lacking) print(line);
@@ -64,6 +64,12 @@ if (values.help) {
   }
 }
 
+function isChosen({ name, tier, missingRequirement }: Journey): boolean {
+  if (names.length > 0 || values.tier !== undefined)
+    return names.includes(name) || tier === values.tier;
+  return tier === 'ci' && missingRequirement === undefined;
+}
+
 /** Prints an error with the usage and exits if the arguments are invalid. */
 function readArguments() {
   try {
@@ -72,6 +78,7 @@ function readArguments() {
       options: {
         help: { type: 'boolean', short: 'h' },
         list: { type: 'boolean' },
+        tier: { type: 'string' },
         shots: { type: 'string' },
         minutes: { type: 'string' },
         seed: { type: 'string' },

@@ -12,6 +12,7 @@ const SAVE_TIMEOUT_MS = 60_000;
 
 export const journey: Journey = {
   name: 'agents',
+  tier: 'ci',
   summary: 'a browser and two agents in one pool exchange messages and files both ways',
   runOnCluster: async (test) => {
     const ada = await test.person('ada');

@@ -18,6 +18,7 @@ const GAP_MAX_MS = 2_000;
 
 export const journey: Journey = {
   name: 'broadcast',
+  tier: 'ci',
   summary: 'one page broadcasts to eight while a page that forwards is killed; recording; a file',
   runOnCluster: async (test) => {
     const { source, others } = await test.step('nine people are in a pool', async () =>

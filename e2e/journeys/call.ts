@@ -23,6 +23,7 @@ interface Scene {
 
 export const journey: Journey = {
   name: 'call',
+  tier: 'ci',
   summary: 'a call of three survives a change of network and the death of all servers',
   missingRequirement: () => NatLab.missingRequirement(),
   async runStandalone(options, report) {

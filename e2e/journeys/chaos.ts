@@ -9,6 +9,7 @@ const MINUTES = 2;
 
 export const journey: Journey = {
   name: 'chaos',
+  tier: 'nightly',
   summary:
     'three nodes are killed, paused and cut off from each other; histories stay linearizable',
   missingRequirement: () => Namespaces.missingRequirement(),

@@ -30,6 +30,7 @@ type People = Readonly<Record<'ada' | 'ben' | 'cam', Person>>;
 
 export const journey: Journey = {
   name: 'conversation',
+  tier: 'ci',
   summary:
     'replies, edits, reactions, Markdown, tags, whispers, announcements and deleted messages',
   cluster: { nodes: 1 },

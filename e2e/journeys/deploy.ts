@@ -27,6 +27,7 @@ const MOUNTS = ['/config', '/data', '/etc', '/etc/caddy', '/etc/caddy/Caddyfile'
 /** Starts the containers of deploy/ and checks what its README promises. */
 export const journey: Journey = {
   name: 'deploy',
+  tier: 'nightly',
   summary: 'containers behind TLS: isolation, killed nodes, lost volumes, restarts',
   missingRequirement: () => Deployment.missingRequirement(),
   runOnDeployment: async (test) => {

@@ -7,9 +7,8 @@ const FLIPS_OF_FILE = 400;
 
 export const journey: Journey = {
   name: 'disk',
+  tier: 'nightly',
   summary: 'the log of a node is cut at every byte, and bits of all its files are flipped',
-  // Runs on every machine, but takes ten minutes, so it runs only if it is named.
-  missingRequirement: async () => undefined,
   async runStandalone({ seed = Date.now() % 1_000_000 }, report) {
     const node = await DamagedNode.make();
     try {

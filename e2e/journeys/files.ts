@@ -20,6 +20,7 @@ const SAVE_TIMEOUT_MS = 30_000;
 
 export const journey: Journey = {
   name: 'files',
+  tier: 'ci',
   summary: 'folders, the control of downloads, previews, and a link for a visitor',
   runOnCluster: async (test) => {
     const directory = await mkdtemp(join(tmpdir(), 'rockpool-files-'));

@@ -15,6 +15,7 @@ const RECORDED_MS = 1_500;
 
 export const journey: Journey = {
   name: 'firefox',
+  tier: 'ci',
   summary: 'people with Firefox and Chromium exchange messages; STUN, tabs and a start offline',
   missingRequirement: () => Firefox.missingRequirement(),
   runOnCluster: async (test) => {

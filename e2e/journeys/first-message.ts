@@ -4,6 +4,7 @@ import type { Journey } from '../kit/journey.ts';
 
 export const journey: Journey = {
   name: 'first-message',
+  tier: 'ci',
   summary: 'two people connect by an invite link and exchange messages while a node is killed',
   runOnCluster: async (test) => {
     const ada = await test.person('ada');

@@ -29,6 +29,7 @@ interface Fault {
 
 export const journey: Journey = {
   name: 'machine-faults',
+  tier: 'nightly',
   summary:
     'three machines under load: lost, cut off, slow, flapping, with a wrong clock, without power',
   missingRequirement: () => Machines.missingRequirement(),

@@ -17,6 +17,7 @@ type Test = ClusterTest<Machines>;
 /** The steps of docs/machines.md, while people talk in browsers. */
 export const journey: Journey = {
   name: 'machines',
+  tier: 'nightly',
   summary: 'containers on one, three and five machines: lost, replaced, moved to another name',
   missingRequirement: () => Machines.missingRequirement(),
   async runStandalone(options, report) {

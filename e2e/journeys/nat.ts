@@ -47,6 +47,7 @@ const SITUATIONS: readonly Situation[] = [
 
 export const journey: Journey = {
   name: 'nat',
+  tier: 'nightly',
   summary:
     'two homes behind all kinds of routers: a direct connection, one through a member, or a helpful error',
   missingRequirement: () => NatLab.missingRequirement(),

@@ -24,6 +24,7 @@ interface Scene {
 
 export const journey: Journey = {
   name: 'notifications',
+  tier: 'ci',
   summary: 'a person hears of messages while a tab is open, and by Web Push while none is',
   async runStandalone(options, report) {
     const stub = await PushServiceStub.start();

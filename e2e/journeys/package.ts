@@ -39,6 +39,7 @@ console.log(error instanceof RockpoolError && error.code);
 
 export const journey: Journey = {
   name: 'package',
+  tier: 'ci',
   summary: 'the npm package works outside the clone, from its file and from a git URL',
   runInBrowser: async (test) => {
     const user = await PackageUser.create();

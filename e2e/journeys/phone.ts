@@ -22,6 +22,7 @@ const ZOOMED = { width: 320, height: 256 };
 
 export const journey: Journey = {
   name: 'phone',
+  tier: 'ci',
   summary: 'the introduction leads to a phone on the local network; touch, keyboard and zoom',
   cluster: { nodes: 1, phoneAddress: '127.0.0.2' },
   runOnCluster: async (test) => {

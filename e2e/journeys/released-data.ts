@@ -18,6 +18,7 @@ const SAVE_TIMEOUT_MS = 60_000;
 
 export const journey: Journey = {
   name: 'released-data',
+  tier: 'ci',
   summary: 'this version opens everything that released versions have stored',
   runInBrowser: async (test) => {
     if (test.options.write === true) {

@@ -33,6 +33,7 @@ interface VersionsTest {
 
 export const journey: Journey = {
   name: 'versions',
+  tier: 'ci',
   summary: 'a released cluster is upgraded while released and current clients use it',
   missingRequirement: async () => {
     const missing = await Promise.all(ReleasedData.commits().map(Program.missingCommit));

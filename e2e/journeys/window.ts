@@ -33,6 +33,7 @@ interface Scene {
 
 export const journey: Journey = {
   name: 'window',
+  tier: 'ci',
   summary: 'rockpool open shows the agent in a window: messages, files, calls and links',
   runOnCluster: async (test) => {
     const desk = await AgentDevice.create();

@@ -16,14 +16,16 @@ const STEP_TIMEOUT_MS = 300_000;
 
 export type Journey = ClusterJourney | DeploymentJourney | StandaloneJourney | ScreenJourney;
 
+/** `.ci/run` runs the journeys of the first tier for each change, and `npm run nightly` those of the second. */
+export const TIERS = ['ci', 'nightly'] as const;
+
 interface Named {
   readonly name: string;
+  /** Only a journey that needs containers, or takes many minutes, is `nightly`. */
+  readonly tier: (typeof TIERS)[number];
   /** One sentence for `--list`. */
   readonly summary: string;
-  /**
-   * Resolves to one sentence if this machine lacks something that the journey needs. Journeys with this method run only if
-   * they are named.
-   */
+  /** Resolves to one sentence if this machine lacks something that the journey needs. */
   missingRequirement?(): Promise<string | undefined>;
 }
 
