@@ -1,4 +1,5 @@
 // All rules of this repository, for `npm run check` and for the test.
+
 import { documentLinks } from './document-links.ts';
 import { documentNames } from './document-names.ts';
 import { durableWrites } from './durable-writes.ts';
@@ -7,6 +8,7 @@ import { fileName } from './file-name.ts';
 import { importDirections } from './import-directions.ts';
 import { importFolders } from './import-folders.ts';
 import { jsxText } from './jsx-text.ts';
+import { levelComparisons } from './level-comparisons.ts';
 import { type LimitValues, limitPage } from './limit-table.ts';
 import { exactVersions, lockFile } from './packages.ts';
 import { noReminders, noSilencers, noStrayTests, noWorkplacePaths } from './plain-text.ts';
@@ -26,6 +28,7 @@ export function allRules(errors: ErrorTables, limits: LimitValues): readonly Rul
     durableWrites,
     fileName,
     jsxText,
+    levelComparisons,
     noStrayTests,
     noReminders,
     noSilencers,

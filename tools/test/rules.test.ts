@@ -1,4 +1,5 @@
 // Checks this repository with all rules, and each rule with files that violate it.
+
 import { join } from 'node:path';
 import t from 'tap';
 import { allRules } from '../rules/all-rules.ts';
@@ -10,6 +11,7 @@ import { fileName } from '../rules/file-name.ts';
 import { importDirections } from '../rules/import-directions.ts';
 import { importFolders } from '../rules/import-folders.ts';
 import { jsxText } from '../rules/jsx-text.ts';
+import { levelComparisons } from '../rules/level-comparisons.ts';
 import { limitPage, renderLimitPage } from '../rules/limit-table.ts';
 import { exactVersions, lockFile } from '../rules/packages.ts';
 import { noReminders, noSilencers, noStrayTests, noWorkplacePaths } from '../rules/plain-text.ts';
@@ -40,6 +42,12 @@ function findingsIn(rule: Rule, files: Record<string, string>): string[] {
     .check(Object.entries(files).map(([path, text]) => ({ path, text })))
     .map((finding) => `${finding.path}:${finding.line}`);
 }
+
+t.test('a comparison that a later level would break is found', async (t) => {
+  const path = 'clients/core/src/a.ts';
+  const lines = ['peer.level === 2', 'peer.level < LEVEL', 'peer.level >= 2', 'level === 1'];
+  t.same(findingsIn(levelComparisons, { [path]: lines.join(';\n') }), [`${path}:1`, `${path}:2`]);
+});
 
 t.test('text in the JSX of the web client is found', async (t) => {
   const found = (jsx: string) =>

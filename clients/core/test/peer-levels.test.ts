@@ -2,6 +2,7 @@
 
 import { type ChannelFrame, decodeChannelFrame, encodeCbor } from '@rockpool/protocol';
 import t from 'tap';
+import { commonLevel, FEATURE_LEVELS, knows } from '../src/mesh/levels.ts';
 import { TestWorld } from '../testing/index.ts';
 
 /** Connects two people, the first of whom has a device of this level. */
@@ -34,6 +35,20 @@ for (const level of [1, 2] as const) {
     for (const client of [a, b]) await client.stop();
   });
 }
+
+t.test('[CHN-4] a later level keeps all features, also with a device of level 2', async (t) => {
+  const named = [Number.NaN, -1, 0, 1, 2, 2.5, 3, 4];
+  t.same(
+    named.map((level) => commonLevel(level, 3)),
+    [1, 1, 1, 1, 2, 1, 3, 3],
+  );
+  for (const feature of Object.keys(FEATURE_LEVELS) as (keyof typeof FEATURE_LEVELS)[])
+    t.same(
+      [1, 2, 3].map((level) => knows({ level }, feature)),
+      [false, true, true],
+      feature,
+    );
+});
 
 t.test('[CHN-1] unknown frames and fields of a newer device are ignored', async (t) => {
   const { world, a, b } = await connect(2);

@@ -252,8 +252,8 @@ export const channelFrameShape = union('type', {
   }),
   /** Level 2. A frame of a call, a broadcast or a whiteboard, which the files in live/ read. */
   live: map({ type: oneOf('live'), topic, body: bytesUpTo(LIVE_FRAME_BYTES_MAX) }),
-  /** `bulk`: inside a circuit, the number of bulk frames that this side has sent so far. */
-  ping: map({ type: oneOf('ping'), time: uint() }, { bulk: uint() }),
+  /** Inside a circuit, with the number of `bulk` frames that this side has sent so far, and its newest `level`. */
+  ping: map({ type: oneOf('ping'), time: uint() }, { bulk: uint(), level: uint() }),
   pong: map({ type: oneOf('pong'), time: uint() }),
 });
 export type ChannelFrame = ShapeType<typeof channelFrameShape>;

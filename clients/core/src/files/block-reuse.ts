@@ -9,6 +9,7 @@ import {
   REUSE_BLOCKS_MIN,
   REUSE_PARALLEL_BLOCKS,
 } from '../limits.ts';
+import { knows } from '../mesh/levels.ts';
 import type { Peer } from '../mesh/peer.ts';
 import type { Platform } from '../ports.ts';
 import { audiencesOf } from './audience.ts';
@@ -56,7 +57,7 @@ export class BlockReuse {
   onRequest({ file, pools }: FileState, { download, source, block }: BlockRequest): void {
     const { peer, has } = source;
     if (download.file !== file || file.blocks < REUSE_BLOCKS_MIN || !download.wantsAll) return;
-    if (peer.level < 2 || !has.full) return;
+    if (!knows(peer, 'leafRequests') || !has.full) return;
     const progress = this.#progress.get(download) ?? newProgress(file.blocks, block);
     this.#progress.set(download, progress);
     if (progress.isRunning || progress.frames.length === 0 || progress.tried.has(source)) return;

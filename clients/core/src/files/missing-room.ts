@@ -1,5 +1,6 @@
 // [FILE-18] A device that has too little free space for a file says so, and the sender need not wait without knowing why.
 
+import { knows } from '../mesh/levels.ts';
 import type { Peer } from '../mesh/peer.ts';
 import { audienceAmong } from './audience.ts';
 import { type FileState, lacksRoom } from './file-state.ts';
@@ -8,7 +9,7 @@ import { type FileState, lacksRoom } from './file-state.ts';
 export function tellIfNoRoom(fileState: FileState, peers: Iterable<Peer>): void {
   if (!lacksRoom(fileState)) return;
   for (const peer of peers) {
-    if (peer.level > 1 && fileState.connectedHolders.has(peer))
+    if (knows(peer, 'noRoom') && fileState.connectedHolders.has(peer))
       peer.send({ type: 'noRoom', root: fileState.file.root });
   }
 }

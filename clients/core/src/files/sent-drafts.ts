@@ -2,6 +2,7 @@
 
 import { BLOCK_BYTES, type Bytes, type ChannelFrame, concatBytes, toHex } from '@rockpool/protocol';
 import { DRAFT_ANNOUNCE_MS, DRAFT_STEP_BLOCKS_MAX } from '../limits.ts';
+import { knows } from '../mesh/levels.ts';
 import type { Peer } from '../mesh/peer.ts';
 import type { Platform } from '../ports.ts';
 import { audienceAmong } from './audience.ts';
@@ -81,7 +82,7 @@ export class SentDrafts {
 
   #tell({ pools }: Draft, frame: ChannelFrame): void {
     for (const peer of this.#peers()) {
-      if (peer.level === 2 && audienceAmong(pools, peer)) peer.send(frame);
+      if (knows(peer, 'drafts') && audienceAmong(pools, peer)) peer.send(frame);
     }
   }
 }

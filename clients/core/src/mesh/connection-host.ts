@@ -9,7 +9,7 @@ export interface ConnectionHost<Connection> {
   readonly platform: Platform;
   sign(message: Bytes): Promise<Bytes>;
   /** The pool's head that a device of this level can verify. */
-  poolHead(level: 1 | 2): Head;
+  poolHead(level: number): Head;
   /** Undefined while no connection is allowed. */
   paths(): IcePaths | undefined;
   readonly score: Score;

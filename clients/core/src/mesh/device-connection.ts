@@ -25,7 +25,8 @@ import type {
 } from '../ports.ts';
 import type { ConnectionHost } from './connection-host.ts';
 import { LazyExtra } from './extra/lazy-extra.ts';
-import { bindingOf, type ConnectionParties, commonLevel, isHelloValid } from './hello.ts';
+import { bindingOf, type ConnectionParties, isHelloValid } from './hello.ts';
+import { commonLevel, knows } from './levels.ts';
 import { MovableChannel } from './movable-channel.ts';
 import { Negotiation } from './negotiation.ts';
 import { PathProbe, PROBE_LABEL } from './path-probe.ts';
@@ -45,7 +46,7 @@ export class DeviceConnection implements Peer {
   readonly device: string;
   readonly user: string;
   /** Known once the other side has named its level. */
-  level: 1 | 2 = 1;
+  level = 1;
   roundTripMs: number | undefined;
   /** The last known value; the path may be changing. */
   relayed: boolean;
@@ -320,7 +321,7 @@ export class DeviceConnection implements Peer {
     if (this.closed) return;
     const handlers = this.#host.onAuthenticated(this, hello.poolHead);
     this.#handlers = handlers;
-    if (this.level > 1) this.extra = this.#createExtra(handlers);
+    if (knows(this, 'extraConnections')) this.extra = this.#createExtra(handlers);
     for (const frame of this.#earlyFrames.splice(0)) this.#handleFrame(frame, handlers);
     if (this.bulkOpen) this.#onReady(handlers);
     this.#ping();

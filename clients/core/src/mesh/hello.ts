@@ -24,11 +24,6 @@ export interface ConnectionParties {
   readonly initiator: boolean;
 }
 
-/** The newest level that both sides know. The first release names none. */
-export function commonLevel(named: number): 1 | 2 {
-  return named >= LEVEL ? LEVEL : 1;
-}
-
 /** What the device `from` signs; undefined before both descriptions are known. */
 export function bindingOf(
   { pool, self, remote, connection }: ConnectionParties,

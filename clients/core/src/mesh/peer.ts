@@ -25,8 +25,8 @@ export interface Peer extends FileConnection {
   readonly pool: string;
   readonly device: string;
   readonly user: string;
-  /** The newest level that both devices know. Nothing newer may be sent. */
-  readonly level: 1 | 2;
+  /** The newest level that both devices know. Nothing newer may be sent. That of a circuit may rise once it is open. */
+  readonly level: number;
   readonly controlBufferedBytes: number;
   /** Undefined at level 1. */
   readonly extra?: Extra | undefined;

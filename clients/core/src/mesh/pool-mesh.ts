@@ -7,7 +7,6 @@ import {
   equalBytes,
   fromHex,
   type Head,
-  LEVEL,
   LINKS_MAX,
   type Ref,
   toHex,
@@ -22,6 +21,7 @@ import {
 import { PoolCircuits } from './circuits/pool-circuits.ts';
 import type { Relay } from './circuits/relay.ts';
 import { DistantSources } from './distant-sources.ts';
+import { knows } from './levels.ts';
 import { Links } from './links.ts';
 import type { MeshHost, MeshSelf } from './mesh-host.ts';
 import type { MinuteLimit } from './minute-limit.ts';
@@ -70,7 +70,7 @@ export class PoolMesh {
   constructor(parts: MeshParts, pool: Ref, self: MeshSelf) {
     const { mesh, scores } = parts;
     const [id, links, targets] = [toHex(self.device), this.#links, this.targets];
-    const current = (peer?: Peer) => (peer?.level === LEVEL ? peer : undefined);
+    const current = (peer?: Peer) => (peer && knows(peer, 'routing') ? peer : undefined);
     this.#parts = parts;
     this.#pool = pool;
     this.#self = self;
@@ -240,9 +240,11 @@ export class PoolMesh {
     }
   }
 
-  /** The connections of level 2. */
+  /** The connections that can route. */
   #peers(): readonly Peer[] {
-    return [...this.targets.values()].flatMap(({ peer }) => (peer?.level === LEVEL ? [peer] : []));
+    return [...this.targets.values()].flatMap(({ peer }) =>
+      peer && knows(peer, 'routing') ? [peer] : [],
+    );
   }
 
   /** [MESH-6] Whether a connection or attempt stays although this device does not want it. */
@@ -254,7 +256,7 @@ export class PoolMesh {
       return circuit.isOpening || (direct.pending !== undefined && isThere);
     }
     // Older versions choose neighbours differently, and do not say which.
-    if (peer.level < LEVEL || this.#links.isWantedBy(peer)) target.neededMs = nowMs;
+    if (!knows(peer, 'routing') || this.#links.isWantedBy(peer)) target.neededMs = nowMs;
     return nowMs - target.neededMs < UNWANTED_CONNECTION_MS;
   }
 
@@ -305,7 +307,7 @@ export class PoolMesh {
   #onChanged(target: Target): void {
     const { id, peer } = target;
     this.#removeIfIdle(target);
-    if (peer !== undefined && peer.level < LEVEL && this.online.markOlder(id)) this.update();
+    if (peer !== undefined && !knows(peer, 'routing') && this.online.markOlder(id)) this.update();
     this.#parts.mesh.onChanged(this.#pool, [id]);
   }
 
@@ -316,7 +318,7 @@ export class PoolMesh {
   #onPeer(target: Target, peer: Peer, head: Head): PeerHandlers {
     const { mesh, relay } = this.#parts;
     const handlers = mesh.onPeer(peer, head);
-    if (peer.level < LEVEL) return handlers;
+    if (!knows(peer, 'routing')) return handlers;
     const markNeeded = () => {
       target.neededMs = mesh.platform.clock.nowMs();
     };

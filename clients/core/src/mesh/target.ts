@@ -1,9 +1,10 @@
 // Another device in one pool, with which this one is or should be connected: directly, or else by a circuit.
 
-import { type Head, LEVEL, toHex } from '@rockpool/protocol';
+import { type Head, toHex } from '@rockpool/protocol';
 import type { DeviceView } from '../view.ts';
 import { CircuitAttempts, type CircuitAttemptsHost } from './circuits/circuit-attempts.ts';
 import { DirectAttempts, type DirectAttemptsHost } from './direct-attempts.ts';
+import { knows } from './levels.ts';
 import type { Peer, PeerHandlers } from './peer.ts';
 
 export type DevicePath = Pick<
@@ -59,12 +60,12 @@ export class Target {
   path(isOnline: boolean): DevicePath {
     const { peer, direct } = this;
     if (peer !== undefined) {
-      const { roundTripMs, relayed, through, level } = peer;
+      const { roundTripMs, relayed, through } = peer;
       return {
         path: relayed || through !== undefined ? 'relayed' : 'direct',
         ...(through === undefined ? {} : { throughDeviceId: through }),
         ...(roundTripMs === undefined ? {} : { roundTripMs: Math.round(roundTripMs) }),
-        ...(level < LEVEL ? { isOlder: true } : {}),
+        ...(knows(peer, 'secondLogs') ? {} : { isOlder: true }),
       };
     }
     if (!isOnline) return { path: 'offline' };

@@ -12,6 +12,7 @@ import {
   type Ref,
 } from '@rockpool/protocol';
 import { CONTROL_BUFFER_HIGH_BYTES, DELIVERY_DELAY_MS } from '../limits.ts';
+import { knows } from '../mesh/levels.ts';
 import { isCloser, nextHops } from '../mesh/next-hops.ts';
 import type { Peer } from '../mesh/peer.ts';
 import { type LogLength, logIdOf, logKeyOf } from '../messages/device-log.ts';
@@ -99,7 +100,7 @@ export class Deliveries {
   }
 
   addPeer(peer: Peer): void {
-    if (peer.level === 2) this.#listeners.set(peer, { told: new Map(), held: new Map() });
+    if (knows(peer, 'deliveries')) this.#listeners.set(peer, { told: new Map(), held: new Map() });
   }
 
   removePeer(peer: Peer): void {

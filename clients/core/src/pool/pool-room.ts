@@ -13,6 +13,7 @@ import {
 import { headOf, newestState } from '../chains/held-chain.ts';
 import { DEFAULT_RULES } from '../conversation/default-rules.ts';
 import type { Entry } from '../entry-view.ts';
+import { knows } from '../mesh/levels.ts';
 import type { MeshDevice } from '../mesh/mesh-host.ts';
 import type { HeldRecord } from '../messages/device-log.ts';
 import { entryId, recordPlace } from '../messages/entry-id.ts';
@@ -204,8 +205,8 @@ export class PoolRoom {
   }
 
   /** The newest link of the pool's chain that a device of this level can verify. */
-  headFor(level: 1 | 2): Head {
-    return level === 1 ? this.parts.released.head() : this.head;
+  headFor(level: number): Head {
+    return knows({ level }, 'removals') ? this.head : this.parts.released.head();
   }
 
   get isSendingPaused(): boolean {

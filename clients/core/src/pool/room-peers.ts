@@ -1,6 +1,7 @@
 // The connected devices of one pool: passes their frames on, and knows whether something is on its way.
 
 import { toHex, type VectorEntry } from '@rockpool/protocol';
+import { knows } from '../mesh/levels.ts';
 import type { Peer, PeerHandlers } from '../mesh/peer.ts';
 import { deviceOf, logKeyOf, type Position } from '../messages/device-log.ts';
 import type { PoolLogs } from '../messages/pool-logs.ts';
@@ -63,7 +64,7 @@ export class RoomPeers {
       },
       log,
       isReadable: (deviceLog, level) => {
-        if (level === 2) return true;
+        if (knows({ level }, 'secondLogs')) return true;
         const author = members.device(toHex(deviceLog.device));
         if (author === undefined || log.isSecond(deviceLog.key)) return false;
         return released.canRead(deviceLog, author);
@@ -138,7 +139,7 @@ export class RoomPeers {
     deliveries.addPeer(peer);
     sync.addPeer(peer);
     exchange.addPeer(peer);
-    if (peer.level > 1) topics.addPeer(peer);
+    if (knows(peer, 'liveTopics')) topics.addPeer(peer);
     return {
       onFrame: (frame, via) => {
         if (topics.onFrame(peer, frame)) return;

@@ -18,6 +18,7 @@ import {
   RECORD_LOGS_MAX,
   RECORDS_PER_SHORT_READ,
 } from '../limits.ts';
+import { knows } from '../mesh/levels.ts';
 import type { Peer } from '../mesh/peer.ts';
 import { type HeldRecord, type LogLength, logIdOf } from '../messages/device-log.ts';
 import { isFarAhead } from '../messages/hybrid-clock.ts';
@@ -212,7 +213,7 @@ export class PeerSync {
 
   /** Asks for some of these bodies that it was not asked for yet. False if there are none, or it cannot answer. */
   askForBodies(missing: readonly Bytes[]): boolean {
-    if (this.peer.level === 1 || !this.isReady) return false;
+    if (!knows(this.peer, 'recordRequests') || !this.isReady) return false;
     const ids = missing.filter((id) => !this.#askedBodies.has(toHex(id)));
     const next = ids.slice(0, RECORDS_PER_FRAME_MAX);
     for (const id of next) this.#askedBodies.add(toHex(id));
@@ -228,14 +229,14 @@ export class PeerSync {
 
   /** Asks for the newest page of a log, or the one before a seq. False if the device cannot answer. */
   askForPage(key: string, page: { readonly before?: number }): boolean {
-    if (this.peer.level === 1) return false;
+    if (!knows(this.peer, 'recordRequests')) return false;
     const [device, incarnation] = logIdOf(key);
     return this.peer.send({ type: 'page', device, incarnation, ...page });
   }
 
   /** Queues a page that the device asked for. It is sent before all other history. */
   onPageWanted(key: string, before = Number.POSITIVE_INFINITY): void {
-    if (this.peer.level === 1 || this.#wantedPages.size >= PAGES_ASKED_MAX) return;
+    if (!knows(this.peer, 'recordRequests') || this.#wantedPages.size >= PAGES_ASKED_MAX) return;
     this.#wantedPages.set(key, before);
     this.pump();
   }
@@ -275,7 +276,7 @@ export class PeerSync {
   /** Devices of level 1 refuse records that are far ahead, and would ask for them again and again. */
   #pageOf(records: readonly HeldRecord[]): readonly WireRecord[] {
     const page: WireRecord[] = [];
-    const isLevel1 = this.peer.level === 1;
+    const isLevel1 = !knows(this.peer, 'secondLogs');
     let pageBytes = 0;
     for (const record of records.slice(0, RECORDS_PER_FRAME_MAX)) {
       if (isLevel1 && isFarAhead(record.header, this.#clock.nowMs())) break;

@@ -16,6 +16,7 @@ import {
   INBOX_FRAMES_MAX,
   VECTOR_DELAY_MS,
 } from '../limits.ts';
+import { knows } from '../mesh/levels.ts';
 import type { Peer } from '../mesh/peer.ts';
 import {
   type DeviceLog,
@@ -38,7 +39,7 @@ export interface PoolSyncHost {
   readonly clock: Clock;
   readonly log: PoolLogs;
   /** Whether a device of this level can read the log. */
-  isReadable(log: DeviceLog, level: 1 | 2): boolean;
+  isReadable(log: DeviceLog, level: number): boolean;
   /** The records as a device (hex) gets them: some may be without their bodies. */
   sentTo(device: string, records: readonly HeldRecord[]): Promise<readonly HeldRecord[]>;
   /** Reads the chains again. Resolves when records can be validated again. */
@@ -104,7 +105,7 @@ export class PoolSync {
       },
     });
     this.#peers.set(peer, sync);
-    if (peer.level > 1) this.#silences.set(peer, this.#watchSilence(sync));
+    if (knows(peer, 'recordRequests')) this.#silences.set(peer, this.#watchSilence(sync));
     sync.sendVector(this.#entriesFor(peer, this.#newestFirst()));
   }
 
@@ -253,7 +254,7 @@ export class PoolSync {
       const { length, newest } = (deviceOf(key) === peer.device && this.#host.log.log(key)) || {};
       return newest && length === sync.heldLength(key) ? [{ record: newest.wire.record }] : [];
     });
-    if (peer.level === 1 || records.length === 0) return;
+    if (!knows(peer, 'recordRequests') || records.length === 0) return;
     peer.send({ type: 'records', records: records.slice(0, RECORDS_PER_FRAME_MAX) });
   }
 
@@ -357,7 +358,7 @@ export class PoolSync {
 
   /** Devices of level 1 do not ask. If they still lack records after a delay, they probably have no connection to the author. */
   #forwardSoon(peers: Iterable<PeerSync>, keys: Iterable<string>): void {
-    const older = [...peers].filter(({ peer }) => peer.level === 1);
+    const older = [...peers].filter(({ peer }) => !knows(peer, 'recordRequests'));
     if (older.length === 0) return;
     this.#host.clock.after(FORWARD_DELAY_MS, () => {
       for (const sync of older) sync.sendLogs(keys);

@@ -2,6 +2,7 @@
 // record comes once, however many neighbours have it.
 
 import { WANT_TIMEOUT_MS } from '../limits.ts';
+import { knows } from '../mesh/levels.ts';
 import { deviceOf } from '../messages/device-log.ts';
 import type { Clock } from '../ports.ts';
 import type { PeerSync } from './peer-sync.ts';
@@ -52,7 +53,7 @@ export class WantedLogs {
   /** The author sends new records unasked, and a device that has answered may still be sending. */
   #sourceOf(key: string, length: number, before: PeerSync | undefined): PeerSync | undefined {
     const untried = [...this.#host.peers()].filter(
-      ({ peer, wantedAt }) => peer.level > 1 && wantedAt.get(key) !== length,
+      ({ peer, wantedAt }) => knows(peer, 'recordRequests') && wantedAt.get(key) !== length,
     );
     const holders = untried.filter((sync) => sync.heldLength(key) > length);
     if (holders.length === 0) return undefined;

@@ -1,0 +1,23 @@
+// A level includes all earlier ones. A test for one exact level leaves out later devices, and a comparison with LEVEL
+// changes its meaning when LEVEL rises.
+import type { Rule } from './repository.ts';
+import { lineAt, viewsOf } from './source-text.ts';
+
+const CLIENT_SOURCE = /^clients\/\w+\/src\/.*\.tsx?$/;
+const WRONG = /\blevel [!=]== [2-9]|\blevel (?:[!=]==|[<>]=?) LEVEL\b/g;
+
+export const levelComparisons: Rule = {
+  name: 'clients compare levels by "at least"',
+  check: (files) =>
+    files
+      .filter(({ path, text }) => CLIENT_SOURCE.test(path) && text.includes('level '))
+      .flatMap(({ path, text }) => {
+        const { code } = viewsOf(text);
+        return [...code.matchAll(WRONG)].map((match) => ({
+          path,
+          line: lineAt(code, match.index),
+          what: `${match[0]} becomes wrong with the next level`,
+          remedy: 'ask for a feature with knows() of clients/core/src/mesh/levels.ts',
+        }));
+      }),
+};
