@@ -59,7 +59,7 @@ t.test(
     );
     t.equal(
       validate(undefined, withStatement(genesis, { name: 'x' }), olga.state),
-      'CHAIN_MALFORMED',
+      'CHAIN_UNKNOWN_KIND',
     );
     t.equal(validate(undefined, olga.genesis, olga.state), 'CHAIN_UNKNOWN_KIND');
     t.equal(validate(undefined, new Uint8Array(3), olga.state), 'CHAIN_MALFORMED');
@@ -159,7 +159,7 @@ t.test(
     t.equal(changed({ uses: 101 }), 'CHAIN_MALFORMED');
     t.equal(changed({ uses: 2, role: 'owner' }), 'CHAIN_MALFORMED');
     t.equal(changed({ approval: 1 }), 'CHAIN_MALFORMED');
-    t.equal(changed({ role: 'admin' }), 'CHAIN_MALFORMED');
+    t.equal(changed({ role: 'admin' }), 'CHAIN_UNKNOWN_KIND');
     t.equal(changed({ key: new Uint8Array(65) }), 'CHAIN_MALFORMED');
     const mine = createTestPool(olga, { nowMs: NOW });
     const first = mine.invite(olga);
@@ -257,6 +257,6 @@ t.test(
     const [slot, id] = pool.ref;
     t.equal(changed({ pool: [slot ^ 1, id] }), 'CHAIN_MALFORMED');
     t.equal(changed({ pool: createTestPool(olga, { nowMs: NOW }).ref }), 'CHAIN_MALFORMED');
-    t.equal(changed({ unknown: encodeCbor(1) }), 'CHAIN_MALFORMED');
+    t.equal(changed({ unknown: encodeCbor(1) }), 'CHAIN_UNKNOWN_KIND');
   },
 );

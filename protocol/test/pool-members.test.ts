@@ -193,7 +193,7 @@ t.test('[POOL-9] the statements have exactly their fields', async (t) => {
   const log = [new Uint8Array(16), 1, new Uint8Array(32)];
   t.equal(changed({ logs: Array(65).fill(log) }), 'CHAIN_MALFORMED');
   t.equal(changed({ logs: [[new Uint8Array(16), 1]] }), 'CHAIN_MALFORMED');
-  t.equal(changed({ reason: 'none' }), 'CHAIN_MALFORMED');
+  t.equal(changed({ reason: 'none' }), 'CHAIN_UNKNOWN_KIND');
   t.equal(changed({ kind: 'pool.close' }), 'CHAIN_UNKNOWN_KIND');
   const full = pool.change(olga, end(mara, Array(64).fill(log)));
   t.equal(validate(pool.state, full, olga.state), 'accepted', '64 logs fit into a statement');

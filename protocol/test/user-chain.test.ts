@@ -61,10 +61,10 @@ t.test(
   '[USR-1] an envelope with an unknown field or kind, or above its size limit, is refused',
   async (t) => {
     const { genesis } = nina;
-    t.equal(validate(undefined, withStatement(genesis, { extra: 1 })), 'CHAIN_MALFORMED');
+    t.equal(validate(undefined, withStatement(genesis, { extra: 1 })), 'CHAIN_UNKNOWN_KIND');
     t.equal(validate(undefined, withStatement(genesis, { salt: undefined })), 'CHAIN_MALFORMED');
-    t.equal(validate(undefined, withStatement(genesis, { policy: 2 })), 'CHAIN_MALFORMED');
-    t.equal(validate(undefined, withStatement(genesis, { v: 2 })), 'CHAIN_MALFORMED');
+    t.equal(validate(undefined, withStatement(genesis, { policy: 2 })), 'CHAIN_UNKNOWN_KIND');
+    t.equal(validate(undefined, withStatement(genesis, { v: 2 })), 'CHAIN_UNKNOWN_KIND');
     t.equal(
       validate(undefined, withStatement(genesis, { kind: 'user.close' })),
       'CHAIN_UNKNOWN_KIND',
@@ -74,7 +74,7 @@ t.test(
       'CHAIN_UNKNOWN_KIND',
     );
     t.equal(validate(undefined, withStatement(genesis, { kind: 1 })), 'CHAIN_MALFORMED');
-    t.equal(validate(undefined, withEnvelope(genesis, { extra: 1 })), 'CHAIN_MALFORMED');
+    t.equal(validate(undefined, withEnvelope(genesis, { extra: 1 })), 'CHAIN_UNKNOWN_KIND');
     t.equal(validate(undefined, withEnvelope(genesis, { sigs: [] })), 'CHAIN_MALFORMED');
     t.equal(validate(undefined, withEnvelope(genesis, { link: utf8('x') })), 'CHAIN_MALFORMED');
     t.equal(

@@ -43,4 +43,6 @@ export interface ImportReport {
   readonly foreignPools: number;
   /** Histories that are damaged or incomplete. What comes before the damage was read. */
   readonly damagedPools: number;
+  /** Those of `damagedPools` that a newer version wrote, and that may be whole. Omitted if there are none. */
+  readonly newerPools?: number;
 }

@@ -47,6 +47,11 @@ export const CLIENT_ERRORS = {
     message: 'An unexpected error occurred on this device.',
     remedy: 'Try again. If it fails again, restart Rockpool on this device.',
   },
+  UPDATE_NEEDED: {
+    message: 'This comes from a newer version of Rockpool.',
+    remedy:
+      'Update Rockpool. In a browser, reload the page, or ask whoever runs the servers to update them.',
+  },
   BOARD_UPDATE: {
     message: 'This change of the whiteboard is empty or too large.',
     remedy: 'Change fewer shapes at once.',

@@ -140,6 +140,7 @@ export { numberedFileName, safeFileName } from './safe-file-name.ts';
 export { SEARCH_HITS } from './search/limits.ts';
 export { nameKey, nameWithId, sharesNameWith } from './shared-names.ts';
 export { loadAccount } from './store/account.ts';
+export { isNewerStore } from './store/store-version.ts';
 export type {
   ActionError,
   ActionResult,

@@ -77,6 +77,8 @@ export interface OpenInviteView {
 export type Alarm = {
   readonly level: 'notice' | 'check' | 'stop';
   readonly message: string;
+  /** The cause is a statement of a newer version. */
+  readonly needsUpdate?: true;
 };
 
 /**

@@ -1,9 +1,11 @@
 // What a person exports on one device is there again after an import on another.
 
 import { randomBytes } from 'node:crypto';
+import { encodeCbor } from '@rockpool/protocol';
 import fc from 'fast-check';
 import t from 'tap';
 import { encodePart, type HistoryPart, readPart } from '../src/archive/history-file.ts';
+import { importInWords } from '../src/archive/import-in-words.ts';
 import type { ArchivedFile, ArchiveReader, BoardUpdate } from '../src/index.ts';
 import { act, say, userOf } from '../testing/conversation.ts';
 import {
@@ -229,6 +231,12 @@ t.test('what is damaged, forged or foreign is refused and counted', async (t) =>
   const half = changed('Harbour/history.rockpool', history.slice(0, -20));
   t.match(await cut.succeeds(cut.rockpool.importPools(half)), { damagedPools: 1 });
   t.same(cut.texts, [], 'one part had all records');
+  const later = encodeCbor({ kind: 'pool', v: 2 });
+  const newer = changed('Harbour/history.rockpool', Uint8Array.of(0, 0, 0, later.length, ...later));
+  t.equal(
+    importInWords(await cut.succeeds(cut.rockpool.importPools(newer))),
+    'Imported 0 messages. A newer version has exported 1 pool: update Rockpool, and import again.',
+  );
   const swapped = changed('Harbour/files/a.txt', randomBytes(1000));
   t.match(await cut.succeeds(cut.rockpool.importPools(swapped)), { refusedFiles: 1, files: 0 });
   t.same(cut.texts, ['one', 'two', 'three']);

@@ -98,7 +98,7 @@ const BAD_LINKS: readonly (readonly [string, (link: StoredLink) => StoredLink, s
     'CHAIN_CONFLICT',
   ],
   ['a gap', (link) => changedLink(link, ({ seq }) => ({ seq: seq + 1 })), 'CHAIN_CONFLICT'],
-  ['an unknown field', (link) => changedLink(link, () => ({ more: 1 })), 'CHAIN_MALFORMED'],
+  ['an unknown field', (link) => changedLink(link, () => ({ more: 1 })), 'CHAIN_UNKNOWN_KIND'],
   [
     'an unknown kind',
     (link) => changedLink(link, () => ({ kind: 'pool.own' })),
@@ -156,7 +156,7 @@ t.test('invalid links from a server add no member', async (t) => {
     t.equal(b.pool.members.length, 2, name);
     t.equal(b.connectedDevices, 1, 'who is no member is not connected');
     const isUnreadable = /version of Rockpool cannot read/.test(b.pool.alarm?.message ?? '');
-    t.equal(isUnreadable, name === 'an unknown kind', 'the person learns that there is more');
+    t.equal(isUnreadable, name.startsWith('an unknown'), 'the person learns that there is more');
   }
   world.cluster.tamper = (frame) => frame;
   socketOf(world, b)?.break();

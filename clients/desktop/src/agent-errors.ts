@@ -24,7 +24,10 @@ export const AGENT_ERRORS = {
     'The store lost or changed data. The agent stops.',
     `Check the disk. ${LINK_AGAIN}`,
   ),
-  AGENT_STORE_VERSION: entry('Another version of Rockpool wrote the data.', 'Start that version.'),
+  AGENT_STORE_VERSION: entry(
+    'Another version of Rockpool wrote the data.',
+    'Update Rockpool, or start that version. The data is unchanged.',
+  ),
   AGENT_STORE_SHORTAGE: entry(
     'Too many files are open, or memory is short. The data is intact.',
     'Close other programs or raise the limit of open files (ulimit -n), then start the agent again.',
@@ -207,6 +210,10 @@ export const AGENT_ERRORS = {
   SHARED_FOLDER_NO_DIRECTORY: entry(
     'There is no directory at this path.',
     'Check the path, or create the directory first. To share a single file, use `rockpool send`.',
+  ),
+  SHARED_FOLDER_NEWER: entry(
+    'The shared folder has changes that this version cannot read.',
+    'Update Rockpool on this device.',
   ),
   SHARED_FOLDER_UNUSABLE: entry(
     'The directory of the shared folder cannot be used.',

@@ -102,8 +102,9 @@ export async function savedServer(directory: string): Promise<string | undefined
     throw new AgentError('AGENT_SETTINGS', path, { cause: error });
   }
   const server = serverInSettings(text);
-  if (server === undefined) throw new AgentError('AGENT_SETTINGS', path);
-  return server;
+  if (server !== undefined) return server;
+  const isNewer = Number(/"v"\s*:\s*(\d+)/.exec(text)?.[1]) > 1;
+  throw new AgentError(isNewer ? 'AGENT_STORE_VERSION' : 'AGENT_SETTINGS', path);
 }
 
 /** The server in the settings; undefined if the text is not valid. Never throws. */

@@ -171,6 +171,9 @@ t.test('[BOARD-1] an update that does anything but set valid values is ignored',
   };
   for (const [name, update] of Object.entries(updates))
     t.equal(decodePatch(update), undefined, name);
+  const asksForUpdate = (key: string) =>
+    modelOf([{ id: '1', order: 1, update: set(key, 1) }]).hasUnreadable;
+  t.same([`l${id}`, `r${id}`].map(asksForUpdate), [false, true], 'a field of a newer version');
 
   const good = encodePatch(creation(rectangle(1), rectangle(2)));
   const damages = fc.array(fc.tuple(fc.nat(good.length - 1), fc.nat(255)), { maxLength: 3 });

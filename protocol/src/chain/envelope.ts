@@ -66,8 +66,7 @@ function decodeOnce<T>(decode: (bytes: Bytes) => T): (bytes: Bytes) => T {
 }
 
 function decodeUserEnvelope(envelopeBytes: Bytes): Result<OpenUserEnvelope> {
-  const kinds = ['user.genesis', 'device.add', 'user.change'];
-  const opened = decodeEnvelope(envelopeBytes, userStatementShape, kinds);
+  const opened = decodeEnvelope(envelopeBytes, userStatementShape);
   if (!opened.ok) return opened;
   const { statement, hash } = opened.value;
   const user =
@@ -78,15 +77,7 @@ function decodeUserEnvelope(envelopeBytes: Bytes): Result<OpenUserEnvelope> {
 }
 
 function decodePoolEnvelope(envelopeBytes: Bytes): Result<OpenPoolEnvelope> {
-  const kinds = [
-    'pool.genesis',
-    'pool.invite',
-    'pool.join',
-    'pool.end',
-    'pool.role',
-    'pool.withdraw',
-  ];
-  const opened = decodeEnvelope(envelopeBytes, poolStatementShape, kinds);
+  const opened = decodeEnvelope(envelopeBytes, poolStatementShape);
   if (!opened.ok) return opened;
   const { statement, hash } = opened.value;
   const pool = statement.kind === 'pool.genesis' ? poolRef(hash) : statement.pool;
@@ -96,32 +87,20 @@ function decodePoolEnvelope(envelopeBytes: Bytes): Result<OpenPoolEnvelope> {
 function decodeEnvelope<S extends { readonly kind: string }>(
   envelopeBytes: Bytes,
   shape: Shape<S>,
-  kinds: readonly string[],
 ): Result<OpenEnvelope<S>> {
   const decoded = decodeCbor(envelopeBytes, envelopeShape, ENVELOPE_BYTES_MAX);
-  if (!decoded.ok) return asMalformedChain(decoded);
+  if (!decoded.ok) return asChainRefusal(decoded);
   const { link } = decoded.value;
-  // The kind is checked before the shape, so that a statement of a newer version is not reported as malformed.
-  const anyMap = decodeCbor(link, kindShape, STATEMENT_BYTES_MAX);
-  if (!anyMap.ok) return asMalformedChain(anyMap);
-  if (!kinds.includes(anyMap.value.kind)) {
-    return refuse('CHAIN_UNKNOWN_KIND', 'statement of an unknown kind');
-  }
-  const problem = shape(anyMap.value);
-  if (problem !== undefined) return refuse('CHAIN_MALFORMED', problem);
-  const statement = anyMap.value as unknown as S;
+  const read = decodeCbor(link, shape, STATEMENT_BYTES_MAX);
+  if (!read.ok) return asChainRefusal(read);
+  const statement = read.value;
   const seq = 'seq' in statement && typeof statement.seq === 'number' ? statement.seq : 0;
   const bytes = envelopeBytes.length;
   return accept({ statement, envelope: decoded.value, seq, hash: linkHash(link), bytes });
 }
 
-const kindShape: Shape<{ readonly kind: string }> = (value) =>
-  typeof value === 'object' && value !== null && 'kind' in value && typeof value.kind === 'string'
-    ? undefined
-    : 'has no kind';
-
-function asMalformedChain(refusal: Refusal): Refusal {
+function asChainRefusal(refusal: Refusal): Refusal {
   return refusal.code === 'PROTOCOL_TOO_LARGE'
     ? refusal
-    : refuse('CHAIN_MALFORMED', refusal.detail);
+    : refuse(refusal.isNewer ? 'CHAIN_UNKNOWN_KIND' : 'CHAIN_MALFORMED', refusal.detail);
 }

@@ -59,5 +59,7 @@ function decode<T>(
   if (shape(value) === undefined) return accept(value as T);
   const kept = read(value);
   const problem = shape(kept);
-  return problem === undefined ? accept(kept as T) : refuse('PROTOCOL_MALFORMED', problem);
+  if (problem === undefined) return accept(kept as T);
+  const refusal = refuse('PROTOCOL_MALFORMED', problem);
+  return shape.isNewer?.(kept) ? { ...refusal, isNewer: true } : refusal;
 }

@@ -7,6 +7,8 @@ export interface Refusal {
   readonly code: ErrorCode;
   /** Which field or rule failed, for developers and logs. Contains no secrets. */
   readonly detail: string;
+  /** A decoder has met what looks like data of a newer version, so the remedy is an update. */
+  readonly isNewer?: true;
 }
 
 export type Result<T> = { readonly ok: true; readonly value: T } | Refusal;

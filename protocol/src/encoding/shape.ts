@@ -11,6 +11,11 @@ export interface Shape<T> {
   readonly type?: T;
   /** Copies a value without the unknown fields of its maps. Shapes without a map omit it. */
   readonly known?: (value: unknown) => unknown;
+  /**
+   * Whether a value looks like that of a newer version, and not like damage: it has a higher number or another word in
+   * an enumeration, a further field, or a longer tuple. Shapes that cannot grow omit it.
+   */
+  readonly isNewer?: (value: unknown) => boolean;
 }
 
 export type ShapeType<S> = S extends Shape<infer T> ? T : never;
@@ -63,8 +68,15 @@ function textValueProblem(value: unknown, bytesMax: number, rule: TextRule): str
 }
 
 export function oneOf<const T extends string | number>(...values: readonly T[]): Shape<T> {
-  return (value) =>
+  const check: Shape<T> = (value) =>
     values.includes(value as T) ? undefined : `must be one of ${values.join(', ')}`;
+  const isNewer = (value: unknown) =>
+    values.every((it) =>
+      typeof it === 'number'
+        ? typeof value === 'number' && value > it
+        : typeof value === 'string' && value !== it,
+    );
+  return Object.assign(check, { isNewer });
 }
 
 export function array<T>(item: Shape<T>, max: number, min = 0): Shape<readonly T[]> {
@@ -79,8 +91,11 @@ export function array<T>(item: Shape<T>, max: number, min = 0): Shape<readonly T
     return undefined;
   };
   const { known } = item;
-  if (known === undefined) return check;
+  const isNewer = (value: unknown) =>
+    Array.isArray(value) && value.some((it) => item.isNewer?.(it));
+  if (known === undefined) return Object.assign(check, { isNewer });
   return Object.assign(check, {
+    isNewer,
     known: (value: unknown) => (Array.isArray(value) ? value.map(known) : value),
   });
 }
@@ -88,7 +103,7 @@ export function array<T>(item: Shape<T>, max: number, min = 0): Shape<readonly T
 export function tuple<const T extends readonly Shape<unknown>[]>(
   ...items: T
 ): Shape<{ readonly [I in keyof T]: ShapeType<T[I]> }> {
-  return (value) => {
+  const check = (value: unknown) => {
     if (!Array.isArray(value) || value.length !== items.length) {
       return `must have ${items.length} items`;
     }
@@ -98,6 +113,10 @@ export function tuple<const T extends readonly Shape<unknown>[]>(
     }
     return undefined;
   };
+  const isNewer = (value: unknown) =>
+    Array.isArray(value) &&
+    (value.length > items.length || items.some((item, i) => item.isNewer?.(value[i])));
+  return Object.assign(check, { isNewer });
 }
 
 export function map<R extends Fields, O extends Fields = Record<never, never>>(
@@ -129,7 +148,17 @@ export function map<R extends Fields, O extends Fields = Record<never, never>>(
       fields.map(([name, shape]) => [name, shape.known?.(value[name]) ?? value[name]]),
     );
   };
-  return Object.assign(check, { known });
+  const isNewer = (value: unknown) => {
+    if (!isMap(value)) return false;
+    // Only a later version of the whole map may lack a field.
+    if (required['v']?.isNewer?.(value['v'])) return true;
+    if (!names.every((name) => Object.hasOwn(value, name))) return false;
+    const shapes = { ...others, ...required };
+    return Object.entries(value).some(([name, field]) => {
+      return !Object.hasOwn(shapes, name) || shapes[name]?.isNewer?.(field);
+    });
+  };
+  return Object.assign(check, { known, isNewer });
 }
 
 function isMap(value: unknown): value is Record<string, unknown> {
@@ -153,7 +182,12 @@ export function union<const M extends Readonly<Record<string, Shape<unknown>>>>(
   };
   const known = (value: unknown) =>
     (isMap(value) ? memberOf(value)?.known?.(value) : undefined) ?? value;
-  return Object.assign(check, { known });
+  const isNewer = (value: unknown) => {
+    if (!isMap(value)) return false;
+    const member = memberOf(value);
+    return member === undefined ? typeof value[tag] === 'string' : member.isNewer?.(value) === true;
+  };
+  return Object.assign(check, { known, isNewer });
 }
 
 /** [slot, id]: every reference to a user or a pool carries its slot. */

@@ -9,6 +9,7 @@ import {
   bytes,
   bytesUpTo,
   map,
+  oneOf,
   type Shape,
   type ShapeType,
   tuple,
@@ -68,14 +69,17 @@ const pathShape: Shape<string> = (value) =>
 const rowShape = tuple(
   pathShape,
   array(tuple(uint(), uint()), FOLDER_VECTOR_ENTRIES_MAX, 1),
-  uint(EXECUTABLE),
+  oneOf(...KINDS.keys()),
   uint(FOLDER_FILE_BYTES_MAX),
   bytesUpTo(LINK_BYTES_MAX),
   uint(),
 );
 type Row = ShapeType<typeof rowShape>;
 
-const changeShape: Shape<Row> = (value) => rowShape(value) ?? rowProblem(value as Row);
+const changeShape: Shape<Row> = Object.assign(
+  (value: unknown) => rowShape(value) ?? rowProblem(value as Row),
+  { isNewer: (value: unknown) => rowShape.isNewer?.(value) === true },
+);
 
 function rowProblem([, vector, code, size, data]: Row): string | undefined {
   if (vector.some(([writer], at) => writer <= (vector[at - 1]?.[0] ?? -1))) {

@@ -43,6 +43,23 @@ export function readAnnouncedFolders(body: Bytes): Result<readonly FolderDefinit
   return decodeCbor(body, array(definitionShape, FOLDERS_PER_POOL_MAX), ANNOUNCEMENT_BYTES_MAX);
 }
 
+/** Like readAnnouncedFolders, but a definition that cannot be read does not hide the others. */
+export function readKnownFolders(body: Bytes): {
+  readonly known: readonly FolderDefinition[];
+  readonly hasNewer: boolean;
+} {
+  const read = decodeCbor(
+    body,
+    array(() => undefined, FOLDERS_PER_POOL_MAX),
+    ANNOUNCEMENT_BYTES_MAX,
+  );
+  const all = read.ok ? read.value : [];
+  return {
+    known: all.filter((it): it is FolderDefinition => definitionShape(it) === undefined),
+    hasNewer: all.some((it) => definitionShape.isNewer?.(it)),
+  };
+}
+
 const frameShape = union('type', {
   list: map({ type: oneOf('list'), folder: id, after: uint(), hasMore: oneOf(0, 1) }),
   ids: map({

@@ -48,6 +48,7 @@ export {
   readAnnouncedFolders,
   readFolderFrame,
   readFolderPieces,
+  readKnownFolders,
   writeFolderPiece,
 } from './folder-frames.ts';
 export {

@@ -47,7 +47,9 @@ export function encodePart(part: HistoryPart): Bytes {
 }
 
 /** The next part. Undefined if the file is damaged or ends too early. */
-export async function readPart(file: ArchiveReader): Promise<HistoryPart | undefined> {
+export async function readPart(
+  file: ArchiveReader,
+): Promise<HistoryPart | { readonly kind: 'newer' } | undefined> {
   const read = (length: number) => file.read(length).catch(() => new Uint8Array(0));
   const head = await read(LENGTH_BYTES);
   if (head.length < LENGTH_BYTES) return undefined;
@@ -55,5 +57,5 @@ export async function readPart(file: ArchiveReader): Promise<HistoryPart | undef
   if (length > PART_BYTES_MAX) return undefined;
   const body = await read(length);
   const decoded = body.length < length ? undefined : decodeCbor(body, partShape, PART_BYTES_MAX);
-  return decoded?.ok ? decoded.value : undefined;
+  return decoded?.ok ? decoded.value : decoded?.isNewer && { kind: 'newer' };
 }

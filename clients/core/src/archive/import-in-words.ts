@@ -3,7 +3,8 @@ import { countInWords } from '../words.ts';
 
 /** Says what an import has added, and what it refused and why. */
 export function importInWords(report: ImportReport): string {
-  const { present, refusedMessages, refusedFiles, foreignPools, damagedPools } = report;
+  const { present, refusedMessages, refusedFiles, foreignPools, newerPools = 0 } = report;
+  const damagedPools = report.damagedPools - newerPools;
   const sentences = [`Imported ${messagesAndFiles(report.messages, report.files)}.`];
   if (present > 0) sentences.push(`${present} ${present === 1 ? 'was' : 'were'} here already.`);
   if (refusedMessages + refusedFiles > 0) {
@@ -17,6 +18,10 @@ export function importInWords(report: ImportReport): string {
   if (damagedPools > 0) {
     const histories = countInWords(damagedPools, 'pool is', 'pools are');
     sentences.push(`The history of ${histories} damaged or incomplete: use another copy.`);
+  }
+  if (newerPools > 0) {
+    const pools = countInWords(newerPools, 'pool', 'pools');
+    sentences.push(`A newer version has exported ${pools}: update Rockpool, and import again.`);
   }
   return sentences.join(' ');
 }

@@ -56,6 +56,13 @@ export async function importPools(
   return counts;
 }
 
+async function readKnownPart(file: ArchiveReader, counts: Counts) {
+  const part = await readPart(file);
+  if (part?.kind !== 'newer') return part;
+  counts.newerPools = (counts.newerPools ?? 0) + 1;
+  return undefined;
+}
+
 /** Resolves to the pool; undefined if it is none of this person's. */
 async function importHistory(
   core: Core,
@@ -64,7 +71,7 @@ async function importHistory(
 ): Promise<PoolRoom | undefined> {
   const file = await history.open();
   try {
-    const first = await readPart(file);
+    const first = await readKnownPart(file, counts);
     if (first?.kind !== 'pool') {
       counts.damagedPools++;
       return undefined;
@@ -91,7 +98,7 @@ async function importParts(
   const links = new ArchivedLinks();
   let hasReadLinks = false;
   for (;;) {
-    const part = await readPart(file);
+    const part = await readKnownPart(file, counts);
     if (part === undefined || part.kind === 'pool') return false;
     if (part.kind === 'links') {
       if (hasReadLinks || !links.add(part.ref, part.links)) return false;

@@ -30,6 +30,7 @@ export function alarmOf(facts: ChainFacts): Alarm | undefined {
       level: 'check',
       message:
         'This pool has changes that this version of Rockpool cannot read. Update it to see all members and messages.',
+      needsUpdate: true,
     };
   }
   if (facts.isContradicted) {

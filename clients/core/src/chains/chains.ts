@@ -64,7 +64,7 @@ export class Chains {
    * send the chain.
    */
   readonly #serverHeads = new Map<string, Head | 'unknown'>();
-  /** Chains with a link of a kind that this version does not know. */
+  /** Chains with a link that this version does not know. */
   readonly #newer = new Set<string>();
   readonly #running = new Map<string, Promise<unknown>>();
 
@@ -111,14 +111,21 @@ export class Chains {
    */
   async load(): Promise<void> {
     const skipVerification = async () => true;
+    // After a rollback, the store itself may have links of a newer version.
+    const noteNewer = (name: ChainName, { ref }: { ref: Ref }, extension: Result<Extension>) => {
+      if (isOfNewerVersion(extension)) this.#newer.add(`${name}/${toHex(ref[1])}`);
+    };
     for (const [key, row] of await this.#host.store.list(rowKeys.chains('user'))) {
       const held = this.#chainOfRow(this.#users, key, row);
-      if (held !== undefined) await extendUser(held.chain, [held.link], skipVerification);
+      if (held)
+        noteNewer('user', held.chain, await extendUser(held.chain, [held.link], skipVerification));
     }
     for (const [key, row] of await this.#host.store.list(rowKeys.chains('pool'))) {
       const held = this.#chainOfRow(this.#pools, key, row);
       const authorAt: AuthorAt = async (user, head) => this.#stateAt(user, head);
-      if (held !== undefined) await extendPool(held.chain, [held.link], skipVerification, authorAt);
+      if (held === undefined) continue;
+      const extension = await extendPool(held.chain, [held.link], skipVerification, authorAt);
+      noteNewer('pool', held.chain, extension);
     }
     for (const chains of [this.#users, this.#pools]) {
       for (const [id, chain] of chains) if (chain.states.length === 0) chains.delete(id);
@@ -269,7 +276,7 @@ export class Chains {
     });
     await Promise.all(writes);
     const id = `${name}/${toHex(chain.ref[1])}`;
-    const isNewer = !extension.ok && extension.code === 'CHAIN_UNKNOWN_KIND';
+    const isNewer = isOfNewerVersion(extension);
     const wasNewer = isNewer ? this.#newer.has(id) : this.#newer.delete(id);
     if (isNewer) this.#newer.add(id);
     if (writes.length > 0 || isNewer !== wasNewer) this.#host.onChanged(name, chain.ref);
@@ -313,6 +320,10 @@ export class Chains {
 }
 
 const chainRowShape = map({ ref: refShape, envelope: bytesUpTo(ENVELOPE_BYTES_MAX), time: uint() });
+
+function isOfNewerVersion(extension: Result<Extension>): boolean {
+  return !extension.ok && extension.code === 'CHAIN_UNKNOWN_KIND';
+}
 
 /** The newest stored link is fetched again, to detect a conflicting history. */
 function refetchSeq(chain: UserChain | PoolChain | undefined): number {

@@ -58,15 +58,15 @@ export function slotOf({ slots }: Whisper, slot: number): Bytes {
   return slots.subarray(slot * WHISPER_SLOT_BYTES, (slot + 1) * WHISPER_SLOT_BYTES);
 }
 
-/** Undefined if the key does not fit, or the content is malformed. */
+/** Undefined if the key does not fit, or the content is malformed. 'newer' if a newer version wrote it. */
 export async function openWhisper(
   crypto: CryptoPort,
   { sealed }: Whisper,
   secret: { readonly key: Bytes; readonly context: Bytes },
-): Promise<WhisperContent | undefined> {
+): Promise<WhisperContent | 'newer' | undefined> {
   const padded = await aesGcm(crypto, 'decrypt', secret, sealed).catch(() => undefined);
   const content = padded && decodeWhisperContent(padded);
-  return content?.ok ? content.value : undefined;
+  return content?.ok ? content.value : content?.isNewer && 'newer';
 }
 
 function aesGcm(

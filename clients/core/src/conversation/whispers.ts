@@ -83,7 +83,7 @@ export class Whispers {
   }
 
   /** Undefined unless this person wrote the whisper or it is for them. */
-  async open(record: HeldRecord): Promise<WhisperContent | undefined> {
+  async open(record: HeldRecord): Promise<WhisperContent | 'newer' | undefined> {
     const { platform, writer, values, pool, self } = this.#host;
     const body = secondBodyOf(record);
     if (body?.kind !== 'whisper') return undefined;
@@ -96,7 +96,8 @@ export class Whispers {
     if (key === undefined) this.#unopened.set(id, positionOf(record));
     const content = key && (await openWhisper(platform.crypto, body, { key, context }));
     if (key === undefined || content === undefined) return undefined;
-    if (!isOwn && !equalBytes(content.to, self.user[1])) return undefined;
+    // The key of newer content is kept too, so that the whisper opens after an update.
+    if (content !== 'newer' && !isOwn && !equalBytes(content.to, self.user[1])) return undefined;
     if (stored === undefined) {
       void Promise.allSettled([
         writer.put(rowKeys.whisperKey(record.id), key),

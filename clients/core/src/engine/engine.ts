@@ -3,6 +3,7 @@
 
 import { type Ref, type ServerFrame, toHex } from '@rockpool/protocol';
 import { Chains } from '../chains/chains.ts';
+import { CLIENT_ERRORS } from '../client-errors.ts';
 import type { Swarm } from '../files/swarm.ts';
 import { CurrentArrival } from '../identity/current-arrival.ts';
 import { hasExpired, loadUsableAccount } from '../identity/stored-account.ts';
@@ -18,6 +19,7 @@ import type { Platform } from '../ports.ts';
 import { Session } from '../session/session.ts';
 import { type Account, saveAccount } from '../store/account.ts';
 import { RowWriter } from '../store/row-writer.ts';
+import { isNewerStore } from '../store/store-version.ts';
 import type { Capabilities, ClientView, Notice, Stage } from '../view.ts';
 import { catchUp } from './catch-up.ts';
 import { ChainFollower } from './chain-follower.ts';
@@ -35,6 +37,10 @@ import { WatchList } from './watch-list.ts';
 const STORE_BLOCKED = {
   reason: 'This device could not read or write its storage.',
   remedy: 'Free some space, allow storage for this page, and reload it.',
+};
+const STORE_NEWER = {
+  reason: 'A newer version of Rockpool has stored the data on this device. Nothing is lost.',
+  remedy: CLIENT_ERRORS.UPDATE_NEEDED.remedy,
 };
 
 export class Engine implements DeviceExpiryHost {
@@ -173,14 +179,19 @@ export class Engine implements DeviceExpiryHost {
     try {
       await this.#start();
     } catch {
-      this.#capabilities = { ...this.#capabilities, usable: false, blockedBy: STORE_BLOCKED };
-      this.#setStage('blocked');
+      this.#block(STORE_BLOCKED);
     }
+  }
+
+  #block(blockedBy: typeof STORE_BLOCKED): void {
+    this.#capabilities = { ...this.#capabilities, usable: false, blockedBy };
+    this.#setStage('blocked');
   }
 
   async #start(): Promise<void> {
     this.#capabilities = await this.platform.passkeys.capabilities();
     if (!this.#capabilities.usable) return this.#setStage('blocked');
+    if (await isNewerStore(this.platform.store)) return this.#block(STORE_NEWER);
     const account = await loadUsableAccount(this.platform);
     await this.names.load();
     await Promise.all([this.paths.load(), this.relayQuota.load()]);

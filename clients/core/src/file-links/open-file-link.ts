@@ -31,7 +31,7 @@ export async function openFileLink(
   fragment: string,
 ): Promise<ActionResult<LinkedFile>> {
   const link = decodeFileLink(fragment);
-  if (!link.ok) return failed('FILE_LINK_BROKEN');
+  if (!link.ok) return failed(link.isNewer ? 'UPDATE_NEEDED' : 'FILE_LINK_BROKEN');
   const visitor = platform.random.bytes(16);
   let visit = new Visit(platform, link.value, visitor);
   const header = await visit.opened;

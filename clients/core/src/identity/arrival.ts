@@ -38,6 +38,11 @@ export function readArrival(fragment: string): ArrivalSecret {
   return read.find(({ kind }) => kind !== 'broken') ?? read[0] ?? { kind: 'none' };
 }
 
+const NEWER_LINK: ArrivalSecret = {
+  kind: 'broken',
+  reason: 'A newer version of Rockpool has made this link. Update Rockpool, and open it again.',
+};
+
 function readSecret(fragment: string): ArrivalSecret {
   if (fragment.startsWith(ADMIN)) {
     const text = fragment.slice(ADMIN.length);
@@ -49,6 +54,7 @@ function readSecret(fragment: string): ArrivalSecret {
   }
   if (fragment.startsWith(DEVICE)) {
     const link = decodePairingLink(fragment.slice(DEVICE.length));
+    if (!link.ok && link.isNewer) return NEWER_LINK;
     return link.ok
       ? { kind: 'newDevice', link: link.value }
       : {
@@ -64,6 +70,7 @@ function readSecret(fragment: string): ArrivalSecret {
       : { kind: 'broken', reason: 'This link is not complete. Copy it once more.' };
   }
   const invite = decodeInviteLink(fragment);
+  if (!invite.ok && invite.isNewer) return NEWER_LINK;
   return invite.ok
     ? { kind: 'invite', invite: invite.value }
     : { kind: 'broken', reason: 'This invite link is not complete. Ask for the link once more.' };

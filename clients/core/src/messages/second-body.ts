@@ -5,5 +5,6 @@ import type { HeldRecord } from './device-log.ts';
 export function secondBodyOf({ header, wire }: HeldRecord): SecondBody | undefined {
   if (header.flags === undefined || wire.body === undefined) return undefined;
   const decoded = decodeSecondBody(header.kind, wire.body);
-  return decoded.ok ? decoded.value : undefined;
+  if (decoded.ok) return decoded.value;
+  return decoded.isNewer && { kind: 'unknown' };
 }

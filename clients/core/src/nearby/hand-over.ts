@@ -93,6 +93,7 @@ export async function takeOver(
     await meeting.send({ step: 'yes' });
     const plain = await keys.open(KEYS, (await meeting.receive('sealed')).sealed, INFO);
     const content = plain && decodeHandedContent(plain);
+    if (content?.ok === false && content.isNewer) throw new MeetingEnded('UPDATE_NEEDED');
     // Anybody can seal something to the key, but the check number covers only the sender's content.
     if (!content?.ok || !equalBytes(handedHash(content.value), contentHash))
       throw new MeetingEnded('NEARBY_LEFT');

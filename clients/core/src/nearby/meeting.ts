@@ -38,7 +38,8 @@ export class Meeting {
   onFrame(frame: ServerFrame): void {
     const read = frame.type === 'passed' ? decodeHandOverStep(frame.body) : undefined;
     const isFull = this.#arrivals.length >= PAIRING_BODIES_MAX;
-    if (frame.type === 'parted' || read?.ok === false || isFull) this.end('NEARBY_LEFT');
+    if (read?.ok === false && read.isNewer) this.end('UPDATE_NEEDED');
+    else if (frame.type === 'parted' || read?.ok === false || isFull) this.end('NEARBY_LEFT');
     else if (read?.value.step === 'no') this.end('NEARBY_SAID_NO');
     else if (read !== undefined) this.#arrivals.push(read.value);
     else if (frame.type === 'met') this.#arrivals.push({ step: 'met' });

@@ -93,7 +93,8 @@ export class PairingAttempt {
     else if (frame.type === 'parted') this.end('LINK_ENDED');
     else {
       const body = decodePairingBody(frame.body);
-      if (!body.ok || this.#bodies.length >= PAIRING_BODIES_MAX) this.end('LINK_ENDED');
+      if (!body.ok && body.isNewer) this.end('UPDATE_NEEDED');
+      else if (!body.ok || this.#bodies.length >= PAIRING_BODIES_MAX) this.end('LINK_ENDED');
       else this.#bodies.push(body.value);
     }
     this.#wake();

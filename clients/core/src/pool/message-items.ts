@@ -23,6 +23,7 @@ import {
   bareEntry,
   type RecordEntriesHost,
   retractedEntry,
+  unreadableEntry,
   whisperEntry,
 } from './record-entries.ts';
 
@@ -138,6 +139,7 @@ export class MessageItems {
       return (await whispers.wasOpened(record)) ? [retractedEntry(this.#records, record)] : [];
     }
     const content = await whispers.open(record);
+    if (content === 'newer') return [unreadableEntry(this.#records, record)];
     return content === undefined ? [] : [whisperEntry(this.#records, record, content), content];
   }
 

@@ -28,8 +28,7 @@ export function bareEntry(host: RecordEntriesHost, record: HeldRecord): BareEntr
   const { header, wire } = record;
   if (header.flags !== undefined) {
     const isShown = header.flags % 2 === FLAG_SHOWN && secondBodyOf(record)?.kind === 'unknown';
-    const base = isShown ? baseOf(host, record) : undefined;
-    return base && { entry: { ...base, kind: 'unreadable' } };
+    return isShown ? unreadableEntry(host, record) : undefined;
   }
   if (header.kind !== 'text' && header.kind !== 'file') return undefined;
   if (wire.body === undefined) return retractedEntry(host, record);
@@ -49,6 +48,15 @@ export function whisperEntry(
   const base = baseOf(host, record);
   const whispered = base && { ...base, whisperTo: host.person(toHex(content.to)) };
   return messageEntry(whispered, content);
+}
+
+/** For what a newer version wrote. */
+export function unreadableEntry(
+  host: RecordEntriesHost,
+  record: HeldRecord,
+): BareEntry | undefined {
+  const base = baseOf(host, record);
+  return base && { entry: { ...base, kind: 'unreadable' } };
 }
 
 /** For a record without a body. */

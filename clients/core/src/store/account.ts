@@ -30,10 +30,14 @@ export type Account = Omit<ShapeType<typeof accountShape>, 'v'>;
 
 const ACCOUNT_BYTES_MAX = 1024;
 
+export function decodeAccount(row: Bytes) {
+  return decodeCbor(row, accountShape, ACCOUNT_BYTES_MAX);
+}
+
 export async function loadAccount(store: StorePort): Promise<Account | undefined> {
   const row = await store.get(rowKeys.account);
   if (row === undefined) return undefined;
-  const decoded = decodeCbor(row, accountShape, ACCOUNT_BYTES_MAX);
+  const decoded = decodeAccount(row);
   if (!decoded.ok) return undefined;
   const { v: _version, ...account } = decoded.value;
   return account;

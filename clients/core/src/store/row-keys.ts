@@ -61,6 +61,7 @@ export function positionIn(key: string): readonly [logKey: string, seq: number] 
 }
 
 export const rowKeys = {
+  storeVersion: 'storeVersion',
   account: 'account',
   /** The name of new keys, from their creation until this device uses them. */
   renewal: 'renewal',

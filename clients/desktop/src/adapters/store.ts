@@ -3,7 +3,7 @@
 
 import { access } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { StorePort } from '@rockpool/client-core';
+import { isNewerStore, type StorePort } from '@rockpool/client-core';
 import {
   BatchWriter,
   decodeStoredValue,
@@ -52,7 +52,10 @@ export async function openDeviceStore(
     const batch = await readLastBatch(database, storeFailure);
     last.requireNotBehind(batch, storeFailure);
     await last.note(batch);
-    return new LevelDeviceStore(database, { batch, last, onFailed });
+    const store = new LevelDeviceStore(database, { batch, last, onFailed });
+    if (await isNewerStore(store.rows(ROW_KIND.engine)))
+      throw new AgentError('AGENT_STORE_VERSION', directory.store);
+    return store;
   } catch (error) {
     await database?.close();
     await last.close();

@@ -3,14 +3,22 @@
 import type { ClientView, Clock, Rockpool } from '@rockpool/client-core';
 import { AgentError } from '../agent-errors.ts';
 import type { AgentStatus } from '../control/messages.ts';
+import type { SharedFolders } from '../shared-folders/shared-folders.ts';
+import { poolWarnings, warningInWords } from './pool-warnings.ts';
 import { waitForView } from './wait-for-view.ts';
 
 /** The wait is short, because `rockpool open` must also work offline. */
 const SERVER_WAIT_MS = 2_000;
 
+interface Context {
+  readonly rockpool: Rockpool;
+  readonly clock: Clock;
+  readonly folders: SharedFolders;
+}
+
 /** Waits a moment for a server, since only that can say that this device was removed. */
 export async function agentStatus(
-  { rockpool, clock }: { readonly rockpool: Rockpool; readonly clock: Clock },
+  { rockpool, clock, folders }: Context,
   gone: AbortSignal,
 ): Promise<AgentStatus> {
   const timeout = new AbortController();
@@ -21,11 +29,18 @@ export async function agentStatus(
   cancel();
   const { server, me, pools } = rockpool.view();
   if (server.isDeviceUnknown) throw new AgentError('AGENT_REMOVED');
-  const warnings = [me?.copyWarning, me?.cannotConnect, me?.signInWarning];
+  const ofPools = poolWarnings(rockpool.view(), folders);
+  const warnings = [
+    me?.copyWarning,
+    me?.cannotConnect,
+    me?.signInWarning,
+    ...ofPools.map(warningInWords),
+  ];
   return {
     server: server.status,
     ...(server.node === undefined ? {} : { node: server.node }),
     pools: pools.length,
     warnings: warnings.filter((warning) => warning !== undefined),
+    ...(ofPools.some(({ needsUpdate }) => needsUpdate) && { needsUpdate: true }),
   };
 }

@@ -38,6 +38,7 @@ export function joinedRow(view: ClientView, folders: SharedFolders, folder: Fold
     isOnDemand: !settings.wanted.includes(''),
     binBytes: settings.binBytes,
     ...(failure !== undefined && { failure }),
+    ...(folders.hasNewerChanges(folder) && { needsUpdate: true }),
   };
 }
 
@@ -48,6 +49,7 @@ export function stateOf(folders: SharedFolders, folder: Folder): FolderState {
   if (folder.settings.isEmptied) return 'emptied';
   const caughtUp = folders.caughtUp(folder);
   if (folder.isBusy || caughtUp.includes(false)) return 'working';
+  if (folders.hasNewerChanges(folder)) return 'incomplete';
   if (folder.puller.problems.size + folder.scanner.problems.size > 0) return 'incomplete';
   return caughtUp.length === 0 ? 'alone' : 'upToDate';
 }

@@ -190,6 +190,8 @@ async function waitUntilHere(
         `${folder.settings.root}: ${folder.failure ?? state}`,
       );
     }
+    if (folders.hasNewerChanges(folder))
+      throw new AgentError('SHARED_FOLDER_NEWER', folder.settings.root);
     const caughtUp = folders.caughtUp(folder);
     if (caughtUp.length === 0 || caughtUp.includes(false) || folder.puller.isBusyWith(top))
       continue;

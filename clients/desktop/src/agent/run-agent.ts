@@ -24,6 +24,7 @@ import { linkDevice } from './link-device.ts';
 import { type LostOriginal, LostOriginals } from './lost-originals.ts';
 import { NewReports, type ReportNews } from './new-reports.ts';
 import { NAME_WAIT_MS, NewsDelay } from './news-delay.ts';
+import { type PoolWarning, poolWarnings, WarningReport } from './pool-warnings.ts';
 import { EntryReport, type News } from './report-entries.ts';
 import { type FileWithoutRoom, MissingRoomReport } from './report-missing-room.ts';
 import { type TroubleNews, TroubleReport } from './report-troubles.ts';
@@ -44,6 +45,7 @@ export interface AgentScreen {
   /** A device that is online cannot be reached, or can be reached again. */
   trouble(news: TroubleNews): void;
   report?(news: ReportNews): void;
+  warning?(warning: PoolWarning): void;
   nearby?(news: NearbyNews): void;
   /** Called first, if the agent is always on or has a disk limit. */
   mode?(mode: AgentMode): void;
@@ -90,7 +92,7 @@ export async function runAgent(options: RunAgentOptions): Promise<void> {
     try {
       const sinceMs = await signIn(rockpool, options);
       await Promise.all([limits.load(), nearby.load()]);
-      await showNews(rockpool, { sinceMs, limits, lost }, options);
+      await showNews(rockpool, { sinceMs, limits, lost, folders }, options);
     } finally {
       await control.close();
       await windows.close();
@@ -171,16 +173,24 @@ async function waitForServer(
   });
 }
 
+interface NewsSources {
+  readonly sinceMs: number;
+  readonly limits: FileLimits;
+  readonly lost: LostOriginals;
+  readonly folders: SharedFolders;
+}
+
 /** Resolves when `stop` aborts. Rejects with AGENT_EXPIRED or AGENT_REMOVED if the sign-in ends. */
 async function showNews(
   rockpool: Rockpool,
-  { sinceMs, limits, lost }: { sinceMs: number; limits: FileLimits; lost: LostOriginals },
+  { sinceMs, limits, lost, folders }: NewsSources,
   { platform, screen, stop }: RunAgentOptions,
 ): Promise<void> {
   const entries = new EntryReport(sinceMs);
   const troubles = new TroubleReport();
   const reports = new NewReports();
   const missingRoom = new MissingRoomReport();
+  const warnings = new WarningReport();
   const update = () => {
     const view = rockpool.view();
     for (const news of delay.add(view, entries.update(view))) screen.news(limits.mark(news));
@@ -188,10 +198,12 @@ async function showNews(
     for (const news of missingRoom.update(view)) screen.noRoom?.(news);
     for (const news of troubles.update(view)) screen.trouble(news);
     for (const news of reports.update(view)) screen.report?.(news);
+    for (const news of warnings.update(poolWarnings(view, folders))) screen.warning?.(news);
     screen.status(view);
   };
   const delay = new NewsDelay(platform.clock, update);
   const unsubscribe = rockpool.subscribe(update);
+  folders.onNewer = update;
   update();
   try {
     const code = await waitForView(rockpool, stop, ({ stage, server }) => {
@@ -203,6 +215,7 @@ async function showNews(
     if (!stop.aborted) throw error;
   } finally {
     unsubscribe();
+    folders.onNewer = undefined;
     delay.stop();
   }
 }

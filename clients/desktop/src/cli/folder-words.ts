@@ -92,6 +92,9 @@ function linesOf(row: FolderRow): readonly string[] {
   return [
     `${name} (${shortId(id)}) of ${pool.name}, in ${path}: ${STATES[state]}`,
     ADVICE[state]?.(shortId(id)) ?? REASONS[failure ?? ''] ?? failure ?? notes.join('; '),
+    ...(row.needsUpdate
+      ? ['It has changes that this version cannot read. Update Rockpool on this device.']
+      : []),
   ];
 }
 

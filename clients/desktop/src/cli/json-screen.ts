@@ -12,6 +12,7 @@ import { eventOf } from '../agent/event-of.ts';
 import type { LostOriginal } from '../agent/lost-originals.ts';
 import type { ReportNews } from '../agent/new-reports.ts';
 import { allPools, fileEntries, poolSummaries } from '../agent/pool-facts.ts';
+import type { PoolWarning } from '../agent/pool-warnings.ts';
 import type { News } from '../agent/report-entries.ts';
 import type { FileWithoutRoom } from '../agent/report-missing-room.ts';
 import type { TroubleNews } from '../agent/report-troubles.ts';
@@ -100,6 +101,13 @@ export class JsonScreen implements AgentScreen {
 
   report({ pool, report }: ReportNews): void {
     this.#write({ event: 'report', pool, ...report });
+  }
+
+  warning(warning: PoolWarning): void {
+    this.#write({ event: 'warning', ...warning });
+    // Also for the log of an agent in the background, which keeps no names.
+    if (warning.needsUpdate)
+      this.#terminal.error('Update Rockpool: see `rockpool status --agent`.');
   }
 
   nearby(news: NearbyNews): void {

@@ -16,6 +16,7 @@ import { shortMessageId } from '../agent/find-messages.ts';
 import type { LostOriginal } from '../agent/lost-originals.ts';
 import type { ReportNews } from '../agent/new-reports.ts';
 import { allPools } from '../agent/pool-facts.ts';
+import { type PoolWarning, warningInWords } from '../agent/pool-warnings.ts';
 import type { News } from '../agent/report-entries.ts';
 import type { FileWithoutRoom } from '../agent/report-missing-room.ts';
 import type { TroubleNews } from '../agent/report-troubles.ts';
@@ -175,6 +176,10 @@ export class TextScreen implements AgentScreen {
 
   report({ pool, report }: ReportNews): void {
     this.#line.printMessage(faultInWords(pool, report));
+  }
+
+  warning(warning: PoolWarning): void {
+    this.#line.printMessage(plainLine(warningInWords(warning)));
   }
 
   nearby(news: NearbyNews): void {

@@ -63,6 +63,8 @@ export type FolderRow =
       readonly isOnDemand?: boolean;
       readonly binBytes?: number;
       readonly failure?: string;
+      /** It has changes that only a newer version can read. */
+      readonly needsUpdate?: true;
     }
   | ({ readonly event: 'counts' } & FolderCounts)
   | { readonly event: 'problem'; readonly path: string; readonly reason: string }

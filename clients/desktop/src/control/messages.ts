@@ -97,6 +97,8 @@ export interface AgentStatus {
   readonly pools: number;
   /** What a person must act on, each with its remedy. */
   readonly warnings: readonly string[];
+  /** A warning is about data of a newer version. */
+  readonly needsUpdate?: true;
 }
 
 export interface AccountSummary {

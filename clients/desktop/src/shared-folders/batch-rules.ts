@@ -18,15 +18,15 @@ export function isWriter(host: Host, { writers }: FolderDefinition, device: stri
   return user !== undefined && (writers?.some((it) => equalBytes(it, user)) ?? true);
 }
 
-/** [FOLD-2] The changes of a batch that came from the device `sender`; undefined if it is refused. */
+/** [FOLD-2] The changes of a batch that came from the device `sender`; undefined if it is refused, and 'newer' if a newer version wrote it. */
 export async function acceptedChanges(
   host: Host,
   { id, definition }: FolderSettings,
   sender: string,
   bytes: Bytes,
-): Promise<readonly FolderChange[] | undefined> {
+): Promise<readonly FolderChange[] | 'newer' | undefined> {
   const batch = readFolderBatch(bytes);
-  if (!batch.ok) return undefined;
+  if (!batch.ok) return batch.isNewer && 'newer';
   const { changes, sig } = batch.value;
   const author = toHex(batch.value.author);
   const key = host.knownDevice(author)?.sign;
@@ -37,5 +37,5 @@ export async function acceptedChanges(
   const signed = folderBatchSignInput(host.pool, Buffer.from(id, 'hex'), changes);
   if (!(await host.crypto.verifyP256(key, signed, sig))) return undefined;
   const read = readFolderChanges(changes);
-  return read.ok ? read.value : undefined;
+  return read.ok ? read.value : read.isNewer && 'newer';
 }

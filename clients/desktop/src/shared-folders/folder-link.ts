@@ -44,6 +44,7 @@ export class FolderLink {
   /** The other device's `list` that has no answer yet. */
   readonly #lists = new Map<string, Extract<FolderFrame, { type: 'list' }>>();
   readonly #limits: TransferLimitPort | undefined;
+  readonly #onNewer: (folder: Folder) => void;
   readonly #wasPausedFor = new Set<string>();
   readonly #lackedContent = new Set<string>();
 
@@ -51,8 +52,9 @@ export class FolderLink {
     host: ProgramTopicHost,
     peer: LivePeer,
     folders: ReadonlyMap<string, Folder>,
-    limits: TransferLimitPort | undefined,
+    { limits, onNewer }: { limits: TransferLimitPort | undefined; onNewer(folder: Folder): void },
   ) {
+    this.#onNewer = onNewer;
     this.#host = host;
     this.#peer = peer;
     this.#limits = limits;
@@ -183,6 +185,7 @@ export class FolderLink {
       if (bytes?.length === 0) return { id, isDropped: true };
       if (bytes === undefined || sha256(bytes) !== id) return { id, isLost: true };
       const changes = await acceptedChanges(this.#host, folder.settings, this.#peer.device, bytes);
+      if (changes === 'newer') return { id, isNewer: true };
       return { id, accepted: changes && { bytes, changes } };
     };
     for (let at = 0; at < ids.length; at += BATCHES_AT_ONCE_MAX) {
@@ -191,8 +194,9 @@ export class FolderLink {
       const fetched = await Promise.all(lacking.map(fetchOne));
       for (const id of some) lost.delete(id);
       // They enter the index in their order.
-      for (const { id, accepted, isDropped, isLost } of fetched) {
-        if (accepted && ledger.index.size < VERSIONS_MAX)
+      for (const { id, accepted, isDropped, isLost, isNewer } of fetched) {
+        if (isNewer) this.#onNewer(folder);
+        else if (accepted && ledger.index.size < VERSIONS_MAX)
           ledger.addBatch(accepted.bytes, accepted.changes);
         else if (!isDropped && missed.size < MISSED_BATCHES_MAX) missed.add(id);
         if (isLost && missed.has(id)) lost.add(id);

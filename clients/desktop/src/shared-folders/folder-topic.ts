@@ -11,9 +11,9 @@ import {
   type FolderDefinition,
   folderBatchSignInput,
   folderIdOf,
-  readAnnouncedFolders,
   readFolderFrame,
   readFolderPieces,
+  readKnownFolders,
 } from '@rockpool/protocol/live';
 import { isWriter } from './batch-rules.ts';
 import type { Folder, FolderPool } from './folder.ts';
@@ -25,6 +25,11 @@ export class FolderTopic implements ProgramTopic, FolderPool {
   /** What the other devices have joined, by device and folder. */
   readonly announced = new Map<string, ReadonlyMap<string, FolderDefinition>>();
   readonly links = new Map<LivePeer, FolderLink>();
+  /** The devices that announce a folder whose definition only a newer version can read. */
+  readonly newerDevices = new Set<string>();
+  /** Folders with a batch that only a newer version can read. They lack its changes, also after its sender has gone. */
+  readonly newerFolders = new WeakSet<Folder>();
+  readonly #onNewer: () => void;
   readonly #joined: () => readonly Folder[];
   readonly #folders = new Map<string, Folder>();
   readonly #limits: TransferLimitPort | undefined;
@@ -34,7 +39,9 @@ export class FolderTopic implements ProgramTopic, FolderPool {
     host: ProgramTopicHost,
     joined: () => readonly Folder[],
     limits: TransferLimitPort | undefined,
+    onNewer: () => void,
   ) {
+    this.#onNewer = onNewer;
     this.#limits = limits;
     this.host = host;
     this.#joined = joined;
@@ -77,17 +84,24 @@ export class FolderTopic implements ProgramTopic, FolderPool {
 
   onAnnounced(device: string): void {
     const body = this.host.announced().get(device);
-    const read = body && readAnnouncedFolders(body);
+    const read = body && readKnownFolders(body);
     const idOf = (definition: FolderDefinition) => toHex(folderIdOf(this.host.pool, definition));
-    if (read?.ok) this.announced.set(device, new Map(read.value.map((it) => [idOf(it), it])));
+    if (read) this.announced.set(device, new Map(read.known.map((it) => [idOf(it), it])));
     else this.announced.delete(device);
+    this.newerDevices[read?.hasNewer ? 'add' : 'delete'](device);
+    if (read?.hasNewer) this.#onNewer();
     const peer = this.host.peers.get(device);
     if (peer !== undefined) this.#updateLink(peer);
     if (this.#folders.size > 0) this.host.onWantedChanged();
   }
 
   onPeer(peer: LivePeer): void {
-    this.links.set(peer, new FolderLink(this.host, peer, this.#folders, this.#limits));
+    const onNewer = (folder: Folder) => {
+      this.newerFolders.add(folder);
+      this.#onNewer();
+    };
+    const limits = this.#limits;
+    this.links.set(peer, new FolderLink(this.host, peer, this.#folders, { limits, onNewer }));
     this.#updateLink(peer);
   }
 

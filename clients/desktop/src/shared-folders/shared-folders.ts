@@ -46,6 +46,8 @@ export interface OfferedFolder {
 
 export class SharedFolders {
   readonly joined = new Map<string, Folder>();
+  /** Called when a device has sent something that only a newer version can read. */
+  onNewer: (() => void) | undefined;
   readonly #options: SharedFoldersOptions;
   readonly #unwatch: (() => void) | undefined;
   /** By pool. */
@@ -72,7 +74,9 @@ export class SharedFolders {
     folders: (host: ProgramTopicHost): ProgramTopic => {
       const pool = toHex(host.pool);
       const joined = () => (this.#topics.get(pool) === topic ? this.#inPool(pool) : []);
-      const topic: FolderTopic = new FolderTopic(host, joined, this.#options.transferLimits);
+      const topic: FolderTopic = new FolderTopic(host, joined, this.#options.transferLimits, () =>
+        this.onNewer?.(),
+      );
       this.#topics.set(pool, topic);
       setImmediate(() => topic.update());
       return topic;
@@ -92,6 +96,15 @@ export class SharedFolders {
       }
     }
     return [...offered.values()];
+  }
+
+  hasNewerOffer(pool: string): boolean {
+    const topic = this.#topics.get(pool);
+    return [...(topic?.newerDevices ?? [])].some((device) => !topic?.host.isBlocked(device));
+  }
+
+  hasNewerChanges(folder: Folder): boolean {
+    return this.#topics.get(folder.settings.pool)?.newerFolders.has(folder) === true;
   }
 
   /** For each connected device of the folder, whether this one has all changes that it has named. */

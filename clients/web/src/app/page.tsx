@@ -46,13 +46,16 @@ export function Page({ state }: { readonly state: PageState }) {
   }
 }
 
+const START_FAILURES: Readonly<Record<string, 'full' | 'newer'>> = {
+  QuotaExceededError: 'full',
+  VersionError: 'newer',
+};
+
 /** Shows a helpful text, and logs the browser's error to the console. */
 function StartFailure({ cause }: { readonly cause: unknown }) {
   useEffect(() => console.error(cause), [cause]);
-  const isFull = cause instanceof DOMException && cause.name === 'QuotaExceededError';
-  const error = isFull
-    ? { message: t('full'), remedy: t('fullRemedy') }
-    : { message: t('unopened'), remedy: t('unopenedRemedy') };
+  const reason = (cause instanceof DOMException && START_FAILURES[cause.name]) || 'unopened';
+  const error = { message: t(`${reason}.message`), remedy: t(`${reason}.remedy`) };
   return (
     <WelcomeFrame title={t('failedTitle')}>
       <Failure error={error} />

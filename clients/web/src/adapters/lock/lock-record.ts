@@ -38,6 +38,9 @@ export function encodeLock({ credential, rpId, salt, key, isEnding }: LockRecord
 export function decodeLock(stored: Bytes): LockRecord {
   const row = stored[0] === 1 ? fromVersion1(stored) : stored;
   const credentialAt = RP_ID_AT + 1 + (row[RP_ID_AT] ?? 0);
+  // IndexedDB gives the same name to its error for a database of a newer version.
+  if ((row[0] ?? 0) > VERSION)
+    throw new DOMException('a newer version has locked this browser', 'VersionError');
   if (row[0] !== VERSION || row.length <= credentialAt)
     throw new Error('the lock of this browser has a form that this version does not know');
   return {

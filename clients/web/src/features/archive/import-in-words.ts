@@ -4,7 +4,8 @@ import { t } from './texts.ts';
 /** Says what an import has added, and what it refused and why. */
 export function importInWords(report: ImportReport): string {
   const { messages, files, present, refusedMessages, refusedFiles } = report;
-  const { foreignPools, damagedPools } = report;
+  const { foreignPools, newerPools = 0 } = report;
+  const damagedPools = report.damagedPools - newerPools;
   const refused = { messages: refusedMessages, files: refusedFiles };
   return [
     t('report.imported', { messages, files }),
@@ -12,6 +13,7 @@ export function importInWords(report: ImportReport): string {
     refusedMessages + refusedFiles > 0 && t('report.refused', refused),
     foreignPools > 0 && t('report.foreign', { count: foreignPools }),
     damagedPools > 0 && t('report.damaged', { count: damagedPools }),
+    newerPools > 0 && t('report.newer', { count: newerPools }),
   ]
     .filter((sentence) => sentence !== false)
     .join(' ');

@@ -32,6 +32,7 @@ export const PREVIEW_KEYS_MAX = 200;
 export interface LinkState {
   readonly isRead: boolean;
   readonly isCut: boolean;
+  readonly hasUnreadable?: boolean;
   readonly error?: ActionError | undefined;
 }
 
@@ -138,6 +139,8 @@ export class BoardLink {
         const count = this.#model.apply(waiting, () => performance.now() > untilMs);
         waiting = waiting.slice(count);
         applied += count;
+        const { hasUnreadable } = this.#model;
+        if (hasUnreadable !== (this.state.hasUnreadable ?? false)) this.#set({ hasUnreadable });
         if (waiting.length > 0) await new Promise((resolve) => setTimeout(resolve));
       }
     };

@@ -103,7 +103,10 @@ function transferHandlers(editor: Editor) {
 }
 
 function Notes({ editor, link }: { readonly editor: Editor; readonly link: BoardLink }) {
-  const { isRead, isCut, error } = useSyncExternalStore(link.subscribe, () => link.state);
+  const { isRead, isCut, hasUnreadable, error } = useSyncExternalStore(
+    link.subscribe,
+    () => link.state,
+  );
   const { problem, mayWrite } = editor.state;
   const limits = { count: SHAPES_MAX, size: bytesInWords(IMAGE_FILE_BYTES_MAX) };
   const shown = problem && {
@@ -114,6 +117,7 @@ function Notes({ editor, link }: { readonly editor: Editor; readonly link: Board
   const notes = [
     !isRead && error === undefined && t('reading'),
     isCut && t('cut'),
+    hasUnreadable && t('unreadable'),
     !mayWrite && t('readOnly'),
     isRead && mayWrite && isEmpty && t('empty'),
   ];

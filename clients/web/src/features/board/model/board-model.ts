@@ -28,6 +28,8 @@ export interface Unstored {
 }
 
 export class BoardModel {
+  /** An update was left out. Its record is signed and so not damaged: most likely a newer version wrote it. */
+  hasUnreadable = false;
   readonly #listeners = new Set<(change: ModelChange) => void>();
   readonly #shapes = new Map<string, Shape>();
   #doc = new Y.Doc();
@@ -70,6 +72,7 @@ export class BoardModel {
           count++;
           const patch = decodePatch(update);
           const client = this.#freeClient(order);
+          this.hasUnreadable ||= patch === undefined;
           if (patch === undefined || client === undefined) continue;
           Y.applyUpdate(this.#doc, asClient(update, client));
           keys.push(...patch.keys());
@@ -104,6 +107,7 @@ export class BoardModel {
   /** Forgets everything, before the board is read again. */
   clear(): void {
     const keys = [...this.#values.keys(), ...this.#own.keys()];
+    this.hasUnreadable = false;
     this.#doc = new Y.Doc();
     this.#values = this.#doc.getMap(ROOT);
     this.#forget(this.#unstored);

@@ -1,0 +1,55 @@
+// What a person must know about the agent's pools and shared folders, for its output and for `rockpool status --agent`.
+
+import type { ClientView, PoolView } from '@rockpool/client-core';
+import type { SharedFolders } from '../shared-folders/shared-folders.ts';
+import { allPools } from './pool-facts.ts';
+
+export interface PoolWarning {
+  readonly pool: { readonly id: string; readonly name: string };
+  readonly message: string;
+  /** The cause is data of a newer version. */
+  readonly needsUpdate: boolean;
+}
+
+type Folders = Pick<SharedFolders, 'joined' | 'hasNewerChanges' | 'hasNewerOffer'>;
+
+export function poolWarnings(view: ClientView, folders: Folders): readonly PoolWarning[] {
+  return allPools(view).flatMap((it) => {
+    const pool = { id: it.id, name: it === view.ownPool ? 'My devices' : it.name };
+    const warnings = newerFolders(it, folders).map((message) => ({
+      pool,
+      message,
+      needsUpdate: true,
+    }));
+    // A notice ends by itself, and comes with each new member.
+    if (it.alarm === undefined || it.alarm.level === 'notice') return warnings;
+    const { message, needsUpdate = false } = it.alarm;
+    return [{ pool, message, needsUpdate }, ...warnings];
+  });
+}
+
+export function warningInWords({ pool, message }: PoolWarning): string {
+  return `${pool.name}: ${message}`;
+}
+
+function newerFolders({ id }: PoolView, folders: Folders): readonly string[] {
+  const subjects = [...folders.joined.values()]
+    .filter((folder) => folder.settings.pool === id && folders.hasNewerChanges(folder))
+    .map(({ settings }) => `The shared folder ${settings.definition.name} has changes`);
+  if (folders.hasNewerOffer(id)) subjects.push('A device offers a shared folder');
+  return subjects.map(
+    (it) => `${it} that this version cannot read. Update Rockpool on this device.`,
+  );
+}
+
+/** Reports each warning when it begins. */
+export class WarningReport {
+  #reported = new Set<string>();
+
+  update(warnings: readonly PoolWarning[]): readonly PoolWarning[] {
+    const keyOf = ({ pool, message }: PoolWarning) => pool.id + message;
+    const news = warnings.filter((warning) => !this.#reported.has(keyOf(warning)));
+    this.#reported = new Set(warnings.map(keyOf));
+    return news;
+  }
+}

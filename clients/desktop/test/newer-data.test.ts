@@ -1,0 +1,103 @@
+// An agent that meets data of a newer version says so in its output, its status and its JSON.
+
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { ClientView } from '@rockpool/client-core';
+import { twoInAPool } from '@rockpool/client-core/testing';
+import { encodeCbor } from '@rockpool/protocol';
+import t from 'tap';
+import { openDeviceStore, ROW_KIND } from '../src/adapters/store.ts';
+import { joinedRow, stateOf } from '../src/agent/folder-facts.ts';
+import { type PoolWarning, poolWarnings } from '../src/agent/pool-warnings.ts';
+import { runAgent } from '../src/agent/run-agent.ts';
+import { folderLines } from '../src/cli/folder-words.ts';
+import { openDataDirectory } from '../src/data-directory.ts';
+import { FOLDER } from '../src/folder-index/folder-index.ts';
+import { savedServer } from '../src/settings.ts';
+import type { FolderTopic } from '../src/shared-folders/folder-topic.ts';
+import { type TestDevice, until } from './kit/folder-devices.ts';
+import { holds, pair } from './kit/folder-pair.ts';
+import { runHere } from './kit/run-here.ts';
+import { shortDirectory } from './kit/short-directory.ts';
+
+t.test('a newer statement is reported once, and stays in the status', async (t) => {
+  const { world, a, b, placeB } = await twoInAPool();
+  await a.stop();
+  await b.stop();
+  const link = { envelope: encodeCbor({ v: 2 }), time: 1 };
+  world.cluster.tamper = (frame) =>
+    frame.type === 'chain' && frame.chain === 'pool'
+      ? { ...frame, links: [...frame.links, link] }
+      : frame;
+  const warnings: PoolWarning[] = [];
+  const ignore = () => {};
+  const [dataDirectory, stop] = [shortDirectory(t), new AbortController()];
+  let hasStarted = false;
+  const running = runAgent({
+    ...{ platform: placeB.platform(), dataDirectory, hideAddress: undefined, stop: stop.signal },
+    screen: {
+      ...{ linking: ignore, linked: ignore, signInEnded: ignore, news: ignore, trouble: ignore },
+      confirmDigits: async () => undefined,
+      status: () => {
+        hasStarted = true;
+      },
+      warning: (warning) => warnings.push(warning),
+    },
+  });
+  // The agent's control socket opens in real time, so the necessary virtual time is unknown.
+  while (!hasStarted) await world.time.pass(100);
+  await world.time.until('warned', () => warnings.length > 0);
+  await world.time.pass(5_000);
+  t.equal(warnings.length, 1);
+  t.match(warnings, [{ pool: { name: 'Harbour' }, message: /Update/, needsUpdate: true }]);
+  t.match(await runHere(dataDirectory, ['status', '--agent']), {
+    code: 1,
+    out: /^Harbour: .*Update/m,
+  });
+  const { out } = await runHere(dataDirectory, ['status', '--agent', '--json']);
+  t.match(JSON.parse(out), { needsUpdate: true, warnings: [/Update/] });
+  stop.abort();
+  await running;
+});
+
+t.test('a newer store or settings file is refused with the advice to update', async (t) => {
+  const path = shortDirectory(t);
+  const open = async () => openDeviceStore(await openDataDirectory(path), t.error);
+  const store = await open();
+  await store.rows(ROW_KIND.engine).write([['storeVersion', encodeCbor({ v: 2 })]]);
+  await store.close();
+  await t.rejects(open(), { code: 'AGENT_STORE_VERSION' });
+  writeFileSync(join(path, 'agent.json'), '{"v":2}');
+  await t.rejects(savedServer(path), { code: 'AGENT_STORE_VERSION' });
+});
+
+const viewOf = ({ folder }: TestDevice) =>
+  ({ pools: [{ id: folder.settings.pool, name: 'Harbour' }] }) as unknown as ClientView;
+
+t.test('a folder with a newer batch goes on, but is not up to date', async (t) => {
+  const { a, b } = await pair(t, { one: '1' });
+  const [topic, { ledger }] = [a.topic as FolderTopic, a.folder.parts];
+  const laterKind = ['pipe', [[1, 1]], 5, 0, new Uint8Array(0), 0];
+  ledger.addBatch(await topic.sign(a.folder, encodeCbor([laterKind])), [
+    { ...FOLDER, path: 'pipe', vector: [[1, 1]] },
+  ]);
+  ledger.touched.clear();
+  a.write('two', '2');
+  await holds(b, { one: '1', two: '2' });
+  await until('it rests', () => stateOf(b.folders, b.folder) !== 'working');
+  const row = joinedRow(viewOf(b), b.folders, b.folder);
+  t.match(row, { state: 'incomplete', needsUpdate: true });
+  t.match(folderLines([row]), /Update Rockpool/);
+  t.match(poolWarnings(viewOf(b), b.folders), [{ message: /has changes/, needsUpdate: true }]);
+});
+
+t.test('a newer folder does not hide the other folders of its device', async (t) => {
+  const { network, a, b } = await pair(t, { one: '1' });
+  const { definition } = network;
+  (a.topic as FolderTopic).host.announce(encodeCbor([{ ...definition, quota: 1 }, definition]));
+  a.write('two', '2');
+  await holds(b, { one: '1', two: '2' });
+  t.match(poolWarnings(viewOf(b), b.folders), [
+    { message: /offers a shared folder/, needsUpdate: true },
+  ]);
+});
