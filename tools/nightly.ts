@@ -1,44 +1,38 @@
-// `npm run nightly`: the tests that take too long for every change. Chaos and the NAT matrix need root; deployment also
-// needs Docker. A command that cannot run on this machine prints what is missing and counts as failed.
-import { runInTurn } from './run-in-turn.ts';
+// `npm run nightly`: the tests that take too long for every change. `-- PART …` runs only these parts, and `-- --list`
+// names all. A part that cannot run on this machine prints what is missing and counts as failed.
+import { execFileSync } from 'node:child_process';
+import { join } from 'node:path';
+import { type Command, runInTurn } from './run-in-turn.ts';
 
-const failed = await runInTurn(
-  [
-    ['npm', 'run', 'sim', '--', '--seeds', '2000'],
-    ['npm', 'run', 'sim:mesh', '--', '--seeds', '500'],
-    ['npm', 'run', 'sim:month', '--', '--seeds', '20'],
-    ['npm', 'run', 'e2e', '--', 'chaos', '--minutes', '10'],
-    ['npm', 'run', 'e2e', '--', 'screens', '--shots', 'dist/shots'],
-    ['npm', 'run', 'e2e', '--', 'accounts', 'archive', 'languages', 'take-back', 'versions'],
-    [
-      'npm',
-      'run',
-      'e2e',
-      '--',
-      'always-on',
-      'board',
-      'finding',
-      'hand-over',
-      'installed',
-      'inviting',
-      'notifications',
-      'places',
-      'search-results',
-      'window',
-      'shared-folders',
-    ],
-    [
-      'env',
-      'FOLDER_SEEDS=1-200',
-      'FOLDER_STEPS=300',
-      'npx',
-      'node',
-      'clients/desktop/test/shared-folders-random.test.ts',
-    ],
-    ['npm', 'test', '--', 'bench/'],
-    ['npm', 'run', 'e2e', '--', 'broadcast', 'call', 'nearby', 'nat'],
-    ['npm', 'run', 'e2e', '--', 'deploy', 'machines', 'machine-faults'],
-  ],
-  (line) => process.stdout.write(`${line}\n`),
-);
-process.exitCode = failed === 0 ? 0 : 1;
+const FOLDERS = 'clients/desktop/test/shared-folders-random.test.ts';
+
+const parts = new Map<string, Command>([
+  ['sim', ['npm', 'run', 'sim', '--', '--seeds', '2000']],
+  ['sim:mesh', ['npm', 'run', 'sim:mesh', '--', '--seeds', '500']],
+  ['sim:month', ['npm', 'run', 'sim:month', '--', '--seeds', '20']],
+  ['sim:folders', ['env', 'FOLDER_SEEDS=1-200', 'FOLDER_STEPS=300', 'node', FOLDERS]],
+  ['bench', ['npm', 'test', '--', 'bench/']],
+  ...nightlyJourneys().map((name) => [name, ['npm', 'run', 'e2e', '--', name]] as const),
+]);
+
+const names = process.argv.slice(2);
+const unknown = names.filter((name) => !parts.has(name));
+if (names.includes('--list')) {
+  for (const name of parts.keys()) print(name);
+} else if (unknown.length > 0) {
+  print(`unknown part: ${unknown.join(', ')}; the parts are ${[...parts.keys()].join(', ')}`);
+  process.exitCode = 2;
+} else {
+  const chosen = [...parts].filter(([name]) => names.length === 0 || names.includes(name));
+  const commands = chosen.map(([, command]) => command);
+  process.exitCode = (await runInTurn(commands, print)) === 0 ? 0 : 1;
+}
+
+function nightlyJourneys(): readonly string[] {
+  const args = [join(import.meta.dirname, '..', 'e2e', 'main.ts'), '--list', '--tier', 'nightly'];
+  return execFileSync(process.execPath, args, { encoding: 'utf8' }).match(/^\S+/gm) ?? [];
+}
+
+function print(line: string): void {
+  process.stdout.write(`${line}\n`);
+}

@@ -5,7 +5,7 @@ import { ALL_FAULTS } from '../kit/chaos/nemesis.ts';
 import { runChaos } from '../kit/chaos/run-chaos.ts';
 import type { Journey } from '../kit/journey.ts';
 
-const MINUTES = 2;
+const MINUTES = 10;
 
 export const journey: Journey = {
   name: 'chaos',
