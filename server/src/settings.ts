@@ -24,6 +24,8 @@ export type SettingsFile =
   | { readonly ok: false; readonly problem: string };
 
 const FILE_BYTES_MAX = 1_000_000;
+const LINK_URL = /^(tcp|udp|sctp):\/\//;
+const LINK_NAME = /_(SERVICE_HOST|SERVICE_PORT(_\w+)?|PORT_\d+_(TCP|UDP|SCTP)(_\w+)?)$/;
 
 /** Settings of the desktop client, which may run beside a node. */
 const CLIENT_SETTINGS = [
@@ -85,12 +87,24 @@ export function gatherSettings(env: Environment, file: unknown): Settings {
   }
   for (const [name, value] of Object.entries(env)) {
     if (!name.startsWith(VARIABLE_PREFIX) || CLIENT_SETTINGS.includes(name)) continue;
-    if (value === undefined) continue;
+    if (value === undefined || isServiceLink(name, value, env)) continue;
     const text = normalise(value);
     if (!isVariable(name)) problems.push(`${name} is not a setting of Rockpool`);
     else if (text !== '') given.set(name, { value: text, source: 'environment' });
   }
   return { given, problems };
+}
+
+/**
+ * Kubernetes and Docker's links describe other services in variables that begin with their names, which may be `rockpool` or
+ * `rockpool-metrics`.
+ */
+function isServiceLink(name: string, value: string, env: Environment): boolean {
+  if (name.endsWith('_PORT') && LINK_URL.test(value)) return true;
+  if (isVariable(name)) return false;
+  if (LINK_NAME.test(name)) return true;
+  const [, alias] = /^(.+?)_(?:NAME$|ENV_)/.exec(name) ?? [];
+  return alias !== undefined && /^\/[^/]+\/[^/]+$/.test(env[`${alias}_NAME`] ?? '');
 }
 
 function isPlain(name: VariableName, value: unknown): boolean {

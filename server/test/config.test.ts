@@ -204,3 +204,25 @@ t.test('docs/configuration.md lists every variable with its default', (t) => {
   }
   t.end();
 });
+
+t.test('what Kubernetes and Docker say of other services is no setting', async (t) => {
+  const env = {
+    ROCKPOOL_HOST: 'a.example',
+    ROCKPOOL_SERVICE_HOST: '10.0.0.1',
+    ROCKPOOL_SERVICE_PORT: '80',
+    ROCKPOOL_SERVICE_PORT_HTTP: '80',
+    ROCKPOOL_PORT: 'tcp://10.0.0.1:80',
+    ROCKPOOL_PORT_80_TCP: 'tcp://10.0.0.1:80',
+    ROCKPOOL_STUN_PORT_3478_UDP_ADDR: '10.0.0.2',
+    ROCKPOOL_STUN_PORT: 'udp://10.0.0.2:3478',
+    ROCKPOOL_METRICS_PORT: 'tcp://[fd00::3]:1',
+    ROCKPOOL_NAME: '/second/rockpool',
+    ROCKPOOL_ENV_NODE_ENV: 'production',
+  };
+  t.match(readConfig(env, { ROCKPOOL_METRICS_PORT: 9000 }), {
+    config: { metrics: { port: 9000 }, stun: { port: 3478 } },
+  });
+  for (const name of ['ROCKPOOL_PORT', 'ROCKPOOL_NODE_NAME', 'ROCKPOOL_SERVICE']) {
+    t.match(readConfig({ ...env, [name]: '80' }, {}), { problems: [`${name} is not a setting`] });
+  }
+});
