@@ -31,6 +31,8 @@ export function createApp(config: AppSettings, logSink?: LogSink): FastifyInstan
     trustProxy: [...config.trustedProxies],
     bodyLimit: BODY_BYTES_MAX,
     requestTimeout: REQUEST_TIMEOUT_MS,
+    // By default a plugin or hook that needs 10 s ends the start, as on a busy disk.
+    pluginTimeout: 0,
     forceCloseConnections: true,
   });
   const headers = securityHeaders(...pageOrigins(config));

@@ -6,23 +6,27 @@ import { join } from 'node:path';
 
 const ASSETS = 'assets';
 
-/** Copies the assets of this build into `keptDir`, and returns the folder that has `assets/` of the build before, if any. */
-export async function keepAssets(webDir: string, keptDir: string): Promise<string> {
-  const [next, current, previous] = ['next', 'current', 'previous'].map((name) =>
-    join(keptDir, name),
-  ) as [string, string, string];
+/** Makes the kept build the previous one, unless it is this build. Returns the folder that has the previous `assets/`, if any. */
+export async function previousAssets(webDir: string, keptDir: string): Promise<string> {
+  const [current, previous] = [join(keptDir, 'current'), join(keptDir, 'previous')];
   const [built, kept] = await Promise.all([namesIn(webDir), namesIn(current)]);
   // The names are hashes of the content.
-  if (built.join() === kept.join()) return previous;
-  await rm(next, { recursive: true, force: true });
-  await cp(join(webDir, ASSETS), join(next, ASSETS), { recursive: true, filter: isKept });
-  if (kept.length > 0) {
+  if (kept.length > 0 && built.join() !== kept.join()) {
     await rm(previous, { recursive: true, force: true });
     await rename(current, previous);
   }
+  return previous;
+}
+
+/** Copies the assets of this build for the next upgrade. Call it after previousAssets. */
+export async function keepAssets(webDir: string, keptDir: string): Promise<void> {
+  const [next, current] = [join(keptDir, 'next'), join(keptDir, 'current')];
+  const [built, kept] = await Promise.all([namesIn(webDir), namesIn(current)]);
+  if (built.join() === kept.join()) return;
+  await rm(next, { recursive: true, force: true });
+  await cp(join(webDir, ASSETS), join(next, ASSETS), { recursive: true, filter: isKept });
   await rm(current, { recursive: true, force: true });
   await rename(next, current);
-  return previous;
 }
 
 async function namesIn(root: string): Promise<readonly string[]> {

@@ -5,7 +5,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import fastifyStatic from '@fastify/static';
 import type { FastifyInstance } from 'fastify';
-import { keepAssets } from './previous-assets.ts';
+import { keepAssets, previousAssets } from './previous-assets.ts';
 
 const IMMUTABLE = 'public, max-age=31536000, immutable';
 
@@ -36,10 +36,14 @@ export async function webClient(app: FastifyInstance, options: WebClientOptions)
     const [, secret] = ENCODED_FRAGMENT.exec(request.url) ?? [];
     if (secret !== undefined) return reply.redirect(`/#${secret}`, 303);
   });
-  const previous = await keepAssets(webDir, keptDir).catch((err) => {
+  const warn = (err: unknown) => {
     app.log.warn({ err }, 'the files of the web client could not be copied for the next upgrade');
     return [];
-  });
+  };
+  const previous = await previousAssets(webDir, keptDir).catch(warn);
+  // Nothing needs the copy before the next upgrade, so the start does not wait for it.
+  const copied = keepAssets(webDir, keptDir).catch(warn);
+  app.addHook('onClose', async () => void (await copied));
   const roots = [webDir, previous].flat().filter((root) => existsSync(root));
   const isAsset = (path: string) => roots.some((root) => path.startsWith(join(root, 'assets')));
   await app.register(fastifyStatic, {
