@@ -15,6 +15,7 @@ export {
 } from './node/recover-cluster.ts';
 export type { RecoveryOpening } from './node/recovered-log.ts';
 export { restoreCluster, type VerifiedBackup, verifyBackup } from './node/restore-cluster.ts';
+export { applicationRows, storedRows } from './node/stored-rows.ts';
 export type { NodeErrorCode } from './node-error.ts';
 export { NODE_ERRORS, NodeError, StoreDamagedError } from './node-error.ts';
 export type {

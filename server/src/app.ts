@@ -32,12 +32,13 @@ import { type Allowances, RateLimits } from './limits/rate-limits.ts';
 import { LiveSettings } from './live-settings.ts';
 import { CutOffWatch } from './neighbours/cut-off-watch.ts';
 import { MachineAddresses } from './neighbours/machine-addresses.ts';
-import { bytesOf, connectedPeers, nodeStates } from './node-states.ts';
+import { bytesOf, connectedPeers, FRAME_NODES_MAX, nodeStates } from './node-states.ts';
 import { Metrics } from './observability/metrics.ts';
 import { listenMetrics, type MetricsListener } from './observability/metrics-listener.ts';
 import { logWhenReady } from './observability/ready-log.ts';
 import { stunStatus } from './observability/stun-status.ts';
 import { openCluster } from './open-cluster.ts';
+import { keepServedHost } from './passkey-hosts.ts';
 import { notifyRoute } from './push/notify-route.ts';
 import { PushSecret } from './push/push-secret.ts';
 import { createSignaling, type Signaling } from './signaling/create-signaling.ts';
@@ -56,6 +57,8 @@ export interface NodeOptions {
   readonly logSink?: LogSink;
   /** Called when the node stops by itself: after a failed write, on damaged data, or when its peers refuse it. */
   readonly onFatal?: (error: NodeError) => void;
+  /** Called when the node is ready for the first time. */
+  readonly onReady?: () => void;
 }
 
 export interface RunningNode {
@@ -119,7 +122,12 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     new CutOffWatch(cluster, () => parts.gateway.sendToFrontDoor()).start(),
   ];
   try {
-    return await startServices(parts, closers);
+    const node = await startServices(parts, closers);
+    closers.push(logWhenReady(cluster, app.log, options.onReady).stop);
+    await keepServedHost(config).catch((err) => {
+      app.log.warn({ err }, 'the host name of the passkeys could not be noted');
+    });
+    return node;
   } catch (error) {
     await closeAll(closers);
     throw error;
@@ -166,7 +174,10 @@ function compose(
     ),
     log: app.log,
     counters: metrics,
-    otherNodes: () => connectedPeers(cluster).map(({ name }) => name),
+    otherNodes: () =>
+      connectedPeers(cluster)
+        .slice(0, FRAME_NODES_MAX)
+        .map(({ name }) => name),
     noteUse: (user) => noteUse(commands, user),
     deviceActive: ({ user, device }) => view.deviceActive(user, device),
     nowMs,
@@ -250,8 +261,6 @@ async function startServices(parts: Parts, closers: Closer[]): Promise<RunningNo
   const control = await startControl({ ...parts, log: app.log, status, peers });
   closers.push(() => control.close());
   parts.administration.start(control);
-  const readiness = logWhenReady(cluster, app.log);
-  closers.push(async () => readiness.stop());
   let stopped: Promise<void> | undefined;
   return {
     httpPort: (app.server.address() as AddressInfo).port,

@@ -5,10 +5,15 @@ import { fromHex, type NodeState } from '@rockpool/protocol';
 
 type ClusterNodes = Pick<Cluster, 'identity' | 'nodes'>;
 
-/** Sorted by name; node 10 comes after node 9. */
+/** Clients refuse a frame that lists more nodes, though a cluster may have more. */
+export const FRAME_NODES_MAX = 32;
+
+/** Sorted by name; node 10 comes after node 9. If not all fit, those that are up are preferred. */
 export function nodeStates({ identity, nodes }: ClusterNodes): readonly NodeState[] {
   const self = { id: identity.nodeId, name: identity.name };
   return [{ node: self, connected: true }, ...nodes.peers()]
+    .sort((a, b) => Number(b.connected) - Number(a.connected))
+    .slice(0, FRAME_NODES_MAX)
     .map(({ node, connected }): NodeState => {
       return { id: bytesOf(node.id), name: node.name, up: connected ? 1 : 0 };
     })

@@ -37,6 +37,8 @@ export const OPERATOR_ERRORS = {
     'Only some of the data directories hold a node.',
     'If most nodes are lost, recover the cluster (docs/backup.md).',
   ),
+  CLI_INIT_NOT_NEW: entry('Backups or other directories show that there has been a cluster here.'),
+  CLI_CANNOT_TELL: entry('The command could not find out whether it is safe to go on.'),
   CLI_INIT_NOT_FIRST: entry('Other machines may have a cluster under this host name.'),
   CLI_JOIN_OTHER_CLUSTER: entry('The token is not of the cluster under this host name.'),
   CLI_JOIN_OTHER_NODE: entry('The data directory holds a node that did not join with this token.'),

@@ -219,8 +219,18 @@ t.test('rockpool init makes a cluster once, and finds it afterwards', async (t) 
   t.match(await run(['init', '--data', data, '--nodes', nodes]), { code: 0, out: /nothing to do/ });
   rmSync(join(data, 'node-2'), { recursive: true });
   t.match(await run(['init', '--data', data, '--nodes', nodes]), {
-    code: 1,
+    code: 0,
     errors: /no node in .*node-2, .*Keep those.*join, replace\.(?!.*empty)/,
+  });
+  t.same(readdirSync(data).sort(), ['node-1', 'node-3'], 'two nodes may start, and none is made');
+  rmSync(join(data, 'node-3'), { recursive: true });
+  t.match(await run(['init', '--data', data, '--nodes', nodes]), {
+    code: 1,
+    errors: /CLI_INIT_PARTIAL/,
+  });
+  t.match(await run(['init', '--data', data]), {
+    code: 1,
+    errors: /a node in .*node-1, so no second/,
   });
   const env = { ROCKPOOL_DATA: join(dir, 'one') };
   t.match(await run(['init'], env), { code: 0, out: /of one node/ });

@@ -10,6 +10,7 @@ import {
 import type { NodeFacts } from '../control/control-messages.ts';
 import { machineCount, machineOf, nextSteps, type Step } from '../findings/next-step.ts';
 import { nodeFindings, relayFindings } from '../findings/node-findings.ts';
+import { FRAME_NODES_MAX } from '../node-states.ts';
 import { canReport, type NodeReport, type Reports } from './node-reports.ts';
 
 type NodeLine = Overview['nodes'][number];
@@ -101,11 +102,16 @@ export function overviewOf(
     ),
     ...(lacksBackups ? [NO_BACKUPS] : []),
   ].sort((a, b) => Number(b.tone === 'bad') - Number(a.tone === 'bad'));
+  const shown = nodes
+    .toSorted((a, b) => Number(a.state === 'ready') - Number(b.state === 'ready'))
+    .slice(0, FRAME_NODES_MAX);
   return {
     time: nowMs,
     groups: groups.length,
-    nodes,
-    findings: findings.slice(0, ADMIN_FINDINGS_MAX),
+    nodes: nodes.filter((node) => shown.includes(node)),
+    findings: findings
+      .slice(0, ADMIN_FINDINGS_MAX)
+      .map((each) => ({ ...each, words: fit(each.words), remedy: fit(each.remedy) })),
   };
 }
 

@@ -17,7 +17,7 @@ import {
 import type { AccountChange } from '../control/control-messages.ts';
 import { REGISTRATIONS } from '../directory/account-rows.ts';
 import { printAccounts, settingsText } from './account-list.ts';
-import { runningNodeDirectory } from './data-directory.ts';
+import { startedNodeDirectory } from './wait-for-start.ts';
 
 const ID = /^[0-9a-f]{16}$/;
 
@@ -43,7 +43,8 @@ export const accountsCommand: Subcommand = {
     '  --data DIR      the data directory of a running node (else ROCKPOOL_DATA)',
     '  --json          prints JSON; for the list one object a line',
   ].join('\n'),
-  async run({ args, env, terminal }: CommandContext): Promise<number> {
+  async run(context: CommandContext): Promise<number> {
+    const { args, terminal } = context;
     const { values, positionals } = readArguments(args, {
       register: { type: 'string', default: '' },
       devices: { type: 'string', default: '' },
@@ -58,7 +59,8 @@ export const accountsCommand: Subcommand = {
     if (isChange && word !== 'settings')
       throw new UsageError('these options belong to rockpool accounts settings');
     checkSettings(changes);
-    const data = () => runningNodeDirectory(env, values.data);
+    const data = () =>
+      startedNodeDirectory(context, values.data, word === undefined ? 'answering' : 'ready');
     try {
       switch (word) {
         case undefined:

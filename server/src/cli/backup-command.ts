@@ -13,7 +13,7 @@ import { makeKey } from '../backup/backup-key.ts';
 import { askBackup, askPeers, askStatus, ControlError } from '../control/control-client.ts';
 import { operatorMessage } from '../operator-errors.ts';
 import { BackupProgress, sizeOf } from './backup-progress.ts';
-import { runningNodeDirectory } from './data-directory.ts';
+import { startedNodeDirectory } from './wait-for-start.ts';
 
 export const backupCommand: Subcommand = {
   name: 'backup',
@@ -28,7 +28,8 @@ export const backupCommand: Subcommand = {
     '',
     'The file is encrypted if a node of the cluster has a ROCKPOOL_BACKUP_KEY.',
   ].join('\n'),
-  async run({ args, env, terminal }: CommandContext): Promise<number> {
+  async run(context: CommandContext): Promise<number> {
+    const { args, terminal } = context;
     const { values, positionals } = readArguments(args, {
       data: { type: 'string' },
       'new-key': { type: 'boolean' },
@@ -41,7 +42,7 @@ export const backupCommand: Subcommand = {
     }
     if (name === undefined || more.length > 0)
       throw new UsageError('give one FILE, the path of the new backup');
-    const data = await runningNodeDirectory(env, values.data);
+    const data = await startedNodeDirectory(context, values.data, 'ready');
     const path = resolve(name);
     if (await exists(path)) {
       terminal.error(operatorMessage('CLI_BACKUP_EXISTS', `${path} exists already.`));

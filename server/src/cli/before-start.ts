@@ -4,11 +4,10 @@
 import { isIPv4 } from 'node:net';
 import type { Environment } from '@rockpool/cli';
 import { loadConfig } from '../config.ts';
-import { askFacts, ControlError } from '../control/control-client.ts';
 import { addressesByDns } from '../neighbours/other-machines.ts';
 import { operatorMessage } from '../operator-errors.ts';
+import { passkeyHostsAt, servedHost } from '../passkey-hosts.ts';
 import { askFrontDoor, placesOf } from './ask-front-door.ts';
-import { runningNodeDirectory } from './data-directory.ts';
 
 /** A message unless the public name belongs to this machine alone. Other machines may be stopped, so their addresses count too. */
 export async function secondClusterProblem(
@@ -66,18 +65,28 @@ export async function checkJoin(
   };
 }
 
-/** A message if the passkeys that work at a running node in `data` would not work with these settings. */
-export async function passkeysProblem(env: Environment, data: string): Promise<string | undefined> {
+/** A message if no passkey of the nodes in these directories would work with these settings, or if none of the nodes can tell. */
+export async function passkeysProblem(
+  env: Environment,
+  dataDirs: readonly string[],
+): Promise<string | undefined> {
   const loaded = loadConfig(env);
+  // No node starts with such settings.
   if (!loaded.ok) return undefined;
-  try {
-    const { rpId, passkeyHosts } = await askFacts(await runningNodeDirectory(env, data));
-    if (rpId === loaded.config.rpId || !passkeyHosts.includes(rpId)) return undefined;
-    if (passkeyHosts.includes(loaded.config.rpId)) return undefined;
-    const words = `Passkeys are bound to ${rpId}, and none would work with these settings. Name ${rpId} first in ROCKPOOL_FORMER_HOSTS, or keep it as ROCKPOOL_HOST.`;
+  const { rpId } = loaded.config;
+  // An ordinary start must not depend on opening stores, which fails on a full disk.
+  const served = (await Promise.all(dataDirs.map(servedHost))).filter((host) => host);
+  if (served.length > 0 && served.every((host) => host === rpId)) return undefined;
+  const read = await Promise.allSettled(dataDirs.map(passkeyHostsAt));
+  const hosts = read.flatMap((each) => (each.status === 'fulfilled' ? each.value : []));
+  if (hosts.includes(rpId)) return undefined;
+  if (hosts.length > 0) {
+    const words = `Passkeys are bound to ${hosts[0]}, and none would work with these settings. Name ${hosts[0]} first in ROCKPOOL_FORMER_HOSTS, or keep it as ROCKPOOL_HOST.`;
     return operatorMessage('CLI_HOST_CHANGED', words);
-  } catch (error) {
-    if (error instanceof ControlError) return undefined;
-    throw error;
   }
+  // A single node without accounts may just be behind.
+  const failures = read.filter((each) => each.status === 'rejected');
+  if (failures.length * 2 < read.length) return undefined;
+  const words = `The nodes cannot be read, so it is not known whether passkeys would work under ${rpId}. If they are starting, try again in a minute; if they hang, stop them first.`;
+  return `${operatorMessage('CLI_CANNOT_TELL', words)}\n${failures[0]?.reason.message}`;
 }

@@ -5,7 +5,7 @@ import { type CommandContext, readOptions, type Subcommand } from '@rockpool/cli
 import { askBranchChoice, askBranches, ControlError } from '../control/control-client.ts';
 import type { BranchesAnswer, UndecidedChain } from '../control/control-messages.ts';
 import { chainsOf } from '../phrases.ts';
-import { runningNodeDirectory } from './data-directory.ts';
+import { startedNodeDirectory } from './wait-for-start.ts';
 
 /** Characters of a hash that are printed: enough to be unique, and short enough to type. */
 const HASH_CHARACTERS_SHOWN = 16;
@@ -20,13 +20,18 @@ export const branchesCommand: Subcommand = {
     '  --data DIR   the data directory of a running node (else ROCKPOOL_DATA)',
     '  --json       prints one JSON object',
   ].join('\n'),
-  async run({ args, env, terminal }: CommandContext): Promise<number> {
+  async run(context: CommandContext): Promise<number> {
+    const { args, terminal } = context;
     const options = readOptions(args, {
       take: { type: 'string' },
       json: { type: 'boolean' },
       data: { type: 'string' },
     });
-    const data = await runningNodeDirectory(env, options.data);
+    const data = await startedNodeDirectory(
+      context,
+      options.data,
+      options.take ? 'ready' : 'answering',
+    );
     try {
       if (options.take !== undefined) {
         await askBranchChoice(data, options.take);

@@ -2,8 +2,8 @@
 
 import { type CommandContext, readOptions, type Subcommand } from '@rockpool/cli';
 import { askGraceEnd, askStatus, ControlError } from '../control/control-client.ts';
-import { runningNodeDirectory } from './data-directory.ts';
 import { graceLines } from './grace-period.ts';
+import { startedNodeDirectory } from './wait-for-start.ts';
 
 export const graceCommand: Subcommand = {
   name: 'grace',
@@ -15,9 +15,14 @@ export const graceCommand: Subcommand = {
     '  --end       ends the period now: changes that no device has brought back yet are lost',
     '  --data DIR  the data directory of a running node (else ROCKPOOL_DATA)',
   ].join('\n'),
-  async run({ args, env, terminal }: CommandContext): Promise<number> {
+  async run(context: CommandContext): Promise<number> {
+    const { args, terminal } = context;
     const options = readOptions(args, { end: { type: 'boolean' }, data: { type: 'string' } });
-    const data = await runningNodeDirectory(env, options.data);
+    const data = await startedNodeDirectory(
+      context,
+      options.data,
+      options.end ? 'ready' : 'answering',
+    );
     try {
       if (options.end === true) {
         const { ended = true } = await askGraceEnd(data);

@@ -10,6 +10,7 @@ import {
 import { type InitNode, initCluster, isInitialised, NodeError } from '@rockpool/cluster';
 import { LEVEL } from '@rockpool/protocol';
 import { loadConfig } from '../config.ts';
+import { formerClusterSign } from '../former-cluster.ts';
 import { nodeDirectory } from '../node-directory.ts';
 import { operatorMessage } from '../operator-errors.ts';
 import { joinWithAnd } from '../phrases.ts';
@@ -23,12 +24,13 @@ export const initCommand: Subcommand = {
   name: 'init',
   summary: 'makes a new cluster of one or three nodes in empty data directories',
   usage: [
-    'rockpool init [--data DIR] [--nodes NAME=HOST:PORT,NAME=HOST:PORT,NAME=HOST:PORT] [--if-first]',
+    'rockpool init [--data DIR] [--nodes NAME=HOST:PORT,NAME=HOST:PORT,NAME=HOST:PORT] [--if-first] [--new]',
     '',
     '  --data DIR    directory for the data (else ROCKPOOL_DATA)',
     '  --nodes LIST  where the nodes reach each other; their directories are DIR/node-NAME.',
     '                Without this option, one node in DIR itself.',
     '  --if-first    makes no cluster if ROCKPOOL_HOST leads to one, or to several machines',
+    '  --new         makes one even if ROCKPOOL_BACKUP_DIR has backups, or DIR has other nodes',
     '',
     'With ROCKPOOL_RELAY=yes this command also writes the configuration of the relay into ROCKPOOL_RELAY_DIR.',
   ].join('\n'),
@@ -37,26 +39,32 @@ export const initCommand: Subcommand = {
       data: { type: 'string' },
       nodes: { type: 'string' },
       'if-first': { type: 'boolean' },
+      new: { type: 'boolean' },
     });
     const data = dataDirectory(env, options.data);
     const nodes = options.nodes === undefined ? [SINGLE_NODE] : readNodes(options.nodes);
     const single = options.nodes === undefined;
     const dataDirs = nodes.map(({ name }) => (single ? data : nodeDirectory(data, name)));
     const made = await Promise.all(dataDirs.map((dir) => isInitialised(dir)));
-    const problem = made.includes(true)
-      ? await passkeysProblem(env, data)
-      : options['if-first'] && (await secondClusterProblem(publicOriginOf(env)));
+    const present = dataDirs.filter((_, index) => made[index]);
+    const empty = dataDirs.filter((_, index) => !made[index]);
+    const problem =
+      present.length > 0
+        ? await passkeysProblem(env, present)
+        : await newClusterProblem(env, data, options);
     if (problem) {
       terminal.error(problem);
       return 1;
     }
     if (!writeRelay(env, terminal)) return 2;
-    if (made.every((done) => done)) {
+    // A service starts no node after a failure here, and two of three are a working cluster.
+    if (present.length > empty.length) {
+      if (empty.length > 0) terminal.error(partialClusterMessage(empty));
       terminal.out(`The cluster in ${data} exists already; nothing to do.`);
       return 0;
     }
-    if (made.some((done) => done)) {
-      const words = partialClusterMessage(dataDirs.filter((_, index) => made[index] !== true));
+    if (present.length > 0) {
+      const words = partialClusterMessage(empty);
       terminal.error(operatorMessage('CLI_INIT_PARTIAL', words));
       return 1;
     }
@@ -71,6 +79,29 @@ export const initCommand: Subcommand = {
     }
   },
 };
+
+async function newClusterProblem(
+  env: Environment,
+  data: string,
+  options: {
+    readonly nodes?: string | undefined;
+    readonly new?: boolean | undefined;
+    readonly 'if-first'?: boolean | undefined;
+  },
+): Promise<string | undefined> {
+  // First, because a restore beside a living cluster would make a second one too.
+  const second = options['if-first'] && (await secondClusterProblem(publicOriginOf(env)));
+  if (second) return second;
+  const sign = options.new ? undefined : await formerClusterSign(env, data, options.nodes);
+  if (sign === undefined) return undefined;
+  const words = [
+    sign,
+    'To start anew, without any account:',
+    `  rockpool init --new --data ${data}${options.nodes === undefined ? '' : ` --nodes ${options.nodes}`}`,
+    'With containers, write "docker compose run --rm init" instead of "rockpool".',
+  ];
+  return operatorMessage('CLI_INIT_NOT_NEW', words.join('\n'));
+}
 
 function publicOriginOf(env: Environment): string {
   const loaded = loadConfig(env);

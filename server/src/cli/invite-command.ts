@@ -4,7 +4,7 @@
 import { type CommandContext, readOptions, type Subcommand, UsageError } from '@rockpool/cli';
 import { askFirstAdminInvite, ControlError } from '../control/control-client.ts';
 import { operatorMessage } from '../operator-errors.ts';
-import { runningNodeDirectory } from './data-directory.ts';
+import { startedNodeDirectory } from './wait-for-start.ts';
 
 export const inviteCommand: Subcommand = {
   name: 'invite',
@@ -17,7 +17,8 @@ export const inviteCommand: Subcommand = {
     '  --data DIR  the data directory of a running node (else ROCKPOOL_DATA)',
     '  --print     prints the link even if the output is not a terminal (it is a secret)',
   ].join('\n'),
-  async run({ args, env, terminal }: CommandContext): Promise<number> {
+  async run(context: CommandContext): Promise<number> {
+    const { args, terminal } = context;
     const options = readOptions(args, {
       'first-admin': { type: 'boolean' },
       data: { type: 'string' },
@@ -30,7 +31,7 @@ export const inviteCommand: Subcommand = {
       terminal.error(operatorMessage('CLI_NO_TERMINAL', words));
       return 1;
     }
-    const data = await runningNodeDirectory(env, options.data);
+    const data = await startedNodeDirectory(context, options.data, 'ready');
     try {
       const { link, expiresAtMs } = await askFirstAdminInvite(data);
       terminal.out(link);

@@ -46,7 +46,7 @@ export const joinCommand: Subcommand = {
       const hasNode = await isInitialised(dataDir);
       const problem =
         hasNode &&
-        ((await otherNodeProblem(dataDir, token)) ?? (await passkeysProblem(env, dataDir)));
+        ((await otherNodeProblem(dataDir, token)) ?? (await passkeysProblem(env, [dataDir])));
       if (problem) {
         terminal.error(problem);
         return 1;

@@ -4,6 +4,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { type CommandContext, readOptions, type Subcommand } from '@rockpool/cli';
 import type { ClusterStatus } from '@rockpool/cluster';
 import { askStatus, ControlError } from '../control/control-client.ts';
+import { mayBeRunning } from '../control/start-signal.ts';
 import { operatorMessage } from '../operator-errors.ts';
 import { joinWithAnd } from '../phrases.ts';
 import { dataDirectory } from './data-directory.ts';
@@ -38,9 +39,11 @@ async function problemAt(dataDir: string): Promise<string | undefined> {
   try {
     return majorityProblem((await askStatus(dataDir)).cluster);
   } catch (error) {
-    // A node that does not answer is part of no majority.
-    if (error instanceof ControlError) return undefined;
-    throw error;
+    if (!(error instanceof ControlError)) throw error;
+    // A stopped node is part of no majority.
+    if (!(await mayBeRunning(dataDir))) return undefined;
+    const words = `The node in ${dataDir} runs but does not answer, so the majority may need it. Try again, or ask another node with rockpool status.`;
+    return operatorMessage('CLI_CANNOT_TELL', words);
   }
 }
 

@@ -5,6 +5,7 @@ import { NodeError } from '@rockpool/cluster';
 import { loadConfig } from '../config.ts';
 import { VARIABLES } from '../config-variables.ts';
 import { askReload } from '../control/control-client.ts';
+import { signalStart } from '../control/start-signal.ts';
 import { operatorMessage } from '../operator-errors.ts';
 import { printProblems } from './config-command.ts';
 
@@ -34,10 +35,16 @@ export const nodeCommand: Subcommand = {
     const started = Promise.withResolvers<void>();
     // Through the control socket, so that it is audited. The node logs why it refuses.
     context.onHangUp?.(() => started.promise.then(() => askReload(config.dataDir)).catch(() => {}));
+    const endSignal = await signalStart(config.dataDir);
     // Loaded here because the other commands do not need it.
     const { startNode } = await import('../app.ts');
     try {
-      const node = await startNode({ config, env: context.env, onFatal: fatal.resolve });
+      const node = await startNode({
+        config,
+        env: context.env,
+        onFatal: fatal.resolve,
+        onReady: endSignal,
+      });
       started.resolve();
       const failed = await Promise.race([fatal.promise, context.stopped]);
       await node.stop();
@@ -47,13 +54,15 @@ export const nodeCommand: Subcommand = {
     } catch (error) {
       context.terminal.error(startFailure(error));
       return 1;
+    } finally {
+      endSignal();
     }
   },
 };
 
 function startFailure(error: unknown): string {
   if (error instanceof NodeError && error.code === 'NODE_NOT_INITIALISED') {
-    return `${error.message}\nMake the cluster first: rockpool init --help`;
+    return `${error.message}\nMake the cluster first: rockpool init --help\nIf there is one and this node has lost its data, replace the node instead (docs/operations.md; with containers, deploy/README.md).`;
   }
   if (error instanceof Error && 'code' in error && error.code === 'EADDRINUSE') {
     const words =

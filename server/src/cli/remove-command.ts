@@ -2,7 +2,7 @@
 
 import { type CommandContext, readArguments, type Subcommand, UsageError } from '@rockpool/cli';
 import { askRemoval } from '../control/control-client.ts';
-import { runningNodeDirectory } from './data-directory.ts';
+import { startedNodeDirectory } from './wait-for-start.ts';
 import { watchDeparture } from './watch-departure.ts';
 
 export const removeCommand: Subcommand = {
@@ -14,11 +14,12 @@ export const removeCommand: Subcommand = {
     '  NODE        name or id of the node to remove; it need not run',
     '  --data DIR  the data directory of another node, which must run (else ROCKPOOL_DATA)',
   ].join('\n'),
-  async run({ args, env, terminal, stopped }: CommandContext): Promise<number> {
+  async run(context: CommandContext): Promise<number> {
+    const { args, terminal, stopped } = context;
     const { values, positionals } = readArguments(args, { data: { type: 'string' } });
     const [node, ...more] = positionals;
     if (node === undefined || more.length > 0) throw new UsageError('give one NODE to remove');
-    const data = await runningNodeDirectory(env, values.data, [node]);
+    const data = await startedNodeDirectory(context, values.data, 'ready', [node]);
     return await watchDeparture({
       data,
       terminal,

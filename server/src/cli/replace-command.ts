@@ -2,7 +2,7 @@
 
 import { type CommandContext, readArguments, type Subcommand, UsageError } from '@rockpool/cli';
 import { askReplacement } from '../control/control-client.ts';
-import { runningNodeDirectory } from './data-directory.ts';
+import { startedNodeDirectory } from './wait-for-start.ts';
 import { watchDeparture } from './watch-departure.ts';
 
 export const replaceCommand: Subcommand = {
@@ -14,13 +14,14 @@ export const replaceCommand: Subcommand = {
     '  OLD, NEW    names or ids; NEW has joined (rockpool join) and runs, OLD need not run',
     '  --data DIR  the data directory of a running node that stays (else ROCKPOOL_DATA)',
   ].join('\n'),
-  async run({ args, env, terminal, stopped }: CommandContext): Promise<number> {
+  async run(context: CommandContext): Promise<number> {
+    const { args, terminal, stopped } = context;
     const { values, positionals } = readArguments(args, { data: { type: 'string' } });
     const [former, node, ...more] = positionals;
     if (former === undefined || node === undefined || more.length > 0) {
       throw new UsageError('give two nodes: OLD and NEW');
     }
-    const data = await runningNodeDirectory(env, values.data, [former]);
+    const data = await startedNodeDirectory(context, values.data, 'ready', [former]);
     return await watchDeparture({
       data,
       terminal,

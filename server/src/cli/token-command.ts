@@ -4,7 +4,7 @@
 import { type CommandContext, readOptions, type Subcommand } from '@rockpool/cli';
 import { askToken, ControlError } from '../control/control-client.ts';
 import { operatorMessage } from '../operator-errors.ts';
-import { runningNodeDirectory } from './data-directory.ts';
+import { startedNodeDirectory } from './wait-for-start.ts';
 
 const LOOPBACK = /^(127\.|localhost:|\[::1\])/;
 const LOOPBACK_HINT =
@@ -20,7 +20,8 @@ export const tokenCommand: Subcommand = {
     '  --data DIR           the data directory of a running node (else ROCKPOOL_DATA)',
     '  --print              prints the token even if the output is not a terminal (it is a secret)',
   ].join('\n'),
-  async run({ args, env, terminal }: CommandContext): Promise<number> {
+  async run(context: CommandContext): Promise<number> {
+    const { args, terminal } = context;
     const options = readOptions(args, {
       address: { type: 'string', default: '' },
       data: { type: 'string' },
@@ -32,7 +33,7 @@ export const tokenCommand: Subcommand = {
       terminal.error(operatorMessage('CLI_NO_TERMINAL', words));
       return 1;
     }
-    const data = await runningNodeDirectory(env, options.data);
+    const data = await startedNodeDirectory(context, options.data, 'ready');
     try {
       const { token, address, expiresAtMs } = await askToken(data, options.address);
       terminal.out(token);

@@ -3,8 +3,8 @@
 import { type CommandContext, readArguments, type Subcommand, UsageError } from '@rockpool/cli';
 import type { ClusterStatus } from '@rockpool/cluster';
 import { askPeers, askStatus, askUpgradeChange, ControlError } from '../control/control-client.ts';
-import { runningNodeDirectory } from './data-directory.ts';
 import { byName, levelText, peerLevelText } from './level-text.ts';
+import { startedNodeDirectory } from './wait-for-start.ts';
 
 const CHANGES = { finish: 'finish-upgrade', hold: 'hold-upgrade' } as const;
 
@@ -22,7 +22,8 @@ export const upgradeCommand: Subcommand = {
     '  --data DIR  the data directory of a running node (else ROCKPOOL_DATA)',
     '  --json      prints one JSON object',
   ].join('\n'),
-  async run({ args, env, terminal }: CommandContext): Promise<number> {
+  async run(context: CommandContext): Promise<number> {
+    const { args, terminal } = context;
     const { values, positionals } = readArguments(args, {
       json: { type: 'boolean' },
       data: { type: 'string' },
@@ -31,7 +32,11 @@ export const upgradeCommand: Subcommand = {
     if (more.length > 0 || (word !== undefined && !isChange(word))) {
       throw new UsageError('rockpool upgrade takes finish, hold, or neither');
     }
-    const data = await runningNodeDirectory(env, values.data);
+    const data = await startedNodeDirectory(
+      context,
+      values.data,
+      word === 'finish' ? 'ready' : 'answering',
+    );
     try {
       if (word === 'hold') {
         const { level } = (await askStatus(data)).cluster;

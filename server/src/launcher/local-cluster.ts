@@ -7,6 +7,8 @@ import { LEVEL } from '@rockpool/protocol';
 import type { VariableName } from '../config-variables.ts';
 import { askStatus } from '../control/control-client.ts';
 import type { NodeStatus } from '../control/control-messages.ts';
+import { mayBeRunning } from '../control/start-signal.ts';
+import { formerClusterSign } from '../former-cluster.ts';
 import { isNodeDirectory, nodeDirectory } from '../node-directory.ts';
 import { OperatorFailure } from '../operator-errors.ts';
 import { Certificate } from './certificate.ts';
@@ -62,7 +64,7 @@ export async function startLocalCluster(options: LocalClusterOptions): Promise<L
   const certificate = certificateFor(options);
   const door = await openPublicPort(options, nodes, certificate);
   try {
-    await initialise(dataDir, nodes);
+    await initialise(options, nodes);
     await certificate?.open((next) => door.useCertificate(next));
     const phone = await openForPhones(options, door);
     return new RunningLocalCluster(options, nodes, door, certificate, phone);
@@ -223,16 +225,35 @@ async function openPublicPort(
 }
 
 // Write the launcher's file first: it lets --fresh delete the directory if this start fails.
-async function initialise(dataDir: string, nodes: readonly LocalNode[]): Promise<void> {
+async function initialise(
+  { dataDir, fresh, say }: LocalClusterOptions,
+  nodes: readonly LocalNode[],
+): Promise<void> {
   mkdirSync(join(dataDir, 'logs'), { recursive: true, mode: 0o700 });
   writeLauncherFile(dataDir, { version: 1, nodes });
   const dataDirs = nodes.map(({ name }) => nodeDirectory(dataDir, name));
   const made = await Promise.all(dataDirs.map((dir) => isInitialised(dir)));
   if (made.every((done) => done)) return;
+  const lost = dataDirs.filter((_, index) => !made[index]);
+  if (lost.length * 2 < made.length) {
+    say?.(
+      `There is no node in ${lost.join()}. The other two go on, and cannot lose another: see docs/operations.md, "Failures".`,
+    );
+    return;
+  }
   if (made.some((done) => done)) {
     throw new OperatorFailure(
       'LAUNCHER_DATA_PARTIAL',
-      `${dataDir} holds only a part of a cluster. If its first start was interrupted, start over with --fresh, which deletes the directory.`,
+      `${dataDir} holds only a part of a cluster. If it has run before, recover it (docs/backup.md). If its first start was interrupted, start over with --fresh, which deletes the directory.`,
+    );
+  }
+  const list = nodes.map(({ name, peerPort }) => `${name}=${LOOPBACK}:${peerPort}`).join();
+  const { ROCKPOOL_BACKUP_DIR } = process.env;
+  const sign = fresh ? undefined : await formerClusterSign({ ROCKPOOL_BACKUP_DIR }, dataDir, list);
+  if (sign !== undefined) {
+    throw new OperatorFailure(
+      'CLI_INIT_NOT_NEW',
+      `${sign}\nTo start anew, without any account, add --fresh.`,
     );
   }
   await initCluster({
@@ -245,8 +266,8 @@ async function initialise(dataDir: string, nodes: readonly LocalNode[]): Promise
 /** Two launchers on the same data would stop each other's nodes, and --fresh would delete the data of a running cluster. */
 async function refuseDataInUse(dataDir: string): Promise<void> {
   const names = existsSync(dataDir) ? readdirSync(dataDir).filter(isNodeDirectory) : [];
-  const states = await Promise.all(names.map((name) => statusOf(join(dataDir, name))));
-  if (states.every((state) => state === undefined)) return;
+  const running = await Promise.all(names.map((name) => mayBeRunning(join(dataDir, name))));
+  if (!running.includes(true)) return;
   throw new OperatorFailure(
     'LAUNCHER_DATA_IN_USE',
     `${dataDir} is in use by a running Rockpool. Stop it first, or choose another directory and port with --data DIRECTORY --port PORT.`,

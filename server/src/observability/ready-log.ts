@@ -7,6 +7,7 @@ const CHECK_EVERY_MS = 200;
 export function logWhenReady(
   cluster: Pick<Cluster, 'ready'>,
   log: ClusterLogger,
+  onReady?: () => void,
 ): { stop(): void } {
   let isStopped = false;
   let timer: NodeJS.Timeout | undefined;
@@ -14,8 +15,10 @@ export function logWhenReady(
     // If the cluster has failed, onFatal reports the reason.
     const isReady = await Promise.resolve(cluster.ready()).catch(() => false);
     if (isStopped) return;
-    if (isReady) log.info({}, 'the node is ready');
-    else timer = setTimeout(check, CHECK_EVERY_MS);
+    if (isReady) {
+      log.info({}, 'the node is ready');
+      onReady?.();
+    } else timer = setTimeout(check, CHECK_EVERY_MS);
   };
   void check();
   return {

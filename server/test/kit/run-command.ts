@@ -13,7 +13,11 @@ export function runTyping(typed: string, ...args: string[]) {
 }
 
 export async function runWith(
-  { typed = '', env = {} }: { typed?: string; env?: Environment },
+  {
+    typed = '',
+    env = {},
+    stopped = Promise.resolve(),
+  }: { typed?: string; env?: Environment; stopped?: Promise<void> },
   ...args: string[]
 ) {
   const out: string[] = [];
@@ -29,7 +33,7 @@ export async function runWith(
       yield Buffer.from(typed);
     })(),
   };
-  const context = { args, env, terminal, stopped: Promise.resolve() };
+  const context = { args, env, terminal, stopped };
   const code = await runCli([async () => serverCommands], context);
   return { code, out: out.join('\n'), errors: errors.join('\n'), drawn: drawn.join('') };
 }

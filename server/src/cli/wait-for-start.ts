@@ -1,0 +1,51 @@
+// Lets a command wait for a node that is starting, so that it can follow the start at once in a script.
+
+import { setTimeout as pause } from 'node:timers/promises';
+import type { CommandContext } from '@rockpool/cli';
+import { isInitialised } from '@rockpool/cluster';
+import { isStarting, takesCommands } from '../control/start-signal.ts';
+import { nodeDirectories, runningNodeDirectory } from './data-directory.ts';
+
+const START_MAX_MS = 300_000;
+/** Until its program is loaded, a starting node looks like a stopped one. */
+const LOADING_MAX_MS = 15_000;
+const POLL_MS = 250;
+const PROGRESS_EVERY_MS = 15_000;
+
+/** A command that also works without a majority needs only a node that answers. */
+type Need = 'ready' | 'answering';
+
+/** Like runningNodeDirectory. After a wait in vain, the command's request says what is wrong. */
+export async function startedNodeDirectory(
+  { env, terminal, stopped }: Pick<CommandContext, 'env' | 'terminal' | 'stopped'>,
+  option: string | undefined,
+  need: Need,
+  about: readonly string[] = [],
+): Promise<string> {
+  const directories = nodeDirectories(env, option);
+  const beganMs = performance.now();
+  let progressAtMs = 0;
+  for (;;) {
+    const phases = await Promise.all(directories.map((each) => phaseOf(each, need)));
+    if (phases.includes('started') || phases.every((phase) => phase === 'no node')) break;
+    const waitedMs = performance.now() - beganMs;
+    if (waitedMs > (phases.includes('starting') ? START_MAX_MS : LOADING_MAX_MS)) break;
+    if (await Promise.race([stopped.then(() => true), pause(POLL_MS, false)])) break;
+    if (waitedMs < progressAtMs) continue;
+    terminal.error(
+      progressAtMs === 0
+        ? 'Waiting for the node to start …'
+        : 'The node is still starting. Its log and rockpool status say what it waits for.',
+    );
+    progressAtMs = waitedMs + PROGRESS_EVERY_MS;
+  }
+  return runningNodeDirectory(env, option, about);
+}
+
+async function phaseOf(dataDir: string, need: Need) {
+  if (!(await isInitialised(dataDir))) return 'no node';
+  const answers = await takesCommands(dataDir);
+  if (answers && need === 'answering') return 'started';
+  if (await isStarting(dataDir)) return 'starting';
+  return answers ? 'started' : 'stopped';
+}
