@@ -18,7 +18,15 @@ x-node: &node
   networks: { metrics: {} }
 
 services:
-  node-1: *node
+  # Prometheus cannot reach STUN on the machine's own network, so node 1 passes its counters on.
+  stun:
+    environment: { HEALTH_STUN_SOCKET: /data/stun.sock }
+    volumes: ["stun-counters:/data"]
+
+  node-1:
+    <<: *node
+    environment: { ROCKPOOL_METRICS_ADDRESS: 0.0.0.0, HEALTH_STUN_SOCKET: /stun/stun.sock }
+    volumes: ["stun-counters:/stun:ro"]
   node-2: *node
   node-3: *node
 
@@ -38,6 +46,10 @@ services:
       # Whoever reaches the port may look, and nobody can change anything.
       GF_AUTH_ANONYMOUS_ENABLED: "true"
       GF_AUTH_DISABLE_LOGIN_FORM: "true"
+      GF_AUTH_ANONYMOUS_ORG_ROLE: Viewer
+      # Without the form, the API would still accept Grafana's default administrator.
+      GF_AUTH_BASIC_ENABLED: "false"
+      GF_AUTH_DISABLE_LOGIN: "true"
       GF_ANALYTICS_REPORTING_ENABLED: "false"
       GF_ANALYTICS_CHECK_FOR_UPDATES: "false"
       GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH: /etc/grafana/provisioning/dashboards/rockpool.json
@@ -54,5 +66,6 @@ networks:
   boards: {}
 
 volumes:
+  stun-counters: { name: rockpool-stun-counters }
   prometheus: { name: rockpool-prometheus }
   grafana: { name: rockpool-grafana }

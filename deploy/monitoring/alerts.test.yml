@@ -147,3 +147,24 @@ tests:
             exp_annotations:
               summary: The disk of node-2 has 512MiB left
               next_step: Free space or enlarge the disk. Below ROCKPOOL_DISK_FREE_MIN the whole cluster refuses changes.
+
+  - name: services that cannot be checked, then restart, then fail for good
+    interval: 1m
+    input_series:
+      - { series: 'rockpool_ready{instance="node-1"}', values: "1x90" }
+      - { series: 'rockpool_service_up{kind="front-door"}', values: "-1x30 0x2 1x26 0x30" }
+      - { series: 'rockpool_service_up{kind="certificate"}', values: "-1x30 0x2 1x26 0x30" }
+      - { series: 'rockpool_service_up{kind="stun"}', values: "-1x30 0x2 1x26 0x30" }
+      - { series: 'rockpool_service_up{kind="relay"}', values: "-1x30 0x2 1x26 0x30" }
+      - { series: 'rockpool_backup_failing{instance="node-1"}', values: "0x30 1x2 0x26 1x30" }
+      - { series: 'rockpool_backup_behind_seconds{instance="node-2"}', values: "3600+60x90" }
+    promql_expr_test:
+      - { expr: 'count_over_time(ALERTS{alertstate="firing"}[1h])', eval_time: 1h, exp_samples: [] }
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 90m
+        exp_samples:
+          - { value: 2, labels: '{alertname="RockpoolBackupFails"}' }
+          - { value: 1, labels: '{alertname="RockpoolCertificateEnds"}' }
+          - { value: 1, labels: '{alertname="RockpoolFrontDoorDown"}' }
+          - { value: 1, labels: '{alertname="RockpoolRelayDown"}' }
+          - { value: 1, labels: '{alertname="RockpoolStunDown"}' }

@@ -119,5 +119,46 @@ groups:
         for: 1h
         labels: { severity: warning }
         annotations:
-          summary: The newest backup is older than 2 days
+          summary: There is no backup of the last 2 days
           next_step: The log of the node that makes the backups says why they fail.
+
+      - alert: RockpoolBackupFails
+        expr: rockpool_backup_failing == 1 or rockpool_backup_behind_seconds > 2 * 3600
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} does not get the latest changes into a backup"
+          next_step: "`rockpool status` on that node says why."
+
+      # -1 is no fault: a node may have no way to its own public address.
+      - alert: RockpoolFrontDoorDown
+        expr: count by (url) (rockpool_service_up{kind="front-door"} == 0)
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.url }} does not lead to this cluster"
+          next_step: Start the front door, or read its log, and check the addresses of its name in DNS.
+
+      - alert: RockpoolCertificateEnds
+        expr: count by (url) (rockpool_service_up{kind="certificate"} == 0)
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: The certificate of {{ $labels.url }} was not renewed in time, or is for another name
+          next_step: The log of the front door says why it gets no new certificate.
+
+      - alert: RockpoolStunDown
+        expr: count by (url) (rockpool_service_up{kind="stun"} == 0)
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.url }} does not answer, so devices in different networks may not connect"
+          next_step: Start the STUN server, or read its log.
+
+      - alert: RockpoolRelayDown
+        expr: count by (url) (rockpool_service_up{kind="relay"} == 0)
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.url }} does not answer, so devices without a direct path may not connect"
+          next_step: Start the relay, or read its log.

@@ -12,7 +12,7 @@ import type { FastifyInstance } from 'fastify';
 import { Administration } from './admin/administration.ts';
 import { startBackgroundWork } from './background/start-background-work.ts';
 import { ClusterBackupKey } from './backup/cluster-backup-key.ts';
-import { startBackups } from './backup/start-backups.ts';
+import { type RunningBackups, startBackups } from './backup/start-backups.ts';
 import { ClusterClock } from './cluster-clock.ts';
 import type { CommandContext } from './commands/command-context.ts';
 import { DirectoryView } from './commands/directory-view.ts';
@@ -22,6 +22,9 @@ import type { NodeStatus } from './control/control-messages.ts';
 import { startControl } from './control/start-control.ts';
 import { graceStatus } from './directory/grace-queries.ts';
 import { directoryModule } from './directory-machine.ts';
+import { networkView } from './health/network-view.ts';
+import { ServiceWatch } from './health/service-watch.ts';
+import { askStunCounters } from './health/stun-counters.ts';
 import { LISTEN_BACKLOG, limitConnections } from './http/connections-max.ts';
 import { createApp, type LogSink } from './http/create-app.ts';
 import { type HealthOptions, healthRoutes } from './http/health.ts';
@@ -48,7 +51,7 @@ import { websocketRoute } from './ws/websocket-route.ts';
 
 export interface NodeOptions {
   readonly config: Config;
-  /** What `config` was loaded from; a reload needs it. */
+  /** What `config` was loaded from; a reload and the checks of other services need it. */
   readonly env?: Environment;
   readonly timing?: Partial<ClusterTiming>;
   /** Rate limits that replace the default ones. */
@@ -87,6 +90,7 @@ interface Parts {
   readonly clock: ClusterClock;
   readonly addresses: MachineAddresses;
   readonly pushSecret: PushSecret;
+  readonly watch: ServiceWatch;
 }
 
 /** Starts the node of a data directory. Rejects with NodeError, StunError or a listen error. */
@@ -105,7 +109,8 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const pushSecret = new PushSecret(cluster, config.dataDir, (err) => {
     app.log.debug({ err }, 'the check of the push key failed and will be repeated');
   });
-  const parts = { ...compose(options, app, cluster, settings), pushSecret };
+  const watch = new ServiceWatch(settings, cluster.identity.clusterId, networkView(options.env));
+  const parts = { ...compose(options, app, cluster, settings), pushSecret, watch };
   const greetAnew = () => parts.gateway.greetAnew(cluster.identity.name);
   cluster.onLevel((level) => {
     app.log.info({ clusterLevel: level }, 'the level of the cluster has risen');
@@ -122,7 +127,8 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     new CutOffWatch(cluster, () => parts.gateway.sendToFrontDoor()).start(),
   ];
   try {
-    const node = await startServices(parts, closers);
+    const node = await startServices(parts, closers, options.env);
+    closers.push(watch.start((err) => app.log.warn({ err }, 'the services could not be checked')));
     closers.push(logWhenReady(cluster, app.log, options.onReady).stop);
     await keepServedHost(config).catch((err) => {
       app.log.warn({ err }, 'the host name of the passkeys could not be noted');
@@ -139,7 +145,7 @@ function compose(
   app: FastifyInstance,
   cluster: Cluster,
   settings: LiveSettings,
-): Omit<Parts, 'pushSecret'> {
+): Omit<Parts, 'pushSecret' | 'watch'> {
   const { config } = settings;
   const metrics = new Metrics();
   const clock = new ClusterClock(cluster);
@@ -203,7 +209,11 @@ function compose(
   return { settings, app, cluster, metrics, view, commands, ...forClients };
 }
 
-async function startServices(parts: Parts, closers: Closer[]): Promise<RunningNode> {
+async function startServices(
+  parts: Parts,
+  closers: Closer[],
+  env?: Environment,
+): Promise<RunningNode> {
   const { settings, app, cluster, metrics, signaling, gateway } = parts;
   const { config } = settings;
   signaling.start();
@@ -228,7 +238,8 @@ async function startServices(parts: Parts, closers: Closer[]): Promise<RunningNo
     },
     sockets: () => gateway.counts(),
     presence: () => signaling.presenceCounts(),
-    stun: () => stun?.metrics(),
+    stun: async () => stun?.metrics() ?? askStunCounters(env),
+    services: () => parts.watch.services,
     grace: () => graceStatus(cluster, Date.now()),
     backup: backups.state,
   });
@@ -240,23 +251,10 @@ async function startServices(parts: Parts, closers: Closer[]): Promise<RunningNo
     gateway.drain();
     await app.close();
   });
-  const status = async (): Promise<NodeStatus> => {
-    const grace = await graceStatus(cluster, Date.now());
-    const [backup, backupKey] = [backups.state(), key.current];
-    return {
-      version: VERSION,
-      unclaimed: await parts.view.unclaimed(),
-      ready: await cluster.ready(),
-      pid: process.pid,
-      sockets: gateway.counts(),
-      ...(stun === undefined ? {} : { stun: stunStatus(stun, stunSinceMs) }),
-      cluster: await cluster.status(),
-      ...(grace === undefined ? {} : { grace }),
-      ...(backup === undefined ? {} : { backup }),
-      ...(backupKey === undefined ? {} : { backupKey, isBackupKeyLearned: key.isLearned }),
-      stunUrls: settings.config.stunUrls,
-    };
-  };
+  const status = async (): Promise<NodeStatus> => ({
+    ...(await nodeStatus(parts, backups, key)),
+    ...(stun === undefined ? {} : { stun: stunStatus(stun, stunSinceMs) }),
+  });
   const peers = async () => (await Promise.all([askPeers(), key.learn()]))[0];
   const control = await startControl({ ...parts, log: app.log, status, peers });
   closers.push(() => control.close());
@@ -271,6 +269,31 @@ async function startServices(parts: Parts, closers: Closer[]): Promise<RunningNo
       stopped ??= closeAll(closers);
       return stopped;
     },
+  };
+}
+
+async function nodeStatus(
+  parts: Parts,
+  backups: RunningBackups,
+  key: ClusterBackupKey,
+): Promise<NodeStatus> {
+  const { cluster, view, gateway, settings, watch } = parts;
+  const grace = await graceStatus(cluster, Date.now());
+  const [unclaimed, ready] = [await view.unclaimed(), await cluster.ready()];
+  const status = await cluster.status();
+  const [backup, backupKey] = [backups.state(status), key.current];
+  return {
+    version: VERSION,
+    unclaimed,
+    ready,
+    pid: process.pid,
+    sockets: gateway.counts(),
+    cluster: status,
+    ...(grace === undefined ? {} : { grace }),
+    ...(backup === undefined ? {} : { backup }),
+    ...(backupKey === undefined ? {} : { backupKey, isBackupKeyLearned: key.isLearned }),
+    stunUrls: settings.config.stunUrls,
+    services: watch.services,
   };
 }
 

@@ -146,7 +146,10 @@ t.test('without an address or a way out it says what to do', async (t) => {
   ]);
   const internal = { ...surroundings('', ['127.0.0.3']), isIsolated: true };
   t.match(await publicFindings(service, internal), [
-    { tone: 'unknown', remedy: new RegExp(`exec stun rockpool doctor --host ${HOST}`) },
+    {
+      tone: 'unknown',
+      remedy: new RegExp(`exec stun rockpool doctor --host ${HOST} --stun none$`),
+    },
   ]);
 });
 
@@ -162,6 +165,10 @@ t.test('a running node is checked, and its report names no account', async (t) =
   t.match(findings[1], { check: 'passkeys', tone: 'good', words: /bound to localhost/ });
   t.match(await run('doctor', '--data', t.testdirName), { code: 1, errors: /NODE_UNREACHABLE/ });
   t.match(await run('doctor', '--host', 'https://x/y'), { code: 2, errors: /--host is/ });
+  t.match(await run('doctor', '--host', HOST, '--stun', 'turn:x:1'), {
+    code: 2,
+    errors: /--stun must/,
+  });
 
   t.test('each problem comes with its remedy', async (t) => {
     const { askFacts } = await import('../src/control/control-client.ts');

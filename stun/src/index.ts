@@ -1,4 +1,5 @@
 export type { BindingOutcome } from './binding-responder.ts';
+export { readDefaultGateway } from './default-gateway.ts';
 export { type NatBehaviour, type StunAddress, testNat } from './nat-tests.ts';
 export {
   probeStun,

@@ -64,7 +64,7 @@ t.test('each finding in the source of the engine and the nodes is listed', async
   const paths = [
     'clients/core/src/doctor/{connection-report,*-finding,*-findings}.ts',
     'server/src/admin/overview.ts',
-    'server/src/findings/{next-step,node-findings}.ts',
+    'server/src/findings/{next-step,node-findings,service-findings}.ts',
   ].flatMap((pattern) => globSync(pattern, { cwd: ROOT }));
   const phrases = paths.flatMap(literalsOf).filter((text) => /\w+,? \w+,? \w/.test(text));
   t.ok(phrases.length > 100);

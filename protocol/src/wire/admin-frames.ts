@@ -30,7 +30,7 @@ export const adminRequestShape = union('op', {
 export type AdminRequest = ShapeType<typeof adminRequestShape>;
 
 const words = text(ADMIN_FINDING_BYTES_MAX);
-/** fair: everything works, and could be safer. They name no secret, account or pool. */
+/** fair: it could be safer, or is not known. They name no secret, account or pool. */
 export const findingsShape = array(
   map({ tone: oneOf('fair', 'bad'), words, remedy: words }),
   ADMIN_FINDINGS_MAX,
@@ -63,15 +63,19 @@ const nodeShape = map(
   { figures: nodeFiguresShape, lag: uint(), machine: text(255) },
 );
 
-export const overviewShape = map({
-  time: uint(),
-  level: uint(),
-  groups: uint(),
-  nodes: array(nodeShape, 32),
-  /** The most urgent one first. */
-  findings: findingsShape,
-  settings: map(settings),
-});
+export const overviewShape = map(
+  {
+    time: uint(),
+    level: uint(),
+    groups: uint(),
+    nodes: array(nodeShape, 32),
+    /** The most urgent one first. */
+    findings: findingsShape,
+    settings: map(settings),
+  },
+  /** Not everything is known to work, even if no finding is bad. */
+  { unsure: oneOf(1) },
+);
 export type Overview = ShapeType<typeof overviewShape>;
 
 const accountShape = map({

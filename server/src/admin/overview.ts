@@ -8,8 +8,10 @@ import {
   toCleanLine,
 } from '@rockpool/protocol';
 import type { NodeFacts } from '../control/control-messages.ts';
+import type { Finding } from '../findings/finding.ts';
 import { machineCount, machineOf, nextSteps, type Step } from '../findings/next-step.ts';
 import { nodeFindings, relayFindings } from '../findings/node-findings.ts';
+import { serviceFindings } from '../findings/service-findings.ts';
 import { FRAME_NODES_MAX } from '../node-states.ts';
 import { canReport, type NodeReport, type Reports } from './node-reports.ts';
 
@@ -37,9 +39,6 @@ export function reportOf(facts: NodeFacts, nowMs: number): NodeReport {
     cluster,
   } = facts.status;
   const { relayDigest } = facts;
-  const problems = nodeFindings(facts, nowMs).filter(
-    ({ tone, check }) => tone === 'bad' && check !== 'node',
-  );
   return {
     ready: ready ? 1 : 0,
     away: cluster.peers.filter(({ connected }) => !connected).length,
@@ -52,12 +51,44 @@ export function reportOf(facts: NodeFacts, nowMs: number): NodeReport {
       ...(backupKey && (isBackupKeyLearned ? { learnedBackupKey: backupKey } : { backupKey })),
       ...(relayDigest && { relayDigest }),
     },
-    findings: problems.map(({ words, remedy = '' }) => ({
-      tone: 'bad',
-      words: fit(`at node ${cluster.self.name}, ${words}`),
-      remedy: fit(remedy),
-    })),
+    findings: ownFindings(facts, nowMs),
   };
+}
+
+/** In a report, `fair` marks what is not known to be well. */
+function ownFindings(facts: NodeFacts, nowMs: number): readonly Step[] {
+  const { cluster, backup } = facts.status;
+  const here = (finding: Finding) => ({
+    ...finding,
+    words: `at node ${cluster.self.name}, ${finding.words}`,
+  });
+  const ofNode = nodeFindings(facts, nowMs).filter(({ tone, check }) =>
+    check === 'backup' ? backup !== undefined : tone === 'bad' && check !== 'node',
+  );
+  // The nodes of one machine use the same services, so their findings are shown once.
+  const ofServices = serviceFindings(facts.status).map((each) =>
+    machineCount(cluster) > 1 ? here(each) : each,
+  );
+  return [...ofNode.map(here), ...ofServices]
+    .filter(({ tone }) => tone !== 'good')
+    .map(
+      ({ tone, words, remedy = '' }): Step => ({
+        tone: tone === 'bad' ? tone : 'fair',
+        words,
+        remedy,
+      }),
+    )
+    .sort(byUrgency)
+    .slice(0, ADMIN_FINDINGS_MAX)
+    .map(fitStep);
+}
+
+function byUrgency(one: Step, other: Step): number {
+  return Number(other.tone === 'bad') - Number(one.tone === 'bad');
+}
+
+function fitStep({ tone, words, remedy }: Step): Step {
+  return { tone, words: fit(words), remedy: fit(remedy) };
 }
 
 /** A finding may quote a path or an error of the system. */
@@ -93,7 +124,9 @@ export function overviewOf(
     const report = reports.get(node.id);
     return report ? [...worseThan(own, report, node.name), ...report.findings] : [];
   });
+  const doubts = reported.filter(({ tone }) => tone === 'fair');
   const findings = [
+    ...doubts,
     ...nextSteps(facts.status),
     ...nodes.flatMap(slowness),
     ...reported,
@@ -101,7 +134,9 @@ export function overviewOf(
       ({ words, remedy = '' }): Step => ({ tone: 'bad', words: fit(words), remedy }),
     ),
     ...(lacksBackups ? [NO_BACKUPS] : []),
-  ].sort((a, b) => Number(b.tone === 'bad') - Number(a.tone === 'bad'));
+  ]
+    .sort(byUrgency)
+    .filter((step, at, steps) => steps.findIndex(({ words }) => words === step.words) === at);
   const shown = nodes
     .toSorted((a, b) => Number(a.state === 'ready') - Number(b.state === 'ready'))
     .slice(0, FRAME_NODES_MAX);
@@ -109,9 +144,8 @@ export function overviewOf(
     time: nowMs,
     groups: groups.length,
     nodes: nodes.filter((node) => shown.includes(node)),
-    findings: findings
-      .slice(0, ADMIN_FINDINGS_MAX)
-      .map((each) => ({ ...each, words: fit(each.words), remedy: fit(each.remedy) })),
+    findings: findings.slice(0, ADMIN_FINDINGS_MAX).map(fitStep),
+    ...(doubts.length > 0 && { unsure: 1 }),
   };
 }
 

@@ -4,8 +4,9 @@
 import { randomBytes } from 'node:crypto';
 import { access, link, open, rename, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { ClusterError, NodeError, type VerifiedBackup, verifyBackup } from '@rockpool/cluster';
+import { ClusterError, NodeError } from '@rockpool/cluster';
 import { operatorMessage } from '../operator-errors.ts';
+import { type BackupContents, readContents } from './backup-contents.ts';
 import { encryptFor, type Target } from './backup-key.ts';
 
 /** Only the owner may read a backup: it contains no messages or names, but all accounts, devices and memberships. */
@@ -23,30 +24,42 @@ export interface BackupFileOptions {
   readonly publicKey: string | undefined;
   /** Reports the bytes written so far. */
   readonly onBytes?: (bytes: number) => void;
+  readonly mayReplace?: boolean;
 }
 
-/** Never replaces a file: rejects with the code EEXIST if there is one. */
+/** Rejects with the code EEXIST if there is a file that it may not replace. */
 export async function writeBackupFile(
   path: string,
   bytes: AsyncIterable<Uint8Array>,
-  { publicKey, onBytes }: BackupFileOptions,
-): Promise<VerifiedBackup> {
+  options: BackupFileOptions,
+): Promise<BackupContents> {
   const draft = `${path}.${randomBytes(6).toString('hex')}`;
   const file = await open(draft, 'wx', MODE);
-  const write = (piece: Uint8Array) => file.writeFile(piece);
+  try {
+    const contents = await writeBackup((piece) => file.writeFile(piece), bytes, options);
+    await file.sync();
+    await (options.mayReplace ? rename : giveName)(draft, path);
+    return contents;
+  } finally {
+    await file.close();
+    await rm(draft, { force: true });
+  }
+}
+
+export async function writeBackup(
+  write: Target['write'],
+  bytes: AsyncIterable<Uint8Array>,
+  { publicKey, onBytes }: BackupFileOptions,
+): Promise<BackupContents> {
   const target = publicKey === undefined ? { write } : await encryptFor(publicKey, write);
   const pieces = writeAndYield(target, bytes);
   try {
-    const verified = await verifyBackup(pieces, (part) => onBytes?.(part.bytes));
+    const contents = await readContents(pieces, onBytes);
     await target.end?.();
-    await file.sync();
-    await giveName(draft, path);
-    return verified;
+    return contents;
   } finally {
     await pieces.return(undefined);
     await target.abort?.();
-    await file.close();
-    await rm(draft, { force: true });
   }
 }
 

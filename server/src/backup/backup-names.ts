@@ -25,6 +25,12 @@ export function dailyName(realm: string, day: number, isEncrypted: boolean): str
   return `rockpool-${realm.slice(0, REALM_DIGITS)}-${date}.backup${isEncrypted ? '.age' : ''}`;
 }
 
+/** A name with the time of day, which no daily backup replaces or deletes. */
+export function lastingName(name: string, madeMs: number): string {
+  const time = new Date(madeMs).toISOString().slice(11, 19).replaceAll(':', '');
+  return name.replace('.backup', `-${time}.backup`);
+}
+
 /** The daily backups of this realm among the names of a folder, newest first. */
 export function dailyBackupsOf(realm: string, names: readonly string[]): readonly DailyBackup[] {
   const found = names.flatMap((name) => {

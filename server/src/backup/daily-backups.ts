@@ -1,26 +1,52 @@
-// Writes a backup every day into the folder of ROCKPOOL_BACKUP_DIR, and deletes old ones. What exists is read from the folder, so that
-// nodes with the same folder make one backup a day together, and a restart makes no further one.
+// Keeps a backup of each day in the folder of ROCKPOOL_BACKUP_DIR, renews that of today after changes, and deletes old ones. Nodes with
+// the same folder share its files.
 
-import { readdir, rm, stat } from 'node:fs/promises';
-import { join } from 'node:path';
+import { readdir, rename, rm, stat } from 'node:fs/promises';
+import { basename, join } from 'node:path';
 import type { Cluster } from '@rockpool/cluster';
+import type { BackupContents } from './backup-contents.ts';
 import { backupFailure, codeOf, writeBackupFile } from './backup-file.ts';
-import { type DailyBackup, dailyBackupsOf, dailyName, dayOf, outdated } from './backup-names.ts';
+import {
+  type DailyBackup,
+  dailyBackupsOf,
+  dailyName,
+  dayOf,
+  lastingName,
+  outdated,
+} from './backup-names.ts';
 import type { ClusterBackupKey } from './cluster-backup-key.ts';
 
-const CHECK_EVERY_MS = 3600 * 1000;
+const CHECK_EVERY_MS = 15_000;
 const WAIT_FOR_READY_MS = 5000;
+/** The pause after a check is this many times as long as the check, so that backups take 5 % of a busy node's time. */
+const PAUSE_FACTOR = 20;
+const PAUSE_MAX_MS = 3600 * 1000;
+
+type Progress = readonly { readonly appliedIndex: number }[];
+type Listed = DailyBackup & { readonly madeMs: number };
 
 export interface BackupState {
   readonly directory: string;
   /** When the newest backup was made; missing if there is none. */
   readonly newestMs?: number;
+  /** What the newest backup holds; missing until this node has written one since its start. */
+  readonly accounts?: number;
+  readonly pools?: number;
+  /** Since when the cluster may have changes that no backup holds; missing if it has none. */
+  readonly behindSinceMs?: number;
   /** Why the last try failed, and what to do. */
   readonly failure?: string;
 }
 
 export interface DailyBackupsOptions {
-  readonly cluster: Pick<Cluster, 'ready' | 'backup' | 'identity'>;
+  readonly cluster: Pick<Cluster, 'ready' | 'backup' | 'identity'> & {
+    status(): { readonly groups: Progress } | Promise<{ readonly groups: Progress }>;
+  };
+  /**
+   * When this node was made, restored or recovered. Older files may be of a former cluster of the same realm, and hold more than
+   * this one, so they are never replaced or deleted.
+   */
+  readonly createdMs: number;
   readonly directory: string;
   readonly key: Pick<ClusterBackupKey, 'current' | 'learn'>;
   readonly nowMs: () => number;
@@ -33,6 +59,8 @@ export interface DailyBackupsOptions {
 export class DailyBackups {
   readonly #options: DailyBackupsOptions;
   #newestMs: number | undefined;
+  #written: BackupContents | undefined;
+  #behindSinceMs: number | undefined;
   #failure: string | undefined;
   #timer: NodeJS.Timeout | undefined;
   #running: Promise<void> = Promise.resolve();
@@ -40,14 +68,25 @@ export class DailyBackups {
 
   constructor(options: DailyBackupsOptions) {
     this.#options = options;
+    this.#behindSinceMs = options.nowMs();
   }
 
   get state(): BackupState {
     return {
       directory: this.#options.directory,
       ...(this.#newestMs === undefined ? {} : { newestMs: this.#newestMs }),
+      ...(this.#written && { accounts: this.#written.accounts, pools: this.#written.pools }),
+      ...(this.#behindSinceMs === undefined ? {} : { behindSinceMs: this.#behindSinceMs }),
       ...(this.#failure === undefined ? {} : { failure: this.#failure }),
     };
+  }
+
+  /** Compares the newest backup with what the groups have applied. */
+  notice(groups: Progress): void {
+    const held = this.#written?.head.groups ?? [];
+    if (groups.some(({ appliedIndex }, group) => appliedIndex > (held[group]?.base.index ?? -1))) {
+      this.#behindSinceMs ??= this.#options.nowMs();
+    }
   }
 
   start(): void {
@@ -61,26 +100,34 @@ export class DailyBackups {
     await this.#running;
   }
 
-  /** Makes the backup of today if there is none. */
+  /** Makes the backup of today if there is none, or if it lacks changes. */
   async check(): Promise<void> {
-    const { cluster, directory, key, nowMs, log } = this.#options;
+    const { cluster, directory, key, nowMs, createdMs, log } = this.#options;
     const publicKey = key.current;
     const today = dayOf(nowMs());
     const path = join(directory, dailyName(cluster.identity.realm, today, publicKey !== undefined));
     try {
-      const before = await this.#list(today);
-      if (!before.some(({ day, isDraft }) => day === today && !isDraft)) {
+      this.notice((await cluster.status()).groups);
+      const same = (await this.#list(today)).find(({ name }) => name === basename(path));
+      if (same === undefined || this.#behindSinceMs !== undefined) {
+        if (same !== undefined && same.madeMs < createdMs && this.#written === undefined) {
+          await rename(path, join(directory, lastingName(same.name, same.madeMs)));
+        }
         await this.#write(path, publicKey);
-        const after = await this.#list(today);
-        for (const { name } of outdated(after, today)) await rm(join(directory, name));
+        if (same === undefined) log.info({ path }, 'wrote the backup of today');
+        const own = (await this.#list(today)).filter(({ madeMs }) => madeMs >= createdMs);
+        for (const { name } of outdated(own, today))
+          await rm(join(directory, name), { force: true });
       }
       this.#failure = undefined;
     } catch (error) {
       if (this.#isStopped) return;
+      const isRepeated = this.#failure !== undefined;
       this.#failure = backupFailure(error, path);
+      if (isRepeated) return;
       log.error(
         { err: error },
-        `the daily backup failed and is tried again in an hour: ${this.#failure}`,
+        `the daily backup failed and is tried again within an hour: ${this.#failure}`,
       );
     }
   }
@@ -93,31 +140,40 @@ export class DailyBackups {
     const isReady = await Promise.resolve(cluster.ready())
       .then((ready) => ready && key.learn())
       .catch(() => false);
+    const beganMs = performance.now();
     if (isReady && !this.#isStopped) await this.check();
     if (this.#isStopped) return;
-    this.#timer = setTimeout(() => this.start(), isReady ? CHECK_EVERY_MS : WAIT_FOR_READY_MS);
+    const pauseMs = Math.min(
+      Math.max(CHECK_EVERY_MS, PAUSE_FACTOR * (performance.now() - beganMs)),
+      PAUSE_MAX_MS,
+    );
+    this.#timer = setTimeout(() => this.start(), isReady ? pauseMs : WAIT_FOR_READY_MS);
   }
 
   /** The backups in the folder, newest first. Notes when the newest one was made. */
-  async #list(today: number): Promise<readonly DailyBackup[]> {
+  async #list(today: number): Promise<readonly Listed[]> {
     const { cluster, directory } = this.#options;
-    const found = dailyBackupsOf(cluster.identity.realm, await readdir(directory));
+    const found: Listed[] = [];
+    for (const backup of dailyBackupsOf(cluster.identity.realm, await readdir(directory))) {
+      try {
+        found.push({ ...backup, madeMs: (await stat(join(directory, backup.name))).mtimeMs });
+      } catch (error) {
+        // Another node with the same folder has just finished or deleted it.
+        if (codeOf(error) !== 'ENOENT') throw error;
+      }
+    }
+    found.sort((one, other) => other.day - one.day || other.madeMs - one.madeMs);
     // A wrong clock may have made one of the future.
-    const newest = found.find(({ day, isDraft }) => !isDraft && day <= today);
-    const made = newest && (await stat(join(directory, newest.name)));
-    this.#newestMs = made?.mtimeMs;
+    this.#newestMs = found.find(({ day, isDraft }) => !isDraft && day <= today)?.madeMs;
     return found;
   }
 
   async #write(path: string, publicKey: string | undefined): Promise<void> {
-    const { cluster, log } = this.#options;
-    const bytes = await cluster.backup();
+    const bytes = await this.#options.cluster.backup();
     try {
-      await writeBackupFile(path, this.#untilStopped(bytes), { publicKey });
-      log.info({ path }, 'wrote the backup of today');
-    } catch (error) {
-      // Another node with the same folder was faster.
-      if (codeOf(error) !== 'EEXIST') throw error;
+      const options = { publicKey, mayReplace: true };
+      this.#written = await writeBackupFile(path, this.#untilStopped(bytes), options);
+      this.#behindSinceMs = undefined;
     } finally {
       // If the file could not even be opened, nothing was read, and the cluster would keep its snapshots.
       await bytes.return(undefined);

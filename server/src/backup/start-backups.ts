@@ -1,6 +1,9 @@
 // Runs the daily backups that the settings in force ask for.
 
+import { statSync } from 'node:fs';
+import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import type { ClusterStatus } from '@rockpool/cluster';
 import { type BackupState, DailyBackups, type DailyBackupsOptions } from './daily-backups.ts';
 
 interface BackupSettings {
@@ -10,17 +13,18 @@ interface BackupSettings {
 
 export interface RunningBackups {
   /** Undefined while this node makes none. */
-  state(): BackupState | undefined;
+  state(status: ClusterStatus): BackupState | undefined;
   stop(): Promise<void>;
 }
 
 export function startBackups(
   settings: {
-    readonly config: { readonly backup: BackupSettings };
+    readonly config: { readonly backup: BackupSettings; readonly dataDir: string };
     onChange(listener: () => void): void;
   },
   parts: Pick<DailyBackupsOptions, 'cluster' | 'key' | 'log'>,
 ): RunningBackups {
+  const createdMs = statSync(join(settings.config.dataDir, 'node.json')).mtimeMs;
   let used: BackupSettings | undefined;
   let current: DailyBackups | undefined;
   let switching = Promise.resolve();
@@ -35,12 +39,18 @@ export function startBackups(
     if (isDeepStrictEqual(used, settings.config.backup)) return;
     used = settings.config.backup;
     const { directory } = used;
-    const options = { ...parts, nowMs: () => Date.now() };
+    const options = { ...parts, createdMs, nowMs: () => Date.now() };
     void switchTo(
       directory === undefined ? undefined : new DailyBackups({ ...options, directory }),
     );
   };
   settings.onChange(follow);
   follow();
-  return { state: () => current?.state, stop: () => switchTo(undefined) };
+  return {
+    state({ groups }) {
+      current?.notice(groups);
+      return current?.state;
+    },
+    stop: () => switchTo(undefined),
+  };
 }

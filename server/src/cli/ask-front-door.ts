@@ -1,6 +1,7 @@
 // Asks one address of the public host name what it serves. It sends no secret, so any certificate will do.
 
 import { request } from 'node:http';
+import { createConnection, type Socket } from 'node:net';
 import { connect, type TLSSocket } from 'node:tls';
 import { CLUSTER_HEADER, ORIGINS_PATH } from '../http/origins-route.ts';
 
@@ -25,6 +26,8 @@ export interface FrontDoorAnswer {
   readonly clockOffMs: number;
   /** Undefined if no node answers, or a released one. */
   readonly clusterId: string | undefined;
+  /** Of HTTP; undefined if no answer came. */
+  readonly status: number | undefined;
   /** The public origin first. */
   readonly origins: readonly string[];
 }
@@ -39,15 +42,32 @@ export async function askFrontDoor(
   const { valid_from: from, valid_to: to } = socket.getPeerCertificate();
   const refusal = socket.authorized ? undefined : String(socket.authorizationError);
   const askedMs = Date.now();
-  const { date = '', cluster = '', body = '' } = await getOrigins(socket, place.hostname);
+  const { date = '', cluster = '', body = '', status } = await getOrigins(socket, place.hostname);
   socket.destroy();
   return {
     place,
     certificate: { fromMs: Date.parse(from), toMs: Date.parse(to), refusal },
     clockOffMs: Math.max(askedMs - Date.parse(date), Date.parse(date) - Date.now()),
-    clusterId: /^[0-9a-f]{32}$/.test(cluster) ? cluster : undefined,
+    clusterId: clusterIdIn(cluster),
+    status,
     origins: originsIn(body),
   };
+}
+
+/** For a front door behind another proxy, which has the certificate. */
+export async function askPlainFrontDoor({
+  address,
+  port,
+  hostname,
+}: Place): Promise<Pick<FrontDoorAnswer, 'clusterId' | 'status'>> {
+  const socket = createConnection(port, address);
+  const { cluster = '', status } = await getOrigins(socket, hostname);
+  socket.destroy();
+  return { status, clusterId: clusterIdIn(cluster) };
+}
+
+function clusterIdIn(header: string): string | undefined {
+  return /^[0-9a-f]{32}$/.test(header) ? header : undefined;
 }
 
 function originsIn(body: string): readonly string[] {
@@ -59,9 +79,9 @@ function originsIn(body: string): readonly string[] {
 }
 
 function getOrigins(
-  socket: TLSSocket,
+  socket: Socket,
   host: string,
-): Promise<{ date?: string; cluster?: string; body?: string }> {
+): Promise<{ date?: string; cluster?: string; body?: string; status?: number | undefined }> {
   return new Promise((resolve) => {
     const asked = { path: ORIGINS_PATH, headers: { host }, createConnection: () => socket };
     request({ ...asked, signal: AbortSignal.timeout(TIMEOUT_MS) })
@@ -73,7 +93,9 @@ function getOrigins(
           body += chunk;
           if (body.length > ANSWER_CHARACTERS_MAX) response.destroy();
         });
-        response.on('close', () => resolve({ date, cluster: String(cluster), body }));
+        response.on('close', () =>
+          resolve({ date, cluster: String(cluster), body, status: response.statusCode }),
+        );
       })
       .on('error', () => resolve({}))
       .end();

@@ -1,6 +1,7 @@
 // `rockpool backup`: writes all committed data of a running cluster to one file. Makes the key pair for encrypted backups, too.
 
 import { resolve } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import {
   type CommandContext,
   readArguments,
@@ -8,10 +9,11 @@ import {
   type Terminal,
   UsageError,
 } from '@rockpool/cli';
-import { backupFailure, exists, writeBackupFile } from '../backup/backup-file.ts';
+import { contentsText } from '../backup/backup-contents.ts';
+import { backupFailure, exists, writeBackup, writeBackupFile } from '../backup/backup-file.ts';
 import { makeKey } from '../backup/backup-key.ts';
 import { askBackup, askPeers, askStatus, ControlError } from '../control/control-client.ts';
-import { operatorMessage } from '../operator-errors.ts';
+import { OperatorFailure, operatorMessage } from '../operator-errors.ts';
 import { BackupProgress, sizeOf } from './backup-progress.ts';
 import { startedNodeDirectory } from './wait-for-start.ts';
 
@@ -22,6 +24,7 @@ export const backupCommand: Subcommand = {
     'rockpool backup FILE [--data DIR]',
     'rockpool backup --new-key [--print]',
     '',
+    '  FILE        a new file, or - for standard output',
     '  --data DIR  the data directory of a running node (else ROCKPOOL_DATA)',
     '  --new-key   makes a key pair: nodes get the public key, and only the secret key can read their backups',
     '  --print     prints the secret key even if the output is not a terminal',
@@ -42,30 +45,62 @@ export const backupCommand: Subcommand = {
     }
     if (name === undefined || more.length > 0)
       throw new UsageError('give one FILE, the path of the new backup');
+    const output = name === '-' ? standardOutput(context) : undefined;
     const data = await startedNodeDirectory(context, values.data, 'ready');
     const path = resolve(name);
-    if (await exists(path)) {
+    if (output === undefined && (await exists(path))) {
       terminal.error(operatorMessage('CLI_BACKUP_EXISTS', `${path} exists already.`));
       return 1;
     }
     const progress = new BackupProgress(terminal);
     try {
-      await askPeers(data);
-      const { backupKey: publicKey } = await askStatus(data);
+      const publicKey = await backupKeyAt(data);
       const onBytes = (written: number) => progress.show('backing up', written);
       const options = { publicKey, onBytes };
-      const { rows, bytes } = await writeBackupFile(path, askBackup(data), options);
+      const { rows, bytes, ...counts } = await (output
+        ? writeBackup(output, askBackup(data), options)
+        : writeBackupFile(path, askBackup(data), options));
       progress.clear();
       const encrypted = publicKey === undefined ? '' : `, encrypted for ${publicKey}`;
-      terminal.out(`Wrote ${path}: ${rows} rows, ${sizeOf(bytes)}, verified${encrypted}.`);
+      const written = `${rows} rows, ${sizeOf(bytes)}, verified${encrypted}`;
+      if (output) terminal.error(`Wrote ${written}: ${contentsText(counts)}.`);
+      else terminal.out(`Wrote ${path}: ${written}.`);
       return 0;
     } catch (error) {
       progress.clear();
-      terminal.error(error instanceof ControlError ? error.message : backupFailure(error, path));
+      const isKnown = error instanceof ControlError || error instanceof OperatorFailure;
+      terminal.error(isKnown ? error.message : backupFailure(error, path));
       return 1;
     }
   },
 };
+
+async function backupKeyAt(dataDir: string): Promise<string | undefined> {
+  const silent = (await askPeers(dataDir)).find(({ figures }) => figures === undefined);
+  const { backupKey } = await askStatus(dataDir);
+  if (backupKey !== undefined || silent === undefined) return backupKey;
+  const words = `Node ${silent.name} has not said whether backups are to be encrypted. Try again, or stop that node.`;
+  throw new OperatorFailure('CLI_CANNOT_TELL', words);
+}
+
+function standardOutput({
+  terminal,
+  stopped,
+}: CommandContext): (bytes: Uint8Array) => Promise<void> {
+  if (terminal.interactive || terminal.write === undefined) {
+    throw new UsageError(
+      'a terminal would damage the backup: lead the output into a file or pipe, and give docker compose exec the option -T',
+    );
+  }
+  // A pipe that was closed shows as a request to stop, a moment after the write.
+  const ended = stopped.then(() => true);
+  return async (bytes) => {
+    await terminal.write?.(bytes);
+    if (await Promise.race([ended, setImmediate(false)])) {
+      throw new OperatorFailure('CLI_BACKUP_UNWRITABLE', 'The output ended before the backup did.');
+    }
+  };
+}
 
 async function printNewKey(terminal: Terminal, isForced: boolean): Promise<number> {
   if (!terminal.interactive && !isForced) {

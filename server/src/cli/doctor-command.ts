@@ -6,11 +6,12 @@ import { askFacts, askPeers, ControlError } from '../control/control-client.ts';
 import { type Finding, findingsText } from '../findings/finding.ts';
 import { undecided } from '../findings/next-step.ts';
 import { nodeFindings, relayFindings } from '../findings/node-findings.ts';
+import { serviceFindings } from '../findings/service-findings.ts';
 import { readHostName } from '../host-name.ts';
+import { Problem, parseStunUrls } from '../setting-values.ts';
 import { runningNodeDirectory } from './data-directory.ts';
-import { publicFindings } from './doctor-public.ts';
+import { commandFor, type PublicService, publicFindings, usualStunUrl } from './doctor-public.ts';
 
-const STUN_PORT = 3478;
 /** Docker and Podman put them into every container. */
 const CONTAINER_FILES = ['/.dockerenv', '/run/.containerenv'];
 
@@ -19,25 +20,28 @@ export const doctorCommand: Subcommand = {
   summary: 'checks a running node and its public host name, and says what to do',
   usage: [
     'rockpool doctor [--data DIR] [--json]',
-    'rockpool doctor --host NAME [--json]',
+    'rockpool doctor --host NAME [--stun URLS] [--json]',
     '',
     '  --data DIR   the data directory of a running node (else ROCKPOOL_DATA)',
     '  --host NAME  checks only addresses, certificates, clocks, cluster and STUN of this host name; needs no node',
+    '  --stun URLS  with --host: its STUN servers, separated by commas, or none (else stun:NAME:3478)',
     '  --json       prints one JSON object',
     '',
     'Exit code 1 if there is a problem. The report names no secret, account or pool.',
   ].join('\n'),
   async run({ args, env, terminal }: CommandContext): Promise<number> {
-    const { host, data, json } = readOptions(args, {
+    const { host, stun, data, json } = readOptions(args, {
       host: { type: 'string' },
+      stun: { type: 'string' },
       data: { type: 'string' },
       json: { type: 'boolean' },
     });
+    if (stun !== undefined && host === undefined) throw new UsageError('--stun needs --host');
     try {
       const findings =
         host === undefined
           ? await checkNode(await runningNodeDirectory(env, data))
-          : await checkHost(host);
+          : await checkHost(host, stun);
       const ok = findings.every(({ tone }) => tone !== 'bad');
       terminal.out(json === true ? JSON.stringify({ ok, findings }) : findingsText(findings));
       return ok ? 0 : 1;
@@ -62,24 +66,27 @@ async function checkNode(dataDir: string): Promise<readonly Finding[]> {
     ...nodeFindings(facts, Date.now()),
     ...(grace === undefined ? [] : [{ ...grace, check: 'node', tone: 'bad' } as const]),
     ...relayFindings(facts, peers),
+    ...serviceFindings(facts.status),
     ...(await publicFindings({ origin, stunUrls }, { isIsolated })),
-    ...fromOutside(new URL(origin)),
+    ...fromOutside({ origin, stunUrls }),
   ];
 }
 
 /** A firewall in front of this machine, or a clock that all nodes share, shows only from elsewhere. */
-function fromOutside({ protocol, hostname }: URL): readonly Finding[] {
-  if (protocol !== 'https:') return [];
+function fromOutside(service: PublicService): readonly Finding[] {
+  if (!service.origin.startsWith('https:')) return [];
   const words =
     'only another computer can tell whether UDP arrives from outside and the time is right';
-  const remedy = `Run this in another network: rockpool doctor --host ${hostname}`;
+  const remedy = `Run this in another network: ${commandFor(service)}`;
   return [{ check: 'outside', tone: 'unknown', words, remedy }];
 }
 
-function checkHost(typed: string): Promise<readonly Finding[]> {
+function checkHost(typed: string, stun: string | undefined): Promise<readonly Finding[]> {
   const read = readHostName(typed);
   if (!read.ok) throw new UsageError(`--host is ${read.words}`);
   const { host } = read;
-  const service = { origin: `https://${host}`, stunUrls: [`stun:${host}:${STUN_PORT}`] };
+  const stunUrls = stun === 'none' ? [] : parseStunUrls(stun ?? usualStunUrl(host));
+  if (stunUrls instanceof Problem) throw new UsageError(`--stun ${stunUrls.words}`);
+  const service = { origin: `https://${host}`, stunUrls };
   return publicFindings(service, { isIsolated: false });
 }

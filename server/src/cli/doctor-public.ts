@@ -36,7 +36,7 @@ export async function publicFindings(
 ): Promise<readonly Finding[]> {
   const { findings, origins } = await checkName(service, surroundings);
   const isReached = findings.some(({ check, tone }) => check !== 'address' && tone === 'good');
-  if (surroundings.isIsolated && !isReached) return [notFromHere(new URL(service.origin).hostname)];
+  if (surroundings.isIsolated && !isReached) return [notFromHere(service)];
   const others = [...new Set(origins)].filter((origin) => origin !== service.origin);
   const ofOthers = others.slice(0, OTHER_NAMES_MAX).map(async (origin) => {
     const { findings } = await checkName({ origin, stunUrls: [] }, surroundings);
@@ -70,12 +70,24 @@ async function checkName(
   };
 }
 
-function notFromHere(host: string): Finding {
+export function usualStunUrl(host: string): string {
+  return `stun:${host}:3478`;
+}
+
+/** The command that checks this service from elsewhere. */
+export function commandFor({ origin, stunUrls }: PublicService): string {
+  const { hostname } = new URL(origin);
+  const stun = stunUrls.join() || 'none';
+  return `rockpool doctor --host ${hostname}${stun === usualStunUrl(hostname) ? '' : ` --stun ${stun}`}`;
+}
+
+function notFromHere(service: PublicService): Finding {
+  const host = new URL(service.origin).hostname;
   return {
     check: 'public',
     tone: 'unknown',
     words: `DNS, certificate and STUN cannot be checked from here: nothing at ${host} can be reached`,
-    remedy: `Check them on the machine’s own network: docker compose exec stun rockpool doctor --host ${host}`,
+    remedy: `Check them on the machine’s own network: docker compose exec stun ${commandFor(service)}`,
   };
 }
 

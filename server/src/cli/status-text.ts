@@ -1,9 +1,11 @@
 // What `rockpool status` says. Groups in the same state are one line, so that a healthy node fits a screen.
 
 import type { ClusterStatus, GroupStatus, PeerState } from '@rockpool/cluster';
+import { contentsText } from '../backup/backup-contents.ts';
 import type { BackupState } from '../backup/daily-backups.ts';
 import type { NodeStatus } from '../control/control-messages.ts';
 import { nextSteps } from '../findings/next-step.ts';
+import { serviceFindings } from '../findings/service-findings.ts';
 import type { StunStatus } from '../observability/stun-status.ts';
 import { durationOf, groupsOf } from '../phrases.ts';
 import { graceLines } from './grace-period.ts';
@@ -64,6 +66,7 @@ export function statusText(view: StatusView): string {
     idleLine(groups),
   ];
   if (backup !== undefined) lines.push(...backupLines(backup, nowMs));
+  lines.push(...serviceFindings(status).map(({ words }) => words));
   if (grace !== undefined) lines.push(...graceLines(grace, nowMs));
   if (isClockOff) lines.push('clock of this node differs from the others by seconds: check NTP');
   lines.push(
@@ -87,16 +90,25 @@ export function statusText(view: StatusView): string {
 }
 
 function nextLine(status: NodeStatus): string {
-  const [step] = nextSteps(status);
+  const steps = nextSteps(status);
+  const step =
+    [...steps, ...serviceFindings(status)].find(({ tone }) => tone === 'bad') ?? steps[0];
   return step === undefined
     ? 'Next: no node or machine is missing. rockpool doctor checks the rest.'
     : `Next: ${step.words}. ${step.remedy}`;
 }
 
-function backupLines({ directory, newestMs, failure }: BackupState, nowMs: number) {
+function backupLines(state: BackupState, nowMs: number) {
+  const { directory, newestMs, failure, accounts, pools = 0, behindSinceMs } = state;
   const newest = newestMs === undefined ? 'none yet' : `${durationOf(nowMs - newestMs)} ago`;
-  const line = `newest backup ${newest}, in ${directory}`;
-  return failure === undefined ? [line] : [line, `the daily backup fails: ${failure}`];
+  const changes = behindSinceMs === undefined ? 'and every change' : 'but not the latest changes';
+  return [
+    `newest backup ${newest}, in ${directory}`,
+    ...(accounts === undefined
+      ? []
+      : [`it holds ${contentsText({ accounts, pools })}, ${changes}`]),
+    ...(failure === undefined ? [] : [`the daily backup fails: ${failure}`]),
+  ];
 }
 
 function idleLine(groups: readonly GroupStatus[]): string {

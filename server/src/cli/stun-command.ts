@@ -9,6 +9,7 @@ import {
   UsageError,
 } from '@rockpool/cli';
 import { StunError, startStunServer } from '@rockpool/stun';
+import { offerStunCounters } from '../health/stun-counters.ts';
 import { textOf } from '../observability/log-format.ts';
 import { type LogFormat, Problem, parseLogFormat } from '../setting-values.ts';
 
@@ -53,8 +54,10 @@ export const stunCommand: Subcommand = {
         ...(alternate === undefined ? {} : { alternatePort: readPort(alternate) }),
         logger,
       });
+      const stopOffer = await offerStunCounters(env, server, logger);
       terminal.out(`STUN answers on port ${server.port} of ${server.addresses.join(', ')}`);
       await stopped;
+      stopOffer();
       await server.close();
       return 0;
     } catch (error) {

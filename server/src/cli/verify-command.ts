@@ -3,7 +3,8 @@
 import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { type CommandContext, readArguments, type Subcommand, UsageError } from '@rockpool/cli';
-import { NodeError, verifyBackup } from '@rockpool/cluster';
+import { NodeError } from '@rockpool/cluster';
+import { contentsText, readContents } from '../backup/backup-contents.ts';
 import { codeOf } from '../backup/backup-file.ts';
 import { openBackup } from '../backup/open-backup.ts';
 import { OperatorFailure, operatorMessage } from '../operator-errors.ts';
@@ -14,7 +15,7 @@ export const KEY_USAGE =
 
 export const verifyCommand: Subcommand = {
   name: 'verify',
-  summary: 'checks every byte of a backup, and says where it is damaged',
+  summary: 'checks every byte of a backup, and counts its accounts and pools',
   usage: ['rockpool verify FILE [--key FILE]', '', KEY_USAGE].join('\n'),
   async run({ args, terminal }: CommandContext): Promise<number> {
     const { values, positionals } = readArguments(args, { key: { type: 'string' } });
@@ -26,8 +27,8 @@ export const verifyCommand: Subcommand = {
     try {
       const { size } = await stat(path);
       const { read } = await openBackup(path, { file: values.key, input: terminal.input });
-      const { head, rows, bytes } = await verifyBackup(read(), (part) => {
-        progress.show('verifying', part.bytes, size);
+      const { head, rows, bytes, ...counts } = await readContents(read(), (done) => {
+        progress.show('verifying', done, size);
       });
       progress.clear();
       const made = new Date(head.timeMs).toISOString();
@@ -37,6 +38,7 @@ export const verifyCommand: Subcommand = {
         const kind = group === 0 ? 'meta ' : 'shard';
         terminal.out(`${kind} ${group}  index ${base.index}, term ${base.term}`);
       }
+      terminal.out(contentsText(counts));
       return 0;
     } catch (error) {
       progress.clear();

@@ -4,6 +4,7 @@ import type { ClusterStatus } from '@rockpool/cluster';
 import type { Overview } from '@rockpool/protocol';
 import type { BackupState } from '../backup/daily-backups.ts';
 import type { GraceStatus } from '../directory/grace-queries.ts';
+import type { ServiceHealth } from '../health/service-watch.ts';
 import type { StunStatus } from '../observability/stun-status.ts';
 
 export const CONTROL_LINE_BYTES_MAX = 64 * 1024;
@@ -98,6 +99,8 @@ export interface NodeStatus {
   readonly isBackupKeyLearned?: boolean;
   /** stun:HOST:PORT, as clients are told. Older nodes do not send it. */
   readonly stunUrls?: readonly string[];
+  /** Older nodes do not send it. */
+  readonly services?: readonly ServiceHealth[];
 }
 
 /** A connected node that can report on itself. `figures` is missing if it did not in time. */

@@ -7,6 +7,8 @@ import { machineCount, nodesOf } from './next-step.ts';
 
 const DAY_MS = 24 * 3600 * 1000;
 const BACKUP_AGE_MAX_MS = 2 * DAY_MS;
+/** Twice the longest pause between two backups. */
+const BACKUP_BEHIND_MAX_MS = 2 * 3600 * 1000;
 const CONNECTIONS_MIN = 1_000;
 /** A healthy hard disk confirms a write within about 50 ms. */
 const SYNC_MAX_MS = 200;
@@ -112,13 +114,24 @@ function backup({ status }: NodeFacts, nowMs: number): Finding {
     const remedy = 'One node should: set its ROCKPOOL_BACKUP_DIR.';
     return { check, tone: 'unknown', words: 'this node makes no daily backups', remedy };
   }
-  const { newestMs, failure } = state;
+  const { newestMs, failure, behindSinceMs } = state;
   const age = newestMs === undefined ? undefined : nowMs - newestMs;
   const words =
     age === undefined ? 'there is no backup' : `the newest backup was made ${durationOf(age)} ago`;
   const isOld = age === undefined || age > BACKUP_AGE_MAX_MS;
   if (failure !== undefined) return { check, tone: 'bad', words, remedy: failure };
   if (isOld) return { check, tone: 'bad', words, remedy: 'The log of this node says why.' };
+  if (behindSinceMs !== undefined) {
+    const lacks = 'the newest backup lacks the latest changes';
+    return nowMs - behindSinceMs > BACKUP_BEHIND_MAX_MS
+      ? { check, tone: 'bad', words: lacks, remedy: 'The log of this node says why.' }
+      : {
+          check,
+          tone: 'unknown',
+          words: lacks,
+          remedy: 'It is renewed by itself, usually within a minute.',
+        };
+  }
   // The key may have been set after the newest backup was made.
   const encrypted = backupKey === undefined ? 'not encrypted' : 'and new ones are encrypted';
   return { check, tone: 'good', words: `${words}, ${encrypted}` };

@@ -156,7 +156,8 @@ class RunningLocalCluster implements LocalCluster {
       ROCKPOOL_METRICS_ADDRESS: LOOPBACK,
       ROCKPOOL_METRICS_PORT: String(node.metricsPort),
       ROCKPOOL_WEB_DIR: webDir,
-    } satisfies Partial<Record<VariableName, string>>;
+      HEALTH_FRONT_DOOR: this.#certificate ? `https://${LOOPBACK}:${this.#door.port}` : '',
+    } satisfies Partial<Record<VariableName | 'HEALTH_FRONT_DOOR', string>>;
   }
 }
 

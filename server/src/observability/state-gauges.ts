@@ -5,6 +5,7 @@ import type { StunMetrics } from '@rockpool/stun';
 import { Gauge, type Registry } from 'prom-client';
 import type { BackupState } from '../backup/daily-backups.ts';
 import type { GraceStatus } from '../directory/grace-queries.ts';
+import type { ServiceHealth } from '../health/service-watch.ts';
 
 export interface MetricSources {
   /** The answer of /readyz. */
@@ -14,12 +15,15 @@ export interface MetricSources {
   disk(): Promise<{ readonly freeBytes: number; readonly freeBytesMin: number }>;
   sockets(): { readonly anonymous: number; readonly device: number };
   presence(): { readonly local: number; readonly remote: number };
-  stun(): StunMetrics | undefined;
+  stun(): Promise<StunMetrics | undefined>;
+  services(): readonly ServiceHealth[];
   grace(): Promise<GraceStatus | undefined>;
   /** Undefined if this node makes no daily backups. */
-  backup(): BackupState | undefined;
+  backup(status: ClusterStatus): BackupState | undefined;
 }
 
+const LOOP_LAG_HELP =
+  "Longest delay of the event loop of the cluster's thread within the last 10 to 20 s";
 const UNDECIDED_HELP = 'Accounts and pools whose history is not chosen yet after a restore';
 
 type MakeGauge = ReturnType<typeof gaugeMaker>;
@@ -37,11 +41,7 @@ export function stateGauges(registry: Registry, sources: MetricSources): () => P
   const leads = gauge('rockpool_group_leader', '1 if this node leads the group', ['group']);
   const applied = gauge('rockpool_group_applied_index', 'Newest applied log entry', ['group']);
   const commits = gauge('rockpool_group_commit_index', 'Newest committed log entry', ['group']);
-  const loopLag = gauge(
-    'rockpool_loop_lag_seconds',
-    "Longest delay of the event loop of the cluster's thread within the last 10 to 20 s",
-    [],
-  );
+  const loopLag = gauge('rockpool_loop_lag_seconds', LOOP_LAG_HELP, []);
   const peers = gauge('rockpool_peer_connected', '1 while the peer is connected', ['peer']);
   const refusals = gauge(
     'rockpool_peer_refused',
@@ -62,18 +62,21 @@ export function stateGauges(registry: Registry, sources: MetricSources): () => P
   const branched = gauge('rockpool_branched_chains', UNDECIDED_HELP, ['state']);
   const behind = gauge('rockpool_peer_behind', '1 if the peer lost confirmed data', ['peer']);
   const showHealth = healthGauges(gauge);
-  const showBackup = backupGauge(gauge, sources);
+  const showBackup = backupGauges(gauge);
+  const showServices = serviceGauges(gauge);
   const showStun = stunGauges(gauge);
   return async () => {
     // Wait for everything first, so that all gauges are set at the same moment.
-    const [status, grace, isReady, disk] = await Promise.all([
+    const [status, grace, isReady, disk, stun] = await Promise.all([
       sources.status(),
       sources.grace(),
       sources.ready(),
       sources.disk(),
+      sources.stun(),
     ]);
     showHealth(isReady, status.isClockOff, disk);
-    showBackup();
+    showBackup(sources.backup(status));
+    showServices(sources.services());
     const { anonymous, device } = sources.sockets();
     sockets.set({ state: 'anonymous' }, anonymous);
     sockets.set({ state: 'device' }, device);
@@ -100,7 +103,7 @@ export function stateGauges(registry: Registry, sources: MetricSources): () => P
       peers.set({ peer: node.name }, connected ? 1 : 0);
       behind.set({ peer: node.name }, isBehind ? 1 : 0);
     }
-    showStun(sources.stun());
+    showStun(stun);
   };
 }
 
@@ -135,16 +138,48 @@ function healthGauges(
   };
 }
 
-function backupGauge(gauge: MakeGauge, { backup }: MetricSources): () => void {
+function backupGauges(gauge: MakeGauge): (state: BackupState | undefined) => void {
   const newest = gauge(
     'rockpool_backup_timestamp_seconds',
     'When the newest daily backup was made; 0 if there is none',
     [],
   );
-  return () => {
-    const state = backup();
-    if (state === undefined) newest.remove({});
-    else newest.set((state.newestMs ?? 0) / 1000);
+  const behind = gauge(
+    'rockpool_backup_behind_seconds',
+    'How long changes have waited for a backup',
+    [],
+  );
+  const failing = gauge('rockpool_backup_failing', '1 if the last try of a backup failed', []);
+  const accounts = gauge('rockpool_backup_accounts', 'Accounts in the newest backup', []);
+  return (state) => {
+    for (const each of [newest, behind, failing, accounts]) each.remove({});
+    if (state === undefined) return;
+    const nowMs = Date.now();
+    newest.set((state.newestMs ?? 0) / 1000);
+    behind.set((nowMs - (state.behindSinceMs ?? nowMs)) / 1000);
+    failing.set(state.failure === undefined ? 0 : 1);
+    if (state.accounts !== undefined) accounts.set(state.accounts);
+  };
+}
+
+function serviceGauges(gauge: MakeGauge): (services: readonly ServiceHealth[]) => void {
+  const up = gauge(
+    'rockpool_service_up',
+    'What clients are told to use: 1 works, 0 fails, -1 cannot be checked from this node',
+    ['kind', 'url'],
+  );
+  const end = gauge(
+    'rockpool_certificate_end_timestamp_seconds',
+    'End of the certificate of the front door',
+    ['url'],
+  );
+  return (services) => {
+    up.reset();
+    end.reset();
+    for (const { kind, url, state, endMs } of services) {
+      up.set({ kind, url }, { up: 1, down: 0, unknown: -1 }[state]);
+      if (endMs !== undefined) end.set({ url }, endMs / 1000);
+    }
   };
 }
 

@@ -1,4 +1,10 @@
-import { type AdminRequest, accountId, encodeCbor, type Overview } from '@rockpool/protocol';
+import {
+  type AdminRequest,
+  accountId,
+  decodeServerFrame,
+  encodeCbor,
+  type Overview,
+} from '@rockpool/protocol';
 import { createTestPerson } from '@rockpool/protocol/testing';
 import t, { type Test } from 'tap';
 import { NodeReports } from '../../src/admin/node-reports.ts';
@@ -6,6 +12,7 @@ import { overviewOf, reportOf } from '../../src/admin/overview.ts';
 import { readAuditLog } from '../../src/control/audit-log.ts';
 import { askFacts } from '../../src/control/control-client.ts';
 import { decodeNodeMessage, encodeNodeMessage } from '../../src/node-messages/node-messages.ts';
+import { nodeStates } from '../../src/node-states.ts';
 import { run } from '../kit/run-command.ts';
 import type { TestClient } from '../kit/test-client.ts';
 import { ORIGIN, TestCluster } from '../kit/test-cluster.ts';
@@ -151,6 +158,8 @@ t.test('[ADM-2] every node is shown, also without a majority', async (t) => {
     [1, 0, 2].map((sockets) => ({ figures: { sockets, version: /^\d/, backupMs: Number } })),
   );
   await t.test('nodes that are older, silent or in trouble', (t) => otherNodes(t, cluster));
+  await t.test('services that fail or cannot be checked', (t) => services(t, cluster));
+  await t.test('more nodes than a frame holds', (t) => manyNodes(t, cluster));
 
   await Promise.all([cluster.stopNode('2'), cluster.stopNode('3')]);
   const alone = await overviewWhen(anna.client, ({ nodes }) =>
@@ -216,4 +225,49 @@ async function otherNodes(t: Test, cluster: TestCluster): Promise<void> {
   t.match(told({ away: 1 }), 'node 3 does not reach all nodes');
   t.match(told({ ready: 0 }), 'node 3 is not ready');
   t.match(told({ committed: 1e6, applied: 1e6 }), 'node 1 is far behind');
+}
+
+async function services(t: Test, cluster: TestCluster): Promise<void> {
+  const real = await askFacts(cluster.dataDir('1'));
+  const seen = (state: 'up' | 'down' | 'unknown', more = {}, nowMs = 0) => {
+    const services = [{ kind: 'relay', url: 'turn:a.example:1', state }] as const;
+    const backup = { directory: '', newestMs: 0, ...more };
+    const facts = { ...real, status: { ...real.status, ready: true, services, backup } };
+    const reports = facts.status.cluster.peers.map(
+      ({ node }) => [node.id, reportOf(facts, nowMs)] as const,
+    );
+    const { findings, unsure } = overviewOf(facts, new Map(reports), nowMs);
+    return [
+      unsure,
+      ...findings.filter(({ words }) => /turn:|backup/.test(words)).map(({ tone }) => tone),
+    ];
+  };
+  t.same(seen('up'), [undefined]);
+  t.same(seen('down'), [undefined, 'bad'], 'once for the three nodes of a machine');
+  t.same(seen('unknown'), [1, 'fair']);
+  t.same(seen('up', { behindSinceMs: 0 }), [1, 'fair']);
+  t.same(seen('up', { behindSinceMs: 0 }, 3 * 3_600_000), [undefined, 'bad']);
+}
+
+async function manyNodes(t: Test, cluster: TestCluster): Promise<void> {
+  const { status, ...rest } = await askFacts(cluster.dataDir('1'));
+  const { self } = status.cluster;
+  const peers = Array.from({ length: 63 }, (_, at) => ({
+    node: { ...self, id: `${at}`.padStart(32, '0'), name: `a-long-name-${at}` },
+    connected: at >= 60,
+    isBehind: false,
+  }));
+  const nodes = nodeStates({
+    identity: { nodeId: self.id, name: self.name },
+    nodes: { peers: () => peers },
+  } as never);
+  t.equal(nodes.filter(({ up }) => up).length, 4);
+  t.ok(decodeServerFrame(encodeCbor({ type: 'nodes', nodes })).ok);
+  const facts = { ...rest, status: { ...status, cluster: { ...status.cluster, peers } } };
+  const overview = {
+    ...overviewOf(facts, new Map(), 0),
+    level: 2,
+    settings: { register: 'admin', devices: 1, pools: 1 },
+  };
+  t.ok(decodeServerFrame(encodeCbor({ type: 'overview', re: 1, overview })).ok);
 }

@@ -1,11 +1,15 @@
-import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
+import { execFile } from 'node:child_process';
+import { mkdir, readdir, readFile, stat, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { COMMAND_PATH } from '@rockpool/cli';
+import { createTestPerson } from '@rockpool/protocol/testing';
 import t from 'tap';
 import { backupFailure } from '../../src/backup/backup-file.ts';
 import { dailyName, dayOf } from '../../src/backup/backup-names.ts';
 import { DailyBackups } from '../../src/backup/daily-backups.ts';
 import { run } from '../kit/run-command.ts';
-import { TestCluster } from '../kit/test-cluster.ts';
+import { ORIGIN, TestCluster } from '../kit/test-cluster.ts';
 
 const DAY_MS = 24 * 3600 * 1000;
 const WAIT_MAX_MS = 30_000;
@@ -25,17 +29,23 @@ const { identity, bytes } = await (async () => {
 
 async function everyNodeHasSeenIt(): Promise<boolean> {
   const states = await Promise.all([...cluster.running.values()].map((node) => node.status()));
-  return states.every(({ backup }) => backup?.newestMs !== undefined);
+  return states.every(({ backup }) => backup?.accounts !== undefined);
 }
 
 /** Daily backups of a cluster whose backups have these bytes. */
-function backupsOf(directory: string, nowMs: () => number, pieces: readonly Uint8Array[]) {
+function backupsOf(
+  directory: string,
+  nowMs: () => number,
+  pieces: readonly Uint8Array[],
+  createdMs = 0,
+) {
   const errors: string[] = [];
   let open = 0;
   const backups = new DailyBackups({
     cluster: {
       identity: identity as never,
       ready: () => true,
+      status: () => ({ groups: [] }),
       backup: async () => {
         open += 1;
         const reading = (async function* () {
@@ -51,6 +61,7 @@ function backupsOf(directory: string, nowMs: () => number, pieces: readonly Uint
       },
     },
     directory,
+    createdMs,
     key: { current: undefined, learn: async () => true },
     nowMs,
     log: { info: () => {}, error: (_, message) => void errors.push(message) },
@@ -133,3 +144,57 @@ t.test('a folder that cannot be used is named with the next step', async (t) => 
   const denied = Object.assign(new Error('denied'), { code: 'EACCES' });
   t.match(backupFailure(denied, '/backups/one'), /may not write to \/backups\. .*chown \d+/);
 });
+
+t.test('a backup is not written again while nothing changes', async (t) => {
+  const directory = t.testdir();
+  const { backups } = backupsOf(directory, () => 0, [bytes]);
+  const fileAfterCheck = async () => {
+    await backups.check();
+    return (await stat(join(directory, dailyName(identity.realm, 0, false)))).ino;
+  };
+  t.equal(await fileAfterCheck(), await fileAfterCheck());
+});
+
+t.test(
+  'a restored cluster neither replaces nor deletes the backups of the former one',
+  async (t) => {
+    const names = [0, 1, 2].map((day) => dailyName(identity.realm, day, false));
+    const directory = t.testdir(Object.fromEntries(names.map((name) => [name, 'former'])));
+    for (const name of names) await utimes(join(directory, name), 1, 1);
+    let nowMs = 2 * DAY_MS;
+    const { backups } = backupsOf(directory, () => nowMs, [bytes], DAY_MS);
+    for (let weeks = 0; weeks < 9; weeks += 1, nowMs += 7 * DAY_MS) await backups.check();
+    const left = await Promise.all(
+      (await readdir(directory)).map((name) => readFile(join(directory, name), 'utf8')),
+    );
+    t.same([left.filter((text) => text === 'former').length, left.length], [3, 10]);
+  },
+);
+
+t.test(
+  'a new account gets into the backup of today, and into one on standard output',
+  async (t) => {
+    const data = ['--data', cluster.dataDir('1')];
+    const person = createTestPerson({ origin: ORIGIN, rpId: 'localhost' });
+    await (await cluster.client('1')).register(person, {
+      token: await cluster.firstAdminToken('1'),
+    });
+    const status = async () => (await run('status', ...data)).out;
+    t.match(await status(), /holds (0 accounts, 0 pools, but not the latest changes|1 account)/);
+
+    const piped = await promisify(execFile)(
+      process.execPath,
+      [COMMAND_PATH, 'backup', '-', ...data],
+      { encoding: 'buffer' },
+    );
+    t.match(String(piped.stderr), /verified: 1 account, 0 pools/);
+    const copy = join(t.testdir({ copy: piped.stdout }), 'copy');
+    t.match(await run('verify', copy), { code: 0, out: /^1 account, 0 pools$/m });
+    t.match(await run('backup', '-', ...data), { code: 2, errors: /a terminal would damage/ });
+
+    while (!(await status()).includes('holds 1 account'))
+      await new Promise((resolve) => setTimeout(resolve, 200));
+    const daily = join(folder, dailyName(identity.realm, dayOf(Date.now()), false));
+    t.match(await run('verify', daily), { out: /^1 account, 0 pools$/m });
+  },
+);

@@ -133,6 +133,8 @@ export class NodeProcesses {
       ROCKPOOL_HTTP_PORT: String(httpPort),
       ROCKPOOL_PEER_ADDRESS: '127.0.0.1',
       ROCKPOOL_PEER_PORT: String(peerPort),
+      // Tests name servers that they do not run.
+      HEALTH_CHECKS: 'no',
       ROCKPOOL_STUN_PORT: '0',
       ROCKPOOL_METRICS_PORT: '0',
       ROCKPOOL_WEB_DIR: join(this.dir, 'web'),

@@ -32,7 +32,9 @@ export const doctorCommand: Subcommand = {
       host: { type: 'string' },
     } as const;
     const { values, positionals } = parseArgs({ args: [...args], options, strict: false });
-    return positionals.length > 0 || 'network' in values || 'stun' in values;
+    return (
+      positionals.length > 0 || 'network' in values || ('stun' in values && !('host' in values))
+    );
   },
   async run(context: CommandContext): Promise<number> {
     const { values: options, positionals } = readArguments(context.args, {

@@ -21,10 +21,10 @@ export function sentence(words: string): string {
   return `${words.charAt(0).toUpperCase()}${words.slice(1)}.`;
 }
 
-export function summaryOf({ findings: [first] }: Overview): string {
+export function summaryOf({ findings: [first], unsure }: Overview): string {
   if (first === undefined) return t('allIsWell');
   const finding = fromEngine(first.words);
-  return sentence(first.tone === 'bad' ? finding : t('worksBut', { finding }));
+  return sentence(first.tone === 'bad' || unsure ? finding : t('worksBut', { finding }));
 }
 
 /** [name, value] */

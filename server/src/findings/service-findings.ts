@@ -1,0 +1,60 @@
+// Says what a node has found of the services that clients use.
+
+import type { NodeStatus } from '../control/control-messages.ts';
+import type { ServiceHealth } from '../health/service-watch.ts';
+import type { Finding } from './finding.ts';
+
+const CHECKS = {
+  'front-door': 'public',
+  certificate: 'certificate',
+  stun: 'stun',
+  relay: 'relay',
+} as const;
+
+export function serviceFindings({
+  services = [],
+}: Pick<NodeStatus, 'services'>): readonly Finding[] {
+  return services.map((service): Finding => {
+    const { kind, url, state, endMs } = service;
+    const check = CHECKS[kind];
+    if (state === 'down') return { check, tone: 'bad', ...faultOf(service) };
+    if (state === 'up') {
+      const words = endMs === undefined ? `${url} answers` : endOf(url, endMs);
+      return { check, tone: 'good', words };
+    }
+    return {
+      check,
+      tone: 'unknown',
+      words:
+        kind === 'certificate'
+          ? `the certificate of ${url} could not be checked`
+          : `no answer has come from ${url} yet`,
+      remedy: 'The node may have no way there. Check it from another network (docs/operations.md).',
+    };
+  });
+}
+
+function faultOf({ kind, url, endMs }: ServiceHealth): Pick<Finding, 'words' | 'remedy'> {
+  const remedy = 'Start it, or read its log. Without it, some devices cannot connect.';
+  switch (kind) {
+    case 'stun':
+      return { words: `the STUN server ${url} does not answer`, remedy };
+    case 'relay':
+      return { words: `the relay ${url} does not answer`, remedy };
+    case 'front-door':
+      return {
+        words: `the front door ${url} does not lead to this cluster`,
+        remedy: 'Start it, or read its log, and check the addresses of its name in DNS.',
+      };
+    case 'certificate':
+      return {
+        words:
+          endMs === undefined ? `the certificate of ${url} is for another name` : endOf(url, endMs),
+        remedy: 'The log of the front door says why it gets no new certificate.',
+      };
+  }
+}
+
+function endOf(url: string, endMs: number): string {
+  return `the last day of the certificate of ${url} is ${new Date(endMs).toISOString().slice(0, 10)}`;
+}

@@ -1,0 +1,39 @@
+// Passes the counters of `rockpool stun` to a node, which serves them among its metrics. They go through the Unix socket of
+// HEALTH_STUN_SOCKET: that server runs on the machine's own network, where a port would be public.
+
+import { once } from 'node:events';
+import { rm } from 'node:fs/promises';
+import { createConnection, createServer } from 'node:net';
+import { json } from 'node:stream/consumers';
+import type { Environment } from '@rockpool/cli';
+import type { StunMetrics, StunServer } from '@rockpool/stun';
+
+const ANSWER_TIMEOUT_MS = 2_000;
+
+/** Resolves to a function that stops. STUN goes on even if the socket cannot be opened. */
+export async function offerStunCounters(
+  env: Environment,
+  stun: StunServer,
+  log: { warn(fields: object, message: string): void },
+): Promise<() => void> {
+  const path = env['HEALTH_STUN_SOCKET'];
+  if (!path) return () => {};
+  const server = createServer((socket) => {
+    socket.on('error', () => socket.destroy()).end(JSON.stringify(stun.metrics()));
+  });
+  try {
+    await rm(path, { force: true });
+    await once(server.listen(path), 'listening');
+  } catch (error) {
+    log.warn({ reason: String(error) }, 'the counters cannot be offered at HEALTH_STUN_SOCKET');
+  }
+  return () => void server.close();
+}
+
+/** Undefined if no server answers, which the watch of services reports. */
+export async function askStunCounters(env: Environment = {}): Promise<StunMetrics | undefined> {
+  const path = env['HEALTH_STUN_SOCKET'];
+  if (!path) return undefined;
+  const socket = createConnection({ path, signal: AbortSignal.timeout(ANSWER_TIMEOUT_MS) });
+  return (await json(socket).catch(() => undefined)) as StunMetrics | undefined;
+}
