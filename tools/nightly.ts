@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { type Command, runInTurn } from './run-in-turn.ts';
 
-const FOLDERS = 'clients/desktop/test/shared-folders-random.test.ts';
+const FOLDERS = 'clients/desktop/test/shared-folders-random.long.test.ts';
 
 const parts = new Map<string, Command>([
   ['sim', ['npm', 'run', 'sim', '--', '--seeds', '2000']],

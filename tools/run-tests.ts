@@ -1,14 +1,16 @@
 // `npm test`: runs every test file in its own process, some in parallel. Prints one line per file with its time, followed by
 // the output of the file if it failed. `npm test -- WORDS` runs the files with one of these words in their path. Without
-// words it omits the tests in bench/ and e2e/, which take minutes.
+// words it omits the long tests: the simulations in files named *.long.test.ts, bench/ and e2e/.
 import { globSync } from 'node:fs';
+import { join } from 'node:path';
 import t from 'tap';
 import { LONGEST_TESTS } from './longest-tests.ts';
 import { PARALLEL_FILES_MAX, runInSlots } from './test-slots.ts';
 
-const LONG_TESTS = ['bench/', 'e2e/'];
-/** For a whole file. A slow file can extend it with `t.setTimeout`. */
-const FILE_TIMEOUT_MS = 120_000;
+const LONG_TEST = /^bench\/|^e2e\/|\.long\.test\.ts$/;
+const TEST_MAIN = join(import.meta.dirname, 'test-main.ts');
+/** It only ends a file that hangs. On a busy machine a file can take ten times as long as usual. */
+const FILE_TIMEOUT_MS = 600_000;
 
 const words = process.argv.slice(2);
 const found = globSync('**/*.test.ts', { exclude: ['**/node_modules', '**/.tap'] }).sort();
@@ -17,7 +19,7 @@ const files = [
   ...found.filter((file) => !LONGEST_TESTS.includes(file)),
 ].filter((file) => {
   if (words.length > 0) return words.some((word) => file.includes(word));
-  return !LONG_TESTS.some((folder) => file.startsWith(folder));
+  return !LONG_TEST.test(file);
 });
 if (files.length === 0) {
   process.stderr.write('No test file has one of these words in its path.\n');
@@ -39,7 +41,7 @@ async function run(file: string): Promise<string | undefined> {
   // tap sets NODE_OPTIONS to record loaded modules for coverage, in the test and in all of its child processes. `env`
   // restores the original value, so that nodes and agents run as in production and start faster.
   const options = `NODE_OPTIONS=${process.env['NODE_OPTIONS'] ?? ''}`;
-  const running = t.spawn('env', [options, process.execPath, file], {
+  const running = t.spawn('env', [options, process.execPath, TEST_MAIN, file], {
     name: file,
     buffered: true,
     timeout: FILE_TIMEOUT_MS,

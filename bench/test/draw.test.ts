@@ -1,8 +1,6 @@
 import t from 'tap';
 import { measureDrawing } from '../src/live/draw.ts';
 
-t.setTimeout(300_000);
-
 t.test(
   'a stroke appears at once on a board with 10,000 shapes',
   { timeout: 300_000 },

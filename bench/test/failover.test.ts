@@ -9,9 +9,6 @@ import { measureGroups } from '../src/groups/groups-bench.ts';
 import { skewedTargets } from '../src/groups/skewed-targets.ts';
 import { RockpoolCluster } from '../src/raft/rockpool-cluster.ts';
 
-// Each test starts three processes several times, which takes long on a busy machine.
-t.setTimeout(400_000);
-
 t.test('the outage after a kill is measured', async (t) => {
   const directory = await mkdtemp(join(tmpdir(), 'rockpool-bench-'));
   t.teardown(() => rm(directory, { recursive: true, force: true }));

@@ -18,7 +18,6 @@ t.test('an election, another leader or no commits cause an error', async (t) => 
   t.throws(() => sampleOf(REPORT, STATUS, STATUS), /nothing was committed/);
 });
 
-t.setTimeout(400_000);
 t.test('clients join three nodes, and all see each other', async (t) => {
   const { cpuMsPerClient, retries } = await measureJoins(64, 1);
   t.ok(cpuMsPerClient! > 0);

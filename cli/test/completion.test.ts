@@ -6,8 +6,6 @@ import t from 'tap';
 import { readUsage } from '../src/completion/read-usage.ts';
 import { shellWord } from '../src/shell-word.ts';
 
-t.setTimeout(120_000);
-
 const COMMAND = join(import.meta.dirname, '..', '..', 'bin', 'rockpool.cjs');
 const rockpool = (...args: readonly string[]) => {
   return spawnSync(process.execPath, [COMMAND, ...args], { encoding: 'utf8' });

@@ -16,8 +16,6 @@ import { createStore, openStore } from '../testing/log-store-suite.ts';
 import { MemoryDisk } from '../testing/memory-store.ts';
 import { TestNodes } from '../testing/test-nodes.ts';
 
-t.setTimeout(120_000);
-
 const TIMEOUT_MS = 20_000;
 const SLOTS_USED = [META, 3, 40_000];
 const FLIPS_OF_REGION = 24;

@@ -12,8 +12,6 @@ import { ClusterError } from '../src/ports.ts';
 import { counterMachine } from '../testing/counter-machine.ts';
 import { TestLog, TestNodes } from '../testing/test-nodes.ts';
 
-t.setTimeout(120_000);
-
 const MIN = 1_000_000;
 const BALLAST = 100_000;
 const EVERY_MS = 20;

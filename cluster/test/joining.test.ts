@@ -29,8 +29,6 @@ import { ClusterError, type ClusterErrorCode, type NewNode } from '../src/ports.
 import { counterMachine } from '../testing/counter-machine.ts';
 import { TestLog, TestNodes } from '../testing/test-nodes.ts';
 
-t.setTimeout(120_000);
-
 const NODE: NewNode = {
   id: '0a'.repeat(16),
   name: '4',

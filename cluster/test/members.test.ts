@@ -7,8 +7,6 @@ import type { NewNode } from '../src/ports.ts';
 import { counterMachine } from '../testing/counter-machine.ts';
 import { TestNodes } from '../testing/test-nodes.ts';
 
-t.setTimeout(120_000);
-
 const bytes = (text: string): Uint8Array => new Uint8Array(Buffer.from(text));
 const countOf = (value: Uint8Array | undefined): number =>
   value === undefined ? 0 : Buffer.from(value).readUInt32BE();

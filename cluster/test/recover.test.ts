@@ -22,8 +22,6 @@ import { counterMachine } from '../testing/counter-machine.ts';
 import { TestNodes } from '../testing/test-nodes.ts';
 import { appendUnconfirmed, unplaced } from '../testing/unconfirmed-entries.ts';
 
-t.setTimeout(120_000);
-
 const DIARY = new Uint8Array([1]);
 /** Appends each command to a row of its group. */
 const diary: StateMachine = {

@@ -4,9 +4,6 @@ import { loopback } from '../kit/chaos/loopback.ts';
 import { PROCESS_FAULTS } from '../kit/chaos/nemesis.ts';
 import { runChaos } from '../kit/chaos/run-chaos.ts';
 
-// Processes start slowly on a busy machine.
-t.setTimeout(100_000);
-
 t.test('histories are linearizable while nodes are killed and paused', async (t) => {
   const seed = Date.now() % 1_000_000;
   // The run is longer than the longest pause between faults, so that it has at least one fault.

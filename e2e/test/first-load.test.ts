@@ -9,7 +9,6 @@ import { Person } from '../kit/person.ts';
 const FIRST_LOAD_BYTES_MAX = 160_000;
 const LATER_PARTS = ['later-actions', 'paper-keys', 'zip-file'];
 
-t.setTimeout(240_000);
 const cluster = await RunningCluster.start({ nodes: 1 });
 const browser = await openBrowser();
 t.teardown(async () => {

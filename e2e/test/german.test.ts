@@ -4,7 +4,6 @@ import { openBrowser } from '../kit/browser.ts';
 import { RunningCluster } from '../kit/cluster.ts';
 import { Person } from '../kit/person.ts';
 
-t.setTimeout(240_000);
 const cluster = await RunningCluster.start({ nodes: 1 });
 const browser = await openBrowser();
 t.teardown(async () => {

@@ -31,14 +31,23 @@ t.test('runs the chosen files, in processes without the options of the test runn
   t.match(out, /^ok +\d+\.\d s {2}test\/two\.test\.ts$/m);
   t.notMatch(out, /three/);
   t.match(await runTests(cwd, ['four']), { code: 1, errors: /No test file/ });
-  const benches = t.testdir({ 'one.test.ts': PASSING, bench: { 'two.test.ts': PASSING } });
+  const benches = t.testdir({
+    'one.test.ts': PASSING,
+    'a.long.test.ts': PASSING,
+    bench: { 'two.test.ts': PASSING },
+  });
   t.match(await runTests(benches), { code: 0, out: /^1 passed, 0 failed$/m });
   t.match(await runTests(benches, ['bench/']), { code: 0, out: /^ok .*bench\/two\.test\.ts$/m });
+  t.match(await runTests(benches, ['.long.']), { code: 0, out: /^ok .*a\.long\.test\.ts$/m });
 });
 
 const FAILING: Readonly<Record<string, [source: string, output: RegExp]>> = {
   assertion: [`${TAP}t.equal(1, 2);\n`, /not ok 1 - should be equal/],
   'late-error': [`${PASSING}setTimeout(() => { throw new Error('late'); });\n`, /not ok 2 - late/],
+  'lost-rejection': [
+    `${TAP}t.test(async (t) => { await 0; Promise.reject(new Error('lost')); t.pass(); });\n`,
+    /not ok \d - lost/,
+  ],
   'exit-code': [`${PASSING}process.exitCode = 3;\n`, /ended with code 3/],
   killed: [`${PASSING}process.kill(process.pid, 'SIGKILL');\n`, /ended with SIGKILL/],
   endless: [

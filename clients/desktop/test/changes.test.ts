@@ -7,11 +7,10 @@ import { fileOf } from '@rockpool/client-core/testing';
 import t from 'tap';
 import { TestNode } from '../testing/index.ts';
 import { linkAgent } from './kit/link-agent.ts';
+import { runHere } from './kit/run-here.ts';
 import { shortDirectory } from './kit/short-directory.ts';
 import { stopForGood, TestPerson } from './kit/test-person.ts';
 
-// Takes a quarter of a minute on an idle machine.
-t.setTimeout(300_000);
 const dir = shortDirectory(t);
 const node = await TestNode.start(join(dir, 'server'));
 const ada = await TestPerson.create(join(dir, 'ada'), node.origin, await node.adminFragment());
@@ -26,7 +25,7 @@ t.teardown(async () => {
 });
 
 const run = async (...args: string[]) => {
-  const { code, out, errors } = await agent.run(args);
+  const { code, out, errors } = await runHere(agent.data, args);
   if (code !== 0) throw new Error(`${args.join(' ')}: ${errors}`);
   return out + errors;
 };
@@ -76,7 +75,7 @@ t.test('a pool is made, filled and emptied by commands', async (t) => {
 
 t.test('a text and a file go to one of the own devices, and come from there', async (t) => {
   await ada.rockpool.renameDevice('Laptop');
-  while (!(await run('devices')).includes('Laptop'));
+  while (!(await run('devices')).includes('Laptop')) await setTimeout(100);
   t.match(await run('say', 'a note', '--to', 'laptop'), /Sent to My devices.*\nLaptop has it\./);
   const path = join(dir, 'note.txt');
   await writeFile(path, 'a file');

@@ -17,8 +17,6 @@ import { linkAgent } from './kit/link-agent.ts';
 import { shortDirectory } from './kit/short-directory.ts';
 import { stopForGood, TestPerson } from './kit/test-person.ts';
 
-// Takes half a minute on an idle machine.
-t.setTimeout(300_000);
 const dir = shortDirectory(t);
 const node = await TestNode.start(join(dir, 'server'));
 const ada = await TestPerson.create(join(dir, 'ada'), node.origin, await node.adminFragment());

@@ -17,7 +17,6 @@ function isWebrtcRunning(): boolean {
   return readdirSync('/proc/self/task').some((thread) => nameOf(thread).startsWith('SCTP'));
 }
 
-t.setTimeout(120_000);
 t.test('two agents move to TLS, stop WebRTC, and start it again for a third', async (t) => {
   const dir = shortDirectory(t);
   const node = await TestNode.start(dir);

@@ -7,8 +7,6 @@ import { TroubleReport } from '../src/agent/report-troubles.ts';
 import { runCommand } from '../testing/index.ts';
 import { shortDirectory } from './kit/short-directory.ts';
 
-t.setTimeout(120_000);
-
 t.test('--stun tests the network without an agent', async (t) => {
   const addresses = ['127.0.0.1', '127.0.0.2'];
   const server = await startStunServer({ port: 0, alternatePort: 0, addresses });

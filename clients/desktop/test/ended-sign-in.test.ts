@@ -21,7 +21,6 @@ async function changeAccount(data: string, change: object): Promise<void> {
   await store.close();
 }
 
-t.setTimeout(120_000);
 t.test('rockpool open says why a sign-in has ended, and leaves no agent behind', async (t) => {
   const dir = shortDirectory(t);
   const node = await TestNode.start(dir);

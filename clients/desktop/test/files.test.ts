@@ -15,8 +15,6 @@ import { stopForGood, TestPerson } from './kit/test-person.ts';
 const LARGE_BYTES = 4_300_000;
 const TIME = new Date('2020-02-03T04:05:06.789Z');
 
-// Takes fifteen seconds on an idle machine.
-t.setTimeout(300_000);
 const dir = shortDirectory(t);
 const node = await TestNode.start(join(dir, 'server'));
 const ada = await TestPerson.create(join(dir, 'ada'), node.origin, await node.adminFragment());

@@ -10,7 +10,6 @@ import { type NativePeers, nativePeers } from '../src/adapters/peer-connections.
 import { TranslatedStun } from '../testing/index.ts';
 
 const ATTEMPTS = 6;
-t.setTimeout(60_000);
 
 /** Connects two peers, and resolves to the public address that the first one learned from these servers. */
 async function gather(peers: NativePeers, stun: readonly string[]): Promise<string> {

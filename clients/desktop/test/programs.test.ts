@@ -16,8 +16,6 @@ import { stopForGood, TestPerson } from './kit/test-person.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..', '..');
 
-// Takes ten seconds on an idle machine.
-t.setTimeout(300_000);
 const dir = shortDirectory(t);
 const node = await TestNode.start(join(dir, 'server'));
 const ada = await TestPerson.create(join(dir, 'ada'), node.origin, await node.adminFragment());

@@ -11,7 +11,6 @@ import { runHere } from './kit/run-here.ts';
 import { shortDirectory } from './kit/short-directory.ts';
 import { stopForGood, TestPerson } from './kit/test-person.ts';
 
-t.setTimeout(120_000);
 t.test('two agents of one person keep a folder the same, also after kill -9', async (t) => {
   const dir = shortDirectory(t);
   const node = await TestNode.start(dir);

@@ -20,7 +20,6 @@ function arrival(device: TestDevice, path: string): Promise<void> {
   return until(`${path} arrives`, () => existsSync(device.at(path)));
 }
 
-t.setTimeout(120_000);
 t.test('garbage is given back to the system once the agent rests', async (t) => {
   const heapMib = () => getHeapStatistics().total_physical_size / 2 ** 20;
   const garbage = Array.from({ length: 16 }, () => new Array<number>(2 ** 20).fill(0));

@@ -17,7 +17,6 @@ import { NodeProcesses } from '../kit/node-processes.ts';
 import { TestClient } from '../kit/test-client.ts';
 import { ORIGIN } from '../kit/test-cluster.ts';
 
-t.setTimeout(600_000);
 /** Stays below the rate limit for statements of one device. */
 const WRITE_EVERY_MS = 600;
 

@@ -7,9 +7,6 @@ import { runTask } from '../../testing/sim/run-task.ts';
 import { LevelModel, openModel } from '../../testing/sim/stack/level-model.ts';
 import { runStack } from '../../testing/sim/stack/stack-world.ts';
 
-// Takes minutes on a busy machine.
-t.setTimeout(400_000);
-
 const bytes = (text: string): Uint8Array => new Uint8Array(Buffer.from(text));
 
 t.test('whole nodes satisfy every property', async (t) => {

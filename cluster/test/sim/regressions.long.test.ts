@@ -7,8 +7,6 @@ import { mutantOf } from '../../testing/mutants/all-mutants.ts';
 import { simulationWith } from '../../testing/mutants/mutant-simulation.ts';
 import { runTask, type Task } from '../../testing/sim/run-task.ts';
 
-t.setTimeout(400_000);
-
 /**
  * A file of `regressions/`: the task as printed by `npm run sim -- --shrink`, the violated property, and the
  * mutant that reproduces it.

@@ -11,9 +11,6 @@ import { openNodeStore } from '../src/store/node-store.ts';
 import { Random } from '../testing/sim/random.ts';
 import { ToyCluster, ToyFailure } from '../testing/toy-cluster.ts';
 
-// Processes start slowly on a busy machine.
-t.setTimeout(200_000);
-
 const SLOTS = [-1, 7, 40_000];
 const ROUNDS = 6;
 const CLIENTS = 8;

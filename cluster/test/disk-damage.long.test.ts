@@ -13,8 +13,6 @@ import { DamagedNode, isHonest } from '../testing/damaged-node.ts';
 import { Random } from '../testing/sim/random.ts';
 import { TestNodes } from '../testing/test-nodes.ts';
 
-t.setTimeout(120_000);
-
 const SLOT = 7;
 const TIMEOUT_MS = 10_000;
 const CUTS_OF_NEWEST_LOG = 2;

@@ -7,8 +7,6 @@ import type { RunTask } from '../../testing/sim/run-seeds.ts';
 import { runTask, STACK_EVERY, worldOf } from '../../testing/sim/run-task.ts';
 import { scheduleOf, shrink } from '../../testing/sim/shrink.ts';
 
-t.setTimeout(400_000);
-
 /** With half of the voters as a quorum there are soon two leaders. */
 const halved = await simulationWith(mutantOf('A6b'));
 const broken: RunTask = (task) => halved({ unsafeMs: 30_000, ...task });

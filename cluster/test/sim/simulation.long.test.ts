@@ -4,9 +4,6 @@ import { runSimulation } from '../../testing/index.ts';
 import { EventQueue } from '../../testing/sim/event-queue.ts';
 import { runSeeds } from '../../testing/sim/run-seeds.ts';
 
-// Takes minutes on a busy machine.
-t.setTimeout(400_000);
-
 t.test('twelve seeds of the core satisfy every property', async (t) => {
   const seen: number[] = [];
   const set = { firstSeed: 1, seeds: 12, stackEvery: 0 };

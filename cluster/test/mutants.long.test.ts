@@ -13,9 +13,6 @@ import { LINES, lineOf } from '../testing/mutants/lines.ts';
 import { editOf, isInCore, sourceOf } from '../testing/mutants/mutant.ts';
 import { readScenarios, scenariosThatFail } from '../testing/mutants/scenario-kills.ts';
 
-// Takes minutes on a busy machine.
-t.setTimeout(400_000);
-
 const PACKAGE = join(import.meta.dirname, '..');
 /** Each is detected by one of its first seeds, through a different property. */
 const QUICK = ['A3', 'A12', 'E5', 'C6'];

@@ -9,7 +9,6 @@ import { linkAgent } from './kit/link-agent.ts';
 import { shortDirectory } from './kit/short-directory.ts';
 import { stopForGood, TestPerson } from './kit/test-person.ts';
 
-t.setTimeout(300_000);
 const WAIT_MAX_MS = 120_000;
 const dir = shortDirectory(t);
 
