@@ -38,3 +38,8 @@ export function readHostName(typed: string): HostName {
     words: `${quoted}: a name has letters, digits, hyphens and dots, such as pool.example.org`,
   };
 }
+
+/** Names of this machine, for which browsers need no certificate. */
+export function isLocalhost(name: string): boolean {
+  return name === 'localhost' || name.endsWith('.localhost');
+}

@@ -3,9 +3,14 @@
 
 import { probeStun } from '@rockpool/stun';
 import type { Finding } from '../findings/finding.ts';
+import {
+  askFrontDoor,
+  type FrontDoorAnswer,
+  type Place,
+  placesOf,
+} from '../health/ask-front-door.ts';
 import { addressesByDns } from '../neighbours/other-machines.ts';
 import { durationOf } from '../phrases.ts';
-import { askFrontDoor, type FrontDoorAnswer, type Place, placesOf } from './ask-front-door.ts';
 
 /** Nodes tolerate 5 s, and the Date header has whole seconds. */
 const CLOCK_OFF_MAX_MS = 6_000;

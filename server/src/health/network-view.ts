@@ -4,7 +4,7 @@
 import { networkInterfaces } from 'node:os';
 import type { Environment } from '@rockpool/cli';
 import { readDefaultGateway } from '@rockpool/stun';
-import { isLocalhost } from '../launcher/front-door-routes.ts';
+import { isLocalhost } from '../host-name.ts';
 import { addressesByDns } from '../neighbours/other-machines.ts';
 import { parseYesNo, splitList } from '../setting-values.ts';
 

@@ -2,13 +2,13 @@
 
 import { createConnection } from 'node:net';
 import { probeStun } from '@rockpool/stun';
+import type { Config } from '../config.ts';
 import {
   askFrontDoor,
   askPlainFrontDoor,
   type FrontDoorAnswer,
   placesOf,
-} from '../cli/ask-front-door.ts';
-import type { Config } from '../config.ts';
+} from './ask-front-door.ts';
 import type { NetworkView } from './network-view.ts';
 
 const CHECK_EVERY_MS = 15_000;

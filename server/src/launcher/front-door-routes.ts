@@ -1,5 +1,7 @@
 // Decides where the front door (the proxy of `rockpool up`) sends a request. Pure.
 
+import { isLocalhost } from '../host-name.ts';
+
 export type FrontDoorRoute =
   /** WebAuthn works with the name localhost only, so requests to an IP address are redirected to it. */
   | { readonly kind: 'redirect'; readonly location: string }
@@ -30,11 +32,6 @@ export function routeRequest(
   const node = NODE_PATH.exec(path);
   if (node?.[1] === undefined) return { kind: 'any', path };
   return { kind: 'node', name: node[1], path: node[2] ?? '/' };
-}
-
-/** Names of this machine, for which browsers need no certificate. */
-export function isLocalhost(name: string): boolean {
-  return name === 'localhost' || name.endsWith('.localhost');
 }
 
 function hostName(host: string): string {

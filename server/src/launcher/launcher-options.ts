@@ -10,8 +10,7 @@ import {
   readPort,
   UsageError,
 } from '@rockpool/cli';
-import { readHostName } from '../host-name.ts';
-import { isLocalhost } from './front-door-routes.ts';
+import { isLocalhost, readHostName } from '../host-name.ts';
 import { findPhoneAddress, isPhoneAddress } from './phone-address.ts';
 
 export interface LauncherOptions {

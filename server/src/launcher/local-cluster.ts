@@ -9,12 +9,12 @@ import { askStatus } from '../control/control-client.ts';
 import type { NodeStatus } from '../control/control-messages.ts';
 import { mayBeRunning } from '../control/start-signal.ts';
 import { formerClusterSign } from '../former-cluster.ts';
+import { isLocalhost } from '../host-name.ts';
 import { isNodeDirectory, nodeDirectory } from '../node-directory.ts';
 import { OperatorFailure } from '../operator-errors.ts';
 import { Certificate } from './certificate.ts';
 import { LOOPBACK } from './free-ports.ts';
 import { type FrontDoor, openFrontDoor } from './front-door.ts';
-import { isLocalhost } from './front-door-routes.ts';
 import {
   isLauncherDirectory,
   type LocalNode,
