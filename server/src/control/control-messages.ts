@@ -4,7 +4,7 @@ import type { ClusterStatus } from '@rockpool/cluster';
 import type { Overview } from '@rockpool/protocol';
 import type { BackupState } from '../backup/daily-backups.ts';
 import type { GraceStatus } from '../directory/grace-queries.ts';
-import type { ServiceHealth } from '../health/service-watch.ts';
+import type { ServiceHealth } from '../observability/service-health.ts';
 import type { StunStatus } from '../observability/stun-status.ts';
 
 export const CONTROL_LINE_BYTES_MAX = 64 * 1024;

@@ -1,7 +1,7 @@
 // Says what a node has found of the services that clients use.
 
 import type { NodeStatus } from '../control/control-messages.ts';
-import type { ServiceHealth } from '../health/service-watch.ts';
+import type { ServiceHealth } from '../observability/service-health.ts';
 import type { Finding } from './finding.ts';
 
 const CHECKS = {

@@ -3,6 +3,7 @@
 import { createConnection } from 'node:net';
 import { probeStun } from '@rockpool/stun';
 import type { Config } from '../config.ts';
+import type { ServiceHealth } from '../observability/service-health.ts';
 import {
   askFrontDoor,
   askPlainFrontDoor,
@@ -17,16 +18,6 @@ const CONNECT_TIMEOUT_MS = 3_000;
 const LIFE_LEFT_MIN = 0.2;
 const NOTICE_MAX_MS = 21 * 24 * 3600 * 1000;
 const SERVER_URL = /^(stun|turns?):\[?(.+?)\]?:(\d+)(?:\?transport=(\w+))?$/;
-
-export interface ServiceHealth {
-  readonly kind: 'front-door' | 'certificate' | 'stun' | 'relay';
-  /** As clients are told. */
-  readonly url: string;
-  /** unknown: it has never answered this node, which may just have no way there. A certificate is down once it is overdue. */
-  readonly state: 'up' | 'down' | 'unknown';
-  /** The end of a certificate; missing if it is for another name. */
-  readonly endMs?: number;
-}
 
 type State = ServiceHealth['state'];
 type Certificate = FrontDoorAnswer['certificate'];

@@ -5,7 +5,7 @@ import type { StunMetrics } from '@rockpool/stun';
 import { Gauge, type Registry } from 'prom-client';
 import type { BackupState } from '../backup/daily-backups.ts';
 import type { GraceStatus } from '../directory/grace-queries.ts';
-import type { ServiceHealth } from '../health/service-watch.ts';
+import type { ServiceHealth } from './service-health.ts';
 
 export interface MetricSources {
   /** The answer of /readyz. */
