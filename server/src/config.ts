@@ -31,6 +31,7 @@ import {
   withoutPassword,
 } from './setting-values.ts';
 import { gatherSettings, readSettingsFile } from './settings.ts';
+import { readComposeServices } from './turn/compose-services.ts';
 import type { TurnConfig } from './turn/relay-access.ts';
 import { type OwnRelay, readRelays } from './turn/turn-settings.ts';
 
@@ -139,7 +140,9 @@ export function readConfig(env: Environment, file: unknown): ConfigResult {
   const stunSharePort = read('ROCKPOOL_STUN_SHARE_PORT', parseYesNo);
   const stunBatched = read('ROCKPOOL_STUN_BATCHED', parseYesNo);
   const stunUrls = read('ROCKPOOL_STUN_URLS', parseStunUrls);
-  const relays = readRelays(new URL(publicOrigin).hostname, values, read, problems);
+  const { hostname } = new URL(publicOrigin);
+  const services = readComposeServices(env, problems);
+  const relays = readRelays({ host: hostname, ...services.relay }, values, read, problems);
   const push = readPushSettings(read);
   const metricsAddress = read('ROCKPOOL_METRICS_ADDRESS', parseAddress);
   const metricsPort = read('ROCKPOOL_METRICS_PORT', parsePort);
@@ -148,7 +151,6 @@ export function readConfig(env: Environment, file: unknown): ConfigResult {
   const logFormat = read('ROCKPOOL_LOG_FORMAT', parseLogFormat);
   const webDir = read('ROCKPOOL_WEB_DIR', parseWebDir);
   if (problems.length > 0) return { ok: false, problems };
-  const { hostname } = new URL(publicOrigin);
   const port = stunPort ?? 0;
   const ownStunUrls = port === 0 ? [] : [`stun:${hostname}:${port}`];
   return {
@@ -172,7 +174,7 @@ export function readConfig(env: Environment, file: unknown): ConfigResult {
         sharePort: stunSharePort ?? false,
         batched: stunBatched ?? true,
       },
-      stunUrls: stunUrls?.length ? stunUrls : ownStunUrls,
+      stunUrls: stunUrls?.length ? services.stunUrls(stunUrls) : ownStunUrls,
       ...relays,
       push,
       metrics: { address: metricsAddress ?? '', port: metricsPort ?? 0 },

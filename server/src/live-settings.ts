@@ -3,7 +3,7 @@
 import type { Environment } from '@rockpool/cli';
 import type { FastifyBaseLogger } from 'fastify';
 import { type Config, readConfig } from './config.ts';
-import { VARIABLES, type VariableName } from './config-variables.ts';
+import { VARIABLE_PREFIX, VARIABLES, type VariableName } from './config-variables.ts';
 import { OperatorFailure } from './operator-errors.ts';
 import { gatherSettings, readSettingsFile } from './settings.ts';
 import { openRelayAccess, type RelayAccess, secretDigest } from './turn/relay-access.ts';
@@ -103,5 +103,7 @@ export class LiveSettings {
 
 function valuesOf(env: Environment, file: unknown): Environment {
   const { given } = gatherSettings(env, file);
-  return Object.fromEntries([...given].map(([name, { value }]) => [name, value]));
+  // The compose file names the places of STUN and relay in other variables.
+  const others = Object.entries(env).filter(([name]) => !name.startsWith(VARIABLE_PREFIX));
+  return Object.fromEntries([...others, ...[...given].map(([name, { value }]) => [name, value])]);
 }

@@ -5,7 +5,7 @@ const entry = (message: string, remedy: string) => ({ message, remedy });
 export const STUN_ERRORS = {
   STUN_PORT_IN_USE: entry(
     'Another program uses the STUN port.',
-    'Stop it, or set ROCKPOOL_STUN_PORT (rockpool stun --port).',
+    'Stop it, or set ROCKPOOL_STUN_PORT (rockpool stun: --port; docker compose: STUN_PORT in .env).',
   ),
   STUN_PORT_FORBIDDEN: entry(
     'This user may not listen on the STUN port.',

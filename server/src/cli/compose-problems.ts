@@ -2,7 +2,8 @@
 // names of .env that it uses, so a misspelt name would silently become a default. And it passes some values to the front door
 // (Caddy) and the relay too, which accept fewer forms of them than a node.
 
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
+import { isIP } from 'node:net';
 import { dirname, join } from 'node:path';
 import {
   DISK_LIMIT_FORM,
@@ -11,14 +12,19 @@ import {
   readShortFile,
   UsageError,
 } from '@rockpool/cli';
-import { isVariable } from '../config-variables.ts';
 import { readHostName } from '../host-name.ts';
 import { isPort, Problem, parseYesNo, splitList } from '../setting-values.ts';
+import { isSecret, SECRET_FORM } from '../turn/relay-access.ts';
+import { composeFilesOf, nameProblems } from './dotenv-names.ts';
 
 const FILE_BYTES_MAX = 1_000_000;
 const OVERRIDE_FILES = ['docker-compose.override.yml', 'docker-compose.override.yaml'];
-/** Names at the start of a line that are meant for Rockpool, also in lower case or misspelt in the usual ways. */
-const NAMES = /^\s*(?:export\s+)?(RO?C?K_?POO?L\w*|FRO?NT_?DOO?R\w*)/gim;
+const SHIPPED_FILES = [
+  'docker-compose.yml',
+  'machines.yml',
+  'further-machine.yml',
+  'monitoring.yml',
+];
 
 /** `dotenv` is the path of the .env file, `env` what the compose file passes on. */
 export function composeProblems(dotenv: string, env: Environment): readonly string[] {
@@ -29,7 +35,7 @@ export function composeProblems(dotenv: string, env: Environment): readonly stri
   });
   const content = readIfExists(dotenv);
   return [
-    ...ineffectiveNames(content, env),
+    ...(content === '' ? [] : nameProblems(content, env, ownComposeFiles(dirname(dotenv)))),
     ...ignoredOverride(content, dirname(dotenv)),
     ...values,
   ];
@@ -37,23 +43,18 @@ export function composeProblems(dotenv: string, env: Environment): readonly stri
 
 /** Compose reads that file by itself only as long as COMPOSE_FILE is not set. */
 function ignoredOverride(content: string, folder: string): readonly string[] {
-  const files = /^\s*(?:export\s+)?COMPOSE_FILE\s*=(.*)/m.exec(content)?.[1];
+  const files = composeFilesOf(content);
   if (files === undefined) return [];
   return OVERRIDE_FILES.filter(
     (name) => existsSync(join(folder, name)) && !files.includes(name),
   ).map((name) => `${name} has no effect: add :${name} to COMPOSE_FILE in .env`);
 }
 
-/** One problem for each name in the file that did not arrive in the environment. */
-function ineffectiveNames(content: string, env: Environment): readonly string[] {
-  const names = new Set(Array.from(content.matchAll(NAMES), ([, name = '']) => name));
-  return [...names]
-    .filter((name) => env[name] === undefined)
-    .map((name) => {
-      return isVariable(name)
-        ? `${name} in .env has no effect: the compose file does not pass it on`
-        : `${name} in .env is not a setting of Rockpool`;
-    });
+function ownComposeFiles(folder: string): string {
+  return readdirSync(folder)
+    .filter((name) => /\.ya?ml$/.test(name) && !SHIPPED_FILES.includes(name))
+    .map((name) => readIfExists(join(folder, name)))
+    .join('\n');
 }
 
 /** Empty text if the file is missing: the settings may come from the shell instead. */
@@ -84,6 +85,14 @@ const SHARED_VALUES: Readonly<Record<string, (value: string) => string | undefin
   },
   FRONT_DOOR_HTTP: portProblem,
   FRONT_DOOR_HTTPS: portProblem,
+  MACHINE_ADDRESS: (value) => {
+    const address = value.replace(/^\[(.*)\]$/, '$1');
+    return isIP(address) === 0 || /^(0\.0\.0\.0|::)$/.test(address)
+      ? `"${value}" and must be the IP address at which other machines reach this one`
+      : undefined;
+  },
+  // `init` would write it, and then no node would start.
+  RELAY_SECRET: (value) => (isSecret(value.trim()) ? undefined : `not ${SECRET_FORM}`),
 };
 
 function yesOrNoProblem(value: string): string | undefined {

@@ -30,6 +30,7 @@ export interface RelayAccess {
 const RELAY_ACCESS_LIFE_MS = 12 * 60 * 60 * 1000;
 const LABEL_BYTES = 8;
 const SECRET_CHARACTERS_MAX = 200;
+export const SECRET_FORM = `one word of at most ${SECRET_CHARACTERS_MAX} characters`;
 /** More than the longest secret, because there may be blank lines around it. */
 const SECRET_FILE_BYTES_MAX = 4_096;
 const NO_RELAY: RelayAccess = { urls: [], username: '', credential: '' };
@@ -65,9 +66,12 @@ function readSecret(path: string): string {
     throw new OperatorFailure('TURN_SECRET_FILE', `${path} ${why}.`, { cause });
   }
   if (text === '') throw new OperatorFailure('TURN_SECRET_FILE', `${path} is empty.`);
-  if (text.length > SECRET_CHARACTERS_MAX || /[\s\p{Cc}]/u.test(text)) {
-    const rule = `one word of at most ${SECRET_CHARACTERS_MAX} characters`;
-    throw new OperatorFailure('TURN_SECRET_FILE', `${path} must hold ${rule}.`);
+  if (!isSecret(text)) {
+    throw new OperatorFailure('TURN_SECRET_FILE', `${path} must hold ${SECRET_FORM}.`);
   }
   return text;
+}
+
+export function isSecret(text: string): boolean {
+  return text.length <= SECRET_CHARACTERS_MAX && /^[^\s\p{Cc}]+$/u.test(text);
 }

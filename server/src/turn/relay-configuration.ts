@@ -1,7 +1,7 @@
 // The configuration of the relay (coturn) that runs beside the nodes. The relay forwards packets only to public internet addresses.
 
 /** Next to the port of the node's STUN server, 3478. */
-const PORT = 3479;
+export const RELAY_PORT = 3479;
 /** Each relayed connection uses one of these ports, or two if both devices use the relay. */
 const RELAYED_PORTS = { first: 49_152, last: 53_247 };
 /** For one connection, in each direction: 10 Mbit/s. */
@@ -39,19 +39,28 @@ const DENIED = [
   'fe80::-feff:ffff:ffff:ffff:ffff:ffff:ffff:ffff',
 ];
 
+export interface RelayPorts {
+  readonly port?: number;
+  readonly relayedPorts?: { readonly first: number; readonly last: number };
+}
+
 /** The URLs that clients get. The one with TCP is for networks that block UDP. */
-export function relayUrls(host: string): readonly string[] {
-  return [`turn:${host}:${PORT}`, `turn:${host}:${PORT}?transport=tcp`];
+export function relayUrls(host: string, port = RELAY_PORT): readonly string[] {
+  return [`turn:${host}:${port}`, `turn:${host}:${port}?transport=tcp`];
 }
 
 /** The text of turnserver.conf. */
-export function relayConfiguration(host: string, secret: string): string {
+export function relayConfiguration(
+  host: string,
+  secret: string,
+  { port = RELAY_PORT, relayedPorts = RELAYED_PORTS }: RelayPorts = {},
+): string {
   return [
     '# Written by "rockpool init" at each run.',
     `realm=${host}`,
-    `listening-port=${PORT}`,
-    `min-port=${RELAYED_PORTS.first}`,
-    `max-port=${RELAYED_PORTS.last}`,
+    `listening-port=${port}`,
+    `min-port=${relayedPorts.first}`,
+    `max-port=${relayedPorts.last}`,
     'use-auth-secret',
     `static-auth-secret=${secret}`,
     'fingerprint',

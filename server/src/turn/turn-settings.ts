@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import type { VariableName } from '../config-variables.ts';
 import { isPort, type Problem, parsePath, parseYesNo, splitList } from '../setting-values.ts';
 import type { TurnConfig } from './relay-access.ts';
-import { relayUrls } from './relay-configuration.ts';
+import { type RelayPorts, relayUrls } from './relay-configuration.ts';
 
-export interface OwnRelay {
-  /** The public host name of the nodes, which the relay uses too. */
+export interface OwnRelay extends RelayPorts {
+  /** Where clients find the relay: usually the public host name of the nodes. */
   readonly host: string;
   /** Directory of its secret and configuration. */
   readonly dir: string;
@@ -25,7 +25,7 @@ export function secretFileOf({ dir }: Pick<OwnRelay, 'dir'>): string {
 type ReadSetting = <T>(name: VariableName, parse: (text: string) => T | Problem) => T | undefined;
 
 export function readRelays(
-  host: string,
+  place: Omit<OwnRelay, 'dir'>,
   values: ReadonlyMap<VariableName, string>,
   read: ReadSetting,
   problems: string[],
@@ -37,9 +37,9 @@ export function readRelays(
   if (turn.urls.length > 0) {
     problems.push('ROCKPOOL_RELAY and ROCKPOOL_TURN_URLS cannot both be set');
   }
-  const relay = { host, dir };
+  const relay = { ...place, dir };
   const access = { kind: 'secret', file: secretFileOf(relay) } as const;
-  return { turn: { urls: relayUrls(host), access }, relay };
+  return { turn: { urls: relayUrls(place.host, place.port), access }, relay };
 }
 
 /** The servers of ROCKPOOL_TURN_URLS and how clients authenticate to them. */

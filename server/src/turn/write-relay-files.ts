@@ -17,6 +17,6 @@ export function writeRelayFiles(relay: OwnRelay, shared = ''): string {
   else if (!existsSync(secretFile))
     replaceFile(secretFile, randomBytes(SECRET_BYTES).toString('hex'));
   const path = join(relay.dir, 'turnserver.conf');
-  replaceFile(path, relayConfiguration(relay.host, readFileSync(secretFile, 'utf8').trim()));
+  replaceFile(path, relayConfiguration(relay.host, readFileSync(secretFile, 'utf8').trim(), relay));
   return path;
 }

@@ -1,0 +1,66 @@
+// Judges the names in the .env of a compose deployment. Compose ignores every name that its files do not use, so a misspelt one
+// would silently become a default. Names that resemble none of ours are the operator's own.
+
+import type { Environment } from '@rockpool/cli';
+import { isVariable } from '../config-variables.ts';
+
+/** A line's name, and the start of its value. */
+const LINES = /^[ \t]*(?:export[ \t]+)?([\w.-]+)[ \t]*[=:]?[ \t"']*([^\s#]?)/gm;
+const OUR_PREFIX = /^(RO?C?K_?POO?L|FRO?NT_?DOO?R)/i;
+const SHARED_PREFIX = /^(MACHINES?|RELAY|STUN)_/i;
+/** A name with more wrong, missing or added letters is taken for another name. */
+const EDITS_MAX = 2;
+const COMPOSE_NAMES = ['COMPOSE_FILE', 'COMPOSE_PROJECT_NAME'];
+const NEEDED_FILES = new Map([
+  ['MACHINE_ADDRESS', 'docker-compose.yml:machines.yml'],
+  ['MACHINE_TOKEN', 'docker-compose.yml:machines.yml:further-machine.yml'],
+]);
+
+/** `env` is what the compose files pass on to this check, `ownFiles` the text of the operator's own compose files. */
+export function nameProblems(content: string, env: Environment, ownFiles: string): string[] {
+  const passed = Object.keys(env).filter((it) => OUR_PREFIX.test(it) || SHARED_PREFIX.test(it));
+  const known = [...passed, ...COMPOSE_NAMES, ...NEEDED_FILES.keys()];
+  const usedByOperator = new Set(ownFiles.match(/\w+/g));
+  const isOfSeveral =
+    env['MACHINE_ADDRESS'] !== undefined || /\bmachines\.yml/.test(composeFilesOf(content) ?? '');
+  return Array.from(content.matchAll(LINES)).flatMap(([, name = '', value]) => {
+    const files = NEEDED_FILES.get(name);
+    if (files !== undefined) {
+      if (isOfSeveral || value === '') return [];
+      return `${name} in .env has no effect without the line COMPOSE_FILE=${files}`;
+    }
+    if (env[name] !== undefined || known.includes(name) || usedByOperator.has(name)) return [];
+    const meant = closest(name.toUpperCase(), known);
+    const hint = meant === undefined ? '' : `. Did you mean ${meant}?`;
+    if (isVariable(name)) {
+      return `${name} in .env has no effect: the compose file does not pass it on${hint}`;
+    }
+    const isOurs = meant !== undefined || OUR_PREFIX.test(name) || SHARED_PREFIX.test(name);
+    return isOurs ? `${name} in .env is not a setting of Rockpool${hint}` : [];
+  });
+}
+
+/** The value of COMPOSE_FILE. Of several lines the last one counts. */
+export function composeFilesOf(content: string): string | undefined {
+  return [...content.matchAll(/^[ \t]*(?:export\s+)?COMPOSE_FILE\s*[=:]([^#\n]*)/gm)].at(-1)?.[1];
+}
+
+function closest(name: string, known: readonly string[]): string | undefined {
+  for (let edits = 0; edits <= EDITS_MAX; edits += 1) {
+    const found = known.find((other) => isWithin(edits, name, other));
+    if (found !== undefined) return found;
+  }
+  return known.find((other) => other === `ROCKPOOL_${name}` || name === `ROCKPOOL_${other}`);
+}
+
+/** Whether the Levenshtein distance is at most `edits`. */
+function isWithin(edits: number, one: string, other: string): boolean {
+  if (edits < 0) return false;
+  if (one === '' || other === '') return one.length + other.length <= edits;
+  if (one[0] === other[0]) return isWithin(edits, one.slice(1), other.slice(1));
+  return (
+    isWithin(edits - 1, one.slice(1), other) ||
+    isWithin(edits - 1, one, other.slice(1)) ||
+    isWithin(edits - 1, one.slice(1), other.slice(1))
+  );
+}

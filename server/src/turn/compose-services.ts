@@ -1,0 +1,65 @@
+// Reads where the STUN server and the relay of deploy/docker-compose.yml are. These names do not start with ROCKPOOL_, because
+// a node of an earlier release would refuse them. Other programs use them too, so they count only in those containers.
+
+import { isIPv4 } from 'node:net';
+import type { Environment } from '@rockpool/cli';
+import { readHostName } from '../host-name.ts';
+import { isPort } from '../setting-values.ts';
+import { RELAY_PORT, type RelayPorts } from './relay-configuration.ts';
+
+const STUN_PORT = 3478;
+/** The containers have no right to the ports below. */
+const PORT_MIN = 1024;
+const PORT_FORM = `a port from ${PORT_MIN} to 65535`;
+const HOST_FORM = 'a host name or an IPv4 address, without a port';
+
+export interface ComposeServices {
+  /** What differs from the relay's defaults. */
+  readonly relay: RelayPorts & { readonly host?: string };
+  /** Corrects the first URL, by which the compose file names its own server at the usual place. */
+  stunUrls(listed: readonly string[]): readonly string[];
+}
+
+export function readComposeServices(env: Environment, problems: string[]): ComposeServices {
+  const read = (name: string, isValid: (text: string) => boolean, form: string) => {
+    const text = env['STARTED_BY'] === 'rockpool-compose' ? env[name] : undefined;
+    if (text && !isValid(text)) problems.push(`${name} is "${text}" and must be ${form}`);
+    return text || undefined;
+  };
+  const stunHost = read('STUN_HOST', isHost, HOST_FORM);
+  const stunPort = read('STUN_PORT', (it) => it === '0' || isUsable(it), `${PORT_FORM}, or 0`);
+  const host = read('RELAY_HOST', isHost, HOST_FORM);
+  const port = read('RELAY_PORT', isUsable, PORT_FORM);
+  const range = read('RELAY_PORT_RANGE', isRange, `FIRST-LAST, each ${PORT_FORM}`);
+  read('RELAY_ADDRESS', isIPv4, 'an IPv4 address');
+  if (Number(stunPort ?? STUN_PORT) === Number(port ?? RELAY_PORT)) {
+    problems.push(`STUN_PORT and RELAY_PORT are both ${stunPort ?? port}, and must differ`);
+  }
+  const [first = 0, last = 0] = range?.split('-').map(Number) ?? [];
+  return {
+    relay: {
+      ...(host && { host }),
+      ...(port && { port: Number(port) }),
+      ...(range && { relayedPorts: { first, last } }),
+    },
+    stunUrls(listed) {
+      if (stunHost === undefined && stunPort === undefined) return listed;
+      const own = `stun:${stunHost ?? env['ROCKPOOL_HOST']}:${stunPort ?? STUN_PORT}`;
+      return [...(stunPort === '0' ? [] : [own]), ...listed.slice(1)];
+    },
+  };
+}
+
+function isHost(text: string): boolean {
+  const read = readHostName(text);
+  return isIPv4(text) || (read.ok && read.host === text.toLowerCase());
+}
+
+function isUsable(port: string): boolean {
+  return /^[1-9]\d*$/.test(port) && isPort(port) && Number(port) >= PORT_MIN;
+}
+
+function isRange(text: string): boolean {
+  const ports = text.split('-');
+  return ports.length === 2 && ports.every(isUsable) && Number(ports[0]) < Number(ports[1]);
+}
