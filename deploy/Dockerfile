@@ -5,11 +5,18 @@ ARG BASE=node:24-bookworm-slim
 # Builders without BuildKit set neither this one nor TARGETARCH, and build for the machine they run on.
 ARG PLATFORM=${TARGETPLATFORM:-linux}
 
+# Only what `npm ci` reads, so that an update of the sources does not install the same packages again.
+FROM --platform=${BUILDPLATFORM:-linux} node:24-bookworm-slim AS manifests
+COPY . /source
+RUN find /source -mindepth 1 ! -name package.json ! -name package-lock.json ! -name .npmrc \( ! -type d -o -empty \) -delete
+
 # This stage runs on the building machine's own architecture and the last one only copies, so nothing needs emulation.
 FROM --platform=${BUILDPLATFORM:-linux} node:24-bookworm-slim AS build
 WORKDIR /source
+COPY --from=manifests /source .
+RUN [ ! -e package-lock.json ] || npm ci --ignore-scripts --no-audit
 COPY . .
-RUN ls rockpool-*.tgz || { npm ci --ignore-scripts && npm pack; }
+RUN [ -e rockpool-*.tgz ] || npm pack
 ARG TARGETARCH
 WORKDIR /image/app
 RUN cpu=$(echo "${TARGETARCH:-$(node --print process.arch)}" | sed s/amd/x/) \

@@ -8,7 +8,8 @@
 
 x-rockpool: &rockpool
   image: rockpool
-  build: { context: .., dockerfile: deploy/Dockerfile }
+  # It is built or loaded here. An image of this name in a registry is somebody else's.
+  pull_policy: never
   restart: unless-stopped
   read_only: true
   cap_drop: [ALL]
@@ -17,15 +18,33 @@ x-rockpool: &rockpool
     driver: json-file
     options: { max-size: 10m, max-file: "3" }
 
-# What .env may set; `settings` refuses every other name there. Empty is the default of the node.
+# While the settings of .env are refused, services start with the last accepted ones: see the file `guard`.
+x-with-fallback: &with-fallback '[ ! -e /settings/fallback ] || . /settings/fallback; exec "$$@"'
+
+# Where clients find the relay (docs/relay-and-stun.md).
+x-relay: &relay
+  RELAY_HOST: ${RELAY_HOST:-}
+  RELAY_ADDRESS: ${RELAY_ADDRESS:-}
+  RELAY_PORT: ${RELAY_PORT:-}
+  RELAY_PORT_RANGE: ${RELAY_PORT_RANGE:-}
+
+# What .env may set; `settings` refuses names that only resemble these. Empty is the default of the node.
 x-settings: &settings
+  <<: *relay
+  STUN_HOST: ${STUN_HOST:-}
+  STUN_PORT: ${STUN_PORT:-}
+  # Nodes read the names above only beside this one.
+  STARTED_BY: rockpool-compose
+  # How nodes reach what clients use, to check it.
+  HEALTH_FRONT_DOOR: ${FRONT_DOOR_SCHEME:-https}://front-door
+  HEALTH_OWN_HOSTS: ${ROCKPOOL_HOST},${STUN_HOST:-},${RELAY_HOST:-}
   ROCKPOOL_HOST: ${ROCKPOOL_HOST:?set ROCKPOOL_HOST to the public host name, such as pool.example.org}
   ROCKPOOL_FORMER_HOSTS: ${ROCKPOOL_FORMER_HOSTS:-}
   ROCKPOOL_RELAY: ${ROCKPOOL_RELAY:-}
   # Further STUN servers, beside the one of this file.
   ROCKPOOL_STUN_URLS: stun:${ROCKPOOL_HOST}:3478,${ROCKPOOL_STUN_URLS:-}
   # Only the front door can reach a node's HTTP port; it names the client's address.
-  ROCKPOOL_TRUSTED_PROXIES: ${ROCKPOOL_TRUSTED_PROXIES:-uniquelocal}
+  ROCKPOOL_TRUSTED_PROXIES: uniquelocal,${ROCKPOOL_TRUSTED_PROXIES:-}
   ROCKPOOL_BACKUP_KEY: ${ROCKPOOL_BACKUP_KEY:-}
   ROCKPOOL_DISK_BALLAST: ${ROCKPOOL_DISK_BALLAST:-}
   ROCKPOOL_DISK_FREE_MIN: ${ROCKPOOL_DISK_FREE_MIN:-}
@@ -61,6 +80,7 @@ x-front-door: &front-door
 
 x-node: &node
   <<: *rockpool
+  entrypoint: [sh, -c, *with-fallback, sh, rockpool]
   command: [node]
   environment: &node-settings
     <<: *settings
@@ -85,9 +105,11 @@ x-node: &node
     start_period: 30s
 
 services:
-  # Ends with an error if a node, the front door or the relay could not use the settings, so that none starts with them.
+  # Finds settings that a node, the front door or the relay could not use, so that none starts with them.
   settings:
     <<: *rockpool
+    build: { context: .., dockerfile: deploy/Dockerfile, network: "${BUILD_NETWORK:-default}" }
+    entrypoint: [bash, /deploy/guard, settings]
     command: [config, --dotenv, /deploy/.env]
     environment:
       <<: [*settings, *relay-secret, *backup, *always-on, *front-door]
@@ -96,15 +118,18 @@ services:
     # For an .env that only its owner may read.
     user: root
     cap_add: [DAC_OVERRIDE]
-    volumes: [".:/deploy:ro"]
+    volumes: [".:/deploy:ro", settings:/settings]
 
   # Makes the cluster once, on empty volumes; later it finds the cluster and ends at once. It also configures the relay.
   init:
     <<: *rockpool
     environment:
-      <<: [*settings, *relay-secret]
+      <<: [*settings, *relay-secret, *front-door]
+      ROCKPOOL_BACKUP_DIR: /backups
+      MACHINE_TOKEN: ${MACHINE_TOKEN:-}
     depends_on:
       settings: { condition: service_completed_successfully }
+    entrypoint: [bash, /settings/guard, init]
     command:
       - init
       - --data
@@ -118,7 +143,8 @@ services:
       - node-2:/nodes/node-2
       - node-3:/nodes/node-3
       - relay:/relay
-      - ${ROCKPOOL_BACKUP_DIR:-backups}:/backups:ro
+      - ${ROCKPOOL_BACKUP_DIR:-backups}:/backups
+      - settings:/settings
 
   node-1:
     <<: *node
@@ -129,6 +155,7 @@ services:
     volumes:
       - node-1:/data
       - relay:/relay:ro
+      - settings:/settings:ro
       - ${ROCKPOOL_BACKUP_DIR:-backups}:/backups
     networks:
       front: {}
@@ -140,7 +167,7 @@ services:
     environment:
       <<: *node-settings
       ROCKPOOL_PEER_ANNOUNCE: node-2.peers:7400
-    volumes: [node-2:/data, relay:/relay:ro]
+    volumes: [node-2:/data, relay:/relay:ro, settings:/settings:ro]
     networks:
       front: {}
       push: {}
@@ -151,7 +178,7 @@ services:
     environment:
       <<: *node-settings
       ROCKPOOL_PEER_ANNOUNCE: node-3.peers:7400
-    volumes: [node-3:/data, relay:/relay:ro]
+    volumes: [node-3:/data, relay:/relay:ro, settings:/settings:ro]
     networks:
       front: {}
       push: {}
@@ -159,14 +186,15 @@ services:
 
   # The one public origin. Gets and renews its certificate by itself.
   front-door:
-    image: caddy:2
+    image: caddy:2.11.2
     restart: unless-stopped
     read_only: true
     # Ports below 1024, and a Caddyfile that only its owner may read.
     cap_drop: [ALL]
     cap_add: [NET_BIND_SERVICE, DAC_OVERRIDE]
     security_opt: ["no-new-privileges:true"]
-    # A Caddyfile cannot put a scheme before each name of a list. By the copies ./apply sees whether the files have changed.
+    entrypoint: [sh, -c, *with-fallback, sh]
+    # A Caddyfile cannot take a list apart. By the copies ./apply sees whether the files have changed.
     command:
       - sh
       - -c
@@ -174,14 +202,17 @@ services:
         for host in $$(echo "$$ROCKPOOL_FORMER_HOSTS" | tr , '\n' | tr -d ' ' | sort -u | grep -ivxF "$$ROCKPOOL_HOST"); do
           export FORMER_SITES="$$FORMER_SITES $$FRONT_DOOR_SCHEME://$$host" FORMER_HTTP_SITES="$$FORMER_HTTP_SITES http://$$host"
         done
+        export FRONT_DOOR_PROXIES="$$(echo "$$ROCKPOOL_TRUSTED_PROXIES" | sed 's|linklocal|169.254.0.0/16,fe80::/10|' |
+          tr ', ' '\n\n' | grep -ixE '[0-9a-f.:/]+' | tr '\n' ' ')"
         cp /etc/caddy/Caddyfile /etc/caddy/*.caddy /config/ 2>/dev/null
         exec caddy run --config /etc/caddy/Caddyfile --adapter caddyfile
     environment:
       <<: *front-door
       ROCKPOOL_HOST: ${ROCKPOOL_HOST}
       ROCKPOOL_FORMER_HOSTS: ${ROCKPOOL_FORMER_HOSTS:-}
+      ROCKPOOL_TRUSTED_PROXIES: ${ROCKPOOL_TRUSTED_PROXIES:-}
     depends_on:
-      settings: { condition: service_completed_successfully }
+      init: { condition: service_completed_successfully }
     ports:
       - "${FRONT_DOOR_HTTP:-80}:80"
       - "${FRONT_DOOR_HTTPS:-443}:443"
@@ -190,13 +221,30 @@ services:
       - ./Caddyfile:/etc/caddy/Caddyfile:ro
       - caddy-data:/data
       - caddy-config:/config
+      - settings:/settings:ro
     logging: *logging
 
   # On the machine's own network, so that answers name the clients' real addresses.
   stun:
     <<: *rockpool
-    command: [stun, --port, "3478"]
-    environment: { ROCKPOOL_LOG_FORMAT: "${ROCKPOOL_LOG_FORMAT:-}" }
+    entrypoint:
+      - sh
+      - -c
+      - |
+        [ ! -e /settings/fallback ] || . /settings/fallback
+        [ "$$*" = stun ] || exec rockpool "$$@"
+        [ "$$STUN_PORT" = 0 ] || exec rockpool stun --port "$${STUN_PORT:-3478}"
+        echo 'No STUN server is wanted: STUN_PORT is 0 in .env.'
+        trap exit TERM
+        sleep infinity & wait
+      - sh
+    command: [stun]
+    environment:
+      STUN_PORT: ${STUN_PORT:-}
+      ROCKPOOL_LOG_FORMAT: ${ROCKPOOL_LOG_FORMAT:-}
+    depends_on:
+      init: { condition: service_completed_successfully }
+    volumes: [settings:/settings:ro]
     network_mode: host
     healthcheck:
       test:
@@ -204,7 +252,10 @@ services:
         - bash
         - -c
         # A Binding request (RFC 8489), and the first byte of its answer.
-        - exec 3<>/dev/udp/127.0.0.1/3478 && printf '\0\1\0\0\x21\x12\xa4\x42rockpool----' >&3 && read -r -n 1 -t 20 <&3
+        - |
+          [ ! -e /settings/fallback ] || . /settings/fallback
+          [ "$$STUN_PORT" != 0 ] || exit 0
+          exec 3<>/dev/udp/127.0.0.1/$${STUN_PORT:-3478} && printf '\0\1\0\0\x21\x12\xa4\x42rockpool----' >&3 && read -r -n 1 -t 20 <&3
       interval: 30s
       timeout: 30s
       retries: 3
@@ -213,23 +264,48 @@ services:
   relay:
     <<: *rockpool
     image: rockpool-relay
-    build: relay
+    build: { context: relay, network: "${BUILD_NETWORK:-default}" }
+    entrypoint: [sh, -c, *with-fallback, sh]
+    command: [start-relay]
     # It has nothing to save, and as the container's first process it would not hear a gentler one.
     stop_signal: SIGKILL
     environment:
+      <<: *relay
       ROCKPOOL_HOST: ${ROCKPOOL_HOST}
       ROCKPOOL_RELAY: ${ROCKPOOL_RELAY:-}
     depends_on:
       init: { condition: service_completed_successfully }
     # As `stun`, and for thousands of ports.
     network_mode: host
-    volumes: [relay:/relay:ro]
+    volumes: [relay:/relay:ro, settings:/settings:ro]
     tmpfs: [/tmp]
     healthcheck:
-      test: [CMD-SHELL, "[ ! -e relay.pid ] || turnutils_stunclient -p 3479 127.0.0.1"]
+      test:
+        - CMD-SHELL
+        - "[ ! -e relay.pid ] || turnutils_stunclient -p $$(sed -n s/^listening-port=//p started.conf) 127.0.0.1"
       interval: 30s
       timeout: 30s
       retries: 3
+
+  # Makes `docker compose up` fail for refused settings, once the services above run.
+  settings-accepted:
+    <<: *rockpool
+    entrypoint: [sh, -c]
+    command:
+      - |
+        [ -e /settings/fallback ] || exit 0
+        echo 'The settings in .env were refused, and the former ones are in use. See: docker compose logs settings init'
+        exit 1
+    depends_on:
+      node-1: &started { condition: service_started }
+      node-2: *started
+      node-3: *started
+      front-door: *started
+      stun: *started
+      relay: *started
+    restart: "no"
+    network_mode: none
+    volumes: [settings:/settings:ro]
 
   # A device of an administrator that keeps the pools of those who ask, if ROCKPOOL_ALWAYS_ON=yes; else it waits.
   always-on:
@@ -255,8 +331,9 @@ services:
       ROCKPOOL_AGENT_DATA: /data
       # On a volume of its own, so that a copy of the data does not have the device's keys.
       ROCKPOOL_PASSPHRASE_FILE: /key/passphrase
+    # Compose reports the failure of a service only if another one waits for it.
     depends_on:
-      settings: { condition: service_completed_successfully }
+      settings-accepted: { condition: service_completed_successfully }
     # Its name among the devices of the account.
     hostname: always-on
     # As `stun`, so that members reach it directly. It reaches the cluster as they do, at the public origin.
@@ -266,7 +343,7 @@ services:
 networks:
   # From the outside to the front door.
   edge: {}
-  # From the nodes to the push services of browsers. It has no published port.
+  # From the nodes to the push services of browsers, and to STUN and relay. It has no published port.
   push: {}
   # From the front door to the nodes.
   front: { internal: true }
@@ -275,6 +352,7 @@ networks:
 
 # Named for good, so that the data is found again whatever this folder is called.
 volumes:
+  settings: { name: rockpool-settings }
   relay: { name: rockpool-relay }
   backups: { name: rockpool-backups }
   node-1: { name: rockpool-node-1 }

@@ -6,6 +6,13 @@
 # Every front door serves everybody, and the machines find each other by the addresses of ROCKPOOL_HOST.
 
 services:
+  settings:
+    environment: { MACHINE_ADDRESS: "${MACHINE_ADDRESS}" }
+
+  settings-accepted:
+    depends_on:
+      neighbours: { condition: service_started }
+
   # A machine that lost its volumes must not start a second cluster under the same name.
   init:
     command:
@@ -44,11 +51,17 @@ services:
   # Leads visitors to another machine while no node of this one is ready.
   neighbours:
     image: rockpool
+    pull_policy: never
     restart: unless-stopped
     read_only: true
     cap_drop: [ALL]
     security_opt: ["no-new-privileges:true"]
+    entrypoint:
+      [sh, -c, '[ ! -e /settings/fallback ] || . /settings/fallback; exec rockpool "$$@"', sh]
     command: [neighbours]
+    depends_on:
+      init: { condition: service_completed_successfully }
+    volumes: [settings:/settings:ro]
     environment:
       ROCKPOOL_HOST: ${ROCKPOOL_HOST}
       ROCKPOOL_FORMER_HOSTS: ${ROCKPOOL_FORMER_HOSTS:-}

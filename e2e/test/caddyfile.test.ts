@@ -85,8 +85,9 @@ async function socketOf(t: Test, port: number, path: string): Promise<unknown> {
   return answer.headers.node;
 }
 
-const skip = (await isOnPath(PROGRAM)) ? false : 'caddy is not installed';
-t.test('pages come from one node, sockets are spread over all', { skip }, async (t) => {
+if (!(await isOnPath(PROGRAM))) throw new Error('Install caddy for this test.');
+
+t.test('pages come from one node, sockets are spread over all', async (t) => {
   const nodes = await Promise.all(['1', '2', '3'].map(openNode));
   t.teardown(() => {
     for (const node of nodes) node.close();
@@ -107,7 +108,7 @@ t.test('pages come from one node, sockets are spread over all', { skip }, async 
   t.same(await Promise.all(paths.map(read)), ['1', '1', '1', '1', '3'], 'without a majority too');
 });
 
-t.test('sockets for a node that is not here go to a ready one', { skip }, async (t) => {
+t.test('sockets for a node that is not here go to a ready one', async (t) => {
   const nodes = await Promise.all(['1', '2', '3'].map(openNode));
   t.teardown(() => {
     for (const node of nodes) node.close();
@@ -121,7 +122,7 @@ t.test('sockets for a node that is not here go to a ready one', { skip }, async 
   t.same(reached, ['2', '2']);
 });
 
-t.test('a machine without a ready node leads to another one', { skip }, async (t) => {
+t.test('a machine without a ready node leads to another one', async (t) => {
   const nodes = await Promise.all(['1', '2', '3'].map(openNode));
   const elsewhere = await openNode('elsewhere');
   t.teardown(() => {

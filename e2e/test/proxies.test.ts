@@ -2,7 +2,7 @@
 // WebSockets and the visitor's address.
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { createServer, type IncomingMessage } from 'node:http';
 import { request } from 'node:https';
 import type { AddressInfo } from 'node:net';
@@ -11,12 +11,14 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import t from 'tap';
 import { isOnPath } from '../kit/is-on-path.ts';
+import { blockOf } from '../kit/page-commands.ts';
 
-const PAGE = join(import.meta.dirname, '..', '..', 'docs', 'proxies.md');
 const HOST = 'pool.example.org';
 /** The visitor's address, which differs from the proxy's. */
 const VISITOR = '127.0.0.9';
-const TRIES_MAX = 100;
+const TRIES_MAX = 300;
+/** Traefik goes by the ending, the others take any. */
+const CONFIG = 'config.yml';
 const MODULES = '/usr/lib/apache2/modules';
 const APACHE = [
   'mpm_event',
@@ -32,26 +34,38 @@ const APACHE = [
 const PROXIES = [
   {
     program: 'nginx',
-    block: 'nginx',
+    heading: 'nginx',
     around: (site: string, dir: string) =>
       `daemon off; pid ${dir}/pid; error_log ${dir}/log; events {}
        http { access_log off; ${temporary(dir)} ${site} }`,
-    args: (dir: string) => ['-p', dir, '-e', join(dir, 'log'), '-c', join(dir, 'config')],
+    args: (dir: string) => ['-p', dir, '-e', join(dir, 'log'), '-c', join(dir, CONFIG)],
   },
   {
     program: 'apache2',
-    block: 'apache',
+    heading: 'Apache',
     around: (site: string, dir: string, port: number) =>
       `ServerRoot ${dir}\nServerName localhost\nPidFile ${dir}/pid\nErrorLog ${dir}/log\nListen 127.0.0.1:${port}
        ${APACHE.map((name) => `LoadModule ${name}_module ${MODULES}/mod_${name}.so`).join('\n')}\n${site}`,
-    args: (dir: string) => ['-D', 'FOREGROUND', '-f', join(dir, 'config')],
+    args: (dir: string) => ['-D', 'FOREGROUND', '-f', join(dir, CONFIG)],
   },
   {
     program: 'caddy',
-    block: 'caddy',
+    heading: 'Caddy',
     around: (site: string, dir: string) =>
       `{\n admin off\n auto_https disable_redirects\n}\n${site.replace('{\n', `{\n bind 127.0.0.1\n tls ${dir}/cert ${dir}/key\n`)}`,
-    args: (dir: string) => ['run', '--adapter', 'caddyfile', '--config', join(dir, 'config')],
+    args: (dir: string) => ['run', '--adapter', 'caddyfile', '--config', join(dir, CONFIG)],
+  },
+  {
+    program: 'traefik',
+    heading: 'Traefik',
+    // It has no resolver here, and then shows a certificate of its own.
+    around: (site: string) => site,
+    args: (dir: string, port: number) => [
+      `--entrypoints.websecure.address=127.0.0.1:${port}`,
+      `--providers.file.filename=${join(dir, CONFIG)}`,
+      '--global.checknewversion=false',
+      '--global.sendanonymoususage=false',
+    ],
   },
 ];
 
@@ -99,8 +113,7 @@ async function freePort(): Promise<number> {
   return port;
 }
 
-const page = await readFile(PAGE, 'utf8');
-for (const { program, block, around, args } of PROXIES) {
+for (const { program, heading, around, args } of PROXIES) {
   t.test(`${program} passes on pages, sockets and the visitor's address`, async (t) => {
     if (!(await isOnPath(program))) throw new Error(`Install ${program} for this test.`);
     const dir = await mkdtemp(join(tmpdir(), 'rockpool-proxy-'));
@@ -115,8 +128,7 @@ for (const { program, block, around, args } of PROXIES) {
     const make = ['req', '-x509', '-newkey', 'rsa:2048', '-nodes', ...files, ...subject];
     execFileSync('openssl', make, { stdio: 'ignore' });
     const port = await freePort();
-    const [, written = ''] = new RegExp(`\`\`\`${block}\n([^]*?)\`\`\``).exec(page) ?? [];
-    const site = written
+    const site = blockOf('docs/proxies.md', `## ${heading}`)
       .replace(/ *listen \[::\].*\n/, '')
       .replace('listen 443', `listen 127.0.0.1:${port}`)
       .replace('*:443', `127.0.0.1:${port}`)
@@ -124,8 +136,8 @@ for (const { program, block, around, args } of PROXIES) {
       .replace('127.0.0.1:8081', `127.0.0.1:${(inner.address() as AddressInfo).port}`)
       .replace(/\/etc\/\S+fullchain.pem/, join(dir, 'cert'))
       .replace(/\/etc\/\S+privkey.pem/, join(dir, 'key'));
-    await writeFile(join(dir, 'config'), around(site, dir, port));
-    const proxy = spawn(program, args(dir), {
+    await writeFile(join(dir, CONFIG), around(site, dir, port));
+    const proxy = spawn(program, args(dir, port), {
       stdio: 'ignore',
       env: { ...process.env, HOME: dir },
     });

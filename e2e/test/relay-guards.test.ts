@@ -1,7 +1,8 @@
 // Checks which addresses members can reach through the relay, with the configuration that `rockpool init` writes. The relay and
 // all addresses are in network namespaces of this test.
 import { execFile, spawn } from 'node:child_process';
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { once } from 'node:events';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -16,6 +17,8 @@ const PRIVATE = '10.99.0.1';
 const DEVICE = '203.0.113.2';
 const ANOTHER = '203.0.113.3';
 const NEIGHBOUR = '10.99.0.2';
+const MOUNTS = 'for file in hosts nsswitch.conf; do mount --bind $file /etc/$file; done; exec "$0"';
+const WITH_OWN_NAMES = ['unshare', '--mount', 'sh', '-ec', MOUNTS];
 const READY_TRIES_MAX = 100;
 
 const missingRequirement = await NetworkNamespaces.missingRequirement([
@@ -23,7 +26,7 @@ const missingRequirement = await NetworkNamespaces.missingRequirement([
 ]);
 
 /** Starts the relay with these addresses in one namespace, and a device and its peers in another. */
-async function startRelay(t: Test, addresses: readonly string[]) {
+async function startRelay(t: Test, addresses: readonly string[], inDns = [PUBLIC], settings = {}) {
   const dir = await mkdtemp(join(tmpdir(), 'rockpool-relay-'));
   t.teardown(() => rm(dir, { recursive: true }));
   const env = {
@@ -31,6 +34,8 @@ async function startRelay(t: Test, addresses: readonly string[]) {
     ROCKPOOL_RELAY: 'yes',
     ROCKPOOL_RELAY_DIR: dir,
     ROCKPOOL_HOST: 'pool.example.org',
+    LOOKUP_SECONDS: '0.2',
+    ...settings,
   };
   const init = [join(ROOT, 'bin', 'rockpool.cjs'), 'init', '--data', join(dir, 'node')];
   await promisify(execFile)(process.execPath, init, { env });
@@ -48,9 +53,15 @@ async function startRelay(t: Test, addresses: readonly string[]) {
   await namespaces.ip('server', 'route', 'replace', 'default', 'via', NEIGHBOUR);
   const run = (namespace: string, program: readonly string[]) => {
     const [command = '', ...args] = [...namespaces.enter(namespace), ...program];
-    spawn(command, args, { cwd: dir, env: { ...env, ROCKPOOL_HOST: PUBLIC }, stdio: 'ignore' });
+    return spawn(command, args, { cwd: dir, env, stdio: ['ignore', 'ignore', 'pipe'] });
   };
-  run('server', [join(ROOT, 'deploy', 'relay', 'start')]);
+  const name = (all: readonly string[]) => {
+    return writeFile(join(dir, 'hosts'), all.map((it) => `${it} ${env.ROCKPOOL_HOST}\n`).join(''));
+  };
+  await name(inDns);
+  await writeFile(join(dir, 'nsswitch.conf'), 'hosts: files\n');
+  const start = () => run('server', [...WITH_OWN_NAMES, join(ROOT, 'deploy', 'relay', 'start')]);
+  const relay = start();
   for (const address of [ANOTHER, NEIGHBOUR]) {
     run('outside', ['turnutils_peer', '-L', address, '-p', '3480']);
   }
@@ -73,7 +84,7 @@ async function startRelay(t: Test, addresses: readonly string[]) {
       .run('outside', [...client, '-m', '1', ...whom, at])
       .catch(({ stdout }) => stdout);
   };
-  return { send };
+  return { send, name, start, relay };
 }
 
 if (missingRequirement === undefined) {
@@ -91,4 +102,24 @@ if (missingRequirement === undefined) {
       t.match(await send(NEIGHBOUR), /403 \(Forbidden IP\)/);
     },
   );
+
+  t.test('of several addresses in DNS, the relay takes the one that it is told', async (t) => {
+    const { send } = await startRelay(t, [PRIVATE], [ANOTHER, PUBLIC], { RELAY_ADDRESS: PUBLIC });
+    t.match(await send('itself'), /Total lost packets 0/);
+  });
+
+  t.test('the relay outlasts a failed lookup, and ends when its address changes', async (t) => {
+    const { name, relay } = await startRelay(t, [PRIVATE]);
+    await name([]);
+    for (let failed = 0; failed < 2; ) {
+      if (String(await once(relay.stderr, 'data')).includes('has no address')) failed += 1;
+    }
+    t.equal(relay.exitCode, null);
+    await Promise.all([once(relay, 'exit'), name([ANOTHER])]);
+  });
+
+  t.test('a relay whose port is taken names the setting', async (t) => {
+    const { start } = await startRelay(t, [PUBLIC, PRIVATE]);
+    t.match(String(await once(start().stderr, 'data')), /has port 3479.*RELAY_PORT/);
+  });
 }

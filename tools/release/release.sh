@@ -12,9 +12,10 @@ fail() {
 changed=$(git status --porcelain)
 [ -z "$changed" ] || fail "a release is made from a commit. Commit these changes or undo them first:
 $changed"
-docker info >/dev/null 2>&1 || fail 'no Docker engine answers. Start one, or see deploy/README.md, "Without an image registry".'
+docker info >/dev/null 2>&1 || fail 'no Docker engine answers. Start one, or see deploy/lab.'
 
 version=$(node --print 'require("./package.json").version')
+caddy=$(grep --only-matching 'caddy:[0-9.]\+' deploy/docker-compose.yml)
 draft=$(mktemp --directory)
 trap 'rm -r "$draft"' EXIT
 release=releases/$version
@@ -39,7 +40,9 @@ while read -r architecture registry; do
     --file deploy/Dockerfile --tag "rockpool:$version" "$draft/image"
   quietly "${build[@]}" --build-arg "BASE=$registry/debian:bookworm-slim" \
     --tag "rockpool-relay:$version" deploy/relay
-  docker save "rockpool:$version" "rockpool-relay:$version" | gzip \
+  # Caddy as it is. Under its own name it would replace an image that the operator may use for something else.
+  quietly "${build[@]}" --platform "linux/$architecture" --tag "rockpool-front-door:$version" - <<<"FROM $registry/$caddy"
+  docker save "rockpool:$version" "rockpool-relay:$version" "rockpool-front-door:$version" | gzip \
     >"$release/rockpool-$version-images-$architecture.tar.gz"
 done <<'ARCHITECTURES'
 arm64 arm64v8
@@ -51,6 +54,7 @@ git archive HEAD | tar --extract --directory "$draft/rockpool"
 (
   cd "$draft/rockpool"
   # An operator has the images of this version, and nothing to build them from.
+  sed --in-place "s/^\( *\)image: $caddy/\1image: rockpool-front-door\n\1pull_policy: never/" deploy/docker-compose.yml
   sed --in-place "/^ *build: /d; s/^ *image: rockpool.*/&:$version/" deploy/*.yml
   find . -type f ! -name '*.md' ! -name LICENSE ! -path './deploy/*' -delete
   rm -r deploy/Dockerfile deploy/lab deploy/relay
