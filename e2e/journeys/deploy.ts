@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { randomBytes } from 'node:crypto';
+import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { canary, searchCanaries } from '../kit/canary.ts';
@@ -10,69 +11,107 @@ import {
   checkFrontDoor,
   checkMetricsAndStun,
   checkNothingWritten,
-  checkWrongSetting,
 } from '../kit/deployment-checks.ts';
+import { checkApplyRefuses, checkUpFallsBack } from '../kit/deployment-mistakes.ts';
+import { isOnPath } from '../kit/is-on-path.ts';
 import type { ClusterTest, Journey } from '../kit/journey.ts';
+import { blockOf, inlineOf, settingsOf } from '../kit/page-commands.ts';
 import type { Person } from '../kit/person.ts';
+import {
+  behindProxy,
+  joinProxyNetwork,
+  PROXIES,
+  removeProxyNetwork,
+} from '../kit/proxy-container.ts';
+import { stunReturnsOurPort } from '../kit/stun-request.ts';
 import { checkTrialContainer } from '../kit/trial-container.ts';
 
-/** The node whose volume is deleted first. */
-const LOST = 3;
-/** The only node that keeps its volume when two are deleted. */
-const LEFT = 2;
+const FILE_BYTES = 600_000;
+const FILE_TIMEOUT_MS = 60_000;
+/** Nodes look every 15 s, and the page asks them in turn. */
+const HEALTH_TIMEOUT_MS = 120_000;
 const SEARCHED_BYTES_MIN = 50_000;
-/** Mount points in the read-only container of the front door. */
-const MOUNTS = ['/config', '/data', '/etc', '/etc/caddy', '/etc/caddy/Caddyfile'];
+/** Mount points in the read-only containers. */
+const MOUNTS = ['/config', '/data', '/etc', '/etc/caddy', '/etc/caddy/Caddyfile', '/settings'];
 
-/** Starts the containers of deploy/ and checks what its README promises. */
+type Test = ClusterTest<Deployment>;
+
+/** Names and messages that no server may learn. */
+const secrets: string[] = [];
+
+/** Begins with the commands of deploy/README.md in a clean clone, and checks what the pages for operators promise. */
 export const journey: Journey = {
   name: 'deploy',
   tier: 'nightly',
-  summary: 'containers behind TLS: isolation, killed nodes, lost volumes, restarts',
-  missingRequirement: () => Deployment.missingRequirement(),
+  summary: 'containers behind TLS: mistakes in .env, killed nodes, lost volumes, proxies',
+  async missingRequirement() {
+    if (!(await isOnPath('traefik'))) return 'there is no traefik (conda-forge has it)';
+    return Deployment.missingRequirement();
+  },
   runOnDeployment: async (test) => {
-    const { cluster } = test;
-    await test.step('the front door serves each node over TLS with secure headers', () => {
-      return checkFrontDoor(cluster);
+    const [ada, ben] = [await test.person('ada'), await test.person('ben')];
+    await firstUse(test, ada, ben);
+    await makeMistakes(test, ada, ben);
+    await changeSettings(test, ada);
+    await loseNodes(test, ada, ben);
+    await useProxies(test, ada, ben);
+    await test.step('a single container gets a certificate, and grows to three nodes', async () => {
+      await test.cluster.operator.compose('down', '--volumes');
+      await checkTrialContainer(test.cluster);
     });
-    await test.step('metrics are private, STUN answers', () => checkMetricsAndStun(cluster));
-    await test.step('every container has minimal privileges', () => checkContainers(cluster));
-    await test.step('a wrong setting changes nothing', () => checkWrongSetting(cluster));
-    await test.step('a changed setting restarts one node after another', () => {
-      return checkChangedSetting(cluster);
-    });
-    await test.step('a single container gets a certificate and serves Rockpool', () => {
-      return checkTrialContainer(cluster);
-    });
-    await test.step('every node gets a new key', async () => {
-      for (const node of cluster.nodes) {
-        assert.match(await cluster.exec(`node-${node}`, 'rockpool', 'renew-key'), /has a new key/);
-      }
-    });
-    await runSteps(test);
   },
 };
 
-async function runSteps(test: ClusterTest<Deployment>): Promise<void> {
+async function firstUse(test: Test, ada: Person, ben: Person): Promise<void> {
   const { cluster } = test;
-  const pool = canary('Pool');
-  const texts = {
-    before: canary('before'),
-    killed: canary('killed'),
-    gone: canary('gone'),
-    few: canary('few'),
-    replaced: canary('replaced'),
-  };
-  const later = { alone: canary('alone'), again: canary('again') };
-  const [ada, ben] = [await test.person('ada'), await test.person('ben')];
-  const [cam, dan] = [await test.person('cam'), await test.person('dan')];
-
-  await test.step('two people exchange messages', async () => {
+  await test.step('two people sign up, and exchange a message and a file', async () => {
     await ada.createAccount(await cluster.firstAdminLink());
-    await ada.createPool(pool);
+    await ada.createPool(secret('Pool'));
     await ben.joinAsNewcomer(await ada.invite());
     await Promise.all([ada.isConnectedTo(1), ben.isConnectedTo(1)]);
-    await sendText(ada, [ben], texts.before);
+    await sendText(ada, [ben]);
+    await sendFile(ben, ada);
+  });
+  await test.step('after kill -9 of a node they are notified and go on, and the node restarts', async () => {
+    const killed = otherThan(await ben.homeNode(), cluster.nodes);
+    const notified = ben.hearsOfServers(new RegExp(`Node ${killed} stopped; no action needed`));
+    await cluster.killNode(killed);
+    await Promise.all([
+      notified.then(() => ben.hearsOfServers(new RegExp(`Node ${killed} is back`))),
+      sendText(ada, [ben]).then(() => sendFile(ada, ben)),
+      cluster.nodeRestarted(killed),
+    ]);
+  });
+  await test.step('the front door serves each node over TLS with secure headers', () => {
+    return checkFrontDoor(cluster);
+  });
+  await test.step('metrics are private, STUN answers', () => checkMetricsAndStun(cluster));
+  await test.step('every container has minimal privileges', () => checkContainers(cluster));
+}
+
+async function makeMistakes(test: Test, ada: Person, ben: Person): Promise<void> {
+  const { cluster } = test;
+  await test.step('with a mistake in .env, apply changes nothing', () =>
+    checkApplyRefuses(cluster));
+  await test.step('with wrong values, up brings the cluster back', () => {
+    const wrong = { ROCKPOOL_RELAY: 'y', FRONT_DOOR_SCHEME: 'HTTP', STUN_PORT: 'none' };
+    return checkUpFallsBack(cluster, wrong, /must be yes or no/);
+  });
+  await test.step('with a misspelt host name too, and people go on', async () => {
+    await checkUpFallsBack(cluster, { ROCKPOOL_HOST: 'rockpol.localhost' }, /CLI_HOST_CHANGED/);
+    await reconnect([ada, ben]);
+    await sendText(ada, [ben]);
+  });
+}
+
+async function changeSettings(test: Test, ada: Person): Promise<void> {
+  const { cluster } = test;
+  const page = 'docs/relay-and-stun.md';
+  await test.step('a relay and other ports restart one node after another', async () => {
+    const lines = blockOf(page, 'Beside a coturn') + inlineOf(page, '**In containers**');
+    await checkChangedSetting(cluster, settingsOf(lines));
+    await cluster.isHealthy();
+    assert.ok(await stunReturnsOurPort('127.0.0.1', Number(settingsOf(lines)['STUN_PORT'])));
   });
   await test.step('members can use the relay, after its secret was changed', async () => {
     const started = async () => (await cluster.container('front-door')).State.StartedAt;
@@ -82,14 +121,49 @@ async function runSteps(test: ClusterTest<Deployment>): Promise<void> {
     assert.equal(await started(), before, 'the front door had no reason to restart');
     await usesRelay(cluster, ada);
   });
-  await test.step('after kill -9 of a node, clients are notified, messages arrive, and the node restarts', async () => {
-    const killed = otherThan(await ben.homeNode(), cluster.nodes);
-    const notified = ben.hearsOfServers(new RegExp(`Node ${killed} stopped; no action needed`));
-    await cluster.killNode(killed);
-    await Promise.all([notified, sendText(ada, [ben], texts.killed)]);
-    const back = ben.hearsOfServers(new RegExp(`Node ${killed} is back`));
-    await Promise.all([cluster.nodeRestarted(killed), back]);
+  await test.step('Administration is all well, and names a killed STUN server and relay', async () => {
+    await ada.press('Administration');
+    await shows(ada, /All is well/);
+    await cluster.operator.compose('kill', 'stun', 'relay');
+    await shows(ada, /The STUN server stun:\S+ does not answer/);
+    await shows(ada, /The relay turn:\S+ does not answer/);
+    await cluster.up();
+    await shows(ada, /All is well/);
+    await ada.page.goBack();
   });
+  await test.step('every node gets a new key', async () => {
+    for (const node of cluster.nodes) {
+      assert.match(await cluster.exec(`node-${node}`, 'rockpool', 'renew-key'), /has a new key/);
+    }
+  });
+}
+
+function shows({ page }: Person, words: RegExp): Promise<void> {
+  return page.getByText(words).first().waitFor({ timeout: HEALTH_TIMEOUT_MS });
+}
+
+async function useProxies(test: Test, ada: Person, ben: Person): Promise<void> {
+  const { cluster } = test;
+  try {
+    await test.step('the front door joins the network of a proxy', () => joinProxyNetwork(cluster));
+    for (const [name, containerOf] of Object.entries(PROXIES)) {
+      await test.step(`people meet through ${name} in a container`, async () => {
+        await behindProxy(cluster, await containerOf(cluster), async () => {
+          await reconnect([ada, ben]);
+          await ada.invite();
+          await sendText(ada, [ben]);
+        });
+      });
+    }
+  } finally {
+    await removeProxyNetwork(cluster);
+  }
+}
+
+async function loseNodes(test: Test, ada: Person, ben: Person): Promise<void> {
+  const { cluster } = test;
+  const [cam, dan] = [await test.person('cam'), await test.person('dan')];
+  const alone = secret('alone');
   const gone = await ada.homeNode();
   await test.step('a third person joins while a node stays down', async () => {
     await cluster.takeDown(gone);
@@ -97,7 +171,7 @@ async function runSteps(test: ClusterTest<Deployment>): Promise<void> {
     await Promise.all([ada.hearsOfServers(words), ben.hearsOfServers(words)]);
     await cam.joinAsNewcomer(await ada.invite());
     await cam.isConnectedTo(2);
-    await sendText(cam, [ada, ben], texts.gone);
+    await sendText(cam, [ada, ben]);
     assert.equal((await cluster.ask({ path: `/n/${gone}/livez` })).status, 502);
   });
   await test.step('that node comes back', async () => {
@@ -112,39 +186,39 @@ async function runSteps(test: ClusterTest<Deployment>): Promise<void> {
     assert.equal((await cluster.ask({ path: '/n/2/readyz' })).status, 503);
     await Promise.all([ada, ben].map((person) => person.reload()));
     await Promise.all([ada, ben].map((person) => person.isConnectedTo(2)));
-    await sendText(ada, [ben, cam], texts.few);
+    await sendText(ada, [ben, cam]);
     await Promise.all([cluster.startNode(1), cluster.startNode(3)]);
   });
 
   await test.step('a lost volume is replaced by a new node, as in the README', async () => {
-    await cluster.replaceVolume(LOST);
+    await cluster.replaceVolume();
     await reconnect([ada, ben, cam]);
-    await sendText(ben, [ada, cam], texts.replaced);
+    await sendText(ben, [ada, cam]);
   });
   const invite = await test.step('an invite is made', () => ada.invite());
   const logs = await test.step('nothing was written outside the volumes', async () => {
     await checkNothingWritten(cluster, MOUNTS);
     return cluster.logs();
   });
-  await test.step('members still exchange messages after docker-compose down', async () => {
+  await test.step('members still exchange messages after docker compose down', async () => {
     await cluster.down();
     await ada.hearsOfServers(/No server answers/);
-    await sendText(ben, [ada, cam], later.alone);
+    await sendText(ben, [ada, cam], alone);
   });
-  await test.step('data and invite still exist after docker-compose up', async () => {
+  await test.step('data and invite still exist after docker compose up', async () => {
     await cluster.up();
     await Promise.all([ada, ben, cam].map((person) => person.reload()));
     await dan.joinAsNewcomer(invite);
     await Promise.all([ada, ben, cam, dan].map((person) => person.seesOnline(4)));
     await Promise.all([ada, ben, cam, dan].map((person) => person.isConnectedTo(3)));
-    await ada.reads(later.alone);
-    await sendText(dan, [ada, ben, cam], later.again);
+    await ada.reads(alone);
+    await sendText(dan, [ada, ben, cam]);
   });
-  const lost = await loseMajority(test, [ada, ben, cam, dan]);
+  await loseMajority(test, [ada, ben, cam, dan]);
   await test.step('no name or message is on a server’s disk or in its log', async () => {
-    const secrets = [pool, ...Object.values(texts), ...Object.values(later), ...lost];
-    await assertNoCanary(cluster, secrets, logs);
+    await assertNoCanary(cluster, logs);
   });
+  await Promise.all([cam.leave(), dan.leave()]);
 }
 
 /** Tests the relay as deploy/README.md describes. The test runs on the relay's own machine, to which relays forward nothing. */
@@ -161,28 +235,28 @@ async function usesRelay(cluster: Deployment, owner: Person): Promise<void> {
   }
 }
 
-/** Loses a majority of the volumes and recovers as the README describes. Resolves to the texts that were sent. */
-async function loseMajority(
-  test: ClusterTest<Deployment>,
-  people: readonly Person[],
-): Promise<string[]> {
+/** Loses a majority of the volumes and recovers as the README describes. */
+async function loseMajority(test: Test, people: readonly Person[]): Promise<void> {
   const { cluster } = test;
   const [ada, ...others] = people;
-  const texts = { restored: canary('restored'), recovered: canary('recovered') };
-  await test.step('after the loss of all volumes, a backup restores accounts and pool', async () => {
-    await cluster.backUp();
-    await cluster.restore();
+  const backup = await test.step('backups are made and copied', () => cluster.backUp());
+  await test.step('after the loss of all volumes, up makes no second cluster', async () => {
+    await cluster.loseAllVolumes();
+    await assert.rejects(cluster.up());
+    assert.match(await cluster.logs(), /CLI_INIT_NOT_NEW/);
+  });
+  await test.step('a backup restores accounts and pool', async () => {
+    await cluster.restore(backup);
     await reconnect(people);
-    await sendText(ada!, others, texts.restored);
+    await sendText(ada!, others);
   });
   await test.step('after the loss of two volumes, the third node recovers and two nodes join it', async () => {
-    await cluster.recover(LEFT);
+    await cluster.recover();
     await reconnect(people);
-    await sendText(ada!, others, texts.recovered);
-    await cluster.exec(`node-${LEFT}`, 'rockpool', 'grace', '--end');
+    await sendText(ada!, others);
+    await cluster.exec('node-1', 'rockpool', 'grace', '--end');
     await ada!.invite();
   });
-  return Object.values(texts);
 }
 
 async function reconnect(people: readonly Person[]): Promise<void> {
@@ -190,16 +264,28 @@ async function reconnect(people: readonly Person[]): Promise<void> {
   await Promise.all(people.map((person) => person.isConnectedTo(people.length - 1)));
 }
 
-async function sendText(from: Person, to: readonly Person[], text: string): Promise<void> {
+function secret(word: string): string {
+  const text = canary(word);
+  secrets.push(text);
+  return text;
+}
+
+async function sendFile(from: Person, to: Person): Promise<void> {
+  const [name, content] = [`${secret('file')}.bin`, randomBytes(FILE_BYTES)];
+  await from.drop(name, 'application/octet-stream', content);
+  assert.ok(content.equals(await readFile(await to.save(name, FILE_TIMEOUT_MS))));
+}
+
+async function sendText(
+  from: Person,
+  to: readonly Person[],
+  text = secret('words'),
+): Promise<void> {
   await from.say(text);
   await Promise.all(to.map((person) => person.reads(text)));
 }
 
-async function assertNoCanary(
-  cluster: Deployment,
-  secrets: readonly string[],
-  earlierLogs: string,
-): Promise<void> {
+async function assertNoCanary(cluster: Deployment, earlierLogs: string): Promise<void> {
   const places = { 'the logs before': earlierLogs, 'the logs': await cluster.logs() };
   const finds: string[] = [];
   let onDisk = 0;

@@ -37,6 +37,12 @@ async function run(test: Test): Promise<void> {
     await converse(people);
   });
   await test.step('it becomes the first of several', () => cluster.openToOthers());
+  await test.step('a further machine without COMPOSE_FILE starts no second cluster', async () => {
+    const second = cluster.all[SECOND]!;
+    await second.configure({ MACHINE_ADDRESS: second.address, MACHINE_TOKEN: 'token' });
+    await assert.rejects(second.compose('up', '--detach'));
+    assert.match(await second.compose('logs', 'settings'), /COMPOSE_FILE=\S+further-machine.yml/);
+  });
   for (const machine of [SECOND, THIRD]) await addMachine(test, machine);
   for (const machine of [FIRST, SECOND, THIRD]) await loseMachine(test, machine, people);
   await test.step('a machine without its node leads visitors on', async () => {
@@ -66,6 +72,11 @@ async function run(test: Test): Promise<void> {
     await first.compose('down', '--volumes');
   });
   await moveToNewName(test, ada, ben);
+  await test.step('all machines but one are lost, and that one recovers', async () => {
+    await cluster.recoverOn(SECOND, NEW_HOST);
+    await ben.reload();
+    await converse(people);
+  });
 }
 
 function addMachine(test: Test, machine: number): Promise<void> {
@@ -78,6 +89,10 @@ function addMachine(test: Test, machine: number): Promise<void> {
 async function checkGuards(test: Test): Promise<void> {
   const { cluster } = test;
   const [first, second, third] = cluster.all as [Machine, Machine, Machine];
+  await test.step('apply refuses the address of another machine', async () => {
+    const undo = await second.configure({ MACHINE_ADDRESS: third.address });
+    await assert.rejects(second.apply(), /Nothing was changed.*MACHINE_ADDRESS/).finally(undo);
+  });
   await test.step('apply restarts no node that the majority needs', async () => {
     await third.compose('stop', 'node-1');
     await assert.rejects(second.apply(), /CLI_MAJORITY_NEEDED/);

@@ -1,6 +1,7 @@
 // Checks what deploy/README.md promises about the containers.
 import assert from 'node:assert/strict';
 import type { Deployment } from './deployment.ts';
+import type { Settings } from './operator.ts';
 import { stunReturnsOurPort } from './stun-request.ts';
 
 const STUN_PORT = 3478;
@@ -79,32 +80,16 @@ export async function checkContainers(cluster: Deployment): Promise<void> {
     else assert.deepEqual(published, [], service);
     if (service !== 'front-door') assert.match(Config.User, /^(node|1000:1000)$/, service);
   }
-  for (const service of ['settings', 'init']) {
+  for (const service of ['settings', 'init', 'settings-accepted']) {
     const { State } = await cluster.container(service);
     assert.deepEqual([State.Status, State.ExitCode], ['exited', 0], service);
   }
 }
 
-/** Checks that `up` with an invalid setting fails, and that all containers keep running. */
-export async function checkWrongSetting(cluster: Deployment): Promise<void> {
-  const states = () => {
-    return Promise.all(
-      permanentServices(cluster).map(async (service) => {
-        const { Id, State } = await cluster.container(service);
-        return [service, Id, State.Pid];
-      }),
-    );
-  };
-  const before = await states();
-  await assert.rejects(cluster.upWithInvalid({ ROCKPOOL_HOST: `${cluster.origin}:443/` }));
-  await assert.rejects(cluster.upWithInvalid({ FRONT_DOOR_SCHEME: 'HTTP' }));
-  assert.deepEqual(await states(), before);
-}
-
 /** Checks that a changed setting restarts each node only after the previous one is ready. */
-export async function checkChangedSetting(cluster: Deployment): Promise<void> {
+export async function checkChangedSetting(cluster: Deployment, settings: Settings): Promise<void> {
   let earliestMs = Date.now();
-  await cluster.change({ ROCKPOOL_DISK_BALLAST: '16' });
+  await cluster.change(settings);
   for (const node of cluster.nodes) {
     const { State } = await cluster.container(`node-${node}`);
     assert.ok(Date.parse(State.StartedAt) > earliestMs, `node ${node} restarted too early`);

@@ -11,16 +11,17 @@ import {
   type FrontDoorResponse,
 } from './front-door-request.ts';
 import { LabEngine } from './lab-engine.ts';
+import type { Settings } from './operator.ts';
+import { blockOf, inlineOf } from './page-commands.ts';
 import type { Servers } from './servers.ts';
 
 const HOST = 'rockpool.localhost';
 const AUTHORITY = '/data/caddy/pki/authorities/local';
 const HEALTHY_TIMEOUT_MS = 100_000;
 const RESTARTED_TIMEOUT_MS = 60_000;
-const POLL_MS = 250;
+const POLL_MS = 500;
 const LAST_LOG_LINES = '40';
-/** A path that a node's container can write to. */
-const BACKUP = '/backups/now';
+const README = 'deploy/README.md';
 
 const OTHER_SERVICES = ['stun', 'relay', 'front-door'];
 
@@ -49,11 +50,13 @@ export class Deployment implements Servers {
   readonly origin = `https://${HOST}`;
   readonly nodes: readonly number[] = [1, 2, 3];
   readonly trustedKeys: readonly string[];
-  #engine: LabEngine;
+  readonly operator: LabEngine;
+  readonly #firstLink: string;
   readonly #authority: string;
 
-  private constructor(engine: LabEngine, certificates: readonly string[]) {
-    this.#engine = engine;
+  private constructor(engine: LabEngine, certificates: readonly string[], firstLink: string) {
+    this.#firstLink = firstLink;
+    this.operator = engine;
     this.#authority = certificates.join('\n');
     this.trustedKeys = certificates.map(keyHash);
   }
@@ -62,38 +65,36 @@ export class Deployment implements Servers {
     return LabEngine.missingRequirement();
   }
 
-  /** Starts all services with empty volumes, and waits until they are healthy. */
+  /** Pastes the first commands of the README into a clean clone, and waits until all services are healthy. */
   static async start(): Promise<Deployment> {
-    const engine = await LabEngine.start(HOST);
+    const engine = await LabEngine.start();
     try {
-      await engine.compose('up', '--detach');
+      await engine.docker('image', 'rm', '--force', 'rockpool', 'rockpool-relay');
+      const commands = blockOf(README, '**From a clone:**', { 'pool.example.org': HOST });
+      const shown = await engine.paste(commands, { cwd: join(engine.deploy, '..') });
+      const [link] = /https:\S+#admin=\S+/.exec(shown) ?? [];
+      if (link === undefined) throw new Error(`no link was printed: ${shown}`);
       await waitUntilHealthy(engine, [1, 2, 3]);
       const certificates = await Promise.all(
         ['root', 'intermediate'].map((name) =>
           engine.compose('exec', '-T', 'front-door', 'cat', `${AUTHORITY}/${name}.crt`),
         ),
       );
-      return new Deployment(engine, certificates);
+      return new Deployment(engine, certificates, link);
     } catch (error) {
-      await engine.leave();
+      await remove(engine);
       throw error;
     }
   }
 
-  /** Creates the link for the first account, with the operator's command. */
+  /** The link that the README's commands have printed. */
   async firstAdminLink(): Promise<string> {
-    const printed = await this.exec('node-1', 'rockpool', 'invite', '--first-admin', '--print');
-    return printed.trim();
+    return this.#firstLink;
   }
 
   /** Runs a command in a service's container. Resolves to its output. */
   exec(service: string, ...command: readonly string[]): Promise<string> {
-    return this.#engine.compose('exec', '-T', service, ...command);
-  }
-
-  /** Runs a command of the engine. Resolves to its output. */
-  docker(...args: readonly string[]): Promise<string> {
-    return this.#engine.docker(...args);
+    return this.operator.compose('exec', '-T', service, ...command);
   }
 
   /** Sends a request to the front door, and verifies its certificate. */
@@ -103,7 +104,7 @@ export class Deployment implements Servers {
 
   async container(service: string): Promise<Container> {
     const inspected: Container[] = JSON.parse(
-      await this.#engine.docker('inspect', await this.#engine.idOf(service)),
+      await this.operator.docker('inspect', await this.operator.idOf(service)),
     );
     const [container] = inspected;
     if (container === undefined) throw new Error(`${service} has no container`);
@@ -122,7 +123,7 @@ export class Deployment implements Servers {
 
   /** The paths that were changed in a container's own file system, one per line. */
   async written(service: string): Promise<string> {
-    return this.#engine.docker('diff', await this.#engine.idOf(service));
+    return this.operator.docker('diff', await this.operator.idOf(service));
   }
 
   /** Sends SIGKILL to the process of a node, which the engine then restarts. */
@@ -147,7 +148,7 @@ export class Deployment implements Servers {
 
   /** The time at which the node became ready, from its log. */
   async readySinceMs(node: number): Promise<number> {
-    const log = await this.#engine.docker('logs', await this.#engine.idOf(serviceOf(node)));
+    const log = await this.operator.docker('logs', await this.operator.idOf(serviceOf(node)));
     const line = log.split('\n').findLast((each) => each.includes('"the node is ready"'));
     if (line === undefined) throw new Error(`node ${node} has not become ready`);
     return JSON.parse(line).time;
@@ -155,113 +156,93 @@ export class Deployment implements Servers {
 
   /** Kills a node's container. It does not restart until startNode(). */
   async takeDown(node: number): Promise<void> {
-    await this.#engine.compose('kill', serviceOf(node));
+    await this.operator.compose('kill', serviceOf(node));
   }
 
   async startNode(node: number): Promise<void> {
-    await this.#engine.compose('start', serviceOf(node));
+    await this.operator.docker('start', await this.operator.idOf(serviceOf(node)));
     await waitUntil(`node ${node} is ready`, RESTARTED_TIMEOUT_MS, () => this.isReady(node));
   }
 
   /** Removes containers and networks, but not the volumes. */
   async down(): Promise<void> {
-    await this.#engine.compose('down');
+    await this.operator.compose('down');
   }
 
   async up(): Promise<void> {
-    await this.#engine.compose('up', '--detach');
-    await waitUntilHealthy(this.#engine, this.nodes);
+    await this.operator.compose('up', '--detach');
+    await this.isHealthy();
   }
 
-  /** Runs `docker-compose up` with invalid settings. Rejects with its error output. */
-  async upWithInvalid(settings: Readonly<Record<string, string>>): Promise<void> {
-    await this.#engine.with(settings).compose('up', '--detach');
+  isHealthy(): Promise<void> {
+    return waitUntilHealthy(this.operator, this.nodes);
   }
 
   /** deploy/README.md, "Change a setting". */
-  async change(settings: Readonly<Record<string, string>>): Promise<void> {
-    this.#engine = this.#engine.with(settings);
-    await this.#engine.apply();
+  async change(settings: Settings): Promise<void> {
+    await this.operator.configure(settings);
+    await this.operator.apply();
   }
 
   /** The directories of the nodes' volumes on this machine. */
   async dataDirectories(): Promise<string[]> {
     const volumes = this.nodes.map(volumeOf);
     const format = '{{.Mountpoint}}';
-    const lines = await this.#engine.docker('volume', 'inspect', '--format', format, ...volumes);
+    const lines = await this.operator.docker('volume', 'inspect', '--format', format, ...volumes);
     return lines.split('\n');
   }
 
   /** The output of all containers since their creation. */
   async logs(): Promise<string> {
-    return this.#engine.compose('logs', '--no-color');
+    return this.operator.compose('logs', '--no-color');
   }
 
   async lastWords(): Promise<string> {
-    return this.#engine.compose('logs', '--no-color', '--tail', LAST_LOG_LINES);
+    return this.operator.compose('logs', '--no-color', '--tail', LAST_LOG_LINES);
   }
 
-  /** deploy/README.md, "A volume is damaged or lost". Resolves when all nodes are ready. */
-  async replaceVolume(lost: number): Promise<void> {
-    const asked = otherThan(lost, this.nodes);
-    await this.#deleteVolumes([lost]);
-    await this.exec(serviceOf(asked), 'rockpool', 'remove', `${lost}`);
-    await this.#addReplacement(lost, asked);
-    await this.up();
+  /** Deletes and replaces the volume of node 3. */
+  async replaceVolume(): Promise<void> {
+    await this.operator.paste(blockOf(README, '**A volume is damaged or lost**'));
+    await this.isHealthy();
   }
 
-  /** deploy/README.md, "Backup and loss". */
-  async backUp(): Promise<void> {
-    await this.exec('node-1', 'rockpool', 'backup', BACKUP);
+  /** Makes a backup in each way that the README has. Resolves to the name of one in the volume. */
+  async backUp(): Promise<string> {
+    for (const words of ['**Now:**', '**Off the machine:**', 'or all of them with']) {
+      await this.operator.paste(inlineOf(README, words));
+    }
+    return this.operator.paste('test -s rockpool.backup; cd backups; echo now-*');
   }
 
-  /** deploy/README.md, "All volumes are lost". */
-  async restore(): Promise<void> {
+  async loseAllVolumes(): Promise<void> {
     await this.down();
-    await this.#engine.docker('volume', 'rm', ...this.nodes.map(volumeOf));
-    const nodes = this.nodes.map((node) => `${node}=${peerAddress(node)}`).join(',');
-    const restored = ['restore', BACKUP, '--data', '/nodes', '--nodes', nodes];
-    await this.#engine.compose('run', '--rm', 'init', ...restored);
-    await this.up();
+    await this.operator.docker('volume', 'rm', ...this.nodes.map(volumeOf));
   }
 
-  /** deploy/README.md, "Two volumes are lost". Resolves when all nodes are ready. */
-  async recover(left: number): Promise<void> {
-    const lost = this.nodes.filter((node) => node !== left);
-    await this.#deleteVolumes(lost);
-    const service = serviceOf(left);
-    await this.#engine.compose('stop', service);
-    await this.#engine.compose('run', '--rm', '--no-deps', service, 'recover', '--yes');
-    await this.#engine.compose('up', '--detach', '--no-deps', service);
-    await waitUntil(`node ${left} is ready`, RESTARTED_TIMEOUT_MS, () => this.isReady(left));
-    for (const node of lost) await this.#addReplacement(node, left);
-    await this.up();
+  async restore(name: string): Promise<void> {
+    await this.operator.paste(blockOf(README, '**All volumes are lost,**', { NAME: name }));
+    await this.isHealthy();
   }
 
-  /** Deletes containers and volumes. The container of `init` uses every volume, so it is deleted too. */
-  async #deleteVolumes(nodes: readonly number[]): Promise<void> {
-    await this.#engine.compose('rm', '--stop', '--force', ...nodes.map(serviceOf), 'init');
-    await this.#engine.docker('volume', 'rm', ...nodes.map(volumeOf));
+  /** Deletes and replaces the volumes of nodes 2 and 3. */
+  async recover(): Promise<void> {
+    await this.operator.paste(blockOf(README, '**Two volumes are lost**'), { confirms: true });
+    await this.isHealthy();
   }
 
-  /** Adds a new node with a new volume and the name of a removed node. */
-  async #addReplacement(node: number, asked: number): Promise<void> {
-    const token = (await this.exec(serviceOf(asked), 'rockpool', 'token', '--print')).trim();
-    const joined = ['join', token, '--name', `${node}`, '--peer-address', peerAddress(node)];
-    await this.#engine.compose('run', '--rm', '--no-deps', serviceOf(node), ...joined);
+  discard(): Promise<void> {
+    return remove(this.operator);
   }
+}
 
-  async discard(): Promise<void> {
-    await this.#engine.leave();
-  }
+async function remove(engine: LabEngine): Promise<void> {
+  await engine.paste(inlineOf(README, '**Remove, with all data:**'));
+  await engine.stopUnlessItRan();
 }
 
 function serviceOf(node: number): string {
   return `node-${node}`;
-}
-
-function peerAddress(node: number): string {
-  return `${serviceOf(node)}.peers:7400`;
 }
 
 function volumeOf(node: number): string {
@@ -273,8 +254,11 @@ async function waitUntilHealthy(engine: LabEngine, nodes: readonly number[]): Pr
   const services = [...nodes.map(serviceOf), ...OTHER_SERVICES];
   let waiting: readonly string[] = services;
   const isHealthy = async () => {
-    const states = await Promise.all(services.map((service) => engine.healthOf(service)));
-    waiting = services.filter((_, at) => !['healthy', 'running'].includes(states[at] ?? ''));
+    const format = '{{.Service}} {{or .Health .State}}';
+    const states = (await engine.compose('ps', '--format', format)).split('\n');
+    waiting = services.filter(
+      (it) => !states.includes(`${it} healthy`) && !states.includes(`${it} running`),
+    );
     return waiting.length === 0;
   };
   await waitUntil('every service is healthy', HEALTHY_TIMEOUT_MS, isHealthy).catch((cause) => {

@@ -1,11 +1,14 @@
 // Tries Rockpool in one container, as deploy/README.md describes, with a certificate authority in another one.
+// Then it grows to three nodes, as docs/machines.md describes. No other deployment may be there.
 import assert from 'node:assert/strict';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Deployment, waitUntil } from './deployment.ts';
+import { caddyImage } from './lab-engine.ts';
+import { blockOf } from './page-commands.ts';
 
-const [NETWORK, VOLUME, TRIAL, AUTHORITY] = ['trial', 'trial', 'trial', 'trial-authority'];
+const [NETWORK, VOLUME, TRIAL, AUTHORITY] = ['trial', 'rockpool', 'rockpool', 'trial-authority'];
 const TIMEOUT_MS = 100_000;
 const CADDYFILE = `{
   skip_install_trust
@@ -18,7 +21,7 @@ https://acme.test {
 const ASK = `const { status } = await fetch('https://pool.test/'); console.log(status)`;
 
 export async function checkTrialContainer(cluster: Deployment): Promise<void> {
-  const docker = (...args: readonly string[]) => cluster.docker(...args);
+  const docker = (...args: readonly string[]) => cluster.operator.docker(...args);
   const directory = await mkdtemp(join(tmpdir(), 'rockpool-trial-'));
   const [caddyfile, root] = [join(directory, 'Caddyfile'), join(directory, 'root.crt')];
   await writeFile(caddyfile, CADDYFILE);
@@ -33,7 +36,7 @@ export async function checkTrialContainer(cluster: Deployment): Promise<void> {
       'acme.test',
       '--volume',
       `${caddyfile}:/etc/caddy/Caddyfile:ro`,
-      'caddy:2',
+      caddyImage(),
     );
     await waitUntil('the authority has a certificate', TIMEOUT_MS, async () => {
       const path = '/data/caddy/pki/authorities/local/root.crt';
@@ -41,15 +44,20 @@ export async function checkTrialContainer(cluster: Deployment): Promise<void> {
       await writeFile(root, printed);
       return printed !== '';
     });
-    const trust = ['--volume', `${root}:/root.crt:ro`, '--env', 'NODE_EXTRA_CA_CERTS=/root.crt'];
-    const options = ['--nodes', '1', '--data', '/data', '--host', 'pool.test'];
-    const authority = ['--authority', 'https://acme.test/acme/local/directory'];
-    const data = ['--read-only', '--volume', `${VOLUME}:/data`];
-    await run(TRIAL, 'pool.test', ...data, ...trust, 'rockpool', 'up', ...options, ...authority);
+    const trust = `--volume ${root}:/root.crt:ro --env NODE_EXTRA_CA_CERTS=/root.crt`;
+    const start = blockOf('deploy/README.md', '## Try it in one container', {
+      'docker run': `docker run --detach --read-only --network ${NETWORK} --network-alias pool.test ${trust}`,
+      'pool.example.org': 'pool.test --authority https://acme.test/acme/local/directory',
+    });
+    await docker('tag', 'rockpool', /rockpool:[\d.]+/.exec(start)![0]);
+    await cluster.operator.paste(start);
     await waitUntil('the link is printed', TIMEOUT_MS, async () => {
       return (await docker('logs', TRIAL)).includes('https://pool.test/#admin=');
     });
     assert.equal(await docker('exec', TRIAL, 'node', '--eval', ASK), '200');
+    const own = { 'pool.example.org': cluster.host };
+    await cluster.operator.paste(blockOf('docs/machines.md', '## From one container', own));
+    await cluster.isHealthy();
   } finally {
     await docker('rm', '--force', TRIAL, AUTHORITY);
     await docker('volume', 'rm', '--force', VOLUME);

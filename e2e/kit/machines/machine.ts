@@ -6,15 +6,14 @@ import { cp, mkdir, open, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { waitUntil } from '../deployment.ts';
-import { DEPLOY, run } from '../lab-engine.ts';
+import type { LabEngine } from '../lab-engine.ts';
+import { Operator, run } from '../operator.ts';
 
 const ENGINE_TIMEOUT_MS = 60_000;
 const READY_TIMEOUT_MS = 120_000;
-const COMPOSE_TIMEOUT_MS = 200_000;
 /** Every thread has read of a jump of the clock by then. */
 const CLOCK_JUMPS_AFTER_MS = 1_500;
 const SLOW_LINK = ['tbf', 'rate', '128kbit', 'burst', '3kb', 'latency', '1s'];
-const APPLY_TIMEOUT_MS = 280_000;
 
 // `ip netns exec` hides the control groups of the machine, so the engine returns to the mounts of this process. What it
 // keeps in memory about running containers is gone with its mounts.
@@ -23,6 +22,8 @@ exec dockerd --host "unix://$1/docker.sock" --data-root "$1/data" --exec-root "$
 const UNSHARE = ['unshare', '--mount', '--pid', '--fork', '--kill-child', '--mount-proc'];
 
 export interface MachineOptions {
+  /** Where the files and the tools come from. */
+  readonly lab: LabEngine;
   readonly address: string;
   readonly directory: string;
   /** Arguments before a command that run it in the machine's network namespace. */
@@ -31,36 +32,34 @@ export interface MachineOptions {
   readonly nameServer: string;
 }
 
-export class Machine {
+export class Machine extends Operator {
   readonly address: string;
-  /** The copy of deploy/. */
-  readonly deploy: string;
   readonly #options: MachineOptions;
-  readonly #env: NodeJS.ProcessEnv;
-  readonly #settings: Record<string, string> = {};
   #engine: ChildProcess | undefined;
 
   constructor(options: MachineOptions) {
+    const { directory, lab } = options;
+    super(join(directory, 'deploy'), {
+      ...lab.environment,
+      DOCKER_HOST: `unix://${directory}/docker.sock`,
+    });
     this.address = options.address;
-    this.deploy = join(options.directory, 'deploy');
     this.#options = options;
-    const { ROCKPOOL_HOST: _, ...env } = process.env;
-    this.#env = { ...env, DOCKER_HOST: `unix://${options.directory}/docker.sock` };
   }
 
   /** Starts an engine with these images. */
   async build(imagesArchive: string): Promise<void> {
-    const { directory, nameServer } = this.#options;
+    const { directory, nameServer, lab } = this.#options;
     await mkdir(join(directory, 'running'), { recursive: true });
     await writeFile(join(directory, 'resolv.conf'), `nameserver ${nameServer}\n`);
-    await cp(DEPLOY, this.deploy, { recursive: true });
+    await cp(lab.deploy, this.deploy, { recursive: true });
     await cp(
       join(import.meta.dirname, 'machine-clock-main.ts'),
       join(this.deploy, 'clock/main.mts'),
     );
     await writeFile(join(this.deploy, 'clock/shift'), '');
     await this.powerOn();
-    await run('docker', ['load', '--input', imagesArchive], this.#env, COMPOSE_TIMEOUT_MS);
+    await this.docker('load', '--input', imagesArchive);
   }
 
   /** Starts the engine, which starts the containers that ran before. */
@@ -76,7 +75,7 @@ export class Machine {
     await once(this.#engine, 'spawn');
     await log.close();
     await waitUntil(`the engine of ${this.address} runs`, ENGINE_TIMEOUT_MS, () => {
-      return run('docker', ['info'], this.#env).then(
+      return run('docker', ['info'], this.env).then(
         () => true,
         () => false,
       );
@@ -89,7 +88,7 @@ export class Machine {
     if (engine?.pid === undefined || engine.exitCode !== null || engine.signalCode !== null) return;
     const ended = once(engine, 'exit');
     // The kernel ends all processes of a process namespace with its first, the engine.
-    await run('pkill', ['--signal', 'KILL', '--parent', `${engine.pid}`], this.#env);
+    await run('pkill', ['--signal', 'KILL', '--parent', `${engine.pid}`], this.env);
     await ended;
   }
 
@@ -109,8 +108,8 @@ export class Machine {
   async slowDown(): Promise<() => Promise<unknown>> {
     const [command = '', ...args] = [...this.#options.enter, 'tc', 'qdisc'];
     const link = ['dev', 'eth0', 'root'];
-    await run(command, [...args, 'add', ...link, ...SLOW_LINK], this.#env);
-    return () => run(command, [...args, 'delete', ...link], this.#env);
+    await run(command, [...args, 'add', ...link, ...SLOW_LINK], this.env);
+    return () => run(command, [...args, 'delete', ...link], this.env);
   }
 
   /** Resident memory of node 1. */
@@ -121,25 +120,11 @@ export class Machine {
 
   /** Removes the containers, and with them their control groups, which would outlive the engine. */
   async remove(): Promise<void> {
-    const containers = await run('docker', ['ps', '--all', '--quiet'], this.#env);
+    const containers = await run('docker', ['ps', '--all', '--quiet'], this.env);
     if (containers !== '') {
-      await run('docker', ['rm', '--force', ...containers.split('\n')], this.#env);
+      await run('docker', ['rm', '--force', ...containers.split('\n')], this.env);
     }
     await this.losePower();
-  }
-
-  /** Adds to the operator's settings, or changes them. */
-  async configure(settings: Readonly<Record<string, string>>): Promise<void> {
-    const lines = Object.entries(Object.assign(this.#settings, settings)).map(
-      ([name, value]) => `${name}=${value}\n`,
-    );
-    await writeFile(join(this.deploy, '.env'), lines.join(''));
-  }
-
-  /** Starts all services, and waits until node 1 is ready. */
-  async up(): Promise<void> {
-    await this.compose('up', '--detach');
-    await this.becomesReady();
   }
 
   async becomesReady(): Promise<void> {
@@ -151,16 +136,8 @@ export class Machine {
     });
   }
 
-  compose(...args: readonly string[]): Promise<string> {
-    return run('docker-compose', args, this.#env, COMPOSE_TIMEOUT_MS, this.deploy);
-  }
-
   /** Runs a command of Rockpool in the container of node 1. */
   rockpool(...args: readonly string[]): Promise<string> {
     return this.compose('exec', '-T', 'node-1', 'rockpool', ...args);
-  }
-
-  async apply(): Promise<void> {
-    await run(join(this.deploy, 'apply'), [], this.#env, APPLY_TIMEOUT_MS);
   }
 }

@@ -5,21 +5,21 @@ import { runCommand } from '@rockpool/desktop/testing';
 import { Namespaces } from '../chaos/namespaces.ts';
 import type { Route } from '../chaos/test-network.ts';
 import { keyHash, waitUntil } from '../deployment.ts';
-import { LabEngine, run } from '../lab-engine.ts';
+import { caddyImage, LabEngine } from '../lab-engine.ts';
 import { NetworkNamespaces } from '../network-namespaces.ts';
+import { run } from '../operator.ts';
+import { blockOf, inlineOf, type Placeholders, settingsOf } from '../page-commands.ts';
 import type { Servers } from '../servers.ts';
 import { INTERNET_PROGRAMS, Internet } from './internet.ts';
 import { Machine } from './machine.ts';
 
 const HOST = 'pool.test';
-const IMAGES = ['rockpool', 'rockpool-relay', 'caddy:2'];
+const PAGE = 'docs/machines.md';
 const SERVES_TIMEOUT_MS = 180_000;
 const PURPOSE = 'machines';
 const LAST_LOG_LINES = '30';
 
-const ONE = ['docker-compose.yml', 'test.yml'];
-const SEVERAL = [...ONE, 'machines.yml', 'neighbours-test.yml'];
-const FURTHER = [...SEVERAL, 'further-machine.yml'];
+const OVERRIDE = 'docker-compose.override.yml';
 
 /** Lets the containers trust the authority of the test, and the test set their clock. */
 const TRUST = `services:
@@ -69,15 +69,17 @@ export class Machines implements Servers {
 
   /** Makes the images, and machines with an engine that has them. Only one test at a time can have machines. */
   static async build(count: number): Promise<Machines> {
-    const lab = await LabEngine.start(HOST);
+    const lab = await LabEngine.start();
     const directory = join(lab.directory, PURPOSE);
     const images = join(directory, 'images.tar');
     try {
       await rm(directory, { recursive: true, force: true });
       await mkdir(directory);
-      await lab.docker('save', '--output', images, ...IMAGES);
+      await lab.configure({ ROCKPOOL_HOST: HOST });
+      await lab.compose('build');
+      await lab.docker('save', '--output', images, 'rockpool', 'rockpool-relay', caddyImage());
     } finally {
-      await lab.leave();
+      await lab.stopUnlessItRan();
     }
     // The last namespace has the browsers, DNS and the authority.
     const network = await Namespaces.make(count + 1, PURPOSE);
@@ -91,7 +93,13 @@ export class Machines implements Servers {
       await internet.start();
       const machines = Array.from({ length: count }, (_, at) => {
         const [address, enter] = [network.addressOf(at), network.enter(at)];
-        return new Machine({ address, enter, nameServer, directory: join(directory, `${at + 1}`) });
+        return new Machine({
+          lab,
+          address,
+          enter,
+          nameServer,
+          directory: join(directory, `${at + 1}`),
+        });
       });
       for (const machine of machines) {
         await machine.build(images);
@@ -110,16 +118,17 @@ export class Machines implements Servers {
   }
 
   /** deploy/README.md: one machine with three nodes. */
-  async start(files = ONE): Promise<void> {
+  async start(): Promise<void> {
     await this.#name(HOST, 0);
-    await this.#configure(0, files);
-    await this.all[0]!.up();
+    await this.all[0]!.compose('up', '--detach');
+    await this.all[0]!.becomesReady();
     await this.serves(0);
   }
 
   /** The same, and open to other machines from the start. */
-  startAsFirst(): Promise<void> {
-    return this.start(SEVERAL);
+  async startAsFirst(): Promise<void> {
+    await this.#configureAsFirst();
+    await this.start();
   }
 
   /** Creates the link for an administrator's account. */
@@ -129,19 +138,22 @@ export class Machines implements Servers {
 
   /** Lets the first machine work with others. */
   async openToOthers(): Promise<void> {
-    await this.#configure(0, SEVERAL);
-    await this.all[0]!.apply();
+    await this.#configureAsFirst();
+    await this.all[0]!.paste(inlineOf(PAGE, 'to the other machines only, then run'));
   }
 
   /** Adds a machine with one node. There is no certificate before DNS names it. */
   async join(machine: number): Promise<void> {
     this.members.push(machine);
     await this.#name(HOST, ...this.members);
-    await this.#configure(machine, FURTHER);
-    await this.all[machine]!.configure({
-      MACHINE_TOKEN: await this.#asked.rockpool('token', '--print'),
+    const shown = await this.#asked.paste(inlineOf(PAGE, '\n3. '));
+    await this.#configure(machine, '4. The new machine', {
+      'pool.example.org': HOST,
+      '198.51.100.2': this.#network.addressOf(machine),
+      '=TOKEN': `=${/^\S{40,}$/m.exec(shown)?.[0]}`,
     });
-    await this.all[machine]!.up();
+    await this.all[machine]!.paste(inlineOf(PAGE, 'and this `.env`. Then run'));
+    await this.all[machine]!.becomesReady();
     await this.serves(machine);
   }
 
@@ -150,13 +162,24 @@ export class Machines implements Servers {
     this.members.splice(this.members.indexOf(machine), 1);
     await this.#name(HOST, ...this.members);
     for (const node of nodes) await this.#asked.rockpool('remove', node);
-    await this.all[machine]!.compose('down', '--volumes');
+    await this.all[machine]!.paste(inlineOf(PAGE, 'lists them). Then'));
+  }
+
+  /** Loses all machines but one for good, and recovers the cluster there. */
+  async recoverOn(machine: number, host: string): Promise<void> {
+    for (const lost of this.members.splice(0, this.members.length, machine)) {
+      if (lost !== machine) await this.all[lost]!.compose('kill');
+    }
+    for (const name of [HOST, host]) await this.#name(name, machine);
+    await this.#asked.paste(blockOf(PAGE, '**All but one:**'), { confirms: true });
+    await this.areReady();
   }
 
   /** Moves one machine to another host name, after those that joined before it. */
   async rename(machine: number, host: string): Promise<void> {
     await this.#name(host, ...this.members.filter((other) => other <= machine));
-    await this.all[machine]!.configure({ ROCKPOOL_HOST: host, ROCKPOOL_FORMER_HOSTS: HOST });
+    const names = { 'pool.example.net': host, 'pool.example.org': HOST };
+    await this.all[machine]!.configure(settingsOf(blockOf(PAGE, '## Move to another', names)));
     await this.all[machine]!.apply();
     for (const name of [HOST, host]) await this.serves(machine, name);
   }
@@ -187,12 +210,15 @@ export class Machines implements Servers {
     return this.all[this.members[0]!]!;
   }
 
-  #configure(machine: number, files: readonly string[]): Promise<void> {
-    return this.all[machine]!.configure({
-      ROCKPOOL_HOST: HOST,
-      COMPOSE_FILE: files.join(':'),
-      MACHINE_ADDRESS: this.#network.addressOf(machine),
-    });
+  #configureAsFirst(): Promise<void> {
+    return this.#configure(0, '1. On the first', { '198.51.100.1': this.#network.addressOf(0) });
+  }
+
+  /** Writes the lines that the page has after these words, and names the files of the test last. */
+  async #configure(machine: number, words: string, own: Placeholders): Promise<void> {
+    const settings = settingsOf(blockOf(PAGE, words, own));
+    const files = `${settings['COMPOSE_FILE']}:neighbours-test.yml:${OVERRIDE}`;
+    await this.all[machine]!.configure({ ...settings, COMPOSE_FILE: files });
   }
 
   /** Names the machines with these numbers in DNS. */
@@ -269,7 +295,7 @@ function bothWays(one: number, other: number): readonly Route[] {
 /** Certificates come from the test's authority instead of Let's Encrypt. */
 async function useAuthority({ deploy }: Machine, internet: Internet): Promise<void> {
   await writeFile(join(deploy, 'authority.crt'), await readFile(internet.rootPath));
-  await writeFile(join(deploy, 'test.yml'), TRUST);
+  await writeFile(join(deploy, OVERRIDE), TRUST);
   await writeFile(join(deploy, 'neighbours-test.yml'), NEIGHBOURS_TRUST);
   const path = join(deploy, 'Caddyfile');
   const options = `{\n\tacme_ca ${internet.directoryUrl}\n\tacme_ca_root /etc/caddy/authority.crt\n`;
