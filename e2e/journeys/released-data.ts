@@ -10,9 +10,12 @@ import { digest } from '../kit/digest.ts';
 import type { BrowserTest, Journey } from '../kit/journey.ts';
 import { linksInBackup } from '../kit/links-in-backup.ts';
 import { Person } from '../kit/person.ts';
-import { ReleasedData } from '../kit/released-data.ts';
+import { Answers } from '../kit/released/answers.ts';
+import { Everything } from '../kit/released/open-everything.ts';
+import { HOME } from '../kit/released/sample.ts';
+import { writeReleasedData } from '../kit/released/write-data.ts';
+import { FIRST_RELEASE, ReleasedData } from '../kit/released-data.ts';
 import { shiftClock } from '../kit/shift-clock.ts';
-import { writeReleasedData } from '../kit/write-released-data.ts';
 
 const SAVE_TIMEOUT_MS = 60_000;
 
@@ -21,14 +24,12 @@ export const journey: Journey = {
   tier: 'ci',
   summary: 'this version opens everything that released versions have stored',
   runInBrowser: async (test) => {
-    if (test.options.write === true) {
-      await test.step('the data of this commit is made', () => writeReleasedData(test.browser));
-    }
+    const written = test.options.write === true ? await writeReleasedData(test) : undefined;
     for (const commit of ReleasedData.commits()) {
       // Keep the name short: the path of a Unix socket has a length limit.
       const directory = await mkdtemp(join(tmpdir(), 'released-'));
       try {
-        await open(test, commit, directory);
+        await open(test, commit, directory, commit === written);
       } finally {
         await rm(directory, { recursive: true, force: true });
       }
@@ -36,9 +37,18 @@ export const journey: Journey = {
   },
 };
 
-async function open(test: BrowserTest, commit: string, directory: string): Promise<void> {
+async function open(
+  test: BrowserTest,
+  commit: string,
+  directory: string,
+  isRecording: boolean,
+): Promise<void> {
   const data = await ReleasedData.unpack(commit, directory);
   const { facts, rockpool } = data;
+  const everything =
+    commit === FIRST_RELEASE
+      ? undefined
+      : new Everything(data, new Answers(commit, isRecording), test.browser);
   const run = async (...args: readonly string[]) => {
     const result = await runCommand(args, { rockpool });
     assert.equal(result.code, 0, result.errors);
@@ -53,6 +63,7 @@ async function open(test: BrowserTest, commit: string, directory: string): Promi
   const profile = await openProfile(data.profile);
   try {
     await test.step('the nodes have all accounts and pools', async () => {
+      await everything?.inNodes();
       const backup = join(directory, 'current-backup');
       await run('backup', backup, '--data', join(data.cluster, 'node-1'));
       const released = await linksInBackup(data.backup);
@@ -60,13 +71,16 @@ async function open(test: BrowserTest, commit: string, directory: string): Promi
       const current = new Set((await linksInBackup(backup)).map((link) => link.toString('hex')));
       for (const link of released) assert.ok(current.has(link.toString('hex')));
     });
-    await test.step('the backup can be restored', () => {
-      return run('restore', data.backup, '--data', join(directory, 'restored'));
+    await test.step('backups can be restored', async () => {
+      await run('restore', data.backup, '--data', join(directory, 'restored'));
+      await everything?.inRestoredNodes(join(directory, 'restored'));
     });
     // The agent and the page start alone, because each would receive from the other what its own data lacks.
     await test.step('the agent is online, with its pool and files', async () => {
+      await everything?.placeFiles();
       agent.start();
       await agent.event('status', ({ server }) => server === 'online');
+      await everything?.inAgent(agent);
       const pools = (await agent.run(['pools', '--json'])).out.trim().split('\n');
       const found = pools.map((line) => JSON.parse(line)).find(({ name }) => name === facts.pool);
       assert.equal(found?.members, facts.people.length, pools.join('\n'));
@@ -75,6 +89,14 @@ async function open(test: BrowserTest, commit: string, directory: string): Promi
       }
       assert.equal(await desk.stop(), 0);
     });
+    if (everything !== undefined) {
+      await test.step('the always-on agent has its mode and pools', () => everything.inKeeper());
+      await test.step('the locked browser opens', () => everything.inLockedBrowser());
+      await test.step("a passkey and a page's export bring all back", () =>
+        everything.inExportOfPage());
+      await test.step("so do the paper key and an agent's export", () =>
+        everything.inExportOfAgent());
+    }
     await profile.addInitScript(shiftClock, data.clockOffsetMs);
     const ada = await Person.in(profile, 'ada');
     await test.step('the page shows its pool, messages, members and files', async () => {
@@ -84,6 +106,7 @@ async function open(test: BrowserTest, commit: string, directory: string): Promi
       for (const { name, sha256 } of facts.files) {
         assert.equal(await digest(await ada.save(name, SAVE_TIMEOUT_MS)), sha256);
       }
+      await everything?.inPage(ada);
     });
     await test.step('the page receives from the agent what it had missed', () => {
       agent.start();
@@ -102,6 +125,7 @@ async function open(test: BrowserTest, commit: string, directory: string): Promi
   } finally {
     await profile.close();
     await desk.leave();
+    await rm(HOME, { recursive: true, force: true });
     await cluster.discard();
   }
 }

@@ -59,9 +59,13 @@ export class VirtualAuthenticator {
 
   /** Copies the passkeys to the authenticator of another page, as a password manager with sync does. */
   async copyTo(other: VirtualAuthenticator): Promise<void> {
-    for (const credential of await this.credentials()) {
-      await other.#cdp.send('WebAuthn.addCredential', {
-        authenticatorId: other.#authenticatorId,
+    await other.add(await this.credentials());
+  }
+
+  async add(credentials: Awaited<ReturnType<VirtualAuthenticator['credentials']>>): Promise<void> {
+    for (const credential of credentials) {
+      await this.#cdp.send('WebAuthn.addCredential', {
+        authenticatorId: this.#authenticatorId,
         credential,
       });
     }

@@ -126,18 +126,18 @@ async function markSteps(test: BrowserTest, ada: Person, ben: Person): Promise<v
   });
 }
 
-async function inSettings(person: Person, use: (dialog: Locator) => Promise<unknown>) {
+export async function inSettings(person: Person, use: (dialog: Locator) => Promise<unknown>) {
   await person.press('Pool settings');
   await use(person.page.getByRole('dialog', { name: 'Pool settings' }));
   await person.press('Close');
   await person.page.waitForFunction(() => !location.hash.includes('dialog='));
 }
 
-function choose(dialog: Locator, name: string, label: string): Promise<unknown> {
+export function choose(dialog: Locator, name: string, label: string): Promise<unknown> {
   return dialog.getByRole('combobox', { name }).selectOption({ label });
 }
 
-async function choosePicture(person: Person, content: Uint8Array): Promise<void> {
+export async function choosePicture(person: Person, content: Uint8Array): Promise<void> {
   const chooser = person.page.waitForEvent('filechooser');
   await person.press('Choose a picture');
   const buffer = Buffer.from(content);

@@ -8,6 +8,8 @@ import { promisify } from 'node:util';
 import { COMMAND } from '@rockpool/desktop/testing';
 
 export const RELEASED = join(import.meta.dirname, '..', 'released');
+/** The only one of level 1. */
+export const FIRST_RELEASE = 'e7a8086';
 const CLOCK = pathToFileURL(join(import.meta.dirname, 'shift-clock-main.ts'));
 const execute = promisify(execFile);
 
@@ -41,6 +43,10 @@ export class ReleasedData {
   readonly agent: string;
   /** The data directory of Chromium. */
   readonly profile: string;
+  /** That of a locked browser. The first release has neither this nor `more`. */
+  readonly locked: string;
+  /** All other stored forms. */
+  readonly more: string;
   /** From the current time to that of the data. */
   readonly clockOffsetMs: number;
 
@@ -50,6 +56,8 @@ export class ReleasedData {
     this.cluster = join(directory, 'cluster');
     this.agent = join(directory, 'agent');
     this.profile = join(directory, 'profile');
+    this.locked = join(directory, 'locked');
+    this.more = join(directory, 'more');
     this.clockOffsetMs = Date.parse(facts.clock) - Date.now();
   }
 
@@ -65,7 +73,8 @@ export class ReleasedData {
     const facts: ReleasedFacts = JSON.parse(await readFile(join(from, 'facts.json'), 'utf8'));
     const data = new ReleasedData(facts, directory);
     await copyFile(join(from, 'backup'), data.backup);
-    for (const part of ['cluster', 'agent', 'profile'] as const) {
+    const later = commit === FIRST_RELEASE ? [] : (['locked', 'more'] as const);
+    for (const part of ['cluster', 'agent', 'profile', ...later] as const) {
       await mkdir(data[part]);
       await execute('tar', ['-xzf', join(from, `${part}.tar.gz`), '-C', data[part]]);
     }

@@ -5,7 +5,7 @@ export { nodeSockets } from '../src/adapters/sockets.ts';
 export { AgentProcess } from './agent-process.ts';
 export { originalSource } from './original-source.ts';
 export { revealedBy } from './revealed-addresses.ts';
-export { COMMAND, runCommand } from './run-command.ts';
+export { COMMAND, type CommandResult, runCommand } from './run-command.ts';
 export { TestNode } from './test-node.ts';
 export { TranslatedStun } from './translated-stun.ts';
 export { hasTurnServer, TurnServer } from './turn-server.ts';
