@@ -17,6 +17,7 @@ import { ClusterClock } from './cluster-clock.ts';
 import type { CommandContext } from './commands/command-context.ts';
 import { DirectoryView } from './commands/directory-view.ts';
 import { noteUse } from './commands/note-use.ts';
+import { completeConfig, type GivenConfig } from './complete-config.ts';
 import { type Config, pageOrigins } from './config.ts';
 import type { NodeStatus } from './control/control-messages.ts';
 import { startControl } from './control/start-control.ts';
@@ -50,12 +51,12 @@ import { createRoute } from './ws/router.ts';
 import { websocketRoute } from './ws/websocket-route.ts';
 
 export interface NodeOptions {
-  readonly config: Config;
+  readonly config: GivenConfig;
   /** What `config` was loaded from; a reload and the checks of other services need it. */
   readonly env?: Environment;
   readonly timing?: Partial<ClusterTiming>;
   /** Rate limits that replace the default ones. */
-  readonly allowances?: Allowances;
+  readonly allowances?: Partial<Allowances>;
   /** Where log lines go; standard output when left out. */
   readonly logSink?: LogSink;
   /** Called when the node stops by itself: after a failed write, on damaged data, or when its peers refuse it. */
@@ -95,7 +96,7 @@ interface Parts {
 
 /** Starts the node of a data directory. Rejects with NodeError, StunError or a listen error. */
 export async function startNode(options: NodeOptions): Promise<RunningNode> {
-  const { config } = options;
+  const config = completeConfig(options.config);
   const app = createApp(config, options.logSink);
   app.log.info({ version: VERSION, newestLevel: LEVEL }, 'Rockpool starts');
   const settings = new LiveSettings(config, options.env ?? {}, app.log);

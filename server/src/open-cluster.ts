@@ -1,16 +1,16 @@
 // Starts the cluster of a node from its configuration, with any state machine.
 
 import { type Cluster, startClusterThread, type ThreadOptions } from '@rockpool/cluster';
-import type { Config } from './config.ts';
+import type { GivenConfig } from './complete-config.ts';
 
 export type OpenClusterOptions = Omit<
   ThreadOptions,
-  'dataDir' | 'disk' | 'listenAddress' | 'peerAddress' | 'peerAddresses'
+  'dataDir' | 'disk' | 'listenAddress' | 'peerAddresses'
 >;
 
 /** Runs the cluster in a thread of its own. Rejects with NodeError. */
-export function openCluster(config: Config, options: OpenClusterOptions): Promise<Cluster> {
-  const { address, port, announced } = config.peer;
+export function openCluster(config: GivenConfig, options: OpenClusterOptions): Promise<Cluster> {
+  const { address, port, announced = '' } = config.peer;
   return startClusterThread({
     ...options,
     dataDir: config.dataDir,

@@ -101,7 +101,13 @@ async function start<S extends UdpSocket>(
       );
     }
     const limit = { ...STUN_LIMITS, ...options.limits };
-    const shared = { natDiscovery, limit, limiterMemory: limiterMemory(limit), logger };
+    const shared = {
+      natDiscovery,
+      discovers: natDiscovery,
+      limit,
+      limiterMemory: limiterMemory(limit),
+      logger,
+    };
     const udpService = await transport.serve(udp, shared);
     const tcpService = new TcpService(bound.tcp, shared, options.tcpLimits);
     return {

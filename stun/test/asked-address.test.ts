@@ -47,7 +47,13 @@ t.test(
     const ipv6 = await transport.bind('::', ipv4.port, false);
     const limit = STUN_LIMITS;
     const logger = { warn: (fields: object) => t.comment(fields) };
-    const options = { natDiscovery: false, limit, limiterMemory: limiterMemory(limit), logger };
+    const options = {
+      natDiscovery: false,
+      discovers: false,
+      limit,
+      limiterMemory: limiterMemory(limit),
+      logger,
+    };
     const service = await transport.serve([ipv4, ipv6], options);
     t.teardown(() => service.close());
     const { port } = ipv4;

@@ -60,8 +60,10 @@ export function inspectNode(dataDir: string): Promise<NodeFigures> {
   return withStore(dataDir, async (opened) => figuresOf(dataDir, opened));
 }
 
+type ComparedNode = Partial<NodeFigures> & Pick<NodeFigures, 'groups'>;
+
 /** Groups of which `other` has a newer log than `chosen`. */
-export function groupsNewerIn(other: NodeFigures, chosen: NodeFigures): readonly number[] {
+export function groupsNewerIn(other: ComparedNode, chosen: ComparedNode): readonly number[] {
   const isNewer = (group: GroupFigures) => {
     const own = chosen.groups.find((each) => each.group === group.group);
     if (own === undefined || group.lastTerm !== own.lastTerm) {

@@ -47,11 +47,11 @@ export class RateLimits {
   /** By limit and key: until when `takeWithoutWaiting` refuses. */
   readonly #refusedUntilMs = new Map<string, number>();
 
-  constructor(allowances: Allowances = RATE_LIMITS) {
+  constructor(allowances: Partial<Allowances> = {}) {
     const names = Object.keys(RATE_LIMITS) as RateLimitName[];
     this.#limiters = new Map(
       names.map((name) => {
-        const { points, seconds: duration } = allowances[name];
+        const { points, seconds: duration } = allowances[name] ?? RATE_LIMITS[name];
         return [name, new RateLimiterMemory({ keyPrefix: name, points, duration })];
       }),
     );

@@ -59,7 +59,7 @@ export class TestCluster {
   /** `more`: settings of this node alone. */
   async startNode(name: string, more: Environment = {}): Promise<void> {
     const logSink = (line: string) => void this.logged.push(line);
-    this.running.set(name, await startNode({ config: this.#config(name, more), logSink }));
+    this.running.set(name, await startNode({ config: this.config(name, more), logSink }));
   }
 
   async stopNode(name: string): Promise<void> {
@@ -97,7 +97,7 @@ export class TestCluster {
     await rm(this.dir, { recursive: true, force: true });
   }
 
-  #config(name: string, more: Environment): Config {
+  config(name: string, more: Environment = {}): Config {
     const node = this.nodes.find((each) => each.name === name)!;
     const read = readConfig(
       {

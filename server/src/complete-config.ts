@@ -1,0 +1,25 @@
+// A program may write its own Config, and one that was written for an earlier release lacks the later fields.
+
+import type { Config } from './config.ts';
+
+type LaterField = 'origins' | 'phoneOrigin' | 'backup' | 'relay' | 'push' | 'logFormat';
+
+export interface GivenConfig
+  extends Omit<Config, LaterField | 'peer'>,
+    Partial<Pick<Config, LaterField>> {
+  readonly peer: Omit<Config['peer'], 'announced'> & { readonly announced?: string };
+}
+
+/** What is left out stays off, as it was before the field existed. */
+export function completeConfig(given: GivenConfig): Config {
+  return {
+    origins: [given.publicOrigin],
+    phoneOrigin: undefined,
+    backup: { directory: undefined, publicKey: undefined },
+    relay: undefined,
+    push: { services: [], notifyService: undefined },
+    logFormat: 'json',
+    ...given,
+    peer: { announced: '', ...given.peer },
+  };
+}
