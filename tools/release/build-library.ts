@@ -26,7 +26,7 @@ export async function buildLibrary(dist: string, external: readonly string[]): P
 }
 
 /** Those of the entry, and of all files that they name. */
-function writeDeclarations(directory: string): void {
+export function writeDeclarations(directory: string): void {
   const files = new Set([ENTRY]);
   for (const file of files) {
     const { code, errors } = isolatedDeclarationSync(

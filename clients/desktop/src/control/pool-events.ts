@@ -78,36 +78,42 @@ export interface Reacted extends MessageFacts {
   readonly isOn: boolean;
 }
 
+/** Declares two marks that only messages have, so that a program can ask any event for them. */
+interface OtherFacts extends EntryFacts {
+  readonly isFromThisDevice?: undefined;
+  readonly isUnpermitted?: undefined;
+}
+
 /** A message was deleted. */
-export interface Retracted extends EntryFacts {
+export interface Retracted extends OtherFacts {
   readonly event: 'retracted';
   readonly shortId: string;
   /** The owner who did that, unless it was the author. */
   readonly by?: Named;
 }
 
-export interface Joined extends EntryFacts {
+export interface Joined extends OtherFacts {
   readonly event: 'joined';
   /** The id of the invite that they used. */
   readonly invite?: string;
 }
 
 /** A member left or was removed, became an owner, or is no owner any more. */
-export interface MembershipChanged extends EntryFacts {
+export interface MembershipChanged extends OtherFacts {
   readonly event: 'membership';
   readonly change: 'ended' | 'owner' | 'member';
   /** Who made the change, unless it was that member. */
   readonly by?: Named;
 }
 
-export interface Renamed extends EntryFacts {
+export interface Renamed extends OtherFacts {
   readonly event: 'renamed';
   readonly nameBefore: string;
   readonly name: string;
 }
 
 /** A member wrote something that only a newer version can show. */
-export interface Unreadable extends EntryFacts {
+export interface Unreadable extends OtherFacts {
   readonly event: 'unreadable';
 }
 

@@ -11,11 +11,7 @@ export type { Connection, ReportSummary } from '../control/reaching-messages.ts'
 export type * from './api.ts';
 export { RockpoolError } from './rockpool-error.ts';
 
-/**
- * Connects to the `rockpool agent` of this user. Rejects with AGENT_NOT_RUNNING or AGENT_NOT_LINKED.
- *
- * This interface is a draft: it can change until a commit with it is named as released.
- */
+/** Connects to the `rockpool agent` of this user. Rejects with AGENT_NOT_RUNNING or AGENT_NOT_LINKED. */
 export async function connect(options: ConnectOptions = {}): Promise<Agent> {
   const agent = agentOn(await Connections.to(options));
   await agent.pools();
