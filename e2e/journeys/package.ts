@@ -53,6 +53,9 @@ export const journey: Journey = {
             user.install(file, NEW_NODE),
             user.install(url, OLD_NODE),
           ]));
+      const global = await test.step('it is installed globally from git', () =>
+        user.installGlobally(url, OLD_NODE));
+      await test.step('that command runs', () => answersStun(global));
       for (const installation of installed) await useInstallation(test, user, installation);
     } finally {
       await user.leave();

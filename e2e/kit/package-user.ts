@@ -66,6 +66,14 @@ export class PackageUser {
     return { project, rockpool: [...command, 'rockpool'], node: [...command, 'node'] };
   }
 
+  /** Installs a package with `--global` under a new prefix. Resolves to the command line of `rockpool`. */
+  async installGlobally(source: string, toolchain: Toolchain): Promise<readonly string[]> {
+    const prefix = await this.directory('prefix-');
+    const command = this.#commandLine([join(prefix, 'bin'), await this.#toolchain(toolchain)]);
+    await run([...command, 'npm', 'install', '--global', '--prefix', prefix, source], this.home);
+    return [...command, 'rockpool'];
+  }
+
   /** Makes a directory that belongs to the user. */
   async directory(prefix: string): Promise<string> {
     const directory = await mkdtemp(join(this.home, prefix));
