@@ -25,6 +25,10 @@ const repository = readRepository(ROOT);
 const checks: Check[] = [
   { name: 'format and lint (biome)', run: () => tool('biome', ['check', '--error-on-warnings']) },
   { name: 'unused code (knip)', run: () => tool('knip', ['--no-progress']) },
+  {
+    name: 'the released interface is kept',
+    run: () => run(process.execPath, ['tools/interface/main.ts']),
+  },
   ...typeScriptProjects(repository).map(({ path }) => ({
     name: `types (${path})`,
     run: () => checkTypes(path),
@@ -84,8 +88,12 @@ function incrementalOptions(path: string): string[] {
 }
 
 function tool(name: string, args: readonly string[], env = {}): Promise<Outcome> {
+  return run(join(ROOT, 'node_modules', '.bin', name), args, env);
+}
+
+function run(program: string, args: readonly string[], env = {}): Promise<Outcome> {
   return new Promise((resolve) => {
-    const child = spawn(join(ROOT, 'node_modules', '.bin', name), args, {
+    const child = spawn(program, args, {
       cwd: ROOT,
       env: { ...process.env, ...env },
       stdio: ['ignore', 'pipe', 'pipe'],

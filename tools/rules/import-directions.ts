@@ -186,6 +186,7 @@ const FOLDER_RULES: readonly FolderRule[] = [
     packages: ['rolldown'],
     node: true,
   },
+  { path: 'tools/interface', files: ['tools/interface'], packages: ['typescript'], node: true },
   { path: 'tools/rules/jsx-text.ts', files: ['tools'], packages: ['rolldown'], node: false },
   // Generators import the tables that they document. Those import nothing else, so `npm run check` also works when other code
   // is broken.
