@@ -1,10 +1,9 @@
 // Upgrades a cluster of a released version while released and current clients use it.
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { setTimeout } from 'node:timers/promises';
 import { type ClusterTest, type Journey, runOnServers } from '../kit/journey.ts';
 import { linksInBackup } from '../kit/links-in-backup.ts';
-import { ReleasedData } from '../kit/released-data.ts';
+import { FIRST_RELEASE, ReleasedData } from '../kit/released-data.ts';
 import { Device } from '../kit/versions/device.ts';
 import { Household } from '../kit/versions/household.ts';
 import { Caller, type Load, Writer } from '../kit/versions/load.ts';
@@ -22,10 +21,10 @@ import { Program } from '../kit/versions/program.ts';
 const POOL = 'Tide tables';
 /** Clients try to reach another node after a second or two; a busy machine needs more. */
 const WITHOUT_SERVICE_MAX_MS = 15_000;
-const BETWEEN_CHANGES_MS = 5_000;
 
 interface VersionsTest {
   readonly test: ClusterTest<MixedCluster>;
+  readonly isLevel1: boolean;
   readonly released: Program;
   readonly current: Program;
   readonly report: (line: string) => void;
@@ -46,7 +45,7 @@ export const journey: Journey = {
       const released = await Program.released(commit);
       const cluster = await MixedCluster.start(released);
       const run = (test: ClusterTest<MixedCluster>) =>
-        runSteps({ test, released, current, report });
+        runSteps({ test, released, current, report, isLevel1: commit === FIRST_RELEASE });
       await runOnServers(cluster, run, options, report);
     }
   },
@@ -84,13 +83,13 @@ async function upgradeUnderLoad(versions: VersionsTest, devices: readonly Device
   const loads: readonly Load[] = [...writers, ...callers];
   for (const load of loads) load.start();
   try {
-    await upgrade(versions);
+    await upgrade(versions, loads);
   } finally {
     await Promise.all(loads.map((load) => load.end()));
   }
   await test.step('nobody was without service for long', async () => {
+    for (const { figures } of loads) report(`            ${figures}`);
     for (const { figures, longestWaitMs } of loads) {
-      report(`            ${figures}`);
       assert.ok(longestWaitMs < WITHOUT_SERVICE_MAX_MS, figures);
     }
   });
@@ -105,7 +104,11 @@ async function upgradeUnderLoad(versions: VersionsTest, devices: readonly Device
 }
 
 /** Each node gets the current version, and one of them the released one again in between. Then the cluster's level rises. */
-async function upgrade({ test, released, current }: VersionsTest): Promise<void> {
+async function upgrade(
+  { test, released, current }: VersionsTest,
+  loads: readonly Load[],
+): Promise<void> {
+  const allAreServed = () => Promise.all(loads.map((load) => load.isServed()));
   for (const [name, program, what] of [
     ['1', current, 'node 1 gets the current version'],
     ['2', current, 'node 2 gets the current version'],
@@ -115,7 +118,7 @@ async function upgrade({ test, released, current }: VersionsTest): Promise<void>
   ] as const) {
     await test.step(what, async () => {
       await test.cluster.run(name, program);
-      await setTimeout(BETWEEN_CHANGES_MS);
+      await allAreServed();
     });
   }
   await test.step('the cluster begins to use what is new', async () => {
@@ -123,7 +126,7 @@ async function upgrade({ test, released, current }: VersionsTest): Promise<void>
     assert.equal(code, 0, errors);
     const { level } = JSON.parse(out);
     assert.equal(level.cluster, level.newest);
-    await setTimeout(BETWEEN_CHANGES_MS);
+    await allAreServed();
   });
 }
 
@@ -132,7 +135,7 @@ async function exchange(
   ada: Household,
   devices: readonly Device[],
 ): Promise<void> {
-  const { test, released, current } = versions;
+  const { test, released, current, isLevel1 } = versions;
   const [ben, cam, dora, eli] = devices as readonly [Device, Device, Device, Device];
   const eva = await arrive(versions, 'eva', current);
   await test.step('somebody with a current page and agent joins', async () => {
@@ -147,11 +150,11 @@ async function exchange(
     assert.ok(await ada.pageIsOf(released));
     assert.ok(await eva.pageIsOf(current));
   });
-  const pool: MixedPool = { name: POOL, ada, eva, ben, cam, dora, eli };
+  const pool: MixedPool = { name: POOL, isLevel1, ada, eva, ben, cam, dora, eli };
   await useNewKinds(test, current, pool);
   await test.step('everything still arrives, once', () => assertAllArrives(pool));
   await test.step('current devices name the older ones', () => assertOlderAreNamed(pool));
-  await test.step('a quiet pool sends nothing', () => assertQuiet(pool));
+  await test.step('a quiet pool sends nothing', () => assertQuiet(test, pool));
   await test.step('released devices show the texts of answers', () => converseWithReleased(pool));
   await test.step('devices of both versions join a pool of the current page', async () => {
     await eva.person.createPool('Shells');
@@ -163,7 +166,8 @@ async function exchange(
     await Promise.all([ben, cam].map((device) => device.reads(['cam is here', 'welcome'])));
     await eva.person.reads('ben is here');
   });
-  await test.step('a link updates the released page, which keeps its messages', async () => {
+  await test.step('the released page is updated, and keeps its messages', async () => {
+    if (!isLevel1) await ada.updatePage(current);
     await ada.person.joinAsMember(await eva.person.invite());
     await ada.person.reads('welcome');
     assert.ok(await ada.pageIsOf(current));

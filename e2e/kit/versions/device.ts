@@ -15,6 +15,8 @@ export class Device {
   readonly traffic = new Traffic();
   readonly #cluster: MixedCluster;
   readonly #passkeys: FakeAuthenticator;
+  /** A passphrase is slow on purpose, and devices open again and again. */
+  readonly #keyring = new Map<string, Uint8Array>();
   /** The pool of the invite link. */
   #pool = '';
   #ownPool = '';
@@ -78,8 +80,11 @@ export class Device {
     this.#desktop = await openDesktopPlatform({
       dataDirectory: join(directory, this.name),
       origin,
-      keyring: undefined,
-      passphrases: { ask: async () => 'a passphrase for tests' },
+      keyring: {
+        read: async (name) => this.#keyring.get(name),
+        write: async (name, secret) => void this.#keyring.set(name, secret.slice()),
+      },
+      passphrases: { ask: async () => undefined },
       onStoreFailed: (error) => {
         // A device of e7a8086 may try to write what it has just received after it was closed.
         if (this.#desktop !== undefined) throw error;

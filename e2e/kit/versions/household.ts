@@ -9,6 +9,7 @@ import type { Browser } from 'playwright-core';
 import { AgentDevice } from '../agent-device.ts';
 import { digest } from '../digest.ts';
 import type { Person } from '../person.ts';
+import { eventually } from '../released/sample.ts';
 import type { Program } from './program.ts';
 
 const FILE_BYTES = 300_000;
@@ -76,6 +77,15 @@ export class Household {
   async pageIsOf({ webDirectory }: Program): Promise<boolean> {
     const script = await this.person.page.locator('script[src]').first().getAttribute('src');
     return script !== null && existsSync(join(webDirectory, script));
+  }
+
+  /** A page with a service worker fetches a new version in the background, and has it after a later reload. */
+  async updatePage(program: Program): Promise<void> {
+    await eventually(async () => {
+      await this.person.reload();
+      await this.person.homeNode();
+      if (!(await this.pageIsOf(program))) throw new Error('the page keeps its version');
+    });
   }
 
   async rename(name: string, others: readonly Household[]): Promise<void> {

@@ -4,7 +4,11 @@ import type { Device } from './device.ts';
 
 /** Slow enough for POOL_INVITES_OPEN_MAX. */
 const WRITE_EVERY_MS = 700;
-const CONNECT_EVERY_MS = 1_000;
+/**
+ * Others answer OFFERS_PER_MINUTE_MAX offers of a device, and none for the rest of that minute. They also do not restart
+ * a connection that is younger than RESTART_AFTER_MS.
+ */
+const CONNECT_EVERY_MS = 4_000;
 const RETRY_AFTER_MS = 100;
 
 /** Repeats a task, and measures the longest time in which it did not succeed. */
@@ -15,6 +19,8 @@ export abstract class Load {
   /** How often each error was met. */
   readonly errors = new Map<string, number>();
   readonly #pauseMs: number;
+  /** Who waits for the success of a task that has not begun yet. */
+  readonly #waiting: (() => void)[] = [];
   #isEnding = false;
   #running: Promise<void> | undefined;
 
@@ -32,17 +38,26 @@ export abstract class Load {
     await this.#running;
   }
 
+  /** Resolves when a task that began after this call has succeeded. */
+  isServed(): Promise<void> {
+    return new Promise((resolve) => this.#waiting.push(resolve));
+  }
+
   get figures(): string {
     const errors = [...this.errors].map(([code, count]) => `, ${count} times ${code}`).join('');
     const seconds = (this.longestWaitMs / 1000).toFixed(1);
     return `${this.device.name}: ${this.successes} successes, longest wait ${seconds} s${errors}`;
   }
 
+  /** What a further task needs of this machine alone. It does not count as waiting. */
+  protected async prepare(): Promise<void> {}
+
   protected abstract task(): Promise<void>;
 
   async #repeat(): Promise<void> {
     let waitingSinceMs = performance.now();
     while (!this.#isEnding) {
+      const waiting = this.#waiting.length;
       const error = await this.task().catch((reason: Error) => reason);
       // Failures count too, or a cluster that never serves again would go unnoticed.
       this.longestWaitMs = Math.max(this.longestWaitMs, performance.now() - waitingSinceMs);
@@ -51,7 +66,9 @@ export abstract class Load {
         await setTimeout(RETRY_AFTER_MS);
       } else {
         this.successes += 1;
+        for (const resolve of this.#waiting.splice(0, waiting)) resolve();
         await setTimeout(this.#pauseMs);
+        await this.prepare();
         waitingSinceMs = performance.now();
       }
     }
@@ -85,9 +102,12 @@ export class Caller extends Load {
     this.#others = others;
   }
 
-  protected async task(): Promise<void> {
+  protected override async prepare(): Promise<void> {
     await this.device.close();
     await this.device.open();
+  }
+
+  protected async task(): Promise<void> {
     await this.device.connectedTo(this.#others);
   }
 }

@@ -13,7 +13,7 @@ import type { Program } from './program.ts';
 export const NODES = ['1', '2', '3'] as const;
 export type NodeName = (typeof NODES)[number];
 
-const READY_TIMEOUT_MS = 60_000;
+const READY_TIMEOUT_MS = 120_000;
 const READY_POLL_MS = 50;
 const OUTPUT_CHARACTERS_MAX = 2_000;
 

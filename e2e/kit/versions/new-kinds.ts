@@ -1,5 +1,5 @@
-// Released and current devices in one pool, while the current ones use every kind of link and record that the released
-// ones do not know.
+// Released and current devices in one pool, while the current ones use every kind of link and record that those of
+// level 1 do not know.
 import assert from 'node:assert/strict';
 import { setTimeout } from 'node:timers/promises';
 import type { ClientView, SendOptions } from '@rockpool/client-core';
@@ -13,13 +13,17 @@ import type { Program } from './program.ts';
 import { SecondDevice } from './second-device.ts';
 
 const LONG_NAME = `Ada ${'of the long name '.repeat(6)}`.trim();
-const SETTLE_MS = 10_000;
+/** A pair whose first attempts have failed connects up to DIRECT_RETRY_MAX_MS later, and tells the others. */
+const SETTLE_MAX_MS = 90_000;
+const POLL_MS = 250;
 const QUIET_MS = 30_000;
 /** An agent signals itself every 30 seconds, so at most twice in QUIET_MS. Each signal counts as sent and as received. */
 const OWN_SIGNALS_MAX = 4;
 
 export interface MixedPool {
   readonly name: string;
+  /** The released devices know no second logs, and so no edits or whispers. */
+  readonly isLevel1: boolean;
   /** With a released page and agent. Made the pool. */
   readonly ada: Household;
   /** With a current page and agent. */
@@ -91,7 +95,7 @@ export async function assertAllArrives({ name, ada, eva, ...devices }: MixedPool
   await eva.sendTo([ada], name, 'after the changes');
   await ada.sendTo([eva], name, 'after the changes');
   const { ben, cam, dora, eli } = devices;
-  // Released devices cannot know who joined after the first link of a new kind.
+  // Devices of level 1 cannot know who joined after the first link of a new kind.
   await eli.say('eli is back');
   await Promise.all([cam.reads(['eli is back']), eva.person.reads('eli is back')]);
   // She was away during the changes.
@@ -119,31 +123,54 @@ export async function assertAllArrives({ name, ada, eva, ...devices }: MixedPool
 }
 
 /** Current devices say which others cannot show everything, and raise no false alarm. */
-export async function assertOlderAreNamed({ eva, cam, eli }: MixedPool): Promise<void> {
-  await eva.person.list('Members').getByText('older version').first().waitFor();
+export async function assertOlderAreNamed({ eva, cam, eli, isLevel1 }: MixedPool): Promise<void> {
+  const note = eva.person.list('Members').getByText('older version').first();
+  await note.waitFor({ state: isLevel1 ? 'visible' : 'detached' });
   for (const device of [cam, eli]) {
+    // A device learns the level of another when they connect.
+    await device.until('dora is connected', () =>
+      device.pool.members.some(
+        ({ name, devices }) => name === 'dora' && devices[0]?.path === 'direct',
+      ),
+    );
     const { alarm, members } = device.pool;
     assert.equal(alarm, undefined, `${device.name}: ${alarm?.message}`);
     const older = members.filter(({ devices }) => devices.some(({ isOlder }) => isOlder));
-    assert.deepEqual(older.map(({ name }) => name).sort(), [LONG_NAME, 'ben', 'dora'], device.name);
+    assert.deepEqual(
+      older.map(({ name }) => name).sort(),
+      isLevel1 ? [LONG_NAME, 'ben', 'dora'] : [],
+      device.name,
+    );
   }
 }
 
 /** Only the pings remain that keep connections open, and the signal with which an agent looks for a copy (OWN-11). */
-export async function assertQuiet({ ben, cam, dora, eli }: MixedPool): Promise<void> {
+export async function assertQuiet(
+  test: ClusterTest<MixedCluster>,
+  { ben, cam, dora, eli }: MixedPool,
+): Promise<void> {
   const devices = [ben, cam, dora, eli];
-  await setTimeout(SETTLE_MS);
+  const startedMs = performance.now();
   for (const { traffic } of devices) traffic.reset();
-  await setTimeout(QUIET_MS);
+  for (let sinceMs = startedMs; performance.now() - sinceMs < QUIET_MS; ) {
+    await setTimeout(POLL_MS);
+    const busy = devices.find(({ traffic }) => Object.keys(traffic.frames).length > 0);
+    if (busy === undefined) continue;
+    sinceMs = performance.now();
+    if (sinceMs - startedMs > SETTLE_MAX_MS) assert.deepEqual(busy.traffic.frames, {}, busy.name);
+    test.note(
+      `after ${Math.round(sinceMs - startedMs)} ms, ${busy.name}: ${Object.keys(busy.traffic.frames).join(', ')}`,
+    );
+    for (const { traffic } of devices) traffic.reset();
+  }
   for (const { name, traffic } of devices) {
     assert.ok(traffic.pings > 0, `${name} has no connection`);
-    assert.deepEqual(traffic.frames, {}, name);
     assert.ok(traffic.ownSignals <= OWN_SIGNALS_MAX, `${name}: ${traffic.ownSignals} own signals`);
   }
 }
 
-/** In a pool that shows newcomers nothing earlier, a released device still shows every later text, and no whisper. */
-export async function converseWithReleased({ cam, dora }: MixedPool): Promise<void> {
+/** In a pool that shows newcomers nothing earlier, a released device still shows every later text that it can read. */
+export async function converseWithReleased({ cam, dora, isLevel1 }: MixedPool): Promise<void> {
   const { rockpool } = cam;
   const { poolId } = unwrap(await rockpool.createPool('Notes'));
   const say = async (text: string, options?: SendOptions) =>
@@ -163,9 +190,10 @@ export async function converseWithReleased({ cam, dora }: MixedPool): Promise<vo
   unwrap(await rockpool.markEntry(poolId, answer, 'pin', true));
   await say('a whisper', { whisperTo: question.author.userId });
   await say('the end');
-  await dora.reads(['the end']);
+  const answers = isLevel1 ? ['an **answer**, @dora'] : ['a better answer', 'a whisper'];
+  await dora.reads([...answers, 'the end']);
   const shown = dora.pool.entries.flatMap((entry) => (entry.kind === 'text' ? entry.text : []));
-  assert.deepEqual(shown, ['a question', 'an **answer**, @dora', 'the end']);
+  assert.deepEqual(shown, ['a question', ...answers, 'the end']);
 }
 
 async function shows({ page }: Person, words: string): Promise<void> {

@@ -35,7 +35,7 @@ export class Program {
         await execute('git', ['archive', '--output', archive, commit], { cwd: CLONE });
         await execute('tar', ['-xf', archive, '-C', draft]);
         await rm(archive);
-        await execute('npm', ['ci'], { cwd: draft });
+        await execute('npm', ['ci', '--prefer-offline'], { cwd: draft });
         await rename(draft, root);
       } finally {
         await rm(draft, { recursive: true, force: true });
