@@ -231,12 +231,14 @@ t.test('forbidden text is found', async (t) => {
     [noSilencers, 'a/src/a.ts', `// ${'biome'}-ignore lint: because`],
     [noWorkplacePaths, 'docs/a.md', `see /${'home'}/somebody/rockpool`],
     [noWorkplacePaths, 'a/src/a.ts', `const path = '/${'tmp'}/x';`],
+    [noWorkplacePaths, 'a/src/a.ts', `const path = '/${'tmp'}/rockpool-released-home/x';`],
   ];
   for (const [rule, path, text] of cases) {
     t.same(findingsIn(rule, { [path]: text }), [`${path}:1`], text);
   }
   t.same(findingsIn(noStrayTests, { 'a/test/a.test.ts': 'reader.skip(4);' }), []);
   t.same(findingsIn(noWorkplacePaths, { 'docs/a.md': 'GET /api/home/x, ./work/x' }), []);
+  t.same(findingsIn(noWorkplacePaths, { 'a.ts': "'/tmp/rockpool-released-home'" }), []);
 });
 
 t.test('inexact and different versions and registry addresses are found', async (t) => {

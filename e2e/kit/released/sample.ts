@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir, rm } from 'node:fs/promises';
-import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { type CommandResult, runCommand } from '@rockpool/desktop/testing';
 import { freeTcpPorts } from '@rockpool/server';
@@ -11,7 +10,7 @@ import { freeTcpPorts } from '@rockpool/server';
 /** Fixed, because browsers keep their data by origin. */
 export const PORT = 27480;
 /** The people's own files. Fixed, because agents store absolute paths. Only who listens on PORT may use it. */
-export const HOME = join('/tmp', 'rockpool-released-home');
+export const HOME = '/tmp/rockpool-released-home';
 /** The pool with all that the first release could not store. */
 export const HARBOUR = 'Harbour';
 export const NOTICES = 'Notices';
