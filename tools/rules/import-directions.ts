@@ -179,6 +179,20 @@ const FOLDER_RULES: readonly FolderRule[] = [
   },
 
   { path: 'e2e', files: ['e2e'], packages: 'any', node: true },
+  {
+    // Gives each stored form to the module that reads it. Most of those are not exported.
+    path: 'e2e/test/rare-forms.test.ts',
+    files: [
+      'e2e',
+      'cli/src',
+      'clients/desktop/src',
+      'clients/web/src',
+      'cluster/src',
+      'server/src',
+    ],
+    packages: 'any',
+    node: true,
+  },
   { path: 'bench', files: ['bench'], packages: 'any', node: true },
   {
     path: 'tools/release',

@@ -1,0 +1,167 @@
+// Opens rare.json.br of each released commit. The engine is judged only by its view, its actions and its ports.
+import { X509Certificate } from 'node:crypto';
+import { type BigIntStats, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { parseEnv } from 'node:util';
+import { brotliDecompressSync } from 'node:zlib';
+import { reopen, stopAll, TestWorld } from '@rockpool/client-core/testing';
+import { toHex } from '@rockpool/protocol';
+import { readConfig } from '@rockpool/server';
+import t from 'tap';
+import { readAlwaysOn } from '../../cli/src/always-on-options.ts';
+import { serviceOf } from '../../cli/src/service/services.ts';
+import { stateOf } from '../../cli/src/service/unit-file.ts';
+import { LinkedOriginals } from '../../clients/desktop/src/adapters/linked-originals.ts';
+import { openMasterKey } from '../../clients/desktop/src/adapters/master-key.ts';
+import { OwnReceiver } from '../../clients/desktop/src/nearby/own-receiver.ts';
+import { decodeOriginal, stampOf } from '../../clients/desktop/src/originals/original.ts';
+import { OwnMedia } from '../../clients/web/src/features/call/own-media.ts';
+import { chosenLanguage } from '../../clients/web/src/language/choice.ts';
+import { LevelHold } from '../../cluster/src/node/level-hold.ts';
+import { readLauncherFile } from '../../server/src/launcher/launcher-file.ts';
+import { phoneCertificate } from '../../server/src/launcher/phone-certificate.ts';
+import * as rare from '../kit/released/rare-forms.ts';
+import { FIRST_RELEASE, RELEASED, ReleasedData } from '../kit/released-data.ts';
+
+const bytes = (hex = '') => new Uint8Array(Buffer.from(hex, 'hex'));
+rare.fakeNearbyNetwork();
+
+/** The cluster and the time at which the device was kept. */
+function worldOf({ realm, id, nowMs, users, pools }: rare.KeptDevice['cluster']): TestWorld {
+  const world = new TestWorld();
+  const { cluster, time } = world;
+  Object.assign(cluster, { realm: bytes(realm), id: bytes(id), claimed: true });
+  for (const link of [...users, ...pools]) {
+    time.jump(link.time - time.nowMs());
+    const added = cluster[users.includes(link) ? 'appendUser' : 'appendPool'](bytes(link.envelope));
+    if (!added.ok) throw new Error(added.code);
+  }
+  time.jump(nowMs - time.nowMs());
+  return world;
+}
+
+async function open(kept: rare.KeptDevice, world = worldOf(kept.cluster)) {
+  const device = Object.assign(world.device(), { kind: kept.kind });
+  // The engine resumes a replacement of keys only if the key store has this, as a locked browser's does.
+  Object.assign(device.keys, { isExposed: async () => false });
+  await device.store.write(Object.entries(kept.rows).map(([key, row]) => [key, bytes(row)]));
+  for (const [name, blob] of Object.entries(kept.blobs))
+    await device.blobs.write(name, 0, bytes(blob));
+  for (const name of kept.linked) await device.blobs.link(name, { content: rare.ORIGINAL });
+  for (const [name, jwk] of Object.entries(kept.keys)) {
+    const signs = name.endsWith(':sign');
+    const curve = { name: signs ? 'ECDSA' : 'ECDH', namedCurve: 'P-256' };
+    const { d: _, ...point } = jwk;
+    await device.keys.put(name, {
+      privateKey: await crypto.subtle.importKey('jwk', jwk, curve, false, [
+        signs ? 'sign' : 'deriveBits',
+      ]),
+      publicKey: await crypto.subtle.importKey('jwk', point, curve, true, []),
+    });
+  }
+  const client = await reopen(device);
+  await world.time.pass(60_000);
+  return Object.assign(client, { device });
+}
+
+for (const commit of ReleasedData.commits().filter((name) => name !== FIRST_RELEASE)) {
+  const packed = readFileSync(join(RELEASED, commit, rare.RARE_FILE));
+  const forms: rare.RareForms = JSON.parse(brotliDecompressSync(packed).toString());
+  const { ben, renewing, renewed, replacing, last } = forms.devices;
+
+  t.test(`${commit}: choices, a report and two histories are known without a server`, async (t) => {
+    const world = worldOf(last.cluster);
+    world.cluster.stopAll();
+    const a = await open(last, world);
+    t.has(a.view.me, { hidesAddress: true, quietHours: rare.QUIET_HOURS });
+    const ignored = Object.values(a.pool.ignored ?? {}).map(({ name, how }) => `${name} ${how}`);
+    t.same(ignored.sort(), ['Ben muted', 'Cem blocked']);
+    t.has(a.pool.reports, [{ kind: 'twoRecords', person: { name: 'Cem' } }]);
+    t.equal(a.pool.alarm?.level, 'stop');
+    t.equal(await a.failureOf(a.rockpool.sendText(a.pool.id, 'x')), 'CHAIN_FORK');
+    const nearby = new OwnReceiver(a.device.platform(), a.rockpool, () => {});
+    await nearby.load();
+    t.has(await nearby.answer({ op: 'nearby' }), { directory: '/srv/in' });
+    await a.stop();
+  });
+
+  t.test(`${commit}: a download goes on, and retired keys open a whisper`, async (t) => {
+    const a = await open(renewed);
+    const file = (name: string) => a.files.find((entry) => entry.name === name);
+    t.has(file('original')?.transfer, { state: 'complete', isOriginal: true });
+    t.has(file('download')?.transfer, { state: 'waiting', bytesHeld: 256 * 1024 });
+    t.notOk(a.texts.includes('psst'));
+    const b = await open(ben, a.world);
+    t.ok(a.texts.includes('psst'));
+    for (const [name, sent] of Object.entries({
+      original: rare.ORIGINAL,
+      download: rare.DOWNLOAD,
+    })) {
+      const opened = await a.succeeds(a.rockpool.openFile(a.pool.id, file(name)?.id ?? ''));
+      t.ok(sent.equals(await a.world.time.settled(opened.read(0, opened.size))), name);
+    }
+    await stopAll(a, b);
+  });
+
+  t.test(`${commit}: interrupted changes of keys end as they did in that commit`, async (t) => {
+    const [resumed, finished, replaced] = [
+      await open(renewing),
+      await open(renewed),
+      await open(replacing),
+    ];
+    t.equal(resumed.view.me?.deviceId, finished.view.me?.deviceId);
+    const former = Object.keys(replacing.keys).filter((name) => !(name in last.keys));
+    const left = await Promise.all(former.map((name) => replaced.device.keys.get(name)));
+    t.strictSame(left, [undefined, undefined], 'the former keys are deleted');
+    await stopAll(resumed, finished, replaced);
+  });
+
+  t.test(`${commit}: the page has its language and its devices for calls`, async (t) => {
+    rare.fakeLocalStorage(forms.localStorage);
+    t.equal(chosenLanguage(), 'de');
+    t.has(new OwnMedia().state.get(), { chosen: rare.CALL_DEVICES, isPushToTalk: true });
+  });
+
+  t.test(`${commit}: the files of a machine keep their meaning`, async (t) => {
+    const directory = t.testdir();
+    const at = (path: string) => join(directory, path);
+    for (const [path, content] of Object.entries(forms.files)) {
+      mkdirSync(dirname(at(path)), { recursive: true });
+      writeFileSync(at(path), content, 'hex');
+    }
+    const key = await openMasterKey(at('master-key'), {
+      keyring: { read: async (name) => bytes(forms.keyring[name]), write: async () => {} },
+      passphrases: { ask: async () => undefined },
+    });
+    t.same([toHex(key)], Object.values(forms.keyring));
+    t.ok((await LevelHold.read(directory)).isSet);
+    t.same(readLauncherFile(directory)?.nodes, rare.NODES);
+    const pem = readFileSync(at(`certificate/phone-${rare.PHONE_ADDRESS}.pem`));
+    const { cert } = await phoneCertificate(directory, rare.PHONE_ADDRESS, last.cluster.nowMs);
+    t.equal(new X509Certificate(cert).fingerprint, new X509Certificate(pem).fingerprint);
+
+    const settingsOf = (kind: 'node' | 'agent') => {
+      const { unit, settingsFile } = serviceOf(kind, rare.fakeMachine(directory));
+      t.equal(stateOf(unit), 'as written');
+      return parseEnv(readFileSync(settingsFile, 'utf8'));
+    };
+    t.has(readAlwaysOn({}, settingsOf('agent')), { isAlwaysOn: true, diskLimitBytes: 5e9 });
+    t.has(readConfig({ ...settingsOf('node'), ROCKPOOL_DATA: '/srv/node' }, {}), {
+      config: { origins: ['https://pool.example'] },
+    });
+
+    // No copy of a file has its ctime, so the stamps are compared with what the file system said then.
+    const [size, mtimeNs, ctimeNs] = forms.originalStats.map(BigInt);
+    const facts = {
+      size: rare.ORIGINAL.length,
+      stamp: stampOf({ size, mtimeNs, ctimeNs } as BigIntStats),
+    };
+    const original = (name: string) => decodeOriginal(readFileSync(at(`${name}.original`)));
+    t.same(await new LinkedOriginals(directory).names(), new Set(['file', 'folder']));
+    t.has(original('file'), facts);
+    t.match(String(original('file')?.path), /\/sent\/Grüße$/);
+    t.has(original('folder'), {
+      members: [{ ...facts, kind: 'file', path: Buffer.from('Grüße') }],
+    });
+  });
+}
