@@ -51,9 +51,9 @@ export const journey: Journey = {
   runOnDeployment: async (test) => {
     const [ada, ben] = [await test.person('ada'), await test.person('ben')];
     await firstUse(test, ada, ben);
-    await makeMistakes(test, ada, ben);
     await changeSettings(test, ada);
     await loseNodes(test, ada, ben);
+    await makeMistakes(test, ada, ben);
     await useProxies(test, ada, ben);
     await test.step('a single container gets a certificate, and grows to three nodes', async () => {
       await test.cluster.operator.compose('down', '--volumes');
@@ -123,13 +123,17 @@ async function changeSettings(test: Test, ada: Person): Promise<void> {
   });
   await test.step('Administration is all well, and names a killed STUN server and relay', async () => {
     await ada.press('Administration');
-    await shows(ada, /All is well/);
-    await cluster.operator.compose('kill', 'stun', 'relay');
-    await shows(ada, /The STUN server stun:\S+ does not answer/);
-    await shows(ada, /The relay turn:\S+ does not answer/);
-    await cluster.up();
-    await shows(ada, /All is well/);
-    await ada.page.goBack();
+    await shows(ada, /Everything works/);
+    for (const [service, words] of [
+      ['stun', /The STUN server stun:\S+ does not answer/],
+      ['relay', /The relay turn:\S+ does not answer/],
+    ] as const) {
+      await cluster.operator.compose('kill', service);
+      await shows(ada, words);
+      await cluster.operator.compose('restart', service);
+    }
+    await shows(ada, /Everything works/);
+    await ada.page.keyboard.press('Escape');
   });
   await test.step('every node gets a new key', async () => {
     for (const node of cluster.nodes) {
