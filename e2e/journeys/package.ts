@@ -53,9 +53,8 @@ export const journey: Journey = {
             user.install(file, NEW_NODE),
             user.install(url, OLD_NODE),
           ]));
-      const global = await test.step('it is installed globally from git', () =>
-        user.installGlobally(url, OLD_NODE));
-      await test.step('that command runs', () => answersStun(global));
+      await test.step('a global installation from git names the two commands that work', () =>
+        assert.rejects(user.installGlobally(url, OLD_NODE), /npm pack URL.*--global FILE/s));
       for (const installation of installed) await useInstallation(test, user, installation);
     } finally {
       await user.leave();
