@@ -77,7 +77,8 @@ export class Device {
     const { openDesktopPlatform } = await this.program.load<typeof import('@rockpool/desktop')>(
       'clients/desktop/src/index.ts',
     );
-    this.#desktop = await openDesktopPlatform({
+    let opened: DesktopPlatform | undefined;
+    opened = await openDesktopPlatform({
       dataDirectory: join(directory, this.name),
       origin,
       keyring: {
@@ -86,11 +87,12 @@ export class Device {
       },
       passphrases: { ask: async () => undefined },
       onStoreFailed: (error) => {
-        // A device of e7a8086 may try to write what it has just received after it was closed.
-        if (this.#desktop !== undefined) throw error;
+        // A device of e7a8086 may try to write what it has just received after it was closed, and opened anew.
+        if (this.#desktop === opened) throw error;
       },
       arrivalFragment,
     });
+    this.#desktop = opened;
     const passkeys = this.#passkeys.port(origin);
     const platform = { ...this.#desktop.platform, arrivalFragment, passkeys };
     this.traffic.watch(platform);
