@@ -14,7 +14,6 @@ import { countPlayedBlocks } from '../kit/live/sound.ts';
 import type { Person } from '../kit/person.ts';
 
 const LISTENERS = 8;
-const GAP_MAX_MS = 2_000;
 
 export const journey: Journey = {
   name: 'broadcast',
@@ -36,9 +35,9 @@ export const journey: Journey = {
       assert.equal(copies, LISTENERS - 3);
     });
     const { remaining } = await test.step('a page that forwards is killed', async () => {
+      // This fails unless all others see the picture again. The bench `live` measures how soon.
       const after = await crashRelay(viewers);
       test.note(`the longest gap: ${after.gapMs} ms`);
-      assert.ok(after.gapMs < GAP_MAX_MS);
       return after;
     });
     const [ben, cem, ...rest] = remaining.map(({ person }) => person);
