@@ -32,7 +32,7 @@ const VARIANTS = [
 
 export const journey: Journey = {
   name: 'languages',
-  tier: 'ci',
+  tier: 'nightly',
   summary: 'every screen in a long right-to-left pseudo-language: translated, fitting, mirrored',
   browser: { hasBriefPages: true },
   runInBrowser: async (test) => {
