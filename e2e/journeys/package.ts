@@ -10,14 +10,13 @@ import { AgentDevice } from '../kit/agent-device.ts';
 import { RunningCluster } from '../kit/cluster.ts';
 import { digest } from '../kit/digest.ts';
 import type { BrowserTest, Journey } from '../kit/journey.ts';
-import { type Installation, PackageUser } from '../kit/package-user.ts';
+import { type Installation, OLD_NODE, PackageUser } from '../kit/package-user.ts';
 import { Person } from '../kit/person.ts';
 import { stunReturnsOurPort } from '../kit/stun-request.ts';
 
 const POOL = 'Tide tables';
 const FILE_BYTES = 1024 * 1024;
 const SAVE_TIMEOUT_MS = 60_000;
-const OLD_NODE = { node: '20.20.2', npm: '10.8.2' };
 const NEW_NODE = { node: process.versions.node, npm: '11.19.1' };
 
 const TSC = join(import.meta.dirname, '..', '..', 'node_modules', '.bin', 'tsc');

@@ -11,6 +11,8 @@ import type { Servers } from './servers.ts';
 const ROCKPOOL = [process.execPath, join(import.meta.dirname, '..', '..', 'bin', 'rockpool.cjs')];
 // The first start builds the web client too.
 const READY_TIMEOUT_MS = 120_000;
+/** Pasted lines install the dependencies first. */
+const PASTED_TIMEOUT_MS = 600_000;
 const RESTART_TIMEOUT_MS = 30_000;
 const STOP_TIMEOUT_MS = 20_000;
 const OUTPUT_CHARACTERS_MAX = 4_000_000;
@@ -77,6 +79,17 @@ export class RunningCluster implements Servers {
       if (own) await rm(path, { recursive: true, force: true }).catch(() => {});
       throw error;
     }
+  }
+
+  /** Pastes lines that start the launcher with three nodes into a shell, which is given as its command line. */
+  static async paste(
+    shell: readonly string[],
+    lines: string,
+    dataDirectory: string,
+  ): Promise<RunningCluster> {
+    const command = [...shell, lines];
+    const running = await launchCommand(command, PASTED_TIMEOUT_MS, true);
+    return new RunningCluster(running, { path: dataDirectory, own: false }, 3, command);
   }
 
   /** Starts again after stop(), with the same data and address. */
@@ -171,39 +184,50 @@ interface Launch {
   readonly launcher: ChildProcess;
   readonly log: OutputLog;
   readonly origin: string;
+  readonly signal: (name: NodeJS.Signals) => void;
 }
 
-async function launch(
+function launch(
   command: readonly string[],
   port: number,
   dataDirectory: string,
   readyTimeoutMs = READY_TIMEOUT_MS,
 ): Promise<Launch> {
-  const [program = '', ...args] = command;
   const place = ['--port', String(port), '--data', dataDirectory];
-  const launcher = spawn(program, [...args, ...place], { stdio: ['ignore', 'pipe', 'pipe'] });
+  return launchCommand([...command, ...place], readyTimeoutMs, false);
+}
+
+/** A shell passes no signal on, so its whole process group gets them, as in a terminal. */
+async function launchCommand(
+  [program = '', ...args]: readonly string[],
+  readyTimeoutMs: number,
+  isShell: boolean,
+): Promise<Launch> {
+  const launcher = spawn(program, args, { stdio: ['ignore', 'pipe', 'pipe'], detached: isShell });
   const log = new OutputLog(launcher);
-  const orphan = (): void => void launcher.kill('SIGTERM');
+  const signal = (name: NodeJS.Signals): void =>
+    void (isShell ? process.kill(-launcher.pid!, name) : launcher.kill(name));
+  const orphan = (): void => signal('SIGTERM');
   process.once('exit', orphan);
   launcher.once('exit', () => process.off('exit', orphan));
   try {
     const [, origin = ''] = await log.waitFor((text) => READY.exec(text), readyTimeoutMs);
-    return { launcher, log, origin };
+    return { launcher, log, origin, signal };
   } catch (error) {
     // The nodes write to the data directory until the launcher has ended.
-    await stopLauncher({ launcher, log }).catch(() => {});
+    await stopLauncher({ launcher, log, signal }).catch(() => {});
     throw error;
   }
 }
 
-async function stopLauncher({ launcher, log }: Pick<Launch, 'launcher' | 'log'>): Promise<void> {
+async function stopLauncher({ launcher, log, signal }: Omit<Launch, 'origin'>): Promise<void> {
   if (launcher.exitCode !== null || launcher.signalCode !== null) return;
-  const exited = once(launcher, 'exit', { signal: AbortSignal.timeout(STOP_TIMEOUT_MS) });
-  launcher.kill('SIGINT');
+  const exited = once(launcher, 'close', { signal: AbortSignal.timeout(STOP_TIMEOUT_MS) });
+  signal('SIGINT');
   try {
     await exited;
   } catch {
-    launcher.kill('SIGKILL');
+    signal('SIGKILL');
     throw new Error(`the cluster did not stop within ${STOP_TIMEOUT_MS} ms\n${log.tail()}`);
   }
 }

@@ -19,6 +19,9 @@ export interface Toolchain {
   readonly npm: string;
 }
 
+/** The oldest that README.md allows. */
+export const OLD_NODE: Toolchain = { node: '20.20.2', npm: '10.8.2' };
+
 /** A project with the package, and the command lines that run these programs there. */
 export interface Installation {
   readonly project: string;
@@ -72,6 +75,12 @@ export class PackageUser {
     const command = this.#commandLine([join(prefix, 'bin'), await this.#toolchain(toolchain)]);
     await run([...command, 'npm', 'install', '--global', '--prefix', prefix, source], this.home);
     return [...command, 'rockpool'];
+  }
+
+  /** The command line of the user's shell in this directory. Its last argument is still to come: the lines to run. */
+  async shell(directory: string, toolchain: Toolchain): Promise<readonly string[]> {
+    const command = this.#commandLine([await this.#toolchain(toolchain)]);
+    return [...command, 'env', `--chdir=${directory}`, 'bash', '-e', '-c'];
   }
 
   /** Makes a directory that belongs to the user. */
