@@ -87,9 +87,17 @@ export async function checkContainers(cluster: Deployment): Promise<void> {
 }
 
 /** Checks that a changed setting restarts each node only after the previous one is ready. */
-export async function checkChangedSetting(cluster: Deployment, settings: Settings): Promise<void> {
+export function checkChangedSetting(cluster: Deployment, settings: Settings): Promise<void> {
+  return checkRestartsInTurn(cluster, () => cluster.change(settings));
+}
+
+/** Checks that `change` restarts each node, and only after the previous one is ready. */
+export async function checkRestartsInTurn(
+  cluster: Deployment,
+  change: () => Promise<unknown>,
+): Promise<void> {
   let earliestMs = Date.now();
-  await cluster.change(settings);
+  await change();
   for (const node of cluster.nodes) {
     const { State } = await cluster.container(`node-${node}`);
     assert.ok(Date.parse(State.StartedAt) > earliestMs, `node ${node} restarted too early`);

@@ -16,6 +16,7 @@ import { blockOf, inlineOf } from './page-commands.ts';
 import type { Servers } from './servers.ts';
 
 const HOST = 'rockpool.localhost';
+export const OWN_HOST = { 'pool.example.org': HOST };
 const AUTHORITY = '/data/caddy/pki/authorities/local';
 const HEALTHY_TIMEOUT_MS = 100_000;
 const RESTARTED_TIMEOUT_MS = 60_000;
@@ -28,6 +29,7 @@ const OTHER_SERVICES = ['stun', 'relay', 'front-door'];
 /** The fields of `docker inspect` that tests use. */
 export interface Container {
   readonly Id: string;
+  readonly Image: string;
   readonly State: {
     readonly Status: string;
     readonly ExitCode: number;
@@ -68,10 +70,15 @@ export class Deployment implements Servers {
   /** Pastes the first commands of the README into a clean clone, and waits until all services are healthy. */
   static async start(): Promise<Deployment> {
     const engine = await LabEngine.start();
+    const commands = blockOf(README, '**From a clone:**', OWN_HOST);
+    const unbuilt = 'docker image rm --force rockpool rockpool-relay';
+    return Deployment.startWith(engine, `${unbuilt}\n${commands}`, join(engine.deploy, '..'));
+  }
+
+  /** The same with other commands, which are pasted in the directory `cwd`. */
+  static async startWith(engine: LabEngine, commands: string, cwd: string): Promise<Deployment> {
     try {
-      await engine.docker('image', 'rm', '--force', 'rockpool', 'rockpool-relay');
-      const commands = blockOf(README, '**From a clone:**', { 'pool.example.org': HOST });
-      const shown = await engine.paste(commands, { cwd: join(engine.deploy, '..') });
+      const shown = await engine.paste(commands, { cwd });
       const [link] = /https:\S+#admin=\S+/.exec(shown) ?? [];
       if (link === undefined) throw new Error(`no link was printed: ${shown}`);
       await waitUntilHealthy(engine, [1, 2, 3]);

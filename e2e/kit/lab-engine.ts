@@ -40,8 +40,8 @@ export class LabEngine extends Operator {
     const lab = settingsOf((await run(LAB, ['env'], process.env)).replaceAll(' ', '\n'));
     const clone = join(dirname(lab['DOCKER_CONFIG']!), 'clone');
     // Nothing else of this process's environment, so that all settings come from .env.
-    const { PATH, HOME } = process.env;
-    const env = { PATH, HOME, ...lab };
+    const { PATH, HOME, NODE_EXTRA_CA_CERTS } = process.env;
+    const env = { PATH, HOME, NODE_EXTRA_CA_CERTS, ...lab };
     const engine = new LabEngine(join(clone, 'deploy'), env);
     engine.#ranBefore = await run('docker', ['info'], env).then(
       () => true,
@@ -63,7 +63,16 @@ export class LabEngine extends Operator {
 
   /** Everything that the engine stores. */
   get directory(): string {
-    return join(this.deploy, '..', '..');
+    return dirname(this.env['DOCKER_CONFIG']!);
+  }
+
+  /** The same engine for another folder `deploy`. Only the original stops it. */
+  at(deploy: string): LabEngine {
+    return new LabEngine(deploy, this.env);
+  }
+
+  async makeReleaseBases(): Promise<void> {
+    await run(LAB, ['bases'], process.env);
   }
 
   /** With another DOCKER_HOST, it gives the same tools to another engine. */
