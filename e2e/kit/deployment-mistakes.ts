@@ -15,6 +15,8 @@ export async function checkApplyRefuses({ operator }: Deployment): Promise<void>
     [{ ROCKPOOL_HOST: 'rockpol.localhost' }, /CLI_HOST_CHANGED/],
     [{ ROCKPOOL_BACKUP_DIR: './not-mounted' }, /No backup can be written/],
     [{ FRONT_DOOR_HTTPS: '127.0.0.1:8443' }, /ROCKPOOL_PUBLIC_ORIGIN=https:\S+:8443/],
+    [{ ROCKPOOL_PUBLIC_ORIGIN: 'https://rockpool.localhost:8443' }, /set FRONT_DOOR_HTTPS too/],
+    [{ ROCKPOOL_DISK_FREE_MIN: '9999999' }, /count megabytes/],
     [{ FRONT_DOOR_HTTP: `127.0.0.1:${(other.address() as AddressInfo).port}` }, /already in use/],
   ];
   const running = (await operator.compose('ps', '--quiet')).split('\n');

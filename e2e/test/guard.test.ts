@@ -1,6 +1,6 @@
 // Runs deploy/guard without containers: folders stand for its volumes, and a script for the commands that it guards.
 import { spawnSync } from 'node:child_process';
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import t, { type Test } from 'tap';
 
@@ -10,7 +10,10 @@ const GOOD = {
   ROCKPOOL_HOST: 'a.example',
   ROCKPOOL_PUBLIC_ORIGIN: '',
   FRONT_DOOR_SCHEME: 'https',
+  FRONT_DOOR_HTTP: '80',
   FRONT_DOOR_HTTPS: '443',
+  ROCKPOOL_DISK_FREE_MIN: '',
+  ROCKPOOL_DISK_BALLAST: '',
   MACHINE_TOKEN: '',
 };
 
@@ -27,8 +30,8 @@ function newMachine(t: Test) {
   return {
     path: (name: string) => join(cwd, name),
     /** Returns the host name with which services start, or undefined if they do not start. */
-    up(settings: Record<string, string> = {}) {
-      const lines = `bash guard settings config; bash settings/guard init init
+    up(settings: Record<string, string> = {}, command = 'init') {
+      const lines = `bash guard settings config; bash settings/guard init ${command}
         [ ! -e settings/fallback ] || . settings/fallback; printf %s "$ROCKPOOL_HOST"`;
       const env = { PATH: `${cwd}:${process.env['PATH']}`, ...GOOD, ...settings };
       const { status, stdout } = spawnSync('sh', ['-ec', lines], { cwd, env, encoding: 'utf8' });
@@ -68,3 +71,46 @@ t.test('a cluster of an earlier release keeps its port and its old token', async
   const settings = { FRONT_DOOR_HTTPS: '8443', MACHINE_TOKEN: 'abc', ON_REFUSAL: 'fail' };
   t.same([up(settings), up(settings)], ['a.example', 'a.example']);
 });
+
+const APPLY = { ON_REFUSAL: 'fail' };
+
+t.test('a change after which nobody could reach or change the cluster is refused', async (t) => {
+  const { up } = newMachine(t);
+  t.equal(up(), 'a.example');
+  for (const mistake of [
+    { ROCKPOOL_PUBLIC_ORIGIN: 'https://a.example:8443' },
+    { ROCKPOOL_PUBLIC_ORIGIN: 'https://a.example:9443', FRONT_DOOR_HTTPS: '8443' },
+    { ROCKPOOL_PUBLIC_ORIGIN: 'http://a.example' },
+    { ROCKPOOL_PUBLIC_ORIGIN: 'https://axexample' },
+    { ROCKPOOL_PUBLIC_ORIGIN: 'https://a.example', ROCKPOOL_HOST: 'b.example' },
+    { FRONT_DOOR_SCHEME: 'http' },
+    { ROCKPOOL_DISK_FREE_MIN: '99999999999' },
+    { ROCKPOOL_DISK_BALLAST: '99999999999' },
+  ]) {
+    t.equal(up({ ...mistake, ...APPLY }), undefined, JSON.stringify(mistake));
+  }
+  const proxied = { FRONT_DOOR_SCHEME: 'http', FRONT_DOOR_HTTP: '127.0.0.1:8081' };
+  for (const change of [
+    { ROCKPOOL_PUBLIC_ORIGIN: 'https://A.example:8443/', FRONT_DOOR_HTTPS: '127.0.0.1:8443' },
+    { ROCKPOOL_PUBLIC_ORIGIN: 'https://a.example', FRONT_DOOR_HTTPS: '8443' },
+    proxied,
+    { ...proxied, ROCKPOOL_PUBLIC_ORIGIN: 'https://a.example:9443' },
+    { ROCKPOOL_DISK_FREE_MIN: '08', ROCKPOOL_DISK_BALLAST: '1' },
+  ]) {
+    t.equal(up({ ...change, ...APPLY }), 'a.example', JSON.stringify(change));
+  }
+});
+
+t.test(
+  'the first machine becomes a further one only after its other nodes are given up',
+  async (t) => {
+    const { up, path } = newMachine(t);
+    const nodeFile = (clusterId: string) => JSON.stringify({ clusterId, name: 'a' }, null, 2);
+    t.equal(up(), 'a.example');
+    mkdirSync(path('nodes/node-3'));
+    for (const file of [NODE, 'nodes/node-3/node.json']) writeFileSync(path(file), nodeFile('aa'));
+    t.equal(up(APPLY, 'join'), undefined);
+    writeFileSync(path(NODE), nodeFile('bb'));
+    t.equal(up(APPLY, 'join'), 'a.example', 'after recover');
+  },
+);

@@ -1,10 +1,12 @@
 // The lines of a compose deployment's .env that are not settings of a node.
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Environment } from '@rockpool/cli';
+import type { CommandContext, Environment } from '@rockpool/cli';
 import { fastify } from 'fastify';
 import t from 'tap';
 import { composeProblems } from '../src/cli/compose-problems.ts';
+import { configCommand } from '../src/cli/config-command.ts';
+import { refusedSettings } from '../src/cli/doctor-command.ts';
 import { loadConfig } from '../src/config.ts';
 import { LiveSettings } from '../src/live-settings.ts';
 import { writeRelayFiles } from '../src/turn/write-relay-files.ts';
@@ -94,4 +96,23 @@ t.test('clients and relay get the same hosts and ports, also after a reload', as
   t.same(configOf({ STUN_PORT: '0' }).stunUrls, ['stun:other.example:3478']);
   const elsewhere = configOf({ ...env, STARTED_BY: undefined, RELAY_PORT: 'tcp://10.0.0.1:25' });
   t.equal(elsewhere.turn.urls[0], 'turn:a.example:3479');
+});
+
+t.test('doctor says when a node runs with former settings', async (t) => {
+  const dir = t.testdir({ fallback: '' });
+  t.match(refusedSettings(PASSED, join(dir, 'fallback')), [{ tone: 'bad', words: /refused/ }]);
+  t.same([refusedSettings(PASSED, join(dir, 'none')), refusedSettings({}, dir)], [[], []]);
+});
+
+t.test('a wrong host name is not blamed on a setting that is made from it', async (t) => {
+  const host = 'https://a.example';
+  const env = { ...PASSED, ROCKPOOL_HOST: host, ROCKPOOL_STUN_URLS: `stun:${host}:3478` };
+  const args = ['--json', '--dotenv', join(t.testdir(), '.env')];
+  let printed = '';
+  const out = (line: string) => {
+    printed = line;
+  };
+  await configCommand.run({ args, env, terminal: { out } } as unknown as CommandContext);
+  const problems: string[] = JSON.parse(printed).problems;
+  t.same([...new Set(problems.map((it) => it.split(' ')[0]))], ['ROCKPOOL_HOST']);
 });

@@ -49,7 +49,11 @@ export const configCommand: Subcommand = {
       ...(dotenv === undefined ? [] : composeProblems(dotenv, env)),
       ...(loaded.ok ? relayProblems(loaded.config, env, dotenv) : loaded.problems),
     ];
-    const problems = [...new Set(found)];
+    // The compose file builds a STUN address from the host name, so a wrong name would count twice.
+    const isHostWrong = dotenv !== undefined && found.some((it) => it.startsWith('ROCKPOOL_HOST '));
+    const problems = [...new Set(found)].filter(
+      (it) => !isHostWrong || !it.startsWith('ROCKPOOL_STUN_URLS '),
+    );
     const settings = settingsInForce(env, loaded.ok ? loaded.config : undefined).filter(
       // The compose file may give the nodes other values than these defaults.
       ({ name }) => dotenv === undefined || env[name] !== undefined,

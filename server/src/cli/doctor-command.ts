@@ -1,7 +1,13 @@
 // `rockpool doctor` on a server: checks a running node, and its public host name as clients meet it.
 
 import { existsSync } from 'node:fs';
-import { type CommandContext, readOptions, type Subcommand, UsageError } from '@rockpool/cli';
+import {
+  type CommandContext,
+  type Environment,
+  readOptions,
+  type Subcommand,
+  UsageError,
+} from '@rockpool/cli';
 import { askFacts, askPeers, ControlError } from '../control/control-client.ts';
 import { type Finding, findingsText } from '../findings/finding.ts';
 import { undecided } from '../findings/next-step.ts';
@@ -14,6 +20,8 @@ import { commandFor, type PublicService, publicFindings, usualStunUrl } from './
 
 /** Docker and Podman put them into every container. */
 const CONTAINER_FILES = ['/.dockerenv', '/run/.containerenv'];
+/** deploy/guard makes it while the services run with former settings. */
+const FALLBACK_FILE = '/settings/fallback';
 
 export const doctorCommand: Subcommand = {
   name: 'doctor',
@@ -40,7 +48,7 @@ export const doctorCommand: Subcommand = {
     try {
       const findings =
         host === undefined
-          ? await checkNode(await runningNodeDirectory(env, data))
+          ? [...refusedSettings(env), ...(await checkNode(await runningNodeDirectory(env, data)))]
           : await checkHost(host, stun);
       const ok = findings.every(({ tone }) => tone !== 'bad');
       terminal.out(json === true ? JSON.stringify({ ok, findings }) : findingsText(findings));
@@ -52,6 +60,13 @@ export const doctorCommand: Subcommand = {
     }
   },
 };
+
+export function refusedSettings(env: Environment, file = FALLBACK_FILE): readonly Finding[] {
+  if (env['STARTED_BY'] !== 'rockpool-compose' || !existsSync(file)) return [];
+  const words = 'the settings in .env were refused, and the last accepted ones are in use';
+  const remedy = 'Run ./apply, which names the mistake.';
+  return [{ check: 'node', tone: 'bad', words, remedy }];
+}
 
 async function checkNode(dataDir: string): Promise<readonly Finding[]> {
   const peers = await askPeers(dataDir);

@@ -19,7 +19,9 @@ export function serviceFindings({
     const check = CHECKS[kind];
     if (state === 'down') return { check, tone: 'bad', ...faultOf(service) };
     if (state === 'up') {
-      const words = endMs === undefined ? `${url} answers` : endOf(url, endMs);
+      // A node in a container may reach the front door only from inside, which says nothing about the way from outside.
+      const asked = kind === 'front-door' ? `the front door of ${url}` : url;
+      const words = endMs === undefined ? `${asked} answers` : endOf(url, endMs);
       return { check, tone: 'good', words };
     }
     return {
