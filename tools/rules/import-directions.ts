@@ -193,6 +193,12 @@ const FOLDER_RULES: readonly FolderRule[] = [
     packages: 'any',
     node: true,
   },
+  {
+    path: 'e2e/test/machine-forms.test.ts',
+    files: ['e2e', 'clients/desktop', 'server'],
+    packages: 'any',
+    node: true,
+  },
   { path: 'bench', files: ['bench'], packages: 'any', node: true },
   {
     path: 'tools/release',

@@ -1,6 +1,7 @@
 // V8 collects garbage only while a program allocates. So after the scan of a large folder, an agent at rest would keep
 // hundreds of MiB for hours.
 
+import { performance } from 'node:perf_hooks';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 
