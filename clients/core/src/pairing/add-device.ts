@@ -41,7 +41,7 @@ export async function addDevice(
     return failure('LINK_UNKNOWN');
   }
   const state = await ownState(core);
-  if (state === undefined) return failure('OFFLINE');
+  if (!state.ok) return state;
   if (attempt.cancelled) return failure('LINK_CANCELLED');
   attempt.bindTo(connection);
   try {
@@ -50,7 +50,14 @@ export async function addDevice(
     if (!found.ok) return failure(found.code);
     if (found.value.type !== 'meeting') return failure('PROTOCOL_MALFORMED');
     const location = { address: found.value.address, nearby: found.value.nearby === 1 };
-    return await pairWithNewDevice(core, attempt, connection.hello.realm, state, location, scanned);
+    return await pairWithNewDevice(
+      core,
+      attempt,
+      connection.hello.realm,
+      state.value,
+      location,
+      scanned,
+    );
   } finally {
     await attempt.leave();
   }
@@ -106,8 +113,9 @@ async function signAndSubmit(
   for (let tries = 0; tries < PAIRING_STATEMENT_TRIES_MAX; tries++) {
     const state = await ownState(core);
     const account = core.account();
-    if (state === undefined || account === undefined) return failure('OFFLINE');
-    const statement = encodeDeviceAdd(state, device, core.session.nowMs());
+    if (!state.ok) return state;
+    if (account === undefined) return failure('OFFLINE');
+    const statement = encodeDeviceAdd(state.value, device, core.session.nowMs());
     const sent = await attempt.send({ step: 'statement', link: statement });
     if (!sent.ok) return sent;
     const signed = await attempt.receive(endMs, 'own');
@@ -138,10 +146,11 @@ async function signAndSubmit(
 }
 
 /** The current state of the account's chain. */
-async function ownState(core: Core): Promise<UserState | undefined> {
+async function ownState(core: Core): Promise<Outcome<UserState>> {
   const account = core.account();
-  if (account === undefined) return undefined;
+  if (account === undefined) return failure('OFFLINE');
   const refreshed = await core.chains.refreshUser(account.user);
   const chain = core.chains.user(account.user);
-  return refreshed === 'ok' && chain !== undefined ? newestState(chain) : undefined;
+  if (refreshed === 'ok' && chain !== undefined) return success(newestState(chain));
+  return failure(core.chains.isNewer('user', account.user) ? 'UPDATE_NEEDED' : 'OFFLINE');
 }

@@ -9,6 +9,7 @@ import {
   deviceAddShape,
   EXPIRY_MARGIN_MS,
   encodeCbor,
+  type Result,
   STATEMENT_BYTES_MAX,
   type UserState,
 } from '@rockpool/protocol';
@@ -28,8 +29,6 @@ export function encodeDeviceAdd(state: UserState, device: DeviceKeys, nowMs: num
   });
 }
 
-/** Undefined if the bytes are no such link. */
-export function decodeDeviceAdd(link: Bytes): DeviceAdd | undefined {
-  const decoded = decodeCbor(link, deviceAddShape, STATEMENT_BYTES_MAX);
-  return decoded.ok ? decoded.value : undefined;
+export function decodeDeviceAdd(link: Bytes): Result<DeviceAdd> {
+  return decodeCbor(link, deviceAddShape, STATEMENT_BYTES_MAX);
 }

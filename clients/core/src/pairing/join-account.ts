@@ -142,11 +142,12 @@ async function signStatements(
     }
     const { link } = received.value;
     const statement = decodeDeviceAdd(link);
-    if (statement === undefined || !addsThisDevice(core, statement, announcement, introduction)) {
+    if (!statement.ok) return failure(statement.isNewer ? 'UPDATE_NEEDED' : 'LINK_ENDED');
+    if (!addsThisDevice(core, statement.value, announcement, introduction)) {
       return failure('LINK_ENDED');
     }
     attempt.show({ step: 'adding' });
-    signed = statement;
+    signed = statement.value;
     const sig = await core.platform.keys.sign(keys, signInput('stmt', link));
     const sent = await attempt.send({ step: 'own', sig });
     if (!sent.ok) return sent;
@@ -192,6 +193,7 @@ async function confirmAccount(
     if (!(await core.isKnownDevice(account))) continue;
     const refreshed = await core.chains.refreshUser(account.user);
     if (refreshed === 'ok') return adoptIfListed(core, attempt, agreedAccount);
+    if (core.chains.isNewer('user', account.user)) return failure('UPDATE_NEEDED');
     last = failure(typeof refreshed === 'string' ? 'OFFLINE' : refreshed.code);
     if (typeof refreshed !== 'string') return last;
   }
