@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { accessibilityFaults } from '../kit/accessibility.ts';
 import type { Journey } from '../kit/journey.ts';
+import { newerDataSteps } from '../kit/newer-data-steps.ts';
 
 export const journey: Journey = {
   name: 'first-message',
@@ -49,5 +50,6 @@ export const journey: Journey = {
       await ben.say('granite');
       await ada.reads('granite');
     });
+    await newerDataSteps(test, { writer: ben, reader: ada, text: 'granite' });
   },
 };
