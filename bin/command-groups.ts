@@ -1,12 +1,12 @@
 // Chooses the groups of commands that the program loads.
 
 import { type GroupLoader, installationCommands } from '@rockpool/cli';
+import { COMMAND_LOADERS } from '@rockpool/desktop/load-command';
 
 /** The most frequent commands of servers. No command for devices has one of these names. */
 const OF_SERVERS = ['up', 'node', 'init', 'invite', 'backup', 'join', 'stun', 'may-stop'];
 /** Servers and devices both have a `status` command. Only these options need the one for devices. */
 const AGENT_STATUS_OPTIONS = ['--agent', '--help', '-h'];
-const OF_TRANSFERS = ['send', 'receive', 'files'];
 
 const devices: GroupLoader = async () => (await import('@rockpool/desktop/cli')).deviceCommands;
 const servers: GroupLoader = async () => (await import('@rockpool/server/cli')).serverCommands;
@@ -15,7 +15,9 @@ const servers: GroupLoader = async () => (await import('@rockpool/server/cli')).
 export function loadersOf([name = '', ...args]: readonly string[]): readonly GroupLoader[] {
   const isNodeStatus = name === 'status' && !args.some((it) => AGENT_STATUS_OPTIONS.includes(it));
   if (isNodeStatus || OF_SERVERS.includes(name)) return [servers];
-  if (OF_TRANSFERS.includes(name))
-    return [async () => (await import('@rockpool/desktop/transfer')).transferCommands];
-  return [devices, servers, async () => installationCommands([devices, servers])];
+  const load = COMMAND_LOADERS.get(name);
+  if (load === undefined)
+    return [devices, servers, async () => installationCommands([devices, servers])];
+  // Those of servers are loaded only if they may have a command of the same name.
+  return [async () => ({ title: name, commands: [await load()] }), servers];
 }

@@ -27,6 +27,16 @@ t.test('each command that the help lists is loaded for its name', async (t) => {
   }
 });
 
+t.test('each command for devices is loaded without the others', async (t) => {
+  const [devices] = loadersOf(['help']);
+  const commands = (await devices?.())?.commands ?? [];
+  t.ok(commands.some(({ name }) => name === 'pools'));
+  for (const command of commands) {
+    const [first] = loadersOf([command.name, '--help']);
+    t.strictSame((await first?.())?.commands, [command], command.name);
+  }
+});
+
 t.test('status asks the agent with --agent, and a node without it', async (t) => {
   const data = t.testdir();
   const ofAgent = rockpool('status', '--data', data, '--agent', '--json');

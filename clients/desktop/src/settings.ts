@@ -4,7 +4,7 @@ import { rm } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { type Environment, readShortFile, UsageError } from '@rockpool/cli';
-import { writeWholeFile } from '@rockpool/storage';
+import { writeWholeFile } from '@rockpool/storage/whole-file';
 import { AgentError } from './agent-errors.ts';
 
 const FILE = 'agent.json';

@@ -1,4 +1,4 @@
-// The commands for files, which scripts run often. Loading only these saves a fifth of the time of a start.
+// The commands for files.
 
 import type { CommandGroup } from '@rockpool/cli';
 import { filesCommand } from './files-command.ts';

@@ -5,7 +5,7 @@ import { constants, type FileHandle, link, mkdir, open, rename, rm } from 'node:
 import { join } from 'node:path';
 import { numberedFileName, safeFileName } from '@rockpool/client-core';
 import type { Bytes } from '@rockpool/protocol';
-import { syncDirectory } from '@rockpool/storage';
+import { syncDirectory } from '@rockpool/storage/whole-file';
 import { AgentError } from '../agent-errors.ts';
 import { SLICE_BYTES_MAX } from '../control/frames.ts';
 import { isDiskFull } from '../disk-full.ts';

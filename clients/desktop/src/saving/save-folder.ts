@@ -22,7 +22,7 @@ import {
   safePaths,
 } from '@rockpool/client-core';
 import type { Bytes } from '@rockpool/protocol';
-import { syncDirectory } from '@rockpool/storage';
+import { syncDirectory } from '@rockpool/storage/whole-file';
 import { AgentError } from '../agent-errors.ts';
 import { SLICE_BYTES_MAX } from '../control/frames.ts';
 import { pathBelow } from '../originals/original.ts';
