@@ -3,7 +3,7 @@
 
 import { randomUUID, verify } from 'node:crypto';
 import { EventEmitter, once } from 'node:events';
-import { createServer, type IncomingMessage, type Server } from 'node:http';
+import type { IncomingMessage, Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { createTestSubscription, type TestSubscription } from './test-subscription.ts';
@@ -23,7 +23,8 @@ export class PushServiceStub {
   readonly requests: StubRequest[] = [];
   /** If set, each request is redirected there. */
   redirect: string | undefined;
-  readonly #server: Server = createServer();
+  // An import of node:http would also load Node's whole HTTP client, in each test that uses any of these kits.
+  readonly #server: Server = process.getBuiltinModule('node:http').createServer();
   readonly #arrivals = new EventEmitter();
   /** VAPID keys by endpoint. */
   readonly #subscribed = new Map<string, Buffer>();

@@ -1,6 +1,6 @@
 // A complete client for tests: the real engine with fakes, and the actions of a person.
 
-import { randomBytes, webcrypto } from 'node:crypto';
+import { webcrypto } from 'node:crypto';
 import { toBase64url } from '@rockpool/protocol';
 import { rockpoolOf } from '../src/create-rockpool.ts';
 import { Engine } from '../src/engine/engine.ts';
@@ -24,6 +24,7 @@ import { FakeAuthenticator } from './fake-passkeys.ts';
 import { FakePeerNetwork } from './fake-peers.ts';
 import { fakeSockets } from './fake-sockets.ts';
 import { MemoryBlobs, MemoryStore } from './memory-store.ts';
+import { pooledRandomBytes } from './pooled-random.ts';
 import { VirtualTime } from './virtual-time.ts';
 
 export class TestWorld {
@@ -88,7 +89,7 @@ export class TestDevice {
         nowMs: () => time.nowMs() + this.clockAheadMs,
         after: (delayMs, run) => time.after(delayMs, run),
       },
-      random: { bytes: (length) => new Uint8Array(randomBytes(length)) },
+      random: { bytes: pooledRandomBytes },
       sockets: fakeSockets(cluster, owner),
       peers: peers.port(owner, this.level),
       ...(this.hasDirectPort ? { direct: this.world.direct.port(owner) } : {}),
