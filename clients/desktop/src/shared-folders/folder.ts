@@ -230,6 +230,8 @@ export class Folder {
     const isEmptied = wasEmptied ? scanner.vanishedFiles() > 0 : scanner.looksEmptied();
     if (isEmptied !== wasEmptied) {
       this.#requireMarker();
+      // Stored before it is shown: a pause that the person has seen must outlast a power failure.
+      await saveSettings(this.#store, { ...this.settings, isEmptied });
       await this.change({ isEmptied });
     }
     if (!isEmptied) {
