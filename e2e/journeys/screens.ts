@@ -106,6 +106,13 @@ const DIALOGS: readonly DialogCase[] = [
   { name: 'folder', title: 'Island', scene: 'files', buttons: ['Show the files'] },
   { name: 'storage', title: 'Storage for files', buttons: ['All pools', 'Storage for files'] },
   { name: 'reports', title: 'Reports', scene: 'reaching', buttons: ['See why'] },
+  { name: 'unconfirmed', title: 'Keep these messages?', scene: 'removal', buttons: ['Review'] },
+  {
+    name: 'left-open',
+    title: 'Finish the removal',
+    scene: 'removal',
+    buttons: ['Finish the removal'],
+  },
   { name: 'board', title: 'Whiteboard', scene: 'board', buttons: ['Open the whiteboard'] },
   {
     name: 'broadcast',

@@ -42,8 +42,6 @@ function worldOf({ realm, id, nowMs, users, pools }: rare.KeptDevice['cluster'])
 
 async function open(kept: rare.KeptDevice, world = worldOf(kept.cluster)) {
   const device = Object.assign(world.device(), { kind: kept.kind });
-  // The engine resumes a replacement of keys only if the key store has this, as a locked browser's does.
-  Object.assign(device.keys, { isExposed: async () => false });
   await device.store.write(Object.entries(kept.rows).map(([key, row]) => [key, bytes(row)]));
   for (const [name, blob] of Object.entries(kept.blobs))
     await device.blobs.write(name, 0, bytes(blob));

@@ -169,6 +169,8 @@ export const SETTING_VALUE_BYTES_MAX = 4096;
 export const PICTURE_BYTES_MAX = 16 * 1024;
 export const MOVED_RECORDS_MAX = 1024;
 export const CLOSED_LOGS_MAX = 128;
+/** Logs that one ruling on unconfirmed records names. */
+export const RULING_LOGS_MAX = 256;
 /** A record that is further ahead of the local clock is shown when it arrives. */
 export const RECORD_FUTURE_MAX_MS = 10 * 60 * 1000;
 /** The counter of a record's hybrid logical clock. */

@@ -42,6 +42,7 @@ const BODIES: SecondBodies = {
   acknowledge: { v, of },
   seen: { v, upTo: [[of, repeat(0x04, 16), 7]] },
   whisper: { v, slots: repeat(0xaa, 64 * 113), sealed: repeat(0xff, 2) },
+  grant: { v, slots: repeat(0xaa, 64 * 113), sealed: repeat(0xff, 2) },
   alias: { v, name: 'Ada' },
   name: { v, of, name: 'Ada' },
   device: { v, name: 'Kitchen' },
@@ -51,6 +52,7 @@ const BODIES: SecondBodies = {
   setting: { v, key: 'write', value: 'owners' },
   moved: { v, from: [of], to: [repeat(0x04, 16), 7] },
   report: { v, signer: of, records: [repeat(0x04, 16)] },
+  ruling: { v, keeps: 1, logs: [[of, repeat(0x04, 16), 8, of]] },
   closed: { v, logs: [[repeat(0x04, 16), 8, of]] },
 };
 
@@ -68,6 +70,7 @@ const VECTORS: Readonly<Record<SecondKind, string>> = {
   acknowledge: `a2617601626f665820${ID}`,
   seen: `a2617601647570546f81835820${ID}50${LOG}07`,
   whisper: `a361760165736c6f7473591c40${'aa'.repeat(64 * 113)}667365616c656442ffff`,
+  grant: `a361760165736c6f7473591c40${'aa'.repeat(64 * 113)}667365616c656442ffff`,
   alias: 'a2617601646e616d6563416461',
   name: `a3617601626f665820${ID}646e616d6563416461`,
   device: `a2617601646e616d65674b69746368656e`,
@@ -77,6 +80,7 @@ const VECTORS: Readonly<Record<SecondKind, string>> = {
   setting: `a3617601636b65796577726974656576616c7565666f776e657273`,
   moved: `a361760162746f8250${LOG}076466726f6d815820${ID}`,
   report: `a3617601667369676e65725820${ID}677265636f7264738150${LOG}`,
+  ruling: `a3617601646c6f677381845820${ID}50${LOG}085820${ID}656b6565707301`,
   closed: `a2617601646c6f6773818350${LOG}085820${ID}`,
 };
 

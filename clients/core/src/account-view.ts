@@ -21,6 +21,13 @@ export interface Me extends PersonView {
   readonly signInWarning?: string;
   /** A copy of this agent runs with the same keys. */
   readonly copyWarning?: string;
+  /**
+   * Set while keys of a removed device are still valid, because an earlier version removed it. `deviceIds` are those of
+   * `devices` that these keys have added since. Current devices refuse all of them already.
+   */
+  readonly leftOpen?: { readonly deviceIds: readonly Id[] };
+  /** This device comes from keys that were removed, so no current device connects to it. */
+  readonly isRemoved?: true;
   /** Devices of this account: this one first, then the newest. */
   readonly devices: readonly OwnDeviceView[];
   readonly passkeys: readonly PasskeyView[];
@@ -110,6 +117,8 @@ export interface OwnDeviceView {
   readonly online: boolean;
   /** Its ids before it got new keys, by which older entries name it. */
   readonly formerIds?: readonly Id[];
+  /** The id that the device had which added this one without a passkey. */
+  readonly addedById?: Id;
   /** When it was last online, if it is not now, and a device of the person has met it. */
   readonly lastSeenMs?: number;
   /** It is signed in until `expiryMs` only, for example on a borrowed computer. */

@@ -16,7 +16,17 @@ import type { ActionResult, Id } from './view.ts';
 export async function checkInvite(engine: Engine): Promise<void> {
   const arrival = engine.arrival.secret;
   if (arrival.kind !== 'invite') return;
+  const { pool } = arrival.invite;
+  const wasMember = engine.isMemberOf(pool);
+  if (wasMember) engine.arrival.setMember(toHex(pool[1]));
   const connection = await engine.session.connection(engine.account() ? 'auth' : 'hello');
+  if (wasMember) {
+    // The person may have been removed, and invited again, while this device was away.
+    if (connection !== undefined) await engine.chains.refreshPool(pool);
+    if (engine.isMemberOf(pool))
+      return engine.notify('info', 'You are a member of this pool already.');
+    engine.arrival.restore(arrival);
+  }
   if (connection === undefined) return;
   const preview = await proveInvite(engine, connection, arrival.invite);
   if (preview === 'offline' || preview.ok || ERRORS[preview.code].retry !== 'never') return;
@@ -128,6 +138,7 @@ export async function acceptInvite(
   if (arrival.kind !== 'invite' || engine.account() === undefined) return failed('AUTH_ADMISSION');
   if (isOfOtherCluster(engine, arrival.invite)) return failed('INVITE_ELSEWHERE');
   const { pool } = arrival.invite;
+  if (engine.isMemberOf(pool)) await engine.chains.refreshPool(pool);
   const done = engine.isMemberOf(pool)
     ? succeeded({ poolId: toHex(pool[1]) })
     : await joinPool(engine, arrival.invite);

@@ -21,6 +21,8 @@ export interface Core extends PoolRoomHost {
   /** `warning`: set if this device will be signed out soon, because it could not renew its keys. */
   readonly expiry: { readonly warning: string | undefined };
   readonly names: OwnNames;
+  /** Resolves once the pools' chains say what follows from removals, as far as that is possible now. */
+  followUpRemovals(): Promise<void>;
   /** This device has offered the file of an entry. */
   onOffered(room: PoolRoom, entryId: string): void;
   /** Opens a pool whose chain is stored here, and subscribes to its events. */

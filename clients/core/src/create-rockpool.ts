@@ -136,8 +136,9 @@ function accountActions(engine: Engine, runInOrder: RunInOrder) {
   const change = <T>(run: (changes: LaterActions) => Promise<ActionResult<T>>) =>
     runInOrder(() => laterActions().then(run));
   return {
-    shutOutDevice: (device, passkey) =>
-      change(({ shutOutDevice }) => shutOutDevice(engine, device, passkey)),
+    shutOutDevice: (device, passkey, others = []) =>
+      change(({ shutOutDevices }) => shutOutDevices(engine, [device, ...others], passkey)),
+    completeRemovals: () => change(({ completeRemovals }) => completeRemovals(engine)),
     createPasskey: () => change(({ createPasskey }) => createPasskey(engine)),
     addPasskey: (passkey) => change(({ addPasskey }) => addPasskey(engine, passkey)),
     removePasskey: (passkey) => change(({ removePasskey }) => removePasskey(engine, passkey)),
@@ -204,6 +205,10 @@ function poolActions(engine: Engine, withRoom: WithRoom, runInOrder: RunInOrder)
           return succeeded();
         },
         false,
+      ),
+    decideUnconfirmed: (poolId, questionId, keeps) =>
+      withOthers(poolId, async ({ review }) =>
+        (await review.decide(questionId, keeps)) ? succeeded() : failed('MESSAGE_UNKNOWN'),
       ),
     shareDraft: (poolId, text) =>
       withRoom(poolId, async (room) => (await ownActions()).shareDraft(room, text), false),

@@ -66,6 +66,8 @@ export interface MessageMarks {
   readonly whisperTo?: PersonView;
   /** Only owners were allowed to write, and the author was none. It is not counted as unread. */
   readonly isUnpermitted?: true;
+  /** It, or its newest edit, came here before its author was removed, but the remover lacked it. Others may not see it. */
+  readonly isUnconfirmed?: true;
 }
 
 export interface TextVersion {

@@ -171,6 +171,8 @@ export type {
   ServerView,
   Stage,
   StreamSource,
+  UnconfirmedMessage,
+  UnconfirmedQuestion,
 } from './view.ts';
 export type { KeyStore } from './webcrypto/device-keys.ts';
 export { createDeviceKeys } from './webcrypto/device-keys.ts';

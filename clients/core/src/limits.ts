@@ -207,6 +207,15 @@ export const BODIES_PAUSE_MS = 1_000;
 
 /** How long the store keeps records after the end of a log, which an owner may correct. */
 export const HIDDEN_RECORDS_KEPT_MS = 30 * 24 * 3600 * 1000;
+/** Changes of chains and arriving records are collected for this long before a device looks at what follows from a removal. */
+export const FOLLOW_UP_DELAY_MS = 1_000;
+/** How long a device waits for records of a removed one that others are known to have, before it ends the logs without them. */
+export const LOG_END_WAIT_MS = 24 * 3600 * 1000;
+/** How long a device waits before it grants the keys of whispers to new devices: at first, and at most. */
+export const GRANT_DELAY_MS = 2_000;
+export const GRANT_DELAY_MAX_MS = 3_600_000;
+/** In a pool of up to this many members, a device reads all their chains each time it comes online. */
+export const MEMBERS_READ_MAX = 50;
 
 /** Links of all chains in one exported pool, which are read before its records. */
 export const IMPORTED_LINK_BYTES_MAX = 128 * 1024 * 1024;

@@ -94,6 +94,31 @@ export interface Report {
   readonly deviceName?: string;
 }
 
+/** A text, the name of a file, or the new text of an edit. A long one is shortened. */
+export interface UnconfirmedMessage {
+  readonly kind: 'text' | 'file' | 'edit';
+  readonly text: string;
+  readonly timeMs: number;
+}
+
+/**
+ * Somebody received messages of a removed member or lost device that the remover did not have. The signatures are valid, but
+ * whoever has the removed keys could have written them afterwards, together with a witness. See `decideUnconfirmed`.
+ */
+export interface UnconfirmedQuestion {
+  readonly id: string;
+  /** Whose keys signed them. */
+  readonly person: PersonView;
+  /** They are from a device that this person has shut out. Otherwise from a member who was removed or has left. */
+  readonly isOfLostDevice?: true;
+  /** The people whose devices hold them. */
+  readonly witnesses: readonly PersonView[];
+  /** The oldest first. */
+  readonly messages: readonly UnconfirmedMessage[];
+  /** The number of further messages, whispers, deletions, reactions and drawings. */
+  readonly more: number;
+}
+
 /** `muted`: counts as read. `blocked`: also hidden, and files come on request only. */
 export type Ignored = 'muted' | 'blocked';
 
@@ -197,6 +222,8 @@ export interface PoolView {
   readonly alarm?: Alarm;
   /** For owners, until the device or its person is removed, or the report is dismissed. Omitted if there are none. */
   readonly reports?: readonly Report[];
+  /** What this person should rule on. Omitted if there is nothing. */
+  readonly unconfirmed?: readonly UnconfirmedQuestion[];
   /** The people who have the whiteboard open on another device. Omitted if there are none. */
   readonly boardUserIds?: readonly Id[];
   /** Those that run now. Omitted if there are none. */

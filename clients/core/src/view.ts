@@ -197,8 +197,13 @@ export interface Rockpool
   /** Says whether both screens show the same six digits. `false` cancels on both devices. */
   answerDigits(same: boolean): void;
   cancelLinking(): void;
-  /** Asks for a passkey. `passkeyId`: a passkey to remove as well, because it may be on the lost device. */
-  shutOutDevice(deviceId: Id, passkeyId?: Id): Promise<ActionResult>;
+  /**
+   * Asks for a passkey. `passkeyId`: a passkey to remove as well, because it may be on the lost device. `otherIds`: devices
+   * to remove with it, such as those that it has added.
+   */
+  shutOutDevice(deviceId: Id, passkeyId?: Id, otherIds?: readonly Id[]): Promise<ActionResult>;
+  /** Asks for a passkey, and shuts out what `Me.leftOpen` is about. */
+  completeRemovals(): Promise<ActionResult>;
   /** Makes a passkey in a place that has none of this account. */
   createPasskey(): Promise<ActionResult<NewPasskey>>;
   /** Asks for a passkey that the account has. Call it after another click: some browsers show one prompt for each. */
@@ -234,6 +239,8 @@ export interface Rockpool
   /** Ends the membership of a user, or that of this person. What was written stays with the others. */
   endMembership(poolId: Id, userId: Id): Promise<ActionResult>;
   setRole(poolId: Id, userId: Id, role: 'owner' | 'member'): Promise<ActionResult>;
+  /** Answers one of the pool's `unconfirmed`, for everybody: the messages stay, or are hidden as a thief's. */
+  decideUnconfirmed(poolId: Id, questionId: string, keeps: boolean): Promise<ActionResult>;
   /** Hides one of the pool's `reports`, on all devices of this person. */
   dismissReport(poolId: Id, reportId: string): Promise<ActionResult>;
   /** On all devices of this person; nobody else learns it. Without `how`, the person is ignored no more. */

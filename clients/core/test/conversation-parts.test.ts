@@ -14,6 +14,7 @@ const of = new Uint8Array(32);
 
 function judged(records: readonly HeldRecord[]) {
   const notes = new Notes({
+    isUnconfirmed: () => false,
     authorOf: ({ logKey }) => logKey,
     isByOwner: ({ logKey }) => logKey !== 'user0',
   });

@@ -2,7 +2,6 @@
 
 import t from 'tap';
 import { changePool } from '../src/identity/take-back.ts';
-import { endsOf } from '../src/messages/log-ends.ts';
 import { type TestClient, twoInAPool } from '../testing/index.ts';
 
 const refOf = (client: TestClient) => {
@@ -59,7 +58,7 @@ t.test('a device that signs itself out loses its connections', async (t) => {
 t.test('what a stolen device writes with old dates does not count', async (t) => {
   const { world, placeA, placeB, a, b } = await twoInAPool();
   await b.sendText('one');
-  const logs = endsOf(b.room.logs.logs(), b.view.me?.deviceId ?? '');
+  const logs = b.room.logs.endsOf(b.view.me?.deviceId ?? '');
   await b.sendText('two');
   await a.until('both came', () => a.texts.length === 2);
   await a.stop();
@@ -67,6 +66,9 @@ t.test('what a stolen device writes with old dates does not count', async (t) =>
   await again.until('it is online', () => again.connectedDevices === 1);
   const change = { kind: 'pool.end', user: refOf(b), logs } as const;
   t.match(await world.time.settled(changePool(again.engine, again.room.ref, change)), { ok: true });
+  await again.until('the owner is asked', () => again.pool.unconfirmed !== undefined);
+  const [question] = again.pool.unconfirmed ?? [];
+  await again.succeeds(again.rockpool.decideUnconfirmed(again.pool.id, question!.id, false));
   await again.until('the second is hidden', () => again.texts.length === 1);
   t.same(again.texts, ['one']);
   await again.stop();

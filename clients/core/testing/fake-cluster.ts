@@ -83,6 +83,7 @@ export class FakeCluster {
   level = LEVEL;
   readonly users = new Map<string, StoredChain<UserState>>();
   readonly pools = new Map<string, StoredChain<PoolState>>();
+  readonly #keptOut = new Set<object>();
   readonly sockets = new Set<ClusterSocket>();
   readonly pairing = new FakePairing();
   readonly notify = new FakeNotify();
@@ -172,6 +173,20 @@ export class FakeCluster {
     for (const socket of [...this.sockets]) if (socket.owner === owner) socket.close();
   }
 
+  /** The owner reaches no node until `letThrough`. Its connections to other devices stay. */
+  keepOut(owner: object): void {
+    this.#keptOut.add(owner);
+    for (const socket of [...this.sockets]) if (socket.owner === owner) socket.break();
+  }
+
+  letThrough(owner: object): void {
+    this.#keptOut.delete(owner);
+  }
+
+  isKeptOut(owner: object): boolean {
+    return this.#keptOut.has(owner);
+  }
+
   appendUser(envelope: Bytes): Result<{ head: readonly [number, Bytes]; time: number }> {
     const peeked = peekUserStatement(envelope);
     if (!peeked.ok) return peeked;
@@ -233,8 +248,11 @@ export class FakeCluster {
     });
   }
 
+  /** Former members count, because their links are in the pool's chain. */
   sharePool(a: Ref, b: Ref): boolean {
-    return [...this.pools.values()].some((chain) => this.#has(chain, a) && this.#has(chain, b));
+    return [...this.pools.values()].some(
+      ({ ref }) => this.isOrWasMember(ref, a) && this.isOrWasMember(ref, b),
+    );
   }
 
   userByHandle(handle: Bytes): StoredChain<UserState> | undefined {

@@ -13,7 +13,7 @@ export function fakeSockets(cluster: FakeCluster, owner: object): SocketPort {
       const level = Math.min(cluster.level, Number(searchParams.get('level') ?? 1));
       const fits = (each: { readonly up: boolean; readonly name: string }) =>
         each.up && (name === undefined || each.name === name);
-      const node = cluster.nodes.find(fits);
+      const node = cluster.isKeptOut(owner) ? undefined : cluster.nodes.find(fits);
       const nowhere = { id: new Uint8Array(16), name: '', up: false };
       const socket = new FakeNodeSocket(cluster, node ?? nowhere, events, { owner, level });
       if (node === undefined) cluster.time.defer(() => events.onClose(1006));

@@ -1,5 +1,6 @@
 import type { Bytes } from '@rockpool/protocol';
 import { MemoryBlobs as Blobs } from '../src/memory/memory-blobs.ts';
+import { MemoryKeys as Keys } from '../src/memory/memory-keys.ts';
 import { MemoryStore as Store } from '../src/memory/memory-store.ts';
 
 /** `copy` returns a snapshot, for tests that restore a device to an older state. */
@@ -7,6 +8,14 @@ export class MemoryStore extends Store {
   copy(): MemoryStore {
     const copy = new MemoryStore();
     for (const [key, value] of this.rows) copy.rows.set(key, value);
+    return copy;
+  }
+}
+
+export class MemoryKeys extends Keys {
+  copy(): MemoryKeys {
+    const copy = new MemoryKeys();
+    for (const [name, pair] of this.pairs) copy.pairs.set(name, pair);
     return copy;
   }
 }

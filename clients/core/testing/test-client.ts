@@ -15,7 +15,6 @@ import {
   type PoolView,
   type Rockpool,
 } from '../src/index.ts';
-import { MemoryKeys } from '../src/memory/memory-keys.ts';
 import type { PoolRoom } from '../src/pool/pool-room.ts';
 import { FAKE_ORIGIN, FakeCluster } from './fake-cluster.ts';
 import { FakeDirectNetwork } from './fake-direct.ts';
@@ -23,7 +22,7 @@ import { FakeNetwork } from './fake-network.ts';
 import { FakeAuthenticator } from './fake-passkeys.ts';
 import { FakePeerNetwork } from './fake-peers.ts';
 import { fakeSockets } from './fake-sockets.ts';
-import { MemoryBlobs, MemoryStore } from './memory-store.ts';
+import { MemoryBlobs, MemoryKeys, MemoryStore } from './memory-store.ts';
 import { pooledRandomBytes } from './pooled-random.ts';
 import { VirtualTime } from './virtual-time.ts';
 
@@ -74,11 +73,21 @@ export class TestDevice {
   clockAheadMs = 0;
   /** Lets a short history be longer than the view. */
   entriesShown: number | undefined;
-  readonly keys = new MemoryKeys();
+  keys = new MemoryKeys();
 
   constructor(world: TestWorld, authenticator: FakeAuthenticator) {
     this.world = world;
     this.authenticator = authenticator;
+  }
+
+  /** A backup of this device, with its keys and without its files. */
+  copy(): TestDevice {
+    const copy = new TestDevice(this.world, this.authenticator);
+    return Object.assign(copy, {
+      kind: this.kind,
+      store: this.store.copy(),
+      keys: this.keys.copy(),
+    });
   }
 
   platform(fragment = '', owner: object = {}): Platform {

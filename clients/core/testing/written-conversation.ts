@@ -78,7 +78,7 @@ class WrittenLog {
     const start = { ...model, incarnation, seq: 0, previous: NO_RECORD };
     this.#next = log === 'first' ? start : { ...start, flags: 0 };
     this.#keys = logKeys(model.pool, log);
-    this.#index = new RecordIndex(new MemoryStore(), this.#keys);
+    this.#index = new RecordIndex(new MemoryStore(), this.#keys, log);
     this.#summaries = new LogSummaries(new MemoryStore(), this.#keys);
     this.#logKey = logKeyOf(model.device, incarnation);
   }

@@ -80,7 +80,7 @@ function* chainRows({ cluster }: TestWorld): Iterable<Row> {
 /** Builds the index rows of the stored logs. Each log must have exactly one record. */
 async function indexRows(store: MemoryStore, pool: Bytes): Promise<readonly Row[]> {
   const keys = logKeys(pool, 'first');
-  const index = new RecordIndex(store, keys);
+  const index = new RecordIndex(store, keys, 'first');
   return (await new StoredRecords(store, keys).load()).flatMap(({ key, length, newest }) => [
     ...(newest === undefined ? [] : index.rowsOf(newest)),
     index.lengthRow(key, length),

@@ -92,6 +92,8 @@ const liveActions = {
 const pathActions = {
   hideAddress: async () => ({ ok: true, value: undefined }),
   dismissReport: refuse,
+  decideUnconfirmed: refuse,
+  completeRemovals: refuse,
 } satisfies Partial<Rockpool>;
 
 /**

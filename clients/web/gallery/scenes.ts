@@ -11,6 +11,7 @@ import { DAY_MS, me, NOW_MS } from './own-devices.ts';
 import { emptyOwnPool, ownPoolScenes } from './own-pool-scenes.ts';
 import { poolScenes } from './pool-scenes.ts';
 import { reachingScenes } from './reaching-scenes.ts';
+import { removalScenes } from './removal-scenes.ts';
 
 const MINUTE_MS = 60_000;
 
@@ -226,6 +227,7 @@ export const scenes: Readonly<Record<string, ClientView>> = {
   ...fileScenes(home, pool),
   ...poolScenes(home, pool),
   ...reachingScenes(home, pool),
+  ...removalScenes(home, pool),
   'people-ignored': {
     ...home,
     pools: [

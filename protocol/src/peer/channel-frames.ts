@@ -27,6 +27,7 @@ import {
   CHANNEL_FRAME_BYTES_MAX,
   DELIVERY_LOGS_PER_FRAME_MAX,
   DELIVERY_RECIPIENTS_MAX,
+  ENVELOPE_BYTES_MAX,
   FILE_BYTES_MAX,
   LEAVES_PER_FRAME_MAX,
   LINKS_MAX,
@@ -36,6 +37,7 @@ import {
   RECORD_BODY_BYTES_MAX,
   RECORD_HEADER_BYTES_MAX,
   RECORDS_PER_FRAME_MAX,
+  RULING_LOGS_MAX,
   SHARED_KEY_BYTES_MAX,
   SHARED_SECTION_NAME_BYTES_MAX,
   SHARED_SECTION_VALUES_MAX,
@@ -121,6 +123,20 @@ export const channelFrameShape = union('type', {
   delivered: map({
     type: oneOf('delivered'),
     logs: array(deliveredLogShape, DELIVERY_LOGS_PER_FRAME_MAX, 1),
+  }),
+  /** Level 2. A link that ends a membership or a device, for a side that may have no node to read it from. */
+  removal: map({ type: oneOf('removal'), envelope: bytesUpTo(ENVELOPE_BYTES_MAX, 1) }),
+  /** Level 2. How much this side holds of logs that a removal has ended earlier. The other side may rule on them. */
+  unconfirmed: map({
+    type: oneOf('unconfirmed'),
+    logs: array(vectorEntryShape, RULING_LOGS_MAX, 1),
+  }),
+  /** Level 2. Asks for the records of such a log from this seq on. */
+  askUnconfirmed: map({ type: oneOf('askUnconfirmed'), log: vectorEntryShape }),
+  /** Level 2. The answer to `askUnconfirmed`: one page, or none. */
+  unconfirmedRecords: map({
+    type: oneOf('unconfirmedRecords'),
+    records: array(wireRecordShape, RECORDS_PER_FRAME_MAX),
   }),
   /** In a user's own pool: a hash of each section of the shared values that this side has. */
   digests: map({

@@ -1,13 +1,17 @@
 // `@rockpool/protocol/conversation`: what only the conversation of an open pool needs.
 
-export { REACTION_BYTES_MAX, SEEN_LOGS_MAX } from '../limits.ts';
+export { REACTION_BYTES_MAX, RULING_LOGS_MAX, SEEN_LOGS_MAX } from '../limits.ts';
 export {
+  decodeGrantContent,
   decodeWhisperContent,
   encodeWhisperContent,
+  GRANT_KEYS_MAX,
+  type GrantContent,
   WHISPER_KEY_BYTES,
   WHISPER_SLOT_BYTES,
   WHISPER_SLOTS,
   type WhisperContent,
   whisperContext,
   whisperSlot,
+  whisperTag,
 } from './whisper.ts';

@@ -29,6 +29,7 @@ import {
   REACTION_BYTES_MAX,
   RECORD_BODY_BYTES_MAX,
   RECORD_HEADER_BYTES_MAX,
+  RULING_LOGS_MAX,
   SEEN_LOGS_MAX,
   SETTING_KEY_BYTES_MAX,
   SETTING_VALUE_BYTES_MAX,
@@ -40,6 +41,11 @@ const id = bytes(32);
 /** 0 takes back an earlier 1. */
 const on = oneOf(0, 1);
 const sealed = bytesUpTo(PUSH_SEALED_BYTES_MAX, 1);
+const forOneMember = map({
+  v,
+  slots: bytes(WHISPER_SLOTS * WHISPER_SLOT_BYTES),
+  sealed: bytesUpTo(RECORD_BODY_BYTES_MAX),
+});
 export const notifyLevelShape = oneOf('all', 'mentions', 'none');
 
 export const secondBodyShapes = {
@@ -61,11 +67,9 @@ export const secondBodyShapes = {
   /** The person has seen these first logs up to these lengths. */
   seen: map({ v, upTo: array(tuple(id, bytes(16), uint()), SEEN_LOGS_MAX, 1) }),
   /** A text or file for one member; see whisper.ts. */
-  whisper: map({
-    v,
-    slots: bytes(WHISPER_SLOTS * WHISPER_SLOT_BYTES),
-    sealed: bytesUpTo(RECORD_BODY_BYTES_MAX),
-  }),
+  whisper: forOneMember,
+  /** The keys of earlier whispers, for devices that one member has added since. */
+  grant: forOneMember,
   /** Another name of the person in this pool. An empty one removes it. */
   alias: map({ v, name: text(FULL_NAME_BYTES_MAX) }),
   /** The full name where `of`, a record of the same device, has a shortened one. */
@@ -103,6 +107,11 @@ export const secondBodyShapes = {
   moved: map({ v, from: array(id, MOVED_RECORDS_MAX, 1), to: tuple(bytes(16), uint()) }),
   /** Signed headers that prove a fault of the device `signer`: two for one place, or one that names another author. */
   report: map({ v, signer: id, records: array(bytesUpTo(RECORD_HEADER_BYTES_MAX + 64), 2, 1) }),
+  /**
+   * What becomes of records beyond the ends that a removal gave these logs, each [device, incarnation, count, last]. They
+   * count up to there, or with `keeps: 0` are hidden as a thief's.
+   */
+  ruling: map({ v, keeps: on, logs: array(tuple(id, bytes(16), uint(), id), RULING_LOGS_MAX, 1) }),
   /** The last record of a device. Its other logs end as named here; those that are not named do not count. */
   closed: map({ v, logs: array(logEndShape, CLOSED_LOGS_MAX) }),
 } as const;

@@ -4,7 +4,17 @@
 import { type Bytes, concatBytes, utf8 } from '../encoding/bytes.ts';
 import { decodeCbor, encodeCbor } from '../encoding/cbor.ts';
 import type { Result } from '../encoding/result.ts';
-import { bytes, lines, map, oneOf, type ShapeType } from '../encoding/shape.ts';
+import {
+  array,
+  bytes,
+  lines,
+  map,
+  oneOf,
+  type Shape,
+  type ShapeType,
+  tuple,
+  uint,
+} from '../encoding/shape.ts';
 import { MESSAGE_TEXT_BYTES_MAX, USER_DEVICES_MAX } from '../limits.ts';
 import { bodyShapes } from './bodies.ts';
 
@@ -25,6 +35,24 @@ const contentShape = map(
 );
 export type WhisperContent = ShapeType<typeof contentShape>;
 
+/** They fill the longest size of a whisper. */
+export const GRANT_KEYS_MAX = 512;
+const TAG_BYTES = 16;
+
+/** The keys of earlier whispers between the author and `to`, each by its tag. `seq` is the newest known link of the chain of `to`. */
+const grantShape = map({
+  v: oneOf(1),
+  to: bytes(32),
+  seq: uint(),
+  keys: array(tuple(bytes(TAG_BYTES), bytes(WHISPER_KEY_BYTES)), GRANT_KEYS_MAX, 1),
+});
+export type GrantContent = ShapeType<typeof grantShape>;
+
+/** Random bytes of its first slot. Unlike the id of its record, they stay when a whisper is written again in another log. */
+export function whisperTag(slots: Bytes): Bytes {
+  return slots.slice(1, 1 + TAG_BYTES);
+}
+
 /** `place`: the index of the device among all that its user's chain has ever listed. */
 export function whisperSlot(side: 'author' | 'recipient', place: number): number {
   return (side === 'author' ? 0 : USER_DEVICES_MAX) + (place % USER_DEVICES_MAX);
@@ -36,7 +64,7 @@ export function whisperContext(pool: Bytes, device: Bytes): Bytes {
 }
 
 /** Padded as in ISO/IEC 7816-4: the byte 0x80, then zeros. */
-export function encodeWhisperContent(content: WhisperContent): Bytes {
+export function encodeWhisperContent(content: WhisperContent | GrantContent): Bytes {
   const encoded = encodeCbor(content);
   const padded = new Uint8Array(PADDED_BYTES.find((it) => it > encoded.length) ?? LONGEST_BYTES);
   padded.set(encoded);
@@ -45,6 +73,14 @@ export function encodeWhisperContent(content: WhisperContent): Bytes {
 }
 
 export function decodeWhisperContent(padded: Bytes): Result<WhisperContent> {
+  return decodePadded(padded, contentShape);
+}
+
+export function decodeGrantContent(padded: Bytes): Result<GrantContent> {
+  return decodePadded(padded, grantShape);
+}
+
+function decodePadded<T>(padded: Bytes, shape: Shape<T>): Result<T> {
   const end = Math.max(0, padded.lastIndexOf(END_OF_CONTENT));
-  return decodeCbor(padded.subarray(0, end), contentShape, LONGEST_BYTES);
+  return decodeCbor(padded.subarray(0, end), shape, LONGEST_BYTES);
 }

@@ -157,7 +157,7 @@ export class Chains {
       this.#updateServerHead('user', ref, held, fetched);
       if (fetched === 'offline' || !fetched.ok) return fetched;
       const before = chain.links.length;
-      const extension = await extendUser(chain, fetched.value, this.#verify);
+      const extension = await extendUser(chain, fetched.value, this.verify);
       if (chain.states.length > 0) this.#users.set(toHex(ref[1]), chain);
       return this.#persist('user', chain, before, extension);
     });
@@ -177,7 +177,7 @@ export class Chains {
         return this.#stateAt(user, head);
       };
       const before = chain.links.length;
-      const extension = await extendPool(chain, fetched.value, this.#verify, authorAt);
+      const extension = await extendPool(chain, fetched.value, this.verify, authorAt);
       if (chain.states.length > 0) this.#pools.set(toHex(ref[1]), chain);
       return this.#persist('pool', chain, before, extension);
     });
@@ -244,7 +244,7 @@ export class Chains {
     return head[0] === newestState(chain).seq ? 'same' : 'older';
   }
 
-  readonly #verify = async (checks: readonly SignatureCheck[]): Promise<boolean> => {
+  readonly verify = async (checks: readonly SignatureCheck[]): Promise<boolean> => {
     const { crypto } = this.#host;
     const verdicts = await Promise.all(
       checks.map((check) =>

@@ -11,6 +11,7 @@ import type {
 } from '../entry-view.ts';
 import { QUOTE_CHARACTERS_MAX } from '../limits.ts';
 import type { Position } from '../messages/device-log.ts';
+import { recordPlace } from '../messages/entry-id.ts';
 import { compareKeys, type TimelineKey } from '../messages/timeline.ts';
 import { acknowledgedBy, judgeNotes } from './marks.ts';
 import type { Note } from './notes.ts';
@@ -46,6 +47,8 @@ export interface MarkContext {
   person(user: string): PersonView;
   /** The number of other devices that are not known to store this record. */
   unreached(position: Position): number;
+  /** [REC-15] */
+  isUnconfirmed(position: Position): boolean;
 }
 
 const MARKS = [
@@ -57,6 +60,7 @@ const MARKS = [
   'mentions',
   'seenBy',
   'isUnpermitted',
+  'isUnconfirmed',
   'versions',
   'by',
   'unreached',
@@ -111,12 +115,17 @@ function messageMarks(entry: Message, origin: Origin, context: MarkContext) {
     .filter((user) => user !== author.userId)
     .sort();
   const isPermitted = [author, whisperTo].some((it) => it && context.mayWrite(it.userId, key));
+  const edit = notes.findLast(({ kind, user }) => kind === 'edit' && user === author.userId);
+  const isUnconfirmed = [recordPlace(id), edit?.position].some(
+    (it) => it && context.isUnconfirmed(it),
+  );
   return {
     ...judged,
     ...(text !== undefined && { text: judged.versions?.at(-1)?.text ?? text }),
     ...(answers !== undefined && { replyTo: context.quote(answers, id) }),
     ...(seenBy.length > 0 && { seenBy }),
     ...(!isPermitted && { isUnpermitted: true }),
+    ...(isUnconfirmed && { isUnconfirmed }),
   } satisfies MessageMarks;
 }
 

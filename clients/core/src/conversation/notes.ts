@@ -20,6 +20,8 @@ const KINDS = [
   'acknowledge',
   'mention',
 ] as const;
+/** [REC-15] What an author says about an own message counts also while it is unconfirmed. */
+const AUTHORS_KINDS = ['reply', 'edit', 'retract', 'mention'];
 type NoteKind = (typeof KINDS)[number];
 type NoteBody = Extract<SecondBody, { readonly kind: NoteKind }>;
 
@@ -41,6 +43,7 @@ export interface NotesHost {
   /** The member (hex) who wrote the record. */
   authorOf(record: HeldRecord): string | undefined;
   isByOwner(record: HeldRecord): boolean;
+  isUnconfirmed(position: Position): boolean;
 }
 
 export class Notes {
@@ -65,6 +68,8 @@ export class Notes {
     const user = body && this.#host.authorOf(record);
     const content = body && contentOf(body);
     if (body === undefined || user === undefined || content === undefined) return undefined;
+    if (!AUTHORS_KINDS.includes(body.kind) && this.#host.isUnconfirmed(positionOf(record)))
+      return undefined;
     const note: Note = {
       kind: body.kind,
       user,

@@ -2,8 +2,10 @@
 
 import { type Bytes, concatBytes, type SecondBodies } from '@rockpool/protocol';
 import {
+  decodeGrantContent,
   decodeWhisperContent,
   encodeWhisperContent,
+  type GrantContent,
   WHISPER_KEY_BYTES,
   WHISPER_SLOT_BYTES,
   WHISPER_SLOTS,
@@ -40,7 +42,7 @@ export interface Sealing {
 /** [CON-6] An empty slot holds random bytes that are sealed in the same way, because a slot begins with a curve point. */
 export async function sealWhisper(
   { crypto, random }: Pick<Platform, 'crypto' | 'random'>,
-  content: WhisperContent,
+  content: WhisperContent | GrantContent,
   { context, readers, filler }: Sealing,
 ): Promise<Whisper> {
   const key = random.bytes(WHISPER_KEY_BYTES);
@@ -67,6 +69,17 @@ export async function openWhisper(
   const padded = await aesGcm(crypto, 'decrypt', secret, sealed).catch(() => undefined);
   const content = padded && decodeWhisperContent(padded);
   return content?.ok ? content.value : content?.isNewer && 'newer';
+}
+
+/** Undefined if the key does not fit, or this version cannot read the content. */
+export async function openGrant(
+  crypto: CryptoPort,
+  { sealed }: Whisper,
+  secret: { readonly key: Bytes; readonly context: Bytes },
+): Promise<GrantContent | undefined> {
+  const padded = await aesGcm(crypto, 'decrypt', secret, sealed).catch(() => undefined);
+  const content = padded && decodeGrantContent(padded);
+  return content?.ok ? content.value : undefined;
 }
 
 function aesGcm(

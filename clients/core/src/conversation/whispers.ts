@@ -3,15 +3,24 @@
 
 import {
   type Bytes,
+  decodeCbor,
+  encodeCbor,
   equalBytes,
-  isDeviceActive,
+  map,
+  oneOf,
   type Ref,
   type SecondBodies,
   toHex,
+  uint,
 } from '@rockpool/protocol';
-import { type WhisperContent, whisperContext, whisperSlot } from '@rockpool/protocol/conversation';
-import type { Chains } from '../chains/chains.ts';
-import { newestState } from '../chains/held-chain.ts';
+import {
+  type GrantContent,
+  type WhisperContent,
+  whisperContext,
+  whisperSlot,
+  whisperTag,
+} from '@rockpool/protocol/conversation';
+import { newestState, type UserChain } from '../chains/held-chain.ts';
 import { type HeldRecord, type Position, positionOf } from '../messages/device-log.ts';
 import { secondBodyOf } from '../messages/second-body.ts';
 import type { Platform } from '../ports.ts';
@@ -20,24 +29,35 @@ import type { Account } from '../store/account.ts';
 import { loadRetiredKeys } from '../store/retired-keys.ts';
 import { rowKeys } from '../store/row-keys.ts';
 import type { RowWriter } from '../store/row-writer.ts';
-import { openWhisper, sealWhisper, slotOf } from './seal-whisper.ts';
+import { openGrant, openWhisper, sealWhisper, slotOf } from './seal-whisper.ts';
+import { type OpenedWhisper, WhisperReaders } from './whisper-readers.ts';
+
+type Sealed = SecondBodies['whisper'];
 
 export interface WhispersHost {
   readonly platform: Platform;
   readonly writer: RowWriter;
-  readonly chains: Pick<Chains, 'user'>;
   readonly values: Pick<PoolValues, 'whisperKey' | 'shareWhisperKey'>;
   readonly pool: Ref;
   readonly self: Account;
-  nowMs(): number;
+  /** The chain of a member (hex). */
+  chainOf(user: string): UserChain | undefined;
+  /** Whether a device (hex) may get anything new. */
+  isActive(device: string): boolean;
   /** The member (hex) who wrote the record. */
   authorOf(record: HeldRecord): string | undefined;
 }
 
+const sealedForShape = map({ v: oneOf(1), seq: uint() });
+const ROW_BYTES_MAX = 64;
+
 export class Whispers {
+  readonly readers = new WhisperReaders();
   readonly #host: WhispersHost;
-  /** Whispers without a key, by record id (hex). Another device of the person may still send one. */
-  readonly #unopened = new Map<string, Position>();
+  /** Whispers without a key, by record id (hex). Another device of either person may still send one. */
+  readonly #unopened = new Map<string, { readonly position: Position; readonly tag: string }>();
+  /** The keys that grants have brought, by the tag (hex) of the whisper and then by who wrote the grant. Anybody can name a tag. */
+  readonly #granted = new Map<string, Map<string, Bytes>>();
   /** By log key. */
   readonly #ends = new Map<string, number>();
 
@@ -45,66 +65,138 @@ export class Whispers {
     this.#host = host;
   }
 
-  /** Reads a whisper, whomever it is for. */
+  /** Reads a whisper or a grant, whomever it is for. */
   add({ logKey, header }: HeldRecord): void {
     this.#ends.set(logKey, Math.max(this.endOf(logKey), header.seq + 1));
   }
 
-  /** The length of a log up to its newest whisper. */
+  /** The length of a log up to its newest whisper or grant. */
   endOf(logKey: string): number {
     return this.#ends.get(logKey) ?? 0;
   }
 
   /** Undefined if no device of the recipient is known. */
-  async seal(
-    to: Ref,
-    content: Omit<WhisperContent, 'v' | 'to'>,
-  ): Promise<SecondBodies['whisper'] | undefined> {
+  async seal(to: Ref, content: Omit<WhisperContent, 'v' | 'to'>): Promise<Sealed | undefined> {
+    const seq = this.#newestSeqOf(to);
+    const sealed = await this.#seal(to, { v: 1, to: to[1], ...content });
+    if (sealed === undefined) return undefined;
+    const row = encodeCbor({ v: 1, seq });
+    await this.#host.writer.put(rowKeys.sealedFor(whisperTag(sealed.slots)), row);
+    return sealed;
+  }
+
+  /** Seals the keys of these whispers to the devices that both people have now. */
+  sealGrant(to: Ref, whispers: readonly OpenedWhisper[]): Promise<Sealed | undefined> {
+    const keys = whispers.map(({ tag, key }) => [tag, key] as const);
+    return this.#seal(to, { v: 1, to: to[1], seq: this.#newestSeqOf(to), keys });
+  }
+
+  #newestSeqOf(user: Ref): number {
+    const chain = this.#host.chainOf(toHex(user[1]));
+    return chain === undefined ? 0 : newestState(chain).seq;
+  }
+
+  async #seal(to: Ref, content: WhisperContent | GrantContent): Promise<Sealed | undefined> {
     const { platform, pool, self } = this.#host;
     const theirs = this.#slotsOf(to, 'recipient');
     const own = await platform.keys.load(self.keys);
     if (theirs.length === 0 || own === undefined) return undefined;
     const readers = new Map([...this.#slotsOf(self.user, 'author'), ...theirs]);
     const sealing = { context: whisperContext(pool[1], self.device), readers, filler: own.ecdh };
-    return sealWhisper(platform, { v: 1, to: to[1], ...content }, sealing);
+    return sealWhisper(platform, content, sealing);
   }
 
   /** If two devices have the same slot, the later one in this list gets it: not a borrowed one, and else the newer. */
   #slotsOf(user: Ref, side: 'author' | 'recipient'): readonly (readonly [number, Bytes])[] {
     return [...this.#devicesOf(user).entries()]
-      .filter(([, device]) => isDeviceActive(device, this.#host.nowMs()))
+      .filter(([, { id }]) => this.#host.isActive(toHex(id)))
       .sort(([, a], [, b]) => Number(a.capability === 'full') - Number(b.capability === 'full'))
       .map(([place, { keys }]) => [whisperSlot(side, place), keys.ecdh]);
   }
 
   #devicesOf(user: Ref) {
-    const chain = this.#host.chains.user(user);
+    const chain = this.#host.chainOf(toHex(user[1]));
     return chain === undefined ? [] : newestState(chain).devices;
   }
 
   /** Undefined unless this person wrote the whisper or it is for them. */
   async open(record: HeldRecord): Promise<WhisperContent | 'newer' | undefined> {
-    const { platform, writer, values, pool, self } = this.#host;
+    const { platform, self } = this.#host;
     const body = secondBodyOf(record);
     if (body?.kind !== 'whisper') return undefined;
-    const id = toHex(record.id);
-    const isOwn = this.#host.authorOf(record) === toHex(self.user[1]);
+    const found = await this.#findKey(record, body);
+    const { author, isOwn, context } = found;
+    const tag = whisperTag(body.slots);
+    const keys = found.key ? [found.key] : [...(this.#granted.get(toHex(tag))?.values() ?? [])];
+    const tried = await Promise.all(
+      keys.map(async (key) => ({
+        key,
+        content: await openWhisper(platform.crypto, body, { key, context }),
+      })),
+    );
+    const { key, content } = tried.find((it) => it.content !== undefined) ?? {};
+    if (key === undefined || content === undefined) {
+      this.#unopened.set(toHex(record.id), { position: positionOf(record), tag: toHex(tag) });
+      return undefined;
+    }
+    // The key of newer content is kept too, so that the whisper opens after an update.
+    if (content !== 'newer' && !isOwn && !equalBytes(content.to, self.user[1])) return undefined;
+    if (!found.isStored) this.#keep(record, key);
+    if (content === 'newer') return content;
+    const other = isOwn ? toHex(content.to) : author;
+    const seq = await this.#sealedSeq(record, tag, other);
+    this.readers.add({ position: positionOf(record), seq, tag, key, isOwn, other });
+    return content;
+  }
+
+  /** Reads a grant, if it is by or for this person. Returns the whispers that it may open. */
+  async openGrant(record: HeldRecord): Promise<readonly Position[]> {
+    const body = secondBodyOf(record);
+    if (body?.kind !== 'grant') return [];
+    const { key, isStored, author, isOwn, context } = await this.#findKey(record, body);
+    const grant = key && (await openGrant(this.#host.platform.crypto, body, { key, context }));
+    if (key === undefined || grant === undefined) return [];
+    if (!isStored) this.#keep(record, key);
+    const tags = grant.keys.map(([tag]) => tag);
+    if (isOwn) this.readers.addGrant(tags, { position: positionOf(record), seq: grant.seq });
+    for (const [tag, granted] of grant.keys) {
+      const byAuthor = this.#granted.get(toHex(tag)) ?? new Map<string, Bytes>();
+      this.#granted.set(toHex(tag), byAuthor.set(author, granted));
+    }
+    const named = new Set(tags.map(toHex));
+    return this.#takeUnopened((_, tag) => named.has(tag));
+  }
+
+  async #findKey(record: HeldRecord, body: Sealed) {
+    const { platform, values, pool, self } = this.#host;
+    const author = this.#host.authorOf(record) ?? '';
+    const isOwn = author === toHex(self.user[1]);
     const context = whisperContext(pool[1], record.header.device);
     const stored = await platform.store.get(rowKeys.whisperKey(record.id));
     // The shared key last, because it may arrive while the slot is tried.
-    const key = stored ?? (await this.#keyInSlot(body, isOwn, context)) ?? values.whisperKey(id);
-    if (key === undefined) this.#unopened.set(id, positionOf(record));
-    const content = key && (await openWhisper(platform.crypto, body, { key, context }));
-    if (key === undefined || content === undefined) return undefined;
-    // The key of newer content is kept too, so that the whisper opens after an update.
-    if (content !== 'newer' && !isOwn && !equalBytes(content.to, self.user[1])) return undefined;
-    if (stored === undefined) {
-      void Promise.allSettled([
-        writer.put(rowKeys.whisperKey(record.id), key),
-        values.shareWhisperKey(id, key),
-      ]);
-    }
-    return content;
+    const key =
+      stored ??
+      (await this.#keyInSlot(body, isOwn, context)) ??
+      values.whisperKey(toHex(record.id));
+    return { key, isStored: stored !== undefined, author, isOwn, context };
+  }
+
+  /** If the store fails, the key is found in the same way at the next start. */
+  #keep({ id }: HeldRecord, key: Bytes): void {
+    const { writer, values } = this.#host;
+    void Promise.allSettled([
+      writer.put(rowKeys.whisperKey(id), key),
+      values.shareWhisperKey(toHex(id), key),
+    ]);
+  }
+
+  /** How much of the other person's chain a whisper was sealed for. Only the device that wrote it knows; others go by its time. */
+  async #sealedSeq({ header }: HeldRecord, tag: Bytes, other: string): Promise<number> {
+    const row = await this.#host.platform.store.get(rowKeys.sealedFor(tag));
+    const decoded = row && decodeCbor(row, sealedForShape, ROW_BYTES_MAX);
+    if (decoded?.ok) return decoded.value.seq;
+    const links = this.#host.chainOf(other)?.links ?? [];
+    return links.findLastIndex(({ time }) => time <= header.ms);
   }
 
   /** Whether this device has opened the whisper, whose body may be deleted by now. */
@@ -112,7 +204,7 @@ export class Whispers {
     return (await this.#host.platform.store.get(rowKeys.whisperKey(id))) !== undefined;
   }
 
-  async #keyInSlot(body: SecondBodies['whisper'], isOwn: boolean, context: Bytes) {
+  async #keyInSlot(body: Sealed, isOwn: boolean, context: Bytes) {
     const { platform, self } = this.#host;
     const retired = await loadRetiredKeys(platform.store);
     for (const { device, keys } of retired === undefined ? [self] : [self, retired]) {
@@ -125,10 +217,14 @@ export class Whispers {
     return undefined;
   }
 
-  /** The whispers whose keys have come from another device since they were read. */
+  /** The whispers whose keys have come from another device of the person since they were read. */
   takeUnlocked(): readonly Position[] {
-    const unlocked = [...this.#unopened].filter(([id]) => this.#host.values.whisperKey(id));
+    return this.#takeUnopened((id) => this.#host.values.whisperKey(id) !== undefined);
+  }
+
+  #takeUnopened(isUnlocked: (id: string, tag: string) => boolean): readonly Position[] {
+    const unlocked = [...this.#unopened].filter(([id, { tag }]) => isUnlocked(id, tag));
     for (const [id] of unlocked) this.#unopened.delete(id);
-    return unlocked.map(([, position]) => position);
+    return unlocked.map(([, { position }]) => position);
   }
 }

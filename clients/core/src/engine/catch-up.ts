@@ -1,5 +1,4 @@
 import type { Core } from '../core.ts';
-import { endShutOutLogs } from '../identity/end-shut-out-logs.ts';
 import type { OwnDevices } from '../own/own-devices.ts';
 import type { ChainFollower } from './chain-follower.ts';
 import type { DeviceExpiry } from './device-expiry.ts';
@@ -15,8 +14,9 @@ export function catchUp(
     const refused = await follower.readAll();
     if (refused === undefined) core.own?.firstSync.onPoolsRead();
     await core.expiry.check();
-    await retries.run('ends', () => endShutOutLogs(core));
+    await core.own?.followUp.run();
     await core.names.shareDevice();
+    await follower.readMembersOfSmallPools();
     // Without a connection no retry is needed: the next authentication runs all this again.
     return refused === 'offline' ? undefined : refused;
   });

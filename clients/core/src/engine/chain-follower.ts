@@ -13,6 +13,7 @@ import type { Ask } from '../chains/fetch-links.ts';
 import { newestState } from '../chains/held-chain.ts';
 import { restoreChains } from '../chains/restore-chains.ts';
 import type { Core } from '../core.ts';
+import { MEMBERS_READ_MAX } from '../limits.ts';
 import { isPassing } from '../session/next-try.ts';
 import { addedDeviceNotices } from './device-notices.ts';
 import type { Retries, Tried } from './retries.ts';
@@ -103,7 +104,22 @@ export class ChainFollower {
     else await this.#throttled(`members/${id}`, () => this.#readMembers(pool), MEMBERS_PAUSE_MS);
   }
 
-  /** Members may have added devices while this one was away. Nodes report only what happens while it is online. */
+  /**
+   * Members may have added or removed devices while this one was away. In a large pool that would be hundreds of requests, so
+   * there it learns of them from its neighbours, and when it needs a member's devices.
+   */
+  async readMembersOfSmallPools(): Promise<void> {
+    const { rooms, session } = this.#core;
+    const small = [...rooms.values()].filter(
+      ({ isMember, members }) => isMember && members.size <= MEMBERS_READ_MAX,
+    );
+    const members = new Map(small.flatMap((room) => [...room.members]));
+    members.delete(toHex(this.#core.account()?.user[1] ?? new Uint8Array()));
+    for (const { entry } of members.values())
+      if (session.online) await this.#refreshUser(entry.user);
+  }
+
+  /** Nodes report only what happens while this device is online. */
   async #readMembers(pool: Ref): Promise<void> {
     const { chains } = this.#core;
     const chain = chains.pool(pool);

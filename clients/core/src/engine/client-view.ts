@@ -3,7 +3,12 @@
 import { accountId, friendlyName, isFriendlyName, toHex } from '@rockpool/protocol';
 import type { Me } from '../account-view.ts';
 import type { Core } from '../core.ts';
-import { accountDevices, accountPaperKey, accountPasskeys } from '../identity/account-devices.ts';
+import {
+  accountDevices,
+  accountPaperKey,
+  accountPasskeys,
+  idsLeftOpen,
+} from '../identity/account-devices.ts';
 import { type ArrivalSecret, arrivalView } from '../identity/arrival.ts';
 import { isTemporaryDevice } from '../identity/temporary-device.ts';
 import type { OwnDevices } from '../own/own-devices.ts';
@@ -79,6 +84,7 @@ function meView({ core, own }: ViewInput): Me | undefined {
   const firstSync = own?.firstSync.check();
   const copyWarning = own?.copies.warning;
   const quietHours = own?.quietHours;
+  const devices = accountDevices(core, (device) => own?.lastSeenMs(device));
   return {
     userId,
     accountId: accountId(account.user),
@@ -94,9 +100,19 @@ function meView({ core, own }: ViewInput): Me | undefined {
     ...(cannotConnect === undefined ? {} : { cannotConnect }),
     ...(signInWarning === undefined ? {} : { signInWarning }),
     ...(copyWarning && { copyWarning }),
-    devices: accountDevices(core, (device) => own?.lastSeenMs(device)),
+    devices,
+    ...leftOpenView(idsLeftOpen(core), devices),
     passkeys: accountPasskeys(core),
     ...accountPaperKey(core),
     ...(isTemporaryDevice(core) ? { temporaryUntilMs: account.expiry } : {}),
   };
+}
+
+function leftOpenView(
+  open: readonly string[],
+  devices: Me['devices'],
+): Pick<Me, 'leftOpen' | 'isRemoved'> {
+  const listed = devices.filter(({ deviceId }) => open.includes(deviceId));
+  if (listed.some(({ isThis }) => isThis)) return { isRemoved: true };
+  return open.length === 0 ? {} : { leftOpen: { deviceIds: listed.map((it) => it.deviceId) } };
 }

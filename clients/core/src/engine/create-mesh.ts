@@ -34,8 +34,10 @@ export function createMesh(
       const seq = comparison === 'newer' ? head[0] : 0;
       background(follower.refreshPool(room.ref).then(() => room.alarm.onPeerSeq(seq)));
     }
-    const handlers = room.peers.add(connection);
-    return room.isOwn && core.own ? core.own.addPeer(connection, handlers) : handlers;
+    return room.removals.addPeer(connection, head[0], () => {
+      const handlers = room.peers.add(connection);
+      return room.isOwn && core.own ? core.own.addPeer(connection, handlers) : handlers;
+    });
   }
 
   return new Mesh({
@@ -57,7 +59,9 @@ export function createMesh(
       const devices = authors.flatMap((user) => [
         ...(room?.members.get(user)?.devices.keys() ?? []),
       ]);
-      return [...devices, ...(room?.peers.live.topics.wanted() ?? [])];
+      const all = () => [...(room?.members.values() ?? [])].flatMap((it) => [...it.devices.keys()]);
+      const judges = room?.review.wantedAmong(all) ?? [];
+      return [...devices, ...(room?.peers.live.topics.wanted() ?? []), ...judges];
     },
     stalledFiles: (pool) => (roomOf(pool) ? core.swarm.stalledRoots(toHex(pool[1])) : []),
     servesFile: (pool, root) => !!roomOf(pool) && core.swarm.servesRoot(toHex(pool[1]), root),

@@ -8,6 +8,7 @@ import { isTemporaryDevice } from '../identity/temporary-device.ts';
 import { DEVICE_EXPIRY_CHECK_MS, DEVICE_RENEWAL_MS, DEVICE_WARNING_MS } from '../limits.ts';
 import type { Account } from '../store/account.ts';
 import { retireKeys } from '../store/retired-keys.ts';
+import { rowKeys } from '../store/row-keys.ts';
 
 const UNREACHED = {
   message: 'It has reached no server for a while.',
@@ -60,7 +61,9 @@ export class DeviceExpiry {
   async #check(): Promise<void> {
     const { session, platform } = this.#host;
     this.#cancel();
-    if (platform.keys.isExposed || hasOtherKind(this.#host))
+    // The row is there if this device was stopped between getting new keys and ending the former ones.
+    const isUnfinished = (await platform.store.get(rowKeys.formerKeys)) !== undefined;
+    if (isUnfinished || platform.keys.isExposed || hasOtherKind(this.#host))
       await (await laterActions()).replaceExposedKeys(this.#host);
     const account = this.#host.account();
     const leftMs =

@@ -121,6 +121,7 @@ export class Engine implements DeviceExpiryHost {
       onChanged: (name, ref) => {
         if (name === 'pool') poolChanged(this, ref, () => this.#watchList.sendSoon());
         else for (const room of this.rooms.values()) room.userChanged(ref);
+        this.own?.onChainChanged();
         this.changed();
       },
     });
@@ -169,6 +170,16 @@ export class Engine implements DeviceExpiryHost {
     this.own?.onSent(room, entryId);
   }
 
+  async followUpRemovals(): Promise<void> {
+    // Nodes report new invites only in the pools in which this device is online.
+    await this.#follower.readAll();
+    await this.own?.followUp.run();
+  }
+
+  followUpRemovalsSoon(): void {
+    this.own?.followUp.runSoon();
+  }
+
   /** Undefined unless the person is a member, and this device is online in the pool. */
   connectedRoom(pool: Ref): PoolRoom | undefined {
     const room = this.rooms.get(toHex(pool[1]));
@@ -202,11 +213,6 @@ export class Engine implements DeviceExpiryHost {
       for (const ref of this.chains.poolRefs()) await this.#open.open(ref);
     } else if (account !== undefined) this.#showSignInEnded(account);
     if (this.#stopped) return;
-    const { secret } = this.arrival;
-    if (secret.kind === 'invite' && this.isMemberOf(secret.invite.pool)) {
-      this.arrival.setMember(toHex(secret.invite.pool[1]));
-      this.notify('info', 'You are a member of this pool already.');
-    }
     this.#setStage(this.#account === undefined ? 'signedOut' : 'signedIn');
     this.session.start();
     this.#unwatchNetwork = this.platform.network.watch(() => {

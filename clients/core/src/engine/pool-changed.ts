@@ -11,9 +11,9 @@ export function poolChanged(core: Core, ref: Ref, onJoined: () => void): void {
   if (!wasMember && room.isMember) onJoined();
   const user = core.account()?.user;
   if (!wasMember || room.isMember || user === undefined) return;
-  const links = core.chains.pool(ref)?.links ?? [];
-  const end = links
-    .map(({ envelope }) => membershipChange(envelope))
+  const chain = core.chains.pool(ref);
+  const end = chain?.links
+    .map((_, seq) => membershipChange(chain, seq))
     .findLast((change) => change !== undefined && equalBytes(change.user, user[1]));
   if (end === undefined || equalBytes(end.author, user[1])) return;
   const { name } = room.people.person(toHex(end.author));

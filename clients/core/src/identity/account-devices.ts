@@ -3,6 +3,7 @@
 import { isDeviceActive, toHex } from '@rockpool/protocol';
 import type { Me, OwnDeviceView, PasskeyView } from '../account-view.ts';
 import { accountHistory } from '../chains/account-history.ts';
+import { deviceEndings, withFormerIds } from '../chains/ended-devices.ts';
 import { newestState } from '../chains/held-chain.ts';
 import type { Core } from '../core.ts';
 
@@ -18,6 +19,7 @@ export function accountDevices(
   const self = toHex(account.device);
   const devices: OwnDeviceView[] = [];
   const { renewed, arrivedSeq, passkeyOfDevice, byPaperKey } = accountHistory(chain);
+  const endings = deviceEndings(chain);
   for (const entry of newestState(chain).devices) {
     const deviceId = toHex(entry.id);
     const isThis = deviceId === self;
@@ -29,10 +31,12 @@ export function accountDevices(
     const formerIds = [...renewed.keys()].filter(
       (id) => arrivedSeq.get(id) === arrivedSeq.get(deviceId),
     );
+    const addedById = endings.addedBy.get(withFormerIds(endings, deviceId).at(-1) ?? '');
     devices.push({
       deviceId,
       ...(formerIds.length === 0 ? {} : { formerIds }),
       ...(name === undefined ? {} : { name }),
+      ...(addedById === undefined ? {} : { addedById }),
       kind: entry.keys.kind,
       isThis,
       addedMs: chain.links[entry.addedSeq]?.time ?? 0,
@@ -45,6 +49,18 @@ export function accountDevices(
     });
   }
   return devices.sort((a, b) => Number(b.isThis) - Number(a.isThis) || b.addedMs - a.addedMs);
+}
+
+/** [USR-23] The ids that have ended although nodes still accept them. */
+export function idsLeftOpen(core: Core): readonly string[] {
+  const account = core.account();
+  const chain = account && core.chains.user(account.user);
+  if (chain === undefined) return [];
+  const { ended } = deviceEndings(chain);
+  const active = newestState(chain).devices.filter((it) =>
+    isDeviceActive(it, core.session.nowMs()),
+  );
+  return active.map(({ id }) => toHex(id)).filter((id) => ended.has(id));
 }
 
 /** The newest last. */

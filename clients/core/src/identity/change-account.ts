@@ -19,7 +19,6 @@ import { newestState } from '../chains/held-chain.ts';
 import type { Core } from '../core.ts';
 import type { PasskeyFailure } from '../ports.ts';
 import type { ActionResult, Id } from '../view.ts';
-import { endShutOutLogs } from './end-shut-out-logs.ts';
 import { submitUserLink } from './submit-link.ts';
 
 export interface AccountChange {
@@ -80,20 +79,6 @@ export async function removePasskey(core: Core, passkey: Id): Promise<ActionResu
   });
 }
 
-/** With `passkey`, the passkey that may be on the lost device is removed by the same signature. */
-export async function shutOutDevice(
-  core: Core,
-  device: Id,
-  passkey: Id | undefined,
-): Promise<ActionResult> {
-  const [id, lost] = [fromHex(device), passkey === undefined ? undefined : fromHex(passkey)];
-  if (id === undefined) return failed('CHAIN_UNKNOWN');
-  const change = { devices: [id], ...(lost === undefined ? {} : { passkeys: [lost] }) };
-  const done = await changeAccount(core, (state) => ({ change, signers: remaining(state, lost) }));
-  if (done.ok) void endShutOutLogs(core).catch(() => {});
-  return done;
-}
-
 /**
  * One of the passkeys `signers` signs the hash of the link, which this device built. If another link came first, it is asked
  * again.
@@ -132,7 +117,7 @@ export async function changeAccount(
 }
 
 /** A passkey that is being removed may be lost, so another one signs. */
-function remaining({ credentials }: UserState, removed?: Bytes): readonly Bytes[] {
+export function remaining({ credentials }: UserState, removed?: Bytes): readonly Bytes[] {
   const ids = credentials.map(({ id }) => id);
   return removed === undefined ? ids : ids.filter((id) => !equalBytes(id, removed));
 }

@@ -28,6 +28,12 @@ export class CurrentArrival {
     this.#discard({ kind: 'member', poolId });
   }
 
+  /** The link is needed after all. */
+  restore(secret: ArrivalSecret): void {
+    this.#secret = secret;
+    this.#changed();
+  }
+
   /** Marks the invite as refused, unless it was used or declined meanwhile. */
   refuse(invite: InviteLink, refusal: string): void {
     if (this.#secret.kind !== 'invite' || this.#secret.invite !== invite) return;

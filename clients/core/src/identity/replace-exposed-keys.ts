@@ -6,13 +6,9 @@ import {
   bytes,
   decodeCbor,
   encodeCbor,
-  encodeEnvelope,
   equalBytes,
-  findDevice,
   map,
   oneOf,
-  refuse,
-  signInput,
   text,
 } from '@rockpool/protocol';
 import type { Core } from '../core.ts';
@@ -20,7 +16,7 @@ import type { Account } from '../store/account.ts';
 import { retireKeys } from '../store/retired-keys.ts';
 import { rowKeys } from '../store/row-keys.ts';
 import { hasOtherKind, renewDevice } from './renew-device.ts';
-import { submitUserLink } from './submit-link.ts';
+import { endKeys, endRetiredKeys } from './sign-out.ts';
 import { isTemporaryDevice } from './temporary-device.ts';
 
 export interface ExposedKeysHost extends Core {
@@ -41,12 +37,14 @@ export async function replaceExposedKeys(host: ExposedKeysHost): Promise<void> {
   const account = host.account();
   if (account === undefined) return;
   if (!hasOtherKind(host) && !(await platform.keys.isExposed?.(account.keys))) return;
+  // The keys from before the last renewal are no better protected.
+  const retired = await endRetiredKeys(host);
+  if (retired === 'offline' || !retired.ok) return;
   const renewed = await renewDevice(host, account);
   if (renewed === 'offline' || !renewed.ok) return;
   const { keys, device } = account;
   // Stored first, so that a closed tab does not leave the former keys valid.
   await writer.put(rowKeys.formerKeys, encodeCbor({ v: 1, keys, device }));
-  // Deletes the keys from before the last renewal, which are no better protected.
   await retireKeys(host, account);
   await host.replaceDevice(renewed.value);
   await endFormerKeys(host);
@@ -62,17 +60,8 @@ async function endFormerKeys(core: Core): Promise<void> {
   // The tab was closed before the new keys were used.
   if (equalBytes(device, account.device)) return;
   if ((await session.connection('auth')) === undefined) return;
-  const submitted = await submitUserLink(core, async (state) => {
-    if (findDevice(state, device)?.ended !== undefined)
-      return refuse('CHAIN_USED', 'the former keys have ended already');
-    const { ref: user, seq, head: prev } = state;
-    const place = { v: 1, user, seq: seq + 1, prev, time: session.nowMs() };
-    const link = encodeCbor({ ...place, kind: 'user.change', devices: [device] });
-    const sig = await platform.keys.sign(keys, signInput('stmt', link));
-    const sigs = [{ by: 'device' as const, device, sig }];
-    return { ok: true, value: encodeEnvelope({ v: 1, link, sigs }) };
-  });
-  if (submitted === 'offline' || !(submitted.ok || submitted.code === 'CHAIN_USED')) return;
+  const ended = await endKeys(core, former.value);
+  if (ended === 'offline' || !ended.ok) return;
   await platform.keys.remove(keys);
   await writer.put(rowKeys.formerKeys, undefined);
 }

@@ -1,20 +1,29 @@
 // Signs this device out. Not a later part, because it must also work without a server.
 
-import { encodeCbor } from '@rockpool/protocol';
+import {
+  encodeCbor,
+  encodeEnvelope,
+  findDevice,
+  isDeviceActive,
+  refuse,
+  signInput,
+} from '@rockpool/protocol';
 import { succeeded } from '../action.ts';
 import type { Core } from '../core.ts';
+import type { Account } from '../store/account.ts';
+import { loadRetiredKeys } from '../store/retired-keys.ts';
 import type { ActionResult } from '../view.ts';
-import {
-  ownAuthor,
-  resultOf,
-  type Submitted,
-  signStatement,
-  submitUserLink,
-} from './submit-link.ts';
+import { resultOf, type Submitted, submitUserLink } from './submit-link.ts';
+
+type Keys = Pick<Account, 'keys' | 'device'>;
 
 /** Only on the servers and for other devices; what is stored here stays. */
 export async function signOut(core: Core): Promise<ActionResult> {
-  return orDisconnected(core, resultOf(await signOutDevice(core)));
+  const account = core.account();
+  if (account === undefined) return resultOf(refuse('AUTH_REQUIRED', 'this device has no account'));
+  const retired = await endRetiredKeys(core);
+  if (retired === 'offline' || !retired.ok) return orDisconnected(core, resultOf(retired));
+  return orDisconnected(core, resultOf(await endKeys(core, account)));
 }
 
 /** For a link that ends this device: nodes may close its connection before they answer. */
@@ -23,12 +32,26 @@ export function orDisconnected({ session }: Core, result: ActionResult): ActionR
   return isOffline && session.view().isDeviceUnknown === true ? succeeded() : result;
 }
 
-/** After this, no node and no other device accepts this device any more. */
-function signOutDevice(core: Core): Promise<Submitted> {
-  return submitUserLink(core, async ({ ref: user, seq, head: prev }) => {
-    const { device } = ownAuthor(core);
-    const place = { v: 1, user, seq: seq + 1, prev, time: core.session.nowMs() };
-    const statement = encodeCbor({ ...place, kind: 'user.change', devices: [device] });
-    return { ok: true, value: await signStatement(core, statement) };
+/** Ends the keys from before the last renewal, which a backup of this device may have. */
+export async function endRetiredKeys(core: Core): Promise<Submitted> {
+  const retired = await loadRetiredKeys(core.platform.store);
+  return retired === undefined ? { ok: true, value: undefined } : endKeys(core, retired);
+}
+
+/** Keys sign themselves out, and no node or device accepts them afterwards. Succeeds if they have ended already. */
+export async function endKeys(core: Core, { keys, device }: Keys): Promise<Submitted> {
+  const { platform, session } = core;
+  const submitted = await submitUserLink(core, async (state) => {
+    const entry = findDevice(state, device);
+    if (entry === undefined || !isDeviceActive(entry, session.nowMs()))
+      return refuse('CHAIN_USED', 'the keys have ended already');
+    const { ref: user, seq, head: prev } = state;
+    const place = { v: 1, user, seq: seq + 1, prev, time: session.nowMs() };
+    const link = encodeCbor({ ...place, kind: 'user.change', devices: [device] });
+    const sig = await platform.keys.sign(keys, signInput('stmt', link));
+    const sigs = [{ by: 'device' as const, device, sig }];
+    return { ok: true, value: encodeEnvelope({ v: 1, link, sigs }) };
   });
+  const hasEnded = submitted !== 'offline' && !submitted.ok && submitted.code === 'CHAIN_USED';
+  return hasEnded ? { ok: true, value: undefined } : submitted;
 }

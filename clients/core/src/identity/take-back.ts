@@ -2,6 +2,7 @@
 
 import {
   encodeCbor,
+  equalBytes,
   fromHex,
   LOG_ENDS_MAX,
   type PoolEnd,
@@ -14,7 +15,6 @@ import {
 import { failed, succeeded } from '../action.ts';
 import { newestState } from '../chains/held-chain.ts';
 import type { Core } from '../core.ts';
-import { endsOf } from '../messages/log-ends.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
 import type { ActionResult, Id } from '../view.ts';
 import {
@@ -28,13 +28,19 @@ import {
 type Own<Statement> = Omit<Statement, 'v' | 'pool' | 'seq' | 'prev' | 'time' | 'author'>;
 export type PoolChange = Own<PoolEnd> | Own<PoolRoleChange> | Own<PoolWithdraw>;
 
-/** Adds the change to the pool's chain, signed by this device. */
-export async function changePool(core: Core, pool: Ref, change: PoolChange): Promise<Submitted> {
+/** Adds the change to the pool's chain, signed by this device. A function is asked before each try whether it is still due. */
+export async function changePool(
+  core: Core,
+  pool: Ref,
+  wanted: PoolChange | (() => PoolChange | undefined),
+): Promise<Submitted> {
   const { hello } = core.session;
   // A released node would say that it does not know the kind of statement.
   if (hello !== undefined && (hello.level ?? 1) < 2)
     return refuse('CHAIN_LEVEL', 'clusters of level 1 take nothing back');
   return submitPoolLink(core, pool, async (chain) => {
+    const change = typeof wanted === 'function' ? wanted() : wanted;
+    if (change === undefined) return refuse('CHAIN_USED', 'another device has made the change');
     const { seq, head: prev } = newestState(chain);
     const place = { v: 1, pool, seq: seq + 1, prev, time: core.session.nowMs() };
     const statement = encodeCbor({ ...place, author: ownAuthor(core), ...change });
@@ -42,17 +48,23 @@ export async function changePool(core: Core, pool: Ref, change: PoolChange): Pro
   });
 }
 
-/** The records of the member's devices count as far as they are stored here. */
+/** The records of the member's devices count as far as they are stored here. Devices that have more say so afterwards. */
 export async function endMembership(core: Core, room: PoolRoom, userId: Id): Promise<ActionResult> {
-  const member = room.members.get(userId);
-  if (member === undefined) return failed('CHAIN_UNKNOWN');
-  const { entry, devices } = member;
+  if (!room.members.has(userId)) return failed('CHAIN_UNKNOWN');
   if (isOnlyOwner(core, room, userId)) return failed('POOL_ONLY_OWNER');
-  const newestFirst = [...devices].reverse();
-  const logs = newestFirst
-    .flatMap(([device]) => endsOf(room.logs.logs(), device))
-    .slice(0, LOG_ENDS_MAX);
-  return resultOf(await changePool(core, room.ref, { kind: 'pool.end', user: entry.user, logs }));
+  const submitted = await changePool(core, room.ref, () => {
+    const member = room.members.get(userId);
+    if (member === undefined) return undefined;
+    const held = [...member.devices.keys()].reverse().flatMap((id) => room.logs.endsOf(id));
+    // Released devices read the newest statement alone, so it repeats the ends of an earlier membership.
+    const earlier = (room.parts.chainEnds.newest(userId)?.logs ?? []).filter(([incarnation]) => {
+      return !held.some(([other]) => equalBytes(other, incarnation));
+    });
+    const logs = [...held, ...earlier].slice(0, LOG_ENDS_MAX);
+    return { kind: 'pool.end', user: member.entry.user, logs };
+  });
+  const isDone = submitted !== 'offline' && !room.members.has(userId);
+  return isDone ? succeeded() : resultOf(submitted);
 }
 
 export async function setRole(

@@ -8,7 +8,6 @@ import { PAPER_KEY, readPaperKeyUses } from '../chains/paper-key-uses.ts';
 import type { Core } from '../core.ts';
 import type { ActionResult } from '../view.ts';
 import { changeAccount, ownState } from './change-account.ts';
-import { endShutOutLogs } from './end-shut-out-logs.ts';
 
 export function findPaperKeyUse(core: Core, afterMs: number): ActionResult<PaperKeyUse> {
   const state = ownState(core);
@@ -29,8 +28,7 @@ export async function undoPaperKeyUse(core: Core, afterMs: number): Promise<Acti
     const ids = state.credentials.map(({ id }) => id);
     return { change, signers: ids.filter((id) => !passkeys.includes(id)) };
   });
-  if (!done.ok) return done;
-  void endShutOutLogs(core).catch(() => {});
+  if (done.ok) await core.followUpRemovals();
   return done;
 }
 

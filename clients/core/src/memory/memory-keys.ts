@@ -2,17 +2,17 @@ import type { KeyStore } from '../webcrypto/device-keys.ts';
 
 /** Keys that end with the program. */
 export class MemoryKeys implements KeyStore {
-  readonly #pairs = new Map<string, CryptoKeyPair>();
+  protected readonly pairs = new Map<string, CryptoKeyPair>();
 
   async get(name: string): Promise<CryptoKeyPair | undefined> {
-    return this.#pairs.get(name);
+    return this.pairs.get(name);
   }
 
   async put(name: string, pair: CryptoKeyPair): Promise<void> {
-    this.#pairs.set(name, pair);
+    this.pairs.set(name, pair);
   }
 
   async delete(name: string): Promise<void> {
-    this.#pairs.delete(name);
+    this.pairs.delete(name);
   }
 }

@@ -37,7 +37,7 @@ export class HeldLogs {
     this.#host = host;
     const keys = logKeys(host.pool, host.which);
     this.rows = new StoredRecords(host.platform.store, keys);
-    this.index = new RecordIndex(host.platform.store, keys);
+    this.index = new RecordIndex(host.platform.store, keys, host.which);
     this.#summaries = new LogSummaries(host.platform.store, keys);
   }
 
@@ -205,7 +205,6 @@ export class HeldLogs {
     const { key, length } = log;
     if (end === undefined || length <= end.count) return;
     await this.cut(log, end.count);
-    log.head = end.id;
     const nowMs = this.#host.platform.clock.nowMs();
     const sinceMs = await this.rows.readHiddenSince(key);
     if (sinceMs === undefined) return this.write([this.rows.hiddenSinceRow(key, nowMs)]);

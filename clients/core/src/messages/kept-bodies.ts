@@ -25,7 +25,7 @@ export interface KeptBodiesHost extends Pick<PoolLogHost, 'writer' | 'pool'> {
 }
 
 /** Kinds that others need in order to understand the logs, and reports, which an owner whom they name must not delete. */
-const LASTING_KINDS = ['retract', 'moved', 'closed', 'report'];
+const LASTING_KINDS = ['retract', 'moved', 'closed', 'ruling', 'report'];
 
 export class KeptBodies {
   readonly #host: KeptBodiesHost;
@@ -93,6 +93,14 @@ export class KeptBodies {
     } else if (body.kind === 'moved') {
       this.addMoved(header.device, body);
     }
+  }
+
+  /** Takes an owner's right from a retraction, or with `isWhole` all of its effect. Returns the id of its message if that is new. */
+  async undoRetraction(record: HeldRecord, isWhole: boolean): Promise<Bytes | undefined> {
+    const body = record.header.kind === 'retract' ? secondBodyOf(record) : undefined;
+    const user = this.#host.userOf(record.header.device);
+    if (body?.kind !== 'retract' || user === undefined) return undefined;
+    return (await this.#retractions.undo(body.of, user, isWhole)) ? body.of : undefined;
   }
 
   /** Retractions of the former ids apply to the copies. */

@@ -1,7 +1,9 @@
-// Where logs end: a device that gets new keys closes the logs of the old ones, so that nobody can go on writing them.
+// Where logs end. A device that gets new keys closes the logs of the old ones. A removal ends them in the pool's chain, as far
+// as the remover held them; a ruling then decides about what other devices held beyond that.
 
-import { type Bytes, decodeSecondBody, type LogEnd, NO_RECORD } from '@rockpool/protocol';
-import { type DeviceLog, deviceOf, type HeldRecord, logKeyOf } from './device-log.ts';
+import { type Bytes, NO_RECORD } from '@rockpool/protocol';
+import { deviceOf, type HeldRecord, logKeyOf } from './device-log.ts';
+import { secondBodyOf } from './second-body.ts';
 
 /** The part of a log that counts: its length, and the id of its last record. */
 export interface End {
@@ -9,36 +11,105 @@ export interface End {
   readonly id: Bytes;
 }
 
-const NOTHING: End = { count: 0, id: NO_RECORD };
+/** The end of a log that no end names, although its author's logs have ended. */
+export const NOTHING: End = { count: 0, id: NO_RECORD };
+
+/** Unlike NOTHING it lasts, so that the author begins a new log. */
+const EMPTIED: End = { ...NOTHING };
+
+export interface LogEndsHost {
+  /** Where the pool's chain ends a log; NOTHING for a log of a removed device or member that it does not name. */
+  chainEndOf(logKey: string): End | undefined;
+  /** Whether the author of a ruling has the say on this log. */
+  mayRule(ruling: Pick<HeldRecord, 'header' | 'logKey'>, logKey: string): boolean;
+}
+
+interface Ruling extends End {
+  readonly record: Pick<HeldRecord, 'header' | 'logKey'>;
+  readonly keeps: boolean;
+}
 
 export class LogEnds {
+  readonly #host: LogEndsHost;
   /** By the start of the keys of a closed device's logs. */
   readonly #closed = new Map<string, ReadonlyMap<string, End>>();
+  /** By the log that they are about, then by the log that has them. Of each, only the one that keeps most matters. */
+  readonly #rulings = new Map<string, Map<string, Ruling>>();
 
-  /** Reads a `closed` record. Returns whether it is new. */
-  add({ id, header, wire, logKey }: HeldRecord): boolean {
-    const device = deviceOf(logKey);
-    if (header.kind !== 'closed' || header.flags === undefined || this.#closed.has(device))
-      return false;
-    const body = wire.body && decodeSecondBody(header.kind, wire.body);
-    if (!body?.ok || body.value.kind !== 'closed') return false;
-    const ends = body.value.logs.map(([incarnation, count, last]): [string, End] => {
+  constructor(host: LogEndsHost) {
+    this.#host = host;
+  }
+
+  /** Reads a record of any kind. Returns whether it is a new `closed` or `ruling`. */
+  add(record: HeldRecord): boolean {
+    const { id, header, logKey } = record;
+    const isAboutEnds = header.kind === 'closed' || header.kind === 'ruling';
+    const body = isAboutEnds ? secondBodyOf(record) : undefined;
+    if (body?.kind === 'ruling') {
+      const added = body.logs.filter(([device, incarnation, count, last]) => {
+        const ruling = { record: { header, logKey }, keeps: body.keeps === 1, count, id: last };
+        return this.#addRuling(logKeyOf(device, incarnation), ruling);
+      });
+      return added.length > 0;
+    }
+    if (body?.kind !== 'closed' || this.#closed.has(deviceOf(logKey))) return false;
+    const ends = body.logs.map(([incarnation, count, last]): [string, End] => {
       return [logKeyOf(header.device, incarnation), { count, id: last }];
     });
-    this.#closed.set(device, new Map([...ends, [logKey, { count: header.seq + 1, id }]]));
+    this.#closed.set(deviceOf(logKey), new Map([...ends, [logKey, { count: header.seq + 1, id }]]));
     return true;
   }
 
-  /** Undefined while the log may grow. Logs that a closed device did not name do not count. */
+  #addRuling(logKey: string, ruling: Ruling): boolean {
+    const rulings = this.#rulings.get(logKey) ?? new Map<string, Ruling>();
+    const name = `${ruling.record.logKey}/${ruling.keeps}`;
+    if (ruling.count <= (rulings.get(name)?.count ?? -1)) return false;
+    this.#rulings.set(logKey, rulings.set(name, ruling));
+    return true;
+  }
+
+  /** How far a log counts for everybody. Undefined while it may grow. */
   endOf(logKey: string): End | undefined {
+    return this.removalEndOf(logKey) ?? this.#closedEndOf(logKey);
+  }
+
+  /** [REC-16] The chain's end, or the furthest that a ruling keeps. Undefined unless the log's author was removed. */
+  removalEndOf(logKey: string): End | undefined {
+    // A log that no statement names may grow again when its author has joined again, unless it is disowned.
+    const inChain =
+      this.#host.chainEndOf(logKey) ?? (this.isDisowned(logKey) ? EMPTIED : undefined);
+    if (inChain === undefined) return undefined;
+    const kept = this.#rulingsOn(logKey).filter(({ keeps }) => keeps);
+    return kept.reduce<End>((a, b) => (b.count > a.count ? b : a), inChain);
+  }
+
+  /** Whether a ruling has said that what lies beyond the end is a thief's. */
+  isDisowned(logKey: string): boolean {
+    return this.#rulingsOn(logKey).some(({ keeps }) => !keeps);
+  }
+
+  /** Where a device hides what it holds. Beyond the end of a removal it goes on showing that, unless it is disowned. */
+  shownEndOf(logKey: string): End | undefined {
+    const [removed, closed] = [this.removalEndOf(logKey), this.#closedEndOf(logKey)];
+    if (removed === undefined) return closed;
+    const isHidden = this.isDisowned(logKey) || (closed && closed.count < removed.count);
+    return isHidden ? removed : closed;
+  }
+
+  /** The logs that some ruling is about, held here or not. */
+  ruledLogs(): Iterable<string> {
+    return this.#rulings.keys();
+  }
+
+  #rulingsOn(logKey: string): readonly Ruling[] {
+    const rulings = this.#rulings.get(logKey);
+    if (rulings === undefined) return [];
+    return [...rulings.values()].filter(({ record }) => this.#host.mayRule(record, logKey));
+  }
+
+  /** Logs that a closed device did not name do not count. */
+  #closedEndOf(logKey: string): End | undefined {
     const closed = this.#closed.get(deviceOf(logKey));
     return closed && (closed.get(logKey) ?? NOTHING);
   }
-}
-
-/** The logs of a device (hex) as long as they are now. */
-export function endsOf(logs: Iterable<DeviceLog>, device: string): readonly LogEnd[] {
-  return [...logs]
-    .filter((log) => deviceOf(log.key) === device)
-    .map(({ incarnation, length, head }) => [incarnation, length, head]);
 }

@@ -7,6 +7,7 @@ import { composeRecords, type RecordContent } from './compose-records.ts';
 import { type DeviceLog, emptyLog, type HeldRecord, logKeyOf } from './device-log.ts';
 import type { HeldLogs } from './held-logs.ts';
 import { isFarAhead } from './hybrid-clock.ts';
+import { NOTHING } from './log-ends.ts';
 import { conflictAt } from './own-conflict.ts';
 import type { PoolLogHost, ReceivedRecord } from './pool-log-host.ts';
 import { INCARNATION_BYTES } from './stored-records.ts';
@@ -38,7 +39,8 @@ export class OwnLog {
 
   async write(content: RecordContent): Promise<HeldRecord> {
     // Who joins a pool again begins a new log, because the end of the former one stays.
-    if (this.#host.recordContext().endOf(this.#held.ownKey) !== undefined) {
+    const end = this.#host.recordContext().endOf(this.#held.ownKey);
+    if (end !== undefined && end !== NOTHING) {
       const incarnation = this.#createIncarnation();
       await this.#save(incarnation);
       this.#use(incarnation);

@@ -1,7 +1,7 @@
 // The first or the second logs of all devices in one pool. Runs all reads and changes one after another, and reports what
 // it has read before the next change.
 
-import type { Bytes, VectorEntry, WireRecord } from '@rockpool/protocol';
+import type { Bytes, WireRecord } from '@rockpool/protocol';
 import type { RecordContent } from './compose-records.ts';
 import {
   type DeviceLog,
@@ -11,6 +11,7 @@ import {
   positionsIn,
 } from './device-log.ts';
 import { HeldLogs } from './held-logs.ts';
+import type { End } from './log-ends.ts';
 import type { Summaries } from './log-summaries.ts';
 import { OwnLog } from './own-log.ts';
 import type { PoolLogHost, RecordsResult } from './pool-log-host.ts';
@@ -168,6 +169,17 @@ export class PoolLog {
     });
   }
 
+  /** The record with this id and its edits are retracted no more. Notes which of them lack their bodies. */
+  restoreBodies(id: Bytes, isMissing: (record: HeldRecord) => boolean): Promise<void> {
+    return this.#enqueue(async () => {
+      const { index } = this.#held;
+      for (const record of (await this.#at(await index.find(id))).filter(isMissing)) {
+        await this.#held.replace(record, {});
+        await this.#held.write(index.rowsOf(record));
+      }
+    });
+  }
+
   /** Removes the newest record of each log as long as it fulfils the condition, and asks for what others have there. */
   dropNewest(isDropped: (record: HeldRecord) => boolean): Promise<void> {
     return this.#enqueue(async () => {
@@ -183,9 +195,8 @@ export class PoolLog {
   }
 
   /** Hides what lies beyond the ends of logs. To be called after they have changed. */
-  hideBeyondEnds(): Promise<void> {
+  hideBeyond(endOf: (logKey: string) => End | undefined): Promise<void> {
     return this.#enqueue(async () => {
-      const { endOf } = this.#host.recordContext();
       for (const log of [...this.logs()]) await this.#held.hideBeyond(log, endOf(log.key));
     });
   }
@@ -216,7 +227,3 @@ export class PoolLog {
 }
 
 function nothing(): void {}
-
-export function vectorEntryOf(log: DeviceLog): VectorEntry {
-  return [log.device, log.incarnation, log.length];
-}

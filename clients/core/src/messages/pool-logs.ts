@@ -9,6 +9,7 @@ import {
   fromHex,
   type Head,
   isOfSecondLog,
+  type LogEnd,
   MOVED_RECORDS_MAX,
   POOL_NAME_BYTES_MAX,
   type RecordBodies,
@@ -22,7 +23,9 @@ import { RECORDS_PER_READ } from '../limits.ts';
 import { truncate } from './clean-text.ts';
 import {
   type DeviceLog,
+  deviceOf,
   type HeldRecord,
+  logIdOf,
   type Position,
   positionOf,
   shownTime,
@@ -30,11 +33,12 @@ import {
 import { EarlyRecords, type EarlyRecordsHost } from './early-records.ts';
 import { HybridClock } from './hybrid-clock.ts';
 import { KeptBodies, type KeptBodiesHost } from './kept-bodies.ts';
-import { type End, endsOf, LogEnds } from './log-ends.ts';
+import { type End, LogEnds, type LogEndsHost } from './log-ends.ts';
 import { LogReader } from './log-reader.ts';
 import { MovedRecords } from './moved-records.ts';
 import { PoolLog } from './pool-log.ts';
 import type { PoolLogHost, RecordsResult } from './pool-log-host.ts';
+import { UnconfirmedRecords } from './unconfirmed-records.ts';
 import type { RecordContext } from './validate-record.ts';
 
 export interface PoolLogsHost
@@ -49,6 +53,7 @@ export interface PoolLogsHost
       | 'onStored'
       | 'recordContext'
     >,
+    LogEndsHost,
     Pick<EarlyRecordsHost, 'onEarly' | 'onEarlyRemoved'>,
     Pick<KeptBodiesHost, 'userOf' | 'isByOwner' | 'isExpired' | 'isWithheld'> {
   /** Like PoolLogHost's. `wasEarly` tells whether the record was shown before. */
@@ -58,10 +63,12 @@ export interface PoolLogsHost
   /** The link of the pool's chain that new records of a log cite. */
   citedHead(which: PoolLogHost['which']): Head;
   recordContext(): Omit<RecordContext, 'endOf'>;
-  /** Reads new links of the pool's chain. Returns whether one of them ends logs. */
+  /** Reads new links of the pool's chain. Returns whether one of them may change where logs end. */
   readChainEnds(): boolean;
-  /** Where the pool's chain ends a log. */
-  chainEndOf(logKey: string): End | undefined;
+  /** Logs end elsewhere now. With `isShownChanged`, records that are held here have changed their standing. */
+  onEndsChanged(isShownChanged: boolean): void;
+  /** Records could not be read or hidden after an end had changed. */
+  onEndsFailed(): void;
   /** This device wrote a record on its own. */
   onWritten(logKey: string): void;
 }
@@ -71,63 +78,41 @@ export class PoolLogs {
   filledBodies = 0;
   readonly early: EarlyRecords;
   readonly reader: LogReader;
+  readonly ends: LogEnds;
+  readonly unconfirmed: UnconfirmedRecords;
   readonly #first: PoolLog;
   readonly #second: PoolLog;
   readonly #bodies: KeptBodies;
   readonly #moved = new MovedRecords();
-  readonly #ends = new LogEnds();
+  #applyingEnds: Promise<unknown> = Promise.resolve();
   readonly #host: PoolLogsHost;
 
   constructor(host: PoolLogsHost) {
     this.#host = host;
+    this.ends = new LogEnds(host);
+    this.unconfirmed = new UnconfirmedRecords({
+      ends: this.ends,
+      logs: () => this.logs(),
+      read: (key, from, to) => this.#kindOf(key).read(key, from, to),
+      undo: (record, isDisowned) => this.#undoRetraction(record, isDisowned),
+    });
     const bodies = new KeptBodies({
       ...host,
       moved: this.#moved,
       deleteBodies: (positions, id) => this.#deleteBodies(positions, id),
     });
     this.#bodies = bodies;
-    const recordContext = () => ({
-      ...host.recordContext(),
-      endOf: (key: string) => this.endOf(key),
-    });
-    const early = new EarlyRecords({
+    this.early = new EarlyRecords({
       ...host,
-      recordContext,
+      recordContext: () => this.#recordContext(),
       log: (key) => this.log(key),
       onEarly: (record) => {
         if (!bodies.isDeleted(record) && !host.isWithheld(record)) host.onEarly(record);
       },
     });
-    this.early = early;
     const clock = new HybridClock();
-    const logOf = (which: PoolLogHost['which']) =>
-      new PoolLog({
-        ...host,
-        clock,
-        moved: this.#moved,
-        which,
-        citedHead: () => host.citedHead(which),
-        keepsBody: (record) => bodies.keeps(record),
-        recordContext,
-        onStored: (record, from) => {
-          const wasEarly = early.onStored(record);
-          bodies.add(record);
-          if (from === 'export') host.onRead([record]);
-          else host.onStored(record, wasEarly);
-          this.#readEnds([record]);
-        },
-        onRemoved: (record) => {
-          if (record.wire.body === undefined) this.filledBodies++;
-          host.onRemoved(record);
-        },
-        onCut: (logKey, length) => {
-          bodies.cut(logKey, length);
-          host.onCut(logKey, length);
-        },
-        onMoved: (records, first) => void this.#writeMoved(records, first).catch(() => {}),
-      });
-    this.#first = logOf('first');
-    this.#second = logOf('second');
+    this.#first = this.#createLog('first', clock);
+    this.#second = this.#createLog('second', clock);
     this.reader = new LogReader({
       logs: [this.#second, this.#first],
       bodies,
@@ -138,6 +123,44 @@ export class PoolLogs {
     });
   }
 
+  #createLog(which: PoolLogHost['which'], clock: HybridClock): PoolLog {
+    const [host, bodies] = [this.#host, this.#bodies];
+    return new PoolLog({
+      ...host,
+      clock,
+      moved: this.#moved,
+      which,
+      citedHead: () => host.citedHead(which),
+      keepsBody: (record) => bodies.keeps(record),
+      recordContext: () => this.#recordContext(),
+      onStored: (record, from) => {
+        const wasEarly = this.early.onStored(record);
+        bodies.add(record);
+        if (from === 'export') host.onRead([record]);
+        else host.onStored(record, wasEarly);
+        this.#readEnds([record]);
+      },
+      onRemoved: (record) => {
+        if (record.wire.body === undefined) this.filledBodies++;
+        host.onRemoved(record);
+      },
+      onCut: (logKey, length) => {
+        bodies.cut(logKey, length);
+        this.unconfirmed.onCut(logKey, length);
+        host.onCut(logKey, length);
+      },
+      onMoved: (records, first) => void this.#writeMoved(records, first).catch(() => {}),
+    });
+  }
+
+  #recordContext(): RecordContext {
+    return { ...this.#host.recordContext(), endOf: (key) => this.endOf(key) };
+  }
+
+  #kindOf(logKey: string): PoolLog {
+    return this.isSecond(logKey) ? this.#second : this.#first;
+  }
+
   /** Shows the names and the newest record of each log. Everything else is left to `reader`. */
   async load(): Promise<void> {
     await this.#bodies.load(this.#host.platform.store);
@@ -145,15 +168,15 @@ export class PoolLogs {
     await this.#second.load();
     this.#host.readChainEnds();
     const state = await this.reader.readState();
-    for (const record of [...state, ...this.reader.newest()]) this.#ends.add(record);
+    for (const record of [...state, ...this.reader.newest()]) this.ends.add(record);
+    await this.unconfirmed.update();
     await this.#hideBeyondEnds();
     const counts = ({ logKey, header }: HeldRecord) => header.seq < (this.log(logKey)?.length ?? 0);
     this.reader.show([...state.filter(counts), ...this.reader.newest()]);
   }
 
   #readEnds(records: readonly HeldRecord[]): void {
-    const closing = records.filter((record) => this.#ends.add(record));
-    if (closing.length > 0) void this.#hideBeyondEnds().catch(() => {});
+    if (records.filter((record) => this.ends.add(record)).length > 0) this.#applyEnds();
   }
 
   #deleteBodies(positions: readonly Position[], id?: Bytes): void {
@@ -180,7 +203,7 @@ export class PoolLogs {
 
   /** Deletes expired bodies in one page of a log. Returns the seq up to which its records are older than this time. */
   async deleteBefore(logKey: string, from: number, timeMs: number): Promise<number> {
-    const log = this.isSecond(logKey) ? this.#second : this.#first;
+    const log = this.#kindOf(logKey);
     const page = await log.read(logKey, from, from + RECORDS_PER_READ);
     const newer = page.findIndex((record) => shownTime(record).ms >= timeMs);
     const old = (newer === -1 ? page : page.slice(0, newer)).map(positionOf);
@@ -209,30 +232,84 @@ export class PoolLogs {
     return record === undefined ? [] : [record, ...edits];
   }
 
-  /** Hides records that do not count any more, and asks for missing ones that do. */
-  async chainChanged(): Promise<void> {
-    if (!this.#host.readChainEnds()) return;
-    await this.#hideBeyondEnds();
-    for (const log of this.logs()) {
-      if ((this.endOf(log.key)?.count ?? 0) > log.length) this.#host.onShortened(log);
-    }
+  /** To be called when the pool's chain has grown. */
+  chainChanged(): void {
+    if (this.#host.readChainEnds()) this.#applyEnds();
   }
 
   /** Undefined while the log may grow. */
   endOf(logKey: string): End | undefined {
-    return this.#host.chainEndOf(logKey) ?? this.#ends.endOf(logKey);
+    return this.ends.endOf(logKey);
+  }
+
+  /** How much of a log this device passes on. */
+  confirmedLength(logKey: string): number {
+    const length = Math.min(this.log(logKey)?.length ?? 0, this.unconfirmed.from(logKey));
+    return Math.min(length, this.endOf(logKey)?.count ?? length);
+  }
+
+  /** The logs of a device (hex), as far as they count now. */
+  endsOf(device: string): readonly LogEnd[] {
+    return [...this.logs()].flatMap(({ key, incarnation, length, head }): LogEnd[] => {
+      if (deviceOf(key) !== device) return [];
+      const { count, id } = this.endOf(key) ?? { count: length, id: head };
+      return count === 0 ? [] : [[incarnation, count, id]];
+    });
+  }
+
+  #applyEnds(): void {
+    this.early.removeBeyondEnds();
+    const apply = async () => {
+      // Records that were accepted a moment ago may still be on their way into the store.
+      await Promise.all([this.#first.settled(), this.#second.settled()]);
+      const changed = await this.unconfirmed.update();
+      await this.#hideBeyondEnds();
+      for (const position of changed) await this.#showAgain(position);
+      this.#host.onEndsChanged(changed.length > 0);
+    };
+    this.#applyingEnds = this.#applyingEnds.then(apply).catch(() => this.#host.onEndsFailed());
   }
 
   async #hideBeyondEnds(): Promise<void> {
-    this.early.removeBeyondEnds();
-    await Promise.all([this.#first.hideBeyondEnds(), this.#second.hideBeyondEnds()]);
+    const endOf = (key: string) => this.ends.shownEndOf(key);
+    await Promise.all([this.#first.hideBeyond(endOf), this.#second.hideBeyond(endOf)]);
+  }
+
+  /**
+   * The records of a log from this position on count for more or less than before. Readers keep only the newest of a person's
+   * pictures, pins or reactions, so those that these records had replaced are read again too.
+   */
+  async #showAgain([logKey, from]: Position): Promise<void> {
+    const { reader } = this;
+    const author = (key: string) => this.#host.userOf(logIdOf(key)[0]);
+    if (this.isSecond(logKey)) this.#host.onCut(logKey, from);
+    for (const { key, length } of [...this.#second.logs()]) {
+      if (author(key) !== author(logKey)) continue;
+      const isDue = ({ header }: HeldRecord) =>
+        header.kind === 'reaction' || (key === logKey && header.seq >= from);
+      for (let at = 0; at < length; at += RECORDS_PER_READ) {
+        await this.#second.read(key, at, at + RECORDS_PER_READ, (page) => {
+          reader.show(page.filter(isDue));
+        });
+      }
+    }
+    reader.show(await reader.readState());
+  }
+
+  /** The body of the message is missing then, and other devices are asked for it. */
+  async #undoRetraction(record: HeldRecord, isDisowned: boolean): Promise<void> {
+    const id = await this.#bodies.undoRetraction(record, isDisowned);
+    if (id === undefined) return;
+    for (const log of [this.#first, this.#second]) {
+      await log.restoreBodies(id, (found) => this.#bodies.isMissing(found));
+    }
   }
 
   /** Ends all logs of this device, because its keys are being replaced. */
   async close(): Promise<void> {
     await this.settled();
-    const others = [...this.logs()].filter(({ key }) => key !== this.#second.ownKey);
-    const logs = endsOf(others, toHex(this.#host.self));
+    const [, writing] = logIdOf(this.#second.ownKey);
+    const logs = this.endsOf(toHex(this.#host.self)).filter(([it]) => !equalBytes(it, writing));
     const { logKey } = await this.writeSecond('closed', { v: 1, logs });
     this.#host.onWritten(logKey);
   }
@@ -306,6 +383,7 @@ export class PoolLogs {
   /** Resolves once everything that was begun before is stored. */
   async settled(): Promise<void> {
     await Promise.all([this.#first.settled(), this.#second.settled(), this.early.settled()]);
+    await this.#applyingEnds;
     // Records of one kind of log may have caused changes in the other.
     await Promise.all([this.#first.settled(), this.#second.settled()]);
   }

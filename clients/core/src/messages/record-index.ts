@@ -20,12 +20,12 @@ import { secondBodyOf } from './second-body.ts';
 /**
  * Why a record is read, however old it is: `board` when the whiteboard is opened, the others at each start.
  * - `state`: it has a name, a picture, a rule, a pin or a push subscription, or it changes how other records are read.
- * - `file`: it offers a file, or is a whisper.
+ * - `file`: it offers a file, or is a whisper or a grant of keys to whispers.
  * - `open`: its body is missing, or it is a retraction that may not have been carried out.
  */
 export type Mark = 'state' | 'file' | 'open' | 'board';
 
-/** A change of these tables needs another version in `lengthShape`, so that the index is built again. */
+/** A change of one of these tables needs a higher number in VERSIONS, so that the index is built again. */
 const FIRST_MARKS = new Map<string, Mark>([
   ['profile', 'state'],
   ['pool', 'state'],
@@ -43,14 +43,16 @@ const SECOND_MARKS = new Map<string, Mark>([
   ['confirm', 'state'],
   ['acknowledge', 'state'],
   ['whisper', 'file'],
+  ['grant', 'file'],
   ['moved', 'state'],
   ['closed', 'state'],
+  ['ruling', 'state'],
   ['report', 'state'],
   ['retract', 'open'],
   ['board', 'board'],
 ]);
 
-const lengthShape = map({ v: oneOf(7), length: uint() });
+const VERSIONS = { first: 7, second: 8 } as const;
 const MARK_ROW = encodeCbor({ v: 1 });
 const ROW_BYTES_MAX = 128;
 const releasedNamesShape = array(vectorEntryShape, 2_000);
@@ -66,14 +68,17 @@ export class RecordIndex {
   readonly lengths = new Map<string, number>();
   readonly #store: StorePort;
   readonly #keys: LogKeys;
+  readonly #version: number;
 
-  constructor(store: StorePort, keys: LogKeys) {
+  constructor(store: StorePort, keys: LogKeys, which: keyof typeof VERSIONS) {
+    this.#version = VERSIONS[which];
     this.#store = store;
     this.#keys = keys;
   }
 
   async load(): Promise<void> {
     const { indexed } = this.#keys;
+    const lengthShape = map({ v: oneOf(this.#version), length: uint() });
     for (const [key, row] of await this.#store.list(indexed)) {
       const decoded = decodeCbor(row, lengthShape, ROW_BYTES_MAX);
       if (decoded.ok) this.lengths.set(key.slice(indexed.length), decoded.value.length);
@@ -81,7 +86,7 @@ export class RecordIndex {
   }
 
   lengthRow(logKey: string, length: number): Row {
-    return [this.#keys.indexed + logKey, encodeCbor({ v: 7, length })];
+    return [this.#keys.indexed + logKey, encodeCbor({ v: this.#version, length })];
   }
 
   /** The rows that add a record to the index. */

@@ -42,6 +42,18 @@ export class Retractions {
     return true;
   }
 
+  /** The user's retraction counts only as that of an author, or with `isWhole` not at all. False if that changes nothing. */
+  async undo(of: Bytes, user: string, isWhole: boolean): Promise<boolean> {
+    const id = toHex(of);
+    const users = this.#byId.get(id);
+    if (users === undefined || !(isWhole ? users.has(user) : users.get(user))) return false;
+    if (isWhole) users.delete(user);
+    else users.set(user, false);
+    const row = isWhole ? undefined : encodeCbor({ v: 1, byOwner: 0 });
+    await this.#writer.put(`${this.#prefix}${id}/${user}`, row);
+    return true;
+  }
+
   #remember(id: string, user: string, byOwner: boolean): boolean {
     const users = this.#byId.get(id) ?? new Map<string, boolean>();
     this.#byId.set(id, users);

@@ -7,6 +7,7 @@ import {
   equalBytes,
   type Result,
   recordContent,
+  recordLink,
   refuse,
   type SignedRecord,
   type WireRecord,
@@ -61,8 +62,12 @@ export function validateInPool(
   context: RecordContext,
 ): Result<undefined> {
   const { header } = signed;
-  if (header.seq >= (context.endOf(logKey)?.count ?? Number.POSITIVE_INFINITY)) {
+  const end = context.endOf(logKey);
+  if (end !== undefined && header.seq >= end.count) {
     return refuse('RECORD_FOREIGN', 'the log ended before this record');
+  }
+  if (end?.count === header.seq + 1 && !equalBytes(recordLink(signed.headerBytes), end.id)) {
+    return refuse('RECORD_FOREIGN', 'the log ends with another record');
   }
   const head = context.headAt(header.poolSeq);
   if (head === undefined)
@@ -73,7 +78,7 @@ export function validateInPool(
   const joined = context.joinedSeq(header.device);
   if (joined === undefined)
     return refuse('RECORD_CHAIN', 'no known member owns the device that wrote the record');
-  if (context.endOf(logKey) === undefined && !context.mayGrow(header.device, header.ms)) {
+  if (end === undefined && !context.mayGrow(header.device, header.ms)) {
     return refuse('RECORD_FOREIGN', 'the device was shut out, or its owner is no member any more');
   }
   if (joined > header.poolSeq)

@@ -3,6 +3,7 @@
 import { type Ref, toHex, USER_POOLS_MAX, uint } from '@rockpool/protocol';
 import type { QuietHours } from '@rockpool/protocol/push';
 import type { Core } from '../core.ts';
+import { RemovalFollowUp } from '../identity/follow-up.ts';
 import { LAST_SEEN_INTERVAL_MS } from '../limits.ts';
 import type { Peer, PeerHandlers } from '../mesh/peer.ts';
 import { PoolRoom } from '../pool/pool-room.ts';
@@ -11,6 +12,7 @@ import { offerFile, openFile } from '../pool-actions/offer-file.ts';
 import { sendText } from '../pool-actions/send-message.ts';
 import { OwnPush } from '../push/own-push.ts';
 import { PushSender } from '../push/push-sender.ts';
+import { Suspensions } from '../removal/suspensions.ts';
 import { Search } from '../search/search.ts';
 import {
   listedPools,
@@ -45,12 +47,14 @@ export class OwnDevices {
   readonly push: OwnPush;
   readonly search: Search;
   readonly files: OwnFiles;
+  readonly followUp: RemovalFollowUp;
   /** Here, so that they are loaded with the pools, and not with the first page. */
   readonly actions = { ...POOL_ACTIONS, sendText, offerFile, openFile };
   /** By pool (hex). */
   readonly #senders = new Map<string, PushSender>();
   readonly #core: Core;
   readonly #sync: ValueSync;
+  readonly #suspensions: Suspensions;
   /** Listed pools (hex) that the nodes were asked for. */
   readonly #asked = new Set<string>();
   #cancelSeen: (() => void) | undefined;
@@ -69,6 +73,10 @@ export class OwnDevices {
     this.push = new OwnPush(core);
     this.search = new Search(core);
     this.files = new OwnFiles(core, this.values, account.user);
+    this.followUp = new RemovalFollowUp(core);
+    this.#suspensions = new Suspensions(core, () => {
+      for (const room of rooms.values()) room.readMembers();
+    });
     this.firstSync = new FirstSyncState(core, account);
     this.#sync = new ValueSync({
       values: this.values,
@@ -91,11 +99,19 @@ export class OwnDevices {
 
   async load(): Promise<void> {
     await Promise.all([this.values.load(), this.firstSync.load(), this.files.load()]);
+    await this.#suspensions.load();
+  }
+
+  /** The chain of a pool or user has grown. */
+  onChainChanged(): void {
+    this.#suspensions.onChainChanged();
+    this.followUp.runSoon();
   }
 
   /** Resolves once no push is under way. */
   stop(): Promise<unknown> {
     this.#cancelSeen?.();
+    this.followUp.stop();
     this.copies.stop();
     this.pools.stop();
     this.search.stop();
@@ -125,8 +141,9 @@ export class OwnDevices {
   /** Reads a pool whose chain is stored here. */
   async loadRoom(ref: Ref, account: Account): Promise<PoolRoom> {
     const values = new PoolValues(this.values, ref, account.device);
-    const room = new PoolRoom(this.#core, ref, account, values);
+    const room = new PoolRoom(this.#core, ref, account, { values, suspensions: this.#suspensions });
     await room.load();
+    this.followUp.runSoon();
     this.push.updateSoon();
     return room;
   }

@@ -43,6 +43,9 @@ export async function prepareMessage(
   const to = answered?.value.id;
   return succeeded<WriteMessage>(async (content) => {
     if (recipient !== undefined) {
+      const { chains, session } = room.parts.host;
+      // Nodes report a member's new and removed devices only to devices that are online at that moment.
+      if (session.online) await chains.refreshUser(recipient.user);
       const sealed = await room.parts.whispers.seal(recipient.user, {
         ...content,
         ...(to && { replyTo: to }),

@@ -23,7 +23,7 @@ import { rowKeys } from '../store/row-keys.ts';
 import type { RowWriter } from '../store/row-writer.ts';
 import type { RecordAuthors } from './record-authors.ts';
 
-const CONTENT_KINDS = ['text', 'file', 'edit', 'whisper', 'board'];
+const CONTENT_KINDS = ['text', 'file', 'edit', 'whisper', 'grant', 'board'];
 /** `done`: by log, the number of records at its start whose bodies are deleted. */
 const rowShape = map({
   v: oneOf(1),

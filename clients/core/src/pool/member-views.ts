@@ -1,7 +1,7 @@
 // The members of a pool for the view. Only changed members are built again; the others keep their object
 // identity.
 
-import { isDeviceActive, mayOverrule, type Ref, toHex } from '@rockpool/protocol';
+import { mayOverrule, type Ref, toHex } from '@rockpool/protocol';
 import type { Mesh } from '../mesh/mesh.ts';
 import { reuseIfEqual } from '../reuse-if-equal.ts';
 import type { DeviceView, MemberView } from '../view.ts';
@@ -95,7 +95,7 @@ export class MemberViews {
     const devices: DeviceView[] = [];
     for (const [deviceId, { entry }] of held) {
       const isThis = deviceId === selfDevice;
-      const isActive = isDeviceActive(entry, nowMs);
+      const isActive = this.#host.members.activeDevice(deviceId, nowMs) !== undefined;
       if (isActive) this.#expiryMs = Math.min(this.#expiryMs, entry.expiry);
       if (!isThis && !isActive) continue;
       const path = this.#pathOf(deviceId, isThis);

@@ -12,6 +12,7 @@ import {
 } from '@rockpool/protocol';
 import { accountHistory } from '../chains/account-history.ts';
 import type { Chains } from '../chains/chains.ts';
+import { deviceEndings, type Ending } from '../chains/ended-devices.ts';
 import { newestState } from '../chains/held-chain.ts';
 import type { MeshDevice } from '../mesh/mesh-host.ts';
 import { reuseIfEqual } from '../reuse-if-equal.ts';
@@ -21,6 +22,8 @@ type MemberEntry = PoolState['members'][number];
 
 export interface MemberDevice extends MeshDevice {
   readonly entry: DeviceEntry;
+  /** Set if this id has ended, also where `entry` does not say so. */
+  readonly ending: Ending | undefined;
   /** Seq of the pool link with which the owner joined. */
   readonly joinedSeq: number;
 }
@@ -49,8 +52,16 @@ export class Members {
   #unused: PoolState['invites'] | undefined;
   #invites: readonly OpenInviteView[] = [];
 
-  constructor(chains: MemberChains, state: PoolState) {
+  readonly #isSuspended: (user: Ref, device: string) => boolean;
+
+  /** `isSuspended`: whether another device has shown a removal that the chains here lack. */
+  constructor(
+    chains: MemberChains,
+    state: PoolState,
+    isSuspended = (_user: Ref, _device: string) => false,
+  ) {
     this.#chains = chains;
+    this.#isSuspended = isSuspended;
     this.#state = state;
     for (const { user } of state.former ?? []) this.#readDevices(user);
     for (const entry of state.members) this.#read(entry);
@@ -94,10 +105,12 @@ export class Members {
     return this.#devices.get(id);
   }
 
-  /** An unexpired device, by its id in hex. */
+  /** A member's device that has neither expired nor ended, by its id in hex. Only these get anything new. */
   activeDevice(id: string, nowMs: number): MeshDevice | undefined {
     const found = this.#devices.get(id);
-    const isActive = found && this.has(found.user) && isDeviceActive(found.entry, nowMs);
+    if (found === undefined || found.ending !== undefined || !this.has(found.user))
+      return undefined;
+    const isActive = isDeviceActive(found.entry, nowMs) && !this.#isSuspended(found.user, id);
     return isActive ? found : undefined;
   }
 
@@ -132,9 +145,7 @@ export class Members {
   /** Whether new records of this device (hex) count. One that signed itself out may have written some that are still on their way. */
   mayWrite(id: string): boolean {
     const found = this.#devices.get(id);
-    const { ended } = found?.entry ?? {};
-    const isShutOut = ended !== undefined && ended.by !== 'device';
-    return found !== undefined && this.has(found.user) && !isShutOut;
+    return found !== undefined && this.has(found.user) && found.ending?.isShutOut !== true;
   }
 
   /**
@@ -143,8 +154,8 @@ export class Members {
    */
   wroteInTime(id: string, timeMs: number): boolean {
     const found = this.#devices.get(id);
-    if (found?.entry.ended === undefined || !this.has(found.user)) return false;
-    const link = this.#chains.user(found.user)?.links[found.entry.ended.seq];
+    if (found?.ending === undefined || !this.has(found.user)) return false;
+    const link = this.#chains.user(found.user)?.links[found.ending.seq];
     return link !== undefined && timeMs <= link.time;
   }
 
@@ -202,11 +213,14 @@ export class Members {
     const id = toHex(user[1]);
     for (const key of this.#devicesOf.get(id)?.keys() ?? []) this.#devices.delete(key);
     const devices = new Map<string, MemberDevice>();
+    const endings = chain && deviceEndings(chain).ended;
     for (const entry of chain === undefined ? [] : newestState(chain).devices) {
       // [OWN-1] A borrowed computer takes no part in the person's own pool.
       if (entry.capability !== 'full' && equalRefs(user, this.#state.ref)) continue;
       const { sign, ecdh, kind } = entry.keys;
-      devices.set(toHex(entry.id), { user, device: entry.id, sign, ecdh, kind, entry, joinedSeq });
+      const key = toHex(entry.id);
+      const ending = endings?.get(key);
+      devices.set(key, { user, device: entry.id, sign, ecdh, kind, entry, ending, joinedSeq });
     }
     for (const [key, device] of devices) this.#devices.set(key, device);
     this.#devicesOf.set(id, devices);

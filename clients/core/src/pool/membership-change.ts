@@ -1,6 +1,7 @@
 // What a link of a pool's chain tells people about a membership.
 
-import { type Bytes, peekPoolStatement, type StoredLink, toHex } from '@rockpool/protocol';
+import { type Bytes, findMember, peekPoolStatement, toHex } from '@rockpool/protocol';
+import type { PoolChain } from '../chains/held-chain.ts';
 import type { JoinEntry, MembershipEntry } from '../entry-view.ts';
 import type { TimelineItem } from '../messages/timeline.ts';
 import type { People } from './people.ts';
@@ -9,17 +10,20 @@ type Change = Pick<JoinEntry, 'kind' | 'inviteId'> | Pick<MembershipEntry, 'kind
 
 /** `user` is whom the link is about, `author` who made it. Undefined if it changes no membership. */
 export function membershipChange(
-  envelope: Bytes,
+  { links, states }: PoolChain,
+  seq: number,
 ): (Change & { readonly seq: number; readonly user: Bytes; readonly author: Bytes }) | undefined {
-  const peeked = peekPoolStatement(envelope);
-  if (!peeked.ok) return undefined;
-  const { statement, seq } = peeked.value;
+  const [link, before] = [links[seq], states[seq - 1]];
+  const peeked = link && peekPoolStatement(link.envelope);
+  if (!peeked?.ok || before === undefined) return undefined;
+  const { statement } = peeked.value;
   const [, author] = peeked.value.author.user;
   switch (statement.kind) {
     case 'pool.join':
       return { kind: 'joined', inviteId: toHex(statement.invite), seq, user: author, author };
     case 'pool.end':
-      return statement.device === undefined
+      // For a former member, it only corrects where the logs end.
+      return statement.device === undefined && findMember(before, statement.user)
         ? { kind: 'membership', change: 'ended', seq, user: statement.user[1], author }
         : undefined;
     case 'pool.role':
@@ -31,12 +35,14 @@ export function membershipChange(
 
 /** The entry for a link, if it has one. `self` is this person's user id. */
 export function membershipItem(
-  { envelope, time: timeMs }: StoredLink,
+  chain: PoolChain,
+  at: number,
   people: People,
   self: string,
 ): TimelineItem | undefined {
-  const change = membershipChange(envelope);
+  const change = membershipChange(chain, at);
   if (change === undefined) return undefined;
+  const timeMs = chain.links[at]?.time ?? 0;
   const { seq, user, author, ...rest } = change;
   const [id, by] = [toHex(user), toHex(author)];
   return {

@@ -2,10 +2,12 @@
 
 import { toHex } from '@rockpool/protocol';
 import type { WhisperContent } from '@rockpool/protocol/conversation';
+import { newestState } from '../chains/held-chain.ts';
 import { EntryMarks, type EntryMarksHost } from '../conversation/entry-marks.ts';
 import { isTextOrFile, type Origin } from '../conversation/marked-entry.ts';
 import type { Rules, Written } from '../conversation/rules.ts';
 import { StoredMessages } from '../conversation/stored-messages.ts';
+import { opens, wasThere } from '../conversation/whisper-readers.ts';
 import type { Whispers } from '../conversation/whispers.ts';
 import type { Entry } from '../entry-view.ts';
 import { deviceOf, type HeldRecord, type Position } from '../messages/device-log.ts';
@@ -42,6 +44,7 @@ export interface MessageItemsHost {
   isHiddenFrom(device: string, written: Written): boolean;
   /** Whether some device has said that a member (hex) has this record. */
   isDelivered(user: string, position: Position): boolean;
+  onWhisperOpened(): void;
   changed(): void;
 }
 
@@ -52,6 +55,7 @@ export interface ShownEntries extends Pick<EntryMarksHost, 'window' | 'update'> 
   readonly holders: RecordHolders;
   /** Adds the entry of a whisper. `isNew`: it was not read from the store. */
   addWhisper(item: TimelineItem, isNew: boolean): void;
+  recountWhispers(): void;
 }
 
 export class MessageItems {
@@ -116,21 +120,44 @@ export class MessageItems {
     return this.#itemOf(record, bareEntry(this.#records, record));
   }
 
-  /** Opens a whisper, and adds its entry afterwards if this person may read it. Ignores other records. */
+  /** Opens a whisper or a grant, and afterwards adds the entries that this person may read. Ignores other records. */
   addWhisper(record: HeldRecord, isNew: boolean): void {
     const id = entryId(record.logKey, record.header.seq);
-    if (record.header.kind !== 'whisper' || this.#opening.has(id)) return;
+    const { kind } = record.header;
+    if ((kind !== 'whisper' && kind !== 'grant') || this.#opening.has(id)) return;
     this.#host.whispers.add(record);
     this.#opening.set(id, record);
-    this.#opened = this.#opened.then(async () => {
-      // If the store fails, the whisper is opened at the next start.
-      const [bare, content] = await this.#open(record).catch(() => []);
-      if (this.#opening.get(id) !== record) return;
-      this.#opening.delete(id);
-      const item = this.#itemOf(record, bare, content);
-      if (item !== undefined)
-        this.#shown.addWhisper({ ...item, entry: this.recount(item.entry) }, isNew);
-    });
+    this.#opened = this.#opened.then(() =>
+      kind === 'grant' ? this.#useGrant(id, record, isNew) : this.#show(id, record, isNew),
+    );
+  }
+
+  async #show(id: string, record: HeldRecord, isNew: boolean): Promise<void> {
+    // If the store fails, the whisper is opened at the next start.
+    const [bare, content] = await this.#open(record).catch(() => []);
+    if (this.#opening.get(id) !== record) return;
+    this.#opening.delete(id);
+    const item = this.#itemOf(record, bare, content);
+    if (item === undefined) return;
+    this.#shown.addWhisper({ ...item, entry: this.recount(item.entry) }, isNew);
+    this.#host.onWhisperOpened();
+  }
+
+  async #useGrant(id: string, grant: HeldRecord, isNew: boolean): Promise<void> {
+    const { whispers, logs, changed } = this.#host;
+    const unlocked = await whispers
+      .openGrant(grant)
+      .then((positions) => (positions.length > 0 ? logs().reader.readAt(positions) : []))
+      // If the store fails, the grant is read at the next start.
+      .catch(() => []);
+    this.#opening.delete(id);
+    for (const record of unlocked) {
+      const unlockedId = entryId(record.logKey, record.header.seq);
+      this.#opening.set(unlockedId, record);
+      await this.#show(unlockedId, record, isNew);
+    }
+    this.#shown.recountWhispers();
+    changed();
   }
 
   async #open(record: HeldRecord): Promise<[(BareEntry | undefined)?, WhisperContent?]> {
@@ -150,16 +177,33 @@ export class MessageItems {
     return entry.heldByOthers === heldByOthers ? entry : { ...entry, heldByOthers };
   };
 
-  /** All devices store a whisper, but its author wants to know whether the recipient has it. */
   #copiesOf(entry: Entry): number {
-    const { authors, deviceInUse, isDelivered } = this.#host;
-    const { holders } = this.#shown;
     const position = recordPlace(entry.id);
     const to = entry.mine && isTextOrFile(entry) ? entry.whisperTo?.userId : undefined;
-    if (to === undefined) return this.#copiesWithBody(position, this.marks.writtenOf(entry.id));
-    const devices = holders.devicesWith(...position).filter((it) => authors.userOf(it) === to);
-    const inUse = new Set(devices.flatMap((device) => deviceInUse(device) ?? []));
-    return Math.max(inUse.size, Number(devices.length > 0 || isDelivered(to, position)));
+    return to === undefined
+      ? this.#copiesWithBody(position, this.marks.writtenOf(entry.id))
+      : this.#readableCopies(position, to);
+  }
+
+  /** [CON-8] All devices store a whisper, but its author wants to know whether the recipient (hex) can read it. */
+  #readableCopies(position: Position, to: string): number {
+    const { authors, whispers, deviceInUse, isDelivered } = this.#host;
+    const { holders } = this.#shown;
+    const [chain, seals] = [authors.chainOf(to), whispers.readers.sealsOf(position)];
+    const holding = holders.devicesWith(...position).filter((it) => authors.userOf(it) === to);
+    // Nobody seals it again for somebody who has left.
+    if (chain === undefined) return Number(holding.length > 0);
+    const readers = holding.filter((device) =>
+      seals.some((seal) => opens(chain, device, seal) && holders.has(device, ...seal.position)),
+    );
+    // A third device does not say which of the recipient's devices has it, so all of them must have a key.
+    const devices = newestState(chain).devices.map(({ id }) => toHex(id));
+    const inUse = devices.filter((device) => deviceInUse(device) === device);
+    const isOnAny = seals.some(
+      (seal) => isDelivered(to, seal.position) && inUse.every((it) => wasThere(chain, it, seal)),
+    );
+    const count = new Set(readers.flatMap((device) => deviceInUse(device) ?? [])).size;
+    return Math.max(count, Number(readers.length > 0 || (isOnAny && isDelivered(to, position))));
   }
 
   /** [CON-4] Counts the other devices that have the message. Newcomers who store only its header do not count. */
@@ -191,6 +235,7 @@ export class MessageItems {
   remove(id: string): void {
     this.#opening.delete(id);
     this.marks.remove(id);
+    this.#host.whispers.readers.remove(recordPlace(id));
   }
 
   /** The records of a log from seq `length` on do not count any more. */

@@ -1,6 +1,7 @@
 // Turns a pool's records and joins into its entries, its name, and the names of its people.
 
-import { type Ref, type StoredLink, toHex } from '@rockpool/protocol';
+import { type Ref, toHex } from '@rockpool/protocol';
+import type { PoolChain } from '../chains/held-chain.ts';
 import type { EntryMarks } from '../conversation/entry-marks.ts';
 import { isTextOrFile } from '../conversation/marked-entry.ts';
 import type { StoredMessages } from '../conversation/stored-messages.ts';
@@ -111,6 +112,7 @@ export class PoolEntries {
       window: this.window,
       update: (id, change) => this.#update(id, change),
       addWhisper: (item, isNew) => this.#addWhisper(item, isNew),
+      recountWhispers: () => this.recountWhispers(),
     });
   }
 
@@ -272,34 +274,39 @@ export class PoolEntries {
   }
 
   /** Adds what is new in the pool's chain. */
-  addChainLinks(links: readonly StoredLink[], wasStored: boolean): void {
-    for (const link of links.slice(this.#linksRead)) {
-      const item = membershipItem(link, this.people, this.#selfUser);
+  addChainLinks(chain: PoolChain, wasStored: boolean): void {
+    for (; this.#linksRead < chain.links.length; this.#linksRead++) {
+      const item = membershipItem(chain, this.#linksRead, this.people, this.#selfUser);
       if (item !== undefined) this.window.insert([wasStored ? markStored(item) : item]);
     }
-    this.#linksRead = links.length;
   }
 
   /** Updates which records a device stores. */
   updateHolders(device: string, lengths: readonly LogLength[]): void {
     // If more records are concerned than there are entries, it is faster to go through those.
     let stepsLeft = this.#timeline.length;
+    let isSecondHeld = false;
     this.#holders.update(device, lengths, (logKey, from, to) => {
       const end = Math.min(to, this.#lengthOf(logKey));
       stepsLeft -= Math.max(0, end - from);
       for (let seq = from; seq < end && stepsLeft >= 0; seq++) {
         this.#update(entryId(logKey, seq), this.#items.recount);
       }
-      if (this.#host.logs().isSecond(logKey)) this.marks.outdateUnreached();
+      isSecondHeld ||= this.#host.logs().isSecond(logKey);
       this.#host.changed();
     });
     if (stepsLeft < 0) this.#recountAll();
+    if (!isSecondHeld) return;
+    this.marks.outdateUnreached();
+    // The device may have got a grant.
+    if (this.#host.whispers.readers.hasGrants) this.recountWhispers();
   }
 
   /** Counts again where the entries are, if a device renewed its keys or is not in use any more. */
   devicesChanged(): void {
     this.marks.outdateUnreached();
     if (this.#holders.devicesChanged()) this.#recountAll();
+    else this.recountWhispers();
   }
 
   onRulesChanged(): void {

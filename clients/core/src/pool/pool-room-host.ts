@@ -28,6 +28,8 @@ export interface PoolRoomHost {
   sign(message: Bytes): Promise<Bytes>;
   /** Refreshes a pool's and a user's chain, each at most every few seconds. */
   refreshChains(pool: Ref, user?: Ref): Promise<void>;
+  /** Records or rulings have come that may let this device end or correct the logs of a removed one. */
+  followUpRemovalsSoon(): void;
   changed(): void;
   notify(tone: Notice['tone'], text: string): void;
 }

@@ -19,18 +19,22 @@ import type { HeldRecord } from '../messages/device-log.ts';
 import { entryId, recordPlace } from '../messages/entry-id.ts';
 import type { RecordsResult } from '../messages/pool-log-host.ts';
 import type { PoolLogs } from '../messages/pool-logs.ts';
+import { RemovalExchange } from '../removal/removal-exchange.ts';
+import type { Review } from '../removal/review.ts';
 import type { PoolValues } from '../sharing/pool-values.ts';
 import type { Account } from '../store/account.ts';
 import type { PoolView } from '../view.ts';
 import type { DeviceNames } from './device-names.ts';
+import { GrantWriter } from './grant-writer.ts';
 import type { Member, Members } from './members.ts';
 import type { People } from './people.ts';
 import type { PoolEntries } from './pool-entries.ts';
 import type { PoolFiles } from './pool-files.ts';
 import type { PoolRoomHost } from './pool-room-host.ts';
 import { openLogs } from './room-logs.ts';
-import { createRoomParts, type RoomParts } from './room-parts.ts';
+import { createRoomParts, type RoomParts, type RoomPlace } from './room-parts.ts';
 import { RoomPeers } from './room-peers.ts';
+import { createReview } from './room-review.ts';
 import { RoomView } from './room-view.ts';
 import { SeenWriter } from './seen-writer.ts';
 import { StoredHistory } from './stored-history.ts';
@@ -46,7 +50,10 @@ export class PoolRoom {
   readonly pictures: RoomParts['pictures'];
   readonly alarm: RoomParts['alarm'];
   readonly peers: RoomPeers;
+  readonly removals: RemovalExchange;
+  readonly review: Review;
   readonly #seen: SeenWriter;
+  readonly #grants: GrantWriter;
   readonly #host: Host;
   readonly #log: PoolLogs;
   readonly #entries: PoolEntries;
@@ -55,11 +62,12 @@ export class PoolRoom {
   readonly #view: RoomView;
   #isLoading = true;
 
-  constructor(host: Host, ref: Ref, self: Account, values: PoolValues) {
+  constructor(host: Host, ref: Ref, self: Account, own: Pick<RoomPlace, 'values' | 'suspensions'>) {
+    const { values, suspensions } = own;
     const changed = () => this.#invalidate();
     const failed = () => this.#onReadFailed();
     const parts = createRoomParts(
-      { host, pool: ref, self, values },
+      { host, pool: ref, self, ...own },
       {
         changed,
         failed,
@@ -72,6 +80,7 @@ export class PoolRoom {
         },
         isBehind: () => this.peers.sync.isBehind,
         isDelivered: (user, position) => this.peers.isDelivered(user, position),
+        onWhisperOpened: () => this.#grants.checkSoon(),
         onRead: (lengths) => this.#seen.onRead(lengths),
         writeReport: (proof) => this.writeSecond('report', { v: 1, ...proof }),
       },
@@ -91,12 +100,26 @@ export class PoolRoom {
       onShortened: (log) => this.peers.sync.requestLost(log),
       onWritten: (logKey) => this.peers.sync.onWritten([logKey]),
       offersRead: () => this.entries(),
+      onEndsChanged: (isShownChanged) => this.#onEndsChanged(isShownChanged),
+      failed,
     });
-    this.peers = new RoomPeers({ ...parts, log: this.#log, changed });
+    const writeRuling = (body: SecondBodies['ruling']) => this.writeSecond('ruling', body);
+    const review = createReview(parts, this.#log, { writeRuling, changed, failed });
+    const nowMs = () => host.session.nowMs();
+    this.review = review;
+    this.removals = new RemovalExchange({ chains: host.chains, suspensions, pool: ref, nowMs });
+    this.peers = new RoomPeers({ ...parts, log: this.#log, review, changed });
     this.#seen = new SeenWriter({
       ...parts,
       isFirstLog: (logKey) => !this.#log.isSecond(logKey),
       write: (body) => this.writeSecond('seen', body),
+    });
+    this.#grants = new GrantWriter({
+      ...parts,
+      failed,
+      opened: () => this.entries(),
+      isDelivered: (user, position) => this.peers.isDelivered(user, position),
+      write: (body) => this.writeSecond('grant', body),
     });
     this.#history = new StoredHistory({
       logs: this.#log,
@@ -108,7 +131,19 @@ export class PoolRoom {
         changed();
       },
     });
-    this.#view = new RoomView({ ...parts, peers: this.peers, history: this.#history, changed });
+    const { peers } = this;
+    this.#view = new RoomView({ ...parts, peers, review, history: this.#history, changed });
+  }
+
+  #onEndsChanged(isShownChanged: boolean): void {
+    this.peers.sync.onEndsChanged();
+    this.review.update();
+    this.#host.followUpRemovalsSoon();
+    if (isShownChanged) {
+      this.#entries.marks.outdateAll();
+      this.#host.mesh.updateConnections(this.ref);
+    }
+    this.#invalidate();
   }
 
   #onRulesChanged(): void {
@@ -130,7 +165,8 @@ export class PoolRoom {
     await Promise.all([this.peers.deliveries.load(), known.load(), keeping.load()]);
     await this.#entries.load();
     await this.unread.load();
-    this.#entries.addChainLinks(this.#host.chains.pool(this.ref)?.links ?? [], true);
+    const chain = this.#host.chains.pool(this.ref);
+    if (chain !== undefined) this.#entries.addChainLinks(chain, true);
     await this.#history.load();
     keeping.start(this.entries());
     this.#isLoading = false;
@@ -142,7 +178,8 @@ export class PoolRoom {
     this.peers.sync.stop();
     this.peers.live.topics.stop();
     this.parts.reports.stop();
-    await Promise.all([this.#history.stop(), this.parts.keeping.stop()]);
+    this.#grants.stop();
+    await Promise.all([this.#history.stop(), this.parts.keeping.stop(), this.review.stop()]);
     await this.#log.settled();
     await this.#entries.opened;
     this.#entries.save();
@@ -227,11 +264,11 @@ export class PoolRoom {
     const chain = this.#host.chains.pool(this.ref);
     if (chain === undefined) return;
     const members = this.#members.poolChanged(newestState(chain));
-    this.#entries.addChainLinks(chain.links, this.#isLoading);
+    this.#entries.addChainLinks(chain, this.#isLoading);
     // Who may write and confirm depends on the roles.
     if (this.parts.rules.current !== DEFAULT_RULES) this.#entries.marks.outdateAll();
+    this.#log.chainChanged();
     this.#membersChanged(members);
-    void this.#log.chainChanged().catch(() => {});
   }
 
   /** Handles a user's chain that grew or forked. */
@@ -254,6 +291,9 @@ export class PoolRoom {
       ...(this.#members.all().get(id)?.devices.keys() ?? []),
     ]);
     this.#host.mesh.updateConnections(this.ref, devices);
+    this.removals.onMembersChanged();
+    this.review.update();
+    this.#grants.checkSoon();
     this.parts.reports.onMembersChanged();
     this.peers.live.topics.onMembersChanged();
     this.#invalidate();
@@ -284,7 +324,7 @@ export class PoolRoom {
     const room = await this.#current();
     const { logKey, header } = await room.#log.writeSecond(kind, body, flags);
     room.peers.sync.onWritten([logKey]);
-    if (kind === 'whisper') await room.#entries.opened;
+    if (kind === 'whisper' || kind === 'grant') await room.#entries.opened;
     return entryId(logKey, header.seq);
   }
 

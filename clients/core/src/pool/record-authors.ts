@@ -2,16 +2,25 @@
 
 import { findMember, type Ref, toHex } from '@rockpool/protocol';
 import type { Chains } from '../chains/chains.ts';
-import { deviceOf, type HeldRecord } from '../messages/device-log.ts';
+import type { UserChain } from '../chains/held-chain.ts';
+import { deviceOf, type HeldRecord, type Position, positionOf } from '../messages/device-log.ts';
 import { countBefore } from '../sorted-index.ts';
 import type { Members } from './members.ts';
 
 export class RecordAuthors {
-  readonly #chains: Pick<Chains, 'pool'>;
+  readonly #chains: Pick<Chains, 'pool' | 'user'>;
   readonly #pool: Ref;
   readonly #members: Members;
+  /** [REC-15] */
+  readonly isUnconfirmed: (position: Position) => boolean;
 
-  constructor(chains: Pick<Chains, 'pool'>, pool: Ref, members: Members) {
+  constructor(
+    chains: Pick<Chains, 'pool' | 'user'>,
+    pool: Ref,
+    members: Members,
+    isUnconfirmed: (position: Position) => boolean,
+  ) {
+    this.isUnconfirmed = isUnconfirmed;
     this.#chains = chains;
     this.#pool = pool;
     this.#members = members;
@@ -25,12 +34,22 @@ export class RecordAuthors {
 
   readonly authorOf = ({ logKey }: HeldRecord): string | undefined => this.userOf(deviceOf(logKey));
 
+  /** Whether the record has an owner's rights. */
+  readonly isByOwner = (record: HeldRecord): boolean =>
+    this.citesOwnership(record) && !this.isUnconfirmed(positionOf(record));
+
   /** Whether its author was an owner at the link that it cites. Only records of second logs cite the newest link. */
-  readonly isByOwner = ({ logKey, header }: HeldRecord): boolean => {
+  citesOwnership({ logKey, header }: Pick<HeldRecord, 'logKey' | 'header'>): boolean {
     const user = this.#members.device(deviceOf(logKey))?.user;
     const state = this.#states[header.poolSeq];
     return user !== undefined && state !== undefined && findMember(state, user)?.role === 'owner';
-  };
+  }
+
+  /** The chain of a member (hex). */
+  chainOf(user: string): UserChain | undefined {
+    const member = this.#members.all().get(user);
+    return member && this.#chains.user(member.entry.user);
+  }
 
   /** Any device (hex) of a member (hex). */
   deviceOf(user: string): string | undefined {

@@ -3,10 +3,12 @@
 import { toHex } from '@rockpool/protocol';
 import { type DeviceLog, deviceOf } from '../messages/device-log.ts';
 import { PoolLogs, type PoolLogsHost } from '../messages/pool-logs.ts';
-import { ChainEnds } from './chain-ends.ts';
 import type { RoomParts } from './room-parts.ts';
+import { mayRule } from './room-review.ts';
 
-interface RoomLogsParts extends RoomParts {
+interface RoomLogsParts extends RoomParts, Pick<PoolLogsHost, 'onEndsChanged'> {
+  /** Records could not be read from the store. */
+  failed(): void;
   /** The log is shorter than previously reported to peers. */
   onShortened(log: DeviceLog): void;
   onWritten(logKey: string): void;
@@ -17,7 +19,7 @@ interface RoomLogsParts extends RoomParts {
 export function openLogs(room: RoomLogsParts): PoolLogs {
   const { host, pool, self, members, released, entries, authors, keeping } = room;
   const { platform, writer, chains } = host;
-  const ends = new ChainEnds();
+  const { chainEnds: ends } = room;
   const joinedSeq = () => members.all().get(toHex(self.user[1]))?.entry.joinedSeq;
   const logs: PoolLogs = new PoolLogs({
     ...recordEvents(room, () => logs),
@@ -40,10 +42,10 @@ export function openLogs(room: RoomLogsParts): PoolLogs {
       },
     }),
     readChainEnds: () => ends.read(chains.pool(pool)?.links ?? []),
-    chainEndOf: (logKey) => {
-      const user = members.device(deviceOf(logKey))?.user;
-      return user && ends.endOf(logKey, toHex(user[1]));
-    },
+    chainEndOf: (logKey) => ends.endOf(logKey),
+    mayRule: (ruling, logKey) => mayRule(room, ruling, logKey),
+    onEndsChanged: (isShownChanged) => room.onEndsChanged(isShownChanged),
+    onEndsFailed: () => room.failed(),
     signingPoint: (device) => members.device(toHex(device))?.sign,
     userOf: (device) => authors.userOf(toHex(device)),
     isByOwner: authors.isByOwner,
@@ -74,6 +76,7 @@ function recordEvents(room: RoomLogsParts, logs: () => PoolLogs) {
       const entry = entries.add(record, wasEarly);
       if (isNews(entry)) unread.add(entry.id);
       room.lateChanges.add(record).catch(() => {});
+      if (!room.members.mayWrite(deviceOf(record.logKey))) room.host.followUpRemovalsSoon();
     },
     onRead: (records) => {
       for (const reader of [...readers, room.reports])

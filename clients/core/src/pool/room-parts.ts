@@ -6,6 +6,8 @@ import { Rules } from '../conversation/rules.ts';
 import { Whispers } from '../conversation/whispers.ts';
 import type { Entry } from '../entry-view.ts';
 import type { PoolLogs } from '../messages/pool-logs.ts';
+import { ChainEnds } from '../removal/chain-ends.ts';
+import type { Suspensions } from '../removal/suspensions.ts';
 import type { PoolValues } from '../sharing/pool-values.ts';
 import type { Account } from '../store/account.ts';
 import { BoardRecords } from './board-records.ts';
@@ -27,7 +29,7 @@ import { UnreadCount, type UnreadCountHost } from './unread-count.ts';
 /** What the parts need from the pool that has them. None is called while they are made. */
 export interface RoomEvents
   extends Pick<UnreadCountHost, 'onRead'>,
-    Pick<PoolEntriesHost, 'isDelivered'>,
+    Pick<PoolEntriesHost, 'isDelivered' | 'onWhisperOpened'>,
     Pick<ReportsHost, 'writeReport'>,
     Pick<KeepingHost, 'isBehind' | 'onExpired'> {
   logs(): PoolLogs;
@@ -44,6 +46,7 @@ export interface RoomPlace {
   readonly pool: Ref;
   readonly self: Account;
   readonly values: PoolValues;
+  readonly suspensions: Suspensions;
 }
 
 export type RoomParts = ReturnType<typeof createRoomParts>;
@@ -56,13 +59,22 @@ export function createRoomParts(room: RoomPlace, events: RoomEvents) {
   if (chain === undefined) throw new Error('the chain of this pool is not stored here');
   const place = { platform, writer, pool, self, values, logs };
   const [userId, device] = [toHex(self.user[1]), toHex(self.device)];
-  const members = new Members(chains, newestState(chain));
-  const authors = new RecordAuthors(chains, pool, members);
+  const members = new Members(chains, newestState(chain), (user, id) => {
+    return room.suspensions.has(pool, user, id);
+  });
+  const authors = new RecordAuthors(chains, pool, members, ([logKey, seq]) => {
+    return seq >= logs().unconfirmed.from(logKey);
+  });
   const ignored = new IgnoredPeople(values);
   const rules = new Rules({ isByOwner: authors.isByOwner, changed: events.onRulesChanged });
   const keeping = new Keeping({ ...place, ...events, session, device, rules, authors });
   const nowMs = () => session.nowMs();
-  const whispers = new Whispers({ ...place, chains, nowMs, authorOf: authors.authorOf });
+  const whispers = new Whispers({
+    ...place,
+    chainOf: (user) => authors.chainOf(user),
+    isActive: (id) => members.activeDevice(id, nowMs()) !== undefined,
+    authorOf: authors.authorOf,
+  });
   const unread = new UnreadCount({ ...place, ...events, lengths: () => messageLengths(logs()) });
   // What the person sends from one device to the others is new there.
   const isNews = (entry: Entry | undefined): entry is Entry =>
@@ -105,6 +117,7 @@ export function createRoomParts(room: RoomPlace, events: RoomEvents) {
     isNews,
     entries,
     lateChanges: new LateChanges({ entries, authors, changed, sinceMs: nowMs() }),
+    chainEnds: new ChainEnds(authors),
     released: new ReleasedReaders(chains, pool),
     known: new KnownLengths(place),
     pictures: new Pictures({ ...authors, changed: memberChanged }),

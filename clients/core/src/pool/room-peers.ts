@@ -5,6 +5,7 @@ import { knows } from '../mesh/levels.ts';
 import type { Peer, PeerHandlers } from '../mesh/peer.ts';
 import { deviceOf, logKeyOf, type Position } from '../messages/device-log.ts';
 import type { PoolLogs } from '../messages/pool-logs.ts';
+import type { Review } from '../removal/review.ts';
 import { PoolSync } from '../sync/pool-sync.ts';
 import { Deliveries } from './deliveries.ts';
 import { RoomLive } from './room-live.ts';
@@ -12,6 +13,7 @@ import type { RoomParts } from './room-parts.ts';
 
 export interface RoomPeersParts extends RoomParts {
   readonly log: PoolLogs;
+  readonly review: Review;
   changed(): void;
 }
 
@@ -115,7 +117,8 @@ export class RoomPeers {
   get hasCaughtUp(): boolean {
     for (const [peer, entries] of this.#hasCaughtUp ? [] : this.#missing) {
       const missing = entries.filter(([device, incarnation, length]) => {
-        return length > this.#lengthOf(logKeyOf(device, incarnation));
+        const key = logKeyOf(device, incarnation);
+        return Math.min(length, this.#parts.log.endOf(key)?.count ?? length) > this.#lengthOf(key);
       });
       this.#missing.set(peer, missing);
       this.#hasCaughtUp ||= missing.length === 0;
@@ -134,15 +137,17 @@ export class RoomPeers {
 
   add(peer: Peer): PeerHandlers {
     const { sync, deliveries } = this;
+    const { review } = this.#parts;
     const { exchange } = this.#parts.host.swarm;
     const { topics, ofProgram } = this.live;
     deliveries.addPeer(peer);
     sync.addPeer(peer);
+    review.addPeer(peer);
     exchange.addPeer(peer);
     if (knows(peer, 'liveTopics')) topics.addPeer(peer);
     return {
       onFrame: (frame, via) => {
-        if (topics.onFrame(peer, frame)) return;
+        if (topics.onFrame(peer, frame) || review.onFrame(peer, frame)) return;
         if (TRAFFIC.has(frame.type)) this.markTraffic();
         if (frame.type === 'vector' && !this.#missing.has(peer)) {
           this.#missing.set(peer, frame.entries);
@@ -175,6 +180,7 @@ export class RoomPeers {
         if (!this.#parts.host.session.online) this.#met = new Set();
         deliveries.removePeer(peer);
         sync.removePeer(peer);
+        review.removePeer(peer);
         exchange.removePeer(peer);
         topics.removePeer(peer);
       },

@@ -3,6 +3,7 @@
 import { friendlyName, friendlyPoolName, toHex } from '@rockpool/protocol';
 import { DEFAULT_RULES } from '../conversation/default-rules.ts';
 import type { Entry, Id } from '../entry-view.ts';
+import type { Review } from '../removal/review.ts';
 import { reuseIfEqual } from '../reuse-if-equal.ts';
 import type { MemberView, PoolView, Report } from '../view.ts';
 import { MemberViews } from './member-views.ts';
@@ -15,6 +16,7 @@ const OWN_POOL_NAME = 'My devices';
 
 export interface RoomViewParts extends RoomParts {
   readonly peers: RoomPeers;
+  readonly review: Review;
   readonly history: StoredHistory;
   /** The view has changed because time has passed. */
   changed(): void;
@@ -43,8 +45,8 @@ export class RoomView {
       selfUser: toHex(self.user[1]),
       selfDevice: toHex(self.device),
       inviteAt(seq) {
-        const link = host.chains.pool(pool)?.links[seq];
-        const change = link && membershipChange(link.envelope);
+        const chain = host.chains.pool(pool);
+        const change = chain && membershipChange(chain, seq);
         return change?.kind === 'joined' ? change.inviteId : undefined;
       },
       nowMs: () => host.session.nowMs(),
@@ -147,6 +149,7 @@ export class RoomView {
     const newest = this.#newest();
     const delivery = recipients.delivery(newest, people, mine, peers.deliveries);
     const missing = this.#parts.known.missing();
+    const questions = this.#parts.review.questions();
     const { draft, isKept, notifyLevel } = values;
     return {
       id: toHex(pool[1]),
@@ -157,6 +160,9 @@ export class RoomView {
       createdMs: host.chains.pool(pool)?.states[0]?.timeMs ?? 0,
       role,
       ...this.#reports(role),
+      ...(questions.length > 0 && {
+        unconfirmed: reuseIfEqual(this.#last?.unconfirmed, questions),
+      }),
       ...peers.live.view(),
       members: people,
       entries: newest,

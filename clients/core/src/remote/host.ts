@@ -7,15 +7,19 @@ import { patchBetween } from './patch.ts';
 
 const NO_ARRIVAL = { kind: 'none' } as const;
 
+/** An engine that a program has written against an earlier release lacks the later actions. */
+type Served = Pick<Rockpool, 'view' | 'subscribe' | 'transfers' | 'setActivePool'> &
+  Partial<Rockpool>;
+
 export class Host implements Backend {
-  readonly #rockpool: Rockpool;
+  readonly #rockpool: Served;
   /** With what each guest has got so far. */
   readonly #guests = new Map<Link, Shown | undefined>();
   /** The pool that each visible page shows; the newest choice last. The host's own page has no link. */
   readonly #seen = new Map<Link | undefined, Id>();
   readonly #unsubscribe: () => void;
 
-  constructor(rockpool: Rockpool, onChange: () => void) {
+  constructor(rockpool: Served, onChange: () => void) {
     this.#rockpool = rockpool;
     this.#unsubscribe = rockpool.subscribe(() => {
       onChange();

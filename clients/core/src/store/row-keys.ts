@@ -74,6 +74,8 @@ export const rowKeys = {
   settings: 'settings',
   chains: (name: ChainName) => `chain/${name}/`,
   link: (name: ChainName, id: Bytes, seq: number) => `chain/${name}/${toHex(id)}/${digits(seq)}`,
+  /** Before the hash of a removal that only other devices have shown. */
+  suspensions: 'suspension/',
   forks: 'fork/',
   fork: (name: ChainName, id: Bytes) => `fork/${name}/${toHex(id)}`,
   pool: (pool: Bytes) => `pool/${toHex(pool)}`,
@@ -89,6 +91,8 @@ export const rowKeys = {
   push: (pool: Bytes) => `push/${toHex(pool)}`,
   keeping: (pool: Bytes) => `keeping/${toHex(pool)}`,
   whisperKey: (record: Bytes) => `whisper/${toHex(record)}`,
+  /** By the tag of a whisper that this device wrote: how much of the recipient's chain it knew then. */
+  sealedFor: (tag: Bytes) => `sealedFor/${toHex(tag)}`,
   retractions: (pool: Bytes) => `retraction/${toHex(pool)}/`,
   vectors: (pool: Bytes) => `vector/${toHex(pool)}/`,
   vector: (pool: Bytes, device: Bytes, page: number) =>

@@ -275,16 +275,20 @@ export class PeerSync {
 
   /** Devices of level 1 refuse records that are far ahead, and would ask for them again and again. */
   #pageOf(records: readonly HeldRecord[]): readonly WireRecord[] {
-    const page: WireRecord[] = [];
-    const isLevel1 = !knows(this.peer, 'secondLogs');
-    let pageBytes = 0;
-    for (const record of records.slice(0, RECORDS_PER_FRAME_MAX)) {
-      if (isLevel1 && isFarAhead(record.header, this.#clock.nowMs())) break;
-      const { wire } = record;
-      pageBytes += wire.record.length + (wire.body?.length ?? 0) + RECORD_OVERHEAD_BYTES;
-      if (page.length > 0 && pageBytes > PAGE_BYTES_MAX) break;
-      page.push(wire);
-    }
-    return page;
+    if (knows(this.peer, 'secondLogs')) return firstPage(records);
+    const ahead = records.findIndex(({ header }) => isFarAhead(header, this.#clock.nowMs()));
+    return firstPage(ahead === -1 ? records : records.slice(0, ahead));
   }
+}
+
+/** As many of the records as fit into one frame. */
+export function firstPage(records: readonly HeldRecord[]): readonly WireRecord[] {
+  const page: WireRecord[] = [];
+  let pageBytes = 0;
+  for (const { wire } of records.slice(0, RECORDS_PER_FRAME_MAX)) {
+    pageBytes += wire.record.length + (wire.body?.length ?? 0) + RECORD_OVERHEAD_BYTES;
+    if (page.length > 0 && pageBytes > PAGE_BYTES_MAX) break;
+    page.push(wire);
+  }
+  return page;
 }

@@ -23,10 +23,10 @@ import {
   deviceOf,
   type HeldRecord,
   type LogLength,
+  logIdOf,
   logKeyOf,
   shownTime,
 } from '../messages/device-log.ts';
-import { vectorEntryOf } from '../messages/pool-log.ts';
 import type { RecordsResult } from '../messages/pool-log-host.ts';
 import type { PoolLogs } from '../messages/pool-logs.ts';
 import type { Clock } from '../ports.ts';
@@ -95,10 +95,13 @@ export class PoolSync {
     const sync = new PeerSync(peer, clock, {
       lengthOf: (key) => {
         const log = logs.log(key);
-        return log && this.#host.isReadable(log, peer.level) ? log.length : 0;
+        return log && this.#host.isReadable(log, peer.level) ? logs.confirmedLength(key) : 0;
       },
       storedLength: (key) => logs.log(key)?.length ?? 0,
-      read: async (key, from, to) => sentTo(peer.device, await logs.reader.read(key, from, to)),
+      read: async (key, from, to) => {
+        const records = await logs.reader.read(key, from, Math.min(to, logs.confirmedLength(key)));
+        return sentTo(peer.device, records);
+      },
       find: async (id) => {
         const record = await logs.reader.find(id);
         return record && (await sentTo(peer.device, [record]))[0];
@@ -190,7 +193,27 @@ export class PoolSync {
 
   /** Whether a connected device has said that it has records that are not here. */
   get isBehind(): boolean {
-    return [...this.#peers.values()].some((sync) => sync.longerLogs().length > 0);
+    return [...this.#peers.values()].some((sync) => this.#neededLogs(sync).length > 0);
+  }
+
+  #neededLogs(sync: PeerSync): readonly string[] {
+    return sync.longerLogs().filter((key) => this.#neededFrom(key) < sync.heldLength(key));
+  }
+
+  /** Logs end elsewhere now. Tells how much of them counts here, and asks again for what was refused before. */
+  onEndsChanged(): void {
+    if (this.#stopped) return;
+    const { log: logs } = this.#host;
+    const ended = [...logs.logs()].filter(({ key }) => logs.ends.removalEndOf(key) !== undefined);
+    this.#sendLengths(ended);
+    for (const sync of this.#peers.values()) {
+      const needed = this.#neededLogs(sync);
+      const absent = needed.filter((key) => logs.log(key) === undefined);
+      if (absent.length > 0) sync.sendVector(absent.map((key) => [...logIdOf(key), 0]));
+      for (const key of needed) sync.wantedAt.delete(key);
+      this.#wanted.ask(needed);
+    }
+    this.onOlderRead();
   }
 
   /** Devices may send bodies now that they withheld before. */
@@ -214,7 +237,9 @@ export class PoolSync {
   /** The lengths of those logs that the device can read. */
   #entriesFor({ level }: Peer, logs: Iterable<DeviceLog>): readonly VectorEntry[] {
     const readable = [...logs].filter((log) => this.#host.isReadable(log, level));
-    return readable.map(vectorEntryOf);
+    return readable.map(({ key, device, incarnation }) => {
+      return [device, incarnation, this.#host.log.confirmedLength(key)];
+    });
   }
 
   /** Sends a new record of this device to all devices at once. */

@@ -28,7 +28,7 @@ export async function agentStatus(
   await waitForView(rockpool, AbortSignal.any([gone, timeout.signal]), isSettled).catch(() => {});
   cancel();
   const { server, me, pools } = rockpool.view();
-  if (server.isDeviceUnknown) throw new AgentError('AGENT_REMOVED');
+  if (server.isDeviceUnknown || me?.isRemoved) throw new AgentError('AGENT_REMOVED');
   const ofPools = poolWarnings(rockpool.view(), folders);
   const warnings = [
     me?.copyWarning,

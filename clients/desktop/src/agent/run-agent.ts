@@ -206,8 +206,8 @@ async function showNews(
   folders.onNewer = update;
   update();
   try {
-    const code = await waitForView(rockpool, stop, ({ stage, server }) => {
-      if (server.isDeviceUnknown) return 'AGENT_REMOVED';
+    const code = await waitForView(rockpool, stop, ({ stage, server, me }) => {
+      if (server.isDeviceUnknown || me?.isRemoved) return 'AGENT_REMOVED';
       return stage === 'signedOut' ? 'AGENT_EXPIRED' : undefined;
     });
     throw new AgentError(code);

@@ -31,13 +31,19 @@ import { SearchDialog } from '../features/search/search-dialog.tsx';
 import type { Outbox } from '../features/sending/outbox.ts';
 import { ShareDialog } from '../features/sharing/share-dialog.tsx';
 import { StorageDialog } from '../features/storage/storage-dialog.tsx';
+import { UnconfirmedDialog } from '../features/unconfirmed/unconfirmed-dialog.tsx';
 import { WindowDialog } from '../features/window/window-note.tsx';
 import { closeDialog, openPool, usePlace } from '../place/use-place.ts';
 import { SHARE_DIALOG } from '../service-worker/build.ts';
 import { useView } from '../services.ts';
 import { isAtPhoneAddress } from '../ui/address-kind.ts';
 
-const OF_ANY_POOL = { board: BoardDialog, marked: MarkedDialog, reports: ReportsDialog };
+const OF_ANY_POOL = {
+  board: BoardDialog,
+  marked: MarkedDialog,
+  reports: ReportsDialog,
+  unconfirmed: UnconfirmedDialog,
+};
 
 /** A window is installed already, and says what that means. */
 const AboutInstalling = isAgentWindow ? WindowDialog : InstallDialog;
@@ -105,6 +111,7 @@ export function Dialogs(props: {
     case 'board':
     case 'marked':
     case 'reports':
+    case 'unconfirmed':
       return props.pool && <PoolDialog name={name} pool={props.pool} onClose={onClose} />;
     case 'broadcast':
       return props.pool && <BroadcastDialog {...props} pool={props.pool} onClose={onClose} />;

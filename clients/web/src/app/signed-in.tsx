@@ -8,6 +8,7 @@ import { useServices, useView } from '../services.ts';
 import { useVisibleArea } from '../ui/use-visible-area.ts';
 import { BorrowedBar } from './borrowed-bar.tsx';
 import { Home } from './home.tsx';
+import { LeftOpenBar } from './left-open-bar.tsx';
 import { MovedBar } from './moved-bar.tsx';
 import { PaperKeyUsedBar } from './paper-key-used.tsx';
 import { StartAnewBar } from './start-anew.tsx';
@@ -36,6 +37,7 @@ export function SignedIn() {
       {me?.paperKeyUsedMs !== undefined && me.temporaryUntilMs === undefined && (
         <PaperKeyUsedBar usedMs={me.paperKeyUsedMs} />
       )}
+      {me?.leftOpen && !isBorrowed && !isAgentWindow && <LeftOpenBar me={me} />}
       {server.movedTo !== undefined && <MovedBar origin={server.movedTo} />}
       {server.isOtherCluster && <StartAnewBar reason="otherCluster" />}
       {server.isSuspended && me !== undefined && <SuspendedBar accountId={me.accountId} />}
@@ -44,7 +46,7 @@ export function SignedIn() {
           <p>{fromEngine(me.copyWarning)}</p>
         </div>
       )}
-      {server.isDeviceUnknown && <StartAnewBar reason="unknownDevice" />}
+      {(server.isDeviceUnknown || me?.isRemoved) && <StartAnewBar reason="unknownDevice" />}
       {!isBorrowed && !isAgentWindow && <UpdateBar />}
       <FirstSyncNote />
       <Home />

@@ -20,6 +20,7 @@ import { ReportsBar } from '../reports/reports-bar.tsx';
 import { t as searchTexts } from '../search/texts.ts';
 import type { Outbox } from '../sending/outbox.ts';
 import { AlarmBanner } from '../status/alarm-banner.tsx';
+import { UnconfirmedBar } from '../unconfirmed/unconfirmed-bar.tsx';
 import { usePlayingWithin } from '../voice/audio-player.tsx';
 import { Audience } from '../voice/voice-button.tsx';
 import { Composer } from './composer.tsx';
@@ -91,6 +92,7 @@ export function Conversation(props: {
       </header>
       {pool.alarm !== undefined && <AlarmBanner alarm={pool.alarm} />}
       <ReportsBar pool={pool} />
+      <UnconfirmedBar pool={pool} />
       <PoolLiveBars pool={pool} />
       <MarkedBar pool={pool} />
       <EntriesMissing count={pool.missing} />

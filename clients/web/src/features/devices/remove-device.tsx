@@ -1,4 +1,4 @@
-import type { OwnDeviceView } from '@rockpool/client-core';
+import type { Id, OwnDeviceView } from '@rockpool/client-core';
 import { toHex } from '@rockpool/protocol';
 import { useState } from 'react';
 import { useServices, useView } from '../../services.ts';
@@ -8,6 +8,7 @@ import { Step } from '../../ui/step.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { withCommas } from '../../ui/words.ts';
 import { poolName } from '../pools/pool-name.ts';
+import { ownDeviceName } from './own-device-name.ts';
 import { t } from './texts.ts';
 
 /** For a device that was lost or given away. */
@@ -28,9 +29,11 @@ export function RemoveDevice(props: {
   const isLocking = lock !== undefined && toHex(lock.record.credential) === passkey?.passkeyId;
   const [isChosen, setIsChosen] = useState(isShared !== true);
   const removesPasskey = isChosen && !isOnlyPasskey && !isLocking;
+  const [alsoIds, setAlsoIds] = useState<readonly Id[]>([]);
+  const inviting = pools.filter(({ role, invites }) => role === 'owner' && invites.length > 0);
   const remove = async () => {
     const lost = removesPasskey ? passkey?.passkeyId : undefined;
-    if ((await run(() => rockpool.shutOutDevice(device.deviceId, lost))).ok) onEnd();
+    if ((await run(() => rockpool.shutOutDevice(device.deviceId, lost, alsoIds))).ok) onEnd();
   };
   return (
     <Step>
@@ -40,6 +43,15 @@ export function RemoveDevice(props: {
       {readable.length > 0 && (
         <p>{t('removal.couldRead', { pools: withCommas(readable.map(poolName)) })}</p>
       )}
+      {inviting.length > 0 && (
+        <p>
+          {t('removal.invitesEnd', {
+            count: inviting.flatMap(({ invites }) => invites).length,
+            pools: withCommas(inviting.map(poolName)),
+          })}
+        </p>
+      )}
+      <AddedDevices device={device} chosenIds={alsoIds} onChange={setAlsoIds} />
       {passkey !== undefined && !isOnlyPasskey && !isLocking && (
         <div className="dialog-choice">
           <label>
@@ -64,4 +76,37 @@ export function RemoveDevice(props: {
       </div>
     </Step>
   );
+}
+
+/** A thief may have added devices with the lost one, and further devices with those. */
+function AddedDevices(props: {
+  readonly device: OwnDeviceView;
+  readonly chosenIds: readonly Id[];
+  readonly onChange: (ids: readonly Id[]) => void;
+}) {
+  const { device, chosenIds, onChange } = props;
+  const devices = useView().me?.devices ?? [];
+  const found = new Set([device]);
+  for (const { deviceId, formerIds = [] } of found) {
+    const isAdded = ({ addedById = '', isThis }: OwnDeviceView) =>
+      !isThis && (addedById === deviceId || formerIds.includes(addedById));
+    for (const added of devices.filter(isAdded)) found.add(added);
+  }
+  return [...found].slice(1).map((added) => {
+    const others = chosenIds.filter((id) => id !== added.deviceId);
+    return (
+      <div key={added.deviceId} className="dialog-choice">
+        <label>
+          <input
+            type="checkbox"
+            checked={others.length < chosenIds.length}
+            onChange={({ target }) =>
+              onChange(target.checked ? [...others, added.deviceId] : others)
+            }
+          />
+          {t('removal.alsoAdded', { name: ownDeviceName(added, devices).full })}
+        </label>
+      </div>
+    );
+  });
 }

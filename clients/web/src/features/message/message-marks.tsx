@@ -21,10 +21,10 @@ interface MarkProps {
 }
 
 export function Labels({ entry }: { readonly entry: Message }) {
-  const { whisperTo, isPinned, importance, mine } = entry;
+  const { whisperTo, isPinned, importance, mine, isUnconfirmed } = entry;
   const isImportant = importance?.missing === 0;
   const isFolded = mine && entry.isUnpermitted;
-  if (whisperTo === undefined && !isPinned && !isImportant && !isFolded) return null;
+  if (!whisperTo && !isPinned && !isImportant && !isFolded && !isUnconfirmed) return null;
   return (
     <p className="entry-labels small">
       {whisperTo && (
@@ -40,6 +40,7 @@ export function Labels({ entry }: { readonly entry: Message }) {
         </span>
       )}
       {isFolded && <span>{t('foldedForOthers')}</span>}
+      {isUnconfirmed && <span>{t('unconfirmed')}</span>}
       {isPinned && (
         <span>
           <Pin aria-hidden="true" />

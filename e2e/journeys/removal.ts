@@ -1,0 +1,65 @@
+import { join } from 'node:path';
+import type { Journey } from '../kit/journey.ts';
+import { changeMember } from '../kit/membership.ts';
+import type { Person } from '../kit/person.ts';
+
+const AWAY = 'about:blank';
+const TEXT = 'The key is with the baker';
+
+export const journey: Journey = {
+  name: 'removal',
+  tier: 'ci',
+  summary: 'an owner who was away removes a member, and what another one had read stays for all',
+  cluster: { nodes: 1 },
+  runOnCluster: async (test) => {
+    const [ada, ben, cam] = [
+      await test.person('ada'),
+      await test.person('ben'),
+      await test.person('cam'),
+    ];
+    const { shotsDirectory } = test.options;
+    const shoot = (person: Person, name: string) =>
+      shotsDirectory && person.screenshot(join(shotsDirectory, `removal-${name}.png`));
+    const mark = ben.list('Messages').getByText(/^Others may not see this/);
+    const pool = await test.step('three people are in a pool', async () => {
+      await ada.createAccount(await test.cluster.firstAdminLink());
+      await ada.createPool('Hill walkers');
+      for (const [person, name] of [
+        [ben, 'Ben'],
+        [cam, 'Cam'],
+      ] as const) {
+        await person.joinAsNewcomer(await ada.invite());
+        await person.rename(name);
+        await person.say(`Hello from ${name}`);
+        await ada.reads(`Hello from ${name}`);
+      }
+      return ada.page.url();
+    });
+    await test.step('Cam writes while the owner is away, and Ben reads it', async () => {
+      await ada.open(AWAY);
+      await cam.say(TEXT);
+      await ben.reads(TEXT);
+      await cam.open(AWAY);
+      await ben.open(AWAY);
+    });
+    await test.step('the owner, alone, removes Cam; Ben still has the message', async () => {
+      await ada.open(pool);
+      await changeMember(ada, 'Cam', 'Remove from this pool');
+      await ben.open(pool);
+      await mark.waitFor();
+      await ben.reads(TEXT);
+      await shoot(ben, 'witness');
+    });
+    await test.step('the owner is shown it, keeps it, and both have it', async () => {
+      await ada.press('Review');
+      const dialog = ada.page.getByRole('dialog', { name: 'Keep these messages?' });
+      await dialog.getByText(/only Ben received them/).waitFor();
+      await dialog.getByText(TEXT).waitFor();
+      await shoot(ada, 'question');
+      await ada.press('Keep for everybody');
+      await dialog.waitFor({ state: 'detached' });
+      await ada.reads(TEXT);
+      await mark.waitFor({ state: 'detached' });
+    });
+  },
+};
