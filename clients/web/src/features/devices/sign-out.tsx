@@ -9,15 +9,17 @@ import { Step } from '../../ui/step.tsx';
 import { DEVICE_FAILURE } from '../../ui/use-action.ts';
 import { isLeaveGuarded, releaseLeaveGuards } from '../../ui/use-leave-guard.ts';
 import { withCommas } from '../../ui/words.ts';
+import { poolName } from '../pools/pool-name.ts';
 import { t } from './texts.ts';
 import { UnsentCaution } from './unsent-caution.tsx';
 
 /** Signs this device out and deletes all that it stores. Also without a server: then others drop it later. */
 export function SignOut({ onCancel }: { readonly onCancel: () => void }) {
   const { rockpool, startAnew } = useServices();
-  const { pools, server } = useView();
+  const { pools: shared, ownPool, server } = useView();
+  const pools = ownPool === undefined ? shared : [...shared, ownPool];
   const [state, setState] = useState<'asking' | 'deleting' | 'failed' | 'offline'>('asking');
-  const abandoned = pools.filter(isOnlyHere).map(({ name }) => name);
+  const abandoned = pools.filter(isOnlyHere).map(poolName);
   const signOut = async () => {
     setState('deleting');
     releaseLeaveGuards();

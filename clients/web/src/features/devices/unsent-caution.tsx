@@ -1,16 +1,24 @@
 import type { PoolView } from '@rockpool/client-core';
 import { Caution } from '../../ui/caution.tsx';
+import { withCommas } from '../../ui/words.ts';
+import { fileName } from '../files/file-name.ts';
+import { nameInSentence } from './own-device-name.ts';
 import { t } from './texts.ts';
+import { unsentIn } from './unsent.ts';
+
+const FILES_NAMED_MAX = 5;
 
 /** For steps after which this device delivers nothing more. */
 export function UnsentCaution({ pools }: { readonly pools: readonly PoolView[] }) {
-  const unsent = pools.reduce((sum, pool) => sum + unsentIn(pool), 0);
-  return unsent > 0 && <Caution>{t('unsent', { count: unsent })}</Caution>;
-}
-
-function unsentIn({ entries }: PoolView): number {
-  return entries.filter(
-    ({ kind, mine, heldByOthers }) =>
-      mine && heldByOthers === 0 && (kind === 'text' || kind === 'file'),
-  ).length;
+  const { texts, files } = unsentIn(pools);
+  if (texts + files.length === 0) return null;
+  const named = files.slice(-FILES_NAMED_MAX).map((file) => nameInSentence(fileName(file)));
+  const names = withCommas(files.length > named.length ? [...named, '…'] : named);
+  return (
+    <Caution>
+      {texts > 0 && `${t('unsent', { count: texts })} `}
+      {files.length > 0 && `${t('unsentFiles', { count: files.length, names })} `}
+      {t('unsentAdvice')}
+    </Caution>
+  );
 }
