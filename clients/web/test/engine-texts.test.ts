@@ -29,6 +29,7 @@ const ONLY_ON_THE_COMMAND_LINE = [
   'is ready, and has no connection to',
   'the clock agrees with the other nodes',
   'no limit of open files',
+  'the front door of',
   'Ask again later: it has had only',
   'One node should: set its ROCKPOOL_BACKUP_DIR.',
   'this node makes no daily backups',
