@@ -141,6 +141,7 @@ async function exchange(
   await test.step('somebody with a current page and agent joins', async () => {
     await eva.person.joinAsNewcomer(await ada.person.invite());
     await eva.desk.joinAccount(eva.person, 2);
+    await eva.person.goToEnd();
   });
   await test.step('messages, files and names arrive in both directions', async () => {
     await ada.sendTo([eva], POOL, 'first');

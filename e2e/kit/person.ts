@@ -140,6 +140,11 @@ export class Person {
     await this.list('Messages').getByText(text, { exact: true }).first().waitFor();
   }
 
+  /** A pool opens at its first unread message, and rows far from the visible ones are not on the page. */
+  async goToEnd(): Promise<void> {
+    await this.page.getByRole('region', { name: 'Conversation', exact: true }).press('End');
+  }
+
   /** Waits until this number of members is online, including this person. */
   async seesOnline(count: number): Promise<void> {
     const members = this.list('Members').locator('> li');
