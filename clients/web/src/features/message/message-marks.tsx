@@ -40,7 +40,7 @@ export function Labels({ entry }: { readonly entry: Message }) {
         </span>
       )}
       {isFolded && <span>{t('foldedForOthers')}</span>}
-      {isUnconfirmed && <span>{t('unconfirmed')}</span>}
+      {isUnconfirmed && <span>{t('byRemoved')}</span>}
       {isPinned && (
         <span>
           <Pin aria-hidden="true" />
