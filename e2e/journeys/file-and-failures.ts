@@ -24,7 +24,7 @@ const STUN_CLIENTS = 30;
 
 export const journey: Journey = {
   name: 'file-and-failures',
-  tier: 'ci',
+  tier: 'nightly',
   summary: 'files are transferred directly, also while a node is killed, and remain after a reload',
   runOnCluster: async (test) => {
     const directory = await mkdtemp(join(tmpdir(), 'rockpool-file-'));

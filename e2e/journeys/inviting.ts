@@ -6,7 +6,7 @@ import type { Person } from '../kit/person.ts';
 
 export const journey: Journey = {
   name: 'inviting',
-  tier: 'ci',
+  tier: 'nightly',
   summary: 'several invite links in a row, and an owner who loses the role while inviting',
   cluster: { nodes: 1 },
   runOnCluster: async (test) => {

@@ -38,7 +38,7 @@ console.log(error instanceof RockpoolError && error.code);
 
 export const journey: Journey = {
   name: 'package',
-  tier: 'ci',
+  tier: 'nightly',
   summary: 'the npm package works outside the clone, from its file and from a git URL',
   runInBrowser: async (test) => {
     const user = await PackageUser.create();

@@ -150,7 +150,7 @@ const DIALOGS: readonly DialogCase[] = [
 
 export const journey: Journey = {
   name: 'screens',
-  tier: 'ci',
+  tier: 'nightly',
   summary:
     'every screen in light, dark and 360 px: errors, WCAG 2.2 AA, keyboard, horizontal scrolling',
   browser: { hasBriefPages: true },

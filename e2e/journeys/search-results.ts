@@ -12,7 +12,7 @@ const NOTES = 55;
 
 export const journey: Journey = {
   name: 'search-results',
-  tier: 'ci',
+  tier: 'nightly',
   summary: 'results in long messages, older results, and people who have left',
   cluster: { nodes: 1 },
   runOnCluster: async (test) => {

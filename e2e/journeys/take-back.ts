@@ -13,7 +13,7 @@ const DROPPED_MS = 2_000;
 
 export const journey: Journey = {
   name: 'take-back',
-  tier: 'ci',
+  tier: 'nightly',
   summary:
     'a second passkey, a removed device, a paper key, a locked browser, and a sign-out that leaves nothing on the disk',
   runOnCluster: async (test) => {
