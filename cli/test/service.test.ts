@@ -3,6 +3,7 @@
 import { spawnSync } from 'node:child_process';
 import {
   appendFileSync,
+  chmodSync,
   existsSync,
   mkdirSync,
   readdirSync,
@@ -11,7 +12,7 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import t, { type Test } from 'tap';
-import type { Machine } from '../src/service/machine.ts';
+import { type Machine, thisMachine } from '../src/service/machine.ts';
 import { serviceCommand } from '../src/service/service-command.ts';
 import { settingsText } from '../src/service/settings-file.ts';
 
@@ -172,3 +173,10 @@ t.test(
     await t.rejects(run('install node --always-on'), /belong to: rockpool service install agent/);
   },
 );
+
+t.test('a directory or a plain file named node is not taken for the program', async (t) => {
+  const directory = t.testdir({ a: { node: {} }, b: { node: '' }, c: { node: '' } });
+  chmodSync(join(directory, 'c/node'), 0o755);
+  const path = ['a', 'b', 'c'].map((name) => join(directory, name)).join(':');
+  t.equal(thisMachine({ PATH: path }).node, join(directory, 'c/node'));
+});

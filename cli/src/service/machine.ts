@@ -1,7 +1,7 @@
 // What the commands for services need to know of the machine.
 
 import { spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import type { Environment } from '../command.ts';
@@ -51,5 +51,11 @@ export function thisMachine(env: Environment): Machine {
 
 function programIn(env: Environment, name: string): string | undefined {
   const directories = (env['PATH'] ?? '').split(':').filter((path) => path.startsWith('/'));
-  return directories.map((path) => join(path, name)).find((path) => existsSync(path));
+  return directories.map((path) => join(path, name)).find(isProgram);
+}
+
+function isProgram(path: string): boolean {
+  if (!existsSync(path)) return false;
+  const stat = statSync(path);
+  return stat.isFile() && (stat.mode & 0o111) !== 0;
 }
