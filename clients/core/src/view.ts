@@ -73,6 +73,8 @@ export interface ServerView {
   /** Name of the node to which this device is connected. */
   readonly node?: string;
   readonly nodes: readonly NodeView[];
+  /** So many nodes have stopped that changes of accounts and pools may be refused. */
+  readonly mayLackMajority?: true;
   /** The cluster's level, once a node has answered. Below 2, its upgrade from the first release is not finished. */
   readonly level?: number;
   /** The cluster has no administrator yet. */

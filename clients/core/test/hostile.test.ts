@@ -410,3 +410,23 @@ t.test('a record replayed into another pool of the same people is refused there'
   t.same(c.texts, [], 'nothing of another pool is shown');
   for (const client of [a, c, d]) await client.stop();
 });
+
+t.test('when a second node of three stops, nobody is told that no action is needed', async (t) => {
+  const { world, a, b } = await twoInAPool();
+  const [first = '', second = ''] = a.view.server.nodes
+    .map(({ name }) => name)
+    .filter((name) => name !== a.view.server.node);
+  const isStopped = (node: string) => a.view.server.nodes.some((it) => it.name === node && !it.up);
+  world.cluster.stop(first);
+  await world.time.until('one stopped', () => isStopped(first));
+  t.equal(a.view.server.mayLackMajority, undefined);
+  world.cluster.stop(second);
+  await world.time.until('two stopped', () => isStopped(second));
+  t.equal(a.view.server.mayLackMajority, true);
+  t.match(a.view.notices.at(-1), { tone: 'bad', text: /tell whoever runs the servers/ });
+  world.cluster.start(second);
+  await world.time.until('one is back', () => !isStopped(second));
+  t.equal(a.view.server.mayLackMajority, undefined);
+  await a.stop();
+  await b.stop();
+});

@@ -61,3 +61,9 @@ export function nodeViews(statuses: NodeStatuses, nowMs: number): readonly NodeV
     justBack: up && restartedMs > 0 && nowMs - restartedMs < NODE_BACK_SHOWN_MS,
   }));
 }
+
+/** A group has at most three voters, so only the loss of one node among three or more is sure to leave a majority. */
+export function mayLackMajority(statuses: NodeStatuses): boolean {
+  const stopped = statuses.filter(({ up }) => !up).length;
+  return stopped > (statuses.length >= 3 ? 1 : 0);
+}

@@ -31,6 +31,7 @@ import { isCrash, NodeConnection } from './node-connection.ts';
 import {
   applyNodeList,
   markNodeStopped,
+  mayLackMajority,
   type NodeStatusChange,
   type NodeStatuses,
   nodeViews,
@@ -106,6 +107,7 @@ export class Session {
     const { aheadMs } = this.#serverClock;
     const base = {
       nodes: nodeViews(this.#nodes, this.#platform.clock.nowMs()),
+      ...(mayLackMajority(this.#nodes) && { mayLackMajority: true }),
       ...helloView(this.#lastHello, this.nowMs()),
       ...(aheadMs === 0 ? {} : { clockAheadMs: aheadMs }),
       ...(this.#refused === undefined ? {} : REFUSED_VIEWS[this.#refused]),
@@ -372,7 +374,9 @@ export class Session {
     }
     if (change.stopped.length + change.restarted.length > 0) this.#host.onChange();
     for (const name of change.stopped) {
-      this.#host.notify('info', `Node ${name} stopped; no action needed`);
+      if (mayLackMajority(this.#nodes)) {
+        this.#host.notify('bad', `Node ${name} stopped; tell whoever runs the servers`);
+      } else this.#host.notify('info', `Node ${name} stopped; no action needed`);
     }
     for (const name of change.restarted) this.#host.notify('good', `Node ${name} is back`);
   }

@@ -34,6 +34,9 @@ function wordsFor(server: ServerView, stopped: readonly string[], back: readonly
     return { tone: 'bad', text: fromEngine(clockInWords(server.clockAheadMs)) };
   }
   if (server.status === 'connecting') return { tone: 'warn', text: t('connecting') };
+  if (server.mayLackMajority) {
+    return { tone: 'bad', text: t('tooFewNodes', { names: stopped.join(', ') }) };
+  }
   if (stopped.length > 0) {
     return { tone: 'warn', text: t('nodesStopped', { names: stopped.join(', ') }) };
   }
