@@ -294,7 +294,7 @@ services:
     command:
       - |
         [ -e /settings/fallback ] || exit 0
-        echo 'The settings in .env were refused, and the former ones are in use. See: docker compose logs settings init'
+        echo 'The start was refused (a mistake in .env, or lost volumes), and the former settings are in use. See: docker compose logs settings init'
         exit 1
     depends_on:
       node-1: &started { condition: service_started }

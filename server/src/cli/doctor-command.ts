@@ -63,8 +63,8 @@ export const doctorCommand: Subcommand = {
 
 export function refusedSettings(env: Environment, file = FALLBACK_FILE): readonly Finding[] {
   if (env['STARTED_BY'] !== 'rockpool-compose' || !existsSync(file)) return [];
-  const words = 'the settings in .env were refused, and the last accepted ones are in use';
-  const remedy = 'Run ./apply, which names the mistake.';
+  const words = 'the last start was refused, and the settings accepted before it are in use';
+  const remedy = 'Run ./apply, which says why: a mistake in .env, or lost volumes.';
   return [{ check: 'node', tone: 'bad', words, remedy }];
 }
 
