@@ -107,7 +107,7 @@ export class Session {
     const { aheadMs } = this.#serverClock;
     const base = {
       nodes: nodeViews(this.#nodes, this.#platform.clock.nowMs()),
-      ...(mayLackMajority(this.#nodes) && { mayLackMajority: true }),
+      ...(mayLackMajority(this.#nodes) && { mayLackMajority: true as const }),
       ...helloView(this.#lastHello, this.nowMs()),
       ...(aheadMs === 0 ? {} : { clockAheadMs: aheadMs }),
       ...(this.#refused === undefined ? {} : REFUSED_VIEWS[this.#refused]),
