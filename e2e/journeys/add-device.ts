@@ -17,7 +17,7 @@ import type { Person } from '../kit/person.ts';
 
 export const journey: Journey = {
   name: 'add-device',
-  tier: 'ci',
+  tier: 'nightly',
   summary: 'two devices without a passkey are added, by typed code and by scanned link',
   runOnCluster: async (test) => {
     const ada = await test.person('ada');

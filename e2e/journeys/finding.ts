@@ -6,7 +6,7 @@ import { voiceSteps } from '../kit/voice-steps.ts';
 
 export const journey: Journey = {
   name: 'finding',
-  tier: 'ci',
+  tier: 'nightly',
   summary: 'voice messages, search, marked messages, the rules of a pool, and pictures',
   cluster: { nodes: 1 },
   runOnCluster: async (test) => {

@@ -29,7 +29,7 @@ interface Setup {
 
 export const journey: Journey = {
   name: 'hidden-address',
-  tier: 'ci',
+  tier: 'nightly',
   summary: 'two browsers and an agent that hide their addresses connect only through a TURN server',
   missingRequirement: async () => {
     return hasTurnServer()

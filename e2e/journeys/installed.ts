@@ -24,7 +24,7 @@ const IPHONE = { viewport: { width: 390, height: 760 }, isMobile: true, hasTouch
 
 export const journey: Journey = {
   name: 'installed',
-  tier: 'ci',
+  tier: 'nightly',
   summary: 'the page as an app: installation, sharing, an update while writing, a start offline',
   runStandalone: async (options, report) => {
     const program = await Program.current();

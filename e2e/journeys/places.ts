@@ -23,7 +23,7 @@ const PAUSE_BETWEEN_WRITES = `{
 
 export const journey: Journey = {
   name: 'places',
-  tier: 'ci',
+  tier: 'nightly',
   summary: 'addresses of pools, messages and dialogs; Back, Forward and reload; several tabs',
   runOnCluster: async (test) => {
     const ada = await test.person('ada');

@@ -14,7 +14,7 @@ const TRANSFER_TIMEOUT_MS = 90_000;
 
 export const journey: Journey = {
   name: 'without-servers',
-  tier: 'ci',
+  tier: 'nightly',
   summary:
     'messages and a transfer continue while all servers are down; a new device receives the history',
   runOnCluster: async (test) => {
