@@ -8,6 +8,8 @@ import { VARIABLE_PREFIX } from '../config-variables.ts';
 const INHERITED_SETTINGS = [
   'ROCKPOOL_BACKUP_DIR',
   'ROCKPOOL_BACKUP_KEY',
+  'ROCKPOOL_DISK_BALLAST',
+  'ROCKPOOL_DISK_FREE_MIN',
   'ROCKPOOL_LOG_FORMAT',
   'ROCKPOOL_LOG_LEVEL',
   'ROCKPOOL_NOTIFY_SERVICE',
@@ -22,7 +24,7 @@ const LAST_OUTPUT_CHARACTERS_MAX = 300;
 
 export interface NodeProcessOptions {
   readonly name: string;
-  /** The ROCKPOOL_ settings of the node. It inherits only those of its log, backups and pushes from the launcher. */
+  /** The ROCKPOOL_ settings of the node. It inherits only those of its disk, log, backups and pushes from the launcher. */
   readonly settings: Readonly<Record<string, string>>;
   readonly logPath: string;
   /** Called when the process has started or ended. */

@@ -1,4 +1,4 @@
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import t from 'tap';
@@ -23,12 +23,15 @@ t.test('three processes behind the front door: a killed one restarts', async (t)
   const dataDir = await mkdtemp(join(tmpdir(), 'rockpool-local-'));
   const port = await freeTcpPort();
   const options = { nodes: 3, port, dataDir, fresh: false, webDir: dataDir } as const;
+  process.env['ROCKPOOL_DISK_BALLAST'] = '2';
   const cluster = await startLocalCluster({ ...options, changed: () => {} });
   t.teardown(() => rm(dataDir, { recursive: true, force: true }));
   t.teardown(() => cluster.stop());
   await until('all nodes ready', () => cluster.readyNodes() === 3);
   const answers = async (path: string) => (await fetch(`${cluster.origin}${path}`)).ok;
   t.equal(await answers('/livez'), true);
+  const ballast = await stat(join(dataDir, 'node-1', 'ballast'));
+  t.equal(ballast.size, 2_000_000, 'nodes get the settings for the disk');
 
   const second = { ...options, port: await freeTcpPort(), changed: () => {} };
   for (const fresh of [false, true]) {
