@@ -97,7 +97,12 @@ async function makeMistakes(test: Test, ada: Person, ben: Person): Promise<void>
     const wrong = { ROCKPOOL_RELAY: 'y', FRONT_DOOR_SCHEME: 'HTTP', STUN_PORT: 'none' };
     return checkUpFallsBack(cluster, wrong, /must be yes or no/);
   });
-  await test.step('with a misspelt host name too, and people go on', async () => {
+  await test.step('apply brings back nodes whose containers were removed', async () => {
+    await cluster.operator.compose('rm', '--stop', '--force', 'node-2', 'node-3');
+    await cluster.operator.apply();
+    for (const node of cluster.nodes) assert.ok(await cluster.isReady(node));
+  });
+  await test.step('after up with a misspelt host name, people go on', async () => {
     await checkUpFallsBack(cluster, { ROCKPOOL_HOST: 'rockpol.localhost' }, /CLI_HOST_CHANGED/);
     await reconnect([ada, ben]);
     await sendText(ada, [ben]);
