@@ -31,7 +31,7 @@ const ONLY_ON_THE_COMMAND_LINE = [
   'no limit of open files',
   'the front door of',
   'Ask again later: it has had only',
-  'One node should: set its ROCKPOOL_BACKUP_DIR.',
+  'One node should, by its ROCKPOOL_BACKUP_DIR. With docker compose, node 1 does.',
   'this node makes no daily backups',
   'and new ones are encrypted',
 ];

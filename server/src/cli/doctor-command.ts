@@ -15,6 +15,7 @@ import { nodeFindings, relayFindings } from '../findings/node-findings.ts';
 import { serviceFindings } from '../findings/service-findings.ts';
 import { readHostName } from '../host-name.ts';
 import { Problem, parseStunUrls } from '../setting-values.ts';
+import { isInCompose } from '../turn/compose-services.ts';
 import { runningNodeDirectory } from './data-directory.ts';
 import { commandFor, type PublicService, publicFindings, usualStunUrl } from './doctor-public.ts';
 
@@ -62,7 +63,7 @@ export const doctorCommand: Subcommand = {
 };
 
 export function refusedSettings(env: Environment, file = FALLBACK_FILE): readonly Finding[] {
-  if (env['STARTED_BY'] !== 'rockpool-compose' || !existsSync(file)) return [];
+  if (!isInCompose(env) || !existsSync(file)) return [];
   const words = 'the last start was refused, and the settings accepted before it are in use';
   const remedy = 'Run ./apply, which says why: a mistake in .env, or lost volumes.';
   return [{ check: 'node', tone: 'bad', words, remedy }];

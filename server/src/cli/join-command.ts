@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { type CommandContext, readArguments, type Subcommand, UsageError } from '@rockpool/cli';
 import { admitByToken, isInitialised, joinCluster, NodeError } from '@rockpool/cluster';
 import { OperatorFailure, operatorMessage } from '../operator-errors.ts';
+import { isInCompose } from '../turn/compose-services.ts';
 import { checkJoin, type JoinCheck, passkeysProblem } from './before-start.ts';
 import { dataDirectory } from './data-directory.ts';
 import { writeRelay } from './write-relay.ts';
@@ -75,7 +76,11 @@ export const joinCommand: Subcommand = {
       terminal.out(
         `Node ${node.name} (${node.id}) has joined the cluster. Its data is in ${dataDir}.`,
       );
-      terminal.error(`Start the node: ROCKPOOL_DATA=${dataDir} rockpool node`);
+      terminal.error(
+        isInCompose(env)
+          ? 'Start the node: docker compose up --detach'
+          : `Start the node: ROCKPOOL_DATA=${dataDir} rockpool node`,
+      );
       return 0;
     } catch (error) {
       if (!(error instanceof NodeError || error instanceof OperatorFailure)) throw error;

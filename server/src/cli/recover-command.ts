@@ -90,7 +90,7 @@ async function recover(
   terminal.out(`Node ${chosen.name} is the only node of the new cluster ${clusterId}.`);
   terminal.error(
     [
-      'Start this node: rockpool node. Then add new machines, each with its own token: rockpool token.',
+      'Start this node. Then add new nodes, each with its own token (rockpool token).',
       'Never start one of the former nodes again: the new cluster refuses them.',
       ...(graceMs > 0 ? [graceMessage(graceMs)] : []),
     ].join('\n'),

@@ -111,7 +111,7 @@ function backup({ status }: NodeFacts, nowMs: number): Finding {
   const { backup: state, backupKey } = status;
   const check = 'backup';
   if (state === undefined) {
-    const remedy = 'One node should: set its ROCKPOOL_BACKUP_DIR.';
+    const remedy = 'One node should, by its ROCKPOOL_BACKUP_DIR. With docker compose, node 1 does.';
     return { check, tone: 'unknown', words: 'this node makes no daily backups', remedy };
   }
   const { newestMs, failure, behindSinceMs } = state;

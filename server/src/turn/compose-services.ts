@@ -20,9 +20,14 @@ export interface ComposeServices {
   stunUrls(listed: readonly string[]): readonly string[];
 }
 
+/** Whether this process runs in a container of deploy/docker-compose.yml. */
+export function isInCompose(env: Environment): boolean {
+  return env['STARTED_BY'] === 'rockpool-compose';
+}
+
 export function readComposeServices(env: Environment, problems: string[]): ComposeServices {
   const read = (name: string, isValid: (text: string) => boolean, form: string) => {
-    const text = env['STARTED_BY'] === 'rockpool-compose' ? env[name] : undefined;
+    const text = isInCompose(env) ? env[name] : undefined;
     if (text && !isValid(text)) problems.push(`${name} is "${text}" and must be ${form}`);
     return text || undefined;
   };
