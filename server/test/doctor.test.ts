@@ -191,6 +191,11 @@ t.test('a running node is checked, and its report names no account', async (t) =
     const young = { ...sick.status.cluster, syncs: { ...syncs, batches: 40 } };
     const early = nodeFindings({ ...sick, status: { ...sick.status, cluster: young } }, Date.now());
     t.equal(early.find(({ check }) => check === 'disk')?.tone, 'unknown', 'one slow write of few');
+    const refusing = {
+      ...facts,
+      status: { ...status, cluster: { ...status.cluster, full: ['3'] } },
+    };
+    t.match(nodeFindings(refusing, Date.now())[0], { tone: 'bad', words: /node 3/ });
     const checks = ['node', 'clock', 'passkeys', 'files', 'disk', 'space', 'backup'];
     t.match(
       found,

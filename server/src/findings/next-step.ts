@@ -77,7 +77,7 @@ function lostData(cluster: ClusterStatus): Step | undefined {
   };
 }
 
-function fullDisk({ full }: ClusterStatus): Step | undefined {
+export function fullDisk({ full }: ClusterStatus): Step | undefined {
   if (full.length === 0) return undefined;
   return {
     tone: 'bad',

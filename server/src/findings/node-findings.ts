@@ -3,7 +3,7 @@
 import type { NodeFacts, PeerFigures } from '../control/control-messages.ts';
 import { durationOf } from '../phrases.ts';
 import type { Finding } from './finding.ts';
-import { machineCount, nodesOf } from './next-step.ts';
+import { fullDisk, machineCount, nodesOf } from './next-step.ts';
 
 const DAY_MS = 24 * 3600 * 1000;
 const BACKUP_AGE_MAX_MS = 2 * DAY_MS;
@@ -47,6 +47,8 @@ function readiness({ status: { ready, cluster } }: NodeFacts): Finding {
   const remedy = 'rockpool status says why.';
   const name = `node ${cluster.self.name}`;
   if (!ready) return { check: 'node', tone: 'bad', words: `${name} is not ready`, remedy };
+  const refusing = fullDisk(cluster);
+  if (refusing !== undefined) return { check: 'node', ...refusing, tone: 'bad' };
   if (away.length === 0) return { check: 'node', tone: 'good', words: `${name} is ready` };
   const words = `${name} is ready, and has no connection to ${away.join(', ')}`;
   return { check: 'node', tone: 'bad', words, remedy };
