@@ -195,7 +195,7 @@ t.test('a running node is checked, and its report names no account', async (t) =
       ...facts,
       status: { ...status, cluster: { ...status.cluster, full: ['3'] } },
     };
-    t.match(nodeFindings(refusing, Date.now())[0], { tone: 'bad', words: /node 3/ });
+    t.match(nodeFindings(refusing, Date.now())[0], { tone: 'bad', remedy: /node 3/ });
     const checks = ['node', 'clock', 'passkeys', 'files', 'disk', 'space', 'backup'];
     t.match(
       found,
