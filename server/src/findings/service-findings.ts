@@ -46,7 +46,7 @@ function faultOf({ kind, url, endMs }: ServiceHealth): Pick<Finding, 'words' | '
     case 'front-door':
       return {
         words: `the front door ${url} does not lead to this cluster`,
-        remedy: 'Start it, or read its log, and check the addresses of its name in DNS.',
+        remedy: 'If the nodes there are ready, start it or read its log, and check its name in DNS.',
       };
     case 'certificate':
       return {
