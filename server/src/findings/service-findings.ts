@@ -46,7 +46,8 @@ function faultOf({ kind, url, endMs }: ServiceHealth): Pick<Finding, 'words' | '
     case 'front-door':
       return {
         words: `the front door ${url} does not lead to this cluster`,
-        remedy: 'If the nodes there are ready, start it or read its log, and check its name in DNS.',
+        remedy:
+          'If the nodes there are ready, start it or read its log, and check its name in DNS.',
       };
     case 'certificate':
       return {
