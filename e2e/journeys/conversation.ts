@@ -267,7 +267,7 @@ async function history(test: ClusterTest, { ada, ben, cam }: People): Promise<vo
     await choosePool(ben, POOL);
     const first = ben.list('Messages').locator('> li', { hasText: 'New messages' });
     await first.getByText('note 1.').waitFor();
-    await ben.button('To the end').waitFor();
+    await ben.page.getByRole('button', { name: /^\d+ new messages$/ }).waitFor();
   });
   await test.step('a link leads to an old message, or says that there is none', async () => {
     await ben.open('about:blank');

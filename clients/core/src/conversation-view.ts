@@ -75,11 +75,11 @@ export interface ConversationActions {
   setAliasPicture(poolId: Id, image?: Uint8Array): Promise<ActionResult>;
   search(query: SearchQuery): Promise<ActionResult<SearchResult>>;
   /**
-   * Brings this entry, or the first one from this time on, into the view of a pool: into `earlier` with its neighbours, if it
-   * is older than `entries`. Resolves with it; with none if there is none.
+   * Brings this entry, the first one from this time on, or the first unread one into the view of a pool: into `earlier` with its
+   * neighbours, if it is older than `entries`. Resolves with it; with none if there is none.
    */
   showFrom(
     poolId: Id,
-    from: { readonly entryId: Id } | { readonly timeMs: number },
+    from: { readonly entryId: Id } | { readonly timeMs: number } | { readonly firstUnread: true },
   ): Promise<ActionResult<{ readonly entryId?: Id }>>;
 }

@@ -210,8 +210,8 @@ function poolActions(engine: Engine, withRoom: WithRoom, runInOrder: RunInOrder)
       withOthers(poolId, async ({ review }) =>
         (await review.decide(questionId, keeps)) ? succeeded() : failed('MESSAGE_UNKNOWN'),
       ),
-    shareDraft: (poolId, text) =>
-      withRoom(poolId, async (room) => (await ownActions()).shareDraft(room, text), false),
+    shareDraft: (poolId, text, replyTo) =>
+      withRoom(poolId, async (room) => (await ownActions()).shareDraft(room, text, replyTo), false),
     saveEntry: (poolId, entryId) =>
       withRoom(
         poolId,
@@ -334,10 +334,15 @@ function viewActions(engine: Engine) {
     transfers: () => engine.own?.files.transfers() ?? [],
     stopWaiting: () => engine.own?.firstSync.end(),
     showOlder: (poolId) => engine.rooms.get(poolId)?.parts.entries.window.showOlder(),
-    setActivePool: (poolId, alsoShown = []) => {
+    markShown: (poolId, entryIds) => {
+      const unread = engine.rooms.get(poolId)?.unread;
+      if (entryIds === 'all') unread?.markAll();
+      else unread?.markShown(entryIds);
+    },
+    setActivePool: (poolId, alsoShown = [], scrolled = []) => {
       for (const room of engine.rooms.values()) {
         const isShown = room.id === poolId || alsoShown.includes(room.id);
-        if (room.unread.setOnScreen(isShown)) room.pathsChanged();
+        room.unread.setOnScreen(isShown && !scrolled.includes(room.id));
       }
       engine.own?.pools.setActive(poolId);
     },

@@ -141,6 +141,7 @@ export { SEARCH_HITS } from './search/limits.ts';
 export { nameKey, nameWithId, sharesNameWith } from './shared-names.ts';
 export { loadAccount } from './store/account.ts';
 export { isNewerStore } from './store/store-version.ts';
+export { isUnread } from './unread/is-unread.ts';
 export type {
   ActionError,
   ActionResult,

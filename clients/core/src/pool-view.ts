@@ -208,10 +208,14 @@ export interface PoolView {
   readonly missing?: number;
   /** Entries of others that the person has seen on no device. */
   readonly unread: number;
+  /** Which these are, for `isUnread`. Omitted if there are none. */
+  readonly unreadRuns?: Readonly<Record<string, readonly (readonly [from: number, to: number])[]>>;
   /** Omitted if this person wrote none of the newest entries, and in pools of over 100 people. */
   readonly delivery?: readonly Delivery[];
   /** The unsent text that a device of the person has shared last. */
   readonly draft?: string;
+  /** The entry that `draft` answers. */
+  readonly draftReplyTo?: Id;
   /** The person's always-on devices do not take part. */
   readonly isNotKept?: true;
   /** Omitted unless the person has chosen one: then `defaultNotifyLevel` counts. */

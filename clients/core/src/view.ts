@@ -262,7 +262,7 @@ export interface Rockpool
     options?: SendOptions,
   ): Promise<ActionResult<{ readonly entryId?: Id }>>;
   /** Shows an unsent text on the person's other devices, as `draft`. A blank one removes it there. */
-  shareDraft(poolId: Id, text: string): Promise<ActionResult>;
+  shareDraft(poolId: Id, text: string, replyTo?: Id): Promise<ActionResult>;
   /** Copies a text, or a file that is complete here, to the person's own pool. */
   saveEntry(poolId: Id, entryId: Id): Promise<ActionResult<{ readonly entryId: Id }>>;
   /** Whether the person's always-on devices take part in a pool. They do until this says otherwise. */
@@ -322,8 +322,10 @@ export interface Rockpool
   showOlder(poolId: Id): void;
   /**
    * Sets the pool on screen. Its entries count as read, and a phone stays connected in it. Those of `alsoShown`, the pools in
-   * other windows, count as read too.
+   * other windows, count as read too. In the pools of `scrolled`, only what `markShown` names is read.
    */
-  setActivePool(poolId: Id | undefined, alsoShown?: readonly Id[]): void;
+  setActivePool(poolId: Id | undefined, alsoShown?: readonly Id[], scrolled?: readonly Id[]): void;
+  /** The person has these entries on the screen, or wants all to count as read. */
+  markShown(poolId: Id, entryIds: readonly Id[] | 'all'): void;
   stop(): Promise<void>;
 }

@@ -11,6 +11,7 @@ import { fileAnswers } from './file-scenes.ts';
 import { transfers } from './own-pool-scenes.ts';
 import { fakeSearch } from './pool-scenes.ts';
 import { fakeRelaying } from './reaching-scenes.ts';
+import { showFirstUnread } from './unread.ts';
 
 const refused = {
   ok: false,
@@ -171,8 +172,10 @@ export function fakeRockpool(view: () => ClientView, report?: ConnectionReport |
     },
     showOlder: () => {},
     setActivePool: () => {},
+    markShown: () => {},
     ...refusedConversation,
     search: fakeSearch(view),
+    showFrom: showFirstUnread(() => view().pools),
     stop: async () => {},
   };
 }

@@ -3,6 +3,7 @@
 import type { ClientView, Entry, PersonView, PoolView, TextEntry } from '@rockpool/client-core';
 import { ada, leo } from './example-members.ts';
 import { me, NOW_MS } from './own-devices.ts';
+import { idAt, withUnread } from './unread.ts';
 
 const DEVICES: Readonly<Record<string, string>> = { a1: 'd1', b2: 'd3', c3: 'd4' };
 const EMOJI = [...'👍🎉👀🔥🙏😂😮😢💯🙌'];
@@ -13,7 +14,7 @@ function base(author: PersonView) {
   const { userId } = author;
   const timeMs = NOW_MS - (30 - next) * 60_000;
   const deviceId = DEVICES[userId] ?? '';
-  return { id: `m${next}`, author, deviceId, mine: userId === me.userId, timeMs, heldByOthers: 2 };
+  return { id: idAt(next), author, deviceId, mine: userId === me.userId, timeMs, heldByOthers: 2 };
 }
 function says(author: PersonView, text: string, more: Partial<TextEntry> = {}): TextEntry {
   return { ...base(author), kind: 'text', text, ...more };
@@ -59,7 +60,10 @@ export function messageScenes(home: ClientView, pool: PoolView): Record<string, 
       return { ...member, role: isOwner ? 'owner' : 'member', isRemovable: false } as const;
     });
   const rules = { writers: 'owners', history: 'all', confirmations: 1, keptDays: 0 } as const;
-  const talking = { ...pool, files: [], members: withOwners(me, leo), entries: talk, unread: 3 };
+  const talking = withUnread(
+    { ...pool, files: [], members: withOwners(me, leo), entries: talk },
+    3,
+  );
   const listening = { ...pool, files: [], members: withOwners(ada), entries: announcements, rules };
   return {
     messages: { ...home, pools: [talking] },

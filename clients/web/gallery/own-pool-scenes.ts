@@ -3,6 +3,7 @@
 import type { ClientView, Entry, PoolView, Transfer } from '@rockpool/client-core';
 import { ada, leo, members } from './example-members.ts';
 import { DAY_MS, me, NOW_MS } from './own-devices.ts';
+import { idAt } from './unread.ts';
 
 export const emptyOwnPool: PoolView = {
   id: me.userId,
@@ -23,7 +24,7 @@ export const transfers: readonly Transfer[] = [
     ...sent,
     name: 'packing-list.pdf',
     timeMs: NOW_MS,
-    entryId: 'e9',
+    entryId: idAt(9),
     people: ['Calm Otter'],
     bytesPerSecond: 11_400_000,
   },

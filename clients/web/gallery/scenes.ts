@@ -12,6 +12,7 @@ import { emptyOwnPool, ownPoolScenes } from './own-pool-scenes.ts';
 import { poolScenes } from './pool-scenes.ts';
 import { reachingScenes } from './reaching-scenes.ts';
 import { removalScenes } from './removal-scenes.ts';
+import { idAt, withUnread } from './unread.ts';
 
 const MINUTE_MS = 60_000;
 
@@ -32,7 +33,7 @@ const blank: ClientView = {
 
 let next = 0;
 function at(minutesAgo: number) {
-  return { id: `e${next++}`, deviceId: '', timeMs: NOW_MS - minutesAgo * MINUTE_MS };
+  return { id: idAt(next++), deviceId: '', timeMs: NOW_MS - minutesAgo * MINUTE_MS };
 }
 function says(author: typeof ada, minutesAgo: number, text: string, heldByOthers = 2): Entry {
   const mine = author.userId === me.userId;
@@ -342,7 +343,12 @@ export const scenes: Readonly<Record<string, ClientView>> = {
   long: { ...home, pools: [{ ...pool, entries: manyEntries }] },
   'long-more': {
     ...home,
-    pools: [{ ...pool, entries: [...manyEntries, says(ada, 0, 'Hello?'), says(ada, 0, 'Yes')] }],
+    pools: [
+      withUnread(
+        { ...pool, entries: [...manyEntries, says(ada, 0, 'Hello?'), says(ada, 0, 'Yes')] },
+        2,
+      ),
+    ],
   },
   // The same conversation on a device that has received only the end of it so far.
   'long-last': { ...home, pools: [{ ...pool, entries: manyEntries.slice(-1) }] },

@@ -1,6 +1,5 @@
-import type { Entry, MemberView, PoolView } from '@rockpool/client-core';
+import type { MemberView, PoolView } from '@rockpool/client-core';
 import t from 'tap';
-import { firstUnread } from '../src/features/conversation/first-unread.ts';
 import { rowFacts } from '../src/features/conversation/row-facts.ts';
 import {
   allowedActions,
@@ -91,26 +90,6 @@ t.test('only allowed actions are offered', async (t) => {
   t.equal(actions(message(owner), announcing), 'react whisper copy copyLink save details');
   t.equal(actions(message(ann, { whisperTo: me }), announcing), 'copy save');
   t.equal(actions(message(me), { alarm: { level: 'stop' } }), 'copy copyLink save details');
-});
-
-t.test('the first unread message is found among those that count as unread', async (t) => {
-  const entries = [
-    message(ann),
-    message(ann),
-    message(me),
-    message(owner),
-    message(ann, { isUnpermitted: true }),
-    message(ann, { kind: 'joined' }),
-    message(ann),
-    message(ann),
-  ].map((entry, id): Entry => ({ ...entry, id: `${id}` }));
-  const ignored = { owner: { ...owner, how: 'muted' } } as const;
-  const first = (count: number, hasOlder: boolean) =>
-    firstUnread({ entries, ignored, hasOlder }, { count, newestId: '6' });
-  t.same(
-    [first(1, true), first(2, true), first(9, true), first(9, false)],
-    ['6', '1', undefined, '0'],
-  );
 });
 
 t.test('people with the same name are told apart in reactions, seen and delivery', async (t) => {

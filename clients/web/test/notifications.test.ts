@@ -13,7 +13,14 @@ const START_MS = 1_000_000;
 const ada = { userId: 'ada', name: 'Ada', hue: 0 };
 const empty = { id: 'p', members: [], entries: [], files: [], unread: 0, ignored: {} };
 
-const poolWith = (changes: object) => ({ ...empty, ...changes }) as unknown as PoolView;
+/** Each entry has a log of its own, and the last ones are unread. */
+function poolWith(changes: object): PoolView {
+  const pool = { ...empty, ...changes } as unknown as PoolView;
+  const unread = pool.entries.slice(Math.max(0, pool.entries.length - pool.unread));
+  const runs = unread.map(({ id }) => [`${nameOf(id)}/log`, [[0, 1]]]);
+  return { unreadRuns: Object.fromEntries(runs), ...pool };
+}
+const nameOf = (entryId: string) => entryId.replace('-log-0', '');
 const viewOf = (pool: PoolView, more = {}) =>
   ({
     me: { userId: 'ben', name: 'Ben', deviceId: 'here' },
@@ -22,13 +29,20 @@ const viewOf = (pool: PoolView, more = {}) =>
     ...more,
   }) as unknown as ClientView;
 const says = (text: string, changes = {}) =>
-  ({ id: text, kind: 'text', text, author: ada, timeMs: START_MS + 1, ...changes }) as Entry;
+  ({
+    id: `${text}-log-0`,
+    kind: 'text',
+    text,
+    author: ada,
+    timeMs: START_MS + 1,
+    ...changes,
+  }) as Entry;
 
 function newsOf(before: object, after: object, view = {}) {
   const watcher = new NewsWatcher();
   watcher.next(viewOf(poolWith(before), view), START_MS);
   const { messages, downloads } = watcher.next(viewOf(poolWith(after), view), START_MS + 5);
-  return [...messages, ...downloads].map(({ entry }) => entry.id);
+  return [...messages, ...downloads].map(({ entry }) => nameOf(entry.id));
 }
 
 t.test('of new messages the newest wanted one is told', async (t) => {
@@ -41,6 +55,11 @@ t.test('of new messages the newest wanted one is told', async (t) => {
   t.same(told({ notifyLevel: 'none' }), []);
   t.same(told({ ignored: { ada: { ...ada, how: 'muted' } } }), []);
   t.same(told({ unread: 0 }), [], 'seen here or on another device');
+  t.same(
+    told({ unread: 1, unreadRuns: { '@Ben look/log': [[0, 1]] } }),
+    ['@Ben look'],
+    'a late one',
+  );
 });
 
 t.test('history, own messages and changes of members are not told', async (t) => {
@@ -80,7 +99,7 @@ t.test('edits, retractions and unpermitted messages are not told', async (t) => 
   t.same(newsOf(before, { entries: [edited], unread: 1, notifyLevel: 'mentions' }), []);
   const entries = [says('x', { kind: 'retracted' }), says('y', { isUnpermitted: true })];
   t.same(newsOf({}, { entries, unread: 1 }), []);
-  t.same(withdrawnIds(poolWith({ entries: [...entries, says('z')] })), ['x', 'y']);
+  t.same(withdrawnIds(poolWith({ entries: [...entries, says('z')] })).map(nameOf), ['x', 'y']);
   t.same(newsOf(before, { entries: [...entries, says('z')], unread: 1 }), ['z'], 'the same count');
 });
 

@@ -112,12 +112,12 @@ t.test('a second tab uses the engine of the first', async (t) => {
 t.test('the pools of all tabs count as seen, until a tab closes', async (t) => {
   const { host, guest, engine } = await hostAndGuest(t);
   host.rockpool.setActivePool('a');
-  guest.rockpool.setActivePool('b');
+  guest.rockpool.setActivePool('b', [], ['b']);
   await until(() => host.tab.seenPools().length === 2);
-  t.same(engine.calls.at(-1), ['setActivePool', 'b', ['a', 'b']]);
+  t.same(engine.calls.at(-1), ['setActivePool', 'b', ['a', 'b'], ['b']]);
   guest.tab.close();
   await until(() => host.tab.seenPools().length === 1);
-  t.same(engine.calls.at(-1), ['setActivePool', 'a', ['a']]);
+  t.same(engine.calls.at(-1), ['setActivePool', 'a', ['a'], []]);
 });
 
 t.test('when the host closes, a guest goes on with the same API', async (t) => {
@@ -129,7 +129,7 @@ t.test('when the host closes, a guest goes on with the same API', async (t) => {
   t.same(await unanswered, GONE, 'an action with an unknown outcome fails, and is not repeated');
   await guest.rockpool.sendText('a', 'next');
   t.same(guest.engines[0]?.calls, [
-    ['setActivePool', 'a', ['a']],
+    ['setActivePool', 'a', ['a'], []],
     ['sendText', 'next'],
   ]);
   t.same(new Set(guest.states.map(({ kind }) => kind)), new Set(['ready']), 'the screen stays');

@@ -7,12 +7,24 @@ import { cleanLines } from '../messages/clean-text.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
 import { isPicture } from '../pool-actions/conversation-actions.ts';
 import { offerFile, openFile } from '../pool-actions/offer-file.ts';
+import { ENTRY_ID_BYTES_MAX } from '../sharing/pool-values.ts';
 import type { ActionResult, Id } from '../view.ts';
 
-export async function shareDraft({ values }: PoolRoom, text: string): Promise<ActionResult> {
+export async function shareDraft(
+  room: PoolRoom,
+  text: string,
+  replyTo?: Id,
+): Promise<ActionResult> {
   const draft = cleanLines(text);
-  if (utf8(draft).length > MESSAGE_TEXT_BYTES_MAX) return failed('PROTOCOL_TOO_LARGE');
-  await values.setDraft(draft);
+  if (
+    utf8(draft).length > MESSAGE_TEXT_BYTES_MAX ||
+    utf8(replyTo ?? '').length > ENTRY_ID_BYTES_MAX
+  ) {
+    return failed('PROTOCOL_TOO_LARGE');
+  }
+  const { draft: before = '', draftReplyTo } = room.view();
+  const isChanged = draft !== before || (draft !== '' && replyTo !== draftReplyTo);
+  if (isChanged) await room.values.setDraft(draft, replyTo);
   return succeeded();
 }
 

@@ -37,9 +37,8 @@ export class IgnoredPeople {
     return this.#all.get(userId) === 'blocked';
   }
 
-  /** Whether an entry counts as unread until it is seen. */
-  isNews(entry: Entry | undefined): entry is Entry {
-    if (entry?.kind === 'retracted' || (entry && 'isUnpermitted' in entry)) return false;
-    return entry?.mine === false && !this.#all.has(entry.author.userId);
+  /** Whether a message counts as unread until it is seen. */
+  isNews(entry: Entry): boolean {
+    return !(entry.mine || 'isUnpermitted' in entry || this.#all.has(entry.author.userId));
   }
 }

@@ -171,6 +171,14 @@ export class PoolRoom {
     keeping.start(this.entries());
     this.#isLoading = false;
     this.#invalidate();
+    if (this.unread.needsMigration) this.#migrateUnread().catch(() => this.#onReadFailed());
+  }
+
+  async #migrateUnread(): Promise<void> {
+    const { window } = await this.entries();
+    await window.filled;
+    const stored = window.timeline.items().filter(({ entry }) => entry.wasStored);
+    if (!window.isClosed) this.unread.migrate(stored.map(({ entry }) => entry));
   }
 
   /** Stops reading and receiving, and saves all pending changes. Resolves once nothing uses the store any more. */

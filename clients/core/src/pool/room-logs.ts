@@ -1,7 +1,7 @@
 // Opens the logs of a pool: connects them with its chain, members and entries.
 
 import { toHex } from '@rockpool/protocol';
-import { type DeviceLog, deviceOf } from '../messages/device-log.ts';
+import { type DeviceLog, deviceOf, type HeldRecord } from '../messages/device-log.ts';
 import { PoolLogs, type PoolLogsHost } from '../messages/pool-logs.ts';
 import type { RoomParts } from './room-parts.ts';
 import { mayRule } from './room-review.ts';
@@ -61,20 +61,23 @@ export function openLogs(room: RoomLogsParts): PoolLogs {
 
 /** Passes the records on to the parts that show them. */
 function recordEvents(room: RoomLogsParts, logs: () => PoolLogs) {
-  const { entries, unread, isNews } = room;
+  const { entries, unread } = room;
   // Before the entries, whose marks depend on the rules.
   const readers = [room.rules, room.pictures, room.boardRecords];
+  const removeUnread = ({ logKey, header: { seq } }: HeldRecord) =>
+    unread.remove(logKey, [seq, seq + 1]);
   return {
     onEarly: (record) => {
       room.known.addEarly(record);
-      const entry = entries.addEarly(record);
-      if (isNews(entry)) unread.addEarly(entry.id);
+      unread.add(entries.addEarly(record));
     },
-    onEarlyRemoved: (record) => entries.remove(record),
+    onEarlyRemoved: (record) => {
+      entries.remove(record);
+      removeUnread(record);
+    },
     onStored: (record, wasEarly) => {
       for (const reader of [...readers, room.reports]) reader.add(record);
-      const entry = entries.add(record, wasEarly);
-      if (isNews(entry)) unread.add(entry.id);
+      unread.add(entries.add(record, wasEarly));
       room.lateChanges.add(record).catch(() => {});
       if (!room.members.mayWrite(deviceOf(record.logKey))) room.host.followUpRemovalsSoon();
     },
@@ -86,9 +89,12 @@ function recordEvents(room: RoomLogsParts, logs: () => PoolLogs) {
     onRemoved: (record) => {
       if (logs().isDeleted(record)) entries.deleteFileOf(record, room.offersRead).catch(() => {});
       for (const reader of [...readers, entries]) reader.remove(record);
+      removeUnread(record);
     },
     onCut: (logKey, length) => {
       for (const reader of [...readers, entries]) reader.cut(logKey, length);
+      // A log that is only read again keeps its length, and its unread messages.
+      unread.remove(logKey, [logs().log(logKey)?.length ?? 0, Infinity]);
     },
   } satisfies Partial<PoolLogsHost>;
 }

@@ -10,6 +10,7 @@ import { ChainEnds } from '../removal/chain-ends.ts';
 import type { Suspensions } from '../removal/suspensions.ts';
 import type { PoolValues } from '../sharing/pool-values.ts';
 import type { Account } from '../store/account.ts';
+import { UnreadMessages, type UnreadMessagesHost } from '../unread/unread-messages.ts';
 import { BoardRecords } from './board-records.ts';
 import { IgnoredPeople } from './ignored-people.ts';
 import { Keeping, type KeepingHost } from './keeping.ts';
@@ -24,11 +25,10 @@ import { Recipients } from './recipients.ts';
 import { RecordAuthors } from './record-authors.ts';
 import { ReleasedReaders } from './released-readers.ts';
 import { Reports, type ReportsHost } from './reports.ts';
-import { UnreadCount, type UnreadCountHost } from './unread-count.ts';
 
 /** What the parts need from the pool that has them. None is called while they are made. */
 export interface RoomEvents
-  extends Pick<UnreadCountHost, 'onRead'>,
+  extends Pick<UnreadMessagesHost, 'onRead'>,
     Pick<PoolEntriesHost, 'isDelivered' | 'onWhisperOpened'>,
     Pick<ReportsHost, 'writeReport'>,
     Pick<KeepingHost, 'isBehind' | 'onExpired'> {
@@ -75,12 +75,17 @@ export function createRoomParts(room: RoomPlace, events: RoomEvents) {
     isActive: (id) => members.activeDevice(id, nowMs()) !== undefined,
     authorOf: authors.authorOf,
   });
-  const unread = new UnreadCount({ ...place, ...events, lengths: () => messageLengths(logs()) });
   // What the person sends from one device to the others is new there.
   const isNews = (entry: Entry | undefined): entry is Entry =>
-    members.isOwn
-      ? entry !== undefined && entry.kind !== 'retracted' && entry.deviceId !== device
-      : ignored.isNews(entry);
+    (entry?.kind === 'text' || entry?.kind === 'file' || entry?.kind === 'unreadable') &&
+    (members.isOwn ? entry.deviceId !== device : ignored.isNews(entry));
+  const unread = new UnreadMessages({
+    ...place,
+    ...events,
+    isNews,
+    lengths: () => messageLengths(logs()),
+    lengthOf: (logKey) => logs().log(logKey)?.length ?? 0,
+  });
   const entries = new PoolEntries({
     ...place,
     ...events,
@@ -99,9 +104,7 @@ export function createRoomParts(room: RoomPlace, events: RoomEvents) {
       const owner = members.device(id)?.user;
       return owner !== undefined && (members.all().size === 1 || !equalRefs(owner, self.user));
     },
-    onWhisper: (entry) => {
-      if (isNews(entry)) unread.add(entry.id);
-    },
+    onWhisper: (entry) => unread.add(entry),
     onAwaited: () => host.mesh.updateConnections(pool),
   });
   return {
@@ -114,7 +117,6 @@ export function createRoomParts(room: RoomPlace, events: RoomEvents) {
     keeping,
     whispers,
     unread,
-    isNews,
     entries,
     lateChanges: new LateChanges({ entries, authors, changed, sinceMs: nowMs() }),
     chainEnds: new ChainEnds(authors),

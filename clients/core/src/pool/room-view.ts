@@ -150,7 +150,7 @@ export class RoomView {
     const delivery = recipients.delivery(newest, people, mine, peers.deliveries);
     const missing = this.#parts.known.missing();
     const questions = this.#parts.review.questions();
-    const { draft, isKept, notifyLevel } = values;
+    const { isKept, notifyLevel } = values;
     return {
       id: toHex(pool[1]),
       name: name ?? friendlyPoolName(pool[1]),
@@ -170,9 +170,9 @@ export class RoomView {
       ...(history.isReading ? { isReading: true } : {}),
       ...(missing > 0 ? { missing } : {}),
       files: entries.fileEntries(),
-      unread: this.#parts.unread.count,
+      ...this.#parts.unread.view(),
       ...(delivery.length > 0 ? { delivery } : {}),
-      ...(draft === '' ? {} : { draft }),
+      ...values.draft(newest),
       ...(isKept ? {} : { isNotKept: true }),
       ...(notifyLevel && { notifyLevel }),
       ignored: this.#parts.ignored.view(entries.people),

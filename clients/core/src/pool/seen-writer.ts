@@ -5,9 +5,8 @@ import { seenBodies } from '../conversation/seen.ts';
 import { SEEN_DELAY_MS, SEEN_MEMBERS_MAX } from '../limits.ts';
 import { deviceOf } from '../messages/device-log.ts';
 import { recordPlace } from '../messages/entry-id.ts';
+import type { Lengths } from '../unread/read-marks.ts';
 import type { RoomParts } from './room-parts.ts';
-
-type Lengths = readonly (readonly [logKey: string, length: number])[];
 
 export interface SeenWriterHost extends RoomParts {
   isFirstLog(logKey: string): boolean;

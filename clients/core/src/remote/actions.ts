@@ -106,6 +106,7 @@ export const ACTIONS: Readonly<Record<ActionName, 'forwarded' | 'sent' | 'here'>
   hasServerAnchor: 'sent',
   stopWaiting: 'sent',
   showOlder: 'sent',
+  markShown: 'sent',
 };
 
 export const ACTION_NAMES = Object.keys(ACTIONS) as readonly ActionName[];

@@ -16,7 +16,7 @@ export class Host implements Backend {
   /** With what each guest has got so far. */
   readonly #guests = new Map<Link, Shown | undefined>();
   /** The pool that each visible page shows; the newest choice last. The host's own page has no link. */
-  readonly #seen = new Map<Link | undefined, Id>();
+  readonly #seen = new Map<Link | undefined, { poolId: Id; isScrolled: boolean }>();
   readonly #unsubscribe: () => void;
 
   constructor(rockpool: Served, onChange: () => void) {
@@ -37,12 +37,12 @@ export class Host implements Backend {
   }
 
   call(name: Parameters<Backend['call']>[0], args: readonly unknown[], guest?: Link): unknown {
-    if (name === 'setActivePool') return this.#setSeen(guest, args[0] as Id | undefined);
-    return (this.#rockpool[name] as Callable)(...args);
+    if (name !== 'setActivePool') return (this.#rockpool[name] as Callable)(...args);
+    return this.#setSeen(guest, args[0] as Id | undefined, args[1] === true);
   }
 
   seenPools(): readonly Id[] {
-    return [...this.#seen.values()];
+    return [...this.#seen.values()].map(({ poolId }) => poolId);
   }
 
   /** `own`: functions that add to the actions, or replace some. Returns a function to call when the guest has gone. */
@@ -67,11 +67,13 @@ export class Host implements Backend {
     this.#guests.clear();
   }
 
-  #setSeen(guest: Link | undefined, poolId: Id | undefined): void {
+  /** `isScrolled`: the page says which entries it shows. Those of released versions do not. */
+  #setSeen(guest: Link | undefined, poolId: Id | undefined, isScrolled = false): void {
     this.#seen.delete(guest);
-    if (poolId !== undefined) this.#seen.set(guest, poolId);
+    if (poolId !== undefined) this.#seen.set(guest, { poolId, isScrolled });
     const seen = this.seenPools();
-    this.#rockpool.setActivePool(seen.at(-1), seen);
+    const scrolled = [...this.#seen.values()].filter((it) => it.isScrolled).map((it) => it.poolId);
+    this.#rockpool.setActivePool(seen.at(-1), seen, scrolled);
   }
 
   #sendChanges(): void {

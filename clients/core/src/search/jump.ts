@@ -26,8 +26,8 @@ export async function jump(
   to: JumpTarget,
   host: JumpHost,
 ): Promise<Id | undefined> {
-  const wanted = 'entryId' in to ? to.entryId : undefined;
-  const entry = wanted ? (room.entry(wanted) ?? (await room.message(wanted)).entry) : undefined;
+  const entry = await entryOf(room, to);
+  const wanted = entry?.id;
   const timeMs = 'timeMs' in to ? to.timeMs : entry?.timeMs;
   if (timeMs === undefined) return undefined;
   const { window } = room.parts.entries;
@@ -38,6 +38,12 @@ export async function jump(
   const { earlier, entries } = room.view();
   const isWanted = (it: Entry) => (wanted ? it.id === wanted : it.timeMs >= timeMs);
   return ((isInView() ? undefined : earlier?.entries.find(isWanted)) ?? entries.find(isWanted))?.id;
+}
+
+async function entryOf(room: PoolRoom, to: JumpTarget): Promise<Entry | undefined> {
+  const entryAt = async (id: Id) => room.entry(id) ?? (await room.message(id)).entry;
+  if ('firstUnread' in to) return room.unread.first(entryAt);
+  return 'entryId' in to ? entryAt(to.entryId) : undefined;
 }
 
 async function showAround(room: PoolRoom, index: SearchIndex, timeMs: number): Promise<void> {

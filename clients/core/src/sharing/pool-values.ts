@@ -1,6 +1,7 @@
 // What a person's devices share about one pool.
 
 import {
+  array,
   type Bytes,
   bytes,
   FULL_NAME_BYTES_MAX,
@@ -14,6 +15,7 @@ import {
   slotOf,
   text,
   toHex,
+  tuple,
   uint,
 } from '@rockpool/protocol';
 import { WHISPER_KEY_BYTES } from '@rockpool/protocol/conversation';
@@ -23,17 +25,27 @@ import {
   type QuietHours,
   quietHoursShape,
 } from '@rockpool/protocol/push';
-import type { Ignored } from '../view.ts';
+import type { Entry, Id } from '../entry-view.ts';
+import type { Ignored, PoolView } from '../view.ts';
+import { wasSent } from './sent-draft.ts';
 import type { SharedValues } from './shared-values.ts';
 
 /** Hex digits of a random id that are enough to tell it from the others of one person. */
 const SHORT_ID_DIGITS = 16;
+export const ENTRY_ID_BYTES_MAX = 200;
 const listedShape = map({ name: text(FULL_NAME_BYTES_MAX) });
 /** `after`: the version of the newest draft of another device that `device` knew. */
 const draftShape = map({ text: lines(MESSAGE_TEXT_BYTES_MAX), device: text(64), after: uint() });
+/** `draft`: the version of the draft that answers the entry `to`. */
+const replyShape = map({ to: text(ENTRY_ID_BYTES_MAX), draft: uint() });
 const ignoredShape = oneOf('muted', 'blocked');
 const whisperKeyShape = bytes(WHISPER_KEY_BYTES);
 const bitShape = oneOf(0, 1);
+/** So many fit into a value. Further ones stay unread on the other devices. */
+const READ_RUNS_MAX = 300;
+const readRunsShape = array(tuple(text(128), uint(), uint()), READ_RUNS_MAX);
+
+type ReadRuns = readonly (readonly [logKey: string, from: number, to: number])[];
 
 type Draft = ShapeType<typeof draftShape> & { readonly version: number };
 
@@ -90,15 +102,25 @@ export class PoolValues {
     await this.#values.set('pool', this.#pool, isMember ? { name } : undefined);
   }
 
-  get draft(): string {
-    return this.#readDraft()?.text ?? '';
+  /** The draft, unless it is among these entries of the pool. */
+  draft(entries: readonly Entry[]): Pick<PoolView, 'draft' | 'draftReplyTo'> {
+    const draft = this.#readDraft();
+    if (!draft?.text || wasSent(draft.text, draft.version, entries)) return {};
+    const reply = this.#values.get('draft', `${this.#pool}.reply`, replyShape);
+    // Released devices change the text alone.
+    const isOfDraft = reply !== undefined && reply.draft === draft.version;
+    return { draft: draft.text, ...(isOfDraft && { draftReplyTo: reply.to }) };
   }
 
-  async setDraft(text: string): Promise<void> {
+  async setDraft(text: string, replyTo?: Id): Promise<void> {
     const before = this.#readDraft();
-    if (text === (before?.text ?? '')) return;
     const after = (before?.device === this.#device ? before.after : before?.version) ?? 0;
-    await this.#values.set('draft', this.#pool, { text, device: this.#device, after });
+    const writes = [this.#values.set('draft', this.#pool, { text, device: this.#device, after })];
+    if (text !== '' && replyTo !== undefined) {
+      const reply = { to: replyTo, draft: this.#values.version('draft', this.#pool) };
+      writes.push(this.#values.set('draft', `${this.#pool}.reply`, reply));
+    }
+    await Promise.all(writes);
   }
 
   /** To be called after each change. The draft of this device, if another one has just replaced it without knowing it. */
@@ -195,6 +217,18 @@ export class PoolValues {
 
   markRead(logKey: string, length: number): Promise<void> {
     return this.#values.raise(this.#marks, markKey(logKey), length);
+  }
+
+  /** What the person has read beyond the marks. Each device has a value of its own, so that none replaces another's. */
+  readRuns(): ReadRuns {
+    const keys = this.#values.keys('shown').filter((key) => key.startsWith(this.#pool));
+    return keys.flatMap((key) => this.#values.get('shown', key, readRunsShape) ?? []);
+  }
+
+  async setReadRuns(runs: ReadRuns): Promise<void> {
+    const key = `${this.#pool}.${this.#device.slice(0, SHORT_ID_DIGITS)}`;
+    if (runs.length === 0 && !this.#values.get('shown', key, readRunsShape)) return;
+    await this.#values.set('shown', key, runs.length > 0 ? runs.slice(-READ_RUNS_MAX) : undefined);
   }
 }
 

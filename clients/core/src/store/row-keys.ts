@@ -78,6 +78,8 @@ export const rowKeys = {
   suspensions: 'suspension/',
   forks: 'fork/',
   fork: (name: ChainName, id: Bytes) => `fork/${name}/${toHex(id)}`,
+  unreadRuns: (pool: Bytes) => `unreadRuns/${toHex(pool)}`,
+  /** This and the next have the counts of unread messages that released versions kept. */
   pool: (pool: Bytes) => `pool/${toHex(pool)}`,
   unread: (pool: Bytes) => `unread/${toHex(pool)}`,
   knownLengths: (pool: Bytes) => `known/${toHex(pool)}`,

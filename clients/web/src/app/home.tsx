@@ -47,9 +47,8 @@ export function Home() {
   useKeepUnsent(outbox.items, draftOf);
   useKeyboard({ pools: listed, active, shown, toggleDetails: details.toggle });
 
-  // Messages in any other pool count as unread.
   useEffect(() => {
-    rockpool.setActivePool(seenId);
+    rockpool.setActivePool(seenId, [], seenId === undefined ? [] : [seenId]);
   }, [rockpool, seenId]);
 
   return (
@@ -73,6 +72,7 @@ export function Home() {
             pool={active}
             draft={draftOf(active.id)}
             outbox={outbox}
+            isSeen={isRead}
             detailsOpen={details.isOpen}
             onBack={() => places.returnTo({ pane: 'pools' })}
             onDetails={details.toggle}

@@ -19,7 +19,7 @@ export class TabRockpool<Used extends Backend> {
   /** Undefined while the engine moves. */
   #backend: Used | undefined;
   #view: ClientView | undefined;
-  #activePool: Id | undefined;
+  #activePool: readonly [poolId: Id | undefined, isScrolled: boolean] = [undefined, false];
 
   constructor(options: TabRockpoolOptions) {
     this.#options = options;
@@ -32,8 +32,8 @@ export class TabRockpool<Used extends Backend> {
       view: () => this.#view as ClientView,
       subscribe: (listener) => this.#subscribe(listener),
       transfers: () => this.#backend?.transfers() ?? [],
-      setActivePool: (poolId) => {
-        this.#activePool = poolId;
+      setActivePool: (poolId, _alsoShown, scrolled = []) => {
+        this.#activePool = [poolId, scrolled.some((id) => id === poolId)];
         this.#sendActivePool();
       },
       stop: options.stop,
@@ -92,7 +92,7 @@ export class TabRockpool<Used extends Backend> {
 
   #sendActivePool(): void {
     // If the host has gone, the next one is told.
-    Promise.resolve(this.#backend?.call('setActivePool', [this.#activePool])).catch(() => {});
+    Promise.resolve(this.#backend?.call('setActivePool', this.#activePool)).catch(() => {});
   }
 
   #subscribe(listener: () => void): () => void {

@@ -40,6 +40,8 @@ export function Conversation(props: {
   readonly pool: PoolView;
   readonly draft: Draft;
   readonly outbox: Outbox;
+  /** The person is at this page, and the conversation is not covered. */
+  readonly isSeen: boolean;
   readonly detailsOpen: boolean;
   readonly onBack: () => void;
   readonly onDetails: () => void;
@@ -103,7 +105,7 @@ export function Conversation(props: {
       ) : (
         <>
           {awaitsHistory && me?.firstSync === undefined && <HistoryMissing />}
-          <EntryList pool={pool} factsOf={facts.of} draft={draft} />
+          <EntryList pool={pool} factsOf={facts.of} draft={draft} isSeen={props.isSeen} />
         </>
       )}
       <p className="visually-hidden" aria-live="polite">

@@ -44,7 +44,7 @@ export interface Draft extends Transferred {
   whisper(userId: Id): void;
 }
 
-/** Only the text for everybody is shared with the person's other devices. */
+/** Only the text for everybody, and what it answers, is shared with the person's other devices. */
 type OnChange = (isSharedTextChanged: boolean) => void;
 
 const NOTHING: Transferred = { files: [], folders: [] };
@@ -112,7 +112,10 @@ export class Drafts {
       detach: (attachment) => change(text, without(attached, attachment)),
       group: () => change(text, grouped(attached)),
       ungroup: (folder) => change(text, ungrouped(attached, folder)),
-      reply: (entryId) => set(`${key}/reply`, entryId),
+      reply: (entryId) => {
+        this.#store(`${key}/reply`, entryId ?? '');
+        onChange(entryId !== draft.replyTo && text !== '' && whisperTo === undefined);
+      },
       tag: (userId) => set(`${key}/tagged`, [...new Set([...tagged, userId])].join(' ')),
       setEdit: (edit) => {
         if (edit === undefined) this.#edits.delete(poolKey);

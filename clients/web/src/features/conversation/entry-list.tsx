@@ -4,10 +4,8 @@
 
 import type { Entry, Id, PoolView } from '@rockpool/client-core';
 import type { Virtualizer } from '@tanstack/react-virtual';
-import { ArrowDown } from 'lucide-react';
-import { useCallback, useEffect, useMemo, useState } from 'react';
+import { useCallback, useMemo, useState } from 'react';
 import { usePlace } from '../../place/use-place.ts';
-import { Button } from '../../ui/button.tsx';
 import { sharesName } from '../../ui/distinct-name.ts';
 import { fileName } from '../files/file-name.ts';
 import type { Message } from '../message/allowed-actions.ts';
@@ -23,8 +21,9 @@ import { hideBlocked } from './hide-blocked.ts';
 import { listedEntries } from './listed-entries.ts';
 import type { RowFacts } from './row-facts.ts';
 import { t } from './texts.ts';
+import { UnreadButtons } from './unread-buttons.tsx';
 import { useEntryScroll } from './use-entry-scroll.ts';
-import { useUnreadLine } from './use-unread-line.ts';
+import { useReading } from './use-reading.ts';
 import './entry-list.css';
 
 /** Scrollable areas must be reachable by keyboard, even without interactive content (WCAG 2.1.1). */
@@ -34,6 +33,7 @@ export function EntryList(props: {
   readonly pool: PoolView;
   readonly factsOf: (entry: Entry) => RowFacts;
   readonly draft: Draft;
+  readonly isSeen: boolean;
 }) {
   const { entryId } = usePlace();
   const [opened, setOpened] = useState<ReadonlySet<Id>>(new Set());
@@ -43,18 +43,11 @@ export function EntryList(props: {
   );
   const pool = useMemo(() => ({ ...props.pool, entries }), [props.pool, entries]);
   const actions = useMessageActions(props.pool, props.draft);
-  const unread = useUnreadLine(props.pool);
-  const { scroller, virtualizer, handlers, atEnd, readsOlder } = useEntryScroll(pool, unread, () =>
-    actions.tell('bad', t('notHere')),
-  );
+  const scroll = useEntryScroll(pool, () => actions.tell('bad', t('notHere')));
+  const { scroller, virtualizer, handlers, readsOlder } = scroll;
+  const reading = useReading(pool, scroll, props.isSeen);
   const newest = entries.at(-1);
-  const unseen = useUnseenCount(entries, atEnd);
   const open = useCallback((id: Id) => setOpened((before) => new Set(before).add(id)), []);
-  const toEnd = () => {
-    virtualizer.scrollToEnd();
-    // The button disappears.
-    scroller.current?.focus({ preventScroll: true });
-  };
 
   return (
     <div className="entry-list-frame">
@@ -70,7 +63,7 @@ export function EntryList(props: {
           <Rows
             {...{ pool, hidden, virtualizer }}
             factsOf={props.factsOf}
-            firstUnread={unread.entryId}
+            firstUnread={reading.line}
             actedOn={actions.opened?.entryId}
             onOpen={open}
           />
@@ -81,17 +74,7 @@ export function EntryList(props: {
       </MessageContext>
       <LastEntryAnnouncement entry={newest && hidden.has(newest.id) ? undefined : newest} />
       <Notices notices={actions.notices} />
-      {!atEnd && (
-        <span className="entry-list-new">
-          <Button
-            look={unseen > 0 ? 'primary' : 'plain'}
-            icon={<ArrowDown aria-hidden="true" />}
-            onClick={toEnd}
-          >
-            {unseen > 0 ? t('newMessages', { count: unseen }) : t('toEnd')}
-          </Button>
-        </span>
-      )}
+      <UnreadButtons {...{ pool, scroll, reading }} />
     </div>
   );
 }
@@ -164,18 +147,6 @@ function Rows(props: {
       })}
     </ol>
   );
-}
-
-/** Number of entries since the reader was last at the end. */
-function useUnseenCount(entries: readonly Entry[], atEnd: boolean): number {
-  const newest = entries.at(-1)?.id;
-  const [seen, setSeen] = useState(newest);
-  useEffect(() => {
-    if (atEnd) setSeen(newest);
-  }, [atEnd, newest]);
-  if (atEnd) return 0;
-  const at = entries.findLastIndex((entry) => entry.id === seen);
-  return at === -1 ? 0 : entries.length - 1 - at;
 }
 
 /**

@@ -18,6 +18,8 @@ export interface Target {
   readonly align: 'start' | 'center';
   /** The search words, if a search result led to the entry. */
   readonly words?: string | undefined;
+  /** The line "New messages" goes there. */
+  readonly isUnread?: true;
 }
 
 /** Asks the engine for a target that is older than the view. */

@@ -32,12 +32,19 @@ export function useDrafts(
         storage: pageStorage(),
         clock: browserClock,
         textOf: (poolId) => drafts.of(userId, poolId, redraw).to(undefined).text,
-        replaceText: (poolId, text) => drafts.of(userId, poolId, redraw).to(undefined).write(text),
+        replaceText: (poolId, text) => {
+          const { pools, ownPool } = rockpool.view();
+          const draft = drafts.of(userId, poolId, redraw).to(undefined);
+          draft.write(text);
+          draft.reply([ownPool, ...pools].find((pool) => pool?.id === poolId)?.draftReplyTo);
+        },
         share: (poolId, text) =>
-          rockpool.shareDraft(poolId, text).then(
-            ({ ok }) => ok,
-            () => false,
-          ),
+          rockpool
+            .shareDraft(poolId, text, drafts.of(userId, poolId, redraw).to(undefined).replyTo)
+            .then(
+              ({ ok }) => ok,
+              () => false,
+            ),
       }),
     [rockpool, drafts, userId],
   );

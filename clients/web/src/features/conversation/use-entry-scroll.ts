@@ -1,7 +1,7 @@
 // Controls the scroll position of a conversation. A reader at the end stays there when entries are added or
 // change their height. A reader further up keeps their place.
 
-import type { PoolView } from '@rockpool/client-core';
+import type { Id, PoolView } from '@rockpool/client-core';
 import { useVirtualizer, type Virtualizer } from '@tanstack/react-virtual';
 import {
   type KeyboardEvent,
@@ -22,7 +22,6 @@ import {
   useShowFrom,
 } from './use-addressed-entry.ts';
 import { useMissingEntries } from './use-missing-entries.ts';
-import type { UnreadLine } from './use-unread-line.ts';
 
 /** Browsers round heights and scroll positions, so the end itself can seem to be this far away. */
 const ROUNDING_PX = 2;
@@ -30,13 +29,13 @@ const ROW_ESTIMATE_PX = 64;
 const OVERSCAN_ROWS = 12;
 /** The virtualizer steers towards an index for some frames. Older entries that arrive meanwhile change that index. */
 const STEERING_FRAMES = 10;
-/** With more unread messages a pool opens at its end, because reading them from the store would take seconds. */
-const UNREAD_SOUGHT_MAX = 1_000;
 
 type Sought = Target | 'oldest' | 'unread';
 
+export type EntryScroll = ReturnType<typeof useEntryScroll>;
+
 /** `onMissing` is called if the address names a message that is not on this device. */
-export function useEntryScroll(pool: PoolView, unread: UnreadLine, onMissing: () => void) {
+export function useEntryScroll(pool: PoolView, onMissing: () => void) {
   const { id, entries, earlier } = pool;
   const hasOlder = earlier ? earlier.olderMs !== undefined : pool.hasOlder === true;
   const { rockpool } = useServices();
@@ -51,9 +50,12 @@ export function useEntryScroll(pool: PoolView, unread: UnreadLine, onMissing: ()
     anchorTo: 'end',
   });
   const { atEnd, updateAtEnd } = useStayAtEnd(scroller, virtualizer);
-  // Where the list goes once the older entries up to there are read, unless the person does something else first.
-  const [sought, setSought] = useState<Sought>();
-  const stopSeeking = () => setSought(undefined);
+  const { sought, setSought, isSeeking, seekUnread } = useSought(id);
+  const movedAtMs = useRef(-Infinity);
+  const stopSeeking = () => {
+    movedAtMs.current = performance.now();
+    setSought(undefined);
+  };
   // Scroll to a message that the person has just written.
   const newest = entries.at(-1);
   const ownNewest = newest?.deviceId === me?.deviceId ? newest?.id : undefined;
@@ -61,10 +63,9 @@ export function useEntryScroll(pool: PoolView, unread: UnreadLine, onMissing: ()
     if (ownNewest === undefined) return;
     setSought(undefined);
     virtualizer.scrollToEnd();
-  }, [virtualizer, ownNewest]);
+  }, [virtualizer, ownNewest, setSought]);
   useAddressedEntry(pool, (target, isOpening) => {
-    const opensAtUnread = isOpening && unread.count > 0 && unread.count <= UNREAD_SOUGHT_MAX;
-    setSought(target ?? (opensAtUnread ? 'unread' : undefined));
+    setSought(target ?? (isOpening && pool.unread > 0 ? 'unread' : undefined));
     if (target === undefined) virtualizer.scrollToEnd();
   });
   const top = entries[virtualizer.range?.startIndex ?? 0]?.id;
@@ -73,24 +74,23 @@ export function useEntryScroll(pool: PoolView, unread: UnreadLine, onMissing: ()
     stopSeeking();
     if (align === 'center') onMissing();
   });
-  const soughtId =
-    sought === 'unread' ? unread.entryId : sought === 'oldest' ? '' : sought?.entryId;
-  const soughtAt = sought === undefined ? -1 : entries.findIndex(({ id }) => id === soughtId);
+  const soughtAt =
+    typeof sought === 'object' ? entries.findIndex(({ id }) => id === sought.entryId) : -1;
   useSteering({ virtualizer, updateAtEnd, sought, soughtAt, setSought });
+  const oldest = sought === 'oldest' ? entries[0] : undefined;
   useEffect(() => {
-    if (typeof sought !== 'string' || entries.some(({ id }) => id === soughtId)) return;
+    if (oldest === undefined) return;
     const frame = requestAnimationFrame(() => {
-      if (sought === 'oldest') virtualizer.scrollToOffset(0);
+      virtualizer.scrollToOffset(0);
       updateAtEnd();
       if (!hasOlder) setSought(undefined);
-      else if (sought === 'unread') rockpool.showOlder(id);
     });
     return () => cancelAnimationFrame(frame);
-  }, [virtualizer, updateAtEnd, sought, soughtId, entries, hasOlder, rockpool, id]);
+  }, [virtualizer, updateAtEnd, oldest, hasOlder, setSought]);
   const lacksOldest = sought === 'oldest' && hasOlder;
   useEffect(() => {
     if (lacksOldest) rockpool.showFrom(id, { timeMs: 0 }).catch(() => setSought(undefined));
-  }, [lacksOldest, rockpool, id]);
+  }, [lacksOldest, rockpool, id, setSought]);
   const isMoving = sought !== undefined || atEnd;
   const readsMissing = useMissingEntries(pool, (!isMoving && virtualizer.range) || undefined);
 
@@ -99,7 +99,8 @@ export function useEntryScroll(pool: PoolView, unread: UnreadLine, onMissing: ()
     // The row with the focus may leave the page.
     if (/^(Page|Home|End)/.test(event.key)) scroller.current?.focus({ preventScroll: true });
     const isJump = ['Home', 'End'].includes(event.key) && !event.altKey && !event.shiftKey;
-    setSought(isJump && event.key === 'Home' ? 'oldest' : undefined);
+    stopSeeking();
+    if (isJump && event.key === 'Home') setSought('oldest');
     if (!isJump) return;
     event.preventDefault();
     if (event.key === 'Home') virtualizer.scrollToOffset(0);
@@ -110,9 +111,45 @@ export function useEntryScroll(pool: PoolView, unread: UnreadLine, onMissing: ()
     scroller,
     virtualizer,
     handlers: { onScroll: updateAtEnd, onKeyDown, onWheel: stopSeeking, onTouchMove: stopSeeking },
-    atEnd,
+    ...{ atEnd, sought, isSeeking, seekUnread, stopSeeking },
+    /** When the person last moved the list. */
+    movedAtMs: () => movedAtMs.current,
     readsOlder: readsMissing || (pool.hasOlder === true && sought !== undefined && soughtAt === -1),
   };
+}
+
+/** Where the list goes once the older entries up to there are read, unless the person does something else first. */
+function useSought(poolId: Id) {
+  const { rockpool } = useServices();
+  const [sought, setState] = useState<Sought>();
+  // State changes only with the next render. What the list passes until then must not count as read.
+  const latest = useRef<Sought>(undefined);
+  const setSought = useCallback((next: Sought | undefined) => {
+    latest.current = next;
+    setState(next);
+  }, []);
+  const isAsking = sought === 'unread';
+  useEffect(() => {
+    if (!isAsking) return;
+    const go = (entryId?: Id) => {
+      if (latest.current === 'unread') setSought(entryId ? unreadTarget(entryId) : undefined);
+    };
+    rockpool.showFrom(poolId, { firstUnread: true }).then(
+      (shown) => go(shown.ok ? shown.value.entryId : undefined),
+      () => go(),
+    );
+  }, [isAsking, rockpool, poolId, setSought]);
+  return {
+    sought,
+    setSought,
+    isSeeking: () => latest.current !== undefined,
+    /** Goes to this unread message, or to the first. */
+    seekUnread: (entryId?: Id) => setSought(entryId ? unreadTarget(entryId) : 'unread'),
+  };
+}
+
+function unreadTarget(entryId: Id): Target {
+  return { entryId, align: 'start', isUnread: true };
 }
 
 /** Scrolls to the sought entry once the list has it, and then ends the seeking. */

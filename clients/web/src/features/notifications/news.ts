@@ -6,6 +6,7 @@ import {
   type FileEntry,
   type Id,
   isMentioned,
+  isUnread,
   type PersonView,
   type PoolView,
   type TextEntry,
@@ -74,7 +75,6 @@ function isMessage(entry: Entry): entry is TextEntry | FileEntry {
 }
 
 function newestWanted(before: PoolView, pool: PoolView, fromMs: number, me: PersonView) {
-  // The count leaves out what is on a screen, or was read on another device.
   if (pool.unread === 0 || pool === before) return undefined;
   // The person may have another name in this pool.
   const reader = pool.members.find(({ isMe }) => isMe) ?? me;
@@ -83,19 +83,13 @@ function newestWanted(before: PoolView, pool: PoolView, fromMs: number, me: Pers
   const isTold = (entry: TextEntry | FileEntry) =>
     counts(entry) && isWanted(levelOf(pool), isMentioned(entry, reader));
   const known = new Map(before.entries.map((entry) => [entry.id, entry]));
-  const messages = pool.entries.filter(isMessage).filter(counts);
-  // A message from a device that was offline may be sorted in before those that were read.
-  const unread = new Set(messages.slice(-pool.unread));
-  return messages.findLast((entry) => {
+  return pool.entries.filter(isMessage).findLast((entry) => {
     if (entry.wasStored || entry.timeMs < fromMs) return false;
+    if (!isUnread(pool, entry.id) || !isTold(entry)) return false;
     const earlier = known.get(entry.id);
-    if (earlier === undefined)
-      return (pool.unread > before.unread || unread.has(entry)) && isTold(entry);
     // A mention is a record of its own, and may arrive after its text. An edit is no news.
     const isEdited = entry.kind === 'text' && entry.versions !== undefined;
-    return (
-      unread.has(entry) && !isEdited && isMessage(earlier) && !isTold(earlier) && isTold(entry)
-    );
+    return earlier === undefined || (!isEdited && isMessage(earlier) && !isTold(earlier));
   });
 }
 

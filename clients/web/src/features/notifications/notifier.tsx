@@ -1,6 +1,7 @@
 // Tells of messages and downloads: by notifications, in the title and on the icon.
 
 import type { ClientView, Id } from '@rockpool/client-core';
+import { isUnread } from '@rockpool/client-core';
 import { useEffect, useEffectEvent, useMemo, useState } from 'react';
 import { createPortal } from 'react-dom';
 import { isAgentWindow } from '../../adapters/agent-window.ts';
@@ -14,6 +15,7 @@ import {
   showNews,
 } from '../../service-worker/notifications.ts';
 import { useServices, useView } from '../../services.ts';
+import { useLasting } from '../../ui/use-lasting.ts';
 import { usePageInUse } from '../../ui/use-screen.ts';
 import { fileName } from '../files/file-name.ts';
 import { poolName } from '../pools/pool-name.ts';
@@ -38,13 +40,14 @@ function OwnNotifier() {
   const view = useView();
   const { isOn, hidesText } = useNotificationSettings();
   const showsText = isOn && !hidesText && lock === undefined;
-  const unread = unreadCount(view);
+  const isInUse = usePageInUse();
+  const unread = useLasting(unreadCount(view), isInUse);
   const { poolId, pane } = usePlace();
   const shown = [view.ownPool, ...view.pools].find((pool) => poolId && pool?.id === poolId);
   // The browser's history keeps titles, where no lock protects them.
   useTitle(unread, lock === undefined ? shown && poolName(shown) : undefined);
   usePush(isOn);
-  useClosing(isOn, view, usePageInUse() && pane === undefined ? shown?.id : undefined);
+  useClosing(isOn, view, isInUse && pane === undefined ? shown?.id : undefined);
   useEffect(() => {
     if (runsEngine && isOn) saveState({ ...preferences(showsText), unread }).catch(() => {});
     if (runsEngine) setBadge(unread);
@@ -81,10 +84,10 @@ function useClosing(isOn: boolean, { pools, ownPool }: ClientView, seenId: Id | 
       if (!isOn || pool === undefined || pool.id === seenId) return true;
       if (entryId !== undefined && withdrawnIds(pool).includes(entryId)) return true;
       // A push may come long before its message.
-      return !isDownload && pool.unread === 0 && pool.entries.some(({ id }) => id === entryId);
+      return !isDownload && pool.entries.some(({ id }) => id === entryId && !isUnread(pool, id));
     }, shownBy),
   );
-  const read = pools.map(({ unread, entries }) => unread === 0 && entries.at(-1)?.id);
+  const read = pools.map(({ unread, entries }) => (unread === 0 ? entries.at(-1)?.id : unread));
   const withdrawn = useMemo(() => (isOn ? pools.flatMap(withdrawnIds) : []), [isOn, pools]);
   const state = [isOn, seenId, ...read, ...withdrawn].join();
   useEffect(() => {

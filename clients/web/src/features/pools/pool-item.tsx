@@ -1,7 +1,8 @@
-import type { Entry, PoolView } from '@rockpool/client-core';
+import { type Entry, isUnread, type PoolView } from '@rockpool/client-core';
 import { directionOfLine } from '../../language/isolated.ts';
 import { rich } from '../../language/rich.ts';
 import { distinctName } from '../../ui/distinct-name.ts';
+import { useLasting } from '../../ui/use-lasting.ts';
 import { shortTimeInWords } from '../../ui/words.ts';
 import { changeInWords } from '../conversation/change-in-words.ts';
 import { fileName } from '../files/file-name.ts';
@@ -27,10 +28,13 @@ export function PoolItem(props: {
   const newest = pool.entries.findLast(
     ({ kind, author }) => kind !== 'renamed' && pool.ignored[author.userId]?.how !== 'blocked',
   );
+  const unread = useLasting(pool.unread, props.active);
+  // A message that has come late is not the last one.
+  const previewed = unread > 0 ? pool.entries.findLast(({ id }) => isUnread(pool, id)) : undefined;
   const live = pool.callers ? 'call' : pool.broadcasts && 'live';
   const mark = live ?? (draft === '' ? undefined : 'draft');
   const online = pool.members.some((member) => !member.isMe && isPresent(member));
-  const line = live ? '' : draft || entryInWords(newest, pool, isOwn);
+  const line = live ? '' : draft || entryInWords(previewed ?? newest, pool, isOwn);
   return (
     <button
       type="button"
@@ -53,10 +57,10 @@ export function PoolItem(props: {
             {mark && <span className="pool-rail-draft">{t(mark)} </span>}
             {line}
           </span>
-          {pool.unread > 0 && (
+          {unread > 0 && (
             <span className="pool-rail-unread">
               {rich(t, 'unread', {
-                count: pool.unread,
+                count: unread,
                 spoken: (text) => <span className="visually-hidden">{text}</span>,
               })}
             </span>

@@ -1,0 +1,21 @@
+// A draft travels only between the devices of its person, and its message through any member. So a device may have the message,
+// and not yet know that the draft has ended.
+
+import type { Entry } from '../entry-view.ts';
+
+/** Enough to tell one text from another. */
+const COMPARED_WORDS_MAX = 50;
+
+/**
+ * Whether the person has sent most of a draft's words since it was shared. Not all, because it may have been changed before.
+ * `entries` are sorted, the newest last.
+ */
+export function wasSent(draft: string, sharedMs: number, entries: readonly Entry[]): boolean {
+  const words = draft.toLowerCase().split(/\s+/, COMPARED_WORDS_MAX).filter(Boolean);
+  const since = entries.slice(entries.findLastIndex(({ timeMs }) => timeMs < sharedMs) + 1);
+  return since.some((entry) => {
+    if (!entry.mine || entry.kind !== 'text') return false;
+    const text = entry.text.toLowerCase();
+    return 2 * words.filter((word) => text.includes(word)).length > words.length;
+  });
+}

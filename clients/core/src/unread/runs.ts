@@ -1,0 +1,38 @@
+// Sets of positions in one log. Messages mostly follow each other, so even a large set is a few runs.
+
+/** `to` is not part of it. */
+export type Run = readonly [from: number, to: number];
+
+/** Sorted. No two overlap or touch. */
+export type Runs = readonly Run[];
+
+export function has(runs: Runs, seq: number): boolean {
+  return runs.some(([from, to]) => from <= seq && seq < to);
+}
+
+export function sizeOf(runs: Runs): number {
+  return runs.reduce((sum, [from, to]) => sum + to - from, 0);
+}
+
+export function withRun(runs: Runs, [from, to]: Run): Runs {
+  if (from >= to) return runs;
+  const touched = runs.filter((run) => run[0] <= to && from <= run[1]);
+  return [
+    ...runs.filter((run) => run[1] < from),
+    [Math.min(from, touched[0]?.[0] ?? from), Math.max(to, touched.at(-1)?.[1] ?? to)],
+    ...runs.filter((run) => to < run[0]),
+  ];
+}
+
+/** Returns `runs` itself if they have nothing of it. */
+export function withoutRun(runs: Runs, [from, to]: Run): Runs {
+  if (from >= to || !runs.some((run) => run[0] < to && from < run[1])) return runs;
+  return runs
+    .flatMap(
+      (run): Runs => [
+        [run[0], Math.min(run[1], from)],
+        [Math.max(run[0], to), run[1]],
+      ],
+    )
+    .filter((run) => run[0] < run[1]);
+}

@@ -1,0 +1,14 @@
+import { useEffect, useState } from 'react';
+
+const LASTING_MS = 400;
+
+/** A count of unread messages without those that are read as they arrive, so that it does not flicker. */
+export function useLasting(count: number, mayBeRead: boolean): number {
+  const [lasted, setLasted] = useState(count);
+  if (count !== lasted && (count < lasted || !mayBeRead)) setLasted(count);
+  useEffect(() => {
+    const timer = setTimeout(() => setLasted(count), LASTING_MS);
+    return () => clearTimeout(timer);
+  }, [count]);
+  return lasted;
+}

@@ -1,0 +1,102 @@
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import type { Journey } from '../kit/journey.ts';
+import type { Person } from '../kit/person.ts';
+
+const AWAY = 'about:blank';
+const PHONE = { width: 390, height: 700 };
+const LATE = 'The 9:00 train is cancelled';
+const MISSED = 24;
+
+export const journey: Journey = {
+  name: 'unread',
+  tier: 'ci',
+  summary: 'people who come at different times are led to what they have not had on the screen',
+  cluster: { nodes: 1 },
+  runOnCluster: async (test) => {
+    const [ada, ben] = [await test.person('ada'), await test.person('ben')];
+    const { shotsDirectory } = test.options;
+    const shoot = (person: Person, name: string) =>
+      shotsDirectory && person.screenshot(join(shotsDirectory, `unread-${name}.png`));
+    const pool = await test.step('Ben writes while nobody is there', async () => {
+      await ada.createAccount(await test.cluster.firstAdminLink());
+      await ada.createPool('Hill walkers');
+      await ben.joinAsNewcomer(await ada.invite());
+      await ada.say('Welcome');
+      await ben.reads('Welcome');
+      const address = ada.page.url();
+      await ada.open(AWAY);
+      await ben.say(LATE);
+      await ben.reads(LATE);
+      await ben.open(AWAY);
+      await ben.page.setViewportSize(PHONE);
+      return address;
+    });
+    await test.step('Ada, alone, writes several screens', async () => {
+      await ada.open(pool);
+      await ada.messageField.focus();
+      for (let number = 1; number <= MISSED; number++) {
+        await ada.page.keyboard.insertText(`Stage ${number}.\nStart at nine\nLunch at the hut`);
+        await ada.page.keyboard.press('Enter');
+      }
+      await isInSight(ada, `Stage ${MISSED}.`);
+    });
+    await test.step('Ben comes, and stays at the first of them', async () => {
+      await ben.open(pool);
+      await ben.page.getByRole('button', { name: /^\d+ new messages$/ }).waitFor();
+      await isInSight(ben, 'New messages');
+      await lineIsAt(ben, 'Stage 1.');
+      await shoot(ben, 'missed');
+    });
+    await test.step('Ada keeps her place, and is pointed to his late message', async () => {
+      await ada.button('1 earlier message is unread').waitFor();
+      await isInSight(ada, `Stage ${MISSED}.`);
+      await ada.page.getByRole('navigation').getByText(LATE).waitFor();
+      await shoot(ada, 'late');
+      await ada.press('1 earlier message is unread');
+      await lineIsAt(ada, LATE);
+      await ada.page.getByRole('navigation').getByText('unread').waitFor({ state: 'detached' });
+    });
+    await test.step('what Ben jumps over stays unread, until he says otherwise', async () => {
+      const skipped = ben.page.getByRole('button', { name: /^\d+ earlier messages are unread$/ });
+      await ben.page.getByRole('button', { name: /^\d+ new messages$/ }).click();
+      await isInSight(ben, `Stage ${MISSED}.`);
+      await skipped.waitFor();
+      await shoot(ben, 'skipped');
+      await ben.page.waitForFunction(() => /^\(\d+\)/.test(document.title));
+      await ben.press('Mark all as read');
+      await skipped.waitFor({ state: 'detached' });
+      await ben.page.waitForFunction(() => !/^\(/.test(document.title));
+    });
+    await test.step('a message that arrives in sight is read, and moves no line', async () => {
+      await ada.say('See you');
+      await isInSight(ben, 'See you');
+      await ada.say('Bring boots');
+      await isInSight(ben, 'Bring boots');
+      assert.equal(await ben.list('Messages').getByText('New messages').count(), 0);
+      await ben.page.waitForFunction(() => !/^\(/.test(document.title));
+    });
+  },
+};
+
+async function lineIsAt(person: Person, text: string): Promise<void> {
+  await person
+    .list('Messages')
+    .locator('> li', { hasText: 'New messages' })
+    .getByText(text)
+    .waitFor();
+  await isInSight(person, text);
+}
+
+/** Rows near the screen are on the page too. */
+async function isInSight({ page }: Person, text: string): Promise<void> {
+  await page.waitForFunction((words) => {
+    const list = document.querySelector('.entry-list');
+    const row = [...(list?.querySelectorAll('li') ?? [])].find((it) =>
+      it.textContent.includes(words),
+    );
+    if (!list || !row) return false;
+    const [frame, { top, bottom }] = [list.getBoundingClientRect(), row.getBoundingClientRect()];
+    return top >= frame.top - 1 && bottom <= frame.bottom + 1;
+  }, text);
+}
