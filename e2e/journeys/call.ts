@@ -155,7 +155,7 @@ async function useControls({ test, people: [ada, ben, cleo] }: Scene): Promise<v
   await test.step('a camera disappears, and somebody leaves', async () => {
     await unplugCamera(cleo.page);
     await cleo.page.getByText('The camera is gone').waitFor();
-    await cleo.press('Leave');
+    await cleo.press('Hang up');
     await cleo.messageField.and(cleo.page.locator(':focus')).waitFor();
     await ben.page.getByText('With 1 other device').waitFor();
   });

@@ -173,7 +173,7 @@ async function meet({ test, ben }: Scene, window: Person): Promise<void> {
       await reader.after(Date.now(), 2);
       assert.ok(await isAudible(page, '.call-tile audio'), name);
     }
-    for (const person of [window, ben]) await person.press('Leave');
+    for (const person of [window, ben]) await person.press('Hang up');
   });
   await test.step('Ben sees a broadcast from the window', async () => {
     await broadcastCounter(window, [ben]);
