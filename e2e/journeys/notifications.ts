@@ -158,6 +158,7 @@ async function whileOpen({ test, stub, directory, ada, ben, browser }: Scene): P
     await hasTitle(ben, '(2) My devices · Rockpool');
     await browser.shows('Harbour | Ada: @Ben, are you coming?');
     await choosePool(ben, 'Harbour');
+    await hasTitle(ben, 'Harbour · Rockpool');
     await browser.shows();
     assert.deepEqual(stub.requests, [], 'an open browser gets no push');
   });

@@ -71,6 +71,7 @@ async function run(test: ClusterTest, agent: AgentDevice): Promise<void> {
     await listed(laptop, OWN).getByText('unread').waitFor();
     await openPool(laptop, OWN);
     await laptop.reads('call the harbour');
+    await listed(laptop, OWN).getByText('unread').waitFor({ state: 'detached' });
     await openPool(laptop, BOOKS);
     await phone.say('buy stamps');
     await listed(laptop, OWN).getByText('1 unread').waitFor();
