@@ -76,7 +76,7 @@ export interface ConversationActions {
   search(query: SearchQuery): Promise<ActionResult<SearchResult>>;
   /**
    * Brings this entry, the first one from this time on, or the first unread one into the view of a pool: into `earlier` with its
-   * neighbours, if it is older than `entries`. Resolves with it; with none if there is none.
+   * neighbours, if it is older than `entries`. Resolves with its id, if there is such an entry.
    */
   showFrom(
     poolId: Id,

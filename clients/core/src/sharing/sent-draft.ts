@@ -7,7 +7,7 @@ import type { Entry } from '../entry-view.ts';
 const COMPARED_WORDS_MAX = 50;
 
 /**
- * Whether the person has sent most of a draft's words since it was shared. Not all, because it may have been changed before.
+ * Whether a later message of the person has over half of the draft's words. The text may have been edited before it was sent.
  * `entries` are sorted, the newest last.
  */
 export function wasSent(draft: string, sharedMs: number, entries: readonly Entry[]): boolean {

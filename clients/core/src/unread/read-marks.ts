@@ -10,7 +10,7 @@ export type MarkValues = Pick<PoolValues, 'readLength' | 'markRead' | 'readRuns'
 
 export class ReadMarks {
   readonly #values: MarkValues;
-  /** By log: what may be beyond its mark. */
+  /** By log key: positions that were read. Those below the log's read mark may be missing here. */
   readonly #runs = new Map<string, Runs>();
   /** The logs of which something was read here, and is not shared yet. */
   readonly #unshared = new Set<string>();

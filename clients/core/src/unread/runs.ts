@@ -3,7 +3,7 @@
 /** `to` is not part of it. */
 export type Run = readonly [from: number, to: number];
 
-/** Sorted. No two overlap or touch. */
+/** Runs in ascending order, with a gap between any two. */
 export type Runs = readonly Run[];
 
 export function has(runs: Runs, seq: number): boolean {
@@ -24,7 +24,7 @@ export function withRun(runs: Runs, [from, to]: Run): Runs {
   ];
 }
 
-/** Returns `runs` itself if they have nothing of it. */
+/** Removes the positions of a run. Returns the same array if it had none of them. */
 export function withoutRun(runs: Runs, [from, to]: Run): Runs {
   if (from >= to || !runs.some((run) => run[0] < to && from < run[1])) return runs;
   return runs

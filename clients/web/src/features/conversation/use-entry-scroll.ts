@@ -112,7 +112,7 @@ export function useEntryScroll(pool: PoolView, onMissing: () => void) {
     virtualizer,
     handlers: { onScroll: updateAtEnd, onKeyDown, onWheel: stopSeeking, onTouchMove: stopSeeking },
     ...{ atEnd, sought, isSeeking, seekUnread, stopSeeking },
-    /** When the person last moved the list. */
+    /** When the person last scrolled, in the time of `performance.now()`. */
     movedAtMs: () => movedAtMs.current,
     readsOlder: readsMissing || (pool.hasOlder === true && sought !== undefined && soughtAt === -1),
   };
@@ -122,7 +122,7 @@ export function useEntryScroll(pool: PoolView, onMissing: () => void) {
 function useSought(poolId: Id) {
   const { rockpool } = useServices();
   const [sought, setState] = useState<Sought>();
-  // State changes only with the next render. What the list passes until then must not count as read.
+  // A ref, because state changes only with the next render: rows that scroll by until then must not count as read.
   const latest = useRef<Sought>(undefined);
   const setSought = useCallback((next: Sought | undefined) => {
     latest.current = next;
