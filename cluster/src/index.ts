@@ -3,6 +3,7 @@ export { parseAddress } from './format/address.ts';
 export { admitByToken } from './joining/join-by-token.ts';
 export { requireLevel } from './meta/meta-records.ts';
 export { freeBytesAt } from './node/disk-space.ts';
+export { freeBytesToResume } from './node/disk-watch.ts';
 export { initCluster, isInitialised } from './node/init-cluster.ts';
 export { joinCluster } from './node/join-cluster.ts';
 export { readNodeFiles } from './node/node-files.ts';

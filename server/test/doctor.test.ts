@@ -196,6 +196,16 @@ t.test('a running node is checked, and its report names no account', async (t) =
       status: { ...status, cluster: { ...status.cluster, full: ['3'] } },
     };
     t.match(nodeFindings(refusing, Date.now())[0], { tone: 'bad', remedy: /node 3/ });
+    const justAboveMinimum = {
+      ...facts,
+      status: { ...status, cluster: { ...status.cluster, full: ['1'] } },
+      disk: { ...facts.disk, freeBytes: facts.disk.freeBytesMin + 1 },
+    };
+    t.match(
+      nodeFindings(justAboveMinimum, Date.now()).find(({ check }) => check === 'space'),
+      { tone: 'bad', remedy: /^Free 64 MB more/ },
+      'a quarter of the minimum; this node keeps no reserve',
+    );
     const checks = ['node', 'clock', 'passkeys', 'files', 'disk', 'space', 'backup'];
     t.match(
       found,

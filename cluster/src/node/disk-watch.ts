@@ -10,6 +10,11 @@ const EVERY_MS = 5_000;
 /** The disk counts as no longer full at this multiple of the limit. */
 const CLEAR_FACTOR = 1.25;
 
+/** The free space at which a full disk counts as no longer full, if the ballast must be made again. */
+export function freeBytesToResume({ freeBytesMin, ballastBytes }: DiskLimits): number {
+  return freeBytesMin * CLEAR_FACTOR + ballastBytes;
+}
+
 export interface DiskWatchPorts {
   readonly after: After;
   readonly logger: ClusterLogger;
@@ -76,9 +81,9 @@ export class DiskWatch {
   async #update({ logger, isReported, report }: DiskWatchPorts): Promise<void> {
     const { freeBytesMin, ballastBytes } = this.#limits;
     const freeBytes = await this.#space.freeBytes();
-    const forBallast = this.#hasBallast ? 0 : ballastBytes;
+    const toResume = freeBytesToResume(this.#limits) - (this.#hasBallast ? ballastBytes : 0);
     if (freeBytes < freeBytesMin) this.#isFull = true;
-    if (this.#isFull && freeBytes >= freeBytesMin * CLEAR_FACTOR + forBallast) {
+    if (this.#isFull && freeBytes >= toResume) {
       await this.#createBallast();
       this.#isFull = false;
       this.#isLogged = false;

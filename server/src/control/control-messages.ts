@@ -119,7 +119,12 @@ export interface NodeFacts {
   readonly passkeyHosts: readonly string[];
   /** Of the secret of this node's relay; missing without one. */
   readonly relayDigest?: string;
-  readonly disk: { readonly freeBytes: number; readonly freeBytesMin: number };
+  readonly disk: {
+    readonly freeBytes: number;
+    readonly freeBytesMin: number;
+    /** What must be free before changes are accepted again; missing at a node of an earlier release. */
+    readonly freeBytesToResume?: number;
+  };
   /** Missing if the system has no limit. */
   readonly connectionsMax?: number;
 }

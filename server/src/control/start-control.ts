@@ -2,7 +2,13 @@
 
 import { randomBytes } from 'node:crypto';
 import { firstAdminTokenHash } from '@rockpool/auth';
-import { type Cluster, ClusterError, freeBytesAt, META } from '@rockpool/cluster';
+import {
+  type Cluster,
+  ClusterError,
+  freeBytesAt,
+  freeBytesToResume,
+  META,
+} from '@rockpool/cluster';
 import { ERRORS, FIRST_ADMIN_LIFE_MS, toBase64url } from '@rockpool/protocol';
 import type { FastifyBaseLogger } from 'fastify';
 import { clusterRefusal } from '../commands/cluster-refusal.ts';
@@ -99,7 +105,11 @@ async function nodeFacts({ settings, commands, status }: ControlledNode): Promis
     rpId,
     passkeyHosts: await commands.view.passkeyHosts(),
     ...(relayDigest === undefined ? {} : { relayDigest }),
-    disk: { freeBytes: await freeBytesAt(dataDir), freeBytesMin: disk.freeBytesMin },
+    disk: {
+      freeBytes: await freeBytesAt(dataDir),
+      freeBytesMin: disk.freeBytesMin,
+      freeBytesToResume: freeBytesToResume(disk),
+    },
     ...(max === undefined ? {} : { connectionsMax: max }),
   };
 }

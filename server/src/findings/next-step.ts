@@ -82,7 +82,7 @@ export function fullDisk({ full }: ClusterStatus): Step | undefined {
   return {
     tone: 'bad',
     words: 'changes are refused for lack of disk space',
-    remedy: `Free some at ${nodesOf(full)}.`,
+    remedy: `Free some at ${nodesOf(full)}: rockpool doctor there says how much.`,
   };
 }
 

@@ -101,8 +101,14 @@ function diskSpeed({ status: { cluster } }: NodeFacts): Finding {
   return { check: 'disk', tone: 'bad', words, remedy };
 }
 
-function freeSpace({ disk: { freeBytes, freeBytesMin } }: NodeFacts): Finding {
+function freeSpace({ disk, status: { cluster } }: NodeFacts): Finding {
+  const { freeBytes, freeBytesMin, freeBytesToResume = 0 } = disk;
   const words = `${Math.round(freeBytes / MEGABYTE)} MB are free on the disk`;
+  if (cluster.full.includes(cluster.self.name) && freeBytes < freeBytesToResume) {
+    const missing = Math.ceil((freeBytesToResume - freeBytes) / MEGABYTE);
+    const remedy = `Free ${missing} MB more, and the cluster accepts changes again.`;
+    return { check: 'space', tone: 'bad', words, remedy };
+  }
   if (freeBytes >= FREE_FACTOR * freeBytesMin) return { check: 'space', tone: 'good', words };
   const least = Math.round(freeBytesMin / MEGABYTE);
   const remedy = `Free some space: below ${least} MB the cluster refuses changes.`;
