@@ -1,10 +1,19 @@
-// What is shown and found while a long history is being deleted.
+// What goes with a message that expires, and what is shown and found while a long history is being deleted.
 
+import { decodeCbor, encodeCbor } from '@rockpool/protocol';
 import { createTestPerson } from '@rockpool/protocol/testing';
 import t from 'tap';
-import { RECORDS_PER_READ } from '../src/limits.ts';
+import { EXPIRY_CHECK_MS, RECORDS_PER_READ } from '../src/limits.ts';
 import { act, openWithSlowWrites, restart, say, storedText } from '../testing/conversation.ts';
-import { TestWorld, writtenPool } from '../testing/index.ts';
+import {
+  fileOf,
+  stopAll,
+  type TestClient,
+  type TestDevice,
+  TestWorld,
+  twoInAPool,
+  writtenPool,
+} from '../testing/index.ts';
 
 const DAY_MS = 24 * 3600 * 1000;
 const ROW_MS = 10;
@@ -53,3 +62,89 @@ t.test(
     await client.stop();
   },
 );
+
+/** The edit, the reaction's emoji, and the file's name. */
+const LEFTOVERS = ['corrected', Buffer.from('🦀').toString('latin1'), 'plan.txt'];
+const leftIn = (text: string) => LEFTOVERS.filter((it) => text.includes(it));
+const leftAt = async ({ store }: TestDevice) => leftIn(await storedText(store));
+
+async function leftInExport(client: TestClient): Promise<readonly string[]> {
+  const { files } = await client.succeeds(client.rockpool.exportPools());
+  const pieces: Uint8Array[] = [];
+  for (const { content } of files) for await (const piece of content()) pieces.push(piece);
+  return leftIn(Buffer.concat(pieces).toString('latin1'));
+}
+
+/** A text and a file that are almost a day old, and notes on the text that are new. `b` is away unless `meets`. */
+async function withLateNotes(meets: boolean) {
+  const { world, a, b, placeA, placeB } = await twoInAPool();
+  const old = await say(a, 'first words');
+  await a.succeeds(a.rockpool.offerFile(a.pool.id, fileOf('plan.txt', Uint8Array.of(1))));
+  await world.time.pass(5_000);
+  await stopAll(a, b);
+  await world.time.pass(DAY_MS - EXPIRY_CHECK_MS / 2);
+  const [owner, member] = [await restart(a, placeA), meets ? await restart(b, placeB) : b];
+  await act(owner, (it, pool) => it.editText(pool, old, 'corrected words'));
+  await act(owner, (it, pool) => it.react(pool, old, '🦀', true));
+  return { world, owner, member, placeA, placeB };
+}
+
+t.test('[CON-5] notes and the history of transfers go with their messages', async (t) => {
+  const { world, owner, member, placeA, placeB } = await withLateNotes(true);
+  await say(member, 'new words');
+  await act(owner, (it, pool) => it.setRules(pool, { keptDays: 1 }));
+  t.same([await leftAt(placeB), await leftInExport(member)], [LEFTOVERS, LEFTOVERS]);
+  t.equal(member.rockpool.transfers().length, 1);
+  await world.time.pass(EXPIRY_CHECK_MS + 5_000);
+  t.same([await leftAt(placeA), await leftAt(placeB), await leftInExport(member)], [[], [], []]);
+  t.same([member.texts, member.rockpool.transfers()], [['new words'], []]);
+  await stopAll(owner, member);
+});
+
+t.test('[CON-5] a device takes no notes on a message that has expired there', async (t) => {
+  const { world, owner, member, placeA, placeB } = await withLateNotes(false);
+  await owner.stop();
+  await world.time.pass(EXPIRY_CHECK_MS);
+  const alone = await restart(member, placeB);
+  await act(alone, (it, pool) => it.setKeptDaysHere(pool, 1));
+  const write = placeB.store.write.bind(placeB.store);
+  const written: string[] = [];
+  placeB.store.write = (rows) => {
+    written.push(...rows.flatMap(([, row]) => leftIn(Buffer.from(row ?? []).toString('latin1'))));
+    return write(rows);
+  };
+  const again = await restart(owner, placeA);
+  await say(again, 'new words');
+  await world.time.pass(30_000);
+  t.same([again.texts, alone.texts], [['corrected words', 'new words'], ['new words']]);
+  t.same(written, []);
+  await stopAll(again, alone);
+});
+
+t.test('[CON-5] the notes that b3f8dd52 has left behind are deleted', async (t) => {
+  const { world, owner, member, placeB } = await withLateNotes(true);
+  const { store } = placeB;
+  await owner.stop();
+  const notes = await store.list('record2/');
+  await world.time.pass(EXPIRY_CHECK_MS);
+  await act(member, (it, pool) => it.setKeptDaysHere(pool, 1));
+  await member.stop();
+  const changed = async (prefix: string, change: (row: Record<string, unknown>) => object) =>
+    (await store.list(prefix)).map(([key, row]) => {
+      const decoded = decodeCbor<Record<string, unknown>>(row, () => undefined, row.length);
+      if (!decoded.ok) throw new Error(`${key} is damaged`);
+      return [key, encodeCbor({ ...decoded.value, ...change(decoded.value) })] as const;
+    });
+  await store.write([
+    ...notes,
+    ...(await store.list('note2/')).map(([key]) => [key, undefined] as const),
+    ...(await changed('indexed2/', () => ({ v: 8 }))),
+    ...(await changed('keeping/', ({ done }) => ({
+      done: (done as [string, number][]).map(([key, length]) => [key.replace('2:', ''), length]),
+    }))),
+  ]);
+  t.match(await leftAt(placeB), ['corrected']);
+  const again = await restart(member, placeB);
+  t.same([await leftAt(placeB), again.pool.keptDaysHere], [[], 1]);
+  await again.stop();
+});

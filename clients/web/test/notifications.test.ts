@@ -1,6 +1,7 @@
 import type { ClientView, Entry, PoolView } from '@rockpool/client-core';
 import t from 'tap';
 import {
+  hasExpired,
   isQuietNow,
   NewsWatcher,
   unreadCount,
@@ -101,6 +102,14 @@ t.test('edits, retractions and unpermitted messages are not told', async (t) => 
   t.same(newsOf({}, { entries, unread: 1 }), []);
   t.same(withdrawnIds(poolWith({ entries: [...entries, says('z')] })).map(nameOf), ['x', 'y']);
   t.same(newsOf(before, { entries: [...entries, says('z')], unread: 1 }), ['z'], 'the same count');
+});
+
+t.test('a notification ends with the shorter of the two limits on keeping', async (t) => {
+  const afterTwoDays = (changes: object) => hasExpired(poolWith(changes), 0, 48 * 3_600_000);
+  t.equal(afterTwoDays({}), false);
+  t.equal(afterTwoDays({ rules: { keptDays: 0 }, keptDaysHere: 3 }), false);
+  t.equal(afterTwoDays({ rules: { keptDays: 1 }, keptDaysHere: 3 }), true);
+  t.equal(afterTwoDays({ rules: { keptDays: 3 }, keptDaysHere: 1 }), true);
 });
 
 t.test('a download is told once it is complete, unless it is tiny or no download', async (t) => {

@@ -1,7 +1,7 @@
 // Exports all pools of this person: each as a folder with its conversation, its files, and the signed history from which
 // another device can restore both.
 
-import { type Bytes, type Ref, utf8, type WireRecord } from '@rockpool/protocol';
+import { type Bytes, utf8, type WireRecord } from '@rockpool/protocol';
 import type { Export, ExportedFile } from '../archive-view.ts';
 import type { Core } from '../core.ts';
 import type { FileEntry } from '../entry-view.ts';
@@ -47,7 +47,7 @@ async function exportPool(core: Core, room: PoolRoom, folder: string): Promise<E
     { path: 'messages.json', content: () => textOf(jsonPieces(conversation)) },
     ...files,
     // The last file, so that an export that was interrupted is not taken for a complete one.
-    { path: 'history.rockpool', content: () => historyOf(core, room.ref, history) },
+    { path: 'history.rockpool', content: () => historyOf(core, room, history) },
   ];
   return {
     bytes: fileBytes + COPIES * (await history.estimateBytes()),
@@ -96,7 +96,7 @@ async function* textOf(pieces: AsyncIterable<string>): AsyncIterable<Bytes> {
 
 async function* historyOf(
   { chains }: Core,
-  pool: Ref,
+  { ref: pool, logs }: PoolRoom,
   history: WholeHistory,
 ): AsyncIterable<Bytes> {
   yield encodePart({ kind: 'pool', v: 1, pool });
@@ -111,11 +111,13 @@ async function* historyOf(
     yield encodePart({ kind: 'links', chain: 'pool', ref: pool, links });
   }
   const records: WireRecord[] = [];
+  // Expired notes may still wait for their deletion.
+  const part = async () =>
+    encodePart({ kind: 'records', records: await logs.withoutExpiredNotes(records.splice(0)) });
   for await (const { wire } of history.records()) {
-    if (records.push(wire) < PART_ITEMS_MAX) continue;
-    yield encodePart({ kind: 'records', records: records.splice(0) });
+    if (records.push(wire) >= PART_ITEMS_MAX) yield await part();
   }
-  if (records.length > 0) yield encodePart({ kind: 'records', records });
+  if (records.length > 0) yield await part();
   yield encodePart({ kind: 'end' });
 }
 

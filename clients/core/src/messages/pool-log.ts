@@ -103,6 +103,14 @@ export class PoolLog {
     return this.#reading(async () => this.#at(await this.#held.index.find(id)));
   }
 
+  /** The notes on these messages, or others if the index is out of date. */
+  notesOn(ids: readonly Bytes[]): Promise<readonly Position[]> {
+    const { index } = this.#held;
+    return this.#enqueue(async () =>
+      (await Promise.all(ids.map((id) => index.notesOn(id)))).flat(),
+    );
+  }
+
   marked(mark: Mark): Promise<readonly Position[]> {
     return this.#enqueue(async () => {
       const { index } = this.#held;

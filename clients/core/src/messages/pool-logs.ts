@@ -31,6 +31,7 @@ import {
   shownTime,
 } from './device-log.ts';
 import { EarlyRecords, type EarlyRecordsHost } from './early-records.ts';
+import { messageOf, messageOfWire } from './expiring-notes.ts';
 import { HybridClock } from './hybrid-clock.ts';
 import { KeptBodies, type KeptBodiesHost } from './kept-bodies.ts';
 import { type End, LogEnds, type LogEndsHost } from './log-ends.ts';
@@ -56,6 +57,8 @@ export interface PoolLogsHost
     LogEndsHost,
     Pick<EarlyRecordsHost, 'onEarly' | 'onEarlyRemoved'>,
     Pick<KeptBodiesHost, 'userOf' | 'isByOwner' | 'isExpired' | 'isWithheld'> {
+  /** Whether this device has a time before which it keeps no messages. */
+  hasExpiry(): boolean;
   /** Like PoolLogHost's. `wasEarly` tells whether the record was shown before. */
   onStored(record: HeldRecord, wasEarly: boolean): void;
   /** Records were read from the store, maybe not for the first time, or come from an export. */
@@ -206,9 +209,34 @@ export class PoolLogs {
     const log = this.#kindOf(logKey);
     const page = await log.read(logKey, from, from + RECORDS_PER_READ);
     const newer = page.findIndex((record) => shownTime(record).ms >= timeMs);
-    const old = (newer === -1 ? page : page.slice(0, newer)).map(positionOf);
-    await log.deleteBodies(old, undefined, (record) => this.#bodies.dropIfDeleted(record));
+    const old = newer === -1 ? page : page.slice(0, newer);
+    if (log === this.#first) await this.#deleteNotesOnExpired(old);
+    await log.deleteBodies(old.map(positionOf), undefined, (it) => this.#bodies.dropIfDeleted(it));
     return from + old.length;
+  }
+
+  async #deleteNotesOnExpired(records: readonly HeldRecord[]): Promise<void> {
+    const ids = records.filter(this.#host.isExpired).map(({ id }) => id);
+    if (ids.length === 0) return;
+    const expired = new Set(ids.map(toHex));
+    await this.#second.deleteBodies(await this.#second.notesOn(ids), undefined, (note) => {
+      const message = messageOf(note);
+      return message !== undefined && expired.has(toHex(message));
+    });
+  }
+
+  /** These records, without the bodies of notes whose messages have expired here. */
+  async withoutExpiredNotes(wires: readonly WireRecord[]): Promise<readonly WireRecord[]> {
+    if (!this.#host.hasExpiry()) return wires;
+    const messages = await Promise.all(
+      wires.map(messageOfWire).map(async (id) => {
+        return id && (await this.#first.find(id)).find((it) => equalBytes(it.id, id));
+      }),
+    );
+    return wires.map((wire, at) => {
+      const message = messages[at];
+      return message && this.#host.isExpired(message) ? { record: wire.record } : wire;
+    });
   }
 
   /** The id (hex) that a record had in an earlier log of its device. */
@@ -407,7 +435,9 @@ export class PoolLogs {
     const ofSecond = wires.filter(({ record }) => isOfSecondLog(record));
     const ofFirst = wires.filter((wire) => !ofSecond.includes(wire));
     const first = await this.#first.addFromPeer(ofFirst, from);
-    const second = await this.#second.addFromPeer(ofSecond, from);
+    const second = await this.#second.addFromPeer(await this.withoutExpiredNotes(ofSecond), from);
+    // Notes may have come before their messages.
+    await this.#deleteNotesOnExpired(first.stored);
     const stored = [...first.stored, ...second.stored];
     if (stored.some(({ logKey }) => this.#moved.hasMoved(logKey))) await this.#dropMoved();
     return {

@@ -1,5 +1,6 @@
-// Rows that find records of one pool's first or second logs without reading the logs: by id, and by what they are needed
-// for. They are written in the batch of their record. Whoever follows one must check the record, which may have changed.
+// Rows that find records of one pool's first or second logs without reading the logs: by id, by the message that they are
+// about, and by what they are needed for. They are written in the batch of their record. Whoever follows one must check the
+// record, which may have changed.
 
 import {
   array,
@@ -15,7 +16,7 @@ import type { StorePort } from '../ports.ts';
 import { type LogKeys, positionIn } from '../store/row-keys.ts';
 import type { Row } from '../store/row-writer.ts';
 import { type HeldRecord, logKeyOf, type Position, positionOf } from './device-log.ts';
-import { secondBodyOf } from './second-body.ts';
+import { messageOf } from './expiring-notes.ts';
 
 /**
  * Why a record is read, however old it is: `board` when the whiteboard is opened, the others at each start.
@@ -52,7 +53,7 @@ const SECOND_MARKS = new Map<string, Mark>([
   ['board', 'board'],
 ]);
 
-const VERSIONS = { first: 7, second: 8 } as const;
+const VERSIONS = { first: 7, second: 9 } as const;
 const MARK_ROW = encodeCbor({ v: 1 });
 const ROW_BYTES_MAX = 128;
 const releasedNamesShape = array(vectorEntryShape, 2_000);
@@ -94,8 +95,10 @@ export class RecordIndex {
     const { id, header } = record;
     const position = encodeCbor([header.device, header.incarnation, header.seq]);
     const rows: Row[] = [[this.#keys.byId(id), position]];
-    const body = header.kind === 'edit' ? secondBodyOf(record) : undefined;
-    if (body?.kind === 'edit') rows.push([this.#keys.byId(body.of, id), position]);
+    const message = messageOf(record);
+    if (message !== undefined) rows.push([this.#keys.noteOn(message, id), position]);
+    if (message !== undefined && header.kind === 'edit')
+      rows.push([this.#keys.byId(message, id), position]);
     const mark = markOf(record);
     if (mark !== undefined) rows.push([this.#keys.mark(mark, ...positionOf(record)), MARK_ROW]);
     return rows;
@@ -120,8 +123,17 @@ export class RecordIndex {
   }
 
   /** The record with this id, and its edits. */
-  async find(id: Bytes): Promise<readonly Position[]> {
-    return (await this.#store.list(this.#keys.byId(id))).flatMap(([, row]): Position[] => {
+  find(id: Bytes): Promise<readonly Position[]> {
+    return this.#positionsAt(this.#keys.byId(id));
+  }
+
+  /** The notes that expire with the message with this id. */
+  notesOn(id: Bytes): Promise<readonly Position[]> {
+    return this.#positionsAt(this.#keys.noteOn(id));
+  }
+
+  async #positionsAt(prefix: string): Promise<readonly Position[]> {
+    return (await this.#store.list(prefix)).flatMap(([, row]): Position[] => {
       const decoded = decodeCbor(row, vectorEntryShape, ROW_BYTES_MAX);
       return decoded.ok ? [[logKeyOf(decoded.value[0], decoded.value[1]), decoded.value[2]]] : [];
     });

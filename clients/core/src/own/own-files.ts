@@ -97,22 +97,22 @@ export class OwnFiles {
     return transfersOf(this.#values);
   }
 
-  /** The history has its own copy of each name, which must not outlast a file that was deleted for everybody. */
+  /** The history has its own copy of each name, which must not outlast a file that was deleted for everybody or has expired. */
   forgetDeletedSoon(): void {
     if (this.#isStopped) return;
     this.#cancelForgetting ??= this.#core.platform.clock.after(FORGET_DELAY_MS, () => {
       this.#cancelForgetting = undefined;
       // What fails is tried again after the next start.
-      forgetTransfers(this.#values, (transfer) => this.#isRetracted(transfer)).catch(() => {});
+      forgetTransfers(this.#values, (transfer) => this.#isDeleted(transfer)).catch(() => {});
     });
   }
 
-  async #isRetracted({ poolId, entryId }: Transfer): Promise<boolean> {
+  async #isDeleted({ poolId, entryId }: Transfer): Promise<boolean> {
     const room = this.#core.rooms.get(poolId);
     if (this.#isStopped || room === undefined || entryId === undefined) return false;
     if (room.files.ofEntry(entryId) !== undefined) return false;
     const record = await room.record(entryId);
-    return !this.#isStopped && record !== undefined && room.logs.showsRetraction(record);
+    return !this.#isStopped && record !== undefined && room.logs.isDeleted(record);
   }
 
   onOffered(room: PoolRoom, entryId: Id): void {

@@ -15,6 +15,7 @@ import {
 import { DAY_MS, type Rules, type Written } from '../conversation/rules.ts';
 import { EXPIRY_CHECK_MS, EXPIRY_PAUSE_MS, EXPIRY_PAUSES_MAX, RECORD_LOGS_MAX } from '../limits.ts';
 import { type HeldRecord, shownTime } from '../messages/device-log.ts';
+import { EXPIRING_NOTE_KINDS } from '../messages/expiring-notes.ts';
 import type { PoolLogs } from '../messages/pool-logs.ts';
 import { secondBodyOf } from '../messages/second-body.ts';
 import type { Platform } from '../ports.ts';
@@ -32,6 +33,11 @@ const rowShape = map({
   deletedBeforeMs: uint(),
   done: array(tuple(text(128), uint()), 2 * RECORD_LOGS_MAX),
 });
+/**
+ * Comes before the keys in `done`. b3f8dd52 wrote them without it and left the notes, so its logs are gone through again. A
+ * new version of the row would make that release forget this device's limit after a rollback.
+ */
+const DONE_VERSION = '2:';
 const ROW_BYTES_MAX = 4 * 1024 * 1024;
 
 export interface KeepingHost {
@@ -75,7 +81,7 @@ export class Keeping {
     this.daysHere = decoded.value.days;
     this.#hereBeforeMs = decoded.value.hereBeforeMs;
     this.#deletedBeforeMs = decoded.value.deletedBeforeMs;
-    this.#done = new Map(decoded.value.done);
+    this.#done = new Map(decoded.value.done.filter(([key]) => key.startsWith(DONE_VERSION)));
   }
 
   /** Begins to delete once `ready` resolves. */
@@ -106,9 +112,10 @@ export class Keeping {
     return this.#deletedBeforeMs;
   }
 
-  /** [CON-5] */
+  /** [CON-5] By the record's own time. A note is later than its message, and goes with that if the message is here. */
   isExpired(record: HeldRecord): boolean {
-    return shownTime(record).ms < this.#deletedBeforeMs && hasContent(record);
+    if (shownTime(record).ms >= this.#deletedBeforeMs) return false;
+    return hasContent(record) || EXPIRING_NOTE_KINDS.includes(record.header.kind);
   }
 
   /** [CON-4] Whether a device (hex) is not sent the body of this record. */
@@ -179,9 +186,10 @@ export class Keeping {
     const done = this.#done;
     await this.#save();
     for (const { key } of [...logs().logs()]) {
-      for (let from = -1; !this.#isStopped && from < (done.get(key) ?? 0); ) {
-        from = done.get(key) ?? 0;
-        done.set(key, await logs().deleteBefore(key, from, this.#deletedBeforeMs));
+      const name = DONE_VERSION + key;
+      for (let from = -1; !this.#isStopped && from < (done.get(name) ?? 0); ) {
+        from = done.get(name) ?? 0;
+        done.set(name, await logs().deleteBefore(key, from, this.#deletedBeforeMs));
       }
     }
     await this.#save();

@@ -26,6 +26,8 @@ export interface LogKeys {
   readonly indexed: string;
   /** Key of the row that has the position of a record, or of one `edit` of it. Listing the key without `edit` finds all. */
   byId(id: Bytes, edit?: Bytes): string;
+  /** Key of the row that has the position of a note on a message. Listing the key without `note` finds all. */
+  noteOn(message: Bytes, note?: Bytes): string;
   marks(mark: string): string;
   mark(mark: string, logKey: string, seq: number): string;
   summary(logKey: string, page: number): string;
@@ -35,7 +37,7 @@ export interface LogKeys {
 export function logKeys(pool: Bytes, log: 'first' | 'second'): LogKeys {
   const named = (name: string) => `${name}${log === 'first' ? '' : '2'}/${toHex(pool)}`;
   const [records, arrivals, ids] = [`${named('record')}/`, `${named('arrival')}/`, named('id')];
-  const summaries = named('summary');
+  const [notes, summaries] = [named('note'), named('summary')];
   const marks = (mark: string) => `${named('mark')}/${mark}/`;
   const short = (id: Bytes) => toHex(id.subarray(0, ID_BYTES));
   return {
@@ -48,6 +50,8 @@ export function logKeys(pool: Bytes, log: 'first' | 'second'): LogKeys {
     arrival: (logKey, seq) => `${arrivals}${logKey}/${digits(seq)}`,
     indexed: `${named('indexed')}/`,
     byId: (id, edit) => `${ids}/${short(id)}${edit === undefined ? '' : `/${short(edit)}`}`,
+    noteOn: (message, note) =>
+      `${notes}/${short(message)}/${note === undefined ? '' : short(note)}`,
     marks,
     mark: (mark, logKey, seq) => `${marks(mark)}${logKey}/${digits(seq)}`,
     summary: (logKey, page) => `${summaries}/${logKey}/${digits(page)}`,

@@ -18,6 +18,8 @@ const DIRECTION_CONTROLS = /[\u202a-\u202e\u2066-\u2069]/g;
 export interface About {
   readonly poolId?: Id;
   readonly entryId?: Id;
+  /** Of the entry. A push does not tell it, and gets the time at which it came. */
+  readonly timeMs?: number;
   readonly isDownload?: true;
 }
 

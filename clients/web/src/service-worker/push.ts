@@ -22,7 +22,7 @@ export function handlePush(worker: ServiceWorkerGlobalScope): void {
 /** Also shows a push that cannot be read: browsers end a subscription whose pushes show nothing. */
 async function show(registration: ServiceWorkerRegistration, bytes: Uint8Array): Promise<void> {
   const message = decodePushPayload(bytes);
-  const about = message ? { poolId: message.pool, entryId: message.entry } : {};
+  const about = message ? { poolId: message.pool, entryId: message.entry, timeMs: Date.now() } : {};
   const count = Math.min(message?.count ?? 0, COUNT_MAX);
   const state = await changeState(
     (before) => before && { ...before, unread: before.unread + count },

@@ -15,6 +15,7 @@ import { defaultNotifyLevel, isQuiet, isWanted, type NotifyLevel } from '@rockpo
 
 /** Smaller files are there before anybody waits for them. */
 const TOLD_DOWNLOAD_BYTES_MIN = 5_000_000;
+const DAY_MS = 24 * 3600 * 1000;
 
 export interface News<About> {
   readonly pool: PoolView;
@@ -68,6 +69,15 @@ export function withdrawnIds({ entries, late = [] }: PoolView): Id[] {
   return [...late, ...entries]
     .filter((entry) => entry.kind === 'retracted' || (isMessage(entry) && entry.isUnpermitted))
     .map(({ id }) => id);
+}
+
+/** Whether this device keeps no messages of that time. They leave no entry behind, so `withdrawnIds` cannot name them. */
+export function hasExpired(
+  { rules, keptDaysHere }: PoolView,
+  timeMs: number,
+  nowMs: number,
+): boolean {
+  return [rules?.keptDays, keptDaysHere].some((days) => days && timeMs < nowMs - days * DAY_MS);
 }
 
 function isMessage(entry: Entry): entry is TextEntry | FileEntry {

@@ -19,7 +19,7 @@ import { useLasting } from '../../ui/use-lasting.ts';
 import { usePageInUse } from '../../ui/use-screen.ts';
 import { fileName } from '../files/file-name.ts';
 import { poolName } from '../pools/pool-name.ts';
-import { isQuietNow, levelOf, NewsWatcher, unreadCount, withdrawnIds } from './news.ts';
+import { hasExpired, isQuietNow, levelOf, NewsWatcher, unreadCount, withdrawnIds } from './news.ts';
 import { useNotificationSettings } from './settings.ts';
 import { t } from './texts.ts';
 import { usePush } from './use-push.ts';
@@ -76,20 +76,23 @@ function useTitle(count: number, pool: string | undefined): void {
   }, [count, pool]);
 }
 
-/** Closes the notifications of the pool on this screen, and of messages that were read anywhere or withdrawn. */
+/** Closes the notifications of the pool on this screen, and of messages that were read anywhere, withdrawn or have expired. */
 function useClosing(isOn: boolean, { pools, ownPool }: ClientView, seenId: Id | undefined): void {
   const close = useEffectEvent(() =>
-    closeNotifications(({ poolId, entryId, isDownload }) => {
+    closeNotifications(({ poolId, entryId, timeMs, isDownload }) => {
       const pool = [ownPool, ...pools].find((each) => each !== undefined && each.id === poolId);
       if (!isOn || pool === undefined || pool.id === seenId) return true;
       if (entryId !== undefined && withdrawnIds(pool).includes(entryId)) return true;
+      if (timeMs !== undefined && hasExpired(pool, timeMs, Date.now())) return true;
       // A push may come long before its message.
       return !isDownload && pool.entries.some(({ id }) => id === entryId && !isUnread(pool, id));
     }, shownBy),
   );
   const read = pools.map(({ unread, entries }) => (unread === 0 ? entries.at(-1)?.id : unread));
   const withdrawn = useMemo(() => (isOn ? pools.flatMap(withdrawnIds) : []), [isOn, pools]);
-  const state = [isOn, seenId, ...read, ...withdrawn].join();
+  // When a message expires, one of these numbers changes.
+  const kept = [ownPool, ...pools].map((pool) => [pool?.unread, pool?.files.length]);
+  const state = [isOn, seenId, ...read, ...withdrawn, ...kept].join();
   useEffect(() => {
     if (state) close().catch(() => {});
   }, [state]);
@@ -120,14 +123,14 @@ function useNews(isOn: boolean, showsText: boolean) {
         author: entry.author.name,
         text,
       };
-      const about = { poolId: pool.id, entryId: entry.id };
+      const about = { poolId: pool.id, entryId: entry.id, timeMs: entry.timeMs };
       await showMessage(worker, about, message, preferences(showsText));
     }
     if (!download || isVisible || seen.length > 0 || levelOf(download.pool) === 'none') return;
     const { pool, entry } = download;
     await showNews(
       worker,
-      { poolId: pool.id, entryId: entry.id, isDownload: true },
+      { poolId: pool.id, entryId: entry.id, timeMs: entry.timeMs, isDownload: true },
       showsText
         ? { title: poolName(pool), body: t('downloaded', { name: fileName(entry) }) }
         : { body: t('hiddenDownload') },
