@@ -247,6 +247,60 @@ t.test(
   },
 );
 
+/** The owner hides the history while `b` is away, and leaves. The newcomer then meets `b` alone. */
+async function newcomerWithUnawareMember(invited: 'before the rule' | 'after the rule') {
+  const { world, a, b, placeA, placeB } = await twoInAPool();
+  const old = await say(b, 'earlier words');
+  await b.succeeds(b.rockpool.offerFile(b.pool.id, fileOf('earlier.txt', Uint8Array.of(1))));
+  await world.time.pass(5_000);
+  await b.stop();
+  const early = await a.inviteFragment();
+  await act(a, (it, pool) => it.setRules(pool, { history: 'sinceJoining' }));
+  const fragment = invited === 'before the rule' ? early : await a.inviteFragment();
+  await a.stop();
+  const place = world.device();
+  const newcomer = place.open(fragment);
+  await newcomer.succeeds(newcomer.rockpool.createAccount());
+  const member = await restart(b, placeB);
+  await act(member, (it, pool) => it.editText(pool, old, 'earlier words, corrected'));
+  await say(member, 'welcome');
+  await world.time.pass(30_000);
+  return { world, newcomer, place, member, ownerReturns: () => restart(a, placeA) };
+}
+
+t.test('[CON-4] the invite tells the rule to those who have not heard of it', async (t) => {
+  const { world, newcomer, place, member, ownerReturns } =
+    await newcomerWithUnawareMember('after the rule');
+  t.same([newcomer.texts, newcomer.files, member.pool.rules], [['welcome'], [], undefined]);
+  t.notMatch(await storedText(place.store), 'earlier');
+  const records = await member.room.logs.reader.read(member.room.logs.ownKeys[0] ?? '', 0, 10);
+  const sent = await member.room.parts.keeping.sentTo(newcomer.view.me?.deviceId ?? '', records);
+  t.notMatch(
+    sent.map(({ wire }) => Buffer.from(wire.body ?? [])).join(),
+    'earlier',
+    'nor is it sent',
+  );
+  const owner = await ownerReturns();
+  await act(owner, (it, pool) => it.setRules(pool, { history: 'all' }));
+  await world.time.pass(30_000);
+  t.same(newcomer.texts, ['earlier words, corrected', 'welcome']);
+  await stopAll(owner, member, newcomer);
+});
+
+t.test('[CON-4] a newcomer deletes earlier messages when the rule arrives', async (t) => {
+  const { world, newcomer, place, member, ownerReturns } =
+    await newcomerWithUnawareMember('before the rule');
+  t.same([newcomer.texts.length, newcomer.files.length], [2, 1]);
+  const owner = await ownerReturns();
+  await world.time.pass(30_000);
+  t.same([newcomer.texts, newcomer.files, await place.blobs.names()], [['welcome'], [], []]);
+  t.notMatch(await storedText(place.store), 'earlier');
+  await act(owner, (it, pool) => it.setRules(pool, { history: 'all' }));
+  await world.time.pass(30_000);
+  t.same([newcomer.texts, newcomer.files.length], [member.texts, 1]);
+  await stopAll(owner, member, newcomer);
+});
+
 t.test('[CON-5] a long history leaves the view at once, and the store in few writes', async (t) => {
   const { world, a, b, placeB } = await twoInAPool();
   for (let count = 0; count < 250; count++) await a.sendText(`ancient ${count}`);

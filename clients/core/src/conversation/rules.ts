@@ -66,8 +66,9 @@ export class Rules {
     }, 0);
   }
 
-  /** Whether the member who joined with this link gets no earlier messages. */
-  hidesHistoryFrom(joinedSeq: number): boolean {
+  /** Whether the member who joined with this link gets no earlier messages. Undefined if no setting is about that. */
+  hidesHistoryFrom(joinedSeq: number): boolean | undefined {
+    if (!this.#changes.some(({ rule }) => rule.history !== undefined)) return undefined;
     const open = this.#changes.findLastIndex(({ after }) => after.history === 'all');
     const since = this.#changes[open + 1];
     return since !== undefined && since.poolSeq < joinedSeq;

@@ -1,16 +1,9 @@
 // Creates pools and invites.
 
-import {
-  EXPIRY_MARGIN_MS,
-  encodeCbor,
-  encodeInviteLink,
-  INVITE_LIFE_MAX_MS,
-  linkHash,
-  poolRef,
-  toHex,
-} from '@rockpool/protocol';
+import { encodeCbor, encodeInviteLink, linkHash, poolRef, toHex } from '@rockpool/protocol';
 import { failed, failedBy, succeeded } from '../action.ts';
 import { newestState } from '../chains/held-chain.ts';
+import { INVITE_LIFE_MS } from '../conversation/hiding-invite.ts';
 import type { Core } from '../core.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
 import type { ActionResult, InviteView } from '../view.ts';
@@ -54,17 +47,18 @@ export async function createInvite(
   const account = core.account();
   if (account === undefined) return failed('AUTH_REQUIRED');
   const { priv, pub } = await core.platform.crypto.createInviteKey();
-  const expiry = core.session.nowMs() + INVITE_LIFE_MAX_MS - EXPIRY_MARGIN_MS;
-  let id = '';
+  let [id, expiry] = ['', 0];
   const submitted = await submitPoolLink(core, room.ref, async (chain) => {
     const state = newestState(chain);
+    const time = core.session.nowMs();
+    expiry = time + INVITE_LIFE_MS[room.parts.rules.current.history];
     const statement = encodeCbor({
       v: 1,
       kind: 'pool.invite',
       pool: room.ref,
       seq: state.seq + 1,
       prev: state.head,
-      time: core.session.nowMs(),
+      time,
       author: ownAuthor(core),
       key: pub,
       role: 'member',

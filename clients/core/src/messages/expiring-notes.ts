@@ -1,6 +1,6 @@
 // [CON-5] The notes that expire with their message, however much later they were written.
 
-import { type Bytes, decodeAnyRecord, type WireRecord } from '@rockpool/protocol';
+import type { Bytes } from '@rockpool/protocol';
 import type { HeldRecord } from './device-log.ts';
 import { secondBodyOf } from './second-body.ts';
 
@@ -20,10 +20,4 @@ export const EXPIRING_NOTE_KINDS = [
 export function messageOf(record: Pick<HeldRecord, 'header' | 'wire'>): Bytes | undefined {
   const body = EXPIRING_NOTE_KINDS.includes(record.header.kind) ? secondBodyOf(record) : undefined;
   return body !== undefined && 'of' in body && typeof body.of !== 'string' ? body.of : undefined;
-}
-
-/** Like `messageOf`, for a record that is not verified yet. */
-export function messageOfWire(wire: WireRecord): Bytes | undefined {
-  const signed = decodeAnyRecord(wire.record);
-  return signed.ok ? messageOf({ header: signed.value.header, wire }) : undefined;
 }

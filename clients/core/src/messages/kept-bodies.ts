@@ -1,5 +1,5 @@
 // Which bodies of records this device keeps, and which it lacks. A retraction deletes the body of a record, of its edits,
-// and of what its author wrote again in another log. Bodies that have expired are deleted in the same way.
+// and of what its author wrote again in another log. Expired and withheld bodies are deleted in the same way.
 
 import { type Bytes, type SecondBodies, type SecondBody, toHex } from '@rockpool/protocol';
 import { MISSING_BODIES_MAX } from '../limits.ts';
@@ -52,7 +52,7 @@ export class KeptBodies {
   keeps(record: HeldRecord): boolean {
     const { header, wire } = record;
     if (isLasting(record)) return true;
-    if (this.isDeleted(record) || this.#host.isWithheld(record)) return false;
+    if (this.isDeleted(record)) return false;
     const author = this.#host.userOf(header.device) ?? toHex(header.device);
     const isKept = this.#budget.take(author, header.ms, wire.body?.length ?? 0);
     if (!isKept && this.#refused.size < MISSING_BODIES_MAX) this.#refused.add(toHex(record.id));
@@ -67,7 +67,7 @@ export class KeptBodies {
     const position = positionOf(record);
     if (record.wire.body !== undefined) {
       if (this.#missing.size > 0) this.#missing.delete(toHex(record.id));
-      // Expired ones are deleted a page at a time, by whoever decides that they have expired.
+      // Expired and withheld ones are deleted a page at a time, by whoever decides that.
       if (isDeleted && this.isRetracted(record)) this.#host.deleteBodies([position]);
     } else if (this.isMissing(record) && this.#missing.size < MISSING_BODIES_MAX) {
       const id = toHex(record.id);
@@ -123,15 +123,16 @@ export class KeptBodies {
     return isDeleted;
   }
 
-  /** Whether a record is retracted or has expired. */
+  /** Whether a record is retracted, has expired or is withheld. */
   isDeleted(record: HeldRecord): boolean {
-    return this.isRetracted(record) || this.#host.isExpired(record);
+    return (
+      this.isRetracted(record) || this.#host.isExpired(record) || this.#host.isWithheld(record)
+    );
   }
 
   /** Whether a record lacks a body that others may send. */
   isMissing(record: HeldRecord): boolean {
-    if (record.wire.body !== undefined) return false;
-    return !this.isDeleted(record) && !this.#host.isWithheld(record);
+    return record.wire.body === undefined && !this.isDeleted(record);
   }
 
   isRetracted(record: HeldRecord): boolean {

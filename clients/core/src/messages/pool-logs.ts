@@ -4,6 +4,7 @@
 import {
   type Bytes,
   DISPLAY_NAME_BYTES_MAX,
+  decodeAnyRecord,
   encodeCbor,
   equalBytes,
   fromHex,
@@ -31,7 +32,7 @@ import {
   shownTime,
 } from './device-log.ts';
 import { EarlyRecords, type EarlyRecordsHost } from './early-records.ts';
-import { messageOf, messageOfWire } from './expiring-notes.ts';
+import { messageOf } from './expiring-notes.ts';
 import { HybridClock } from './hybrid-clock.ts';
 import { KeptBodies, type KeptBodiesHost } from './kept-bodies.ts';
 import { type End, LogEnds, type LogEndsHost } from './log-ends.ts';
@@ -58,7 +59,7 @@ export interface PoolLogsHost
     Pick<EarlyRecordsHost, 'onEarly' | 'onEarlyRemoved'>,
     Pick<KeptBodiesHost, 'userOf' | 'isByOwner' | 'isExpired' | 'isWithheld'> {
   /** Whether this device has a time before which it keeps no messages. */
-  hasExpiry(): boolean;
+  hasStart(): boolean;
   /** Like PoolLogHost's. `wasEarly` tells whether the record was shown before. */
   onStored(record: HeldRecord, wasEarly: boolean): void;
   /** Records were read from the store, maybe not for the first time, or come from an export. */
@@ -110,7 +111,7 @@ export class PoolLogs {
       recordContext: () => this.#recordContext(),
       log: (key) => this.log(key),
       onEarly: (record) => {
-        if (!bodies.isDeleted(record) && !host.isWithheld(record)) host.onEarly(record);
+        if (!bodies.isDeleted(record)) host.onEarly(record);
       },
     });
     const clock = new HybridClock();
@@ -199,43 +200,53 @@ export class PoolLogs {
     return this.#bodies.isRetracted(record) && !isExpired(record) && !isWithheld(record);
   }
 
-  /** Whether a record is retracted or has expired. */
+  /** Whether a record is retracted, has expired or is withheld. */
   isDeleted(record: HeldRecord): boolean {
     return this.#bodies.isDeleted(record);
   }
 
-  /** Deletes expired bodies in one page of a log. Returns the seq up to which its records are older than this time. */
+  /** Deletes expired and withheld bodies in one page of a log. Returns the seq up to which its records are older than this time. */
   async deleteBefore(logKey: string, from: number, timeMs: number): Promise<number> {
     const log = this.#kindOf(logKey);
     const page = await log.read(logKey, from, from + RECORDS_PER_READ);
     const newer = page.findIndex((record) => shownTime(record).ms >= timeMs);
     const old = newer === -1 ? page : page.slice(0, newer);
-    if (log === this.#first) await this.#deleteNotesOnExpired(old);
+    if (log === this.#first) await this.#deleteNotesOn(old);
     await log.deleteBodies(old.map(positionOf), undefined, (it) => this.#bodies.dropIfDeleted(it));
     return from + old.length;
   }
 
-  async #deleteNotesOnExpired(records: readonly HeldRecord[]): Promise<void> {
-    const ids = records.filter(this.#host.isExpired).map(({ id }) => id);
-    if (ids.length === 0) return;
-    const expired = new Set(ids.map(toHex));
-    await this.#second.deleteBodies(await this.#second.notesOn(ids), undefined, (note) => {
-      const message = messageOf(note);
-      return message !== undefined && expired.has(toHex(message));
+  /** Of a withheld message, only the edits go. Other devices cannot tell that a newcomer does not want its other notes. */
+  #goesWith(message: HeldRecord | undefined, noteKind: string): boolean {
+    if (message === undefined) return false;
+    return this.#host.isExpired(message) || (noteKind === 'edit' && this.#host.isWithheld(message));
+  }
+
+  async #deleteNotesOn(records: readonly HeldRecord[]): Promise<void> {
+    const gone = records.filter((record) => this.#goesWith(record, 'edit'));
+    if (gone.length === 0) return;
+    const byId = new Map(gone.map((record) => [toHex(record.id), record]));
+    const notes = await this.#second.notesOn(gone.map(({ id }) => id));
+    await this.#second.deleteBodies(notes, undefined, (note) => {
+      const id = messageOf(note);
+      return this.#goesWith(id && byId.get(toHex(id)), note.header.kind);
     });
   }
 
-  /** These records, without the bodies of notes whose messages have expired here. */
-  async withoutExpiredNotes(wires: readonly WireRecord[]): Promise<readonly WireRecord[]> {
-    if (!this.#host.hasExpiry()) return wires;
-    const messages = await Promise.all(
-      wires.map(messageOfWire).map(async (id) => {
-        return id && (await this.#first.find(id)).find((it) => equalBytes(it.id, id));
+  /** These records, without the bodies of notes whose messages have expired here or are withheld. */
+  async withoutOrphans(wires: readonly WireRecord[]): Promise<readonly WireRecord[]> {
+    if (!this.#host.hasStart()) return wires;
+    const notes = await Promise.all(
+      wires.map(async (wire) => {
+        const signed = decodeAnyRecord(wire.record);
+        const id = signed.ok && messageOf({ header: signed.value.header, wire });
+        const message = id && (await this.#first.find(id)).find((it) => equalBytes(it.id, id));
+        return message ? { message, kind: signed.value.header.kind } : undefined;
       }),
     );
     return wires.map((wire, at) => {
-      const message = messages[at];
-      return message && this.#host.isExpired(message) ? { record: wire.record } : wire;
+      const note = notes[at];
+      return note && this.#goesWith(note.message, note.kind) ? { record: wire.record } : wire;
     });
   }
 
@@ -435,9 +446,9 @@ export class PoolLogs {
     const ofSecond = wires.filter(({ record }) => isOfSecondLog(record));
     const ofFirst = wires.filter((wire) => !ofSecond.includes(wire));
     const first = await this.#first.addFromPeer(ofFirst, from);
-    const second = await this.#second.addFromPeer(await this.withoutExpiredNotes(ofSecond), from);
+    const second = await this.#second.addFromPeer(await this.withoutOrphans(ofSecond), from);
     // Notes may have come before their messages.
-    await this.#deleteNotesOnExpired(first.stored);
+    await this.#deleteNotesOn(first.stored);
     const stored = [...first.stored, ...second.stored];
     if (stored.some(({ logKey }) => this.#moved.hasMoved(logKey))) await this.#dropMoved();
     return {

@@ -38,6 +38,8 @@ const rowShape = map({
  * new version of the row would make that release forget this device's limit after a rollback.
  */
 const DONE_VERSION = '2:';
+/** In `done` once this device has deleted what it got from before its person joined. */
+const DONE_WITHHELD = `${DONE_VERSION}withheld`;
 const ROW_BYTES_MAX = 4 * 1024 * 1024;
 
 export interface KeepingHost {
@@ -143,8 +145,10 @@ export class Keeping {
 
   #hiddenJoin(device: string) {
     const { rules, authors } = this.#host;
-    const join = rules.current.history === 'all' ? undefined : authors.joinOf(device);
-    return join !== undefined && rules.hidesHistoryFrom(join.seq) ? join : undefined;
+    const join = authors.joinOf(device);
+    if (join === undefined) return undefined;
+    const hides = rules.hidesHistoryFrom(join.seq) ?? authors.wasInvitedWithoutHistory(join.seq);
+    return hides ? join : undefined;
   }
 
   /** Deletes what has become too old. To be called when the rules change, and when the servers' time is known. */
@@ -153,11 +157,14 @@ export class Keeping {
     this.#cancelCheck?.();
     const { rules, platform, isBehind } = this.#host;
     // The record that lifts a limit may be among those that are on their way.
-    const isPaused = rules.current.keptDays > 0 && this.#pauses < EXPIRY_PAUSES_MAX && isBehind();
+    const isWithholdingDue = this.#isWithholding !== this.#done.has(DONE_WITHHELD);
+    const isDue = rules.current.keptDays > 0 || isWithholdingDue;
+    const isPaused = isDue && this.#pauses < EXPIRY_PAUSES_MAX && isBehind();
     this.#pauses = isPaused ? this.#pauses + 1 : 0;
     // Afterwards, because the records that are being read may have further rules.
     if (!isPaused) void Promise.resolve().then(() => this.#expire());
-    if (this.daysHere === 0 && rules.current.keptDays === 0) return;
+    if (!isPaused && isWithholdingDue) this.#run(() => this.#deleteWithheld());
+    if (this.daysHere === 0 && !isDue) return;
     const delayMs = isPaused ? EXPIRY_PAUSE_MS : EXPIRY_CHECK_MS;
     this.#cancelCheck = platform.clock.after(delayMs, () => this.check());
   }
@@ -177,8 +184,32 @@ export class Keeping {
     if (beforeMs < this.#deletedBeforeMs) this.#done = new Map();
     this.#deletedBeforeMs = beforeMs;
     onExpired(beforeMs);
+    this.#run(() => this.#deleteExpired());
+  }
+
+  #run(deletion: () => Promise<void>): void {
     // If the store fails, the next check goes on at the same place.
-    this.#running = this.#running?.then(() => this.#deleteExpired()).catch(() => {});
+    this.#running = this.#running?.then(deletion).catch(() => {});
+  }
+
+  get #isWithholding(): boolean {
+    return this.#hiddenJoin(this.#host.device) !== undefined;
+  }
+
+  /** [CON-4] Earlier messages may have come from a member who knew as little of the rule as this device. */
+  async #deleteWithheld(): Promise<void> {
+    const { logs, device } = this.#host;
+    const join = this.#hiddenJoin(device);
+    if ((join !== undefined) === this.#done.has(DONE_WITHHELD)) return;
+    for (const { key } of [...logs().logs()]) {
+      for (let [from, to] = [-1, 0]; join !== undefined && from < to; ) {
+        if (this.#isStopped) return;
+        [from, to] = [to, await logs().deleteBefore(key, to, join.timeMs)];
+      }
+    }
+    if (join === undefined) this.#done.delete(DONE_WITHHELD);
+    else this.#done.set(DONE_WITHHELD, 1);
+    await this.#save();
   }
 
   async #deleteExpired(): Promise<void> {

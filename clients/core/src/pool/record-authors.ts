@@ -3,6 +3,7 @@
 import { findMember, type Ref, toHex } from '@rockpool/protocol';
 import type { Chains } from '../chains/chains.ts';
 import type { UserChain } from '../chains/held-chain.ts';
+import { joinsWithoutHistory } from '../conversation/hiding-invite.ts';
 import { deviceOf, type HeldRecord, type Position, positionOf } from '../messages/device-log.ts';
 import { countBefore } from '../sorted-index.ts';
 import type { Members } from './members.ts';
@@ -11,6 +12,8 @@ export class RecordAuthors {
   readonly #chains: Pick<Chains, 'pool' | 'user'>;
   readonly #pool: Ref;
   readonly #members: Members;
+  /** By the state after a join, which another branch of the chain would not share. */
+  readonly #hidingJoins = new WeakMap<object, boolean>();
   /** [REC-15] */
   readonly isUnconfirmed: (position: Position) => boolean;
 
@@ -77,6 +80,15 @@ export class RecordAuthors {
     const seq = this.#members.device(device)?.joinedSeq;
     const timeMs = seq === undefined ? undefined : this.#states[seq]?.timeMs;
     return seq === undefined || timeMs === undefined ? undefined : { seq, timeMs };
+  }
+
+  /** Whether the invite of the join with this seq says that the pool hides its history. */
+  wasInvitedWithoutHistory(seq: number): boolean {
+    const [chain, state] = [this.#chains.pool(this.#pool), this.#states[seq]];
+    if (chain === undefined || state === undefined) return false;
+    const hides = this.#hidingJoins.get(state) ?? joinsWithoutHistory(chain, seq);
+    this.#hidingJoins.set(state, hides);
+    return hides;
   }
 
   get #states() {

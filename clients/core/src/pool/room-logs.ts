@@ -49,7 +49,7 @@ export function openLogs(room: RoomLogsParts): PoolLogs {
     signingPoint: (device) => members.device(toHex(device))?.sign,
     userOf: (device) => authors.userOf(toHex(device)),
     isByOwner: authors.isByOwner,
-    hasExpiry: () => keeping.deletedBeforeMs > 0,
+    hasStart: () => keeping.startMs > 0,
     isExpired: (record) => keeping.isExpired(record),
     isWithheld: (record) => keeping.isWithheld(record),
     onWritten: (logKey) => room.onWritten(logKey),

@@ -142,7 +142,7 @@ export class Program implements Client {
       signingPoint: (device) => devices.get(toHex(device))?.sign,
       userOf: (device) => toHex(device),
       isByOwner: () => false,
-      hasExpiry: () => false,
+      hasStart: () => false,
       isExpired: () => false,
       isWithheld: () => false,
       isClockRight: () => true,
