@@ -34,6 +34,10 @@ type Level = ClassicLevel<Uint8Array, Uint8Array>;
 export interface LevelStore extends KeyValueStore {
   /** The pair with the highest key in the range. */
   last(range: KeyRange): Promise<KeyValue | undefined>;
+  /** Writes the log into a table, and merges the tables that have keys from `first` to `last` down to the deepest of them. */
+  compact(first: Uint8Array, last: Uint8Array): Promise<void>;
+  /** About how many bytes of the tables lie in the range. */
+  tableBytes(range: KeyRange): Promise<number>;
 }
 
 /** Opens or creates the database. Rejects with STORE_IN_USE, STORE_SHORTAGE, STORE_DAMAGED or STORE_OPEN_FAILED. */
@@ -58,6 +62,8 @@ export async function openLevelStore(location: string, failWith: FailWith): Prom
     getMany: (keys) => retryDuringShortage(() => db.getMany([...keys])).catch(fail),
     cursor: (range) => levelCursor(db, range, fail),
     last: (range) => lastPair(db, range).catch(fail),
+    compact: (first, last) => db.compactRange(first, last),
+    tableBytes: ({ from, to }) => db.approximateSize(from, to),
     verify: (pause) => verifyTables(db, { location, failWith }, pause),
     write: (operations) => batches.store(operations),
     close: () => db.close(),

@@ -175,8 +175,14 @@ export interface TransferLimitPort {
 /** A durable key-value store. Keys are ASCII and sort bytewise. */
 export interface StorePort {
   get(key: string): Promise<Bytes | undefined>;
-  /** One atomic batch; an undefined value deletes the key. Resolves once the batch is durable. */
-  write(rows: readonly (readonly [key: string, value: Bytes | undefined])[]): Promise<void>;
+  /**
+   * One atomic batch; an undefined value deletes the key. Resolves once the batch is durable. `erased` names the keys among
+   * them whose former values a person has deleted. A store that can do so soon removes those from its files too.
+   */
+  write(
+    rows: readonly (readonly [key: string, value: Bytes | undefined])[],
+    erased?: readonly string[],
+  ): Promise<void>;
   /** Rows whose key starts with `prefix`, ascending. */
   list(prefix: string): Promise<readonly (readonly [key: string, value: Bytes])[]>;
   /**

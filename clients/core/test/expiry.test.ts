@@ -3,7 +3,8 @@
 import { decodeCbor, encodeCbor } from '@rockpool/protocol';
 import { createTestPerson } from '@rockpool/protocol/testing';
 import t from 'tap';
-import { EXPIRY_CHECK_MS, RECORDS_PER_READ } from '../src/limits.ts';
+import type { StorePort } from '../src/index.ts';
+import { EXPIRY_CHECK_MS, RECORDS_PER_READ, RECORDS_PER_SUMMARY } from '../src/limits.ts';
 import { act, openWithSlowWrites, restart, say, storedText } from '../testing/conversation.ts';
 import {
   fileOf,
@@ -146,5 +147,34 @@ t.test('[CON-5] the notes that b3f8dd52 has left behind are deleted', async (t) 
   t.match(await leftAt(placeB), ['corrected']);
   const again = await restart(member, placeB);
   t.same([await leftAt(placeB), again.pool.keptDaysHere], [[], 1]);
+  await again.stop();
+});
+
+t.test('the store is told to erase each row that has lost a deleted text or name', async (t) => {
+  const { world, a, b, placeB } = await twoInAPool();
+  const write = placeB.store.write.bind(placeB.store);
+  const tainted = new Set<string>();
+  const store: StorePort = placeB.store;
+  store.write = (rows, erased = []) => {
+    for (const key of erased) tainted.delete(key);
+    for (const [key, row] of rows) if (Buffer.from(row ?? []).includes('secret')) tainted.add(key);
+    return write(rows);
+  };
+  const retracted = await say(a, 'a secret');
+  await act(a, (it, pool) => it.editText(pool, retracted, 'the secret'));
+  await a.succeeds(a.rockpool.offerFile(a.pool.id, fileOf('secret.txt', Uint8Array.of(1))));
+  for (let count = 0; count < RECORDS_PER_SUMMARY; count++)
+    await a.sendText('a secret that expires');
+  await b.succeeds(b.rockpool.shareDraft(b.pool.id, 'a secret draft'));
+  await world.time.pass(5_000);
+  const kinds = new Set([...tainted].map((key) => key.split('/')[0]));
+  t.same([...kinds].sort(), ['record', 'record2', 'shared', 'summary']);
+  await b.succeeds(b.rockpool.shareDraft(b.pool.id, ''));
+  await act(a, (it, pool) => it.retract(pool, retracted));
+  await stopAll(a, b);
+  await world.time.pass(2 * DAY_MS);
+  const again = await restart(b, placeB);
+  await act(again, (it, pool) => it.setKeptDaysHere(pool, 1));
+  t.same([...tainted], []);
   await again.stop();
 });

@@ -211,7 +211,7 @@ export class HeldLogs {
     if (nowMs - sinceMs < HIDDEN_RECORDS_KEPT_MS) return;
     // From the newest, so that an interruption leaves no gap.
     for (let to = length; to > end.count; to -= RECORDS_PER_READ) {
-      await this.write(await this.removalOf(key, Math.max(end.count, to - RECORDS_PER_READ), to));
+      await this.erase(await this.removalOf(key, Math.max(end.count, to - RECORDS_PER_READ), to));
     }
     await this.write([this.rows.hiddenSinceRow(key, undefined)]);
   }
@@ -234,13 +234,11 @@ export class HeldLogs {
   ): Promise<void> {
     const record = { ...before, ...change };
     const mark = markOf(before);
-    await this.write([
-      ...(mark === undefined ? [] : [this.index.removalOfMark(mark, positionOf(before))]),
-      ...this.rows.rowsOf(record),
-      this.#summaries.removalOf(positionOf(record)),
-      // A body that was deleted here is not missing.
-      ...(record.wire.body === undefined ? [] : this.index.rowsOf(record)),
-    ]);
+    const unmarked = mark === undefined ? [] : [this.index.removalOfMark(mark, positionOf(before))];
+    const rows = [...this.rows.rowsOf(record), this.#summaries.removalOf(positionOf(record))];
+    // A body that was deleted here is not missing.
+    if (record.wire.body === undefined) await Promise.all([this.write(unmarked), this.erase(rows)]);
+    else await this.write([...unmarked, ...rows, ...this.index.rowsOf(record)]);
     const log = this.byKey.get(record.logKey);
     if (log?.length === record.header.seq + 1) log.newest = record;
     this.#host.onRemoved(before);
@@ -250,6 +248,11 @@ export class HeldLogs {
   /** One batch. */
   async write(rows: readonly Row[]): Promise<void> {
     await Promise.all(new Set(rows.map(([key, value]) => this.#host.writer.put(key, value))));
+  }
+
+  /** Like `write`, for rows that had bodies. */
+  async erase(rows: readonly Row[]): Promise<void> {
+    await Promise.all(new Set(rows.map(([key, value]) => this.#host.writer.erase(key, value))));
   }
 
   /** Advances the clock to the record's time. Times far ahead are ignored, except in this device's current log. */

@@ -122,6 +122,8 @@ export class OwnLog {
     for (const record of written) this.#host.onStored(record);
     const [first] = written;
     if (first !== undefined) this.#host.onMoved(moved, first);
+    // A later deletion of the copies would not reach the former rows in the store's files.
+    await this.#held.erase(removal);
   }
 
   #createIncarnation(): Bytes {

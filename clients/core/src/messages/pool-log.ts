@@ -194,7 +194,7 @@ export class PoolLog {
       for (const log of [...this.logs()]) {
         const before = log.length;
         while (log.newest !== undefined && isDropped(log.newest)) {
-          await this.#held.write(await this.#held.removalOf(log.key, log.length - 1, log.length));
+          await this.#held.erase(await this.#held.removalOf(log.key, log.length - 1, log.length));
           await this.#held.cut(log, log.length - 1);
         }
         if (log.length < before) this.#host.onShortened(log);

@@ -102,9 +102,11 @@ export class SharedValues {
     const section = this.#sectionOf(name);
     const keys = [...new Set(values.flatMap((value) => section.merge(value)))];
     if (keys.length === 0) return;
-    const writes = keys.map((key) =>
-      this.#host.writer.put(`${this.#prefix}${name}/${key}`, rowOf(section.values.get(key))),
-    );
+    const writes = keys.map((key) => {
+      const held = section.values.get(key);
+      const write = replacesWords(name, held) ? 'erase' : 'put';
+      return this.#host.writer[write](`${this.#prefix}${name}/${key}`, rowOf(held));
+    });
     this.#host.onChanged(name, keys, from);
     await Promise.all(writes);
   }
@@ -114,6 +116,11 @@ export class SharedValues {
     this.sections.set(name, section);
     return section;
   }
+}
+
+/** Whether the value before was a draft, or had the name of a file that is now forgotten. */
+function replacesWords(section: string, held: SharedValue | undefined): boolean {
+  return section === 'draft' || (section === 'transfer' && !held?.[2].length);
 }
 
 function rowOf(held: SharedValue | undefined): Bytes | undefined {

@@ -10,6 +10,7 @@ export type Row = readonly [key: string, value: Bytes | undefined];
 export class RowWriter {
   readonly #store: StorePort;
   #pending = new Map<string, Bytes | undefined>();
+  #erased = new Set<string>();
   #running: Promise<void> | undefined;
   #next: Promise<void> | undefined;
   #closed = false;
@@ -26,6 +27,12 @@ export class RowWriter {
     return this.#next;
   }
 
+  /** Like `put`, where the former value must not stay in the store's files. */
+  erase(key: string, value?: Bytes): Promise<void> {
+    this.#erased.add(key);
+    return this.put(key, value);
+  }
+
   /**
    * Resolves once all rows so far are durable. Later writes are refused, because the store may then be closed
    * or used by another run.
@@ -38,10 +45,11 @@ export class RowWriter {
   async #writeNext(): Promise<void> {
     // Callers of a failed batch get its error. The next batch is independent.
     await this.#running?.catch(() => {});
-    const rows = [...this.#pending];
+    const [rows, erased] = [[...this.#pending], [...this.#erased]];
+    this.#erased = new Set();
     this.#pending = new Map();
     this.#next = undefined;
-    this.#running = this.#store.write(rows);
+    this.#running = this.#store.write(rows, erased);
     await this.#running;
   }
 }

@@ -19,8 +19,9 @@ import {
 import { AgentError, type AgentErrorCode } from '../agent-errors.ts';
 import type { DataDirectory } from '../data-directory.ts';
 import { DiskFullError } from '../disk-full.ts';
+import { StoreEraser, WAITING_KIND } from './store-eraser.ts';
 
-/** The first byte of a key is the kind of the row. storage/ uses another one for batch numbers. */
+/** The first byte of a key is the kind of the row. Batch numbers and the eraser use others. */
 export const ROW_KIND = { engine: 0x20, deviceKey: 0x21 } as const;
 export type RowKind = (typeof ROW_KIND)[keyof typeof ROW_KIND];
 
@@ -55,6 +56,7 @@ export async function openDeviceStore(
     const store = new LevelDeviceStore(database, { batch, last, onFailed });
     if (await isNewerStore(store.rows(ROW_KIND.engine)))
       throw new AgentError('AGENT_STORE_VERSION', directory.store);
+    await store.resumeErasing();
     return store;
   } catch (error) {
     await database?.close();
@@ -106,45 +108,75 @@ class LevelDeviceStore implements DeviceStore {
   readonly #last: LastBatch;
   readonly #writer: BatchWriter<AgentError>;
   readonly #waiting = new Set<(error: AgentError) => void>();
+  readonly #eraser: StoreEraser;
+  readonly #reads = new Set<Promise<unknown>>();
   #failed: AgentError | undefined;
   #closed = false;
 
   constructor(database: LevelStore, { batch, last, onFailed }: Opened) {
     this.#database = database;
     this.#last = last;
+    const fail = (error: AgentError) => {
+      if (this.#failed !== undefined) return;
+      this.#failed = error;
+      for (const reject of this.#waiting) reject(error);
+      this.#waiting.clear();
+      onFailed(error);
+    };
     this.#writer = new BatchWriter<AgentError>(database, {
       lastBatch: batch,
       lazyMs: 0,
       failWith: storeFailure,
       note: (number) => last.note(number),
-      onPoison: (error) => {
-        this.#failed = error;
-        for (const reject of this.#waiting) reject(error);
-        this.#waiting.clear();
-        onFailed(error);
-      },
+      onPoison: fail,
     });
+    this.#eraser = new StoreEraser({
+      database,
+      write: (operations) => this.#write(operations),
+      readsEnded: () => Promise.allSettled(this.#reads),
+      onFailed: (cause) =>
+        fail(storeFailure('STORE_WRITE_FAILED', 'Erasing deleted rows failed.', { cause })),
+    });
+  }
+
+  async resumeErasing(): Promise<void> {
+    const range = { from: Uint8Array.of(WAITING_KIND), to: Uint8Array.of(WAITING_KIND + 1) };
+    this.#eraser.add((await this.#all(range)).map(([key]) => key.subarray(1)));
+  }
+
+  async #reading<T>(read: Promise<T>): Promise<T> {
+    this.#reads.add(read);
+    try {
+      return await read;
+    } finally {
+      this.#reads.delete(read);
+    }
   }
 
   rows(kind: RowKind): StorePort {
     return {
       get: async (key) => {
         const stored = keyOf(kind, key);
-        const [value] = await this.#database.getMany([stored]);
+        const [value] = await this.#reading(this.#database.getMany([stored]));
         return value === undefined ? undefined : payloadOf(stored, value);
       },
-      write: (rows) => {
+      write: async (rows, erased = []) => {
+        // The engine may still write after it was stopped. That must not be reported as a disk failure.
+        if (this.#closed) throw this.#failed ?? new Error('the store is closed');
         const operations = rows.map(([key, value]) => {
           return { key: keyOf(kind, key), payload: value ?? null };
         });
-        return this.#write(operations);
+        return this.#write([
+          ...operations,
+          ...this.#eraser.add(erased.map((key) => keyOf(kind, key))),
+        ]);
       },
       list: async (prefix) => {
-        const rows = await this.#all(rangeOf(kind, prefix));
+        const rows = await this.#reading(this.#all(rangeOf(kind, prefix)));
         return rows.map(([key, value]) => [rowName(key), payloadOf(key, value)] as const);
       },
       lastOfEach: async (prefix) => {
-        const rows = await this.#lastOfEach(rangeOf(kind, prefix));
+        const rows = await this.#reading(this.#lastOfEach(rangeOf(kind, prefix)));
         return rows.map(([key, value]) => [rowName(key), payloadOf(key, value)] as const);
       },
     };
@@ -153,6 +185,7 @@ class LevelDeviceStore implements DeviceStore {
   async close(): Promise<void> {
     this.#closed = true;
     try {
+      await this.#eraser.close();
       // onFailed has already reported a failed write.
       await this.#writer.settle().catch(() => {});
     } finally {
@@ -164,8 +197,6 @@ class LevelDeviceStore implements DeviceStore {
   #write(operations: Parameters<BatchWriter<AgentError>['stage']>[0]): Promise<void> {
     return new Promise((resolve, reject) => {
       if (this.#failed !== undefined) return reject(this.#failed);
-      // The engine may still write after it was stopped. That must not be reported as a disk failure.
-      if (this.#closed) return reject(new Error('the store is closed'));
       this.#waiting.add(reject);
       this.#writer.stage(operations, 'urgent', () => {
         this.#waiting.delete(reject);

@@ -63,6 +63,13 @@ export class PageValues {
       return [PREFIX + key, value === undefined ? value : new TextEncoder().encode(value)] as const;
     });
     this.#unwritten.clear();
-    if (rows.length > 0) await this.#store.write(rows).catch(() => {});
+    // The values before may be drafts.
+    if (rows.length > 0)
+      await this.#store
+        .write(
+          rows,
+          rows.map(([key]) => key),
+        )
+        .catch(() => {});
   }
 }

@@ -1,0 +1,116 @@
+// Removes former values from LevelDB's files, where they otherwise stay until a compaction happens to reach them. Only the
+// tables around their keys are written anew, so the work does not grow with the store. Each waiting key has a row, which is
+// written in the batch that replaces its value, so that the work goes on after a crash.
+
+import type { LevelStore, Operation } from '@rockpool/storage';
+
+/** The first byte of the keys of those rows. The rest is the waiting key. */
+export const WAITING_KIND = 0x22;
+/** Deletions often come together. */
+const DELAY_MS = 2_000;
+/** A draft changes all the time while somebody types. */
+const PAUSE_MS = 60_000;
+const KEYS_PER_ROUND = 5_000;
+/** The size of a table. Keys that are closer share one compaction. */
+const GAP_BYTES_MAX = 2 * 1024 * 1024;
+const UNUSED_KEY = Uint8Array.of(0xff);
+
+export interface EraserHost {
+  readonly database: LevelStore;
+  /** Resolves once these and all earlier operations are durable. */
+  write(operations: readonly Operation[]): Promise<void>;
+  /** Resolves once the reads that are running now have ended. */
+  readsEnded(): Promise<unknown>;
+  onFailed(error: unknown): void;
+}
+
+export class StoreEraser {
+  readonly #host: EraserHost;
+  /** Keys as Latin-1, which sorts like their bytes. */
+  readonly #waiting = new Set<string>();
+  #running: Promise<void> = Promise.resolve();
+  #timer: NodeJS.Timeout | undefined;
+  #pausedUntilMs = 0;
+  #isClosed = false;
+
+  constructor(host: EraserHost) {
+    this.#host = host;
+  }
+
+  /** Returns the operations to add to the batch that replaces the values of these keys. */
+  add(keys: readonly Uint8Array[]): readonly Operation[] {
+    for (const key of keys) this.#waiting.add(Buffer.from(key).toString('latin1'));
+    this.#schedule();
+    return keys.map((key) => ({ key: rowOf(key), payload: new Uint8Array(0) }));
+  }
+
+  /** Does one more round. What is left after it waits for the next start. */
+  close(): Promise<void> {
+    this.#isClosed = true;
+    clearTimeout(this.#timer);
+    return this.#run();
+  }
+
+  #schedule(): void {
+    if (this.#timer !== undefined || this.#waiting.size === 0 || this.#isClosed) return;
+    const pauseMs =
+      this.#waiting.size < KEYS_PER_ROUND ? this.#pausedUntilMs - performance.now() : 0;
+    const run = async () => {
+      await this.#run();
+      this.#pausedUntilMs = performance.now() + PAUSE_MS;
+      this.#timer = undefined;
+      this.#schedule();
+    };
+    this.#timer = setTimeout(run, Math.max(DELAY_MS, pauseMs)).unref();
+  }
+
+  #run(): Promise<void> {
+    this.#running = this.#running.then(() => this.#round()).catch(this.#host.onFailed);
+    return this.#running;
+  }
+
+  async #round(): Promise<void> {
+    const { database, write } = this.#host;
+    const names = [...this.#waiting].sort().slice(0, KEYS_PER_ROUND);
+    if (names.length === 0) return;
+    for (const name of names) this.#waiting.delete(name);
+    const keys = names.map(keyOf);
+    await write([]);
+    await this.#flush();
+    // The old and the new value may now share a table of the deepest level, which LevelDB compacts only if a table above
+    // overlaps it (google/leveldb#454). Deleting unused keys on both sides of each key makes such a table.
+    await write(keys.flatMap(neighboursOf).map((key) => ({ key, payload: null })));
+    for (const [first, last] of await this.#ranges(keys)) await database.compact(first, last);
+    await this.#flush();
+    const done = names.filter((name) => !this.#waiting.has(name));
+    await write(done.map((name) => ({ key: rowOf(keyOf(name)), payload: null })));
+  }
+
+  /** Replaces the log by a table, and deletes unused files. A running read would keep old values and files alive. */
+  async #flush(): Promise<void> {
+    await this.#host.readsEnded();
+    await this.#host.database.compact(UNUSED_KEY, UNUSED_KEY);
+  }
+
+  async #ranges(sorted: readonly Uint8Array[]) {
+    const ranges: [first: Uint8Array, last: Uint8Array][] = [];
+    for (const [from, to] of sorted.map(neighboursOf)) {
+      const open = ranges.at(-1);
+      const gap = open && (await this.#host.database.tableBytes({ from: open[1], to }));
+      if (open !== undefined && gap !== undefined && gap < GAP_BYTES_MAX) open[1] = to;
+      else ranges.push([from, to]);
+    }
+    return ranges;
+  }
+}
+
+const keyOf = (name: string): Uint8Array => Buffer.from(name, 'latin1');
+const rowOf = (key: Uint8Array): Uint8Array => Uint8Array.of(WAITING_KIND, ...key);
+
+/** No row has these keys, because names are UTF-8, which has no byte 0xff, and have no NUL. */
+function neighboursOf(key: Uint8Array): [before: Uint8Array, after: Uint8Array] {
+  return [
+    Uint8Array.of(...key.subarray(0, -1), (key.at(-1) ?? 1) - 1, 0xff),
+    Uint8Array.of(...key, 0),
+  ];
+}
