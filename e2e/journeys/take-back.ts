@@ -34,6 +34,7 @@ export const journey: Journey = {
       assert.deepEqual(await accessibilityFaults(ada.page), []);
     });
     await test.step('a lost device is dropped by all others', async () => {
+      await ada.page.evaluate(answerWithoutUser);
       await ada
         .list('Your devices')
         .getByRole('button', { name: /^Remove / })
@@ -70,10 +71,32 @@ export const journey: Journey = {
       comeBackByPaper(test, ada));
     await test.step('a locked browser stores nothing readable, and opens only with the passkey', () =>
       lockProfile(test, ada));
+    await test.step('the passkey of a closed account is not offered any more', async () => {
+      await openDevices(ben);
+      await ben.press('Close my account');
+      await ben.page.getByText('Nobody can undo this.').waitFor();
+      await ben.press('Close my account');
+      await ben.page.getByText('Everything that Rockpool stored').waitFor();
+      assert.deepEqual(await ben.passkeys.credentials(), []);
+    });
     await test.step('signing out leaves nothing in the files of the browser', () =>
       signOutFromProfile(test, ada));
   },
 };
+
+/** Some authenticators answer so when the prompt lists their passkey. */
+function answerWithoutUser(): void {
+  Object.defineProperty(AuthenticatorAssertionResponse.prototype, 'userHandle', { value: null });
+}
+
+/** Makes the next lock as b3f8dd52 made it of a secret in base64url. */
+function lockWithEmptySecret(): void {
+  const importKey = crypto.subtle.importKey.bind(crypto.subtle) as (
+    ...args: unknown[]
+  ) => Promise<CryptoKey>;
+  crypto.subtle.importKey = (format: unknown, key: unknown, kind: unknown, ...rest: unknown[]) =>
+    importKey(format, kind === 'HKDF' ? new Uint8Array(0) : key, kind, ...rest);
+}
 
 async function addSecurityKey(person: Person): Promise<void> {
   const unplug = await person.passkeys.plugInSecurityKey();
@@ -185,7 +208,12 @@ async function lockProfile(test: ClusterTest, owner: Person): Promise<void> {
 
     await openDevices(guest);
     await guest.press('Lock this browser');
+    await guest.page.evaluate(lockWithEmptySecret);
     await guest.press('Lock with your passkey');
+    await guest.page.getByText('This lock protects nothing').waitFor();
+    await guest.press('Unlock with your passkey');
+    await guest.reads(message);
+    await guest.reload();
     await guest.press('Delete what is stored here');
     await guest.press('Delete everything here');
     await guest.page.getByText('Everything that Rockpool stored').waitFor();

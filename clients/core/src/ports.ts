@@ -256,7 +256,7 @@ export interface PasskeyAssertion {
   readonly authData: Bytes;
   readonly clientData: Bytes;
   readonly sig: Bytes;
-  /** Comes from the authenticator, never from a server. */
+  /** Comes from the authenticator, never from a server. May be empty if `allow` has named the passkey. */
   readonly userHandle: Bytes;
 }
 

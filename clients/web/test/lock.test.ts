@@ -18,7 +18,13 @@ import {
   turnLockOff,
   turnLockOn,
 } from '../src/adapters/lock/convert.ts';
-import { createLock, decodeLock, encodeLock, openLock } from '../src/adapters/lock/lock-record.ts';
+import {
+  createLock,
+  decodeLock,
+  encodeLock,
+  openEmptyLock,
+  openLock,
+} from '../src/adapters/lock/lock-record.ts';
 import { readPageValues } from '../src/adapters/lock/page-values.ts';
 import { type Seal, sealWithKey } from '../src/adapters/lock/seal.ts';
 import { partlySealedBlobs, sealedBlobs, storedNames } from '../src/adapters/lock/sealed-blobs.ts';
@@ -34,6 +40,13 @@ const passkey = {
   salt: new Uint8Array(32),
   secret,
 };
+
+t.test('a lock that b3f8dd52 made with an empty secret is recognized, and opens', async (t) => {
+  const empty = await createLock({ ...passkey, secret: new Uint8Array(0) });
+  const opened = await openEmptyLock(decodeLock(encodeLock(empty.record)));
+  t.same(await opened?.open('row', await empty.seal.seal('row', text('kept'))), text('kept'));
+  t.equal(await openEmptyLock((await createLock(passkey)).record), undefined);
+});
 
 t.test('the store of a locked browser', async (t) => {
   storeSuite(t, async () => {

@@ -1,7 +1,7 @@
 import { runInNewContext } from 'node:vm';
 import { encodeCbor, toBase64url } from '@rockpool/protocol';
 import t from 'tap';
-import { readAssertion, readRegistration } from '../src/adapters/passkey-answers.ts';
+import { readAssertion, readRegistration, readSecret } from '../src/adapters/passkey-answers.ts';
 import { browserPasskeys } from '../src/adapters/passkeys.ts';
 
 const ID = Uint8Array.of(7, 7, 7, 7);
@@ -49,6 +49,30 @@ t.test('a sign-in is read by its fields, and only with a user handle', async (t)
   };
   t.same(readAssertion({ rawId: ID, response })?.userHandle, ID);
   t.equal(readAssertion({ rawId: ID, response: { ...response, userHandle: null } }), undefined);
+});
+
+t.test('a passkey that the prompt has listed need not name its user', async (t) => {
+  const response = {
+    authenticatorData: ID,
+    clientDataJSON: CLIENT_DATA,
+    signature: ID,
+    userHandle: null,
+  };
+  Object.assign(navigator, { credentials: { get: async () => ({ rawId: ID, response }) } });
+  const prompt = { rpId: 'example.org', challenge: new Uint8Array(32) };
+  t.match(await browserPasskeys.authenticate({ ...prompt, allow: [ID] }), {
+    credential: ID,
+    sig: ID,
+  });
+  t.equal(await browserPasskeys.authenticate(prompt), 'unavailable');
+});
+
+t.test('the secret for the lock has 32 bytes, in any form', async (t) => {
+  const secret = new Uint8Array(32).fill(251);
+  for (const form of [secret, secret.buffer, [...secret], toBase64url(secret)])
+    t.same(readSecret(form), secret);
+  for (const form of [undefined, '', '!', {}, 32, [], secret.subarray(1), new ArrayBuffer(0)])
+    t.equal(readSecret(form), undefined);
 });
 
 t.test('a response without a required field is refused', async (t) => {

@@ -4,6 +4,8 @@
 import type { PasskeyAssertion, PasskeyRegistration } from '@rockpool/client-core';
 import { coseKeyFromAttestation, fromBase64url } from '@rockpool/protocol';
 
+const SECRET_BYTES = 32;
+
 /** Undefined if a required field is missing. */
 export function readRegistration(answer: unknown): PasskeyRegistration | undefined {
   const response = field(answer, 'response');
@@ -15,16 +17,26 @@ export function readRegistration(answer: unknown): PasskeyRegistration | undefin
   return coseKey.ok ? { credential, coseKey: coseKey.value, attestation, clientData } : undefined;
 }
 
-/** Undefined if a required field is missing. */
-export function readAssertion(answer: unknown): PasskeyAssertion | undefined {
+/**
+ * Undefined if a required field is missing. A passkey that the prompt has listed need not name its user, and gets an empty
+ * handle then (https://www.w3.org/TR/webauthn-3/#sctn-verifying-assertion, step 6).
+ */
+export function readAssertion(answer: unknown, isListed = false): PasskeyAssertion | undefined {
   const response = field(answer, 'response');
   const credential = credentialId(answer);
   const authData = toBytes(field(response, 'authenticatorData'));
   const clientData = toBytes(field(response, 'clientDataJSON'));
   const sig = toBytes(field(response, 'signature'));
-  const userHandle = toBytes(field(response, 'userHandle'));
+  const userHandle =
+    toBytes(field(response, 'userHandle')) ?? (isListed ? new Uint8Array(0) : undefined);
   if (!credential || !authData || !clientData || !sig || !userHandle) return undefined;
   return { credential, authData, clientData, sig, userHandle };
+}
+
+/** Undefined unless the result of the extension `prf` has the length that WebAuthn gives it. */
+export function readSecret(result: unknown): Uint8Array | undefined {
+  const secret = Array.isArray(result) ? Uint8Array.from(result) : toBytes(result);
+  return secret?.length === SECRET_BYTES ? secret : undefined;
 }
 
 function credentialId(answer: unknown): Uint8Array | undefined {

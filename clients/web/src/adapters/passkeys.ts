@@ -32,7 +32,8 @@ export const browserPasskeys: PasskeyPort = {
   },
 
   async authenticate({ rpId, challenge, allow = [] }) {
-    return ceremony(rpId, readAssertion, () =>
+    const read = (answer: unknown) => readAssertion(answer, allow.length > 0);
+    return ceremony(rpId, read, () =>
       navigator.credentials.get({
         publicKey: {
           rpId,

@@ -2,6 +2,7 @@
 // https://www.w3.org/TR/webauthn-3/#prf-extension). The same salt gives the same secret each time.
 
 import { type Bytes, fromBase64url } from '@rockpool/protocol';
+import { readSecret } from '../passkey-answers.ts';
 import { own } from './seal.ts';
 
 const TIMEOUT_MS = 120_000;
@@ -47,8 +48,8 @@ export async function askPasskeySecret(
     const name = cause instanceof Error ? cause.name : '';
     return name === 'NotAllowedError' || name === 'AbortError' ? 'cancelled' : 'unsupported';
   }
-  const secret = answer?.getClientExtensionResults?.().prf?.results?.first;
+  const secret = readSecret(answer?.getClientExtensionResults?.().prf?.results?.first);
   const credential = answer === null ? undefined : fromBase64url(answer.id);
   if (secret === undefined || credential === undefined) return 'unsupported';
-  return { credential, secret: new Uint8Array(secret as ArrayBuffer) };
+  return { credential, secret };
 }

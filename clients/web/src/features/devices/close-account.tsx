@@ -5,18 +5,20 @@ import { Step } from '../../ui/step.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { withCommas } from '../../ui/words.ts';
 import { isOnlyOwner } from '../members/only-owner.ts';
+import { forgetPasskeys } from './forget-passkeys.ts';
 import { t } from './texts.ts';
 import { UnsentCaution } from './unsent-caution.tsx';
 
 /** Ends the account for good, and deletes what this device stores. */
 export function CloseAccount({ onCancel }: { readonly onCancel: () => void }) {
   const { rockpool, startAnew } = useServices();
-  const { pools } = useView();
+  const { me, pools } = useView();
   const { busy, error, run } = useAction();
   const orphaned = pools.filter(isOnlyOwner).map(({ name }) => name);
   const close = async () => {
     const closed = await run(() => rockpool.closeAccount());
     if (!closed.ok) return;
+    forgetPasskeys(me?.passkeys ?? []);
     // If deleting fails, the page shows the closed account, with a way to try again.
     const ended = await startAnew(true).catch(() => 'failed' as const);
     if (ended !== 'reloading') location.reload();

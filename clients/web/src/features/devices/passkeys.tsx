@@ -6,6 +6,7 @@ import { useServices } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
 import type { ActionState } from '../../ui/use-action.ts';
 import { dateInWords, withCommas } from '../../ui/words.ts';
+import { forgetPasskeys, mayLockOtherBrowser } from './forget-passkeys.ts';
 import { ownDeviceName } from './own-device-name.ts';
 import { t } from './texts.ts';
 
@@ -23,12 +24,16 @@ export function Passkeys(props: Pick<ActionState, 'busy' | 'run'> & { readonly m
   const add = async (passkey: NewPasskey) => {
     if ((await run(() => rockpool.addPasskey(passkey))).ok) setCreated(undefined);
   };
+  const mayLock = mayLockOtherBrowser(me);
+  const remove = async (passkey: PasskeyView) => {
+    const removed = await run(() => rockpool.removePasskey(passkey.passkeyId));
+    if (removed.ok && !mayLock) forgetPasskeys([passkey]);
+  };
   return (
     <section className="passkeys" aria-labelledby="passkeys-title">
       <h3 id="passkeys-title">{t('passkeys.count', { count: length })}</h3>
       <p className="soft small">{length === 1 ? t('passkeys.one') : t('passkeys.several')}</p>
-      {/* This page knows only the lock of its own browser. */}
-      {length > 1 && <p className="soft small">{t('passkeys.removedStays')}</p>}
+      {length > 1 && mayLock && <p className="soft small">{t('passkeys.removedStays')}</p>}
       <ul className="own-devices" aria-label={t('passkeys.label')}>
         {me.passkeys.map((passkey, at) => (
           <li key={passkey.passkeyId} className="own-device">
@@ -47,7 +52,7 @@ export function Passkeys(props: Pick<ActionState, 'busy' | 'run'> & { readonly m
                 look="quiet"
                 busy={busy}
                 aria-label={t('passkeys.remove', { number: at + 1 })}
-                onClick={() => run(() => rockpool.removePasskey(passkey.passkeyId))}
+                onClick={() => remove(passkey)}
               >
                 {t('remove')}
               </Button>

@@ -8,6 +8,7 @@ import { Step } from '../../ui/step.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { withCommas } from '../../ui/words.ts';
 import { poolName } from '../pools/pool-name.ts';
+import { forgetPasskeys, mayLockOtherBrowser } from './forget-passkeys.ts';
 import { ownDeviceName } from './own-device-name.ts';
 import { t } from './texts.ts';
 
@@ -32,8 +33,12 @@ export function RemoveDevice(props: {
   const [alsoIds, setAlsoIds] = useState<readonly Id[]>([]);
   const inviting = pools.filter(({ role, invites }) => role === 'owner' && invites.length > 0);
   const remove = async () => {
-    const lost = removesPasskey ? passkey?.passkeyId : undefined;
-    if ((await run(() => rockpool.shutOutDevice(device.deviceId, lost, alsoIds))).ok) onEnd();
+    const lost = removesPasskey ? passkey : undefined;
+    if (!(await run(() => rockpool.shutOutDevice(device.deviceId, lost?.passkeyId, alsoIds))).ok)
+      return;
+    if (lost && me && !mayLockOtherBrowser(me, [device.deviceId, ...alsoIds]))
+      forgetPasskeys([lost]);
+    onEnd();
   };
   return (
     <Step>

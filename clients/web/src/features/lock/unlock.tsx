@@ -1,9 +1,10 @@
 import { KeyRound } from 'lucide-react';
-import { useState } from 'react';
+import { useEffect, useState } from 'react';
 import type { Lock, OnProgress } from '../../adapters/lock/convert.ts';
-import { type LockRecord, openLock } from '../../adapters/lock/lock-record.ts';
+import { type LockRecord, openEmptyLock, openLock } from '../../adapters/lock/lock-record.ts';
 import { askPasskeySecret } from '../../adapters/lock/passkey-secret.ts';
 import { Button } from '../../ui/button.tsx';
+import { Caution } from '../../ui/caution.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { DEVICE_FAILURE } from '../../ui/use-action.ts';
 import { ProgressBar } from '../files/progress-bar.tsx';
@@ -26,6 +27,10 @@ export function Unlock(props: {
   const [share, setShare] = useState(0);
   const [error, setError] = useState<{ readonly message: string; readonly remedy: string }>();
   const [isDeleting, setIsDeleting] = useState(false);
+  const [isEmpty, setIsEmpty] = useState(false);
+  useEffect(() => {
+    void openEmptyLock(record).then((seal) => setIsEmpty(seal !== undefined));
+  }, [record]);
 
   const fail = (failure: typeof error) => {
     setError(failure);
@@ -36,10 +41,11 @@ export function Unlock(props: {
     setState('asking');
     const answer = await askPasskeySecret(record.rpId, [record.credential], record.salt);
     if (answer === 'cancelled') return fail(PASSKEY_FAILURES.cancelled);
-    const seal =
+    const opened =
       answer === 'unsupported'
         ? undefined
         : await openLock(record, answer.secret).catch(() => undefined);
+    const seal = opened ?? (await openEmptyLock(record));
     if (seal === undefined) return fail(PASSKEY_FAILURES.other);
     setState('converting');
     await props.convert(seal, setShare);
@@ -66,6 +72,7 @@ export function Unlock(props: {
       </WelcomeFrame>
     );
   }
+  const protection = isEmpty ? <Caution>{t('empty')}</Caution> : <p>{t('encrypted')}</p>;
   return (
     <WelcomeFrame title={t('locked')}>
       {state === 'converting' && share > 0 ? (
@@ -74,7 +81,7 @@ export function Unlock(props: {
           <ProgressBar label={t('convertingFiles')} value={share} max={1} />
         </>
       ) : (
-        <p>{t('encrypted')}</p>
+        protection
       )}
       {error !== undefined && <Failure error={error} />}
       <div className="welcome-actions">
