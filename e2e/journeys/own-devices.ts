@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
+import { join } from 'node:path';
 import { AgentDevice } from '../kit/agent-device.ts';
 import { causesNotice } from '../kit/brief-states.ts';
 import type { ClusterTest, Journey } from '../kit/journey.ts';
+import { act } from '../kit/message-actions.ts';
 import type { Person } from '../kit/person.ts';
 import { smallPicture } from '../kit/picture.ts';
 
@@ -56,6 +58,16 @@ async function run(test: ClusterTest, agent: AgentDevice): Promise<void> {
     await laptop.list('Messages').getByText('have your messages.').waitFor();
     await laptop.list('Devices').getByText('Phone · online').waitFor();
     await laptop.list('Sent and received').getByText('Received on').first().waitFor();
+  });
+  await test.step('a link of the phone is listed on the laptop, and revoked there', async () => {
+    await act(phone, 'ticket.png', 'Share by link, without an account');
+    await phone.press('Create a link');
+    await laptop.page.getByText(/^Works while Rockpool is open on/).waitFor();
+    const { shotsDirectory } = test.options;
+    if (shotsDirectory) await laptop.screenshot(join(shotsDirectory, 'own-devices-link.png'));
+    await laptop.press('Revoke');
+    await phone.page.getByText('The link has ended.').waitFor();
+    await phone.page.keyboard.press('Escape');
   });
   await test.step('a draft follows to the phone, and is gone when it is sent there', async () => {
     await laptop.messageField.fill('call the harbour');

@@ -61,5 +61,15 @@ export const journey: Journey = {
       await ada.reads(TEXT);
       await mark.waitFor({ state: 'detached' });
     });
+    await test.step('Cam comes back, and the list says what has happened', async () => {
+      const note = cam.page.getByLabel('Pools', { exact: true }).getByText(/removed you from/);
+      await cam.open(pool);
+      await note.waitFor();
+      await cam.page.reload();
+      await note.waitFor();
+      await shoot(cam, 'removed');
+      await cam.page.getByRole('button', { name: /^Dismiss the note about/ }).click();
+      await note.waitFor({ state: 'detached' });
+    });
   },
 };

@@ -1,6 +1,7 @@
 // Voice messages, with the microphone that Chromium imitates.
 
 import assert from 'node:assert/strict';
+import { join } from 'node:path';
 import { accessibilityFaults } from './accessibility.ts';
 import { repeatSounds } from './brief-states.ts';
 import type { BrowserTest } from './journey.ts';
@@ -53,7 +54,7 @@ export async function voiceSteps(test: BrowserTest, speaker: Person, listener: P
     await speaker.press('Discard the recording');
     if (size !== null) await page.setViewportSize(size);
   });
-  await test.step('a file that states no duration shows one, and plays while a message arrives', async () => {
+  await test.step('a file that states no duration shows one, and plays on while the page changes', async () => {
     const content = Uint8Array.from(await page.evaluate(recordInParts));
     await speaker.drop('parts.webm', 'audio/webm', content);
     const card = listener.fileCard('parts.webm');
@@ -63,7 +64,15 @@ export async function voiceSteps(test: BrowserTest, speaker: Person, listener: P
     await speaker.say('do you hear the gulls?');
     await listener.reads('do you hear the gulls?');
     await card.getByText(/^0:01 \//).waitFor();
-    await listener.press('Pause parts.webm');
+    await choosePool(listener, 'My devices');
+    const panel = listener.page.getByRole('region', { name: / in Harbour$/ });
+    await panel.getByText('0:01').waitFor();
+    await panel.getByRole('button', { name: 'Pause parts.webm' }).click();
+    const { shotsDirectory } = test.options;
+    if (shotsDirectory) await listener.screenshot(join(shotsDirectory, 'voice-elsewhere.png'));
+    await choosePool(listener, 'Harbour');
+    await panel.waitFor({ state: 'detached' });
+    assert.notEqual(await card.getByRole('slider').inputValue(), '0');
     await card.getByRole('slider').press('Home');
     assert.equal(await card.getByRole('slider').inputValue(), '0');
   });

@@ -28,6 +28,8 @@ export interface Me extends PersonView {
   readonly leftOpen?: { readonly deviceIds: readonly Id[] };
   /** This device comes from keys that were removed, so no current device connects to it. */
   readonly isRemoved?: true;
+  /** The pools from which the person was removed, until `dismissRemoval`; omitted if there is none. */
+  readonly removedFrom?: readonly RemovalNote[];
   /** Devices of this account: this one first, then the newest. */
   readonly devices: readonly OwnDeviceView[];
   readonly passkeys: readonly PasskeyView[];
@@ -163,4 +165,12 @@ export interface NewDeviceView {
   /** The network address that its node sees. `nearby`: both devices have the same public address. */
   readonly address: string;
   readonly nearby: boolean;
+}
+
+/** `pool` and `by` are the names that the pool and the owner had then. */
+export interface RemovalNote {
+  readonly poolId: Id;
+  readonly pool: string;
+  readonly by: string;
+  readonly timeMs: number;
 }

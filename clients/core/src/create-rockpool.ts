@@ -262,8 +262,8 @@ function textAndFileActions(
       here(poolId, (room, own) => own.files.keep(room, entryId, isKept)),
     noteSaved: (poolId, entryId, savedAs) =>
       here(poolId, (room, own) => own.files.noteSaved(room, entryId, savedAs)),
-    createFileLink: (...given) => withFiles(({ links }) => links.create(...given)),
-    fileLinks: () => withFiles(async ({ links }) => succeeded(links.list())),
+    createFileLink: (...given) => withFiles(({ links }) => links.here.create(...given)),
+    fileLinks: () => withFiles(async ({ links }) => succeeded(await links.list())),
     revokeFileLink: (id) =>
       withFiles(async ({ links }) =>
         (await links.revoke(id)) ? succeeded() : failed('FILE_LINK_UNKNOWN'),
@@ -333,6 +333,8 @@ function viewActions(engine: Engine) {
   return {
     transfers: () => engine.own?.files.transfers() ?? [],
     stopWaiting: () => engine.own?.firstSync.end(),
+    // Shared values count at once, also if the store is full.
+    dismissRemoval: (poolId) => void engine.own?.removalNotes.dismiss(poolId).catch(() => {}),
     showOlder: (poolId) => engine.rooms.get(poolId)?.parts.entries.window.showOlder(),
     markShown: (poolId, entryIds) => {
       const unread = engine.rooms.get(poolId)?.unread;
@@ -343,6 +345,7 @@ function viewActions(engine: Engine) {
       for (const room of engine.rooms.values()) {
         const isShown = room.id === poolId || alsoShown.includes(room.id);
         room.unread.setOnScreen(isShown && !scrolled.includes(room.id));
+        if (isShown && room.isOwn) room.unread.markLogs(room.logs.ownKeys);
       }
       engine.own?.pools.setActive(poolId);
     },

@@ -50,6 +50,10 @@ export interface FileLinkView {
   readonly expiresMs: number;
   readonly isOnce: boolean;
   readonly downloads: number;
+  /** The device that serves it, if that is another one of the person. */
+  readonly deviceId?: Id;
+  /** It was revoked, and works until that device has learnt of it. */
+  readonly isRevoked?: true;
 }
 
 export interface FileActions {
@@ -72,9 +76,9 @@ export interface FileActions {
     entryId: Id,
     options: FileLinkOptions,
   ): Promise<ActionResult<FileLinkView>>;
-  /** The valid links of this device. */
+  /** The links of all the person's devices that still work. */
   fileLinks(): Promise<ActionResult<readonly FileLinkView[]>>;
-  /** Also ends the downloads that use the link. */
+  /** Also ends the downloads that use the link. The link of another device ends when that one learns of it. */
   revokeFileLink(id: Id): Promise<ActionResult>;
   storage(): Promise<ActionResult<StorageView>>;
   /** Changes the given settings. `askAboveBytesByPool` is replaced as a whole. */

@@ -275,6 +275,8 @@ export interface Rockpool
   transfers(): readonly Transfer[];
   /** Ends `me.firstSync`, for example because the other devices are lost. What they have still arrives. */
   stopWaiting(): void;
+  /** Takes a pool off `me.removedFrom`, on all the person's devices. */
+  dismissRemoval(poolId: Id): void;
   offerFile(
     poolId: Id,
     file: FileSource | StreamSource,

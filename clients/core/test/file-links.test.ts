@@ -4,9 +4,10 @@ import { decodeFileLink } from '@rockpool/protocol/file-link';
 import t from 'tap';
 import { LinkKey } from '../src/file-links/link-key.ts';
 import { type FileLinkOptions, openFileLink } from '../src/index.ts';
-import { restart } from '../testing/conversation.ts';
+import { act, restart, storedText, userOf } from '../testing/conversation.ts';
 import { hashOf, offer, untilComplete } from '../testing/files.ts';
-import { fileOf, stopAll, TestWorld, twoInAPool } from '../testing/index.ts';
+import { fileOf, stopAll, type TestClient, TestWorld, twoInAPool } from '../testing/index.ts';
+import { furtherDevice, reopen } from '../testing/own-devices.ts';
 
 const HOUR_MS = 3_600_000;
 const CONTENT = randomBytes(12_000_000);
@@ -120,5 +121,91 @@ t.test('the file of a valid link is not deleted to make room', async (t) => {
   t.same(await b.succeeds(b.rockpool.freeUp(1)), { freedBytes: 0 });
   await b.succeeds(b.rockpool.revokeFileLink(id));
   t.same(await b.succeeds(b.rockpool.freeUp(1)), { freedBytes: 1000 });
+  await stopAll(a, b);
+});
+
+const linksOf = (client: TestClient) => client.succeeds(client.rockpool.fileLinks());
+
+/** A link of the laptop `a`, and a phone that has met it. */
+async function withPhone(options: Partial<FileLinkOptions> = {}) {
+  const made = await linked(options, randomBytes(9));
+  const { client: phone, place: phonePlace } = await furtherDevice(made.placeA);
+  await made.world.time.pass(5_000);
+  return { ...made, phone, phonePlace };
+}
+
+t.test(
+  '[LINK-4] another device lists a link, and revokes it while its maker is away',
+  async (t) => {
+    const { world, a, placeA, phone, id, open } = await withPhone();
+    const [link] = await linksOf(a);
+    t.same(await linksOf(phone), [{ ...link, deviceId: a.view.me?.deviceId }]);
+    await a.stop();
+    const backup = placeA.store.copy();
+    await phone.succeeds(phone.rockpool.revokeFileLink(id));
+    t.match(await linksOf(phone), [{ id, isRevoked: true }], 'it is not said to have ended');
+    for (const store of [placeA.store, backup]) {
+      placeA.store = store;
+      const laptop = await reopen(placeA);
+      await world.time.pass(5_000);
+      t.equal(await laptop.failureOf(open()), 'FILE_LINK_SILENT');
+      t.same([await linksOf(laptop), await linksOf(phone)], [[], []]);
+      await laptop.stop();
+    }
+    await phone.stop();
+  },
+);
+
+t.test('[LINK-4] no list and no store keeps a link whose message is gone', async (t) => {
+  for (const end of ['deleted', 'expired']) {
+    const { world, a, placeA, phone, phonePlace, entryId } = await withPhone({
+      lifeMs: 99 * HOUR_MS,
+    });
+    if (end === 'deleted') await act(phone, (rockpool, pool) => rockpool.retract(pool, entryId));
+    else await act(a, (rockpool, pool) => rockpool.setRules(pool, { keptDays: 1 }));
+    world.time.jump(30 * HOUR_MS);
+    await world.time.pass(60_000);
+    for (const { store } of [placeA, phonePlace]) t.notMatch(await storedText(store), /Film/, end);
+    t.same([await linksOf(a), await linksOf(phone)], [[], []], end);
+    await stopAll(a, phone);
+  }
+});
+
+t.test(
+  '[LINK-4] a link outlasts the time limit of another device, but not its own device',
+  async (t) => {
+    const { world, a, phone, id } = await withPhone({ lifeMs: 99 * HOUR_MS });
+    await act(phone, (rockpool, pool) => rockpool.setKeptDaysHere(pool, 1));
+    world.time.jump(30 * HOUR_MS);
+    await world.time.pass(60_000);
+    t.same(phone.pool.files, []);
+    t.match([await linksOf(phone), await linksOf(a)], [[{ id }], [{ id }]]);
+    const laptopId = a.view.me?.deviceId ?? '';
+    await a.stop();
+    await phone.succeeds(phone.rockpool.shutOutDevice(laptopId));
+    t.same(await linksOf(phone), []);
+    await phone.stop();
+  },
+);
+
+t.test('[LINK-4] a link ends with the copy of its file, and with the membership', async (t) => {
+  const { a, b } = await twoInAPool();
+  const entryIds = [
+    await offer(a, fileOf('a', randomBytes(9))),
+    await offer(a, fileOf('b', randomBytes(9))),
+  ];
+  for (const entryId of entryIds) {
+    await untilComplete(b, entryId);
+    await b.succeeds(
+      b.rockpool.createFileLink(b.pool.id, entryId, { lifeMs: HOUR_MS, isOnce: true }),
+    );
+  }
+  await act(b, (rockpool, pool) => rockpool.deleteFileHere(pool, entryIds[0] ?? ''));
+  t.same(
+    (await linksOf(b)).map(({ name }) => name),
+    ['b'],
+  );
+  await act(b, (rockpool, pool) => rockpool.endMembership(pool, userOf(b)));
+  t.same(await linksOf(b), []);
   await stopAll(a, b);
 });

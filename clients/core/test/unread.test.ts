@@ -155,3 +155,20 @@ t.test('the counts of released versions become the messages that they stand for'
   t.same([again.pool.unread, unreadTexts(again)], expected, 'once');
   await stopAll(again, b, c);
 });
+
+t.test('notes that their device has shown again are not unread on a new device', async (t) => {
+  const { world, a, b, placeA } = await twoInAPool();
+  const own = a.ownPool.id;
+  await a.succeeds(a.rockpool.sendText(own, 'old note'));
+  a.rockpool.setActivePool(own, [], [own]);
+  await a.succeeds(a.rockpool.sendText(own, 'for the phone'));
+  const { client: phone } = await furtherDevice(placeA);
+  await world.time.pass(5_000);
+  const { ownPool } = phone;
+  t.match(
+    ownPool.entries.filter(({ id }) => isUnread(ownPool, id)),
+    [{ text: 'for the phone' }],
+  );
+  t.equal(ownPool.unread, 1);
+  await stopAll(a, b, phone);
+});

@@ -97,6 +97,14 @@ const pathActions = {
   completeRemovals: refuse,
 } satisfies Partial<Rockpool>;
 
+const ignoredActions = {
+  stopWaiting: () => {},
+  dismissRemoval: () => {},
+  showOlder: () => {},
+  setActivePool: () => {},
+  markShown: () => {},
+};
+
 /**
  * A fake engine for the gallery. Its view changes only with the event `scene`. It can create an invite
  * and add one device, it searches by words, and a connection check returns `report` ('busy': the check never
@@ -146,7 +154,6 @@ export function fakeRockpool(view: () => ClientView, report?: ConnectionReport |
     hasServerAnchor: async () => true,
     addServerAnchor: refuse,
     transfers: () => transfers,
-    stopWaiting: () => {},
     setPicture: refuse,
     offerFile: (_pool, file) =>
       file.read(0, file.size ?? 0).then(
@@ -170,9 +177,7 @@ export function fakeRockpool(view: () => ClientView, report?: ConnectionReport |
       const value = adminAnswer(request, view().server.level !== 1);
       return value === undefined ? refused : { ok: true, value };
     },
-    showOlder: () => {},
-    setActivePool: () => {},
-    markShown: () => {},
+    ...ignoredActions,
     ...refusedConversation,
     search: fakeSearch(view),
     showFrom: showFirstUnread(() => view().pools),

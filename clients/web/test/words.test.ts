@@ -127,6 +127,7 @@ t.test('a file of this person shows how much others have received', async (t) =>
   t.match(own({ bytesSent }), /^1\.0 MB of 210 MB sent; continues when/, 'the other side has gone');
   t.equal(own({ bytesSent: 1, completeOn: 2 }), 'On 1 other device');
   t.equal(own({ bytesSent: 210_000_000 }), 'Sent', 'to a device that has left the pool');
+  t.equal(own({ delivery: { devices: 1, bytes: 210_000_000 } }), 'Sent', 'after a reload');
   t.equal(own({ completeOn: 4 }), 'On 3 other devices');
 });
 

@@ -136,7 +136,7 @@ export class DiskLimit {
   /** Returns a test of whether a file is never deleted: the person has offered it, keeps it, or has a valid link to it. */
   #stays(): (file: SharedFile | undefined) => boolean {
     const { own, rooms } = this.#host.engine();
-    const links = own?.files.links.list() ?? [];
+    const links = own?.files.links.here.list() ?? [];
     const linked = new Set(links.map((it) => rooms.get(it.poolId)?.files.ofEntry(it.entryId)?.id));
     // Only a file that this device has offered is complete without being wanted.
     return (file) =>

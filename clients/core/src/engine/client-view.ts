@@ -84,6 +84,7 @@ function meView({ core, own }: ViewInput): Me | undefined {
   const firstSync = own?.firstSync.check();
   const copyWarning = own?.copies.warning;
   const quietHours = own?.quietHours;
+  const removedFrom = own?.removalNotes.all().filter((it) => !core.rooms.get(it.poolId)?.isMember);
   const devices = accountDevices(core, (device) => own?.lastSeenMs(device));
   return {
     userId,
@@ -96,6 +97,7 @@ function meView({ core, own }: ViewInput): Me | undefined {
     ...(firstSync === undefined ? {} : { firstSync }),
     ...(quietHours && { quietHours }),
     ...(own?.sharesSeen && { sharesSeen: true }),
+    ...(removedFrom?.length ? { removedFrom } : {}),
     hidesAddress,
     ...(cannotConnect === undefined ? {} : { cannotConnect }),
     ...(signInWarning === undefined ? {} : { signInWarning }),

@@ -33,7 +33,7 @@ export function handlePush(
     if (self !== undefined && equalBytes(frame.from, self)) core.own?.copies.onSignal(frame.body);
     else if (isOpen(frame.pool)) mesh.onSignal(frame);
     else if (equalRefs(frame.pool, VISIT_POOL))
-      core.own?.files.links.onSignal(frame.from, frame.body);
+      core.own?.files.links.here.onSignal(frame.from, frame.body);
   } else if (frame.type === 'changed') {
     onChanged(frame);
   } else if (frame.type === 'meets') {

@@ -1,14 +1,24 @@
 import { equalBytes, type Ref, toHex } from '@rockpool/protocol';
 import type { Core } from '../core.ts';
+import type { OwnDevices } from '../own/own-devices.ts';
 import { membershipChange } from '../pool/membership-change.ts';
 
 /** The chain of a pool grew. Tells the person if somebody else removed them, because the pool disappears. */
-export function poolChanged(core: Core, ref: Ref, onJoined: () => void): void {
+export function poolChanged(
+  core: Core & { readonly own: OwnDevices | undefined },
+  ref: Ref,
+  onJoined: () => void,
+): void {
   const room = core.rooms.get(toHex(ref[1]));
   if (room === undefined) return;
   const wasMember = room.isMember;
   room.chainChanged();
-  if (!wasMember && room.isMember) onJoined();
+  const notes = core.own?.removalNotes;
+  if (!wasMember && room.isMember) {
+    // Shared values count at once, also if the store is full.
+    notes?.dismiss(room.id).catch(() => {});
+    onJoined();
+  }
   const user = core.account()?.user;
   if (!wasMember || room.isMember || user === undefined) return;
   const chain = core.chains.pool(ref);
@@ -17,5 +27,7 @@ export function poolChanged(core: Core, ref: Ref, onJoined: () => void): void {
     .findLast((change) => change !== undefined && equalBytes(change.user, user[1]));
   if (end === undefined || equalBytes(end.author, user[1])) return;
   const { name } = room.people.person(toHex(end.author));
-  core.notify('info', `${name} removed you from “${room.view().name}”.`);
+  const [pool, timeMs] = [room.view().name, chain?.links[end.seq]?.time ?? 0];
+  core.notify('info', `${name} removed you from “${pool}”.`);
+  notes?.add({ poolId: room.id, pool, by: name, timeMs }, end.seq).catch(() => {});
 }

@@ -1,19 +1,12 @@
-// The links of this device to its files, and the visitors who use them. Only this device knows the links.
+// The links of this device to its files, and the visitors who use them.
 
 import {
   type Bytes,
-  bytes,
   decodeCbor,
   encodeCbor,
   equalBytes,
-  FILE_NAME_BYTES_MAX,
-  map,
-  oneOf,
   type Ref,
-  type ShapeType,
-  text,
   toHex,
-  uint,
 } from '@rockpool/protocol';
 import { encodeFileLink, type VisitSignal } from '@rockpool/protocol/file-link';
 import { failed, succeeded } from '../action.ts';
@@ -26,23 +19,11 @@ import { rowKeys } from '../store/row-keys.ts';
 import type { ActionResult, FileSource, Id } from '../view.ts';
 import { LinkKey } from './link-key.ts';
 import { ServedVisit } from './served-visit.ts';
+import { type Link, linkShape, type SharedLinks } from './shared-links.ts';
 
 const ROW_BYTES_MAX = 2048;
 /** Signals that wait to be opened. Anybody can send them. */
 const SIGNALS_WAITING_MAX = 64;
-const rowShape = map({
-  v: oneOf(1),
-  id: text(16),
-  key: bytes(32),
-  poolId: text(64),
-  entryId: text(200),
-  name: text(FILE_NAME_BYTES_MAX + '.zip'.length),
-  size: uint(),
-  expiresMs: uint(),
-  once: oneOf(0, 1),
-  downloads: uint(),
-});
-type Link = ShapeType<typeof rowShape>;
 type Offer = Extract<VisitSignal, { type: 'offer' }>;
 
 interface Visit {
@@ -53,6 +34,7 @@ interface Visit {
 
 export class FileLinks {
   readonly #core: Core;
+  readonly #shared: SharedLinks;
   readonly #user: Ref;
   readonly #prefix: string;
   readonly #links = new Map<Id, Link>();
@@ -61,15 +43,16 @@ export class FileLinks {
   #lastSignal: Promise<unknown> = Promise.resolve();
   #waitingSignals = 0;
 
-  constructor(core: Core, user: Ref) {
+  constructor(core: Core, shared: SharedLinks, user: Ref) {
     this.#core = core;
+    this.#shared = shared;
     this.#user = user;
     this.#prefix = rowKeys.fileLinks(user[1]);
   }
 
   async load(): Promise<void> {
     for (const [, row] of await this.#core.platform.store.list(this.#prefix)) {
-      const decoded = decodeCbor(row, rowShape, ROW_BYTES_MAX);
+      const decoded = decodeCbor(row, linkShape, ROW_BYTES_MAX);
       if (decoded.ok) this.#links.set(decoded.value.id, decoded.value);
     }
   }
@@ -81,7 +64,29 @@ export class FileLinks {
 
   /** The valid links, and those whose download outlasts them. */
   list(): readonly FileLinkView[] {
-    return this.#inUse().map((link) => this.#viewOf(link));
+    return this.#inUse()
+      .filter(hasFile)
+      .map((link) => this.viewOf(link));
+  }
+
+  has(id: Id): boolean {
+    return this.#links.has(id);
+  }
+
+  /** Ends the links that have expired or that another device has revoked, and shares the rest. */
+  async update(): Promise<void> {
+    const inUse = this.#inUse();
+    const changes = [...this.#links.values()].map((link) => {
+      const isRevoked = hasFile(link) && this.#shared.isRevoked(link);
+      return isRevoked || !inUse.includes(link) ? this.revoke(link.id) : this.#share(link);
+    });
+    await Promise.all(changes);
+  }
+
+  /** The file of a link is gone. */
+  async giveUp(id: Id): Promise<void> {
+    const link = this.#links.get(id);
+    if (link !== undefined) await this.#save({ ...link, name: '', size: 0 });
   }
 
   async create(
@@ -94,8 +99,9 @@ export class FileLinks {
     if (!(lifeMs > 0 && lifeMs <= FILE_LINK_LIFE_MAX_MS)) return failed('FILE_LINK_LIFE');
     const file = await this.#open({ poolId, entryId });
     if (!file.ok) return file;
-    if (this.#valid().length >= FILE_LINKS_MAX) return failed('FILE_LINKS_TOO_MANY');
-    await this.#removeExpired();
+    if (this.#valid().filter(hasFile).length >= FILE_LINKS_MAX)
+      return failed('FILE_LINKS_TOO_MANY');
+    await this.update();
     const { size, mediaType } = file.value;
     const folder = offeredFolder(file.value.name, mediaType);
     // What the visitor gets.
@@ -106,19 +112,24 @@ export class FileLinks {
       expiresMs: Math.floor(session.nowMs() + lifeMs),
     };
     await this.#save(link);
-    return succeeded(this.#viewOf(link));
+    return succeeded(this.viewOf(link));
   }
 
   /** Also ends the downloads that are running. False if there is no such link. */
   async revoke(id: Id): Promise<boolean> {
-    if (!this.#links.delete(id)) return false;
+    const revoked = this.#links.get(id);
+    if (revoked === undefined) return false;
+    this.#links.delete(id);
     for (const { link, served } of [...this.#visits.values()])
       if (link === id) served.connection.close();
-    await this.#core.writer.put(this.#prefix + id, undefined);
+    await Promise.all([
+      this.#core.writer.put(this.#prefix + id, undefined),
+      this.#shared.end(revoked),
+    ]);
     return true;
   }
 
-  /** A signal from the visitor with this address. All devices of the person get it, and only one has the key. */
+  /** A signal from the visitor with this address. All devices of the person get it, and only the one that made the link answers. */
   onSignal(from: Bytes, body: Bytes): void {
     if (this.#links.size === 0 || this.#waitingSignals >= SIGNALS_WAITING_MAX) return;
     this.#waitingSignals++;
@@ -150,7 +161,7 @@ export class FileLinks {
     // The visitor's former connection has broken, which this side may not know yet.
     for (const visit of [...this.#visits.values()])
       if (equalBytes(visit.visitor, visitor)) visit.served.connection.close();
-    const file = await this.#open(link);
+    const file = hasFile(link) ? await this.#open(link) : failed('FILE_LINK_GONE');
     const paths = this.#core.paths.current();
     const isBusy = this.#visits.size >= VISITS_MAX || !this.#mayRead(link, visitor);
     if (!file.ok || paths === undefined || isBusy) {
@@ -182,12 +193,6 @@ export class FileLinks {
     else if (link !== undefined) await this.#save({ ...link, downloads: link.downloads + 1 });
   }
 
-  async #removeExpired(): Promise<void> {
-    const inUse = this.#inUse();
-    for (const link of [...this.#links.values()])
-      if (!inUse.includes(link)) await this.revoke(link.id);
-  }
-
   #inUse(): readonly Link[] {
     const visited = [...this.#visits.values()].flatMap(({ link }) => this.#links.get(link) ?? []);
     return [...new Set([...this.#valid(), ...visited])];
@@ -213,12 +218,24 @@ export class FileLinks {
 
   async #save(link: Link): Promise<void> {
     this.#links.set(link.id, link);
-    await this.#core.writer.put(this.#prefix + link.id, encodeCbor(link));
+    const stored = this.#core.writer.put(this.#prefix + link.id, encodeCbor(link));
+    await Promise.all([stored, this.#share(link)]);
   }
 
-  #viewOf({ v: _, key, once, ...facts }: Link): FileLinkView {
+  async #share(link: Link): Promise<void> {
+    const account = this.#core.account();
+    if (!hasFile(link)) return this.#shared.end(link);
+    if (account === undefined || this.#shared.get(link.id)?.downloads === link.downloads) return;
+    await this.#shared.share({ ...link, device: toHex(account.device) });
+  }
+
+  viewOf({ v: _, key, once, ...facts }: Link): FileLinkView {
     const fragment = encodeFileLink({ v: 1, user: this.#user, key });
     const link = `${this.#core.platform.sockets.origin}/#${fragment}`;
     return { ...facts, link, isOnce: once === 1 };
   }
+}
+
+function hasFile({ name }: Link): boolean {
+  return name !== '';
 }

@@ -3,6 +3,7 @@
 import { type Ref, toHex, USER_POOLS_MAX, uint } from '@rockpool/protocol';
 import type { QuietHours } from '@rockpool/protocol/push';
 import type { Core } from '../core.ts';
+import { LINKS_SECTION } from '../file-links/shared-links.ts';
 import { RemovalFollowUp } from '../identity/follow-up.ts';
 import { LAST_SEEN_INTERVAL_MS } from '../limits.ts';
 import type { Peer, PeerHandlers } from '../mesh/peer.ts';
@@ -12,6 +13,7 @@ import { offerFile, openFile } from '../pool-actions/offer-file.ts';
 import { sendText } from '../pool-actions/send-message.ts';
 import { OwnPush } from '../push/own-push.ts';
 import { PushSender } from '../push/push-sender.ts';
+import { RemovalNotes } from '../removal/removal-notes.ts';
 import { Suspensions } from '../removal/suspensions.ts';
 import { Search } from '../search/search.ts';
 import {
@@ -48,6 +50,7 @@ export class OwnDevices {
   readonly search: Search;
   readonly files: OwnFiles;
   readonly followUp: RemovalFollowUp;
+  readonly removalNotes: RemovalNotes;
   /** Here, so that they are loaded with the pools, and not with the first page. */
   readonly actions = { ...POOL_ACTIONS, sendText, offerFile, openFile };
   /** By pool (hex). */
@@ -74,6 +77,7 @@ export class OwnDevices {
     this.search = new Search(core);
     this.files = new OwnFiles(core, this.values, account.user);
     this.followUp = new RemovalFollowUp(core);
+    this.removalNotes = new RemovalNotes(this.values);
     this.#suspensions = new Suspensions(core, () => {
       for (const room of rooms.values()) room.readMembers();
     });
@@ -154,6 +158,7 @@ export class OwnDevices {
       if (!isOwn) values.list(isMember, name).catch(() => {});
     }
     this.#markSeen(peer.device);
+    this.files.compareLinks();
     this.#sync.addPeer(peer);
     return {
       ...handlers,
@@ -207,6 +212,7 @@ export class OwnDevices {
       if (draft !== undefined) saveDraft(this.#core, room, draft).catch(() => {});
     }
     if (section === 'keep') this.pools.update();
+    if (section === LINKS_SECTION && from !== undefined) this.files.compareLinks();
     if (['notify', 'quiet', 'ignored'].includes(section)) this.push.updateSoon();
     this.#core.changed();
   }

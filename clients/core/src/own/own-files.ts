@@ -4,7 +4,7 @@ import { type Ref, toHex } from '@rockpool/protocol';
 import type { Transfer } from '../account-view.ts';
 import { failed, succeeded } from '../action.ts';
 import type { Core } from '../core.ts';
-import { FileLinks } from '../file-links/file-links.ts';
+import { OwnLinks } from '../file-links/own-links.ts';
 import type { FileSettings } from '../file-view.ts';
 import { Swarm } from '../files/swarm.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
@@ -37,7 +37,7 @@ export function createSwarm(core: Core, files: () => OwnFiles | undefined): Swar
 
 export class OwnFiles {
   readonly cache: FileCache;
-  readonly links: FileLinks;
+  readonly links: OwnLinks;
   readonly #core: Core;
   readonly #values: SharedValues;
   #cancelForgetting: (() => void) | undefined;
@@ -47,12 +47,12 @@ export class OwnFiles {
   constructor(core: Core, values: SharedValues, user: Ref) {
     this.#core = core;
     this.#values = values;
-    this.links = new FileLinks(core, user);
-    this.cache = new FileCache(core, () => this.links.list());
+    this.links = new OwnLinks(core, values, user);
+    this.cache = new FileCache(core, () => this.links.here.list());
   }
 
   async load(): Promise<void> {
-    await this.links.load();
+    await this.links.here.load();
     this.cache.checkSoon();
   }
 
@@ -60,7 +60,7 @@ export class OwnFiles {
     this.#isStopped = true;
     this.#cancelForgetting?.();
     this.cache.stop();
-    this.links.stop();
+    this.links.here.stop();
   }
 
   async pause(room: PoolRoom, entryId: Id): Promise<ActionResult> {
@@ -71,7 +71,9 @@ export class OwnFiles {
     const { swarm } = this.#core;
     const file = swarm.file(room.files.ofEntry(entryId)?.id ?? '');
     if (file?.complete && this.cache.isUnsent(file)) return failed('FILE_UNSENT');
-    return this.#withFile(room, entryId, (id) => swarm.dropContent(id));
+    const result = await this.#withFile(room, entryId, (id) => swarm.dropContent(id));
+    this.forgetDeletedSoon();
+    return result;
   }
 
   async keep(room: PoolRoom, entryId: Id, isKept: boolean): Promise<ActionResult> {
@@ -97,14 +99,22 @@ export class OwnFiles {
     return transfersOf(this.#values);
   }
 
-  /** The history has its own copy of each name, which must not outlast a file that was deleted for everybody or has expired. */
+  /** The history and the links have their own copies of each name, which must not outlast a file that was deleted for everybody or has expired. */
   forgetDeletedSoon(): void {
     if (this.#isStopped) return;
     this.#cancelForgetting ??= this.#core.platform.clock.after(FORGET_DELAY_MS, () => {
       this.#cancelForgetting = undefined;
       // What fails is tried again after the next start.
       forgetTransfers(this.#values, (transfer) => this.#isDeleted(transfer)).catch(() => {});
+      this.links.endDead().catch(() => {});
     });
+  }
+
+  /** Called when the links of this device meet those of another one, which may have revoked some. */
+  compareLinks(): void {
+    // The links are changed at once. If the store is full, the next start finds them revoked again.
+    this.links.here.update().catch(() => {});
+    this.forgetDeletedSoon();
   }
 
   async #isDeleted({ poolId, entryId }: Transfer): Promise<boolean> {

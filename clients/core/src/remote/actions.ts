@@ -105,6 +105,7 @@ export const ACTIONS: Readonly<Record<ActionName, 'forwarded' | 'sent' | 'here'>
   dismissArrival: 'sent',
   hasServerAnchor: 'sent',
   stopWaiting: 'sent',
+  dismissRemoval: 'sent',
   showOlder: 'sent',
   markShown: 'sent',
 };

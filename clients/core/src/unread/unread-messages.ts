@@ -103,6 +103,11 @@ export class UnreadMessages {
     }
   }
 
+  /** In "My devices", what a device has written is news on the others until it is shown there, or the pool is opened here again. */
+  markLogs(logKeys: readonly string[]): void {
+    for (const logKey of logKeys) this.#read(logKey, [0, this.#host.lengthOf(logKey)]);
+  }
+
   markAll(): void {
     if (this.#released !== undefined) this.#forgetReleased();
     for (const [logKey, length] of this.#host.lengths()) this.#read(logKey, [0, length]);

@@ -95,7 +95,7 @@ const links: FilesAction = {
       it.name,
       bytesInWords(it.size),
       localTime(it.expiresMs),
-      it.isOnce ? 'once' : String(it.downloads),
+      it.isRevoked ? 'revoked' : String(it.isOnce ? 'once' : it.downloads),
       it.link,
     ];
     printList(task, all, {
@@ -116,9 +116,12 @@ const unlink: FilesAction = {
       const typed = choice.includes('#') ? 'this link' : choice;
       return all.find(({ link, id }) => link === choice || id === choice) ?? choose(all, typed);
     });
-    for (const { id, name } of new Set(chosen)) {
+    for (const { id, name, deviceId } of new Set(chosen)) {
       await task.agent.request({ op: 'unlink', id });
-      report(task, { event: 'unlinked', id, name }, `The link to ${name} no longer works.`);
+      const end = deviceId
+        ? 'ends as soon as the device that made it is online together with another of yours'
+        : 'no longer works';
+      report(task, { event: 'unlinked', id, name, deviceId }, `The link to ${name} ${end}.`);
     }
   },
 };

@@ -17,6 +17,7 @@ import { PoolRail } from '../features/pools/pool-rail.tsx';
 import { recentFirst } from '../features/pools/recent-first.ts';
 import { useKeepUnsent } from '../features/sending/keep-unsent.ts';
 import { useOutbox } from '../features/sending/outbox.ts';
+import { PlayingPanel } from '../features/voice/playing-panel.tsx';
 import { goTo, openPool, places, usePlace } from '../place/use-place.ts';
 import { useServices, useView } from '../services.ts';
 import { ONE_PANE, useMediaQuery, usePageInUse } from '../ui/use-screen.ts';
@@ -40,7 +41,8 @@ export function Home() {
   const details = useDetails(active?.id);
   const isOnePane = useMediaQuery(ONE_PANE);
   const shown = place.pane === 'pools' ? 'pools' : details.isOpen ? 'details' : 'conversation';
-  const isRead = usePageInUse() && (shown === 'conversation' || !isOnePane);
+  const isConversationShown = shown === 'conversation' || !isOnePane;
+  const isRead = usePageInUse() && isConversationShown;
   const seenId = isRead ? active?.id : undefined;
   const draftOf = useDrafts(listed, seenId);
   const outbox = useOutbox();
@@ -63,6 +65,7 @@ export function Home() {
         <LivePanels>
           <CallPanel />
           <BroadcastPanels />
+          <PlayingPanel pools={listed} shownId={isConversationShown ? active?.id : undefined} />
         </LivePanels>
         {open === 'missing' && <MissingPool />}
         {open === undefined && <NoPools onOpen={openPool} />}
@@ -86,7 +89,7 @@ export function Home() {
           onClose={details.toggle}
         />
       )}
-      {isOnePane && shown !== 'conversation' && <LiveBriefs />}
+      {!isConversationShown && <LiveBriefs />}
       <Dialogs pool={active} pools={listed} draftOf={draftOf} outbox={outbox} />
       <JoinInvitedPool arrival={view.arrival} onOpen={openPool} />
       <DevicesFromLink />

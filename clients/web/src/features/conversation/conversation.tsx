@@ -21,7 +21,6 @@ import { t as searchTexts } from '../search/texts.ts';
 import type { Outbox } from '../sending/outbox.ts';
 import { AlarmBanner } from '../status/alarm-banner.tsx';
 import { UnconfirmedBar } from '../unconfirmed/unconfirmed-bar.tsx';
-import { usePlayingWithin } from '../voice/audio-player.tsx';
 import { Audience } from '../voice/voice-button.tsx';
 import { Composer } from './composer.tsx';
 import type { Draft } from './draft.ts';
@@ -47,12 +46,12 @@ export function Conversation(props: {
   readonly onDetails: () => void;
 }) {
   const { pool, draft } = props;
-  const { me, ownPool } = useView();
+  const { me, ownPool, server } = useView();
+  const knowsPresence = server.status === 'online';
   const isOwn = pool.id === ownPool?.id;
   const ownDevices = isOwn ? me?.devices : undefined;
   const facts = useMemo(() => rowFacts(pool, ownDevices), [pool, ownDevices]);
   const announced = useSettled(facts.delivery, facts.delivery);
-  usePlayingWithin(pool.files);
   const isNarrow = useMediaQuery(NARROW_PHONE);
   const placeholder = isNarrow ? t('message') : t('messagePlaceholder', { pool: pool.name });
   const mayInvite = pool.role === 'owner' && !isOwn;
@@ -71,7 +70,9 @@ export function Conversation(props: {
         <div className="conversation-title">
           <h1>{poolName(pool)}</h1>
           <p className="soft small">
-            {ownDevices ? devicesSummary(ownDevices) : onlineSummary(pool.members, isNarrow)}
+            {ownDevices
+              ? devicesSummary(ownDevices, knowsPresence)
+              : onlineSummary(pool.members, { isShort: isNarrow, knowsPresence })}
           </p>
         </div>
         <IconButton
@@ -131,10 +132,14 @@ export function Conversation(props: {
 const NAMED_MAX = 2;
 
 /** "Mia and Ben online · 4 members" */
-function onlineSummary(members: readonly MemberView[], isShort: boolean): string {
+function onlineSummary(
+  members: readonly MemberView[],
+  { isShort, knowsPresence }: { readonly isShort: boolean; readonly knowsPresence: boolean },
+): string {
   const count = members.length;
   const online = members.filter((member) => member.online && !member.isMe);
   const others = online.filter(isPresent);
+  if (online.length === 0 && !knowsPresence) return t('presenceUnknown', { count });
   if (online.length === 0) return isShort ? t('short.nobodyOnline') : t('nobodyOnline', { count });
   if (others.length === 0) return t('onlyAlwaysOnOnline', { count });
   const names = others.slice(0, NAMED_MAX).map(({ name }) => name);
@@ -144,9 +149,10 @@ function onlineSummary(members: readonly MemberView[], isShort: boolean): string
 }
 
 /** "2 of 3 devices online" */
-function devicesSummary(devices: readonly OwnDeviceView[]): string {
+function devicesSummary(devices: readonly OwnDeviceView[], knowsPresence: boolean): string {
   const all = devices.filter(({ isTemporary }) => !isTemporary);
   if (all.length <= 1) return t('noOtherDevice');
+  if (!knowsPresence) return t('presenceUnknown.own', { count: all.length });
   return t('devicesOnline', {
     online: all.filter(({ online }) => online).length,
     count: all.length,

@@ -56,7 +56,8 @@ function sharedWords(entry: FileEntry): string {
   const others = entry.transfer.completeOn - 1;
   if (others > 0) return t('onOtherDevices', { count: others });
   const { bytesSent, bytesPerSecond } = entry.transfer;
-  if (bytesSent === 0) return t('ready');
+  // After a start, a device knows only that a recipient has had the file, not who has it now.
+  if (bytesSent === 0) return t(entry.transfer.delivery.devices > 0 ? 'sent' : 'ready');
   if (bytesSent >= entry.size && bytesPerSecond === 0) return t('sent');
   const part = bytesInWords(Math.min(bytesSent, entry.size));
   return t(bytesPerSecond > 0 ? 'sending' : 'sendingPaused', {

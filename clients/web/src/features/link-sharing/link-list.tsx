@@ -1,9 +1,11 @@
 import type { FileLinkView, Id } from '@rockpool/client-core';
-import { useServices } from '../../services.ts';
+import { useServices, useView } from '../../services.ts';
 import { Button } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { dateInWords } from '../../ui/words.ts';
+import { ownDeviceName } from '../devices/own-device-name.ts';
+import { focusPane } from '../keyboard/focus.ts';
 import { t } from './texts.ts';
 import './link-list.css';
 
@@ -12,7 +14,7 @@ export function termsInWords({ isOnce, expiresMs, downloads }: FileLinkView): st
   return isOnce ? t('termsOnce', { date }) : t('terms', { date, count: downloads });
 }
 
-/** Links of this device that still work. With `onShow` they are all to one file, which is then not named. */
+/** The person's links that still work. With `onShow` they are all to one file, which is then not named. */
 export function LinkList(props: {
   readonly links: readonly FileLinkView[];
   readonly onShow?: (id: Id) => void;
@@ -21,10 +23,12 @@ export function LinkList(props: {
   const { rockpool } = useServices();
   const { busy, error, run } = useAction();
   const { links, onShow } = props;
-  const revoke = async (id: Id) => {
+  const revoke = async (id: Id, button: HTMLElement) => {
+    const heading = button.closest('dialog')?.querySelector<HTMLElement>('h2');
     await run(() => rockpool.revokeFileLink(id).finally(props.onRevoked));
     // The button is gone.
-    document.querySelector<HTMLElement>('dialog[open] h2')?.focus();
+    if (heading) heading.focus();
+    else focusPane('details');
   };
   if (links.length === 0) return null;
   return (
@@ -36,24 +40,40 @@ export function LinkList(props: {
             <div>
               {!onShow && <bdi>{link.name}</bdi>}
               <p className="soft small">{termsInWords(link)}</p>
+              <Source link={link} />
             </div>
-            {onShow && (
+            {onShow && !link.isRevoked && (
               <Button look="quiet" onClick={() => onShow(link.id)}>
                 {t('show')}
               </Button>
             )}
-            <Button
-              look="quiet"
-              className="button-danger-text"
-              busy={busy}
-              onClick={() => revoke(link.id)}
-            >
-              {t('revoke')}
-            </Button>
+            {!link.isRevoked && (
+              <Button
+                look="quiet"
+                className="button-danger-text"
+                busy={busy}
+                onClick={(event) => revoke(link.id, event.currentTarget)}
+              >
+                {t('revoke')}
+              </Button>
+            )}
           </li>
         ))}
       </ul>
       {error !== undefined && <Failure error={error} />}
     </section>
+  );
+}
+
+/** Names the device that serves a link, unless it is this one. */
+function Source({ link }: { readonly link: FileLinkView }) {
+  const devices = useView().me?.devices ?? [];
+  const device = devices.find(({ deviceId }) => deviceId === link.deviceId);
+  if (device === undefined) return null;
+  const name = ownDeviceName(device, devices).full;
+  return (
+    <p className="soft small" role="status">
+      {t(link.isRevoked ? 'revokedOn' : 'servedBy', { name })}
+    </p>
   );
 }

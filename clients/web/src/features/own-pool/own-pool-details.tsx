@@ -5,6 +5,8 @@ import { Button } from '../../ui/button.tsx';
 import { lastSeenInWords } from '../../ui/words.ts';
 import { DEVICE_KINDS } from '../devices/device-kinds.ts';
 import { ownDeviceName } from '../devices/own-device-name.ts';
+import { LinkList } from '../link-sharing/link-list.tsx';
+import { useFileLinks } from '../link-sharing/use-file-links.ts';
 import { FileList } from '../members/file-list.tsx';
 import { KeptField } from '../rules/kept-field.tsx';
 import { t } from './texts.ts';
@@ -12,13 +14,14 @@ import { TransferHistory } from './transfer-history.tsx';
 import '../../ui/two-lines.css';
 import './own-pool.css';
 
-/** The details of "My devices": the devices, the files, and what all devices have sent and received. */
+/** The details of "My devices": the devices, links and files, and what all devices have sent and received. */
 export function OwnPoolDetails(props: {
   readonly pool: PoolView;
   readonly onShow: (entryId: Id) => void;
 }) {
   const { rockpool } = useServices();
   const { me, server } = useView();
+  const { links, refresh } = useFileLinks();
   const devices = (me?.devices ?? []).filter(({ isTemporary }) => !isTemporary);
   return (
     <>
@@ -50,6 +53,7 @@ export function OwnPoolDetails(props: {
         </ul>
         {server.level === 1 && <p className="details-no-files soft small">{t('afterUpgrade')}</p>}
       </section>
+      <LinkList links={links} onRevoked={refresh} />
       <FileList pool={props.pool} onShow={props.onShow} />
 
       <div className="own-pool-kept">

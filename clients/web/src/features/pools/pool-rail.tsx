@@ -25,6 +25,7 @@ import { t as searchTexts } from '../search/texts.ts';
 import { ServerStatus } from '../status/server-status.tsx';
 import { WindowNote } from '../window/window-note.tsx';
 import { PoolItem } from './pool-item.tsx';
+import { RemovalNotes } from './removal-notes.tsx';
 import { t } from './texts.ts';
 import './pool-rail.css';
 
@@ -82,6 +83,7 @@ export function PoolRail(props: {
             />
           </li>
         ))}
+        <RemovalNotes />
       </ul>
       {view.me?.temporaryUntilMs === undefined && (
         <button

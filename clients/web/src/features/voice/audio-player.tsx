@@ -1,11 +1,11 @@
 import type { FileEntry, Id } from '@rockpool/client-core';
 import { Pause, Play } from 'lucide-react';
-import { useEffect, useState, useSyncExternalStore } from 'react';
+import { useState, useSyncExternalStore } from 'react';
 import { useServices } from '../../services.ts';
 import { IconButton } from '../../ui/button.tsx';
 import { countdownInWords } from '../../ui/words.ts';
 import { t } from './texts.ts';
-import { stopPlaying, trackOf } from './track.ts';
+import { trackOf } from './track.ts';
 import './audio-player.css';
 
 const SLIDER_KEYS = /^(Arrow|Page|Home|End)/;
@@ -54,10 +54,4 @@ export function AudioPlayer({ entry, poolId }: { readonly entry: FileEntry; read
       />
     </div>
   );
-}
-
-/** Playing ends when the person leaves the pool, or the file is deleted. */
-export function usePlayingWithin(files: readonly FileEntry[]): void {
-  useEffect(() => stopPlaying(files), [files]);
-  useEffect(() => () => stopPlaying(), []);
 }

@@ -2,6 +2,7 @@
 
 import type { FileEntry, Id, Rockpool } from '@rockpool/client-core';
 import { readWhole } from '../files/file-source.ts';
+import { Held } from '../live/held.ts';
 
 /** A file is played from memory. */
 const PLAYED_BYTES_MAX = 100_000_000;
@@ -18,8 +19,7 @@ export interface TrackState {
   readonly isBroken?: true;
 }
 
-/** The track that was played last. */
-let current: Track | undefined;
+export const lastPlayed = new Held<Track | undefined>(undefined);
 
 export function isPlayable({ mediaType, size }: FileEntry): boolean {
   // A playlist would name other addresses.
@@ -28,19 +28,19 @@ export function isPlayable({ mediaType, size }: FileEntry): boolean {
 }
 
 export function trackOf(rockpool: Rockpool, poolId: Id, entry: FileEntry): Track {
-  return current?.entryId === entry.id ? current : new Track(rockpool, poolId, entry);
+  const last = lastPlayed.get();
+  return last?.entry.id === entry.id ? last : new Track(rockpool, poolId, entry);
 }
 
-/** Ends the playing, unless its file is among these. */
-export function stopPlaying(keptFiles: readonly FileEntry[] = []): void {
-  const track = current;
-  if (track === undefined || keptFiles.some(({ id }) => id === track.entryId)) return;
-  current = undefined;
-  track.pause();
+export function stopPlaying(): void {
+  const track = lastPlayed.get();
+  lastPlayed.set(undefined);
+  track?.pause();
 }
 
-class Track {
-  readonly entryId: Id;
+export class Track {
+  readonly poolId: Id;
+  readonly entry: FileEntry;
   readonly #read: () => Promise<Blob>;
   readonly #isPreloaded: boolean;
   readonly #listeners = new Set<() => void>();
@@ -48,7 +48,8 @@ class Track {
   #audio: HTMLAudioElement | undefined;
 
   constructor(rockpool: Rockpool, poolId: Id, entry: FileEntry) {
-    this.entryId = entry.id;
+    this.poolId = poolId;
+    this.entry = entry;
     this.#isPreloaded = entry.size <= PRELOADED_BYTES_MAX;
     this.#read = () => readWhole(rockpool, poolId, entry);
   }
@@ -65,8 +66,8 @@ class Track {
   };
 
   play(): void {
-    if (current !== this) stopPlaying();
-    current = this;
+    if (lastPlayed.get() !== this) stopPlaying();
+    lastPlayed.set(this);
     this.#change({ isPlaying: true });
     this.#open();
     this.#resume();
@@ -125,7 +126,7 @@ class Track {
 
   #closeIfUnused(): void {
     const audio = this.#audio;
-    if (audio === undefined || current === this || this.#listeners.size > 0) return;
+    if (audio === undefined || lastPlayed.get() === this || this.#listeners.size > 0) return;
     this.#audio = undefined;
     URL.revokeObjectURL(audio.src);
     audio.removeAttribute('src');

@@ -1,0 +1,36 @@
+// The pools from which somebody has removed the person. Each stays in the list of all own devices until it is dismissed, because
+// the person may be away when the pool disappears.
+
+import { FULL_NAME_BYTES_MAX, map, text, uint } from '@rockpool/protocol';
+import type { RemovalNote } from '../account-view.ts';
+import type { Id } from '../entry-view.ts';
+import type { SharedValues } from '../sharing/shared-values.ts';
+
+const SECTION = 'removed';
+const name = text(2 * FULL_NAME_BYTES_MAX);
+const noteShape = map({ pool: name, by: name, timeMs: uint() });
+
+export class RemovalNotes {
+  readonly #values: SharedValues;
+
+  constructor(values: SharedValues) {
+    this.#values = values;
+  }
+
+  all(): readonly RemovalNote[] {
+    return this.#values.keys(SECTION).flatMap((poolId) => {
+      const note = this.#values.get(SECTION, poolId, noteShape);
+      return note === undefined ? [] : { poolId, ...note };
+    });
+  }
+
+  /** The version comes from `seq`, the removal's place in the chain: a device that learns of it later repeats no dismissed note. */
+  add({ poolId, ...note }: RemovalNote, seq: number): Promise<void> {
+    return this.#values.raise(SECTION, poolId, 2 * seq, note);
+  }
+
+  async dismiss(poolId: Id): Promise<void> {
+    if (this.#values.get(SECTION, poolId, noteShape) === undefined) return;
+    await this.#values.raise(SECTION, poolId, this.#values.version(SECTION, poolId) + 1);
+  }
+}
