@@ -67,6 +67,7 @@ export const journey: Journey = {
       await note.waitFor();
       await cam.page.reload();
       await note.waitFor();
+      await cam.page.getByRole('heading', { name: /^You are no longer in/ }).waitFor();
       await shoot(cam, 'removed');
       await cam.page.getByRole('button', { name: /^Dismiss the note about/ }).click();
       await note.waitFor({ state: 'detached' });

@@ -122,10 +122,7 @@ export class FileLinks {
     this.#links.delete(id);
     for (const { link, served } of [...this.#visits.values()])
       if (link === id) served.connection.close();
-    await Promise.all([
-      this.#core.writer.put(this.#prefix + id, undefined),
-      this.#shared.end(revoked),
-    ]);
+    await Promise.all([this.#core.writer.erase(this.#prefix + id), this.#shared.end(revoked)]);
     return true;
   }
 
@@ -218,7 +215,10 @@ export class FileLinks {
 
   async #save(link: Link): Promise<void> {
     this.#links.set(link.id, link);
-    const stored = this.#core.writer.put(this.#prefix + link.id, encodeCbor(link));
+    const stored = this.#core.writer[hasFile(link) ? 'put' : 'erase'](
+      this.#prefix + link.id,
+      encodeCbor(link),
+    );
     await Promise.all([stored, this.#share(link)]);
   }
 

@@ -120,7 +120,7 @@ export class SharedValues {
 
 /** Whether the value before was a draft, or had the name of a file that is now forgotten. */
 function replacesWords(section: string, held: SharedValue | undefined): boolean {
-  return section === 'draft' || (section === 'transfer' && !held?.[2].length);
+  return section === 'draft' || (['transfer', 'link'].includes(section) && !held?.[2].length);
 }
 
 function rowOf(held: SharedValue | undefined): Bytes | undefined {

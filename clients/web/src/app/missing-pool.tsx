@@ -1,12 +1,15 @@
-import { places } from '../place/use-place.ts';
+import { places, usePlace } from '../place/use-place.ts';
+import { useView } from '../services.ts';
 import { Button } from '../ui/button.tsx';
 import { t } from './page-texts.ts';
 
 export function MissingPool() {
+  const { poolId } = usePlace();
+  const removal = useView().me?.removedFrom?.find((it) => it.poolId === poolId);
   return (
     <section className="no-pools">
-      <h1>{t('missingTitle')}</h1>
-      <p className="soft">{t('missing')}</p>
+      <h1>{removal ? t('removedTitle', { pool: removal.pool }) : t('missingTitle')}</h1>
+      <p className="soft">{removal ? t('removed', { name: removal.by }) : t('missing')}</p>
       <Button look="primary" onClick={() => places.replace({ pane: 'pools' })}>
         {t('toYourPools')}
       </Button>
