@@ -120,6 +120,9 @@ t.test('an export has everything, and an import finds it again', async (t) => {
   t.match(readFileSync(join(folder, 'messages.html'), 'utf8'), 'film.mkv</a>');
   const film = readFileSync(join(folder, 'files/film.mkv'));
   t.equal(hash(film), hash(readFileSync(join(dir, 'film.mkv'))));
+  const written = ['', ...readdirSync(out, { recursive: true, encoding: 'utf8' })];
+  const open = written.filter((path) => (statSync(join(out, path)).mode & 0o077) !== 0);
+  t.same(open, [], 'other users can read none of it');
   t.match(await a.run(['export', out]), { code: 2, errors: /not empty/ });
   const imported = await b.run(['import', '.', '--json'], { cwd: out });
   t.match(JSON.parse(imported.out), { event: 'imported', messages: 0, files: 0, damagedPools: 0 });

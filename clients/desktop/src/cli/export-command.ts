@@ -11,6 +11,10 @@ import { progressLine } from './progress-line.ts';
 import { AGENT_OPTIONS_USAGE, type AgentTask } from './with-agent.ts';
 import { withDirectory } from './with-directory.ts';
 
+/** An export has everything in readable form, also whispers, so it is as private as the data directory. */
+const DIRECTORY_MODE = 0o700;
+const FILE_MODE = 0o600;
+
 export const exportCommand: Subcommand = {
   name: 'export',
   summary: 'writes all your messages and files to a directory',
@@ -19,7 +23,7 @@ export const exportCommand: Subcommand = {
     '',
     '  Makes a folder for each pool: messages.html to read, messages.json for programs, the files, and',
     '  history.rockpool, from which "rockpool import" or a browser restores everything on another device of yours.',
-    '  Nothing of it is encrypted. DIR must be new or empty.',
+    '  Nothing of it is encrypted, and only your user may read it. DIR must be new or empty.',
     AGENT_OPTIONS_USAGE,
   ].join('\n'),
   run: (context) =>
@@ -44,7 +48,7 @@ export const exportCommand: Subcommand = {
 /** True if the directory did not exist. */
 async function makeEmpty(directory: string): Promise<boolean> {
   try {
-    const made = await mkdir(directory, { recursive: true });
+    const made = await mkdir(directory, { recursive: true, mode: DIRECTORY_MODE });
     if ((await readdir(directory)).length === 0) return made !== undefined;
   } catch (error) {
     throw saveError(error, directory);
@@ -66,8 +70,8 @@ async function writeExport(
     if (name === null) return bytes;
     const path = join(directory, name);
     try {
-      await mkdir(dirname(path), { recursive: true });
-      const file = await open(path, 'wx');
+      await mkdir(dirname(path), { recursive: true, mode: DIRECTORY_MODE });
+      const file = await open(path, 'wx', FILE_MODE);
       try {
         for (;;) {
           signal.throwIfAborted();
