@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
-import { randomBytes } from 'node:crypto';
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { createHash, randomBytes } from 'node:crypto';
+import { readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { BLOCK_BYTES, concatBytes, utf8 } from '@rockpool/protocol';
 import fc from 'fast-check';
@@ -62,6 +62,51 @@ t.test('a large file begins with a block, and tar ignores the padding', async (t
   t.same(readdirSync(cwd).sort(), ['long', 'plain', 'z']);
   for (const path of paths) t.equal(hashOf(readFileSync(join(cwd, path))), hashOf(content));
 });
+
+/** Some are aligned, and the extended headers of the long ones have every length around the end of a record. */
+const BINARY_MEMBERS = Array.from({ length: 60 }, (_, at) => {
+  const size = at % 20 === 0 ? FOLDER_ALIGNED_BYTES : at;
+  const name = at < 3 ? `caf\xe9${at}` : `${'d'.repeat(200)}/`.repeat(2) + '\xe9'.repeat(50 + at);
+  return { ...member('', new Uint8Array(size)), path: Buffer.from(name, 'latin1') };
+});
+
+async function bytesOf(members: readonly FolderMember[], marksBinaryPaths?: boolean) {
+  const archive = packFolder('Photos', members, { marksBinaryPaths });
+  if (!archive.ok) throw new Error(archive.error.code);
+  return archive.value.read(0, archive.value.size);
+}
+
+t.test('bsdtar and GNU tar unpack names that are not UTF-8', async (t) => {
+  const members = BINARY_MEMBERS.slice(0, 3);
+  const input = await bytesOf(members, true);
+  for (const program of ['bsdtar', 'tar']) {
+    const cwd = t.testdir();
+    const env = { ...process.env, LC_ALL: 'C.UTF-8' };
+    execFileSync(program, ['-xf', '-'], { cwd, input, env, stdio: 'pipe' });
+    t.same(
+      readdirSync(cwd, 'buffer').sort(Buffer.compare),
+      members.map(({ path }) => path),
+    );
+    for (const { path } of members) rmSync(Buffer.concat([Buffer.from(`${cwd}/`), path]));
+  }
+});
+
+t.test(
+  'marking names moves no entry, and without it the bytes are those of b3f8dd52',
+  async (t) => {
+    const [marked, plain] = [await bytesOf(BINARY_MEMBERS, true), await bytesOf(BINARY_MEMBERS)];
+    t.equal(
+      createHash('sha256').update(plain).digest('hex'),
+      '9788481a8e404a131cb15bc00339216fc8ab763690722d272af20382c4cb9112',
+    );
+    t.equal(marked.length, plain.length);
+    const list = (input: Uint8Array) =>
+      execFileSync('tar', ['-tvRf', '-'], { input, stdio: 'pipe' });
+    t.same(list(marked), list(plain));
+    const text = [member('\ufeffé\ufffd', utf8('tide'))];
+    t.same(await bytesOf(text, true), await bytesOf(text));
+  },
+);
 
 t.test('alignment adds a few percent to a folder, whatever the size of its files', async (t) => {
   for (const size of [512, 4096, 102_400, 1_024_000, 3_072_000, 5_120_000]) {

@@ -5,6 +5,7 @@ import * as fs from 'node:fs';
 import { join } from 'node:path';
 import { type FileSource, packFolder } from '@rockpool/client-core';
 import t from 'tap';
+import { decodeOriginal, encodeOriginal } from '../src/originals/original.ts';
 import { sourceOfOriginal } from '../src/originals/read-original.ts';
 import { saveFolder } from '../src/saving/save-folder.ts';
 import { membersOf } from '../src/saving/save-part.ts';
@@ -71,6 +72,24 @@ t.test('many files, and names that are not UTF-8 or differ only in case, are kep
   t.equal(fs.readdirSync(saved.path).length, names.length);
   for (const folder of [path, saved.path]) execFileSync('rm', ['-r', folder]);
 });
+
+t.test(
+  'a folder that b3f8dd52 reads in place keeps its bytes, and a new one marks its names',
+  async (t) => {
+    const path = t.testdir();
+    const file = Buffer.concat([Buffer.from(path), latin('/caf\xe9')]);
+    fs.writeFileSync(file, 'tide');
+    const record = encodeOriginal((await listFolder({ path, location: path })).original);
+    const { marksBinaryPaths: _, ...released } = JSON.parse(record.toString());
+    const isMarked = async (stored: Buffer) => {
+      const { read, size } = sourceOfOriginal(decodeOriginal(stored)!, 'box');
+      return Buffer.from(await read(0, size)).includes('hdrcharset=BINARY');
+    };
+    t.equal(await isMarked(record), true);
+    t.equal(await isMarked(Buffer.from(JSON.stringify(released))), false);
+    fs.rmSync(file);
+  },
+);
 
 t.test('no path leaves the folder or replaces another, and each change is told', async (t) => {
   const dir = t.testdir({ into: { box: 'mine' } });

@@ -23,10 +23,19 @@ export interface FolderMember extends FolderEntry {
 /** `offset`: where the content begins in the archive. Members are in the order of their offsets. */
 export type ArchivedMember = FolderMember & Pick<Place, 'offset'>;
 
+interface PackOptions {
+  /**
+   * Tells tar which paths are not UTF-8. It is a choice because it changes the bytes, and a folder that is read in place
+   * must keep those with which it was offered.
+   */
+  readonly marksBinaryPaths?: boolean | undefined;
+}
+
 /** The same members in the same order give the same bytes. A read rejects if a member returns too few bytes. */
 export function packFolder(
   name: string,
   members: readonly FolderMember[],
+  { marksBinaryPaths }: PackOptions = {},
 ): ActionResult<FileSource> {
   const entries = withAlignment(members);
   const manifest = encodeManifest(entries);
@@ -40,16 +49,19 @@ export function packFolder(
       const slice = new Uint8Array(Math.max(0, Math.min(length, size - offset)));
       const first = countBefore(placed, (member) => member.offset + member.size <= offset);
       const end = countBefore(placed, (member) => member.headerOffset < offset + slice.length);
-      await Promise.all(placed.slice(first, end).map((it) => copyMember(it, slice, offset)));
+      const copies = placed.slice(first, end).map((member) => {
+        if (member.offset > offset)
+          copyOverlap(headerOf(member, marksBinaryPaths), member.headerOffset, slice, offset);
+        return copyContent(member, slice, offset);
+      });
+      await Promise.all(copies);
       copyOverlap(manifest, tarBytes, slice, offset);
       return slice;
     },
   });
 }
 
-async function copyMember(member: FolderMember & Place, slice: Bytes, sliceOffset: number) {
-  if (member.offset > sliceOffset)
-    copyOverlap(headerOf(member), member.headerOffset, slice, sliceOffset);
+async function copyContent(member: FolderMember & Place, slice: Bytes, sliceOffset: number) {
   const from = Math.max(member.offset, sliceOffset);
   const length = Math.min(member.offset + member.size, sliceOffset + slice.length) - from;
   if (length <= 0) return;

@@ -11,6 +11,7 @@ const NUMBER_MAX = 8 ** 11 - 1;
 const SPACE = 0x20;
 /** Room for the shortest field that pads an extended header. */
 const COMMENT_BYTES_MIN = 16;
+const STRICT_UTF8 = new TextDecoder('utf-8', { fatal: true });
 
 export interface Place {
   readonly headerOffset: number;
@@ -33,13 +34,15 @@ export function layOut<T extends ManifestEntry>(entries: readonly T[]) {
 }
 
 /** All that stands between `headerOffset` and `offset`. */
-export function headerOf(entry: ManifestEntry & Place): Bytes {
+export function headerOf(entry: ManifestEntry & Place, marksBinaryPaths = false): Bytes {
   const { path, kind, size, modifiedMs } = entry;
   const mode = kind === 'file' ? 0o644 : 0o755;
   const seconds = Math.max(0, Math.floor(modifiedMs / 1000));
   const own = headerRecord(path, kind === 'folder' ? '5' : '0', mode, size, seconds);
   const room = entry.offset - entry.headerOffset - 2 * RECORD_BYTES;
-  const fields = entry.isAligned ? withComment(paxFields(entry), room) : paxFields(entry);
+  const free = room - (entry.isAligned ? COMMENT_BYTES_MIN : 0);
+  const named = marksBinaryPaths ? withCharset(paxFields(entry), path, free) : paxFields(entry);
+  const fields = entry.isAligned ? withComment(named, room) : named;
   if (fields.length === 0) return own;
   const extended = headerRecord(utf8('PaxHeader'), 'x', 0o644, fields.length, seconds);
   return concatBytes(extended, fields, new Uint8Array(padded(fields.length) - fields.length), own);
@@ -47,6 +50,25 @@ export function headerOf(entry: ManifestEntry & Place): Bytes {
 
 function padded(length: number, unit = RECORD_BYTES): number {
   return Math.ceil(length / unit) * unit;
+}
+
+/**
+ * A path in an extended header counts as UTF-8 unless this field comes with it, and bsdtar fails on one that is not. The
+ * field may only take the place of padding, because readers of all releases compute the places of entries without it.
+ */
+function withCharset(fields: Bytes, path: Bytes, bytesMax: number): Bytes {
+  if (isUtf8(path)) return fields;
+  const marked = concatBytes(paxField('hdrcharset', utf8('BINARY')), fields);
+  return marked.length <= bytesMax ? marked : fields;
+}
+
+function isUtf8(bytes: Bytes): boolean {
+  try {
+    STRICT_UTF8.decode(bytes);
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 /** Fills the fields up to `length` with a comment, which tar ignores. */

@@ -25,6 +25,8 @@ export interface OriginalMember extends FolderEntry {
 export interface OriginalFolder {
   readonly path: Buffer;
   readonly members: readonly OriginalMember[];
+  /** As for `packFolder`. The records of b3f8dd52 lack it, and their archives must stay as they were offered. */
+  readonly marksBinaryPaths?: true;
 }
 
 export type Original = OriginalFile | OriginalFolder;
@@ -55,6 +57,7 @@ export function encodeOriginal(original: Original): Buffer {
           members: original.members.map(({ path, kind, size, modifiedMs, stamp }) => {
             return [text(path), kind, size, modifiedMs, stamp];
           }),
+          marksBinaryPaths: original.marksBinaryPaths,
         }
       : { size: original.size, stamp: original.stamp };
   return Buffer.from(JSON.stringify({ v: RECORD_VERSION, path: text(original.path), ...facts }));
@@ -63,11 +66,12 @@ export function encodeOriginal(original: Original): Buffer {
 /** Undefined if the bytes are no record of this version. Never throws. */
 export function decodeOriginal(record: Buffer): Original | undefined {
   try {
-    const { v, path, size, stamp, members } = JSON.parse(record.toString());
+    const { v, path, size, stamp, members, marksBinaryPaths } = JSON.parse(record.toString());
     if (v !== RECORD_VERSION) return undefined;
     if (members === undefined) return { path: bytes(path), size: whole(size), stamp: text(stamp) };
     if (members.length > FOLDER_ENTRIES_MAX) return undefined;
-    return { path: bytes(path), members: members.map(decodeMember) };
+    const folder = { path: bytes(path), members: members.map(decodeMember) };
+    return marksBinaryPaths === true ? { ...folder, marksBinaryPaths } : folder;
   } catch {
     return undefined;
   }

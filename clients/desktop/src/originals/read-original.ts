@@ -34,7 +34,7 @@ export function sourceOfOriginal(original: Original, name: string, mediaType = '
     const members = original.members.map((member) => {
       return { ...member, read: readerOf(() => fileOfMember(original, member)) };
     });
-    const packed = packFolder(name, members);
+    const packed = packFolder(name, members, { marksBinaryPaths: original.marksBinaryPaths });
     if (!packed.ok) throw new ReportedError(packed.error);
     source = { ...packed.value, isUnchanged: async () => !(await firstChange(original)) };
   } else source = { name, mediaType, size: original.size, read: readerOf(() => original) };

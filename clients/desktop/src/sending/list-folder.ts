@@ -51,7 +51,8 @@ export async function listFolder(named: NamedFile, signal?: AbortSignal): Promis
       if (count % ENTRIES_PER_TURN === 0) await setImmediate();
       signal?.throwIfAborted();
     }
-    return { name: fileNameOf(root) || 'folder', original: { path: root, members }, skipped };
+    const original: OriginalFolder = { path: root, members, marksBinaryPaths: true };
+    return { name: fileNameOf(root) || 'folder', original, skipped };
   } catch (error) {
     if (error instanceof AgentError) throw error;
     const inside = path === undefined ? '' : `/${pathInWords(path)}`;
