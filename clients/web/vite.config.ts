@@ -4,6 +4,7 @@ import { brotliCompressSync, gzipSync } from 'node:zlib';
 import react from '@vitejs/plugin-react';
 import { defineConfig, type Plugin } from 'vite';
 import { messages } from './plugins/messages.ts';
+import { pdfCmaps } from './plugins/pdf-cmaps.ts';
 import { serviceWorker } from './plugins/service-worker.ts';
 
 /** Files that browsers load; source maps are only for developers. */
@@ -48,7 +49,7 @@ function nameVersion(): Plugin {
 
 // The page has a strict Content-Security-Policy: nothing inline, nothing from other origins.
 export default defineConfig({
-  plugins: [react(), messages(), nameVersion(), serviceWorker(), precompress()],
+  plugins: [react(), messages(), nameVersion(), pdfCmaps(), serviceWorker(), precompress()],
   // The test runner installs an older React in the workspace root.
   resolve: { dedupe: ['react', 'react-dom'] },
   build: {

@@ -9,8 +9,8 @@ import { messages } from './messages.ts';
 
 const ROOT = join(import.meta.dirname, '..');
 const PAGE = 'index.html';
-/** The decoders of PDF and HEIC take megabytes, so only those who need them load them. */
-const NOT_CACHED = /\.(map|mjs|wasm)$|^sw-remove\.js$/;
+/** The decoders of PDF and HEIC and the character maps take megabytes, so only those who need them load them. */
+const NOT_CACHED = /\.(map|mjs|wasm)$|^assets\/cmaps-|^sw-remove\.js$/;
 
 export function serviceWorker(): Plugin {
   return {

@@ -8,6 +8,7 @@ import jbig2Url from 'pdfjs-dist/wasm/jbig2.wasm?url';
 import openjpegUrl from 'pdfjs-dist/wasm/openjpeg.wasm?url';
 import { trustedWorkerUrl } from '../../adapters/trusted-types.ts';
 import { IMAGE_PIXELS_MAX } from '../files/shown-images.ts';
+import { cmapPath } from './cmap-path.ts';
 
 /** Scanned documents need these. Fonts that a document does not contain are replaced by the system's. */
 const DECODERS = new Map([
@@ -15,12 +16,20 @@ const DECODERS = new Map([
   ['openjpeg.wasm', openjpegUrl],
 ]);
 
-class DecoderFiles {
-  async fetch({ filename }: { readonly filename: string }): Promise<Uint8Array> {
-    const url = DECODERS.get(filename);
-    if (url === undefined) throw new Error(`${filename} is no part of this page`);
-    return new Uint8Array(await (await fetch(url)).arrayBuffer());
-  }
+/** The document chooses this name, so it must not lead to another path. */
+const CMAP_NAME = /^[\w-]+\.bcmap$/;
+
+/** The class through which PDF.js of this version asks for the files that a document needs. */
+function dataFiles(version: string) {
+  return class {
+    async fetch({ filename }: { readonly filename: string }): Promise<Uint8Array> {
+      const isCmap = CMAP_NAME.test(filename);
+      const url = isCmap ? `/${cmapPath(version, filename)}` : DECODERS.get(filename);
+      const response = url === undefined ? undefined : await fetch(url);
+      if (!response?.ok) throw new Error(`${filename} is no part of this page`);
+      return new Uint8Array(await response.arrayBuffer());
+    }
+  };
 }
 
 /** `closed` ends the document and its worker. */
@@ -34,7 +43,7 @@ export async function openPdf(file: FileSource, closed: AbortSignal): Promise<PD
     data,
     verbosity,
     worker: pdfjs.PDFWorker.create({ port, verbosity }),
-    BinaryDataFactory: DecoderFiles,
+    BinaryDataFactory: dataFiles(pdfjs.version),
     maxImageSize: IMAGE_PIXELS_MAX,
   });
   closed.addEventListener('abort', () => {
