@@ -8,7 +8,7 @@ import { digest } from '../kit/digest.ts';
 import type { ClusterTest, Journey } from '../kit/journey.ts';
 import { act } from '../kit/message-actions.ts';
 import type { Person } from '../kit/person.ts';
-import { earlyPlayStep, previewSteps, visitorStep } from '../kit/preview-steps.ts';
+import { earlyPlayStep, locationSteps, previewSteps, visitorStep } from '../kit/preview-steps.ts';
 
 /** More than one call of `readEntries` returns. */
 const NOTES = 120;
@@ -35,6 +35,7 @@ export const journey: Journey = {
       await sendFolder(test, { ada, ben, directory });
       await controlDownload(test, { ada, ben, directory });
       await previewSteps(test, ben, ada);
+      await locationSteps(test, ben, ada);
       await earlyPlayStep(test, ada, ben);
       await visitorStep(test, ada);
       assert.deepEqual([...ada.complaints, ...ben.complaints], []);

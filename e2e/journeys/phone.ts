@@ -126,7 +126,8 @@ async function takePhoto(phone: Person): Promise<void> {
   await camera.setFiles({
     name: 'image.jpg',
     mimeType: 'image/jpeg',
-    buffer: Buffer.alloc(3_000_000, 7),
+    // The signature makes it a JPEG, which is sent without a question.
+    buffer: Buffer.concat([Buffer.from('ffd8ffda0002', 'hex'), Buffer.alloc(3_000_000, 7)]),
   });
   const speedUp = await slowUploads(phone);
   await phone.button('Send').tap();

@@ -12,7 +12,14 @@ const media = (name: string) => readFileSync(new URL(`../media/${name}`, import.
 const FILM = Buffer.concat([media('film.webm'), Buffer.alloc(2_200_000)]);
 const LATITUDE = '52,30.978N';
 
-/** Readers rebuild the missing table of objects. */
+/** Its path looks like coordinates in ISO 6709. */
+const DRAWING = Buffer.from(
+  '<svg xmlns="http://www.w3.org/2000/svg"><path d="M200 300l-86.603-150.125h173z"/></svg>',
+);
+/** The header of a BigTIFF, for which the page has no parser. */
+const SCAN = Buffer.from('49492b0008000000', 'hex');
+
+/** Readers rebuild the missing table of objects. The second page is in Japanese, with a character map that it only names. */
 const PDF = `%PDF-1.4
 1 0 obj <</Type/Catalog/Pages 2 0 R>> endobj
 2 0 obj <</Type/Pages/Kids[3 0 R 5 0 R]/Count 2/MediaBox[0 0 300 100]>> endobj
@@ -20,7 +27,13 @@ const PDF = `%PDF-1.4
 4 0 obj <</Length 42>> stream
 BT /F 24 Tf 20 40 Td (High tide at 6) Tj ET
 endstream endobj
-5 0 obj <</Type/Page/Parent 2 0 R>> endobj
+5 0 obj <</Type/Page/Parent 2 0 R/Contents 6 0 R/Resources<</Font<</F 7 0 R>>>>>> endobj
+6 0 obj <</Length 62>> stream
+BT /F 24 Tf 20 40 Td <8ACB6C4266F800200031003200330034> Tj ET
+endstream endobj
+7 0 obj <</Type/Font/Subtype/Type0/BaseFont/HeiseiMin-W3/Encoding/UniJIS-UCS2-H/DescendantFonts[8 0 R]>> endobj
+8 0 obj <</Type/Font/Subtype/CIDFontType0/BaseFont/HeiseiMin-W3/FontDescriptor<</FontName/HeiseiMin-W3/Flags 6>>
+/CIDSystemInfo<</Registry(Adobe)/Ordering(Japan1)/Supplement 2>>>> endobj
 trailer <</Root 1 0 R>>`;
 
 export async function previewSteps(test: ClusterTest, sender: Person, viewer: Person) {
@@ -40,10 +53,30 @@ export async function previewSteps(test: ClusterTest, sender: Person, viewer: Pe
     assert.deepEqual(await accessibilityFaults(page), []);
     await viewer.press('Next page');
     await dialog.getByText('Page 2 of 2').waitFor();
+    await dialog.getByText('請求書 1234').waitFor({ state: 'attached' });
     await page.keyboard.press('Escape');
     await viewer.press('View notes.html');
     await dialog.getByText('<b>Grüße</b>').waitFor();
     await page.keyboard.press('Escape');
+  });
+}
+
+export async function locationSteps(test: ClusterTest, sender: Person, viewer: Person) {
+  await test.step('a drawing arrives byte for byte', async () => {
+    await sender.drop('logo.svg', 'image/svg+xml', DRAWING);
+    assert.deepEqual(readFileSync(await viewer.save('logo.svg', 10_000)), DRAWING);
+  });
+  await test.step('a picture that cannot be checked leaves only if its sender agrees', async () => {
+    const question = sender.page.getByRole('dialog', { name: 'Send with a possible location?' });
+    await sender.drop('home.tif', 'image/tiff', SCAN);
+    await question.getByText(/home\.tif.* may show where it was taken/).waitFor();
+    assert.deepEqual(await accessibilityFaults(sender.page), []);
+    await sender.press('Do not send');
+    await sender.drop('map.tif', 'image/tiff', SCAN);
+    await sender.press('Send anyway');
+    assert.deepEqual(readFileSync(await viewer.save('map.tif', 10_000)), SCAN);
+    for (const { page } of [sender, viewer])
+      assert.equal(await page.getByText('home.tif').count(), 0);
   });
 }
 

@@ -10,6 +10,7 @@ import { useDrafts } from '../features/conversation/use-drafts.ts';
 import { DevicesFromLink } from '../features/devices/devices-from-link.tsx';
 import { useKeyboard } from '../features/keyboard/use-keyboard.ts';
 import { LiveBriefs, LivePanels } from '../features/live/live-frames.tsx';
+import { LocationQuestion } from '../features/location/location-question.tsx';
 import { Details } from '../features/members/details.tsx';
 import { JoinInvitedPool } from '../features/pools/join-invited-pool.tsx';
 import { NoPools } from '../features/pools/no-pools.tsx';
@@ -93,6 +94,7 @@ export function Home() {
       <Dialogs pool={active} pools={listed} draftOf={draftOf} outbox={outbox} />
       <JoinInvitedPool arrival={view.arrival} onOpen={openPool} />
       <DevicesFromLink />
+      <LocationQuestion />
     </div>
   );
 }

@@ -1,6 +1,6 @@
 // The ways in which browsers give a folder.
 
-import { fileToSend } from '../files/photo-location.ts';
+import { fileToSend } from '../location/photo-location.ts';
 import { ChosenFolder, type Found, Unreadable } from './chosen-folder.ts';
 import { t } from './texts.ts';
 

@@ -88,6 +88,7 @@ async function withLink(
   const offer: Parameters<typeof offerAttachment>[1]['offer'] = (source) =>
     rockpool.offerFile(poolId, source, { once: true });
   const offered = await offerAttachment(file, { offer, isCancelled, onRead: () => {} });
+  if (offered === undefined) return { ok: true, value: undefined };
   if (!offered.ok) return offered;
   const terms = { lifeMs: LINK_LIFE_MS, isOnce: true };
   const made = await rockpool.createFileLink(poolId, offered.value.entryId, terms);

@@ -7,7 +7,7 @@ import { useShownImage } from '../files/shown-images.ts';
 import type { ChosenFolder } from '../folders/chosen-folder.ts';
 import { useFolderWords } from '../folders/folder-words.ts';
 import { leavingButton } from '../keyboard/focus.ts';
-import { LocationChoice } from './location-choice.tsx';
+import { LocationChoice } from '../location/location-choice.tsx';
 import { t } from './texts.ts';
 import './attachments.css';
 

@@ -4,8 +4,9 @@ import type { ActionResult, FileOffer, FileSource } from '@rockpool/client-core'
 import { LINKED_BYTES_MIN, type Original } from '../../adapters/linked-blobs.ts';
 import { handleOf } from '../files/file-handles.ts';
 import { fileSource } from '../files/file-source.ts';
-import { fileToSend } from '../files/photo-location.ts';
 import { ChosenFolder } from '../folders/chosen-folder.ts';
+import { askAboutLocation } from '../location/open-questions.ts';
+import { fileToSend, unsureAmong } from '../location/photo-location.ts';
 
 export type Attachment = File | ChosenFolder;
 
@@ -17,10 +18,13 @@ export interface Offering {
   onRead(bytes: number, size: number): void;
 }
 
+/** Every way of sending a file leads here. Resolves to undefined if the person, asked about a location, holds it back. */
 export async function offerAttachment(
   chosen: Attachment,
   { offer, isCancelled, onRead }: Offering,
-): Promise<ActionResult<FileOffer>> {
+): Promise<ActionResult<FileOffer> | undefined> {
+  const unsure = await unsureAmong(chosen instanceof File ? [chosen] : (chosen.loose ?? []));
+  if (unsure.length > 0 && (isCancelled() || !(await askAboutLocation(unsure)))) return undefined;
   const attachment = chosen instanceof File ? await fileToSend(chosen) : chosen;
   const isFolder = attachment instanceof ChosenFolder;
   const opened = isFolder

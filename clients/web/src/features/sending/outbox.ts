@@ -84,6 +84,7 @@ export function useOutbox(): Outbox {
       isCancelled: () => dropped.has(item.id),
       onRead: (bytes, size) => update(item.id, { shareRead: bytes / size }),
     }).catch(() => ({ ok: false, error: DEVICE_FAILURE }) as const);
+    if (offered === undefined) return remove(item.id);
     // The person cancelled it after its last read.
     if (offered.ok && dropped.has(item.id))
       void rockpool.retract(item.poolId, offered.value.entryId);

@@ -1,0 +1,72 @@
+// Erases where a photo was taken. The content decides which parser reads a file, and a parser changes only what its format
+// defines as a location. So the pixels, the orientation and the colours stay exactly as they are, and so does any other file.
+
+import { EditedBlob } from './edited-blob.ts';
+import { eraseInBoxes, isPhotoBrand } from './formats/boxes.ts';
+import { eraseEmbedded } from './formats/embedded.ts';
+import { eraseInGif } from './formats/gif.ts';
+import { eraseInJpeg, eraseInRaf, JPEG_SIGNATURE } from './formats/jpeg.ts';
+import { eraseInPsd } from './formats/photoshop.ts';
+import { eraseInPng, PNG_SIGNATURE } from './formats/png.ts';
+import { eraseInExif, eraseInTiff, TIFF_SIGNATURES } from './formats/tiff.ts';
+import { eraseInWebp } from './formats/webp.ts';
+import { Check, Doubt, type Eraser, Region } from './region.ts';
+
+export interface Erasure {
+  /** `other` is any file that no parser here knows. */
+  readonly kind: 'photo' | 'video' | 'other';
+  /** The content without the location. Undefined if none was found. */
+  readonly erased?: Blob | undefined;
+  /** Why a location may remain, for developers. */
+  readonly doubt?: string | undefined;
+}
+
+/** Enough for the list of brands with which a file of boxes begins. */
+const HEAD_BYTES = 256;
+
+const withoutMetadata: Eraser = async () => {};
+const withoutParser: Eraser = () => Promise.reject(new Doubt('the format has no parser'));
+
+/** Each signature stands at the start of the file, and `?` is any byte. */
+const FORMATS: readonly (readonly [signatures: readonly string[], erase: Eraser])[] = [
+  [[JPEG_SIGNATURE], withTrailer(eraseInJpeg)],
+  [[PNG_SIGNATURE], withTrailer(eraseInPng)],
+  [['RIFF????WEBP'], withTrailer(eraseInWebp)],
+  [['GIF87a', 'GIF89a'], withTrailer(eraseInGif)],
+  [TIFF_SIGNATURES, eraseInTiff],
+  [['\0\0\0\x0cJXL ', '\0\0\0\x0cjP  '], withTrailer(eraseInBoxes)],
+  [['FUJIFILMCCD-RAW'], eraseInRaf],
+  [['8BPS\0'], eraseInPsd],
+  // BMP, icons, and JPEG XL without its container.
+  [['BM????\0\0\0\0', '\0\0\x01\0', '\xff\x0a'], withoutMetadata],
+  // BigTIFF, and the raw formats of Sigma, Minolta and early Canon cameras.
+  [['II+\0', 'MM\0+', 'FOVb', '\0MRM', 'II\x1a\0\0\0HEAPCCDR'], withoutParser],
+];
+
+/** Rejects only if the file cannot be read. */
+export async function eraseLocation(file: Blob): Promise<Erasure> {
+  const edited = new EditedBlob(file);
+  const check = new Check(edited, { embedded: eraseEmbedded, exif: eraseInExif });
+  const whole = new Region(check, edited);
+  const head = await whole.text(0, HEAD_BYTES);
+  const hasBoxes = begins(head, '\0\0??ftyp');
+  const erase = hasBoxes
+    ? withTrailer(eraseInBoxes)
+    : FORMATS.find(([signatures]) => signatures.some((it) => begins(head, it)))?.[1];
+  if (erase === undefined) return { kind: 'other' };
+  await whole.attempt(erase);
+  return {
+    kind: hasBoxes && !isPhotoBrand(head) ? 'video' : 'photo',
+    erased: edited.isChanged ? edited.result() : undefined,
+    doubt: check.doubt,
+  };
+}
+
+function begins(head: string, signature: string): boolean {
+  return [...signature].every((character, at) => character === '?' || character === head[at]);
+}
+
+/** Phones append further pictures and videos to a photo. `erase` resolves to the end of the photo itself. */
+function withTrailer(erase: (file: Region) => Promise<number>): Eraser {
+  return async (file) => file.part(await erase(file)).eraseEmbedded();
+}

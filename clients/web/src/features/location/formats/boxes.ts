@@ -1,0 +1,111 @@
+// Files that consist of boxes: HEIC, AVIF, JPEG XL, JPEG 2000, Canon's CR3, and the MP4 or QuickTime video of a motion photo.
+
+import { toHex } from '@rockpool/protocol';
+import { bytesOf, Doubt, numberOf, type Region } from '../region.ts';
+import { type Box, boxesIn, leadingBoxes, VERSION_BYTES } from './box-list.ts';
+import { eraseInExifItem, eraseInItems } from './heif-items.ts';
+import { eraseInIptc } from './photoshop.ts';
+import { eraseInExif, eraseInGpsTiff } from './tiff.ts';
+import { eraseInXmp } from './xmp.ts';
+
+const PHOTO_BRANDS = ['mif1', 'mif2', 'msf1', 'heic', 'heix', 'avif', 'avis', 'crx '];
+const CONTAINERS = ['moov', 'trak', 'mdia', 'minf', 'stbl', 'udta'];
+/** The position as Android and QuickTime write it, and as 3GPP does. */
+const PLACES = ['\xa9xyz', 'loci'];
+/** Tracks that record positions over time: GoPro's, and Google's for the motion of cameras. */
+const POSITION_TRACKS = ['gpmd', 'camm'];
+/** The video of a motion photo in HEIC, as Google and Samsung store it, and content credentials. */
+const WITH_EMBEDDED = ['mpvd', 'sefd', 'jumb'];
+const PLACE_KEY = /(?:^|\.)(?:location|gps)(?:$|[._-])/i;
+
+const UUID_BYTES = 16;
+const UUIDS = new Map<string, (content: Region, file: Region) => Promise<unknown>>([
+  ['be7acfcb97a942e89c71999491e3afac', eraseInXmp],
+  // Exif and IPTC in JPEG 2000.
+  ['4a706754696666457869662d3e4a5032', eraseInExif],
+  ['33c7a4d2b81d4723a0baf1a3e097ad38', eraseInIptc],
+  // The metadata of CR3.
+  ['85c0b687820f11e08111f4ce462b6a48', eraseInContainer],
+]);
+
+/** `head` is the start of a file whose first box lists its brands. */
+export function isPhotoBrand(head: string): boolean {
+  const brands = head.slice(8, numberOf(bytesOf(head.slice(0, 4)))).match(/..../gs) ?? [];
+  return brands.some((brand) => PHOTO_BRANDS.includes(brand));
+}
+
+/** Resolves to the end of the last box. */
+export async function eraseInBoxes(file: Region): Promise<number> {
+  const { boxes, end } = await leadingBoxes(file);
+  let at = 0;
+  for (const box of boxes) {
+    const isNextFile = at > 0 && box.type === 'ftyp' && boxes[0]?.type === 'ftyp';
+    // Appended data may look like a box by its length alone.
+    if (isNextFile || !/^[ -~]{4}$/.test(box.type)) return at;
+    await box.content.attempt(() => eraseInBox(box, file));
+    at += box.whole.size;
+  }
+  const cutOff = await file.text(end + 4, 4);
+  if (cutOff === 'meta' || cutOff === 'moov') throw new Doubt('a box is cut off');
+  return end;
+}
+
+async function eraseInContainer(container: Region, file: Region): Promise<void> {
+  for (const box of await boxesIn(container)) await container.attempt(() => eraseInBox(box, file));
+}
+
+async function eraseInBox(box: Box, file: Region): Promise<unknown> {
+  const { type, content } = box;
+  if (CONTAINERS.includes(type)) return eraseInContainer(content, file);
+  if (PLACES.includes(type)) return free(box);
+  if (WITH_EMBEDDED.includes(type)) return content.eraseEmbedded();
+  switch (type) {
+    case 'meta':
+      return eraseInMeta(content, file);
+    case 'uuid':
+      return eraseInUuid(content, file);
+    case 'Exif':
+      return eraseInExifItem(content);
+    case 'XMP_':
+    case 'xml ':
+      return eraseInXmp(content);
+    case 'CMT4':
+      return eraseInGpsTiff(content);
+    case 'brob':
+      // JPEG XL compresses boxes with Brotli, which not all browsers offer to pages.
+      throw new Doubt('a box is compressed');
+    case 'stsd':
+      if (POSITION_TRACKS.includes(await content.text(12, 4)))
+        throw new Doubt('a track has positions');
+  }
+  return undefined;
+}
+
+async function eraseInUuid(box: Region, file: Region): Promise<unknown> {
+  const erase = UUIDS.get(toHex(await box.read(0, UUID_BYTES)));
+  return erase === undefined ? box.eraseEmbedded() : erase(box.part(UUID_BYTES), file);
+}
+
+/** QuickTime numbers the values in `ilst` by their names in `keys`. */
+async function eraseInMeta(meta: Region, file: Region): Promise<void> {
+  // QuickTime's box has no version.
+  const boxes = await boxesIn(meta.part((await meta.number(0, 4)) === 0 ? VERSION_BYTES : 0));
+  const places = new Set<number>();
+  for (const { content } of boxes.filter(({ type }) => type === 'keys')) {
+    for (const [index, key] of (await boxesIn(content.part(VERSION_BYTES + 4))).entries()) {
+      if (PLACE_KEY.test(await key.content.text(0, key.content.size))) places.add(index + 1);
+    }
+  }
+  for (const { content } of boxes.filter(({ type }) => type === 'ilst')) {
+    for (const value of await boxesIn(content)) {
+      if (PLACES.includes(value.type) || places.has(numberOf(bytesOf(value.type)))) free(value);
+    }
+  }
+  await eraseInItems(boxes, file);
+}
+
+/** Every reader skips a box of this type. */
+function free({ whole, content }: Box): void {
+  whole.write(4, bytesOf('free'));
+  content.clear();
+}

@@ -1,0 +1,59 @@
+// Finds files in data whose layout only its maker knows: the further pictures of MPF and Ultra HDR, the video of a motion
+// photo, previews. Each maker lists them in another way, but all of them begin with the signature of their format.
+
+import type { Bytes } from '../edited-blob.ts';
+import { Doubt, type Region, SIGNATURE_BYTES } from '../region.ts';
+import { eraseInBoxes } from './boxes.ts';
+import { eraseInJpeg, isJpeg, JPEG_SIGNATURE } from './jpeg.ts';
+import { eraseInPng, PNG_SIGNATURE } from './png.ts';
+import { EXIF_PREFIX, eraseInExif } from './tiff.ts';
+
+/** Resolves to the length of the file that begins here, or to 0 if it only looked like one. */
+type Reader = (rest: Region) => Promise<number>;
+
+/** `before` is the number of bytes of the file that precede its signature. */
+const EMBEDDED: readonly { signature: string; before?: number; read: Reader }[] = [
+  {
+    signature: JPEG_SIGNATURE,
+    read: async (rest) => ((await isJpeg(rest)) ? eraseInJpeg(rest) : 0),
+  },
+  { signature: PNG_SIGNATURE, read: eraseInPng },
+  {
+    signature: 'ftyp',
+    before: 4,
+    read: async (rest) => ((await rest.number(0, 3)) === 0 ? eraseInBoxes(rest) : 0),
+  },
+  { signature: `${EXIF_PREFIX}II*`, read: (rest) => eraseInExif(rest).then(() => 0) },
+  { signature: `${EXIF_PREFIX}MM\0`, read: (rest) => eraseInExif(rest).then(() => 0) },
+  // Content credentials (C2PA), for example, name the place in signed data. Nothing is changed without a parser.
+  { signature: 'GPSLatitude', read: () => Promise.reject(new Doubt('unknown data names a place')) },
+];
+
+/** Most bytes are ruled out by this table alone. */
+const IS_FIRST_BYTE = new Uint8Array(256);
+for (const { signature } of EMBEDDED) IS_FIRST_BYTE[signature.charCodeAt(0)] = 1;
+
+export async function eraseEmbedded(data: Region): Promise<void> {
+  const isSignature = (bytes: Bytes, at: number) =>
+    IS_FIRST_BYTE[bytes[at] ?? 0] === 1 && embeddedAt(bytes, at) !== undefined;
+  let at = await data.search(0, isSignature);
+  while (at < data.size) {
+    const found = embeddedAt(await data.read(at, Math.min(SIGNATURE_BYTES, data.size - at)), 0);
+    const start = at - (found?.before ?? 0);
+    let end = at + 1;
+    if (found !== undefined && start >= 0) {
+      await data.part(start).attempt(async (rest) => {
+        end = Math.max(end, start + (await found.read(rest)));
+      });
+    }
+    at = await data.search(end, isSignature);
+  }
+}
+
+function embeddedAt(bytes: Bytes, at: number) {
+  return EMBEDDED.find(({ signature }) => {
+    let same = 0;
+    while (same < signature.length && bytes[at + same] === signature.charCodeAt(same)) same++;
+    return same === signature.length;
+  });
+}

@@ -1,0 +1,67 @@
+// A photo is sent without the place where it was taken, unless the person wants that to be known. If that place may remain,
+// the person is asked first.
+
+import { eraseLocation } from './erase-location.ts';
+
+export interface Finding {
+  /** The same file, unless a location was removed. */
+  readonly withoutLocation: File;
+  /** `video` has a location, which stays. `unsure` could not be checked, or has one that cannot be removed. */
+  readonly rest: 'nothing' | 'video' | 'unsure';
+}
+
+/** A name or type never decides what is changed. It only tells that an unknown content is meant as a photo. */
+const PHOTO_NAME = /\.(jpe?g|jxl|hei[cf]|hif|avif|webp|png|tiff?|dng|raw)$/i;
+const PHOTO_TYPE = /^image\/(?!svg)/;
+
+/** The photos whose location the person wants to send. */
+export const keepsLocation = new WeakSet<File>();
+const findings = new WeakMap<File, Promise<Finding>>();
+/** One at a time, because somebody may attach hundreds. */
+let last: Promise<unknown> = Promise.resolve();
+
+/** Never rejects. */
+export function findLocation(file: File): Promise<Finding> {
+  const known = findings.get(file);
+  if (known !== undefined) return known;
+  const finding = last.then(() => examine(file));
+  findings.set(file, finding);
+  last = finding;
+  return finding;
+}
+
+/** What is sent in place of a chosen file. */
+export async function fileToSend(file: File): Promise<File> {
+  return keepsLocation.has(file) ? file : (await findLocation(file)).withoutLocation;
+}
+
+/** The files that may leave only after a question. */
+export async function unsureAmong(files: readonly File[]): Promise<readonly File[]> {
+  const unsure: File[] = [];
+  for (const file of files) {
+    if (!keepsLocation.has(file) && (await findLocation(file)).rest === 'unsure') unsure.push(file);
+  }
+  return unsure;
+}
+
+async function examine(file: File): Promise<Finding> {
+  const { name, type, lastModified } = file;
+  try {
+    const { kind, erased, doubt } = await eraseLocation(file);
+    if (kind === 'video') return { withoutLocation: file, rest: erased ? 'video' : 'nothing' };
+    const isUnknownPhoto = kind === 'other' && (PHOTO_TYPE.test(type) || PHOTO_NAME.test(name));
+    return {
+      withoutLocation: erased ? new File([erased], name, { type, lastModified }) : file,
+      rest: doubt !== undefined || isUnknownPhoto ? 'unsure' : 'nothing',
+    };
+  } catch {
+    // The disk may answer again, and the file must then be checked anew.
+    findings.delete(file);
+    // A file that was changed or deleted fails again when it is sent, and the person is told so.
+    const isReadable = await file
+      .slice(0, 1)
+      .arrayBuffer()
+      .then(Boolean, () => false);
+    return { withoutLocation: file, rest: isReadable ? 'unsure' : 'nothing' };
+  }
+}

@@ -1,0 +1,194 @@
+// A range of a photo, through which the parsers read and change it. They cannot leave their range, and all their reads
+// and writes count against one limit, so pointers that form a circle end the check instead of the page.
+
+import { type Bytes, EditedBlob } from './edited-blob.ts';
+
+/** The most that is held in memory for one block of metadata. */
+export const METADATA_BYTES_MAX = 32 * 1024 * 1024;
+/** A photo may be read this many times over, and a small one more often. */
+const PASSES_MAX = 8;
+const SPARE_WORK_BYTES = 1024 * 1024;
+/** What a read costs beside its bytes. */
+const READ_COST_BYTES = 32;
+/** Each change is a part of the file that is sent. A real photo needs a few dozen. */
+const EDITS_MAX = 2000;
+/** How deep parts may lie in each other, such as a thumbnail in the Exif of a preview. */
+const DEPTH_MAX = 16;
+/** How many bytes the test of a search may look at. */
+export const SIGNATURE_BYTES = 16;
+const WINDOW_BYTES_MIN = 64;
+const WINDOW_BYTES_MAX = 1024 * 1024;
+/** Engines limit the number of arguments of a call. */
+const ARGUMENTS_MAX = 8192;
+
+/** A part cannot be read, or has a location that cannot be removed. */
+export class Doubt extends Error {}
+
+export type Eraser = (region: Region) => Promise<unknown>;
+
+/** These are passed in, because the formats contain each other and their modules must not. */
+interface Erasers {
+  /** Finds the files in data of an unknown layout. */
+  readonly embedded: Eraser;
+  readonly exif: Eraser;
+}
+
+/** What all regions of one photo share. */
+export class Check {
+  readonly photo: EditedBlob;
+  /** The reason of the first doubt. */
+  doubt: string | undefined;
+  depth = 0;
+  edits = 0;
+  inflatedBytes = 0;
+  workBytesLeft: number;
+  readonly erasers: Erasers;
+
+  constructor(photo: EditedBlob, erasers: Erasers) {
+    this.photo = photo;
+    this.workBytesLeft = PASSES_MAX * photo.size + SPARE_WORK_BYTES;
+    this.erasers = erasers;
+  }
+
+  spend(bytes: number): void {
+    this.workBytesLeft -= READ_COST_BYTES + bytes;
+    if (this.workBytesLeft < 0) throw new Doubt('the file takes too much work');
+  }
+
+  /** Makes room for reading what has been decompressed. */
+  addInflated(bytes: number): void {
+    this.inflatedBytes += bytes;
+    if (this.inflatedBytes > METADATA_BYTES_MAX) throw new Doubt('too much is compressed');
+    this.workBytesLeft += PASSES_MAX * bytes;
+  }
+}
+
+export class Region {
+  readonly check: Check;
+  readonly size: number;
+  readonly #file: EditedBlob;
+  readonly #start: number;
+
+  constructor(check: Check, file: EditedBlob, start = 0, size = file.size) {
+    this.check = check;
+    this.size = size;
+    this.#file = file;
+    this.#start = start;
+  }
+
+  /** Throws unless it lies within this region, as all methods do that take a range. */
+  part(at: number, length = this.size - at): Region {
+    if (!(at >= 0 && length >= 0 && at + length <= this.size)) throw new Doubt('a part is cut off');
+    return new Region(this.check, this.#file, this.#start + at, length);
+  }
+
+  offsetOf(part: Region): number {
+    return part.#start - this.#start;
+  }
+
+  read(at = 0, length = this.size - at): Promise<Bytes> {
+    const start = this.part(at, length).#start;
+    if (length > METADATA_BYTES_MAX) throw new Doubt('a part is too large');
+    this.check.spend(length);
+    return this.#file.read(start, start + length);
+  }
+
+  /** One character for each byte. It is shorter than `length` at the end of the region. */
+  async text(at: number, length: number): Promise<string> {
+    return at >= this.size ? '' : textOf(await this.read(at, Math.min(length, this.size - at)));
+  }
+
+  async number(at: number, length: number, isLittle = false): Promise<number> {
+    return numberOf(await this.read(at, length), isLittle);
+  }
+
+  /** The first place from `from` on that passes the test, or `size`. */
+  async search(from: number, test: (bytes: Bytes, at: number) => boolean): Promise<number> {
+    let length = WINDOW_BYTES_MIN;
+    for (let at = from; at < this.size; ) {
+      const bytes = await this.read(at, Math.min(length + SIGNATURE_BYTES, this.size - at));
+      const end = Math.min(length, bytes.length);
+      for (let i = 0; i < end; i++) if (test(bytes, i)) return at + i;
+      at += length;
+      length = Math.min(2 * length, WINDOW_BYTES_MAX);
+    }
+    return this.size;
+  }
+
+  /** Only the photo itself may change its length, because a file that contains another one has pointers past it. */
+  write(at: number, bytes: Bytes, replacedLength = bytes.length): void {
+    const start = this.part(at, replacedLength).#start;
+    const isWhole = this.#file === this.check.photo && this.size === this.#file.size;
+    if (bytes.length !== replacedLength && !isWhole) throw new Doubt('a part cannot be resized');
+    if (++this.check.edits > EDITS_MAX) throw new Doubt('there are too many locations');
+    this.check.spend(bytes.length);
+    this.#file.replace(start, start + replacedLength, bytes);
+  }
+
+  clear(): void {
+    if (this.size > METADATA_BYTES_MAX) throw new Doubt('a part is too large');
+    this.write(0, new Uint8Array(this.size));
+  }
+
+  /** Notes a doubt about this region and goes on, so that the rest of the photo still loses its location. */
+  async attempt(erase: Eraser): Promise<void> {
+    try {
+      if (++this.check.depth > DEPTH_MAX) throw new Doubt('parts are nested too deeply');
+      await erase(this);
+    } catch (cause) {
+      if (!(cause instanceof Doubt)) throw cause;
+      this.check.doubt ??= cause.message;
+    } finally {
+      this.check.depth--;
+    }
+  }
+
+  eraseEmbedded(): Promise<void> {
+    return this.attempt(this.check.erasers.embedded);
+  }
+
+  /** For metadata that had to be decoded. Resolves to as many bytes, or to undefined if they have no location. */
+  async erasedCopy(bytes: Bytes, erase: Eraser): Promise<Bytes | undefined> {
+    const copy = new EditedBlob(new Blob([bytes]));
+    await new Region(this.check, copy).attempt(erase);
+    return copy.isChanged ? new Uint8Array(await copy.result().arrayBuffer()) : undefined;
+  }
+}
+
+/** For metadata that is stored in several pieces. */
+export async function eraseInPieces(pieces: readonly Region[], erase: Eraser): Promise<void> {
+  const [first] = pieces;
+  if (first === undefined || pieces.length === 1) return first?.attempt(erase);
+  const size = pieces.reduce((sum, piece) => sum + piece.size, 0);
+  if (size > METADATA_BYTES_MAX) throw new Doubt('a part is too large');
+  const joined = new Uint8Array(size);
+  let at = 0;
+  for (const piece of pieces) {
+    joined.set(await piece.read(), at);
+    at += piece.size;
+  }
+  const erased = await first.erasedCopy(joined, erase);
+  if (erased === undefined) return;
+  at = 0;
+  for (const piece of pieces) {
+    piece.write(0, erased.subarray(at, at + piece.size));
+    at += piece.size;
+  }
+}
+
+export function numberOf(bytes: Bytes, isLittle = false): number {
+  return (isLittle ? bytes.toReversed() : bytes).reduce((sum, byte) => sum * 256 + byte, 0);
+}
+
+/** TextDecoder has no encoding that gives each byte its own number. */
+export function textOf(bytes: Bytes): string {
+  let text = '';
+  for (let at = 0; at < bytes.length; at += ARGUMENTS_MAX) {
+    text += Reflect.apply(String.fromCharCode, undefined, bytes.subarray(at, at + ARGUMENTS_MAX));
+  }
+  return text;
+}
+
+export function bytesOf(text: string): Bytes {
+  return new Uint8Array(text.length).map((_, at) => text.charCodeAt(at));
+}
