@@ -1,5 +1,6 @@
-// Reads a page of a chain for a client that may see it. A user's chain is visible to the user's devices and to members of a shared pool; a
-// pool's chain to its members, to former members up to their end, and to clients that proved an invite. Others get the same answer as for an unknown id.
+// Reads a page of a chain for a client that may see it. A user's chain is visible to the user's devices and to members of a shared pool, and
+// its earlier part to those who once shared one. A pool's chain is visible to its members, to former members up to their end, and to
+// clients that proved an invite. Others get the same answer as for an unknown id.
 
 import {
   accept,
@@ -35,21 +36,33 @@ export function readChain(
 ): Promise<Result<ChainPage>> {
   return withCluster(async () => {
     if (fresh === 1) await context.cluster.barrier(ref[0]);
-    const last = await (chain === 'user'
-      ? lastOfUser(context, reader, ref)
-      : lastOfPool(context, reader, ref));
-    const page = last < 0 ? undefined : await context.view.page(chain, ref, from);
+    const sight = await (chain === 'user'
+      ? sightOfUser(context, reader, ref)
+      : lastOfPool(context, reader, ref).then((seq) => ({ ...NO_SIGHT, seq })));
+    const page = sight.seq < 0 ? undefined : await context.view.page(chain, ref, from);
     if (page === undefined) {
       return refuse('CHAIN_UNKNOWN', 'the chain is unknown or not visible to this user');
     }
-    const { links } = page;
-    const visible = Math.max(0, last + 1 - from);
-    return accept(links.length <= visible ? page : { links: links.slice(0, visible), more: false });
+    if (sight.seq === ALL) return accept(page);
+    // Beyond the chain's end, a page names the newest link. Devices need it to bring back what a restore has lost.
+    const [seq = from] = page.head ?? [];
+    const { links } = (page.head && (await context.view.page(chain, ref, seq))) ?? page;
+    const hidden = links.findIndex(({ time }, at) => seq + at > sight.seq && time > sight.timeMs);
+    return accept(hidden === -1 ? page : { links: page.links.slice(0, hidden), more: false });
   });
+}
+
+/** The client may see the links up to this seq, and those up to this log time. */
+interface Sight {
+  readonly seq: number;
+  readonly timeMs: number;
 }
 
 const ALL = Number.POSITIVE_INFINITY;
 const NOTHING = -1;
+const NO_SIGHT: Sight = { seq: NOTHING, timeMs: NOTHING };
+/** The chains of a user and a pool are in different shards, whose log times come from the clocks of different leaders. */
+const SHARDS_APART_MS = 3_600_000;
 
 /** Seq of the last link that the client may see. Former members see the pool's chain up to the link that ended their membership. */
 async function lastOfPool(context: CommandContext, reader: ReadRights, pool: Ref): Promise<number> {
@@ -61,43 +74,48 @@ async function lastOfPool(context: CommandContext, reader: ReadRights, pool: Ref
   return (state && findFormerMember(state, reader.user)?.endedSeq) ?? NOTHING;
 }
 
-async function lastOfUser(context: CommandContext, reader: ReadRights, user: Ref): Promise<number> {
-  return (await maySeeUser(context, reader, user)) ? ALL : NOTHING;
-}
-
-async function maySeeUser(
-  context: CommandContext,
-  reader: ReadRights,
-  user: Ref,
-): Promise<boolean> {
-  if (reader.user === undefined) return false;
-  if (equalRefs(reader.user, user)) return true;
+async function sightOfUser(context: CommandContext, reader: ReadRights, user: Ref): Promise<Sight> {
+  const whole = { seq: ALL, timeMs: ALL };
+  if (reader.user === undefined) return NO_SIGHT;
+  if (equalRefs(reader.user, user)) return whole;
   const own = toHex(reader.user[1]);
   const other = toHex(user[1]);
   const pools = [...reader.pools, ...(await context.view.poolsOf(reader.user))];
   for (const pool of pools) {
     const members = await context.view.poolMembers(pool);
-    if (members?.has(own) === true && members.has(other)) return true;
+    if (members?.has(own) === true && members.has(other)) return whole;
   }
-  return haveMet(context, reader.user, user, pools);
+  let { seq, timeMs } = NO_SIGHT;
+  for (const pool of [...pools, ...(await context.view.formerPoolsOf(reader.user))]) {
+    const past = await sightFromPast(context, pool, reader.user, user);
+    [seq, timeMs] = [Math.max(seq, past.seq), Math.max(timeMs, past.timeMs)];
+  }
+  return { seq, timeMs };
 }
 
 /**
- * Whether a pool's chain may hold links of the other one that the reader has to verify: the other one joined before the reader's
- * membership ended, and may have left before it began.
+ * [DIR-28] What the reader needs to verify the other one's links and records in a pool: the chain as it was when the first of the
+ * two left. The other one joined before the reader's membership ended, and may have left before it began.
  */
-async function haveMet(
+async function sightFromPast(
   { view }: CommandContext,
+  ref: Ref,
   reader: Ref,
   other: Ref,
-  pools: readonly Ref[],
-): Promise<boolean> {
-  for (const ref of [...pools, ...(await view.formerPoolsOf(reader))]) {
-    const pool = await view.pool(ref);
-    if (pool?.former === undefined) continue;
-    const last = findMember(pool, reader) ? ALL : findFormerMember(pool, reader)?.endedSeq;
-    const joined = [...pool.members, ...pool.former].filter(({ user }) => equalRefs(user, other));
-    if (last !== undefined && joined.some(({ joinedSeq }) => joinedSeq < last)) return true;
-  }
-  return false;
+): Promise<Sight> {
+  const pool = await view.pool(ref);
+  if (pool?.former === undefined) return NO_SIGHT;
+  const last = findMember(pool, reader)
+    ? ALL
+    : (findFormerMember(pool, reader)?.endedSeq ?? NOTHING);
+  const met = [...pool.former, ...pool.members.map((it) => ({ ...it, endedSeq: ALL }))].findLast(
+    ({ user, joinedSeq }) => equalRefs(user, other) && joinedSeq < last,
+  );
+  if (met === undefined) return NO_SIGHT;
+  const endedSeq = Math.min(last, met.endedSeq);
+  if (endedSeq === ALL) return { seq: ALL, timeMs: ALL };
+  const [end] = (await view.page('pool', ref, endedSeq))?.links ?? [];
+  // The head that the pool has cited last may be from after the reader's end.
+  const seq = met.endedSeq <= last ? met.userHead[0] : 0;
+  return { seq, timeMs: (end?.time ?? 0) + SHARDS_APART_MS };
 }
