@@ -104,6 +104,7 @@ function isAuthorized(header: string, vapid: Buffer, origin: string): boolean {
     aud === origin &&
     lifeSeconds > 0 &&
     lifeSeconds <= TOKEN_LIFE_MAX_SECONDS &&
-    /^(mailto:|https?:)/.test(sub)
+    // Apple's service refuses a contact on localhost.
+    /^(mailto:|https:)(?!.*localhost)/.test(sub)
   );
 }

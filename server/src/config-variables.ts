@@ -78,6 +78,10 @@ export const VARIABLES = {
     'known',
     'push services that get notifications: known and further origins, separated by commas, or none',
   ),
+  ROCKPOOL_PUSH_CONTACT: variable(
+    '',
+    'mailto: or https: address at which push services can reach you (empty: the public origin)',
+  ),
   ROCKPOOL_NOTIFY_SERVICE: variable(
     '',
     'origin of a rockpool notify that signs and sends them (empty: the nodes do)',

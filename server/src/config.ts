@@ -84,6 +84,8 @@ export interface Config {
   readonly push: {
     /** Origins of push services; empty if this node sends no pushes. */
     readonly services: readonly string[];
+    /** Where push services can complain; undefined for the default. */
+    readonly contact?: string | undefined;
     /** Origin of the `rockpool notify` that sends them; undefined if this node does. */
     readonly notifyService: string | undefined;
   };

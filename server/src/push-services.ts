@@ -12,12 +12,18 @@ const KNOWN = [
   'https://*.notify.windows.com',
 ];
 const LOOPBACK = ['localhost', '127.0.0.1', '[::1]'];
+/** Names that no push service can look up (RFC 6761, 6762, 8375), and addresses. Apple answers 403 BadJwtToken to them. */
+const PRIVATE_HOST =
+  /^[^.]*$|^[\d.]+$|\.(localhost|local|internal|lan|home\.arpa|test|invalid|example)$/;
+/** The domain exists, and takes no mail (RFC 2606). */
+const NO_CONTACT = 'mailto:nobody@example.org';
 
 type ReadSetting = <T>(name: VariableName, parse: (text: string) => T | Problem) => T | undefined;
 
 export function readPushSettings(read: ReadSetting) {
   return {
     services: read('ROCKPOOL_PUSH_SERVICES', parsePushServices) ?? [],
+    contact: read('ROCKPOOL_PUSH_CONTACT', parsePushContact),
     notifyService: read('ROCKPOOL_NOTIFY_SERVICE', parseNotifyService),
   };
 }
@@ -42,6 +48,26 @@ export function parseNotifyService(text: string): string | undefined | Problem {
   if (text === '') return undefined;
   const origin = text.includes('*') ? undefined : originOf(text);
   return origin ?? new Problem('must be an origin such as https://notify.example.org');
+}
+
+/** Undefined for an empty text. */
+export function parsePushContact(text: string): string | undefined | Problem {
+  if (text === '') return undefined;
+  return isContact(text)
+    ? text
+    : new Problem(
+        'must be a mailto: or https: address with a public domain, such as mailto:you@example.org',
+      );
+}
+
+export function defaultContact(publicOrigin: string): string {
+  return isContact(publicOrigin) ? publicOrigin : NO_CONTACT;
+}
+
+/** RFC 8292, section 2.1. */
+function isContact(text: string): boolean {
+  const host = /^(?:mailto:[^\s@]+@|https:\/\/)([^\s@/:]+)[^\s@]*$/.exec(text)?.[1];
+  return host !== undefined && !PRIVATE_HOST.test(host.toLowerCase());
 }
 
 /** Without TLS only on this machine. */

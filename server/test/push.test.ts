@@ -8,7 +8,14 @@ import { RATE_LIMITS, RateLimits } from '../src/limits/rate-limits.ts';
 import { Forwarder } from '../src/push/forwarder.ts';
 import { nextStep } from '../src/push/push-secret.ts';
 import { deriveKeyPair } from '../src/push/seals.ts';
-import { isListed, parseNotifyService, parsePushServices } from '../src/push-services.ts';
+import { ownSigner } from '../src/push/signers.ts';
+import {
+  defaultContact,
+  isListed,
+  parseNotifyService,
+  parsePushContact,
+  parsePushServices,
+} from '../src/push-services.ts';
 import { Problem } from '../src/setting-values.ts';
 
 const listOf = (text: string) => parsePushServices(text) as readonly string[];
@@ -55,12 +62,17 @@ t.test('[PUSH-7] forwarding is limited, and the log names no endpoint', async (t
   const logged: unknown[] = [];
   const log = { warn: (...line: unknown[]) => void logged.push(line) };
   const services = ['https://push.example'];
-  const forwarder = new Forwarder({ services, limits: new RateLimits(), log });
+  const forwarder = new Forwarder({
+    services,
+    limits: new RateLimits(),
+    log,
+    pause: async () => {},
+  });
   let calls = 0;
   const forward = (path: string, status: number | Promise<number>, origin = services[0]) => {
     const send = async () => {
       calls += 1;
-      return status;
+      return { status: await status };
     };
     const message = { endpoint: origin + path, topic: randomBytes(16), body: randomBytes(1) };
     return forwarder.forward({ key: async () => undefined, send }, message);
@@ -79,6 +91,72 @@ t.test('[PUSH-7] forwarding is limited, and the log names no endpoint', async (t
   t.match(logged, [[{ service: 'other.example' }]]);
   t.notMatch(JSON.stringify(logged), /secret/);
 });
+
+t.test('[PUSH-7] the contact is one that a push service can look up', async (t) => {
+  t.equal(defaultContact('https://pool.example.org:8443'), 'https://pool.example.org:8443');
+  for (const origin of [
+    'http://localhost:8080',
+    'https://localhost',
+    'https://desk.local:8443',
+    'https://192.168.1.2',
+    'https://[::1]',
+  ]) {
+    t.equal(defaultContact(origin), 'mailto:nobody@example.org', origin);
+  }
+  t.equal(parsePushContact('mailto:ops@example.org'), 'mailto:ops@example.org');
+  for (const text of ['ops@example.org', 'mailto:ops@localhost', 'http://example.org', 'mailto:']) {
+    t.type(parsePushContact(text), Problem, text);
+  }
+});
+
+/** A forwarder whose push service gives these answers, and then accepts. */
+function forwarderWith(answers: Response[], duringPause = async () => {}) {
+  const [logged, pausesMs] = [[] as object[], [] as number[]];
+  const forwarder = new Forwarder({
+    services: ['https://push.example'],
+    limits: new RateLimits(),
+    log: { warn: (fields) => void logged.push(fields) },
+    pause: (ms) => duringPause().then(() => pausesMs.push(ms)),
+  });
+  const request = async () => answers.shift() ?? new Response(null, { status: 201 });
+  const signer = ownSigner(randomBytes(32), 'mailto:ops@example.org', request);
+  const message = {
+    endpoint: 'https://push.example/a',
+    topic: randomBytes(16),
+    body: randomBytes(1),
+  };
+  return { logged, pausesMs, forward: () => forwarder.forward(signer, { ...message }) };
+}
+
+const refusal = (status: number, retryAfter?: string, body = '') =>
+  new Response(body, { status, headers: retryAfter ? { 'retry-after': retryAfter } : {} });
+
+t.test('[PUSH-7] a push is repeated twice at most, and not before Retry-After', async (t) => {
+  const tried = async (...answers: Response[]) => {
+    const { forward, pausesMs } = forwarderWith(answers);
+    return [await forward(), ...pausesMs];
+  };
+  t.same(await tried(refusal(429, '90'), refusal(503, 'soon')), ['sent', 90_000, 20_000]);
+  t.same(await tried(refusal(500), refusal(502), refusal(503)), ['failed', 2_000, 20_000]);
+  t.same(await tried(refusal(429, new Date(Date.now() + 3_600_000).toUTCString())), ['failed']);
+  t.same(await tried(refusal(403)), ['failed']);
+  const replaced = forwarderWith([refusal(503)], async () => {
+    t.equal(await replaced.forward(), 'sent');
+  });
+  t.equal(await replaced.forward(), 'failed', 'a newer message of the pool ends the attempts');
+});
+
+t.test(
+  '[PUSH-7] the log has the reason for a refusal, without the token of a browser',
+  async (t) => {
+    const body = `{"reason":"BadJwtToken",\n"to":"${'x'.repeat(5000)}"}`;
+    const { forward, logged } = forwarderWith([refusal(403, undefined, body)]);
+    await forward();
+    t.same(logged, [
+      { service: 'push.example', status: 403, reason: '{"reason":"BadJwtToken", "to":"...' },
+    ]);
+  },
+);
 
 t.test('[PUSH-8] the secret outlasts new nodes and new keys, but not a restore', async (t) => {
   const newKey = () => deriveKeyPair(randomBytes(32), 'seal');

@@ -1,11 +1,16 @@
 // Sends messages to listed push services, within limits, and remembers which subscriptions have ended.
 
+import { setTimeout as sleep } from 'node:timers/promises';
 import { sha256Bytes, toHex, utf8 } from '@rockpool/protocol';
 import type { RateLimits } from '../limits/rate-limits.ts';
 import { isListed } from '../push-services.ts';
-import type { Message, Signer } from './signers.ts';
+import type { Answer, Message, Signer } from './signers.ts';
 
 const UNDER_WAY_MAX = 256;
+/** The pauses before further attempts, unless the service names a longer one. */
+const RETRY_PAUSES_MS = [2_000, 20_000];
+const RETRY_PAUSE_MAX_MS = 5 * 60_000;
+const WAITING_MAX = 1_024;
 const GONE_KEPT_MAX = 10_000;
 const WARNING_PAUSE_MS = 60_000;
 
@@ -16,12 +21,15 @@ export interface ForwarderParts {
   readonly services: readonly string[];
   readonly limits: RateLimits;
   readonly log: { warn(fields: object, message: string): void };
+  readonly pause?: (ms: number) => Promise<unknown>;
 }
 
 export class Forwarder {
   readonly #parts: ForwarderParts;
   /** Hashes of endpoints, the oldest first. */
   readonly #gone = new Set<string>();
+  /** By topic (hex): the newest message, while it is under way or waits for another attempt. */
+  readonly #newest = new Map<string, Message>();
   #underWay = 0;
   #warnedMs = Number.NEGATIVE_INFINITY;
 
@@ -33,29 +41,53 @@ export class Forwarder {
     return this.#gone.has(hashOf(endpoint));
   }
 
+  /** Tries again while the service is busy or out of order (RFC 8030, section 8.4). */
   async forward(signer: Signer, message: Message): Promise<Forwarded> {
+    const { pause = (ms: number) => sleep(ms, undefined, { ref: false }) } = this.#parts;
+    const topic = toHex(message.topic);
+    this.#newest.set(topic, message);
+    const isNewest = () => this.#newest.get(topic) === message;
+    let last = await this.attempt(signer, message);
+    for (const leastMs of RETRY_PAUSES_MS) {
+      const { status = 0, retryAfterMs = 0 } = last;
+      const isPassing = (status === 429 || status >= 500) && retryAfterMs <= RETRY_PAUSE_MAX_MS;
+      if (!isPassing || this.#newest.size > WAITING_MAX) break;
+      await pause(Math.max(leastMs, retryAfterMs));
+      // If it came after a newer message, it would replace that one's notification.
+      if (!isNewest()) break;
+      last = await this.attempt(signer, message);
+    }
+    if (isNewest()) this.#newest.delete(topic);
+    return last.outcome;
+  }
+
+  async attempt(
+    signer: Signer,
+    message: Message,
+  ): Promise<{ outcome: Forwarded } & Partial<Answer>> {
     const { services, limits } = this.#parts;
     const { endpoint } = message;
     if (!isListed(endpoint, services)) {
       this.#warn(endpoint, 'a browser uses a push service that is not on the list');
-      return 'unlisted';
+      return { outcome: 'unlisted' };
     }
-    if (this.isGone(endpoint)) return 'gone';
+    if (this.isGone(endpoint)) return { outcome: 'gone' };
     const waitMs = await limits.take('pushes', hashOf(endpoint));
-    if (waitMs !== undefined || this.#underWay >= UNDER_WAY_MAX) return 'limited';
+    if (waitMs !== undefined || this.#underWay >= UNDER_WAY_MAX) return { outcome: 'limited' };
     this.#underWay += 1;
-    const status = await signer.send(message).finally(() => {
+    const answer = await signer.send(message).finally(() => {
       this.#underWay -= 1;
     });
-    if (status >= 200 && status < 300) return 'sent';
+    const { status } = answer;
+    if (status >= 200 && status < 300) return { outcome: 'sent' };
     if (status !== 404 && status !== 410) {
-      this.#warn(endpoint, 'a push was not accepted', { status });
-      return 'failed';
+      this.#warn(endpoint, 'a push was not accepted', answer);
+      return { outcome: 'failed', ...answer };
     }
     this.#gone.add(hashOf(endpoint));
     const [oldest = ''] = this.#gone;
     if (this.#gone.size > GONE_KEPT_MAX) this.#gone.delete(oldest);
-    return 'gone';
+    return { outcome: 'gone' };
   }
 
   /** Names the host only: whoever knows the whole endpoint can tell the browser from others. */

@@ -32,6 +32,7 @@ import type { Config } from '../config.ts';
 import { PUSH_LEVEL } from '../directory/apply-push-key.ts';
 import { sendError } from '../http/error-answer.ts';
 import { addressKey, type RateLimits } from '../limits/rate-limits.ts';
+import { defaultContact } from '../push-services.ts';
 import { acceptOnlyCbor, readBody, sendCbor, WITH_BODY } from './cbor-routes.ts';
 import { type Forwarded, Forwarder } from './forwarder.ts';
 import type { PushSecret } from './push-secret.ts';
@@ -58,7 +59,7 @@ interface Keys {
 
 export async function notifyRoute(app: FastifyInstance, options: NotifyRouteOptions) {
   const { config, commands, limits, pushSecret, addressOf } = options;
-  const { services, notifyService } = config.push;
+  const { services, notifyService, contact = defaultContact(config.publicOrigin) } = config.push;
   const forwarder = new Forwarder({ services, limits, log: app.log });
   const isOff = () => services.length === 0 || commands.cluster.level < PUSH_LEVEL;
   let last: Keys | undefined;
@@ -67,9 +68,7 @@ export async function notifyRoute(app: FastifyInstance, options: NotifyRouteOpti
     if (secret === undefined) return undefined;
     if (secret === last?.secret) return last;
     const signer =
-      notifyService === undefined
-        ? ownSigner(secret, config.publicOrigin)
-        : serviceSigner(notifyService);
+      notifyService === undefined ? ownSigner(secret, contact) : serviceSigner(notifyService);
     last = { secret, signer, seal: deriveKeyPair(secret, 'seal') };
     return last;
   };

@@ -42,7 +42,9 @@ export function createNotifyService(
   app.post(NOTIFY_PATH, WITH_BODY, async (request, reply) => {
     const read = readBody(request, forwardRequestShape);
     if (!read.ok) return sendError(reply, read.code);
-    const outcome = await forwarder.forward(signer, read.value);
+    // The node that asks would not wait for further attempts, so it makes them itself.
+    const { outcome, retryAfterMs } = await forwarder.attempt(signer, read.value);
+    if (retryAfterMs !== undefined) reply.header('retry-after', Math.ceil(retryAfterMs / 1000));
     return sendCbor(reply.code(STATUS[outcome]), { outcome });
   });
   return app;

@@ -15,14 +15,24 @@ const TOKEN_LIFE_HOURS = 12;
 const TOKENS_KEPT_MAX = 256;
 const SERVICE_KEY_LIFE_MS = 60_000;
 const SERVICE_ANSWER_BYTES_MAX = 1024;
+const REASON_CHARACTERS_MAX = 200;
 
 export type Message = Omit<ForwardRequest, 'v'>;
+
+export interface Answer {
+  /** The HTTP status; 0 if there was no answer. */
+  readonly status: number;
+  /** The beginning of a refusal's body, without anything as long as an endpoint's token. */
+  readonly reason?: string;
+  /** From Retry-After. */
+  readonly retryAfterMs?: number;
+}
 
 export interface Signer {
   /** The key with which browsers subscribe. Undefined if it cannot be had now. */
   key(): Promise<Bytes | undefined>;
-  /** The HTTP status of the answer; 0 if there was none. The caller has checked the endpoint. */
-  send(message: Message): Promise<number>;
+  /** The caller has checked the endpoint. */
+  send(message: Message): Promise<Answer>;
 }
 
 /** `contact`: an https: or mailto: URL, at which a push service can complain. */
@@ -74,9 +84,9 @@ export function serviceSigner(origin: string, request = fetch): Signer {
     },
     async send(message) {
       const body = encodeCbor({ v: 1, ...message });
-      const status = await post(request, url, body, { 'content-type': CBOR_TYPE });
+      const answer = await post(request, url, body, { 'content-type': CBOR_TYPE });
       // The service says 410 for a subscription that has ended. 404 comes from a proxy before it.
-      return status === 404 ? 502 : status;
+      return answer.status === 404 ? { ...answer, status: 502 } : answer;
     },
   };
 }
@@ -100,13 +110,34 @@ async function post(
   url: string,
   body: Bytes,
   headers: Record<string, string>,
-): Promise<number> {
+): Promise<Answer> {
   try {
     const sent = { method: 'POST', headers, body: new Uint8Array(body) };
     const answer = await request(url, { ...sent, ...limits() });
-    await answer.body?.cancel();
-    return answer.status;
+    const { status } = answer;
+    // A slow or broken body must not hide the status.
+    const reason = answer.ok ? '' : await reasonIn(answer).catch(() => '');
+    if (answer.ok) await answer.body?.cancel();
+    const retryAfterMs = delayOf(answer.headers.get('retry-after') ?? '');
+    return { status, ...(reason && { reason }), ...(retryAfterMs >= 0 && { retryAfterMs }) };
   } catch {
-    return 0;
+    return { status: 0 };
   }
+}
+
+async function reasonIn({ body }: Response): Promise<string> {
+  let text = '';
+  for await (const chunk of body ?? []) {
+    text += Buffer.from(chunk.subarray(0, SERVICE_ANSWER_BYTES_MAX)).toString('latin1');
+    if (text.length >= SERVICE_ANSWER_BYTES_MAX) break;
+  }
+  const line = text.replace(/[^!-~]+/g, ' ').replace(/[\w%+/:=.-]{28,}/g, '...');
+  return line.trim().slice(0, REASON_CHARACTERS_MAX);
+}
+
+/** Seconds or a date (RFC 9110, section 10.2.3). NaN for anything else. */
+function delayOf(header: string): number {
+  return /^\d+$/.test(header)
+    ? 1000 * Number(header)
+    : Math.max(0, Date.parse(header) - Date.now());
 }
