@@ -206,6 +206,18 @@ async function whileClosed(
     await choosePool(ben, 'My devices');
     assert.equal(browser.subscription, subscription);
   });
+  await test.step('a subscription that the browser ends is renewed by a page', async () => {
+    await browser.expireSubscription(stub);
+    await browser.isSubscribed();
+    await ben.open('about:blank');
+    await ada.list('Members').getByText('Offline').first().waitFor();
+    await browser.expireSubscription(stub);
+    await browser.shows('Rockpool | Open Rockpool once, so that it can go on notifying you.');
+    await ben.open(origin);
+    await browser.isSubscribed();
+    await browser.shows();
+    await choosePool(ben, 'My devices');
+  });
   return pushed;
 }
 

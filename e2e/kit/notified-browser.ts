@@ -124,6 +124,24 @@ export class NotifiedBrowser {
     });
   }
 
+  /** Ends the subscription as a browser does by itself. */
+  async expireSubscription(stub: PushServiceStub): Promise<void> {
+    this.#change(stub, 'end');
+    await this.#worker.evaluate(() => {
+      const scope = globalThis as unknown as Scope;
+      // Only the browser's own events may be extended.
+      scope.dispatchEvent(Object.assign(new Event('pushsubscriptionchange'), { waitUntil() {} }));
+    });
+  }
+
+  /** Waits until a page has subscribed. */
+  async isSubscribed(): Promise<void> {
+    const deadline = performance.now() + WAIT_MAX_MS;
+    while (this.subscription === undefined && performance.now() < deadline)
+      await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+    assert.notEqual(this.subscription, undefined);
+  }
+
   get #worker(): Worker {
     const worker = this.#context.serviceWorkers().at(-1);
     if (worker === undefined) throw new Error('this browser has no service worker');

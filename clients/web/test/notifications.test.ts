@@ -8,7 +8,7 @@ import {
   withdrawnIds,
 } from '../src/features/notifications/news.ts';
 import { subscribe } from '../src/features/notifications/push-subscription.ts';
-import { showMessage } from '../src/service-worker/notifications.ts';
+import { showMessage, showNews } from '../src/service-worker/notifications.ts';
 
 const START_MS = 1_000_000;
 const ada = { userId: 'ada', name: 'Ada', hue: 0 };
@@ -136,6 +136,7 @@ t.test('quiet hours go by the clock of this device', async (t) => {
 });
 
 t.test('a notification has text only if that is wanted, and rings once', async (t) => {
+  Object.assign(globalThis, { Notification: { prototype: { renotify: false } } });
   const shown: (NotificationOptions & { title: string })[] = [];
   const worker = {
     showNotification: async (title: string, options = {}) =>
@@ -159,6 +160,25 @@ t.test('a notification has text only if that is wanted, and rings once', async (
   t.match(shown[0], { title: 'Rockpool', body: 'New message', renotify: true });
   await showMessage(worker, {}, message, undefined);
   t.notMatch(JSON.stringify(shown.slice(0, 2)), /Harbour|hi"/);
+});
+
+t.test('without renotify, a message has its own tag and closes the older ones', async (t) => {
+  Object.assign(globalThis, { Notification: { prototype: {} } });
+  const shown = new Map<string, object>();
+  const worker = {
+    showNotification: async (_title: string, { tag = '', data }: NotificationOptions = {}) =>
+      void shown.set(tag, { data, close: () => shown.delete(tag) }),
+    getNotifications: async () => [...shown.values()] as Notification[],
+  };
+  for (const [poolId, entryId] of [
+    ['p', '1'],
+    ['q', '2'],
+    ['p', '3'],
+    ['p', '3'],
+  ] as const) {
+    await showNews(worker, { poolId, entryId }, { body: '' });
+  }
+  t.same([...shown.keys()], ['q/2', 'p/3']);
 });
 
 t.test('the browser subscribes anew when the servers have another key', async (t) => {

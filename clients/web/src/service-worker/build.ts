@@ -21,6 +21,9 @@ export interface OpenPlace {
   readonly path: string;
 }
 
+/** The type of a message to the page: the browser has ended or replaced its subscription to Web Push. */
+export const SUBSCRIPTION_CHANGED = 'subscriptionChanged';
+
 /** Followed by a random name: the address of a file that a page plays. */
 export const MEDIA_PATH = '/media/';
 

@@ -29,6 +29,8 @@ export interface Preferences {
   readonly showsText: boolean;
   /** In the person's language. Those for a text and a file have the slots `{author}` and `{text}`. */
   readonly words: Readonly<Record<Message['kind'] | 'hidden', string>>;
+  /** Says that pushes have ended. Pages of b3f8dd52 have saved none. */
+  readonly paused?: string;
 }
 
 export interface State extends Preferences {
@@ -58,10 +60,19 @@ export async function showNews(
   data: About,
   { title, body }: { readonly title?: string; readonly body: string },
 ): Promise<void> {
-  const tag = data.isDownload ? 'download' : (data.poolId ?? 'unknown');
+  const groupOf = (about?: About) =>
+    about?.isDownload ? 'download' : (about?.poolId ?? 'unknown');
+  // Without `renotify`, Firefox replaces silently, and Safari not at all (mdn/browser-compat-data#24537). There each message
+  // gets a tag of its own, and the older ones are closed.
+  const replaces = 'renotify' in Notification.prototype;
+  const tag = replaces ? groupOf(data) : `${groupOf(data)}/${data.entryId}`;
   await withNotifications(async () => {
-    const [before] = await worker.getNotifications({ tag });
-    const renotify = before !== undefined && before.data?.entryId !== data.entryId;
+    const shown = (await worker.getNotifications()).filter(
+      (it) => groupOf(it.data) === groupOf(data),
+    );
+    const older = shown.filter((it) => it.data?.entryId !== data.entryId);
+    if (!replaces) for (const notification of older) notification.close();
+    const renotify = older.length > 0;
     const options = {
       body: body.replace(DIRECTION_CONTROLS, ''),
       tag,

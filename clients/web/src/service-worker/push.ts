@@ -2,7 +2,8 @@
 
 import { decodePushPayload } from '@rockpool/protocol/push';
 import { pathOf } from '../place/place.ts';
-import { type About, changeState, setBadge, showMessage } from './notifications.ts';
+import { SUBSCRIPTION_CHANGED } from './build.ts';
+import { type About, changeState, setBadge, showMessage, showNews } from './notifications.ts';
 import { openPlace } from './windows.ts';
 
 /** That one push adds to the number on the icon. */
@@ -11,6 +12,9 @@ const COUNT_MAX = 99;
 export function handlePush(worker: ServiceWorkerGlobalScope): void {
   worker.addEventListener('push', (event) => {
     event.waitUntil(show(worker.registration, new Uint8Array(event.data?.arrayBuffer() ?? [])));
+  });
+  worker.addEventListener('pushsubscriptionchange', (event) => {
+    event.waitUntil(askForSubscription(worker));
   });
   worker.addEventListener('notificationclick', (event) => {
     const { poolId, entryId }: About = event.notification.data ?? {};
@@ -29,4 +33,14 @@ async function show(registration: ServiceWorkerRegistration, bytes: Uint8Array):
   ).catch(() => undefined);
   if (state !== undefined) setBadge(state.unread);
   await showMessage(registration, about, message, state);
+}
+
+/** A new subscription is of no use until the members know it, and only a page can tell them. */
+async function askForSubscription(worker: ServiceWorkerGlobalScope): Promise<void> {
+  const pages = await worker.clients.matchAll({ type: 'window', includeUncontrolled: true });
+  for (const page of pages) page.postMessage({ type: SUBSCRIPTION_CHANGED });
+  // The event also comes when the person has taken the permission back.
+  if (pages.length > 0 || Notification.permission !== 'granted') return;
+  const body = (await changeState((state) => state))?.paused;
+  if (body !== undefined) await showNews(worker.registration, {}, { body });
 }

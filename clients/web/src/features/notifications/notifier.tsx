@@ -62,7 +62,7 @@ function OwnNotifier() {
 function preferences(showsText: boolean): Preferences {
   const slots = { author: '{author}', text: '{text}' };
   const words = { text: t('message', slots), file: t('file', slots), hidden: t('hiddenMessage') };
-  return { showsText, words };
+  return { showsText, words, paused: t('pushPaused') };
 }
 
 function useTitle(count: number, pool: string | undefined): void {

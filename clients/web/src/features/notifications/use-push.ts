@@ -1,5 +1,6 @@
 import { useEffect } from 'react';
 import { notifyingWorker } from '../../adapters/notifications.ts';
+import { SUBSCRIPTION_CHANGED } from '../../service-worker/build.ts';
 import { useServices, useView } from '../../services.ts';
 import { subscribe, unsubscribe } from './push-subscription.ts';
 import { type PushState, setSetting } from './settings.ts';
@@ -31,8 +32,13 @@ export function usePush(isOn: boolean): void {
     const changeInTurn = (retryMs: number) => {
       changing = changing.then(() => change(retryMs)).catch(() => {});
     };
+    const onMessage = ({ data }: MessageEvent) => {
+      if (data.type === SUBSCRIPTION_CHANGED) changeInTurn(RETRY_FIRST_MS);
+    };
+    navigator.serviceWorker?.addEventListener('message', onMessage);
     changeInTurn(RETRY_FIRST_MS);
     return () => {
+      navigator.serviceWorker?.removeEventListener('message', onMessage);
       isCurrent = false;
       clearTimeout(timer);
     };
