@@ -12,6 +12,7 @@ import { type Attachment, offerAttachment } from '../src/features/sending/offer-
 import {
   ARTIST,
   box,
+  chunk,
   exifSegment,
   gps,
   JPEG,
@@ -20,12 +21,14 @@ import {
   KEPT,
   MOVIE,
   PIXELS,
+  png,
   SECRET,
   tiff,
   UNSURE,
   WITH_LOCATION,
   xmp,
   xmpSegment,
+  zipped,
 } from './photo-samples.ts';
 
 const fileOf = (content: Buffer | string, name = 'file', type = '') =>
@@ -119,6 +122,19 @@ t.test('a photo of several gigabytes loses its location, and little of it is rea
   t.equal(erased?.size, photo.size);
   t.notOk((await bytesOf(erased!.slice(-MOVIE.length))).includes(SECRET));
   t.ok(readBytes > 0 && readBytes < 1024 * 1024);
+});
+
+t.test('a small photo that would take much memory or time is refused', async (t) => {
+  const doubtOf = async (photo: Buffer) => (await eraseLocation(fileOf(photo))).doubt;
+  const inXmp = (text: string) => png(zipped('XML:com.adobe.xmp', text));
+  t.equal(await doubtOf(inXmp(' '.repeat(40_000_000))), 'too much is compressed');
+  t.equal(await doubtOf(inXmp(`<a${' b=""'.repeat(20_000)}/>`)), 'a tag has too many attributes');
+  t.equal(await doubtOf(inXmp('<e:GPSLatitude/>'.repeat(110_000))), 'there are too many parts');
+  t.equal(await doubtOf(tiff([[0x014a, 4, '\0'.repeat(500_000)]])), 'there are too many parts');
+  t.equal(await doubtOf(png(...Array(1000).fill(chunk('abCd')))), 'the file takes too much work');
+  const circle = tiff([ARTIST]);
+  circle.copy(circle, circle.length - 4, 4, 8);
+  t.equal(await doubtOf(circle), undefined, 'a directory that follows itself is read once');
 });
 
 /** Gives the answer to each question, and tells what was asked and what has left. */

@@ -50,13 +50,16 @@ export async function eraseLocation(file: Blob): Promise<Erasure> {
   const whole = new Region(check, edited);
   const head = await whole.text(0, HEAD_BYTES);
   const hasBoxes = begins(head, '\0\0??ftyp');
+  const isVideo = hasBoxes && !isPhotoBrand(head);
+  // The rest of a video that is cut off may be gigabytes, and is not searched.
+  const eraseInBoxFile = isVideo ? eraseInBoxes : withTrailer(eraseInBoxes);
   const erase = hasBoxes
-    ? withTrailer(eraseInBoxes)
+    ? eraseInBoxFile
     : FORMATS.find(([signatures]) => signatures.some((it) => begins(head, it)))?.[1];
   if (erase === undefined) return { kind: 'other' };
   await whole.attempt(erase);
   return {
-    kind: hasBoxes && !isPhotoBrand(head) ? 'video' : 'photo',
+    kind: isVideo ? 'video' : 'photo',
     erased: edited.isChanged ? edited.result() : undefined,
     doubt: check.doubt,
   };

@@ -10,6 +10,10 @@ const PASSES_MAX = 8;
 const SPARE_WORK_BYTES = 1024 * 1024;
 /** What a read costs beside its bytes. */
 const READ_COST_BYTES = 32;
+/** What a decoded copy costs beside its bytes, since each read of one waits for the browser. */
+const COPY_COST_BYTES = 16 * 1024;
+/** Segments, boxes, directories and attributes that are listed in memory. */
+const LISTED_MAX = 100_000;
 /** Each change is a part of the file that is sent. A real photo needs a few dozen. */
 const EDITS_MAX = 2000;
 /** How deep parts may lie in each other, such as a thumbnail in the Exif of a preview. */
@@ -41,6 +45,7 @@ export class Check {
   depth = 0;
   edits = 0;
   inflatedBytes = 0;
+  listed = 0;
   workBytesLeft: number;
   readonly erasers: Erasers;
 
@@ -53,6 +58,12 @@ export class Check {
   spend(bytes: number): void {
     this.workBytesLeft -= READ_COST_BYTES + bytes;
     if (this.workBytesLeft < 0) throw new Doubt('the file takes too much work');
+  }
+
+  /** Called before something is added to a list. */
+  list(count = 1): void {
+    this.listed += count;
+    if (this.listed > LISTED_MAX) throw new Doubt('there are too many parts');
   }
 
   /** Makes room for reading what has been decompressed. */
@@ -149,6 +160,7 @@ export class Region {
 
   /** For metadata that had to be decoded. Resolves to as many bytes, or to undefined if they have no location. */
   async erasedCopy(bytes: Bytes, erase: Eraser): Promise<Bytes | undefined> {
+    this.check.spend(COPY_COST_BYTES);
     const copy = new EditedBlob(new Blob([bytes]));
     await new Region(this.check, copy).attempt(erase);
     return copy.isChanged ? new Uint8Array(await copy.result().arrayBuffer()) : undefined;

@@ -22,6 +22,7 @@ export async function leadingBoxes(region: Region): Promise<{ boxes: Box[]; end:
     if (end + header > region.size || (short === 0 && type === '\0\0\0\0')) break;
     const length = short === 1 ? await region.number(end + 8, 8) : short || region.size - end;
     if (length < header || end + length > region.size) break;
+    region.check.list();
     const whole = region.part(end, length);
     boxes.push({ type, whole, content: whole.part(header) });
     end += length;

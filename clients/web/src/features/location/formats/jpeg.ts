@@ -78,6 +78,7 @@ async function findMetadata(jpeg: Region, segments: Region[]): Promise<number> {
     if (marker === START_OF_IMAGE) return at;
     const length = await jpeg.number(at + 2, 2);
     if (length < 2) throw new Doubt('a segment has no length');
+    jpeg.check.list();
     if (marker >= APP0) segments.push(jpeg.part(at + 4, length - 2));
     hasScan ||= marker === START_OF_SCAN;
     at = Math.min(jpeg.size, at + 2 + length);

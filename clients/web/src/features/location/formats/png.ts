@@ -10,7 +10,8 @@ import { eraseInXmp, XMP_PREFIX } from './xmp.ts';
 export const PNG_SIGNATURE = '\x89PNG\r\n\x1a\n';
 
 const FRAME_BYTES = 12;
-const PIXELS = ['IDAT', 'fdAT'];
+/** The pixels, and the frames of an animation. */
+const PIXELS = ['IDAT', 'fdAT', 'fcTL'];
 const TEXTS = ['tEXt', 'zTXt', 'iTXt'];
 /** Room for the keyword of a text, and for its language and translation. */
 const TEXT_HEADER_BYTES_MAX = 1024;
@@ -78,6 +79,7 @@ async function erasedText(type: string, data: Region): Promise<Bytes | 'all' | u
 }
 
 async function inflate({ check }: Region, compressed: Bytes): Promise<Bytes> {
+  check.spend(PIECE_BYTES);
   let at = 0;
   const pieces = new ReadableStream<BufferSource>({
     pull(controller) {
@@ -107,7 +109,11 @@ function inProfile(erase: Eraser): Eraser {
     const header = /^\n?[^\n]*\n *\d+\n/.exec(await profile.text(0, TEXT_HEADER_BYTES_MAX))?.[0];
     if (header === undefined) throw new Doubt('a profile has no header');
     const lines = await profile.read(header.length);
-    const digits = lines.filter(isDigit);
+    // `filter` would take eight bytes for each digit.
+    const room = new Uint8Array(lines.length);
+    let length = 0;
+    for (const byte of lines) if (isDigit(byte)) room[length++] = byte;
+    const digits = room.subarray(0, length);
     if (/[^0-9a-f]/i.test(textOf(digits))) throw new Doubt('a profile is damaged');
     const nibble = (at: number) => ((digits[at] ?? 0) & 15) + ((digits[at] ?? 0) > 0x39 ? 9 : 0);
     const bytes = new Uint8Array(digits.length >> 1).map(

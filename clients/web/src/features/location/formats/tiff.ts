@@ -66,15 +66,14 @@ export async function eraseInTiff(region: Region): Promise<void> {
   const directories = new Set([first]);
   // Some writers leave out the pointer to a next directory after these, because it means nothing there.
   const exifDirectories = new Set<number>();
-  const makerNotes: Entry[] = [];
+  const makerNotes = new Map<number, Entry>();
   let hadPosition = false;
   for (const at of directories) {
     if (at === 0) continue;
-    region.check.spend(0);
     await region.attempt(async () => {
       const entries = await entriesAt(tiff, at);
       for (const entry of entries) {
-        if (entry.tag === TAG.makerNote) makerNotes.push(entry);
+        if (entry.tag === TAG.makerNote) makerNotes.set(at, entry);
         else if (entry.tag === TAG.exif || entry.tag === TAG.subDirectories) {
           for (const inner of await numbersOf(tiff, entry)) {
             directories.add(inner);
@@ -92,7 +91,7 @@ export async function eraseInTiff(region: Region): Promise<void> {
       if (next < region.size) directories.add(next);
     });
   }
-  if (hadPosition) for (const note of makerNotes) await erasePlaceNames(tiff, note);
+  if (hadPosition) for (const note of makerNotes.values()) await erasePlaceNames(tiff, note);
 }
 
 /** Canon's CR3 has the GPS directory as the first one of a TIFF of its own. */
@@ -122,7 +121,8 @@ async function entriesAt({ region, isLittle }: Tiff, at: number): Promise<Entry[
   });
 }
 
-async function numbersOf({ isLittle }: Tiff, entry: Entry): Promise<number[]> {
+async function numbersOf({ region, isLittle }: Tiff, entry: Entry): Promise<number[]> {
+  region.check.list(entry.count);
   const bytes = await entry.value().read();
   const width = entry.type === 3 ? 2 : 4;
   return Array.from({ length: Math.floor(bytes.length / width) }, (_, index) =>

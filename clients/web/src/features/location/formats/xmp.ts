@@ -27,6 +27,7 @@ const SKIPPED = [
   ['<?', '?>'],
 ] as const;
 const DEPTH_MAX = 256;
+const ATTRIBUTES_MAX = 10_000;
 /** A JPEG in base64, as Google's portraits and Adobe's thumbnails have it. */
 const BASE64_JPEG = /^\s*\/9j\//;
 const LINE_BREAK = /&#\w{1,4};|\s/g;
@@ -54,8 +55,10 @@ export async function eraseInXmp(xmp: Region): Promise<void> {
       PLACE.test(name) || PLACE_BY_NAMESPACE.get(namespaces.get(prefix) ?? '')?.includes(name);
     if (prefix === 'xmlns') continue;
     if (isPlace && !property.isEmpty) hasPlace = true;
-    if (isPlace || WITH_PLACE.test(name)) found.push(property);
-    else if (BASE64_JPEG.test(property.value)) pictures.push(property);
+    const isFound = isPlace || WITH_PLACE.test(name);
+    if (!isFound && !BASE64_JPEG.test(property.value)) continue;
+    xmp.check.list();
+    (isFound ? found : pictures).push(property);
   }
   if (hasPlace) {
     for (const { start, end } of found) xmp.write(start, new Uint8Array(end - start).fill(0x20));
@@ -82,6 +85,7 @@ function* propertiesOf(text: string, namespaces: Map<string, string>): Generator
     at = end;
     for (const it of attributes)
       if (it.name.startsWith('xmlns:')) namespaces.set(it.name.slice(6), it.value);
+    if (namespaces.size > ATTRIBUTES_MAX) throw new Doubt('XMP has too many namespaces');
     yield* attributes;
     if (!isClosing)
       open.push({ name, start, valueStart: end, hasAttributes: attributes.length > 0 });
@@ -108,6 +112,7 @@ function tagAt(text: string, start: number) {
   for (let match = take(ATTRIBUTE); match !== null; match = take(ATTRIBUTE)) {
     const [, key = '', quoted, value = quoted ?? ''] = match;
     const [valueStart, isEmpty] = [end - 1 - value.length, value.trim() === ''];
+    if (attributes.length === ATTRIBUTES_MAX) throw new Doubt('a tag has too many attributes');
     attributes.push({ name: key, start: match.index, end, value, valueStart, isEmpty });
   }
   const closing = take(TAG_END);
@@ -117,6 +122,7 @@ function tagAt(text: string, start: number) {
 
 async function eraseInBase64(value: Region, text: string): Promise<void> {
   value.check.spend(text.length);
+  for (const _ of text.matchAll(LINE_BREAK)) value.check.list();
   const digits = text.replace(LINE_BREAK, '');
   if (digits.length % 4 !== 0 || !/^[A-Za-z0-9+/]*={0,2}$/.test(digits))
     throw new Doubt('a picture in XMP is damaged');
