@@ -11,6 +11,7 @@ const parts = new Map<string, Command>([
   ['sim:mesh', ['npm', 'run', 'sim:mesh', '--', '--seeds', '500']],
   ['sim:month', ['npm', 'run', 'sim:month', '--', '--seeds', '20']],
   ['sim:folders', ['env', 'FOLDER_SEEDS=1-200', 'FOLDER_STEPS=300', 'node', FOLDERS]],
+  ['fuzz', ['env', 'FUZZ_SCALE=50', 'npm', 'test', '--', '/fuzz.test.ts']],
   ['bench', ['npm', 'test', '--', 'bench/']],
   ...nightlyJourneys().map((name) => [name, ['npm', 'run', 'e2e', '--', name]] as const),
 ]);

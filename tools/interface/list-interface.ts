@@ -6,7 +6,7 @@ import { listExports } from './list-exports.ts';
 import type { Listing } from './listing.ts';
 
 /** These serve the tests of this repository only. */
-const FOR_TESTS = /\/(e2e|testing|suites)$/;
+const FOR_TESTS = /\/(e2e|testing|suites|fuzz)$/;
 
 interface Manifest {
   readonly name: string;

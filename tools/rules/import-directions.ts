@@ -228,7 +228,7 @@ const FOLDER_RULES: readonly FolderRule[] = [
 ];
 
 const OUR_ENTRY =
-  /^@rockpool\/[a-z0-9-]+(\/(testing|suites|cli|transfer|load-command|whole-file|push|conversation|extra|file-link|circuit|limits|remote|window|live))?$/;
+  /^@rockpool\/[a-z0-9-]+(\/(testing|suites|fuzz|cli|transfer|load-command|whole-file|push|conversation|extra|file-link|circuit|limits|remote|window|live))?$/;
 
 export const importDirections: Rule = {
   name: 'imports follow the import rules',
@@ -279,7 +279,7 @@ function violation(from: string, rule: FolderRule, { specifier }: ImportLine): s
   }
   if (specifier.startsWith('@rockpool/')) {
     if (!OUR_ENTRY.test(specifier)) return `${specifier} is not an entry point of the package`;
-    if (/\/(testing|suites)$/.test(specifier) && !isTestCode(from)) {
+    if (/\/(testing|suites|fuzz)$/.test(specifier) && !isTestCode(from)) {
       return `${specifier} is for tests only`;
     }
   }
