@@ -74,7 +74,7 @@ const resource = (id: number, data: Buffer) =>
   join('8BIM', be(2, id), '\0\0', be(4, data.length), data, '\0'.repeat(data.length % 2));
 const RESOURCES = join(resource(0x0404, IPTC), resource(0x0422, EXIF), resource(0x0424, join(XMP)));
 
-export const segment = (marker: number, ...parts: Part[]) =>
+const segment = (marker: number, ...parts: Part[]) =>
   join('\xff', be(1, marker), be(2, join(...parts).length + 2), ...parts);
 const SCAN = join(segment(0xda, '\0'), PIXELS, '\xff\0\xff\xd0');
 export const jpeg = (...segments: Part[]) =>
@@ -120,7 +120,7 @@ export const box = (type: string, ...parts: Part[]) =>
   join(be(4, join(...parts).length + 8), type, ...parts);
 const uuid = (hex: string, ...parts: Part[]) => box('uuid', Buffer.from(hex, 'hex'), ...parts);
 const VERSION = '\0\0\0\0';
-export const movie = (...boxes: Part[]) =>
+const movie = (...boxes: Part[]) =>
   join(box('ftyp', 'mp42', VERSION, 'isom'), box('mdat', PIXELS), box('moov', ...boxes));
 export const MOVIE = movie(
   box('udta', box('\xa9xyz', SECRET), box('auth', KEPT), box('loci', SECRET)),

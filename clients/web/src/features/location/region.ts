@@ -4,7 +4,7 @@
 import { type Bytes, EditedBlob } from './edited-blob.ts';
 
 /** The most that is held in memory for one block of metadata. */
-export const METADATA_BYTES_MAX = 32 * 1024 * 1024;
+const METADATA_BYTES_MAX = 32 * 1024 * 1024;
 /** A photo may be read this many times over, and a small one more often. */
 const PASSES_MAX = 8;
 const SPARE_WORK_BYTES = 1024 * 1024;
