@@ -1,5 +1,5 @@
 import t from 'tap';
-import { say, userOf } from '../testing/conversation.ts';
+import { act, say, storedText, userOf } from '../testing/conversation.ts';
 import { furtherDevice, reopen, stopAll } from '../testing/own-devices.ts';
 import { type TestClient, twoInAPool } from '../testing/test-client.ts';
 
@@ -55,4 +55,22 @@ t.test('other messages leave the draft in the field', async (t) => {
   await say(a, 'psst', { whisperTo: userOf(b) });
   t.same([a.pool.draft, phone.pool.draft], ['a long letter', 'a long letter']);
   await stopAll(a, b, phone);
+});
+
+t.test('a sent draft does not come back when its message is edited or deleted', async (t) => {
+  const { world, a, b, phone, place } = await withPhone();
+  await type(a, 'the code is 4711');
+  await phone.stop();
+  const id = await say(a, 'the code is 4711');
+  await type(a, '');
+  await act(a, (rockpool, pool) => rockpool.editText(pool, id, 'ask me'));
+  t.equal(a.pool.draft, undefined);
+  await a.stop();
+  const again = await reopen(place);
+  await world.time.pass(5_000);
+  t.same([again.texts, again.pool.draft], [['ask me'], undefined]);
+  await act(again, (rockpool, pool) => rockpool.retract(pool, id));
+  t.equal(again.pool.draft, undefined);
+  t.notMatch(await storedText(place.store), '4711');
+  await stopAll(again, b);
 });

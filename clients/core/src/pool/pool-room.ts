@@ -435,6 +435,8 @@ export class PoolRoom {
     const view = this.view();
     this.#entries.window.onPublished();
     this.parts.lateChanges.unpublished = [];
+    // If the store is full, the draft is only hidden.
+    if (view.draft === undefined) this.values.endSentDraft(view.entries).catch(() => {});
     return view;
   }
 

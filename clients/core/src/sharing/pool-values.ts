@@ -112,6 +112,17 @@ export class PoolValues {
     return { draft: draft.text, ...(isOfDraft && { draftReplyTo: reply.to }) };
   }
 
+  /**
+   * Empties a draft that is among these entries, so that it does not come back when its message is edited or deleted. Its
+   * version grows by one only, which lets any newer draft win.
+   */
+  async endSentDraft(entries: readonly Entry[]): Promise<void> {
+    const draft = this.#readDraft();
+    if (!draft?.text || !wasSent(draft.text, draft.version, entries)) return;
+    const { version, ...value } = draft;
+    await this.#values.raise('draft', this.#pool, version + 1, { ...value, text: '' });
+  }
+
   async setDraft(text: string, replyTo?: Id): Promise<void> {
     const before = this.#readDraft();
     const after = (before?.device === this.#device ? before.after : before?.version) ?? 0;

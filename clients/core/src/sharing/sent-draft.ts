@@ -15,7 +15,7 @@ export function wasSent(draft: string, sharedMs: number, entries: readonly Entry
   const since = entries.slice(entries.findLastIndex(({ timeMs }) => timeMs < sharedMs) + 1);
   return since.some((entry) => {
     if (!entry.mine || entry.kind !== 'text') return false;
-    const text = entry.text.toLowerCase();
+    const text = (entry.versions?.[0] ?? entry).text.toLowerCase();
     return 2 * words.filter((word) => text.includes(word)).length > words.length;
   });
 }
