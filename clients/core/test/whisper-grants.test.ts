@@ -94,3 +94,16 @@ t.test('renewed keys need no grant', async (t) => {
   t.equal(messageAt(author, id).heldByOthers, 1);
   await stopAll(...clients);
 });
+
+t.test('a whisper that opens with a key from another own device is unread there', async (t) => {
+  const { a, b, placeA } = await twoInAPool();
+  const id = await whisper(b, a, 'not read yet');
+  await b.stop();
+  const { client: phone } = await furtherDevice(placeA);
+  await settle(phone);
+  t.same([phone.texts, phone.pool.unread], [['not read yet'], 1]);
+  a.rockpool.markShown(a.pool.id, [id]);
+  await settle(phone);
+  t.equal(phone.pool.unread, 0);
+  await stopAll(a, phone);
+});

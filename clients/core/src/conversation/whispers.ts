@@ -58,6 +58,8 @@ export class Whispers {
   readonly #unopened = new Map<string, { readonly position: Position; readonly tag: string }>();
   /** The keys that grants have brought, by the tag (hex) of the whisper and then by who wrote the grant. Anybody can name a tag. */
   readonly #granted = new Map<string, Map<string, Bytes>>();
+  /** The whispers (hex) that were opened for the first time, with a key that has come after them or apart from them. */
+  readonly #openedLate = new Set<string>();
   /** By log key. */
   readonly #ends = new Map<string, number>();
 
@@ -142,6 +144,7 @@ export class Whispers {
     // The key of newer content is kept too, so that the whisper opens after an update.
     if (content !== 'newer' && !isOwn && !equalBytes(content.to, self.user[1])) return undefined;
     if (!found.isStored) this.#keep(record, key);
+    if (!found.isStored && !found.isInSlot) this.#openedLate.add(toHex(record.id));
     if (content === 'newer') return content;
     const other = isOwn ? toHex(content.to) : author;
     const seq = await this.#sealedSeq(record, tag, other);
@@ -173,12 +176,11 @@ export class Whispers {
     const isOwn = author === toHex(self.user[1]);
     const context = whisperContext(pool[1], record.header.device);
     const stored = await platform.store.get(rowKeys.whisperKey(record.id));
+    const inSlot = stored === undefined ? await this.#keyInSlot(body, isOwn, context) : undefined;
     // The shared key last, because it may arrive while the slot is tried.
-    const key =
-      stored ??
-      (await this.#keyInSlot(body, isOwn, context)) ??
-      values.whisperKey(toHex(record.id));
-    return { key, isStored: stored !== undefined, author, isOwn, context };
+    const key = stored ?? inSlot ?? values.whisperKey(toHex(record.id));
+    const source = { isStored: stored !== undefined, isInSlot: inSlot !== undefined };
+    return { key, ...source, author, isOwn, context };
   }
 
   /** If the store fails, the key is found in the same way at the next start. */
@@ -197,6 +199,11 @@ export class Whispers {
     if (decoded?.ok) return decoded.value.seq;
     const links = this.#host.chainOf(other)?.links ?? [];
     return links.findLastIndex(({ time }) => time <= header.ms);
+  }
+
+  /** True once for a whisper that is new to this device although it was stored before, because only now it has the key. */
+  takeOpenedLate({ id }: HeldRecord): boolean {
+    return this.#openedLate.delete(toHex(id));
   }
 
   /** Whether this device has opened the whisper, whose body may be deleted by now. */

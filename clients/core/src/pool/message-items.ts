@@ -139,7 +139,8 @@ export class MessageItems {
     this.#opening.delete(id);
     const item = this.#itemOf(record, bare, content);
     if (item === undefined) return;
-    this.#shown.addWhisper({ ...item, entry: this.recount(item.entry) }, isNew);
+    const isLate = this.#host.whispers.takeOpenedLate(record);
+    this.#shown.addWhisper({ ...item, entry: this.recount(item.entry) }, isNew || isLate);
     this.#host.onWhisperOpened();
   }
 
