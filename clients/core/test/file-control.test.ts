@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { BLOCK_BYTES } from '@rockpool/protocol';
 import t from 'tap';
 import { READ_WAIT_MS, SAMPLE_BLOCKS } from '../src/limits.ts';
-import { join, restart, threeInAPool } from '../testing/conversation.ts';
+import { join, restart, storedText, threeInAPool } from '../testing/conversation.ts';
 import {
   contentHash,
   hashOf,
@@ -269,4 +269,15 @@ t.test('a file that is deleted for everybody leaves the history, for good', asyn
   await world.time.pass(10_000);
   t.same([names(a), names(again)], [['stays.bin'], ['stays.bin']]);
   await stopAll(a, again);
+});
+
+t.test('the name of a deleted file leaves the store, also after an early stop', async (t) => {
+  const { world, a, b, placeA } = await twoInAPool();
+  await b.stop();
+  const id = await offer(a, fileOf('diagnosis.pdf', new Uint8Array(9)));
+  await a.succeeds(a.rockpool.retract(a.pool.id, id));
+  const again = await restart(a, placeA);
+  await world.time.pass(1_000);
+  t.notMatch(await storedText(placeA.store), 'diagnosis');
+  await again.stop();
 });

@@ -180,6 +180,10 @@ export class Engine implements DeviceExpiryHost {
     this.own?.followUp.runSoon();
   }
 
+  forgetDeletedSoon(): void {
+    this.own?.files.forgetDeletedSoon();
+  }
+
   /** Undefined unless the person is a member, and this device is online in the pool. */
   connectedRoom(pool: Ref): PoolRoom | undefined {
     const room = this.rooms.get(toHex(pool[1]));

@@ -147,6 +147,8 @@ export class OwnDevices {
     const values = new PoolValues(this.values, ref, account.device);
     const room = new PoolRoom(this.#core, ref, account, { values, suspensions: this.#suspensions });
     await room.load();
+    // The device may have stopped before its history followed a deletion.
+    void room.entries().then(() => this.files.forgetDeletedSoon());
     this.followUp.runSoon();
     this.push.updateSoon();
     return room;
@@ -211,6 +213,7 @@ export class OwnDevices {
       const draft = room.values.takeOverwrittenDraft();
       if (draft !== undefined) saveDraft(this.#core, room, draft).catch(() => {});
     }
+    if (section === 'transfer' && from !== undefined) this.files.forgetDeletedSoon();
     if (section === 'keep') this.pools.update();
     if (section === LINKS_SECTION && from !== undefined) this.files.compareLinks();
     if (['notify', 'quiet', 'ignored'].includes(section)) this.push.updateSoon();

@@ -30,6 +30,8 @@ export interface PoolRoomHost {
   refreshChains(pool: Ref, user?: Ref): Promise<void>;
   /** Records or rulings have come that may let this device end or correct the logs of a removed one. */
   followUpRemovalsSoon(): void;
+  /** A message may be gone whose name this device knows only from its person's history of files or links. */
+  forgetDeletedSoon(): void;
   changed(): void;
   notify(tone: Notice['tone'], text: string): void;
 }

@@ -81,6 +81,8 @@ function recordEvents(room: RoomLogsParts, logs: () => PoolLogs) {
       unread.add(entries.add(record, wasEarly));
       room.lateChanges.add(record).catch(() => {});
       if (!room.members.mayWrite(deviceOf(record.logKey))) room.host.followUpRemovalsSoon();
+      const isDeletion = record.wire.body === undefined || record.header.kind === 'retract';
+      if (isDeletion) room.host.forgetDeletedSoon();
     },
     onRead: (records) => {
       for (const reader of [...readers, room.reports])
