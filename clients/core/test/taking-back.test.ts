@@ -2,7 +2,8 @@
 
 import t from 'tap';
 import { changePool } from '../src/identity/take-back.ts';
-import { type TestClient, twoInAPool } from '../testing/index.ts';
+import { threeInAPool, userOf } from '../testing/conversation.ts';
+import { reopen, stopAll, type TestClient, twoInAPool } from '../testing/index.ts';
 
 const refOf = (client: TestClient) => {
   const account = client.engine.account();
@@ -184,3 +185,19 @@ t.test('two devices of one person change the account at one moment', async (t) =
   await a.until('both count', () => a.view.me?.devices.length === 1);
   for (const client of [a, b, ...devices]) await client.stop();
 });
+
+t.test(
+  'who has left and joined again is listed last, also by a device that was away',
+  async (t) => {
+    const { world, placeC, a, b, c } = await threeInAPool();
+    await c.stop();
+    await b.succeeds(b.rockpool.endMembership(b.pool.id, userOf(b)));
+    await world.time.pass(2_000);
+    await b.succeeds(b.rockpool.acceptInvite(await a.inviteFragment()));
+    const late = await reopen(placeC);
+    await world.time.pass(30_000);
+    const listed = late.pool.members.map(({ userId }) => userId);
+    t.same(listed, [a, late, b].map(userOf));
+    await stopAll(a, b, late);
+  },
+);

@@ -36,6 +36,8 @@ export class MemberViews {
   #wasOnline = false;
   /** When the next displayed device expires. */
   #expiryMs = 0;
+  /** By user (hex). Somebody who joins again gets another place in the list. */
+  readonly #joinedSeqs = new Map<string, number>();
 
   constructor(host: MemberViewsHost) {
     this.#host = host;
@@ -76,9 +78,11 @@ export class MemberViews {
       const view = member && reuseIfEqual(before, this.#view(id, member));
       if (view === undefined) this.#views.delete(id);
       else this.#views.set(id, view);
-      if (view === before) continue;
+      const hasMoved = member !== undefined && this.#joinedSeqs.get(id) !== member.entry.joinedSeq;
+      if (hasMoved) this.#joinedSeqs.set(id, member.entry.joinedSeq);
+      if (view === before && !hasMoved) continue;
       isSame = false;
-      if (view === undefined || before === undefined) isComplete = false;
+      if (view === undefined || before === undefined || hasMoved) isComplete = false;
       else replaced.set(before, view);
     }
     this.#changed.clear();

@@ -197,6 +197,8 @@ export class Members {
   #read(entry: MemberEntry): string {
     const { user } = entry;
     const id = toHex(user[1]);
+    // Somebody who has left and joined again since the last state belongs at the end.
+    if (this.#members.get(id)?.entry.joinedSeq !== entry.joinedSeq) this.#members.delete(id);
     this.#members.set(id, { entry, devices: this.#readDevices(user, entry.joinedSeq) });
     setMarked(this.#unreadChains, id, this.#chains.user(user) === undefined);
     setMarked(this.#forked, id, this.#chains.isForked('user', user));
