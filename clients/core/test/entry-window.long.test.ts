@@ -4,6 +4,7 @@ import { queryObjects } from 'node:v8';
 import { decodeCbor, encodeCbor, fromHex, wireRecordShape } from '@rockpool/protocol';
 import { createTestPerson } from '@rockpool/protocol/testing';
 import t, { type Test } from 'tap';
+import { changePool } from '../src/identity/take-back.ts';
 import { RECORDS_PER_READ } from '../src/limits.ts';
 import { countReads } from '../testing/count-reads.ts';
 import {
@@ -241,26 +242,28 @@ t.test('a gap among old records is found when they are read, and filled', async 
   for (const client of [author, again]) await client.stop();
 });
 
-t.test(
-  '[REC-10] the end of a log hides its old offers, and older messages are shown',
-  async (t) => {
-    const { world, a, b, placeB } = await twoInAPool();
-    await b.sendText('mine');
-    await a.until('told', () => a.texts.length === 1);
-    await a.succeeds(a.rockpool.offerFile(a.pool.id, fileOf('old.txt', CONTENT)));
-    await sendAll(a, LATER);
-    await world.time.pass(2_000);
-    await b.stop();
-    const narrow = await openNarrow(placeB);
-    await world.time.settled(a.room.writeSecond('closed', { v: 1, logs: [] }));
-    await world.time.pass(5_000);
-    t.same([narrow.texts, narrow.files], [['mine'], []]);
-    for (const client of [a, narrow]) await client.stop();
-    const again = await openNarrow(placeB);
-    t.same([again.texts, again.files], [['mine'], []]);
-    await again.stop();
-  },
-);
+t.test('[REC-16] a disowned log loses its old offers, and older messages are shown', async (t) => {
+  const { world, a, b, placeB } = await twoInAPool();
+  await b.sendText('mine');
+  await a.until('told', () => a.texts.length === 1);
+  await a.succeeds(a.rockpool.offerFile(a.pool.id, fileOf('old.txt', CONTENT)));
+  await sendAll(a, LATER);
+  await world.time.pass(2_000);
+  await b.stop();
+  const narrow = await openNarrow(placeB);
+  await a.succeeds(a.rockpool.setRole(a.pool.id, narrow.view.me?.userId ?? '', 'owner'));
+  const end = { kind: 'pool.end', user: a.room.parts.self.user, logs: [] } as const;
+  await world.time.settled(changePool(a.engine, a.room.ref, end));
+  await narrow.until('asked', () => narrow.pool.unconfirmed !== undefined);
+  const question = narrow.pool.unconfirmed?.[0]?.id ?? '';
+  await narrow.succeeds(narrow.rockpool.decideUnconfirmed(narrow.pool.id, question, false));
+  await world.time.pass(5_000);
+  t.same([narrow.texts, narrow.files], [['mine'], []]);
+  for (const client of [a, narrow]) await client.stop();
+  const again = await openNarrow(placeB);
+  t.same([again.texts, again.files], [['mine'], []]);
+  await again.stop();
+});
 
 t.test('the window is the end of the whole history, whatever arrives late', async (t) => {
   const { world, a, b, placeB } = await twoInAPool();

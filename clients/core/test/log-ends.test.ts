@@ -1,8 +1,8 @@
 // Logs that were closed or written again.
 
 import t from 'tap';
-import { HIDDEN_RECORDS_KEPT_MS } from '../src/limits.ts';
-import { twoInAPool } from '../testing/index.ts';
+import { messageAt, restart, say } from '../testing/conversation.ts';
+import { reopen, stopAll, twoInAPool } from '../testing/index.ts';
 
 t.test('[REC-10] after a device has closed its logs, nothing more of them is taken', async (t) => {
   const { world, a, b, placeB } = await twoInAPool();
@@ -23,33 +23,24 @@ t.test('[REC-10] after a device has closed its logs, nothing more of them is tak
   for (const client of [a, again]) await client.stop();
 });
 
-t.test(
-  '[REC-10] what lies beyond the end of a log is hidden, and deleted after a month',
-  async (t) => {
-    const { world, a, b, placeB } = await twoInAPool();
-    await a.sendText('written by a thief');
-    await b.sendText('mine');
-    await world.time.until('told', () => b.texts.length === 2);
-    const rows = async () => (await placeB.store.list('record/')).length;
-    const before = await rows();
-    await world.time.settled(a.room.writeSecond('closed', { v: 1, logs: [] }));
-    await world.time.until('hidden', () => b.texts.length === 1);
-    await a.stop();
-    t.equal(await rows(), before, 'kept, because an owner may correct the end');
-    await b.stop();
-    const again = placeB.open();
-    await world.time.until('opened', () => again.view.pools.length === 1);
-    t.same(again.texts, ['mine']);
-    await again.stop();
-    await world.time.pass(HIDDEN_RECORDS_KEPT_MS);
-    const later = placeB.open();
-    await world.time.until('opened', () => later.view.pools.length === 1);
-    await world.time.pass(1_000);
-    t.ok((await rows()) < before);
-    t.same(later.texts, ['mine']);
-    await later.stop();
-  },
-);
+t.test('[REC-10] a backup that closes its logs too early takes no message away', async (t) => {
+  const { world, a, b, placeA, placeB } = await twoInAPool();
+  await say(a, 'before the backup');
+  const backup = placeA.copy();
+  const id = await say(a, 'after the backup');
+  await stopAll(a, b);
+  world.time.jump(61 * 24 * 3_600_000);
+  const restored = await reopen(backup);
+  await world.time.pass(10_000);
+  let member = await reopen(placeB);
+  await world.time.pass(60_000);
+  for (const when of ['running', 'restarted']) {
+    t.same(member.texts, ['before the backup', 'after the backup'], when);
+    t.ok(messageAt(member, id).isUnconfirmed, when);
+    member = await restart(member, placeB);
+  }
+  await stopAll(restored, member);
+});
 
 t.test('[REC-11] a retraction also applies to what was written again in another log', async (t) => {
   const { world, a, b, placeA } = await twoInAPool();

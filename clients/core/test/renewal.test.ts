@@ -138,3 +138,35 @@ t.test(
     await a.stop();
   },
 );
+
+t.test('what a device wrote with its former keys still waits for an absent member', async (t) => {
+  const { world, a, b } = await twoInAPool();
+  const [former] = a.view.me?.devices ?? [];
+  await b.stop();
+  await a.sendText('nobody has this');
+  world.time.jump(61 * DAY_MS);
+  await a.until('it has new keys', () => hasOtherKeys(a, former));
+  await a.sendText('nor this');
+  t.match(a.pool.delivery, [{ waiting: 2 }]);
+  await a.stop();
+});
+
+t.test('[REC-10] a backup from before a renewal gets back what was written since', async (t) => {
+  const { world, placeA, a, b } = await twoInAPool();
+  const [former] = a.view.me?.devices ?? [];
+  await world.time.pass(3_000);
+  const backup = placeA.copy();
+  await a.sendText('after the backup');
+  world.time.jump(61 * DAY_MS);
+  await a.until('it has new keys', () => hasOtherKeys(a, former));
+  await world.time.pass(60_000);
+  await a.stop();
+  world.peers.isBlocked = true;
+  const restored = backup.open();
+  await restored.until('it has new keys too', () => hasOtherKeys(restored, former));
+  world.peers.isBlocked = false;
+  await world.time.pass(120_000);
+  t.same([restored.texts, b.texts], [['after the backup'], ['after the backup']]);
+  await restored.stop();
+  await b.stop();
+});

@@ -3,6 +3,7 @@
 import { LOG_ENDS_MAX, peekPoolStatement, toHex } from '@rockpool/protocol';
 import t from 'tap';
 import { changePool } from '../src/identity/take-back.ts';
+import { HIDDEN_RECORDS_KEPT_MS } from '../src/limits.ts';
 import {
   act,
   join,
@@ -274,4 +275,56 @@ t.test('a second removal repeats the ends of the first', async (t) => {
   t.ok(first?.logs.length);
   await empty.stop();
   t.equal(world.peers.openCount, 0);
+});
+
+t.test('who was away gets what a former member wrote on a device unknown to them', async (t) => {
+  const { placeB, placeC, a, b, c } = await threeInAPool();
+  await b.stop();
+  const { client: phone } = await furtherDevice(placeC);
+  await settle(phone);
+  await say(phone, 'from my new phone');
+  await act(a, (it, pool) => it.endMembership(pool, userOf(c)));
+  const late = await reopen(placeB);
+  await settle(late);
+  t.same(shown(late), ['from my new phone']);
+  await stopAll(a, late, c, phone);
+});
+
+t.test(
+  '[REC-15] what a thief wrote too late is marked before the chain ends the log',
+  async (t) => {
+    const { world, placeA, placeC, a, b, c } = await threeInAPool();
+    await say(c, 'in time');
+    await b.stop();
+    for (const { tab } of [a, c]) world.cluster.keepOut(tab);
+    const { client: phone } = await furtherDevice(placeC);
+    await phone.succeeds(phone.rockpool.shutOutDevice(c.view.me?.deviceId ?? ''));
+    await settle(phone);
+    await phone.stop();
+    await say(c, 'too late');
+    world.cluster.letThrough(a.tab);
+    await settle(a);
+    t.same(shown(a), ['in time', 'too late ?']);
+    const again = await restart(a, placeA);
+    t.same(shown(again), ['in time', 'too late ?']);
+    await stopAll(again, c);
+  },
+);
+
+t.test('[REC-16] what is disowned is hidden, and deleted after a month', async (t) => {
+  const { world, owner, placeB } = await removedByAnAbsentOwner();
+  const witness = await reopen(placeB);
+  await settle(witness);
+  await answer(owner, false);
+  await owner.stop();
+  const again = await restart(witness, placeB);
+  t.same(shown(again), BEFORE);
+  t.match(await storedText(placeB.store), 'baker', 'kept, because a later ruling may keep it');
+  await again.stop();
+  await world.time.pass(HIDDEN_RECORDS_KEPT_MS);
+  const later = await reopen(placeB);
+  await settle(later);
+  t.notMatch(await storedText(placeB.store), 'baker');
+  t.same(shown(later), BEFORE);
+  await later.stop();
 });

@@ -119,13 +119,14 @@ export class ChainFollower {
       if (session.online) await this.#refreshUser(entry.user);
   }
 
-  /** Nodes report only what happens while this device is online. */
+  /** Nodes report only what happens while this device is online. Former members may have added devices before they left. */
   async #readMembers(pool: Ref): Promise<void> {
     const { chains } = this.#core;
     const chain = chains.pool(pool);
-    for (const { user } of chain === undefined ? [] : newestState(chain).members) {
-      await this.#refreshUser(user);
-    }
+    if (chain === undefined) return;
+    const { members, former = [] } = newestState(chain);
+    // Those who have left last are the likeliest to have records that are still on their way.
+    for (const { user } of [...members, ...former.toReversed()]) await this.#refreshUser(user);
   }
 
   #throttled(

@@ -88,12 +88,9 @@ export class LogEnds {
     return this.#rulingsOn(logKey).some(({ keeps }) => !keeps);
   }
 
-  /** Where a device hides what it holds. Beyond the end of a removal it goes on showing that, unless it is disowned. */
+  /** Where a device hides what it holds. It goes on showing what lies beyond an end, unless that is disowned. */
   shownEndOf(logKey: string): End | undefined {
-    const [removed, closed] = [this.removalEndOf(logKey), this.#closedEndOf(logKey)];
-    if (removed === undefined) return closed;
-    const isHidden = this.isDisowned(logKey) || (closed && closed.count < removed.count);
-    return isHidden ? removed : closed;
+    return this.isDisowned(logKey) ? this.removalEndOf(logKey) : undefined;
   }
 
   /** The logs that some ruling is about, held here or not. */

@@ -98,6 +98,8 @@ export class PoolLogs {
       ends: this.ends,
       logs: () => this.logs(),
       read: (key, from, to) => this.#kindOf(key).read(key, from, to),
+      isTooLate: ({ header: { device, ms } }) =>
+        host.userOf(device) !== undefined && !host.recordContext().mayGrow(device, ms),
       undo: (record, isDisowned) => this.#undoRetraction(record, isDisowned),
     });
     const bodies = new KeptBodies({
@@ -274,6 +276,11 @@ export class PoolLogs {
   /** To be called when the pool's chain has grown. */
   chainChanged(): void {
     if (this.#host.readChainEnds()) this.#applyEnds();
+  }
+
+  /** To be called when a member's chain has grown that shuts out a device. */
+  onShutOut(): void {
+    this.#applyEnds();
   }
 
   /** Undefined while the log may grow. */

@@ -1,4 +1,4 @@
-// [REC-15] The records that this device accepted before it learned that a removal ends their log earlier. They stay, but are not
+// [REC-15] The records that this device accepted before it learned that their log ends earlier. They stay, but are not
 // passed on and affect nobody else's messages, until a ruling keeps or disowns them.
 
 import { equalBytes } from '@rockpool/protocol';
@@ -11,6 +11,8 @@ export interface UnconfirmedRecordsHost {
   logs(): Iterable<DeviceLog>;
   /** Reads from the store, without any effect. */
   read(logKey: string, from: number, to: number): Promise<readonly HeldRecord[]>;
+  /** Whether a device that was shut out has written the record after that. */
+  isTooLate(record: HeldRecord): boolean;
   /** Takes back what a record has deleted of others' messages, or with `isDisowned` of any. */
   undo(record: HeldRecord, isDisowned: boolean): Promise<void>;
 }
@@ -56,7 +58,7 @@ export class UnconfirmedRecords {
     const { ends } = this.#host;
     const changed: Position[] = [];
     for (const log of [...this.#host.logs()]) {
-      const end = ends.removalEndOf(log.key);
+      const end = ends.endOf(log.key) ?? (await this.#endInTime(log));
       const isDisowned = end !== undefined && ends.isDisowned(log.key);
       const standing = end === undefined ? '' : `${end.count} ${isDisowned}`;
       if (standing === (this.#checked.get(log.key) ?? '')) continue;
@@ -71,6 +73,21 @@ export class UnconfirmedRecords {
     return changed;
   }
 
+  /**
+   * The chain may end the logs of a lost device much later, or never. Until then, others refuse what it wrote after its
+   * removal. Undefined if the log has no such record.
+   */
+  async #endInTime({ key, length, newest }: DeviceLog): Promise<End | undefined> {
+    const { isTooLate, read } = this.#host;
+    if (newest === undefined || !isTooLate(newest)) return undefined;
+    let { header } = newest;
+    for (let to = length; to > 0 && to >= header.seq; to -= RECORDS_PER_READ) {
+      const page = await read(key, Math.max(0, to - RECORDS_PER_READ), to);
+      header = page.find(isTooLate)?.header ?? header;
+    }
+    return { count: header.seq, id: header.previous };
+  }
+
   /** The log's rows from this seq on are hidden, so others may come in their places. */
   onCut(logKey: string, length: number): void {
     if (length <= this.from(logKey)) this.#tails.delete(logKey);
@@ -80,7 +97,9 @@ export class UnconfirmedRecords {
     const { key, length } = log;
     if (length < end.count) return undefined;
     const [last] = end.count === 0 ? [] : await this.#host.read(key, end.count - 1, end.count);
-    const isForked = last !== undefined && !equalBytes(last.id, end.id);
+    // A device that closes another log than this was set back, and the beginning is still its own.
+    const isRemoved = this.#host.ends.removalEndOf(key) !== undefined;
+    const isForked = isRemoved && last !== undefined && !equalBytes(last.id, end.id);
     const from = isForked ? 0 : end.count;
     if (from === length) return undefined;
     // Before the records are read again, so that their authors count as owners no more.

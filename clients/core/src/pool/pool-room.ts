@@ -10,6 +10,7 @@ import {
   toHex,
   type WireRecord,
 } from '@rockpool/protocol';
+import { deviceEndings } from '../chains/ended-devices.ts';
 import { headOf, newestState } from '../chains/held-chain.ts';
 import { DEFAULT_RULES } from '../conversation/default-rules.ts';
 import type { Entry } from '../entry-view.ts';
@@ -198,6 +199,17 @@ export class PoolRoom {
     this.#view.stop();
   }
 
+  /**
+   * [REC-10] Ends the logs of keys that were renewed. If they were renewed before, this store is an old backup: the logs have
+   * ended already, and an earlier end would keep the rest from whoever gets it first.
+   */
+  async closeLogs(): Promise<void> {
+    const { user, device } = this.parts.self;
+    const chain = this.#host.chains.user(user);
+    const renewed = chain === undefined ? [] : [...deviceEndings(chain).formerOf.values()];
+    if (renewed.filter((id) => id === toHex(device)).length <= 1) await this.#log.close();
+  }
+
   get people(): People {
     return this.#entries.people;
   }
@@ -283,6 +295,8 @@ export class PoolRoom {
   userChanged(user: Ref): void {
     if (equalRefs(user, this.ref)) this.chainChanged();
     else if (this.#members.userChanged(user)) this.#membersChanged([toHex(user[1])]);
+    const devices = this.members.get(toHex(user[1]))?.devices.values() ?? [];
+    if ([...devices].some(({ ending }) => ending?.isShutOut)) this.#log.onShutOut();
   }
 
   /** Reads all members again, because chains may have grown while the pool was being loaded. */
