@@ -9,7 +9,9 @@ const FOLDERS = 'clients/desktop/test/shared-folders-random.long.test.ts';
 const parts = new Map<string, Command>([
   ['sim', ['npm', 'run', 'sim', '--', '--seeds', '2000']],
   ['sim:mesh', ['npm', 'run', 'sim:mesh', '--', '--seeds', '500']],
-  ['sim:month', ['npm', 'run', 'sim:month', '--', '--seeds', '20']],
+  ['sim:month', ['npm', 'run', 'sim:month', '--', '--seeds', '200']],
+  ['sim:month-large', ['npm', 'run', 'sim:month', '--', '--people', '50']],
+  ['sim:month-mutants', ['npm', 'run', 'sim:month', '--', '--mutants']],
   ['sim:folders', ['env', 'FOLDER_SEEDS=1-200', 'FOLDER_STEPS=300', 'node', FOLDERS]],
   ['fuzz', ['env', 'FUZZ_SCALE=50', 'npm', 'test', '--', '/fuzz.test.ts']],
   ['bench', ['npm', 'test', '--', 'bench/']],

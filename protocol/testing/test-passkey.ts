@@ -14,10 +14,19 @@ import {
 
 export type PasskeyAlgorithm = -7 | -8 | -257;
 
+interface PasskeySigner {
+  readonly id: Bytes;
+  /** A COSE_Key. */
+  readonly key: Bytes;
+  sign(message: Bytes): Bytes;
+}
+
 export interface TestPasskeyOptions {
   readonly origin?: string;
   readonly rpId?: string;
   readonly algorithm?: PasskeyAlgorithm;
+  /** Replaces the random id and the real key, for runs that a seed decides. */
+  readonly signer?: PasskeySigner;
 }
 
 /** Values that a test can replace in the response of the authenticator or browser. */
@@ -45,8 +54,8 @@ const ATTESTED = 0x40;
 
 export function createTestPasskey(options: TestPasskeyOptions = {}): TestPasskey {
   const { origin = 'https://pool.example', rpId = 'pool.example', algorithm = -7 } = options;
-  const { privateKey, key } = createKey(algorithm);
-  const id = new Uint8Array(randomBytes(32));
+  const signer = options.signer ?? createSigner(algorithm);
+  const { id, key } = signer;
   const clientData = (type: string, challenge: Bytes, more: AssertionChanges['client'] = {}) =>
     utf8(
       JSON.stringify({
@@ -65,12 +74,7 @@ export function createTestPasskey(options: TestPasskeyOptions = {}): TestPasskey
       const authData = authHead(changes.flags ?? UP_UV, changes.rpId);
       const client = clientData('webauthn.get', challenge, changes.client);
       const message = concatBytes(authData, sha256Bytes(client));
-      const digest = algorithm === -8 ? null : 'sha256';
-      return {
-        authData,
-        clientData: client,
-        sig: new Uint8Array(sign(digest, message, privateKey)),
-      };
+      return { authData, clientData: client, sig: signer.sign(message) };
     },
     register: (challenge) => {
       const authData = concatBytes(
@@ -86,6 +90,13 @@ export function createTestPasskey(options: TestPasskeyOptions = {}): TestPasskey
       };
     },
   };
+}
+
+function createSigner(algorithm: PasskeyAlgorithm): PasskeySigner {
+  const { privateKey, key } = createKey(algorithm);
+  const digest = algorithm === -8 ? null : 'sha256';
+  const id = new Uint8Array(randomBytes(32));
+  return { id, key, sign: (message) => new Uint8Array(sign(digest, message, privateKey)) };
 }
 
 function createKey(algorithm: PasskeyAlgorithm): { privateKey: KeyObject; key: Bytes } {

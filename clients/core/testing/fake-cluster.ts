@@ -1,7 +1,6 @@
 // An in-memory cluster for client tests. It validates and stores chains with the product's verifier, reports
 // presence, and forwards signals. Nodes can stop and restart.
 
-import { randomBytes } from 'node:crypto';
 import {
   type Bytes,
   type ClientFrame,
@@ -30,7 +29,7 @@ import {
   validatePoolLink,
   validateUserLink,
 } from '@rockpool/protocol';
-import { verifyChecks } from '@rockpool/protocol/testing';
+import { type FakeCrypto, REAL_CRYPTO } from './fake-crypto.ts';
 import { FakeNotify } from './fake-notify.ts';
 import { FakePairing } from './fake-pairing.ts';
 import { FakeRecoveryWindow } from './fake-recovery-window.ts';
@@ -71,9 +70,10 @@ export const FAKE_RP_ID = 'pool.example';
 
 export class FakeCluster {
   readonly time: VirtualTime;
-  readonly realm = new Uint8Array(randomBytes(32));
-  readonly id = new Uint8Array(randomBytes(16));
-  readonly adminToken = new Uint8Array(randomBytes(32));
+  readonly crypto: FakeCrypto;
+  readonly realm: Bytes;
+  readonly id: Bytes;
+  readonly adminToken: Bytes;
   readonly nodes: readonly FakeNode[];
   /** How long a socket may stay open without authentication. */
   unauthenticatedLifeMs = 180_000;
@@ -105,10 +105,14 @@ export class FakeCluster {
   /** All bytes that the nodes have received. */
   readonly seen: Bytes[] = [];
 
-  constructor(time: VirtualTime, nodeCount = 3) {
+  constructor(time: VirtualTime, nodeCount = 3, crypto = REAL_CRYPTO) {
     this.time = time;
+    this.crypto = crypto;
+    this.realm = crypto.bytes(32);
+    this.id = crypto.bytes(16);
+    this.adminToken = crypto.bytes(32);
     this.nodes = Array.from({ length: nodeCount }, (_, i) => ({
-      id: new Uint8Array(randomBytes(16)),
+      id: crypto.bytes(16),
       name: `${i + 1}`,
       up: true,
     }));
@@ -195,7 +199,7 @@ export class FakeCluster {
     const time = this.time.nowMs();
     const checked = validateUserLink(chain.states.at(-1), envelope, time);
     if (!checked.ok) return checked;
-    if (!verifyChecks(checked.value.checks))
+    if (!this.crypto.verifyChecks(checked.value.checks))
       return refuse('CHAIN_SIGNATURE', 'a signature is invalid');
     this.users.set(id, chain);
     return this.#append('user', chain, checked.value, { envelope, time });
@@ -213,7 +217,7 @@ export class FakeCluster {
     const time = this.time.nowMs();
     const checked = validatePoolLink(chain.states.at(-1), envelope, time, state);
     if (!checked.ok) return checked;
-    if (!verifyChecks(checked.value.checks))
+    if (!this.crypto.verifyChecks(checked.value.checks))
       return refuse('CHAIN_SIGNATURE', 'a signature is invalid');
     this.pools.set(id, chain);
     const isJoin = peeked.value.statement.kind === 'pool.join';

@@ -1,4 +1,3 @@
-import { randomBytes } from 'node:crypto';
 import {
   admitInput,
   type Bytes,
@@ -22,7 +21,6 @@ import {
   validateAssertion,
   WIRE_VERSION,
 } from '@rockpool/protocol';
-import { verifyChecks } from '@rockpool/protocol/testing';
 import type { Socket, SocketEvents } from '../src/ports.ts';
 import {
   type ClusterSocket,
@@ -45,7 +43,7 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
   readonly node: FakeNode;
   readonly owner: object;
   readonly level: number;
-  readonly nonce = new Uint8Array(randomBytes(32));
+  readonly nonce: Bytes;
   readonly #cluster: FakeCluster;
   readonly #events: SocketEvents;
   user: Ref | undefined;
@@ -66,6 +64,7 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
     this.owner = owner;
     this.level = level;
     this.#cluster = cluster;
+    this.nonce = cluster.crypto.bytes(32);
     this.node = node;
     this.#events = events;
   }
@@ -290,7 +289,8 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
     const proof = { realm, node: node.id, origin: FAKE_ORIGIN, nonce, device, expiry };
     const message = socketProofBytes(proof);
     const point = entry.keys.sign;
-    if (!verifyChecks([{ kind: 'p256', point, message, signature }])) return refusal('AUTH_PROOF');
+    if (!this.#cluster.crypto.verifyChecks([{ kind: 'p256', point, message, signature }]))
+      return refusal('AUTH_PROOF');
     if (this.#cluster.suspended.has(toHex(frame.user[1]))) return refusal('AUTH_SUSPENDED');
     this.user = frame.user;
     this.device = device;
@@ -304,7 +304,8 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
       ?.credentials.find(({ id }) => equalBytes(id, frame.credential));
     if (chain === undefined || credential === undefined) return refusal('AUTH_PASSKEY');
     const checked = validateAssertion(credential, enrolmentChallenge(frame.certificate), frame);
-    if (!checked.ok || !verifyChecks([checked.value])) return refusal('AUTH_PASSKEY');
+    if (!checked.ok || !this.#cluster.crypto.verifyChecks([checked.value]))
+      return refusal('AUTH_PASSKEY');
     this.#enrolled = chain.ref;
     return this.#page('user', chain.ref, 0);
   }
@@ -333,7 +334,7 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
     if (admission !== undefined && state !== undefined) {
       const message = admitInput(this.#cluster.realm, state.handle);
       const { key: point, sig: signature } = admission;
-      if (!verifyChecks([{ kind: 'p256', point, message, signature }]))
+      if (!this.#cluster.crypto.verifyChecks([{ kind: 'p256', point, message, signature }]))
         return refusal('AUTH_ADMISSION');
     }
     this.#cluster.claimed = true;
@@ -352,7 +353,7 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
       expiry,
     };
     const message = inviteProofBytes(proof);
-    if (!verifyChecks([{ kind: 'p256', point: key, message, signature }]))
+    if (!this.#cluster.crypto.verifyChecks([{ kind: 'p256', point: key, message, signature }]))
       return refusal('AUTH_PROOF');
     const invites = this.#cluster.pools.get(toHex(pool[1]))?.states.at(-1)?.invites ?? [];
     const invite = invites.find((entry) => equalBytes(entry.key, key));
@@ -366,7 +367,7 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
     const { key, expiry, sig: signature } = frame;
     const proof = { realm: this.#cluster.realm, node: this.node.id, origin: FAKE_ORIGIN };
     const message = paperProofBytes({ ...proof, nonce: this.nonce, paper: key, expiry });
-    if (!verifyChecks([{ kind: 'p256', point: key, message, signature }]))
+    if (!this.#cluster.crypto.verifyChecks([{ kind: 'p256', point: key, message, signature }]))
       return refusal('AUTH_PROOF');
     const chain = this.#cluster.userByPaperKey(paperKeyHash(key));
     if (chain === undefined) return refusal('AUTH_PAPER_KEY');

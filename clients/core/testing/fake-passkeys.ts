@@ -1,8 +1,9 @@
 // An authenticator that a person uses on several devices.
 
 import { equalBytes } from '@rockpool/protocol';
-import { createTestPasskey, type TestPasskey } from '@rockpool/protocol/testing';
+import type { TestPasskey } from '@rockpool/protocol/testing';
 import type { PasskeyFailure, PasskeyPort } from '../src/ports.ts';
+import { type FakeCrypto, REAL_CRYPTO } from './fake-crypto.ts';
 
 export class FakeAuthenticator {
   readonly passkeys: { readonly passkey: TestPasskey; readonly handle: Uint8Array }[] = [];
@@ -14,6 +15,11 @@ export class FakeAuthenticator {
   choosesAnotherPlace = false;
   /** Resolves when the person has confirmed the prompt. */
   confirm: () => Promise<void> = async () => {};
+  readonly #crypto: FakeCrypto;
+
+  constructor(crypto = REAL_CRYPTO) {
+    this.#crypto = crypto;
+  }
 
   port(origin: string): PasskeyPort {
     return {
@@ -29,7 +35,7 @@ export class FakeAuthenticator {
         if (this.failure !== undefined) return this.failure;
         const isHeld = exclude.some((id) => this.#find(id) !== undefined);
         if (isHeld && !this.choosesAnotherPlace) return 'exists';
-        const passkey = createTestPasskey({ origin, rpId });
+        const passkey = this.#crypto.createPasskey({ origin, rpId });
         const replaced = this.passkeys.findIndex(({ handle }) => equalBytes(handle, userHandle));
         if (replaced !== -1 && !this.choosesAnotherPlace) this.passkeys.splice(replaced, 1);
         this.passkeys.push({ passkey, handle: userHandle });

@@ -1,7 +1,7 @@
 // A network of peer connections in one process. Descriptions contain a fake certificate, and a connection
 // opens only between the two devices whose certificates they announce.
 
-import { randomBytes } from 'node:crypto';
+import { toHex } from '@rockpool/protocol';
 import type { PathMeasurement } from '../src/doctor/measurement.ts';
 import type {
   Channel,
@@ -12,11 +12,13 @@ import type {
   PeerConnectionPort,
 } from '../src/ports.ts';
 import { FakeChannel } from './fake-channel.ts';
+import { type FakeCrypto, REAL_CRYPTO } from './fake-crypto.ts';
 import type { FakeLinks } from './fake-links.ts';
 import type { VirtualTime } from './virtual-time.ts';
 
 export class FakePeerNetwork {
   readonly time: VirtualTime;
+  readonly crypto: FakeCrypto;
   readonly connections = new Map<string, FakeConnection>();
   /** Lets a test change frames in transit, or drop them (undefined). */
   tamper: (label: string, frame: Uint8Array, sender: object) => Uint8Array | undefined = (
@@ -37,7 +39,8 @@ export class FakePeerNetwork {
   /** The platform refuses to create connections. */
   isExhausted = false;
 
-  constructor(time: VirtualTime) {
+  constructor(time: VirtualTime, crypto = REAL_CRYPTO) {
+    this.crypto = crypto;
     this.time = time;
   }
 
@@ -85,8 +88,8 @@ interface Description {
 }
 
 export class FakeConnection implements PeerConnection {
-  readonly id = randomBytes(8).toString('hex');
-  readonly fingerprint = new Uint8Array(randomBytes(32));
+  readonly id: string;
+  readonly fingerprint: Uint8Array;
   readonly owner: object;
   paths: IcePaths;
   readonly #network: FakePeerNetwork;
@@ -108,6 +111,8 @@ export class FakeConnection implements PeerConnection {
     paths: IcePaths,
     level: 1 | 2,
   ) {
+    this.id = toHex(network.crypto.bytes(8));
+    this.fingerprint = network.crypto.bytes(32);
     this.#level = level;
     this.owner = owner;
     this.paths = paths;

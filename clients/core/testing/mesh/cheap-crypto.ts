@@ -24,7 +24,7 @@ export function sign(point: Bytes, message: Bytes): Bytes {
   return checksum(64, point, message);
 }
 
-function seal(key: Bytes, plain: Bytes, info: Bytes): Bytes {
+export function seal(key: Bytes, plain: Bytes, info: Bytes): Bytes {
   return concatBytes(plain, checksum(TAG_BYTES, key, info, plain));
 }
 
@@ -68,7 +68,9 @@ function cheapSubtle(dice: Dice) {
   };
 }
 
-export function cheapCrypto(dice: Dice): Partial<CryptoPort> {
+export function cheapCrypto(
+  dice: Dice,
+): Pick<CryptoPort, 'withSubtle' | 'sha256' | 'verifyP256' | 'seal'> {
   const subtle = cheapSubtle(dice);
   return {
     withSubtle: (run) => run(subtle),

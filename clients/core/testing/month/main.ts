@@ -1,29 +1,30 @@
-// `npm run sim:month -- [--seed 1] [--seeds 1] [--people 50] [--days 30]`
+// `npm run sim:month`. docs/testing.md describes its options.
 
-import { parseArgs } from 'node:util';
-import { simulateMonth } from './month.ts';
+import { MUTANTS } from './mutants/all-mutants.ts';
+import { putBack } from './mutants/mutant.ts';
+import { type Options, readOptions } from './options.ts';
 
-const number = (fallback: number) => ({ type: 'string', default: `${fallback}` }) as const;
-const { values } = parseArgs({
-  options: { seed: number(1), seeds: number(1), people: number(50), days: number(30) },
-});
-const [first, seeds, people, days] = [values.seed, values.seeds, values.people, values.days].map(
-  Number,
-) as [number, number, number, number];
-if (![first, seeds, people - 1, days].every((value) => Number.isInteger(value) && value > 0)) {
-  process.stderr.write('All options take whole numbers above 0, and --people at least 2.\n');
+const print = (line: string) => void process.stdout.write(`${line}\n`);
+
+/** The engine is loaded only here, because a fault must be put back before that. */
+async function run(options: Options): Promise<readonly [all: number, failed: number]> {
+  if (options.mutants) {
+    const { runMutants } = await import('./mutants/run-mutants.ts');
+    const mutants = options.mutant ? [options.mutant] : MUTANTS;
+    return [mutants.length, await runMutants(mutants, print)];
+  }
+  if (options.mutant) putBack(options.mutant);
+  const { runSeeds } = await import('./run-seeds.ts');
+  return [options.seeds, await runSeeds(options, print)];
+}
+
+let options: Options;
+try {
+  options = readOptions();
+} catch (error) {
+  process.stderr.write(`${error instanceof Error ? error.message : error}\n`);
   process.exit(2);
 }
-
-let failed = 0;
-for (let seed = first; seed < first + seeds; seed++) {
-  try {
-    const counts = await simulateMonth({ seed, people, days });
-    process.stdout.write(`ok    seed ${seed}  ${JSON.stringify(counts)}\n`);
-  } catch (error) {
-    failed++;
-    process.stdout.write(`FAIL  seed ${seed}\n${error instanceof Error ? error.stack : error}\n`);
-  }
-}
-process.stdout.write(`${seeds - failed} passed, ${failed} failed\n`);
+const [all, failed] = await run(options);
+print(`${all - failed} passed, ${failed} failed`);
 process.exitCode = failed === 0 ? 0 : 1;

@@ -1,0 +1,121 @@
+// One device: its disk, and the engine while it runs. Only the engine's public actions and its view are used.
+
+import { createRockpool, type Platform, type PoolView, type Rockpool } from '../../src/index.ts';
+import { FAKE_ORIGIN } from '../fake-cluster.ts';
+import { FakeNetwork } from '../fake-network.ts';
+import { fakeSockets } from '../fake-sockets.ts';
+import { MemoryBlobs, MemoryStore } from '../memory-store.ts';
+import type { Dice } from '../mesh/dice.ts';
+import { type StoredKeys, seededCryptoPort, seededKeyPort } from './seeded-crypto.ts';
+import { personOf } from './steps.ts';
+import type { World } from './world.ts';
+
+export interface Disk {
+  readonly store: MemoryStore;
+  readonly blobs: MemoryBlobs;
+  readonly keys: StoredKeys;
+}
+
+export class Device {
+  readonly name: string;
+  readonly kind: Platform['deviceKind'];
+  /** All ids that it has had. */
+  readonly ids = new Set<string>();
+  disk: Disk = { store: new MemoryStore(), blobs: new MemoryBlobs(), keys: new Map() };
+  backup: Disk | undefined;
+  /** These two last until it stops. */
+  clockAheadMs = 0;
+  isCutOff = false;
+  readonly #world: World;
+  readonly #dice: Dice;
+  #rockpool: Rockpool | undefined;
+  /** Stands for the running engine in the fake networks. */
+  #tab = {};
+
+  constructor(world: World, name: string, kind: Platform['deviceKind']) {
+    this.name = name;
+    this.kind = kind;
+    this.#world = world;
+    this.#dice = world.dice(name);
+  }
+
+  get isOn(): boolean {
+    return this.#rockpool !== undefined;
+  }
+
+  get rockpool(): Rockpool {
+    if (this.#rockpool === undefined) throw new Error(`${this.name} is off`);
+    return this.#rockpool;
+  }
+
+  get pool(): PoolView | undefined {
+    return this.#rockpool?.view().pools[0];
+  }
+
+  /** Resolves once it shows all that it has stored. */
+  async start(fragment = ''): Promise<void> {
+    this.#tab = {};
+    if (this.isCutOff) this.#world.cluster.keepOut(this.#tab);
+    const rockpool = createRockpool(this.#platform(fragment));
+    this.#rockpool = rockpool;
+    await this.#world.time.until(`${this.name} has read its store`, () => {
+      const { stage, pools, ownPool } = rockpool.view();
+      return stage !== 'starting' && [...pools, ownPool].every((it) => it?.isReading !== true);
+    });
+  }
+
+  async stop(how: 'orderly' | 'powerFailure' = 'orderly'): Promise<void> {
+    const { rockpool } = this;
+    const { peers, cluster, time } = this.#world;
+    if (how === 'powerFailure') {
+      peers.losePower(this.#tab);
+      cluster.losePower(this.#tab);
+    }
+    this.#rockpool = undefined;
+    await time.settled(rockpool.stop());
+    this.clockAheadMs = 0;
+    this.isCutOff = false;
+  }
+
+  /** Its connections to other devices stay. */
+  loseServer(): void {
+    this.isCutOff = true;
+    this.#world.cluster.keepOut(this.#tab);
+  }
+
+  regainServer(): void {
+    this.isCutOff = false;
+    this.#world.cluster.letThrough(this.#tab);
+  }
+
+  #platform(arrivalFragment: string): Platform {
+    const { time, cluster, peers } = this.#world;
+    const dice = this.#dice;
+    return {
+      clock: {
+        nowMs: () => time.nowMs() + this.clockAheadMs,
+        after: (delayMs, run) => time.after(delayMs, run),
+      },
+      random: dice,
+      sockets: fakeSockets(cluster, this.#tab),
+      peers: peers.port(this.#tab),
+      network: new FakeNetwork(),
+      store: this.disk.store,
+      blobs: this.disk.blobs,
+      keys: seededKeyPort(dice, this.disk.keys),
+      crypto: seededCryptoPort(dice),
+      passkeys: this.#world.authenticatorOf(personOf(this.name)).port(FAKE_ORIGIN),
+      deviceKind: this.kind,
+      arrivalFragment,
+      clearArrival: () => {},
+    };
+  }
+}
+
+export async function copyOf({ store, blobs, keys }: Disk): Promise<Disk> {
+  const copy = { store: store.copy(), blobs: new MemoryBlobs(), keys: new Map(keys) };
+  for (const name of await blobs.names()) {
+    await copy.blobs.write(name, 0, await blobs.read(name, 0, Number.POSITIVE_INFINITY));
+  }
+  return copy;
+}

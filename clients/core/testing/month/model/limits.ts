@@ -1,0 +1,57 @@
+// The exceptions to the properties. Each is a limit of the design, and docs/testing.md lists them.
+
+import { personOf } from '../steps.ts';
+import type { Act, Facts, Message } from './facts.ts';
+
+const DAY_MS = 24 * 3_600_000;
+/** A running device looks for expired messages every ten minutes. */
+const EXPIRY_LAG_MS = 11 * 60_000;
+
+/** Some device may apply a time limit to it. One that has not heard that a limit was lifted goes on deleting. */
+export function mayHaveExpired(facts: Facts, { isNote, times }: Message): boolean {
+  const ageMs = facts.nowMs() - Math.min(...times);
+  return (
+    !isNote && facts.settings.some(({ keptDays = 0 }) => keptDays > 0 && ageMs > keptDays * DAY_MS)
+  );
+}
+
+export function hasExpired(facts: Facts, { isNote, times }: Message, keptDays: number): boolean {
+  const ageMs = facts.nowMs() - Math.max(...times);
+  return !isNote && keptDays > 0 && ageMs > keptDays * DAY_MS + EXPIRY_LAG_MS;
+}
+
+/** One device may have deleted it a few minutes before the others. */
+export function isExpiring(facts: Facts, message: Message, keptDays: number): boolean {
+  const ageMs = facts.nowMs() - Math.min(...message.times);
+  return keptDays > 0 && ageMs > keptDays * DAY_MS && !hasExpired(facts, message, keptDays);
+}
+
+/** It is from before the person joined, and an owner had hidden the history from newcomers. */
+export function mayBeWithheld(facts: Facts, { isNote, times }: Message, person: string): boolean {
+  return !isNote && Math.min(...times) < (facts.historyFromMs.get(person) ?? 0);
+}
+
+/** Its device or person was removed afterwards, or did not know of that yet. The remover may have lacked it. */
+export function isContested(facts: Facts, { device, knownRemovals }: Act): boolean {
+  return facts.removals.some((it) => facts.covers(it, device) && !knownRemovals.has(it));
+}
+
+export function mayBeDisowned(facts: Facts, label: string): boolean {
+  const act = facts.texts.get(label)?.act;
+  if (act === undefined || !isContested(facts, act)) return false;
+  return facts.disownings.some((it) => it.person === personOf(act.device) && !it.spared.has(label));
+}
+
+/** A device that was set back to a backup may have written two records for one place, until it meets those who hold both. */
+export function mayBeForked(facts: Facts, { device, keys, order }: Act): boolean {
+  const { setBackTo } = facts.device(device);
+  return setBackTo?.keys === keys && order > setBackTo.order;
+}
+
+/** The person's history of files and links names it, but its message may never come here to tell that it is gone. */
+export function mayKeepName(facts: Facts, message: Message, device: string): boolean {
+  const { isFile, written, shownOn } = message;
+  const mayNotCome = isContested(facts, written) || mayBeForked(facts, written);
+  const isOnOwn = [...shownOn.values()].some((other) => personOf(other) === personOf(device));
+  return isFile && mayNotCome && isOnOwn && !shownOn.has(facts.lifeOf(device));
+}

@@ -1,0 +1,87 @@
+// Devices that have met show the same, and a running view equals the view after a restart.
+
+import { personOf } from '../steps.ts';
+import type { Act, Facts, Message } from './facts.ts';
+import { isContested, isExpiring, mayBeForked, mayBeWithheld } from './limits.ts';
+import { find, type Screen, type Screens, type Shown } from './screen.ts';
+import { type Property, Violation } from './violation.ts';
+
+type Described = readonly (readonly [who: string, what: unknown])[];
+
+export function checkSame(facts: Facts, screens: Screens): void {
+  const all = [...screens];
+  const isSettled = (act: Act) => !mayBeForked(facts, act);
+  const compare = (subject: string, among: typeof all, describe: (screen: Screen) => unknown) =>
+    checkEqual(
+      'same',
+      subject,
+      among.map(([device, screen]) => [device, describe(screen)]),
+    );
+  const ofOnePerson = (among: typeof all) => Map.groupBy(among, ([it]) => personOf(it)).values();
+
+  compare('the members', all, ({ members }) => members);
+  for (const own of ofOnePerson(all)) compare('the draft', own, ({ draft }) => draft);
+  if (facts.settings.every(isSettled)) compare('the settings', all, settingsOf);
+  for (const message of facts.messages.values()) {
+    const { label, acts } = message;
+    const isDue = ([, { keptDays }]: (typeof all)[number]) => isExpiring(facts, message, keptDays);
+    if (!acts.every(isSettled) || all.some(isDue)) continue;
+    const among = all.filter(([device, screen]) => mustAgree(facts, message, device, screen));
+    compare(label, among, (screen) => marksOf(find(screen, label)));
+    // A whispered file comes only from the devices of its author.
+    const hasSource = among.some(([device, screen]) => {
+      const mayServe = message.readers === undefined || personOf(device) === message.author;
+      return mayServe && find(screen, label)?.hasContent;
+    });
+    if (hasSource) compare(`the content of ${label}`, among, (it) => find(it, label)?.hasContent);
+    if (message.isNote) continue;
+    for (const own of ofOnePerson(among)) {
+      compare(`whether ${label} is unread`, own, (screen) => find(screen, label)?.isUnread);
+    }
+  }
+}
+
+function mustAgree(facts: Facts, message: Message, device: string, screen: Screen): boolean {
+  const person = personOf(device);
+  if (message.readers?.includes(person) === false) return false;
+  if (mayBeWithheld(facts, message, person)) return false;
+  const shown = find(screen, message.label);
+  // What the remover lacked counts only where it was before the removal, until somebody rules on it.
+  if (shown !== undefined) return !shown.isUnconfirmed;
+  return !message.deletions.some((deletion) => isContested(facts, deletion));
+}
+
+export function checkRestart(facts: Facts, device: string, before: Screen, after: Screen): void {
+  const compare = (subject: string, describe: (screen: Screen) => unknown) =>
+    checkEqual('restart', subject, [
+      [`${device} running`, describe(before)],
+      [`${device} restarted`, describe(after)],
+    ]);
+  compare('the members', ({ members }) => members);
+  compare('the draft', ({ draft }) => draft);
+  compare('the settings', settingsOf);
+  for (const label of facts.messages.keys()) {
+    compare(label, (screen) => {
+      const shown = find(screen, label);
+      const { isUnread, isUnconfirmed, hasContent } = shown ?? {};
+      return shown && { ...marksOf(shown), isUnread, isUnconfirmed, hasContent };
+    });
+  }
+  compare('the order', ({ messages }) => messages.map(({ label }) => label));
+  compare('the number of deleted messages', ({ deletedIds }) => deletedIds.length);
+}
+
+function settingsOf({ keptDays, history, picture }: Screen) {
+  return { keptDays, history, picture };
+}
+
+function marksOf(shown: Shown | undefined) {
+  return shown && { edits: shown.edits, reactions: shown.reactions, isPinned: shown.isPinned };
+}
+
+function checkEqual(property: Property, subject: string, described: Described): void {
+  const texts = described.map(([who, what]) => [who, JSON.stringify(what) ?? 'nothing'] as const);
+  if (texts.every(([, text]) => text === texts[0]?.[1])) return;
+  const lines = texts.map(([who, text]) => `\n  ${who}: ${text}`);
+  throw new Violation(property, `${subject}:${lines.join('')}`);
+}

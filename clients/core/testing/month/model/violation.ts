@@ -1,0 +1,23 @@
+export const PROPERTIES = {
+  stays:
+    'What a remaining member has seen stays, unless it was deleted, has expired or was disowned.',
+  removed: 'What is written by somebody who knows of a removal never reaches the removed.',
+  delivered: '"Delivered" implies that the recipient can read it.',
+  unread: 'Each message is unread until it was shown, and then stays read.',
+  same: 'Devices that have met show the same.',
+  restart: 'A running view equals the view after a restart.',
+  gone: 'Deleted and expired texts are in no store, list or export.',
+  drafts: 'A draft ends with its message, and the newest one counts.',
+  works: 'No action fails without a reason, and the engine throws nothing.',
+} as const;
+
+export type Property = keyof typeof PROPERTIES;
+
+export class Violation extends Error {
+  readonly property: Property;
+
+  constructor(property: Property, message: string) {
+    super(message);
+    this.property = property;
+  }
+}

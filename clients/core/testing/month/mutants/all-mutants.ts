@@ -1,0 +1,151 @@
+// The faults that the simulation must find.
+
+import type { Mutant } from './mutant.ts';
+
+const NO_GRANTS = [
+  'pool/grant-writer.ts',
+  'return !devices.every(hasKey);',
+  'return false;',
+] as const;
+
+export const MUTANTS: readonly Mutant[] = [
+  {
+    id: 'former-keys',
+    mistake: 'a removal ends only the newest keys of a device',
+    edits: [
+      ['identity/shut-out.ts', 'devices.flatMap((id) => withFormerIds(endings, id))', 'devices'],
+      ['chains/ended-devices.ts', 'withFormerIds({ formerOf }, toHex(id))', 'toHex(id)'],
+    ],
+    seed: 1,
+    steps:
+      'a1 copy; hours 1500; a1 come; seconds 5; a1 go; a2 sign-in browser; a2 shut-out a1; a3 from-copy a1; a2 send m1; meet',
+    violates: 'removed',
+  },
+  {
+    id: 'open-invite',
+    mistake: 'the invites of a removed device end only with its logs, which need the history',
+    edits: [['identity/follow-up.ts', 'return isKnown ? {', 'return false ? {']],
+    seed: 1,
+    steps:
+      'a1 invite i1 1; a1 go; a2 sign-in browser; a2 shut-out a1; b1 find i1; a2 send m1; meet',
+    violates: 'removed',
+  },
+  {
+    id: 'stale-whisper',
+    mistake: 'a whisper is sealed once, to the devices that its author happens to know',
+    edits: [
+      ['pool-actions/send-message.ts', 'if (session.online) await', 'if (false) await'],
+      ['engine/catch-up.ts', 'await follower.readMembersOfSmallPools();', ''],
+      NO_GRANTS,
+    ],
+    seed: 1,
+    steps:
+      'a1 invite i0 2; b1 join i0; a1 go; b1 go; b2 sign-in browser; b2 shut-out b1; b2 go; a1 whisper m1 b; gather',
+    violates: 'same',
+  },
+  {
+    id: 'untold-removal',
+    mistake: 'only the servers tell of a removal',
+    edits: [['removal/removal-exchange.ts', "peer.send({ type: 'removal', envelope });", '']],
+    seed: 1,
+    steps:
+      'a1 invite i0 2; b1 join i0; c1 join i0; meet; b1 lose-server; c1 lose-server; a1 remove c; a1 send m1; meet',
+    violates: 'removed',
+  },
+  {
+    id: 'lasting-edit',
+    mistake: 'an edit expires by its own time',
+    edits: [['messages/pool-logs.ts', 'if (message === undefined) return false;', 'return false;']],
+    seed: 1,
+    steps: 'a1 kept-days 7; a1 send m1; hours 100; a1 edit m1 e2; hours 100; meet',
+    violates: 'gone',
+  },
+  {
+    id: 'lasting-transfer',
+    mistake: 'the history of files forgets only those that were deleted, and not expired ones',
+    edits: [
+      ['own/own-files.ts', 'room.logs.isDeleted(record)', 'room.logs.showsRetraction(record)'],
+    ],
+    seed: 1,
+    steps: 'a1 kept-days 7; a1 file m1; hours 200; meet',
+    violates: 'gone',
+  },
+  {
+    id: 'cut-logs',
+    mistake: 'a removal hides all that the remover lacked',
+    edits: [
+      ['messages/log-ends.ts', 'return this.isDisowned(logKey) ? this', 'return true ? this'],
+    ],
+    seed: 1,
+    steps:
+      'a1 invite i0 2; b1 join i0; c1 join i0; a1 go; c1 send m1; meet; b1 go; c1 go; a1 remove c; b1 come; meet',
+    violates: 'stays',
+  },
+  {
+    id: 'newest-unread',
+    mistake: 'the unread messages are found by counting back from the end',
+    edits: [
+      [
+        'pool/room-view.ts',
+        '...this.#parts.unread.view(),',
+        `...this.#parts.unread.view(),
+        unreadRuns: newest
+          .filter(({ mine, kind }) => !mine && (kind === 'text' || kind === 'file'))
+          .reverse()
+          .slice(0, this.#parts.unread.view().unread)
+          .map(({ id }) => recordPlace(id))
+          .reduce((runs, [log, seq]) => ({ ...runs, [log]: [[seq, seq + 1], ...(runs[log] ?? [])] }), {}),`,
+      ],
+      [
+        'pool/room-view.ts',
+        'const OWN_POOL_NAME',
+        "import { recordPlace } from '../messages/entry-id.ts';\nconst OWN_POOL_NAME",
+      ],
+    ],
+    seed: 1,
+    steps:
+      'a1 invite i0 2; b1 join i0; c1 join i0; a1 go; b1 go; c1 send m1; c1 go; a1 send m2; b1 come; meet; b1 read all; c1 come; meet',
+    violates: 'unread',
+  },
+  {
+    id: 'open-is-read',
+    mistake: 'a pool on the screen counts as wholly read',
+    edits: [['create-rockpool.ts', 'isShown && !scrolled.includes(room.id)', 'isShown']],
+    seed: 1,
+    steps: 'a1 invite i0 2; b1 join i0; a1 read all; b1 send m1; meet',
+    violates: 'unread',
+  },
+  {
+    id: 'stored-is-delivered',
+    mistake: 'a whisper counts as delivered on a device that cannot open it',
+    edits: [
+      ['pool/message-items.ts', 'if (chain === undefined) return Number(', 'return Number('],
+      NO_GRANTS,
+    ],
+    seed: 1,
+    steps: 'a1 invite i0 2; b1 join i0; b1 go; a1 whisper m1 b; b2 sign-in browser; meet',
+    violates: 'delivered',
+  },
+  {
+    id: 'lasting-draft',
+    mistake: 'a draft stays on a device that gets its message through a member',
+    edits: [['sharing/sent-draft.ts', 'return since.some(', 'return [].some(']],
+    seed: 1,
+    steps:
+      'a1 invite i0 2; b1 join i0; a2 sign-in browser; a1 draft m1; meet; a2 go; a1 send m1; meet; a1 go; a2 come; meet',
+    violates: 'drafts',
+  },
+  {
+    id: 'replaced-notes',
+    mistake:
+      'a picture, pin or reaction does not return when the one that replaced it stops counting',
+    edits: [
+      ['messages/pool-logs.ts', "header.kind === 'reaction' || (key", '(key'],
+      ['messages/pool-logs.ts', 'reader.show(await reader.readState());', ''],
+    ],
+    seed: 1,
+    steps:
+      'a1 invite i0 2; b1 join i0; c1 join i0; a1 role b owner; a1 picture 1; b1 send m1; b1 pin m1 on; b1 react m1 on; meet; a1 go; b1 picture 2; b1 pin m1 off; b1 react m1 off; meet; b1 go; c1 go; a1 remove b; a1 go; c1 come; c1 restart',
+    violates: 'restart',
+  },
+];

@@ -1,0 +1,314 @@
+// Makes up the steps of a seed. A few devices are online together for some minutes, and then none is for days. The planner
+// looks at the screens, so that most steps are possible; what it has chosen can be played again without it.
+
+import type { Dice } from '../mesh/dice.ts';
+import { KINDS } from './device-steps.ts';
+import type { Screen } from './model/screen.ts';
+import type { Scene } from './scene.ts';
+import { FOUNDER, parseStep, personOf, type Step } from './steps.ts';
+
+export interface PlanOptions {
+  readonly people: number;
+  readonly days: number;
+}
+
+type Steps = Generator<string, void>;
+
+const VISITS_PER_DAY = 1 / 6;
+const VISITS_MIN = 14;
+const DEVICES_TOGETHER = [1, 1, 1, 2, 2, 2, 2, 2, 3, 4];
+const DEVICES_PER_PERSON_MAX = 6;
+
+export function* planOf(scene: Scene, options: PlanOptions): Iterable<Step> {
+  for (const step of new Planner(scene, options).steps()) yield parseStep(step);
+}
+
+class Planner {
+  readonly #scene: Scene;
+  readonly #options: PlanOptions;
+  readonly #dice: Dice;
+  /** A time limit soon deletes most of what the other checks are about, so only some pools get one. */
+  readonly #hasTimeLimits: boolean;
+  #labels = 0;
+  #people = 1;
+
+  constructor(scene: Scene, options: PlanOptions) {
+    this.#scene = scene;
+    this.#options = options;
+    this.#dice = scene.world.dice('the plan');
+    this.#hasTimeLimits = this.#dice.chance(0.3);
+  }
+
+  *steps(): Steps {
+    const { people, days } = this.#options;
+    yield `${FOUNDER} invite i0 ${people - 1}`;
+    while (this.#people < people) {
+      const device = this.#newPerson();
+      yield* [`${device} join i0`, `${device} go`];
+    }
+    yield* [`a2 sign-in ${this.#dice.pick(KINDS)}`, `${FOUNDER} role b owner`];
+    if (this.#hasTimeLimits) yield `${FOUNDER} kept-days ${this.#dice.pick([7, 30, 60])}`;
+    const visits = Math.max(VISITS_MIN, Math.round(days * VISITS_PER_DAY));
+    const pauses = Array.from({ length: visits }, () => this.#dice.between(1, 10) ** 2);
+    const hoursEach = (24 * days) / pauses.reduce((sum, pause) => sum + pause);
+    for (const pause of pauses) {
+      yield* this.#leave();
+      yield `hours ${Math.ceil(pause * hoursEach)}`;
+      yield* this.#visit();
+      // Only a meeting of everybody shows whether a device that was set back has mended its logs.
+      if (this.#scene.facts.mendable().length > 0 && this.#dice.chance(0.15)) yield 'gather';
+    }
+    yield 'gather';
+  }
+
+  *#visit(): Steps {
+    const dice = this.#dice;
+    if (dice.chance(0.06)) return yield* this.#writeWithWrongClock();
+    for (let count = dice.pick(DEVICES_TOGETHER); count > 0; count--) {
+      yield `${dice.pick(dice.chance(0.1) ? this.#unaware() : this.#remaining())} come`;
+    }
+    if (dice.chance(0.7)) yield 'seconds 2';
+    for (let count = dice.between(2, 7); count > 0; count--) {
+      const names = this.#scene.running.map(({ name }) => name);
+      if (names.length > 0) yield* this.#act(dice.pick(names));
+    }
+    if (this.#scene.world.cluster.nodes.some(({ up }) => !up)) yield 'start-servers';
+    if (dice.chance(0.85)) yield 'meet';
+    yield* this.#rule();
+  }
+
+  *#leave(): Steps {
+    const dice = this.#dice;
+    const { running, facts } = this.#scene;
+    for (const { name, kind, isCutOff, backup } of running) {
+      if (dice.chance(0.3)) yield `${name} restart`;
+      if (kind === 'anchor' && !isCutOff && facts.remains(name) && dice.chance(0.4)) continue;
+      yield `${name} ${dice.chance(0.3) ? 'crash' : 'go'}`;
+      if (backup === undefined && dice.chance(0.25)) yield `${name} copy`;
+      else if (backup !== undefined && dice.chance(0.12)) yield `${name} restore`;
+    }
+  }
+
+  *#act(device: string): Steps {
+    const screen = this.#screenOf(device);
+    if (screen === undefined) return;
+    const roll = this.#dice.between(1, 100);
+    const isThief = this.#scene.facts.device(device).isStolen;
+    if (roll <= 40) yield* this.#write(device, screen);
+    else if (roll <= 64 || isThief) yield* this.#change(device, screen);
+    else if (roll <= 76) yield this.#read(device, screen);
+    else if (roll <= 81) yield this.#trouble(device);
+    else if (roll <= 89) yield* this.#manageDevices(device);
+    else yield* this.#managePool(device, screen);
+  }
+
+  *#write(device: string, { draft }: Screen): Steps {
+    const dice = this.#dice;
+    const label = this.#label('m');
+    const to = dice.pick([...this.#scene.facts.members]);
+    const isUnsent = draft !== undefined && !this.#scene.facts.texts.has(draft);
+    if (isUnsent && dice.chance(0.5)) return yield `${device} send ${draft}`;
+    const kinds = [
+      'send',
+      'send',
+      'send',
+      'send',
+      'file',
+      'file',
+      'note',
+      'draft',
+      'whisper',
+      'whisper',
+    ];
+    const kind = dice.pick(kinds);
+    if (kind !== 'whisper') yield `${device} ${kind} ${label}`;
+    else yield `${device} ${dice.chance(0.25) ? 'whisper-file' : 'whisper'} ${label} ${to}`;
+    if (kind === 'file' && dice.chance(0.3)) yield `${device} link ${label}`;
+  }
+
+  *#change(device: string, screen: Screen): Steps {
+    const dice = this.#dice;
+    const { facts } = this.#scene;
+    const person = personOf(device);
+    const verb = dice.pick(['reply', 'edit', 'edit', 'delete', 'react', 'react', 'pin']);
+    const mustBeOwn = verb === 'edit' || (verb === 'delete' && dice.chance(0.7));
+    const choices = screen.messages.filter(({ label }) => {
+      const { isNote, author, readers } = facts.message(label);
+      return !isNote && (verb === 'delete' || !readers) && (!mustBeOwn || author === person);
+    });
+    if (choices.length === 0) return yield* this.#write(device, screen);
+    const marked = choices.filter((it) =>
+      verb === 'pin' ? it.isPinned : it.reactions.includes(person),
+    );
+    const takesBack = (verb === 'pin' || verb === 'react') && marked.length > 0 && dice.chance(0.5);
+    const { label } = dice.pick(takesBack ? marked : choices.slice(-6));
+    if (verb === 'reply') yield `${device} reply ${this.#label('m')} ${label}`;
+    else if (verb === 'edit') yield `${device} edit ${label} ${this.#label('e')}`;
+    else if (verb === 'delete') yield `${device} delete ${label}`;
+    else yield `${device} ${verb} ${label} ${takesBack ? 'off' : 'on'}`;
+  }
+
+  #read(device: string, { messages }: Screen): string {
+    const some = messages.filter(({ isUnread }) => isUnread && this.#dice.chance(0.5));
+    const isAll = some.length === 0 || this.#dice.chance(0.4);
+    return `${device} read ${isAll ? 'all' : some.map(({ label }) => label)}`;
+  }
+
+  #trouble(device: string): string {
+    const node = this.#dice.pick(['1', '2']);
+    const ofDevice = ['lose-server', 'crash', 'export'].map((verb) => `${device} ${verb}`);
+    return this.#dice.pick([...ofDevice, `stop-node ${node}`, 'stop-servers', 'drop-connections']);
+  }
+
+  *#writeWithWrongClock(): Steps {
+    const device = this.#dice.pick(this.#remaining());
+    yield `${device} wrong-clock ${this.#dice.pick([-7, 7])}`;
+    yield* [`${device} send ${this.#label('m')}`, `${device} note ${this.#label('m')}`];
+  }
+
+  *#manageDevices(device: string): Steps {
+    const dice = this.#dice;
+    const own = this.#remaining().filter((it) => personOf(it) === personOf(device));
+    if (!own.includes(device)) return;
+    if (dice.chance(0.25)) return yield* this.#lose(dice.pick(own));
+    if (own.length > 1 && dice.chance(0.3)) {
+      yield `${device} sign-out`;
+      return yield* this.#tryToComeBack(device, dice.pick(own));
+    }
+    if (own.length < DEVICES_PER_PERSON_MAX && dice.chance(0.5)) {
+      yield `${this.#newDevice(device)} sign-in ${dice.pick(KINDS)}`;
+    }
+  }
+
+  /** A thief uses the device, and its person removes it: from another one, or from a new one that has no history. */
+  *#lose(lost: string): Steps {
+    const dice = this.#dice;
+    if (dice.chance(0.5)) yield `${lost} invite ${this.#label('i')} 1`;
+    yield `${lost} stolen`;
+    for (let count = dice.between(0, 3); count > 0; count--) yield* this.#act(lost);
+    if (dice.chance(0.5)) yield 'seconds 2';
+    yield* this.#prepareRemoval(lost);
+    const own = this.#remaining().filter((it) => personOf(it) === personOf(lost));
+    const isNew = own.length === 0 || dice.chance(0.3);
+    const remover = isNew ? this.#newDevice(lost) : dice.pick(own);
+    if (!this.#scene.world.hasServers) yield 'start-servers';
+    if (isNew) yield `${remover} sign-in ${dice.pick(KINDS)}`;
+    yield `${remover} shut-out ${lost}`;
+    yield* this.#tryToComeBack(lost, remover);
+  }
+
+  /** The remover is alone and may lack what a member has just got, or the removed stays connected to one without a server. */
+  *#prepareRemoval(removed: string): Steps {
+    const dice = this.#dice;
+    const roll = dice.between(1, 10);
+    const others = this.#remaining().filter((it) => personOf(it) !== personOf(removed));
+    if (roll <= 6) for (const { name } of this.#scene.running) yield `${name} go`;
+    if (roll <= 2 || roll === 7 || others.length === 0) return;
+    const both = [dice.pick(others), removed];
+    for (const name of both) yield `${name} come`;
+    yield 'seconds 10';
+    if (roll > 7) return yield* both.map((name) => `${name} lose-server`);
+    for (let count = dice.between(1, 4); count > 0; count--) {
+      const screen = this.#screenOf(removed);
+      if (screen === undefined) break;
+      yield* dice.chance(0.4) ? this.#write(removed, screen) : this.#change(removed, screen);
+    }
+    yield* ['seconds 2', ...both.map((name) => `${name} go`)];
+  }
+
+  *#tryToComeBack(removed: string, writer: string): Steps {
+    const { invites, devices, facts } = this.#scene;
+    if (facts.remains(removed)) return;
+    const [invite] = [...invites].findLast(([, { device }]) => device === removed) ?? [];
+    if (invite !== undefined) yield `${this.#newPerson()} find ${invite}`;
+    if (devices.get(removed)?.backup) yield `${this.#newDevice(removed)} from-copy ${removed}`;
+    if (facts.device(removed).isStolen && this.#dice.chance(0.5)) {
+      yield `${removed} send ${this.#label('m')}`;
+    }
+    yield* [`${writer} send ${this.#label('m')}`, 'meet'];
+  }
+
+  *#managePool(device: string, screen: Screen): Steps {
+    const dice = this.#dice;
+    const { facts } = this.#scene;
+    const person = personOf(device);
+    const mayShrink = facts.members.size > 2;
+    if (!screen.members.includes(`${person} owner`)) {
+      if (mayShrink && dice.chance(0.15)) yield `${device} remove ${person}`;
+      return;
+    }
+    const other = dice.pick([...facts.members]);
+    const roll = dice.between(1, 10);
+    if (roll <= 3 && mayShrink) yield* this.#removeMember(device, other);
+    else if (roll <= 5) yield* this.#invite(device);
+    else if (roll <= 6) yield `${device} role ${other} ${dice.pick(['owner', 'owner', 'member'])}`;
+    else if (roll <= 7)
+      yield `${device} history ${dice.pick(['all', 'sinceJoining', 'sinceJoining'])}`;
+    else if (roll <= 9 && this.#hasTimeLimits)
+      yield `${device} kept-days ${dice.pick([0, 7, 30, 30])}`;
+    else yield `${device} picture ${dice.between(0, 255)}`;
+  }
+
+  *#removeMember(remover: string, person: string): Steps {
+    const devices = this.#remaining().filter((it) => personOf(it) === person);
+    if (devices.length === 0) return;
+    const removed = this.#dice.pick(devices);
+    yield* this.#prepareRemoval(removed);
+    yield `${remover} remove ${person}`;
+    yield* this.#tryToComeBack(removed, remover);
+  }
+
+  *#invite(device: string): Steps {
+    const { facts } = this.#scene;
+    const invite = this.#label('i');
+    yield `${device} invite ${invite} 1`;
+    const former = [...facts.devices].filter(([name, { isStolen }]) => {
+      const isOut = ({ of }: { readonly of: string }) => of === name;
+      const hasLeft = facts.removals.some(({ of, isOver }) => of === personOf(name) && !isOver);
+      return hasLeft && !isStolen && !facts.removals.some(isOut);
+    });
+    if (this.#dice.chance(0.15)) yield `${device} withdraw ${invite}`;
+    const returns = former.length > 0 && this.#dice.chance(0.5);
+    yield `${returns ? this.#dice.pick(former)[0] : this.#newPerson()} join ${invite}`;
+  }
+
+  *#rule(): Steps {
+    for (const { name } of this.#scene.running) {
+      if (!this.#scene.facts.remains(name)) continue;
+      for (const person of this.#screenOf(name)?.questions ?? []) {
+        if (this.#dice.chance(0.2)) continue;
+        yield* [`${name} ${this.#dice.chance(0.35) ? 'disown' : 'keep'} ${person}`, 'meet'];
+      }
+    }
+  }
+
+  #remaining(): readonly string[] {
+    const { facts } = this.#scene;
+    return [...facts.devices.keys()].filter((name) => facts.remains(name));
+  }
+
+  /** Also the devices that are removed or stolen, and still show the pool until they hear of that. */
+  #unaware(): readonly string[] {
+    return [...this.#scene.devices.keys()];
+  }
+
+  #screenOf(name: string): Screen | undefined {
+    const device = this.#scene.devices.get(name);
+    return device && this.#scene.screenOf(device);
+  }
+
+  #label(kind: string): string {
+    return `${kind}${++this.#labels}`;
+  }
+
+  #newPerson(): string {
+    const digits = [...(this.#people++).toString(26)];
+    return `${digits.map((it) => String.fromCharCode(97 + Number.parseInt(it, 26))).join('')}1`;
+  }
+
+  #newDevice(sibling: string): string {
+    const person = personOf(sibling);
+    const own = [...this.#scene.devices.keys()].filter((it) => personOf(it) === person);
+    return `${person}${own.length + 1}`;
+  }
+}

@@ -1,0 +1,102 @@
+// Plays steps with real engines over fakes, and lets the model look after each one.
+
+import { createHash } from 'node:crypto';
+import { toBase64url } from '@rockpool/protocol';
+import { ARRIVAL_STEPS, DEVICE_STEPS, signUp } from './device-steps.ts';
+import { checkExport, gather, meet } from './meetings.ts';
+import { MESSAGE_STEPS, type PoolStep } from './message-steps.ts';
+import { Violation } from './model/violation.ts';
+import { POOL_STEPS } from './pool-steps.ts';
+import { Scene } from './scene.ts';
+import { type DeviceVerb, FOUNDER, type Step, type WorldVerb } from './steps.ts';
+
+/** Long enough for a view to be published, and so short that the next step may come while devices still connect. */
+const STEP_MS = 50;
+
+export interface Outcome {
+  /** Those that were played. The last one has led to the violation, if there is one. */
+  readonly steps: readonly Step[];
+  /** By verb: how many steps were possible. */
+  readonly counts: Readonly<Record<string, number>>;
+  /** A hash of all screens, with their ids and times, and of all stores in the end. */
+  readonly trace: string;
+  readonly violation?: Violation;
+}
+
+export type Watcher = (step: Step, wasPossible: boolean, scene: Scene) => void;
+
+const WORLD_STEPS: Record<WorldVerb, (scene: Scene, argument: string) => unknown> = {
+  hours: ({ world }, hours) => world.time.jump(Number(hours) * 3_600_000),
+  seconds: ({ world }, seconds) => world.time.pass(Number(seconds) * 1_000),
+  'stop-node': ({ world }, name) => world.cluster.stop(name),
+  'stop-servers': ({ world }) => world.cluster.stopAll(),
+  'start-servers': ({ world }) => world.cluster.startAll(),
+  'drop-connections': ({ world }) => world.peers.closeAll(),
+  meet: (scene) => meet(scene),
+  gather,
+};
+
+const IN_POOL_STEPS = {
+  ...MESSAGE_STEPS,
+  ...POOL_STEPS,
+  export: ({ scene, device }) => checkExport(scene, device),
+} satisfies Partial<Record<DeviceVerb, PoolStep>>;
+
+/** The plan may look at the scene to choose its next step. The founder of the pool is there from the start. */
+export async function play(
+  seed: number,
+  plan: (scene: Scene) => Iterable<Step>,
+  watch?: Watcher,
+): Promise<Outcome> {
+  const scene = new Scene(seed);
+  const [steps, counts] = [[] as Step[], {} as Record<string, number>];
+  const hash = createHash('sha256');
+  let violation: Violation | undefined;
+  try {
+    await found(scene);
+    for (const step of plan(scene)) {
+      steps.push(step);
+      const wasPossible = await take(scene, step);
+      if (wasPossible) counts[step.verb] = (counts[step.verb] ?? 0) + 1;
+      await scene.world.time.pass(STEP_MS);
+      watch?.(step, wasPossible, scene);
+      hash.update(JSON.stringify([...(await scene.look())]));
+    }
+  } catch (error) {
+    const stack = error instanceof Error ? error.stack : undefined;
+    violation = error instanceof Violation ? error : new Violation('works', stack ?? `${error}`);
+  }
+  for (const device of scene.running) await device.stop();
+  for (const { disk } of scene.devices.values()) {
+    for (const [key, row] of disk.store.rows) hash.update(key).update(row);
+  }
+  return { steps, counts, trace: hash.digest('hex').slice(0, 16), ...(violation && { violation }) };
+}
+
+async function found(scene: Scene): Promise<void> {
+  const fragment = `admin=${toBase64url(scene.world.cluster.adminToken)}`;
+  if (!(await signUp(scene, FOUNDER, fragment))) throw new Error('the founder got no account');
+  for (const { rockpool } of scene.running) await scene.succeed(rockpool.createPool('Club'));
+  scene.facts.join(FOUNDER);
+  await scene.look();
+}
+
+async function take(scene: Scene, step: Step): Promise<boolean> {
+  const [first = '', second = ''] = step.args;
+  if (step.device === undefined) {
+    await WORLD_STEPS[step.verb](scene, first);
+    return true;
+  }
+  const { verb } = step;
+  if (isIn(ARRIVAL_STEPS, verb)) return ARRIVAL_STEPS[verb](scene, step.device, first);
+  const device = scene.devices.get(step.device);
+  if (device === undefined) return false;
+  if (isIn(DEVICE_STEPS, verb)) return DEVICE_STEPS[verb](scene, device, first);
+  await scene.start(device);
+  const { pool } = device;
+  return pool !== undefined && IN_POOL_STEPS[verb]({ scene, device, pool }, first, second);
+}
+
+function isIn<T extends object>(table: T, verb: PropertyKey): verb is keyof T {
+  return Object.hasOwn(table, verb);
+}

@@ -1,0 +1,65 @@
+// The steps in which a person changes the pool: its rules, invites, roles and members, and rulings after a removal.
+
+import type { PoolRules } from '../../src/index.ts';
+import type { InPool, PoolStep } from './message-steps.ts';
+import type { DeviceVerb } from './steps.ts';
+
+const JPEG_START = [0xff, 0xd8, 0xff];
+
+export const POOL_STEPS = {
+  'kept-days': (at, days) => setRules(at, { keptDays: Number(days) }),
+  history: (at, rule) => setRules(at, { history: rule === 'all' ? 'all' : 'sinceJoining' }),
+  picture: async ({ scene, device, pool }, number) => {
+    const image = Uint8Array.of(...JPEG_START, Number(number));
+    if (!(await scene.attempt(device.rockpool.setPoolPicture(pool.id, image)))) return false;
+    scene.facts.settings.push(scene.facts.act(device.name));
+    return true;
+  },
+  invite: async ({ scene, device, pool }, label, uses) => {
+    const inviting = device.rockpool.invite(pool.id, Number(uses));
+    if (!(await scene.attempt(inviting))) return false;
+    const { id, link } = await scene.succeed(inviting);
+    const fragment = link.slice(link.indexOf('#') + 1);
+    scene.invites.set(label, { id, fragment, device: device.name });
+    return true;
+  },
+  withdraw: async ({ scene, device, pool }, label) => {
+    const id = scene.invites.get(label)?.id;
+    return id !== undefined && scene.attempt(device.rockpool.withdrawInvite(pool.id, id));
+  },
+  role: async ({ scene, device, pool }, person, role) => {
+    const [id, wanted] = [
+      scene.userIds.get(person),
+      role === 'owner' ? 'owner' : 'member',
+    ] as const;
+    return id !== undefined && scene.attempt(device.rockpool.setRole(pool.id, id, wanted));
+  },
+  remove: async ({ scene, device, pool }, person) => {
+    const id = scene.userIds.get(person);
+    if (id === undefined || !scene.facts.members.has(person)) return false;
+    if (!(await scene.attempt(device.rockpool.endMembership(pool.id, id)))) return false;
+    scene.facts.remove(device.name, person);
+    return true;
+  },
+  keep: (at, person) => rule(at, person, true),
+  disown: (at, person) => rule(at, person, false),
+} satisfies Partial<Record<DeviceVerb, PoolStep>>;
+
+async function setRules({ scene, device, pool }: InPool, rules: Partial<PoolRules>) {
+  if (!(await scene.attempt(device.rockpool.setRules(pool.id, rules)))) return false;
+  const rule = { keptDays: rules.keptDays ?? 0, hidesHistory: rules.history === 'sinceJoining' };
+  scene.facts.settings.push({ ...scene.facts.act(device.name), ...rule });
+  return true;
+}
+
+async function rule({ scene, device, pool }: InPool, person: string, keeps: boolean) {
+  const question = pool.unconfirmed?.find((it) => it.person.userId === scene.userIds.get(person));
+  if (question === undefined) return false;
+  const confirmed = (scene.screenOf(device)?.messages ?? []).filter((it) => !it.isUnconfirmed);
+  if (!(await scene.attempt(device.rockpool.decideUnconfirmed(pool.id, question.id, keeps)))) {
+    return false;
+  }
+  const spared = new Set(confirmed.flatMap(({ label, edits }) => [label, ...edits]));
+  if (!keeps) scene.facts.disownings.push({ person, spared });
+  return true;
+}

@@ -1,0 +1,52 @@
+// Turns the view of an engine into the screen that the model judges, with the names of the plan in place of ids.
+
+import { type ClientView, type Entry, isUnread, type PoolView } from '../../src/index.ts';
+import { labelsIn } from './labels.ts';
+import type { Screen, Shown } from './model/screen.ts';
+
+type PersonOf = (userId: string) => string;
+
+/** Undefined unless the device shows the pool. */
+export function readScreen(view: ClientView, personOf: PersonOf): Screen | undefined {
+  const { pools, ownPool, me } = view;
+  const [pool] = pools;
+  if (pool === undefined) return undefined;
+  const shownIn = (it: PoolView) => it.entries.flatMap((entry) => shownOf(it, entry, personOf));
+  const delivery = pool.delivery ?? [];
+  return {
+    messages: [...shownIn(pool), ...(ownPool === undefined ? [] : shownIn(ownPool))],
+    deletedIds: pool.entries.filter(({ kind }) => kind === 'retracted').map(({ id }) => id),
+    members: pool.members.map(({ userId, role }) => `${personOf(userId)} ${role}`),
+    keptDays: pool.rules?.keptDays ?? 0,
+    history: pool.rules?.history ?? 'all',
+    picture: pool.picture,
+    unread: pool.unread,
+    draft: pool.draft?.split('-')[1],
+    waiting: Object.fromEntries(delivery.map(({ id, waiting }) => [personOf(id), waiting])),
+    questions: (pool.unconfirmed ?? []).map(({ person }) => personOf(person.userId)),
+    isNew: me?.firstSync !== undefined,
+  };
+}
+
+function shownOf(pool: PoolView, entry: Entry, personOf: PersonOf): readonly Shown[] {
+  if (entry.kind !== 'text' && entry.kind !== 'file') return [];
+  const texts =
+    entry.kind === 'file' ? [entry.name] : (entry.versions ?? [entry]).map((it) => it.text);
+  const [label = '', ...edits] = texts.flatMap(labelsIn);
+  // A draft that another one has replaced becomes a note without a label.
+  if (label === '') return [];
+  const shown: Shown = {
+    label,
+    id: entry.id,
+    timeMs: entry.timeMs,
+    edits,
+    quote: labelsIn(entry.replyTo?.text ?? '')[0],
+    reactions: (entry.reactions ?? []).flatMap(({ userIds }) => userIds.map(personOf)).sort(),
+    isPinned: entry.isPinned === true,
+    isUnconfirmed: entry.isUnconfirmed === true,
+    isUnread: isUnread(pool, entry.id),
+    hasContent: entry.kind === 'text' || entry.transfer.state === 'complete',
+    copies: entry.heldByOthers,
+  };
+  return [shown];
+}

@@ -1,0 +1,127 @@
+// The devices of a run, and the facts that the model has about them. All steps act on it.
+
+import type { ActionResult, ClientView, Platform } from '../../src/index.ts';
+import { Device } from './device.ts';
+import { resultOf, tracesOnDisk } from './find-traces.ts';
+import { checkDelivered } from './model/delivered.ts';
+import { checkDraftEnds } from './model/drafts.ts';
+import { Facts } from './model/facts.ts';
+import { checkRemoved } from './model/removed.ts';
+import type { Screen, Screens } from './model/screen.ts';
+import { checkStays } from './model/stays.ts';
+import { checkUnread } from './model/unread.ts';
+import { Violation } from './model/violation.ts';
+import { readScreen } from './read-screen.ts';
+import { personOf } from './steps.ts';
+import { World } from './world.ts';
+
+export interface Invite {
+  readonly id: string;
+  readonly fragment: string;
+  readonly device: string;
+}
+
+export class Scene {
+  readonly world: World;
+  readonly facts: Facts;
+  readonly devices = new Map<string, Device>();
+  readonly invites = new Map<string, Invite>();
+  /** By person. */
+  readonly userIds = new Map<string, string>();
+  readonly #screens = new WeakMap<ClientView, Screen | undefined>();
+
+  constructor(seed: number) {
+    this.world = new World(seed);
+    this.facts = new Facts(() => this.world.time.nowMs());
+  }
+
+  get running(): readonly Device[] {
+    return [...this.devices.values()].filter(({ isOn }) => isOn);
+  }
+
+  /** Signs a new device in or up with `arrive`. If that fails, the device does not exist. */
+  async addDevice(
+    name: string,
+    { kind, fragment }: { readonly kind: Platform['deviceKind']; readonly fragment?: string },
+    arrive: (device: Device) => Promise<ActionResult>,
+  ): Promise<boolean> {
+    const device = new Device(this.world, name, kind);
+    await device.start(fragment);
+    const me = (await this.attempt(arrive(device))) && device.rockpool.view().me;
+    if (!me) {
+      await device.stop();
+      return false;
+    }
+    this.devices.set(name, device);
+    this.userIds.set(personOf(name), me.userId);
+    this.facts.addDevice(name);
+    this.#see(device);
+    return true;
+  }
+
+  /** A person whose sign-in has expired signs in again. A thief has no passkey. */
+  async start(device: Device): Promise<void> {
+    if (device.isOn) return;
+    await device.start();
+    const isExpired = device.rockpool.view().stage === 'signedOut';
+    if (!isExpired || !this.facts.remains(device.name)) return;
+    await this.attempt(device.rockpool.signIn());
+  }
+
+  async stop(device: Device, how?: 'powerFailure'): Promise<void> {
+    if (!device.isOn) return;
+    // Any action publishes the view, which may lack what has come in the last milliseconds.
+    await this.world.time.settled(device.rockpool.fileLinks());
+    this.#see(device);
+    await device.stop(how);
+  }
+
+  /** Whether an action succeeds. It may be refused, but not by an error of the program. */
+  async attempt(action: Promise<ActionResult<unknown>>): Promise<boolean> {
+    const result = await this.world.time.settled(action);
+    if (result.ok || result.error.code !== 'DEVICE_FAILED') return result.ok;
+    throw new Violation('works', `the action has failed with ${result.error.code}`);
+  }
+
+  async succeed<T>(action: Promise<ActionResult<T>>): Promise<T> {
+    return resultOf(await this.world.time.settled(action));
+  }
+
+  screenOf(device: Device): Screen | undefined {
+    const personOfUser = (id: string) => [...this.userIds].find(([, it]) => it === id)?.[0] ?? id;
+    if (!device.isOn) return undefined;
+    const view = device.rockpool.view();
+    if (!this.#screens.has(view)) this.#screens.set(view, readScreen(view, personOfUser));
+    return this.#screens.get(view);
+  }
+
+  /** Checks what must hold at any moment. Returns the screens of the remaining devices that run. */
+  async look(): Promise<Screens> {
+    const { facts } = this;
+    const screens = new Map<string, Screen>();
+    for (const device of this.running) {
+      const { name, disk } = device;
+      const screen = this.#see(device);
+      if (!facts.remains(name)) checkRemoved(facts, name, await tracesOnDisk(disk));
+      else if (screen !== undefined) screens.set(name, screen);
+    }
+    for (const [name, screen] of screens) {
+      checkStays(facts, name, screen);
+      checkUnread(facts, name, screen);
+      checkDelivered(facts, name, screen);
+      checkDraftEnds(facts, name, screen);
+    }
+    return screens;
+  }
+
+  #see(device: Device): Screen | undefined {
+    const id = device.rockpool.view().me?.deviceId;
+    if (id !== undefined) {
+      device.ids.add(id);
+      this.facts.noteKeys(device.name, id);
+    }
+    const screen = this.screenOf(device);
+    if (screen !== undefined) this.facts.see(device.name, screen);
+    return screen;
+  }
+}

@@ -1,0 +1,70 @@
+// Keys, signatures and passkeys that a seed decides. Every promise resolves without a thread, so their order is fixed too.
+// Sealed bytes stay readable, which lets the checks find a whisper in the store of a device that cannot open it.
+
+import { createECDH } from 'node:crypto';
+import { type Bytes, concatBytes, equalBytes, SEAL_KEY_BYTES } from '@rockpool/protocol';
+import { createTestPasskey } from '@rockpool/protocol/testing';
+import type { CryptoPort, DeviceKeyPort } from '../../src/ports.ts';
+import type { FakeCrypto } from '../fake-crypto.ts';
+import { cheapCrypto, createPoint, open, seal, sign } from '../mesh/cheap-crypto.ts';
+import type { Dice } from '../mesh/dice.ts';
+
+/** The beginning of a COSE_Key for Ed25519, whose signatures have a fixed length. */
+const COSE_START = Buffer.from('a4010103272006215820', 'hex');
+
+export type StoredKeys = Map<string, { readonly sign: Bytes; readonly ecdh: Bytes }>;
+
+/** Chains accept only keys that lie on the curve. */
+function createKey(dice: Dice): Bytes {
+  const pair = createECDH('prime256v1');
+  pair.setPrivateKey(dice.bytes(31));
+  return new Uint8Array(pair.getPublicKey());
+}
+
+function verify(key: Bytes, message: Bytes, signature: Bytes): boolean {
+  return equalBytes(sign(key, message), signature);
+}
+
+export function seededFakeCrypto(dice: Dice): FakeCrypto {
+  return {
+    bytes: (length) => dice.bytes(length),
+    verifyChecks: (checks) =>
+      checks.every((it) =>
+        verify(it.kind === 'p256' ? it.point : it.key, it.message, it.signature),
+      ),
+    createPasskey: (options) => {
+      const key = concatBytes(COSE_START, dice.bytes(32));
+      const signer = { id: dice.bytes(32), key, sign: (message: Bytes) => sign(key, message) };
+      return createTestPasskey({ ...options, signer });
+    },
+  };
+}
+
+export function seededCryptoPort(dice: Dice): CryptoPort {
+  return {
+    ...cheapCrypto(dice),
+    verifyCose: async (key, message, signature) => verify(key, message, signature),
+    seal: async (point, plain, info) => concatBytes(createPoint(dice), seal(point, plain, info)),
+    createInviteKey: async () => ({ priv: dice.bytes(32), pub: createKey(dice) }),
+    signWithInviteKey: async (_, pub, message) => sign(pub, message),
+  };
+}
+
+export function seededKeyPort(dice: Dice, stored: StoredKeys): DeviceKeyPort {
+  const keysOf = (name: string) => {
+    const keys = stored.get(name);
+    if (keys === undefined) throw new Error(`the key store has no device keys named ${name}`);
+    return keys;
+  };
+  return {
+    create: async (name) => {
+      stored.set(name, { sign: createKey(dice), ecdh: createKey(dice) });
+      return keysOf(name);
+    },
+    load: async (name) => stored.get(name),
+    remove: async (name) => void stored.delete(name),
+    sign: async (name, message) => sign(keysOf(name).sign, message),
+    open: async (name, sealed, info) =>
+      open(keysOf(name).ecdh, sealed.subarray(SEAL_KEY_BYTES), info),
+  };
+}
