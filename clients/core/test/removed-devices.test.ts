@@ -227,3 +227,25 @@ t.test('a device that was away learns which devices the members have now', async
   );
   await again.stop();
 });
+
+t.test(
+  'a removed device is dropped also while its person has a file that is awaited',
+  async (t) => {
+    const { world, placeB, a, b } = await twoInAPool();
+    const { client: laptop } = await furtherDevice(placeB);
+    const { client: phone } = await furtherDevice(placeB);
+    await laptop.until('it has the pool', () => laptop.connectedDevices === 3);
+    await a.stop();
+    const file = fileOf('plan.pdf', new Uint8Array(99));
+    world.peers.tamper = (label, frame) => (label === 'bulk' ? undefined : frame);
+    await b.succeeds(b.rockpool.offerFile(b.pool.id, file, { whisperTo: userOf(a) }));
+    await world.time.pass(2_000);
+    // The servers have not noticed yet that it is gone, and go on listing it.
+    world.cluster.tamper = (frame) => (frame.type === 'onlineChanged' ? undefined : frame);
+    world.cluster.keepOut(phone.tab);
+    await laptop.succeeds(laptop.rockpool.shutOutDevice(idOf(phone)));
+    await say(laptop, 'after the removal');
+    t.same([b.texts, phone.texts], [['after the removal'], []]);
+    await stopAll(b, laptop, phone);
+  },
+);

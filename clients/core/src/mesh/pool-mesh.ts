@@ -149,7 +149,8 @@ export class PoolMesh {
     choice.update();
     for (const id of [...before, ...choice.neighbours])
       if (before.has(id) !== choice.neighbours.has(id)) changed.add(id);
-    const awaited = mesh.awaitedDevices(pool).filter((id) => this.online.has(id));
+    // A removed device may still be listed as online, and have a file that this one waits for.
+    const awaited = mesh.awaitedDevices(pool).filter((id) => this.online.has(id) && isKnown(id));
     this.#sources.setAsking(choice.isLarge);
     const needed = new Set([
       ...choice.neighbours,
