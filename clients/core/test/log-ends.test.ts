@@ -1,7 +1,7 @@
 // Logs that were closed or written again.
 
 import t from 'tap';
-import { messageAt, restart, say } from '../testing/conversation.ts';
+import { act, messageAt, restart, say, threeInAPool } from '../testing/conversation.ts';
 import { reopen, stopAll, twoInAPool } from '../testing/index.ts';
 
 t.test('[REC-10] after a device has closed its logs, nothing more of them is taken', async (t) => {
@@ -67,4 +67,25 @@ t.test('[REC-11] a retraction also applies to what was written again in another 
   await world.time.until('gone', () => again.texts.length === 3 && b.texts.length === 3);
   t.same([...b.texts].sort(), ['one', 'three', 'two']);
   for (const client of [again, b]) await client.stop();
+});
+
+t.test('[REC-11] a deleted message does not keep a member on the losing branch', async (t) => {
+  const { world, placeA, placeB, placeC, a, b, c } = await threeInAPool();
+  await say(a, 'before the backup');
+  const backup = placeA.copy();
+  await c.stop();
+  await say(a, 'lost with the disk');
+  await stopAll(a, b);
+  const restored = await reopen(backup);
+  const member = await reopen(placeC);
+  await world.time.pass(5_000);
+  const mistake = await say(restored, 'a mistake');
+  await act(restored, (rockpool, pool) => rockpool.retract(pool, mistake));
+  await say(restored, 'after the restore');
+  const holder = await reopen(placeB);
+  await world.time.pass(60_000);
+  for (const { texts } of [restored, member, holder]) {
+    t.same(texts, ['before the backup', 'lost with the disk', 'after the restore']);
+  }
+  await stopAll(restored, member, holder);
 });

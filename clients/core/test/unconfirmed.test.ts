@@ -328,3 +328,17 @@ t.test('[REC-16] what is disowned is hidden, and deleted after a month', async (
   t.same(shown(later), BEFORE);
   await later.stop();
 });
+
+t.test('a question does not show messages that have expired', async (t) => {
+  const { world, owner, placeB } = await removedByAnAbsentOwner();
+  const witness = await reopen(placeB);
+  await settle(witness);
+  await witness.stop();
+  t.match(owner.pool.unconfirmed, [{ messages: { length: 3 } }]);
+  world.time.jump(2 * 24 * 3_600_000);
+  await settle(owner);
+  await act(owner, (it, pool) => it.setRules(pool, { keptDays: 1 }));
+  await settle(owner);
+  t.same(owner.pool.unconfirmed?.[0]?.messages, []);
+  await owner.stop();
+});

@@ -4,7 +4,15 @@ import { isUnread } from '../src/index.ts';
 import { recordPlace } from '../src/messages/entry-id.ts';
 import { rowKeys } from '../src/store/row-keys.ts';
 import { has, type Runs, sizeOf, withoutRun, withRun } from '../src/unread/runs.ts';
-import { act, messageAt, restart, say, threeInAPool, userOf } from '../testing/conversation.ts';
+import {
+  act,
+  join,
+  messageAt,
+  restart,
+  say,
+  threeInAPool,
+  userOf,
+} from '../testing/conversation.ts';
 import { furtherDevice, reopen, stopAll } from '../testing/own-devices.ts';
 import { seeded } from '../testing/seeded.ts';
 import { type TestClient, twoInAPool } from '../testing/test-client.ts';
@@ -171,4 +179,24 @@ t.test('notes that their device has shown again are not unread on a new device',
   );
   t.equal(ownPool.unread, 1);
   await stopAll(a, b, phone);
+});
+
+t.test('a message whose text comes after later ones were read is unread', async (t) => {
+  const { world, a, b, placeA, placeB } = await twoInAPool();
+  await b.stop();
+  await say(a, 'before the newcomer');
+  await act(a, (rockpool, pool) => rockpool.setRules(pool, { history: 'sinceJoining' }));
+  const newcomer = await join(a, world.device());
+  const later = await say(a, 'after the newcomer');
+  await world.time.pass(5_000);
+  await a.stop();
+  const member = await reopen(placeB);
+  await world.time.pass(5_000);
+  t.same(member.texts, ['after the newcomer']);
+  member.rockpool.markShown(member.pool.id, [later]);
+  await world.time.pass(1_000);
+  const author = await reopen(placeA);
+  await world.time.pass(10_000);
+  t.same([member.texts.length, member.pool.unread], [2, 1]);
+  await stopAll(author, member, newcomer);
 });

@@ -96,14 +96,17 @@ t.test('renewed keys need no grant', async (t) => {
 });
 
 t.test('a whisper that opens with a key from another own device is unread there', async (t) => {
-  const { a, b, placeA } = await twoInAPool();
-  const id = await whisper(b, a, 'not read yet');
-  await b.stop();
+  const { a: before, b, c, placeA } = await threeInAPool();
+  const id = await whisper(b, before, 'not read yet');
+  await stopAll(before, b);
   const { client: phone } = await furtherDevice(placeA);
+  await settle(phone);
+  t.same(phone.texts, [], 'a third member has brought it without a key');
+  const a = await reopen(placeA);
   await settle(phone);
   t.same([phone.texts, phone.pool.unread], [['not read yet'], 1]);
   a.rockpool.markShown(a.pool.id, [id]);
   await settle(phone);
   t.equal(phone.pool.unread, 0);
-  await stopAll(a, phone);
+  await stopAll(a, c, phone);
 });

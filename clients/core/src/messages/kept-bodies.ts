@@ -48,6 +48,12 @@ export class KeptBodies {
     return [...this.#missing.values()].map(({ id }) => id);
   }
 
+  /** The seq of a log's first record whose body is missing; infinite if there is none. */
+  firstMissing(logKey: string): number {
+    const places = [...this.#missing.values()].map(({ position }) => position);
+    return Math.min(...places.filter(([key]) => key === logKey).map(([, seq]) => seq));
+  }
+
   /** Whether to store the body of a record that a peer sent. */
   keeps(record: HeldRecord): boolean {
     const { header, wire } = record;

@@ -3,6 +3,9 @@
 import { type Bytes, type SecondBodies, toHex } from '@rockpool/protocol';
 import { deviceOf, type HeldRecord, logKeyOf, type Position } from './device-log.ts';
 
+/** [REC-11] In place of an incarnation: the records have no copies, because their bodies were deleted. */
+export const NO_LOG: Bytes = new Uint8Array(16);
+
 export class MovedRecords {
   /** By the position of the copy: the former id (hex). */
   readonly #formerIds = new Map<string, string>();

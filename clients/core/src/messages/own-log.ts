@@ -122,6 +122,8 @@ export class OwnLog {
     for (const record of written) this.#host.onStored(record);
     const [first] = written;
     if (first !== undefined) this.#host.onMoved(moved, first);
+    const dropped = removed.filter(({ wire }) => wire.body === undefined);
+    if (dropped.length > 0) this.#host.onDropped(dropped);
     // A later deletion of the copies would not reach the former rows in the store's files.
     await this.#held.erase(removal);
   }

@@ -49,6 +49,8 @@ export interface PoolLogHost {
   keepsBody(record: HeldRecord): boolean;
   /** These records of this device were written again: consecutively, from `first` on. */
   onMoved(records: readonly HeldRecord[], first: HeldRecord): void;
+  /** This device has taken records out of its log that it cannot write again, because their bodies are deleted. */
+  onDropped(records: readonly HeldRecord[]): void;
   /** The log is shorter than previously reported to peers. */
   onShortened(log: DeviceLog): void;
 }

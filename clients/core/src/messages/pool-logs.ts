@@ -37,7 +37,7 @@ import { HybridClock } from './hybrid-clock.ts';
 import { KeptBodies, type KeptBodiesHost } from './kept-bodies.ts';
 import { type End, LogEnds, type LogEndsHost } from './log-ends.ts';
 import { LogReader } from './log-reader.ts';
-import { MovedRecords } from './moved-records.ts';
+import { MovedRecords, NO_LOG } from './moved-records.ts';
 import { PoolLog } from './pool-log.ts';
 import type { PoolLogHost, RecordsResult } from './pool-log-host.ts';
 import { UnconfirmedRecords } from './unconfirmed-records.ts';
@@ -52,6 +52,7 @@ export interface PoolLogsHost
       | 'citedHead'
       | 'keepsBody'
       | 'onMoved'
+      | 'onDropped'
       | 'onStored'
       | 'recordContext'
     >,
@@ -155,7 +156,10 @@ export class PoolLogs {
         this.unconfirmed.onCut(logKey, length);
         host.onCut(logKey, length);
       },
-      onMoved: (records, first) => void this.#writeMoved(records, first).catch(() => {}),
+      onMoved: (records, { header: { incarnation, seq } }) =>
+        void this.#writeMoved(records, [incarnation, seq]).catch(() => {}),
+      onDropped: (records) =>
+        void this.#writeMoved(records, [NO_LOG, records[0]?.header.seq ?? 0]).catch(() => {}),
     });
   }
 
@@ -406,22 +410,27 @@ export class PoolLogs {
   }
 
   /** Replies and retractions of the former ids still apply. */
-  async #writeMoved(records: readonly HeldRecord[], { header }: HeldRecord): Promise<void> {
+  async #writeMoved(
+    records: readonly HeldRecord[],
+    [log, first]: SecondBodies['moved']['to'],
+  ): Promise<void> {
     const bodies: SecondBodies['moved'][] = [];
     for (let at = 0; at < records.length; at += MOVED_RECORDS_MAX) {
       const from = records.slice(at, at + MOVED_RECORDS_MAX).map(({ id }) => id);
-      bodies.push({ v: 1, from, to: [header.incarnation, header.seq + at] });
+      bodies.push({ v: 1, from, to: [log, first + at] });
     }
     // At once, because a peer may send the former records back before these are stored.
-    for (const body of bodies) this.#bodies.addMoved(header.device, body);
+    for (const body of bodies) this.#bodies.addMoved(this.#host.self, body);
     const written = await Promise.all(bodies.map((body) => this.writeSecond('moved', body)));
     for (const { logKey } of written) this.#host.onWritten(logKey);
   }
 
   /** [REC-11] Removes moved records from the ends of logs, once their copies are here. */
   async #dropMoved(): Promise<void> {
+    const isHere = ([key, seq]: Position) =>
+      equalBytes(logIdOf(key)[1], NO_LOG) || seq < (this.log(key)?.length ?? 0);
     const isReplaced = ({ logKey, id }: HeldRecord) =>
-      this.#moved.copiesOf(logKey, id).some(([key, seq]) => seq < (this.log(key)?.length ?? 0));
+      this.#moved.copiesOf(logKey, id).some(isHere);
     await this.#first.dropNewest(isReplaced);
     await this.#second.dropNewest(isReplaced);
   }
@@ -432,6 +441,11 @@ export class PoolLogs {
     await this.#applyingEnds;
     // Records of one kind of log may have caused changes in the other.
     await Promise.all([this.#first.settled(), this.#second.settled()]);
+  }
+
+  /** The seq of a log's first record whose body others may still have; infinite if there is none. */
+  firstMissingBody(logKey: string): number {
+    return this.#bodies.firstMissing(logKey);
   }
 
   /** Ids of records whose bodies others may still have. */

@@ -61,7 +61,7 @@ export class GrantWriter {
 
   /** Those of the whispers that some device of the other person (hex) cannot open. */
   #lackingKeys(other: string, all: readonly OpenedWhisper[]): readonly OpenedWhisper[] {
-    const { host, members, whispers, isDelivered } = this.#room;
+    const { host, members, whispers, authors, isDelivered } = this.#room;
     const member = members.all().get(other);
     const chain = member && host.chains.user(member.entry.user);
     if (member === undefined || chain === undefined) return [];
@@ -70,7 +70,10 @@ export class GrantWriter {
       (it) => members.deviceInUse(it, nowMs) === it,
     );
     return all.filter(({ position, isOwn }) => {
-      const seals = whispers.readers.sealsOf(position);
+      // A grant beyond the end of its log is passed on to nobody.
+      const [whisper, ...grants] = whispers.readers.sealsOf(position);
+      const passedOn = grants.filter((it) => !authors.isUnconfirmed(it.position));
+      const seals = whisper === undefined ? [] : [whisper, ...passedOn];
       // A device stores the key when it opens a whisper, so later renewals do not matter then.
       const isOpened = !isOwn || isDelivered(other, position);
       const hasKey = (device: string) =>

@@ -77,6 +77,8 @@ export class PoolRoom {
         onRulesChanged: () => this.#onRulesChanged(),
         onExpired: (beforeMs) => {
           this.#entries.removeBefore(beforeMs);
+          // Bodies that were refused as too old may be wanted now.
+          this.peers.sync.onRulesChanged();
           this.#history.onStartChanged();
         },
         isBehind: () => this.peers.sync.isBehind,

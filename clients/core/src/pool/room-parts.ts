@@ -82,6 +82,7 @@ export function createRoomParts(room: RoomPlace, events: RoomEvents) {
   const unread = new UnreadMessages({
     ...place,
     ...events,
+    values: marksBeforeMissingBodies(values, logs),
     isNews,
     lengths: () => messageLengths(logs()),
     lengthOf: (logKey) => logs().log(logKey)?.length ?? 0,
@@ -127,6 +128,20 @@ export function createRoomParts(room: RoomPlace, events: RoomEvents) {
     reports: new Reports({ ...events, platform, pool: pool[1], device, members }),
     recipients: new Recipients(chains, members),
     boardRecords: new BoardRecords({ logs, rules, authors, ignored }),
+  };
+}
+
+/** A read mark passes over records that are no messages. One without its body may still become one, so the mark waits there. */
+function marksBeforeMissingBodies(
+  values: PoolValues,
+  logs: () => PoolLogs,
+): UnreadMessagesHost['values'] {
+  return {
+    readLength: (logKey) => values.readLength(logKey),
+    readRuns: () => values.readRuns(),
+    setReadRuns: (runs) => values.setReadRuns(runs),
+    markRead: (logKey, length) =>
+      values.markRead(logKey, Math.min(length, logs().firstMissingBody(logKey))),
   };
 }
 

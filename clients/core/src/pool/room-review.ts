@@ -42,6 +42,7 @@ export function createReview(
     user: userId,
     signingPoint: (device) => members.device(toHex(device))?.sign,
     sentTo: (device, records) => keeping.sentTo(device, records),
+    expiredBeforeMs: () => keeping.deletedBeforeMs,
     person: (user) => entries.people.person(user),
     hasSay: (device, logKey) => {
       const [subject, found] = [chainEnds.subjectOf(logKey), members.device(device)];

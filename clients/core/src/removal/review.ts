@@ -33,6 +33,8 @@ export interface ReviewHost extends TailHost {
   hasSay(device: string, logKey: string): boolean;
   /** The records as a device (hex) gets them. */
   sentTo(device: string, records: readonly HeldRecord[]): Promise<readonly HeldRecord[]>;
+  /** Messages from before this time have expired. */
+  expiredBeforeMs(): number;
   person(user: string): PersonView;
   writeRuling(body: SecondBodies['ruling']): Promise<unknown>;
   changed(): void;
@@ -219,7 +221,8 @@ export class Review {
       const { person, chainEnds } = this.#host;
       const subject = chainEnds.subjectOf(tails[0]?.[0] ?? '');
       const all = tails.flatMap(([, { messages }]) => messages).sort((a, b) => a.timeMs - b.timeMs);
-      const messages = all.slice(0, UNCONFIRMED_SHOWN_MAX);
+      const kept = all.filter(({ timeMs }) => timeMs >= this.#host.expiredBeforeMs());
+      const messages = kept.slice(0, UNCONFIRMED_SHOWN_MAX);
       return {
         id,
         person: person(subject?.user ?? ''),
