@@ -5,7 +5,8 @@ import { tracesInExport, tracesInLists, tracesOnDisk } from './find-traces.ts';
 import { contentOfFile, labelsIn } from './labels.ts';
 import { checkNothingWaits } from './model/delivered.ts';
 import { checkNewestDraft } from './model/drafts.ts';
-import { checkGone } from './model/gone.ts';
+import { checkGone, checkGoneFromDisk } from './model/gone.ts';
+import { EXPIRY_PAUSE_MS, mayPauseExpiry } from './model/limits.ts';
 import { checkSame } from './model/same.ts';
 import type { Screens } from './model/screen.ts';
 import { Violation } from './model/violation.ts';
@@ -30,6 +31,7 @@ export async function meet(scene: Scene): Promise<Screens> {
     if (facts.remains(name) && (await scene.attempt(rockpool.signIn())))
       await world.time.pass(IN_STEP_MS);
   }
+  if (mayPauseExpiry(facts, await scene.look())) await world.time.pass(EXPIRY_PAUSE_MS);
   const screens = await scene.look();
   const present = scene.running.filter(
     (it) => facts.remains(it.name) && !it.isCutOff && world.hasServers,
@@ -44,7 +46,7 @@ export async function meet(scene: Scene): Promise<Screens> {
   facts.hearOfRemovals(met.keys());
   checkSame(facts, met);
   for (const device of present) {
-    checkGone(facts, device.name, met, await tracesOnDisk(device.disk));
+    checkGoneFromDisk(facts, device.name, met, await tracesOnDisk(device.disk));
     checkGone(facts, device.name, met, await world.time.settled(tracesInLists(device)));
   }
   return met;

@@ -1,7 +1,7 @@
 // Deleted and expired texts are in no store, list or export.
 
-import type { Facts, Message } from './facts.ts';
-import { hasExpired, isContested, mayBeForked, mayKeepName } from './limits.ts';
+import type { Act, Facts, Message } from './facts.ts';
+import { hasExpired, isContested, mayBeDisowned, mayBeForked, mayKeepName } from './limits.ts';
 import type { Screens, Traces } from './screen.ts';
 import { Violation } from './violation.ts';
 
@@ -10,7 +10,7 @@ export function checkGone(facts: Facts, device: string, met: Screens, traces: Tr
   const keptDays = met.get(device)?.keptDays ?? 0;
   for (const [label, place] of traces) {
     const message = facts.texts.get(label)?.message;
-    if (message === undefined || mayKeepName(facts, message, device)) continue;
+    if (message === undefined || mayKeepName(facts, message, device, met)) continue;
     const isExpired = hasExpired(facts, message, keptDays);
     if (!isExpired && !isKnownAsDeleted(facts, message, met)) continue;
     const reason = `${message.label} ${isExpired ? 'has expired' : 'was deleted'}`;
@@ -18,10 +18,28 @@ export function checkGone(facts: Facts, device: string, met: Screens, traces: Tr
   }
 }
 
-function isKnownAsDeleted(facts: Facts, { deletions, ids }: Message, met: Screens): boolean {
-  const isSure = deletions.every((it) => !isContested(facts, it) && !mayBeForked(facts, it));
-  const isShownSo = [...met.values()].some(({ deletedIds }) =>
-    deletedIds.some((id) => ids.has(id)),
+/** What was disowned stays hidden in the store for 30 days, whatever happens to its message, because a ruling may still keep it. */
+export function checkGoneFromDisk(
+  facts: Facts,
+  device: string,
+  met: Screens,
+  traces: Traces,
+): void {
+  const due = [...traces].filter(([label]) => !mayBeDisowned(facts, label));
+  checkGone(facts, device, met, new Map(due));
+}
+
+function isKnownAsDeleted(
+  facts: Facts,
+  { written, deletions, ids }: Message,
+  met: Screens,
+): boolean {
+  const isSure = (act: Act) => !isContested(facts, act) && !mayBeForked(facts, act);
+  if (deletions.length === 0 || !deletions.every(isSure)) return false;
+  const isByPresent = deletions.some(
+    ({ device, life }) => met.has(device) && facts.lifeOf(device) === life,
   );
-  return isSure && (isShownSo || deletions.some(({ device }) => met.has(device)));
+  // In a forked log, the id may be that of another message.
+  const lines = mayBeForked(facts, written) ? [] : [...met.values()].flatMap((it) => it.deletedIds);
+  return isByPresent || lines.some((id) => ids.has(id));
 }

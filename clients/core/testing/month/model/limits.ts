@@ -2,10 +2,14 @@
 
 import { personOf } from '../steps.ts';
 import type { Act, Facts, Message } from './facts.ts';
+import type { Screen, Screens } from './screen.ts';
 
 const DAY_MS = 24 * 3_600_000;
 /** A running device looks for expired messages every ten minutes. */
 const EXPIRY_LAG_MS = 11 * 60_000;
+
+/** A device deletes nothing for so long while another one names records that do not come. */
+export const EXPIRY_PAUSE_MS = 5 * 60_000;
 
 /** Some device may apply a time limit to it. One that has not heard that a limit was lifted goes on deleting. */
 export function mayHaveExpired(facts: Facts, { isNote, times }: Message): boolean {
@@ -20,6 +24,14 @@ export function hasExpired(facts: Facts, { isNote, times }: Message, keptDays: n
   return !isNote && keptDays > 0 && ageMs > keptDays * DAY_MS + EXPIRY_LAG_MS;
 }
 
+/** A device shows what has expired, and may be waiting for the other branch of a forked log. */
+export function mayPauseExpiry(facts: Facts, screens: Screens): boolean {
+  const mayHaveFork = [...facts.devices.values()].some(({ setBackTo }) => setBackTo !== undefined);
+  const isLate = ({ messages, keptDays }: Screen) =>
+    messages.some(({ label }) => hasExpired(facts, facts.message(label), keptDays));
+  return mayHaveFork && [...screens.values()].some(isLate);
+}
+
 /** One device may have deleted it a few minutes before the others. */
 export function isExpiring(facts: Facts, message: Message, keptDays: number): boolean {
   const ageMs = facts.nowMs() - Math.min(...message.times);
@@ -29,6 +41,11 @@ export function isExpiring(facts: Facts, message: Message, keptDays: number): bo
 /** It is from before the person joined, and an owner had hidden the history from newcomers. */
 export function mayBeWithheld(facts: Facts, { isNote, times }: Message, person: string): boolean {
   return !isNote && Math.min(...times) < (facts.historyFromMs.get(person) ?? 0);
+}
+
+/** A newcomer passes it on without its text, and devices tell only how long their logs are. */
+export function mayComeAsHeader(facts: Facts, message: Message): boolean {
+  return [...facts.historyFromMs.keys()].some((person) => mayBeWithheld(facts, message, person));
 }
 
 /** Its device or person was removed afterwards, or did not know of that yet. The remover may have lacked it. */
@@ -49,9 +66,10 @@ export function mayBeForked(facts: Facts, { device, keys, order }: Act): boolean
 }
 
 /** The person's history of files and links names it, but its message may never come here to tell that it is gone. */
-export function mayKeepName(facts: Facts, message: Message, device: string): boolean {
+export function mayKeepName(facts: Facts, message: Message, device: string, met: Screens): boolean {
   const { isFile, written, shownOn } = message;
-  const mayNotCome = isContested(facts, written) || mayBeForked(facts, written);
+  const hasNoSource = ![...shownOn.values()].some((other) => met.has(other));
+  const mayNotCome = hasNoSource || isContested(facts, written) || mayBeForked(facts, written);
   const isOnOwn = [...shownOn.values()].some((other) => personOf(other) === personOf(device));
   return isFile && mayNotCome && isOnOwn && !shownOn.has(facts.lifeOf(device));
 }

@@ -2,6 +2,7 @@
 
 import { personOf } from '../steps.ts';
 import type { Facts, Message } from './facts.ts';
+import { mayHaveExpired } from './limits.ts';
 import type { Screen } from './screen.ts';
 import { Violation } from './violation.ts';
 
@@ -16,7 +17,9 @@ export function checkUnread(facts: Facts, device: string, screen: Screen): void 
         `${device} shows ${label} as unread, although it was read there`,
       );
     }
-    if (!isUnread && !message.readBy.has(person) && !isOvertaken(facts, message, person)) {
+    // Read marks pass over what has expired on one device, although it comes back if the limit was lifted in time.
+    const mayBePassed = mayHaveExpired(facts, message) || isOvertaken(facts, message, person);
+    if (!isUnread && !message.readBy.has(person) && !mayBePassed) {
       throw new Violation(
         'unread',
         `${device} shows ${label} as read, but ${person} has not seen it`,
