@@ -94,11 +94,13 @@ export interface Report {
   readonly deviceName?: string;
 }
 
-/** A text, the name of a file, or the new text of an edit. A long one is shortened. */
 export interface UnconfirmedMessage {
-  readonly kind: 'text' | 'file' | 'edit';
+  readonly kind: 'text' | 'file' | 'edit' | 'deletion';
+  /** The text, the name of the file, the new text, or the name of the deleted message's author. A long one is shortened. */
   readonly text: string;
   readonly timeMs: number;
+  /** Of a deletion: when the deleted message was written. */
+  readonly writtenMs?: number;
 }
 
 /**

@@ -79,10 +79,15 @@ t.test('[REC-16] an owner is asked once, and then everybody has it', async (t) =
       witnesses: [{ userId: userOf(witness) }],
       messages: [
         { kind: 'edit', text: 'Hut is 55 each' },
+        {
+          kind: 'deletion',
+          text: removed.view.me?.name,
+          writtenMs: owner.pool.entries.at(-2)?.timeMs,
+        },
         { kind: 'text', text: 'The key is with the baker' },
         { kind: 'file', text: 'costs.csv' },
       ],
-      more: 1,
+      more: 0,
     },
   ]);
   await answer(owner, true);

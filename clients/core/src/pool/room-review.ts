@@ -1,7 +1,7 @@
 // Who has the say on the unconfirmed records of a pool, and the review in which they are asked.
 
 import { toHex } from '@rockpool/protocol';
-import { deviceOf, type HeldRecord } from '../messages/device-log.ts';
+import { deviceOf, type HeldRecord, shownTime } from '../messages/device-log.ts';
 import type { PoolLogs } from '../messages/pool-logs.ts';
 import { Review, type ReviewHost } from '../removal/review.ts';
 import type { RoomParts } from './room-parts.ts';
@@ -41,6 +41,12 @@ export function createReview(
     device: toHex(self.device),
     user: userId,
     signingPoint: (device) => members.device(toHex(device))?.sign,
+    messageWithId: async (id) => {
+      const record = await logs.reader.find(id);
+      const author = record && room.authors.userOf(deviceOf(record.logKey));
+      if (record === undefined || author === undefined) return undefined;
+      return { author: entries.people.person(author).name, timeMs: shownTime(record).ms };
+    },
     sentTo: (device, records) => keeping.sentTo(device, records),
     expiredBeforeMs: () => keeping.deletedBeforeMs,
     person: (user) => entries.people.person(user),

@@ -34,7 +34,7 @@ export interface Witness {
 export interface Tail extends End {
   readonly from: number;
   readonly witness: string;
-  /** The first of its texts, files and edits. */
+  /** The first of its texts, files, edits and deletions. */
   readonly messages: readonly UnconfirmedMessage[];
   /** The number of its other records that a person has caused, such as further messages, whispers and reactions. */
   readonly more: number;
@@ -43,6 +43,10 @@ export interface Tail extends End {
 export interface TailHost {
   readonly platform: Platform;
   signingPoint(device: Bytes): Bytes | undefined;
+  /** Who wrote the message with this record id, and when. Undefined unless this device has it. */
+  messageWithId(
+    id: Bytes,
+  ): Promise<{ readonly author: string; readonly timeMs: number } | undefined>;
 }
 
 const COUNTED_KINDS = ['text', 'file', 'edit', 'whisper', 'retract', 'reaction', 'board'];
@@ -62,7 +66,7 @@ export async function readTail(
       const record = await nextRecord(host, wire, logKey, tail);
       if (record === undefined) return tail;
       const hasRoom = messages.length < UNCONFIRMED_SHOWN_MAX;
-      const message = hasRoom ? messageOf(record, host.platform.clock.nowMs()) : undefined;
+      const message = hasRoom ? await messageOf(host, record) : undefined;
       if (message !== undefined) messages.push(message);
       else if (wire.body !== undefined && COUNTED_KINDS.includes(record.header.kind)) tail.more++;
       tail.count++;
@@ -87,8 +91,12 @@ async function nextRecord(
   return { id: recordLink(headerBytes), header, wire, logKey };
 }
 
-function messageOf(record: HeldRecord, nowMs: number): UnconfirmedMessage | undefined {
+async function messageOf(
+  host: TailHost,
+  record: HeldRecord,
+): Promise<UnconfirmedMessage | undefined> {
   const { header, wire } = record;
+  const nowMs = host.platform.clock.nowMs();
   const shown = (kind: UnconfirmedMessage['kind'], whole: string) => {
     const start = whole.slice(0, UNCONFIRMED_CHARACTERS_MAX).replace(/\p{Surrogate}$/u, '');
     return {
@@ -99,7 +107,10 @@ function messageOf(record: HeldRecord, nowMs: number): UnconfirmedMessage | unde
   };
   if (header.flags !== undefined) {
     const body = secondBodyOf(record);
-    return body?.kind === 'edit' ? shown('edit', body.text) : undefined;
+    if (body?.kind === 'edit') return shown('edit', body.text);
+    // Without its text, which must not stay here if the message is deleted or expires before the answer.
+    const deleted = body?.kind === 'retract' ? await host.messageWithId(body.of) : undefined;
+    return deleted && { ...shown('deletion', deleted.author), writtenMs: deleted.timeMs };
   }
   if (wire.body === undefined) return undefined;
   const text = header.kind === 'text' ? decodeRecordBody('text', wire.body) : undefined;

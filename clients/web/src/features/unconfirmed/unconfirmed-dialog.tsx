@@ -4,7 +4,7 @@ import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { useAction } from '../../ui/use-action.ts';
-import { dayInWords, listInWords, timeInWords } from '../../ui/words.ts';
+import { dateInWords, dayInWords, listInWords, timeInWords } from '../../ui/words.ts';
 import { t } from './texts.ts';
 import './unconfirmed-dialog.css';
 
@@ -59,7 +59,7 @@ function Question({ question }: { readonly question: UnconfirmedQuestion }) {
       {messages.length + more > 0 && (
         <ul className="unconfirmed-messages" aria-label={t('list')}>
           {messages.map((message) => (
-            <li key={`${message.timeMs} ${message.text}`}>
+            <li key={`${message.timeMs} ${message.writtenMs} ${message.text}`}>
               <time className="soft small" dateTime={new Date(message.timeMs).toISOString()}>
                 {dayInWords(message.timeMs, Date.now())} · {timeInWords(message.timeMs)}
               </time>
@@ -73,7 +73,9 @@ function Question({ question }: { readonly question: UnconfirmedQuestion }) {
   );
 }
 
-function messageInWords({ kind, text }: UnconfirmedMessage): string {
+function messageInWords({ kind, text, writtenMs = 0 }: UnconfirmedMessage): string {
   if (kind === 'text') return text;
+  if (kind === 'deletion')
+    return t('deletion', { name: text, date: dateInWords(writtenMs, 'shortDayAndTime') });
   return kind === 'edit' ? t('edit', { text }) : t('file', { name: text });
 }
