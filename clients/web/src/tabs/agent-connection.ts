@@ -66,7 +66,11 @@ export async function connectToAgent(
 
 function channelOf(socket: WebSocket): Channel {
   return {
-    post: (packet) => socket.send(encodePacket(packet) as Uint8Array<ArrayBuffer>),
+    post(packet) {
+      // The `close` event, which follows, fails the calls that wait.
+      if (socket.readyState !== WebSocket.OPEN) return;
+      socket.send(encodePacket(packet) as Uint8Array<ArrayBuffer>);
+    },
     listen(receive) {
       socket.onmessage = ({ data }) => {
         const packet = decodePacket(new Uint8Array(data));
