@@ -75,8 +75,8 @@ export interface ConversationActions {
   setAliasPicture(poolId: Id, image?: Uint8Array): Promise<ActionResult>;
   search(query: SearchQuery): Promise<ActionResult<SearchResult>>;
   /**
-   * Brings this entry, the first one from this time on, or the first unread one into the view of a pool: into `earlier` with its
-   * neighbours, if it is older than `entries`. Resolves with its id, if there is such an entry.
+   * Brings an entry into the view of a pool: the one with this id, the first from this time on, or the first unread one. If it
+   * is older than all of `entries`, it appears in `earlier`, with the entries around it. Resolves with its id, if it exists.
    */
   showFrom(
     poolId: Id,

@@ -333,8 +333,7 @@ function viewActions(engine: Engine) {
   return {
     transfers: () => engine.own?.files.transfers() ?? [],
     stopWaiting: () => engine.own?.firstSync.end(),
-    // Shared values count at once, also if the store is full.
-    dismissRemoval: (poolId) => void engine.own?.removalNotes.dismiss(poolId).catch(() => {}),
+    dismissRemoval: (poolId) => engine.own?.removalNotes.dismiss(poolId),
     showOlder: (poolId) => engine.rooms.get(poolId)?.parts.entries.window.showOlder(),
     markShown: (poolId, entryIds) => {
       const unread = engine.rooms.get(poolId)?.unread;

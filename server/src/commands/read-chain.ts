@@ -94,8 +94,9 @@ async function sightOfUser(context: CommandContext, reader: ReadRights, user: Re
 }
 
 /**
- * [DIR-28] What the reader needs to verify the other one's links and records in a pool: the chain as it was when the first of the
- * two left. The other one joined before the reader's membership ended, and may have left before it began.
+ * [DIR-28] How much of a user's chain the reader may see because of a pool that they no longer share: the chain as it was when
+ * the first of the two left. That is enough to verify what the user wrote there. It also covers a user who had left before the
+ * reader joined, but not one who joined after the reader had left.
  */
 async function sightFromPast(
   { view }: CommandContext,

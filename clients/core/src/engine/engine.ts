@@ -288,7 +288,8 @@ export class Engine implements DeviceExpiryHost {
   async #reopenAs(account: Account): Promise<void> {
     await saveAccount(this.writer, account);
     // The old keys sign the ends of their logs. Without them, the logs just stay open.
-    for (const room of this.rooms.values()) await room.closeLogs().catch(() => {});
+    for (const room of this.rooms.values())
+      await room.closeLogs().catch(() => this.notify('bad', STORE_BLOCKED.reason));
     this.#account = account;
     this.mesh.restart();
     await this.#open.reopenAll();

@@ -15,8 +15,7 @@ export function poolChanged(
   room.chainChanged();
   const notes = core.own?.removalNotes;
   if (!wasMember && room.isMember) {
-    // Shared values count at once, also if the store is full.
-    notes?.dismiss(room.id).catch(() => {});
+    notes?.dismiss(room.id);
     onJoined();
   }
   const user = core.account()?.user;
@@ -29,5 +28,5 @@ export function poolChanged(
   const { name } = room.people.person(toHex(end.author));
   const [pool, timeMs] = [room.view().name, chain?.links[end.seq]?.time ?? 0];
   core.notify('info', `${name} removed you from “${pool}”.`);
-  notes?.add({ poolId: room.id, pool, by: name, timeMs }, end.seq).catch(() => {});
+  notes?.add({ poolId: room.id, pool, by: name, timeMs }, end.seq);
 }

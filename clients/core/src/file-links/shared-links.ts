@@ -35,7 +35,7 @@ export const linkShape = map(FIELDS);
 const sharedShape = map({ ...FIELDS, device: text(64) });
 
 export type Link = ShapeType<typeof linkShape>;
-/** `device` (hex) has made it, and serves it. */
+/** A link together with the id (hex) of the device that made it. Only that device serves its file. */
 export type SharedLink = ShapeType<typeof sharedShape>;
 
 export class SharedLinks {

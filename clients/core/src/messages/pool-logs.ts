@@ -61,6 +61,8 @@ export interface PoolLogsHost
     Pick<KeptBodiesHost, 'userOf' | 'isByOwner' | 'isExpired' | 'isWithheld'> {
   /** Whether this device has a time before which it keeps no messages. */
   hasStart(): boolean;
+  /** A record that no action waits for could not be stored. */
+  onWriteFailed(): void;
   /** Like PoolLogHost's. `wasEarly` tells whether the record was shown before. */
   onStored(record: HeldRecord, wasEarly: boolean): void;
   /** Records were read from the store, maybe not for the first time, or come from an export. */
@@ -157,9 +159,11 @@ export class PoolLogs {
         host.onCut(logKey, length);
       },
       onMoved: (records, { header: { incarnation, seq } }) =>
-        void this.#writeMoved(records, [incarnation, seq]).catch(() => {}),
+        void this.#writeMoved(records, [incarnation, seq]).catch(host.onWriteFailed),
       onDropped: (records) =>
-        void this.#writeMoved(records, [NO_LOG, records[0]?.header.seq ?? 0]).catch(() => {}),
+        void this.#writeMoved(records, [NO_LOG, records[0]?.header.seq ?? 0]).catch(
+          host.onWriteFailed,
+        ),
     });
   }
 

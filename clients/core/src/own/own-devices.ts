@@ -77,7 +77,8 @@ export class OwnDevices {
     this.search = new Search(core);
     this.files = new OwnFiles(core, this.values, account.user);
     this.followUp = new RemovalFollowUp(core);
-    this.removalNotes = new RemovalNotes(this.values);
+    const onStoreFailed = () => core.notify('bad', 'This device is full. Free some space.');
+    this.removalNotes = new RemovalNotes(this.values, onStoreFailed);
     this.#suspensions = new Suspensions(core, () => {
       for (const room of rooms.values()) room.readMembers();
     });
@@ -88,7 +89,7 @@ export class OwnDevices {
         this.firstSync.onValuesReceived();
         void this.#openListedPools().catch(() => {});
       },
-      onStoreFailed: () => core.notify('bad', 'This device is full. Free some space.'),
+      onStoreFailed,
     });
     this.pools = new ConnectedPools({
       platform,

@@ -50,6 +50,7 @@ export function openLogs(room: RoomLogsParts): PoolLogs {
     userOf: (device) => authors.userOf(toHex(device)),
     isByOwner: authors.isByOwner,
     hasStart: () => keeping.startMs > 0,
+    onWriteFailed: () => host.notify('bad', 'This device could not read or write its storage.'),
     isExpired: (record) => keeping.isExpired(record),
     isWithheld: (record) => keeping.isWithheld(record),
     onWritten: (logKey) => room.onWritten(logKey),

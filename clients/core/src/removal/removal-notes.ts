@@ -12,9 +12,11 @@ const noteShape = map({ pool: name, by: name, timeMs: uint() });
 
 export class RemovalNotes {
   readonly #values: SharedValues;
+  readonly #onStoreFailed: () => void;
 
-  constructor(values: SharedValues) {
+  constructor(values: SharedValues, onStoreFailed: () => void) {
     this.#values = values;
+    this.#onStoreFailed = onStoreFailed;
   }
 
   all(): readonly RemovalNote[] {
@@ -25,12 +27,14 @@ export class RemovalNotes {
   }
 
   /** The version comes from `seq`, the removal's place in the chain: a device that learns of it later repeats no dismissed note. */
-  add({ poolId, ...note }: RemovalNote, seq: number): Promise<void> {
-    return this.#values.raise(SECTION, poolId, 2 * seq, note);
+  add({ poolId, ...note }: RemovalNote, seq: number): void {
+    this.#values.raise(SECTION, poolId, 2 * seq, note).catch(this.#onStoreFailed);
   }
 
-  async dismiss(poolId: Id): Promise<void> {
+  dismiss(poolId: Id): void {
     if (this.#values.get(SECTION, poolId, noteShape) === undefined) return;
-    await this.#values.raise(SECTION, poolId, this.#values.version(SECTION, poolId) + 1);
+    this.#values
+      .raise(SECTION, poolId, this.#values.version(SECTION, poolId) + 1)
+      .catch(this.#onStoreFailed);
   }
 }

@@ -113,8 +113,8 @@ export class PoolValues {
   }
 
   /**
-   * Empties a draft that is among these entries, so that it does not come back when its message is edited or deleted. Its
-   * version grows by one only, which lets any newer draft win.
+   * Empties the draft if one of these entries is the message that was sent from it. Otherwise the draft would come back when
+   * that message is edited or deleted. Its version grows by one only, which lets any newer draft win.
    */
   async endSentDraft(entries: readonly Entry[]): Promise<void> {
     const draft = this.#readDraft();

@@ -21,7 +21,7 @@ export interface UnreadMessagesHost {
   readonly values: MarkValues;
   /** The lengths of the first logs that are stored here. */
   lengths(): Lengths;
-  /** How many records of a first or second log are stored here. */
+  /** How many records of this log are stored here. Unlike `lengths`, it also covers second logs, which have the whispers. */
   lengthOf(logKey: string): number;
   /** Whether an entry counts as unread until it is shown. */
   isNews(entry: Entry | undefined): entry is Entry;

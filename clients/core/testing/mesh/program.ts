@@ -143,6 +143,9 @@ export class Program implements Client {
       userOf: (device) => toHex(device),
       isByOwner: () => false,
       hasStart: () => false,
+      onWriteFailed: () => {
+        throw new Error('a record could not be stored');
+      },
       isExpired: () => false,
       isWithheld: () => false,
       isClockRight: () => true,

@@ -22,7 +22,7 @@ export async function simulateMonth(
   return play(seed, (scene) => planOf(scene, options), watch);
 }
 
-/** The seed still decides keys and ids. */
+/** Plays these steps in place of the seed's own plan. The seed then decides only keys and ids. */
 export async function replay(
   seed: number,
   steps: readonly Step[],

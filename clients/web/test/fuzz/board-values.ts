@@ -15,7 +15,7 @@ export const target: FuzzTarget = {
   },
 };
 
-/** Undefined for values that Yjs does not write. */
+/** Wraps the fuzzed value in a well-formed update of a board. Undefined if Yjs cannot encode that value. */
 function updateIn(input: Uint8Array): Uint8Array | undefined {
   try {
     return updateOf(valueIn(input) as object);

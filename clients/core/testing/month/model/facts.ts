@@ -8,7 +8,7 @@ export interface Removal {
   readonly of: string;
   /** The people who came in with an invite of the removed. */
   readonly finders: Set<string>;
-  /** The member has joined again. */
+  /** True once the removed member has joined again, which ends the removal. */
   isOver: boolean;
 }
 

@@ -11,7 +11,7 @@ import { EXIF_PREFIX, eraseInExif } from './tiff.ts';
 /** Resolves to the length of the file that begins here, or to 0 if it only looked like one. */
 type Reader = (rest: Region) => Promise<number>;
 
-/** `before` is the number of bytes of the file that precede its signature. */
+/** The kinds of file that a photo can contain. Such a file begins `before` bytes ahead of the place where its signature is found. */
 const EMBEDDED: readonly { signature: string; before?: number; read: Reader }[] = [
   {
     signature: JPEG_SIGNATURE,

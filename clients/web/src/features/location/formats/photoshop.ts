@@ -41,7 +41,10 @@ export async function eraseInResources(resources: Region): Promise<void> {
   await expectPadding(resources, at);
 }
 
-/** The other data sets move up, and zeros fill the end, as they do in any TIFF. */
+/**
+ * Removes the IPTC data sets that name a place. The rest moves to the front and zeros fill the end, so the block keeps its
+ * size. Readers accept that, because TIFF files pad this block with zeros too.
+ */
 export async function eraseInIptc(iptc: Region): Promise<void> {
   // Some programs store whole resources where the records belong.
   if ((await iptc.text(0, 4)) === '8BIM') return eraseInResources(iptc);
