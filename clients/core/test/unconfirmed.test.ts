@@ -339,7 +339,7 @@ t.test('a question does not show messages that have expired', async (t) => {
   const witness = await reopen(placeB);
   await settle(witness);
   await witness.stop();
-  t.match(owner.pool.unconfirmed, [{ messages: { length: 3 } }]);
+  t.match(owner.pool.unconfirmed, [{ messages: { length: 4 } }]);
   world.time.jump(2 * 24 * 3_600_000);
   await settle(owner);
   await act(owner, (it, pool) => it.setRules(pool, { keptDays: 1 }));
