@@ -183,6 +183,7 @@ t.test('[CLI-11] one device cannot use up the limit of logs in a pool', async (t
     moved: new MovedRecords(),
     citedHead: () => [0, POOL],
     keepsBody: () => true,
+    isFormerSelf: () => false,
     recordContext: () => ({
       pool: POOL,
       headAt: () => POOL,

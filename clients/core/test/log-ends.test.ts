@@ -4,6 +4,8 @@ import t from 'tap';
 import { act, messageAt, restart, say, threeInAPool } from '../testing/conversation.ts';
 import { reopen, stopAll, twoInAPool } from '../testing/index.ts';
 
+const DAY_MS = 24 * 3_600_000;
+
 t.test('[REC-10] after a device has closed its logs, nothing more of them is taken', async (t) => {
   const { world, a, b, placeB } = await twoInAPool();
   await a.sendText('before');
@@ -23,24 +25,37 @@ t.test('[REC-10] after a device has closed its logs, nothing more of them is tak
   for (const client of [a, again]) await client.stop();
 });
 
-t.test('[REC-10] a backup that closes its logs too early takes no message away', async (t) => {
-  const { world, a, b, placeA, placeB } = await twoInAPool();
-  await say(a, 'before the backup');
-  const backup = placeA.copy();
-  const id = await say(a, 'after the backup');
-  await stopAll(a, b);
-  world.time.jump(61 * 24 * 3_600_000);
-  const restored = await reopen(backup);
-  await world.time.pass(10_000);
-  let member = await reopen(placeB);
-  await world.time.pass(60_000);
-  for (const when of ['running', 'restarted']) {
-    t.same(member.texts, ['before the backup', 'after the backup'], when);
-    t.ok(messageAt(member, id).isUnconfirmed, when);
-    member = await restart(member, placeB);
-  }
-  await stopAll(restored, member);
-});
+for (const [days, outcome] of [
+  [1, 'opens them again'],
+  [30, 'does not trust keys that have expired'],
+] as const) {
+  t.test(`[REC-10] a backup that has closed its logs too early ${outcome}`, async (t) => {
+    const { world, a, b, c, placeA, placeB, placeC } = await threeInAPool();
+    await say(a, 'before the backup');
+    const backup = placeA.copy();
+    await c.stop();
+    const id = await say(a, 'after the backup');
+    await stopAll(a, b);
+    world.time.jump(61 * DAY_MS);
+    const [first, third] = [await reopen(backup), await reopen(placeC)];
+    await world.time.pass(30_000);
+    await first.stop();
+    let member = await reopen(placeB);
+    await world.time.pass(60_000);
+    for (const when of ['running', 'restarted']) {
+      t.same(member.texts, ['before the backup', 'after the backup'], when);
+      t.ok(messageAt(member, id).isUnconfirmed, when);
+      member = await restart(member, placeB);
+    }
+    await stopAll(member, third);
+    world.time.jump(days * DAY_MS);
+    const [restored, holder] = [await reopen(backup), await reopen(placeB)];
+    await world.time.pass(60_000);
+    t.equal(restored.texts.includes('after the backup'), days === 1);
+    t.equal(messageAt(holder, id).isUnconfirmed === true, days === 30);
+    await stopAll(restored, holder);
+  });
+}
 
 t.test('[REC-11] a retraction also applies to what was written again in another log', async (t) => {
   const { world, a, b, placeA } = await twoInAPool();

@@ -1,7 +1,7 @@
 // Where logs end. A device that gets new keys closes the logs of the old ones. A removal ends them in the pool's chain, as far
 // as the remover held them; a ruling then decides about what other devices held beyond that.
 
-import { type Bytes, NO_RECORD } from '@rockpool/protocol';
+import { type Bytes, NO_RECORD, toHex } from '@rockpool/protocol';
 import { deviceOf, type HeldRecord, logKeyOf } from './device-log.ts';
 import { secondBodyOf } from './second-body.ts';
 
@@ -22,6 +22,16 @@ export interface LogEndsHost {
   chainEndOf(logKey: string): End | undefined;
   /** Whether the author of a ruling has the say on this log. */
   mayRule(ruling: Pick<HeldRecord, 'header' | 'logKey'>, logKey: string): boolean;
+  /** The id (hex) that a device had before it renewed its keys. */
+  formerOf(device: string): string | undefined;
+  /** Whether the keys of this id (hex) were renewed again by a backup. */
+  isRenewedTwice(device: string): boolean;
+}
+
+/** A `closed` record, and the ends that it names. */
+interface Closing {
+  readonly record: Pick<HeldRecord, 'id' | 'header' | 'logKey'>;
+  readonly ends: ReadonlyMap<string, End>;
 }
 
 interface Ruling extends End {
@@ -32,7 +42,9 @@ interface Ruling extends End {
 export class LogEnds {
   readonly #host: LogEndsHost;
   /** By the start of the keys of a closed device's logs. */
-  readonly #closed = new Map<string, ReadonlyMap<string, End>>();
+  readonly #closed = new Map<string, Closing>();
+  /** `DEVICE/ID` of the records that a device has moved after it renewed its keys. */
+  readonly #movedLater = new Set<string>();
   /** By the log that they are about, then by the log that has them. Of each, only the one that keeps most matters. */
   readonly #rulings = new Map<string, Map<string, Ruling>>();
 
@@ -40,11 +52,12 @@ export class LogEnds {
     this.#host = host;
   }
 
-  /** Reads a record of any kind. Returns whether it is a new `closed` or `ruling`. */
+  /** Reads a record of any kind. Returns whether it is a new `closed` or `ruling`, or takes a `closed` back. */
   add(record: HeldRecord): boolean {
     const { id, header, logKey } = record;
-    const isAboutEnds = header.kind === 'closed' || header.kind === 'ruling';
+    const isAboutEnds = ['closed', 'ruling', 'moved'].includes(header.kind);
     const body = isAboutEnds ? secondBodyOf(record) : undefined;
+    if (body?.kind === 'moved') return this.#addMoved(deviceOf(logKey), body.from);
     if (body?.kind === 'ruling') {
       const added = body.logs.filter(([device, incarnation, count, last]) => {
         const ruling = { record: { header, logKey }, keeps: body.keeps === 1, count, id: last };
@@ -56,8 +69,31 @@ export class LogEnds {
     const ends = body.logs.map(([incarnation, count, last]): [string, End] => {
       return [logKeyOf(header.device, incarnation), { count, id: last }];
     });
-    this.#closed.set(deviceOf(logKey), new Map([...ends, [logKey, { count: header.seq + 1, id }]]));
+    this.#closed.set(deviceOf(logKey), {
+      record: { id, header, logKey },
+      ends: new Map([...ends, [logKey, { count: header.seq + 1, id }]]),
+    });
     return true;
+  }
+
+  #addMoved(device: string, ids: readonly Bytes[]): boolean {
+    const former = this.#host.formerOf(device);
+    if (former === undefined) return false;
+    const before = this.closingOf(former);
+    for (const id of ids) this.#movedLater.add(`${former}/${toHex(id)}`);
+    return this.closingOf(former) !== before;
+  }
+
+  /** [REC-10] How a device (hex) has closed its logs, unless it has turned out that it was set back. */
+  closingOf(device: string): Closing | undefined {
+    const closing = this.#closed.get(device);
+    if (closing === undefined || this.#host.isRenewedTwice(device)) return undefined;
+    return this.#movedLater.has(`${device}/${toHex(closing.record.id)}`) ? undefined : closing;
+  }
+
+  /** Whether a log was closed, and may grow again. */
+  isReopened(logKey: string): boolean {
+    return this.#closed.has(deviceOf(logKey)) && this.closingOf(deviceOf(logKey)) === undefined;
   }
 
   #addRuling(logKey: string, ruling: Ruling): boolean {
@@ -106,7 +142,7 @@ export class LogEnds {
 
   /** Logs that a closed device did not name do not count. */
   #closedEndOf(logKey: string): End | undefined {
-    const closed = this.#closed.get(deviceOf(logKey));
-    return closed && (closed.get(logKey) ?? NOTHING);
+    const closing = this.closingOf(deviceOf(logKey));
+    return closing && (closing.ends.get(logKey) ?? NOTHING);
   }
 }

@@ -11,7 +11,14 @@ export class MovedRecords {
   readonly #formerIds = new Map<string, string>();
   /** By former id (hex). */
   readonly #copies = new Map<string, readonly Position[]>();
+  /** The devices (hex) that have moved records, also by their former ids. */
   readonly #devices = new Set<string>();
+  readonly #idsOf: (device: string) => readonly string[];
+
+  /** `idsOf`: the ids (hex) whose records a device may move. */
+  constructor(idsOf = (device: string): readonly string[] => [device]) {
+    this.#idsOf = idsOf;
+  }
 
   /** Reads a `moved` of this device. Returns what is new in it. */
   add(
@@ -19,7 +26,7 @@ export class MovedRecords {
     { from, to: [incarnation, first] }: SecondBodies['moved'],
   ): readonly (readonly [formerId: string, copy: Position])[] {
     const logKey = logKeyOf(device, incarnation);
-    this.#devices.add(toHex(device));
+    for (const id of this.#idsOf(toHex(device))) this.#devices.add(id);
     return from.map(toHex).flatMap((id, at) => {
       const copy = [logKey, first + at] as const;
       if (this.#formerIds.get(copy.join('/')) === id) return [];
@@ -46,7 +53,8 @@ export class MovedRecords {
 
   /** Where the device of this log wrote one of its records again. */
   copiesOf(logKey: string, id: Bytes): readonly Position[] {
-    const isOther = (key: string) => key !== logKey && deviceOf(key) === deviceOf(logKey);
+    const isOther = (key: string) =>
+      key !== logKey && this.#idsOf(deviceOf(key)).includes(deviceOf(logKey));
     return this.claimedCopies(id).filter(([key]) => isOther(key));
   }
 }

@@ -58,22 +58,40 @@ export class OwnLog {
   /**
    * [CLI-3] A record that this device signed but does not have proves that the store was rolled back. From
    * then on this device writes to a new incarnation of its log. Records that conflict with the copies on
-   * other devices are written again there, also those of its earlier logs.
+   * other devices are written again there, also those of its earlier logs and of its former keys. Once
+   * those keys have expired, their signature proves nothing: a thief may have found them.
    */
   async recoverFromRollback(received: readonly ReceivedRecord[]): Promise<DeviceLog | undefined> {
     for (const record of received) {
       const { logKey: key, signed, isSignatureValid } = record;
       const { header } = signed;
-      if (!equalBytes(header.device, this.#host.self)) continue;
+      const isFormer = this.#host.isFormerSelf(header.device);
+      if (!isFormer && !equalBytes(header.device, this.#host.self)) continue;
       const current = key === this.#held.ownKey;
       const log = this.#held.byKey.get(key) ?? emptyLog(header.device, header.incarnation);
       const from = conflictAt(log, record);
-      if (from === undefined || (!current && from === log.length)) continue;
+      const isBeyondClosing = isFormer && this.#isBeyondClosing(record);
+      if (from === undefined || (!current && !isBeyondClosing && from === log.length)) continue;
       if (!(await isSignatureValid)) continue;
       await this.#moveRecords(log, from, current ? this.#createIncarnation() : this.#incarnation);
       return log;
     }
     return undefined;
+  }
+
+  #isBeyondClosing({ logKey, signed }: ReceivedRecord): boolean {
+    const end = this.#host.isClosed(logKey) && this.#host.recordContext().endOf(logKey);
+    return end ? signed.header.seq >= end.count : false;
+  }
+
+  /** [REC-10] Takes this `closed` of the former keys out of its log. Returns that log. */
+  async reopen({
+    logKey,
+    header,
+  }: Pick<HeldRecord, 'logKey' | 'header'>): Promise<DeviceLog | undefined> {
+    const log = this.#held.byKey.get(logKey);
+    if (log !== undefined) await this.#moveRecords(log, header.seq, this.#incarnation);
+    return log;
   }
 
   /**
@@ -112,7 +130,7 @@ export class OwnLog {
     const { self } = this.#host;
     const { rows, byKey } = this.#held;
     const removed = await this.#held.read(log, from, log.length);
-    const moved = removed.filter(({ wire }) => wire.body !== undefined);
+    const moved = removed.filter(isCopied);
     const into = byKey.get(logKeyOf(self, incarnation)) ?? emptyLog(self, incarnation);
     const written = await composeRecords(this.#host, into, moved.flatMap(contentOf));
     const removal = await this.#held.removalOf(log.key, from, from + removed.length);
@@ -122,7 +140,7 @@ export class OwnLog {
     for (const record of written) this.#host.onStored(record);
     const [first] = written;
     if (first !== undefined) this.#host.onMoved(moved, first);
-    const dropped = removed.filter(({ wire }) => wire.body === undefined);
+    const dropped = removed.filter((record) => !isCopied(record));
     if (dropped.length > 0) this.#host.onDropped(dropped);
     // A later deletion of the copies would not reach the former rows in the store's files.
     await this.#held.erase(removal);
@@ -131,6 +149,11 @@ export class OwnLog {
   #createIncarnation(): Bytes {
     return this.#host.platform.random.bytes(INCARNATION_BYTES);
   }
+}
+
+/** A copy of `closed` would end the logs of the present keys. */
+function isCopied({ header, wire }: HeldRecord): boolean {
+  return wire.body !== undefined && header.kind !== 'closed';
 }
 
 function contentOf({ header, wire: { body } }: HeldRecord): readonly RecordContent[] {

@@ -45,11 +45,15 @@ export interface PoolLogHost {
   isClockRight(): boolean;
   /** The greatest length of this device's log on another device. */
   lengthElsewhere(logKey: string): number;
+  /** Whether this is the id that this device had before it renewed its keys, and those keys are still valid. */
+  isFormerSelf(device: Bytes): boolean;
+  /** Whether a `closed` record ends the log. */
+  isClosed(logKey: string): boolean;
   /** Whether to store the body of a record that a peer sent. */
   keepsBody(record: HeldRecord): boolean;
   /** These records of this device were written again: consecutively, from `first` on. */
   onMoved(records: readonly HeldRecord[], first: HeldRecord): void;
-  /** This device has taken records out of its log that it cannot write again, because their bodies are deleted. */
+  /** This device has taken records out of its log that it cannot write again, because their bodies are deleted, or they close it. */
   onDropped(records: readonly HeldRecord[]): void;
   /** The log is shorter than previously reported to peers. */
   onShortened(log: DeviceLog): void;

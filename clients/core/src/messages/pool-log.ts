@@ -153,6 +153,14 @@ export class PoolLog {
     return this.#enqueue(() => this.#received.add(wires, from));
   }
 
+  /** Takes back a `closed` of this device's former keys, unless it is moved already. Returns its log. */
+  reopen(closed: Pick<HeldRecord, 'id' | 'logKey' | 'header'>): Promise<DeviceLog | undefined> {
+    return this.#enqueue(async () => {
+      const isMoved = this.#host.moved.copiesOf(closed.logKey, closed.id).length > 0;
+      return isMoved ? undefined : this.#own.reopen(closed);
+    });
+  }
+
   /** To be called when this device's clock may be correct again. True if a new log was started for that reason. */
   onClockSet(): Promise<boolean> {
     return this.#enqueue(() => this.#own.replaceLogFromFuture());

@@ -50,6 +50,7 @@ export interface PoolLogsHost
       | 'clock'
       | 'moved'
       | 'citedHead'
+      | 'isClosed'
       | 'keepsBody'
       | 'onMoved'
       | 'onDropped'
@@ -90,7 +91,7 @@ export class PoolLogs {
   readonly #first: PoolLog;
   readonly #second: PoolLog;
   readonly #bodies: KeptBodies;
-  readonly #moved = new MovedRecords();
+  readonly #moved = new MovedRecords((device) => this.idsOf(device));
   #applyingEnds: Promise<unknown> = Promise.resolve();
   readonly #host: PoolLogsHost;
 
@@ -140,6 +141,7 @@ export class PoolLogs {
       moved: this.#moved,
       which,
       citedHead: () => host.citedHead(which),
+      isClosed: (logKey) => this.ends.closingOf(deviceOf(logKey)) !== undefined,
       keepsBody: (record) => bodies.keeps(record),
       recordContext: () => this.#recordContext(),
       onStored: (record, from) => {
@@ -265,6 +267,12 @@ export class PoolLogs {
     return this.#moved.formerId(record);
   }
 
+  /** The ids (hex) whose logs a device mends: its own, and the one before it. */
+  idsOf(device: string): readonly string[] {
+    const former = this.#host.formerOf(device);
+    return former === undefined ? [device] : [device, former];
+  }
+
   /** Whether the device of this log has written the record with this id again in another log. */
   isMoved(logKey: string, id: Bytes): boolean {
     return this.#moved.copiesOf(logKey, id).length > 0;
@@ -286,8 +294,8 @@ export class PoolLogs {
     if (this.#host.readChainEnds()) this.#applyEnds();
   }
 
-  /** To be called when a member's chain has grown that shuts out a device. */
-  onShutOut(): void {
+  /** To be called when a member's chain has grown that shuts out a device, or renews keys again. */
+  onDevicesEnded(): void {
     this.#applyEnds();
   }
 
@@ -474,6 +482,11 @@ export class PoolLogs {
     const second = await this.#second.addFromPeer(await this.withoutOrphans(ofSecond), from);
     // Notes may have come before their messages.
     await this.#deleteNotesOn(first.stored);
+    const rolledBack = [...first.rolledBack, ...second.rolledBack];
+    // The former keys have closed their logs without knowing all of them.
+    const closing = rolledBack.map(({ key }) => this.ends.closingOf(deviceOf(key))).find(Boolean);
+    const isFormer = closing !== undefined && this.#host.isFormerSelf(closing.record.header.device);
+    const reopened = isFormer ? await this.#second.reopen(closing.record) : undefined;
     const stored = [...first.stored, ...second.stored];
     if (stored.some(({ logKey }) => this.#moved.hasMoved(logKey))) await this.#dropMoved();
     return {
@@ -483,7 +496,7 @@ export class PoolLogs {
       contradicting: [...first.contradicting, ...second.contradicting],
       conflicts: [...first.conflicts, ...second.conflicts],
       missigned: [...first.missigned, ...second.missigned],
-      rolledBack: [...first.rolledBack, ...second.rolledBack],
+      rolledBack: reopened === undefined ? rolledBack : [...rolledBack, reopened],
     };
   }
 }

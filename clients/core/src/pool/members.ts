@@ -126,6 +126,22 @@ export class Members {
     return chain && accountHistory(chain).renewed.get(id);
   }
 
+  /** The id (hex) that a device had before it renewed its keys. */
+  formerOf(id: string): string | undefined {
+    return this.#renewalsOf(id)?.get(id);
+  }
+
+  /** Whether the keys of this id (hex) were renewed again, as a restored backup does. */
+  isRenewedTwice(id: string): boolean {
+    return [...(this.#renewalsOf(id)?.values() ?? [])].filter((it) => it === id).length > 1;
+  }
+
+  #renewalsOf(id: string): ReadonlyMap<string, string> | undefined {
+    const device = this.#devices.get(id);
+    const chain = device && this.#chains.user(device.user);
+    return chain && deviceEndings(chain).formerOf;
+  }
+
   /**
    * The newest id (hex) of a device, whatever its keys were; undefined if it is not in use any more, or forgets everything
    * soon because it is borrowed.

@@ -10,7 +10,6 @@ import {
   toHex,
   type WireRecord,
 } from '@rockpool/protocol';
-import { deviceEndings } from '../chains/ended-devices.ts';
 import { headOf, newestState } from '../chains/held-chain.ts';
 import { DEFAULT_RULES } from '../conversation/default-rules.ts';
 import type { Entry } from '../entry-view.ts';
@@ -206,10 +205,7 @@ export class PoolRoom {
    * ended already, and an earlier end would keep the rest from whoever gets it first.
    */
   async closeLogs(): Promise<void> {
-    const { user, device } = this.parts.self;
-    const chain = this.#host.chains.user(user);
-    const renewed = chain === undefined ? [] : [...deviceEndings(chain).formerOf.values()];
-    if (renewed.filter((id) => id === toHex(device)).length <= 1) await this.#log.close();
+    if (!this.#members.isRenewedTwice(toHex(this.parts.self.device))) await this.#log.close();
   }
 
   get people(): People {
@@ -297,8 +293,9 @@ export class PoolRoom {
   userChanged(user: Ref): void {
     if (equalRefs(user, this.ref)) this.chainChanged();
     else if (this.#members.userChanged(user)) this.#membersChanged([toHex(user[1])]);
-    const devices = this.members.get(toHex(user[1]))?.devices.values() ?? [];
-    if ([...devices].some(({ ending }) => ending?.isShutOut)) this.#log.onShutOut();
+    const devices = [...(this.members.get(toHex(user[1]))?.devices ?? [])];
+    if (devices.some(([id, { ending }]) => ending?.isShutOut || this.#members.isRenewedTwice(id)))
+      this.#log.onDevicesEnded();
   }
 
   /** Reads all members again, because chains may have grown while the pool was being loaded. */

@@ -44,6 +44,12 @@ export function openLogs(room: RoomLogsParts): PoolLogs {
     readChainEnds: () => ends.read(chains.pool(pool)?.links ?? []),
     chainEndOf: (logKey) => ends.endOf(logKey),
     mayRule: (ruling, logKey) => mayRule(room, ruling, logKey),
+    formerOf: (device) => members.formerOf(device),
+    isRenewedTwice: (device) => members.isRenewedTwice(device),
+    isFormerSelf: (device) => {
+      const id = members.formerOf(toHex(self.device));
+      return id === toHex(device) && members.activeDevice(id, host.session.nowMs()) !== undefined;
+    },
     onEndsChanged: (isShownChanged) => room.onEndsChanged(isShownChanged),
     onEndsFailed: () => room.failed(),
     signingPoint: (device) => members.device(toHex(device))?.sign,

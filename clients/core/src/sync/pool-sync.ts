@@ -5,7 +5,6 @@ import {
   type ChannelFrame,
   decodeAnyRecord,
   RECORDS_PER_FRAME_MAX,
-  toHex,
   type VectorEntry,
   type WireRecord,
 } from '@rockpool/protocol';
@@ -204,7 +203,9 @@ export class PoolSync {
   onEndsChanged(): void {
     if (this.#stopped) return;
     const { log: logs } = this.#host;
-    const ended = [...logs.logs()].filter(({ key }) => logs.ends.removalEndOf(key) !== undefined);
+    const ended = [...logs.logs()].filter(
+      ({ key }) => logs.ends.removalEndOf(key) !== undefined || logs.ends.isReopened(key),
+    );
     this.#sendLengths(ended);
     for (const sync of this.#peers.values()) {
       const needed = this.#neededLogs(sync);
@@ -268,16 +269,21 @@ export class PoolSync {
     this.#wanted.ask(ahead);
     if (ahead.length > 0 && !this.#stopped) this.#silences.get(peer)?.onAnnounced();
     sync.sendLogs(first ? this.#newestFirst().map((log) => log.key) : requestedAgain);
-    if (first) this.#showAuthorItsLogs(sync, keys);
+    if (first) this.#showAuthorItsLogs(sync);
     else this.#forwardSoon([sync], keys);
   }
 
-  /** A device that was set back may have written as many new records as it lost. Lengths do not show that. */
-  #showAuthorItsLogs(sync: PeerSync, keys: readonly string[]): void {
+  /** A device that was set back may have written as many new records as it lost, or have closed its logs too early. Lengths do not show that. */
+  #showAuthorItsLogs(sync: PeerSync): void {
     const { peer } = sync;
-    const records = keys.flatMap((key) => {
-      const { length, newest } = (deviceOf(key) === peer.device && this.#host.log.log(key)) || {};
-      return newest && length === sync.heldLength(key) ? [{ record: newest.wire.record }] : [];
+    const { log: logs } = this.#host;
+    const ids = logs.idsOf(peer.device);
+    const records = [...logs.logs()].flatMap(({ key, length, newest }) => {
+      if (newest === undefined || !ids.includes(deviceOf(key))) return [];
+      const held = sync.heldLength(key);
+      return logs.confirmedLength(key) <= held && held <= length
+        ? [{ record: newest.wire.record }]
+        : [];
     });
     if (!knows(peer, 'recordRequests') || records.length === 0) return;
     peer.send({ type: 'records', records: records.slice(0, RECORDS_PER_FRAME_MAX) });
@@ -365,7 +371,8 @@ export class PoolSync {
    */
   #sendContradicting(sync: PeerSync, held: readonly HeldRecord[]): void {
     const { peer } = sync;
-    const record = held.find(({ header }) => toHex(header.device) === peer.device);
+    const ids = this.#host.log.idsOf(peer.device);
+    const record = held.find(({ logKey }) => ids.includes(deviceOf(logKey)));
     if (record === undefined || peer.controlBufferedBytes > CONTROL_BUFFER_HIGH_BYTES) return;
     peer.send({ type: 'records', records: [record.wire] });
   }
