@@ -5,6 +5,7 @@ import { createTestPerson } from '@rockpool/protocol/testing';
 import t from 'tap';
 import type { StorePort } from '../src/index.ts';
 import { EXPIRY_CHECK_MS, RECORDS_PER_READ, RECORDS_PER_SUMMARY } from '../src/limits.ts';
+import { noteTransfer } from '../src/own/transfer-history.ts';
 import { act, openWithSlowWrites, restart, say, storedText } from '../testing/conversation.ts';
 import {
   fileOf,
@@ -100,6 +101,24 @@ t.test('[CON-5] notes and the history of transfers go with their messages', asyn
   t.same([await leftAt(placeA), await leftAt(placeB), await leftInExport(member)], [[], [], []]);
   t.same([member.texts, member.rockpool.transfers()], [['new words'], []]);
   await stopAll(owner, member);
+});
+
+t.test('[CON-5] the name of a file expires also on a device that lacks its offer', async (t) => {
+  const { world, a, b } = await twoInAPool();
+  await a.succeeds(a.rockpool.offerFile(a.pool.id, fileOf('plan.txt', Uint8Array.of(1))));
+  await act(a, (it, pool) => it.setRules(pool, { keptDays: 1 }));
+  const [offer] = a.files;
+  await b.stop();
+  // As another device of this person would have shared it.
+  const place = { poolId: a.pool.id, deviceId: 'another', timeMs: offer!.timeMs };
+  const absent = { ...offer!, id: offer!.id.replace(/\d+$/, '99'), name: 'absent.txt' };
+  await world.time.settled(noteTransfer(a.engine.own!.values, absent, place, {}));
+  const names = () => a.rockpool.transfers().map(({ name }) => name);
+  await world.time.pass(EXPIRY_CHECK_MS);
+  t.same(names().sort(), ['absent.txt', 'plan.txt']);
+  await world.time.pass(DAY_MS + 5_000);
+  t.same(names(), []);
+  await a.stop();
 });
 
 t.test('[CON-5] a device takes no notes on a message that has expired there', async (t) => {

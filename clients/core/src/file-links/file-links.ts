@@ -226,7 +226,9 @@ export class FileLinks {
     const account = this.#core.account();
     if (!hasFile(link)) return this.#shared.end(link);
     if (account === undefined || this.#shared.get(link.id)?.downloads === link.downloads) return;
-    await this.#shared.share({ ...link, device: toHex(account.device) });
+    const offer = this.#core.rooms.get(link.poolId)?.entry(link.entryId);
+    const offered = offer && { offeredMs: Math.floor(offer.timeMs) };
+    await this.#shared.share({ ...link, ...offered, device: toHex(account.device) });
   }
 
   viewOf({ v: _, key, once, ...facts }: Link): FileLinkView {

@@ -8,7 +8,7 @@ import { shownTime } from '../messages/device-log.ts';
 import type { SharedValues } from '../sharing/shared-values.ts';
 import type { Id } from '../view.ts';
 import { FileLinks } from './file-links.ts';
-import { type Link, SharedLinks } from './shared-links.ts';
+import { type SharedLink, SharedLinks } from './shared-links.ts';
 
 export class OwnLinks {
   /** Those that this device serves. */
@@ -27,7 +27,7 @@ export class OwnLinks {
   async list(): Promise<readonly FileLinkView[]> {
     await this.endDead();
     const elsewhere = this.#shared.all().flatMap((shared) => {
-      const { device, ...link } = shared;
+      const { device, offeredMs: _, ...link } = shared;
       const deviceId = this.#deviceInUse(device);
       if (this.here.has(link.id) || deviceId === undefined || deviceId === this.#thisDevice)
         return [];
@@ -59,7 +59,7 @@ export class OwnLinks {
   }
 
   /** A pool or an offer that this device lacks may be on its way, so only what it knows to be gone counts. */
-  async #isFileGone({ poolId, entryId }: Link, isHere: boolean): Promise<boolean> {
+  async #isFileGone({ poolId, entryId, offeredMs }: SharedLink, isHere: boolean): Promise<boolean> {
     const { rooms, swarm, session } = this.#core;
     const room = rooms.get(poolId);
     if (room === undefined) return false;
@@ -68,11 +68,12 @@ export class OwnLinks {
     const file = swarm.file(room.files.ofEntry(entryId)?.id ?? '');
     if (file !== undefined) return isHere && !file.complete && !file.isLost;
     const record = await room.record(entryId);
-    if (record === undefined || !room.logs.isDeleted(record)) return false;
-    if (isHere || room.logs.showsRetraction(record)) return true;
+    if (record !== undefined && !room.logs.isDeleted(record)) return false;
+    if (record !== undefined && (isHere || room.logs.showsRetraction(record))) return true;
+    const timeMs = record ? shownTime(record).ms : (offeredMs ?? Number.POSITIVE_INFINITY);
     // This device's own time limit takes no file from another device.
     const { keptDays } = room.parts.rules.current;
-    return keptDays > 0 && shownTime(record).ms < session.nowMs() - keptDays * DAY_MS;
+    return keptDays > 0 && session.isClockRight && timeMs < session.nowMs() - keptDays * DAY_MS;
   }
 
   get #thisDevice(): Id | undefined {

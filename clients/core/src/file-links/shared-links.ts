@@ -32,10 +32,10 @@ const FIELDS = {
   downloads: uint(),
 };
 export const linkShape = map(FIELDS);
-const sharedShape = map({ ...FIELDS, device: text(64) });
+const sharedShape = map({ ...FIELDS, device: text(64) }, { offeredMs: uint() });
 
 export type Link = ShapeType<typeof linkShape>;
-/** A link together with the id (hex) of the device that made it. Only that device serves its file. */
+/** A link together with the id (hex) of the device that made it. Only that device serves its file. `offeredMs` is for devices that lack the offer. */
 export type SharedLink = ShapeType<typeof sharedShape>;
 
 export class SharedLinks {

@@ -105,7 +105,7 @@ export class OwnFiles {
     this.#cancelForgetting ??= this.#core.platform.clock.after(FORGET_DELAY_MS, () => {
       this.#cancelForgetting = undefined;
       // What fails is tried again after the next start.
-      forgetTransfers(this.#values, (transfer) => this.#isDeleted(transfer)).catch(() => {});
+      forgetTransfers(this.#values, (...transfer) => this.#isDeleted(...transfer)).catch(() => {});
       this.links.endDead().catch(() => {});
     });
   }
@@ -117,12 +117,14 @@ export class OwnFiles {
     this.forgetDeletedSoon();
   }
 
-  async #isDeleted({ poolId, entryId }: Transfer): Promise<boolean> {
+  async #isDeleted({ poolId, entryId }: Transfer, offeredMs: number): Promise<boolean> {
     const room = this.#core.rooms.get(poolId);
     if (this.#isStopped || room === undefined || entryId === undefined) return false;
     if (room.files.ofEntry(entryId) !== undefined) return false;
     const record = await room.record(entryId);
-    return !this.#isStopped && record !== undefined && room.logs.isDeleted(record);
+    if (this.#isStopped) return false;
+    // The offer may never come here.
+    return record ? room.logs.isDeleted(record) : offeredMs < room.parts.keeping.deletedBeforeMs;
   }
 
   onOffered(room: PoolRoom, entryId: Id): void {

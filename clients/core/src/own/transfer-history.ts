@@ -69,11 +69,12 @@ export function noteTransfer(
  */
 export async function forgetTransfers(
   values: SharedValues,
-  isDeleted: (transfer: Transfer) => Promise<boolean>,
+  isDeleted: (transfer: Transfer, offeredMs: number) => Promise<boolean>,
 ): Promise<void> {
   for (const key of values.keys('transfer')) {
     const transfer = values.get('transfer', key, transferShape);
-    if (transfer === undefined || !(await isDeleted(transfer))) continue;
+    const offeredMs = values.version('transfer', key);
+    if (transfer === undefined || !(await isDeleted(transfer, offeredMs))) continue;
     await values.raise('transfer', key, values.version('transfer', key) + 1);
   }
 }

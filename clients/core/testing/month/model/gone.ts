@@ -10,9 +10,11 @@ export function checkGone(facts: Facts, device: string, met: Screens, traces: Tr
   const keptDays = met.get(device)?.keptDays ?? 0;
   for (const [label, place] of traces) {
     const message = facts.texts.get(label)?.message;
-    if (message === undefined || mayKeepName(facts, message, device, met)) continue;
+    if (message === undefined) continue;
     const isExpired = hasExpired(facts, message, keptDays);
-    if (!isExpired && !isKnownAsDeleted(facts, message, met)) continue;
+    const isDeleted =
+      isKnownAsDeleted(facts, message, met) && !mayKeepName(facts, message, device, met);
+    if (!isExpired && !isDeleted) continue;
     const reason = `${message.label} ${isExpired ? 'has expired' : 'was deleted'}`;
     throw new Violation('gone', `${device} has ${label} in ${place}, although ${reason}`);
   }
