@@ -264,6 +264,7 @@ export const channelFrame = fc.oneof(
   frame('records', { records }),
   frame('page', { device: id, incarnation: bytesOf(16) }, { before: uints }),
   frame('early', { records }),
+  frame('awaited', { logs: fc.array(fc.tuple(id, bytesOf(16), uints), { maxLength: 9 }) }),
   frame('delivered', {
     logs: fc.array(fc.tuple(id, bytesOf(16), fc.array(fc.tuple(uints, uints), { maxLength: 9 })), {
       minLength: 1,

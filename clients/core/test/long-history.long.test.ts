@@ -139,6 +139,7 @@ function sentLogs(logs: readonly DeviceLog[]): SentLogs {
         wire: { record, body: key },
       } as unknown as HeldRecord),
     find: async () => undefined,
+    awaited: () => new Map(),
   };
 }
 

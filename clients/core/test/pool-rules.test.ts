@@ -121,6 +121,23 @@ t.test('[CON-4] a newcomer has no copy of an earlier message, and has not seen i
   await stopAll(a, b, c);
 });
 
+t.test('[CON-4] who is invited again gets nothing from the time outside', async (t) => {
+  const { world, a, b, placeB } = await twoInAPool();
+  await say(a, 'as a member');
+  await act(a, (it, pool) => it.endMembership(pool, userOf(b)));
+  await say(a, 'behind the back');
+  await act(a, (it, pool) => it.setRules(pool, { history: 'sinceJoining' }));
+  await b.succeeds(b.rockpool.acceptInvite(await a.inviteFragment()));
+  await say(a, 'welcome back');
+  await world.time.pass(30_000);
+  t.same(b.texts, ['as a member', 'welcome back']);
+  t.notMatch(await storedText(placeB.store), 'behind');
+  await act(a, (it, pool) => it.setRules(pool, { history: 'all' }));
+  await world.time.pass(30_000);
+  t.same(b.texts, a.texts);
+  await stopAll(a, b);
+});
+
 t.test('[CON-5] old messages and files are deleted everywhere, for good', async (t) => {
   const { world, a, b, placeA, placeB } = await twoInAPool();
   const old = await say(a, 'ancient words');

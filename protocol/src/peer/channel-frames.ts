@@ -119,6 +119,8 @@ export const channelFrameShape = union('type', {
     type: oneOf('early'),
     records: array(wireRecordShape, RECORDS_PER_FRAME_MAX, 1),
   }),
+  /** Level 2. For each log in which this side awaits bodies, the seq of the first such record. Replaces the frame before. */
+  awaited: map({ type: oneOf('awaited'), logs: array(vectorEntryShape, VECTOR_ENTRIES_MAX) }),
   /** Level 2. What this side knows of who has these logs. */
   delivered: map({
     type: oneOf('delivered'),

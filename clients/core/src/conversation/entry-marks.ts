@@ -3,11 +3,12 @@
 // pinned, important or answered.
 
 import type { Entry, Quote } from '../entry-view.ts';
-import type { HeldRecord } from '../messages/device-log.ts';
+import type { HeldRecord, Position } from '../messages/device-log.ts';
 import { entryId, recordPlace } from '../messages/entry-id.ts';
 import type { Timeline, TimelineKey } from '../messages/timeline.ts';
 import { reuseIfEqual } from '../reuse-if-equal.ts';
 import {
+  editOf,
   isTextOrFile,
   type MarkContext,
   type Message,
@@ -33,6 +34,8 @@ export interface EntryMarksHost
   update(entryId: string, change: (entry: Entry) => Entry): void;
   /** Reads the message with this record id (hex) and its edits from the store, and adds them. */
   fetch(id: string): Promise<Entry | undefined>;
+  /** The entry with the current number of its copies. */
+  recount<E extends Entry>(entry: E): E;
   changed(): void;
   isOwnLog(logKey: string): boolean;
   /** Whether a member (hex) gets no text of a message, because it is from before they joined. */
@@ -66,6 +69,8 @@ export class EntryMarks {
   readonly #outdated = new Set<string>();
   readonly #marked = new Set<string>();
   readonly #unreached = new Set<string>();
+  /** By entry id of an edited text of this person: where its newest edit is. */
+  readonly #edits = new Map<string, Position>();
   #markedEntries: readonly Message[] = [];
 
   constructor(host: EntryMarksHost) {
@@ -152,6 +157,11 @@ export class EntryMarks {
     return this.#origins.get(entryId)?.written;
   }
 
+  /** Undefined unless the entry is in memory, this person's, and edited. */
+  editOf(entryId: string): Position | undefined {
+    return this.#edits.get(entryId);
+  }
+
   /** The entry has left the memory. */
   remove(id: string): void {
     const origin = this.#origins.get(id);
@@ -163,7 +173,8 @@ export class EntryMarks {
     const answers = this.#answers.get(id) ?? '';
     this.#answered.get(answers)?.by.delete(id);
     if (this.#answered.get(answers)?.by.size === 0) this.#answered.delete(answers);
-    for (const all of [this.#origins, this.#answers, this.#marked, this.#unreached]) all.delete(id);
+    const kept = [this.#origins, this.#answers, this.#marked, this.#unreached, this.#edits];
+    for (const all of kept) all.delete(id);
   }
 
   /** A record was written again, and this was its id (hex) before. */
@@ -183,7 +194,7 @@ export class EntryMarks {
 
   /** Devices have reported what they store, or have come or gone. */
   outdateUnreached(): void {
-    for (const id of this.#unreached) this.#outdated.add(id);
+    for (const id of [...this.#unreached, ...this.#edits.keys()]) this.#outdated.add(id);
   }
 
   onRenamed(): void {
@@ -220,7 +231,11 @@ export class EntryMarks {
     setMember(this.#marked, entry.id, isMarked(entry));
     setMember(this.#unreached, entry.id, entry.kind === 'retracted' && (entry.unreached ?? 0) > 0);
     if (this.#answered.has(origin.id)) this.#setQuote(origin.id, quoteOf(entry));
-    return marked;
+    const isOwnEdit = entry.mine && entry.kind === 'text' && entry.versions !== undefined;
+    const edit = isOwnEdit ? editOf(entry, origin, this.#context) : undefined;
+    const wasEdited = this.#edits.delete(entry.id);
+    if (edit !== undefined) this.#edits.set(entry.id, edit.position);
+    return wasEdited || edit !== undefined ? this.#host.recount(marked) : marked;
   }
 
   #quote(id: string, by: string): Quote {

@@ -95,6 +95,15 @@ function notesOf({ id, formerId }: Origin, author: string, context: MarkContext)
   return all.sort((a, b) => compareKeys(a.key, b.key));
 }
 
+/** The newest edit of a message, which is the text that is shown. */
+export function editOf({ author }: Entry, origin: Origin, context: MarkContext) {
+  return newestEdit(notesOf(origin, author.userId, context), author.userId);
+}
+
+function newestEdit(notes: readonly Note[], author: string): Note | undefined {
+  return notes.findLast(({ kind, user }) => kind === 'edit' && user === author);
+}
+
 function messageMarks(entry: Message, origin: Origin, context: MarkContext) {
   const { id, author, whisperTo, timeMs } = entry;
   const { key, text } = origin;
@@ -115,7 +124,7 @@ function messageMarks(entry: Message, origin: Origin, context: MarkContext) {
     .filter((user) => user !== author.userId)
     .sort();
   const isPermitted = [author, whisperTo].some((it) => it && context.mayWrite(it.userId, key));
-  const edit = notes.findLast(({ kind, user }) => kind === 'edit' && user === author.userId);
+  const edit = newestEdit(notes, author.userId);
   const isUnconfirmed = [recordPlace(id), edit?.position].some(
     (it) => it && context.isUnconfirmed(it),
   );

@@ -6,12 +6,12 @@ import { MISSING_BODIES_MAX } from '../limits.ts';
 import type { StorePort } from '../ports.ts';
 import { BodyBudget } from './body-budget.ts';
 import { type HeldRecord, type Position, positionOf } from './device-log.ts';
+import { MissingBodies, type MissingBodiesHost } from './missing-bodies.ts';
 import type { MovedRecords } from './moved-records.ts';
-import type { PoolLogHost } from './pool-log-host.ts';
 import { Retractions } from './retractions.ts';
 import { secondBodyOf } from './second-body.ts';
 
-export interface KeptBodiesHost extends Pick<PoolLogHost, 'writer' | 'pool'> {
+export interface KeptBodiesHost extends MissingBodiesHost {
   readonly moved: MovedRecords;
   /** The member who owns the device (hex). */
   userOf(device: Bytes): string | undefined;
@@ -28,30 +28,20 @@ export interface KeptBodiesHost extends Pick<PoolLogHost, 'writer' | 'pool'> {
 const LASTING_KINDS = ['retract', 'moved', 'closed', 'ruling', 'report'];
 
 export class KeptBodies {
+  readonly missing: MissingBodies;
   readonly #host: KeptBodiesHost;
   readonly #retractions: Retractions;
   readonly #budget = new BodyBudget();
   readonly #refused = new Set<string>();
-  readonly #missing = new Map<string, { readonly id: Bytes; readonly position: Position }>();
 
   constructor(host: KeptBodiesHost) {
     this.#host = host;
+    this.missing = new MissingBodies(host);
     this.#retractions = new Retractions(host.writer, host.pool);
   }
 
-  load(store: StorePort): Promise<void> {
-    return this.#retractions.load(store);
-  }
-
-  /** Ids of records whose bodies others may still have. */
-  missing(): readonly Bytes[] {
-    return [...this.#missing.values()].map(({ id }) => id);
-  }
-
-  /** The seq of a log's first record whose body is missing; infinite if there is none. */
-  firstMissing(logKey: string): number {
-    const places = [...this.#missing.values()].map(({ position }) => position);
-    return Math.min(...places.filter(([key]) => key === logKey).map(([, seq]) => seq));
+  async load(store: StorePort): Promise<void> {
+    await Promise.all([this.#retractions.load(store), this.missing.load(store)]);
   }
 
   /** Whether to store the body of a record that a peer sent. */
@@ -66,27 +56,19 @@ export class KeptBodies {
   }
 
   /** A record was stored or read, maybe not for the first time. False if it must not have a body. */
-  add(record: HeldRecord): boolean {
+  add(record: HeldRecord, isNew = false): boolean {
     const body = secondBodyOf(record);
     if (body !== undefined) this.#apply(record, body);
     const isDeleted = this.dropIfDeleted(record);
     const position = positionOf(record);
     if (record.wire.body !== undefined) {
-      if (this.#missing.size > 0) this.#missing.delete(toHex(record.id));
+      this.missing.delete(record.id);
       // Expired and withheld ones are deleted a page at a time, by whoever decides that.
       if (isDeleted && this.isRetracted(record)) this.#host.deleteBodies([position]);
-    } else if (this.isMissing(record) && this.#missing.size < MISSING_BODIES_MAX) {
-      const id = toHex(record.id);
-      if (!this.#refused.has(id)) this.#missing.set(id, { id: record.id, position });
+    } else if (this.isMissing(record) && !this.#refused.has(toHex(record.id))) {
+      this.missing.add(record, isNew);
     }
     return !isDeleted;
-  }
-
-  /** The records of a log from seq `length` on do not count any more. */
-  cut(logKey: string, length: number): void {
-    for (const [id, { position }] of this.#missing) {
-      if (position[0] === logKey && position[1] >= length) this.#missing.delete(id);
-    }
   }
 
   #apply(record: HeldRecord, body: SecondBody): void {
@@ -125,7 +107,7 @@ export class KeptBodies {
   /** Like `isDeleted`. If so, its body does not count as missing any more. */
   dropIfDeleted(record: HeldRecord): boolean {
     const isDeleted = this.isDeleted(record);
-    if (isDeleted) this.#missing.delete(toHex(record.id));
+    if (isDeleted) this.missing.delete(record.id);
     return isDeleted;
   }
 

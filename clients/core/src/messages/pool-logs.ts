@@ -37,6 +37,7 @@ import { HybridClock } from './hybrid-clock.ts';
 import { KeptBodies, type KeptBodiesHost } from './kept-bodies.ts';
 import { type End, LogEnds, type LogEndsHost } from './log-ends.ts';
 import { LogReader } from './log-reader.ts';
+import type { MissingBodies } from './missing-bodies.ts';
 import { MovedRecords, NO_LOG } from './moved-records.ts';
 import { PoolLog } from './pool-log.ts';
 import type { PoolLogHost, RecordsResult } from './pool-log-host.ts';
@@ -59,7 +60,7 @@ export interface PoolLogsHost
     >,
     LogEndsHost,
     Pick<EarlyRecordsHost, 'onEarly' | 'onEarlyRemoved'>,
-    Pick<KeptBodiesHost, 'userOf' | 'isByOwner' | 'isExpired' | 'isWithheld'> {
+    Pick<KeptBodiesHost, 'userOf' | 'isByOwner' | 'isExpired' | 'isWithheld' | 'onAwaitedChanged'> {
   /** Whether this device has a time before which it keeps no messages. */
   hasStart(): boolean;
   /** A record that no action waits for could not be stored. */
@@ -146,7 +147,7 @@ export class PoolLogs {
       recordContext: () => this.#recordContext(),
       onStored: (record, from) => {
         const wasEarly = this.early.onStored(record);
-        bodies.add(record);
+        bodies.add(record, true);
         if (from === 'export') host.onRead([record]);
         else host.onStored(record, wasEarly);
         this.#readEnds([record]);
@@ -156,7 +157,7 @@ export class PoolLogs {
         host.onRemoved(record);
       },
       onCut: (logKey, length) => {
-        bodies.cut(logKey, length);
+        bodies.missing.cut(logKey, length);
         this.unconfirmed.onCut(logKey, length);
         host.onCut(logKey, length);
       },
@@ -455,14 +456,8 @@ export class PoolLogs {
     await Promise.all([this.#first.settled(), this.#second.settled()]);
   }
 
-  /** The seq of a log's first record whose body others may still have; infinite if there is none. */
-  firstMissingBody(logKey: string): number {
-    return this.#bodies.firstMissing(logKey);
-  }
-
-  /** Ids of records whose bodies others may still have. */
-  missingBodies(): readonly Bytes[] {
-    return this.#bodies.missing();
+  get missingBodies(): MissingBodies {
+    return this.#bodies.missing;
   }
 
   /** To be called when this device's clock may be correct again. True if a new log was started for that reason. */

@@ -22,7 +22,7 @@ import type { Platform } from '../ports.ts';
 import type { Session } from '../session/session.ts';
 import { rowKeys } from '../store/row-keys.ts';
 import type { RowWriter } from '../store/row-writer.ts';
-import type { RecordAuthors } from './record-authors.ts';
+import type { Absence, RecordAuthors } from './record-authors.ts';
 
 const CONTENT_KINDS = ['text', 'file', 'edit', 'whisper', 'grant', 'board'];
 /** `done`: by log, the number of records at its start whose bodies are deleted. */
@@ -107,7 +107,8 @@ export class Keeping {
 
   /** This device has no messages from before this time, and need not look for any. */
   get startMs(): number {
-    return Math.max(this.#deletedBeforeMs, this.#hiddenJoin(this.#host.device)?.timeMs ?? 0);
+    const first = this.#hiddenAbsences(this.#host.device).find(({ left }) => left === undefined);
+    return Math.max(this.#deletedBeforeMs, first?.joined.timeMs ?? 0);
   }
 
   get deletedBeforeMs(): number {
@@ -122,18 +123,22 @@ export class Keeping {
 
   /** [CON-4] Whether a device (hex) is not sent the body of this record. */
   isWithheld(record: HeldRecord, device = this.#host.device): boolean {
-    return this.isHiddenFrom(device, record.header) && hasContent(record);
+    const { authorOf, userOf } = this.#host.authors;
+    const isHidden = this.isHiddenFrom(device, record.header) && hasContent(record);
+    // A person may have written before they heard that they were out.
+    return isHidden && authorOf(record) !== userOf(device);
   }
 
   isHiddenFrom(device: string, { poolSeq, ms }: Written): boolean {
-    const join = this.#hiddenJoin(device);
     // Neither suffices alone: first logs may cite an old link, and a clock may be behind.
-    return join !== undefined && poolSeq < join.seq && ms < join.timeMs;
+    const isBefore = (link: Absence['left']) =>
+      link !== undefined && poolSeq < link.seq && ms < link.timeMs;
+    return this.#hiddenAbsences(device).some((it) => isBefore(it.joined) && !isBefore(it.left));
   }
 
   /** The records as a device (hex) gets them. */
   async sentTo(device: string, records: readonly HeldRecord[]): Promise<readonly HeldRecord[]> {
-    if (this.#hiddenJoin(device) === undefined) return records;
+    if (this.#hiddenAbsences(device).length === 0) return records;
     const sent = records.map(async (record) => {
       const body = record.header.kind === 'edit' ? secondBodyOf(record) : undefined;
       const edited = body?.kind === 'edit' && (await this.#host.logs().reader.find(body.of));
@@ -143,12 +148,11 @@ export class Keeping {
     return Promise.all(sent);
   }
 
-  #hiddenJoin(device: string) {
+  #hiddenAbsences(device: string): readonly Absence[] {
     const { rules, authors } = this.#host;
-    const join = authors.joinOf(device);
-    if (join === undefined) return undefined;
-    const hides = rules.hidesHistoryFrom(join.seq) ?? authors.wasInvitedWithoutHistory(join.seq);
-    return hides ? join : undefined;
+    const hides = ({ joined: { seq } }: Absence) =>
+      rules.hidesHistoryFrom(seq) ?? authors.wasInvitedWithoutHistory(seq);
+    return authors.absencesOf(device).filter(hides);
   }
 
   /** Deletes what has become too old. To be called when the rules change, and when the servers' time is known. */
@@ -157,7 +161,7 @@ export class Keeping {
     this.#cancelCheck?.();
     const { rules, platform, isBehind } = this.#host;
     // The record that lifts a limit may be among those that are on their way.
-    const isWithholdingDue = this.#isWithholding !== this.#done.has(DONE_WITHHELD);
+    const isWithholdingDue = this.isWithholding !== this.#done.has(DONE_WITHHELD);
     const isDue = rules.current.keptDays > 0 || isWithholdingDue;
     const isPaused = isDue && this.#pauses < EXPIRY_PAUSES_MAX && isBehind();
     this.#pauses = isPaused ? this.#pauses + 1 : 0;
@@ -192,14 +196,15 @@ export class Keeping {
     this.#running = this.#running?.then(deletion).catch(() => {});
   }
 
-  get #isWithholding(): boolean {
-    return this.#hiddenJoin(this.#host.device) !== undefined;
+  /** Whether some messages are hidden from this device. */
+  get isWithholding(): boolean {
+    return this.#hiddenAbsences(this.#host.device).length > 0;
   }
 
   /** [CON-4] Earlier messages may have come from a member who knew as little of the rule as this device. */
   async #deleteWithheld(): Promise<void> {
     const { logs, device } = this.#host;
-    const join = this.#hiddenJoin(device);
+    const join = this.#hiddenAbsences(device).at(-1)?.joined;
     if ((join !== undefined) === this.#done.has(DONE_WITHHELD)) return;
     for (const { key } of [...logs().logs()]) {
       for (let [from, to] = [-1, 0]; join !== undefined && from < to; ) {

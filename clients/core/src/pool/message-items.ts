@@ -93,6 +93,7 @@ export class MessageItems {
         rules.at(key).writers === 'everybody' || authors.isOrWasOwner(user, key.ms),
       unreached: (position) => Math.max(0, host.devicesInUse() - 1 - holders.count(...position)),
       fetch: (id) => this.stored.show(id),
+      recount: (entry) => this.recount(entry),
       changed: host.changed,
       isHiddenFrom: (user, written) => host.isHiddenFrom(authors.deviceOf(user) ?? '', written),
       isOwnLog: (logKey) => authors.userOf(deviceOf(logKey)) === self,
@@ -181,9 +182,12 @@ export class MessageItems {
   #copiesOf(entry: Entry): number {
     const position = recordPlace(entry.id);
     const to = entry.mine && isTextOrFile(entry) ? entry.whisperTo?.userId : undefined;
-    return to === undefined
-      ? this.#copiesWithBody(position, this.marks.writtenOf(entry.id))
-      : this.#readableCopies(position, to);
+    if (to !== undefined) return this.#readableCopies(position, to);
+    const written = this.marks.writtenOf(entry.id);
+    // A device that lacks the newest edit shows another text.
+    const edit = this.marks.editOf(entry.id);
+    const places = edit === undefined ? [position] : [position, edit];
+    return Math.min(...places.map((place) => this.#copiesWithBody(place, written)));
   }
 
   /** [CON-8] All devices store a whisper, but its author wants to know whether the recipient (hex) can read it. */

@@ -79,6 +79,7 @@ export class PoolRoom {
           // Bodies that were refused as too old may be wanted now.
           this.peers.sync.onRulesChanged();
           this.#history.onStartChanged();
+          host.forgetDeletedSoon();
         },
         isBehind: () => this.peers.sync.isBehind,
         isDelivered: (user, position) => this.peers.isDelivered(user, position),
@@ -101,6 +102,7 @@ export class PoolRoom {
       ...parts,
       onShortened: (log) => this.peers.sync.requestLost(log),
       onWritten: (logKey) => this.peers.sync.onWritten([logKey]),
+      onAwaitedChanged: () => this.peers.sync.onAwaitedChanged(),
       offersRead: () => this.entries(),
       onEndsChanged: (isShownChanged) => this.#onEndsChanged(isShownChanged),
       failed,
@@ -127,6 +129,7 @@ export class PoolRoom {
       logs: this.#log,
       window: this.#entries.window,
       startMs: () => parts.keeping.startMs,
+      isWithholding: () => parts.keeping.isWithholding,
       onFailed: failed,
       onEnd: () => {
         this.peers.sync.onOlderRead();

@@ -1,6 +1,6 @@
 // Who wrote a record, and what the pool's chain says about them at that point.
 
-import { findMember, type Ref, toHex } from '@rockpool/protocol';
+import { findMember, type PoolState, type Ref, toHex } from '@rockpool/protocol';
 import type { Chains } from '../chains/chains.ts';
 import type { UserChain } from '../chains/held-chain.ts';
 import { joinsWithoutHistory } from '../conversation/hiding-invite.ts';
@@ -8,12 +8,26 @@ import { deviceOf, type HeldRecord, type Position, positionOf } from '../message
 import { countBefore } from '../sorted-index.ts';
 import type { Members } from './members.ts';
 
+/** A link of the pool's chain. */
+interface Moment {
+  readonly seq: number;
+  readonly timeMs: number;
+}
+
+export interface Absence {
+  /** Undefined before a person's first join. */
+  readonly left: Moment | undefined;
+  readonly joined: Moment;
+}
+
 export class RecordAuthors {
   readonly #chains: Pick<Chains, 'pool' | 'user'>;
   readonly #pool: Ref;
   readonly #members: Members;
   /** By the state after a join, which another branch of the chain would not share. */
   readonly #hidingJoins = new WeakMap<object, boolean>();
+  /** By the state after a person's last join. */
+  readonly #absences = new WeakMap<object, readonly Absence[]>();
   /** [REC-15] */
   readonly isUnconfirmed: (position: Position) => boolean;
 
@@ -75,11 +89,16 @@ export class RecordAuthors {
     return this.#members.state.members.filter(({ role }) => role === 'owner').length;
   }
 
-  /** The link with which the owner of a device (hex) first joined. */
-  joinOf(device: string): { readonly seq: number; readonly timeMs: number } | undefined {
-    const seq = this.#members.device(device)?.joinedSeq;
-    const timeMs = seq === undefined ? undefined : this.#states[seq]?.timeMs;
-    return seq === undefined || timeMs === undefined ? undefined : { seq, timeMs };
+  /** The times in which the owner of a device (hex) was no member, and then joined. The oldest first. */
+  absencesOf(device: string): readonly Absence[] {
+    const { user, joinedSeq: first } = this.#members.device(device) ?? {};
+    if (user === undefined || first === undefined) return [];
+    const last = this.#members.all().get(toHex(user[1]))?.entry.joinedSeq ?? first;
+    const state = this.#states[last];
+    if (state === undefined) return [];
+    const absences = this.#absences.get(state) ?? absencesIn(this.#states, user, first, last);
+    this.#absences.set(state, absences);
+    return absences;
   }
 
   /** Whether the invite of the join with this seq says that the pool hides its history. */
@@ -94,4 +113,19 @@ export class RecordAuthors {
   get #states() {
     return this.#chains.pool(this.#pool)?.states ?? [];
   }
+}
+
+function absencesIn(states: readonly PoolState[], user: Ref, first: number, last: number) {
+  const absences: Absence[] = [];
+  let left: Moment | undefined;
+  for (const state of states.slice(first, last + 1)) {
+    const now = { seq: state.seq, timeMs: state.timeMs };
+    const member = findMember(state, user);
+    if (member === undefined) left ??= now;
+    else if (member.joinedSeq === state.seq) {
+      absences.push({ left, joined: now });
+      left = undefined;
+    }
+  }
+  return absences;
 }

@@ -6,7 +6,9 @@ import { PoolLogs, type PoolLogsHost } from '../messages/pool-logs.ts';
 import type { RoomParts } from './room-parts.ts';
 import { mayRule } from './room-review.ts';
 
-interface RoomLogsParts extends RoomParts, Pick<PoolLogsHost, 'onEndsChanged'> {
+interface RoomLogsParts
+  extends RoomParts,
+    Pick<PoolLogsHost, 'onEndsChanged' | 'onAwaitedChanged'> {
   /** Records could not be read from the store. */
   failed(): void;
   /** The log is shorter than previously reported to peers. */
@@ -51,11 +53,12 @@ export function openLogs(room: RoomLogsParts): PoolLogs {
       return id === toHex(device) && members.activeDevice(id, host.session.nowMs()) !== undefined;
     },
     onEndsChanged: (isShownChanged) => room.onEndsChanged(isShownChanged),
+    onAwaitedChanged: () => room.onAwaitedChanged(),
     onEndsFailed: () => room.failed(),
     signingPoint: (device) => members.device(toHex(device))?.sign,
     userOf: (device) => authors.userOf(toHex(device)),
     isByOwner: authors.isByOwner,
-    hasStart: () => keeping.startMs > 0,
+    hasStart: () => keeping.startMs > 0 || keeping.isWithholding,
     onWriteFailed: () => host.notify('bad', 'This device could not read or write its storage.'),
     isExpired: (record) => keeping.isExpired(record),
     isWithheld: (record) => keeping.isWithheld(record),

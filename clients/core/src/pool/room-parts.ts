@@ -141,7 +141,7 @@ function marksBeforeMissingBodies(
     readRuns: () => values.readRuns(),
     setReadRuns: (runs) => values.setReadRuns(runs),
     markRead: (logKey, length) =>
-      values.markRead(logKey, Math.min(length, logs().firstMissingBody(logKey))),
+      values.markRead(logKey, Math.min(length, logs().missingBodies.first(logKey))),
   };
 }
 

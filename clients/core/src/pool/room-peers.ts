@@ -72,6 +72,8 @@ export class RoomPeers {
         return released.canRead(deviceLog, author);
       },
       sentTo: (device, records) => parts.keeping.sentTo(device, records),
+      isAuthor: (device, key) =>
+        members.deviceInUse(deviceOf(key), host.session.nowMs()) === device,
       refreshChains: () => host.refreshChains(pool),
       onHeld: (device, held) => {
         entries.updateHolders(device, held);

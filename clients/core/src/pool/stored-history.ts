@@ -8,6 +8,8 @@ export interface StoredHistoryHost {
   readonly window: EntryWindow;
   /** Nothing older needs to be read. */
   startMs(): number;
+  /** Whether messages from some time are hidden from this device, maybe after its start. */
+  isWithholding(): boolean;
   /** The store failed. */
   onFailed(): void;
   /** No more is read. */
@@ -22,6 +24,7 @@ export class StoredHistory {
   #stopped = false;
   /** The latest start that the window has had; undefined until it is open. */
   #startMs: number | undefined;
+  #wasWithholding = false;
 
   constructor(host: StoredHistoryHost) {
     this.#host = host;
@@ -37,16 +40,18 @@ export class StoredHistory {
     await logs.load();
     await window.open(logs.logs());
     this.#startMs = this.#host.startMs();
+    this.#wasWithholding = this.#host.isWithholding();
     this.#isReading = true;
     this.read = this.#readRest();
   }
 
   /** If this device may have earlier messages now, reads the logs again, which finds the bodies to ask for. */
   onStartChanged(): void {
-    const { logs, window, startMs, onEnd, onFailed } = this.#host;
+    const { logs, window, startMs, isWithholding, onEnd, onFailed } = this.#host;
     if (this.#startMs === undefined) return;
-    const isEarlier = startMs() < this.#startMs;
+    const isEarlier = startMs() < this.#startMs || (this.#wasWithholding && !isWithholding());
     this.#startMs = startMs();
+    this.#wasWithholding = isWithholding();
     if (!isEarlier) return;
     this.read = this.read
       .then(() => (this.#stopped ? undefined : window.readAgain(logs.logs())))

@@ -87,6 +87,8 @@ export const rowKeys = {
   pool: (pool: Bytes) => `pool/${toHex(pool)}`,
   unread: (pool: Bytes) => `unread/${toHex(pool)}`,
   knownLengths: (pool: Bytes) => `known/${toHex(pool)}`,
+  /** Before the id of a record whose body is awaited. */
+  awaitedBodies: (pool: Bytes) => `awaited/${toHex(pool)}/`,
   deliveries: (pool: Bytes) => `delivered/${toHex(pool)}/`,
   /** By user, because another person may sign in after a sign-in has expired. */
   shared: (user: Bytes) => `shared/${toHex(user)}/`,

@@ -20,7 +20,7 @@ import {
 } from '../limits.ts';
 import { knows } from '../mesh/levels.ts';
 import type { Peer } from '../mesh/peer.ts';
-import { type HeldRecord, type LogLength, logIdOf } from '../messages/device-log.ts';
+import { type HeldRecord, type LogLength, logIdOf, type Position } from '../messages/device-log.ts';
 import { isFarAhead } from '../messages/hybrid-clock.ts';
 import type { LogReader } from '../messages/log-reader.ts';
 import type { Clock } from '../ports.ts';
@@ -34,6 +34,8 @@ export interface SentLogs extends Pick<LogReader, 'read' | 'find'> {
   lengthOf(key: string): number;
   /** Whether or not the device can read it. */
   storedLength(key: string): number;
+  /** By log: the seq of the first record whose body this device awaits. */
+  awaited(): ReadonlyMap<string, number>;
 }
 
 export class PeerSync {
@@ -55,6 +57,10 @@ export class PeerSync {
   readonly #sentLengths = new Map<string, number>();
   readonly #queuedLogs = new Set<string>();
   readonly #askedBodies = new Set<string>();
+  /** By log: the seq of the first record whose body the device awaits. */
+  #awaitedThere: ReadonlyMap<string, number> = new Map();
+  /** The same for this device, as the other one was last told. */
+  #awaitedTold: ReadonlyMap<string, number> = new Map();
   /** Pages that the device asked for, by log: the seq before which they end. */
   readonly #wantedPages = new Map<string, number>();
   readonly #wantedBodies: Bytes[] = [];
@@ -211,13 +217,39 @@ export class PeerSync {
     this.#askedBodies.clear();
   }
 
-  /** Asks for some of these bodies that it was not asked for yet. False if there are none, or it cannot answer. */
-  askForBodies(missing: readonly Bytes[]): boolean {
-    if (!knows(this.peer, 'recordRequests') || !this.isReady) return false;
+  /** Asks for some of these bodies that it was not asked for yet, if it can answer. Returns their ids. */
+  askForBodies(missing: readonly Bytes[]): readonly Bytes[] {
+    if (!knows(this.peer, 'recordRequests') || !this.isReady) return [];
     const ids = missing.filter((id) => !this.#askedBodies.has(toHex(id)));
     const next = ids.slice(0, RECORDS_PER_FRAME_MAX);
     for (const id of next) this.#askedBodies.add(toHex(id));
-    return next.length > 0 && this.peer.send({ type: 'bodies', ids: next });
+    return next.length > 0 && this.peer.send({ type: 'bodies', ids: next }) ? next : [];
+  }
+
+  /** [CLI-21] Tells the device which bodies this one awaits, if that has changed. */
+  tellAwaited(): void {
+    const [before, now] = [this.#awaitedTold, this.#logs.awaited()];
+    if (now === before || !knows(this.peer, 'recordRequests')) return;
+    this.#awaitedTold = now;
+    if (now.size === before.size && [...now].every(([key, seq]) => before.get(key) === seq)) return;
+    const logs = [...now].map(([key, seq]): VectorEntry => [...logIdOf(key), seq]);
+    this.peer.send({ type: 'awaited', logs: logs.slice(0, VECTOR_ENTRIES_MAX) });
+  }
+
+  /** Returns the lengths of the logs in which the device awaited bodies before. */
+  onAwaited(firsts: readonly Position[]): readonly LogLength[] {
+    const before = [...this.#awaitedThere.keys()];
+    this.#awaitedThere = new Map(firsts);
+    return before.map((key) => [key, this.heldLength(key)]);
+  }
+
+  /** These lengths of the device's logs, cut before the first body that it awaits. */
+  readable(lengths: readonly LogLength[]): readonly LogLength[] {
+    if (this.#awaitedThere.size === 0) return lengths;
+    return lengths.map(([key, length]) => [
+      key,
+      Math.min(length, this.#awaitedThere.get(key) ?? length),
+    ]);
   }
 
   /** Asks for what the device has of these logs, and has not sent yet. */
@@ -268,6 +300,7 @@ export class PeerSync {
   }
 
   sendVector(entries: readonly VectorEntry[]): void {
+    this.tellAwaited();
     for (let at = 0; at === 0 || at < entries.length; at += VECTOR_ENTRIES_MAX) {
       this.peer.send({ type: 'vector', entries: entries.slice(at, at + VECTOR_ENTRIES_MAX) });
     }

@@ -9,6 +9,7 @@ import {
   type WireRecord,
 } from '@rockpool/protocol';
 import {
+  BODIES_ANSWER_MS,
   BODIES_PAUSE_MS,
   CONTROL_BUFFER_HIGH_BYTES,
   FORWARD_DELAY_MS,
@@ -24,6 +25,7 @@ import {
   type LogLength,
   logIdOf,
   logKeyOf,
+  type Position,
   shownTime,
 } from '../messages/device-log.ts';
 import type { RecordsResult } from '../messages/pool-log-host.ts';
@@ -43,7 +45,9 @@ export interface PoolSyncHost {
   sentTo(device: string, records: readonly HeldRecord[]): Promise<readonly HeldRecord[]>;
   /** Reads the chains again. Resolves when records can be validated again. */
   refreshChains(): Promise<void>;
-  /** A device reported how much of these logs it stores. */
+  /** Whether a log was written by this device (hex), maybe with its former keys. */
+  isAuthor(device: string, logKey: string): boolean;
+  /** A device reported how much of these logs it stores, up to the first body that it awaits. */
   onHeld(device: string, lengths: readonly LogLength[]): void;
   /** A device (hex) has sent records that contradict stored ones, or that their author has not signed. */
   onSuspect?(device: string, result: RecordsResult): void;
@@ -97,6 +101,7 @@ export class PoolSync {
         return log && this.#host.isReadable(log, peer.level) ? logs.confirmedLength(key) : 0;
       },
       storedLength: (key) => logs.log(key)?.length ?? 0,
+      awaited: () => logs.missingBodies.firstAwaited(),
       read: async (key, from, to) => {
         const records = await logs.reader.read(key, from, Math.min(to, logs.confirmedLength(key)));
         return sentTo(peer.device, records);
@@ -139,6 +144,7 @@ export class PoolSync {
       const keys = frame.logs.map(([device, incarnation]) => logKeyOf(device, incarnation));
       sync?.sendLogs(keys.filter((key) => this.#host.log.log(key) !== undefined));
     } else if (frame.type === 'bodies') sync?.onBodiesWanted(frame.ids);
+    else if (frame.type === 'awaited') this.#onAwaited(peer, frame.logs);
     else if (frame.type === 'page') {
       sync?.onPageWanted(logKeyOf(frame.device, frame.incarnation), frame.before);
     } else if (frame.type === 'early') {
@@ -153,10 +159,35 @@ export class PoolSync {
   #askForBodiesSoon(): void {
     this.#cancelQuestion ??= this.#host.clock.after(BODIES_PAUSE_MS, () => {
       this.#cancelQuestion = undefined;
-      const missing = this.#host.log.missingBodies();
-      const isAsked = [...this.#peers.values()].some((sync) => sync.askForBodies(missing));
-      if (isAsked) this.#askForBodiesSoon();
+      if ([...this.#peers.values()].some((sync) => this.#askForBodies(sync)))
+        this.#askForBodiesSoon();
     });
+  }
+
+  /** False if there is nothing to ask this device for. */
+  #askForBodies(sync: PeerSync): boolean {
+    const { clock, log, isAuthor } = this.#host;
+    const ids = sync.askForBodies(log.missingBodies.ids());
+    if (ids.length === 0) return false;
+    clock.after(BODIES_ANSWER_MS, () => {
+      if (this.#stopped || this.#peers.get(sync.peer) !== sync) return;
+      log.missingBodies.giveUp(ids, (key) => isAuthor(sync.peer.device, key));
+    });
+    return true;
+  }
+
+  onAwaitedChanged(): void {
+    if (!this.#stopped && this.#peers.size > 0) this.#announceSoon([]);
+  }
+
+  #onAwaited(peer: Peer, logs: readonly VectorEntry[]): void {
+    const sync = this.#peers.get(peer);
+    const firsts = logs.map(([device, id, seq]): Position => [logKeyOf(device, id), seq]);
+    if (sync !== undefined) this.#onHeld(sync, sync.onAwaited(firsts));
+  }
+
+  #onHeld(sync: PeerSync, lengths: readonly LogLength[]): void {
+    this.#host.onHeld(sync.peer.device, sync.readable(lengths));
   }
 
   removePeer(peer: Peer): void {
@@ -232,6 +263,7 @@ export class PoolSync {
     for (const [peer, sync] of this.#peers) {
       const entries = this.#entriesFor(peer, logs);
       if (entries.length > 0) sync.sendVector(entries);
+      else sync.tellAwaited();
     }
   }
 
@@ -261,7 +293,7 @@ export class PoolSync {
     });
     const requestedAgain = sync.onVector(lengths);
     const keys = lengths.map(([key]) => key);
-    this.#host.onHeld(peer.device, lengths);
+    this.#onHeld(sync, lengths);
     const ahead = keys.filter(
       (key) => sync.heldLength(key) > (this.#host.log.log(key)?.length ?? 0),
     );
@@ -351,7 +383,7 @@ export class PoolSync {
       sync.markHeld(logKey, header.seq + 1);
       return [logKey, header.seq + 1];
     });
-    this.#host.onHeld(sync.peer.device, held);
+    this.#onHeld(sync, held);
     this.#announceStored(result.stored);
   }
 

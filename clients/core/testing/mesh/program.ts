@@ -57,6 +57,7 @@ export class Program implements Client {
       isReadable: () => true,
       sentTo: async (_, records) => records,
       refreshChains: async () => {},
+      isAuthor: () => false,
       onHeld: nothing,
       onStoreFailed: () => {
         throw new Error('received records could not be stored');
@@ -167,6 +168,7 @@ export class Program implements Client {
       onRead: nothing,
       onRemoved: nothing,
       onCut: nothing,
+      onAwaitedChanged: nothing,
     });
   }
 

@@ -2,7 +2,7 @@
 
 import { personOf } from '../steps.ts';
 import type { Facts, Message } from './facts.ts';
-import { mayBeForked, mayComeAsHeader, mayHaveExpired } from './limits.ts';
+import { mayBeForked, mayBeWithheld, mayHaveExpired } from './limits.ts';
 import type { Screen } from './screen.ts';
 import { Violation } from './violation.ts';
 
@@ -14,7 +14,7 @@ export function checkDelivered(facts: Facts, device: string, screen: Screen): vo
     const mayBeGone = message.deletions.length > 0 || mayHaveExpired(facts, message);
     // Devices tell how long a log is there, so another record in the same place counts for it.
     const isDue = isOwn && !mayBeGone && !mayBeForked(facts, message.written);
-    return isDue && !mayComeAsHeader(facts, message) ? [{ message, copies }] : [];
+    return isDue ? [{ message, copies }] : [];
   });
   for (const { message, copies } of own) {
     const recipient = message.readers?.[1];
@@ -34,6 +34,7 @@ export function checkDelivered(facts: Facts, device: string, screen: Screen): vo
   for (const [person, waiting] of Object.entries(screen.waiting)) {
     const lacks = (message: Message) =>
       message.written.device === device &&
+      !mayBeWithheld(facts, message, person) &&
       ![...message.shownOn.values()].some((other) => personOf(other) === person);
     const lacking = open.filter(lacks).map(({ label }) => label);
     if (waiting >= lacking.length) continue;

@@ -6,6 +6,7 @@ import type { Screen } from './screen.ts';
 export interface Removal {
   /** Either a member with all devices, or one device with its copies. */
   readonly of: string;
+  readonly timeMs: number;
   /** The people who came in with an invite of the removed. */
   readonly finders: Set<string>;
   /** True once the removed member has joined again, which ends the removal. */
@@ -70,8 +71,8 @@ export class Facts {
   readonly texts = new Map<string, { readonly message: Message; readonly act: Act }>();
   readonly removals: Removal[] = [];
   readonly members = new Set<string>();
-  /** By person: when they first joined, if newcomers may have got no history then. */
-  readonly historyFromMs = new Map<string, number>();
+  /** The times outside the pool of those who joined while newcomers may have got no history. */
+  readonly hiddenTimes: { person: string; fromMs: number; toMs: number }[] = [];
   /** Changes of the rules and the picture. */
   readonly settings: (Act & { readonly keptDays?: number; readonly hidesHistory?: boolean })[] = [];
   /** `spared`: the texts that the ruling device showed as confirmed. */
@@ -152,7 +153,8 @@ export class Facts {
     const person = personOf(device);
     const earlier = this.removals.filter(({ of }) => of === person);
     const mayHide = this.settings.some(({ hidesHistory }) => hidesHistory);
-    if (mayHide && earlier.length === 0) this.historyFromMs.set(person, this.nowMs());
+    const fromMs = earlier.find(({ isOver }) => !isOver)?.timeMs ?? 0;
+    if (mayHide) this.hiddenTimes.push({ person, fromMs, toMs: this.nowMs() });
     for (const removal of earlier) {
       removal.isOver = true;
       this.device(device).knownRemovals.add(removal);
@@ -161,7 +163,7 @@ export class Facts {
   }
 
   remove(by: string, of: string): void {
-    const removal = { of, finders: new Set<string>(), isOver: false };
+    const removal = { of, timeMs: this.nowMs(), finders: new Set<string>(), isOver: false };
     this.removals.push(removal);
     this.members.delete(of);
     if (!this.covers(removal, by)) this.device(by).knownRemovals.add(removal);

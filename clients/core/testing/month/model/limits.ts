@@ -38,14 +38,15 @@ export function isExpiring(facts: Facts, message: Message, keptDays: number): bo
   return keptDays > 0 && ageMs > keptDays * DAY_MS && !hasExpired(facts, message, keptDays);
 }
 
-/** It is from before the person joined, and an owner had hidden the history from newcomers. */
+/** It is from a time when the person was no member, and an owner had hidden the history from newcomers. */
 export function mayBeWithheld(facts: Facts, { isNote, times }: Message, person: string): boolean {
-  return !isNote && Math.min(...times) < (facts.historyFromMs.get(person) ?? 0);
-}
-
-/** A newcomer passes it on without its text, and devices tell only how long their logs are. */
-export function mayComeAsHeader(facts: Facts, message: Message): boolean {
-  return [...facts.historyFromMs.keys()].some((person) => mayBeWithheld(facts, message, person));
+  return (
+    !isNote &&
+    facts.hiddenTimes.some(
+      (it) =>
+        it.person === person && Math.max(...times) >= it.fromMs && Math.min(...times) < it.toMs,
+    )
+  );
 }
 
 /** Its device or person was removed afterwards, or did not know of that yet. The remover may have lacked it. */
@@ -65,7 +66,7 @@ export function mayBeForked(facts: Facts, { device, keys, order }: Act): boolean
   return setBackTo?.keys === keys && order > setBackTo.order;
 }
 
-/** The person's history of files and links names it, but its message may never come here to tell that it is gone. */
+/** The person's history of files and links names it, but its message may never come here to tell that it was deleted. */
 export function mayKeepName(facts: Facts, message: Message, device: string, met: Screens): boolean {
   const { isFile, written, shownOn } = message;
   const hasNoSource = ![...shownOn.values()].some((other) => met.has(other));

@@ -1,0 +1,74 @@
+// A message counts as delivered only where its text can be read. The length of a log does not show that.
+
+import t from 'tap';
+import { BODIES_ANSWER_MS } from '../src/limits.ts';
+import { act, join, messageAt, restart, say, userOf } from '../testing/conversation.ts';
+import { reopen, stopAll, type TestClient, twoInAPool } from '../testing/index.ts';
+
+const DAY_MS = 24 * 3600 * 1000;
+const settle = ({ world }: TestClient) => world.time.pass(30_000);
+const waitingFor = (author: TestClient, user: string) =>
+  author.pool.delivery?.find(({ id }) => id === user)?.waiting;
+
+t.test('[CLI-21] a header that a newcomer has passed on is no delivery', async (t) => {
+  const { world, a, b, placeA, placeB } = await twoInAPool();
+  const user = userOf(b);
+  await b.stop();
+  const old = await say(a, 'earlier words');
+  await act(a, (it, pool) => it.setRules(pool, { history: 'sinceJoining' }));
+  const newcomer = await join(a, world.device());
+  await say(a, 'welcome');
+  await settle(a);
+  await a.stop();
+  let member = await reopen(placeB);
+  await settle(member);
+  member = await restart(member, placeB);
+  await settle(member);
+  t.same(member.texts, ['welcome']);
+  await member.stop();
+  const author = await reopen(placeA);
+  await settle(author);
+  t.same([waitingFor(author, user), messageAt(author, old).heldByOthers], [2, 0]);
+  member = await reopen(placeB);
+  await settle(member);
+  t.same(member.texts, ['earlier words', 'welcome']);
+  t.same([waitingFor(author, user), messageAt(author, old).heldByOthers], [0, 1]);
+  t.same(await placeB.store.list('awaited/'), []);
+  await stopAll(author, member, newcomer);
+});
+
+t.test('[CLI-21] a body that its author has deleted holds up no later message', async (t) => {
+  const { world, a, b, placeA, placeB } = await twoInAPool();
+  const user = userOf(b);
+  await b.stop();
+  await say(a, 'old');
+  await act(a, (it, pool) => it.setKeptDaysHere(pool, 1));
+  await a.stop();
+  await world.time.pass(2 * DAY_MS);
+  const author = await reopen(placeA);
+  await settle(author);
+  const later = await say(author, 'new');
+  let member = await reopen(placeB);
+  await world.time.pass(BODIES_ANSWER_MS + 10_000);
+  t.same(member.texts, ['new']);
+  t.same([waitingFor(author, user), messageAt(author, later).heldByOthers], [0, 1]);
+  member = await restart(member, placeB);
+  await world.time.until('they are connected', () => author.connectedDevices === 1);
+  t.equal(messageAt(author, await say(author, 'newer')).heldByOthers, 1, 'nor after a restart');
+  await stopAll(author, member);
+});
+
+t.test('an edited message counts only the devices that have the edit', async (t) => {
+  const { a, b, placeA, placeB } = await twoInAPool();
+  const price = await say(a, '40 each');
+  t.equal(messageAt(a, price).heldByOthers, 1);
+  await b.stop();
+  await act(a, (it, pool) => it.editText(pool, price, '55 each'));
+  t.equal(messageAt(a, price).heldByOthers, 0);
+  const author = await restart(a, placeA);
+  t.equal(messageAt(author, price).heldByOthers, 0, 'also after a restart');
+  const member = await reopen(placeB);
+  await settle(member);
+  t.equal(messageAt(author, price).heldByOthers, 1);
+  await stopAll(author, member);
+});
