@@ -7,6 +7,8 @@ const AWAY = 'about:blank';
 const PHONE = { width: 390, height: 700 };
 const LATE = 'The 9:00 train is cancelled';
 const MISSED = 24;
+/** Longer than a row must be on the screen. */
+const READING_MS = 1_000;
 
 export const journey: Journey = {
   name: 'unread',
@@ -46,6 +48,7 @@ export const journey: Journey = {
       await ben.page.getByRole('button', { name: /^\d+ new messages$/ }).waitFor();
       await isInSight(ben, 'New messages');
       await lineIsAt(ben, 'Stage 1.');
+      await onlyRowsInSightAreRead(ben);
       await shoot(ben, 'missed');
     });
     await test.step('Ada keeps her place, and is pointed to his late message', async () => {
@@ -86,6 +89,24 @@ async function lineIsAt(person: Person, text: string): Promise<void> {
     .getByText(text)
     .waitFor();
   await isInSight(person, text);
+}
+
+/** A row of which only the upper half shows is not read, nor is one that the list has passed on its way. */
+async function onlyRowsInSightAreRead({ page }: Person): Promise<void> {
+  const counts = () =>
+    page.evaluate(() => {
+      const list = document.querySelector('.entry-list');
+      const end = list?.getBoundingClientRect().bottom ?? 0;
+      const stages = [...(list?.querySelectorAll('li') ?? [])].filter((row) => {
+        const { top, height } = row.getBoundingClientRect();
+        return row.textContent.includes('Stage') && top + height / 2 < end;
+      });
+      return { inSight: stages.length, unread: Number(/\d+/.exec(document.title)) };
+    });
+  await page.waitForFunction((all) => Number(/\d+/.exec(document.title)) < all, MISSED);
+  await page.waitForTimeout(READING_MS);
+  const { inSight, unread } = await counts();
+  assert.ok(MISSED - unread <= inSight, `${unread} are unread, with ${inSight} in sight`);
 }
 
 /** Rows near the screen are on the page too. */

@@ -13,7 +13,7 @@ export function UnreadButtons(props: {
   readonly reading: Reading;
 }) {
   const { pool, scroll } = props;
-  const { line, above, below } = props.reading;
+  const { line, above, below, next } = props.reading;
   const { rockpool } = useServices();
   const pressing = (act: () => void) => () => {
     scroll.stopSeeking();
@@ -25,6 +25,7 @@ export function UnreadButtons(props: {
     const lineAt = pool.entries.findLastIndex(({ id }) => id === line);
     const isLineBelow = below > 0 && lineAt > (scroll.virtualizer.range?.endIndex ?? 0);
     if (isLineBelow) scroll.seekUnread(line);
+    else if (next !== undefined) scroll.seekUnread(next);
     else scroll.virtualizer.scrollToEnd();
   };
   return (

@@ -4,6 +4,7 @@ import { type Entry, type Id, isUnread, type PoolView } from '@rockpool/client-c
 import { useEffect, useEffectEvent, useMemo, useRef, useState } from 'react';
 import { useServices, useView } from '../../services.ts';
 import type { EntryScroll } from './use-entry-scroll.ts';
+import { SHOWN_MS_MIN, useOnScreen } from './use-on-screen.ts';
 
 /** Missed messages arrive in several parts, the newest first. After a pause of this length, all have come. */
 const CATCHING_UP_MS = 3_000;
@@ -14,52 +15,73 @@ export interface Reading {
   /** The numbers of unread messages outside the screen. */
   readonly above: number;
   readonly below: number;
+  /** The first unread message below the screen, unless it simply continues what is on it. */
+  readonly next?: Id | undefined;
 }
 
 /** `pool.entries` are those of the list. */
 export function useReading(pool: PoolView, scroll: EntryScroll, isSeen: boolean): Reading {
   const { entries, unreadRuns } = pool;
   const { rockpool } = useServices();
-  const { atEnd, sought, virtualizer } = scroll;
+  const { atEnd, sought } = scroll;
   const unread = useMemo(
     () =>
       unreadRuns ? entries.flatMap(({ id }, at) => (isUnread({ unreadRuns }, id) ? at : [])) : [],
     [entries, unreadRuns],
   );
-  const { startIndex = 0, endIndex = -1 } = virtualizer.range ?? {};
+  const screen = useOnScreen();
   const [line, setLine] = useLine(pool, scroll);
   const isMissed = useCatchingUp(pool, scroll, unread);
   const hadUnseen = useRef(false);
 
-  const look = useEffectEvent(() => {
+  /** Returns whether to look again, because a message has not been on the screen long enough. */
+  const look = useEffectEvent((): boolean => {
+    const list = scroll.scroller.current;
     if (scroll.isSeeking()) hadUnseen.current = true;
-    if (scroll.isSeeking() || !scroll.scroller.current?.clientHeight) return;
+    if (scroll.isSeeking() || !list?.clientHeight || pool.unread === 0) {
+      hadUnseen.current &&= scroll.isSeeking() || pool.unread > 0;
+      screen.forget();
+      return false;
+    }
+    const { first, last } = screen.measure(list);
     const idAt = (at: number) => entries[at]?.id ?? '';
     const missed = unread.find((at) => isMissed(entries[at]));
-    if (missed !== undefined && missed < startIndex) {
+    if (missed !== undefined && missed < first) {
       const isFirstUnlisted = missed === 0 && pool.unread > unread.length;
-      return scroll.seekUnread(isFirstUnlisted ? undefined : idAt(missed));
+      scroll.seekUnread(isFirstUnlisted ? undefined : idAt(missed));
+      return false;
     }
-    const shown = isSeen ? unread.filter((at) => startIndex <= at && at <= endIndex) : [];
-    if (shown.length > 0) rockpool.markShown(pool.id, shown.map(idAt));
+    const shown = isSeen ? unread.filter((at) => first <= at && at <= last) : [];
+    const read = screen.lasting(shown.map(idAt));
+    if (read.length > 0) rockpool.markShown(pool.id, read);
     // At the end, the list is on its way to what is below.
-    const unseen = unread.find((at) => !isSeen || at < startIndex || (at > endIndex && !atEnd));
+    const unseen = unread.find((at) => !isSeen || at < first || (at > last && !atEnd));
     if (unseen !== undefined && !hadUnseen.current) setLine(idAt(unseen));
     hadUnseen.current = unseen !== undefined;
+    return read.length < shown.length;
   });
   // After every render, once its rows are measured.
   useEffect(() => {
-    const frame = requestAnimationFrame(() => look());
-    return () => cancelAnimationFrame(frame);
+    let timer: ReturnType<typeof setTimeout> | undefined;
+    const frame = requestAnimationFrame(function lookOn() {
+      if (look()) timer = setTimeout(lookOn, SHOWN_MS_MIN / 2);
+    });
+    return () => {
+      cancelAnimationFrame(frame);
+      clearTimeout(timer);
+    };
   });
 
-  if (sought !== undefined) return { line, above: 0, below: 0 };
+  if (sought !== undefined || screen.rows === undefined) return { line, above: 0, below: 0 };
+  const { first, last } = screen.rows;
   const unlisted = pool.unread - unread.length;
-  const isGapBelow = (entries[startIndex]?.timeMs ?? 0) < (pool.earlier?.newerMs ?? 0);
+  const isGapBelow = (entries[first]?.timeMs ?? 0) < (pool.earlier?.newerMs ?? 0);
+  const below = unread.filter((at) => at > last);
   return {
     line,
-    above: unread.filter((at) => at < startIndex).length + (isGapBelow ? 0 : unlisted),
-    below: unread.filter((at) => at > endIndex).length + (isGapBelow ? unlisted : 0),
+    above: unread.filter((at) => at < first).length + (isGapBelow ? 0 : unlisted),
+    below: below.length + (isGapBelow ? unlisted : 0),
+    next: below[0] === last + 1 ? undefined : entries[below[0] ?? -1]?.id,
   };
 }
 
