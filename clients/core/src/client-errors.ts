@@ -166,8 +166,8 @@ export const CLIENT_ERRORS = {
     remedy: 'Whisper to the same person instead.',
   },
   WHISPER_NO_RECIPIENT: {
-    message: 'This person is not another member of the pool, or has no device.',
-    remedy: 'Choose another member.',
+    message: 'This person is not another member of the pool, or is not signed in on any device.',
+    remedy: 'Whisper to them once they have signed in again, or choose another member.',
   },
   REACTION_NO_EMOJI: {
     message: 'A reaction is one emoji.',

@@ -135,6 +135,8 @@ export interface Delivery {
   readonly name: string;
   /** Texts and offers of files that no device of the recipient is known to have. */
   readonly waiting: number;
+  /** The pool's rules may hide messages from before this time from the recipient, also if none of them waits. */
+  readonly hiddenBeforeMs?: number;
 }
 
 /** Set by the pool's owners. */

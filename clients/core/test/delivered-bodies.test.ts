@@ -24,7 +24,7 @@ t.test('[CLI-21] a header that a newcomer has passed on is no delivery', async (
   await settle(member);
   member = await restart(member, placeB);
   await settle(member);
-  t.same(member.texts, ['welcome']);
+  t.same([member.texts, member.pool.missing], [['welcome'], 1]);
   await member.stop();
   const author = await reopen(placeA);
   await settle(author);
@@ -33,7 +33,7 @@ t.test('[CLI-21] a header that a newcomer has passed on is no delivery', async (
   await settle(member);
   t.same(member.texts, ['earlier words', 'welcome']);
   t.same([waitingFor(author, user), messageAt(author, old).heldByOthers], [0, 1]);
-  t.same(await placeB.store.list('awaited/'), []);
+  t.same([member.pool.missing, await placeB.store.list('awaited/')], [undefined, []]);
   await stopAll(author, member, newcomer);
 });
 

@@ -111,6 +111,10 @@ t.test('[CON-4] a newcomer has no copy of an earlier message, and has not seen i
   await world.time.pass(30_000);
   const states = () =>
     [old, later].map((id) => [messageAt(a, id).heldByOthers, messageAt(a, id).seenBy?.length]);
+  t.same(
+    a.pool.delivery?.map(({ hiddenBeforeMs = 0 }) => hiddenBeforeMs > messageAt(a, old).timeMs),
+    [false, true],
+  );
   t.same(states(), [
     [1, undefined],
     [2, 1],

@@ -52,15 +52,27 @@ t.test('who has the messages is not said of a whisper', async (t) => {
 });
 
 t.test('a newcomer who gets no earlier messages is not said to have them', async (t) => {
-  const shown = (heldByOthers: number) => {
-    const entry = message(me, { heldByOthers });
-    const delivery = [{ id: 'ann', name: 'Ann', waiting: 0 }];
-    const pool = { members, entries: [entry], delivery, rules: { history: 'sinceJoining' } };
-    const facts = rowFacts(pool as unknown as PoolView).of(entry);
-    return [facts.delivery !== undefined, facts.isDelivered];
+  const shown = (timeMs: number, waiting: number) => {
+    const entry = message(me, { timeMs });
+    const delivery = [
+      { id: 'ann', name: 'Ann', waiting: 0, hiddenBeforeMs: 100 },
+      { id: 'lee', name: 'Ann Lee', waiting },
+    ];
+    const facts = rowFacts({ members: [], entries: [entry], delivery } as unknown as PoolView).of(
+      entry,
+    );
+    return [facts.delivery, facts.isDelivered];
   };
-  t.same(shown(0), [false, false]);
-  t.same(shown(1), [true, false]);
+  t.same(shown(99, 1), ['1 message waits for Ann Lee.', false]);
+  t.same(shown(99, 0), ['Ann Lee has your messages.', true]);
+  t.same(shown(100, 0), ['Ann and Ann Lee have your messages.', true]);
+});
+
+t.test('an edit that nobody has is not said to be delivered', async (t) => {
+  const entry = message(me, { heldByOthers: 0, versions: [] });
+  const delivery = [{ id: 'ann', name: 'Ann', waiting: 0 }];
+  const facts = rowFacts({ members, entries: [entry], delivery } as unknown as PoolView).of(entry);
+  t.same([facts.delivery, facts.isDelivered], [undefined, false]);
 });
 
 t.test(

@@ -1,6 +1,6 @@
 // What leaving or signing out would lose.
 
-import { fileOf, stopAll, twoInAPool } from '@rockpool/client-core/testing';
+import { fileOf, furtherDevice, stopAll, twoInAPool } from '@rockpool/client-core/testing';
 import t from 'tap';
 import { unsentIn } from '../src/features/devices/unsent.ts';
 
@@ -25,4 +25,34 @@ t.test('notes and files in My devices count while there is no other device', asy
   await a.succeeds(a.rockpool.offerFile(id, fileOf('ticket.pdf', new Uint8Array(9))));
   t.match(unsentIn([a.ownPool]), { texts: 1, files: [{ name: 'ticket.pdf' }] });
   await stopAll(a, b);
+});
+
+t.test('who leaves a pool loses what only their own devices have', async (t) => {
+  const { world, a, b, placeA } = await twoInAPool();
+  await a.sendText('all have this');
+  await world.time.pass(5_000);
+  await b.stop();
+  const { client: phone } = await furtherDevice(placeA);
+  await a.sendText('only mine have this');
+  await world.time.pass(30_000);
+  const lost = (without: 'device' | 'person') => unsentIn([a.pool], without).texts;
+  t.same([lost('device'), lost('person')], [0, 1]);
+  await stopAll(a, phone);
+});
+
+t.test('a message that has reached a member through another one is not unsent', async (t) => {
+  const { a, b } = await twoInAPool();
+  await b.stop();
+  await a.sendText('passed on');
+  await a.world.time.pass(1_000);
+  const reported = (more: object) => [
+    { ...a.pool, delivery: [{ id: '', name: '', waiting: 0, ...more }] },
+  ];
+  t.equal(unsentIn(reported({})).texts, 0);
+  t.equal(
+    unsentIn(reported({ hiddenBeforeMs: Number.MAX_SAFE_INTEGER })).texts,
+    1,
+    'a newcomer has no copy',
+  );
+  await a.stop();
 });

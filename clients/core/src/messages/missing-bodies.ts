@@ -67,6 +67,10 @@ export class MissingBodies {
     return this.#firstAwaited;
   }
 
+  countAwaited(isCounted: (logKey: string) => boolean): number {
+    return [...this.#awaited.values()].filter(([logKey]) => isCounted(logKey)).length;
+  }
+
   /** A record that is only read again is not awaited again: its author may have been asked in vain. */
   add(record: HeldRecord, isNew: boolean): void {
     if (this.#all.size >= MISSING_BODIES_MAX) return;

@@ -136,6 +136,11 @@ export class Keeping {
     return this.#hiddenAbsences(device).some((it) => isBefore(it.joined) && !isBefore(it.left));
   }
 
+  /** The time of the last join before which messages are hidden from a member (hex), if there is one. */
+  hiddenBeforeMs(user: string): number | undefined {
+    return this.#hiddenAbsences(this.#host.authors.deviceOf(user) ?? '').at(-1)?.joined.timeMs;
+  }
+
   /** The records as a device (hex) gets them. */
   async sentTo(device: string, records: readonly HeldRecord[]): Promise<readonly HeldRecord[]> {
     if (this.#hiddenAbsences(device).length === 0) return records;

@@ -17,7 +17,7 @@ export interface KnownLengthsHost {
   readonly platform: Platform;
   readonly writer: RowWriter;
   readonly pool: Ref;
-  logs(): Pick<PoolLogs, 'log' | 'endOf'>;
+  logs(): Pick<PoolLogs, 'log' | 'endOf' | 'isSecond' | 'missingBodies'>;
 }
 
 export class KnownLengths {
@@ -42,10 +42,10 @@ export class KnownLengths {
     this.#saveSoon();
   }
 
-  /** The number of records that are known to exist, and not stored here. */
+  /** The number of records that are known to exist, and not stored here, or without their texts. */
   missing(): number {
     const logs = this.#host.logs();
-    let missing = 0;
+    let missing = logs.missingBodies.countAwaited((logKey) => !logs.isSecond(logKey));
     for (const [logKey, known] of this.#lengths) {
       const length = Math.min(known, logs.endOf(logKey)?.count ?? known);
       const lacking = length - (logs.log(logKey)?.length ?? 0);

@@ -102,7 +102,10 @@ export class PoolRoom {
       ...parts,
       onShortened: (log) => this.peers.sync.requestLost(log),
       onWritten: (logKey) => this.peers.sync.onWritten([logKey]),
-      onAwaitedChanged: () => this.peers.sync.onAwaitedChanged(),
+      onAwaitedChanged: () => {
+        this.peers.sync.onAwaitedChanged();
+        changed();
+      },
       offersRead: () => this.entries(),
       onEndsChanged: (isShownChanged) => this.#onEndsChanged(isShownChanged),
       failed,

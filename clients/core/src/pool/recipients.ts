@@ -59,6 +59,7 @@ export class Recipients {
     members: readonly MemberView[],
     own: MemberView | undefined,
     deliveries: Pick<Deliveries, 'lengthAt' | 'knows' | 'changesOf'>,
+    hiding: { readonly rule: string; beforeMs(user: string): number | undefined },
   ): readonly Delivery[] {
     if (this.all().size === 0) return [];
     const self = own?.devices.find(({ isThis }) => isThis)?.deviceId;
@@ -69,7 +70,7 @@ export class Recipients {
     if (written.length === 0) return [];
     // Otherwise each message of others would cost each device a step for each member.
     const logs = written.map(([logKey, seqs]) => [logKey, deliveries.changesOf(logKey), seqs]);
-    const basis = `${this.#members.state.seq} ${logs.join(' ')}`;
+    const basis = `${this.#members.state.seq} ${hiding.rule} ${logs.join(' ')}`;
     if (this.#last?.members === members && this.#last.basis === basis) return this.#last.delivery;
     const delivery = this.#others(members).flatMap(({ number, ...recipient }) => {
       if (number === undefined) return [];
@@ -78,7 +79,8 @@ export class Recipients {
         const length = deliveries.lengthAt(number, logKey);
         waiting += countBefore(descending, (seq) => seq >= length);
       }
-      return [{ ...recipient, waiting }];
+      const hiddenBeforeMs = hiding.beforeMs(recipient.id);
+      return [{ ...recipient, waiting, ...(hiddenBeforeMs && { hiddenBeforeMs }) }];
     });
     this.#last = { members, basis, delivery: reuseIfEqual(this.#last?.delivery, delivery) };
     return this.#last.delivery;

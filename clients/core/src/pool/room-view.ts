@@ -147,7 +147,10 @@ export class RoomView {
     const alarm = this.#parts.alarm.current();
     const name = members.isOwn ? OWN_POOL_NAME : (entries.poolName ?? values.listedName);
     const newest = this.#newest();
-    const delivery = recipients.delivery(newest, people, mine, peers.deliveries);
+    const delivery = recipients.delivery(newest, people, mine, peers.deliveries, {
+      rule: this.#parts.rules.current.history,
+      beforeMs: (user) => this.#parts.keeping.hiddenBeforeMs(user),
+    });
     const missing = this.#parts.known.missing();
     const questions = this.#parts.review.questions();
     const { isKept, notifyLevel } = values;

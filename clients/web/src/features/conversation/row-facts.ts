@@ -1,5 +1,6 @@
 import type { Entry, OwnDeviceView, PoolView } from '@rockpool/client-core';
 import { distinctName } from '../../ui/distinct-name.ts';
+import { isDelivered, isForRecipients, recipientsOf } from '../delivery/recipients.ts';
 import { ownDeviceName } from '../devices/own-device-name.ts';
 import { deliveryInWords } from './delivery-in-words.ts';
 import { t } from './texts.ts';
@@ -15,11 +16,6 @@ export interface RowFacts {
   readonly isDelivered: boolean;
 }
 
-/** `PoolView.delivery` says nothing about whispers. */
-function isForRecipients(entry: Entry): boolean {
-  return entry.mine && (entry.kind === 'text' || entry.kind === 'file') && !entry.whisperTo;
-}
-
 /** `ownDevices`: only for "My devices". */
 export function rowFacts(pool: PoolView, ownDevices: readonly OwnDeviceView[] = []) {
   const pictures = new Map(pool.members.map(({ userId, picture }) => [userId, picture]));
@@ -28,24 +24,25 @@ export function rowFacts(pool: PoolView, ownDevices: readonly OwnDeviceView[] = 
       [it.deviceId, ...(it.formerIds ?? [])].map((id) => [id, ownDeviceName(it, ownDevices).full]),
     ),
   );
+  const newestOwn = pool.delivery && pool.entries.findLast(isForRecipients);
   const delivery = deliveryInWords(
-    (pool.delivery ?? []).map((it) => ({
+    (newestOwn ? recipientsOf(newestOwn, pool) : (pool.delivery ?? [])).map((it) => ({
       ...it,
       name: names.get(it.id) ?? distinctName({ userId: it.id, name: it.name }, pool.members),
     })),
   );
-  const newestOwn = delivery === '' ? undefined : pool.entries.findLast(isForRecipients);
-  const isDelivered = pool.delivery?.some(({ waiting }) => waiting === 0) === true;
-  // Nothing waits for a newcomer who gets no earlier messages, but that does not mean that they have a copy.
-  const hidesHistory = pool.rules?.history === 'sinceJoining';
-  const isMisleading = hidesHistory && isDelivered && newestOwn?.heldByOthers === 0;
   return {
     delivery,
     of: (entry: Entry): RowFacts => ({
       picture: pictures.get(entry.author.userId),
       deviceName: names.size === 0 ? undefined : (names.get(entry.deviceId) ?? t('formerDevice')),
-      isDelivered: isDelivered && !hidesHistory && isForRecipients(entry),
-      delivery: entry === newestOwn && !isMisleading ? delivery : undefined,
+      isDelivered: isDelivered(entry, pool),
+      delivery: entry === newestOwn && delivery !== '' && !lacksEdit(entry) ? delivery : undefined,
     }),
   };
+}
+
+/** Who has the original does not have the text that is shown. */
+function lacksEdit(entry: Entry): boolean {
+  return entry.kind === 'text' && entry.versions !== undefined && entry.heldByOthers === 0;
 }

@@ -28,7 +28,7 @@ export function CloseAccount({ onCancel }: { readonly onCancel: () => void }) {
       <p data-first tabIndex={-1}>
         {t('close.effect')}
       </p>
-      <UnsentCaution pools={pools} />
+      <UnsentCaution pools={pools} without="person" />
       {orphaned.length > 0 && <p>{t('close.onlyOwner', { pools: withCommas(orphaned) })}</p>}
       {error !== undefined && <Failure error={error} />}
       <div className="dialog-actions">

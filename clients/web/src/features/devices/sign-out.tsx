@@ -33,7 +33,7 @@ export function SignOut({ onCancel }: { readonly onCancel: () => void }) {
       <p data-first tabIndex={-1}>
         {t('leave.effect')} {server.isSuspended ? t('leave.suspended') : t('leave.canReturn')}
       </p>
-      <UnsentCaution pools={pools} />
+      <UnsentCaution pools={pools} without="device" />
       {isLeaveGuarded() && <Caution>{t('leave.sending')}</Caution>}
       {abandoned.length > 0 && (
         <Caution>{t('leave.onlyHere', { pools: withCommas(abandoned) })}</Caution>

@@ -8,17 +8,21 @@ import { unsentIn } from './unsent.ts';
 
 const FILES_NAMED_MAX = 5;
 
-/** For steps after which this device delivers nothing more. */
-export function UnsentCaution({ pools }: { readonly pools: readonly PoolView[] }) {
-  const { texts, files } = unsentIn(pools);
+/** For steps after which this device delivers nothing more, or none of the person's devices does. */
+export function UnsentCaution(props: {
+  readonly pools: readonly PoolView[];
+  readonly without: 'device' | 'person';
+}) {
+  const { texts, files } = unsentIn(props.pools, props.without);
+  const { without } = props;
   if (texts + files.length === 0) return null;
   const named = files.slice(-FILES_NAMED_MAX).map((file) => nameInSentence(fileName(file)));
   const names = withCommas(files.length > named.length ? [...named, '…'] : named);
   return (
     <Caution>
-      {texts > 0 && `${t('unsent', { count: texts })} `}
-      {files.length > 0 && `${t('unsentFiles', { count: files.length, names })} `}
-      {t('unsentAdvice')}
+      {texts > 0 && `${t('unsent', { count: texts, without })} `}
+      {files.length > 0 && `${t('unsentFiles', { count: files.length, names, without })} `}
+      {t('unsentAdvice', { without })}
     </Caution>
   );
 }

@@ -1,4 +1,5 @@
-import type { FileEntry, PoolView } from '@rockpool/client-core';
+import type { Entry, FileEntry, PoolView } from '@rockpool/client-core';
+import { isDelivered, isForRecipients, recipientsOf } from '../delivery/recipients.ts';
 
 export interface Unsent {
   readonly texts: number;
@@ -6,15 +7,33 @@ export interface Unsent {
   readonly files: readonly FileEntry[];
 }
 
-/** What this person has sent and no other device has yet. */
-export function unsentIn(pools: readonly Pick<PoolView, 'entries' | 'files'>[]): Unsent {
-  const texts = pools
-    .flatMap(({ entries }) => entries)
-    .filter(({ kind, mine, heldByOthers }) => kind === 'text' && mine && heldByOthers === 0);
-  const files = pools
-    .flatMap((pool) => pool.files)
-    .filter(
-      ({ mine, heldByOthers, transfer }) => transfer.isUnsent || (mine && heldByOthers === 0),
-    );
-  return { texts: texts.length, files };
+type Pool = Pick<PoolView, 'entries' | 'files' | 'delivery'>;
+
+/** What this person has sent, and would be lost without this device, or without all of their devices. */
+export function unsentIn(pools: readonly Pool[], without: 'device' | 'person' = 'device'): Unsent {
+  const unsent = pools.map((pool) => {
+    const waiting = new Set(without === 'person' ? waitingForAll(pool) : []);
+    const isUnsent = (entry: Entry) =>
+      waiting.has(entry.id) ||
+      (entry.mine && entry.heldByOthers === 0 && !isDelivered(entry, pool));
+    return {
+      texts: pool.entries.filter((entry) => entry.kind === 'text' && isUnsent(entry)),
+      files: pool.files.filter((file) => file.transfer.isUnsent || isUnsent(file)),
+    };
+  });
+  return {
+    texts: unsent.flatMap((it) => it.texts).length,
+    files: unsent.flatMap((it) => it.files),
+  };
+}
+
+/** The ids of the person's newest messages that no recipient has. */
+function waitingForAll(pool: Pool): readonly string[] {
+  const newestFirst = pool.delivery ? pool.entries.filter(isForRecipients).reverse() : [];
+  return newestFirst.flatMap((entry, newer) => {
+    const recipients = recipientsOf(entry, pool);
+    return recipients.length > 0 && recipients.every(({ waiting }) => newer < waiting)
+      ? entry.id
+      : [];
+  });
 }

@@ -49,7 +49,8 @@ export function FileCard({ entry, poolId }: { readonly entry: FileEntry; readonl
   const { transfer } = entry;
   // Not `useView`, which would render every card again with each change.
   const here = services.rockpool.view().me?.devices.find(({ isThis }) => isThis);
-  const path = pathWords(entry, poolId === entry.author.userId, here?.deviceId);
+  const hereThen = here?.formerIds?.find((id) => id === entry.deviceId) ?? here?.deviceId;
+  const path = pathWords(entry, poolId === entry.author.userId, hereThen);
   const note = noteWords(entry);
   const name = fileName(entry);
   const Icon = iconOf(entry);

@@ -34,7 +34,9 @@ export function InviteDialog(props: {
   const { status, isDeviceUnknown, isSuspended } = useView().server;
   const isOnline = status === 'online';
   const { busy, error, run } = useAction();
-  const open = props.pool.invites.find(({ id }) => id === props.made?.id);
+  const history = props.pool.rules?.history ?? 'all';
+  const isCurrent = (props.made?.history ?? 'all') === history;
+  const open = props.pool.invites.find(({ id }) => isCurrent && id === props.made?.id);
   const invite = open && props.made && { ...props.made, usesLeft: open.usesLeft };
   const [earlierId] = useState(invite?.id);
   // Effects may run twice in development; a second link would be a second valid invite.
@@ -43,7 +45,7 @@ export function InviteDialog(props: {
   const ask = async () => {
     asked.current = true;
     const result = await run(() => rockpool.invite(props.pool.id, uses));
-    if (result.ok) props.onMade({ ...result.value, uses });
+    if (result.ok) props.onMade({ ...result.value, uses, history });
   };
   useEffect(() => {
     if (!asked.current && isOnline) void ask();

@@ -1,10 +1,12 @@
-import type { Id, InviteView } from '@rockpool/client-core';
+import type { Id, InviteView, PoolRules } from '@rockpool/client-core';
 import { useEffect, useState } from 'react';
 import { pageStorage } from '../../adapters/borrowed-computer.ts';
 
 export interface MadeInvite extends InviteView {
   /** For how many people it was made. */
   readonly uses: number;
+  /** The link itself says whether the history is hidden, so it is not offered again once that has changed. */
+  readonly history?: PoolRules['history'];
 }
 
 /** The last link that was made in a pool. It is stored while its dialog is open, so that a reload makes no further one. */

@@ -27,7 +27,7 @@ export function LeaveDialog(props: { readonly pool: PoolView; readonly onClose: 
   return (
     <Dialog title={t('leaving.title', { pool: pool.name })} onClose={onClose}>
       <p>{others.length === 0 ? t('leaving.last') : t('leaving.effect')}</p>
-      {others.length > 0 && <UnsentCaution pools={[pool]} />}
+      {others.length > 0 && <UnsentCaution pools={[pool]} without="person" />}
       {needsOwner && (
         <SelectField
           label={t('leaving.successor')}
