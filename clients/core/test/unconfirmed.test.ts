@@ -184,6 +184,25 @@ t.test('until they are kept, they affect nobody else’s messages', async (t) =>
   await stopAll(owner, witness);
 });
 
+t.test('a message that they had deleted is said to be missing until it is back', async (t) => {
+  const { placeA, placeB, a, b, c } = await threeInAPool();
+  await act(a, (it, pool) => it.setRole(pool, userOf(c), 'owner'));
+  const other = await say(b, 'Mine');
+  await a.stop();
+  await act(c, (it, pool) => it.retract(pool, other));
+  await stopAll(b, c);
+  let owner = await reopen(placeA);
+  await act(owner, (it, pool) => it.endMembership(pool, userOf(c)));
+  await owner.stop();
+  const witness = await reopen(placeB);
+  await settle(witness);
+  t.same([shown(witness), witness.pool.missing], [[], 1]);
+  owner = await reopen(placeA);
+  await settle(witness);
+  t.same([shown(witness), witness.pool.missing], [['Mine'], undefined]);
+  await stopAll(owner, witness);
+});
+
 t.test('only its own person rules on a lost device', async (t) => {
   const { placeB, placeC, a, b, c } = await threeInAPool();
   const { place, client: laptop } = await furtherDevice(placeC);

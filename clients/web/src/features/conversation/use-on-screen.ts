@@ -5,8 +5,8 @@ import type { Id } from '@rockpool/client-core';
 import { useRef, useState } from 'react';
 
 /** A row counts once this share of it is in the list's frame, or so many pixels of a tall one. */
-const SHARE_SHOWN_MIN = 0.75;
-const PIXELS_SHOWN_MIN = 96;
+const SHARE_SHOWN_MIN = 0.9;
+const PIXELS_SHOWN_MIN = 160;
 /** Nobody reads what is there for less. */
 export const SHOWN_MS_MIN = 300;
 
@@ -46,7 +46,7 @@ function rowsIn(list: HTMLElement): Rows {
     const { top, bottom, height } = row.getBoundingClientRect();
     const shown = Math.min(bottom, frame.bottom) - Math.max(top, frame.top);
     const needed = Math.min(Math.min(height, frame.height) * SHARE_SHOWN_MIN, PIXELS_SHOWN_MIN);
-    return shown >= needed ? Number(row.dataset.index) : [];
+    return shown >= needed ? Number(row.getAttribute('data-index')) : [];
   });
   if (indexes.length === 0) return { first: 0, last: -1 };
   return { first: Math.min(...indexes), last: Math.max(...indexes) };
