@@ -37,6 +37,22 @@ t.test('[CLI-21] a header that a newcomer has passed on is no delivery', async (
   await stopAll(author, member, newcomer);
 });
 
+t.test('opening the history delivers nothing to a newcomer who is away', async (t) => {
+  const { world, a, b } = await twoInAPool();
+  const old = await say(a, 'earlier words');
+  await act(a, (it, pool) => it.setRules(pool, { history: 'sinceJoining' }));
+  const newcomer = await join(a, world.device());
+  const user = userOf(newcomer);
+  await settle(a);
+  await newcomer.stop();
+  await act(a, (it, pool) => it.setRules(pool, { history: 'all' }));
+  await settle(a);
+  const { heldByOthers, timeMs } = messageAt(a, old);
+  t.equal(heldByOthers, 1);
+  t.ok((a.pool.delivery?.find(({ id }) => id === user)?.hiddenBeforeMs ?? 0) > timeMs);
+  await stopAll(a, b);
+});
+
 t.test('[CLI-21] a body that its author has deleted holds up no later message', async (t) => {
   const { world, a, b, placeA, placeB } = await twoInAPool();
   const user = userOf(b);

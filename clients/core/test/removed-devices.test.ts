@@ -61,6 +61,13 @@ t.test('[USR-23] a removed device does not come back with its former keys', asyn
   await stopAll(owner, member, restored);
 });
 
+t.test('new keys do not change the day on which a device was added', async (t) => {
+  const { world, owner, member, laptop } = await afterRenewal();
+  const ageOf = ({ addedMs }: { addedMs: number }) => (world.time.nowMs() - addedMs) / DAY_MS;
+  t.same(owner.view.me?.devices.map(ageOf).map(Math.floor), [61, 61]);
+  await stopAll(owner, member, laptop);
+});
+
 t.test('signing out ends the former keys too', async (t) => {
   const { owner, member, laptop, backup } = await afterRenewal();
   await laptop.succeeds(laptop.rockpool.signOut());
@@ -155,12 +162,19 @@ t.test('[CLI-20] a member without a server passes nothing to one who was removed
   await a.succeeds(a.rockpool.offerFile(a.pool.id, fileOf('new.txt', new Uint8Array(9))));
   await world.time.pass(60_000);
   t.same([b.texts, c.texts, c.files], [['after the removal'], [], []]);
-  t.equal(b.pool.members.length, 3, 'the link is not in the stored chain');
+  t.equal(b.room.members.size, 3, 'the link is not in the stored chain');
+  await b.sendText('for those who are left');
+  t.same(
+    [b.pool.members.length, b.pool.delivery?.map(({ id }) => id)],
+    [2, [userOf(a)]],
+    'the removed member is not listed, and nothing waits for them',
+  );
   t.equal(b.pool.alarm?.level === 'stop', false);
   const whispered = b.rockpool.sendText(b.pool.id, 'psst', { whisperTo: userOf(c) });
   t.equal(await b.failureOf(whispered), 'WHISPER_NO_RECIPIENT');
   world.cluster.letThrough(b.tab);
-  await b.until('a node shows it', () => b.pool.members.length === 2);
+  await b.until('a node shows it', () => b.room.members.size === 2);
+  t.equal(b.pool.members.length, 2);
   await stopAll(a, b, c);
 });
 

@@ -51,6 +51,16 @@ export class Rules {
     return this.#changes.at(-1)?.after ?? DEFAULT_RULES;
   }
 
+  /** Whether newcomers get no earlier messages, or got none for some time. */
+  get hasHiddenHistory(): boolean {
+    return this.#changes.some(({ rule }) => rule.history === 'sinceJoining');
+  }
+
+  /** The record that has last opened the history to newcomers. */
+  get opened(): Position | undefined {
+    return this.#changes.findLast(({ rule }) => rule.history === 'all')?.position;
+  }
+
   at(key: TimelineKey): PoolRules {
     return this.#changes.findLast((it) => compareKeys(it.key, key) < 0)?.after ?? DEFAULT_RULES;
   }
@@ -72,6 +82,13 @@ export class Rules {
     const open = this.#changes.findLastIndex(({ after }) => after.history === 'all');
     const since = this.#changes[open + 1];
     return since !== undefined && since.poolSeq < joinedSeq;
+  }
+
+  /** The same at the time of joining, whatever was set later. */
+  hidHistoryFrom(joinedSeq: number): boolean | undefined {
+    const before = this.#changes.filter(({ poolSeq }) => poolSeq < joinedSeq);
+    if (!before.some(({ rule }) => rule.history !== undefined)) return undefined;
+    return before.at(-1)?.after.history === 'sinceJoining';
   }
 
   /** Reads a record of any kind. */

@@ -39,7 +39,7 @@ export function accountDevices(
       ...(addedById === undefined ? {} : { addedById }),
       kind: entry.keys.kind,
       isThis,
-      addedMs: chain.links[entry.addedSeq]?.time ?? 0,
+      addedMs: chain.links[arrivedSeq.get(deviceId) ?? entry.addedSeq]?.time ?? 0,
       expiryMs: entry.expiry,
       online,
       ...(seenMs === undefined ? {} : { lastSeenMs: seenMs }),

@@ -129,16 +129,18 @@ export class Keeping {
     return isHidden && authorOf(record) !== userOf(device);
   }
 
-  isHiddenFrom(device: string, { poolSeq, ms }: Written): boolean {
-    // Neither suffices alone: first logs may cite an old link, and a clock may be behind.
-    const isBefore = (link: Absence['left']) =>
-      link !== undefined && poolSeq < link.seq && ms < link.timeMs;
-    return this.#hiddenAbsences(device).some((it) => isBefore(it.joined) && !isBefore(it.left));
+  isHiddenFrom(device: string, written: Written): boolean {
+    return this.#hiddenAbsences(device).some((it) => isDuring(it, written));
   }
 
-  /** The time of the last join before which messages are hidden from a member (hex), if there is one. */
+  /** The same by the rule at its person's joining. The history may have been opened since. */
+  wasHiddenFrom(device: string, written: Written): boolean {
+    return this.#onceHiddenAbsences(device).some((it) => isDuring(it, written));
+  }
+
+  /** The time of the last join before which messages were hidden from a member (hex), if there is one. */
   hiddenBeforeMs(user: string): number | undefined {
-    return this.#hiddenAbsences(this.#host.authors.deviceOf(user) ?? '').at(-1)?.joined.timeMs;
+    return this.#onceHiddenAbsences(this.#host.authors.deviceOf(user) ?? '').at(-1)?.joined.timeMs;
   }
 
   /** The records as a device (hex) gets them. */
@@ -158,6 +160,13 @@ export class Keeping {
     const hides = ({ joined: { seq } }: Absence) =>
       rules.hidesHistoryFrom(seq) ?? authors.wasInvitedWithoutHistory(seq);
     return authors.absencesOf(device).filter(hides);
+  }
+
+  #onceHiddenAbsences(device: string): readonly Absence[] {
+    const { rules, authors } = this.#host;
+    const hid = ({ joined: { seq } }: Absence) =>
+      rules.hidHistoryFrom(seq) ?? authors.wasInvitedWithoutHistory(seq);
+    return authors.absencesOf(device).filter(hid);
   }
 
   /** Deletes what has become too old. To be called when the rules change, and when the servers' time is known. */
@@ -246,4 +255,11 @@ export class Keeping {
 
 function hasContent({ header }: HeldRecord): boolean {
   return CONTENT_KINDS.includes(header.kind);
+}
+
+function isDuring({ left, joined }: Absence, { poolSeq, ms }: Written): boolean {
+  // Neither suffices alone: first logs may cite an old link, and a clock may be behind.
+  const isBefore = (link: Absence['left']) =>
+    link !== undefined && poolSeq < link.seq && ms < link.timeMs;
+  return isBefore(joined) && !isBefore(left);
 }

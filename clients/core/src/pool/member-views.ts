@@ -32,6 +32,8 @@ export class MemberViews {
   readonly #views = new Map<string, MemberView>();
   /** Members (hex) whose view must be built again. */
   readonly #changed = new Set<string>();
+  /** Members (hex) that are left out, because their removal was passed on. */
+  readonly #suspended = new Set<string>();
   #list: readonly MemberView[] = [];
   #wasOnline = false;
   /** When the next displayed device expires. */
@@ -70,11 +72,11 @@ export class MemberViews {
       for (const id of all.keys()) this.#changed.add(id);
     }
     const replaced = new Map<MemberView, MemberView>();
-    let isComplete = this.#list.length === all.size;
+    let isComplete = this.#list.length === all.size - this.#suspended.size;
     let isSame = isComplete;
     for (const id of this.#changed) {
       const before = this.#views.get(id);
-      const member = all.get(id);
+      const member = this.#listed(id);
       const view = member && reuseIfEqual(before, this.#view(id, member));
       if (view === undefined) this.#views.delete(id);
       else this.#views.set(id, view);
@@ -91,6 +93,15 @@ export class MemberViews {
       ? this.#list.map((view) => replaced.get(view) ?? view)
       : [...all.keys()].flatMap((id) => this.#views.get(id) ?? []);
     return this.#list;
+  }
+
+  #listed(id: string): Member | undefined {
+    const { members, selfUser } = this.#host;
+    const member = members.all().get(id);
+    const isSuspended = member !== undefined && id !== selfUser && members.isSuspended(member);
+    if (isSuspended) this.#suspended.add(id);
+    else this.#suspended.delete(id);
+    return isSuspended ? undefined : member;
   }
 
   #view(id: string, { entry: member, devices: held }: Member): MemberView {

@@ -100,6 +100,11 @@ export class Members {
     return this.#members.has(toHex(user[1]));
   }
 
+  /** Whether another device has shown that this membership has ended, and no node has yet. */
+  isSuspended({ entry }: Member): boolean {
+    return this.#isSuspended(entry.user, '');
+  }
+
   /** A device of any member or former member, expired or not, by its id in hex. */
   device(id: string): MemberDevice | undefined {
     return this.#devices.get(id);

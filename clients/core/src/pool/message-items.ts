@@ -42,6 +42,7 @@ export interface MessageItemsHost {
   deviceInUse(device: string): string | undefined;
   /** Whether the pool's rules hide a message from a device (hex), because its user joined after it was written. */
   isHiddenFrom(device: string, written: Written): boolean;
+  wasHiddenFrom(device: string, written: Written): boolean;
   /** Whether some device has said that a member (hex) has this record. */
   isDelivered(user: string, position: Position): boolean;
   onWhisperOpened(): void;
@@ -213,11 +214,17 @@ export class MessageItems {
 
   /** [CON-4] Counts the other devices that have the message. Newcomers who store only its header do not count. */
   #copiesWithBody(position: Position, written: Written | undefined): number {
-    const { rules, deviceInUse, isHiddenFrom } = this.#host;
+    const { rules, deviceInUse, isHiddenFrom, wasHiddenFrom } = this.#host;
     const { holders } = this.#shown;
     const all = holders.count(...position);
-    if (written === undefined || rules.current.history === 'all') return all;
-    const hidden = holders.devicesWith(...position).filter((it) => isHiddenFrom(it, written));
+    if (written === undefined || !rules.hasHiddenHistory) return all;
+    const { opened } = rules;
+    // A device fetches the bodies when it learns that the history is open.
+    const lacksBody = (device: string) =>
+      opened && holders.has(device, ...opened)
+        ? isHiddenFrom(device, written)
+        : wasHiddenFrom(device, written);
+    const hidden = holders.devicesWith(...position).filter(lacksBody);
     return Math.max(0, all - new Set(hidden.flatMap((it) => deviceInUse(it) ?? [])).size);
   }
 

@@ -98,6 +98,7 @@ export function createRoomParts(room: RoomPlace, events: RoomEvents) {
     whispers,
     startMs: () => keeping.startMs,
     isHiddenFrom: (id, written) => keeping.isHiddenFrom(id, written),
+    wasHiddenFrom: (id, written) => keeping.wasHiddenFrom(id, written),
     deviceInUse: (id) => members.deviceInUse(id, nowMs()),
     devicesInUse: () => members.devicesInUse(nowMs()),
     // This person's files are for the devices of others or, if nobody else is in the pool, for the person's own.
