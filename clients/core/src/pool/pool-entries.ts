@@ -286,9 +286,12 @@ export class PoolEntries {
     // If more records are concerned than there are entries, it is faster to go through those.
     let stepsLeft = this.#timeline.length;
     let isSecondHeld = false;
+    const [openingLog, openingSeq = -1] = this.#host.rules.opened ?? [];
     this.#holders.update(device, lengths, (logKey, from, to) => {
       const end = Math.min(to, this.#lengthOf(logKey));
       stepsLeft -= Math.max(0, end - from);
+      // The device may count for all earlier messages now.
+      if (logKey === openingLog && from <= openingSeq && openingSeq < to) stepsLeft = -1;
       for (let seq = from; seq < end && stepsLeft >= 0; seq++) {
         this.#update(entryId(logKey, seq), this.#items.recount);
       }

@@ -96,9 +96,7 @@ export function createRoomParts(room: RoomPlace, events: RoomEvents) {
     ignored,
     rules,
     whispers,
-    startMs: () => keeping.startMs,
-    isHiddenFrom: (id, written) => keeping.isHiddenFrom(id, written),
-    wasHiddenFrom: (id, written) => keeping.wasHiddenFrom(id, written),
+    ...keptBy(keeping),
     deviceInUse: (id) => members.deviceInUse(id, nowMs()),
     devicesInUse: () => members.devicesInUse(nowMs()),
     // This person's files are for the devices of others or, if nobody else is in the pool, for the person's own.
@@ -129,6 +127,16 @@ export function createRoomParts(room: RoomPlace, events: RoomEvents) {
     reports: new Reports({ ...events, platform, pool: pool[1], device, members }),
     recipients: new Recipients(chains, members),
     boardRecords: new BoardRecords({ logs, rules, authors, ignored }),
+  };
+}
+
+function keptBy(
+  keeping: Keeping,
+): Pick<PoolEntriesHost, 'startMs' | 'isHiddenFrom' | 'wasHiddenFrom'> {
+  return {
+    startMs: () => keeping.startMs,
+    isHiddenFrom: (id, written) => keeping.isHiddenFrom(id, written),
+    wasHiddenFrom: (id, written) => keeping.wasHiddenFrom(id, written),
   };
 }
 
