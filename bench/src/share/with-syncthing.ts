@@ -23,6 +23,13 @@ const OPTIONS = {
   setLowPriority: false,
 };
 
+/** The command line differs between the major versions. */
+const WORDS_1 = {
+  generate: ['generate', '--no-default-folder', '--skip-port-probing'],
+  deviceId: ['serve', '--device-id'],
+};
+const WORDS_2 = { generate: ['generate', '--no-port-probing'], deviceId: ['device-id'] };
+
 interface Device {
   readonly id: string;
   readonly home: string;
@@ -78,9 +85,10 @@ export const withSyncthing: OpenSharing = async (directory, start) => {
 async function newDevice(home: string): Promise<Device> {
   const folder = join(home, 'folder');
   await mkdir(join(folder, '.stfolder'), { recursive: true });
-  const args = ['generate', '--home', home, '--no-default-folder', '--skip-port-probing'];
-  await execute('syncthing', args);
-  const id = (await execute('syncthing', ['serve', '--home', home, '--device-id'])).stdout.trim();
+  const syncthing = async (...args: string[]) => (await execute('syncthing', args)).stdout.trim();
+  const words = (await syncthing('--version')).startsWith('syncthing v1.') ? WORDS_1 : WORDS_2;
+  await syncthing(...words.generate, '--home', home);
+  const id = await syncthing(...words.deviceId, '--home', home);
   return { id, home, folder, port: await freeTcpPort(), apiPort: await freeTcpPort() };
 }
 
