@@ -141,6 +141,7 @@ async function whileOpen({ test, stub, directory, ada, ben, browser }: Scene): P
     await choosePool(ben, 'My devices');
     await ada.say('seen over there');
     await tab.reads('seen over there');
+    await hasTitle(tab, 'Harbour · Rockpool');
     await browser.shows();
     await tab.page.close();
   });
