@@ -201,7 +201,7 @@ export const AGENT_ERRORS = {
   ),
   SHARED_FOLDER_JOINED: entry(
     'This device has the folder already.',
-    'To keep it elsewhere, run `rockpool folders leave FOLDER` first.',
+    'To keep it elsewhere, run `rockpool folders move FOLDER DIR`.',
   ),
   SHARED_FOLDER_OVERLAPS: entry(
     "The directory is, contains or is in a shared folder or the agent's data.",
@@ -223,13 +223,45 @@ export const AGENT_ERRORS = {
     'The shared folder cannot have this name or so many writers.',
     'With --name, give one line of at most 100 bytes; name at most 31 writers.',
   ),
+  SHARED_FOLDER_NOT_EMPTY: entry(
+    'The directory has files, and joining would share them.',
+    'Join with an empty directory, or agree to that.',
+  ),
+  SHARED_FOLDER_NOT_MOVED: entry(
+    'The shared folder cannot be moved there.',
+    'Name a new directory on the same disk. Or move the directory yourself, with its .rockpool, and run this command again.',
+  ),
+  SHARED_FOLDER_PAUSED: entry(
+    'The shared folder is paused.',
+    'Run `rockpool folders resume FOLDER`.',
+  ),
+  SHARED_FOLDER_READ_ONLY: entry(
+    'This device may only read the shared folder.',
+    'Run the command on a device that may write.',
+  ),
+  SHARED_FOLDER_ONLY_HERE: entry(
+    'Something in the shared folder cannot get to another device.',
+    '`rockpool folders status FOLDER` says why. Mend it, copy it yourself, or name it in .rockpool/ignore.',
+  ),
+  SHARED_FOLDER_NO_KEEPER: entry(
+    'No connected device has confirmed that it keeps all files of the shared folder.',
+    'Nothing was deleted. Start a device that fetches everything, and wait with `rockpool folders wait FOLDER`.',
+  ),
+  SHARED_FOLDER_NO_HISTORY: entry(
+    'The history of the shared folder does not reach back so far.',
+    'Name a later time, or start a device that has had the folder for longer.',
+  ),
   SHARED_FOLDERS_TOO_MANY: entry(
     'This device has too many shared folders in the pool, or has asked for too many single paths.',
     'Leave a folder, or get a whole directory.',
   ),
   SHARED_PATH_UNKNOWN: entry(
     'The shared folder or its bin has no such path.',
-    'See `rockpool folders list FOLDER` and `rockpool folders versions FOLDER`.',
+    'See `rockpool folders list FOLDER` and `rockpool folders changes FOLDER`. To replace files that are there, restore with --as-of TIME.',
+  ),
+  SHARED_PATH_UNAVAILABLE: entry(
+    'No connected device has the earlier version of a file.',
+    'The others were restored. Start the devices that may have it in their bins, and run the command again.',
   ),
   SHARED_PATH_FAILED: entry(
     'A file of the shared folder cannot be written.',

@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import t from 'tap';
+import { connect } from '../src/library/index.ts';
 import type { AgentProcess } from '../testing/index.ts';
 import { TestNode } from '../testing/test-node.ts';
 import { treeOf, until } from './kit/folder-devices.ts';
@@ -79,5 +80,43 @@ t.test('two agents of one person keep a folder the same, also after kill -9', as
   let status = '';
   while (!status.includes('conflict copies: 1')) status = (await folders(a, 'status')).out;
   t.match(status, /note.conflict-1a2b3c4d: a conflict copy/);
+  await a.event('warning', ({ message }) => `${message}`.includes('Papers has conflict copies'));
+  t.match((await runHere(a.data, ['status', '--agent'])).out, /Papers has conflict copies/);
+
+  mkdirSync(there);
+  writeFileSync(join(there, 'private'), 'private');
+  const typing = (answer: string) => ({ isTyped: true, input: [Buffer.from(`${answer}\n`)] });
+  const refused = await runHere(b.data, ['folders', 'join', 'Papers', there], typing('n'));
+  t.match(refused, { code: 1, errors: /has 1 file already.*everybody in My devices/ });
+  const [ofA, ofB] = [await connect({ data: a.data }), await connect({ data: b.data })];
+  t.teardown(() => [ofA, ofB].map((it) => it.close()));
+  await t.rejects(ofB.folders.join('Papers', there), { code: 'SHARED_FOLDER_NOT_EMPTY' });
+  const byScript = await folders(b, 'join', 'Papers', there, '--json');
+  t.match(byScript, { code: 0, errors: /has 1 file already/, events: [{ event: 'folder' }] });
+  t.match(
+    (await folders(b, 'wait', 'Papers')).out,
+    /second copy: a connected.*\n.*\n.*\n.*\(Ada\): connected; has everything/,
+  );
+
+  const asOf = new Date();
+  t.match((await folders(b, 'pause', 'Papers')).out, /: paused\n/);
+  writeFileSync(join(here, 'note'), 'third');
+  const waited = await runHere(a.data, ['folders', 'wait', 'Papers', '--timeout', '1']);
+  t.match(waited, { code: 4, errors: /No other device has confirmed/ });
+  t.equal((await folders(b, 'resume', 'Papers')).code, 0);
+  t.match(await ofA.folders.wait('Papers'), {
+    folder: { hasSecondCopy: true },
+    devices: [{ lacks: { files: 0 } }],
+  });
+  t.match((await folders(b, 'changes', 'Papers', 'note')).out, /\(Ada\) +changed +note\n$/);
+  t.strictSame(await ofA.folders.restore('Papers', '.', { asOf }), [
+    { path: 'note', action: 'restored', size: 5 },
+  ]);
+  t.equal(treeOf(here)['note'], 'first');
+  t.match((await folders(b, 'free', 'Papers', 'large')).out, /^Freed 1 file \(21\.0 MB\)/);
+  t.match(await ofB.folders.move('Papers', join(dir, 'moved')), {
+    folder: { path: join(dir, 'moved') },
+  });
+  t.match(await ofB.folders.paths('Papers', 'large'), [{ kind: 'folder' }, { isHere: false }]);
   t.equal(await a.end('SIGTERM'), 0);
 });

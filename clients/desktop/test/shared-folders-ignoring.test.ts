@@ -1,6 +1,7 @@
 // Files that a person leaves out of a shared folder must never reach another device.
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import t from 'tap';
+import { folderWarnings } from '../src/agent/folder-warnings.ts';
 import { Tree } from '../src/shared-folders/tree.ts';
 import { until } from './kit/folder-devices.ts';
 import { holds, pair } from './kit/folder-pair.ts';
@@ -64,4 +65,42 @@ t.test('a rule that is added while its file is read holds for that file', async 
   a.write('secret', 'secret');
   await until('it is read', () => existsSync(a.at('.rockpool/ignore')) && a.state === 'upToDate');
   t.strictSame([ledger.index.target('secret'), b.tree()], [undefined, {}]);
+});
+
+t.test('rules work as editors save them, or pause the folder', async (t) => {
+  const rules = '# private\r\nVertr\u00e4ge/\r\n*.key\r\n';
+  const utf16 = (text: string) => Buffer.from(text, 'utf16le');
+  const saved = {
+    'UTF-8 with a mark': `\ufeff${rules.slice(11)}`,
+    'CR alone': rules.replaceAll('\n', ''),
+    decomposed: rules.normalize('NFD'),
+    'UTF-16': utf16(`\ufeff${rules}`),
+    'UTF-16, big-endian': utf16(`\ufeff${rules}`).swap16(),
+    'UTF-16 without a mark': utf16(rules),
+  };
+  const paths = ['Vertr\u00e4ge/x', 'Vertra\u0308ge/x', 'my.key', 'other'];
+  for (const [form, content] of Object.entries(saved)) {
+    const tree = new Tree(shortDirectory(t), 1);
+    await tree.writeMarker(1);
+    writeFileSync(
+      tree.at(form === 'UTF-16' ? '.rockpool/ignore.txt' : '.rockpool/ignore'),
+      content,
+    );
+    tree.readIgnoreRules(0);
+    t.strictSame(
+      paths.map((it) => tree.isIgnored(it, false)),
+      [true, true, true, false],
+      form,
+    );
+  }
+  const { a, b } = await pair(t, {});
+  a.write('.rockpool/ignore', Buffer.from(rules, 'latin1'));
+  for (const path of ['Vertr\u00e4ge/x', 'other']) a.write(path, '');
+  await until('a pauses', () => a.state === 'failed');
+  t.match(folderWarnings(a.folders, a.folder), [/is paused.*Save them as UTF-8/]);
+  a.write('.rockpool/ignore', `${rules}!desktop.ini`);
+  for (const path of ['desktop.ini', '.DS_Store']) a.write(path, '');
+  await holds(b, { other: '' });
+  await until('a rule brings litter in', () => !!b.folder.parts.ledger.index.target('desktop.ini'));
+  t.equal(b.folder.parts.ledger.index.target('.DS_Store'), undefined);
 });

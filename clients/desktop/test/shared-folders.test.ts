@@ -17,14 +17,9 @@ import t from 'tap';
 import { countsOf, pathsOf, problemsOf } from '../src/agent/folder-facts.ts';
 import { restore } from '../src/shared-folders/restore.ts';
 import { type TestDevice, treeOf, until } from './kit/folder-devices.ts';
-import { holds, pair } from './kit/folder-pair.ts';
+import { binOf, holds, pair } from './kit/folder-pair.ts';
 
 const BLOCK_BYTES = 256 * 1024;
-
-async function binOf({ folder }: TestDevice): Promise<readonly string[]> {
-  const { bin, stop } = folder.parts;
-  return (await folder.inTurn(() => bin.list('', stop))).map(({ path }) => path);
-}
 
 t.test('[FOLD-7] [FOLD-11] only changed blocks travel, and a rename moves none', async (t) => {
   const content = randomBytes(8 * BLOCK_BYTES + 5);
@@ -62,7 +57,10 @@ t.test(
     network.connect(a, b);
     const { in: _, 'in/file': file, same, ...plans } = await network.agree();
     t.strictSame([file, same, Object.values(plans).sort()], ['changed', 'new', ['by a', 'by b']]);
-    t.match(Object.keys(plans), [/^plan\.conflict-[0-9a-f]{8}\.txt$/, 'plan.txt']);
+    t.match(Object.keys(plans), [
+      /^plan\.device-[12]-\d{4}-\d\d-\d\d\.conflict-[0-9a-f]{8}\.txt$/,
+      'plan.txt',
+    ]);
     t.equal(countsOf(a.folder).conflicts, 1);
   },
 );

@@ -60,15 +60,41 @@ export function readKnownFolders(body: Bytes): {
   };
 }
 
+const flag = oneOf(0, 1);
 const frameShape = union('type', {
-  list: map({ type: oneOf('list'), folder: id, after: uint(), hasMore: oneOf(0, 1) }),
-  ids: map({
-    type: oneOf('ids'),
+  /** With `reports`, the sender also knows `progress`, `recall` and `recalled`. */
+  list: map({ type: oneOf('list'), folder: id, after: uint(), hasMore: flag }, { reports: flag }),
+  ids: map(
+    {
+      type: oneOf('ids'),
+      folder: id,
+      after: uint(),
+      upTo: uint(),
+      hasMore: flag,
+      ids: array(id, FOLDER_IDS_PER_FRAME_MAX),
+    },
+    { times: array(uint(), FOLDER_IDS_PER_FRAME_MAX) },
+  ),
+  progress: map({
+    type: oneOf('progress'),
     folder: id,
-    after: uint(),
     upTo: uint(),
-    hasMore: oneOf(0, 1),
-    ids: array(id, FOLDER_IDS_PER_FRAME_MAX),
+    newest: uint(),
+    files: uint(),
+    bytes: uint(),
+    isBehind: flag,
+    isOnDemand: flag,
+    question: uint(),
+    answer: uint(),
+  }),
+  recall: map({ type: oneOf('recall'), folder: id }),
+  /** Each is the id of a replaced batch, when it was made and when it was replaced. */
+  recalled: map({
+    type: oneOf('recalled'),
+    folder: id,
+    sinceMs: uint(),
+    batches: array(tuple(id, uint(), uint()), FOLDER_IDS_PER_FRAME_MAX),
+    hasMore: flag,
   }),
   /** Each is the number of the request, the folder, a hash and a FOLDER_PART. */
   get: map({

@@ -53,6 +53,18 @@ export interface ProgramTopicHost extends TopicHost {
   isOnline(id: string): boolean;
   /** A device of a member or former member, expired or not. */
   knownDevice(id: string): MeshDevice | undefined;
+  describe(id: string): DeviceDescription;
+  /** Whether a server has confirmed this device's clock. */
+  isClockRight(): boolean;
+}
+
+export interface DeviceDescription {
+  /** The device's newest id. It gets another one with each renewal of its keys. */
+  readonly id: string;
+  readonly name: string | undefined;
+  readonly person: string;
+  /** It was shut out, or its person is no member. A device whose keys have only expired is not removed. */
+  readonly isRemoved: boolean;
 }
 
 export interface PlatformWithTopics extends Platform {

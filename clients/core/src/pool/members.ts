@@ -131,6 +131,12 @@ export class Members {
     return chain && accountHistory(chain).renewed.get(id);
   }
 
+  /** The id (hex) that a device has after all its renewals. */
+  newestId(id: string): string {
+    const next = this.renewedAs(id);
+    return next === undefined ? id : this.newestId(next);
+  }
+
   /** The id (hex) that a device had before it renewed its keys. */
   formerOf(id: string): string | undefined {
     return this.#renewalsOf(id)?.get(id);
@@ -167,6 +173,12 @@ export class Members {
   mayWrite(id: string): boolean {
     const found = this.#devices.get(id);
     return found !== undefined && this.has(found.user) && found.ending?.isShutOut !== true;
+  }
+
+  /** Also if only another device has shown the removal. */
+  isRemoved(id: string): boolean {
+    const found = this.#devices.get(id);
+    return found === undefined || !this.mayWrite(id) || this.#isSuspended(found.user, id);
   }
 
   /**

@@ -65,7 +65,7 @@ export class Recipients {
     const self = own?.devices.find(({ isThis }) => isThis)?.deviceId;
     // Of an imported log, only other devices can tell.
     const written = [...ownMessages(entries)].filter(
-      ([logKey]) => this.#newestId(deviceOf(logKey)) === self || deliveries.knows(logKey),
+      ([logKey]) => this.#members.newestId(deviceOf(logKey)) === self || deliveries.knows(logKey),
     );
     if (written.length === 0) return [];
     // Otherwise each message of others would cost each device a step for each member.
@@ -84,12 +84,6 @@ export class Recipients {
     });
     this.#last = { members, basis, delivery: reuseIfEqual(this.#last?.delivery, delivery) };
     return this.#last.delivery;
-  }
-
-  /** What a device wrote before it got new keys is still its own. */
-  #newestId(device: string): string {
-    const next = this.#members.renewedAs(device);
-    return next === undefined ? device : this.#newestId(next);
   }
 
   #others(members: readonly MemberView[]) {

@@ -4,7 +4,7 @@ import { toHex } from '@rockpool/protocol';
 import { Board } from '../live/board/board.ts';
 import { Broadcasts } from '../live/broadcast/broadcasts.ts';
 import { PoolCall } from '../live/call.ts';
-import type { PlatformWithTopics, ProgramTopic } from '../live/topic.ts';
+import type { DeviceDescription, PlatformWithTopics, ProgramTopic } from '../live/topic.ts';
 import { Topics } from '../live/topics.ts';
 import type { Peer } from '../mesh/peer.ts';
 import type { PoolView } from '../view.ts';
@@ -52,6 +52,8 @@ export class RoomLive {
           files: (peer) => peer as Peer,
           isOnline: (id) => host.mesh.isOnline(toHex(pool[1]), id),
           knownDevice: (id) => members.device(id),
+          describe: (id) => describe(parts, id),
+          isClockRight: () => host.session.isClockRight,
         }),
       ),
     );
@@ -84,5 +86,15 @@ function meshUpdater({ host, pool }: RoomParts): () => void {
       isDue = false;
       host.mesh.updateConnections(pool);
     });
+  };
+}
+
+function describe({ members, authors, entries }: RoomParts, device: string): DeviceDescription {
+  const id = members.newestId(device);
+  return {
+    id,
+    name: entries.deviceNames.of(id) ?? entries.deviceNames.of(device),
+    person: entries.people.person(authors.userOf(device) ?? '').name,
+    isRemoved: members.isRemoved(device),
   };
 }

@@ -2,10 +2,16 @@
 
 import type { ClientView, PoolView } from '@rockpool/client-core';
 import { toHex } from '@rockpool/protocol';
-import type { FolderCounts, FolderRow, FolderState } from '../control/folder-messages.ts';
+import type {
+  FolderCounts,
+  FolderDevice,
+  FolderRow,
+  FolderState,
+} from '../control/folder-messages.ts';
 import { isSameContent } from '../folder-index/folder-index.ts';
 import { isConflictCopy, isWithin } from '../folder-index/paths.ts';
 import type { Folder } from '../shared-folders/folder.ts';
+import { isOnDemand } from '../shared-folders/folder-settings.ts';
 import type { OfferedFolder, SharedFolders } from '../shared-folders/shared-folders.ts';
 
 export function poolWith({ pools, ownPool }: ClientView, id: string): PoolView | undefined {
@@ -35,33 +41,81 @@ export function joinedRow(view: ClientView, folders: SharedFolders, folder: Fold
     state: stateOf(folders, folder),
     path: settings.root,
     isReadOnly: !parts.mayWrite(),
-    isOnDemand: !settings.wanted.includes(''),
+    isOnDemand: isOnDemand(settings),
     binBytes: settings.binBytes,
-    ...(failure !== undefined && { failure }),
+    hasSecondCopy: hasSecondCopy(folders, folder),
+    ...(failure !== undefined && folder.halt === undefined && { failure }),
     ...(folders.hasNewerChanges(folder) && { needsUpdate: true }),
+    ...(needsWriter(folders, folder) && { needsWriter: true }),
   };
 }
 
 export function stateOf(folders: SharedFolders, folder: Folder): FolderState {
+  const { halt, failure, settings, puller, scanner } = folder;
   if (!folder.hasPool) return 'noPool';
-  if (folder.isMissing) return 'missing';
-  if (folder.failure !== undefined) return 'failed';
-  if (folder.settings.isEmptied) return 'emptied';
-  const caughtUp = folders.caughtUp(folder);
-  if (folder.isBusy || caughtUp.includes(false)) return 'working';
-  if (folders.hasNewerChanges(folder)) return 'incomplete';
-  if (folder.puller.problems.size + folder.scanner.problems.size > 0) return 'incomplete';
-  return caughtUp.length === 0 ? 'alone' : 'upToDate';
+  if (settings.isPaused) return 'paused';
+  if (halt !== undefined && halt !== 'paused') return halt;
+  if (failure !== undefined && failure !== 'changing') return 'failed';
+  if (settings.isEmptied) return 'emptied';
+  const others = folders.followings(folder);
+  const isInterrupted = failure !== undefined || halt !== undefined;
+  if (isInterrupted || folder.isBusy || others.some((it) => !it.hasCaughtUp)) return 'working';
+  if (folders.hasNewerChanges(folder) || needsWriter(folders, folder)) return 'incomplete';
+  if (puller.problems.size + scanner.problems.size > 0) return 'incomplete';
+  if (others.length === 0) return 'alone';
+  return others.some((it) => it.isReporting && it.progress?.isBehind !== 0)
+    ? 'waiting'
+    : 'upToDate';
 }
 
-export function countsOf({ parts: { ledger }, puller }: Folder): FolderCounts {
-  const counts = { files: 0, bytes: 0, neededFiles: 0, neededBytes: 0, conflicts: 0, unshared: 0 };
-  for (const [path, { kind, size, isUnshared }] of ledger.allHeld()) {
-    if (kind === 'file') counts.files++;
-    if (isUnshared) counts.unshared++;
-    if (isConflictCopy(path)) counts.conflicts++;
-    counts.bytes += size;
-  }
+export function needsWriter(folders: SharedFolders, folder: Folder): boolean {
+  return folders.followings(folder).some((it) => it.hasRefused);
+}
+
+/** [FOLD-13] Only what a device says now counts: one that is away may have lost its disk. */
+export function hasSecondCopy(folders: SharedFolders, folder: Folder): boolean {
+  const isAtRest = ['upToDate', 'waiting'].includes(stateOf(folders, folder));
+  const isElsewhere = folders.followings(folder).some((it) => it.progress?.files === 0);
+  return isAtRest && isElsewhere && folder.parts.ledger.counts.unshared === 0;
+}
+
+/** The other devices that are connected, online or remembered, as far as they still have the folder. */
+export function devicesOf(folders: SharedFolders, folder: Folder): readonly FolderDevice[] {
+  const host = folders.hostOf(folder);
+  if (host === undefined) return [];
+  const followings = new Map(folders.followings(folder).map((it) => [it.device, it]));
+  const records = new Map(folder.devices.all().map(([id, it]) => [host.describe(id).id, it]));
+  const online = folders.offered().find(({ id }) => id === folder.settings.id)?.devices ?? [];
+  const hasLeft = (id: string) => host.peers.has(id) && !followings.has(id) && !online.includes(id);
+  return [...new Set([...followings.keys(), ...online, ...records.keys()])].flatMap((id) => {
+    const { name, person, isRemoved } = host.describe(id);
+    if (isRemoved || hasLeft(id) || host.device(id) === undefined) return [];
+    const [following, record] = [followings.get(id), records.get(id)];
+    const { progress, isReporting = true } = following ?? {};
+    const lacks =
+      progress ?? (record && isReporting ? folder.devices.lackedNow(record) : undefined);
+    const nowMs = Math.floor(folder.parts.clock.nowMs());
+    const inStepMs = progress?.files === 0 ? nowMs : record?.inStepMs;
+    return {
+      ...{ id, ...(name !== undefined && { name }), person, isConnected: following !== undefined },
+      ...(lacks && { lacks: { files: lacks.files, bytes: lacks.bytes } }),
+      ...(inStepMs !== undefined && { inStepMs }),
+      ...(progress?.isOnDemand === 1 && { isOnDemand: true as const }),
+    };
+  });
+}
+
+export function countsOf({ parts, puller, scanner, settings }: Folder): FolderCounts {
+  const { ledger, bin } = parts;
+  const { binLoss, isEmptied } = settings;
+  const { toldFiles, beganAtMs } = scanner.losses;
+  const counts = {
+    ...{ ...ledger.counts, neededFiles: 0, neededBytes: 0 },
+    heldBack: scanner.losses.files().length,
+    ...(isEmptied && toldFiles > 0 && { toldBefore: { files: toldFiles, sinceMs: beganAtMs } }),
+    binUsedBytes: bin.bytes,
+    ...(binLoss && { binLoss }),
+  };
   for (const path of ledger.index.paths()) {
     const plan = puller.plan(path);
     if (!('target' in plan) || plan.action === 'adopt' || plan.target.kind !== 'file') continue;
@@ -91,4 +145,14 @@ export function pathsOf({ parts: { ledger } }: Folder, top: string) {
     const isHere = held !== undefined && isSameContent(held, target);
     return [{ event: 'path', path, kind: target.kind, size: target.size, isHere } as const];
   });
+}
+
+export function statusOf(view: ClientView, folders: SharedFolders, folder: Folder): FolderRow[] {
+  return [
+    joinedRow(view, folders, folder),
+    { event: 'counts', ...countsOf(folder) },
+    ...problemsOf(folder),
+    ...conflictsOf(folder),
+    ...devicesOf(folders, folder).map((it) => ({ event: 'device', ...it }) as const),
+  ];
 }

@@ -3,36 +3,30 @@
 import { randomBytes } from 'node:crypto';
 import { stat as statOf } from 'node:fs/promises';
 import { basename } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClientView, Rockpool } from '@rockpool/client-core';
 import { encodeCbor } from '@rockpool/protocol';
 import { readAnnouncedFolders } from '@rockpool/protocol/live';
 import { AgentError } from '../agent-errors.ts';
 import type { Caller } from '../control/control-server.ts';
 import type { FolderRequest, FolderRow } from '../control/folder-messages.ts';
-import { isWithin } from '../folder-index/paths.ts';
 import type { Folder } from '../shared-folders/folder.ts';
-import { BIN_BYTES, WANTED_PATHS_MAX } from '../shared-folders/limits.ts';
+import { BIN_BYTES } from '../shared-folders/limits.ts';
 import { reasonOf } from '../shared-folders/problem.ts';
-import { restore } from '../shared-folders/restore.ts';
 import type { SharedFolders } from '../shared-folders/shared-folders.ts';
 import { choose } from './choose.ts';
+import { joinedRow, offeredRow, pathsOf, poolWith, statusOf } from './folder-facts.ts';
+import { changesOf, giveUp, restoreFiles } from './folder-past.ts';
 import {
-  conflictsOf,
-  countsOf,
-  joinedRow,
-  offeredRow,
-  pathsOf,
-  poolWith,
-  problemsOf,
-  stateOf,
-} from './folder-facts.ts';
+  type FolderTask,
+  freeFiles,
+  scan,
+  waitForSecondCopy,
+  waitUntilHere,
+  want,
+} from './folder-waits.ts';
 
 /** Well below the size of a message. */
 const PAGE_BYTES = 128 * 1024;
-const POLL_MS = 50;
-/** Problems that end without the person. */
-const PASSING = ['unavailable', 'changing'];
 
 interface Context {
   readonly rockpool: Rockpool;
@@ -73,17 +67,14 @@ async function rowsFor(
     return [...joined.map(rowOf), ...offered.map((it) => offeredRow(rockpool.view(), it))];
   }
   if (action === 'share' || action === 'join') return [rowOf(await join(context, request))];
-  const statusOf = (it: Folder): FolderRow[] => [
-    rowOf(it),
-    { event: 'counts', ...countsOf(it) },
-    ...problemsOf(it),
-    ...conflictsOf(it),
-  ];
-  if (action === 'status' && choice === undefined) return joined.flatMap(statusOf);
+  const statusRows = (it: Folder) => statusOf(rockpool.view(), folders, it);
+  if (action === 'status' && choice === undefined) return joined.flatMap(statusRows);
   const named = joined.map((it) => ({ ...it.settings, ...it.settings.definition, it }));
   const folder = (named.find(({ root }) => root === choice) ?? choose(named, choice ?? '')).it;
   try {
-    return (await act(folders, folder, request, gone)) ?? statusOf(folder);
+    if (action === 'move') return statusRows(await move(folders, folder, request.path ?? ''));
+    const task = { folders, folder, gone };
+    return (await act(task, request)) ?? statusRows(folder);
   } catch (error) {
     if (error instanceof AgentError || gone.aborted) throw error;
     const reason = folder.parts.stop.aborted ? folder.failure : reasonOf(error);
@@ -96,22 +87,21 @@ async function rowsFor(
 
 /** Undefined if the answer is the status. */
 async function act(
-  folders: SharedFolders,
-  folder: Folder,
-  { action, path = '', version, how = 'fetch', binBytes, wait }: FolderRequest,
-  gone: AbortSignal,
+  task: FolderTask,
+  request: FolderRequest,
 ): Promise<readonly FolderRow[] | undefined> {
+  const { folders, folder } = task;
+  const { action, path = '', how = 'fetch', binBytes, timeMs = 0, wait } = request;
   const { parts, settings } = folder;
   if (action === 'paths') return pathsOf(folder, path);
   if (action === 'versions') {
     const files = await folder.inTurn(() => parts.bin.list(path, parts.stop));
-    return files.map((file) => ({ event: 'version', ...file }));
+    return files.map(({ path, version, size }) => ({ event: 'version', path, version, size }));
   }
-  if (action === 'restore') {
-    const files = await folder.inTurn(() => restore(parts, path, version));
-    if (files.length === 0) throw new AgentError('SHARED_PATH_UNKNOWN', path);
-    return files.map((file) => ({ event: 'restored', ...file }));
-  }
+  if (action === 'changes') return changesOf(task, path, timeMs);
+  if (action === 'restore') return restoreFiles(task, request);
+  if (action === 'giveUp') return giveUp(task, path);
+  if (action === 'free') return [{ event: 'freed', ...(await freeFiles(task, path)) }];
   if (action === 'leave') {
     await folders.leave(folder);
     return [
@@ -119,10 +109,22 @@ async function act(
     ];
   }
   if (action === 'resume') await folder.resume(how);
-  if (action === 'set' && binBytes !== undefined) await folder.change({ binBytes });
-  if (action === 'get') await want(folders, folder, path, gone);
-  if (action === 'get' && wait) await waitUntilHere(folders, folder, path, gone);
+  if (action === 'pause' || action === 'unpause')
+    await folder.change({ isPaused: action === 'pause' });
+  if (action === 'unpause') await folder.scanNow();
+  if (action === 'set' && binBytes !== undefined)
+    await folder.change({ binBytes, binLoss: undefined });
+  if (action === 'scan') await scan(task);
+  if (action === 'wait') await waitForSecondCopy(task);
+  if (action === 'get') await want(task, path);
+  if (action === 'get' && wait) await waitUntilHere(task, path);
   return undefined;
+}
+
+async function move(folders: SharedFolders, folder: Folder, to: string): Promise<Folder> {
+  const moved = await folders.move(folder, to);
+  await moved.scanNow();
+  return moved;
 }
 
 async function join({ rockpool, folders }: Context, request: FolderRequest): Promise<Folder> {
@@ -137,7 +139,8 @@ async function join({ rockpool, folders }: Context, request: FolderRequest): Pro
       ? newFolder(rockpool.view(), request)
       : choose(offered, request.folder ?? '');
   const wanted = request.isOnDemand ? [] : [''];
-  return folders.join({ pool, definition, root, isReadOnly, binBytes, wanted });
+  const isRecovering = request.action === 'join';
+  return folders.join({ pool, definition, root, isReadOnly, binBytes, wanted, isRecovering });
 }
 
 function newFolder(view: ClientView, { pool = '', path = '', name, writers }: FolderRequest) {
@@ -156,49 +159,4 @@ function newFolder(view: ClientView, { pool = '', path = '', name, writers }: Fo
   if (!readAnnouncedFolders(encodeCbor([definition])).ok)
     throw new AgentError('SHARED_FOLDER_INVALID');
   return { pool, definition };
-}
-
-async function want(folders: SharedFolders, folder: Folder, path: string, gone: AbortSignal) {
-  const { ledger, stop } = folder.parts;
-  const isKnown = () => path === '' || (ledger.index.target(path)?.kind ?? 'deleted') !== 'deleted';
-  while (!isKnown()) {
-    const caughtUp = folders.caughtUp(folder);
-    const isAwaited = caughtUp.length === 0 && ledger.index.size === 0;
-    if (!isAwaited && !caughtUp.includes(false)) throw new AgentError('SHARED_PATH_UNKNOWN', path);
-    await sleep(POLL_MS, undefined, { signal: AbortSignal.any([gone, stop]) });
-  }
-  const before = folder.settings.wanted;
-  if (before.some((top) => isWithin(path, top))) return folder.puller.retry();
-  const wanted = [...before.filter((it) => !isWithin(it, path)), path];
-  if (wanted.length > WANTED_PATHS_MAX) throw new AgentError('SHARED_FOLDERS_TOO_MANY');
-  await folder.change({ wanted });
-}
-
-/** Waits for another device if none is connected. */
-async function waitUntilHere(
-  folders: SharedFolders,
-  folder: Folder,
-  top: string,
-  gone: AbortSignal,
-) {
-  for (;;) {
-    await sleep(POLL_MS, undefined, { signal: gone });
-    const state = stateOf(folders, folder);
-    if (['missing', 'emptied', 'noPool', 'failed'].includes(state)) {
-      throw new AgentError(
-        'SHARED_FOLDER_UNUSABLE',
-        `${folder.settings.root}: ${folder.failure ?? state}`,
-      );
-    }
-    if (folders.hasNewerChanges(folder))
-      throw new AgentError('SHARED_FOLDER_NEWER', folder.settings.root);
-    const caughtUp = folders.caughtUp(folder);
-    if (caughtUp.length === 0 || caughtUp.includes(false) || folder.puller.isBusyWith(top))
-      continue;
-    const problems = [...folder.puller.problems].filter(([path]) => isWithin(path, top));
-    const lasting = problems.find(([, reason]) => !PASSING.includes(reason));
-    // A path can be blocked by a file that is not scanned yet.
-    if (lasting && !folder.isBusy) throw new AgentError('SHARED_PATH_FAILED', lasting.join(': '));
-    if (problems.length === 0) return;
-  }
 }

@@ -2,6 +2,8 @@
 
 import type { ClientView, PoolView } from '@rockpool/client-core';
 import type { SharedFolders } from '../shared-folders/shared-folders.ts';
+import { offeredRow, poolWith } from './folder-facts.ts';
+import { folderWarnings } from './folder-warnings.ts';
 import { allPools } from './pool-facts.ts';
 
 export interface PoolWarning {
@@ -11,9 +13,26 @@ export interface PoolWarning {
   readonly needsUpdate: boolean;
 }
 
-type Folders = Pick<SharedFolders, 'joined' | 'hasNewerChanges' | 'hasNewerOffer'>;
+export function poolWarnings(view: ClientView, folders: SharedFolders): readonly PoolWarning[] {
+  return [...ofPools(view, folders), ...ofFolders(view, folders)];
+}
 
-export function poolWarnings(view: ClientView, folders: Folders): readonly PoolWarning[] {
+function ofFolders(view: ClientView, folders: SharedFolders): readonly PoolWarning[] {
+  return [...folders.joined.values()].flatMap((folder) => {
+    const { pool } = offeredRow(view, { ...folder.settings, devices: [] });
+    // At the start, a folder gets its pool a moment after the view does.
+    const isOpening = () =>
+      poolWith(view, pool.id) !== undefined || view.server.status !== 'online';
+    if (!folder.hasPool && isOpening()) return [];
+    return folderWarnings(folders, folder).map((message) => ({
+      pool,
+      message,
+      needsUpdate: false,
+    }));
+  });
+}
+
+function ofPools(view: ClientView, folders: SharedFolders): readonly PoolWarning[] {
   return allPools(view).flatMap((it) => {
     const pool = { id: it.id, name: it === view.ownPool ? 'My devices' : it.name };
     const warnings = newerFolders(it, folders).map((message) => ({
@@ -29,10 +48,10 @@ export function poolWarnings(view: ClientView, folders: Folders): readonly PoolW
 }
 
 export function warningInWords({ pool, message }: PoolWarning): string {
-  return `${pool.name}: ${message}`;
+  return pool.name === '' ? message : `${pool.name}: ${message}`;
 }
 
-function newerFolders({ id }: PoolView, folders: Folders): readonly string[] {
+function newerFolders({ id }: PoolView, folders: SharedFolders): readonly string[] {
   const subjects = [...folders.joined.values()]
     .filter((folder) => folder.settings.pool === id && folders.hasNewerChanges(folder))
     .map(({ settings }) => `The shared folder ${settings.definition.name} has changes`);

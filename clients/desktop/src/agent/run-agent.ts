@@ -191,6 +191,10 @@ async function showNews(
   const reports = new NewReports();
   const missingRoom = new MissingRoomReport();
   const warnings = new WarningReport();
+  const warn = () => {
+    const current = poolWarnings(rockpool.view(), folders);
+    for (const news of warnings.update(current)) screen.warning?.(news);
+  };
   const update = () => {
     const view = rockpool.view();
     for (const news of delay.add(view, entries.update(view))) screen.news(limits.mark(news));
@@ -198,12 +202,12 @@ async function showNews(
     for (const news of missingRoom.update(view)) screen.noRoom?.(news);
     for (const news of troubles.update(view)) screen.trouble(news);
     for (const news of reports.update(view)) screen.report?.(news);
-    for (const news of warnings.update(poolWarnings(view, folders))) screen.warning?.(news);
+    warn();
     screen.status(view);
   };
   const delay = new NewsDelay(platform.clock, update);
   const unsubscribe = rockpool.subscribe(update);
-  folders.onNewer = update;
+  folders.onChanged = warn;
   update();
   try {
     const code = await waitForView(rockpool, stop, ({ stage, server, me }) => {
@@ -215,7 +219,7 @@ async function showNews(
     if (!stop.aborted) throw error;
   } finally {
     unsubscribe();
-    folders.onNewer = undefined;
+    folders.onChanged = undefined;
     delay.stop();
   }
 }

@@ -106,8 +106,8 @@ export class JsonScreen implements AgentScreen {
   warning(warning: PoolWarning): void {
     this.#write({ event: 'warning', ...warning });
     // Also for the log of an agent in the background, which keeps no names.
-    if (warning.needsUpdate)
-      this.#terminal.error('Update Rockpool: see `rockpool status --agent`.');
+    const subject = warning.needsUpdate ? 'Update Rockpool' : 'Something needs you';
+    this.#terminal.error(`${subject}: see \`rockpool status --agent\`.`);
   }
 
   nearby(news: NearbyNews): void {

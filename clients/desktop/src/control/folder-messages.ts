@@ -12,6 +12,14 @@ export const FOLDER_ACTIONS = [
   'resume',
   'set',
   'leave',
+  'changes',
+  'wait',
+  'pause',
+  'unpause',
+  'scan',
+  'move',
+  'free',
+  'giveUp',
   'page',
 ] as const;
 
@@ -21,7 +29,7 @@ export interface FolderRequest {
   readonly action: (typeof FOLDER_ACTIONS)[number];
   /** As a person has typed it. */
   readonly folder?: string;
-  /** In the folder; for `share` and `join` the absolute path of its directory. */
+  /** In the folder; for `share`, `join` and `move` the absolute path of its directory. */
   readonly path?: string;
   readonly pool?: string;
   readonly name?: string;
@@ -31,6 +39,9 @@ export interface FolderRequest {
   readonly isOnDemand?: boolean;
   readonly binBytes?: number;
   readonly version?: number;
+  /** For `restore`: the time to go back to. For `changes`: from when. */
+  readonly timeMs?: number;
+  readonly isDryRun?: boolean;
   readonly how?: 'fetch' | 'delete';
   readonly wait?: boolean;
 }
@@ -38,51 +49,39 @@ export interface FolderRequest {
 export type FolderState =
   | 'offered'
   | 'upToDate'
+  | 'waiting'
   | 'alone'
   | 'working'
   | 'incomplete'
+  | 'paused'
   | 'emptied'
+  | 'setBack'
   | 'missing'
   | 'noPool'
   | 'failed';
 
-export type FolderRow =
-  | {
-      readonly event: 'folder';
-      readonly id: string;
-      readonly name: string;
-      readonly pool: { readonly id: string; readonly name: string };
-      readonly state: FolderState;
-      /** Other devices of the folder that are online. */
-      readonly devices: number;
-      /** Omitted if all members may write. */
-      readonly writers?: readonly { readonly id: string; readonly name: string }[];
-      /** This and the following are omitted for a folder that is only offered. */
-      readonly path?: string;
-      readonly isReadOnly?: boolean;
-      readonly isOnDemand?: boolean;
-      readonly binBytes?: number;
-      readonly failure?: string;
-      /** It has changes that only a newer version can read. */
-      readonly needsUpdate?: true;
-    }
-  | ({ readonly event: 'counts' } & FolderCounts)
-  | { readonly event: 'problem'; readonly path: string; readonly reason: string }
-  | { readonly event: 'conflict'; readonly path: string }
-  | {
-      readonly event: 'path';
-      readonly path: string;
-      readonly kind: string;
-      readonly size: number;
-      readonly isHere: boolean;
-    }
-  | {
-      readonly event: 'version' | 'restored';
-      readonly path: string;
-      readonly version: number;
-      readonly size: number;
-    }
-  | { readonly event: 'left'; readonly id: string; readonly name: string; readonly path: string };
+export interface SharedFolder {
+  readonly id: string;
+  readonly name: string;
+  readonly pool: { readonly id: string; readonly name: string };
+  readonly state: FolderState;
+  /** Other devices of the folder that are online. */
+  readonly devices: number;
+  /** Omitted if all members may write. */
+  readonly writers?: readonly { readonly id: string; readonly name: string }[];
+  /** This and the following are omitted for a folder that is only offered. */
+  readonly path?: string;
+  readonly isReadOnly?: boolean;
+  readonly isOnDemand?: boolean;
+  readonly binBytes?: number;
+  /** A connected device has all that this one shares. */
+  readonly hasSecondCopy?: boolean;
+  readonly failure?: string;
+  /** It has changes that only a newer version can read. */
+  readonly needsUpdate?: true;
+  /** A connected device has changes that count only if they come from a writer. */
+  readonly needsWriter?: true;
+}
 
 export interface FolderCounts {
   /** On this device. */
@@ -94,4 +93,87 @@ export interface FolderCounts {
   readonly conflicts: number;
   /** Changed on a device that may only read. */
   readonly unshared: number;
+  /** Gone or overwritten here, and not told. */
+  readonly heldBack: number;
+  /** While the state is `emptied`: the files that were told before it, from this time on. */
+  readonly toldBefore?: { readonly files: number; readonly sinceMs: number };
+  readonly binUsedBytes: number;
+  /** Versions that have lately left the bin early, and how many of them were the last or previous one of their file. */
+  readonly binLoss?: { readonly versions: number; readonly files: number; readonly atMs: number };
+}
+
+export interface FolderDevice {
+  readonly id: string;
+  readonly name?: string;
+  readonly person: string;
+  readonly isConnected: boolean;
+  /** Omitted if unknown, as for an agent of an older version. */
+  readonly lacks?: { readonly files: number; readonly bytes: number };
+  /** When it last lacked nothing. */
+  readonly inStepMs?: number;
+  /** It fetches only some files. */
+  readonly isOnDemand?: true;
+}
+
+export interface FolderProblem {
+  readonly path: string;
+  readonly reason: string;
+}
+
+export interface FolderPath {
+  readonly path: string;
+  readonly kind: string;
+  readonly size: number;
+  readonly isHere: boolean;
+}
+
+export interface FolderVersion {
+  readonly path: string;
+  readonly version: number;
+  readonly size: number;
+}
+
+export interface FolderFileChange {
+  readonly path: string;
+  readonly action: 'added' | 'changed' | 'deleted' | 'renamed';
+  /** The path before a rename. */
+  readonly from?: string;
+  readonly size: number;
+  readonly timeMs: number;
+  readonly device: { readonly id: string; readonly name?: string };
+  readonly person: string;
+}
+
+export interface RewoundPath {
+  readonly path: string;
+  /** `unavailable`: no connected device has the content, so the path stays as it is. */
+  readonly action: 'restored' | 'removed' | 'unavailable';
+  readonly size: number;
+}
+
+export interface FreedFiles {
+  readonly files: number;
+  readonly bytes: number;
+  /** They have changed, or are in use. */
+  readonly keptFiles: number;
+}
+
+type Row<Event extends string, Fields> = { readonly event: Event } & Fields;
+
+export type FolderRow =
+  | Row<'folder', SharedFolder>
+  | Row<'counts', FolderCounts>
+  | Row<'problem', FolderProblem>
+  | Row<'conflict', { readonly path: string }>
+  | Row<'device', FolderDevice>
+  | Row<'path', FolderPath>
+  | Row<'version', FolderVersion>
+  | Row<'restored', FolderVersion>
+  | Row<'change', FolderFileChange>
+  | Row<'rewound', RewoundPath>
+  | Row<'freed', FreedFiles>
+  | Row<'left', { readonly id: string; readonly name: string; readonly path: string }>;
+
+export function rowsOf<E extends FolderRow['event']>(rows: readonly FolderRow[], event: E) {
+  return rows.filter((row): row is Extract<FolderRow, { event: E }> => row.event === event);
 }

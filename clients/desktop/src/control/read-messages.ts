@@ -115,6 +115,8 @@ const REQUESTS: Readonly<
     'isOnDemand?': isBoolean,
     'binBytes?': anyCount,
     'version?': anyCount,
+    'timeMs?': anyCount,
+    'isDryRun?': isBoolean,
     'how?': oneOf('fetch', 'delete'),
     'wait?': isBoolean,
   },

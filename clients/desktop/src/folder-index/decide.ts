@@ -2,7 +2,7 @@
 
 import type { FolderChange, FolderContent, VersionVector } from '@rockpool/protocol/live';
 import { type FolderIndex, isSameContent, isSameState } from './folder-index.ts';
-import { counterOf, covers, merged, withCounter } from './version-vector.ts';
+import { counterOf, covers, merged, outranking, withCounter } from './version-vector.ts';
 
 /** What this device last saw at a path. */
 export interface Known extends FolderContent {
@@ -42,16 +42,26 @@ export function planFor(
   return { action: isKept ? 'setAside' : 'put', target };
 }
 
-/**
- * The vector for what was found on the disk, and whether the other devices must be told. `writer` is undefined on a device
- * that may only read.
- */
+export interface Seen {
+  readonly known: Known | undefined;
+  readonly found: FolderContent;
+  /** The path has had this content before, and the disk may simply have missed what came after. */
+  readonly isFormer?: boolean;
+}
+
+/** `old`: the index has it. `outdated`: a file that the index has a newer rival for; it becomes a conflict copy at once. */
+export interface Verdict {
+  readonly is: 'old' | 'new' | 'unshared' | 'outdated';
+  readonly vector: VersionVector;
+}
+
+/** The vector for what was found on the disk. `author` is undefined on a device that may only read. */
 export function versionFor(
   index: FolderIndex,
   path: string,
-  { known, found }: { readonly known: Known | undefined; readonly found: FolderContent },
-  writer: number | undefined,
-): { readonly vector: VersionVector; readonly is: 'old' | 'new' | 'unshared' } {
+  { known, found, isFormer }: Seen,
+  author: { readonly writer: number; readonly nowMs: number } | undefined,
+): Verdict {
   const before = known?.vector ?? [];
   if (known !== undefined && isSameState(known, found)) {
     return { vector: before, is: known.isUnshared ? 'unshared' : 'old' };
@@ -59,17 +69,38 @@ export function versionFor(
   const [target, versions] = [index.target(path), index.versions(path)];
   const isLeft = (it: FolderContent) => known !== undefined && isSameContent(it, known);
   // A version that this device leaves must be replaced, or it would count again once the target is deleted.
-  if (target && isSameState(target, found) && (writer === undefined || !versions.some(isLeft))) {
+  if (target && isSameState(target, found) && (author === undefined || !versions.some(isLeft))) {
     return { vector: merged([before, target.vector]), is: 'old' };
   }
-  if (writer === undefined) return { vector: before, is: 'unshared' };
+  const isInIndex = versions.some((it) => isSameContent(it, found));
+  // Every version replaces the empty vector.
+  if (isFormer && target && !isInIndex && !versions.some(isLeft)) return { vector: [], is: 'old' };
+  if (author === undefined) return { vector: before, is: 'unshared' };
+  const isRival = known === undefined && target?.kind === 'file' && found.kind === 'file';
+  const rival = isRival && !isSameContent(target, found) ? target : undefined;
+  if (rival && found.modifiedMs < rival.modifiedMs) return { vector: [], is: 'outdated' };
   // [FOLD-4] A version that the person has not seen is not replaced, unless that loses no content.
   const seen = versions.filter((it) => {
     return it.kind === 'deleted' || isLeft(it) || isSameContent(it, found);
   });
   const base = merged([before, ...seen.map(({ vector }) => vector)]);
-  const counters = [base, ...versions.map(({ vector }) => vector)].map((it) =>
-    counterOf(it, writer),
-  );
-  return { vector: withCounter(base, writer, Math.max(...counters) + 1), is: 'new' };
+  const { writer, nowMs } = author;
+  const least = outranking(base, rival?.vector ?? [], writer);
+  const counters = versions.map(({ vector }) => counterOf(vector, writer) + 1);
+  // A snapshot of a whole disk cannot be told from a restart. With the time, its counters are at least not used again.
+  const counter = Math.max(nowMs, counterOf(least, writer), ...counters);
+  return { vector: withCounter(base, writer, counter), is: 'new' };
+}
+
+/** [FOLD-14] A change by which a person overrules the index. `writer` must be new, so that no later edit covers it unseen. */
+export function overruling(
+  index: FolderIndex,
+  path: string,
+  content: FolderContent,
+  writer: number,
+): FolderChange {
+  // Another file that has lost against the target still becomes a conflict copy.
+  const replaced = index.versions(path).filter((it, at) => at === 0 || it.kind !== 'file');
+  const base = merged(replaced.map(({ vector }) => vector));
+  return { ...content, path, vector: withCounter(base, writer, 1) };
 }

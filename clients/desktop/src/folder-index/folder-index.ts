@@ -11,7 +11,8 @@ export const FOLDER: FolderContent = { kind: 'folder', ...NO_CONTENT };
 
 const RANKS = { deleted: 0, link: 1, file: 2, folder: 3 } as const;
 
-interface Version extends FolderChange {
+export interface Version extends FolderChange {
+  /** The id of its batch. */
   readonly batch: string;
 }
 
@@ -60,7 +61,7 @@ export class FolderIndex {
     return this.#versions.keys();
   }
 
-  versions(path: string): readonly FolderChange[] {
+  versions(path: string): readonly Version[] {
     return this.#versions.get(path) ?? [];
   }
 

@@ -1,6 +1,11 @@
 // Paths in a shared folder have `/` between their names. The folder itself is the empty path.
 
 const STEM_BYTES_MAX = 180;
+const DEVICE_BYTES_MAX = 20;
+const DATE_MAX_MS = 253_402_300_799_999;
+/** What macOS, Windows, Linux desktops and office programs leave in directories for their own use. */
+const LITTER =
+  /(?:^|\/)(?:\.DS_Store|\._[^/]*|\.Spotlight-V100|\.fseventsd|\.Trashes|\.Trash-\d+|lost\+found|(?:eh)?thumbs\.db|desktop\.ini|\$RECYCLE\.BIN|System Volume Information|~\$[^/]*|\.~lock\.[^/]*#)(?:\/|$)/i;
 const EXTENSION = /(?<=.)\.[A-Za-z0-9]{1,16}$/s;
 
 export function parentOf(path: string): string {
@@ -26,14 +31,31 @@ export function isWithin(path: string, top: string): boolean {
   return top === '' || path === top || path.startsWith(`${top}/`);
 }
 
-/** The name depends only on the content, so devices that have the same version make the same copy. */
-export function conflictPath(path: string, data: string, attempt: number): string {
+export interface Origin {
+  readonly data: string;
+  readonly modifiedMs: number;
+  /** The name of the device on which it was written. */
+  readonly device: string;
+}
+
+/** The name depends only on the version, so devices that have the same one make the same copy. The date is that of UTC. */
+export function conflictPath(path: string, origin: Origin, attempt: number): string {
   const name = nameOf(path);
   const extension = EXTENSION.exec(name)?.[0] ?? '';
-  const stem = [...name.slice(0, name.length - extension.length)];
-  while (new TextEncoder().encode(stem.join('')).length > STEM_BYTES_MAX) stem.pop();
-  const mark = `conflict-${data.slice(-8)}${attempt > 1 ? `-${attempt}` : ''}`;
-  return childOf(parentOf(path), `${stem.join('')}.${mark}${extension}`);
+  const stem = shortened(name.slice(0, name.length - extension.length), STEM_BYTES_MAX);
+  const words = origin.device.match(/[\p{L}\p{N}]+/gu) ?? [];
+  const date = new Date(Math.min(origin.modifiedMs, DATE_MAX_MS)).toISOString().slice(0, 10);
+  const label = [shortened(words.join('-'), DEVICE_BYTES_MAX), date].filter(Boolean).join('-');
+  const mark = `conflict-${origin.data.slice(-8)}${attempt > 1 ? `-${attempt}` : ''}`;
+  return childOf(parentOf(path), `${stem}.${label}.${mark}${extension}`);
+}
+
+function shortened(text: string, bytesMax: number): string {
+  return text.slice(0, new TextEncoder().encodeInto(text, new Uint8Array(bytesMax)).read);
+}
+
+export function isLitter(path: string): boolean {
+  return LITTER.test(path);
 }
 
 export function isConflictCopy(path: string): boolean {

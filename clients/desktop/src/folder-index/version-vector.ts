@@ -1,4 +1,4 @@
-// Version vectors say which version of a path was made with knowledge of which other one. No clock takes part.
+// Version vectors say which version of a path was made with knowledge of which other one.
 
 import { FOLDER_VECTOR_ENTRIES_MAX, type VersionVector } from '@rockpool/protocol/live';
 
@@ -28,4 +28,10 @@ export function withCounter(vector: VersionVector, writer: number, counter: numb
 /** Is greater for a version than for each one that it replaces. */
 export function sumOf(vector: VersionVector): number {
   return vector.reduce((sum, [, counter]) => sum + counter, 0);
+}
+
+/** A vector that covers `base`, and counts before `rival` without replacing it. */
+export function outranking(base: VersionVector, rival: VersionVector, writer: number) {
+  const lead = Math.max(1, sumOf(rival) - sumOf(base) + 1);
+  return withCounter(base, writer, counterOf(base, writer) + lead);
 }

@@ -32,6 +32,8 @@ import type {
 } from './api.ts';
 import { startBroadcast } from './broadcast.ts';
 import type { Connections } from './connections.ts';
+import { foldersOn } from './folders.ts';
+import { typed } from './typed.ts';
 
 export function agentOn(connections: Connections): Agent {
   const call: Call = (run) => connections.inTurn(() => connections.use(run));
@@ -93,6 +95,7 @@ export function agentOn(connections: Connections): Agent {
         await agent.request({ op: 'endMembership', pool: pool.id, user });
       }),
     broadcast: (pool, options) => broadcast(connections, pool, options),
+    folders: foldersOn(connections),
     close: () => connections.close(),
   };
 }
@@ -218,12 +221,6 @@ async function membersOf(agent: AgentConnection, { id: pool }: Named): Promise<P
 async function otherMember(agent: AgentConnection, pool: Named, choice: Choice): Promise<string> {
   const others = (await membersOf(agent, pool)).members.filter(({ isMe }) => !isMe);
   return choose(others, typed(choice)).id;
-}
-
-function typed(choice: Choice): string {
-  const text = typeof choice === 'string' ? choice : choice?.id;
-  if (typeof text !== 'string') throw new AgentError('ARGUMENT_WRONG', 'A name or id is missing.');
-  return text;
 }
 
 function chosen(id: MessageId): MessageChoice {

@@ -3,6 +3,7 @@
 import type { BroadcastStatus } from '../control/broadcast-messages.ts';
 import type { Message, Named, PoolEvent } from '../control/pool-events.ts';
 import type { Connection, ReportSummary } from '../control/reaching-messages.ts';
+import type { Folders } from './folders-api.ts';
 
 export interface ConnectOptions {
   /** The agent's data directory. Default: as for the commands, ROCKPOOL_AGENT_DATA or the user's data directory. */
@@ -160,6 +161,8 @@ export interface Agent {
   remove(pool: Choice, member: Choice): Promise<void>;
   /** Makes the agent the source of a broadcast, until `end`, `close` or the end of this program. */
   broadcast(pool: Choice, options: BroadcastOptions): Promise<Broadcast>;
+  /** Shared folders. */
+  readonly folders: Folders;
   /** Ends `events` and broadcasts, and rejects all other calls with CLOSED. The agent keeps running. */
   close(): void;
 }

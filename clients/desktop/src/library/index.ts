@@ -9,6 +9,7 @@ export type { BroadcastStatus } from '../control/broadcast-messages.ts';
 export type * from '../control/pool-events.ts';
 export type { Connection, ReportSummary } from '../control/reaching-messages.ts';
 export type * from './api.ts';
+export type { FolderStatus, Folders } from './folders-api.ts';
 export { RockpoolError } from './rockpool-error.ts';
 
 /** Connects to the `rockpool agent` of this user. Rejects with AGENT_NOT_RUNNING or AGENT_NOT_LINKED. */

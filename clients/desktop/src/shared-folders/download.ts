@@ -16,6 +16,7 @@ import { promisify } from 'node:util';
 import { freeBuffer } from '@rockpool/client-core';
 import type { Bytes } from '@rockpool/protocol';
 import { FOLDER_PART, type FolderChange } from '@rockpool/protocol/live';
+import { binPathOf } from './bin.ts';
 import {
   blockBytesOf,
   blockCountOf,
@@ -109,11 +110,25 @@ export async function download(
   return { target, hashes };
 }
 
+/** Whether this device or a connected one has the content. */
+export async function isAvailable(parts: FolderParts, target: FolderChange): Promise<boolean> {
+  const { kind, size, data } = target;
+  if (kind !== 'file' || size === 0 || parts.ledger.has(data) || parts.bin.find(data)) return true;
+  try {
+    const hash = hashAt((await hashesOf(parts, target)) ?? data, 0);
+    await fetchPart(parts, target, FOLDER_PART.firstBlock, { hash, length: lengthOf(size, 0) });
+    return true;
+  } catch (error) {
+    if (reasonOf(error) !== 'unavailable') throw error;
+    return false;
+  }
+}
+
 async function hashesOf(parts: FolderParts, target: FolderChange): Promise<string | undefined> {
   const count = blockCountOf(target.size);
   if (count === 1) return undefined;
   const [twin = ''] = parts.ledger.pathsOf(target.data);
-  const here = parts.ledger.held(twin)?.hashes;
+  const here = parts.ledger.held(twin)?.hashes ?? parts.bin.find(target.data)?.hashes;
   if (here?.length === 2 * count * HASH_BYTES) return here;
   const expected = { hash: target.data, length: count * HASH_BYTES };
   return Buffer.from(await fetchPart(parts, target, FOLDER_PART.hashes, expected)).toString('hex');
@@ -137,7 +152,8 @@ function openDonors(
     }
   };
   const [twin] = ledger.pathsOf(target.data);
-  for (const path of [twin, bin.find(target.data)]) add(path, { size: target.size });
+  const binned = bin.find(target.data);
+  for (const path of [twin, binned && binPathOf(binned)]) add(path, { size: target.size });
   const old = ledger.held(target.path);
   if (old?.kind === 'file') {
     const places = Array.from({ length: blockCountOf(old.size) }, (_, block) => {
@@ -162,6 +178,7 @@ async function fill(
   };
   const fillBlock = async (block: number) => {
     await pace(parts.stop);
+    if (parts.settings().isPaused) throw new Problem('changing');
     const expected = { hash: hashAt(hashes, block), length: lengthOf(target.size, block) };
     for (const donor of donors) {
       const at = donor.blocks === undefined ? block : donor.blocks.get(expected.hash);

@@ -3,50 +3,44 @@
 import type { LivePeer, ProgramTopicHost, TransferLimitPort } from '@rockpool/client-core';
 import { type Bytes, toHex } from '@rockpool/protocol';
 import {
-  FOLDER_BATCH_BYTES_MAX,
   FOLDER_IDS_PER_FRAME_MAX,
   FOLDER_PART,
   FOLDERS_PER_POOL_MAX,
   type FolderFrame,
 } from '@rockpool/protocol/live';
-import { acceptedChanges } from './batch-rules.ts';
-import { sha256 } from './blocks.ts';
+import type { ReplacedBatch } from './batches.ts';
 import type { Folder } from './folder.ts';
-import type { Source } from './folder-parts.ts';
-import { BATCHES_AT_ONCE_MAX, MISSED_BATCHES_MAX, RESCAN_MS, VERSIONS_MAX } from './limits.ts';
+import { Following, type Frame } from './following.ts';
+import { HISTORY_BATCHES_MAX, RECALLED_KEPT_MS } from './limits.ts';
 import { PartAnswers } from './part-answers.ts';
 import { PartRequests } from './part-requests.ts';
 import { readPart } from './read-part.ts';
 
-/** This device follows the batches that the other one has of a folder. */
-interface Following extends Source {
-  readonly folder: Folder;
-  readonly id: Bytes;
-  /** The `after` of the `list` that has no answer yet. */
-  awaited: number | undefined;
-  hasCaughtUp: boolean;
-  /** Batches that did not come or were refused. Their author may be known later. */
-  readonly missed: Set<string>;
-  /** Those that did not come. Until they have, this device cannot say that it is up to date. */
-  readonly lost: Set<string>;
-  retry?: NodeJS.Timeout | undefined;
-  retryMs: number;
+interface Recalled {
+  readonly batches: ReadonlyMap<string, ReplacedBatch>;
+  readonly timer: NodeJS.Timeout;
 }
+
+const bytesOf = (hex: string) => Buffer.from(hex, 'hex');
 
 export class FolderLink {
   readonly requests: PartRequests;
   readonly answers: PartAnswers;
+  /** By folder, like the other maps: those that both devices have joined. */
+  readonly following = new Map<string, Following>();
   readonly #host: ProgramTopicHost;
   readonly #peer: LivePeer;
   readonly #folders: ReadonlyMap<string, Folder>;
-  /** All by folder. */
-  readonly #following = new Map<string, Following>();
   /** The other device's `list` that has no answer yet. */
-  readonly #lists = new Map<string, Extract<FolderFrame, { type: 'list' }>>();
+  readonly #lists = new Map<string, Frame<'list'>>();
+  readonly #progress = new Map<string, Frame<'progress'>>();
+  /** The history that the other device has asked for. Undefined while it is read. */
+  readonly #recalled = new Map<string, Recalled | undefined>();
   readonly #limits: TransferLimitPort | undefined;
   readonly #onNewer: (folder: Folder) => void;
   readonly #wasPausedFor = new Set<string>();
   readonly #lackedContent = new Set<string>();
+  #isReporting: boolean | undefined;
 
   constructor(
     host: ProgramTopicHost,
@@ -68,23 +62,17 @@ export class FolderLink {
     this.answers = new PartAnswers({ files, limits, read: (...names) => this.#read(...names) });
   }
 
-  /** Undefined if the other device has not joined the folder. */
-  hasCaughtUp(id: string): boolean | undefined {
-    const following = this.#following.get(id);
-    return following?.hasCaughtUp && following.lost.size === 0;
-  }
-
   /** Follows the folders that both devices have joined, and no others. */
   update(announced: ReadonlySet<string>): void {
-    for (const [id, following] of this.#following) {
+    for (const [id, following] of this.following) {
       if (announced.has(id) && this.#folders.get(id) === following.folder) continue;
-      this.#following.delete(id);
-      clearTimeout(following.retry);
-      following.folder.parts.sources.delete(following);
+      this.following.delete(id);
+      following.close();
+      this.#progress.delete(id);
       this.requests.failAll(following.id);
     }
     for (const [id, folder] of this.#folders) {
-      if (announced.has(id) && !this.#following.has(id)) this.#follow(folder);
+      if (announced.has(id) && !this.following.has(id)) this.#follow(id, folder);
       this.#answerList(id);
     }
   }
@@ -95,54 +83,72 @@ export class FolderLink {
       return;
     }
     const id = toHex(frame.folder);
-    const following = this.#following.get(id);
+    const [following, folder] = [this.following.get(id), this.#folders.get(id)];
     if (frame.type === 'more') following?.folder.puller.retry('unavailable');
-    else if (frame.type === 'ids') {
-      // Another answer is for a time before this device left the folder and joined it again.
-      if (following?.awaited === frame.after)
-        this.#onIds(following, frame).catch(following.folder.parts.fail);
-    } else if (this.#folders.has(id) || this.#lists.size < FOLDERS_PER_POOL_MAX) {
-      this.#lists.set(id, frame);
-      this.#answerList(id);
-    }
+    else if (frame.type === 'ids') following?.onIds(frame).catch(following.folder.parts.fail);
+    else if (frame.type === 'recalled')
+      following?.onRecalled(frame).catch(following.folder.parts.fail);
+    else if (frame.type === 'list') this.#onList(id, frame);
+    else if (folder === undefined) return;
+    else if (frame.type === 'recall') this.#answerRecall(id, folder).catch(folder.parts.fail);
+    else this.#onProgress(id, frame);
   }
 
   onStored(id: string): void {
     this.#answerList(id);
-    if (this.#lackedContent.delete(id))
-      this.#send({ type: 'more', folder: Buffer.from(id, 'hex') });
+    if (this.#lackedContent.delete(id)) this.#send({ type: 'more', folder: bytesOf(id) });
+  }
+
+  onTurnEnded(id: string): void {
+    const following = this.following.get(id);
+    following?.report();
+    following?.noteProgress();
+    if (this.#wasPausedFor.has(id) && !this.#isPaused(id)) this.#tellOfPauseEnd(id);
   }
 
   /** The person's limits may let more through. */
   onLimitsReady(): void {
     this.requests.sendSoon();
     this.answers.send();
-    for (const id of this.#wasPausedFor) this.onStored(id);
-    this.#wasPausedFor.clear();
+    for (const id of this.#wasPausedFor) if (!this.#isPaused(id)) this.#tellOfPauseEnd(id);
   }
 
   close(): void {
     this.update(new Set());
     this.requests.close();
     this.answers.close();
+    for (const recalled of this.#recalled.values()) clearTimeout(recalled?.timer);
   }
 
-  #follow(folder: Folder): void {
-    const id = Buffer.from(folder.settings.id, 'hex');
-    const following: Following = {
-      ...{ folder, id, awaited: 0, hasCaughtUp: false, missed: new Set(), lost: new Set() },
-      retryMs: folder.parts.timing.markerMs,
-      get: async (...names) =>
-        this.#isCurrent(following) ? this.requests.get(id, ...names) : undefined,
-    };
-    this.#following.set(folder.settings.id, following);
-    folder.parts.sources.add(following);
-    folder.puller.retry('unavailable');
-    this.#send({ type: 'list', folder: id, after: 0, hasMore: 1 });
+  #follow(id: string, folder: Folder): void {
+    const following = new Following(folder, {
+      topic: this.#host,
+      device: this.#peer.device,
+      send: (frame) => this.#send(frame),
+      get: (...names) => this.requests.get(...names),
+      isReporting: () => this.#isReporting,
+      progress: () => this.#progress.get(id),
+      onNewer: () => this.#onNewer(folder),
+    });
+    this.following.set(id, following);
   }
 
-  #isCurrent(following: Following): boolean {
-    return this.#following.get(following.folder.settings.id) === following;
+  #onList(id: string, list: Frame<'list'>): void {
+    this.#isReporting = list.reports === 1;
+    if (list.after === 0) {
+      this.#progress.delete(id);
+      this.following.get(id)?.reportAgain();
+    }
+    if (!this.#folders.has(id) && this.#lists.size >= FOLDERS_PER_POOL_MAX) return;
+    this.#lists.set(id, list);
+    this.#answerList(id);
+  }
+
+  #onProgress(id: string, progress: Frame<'progress'>): void {
+    const isAsking = progress.question !== (this.#progress.get(id)?.question ?? 0);
+    this.#progress.set(id, progress);
+    this.following.get(id)?.noteProgress();
+    if (isAsking) this.following.get(id)?.reportAgain();
   }
 
   /** [FOLD-11] The answer waits until there is news. */
@@ -150,81 +156,54 @@ export class FolderLink {
     const [list, folder] = [this.#lists.get(id), this.#folders.get(id)];
     if (list === undefined || folder === undefined) return;
     const { after } = list;
-    const { ids, upTo, isCut } = folder.parts.ledger.list(after, FOLDER_IDS_PER_FRAME_MAX);
+    const { batches } = folder.parts.ledger;
+    const { ids, times, upTo, isCut } = batches.list(after, FOLDER_IDS_PER_FRAME_MAX);
     const hasMore = isCut || folder.isStarting ? 1 : 0;
     if (ids.length === 0 && hasMore === list.hasMore) return;
     this.#lists.delete(id);
-    const bytesOf = (hex: string) => Buffer.from(hex, 'hex');
-    this.#send({
-      type: 'ids',
-      folder: bytesOf(id),
-      after,
-      upTo,
-      ids: ids.map(bytesOf),
-      hasMore,
-    });
+    const listed = { ids: ids.map(bytesOf), times };
+    this.#send({ type: 'ids', folder: bytesOf(id), after, upTo, hasMore, ...listed });
   }
 
-  async #onIds(
-    following: Following,
-    { ids, upTo, hasMore }: Extract<FolderFrame, { type: 'ids' }>,
-  ) {
-    Object.assign(following, { awaited: undefined, hasCaughtUp: false });
-    await this.#fetchAll(following, ids.map(toHex));
-    Object.assign(following, { awaited: upTo, hasCaughtUp: hasMore === 0 });
-    if (this.#isCurrent(following))
-      this.#send({ type: 'list', folder: following.id, after: upTo, hasMore });
+  /** [FOLD-14] The batches stay in memory for a while, because parts are answered without waiting for the store. */
+  async #answerRecall(id: string, folder: Folder): Promise<void> {
+    if (this.#recalled.has(id) && this.#recalled.get(id) === undefined) return;
+    clearTimeout(this.#recalled.get(id)?.timer);
+    this.#recalled.set(id, undefined);
+    const batches = await folder.parts.ledger.batches.replaced();
+    const timer = setTimeout(() => this.#recalled.delete(id), RECALLED_KEPT_MS).unref();
+    this.#recalled.set(id, { batches, timer });
+    const all = [...batches]
+      .slice(0, HISTORY_BATCHES_MAX)
+      .map(([batch, it]) => [bytesOf(batch), it.madeMs, it.replacedMs] as const);
+    const sinceMs = folder.settings.historySinceMs ?? Number.MAX_SAFE_INTEGER;
+    do {
+      const some = all.splice(0, FOLDER_IDS_PER_FRAME_MAX);
+      const hasMore = all.length > 0 ? 1 : 0;
+      this.#send({ type: 'recalled', folder: bytesOf(id), sinceMs, batches: some, hasMore });
+    } while (all.length > 0);
   }
 
-  async #fetchAll(following: Following, ids: readonly string[]): Promise<void> {
-    const { folder, missed, lost } = following;
-    const { ledger, wake } = folder.parts;
-    const fetchOne = async (id: string) => {
-      const bytes = await following.get(id, FOLDER_PART.batch, FOLDER_BATCH_BYTES_MAX);
-      // The other device has dropped it for newer ones, which it lists next.
-      if (bytes?.length === 0) return { id, isDropped: true };
-      if (bytes === undefined || sha256(bytes) !== id) return { id, isLost: true };
-      const changes = await acceptedChanges(this.#host, folder.settings, this.#peer.device, bytes);
-      if (changes === 'newer') return { id, isNewer: true };
-      return { id, accepted: changes && { bytes, changes } };
-    };
-    for (let at = 0; at < ids.length; at += BATCHES_AT_ONCE_MAX) {
-      const some = ids.slice(at, at + BATCHES_AT_ONCE_MAX);
-      const lacking = some.filter((id) => !ledger.batch(id));
-      const fetched = await Promise.all(lacking.map(fetchOne));
-      for (const id of some) lost.delete(id);
-      // They enter the index in their order.
-      for (const { id, accepted, isDropped, isLost, isNewer } of fetched) {
-        if (isNewer) this.#onNewer(folder);
-        else if (accepted && ledger.index.size < VERSIONS_MAX)
-          ledger.addBatch(accepted.bytes, accepted.changes);
-        else if (!isDropped && missed.size < MISSED_BATCHES_MAX) missed.add(id);
-        if (isLost && missed.has(id)) lost.add(id);
-      }
-      if (lacking.length > 0) wake();
-    }
-    if (missed.size === 0 || !this.#isCurrent(following) || following.retry !== undefined) return;
-    following.retry = setTimeout(() => this.#fetchMissed(following), following.retryMs);
+  #isPaused(id: string): boolean {
+    return this.#limits?.isPaused === true || this.#folders.get(id)?.settings.isPaused === true;
   }
 
-  /** The pauses grow, because a batch that is refused may never be accepted. */
-  #fetchMissed(following: Following): void {
-    const ids = [...following.missed];
-    following.missed.clear();
-    following.retry = undefined;
-    following.retryMs = Math.min(2 * following.retryMs, RESCAN_MS);
-    this.#fetchAll(following, ids).catch(following.folder.parts.fail);
+  #tellOfPauseEnd(id: string): void {
+    this.#wasPausedFor.delete(id);
+    this.#send({ type: 'more', folder: bytesOf(id) });
   }
 
   #read(folderId: Bytes, hash: Bytes, part: number): Bytes | undefined {
-    const id = toHex(folderId);
+    const [id, name] = [toHex(folderId), toHex(hash)];
     const folder = this.#folders.get(id);
     if (folder === undefined) return undefined;
+    if (part === FOLDER_PART.batch) {
+      return readPart(folder.parts, name, part) ?? this.#recalled.get(id)?.batches.get(name)?.bytes;
+    }
     // So that the other device asks a third one.
-    const isPaused = part !== FOLDER_PART.batch && this.#limits?.isPaused === true;
-    if (isPaused) this.#wasPausedFor.add(id);
-    const content = isPaused ? undefined : readPart(folder.parts, toHex(hash), part);
-    if (content === undefined && part !== FOLDER_PART.batch) this.#lackedContent.add(id);
+    const isPaused = this.#isPaused(id);
+    const content = isPaused ? undefined : readPart(folder.parts, name, part);
+    if (content === undefined) (isPaused ? this.#wasPausedFor : this.#lackedContent).add(id);
     return content;
   }
 

@@ -16,8 +16,9 @@ import {
   readKnownFolders,
 } from '@rockpool/protocol/live';
 import { isWriter } from './batch-rules.ts';
-import type { Folder, FolderPool } from './folder.ts';
+import type { Folder } from './folder.ts';
 import { FolderLink } from './folder-link.ts';
+import type { FolderPool } from './folder-parts.ts';
 import { WANTED_DEVICES_MAX } from './limits.ts';
 
 export class FolderTopic implements ProgramTopic, FolderPool {
@@ -29,7 +30,7 @@ export class FolderTopic implements ProgramTopic, FolderPool {
   readonly newerDevices = new Set<string>();
   /** Folders with a batch that only a newer version can read. They lack its changes, also after its sender has gone. */
   readonly newerFolders = new WeakSet<Folder>();
-  readonly #onNewer: () => void;
+  readonly #onChanged: () => void;
   readonly #joined: () => readonly Folder[];
   readonly #folders = new Map<string, Folder>();
   readonly #limits: TransferLimitPort | undefined;
@@ -39,9 +40,9 @@ export class FolderTopic implements ProgramTopic, FolderPool {
     host: ProgramTopicHost,
     joined: () => readonly Folder[],
     limits: TransferLimitPort | undefined,
-    onNewer: () => void,
+    onChanged: () => void,
   ) {
-    this.#onNewer = onNewer;
+    this.#onChanged = onChanged;
     this.#limits = limits;
     this.host = host;
     this.#joined = joined;
@@ -68,18 +69,23 @@ export class FolderTopic implements ProgramTopic, FolderPool {
     if (joined.length > 0) this.host.onWantedChanged();
   }
 
-  mayWrite({ settings }: Folder): boolean {
+  mayWrite({ settings }: Pick<Folder, 'settings'>): boolean {
     return isWriter(this.host, settings.definition, this.host.self);
   }
 
-  async sign({ settings }: Folder, changes: Bytes): Promise<Bytes> {
+  async sign({ settings }: Pick<Folder, 'settings'>, changes: Bytes): Promise<Bytes> {
     const { pool, self, sign } = this.host;
     const sig = await sign(folderBatchSignInput(pool, Buffer.from(settings.id, 'hex'), changes));
     return encodeCbor({ author: Buffer.from(self, 'hex'), changes, sig });
   }
 
-  onStored({ settings }: Folder): void {
+  onStored({ settings }: Pick<Folder, 'settings'>): void {
     for (const link of this.links.values()) link.onStored(settings.id);
+  }
+
+  onTurnEnded({ settings }: Pick<Folder, 'settings'>): void {
+    for (const link of this.links.values()) link.onTurnEnded(settings.id);
+    this.#onChanged();
   }
 
   onAnnounced(device: string): void {
@@ -89,7 +95,7 @@ export class FolderTopic implements ProgramTopic, FolderPool {
     if (read) this.announced.set(device, new Map(read.known.map((it) => [idOf(it), it])));
     else this.announced.delete(device);
     this.newerDevices[read?.hasNewer ? 'add' : 'delete'](device);
-    if (read?.hasNewer) this.#onNewer();
+    if (read?.hasNewer) this.#onChanged();
     const peer = this.host.peers.get(device);
     if (peer !== undefined) this.#updateLink(peer);
     if (this.#folders.size > 0) this.host.onWantedChanged();
@@ -98,7 +104,7 @@ export class FolderTopic implements ProgramTopic, FolderPool {
   onPeer(peer: LivePeer): void {
     const onNewer = (folder: Folder) => {
       this.newerFolders.add(folder);
-      this.#onNewer();
+      this.#onChanged();
     };
     const limits = this.#limits;
     this.links.set(peer, new FolderLink(this.host, peer, this.#folders, { limits, onNewer }));

@@ -3,35 +3,27 @@
 
 import { setImmediate } from 'node:timers/promises';
 import type { StorePort } from '@rockpool/client-core';
-import type { Bytes } from '@rockpool/protocol';
-import { encodeFolderChanges, type FolderChange } from '@rockpool/protocol/live';
-import { versionFor } from '../folder-index/decide.ts';
-import { isWithin } from '../folder-index/paths.ts';
 import { Bin } from './bin.ts';
-import type { Finding, FolderParts } from './folder-parts.ts';
-import { drawWriter, type FolderSettings, saveSettings } from './folder-settings.ts';
-import { type Held, inBatches, type Ledger } from './ledger.ts';
+import { DeviceRecords } from './device-records.ts';
+import type { Finding, FolderParts, FolderPool } from './folder-parts.ts';
+import { type FolderSettings, saveSettings } from './folder-settings.ts';
+import { Generation } from './generation.ts';
+import { Ledger } from './ledger.ts';
 import { RESCAN_MS, RETRIED_PATHS, type Timing, UNWATCHED_RESCAN_MS } from './limits.ts';
 import { Problem, reasonOf } from './problem.ts';
 import { Puller } from './puller.ts';
+import { publish, record } from './recording.ts';
+import { findHalt, type Halt, learnFormerVersions, startOver, undoLosses } from './recovery.ts';
 import { releaseMemoryAtRest } from './release-memory.ts';
+import { Rows } from './rows.ts';
 import { Scanner } from './scanner.ts';
 import type { Tree } from './tree.ts';
-
-/** What a folder needs from its pool. */
-export interface FolderPool {
-  mayWrite(folder: Folder): boolean;
-  /** Returns the signed batch. */
-  sign(folder: Folder, changes: Bytes): Promise<Bytes>;
-  /** The folder has new batches or files. */
-  onStored(folder: Folder): void;
-}
+import { Upkeep } from './upkeep.ts';
 
 export interface FolderHost {
   readonly store: StorePort;
   readonly timing: Timing;
   readonly tree: Tree;
-  readonly ledger: Ledger;
 }
 
 export class Folder {
@@ -39,7 +31,9 @@ export class Folder {
   readonly parts: FolderParts;
   readonly scanner: Scanner;
   readonly puller: Puller;
-  isMissing = false;
+  readonly upkeep: Upkeep;
+  readonly devices: DeviceRecords;
+  halt: Halt | undefined;
   /** The first scan has not ended, so the index may lack most files of this device. */
   isStarting = true;
   /** Why the last turn ended early, or why the folder has stopped. */
@@ -54,26 +48,49 @@ export class Folder {
   #isTurnWaiting = false;
   #alarm: { readonly atMs: number; readonly timer: NodeJS.Timeout } | undefined;
   /** When each of these last happened. */
-  readonly #lastMs = { rescan: performance.now(), retry: performance.now(), prune: 0 };
+  readonly #lastMs = { rescan: performance.now(), retry: performance.now() };
 
-  constructor(settings: FolderSettings, { store, timing, tree, ledger }: FolderHost) {
+  private constructor(
+    settings: FolderSettings,
+    { store, timing, tree }: FolderHost,
+    ledger: Ledger,
+  ) {
     this.settings = settings;
     this.#store = store;
+    const clock = {
+      nowMs: () => this.#pool?.host.serverMs() ?? Date.now(),
+      isRight: () => this.#pool?.host.isClockRight() ?? false,
+    };
     this.parts = {
-      ...{ tree, ledger, timing },
-      bin: new Bin(tree),
+      ...{ tree, ledger, timing, clock },
+      bin: new Bin(tree, ledger, clock),
       stop: this.#stop.signal,
       sources: new Set(),
+      settings: () => this.settings,
+      change: (changed) => this.change(changed),
+      pool: () => this.#requirePool(),
       mayWrite: () => !this.settings.isReadOnly && this.#isWriter,
+      requireDirectory: () => this.#requireDirectory(),
       record: (findings) => this.#record(findings),
+      publish: (changes, alongside) => publish(this.parts, changes, alongside),
+      save: () => this.#save(),
       suspect: (path) => this.scanner.suspect(path),
       wake: (delayMs) => this.#wake(delayMs),
       fail: (error) => this.#fail(error),
     };
     this.scanner = new Scanner(this.parts);
-    this.puller = new Puller(this.parts, (path) => {
-      return this.settings.wanted.some((top) => isWithin(path, top));
-    });
+    this.puller = new Puller(this.parts);
+    this.upkeep = new Upkeep(this.parts, this.scanner, this.puller);
+    this.devices = new DeviceRecords(ledger);
+  }
+
+  static async open(settings: FolderSettings, host: FolderHost): Promise<Folder> {
+    host.tree.ignoresLitter = settings.ignoresLitter === true;
+    const rows = new Rows(host.store, settings.id);
+    const generation = await Generation.load(host.tree, rows, settings.writer);
+    const folder = new Folder(settings, host, await Ledger.load(rows, generation, Date.now()));
+    await folder.devices.load();
+    return folder;
   }
 
   get hasPool(): boolean {
@@ -108,28 +125,38 @@ export class Folder {
     this.settings = { ...this.settings, ...settings };
     await saveSettings(this.#store, this.settings);
     if (settings.wanted !== undefined) this.#touchAll();
+    if (settings.binBytes !== undefined) this.puller.retry('binFull');
     this.#wake();
   }
 
-  /** Goes on after the files or the marker have vanished. */
+  /** Resolves when a turn has compared all files. Some may still have to be read. */
+  scanNow(): Promise<void> {
+    return this.inTurn(() => {
+      this.#lastMs.rescan = -Infinity;
+      this.upkeep.hurry();
+      this.puller.retry();
+      return this.#turn();
+    });
+  }
+
+  /** Ends a pause. `fetch` brings back what the disk has lost; `delete` takes the disk as it is, for all devices. */
   resume(how: 'fetch' | 'delete'): Promise<void> {
-    const { tree, ledger } = this.parts;
+    const { parts, scanner } = this;
     return this.inTurn(async () => {
-      if (how === 'fetch' && !tree.hasMarker()) {
-        // Stored before the marker is written: with it, missing files count as deleted.
-        for (const path of ledger.below('')) ledger.hold(path, undefined);
-        await this.#save();
-        // As if it joined again: the old disk must not pass if it comes back, and files that are here replace nothing.
-        await this.change({ writer: drawWriter() });
-        await tree.writeMarker(this.settings.writer, this.settings.ignoreRules);
-      }
-      this.#requireMarker();
+      await this.change({ isPaused: false });
+      const halt = await findHalt(parts);
+      if (halt !== undefined && how === 'fetch') await startOver(parts);
+      else if (halt === 'setBack') parts.ledger.generation.beginAnew();
+      this.#requireDirectory();
+      this.halt = undefined;
       await this.#readIgnoreRules();
-      this.scanner.suspect('');
-      await this.scanner.scan();
-      if (how === 'delete') await this.scanner.tellDeletions();
-      for (const path of this.scanner.vanished) ledger.hold(path, undefined);
-      this.scanner.vanished.clear();
+      scanner.suspect('');
+      await this.#scan();
+      await scanner.readUnread();
+      if (how === 'fetch') undoLosses(parts, scanner);
+      else await scanner.tellAllLosses();
+      if (how === 'delete') this.puller.allowDeletions();
+      scanner.losses.clear();
       await this.#save();
       await this.change({ isEmptied: false });
       this.puller.retry();
@@ -158,50 +185,91 @@ export class Folder {
       this.#alarm = { atMs, timer: setTimeout(ring, Math.ceil(delayMs)) };
     } else if (!this.#isTurnWaiting) {
       this.#isTurnWaiting = true;
-      this.inTurn(() => this.#turn().then(() => this.#endStart())).catch(this.parts.fail);
+      const turn = async () => {
+        await setImmediate();
+        this.#isTurnWaiting = false;
+        await this.#turn();
+      };
+      this.inTurn(turn).catch(this.parts.fail);
     }
   }
 
   /** Each turn asks again for the later turns that it needs, because only the earliest alarm is kept. */
   async #turn(): Promise<void> {
-    await setImmediate();
-    this.#isTurnWaiting = false;
-    const { tree, timing } = this.parts;
     if (this.#pool === undefined || this.#stop.signal.aborted) return;
-    const wasMissing = this.isMissing;
-    this.isMissing = !tree.hasMarker();
-    if (this.isMissing) {
-      this.scanner.watcher.close();
-      await this.#save();
-      return this.#wake(timing.markerMs);
-    }
     try {
-      if (wasMissing || this.failure !== undefined) this.#lastMs.rescan = -Infinity;
-      await this.#readIgnoreRules();
-      this.#repeatWhatIsDue();
-      await this.#work();
+      const mayHaveMissed = this.halt !== undefined || this.failure !== undefined;
+      if (mayHaveMissed) this.#lastMs.rescan = -Infinity;
+      this.halt = await findHalt(this.parts);
+      await (this.halt === undefined ? this.#work() : this.#rest());
       this.failure = undefined;
       releaseMemoryAtRest();
     } catch (error) {
       this.failure = reasonOf(error);
-      this.#wake(timing.markerMs);
+      this.#wake(this.parts.timing.markerMs);
     }
+    if (this.isStarting && !this.scanner.large.isBusy) {
+      this.isStarting = false;
+      this.#pool?.onStored(this);
+    }
+    this.#pool?.onTurnEnded(this);
+  }
+
+  async #rest(): Promise<void> {
+    this.scanner.watcher.close();
+    await this.#save();
+    if (this.halt !== 'paused') this.#wake(this.parts.timing.markerMs);
+  }
+
+  async #work(): Promise<void> {
+    const { scanner, puller } = this;
+    const { bin, stop, clock } = this.parts;
+    if (this.settings.historySinceMs === undefined) {
+      await this.change({ historySinceMs: Math.floor(clock.nowMs()) });
+    }
+    await this.#readIgnoreRules();
+    await bin.load(stop);
+    this.#repeatWhatIsDue();
+    const hasFound = await this.#scan();
+    const wasEmptied = this.settings.isEmptied;
+    const losses = wasEmptied ? undefined : await scanner.tellLosses();
+    const isEmptied = wasEmptied ? scanner.hasLostFiles() : losses === 'tooMany';
+    if (isEmptied !== wasEmptied) {
+      this.#requireDirectory();
+      // Stored before it is shown: a pause that the person has seen must outlast a power failure.
+      await saveSettings(this.#store, { ...this.settings, isEmptied });
+      await this.change({ isEmptied });
+    }
+    if (!isEmptied) {
+      if ((await puller.pass()) || hasFound || losses === 'told') {
+        puller.retry('blocked', 'changing');
+        this.#wake();
+      }
+      await this.upkeep.run();
+    }
+    await this.#save();
+  }
+
+  async #scan(): Promise<boolean> {
+    if (!this.settings.isRecovering) return this.scanner.scan();
+    await learnFormerVersions(this.parts);
+    this.scanner.losses.clear();
+    this.scanner.suspect('');
+    await this.scanner.scan();
+    this.#requireDirectory();
+    await this.#save();
+    await this.change({ isRecovering: false });
+    return true;
   }
 
   async #readIgnoreRules(): Promise<void> {
     const { tree, timing } = this.parts;
     if (tree.readIgnoreRules(timing.deletionQuietMs)) {
-      this.#lastMs.rescan = -Infinity;
+      this.scanner.suspect('');
       this.#touchAll();
       await this.change({ ignoreRules: tree.ignoreRules });
     }
     if (tree.hasFormerRules) this.#wake(timing.deletionQuietMs);
-  }
-
-  #endStart(): void {
-    if (!this.isStarting || this.#pool === undefined || this.scanner.large.isBusy) return;
-    this.isStarting = false;
-    this.#pool.onStored(this);
   }
 
   #repeatWhatIsDue(): void {
@@ -222,72 +290,31 @@ export class Folder {
     this.#wake(Math.min(this.#lastMs.retry + retryMs - nowMs, this.parts.timing.retryMs));
   }
 
-  async #work(): Promise<void> {
-    const { scanner, puller } = this;
-    const { bin, timing, stop } = this.parts;
-    let hasChanged = await scanner.scan();
-    const wasEmptied = this.settings.isEmptied;
-    const isEmptied = wasEmptied ? scanner.vanishedFiles() > 0 : scanner.looksEmptied();
-    if (isEmptied !== wasEmptied) {
-      this.#requireMarker();
-      // Stored before it is shown: a pause that the person has seen must outlast a power failure.
-      await saveSettings(this.#store, { ...this.settings, isEmptied });
-      await this.change({ isEmptied });
-    }
-    if (!isEmptied) {
-      if (scanner.areDeletionsDue()) {
-        await scanner.tellDeletions();
-        hasChanged = true;
-      }
-      if ((await puller.pass()) || hasChanged) {
-        puller.retry('blocked', 'changing');
-        this.#wake();
-      }
-    }
-    await this.#save();
-    if (performance.now() - this.#lastMs.prune < timing.retryMs) return;
-    this.#lastMs.prune = performance.now();
-    await bin.prune(this.settings.binBytes, 2 * timing.retryMs, stop);
-  }
-
   async #record(findings: readonly Finding[]): Promise<void> {
     if (findings.length === 0) return;
-    const { ledger, tree, mayWrite } = this.parts;
-    const pool = this.#pool;
-    if (pool === undefined) throw new Problem('unavailable');
-    this.#requireMarker();
-    // A first scan can take hours, and a person may add rules meanwhile.
+    this.#requirePool();
+    this.#requireDirectory();
+    // A first scan can take hours, and a person may add rules or pause the folder meanwhile.
     await this.#readIgnoreRules();
-    const shared = findings.filter(({ path, found, disk }) => {
-      return !tree.isIgnored(path, (disk ? found : ledger.held(path))?.kind === 'folder');
-    });
-    const writer = mayWrite() ? this.settings.writer : undefined;
-    const changes: FolderChange[] = [];
-    const rows = shared.map(({ path, found, disk }): [string, Held | undefined] => {
-      const known = ledger.held(path);
-      const { vector, is } = versionFor(ledger.index, path, { known, found }, writer);
-      if (is === 'new') changes.push({ ...found, path, vector });
-      return [
-        path,
-        disk && { ...found, ...disk, vector, ...(is === 'unshared' && { isUnshared: true }) },
-      ];
-    });
-    const signing = inBatches(changes).map(async (batch) => {
-      return [await pool.sign(this, encodeFolderChanges(batch)), batch] as const;
-    });
-    // The batches and what is known enter the ledger together, so that they are stored together.
-    for (const [bytes, batch] of await Promise.all(signing)) ledger.addBatch(bytes, batch);
-    for (const [path, held] of rows) ledger.hold(path, held);
-    await this.#save();
+    if (this.settings.isPaused) throw new Problem('changing');
+    await record(this.parts, findings);
   }
 
-  /** [FOLD-9] What was seen without the marker says nothing about the folder. */
-  #requireMarker(): void {
-    if (!this.parts.tree.hasMarker()) throw new Problem('changing');
+  #requirePool(): FolderPool {
+    if (this.#pool === undefined) throw new Problem('unavailable');
+    return this.#pool;
+  }
+
+  #requireDirectory(): void {
+    const { tree, ledger } = this.parts;
+    if (!tree.hasMarker() || ledger.generation.continuity() !== 'unbroken') {
+      throw new Problem('changing');
+    }
   }
 
   async #save(): Promise<void> {
     const { ledger, tree } = this.parts;
+    if (tree.hasMarker()) ledger.generation.advance();
     if (await ledger.save(() => tree.sync())) this.#pool?.onStored(this);
   }
 
@@ -300,5 +327,6 @@ export class Folder {
     if (this.#stop.signal.aborted) return;
     this.failure = error instanceof Error ? error.message : String(error);
     void this.close();
+    this.#pool?.onTurnEnded(this);
   }
 }

@@ -1,7 +1,9 @@
 // Hashes large files outside the turns of their folder, block by block and the smallest first. It changes nothing: the scan
 // takes the results, and uses one only if the file still has the same stamp.
+//
+// A file that never stops growing is read twice, up to the size that it had. If both readings agree, that is a version of it.
 
-import { closeSync, fstatSync } from 'node:fs';
+import { closeSync, fstatSync, type Stats } from 'node:fs';
 import { blockCountOf, type Hashed, hashBlock, hashedOf } from './blocks.ts';
 import type { FolderParts } from './folder-parts.ts';
 import { pace } from './pace.ts';
@@ -12,14 +14,13 @@ interface Job {
   readonly path: string;
   readonly size: number;
   readonly stamp: string;
+  readonly stat: Stats;
+  readonly isGrowing: boolean;
   readonly hashes: string[];
   spentMs: number;
 }
 
-export interface LargeResult {
-  readonly size: number;
-  readonly stamp: string;
-  readonly spentMs: number;
+export interface LargeResult extends Omit<Job, 'hashes'> {
   readonly outcome: Hashed | Reason;
 }
 
@@ -49,9 +50,10 @@ export class LargeFiles {
     return [...this.#jobs, ...this.#results];
   }
 
-  add(path: string, size: number, stamp: string): void {
-    if (this.#results.has(path) || this.#jobs.get(path)?.stamp === stamp) return;
-    this.#jobs.set(path, { path, size, stamp, hashes: [], spentMs: 0 });
+  add(path: string, stat: Stats, isGrowing: boolean): void {
+    const [stamp, job] = [stampOf(stat), this.#jobs.get(path)];
+    if (this.#results.has(path) || job?.isGrowing || job?.stamp === stamp) return;
+    this.#jobs.set(path, { path, size: stat.size, stamp, stat, isGrowing, hashes: [], spentMs: 0 });
     this.#smallest = undefined;
     this.#running ??= this.#run().catch(this.#parts.fail);
   }
@@ -76,23 +78,30 @@ export class LargeFiles {
       const outcome = this.#readNextBlock(job);
       job.spentMs += performance.now() - beganMs;
       if (outcome === undefined) continue;
-      const { path, size, stamp, spentMs } = job;
-      this.#jobs.delete(path);
+      this.#jobs.delete(job.path);
       this.#smallest = undefined;
-      this.#results.set(path, { size, stamp, spentMs, outcome });
+      this.#results.set(job.path, { ...job, outcome });
       this.#parts.wake();
     } while (this.#jobs.size > 0);
     this.#running = undefined;
   }
 
   /** Opens the file each time, so that the reading ends as soon as it changes or moves. */
-  #readNextBlock({ path, size, stamp, hashes }: Job): Hashed | Reason | undefined {
+  #readNextBlock({ path, size, stamp, isGrowing, hashes }: Job): Hashed | Reason | undefined {
+    const count = blockCountOf(size);
     try {
       using files = new DisposableStack();
-      const file = files.adopt(this.#parts.tree.open(path, stamp), closeSync);
-      if (hashes.push(hashBlock(file, size, hashes.length)) < blockCountOf(size)) return undefined;
-      if (stampOf(fstatSync(file)) !== stamp) throw new Problem('changing');
-      return hashedOf(hashes);
+      const file = files.adopt(
+        this.#parts.tree.open(path, isGrowing ? undefined : stamp),
+        closeSync,
+      );
+      hashes.push(hashBlock(file, size, hashes.length % count));
+      if (hashes.length < (isGrowing ? 2 : 1) * count) return undefined;
+      const isWhole = isGrowing
+        ? hashes.every((hash, at) => hash === hashes[at % count])
+        : stampOf(fstatSync(file)) === stamp;
+      if (!isWhole) throw new Problem('changing');
+      return hashedOf(hashes.slice(0, count));
     } catch (error) {
       return reasonOf(error);
     }

@@ -1,21 +1,17 @@
 // What a device stores of a shared folder: the signed batches, from which the index is built, and what it last saw at each
 // path of its disk.
 
-import type { StorePort } from '@rockpool/client-core';
 import type { Bytes } from '@rockpool/protocol';
-import {
-  FOLDER_BATCH_BYTES_MAX,
-  FOLDER_BATCH_CHANGES_MAX,
-  type FolderChange,
-  readFolderBatch,
-  readFolderChanges,
-  type VersionVector,
-} from '@rockpool/protocol/live';
+import type { FolderChange, VersionVector } from '@rockpool/protocol/live';
 import type { Known } from '../folder-index/decide.ts';
-import { FolderIndex } from '../folder-index/folder-index.ts';
-import { parentOf } from '../folder-index/paths.ts';
+import { FolderIndex, isSameContent } from '../folder-index/folder-index.ts';
+import { isConflictCopy, isLitter, parentOf } from '../folder-index/paths.ts';
+import { Batches, decoded, type Times } from './batches.ts';
 import { sha256 } from './blocks.ts';
+import { FormerVersions } from './former-versions.ts';
+import type { Generation } from './generation.ts';
 import { SHARED_VECTORS_MAX } from './limits.ts';
+import type { Rows } from './rows.ts';
 
 export interface Held extends Known {
   readonly stamp: string;
@@ -23,50 +19,57 @@ export interface Held extends Known {
   readonly hasExecuteBit: boolean;
   /** Of the blocks, in hex, if there are several. */
   readonly hashes?: string | undefined;
+  /** Of a folder: the same after a rename. */
+  readonly birth?: string | undefined;
+  /** The generation with which this content came. The ledger sets it. */
+  readonly since?: number | undefined;
 }
-
-/** Numbers the batches of all folders, so that a folder that is left and joined again repeats no number. */
-let lastSeq = 1;
 
 export class Ledger {
   readonly index = new FolderIndex();
   /** Paths at which the index or the disk has changed. Whoever acts on them takes them out. */
   readonly touched = new Set<string>();
-  readonly #store: StorePort;
-  readonly #prefix: string;
+  /** Of what is held. */
+  readonly counts = { files: 0, bytes: 0, conflicts: 0, unshared: 0 };
+  readonly rows: Rows;
+  readonly generation: Generation;
+  readonly batches: Batches;
+  readonly former: FormerVersions;
   readonly #held = new Map<string, Held>();
   readonly #children = new Map<string, Set<string>>();
   /** Most content is at one path, and a set takes 170 bytes. */
   readonly #byData = new Map<string, string | Set<string>>();
   readonly #vectors = new Map<string, VersionVector>();
-  /** By id, with rising `seq`. */
-  readonly #batches = new Map<string, { readonly bytes: Bytes; readonly seq: number }>();
-  readonly #unwritten = new Map<string, Bytes | undefined>();
-  #storedSeq = 0;
+  readonly #lacked = { files: 0, bytes: 0 };
 
-  private constructor(store: StorePort, folder: string) {
-    this.#store = store;
-    this.#prefix = `shared-folder/${folder}/`;
+  private constructor(rows: Rows, generation: Generation) {
+    this.rows = rows;
+    this.generation = generation;
+    this.batches = new Batches(rows);
+    this.former = new FormerVersions(rows);
   }
 
-  static async load(store: StorePort, folder: string): Promise<Ledger> {
-    const ledger = new Ledger(store, folder);
-    for (const [, bytes] of await store.list(`${ledger.#prefix}b/`)) {
-      const batch = readFolderBatch(bytes);
-      const changes = batch.ok ? readFolderChanges(batch.value.changes) : batch;
-      if (!changes.ok) throw new Error(`a stored batch cannot be read: ${changes.detail}`);
-      ledger.addBatch(bytes, changes.value);
+  /** `undatedMs` is the time of the batches that have none. */
+  static async load(rows: Rows, generation: Generation, undatedMs: number): Promise<Ledger> {
+    const ledger = new Ledger(rows, generation);
+    for await (const { bytes, madeMs } of ledger.batches.stored()) {
+      const times = { madeMs: madeMs ?? undatedMs, isStored: madeMs !== undefined };
+      ledger.addBatch(bytes, decoded(bytes).changes, times);
     }
     // In parts, because the system does not get back all the memory that the rows take at one time.
     for (const digit of '0123456789abcdef') {
-      for (const [, bytes] of await store.list(`${ledger.#prefix}h/${digit}`)) {
-        const [path, held] = JSON.parse(Buffer.from(bytes).toString()) as [string, Held];
+      for (const [, [path, held]] of await rows.listJson<[string, Held]>(`h/${digit}`)) {
         ledger.#remember(path, held);
       }
     }
-    ledger.#unwritten.clear();
-    ledger.#storedSeq = lastSeq;
+    await ledger.former.load();
+    ledger.batches.beginSaving()();
     return ledger;
+  }
+
+  /** The files and links of the index whose content is not at their path, whether it is wanted or not. */
+  get lacked(): { readonly files: number; readonly bytes: number } {
+    return this.#lacked;
   }
 
   held(path: string): Held | undefined {
@@ -92,86 +95,94 @@ export class Ledger {
     return typeof paths === 'string' ? [paths] : paths;
   }
 
-  hold(path: string, held: Held | undefined): void {
+  has(data: string): boolean {
+    return this.#byData.has(data);
+  }
+
+  hold(path: string, given: Held | undefined): void {
+    const before = this.#held.get(path);
+    const isOld = before && given && isSameContent(before, given);
+    const held = given && { ...given, since: isOld ? before.since : this.generation.number + 1 };
     this.#remember(path, held);
-    this.#unwritten.set(
-      `h/${sha256(Buffer.from(path))}`,
-      held && Buffer.from(JSON.stringify([path, held])),
-    );
+    if (held !== undefined) this.former.delete(path);
+    this.generation.noteChange();
+    this.rows.putJson(`h/${sha256(Buffer.from(path))}`, held && [path, held]);
   }
 
-  batch(id: string): Bytes | undefined {
-    return this.#batches.get(id)?.bytes;
+  /** For a path that is gone without being deleted. */
+  forget(path: string): void {
+    this.hold(path, undefined);
+    this.generation.noteForgetting();
   }
 
-  addBatch(bytes: Bytes, changes: readonly FolderChange[]): void {
+  addBatch(bytes: Bytes, changes: readonly FolderChange[], times: Times = { madeMs: Date.now() }) {
     const id = sha256(bytes);
-    if (this.#batches.has(id)) return;
-    this.#batches.set(id, { bytes, seq: ++lastSeq });
-    this.#unwritten.set(`b/${id}`, bytes);
+    if (this.batches.get(id) !== undefined) return;
+    const paths = new Set(changes.map(({ path }) => path));
+    for (const path of paths) this.#countLacked(path, -1);
     const { touched, unused } = this.index.add(
       id,
       changes.map((change) => ({ ...change, vector: this.#shared(change.vector) })),
     );
+    for (const path of paths) this.#countLacked(path, 1);
     for (const path of touched) this.touched.add(path);
-    for (const old of unused) {
-      this.#batches.delete(old);
-      this.#unwritten.set(`b/${old}`, undefined);
-    }
-  }
-
-  /** Only stored batches are listed: a device that forgot one of its own would use its counters again. */
-  list(after: number, max: number): { ids: string[]; upTo: number; isCut: boolean } {
-    const ids = [];
-    for (const [id, { seq }] of this.#batches) {
-      if (seq > this.#storedSeq) break;
-      if (ids.length === max) return { ids, upTo: seq - 1, isCut: true };
-      if (seq > after) ids.push(id);
-    }
-    return { ids, upTo: this.#storedSeq, isCut: false };
+    this.batches.add(id, bytes, unused, times);
   }
 
   /** Writes all changes at once, after `first` has made durable what they describe. False if there were none. */
   async save(first: () => Promise<void>): Promise<boolean> {
-    if (this.#unwritten.size === 0) return false;
-    const rows = [...this.#unwritten].map(([key, value]) => [this.#prefix + key, value] as const);
-    const seq = lastSeq;
-    this.#unwritten.clear();
-    await first();
-    await this.#store.write(rows);
-    this.#storedSeq = seq;
+    if (!this.rows.hasUnwritten) return false;
+    const onSaved = this.batches.beginSaving();
+    await this.rows.write(first);
+    onSaved();
     return true;
-  }
-
-  /** Deletes all rows, together with the given one. */
-  async erase(also: string): Promise<void> {
-    const keys = (await this.#store.list(this.#prefix)).map(([key]) => key);
-    await this.#store.write([also, ...keys].map((key) => [key, undefined]));
   }
 
   /** Uses the texts of the index where they are equal, so that memory has each only once. */
   #remember(givenPath: string, given: Held | undefined): void {
     const [version] = this.index.versions(givenPath);
     const path = version?.path ?? givenPath;
+    const isOfVersion = version?.vector.join() === given?.vector.join();
     const held = given && {
       kind: given.kind,
       size: given.size,
       data: version?.data === given.data ? version.data : given.data,
       isExecutable: given.isExecutable,
       modifiedMs: given.modifiedMs,
-      vector: this.#shared(given.vector),
+      vector: version && isOfVersion ? version.vector : this.#shared(given.vector),
       isUnshared: given.isUnshared === true,
       stamp: given.stamp,
       hasExecuteBit: given.hasExecuteBit,
       hashes: given.hashes,
+      birth: given.birth,
+      since: given.since,
     };
-    const before = this.#held.get(path);
-    if (before?.kind === 'file') this.#setPathOf(before.data, path, false);
-    if (held?.kind === 'file') this.#setPathOf(held.data, path, true);
+    this.#count(path, -1);
     setMember(this.#children, parentOf(path), path, held !== undefined);
     if (held === undefined) this.#held.delete(path);
     else this.#held.set(path, held);
+    this.#count(path, 1);
     this.touched.add(path);
+  }
+
+  #count(path: string, by: 1 | -1): void {
+    this.#countLacked(path, by);
+    const held = this.#held.get(path);
+    if (held === undefined) return;
+    if (held.isUnshared) this.counts.unshared += by;
+    if (isConflictCopy(path)) this.counts.conflicts += by;
+    if (held.kind !== 'file') return;
+    this.counts.files += by;
+    this.counts.bytes += by * held.size;
+    this.#setPathOf(held.data, path, by === 1);
+  }
+
+  #countLacked(path: string, by: 1 | -1): void {
+    const [[version], held] = [this.index.versions(path), this.#held.get(path)];
+    if (version?.kind !== 'file' && version?.kind !== 'link') return;
+    if ((held && isSameContent(held, version)) || isLitter(path)) return;
+    this.#lacked.files += by;
+    this.#lacked.bytes += by * version.size;
   }
 
   #setPathOf(data: string, path: string, isIn: boolean): void {
@@ -198,23 +209,4 @@ function setMember(sets: Map<string, Set<string>>, key: string, member: string, 
   const set = sets.get(key) ?? new Set();
   if (isIn) sets.set(key, set.add(member));
   else if (set.delete(member) && set.size === 0) sets.delete(key);
-}
-
-/** Divides changes, in their order, into groups that fit into a batch. */
-export function inBatches(changes: readonly FolderChange[]): readonly FolderChange[][] {
-  const batches: FolderChange[][] = [];
-  let bytes = 0;
-  for (const change of changes) {
-    const atMost = 200 + 3 * change.path.length + change.data.length + 20 * change.vector.length;
-    const last = batches.at(-1);
-    const fits = bytes + atMost < FOLDER_BATCH_BYTES_MAX;
-    if (last !== undefined && fits && last.length < FOLDER_BATCH_CHANGES_MAX) {
-      last.push(change);
-      bytes += atMost;
-    } else {
-      batches.push([change]);
-      bytes = atMost;
-    }
-  }
-  return batches;
 }

@@ -10,10 +10,16 @@ export const FOLDER_TIMING = {
   restMs: 1_000,
   /** Deletions are told once nothing more has vanished for this long, so that an emptied folder is seen as such. */
   deletionQuietMs: 1_000,
+  /** A pause of this length ends a burst. */
+  burstGapMs: 30_000,
   /** What has failed is tried again after this time, if nothing suggests it earlier. */
   retryMs: 30_000,
   /** How often a missing marker is looked for, and the first pause before a batch is asked for again. */
   markerMs: 3_000,
+  /** A problem that has lasted this long needs a person, and a file that has grown for this long is read as it is. */
+  lastingMs: 10_000,
+  /** How long a device waits for the index and the history of the others, before it judges files that may be old copies. */
+  recallMs: 15_000,
 };
 export type Timing = typeof FOLDER_TIMING;
 
@@ -24,7 +30,14 @@ export const RETRIED_PATHS = 10_000;
 /** Deletions wait at most this long for the end of further ones. */
 export const DELETION_WAIT_MAX_MS = 60_000;
 /** A folder counts as emptied if it had at least this many files. */
-export const EMPTIED_FILES_MIN = 2;
+export const EMPTIED_FILES_MIN = 3;
+/**
+ * Files that are deleted or overwritten one after another form a burst, for up to `longestMs`. Up to `fewFiles`
+ * overwritten ones are told at once. A burst waits for the person if it takes `share` of all files, and at least `manyFiles`.
+ */
+export const BURST = { longestMs: 600_000, fewFiles: 4, manyFiles: 10, share: 0.5 };
+/** A file that grows faster is being copied, and is read when that has ended. */
+export const GROWTH_BYTES_PER_MS_MAX = 1_000;
 /** All files are compared this often, and as often as the second value if a directory cannot be watched. */
 export const RESCAN_MS = 3_600_000;
 export const UNWATCHED_RESCAN_MS = 60_000;
@@ -46,7 +59,22 @@ export const WANTED_PATHS_MAX = 1_000;
 export const BIN_BYTES = 10 ** 9;
 /** A file in the bin counts as at least one block of a disk, so that the limit also bounds their number. */
 export const BINNED_BYTES_MIN = 4_096;
+/** Also of the history. */
 export const BIN_DAYS = 30;
+export const DAY_MS = 86_400_000;
+/** For this long, a file in the bin is checked often for a program that still writes to it; afterwards with each full scan. */
+export const BIN_WATCH_MS = 600_000;
+/** How long the status says that files have left the bin early. */
+export const BIN_LOSS_SHOWN_MS = 7 * DAY_MS;
+/** Of replaced batches. Beyond that, those go first that were replaced soonest. */
+export const HISTORY_BATCHES_MAX = 20_000;
+export const HISTORY_BYTES_MAX = 64 * 2 ** 20;
+/** Replaced batches stay in memory for this long after another device has asked for them. */
+export const RECALLED_KEPT_MS = 60_000;
+/** The progress of another device is stored at most this often while it changes, and this often while it does not. */
+export const PROGRESS_SAVE_MS = { changed: 60_000, unchanged: 3_600_000 };
+/** Reading the system's list of locks takes milliseconds, so it is used for this long. */
+export const LOCKS_KEPT_MS = 200;
 export const CONFLICT_NAMES_MAX = 100;
 /** Downloads leave this much of the disk free. */
 export const FREE_BYTES_MIN = 64 * 2 ** 20;

@@ -2,16 +2,27 @@
 // what is known of it, and acts in the same turn of the event loop. After a crash between two calls, a path is at worst
 // missing; that counts as a deletion of the old version, which loses against the new one.
 
-import { chmodSync, mkdirSync, rmdirSync, type Stats, symlinkSync, unlinkSync } from 'node:fs';
-import type { FolderChange } from '@rockpool/protocol/live';
-import { isSameContent } from '../folder-index/folder-index.ts';
-import { conflictPath, parentOf } from '../folder-index/paths.ts';
+import {
+  chmodSync,
+  mkdirSync,
+  readdirSync,
+  rmdirSync,
+  type Stats,
+  symlinkSync,
+  unlinkSync,
+  utimesSync,
+} from 'node:fs';
+import type { FolderChange, FolderContent } from '@rockpool/protocol/live';
+import { DELETED, isSameContent } from '../folder-index/folder-index.ts';
+import { childOf, conflictPath, isLitter, nameOf, parentOf } from '../folder-index/paths.ts';
 import { merged } from '../folder-index/version-vector.ts';
+import { type BinnedFile, binPathOf } from './bin.ts';
 import { withExecuteBits } from './download.ts';
-import type { FolderParts } from './folder-parts.ts';
+import type { Finding, FolderParts } from './folder-parts.ts';
 import { CONFLICT_NAMES_MAX, FREE_BYTES_MIN } from './limits.ts';
-import { Problem } from './problem.ts';
-import { hasExecuteBit, identityOf, stampOf } from './tree.ts';
+import { isInUse } from './locks.ts';
+import { Problem, reasonOf } from './problem.ts';
+import { birthOf, hasExecuteBit, identityOf, stampOf } from './tree.ts';
 
 /** [FOLD-8] Returns what is at the path. Throws unless that is what is known, in a known folder that is no link. */
 export function checked(parts: FolderParts, path: string): Stats | undefined {
@@ -26,48 +37,109 @@ export function checked(parts: FolderParts, path: string): Stats | undefined {
   throw new Problem(held === undefined ? 'blocked' : 'changing');
 }
 
-/** Files go to the bin. A folder must be empty. */
+/** Like `checked`, for a path that is about to be replaced or moved. */
+export function unused(parts: FolderParts, path: string): Stats | undefined {
+  const stat = checked(parts, path);
+  if (isInUse(parts.tree, path)) throw new Problem('inUse');
+  return stat;
+}
+
+/** Files go to the bin. A folder must be empty but for litter. */
 export function remove(parts: FolderParts, path: string): void {
   const { tree, ledger, bin } = parts;
-  const [stat, held] = [checked(parts, path), ledger.held(path)];
+  const [stat, held] = [unused(parts, path), ledger.held(path)];
   if (stat === undefined || held === undefined) return;
   if (held.kind === 'folder') {
     // Their deletion must be told first, or they would stay known without a folder.
     if (ledger.childrenOf(path).length > 0) throw new Problem('blocked');
+    binLitter(parts, path);
     rmdirSync(tree.at(path));
   } else if (held.kind === 'link') unlinkSync(tree.at(path));
-  else requireUnchanged(parts, { path, stat, movedTo: bin.add(path, held) });
+  else {
+    const { size, data, hashes } = held;
+    const file = bin.add(path, { size, data, hashes, modifiedMs: stat.mtimeMs });
+    const moved = tree.stat(binPathOf(file));
+    // It was saved between its check and its move.
+    if (moved !== undefined && identityOf(moved) !== identityOf(stat)) {
+      takeBack(parts, file, tree.stat(path) === undefined);
+      throw new Problem('changing');
+    }
+  }
   tree.noteChange(path);
   ledger.hold(path, undefined);
 }
 
-/** Brings a file back that was saved between its check and its move. */
-function requireUnchanged(
-  parts: FolderParts,
-  { path, stat, movedTo }: { path: string; stat: Stats; movedTo: string },
-): void {
-  const moved = parts.tree.stat(movedTo);
-  if (moved === undefined || identityOf(moved) === identityOf(stat)) return;
-  const back = parts.tree.stat(path) === undefined ? path : freeConflictPath(parts, path);
-  parts.tree.move(movedTo, back);
+/** Whether a deleted folder stays, because it has files that this device ignores. */
+export function keepsIgnored(parts: FolderParts, path: string): boolean {
+  const { tree, ledger } = parts;
+  const isKept = (child: string): boolean => {
+    if (ledger.held(child)?.kind === 'folder') return keepsIgnored(parts, child);
+    const stat = tree.stat(child);
+    const isFileOfLitter = stat?.isFile() && isLitter(child);
+    return !isFileOfLitter && tree.isIgnored(child, stat?.isDirectory() === true);
+  };
+  return tree.isFolder(path) && readdirSync(tree.at(path)).some((it) => isKept(childOf(path, it)));
+}
+
+function binLitter({ tree, bin }: FolderParts, folder: string): void {
+  const paths = readdirSync(tree.at(folder)).map((name) => childOf(folder, name));
+  if (!paths.every((path) => isLitter(path) && tree.isIgnored(path, false))) return;
+  for (const path of paths) {
+    const stat = tree.stat(path);
+    if (stat?.isFile()) bin.add(path, { size: stat.size, modifiedMs: stat.mtimeMs });
+  }
+}
+
+/** Brings a file out of the bin that a program has written to, under its own name or as a conflict copy. */
+export function takeBack(parts: FolderParts, file: BinnedFile, isNameFree = false): void {
+  const { tree, bin } = parts;
+  const path = tree.isFolder(parentOf(file.path)) ? file.path : nameOf(file.path);
+  const content = {
+    ...DELETED,
+    kind: 'file',
+    data: file.data ?? '0',
+    modifiedMs: parts.clock.nowMs(),
+  } as const;
+  const back = isNameFree ? file.path : freeConflictPath(parts, path, content);
+  tree.move(binPathOf(file), back);
+  bin.forget(file);
   parts.suspect(back);
-  throw new Problem('changing');
 }
 
 /** Renames the file to a conflict copy, which the next scan shares. The caller must record that the path is empty. */
 export function setAside(parts: FolderParts, path: string): void {
-  checked(parts, path);
-  const copy = freeConflictPath(parts, path);
+  unused(parts, path);
+  const copy = freeConflictPath(parts, path, parts.ledger.held(path) ?? DELETED);
   parts.tree.move(path, copy);
   parts.suspect(copy);
 }
 
-function freeConflictPath({ tree, ledger }: FolderParts, path: string): string {
-  const held = ledger.held(path);
+/** The same for a file that a scan has just read, and that is not known. */
+export function setAsideFound(parts: FolderParts, { path, found, disk }: Finding): void {
+  const { tree } = parts;
+  try {
+    const stat = tree.isFolder(parentOf(path)) ? tree.stat(path) : undefined;
+    if (stat === undefined || stampOf(stat) !== disk?.stamp) throw new Problem('changing');
+    const copy = freeConflictPath(parts, path, found);
+    tree.move(path, copy);
+    parts.suspect(copy);
+    parts.ledger.touched.add(path);
+  } catch (error) {
+    // The puller reports the path as blocked, and has it scanned with each try.
+    if (reasonOf(error) === 'changing') parts.suspect(path);
+  }
+}
+
+function freeConflictPath(parts: FolderParts, path: string, content: FolderContent): string {
+  const { tree, ledger } = parts;
+  const { host } = parts.pool();
+  const version = ledger.index.versions(path).find((it) => isSameContent(it, content));
+  const { name, person } = host.describe(ledger.batches.authorOf(version?.batch) ?? host.self);
+  const origin = { ...(version ?? content), device: name ?? person };
   for (let attempt = 1; attempt <= CONFLICT_NAMES_MAX; attempt++) {
-    const copy = conflictPath(path, held?.data ?? '', attempt);
+    const copy = conflictPath(path, origin, attempt);
     const other = ledger.index.target(copy);
-    const isFree = !other || other.kind === 'deleted' || (held && isSameContent(held, other));
+    const isFree = !other || other.kind === 'deleted' || isSameContent(content, other);
     if (isFree && tree.stat(copy) === undefined) return copy;
   }
   throw new Problem('blocked');
@@ -103,12 +175,23 @@ export function placeFile(
 /** For a target whose content is at a known path that has been deleted. */
 export function rename(parts: FolderParts, from: string, target: FolderChange): void {
   const { tree, ledger } = parts;
-  const [stat, hashes] = [checked(parts, from), ledger.held(from)?.hashes];
-  if (stat === undefined) throw new Problem('changing');
+  const [stat, held] = [unused(parts, from), ledger.held(from)];
+  if (stat === undefined || held === undefined) throw new Problem('changing');
   remove(parts, target.path);
   tree.move(from, target.path);
   ledger.hold(from, undefined);
-  hold(parts, target, { hashes, expected: stat });
+  // Files with equal content may have changed places. The scan reads this one again, since a save could hide behind the new time.
+  if (held.modifiedMs !== target.modifiedMs) setTime(parts, target);
+  hold(parts, target, { hashes: held.hashes, expected: stat });
+}
+
+function setTime({ tree }: FolderParts, { path, modifiedMs }: FolderChange): void {
+  try {
+    utimesSync(tree.at(path), new Date(), modifiedMs / 1000);
+  } catch (error) {
+    // Some file systems keep no times.
+    reasonOf(error);
+  }
 }
 
 /** For a target whose content is at its path already. */
@@ -134,6 +217,7 @@ function hold(
   const disk = {
     stamp: isIntact ? stampOf(stat) : '',
     hasExecuteBit: !!stat && hasExecuteBit(stat),
+    birth: kind === 'folder' ? birthOf(stat) : undefined,
   };
   parts.ledger.hold(path, { kind, size, data, isExecutable, modifiedMs, vector, hashes, ...disk });
   if (!isIntact) parts.suspect(path);

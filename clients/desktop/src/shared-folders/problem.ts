@@ -2,13 +2,19 @@
 
 import { isDiskFull } from '../disk-full.ts';
 
-/** `changing`: on this disk, just now. `blocked`: something else has its place. Otherwise the code of a system error. */
+/**
+ * `changing`: on this disk, just now. `blocked`: something else has its place. `inUse`: a program has locked it. `binFull`: it
+ * was deleted elsewhere, and the bin could not keep it. `ignoreRules`: they cannot be read. Otherwise the code of a system error.
+ */
 export type Reason =
   | 'changing'
   | 'blocked'
   | 'unavailable'
   | 'diskFull'
   | 'unsupported'
+  | 'inUse'
+  | 'binFull'
+  | 'ignoreRules'
   | `E${string}`;
 
 export class Problem extends Error {

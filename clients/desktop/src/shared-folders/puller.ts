@@ -4,13 +4,24 @@ import { rmSync } from 'node:fs';
 import type { FolderChange } from '@rockpool/protocol/live';
 import { type Plan, planFor } from '../folder-index/decide.ts';
 import { DELETED, isSameState } from '../folder-index/folder-index.ts';
-import { isWithin } from '../folder-index/paths.ts';
+import { isWithin, parentOf } from '../folder-index/paths.ts';
+import { countedBytes } from './bin.ts';
 import { type Downloaded, download, unfinishedPathOf } from './download.ts';
 import type { FolderParts } from './folder-parts.ts';
+import { isWanted } from './folder-settings.ts';
 import { DOWNLOADS_MAX } from './limits.ts';
 import { pace } from './pace.ts';
-import { adopt, checked, create, placeFile, remove, rename, setAside } from './placing.ts';
-import { type Reason, reasonOf } from './problem.ts';
+import {
+  adopt,
+  create,
+  keepsIgnored,
+  placeFile,
+  remove,
+  rename,
+  setAside,
+  unused,
+} from './placing.ts';
+import { Problem, type Reason, reasonOf } from './problem.ts';
 import { UNFINISHED_PATH } from './tree.ts';
 
 /** Paths with the same content among which the old end of a rename is looked for. */
@@ -19,12 +30,13 @@ const TWINS_MAX = 64;
 export class Puller {
   readonly problems = new Map<string, Reason>();
   readonly #parts: FolderParts;
-  readonly #isWanted: (path: string) => boolean;
   readonly #queued = new Set<string>();
   readonly #running = new Map<string, Promise<void>>();
   readonly #ready = new Map<string, Downloaded>();
   /** Paths whose old content was set aside, and which are wanted for that reason. */
   readonly #replacing = new Set<string>();
+  /** Deletions that the person has allowed, although the bin cannot keep them. */
+  readonly #allowed = new Set<string>();
   readonly #promised = { bytes: 0 };
   /** Counts the reasons to try again, so that one which comes during a download is not missed. */
   #retries = 0;
@@ -32,9 +44,8 @@ export class Puller {
   /** What an earlier run has left stays until the next download, which may be for the same file. */
   #hasUnfinished = false;
 
-  constructor(parts: FolderParts, isWanted: (path: string) => boolean) {
+  constructor(parts: FolderParts) {
     this.#parts = parts;
-    this.#isWanted = isWanted;
   }
 
   get isBusy(): boolean {
@@ -44,6 +55,19 @@ export class Puller {
   isBusyWith(top: string): boolean {
     const all = [this.#parts.ledger.touched, this.#passing, this.#queued, this.#running.keys()];
     return all.some((paths) => Iterator.from(paths).some((path) => isWithin(path, top)));
+  }
+
+  /** Whether the path is being tried again. */
+  isTrying(path: string): boolean {
+    return (
+      this.#parts.ledger.touched.has(path) || this.#queued.has(path) || this.#running.has(path)
+    );
+  }
+
+  /** Lets the deletions happen that wait for room in the bin. */
+  allowDeletions(): void {
+    for (const [path, reason] of this.problems) if (reason === 'binFull') this.#allowed.add(path);
+    this.retry('binFull');
   }
 
   /** Resolves when no download runs. */
@@ -63,7 +87,7 @@ export class Puller {
 
   /** Nothing for what is ignored, and for files that nobody has asked for. */
   plan(path: string): Plan {
-    const { ledger, tree, mayWrite } = this.#parts;
+    const { ledger, tree, mayWrite, settings } = this.#parts;
     const held = ledger.held(path);
     const plan = planFor(ledger.index, path, held, mayWrite());
     if (plan.action === 'nothing') return plan;
@@ -71,7 +95,7 @@ export class Puller {
     const isIgnored = tree.isIgnored(path, (target ?? held)?.kind === 'folder');
     const isLeftOut =
       target?.kind === 'file' &&
-      !(held || this.#isWanted(path) || this.#replacing.has(path) || this.#oldPathOf(target));
+      !(held || isWanted(settings(), path) || this.#replacing.has(path) || this.#oldPathOf(target));
     return isIgnored || isLeftOut ? { action: 'nothing' } : plan;
   }
 
@@ -91,11 +115,7 @@ export class Puller {
       });
     }
     // Last, because a rename takes the content from there.
-    for (const path of removals.reverse()) {
-      await this.#attempt(path, ({ action }) => {
-        if (action === 'remove') remove(this.#parts, path);
-      });
-    }
+    await this.#removeAll(removals.reverse());
     this.#passing = [];
     const hasChanged = ledger.touched.size > 0;
     this.#startDownloads();
@@ -105,6 +125,35 @@ export class Puller {
       this.#hasUnfinished = false;
     }
     return hasChanged;
+  }
+
+  /** [FOLD-15] A file stays if the bin could not keep it, unless the person wants no bin. */
+  async #removeAll(paths: readonly string[]): Promise<void> {
+    const parts = this.#parts;
+    const { ledger, bin } = parts;
+    const { binBytes } = parts.settings();
+    let room = paths.length === 0 || binBytes === 0 ? Infinity : bin.roomBytes(binBytes);
+    for (const path of paths) {
+      await this.#attempt(path, ({ action }) => {
+        const held = ledger.held(path);
+        if (action !== 'remove' || held === undefined) return;
+        // The removal of each child touches its folder again.
+        if (held.kind === 'folder' && this.#hasReasonToStay(path)) return;
+        const [, twin] = ledger.pathsOf(held.data);
+        const bytes = held.kind === 'file' && twin === undefined ? countedBytes(held) : 0;
+        if (bytes > Math.max(0, room) && !this.#allowed.has(path)) throw new Problem('binFull');
+        remove(parts, path);
+        this.#allowed.delete(path);
+        room -= bytes;
+        if (parentOf(path) !== '') ledger.touched.add(parentOf(path));
+      });
+    }
+  }
+
+  /** Whether a deleted folder waits for a child that has a problem of its own, or has ignored files. */
+  #hasReasonToStay(folder: string): boolean {
+    const below = this.#parts.ledger.below(folder);
+    return below.some((path) => this.problems.has(path)) || keepsIgnored(this.#parts, folder);
   }
 
   async #attempt(path: string, act: (plan: Plan) => Promise<void> | void): Promise<void> {
@@ -126,14 +175,14 @@ export class Puller {
     const isReady = ready !== undefined && isSameState(ready.target, target);
     const oldPath = isReady ? undefined : this.#oldPathOf(target);
     if (target.kind === 'file' && !isReady && oldPath === undefined) {
-      checked(parts, path);
+      unused(parts, path);
       this.#queued.add(path);
     } else if (action === 'setAside') {
       setAside(parts, path);
       this.#replacing.add(path);
       await parts.record([{ path, found: DELETED }]);
     } else {
-      if (isReady) checked(parts, path);
+      if (isReady) unused(parts, path);
       this.#ready.delete(path);
       if (isReady) placeFile(parts, target, { from: unfinishedPathOf(path), hashes: ready.hashes });
       else if (oldPath !== undefined) rename(parts, oldPath, target);
@@ -146,13 +195,13 @@ export class Puller {
   #oldPathOf(target: FolderChange): string | undefined {
     const { ledger, mayWrite } = this.#parts;
     if (target.kind !== 'file') return undefined;
-    return Iterator.from(ledger.pathsOf(target.data))
-      .take(TWINS_MAX)
-      .find((path) => {
-        const held = ledger.held(path);
-        const { action } = planFor(ledger.index, path, held, mayWrite());
-        return action === 'remove' && held !== undefined && isSameState(held, target);
-      });
+    const twins = Iterator.from(ledger.pathsOf(target.data)).take(TWINS_MAX);
+    const gone = [...twins].filter((path) => {
+      const held = ledger.held(path);
+      const { action } = planFor(ledger.index, path, held, mayWrite());
+      return action === 'remove' && held !== undefined && isSameState(held, target);
+    });
+    return gone.find((path) => ledger.held(path)?.modifiedMs === target.modifiedMs) ?? gone[0];
   }
 
   #startDownloads(): void {

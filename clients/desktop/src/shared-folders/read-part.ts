@@ -3,29 +3,57 @@
 import { closeSync } from 'node:fs';
 import type { Bytes } from '@rockpool/protocol';
 import { FOLDER_PART } from '@rockpool/protocol/live';
-import { blockCountOf, readBlock } from './blocks.ts';
+import { binPathOf } from './bin.ts';
+import { blockCountOf, hashAt, readBlock, sha256 } from './blocks.ts';
 import type { FolderParts } from './folder-parts.ts';
 import { reasonOf } from './problem.ts';
+import type { Tree } from './tree.ts';
 
-/**
- * [FOLD-10] Content is named by its hash, and read only from a file that is still the one that was hashed. The result is
- * valid until the next block is read.
- */
+interface Copy {
+  readonly path: string;
+  readonly size: number;
+  readonly hashes?: string | undefined;
+  /** Without it, the file may have changed. */
+  readonly stamp?: string;
+}
+
+/** [FOLD-10] Content is named by its hash. The result is valid until the next block is read. */
 export function readPart(parts: FolderParts, hash: string, part: number): Bytes | undefined {
-  const { ledger, tree } = parts;
-  if (part === FOLDER_PART.batch) return ledger.batch(hash);
+  if (part === FOLDER_PART.batch) return parts.ledger.batches.get(hash);
   const block = part - FOLDER_PART.firstBlock;
-  for (const path of ledger.pathsOf(hash)) {
-    const held = ledger.held(path);
-    if (held === undefined || held.isUnshared || block >= blockCountOf(held.size)) continue;
-    if (part === FOLDER_PART.hashes) return Buffer.from(held.hashes ?? '', 'hex');
-    try {
-      using files = new DisposableStack();
-      return readBlock(files.adopt(tree.open(path, held.stamp), closeSync), held.size, block);
-    } catch (error) {
-      reasonOf(error);
-      parts.suspect(path);
+  for (const copy of copiesOf(parts, hash)) {
+    if (block >= blockCountOf(copy.size)) continue;
+    if (part === FOLDER_PART.hashes) return Buffer.from(copy.hashes ?? '', 'hex');
+    const content = read(parts.tree, copy, block);
+    if (content === undefined) continue;
+    if (copy.stamp !== undefined || sha256(content) === hashAt(copy.hashes ?? hash, block)) {
+      return content;
     }
   }
   return undefined;
+}
+
+/** Each is asked for only if the one before has failed. */
+function* copiesOf({ ledger, bin, suspect }: FolderParts, hash: string): Generator<Copy> {
+  for (const path of ledger.pathsOf(hash)) {
+    const held = ledger.held(path);
+    if (held === undefined || held.isUnshared) continue;
+    const { size, hashes, stamp } = held;
+    yield { path, size, hashes, stamp };
+    suspect(path);
+    // A file that grows still has its earlier blocks.
+    yield { path, size, hashes };
+  }
+  const binned = bin.find(hash);
+  if (binned !== undefined) yield { ...binned, path: binPathOf(binned) };
+}
+
+function read(tree: Tree, { path, size, stamp }: Copy, block: number): Bytes | undefined {
+  try {
+    using files = new DisposableStack();
+    return readBlock(files.adopt(tree.open(path, stamp), closeSync), size, block);
+  } catch (error) {
+    reasonOf(error);
+    return undefined;
+  }
 }

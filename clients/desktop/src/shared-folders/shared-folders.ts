@@ -1,6 +1,6 @@
 // All shared folders of an agent: those that it has joined, and those that other devices offer.
 
-import { existsSync, realpathSync } from 'node:fs';
+import { existsSync, mkdirSync, realpathSync, renameSync } from 'node:fs';
 import { basename, dirname, join, sep } from 'node:path';
 import type {
   ProgramTopic,
@@ -11,6 +11,8 @@ import type {
 import { encodeCbor, toHex } from '@rockpool/protocol';
 import { type FolderDefinition, folderIdOf, readAnnouncedFolders } from '@rockpool/protocol/live';
 import { AgentError } from '../agent-errors.ts';
+import { BATCH_ROWS } from './batches.ts';
+import { BIN_ROWS } from './bin.ts';
 import { Folder } from './folder.ts';
 import {
   drawWriter,
@@ -20,7 +22,8 @@ import {
   settingsKey,
 } from './folder-settings.ts';
 import { FolderTopic } from './folder-topic.ts';
-import { Ledger } from './ledger.ts';
+import type { Following } from './following.ts';
+import { removeMarks } from './generation.ts';
 import { FOLDER_TIMING, type Timing } from './limits.ts';
 import { reasonOf } from './problem.ts';
 import { Tree } from './tree.ts';
@@ -46,8 +49,8 @@ export interface OfferedFolder {
 
 export class SharedFolders {
   readonly joined = new Map<string, Folder>();
-  /** Called when a device has sent something that only a newer version can read. */
-  onNewer: (() => void) | undefined;
+  /** Called when something may need the person, or need them no more. */
+  onChanged: (() => void) | undefined;
   readonly #options: SharedFoldersOptions;
   readonly #unwatch: (() => void) | undefined;
   /** By pool. */
@@ -75,7 +78,7 @@ export class SharedFolders {
       const pool = toHex(host.pool);
       const joined = () => (this.#topics.get(pool) === topic ? this.#inPool(pool) : []);
       const topic: FolderTopic = new FolderTopic(host, joined, this.#options.transferLimits, () =>
-        this.onNewer?.(),
+        this.onChanged?.(),
       );
       this.#topics.set(pool, topic);
       setImmediate(() => topic.update());
@@ -107,10 +110,14 @@ export class SharedFolders {
     return this.#topics.get(folder.settings.pool)?.newerFolders.has(folder) === true;
   }
 
-  /** For each connected device of the folder, whether this one has all changes that it has named. */
-  caughtUp({ settings }: Folder): readonly boolean[] {
+  /** One for each connected device of the folder. */
+  followings({ settings }: Folder): readonly Following[] {
     const links = [...(this.#topics.get(settings.pool)?.links.values() ?? [])];
-    return links.flatMap((link) => link.hasCaughtUp(settings.id) ?? []);
+    return links.flatMap((link) => link.following.get(settings.id) ?? []);
+  }
+
+  hostOf({ settings }: Folder): ProgramTopicHost | undefined {
+    return this.#topics.get(settings.pool)?.host;
   }
 
   /** Also for the device that shares a new folder. Rejects with AgentError. */
@@ -124,12 +131,14 @@ export class SharedFolders {
       if (!readAnnouncedFolders(encodeCbor(all)).ok)
         throw new AgentError('SHARED_FOLDERS_TOO_MANY');
       const [writer, root] = [drawWriter(), this.#checkedRoot(joining.root)];
-      const settings = { ...joining, id, root, writer, isEmptied: false };
-      await this.#treeOf(settings)
-        .writeMarker(writer)
-        .catch((error: unknown) => {
-          throw new AgentError('SHARED_FOLDER_UNUSABLE', `${root}: ${reasonOf(error)}`);
-        });
+      const settings = { ignoresLitter: true, ...joining, id, root, writer, isEmptied: false };
+      const tree = this.#treeOf(settings);
+      try {
+        await tree.writeMarker(writer);
+        removeMarks(tree);
+      } catch (error) {
+        throw new AgentError('SHARED_FOLDER_UNUSABLE', `${root}: ${reasonOf(error)}`);
+      }
       await saveSettings(this.#options.store, settings);
       const folder = await this.#open(settings);
       this.#topics.get(pool)?.update();
@@ -137,27 +146,50 @@ export class SharedFolders {
     });
   }
 
-  /** The files and the bin stay. */
+  /** The files and the bin stay. So does the index, by which a later joining recognises the files that were here. */
   leave(folder: Folder): Promise<void> {
     return this.#inOrder(async () => {
-      const { id, pool } = folder.settings;
+      const { id } = folder.settings;
       if (this.joined.get(id) !== folder) return;
-      const closed = folder.close();
-      this.joined.delete(id);
-      this.#topics.get(pool)?.update();
-      await closed;
-      await folder.parts.ledger.erase(settingsKey(id));
+      await this.#close(folder);
+      await folder.parts.ledger.rows.erase([...BATCH_ROWS, BIN_ROWS], settingsKey(id));
       folder.parts.tree.removeMarker();
     });
+  }
+
+  /** Moves the directory, unless the person has moved or copied it there. Rejects with AgentError. */
+  move(folder: Folder, to: string): Promise<Folder> {
+    return this.#inOrder(async () => {
+      const root = this.#checkedRoot(to, folder);
+      await this.#close(folder);
+      let { settings } = folder;
+      try {
+        if (!this.#treeOf({ ...settings, root }).hasMarker())
+          moveDirectory(folder.parts.tree, root);
+        await saveSettings(this.#options.store, { ...settings, root });
+        settings = { ...settings, root };
+      } finally {
+        folder = await this.#open(settings);
+        this.#topics.get(settings.pool)?.update();
+      }
+      return folder;
+    });
+  }
+
+  /** Stores what a turn has left, such as the progress of the other devices. */
+  async #close(folder: Folder): Promise<void> {
+    const closed = folder.close();
+    this.joined.delete(folder.settings.id);
+    this.#topics.get(folder.settings.pool)?.update();
+    await closed;
+    // The next start finds again whatever this fails to store.
+    if (folder.failure === undefined) await folder.parts.save().catch(reasonOf);
   }
 
   async close(): Promise<void> {
     this.#unwatch?.();
     await this.#changes;
-    const closed = [...this.joined.values()].map((folder) => folder.close());
-    this.joined.clear();
-    for (const topic of this.#topics.values()) topic.update();
-    await Promise.all(closed);
+    await Promise.all([...this.joined.values()].map((folder) => this.#close(folder)));
   }
 
   #inOrder<T>(change: () => Promise<T>): Promise<T> {
@@ -170,9 +202,10 @@ export class SharedFolders {
     return [...this.joined.values()].filter(({ settings }) => settings.pool === pool);
   }
 
-  #checkedRoot(given: string): string {
+  #checkedRoot(given: string, moving?: Folder): string {
     const root = resolved(given);
-    const roots = [...this.joined.values()].map(({ settings }) => settings.root);
+    const others = [...this.joined.values()].filter((it) => it !== moving);
+    const roots = others.map(({ settings }) => settings.root);
     const contains = (outer: string, inner: string) =>
       join(inner, sep).startsWith(join(outer, sep));
     const other = [resolved(this.#options.dataDirectory), ...roots].find((it) => {
@@ -188,10 +221,25 @@ export class SharedFolders {
 
   async #open(settings: FolderSettings): Promise<Folder> {
     const { store, timing = FOLDER_TIMING } = this.#options;
-    const [tree, ledger] = [this.#treeOf(settings), await Ledger.load(store, settings.id)];
-    const folder = new Folder(settings, { store, timing, tree, ledger });
+    const folder = await Folder.open(settings, { store, timing, tree: this.#treeOf(settings) });
     this.joined.set(settings.id, folder);
     return folder;
+  }
+}
+
+function moveDirectory(tree: Tree, to: string): void {
+  try {
+    if (!tree.hasMarker())
+      throw new AgentError('SHARED_FOLDER_NOT_MOVED', `${to} is not its directory`);
+    mkdirSync(dirname(to), { recursive: true });
+    renameSync(tree.root, to);
+  } catch (error) {
+    if (error instanceof AgentError) throw error;
+    const why = { blocked: 'is not empty', EXDEV: 'is on another disk' }[String(reasonOf(error))];
+    throw new AgentError(
+      'SHARED_FOLDER_NOT_MOVED',
+      `${to} ${why ?? `fails with ${reasonOf(error)}`}`,
+    );
   }
 }
 

@@ -18,7 +18,8 @@ import {
 import { FOLDER_OWN_NAME } from '@rockpool/protocol/live';
 import { syncDirectory } from '@rockpool/storage';
 import ignore from 'ignore';
-import { ancestorsOf, childOf, parentOf } from '../folder-index/paths.ts';
+import { decodeIgnoreRules } from '../folder-index/ignore-text.ts';
+import { ancestorsOf, childOf, isLitter, parentOf } from '../folder-index/paths.ts';
 import { IGNORE_FILE_BYTES_MAX } from './limits.ts';
 import { Problem, reasonOf } from './problem.ts';
 
@@ -38,6 +39,13 @@ export function stampOf(stat: Stats): string {
   return stat.isDirectory() ? 'folder' : `${identityOf(stat)}:${stat.ctimeMs}`;
 }
 
+/** Is the same after a rename, and another one for a copy. On Linux no program can set the time, and FAT has no lasting inodes. */
+export function birthOf(stat: Stats | undefined): string {
+  if (stat === undefined) return '';
+  const isTimeEnough = process.platform === 'linux' && stat.isFile() && stat.birthtimeMs > 0;
+  return `${isTimeEnough ? '' : stat.ino}:${stat.birthtimeMs}`;
+}
+
 export function hasExecuteBit(stat: Stats): boolean {
   return stat.isFile() && (stat.mode & constants.S_IXUSR) !== 0;
 }
@@ -48,6 +56,7 @@ function markerOf(writer: number): string {
 
 export class Tree {
   readonly root: string;
+  ignoresLitter = false;
   #marker: string;
   readonly #changedFolders = new Set<string>();
   #fileSystem: number | undefined;
@@ -182,9 +191,9 @@ export class Tree {
    * and former rules hold for `formerMs` more, since an editor may have emptied the file for a moment.
    */
   readIgnoreRules(formerMs: number): boolean {
-    const size = this.stat(IGNORE_PATH)?.size ?? 0;
-    if (size > IGNORE_FILE_BYTES_MAX) throw new Problem('unsupported');
-    const text = size === 0 ? '' : readFileSync(this.at(IGNORE_PATH), 'utf8');
+    // Notepad adds the extension, and Windows hides it.
+    const texts = [IGNORE_PATH, `${IGNORE_PATH}.txt`].map((path) => this.#rulesIn(path));
+    const text = texts.filter((it) => it !== '').join('\n');
     const [newest] = this.#rules;
     if (text !== (newest?.text ?? '')) {
       const matcher = ignore({ ignorecase: false, allowRelativePaths: true }).add(text);
@@ -197,7 +206,22 @@ export class Tree {
     return true;
   }
 
+  #rulesIn(path: string): string {
+    const size = this.stat(path)?.size ?? 0;
+    if (size === 0) return '';
+    const isSmall = size <= IGNORE_FILE_BYTES_MAX;
+    const text = isSmall ? decodeIgnoreRules(readFileSync(this.at(path))) : undefined;
+    if (text === undefined) throw new Problem('ignoreRules');
+    return text;
+  }
+
+  /** A rule with `!` brings litter back in. */
   isIgnored(path: string, isFolder: boolean): boolean {
-    return this.#rules.some(({ matcher }) => matcher.ignores(isFolder ? childOf(path, '') : path));
+    const isLeftOut = this.ignoresLitter && isLitter(path);
+    if (this.#rules.length === 0) return isLeftOut;
+    const name = (isFolder ? childOf(path, '') : path).normalize('NFC');
+    return this.#rules.some(({ matcher }) => {
+      return isLeftOut ? !matcher.test(name).unignored : matcher.ignores(name);
+    });
   }
 }

@@ -6,12 +6,12 @@ import { childOf, nameOf, parentOf } from '../folder-index/paths.ts';
 import type { FolderParts } from './folder-parts.ts';
 import { pace } from './pace.ts';
 import { Problem, type Reason, reasonOf } from './problem.ts';
-import { stampOf } from './tree.ts';
+import { birthOf, stampOf } from './tree.ts';
 import type { Watcher } from './watcher.ts';
 
 export class Walk {
-  /** Each folder comes before what it contains. */
-  readonly changed: string[] = [];
+  /** With their stamps. Each folder comes before what it contains. */
+  readonly changed = new Map<string, string>();
   /** Known paths that a directory which could be read does not list. An error never counts as that. */
   readonly absent = new Set<string>();
   readonly visited = new Set<string>();
@@ -89,7 +89,7 @@ export class Walk {
       for (const gone of [...ledger.below(path), ...(held ? [path] : [])]) {
         this.#watcher.remove(gone);
         if (isIgnored || tree.isIgnored(gone, ledger.held(gone)?.kind === 'folder'))
-          ledger.hold(gone, undefined);
+          this.#leaveOut(gone);
         else this.absent.add(gone);
       }
       return false;
@@ -101,8 +101,16 @@ export class Walk {
       ? tree.isFolder(path)
       : stat.isSymbolicLink() || (stat.isFile() && stat.size <= FOLDER_FILE_BYTES_MAX);
     if (!isSupported) throw new Problem('unsupported');
-    if (stampOf(stat) !== held?.stamp) this.changed.push(path);
+    const isOtherFolder = stat.isDirectory() && birthOf(stat) !== held?.birth;
+    if (isOtherFolder || stampOf(stat) !== held?.stamp) this.changed.set(path, stampOf(stat));
     return stat.isDirectory();
+  }
+
+  #leaveOut(path: string): void {
+    const { ledger } = this.#parts;
+    const held = ledger.held(path);
+    if (held !== undefined && !held.isUnshared) ledger.former.store(path, held);
+    ledger.hold(path, undefined);
   }
 
   #list(folder: string): ReadonlySet<string> {

@@ -41,6 +41,7 @@ const host = {
   pool: new Uint8Array(32),
   device: () => writer,
   knownDevice: () => writer,
+  describe: () => ({ isRemoved: false }),
   crypto: { verifyP256: async () => true },
 } as unknown as Arguments[0];
 const settings = { id: '00'.repeat(16), definition: {} } as Arguments[1];
@@ -54,11 +55,11 @@ export const target: FuzzTarget = {
   async accepts(changes) {
     const batch = encodeCbor({ author: new Uint8Array(32), changes, sig: new Uint8Array(64) });
     const accepted = await acceptedChanges(host, settings, 'sender', batch);
-    if (accepted === undefined || accepted === 'newer') return false;
+    if (accepted === undefined || typeof accepted === 'string') return false;
     const index = new FolderIndex();
     index.add('first', CHANGES);
     for (const path of new Set(index.add('second', accepted).touched)) {
-      const copy = conflictPath(path, index.target(path)?.data ?? '', 1);
+      const copy = conflictPath(path, { ...(index.target(path) ?? DELETED), device: path }, 1);
       for (const it of [path, copy]) assert.equal(resolve('/folder', it), `/folder/${it}`);
     }
     return true;

@@ -2,11 +2,14 @@
 
 import { generateKeyPairSync, type KeyObject, sign, verify } from 'node:crypto';
 import {
+  cpSync,
   lstatSync,
   mkdirSync,
+  mkdtempSync,
   readdirSync,
   readFileSync,
   readlinkSync,
+  rmSync,
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -37,6 +40,9 @@ const TIMING: Timing = {
   deletionQuietMs: 15,
   retryMs: 30_000,
   markerMs: 20,
+  burstGapMs: 1_000,
+  lastingMs: 100,
+  recallMs: 1_000,
 };
 const WAIT_MAX_MS = 20_000;
 const POLL_MS = 5;
@@ -74,6 +80,9 @@ export class TestDevice {
   topic: ProgramTopic | undefined;
   limits: TransferLimits | undefined;
   isRemoved = false;
+  hasExpired = false;
+  /** As if no server had corrected it. */
+  clockAheadMs = 0;
   /** Of content and batches. */
   receivedBytes = 0;
   freeBytes: number | undefined;
@@ -82,7 +91,7 @@ export class TestDevice {
   /** Changes a frame of content on its way to this device. */
   onBulk = (_frame: Buffer) => {};
   readonly #network: TestNetwork;
-  readonly #store = new MemoryStore();
+  #store = new MemoryStore();
   #running: { folders: SharedFolders; isKilled: boolean } | undefined;
 
   constructor(network: TestNetwork, number: number) {
@@ -187,6 +196,26 @@ export class TestDevice {
     this.topic = undefined;
   }
 
+  /** Returns the function that puts the store back as it is now, while the device is stopped. */
+  async backUpStore(): Promise<() => Promise<void>> {
+    const rows = await this.#store.list('');
+    return () => {
+      this.#store = new MemoryStore();
+      return this.#store.write(rows);
+    };
+  }
+
+  /** The same for the directory. With `over`, the copy is written over what is there. */
+  backUpDirectory(): (how?: 'over') => void {
+    const copy = mkdtempSync(`${this.root}.backup`);
+    const options = { recursive: true, preserveTimestamps: true, verbatimSymlinks: true };
+    cpSync(this.root, copy, options);
+    return (how) => {
+      if (how !== 'over') rmSync(this.root, { recursive: true, force: true });
+      cpSync(copy, this.root, options);
+    };
+  }
+
   async join(more: Partial<Joining> = {}): Promise<void> {
     const { definition } = this.#network;
     const usual = { isReadOnly: false, wanted: [''], binBytes: 2 ** 30 };
@@ -221,7 +250,13 @@ export class TestDevice {
       },
       sign: async (message) => sign('sha256', message, { key: this.keys.privateKey, ...format }),
       knownDevice,
-      device: (id) => (find(id)?.isRemoved ? undefined : knownDevice(id)),
+      device: (id) => (find(id)?.isRemoved || find(id)?.hasExpired ? undefined : knownDevice(id)),
+      describe: (id) => ({
+        ...{ id, name: `device ${id[1]}`, person: 'Ada' },
+        isRemoved: find(id)?.isRemoved ?? true,
+      }),
+      serverMs: () => Date.now() + this.clockAheadMs,
+      isClockRight: () => this.clockAheadMs === 0,
       isOnline: () => true,
       isReachable: (id) => find(id)?.isRunning === true,
       isBlocked: () => false,

@@ -34,3 +34,14 @@ export function holds(device: TestDevice, tree: Record<string, string>): Promise
     () => isDeepStrictEqual(device.tree(), tree),
   );
 }
+
+/** The paths in the device's bin, sorted. */
+export async function binOf({ folder }: TestDevice): Promise<readonly string[]> {
+  const { bin, stop } = folder.parts;
+  return (await folder.inTurn(() => bin.list('', stop))).map(({ path }) => path).sort();
+}
+
+/** For the functions that answer requests. */
+export function taskOf({ folders, folder }: TestDevice) {
+  return { folders, folder, gone: AbortSignal.timeout(20_000) };
+}

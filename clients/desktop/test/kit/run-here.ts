@@ -8,6 +8,8 @@ interface RunOptions {
   readonly env?: Readonly<Record<string, string>>;
   readonly input?: Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
   readonly stopped?: Promise<void>;
+  /** As if a person sat at a terminal. */
+  readonly isTyped?: boolean;
   onError?(line: string): void;
 }
 
@@ -22,6 +24,7 @@ export async function runHere(data: string, args: readonly string[], options: Ru
       options.onError?.(text);
     },
     interactive: false,
+    ...(options.isTyped && { askSecret: async () => '' }),
     columns: () => 80,
     input: Readable.from(options.input ?? []),
   };

@@ -1,0 +1,26 @@
+// [FOLD-12] Tells whether a folder's directory and the agent's store still belong together. Each saving renames a mark in the
+// directory and stores its name, so an earlier copy of either one shows.
+
+export interface Mark {
+  /** This device's number in version vectors. It changes whenever its counters may have been forgotten. */
+  readonly writer: number;
+  readonly generation: number;
+  /** Of the mark's file. A copy of the directory has another one. */
+  readonly identity: string;
+}
+
+/**
+ * `interrupted`: the agent stopped between the renaming and the storing. `doubtful`: the store is from an earlier time, or the
+ * directory is a copy, which may be incomplete. `setBack`: the directory is from an earlier time.
+ */
+export type Continuity = 'unbroken' | 'interrupted' | 'doubtful' | 'setBack';
+
+export function continuityOf(stored: Mark, onDisk: readonly Mark[]): Continuity {
+  const [found, another] = onDisk;
+  if (found === undefined) return stored.generation === 0 ? 'unbroken' : 'setBack';
+  const lead = found.generation - stored.generation;
+  // A second mark comes with a backup that was copied over the directory.
+  if (another !== undefined || found.writer !== stored.writer || lead < 0) return 'setBack';
+  if (lead === 1) return 'interrupted';
+  return lead === 0 && found.identity === stored.identity ? 'unbroken' : 'doubtful';
+}

@@ -1,0 +1,63 @@
+// What a folder's batches, the replaced ones included, say about its past.
+
+import type { FolderChange } from '@rockpool/protocol/live';
+import { FolderIndex, isSameContent } from './folder-index.ts';
+
+export interface DatedBatch {
+  readonly id: string;
+  /** The device, in hex. */
+  readonly author: string;
+  readonly madeMs: number;
+  readonly changes: readonly FolderChange[];
+}
+
+export interface PastChange {
+  readonly path: string;
+  readonly action: 'added' | 'changed' | 'deleted' | 'renamed';
+  /** The path before a rename. */
+  readonly from?: string;
+  readonly size: number;
+  readonly author: string;
+  readonly timeMs: number;
+}
+
+export function indexAt(batches: readonly DatedBatch[], timeMs: number): FolderIndex {
+  const index = new FolderIndex();
+  for (const { id, madeMs, changes } of batches) if (madeMs <= timeMs) index.add(id, changes);
+  return index;
+}
+
+/** By path, the files that have been there. `batches` and each result have the oldest first. */
+export function filesOf(batches: readonly DatedBatch[]): ReadonlyMap<string, FolderChange[]> {
+  const files = batches.flatMap(({ changes }) => changes.filter(({ kind }) => kind === 'file'));
+  return Map.groupBy(files, ({ path }) => path);
+}
+
+/** What has happened to files and links. `batches` and the result have the oldest first. */
+export function changesIn(batches: readonly DatedBatch[]): readonly PastChange[] {
+  const present = new Map<string, FolderChange>();
+  return batches.flatMap(({ author, madeMs: timeMs, changes }) => {
+    const told = new Set<PastChange>();
+    const deletedBy = new Map<string, PastChange>();
+    for (const change of changes) {
+      const { path, size, data, kind } = change;
+      const before = present.get(path);
+      const exists = kind === 'file' || kind === 'link';
+      if (exists) present.set(path, change);
+      else present.delete(path);
+      if (before ? isSameContent(before, change) : !exists) continue;
+      if (before && !exists) {
+        const deletion = { path, action: 'deleted', size: before.size, author, timeMs } as const;
+        told.add(deletion);
+        deletedBy.set(before.data, deletion);
+        continue;
+      }
+      const source = deletedBy.get(data);
+      const action = before ? 'changed' : 'added';
+      const how =
+        source && told.delete(source) && ({ action: 'renamed', from: source.path } as const);
+      told.add({ path, size, author, timeMs, ...(how || { action }) });
+    }
+    return [...told];
+  });
+}

@@ -1,0 +1,73 @@
+// What this device remembers of how far the other devices of a folder are.
+
+import type { Ledger } from './ledger.ts';
+import { PROGRESS_SAVE_MS } from './limits.ts';
+
+const PREFIX = 'd/';
+
+export interface Lacked {
+  readonly files: number;
+  readonly bytes: number;
+}
+
+/** What a device lacked at a moment when both had the same index. */
+export interface DeviceRecord extends Lacked {
+  readonly atMs: number;
+  /** This device's generation then. */
+  readonly generation: number;
+  /** When it last lacked nothing. */
+  readonly inStepMs?: number | undefined;
+}
+
+export class DeviceRecords {
+  readonly #ledger: Ledger;
+  /** By device (hex). */
+  readonly #records = new Map<string, DeviceRecord>();
+  readonly #stored = new Map<string, DeviceRecord>();
+
+  constructor(ledger: Ledger) {
+    this.#ledger = ledger;
+  }
+
+  async load(): Promise<void> {
+    for (const [device, record] of await this.#ledger.rows.listJson<DeviceRecord>(PREFIX)) {
+      this.#records.set(device, record);
+      this.#stored.set(device, record);
+    }
+  }
+
+  /** The oldest first. */
+  all(): readonly (readonly [device: string, DeviceRecord])[] {
+    return [...this.#records].sort(([, a], [, b]) => a.atMs - b.atMs);
+  }
+
+  note(device: string, { files, bytes }: Lacked, atMs: number): void {
+    const inStepMs = files === 0 ? atMs : this.#records.get(device)?.inStepMs;
+    const generation = this.#ledger.generation.number;
+    this.#records.set(device, { files, bytes, atMs, generation, inStepMs });
+    const stored = this.#stored.get(device);
+    const isSame = stored?.files === files && stored.generation === generation;
+    const pauseMs = isSame ? PROGRESS_SAVE_MS.unchanged : PROGRESS_SAVE_MS.changed;
+    if (stored === undefined || Math.abs(atMs - stored.atMs) > pauseMs) this.flush();
+  }
+
+  /** Has the next saving write all news. */
+  flush(): void {
+    for (const [device, record] of this.#records) {
+      if (this.#stored.get(device) !== record) this.#ledger.rows.putJson(PREFIX + device, record);
+      this.#stored.set(device, record);
+    }
+  }
+
+  /** Adds the files that have come here since. One that the device lacked then, and that has changed again, counts twice. */
+  lackedNow({ files, bytes, generation }: DeviceRecord): Lacked {
+    const lacked = { files, bytes };
+    if (generation === this.#ledger.generation.number) return lacked;
+    for (const { kind, size, since = 0 } of this.#ledger.allHeld().values()) {
+      if (kind === 'folder' || since <= generation) continue;
+      lacked.files++;
+      lacked.bytes += size;
+    }
+    return lacked;
+  }
+}

@@ -1,0 +1,259 @@
+// Follows the batches that one connected device has of one folder, and exchanges progress with it.
+
+import type { ProgramTopicHost } from '@rockpool/client-core';
+import { type Bytes, toHex } from '@rockpool/protocol';
+import { FOLDER_BATCH_BYTES_MAX, FOLDER_PART, type FolderFrame } from '@rockpool/protocol/live';
+import { acceptedChanges, isWriter } from './batch-rules.ts';
+import type { Times } from './batches.ts';
+import { sha256 } from './blocks.ts';
+import type { Folder } from './folder.ts';
+import type { Source } from './folder-parts.ts';
+import { isOnDemand } from './folder-settings.ts';
+import {
+  BATCHES_AT_ONCE_MAX,
+  HISTORY_BATCHES_MAX,
+  MISSED_BATCHES_MAX,
+  RESCAN_MS,
+  VERSIONS_MAX,
+} from './limits.ts';
+
+export type Frame<T extends FolderFrame['type']> = Extract<FolderFrame, { type: T }>;
+
+export interface FollowingHost {
+  readonly topic: ProgramTopicHost;
+  /** The other device (hex). */
+  readonly device: string;
+  send(frame: FolderFrame): void;
+  get(folder: Bytes, hash: string, part: number, bytesMax: number): Promise<Bytes | undefined>;
+  /** Whether the other device knows progress and history. Undefined until it has said so. */
+  isReporting(): boolean | undefined;
+  /** What it has last said about the folder. */
+  progress(): Frame<'progress'> | undefined;
+  onNewer(): void;
+}
+
+interface Listed extends Partial<Times> {
+  readonly id: string;
+}
+
+export class Following implements Source {
+  readonly folder: Folder;
+  readonly id: Bytes;
+  readonly #host: FollowingHost;
+  /** The `after` of the `list` that has no answer yet. */
+  #awaited: number | undefined = 0;
+  #listedUpTo = 0;
+  #isListed = false;
+  /** Batches that are asked for again. `lost`: it did not come. `refused`: it may count later. `void`: it is worth nothing. */
+  readonly #missed = new Map<string, Listed & { readonly is: 'lost' | 'refused' | 'void' }>();
+  #retry: NodeJS.Timeout | undefined;
+  #retryMs: number;
+  #recall: (PromiseWithResolvers<void> & { readonly listed: Listed[] }) | undefined;
+  #question = 0;
+  #lastSent = '';
+  #isClosed = false;
+
+  constructor(folder: Folder, host: FollowingHost) {
+    this.folder = folder;
+    this.id = Buffer.from(folder.settings.id, 'hex');
+    this.#host = host;
+    this.#retryMs = folder.parts.timing.markerMs;
+    folder.parts.sources.add(this);
+    folder.puller.retry('unavailable');
+    host.send({ type: 'list', folder: this.id, after: 0, hasMore: 1, reports: 1 });
+  }
+
+  get device(): string {
+    return this.#host.device;
+  }
+
+  get hasCaughtUp(): boolean {
+    return this.#isListed && !this.#lacks('lost');
+  }
+
+  /** Whether the other device has changes that this one may not take from it. */
+  get hasRefused(): boolean {
+    return this.#lacks('refused');
+  }
+
+  /** Whether that has lasted for some tries, so that it is not an author who is merely not known yet. */
+  get hasLongRefused(): boolean {
+    return this.hasRefused && this.#retryMs > this.folder.parts.timing.lastingMs;
+  }
+
+  /** False for an agent of b3f8dd52, whose progress is unknown. */
+  get isReporting(): boolean {
+    return this.#host.isReporting() !== false;
+  }
+
+  /** [FOLD-13] The other device's progress, if both have the same index. */
+  get progress(): Frame<'progress'> | undefined {
+    const progress = this.#host.progress();
+    if (progress === undefined || this.#listedUpTo < progress.newest) return undefined;
+    const isCurrent =
+      progress.upTo > 0 && progress.upTo >= this.folder.parts.ledger.batches.newestSeq;
+    return isCurrent && !this.#lacks('lost') && !this.hasRefused ? progress : undefined;
+  }
+
+  /** Whether `progress` is from after the last `ask`. */
+  get isAnswered(): boolean {
+    return this.progress?.answer === this.#question;
+  }
+
+  /** Has the other device report anew, once it has seen this one's next report. */
+  ask(): void {
+    this.#question++;
+    this.folder.parts.wake();
+  }
+
+  async get(hash: string, part: number, bytesMax: number): Promise<Bytes | undefined> {
+    return this.#isClosed ? undefined : this.#host.get(this.id, hash, part, bytesMax);
+  }
+
+  recall(): Promise<void> {
+    if (!this.#host.isReporting()) return Promise.resolve();
+    if (this.#recall === undefined) this.#host.send({ type: 'recall', folder: this.id });
+    this.#recall ??= { ...Promise.withResolvers(), listed: [] };
+    return this.#recall.promise;
+  }
+
+  close(): void {
+    this.noteProgress();
+    this.#isClosed = true;
+    clearTimeout(this.#retry);
+    const { parts, devices } = this.folder;
+    parts.sources.delete(this);
+    devices.flush();
+    parts.wake();
+  }
+
+  noteProgress(): void {
+    const { progress, folder } = this;
+    if (progress === undefined || folder.halt !== undefined) return;
+    folder.devices.note(this.device, progress, Math.floor(folder.parts.clock.nowMs()));
+  }
+
+  /** The other device has begun to follow, and knows nothing that was sent before. */
+  reportAgain(): void {
+    this.#lastSent = '';
+    this.folder.parts.wake();
+  }
+
+  /** [FOLD-13] To be called at the end of a turn, when all that the ledger says is durable. */
+  report(): void {
+    if (!this.#host.isReporting()) return;
+    const { parts, scanner, puller, halt, failure, settings, isStarting } = this.folder;
+    const { lacked, batches } = parts.ledger;
+    const knowsDisk =
+      (halt ?? 'paused') === 'paused' && !failure && !isStarting && !settings.isRecovering;
+    const isWhole = !this.#lacks('lost') && !this.hasRefused;
+    const isStopped = halt !== undefined || settings.isEmptied;
+    const report = {
+      upTo: knowsDisk && isWhole ? this.#listedUpTo : 0,
+      newest: batches.newestSeq,
+      files: lacked.files + scanner.losses.files().length,
+      bytes: lacked.bytes,
+      isBehind: isStopped || puller.isBusy || puller.problems.size > 0 ? 1 : 0,
+      isOnDemand: isOnDemand(settings) ? 1 : 0,
+      question: this.#question,
+      answer: this.#host.progress()?.question ?? 0,
+    } as const;
+    const text = JSON.stringify(report);
+    if (text !== this.#lastSent) this.#host.send({ type: 'progress', folder: this.id, ...report });
+    this.#lastSent = text;
+  }
+
+  async onIds({ after, ids, times = [], upTo, hasMore }: Frame<'ids'>): Promise<void> {
+    // Another answer is for a time before this device left the folder and joined it again.
+    if (this.#awaited !== after) return;
+    this.#awaited = undefined;
+    this.#isListed = false;
+    await this.#fetchAll(ids.map((id, at) => this.#listed(id, times[at])));
+    this.#awaited = upTo;
+    this.#listedUpTo = upTo;
+    this.#isListed = hasMore === 0;
+    if (this.#isClosed) return;
+    this.#host.send({ type: 'list', folder: this.id, after: upTo, hasMore, reports: 1 });
+    this.folder.parts.wake();
+  }
+
+  async onRecalled({ batches, hasMore, sinceMs }: Frame<'recalled'>): Promise<void> {
+    const recall = this.#recall;
+    if (recall === undefined) return;
+    const room = Math.max(0, HISTORY_BATCHES_MAX - recall.listed.length);
+    recall.listed.push(...batches.slice(0, room).map((it) => this.#listed(...it)));
+    if (hasMore === 1) return;
+    this.#recall = undefined;
+    const known = await this.folder.parts.ledger.batches.replaced();
+    const isNews = ({ id, madeMs = Infinity }: Listed) => {
+      const batch = known.get(id);
+      return batch === undefined || madeMs < batch.madeMs;
+    };
+    await this.#fetchAll(recall.listed.filter(isNews));
+    const { historySinceMs = Infinity } = this.folder.settings;
+    if (this.#isTrusted() && !this.#isClosed && sinceMs < historySinceMs) {
+      await this.folder.change({ historySinceMs: sinceMs });
+    }
+    recall.resolve();
+  }
+
+  #lacks(is: 'lost' | 'refused'): boolean {
+    const { batches } = this.folder.parts.ledger;
+    return this.#missed.values().some((it) => it.is === is && !batches.get(it.id));
+  }
+
+  /** Times decide what a restore brings back, so they count only from those who could write the same. */
+  #isTrusted(): boolean {
+    return isWriter(this.#host.topic, this.folder.settings.definition, this.device);
+  }
+
+  #listed(id: Bytes, madeMs: number | undefined, replacedMs?: number): Listed {
+    const hasTimes = madeMs !== undefined && this.#isTrusted();
+    return { id: toHex(id), ...(hasTimes && { madeMs, replacedMs }) };
+  }
+
+  async #fetchAll(listed: readonly Listed[]): Promise<void> {
+    const { ledger, wake } = this.folder.parts;
+    for (let at = 0; at < listed.length; at += BATCHES_AT_ONCE_MAX) {
+      const some = listed.slice(at, at + BATCHES_AT_ONCE_MAX);
+      for (const { id, madeMs = Infinity } of some) ledger.batches.date(id, madeMs);
+      const lacking = some.filter(({ id }) => !ledger.batches.get(id));
+      const entering = await Promise.all(lacking.map((it) => this.#fetch(it)));
+      for (const { id } of some) this.#missed.delete(id);
+      // They enter the index in their order.
+      for (const enter of entering) enter();
+      if (lacking.length > 0) wake();
+    }
+    if (this.#missed.size === 0 || this.#isClosed) return;
+    this.#retry ??= setTimeout(() => this.#fetchMissed(), this.#retryMs);
+  }
+
+  /** Returns what to do with the batch. */
+  async #fetch(listed: Listed): Promise<() => void> {
+    const { settings, parts } = this.folder;
+    const miss = (is: 'lost' | 'refused' | 'void') => () => {
+      if (this.#missed.size < MISSED_BATCHES_MAX) this.#missed.set(listed.id, { ...listed, is });
+    };
+    const bytes = await this.get(listed.id, FOLDER_PART.batch, FOLDER_BATCH_BYTES_MAX);
+    // The other device has dropped it for newer ones, which it lists next.
+    if (bytes?.length === 0) return () => {};
+    if (bytes === undefined || sha256(bytes) !== listed.id) return miss('lost');
+    const changes = await acceptedChanges(this.#host.topic, settings, this.device, bytes);
+    if (changes === 'newer') return this.#host.onNewer;
+    if (changes === undefined) return miss('void');
+    if (changes === 'unconfirmed' || parts.ledger.index.size >= VERSIONS_MAX)
+      return miss('refused');
+    const nowMs = Math.floor(parts.clock.nowMs());
+    const madeMs = Math.min(nowMs, listed.madeMs ?? nowMs);
+    const replacedMs = Math.min(nowMs, listed.replacedMs ?? nowMs);
+    return () => parts.ledger.addBatch(bytes, changes, { madeMs, replacedMs });
+  }
+
+  /** The pauses grow, because a batch that is refused may never be accepted. */
+  #fetchMissed(): void {
+    this.#retry = undefined;
+    this.#retryMs = Math.min(2 * this.#retryMs, RESCAN_MS);
+    const { wake, fail } = this.folder.parts;
+    this.#fetchAll([...this.#missed.values()]).then(() => wake(), fail);
+  }
+}

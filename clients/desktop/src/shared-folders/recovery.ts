@@ -1,0 +1,77 @@
+// [FOLD-12] What a folder does when its directory or the store may be from an earlier time, and when a person resumes it.
+
+import { readdirSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { FolderParts } from './folder-parts.ts';
+import { drawWriter } from './folder-settings.ts';
+import type { Scanner } from './scanner.ts';
+
+/** Why a folder does nothing. */
+export type Halt = 'missing' | 'setBack' | 'paused';
+
+const POLL_MS = 10;
+
+/** Undefined if the folder can work. Mends by itself what needs no decision. */
+export async function findHalt(parts: FolderParts): Promise<Halt | undefined> {
+  const { tree, ledger } = parts;
+  if (!tree.hasMarker()) return 'missing';
+  const continuity = ledger.generation.continuity();
+  if (continuity === 'setBack') return continuity;
+  if (continuity === 'doubtful') await parts.change({ isRecovering: true });
+  if (continuity !== 'unbroken') {
+    ledger.generation.beginAnew();
+    await parts.save();
+  }
+  return parts.settings().isPaused ? 'paused' : undefined;
+}
+
+/** Takes the directory as if it joined again: what it lacks is fetched, and its files replace nothing. */
+export async function startOver(parts: FolderParts): Promise<void> {
+  const { tree, ledger, change } = parts;
+  // Stored before the directory passes: from then on, missing files would count as deleted.
+  for (const path of ledger.below('')) ledger.forget(path);
+  await parts.save();
+  await change({ isRecovering: true });
+  if (!tree.hasMarker()) {
+    // The old disk must not pass if it comes back.
+    await change({ writer: drawWriter() });
+    await tree.writeMarker(parts.settings().writer, parts.settings().ignoreRules);
+  }
+  ledger.generation.beginAnew();
+  await parts.save();
+}
+
+/** Has the versions of the other devices take the place of what was deleted or overwritten here. The latter goes to the bin. */
+export function undoLosses({ ledger }: FolderParts, { losses }: Scanner): void {
+  for (const path of losses.vanished) ledger.forget(path);
+  for (const { path, found, disk } of losses.overwritten.values()) {
+    for (const gone of ledger.below(path)) ledger.forget(gone);
+    ledger.hold(path, disk && { ...found, ...disk, vector: [] });
+  }
+}
+
+/** Lets the next scan recognise old copies. */
+export async function learnFormerVersions(parts: FolderParts): Promise<void> {
+  const { tree, ledger } = parts;
+  if (readdirSync(tree.root).length === 1) return;
+  await recallHistory(parts, true);
+  await parts.save();
+  for (const { changes } of await ledger.batches.history()) {
+    for (const it of changes) if (it.kind !== 'deleted') ledger.former.add(it.path, it);
+  }
+}
+
+/** Fetches the replaced batches of the connected devices, for a limited time. With `awaitsDevice`, also if none is connected yet. */
+export async function recallHistory(parts: FolderParts, awaitsDevice: boolean): Promise<void> {
+  const { sources, timing, stop } = parts;
+  const endMs = performance.now() + timing.recallMs;
+  const until = async (holds: () => boolean) => {
+    while (!holds() && performance.now() < endMs) await sleep(POLL_MS, undefined, { signal: stop });
+  };
+  await until(
+    () => (sources.size > 0 || !awaitsDevice) && [...sources].every((it) => it.hasCaughtUp),
+  );
+  const asked = new Set(sources);
+  for (const source of asked) source.recall().then(() => asked.delete(source), parts.fail);
+  await until(() => [...asked].every((source) => !sources.has(source)));
+}

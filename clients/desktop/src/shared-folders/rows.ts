@@ -1,0 +1,60 @@
+// The rows of one shared folder in the agent's store. Changes are gathered, and written together.
+
+import type { StorePort } from '@rockpool/client-core';
+import type { Bytes } from '@rockpool/protocol';
+
+export class Rows {
+  readonly #store: StorePort;
+  readonly #prefix: string;
+  #unwritten = new Map<string, Bytes | undefined>();
+
+  constructor(store: StorePort, folder: string) {
+    this.#store = store;
+    this.#prefix = `shared-folder/${folder}/`;
+  }
+
+  get hasUnwritten(): boolean {
+    return this.#unwritten.size > 0;
+  }
+
+  /** Undefined deletes the row. */
+  put(key: string, value: Bytes | undefined): void {
+    this.#unwritten.set(key, value);
+  }
+
+  putJson(key: string, value: unknown): void {
+    this.put(key, value === undefined ? undefined : Buffer.from(JSON.stringify(value)));
+  }
+
+  /** Stored rows only, by their key after `prefix`. */
+  async list(prefix: string): Promise<(readonly [string, Bytes])[]> {
+    const whole = this.#prefix + prefix;
+    return (await this.#store.list(whole)).map(([key, row]) => [key.slice(whole.length), row]);
+  }
+
+  async listJson<T>(prefix: string): Promise<(readonly [string, T])[]> {
+    const rows = await this.list(prefix);
+    return rows.map(([key, row]) => [key, JSON.parse(Buffer.from(row).toString())]);
+  }
+
+  /** Writes the present changes at once, after `first` has made durable what they describe. They are kept if that fails. */
+  async write(first: () => Promise<void>): Promise<void> {
+    const rows = this.#unwritten;
+    this.#unwritten = new Map();
+    try {
+      await first();
+      await this.#store.write([...rows].map(([key, value]) => [this.#prefix + key, value]));
+    } catch (error) {
+      this.#unwritten = new Map([...rows, ...this.#unwritten]);
+      throw error;
+    }
+  }
+
+  /** Deletes all rows but those with one of these prefixes, together with a row of the store's own. */
+  async erase(kept: readonly string[], also: string): Promise<void> {
+    const keys = (await this.list('')).map(([key]) => key);
+    const gone = keys.filter((key) => !kept.some((prefix) => key.startsWith(prefix)));
+    const rows = [also, ...gone.map((key) => this.#prefix + key)];
+    await this.#store.write(rows.map((key) => [key, undefined]));
+  }
+}

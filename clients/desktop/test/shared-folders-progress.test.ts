@@ -1,0 +1,173 @@
+// What a device knows of the others, and what it does when they are away, behind or gone.
+import { randomBytes } from 'node:crypto';
+import { renameSync, statSync, utimesSync } from 'node:fs';
+import t from 'tap';
+import { devicesOf, hasSecondCopy, needsWriter, pathsOf } from '../src/agent/folder-facts.ts';
+import { giveUp } from '../src/agent/folder-past.ts';
+import { freeFiles, waitForSecondCopy, want } from '../src/agent/folder-waits.ts';
+import { folderWarnings } from '../src/agent/folder-warnings.ts';
+import { type TestDevice, until } from './kit/folder-devices.ts';
+import { holds, networkFor, pair, taskOf } from './kit/folder-pair.ts';
+
+const othersOf = (it: TestDevice) => devicesOf(it.folders, it.folder);
+const isCopied = (it: TestDevice) => hasSecondCopy(it.folders, it.folder);
+
+const HINDRANCES: Record<string, (device: TestDevice, isOn: boolean) => unknown> = {
+  'a full disk': (it, isOn) => {
+    it.freeBytes = isOn ? 0 : undefined;
+  },
+  'a pause': (it, isPaused) => it.folder.change({ isPaused }),
+};
+
+for (const [name, hinder] of Object.entries(HINDRANCES)) {
+  t.test(`[FOLD-13] a device is not up to date while another one has ${name}`, async (t) => {
+    const { network, a, b } = await pair(t, { stays: '' });
+    t.ok(isCopied(a));
+    await hinder(b, true);
+    a.write('only', '12345');
+    await until('a knows', () => othersOf(a)[0]?.lacks?.files === 1 && a.state === 'waiting');
+    t.match(othersOf(a), [
+      { name: 'device 2', isConnected: true, lacks: { bytes: 5 }, inStepMs: Number },
+    ]);
+    t.notOk(isCopied(a));
+    const waiting = waitForSecondCopy(taskOf(a)).then(() => b.tree());
+    await hinder(b, false);
+    t.strictSame(await waiting, { only: '12345', stays: '' });
+    await network.agree();
+  });
+}
+
+t.test('a device that is away lacks what has come since, also after a restart', async (t) => {
+  const { network, a, b } = await pair(t, { stays: '' });
+  network.cut(a, b);
+  await until('a rests', () => a.state === 'alone');
+  await a.start();
+  await until('a rests', () => a.state === 'alone');
+  t.match(othersOf(a), [{ isConnected: false, lacks: { files: 0 }, inStepMs: Number }]);
+  t.notOk(isCopied(a), 'nobody knows whether it still has its disk');
+  a.write('new', '123');
+  await until('it counts', () => othersOf(a)[0]?.lacks?.bytes === 3);
+  b.isRemoved = true;
+  t.strictSame(othersOf(a), []);
+});
+
+t.test('names alone are no second copy, nor is what only a reader has changed', async (t) => {
+  const { a, b } = await pair(t, {}, { wanted: [], isReadOnly: true });
+  a.write('only', '1');
+  await until('a knows', () => othersOf(a)[0]?.lacks?.files === 1 && a.state === 'upToDate');
+  t.notOk(isCopied(a));
+  b.write('private', '2');
+  await t.rejects(waitForSecondCopy(taskOf(b)), { code: 'SHARED_FOLDER_ONLY_HERE' });
+});
+
+t.test('[FOLD-13] files are freed only while another device keeps them', async (t) => {
+  const files = { 'in/one': '1', 'in/two': '2', three: '3' };
+  const { network, a, b } = await pair(t, files);
+  const results = await Promise.allSettled([a, b].map((it) => freeFiles(taskOf(it), 'in')));
+  t.match(
+    results,
+    [a, b].map(() => ({ reason: { code: 'SHARED_FOLDER_NO_KEEPER' } })),
+    'not both',
+  );
+  await network.agree();
+  const restore = await b.backUpStore();
+  t.strictSame(await freeFiles(taskOf(b), 'in'), { files: 2, bytes: 2, keptFiles: 0 });
+  await t.rejects(freeFiles(taskOf(a), 'in'), { code: 'SHARED_FOLDER_NO_KEEPER' });
+  for (const path of ['in/new', 'four']) a.write(path, '4');
+  await holds(b, { in: '/', three: '3', four: '4' });
+  await want(taskOf(b), 'in/one');
+  await holds(b, { in: '/', 'in/one': '1', three: '3', four: '4' });
+  await b.stop();
+  await restore();
+  await b.start();
+  network.connect(a, b);
+  t.match(await network.agree(), files, 'an earlier store does not take them for deleted');
+});
+
+t.test('files that are not fetched move with their directory', async (t) => {
+  const { a, b } = await pair(t, {}, { wanted: ['in/one'] });
+  for (const path of ['in/one', 'in/deep/two']) a.write(path, path);
+  await until(
+    'the names arrive',
+    () => pathsOf(b.folder, '').length === 4 && b.state === 'upToDate',
+  );
+  renameSync(b.at('in'), b.at('out'));
+  await holds(a, { out: '/', 'out/one': 'in/one', 'out/deep': '/', 'out/deep/two': 'in/deep/two' });
+  t.strictSame(b.folder.settings.wanted, ['out/one']);
+});
+
+t.test('files with equal content keep their own times when they are renamed', async (t) => {
+  const { network, a, b } = await pair(t, {});
+  const names = Array.from({ length: 70 }, (_, at) => at + 1);
+  for (const name of names) {
+    a.write(`in/${name}`, 'same');
+    utimesSync(a.at(`in/${name}`), 0, name * 1000);
+  }
+  await network.agree();
+  renameSync(a.at('in'), a.at('out'));
+  await network.agree();
+  t.strictSame(
+    names.map((it) => statSync(b.at(`out/${it}`)).mtimeMs / 1e6),
+    names,
+  );
+});
+
+/** b announces a new `report` and `ghost`, and goes before their content has left. Then c joins. */
+async function afterLostDevice(test: Parameters<typeof pair>[0]) {
+  const { network, a, b } = await pair(test, { report: 'former' });
+  await b.limits?.change({ up: 1 });
+  for (const path of ['report', 'ghost']) b.write(path, randomBytes(100_000));
+  await until('a knows', () => a.folder.parts.ledger.lacked.files === 2);
+  await b.stop();
+  const c = await network.add();
+  await c.join();
+  network.connect(a, c);
+  await until('c waits', () => c.folder.puller.problems.size === 2);
+  return { network, a, b, c };
+}
+
+t.test('[FOLD-14] the version that exists counts again once the author is removed', async (t) => {
+  const { network, a, b, c } = await afterLostDevice(t);
+  b.isRemoved = true;
+  await holds(c, { report: 'former' });
+  await until('c warns', () => /give-up/.test(folderWarnings(c.folders, c.folder).join()));
+  b.isRemoved = false;
+  await b.start();
+  await b.limits?.change({ up: 0 });
+  network.connect(a, b);
+  t.equal(Object.keys(await network.agree()).length, 3, 'the newer one is not lost if it turns up');
+});
+
+t.test('[FOLD-14] a person gives up content that nobody has, from any device', async (t) => {
+  const { network, a, c } = await afterLostDevice(t);
+  const rows = await giveUp(taskOf(c), '');
+  t.strictSame(rows.map((it) => 'action' in it && it.action).sort(), ['removed', 'restored']);
+  t.strictSame(await network.agree([a, c]), { report: 'former' });
+});
+
+t.test(
+  '[FOLD-2] readers pass on the changes of expired keys, but not those of removed ones',
+  async (t) => {
+    const network = networkFor(t);
+    const [a, reader, b, c] = [
+      await network.add(),
+      await network.add(),
+      await network.add(),
+      await network.add(),
+    ];
+    network.definition = { ...network.definition, writers: [a.user] };
+    a.write('one', '1');
+    for (const device of network.devices) await device.join();
+    network.connect(a, reader);
+    await network.agree([a, reader]);
+    await a.stop();
+    a.hasExpired = true;
+    network.connect(reader, b);
+    t.strictSame(await network.agree([reader, b]), { one: '1' });
+    a.isRemoved = true;
+    network.connect(reader, c);
+    await until('c warns', () => /removed device/.test(folderWarnings(c.folders, c.folder).join()));
+    await until('c rests', () => c.state !== 'working');
+    t.strictSame([c.state, needsWriter(c.folders, c.folder), c.tree()], ['incomplete', true, {}]);
+  },
+);
