@@ -24,7 +24,7 @@ for (const [name, hinder] of Object.entries(HINDRANCES)) {
     const { network, a, b } = await pair(t, { stays: '' });
     t.ok(isCopied(a));
     await hinder(b, true);
-    a.write('only', '12345');
+    a.write('new', '12345');
     await until('a knows', () => othersOf(a)[0]?.lacks?.files === 1 && a.state === 'waiting');
     t.match(othersOf(a), [
       { name: 'device 2', isConnected: true, lacks: { bytes: 5 }, inStepMs: Number },
@@ -32,7 +32,7 @@ for (const [name, hinder] of Object.entries(HINDRANCES)) {
     t.notOk(isCopied(a));
     const waiting = waitForSecondCopy(taskOf(a)).then(() => b.tree());
     await hinder(b, false);
-    t.strictSame(await waiting, { only: '12345', stays: '' });
+    t.strictSame(await waiting, { new: '12345', stays: '' });
     await network.agree();
   });
 }

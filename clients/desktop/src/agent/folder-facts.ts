@@ -131,7 +131,7 @@ export function problemsOf({ scanner, puller }: Folder, top = '') {
     .map(([path, reason]) => ({ event: 'problem', path, reason }) as const);
 }
 
-export function conflictsOf({ parts: { ledger } }: Folder) {
+function conflictsOf({ parts: { ledger } }: Folder) {
   const copies = [...ledger.allHeld().keys()].filter(isConflictCopy);
   return copies.sort().map((path) => ({ event: 'conflict', path }) as const);
 }

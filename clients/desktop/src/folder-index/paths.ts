@@ -2,7 +2,6 @@
 
 const STEM_BYTES_MAX = 180;
 const DEVICE_BYTES_MAX = 20;
-const DATE_MAX_MS = 253_402_300_799_999;
 /** What macOS, Windows, Linux desktops and office programs leave in directories for their own use. */
 const LITTER =
   /(?:^|\/)(?:\.DS_Store|\._[^/]*|\.Spotlight-V100|\.fseventsd|\.Trashes|\.Trash-\d+|lost\+found|(?:eh)?thumbs\.db|desktop\.ini|\$RECYCLE\.BIN|System Volume Information|~\$[^/]*|\.~lock\.[^/]*#)(?:\/|$)/i;
@@ -33,19 +32,21 @@ export function isWithin(path: string, top: string): boolean {
 
 export interface Origin {
   readonly data: string;
-  readonly modifiedMs: number;
+  /** Such as `2026-12-28`. */
+  readonly date: string;
   /** The name of the device on which it was written. */
   readonly device: string;
 }
 
-/** The name depends only on the version, so devices that have the same one make the same copy. The date is that of UTC. */
+/** The name depends only on the version, so devices that have the same one make the same copy. */
 export function conflictPath(path: string, origin: Origin, attempt: number): string {
   const name = nameOf(path);
   const extension = EXTENSION.exec(name)?.[0] ?? '';
   const stem = shortened(name.slice(0, name.length - extension.length), STEM_BYTES_MAX);
   const words = origin.device.match(/[\p{L}\p{N}]+/gu) ?? [];
-  const date = new Date(Math.min(origin.modifiedMs, DATE_MAX_MS)).toISOString().slice(0, 10);
-  const label = [shortened(words.join('-'), DEVICE_BYTES_MAX), date].filter(Boolean).join('-');
+  const label = [shortened(words.join('-'), DEVICE_BYTES_MAX), origin.date]
+    .filter(Boolean)
+    .join('-');
   const mark = `conflict-${origin.data.slice(-8)}${attempt > 1 ? `-${attempt}` : ''}`;
   return childOf(parentOf(path), `${stem}.${label}.${mark}${extension}`);
 }

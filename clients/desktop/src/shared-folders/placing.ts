@@ -24,8 +24,10 @@ import { isInUse } from './locks.ts';
 import { Problem, reasonOf } from './problem.ts';
 import { birthOf, hasExecuteBit, identityOf, stampOf } from './tree.ts';
 
+const END_OF_9999_MS = 253_402_300_799_999;
+
 /** [FOLD-8] Returns what is at the path. Throws unless that is what is known, in a known folder that is no link. */
-export function checked(parts: FolderParts, path: string): Stats | undefined {
+function checked(parts: FolderParts, path: string): Stats | undefined {
   const { tree, ledger } = parts;
   const parent = parentOf(path);
   // A known folder has exactly this name. Another spelling could lead into a different one, or into `.rockpool`.
@@ -135,7 +137,13 @@ function freeConflictPath(parts: FolderParts, path: string, content: FolderConte
   const { host } = parts.pool();
   const version = ledger.index.versions(path).find((it) => isSameContent(it, content));
   const { name, person } = host.describe(ledger.batches.authorOf(version?.batch) ?? host.self);
-  const origin = { ...(version ?? content), device: name ?? person };
+  // In UTC, so that it is the same on all devices.
+  const time = new Date(Math.min((version ?? content).modifiedMs, END_OF_9999_MS));
+  const origin = {
+    data: content.data,
+    date: time.toISOString().slice(0, 10),
+    device: name ?? person,
+  };
   for (let attempt = 1; attempt <= CONFLICT_NAMES_MAX; attempt++) {
     const copy = conflictPath(path, origin, attempt);
     const other = ledger.index.target(copy);

@@ -59,7 +59,11 @@ export const target: FuzzTarget = {
     const index = new FolderIndex();
     index.add('first', CHANGES);
     for (const path of new Set(index.add('second', accepted).touched)) {
-      const copy = conflictPath(path, { ...(index.target(path) ?? DELETED), device: path }, 1);
+      const copy = conflictPath(
+        path,
+        { data: index.target(path)?.data ?? '', date: '2026-12-28', device: path },
+        1,
+      );
       for (const it of [path, copy]) assert.equal(resolve('/folder', it), `/folder/${it}`);
     }
     return true;
