@@ -118,6 +118,7 @@ export type {
   DirectPort,
   DirectSocket,
   DirectSocketEvents,
+  HardLinkPort,
   IcePaths,
   NetworkPort,
   PasskeyAssertion,

@@ -49,6 +49,7 @@ export class LinkedOriginals {
     } finally {
       await record.close();
     }
+    this.#loaded.delete(name);
     await syncDirectory(this.#directory);
   }
 

@@ -63,7 +63,7 @@ export class OpenFiles {
     if (closeError !== undefined) throw closeError;
   }
 
-  /** Closes the file without flushing it, because it is about to be removed. */
+  /** Closes the file without flushing it, because it is about to be removed, or is flushed already. */
   async discard(path: string): Promise<void> {
     const entry = this.#entries.get(path);
     this.#closeErrors.delete(path);
