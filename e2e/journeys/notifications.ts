@@ -90,9 +90,15 @@ async function inDialog(person: Person, change: () => Promise<unknown>): Promise
   await person.page.keyboard.press('Escape');
 }
 
+/** A message counts as read only after a moment on the screen. */
+function hasReadAll({ page }: Person): Promise<void> {
+  return page.getByRole('navigation').getByText('unread').waitFor({ state: 'detached' });
+}
+
 async function chooseLevel(person: Person, label: string): Promise<void> {
   await choosePool(person, 'Harbour');
   await person.page.getByRole('combobox', { name: 'Notify me of' }).selectOption({ label });
+  await hasReadAll(person);
   await choosePool(person, 'My devices');
 }
 
@@ -141,7 +147,8 @@ async function whileOpen({ test, stub, directory, ada, ben, browser }: Scene): P
     await choosePool(ben, 'My devices');
     await ada.say('seen over there');
     await tab.reads('seen over there');
-    await hasTitle(tab, 'Harbour · Rockpool');
+    await ben.page.getByRole('navigation').getByText('seen over there').waitFor();
+    await hasReadAll(ben);
     await browser.shows();
     await tab.page.close();
   });

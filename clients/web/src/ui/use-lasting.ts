@@ -1,6 +1,7 @@
 import { useEffect, useState } from 'react';
 
-const LASTING_MS = 400;
+/** Longer than a message must be on the screen to count as read. */
+const LASTING_MS = 700;
 
 /** A count of unread messages without those that are read as they arrive, so that it does not flicker. */
 export function useLasting(count: number, mayBeRead: boolean): number {
