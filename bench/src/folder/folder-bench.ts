@@ -47,6 +47,7 @@ export const folderBench: Bench = {
     { key: 'first', figure: 'firstSeconds', peer: 'syncthing' },
     { key: 'change', figure: 'changeMs', peer: 'syncthing' },
     { key: 'idleCpu', figure: 'idleCpuPercent', peer: 'syncthing' },
+    { key: 'memory', figure: 'idleMib', peer: 'syncthing' },
   ],
 };
 

@@ -217,7 +217,7 @@ export const AGENT_ERRORS = {
   ),
   SHARED_FOLDER_UNUSABLE: entry(
     'The directory of the shared folder cannot be used.',
-    'Check that it is there and that you may write to it. `rockpool folders status` says more.',
+    '`rockpool folders status` says more.',
   ),
   SHARED_FOLDER_INVALID: entry(
     'The shared folder cannot have this name or so many writers.',
@@ -257,7 +257,7 @@ export const AGENT_ERRORS = {
   ),
   SHARED_PATH_UNKNOWN: entry(
     'The shared folder or its bin has no such path.',
-    'See `rockpool folders list FOLDER` and `rockpool folders changes FOLDER`. To replace files that are there, restore with --as-of TIME.',
+    'See `rockpool folders list FOLDER` and `rockpool folders changes FOLDER`.',
   ),
   SHARED_PATH_UNAVAILABLE: entry(
     'No connected device has the earlier version of a file.',

@@ -45,3 +45,6 @@ export function reasonInWords(reason: string): string {
 
 export const NEEDS_WRITER =
   'It has changes of a removed device, which arrive only when a device that may write is online.';
+
+export const ONLY_MISSING =
+  'In a directory, restore brings back only missing files. To make it as it was, add --as-of TIME.';

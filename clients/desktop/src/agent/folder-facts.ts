@@ -136,6 +136,12 @@ function conflictsOf({ parts: { ledger } }: Folder) {
   return copies.sort().map((path) => ({ event: 'conflict', path }) as const);
 }
 
+function unsharedOf({ parts: { ledger } }: Folder) {
+  const all = ledger.counts.unshared === 0 ? [] : [...ledger.allHeld()];
+  const paths = all.flatMap(([path, { isUnshared }]) => (isUnshared ? path : []));
+  return paths.sort().map((path) => ({ event: 'unshared', path }) as const);
+}
+
 /** The names of the index, whether their content is here or not. */
 export function pathsOf({ parts: { ledger } }: Folder, top: string) {
   const paths = [...ledger.index.paths()].filter((path) => isWithin(path, top));
@@ -153,6 +159,7 @@ export function statusOf(view: ClientView, folders: SharedFolders, folder: Folde
     { event: 'counts', ...countsOf(folder) },
     ...problemsOf(folder),
     ...conflictsOf(folder),
+    ...unsharedOf(folder),
     ...devicesOf(folders, folder).map((it) => ({ event: 'device', ...it }) as const),
   ];
 }

@@ -2,7 +2,8 @@
 
 import { AgentError } from '../agent-errors.ts';
 import type { FolderRequest, FolderRow } from '../control/folder-messages.ts';
-import { changesIn, type DatedBatch } from '../folder-index/past.ts';
+import { ONLY_MISSING } from '../folder-advice.ts';
+import { changesIn, type DatedBatch, filesOf } from '../folder-index/past.ts';
 import { isWithin } from '../folder-index/paths.ts';
 import type { Folder } from '../shared-folders/folder.ts';
 import { recallHistory } from '../shared-folders/recovery.ts';
@@ -15,7 +16,13 @@ import {
   type Rewound,
   rewoundTo,
 } from '../shared-folders/rewind.ts';
-import { type FolderTask, requireRunning, scan, waitUntilFollowed } from './folder-waits.ts';
+import {
+  type FolderTask,
+  isRunning,
+  requireRunning,
+  scanAndTell,
+  waitUntilFollowed,
+} from './folder-waits.ts';
 
 /** With what the connected devices remember. */
 async function historyOf(folder: Folder): Promise<readonly DatedBatch[]> {
@@ -34,7 +41,9 @@ export async function changesOf(
 ): Promise<readonly FolderRow[]> {
   const { host } = folder.parts.pool();
   const isAsked = (path: string | undefined) => path !== undefined && isWithin(path, top);
-  return changesIn(await historyOf(folder))
+  const history = await historyOf(folder);
+  requireKnown(folder, top);
+  return changesIn(history)
     .filter(({ timeMs, path, from }) => timeMs >= sinceMs && (isAsked(path) || isAsked(from)))
     .map(({ author, ...change }) => {
       const { id, name, person } = host.describe(author);
@@ -43,24 +52,52 @@ export async function changesOf(
     });
 }
 
-/** From this device's bin if that has something, and otherwise from the other devices. */
 export async function restoreFiles(
   task: FolderTask,
   { path: top = '', version, timeMs, isDryRun = false }: FolderRequest,
 ): Promise<readonly FolderRow[]> {
-  const { folder } = task;
-  const { parts } = folder;
   if (timeMs !== undefined) return restoreAsOf(task, { top, timeMs, isDryRun });
-  const files = await folder.inTurn(() => restore(parts, top, version));
-  const rows = files.map(
+  const { folder } = task;
+  const mayRewind = version === undefined && folder.parts.mayWrite() && isRunning(task);
+  const rows = await (mayRewind
+    ? restorePrevious(task, top)
+    : restoreFromBin(folder, top, version));
+  if (rows.length > 0) return rows;
+  if (version === undefined) requireRunning(task);
+  throw new AgentError(
+    'SHARED_PATH_UNKNOWN',
+    `Nothing of ${top || 'it'} is to be had. ${ONLY_MISSING}`,
+  );
+}
+
+async function restoreFromBin(folder: Folder, top: string, version?: number) {
+  const files = await folder.inTurn(() => restore(folder.parts, top, version));
+  return files.map(
     ({ path, version, size }) => ({ event: 'restored', path, version, size }) as const,
   );
-  if (rows.length > 0) return rows;
-  const isWorking = folder.halt === undefined && !folder.settings.isEmptied && folder.hasPool;
-  const mayRewind = version === undefined && parts.mayWrite() && isWorking;
-  const previous = mayRewind ? await previousVersions(parts, await historyOf(folder), top) : [];
-  if (previous.length === 0) throw new AgentError('SHARED_PATH_UNKNOWN', top);
-  return apply(task, top, previous);
+}
+
+/** This device's bin lacks what was written or deleted here, so the history says which version is the previous one. */
+async function restorePrevious(task: FolderTask, top: string): Promise<readonly FolderRow[]> {
+  const { folder } = task;
+  const { parts } = folder;
+  await scanAndTell(task);
+  const history = await historyOf(folder);
+  const binned = await folder.inTurn(() => parts.bin.list(top, parts.stop));
+  const newestHere = new Map(binned.toReversed().map(({ path, data }) => [path, data]));
+  const previous = await previousVersions(parts, history, top);
+  const elsewhere = previous.filter(({ change }) => newestHere.get(change.path) !== change.data);
+  const [files, chosen] = [filesOf(history), new Map(previous.map((it) => [it.change.path, it]))];
+  const hasLater = (path: string) => {
+    const present = parts.ledger.index.target(path)?.data;
+    const last = files.get(path)?.findLast(({ data }) => data !== present);
+    return last !== undefined && last.data !== chosen.get(path)?.change.data;
+  };
+  const outdated = new Set(chosen.keys().filter(hasLater));
+  const rewound = elsewhere.length > 0 ? await apply(task, top, elsewhere) : [];
+  const isDone = elsewhere.some(({ change }) => change.path === top);
+  const rows = [...rewound, ...(isDone ? [] : await restoreFromBin(folder, top))];
+  return rows.map((row) => (outdated.has(row.path) ? { ...row, hasLater: true } : row));
 }
 
 async function restoreAsOf(
@@ -69,11 +106,9 @@ async function restoreAsOf(
 ) {
   const { parts } = task.folder;
   requireWriter(task);
-  await scan(task);
+  await scanAndTell(task);
   const history = await historyOf(task.folder);
-  if (top !== '' && parts.ledger.index.target(top) === undefined) {
-    throw new AgentError('SHARED_PATH_UNKNOWN', top);
-  }
+  requireKnown(task.folder, top);
   const startMs = historyStartMs(parts);
   if (timeMs < startMs) {
     const start = new Date(Math.min(startMs, parts.clock.nowMs()) + 999).toISOString();
@@ -94,6 +129,12 @@ export async function giveUp(task: FolderTask, top: string): Promise<readonly Fo
   return apply(task, top, await givenUp(parts, history, waiting));
 }
 
+function requireKnown({ parts }: Folder, path: string): void {
+  if (path !== '' && parts.ledger.index.target(path) === undefined) {
+    throw new AgentError('SHARED_PATH_UNKNOWN', path);
+  }
+}
+
 function requireWriter(task: FolderTask): void {
   requireRunning(task);
   if (!task.folder.parts.mayWrite()) throw new AgentError('SHARED_FOLDER_READ_ONLY');
@@ -107,7 +148,7 @@ async function apply(task: FolderTask, top: string, rewound: readonly Rewound[])
 }
 
 /** Leaves out folders. */
-function rowsFor({ folder }: FolderTask, rewound: readonly Rewound[]): readonly FolderRow[] {
+function rowsFor({ folder }: FolderTask, rewound: readonly Rewound[]) {
   return rewound.flatMap(({ change, isAvailable }) => {
     const isRemoved = change.kind === 'deleted';
     const { kind, size } = (isRemoved && folder.parts.ledger.index.target(change.path)) || change;

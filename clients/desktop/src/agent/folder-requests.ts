@@ -7,14 +7,24 @@ import type { ClientView, Rockpool } from '@rockpool/client-core';
 import { encodeCbor } from '@rockpool/protocol';
 import { readAnnouncedFolders } from '@rockpool/protocol/live';
 import { AgentError } from '../agent-errors.ts';
+import { pathInFolder } from '../control/ask-about-folders.ts';
 import type { Caller } from '../control/control-server.ts';
 import type { FolderRequest, FolderRow } from '../control/folder-messages.ts';
+import { isWithin } from '../folder-index/paths.ts';
 import type { Folder } from '../shared-folders/folder.ts';
 import { BIN_BYTES } from '../shared-folders/limits.ts';
 import { reasonOf } from '../shared-folders/problem.ts';
 import type { SharedFolders } from '../shared-folders/shared-folders.ts';
 import { choose } from './choose.ts';
-import { joinedRow, offeredRow, pathsOf, poolWith, statusOf } from './folder-facts.ts';
+import {
+  countsOf,
+  hasSecondCopy,
+  joinedRow,
+  offeredRow,
+  pathsOf,
+  poolWith,
+  statusOf,
+} from './folder-facts.ts';
 import { changesOf, giveUp, restoreFiles } from './folder-past.ts';
 import {
   type FolderTask,
@@ -74,7 +84,11 @@ async function rowsFor(
   try {
     if (action === 'move') return statusRows(await move(folders, folder, request.path ?? ''));
     const task = { folders, folder, gone };
-    return (await act(task, request)) ?? statusRows(folder);
+    // Ending the pause does not undo what was sent before it.
+    const { toldBefore } = action === 'resume' && request.how !== 'delete' ? countsOf(folder) : {};
+    const rows =
+      (await act(task, { ...request, path: inside(folder, request.path) })) ?? statusRows(folder);
+    return rows.map((row) => (row.event === 'counts' && toldBefore ? { ...row, toldBefore } : row));
   } catch (error) {
     if (error instanceof AgentError || gone.aborted) throw error;
     const reason = folder.parts.stop.aborted ? folder.failure : reasonOf(error);
@@ -103,10 +117,10 @@ async function act(
   if (action === 'giveUp') return giveUp(task, path);
   if (action === 'free') return [{ event: 'freed', ...(await freeFiles(task, path)) }];
   if (action === 'leave') {
+    const left = { id: settings.id, name: settings.definition.name, path: settings.root };
+    const isCopied = hasSecondCopy(folders, folder);
     await folders.leave(folder);
-    return [
-      { event: 'left', id: settings.id, name: settings.definition.name, path: settings.root },
-    ];
+    return [{ event: 'left', ...left, hasSecondCopy: isCopied }];
   }
   if (action === 'resume') await folder.resume(how);
   if (action === 'pause' || action === 'unpause')
@@ -119,6 +133,13 @@ async function act(
   if (action === 'get') await want(task, path);
   if (action === 'get' && wait) await waitUntilHere(task, path);
   return undefined;
+}
+
+/** A person may have typed the whole path on the disk. */
+function inside({ settings, parts }: Folder, path = ''): string {
+  const root = pathInFolder(settings.root);
+  const isOnDisk = isWithin(path, root) && parts.ledger.index.target(path) === undefined;
+  return isOnDisk ? pathInFolder(path.slice(root.length)) : path;
 }
 
 async function move(folders: SharedFolders, folder: Folder, to: string): Promise<Folder> {

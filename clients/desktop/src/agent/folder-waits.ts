@@ -2,17 +2,20 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { AgentError } from '../agent-errors.ts';
+import { PAUSE_ADVICE, reasonInWords } from '../folder-advice.ts';
 import { isWithin } from '../folder-index/paths.ts';
 import type { Folder } from '../shared-folders/folder.ts';
 import { withWanted } from '../shared-folders/folder-settings.ts';
 import { free } from '../shared-folders/free.ts';
 import { WANTED_PATHS_MAX } from '../shared-folders/limits.ts';
 import type { SharedFolders } from '../shared-folders/shared-folders.ts';
+import { shortId } from './choose.ts';
 import { hasSecondCopy, needsWriter, problemsOf, stateOf } from './folder-facts.ts';
 
 const POLL_MS = 50;
 /** How long the other devices have to say how far they are. */
 const REPORT_WAIT_MS = 2_000;
+const TELLING_WAIT_MS = 5_000;
 const CONFIRMATION_WAIT_MS = 20_000;
 /** Problems that end without the person. */
 const PASSING = ['unavailable', 'changing', 'inUse'];
@@ -25,11 +28,19 @@ export interface FolderTask {
   readonly gone: AbortSignal;
 }
 
+export function isRunning({ folders, folder }: FolderTask): boolean {
+  return !STOPPED.includes(stateOf(folders, folder));
+}
+
 export function requireRunning({ folders, folder }: FolderTask): void {
   const [state, { root }] = [stateOf(folders, folder), folder.settings];
   if (state === 'paused') throw new AgentError('SHARED_FOLDER_PAUSED', root);
   if (!STOPPED.includes(state)) return;
-  throw new AgentError('SHARED_FOLDER_UNUSABLE', `${root}: ${folder.failure ?? state}`);
+  const advice = PAUSE_ADVICE[state]?.(shortId(folder.settings.id));
+  throw new AgentError(
+    'SHARED_FOLDER_UNUSABLE',
+    advice ?? `${root}: ${reasonInWords(folder.failure ?? state)}`,
+  );
 }
 
 /** False if the time is over. */
@@ -102,6 +113,12 @@ export async function waitUntilFollowed(task: FolderTask, top: string): Promise<
 export async function scan(task: FolderTask): Promise<void> {
   requireRunning(task);
   await task.folder.scanNow();
+}
+
+/** So that the index has what the person did a moment ago. A file that never rests does not hold this up for long. */
+export async function scanAndTell(task: FolderTask): Promise<void> {
+  await scan(task);
+  await until(task, () => !task.folder.scanner.isBusy, TELLING_WAIT_MS);
 }
 
 export async function waitForSecondCopy(task: FolderTask): Promise<void> {

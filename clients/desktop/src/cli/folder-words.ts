@@ -85,7 +85,9 @@ export function rewoundLines(rows: readonly FolderRow[], isDryRun = false): stri
     unavailable: 'No connected device has',
   };
   const lines = Object.entries(verbs).flatMap(([action, verb]) => {
-    const paths = all.filter((it) => it.action === action).map(({ path }) => `${verb} ${path}`);
+    const paths = all
+      .filter((it) => it.action === action)
+      .map((it) => `${verb} ${it.path}${laterInWords(it)}`);
     const more = paths.length - PATHS_SHOWN;
     return more > 0
       ? [...paths.slice(0, PATHS_SHOWN), `and ${more} more; --json lists all`]
@@ -98,18 +100,17 @@ export function rewoundLines(rows: readonly FolderRow[], isDryRun = false): stri
 }
 
 export function folderLines(rows: readonly FolderRow[]): string {
-  if (rows[0]?.event === 'rewound') return rewoundLines(rows);
   let [paths, id] = [0, ''];
   const advised = new Set<string>();
   const lines = rows.flatMap((row): readonly string[] => {
     if (row.event === 'folder') id = shortId(row.id);
     const advice = row.event === 'problem' ? PROBLEM_ADVICE[row.reason]?.(id) : undefined;
-    paths = row.event === 'problem' || row.event === 'conflict' ? paths + 1 : 0;
+    paths = ['problem', 'conflict', 'unshared'].includes(row.event) ? paths + 1 : 0;
     if (advice !== undefined) advised.add(advice);
     if (paths <= PATHS_SHOWN) return linesOf(row, id);
     return paths === PATHS_SHOWN + 1 ? ['and more; --json lists all'] : [];
   });
-  return [...lines, ...advised].map(plainLine).join('\n');
+  return [rewoundLines(rows), ...[...lines, ...advised].map(plainLine)].filter(Boolean).join('\n');
 }
 
 function linesOf(row: FolderRow, id: string): readonly string[] {
@@ -119,10 +120,17 @@ function linesOf(row: FolderRow, id: string): readonly string[] {
   if (row.event === 'problem') return [`${row.path}: ${reasonInWords(row.reason)}`];
   if (row.event === 'conflict')
     return [`${row.path}: a conflict copy; keep what you need of it, then delete it`];
-  if (row.event === 'restored') return [`Restored ${row.path}`];
+  if (row.event === 'unshared')
+    return [`${row.path}: changed only here; delete it to get the shared version, if there is one`];
+  if (row.event === 'restored') return [`Restored ${row.path}${laterInWords(row)}`];
   if (row.event === 'freed') return [freedInWords(row)];
   if (row.event !== 'left') return [];
-  return [`This device has left ${row.name}. The files stay in ${row.path}.`];
+  const lacking = row.hasSecondCopy === false ? ' Keep them: the other devices may lack some.' : '';
+  return [`This device has left ${row.name}. The files stay in ${row.path}.${lacking}`];
+}
+
+function laterInWords({ hasLater }: { readonly hasLater?: true }): string {
+  return hasLater ? '; a later version is on no connected device' : '';
 }
 
 function headOf(row: SharedFolder): readonly string[] {
@@ -164,7 +172,7 @@ function countLines(counts: FolderCounts, id: string): readonly string[] {
     const restore = `rockpool folders restore ${id} . --as-of ${exactTime(toldBefore.sinceMs - 1)}`;
     const told = filesInWords(toldBefore.files);
     lines.push(
-      `The loss of ${told} was sent before the pause. After --fetch, \`${restore}\` undoes that too.`,
+      `The loss of ${told} was sent before the pause, and --fetch leaves it. Once the folder runs, \`${restore}\` undoes it.`,
     );
   }
   if (binLoss) {

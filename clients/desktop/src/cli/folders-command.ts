@@ -21,6 +21,7 @@ import type { AgentConnection } from '../control/control-client.ts';
 import { type FolderRequest, type FolderRow, rowsOf } from '../control/folder-messages.ts';
 import { readSince } from '../control/read-since.ts';
 import { failureOf } from '../failure.ts';
+import { ONLY_MISSING } from '../folder-advice.ts';
 import { jsonLine, plainLine } from '../plain-text.ts';
 import {
   changeTable,
@@ -100,6 +101,11 @@ const SHOWN: Partial<
   giveUp: [folderLines, 'Nothing waits for content that no connected device has.'],
 };
 
+const UNFINISHED: Readonly<Record<string, string>> = {
+  wait: 'No other device has confirmed all files yet; `rockpool folders status` says why.',
+  get: 'The agent goes on fetching; `rockpool folders status` says what is missing.',
+};
+
 export const foldersCommand: Subcommand = {
   name: 'folders',
   summary: 'keeps a directory the same on your computers, or on those of a pool',
@@ -173,12 +179,13 @@ export const foldersCommand: Subcommand = {
       if (options.json) for (const row of rows) terminal.out(jsonLine(row));
       else if (rows.length === 0) terminal.error(none);
       else terminal.out(request.isDryRun ? rewoundLines(rows, true) : inWords(rows));
+      const isOfDirectory = rows.some((row) => 'path' in row && row.path !== request.path);
+      if (word === 'restore' && !options['as-of'] && isOfDirectory) terminal.error(ONLY_MISSING);
       const lacking = rowsOf(rows, 'rewound').find(({ action }) => action === 'unavailable');
       if (lacking && !request.isDryRun)
         throw new AgentError('SHARED_PATH_UNAVAILABLE', lacking.path);
     };
-    const unfinished = word === 'wait' ? 'No other device has confirmed all files yet.' : '';
-    return withAgent(context, options, ask, () => unfinished);
+    return withAgent(context, options, ask, () => UNFINISHED[word] ?? '');
   },
 };
 
@@ -300,6 +307,6 @@ function readBin(typed: string): number {
 
 function readTime(typed: string): number {
   const timeMs = readSince(typed, Date.now())?.sinceMs;
-  if (timeMs !== undefined) return timeMs;
-  throw new UsageError(`a TIME is like ${TIME_FORMS}`);
+  if (timeMs !== undefined && timeMs <= Date.now()) return timeMs;
+  throw new UsageError(`a TIME is in the past, and like ${TIME_FORMS}`);
 }

@@ -95,7 +95,7 @@ export interface FolderCounts {
   readonly unshared: number;
   /** Gone or overwritten here, and not told. */
   readonly heldBack: number;
-  /** While the state is `emptied`: the files that were told before it, from this time on. */
+  /** While the state is `emptied`, and in the answer that ends it: the files that were told before it, from this time on. */
   readonly toldBefore?: { readonly files: number; readonly sinceMs: number };
   readonly binUsedBytes: number;
   /** Versions that have lately left the bin early, and how many of them were the last or previous one of their file. */
@@ -148,6 +148,8 @@ export interface RewoundPath {
   readonly path: string;
   /** `unavailable`: no connected device has the content, so the path stays as it is. */
   readonly action: 'restored' | 'removed' | 'unavailable';
+  /** There was a later version, which no connected device has. */
+  readonly hasLater?: true;
   readonly size: number;
 }
 
@@ -165,14 +167,16 @@ export type FolderRow =
   | Row<'counts', FolderCounts>
   | Row<'problem', FolderProblem>
   | Row<'conflict', { readonly path: string }>
+  | Row<'unshared', { readonly path: string }>
   | Row<'device', FolderDevice>
   | Row<'path', FolderPath>
   | Row<'version', FolderVersion>
-  | Row<'restored', FolderVersion>
+  /** `hasLater`: there was a later version, which no connected device has. */
+  | Row<'restored', FolderVersion & { readonly hasLater?: true }>
   | Row<'change', FolderFileChange>
   | Row<'rewound', RewoundPath>
   | Row<'freed', FreedFiles>
-  | Row<'left', { readonly id: string; readonly name: string; readonly path: string }>;
+  | Row<'left', Required<Pick<SharedFolder, 'id' | 'name' | 'path' | 'hasSecondCopy'>>>;
 
 export function rowsOf<E extends FolderRow['event']>(rows: readonly FolderRow[], event: E) {
   return rows.filter((row): row is Extract<FolderRow, { event: E }> => row.event === event);

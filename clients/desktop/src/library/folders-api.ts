@@ -22,6 +22,8 @@ export interface FolderStatus {
   readonly problems: readonly FolderProblem[];
   /** The paths of conflict copies. */
   readonly conflicts: readonly string[];
+  /** The paths that were changed on a device that may only read. */
+  readonly unshared: readonly string[];
   readonly devices: readonly FolderDevice[];
 }
 

@@ -51,8 +51,8 @@ export function foldersOn(connections: Connections): Folders {
         timeMs: asOf?.getTime(),
         isDryRun,
       });
-      const fromBin = rowsOf(rows, 'restored').map(({ path, size }) => {
-        return { path, action: 'restored', size } as const;
+      const fromBin = rowsOf(rows, 'restored').map(({ path, size, hasLater }) => {
+        return { path, action: 'restored', size, ...(hasLater && { hasLater }) } as const;
       });
       return [...fromBin, ...fieldsOf(rows, 'rewound')];
     },
@@ -131,6 +131,7 @@ function statusOf(rows: readonly FolderRow[]): FolderStatus {
     counts: first(fieldsOf(rows, 'counts')),
     problems: fieldsOf(rows, 'problem'),
     conflicts: rowsOf(rows, 'conflict').map(({ path }) => path),
+    unshared: rowsOf(rows, 'unshared').map(({ path }) => path),
     devices: fieldsOf(rows, 'device'),
   };
 }

@@ -5,7 +5,7 @@ import type { Bytes } from '@rockpool/protocol';
 import type { FolderChange, VersionVector } from '@rockpool/protocol/live';
 import type { Known } from '../folder-index/decide.ts';
 import { FolderIndex, isSameContent } from '../folder-index/folder-index.ts';
-import { isConflictCopy, isLitter, parentOf } from '../folder-index/paths.ts';
+import { ancestorsOf, isConflictCopy, isLitter, parentOf } from '../folder-index/paths.ts';
 import { Batches, decoded, type Times } from './batches.ts';
 import { sha256 } from './blocks.ts';
 import { FormerVersions } from './former-versions.ts';
@@ -118,7 +118,8 @@ export class Ledger {
   addBatch(bytes: Bytes, changes: readonly FolderChange[], times: Times = { madeMs: Date.now() }) {
     const id = sha256(bytes);
     if (this.batches.get(id) !== undefined) return;
-    const paths = new Set(changes.map(({ path }) => path));
+    // A path above them may become a folder, or stop being one.
+    const paths = new Set(changes.flatMap(({ path }) => [path, ...ancestorsOf(path)]));
     for (const path of paths) this.#countLacked(path, -1);
     const { touched, unused } = this.index.add(
       id,
@@ -178,7 +179,7 @@ export class Ledger {
   }
 
   #countLacked(path: string, by: 1 | -1): void {
-    const [[version], held] = [this.index.versions(path), this.#held.get(path)];
+    const [version, held] = [this.index.target(path), this.#held.get(path)];
     if (version?.kind !== 'file' && version?.kind !== 'link') return;
     if ((held && isSameContent(held, version)) || isLitter(path)) return;
     this.#lacked.files += by;
