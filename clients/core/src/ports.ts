@@ -245,6 +245,8 @@ export interface DeviceKeyPort {
 /** Stateless cryptography of the platform (WebCrypto). */
 export interface CryptoPort {
   sha256(data: Bytes): Promise<Bytes>;
+  /** The leaf of a block, for platforms that can hash it at once and without a copy. */
+  leafHash?(block: Bytes): Bytes;
   verifyP256(point: Bytes, message: Bytes, signature: Bytes): Promise<boolean>;
   /** `key` is a COSE_Key with an allowed algorithm, `signature` as WebAuthn returns it. */
   verifyCose(key: Bytes, message: Bytes, signature: Bytes): Promise<boolean>;

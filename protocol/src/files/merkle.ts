@@ -68,13 +68,14 @@ export function merkleRoot(leaves: readonly Bytes[]): Bytes {
   return merkleTree(leaves).root;
 }
 
-/** Whether `leaf` is at `index` in a tree of `count` leaves with this root. Never throws. */
+/** Whether `leaf` is at `index` in a tree of `count` leaves with this root. Never throws. `hashOf` must equal `nodeHash`. */
 export function verifyMerkleProof(
   leaf: Bytes,
   index: number,
   count: number,
   proof: readonly Bytes[],
   root: Bytes,
+  hashOf: (left: Bytes, right: Bytes, level: number) => Bytes = nodeHash,
 ): boolean {
   if (!Number.isSafeInteger(index) || index < 0 || index >= count) return false;
   if (proof.length > PROOF_HASHES_MAX || leaf.length !== HASH_BYTES) return false;
@@ -87,7 +88,7 @@ export function verifyMerkleProof(
     if (hasSibling) {
       const sibling = proof[used++];
       if (sibling?.length !== HASH_BYTES) return false;
-      hash = at % 2 === 1 ? nodeHash(sibling, hash) : nodeHash(hash, sibling);
+      hash = at % 2 === 1 ? hashOf(sibling, hash, used) : hashOf(hash, sibling, used);
     }
     at = Math.floor(at / 2);
     width = Math.ceil(width / 2);

@@ -89,7 +89,7 @@ async function copyAndHash(
       const work = [stored, hashBlocks(platform, piece, inputs, newLeaves)];
       const done = Promise.all(work).then(() => onStored?.(blocks, newLeaves.slice(0, leafBytes)));
       pending = [...work, done];
-      // The blocks are copied for hashing by now.
+      // The blocks are hashed, or copied for hashing, by now.
       if (isLinked && piece.length !== source.size) freeBuffer(piece);
       // Awaited above or below. Until then, a failure must not count as an unhandled rejection.
       done.catch(() => {});
@@ -129,6 +129,11 @@ async function hashBlocks(
   const hashes: Promise<void>[] = [];
   for (let at = 0; at < piece.length; at += BLOCK_BYTES) {
     const block = piece.subarray(at, at + BLOCK_BYTES);
+    const leaf = platform.crypto.leafHash?.(block);
+    if (leaf !== undefined) {
+      leaves.set(leaf, (at / BLOCK_BYTES) * HASH_BYTES);
+      continue;
+    }
     const input = inputs[hashes.length] ?? new Uint8Array(1 + block.length);
     inputs[hashes.length] = input;
     input.set(block, 1);

@@ -19,7 +19,6 @@ import {
   text,
   toHex,
   uint,
-  verifyMerkleProof,
 } from '@rockpool/protocol';
 import type { BlobPort, StorePort } from '../ports.ts';
 import { rowKeys } from '../store/row-keys.ts';
@@ -30,6 +29,7 @@ import { decodeFileUse, encodeFileUse, newFileUse } from './file-use.ts';
 import { readFirstVersionHashes } from './first-version-hashes.ts';
 import type { HashPages } from './hash-pages.ts';
 import { HashTree } from './hash-tree.ts';
+import { type ProofVerifier, proofVerifier } from './proof-verifier.ts';
 
 const USERS_STORED_MAX = 32;
 const POOLS_STORED_MAX = 64;
@@ -85,6 +85,7 @@ export class SharedFile {
   readonly servedPools = new Set<string>();
   readonly #stores: FileStores;
   readonly #hashes: HashTree;
+  #verify: ProofVerifier | undefined;
   #saving: Promise<void> = Promise.resolve();
   /**
    * Resolves when the hashes have the current format. Undefined until their conversion from the first version's format
@@ -138,7 +139,8 @@ export class SharedFile {
 
   /** Verifies the leaf hash of a block. If it is valid, stores it with its proof, to prove the block to others. */
   async verifyLeaf(block: number, leaf: Bytes, proof: readonly Bytes[]): Promise<boolean> {
-    if (!verifyMerkleProof(leaf, block, this.blocks, proof, this.root)) return false;
+    this.#verify ??= proofVerifier(this.root, this.blocks);
+    if (!this.#verify(leaf, block, proof)) return false;
     await this.#migrateHashes();
     await this.#hashes.addProof(block, leaf, proof);
     if (block === this.draft?.leaves.length) await this.#proveDraft(this.draft, { leaf, proof });
@@ -177,6 +179,7 @@ export class SharedFile {
 
   async #save(): Promise<void> {
     const { blobs, writer } = this.#stores;
+    if (this.complete) this.#verify = undefined;
     if (this.isLost) return;
     const [row, use] = [this.#row(), encodeFileUse(this.use)];
     await this.#migrateHashes();
