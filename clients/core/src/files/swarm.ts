@@ -78,6 +78,7 @@ export class Swarm {
   load(): Promise<void> {
     this.#loading ??= this.settings.load().then(async () => {
       for (const file of await loadStoredFiles(this.#stores)) this.#registry.add(file);
+      void this.#checkAllHardLinked();
     });
     return this.#loading;
   }
@@ -260,6 +261,12 @@ export class Swarm {
     // Also makes the blocks durable, so that no later download writes to the person's file.
     await this.#trackWrite(file.save());
     return true;
+  }
+
+  /** One by one, and nobody waits for it, because each may have to be hashed. */
+  async #checkAllHardLinked(): Promise<void> {
+    for (const { id } of this.files().filter(({ use }) => use.isHardLinked))
+      if (!this.#stopped) await this.checkOriginal(id).catch(() => {});
   }
 
   /** Deletes content that the person has edited. Their file stays. */
