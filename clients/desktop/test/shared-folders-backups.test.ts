@@ -3,7 +3,7 @@ import { cpSync, mkdirSync, renameSync, rmSync, statSync, utimesSync } from 'nod
 import t from 'tap';
 import { continuityOf } from '../src/folder-index/continuity.ts';
 import { type TestDevice, until } from './kit/folder-devices.ts';
-import { holds, pair } from './kit/folder-pair.ts';
+import { holds, networkFor, pair } from './kit/folder-pair.ts';
 
 const textsOf = (tree: Record<string, string>) => Object.values(tree).sort();
 const rests = (device: TestDevice) => until('it rests', () => device.state === 'alone');
@@ -30,6 +30,29 @@ for (const what of ['the store', 'the store and the directory'] as const) {
     t.strictSame([second, third, textsOf(plans)], ['second', 'third', ['the newest', 'third']]);
   });
 }
+
+t.test('[FOLD-12] so it does if the backup is from before the first mark', async (t) => {
+  const network = networkFor(t);
+  const [a, b] = [await network.add(), await network.add()];
+  await b.join();
+  // Without a pool, the folder takes no turn.
+  a.isRemoved = true;
+  await a.join();
+  const [store, directory] = [await a.backUpStore(), a.backUpDirectory()];
+  a.isRemoved = false;
+  await a.start();
+  a.write('plan', 'forgotten');
+  network.connect(a, b);
+  await network.agree();
+  await a.stop();
+  await store();
+  directory();
+  a.write('plan', 'the newest');
+  await a.start();
+  await rests(a);
+  network.connect(a, b);
+  t.strictSame(textsOf(await network.agree()), ['forgotten', 'the newest']);
+});
 
 for (const how of [undefined, 'over'] as const) {
   t.test(
@@ -89,6 +112,7 @@ t.test('[FOLD-12] the marks tell which side went back', async (t) => {
     [found({}), found({ generation: 6 }), found({ generation: 7 }), found({ identity: 'y' })],
     ['unbroken', 'interrupted', 'doubtful', 'doubtful'],
   );
+  t.equal(found({ generation: 6, identity: 'y' }), 'doubtful', 'a copy is no crash');
   const setBack = [
     found(),
     found({ generation: 4 }),
@@ -96,7 +120,9 @@ t.test('[FOLD-12] the marks tell which side went back', async (t) => {
     found({}, { generation: 4 }),
   ];
   t.strictSame(new Set(setBack), new Set(['setBack']));
-  t.equal(continuityOf({ ...stored, generation: 0 }, []), 'unbroken', 'as after an update');
+  const unmarked = { ...stored, generation: 0 };
+  t.equal(continuityOf(unmarked, []), 'unmarked', 'as after an update');
+  t.equal(continuityOf(unmarked, [{ ...stored, writer: 2 }]), 'doubtful');
 });
 
 const BEFORE = { edited: 'old', deleted: 'deleted', stays: '' };
@@ -153,6 +179,7 @@ t.test('a folder moves, or learns where the person has put it', async (t) => {
   const { ino } = statSync(a.at('one'));
   mkdirSync(`${third}/other`, { recursive: true });
   await t.rejects(a.folders.move(a.folder, third), { code: 'SHARED_FOLDER_NOT_MOVED' });
+  await t.rejects(a.folders.move(a.folder, a.at('in/side')), /is inside the folder/);
   await a.folders.move(a.folder, second);
   t.equal(statSync(`${second}/one`).ino, ino);
   rmSync(third, { recursive: true });

@@ -10,17 +10,20 @@ export interface Mark {
 }
 
 /**
- * `interrupted`: the agent stopped between the renaming and the storing. `doubtful`: the store is from an earlier time, or the
- * directory is a copy, which may be incomplete. `setBack`: the directory is from an earlier time.
+ * `unmarked`: as after joining, or as b3f8dd52 has left both, perhaps in a backup. `interrupted`: the agent stopped between the
+ * renaming and the storing. `doubtful`: the store is from an earlier time, or the directory is a copy, which may be incomplete.
+ * `setBack`: the directory is from an earlier time.
  */
-export type Continuity = 'unbroken' | 'interrupted' | 'doubtful' | 'setBack';
+export type Continuity = 'unbroken' | 'unmarked' | 'interrupted' | 'doubtful' | 'setBack';
 
 export function continuityOf(stored: Mark, onDisk: readonly Mark[]): Continuity {
   const [found, another] = onDisk;
-  if (found === undefined) return stored.generation === 0 ? 'unbroken' : 'setBack';
+  if (found === undefined) return stored.generation === 0 ? 'unmarked' : 'setBack';
   const lead = found.generation - stored.generation;
   // A second mark comes with a backup that was copied over the directory.
-  if (another !== undefined || found.writer !== stored.writer || lead < 0) return 'setBack';
-  if (lead === 1) return 'interrupted';
-  return lead === 0 && found.identity === stored.identity ? 'unbroken' : 'doubtful';
+  if (another !== undefined) return 'setBack';
+  if (stored.generation === 0) return 'doubtful';
+  if (found.writer !== stored.writer || lead < 0) return 'setBack';
+  if (lead > 1 || found.identity !== stored.identity) return 'doubtful';
+  return lead === 0 ? 'unbroken' : 'interrupted';
 }

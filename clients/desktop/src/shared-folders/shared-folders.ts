@@ -231,6 +231,8 @@ function moveDirectory(tree: Tree, to: string): void {
   try {
     if (!tree.hasMarker())
       throw new AgentError('SHARED_FOLDER_NOT_MOVED', `${to} is not its directory`);
+    if (to.startsWith(join(tree.root, sep)))
+      throw new AgentError('SHARED_FOLDER_NOT_MOVED', `${to} is inside the folder`);
     mkdirSync(dirname(to), { recursive: true });
     renameSync(tree.root, to);
   } catch (error) {
