@@ -1,6 +1,6 @@
 // What a device knows of the others, and what it does when they are away, behind or gone.
 import { randomBytes } from 'node:crypto';
-import { renameSync, statSync, utimesSync } from 'node:fs';
+import { renameSync, rmSync, statSync, utimesSync } from 'node:fs';
 import t from 'tap';
 import { devicesOf, hasSecondCopy, needsWriter, pathsOf } from '../src/agent/folder-facts.ts';
 import { giveUp } from '../src/agent/folder-past.ts';
@@ -36,6 +36,33 @@ for (const [name, hinder] of Object.entries(HINDRANCES)) {
     await network.agree();
   });
 }
+
+t.test(
+  '[FOLD-13] a paused device does not look at its disk, so it is no second copy',
+  async (t) => {
+    const { a, b } = await pair(t, { only: '1' });
+    await b.folder.change({ isPaused: true });
+    await until('a knows', () => a.state === 'waiting');
+    t.notOk(isCopied(a));
+    await b.folder.change({ isPaused: false });
+    await until('b counts again', () => isCopied(a));
+  },
+);
+
+t.test('[FOLD-13] nobody lacks a lost file whose name a directory has taken', async (t) => {
+  const { network, a, b } = await pair(t, { 'name/old': '' });
+  network.cut(a, b);
+  rmSync(a.at('name'), { recursive: true });
+  a.write('name', 'lost');
+  b.write('name/new', '1');
+  await until('a knows', () => a.folder.parts.ledger.held('name')?.kind === 'file');
+  await a.folders.leave(a.folder);
+  rmSync(a.at('name'));
+  await a.join({ isRecovering: true });
+  network.connect(a, b);
+  t.strictSame(await network.agree(), { name: '/', 'name/new': '1' });
+  t.ok(isCopied(a));
+});
 
 t.test('a device that is away lacks what has come since, also after a restart', async (t) => {
   const { network, a, b } = await pair(t, { stays: '' });

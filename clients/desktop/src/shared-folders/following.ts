@@ -144,8 +144,8 @@ export class Following implements Source {
     if (!this.#host.isReporting()) return;
     const { parts, scanner, puller, halt, failure, settings, isStarting } = this.folder;
     const { lacked, batches } = parts.ledger;
-    const knowsDisk =
-      (halt ?? 'paused') === 'paused' && !failure && !isStarting && !settings.isRecovering;
+    // A paused folder does not look at its disk either, which may have been gone for days.
+    const knowsDisk = halt === undefined && !failure && !isStarting && !settings.isRecovering;
     const isWhole = !this.#lacks('lost') && !this.hasRefused;
     const isStopped = halt !== undefined || settings.isEmptied;
     const report = {
