@@ -1,175 +1,130 @@
-// Two or three devices change the same tree at random, lose their connections and are killed. A seed fixes what the people
-// do; the timing of the disk still varies. More: FOLDER_SEEDS=1-500 FOLDER_STEPS=300 npx node THIS_FILE
-import {
-  chmodSync,
-  lstatSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  symlinkSync,
-  utimesSync,
-} from 'node:fs';
+// Two or three devices and one of b3f8dd52 change the same tree at random, while all kinds of accidents happen to them. A seed
+// fixes the steps; the timing of the disk still varies. More: FOLDER_SEEDS=1-500 FOLDER_STEPS=300 npx node THIS_FILE
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import t from 'tap';
-import { type TestDevice, TestNetwork, treeOf } from './kit/folder-devices.ts';
+import { devicesOf, hasSecondCopy } from '../src/agent/folder-facts.ts';
+import * as accidents from './kit/folder-accidents.ts';
+import * as commands from './kit/folder-commands.ts';
+import { labelsOf, nameIn } from './kit/folder-contents.ts';
+import { CURRENT, type TestDevice, TestNetwork, TIMING, treeOf } from './kit/folder-devices.ts';
+import * as edits from './kit/folder-edits.ts';
+import { releasedFolders } from './kit/folder-released.ts';
+import { Dice, Run, type Step } from './kit/folder-run.ts';
 
-/** Seeds that have found a fault. */
-const KEPT_SEEDS: readonly number[] = [];
 const [FIRST = 1, LAST = 4] = process.env['FOLDER_SEEDS']?.split('-').map(Number) ?? [];
-const STEPS = Number(process.env['FOLDER_STEPS'] ?? 80);
-const NAMES = ['a', 'b', 'c.txt'];
-/** Is never changed, so that no folder counts as emptied. */
-const LASTING = 'lasting';
-const LARGE_BYTES = 600_000;
+const STEPS = Number(process.env['FOLDER_STEPS'] ?? 150);
+const RELEASED = await releasedFolders('b3f8dd52');
+const SETTLING_MAX_MS = 10_000;
 
-class Run {
-  /** Contents that somebody has written, and that nobody who had them has replaced or deleted. */
-  readonly due = new Set<string>();
-  readonly log: string[] = [];
-  readonly #network: TestNetwork;
-  #state: number;
-  #written = 0;
+type Action = (step: Step) => unknown;
+const weighted = (...all: (readonly [number, Action])[]) =>
+  all.flatMap(([weight, action]) => Array<Action>(weight).fill(action));
 
-  constructor(network: TestNetwork, seed: number) {
-    this.#network = network;
-    this.#state = seed;
+const ON_ALL = weighted(
+  [12, edits.create],
+  [10, edits.overwrite],
+  [3, edits.remove],
+  [6, edits.rename],
+  [2, edits.makeDirectory],
+  [2, edits.link],
+  [2, edits.flipExecuteBit],
+  [14, ({ dice }) => sleep(dice.below(80))],
+  [3, accidents.cut],
+  [14, accidents.connect],
+  [3, accidents.killSoon],
+  [1, accidents.renewKeys],
+  [2, accidents.fillDisk],
+  [8, accidents.makeRoom],
+  [1, commands.leave],
+  [12, commands.attend],
+);
+const ON_CURRENT = weighted(
+  [3, accidents.backUp],
+  [4, accidents.restore],
+  [2, accidents.setClock],
+  [1, commands.pause],
+  [2, commands.free],
+  [1, commands.get],
+  [1, (step) => commands.get(step, '')],
+  [1, commands.rewind],
+);
+
+const isCurrent = ({ program }: TestDevice) => program === CURRENT;
+
+/** All accidents end, and the people do what their agents ask for. Resolves to whether all devices came to agree. */
+async function settle(run: Run, dice: Dice): Promise<boolean> {
+  const { devices } = run.network;
+  const steps = devices.map((device) => ({ run, device, dice }));
+  for (const step of steps) {
+    step.device.onDisk = (path) => path;
+    accidents.makeRoom(step);
+    if (!step.device.isRunning) await step.device.start();
   }
-
-  /** Mulberry32. */
-  below(count: number): number {
-    this.#state = (this.#state + 0x6d2b79f5) | 0;
-    let x = Math.imul(this.#state ^ (this.#state >>> 15), 1 | this.#state);
-    x = (x + Math.imul(x ^ (x >>> 7), 61 | x)) ^ x;
-    return ((x ^ (x >>> 14)) >>> 0) % count;
+  for (const a of devices) for (const b of devices) run.network.connect(a, b);
+  for (const step of steps) if (!step.device.hasFolder) await commands.attend(step);
+  for (const step of steps) if (isCurrent(step.device)) await commands.get(step, '');
+  let [last, sinceMs] = ['', 0];
+  for (const endMs = performance.now() + SETTLING_MAX_MS; performance.now() < endMs; ) {
+    await sleep(20);
+    for (const step of steps) await commands.attend(step);
+    const states = devices.map(({ state }) => state);
+    const trees = new Set(devices.map(({ root }) => JSON.stringify(labelsOf(root))));
+    const now = [...states, ...trees].join();
+    if (now !== last) [last, sinceMs] = [now, performance.now()];
+    else if (trees.size === 1 && states.every((it) => it === 'upToDate')) return true;
+    const stuck = steps.find(({ device }) => isCurrent(device) && device.state === 'incomplete');
+    const isAtRest = !states.includes('working') && performance.now() - sinceMs > 300;
+    if (stuck && isAtRest && run.hasForgotten) await commands.giveUpAll(stuck);
   }
-
-  pick<T>(items: readonly T[]): T {
-    return items[this.below(items.length)] as T;
-  }
-
-  async step(): Promise<void> {
-    const network = this.#network;
-    const [device, other] = [this.pick(network.devices), this.pick(network.devices)];
-    const [choice, number] = [this.below(20), this.below(60)];
-    this.log.push(`${device.id[1]} ${other.id[1]} ${choice}`);
-    if (choice < 12) this.#change(device, choice);
-    else if (choice < 13) network.cut(device, other);
-    else if (choice < 14) this.#killAfter(device, number);
-    else if (choice < 17) {
-      for (const it of [device, other]) if (!it.isRunning) await it.start();
-      for (const it of choice < 15 ? [other] : network.devices) network.connect(device, it);
-    } else await sleep(number);
-    await sleep(this.below(4));
-  }
-
-  /** The device dies between two calls of the file system. */
-  #killAfter(device: TestDevice, calls: number): void {
-    let left = calls;
-    device.onDisk = (path) => {
-      if (left-- === 0) device.kill();
-      return path;
-    };
-  }
-
-  #change(device: TestDevice, choice: number): void {
-    const fresh = () => Array.from({ length: 1 + this.below(3) }, () => this.pick(NAMES)).join('/');
-    const present = Object.keys(treeOf(device.root)).filter((path) => path !== LASTING);
-    const [to, at] = [fresh(), this.below(1000)];
-    const path = present[at % present.length] ?? to;
-    const stat = lstatSync(device.at(path), { throwIfNoEntry: false });
-    this.log.push(`  ${path} ${to} v${this.#written + 1}`);
-    if (choice < 3) this.#write(device, this.#cleared(device, to));
-    else if (choice < 6)
-      this.#write(
-        device,
-        stat?.isFile() ? this.#released(device, path) : this.#cleared(device, to),
-      );
-    else if (choice < 7) this.#cleared(device, path);
-    else if (choice < 9) {
-      const isNested = `${to}/`.startsWith(`${path}/`) || path.startsWith(`${to}/`);
-      if (stat && !isNested) renameSync(device.at(path), device.at(this.#cleared(device, to)));
-    } else if (choice < 10) mkdirSync(device.at(this.#cleared(device, to)));
-    else if (choice < 11) symlinkSync('../outside', device.at(this.#cleared(device, to)));
-    else if (stat?.isFile()) chmodSync(device.at(path), stat.mode ^ 0o100);
-  }
-
-  #write(device: TestDevice, path: string): void {
-    const name = `v${++this.#written};`;
-    this.due.add(name);
-    device.write(path, this.below(8) === 0 ? name.padEnd(LARGE_BYTES, '.') : name);
-    // The clocks of the devices differ by years.
-    utimesSync(device.at(path), 0, this.below(2 ** 31));
-  }
-
-  #released(device: TestDevice, path: string): string {
-    const stat = lstatSync(device.at(path), { throwIfNoEntry: false });
-    const texts = stat?.isDirectory() ? Object.values(treeOf(device.at(path))) : [];
-    if (stat?.isFile()) texts.push(readFileSync(device.at(path), 'latin1'));
-    for (const text of texts) this.due.delete(nameIn(text));
-    return path;
-  }
-
-  /** Makes the folders above the path, and deletes what is in the way. */
-  #cleared(device: TestDevice, path: string): string {
-    const parent = dirname(path);
-    if (parent !== '.' && treeOf(device.root)[parent] !== '/')
-      mkdirSync(device.at(this.#cleared(device, parent)));
-    rmSync(device.at(this.#released(device, path)), { recursive: true, force: true });
-    return path;
-  }
+  return false;
 }
 
-function nameIn(text: string): string {
-  return text.slice(0, text.indexOf(';') + 1);
-}
-
-t.setTimeout(60_000 * (LAST - FIRST + 1 + KEPT_SEEDS.length));
-const drawn = Array.from({ length: LAST - FIRST + 1 }, (_, at) => FIRST + at);
-for (const seed of new Set([...drawn, ...KEPT_SEEDS])) {
-  t.test(
-    `[FOLD-4] [FOLD-6] seed ${seed} ends with equal trees and loses no content`,
-    { timeout: 120_000 },
-    async (t) => {
-      const network = new TestNetwork(mkdtempSync(join(tmpdir(), 'rockpool-')));
-      t.teardown(async () => {
-        await network.stop();
-        rmSync(network.directory, { recursive: true });
-      });
-      mkdirSync(join(network.directory, 'outside'));
-      for (let count = 0; count < 2 + (seed % 2); count++) {
-        const device = await network.add();
-        device.write(LASTING, '');
-        await device.join();
-      }
-      const { devices } = network;
-      const connectAll = () => devices.map((a) => devices.map((b) => network.connect(a, b)));
-      connectAll();
-      await network.agree();
-      const run = new Run(network, seed);
-      for (let step = 0; step < STEPS; step++) await run.step();
-      for (const device of devices) {
-        device.onDisk = (path) => path;
-        if (!device.isRunning) await device.start();
-      }
-      connectAll();
-      const contents = Object.values(await network.agree());
-      const kept = new Set(contents.map(nameIn));
+t.setTimeout(120_000 * (LAST - FIRST + 1));
+for (let seed = FIRST; seed <= LAST; seed++) {
+  const name = `[FOLD-4] [FOLD-6] [FOLD-12] [FOLD-13] seed ${seed} loses no content, and all claims are true`;
+  t.test(name, { timeout: 120_000 }, async (t) => {
+    const network = new TestNetwork(mkdtempSync(join(tmpdir(), 'rockpool-')));
+    t.teardown(async () => {
+      await network.stop();
+      rmSync(network.directory, { recursive: true });
+    });
+    network.timing = { ...TIMING, recallMs: 100 };
+    mkdirSync(join(network.directory, 'outside'));
+    for (let count = 0; count < 2 + (seed % 2); count++) await network.add();
+    // Without it, no device is there that never goes back.
+    if (seed % 4 !== 0) await network.add(RELEASED);
+    const { devices } = network;
+    const [run, dice, current] = [new Run(network), new Dice(seed), devices.filter(isCurrent)];
+    await settle(run, new Dice(seed));
+    for (const device of current) await accidents.backUp({ run, device, dice });
+    for (let count = 0; count < STEPS; count++) {
+      const device = dice.pick(devices) as TestDevice;
+      const action = dice.pick(isCurrent(device) ? [...ON_ALL, ...ON_CURRENT] : ON_ALL);
+      await action?.({ run, device, dice: new Dice(dice.below(2 ** 31)) });
+      await sleep(dice.below(4));
+      for (const it of devices) run.claims.check(it);
+    }
+    t.ok(await settle(run, dice), 'all devices are up to date, with equal trees');
+    const labels = devices.flatMap(({ root }) => Object.values(labelsOf(root)));
+    const kept = new Set(labels.map(nameIn));
+    t.strictSame([...run.contents.due.difference(kept)], [], 'nothing is lost');
+    const damaged = labels.filter((it) => !/^(\/|-> \.\.\/outside|v\d+;\*?)$/.test(it));
+    t.strictSame(damaged, [], 'nothing is damaged');
+    t.strictSame(treeOf(join(network.directory, 'outside')), {}, 'nothing went through a link');
+    t.strictSame([...run.falseClaims], [], 'no claim was false');
+    t.ok(Math.min(...Object.values(run.claims.checked)) > 0, 'each kind of claim was checked');
+    for (const { id, folders, folder } of current) {
+      const lacks = new Map(devicesOf(folders, folder).map((it) => [it.id, it.lacks?.files]));
+      const others = devices.filter((it) => it.id !== id);
       t.strictSame(
-        [...run.due].filter((name) => !kept.has(name)),
-        [],
-        'nothing is lost',
-        { steps: run.log.join('|') },
+        [hasSecondCopy(folders, folder), lacks],
+        [true, new Map(others.map((it) => [it.id, isCurrent(it) ? 0 : undefined]))],
+        'the others lack nothing, and the progress of b3f8dd52 is unknown',
       );
-      t.strictSame(
-        contents.filter((it) => !/^(|\/|-> \.\.\/outside|v\d+;(\.{599990,})?\*?)$/.test(it)),
-        [],
-        'nothing is damaged',
-      );
-      t.strictSame(treeOf(join(network.directory, 'outside')), {}, 'nothing went through a link');
-    },
-  );
+    }
+    if (!t.passing()) t.comment(await run.story());
+  });
 }

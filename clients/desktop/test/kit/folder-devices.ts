@@ -1,6 +1,6 @@
 // Devices with a shared folder in this process: real directories and signatures, and a network and stores in memory.
 
-import { generateKeyPairSync, type KeyObject, sign, verify } from 'node:crypto';
+import { generateKeyPairSync, type KeyObject, randomBytes, sign, verify } from 'node:crypto';
 import {
   cpSync,
   lstatSync,
@@ -32,8 +32,12 @@ import type { Timing } from '../../src/shared-folders/limits.ts';
 import { type Joining, SharedFolders } from '../../src/shared-folders/shared-folders.ts';
 import { Tree } from '../../src/shared-folders/tree.ts';
 
+/** The code that a device runs. */
+export const CURRENT = { SharedFolders, Tree, stateOf };
+export type FolderProgram = typeof CURRENT;
+
 const POOL = new Uint8Array(32).fill(9);
-const TIMING: Timing = {
+export const TIMING: Timing = {
   gatherMs: 2,
   settleMs: 12,
   restMs: 2,
@@ -71,10 +75,12 @@ export function treeOf(root: string, folder = ''): Record<string, string> {
 }
 
 export class TestDevice {
-  readonly id: string;
+  id: string;
   readonly user: Bytes;
   readonly root: string;
-  readonly keys: { publicKey: KeyObject; privateKey: KeyObject };
+  readonly program: FolderProgram;
+  /** By id, the former ones too. */
+  readonly publicKeys = new Map<string, KeyObject>();
   readonly peers = new Map<string, LivePeer>();
   announcement: Bytes | undefined;
   topic: ProgramTopic | undefined;
@@ -86,20 +92,25 @@ export class TestDevice {
   /** Of content and batches. */
   receivedBytes = 0;
   freeBytes: number | undefined;
+  /** The next write to the store stops the agent. */
+  isStoreFull = false;
+  onTurnEnded = () => {};
   /** Runs before each call of the file system, and may name another path. */
   onDisk = (path: string) => path;
   /** Changes a frame of content on its way to this device. */
   onBulk = (_frame: Buffer) => {};
   readonly #network: TestNetwork;
+  #privateKey: KeyObject;
   #store = new MemoryStore();
   #running: { folders: SharedFolders; isKilled: boolean } | undefined;
 
-  constructor(network: TestNetwork, number: number) {
+  constructor(network: TestNetwork, number: number, program: FolderProgram) {
+    this.program = program;
     this.#network = network;
     this.user = new Uint8Array(32).fill(number + 1);
     this.id = toHex(this.user);
     this.root = join(network.directory, `device${number}`);
-    this.keys = generateKeyPairSync('ec', { namedCurve: 'P-256' });
+    this.#privateKey = this.#drawKeys();
     mkdirSync(this.root);
   }
 
@@ -115,11 +126,19 @@ export class TestDevice {
   }
 
   get state() {
-    return stateOf(this.folders, this.folder);
+    return this.program.stateOf(this.folders, this.folder);
   }
 
   get isRunning(): boolean {
     return this.#running?.isKilled === false;
+  }
+
+  get isStopped(): boolean {
+    return this.#running === undefined;
+  }
+
+  get hasFolder(): boolean {
+    return this.isRunning && this.folders.joined.size > 0;
   }
 
   at(path: string): string {
@@ -151,12 +170,13 @@ export class TestDevice {
       list: (prefix) => this.#store.list(prefix),
       write: async (rows) => {
         await sleep(0);
+        life.isKilled ||= this.isStoreFull;
         requireAlive();
         await this.#store.write(rows);
       },
     };
     const openTree = (root: string, writer: number) => {
-      const tree = new Tree(root, writer);
+      const tree = new this.program.Tree(root, writer);
       const [at, freeBytes] = [tree.at.bind(tree), tree.freeBytes.bind(tree)];
       tree.freeBytes = () => this.freeBytes ?? freeBytes();
       tree.at = (path) => {
@@ -169,13 +189,14 @@ export class TestDevice {
     const network = {} as NetworkPort;
     const transferLimits = await TransferLimits.load({ clock: systemClock, network, store });
     const dataDirectory = join(this.#network.directory, 'data');
-    const folders = await SharedFolders.load({
+    const folders = await this.program.SharedFolders.load({
       store,
       dataDirectory,
-      timing: TIMING,
+      timing: this.#network.timing,
       openTree,
       transferLimits,
     });
+    folders.onChanged = () => this.onTurnEnded();
     this.#running = Object.assign(life, { folders });
     this.limits = transferLimits;
     this.topic = folders.topics.folders(this.#host());
@@ -196,6 +217,16 @@ export class TestDevice {
     this.topic = undefined;
   }
 
+  /** It goes on under a new id, and its former keys have expired. */
+  async renewKeys(): Promise<void> {
+    await this.stop();
+    const former = this.id;
+    this.id = toHex(randomBytes(32));
+    this.#privateKey = this.#drawKeys();
+    for (const other of this.#network.devices) other.topic?.onAnnounced(former);
+    await this.start();
+  }
+
   /** Returns the function that puts the store back as it is now, while the device is stopped. */
   async backUpStore(): Promise<() => Promise<void>> {
     const rows = await this.#store.list('');
@@ -212,6 +243,13 @@ export class TestDevice {
     cpSync(this.root, copy, options);
     return (how) => {
       if (how !== 'over') rmSync(this.root, { recursive: true, force: true });
+      mkdirSync(this.root, { recursive: true });
+      for (const [path, text] of Object.entries(treeOf(copy))) {
+        const stat = lstatSync(this.at(path), { throwIfNoEntry: false });
+        if (text !== '/' || !stat?.isDirectory())
+          rmSync(this.at(path), { recursive: true, force: true });
+        if (text === '/') mkdirSync(this.at(path), { recursive: true });
+      }
       cpSync(copy, this.root, options);
     };
   }
@@ -222,17 +260,24 @@ export class TestDevice {
     await this.folders.join({ pool: toHex(POOL), definition, root: this.root, ...usual, ...more });
   }
 
+  #drawKeys(): KeyObject {
+    const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
+    this.publicKeys.set(this.id, publicKey);
+    return privateKey;
+  }
+
   #host(): ProgramTopicHost {
     const network = this.#network;
-    const find = (id: string) => network.devices.find((device) => device.id === id);
+    const find = (id: string) => network.deviceWith(id);
     const knownDevice = (id: string) => {
       const user = find(id)?.user;
+      const device = Buffer.from(id, 'hex');
       return (
         user && {
           user: [0, user] as const,
-          device: user,
-          sign: user,
-          ecdh: user,
+          device,
+          sign: device,
+          ecdh: device,
           kind: 'desktop' as const,
         }
       );
@@ -244,15 +289,18 @@ export class TestDevice {
       peers: this.peers,
       crypto: {
         verifyP256: async (point, message, signature) => {
-          const key = find(toHex(point))?.keys.publicKey;
+          const key = find(toHex(point))?.publicKeys.get(toHex(point));
           return key !== undefined && verify('sha256', message, { key, ...format }, signature);
         },
       },
-      sign: async (message) => sign('sha256', message, { key: this.keys.privateKey, ...format }),
+      sign: async (message) => sign('sha256', message, { key: this.#privateKey, ...format }),
       knownDevice,
-      device: (id) => (find(id)?.isRemoved || find(id)?.hasExpired ? undefined : knownDevice(id)),
+      device: (id) => {
+        const it = find(id);
+        return it?.id !== id || it.isRemoved || it.hasExpired ? undefined : knownDevice(id);
+      },
       describe: (id) => ({
-        ...{ id, name: `device ${id[1]}`, person: 'Ada' },
+        ...{ id: find(id)?.id ?? id, name: `device ${find(id)?.user[0]}`, person: 'Ada' },
         isRemoved: find(id)?.isRemoved ?? true,
       }),
       serverMs: () => Date.now() + this.clockAheadMs,
@@ -293,17 +341,24 @@ export class TestNetwork {
   readonly directory: string;
   readonly devices: TestDevice[] = [];
   definition: FolderDefinition = { name: 'Test', nonce: new Uint8Array(16) };
+  timing = TIMING;
+  onDelivered = (_to: TestDevice) => {};
 
   constructor(directory: string) {
     this.directory = directory;
   }
 
   /** A running device that has joined nothing. */
-  async add(): Promise<TestDevice> {
-    const device = new TestDevice(this, this.devices.length);
+  async add(program = CURRENT): Promise<TestDevice> {
+    const device = new TestDevice(this, this.devices.length, program);
     this.devices.push(device);
     await device.start();
     return device;
+  }
+
+  /** Also by a former id. */
+  deviceWith(id: string): TestDevice | undefined {
+    return this.devices.find(({ publicKeys }) => publicKeys.has(id));
   }
 
   connect(a: TestDevice, b: TestDevice): void {
@@ -334,7 +389,9 @@ export class TestNetwork {
     const to = this.devices.find(({ id }) => id === peer.device);
     setImmediate(() => {
       const from = to?.peers.get(sender.id);
-      if (to?.isRunning && from && sender.peers.get(to.id) === peer) arrive(to, from);
+      if (!to?.isRunning || !from || sender.peers.get(to.id) !== peer) return;
+      arrive(to, from);
+      this.onDelivered(to);
     });
     return sender.isRunning;
   }
