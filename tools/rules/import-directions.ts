@@ -158,6 +158,7 @@ const FOLDER_RULES: readonly FolderRule[] = [
       '@rockpool/client-core',
       '@napi-rs/keyring',
       'bonjour-service',
+      'koffi',
       'ignore',
       'node-datachannel',
       'ws',

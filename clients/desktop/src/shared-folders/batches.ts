@@ -64,7 +64,8 @@ export class Batches {
   /** `unused` are the batches that the index needs no more, perhaps this one too. */
   add(id: string, bytes: Bytes, unused: readonly string[], times: Times & { isStored?: boolean }) {
     const { madeMs, replacedMs = madeMs, isStored } = times;
-    this.#current.set(id, { bytes, seq: ++lastSeq, madeMs });
+    // An encoder's result may be a small part of a large buffer.
+    this.#current.set(id, { bytes: new Uint8Array(bytes), seq: ++lastSeq, madeMs });
     if (!unused.includes(id)) this.newestSeq = lastSeq;
     if (!isStored) {
       this.#rows.put(CURRENT + id, bytes);

@@ -1,6 +1,7 @@
 // V8 collects garbage only while a program allocates. So after the scan of a large folder, an agent at rest would keep
 // hundreds of MiB for hours.
 
+import { createRequire } from 'node:module';
 import { performance } from 'node:perf_hooks';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
@@ -25,10 +26,23 @@ export function releaseMemoryAtRest(restMs = REST.ms): void {
     setFlagsFromString('--expose-gc');
     runInNewContext('gc')({ type: 'major', execution: 'sync', flavor: 'last-resort' });
     keptBytes = heapBytes();
+    // The buffers that the collection has found are freed in the background.
+    setTimeout(trimAllocator, restMs).unref();
   };
   timer = setTimeout(release, restMs).unref();
 }
 
 function heapBytes(): number {
   return getHeapStatistics().total_physical_size;
+}
+
+/** The GNU C library keeps freed memory that lies below any that is still used. See malloc_trim(3). */
+function trimAllocator(): void {
+  if (process.platform !== 'linux') return;
+  try {
+    const koffi: typeof import('koffi') = createRequire(import.meta.url)('koffi');
+    koffi.load(null).func('int malloc_trim(size_t)')(0);
+  } catch {
+    // koffi is optional, and other C libraries neither have this function nor need it.
+  }
 }
