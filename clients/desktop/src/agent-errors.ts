@@ -261,7 +261,7 @@ export const AGENT_ERRORS = {
   ),
   SHARED_PATH_UNAVAILABLE: entry(
     'No connected device has the earlier version of a file.',
-    'The others were restored. Start the devices that may have it in their bins, and run the command again.',
+    'Start the devices that may have it in their bins, and run the command again.',
   ),
   SHARED_PATH_FAILED: entry(
     'A file of the shared folder cannot be written.',

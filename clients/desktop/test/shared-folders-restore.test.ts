@@ -1,9 +1,11 @@
-// `restore` without a version brings back the newest one, wherever it is.
+// The commands that bring files back or let go of them must lose nothing themselves.
 import { rmSync } from 'node:fs';
 import t from 'tap';
-import { restoreFiles } from '../src/agent/folder-past.ts';
+import { devicesOf } from '../src/agent/folder-facts.ts';
+import { giveUp, restoreFiles } from '../src/agent/folder-past.ts';
+import { freeFiles } from '../src/agent/folder-waits.ts';
 import { folderLines } from '../src/cli/folder-words.ts';
-import type { TestDevice } from './kit/folder-devices.ts';
+import { type TestDevice, until } from './kit/folder-devices.ts';
 import { pair, taskOf } from './kit/folder-pair.ts';
 
 async function restore(device: TestDevice, path: string): Promise<string> {
@@ -45,4 +47,30 @@ t.test('an older version is named as such while the last one is out of reach', a
   rmSync(a.at('in/work'));
   t.match(await restore(a, 'in/work'), /a later version is on no connected device/);
   t.equal(a.tree()?.['in/work'], 'first');
+});
+
+t.test('[FOLD-14] what was given up becomes a conflict copy if its device returns', async (t) => {
+  const { network, a, b } = await pair(t, { report: 'former' });
+  await b.limits?.change({ up: 1 });
+  const [report, ghost] = ['r'.repeat(100_000), 'g'.repeat(100_000)];
+  b.write('report', report);
+  b.write('ghost', ghost);
+  await until('a knows', () => a.folder.parts.ledger.lacked.files === 2);
+  await b.stop();
+  t.equal(folderLines(await giveUp(taskOf(a), '')), 'Restored report\nRemoved ghost');
+  await b.start();
+  await b.limits?.change({ up: 0 });
+  network.connect(a, b);
+  const tree = await network.agree();
+  t.strictSame([tree['report'], Object.values(tree).sort()], ['former', ['former', ghost, report]]);
+});
+
+t.test('[FOLD-13] a device looks at its disk before it confirms a copy', async (t) => {
+  const { a, b } = await pair(t, { 'in/one': '1', 'in/two': '2', 'in/three': '3' });
+  b.folder.scanner.watcher.close();
+  rmSync(b.at('in'), { recursive: true });
+  await t.rejects(freeFiles(taskOf(a), 'in'), { code: 'SHARED_FOLDER_NO_KEEPER' });
+  await b.folder.change({ isPaused: true });
+  await t.rejects(freeFiles(taskOf(a), 'in'), { code: 'SHARED_FOLDER_NO_KEEPER' });
+  t.match(devicesOf(a.folders, a.folder), [{ isConnected: true, isStopped: true }]);
 });

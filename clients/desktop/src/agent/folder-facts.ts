@@ -91,15 +91,17 @@ export function devicesOf(folders: SharedFolders, folder: Folder): readonly Fold
     const { name, person, isRemoved } = host.describe(id);
     if (isRemoved || hasLeft(id) || host.device(id) === undefined) return [];
     const [following, record] = [followings.get(id), records.get(id)];
-    const { progress, isReporting = true } = following ?? {};
-    const lacks =
-      progress ?? (record && isReporting ? folder.devices.lackedNow(record) : undefined);
+    const { progress, isReporting = true, isStopped } = following ?? {};
+    const reckoned = record && isReporting ? folder.devices.lackedNow(record) : undefined;
+    // Of a connected device, only its own word shows that it lacks nothing.
+    const lacks = progress ?? (following && reckoned?.files === 0 ? undefined : reckoned);
     const nowMs = Math.floor(folder.parts.clock.nowMs());
     const inStepMs = progress?.files === 0 ? nowMs : record?.inStepMs;
     return {
       ...{ id, ...(name !== undefined && { name }), person, isConnected: following !== undefined },
       ...(lacks && { lacks: { files: lacks.files, bytes: lacks.bytes } }),
       ...(inStepMs !== undefined && { inStepMs }),
+      ...(isStopped && { isStopped: true as const }),
       ...(progress?.isOnDemand === 1 && { isOnDemand: true as const }),
     };
   });

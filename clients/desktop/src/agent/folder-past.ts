@@ -24,6 +24,8 @@ import {
   waitUntilFollowed,
 } from './folder-waits.ts';
 
+const TRYING_MS = 3_000;
+
 /** With what the connected devices remember. */
 async function historyOf(folder: Folder): Promise<readonly DatedBatch[]> {
   const { parts } = folder;
@@ -122,9 +124,10 @@ export async function giveUp(task: FolderTask, top: string): Promise<readonly Fo
   const { parts, puller } = task.folder;
   requireWriter(task);
   const history = await historyOf(task.folder);
-  const waiting = [...parts.ledger.index.paths()].filter((path) => {
-    const plan = isWithin(path, top) ? puller.plan(path) : undefined;
-    return plan !== undefined && 'target' in plan && plan.target.kind === 'file';
+  // What is still being tried then is on its way.
+  await waitUntilFollowed(task, top, TRYING_MS);
+  const waiting = [...puller.problems].flatMap(([path, reason]) => {
+    return reason === 'unavailable' && isWithin(path, top) ? path : [];
   });
   return apply(task, top, await givenUp(parts, history, waiting));
 }

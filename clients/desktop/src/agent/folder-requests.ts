@@ -125,7 +125,7 @@ async function act(
   if (action === 'resume') await folder.resume(how);
   if (action === 'pause' || action === 'unpause')
     await folder.change({ isPaused: action === 'pause' });
-  if (action === 'unpause') await folder.scanNow();
+  if (action === 'unpause' || action === 'resume') await folder.scanNow();
   if (action === 'set' && binBytes !== undefined)
     await folder.change({ binBytes, binLoss: undefined });
   if (action === 'scan') await scan(task);

@@ -6,6 +6,7 @@ import { PAUSE_ADVICE, reasonInWords } from '../folder-advice.ts';
 import { isWithin } from '../folder-index/paths.ts';
 import type { Folder } from '../shared-folders/folder.ts';
 import { withWanted } from '../shared-folders/folder-settings.ts';
+import type { Following } from '../shared-folders/following.ts';
 import { free } from '../shared-folders/free.ts';
 import { WANTED_PATHS_MAX } from '../shared-folders/limits.ts';
 import type { SharedFolders } from '../shared-folders/shared-folders.ts';
@@ -16,7 +17,7 @@ const POLL_MS = 50;
 /** How long the other devices have to say how far they are. */
 const REPORT_WAIT_MS = 2_000;
 const TELLING_WAIT_MS = 5_000;
-const CONFIRMATION_WAIT_MS = 20_000;
+const CONFIRMATION_WAIT_MS = 120_000;
 /** Problems that end without the person. */
 const PASSING = ['unavailable', 'changing', 'inUse'];
 const STOPPED = ['missing', 'emptied', 'setBack', 'paused', 'noPool', 'failed'];
@@ -102,12 +103,13 @@ export async function waitUntilHere(task: FolderTask, top: string): Promise<void
 function failIfLasting(folder: Folder, problems: readonly (readonly [string, string])[]): void {
   const lasting = problems.find(([, reason]) => !PASSING.includes(reason));
   // A path can be blocked by a file that is not scanned yet.
-  if (lasting && !folder.isBusy) throw new AgentError('SHARED_PATH_FAILED', lasting.join(': '));
+  if (lasting === undefined || folder.isBusy) return;
+  throw new AgentError('SHARED_PATH_FAILED', `${lasting[0]}: ${reasonInWords(lasting[1])}`);
 }
 
-/** After the index was changed here. */
-export async function waitUntilFollowed(task: FolderTask, top: string): Promise<void> {
-  await until(task, () => !task.folder.puller.isBusyWith(top));
+/** Until the disk has followed the index as far as it can. */
+export async function waitUntilFollowed(task: FolderTask, top: string, maxMs?: number) {
+  await until(task, () => !task.folder.puller.isBusyWith(top), maxMs);
 }
 
 export async function scan(task: FolderTask): Promise<void> {
@@ -124,17 +126,26 @@ export async function scanAndTell(task: FolderTask): Promise<void> {
 export async function waitForSecondCopy(task: FolderTask): Promise<void> {
   const { folders, folder } = task;
   await scan(task);
+  const asked = new Set<Following>();
   await until(task, () => {
-    const { root } = folder.settings;
+    const [{ root }, others] = [folder.settings, folders.followings(folder)];
+    for (const following of others.filter((it) => !asked.has(it))) {
+      asked.add(following);
+      following.ask();
+    }
     if (folders.hasNewerChanges(folder)) throw new AgentError('SHARED_FOLDER_NEWER', root);
     if (folder.isBusy) return false;
     const lasting = problemsOf(folder).find(({ reason }) => !PASSING.includes(reason));
     if (lasting)
-      throw new AgentError('SHARED_FOLDER_ONLY_HERE', `${lasting.path}: ${lasting.reason}`);
+      throw new AgentError(
+        'SHARED_FOLDER_ONLY_HERE',
+        `${lasting.path}: ${reasonInWords(lasting.reason)}`,
+      );
     if (folder.parts.ledger.counts.unshared > 0) {
       throw new AgentError('SHARED_FOLDER_ONLY_HERE', 'this device only reads');
     }
-    return hasSecondCopy(folders, folder);
+    const isConfirmed = others.some((it) => it.isAnswered && it.progress?.files === 0);
+    return isConfirmed && hasSecondCopy(folders, folder);
   });
 }
 
@@ -151,9 +162,10 @@ export async function freeFiles(task: FolderTask, top: string) {
   try {
     const asked = folders.followings(folder).filter((it) => it.isReporting);
     for (const following of asked) following.ask();
-    const keepsAll = ({ isAnswered, progress }: (typeof asked)[number]) =>
+    const keepsAll = ({ isAnswered, progress }: Following) =>
       isAnswered && progress?.files === 0 && progress.isOnDemand === 0;
-    const isSettled = () => asked.some(keepsAll) || asked.every((it) => it.isAnswered);
+    const isOver = (it: Following) => it.isAnswered || !folders.followings(folder).includes(it);
+    const isSettled = () => asked.some(keepsAll) || asked.every(isOver);
     await until(task, isSettled, CONFIRMATION_WAIT_MS);
     return await folder.inTurn(() => {
       const isKept = folders.followings(folder).some((it) => asked.includes(it) && keepsAll(it));

@@ -182,7 +182,7 @@ function countLines(counts: FolderCounts, id: string): readonly string[] {
         ? `, among them the last or previous one of ${filesInWords(binLoss.files)}`
         : '';
     lines.push(
-      `${versions} left the bin early for lack of room${among}. Give it more with \`rockpool folders set ${id} --bin SIZE\`.`,
+      `${versions} left the bin early for lack of room${among}. Unless the disk was full, give it more with \`rockpool folders set ${id} --bin SIZE\`.`,
     );
   }
   return lines;
@@ -192,13 +192,16 @@ function deviceInWords({ id, name, person }: Pick<FolderDevice, 'id' | 'name' | 
   return `${name ?? `device ${shortId(id)}`} (${person})`;
 }
 
-function progressInWords({ isConnected, lacks, inStepMs, isOnDemand }: FolderDevice): string {
-  const connection = isConnected ? 'connected' : 'not connected';
+function progressInWords(device: FolderDevice): string {
+  const { isConnected, isStopped, lacks, inStepMs, isOnDemand } = device;
+  const connected = isStopped ? 'connected, but paused or starting' : 'connected';
+  const connection = isConnected ? connected : 'not connected';
   if (lacks === undefined) return `${connection}; its progress is unknown`;
   if (lacks.files === 0 && isConnected) return 'connected; has everything';
   const last = inStepMs === undefined ? 'never in step' : `last in step ${localTime(inStepMs)}`;
   if (lacks.files === 0) return `${connection}; ${last}, and nothing has come since`;
-  const lacked = `lacks ${filesInWords(lacks.files)} (${bytesInWords(lacks.bytes)})`;
+  const size = lacks.bytes > 0 ? ` (${bytesInWords(lacks.bytes)})` : '';
+  const lacked = `lacks ${filesInWords(lacks.files)}${size}`;
   return [connection, lacked, isOnDemand ? 'fetches on demand' : last].join('; ');
 }
 

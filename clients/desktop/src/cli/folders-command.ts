@@ -1,6 +1,6 @@
 // `rockpool folders`: keeps directories the same on several devices.
 
-import { resolve } from 'node:path';
+import { basename, resolve } from 'node:path';
 import {
   type CommandContext,
   parseSize,
@@ -9,7 +9,7 @@ import {
   UsageError,
 } from '@rockpool/cli';
 import { countInWords } from '@rockpool/client-core';
-import { choose } from '../agent/choose.ts';
+import { choose, shortId } from '../agent/choose.ts';
 import { AgentError } from '../agent-errors.ts';
 import {
   askAboutFolders,
@@ -171,6 +171,7 @@ export const foldersCommand: Subcommand = {
     const ask = async (task: AgentTask) => {
       const { agent } = task;
       if (word === 'join' && !options.yes) await agreeToExisting(context, task, request);
+      if (word === 'share') await warnOfNamesake(context, agent, request);
       if (request.action === 'unpause') await requirePaused(agent, request);
       if (word === 'wait' && terminal.interactive) terminal.error('Waiting for a second copy…');
       const pool = word === 'share' ? await poolFor(agent, options.to) : {};
@@ -201,12 +202,26 @@ async function agreeToExisting(
   const offered = all.filter(({ state }) => state === 'offered');
   const { pool } = choose(offered, folder);
   const files = `${count === EXISTING_FILES_MAX ? 'at least ' : ''}${countInWords(count, 'file', 'files')}`;
-  const warning = `${path} has ${files} already. Joining shares them with everybody in ${pool.name}.`;
+  const warning = `${path} has ${files} already. Joining shares all of it with everybody in ${pool.name}.`;
   terminal.error(plainLine(warning));
   if (terminal.askSecret === undefined) return;
   terminal.error('Go on? [y/n]');
   const answer = await new InputLines(terminal.input).next(signal);
   if (!/^y(es)?$/i.test(answer ?? '')) throw new AgentError('SHARED_FOLDER_NOT_EMPTY', path);
+}
+
+/** People share on each computer, and expect the two to meet. */
+async function warnOfNamesake({ terminal }: CommandContext, agent: AgentConnection, asked: Asked) {
+  const { path = '', name = basename(path) } = asked;
+  const all = rowsOf(await askAboutFolders(agent, { action: 'list' }), 'folder');
+  const other = all.find((it) => it.state === 'offered' && it.name === name.normalize('NFC'));
+  if (other === undefined) return;
+  const join = `rockpool folders join ${shortId(other.id)} DIR`;
+  terminal.error(
+    plainLine(
+      `Another device offers a folder ${name}, and this makes a separate one. To keep both the same, leave this one and run \`${join}\`.`,
+    ),
+  );
 }
 
 /** A folder that has paused by itself needs a decision. */

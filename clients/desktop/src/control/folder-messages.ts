@@ -111,6 +111,8 @@ export interface FolderDevice {
   readonly lacks?: { readonly files: number; readonly bytes: number };
   /** When it last lacked nothing. */
   readonly inStepMs?: number;
+  /** Its folder is paused, or has not compared its files yet. */
+  readonly isStopped?: true;
   /** It fetches only some files. */
   readonly isOnDemand?: true;
 }

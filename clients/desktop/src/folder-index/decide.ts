@@ -1,7 +1,7 @@
 // Decides for one path what a change on the disk means for the index, and what the index means for the disk.
 
 import type { FolderChange, FolderContent, VersionVector } from '@rockpool/protocol/live';
-import { type FolderIndex, isSameContent, isSameState } from './folder-index.ts';
+import { DELETED, type FolderIndex, isSameContent, isSameState } from './folder-index.ts';
 import { counterOf, covers, merged, outranking, withCounter } from './version-vector.ts';
 
 /** What this device last saw at a path. */
@@ -16,6 +16,9 @@ export type Plan =
   /** `adopt`: the content is there already. `setAside`: the known content becomes a conflict copy, not a part of the bin. */
   | { readonly action: 'adopt' | 'put' | 'setAside'; readonly target: FolderChange };
 
+/** [FOLD-14] The deletion of a file that its author could not get. Whoever has that file has its only copy. */
+export const GIVEN_UP: FolderContent = { ...DELETED, modifiedMs: 1 };
+
 const NOTHING: Plan = { action: 'nothing' };
 
 /** [FOLD-6] Content goes to the bin only if a device that had it has replaced it. */
@@ -28,7 +31,9 @@ export function planFor(
   const target = index.target(path);
   if (target === undefined || target.kind === 'deleted') {
     const stays = known === undefined || known.isUnshared === true;
-    return stays ? NOTHING : { action: 'remove' };
+    if (stays) return NOTHING;
+    const isKept = mayWrite && known.kind === 'file' && target?.modifiedMs === GIVEN_UP.modifiedMs;
+    return isKept ? { action: 'setAside', target } : { action: 'remove' };
   }
   if (known === undefined) return { action: 'put', target };
   const isSeen = covers(known.vector, target.vector);

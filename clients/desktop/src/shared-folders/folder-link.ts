@@ -145,10 +145,10 @@ export class FolderLink {
   }
 
   #onProgress(id: string, progress: Frame<'progress'>): void {
-    const isAsking = progress.question !== (this.#progress.get(id)?.question ?? 0);
+    const following = this.following.get(id);
     this.#progress.set(id, progress);
-    this.following.get(id)?.noteProgress();
-    if (isAsking) this.following.get(id)?.reportAgain();
+    following?.noteProgress();
+    following?.answer().catch(following.folder.parts.fail);
   }
 
   /** [FOLD-11] The answer waits until there is news. */

@@ -50,6 +50,8 @@ export class Following implements Source {
   #retryMs: number;
   #recall: (PromiseWithResolvers<void> & { readonly listed: Listed[] }) | undefined;
   #question = 0;
+  #answer = 0;
+  #isAnswering = false;
   #lastSent = '';
   #isClosed = false;
 
@@ -95,12 +97,18 @@ export class Following implements Source {
     return isCurrent && !this.#lacks('lost') && !this.hasRefused ? progress : undefined;
   }
 
-  /** Whether `progress` is from after the last `ask`. */
-  get isAnswered(): boolean {
-    return this.progress?.answer === this.#question;
+  /** Whether the other device has said that it cannot tell what it has, as while its folder is paused. */
+  get isStopped(): boolean {
+    return this.#host.progress()?.upTo === 0;
   }
 
-  /** Has the other device report anew, once it has seen this one's next report. */
+  /** Whether the other device has compared its disk since the last `ask`, or cannot. */
+  get isAnswered(): boolean {
+    const isTold = this.progress !== undefined || this.isStopped;
+    return isTold && this.#host.progress()?.answer === this.#question;
+  }
+
+  /** Has the other device compare its disk and report anew, once it has seen this one's next report. */
   ask(): void {
     this.#question++;
     this.folder.parts.wake();
@@ -133,9 +141,24 @@ export class Following implements Source {
     folder.devices.note(this.device, progress, Math.floor(folder.parts.clock.nowMs()));
   }
 
+  /** A watcher can miss things, and the other device may be about to delete its own copies. */
+  async answer(): Promise<void> {
+    const asked = () => this.#host.progress()?.question ?? this.#answer;
+    if (this.#isAnswering) return;
+    this.#isAnswering = true;
+    while (asked() !== this.#answer && !this.#isClosed) {
+      const question = asked();
+      await this.folder.scanNow();
+      this.#answer = question;
+      this.folder.parts.wake();
+    }
+    this.#isAnswering = false;
+  }
+
   /** The other device has begun to follow, and knows nothing that was sent before. */
   reportAgain(): void {
     this.#lastSent = '';
+    this.#answer = 0;
     this.folder.parts.wake();
   }
 
@@ -151,12 +174,12 @@ export class Following implements Source {
     const report = {
       upTo: knowsDisk && isWhole ? this.#listedUpTo : 0,
       newest: batches.newestSeq,
-      files: lacked.files + scanner.losses.files().length,
+      files: lacked.files + scanner.doubtfulFiles(),
       bytes: lacked.bytes,
       isBehind: isStopped || puller.isBusy || puller.problems.size > 0 ? 1 : 0,
       isOnDemand: isOnDemand(settings) ? 1 : 0,
       question: this.#question,
-      answer: this.#host.progress()?.question ?? 0,
+      answer: this.#answer,
     } as const;
     const text = JSON.stringify(report);
     if (text !== this.#lastSent) this.#host.send({ type: 'progress', folder: this.id, ...report });

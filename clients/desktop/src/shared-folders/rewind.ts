@@ -1,11 +1,12 @@
 // [FOLD-14] Brings former versions back by the folder's history. It only changes the index: each device then fetches the content
 // like any other, from whichever bin has it.
 
-import type { FolderChange } from '@rockpool/protocol/live';
-import { overruling } from '../folder-index/decide.ts';
+import type { FolderChange, VersionVector } from '@rockpool/protocol/live';
+import { GIVEN_UP, overruling } from '../folder-index/decide.ts';
 import { DELETED, isSameContent, isSameState } from '../folder-index/folder-index.ts';
 import { type DatedBatch, filesOf, indexAt } from '../folder-index/past.ts';
 import { isWithin } from '../folder-index/paths.ts';
+import { outranking } from '../folder-index/version-vector.ts';
 import { isAvailable } from './download.ts';
 import type { FolderParts } from './folder-parts.ts';
 import { drawWriter } from './folder-settings.ts';
@@ -15,6 +16,8 @@ import { BIN_DAYS, BLOCKS_AT_ONCE_MAX, DAY_MS } from './limits.ts';
 export interface Rewound {
   readonly change: FolderChange;
   readonly isAvailable: boolean;
+  /** The present version, if it is to be outranked and not replaced, so that it becomes a conflict copy where it exists. */
+  readonly rival?: VersionVector;
 }
 
 /** The earliest time for which the history is complete. */
@@ -68,16 +71,19 @@ export async function givenUp(
   const changes = await inGroups(paths, async (path): Promise<Rewound[]> => {
     const target = ledger.index.target(path);
     if (target === undefined || (await isAvailable(parts, target))) return [];
-    const content =
-      ledger.held(path) ?? (await previousOf(parts, path, files.get(path))) ?? DELETED;
-    return [{ change: { ...content, path, vector: [] }, isAvailable: true }];
+    const former = ledger.held(path) ?? (await previousOf(parts, path, files.get(path)));
+    const change = { ...(former ?? GIVEN_UP), path, vector: former?.vector ?? [] };
+    return [
+      { change, isAvailable: true, ...(former?.kind === 'file' && { rival: target.vector }) },
+    ];
   });
   return changes.flat();
 }
 
 export async function applyRewound(parts: FolderParts, rewound: readonly Rewound[]): Promise<void> {
   const writer = drawWriter();
-  const changes = rewound.flatMap(({ change, isAvailable }) => {
+  const changes = rewound.flatMap(({ change, isAvailable, rival }) => {
+    if (rival) return { ...change, vector: outranking(change.vector, rival, writer) };
     return isAvailable ? overruling(parts.ledger.index, change.path, change, writer) : [];
   });
   await parts.publish(changes);

@@ -72,6 +72,14 @@ export class Scanner {
     await this.scan();
   }
 
+  /** The known files that are gone or overwritten, may be, or cannot be seen. */
+  doubtfulFiles(): number {
+    const { ledger } = this.#parts;
+    const hidden = [...this.problems.keys()].flatMap((path) => [path, ...ledger.below(path)]);
+    const files = hidden.filter((path) => ledger.held(path)?.kind === 'file');
+    return files.length + this.losses.files().length + this.#unreadKnownFiles();
+  }
+
   /** Whether some known file is gone or overwritten, or may be. */
   hasLostFiles(): boolean {
     return this.losses.files().length + this.#unreadKnownFiles() > 0;
