@@ -95,6 +95,23 @@ function hasReadAll({ page }: Person): Promise<void> {
   return page.getByRole('navigation').getByText('unread').waitFor({ state: 'detached' });
 }
 
+/** The service worker counts on from what a page has saved. A page that closes at once saves nothing. */
+async function hasSavedCount({ page }: Person, count: number): Promise<void> {
+  await page.evaluate(async (wanted) => {
+    const resultOf = <T>(request: IDBRequest<T>) =>
+      new Promise<T>((resolve) =>
+        request.addEventListener('success', () => resolve(request.result)),
+      );
+    const database = await resultOf(indexedDB.open('rockpool-notifications'));
+    const read = () => resultOf(database.transaction('state').objectStore('state').get('state'));
+    const endMs = performance.now() + 60_000;
+    while ((await read()).unread !== wanted) {
+      if (performance.now() > endMs) throw new Error('the count is not saved');
+    }
+    database.close();
+  }, count);
+}
+
 async function chooseLevel(person: Person, label: string): Promise<void> {
   await choosePool(person, 'Harbour');
   await person.page.getByRole('combobox', { name: 'Notify me of' }).selectOption({ label });
@@ -168,6 +185,7 @@ async function whileOpen({ test, stub, directory, ada, ben, browser }: Scene): P
     await choosePool(ben, 'Harbour');
     await hasTitle(ben, 'Harbour · Rockpool');
     await browser.shows();
+    await hasSavedCount(ben, 0);
     assert.deepEqual(stub.requests, [], 'an open browser gets no push');
   });
 }
