@@ -127,6 +127,15 @@ t.test(
   },
 );
 
+t.test('a deleted folder goes once a person has deleted what it waited for', async (t) => {
+  const files = { 'in/film': 'f'.repeat(50_000), stays: '' };
+  const { network, a, b } = await pair(t, files, { binBytes: 20_000 });
+  rmSync(a.at('in'), { recursive: true });
+  await until('the film waits', () => b.state === 'incomplete');
+  rmSync(b.at('in/film'));
+  t.strictSame(await network.agree(), { stays: '' });
+});
+
 t.test('on a full disk, the bin makes room for a file', async (t) => {
   const { network, a, b } = await pair(t, { old: 'o'.repeat(40_000), stays: '' });
   rmSync(a.at('old'));

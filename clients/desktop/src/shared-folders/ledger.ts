@@ -105,6 +105,8 @@ export class Ledger {
     const held = given && { ...given, since: isOld ? before.since : this.generation.number + 1 };
     this.#remember(path, held);
     if (held !== undefined) this.former.delete(path);
+    // A deleted folder may have waited for it.
+    else if (parentOf(path) !== '') this.touched.add(parentOf(path));
     this.generation.noteChange();
     this.rows.putJson(`h/${sha256(Buffer.from(path))}`, held && [path, held]);
   }

@@ -4,7 +4,7 @@ import { rmSync } from 'node:fs';
 import type { FolderChange } from '@rockpool/protocol/live';
 import { type Plan, planFor } from '../folder-index/decide.ts';
 import { DELETED, isSameState } from '../folder-index/folder-index.ts';
-import { isWithin, parentOf } from '../folder-index/paths.ts';
+import { isWithin } from '../folder-index/paths.ts';
 import { countedBytes } from './bin.ts';
 import { type Downloaded, download, unfinishedPathOf } from './download.ts';
 import type { FolderParts } from './folder-parts.ts';
@@ -145,7 +145,6 @@ export class Puller {
         remove(parts, path);
         this.#allowed.delete(path);
         room -= bytes;
-        if (parentOf(path) !== '') ledger.touched.add(parentOf(path));
       });
     }
   }
