@@ -115,3 +115,14 @@ t.test('a device that was away lists who has changed what, and when', async (t) 
   );
   t.ok(changes.every(({ timeMs }) => timeMs <= untilMs));
 });
+
+t.test('[FOLD-14] what a person has deleted from the bin is not to be had', async (t) => {
+  const { network, a, b } = await pair(t, { old: 'old', stays: '' });
+  const timeMs = await moment();
+  rmSync(a.at('old'));
+  a.write('later', 'later');
+  const tree = await network.agree();
+  rmSync(b.at('.rockpool/bin'), { recursive: true });
+  t.strictSame(await restore(b, { timeMs }), ['unavailable old']);
+  t.strictSame(await network.agree(), tree);
+});

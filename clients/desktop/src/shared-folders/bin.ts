@@ -8,6 +8,7 @@ import { sha256 } from './blocks.ts';
 import type { Ledger } from './ledger.ts';
 import { BIN_DAYS, BINNED_BYTES_MIN, DAY_MS } from './limits.ts';
 import { pace } from './pace.ts';
+import { reasonOf } from './problem.ts';
 import type { Tree } from './tree.ts';
 
 const BIN_PATH = `${FOLDER_OWN_NAME}/bin`;
@@ -83,8 +84,17 @@ export class Bin {
     this.#ledger.rows.put(rowOf(file), undefined);
   }
 
+  /** Looks at the disk, because a person or a backup may have emptied the bin. */
   find(data: string): BinnedFile | undefined {
-    return this.#byData.get(data)?.values().next().value;
+    const isThere = (file: BinnedFile) => {
+      try {
+        return this.#tree.stat(binPathOf(file))?.size === file.size;
+      } catch (error) {
+        reasonOf(error);
+        return false;
+      }
+    };
+    return this.#byData.get(data)?.values().find(isThere);
   }
 
   /** Reads the bin once. */

@@ -38,6 +38,8 @@ export async function startOver(parts: FolderParts): Promise<void> {
     await tree.writeMarker(parts.settings().writer, parts.settings().ignoreRules);
   }
   ledger.generation.beginAnew();
+  // It is another bin too.
+  await parts.bin.list('', parts.stop);
   await parts.save();
 }
 
