@@ -1,6 +1,8 @@
 // What a device knows of the others, and what it does when they are away, behind or gone.
 import { randomBytes } from 'node:crypto';
 import { renameSync, rmSync, statSync, utimesSync } from 'node:fs';
+import type { ProgramTopic } from '@rockpool/client-core';
+import { readFolderFrame } from '@rockpool/protocol/live';
 import t from 'tap';
 import { devicesOf, hasSecondCopy, needsWriter, pathsOf } from '../src/agent/folder-facts.ts';
 import { giveUp } from '../src/agent/folder-past.ts';
@@ -63,6 +65,30 @@ t.test('[FOLD-13] nobody lacks a lost file whose name a directory has taken', as
   t.strictSame(await network.agree(), { name: '/', 'name/new': '1' });
   t.ok(isCopied(a));
 });
+
+t.test(
+  '[FOLD-11] a batch that was replaced before it came leaves the device working',
+  async (t) => {
+    const { network, a, b } = await pair(t, { stays: '' });
+    const topic = a.topic as ProgramTopic;
+    const [onFrame, held] = [topic.onFrame.bind(topic), [] as { type: unknown; pass(): void }[]];
+    topic.onFrame = (peer, body) => {
+      const frame = readFolderFrame(body);
+      held.push({ type: frame.ok && frame.value.type, pass: () => onFrame(peer, body) });
+    };
+    const has = (type: string) => held.some((it) => it.type === type);
+    a.write('plan', '1');
+    await until('b asks for the batch', () => has('get'));
+    a.write('plan', '22');
+    await until('a has replaced it', () => a.folder.parts.ledger.held('plan')?.size === 2);
+    for (const { pass } of held.splice(0)) pass();
+    await until('b lists again', () => has('list') && !b.folder.isBusy);
+    t.equal(b.state, 'working');
+    topic.onFrame = onFrame;
+    for (const { pass } of held) pass();
+    t.strictSame(await network.agree(), { plan: '22', stays: '' });
+  },
+);
 
 t.test('a device that is away lacks what has come since, also after a restart', async (t) => {
   const { network, a, b } = await pair(t, { stays: '' });

@@ -191,10 +191,10 @@ export class Following implements Source {
     if (this.#awaited !== after) return;
     this.#awaited = undefined;
     this.#isListed = false;
-    await this.#fetchAll(ids.map((id, at) => this.#listed(id, times[at])));
+    const isOvertaken = await this.#fetchAll(ids.map((id, at) => this.#listed(id, times[at])));
     this.#awaited = upTo;
     this.#listedUpTo = upTo;
-    this.#isListed = hasMore === 0;
+    this.#isListed = hasMore === 0 && !isOvertaken;
     if (this.#isClosed) return;
     this.#host.send({ type: 'list', folder: this.id, after: upTo, hasMore, reports: 1 });
     this.folder.parts.wake();
@@ -235,8 +235,10 @@ export class Following implements Source {
     return { id: toHex(id), ...(hasTimes && { madeMs, replacedMs }) };
   }
 
-  async #fetchAll(listed: readonly Listed[]): Promise<void> {
+  /** True if the other device has dropped one of them for newer ones, which it lists next. */
+  async #fetchAll(listed: readonly Listed[]): Promise<boolean> {
     const { ledger, wake } = this.folder.parts;
+    let isOvertaken = false;
     for (let at = 0; at < listed.length; at += BATCHES_AT_ONCE_MAX) {
       const some = listed.slice(at, at + BATCHES_AT_ONCE_MAX);
       for (const { id, madeMs = Infinity } of some) ledger.batches.date(id, madeMs);
@@ -244,22 +246,23 @@ export class Following implements Source {
       const entering = await Promise.all(lacking.map((it) => this.#fetch(it)));
       for (const { id } of some) this.#missed.delete(id);
       // They enter the index in their order.
-      for (const enter of entering) enter();
+      for (const enter of entering) enter?.();
+      isOvertaken ||= entering.includes(undefined);
       if (lacking.length > 0) wake();
     }
-    if (this.#missed.size === 0 || this.#isClosed) return;
-    this.#retry ??= setTimeout(() => this.#fetchMissed(), this.#retryMs);
+    if (this.#missed.size > 0 && !this.#isClosed)
+      this.#retry ??= setTimeout(() => this.#fetchMissed(), this.#retryMs);
+    return isOvertaken;
   }
 
-  /** Returns what to do with the batch. */
-  async #fetch(listed: Listed): Promise<() => void> {
+  /** Returns what to do with the batch, or undefined if the other device has dropped it. */
+  async #fetch(listed: Listed): Promise<(() => void) | undefined> {
     const { settings, parts } = this.folder;
     const miss = (is: 'lost' | 'refused' | 'void') => () => {
       if (this.#missed.size < MISSED_BATCHES_MAX) this.#missed.set(listed.id, { ...listed, is });
     };
     const bytes = await this.get(listed.id, FOLDER_PART.batch, FOLDER_BATCH_BYTES_MAX);
-    // The other device has dropped it for newer ones, which it lists next.
-    if (bytes?.length === 0) return () => {};
+    if (bytes?.length === 0) return undefined;
     if (bytes === undefined || sha256(bytes) !== listed.id) return miss('lost');
     const changes = await acceptedChanges(this.#host.topic, settings, this.device, bytes);
     if (changes === 'newer') return this.#host.onNewer;
