@@ -25,25 +25,29 @@ const weighted = (...all: (readonly [number, Action])[]) =>
 
 const ON_ALL = weighted(
   [12, edits.create],
-  [10, edits.overwrite],
+  [6, edits.overwrite],
+  [7, edits.saveNotes],
   [3, edits.remove],
   [6, edits.rename],
   [2, edits.makeDirectory],
   [2, edits.link],
   [2, edits.flipExecuteBit],
-  [14, ({ dice }) => sleep(dice.below(80))],
+  [8, ({ dice }) => sleep(dice.below(60))],
+  [8, catchUp],
   [3, accidents.cut],
-  [14, accidents.connect],
+  [10, accidents.connect],
   [3, accidents.killSoon],
   [1, accidents.renewKeys],
   [2, accidents.fillDisk],
   [8, accidents.makeRoom],
   [1, commands.leave],
-  [12, commands.attend],
+  [8, commands.attend],
+  [1, (step) => step.dice.below(2) === 0 && edits.removeAll(step)],
 );
 const ON_CURRENT = weighted(
   [3, accidents.backUp],
-  [4, accidents.restore],
+  [6, accidents.restore],
+  [1, accidents.loseDisk],
   [2, accidents.setClock],
   [1, commands.pause],
   [2, commands.free],
@@ -53,6 +57,17 @@ const ON_CURRENT = weighted(
 );
 
 const isCurrent = ({ program }: TestDevice) => program === CURRENT;
+
+/** The device gets a moment in which nothing else happens. */
+async function catchUp(step: Step): Promise<void> {
+  const isWorking = (it: TestDevice) => it.hasFolder && it.state === 'working';
+  await accidents.connect(step);
+  await commands.attend(step);
+  for (let tries = 0; tries < 15; tries++) {
+    await sleep(10);
+    if (!step.run.network.devices.some(isWorking)) return;
+  }
+}
 
 /** All accidents end, and the people do what their agents ask for. Resolves to whether all devices came to agree. */
 async function settle(run: Run, dice: Dice): Promise<boolean> {

@@ -1,8 +1,10 @@
 // For the random test: what happens to devices.
 
+import { mkdirSync, rmSync } from 'node:fs';
 import { DAY_MS, FREE_BYTES_MIN } from '../../src/shared-folders/limits.ts';
+import { labelsOf } from './folder-contents.ts';
 import { CURRENT, type TestDevice } from './folder-devices.ts';
-import { overwrite } from './folder-edits.ts';
+import { presentPath, saveNotes } from './folder-edits.ts';
 import type { Step } from './folder-run.ts';
 
 interface Backup {
@@ -67,6 +69,16 @@ export function makeRoom({ run, device }: Step): void {
   run.note(device, 'has room');
 }
 
+export function loseDisk({ run, device }: Step): void {
+  run.contents.destroying(device, run.network.devices, () => {
+    rmSync(device.root, { recursive: true });
+    mkdirSync(device.root);
+  });
+  run.hasForgotten = true;
+  run.claims.touch(device, '')();
+  run.note(device, 'gets an empty disk');
+}
+
 export async function backUp({ run, device }: Step): Promise<void> {
   const all = backups.get(device) ?? [];
   backups.set(device, all);
@@ -74,7 +86,7 @@ export async function backUp({ run, device }: Step): Promise<void> {
   all.push({ store: await device.backUpStore(), directory: device.backUpDirectory() });
 }
 
-/** The directory, the store or both; now and then from different backups, or under a running agent. */
+/** The directory, the store or both; now and then from different backups, incomplete, or under a running agent. */
 export async function restore(step: Step): Promise<void> {
   const { run, device, dice } = step;
   const all = backups.get(device) ?? [];
@@ -94,9 +106,15 @@ export async function restore(step: Step): Promise<void> {
       device,
       `gets the directory of backup ${second} ${how ?? 'in'}, stopped: ${isStopped}`,
     );
-    run.contents.destroying(device, run.network.devices, () => all[second]?.directory(how));
+    run.contents.destroying(device, run.network.devices, () => {
+      all[second]?.directory(how);
+      if (how === 'over' || dice.below(3) > 0) return;
+      const skipped = presentPath(step);
+      if (skipped in labelsOf(device.root)) rmSync(device.at(skipped), { recursive: true });
+      run.note(device, `but not ${skipped}`);
+    });
   }
   run.claims.touch(device, '')();
-  if (dice.below(2) === 0) overwrite(step);
+  if (dice.below(2) === 0) saveNotes(step);
   if (isStopped) await device.start();
 }

@@ -2,7 +2,7 @@
 // another device is compared with that device's disk at the end of its last turn, of which it must have sent word.
 
 import { devicesOf, hasSecondCopy } from '../../src/agent/folder-facts.ts';
-import { isWithin } from '../../src/folder-index/paths.ts';
+import { isConflictCopy, isWithin } from '../../src/folder-index/paths.ts';
 import { type FolderSettings, isWanted } from '../../src/shared-folders/folder-settings.ts';
 import { type Contents, type Labels, labelsOf, nameIn } from './folder-contents.ts';
 import { CURRENT, type TestDevice, type TestNetwork } from './folder-devices.ts';
@@ -133,7 +133,13 @@ export class Claims {
     if (isLooking && !folder.scanner.isBusy && folder.failure === undefined)
       watched.touches = watched.touches.filter(({ isTold }) => !isTold);
     const unread = watched.touches.filter(({ isTold }) => isLooking || !isTold);
-    const disk = { labels: labelsOf(device.root), settings: folder.settings, unread };
+    const labels = labelsOf(device.root);
+    // The agent shares its own conflict copies as it does a person's files.
+    for (const path of isLooking && folder.scanner.isBusy ? Object.keys(labels) : []) {
+      if (isConflictCopy(path) && !folder.parts.ledger.held(path))
+        unread.push({ path, isTold: true });
+    }
+    const disk = { labels, settings: folder.settings, unread };
     watched.disks.push(disk);
     afterTwoRounds(() => watched.disks.splice(0, watched.disks.indexOf(disk)));
     // The disk may have changed again since the agent has read it.

@@ -1,6 +1,14 @@
 // For the random test: what people do to their files.
 
-import { chmodSync, mkdirSync, renameSync, rmSync, symlinkSync, utimesSync } from 'node:fs';
+import {
+  chmodSync,
+  mkdirSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  utimesSync,
+} from 'node:fs';
 import { dirname } from 'node:path';
 import { isWithin } from '../../src/folder-index/paths.ts';
 import { labelsOf, nameIn } from './folder-contents.ts';
@@ -18,9 +26,18 @@ export function create(step: Step): void {
   write(step, cleared(step, step.dice.path()));
 }
 
-export function overwrite(step: Step): void {
-  const path = presentPath(step, isFile);
+export function overwrite(step: Step, path = presentPath(step, isFile)): void {
   write(step, isFile(labelsOf(step.device.root)[path]) ? path : cleared(step, path));
+}
+
+/** Others seldom change this file, so its vector shows when a device uses a writer again. */
+export function saveNotes(step: Step): void {
+  overwrite(step, `notes${step.device.user[0]}`);
+}
+
+export function removeAll(step: Step): void {
+  for (const name of readdirSync(step.device.root)) if (name !== '.rockpool') cleared(step, name);
+  step.run.note(step.device, 'deletes everything');
 }
 
 export function remove(step: Step): void {
