@@ -1,5 +1,5 @@
 // The commands that bring files back or let go of them must lose nothing themselves.
-import { rmSync } from 'node:fs';
+import { renameSync, rmSync } from 'node:fs';
 import t from 'tap';
 import { devicesOf } from '../src/agent/folder-facts.ts';
 import { giveUp, restoreFiles } from '../src/agent/folder-past.ts';
@@ -39,6 +39,14 @@ t.test('a directory comes back from both bins', async (t) => {
   await network.agree();
   t.equal(await restore(a, 'in'), 'Restored in/work\nRestored in/other');
   t.match(await network.agree(), { 'in/work': 'a day of work', 'in/other': 'other' });
+});
+
+t.test('a file that was renamed does not come back under its former name', async (t) => {
+  const { network, a } = await pair(t, { 'in/draft': 'text', 'in/note': 'note', stays: '' });
+  renameSync(a.at('in/draft'), a.at('in/final'));
+  rmSync(a.at('in/note'));
+  await network.agree();
+  t.equal(await restore(a, 'in'), 'Restored in/note');
 });
 
 t.test('an older version is named as such while the last one is out of reach', async (t) => {

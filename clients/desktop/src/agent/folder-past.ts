@@ -68,7 +68,7 @@ export async function restoreFiles(
   if (version === undefined) requireRunning(task);
   throw new AgentError(
     'SHARED_PATH_UNKNOWN',
-    `Nothing of ${top || 'it'} is to be had. ${ONLY_MISSING}`,
+    `No bin within reach has an earlier version of ${top || 'a missing file'}. ${ONLY_MISSING}`,
   );
 }
 
@@ -87,7 +87,10 @@ async function restorePrevious(task: FolderTask, top: string): Promise<readonly 
   const history = await historyOf(folder);
   const binned = await folder.inTurn(() => parts.bin.list(top, parts.stop));
   const newestHere = new Map(binned.toReversed().map(({ path, data }) => [path, data]));
-  const previous = await previousVersions(parts, history, top);
+  const renamed = renamedAway(history);
+  const previous = (await previousVersions(parts, history, top)).filter(({ change }) => {
+    return change.path === top || !renamed.has(change.path);
+  });
   const elsewhere = previous.filter(({ change }) => newestHere.get(change.path) !== change.data);
   const [files, chosen] = [filesOf(history), new Map(previous.map((it) => [it.change.path, it]))];
   const hasLater = (path: string) => {
@@ -100,6 +103,16 @@ async function restorePrevious(task: FolderTask, top: string): Promise<readonly 
   const isDone = elsewhere.some(({ change }) => change.path === top);
   const rows = [...rewound, ...(isDone ? [] : await restoreFromBin(folder, top))];
   return rows.map((row) => (outdated.has(row.path) ? { ...row, hasLater: true } : row));
+}
+
+/** The paths whose file is not missing, but has another name. */
+function renamedAway(history: readonly DatedBatch[]): ReadonlySet<string> {
+  const paths = new Set<string>();
+  for (const { path, from } of changesIn(history)) {
+    paths.delete(path);
+    if (from !== undefined) paths.add(from);
+  }
+  return paths;
 }
 
 async function restoreAsOf(
