@@ -236,11 +236,12 @@ t.test('keys with a wrong master key, a wrong name or a changed bit are refused'
   await t.rejects(sealedKeyStore(rows, masterKey).get('me:sign'), refused);
 });
 
-t.test('short and long data are hashed correctly', async (t) => {
-  const { sha256 } = nodeCrypto();
+t.test('short and long data are hashed correctly, by fast and slow processors', async (t) => {
+  const [fast, slow] = [nodeCrypto('fast'), nodeCrypto('slow')];
   for (const length of [0, 1, 1024 * 1024, 1024 * 1024 + 1]) {
-    const data = new Uint8Array(length).fill(7);
+    const data = new Uint8Array(length).fill(7, 1);
     const digest = new Uint8Array(await webcrypto.subtle.digest('SHA-256', data));
-    t.same(await sha256(data), digest);
+    t.same([await fast.sha256(data), await slow.sha256(data)], [digest, digest]);
+    if (length > 0) t.same(new Uint8Array(fast.leafHash?.(data.subarray(1)) ?? []), digest);
   }
 });

@@ -7,17 +7,38 @@ export type Subtle = Parameters<typeof createWebCrypto>[0];
 export const subtle = webcrypto.subtle as unknown as Subtle;
 
 const LEAF_PREFIX = Uint8Array.of(0);
-const SYNC_HASH_BYTES_MAX = 1024 * 1024;
+/** The most that is hashed on this thread, by a processor with and without instructions for SHA-256. */
+const SYNC_HASH_BYTES_MAX = { fast: 1024 * 1024, slow: 64 * 1024 };
+/** Those instructions hash well over 1,000 MB a second, and other code about 500 at most. */
+const FAST_BYTES_PER_MS = 800_000;
+const SPEED_SAMPLES = 5;
 
-/** Hashes short data, such as a block of a file, on this thread: sending it to another one takes longer than hashing it. */
-export function nodeCrypto(): CryptoPort {
+/**
+ * A fast processor hashes the block of a file on this thread, because sending it to another one takes longer. A slow one
+ * would spend half of the thread's time on that, so it hashes beside the transfer.
+ */
+export function nodeCrypto(speed = hashingSpeed()): CryptoPort {
   const crypto = createWebCrypto(subtle);
   return {
     ...crypto,
-    leafHash: (block) => createHash('sha256').update(LEAF_PREFIX).update(block).digest(),
+    ...(speed === 'fast' && { leafHash }),
     async sha256(data) {
-      if (data.length > SYNC_HASH_BYTES_MAX) return crypto.sha256(data);
+      if (data.length > SYNC_HASH_BYTES_MAX[speed]) return crypto.sha256(data);
       return new Uint8Array(hash('sha256', data, 'buffer'));
     },
   };
+}
+
+function leafHash(block: Uint8Array): Uint8Array {
+  return createHash('sha256').update(LEAF_PREFIX).update(block).digest();
+}
+
+function hashingSpeed(): keyof typeof SYNC_HASH_BYTES_MAX {
+  const sample = new Uint8Array(SYNC_HASH_BYTES_MAX.slow);
+  for (let samples = 0; samples < SPEED_SAMPLES; samples++) {
+    const startMs = performance.now();
+    hash('sha256', sample);
+    if (performance.now() - startMs < sample.length / FAST_BYTES_PER_MS) return 'fast';
+  }
+  return 'slow';
 }
