@@ -34,8 +34,8 @@ export class Upkeep {
     const { timing, clock, ledger, wake } = this.#parts;
     const problems = this.#scanner.problems.size + this.#puller.problems.size;
     if (problems + this.#problems.size > 0) {
-      if (this.#isDue('problems', timing.markerMs)) await this.#lookAtProblems();
-      wake(timing.markerMs);
+      const isDue = this.#isDue('problems', timing.markerMs);
+      if (!isDue || (await this.#lookAtProblems())) wake(timing.markerMs);
     }
     if (!this.#isDue('bin', timing.retryMs)) return;
     const isWhole = this.#isDue('whole', RESCAN_MS);
@@ -50,7 +50,8 @@ export class Upkeep {
     return true;
   }
 
-  async #lookAtProblems(): Promise<void> {
+  /** True if some must be looked at again before they are tried again. */
+  async #lookAtProblems(): Promise<boolean> {
     const [before, nowMs] = [this.#problems, performance.now()];
     this.#problems = new Map([...before].filter(([path]) => this.#puller.isTrying(path)));
     for (const [path, reason] of [...this.#puller.problems, ...this.#scanner.problems]) {
@@ -72,6 +73,9 @@ export class Upkeep {
     this.#puller.retry('inUse');
     await this.#fallBack(orphans);
     await this.#makeRoom();
+    return this.#problems.values().some(({ reason, sinceMs }) => {
+      return reason === 'inUse' || nowMs - sinceMs < this.#parts.timing.lastingMs;
+    });
   }
 
   #removedAuthors(): (path: string) => boolean {

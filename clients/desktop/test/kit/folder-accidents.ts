@@ -3,7 +3,7 @@
 import { mkdirSync, rmSync } from 'node:fs';
 import { DAY_MS, FREE_BYTES_MIN } from '../../src/shared-folders/limits.ts';
 import { labelsOf } from './folder-contents.ts';
-import { CURRENT, type TestDevice } from './folder-devices.ts';
+import type { TestDevice } from './folder-devices.ts';
 import { presentPath, saveNotes } from './folder-edits.ts';
 import type { Step } from './folder-run.ts';
 
@@ -65,7 +65,7 @@ export function makeRoom({ run, device }: Step): void {
   if (device.freeBytes === undefined) return;
   Object.assign(device, { freeBytes: undefined, isStoreFull: false });
   // It would try again only after 30 seconds.
-  if (device.program !== CURRENT && device.hasFolder) device.folder.puller.retry();
+  if (device.hasFolder) device.folder.puller.retry();
   run.note(device, 'has room');
 }
 

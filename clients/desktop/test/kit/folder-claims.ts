@@ -130,7 +130,8 @@ export class Claims {
     const [folder] = device.isStopped ? [] : device.folders.joined.values();
     if (folder === undefined) return;
     const isLooking = folder.halt === undefined;
-    if (isLooking && !folder.scanner.isBusy && folder.failure === undefined)
+    const hasReadAll = !folder.scanner.isBusy && folder.scanner.problems.size === 0;
+    if (isLooking && hasReadAll && folder.failure === undefined)
       watched.touches = watched.touches.filter(({ isTold }) => !isTold);
     const unread = watched.touches.filter(({ isTold }) => isLooking || !isTold);
     const labels = labelsOf(device.root);
