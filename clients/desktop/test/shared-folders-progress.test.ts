@@ -90,6 +90,19 @@ t.test(
   },
 );
 
+t.test('[FOLD-4] a new file does not replace the freed one whose name it takes', async (t) => {
+  const { network, a, b } = await pair(t, { plan: 'freed' });
+  await freeFiles(taskOf(a), 'plan');
+  network.cut(a, b);
+  for (const text of ['new', 'edited']) {
+    a.write('plan', text);
+    await until('a knows', () => a.folder.parts.ledger.held('plan')?.size === text.length);
+  }
+  await want(taskOf(a), '');
+  network.connect(a, b);
+  t.strictSame(Object.values(await network.agree()), ['edited', 'freed']);
+});
+
 t.test('a device that is away lacks what has come since, also after a restart', async (t) => {
   const { network, a, b } = await pair(t, { stays: '' });
   network.cut(a, b);

@@ -89,12 +89,16 @@ export function versionFor(
     return it.kind === 'deleted' || isLeft(it) || isSameContent(it, found);
   });
   const base = merged([before, ...seen.map(({ vector }) => vector)]);
-  const { writer, nowMs } = author;
-  const least = outranking(base, rival?.vector ?? [], writer);
-  const counters = versions.map(({ vector }) => counterOf(vector, writer) + 1);
-  // A snapshot of a whole disk cannot be told from a restart. With the time, its counters are at least not used again.
-  const counter = Math.max(nowMs, counterOf(least, writer), ...counters);
-  return { vector: withCounter(base, writer, counter), is: 'new' };
+  const unseen = versions.filter((it) => it.kind !== 'folder' && !covers(base, it.vector));
+  // A higher counter would also replace a version of this device's own that it has freed or lost since.
+  for (let { writer } = author; ; writer = (writer + 1) % 2 ** 32) {
+    const least = outranking(base, rival?.vector ?? [], writer);
+    const counters = versions.map(({ vector }) => counterOf(vector, writer) + 1);
+    // A snapshot of a whole disk cannot be told from a restart. With the time, its counters are at least not used again.
+    const counter = Math.max(author.nowMs, counterOf(least, writer), ...counters);
+    const vector = withCounter(base, writer, counter);
+    if (!unseen.some((it) => covers(vector, it.vector))) return { vector, is: 'new' };
+  }
 }
 
 /** [FOLD-14] A change by which a person overrules the index. `writer` must be new, so that no later edit covers it unseen. */
