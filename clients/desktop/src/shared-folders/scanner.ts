@@ -77,7 +77,7 @@ export class Scanner {
     const { ledger } = this.#parts;
     const hidden = [...this.problems.keys()].flatMap((path) => [path, ...ledger.below(path)]);
     const files = hidden.filter((path) => ledger.held(path)?.kind === 'file');
-    return files.length + this.losses.files().length + this.#unreadKnownFiles();
+    return new Set([...files, ...this.losses.files()]).size + this.#unreadKnownFiles();
   }
 
   /** Whether some known file is gone or overwritten, or may be. */

@@ -19,6 +19,8 @@ interface Disk {
   readonly settings: FolderSettings;
   /** What the agent may not have read yet. */
   readonly unread: readonly Touch[];
+  /** The agent cannot read some paths, and must count them as lacking. */
+  readonly isFailing?: boolean;
 }
 
 interface Watched {
@@ -114,7 +116,8 @@ export class Claims {
     if (following?.progress !== undefined) {
       return fewest(watched.disks, (disk) => {
         const lacked = lackedBy(this.#indexOf(device), disk);
-        const isRight = disk.unread.length > 0 ? files >= lacked.length : files === lacked.length;
+        const isDoubtful = disk.unread.length > 0 || disk.isFailing;
+        const isRight = isDoubtful ? files >= lacked.length : files === lacked.length;
         return isRight ? [] : [`it lacks ${lacked.length}`, ...lacked];
       });
     }
@@ -130,8 +133,8 @@ export class Claims {
     const [folder] = device.isStopped ? [] : device.folders.joined.values();
     if (folder === undefined) return;
     const isLooking = folder.halt === undefined;
-    const hasReadAll = !folder.scanner.isBusy && folder.scanner.problems.size === 0;
-    if (isLooking && hasReadAll && folder.failure === undefined)
+    const isFailing = folder.scanner.problems.size > 0;
+    if (isLooking && !folder.scanner.isBusy && !isFailing && folder.failure === undefined)
       watched.touches = watched.touches.filter(({ isTold }) => !isTold);
     const unread = watched.touches.filter(({ isTold }) => isLooking || !isTold);
     const labels = labelsOf(device.root);
@@ -140,7 +143,7 @@ export class Claims {
       if (isConflictCopy(path) && !folder.parts.ledger.held(path))
         unread.push({ path, isTold: true });
     }
-    const disk = { labels, settings: folder.settings, unread };
+    const disk = { labels, settings: folder.settings, unread, isFailing };
     watched.disks.push(disk);
     afterTwoRounds(() => watched.disks.splice(0, watched.disks.indexOf(disk)));
     // The disk may have changed again since the agent has read it.
