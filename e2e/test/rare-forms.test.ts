@@ -87,8 +87,6 @@ for (const commit of ReleasedData.commits().filter((name) => name !== FIRST_RELE
     const a = await open(renewed);
     const file = (name: string) => a.files.find((entry) => entry.name === name);
     t.has(file('original')?.transfer, { state: 'complete', isOriginal: true });
-    // b3f8dd52 made no hard links.
-    t.equal(file('saved')?.transfer.isHardLinked, commit === 'b3f8dd52' ? undefined : true);
     t.has(file('download')?.transfer, { state: 'waiting', bytesHeld: 256 * 1024 });
     t.notOk(a.texts.includes('psst'));
     const b = await open(ben, a.world);

@@ -117,8 +117,6 @@ export interface FileEntry extends EntryBase, MessageMarks {
     readonly withoutRoom?: readonly string[];
     /** The content is the original, which takes no space in Rockpool. */
     readonly isOriginal?: true;
-    /** The content is also a saved file of the person, and is lost if they edit that. `openFile` checks it. */
-    readonly isHardLinked?: true;
     /** The person has chosen to keep it on this device. */
     readonly isKept?: true;
     /** This device offered it, and no recipient has had all of it yet. */

@@ -118,7 +118,6 @@ export type {
   DirectPort,
   DirectSocket,
   DirectSocketEvents,
-  HardLinkPort,
   IcePaths,
   NetworkPort,
   PasskeyAssertion,

@@ -214,18 +214,6 @@ export interface BlobPort {
    * changed or deleted, `size` is undefined and reads are empty; `names` lists the blob all the same.
    */
   link?(name: string, original: unknown): Promise<boolean>;
-  readonly hardLinks?: HardLinkPort;
-}
-
-/** For complete blobs that get a second name among the person's files, who may then change them. */
-export interface HardLinkPort {
-  /**
-   * To be called before the link is made, and its result afterwards, with what the file system then says about the file. From
-   * now on, reads are empty after any change of the file, until `isIntact` has confirmed it.
-   */
-  begin(name: string): Promise<(stamp?: string) => Promise<void>>;
-  /** Hashes the content if it may have changed. Rejects if it cannot tell now. */
-  isIntact(name: string, root: Bytes, size: number): Promise<boolean>;
 }
 
 /** This device's two key pairs. Private keys never leave the platform's key store unencrypted. */

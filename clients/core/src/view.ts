@@ -133,7 +133,7 @@ export interface FileSource {
   readonly name: string;
   readonly size: number;
   readonly mediaType: string;
-  /** Name of the content in the BlobPort, for platforms that can open it without copying. Only if it is complete, and cannot change. */
+  /** Name of the content in the BlobPort, for platforms that can open it without copying. Only if it is complete. */
   readonly blobName?: string;
   /**
    * What the platform's `BlobPort.link` needs to read the file in place. Without it, the file is copied. With it, the
@@ -290,13 +290,12 @@ export interface Rockpool
   ): Promise<ActionResult<FileOffer>>;
   /**
    * Opens a complete file for reading in slices, for previews and for saving. With `isEarly` it need not be complete: a read
-   * then downloads the blocks that it needs, and no others, and rejects if no device sends them. With `isToHardLink`
-   * the result has a `blobName` only if the caller may give that blob a second name, through the HardLinkPort.
+   * then downloads the blocks that it needs, and no others, and rejects if no device sends them.
    */
   openFile(
     poolId: Id,
     entryId: Id,
-    options?: { readonly isEarly?: boolean; readonly isToHardLink?: boolean },
+    options?: { readonly isEarly?: boolean },
   ): Promise<ActionResult<FileSource>>;
   /** Everything that this person has in their pools, to be written to a folder or ZIP file. */
   exportPools(): Promise<ActionResult<Export>>;

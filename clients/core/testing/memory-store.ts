@@ -2,7 +2,6 @@ import type { Bytes } from '@rockpool/protocol';
 import { MemoryBlobs as Blobs } from '../src/memory/memory-blobs.ts';
 import { MemoryKeys as Keys } from '../src/memory/memory-keys.ts';
 import { MemoryStore as Store } from '../src/memory/memory-store.ts';
-import type { HardLinkPort } from '../src/ports.ts';
 
 /** `copy` returns a snapshot, for tests that restore a device to an older state. */
 export class MemoryStore extends Store {
@@ -32,13 +31,6 @@ export class MemoryBlobs extends Blobs {
   /** Names in the order in which they were flushed. */
   readonly flushed: string[] = [];
 
-  /** Hard-linked blobs that the person has edited. */
-  readonly edited = new Set<string>();
-  readonly hardLinks: HardLinkPort = {
-    begin: async () => async () => {},
-    isIntact: async (name) => !this.edited.has(name),
-  };
-
   readonly #originals = new Map<string, MemoryOriginal>();
 
   async link(name: string, original: unknown): Promise<boolean> {
@@ -47,7 +39,6 @@ export class MemoryBlobs extends Blobs {
   }
 
   override async read(name: string, offset: number, length: number): Promise<Bytes> {
-    if (this.edited.has(name)) return new Uint8Array(0);
     const original = this.#originals.get(name);
     if (original === undefined) return super.read(name, offset, length);
     return new Uint8Array(original.content?.subarray(offset, offset + length) ?? []);

@@ -297,32 +297,3 @@ t.test('the library sends, saves, links and deletes a folder', async (t) => {
   await receiver.deleteHere(message);
   t.match(await listed(b, 'notes'), { state: 'onRequest', bytes: 0 });
 });
-
-t.test('a large file is written once, and the agent notices what happens to it', async (t) => {
-  const content = randomBytes(32 * 1024 * 1024 + 5);
-  const [source, saved] = [write('video', content), join(into, 'video')];
-  const canClone = await fs.promises
-    .copyFile(source, `${source}.clone`, fs.constants.COPYFILE_FICLONE_FORCE)
-    .then(
-      () => true,
-      () => false,
-    );
-  await Promise.all([send(source), offered('video').then(() => receive())]);
-  t.ok(isSame(source, saved));
-  t.match(fs.statSync(saved), { nlink: canClone ? 1 : 2, mode: fs.statSync(source).mode });
-
-  fs.renameSync(saved, `${saved}.moved`);
-  t.match(await files(b, 'save', 'video', '--into', into), { code: 0 });
-  t.ok(isSame(source, saved), 'a move costs the agent nothing');
-  t.equal(fs.statSync(saved).nlink, 1, 'two saved files are independent');
-
-  const { atime, mtime } = fs.statSync(`${saved}.moved`);
-  fs.writeFileSync(`${saved}.moved`, 'edited', { flag: 'r+' });
-  fs.utimesSync(`${saved}.moved`, atime, mtime);
-  t.match(await listed(b, 'video'), { state: canClone ? 'here' : 'onRequest' });
-  await files(b, 'keep', 'video');
-  t.match(await files(b, 'save', 'video', '--into', into), { code: 0 });
-  t.ok(isSame(source, `${saved} (2)`), 'it is downloaded again');
-  t.equal(fs.statSync(`${saved} (2)`).nlink, 1, 'a file that is kept is copied');
-  t.equal(fs.readFileSync(`${saved}.moved`).toString('latin1', 0, 6), 'edited');
-});

@@ -99,17 +99,6 @@ cem.store = earlier;
 await session([cem, ben], (c) => c.sendText('another').then(() => c.sendText('and more')));
 await session([ada, ben]);
 
-// A file that is saved as a hard link.
-if ('hardLinks' in ada.blobs) {
-  await session([ben, ada], (b) =>
-    b.succeeds(b.rockpool.offerFile(poolId, fileOf('saved', Buffer.from('two names')))),
-  );
-  await session([ada], (a) => {
-    const id = a.files.find(({ name }) => name === 'saved')?.id ?? '';
-    return a.succeeds(a.rockpool.openFile(poolId, id, { isToHardLink: true }));
-  });
-}
-
 // A download that ends after one block, and a whisper to keys that Ada renews before it arrives.
 await session([ben], (b) =>
   b.succeeds(b.rockpool.offerFile(poolId, fileOf('download', rare.DOWNLOAD))),

@@ -59,7 +59,6 @@ export class DiskLimit {
       size: (name) => blobs.size(name),
       ...(blobs.names && { names: blobs.names.bind(blobs) }),
       ...(blobs.link && { link: blobs.link.bind(blobs) }),
-      ...(blobs.hardLinks && { hardLinks: blobs.hardLinks }),
       write: async (name, offset, data) => {
         await this.#reserve(name, offset, data.length);
         await blobs.write(name, offset, data);

@@ -5,7 +5,6 @@ import { type Bytes, utf8, type WireRecord } from '@rockpool/protocol';
 import type { Export, ExportedFile } from '../archive-view.ts';
 import type { Core } from '../core.ts';
 import type { FileEntry } from '../entry-view.ts';
-import type { SharedFile } from '../files/shared-file.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
 import { numberedFileName, safeFileName } from '../safe-file-name.ts';
 import { nameWithId, sharesNameWith } from '../shared-names.ts';
@@ -35,8 +34,6 @@ export async function exportPools(core: Core): Promise<Export> {
 async function exportPool(core: Core, room: PoolRoom, folder: string): Promise<Export> {
   const entries = await room.entries();
   const history = new WholeHistory(room.logs, entries);
-  for (const { id } of entries.fileEntries())
-    await core.swarm.checkOriginal(room.files.ofEntry(id)?.id ?? '');
   const { files, pathOf, bytes: fileBytes } = exportedFiles(core, room, entries.fileEntries());
   const isNameShared = sharesNameWith([...room.view().members, ...history.everJoined()]);
   const conversation: Conversation = {
@@ -77,10 +74,12 @@ function exportedFiles(core: Core, room: PoolRoom, entries: readonly FileEntry[]
   return { files, pathOf, bytes };
 }
 
-async function* contentOf({ swarm }: Core, file: SharedFile): AsyncIterable<Bytes> {
-  const { size } = file;
+async function* contentOf(
+  { platform }: Core,
+  { blob, size }: { readonly blob: string; readonly size: number },
+): AsyncIterable<Bytes> {
   for (let offset = 0; offset < size; offset += PIECE_BYTES) {
-    yield await swarm.readStored(file, offset, Math.min(PIECE_BYTES, size - offset));
+    yield await platform.blobs.read(blob, offset, Math.min(PIECE_BYTES, size - offset));
   }
 }
 

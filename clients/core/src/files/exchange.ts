@@ -191,9 +191,7 @@ export class BlockExchange {
 
   /** Tells the devices that may download the file which blocks are here. */
   announce(file: SharedFile): void {
-    const tell = () => this.#tell(file, haveFrames(file));
-    if (file.use.isHardLinked) this.#ifStillHere(file, tell);
-    else tell();
+    this.#tell(file, haveFrames(file));
   }
 
   announceDeletion(file: SharedFile): void {
@@ -226,8 +224,7 @@ export class BlockExchange {
   /** The other device may delete its own copy when it hears that this one has the file. */
   #ifStillHere(file: SharedFile, tell: () => void): void {
     const tellIfSame = () => this.#registry.get(file.id)?.file === file && tell();
-    if (file.use.isLinked || file.use.isHardLinked)
-      this.#host.checkOriginal(file.id).then(tellIfSame, () => {});
+    if (file.use.isLinked) this.#host.checkOriginal(file.id).then(tellIfSame, () => {});
     else tellIfSame();
   }
 

@@ -94,13 +94,7 @@ export interface TransferFacts {
   readonly offers: Readonly<FileUse['offers']>;
   readonly marks: Pick<
     FileEntry['transfer'],
-    | 'isPaused'
-    | 'isOriginalLost'
-    | 'isOriginal'
-    | 'isHardLinked'
-    | 'isKept'
-    | 'peopleOnline'
-    | 'lacksRoom'
+    'isPaused' | 'isOriginalLost' | 'isOriginal' | 'isKept' | 'peopleOnline' | 'lacksRoom'
   >;
 }
 
@@ -136,7 +130,6 @@ function marksOf(fileState: FileState): TransferFacts['marks'] {
     ...(!complete && !file.wanted && use.isDeclined && file.held.count > 0 && { isPaused: true }),
     ...(file.isLost && { isOriginalLost: true }),
     ...(complete && use.isLinked && { isOriginal: true }),
-    ...(complete && use.isHardLinked && { isHardLinked: true }),
     ...(lacksRoom(fileState) && { lacksRoom: true }),
     ...(use.isKept && { isKept: true }),
     ...(!complete && peopleOnline > 0 && { peopleOnline }),

@@ -22,7 +22,6 @@ const FLAGS = [
   'isLinked',
   'isOlderThanCache',
   'isThroughMember',
-  'isHardLinked',
 ] as const;
 const rowShape = map(
   {
@@ -43,8 +42,6 @@ export interface FileUse {
   isPaused: boolean;
   /** Its content is the original, which the platform reads in place. */
   isLinked: boolean;
-  /** Its blob is also a saved file of the person, who may change it. */
-  isHardLinked: boolean;
   /** A version without a cache stored it, and promised to keep it. */
   isOlderThanCache: boolean;
   /** A member's device has relayed at least one of its blocks. */
@@ -68,10 +65,9 @@ export function poolOfOffer(key: string): string {
 
 /**
  * Whether new content replaces the same content that is here. A copy is safer than an original, and a new original than an
- * old one, which may be deleted soon; but not if somebody still waits for the old one. A copy is also safer than a hard link.
+ * old one, which may be deleted soon; but not if somebody still waits for the old one.
  */
 export function isBetterContent(added: FileUse, known: FileUse): boolean {
-  if (known.isHardLinked) return !added.isLinked;
   return known.isLinked && !(added.isLinked && [...known.offers.values()].includes('unsent'));
 }
 
@@ -87,7 +83,6 @@ export function newFileUse(): FileUse {
   return {
     ...flags,
     isPaused: false,
-    isHardLinked: false,
     isThroughMember: false,
     usedMs: 0,
     offeredMs: 0,

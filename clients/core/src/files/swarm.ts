@@ -11,7 +11,7 @@ import { isBetterContent, poolOfOffer } from './file-use.ts';
 import { HashPages } from './hash-pages.ts';
 import { importFile } from './import-file.ts';
 import { type Offer, Offers } from './offers.ts';
-import { type FileStores, fileId, type SharedFile } from './shared-file.ts';
+import type { FileStores, SharedFile } from './shared-file.ts';
 import { loadStoredFile, loadStoredFiles } from './stored-files.ts';
 
 export interface SwarmHost extends FileSettingsHost {
@@ -78,7 +78,6 @@ export class Swarm {
   load(): Promise<void> {
     this.#loading ??= this.settings.load().then(async () => {
       for (const file of await loadStoredFiles(this.#stores)) this.#registry.add(file);
-      void this.#checkAllHardLinked();
     });
     return this.#loading;
   }
@@ -199,11 +198,7 @@ export class Swarm {
 
   /** Adds an offer that was read in a pool. */
   addOffer(offer: Offer): Promise<void> {
-    const file = this.file(fileId(offer.root, offer.size));
-    const add = () => this.#offers.add(offer);
-    // A new offer brings back a file that turns out to be edited.
-    const isNew = file?.use.isHardLinked && (offer.offeredMs ?? 0) > file.use.offeredMs;
-    return isNew ? this.checkOriginal(file.id).then(add, add) : add();
+    return this.#offers.add(offer);
   }
 
   /** Ends a download. If `isDeclined`, later offers and starts do not continue it either. */
@@ -236,7 +231,6 @@ export class Swarm {
   /** Notices that an original was moved, changed or deleted, or that it is back. Its row stays meanwhile. */
   async checkOriginal(id: string): Promise<void> {
     const file = this.file(id);
-    if (file?.use.isHardLinked && file.complete) return this.#checkHardLinked(file);
     if (!file?.use.isLinked) return;
     const isThere = (await this.#stores.blobs.size(file.blob)) === file.size;
     if (isThere === file.complete) return;
@@ -247,43 +241,6 @@ export class Swarm {
     this.#replace(fileState, now);
     if (isThere) this.exchange.announce(now);
     else this.exchange.announceDeletion(file);
-  }
-
-  /** False if this device has promised to keep the content, or if it is no copy of its own. */
-  async allowHardLink(id: string): Promise<boolean> {
-    const { blobs, fetchesOnRequest } = this.#host.platform;
-    const file = this.file(id);
-    if (!file?.complete || blobs.hardLinks === undefined || fetchesOnRequest) return false;
-    const { use } = file;
-    if (use.isLinked || use.isHardLinked || use.isKept || use.offers.size > 0) return false;
-    use.isHardLinked = true;
-    this.#host.onChanged(id);
-    // Also makes the blocks durable, so that no later download writes to the person's file.
-    await this.#trackWrite(file.save());
-    return true;
-  }
-
-  /** One by one, and nobody waits for it, because each may have to be hashed. */
-  async #checkAllHardLinked(): Promise<void> {
-    for (const { id } of this.files().filter(({ use }) => use.isHardLinked))
-      if (!this.#stopped) await this.checkOriginal(id).catch(() => {});
-  }
-
-  /** Deletes content that the person has edited. Their file stays. */
-  async #checkHardLinked(file: SharedFile): Promise<void> {
-    const { id, blob, root, size, use } = file;
-    if (await this.#stores.blobs.hardLinks?.isIntact(blob, root, size)) return;
-    const fileState = this.#registry.get(id);
-    if (fileState?.file !== file || this.#stopped) return;
-    await this.dropContent(id);
-    const [pool] = fileState.pools;
-    if (use.isKept && pool !== undefined) {
-      fileState.file.use.isKept = true;
-      await this.fetch(pool, root, size);
-    } else if (fileState.file.held.count === 0 && [...use.offers.values()].includes('unsent')) {
-      // Whoever waits for the delivery learns that it cannot happen.
-      this.#replace(fileState, fileState.file.withoutOriginal());
-    }
   }
 
   /** Downloads a file on request, even if it is large, was paused or failed before. */
@@ -314,7 +271,7 @@ export class Swarm {
 
   /** Reads a part of a file, after downloading the blocks that are missing. Rejects if they do not arrive. */
   async read(id: string, offset: number, wanted: number): Promise<Bytes> {
-    const { clock } = this.#host.platform;
+    const { clock, blobs } = this.#host.platform;
     const fileState = this.#registry.get(id);
     if (fileState === undefined || fileState.file.isLost || this.#stopped)
       throw new Error('the file was deleted');
@@ -328,18 +285,10 @@ export class Swarm {
       if (!fileState.reads.isEmpty) this.#downloadReads(fileState);
       if (!(await arrived)) throw new Error('no connected device sends this part of the file');
     }
-    return this.readStored(fileState.file, offset, length);
-  }
-
-  /** Rejects if these bytes are not here any more. */
-  async readStored(file: SharedFile, offset: number, length: number): Promise<Bytes> {
-    const read = () => this.#stores.blobs.read(file.blob, offset, length);
-    let data = await read();
+    const { file } = fileState;
+    const data = await blobs.read(file.blob, offset, length);
     if (data.length === length) return data;
-    await this.checkOriginal(file.id);
-    // The saved file may only have been moved.
-    if (file.use.isHardLinked) data = await read();
-    if (data.length === length) return data;
+    await this.checkOriginal(id);
     throw new Error('the file was changed or deleted');
   }
 

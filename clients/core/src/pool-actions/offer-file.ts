@@ -14,7 +14,7 @@ import { offerKey } from '../files/file-use.ts';
 import type { SharedFile } from '../files/shared-file.ts';
 import { cleanFileName } from '../messages/clean-text.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
-import type { ActionResult, FileOffer, FileSource, Id, Rockpool, StreamSource } from '../view.ts';
+import type { ActionResult, FileOffer, FileSource, Id, StreamSource } from '../view.ts';
 import { prepareMessage } from './send-message.ts';
 
 const PLAIN_MEDIA_TYPE = 'application/octet-stream';
@@ -105,7 +105,7 @@ export async function openFile(
   { swarm }: Pick<Core, 'swarm'>,
   room: PoolRoom,
   entryId: Id,
-  { isEarly = false, isToHardLink = false }: Parameters<Rockpool['openFile']>[2] = {},
+  { isEarly = false }: { readonly isEarly?: boolean } = {},
 ): Promise<ActionResult<FileSource>> {
   const entry = room.entry(entryId);
   const id = room.files.ofEntry(entryId)?.id ?? '';
@@ -115,12 +115,11 @@ export async function openFile(
   const file = swarm.file(id);
   if (entry?.kind !== 'file' || file === undefined || !(file.complete || isEarly))
     return failed('FILE_BLOCK');
-  const hasBlob = isToHardLink ? await swarm.allowHardLink(id) : !file.use.isHardLinked;
   return succeeded<FileSource>({
     name: entry.name,
     size: entry.size,
     mediaType: entry.mediaType,
-    ...(file.complete && hasBlob && { blobName: file.blob }),
+    ...(file.complete && { blobName: file.blob }),
     read: (offset, length) => swarm.read(id, offset, length),
   });
 }

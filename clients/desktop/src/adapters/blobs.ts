@@ -7,7 +7,6 @@ import type { BlobPort } from '@rockpool/client-core';
 import { DiskFullError, isDiskFull } from '../disk-full.ts';
 import type { Original } from '../originals/original.ts';
 import { diskReserve } from './disk-reserve.ts';
-import { HardLinks } from './hard-links.ts';
 import { LinkedOriginals } from './linked-originals.ts';
 import { type OpenFile, OpenFiles } from './open-files.ts';
 
@@ -37,7 +36,6 @@ const realDisk: Disk = {
 export function fileBlobs(directory: string, disk: Disk = realDisk): FileBlobs {
   const files = new OpenFiles();
   const originals = new LinkedOriginals(directory);
-  const hardLinks = new HardLinks(directory, files, originals);
   const ifRoom = diskReserve(directory, () => disk.freeBytes(directory));
   const rethrow = (error: unknown) => {
     throw isDiskFull(error) ? new DiskFullError(directory, { cause: error }) : error;
@@ -52,7 +50,6 @@ export function fileBlobs(directory: string, disk: Disk = realDisk): FileBlobs {
     },
     async read(name, offset, length) {
       const path = pathOf(directory, name);
-      await hardLinks.linking(name);
       if (await originals.has(name)) return originals.read(name, offset, length);
       const read = await files.use(path, 'read', (file) => readAll(file, offset, length));
       return read ?? new Uint8Array(0);
@@ -61,7 +58,6 @@ export function fileBlobs(directory: string, disk: Disk = realDisk): FileBlobs {
       pathOf(directory, name);
       return originals.add(name, original as Original).then(() => true, rethrow);
     },
-    hardLinks,
     async flush(name) {
       await files.flush(pathOf(directory, name)).catch(rethrow);
     },
@@ -72,15 +68,15 @@ export function fileBlobs(directory: string, disk: Disk = realDisk): FileBlobs {
     },
     async remove(name) {
       const path = pathOf(directory, name);
+      await originals.remove(name);
       await files.discard(path);
       await rm(path, { force: true });
-      await originals.remove(name);
     },
     async names() {
-      const names = new Set([...(await readdir(directory)), ...(await originals.names())]);
-      return [...names].filter((name) => NAME.test(name));
+      const names = [...(await readdir(directory)), ...(await originals.names())];
+      return names.filter((name) => NAME.test(name));
     },
-    close: () => hardLinks.close().then(() => files.close()),
+    close: () => files.close(),
   };
 }
 

@@ -49,7 +49,6 @@ export class LinkedOriginals {
     } finally {
       await record.close();
     }
-    this.#loaded.delete(name);
     await syncDirectory(this.#directory);
   }
 

@@ -63,7 +63,7 @@ export class OpenFiles {
     if (closeError !== undefined) throw closeError;
   }
 
-  /** Closes the file without flushing it, because it is about to be removed, or is flushed already. */
+  /** Closes the file without flushing it, because it is about to be removed. */
   async discard(path: string): Promise<void> {
     const entry = this.#entries.get(path);
     this.#closeErrors.delete(path);

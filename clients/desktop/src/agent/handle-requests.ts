@@ -17,7 +17,6 @@ import type { FileLimits } from './file-limits.ts';
 import { answerAboutFiles } from './file-requests.ts';
 import { findPresent } from './find-messages.ts';
 import { answerAboutFolders } from './folder-requests.ts';
-import { answerAboutHardLink } from './hard-link-requests.ts';
 import { limitedProgress } from './limited-progress.ts';
 import { answerAboutMessages } from './message-requests.ts';
 import { nextFile, wholeFile } from './next-file.ts';
@@ -123,9 +122,6 @@ async function answer(
       return waitForDelivery(context, request, caller);
     case 'next':
       return nextFile({ ...context, ...request, caller, onProgress });
-    case 'hardLink':
-    case 'hardLinked':
-      return answerAboutHardLink(context, request, caller);
     case 'saved':
       if (!request.isOnlyNoted) await saved.markSaved(request.pool, request.entry);
       // The file is saved, even if the history cannot note that.

@@ -18,11 +18,10 @@ export interface LostOriginal {
   readonly entry: FileEntry;
 }
 
-/** The engine checks an original or a hard link when the file is opened, and shows in its view that it is lost or back. */
+/** The engine checks an original when the file is opened, and shows in its view that it is lost or back. */
 export async function checkOriginals(rockpool: Rockpool, pool: Id, files: readonly FileEntry[]) {
   for (const { id, transfer } of files) {
-    const { isOriginal, isOriginalLost, isHardLinked } = transfer;
-    if (isOriginal || isOriginalLost || isHardLinked) await rockpool.openFile(pool, id);
+    if (transfer.isOriginal || transfer.isOriginalLost) await rockpool.openFile(pool, id);
   }
 }
 

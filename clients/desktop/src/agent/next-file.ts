@@ -115,19 +115,18 @@ export async function wholeFile(
   }
 }
 
-/** Undefined if its content was an original or a hard link that is lost, so that it must be downloaded. */
+/** Undefined if its content was an original of this device that is lost, so that it must be downloaded. */
 async function readyFile(
   rockpool: Rockpool,
   { pool, entry }: OfferedFile,
   signal: AbortSignal,
 ): Promise<ReadyFile | undefined> {
   const opened = await rockpool.openFile(pool.id, entry.id);
-  if (!opened.ok && ['FILE_ORIGINAL_LOST', 'FILE_BLOCK'].includes(opened.error.code)) {
+  if (!opened.ok && opened.error.code === 'FILE_ORIGINAL_LOST') {
     // The view shows the loss a little later.
     await waitForView(rockpool, signal, (view) => {
       const files = fileEntries(allPools(view).find(({ id }) => id === pool.id));
-      const state = files.find((it) => it.id === entry.id)?.transfer.state;
-      return state === 'complete' ? undefined : true;
+      return files.some((it) => it.id === entry.id && it.transfer.isOriginal) ? undefined : true;
     });
     return undefined;
   }
@@ -141,7 +140,7 @@ async function readyFile(
     mediaType: entry.mediaType,
     ...(entry.whisperTo && { isWhisper: true }),
     ...(entry.folder && { folder: entry.folder }),
-    ...(blob !== undefined && { blob, knowsHardLinks: true }),
+    ...(blob !== undefined && { blob }),
   };
 }
 

@@ -90,12 +90,6 @@ export interface FileId {
   readonly entry: string;
 }
 
-export type HardLinkRequest =
-  /** Returns whether the command may give the blob a second name. */
-  | ({ readonly op: 'hardLink'; readonly blob: string } & FileId)
-  /** `stamp` is that of the saved file, unless no link was made. */
-  | { readonly op: 'hardLinked'; readonly stamp?: string };
-
 /** Requests that list and manage files. */
 export type FileRequest =
   /** Begins the one list of this connection. */

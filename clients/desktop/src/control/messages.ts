@@ -7,7 +7,7 @@ import { AgentError } from '../agent-errors.ts';
 import type { Failure } from '../failure.ts';
 import type { LimitSettings } from '../limits/limit-settings.ts';
 import type { BroadcastRequest } from './broadcast-messages.ts';
-import type { FileRequest, HardLinkRequest } from './file-messages.ts';
+import type { FileRequest } from './file-messages.ts';
 import type { FolderRequest } from './folder-messages.ts';
 import type { NearbyRequest } from './nearby-messages.ts';
 import type { Connection, ReportSummary } from './reaching-messages.ts';
@@ -73,8 +73,6 @@ export interface ReadyFile {
   readonly folder?: { readonly name: string; readonly files: number };
   /** The name of its content in the data directory. */
   readonly blob?: string;
-  /** The agent knows the request `hardLink`. */
-  readonly knowsHardLinks?: true;
 }
 
 export interface PoolMembers {
@@ -242,7 +240,6 @@ export type Request =
   /** Returns a LimitsSummary. */
   | { readonly op: 'limits'; readonly changes: Partial<LimitSettings> }
   | FileRequest
-  | HardLinkRequest
   | FolderRequest
   | ArchiveRequest
   | MessageRequest

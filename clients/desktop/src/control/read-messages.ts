@@ -144,8 +144,6 @@ const REQUESTS: Readonly<
     'path?': textUpTo(SAVED_PATH_CHARACTERS_MAX),
     'isOnlyNoted?': isBoolean,
   },
-  hardLink: { pool: id, entry: id, blob: id },
-  hardLinked: { 'stamp?': textUpTo(PATH_CHARACTERS_MAX) },
   members: { pool: id },
   newPool: { name: textUpTo(POOL_NAME_BYTES_MAX) },
   join: { invite: textUpTo(LINK_CHARACTERS_MAX) },

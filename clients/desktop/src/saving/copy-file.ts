@@ -2,12 +2,11 @@
 
 import { constants, copyFile, type FileHandle, open, rm } from 'node:fs/promises';
 import { isDiskFull } from '../disk-full.ts';
-import { type HardLink, HOLE_BYTES } from './hard-link.ts';
 import { isHole } from './holes.ts';
 
 /** A copy by the system shows no progress and cannot be interrupted, so it must be short. */
 const AT_ONCE_BYTES_MAX = 32 * 1024 * 1024;
-const PIECE_BYTES = HOLE_BYTES;
+const PIECE_BYTES = 8 * 1024 * 1024;
 /** A direct write must have whole sectors. */
 const SECTOR_BYTES = 4096;
 const WASM_PAGE_BYTES = 65_536;
@@ -17,48 +16,36 @@ export interface CopyOptions {
   readonly onBytes?: ((bytes: number) => void) | undefined;
 }
 
-interface Source {
-  readonly path: string;
-  readonly size: number;
-  readonly hardLink?: HardLink | undefined;
-  /** Whether nobody can have written to it since it was opened. */
-  readonly isUnchanged?: (() => Promise<boolean>) | undefined;
-}
-
 /** Node's types lack it. */
 declare const WebAssembly: { Memory: new (size: { initial: number }) => { buffer: ArrayBuffer } };
 
 /** False if no file was made, and the caller must copy slices. The caller must set the mode. */
 export async function copyCheaply(
-  source: Source,
+  source: { readonly path: string; readonly size: number },
   path: string,
   options: CopyOptions,
 ): Promise<boolean> {
   const succeeds = (copying: Promise<void>) =>
-    copying
-      .then(async () => {
-        if ((await source.isUnchanged?.()) === false) throw new Error('the blob has changed');
-        return true;
-      })
-      .catch(async (error: unknown) => {
+    copying.then(
+      () => true,
+      async (error: unknown) => {
         if (isDiskFull(error) || options.signal?.aborted) throw error;
         await rm(path, { force: true });
         return false;
-      });
+      },
+    );
   options.signal?.throwIfAborted();
   const { COPYFILE_EXCL, COPYFILE_FICLONE, COPYFILE_FICLONE_FORCE } = constants;
   const isSmall = source.size <= AT_ONCE_BYTES_MAX;
   // A clone shares the blocks of the blob, and takes neither time nor space.
   const clone = isSmall ? COPYFILE_FICLONE : COPYFILE_FICLONE_FORCE;
   if (await succeeds(copyFile(source.path, path, COPYFILE_EXCL | clone))) return true;
-  if (isSmall) return false;
-  if (await source.hardLink?.make(path)) return true;
-  return 'O_DIRECT' in constants && succeeds(copyDirectly(source, path, options));
+  return !isSmall && 'O_DIRECT' in constants && succeeds(copyDirectly(source, path, options));
 }
 
 /** Writes past the system's cache. That saves a copy in memory, and the long flush at the end. */
 async function copyDirectly(
-  { path: from, size }: Source,
+  { path: from, size }: { readonly path: string; readonly size: number },
   path: string,
   { signal, onBytes }: CopyOptions,
 ): Promise<void> {

@@ -6,22 +6,17 @@ import type { Bytes } from '@rockpool/protocol';
 import type { AgentConnection } from '../control/control-client.ts';
 import { SLICE_BYTES_MAX } from '../control/frames.ts';
 import type { ReadyFile } from '../control/messages.ts';
-import { stampOf } from '../originals/original.ts';
-import { HardLink } from './hard-link.ts';
 
 export interface ReceivedFile {
   readonly name: string;
   readonly size: number;
   /** A local file with exactly this content. */
   readonly path?: string;
-  /** Whether `path` still has it. Another command may have saved the blob as a hard link meanwhile. */
-  readonly isUnchanged?: () => Promise<boolean>;
-  readonly hardLink?: HardLink | undefined;
   /** The bytes are valid until the next read. */
   read(offset: number, length: number): Promise<Bytes>;
 }
 
-type Wanted = Pick<ReadyFile, 'pool' | 'entry' | 'name' | 'size' | 'blob' | 'knowsHardLinks'>;
+type Wanted = Pick<ReadyFile, 'pool' | 'entry' | 'name' | 'size' | 'blob'>;
 
 /** Without `isEarly` the file must be complete; with it, the agent downloads just what is read. */
 export async function withReceivedFile<T>(
@@ -29,23 +24,13 @@ export async function withReceivedFile<T>(
   wanted: Wanted & { readonly isEarly?: boolean },
   use: (file: ReceivedFile) => Promise<T>,
 ): Promise<T> {
-  const { pool, entry, name, size, blob } = wanted;
+  const { name, size, blob } = wanted;
   const path = join(agent.dataDirectory, 'blobs', blob ?? '');
   const handle = blob === undefined ? undefined : await open(path).catch(() => undefined);
   try {
-    const readSlices = slicesOf(agent, wanted);
-    const stats = await handle?.stat({ bigint: true });
-    if (!handle || !blob || stats?.size !== BigInt(size) || stats.nlink > 1n)
-      return await use({ name, size, read: readSlices });
-    const isUnchanged = async () => stampOf(await handle.stat({ bigint: true })) === stampOf(stats);
-    const readBlob = readerOf(handle);
-    const read: ReceivedFile['read'] = async (offset, length) => {
-      const bytes = await readBlob(offset, length);
-      return (await isUnchanged()) ? bytes : readSlices(offset, length);
-    };
-    const hardLink =
-      wanted.knowsHardLinks && new HardLink(agent, { pool: pool.id, entry, blob, path, handle });
-    return await use({ name, size, path, read, isUnchanged, hardLink });
+    const isWhole = handle !== undefined && (await handle.stat()).size === size;
+    const access = isWhole ? { path, read: readerOf(handle) } : { read: slicesOf(agent, wanted) };
+    return await use({ name, size, ...access });
   } finally {
     await handle?.close();
   }

@@ -43,12 +43,7 @@ export async function saveFile(file: ReceivedFile, options: FileOptions): Promis
         moveToFreeName(temporary, directory, name, encode);
       // Some file systems take only UTF-8.
       const keepsBytes = options.isNameDecoded && process.platform === 'linux';
-      const giveName = async () => {
-        const path = await (keepsBytes ? move(nameBytes).catch(() => move()) : move());
-        await rm(temporary, { force: true });
-        return path;
-      };
-      const path = await (file.hardLink?.finish(giveName) ?? giveName());
+      const path = await (keepsBytes ? move(nameBytes).catch(() => move()) : move());
       await syncDirectory(directory);
       return path;
     } finally {
@@ -62,9 +57,9 @@ export async function saveFile(file: ReceivedFile, options: FileOptions): Promis
 async function write(path: string, file: ReceivedFile, options: FileOptions): Promise<void> {
   const { attributes } = options;
   const mode = attributes?.isExecutable ? 0o777 : 0o666;
-  const { path: source } = file;
+  const { path: source, size } = file;
   const isCopied =
-    source !== undefined && (await copyCheaply({ ...file, path: source }, path, options));
+    source !== undefined && (await copyCheaply({ path: source, size }, path, options));
   // `wx` fails if the path exists, and so never follows a symbolic link.
   const handle = await open(
     path,
