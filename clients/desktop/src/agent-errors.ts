@@ -216,7 +216,7 @@ export const AGENT_ERRORS = {
     'Update Rockpool on this device.',
   ),
   SHARED_FOLDER_UNUSABLE: entry(
-    'The directory of the shared folder cannot be used.',
+    'The shared folder cannot do that now.',
     '`rockpool folders status` says more.',
   ),
   SHARED_FOLDER_INVALID: entry(

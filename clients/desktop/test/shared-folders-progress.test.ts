@@ -42,7 +42,7 @@ for (const [name, hinder] of Object.entries(HINDRANCES)) {
 t.test(
   '[FOLD-13] a paused device does not look at its disk, so it is no second copy',
   async (t) => {
-    const { a, b } = await pair(t, { only: '1' });
+    const { a, b } = await pair(t, { one: '1' });
     await b.folder.change({ isPaused: true });
     await until('a knows', () => a.state === 'waiting');
     t.notOk(isCopied(a));

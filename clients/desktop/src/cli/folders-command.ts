@@ -1,5 +1,6 @@
 // `rockpool folders`: keeps directories the same on several devices.
 
+import { realpathSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import {
   type CommandContext,
@@ -141,7 +142,7 @@ export const foldersCommand: Subcommand = {
     '  scan               compares all files now',
     '  move               moves the directory, or names the place to which you have moved it',
     '  leave              ends the sharing on this device; the files stay',
-    '  FOLDER, PERSON     a name, or the beginning of a name or id',
+    '  FOLDER, PERSON     a name, or the beginning of a name or id; . is the folder whose directory you are in',
     '  PATH               a path inside the folder',
     '  --to POOL          every member of this pool can join (default: me, your own devices)',
     '  --name NAME        what the others see (default: the name of the directory)',
@@ -304,7 +305,7 @@ function requestOf(word: string, [first, second]: readonly string[], options: Op
   return {
     ...base,
     action: action === 'list' ? 'paths' : action,
-    folder: first,
+    folder: first === '.' ? realpathSync('.') : first,
     path: pathInFolder(second),
     wait: options['no-wait'] !== true,
     how: options.delete || options.send ? 'delete' : 'fetch',
