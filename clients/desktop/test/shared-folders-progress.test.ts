@@ -103,6 +103,17 @@ t.test('[FOLD-4] a new file does not replace the freed one whose name it takes',
   t.strictSame(Object.values(await network.agree()), ['edited', 'freed']);
 });
 
+t.test('[FOLD-13] a lost file is lacked once, and only while the folder has it', async (t) => {
+  const { a, b } = await pair(t, { same: '1', edited: '2', deleted: '3' });
+  for (const name of ['same', 'edited', 'deleted']) rmSync(b.at(name));
+  await until('b pauses', () => b.state === 'emptied');
+  rmSync(a.at('deleted'));
+  a.write('edited', 'new');
+  const isTold = () => a.state === 'waiting' && a.folders.followings(a.folder)[0]?.progress;
+  await until('b has answered', () => a.folder.parts.ledger.counts.bytes === 4 && !!isTold());
+  t.equal(othersOf(a)[0]?.lacks?.files, 2);
+});
+
 t.test('a device that is away lacks what has come since, also after a restart', async (t) => {
   const { network, a, b } = await pair(t, { stays: '' });
   network.cut(a, b);

@@ -2,7 +2,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { FOLDER_BATCH_CHANGES_MAX, FOLDER_OWN_NAME } from '@rockpool/protocol/live';
-import { DELETED } from '../folder-index/folder-index.ts';
+import { DELETED, isSameContent } from '../folder-index/folder-index.ts';
 import { parentOf } from '../folder-index/paths.ts';
 import { FileReader } from './file-reader.ts';
 import type { Finding, FolderParts } from './folder-parts.ts';
@@ -72,12 +72,15 @@ export class Scanner {
     await this.scan();
   }
 
-  /** The known files that are gone or overwritten, may be, or cannot be seen. */
+  /** The files of the index that count as held, but are gone or overwritten, may be, or cannot be seen. */
   doubtfulFiles(): number {
     const { ledger } = this.#parts;
     const hidden = [...this.problems.keys()].flatMap((path) => [path, ...ledger.below(path)]);
-    const files = hidden.filter((path) => ledger.held(path)?.kind === 'file');
-    return new Set([...files, ...this.losses.files()]).size + this.#unreadKnownFiles();
+    const paths = new Set([...hidden, ...this.losses.files(), ...this.#reader.unread()]);
+    return [...paths].filter((path) => {
+      const [held, target] = [ledger.held(path), ledger.index.target(path) ?? DELETED];
+      return held?.kind === 'file' && isSameContent(held, target);
+    }).length;
   }
 
   /** Whether some known file is gone or overwritten, or may be. */
