@@ -1,7 +1,7 @@
 // The commands that bring files back or let go of them must lose nothing themselves.
 import { renameSync, rmSync } from 'node:fs';
 import t from 'tap';
-import { devicesOf } from '../src/agent/folder-facts.ts';
+import { countsOf, devicesOf, noteToldBefore } from '../src/agent/folder-facts.ts';
 import { giveUp, restoreFiles } from '../src/agent/folder-past.ts';
 import { freeFiles } from '../src/agent/folder-waits.ts';
 import { folderLines } from '../src/cli/folder-words.ts';
@@ -81,4 +81,19 @@ t.test('[FOLD-13] a device looks at its disk before it confirms a copy', async (
   await b.folder.change({ isPaused: true });
   await t.rejects(freeFiles(taskOf(a), 'in'), { code: 'SHARED_FOLDER_NO_KEEPER' });
   t.match(devicesOf(a.folders, a.folder), [{ isConnected: true, isStopped: true }]);
+});
+
+t.test('what was sent before a pause stays in the status until it is undone', async (t) => {
+  const files = Object.fromEntries(Array.from({ length: 12 }, (_, at) => [`file${at}`, `${at}`]));
+  const { network, a, b } = await pair(t, files);
+  for (const [path, text] of Object.entries(files)) {
+    a.write(path, `damaged ${path}`);
+    await until('it is seen', () => a.state === 'emptied' || b.tree()?.[path] !== text);
+  }
+  noteToldBefore(a.folder);
+  await a.folder.resume('fetch');
+  await network.agree();
+  const timeMs = (countsOf(a.folder).toldBefore?.sinceMs ?? 0) - 1;
+  await restoreFiles(taskOf(a), { op: 'folders', action: 'restore', timeMs });
+  t.strictSame([await network.agree(), countsOf(a.folder).toldBefore], [files, undefined]);
 });

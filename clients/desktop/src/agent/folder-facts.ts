@@ -14,6 +14,9 @@ import type { Folder } from '../shared-folders/folder.ts';
 import { isOnDemand } from '../shared-folders/folder-settings.ts';
 import type { OfferedFolder, SharedFolders } from '../shared-folders/shared-folders.ts';
 
+/** Later, going back to that time would undo too much other work. */
+const TOLD_SHOWN_MS = 3_600_000;
+
 export function poolWith({ pools, ownPool }: ClientView, id: string): PoolView | undefined {
   return ownPool?.id === id ? ownPool : pools.find((pool) => pool.id === id);
 }
@@ -107,14 +110,32 @@ export function devicesOf(folders: SharedFolders, folder: Folder): readonly Fold
   });
 }
 
-export function countsOf({ parts, puller, scanner, settings }: Folder): FolderCounts {
+/** Ending a pause does not undo what was told before it, so the status goes on saying so. */
+const toldBeforePause = new WeakMap<Folder, FolderCounts['toldBefore']>();
+
+export function noteToldBefore(folder: Folder): void {
+  toldBeforePause.set(folder, toldBeforeOf(folder));
+}
+
+export function forgetToldBefore(folder: Folder): void {
+  toldBeforePause.delete(folder);
+}
+
+function toldBeforeOf(folder: Folder): FolderCounts['toldBefore'] {
+  const { toldFiles: files, beganAtMs: sinceMs } = folder.scanner.losses;
+  if (folder.settings.isEmptied && files > 0) return { files, sinceMs };
+  const noted = toldBeforePause.get(folder);
+  return noted && folder.parts.clock.nowMs() - noted.sinceMs < TOLD_SHOWN_MS ? noted : undefined;
+}
+
+export function countsOf(folder: Folder): FolderCounts {
+  const { parts, puller, scanner, settings } = folder;
   const { ledger, bin } = parts;
-  const { binLoss, isEmptied } = settings;
-  const { toldFiles, beganAtMs } = scanner.losses;
+  const [{ binLoss }, toldBefore] = [settings, toldBeforeOf(folder)];
   const counts = {
     ...{ ...ledger.counts, neededFiles: 0, neededBytes: 0 },
     heldBack: scanner.losses.files().length,
-    ...(isEmptied && toldFiles > 0 && { toldBefore: { files: toldFiles, sinceMs: beganAtMs } }),
+    ...(toldBefore && { toldBefore }),
     binUsedBytes: bin.bytes,
     ...(binLoss && { binLoss }),
   };

@@ -16,6 +16,7 @@ import {
   type Rewound,
   rewoundTo,
 } from '../shared-folders/rewind.ts';
+import { forgetToldBefore } from './folder-facts.ts';
 import {
   type FolderTask,
   isRunning,
@@ -130,6 +131,7 @@ async function restoreAsOf(
     throw new AgentError('SHARED_FOLDER_NO_HISTORY', `It begins at ${start.slice(0, 19)}Z.`);
   }
   const rewound = await rewoundTo(parts, history, { top, timeMs });
+  if (!isDryRun) forgetToldBefore(task.folder);
   return isDryRun ? rowsFor(task, rewound) : apply(task, top, rewound);
 }
 

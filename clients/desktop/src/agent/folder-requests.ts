@@ -17,9 +17,9 @@ import { reasonOf } from '../shared-folders/problem.ts';
 import type { SharedFolders } from '../shared-folders/shared-folders.ts';
 import { choose } from './choose.ts';
 import {
-  countsOf,
   hasSecondCopy,
   joinedRow,
+  noteToldBefore,
   offeredRow,
   pathsOf,
   poolWith,
@@ -84,11 +84,9 @@ async function rowsFor(
   try {
     if (action === 'move') return statusRows(await move(folders, folder, request.path ?? ''));
     const task = { folders, folder, gone };
-    // Ending the pause does not undo what was sent before it.
-    const { toldBefore } = action === 'resume' && request.how !== 'delete' ? countsOf(folder) : {};
-    const rows =
-      (await act(task, { ...request, path: inside(folder, request.path) })) ?? statusRows(folder);
-    return rows.map((row) => (row.event === 'counts' && toldBefore ? { ...row, toldBefore } : row));
+    if (action === 'resume' && request.how !== 'delete') noteToldBefore(folder);
+    const inFolder = { ...request, path: inside(folder, request.path) };
+    return (await act(task, inFolder)) ?? statusRows(folder);
   } catch (error) {
     if (error instanceof AgentError || gone.aborted) throw error;
     const reason = folder.parts.stop.aborted ? folder.failure : reasonOf(error);

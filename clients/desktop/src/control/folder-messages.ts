@@ -95,7 +95,7 @@ export interface FolderCounts {
   readonly unshared: number;
   /** Gone or overwritten here, and not told. */
   readonly heldBack: number;
-  /** While the state is `emptied`, and in the answer that ends it: the files that were told before it, from this time on. */
+  /** While the state is `emptied`, and for an hour afterwards: the files that were told before it, from this time on. */
   readonly toldBefore?: { readonly files: number; readonly sinceMs: number };
   readonly binUsedBytes: number;
   /** Versions that have lately left the bin early, and how many of them were the last or previous one of their file. */
