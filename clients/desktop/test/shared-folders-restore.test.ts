@@ -97,3 +97,13 @@ t.test('what was sent before a pause stays in the status until it is undone', as
   await restoreFiles(taskOf(a), { op: 'folders', action: 'restore', timeMs });
   t.strictSame([await network.agree(), countsOf(a.folder).toldBefore], [files, undefined]);
 });
+
+t.test('a dry run names the file that a returning directory would replace', async (t) => {
+  const { network, a } = await pair(t, { 'name/in': 'in', stays: '' });
+  const timeMs = Date.now();
+  rmSync(a.at('name'), { recursive: true });
+  a.write('name', 'a file');
+  await network.agree();
+  const request = { op: 'folders', action: 'restore', timeMs, isDryRun: true } as const;
+  t.equal(folderLines(await restoreFiles(taskOf(a), request)), 'Restored name/in\nRemoved name');
+});

@@ -168,8 +168,10 @@ async function apply(task: FolderTask, top: string, rewound: readonly Rewound[])
 /** Leaves out folders. */
 function rowsFor({ folder }: FolderTask, rewound: readonly Rewound[]) {
   return rewound.flatMap(({ change, isAvailable }) => {
-    const isRemoved = change.kind === 'deleted';
-    const { kind, size } = (isRemoved && folder.parts.ledger.index.target(change.path)) || change;
+    // A folder that comes back removes the file in its place.
+    const present = folder.parts.ledger.index.target(change.path);
+    const isRemoved = ['deleted', 'folder'].includes(change.kind) && present?.kind !== 'deleted';
+    const { kind, size } = (isRemoved && present) || change;
     const action = isRemoved ? 'removed' : isAvailable ? 'restored' : 'unavailable';
     return kind === 'folder'
       ? []
