@@ -3,6 +3,7 @@
 import { documentLinks } from './document-links.ts';
 import { documentNames } from './document-names.ts';
 import { durableWrites } from './durable-writes.ts';
+import { emptyCatches } from './empty-catches.ts';
 import { type ErrorTables, errorPage, errorUse } from './error-table.ts';
 import { fileName } from './file-name.ts';
 import { importDirections } from './import-directions.ts';
@@ -26,6 +27,7 @@ export function allRules(errors: ErrorTables, limits: LimitValues): readonly Rul
     importFolders,
     pureFolders,
     durableWrites,
+    emptyCatches,
     fileName,
     jsxText,
     levelComparisons,

@@ -1,5 +1,5 @@
-// Finds circular imports between the folders of a package. A file directly in src/ counts as a folder. Type imports count
-// too, because a reader has to follow them as well.
+// Finds circular imports between the folders of a package. A file directly in src/ counts as a folder, and so does each
+// feature. Type imports count too, because a reader has to follow them as well.
 import { importsOf, resolveRelative } from './imports.ts';
 import { type Finding, isTypeScript, type RepositoryFile, type Rule } from './repository.ts';
 
@@ -12,7 +12,7 @@ interface FolderImport {
   readonly imports: readonly Location[];
 }
 
-const FOLDER = /^(.+\/src)\/[^/]+/;
+const FOLDER = /^(.+\/src)\/(?:features\/)?[^/]+/;
 
 export const importFolders: Rule = {
   name: 'no circular imports between the folders of a package',

@@ -6,6 +6,7 @@ import { allRules } from '../rules/all-rules.ts';
 import { documentLinks } from '../rules/document-links.ts';
 import { documentNames } from '../rules/document-names.ts';
 import { durableWrites } from '../rules/durable-writes.ts';
+import { emptyCatches } from '../rules/empty-catches.ts';
 import { errorPage, errorUse, renderErrorPage } from '../rules/error-table.ts';
 import { fileName } from '../rules/file-name.ts';
 import { importDirections } from '../rules/import-directions.ts';
@@ -153,6 +154,29 @@ t.test('circular imports between folders are found, also of types', async (t) =>
   t.same(findingsIn(importFolders, files), []);
   const back = { ...files, 'stun/src/ports.ts': "\nimport type { x } from './upper/c.ts';\n" };
   t.same(findingsIn(importFolders, back), ['stun/src/ports.ts:2']);
+});
+
+t.test('features that import each other are found', async (t) => {
+  const files = {
+    'clients/web/src/features/polls/a.ts': importing('../files/b.ts'),
+    'clients/web/src/features/polls/c.ts': importing('../files/b.ts'),
+    'clients/web/src/features/files/b.ts': importing('../polls/a.ts'),
+  };
+  t.same(findingsIn(importFolders, files), ['clients/web/src/features/files/b.ts:1']);
+});
+
+t.test('a failure that is dropped needs a reason', async (t) => {
+  const path = 'clients/core/src/a.ts';
+  for (const text of [
+    'save().catch(() => {});',
+    'await save().catch(() => undefined);',
+    'try { save(); } catch {}',
+  ]) {
+    t.same(findingsIn(emptyCatches, { [path]: `start();\n${text}` }), [`${path}:2`], text);
+    t.same(findingsIn(emptyCatches, { [path]: `// The caller reports it.\n${text}` }), [], text);
+  }
+  const inside = 'try {\n  save();\n} catch {\n  // The caller reports it.\n}';
+  t.same(findingsIn(emptyCatches, { [path]: inside }), []);
 });
 
 t.test('clocks, randomness, timers and promises are found in pure folders only', async (t) => {
