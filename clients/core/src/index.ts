@@ -22,6 +22,7 @@ export type {
   ExportedFile,
   ImportReport,
 } from './archive-view.ts';
+export { Log, type LogEntry, type LogPort, logLine, RecentFailures } from './base/log.ts';
 export type * from './board-view.ts';
 export type * from './broadcast-view.ts';
 export type * from './call-view.ts';

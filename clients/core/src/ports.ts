@@ -2,6 +2,7 @@
 // interfaces; tests use the fakes in ../testing. No DOM and no Node types appear here.
 
 import type { Bytes } from '@rockpool/protocol';
+import type { LogPort } from './base/log.ts';
 import type {
   NetworkMeasurement,
   PathMeasurement,
@@ -299,6 +300,8 @@ export interface Platform {
   readonly keys: DeviceKeyPort;
   readonly crypto: CryptoPort;
   readonly passkeys: PasskeyPort;
+  /** Without it, the engine only keeps its last failures for `recentFailures`. */
+  readonly log?: LogPort;
   readonly deviceKind: 'browser' | 'desktop' | 'phone' | 'anchor';
   /** No file is downloaded without a request, because something else decides which ones fit. */
   readonly fetchesOnRequest?: true;

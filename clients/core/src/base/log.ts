@@ -1,0 +1,100 @@
+// Says what went wrong, for whoever diagnoses it. No entry has the content of a message or file, or a key: its message is a
+// fixed sentence of the source, and its cause is an exception.
+
+/** `error`: something has failed. `warn`: it has failed, and the device copes. `info`: a step of normal work. */
+export type LogLevel = 'error' | 'warn' | 'info';
+
+export interface LogEntry {
+  readonly level: LogLevel;
+  /** The part that reports, such as `files`. */
+  readonly source: string;
+  readonly message: string;
+  readonly cause?: unknown;
+}
+
+export interface LogPort {
+  /** Must not throw. */
+  write(entry: LogEntry): void;
+}
+
+/** The log of one part. */
+export class Log {
+  readonly #port: LogPort | undefined;
+  readonly #source: string;
+
+  constructor(port: LogPort | undefined, source: string) {
+    this.#port = port;
+    this.#source = source;
+  }
+
+  error(message: string, cause?: unknown): void {
+    this.#port?.write({ level: 'error', source: this.#source, message, cause });
+  }
+
+  warn(message: string, cause?: unknown): void {
+    this.#port?.write({ level: 'warn', source: this.#source, message, cause });
+  }
+
+  info(message: string): void {
+    this.#port?.write({ level: 'info', source: this.#source, message });
+  }
+
+  /** For work that nobody awaits. `failure` is logged as a warning if it rejects. */
+  spawn(work: Promise<unknown> | undefined, failure: string): void {
+    work?.catch((cause: unknown) => this.warn(failure, cause));
+  }
+}
+
+const CAUSE_LENGTH_MAX = 300;
+const CAUSES_MAX = 3;
+
+/** One line, such as `error files: A block was not written. Error: ENOENT: no such file or directory, open '…'`. */
+export function logLine({ level, source, message, cause }: LogEntry): string {
+  const causes: string[] = [];
+  for (let next = cause; next !== undefined && causes.length < CAUSES_MAX; ) {
+    causes.push(causeInWords(next));
+    next = next instanceof Error ? next.cause : undefined;
+  }
+  return `${level} ${source}: ${message} ${causes.join('; because of ')}`.trimEnd();
+}
+
+function causeInWords(cause: unknown): string {
+  // Any other value may be content.
+  if (!(cause instanceof Error)) return `A value of type ${typeof cause} was thrown.`;
+  // The parsers of JSON and of regular expressions quote their input.
+  if (cause.name === 'SyntaxError') return cause.name;
+  return `${cause.name}: ${cause.message.slice(0, CAUSE_LENGTH_MAX)}`.replace(/\p{Cc}+/gu, ' ');
+}
+
+const RECENT_MAX = 50;
+
+/** Keeps the last errors and warnings for a report, and passes all entries on. */
+export class RecentFailures implements LogPort {
+  readonly #nowMs: () => number;
+  readonly #next: LogPort | undefined;
+  /** By line, the newest last. A failure that repeats does not push the others out. */
+  readonly #seen = new Map<string, { readonly timeMs: number; readonly count: number }>();
+
+  constructor(nowMs: () => number, next?: LogPort) {
+    this.#nowMs = nowMs;
+    this.#next = next;
+  }
+
+  write(entry: LogEntry): void {
+    this.#next?.write(entry);
+    if (entry.level === 'info') return;
+    const line = logLine(entry);
+    const count = (this.#seen.get(line)?.count ?? 0) + 1;
+    this.#seen.delete(line);
+    this.#seen.set(line, { timeMs: this.#nowMs(), count });
+    const [oldest = ''] = this.#seen.keys();
+    if (this.#seen.size > RECENT_MAX) this.#seen.delete(oldest);
+  }
+
+  /** Each with the time at which it last happened, the newest last. */
+  lines(): readonly string[] {
+    return [...this.#seen].map(([line, { timeMs, count }]) => {
+      return `${new Date(timeMs).toISOString()} ${line}${count > 1 ? ` (${count} times)` : ''}`;
+    });
+  }
+}
