@@ -180,6 +180,9 @@ export type FolderRow =
   | Row<'freed', FreedFiles>
   | Row<'left', Required<Pick<SharedFolder, 'id' | 'name' | 'path' | 'hasSecondCopy'>>>;
 
-export function rowsOf<E extends FolderRow['event']>(rows: readonly FolderRow[], event: E) {
+export function rowsOf<E extends FolderRow['event']>(
+  rows: readonly FolderRow[],
+  event: E,
+): Extract<FolderRow, { event: E }>[] {
   return rows.filter((row): row is Extract<FolderRow, { event: E }> => row.event === event);
 }
