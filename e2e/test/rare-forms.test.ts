@@ -15,8 +15,8 @@ import { LinkedOriginals } from '../../clients/desktop/src/adapters/linked-origi
 import { openMasterKey } from '../../clients/desktop/src/adapters/master-key.ts';
 import { OwnReceiver } from '../../clients/desktop/src/nearby/own-receiver.ts';
 import { decodeOriginal, stampOf } from '../../clients/desktop/src/originals/original.ts';
-import { OwnMedia } from '../../clients/web/src/features/call/own-media.ts';
-import { chosenLanguage } from '../../clients/web/src/language/choice.ts';
+import { OwnMedia } from '../../clients/web/src/features/calls/own-media.ts';
+import { chosenLanguage } from '../../clients/web/src/platform/language/choice.ts';
 import { LevelHold } from '../../cluster/src/node/level-hold.ts';
 import { readLauncherFile } from '../../server/src/launcher/launcher-file.ts';
 import { phoneCertificate } from '../../server/src/launcher/phone-certificate.ts';

@@ -1,8 +1,8 @@
 // Scenes for sharing, installing, updates and tabs. They depend on browser APIs, which this file fakes.
 
 import type { ClientView } from '@rockpool/client-core';
-import { Page } from '../src/app/page.tsx';
-import { hashOf, type Place } from '../src/place/place.ts';
+import { hashOf, type Place } from '../src/platform/place/place.ts';
+import { Page } from '../src/start/page.tsx';
 
 export const APP_PAGES = {
   'other-tab': () => <Page state={{ kind: 'elsewhere', takeOver: () => {} }} />,

@@ -1,7 +1,7 @@
 // A locked browser for the gallery, which opens with no passkey.
 
-import type { BrowserStorage, OpenedLock } from '../src/adapters/browser-storage.ts';
-import { Unlock } from '../src/features/lock/unlock.tsx';
+import { Unlock } from '../src/features/account/lock/unlock.tsx';
+import type { BrowserStorage, OpenedLock } from '../src/platform/adapters/browser-storage.ts';
 
 const refuse = async () => {
   throw new Error('the gallery encrypts nothing');

@@ -8,11 +8,11 @@ import { translations as pseudoTranslations } from 'virtual:translations/pseudo'
 import type { Rockpool } from '@rockpool/client-core';
 import type { ComponentType } from 'react';
 import { createRoot } from 'react-dom/client';
-import { App } from '../src/app/app.tsx';
-import { OPEN_POOL } from '../src/app/open-pool.ts';
-import { PhoneWelcome } from '../src/features/welcome/phone-welcome.tsx';
-import { loadLanguage } from '../src/language/load-language.ts';
-import { ServicesContext } from '../src/services.ts';
+import { PhoneWelcome } from '../src/features/account/welcome/phone-welcome.tsx';
+import { loadLanguage } from '../src/platform/language/load-language.ts';
+import { ServicesContext } from '../src/platform/services.ts';
+import { OPEN_POOL } from '../src/shell/open-pool.ts';
+import { App } from '../src/start/app.tsx';
 import { pretendNotifications } from './notification-scenes.ts';
 import '../src/ui/tokens.css';
 import { APP_PAGES, pretendApp } from './app-scenes.tsx';

@@ -2,7 +2,7 @@
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { ENGLISH } from '../src/language/language.ts';
+import { ENGLISH } from '../src/platform/language/language.ts';
 
 export const MESSAGES = join(import.meta.dirname, '..', 'messages');
 

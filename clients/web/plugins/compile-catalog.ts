@@ -1,8 +1,13 @@
 // Turns messages as they are written into what a browser formats.
 
 import { IntlMessageFormat } from 'intl-messageformat';
-import { type Catalog, directionOf, ENGLISH, type Message } from '../src/language/language.ts';
-import { isPlain } from '../src/language/plain-message.ts';
+import {
+  type Catalog,
+  directionOf,
+  ENGLISH,
+  type Message,
+} from '../src/platform/language/language.ts';
+import { isPlain } from '../src/platform/language/plain-message.ts';
 import { mapValues, type WrittenCatalog } from './catalog-files.ts';
 import { PSEUDO_TAGS, pseudoText } from './pseudo-language.ts';
 

@@ -2,7 +2,7 @@
 
 import { basename, dirname, join } from 'node:path';
 import { normalizePath, type Plugin } from 'vite';
-import { ENGLISH } from '../src/language/language.ts';
+import { ENGLISH } from '../src/platform/language/language.ts';
 import {
   catalogPaths,
   languageTags,
@@ -18,7 +18,14 @@ const TRANSLATIONS = 'virtual:translations';
 const PSEUDO_TRANSLATIONS = `${TRANSLATIONS}/pseudo`;
 const TRANSLATION = `${TRANSLATIONS}/language-`;
 const PARSER = '@formatjs/icu-messageformat-parser';
-const TRANSLATOR = join(import.meta.dirname, '..', 'src', 'language', 'engine-translator.ts');
+const TRANSLATOR = join(
+  import.meta.dirname,
+  '..',
+  'src',
+  'platform',
+  'language',
+  'engine-translator.ts',
+);
 
 export function messages(): Plugin {
   return {

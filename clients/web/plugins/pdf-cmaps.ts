@@ -5,7 +5,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Plugin } from 'vite';
-import { cmapPath } from '../src/features/preview/cmap-path.ts';
+import { cmapPath } from '../src/features/files/preview/cmap-path.ts';
 
 export function pdfCmaps(): Plugin {
   return {

@@ -1,7 +1,7 @@
 // Generates pseudo-languages from the English texts, for the gallery only. They reveal untranslated text and overflow.
 
 import { accented } from '../gallery/accented.ts';
-import { directionOf } from '../src/language/language.ts';
+import { directionOf } from '../src/platform/language/language.ts';
 
 /** As Android and Chromium name them. */
 export const PSEUDO_TAGS = ['en-XA', 'ar-XB'];

@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build, type Plugin, type Rolldown } from 'vite';
-import type { Build } from '../src/service-worker/build.ts';
+import type { Build } from '../src/platform/service-worker/build.ts';
 import { messages } from './messages.ts';
 
 const ROOT = join(import.meta.dirname, '..');
@@ -55,7 +55,7 @@ async function bundleWorker(described: Build): Promise<string> {
       write: false,
       target: 'es2023',
       rolldownOptions: {
-        input: join(ROOT, 'src', 'service-worker', 'main.ts'),
+        input: join(ROOT, 'src', 'platform', 'service-worker', 'main.ts'),
         output: { format: 'iife' },
       },
     },

@@ -1,8 +1,8 @@
 import { createRoot } from 'react-dom/client';
-import { Page } from './app/page.tsx';
-import type { PageState } from './app/page-state.ts';
-import { startPage } from './app/start-page.ts';
-import { loadLanguage } from './language/load-language.ts';
+import { loadLanguage } from './platform/language/load-language.ts';
+import { Page } from './start/page.tsx';
+import type { PageState } from './start/page-state.ts';
+import { startPage } from './start/start-page.ts';
 import './ui/tokens.css';
 
 const element = document.getElementById('root');

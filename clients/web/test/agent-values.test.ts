@@ -1,7 +1,7 @@
 // The drafts and settings of a window, while other windows change them too.
 import { setImmediate } from 'node:timers/promises';
 import t from 'tap';
-import { AgentValues } from '../src/adapters/agent-storage.ts';
+import { AgentValues } from '../src/platform/adapters/agent-storage.ts';
 
 type Watcher = (...args: unknown[]) => void;
 

@@ -1,5 +1,5 @@
 import t from 'tap';
-import { browserName } from '../src/adapters/browser-name.ts';
+import { browserName } from '../src/platform/adapters/browser-name.ts';
 
 const WEBKIT = 'AppleWebKit/537.36 (KHTML, like Gecko)';
 

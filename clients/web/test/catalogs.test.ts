@@ -4,7 +4,7 @@ import { dirname, join, resolve } from 'node:path';
 import t from 'tap';
 import { languageTags, readCatalogs, readEngineTexts } from '../plugins/catalog-files.ts';
 import { type Element, LITERAL, parse } from '../plugins/compile-catalog.ts';
-import { isPlain } from '../src/language/plain-message.ts';
+import { isPlain } from '../src/platform/language/plain-message.ts';
 
 const english = readCatalogs('en');
 const sources = globSync(join(import.meta.dirname, '..', 'src', '**', '*.{ts,tsx}')).map(

@@ -1,5 +1,8 @@
 import t from 'tap';
-import { type DatabaseConnection, reconnectingDatabase } from '../src/adapters/database.ts';
+import {
+  type DatabaseConnection,
+  reconnectingDatabase,
+} from '../src/platform/adapters/database.ts';
 
 class Connection {
   closed = false;

@@ -2,10 +2,14 @@
 import type { ClientView, Stage } from '@rockpool/client-core';
 import { MemoryBlobs } from '@rockpool/client-core/testing';
 import t from 'tap';
-import { watchReturn, watchType } from '../src/adapters/network.ts';
-import { requestPersistence } from '../src/adapters/persistent-storage.ts';
-import { fillReserve, RESERVE_NAME, releaseReserveWhenFull } from '../src/adapters/reserve.ts';
-import { StorageWarnings } from '../src/adapters/storage-warnings.ts';
+import { watchReturn, watchType } from '../src/platform/adapters/network.ts';
+import { requestPersistence } from '../src/platform/adapters/persistent-storage.ts';
+import {
+  fillReserve,
+  RESERVE_NAME,
+  releaseReserveWhenFull,
+} from '../src/platform/adapters/reserve.ts';
+import { StorageWarnings } from '../src/platform/adapters/storage-warnings.ts';
 
 t.test(
   'on a full device, the reserve is deleted for a message, and the person is informed',

@@ -1,11 +1,7 @@
 import { cleanLines } from '@rockpool/client-core';
 import { VirtualTime } from '@rockpool/client-core/testing';
 import t from 'tap';
-import {
-  DraftSharing,
-  SHARE_DELAY_MS,
-  TYPING_MS,
-} from '../src/features/conversation/draft-sharing.ts';
+import { DraftSharing, SHARE_DELAY_MS, TYPING_MS } from '../src/shell/composer/draft-sharing.ts';
 
 const POOL = 'zoo';
 const QUIET_MS = SHARE_DELAY_MS + TYPING_MS;

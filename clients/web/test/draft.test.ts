@@ -1,6 +1,6 @@
 import t from 'tap';
-import { Drafts } from '../src/features/conversation/draft.ts';
-import { keepUnsent } from '../src/features/sending/keep-unsent.ts';
+import { Drafts } from '../src/shell/composer/draft.ts';
+import { keepUnsent } from '../src/shell/composer/keep-unsent.ts';
 
 /** A storage with room for `charactersMax` in each text. */
 function storageOf(charactersMax = 100) {

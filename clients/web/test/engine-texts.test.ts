@@ -8,12 +8,12 @@ import t from 'tap';
 import { parseAst } from 'vite';
 import { readCatalogs, readEngineTexts } from '../plugins/catalog-files.ts';
 import { importInWords } from '../src/features/archive/import-in-words.ts';
-import { figuresInWords } from '../src/features/connection/peer-words.ts';
-import { changeInWords } from '../src/features/conversation/change-in-words.ts';
-import { deliveryInWords } from '../src/features/conversation/delivery-in-words.ts';
-import { deviceInWords } from '../src/features/members/device-words.ts';
-import { engineTranslator } from '../src/language/engine-translator.ts';
-import { fromEngine, setLanguage } from '../src/language/language.ts';
+import { figuresInWords } from '../src/features/doctor/peer-words.ts';
+import { engineTranslator } from '../src/platform/language/engine-translator.ts';
+import { fromEngine, setLanguage } from '../src/platform/language/language.ts';
+import { changeInWords } from '../src/shell/conversation/change-in-words.ts';
+import { deliveryInWords } from '../src/shell/conversation/delivery-in-words.ts';
+import { deviceInWords } from '../src/ui/device-words.ts';
 import { bytesInWords, dayInWords, listInWords } from '../src/ui/words.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..', '..');

@@ -1,13 +1,13 @@
 import { type ActionResult, type FileSource, packFolder } from '@rockpool/client-core';
 import { utf8 } from '@rockpool/protocol';
 import t from 'tap';
+import { openReceived } from '../src/features/files/folders/received-folder.ts';
+import { writeFolder } from '../src/features/files/folders/write-folder.ts';
 import { saveContent } from '../src/features/files/save-to-disk.ts';
-import { ChosenFolder } from '../src/features/folders/chosen-folder.ts';
-import { droppedFolder } from '../src/features/folders/list-folder.ts';
-import { openReceived } from '../src/features/folders/received-folder.ts';
-import { writeFolder } from '../src/features/folders/write-folder.ts';
-import { ungrouped, withAdded } from '../src/features/sending/attached.ts';
-import { offerAttachment } from '../src/features/sending/offer-attachment.ts';
+import { ungrouped, withAdded } from '../src/shell/composer/attached.ts';
+import { ChosenFolder } from '../src/shell/composer/chosen-folder.ts';
+import { droppedFolder } from '../src/shell/composer/list-folder.ts';
+import { offerAttachment } from '../src/shell/composer/offer-attachment.ts';
 
 /** A text is a file with that content, and null one that cannot be opened. */
 interface Tree {

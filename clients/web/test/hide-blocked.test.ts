@@ -1,6 +1,6 @@
 import type { Entry, Ignored } from '@rockpool/client-core';
 import t from 'tap';
-import { hideBlocked } from '../src/features/conversation/hide-blocked.ts';
+import { hideBlocked } from '../src/shell/conversation/hide-blocked.ts';
 
 t.test('each row of messages by a blocked person is one line until it is opened', async (t) => {
   const entries = [...'abbabcb'].map((userId, id) => {

@@ -1,8 +1,13 @@
 import { renderToStaticMarkup } from 'react-dom/server';
 import t from 'tap';
-import { bestLanguage, bestLocale, directionOf, setLanguage } from '../src/language/language.ts';
-import { rich } from '../src/language/rich.ts';
-import { texts } from '../src/language/texts.ts';
+import {
+  bestLanguage,
+  bestLocale,
+  directionOf,
+  setLanguage,
+} from '../src/platform/language/language.ts';
+import { rich } from '../src/platform/language/rich.ts';
+import { texts } from '../src/platform/language/texts.ts';
 
 const say = texts('example', {
   files: '{count, plural, one {# file} other {# files}}',

@@ -5,7 +5,7 @@ import {
   linkedBlobs,
   type StoredOriginal,
   type StoredOriginals,
-} from '../src/adapters/linked-blobs.ts';
+} from '../src/platform/adapters/linked-blobs.ts';
 
 /** A file that begins with these bytes, and that cannot be read after a change, as in Chromium. */
 class LargeFile extends File {

@@ -1,7 +1,7 @@
 // The decisions behind broadcasts and calls that need no browser.
 import t from 'tap';
-import { PLAYOUT_MAX_MS, PLAYOUT_MS, Playout } from '../src/features/broadcast/playout.ts';
-import { nextQuality } from '../src/features/broadcast/quality.ts';
+import { PLAYOUT_MAX_MS, PLAYOUT_MS, Playout } from '../src/features/broadcasts/playout.ts';
+import { nextQuality } from '../src/features/broadcasts/quality.ts';
 
 t.test('a late listener skips the old chunks with which it begins', (t) => {
   const playout = new Playout();

@@ -1,14 +1,10 @@
 import { crc32, inflateSync } from 'node:zlib';
 import t from 'tap';
-import { looseFolder } from '../src/features/folders/list-folder.ts';
-import { eraseLocation } from '../src/features/location/erase-location.ts';
-import { firstQuestion, subscribeToQuestions } from '../src/features/location/open-questions.ts';
-import {
-  fileToSend,
-  findLocation,
-  keepsLocation,
-} from '../src/features/location/photo-location.ts';
-import { type Attachment, offerAttachment } from '../src/features/sending/offer-attachment.ts';
+import { looseFolder } from '../src/shell/composer/list-folder.ts';
+import { type Attachment, offerAttachment } from '../src/shell/composer/offer-attachment.ts';
+import { eraseLocation } from '../src/shell/location/erase-location.ts';
+import { firstQuestion, subscribeToQuestions } from '../src/shell/location/open-questions.ts';
+import { fileToSend, findLocation, keepsLocation } from '../src/shell/location/photo-location.ts';
 import {
   ARTIST,
   box,

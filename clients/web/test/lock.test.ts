@@ -10,26 +10,30 @@ import {
 import { blobSuite, storeSuite } from '@rockpool/client-core/suites';
 import { BLOCK_BYTES } from '@rockpool/protocol';
 import t, { type Test } from 'tap';
-import { LOCK_ROW } from '../src/adapters/database.ts';
+import { LOCK_ROW } from '../src/platform/adapters/database.ts';
 import {
   finishLocking,
   type Lock,
   type LockPlaces,
   turnLockOff,
   turnLockOn,
-} from '../src/adapters/lock/convert.ts';
+} from '../src/platform/adapters/lock/convert.ts';
 import {
   createLock,
   decodeLock,
   encodeLock,
   openEmptyLock,
   openLock,
-} from '../src/adapters/lock/lock-record.ts';
-import { readPageValues } from '../src/adapters/lock/page-values.ts';
-import { type Seal, sealWithKey } from '../src/adapters/lock/seal.ts';
-import { partlySealedBlobs, sealedBlobs, storedNames } from '../src/adapters/lock/sealed-blobs.ts';
-import { sealedKeys } from '../src/adapters/lock/sealed-keys.ts';
-import { sealedStore } from '../src/adapters/lock/sealed-store.ts';
+} from '../src/platform/adapters/lock/lock-record.ts';
+import { readPageValues } from '../src/platform/adapters/lock/page-values.ts';
+import { type Seal, sealWithKey } from '../src/platform/adapters/lock/seal.ts';
+import {
+  partlySealedBlobs,
+  sealedBlobs,
+  storedNames,
+} from '../src/platform/adapters/lock/sealed-blobs.ts';
+import { sealedKeys } from '../src/platform/adapters/lock/sealed-keys.ts';
+import { sealedStore } from '../src/platform/adapters/lock/sealed-store.ts';
 
 const text = (value: string) => new TextEncoder().encode(value);
 const seal = await sealWithKey(new Uint8Array(32).fill(7));

@@ -1,19 +1,15 @@
 import fc from 'fast-check';
 import t from 'tap';
-import {
-  FOLDED_CHARACTERS,
-  FOLDED_LINES,
-  foldedText,
-} from '../src/features/message/folded-text.ts';
+import { FOLDED_CHARACTERS, FOLDED_LINES, foldedText } from '../src/shell/message/folded-text.ts';
 import {
   type Block,
   NESTING_MAX,
   parseMarkdown,
   type Span,
   withoutMarks,
-} from '../src/features/message/markdown.ts';
-import { splitAtTags } from '../src/features/message/tags.ts';
-import { splitAtLinks } from '../src/features/message/text-links.ts';
+} from '../src/shell/message/markdown.ts';
+import { splitAtTags } from '../src/shell/message/tags.ts';
+import { splitAtLinks } from '../src/shell/message/text-links.ts';
 
 const RUNS = { seed: 22, numRuns: 3_000 };
 const TEXT_CHARACTERS_MAX = 32 * 1024;

@@ -1,14 +1,14 @@
 import type { MemberView, PoolView } from '@rockpool/client-core';
 import t from 'tap';
-import { rowFacts } from '../src/features/conversation/row-facts.ts';
+import { tagOffers } from '../src/shell/composer/tag-offers.ts';
+import { rowFacts } from '../src/shell/conversation/row-facts.ts';
 import {
   allowedActions,
   type Message,
   type PoolRights,
-} from '../src/features/message/allowed-actions.ts';
-import { namesInWords } from '../src/features/message/people-in-words.ts';
-import { taggedIn } from '../src/features/message/tags.ts';
-import { tagOffers } from '../src/features/sending/tag-offers.ts';
+} from '../src/shell/message/allowed-actions.ts';
+import { namesInWords } from '../src/shell/message/people-in-words.ts';
+import { taggedIn } from '../src/shell/message/tags.ts';
 
 function member(userId: string, name: string, more: Partial<MemberView> = {}): MemberView {
   return { userId, name, role: 'member', isMe: false, ...more } as MemberView;

@@ -1,7 +1,7 @@
 import type { PersonView, PoolView } from '@rockpool/client-core';
 import { DISPLAY_NAME_BYTES_MAX } from '@rockpool/protocol';
 import t from 'tap';
-import { lacksHistory } from '../src/features/conversation/lacks-history.ts';
+import { lacksHistory } from '../src/shell/conversation/lacks-history.ts';
 import { sharesName } from '../src/ui/distinct-name.ts';
 import { tooLongInWords } from '../src/ui/too-long.ts';
 

@@ -8,7 +8,7 @@ import {
   withdrawnIds,
 } from '../src/features/notifications/news.ts';
 import { subscribe } from '../src/features/notifications/push-subscription.ts';
-import { showMessage, showNews } from '../src/service-worker/notifications.ts';
+import { showMessage, showNews } from '../src/platform/service-worker/notifications.ts';
 
 const START_MS = 1_000_000;
 const ada = { userId: 'ada', name: 'Ada', hue: 0 };

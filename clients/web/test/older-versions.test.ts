@@ -1,6 +1,6 @@
 import type { MemberView } from '@rockpool/client-core';
 import t from 'tap';
-import { updateFirst } from '../src/features/members/older-versions.ts';
+import { updateFirst } from '../src/features/pools/members/older-versions.ts';
 
 function member(name: string, isMe: boolean, isOlder: boolean): MemberView {
   const device = { deviceId: name, kind: 'browser', isThis: false, path: 'direct' } as const;

@@ -1,8 +1,8 @@
 import type { DeviceView, Entry, MemberView, PoolView } from '@rockpool/client-core';
 import t from 'tap';
-import { rowFacts } from '../src/features/conversation/row-facts.ts';
-import { alwaysOnInWords, isPresent } from '../src/features/members/always-on-words.ts';
-import { firstSyncInWords } from '../src/features/own-pool/first-sync-words.ts';
+import { alwaysOnInWords, isPresent } from '../src/features/always-on/always-on-words.ts';
+import { firstSyncInWords } from '../src/features/own-devices/first-sync-words.ts';
+import { rowFacts } from '../src/shell/conversation/row-facts.ts';
 import { lastSeenInWords } from '../src/ui/words.ts';
 
 t.test('a new device names the devices and pools that it waits for', async (t) => {

@@ -7,7 +7,7 @@ import {
   groupCode,
   groupDigits,
   isWholeCode,
-} from '../src/features/devices/pairing-code.ts';
+} from '../src/features/account/pairing-code.ts';
 
 t.test('a code is grouped while it is typed, from the second group on', async (t) => {
   const steps = ['', 'k', 'k7', 'k7q', 'k7qm', 'k7qm3', 'k7qm-3x'];

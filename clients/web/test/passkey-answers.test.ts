@@ -1,8 +1,12 @@
 import { runInNewContext } from 'node:vm';
 import { encodeCbor, toBase64url } from '@rockpool/protocol';
 import t from 'tap';
-import { readAssertion, readRegistration, readSecret } from '../src/adapters/passkey-answers.ts';
-import { browserPasskeys } from '../src/adapters/passkeys.ts';
+import {
+  readAssertion,
+  readRegistration,
+  readSecret,
+} from '../src/platform/adapters/passkey-answers.ts';
+import { browserPasskeys } from '../src/platform/adapters/passkeys.ts';
 
 const ID = Uint8Array.of(7, 7, 7, 7);
 const COSE = [0xa2, 0x01, 0x02, 0x03, 0x26];

@@ -1,7 +1,7 @@
 import t from 'tap';
-import { hashOf, isSecretLink, type Place, placeOf } from '../src/place/place.ts';
-import { PlaceHistory } from '../src/place/place-history.ts';
-import { sharedText } from '../src/service-worker/shared-text.ts';
+import { hashOf, isSecretLink, type Place, placeOf } from '../src/platform/place/place.ts';
+import { PlaceHistory } from '../src/platform/place/place-history.ts';
+import { sharedText } from '../src/platform/service-worker/shared-text.ts';
 
 const NOWHERE = { poolId: undefined, entryId: undefined, pane: undefined, dialog: undefined };
 

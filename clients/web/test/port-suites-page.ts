@@ -9,14 +9,18 @@ import {
   storeSuite,
   transportSuite,
 } from '@rockpool/client-core/suites';
-import { browserBlobs } from '../src/adapters/blobs.ts';
-import { LOCKED_DATABASE, openDatabase } from '../src/adapters/database.ts';
-import { sealWithKey } from '../src/adapters/lock/seal.ts';
-import { sealedBlobs } from '../src/adapters/lock/sealed-blobs.ts';
-import { sealedStore } from '../src/adapters/lock/sealed-store.ts';
-import { browserPeers } from '../src/adapters/peer-connections.ts';
-import { fillReserve, RESERVE_NAME, releaseReserveWhenFull } from '../src/adapters/reserve.ts';
-import { openStoreAsOwner } from '../src/adapters/store.ts';
+import { browserBlobs } from '../src/platform/adapters/blobs.ts';
+import { LOCKED_DATABASE, openDatabase } from '../src/platform/adapters/database.ts';
+import { sealWithKey } from '../src/platform/adapters/lock/seal.ts';
+import { sealedBlobs } from '../src/platform/adapters/lock/sealed-blobs.ts';
+import { sealedStore } from '../src/platform/adapters/lock/sealed-store.ts';
+import { browserPeers } from '../src/platform/adapters/peer-connections.ts';
+import {
+  fillReserve,
+  RESERVE_NAME,
+  releaseReserveWhenFull,
+} from '../src/platform/adapters/reserve.ts';
+import { openStoreAsOwner } from '../src/platform/adapters/store.ts';
 
 /** One assertion, or one test that threw. */
 export interface Outcome {

@@ -1,10 +1,10 @@
 import type { DeviceView, MemberView, PoolView, Relaying, Report } from '@rockpool/client-core';
 import t from 'tap';
-import { watchBattery } from '../src/adapters/battery.ts';
-import { troubleToExplain } from '../src/features/members/device-words.ts';
-import { onlineFirst } from '../src/features/members/presence.ts';
+import { reportInWords } from '../src/features/moderation/report-words.ts';
 import { quotaOptions, stateInWords } from '../src/features/relaying/relaying-words.ts';
-import { reportInWords } from '../src/features/reports/report-words.ts';
+import { watchBattery } from '../src/platform/adapters/battery.ts';
+import { troubleToExplain } from '../src/ui/device-words.ts';
+import { onlineFirst } from '../src/ui/presence.ts';
 import { timeInWords } from '../src/ui/words.ts';
 
 t.test('a battery is low with a fifth or less left, unless it is charging', async (t) => {

@@ -1,5 +1,5 @@
 import t from 'tap';
-import { recentFirst } from '../src/features/pools/recent-first.ts';
+import { recentFirst } from '../src/shell/rail/recent-first.ts';
 
 t.test('the pool with the newest entry comes first', async (t) => {
   const quiet = { entries: [{ kind: 'text', timeMs: 1 }] } as const;

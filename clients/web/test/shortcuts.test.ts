@@ -1,5 +1,5 @@
 import t from 'tap';
-import { actionOf, poolFor } from '../src/features/keyboard/shortcuts.ts';
+import { actionOf, poolFor } from '../src/shell/shortcuts.ts';
 
 const NONE = { altKey: false, ctrlKey: false, metaKey: false, shiftKey: false };
 

@@ -1,6 +1,6 @@
 import t from 'tap';
-import type { Database, DatabaseConnection } from '../src/adapters/database.ts';
-import { openStoreAsOwner } from '../src/adapters/store.ts';
+import type { Database, DatabaseConnection } from '../src/platform/adapters/database.ts';
+import { openStoreAsOwner } from '../src/platform/adapters/store.ts';
 
 /** The part of a database that the store's writes use: one atomic transaction at a time. */
 function fakeDatabase(rows: Map<string, Uint8Array>): Database {

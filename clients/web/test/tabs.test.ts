@@ -2,8 +2,8 @@
 import { setTimeout } from 'node:timers/promises';
 import type { ClientView, FileSource, Rockpool } from '@rockpool/client-core';
 import t, { type Test } from 'tap';
-import { ENGINE_LOCK, TAB_CHANNEL } from '../src/tabs/messages.ts';
-import { Tab, type TabOptions, type TabState } from '../src/tabs/tab.ts';
+import { ENGINE_LOCK, TAB_CHANNEL } from '../src/platform/tabs/messages.ts';
+import { Tab, type TabOptions, type TabState } from '../src/platform/tabs/tab.ts';
 
 const GONE = { ok: false, error: { code: 'DEVICE_FAILED', message: '', remedy: '' } } as const;
 const POLL_MS = 5;

@@ -1,5 +1,5 @@
 import t from 'tap';
-import { splitAtLinks } from '../src/features/message/text-links.ts';
+import { splitAtLinks } from '../src/shell/message/text-links.ts';
 
 const linksOf = (text: string) => splitAtLinks(text).flatMap(({ href }) => href ?? []);
 

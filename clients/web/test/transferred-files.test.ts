@@ -1,5 +1,5 @@
 import t from 'tap';
-import { pastedFiles, transferredFiles } from '../src/features/sending/transferred-files.ts';
+import { pastedFiles, transferredFiles } from '../src/shell/composer/transferred-files.ts';
 
 interface Item {
   readonly kind: 'file' | 'string';

@@ -2,7 +2,7 @@
 
 import { fileOf, furtherDevice, stopAll, twoInAPool } from '@rockpool/client-core/testing';
 import t from 'tap';
-import { unsentIn } from '../src/features/devices/unsent.ts';
+import { unsentIn } from '../src/features/account/unsent.ts';
 
 t.test('a file is unsent while others have only its card', async (t) => {
   const { world, a, b } = await twoInAPool();

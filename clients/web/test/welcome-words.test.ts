@@ -1,6 +1,6 @@
 import type { Arrival, ClientView } from '@rockpool/client-core';
 import t from 'tap';
-import { welcomeWords } from '../src/features/welcome/welcome-words.ts';
+import { welcomeWords } from '../src/features/account/welcome/welcome-words.ts';
 
 const view: ClientView = {
   stage: 'signedOut',

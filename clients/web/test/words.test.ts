@@ -3,8 +3,8 @@ import fc from 'fast-check';
 import t from 'tap';
 import { fileMenu, nextStep } from '../src/features/files/next-step.ts';
 import { noteWords, pathWords, transferWords } from '../src/features/files/transfer-words.ts';
-import { t as ownPoolTexts } from '../src/features/own-pool/texts.ts';
-import { directionOfLine } from '../src/language/isolated.ts';
+import { t as ownPoolTexts } from '../src/features/own-devices/texts.ts';
+import { directionOfLine } from '../src/platform/language/isolated.ts';
 import {
   bytesInWords,
   countdownInWords,

@@ -29,7 +29,7 @@ import {
 } from './sample.ts';
 import { type Scene, useEverything } from './use-everything.ts';
 
-/** See clients/web/src/adapters/reserve.ts. */
+/** See clients/web/src/platform/adapters/reserve.ts. */
 const RESERVE_BYTES = 16 * 1024 * 1024;
 const SAVE_TIMEOUT_MS = 60_000;
 const PEOPLE = ['Ada Released', 'Ben Released'] as const;

@@ -148,10 +148,10 @@ await ada.keep('last');
 
 const localStorage = {};
 rare.fakeLocalStorage(localStorage);
-const media = new (await load('clients/web/src/features/call/own-media')).OwnMedia();
+const media = new (await load('clients/web/src/features/calls/own-media')).OwnMedia();
 for (const choice of Object.entries(rare.CALL_DEVICES)) media.choose(...choice);
 media.setPushToTalk(true);
-(await load('clients/web/src/language/choice')).chooseLanguage('de');
+(await load('clients/web/src/platform/language/choice')).chooseLanguage('de');
 
 const directory = fs.mkdtempSync(join(tmpdir(), 'rockpool-rare-'));
 process.on('exit', () => fs.rmSync(directory, { recursive: true }));

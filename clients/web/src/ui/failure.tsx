@@ -1,6 +1,6 @@
 import type { ActionError } from '@rockpool/client-core';
 import { TriangleAlert } from 'lucide-react';
-import { fromEngine } from '../language/language.ts';
+import { fromEngine } from '../platform/language/language.ts';
 import './failure.css';
 
 /** An error and what to do, announced by screen readers at once. */

@@ -1,7 +1,7 @@
 import { translations } from 'virtual:translations';
 import { useState } from 'react';
-import { chooseLanguage, chosenLanguage } from '../language/choice.ts';
-import { ENGLISH } from '../language/language.ts';
+import { chooseLanguage, chosenLanguage } from '../platform/language/choice.ts';
+import { ENGLISH } from '../platform/language/language.ts';
 import { Failure } from './failure.tsx';
 import { ownError } from './own-error.ts';
 import { SelectField } from './select-field.tsx';

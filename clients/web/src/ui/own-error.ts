@@ -1,5 +1,5 @@
 import type { ActionError } from '@rockpool/client-core';
-import type { Texts } from '../language/texts.ts';
+import type { Texts } from '../platform/language/texts.ts';
 
 /**
  * An error that the web client words itself, with the messages `NAME.message` and `NAME.remedy`. They are read when it

@@ -1,8 +1,8 @@
 // Formats numbers, times and lists in the language in use.
 
-import { formatter } from '../language/formatter.ts';
-import { isolated } from '../language/isolated.ts';
-import { ENGLISH, language } from '../language/language.ts';
+import { formatter } from '../platform/language/formatter.ts';
+import { isolated } from '../platform/language/isolated.ts';
+import { ENGLISH, language } from '../platform/language/language.ts';
 import { t } from './texts.ts';
 
 const UNITS = ['B', 'KB', 'MB', 'GB', 'TB'] as const;

@@ -1,7 +1,7 @@
 import { MESSAGE_TEXT_BYTES_MAX, utf8 } from '@rockpool/protocol';
 import type { FuzzTarget } from '@rockpool/protocol/fuzz';
-import { parseMarkdown, proseOf, withoutMarks } from '../../src/features/message/markdown.ts';
-import { splitAtLinks } from '../../src/features/message/text-links.ts';
+import { parseMarkdown, proseOf, withoutMarks } from '../../src/shell/message/markdown.ts';
+import { splitAtLinks } from '../../src/shell/message/text-links.ts';
 
 /** Every text is read: what is no mark is shown as it is. */
 export const target: FuzzTarget = {

@@ -1,7 +1,7 @@
 // The texts of a PNG, which are changed before they are compressed.
 
 import type { FuzzTarget } from '@rockpool/protocol/fuzz';
-import { eraseLocation } from '../../src/features/location/erase-location.ts';
+import { eraseLocation } from '../../src/shell/location/erase-location.ts';
 import { EXIF, JPEG, join, png, profile, XMP, xmp, zipped } from '../photo-samples.ts';
 
 export const target: FuzzTarget = {

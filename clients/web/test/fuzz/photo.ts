@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { FuzzTarget } from '@rockpool/protocol/fuzz';
-import { eraseLocation } from '../../src/features/location/erase-location.ts';
+import { eraseLocation } from '../../src/shell/location/erase-location.ts';
 import { MOVIE, WITH_LOCATION } from '../photo-samples.ts';
 
 /** No checksum is renewed, because the parsers check none. */

@@ -2,7 +2,7 @@
 
 import type { FuzzTarget } from '@rockpool/protocol/fuzz';
 import { BlobWriter, TextReader, ZipWriter } from '@zip.js/zip.js/lib/zip-core-native.js';
-import { readZip } from '../../src/features/archive/zip-file.ts';
+import { readZip } from '../../src/features/files/zip-file.ts';
 
 const PIECE_BYTES = 4096;
 

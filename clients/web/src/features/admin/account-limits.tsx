@@ -1,6 +1,6 @@
 import type { Overview } from '@rockpool/protocol';
 import { type FormEvent, useState } from 'react';
-import { useServices } from '../../services.ts';
+import { useServices } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { TextField } from '../../ui/field.tsx';

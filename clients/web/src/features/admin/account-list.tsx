@@ -1,8 +1,8 @@
 import type { AccountPage } from '@rockpool/protocol';
 import { useMemo, useRef, useState } from 'react';
-import { fromEngine } from '../../language/language.ts';
-import { rich } from '../../language/rich.ts';
-import { useServices } from '../../services.ts';
+import { fromEngine } from '../../platform/language/language.ts';
+import { rich } from '../../platform/language/rich.ts';
+import { useServices } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { TextField } from '../../ui/field.tsx';

@@ -1,11 +1,11 @@
 import type { Overview } from '@rockpool/protocol';
 import { useState } from 'react';
-import { fromEngine } from '../../language/language.ts';
+import { fromEngine } from '../../platform/language/language.ts';
 import { Button } from '../../ui/button.tsx';
 import { copyText } from '../../ui/copy-text.ts';
 import { Failure } from '../../ui/failure.tsx';
+import { ToneMark } from '../../ui/tone-mark.tsx';
 import { timeInWords } from '../../ui/words.ts';
-import { ToneMark } from '../connection/tone-mark.tsx';
 import { AccountLimits, type Counts } from './account-limits.tsx';
 import { AccountList } from './account-list.tsx';
 import { figuresOf, NODE_TONES, reportOf, sentence, summaryOf } from './admin-words.ts';

@@ -1,7 +1,7 @@
 // The overview in words, for the page and for the report that people pass on.
 
 import type { Overview } from '@rockpool/protocol';
-import { fromEngine } from '../../language/language.ts';
+import { fromEngine } from '../../platform/language/language.ts';
 import { numberInWords } from '../../ui/words.ts';
 import { t } from './texts.ts';
 

@@ -1,4 +1,4 @@
 import english from '../../../messages/en/admin.json' with { type: 'json' };
-import { texts } from '../../language/texts.ts';
+import { texts } from '../../platform/language/texts.ts';
 
 export const t = texts('admin', english);

@@ -1,7 +1,7 @@
 import type { ActionError, AdminAnswer } from '@rockpool/client-core';
 import type { AdminRequest } from '@rockpool/protocol';
 import { useEffect, useRef, useState } from 'react';
-import { useServices } from '../../services.ts';
+import { useServices } from '../../platform/services.ts';
 
 const ASK_EVERY_MS = 2_000;
 

@@ -1,16 +1,16 @@
 import type { ActionResult, ArchivedFile, Export } from '@rockpool/client-core';
 import { useEffect, useRef, useState } from 'react';
-import { useServices } from '../../services.ts';
+import { useServices } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { ownError } from '../../ui/own-error.ts';
+import { ProgressBar } from '../../ui/progress-bar.tsx';
 import { Step } from '../../ui/step.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { bytesInWords } from '../../ui/words.ts';
-import { ProgressBar } from '../files/progress-bar.tsx';
+import { saveZip } from '../files/save-zip.ts';
+import { streamReader } from '../files/stream-reader.ts';
 import { importInWords } from './import-in-words.ts';
-import { saveZip } from './save-zip.ts';
-import { streamReader } from './stream-reader.ts';
 import { t } from './texts.ts';
 
 /** Saves everything of this person as a ZIP file, and restores it from one. */
@@ -145,7 +145,7 @@ async function archivedFiles(
 ): Promise<ActionResult<readonly ArchivedFile[]>> {
   const [first] = files;
   if (first !== undefined && first.webkitRelativePath === '') {
-    const { readZip } = await import('./zip-file.ts');
+    const { readZip } = await import('../files/zip-file.ts');
     return readZip(first).then(
       (value) => ({ ok: true, value }),
       () => notZip,

@@ -3,14 +3,14 @@
 import type { PoolView } from '@rockpool/client-core';
 import { PenLine } from 'lucide-react';
 import { useEffect, useState } from 'react';
-import { openDialog } from '../../place/use-place.ts';
+import { openDialog } from '../../platform/place/use-place.ts';
+import { LiveBar, LiveBriefs } from '../../shell/live/live-frames.tsx';
+import type { LiveChoice } from '../../shell/live/live-menu.tsx';
+import { nameOf } from '../../shell/live/names.ts';
 import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { ownError } from '../../ui/own-error.ts';
-import { LiveBar, LiveBriefs } from '../live/live-frames.tsx';
-import type { LiveChoice } from '../live/live-menu.tsx';
-import { nameOf } from '../live/names.ts';
 import { t } from './dialog-texts.ts';
 
 const NOT_LOADED = ownError(t, 'notLoaded');

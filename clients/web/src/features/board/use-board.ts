@@ -2,8 +2,8 @@
 
 import type { PoolView } from '@rockpool/client-core';
 import { useEffect, useRef, useState } from 'react';
-import { useServices } from '../../services.ts';
-import { mayWrite } from '../live/may-write.ts';
+import { useServices } from '../../platform/services.ts';
+import { mayWrite } from '../../shell/live/may-write.ts';
 import { BoardLink, PREVIEW_KEYS_MAX } from './board-link.ts';
 import { endTyping } from './edit/commands.ts';
 import { Editor } from './edit/editor.ts';

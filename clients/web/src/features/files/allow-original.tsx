@@ -1,7 +1,7 @@
 import type { FileEntry, Id } from '@rockpool/client-core';
 import { useEffect, useState } from 'react';
-import { permissionQuestion } from '../../adapters/stored-originals.ts';
-import { useServices } from '../../services.ts';
+import { permissionQuestion } from '../../platform/adapters/stored-originals.ts';
+import { useServices } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
 import type { ActionState } from '../../ui/use-action.ts';
 import { t } from './texts.ts';

@@ -8,17 +8,17 @@ import {
   FileVideo,
   Folder,
 } from 'lucide-react';
-import { openDialog } from '../../place/use-place.ts';
-import { useServices } from '../../services.ts';
+import { openDialog } from '../../platform/place/use-place.ts';
+import { useServices } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
+import { fileName } from '../../ui/file-name.ts';
 import { Phrases } from '../../ui/phrases.tsx';
+import { ProgressBar } from '../../ui/progress-bar.tsx';
 import { useAction } from '../../ui/use-action.ts';
-import { CardPreview, ViewButton } from '../preview/file-preview.tsx';
 import { AllowOriginal } from './allow-original.tsx';
-import { fileName } from './file-name.ts';
 import { NextStepButton, showFolder } from './next-step-button.tsx';
-import { ProgressBar } from './progress-bar.tsx';
+import { CardPreview, ViewButton } from './preview/file-preview.tsx';
 import { t } from './texts.ts';
 import { factWords, noteWords, pathWords, transferWords } from './transfer-words.ts';
 import './file-card.css';

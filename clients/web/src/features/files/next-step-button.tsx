@@ -1,10 +1,10 @@
 import type { FileEntry, Id } from '@rockpool/client-core';
 import { CloudDownload, Download, FolderOpen, Pause, RotateCw } from 'lucide-react';
-import { openDialog } from '../../place/use-place.ts';
-import { useServices } from '../../services.ts';
+import { openDialog } from '../../platform/place/use-place.ts';
+import { useServices } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
+import { fileName } from '../../ui/file-name.ts';
 import type { ActionState } from '../../ui/use-action.ts';
-import { fileName } from './file-name.ts';
 import { nextStep } from './next-step.ts';
 import { saveToDisk } from './save-to-disk.ts';
 import { t } from './texts.ts';

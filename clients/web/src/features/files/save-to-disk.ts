@@ -3,8 +3,8 @@
 
 import type { ActionResult, FileEntry, FileSource, Id } from '@rockpool/client-core';
 import { WINDOW_FILES_PATH } from '@rockpool/client-core/window';
-import { isAgentWindow } from '../../adapters/agent-window.ts';
-import type { AppServices } from '../../services.ts';
+import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
+import type { AppServices } from '../../platform/services.ts';
 import { ownError } from '../../ui/own-error.ts';
 import { t } from './texts.ts';
 

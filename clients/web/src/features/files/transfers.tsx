@@ -1,11 +1,11 @@
 import type { FileEntry, PoolView } from '@rockpool/client-core';
+import { KeepOpenNote } from '../../shell/composer/keep-open-note.tsx';
+import { fileName } from '../../ui/file-name.ts';
 import { Phrases } from '../../ui/phrases.tsx';
+import { ProgressBar } from '../../ui/progress-bar.tsx';
 import { useLeaveGuard } from '../../ui/use-leave-guard.ts';
 import { useWakeLock } from '../../ui/use-wake-lock.ts';
 import { bytesInWords } from '../../ui/words.ts';
-import { fileName } from './file-name.ts';
-import { KeepOpenNote } from './keep-open-note.tsx';
-import { ProgressBar } from './progress-bar.tsx';
 import { t } from './texts.ts';
 import { transferWords } from './transfer-words.ts';
 import './transfers.css';

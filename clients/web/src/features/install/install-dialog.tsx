@@ -1,9 +1,9 @@
 import { Download } from 'lucide-react';
 import { useState } from 'react';
-import { canInstall, install, isWebKit } from '../../adapters/install-offer.ts';
-import { rich } from '../../language/rich.ts';
-import { openDialog } from '../../place/use-place.ts';
-import { isAtPhoneAddress } from '../../ui/address-kind.ts';
+import { canInstall, install, isWebKit } from '../../platform/adapters/install-offer.ts';
+import { isAtPhoneAddress } from '../../platform/address-kind.ts';
+import { rich } from '../../platform/language/rich.ts';
+import { openDialog } from '../../platform/place/use-place.ts';
 import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { t } from './texts.ts';

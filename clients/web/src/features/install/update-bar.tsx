@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'react';
-import { installWorker, watchBuild } from '../../adapters/service-worker.ts';
-import { useView } from '../../services.ts';
+import { installWorker, watchBuild } from '../../platform/adapters/service-worker.ts';
+import { useView } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
 import { t } from './texts.ts';
 import './install.css';

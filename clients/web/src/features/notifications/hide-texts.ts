@@ -1,5 +1,5 @@
-import { closeNotifications, notifyingWorker } from '../../adapters/notifications.ts';
-import { changeState } from '../../service-worker/notifications.ts';
+import { closeNotifications, notifyingWorker } from '../../platform/adapters/notifications.ts';
+import { changeState } from '../../platform/service-worker/notifications.ts';
 
 /** For a browser that is being locked: a push may come before anybody opens the page again. */
 export async function hideNotificationTexts(): Promise<void> {

@@ -1,7 +1,7 @@
 import type { QuietHours } from '@rockpool/protocol/push';
-import { isAgentWindow } from '../../adapters/agent-window.ts';
-import { openDialog } from '../../place/use-place.ts';
-import { useServices, useView } from '../../services.ts';
+import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
+import { openDialog } from '../../platform/place/use-place.ts';
+import { useServices, useView } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { Failure } from '../../ui/failure.tsx';

@@ -1,6 +1,6 @@
 import { X } from 'lucide-react';
-import { openDialog } from '../../place/use-place.ts';
-import { useView } from '../../services.ts';
+import { openDialog } from '../../platform/place/use-place.ts';
+import { useView } from '../../platform/services.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { setSetting, turnOn, useNotificationSettings } from './settings.ts';
 import { t } from './texts.ts';

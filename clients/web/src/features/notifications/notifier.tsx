@@ -4,21 +4,21 @@ import type { ClientView, Id } from '@rockpool/client-core';
 import { isUnread } from '@rockpool/client-core';
 import { useEffect, useEffectEvent, useMemo, useState } from 'react';
 import { createPortal } from 'react-dom';
-import { isAgentWindow } from '../../adapters/agent-window.ts';
-import { closeNotifications, notifyingWorker } from '../../adapters/notifications.ts';
-import { usePlace } from '../../place/use-place.ts';
+import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
+import { closeNotifications, notifyingWorker } from '../../platform/adapters/notifications.ts';
+import { usePlace } from '../../platform/place/use-place.ts';
 import {
   type Preferences,
   saveState,
   setBadge,
   showMessage,
   showNews,
-} from '../../service-worker/notifications.ts';
-import { useServices, useView } from '../../services.ts';
+} from '../../platform/service-worker/notifications.ts';
+import { useServices, useView } from '../../platform/services.ts';
+import { fileName } from '../../ui/file-name.ts';
+import { poolName } from '../../ui/pool-name.ts';
 import { useLasting } from '../../ui/use-lasting.ts';
 import { usePageInUse } from '../../ui/use-screen.ts';
-import { fileName } from '../files/file-name.ts';
-import { poolName } from '../pools/pool-name.ts';
 import { hasExpired, isQuietNow, levelOf, NewsWatcher, unreadCount, withdrawnIds } from './news.ts';
 import { useNotificationSettings } from './settings.ts';
 import { t } from './texts.ts';

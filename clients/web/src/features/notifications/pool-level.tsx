@@ -1,7 +1,7 @@
 import type { PoolView } from '@rockpool/client-core';
 import { defaultNotifyLevel } from '@rockpool/protocol/push';
-import { openDialog } from '../../place/use-place.ts';
-import { useServices, useView } from '../../services.ts';
+import { openDialog } from '../../platform/place/use-place.ts';
+import { useServices, useView } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { SelectField } from '../../ui/select-field.tsx';

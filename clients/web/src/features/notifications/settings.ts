@@ -1,9 +1,9 @@
 // What the person has chosen for this browser, and what the browser allows. All tabs share it.
 
 import { useSyncExternalStore } from 'react';
-import { isAgentWindow } from '../../adapters/agent-window.ts';
-import { pageStorage } from '../../adapters/borrowed-computer.ts';
-import { isInstalled, isWebKit } from '../../adapters/install-offer.ts';
+import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
+import { pageStorage } from '../../platform/adapters/borrowed-computer.ts';
+import { isInstalled, isWebKit } from '../../platform/adapters/install-offer.ts';
 
 const KEYS = {
   /** `on` or `off`; missing until the person has answered the offer. */

@@ -1,7 +1,7 @@
 import { useEffect } from 'react';
-import { notifyingWorker } from '../../adapters/notifications.ts';
-import { SUBSCRIPTION_CHANGED } from '../../service-worker/build.ts';
-import { useServices, useView } from '../../services.ts';
+import { notifyingWorker } from '../../platform/adapters/notifications.ts';
+import { SUBSCRIPTION_CHANGED } from '../../platform/service-worker/build.ts';
+import { useServices, useView } from '../../platform/services.ts';
 import { subscribe, unsubscribe } from './push-subscription.ts';
 import { type PushState, setSetting } from './settings.ts';
 

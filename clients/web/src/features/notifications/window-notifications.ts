@@ -1,7 +1,7 @@
 // Shows notifications in the agent's window, which has no service worker (ADR 0045). They end with the page.
 
-import { goTo } from '../../place/use-place.ts';
-import type { About, Notifying } from '../../service-worker/notifications.ts';
+import { goTo } from '../../platform/place/use-place.ts';
+import type { About, Notifying } from '../../platform/service-worker/notifications.ts';
 
 /** By tag. */
 const shown = new Map<string, Notification>();

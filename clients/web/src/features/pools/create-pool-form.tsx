@@ -1,14 +1,14 @@
 import type { Id } from '@rockpool/client-core';
 import { POOL_NAME_BYTES_MAX } from '@rockpool/protocol';
 import { useState } from 'react';
-import { useServices, useView } from '../../services.ts';
+import { useServices, useView } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { TextField } from '../../ui/field.tsx';
 import { tooLongInWords } from '../../ui/too-long.ts';
 import { useAction } from '../../ui/use-action.ts';
+import { serverAnchorInWords, useServerAnchor } from '../always-on/use-server-anchor.ts';
 import { t } from './texts.ts';
-import { serverAnchorInWords, useServerAnchor } from './use-server-anchor.ts';
 
 export function CreatePoolForm({ onCreated }: { readonly onCreated: (poolId: Id) => void }) {
   const { rockpool } = useServices();

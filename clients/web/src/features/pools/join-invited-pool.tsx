@@ -1,8 +1,8 @@
 import type { Arrival, Id } from '@rockpool/client-core';
 import { useEffect } from 'react';
-import { isAgentWindow } from '../../adapters/agent-window.ts';
-import { fromEngine } from '../../language/language.ts';
-import { useServices, useView } from '../../services.ts';
+import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
+import { fromEngine } from '../../platform/language/language.ts';
+import { useServices, useView } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { Failure } from '../../ui/failure.tsx';

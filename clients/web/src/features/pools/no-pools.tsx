@@ -1,8 +1,8 @@
 import type { Id } from '@rockpool/client-core';
 import { MonitorSmartphone } from 'lucide-react';
-import { useView } from '../../services.ts';
+import { useView } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
-import { FirstIntroduction } from '../introduction/introduction.tsx';
+import { FirstIntroduction } from '../help/introduction.tsx';
 import { CreatePoolForm } from './create-pool-form.tsx';
 import { t } from './texts.ts';
 import './no-pools.css';

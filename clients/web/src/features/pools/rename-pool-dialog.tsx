@@ -1,7 +1,7 @@
 import type { PoolView } from '@rockpool/client-core';
 import { POOL_NAME_BYTES_MAX } from '@rockpool/protocol';
 import { useState } from 'react';
-import { useServices } from '../../services.ts';
+import { useServices } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { Failure } from '../../ui/failure.tsx';

@@ -1,5 +1,5 @@
 import { useCallback, useId } from 'react';
-import { useServices, useView } from '../../services.ts';
+import { useServices, useView } from '../../platform/services.ts';
 import { Failure } from '../../ui/failure.tsx';
 import { SelectField } from '../../ui/select-field.tsx';
 import { useAction } from '../../ui/use-action.ts';

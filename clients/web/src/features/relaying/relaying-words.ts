@@ -1,7 +1,7 @@
 import { findMemberDevice, type PoolView, type Relaying } from '@rockpool/client-core';
+import { deviceInWords } from '../../ui/device-words.ts';
+import { poolName } from '../../ui/pool-name.ts';
 import { bytesInWords, timeInWords } from '../../ui/words.ts';
-import { deviceInWords } from '../members/device-words.ts';
-import { poolName } from '../pools/pool-name.ts';
 import { t } from './texts.ts';
 
 const MB = 1_000_000;

@@ -1,7 +1,7 @@
 import type { PoolView } from '@rockpool/client-core';
 import { useState } from 'react';
-import { openEntry, places } from '../../place/use-place.ts';
-import { useServices } from '../../services.ts';
+import { openEntry, places } from '../../platform/place/use-place.ts';
+import { useServices } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { Failure } from '../../ui/failure.tsx';

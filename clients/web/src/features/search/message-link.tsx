@@ -1,16 +1,16 @@
 import type { FileEntry, PoolView, TextEntry } from '@rockpool/client-core';
 import { Paperclip } from 'lucide-react';
 import { useMemo } from 'react';
-import { hashOf } from '../../place/place.ts';
-import { openEntry } from '../../place/use-place.ts';
+import { hashOf } from '../../platform/place/place.ts';
+import { openEntry } from '../../platform/place/use-place.ts';
+import { setFoundWords } from '../../shell/conversation/found-words.ts';
+import { withoutMarks } from '../../shell/message/markdown.ts';
 import { Avatar } from '../../ui/avatar.tsx';
 import { sharesName } from '../../ui/distinct-name.ts';
+import { fileName } from '../../ui/file-name.ts';
 import { PersonName } from '../../ui/person-name.tsx';
 import { dateInWords } from '../../ui/words.ts';
-import { fileName } from '../files/file-name.ts';
-import { withoutMarks } from '../message/markdown.ts';
 import { excerpt } from './excerpt.ts';
-import { setFoundWords } from './found-words.ts';
 import { t } from './texts.ts';
 import './message-link.css';
 

@@ -1,14 +1,14 @@
 import { type Id, type PoolView, SEARCH_HITS, type SearchResult } from '@rockpool/client-core';
 import { CalendarDays, ListFilter } from 'lucide-react';
 import { type KeyboardEvent, useEffect, useMemo, useRef, useState } from 'react';
-import { openDialog } from '../../place/use-place.ts';
+import { openDialog } from '../../platform/place/use-place.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { TextField } from '../../ui/field.tsx';
+import { poolName } from '../../ui/pool-name.ts';
+import { ProgressBar } from '../../ui/progress-bar.tsx';
 import { SelectField } from '../../ui/select-field.tsx';
-import { ProgressBar } from '../files/progress-bar.tsx';
-import { poolName } from '../pools/pool-name.ts';
 import { MessageLink } from './message-link.tsx';
 import { SearchFilters } from './search-filters.tsx';
 import {

@@ -1,4 +1,4 @@
 import english from '../../../messages/en/search.json' with { type: 'json' };
-import { texts } from '../../language/texts.ts';
+import { texts } from '../../platform/language/texts.ts';
 
 export const t = texts('search', english);

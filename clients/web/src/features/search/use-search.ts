@@ -1,6 +1,6 @@
 import type { ActionError, SearchQuery, SearchResult } from '@rockpool/client-core';
 import { useEffect, useState } from 'react';
-import { useServices } from '../../services.ts';
+import { useServices } from '../../platform/services.ts';
 import { DEVICE_FAILURE } from '../../ui/use-action.ts';
 
 /** Before each search, so that fast typing causes few of them, and the page is drawn between two. */

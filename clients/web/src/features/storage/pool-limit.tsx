@@ -1,5 +1,5 @@
 import type { Id } from '@rockpool/client-core';
-import { useServices } from '../../services.ts';
+import { useServices } from '../../platform/services.ts';
 import { Failure } from '../../ui/failure.tsx';
 import { SelectField } from '../../ui/select-field.tsx';
 import { askOptions } from './size-options.ts';

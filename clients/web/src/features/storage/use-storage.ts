@@ -1,6 +1,6 @@
 import type { ActionResult, StorageView } from '@rockpool/client-core';
 import { useCallback, useEffect, useState } from 'react';
-import { useServices } from '../../services.ts';
+import { useServices } from '../../platform/services.ts';
 import { useAction } from '../../ui/use-action.ts';
 
 /** Use and settings are no part of the view. They are read again after each `change`, and every `refreshMs`. */

@@ -1,5 +1,5 @@
-import { rich } from '../../language/rich.ts';
-import { WelcomeFrame } from '../welcome/welcome-frame.tsx';
+import { rich } from '../../platform/language/rich.ts';
+import { WelcomeFrame } from '../../ui/welcome-frame.tsx';
 import { COMMANDS } from './commands.tsx';
 import { t } from './texts.ts';
 

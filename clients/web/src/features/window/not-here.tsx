@@ -1,8 +1,8 @@
 // For an action that the agent's window lacks: tells the person where to do it instead.
 
-import { publicOrigin } from '../../adapters/agent-window.ts';
-import { rich } from '../../language/rich.ts';
-import { pathOf } from '../../place/place.ts';
+import { publicOrigin } from '../../platform/adapters/agent-window.ts';
+import { rich } from '../../platform/language/rich.ts';
+import { pathOf } from '../../platform/place/place.ts';
 import { COMMANDS } from './commands.tsx';
 import { t } from './texts.ts';
 

@@ -1,8 +1,8 @@
 // Tells the person that this interface did not come from a server, and what follows from that.
 
 import { ShieldCheck } from 'lucide-react';
-import { rich } from '../../language/rich.ts';
-import { openDialog } from '../../place/use-place.ts';
+import { rich } from '../../platform/language/rich.ts';
+import { openDialog } from '../../platform/place/use-place.ts';
 import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { COMMANDS } from './commands.tsx';

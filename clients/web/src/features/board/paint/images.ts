@@ -1,7 +1,7 @@
 // The images of a board: makes them small enough for a few records, and decodes those whose pieces are all here.
 
 import { concatBytes } from '@rockpool/protocol';
-import { imageFault } from '../../files/shown-images.ts';
+import { imageFault } from '../../../ui/shown-images.ts';
 import { type Body, IMAGE_PIECE_BYTES, IMAGE_PIECES_MAX } from '../model/shape.ts';
 
 type ImageBody = Extract<Body, { kind: 'image' }>;

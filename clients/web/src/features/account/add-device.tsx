@@ -1,0 +1,107 @@
+import type { ActionError } from '@rockpool/client-core';
+import { useId, useState } from 'react';
+import { rich } from '../../platform/language/rich.ts';
+import { useServices, useView } from '../../platform/services.ts';
+import { Button } from '../../ui/button.tsx';
+import { Caution } from '../../ui/caution.tsx';
+import { Failure } from '../../ui/failure.tsx';
+import { Step } from '../../ui/step.tsx';
+import { useAction } from '../../ui/use-action.ts';
+import { CodeForm } from './code-form.tsx';
+import { CompareDigits } from './compare-digits.tsx';
+import { t } from './texts.ts';
+import './pairing.css';
+
+/** After these errors the same code may still work; after others a new code is needed. */
+const SAME_CODE: readonly ActionError['code'][] = ['LINK_UNKNOWN', 'LINK_BUSY', 'OFFLINE'];
+
+/** Adds a new device to the account, from its code or scanned link to the confirmation. */
+export function AddDevice(props: { readonly onEnd: () => void }) {
+  const { rockpool } = useServices();
+  const { arrival, linking } = useView();
+  const { busy, error: failure, run } = useAction();
+  // Do not report a cancellation to the person who cancelled.
+  const error = failure?.code === 'LINK_CANCELLED' ? undefined : failure;
+  const [code, setCode] = useState('');
+  const [added, setAdded] = useState(false);
+
+  const add = async (typed?: string) => {
+    const result = await run(() => rockpool.addDevice(typed));
+    if (result.ok) setAdded(true);
+    else if (!SAME_CODE.includes(result.error.code)) setCode('');
+  };
+  const cancel = () => rockpool.cancelLinking();
+
+  if (added) return <Added onEnd={props.onEnd} />;
+  switch (linking?.step) {
+    case 'comparing':
+      return <CompareDigits linking={linking} onCancel={cancel} />;
+    case 'adding':
+      return <Waiting key="adding" words={t('add.adding')} />;
+    case 'finding':
+      return <Waiting key="finding" words={t('add.finding')} onCancel={cancel} />;
+    default:
+  }
+  if (busy) return <Waiting key="finding" words={t('add.finding')} onCancel={cancel} />;
+  return arrival.kind === 'newDevice' ? (
+    <Scanned error={error} onGo={() => add()} onCancel={props.onEnd} />
+  ) : (
+    <CodeForm
+      code={code}
+      error={error}
+      onCode={setCode}
+      onFind={() => add(code)}
+      onCancel={props.onEnd}
+    />
+  );
+}
+
+/** Asks before continuing, because the link may come from somebody else. */
+function Scanned(props: {
+  readonly error: ActionError | undefined;
+  readonly onGo: () => void;
+  readonly onCancel: () => void;
+}) {
+  return (
+    <Step>
+      {props.error !== undefined && <Failure error={props.error} />}
+      <p data-first tabIndex={-1}>
+        {t('add.scanned')}
+      </p>
+      <Caution>{t('add.scannedCaution')}</Caution>
+      <div className="dialog-actions">
+        <Button onClick={props.onCancel}>{t('add.refuse')}</Button>
+        <Button onClick={props.onGo}>{t('add.showDigits')}</Button>
+      </div>
+    </Step>
+  );
+}
+
+function Waiting(props: { readonly words: string; readonly onCancel?: () => void }) {
+  return (
+    <Step>
+      <p data-first tabIndex={-1}>
+        {props.words}
+      </p>
+      {props.onCancel !== undefined && (
+        <div className="dialog-actions">
+          <Button onClick={props.onCancel}>{t('cancel')}</Button>
+        </div>
+      )}
+    </Step>
+  );
+}
+
+function Added({ onEnd }: { readonly onEnd: () => void }) {
+  const wordsId = useId();
+  return (
+    <Step>
+      <p id={wordsId}>{rich(t, 'add.done')}</p>
+      <div className="dialog-actions">
+        <Button look="primary" onClick={onEnd} aria-describedby={wordsId}>
+          {t('add.showAll')}
+        </Button>
+      </div>
+    </Step>
+  );
+}

@@ -1,0 +1,98 @@
+import type { LinkingView, NewDeviceView } from '@rockpool/client-core';
+import { Check, X } from 'lucide-react';
+import { useEffect, useState } from 'react';
+import { rich } from '../../platform/language/rich.ts';
+import { useServices } from '../../platform/services.ts';
+import { Button } from '../../ui/button.tsx';
+import { Caution } from '../../ui/caution.tsx';
+import { DEVICE_KINDS } from '../../ui/device-kinds.ts';
+import { Step } from '../../ui/step.tsx';
+import { digitsForScreenReader, groupDigits } from './pairing-code.ts';
+import { PairingFooter } from './pairing-footer.tsx';
+import { t } from './texts.ts';
+
+/** Time before the digits can be confirmed, so that the person looks at the other screen first. */
+const COMPARE_MIN_MS = 3_000;
+
+/** Asks the person to compare the digits on both screens. This is the step that prevents attacks. */
+export function CompareDigits(props: {
+  readonly linking: Extract<LinkingView, { readonly step: 'comparing' }>;
+  readonly onCancel: () => void;
+}) {
+  const { answered, digits, expiryMs, other } = props.linking;
+  const isAddingDevice = other !== undefined;
+  return (
+    <Step key={answered ? 'answered' : 'asked'}>
+      {other !== undefined && <NewDevice device={other} />}
+      <p data-first tabIndex={-1}>
+        {answered ? afterAnswer(isAddingDevice) : question(isAddingDevice)}
+      </p>
+      <p className="link-digits">
+        <span aria-hidden="true">{groupDigits(digits)}</span>
+        <span className="visually-hidden">{digitsForScreenReader(digits)}</span>
+      </p>
+      {!answered && (
+        <>
+          {isAddingDevice && <Caution>{t('digits.caution')}</Caution>}
+          <Answers />
+        </>
+      )}
+      <PairingFooter expiryMs={expiryMs} onCancel={props.onCancel} />
+    </Step>
+  );
+}
+
+function question(adds: boolean): string {
+  return adds ? t('digits.askAdding') : t('digits.askNew');
+}
+
+function afterAnswer(adds: boolean): string {
+  return adds ? t('digits.answeredAdding') : t('digits.answeredNew');
+}
+
+function NewDevice({ device }: { readonly device: NewDeviceView }) {
+  const { Icon, name } = DEVICE_KINDS[device.kind];
+  return (
+    <div className="link-device">
+      <Icon aria-hidden="true" />
+      <div>
+        <p>
+          {rich(t, LOOPBACK.test(device.address) ? 'digits.deviceOnServer' : 'digits.deviceAt', {
+            name,
+            address: device.address,
+          })}
+        </p>
+        <p className="soft small">
+          {device.nearby ? t('digits.sameNetwork') : t('digits.otherNetwork')}
+        </p>
+      </div>
+    </div>
+  );
+}
+
+/** Matches the address of a device on the node's own machine: loopback, for IPv6 only its first half. */
+const LOOPBACK = /^(127\.|::1$|0:0:0:0::\/64$)/;
+
+/** Neither button has the focus, and the one that confirms is disabled at first, so that neither Enter nor a second click on the previous screen's button can confirm. */
+function Answers() {
+  const { rockpool } = useServices();
+  const [canConfirm, setCanConfirm] = useState(false);
+  useEffect(() => {
+    const timer = setTimeout(() => setCanConfirm(true), COMPARE_MIN_MS);
+    return () => clearTimeout(timer);
+  }, []);
+  return (
+    <div className="link-answers">
+      <Button icon={<X aria-hidden="true" />} onClick={() => rockpool.answerDigits(false)}>
+        {t('digits.differ')}
+      </Button>
+      <Button
+        icon={<Check aria-hidden="true" />}
+        disabled={!canConfirm}
+        onClick={() => rockpool.answerDigits(true)}
+      >
+        {t('digits.same')}
+      </Button>
+    </div>
+  );
+}

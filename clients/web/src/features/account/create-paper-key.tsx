@@ -1,0 +1,110 @@
+import { Check, Copy, Printer } from 'lucide-react';
+import { useState } from 'react';
+import { createPortal } from 'react-dom';
+import { rich } from '../../platform/language/rich.ts';
+import { useServices } from '../../platform/services.ts';
+import { Button } from '../../ui/button.tsx';
+import { Caution } from '../../ui/caution.tsx';
+import { copyText } from '../../ui/copy-text.ts';
+import { Failure } from '../../ui/failure.tsx';
+import { QrCode } from '../../ui/qr-code.tsx';
+import { Step } from '../../ui/step.tsx';
+import { useAction } from '../../ui/use-action.ts';
+import { dateInWords } from '../../ui/words.ts';
+import { t } from './texts.ts';
+import './paper-key.css';
+
+/** Shows a new paper key once. The account takes it when the person has it on paper. The code is kept in this component only. */
+export function CreatePaperKey(props: {
+  /** The account has a paper key, which the new one replaces. */
+  readonly isReplacing: boolean;
+  readonly onEnd: () => void;
+}) {
+  const { rockpool } = useServices();
+  const { busy, error, run } = useAction();
+  const [code, setCode] = useState<string>();
+  const create = async () => {
+    const made = await run(() => rockpool.createPaperKey());
+    if (made.ok) setCode(made.value);
+  };
+  if (code !== undefined) return <ShownPaperKey {...props} code={code} />;
+  return (
+    <Step>
+      <p data-first tabIndex={-1}>
+        {t('paper.explanation')}
+      </p>
+      {error !== undefined && <Failure error={error} />}
+      <div className="dialog-actions">
+        <Button onClick={props.onEnd}>{t('cancel')}</Button>
+        <Button look="primary" busy={busy} onClick={create}>
+          {t('paper.show')}
+        </Button>
+      </div>
+    </Step>
+  );
+}
+
+function ShownPaperKey(props: {
+  readonly code: string;
+  readonly isReplacing: boolean;
+  readonly onEnd: () => void;
+}) {
+  const { code, onEnd } = props;
+  const { rockpool } = useServices();
+  const { busy, error, run } = useAction();
+  // The view tells of the new key before the passkey prompt is gone.
+  const [isReplacing] = useState(props.isReplacing);
+  const [copied, setCopied] = useState<boolean>();
+  const add = async () => {
+    if ((await run(() => rockpool.addPaperKey(code))).ok) onEnd();
+  };
+  return (
+    <Step>
+      <p data-first tabIndex={-1}>
+        {rich(t, 'paper.onlyNow')}
+      </p>
+      <PaperCode code={code} />
+      <QrCode text={code} label={t('paper.qrCode')} />
+      <Caution>
+        {t('paper.confirmFirst')} {isReplacing && t('paper.formerWorks')}
+      </Caution>
+      {copied === false && <p role="alert">{t('paper.copyRefused')}</p>}
+      {error !== undefined && <Failure error={error} />}
+      <div className="dialog-actions">
+        <Button
+          icon={copied ? <Check aria-hidden="true" /> : <Copy aria-hidden="true" />}
+          onClick={() => void copyText(code).then(setCopied)}
+        >
+          {copied === true ? t('copied') : t('copy')}
+        </Button>
+        <Button icon={<Printer aria-hidden="true" />} onClick={() => print()}>
+          {t('paper.print')}
+        </Button>
+        <Button look="primary" busy={busy} onClick={add}>
+          {t('paper.confirm')}
+        </Button>
+      </div>
+      {createPortal(<PaperSheet code={code} />, document.body)}
+    </Step>
+  );
+}
+
+function PaperCode({ code }: { readonly code: string }) {
+  const groups = code.split('-');
+  return (
+    <p className="paper-code">{`${groups.slice(0, 4).join(' ')}\n${groups.slice(4).join(' ')}`}</p>
+  );
+}
+
+/** The only thing that is printed. */
+function PaperSheet({ code }: { readonly code: string }) {
+  return (
+    <section className="paper-sheet" aria-hidden="true">
+      <h1>{t('paper.sheetTitle')}</h1>
+      <p>{rich(t, 'paper.sheetUse', { address: location.origin })}</p>
+      <PaperCode code={code} />
+      <QrCode text={code} label="" />
+      <p>{t('paper.sheetCaution', { date: dateInWords(Date.now(), 'dayAndYear') })}</p>
+    </section>
+  );
+}

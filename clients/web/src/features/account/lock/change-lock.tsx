@@ -1,0 +1,146 @@
+import { type Bytes, fromHex, toHex } from '@rockpool/protocol';
+import { useState } from 'react';
+import type { BrowserStorage } from '../../../platform/adapters/browser-storage.ts';
+import { browserPlaces } from '../../../platform/adapters/lock/browser-places.ts';
+import { type Lock, turnLockOff, turnLockOn } from '../../../platform/adapters/lock/convert.ts';
+import { createLock, SALT_BYTES } from '../../../platform/adapters/lock/lock-record.ts';
+import { askPasskeySecret } from '../../../platform/adapters/lock/passkey-secret.ts';
+import { browserPasskeys } from '../../../platform/adapters/passkeys.ts';
+import { places } from '../../../platform/place/use-place.ts';
+import { useServices, useView } from '../../../platform/services.ts';
+import { Button } from '../../../ui/button.tsx';
+import { Caution } from '../../../ui/caution.tsx';
+import { Failure } from '../../../ui/failure.tsx';
+import { ownError } from '../../../ui/own-error.ts';
+import { ProgressBar } from '../../../ui/progress-bar.tsx';
+import { Step } from '../../../ui/step.tsx';
+import { isLeaveGuarded, releaseLeaveGuards } from '../../../ui/use-leave-guard.ts';
+import { hideNotificationTexts } from '../../notifications/hide-texts.ts';
+import { PASSKEY_FAILURES } from './passkey-failures.ts';
+import { t } from './texts.ts';
+
+const CHALLENGE_BYTES = 32;
+
+type State = 'explaining' | 'asking' | 'converting' | 'failed';
+
+/** Turns the lock of this browser on or off. */
+export function ChangeLock(props: {
+  readonly takeStorage: () => Promise<BrowserStorage>;
+  readonly onCancel: () => void;
+}) {
+  const { lock } = useServices();
+  const { me } = useView();
+  const [state, setState] = useState<State>('explaining');
+  const [share, setShare] = useState(0);
+  const [failure, setFailure] = useState<keyof typeof PASSKEY_FAILURES>();
+
+  const change = async () => {
+    const ids = new Set(me?.passkeys.map(({ passkeyId }) => passkeyId));
+    if (lock !== undefined) ids.add(toHex(lock.record.credential));
+    const passkeys = [...ids].flatMap((id) => fromHex(id) ?? []);
+    const rpId = me?.passkeys[0]?.rpId ?? location.hostname;
+    setFailure(undefined);
+    setState('asking');
+    const confirmed = lock ? await confirmEnd(lock, passkeys) : await beginLock(rpId, passkeys);
+    if (typeof confirmed === 'string') {
+      setFailure(confirmed);
+      return setState('explaining');
+    }
+    setState('converting');
+    const storage = await props.takeStorage();
+    await hideNotificationTexts();
+    const turn = lock === undefined ? turnLockOn : turnLockOff;
+    await turn(await browserPlaces(storage), confirmed, setShare);
+    releaseLeaveGuards();
+    // Otherwise this dialog would open again.
+    places.replace({ ...places.current(), dialog: undefined });
+    location.reload();
+  };
+
+  if (state === 'failed') return <Failed />;
+  if (state === 'converting') {
+    return (
+      <Step>
+        <p data-first tabIndex={-1} role="status">
+          {t(lock === undefined ? 'encrypting' : 'decrypting')}
+        </p>
+        <ProgressBar label={t('converting')} value={share} max={1} />
+      </Step>
+    );
+  }
+  return (
+    <Step>
+      {lock === undefined ? (
+        <Explanation />
+      ) : (
+        <p data-first tabIndex={-1}>
+          {t('offEffect')}
+        </p>
+      )}
+      {isLeaveGuarded() && <Caution>{t('sending')}</Caution>}
+      {failure !== undefined && <Failure error={PASSKEY_FAILURES[failure]} />}
+      <div className="dialog-actions">
+        <Button onClick={props.onCancel}>{t('cancel')}</Button>
+        <Button
+          look="primary"
+          busy={state === 'asking'}
+          onClick={() => void change().catch(() => setState('failed'))}
+        >
+          {lock === undefined ? t('confirmOn') : t('confirmOff')}
+        </Button>
+      </div>
+    </Step>
+  );
+}
+
+type Confirmed = Lock | keyof typeof PASSKEY_FAILURES;
+
+async function beginLock(rpId: string, passkeys: readonly Bytes[]): Promise<Confirmed> {
+  const salt = crypto.getRandomValues(new Uint8Array(SALT_BYTES));
+  const answer = await askPasskeySecret(rpId, passkeys, salt);
+  return typeof answer === 'string' ? answer : createLock({ ...answer, rpId, salt });
+}
+
+/** Any passkey of the account will do, so that a lock whose passkey is lost can be turned off while the page is open. */
+async function confirmEnd(lock: Lock, allow: readonly Bytes[]): Promise<Confirmed> {
+  const challenge = crypto.getRandomValues(new Uint8Array(CHALLENGE_BYTES));
+  const { rpId } = lock.record;
+  const answer = await browserPasskeys.authenticate({ rpId, challenge, allow });
+  return typeof answer === 'string' ? 'cancelled' : lock;
+}
+
+function Explanation() {
+  const { me } = useView();
+  const isOnlyDevice = me?.devices.length === 1;
+  return (
+    <>
+      <p data-first tabIndex={-1}>
+        {t('onEffect')}
+      </p>
+      <p>
+        {t('withoutPasskey')} {isOnlyDevice ? t('onlyDevice') : t('otherDevices')}
+      </p>
+      <Caution>{t('fromNowOn')}</Caution>
+    </>
+  );
+}
+
+/** The engine has stopped, so only a reload helps. Nothing is lost: both forms exist until the end. */
+function Failed() {
+  return (
+    <Step>
+      <Failure error={ownError(t, 'notChanged')} />
+      <div className="dialog-actions">
+        <Button
+          look="primary"
+          onClick={() => {
+            releaseLeaveGuards();
+            location.reload();
+          }}
+        >
+          {t('reload')}
+        </Button>
+      </div>
+    </Step>
+  );
+}

@@ -1,0 +1,74 @@
+// Opens a locked browser: asks for the passkey, and gives the engine storage that encrypts.
+
+import type { StorePort } from '@rockpool/client-core';
+import type { ReactNode } from 'react';
+import type { BrowserBlobs } from '../../../platform/adapters/blobs.ts';
+import { setPageStorage } from '../../../platform/adapters/borrowed-computer.ts';
+import type { BrowserStorage, OpenedLock } from '../../../platform/adapters/browser-storage.ts';
+import { browserPlaces } from '../../../platform/adapters/lock/browser-places.ts';
+import { finishLocking, type Lock, turnLockOff } from '../../../platform/adapters/lock/convert.ts';
+import { decodeLock } from '../../../platform/adapters/lock/lock-record.ts';
+import { sealedPageStorage } from '../../../platform/adapters/lock/page-values.ts';
+import {
+  fileFrom,
+  partlySealedBlobs,
+  storedNames,
+} from '../../../platform/adapters/lock/sealed-blobs.ts';
+import { type KeyHandles, sealedKeys } from '../../../platform/adapters/lock/sealed-keys.ts';
+import { sealedStore } from '../../../platform/adapters/lock/sealed-store.ts';
+import { Unlock } from './unlock.tsx';
+
+interface Page {
+  show(screen: ReactNode): void;
+  /** Deletes everything that this browser stores, and leaves the page if a server answers. */
+  deleteAll(): Promise<'reloading' | 'offline'>;
+}
+
+export interface UnlockedStorage {
+  readonly store: StorePort;
+  readonly keys: KeyHandles;
+  readonly blobs: BrowserBlobs;
+  readonly lock: OpenedLock;
+}
+
+export async function openLocked(
+  storage: BrowserStorage,
+  lockRow: Uint8Array,
+  { show, deleteAll }: Page,
+): Promise<UnlockedStorage> {
+  // Browsers may keep a page that was left, and show it again with "Back".
+  addEventListener('pageshow', ({ persisted }) => {
+    if (persisted) location.reload();
+  });
+  const places = await browserPlaces(storage);
+  const record = decodeLock(lockRow);
+  const lock = await new Promise<Lock>((resolve) => {
+    const convert = async (seal: Lock['seal'], report: (share: number) => void) => {
+      if (!record.isEnding) return finishLocking(places, seal, report);
+      // The tab was closed while the lock was being turned off.
+      await turnLockOff(places, { record, seal }, report);
+      location.reload();
+      await new Promise<never>(() => {});
+    };
+    show(<Unlock record={record} convert={convert} onOpen={resolve} deleteAll={deleteAll} />);
+  });
+  const { seal } = lock;
+  const { plain } = await storedNames(places.blobs);
+  const blobs = partlySealedBlobs(places.blobs, seal, new Set(plain));
+  const store = sealedStore(places.locked.rows, seal);
+  setPageStorage(await sealedPageStorage(store));
+  return {
+    store,
+    blobs: {
+      ...blobs,
+      asFile: (name) => fileFrom(blobs, name),
+      close: () => storage.blobs.close(),
+    },
+    keys: sealedKeys(store, places.locked.keys),
+    lock: {
+      ...lock,
+      openFiles: plain.length,
+      hasExposedKeys: async () => (await places.locked.keys.names()).length > 0,
+    },
+  };
+}

@@ -1,0 +1,106 @@
+import { KeyRound } from 'lucide-react';
+import { useEffect, useState } from 'react';
+import type { Lock, OnProgress } from '../../../platform/adapters/lock/convert.ts';
+import {
+  type LockRecord,
+  openEmptyLock,
+  openLock,
+} from '../../../platform/adapters/lock/lock-record.ts';
+import { askPasskeySecret } from '../../../platform/adapters/lock/passkey-secret.ts';
+import { Button } from '../../../ui/button.tsx';
+import { Caution } from '../../../ui/caution.tsx';
+import { Failure } from '../../../ui/failure.tsx';
+import { ProgressBar } from '../../../ui/progress-bar.tsx';
+import { DEVICE_FAILURE } from '../../../ui/use-action.ts';
+import { WelcomeFrame } from '../../../ui/welcome-frame.tsx';
+import { PASSKEY_FAILURES } from './passkey-failures.ts';
+import { t } from './texts.ts';
+
+type State = 'locked' | 'asking' | 'converting' | 'deleting';
+
+/** The first screen of a locked browser. It shows nothing of the account. */
+export function Unlock(props: {
+  readonly record: LockRecord;
+  /** Completes what an earlier page could not. */
+  readonly convert: (seal: Lock['seal'], report: OnProgress) => Promise<void>;
+  readonly onOpen: (lock: Lock) => void;
+  readonly deleteAll: () => Promise<'reloading' | 'offline'>;
+}) {
+  const { record } = props;
+  const [state, setState] = useState<State>('locked');
+  const [share, setShare] = useState(0);
+  const [error, setError] = useState<{ readonly message: string; readonly remedy: string }>();
+  const [isDeleting, setIsDeleting] = useState(false);
+  const [isEmpty, setIsEmpty] = useState(false);
+  useEffect(() => {
+    void openEmptyLock(record).then((seal) => setIsEmpty(seal !== undefined));
+  }, [record]);
+
+  const fail = (failure: typeof error) => {
+    setError(failure);
+    setState('locked');
+  };
+  const unlock = async () => {
+    setError(undefined);
+    setState('asking');
+    const answer = await askPasskeySecret(record.rpId, [record.credential], record.salt);
+    if (answer === 'cancelled') return fail(PASSKEY_FAILURES.cancelled);
+    const opened =
+      answer === 'unsupported'
+        ? undefined
+        : await openLock(record, answer.secret).catch(() => undefined);
+    const seal = opened ?? (await openEmptyLock(record));
+    if (seal === undefined) return fail(PASSKEY_FAILURES.other);
+    setState('converting');
+    await props.convert(seal, setShare);
+    props.onOpen({ record, seal });
+  };
+  const deleteAll = async () => {
+    setState('deleting');
+    if ((await props.deleteAll()) === 'offline') location.reload();
+  };
+  const run = (action: () => Promise<void>) => () =>
+    void action().catch(() => fail(DEVICE_FAILURE));
+
+  if (isDeleting) {
+    return (
+      <WelcomeFrame title={t('deleteTitle')}>
+        <p>{t('deleteEffect')}</p>
+        {error !== undefined && <Failure error={error} />}
+        <div className="welcome-actions">
+          <Button look="danger" busy={state === 'deleting'} onClick={run(deleteAll)}>
+            {t('deleteAll')}
+          </Button>
+          <Button onClick={() => setIsDeleting(false)}>{t('back')}</Button>
+        </div>
+      </WelcomeFrame>
+    );
+  }
+  const protection = isEmpty ? <Caution>{t('empty')}</Caution> : <p>{t('encrypted')}</p>;
+  return (
+    <WelcomeFrame title={t('locked')}>
+      {state === 'converting' && share > 0 ? (
+        <>
+          <p role="status">{t('convertingFilesHint')}</p>
+          <ProgressBar label={t('convertingFiles')} value={share} max={1} />
+        </>
+      ) : (
+        protection
+      )}
+      {error !== undefined && <Failure error={error} />}
+      <div className="welcome-actions">
+        <Button
+          look="primary"
+          icon={<KeyRound aria-hidden="true" />}
+          busy={state !== 'locked'}
+          onClick={run(unlock)}
+        >
+          {t('unlock')}
+        </Button>
+        <Button look="quiet" className="button-danger-text" onClick={() => setIsDeleting(true)}>
+          {t('delete')}
+        </Button>
+      </div>
+    </WelcomeFrame>
+  );
+}

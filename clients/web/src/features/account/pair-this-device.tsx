@@ -1,0 +1,64 @@
+import type { LinkingView } from '@rockpool/client-core';
+import { useServices, useView } from '../../platform/services.ts';
+import { Button } from '../../ui/button.tsx';
+import { QrCode } from '../../ui/qr-code.tsx';
+import { Step } from '../../ui/step.tsx';
+import { CompareDigits } from './compare-digits.tsx';
+import { codeForScreenReader } from './pairing-code.ts';
+import { PairingFooter } from './pairing-footer.tsx';
+import { t } from './texts.ts';
+import './pairing.css';
+
+/** Pairing with this browser as the new device: shows its code until a device of the account adds it. */
+export function PairThisDevice() {
+  const { rockpool } = useServices();
+  const { linking } = useView();
+  const cancel = () => rockpool.cancelLinking();
+  switch (linking?.step) {
+    case undefined:
+      return null;
+    case 'comparing':
+      return <CompareDigits linking={linking} onCancel={cancel} />;
+    case 'waiting':
+      return <ShowCode linking={linking} onCancel={cancel} />;
+    case 'opening':
+    case 'finding':
+      return (
+        <Step key="opening">
+          <p data-first tabIndex={-1}>
+            {t('pair.asking')}
+          </p>
+          <Button onClick={cancel}>{t('cancel')}</Button>
+        </Step>
+      );
+    case 'adding':
+      return (
+        <Step key="adding">
+          <p data-first tabIndex={-1}>
+            {t('pair.adding')}
+          </p>
+        </Step>
+      );
+  }
+}
+
+function ShowCode(props: {
+  readonly linking: Extract<LinkingView, { readonly step: 'waiting' }>;
+  readonly onCancel: () => void;
+}) {
+  const { code, link, expiryMs } = props.linking;
+  return (
+    <Step key="waiting">
+      <p data-first tabIndex={-1}>
+        {t('pair.typeCode')}
+      </p>
+      <p className="link-code">
+        <span aria-hidden="true">{code}</span>
+        <span className="visually-hidden">{codeForScreenReader(code)}</span>
+      </p>
+      <p>{t('pair.scan')}</p>
+      <QrCode text={link} label={t('pair.qrCode')} />
+      <PairingFooter expiryMs={expiryMs} onCancel={props.onCancel} />
+    </Step>
+  );
+}

@@ -1,0 +1,117 @@
+import type { Id, OwnDeviceView } from '@rockpool/client-core';
+import { toHex } from '@rockpool/protocol';
+import { useState } from 'react';
+import { useServices, useView } from '../../platform/services.ts';
+import { Button } from '../../ui/button.tsx';
+import { Failure } from '../../ui/failure.tsx';
+import { ownDeviceName } from '../../ui/own-device-name.ts';
+import { poolName } from '../../ui/pool-name.ts';
+import { Step } from '../../ui/step.tsx';
+import { useAction } from '../../ui/use-action.ts';
+import { withCommas } from '../../ui/words.ts';
+import { forgetPasskeys, mayLockOtherBrowser } from './forget-passkeys.ts';
+import { t } from './texts.ts';
+
+/** For a device that was lost or given away. */
+export function RemoveDevice(props: {
+  readonly device: OwnDeviceView;
+  readonly onEnd: () => void;
+}) {
+  const { device, onEnd } = props;
+  const { rockpool, lock } = useServices();
+  const { me, pools, ownPool } = useView();
+  const readable = ownPool === undefined || device.isTemporary ? pools : [...pools, ownPool];
+  const { busy, error, run } = useAction();
+  const passkey = me?.passkeys.find(({ passkeyId }) => passkeyId === device.passkeyId);
+  const isOnlyPasskey = me?.passkeys.length === 1;
+  // A passkey with which this device signed in too is not only on the lost one.
+  const isShared = me?.devices.some((it) => it.isThis && it.passkeyId === device.passkeyId);
+  const isPaperKeyKnown = device.isByPaperKey && (me?.paperKeyMs ?? Infinity) < device.addedMs;
+  const isLocking = lock !== undefined && toHex(lock.record.credential) === passkey?.passkeyId;
+  const [isChosen, setIsChosen] = useState(isShared !== true);
+  const removesPasskey = isChosen && !isOnlyPasskey && !isLocking;
+  const [alsoIds, setAlsoIds] = useState<readonly Id[]>([]);
+  const inviting = pools.filter(({ role, invites }) => role === 'owner' && invites.length > 0);
+  const remove = async () => {
+    const lost = removesPasskey ? passkey : undefined;
+    if (!(await run(() => rockpool.shutOutDevice(device.deviceId, lost?.passkeyId, alsoIds))).ok)
+      return;
+    if (lost && me && !mayLockOtherBrowser(me, [device.deviceId, ...alsoIds]))
+      forgetPasskeys([lost]);
+    onEnd();
+  };
+  return (
+    <Step>
+      <p data-first tabIndex={-1}>
+        {t('removal.effect')}
+      </p>
+      {readable.length > 0 && (
+        <p>{t('removal.couldRead', { pools: withCommas(readable.map(poolName)) })}</p>
+      )}
+      {inviting.length > 0 && (
+        <p>
+          {t('removal.invitesEnd', {
+            count: inviting.flatMap(({ invites }) => invites).length,
+            pools: withCommas(inviting.map(poolName)),
+          })}
+        </p>
+      )}
+      <AddedDevices device={device} chosenIds={alsoIds} onChange={setAlsoIds} />
+      {passkey !== undefined && !isOnlyPasskey && !isLocking && (
+        <div className="dialog-choice">
+          <label>
+            <input
+              type="checkbox"
+              checked={isChosen}
+              onChange={({ target }) => setIsChosen(target.checked)}
+            />
+            {passkey.isByPaperKey ? t('removal.alsoPaperPasskey') : t('removal.alsoPasskey')}
+          </label>
+        </div>
+      )}
+      {passkey !== undefined && isOnlyPasskey && <p>{t('removal.onlyPasskey')}</p>}
+      {isLocking && !isOnlyPasskey && <p>{t('removal.lockingPasskey')}</p>}
+      {isPaperKeyKnown && <p>{t('removal.paperKeyKnown')}</p>}
+      {error !== undefined && <Failure error={error} />}
+      <div className="dialog-actions">
+        <Button onClick={onEnd}>{t('cancel')}</Button>
+        <Button look="danger" busy={busy} onClick={remove}>
+          {t('removal.action')}
+        </Button>
+      </div>
+    </Step>
+  );
+}
+
+/** A thief may have added devices with the lost one, and further devices with those. */
+function AddedDevices(props: {
+  readonly device: OwnDeviceView;
+  readonly chosenIds: readonly Id[];
+  readonly onChange: (ids: readonly Id[]) => void;
+}) {
+  const { device, chosenIds, onChange } = props;
+  const devices = useView().me?.devices ?? [];
+  const found = new Set([device]);
+  for (const { deviceId, formerIds = [] } of found) {
+    const isAdded = ({ addedById = '', isThis }: OwnDeviceView) =>
+      !isThis && (addedById === deviceId || formerIds.includes(addedById));
+    for (const added of devices.filter(isAdded)) found.add(added);
+  }
+  return [...found].slice(1).map((added) => {
+    const others = chosenIds.filter((id) => id !== added.deviceId);
+    return (
+      <div key={added.deviceId} className="dialog-choice">
+        <label>
+          <input
+            type="checkbox"
+            checked={others.length < chosenIds.length}
+            onChange={({ target }) =>
+              onChange(target.checked ? [...others, added.deviceId] : others)
+            }
+          />
+          {t('removal.alsoAdded', { name: ownDeviceName(added, devices).full })}
+        </label>
+      </div>
+    );
+  });
+}

@@ -1,0 +1,71 @@
+import type { PoolView } from '@rockpool/client-core';
+import { useEffect, useState } from 'react';
+import { rich } from '../../platform/language/rich.ts';
+import { useServices, useView } from '../../platform/services.ts';
+import { Button } from '../../ui/button.tsx';
+import { Caution } from '../../ui/caution.tsx';
+import { Failure } from '../../ui/failure.tsx';
+import { poolName } from '../../ui/pool-name.ts';
+import { Step } from '../../ui/step.tsx';
+import { DEVICE_FAILURE } from '../../ui/use-action.ts';
+import { isLeaveGuarded, releaseLeaveGuards } from '../../ui/use-leave-guard.ts';
+import { withCommas } from '../../ui/words.ts';
+import { t } from './texts.ts';
+import { UnsentCaution } from './unsent-caution.tsx';
+
+/** Signs this device out and deletes all that it stores. Also without a server: then others drop it later. */
+export function SignOut({ onCancel }: { readonly onCancel: () => void }) {
+  const { rockpool, startAnew } = useServices();
+  const { pools: shared, ownPool, server } = useView();
+  const pools = ownPool === undefined ? shared : [...shared, ownPool];
+  const [state, setState] = useState<'asking' | 'deleting' | 'failed' | 'offline'>('asking');
+  const abandoned = pools.filter(isOnlyHere).map(poolName);
+  const signOut = async () => {
+    setState('deleting');
+    releaseLeaveGuards();
+    if (server.status === 'online') await rockpool.signOut();
+    const ended = await startAnew().catch(() => 'failed' as const);
+    if (ended !== 'reloading') setState(ended);
+  };
+  if (state === 'offline') return <SignedOutOffline />;
+  return (
+    <Step>
+      <p data-first tabIndex={-1}>
+        {t('leave.effect')} {server.isSuspended ? t('leave.suspended') : t('leave.canReturn')}
+      </p>
+      <UnsentCaution pools={pools} without="device" />
+      {isLeaveGuarded() && <Caution>{t('leave.sending')}</Caution>}
+      {abandoned.length > 0 && (
+        <Caution>{t('leave.onlyHere', { pools: withCommas(abandoned) })}</Caution>
+      )}
+      {server.status !== 'online' && !server.isDeviceUnknown && (
+        <Caution>{t('leave.offline')}</Caution>
+      )}
+      {state === 'failed' && <Failure error={DEVICE_FAILURE} />}
+      <div className="dialog-actions">
+        <Button onClick={onCancel}>{t('cancel')}</Button>
+        <Button look="danger" busy={state === 'deleting'} onClick={signOut}>
+          {t('leave.action')}
+        </Button>
+      </div>
+    </Step>
+  );
+}
+
+/** The page that clears the browser's own copies comes from the server. */
+function SignedOutOffline() {
+  // The engine has stopped, so the page behind the dialog is of no use.
+  useEffect(() => () => location.reload(), []);
+  return (
+    <Step>
+      <p data-first tabIndex={-1}>
+        {rich(t, 'leave.doneOffline')}
+      </p>
+    </Step>
+  );
+}
+
+function isOnlyHere({ entries, members }: PoolView): boolean {
+  const isWritten = entries.some(({ kind }) => kind === 'text' || kind === 'file');
+  return isWritten && members.every(({ devices }) => devices.every(({ isThis }) => isThis));
+}

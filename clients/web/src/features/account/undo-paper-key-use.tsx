@@ -1,0 +1,67 @@
+import type { Me, PaperKeyUse } from '@rockpool/client-core';
+import { useEffect, useState } from 'react';
+import { useServices, useView } from '../../platform/services.ts';
+import { Button } from '../../ui/button.tsx';
+import { Failure } from '../../ui/failure.tsx';
+import { ownDeviceName } from '../../ui/own-device-name.ts';
+import { Step } from '../../ui/step.tsx';
+import { useAction } from '../../ui/use-action.ts';
+import { passkeyInWords } from './passkeys.tsx';
+import { t } from './texts.ts';
+import './undo-paper-key-use.css';
+
+/** Takes away at once what somebody has in the account who found the paper key. */
+export function UndoPaperKeyUse(props: {
+  /** Earlier uses were by the person. */
+  readonly afterMs: number;
+  readonly onCancel: () => void;
+  readonly onUndone: () => void;
+}) {
+  const { afterMs } = props;
+  const { rockpool } = useServices();
+  const { me } = useView();
+  const { busy, error, run } = useAction();
+  const [use, setUse] = useState<PaperKeyUse>();
+  useEffect(() => {
+    void rockpool.findPaperKeyUse(afterMs).then((found) => found.ok && setUse(found.value));
+  }, [rockpool, afterMs]);
+  const isGone =
+    use?.isKeyKnown === false && use.deviceIds.length === 0 && use.passkeyIds.length === 0;
+  const undo = async () => {
+    if (isGone || (await run(() => rockpool.undoPaperKeyUse(afterMs))).ok) props.onUndone();
+  };
+  return (
+    <Step>
+      <p data-first tabIndex={-1}>
+        {isGone ? t('undo.gone') : t('undo.lead')}
+      </p>
+      {use !== undefined && me !== undefined && !isGone && (
+        <ul className="undone-paper-key-use" aria-label={t('undo.label')}>
+          {namesOf(use, me).map((name) => (
+            <li key={name}>{name}</li>
+          ))}
+        </ul>
+      )}
+      {!isGone && <p className="soft small">{t('undo.ifYours')}</p>}
+      {error !== undefined && <Failure error={error} />}
+      <div className="dialog-actions">
+        <Button onClick={props.onCancel}>{t('cancel')}</Button>
+        <Button look="primary" busy={busy} disabled={use === undefined} onClick={undo}>
+          {isGone ? t('undo.goOn') : t('undo.action')}
+        </Button>
+      </div>
+    </Step>
+  );
+}
+
+function namesOf({ deviceIds, passkeyIds, isKeyKnown }: PaperKeyUse, me: Me): readonly string[] {
+  const devices = me.devices.filter(({ deviceId }) => deviceIds.includes(deviceId));
+  const names = [
+    ...devices.map((device) => ownDeviceName(device, me.devices).full),
+    ...me.passkeys.flatMap((passkey, at) =>
+      passkeyIds.includes(passkey.passkeyId) ? passkeyInWords(passkey, at) : [],
+    ),
+    ...(isKeyKnown ? [t('undo.paperKey')] : []),
+  ];
+  return names.length > 0 ? names : [t('undo.signedOutDevice')];
+}

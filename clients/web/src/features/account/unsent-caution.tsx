@@ -1,0 +1,28 @@
+import type { PoolView } from '@rockpool/client-core';
+import { Caution } from '../../ui/caution.tsx';
+import { fileName } from '../../ui/file-name.ts';
+import { nameInSentence } from '../../ui/own-device-name.ts';
+import { withCommas } from '../../ui/words.ts';
+import { t } from './texts.ts';
+import { unsentIn } from './unsent.ts';
+
+const FILES_NAMED_MAX = 5;
+
+/** For steps after which this device delivers nothing more, or none of the person's devices does. */
+export function UnsentCaution(props: {
+  readonly pools: readonly PoolView[];
+  readonly without: 'device' | 'person';
+}) {
+  const { texts, files } = unsentIn(props.pools, props.without);
+  const { without } = props;
+  if (texts + files.length === 0) return null;
+  const named = files.slice(-FILES_NAMED_MAX).map((file) => nameInSentence(fileName(file)));
+  const names = withCommas(files.length > named.length ? [...named, '…'] : named);
+  return (
+    <Caution>
+      {texts > 0 && `${t('unsent', { count: texts, without })} `}
+      {files.length > 0 && `${t('unsentFiles', { count: files.length, names, without })} `}
+      {t('unsentAdvice', { without })}
+    </Caution>
+  );
+}

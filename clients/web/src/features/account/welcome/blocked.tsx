@@ -1,0 +1,14 @@
+import type { Capabilities } from '@rockpool/client-core';
+import { Failure } from '../../../ui/failure.tsx';
+import { WelcomeFrame } from '../../../ui/welcome-frame.tsx';
+import { t } from './texts.ts';
+
+/** Explains why Rockpool cannot run in this browser, and what to do. */
+export function Blocked({ by }: { readonly by: Capabilities['blockedBy'] }) {
+  if (by === undefined) return null;
+  return (
+    <WelcomeFrame title={t('blocked')}>
+      <Failure error={{ message: by.reason, remedy: by.remedy }} />
+    </WelcomeFrame>
+  );
+}

@@ -1,0 +1,72 @@
+import { KeyRound } from 'lucide-react';
+import { useId, useState } from 'react';
+import { useServices, useView } from '../../../platform/services.ts';
+import { Button } from '../../../ui/button.tsx';
+import { Failure } from '../../../ui/failure.tsx';
+import { Step } from '../../../ui/step.tsx';
+import { useAction } from '../../../ui/use-action.ts';
+import { t } from './other-texts.ts';
+import './paper-key-sign-in.css';
+
+/** Brings a person back who has lost every passkey. */
+export function PaperKeySignIn() {
+  const { rockpool } = useServices();
+  const { busy, error, run } = useAction();
+  const { server, capabilities } = useView();
+  const isOnline = server.status === 'online';
+  const canMakePasskey = capabilities.thisDevice || capabilities.phone || capabilities.securityKey;
+  // A browser may offer passkeys although the person has no place for one.
+  const [hasFailed, setHasFailed] = useState(false);
+  const mayDoWithout = !canMakePasskey || hasFailed;
+  const isBusy = busy || !isOnline;
+  const [typed, setTyped] = useState('');
+  const id = useId();
+  const use = async (makesPasskey: boolean) => {
+    const used = await run(() => rockpool.recoverAccount(typed, makesPasskey));
+    const code = used.ok ? undefined : used.error.code;
+    if (code?.startsWith('PASSKEY_')) setHasFailed(true);
+  };
+  return (
+    <Step>
+      <form
+        className="dialog-form"
+        noValidate
+        onSubmit={(event) => {
+          event.preventDefault();
+          void use(true);
+        }}
+      >
+        <p>{t('paper.lead')}</p>
+        {error !== undefined && <Failure error={error} />}
+        <div className="field">
+          <label htmlFor={id}>{t('paper.label')}</label>
+          <textarea
+            id={id}
+            className="paper-key-field"
+            rows={2}
+            value={typed}
+            aria-describedby={`${id}-hint`}
+            autoCapitalize="characters"
+            autoComplete="off"
+            spellCheck={false}
+            onChange={({ target }) => setTyped(target.value)}
+          />
+          <p id={`${id}-hint`} className="soft small">
+            {t('paper.hint')}
+          </p>
+        </div>
+        <div className="welcome-actions">
+          <Button look="primary" type="submit" icon={<KeyRound aria-hidden="true" />} busy={isBusy}>
+            {t('paper.withPasskey')}
+          </Button>
+          {mayDoWithout && (
+            <Button busy={isBusy} onClick={() => use(false)}>
+              {t('paper.withoutPasskey')}
+            </Button>
+          )}
+        </div>
+        {mayDoWithout && <p className="small">{t('paper.withoutPasskeyHint')}</p>}
+      </form>
+    </Step>
+  );
+}

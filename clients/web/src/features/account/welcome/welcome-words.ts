@@ -1,0 +1,82 @@
+// What a device without an account can do, and how the page says so.
+
+import type { Arrival, ClientView, ServerView } from '@rockpool/client-core';
+import { fromEngine } from '../../../platform/language/language.ts';
+import { t } from './texts.ts';
+
+interface WelcomeWords {
+  readonly title: string;
+  readonly lead: string;
+}
+
+export function canCreate({ kind }: Arrival, { register }: ServerView): boolean {
+  if (kind === 'invite') return register !== 'admin';
+  return kind === 'firstAdmin' || (kind !== 'newDevice' && register === 'everybody');
+}
+
+/**
+ * Whether this device can be paired: not if the cluster has no account yet, and not if this device was about
+ * to add another one.
+ */
+export function canPair(arrival: Arrival, unclaimed: boolean): boolean {
+  return !unclaimed && arrival.kind !== 'firstAdmin' && arrival.kind !== 'newDevice';
+}
+
+/**
+ * A first-admin link makes one account. If the cluster has accounts, the link has probably been used, but
+ * only another try would prove that.
+ */
+export function isPerhapsUsed(arrival: Arrival, { status, unclaimed }: ServerView): boolean {
+  return arrival.kind === 'firstAdmin' && status === 'online' && !unclaimed;
+}
+
+export function welcomeWords(view: ClientView): WelcomeWords {
+  const { title, lead } = wordsFor(view.arrival, view.server);
+  return { title, lead: view.signInEndedMs === undefined ? lead : `${t('signInEnded')} ${lead}` };
+}
+
+function wordsFor(arrival: Arrival, server: ServerView): WelcomeWords {
+  const { unclaimed } = server;
+  switch (arrival.kind) {
+    case 'firstAdmin':
+      if (isPerhapsUsed(arrival, server)) {
+        return {
+          title: t('usedLink.title'),
+          lead: t('usedLink.lead'),
+        };
+      }
+      return {
+        title: t('ready.title'),
+        lead: t('ready.lead'),
+      };
+    case 'invite':
+      return {
+        title: t('invited.title'),
+        lead: server.register === 'admin' ? t('invited.closed') : t('invited.lead'),
+      };
+    case 'newDevice':
+      return {
+        title: t('newDevice.title'),
+        lead: t('newDevice.lead'),
+      };
+    case 'broken':
+      return {
+        title: t('broken.title'),
+        lead: unclaimed
+          ? fromEngine(arrival.reason)
+          : `${fromEngine(arrival.reason)} ${t('broken.signIn')}`,
+      };
+    case 'account':
+    case 'member':
+    case 'none':
+      return unclaimed
+        ? {
+            title: t('unclaimed.title'),
+            lead: t('unclaimed.lead'),
+          }
+        : {
+            title: t('returning.title'),
+            lead: server.register === 'everybody' ? t('returning.open') : t('returning.invited'),
+          };
+  }
+}

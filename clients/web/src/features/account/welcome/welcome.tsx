@@ -1,0 +1,138 @@
+import { type Capabilities, clockInWords } from '@rockpool/client-core';
+import { KeyRound, MonitorSmartphone, Smartphone, Usb } from 'lucide-react';
+import { type ReactNode, useState } from 'react';
+import { fromEngine } from '../../../platform/language/language.ts';
+import { BORROWED_PAGE } from '../../../platform/place/place.ts';
+import { useServices, useView } from '../../../platform/services.ts';
+import { Button } from '../../../ui/button.tsx';
+import { Failure } from '../../../ui/failure.tsx';
+import { LanguageField } from '../../../ui/language-field.tsx';
+import { useAction } from '../../../ui/use-action.ts';
+import { WelcomeFrame } from '../../../ui/welcome-frame.tsx';
+import { t } from './texts.ts';
+import { canCreate, canPair, isPerhapsUsed, welcomeWords } from './welcome-words.ts';
+
+/** The page for a device without an account. */
+export function Welcome(props: {
+  /** Shown while another device adds this one. */
+  readonly pairing: ReactNode;
+  readonly paperKey: ReactNode;
+}) {
+  const view = useView();
+  const { rockpool, isStartedAnew } = useServices();
+  const { busy, error, run, forgetError } = useAction();
+  const [usesPaper, setUsesPaper] = useState<boolean>();
+  const { arrival, server } = view;
+  const mayCreate = canCreate(arrival, server);
+  const waiting = server.status !== 'online';
+  const isInvited = arrival.kind === 'firstAdmin' || arrival.kind === 'invite';
+  const hadAccount = view.signInEndedMs !== undefined || isPerhapsUsed(arrival, server);
+  const signsIn = !mayCreate || !isInvited || hadAccount;
+  const words = welcomeWords(view);
+  const title = isStartedAnew && arrival.kind === 'none' ? t('signedOut') : words.title;
+  if (view.linking !== undefined) {
+    return <WelcomeFrame title={t('addThisDevice')}>{props.pairing}</WelcomeFrame>;
+  }
+  if (usesPaper) {
+    return (
+      <WelcomeFrame title={t('usePaperKey')}>
+        {props.paperKey}
+        <Button look="quiet" onClick={() => setUsesPaper(false)}>
+          {t('back')}
+        </Button>
+      </WelcomeFrame>
+    );
+  }
+  return (
+    <WelcomeFrame title={title}>
+      {isStartedAnew && <p role="status">{t('deleted')}</p>}
+      <p>{words.lead}</p>
+      {error !== undefined && error.code !== 'LINK_CANCELLED' && <Failure error={error} />}
+      {server.clockAheadMs !== undefined && (
+        <p role="alert">{fromEngine(clockInWords(server.clockAheadMs))}</p>
+      )}
+      {server.status === 'offline' && (
+        <p role="status" className="welcome-offline">
+          {t('offline')}
+        </p>
+      )}
+      <div className="welcome-actions">
+        {mayCreate && (
+          <Button
+            look={signsIn ? 'plain' : 'primary'}
+            icon={<KeyRound aria-hidden="true" />}
+            busy={busy || waiting}
+            onClick={() => run(() => rockpool.createAccount())}
+          >
+            {t('createAccount')}
+          </Button>
+        )}
+        {!server.unclaimed && (
+          <Button
+            look={signsIn ? 'primary' : 'plain'}
+            icon={<KeyRound aria-hidden="true" />}
+            busy={busy || waiting}
+            onClick={() => run(() => rockpool.signIn())}
+          >
+            {t('signIn')}
+          </Button>
+        )}
+        {canPair(arrival, server.unclaimed) && (
+          <Button
+            look="quiet"
+            busy={busy || waiting}
+            onClick={() => run(() => rockpool.linkThisDevice())}
+          >
+            {t('pair')}
+          </Button>
+        )}
+        {signsIn && !server.unclaimed && (
+          <Button
+            look="quiet"
+            autoFocus={usesPaper === false}
+            onClick={() => {
+              forgetError();
+              setUsesPaper(true);
+            }}
+          >
+            {t('usePaperKey')}
+          </Button>
+        )}
+      </div>
+      {server.status === 'connecting' && (
+        <p role="status" className="soft small">
+          {t('connecting')}
+        </p>
+      )}
+      {signsIn && !server.unclaimed && (
+        <p className="welcome-link small">
+          <a href={BORROWED_PAGE}>{t('borrowed')}</a>
+        </p>
+      )}
+      <PasskeyOptions capabilities={view.capabilities} />
+      <p className="welcome-promise">{t('promise')}</p>
+      <LanguageField />
+    </WelcomeFrame>
+  );
+}
+
+function PasskeyOptions({ capabilities }: { readonly capabilities: Capabilities }) {
+  const places = [
+    { icon: MonitorSmartphone, name: t('passkeys.thisDevice'), works: capabilities.thisDevice },
+    { icon: Smartphone, name: t('passkeys.phone'), works: capabilities.phone },
+    { icon: Usb, name: t('passkeys.securityKey'), works: capabilities.securityKey },
+  ].filter(({ works }) => works);
+  return (
+    <div>
+      <h2>{t('passkeys.title')}</h2>
+      <ul className="welcome-passkeys">
+        {places.map(({ icon: Icon, name }) => (
+          <li key={name}>
+            <Icon aria-hidden="true" />
+            {name}
+          </li>
+        ))}
+      </ul>
+    </div>
+  );
+}

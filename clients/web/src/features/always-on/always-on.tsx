@@ -1,0 +1,56 @@
+import type { PoolView } from '@rockpool/client-core';
+import { useServices, useView } from '../../platform/services.ts';
+import { Button } from '../../ui/button.tsx';
+import { Failure } from '../../ui/failure.tsx';
+import { Switch } from '../../ui/switch.tsx';
+import { useAction } from '../../ui/use-action.ts';
+import { awaitsOwnDevice } from '../own-devices/first-sync-words.ts';
+import { t } from '../pools/members/texts.ts';
+import { alwaysOnInWords } from './always-on-words.ts';
+import { serverAnchorInWords, useServerAnchor } from './use-server-anchor.ts';
+
+/** Tells who keeps the pool available, and lets a person with an always-on device decide about their own. */
+export function AlwaysOn({ pool }: { readonly pool: PoolView }) {
+  const { rockpool } = useServices();
+  const { me, ownPool } = useView();
+  const { busy, error, run } = useAction();
+  const words = alwaysOnInWords(pool.members);
+  const canChoose =
+    ownPool !== undefined &&
+    !awaitsOwnDevice(me) &&
+    me?.devices.some(({ kind }) => kind === 'anchor');
+  const hasAnchor = pool.members.some(({ devices }) =>
+    devices.some(({ kind }) => kind === 'anchor'),
+  );
+  const canAdd = useServerAnchor(pool.role === 'owner' && !hasAnchor);
+  if (words === undefined && !canChoose && !canAdd) return null;
+  return (
+    <section>
+      <h3>{t('alwaysOn.title')}</h3>
+      <div className="details-always-on">
+        {words !== undefined && <p className="small">{words}</p>}
+        {canChoose && (
+          <Switch
+            label={t('alwaysOn.keep')}
+            isOn={!pool.isNotKept}
+            busy={busy}
+            onChange={(isOn) => run(() => rockpool.keepPool(pool.id, isOn))}
+          >
+            {pool.isNotKept ? t('alwaysOn.off') : t('alwaysOn.on')}
+          </Switch>
+        )}
+        {canAdd && (
+          <>
+            <p className="small">
+              {t('alwaysOn.offer')} {serverAnchorInWords()}
+            </p>
+            <Button busy={busy} onClick={() => run(() => rockpool.addServerAnchor(pool.id))}>
+              {t('alwaysOn.add')}
+            </Button>
+          </>
+        )}
+        {error !== undefined && <Failure error={error} />}
+      </div>
+    </section>
+  );
+}

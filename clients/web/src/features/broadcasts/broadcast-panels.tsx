@@ -1,0 +1,206 @@
+// The broadcast that this page sends, and the one to which it listens.
+
+import type { ListenerStatus } from '@rockpool/client-core';
+import { CircleStop, Maximize, Mic, MicOff, Volume2, VolumeX } from 'lucide-react';
+import { useEffect } from 'react';
+import { isolated } from '../../platform/language/isolated.ts';
+import { useServices, useView } from '../../platform/services.ts';
+import { LivePanel, POOL_GONE, usePool } from '../../shell/live/live-frames.tsx';
+import { mayWrite } from '../../shell/live/may-write.ts';
+import { nameOf } from '../../shell/live/names.ts';
+import { Button, IconButton } from '../../ui/button.tsx';
+import { Failure } from '../../ui/failure.tsx';
+import { useHeld } from '../../ui/held.ts';
+import { ownError } from '../../ui/own-error.ts';
+import { poolName } from '../../ui/pool-name.ts';
+import { useLeaveGuard } from '../../ui/use-leave-guard.ts';
+import { useSettled } from '../../ui/use-settled.ts';
+import { useWakeLock } from '../../ui/use-wake-lock.ts';
+import { broadcastInWords } from './broadcast-bars.tsx';
+import { type Listening, type ListeningState, listening } from './listening.ts';
+import { type Sending, sending } from './sending.ts';
+import { t } from './texts.ts';
+import './broadcast.css';
+
+const OWNERS_ONLY = ownError(t, 'ownersOnly');
+const BROKEN = ownError(t, 'broken');
+/** After this many seconds without a packet, the listener is told what may be the reason. */
+const LONG_WAIT_SECONDS = 8;
+
+export function BroadcastPanels() {
+  const [sent, heard] = [useHeld(sending), useHeld(listening)];
+  const [{ pools }, { runsEngine }] = [useView(), useServices()];
+  // Another tab may be the source, and its broadcast would end with this tab's engine.
+  useLeaveGuard(runsEngine && pools.some((pool) => pool.broadcasts?.some(({ isHere }) => isHere)));
+  // The person has signed out.
+  useEffect(
+    () => () => {
+      void sending.get()?.end();
+      listening.get()?.close();
+    },
+    [],
+  );
+  return (
+    <>
+      {sent && <SendingPanel sent={sent} />}
+      {heard && <ListeningPanel key={heard.broadcast.id} heard={heard} />}
+    </>
+  );
+}
+
+function SendingPanel({ sent }: { readonly sent: Sending }) {
+  const state = useHeld(sent.state);
+  const { listeners, isMuted, isReduced, lost, isBroken = false } = state;
+  const { poolId, isRecorded } = sent.choice;
+  const { tracks, canvas } = sent.encoder;
+  const { pool, isGone } = usePool(poolId);
+  const isSuspended = useSettled(state.isSuspended, false);
+  useLeaveGuard(!isBroken);
+  useWakeLock(!isBroken);
+  const facts = [t('listeners', { count: listeners }), ...(isRecorded ? [t('recorded')] : [])];
+  const note = lost ? t(`lost.${lost}`) : isReduced ? t('reduced') : '';
+  const mute = tracks.audio && !isBroken && (
+    <IconButton
+      label={t('mute')}
+      icon={isMuted ? <MicOff /> : <Mic />}
+      aria-pressed={isMuted}
+      onClick={() => sent.setMuted(!isMuted)}
+    />
+  );
+  return (
+    <LivePanel
+      title={t(isBroken ? 'ownEnded' : 'youAreLive', {
+        pool: pool ? isolated(poolName(pool)) : '',
+      })}
+      facts={!isBroken && facts.join(' · ')}
+      brief={
+        !isBroken && (
+          <>
+            {mute}
+            <IconButton label={t('end')} icon={<CircleStop />} onClick={() => sent.end()} />
+          </>
+        )
+      }
+      controls={
+        <>
+          {mute}
+          <Button look={isBroken ? 'plain' : 'danger'} onClick={() => sent.end()}>
+            {t(isBroken ? 'close' : 'end')}
+          </Button>
+        </>
+      }
+    >
+      {isBroken && (
+        <Failure error={isGone ? POOL_GONE : pool && !mayWrite(pool) ? OWNERS_ONLY : BROKEN} />
+      )}
+      <Note text={isBroken ? '' : isSuspended ? t('suspended.sending') : note} />
+      {tracks.video && !isBroken && <Picture canvas={canvas} label={t('ownPicture')} isSmall />}
+    </LivePanel>
+  );
+}
+
+function ListeningPanel({ heard }: { readonly heard: Listening }) {
+  const state = useHeld(heard.state);
+  const { status, isMuted, missing, playoutMs } = state;
+  const { pool, isGone } = usePool(heard.poolId);
+  const error = isGone ? POOL_GONE : state.error;
+  const announced = pool?.broadcasts?.find(({ id }) => id === heard.broadcast.id);
+  const broadcast = announced ?? heard.broadcast;
+  const isOver = error !== undefined || status?.state === 'ended' || status?.state === 'refused';
+  const hasPicture = broadcast.video !== undefined && missing !== 'video' && !isOver;
+  const isSuspended = useSettled(state.isSuspended, false) === true;
+  useWakeLock(!isOver);
+  const facts = [
+    t('listeners', { count: Math.max(1, broadcast.listeners) }),
+    ...(status?.state === 'playing' ? receptionInWords(status, playoutMs) : []),
+    ...(broadcast.isRecorded ? [t('recorded')] : []),
+  ];
+  const mute = broadcast.audio && missing !== 'audio' && !isOver && (
+    <IconButton
+      label={t('mute')}
+      icon={isMuted ? <VolumeX /> : <Volume2 />}
+      aria-pressed={isMuted}
+      onClick={() => heard.setMuted(!isMuted)}
+    />
+  );
+  const name = nameOf(pool, broadcast.userId);
+  return (
+    <LivePanel
+      title={isOver ? t('of', { name }) : broadcastInWords(pool, broadcast)}
+      facts={!isOver && facts.join(' · ')}
+      brief={
+        !isOver && (
+          <>
+            {mute}
+            <IconButton label={t('leave')} icon={<CircleStop />} onClick={() => heard.close()} />
+          </>
+        )
+      }
+      controls={
+        <>
+          {mute}
+          {hasPicture && <FullScreenButton canvas={heard.canvas} />}
+          <Button onClick={() => heard.close()}>{t(isOver ? 'close' : 'leave')}</Button>
+        </>
+      }
+    >
+      {error && <Failure error={error} />}
+      <Note text={error ? '' : noteOf({ ...state, isSuspended }, announced !== undefined)} />
+      {hasPicture && <Picture canvas={heard.canvas} label={t('picture')} />}
+    </LivePanel>
+  );
+}
+
+function FullScreenButton({ canvas }: { readonly canvas: HTMLCanvasElement }) {
+  if (!document.fullscreenEnabled) return null;
+  const enlarge = () => canvas.requestFullscreen().catch(() => {});
+  return <IconButton label={t('fullScreen')} icon={<Maximize />} onClick={enlarge} />;
+}
+
+function receptionInWords(status: ListenerStatus, playoutMs: number): readonly string[] {
+  const { delayMs, lossPercent, copies } = status;
+  const quality = lossPercent > 10 ? 'poor' : lossPercent > 1 ? 'fair' : 'good';
+  return [
+    t('delay', { seconds: Math.round((delayMs + playoutMs) / 100) / 10 }),
+    t(`quality.${quality}`),
+    ...(copies > 0 ? [t('passedOn', { count: copies })] : []),
+  ];
+}
+
+function noteOf(heard: ListeningState, isAnnounced: boolean): string {
+  const { status, waitedSeconds, missing, isSuspended } = heard;
+  const state = status?.state ?? 'seeking';
+  if (state === 'playing' && isSuspended) return t('suspended.listening');
+  if (state === 'playing') return missing ? t(`missing.${missing}`) : '';
+  // A device listens once, so the engine ends the listening of one tab when another begins.
+  if (state === 'ended' && isAnnounced) return t('state.elsewhere');
+  const isLong = state === 'seeking' && waitedSeconds >= LONG_WAIT_SECONDS;
+  return t(isLong ? 'state.noPlace' : `state.${state}`);
+}
+
+function Note({ text }: { readonly text: string }) {
+  return (
+    <p role="status" className={text === '' ? 'visually-hidden' : 'small'}>
+      {text}
+    </p>
+  );
+}
+
+/** The canvas belongs to the encoder or the player, and goes on while React draws nothing. */
+function Picture(props: {
+  readonly canvas: HTMLCanvasElement;
+  readonly label: string;
+  readonly isSmall?: boolean;
+}) {
+  return (
+    <div
+      className="broadcast-picture"
+      data-small={props.isSmall}
+      role="img"
+      aria-label={props.label}
+      ref={(frame) => {
+        if (frame && props.canvas.parentNode !== frame) frame.append(props.canvas);
+      }}
+    />
+  );
+}

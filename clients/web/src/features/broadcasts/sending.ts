@@ -1,0 +1,137 @@
+// A broadcast of this page: from the input through the encoder to the engine, and into a recording.
+
+import type {
+  ActionResult,
+  Broadcast,
+  BroadcastRelays,
+  Id,
+  Rockpool,
+  SourceStatus,
+} from '@rockpool/client-core';
+import { Held } from '../../ui/held.ts';
+import { ownError } from '../../ui/own-error.ts';
+import { canEncode, Encoder } from './encoder.ts';
+import { type Input, type InputKind, openInput } from './input.ts';
+import { nextQuality } from './quality.ts';
+import { record } from './recorder.ts';
+import { runningContext } from './running-context.ts';
+import { t } from './texts.ts';
+
+export interface SendingChoice {
+  readonly poolId: Id;
+  readonly kind: InputKind;
+  readonly file?: File | undefined;
+  readonly title: string;
+  readonly relays: BroadcastRelays;
+  readonly isRecorded: boolean;
+  /** Aborts if the person has closed the dialog. It does not end a broadcast that has begun. */
+  readonly signal: AbortSignal;
+  onRecorded(file: File): void;
+}
+
+export interface SendingState {
+  readonly listeners: number;
+  readonly isMuted: boolean;
+  readonly isReduced: boolean;
+  /** The browser does not run its sound, which gives both tracks their pace. */
+  readonly isSuspended?: boolean;
+  readonly lost?: 'sound' | 'picture';
+  /** It has ended, and not by the person's wish. */
+  readonly isBroken?: boolean;
+}
+
+export const CANNOT_ENCODE = ownError(t, 'cannotEncode');
+
+/** A page sends one broadcast at a time. */
+export const sending = new Held<Sending | undefined>(undefined);
+
+export async function startSending(
+  rockpool: Rockpool,
+  choice: SendingChoice,
+): Promise<ActionResult> {
+  if (!canEncode()) return { ok: false, error: CANNOT_ENCODE };
+  const context = runningContext();
+  const input = await openInput(context, choice.kind, choice.file);
+  if (input.ok) return new Sending(context, input.value, choice).start(rockpool);
+  void context.close();
+  return input;
+}
+
+export class Sending {
+  readonly state = new Held<SendingState>({ listeners: 0, isMuted: false, isReduced: false });
+  readonly choice: SendingChoice;
+  readonly encoder: Encoder;
+  readonly #context: AudioContext;
+  readonly #input: Input;
+  #broadcast: Broadcast | undefined;
+  #endRecording: ReturnType<typeof record> | undefined;
+  #quality = { share: 1, seconds: 0 };
+  #isEnded = false;
+
+  constructor(context: AudioContext, input: Input, choice: SendingChoice) {
+    this.#context = context;
+    this.#input = input;
+    this.choice = choice;
+    this.encoder = new Encoder(context, input);
+  }
+
+  async start(rockpool: Rockpool): Promise<ActionResult> {
+    const started = await this.#start(rockpool).catch(() => undefined);
+    if (started?.ok) sending.set(this);
+    else await this.end();
+    return started ?? { ok: false, error: CANNOT_ENCODE };
+  }
+
+  setMuted(isMuted: boolean): void {
+    if (this.#input.sound) this.#input.sound.node.gain.value = isMuted ? 0 : 1;
+    this.state.change({ isMuted });
+  }
+
+  async end(isBroken = false): Promise<void> {
+    if (isBroken && this.#isEnded) return;
+    if (isBroken) this.state.change({ isBroken });
+    else if (sending.get() === this) sending.set(undefined);
+    if (this.#isEnded) return;
+    this.#isEnded = true;
+    const recorded = this.#endRecording?.();
+    this.#input.close();
+    await this.encoder.close();
+    await this.#broadcast?.end().catch(() => {});
+    const file = await recorded;
+    void this.#context.close();
+    if (file !== undefined) this.choice.onRecorded(file);
+  }
+
+  async #start(rockpool: Rockpool): Promise<ActionResult | undefined> {
+    const { encoder, choice } = this;
+    const { poolId, title, relays, isRecorded } = choice;
+    const broken = () => void this.end(true);
+    const isPrepared = await encoder.prepare((chunk) => {
+      this.#broadcast?.push([chunk]).catch(broken);
+    }, broken);
+    const isOver = () => choice.signal.aborted || this.#isEnded;
+    if (!isPrepared || isOver()) return undefined;
+    const started = await rockpool.startBroadcast(poolId, {
+      ...{ title, relays, isRecorded, ...encoder.tracks },
+      onStatus: (status) => this.#onStatus(status),
+    });
+    if (!started.ok) return started;
+    if (isOver()) return started.value.end().then(() => undefined);
+    this.#broadcast = started.value;
+    void this.#context.resume();
+    encoder.start();
+    if (isRecorded) this.#endRecording = record(this.#context, this.#input, encoder.canvas);
+    this.#input.start((lost) => (lost === 'all' ? this.end() : this.state.change({ lost })));
+    return { ok: true, value: undefined };
+  }
+
+  #onStatus({ isEnded, listeners, isCongested }: SourceStatus): void {
+    if (isEnded) void this.end(true);
+    const before = this.#quality;
+    this.#quality = nextQuality(before, isCongested);
+    const { share } = this.#quality;
+    if (share !== before.share) this.encoder.setQuality(share);
+    const isSuspended = this.#context.state !== 'running';
+    this.state.change({ listeners, isReduced: share < 1, isSuspended });
+  }
+}

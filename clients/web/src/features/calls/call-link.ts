@@ -1,0 +1,210 @@
+// The connection of a call to one other device. It has a media section for each slot from the start, so turning a camera on needs
+// no negotiation. Only one side makes offers, so they never collide; the other asks for one until it is connected. A signal that
+// is lost only costs a new offer, which restarts ICE.
+
+import type { CallSignal, IcePaths } from '@rockpool/client-core';
+import { configurationOf } from '../../platform/adapters/peer-connections.ts';
+import { Held } from '../../ui/held.ts';
+import { encodingOf, SLOTS, type Slot } from './rates.ts';
+
+export type Tracks = Readonly<Partial<Record<Slot, MediaStreamTrack | undefined>>>;
+
+export interface LinkState {
+  /** `noPath`: the attempts go on, but the person is told. */
+  readonly phase: 'connecting' | 'connected' | 'reconnecting' | 'noPath';
+  readonly tracks: Tracks;
+  readonly isSpeaking: boolean;
+}
+
+export interface LinkHost {
+  readonly isOffering: boolean;
+  signal(signal: CallSignal): void;
+  paths(): Promise<IcePaths | undefined>;
+  sent(): { readonly tracks: Tracks; readonly others: number };
+}
+
+/** How often `check` is to be called. */
+export const CHECK_MS = 250;
+const REQUEST_PAUSE_MS = 500;
+/** An offer without an answer is replaced after this time. */
+const ANSWER_WAIT_MS = 2_000;
+/** ICE gets this long for an answered offer, and more each time. */
+const ICE_WAIT_MS = 5_000;
+const ICE_WAIT_MAX_MS = 30_000;
+const NO_PATH_MS = 20_000;
+/** From 0 to 1. */
+const SPEAKING_LEVEL = 0.02;
+const SPEAKING_KEPT_MS = 600;
+
+export class CallLink {
+  readonly state = new Held<LinkState>({ phase: 'connecting', tracks: {}, isSpeaking: false });
+  readonly #host: LinkHost;
+  #connection: RTCPeerConnection | undefined;
+  #steps: Promise<void> = Promise.resolve();
+  #round = 0;
+  /** Since the connection last worked. */
+  #attempts = 0;
+  #troubleMs: number | undefined = performance.now();
+  #wasConnected = false;
+  #offeredMs = Number.NEGATIVE_INFINITY;
+  #isAnswered = false;
+  #requestedMs = Number.NEGATIVE_INFINITY;
+  #spokeMs = Number.NEGATIVE_INFINITY;
+  /** Candidates wait here until their description is sent. */
+  #early: string[] | undefined;
+  #isClosed = false;
+
+  constructor(host: LinkHost) {
+    this.#host = host;
+  }
+
+  check(): void {
+    const nowMs = performance.now();
+    const isConnected = this.#connection?.connectionState === 'connected';
+    this.#troubleMs = isConnected ? undefined : (this.#troubleMs ?? nowMs);
+    this.#wasConnected ||= isConnected;
+    if (isConnected) this.#attempts = 0;
+    else this.restart();
+    const [heard] = this.#connection?.getReceivers()[0]?.getSynchronizationSources() ?? [];
+    if (isConnected && (heard?.audioLevel ?? 0) > SPEAKING_LEVEL) this.#spokeMs = nowMs;
+    const waiting = this.#wasConnected ? 'reconnecting' : 'connecting';
+    const trouble = nowMs - (this.#troubleMs ?? nowMs) > NO_PATH_MS ? 'noPath' : waiting;
+    const phase = isConnected ? 'connected' : trouble;
+    const [before, isSpeaking] = [this.state.get(), nowMs - this.#spokeMs < SPEAKING_KEPT_MS];
+    if (phase !== before.phase || isSpeaking !== before.isSpeaking)
+      this.state.change({ phase, isSpeaking });
+  }
+
+  /** Looks for a new path, unless that is under way. */
+  restart(): void {
+    const nowMs = performance.now();
+    if (this.#host.isOffering) {
+      const iceMs = Math.min(ICE_WAIT_MAX_MS, ICE_WAIT_MS * Math.max(1, this.#attempts));
+      if (nowMs - this.#offeredMs < (this.#isAnswered ? iceMs : ANSWER_WAIT_MS)) return;
+      [this.#offeredMs, this.#isAnswered] = [nowMs, false];
+      this.#step(() => this.#offer());
+    } else if (nowMs - this.#requestedMs >= REQUEST_PAUSE_MS) {
+      this.#requestedMs = nowMs;
+      this.#host.signal({ kind: 'request', round: this.#round, text: '' });
+    }
+  }
+
+  onSignal({ kind, round, text }: CallSignal): void {
+    const { isOffering } = this.#host;
+    if (kind === 'request' && isOffering) {
+      // The other side has no connection: it has missed the offer, or has given this device up for a while.
+      if (round === 0 && performance.now() - this.#offeredMs >= REQUEST_PAUSE_MS) {
+        this.#offeredMs = Number.NEGATIVE_INFINITY;
+        this.#step(async () => void (this.#connection?.remoteDescription && this.#discard()));
+      }
+      this.restart();
+    }
+    this.#step(async () => {
+      if (kind === 'offer' && !isOffering && round > this.#round) await this.#answer(round, text);
+      else if (round !== this.#round) return;
+      else if (kind === 'candidate')
+        await this.#connection?.addIceCandidate({ candidate: text, sdpMLineIndex: 0 });
+      else if (kind === 'answer' && isOffering) {
+        await this.#connection?.setRemoteDescription({ type: 'answer', sdp: text });
+        this.#isAnswered = true;
+        this.#attempts++;
+        await this.#applyTracks();
+      }
+    });
+  }
+
+  /** The result of the host's `sent` has changed. */
+  onSentChanged(): void {
+    this.#step(() => this.#applyTracks());
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#connection?.close();
+  }
+
+  /** The other side has a new connection. */
+  #discard(): void {
+    this.#connection?.close();
+    this.#connection = undefined;
+  }
+
+  /** A step that fails leaves the connection unconnected, which `check` notices. */
+  #step(run: () => Promise<void>): void {
+    this.#steps = this.#steps.then(() => (this.#isClosed ? undefined : run())).catch(() => {});
+  }
+
+  /** Credentials for TURN expire, so each round takes the current ones. */
+  async #configured(): Promise<RTCPeerConnection> {
+    const paths = await this.#host.paths();
+    if (paths === undefined || this.#isClosed) throw new Error('no connection is allowed');
+    const configuration = configurationOf(paths);
+    if (this.#connection !== undefined) {
+      this.#connection.setConfiguration(configuration);
+      return this.#connection;
+    }
+    const connection = new RTCPeerConnection(configuration);
+    this.#connection = connection;
+    connection.onicecandidate = ({ candidate }) => {
+      if (candidate?.candidate) this.#sendCandidate(candidate.candidate);
+    };
+    for (const slot of this.#host.isOffering ? SLOTS : [])
+      connection.addTransceiver(slot === 'microphone' ? 'audio' : 'video');
+    return connection;
+  }
+
+  async #offer(): Promise<void> {
+    const connection = await this.#configured();
+    this.#early = [];
+    await connection.setLocalDescription(await connection.createOffer({ iceRestart: true }));
+    // By the clock, so that the rounds of a new link follow those of one that this side has given up.
+    this.#round = Math.max(this.#round + 1, Date.now());
+    this.#sendDescription('offer', connection);
+  }
+
+  async #answer(round: number, sdp: string): Promise<void> {
+    const before = this.#connection?.remoteDescription?.sdp ?? sdp;
+    if (certificateOf(before) !== certificateOf(sdp)) this.#discard();
+    const connection = await this.#configured();
+    [this.#round, this.#early] = [round, []];
+    await connection.setRemoteDescription({ type: 'offer', sdp });
+    for (const transceiver of connection.getTransceivers().slice(0, SLOTS.length))
+      transceiver.direction = 'sendrecv';
+    await connection.setLocalDescription();
+    this.#sendDescription('answer', connection);
+    await this.#applyTracks();
+  }
+
+  #sendDescription(kind: 'offer' | 'answer', { localDescription }: RTCPeerConnection): void {
+    const early = this.#early ?? [];
+    this.#early = undefined;
+    this.#host.signal({ kind, round: this.#round, text: localDescription?.sdp ?? '' });
+    for (const candidate of early) this.#sendCandidate(candidate);
+  }
+
+  #sendCandidate(text: string): void {
+    if (this.#early !== undefined) this.#early.push(text);
+    else this.#host.signal({ kind: 'candidate', round: this.#round, text });
+  }
+
+  async #applyTracks(): Promise<void> {
+    const { tracks, others } = this.#host.sent();
+    const transceivers = this.#connection?.getTransceivers() ?? [];
+    const received = SLOTS.map((slot, at) => [slot, transceivers[at]?.receiver.track]);
+    this.state.change({ tracks: Object.fromEntries(received) });
+    // Each by itself: a track that fails must not keep another one on which the person has turned off.
+    await Promise.allSettled(
+      SLOTS.map(async (slot, at) => {
+        const sender = transceivers[at]?.sender;
+        if (sender === undefined) return;
+        await sender.replaceTrack(tracks[slot] ?? null);
+        const parameters = sender.getParameters();
+        for (const encoding of parameters.encodings)
+          Object.assign(encoding, encodingOf(slot, others, tracks.screen !== undefined));
+        await sender.setParameters(parameters);
+      }),
+    );
+  }
+}
+
+const certificateOf = (sdp: string) => /^a=fingerprint:.*$/m.exec(sdp)?.[0];

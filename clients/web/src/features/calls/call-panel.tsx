@@ -1,0 +1,176 @@
+import type { PoolView } from '@rockpool/client-core';
+import { Mic, MicOff, PhoneOff, ScreenShare, Settings2, Video } from 'lucide-react';
+import { useEffect, useState } from 'react';
+import { isolated } from '../../platform/language/isolated.ts';
+import { useServices } from '../../platform/services.ts';
+import { canCaptureScreen } from '../../shell/live/capture.ts';
+import { LivePanel, POOL_GONE, usePool } from '../../shell/live/live-frames.tsx';
+import { Button, IconButton } from '../../ui/button.tsx';
+import { Failure } from '../../ui/failure.tsx';
+import { useHeld } from '../../ui/held.ts';
+import { poolName } from '../../ui/pool-name.ts';
+import { useAction } from '../../ui/use-action.ts';
+import { useLeaveGuard } from '../../ui/use-leave-guard.ts';
+import { useWakeLock } from '../../ui/use-wake-lock.ts';
+import { CallSettings } from './call-settings.tsx';
+import { CallTiles } from './call-tiles.tsx';
+import { type Calling, calling } from './calling.ts';
+import type { OwnMedia } from './own-media.ts';
+import { t } from './texts.ts';
+import './call.css';
+
+export function CallPanel() {
+  const call = useHeld(calling);
+  // The person has signed out.
+  useEffect(() => () => calling.get()?.leave(), []);
+  return call && <Panel key={call.poolId} call={call} />;
+}
+
+function Panel({ call }: { readonly call: Calling }) {
+  const { others, error } = useHeld(call.state);
+  const media = useHeld(call.media.state);
+  const { pool, isGone } = usePool(call.poolId);
+  useLeaveGuard(error === undefined);
+  useWakeLock(error === undefined);
+  const title = t('title', { pool: pool ? isolated(poolName(pool)) : '' });
+  if (error !== undefined) {
+    const close = <Button onClick={() => call.leave()}>{t('close')}</Button>;
+    return (
+      <LivePanel title={title} facts="" controls={close}>
+        <Failure error={isGone ? POOL_GONE : error} />
+      </LivePanel>
+    );
+  }
+  return (
+    <LivePanel
+      title={title}
+      facts={<span role="status">{t('others', { count: others.length })}</span>}
+      brief={<BriefControls call={call} />}
+      controls={
+        <>
+          <Controls media={call.media} />
+          <Button look="danger" icon={<PhoneOff aria-hidden="true" />} onClick={() => call.leave()}>
+            {t('leave')}
+          </Button>
+        </>
+      }
+    >
+      {media.error && <Failure error={media.error} />}
+      <CallTiles pool={pool} others={others} media={media} />
+      {pool && others.length === 0 && <Invitation pool={pool} />}
+    </LivePanel>
+  );
+}
+
+function Controls({ media }: { readonly media: OwnMedia }) {
+  const [showsSettings, setShowsSettings] = useState(false);
+  return (
+    <>
+      <MicrophoneButton media={media} />
+      <PictureButton media={media} slot="camera" />
+      {canCaptureScreen() && <PictureButton media={media} slot="screen" />}
+      <IconButton
+        label={t('settings')}
+        icon={<Settings2 />}
+        onClick={() => setShowsSettings(true)}
+      />
+      {showsSettings && <CallSettings media={media} onClose={() => setShowsSettings(false)} />}
+    </>
+  );
+}
+
+function BriefControls({ call }: { readonly call: Calling }) {
+  const { media } = call;
+  const { tracks } = useHeld(media.state);
+  return (
+    <>
+      <MicrophoneButton media={media} />
+      <PictureButton media={media} slot="camera" />
+      {tracks.screen && <PictureButton media={media} slot="screen" />}
+      <IconButton label={t('leave')} icon={<PhoneOff />} onClick={() => call.leave()} />
+    </>
+  );
+}
+
+function MicrophoneButton({ media }: { readonly media: OwnMedia }) {
+  const { isMuted, isPushToTalk, lacksMicrophone } = useHeld(media.state);
+  const isSilent = isMuted || lacksMicrophone;
+  if (isPushToTalk && !isSilent) return <TalkButton media={media} />;
+  return (
+    <IconButton
+      label={t('mute')}
+      icon={isSilent ? <MicOff /> : <Mic />}
+      aria-pressed={isSilent}
+      onClick={() => media.setMuted(!isSilent)}
+    />
+  );
+}
+
+function PictureButton(props: { readonly media: OwnMedia; readonly slot: 'camera' | 'screen' }) {
+  const { media, slot } = props;
+  const isOn = useHeld(media.state).tracks[slot] !== undefined;
+  return (
+    <IconButton
+      label={t(slot === 'camera' ? 'camera' : 'shareScreen')}
+      icon={slot === 'camera' ? <Video /> : <ScreenShare />}
+      aria-pressed={isOn}
+      onClick={() => (isOn ? media.turnOff(slot) : media.turnOn(slot))}
+    />
+  );
+}
+
+/** The space bar works too, wherever it would not type or press something else. */
+function TalkButton({ media }: { readonly media: OwnMedia }) {
+  const { isTalking } = useHeld(media.state);
+  useEffect(() => {
+    const gone = new AbortController();
+    const options = { signal: gone.signal };
+    const onKeyDown = (event: KeyboardEvent) => {
+      const control = (event.target as Element).closest('input, textarea, select, button, summary');
+      // The whiteboard takes the space bar to move its view.
+      if (event.defaultPrevented) return;
+      if (event.code !== 'Space' || (control && !control.matches('.call-talk'))) return;
+      event.preventDefault();
+      media.setTalking(true);
+    };
+    addEventListener('keydown', onKeyDown, options);
+    for (const type of ['keyup', 'blur', 'pointerup', 'pointercancel']) {
+      const onEnd = (event: Event) => {
+        if (!(event instanceof KeyboardEvent) || event.code === 'Space') media.setTalking(false);
+      };
+      addEventListener(type, onEnd, options);
+    }
+    return () => {
+      gone.abort();
+      media.setTalking(false);
+    };
+  }, [media]);
+  return (
+    <Button
+      className="call-talk"
+      icon={<Mic aria-hidden="true" />}
+      aria-pressed={isTalking}
+      onPointerDown={() => media.setTalking(true)}
+      // A long touch would open a menu.
+      onContextMenu={(event) => event.preventDefault()}
+    >
+      {t('holdToTalk')}
+    </Button>
+  );
+}
+
+/** Nothing rings. A message reaches also those whose browser is closed. */
+function Invitation({ pool }: { readonly pool: PoolView }) {
+  const { rockpool } = useServices();
+  const { busy, error, run } = useAction();
+  const [isSent, setIsSent] = useState(false);
+  const send = async () => setIsSent((await run(() => rockpool.sendText(pool.id, t('come')))).ok);
+  return (
+    <div className="call-invitation">
+      {error && <Failure error={error} />}
+      <Button look="quiet" busy={busy || isSent} onClick={send}>
+        {t(isSent ? 'told' : 'tell')}
+      </Button>
+    </div>
+  );
+}

@@ -1,0 +1,148 @@
+// The call in which this page takes part: a connection to each other device, kept in step with what the engine reports.
+
+import type {
+  ActionError,
+  Call,
+  CallEvents,
+  CallMedia,
+  Id,
+  OtherCaller,
+  Rockpool,
+} from '@rockpool/client-core';
+import { browserNetwork } from '../../platform/adapters/network.ts';
+import { Held } from '../../ui/held.ts';
+import { ownError } from '../../ui/own-error.ts';
+import { CallLink, CHECK_MS } from './call-link.ts';
+import { OwnMedia } from './own-media.ts';
+import { t } from './texts.ts';
+
+export interface CallingState {
+  readonly others: readonly { readonly caller: OtherCaller; readonly link: CallLink }[];
+  /** Why the call has ended without the person's wish. */
+  readonly error?: ActionError;
+}
+
+const ENDS = { full: ownError(t, 'full'), left: ownError(t, 'ended') };
+/** The engine reports every second. After a longer silence, it has moved to another tab, and is asked again. */
+const ENGINE_SILENCE_MS = 4_000;
+
+/** A page is in one call at a time. */
+export const calling = new Held<Calling | undefined>(undefined);
+
+export function joinCall(rockpool: Rockpool, poolId: Id): void {
+  calling.get()?.leave();
+  calling.set(new Calling(rockpool, poolId));
+}
+
+export class Calling {
+  readonly state = new Held<CallingState>({ others: [] });
+  readonly media = new OwnMedia();
+  readonly poolId: Id;
+  readonly #rockpool: Rockpool;
+  readonly #ended = new AbortController();
+  #call: Call | undefined;
+  #attempt = 0;
+  #wasRefused = false;
+  #watch: ReturnType<typeof setTimeout> | undefined;
+
+  constructor(rockpool: Rockpool, poolId: Id) {
+    this.#rockpool = rockpool;
+    this.poolId = poolId;
+    const { signal } = this.#ended;
+    const timer = setInterval(() => this.#eachLink((link) => link.check()), CHECK_MS);
+    const unwatch = browserNetwork.watch(() => this.#eachLink((link) => link.restart()));
+    signal.onabort = () => {
+      clearInterval(timer);
+      unwatch();
+    };
+    addEventListener('pagehide', () => this.leave(), { signal });
+    this.media.state.subscribe(() => {
+      this.#use((call) => call.setMedia(this.#sentMedia()));
+      this.#eachLink((link) => link.onSentChanged());
+    });
+    // Side by side, because somebody without a microphone can still listen.
+    void this.media.turnOn('microphone');
+    void this.#join();
+  }
+
+  leave(): void {
+    this.#end();
+    if (calling.get() === this) calling.set(undefined);
+  }
+
+  async #join(): Promise<void> {
+    const attempt = ++this.#attempt;
+    const isCurrent = () => attempt === this.#attempt && !this.#ended.signal.aborted;
+    const events: CallEvents = {
+      onState: ({ others, end }) => {
+        if (isCurrent()) end ? this.#end(ENDS[end]) : this.#onOthers(others);
+      },
+      onSignal: (id, signal) => this.#linkOf(id)?.onSignal(signal),
+    };
+    this.#watchEngine();
+    const joined = await this.#rockpool.joinCall(this.poolId, this.#sentMedia(), events);
+    // An engine that has just started has not heard of the call yet, so one refusal is not final then.
+    const isFinal = attempt === 1 || this.#wasRefused;
+    this.#wasRefused = !joined.ok;
+    if (!joined.ok) return isCurrent() && isFinal ? this.#end(joined.error) : undefined;
+    if (attempt === this.#attempt) this.#call = joined.value;
+    this.#use((call) =>
+      this.#ended.signal.aborted ? call.leave() : call.setMedia(this.#sentMedia()),
+    );
+  }
+
+  #watchEngine(): void {
+    clearTimeout(this.#watch);
+    this.#watch = setTimeout(() => void this.#join(), ENGINE_SILENCE_MS);
+  }
+
+  #onOthers(callers: readonly OtherCaller[]): void {
+    const before = this.state.get().others;
+    this.#watchEngine();
+    if (JSON.stringify(callers) === JSON.stringify(before.map(({ caller }) => caller))) return;
+    const others = callers.map((caller) => {
+      return { caller, link: this.#linkOf(caller.link) ?? this.#createLink(caller) };
+    });
+    for (const { link } of before) if (!others.some((it) => it.link === link)) link.close();
+    this.state.set({ others });
+    if (others.length !== before.length) this.#eachLink((link) => link.onSentChanged());
+  }
+
+  #createLink({ link, isOffering }: OtherCaller): CallLink {
+    return new CallLink({
+      isOffering,
+      signal: (signal) => this.#use((call) => call.signal(link, signal)),
+      paths: async () => this.#call?.paths(),
+      sent: () => ({ ...this.media.state.get(), others: this.state.get().others.length }),
+    });
+  }
+
+  #linkOf(id: string): CallLink | undefined {
+    return this.state.get().others.find(({ caller }) => caller.link === id)?.link;
+  }
+
+  #eachLink(run: (link: CallLink) => void): void {
+    for (const { link } of this.state.get().others) run(link);
+  }
+
+  #sentMedia(): CallMedia {
+    const { tracks, isMuted } = this.media.state.get();
+    const hasMicrophone = tracks.microphone !== undefined && !isMuted;
+    return { hasMicrophone, hasCamera: !!tracks.camera, hasScreen: !!tracks.screen };
+  }
+
+  /** The call's functions reject if the engine was in a tab that is closed. */
+  #use(run: (call: Call) => unknown): void {
+    if (this.#call !== undefined) Promise.resolve(run(this.#call)).catch(() => {});
+  }
+
+  #end(error?: ActionError): void {
+    if (this.#ended.signal.aborted) return;
+    this.#ended.abort();
+    clearTimeout(this.#watch);
+    this.#use((call) => call.leave());
+    this.#eachLink((link) => link.close());
+    this.media.close();
+    this.state.set({ others: [], ...(error && { error }) });
+  }
+}

@@ -1,0 +1,112 @@
+import type { FileEntry, FileLinkView, Id } from '@rockpool/client-core';
+import { Check, Copy } from 'lucide-react';
+import { useState } from 'react';
+import { isAtPhoneAddress, isOnLocalhost } from '../../platform/address-kind.ts';
+import { useServices } from '../../platform/services.ts';
+import { Button } from '../../ui/button.tsx';
+import { Caution } from '../../ui/caution.tsx';
+import { copyText } from '../../ui/copy-text.ts';
+import { Dialog } from '../../ui/dialog.tsx';
+import { Failure } from '../../ui/failure.tsx';
+import { TextField } from '../../ui/field.tsx';
+import { fileName } from '../../ui/file-name.ts';
+import { QrCode } from '../../ui/qr-code.tsx';
+import { SelectField } from '../../ui/select-field.tsx';
+import { Step } from '../../ui/step.tsx';
+import { useAction } from '../../ui/use-action.ts';
+import { LinkList, termsInWords } from './link-list.tsx';
+import { t } from './texts.ts';
+import { useFileLinks } from './use-file-links.ts';
+
+const HOUR_MS = 3_600_000;
+const TERMS = {
+  once: { lifeMs: 7 * 24 * HOUR_MS, isOnce: true },
+  hour: { lifeMs: HOUR_MS, isOnce: false },
+  day: { lifeMs: 24 * HOUR_MS, isOnce: false },
+  week: { lifeMs: 7 * 24 * HOUR_MS, isOnce: false },
+  month: { lifeMs: 30 * 24 * HOUR_MS, isOnce: false },
+};
+type Terms = keyof typeof TERMS;
+
+/** Makes, shows and revokes links with which somebody without an account gets a file from this device. */
+export function LinkDialog(props: {
+  readonly poolId: Id;
+  readonly entry: FileEntry;
+  readonly onClose: () => void;
+}) {
+  const { rockpool } = useServices();
+  const { poolId, entry } = props;
+  const { links: all, refresh } = useFileLinks();
+  const links = all.filter((it) => it.poolId === poolId && it.entryId === entry.id);
+  const [terms, setTerms] = useState<Terms>('once');
+  const [shownId, setShownId] = useState<Id>();
+  const shown = links.find(({ id }) => id === shownId);
+  const { busy, error, run } = useAction();
+  const create = async () => {
+    const made = await run(() =>
+      rockpool.createFileLink(poolId, entry.id, TERMS[terms]).finally(refresh),
+    );
+    if (made.ok) setShownId(made.value.id);
+  };
+  return (
+    <Dialog title={t('title')} onClose={props.onClose}>
+      {shown ? (
+        <Shown key={shown.id} link={shown} onAnother={() => setShownId(undefined)} />
+      ) : (
+        <Step>
+          {shownId !== undefined && <p role="status">{t('ended')}</p>}
+          <p className="link-lead">{t('lead', { name: fileName(entry) })}</p>
+          {entry.folder && <p className="soft small">{t('asArchive')}</p>}
+          <SelectField
+            label={t('validFor')}
+            value={terms}
+            options={(Object.keys(TERMS) as Terms[]).map((value) => ({
+              value,
+              text: t(`valid.${value}`),
+            }))}
+            onChoose={setTerms}
+          />
+          {error !== undefined && <Failure error={error} />}
+          <Button look="primary" data-first busy={busy} onClick={create}>
+            {t('create')}
+          </Button>
+        </Step>
+      )}
+      <Caution>{t(entry.transfer.isOriginal ? 'stayOpenOriginal' : 'stayOpen')}</Caution>
+      <LinkList links={links} onShow={setShownId} onRevoked={refresh} />
+    </Dialog>
+  );
+}
+
+function Shown(props: { readonly link: FileLinkView; readonly onAnother: () => void }) {
+  const { link } = props.link;
+  const [copied, setCopied] = useState<boolean>();
+  return (
+    <Step>
+      {!isOnLocalhost() && <QrCode text={link} label={t('qrCode')} />}
+      {(isOnLocalhost() || isAtPhoneAddress()) && (
+        <Caution>{t(isOnLocalhost() ? 'thisComputer' : 'thisNetwork')}</Caution>
+      )}
+      <TextField
+        label={t('link')}
+        value={link}
+        readOnly
+        dir="ltr"
+        onFocus={(event) => event.target.select()}
+        hint={termsInWords(props.link)}
+      />
+      {copied === false && <p role="alert">{t('copyRefused')}</p>}
+      <div className="dialog-actions">
+        <Button onClick={props.onAnother}>{t('another')}</Button>
+        <Button
+          look="primary"
+          data-first
+          icon={copied ? <Check aria-hidden="true" /> : <Copy aria-hidden="true" />}
+          onClick={() => void copyText(link).then(setCopied)}
+        >
+          {t(copied ? 'copied' : 'copy')}
+        </Button>
+      </div>
+    </Step>
+  );
+}

@@ -1,0 +1,79 @@
+import type { FileLinkView, Id } from '@rockpool/client-core';
+import { useServices, useView } from '../../platform/services.ts';
+import { focusPane } from '../../shell/focus.ts';
+import { Button } from '../../ui/button.tsx';
+import { Failure } from '../../ui/failure.tsx';
+import { ownDeviceName } from '../../ui/own-device-name.ts';
+import { useAction } from '../../ui/use-action.ts';
+import { dateInWords } from '../../ui/words.ts';
+import { t } from './texts.ts';
+import './link-list.css';
+
+export function termsInWords({ isOnce, expiresMs, downloads }: FileLinkView): string {
+  const date = dateInWords(expiresMs, 'shortDayAndTime');
+  return isOnce ? t('termsOnce', { date }) : t('terms', { date, count: downloads });
+}
+
+/** The person's links that still work. With `onShow` they are all to one file, which is then not named. */
+export function LinkList(props: {
+  readonly links: readonly FileLinkView[];
+  readonly onShow?: (id: Id) => void;
+  readonly onRevoked: () => Promise<void>;
+}) {
+  const { rockpool } = useServices();
+  const { busy, error, run } = useAction();
+  const { links, onShow } = props;
+  const revoke = async (id: Id, button: HTMLElement) => {
+    const heading = button.closest('dialog')?.querySelector<HTMLElement>('h2');
+    await run(() => rockpool.revokeFileLink(id).finally(props.onRevoked));
+    // The button is gone.
+    if (heading) heading.focus();
+    else focusPane('details');
+  };
+  if (links.length === 0) return null;
+  return (
+    <section className="dialog-choice">
+      <h3>{t('working')}</h3>
+      <ul className="link-list">
+        {links.map((link) => (
+          <li key={link.id}>
+            <div>
+              {!onShow && <bdi>{link.name}</bdi>}
+              <p className="soft small">{termsInWords(link)}</p>
+              <Source link={link} />
+            </div>
+            {onShow && !link.isRevoked && (
+              <Button look="quiet" onClick={() => onShow(link.id)}>
+                {t('show')}
+              </Button>
+            )}
+            {!link.isRevoked && (
+              <Button
+                look="quiet"
+                className="button-danger-text"
+                busy={busy}
+                onClick={(event) => revoke(link.id, event.currentTarget)}
+              >
+                {t('revoke')}
+              </Button>
+            )}
+          </li>
+        ))}
+      </ul>
+      {error !== undefined && <Failure error={error} />}
+    </section>
+  );
+}
+
+/** Names the device that serves a link, unless it is this one. */
+function Source({ link }: { readonly link: FileLinkView }) {
+  const devices = useView().me?.devices ?? [];
+  const device = devices.find(({ deviceId }) => deviceId === link.deviceId);
+  if (device === undefined) return null;
+  const name = ownDeviceName(device, devices).full;
+  return (
+    <p className="soft small" role="status">
+      {t(link.isRevoked ? 'revokedOn' : 'servedBy', { name })}
+    </p>
+  );
+}

@@ -1,0 +1,76 @@
+// Opens the folder of a message, also before it is downloaded.
+
+import {
+  type ActionResult,
+  type ArchivedMember,
+  type FileSource,
+  type Id,
+  openFolder,
+  pathInWords,
+  type Rockpool,
+  safePaths,
+} from '@rockpool/client-core';
+import { BLOCK_BYTES } from '@rockpool/protocol';
+import { ownError } from '../../../ui/own-error.ts';
+import { t } from './texts.ts';
+
+export interface ReceivedMember extends ArchivedMember {
+  /** As the sender named it. */
+  readonly shownPath: string;
+  /** Under which it is saved, from the outermost folder inward. */
+  readonly names: readonly string[];
+  readonly isRenamed: boolean;
+}
+
+const BLOCKS_KEPT = 4;
+const UTF8 = new TextDecoder();
+
+export async function openReceived(
+  rockpool: Pick<Rockpool, 'openFile'>,
+  poolId: Id,
+  entryId: Id,
+): Promise<ActionResult<readonly ReceivedMember[]>> {
+  const open = () => rockpool.openFile(poolId, entryId, { isEarly: true });
+  const first = await open();
+  if (!first.ok) return first;
+  let source = first.value;
+  // An opened file ends with its engine, which may move to another tab.
+  const read: FileSource['read'] = (offset, length) =>
+    source.read(offset, length).catch(async (cause) => {
+      const again = await open();
+      if (!again.ok) throw cause;
+      source = again.value;
+      return source.read(offset, length);
+    });
+  return receivedMembers({ size: source.size, read: inBlocks(read) });
+}
+
+export async function receivedMembers(
+  archive: Pick<FileSource, 'size' | 'read'>,
+): Promise<ActionResult<readonly ReceivedMember[]>> {
+  const members = await openFolder(archive).catch(() => undefined);
+  if (members === undefined) return { ok: false, error: ownError(t, 'notListed') };
+  if (!members.ok) return members;
+  const paths = safePaths(members.value, 'portable');
+  const value = members.value.map((member, at) => ({
+    ...member,
+    shownPath: pathInWords(member.path),
+    names: paths[at]?.names.map((name) => UTF8.decode(name)) ?? [],
+    isRenamed: paths[at]?.isRenamed === true,
+  }));
+  return { ok: true, value };
+}
+
+/** Small files lie side by side, so one read from the engine serves many of them. */
+function inBlocks(read: FileSource['read']): FileSource['read'] {
+  const kept = new Map<number, Promise<Uint8Array>>();
+  return async (offset, length) => {
+    const start = offset - (offset % BLOCK_BYTES);
+    if (offset + length > start + BLOCK_BYTES) return read(offset, length);
+    const block = kept.get(start) ?? read(start, BLOCK_BYTES);
+    kept.set(start, block);
+    for (const oldest of [...kept.keys()].slice(0, -BLOCKS_KEPT)) kept.delete(oldest);
+    block.catch(() => kept.delete(start));
+    return (await block).slice(offset - start, offset - start + length);
+  };
+}

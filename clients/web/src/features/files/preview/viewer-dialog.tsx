@@ -1,0 +1,124 @@
+// Shows an image, a video, a PDF or a text, as large as the window allows.
+
+import type { ActionResult, FileEntry, FileSource, Id } from '@rockpool/client-core';
+import { useEffect, useRef, useState } from 'react';
+import { useServices } from '../../../platform/services.ts';
+import { isFocusLost } from '../../../shell/focus.ts';
+import { Button } from '../../../ui/button.tsx';
+import { Dialog } from '../../../ui/dialog.tsx';
+import { Failure } from '../../../ui/failure.tsx';
+import { bytesInWords } from '../../../ui/words.ts';
+import { decodeText } from './decode-text.ts';
+import { ImagePreview } from './image-preview.tsx';
+import { mediaUrl } from './media-url.ts';
+import { PdfPages } from './pdf-pages.tsx';
+import { previewKind, shownType } from './preview-kind.ts';
+import { t } from './texts.ts';
+import './preview.css';
+
+const TEXT_BYTES_MAX = 500_000;
+
+type Props = { readonly entry: FileEntry; readonly poolId: Id };
+
+export function ViewerDialog({ entry, poolId, onClose }: Props & { readonly onClose: () => void }) {
+  const kind = previewKind(entry);
+  const isMedia = kind === 'video' || kind === 'audio';
+  if (kind === undefined || !(isMedia || entry.transfer.state === 'complete')) return null;
+  return (
+    <Dialog title={entry.name} onClose={onClose}>
+      <div className="viewer" data-kind={kind}>
+        {kind === 'image' ? (
+          <ImagePreview entry={entry} poolId={poolId} />
+        ) : (
+          <Opened entry={entry} poolId={poolId} />
+        )}
+      </div>
+    </Dialog>
+  );
+}
+
+function Opened({ entry, poolId }: Props) {
+  const { rockpool } = useServices();
+  const [opened, setOpened] = useState<ActionResult<FileSource>>();
+  useEffect(() => {
+    void rockpool.openFile(poolId, entry.id, { isEarly: true }).then(setOpened);
+  }, [rockpool, poolId, entry.id]);
+  if (opened === undefined) return <p role="status">{t('opening')}</p>;
+  if (!opened.ok) return <Failure error={opened.error} />;
+  const kind = previewKind(entry);
+  if (kind === 'pdf') return <PdfPages file={opened.value} />;
+  return kind === 'text' ? <Text file={opened.value} /> : <Player file={opened.value} />;
+}
+
+function Player({ file }: { readonly file: FileSource }) {
+  const { blobs } = useServices();
+  const [url, setUrl] = useState<string>();
+  const [fault, setFault] = useState<'unplayable' | 'unavailable'>();
+  const fail = (first: typeof fault) => setFault((before) => before ?? first);
+  const isStopped = fault !== undefined;
+  /** Where it goes on after it has stopped. */
+  const seconds = useRef(0);
+  const notePosition = (event: { readonly currentTarget: HTMLMediaElement }) => {
+    seconds.current = event.currentTarget.currentTime;
+  };
+  useEffect(() => {
+    if (isStopped) return;
+    const typed = { ...file, mediaType: shownType(file) ?? '' };
+    const opening = mediaUrl(typed, blobs, () => setFault('unavailable')).catch(() => undefined);
+    void opening.then((media) => (media ? setUrl(media.url) : setFault('unavailable')));
+    return () => {
+      setUrl(undefined);
+      void opening.then((media) => media?.release());
+    };
+  }, [file, blobs, isStopped]);
+  if (isStopped) {
+    return (
+      <>
+        <p role="alert">{t(fault)}</p>
+        {fault === 'unavailable' && (
+          <div className="dialog-actions">
+            <Button onClick={() => setFault(undefined)}>{t('tryAgain')}</Button>
+          </div>
+        )}
+      </>
+    );
+  }
+  const Element = previewKind(file) === 'video' ? 'video' : 'audio';
+  return (
+    url && (
+      <Element
+        src={url}
+        aria-label={file.name}
+        controls
+        autoPlay
+        playsInline
+        onLoadedMetadata={({ currentTarget }) => {
+          if (seconds.current > 0) currentTarget.currentTime = seconds.current;
+          if (isFocusLost()) currentTarget.focus();
+        }}
+        onSeeking={notePosition}
+        onTimeUpdate={notePosition}
+        onError={() => fail('unplayable')}
+      />
+    )
+  );
+}
+
+function Text({ file }: { readonly file: FileSource }) {
+  const [text, setText] = useState<string | null>();
+  useEffect(() => {
+    file.read(0, TEXT_BYTES_MAX).then(
+      (content) => setText(decodeText(content) ?? null),
+      () => setText(null),
+    );
+  }, [file]);
+  if (text === null) return <p role="alert">{t('notText')}</p>;
+  return (
+    <>
+      {file.size > TEXT_BYTES_MAX && (
+        <p className="soft small">{t('textCut', { size: bytesInWords(TEXT_BYTES_MAX) })}</p>
+      )}
+      <pre dir="auto">{text}</pre>
+    </>
+  );
+}

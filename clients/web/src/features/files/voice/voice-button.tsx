@@ -1,0 +1,137 @@
+import type { ActionError } from '@rockpool/client-core';
+import { Mic, SendHorizontal, Trash2, X } from 'lucide-react';
+import { createContext, use, useEffect, useRef, useState } from 'react';
+import { flushSync } from 'react-dom';
+import { usePlace } from '../../../platform/place/use-place.ts';
+import { IconButton } from '../../../ui/button.tsx';
+import { Failure } from '../../../ui/failure.tsx';
+import { useLeaveGuard } from '../../../ui/use-leave-guard.ts';
+import { ONE_PANE, useMediaQuery } from '../../../ui/use-screen.ts';
+import { useWakeLock } from '../../../ui/use-wake-lock.ts';
+import { countdownInWords } from '../../../ui/words.ts';
+import { NOTHING_RECORDED, RECORDING_MS_MAX, type Recording, startRecording } from './recording.ts';
+import { t } from './texts.ts';
+import './voice-button.css';
+
+const TICK_MS = 250;
+/** The limit is shown for this long before it is reached. */
+const LIMIT_NOTICE_MS = 60_000;
+
+/** Stands for those who would get a recording: a pool, or one of its members. */
+export const Audience = createContext('');
+
+/** By audience. A recording ends when the person goes elsewhere, and waits there to be sent or discarded. */
+const unsent = new Map<string, Recording>();
+
+/**
+ * Records a voice message. Meanwhile its controls cover the element that contains this one. `onRecorded` is called when
+ * the person presses Send.
+ */
+export function VoiceButton(props: {
+  readonly onRecorded: (file: File) => void;
+  readonly disabled?: boolean;
+}) {
+  const frame = useRef<HTMLDivElement>(null);
+  const isStarting = useRef(false);
+  const audience = use(Audience);
+  const [recording, setRecording] = useState(unsent.get(audience));
+  const [error, setError] = useState<ActionError>();
+  useEffect(() => recording?.stop, [recording]);
+
+  const start = async () => {
+    if (isStarting.current) return;
+    isStarting.current = true;
+    setError(undefined);
+    const started = await startRecording();
+    isStarting.current = false;
+    if (!('stop' in started)) setError(started);
+    // The person may have left while the browser asked for the permission.
+    else if (frame.current === null) started.stop();
+    else {
+      unsent.set(audience, started);
+      setRecording(started);
+    }
+  };
+  const close = () => {
+    unsent.delete(audience);
+    flushSync(() => {
+      setRecording(undefined);
+      setError(undefined);
+    });
+    frame.current?.querySelector('button')?.focus();
+  };
+  const send = async ({ file }: Recording) => {
+    close();
+    const recorded = await file;
+    if (recorded.size === 0) setError(NOTHING_RECORDED);
+    else props.onRecorded(recorded);
+  };
+
+  return (
+    <div className="voice" ref={frame}>
+      <IconButton label={t('record')} icon={<Mic />} disabled={props.disabled} onClick={start} />
+      {recording && (
+        <Controls recording={recording} onCancel={close} onSend={() => send(recording)} />
+      )}
+      {error !== undefined && (
+        <div className="voice-failure">
+          <Failure error={error} />
+          <IconButton label={t('closeFailure')} icon={<X />} onClick={close} />
+        </div>
+      )}
+    </div>
+  );
+}
+
+function Controls(props: {
+  readonly recording: Recording;
+  readonly onCancel: () => void;
+  readonly onSend: () => void;
+}) {
+  const { pane } = usePlace();
+  const { elapsedMs, hasEnded } = useElapsed(props.recording);
+  useLeaveGuard(true);
+  // A narrow window keeps the conversation behind other panes. The microphone must not be on unseen.
+  const isCovered = useMediaQuery(ONE_PANE) && pane !== undefined;
+  useEffect(() => {
+    if (isCovered) props.recording.stop();
+  }, [isCovered, props.recording]);
+  useWakeLock(!hasEnded);
+  const isNearLimit = elapsedMs > RECORDING_MS_MAX - LIMIT_NOTICE_MS;
+  const running = isNearLimit
+    ? t('endsAt', { time: countdownInWords(RECORDING_MS_MAX) })
+    : t('recording');
+  return (
+    <fieldset
+      className="voice-controls"
+      aria-label={t('voiceMessage')}
+      onKeyDown={(event) => {
+        if (event.key !== 'Escape') return;
+        event.preventDefault();
+        props.onCancel();
+      }}
+    >
+      <IconButton label={t('discard')} icon={<Trash2 />} onClick={props.onCancel} />
+      {!hasEnded && <span className="voice-mark" />}
+      <span role="timer">{countdownInWords(elapsedMs - (elapsedMs % 1000))}</span>
+      <span role="status" className="soft small">
+        {hasEnded ? t('ended') : running}
+      </span>
+      <IconButton label={t('send')} icon={<SendHorizontal />} autoFocus onClick={props.onSend} />
+    </fieldset>
+  );
+}
+
+function useElapsed(recording: Recording) {
+  const [state, setState] = useState({ elapsedMs: 0, hasEnded: false });
+  useEffect(() => {
+    const update = (hasEnded: boolean) => setState({ elapsedMs: recording.elapsedMs(), hasEnded });
+    const timer = setInterval(() => update(false), TICK_MS);
+    void recording.file.then(() => {
+      clearInterval(timer);
+      update(true);
+    });
+    return () => clearInterval(timer);
+  }, [recording]);
+  return state;
+}

@@ -1,0 +1,141 @@
+import { ArrowLeftRight, Compass, Moon, Smartphone, X } from 'lucide-react';
+import { useRef, useState } from 'react';
+import { flushSync } from 'react-dom';
+import { isAtPhoneAddress } from '../../platform/address-kind.ts';
+import { pageFlag } from '../../platform/page-flag.ts';
+import { openDialog } from '../../platform/place/use-place.ts';
+import { useView } from '../../platform/services.ts';
+import { focusPane } from '../../shell/focus.ts';
+import { Button, IconButton } from '../../ui/button.tsx';
+import { Dialog } from '../../ui/dialog.tsx';
+import { PhoneAddress, useOriginForPhone } from '../account/phone-address.tsx';
+import { t } from './introduction-texts.ts';
+import './introduction.css';
+
+const SCREENS = [
+  { name: 'direct', Icon: ArrowLeftRight },
+  { name: 'awake', Icon: Moon },
+  { name: 'phone', Icon: Smartphone },
+] as const;
+
+const seen = pageFlag('rockpool-introduction-seen');
+
+/** Part of the first screen of a new account, so that it is in nobody's way. */
+export function FirstIntroduction() {
+  const [isSeen, setIsSeen] = useState(seen.isSet);
+  if (isSeen) return null;
+  const end = () => {
+    seen.set(true);
+    setIsSeen(true);
+    focusPane('conversation');
+  };
+  return (
+    <section className="introduction-card" aria-label={t('title')}>
+      <Screens look="plain" onEnd={end} />
+    </section>
+  );
+}
+
+/** For people who arrive by an invite, and so never see the first screen. */
+export function IntroductionOffer() {
+  const [isSeen, setIsSeen] = useState(seen.isSet);
+  if (isSeen) return null;
+  const end = (next: () => void) => {
+    seen.set(true);
+    setIsSeen(true);
+    next();
+  };
+  return (
+    <div className="introduction-offer">
+      <Button
+        look="quiet"
+        icon={<Compass aria-hidden="true" />}
+        onClick={() => end(() => openDialog('introduction'))}
+      >
+        {t('offer')}
+      </Button>
+      <IconButton
+        label={t('declineOffer')}
+        icon={<X />}
+        onClick={() => end(() => focusPane('pools'))}
+      />
+    </div>
+  );
+}
+
+export function IntroductionDialog({ onClose }: { readonly onClose: () => void }) {
+  return (
+    <Dialog title={t('title')} onClose={onClose}>
+      <Screens look="primary" onEnd={onClose} />
+    </Dialog>
+  );
+}
+
+function Screens(props: { readonly onEnd: () => void; readonly look: 'primary' | 'plain' }) {
+  const { onEnd, look } = props;
+  const { me } = useView();
+  const isOnPhone =
+    isAtPhoneAddress() || me?.devices.some((it) => it.isThis && it.kind === 'phone');
+  const canAdd = me?.temporaryUntilMs === undefined && !isOnPhone;
+  const screens = SCREENS.filter(({ name }) => canAdd || name !== 'phone');
+  const hasAddress = useOriginForPhone() !== undefined;
+  const [at, setAt] = useState(0);
+  const heading = useRef<HTMLHeadingElement>(null);
+  const isLast = at >= screens.length - 1;
+  const addsPhone = screens[at]?.name === 'phone' && hasAddress;
+  const endsHere = isLast && !addsPhone;
+  const show = (index: number) => {
+    flushSync(() => setAt(index));
+    heading.current?.focus();
+  };
+  return (
+    <div className="introduction">
+      {screens.map(({ name, Icon }, index) =>
+        // The short screens lie on each other, so that Next stays in its place.
+        name === 'phone' && index !== at ? null : (
+          <div key={name} className="introduction-screen" inert={index !== at}>
+            <div className="introduction-head">
+              <Icon aria-hidden="true" />
+              <div>
+                <p className="soft small">{t('place', { at: index + 1, count: screens.length })}</p>
+                <h2 ref={index === at ? heading : undefined} tabIndex={-1} data-first>
+                  {t(`${name}.title`)}
+                </h2>
+              </div>
+            </div>
+            <p>{t(`${name}.text`)}</p>
+            {name === 'phone' && <PhoneAddress />}
+            {name === 'phone' && hasAddress && <p>{t('phone.then')}</p>}
+          </div>
+        ),
+      )}
+      <div className="dialog-actions">
+        {!endsHere && (
+          <Button look="quiet" onClick={onEnd}>
+            {t(isLast ? 'done' : 'skip')}
+          </Button>
+        )}
+        {at > 0 && (
+          <Button look="quiet" onClick={() => show(at - 1)}>
+            {t('back')}
+          </Button>
+        )}
+        {!isLast && (
+          <Button look={look} onClick={() => show(at + 1)}>
+            {t('next')}
+          </Button>
+        )}
+        {addsPhone && (
+          <Button look={look} onClick={() => openDialog('add-device')}>
+            {t('addPhone')}
+          </Button>
+        )}
+        {endsHere && (
+          <Button look={look} onClick={onEnd}>
+            {t('done')}
+          </Button>
+        )}
+      </div>
+    </div>
+  );
+}

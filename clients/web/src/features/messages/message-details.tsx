@@ -1,0 +1,91 @@
+import type { Id } from '@rockpool/client-core';
+import type { ReactNode } from 'react';
+import type { Message } from '../../shell/message/allowed-actions.ts';
+import { useMessageContext } from '../../shell/message/message-context.ts';
+import { deviceOf, namesInWords, notSeenBy } from '../../shell/message/people-in-words.ts';
+import { t } from '../../shell/message/texts.ts';
+import { DEVICE_KINDS } from '../../ui/device-kinds.ts';
+import { Dialog } from '../../ui/dialog.tsx';
+import { PersonName } from '../../ui/person-name.tsx';
+import { dateInWords, timeInWords } from '../../ui/words.ts';
+import './message-details.css';
+
+export function MessageDetails(props: { readonly entry: Message; readonly onClose: () => void }) {
+  const { entry } = props;
+  const { members } = useMessageContext();
+  const { reactions = [], moreReactions = 0, seenBy = [], importance } = entry;
+  const versions = entry.kind === 'text' ? (entry.versions ?? []) : [];
+  const supporters = importance?.userIds ?? [];
+  const device = deviceOf(entry, members);
+  const kind = device && DEVICE_KINDS[device.kind].name;
+  const names = (ids: readonly Id[]) => namesInWords(ids, members, ids.length);
+  const notSeen = entry.mine || importance ? notSeenBy(entry, members) : [];
+  return (
+    <Dialog title={t('details.title')} onClose={props.onClose}>
+      <dl className="message-facts">
+        <Fact name={t('details.author')}>
+          <PersonName person={entry.author} isShared />
+        </Fact>
+        <Fact name={t('details.time')}>{momentInWords(entry.timeMs)}</Fact>
+        <Fact name={t('details.device')}>
+          {device?.name !== undefined && (
+            <>
+              <bdi>{device.name}</bdi> ·{' '}
+            </>
+          )}
+          {kind ?? t('details.formerDevice')}
+        </Fact>
+        <Fact name={t('details.delivery')}>
+          {t('details.copies', { count: entry.heldByOthers })}
+        </Fact>
+        {supporters.length > 0 && <Fact name={t('details.markedBy')}>{names(supporters)}</Fact>}
+        {seenBy.length > 0 && <Fact name={t('details.seenBy')}>{names(seenBy)}</Fact>}
+        {notSeen.length > 0 && <Fact name={t('details.notSeenBy')}>{names(notSeen)}</Fact>}
+      </dl>
+      {notSeen.length > 0 && <p className="soft small">{t('details.seenHint')}</p>}
+      {versions.length > 0 && (
+        <section className="message-versions">
+          <h3>{t('details.versions')}</h3>
+          <ol aria-label={t('details.versions')}>
+            {versions.map(({ text, timeMs }) => (
+              <li key={`${timeMs} ${text}`}>
+                <p className="soft small">{momentInWords(timeMs)}</p>
+                <p className="entry-text">
+                  <bdi>{text}</bdi>
+                </p>
+              </li>
+            ))}
+          </ol>
+        </section>
+      )}
+      {reactions.length > 0 && (
+        <section>
+          <h3>{t('reactions')}</h3>
+          <dl className="message-facts">
+            {reactions.map(({ emoji, userIds }) => (
+              <Fact key={emoji} name={emoji}>
+                {names(userIds)}
+              </Fact>
+            ))}
+          </dl>
+          {moreReactions > 0 && (
+            <p className="soft small">{t('moreReactions', { count: moreReactions })}</p>
+          )}
+        </section>
+      )}
+    </Dialog>
+  );
+}
+
+function Fact({ name, children }: { readonly name: string; readonly children: ReactNode }) {
+  return (
+    <>
+      <dt className="soft">{name}</dt>
+      <dd>{children}</dd>
+    </>
+  );
+}
+
+function momentInWords(timeMs: number): string {
+  return t('details.moment', { day: dateInWords(timeMs, 'dayAndYear'), time: timeInWords(timeMs) });
+}

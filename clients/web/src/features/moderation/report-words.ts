@@ -1,0 +1,26 @@
+import { findMemberDevice, type PoolView, type Report } from '@rockpool/client-core';
+import { distinctName } from '../../ui/distinct-name.ts';
+import { nameInSentence } from '../../ui/own-device-name.ts';
+import { t as memberTexts } from '../pools/members/texts.ts';
+import { t } from './texts.ts';
+
+/** What the device has done and what this person can do, with the dialog that confirms it. */
+export function reportInWords(report: Report, { members }: PoolView) {
+  const { kind, person, deviceId, deviceName } = report;
+  const member = members.find(({ userId }) => userId === person.userId);
+  const name = distinctName(person, members);
+  const device = nameInSentence(
+    deviceName ??
+      memberTexts('device.kind', { kind: findMemberDevice(members, deviceId)?.kind ?? 'desktop' }),
+  );
+  const who = member?.isMe ? t('who.mine', { device }) : t('who.other', { name, device });
+  const facts = { fault: t(`fault.${kind}`, { who }), meaning: t(`meaning.${kind}`) };
+  if (member?.isMe) {
+    const step = { label: t('shutOut'), dialog: `devices/${deviceId}` };
+    return { ...facts, advice: t('advice.mine'), step };
+  }
+  if (!member?.isRemovable)
+    return { ...facts, advice: t('advice.senior', { name }), step: undefined };
+  const step = { label: t('remove', { name }), dialog: `member/${person.userId}` };
+  return { ...facts, advice: t('advice.other', { name }), step };
+}

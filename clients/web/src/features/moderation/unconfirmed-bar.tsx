@@ -1,0 +1,24 @@
+import type { PoolView } from '@rockpool/client-core';
+import { MessageCircleQuestion } from 'lucide-react';
+import { openDialog } from '../../platform/place/use-place.ts';
+import { Button } from '../../ui/button.tsx';
+import { t } from './unconfirmed-texts.ts';
+import './reports-bar.css';
+
+/** Tells the person who has the say that messages of somebody removed wait for a decision. */
+export function UnconfirmedBar({ pool }: { readonly pool: PoolView }) {
+  const [question] = pool.unconfirmed ?? [];
+  if (question === undefined) return null;
+  const { isOfLostDevice, person } = question;
+  return (
+    <div className="reports-bar">
+      <MessageCircleQuestion aria-hidden="true" />
+      <p role="status">
+        {isOfLostDevice ? t('bar.device') : t('bar.member', { name: person.name })}
+      </p>
+      <Button look="quiet" onClick={() => openDialog('unconfirmed')}>
+        {t('review')}
+      </Button>
+    </div>
+  );
+}

@@ -1,0 +1,81 @@
+import type { PoolView, UnconfirmedMessage, UnconfirmedQuestion } from '@rockpool/client-core';
+import { useServices, useView } from '../../platform/services.ts';
+import { Button } from '../../ui/button.tsx';
+import { Dialog } from '../../ui/dialog.tsx';
+import { Failure } from '../../ui/failure.tsx';
+import { useAction } from '../../ui/use-action.ts';
+import { dateInWords, dayInWords, listInWords, timeInWords } from '../../ui/words.ts';
+import { t } from './unconfirmed-texts.ts';
+import './unconfirmed-dialog.css';
+
+/** Shows what others received from a removed member or device, and asks whether it counts. One question at a time. */
+export function UnconfirmedDialog(props: {
+  readonly pool: PoolView;
+  readonly onClose: () => void;
+}) {
+  const { pool, onClose } = props;
+  const [question] = pool.unconfirmed ?? [];
+  const { rockpool } = useServices();
+  const { busy, error, run } = useAction();
+  const decide = async (keeps: boolean) => {
+    const decided = await run(() => rockpool.decideUnconfirmed(pool.id, question?.id ?? '', keeps));
+    if (decided.ok) onClose();
+  };
+  return (
+    <Dialog title={t('title')} onClose={onClose}>
+      {question === undefined ? (
+        <p>{t('none')}</p>
+      ) : (
+        <>
+          <Question question={question} />
+          <p className="soft small">{t('effect')}</p>
+          {error !== undefined && <Failure error={error} />}
+          <div className="dialog-actions">
+            <Button look="danger" busy={busy} onClick={() => decide(false)}>
+              {t('discard')}
+            </Button>
+            <Button look="primary" busy={busy} onClick={() => decide(true)}>
+              {t('keep')}
+            </Button>
+          </div>
+        </>
+      )}
+    </Dialog>
+  );
+}
+
+function Question({ question }: { readonly question: UnconfirmedQuestion }) {
+  const { person, isOfLostDevice, witnesses, messages, more } = question;
+  const { me } = useView();
+  const others = witnesses.filter(({ userId }) => userId !== me?.userId).map(({ name }) => name);
+  return (
+    <>
+      <p data-first tabIndex={-1}>
+        {isOfLostDevice ? t('lead.device') : t('lead.member', { name: person.name })}{' '}
+        {others.length === 0
+          ? t('witness.self')
+          : t('witness.others', { names: listInWords(others) })}
+      </p>
+      {messages.length + more > 0 && (
+        <ul className="unconfirmed-messages" aria-label={t('list')}>
+          {messages.map((message) => (
+            <li key={`${message.timeMs} ${message.writtenMs} ${message.text}`}>
+              <time className="soft small" dateTime={new Date(message.timeMs).toISOString()}>
+                {dayInWords(message.timeMs, Date.now())} · {timeInWords(message.timeMs)}
+              </time>
+              <bdi>{messageInWords(message)}</bdi>
+            </li>
+          ))}
+          {more > 0 && <li className="soft small">{t('more', { count: more })}</li>}
+        </ul>
+      )}
+    </>
+  );
+}
+
+function messageInWords({ kind, text, writtenMs = 0 }: UnconfirmedMessage): string {
+  if (kind === 'text') return text;
+  if (kind === 'deletion')
+    return t('deletion', { name: text, date: dateInWords(writtenMs, 'shortDayAndTime') });
+  return kind === 'edit' ? t('edit', { text }) : t('file', { name: text });
+}

@@ -1,0 +1,141 @@
+import type { PoolView } from '@rockpool/client-core';
+import { Check, Copy } from 'lucide-react';
+import { useEffect, useRef, useState } from 'react';
+import { isAtPhoneAddress, isOnLocalhost } from '../../../platform/address-kind.ts';
+import { rich } from '../../../platform/language/rich.ts';
+import { useServices, useView } from '../../../platform/services.ts';
+import { Button } from '../../../ui/button.tsx';
+import { Caution } from '../../../ui/caution.tsx';
+import { copyText } from '../../../ui/copy-text.ts';
+import { Dialog } from '../../../ui/dialog.tsx';
+import { Failure } from '../../../ui/failure.tsx';
+import { TextField } from '../../../ui/field.tsx';
+import { QrCode } from '../../../ui/qr-code.tsx';
+import { SelectField } from '../../../ui/select-field.tsx';
+import { useAction } from '../../../ui/use-action.ts';
+import { dateInWords } from '../../../ui/words.ts';
+import { updateFirst } from '../members/older-versions.ts';
+import { OpenInvites } from './open-invites.tsx';
+import { t } from './texts.ts';
+import type { MadeInvite } from './use-made-invite.ts';
+
+/** How many people one link can admit. */
+const GROUPS = [1, 5, 20, 100];
+
+/** Shows the last link while it works. Otherwise it creates a link for one person when it opens. */
+export function InviteDialog(props: {
+  readonly pool: PoolView;
+  /** The last link that was made here. */
+  readonly made: MadeInvite | undefined;
+  readonly onMade: (invite: MadeInvite) => void;
+  readonly onClose: () => void;
+}) {
+  const { rockpool } = useServices();
+  const { status, isDeviceUnknown, isSuspended } = useView().server;
+  const isOnline = status === 'online';
+  const { busy, error, run } = useAction();
+  const history = props.pool.rules?.history ?? 'all';
+  const isCurrent = (props.made?.history ?? 'all') === history;
+  const open = props.pool.invites.find(({ id }) => isCurrent && id === props.made?.id);
+  const invite = open && props.made && { ...props.made, usesLeft: open.usesLeft };
+  const [earlierId] = useState(invite?.id);
+  // Effects may run twice in development; a second link would be a second valid invite.
+  const asked = useRef(invite !== undefined);
+  const [uses, setUses] = useState(invite?.uses ?? 1);
+  const ask = async () => {
+    asked.current = true;
+    const result = await run(() => rockpool.invite(props.pool.id, uses));
+    if (result.ok) props.onMade({ ...result.value, uses, history });
+  };
+  useEffect(() => {
+    if (!asked.current && isOnline) void ask();
+  });
+  const caution = updateFirst(props.pool, 'invite');
+  const isSpent = invite === undefined && error === undefined && asked.current && !busy;
+  return (
+    <Dialog title={t('title', { pool: props.pool.name })} onClose={props.onClose}>
+      {error !== undefined && <Failure error={error} />}
+      {isSpent && <p role="status">{t('spent')}</p>}
+      {(isSpent || error !== undefined) && (
+        <div className="dialog-actions">
+          <Button look="primary" onClick={ask}>
+            {isSpent ? t('another') : t('tryAgain')}
+          </Button>
+        </div>
+      )}
+      {invite === undefined && error === undefined && !isSpent && (
+        <p role="status">
+          {isOnline || asked.current
+            ? t('making')
+            : isDeviceUnknown || isSuspended
+              ? t('refused')
+              : t('offline')}
+        </p>
+      )}
+      {invite !== undefined && (
+        <>
+          <ShownLink key={invite.id} invite={invite} isChosen={uses === invite.uses} />
+          {invite.id === earlierId && <p className="soft small">{t('earlier')}</p>}
+          <SelectField
+            label={t('howMany')}
+            value={uses}
+            options={GROUPS.map((count) => ({ value: count, text: t('people', { count }) }))}
+            onChoose={setUses}
+          />
+          <Button look={uses === invite.uses ? 'plain' : 'primary'} busy={busy} onClick={ask}>
+            {uses === invite.uses ? t('another') : t('makeFor', { count: uses })}
+          </Button>
+          {caution !== undefined && <Caution>{caution}</Caution>}
+        </>
+      )}
+      <OpenInvites pool={props.pool} />
+    </Dialog>
+  );
+}
+
+function ShownLink(props: {
+  readonly invite: MadeInvite & { readonly usesLeft: number };
+  /** Whether this link was made for the number of people that is selected in the dialog. */
+  readonly isChosen: boolean;
+}) {
+  const { link, usesLeft, expiryMs } = props.invite;
+  const [copied, setCopied] = useState<boolean>();
+  return (
+    <>
+      {isOnLocalhost() || isAtPhoneAddress() ? (
+        <LocalLinkCaution />
+      ) : (
+        <QrCode text={link} label={t('qrCode')} />
+      )}
+      <TextField
+        label={t('link')}
+        value={link}
+        readOnly
+        dir="ltr"
+        onFocus={(event) => event.target.select()}
+        hint={t('linkHint', { count: usesLeft, date: dateInWords(expiryMs, 'weekdayAndDay') })}
+      />
+      {copied === false && <p role="alert">{t('copyRefused')}</p>}
+      <Button
+        look="primary"
+        disabled={!props.isChosen}
+        icon={copied ? <Check aria-hidden="true" /> : <Copy aria-hidden="true" />}
+        onClick={() => void copyText(link).then(setCopied)}
+      >
+        {copied === true ? t('copied') : t('copy')}
+      </Button>
+    </>
+  );
+}
+
+function LocalLinkCaution() {
+  const { phoneOrigin } = useView().server;
+  const option = <code>--host</code>;
+  if (!isOnLocalhost()) return <Caution>{rich(t, 'noAccounts', { option })}</Caution>;
+  return (
+    <Caution>
+      {rich(t, 'loopback', { option })}{' '}
+      {phoneOrigin && rich(t, 'ownPhone', { address: <code>{phoneOrigin}</code> })}
+    </Caution>
+  );
+}

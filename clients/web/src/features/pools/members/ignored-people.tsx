@@ -1,0 +1,51 @@
+import type { IgnoredPerson, PoolView } from '@rockpool/client-core';
+import { useServices } from '../../../platform/services.ts';
+import { Button } from '../../../ui/button.tsx';
+import { sharesName } from '../../../ui/distinct-name.ts';
+import { Failure } from '../../../ui/failure.tsx';
+import { PersonName } from '../../../ui/person-name.tsx';
+import { useAction } from '../../../ui/use-action.ts';
+import { t } from './texts.ts';
+
+/** Whom this person muted or blocked in the pool, also those who are no members any more. */
+export function IgnoredPeople({ pool }: { readonly pool: PoolView }) {
+  const { rockpool } = useServices();
+  const { busy, error, run } = useAction();
+  const people = Object.values(pool.ignored);
+  if (people.length === 0) return null;
+  const everybody = [...pool.members, ...people];
+  return (
+    <section>
+      <h3>{t('ignored')}</h3>
+      <ul aria-label={t('ignored')} className="details-members">
+        {people.map((person) => (
+          <li key={person.userId} className="details-ignored">
+            <p>
+              <strong className="two-lines">
+                <PersonName person={person} isShared={sharesName(person, everybody)} />
+              </strong>
+              <span className="soft small">
+                {person.how === 'muted' ? t('muted') : t('blocked')}
+              </span>
+            </p>
+            <Button
+              look="quiet"
+              busy={busy}
+              aria-label={t(person.how === 'muted' ? 'unmuteNamed' : 'unblockNamed', {
+                name: person.name,
+              })}
+              onClick={() => run(() => rockpool.ignore(pool.id, person.userId))}
+            >
+              {undoing(person)}
+            </Button>
+          </li>
+        ))}
+      </ul>
+      {error !== undefined && <Failure error={error} />}
+    </section>
+  );
+}
+
+function undoing({ how }: IgnoredPerson): string {
+  return how === 'muted' ? t('unmute') : t('unblock');
+}

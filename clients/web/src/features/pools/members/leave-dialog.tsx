@@ -1,0 +1,50 @@
+import type { PoolView } from '@rockpool/client-core';
+import { useState } from 'react';
+import { useServices } from '../../../platform/services.ts';
+import { isOnlyOwner } from '../../../shell/only-owner.ts';
+import { Button } from '../../../ui/button.tsx';
+import { Dialog } from '../../../ui/dialog.tsx';
+import { Failure } from '../../../ui/failure.tsx';
+import { SelectField } from '../../../ui/select-field.tsx';
+import { useAction } from '../../../ui/use-action.ts';
+import { UnsentCaution } from '../../account/unsent-caution.tsx';
+import { t } from './texts.ts';
+
+/** Leaves a pool. The only owner first chooses another one. */
+export function LeaveDialog(props: { readonly pool: PoolView; readonly onClose: () => void }) {
+  const { pool, onClose } = props;
+  const { rockpool } = useServices();
+  const { busy, error, run } = useAction();
+  const others = pool.members.filter(({ isMe }) => !isMe);
+  const needsOwner = isOnlyOwner(pool);
+  const [heir, setHeir] = useState(others[0]?.userId ?? '');
+  const me = pool.members.find(({ isMe }) => isMe);
+  const leave = async () => {
+    if (needsOwner && !(await run(() => rockpool.setRole(pool.id, heir, 'owner'))).ok) return;
+    const left = await run(() => rockpool.endMembership(pool.id, me?.userId ?? ''));
+    if (left.ok) onClose();
+  };
+  return (
+    <Dialog title={t('leaving.title', { pool: pool.name })} onClose={onClose}>
+      <p>{others.length === 0 ? t('leaving.last') : t('leaving.effect')}</p>
+      {others.length > 0 && <UnsentCaution pools={[pool]} without="person" />}
+      {needsOwner && (
+        <SelectField
+          label={t('leaving.successor')}
+          value={heir}
+          options={others.map(({ userId, name }) => ({ value: userId, text: name }))}
+          onChoose={setHeir}
+        />
+      )}
+      {error !== undefined && <Failure error={error} />}
+      <div className="dialog-actions">
+        <Button data-first onClick={onClose}>
+          {t('cancel')}
+        </Button>
+        <Button look="danger" busy={busy} onClick={leave}>
+          {t('leave')}
+        </Button>
+      </div>
+    </Dialog>
+  );
+}

@@ -1,0 +1,135 @@
+import type { MemberView, PoolView } from '@rockpool/client-core';
+import { useState } from 'react';
+import { useServices } from '../../../platform/services.ts';
+import { Avatar } from '../../../ui/avatar.tsx';
+import { Button } from '../../../ui/button.tsx';
+import { Caution } from '../../../ui/caution.tsx';
+import { Dialog } from '../../../ui/dialog.tsx';
+import { Failure } from '../../../ui/failure.tsx';
+import { presenceOf } from '../../../ui/presence.ts';
+import { useAction } from '../../../ui/use-action.ts';
+import { withCommas } from '../../../ui/words.ts';
+import { alwaysOnInWords } from '../../always-on/always-on-words.ts';
+import { IgnorePerson } from './ignore-person.tsx';
+import { updateFirst } from './older-versions.ts';
+import { t } from './texts.ts';
+import '../../../shell/details.css';
+
+/** What this person can change about a member. */
+export function MemberDialog(props: {
+  readonly pool: PoolView;
+  readonly member: MemberView;
+  readonly onClose: () => void;
+}) {
+  const { pool, member, onClose } = props;
+  const keeps = alwaysOnInWords([member]);
+  const presence = presenceOf(member);
+  return (
+    <Dialog title={member.name} onClose={onClose}>
+      <div className="member-summary">
+        <Avatar
+          name={member.name}
+          hue={member.hue}
+          picture={member.picture}
+          online={presence === 'online'}
+        />
+        <p className="soft">{t(presence)}</p>
+        {member.role === 'owner' && <span className="details-role">{t('owner')}</span>}
+      </div>
+      {keeps !== undefined && (
+        <p>
+          {keeps} {t('keeps.ends')}
+        </p>
+      )}
+      <IgnorePerson pool={pool} member={member} />
+      {pool.role === 'owner' && <OwnerChoices {...props} />}
+    </Dialog>
+  );
+}
+
+function OwnerChoices(props: {
+  readonly pool: PoolView;
+  readonly member: MemberView;
+  readonly onClose: () => void;
+}) {
+  const { pool, member, onClose } = props;
+  const { rockpool } = useServices();
+  const { busy, error, run } = useAction();
+  const [withdraws, setWithdraws] = useState(true);
+  const { userId, name, role, isRemovable } = member;
+  const older = pool.members
+    .filter((it) => !it.isMe && it !== member && it.devices.some(({ isOlder }) => isOlder))
+    .map((it) => it.name);
+  const caution = isRemovable ? updateFirst(pool, 'membership') : undefined;
+  // An owner may have made or know any of them.
+  const invitesEnd = role === 'owner' && pool.invites.length > 0 ? t('role.invitesEnd') : '';
+  const change = async (to: 'owner' | 'member') => {
+    const changed = await run(() => rockpool.setRole(pool.id, userId, to));
+    if (changed.ok) onClose();
+  };
+  const remove = async () => {
+    const removed = await run(() => rockpool.endMembership(pool.id, userId));
+    if (!removed.ok) return;
+    for (const { id } of withdraws && role === 'member' ? pool.invites : []) {
+      await run(() => rockpool.withdrawInvite(pool.id, id));
+    }
+    onClose();
+  };
+  return (
+    <>
+      {caution !== undefined && <Caution>{caution}</Caution>}
+      {role === 'member' && (
+        <Choice title={t('role.title')} text={t('role.ownerRights')}>
+          <Button busy={busy} onClick={() => change('owner')}>
+            {t('role.makeOwner')}
+          </Button>
+        </Choice>
+      )}
+      {role === 'owner' && isRemovable && (
+        <Choice title={t('role.title')} text={`${t('role.staysMember', { name })} ${invitesEnd}`}>
+          <Button busy={busy} onClick={() => change('member')}>
+            {t('role.makeMember')}
+          </Button>
+        </Choice>
+      )}
+      {isRemovable ? (
+        <Choice title={t('removal.title')} text={t('removal.effect', { name })}>
+          {role === 'owner' && invitesEnd !== '' && <p className="small">{invitesEnd}</p>}
+          {role === 'member' && pool.invites.length > 0 && (
+            <label>
+              <input
+                type="checkbox"
+                checked={withdraws}
+                onChange={(event) => setWithdraws(event.target.checked)}
+              />
+              {t('removal.withdraw', { count: pool.invites.length })}
+            </label>
+          )}
+          {older.length > 0 && (
+            <p className="small">{t('removal.older', { names: withCommas(older), name })}</p>
+          )}
+          <Button look="danger" busy={busy} onClick={remove}>
+            {t('removal.action')}
+          </Button>
+        </Choice>
+      ) : (
+        <p className="soft">{t('removal.senior', { name })}</p>
+      )}
+      {error !== undefined && <Failure error={error} />}
+    </>
+  );
+}
+
+function Choice(props: {
+  readonly title: string;
+  readonly text: string;
+  readonly children: React.ReactNode;
+}) {
+  return (
+    <section className="dialog-choice">
+      <h3>{props.title}</h3>
+      <p className="soft small">{props.text}</p>
+      {props.children}
+    </section>
+  );
+}

@@ -1,0 +1,77 @@
+import { type ActionResult, KEPT_DAYS_MAX } from '@rockpool/client-core';
+import { useRef, useState } from 'react';
+import { Button } from '../../../ui/button.tsx';
+import { Caution } from '../../../ui/caution.tsx';
+import { Failure } from '../../../ui/failure.tsx';
+import { SelectField } from '../../../ui/select-field.tsx';
+import { useAction } from '../../../ui/use-action.ts';
+import { t } from './texts.ts';
+
+const OFFERED_DAYS = [1, 7, 30, 90, 365, KEPT_DAYS_MAX];
+
+export function keptInWords(days: number): string {
+  if (days === 0) return t('forever');
+  return days % 365 === 0 ? t('years', { count: days / 365 }) : t('days', { count: days });
+}
+
+/** How long messages are kept. A shorter time deletes some, so it needs a second step. */
+export function KeptField(props: {
+  /** `own`: this device, in "My devices". */
+  readonly where: 'pool' | 'here' | 'own';
+  /** 0: no limit. */
+  readonly days: number;
+  /** No longer time is offered. 0: no limit. */
+  readonly daysMax?: number | undefined;
+  readonly onChange: (days: number) => Promise<ActionResult>;
+}) {
+  const { where, days, daysMax } = props;
+  const { busy, error, run } = useAction();
+  const [shorter, setShorter] = useState<number>();
+  const frame = useRef<HTMLDivElement>(null);
+  const endQuestion = () => {
+    setShorter(undefined);
+    frame.current?.querySelector('select')?.focus();
+  };
+  const choose = (chosen: number) => {
+    const deletes = chosen !== 0 && (days === 0 || chosen < days);
+    setShorter(deletes ? chosen : undefined);
+    if (!deletes && chosen !== days) void run(() => props.onChange(chosen));
+  };
+  const useful = OFFERED_DAYS.filter((it) => !daysMax || it < daysMax);
+  // A program may have set any number of days.
+  const offered = [...new Set([0, days, ...useful])].sort((a, b) => a - b);
+  return (
+    <div className="dialog-form" ref={frame}>
+      <SelectField
+        label={t(where === 'pool' ? 'pool.kept' : 'here.kept')}
+        value={shorter ?? days}
+        options={offered.map((value) => ({
+          value,
+          text: value === 0 && where === 'here' ? t('asPool') : keptInWords(value),
+        }))}
+        onChoose={choose}
+      />
+      {shorter !== undefined && (
+        <div role="alert" className="dialog-form" ref={reveal}>
+          <Caution>{t(`${where}.deletes`, { time: keptInWords(shorter) })}</Caution>
+          <div className="dialog-actions">
+            <Button onClick={endQuestion}>{t('cancel')}</Button>
+            <Button
+              look="danger"
+              busy={busy}
+              onClick={() => run(() => props.onChange(shorter)).then(endQuestion)}
+            >
+              {t('delete')}
+            </Button>
+          </div>
+        </div>
+      )}
+      {error !== undefined && <Failure error={error} />}
+    </div>
+  );
+}
+
+/** Below the edge of the dialog, the question would be missed, and the choice would seem to count. */
+function reveal(question: HTMLElement | null): void {
+  question?.scrollIntoView({ block: 'nearest' });
+}

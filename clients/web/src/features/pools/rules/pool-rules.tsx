@@ -1,0 +1,85 @@
+import {
+  CONFIRMATIONS_MAX,
+  DEFAULT_RULES,
+  type PoolRules,
+  type PoolView,
+} from '@rockpool/client-core';
+import { useServices } from '../../../platform/services.ts';
+import { lacksHistory } from '../../../shell/conversation/lacks-history.ts';
+import { Failure } from '../../../ui/failure.tsx';
+import { SelectField } from '../../../ui/select-field.tsx';
+import { useAction } from '../../../ui/use-action.ts';
+import { KeptField, keptInWords } from './kept-field.tsx';
+import { t } from './texts.ts';
+
+const WRITERS = ['everybody', 'owners'] as const;
+const HISTORIES = ['all', 'sinceJoining'] as const;
+
+/** The rules as owners change them. */
+export function RuleFields({ pool }: { readonly pool: PoolView }) {
+  const { rockpool } = useServices();
+  const { error, run } = useAction();
+  const rules = pool.rules ?? DEFAULT_RULES;
+  const change = (changes: Partial<PoolRules>) => run(() => rockpool.setRules(pool.id, changes));
+  const owners = pool.members.filter(({ role }) => role === 'owner').length;
+  const most = Math.max(rules.confirmations, Math.min(owners, CONFIRMATIONS_MAX));
+  return (
+    <>
+      <SelectField
+        label={t('writers')}
+        {...(rules.writers === 'owners' && { hint: t('writersHint') })}
+        value={rules.writers}
+        options={WRITERS.map((value) => ({ value, text: t(`writers.${value}`) }))}
+        onChoose={(writers) => change({ writers })}
+      />
+      <SelectField
+        label={t('history')}
+        hint={t('historyHint')}
+        value={rules.history}
+        options={HISTORIES.map((value) => ({ value, text: t(`history.${value}`) }))}
+        onChoose={(history) => change({ history })}
+      />
+      <SelectField
+        label={t('confirmations')}
+        hint={t('confirmationsHint', { count: owners })}
+        value={rules.confirmations}
+        options={Array.from({ length: most }, (_, at) => ({
+          value: at + 1,
+          text: t('owners', { count: at + 1 }),
+        }))}
+        onChoose={(confirmations) => change({ confirmations })}
+      />
+      {error !== undefined && <Failure error={error} />}
+      <KeptField
+        where="pool"
+        days={rules.keptDays}
+        onChange={(keptDays) => rockpool.setRules(pool.id, { keptDays })}
+      />
+    </>
+  );
+}
+
+/** The rules as members read them. */
+export function RuleList({ pool }: { readonly pool: PoolView }) {
+  if (pool.rules === undefined && lacksHistory(pool)) return <p>{t('notHereYet')}</p>;
+  const rules = pool.rules ?? DEFAULT_RULES;
+  const rows = [
+    [t('writers'), t(`writers.${rules.writers}`)],
+    [t('history'), t(`history.${rules.history}`)],
+    [t('confirmations'), t('owners', { count: rules.confirmations })],
+    [t('pool.kept'), keptInWords(rules.keptDays)],
+  ];
+  return (
+    <>
+      <dl className="rule-list">
+        {rows.map(([name, value]) => (
+          <div key={name}>
+            <dt className="soft small">{name}</dt>
+            <dd>{value}</dd>
+          </div>
+        ))}
+      </dl>
+      <p className="soft small">{t('byOwners')}</p>
+    </>
+  );
+}

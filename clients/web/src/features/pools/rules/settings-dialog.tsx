@@ -1,0 +1,82 @@
+import type { PoolView } from '@rockpool/client-core';
+import { useServices, useView } from '../../../platform/services.ts';
+import { Caution } from '../../../ui/caution.tsx';
+import { Dialog } from '../../../ui/dialog.tsx';
+import { Failure } from '../../../ui/failure.tsx';
+import { Switch } from '../../../ui/switch.tsx';
+import { useAction } from '../../../ui/use-action.ts';
+import { listInWords } from '../../../ui/words.ts';
+import { PictureField } from '../../profiles/picture-field.tsx';
+import { KeptField } from './kept-field.tsx';
+import { RuleFields, RuleList } from './pool-rules.tsx';
+import { t } from './texts.ts';
+import './settings-dialog.css';
+
+/** What owners decide for a pool, and what each person decides. Changes take effect at once. */
+export function SettingsDialog(props: { readonly pool: PoolView; readonly onClose: () => void }) {
+  const { pool } = props;
+  const { rockpool } = useServices();
+  const isOwner = pool.role === 'owner';
+  const older = pool.members.filter(({ devices }) => devices.some(({ isOlder }) => isOlder));
+  return (
+    <Dialog title={t('title')} onClose={props.onClose}>
+      {isOwner && <PoolPicture pool={pool} />}
+      <section className="dialog-form pool-settings">
+        <h3>{t('forAll')}</h3>
+        {isOwner ? <RuleFields pool={pool} /> : <RuleList pool={pool} />}
+        <p className="soft small">{t('olderVersions')}</p>
+        {older.length > 0 && (
+          <Caution>{t('olderHere', { names: listInWords(older.map(({ name }) => name)) })}</Caution>
+        )}
+      </section>
+      <section className="dialog-form pool-settings">
+        <h3>{t('forYou')}</h3>
+        <KeptField
+          where="here"
+          days={pool.keptDaysHere ?? 0}
+          daysMax={pool.rules?.keptDays}
+          onChange={(days) => rockpool.setKeptDaysHere(pool.id, days)}
+        />
+        <ShareSeen />
+      </section>
+    </Dialog>
+  );
+}
+
+function PoolPicture({ pool }: { readonly pool: PoolView }) {
+  const { rockpool } = useServices();
+  const { error, run } = useAction();
+  return (
+    <>
+      <PictureField
+        name={pool.name}
+        hue={pool.hue}
+        picture={pool.picture}
+        square
+        onChange={(it) =>
+          run(() => rockpool.setPoolPicture(pool.id, it === 'removed' ? undefined : it.jpeg))
+        }
+      />
+      {error !== undefined && <Failure error={error} />}
+    </>
+  );
+}
+
+function ShareSeen() {
+  const { rockpool } = useServices();
+  const { me } = useView();
+  const { busy, error, run } = useAction();
+  return (
+    <div>
+      <Switch
+        label={t('shareSeen')}
+        isOn={me?.sharesSeen === true}
+        busy={busy}
+        onChange={(isOn) => run(() => rockpool.shareSeen(isOn))}
+      >
+        {t('shareSeenHint')}
+      </Switch>
+      {error !== undefined && <Failure error={error} />}
+    </div>
+  );
+}

@@ -1,0 +1,62 @@
+// Makes the picture of a person or pool from a photo, on this device. It has none of the photo's data, such as its place.
+
+import { PICTURE_BYTES_MAX } from '@rockpool/protocol';
+import { IMAGE_PIXELS_MAX, type ImageFault, imageFault } from '../../ui/shown-images.ts';
+import { bytesInWords } from '../../ui/words.ts';
+import { t } from './texts.ts';
+
+const PHOTO_BYTES_MAX = 100_000_000;
+/** Side in pixels and JPEG quality, the best first. Even noise fits with the last. */
+const ATTEMPTS = [
+  [192, 0.85],
+  [192, 0.65],
+  [128, 0.65],
+  [64, 0.65],
+] as const;
+
+export type Refusal = ImageFault | 'tooManyBytes' | 'heic';
+
+export interface SmallPicture {
+  readonly jpeg: Uint8Array;
+  readonly url: string;
+}
+
+export function refusalInWords(refusal: Refusal) {
+  const limits = { size: bytesInWords(PHOTO_BYTES_MAX), megapixels: IMAGE_PIXELS_MAX / 1e6 };
+  return { message: t(`refused.${refusal}`), remedy: t('chooseOther', limits) };
+}
+
+/** The square in the middle of the photo. */
+export async function smallPicture(file: File): Promise<SmallPicture | Refusal> {
+  if (file.size > PHOTO_BYTES_MAX) return 'tooManyBytes';
+  const fault = await imageFault(file);
+  if (fault === 'unreadable' && /\.hei[cf]$/i.test(file.name)) return 'heic';
+  if (fault !== undefined) return fault;
+  const photo = await createImageBitmap(file).catch(() => undefined);
+  if (photo === undefined) return 'unreadable';
+  try {
+    for (const [side, quality] of ATTEMPTS) {
+      const url = drawSquare(photo, side)?.toDataURL('image/jpeg', quality);
+      if (url === undefined) break;
+      const jpeg = Uint8Array.from(atob(url.split(',')[1] ?? ''), (it) => it.charCodeAt(0));
+      if (jpeg.length <= PICTURE_BYTES_MAX) return { jpeg, url };
+    }
+    return 'unreadable';
+  } finally {
+    photo.close();
+  }
+}
+
+function drawSquare(photo: ImageBitmap, side: number): HTMLCanvasElement | undefined {
+  const canvas = Object.assign(document.createElement('canvas'), { width: side, height: side });
+  const context = canvas.getContext('2d');
+  if (context === null) return undefined;
+  // JPEG would make transparent parts black.
+  context.fillStyle = 'white';
+  context.fillRect(0, 0, side, side);
+  context.imageSmoothingQuality = 'high';
+  const scale = side / Math.min(photo.width, photo.height);
+  const [width, height] = [photo.width * scale, photo.height * scale];
+  context.drawImage(photo, (side - width) / 2, (side - height) / 2, width, height);
+  return canvas;
+}

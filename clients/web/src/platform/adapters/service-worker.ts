@@ -1,0 +1,54 @@
+// The page's side of the service worker, which is in src/platform/service-worker.
+
+import type { Shared, WorkerQuestion } from '../service-worker/build.ts';
+import { pageBuild } from './page-build.ts';
+import { trustedWorkerUrl } from './trusted-types.ts';
+
+const SCRIPT = '/sw.js';
+
+/** Some private windows have none. */
+const workers = navigator.serviceWorker as ServiceWorkerContainer | undefined;
+
+/**
+ * Installs the worker, or the one of a newer build. Resolves to true if the servers have none any more, as after a rollback
+ * to the first release; a reload then shows their page.
+ */
+export async function installWorker(): Promise<boolean> {
+  try {
+    const registration = await workers?.register(trustedWorkerUrl(SCRIPT));
+    await registration?.update();
+    return false;
+  } catch {
+    const answer = await fetch(SCRIPT, { method: 'HEAD' }).catch(() => undefined);
+    if (answer?.status !== 404) return false;
+    return (await (await workers?.getRegistration())?.unregister()) === true;
+  }
+}
+
+/** Calls `onOtherBuild` when a reload would show another build. Returns a function that ends this. */
+export function watchBuild(onOtherBuild: () => void): () => void {
+  const compare = async () => {
+    const entry = await ask<string>({ type: 'entry' });
+    if (entry !== undefined && entry !== pageBuild()) onOtherBuild();
+  };
+  void compare();
+  workers?.addEventListener('controllerchange', compare);
+  return () => workers?.removeEventListener('controllerchange', compare);
+}
+
+/** What another app has shared a moment ago. Only the first call gets it. */
+export function takeShared(): Promise<Shared | undefined> {
+  return ask({ type: 'shared' });
+}
+
+function ask<Answer>(question: WorkerQuestion): Promise<Answer | undefined> {
+  return new Promise((resolve) => {
+    if (!workers?.controller) return resolve(undefined);
+    const { port1, port2 } = new MessageChannel();
+    port1.onmessage = ({ data }) => {
+      port1.close();
+      resolve(data);
+    };
+    workers.controller.postMessage(question, [port2]);
+  });
+}

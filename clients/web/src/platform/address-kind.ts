@@ -1,0 +1,13 @@
+// The addresses of `rockpool up` without a public host name, at which not everything works.
+
+import { publicOrigin } from './adapters/agent-window.ts';
+
+/** No other device can open this page's address. */
+export function isOnLocalhost(): boolean {
+  return `.${new URL(publicOrigin()).hostname}`.endsWith('.localhost');
+}
+
+/** An IP address on the local network, where browsers allow no passkeys. */
+export function isAtPhoneAddress(): boolean {
+  return /^https:\/\/[\d.:]+$/.test(publicOrigin());
+}

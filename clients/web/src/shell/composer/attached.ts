@@ -1,0 +1,37 @@
+// Changes of what is attached to a draft.
+
+import { fileKey } from '../../platform/adapters/file-source.ts';
+import { ChosenFolder } from './chosen-folder.ts';
+import { looseFolder } from './list-folder.ts';
+import type { Attachment } from './offer-attachment.ts';
+import type { Transferred } from './transferred-files.ts';
+
+/** More files at once become one folder, unless the person wants a message for each. */
+const LOOSE_FILES_MAX = 30;
+
+export function withAdded(attached: Transferred, added: Transferred): Transferred {
+  const { files, folders } = added.files.length > LOOSE_FILES_MAX ? grouped(added) : added;
+  return {
+    files: withoutRepeats([...attached.files, ...files]),
+    folders: [...attached.folders, ...folders],
+  };
+}
+
+export function without({ files, folders }: Transferred, attachment: Attachment): Transferred {
+  if (attachment instanceof ChosenFolder) attachment.cancel();
+  const stays = (other: Attachment) => other !== attachment;
+  return { files: files.filter(stays), folders: folders.filter(stays) };
+}
+
+export function grouped({ files, folders }: Transferred): Transferred {
+  return { files: [], folders: [...folders, looseFolder(files)] };
+}
+
+export function ungrouped(attached: Transferred, folder: ChosenFolder): Transferred {
+  const { files, folders } = without(attached, folder);
+  return { files: withoutRepeats([...files, ...(folder.loose ?? [])]), folders };
+}
+
+function withoutRepeats(files: readonly File[]): readonly File[] {
+  return [...new Map(files.map((file) => [fileKey(file), file])).values()];
+}

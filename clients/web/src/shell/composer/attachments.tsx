@@ -1,0 +1,79 @@
+import { File as FileIcon, Folder, X } from 'lucide-react';
+import { fileKey } from '../../platform/adapters/file-source.ts';
+import { Button, IconButton } from '../../ui/button.tsx';
+import { useShownImage } from '../../ui/shown-images.ts';
+import { bytesInWords } from '../../ui/words.ts';
+import { leavingButton } from '../focus.ts';
+import { LocationChoice } from '../location/location-choice.tsx';
+import type { ChosenFolder } from './chosen-folder.ts';
+import type { Draft } from './draft.ts';
+import { useFolderWords } from './folder-words.ts';
+import { t } from './texts.ts';
+import './attachments.css';
+
+const GROUPED_FILES_MIN = 3;
+
+/** Files and folders attached to the next message. */
+export function Attachments({
+  draft,
+}: {
+  readonly draft: Pick<Draft, 'files' | 'folders' | 'detach' | 'group' | 'ungroup'>;
+}) {
+  const { files, folders } = draft;
+  if (files.length + folders.length === 0) return null;
+  const loose = folders.find((folder) => folder.loose);
+  return (
+    <ul className="attachments" aria-label={t('attached')}>
+      {folders.map((folder) => (
+        <AttachedFolder key={folder.key} folder={folder} onRemove={() => draft.detach(folder)} />
+      ))}
+      {files.map((file) => (
+        <li key={fileKey(file)} className="attachment">
+          <Preview file={file} />
+          <div className="attachment-words">
+            <p className="attachment-name">{file.name}</p>
+            <p className="soft small">{bytesInWords(file.size)}</p>
+            <LocationChoice file={file} />
+          </div>
+          <IconButton
+            label={t('removeNamed', { name: file.name })}
+            icon={<X />}
+            onClick={leavingButton(() => draft.detach(file))}
+          />
+        </li>
+      ))}
+      {(loose || files.length >= GROUPED_FILES_MIN) && (
+        <li className="attachments-choice">
+          <Button look="quiet" onClick={() => (loose ? draft.ungroup(loose) : draft.group())}>
+            {t(loose ? 'oneByOne' : 'asFolder')}
+          </Button>
+        </li>
+      )}
+    </ul>
+  );
+}
+
+function AttachedFolder(props: { readonly folder: ChosenFolder; readonly onRemove: () => void }) {
+  const { name } = props.folder;
+  const words = useFolderWords(props.folder);
+  return (
+    <li className="attachment">
+      <Folder aria-hidden="true" className="attachment-icon" />
+      <div className="attachment-words">
+        <p className="attachment-name">{name}</p>
+        <p className="soft small">{words}</p>
+      </div>
+      <IconButton
+        label={t('removeNamed', { name })}
+        icon={<X />}
+        onClick={leavingButton(props.onRemove)}
+      />
+    </li>
+  );
+}
+
+function Preview({ file }: { readonly file: File }) {
+  const { url } = useShownImage(file);
+  if (url === undefined) return <FileIcon aria-hidden="true" className="attachment-icon" />;
+  return <img className="attachment-icon" src={url} alt="" />;
+}

@@ -1,0 +1,148 @@
+// A folder that the person has dropped or picked. It is listed at once, which takes seconds if it is large.
+
+import {
+  type ActionResult,
+  type FileSource,
+  FOLDER_ENTRIES_MAX,
+  type FolderMember,
+  packFolder,
+} from '@rockpool/client-core';
+import { utf8 } from '@rockpool/protocol';
+import { t } from '../../features/files/folders/texts.ts';
+
+/** A file, or without `file` a folder. `path` is relative to the chosen folder. */
+export interface Found {
+  readonly path: string;
+  readonly file?: File;
+}
+
+/** Thrown by a listing for what it cannot read. */
+export class Unreadable extends Error {
+  readonly path: string;
+
+  constructor(path: string) {
+    super(`${path} cannot be read`);
+    this.path = path;
+  }
+}
+
+/** `add` throws if the listing is to end. */
+export type List = (add: (found: Found) => void) => Promise<void>;
+
+const TELL_MS = 100;
+
+export class ChosenFolder {
+  readonly key = crypto.randomUUID();
+  readonly name: string;
+  /** The files that were chosen one by one, if it consists of such. */
+  readonly loose: readonly File[] | undefined;
+  /** Both grow while it is listed. */
+  files = 0;
+  size = 0;
+  isListed = false;
+  /** How often the subscribers were called. */
+  changes = 0;
+  /** The path of something that could not be listed or read. */
+  unreadable: string | undefined;
+  readonly #found: Found[] = [];
+  readonly #listed: Promise<void>;
+  readonly #listeners = new Set<() => void>();
+  #toldMs = 0;
+  #isCancelled = false;
+
+  constructor(name: string, list: List, loose?: readonly File[]) {
+    this.name = name;
+    this.loose = loose;
+    this.#listed = list((found) => this.#add(found))
+      .catch((cause) => {
+        // Too many entries are refused when they are packed.
+        if (this.#found.length > FOLDER_ENTRIES_MAX) return;
+        this.unreadable = cause instanceof Unreadable ? cause.path : name;
+      })
+      .then(() => {
+        this.isListed = true;
+        this.#tell();
+      });
+  }
+
+  readonly subscribe = (listener: () => void): (() => void) => {
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
+  };
+
+  cancel(): void {
+    this.#isCancelled = true;
+  }
+
+  /** Waits for the listing. A folder is never sent with a part missing. */
+  async source(): Promise<ActionResult<FileSource>> {
+    await this.#listed;
+    const failure = this.failure();
+    if (failure !== undefined) return failure;
+    // The order of a listing varies, and the same folder is to give the same file.
+    const sorted = this.#found.toSorted((a, b) => (a.path < b.path ? -1 : 1));
+    const nowMs = Date.now();
+    const newestMs = sorted.reduce((ms, { file }) => Math.max(ms, file?.lastModified ?? 0), 0);
+    const times = folderTimes(sorted);
+    return packFolder(
+      this.name,
+      sorted.map((found) => this.#memberOf(found, times.get(found.path) ?? (newestMs || nowMs))),
+    );
+  }
+
+  failure(): ActionResult<never> | undefined {
+    if (this.unreadable === undefined) return undefined;
+    const message = t('unreadable', { path: this.unreadable });
+    return { ok: false, error: { code: 'FILE_CHANGED', message, remedy: t('chooseAgain') } };
+  }
+
+  /** Browsers tell neither the time of a folder nor whether a file is executable. */
+  #memberOf({ path, file }: Found, folderMs: number): FolderMember {
+    const content = file ?? new Blob();
+    return {
+      path: utf8(path),
+      kind: file ? 'file' : 'folder',
+      size: content.size,
+      modifiedMs: file?.lastModified ?? folderMs,
+      read: async (offset, length) => {
+        try {
+          // A whole file is read without `slice`, which would double the time for a small one.
+          const part = length === content.size ? content : content.slice(offset, offset + length);
+          return new Uint8Array(await part.arrayBuffer());
+        } catch (cause) {
+          this.unreadable = path;
+          throw cause;
+        }
+      },
+    };
+  }
+
+  #add(found: Found): void {
+    if (this.#isCancelled || this.#found.length > FOLDER_ENTRIES_MAX) {
+      throw new Error('the listing was ended');
+    }
+    this.#found.push(found);
+    this.files += found.file ? 1 : 0;
+    this.size += found.file?.size ?? 0;
+    if (Date.now() - this.#toldMs >= TELL_MS) this.#tell();
+  }
+
+  #tell(): void {
+    this.#toldMs = Date.now();
+    this.changes++;
+    for (const listener of this.#listeners) listener();
+  }
+}
+
+/** The time of the newest file in or below each folder. So a changed file leaves the headers of other folders as they were. */
+function folderTimes(found: readonly Found[]): ReadonlyMap<string, number> {
+  const times = new Map<string, number>();
+  for (const { path, file } of found) {
+    if (file === undefined) continue;
+    for (let end = path.indexOf('/'); end >= 0; end = path.indexOf('/', end + 1)) {
+      const folder = path.slice(0, end);
+      times.set(folder, Math.max(times.get(folder) ?? 0, file.lastModified));
+    }
+  }
+  return times;
+}

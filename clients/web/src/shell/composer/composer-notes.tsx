@@ -1,0 +1,150 @@
+// The lines above the message field that say what sending will do.
+
+import type { Entry, PoolView } from '@rockpool/client-core';
+import { Lock, Megaphone, Pencil, Reply, X } from 'lucide-react';
+import { type ReactNode, useEffect, useState } from 'react';
+import { flushSync } from 'react-dom';
+import { rich } from '../../platform/language/rich.ts';
+import { places } from '../../platform/place/use-place.ts';
+import { Avatar } from '../../ui/avatar.tsx';
+import { Button, IconButton } from '../../ui/button.tsx';
+import { sharesName } from '../../ui/distinct-name.ts';
+import { PersonName } from '../../ui/person-name.tsx';
+import { Popup } from '../../ui/popup.tsx';
+import { focusFirstOf, MESSAGE_FIELD } from '../focus.ts';
+import { mayWrite, whisperPartners } from '../message/allowed-actions.ts';
+import { beginningOf } from '../message/quote.tsx';
+import type { Draft } from './draft.ts';
+import { t } from './texts.ts';
+import './composer-notes.css';
+
+interface NoteProps {
+  readonly pool: PoolView;
+  readonly draft: Draft;
+}
+
+/** The button that is pressed goes away, so the field takes the focus. */
+export function thenWrite(change: () => void): void {
+  flushSync(change);
+  focusFirstOf(MESSAGE_FIELD, '.composer-closed button');
+}
+
+function Note(props: {
+  readonly icon: ReactNode;
+  readonly cancel: string;
+  readonly onCancel: () => void;
+  readonly children: ReactNode;
+}) {
+  return (
+    <div className="composer-note small">
+      {props.icon}
+      <p className="composer-note-line">{props.children}</p>
+      <IconButton label={props.cancel} icon={<X />} onClick={() => thenWrite(props.onCancel)} />
+    </div>
+  );
+}
+
+export function EditNote({ draft }: { readonly draft: Draft }) {
+  return (
+    <Note
+      icon={<Pencil aria-hidden="true" />}
+      cancel={t('edit.cancel')}
+      onCancel={() => draft.setEdit(undefined)}
+    >
+      <strong>{t('edit.title')}</strong> <span className="soft">{t('edit.hint')}</span>
+    </Note>
+  );
+}
+
+/** `original` is undefined if it is older than the view. */
+export function ReplyNote(props: { readonly draft: Draft; readonly original: Entry | undefined }) {
+  const { draft, original } = props;
+  return (
+    <Note
+      icon={<Reply aria-hidden="true" />}
+      cancel={t('reply.cancel')}
+      onCancel={() => draft.reply(undefined)}
+    >
+      {original?.kind === 'text' || original?.kind === 'file'
+        ? rich(t, 'reply.to', { name: original.author.name, text: beginningOf(original) })
+        : t('reply.earlier')}
+    </Note>
+  );
+}
+
+/** Only its button ends whispering: neither sending nor Escape does. */
+export function WhisperNote({ pool, draft }: NoteProps) {
+  const member = whisperPartners(pool).find(({ userId }) => userId === draft.whisperTo);
+  const isShared = member !== undefined && sharesName(member, pool.members);
+  return (
+    <div className="composer-note composer-whisper small">
+      <Lock aria-hidden="true" />
+      <p>
+        {member === undefined
+          ? t('whisper.gone')
+          : rich(t, 'whisper.to', { name: <PersonName person={member} isShared={isShared} /> })}
+      </p>
+      <Button look="quiet" onClick={() => thenWrite(draft.to(undefined).open)}>
+        {t('whisper.stop')}
+      </Button>
+    </div>
+  );
+}
+
+/** Stands for the field where this person may not write. */
+export function OnlyOwnersWrite(props: NoteProps) {
+  return (
+    <div className="composer-closed">
+      <Megaphone aria-hidden="true" />
+      <p className="soft" tabIndex={-1}>
+        {t('onlyOwners')}
+      </p>
+      <WhisperButton {...props} />
+    </div>
+  );
+}
+
+/** Lets the person choose to whom they whisper. */
+export function WhisperButton({ pool, draft }: NoteProps) {
+  const [beside, setBeside] = useState<DOMRect>();
+  useEffect(() => places.subscribe(() => setBeside(undefined)), []);
+  const partners = whisperPartners(pool);
+  if (partners.length === 0 || pool.alarm?.level === 'stop') return null;
+  const opener = {
+    icon: <Lock aria-hidden="true" />,
+    'aria-haspopup': 'dialog',
+    onClick: (event: { currentTarget: Element }) =>
+      setBeside(event.currentTarget.getBoundingClientRect()),
+  } as const;
+  return (
+    <>
+      {mayWrite(pool) || draft.whisperTo !== undefined ? (
+        <IconButton label={t('whisper.choose')} {...opener} />
+      ) : (
+        <Button {...opener}>{t('whisper.owner')}</Button>
+      )}
+      {beside && (
+        <Popup title={t('whisper.choose')} beside={beside} onClose={() => setBeside(undefined)}>
+          <p className="popup-note soft small">{t('whisper.lead')}</p>
+          <div className="popup-choices">
+            {partners.map((member) => (
+              <button
+                key={member.userId}
+                type="button"
+                onClick={() =>
+                  thenWrite(() => {
+                    setBeside(undefined);
+                    draft.whisper(member.userId);
+                  })
+                }
+              >
+                <Avatar name={member.name} hue={member.hue} picture={member.picture} />
+                <PersonName person={member} isShared={sharesName(member, pool.members)} />
+              </button>
+            ))}
+          </div>
+        </Popup>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,263 @@
+import type { PoolView } from '@rockpool/client-core';
+import { Check, Paperclip, SendHorizontal } from 'lucide-react';
+import {
+  type ClipboardEvent,
+  type KeyboardEvent,
+  type RefObject,
+  useCallback,
+  useEffect,
+  useId,
+  useLayoutEffect,
+  useRef,
+} from 'react';
+import { isMoving } from '../../features/files/transfers.tsx';
+import { VoiceButton } from '../../features/files/voice/voice-button.tsx';
+import { Button, IconButton } from '../../ui/button.tsx';
+import { Caution } from '../../ui/caution.tsx';
+import { Failure } from '../../ui/failure.tsx';
+import { isTouchScreen } from '../../ui/touch.ts';
+import { t } from '../conversation/texts.ts';
+import { focusFirstOf, isFocusLost } from '../focus.ts';
+import { mayWrite } from '../message/allowed-actions.ts';
+import { Attachments } from './attachments.tsx';
+import {
+  EditNote,
+  OnlyOwnersWrite,
+  ReplyNote,
+  thenWrite,
+  WhisperButton,
+  WhisperNote,
+} from './composer-notes.tsx';
+import type { Draft } from './draft.ts';
+import { EmojiButton } from './emoji-button.tsx';
+import { FileButton, PictureButtons } from './file-button.tsx';
+import { FolderButton } from './folder-button.tsx';
+import { KeepOpenNote } from './keep-open-note.tsx';
+import { isBeingPrepared, type Outbox } from './outbox.ts';
+import { OutgoingList } from './outgoing-list.tsx';
+import { pastedFiles, type Transferred } from './transferred-files.ts';
+import { type Sending, useSending } from './use-sending.ts';
+import { useTagList } from './use-tag-list.tsx';
+import './composer.css';
+
+/**
+ * Some input methods confirm a word with an Enter that has this key code instead of `isComposing` (Safari on
+ * macOS).
+ */
+const INPUT_METHOD_KEY_CODE = 229;
+
+/** Otherwise the browser stores the text with its open tabs, also if this page encrypts drafts. */
+const NOT_IN_BROWSER_FILES = 'off';
+
+interface FieldProps {
+  readonly pool: PoolView;
+  readonly placeholder: string;
+  readonly draft: Draft;
+}
+
+export function Composer(props: FieldProps & { readonly outbox: Outbox }) {
+  const { pool, draft, outbox } = props;
+  const sending = useSending(pool, draft, outbox);
+  const hasField = mayWrite(pool) || draft.whisperTo !== undefined;
+  const hadField = useRef(hasField);
+  useEffect(() => {
+    // Not the button: the person may still be typing, and a space would press it.
+    if (hadField.current && !hasField && isFocusLost()) focusFirstOf('.composer-closed p');
+    hadField.current = hasField;
+  }, [hasField]);
+  return (
+    <div className="composer">
+      <FilesNote pool={pool} outbox={outbox} />
+      <OutgoingList
+        items={outbox.items.filter(({ poolId }) => poolId === pool.id)}
+        outbox={outbox}
+      />
+      {sending.isTooLong && (
+        <div className="composer-too-long">
+          <Caution>{t('tooLong')}</Caution>
+          {!draft.edit && (
+            <Button onClick={() => thenWrite(draft.attachText)}>{t('sendAsFile')}</Button>
+          )}
+        </div>
+      )}
+      {sending.isEmptyEdit && (
+        <div role="alert">
+          <Caution>{t('emptyEdit')}</Caution>
+        </div>
+      )}
+      {sending.editError && <Failure error={sending.editError} />}
+      {!draft.edit && <Attachments draft={draft} />}
+      {hasField ? (
+        <Box {...props} sending={sending} />
+      ) : (
+        <OnlyOwnersWrite pool={pool} draft={draft} />
+      )}
+    </div>
+  );
+}
+
+/** The field, with its buttons and the notes about what it will send. */
+function Box(props: FieldProps & { readonly sending: Sending }) {
+  const { pool, draft, sending } = props;
+  const field = useRef<HTMLTextAreaElement>(null);
+  const notesId = useId();
+  const isWhisper = draft.whisperTo !== undefined && !draft.edit;
+  const isEmpty =
+    sending.text === '' && draft.files.length + draft.folders.length === 0 && !draft.edit;
+  const attach = useAttach(draft, field);
+  const choice = {
+    disabled: !sending.canAttach || draft.edit !== undefined,
+    onChosen: (files: readonly File[]) => attach({ files, folders: [] }),
+  };
+  return (
+    <div className="composer-box" data-whisper={isWhisper}>
+      <div id={notesId}>
+        {draft.edit && <EditNote draft={draft} />}
+        {isWhisper && <WhisperNote pool={pool} draft={draft} />}
+        {draft.replyTo && !draft.edit && <ReplyNote draft={draft} original={sending.original} />}
+      </div>
+      <div className="composer-row" data-empty={isEmpty}>
+        <FileButton label={t('attach')} icon={<Paperclip />} {...choice} />
+        <span className="composer-folder-button">
+          <FolderButton
+            disabled={choice.disabled}
+            onChosen={(folder) => attach({ files: [], folders: [folder] })}
+          />
+        </span>
+        <Field {...props} field={field} describedBy={notesId} />
+        {isTouchScreen() && <PictureButtons hidden={sending.text !== ''} {...choice} />}
+        {/* The keyboard of a touch screen has all emoji. */}
+        {!isTouchScreen() && (
+          <EmojiButton field={field} disabled={sending.isPaused} onWrite={sending.write} />
+        )}
+        <span className="composer-whisper-button">
+          {!draft.edit && <WhisperButton pool={pool} draft={draft} />}
+        </span>
+        {/* A recording ends when its audience changes, so that it cannot reach the wrong people. */}
+        <VoiceButton
+          key={draft.whisperTo}
+          disabled={choice.disabled}
+          onRecorded={sending.sendRecording}
+        />
+        <span className="composer-send">
+          <IconButton
+            label={draft.edit ? t('saveEdit') : isWhisper ? t('sendWhisper') : t('send')}
+            icon={draft.edit ? <Check /> : <SendHorizontal />}
+            disabled={!sending.canSend}
+            // The field keeps the focus, so that a phone's keyboard stays open.
+            onMouseDown={(event) => event.preventDefault()}
+            onClick={() => {
+              if (sending.text !== '' || !isTouchScreen()) field.current?.focus();
+              sending.send();
+            }}
+          />
+        </span>
+      </div>
+    </div>
+  );
+}
+
+/** The draft may have changed while the system's dialog was open. */
+function useAttach(draft: Draft, field: RefObject<HTMLTextAreaElement | null>) {
+  return (chosen: Transferred) => {
+    draft.to(draft.whisperTo).attach(chosen);
+    if (!isTouchScreen()) field.current?.focus();
+  };
+}
+
+/** Enter sends and Shift+Enter starts a new line. On a phone, Enter starts a new line and the button sends. */
+function Field(
+  props: FieldProps & {
+    readonly sending: Sending;
+    readonly field: RefObject<HTMLTextAreaElement | null>;
+    readonly describedBy: string;
+  },
+) {
+  const { draft, sending, field } = props;
+  const { text, partner, isPaused } = sending;
+  const isPlain = draft.whisperTo === undefined && draft.edit === undefined;
+  const tags = useTagList({
+    field,
+    text,
+    // Whispers and edits notify nobody by a tag.
+    members: isPlain ? props.pool.members : [],
+    onChoose(newText, userId) {
+      draft.write(newText);
+      if (userId !== undefined) draft.tag(userId);
+    },
+  });
+  useEffect(() => {
+    // Do not focus on a phone, where the keyboard would cover half of the conversation.
+    const isFree = document.querySelector('dialog[open]') === null && !isTouchScreen();
+    if (isFree) field.current?.focus({ preventScroll: true });
+  }, [field]);
+  const attach = useCallback(
+    (element: HTMLTextAreaElement | null) => {
+      field.current = element;
+      // The person goes on at the end of a draft.
+      element?.setSelectionRange(element.value.length, element.value.length);
+    },
+    [field],
+  );
+  useLayoutEffect(() => fitHeight(field.current));
+
+  const onKeyDown = (event: KeyboardEvent) => {
+    if (isConfirmingWord(event) || tags.takesKey(event)) return;
+    const { key, altKey, shiftKey } = event;
+    const hasControl = event.ctrlKey || event.metaKey;
+    const editsLast = key === 'ArrowUp' && !(altKey || shiftKey || hasControl) && text === '';
+    if (key === 'Enter' && (hasControl || !(shiftKey || isTouchScreen()))) sending.send();
+    else if (key === 'Escape' && draft.edit) draft.setEdit(undefined);
+    else if (key === 'Escape' && draft.replyTo) draft.reply(undefined);
+    else if (!(editsLast && isPlain && sending.editLast())) return;
+    event.preventDefault();
+  };
+  const onPaste = (event: ClipboardEvent) => {
+    const pasted = pastedFiles(event.clipboardData);
+    if (pasted === undefined || draft.edit) return;
+    event.preventDefault();
+    draft.attach(pasted);
+  };
+  const placeholder = partner ? t('whisperPlaceholder', { name: partner.name }) : props.placeholder;
+  return (
+    <>
+      {tags.list}
+      <textarea
+        // Undo must not bring a whisper into the field for everybody.
+        key={draft.whisperTo}
+        {...tags.fieldProps}
+        autoComplete={NOT_IN_BROWSER_FILES}
+        ref={attach}
+        aria-label={t('message')}
+        aria-describedby={props.describedBy}
+        placeholder={isPaused ? t('paused') : draft.edit ? undefined : placeholder}
+        dir="auto"
+        rows={1}
+        value={text}
+        disabled={isPaused}
+        onChange={({ target }) => {
+          sending.write(target.value);
+          tags.onTyped(target);
+        }}
+        onKeyDown={onKeyDown}
+        onPaste={onPaste}
+      />
+    </>
+  );
+}
+
+function FilesNote({ pool, outbox }: { readonly pool: PoolView; readonly outbox: Outbox }) {
+  if (outbox.items.some(isBeingPrepared)) return <KeepOpenNote filesAre="prepared" />;
+  return pool.files.some(isMoving) && <KeepOpenNote filesAre="moving" />;
+}
+
+function isConfirmingWord({ nativeEvent, keyCode }: KeyboardEvent): boolean {
+  return nativeEvent.isComposing || keyCode === INPUT_METHOD_KEY_CODE;
+}
+
+/** For browsers without `field-sizing`. */
+function fitHeight(field: HTMLTextAreaElement | null): void {
+  if (field === null || CSS.supports('field-sizing', 'content')) return;
+  field.style.height = '';
+  field.style.height = `${field.scrollHeight}px`;
+}

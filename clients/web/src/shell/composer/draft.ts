@@ -1,0 +1,167 @@
+// Unsent texts and attached files. Texts are stored on this device; files and edits only last as long as the page.
+// A pool has one draft for everybody, and one for each member to whom the person whispers. Nothing moves out of a
+// whisper's draft, so it cannot become a message to everybody.
+
+import type { Id } from '@rockpool/client-core';
+import { grouped, ungrouped, withAdded, without } from './attached.ts';
+import type { ChosenFolder } from './chosen-folder.ts';
+import type { Attachment } from './offer-attachment.ts';
+import type { Transferred } from './transferred-files.ts';
+
+/** A new text for a message. It covers the draft in the field. */
+export interface Edit {
+  readonly entryId: Id;
+  readonly text: string;
+  /** The message's text when the edit began. */
+  readonly original: string;
+}
+
+export interface Draft extends Transferred {
+  readonly text: string;
+  readonly whisperTo: Id | undefined;
+  readonly replyTo: Id | undefined;
+  /** The members who were chosen for a tag, because several may have the same name. */
+  readonly tagged: readonly Id[];
+  readonly edit: Edit | undefined;
+  write(text: string): void;
+  attach(transferred: Transferred): void;
+  /** Turns the text into an attached file. */
+  attachText(): void;
+  detach(attachment: Attachment): void;
+  /** Makes one folder of the attached files. */
+  group(): void;
+  /** Undoes that. */
+  ungroup(folder: ChosenFolder): void;
+  reply(entryId: Id | undefined): void;
+  tag(userId: Id): void;
+  setEdit(edit: Edit | undefined): void;
+  clear(): void;
+  /** The draft of this pool for one member, or for everybody. */
+  to(whisperTo: Id | undefined): Draft;
+  /** Puts this draft into the field. */
+  open(): void;
+  /** Opens the draft for this member. What was meant for everybody moves there. */
+  whisper(userId: Id): void;
+}
+
+/** Only the text for everybody, and what it answers, is shared with the person's other devices. */
+type OnChange = (isSharedTextChanged: boolean) => void;
+
+const NOTHING: Transferred = { files: [], folders: [] };
+
+export class Drafts {
+  readonly #storage: Pick<Storage, 'getItem' | 'setItem' | 'removeItem'>;
+  /** Values that did not fit into the storage. */
+  readonly #unstored = new Map<string, string>();
+  readonly #attached = new Map<string, Transferred>();
+  readonly #edits = new Map<string, Edit>();
+  /** To whom this tab whispers, by pool. Another tab must not change that under the person's fingers. */
+  readonly #partners = new Map<string, Id>();
+
+  constructor(storage: Pick<Storage, 'getItem' | 'setItem' | 'removeItem'>) {
+    this.#storage = storage;
+  }
+
+  /** Whether closing the page would lose texts or files. */
+  get hasUnsavedContent(): boolean {
+    const hasFiles = [...this.#attached.values()].some(
+      (it) => it.files.length + it.folders.length > 0,
+    );
+    return hasFiles || this.#unstored.size + this.#edits.size > 0;
+  }
+
+  /** The draft that is in the field. It belongs to an account, because several people may use this device. */
+  of(userId: Id, poolId: Id, onChange: OnChange): Draft {
+    const poolKey = `rockpool-draft/${userId}/${poolId}`;
+    const partner = this.#partners.get(poolKey) ?? (this.#read(`${poolKey}/open`) || undefined);
+    if (partner !== undefined) this.#partners.set(poolKey, partner);
+    return this.#draft(poolKey, partner, onChange);
+  }
+
+  #draft(poolKey: string, whisperTo: Id | undefined, onChange: OnChange): Draft {
+    const key = whisperTo === undefined ? poolKey : `${poolKey}/whisper/${whisperTo}`;
+    const text = this.#read(key);
+    const tagged = this.#read(`${key}/tagged`).split(' ').filter(Boolean);
+    const attached = this.#attached.get(key) ?? NOTHING;
+    const change = (newText: string, newAttached: Transferred) => {
+      if (newText !== text) this.#store(key, newText);
+      if (newText === '') this.#store(`${key}/tagged`, '');
+      this.#attached.set(key, newAttached);
+      // For a reload: another tab may have stopped whispering.
+      if (whisperTo && whisperTo === this.#partners.get(poolKey))
+        this.#store(`${poolKey}/open`, whisperTo);
+      onChange(newText !== text && whisperTo === undefined);
+    };
+    const set = (name: string, value = '') => {
+      this.#store(name, value);
+      onChange(false);
+    };
+    const draft: Draft = {
+      ...attached,
+      text,
+      whisperTo,
+      replyTo: this.#read(`${key}/reply`) || undefined,
+      tagged,
+      edit: this.#edits.get(poolKey),
+      write: (newText) => change(newText, attached),
+      attach: (added) => change(text, withAdded(attached, added)),
+      attachText: () => {
+        const file = new File([text], 'message.txt', { type: 'text/plain' });
+        change('', withAdded(attached, { files: [file], folders: [] }));
+      },
+      detach: (attachment) => change(text, without(attached, attachment)),
+      group: () => change(text, grouped(attached)),
+      ungroup: (folder) => change(text, ungrouped(attached, folder)),
+      reply: (entryId) => {
+        this.#store(`${key}/reply`, entryId ?? '');
+        onChange(entryId !== draft.replyTo && text !== '' && whisperTo === undefined);
+      },
+      tag: (userId) => set(`${key}/tagged`, [...new Set([...tagged, userId])].join(' ')),
+      setEdit: (edit) => {
+        if (edit === undefined) this.#edits.delete(poolKey);
+        else this.#edits.set(poolKey, edit);
+        onChange(false);
+      },
+      clear: () => {
+        this.#store(`${key}/reply`, '');
+        change('', NOTHING);
+      },
+      to: (other) => this.#draft(poolKey, other, onChange),
+      open: () => {
+        this.#edits.delete(poolKey);
+        if (whisperTo === undefined) this.#partners.delete(poolKey);
+        else this.#partners.set(poolKey, whisperTo);
+        set(`${poolKey}/open`, whisperTo);
+      },
+      whisper: (userId) => {
+        if (whisperTo === undefined) moveDraft(draft, userId);
+        draft.to(userId).open();
+      },
+    };
+    return draft;
+  }
+
+  /** Always from the storage, because another tab may have changed the value. */
+  #read(key: string): string {
+    return this.#unstored.get(key) ?? this.#storage.getItem(key) ?? '';
+  }
+
+  #store(key: string, value: string): void {
+    this.#unstored.delete(key);
+    this.#storage.removeItem(key);
+    if (value === '') return;
+    try {
+      this.#storage.setItem(key, value);
+    } catch {
+      this.#unstored.set(key, value);
+    }
+  }
+}
+
+function moveDraft(from: Draft, userId: Id): void {
+  const to = from.to(userId);
+  to.write([to.text, from.text].filter(Boolean).join('\n'));
+  from.to(userId).attach(from);
+  if (from.replyTo !== undefined) to.reply(from.replyTo);
+  from.clear();
+}

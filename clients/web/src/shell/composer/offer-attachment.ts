@@ -1,0 +1,55 @@
+// Offers an attached file or folder in a pool.
+
+import type { ActionResult, FileOffer, FileSource } from '@rockpool/client-core';
+import { handleOf } from '../../platform/adapters/file-handles.ts';
+import { fileSource } from '../../platform/adapters/file-source.ts';
+import { LINKED_BYTES_MIN, type Original } from '../../platform/adapters/linked-blobs.ts';
+import { askAboutLocation } from '../location/open-questions.ts';
+import { fileToSend, unsureAmong } from '../location/photo-location.ts';
+import { ChosenFolder } from './chosen-folder.ts';
+
+export type Attachment = File | ChosenFolder;
+
+const PROGRESS_MS = 250;
+
+export interface Offering {
+  offer(source: FileSource): Promise<ActionResult<FileOffer>>;
+  isCancelled(): boolean;
+  onRead(bytes: number, size: number): void;
+}
+
+/** Every way of sending a file leads here. Resolves to undefined if the person, asked about a location, holds it back. */
+export async function offerAttachment(
+  chosen: Attachment,
+  { offer, isCancelled, onRead }: Offering,
+): Promise<ActionResult<FileOffer> | undefined> {
+  const unsure = await unsureAmong(chosen instanceof File ? [chosen] : (chosen.loose ?? []));
+  if (unsure.length > 0 && (isCancelled() || !(await askAboutLocation(unsure)))) return undefined;
+  const attachment = chosen instanceof File ? await fileToSend(chosen) : chosen;
+  const isFolder = attachment instanceof ChosenFolder;
+  const opened = isFolder
+    ? await attachment.source()
+    : ({ ok: true, value: fileSource(attachment) } as const);
+  if (!opened.ok) return opened;
+  const source = opened.value;
+  let shownMs = Number.NEGATIVE_INFINITY;
+  const read: FileSource['read'] = async (offset, length) => {
+    if (isCancelled()) throw new Error('the person cancelled this file');
+    const content = await source.read(offset, length);
+    // Each report renders the page, which costs more than reading and hashing the piece.
+    if (performance.now() - shownMs >= PROGRESS_MS) {
+      shownMs = performance.now();
+      onRead(offset + content.length, source.size);
+    }
+    return content;
+  };
+  const original: Original = isFolder
+    ? { content: source }
+    : { content: attachment, handle: await handleOf(attachment) };
+  const isLarge = source.size >= LINKED_BYTES_MIN;
+  let offered = await offer({ ...source, read, ...(isLarge && { original }) });
+  if (!offered.ok && offered.error.code === 'STORE_FULL' && isLarge) {
+    offered = await offer({ ...source, read, original: { ...original, doesNotFit: true } });
+  }
+  return (!offered.ok && isFolder && attachment.failure()) || offered;
+}

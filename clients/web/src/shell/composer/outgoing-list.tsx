@@ -1,0 +1,110 @@
+import type { ActionError } from '@rockpool/client-core';
+import { ERRORS, isErrorCode } from '@rockpool/protocol';
+import { Lock, X } from 'lucide-react';
+import { useRef } from 'react';
+import { fromEngine } from '../../platform/language/language.ts';
+import { Button, IconButton } from '../../ui/button.tsx';
+import { ProgressBar } from '../../ui/progress-bar.tsx';
+import { bytesInWords } from '../../ui/words.ts';
+import { leavingButton } from '../focus.ts';
+import { ChosenFolder } from './chosen-folder.ts';
+import { useFolderWords } from './folder-words.ts';
+import type { Outbox, Outgoing } from './outbox.ts';
+import { t } from './texts.ts';
+import './outgoing-list.css';
+
+/** Items that are still being sent, and those that failed. */
+export function OutgoingList(props: {
+  readonly items: readonly Outgoing[];
+  readonly outbox: Outbox;
+}) {
+  if (props.items.length === 0) return null;
+  return (
+    <ul className="outgoing" aria-label={t('outgoing')}>
+      {props.items.map((item) => (
+        <OutgoingItem key={item.id} item={item} outbox={props.outbox} />
+      ))}
+    </ul>
+  );
+}
+
+function OutgoingItem({ item, outbox }: { readonly item: Outgoing; readonly outbox: Outbox }) {
+  const name = item.kind === 'text' ? item.text : item.file.name;
+  return (
+    <li className="outgoing-item small" data-failed={item.error !== undefined}>
+      {item.options?.whisperTo !== undefined && <Lock role="img" aria-label={t('whisper.label')} />}
+      <div className="outgoing-words">
+        <p className="outgoing-name" dir="auto">
+          {name}
+        </p>
+        {item.error !== undefined ? (
+          <p role="alert">
+            {t('notSent')} {fromEngine(item.error.message)} {fromEngine(item.error.remedy)}
+          </p>
+        ) : item.kind === 'text' ? (
+          <p className="soft">{t('sending')}</p>
+        ) : item.file instanceof ChosenFolder && item.shareRead === 0 ? (
+          <Listing folder={item.file} />
+        ) : (
+          <>
+            <p className="soft">
+              {t('preparing', {
+                part: bytesInWords(item.shareRead * item.file.size),
+                size: bytesInWords(item.file.size),
+              })}
+            </p>
+            <ProgressBar label={t('preparingNamed', { name })} value={item.shareRead} max={1} />
+          </>
+        )}
+      </div>
+      {item.error?.code === 'FILE_CHANGED'
+        ? item.kind === 'file' &&
+          item.file instanceof File && (
+            <ChooseAgain
+              onChoose={(file) => {
+                outbox.drop(item);
+                outbox.sendFiles(item.poolId, [file], item.options);
+              }}
+            />
+          )
+        : item.error !== undefined &&
+          mayWorkLater(item.error) && (
+            <Button onClick={leavingButton(() => outbox.retry(item))}>{t('tryAgain')}</Button>
+          )}
+      {(item.error !== undefined || item.kind === 'file') && (
+        <IconButton
+          label={item.error === undefined ? t('cancelNamed', { name }) : t('remove')}
+          icon={<X />}
+          onClick={leavingButton(() => outbox.drop(item))}
+        />
+      )}
+    </li>
+  );
+}
+
+function Listing({ folder }: { readonly folder: ChosenFolder }) {
+  return <p className="soft">{useFolderWords(folder)}</p>;
+}
+
+/** Browsers refuse to read a file that changed after it was chosen, until it is chosen again. */
+function ChooseAgain({ onChoose }: { readonly onChoose: (file: File) => void }) {
+  const picker = useRef<HTMLInputElement>(null);
+  return (
+    <>
+      <input
+        ref={picker}
+        type="file"
+        hidden
+        onChange={(event) => {
+          const file = event.target.files?.[0];
+          if (file !== undefined) onChoose(file);
+        }}
+      />
+      <Button onClick={() => picker.current?.click()}>{t('chooseAgain')}</Button>
+    </>
+  );
+}
+
+function mayWorkLater({ code, isFinal }: ActionError): boolean {
+  return !isFinal && (!isErrorCode(code) || ERRORS[code].retry !== 'never');
+}

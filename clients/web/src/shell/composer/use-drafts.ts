@@ -1,0 +1,67 @@
+import type { Id, PoolView } from '@rockpool/client-core';
+import { useEffect, useMemo, useReducer, useState } from 'react';
+import { pageStorage } from '../../platform/adapters/borrowed-computer.ts';
+import { browserClock } from '../../platform/adapters/clock.ts';
+import { useServices, useView } from '../../platform/services.ts';
+import { useLeaveGuard } from '../../ui/use-leave-guard.ts';
+import { usePageVisible } from '../../ui/use-screen.ts';
+import { type Draft, Drafts } from './draft.ts';
+import { DraftSharing } from './draft-sharing.ts';
+
+/** Kept while another tab has the app for itself, so that this one still has its attached files afterwards. */
+let draftsOfTab: Drafts | undefined;
+
+/** The drafts of all pools, in step with the person's other devices. `seenId`: the pool that the person sees. */
+export function useDrafts(
+  pools: readonly PoolView[],
+  seenId: Id | undefined,
+): (poolId: Id) => Draft {
+  const { rockpool } = useServices();
+  const userId = useView().me?.userId ?? '';
+  const [, redraw] = useReducer((changes: number) => changes + 1, 0);
+  const [drafts] = useState(() => {
+    draftsOfTab ??= new Drafts(pageStorage());
+    return draftsOfTab;
+  });
+  useLeaveGuard(drafts.hasUnsavedContent);
+
+  const sharing = useMemo(
+    () =>
+      new DraftSharing({
+        userId,
+        storage: pageStorage(),
+        clock: browserClock,
+        textOf: (poolId) => drafts.of(userId, poolId, redraw).to(undefined).text,
+        replaceText: (poolId, text) => {
+          const { pools, ownPool } = rockpool.view();
+          const draft = drafts.of(userId, poolId, redraw).to(undefined);
+          draft.write(text);
+          draft.reply([ownPool, ...pools].find((pool) => pool?.id === poolId)?.draftReplyTo);
+        },
+        share: (poolId, text) =>
+          rockpool
+            .shareDraft(poolId, text, drafts.of(userId, poolId, redraw).to(undefined).replyTo)
+            .then(
+              ({ ok }) => ok,
+              () => false,
+            ),
+      }),
+    [rockpool, drafts, userId],
+  );
+  // Tabs have the same stored drafts. A hidden one may see the engine late, and must not put an older text back.
+  const isVisible = usePageVisible();
+  useEffect(() => {
+    if (isVisible) for (const { id, draft = '' } of pools) sharing.onShared(id, draft);
+  }, [sharing, pools, isVisible]);
+  useEffect(() => {
+    addEventListener('storage', redraw);
+    return () => removeEventListener('storage', redraw);
+  }, []);
+  useEffect(() => (seenId === undefined ? undefined : () => sharing.flush()), [sharing, seenId]);
+
+  return (poolId) =>
+    drafts.of(userId, poolId, (isSharedTextChanged) => {
+      if (isSharedTextChanged) sharing.onEdited(poolId);
+      redraw();
+    });
+}

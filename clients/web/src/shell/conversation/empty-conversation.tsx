@@ -1,0 +1,60 @@
+import type { PoolView } from '@rockpool/client-core';
+import { UserPlus } from 'lucide-react';
+import { useView } from '../../platform/services.ts';
+import { Button } from '../../ui/button.tsx';
+import { PoolAvatar } from '../../ui/pool-avatar.tsx';
+import { useSettled } from '../../ui/use-settled.ts';
+import { t } from './texts.ts';
+
+/** Shown above the person's own messages while the others' are missing. */
+export function HistoryMissing() {
+  return (
+    <p className="history-missing soft small" role="status">
+      {t('historyComes')}
+    </p>
+  );
+}
+
+/** Shown while a part of a long history is missing, unless that is over in a moment. */
+export function EntriesMissing({ count }: { readonly count: number | undefined }) {
+  const takesLong = useSettled(count !== undefined, false);
+  if (!takesLong || count === undefined) return null;
+  return <p className="history-missing soft small">{t('entriesMissing', { count })}</p>;
+}
+
+/** Explains why a conversation is empty, and offers the next step. */
+export function EmptyConversation(props: {
+  readonly pool: PoolView;
+  readonly awaitsHistory: boolean;
+  readonly onInvite: () => void;
+}) {
+  const isNewDevice = useView().me?.firstSync !== undefined;
+  const takesLong = useSettled(props.awaitsHistory, false);
+  if (props.awaitsHistory) {
+    // A new device says above what it waits for.
+    return (
+      <section className="nobody-yet" role="status">
+        {takesLong && (
+          <>
+            <h2>{t('nothingYet')}</h2>
+            <p className="soft">
+              {isNewDevice ? t('onMembersDevices') : t('historyComes')} {t('noServerKeeps')}
+            </p>
+          </>
+        )}
+      </section>
+    );
+  }
+  return (
+    <section className="nobody-yet">
+      <PoolAvatar pool={props.pool} isOwn={false} />
+      <h2>{t('nobodyYet')}</h2>
+      <p className="soft">{t('inviteHint')}</p>
+      {props.pool.role === 'owner' && (
+        <Button look="primary" icon={<UserPlus aria-hidden="true" />} onClick={props.onInvite}>
+          {t('inviteSomebody')}
+        </Button>
+      )}
+    </section>
+  );
+}

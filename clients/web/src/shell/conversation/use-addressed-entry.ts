@@ -1,0 +1,87 @@
+// Which entry the address and the browser's history lead to.
+
+import type { Id, PoolView } from '@rockpool/client-core';
+import { useEffect, useEffectEvent, useRef } from 'react';
+import type { Place } from '../../platform/place/place.ts';
+import { places, usePlace } from '../../platform/place/use-place.ts';
+import { useServices } from '../../platform/services.ts';
+import { takeFoundWords } from './found-words.ts';
+
+/** Browsers limit how often a page may change its history. */
+const REMEMBER_DELAY_MS = 300;
+/** Remembered instead of an entry. The address may name a message that the reader has left. */
+export const THE_END = 'end';
+
+/** An entry to scroll to. */
+export interface Target {
+  readonly entryId: Id;
+  readonly align: 'start' | 'center';
+  /** The search words, if a search result led to the entry. */
+  readonly words?: string | undefined;
+  /** The line "New messages" goes there. */
+  readonly isUnread?: true;
+}
+
+/** Asks the engine for a target that is older than the view. */
+export function useShowFrom(
+  pool: PoolView,
+  target: Target | undefined,
+  onMissing: (target: Target) => void,
+): void {
+  const { rockpool } = useServices();
+  const show = useEffectEvent(async ({ entryId }: Target) => {
+    if (pool.entries.some(({ id }) => id === entryId)) return true;
+    const shown = await rockpool.showFrom(pool.id, { entryId }).catch(() => undefined);
+    return shown?.ok === true && shown.value.entryId === entryId;
+  });
+  const giveUp = useEffectEvent(onMissing);
+  useEffect(() => {
+    if (target === undefined) return;
+    let isWanted = true;
+    void show(target).then((isThere) => isWanted && !isThere && giveUp(target));
+    return () => {
+      isWanted = false;
+    };
+  }, [target]);
+}
+
+/**
+ * Calls `go` when the pool opens, and after each step to a message of this pool or away from one. Without a target, it means
+ * the end.
+ */
+export function useAddressedEntry(
+  { id: poolId, unread }: PoolView,
+  go: (target: Target | undefined, isOpening: boolean) => void,
+): void {
+  const place = usePlace();
+  const before = useRef<Place>(undefined);
+  useEffect(() => {
+    const last = before.current;
+    before.current = place;
+    // On a narrow screen, the conversation stays behind the list of pools.
+    const isReopened = last?.pane === 'pools' && place.poolId === poolId && unread > 0;
+    // A dialog or a pane opens and closes without moving the list.
+    const isCovered = ({ dialog, pane }: Place) => dialog !== undefined || pane !== undefined;
+    const isAgain = place.entryId !== undefined && last !== place && !isCovered(place);
+    const stays = last && last.entryId === place.entryId && (!isAgain || isCovered(last));
+    if (stays && !isReopened) return;
+    const isOpening = last === undefined || isReopened;
+    const top = places.topEntryIn(poolId);
+    if (top !== undefined && top !== THE_END) go({ entryId: top, align: 'start' }, isOpening);
+    else if (top === THE_END || place.entryId === undefined) go(undefined, isOpening);
+    else
+      go(
+        { entryId: place.entryId, align: 'center', words: takeFoundWords(place.entryId) },
+        isOpening,
+      );
+  });
+}
+
+/** For Back and for a reload. */
+export function useRememberedTop(poolId: Id, top: Id | undefined, isSeeking: boolean): void {
+  useEffect(() => {
+    if (isSeeking) return;
+    const timer = setTimeout(() => places.setTopEntry(poolId, top), REMEMBER_DELAY_MS);
+    return () => clearTimeout(timer);
+  }, [poolId, top, isSeeking]);
+}

@@ -1,0 +1,244 @@
+// Controls the scroll position of a conversation. A reader at the end stays there when entries are added or
+// change their height. A reader further up keeps their place.
+
+import type { Id, PoolView } from '@rockpool/client-core';
+import { useVirtualizer, type Virtualizer } from '@tanstack/react-virtual';
+import {
+  type KeyboardEvent,
+  type RefObject,
+  useCallback,
+  useEffect,
+  useLayoutEffect,
+  useRef,
+  useState,
+} from 'react';
+import { useServices, useView } from '../../platform/services.ts';
+import { rangeOfFound } from './found-words.ts';
+import {
+  type Target,
+  THE_END,
+  useAddressedEntry,
+  useRememberedTop,
+  useShowFrom,
+} from './use-addressed-entry.ts';
+import { useMissingEntries } from './use-missing-entries.ts';
+
+/** Browsers round heights and scroll positions, so the end itself can seem to be this far away. */
+const ROUNDING_PX = 2;
+const ROW_ESTIMATE_PX = 64;
+const OVERSCAN_ROWS = 12;
+/** The virtualizer steers towards an index for some frames. Older entries that arrive meanwhile change that index. */
+const STEERING_FRAMES = 10;
+
+type Sought = Target | 'oldest' | 'unread';
+
+export type EntryScroll = ReturnType<typeof useEntryScroll>;
+
+/** `onMissing` is called if the address names a message that is not on this device. */
+export function useEntryScroll(pool: PoolView, onMissing: () => void) {
+  const { id, entries, earlier } = pool;
+  const hasOlder = earlier ? earlier.olderMs !== undefined : pool.hasOlder === true;
+  const { rockpool } = useServices();
+  const { me } = useView();
+  const scroller = useRef<HTMLElement>(null);
+  const virtualizer = useVirtualizer({
+    count: entries.length,
+    getScrollElement: () => scroller.current,
+    estimateSize: () => ROW_ESTIMATE_PX,
+    getItemKey: (index) => entries[index]?.id ?? index,
+    overscan: OVERSCAN_ROWS,
+    anchorTo: 'end',
+  });
+  const { atEnd, updateAtEnd } = useStayAtEnd(scroller, virtualizer);
+  const { sought, setSought, isSeeking, seekUnread } = useSought(id);
+  const movedAtMs = useRef(-Infinity);
+  const stopSeeking = () => {
+    movedAtMs.current = performance.now();
+    setSought(undefined);
+  };
+  // Scroll to a message that the person has just written.
+  const newest = entries.at(-1);
+  const ownNewest = newest?.deviceId === me?.deviceId ? newest?.id : undefined;
+  useEffect(() => {
+    if (ownNewest === undefined) return;
+    setSought(undefined);
+    virtualizer.scrollToEnd();
+  }, [virtualizer, ownNewest, setSought]);
+  useAddressedEntry(pool, (target, isOpening) => {
+    setSought(target ?? (isOpening && pool.unread > 0 ? 'unread' : undefined));
+    if (target === undefined) virtualizer.scrollToEnd();
+  });
+  const top = entries[virtualizer.range?.startIndex ?? 0]?.id;
+  useRememberedTop(id, atEnd ? THE_END : top, sought !== undefined);
+  useShowFrom(pool, typeof sought === 'object' ? sought : undefined, ({ align }) => {
+    stopSeeking();
+    if (align === 'center') onMissing();
+  });
+  const soughtAt =
+    typeof sought === 'object' ? entries.findIndex(({ id }) => id === sought.entryId) : -1;
+  useSteering({ virtualizer, updateAtEnd, sought, soughtAt, setSought });
+  const oldest = sought === 'oldest' ? entries[0] : undefined;
+  useEffect(() => {
+    if (oldest === undefined) return;
+    const frame = requestAnimationFrame(() => {
+      virtualizer.scrollToOffset(0);
+      updateAtEnd();
+      if (!hasOlder) setSought(undefined);
+    });
+    return () => cancelAnimationFrame(frame);
+  }, [virtualizer, updateAtEnd, oldest, hasOlder, setSought]);
+  const lacksOldest = sought === 'oldest' && hasOlder;
+  useEffect(() => {
+    if (lacksOldest) rockpool.showFrom(id, { timeMs: 0 }).catch(() => setSought(undefined));
+  }, [lacksOldest, rockpool, id, setSought]);
+  const isMoving = sought !== undefined || atEnd;
+  const readsMissing = useMissingEntries(pool, (!isMoving && virtualizer.range) || undefined);
+
+  // Browsers animate these keys, and stop on the way when a row is measured and the list corrects its position.
+  const onKeyDown = (event: KeyboardEvent) => {
+    // The row with the focus may leave the page.
+    if (/^(Page|Home|End)/.test(event.key)) scroller.current?.focus({ preventScroll: true });
+    const isJump = ['Home', 'End'].includes(event.key) && !event.altKey && !event.shiftKey;
+    stopSeeking();
+    if (isJump && event.key === 'Home') setSought('oldest');
+    if (!isJump) return;
+    event.preventDefault();
+    if (event.key === 'Home') virtualizer.scrollToOffset(0);
+    else virtualizer.scrollToEnd();
+    updateAtEnd();
+  };
+  return {
+    scroller,
+    virtualizer,
+    handlers: { onScroll: updateAtEnd, onKeyDown, onWheel: stopSeeking, onTouchMove: stopSeeking },
+    ...{ atEnd, sought, isSeeking, seekUnread, stopSeeking },
+    /** When the person last scrolled, in the time of `performance.now()`. */
+    movedAtMs: () => movedAtMs.current,
+    readsOlder: readsMissing || (pool.hasOlder === true && sought !== undefined && soughtAt === -1),
+  };
+}
+
+/** Where the list goes once the older entries up to there are read, unless the person does something else first. */
+function useSought(poolId: Id) {
+  const { rockpool } = useServices();
+  const [sought, setState] = useState<Sought>();
+  // A ref, because state changes only with the next render: rows that scroll by until then must not count as read.
+  const latest = useRef<Sought>(undefined);
+  const setSought = useCallback((next: Sought | undefined) => {
+    latest.current = next;
+    setState(next);
+  }, []);
+  const isAsking = sought === 'unread';
+  useEffect(() => {
+    if (!isAsking) return;
+    const go = (entryId?: Id) => {
+      if (latest.current === 'unread') setSought(entryId ? unreadTarget(entryId) : undefined);
+    };
+    rockpool.showFrom(poolId, { firstUnread: true }).then(
+      (shown) => go(shown.ok ? shown.value.entryId : undefined),
+      () => go(),
+    );
+  }, [isAsking, rockpool, poolId, setSought]);
+  return {
+    sought,
+    setSought,
+    isSeeking: () => latest.current !== undefined,
+    /** Goes to this unread message, or to the first. */
+    seekUnread: (entryId?: Id) => setSought(entryId ? unreadTarget(entryId) : 'unread'),
+  };
+}
+
+function unreadTarget(entryId: Id): Target {
+  return { entryId, align: 'start', isUnread: true };
+}
+
+/** Scrolls to the sought entry once the list has it, and then ends the seeking. */
+function useSteering(list: {
+  readonly virtualizer: Virtualizer<HTMLElement, Element>;
+  readonly updateAtEnd: () => void;
+  readonly sought: Sought | undefined;
+  readonly soughtAt: number;
+  readonly setSought: (sought: undefined) => void;
+}): void {
+  const { virtualizer, updateAtEnd, sought, soughtAt, setSought } = list;
+  useEffect(() => {
+    if (sought === undefined || soughtAt === -1) return;
+    const { align = 'start', words = '' } = typeof sought === 'object' ? sought : {};
+    let frames = 0;
+    // Wait until new rows are measured. With their estimated heights, the list may seem to fit and so to be at its end.
+    let frame = requestAnimationFrame(function steer() {
+      if (frames === 0) {
+        virtualizer.scrollToIndex(soughtAt, { align });
+        updateAtEnd();
+      }
+      const offset = align === 'center' ? offsetInTallRow(virtualizer, soughtAt, words) : undefined;
+      if (offset !== undefined) {
+        virtualizer.scrollToOffset(offset);
+        updateAtEnd();
+      }
+      if (frames++ < STEERING_FRAMES) frame = requestAnimationFrame(steer);
+      else setSought(undefined);
+    });
+    return () => cancelAnimationFrame(frame);
+  }, [virtualizer, updateAtEnd, sought, soughtAt, setSought]);
+}
+
+/** For a row that is taller than the list: the scroll position that shows the found words, or else its start. */
+function offsetInTallRow(
+  { scrollElement: list }: Virtualizer<HTMLElement, Element>,
+  index: number,
+  words: string,
+): number | undefined {
+  const row = list?.querySelector(`[data-index="${index}"]`);
+  if (!list || !row || row.clientHeight <= list.clientHeight) return undefined;
+  const offsetOf = (part: Element | Range) =>
+    list.scrollTop + part.getBoundingClientRect().top - list.getBoundingClientRect().top;
+  const found = rangeOfFound(row.querySelector('.entry-text') ?? row, words);
+  return Math.max(offsetOf(row), found ? offsetOf(found) - list.clientHeight / 2 : 0);
+}
+
+function useStayAtEnd(
+  scroller: RefObject<HTMLElement | null>,
+  virtualizer: Virtualizer<HTMLElement, Element>,
+) {
+  const [atEnd, setAtEnd] = useState(true);
+  // A ref, because state changes only with the next render: until then a reader who scrolls up would be pulled back to the end.
+  const latest = useRef({ atEnd: true, scrollTop: 0, clientWidth: 0 });
+
+  const updateAtEnd = useCallback(() => {
+    if (scroller.current === null) return;
+    const { scrollTop, clientWidth } = scroller.current;
+    // A row that grows moves the end away, but leaves scrollTop as it is. A reader who scrolls up lowers it, and so may
+    // another width.
+    const before = latest.current;
+    const isResized = before.clientWidth !== 0 && clientWidth !== before.clientWidth;
+    const stays = before.atEnd && (scrollTop >= before.scrollTop || isResized);
+    latest.current = { atEnd: stays || isAtEnd(scroller.current), scrollTop, clientWidth };
+    setAtEnd(latest.current.atEnd);
+  }, [scroller]);
+
+  const stayAtEnd = useCallback(() => {
+    if (scroller.current === null || !latest.current.atEnd || isAtEnd(scroller.current)) return;
+    virtualizer.scrollToEnd();
+    latest.current.scrollTop = scroller.current.scrollTop;
+  }, [scroller, virtualizer]);
+
+  // Runs after every render, because each new entry or row height causes one.
+  useLayoutEffect(stayAtEnd);
+  useEffect(() => {
+    if (scroller.current === null) return;
+    // The window changes its size, and the input field below the list grows while the person types.
+    const observer = new ResizeObserver(() => {
+      updateAtEnd();
+      stayAtEnd();
+    });
+    observer.observe(scroller.current);
+    return () => observer.disconnect();
+  }, [scroller, updateAtEnd, stayAtEnd]);
+
+  return { atEnd, updateAtEnd };
+}
+
+function isAtEnd({ scrollTop, scrollHeight, clientHeight }: HTMLElement): boolean {
+  return scrollHeight - clientHeight - scrollTop < ROUNDING_PX;
+}

@@ -1,0 +1,144 @@
+// Tells the engine which unread messages the person has on the screen, and keeps the list from running past the others.
+
+import { type Entry, type Id, isUnread, type PoolView } from '@rockpool/client-core';
+import { useEffect, useEffectEvent, useMemo, useRef, useState } from 'react';
+import { useServices, useView } from '../../platform/services.ts';
+import type { EntryScroll } from './use-entry-scroll.ts';
+import { SHOWN_MS_MIN, useOnScreen } from './use-on-screen.ts';
+
+/** Missed messages arrive in several parts, the newest first. After a pause of this length, all have come. */
+const CATCHING_UP_MS = 3_000;
+
+export interface Reading {
+  /** The message at which the line "New messages" stands. It stays until the person writes, or others arrive unseen. */
+  readonly line: Id | undefined;
+  /** The numbers of unread messages outside the screen. */
+  readonly above: number;
+  readonly below: number;
+  /** The first unread message below the screen, unless it simply continues what is on it. */
+  readonly next?: Id | undefined;
+}
+
+/** `pool.entries` are those of the list. */
+export function useReading(pool: PoolView, scroll: EntryScroll, isSeen: boolean): Reading {
+  const { entries, unreadRuns } = pool;
+  const { rockpool } = useServices();
+  const { atEnd, sought } = scroll;
+  const unread = useMemo(
+    () =>
+      unreadRuns ? entries.flatMap(({ id }, at) => (isUnread({ unreadRuns }, id) ? at : [])) : [],
+    [entries, unreadRuns],
+  );
+  const screen = useOnScreen();
+  const [line, setLine] = useLine(pool, scroll);
+  const isMissed = useCatchingUp(pool, scroll, unread);
+  const hadUnseen = useRef(false);
+
+  /** Returns whether to look again, because a message has not been on the screen long enough. */
+  const look = useEffectEvent((): boolean => {
+    const list = scroll.scroller.current;
+    if (scroll.isSeeking()) hadUnseen.current = true;
+    if (scroll.isSeeking() || !list?.clientHeight || pool.unread === 0) {
+      hadUnseen.current &&= scroll.isSeeking() || pool.unread > 0;
+      screen.forget();
+      return false;
+    }
+    const { first, last } = screen.measure(list);
+    const idAt = (at: number) => entries[at]?.id ?? '';
+    const missed = unread.find((at) => isMissed(entries[at]));
+    if (missed !== undefined && missed < first) {
+      const isFirstUnlisted = missed === 0 && pool.unread > unread.length;
+      scroll.seekUnread(isFirstUnlisted ? undefined : idAt(missed));
+      return false;
+    }
+    const shown = isSeen ? unread.filter((at) => first <= at && at <= last) : [];
+    const read = screen.lasting(shown.map(idAt));
+    if (read.length > 0) rockpool.markShown(pool.id, read);
+    // At the end, the list is on its way to what is below.
+    const unseen = unread.find((at) => !isSeen || at < first || (at > last && !atEnd));
+    if (unseen !== undefined && !hadUnseen.current) setLine(idAt(unseen));
+    hadUnseen.current = unseen !== undefined;
+    return read.length < shown.length;
+  });
+  // After every render, once its rows are measured.
+  useEffect(() => {
+    let timer: ReturnType<typeof setTimeout> | undefined;
+    const frame = requestAnimationFrame(function lookOn() {
+      if (look()) timer = setTimeout(lookOn, SHOWN_MS_MIN / 2);
+    });
+    return () => {
+      cancelAnimationFrame(frame);
+      clearTimeout(timer);
+    };
+  });
+
+  if (sought !== undefined || screen.rows === undefined) return { line, above: 0, below: 0 };
+  const { first, last } = screen.rows;
+  const unlisted = pool.unread - unread.length;
+  const isGapBelow = (entries[first]?.timeMs ?? 0) < (pool.earlier?.newerMs ?? 0);
+  const below = unread.filter((at) => at > last);
+  return {
+    line,
+    above: unread.filter((at) => at < first).length + (isGapBelow ? 0 : unlisted),
+    below: below.length + (isGapBelow ? unlisted : 0),
+    next: below[0] === last + 1 ? undefined : entries[below[0] ?? -1]?.id,
+  };
+}
+
+function useLine({ entries }: PoolView, { sought }: EntryScroll) {
+  const [line, setLine] = useState<Id>();
+  const ownNewest = useOwnNewest(entries);
+  useEffect(() => {
+    if (ownNewest !== undefined) setLine(undefined);
+  }, [ownNewest]);
+  if (typeof sought === 'object' && sought.isUnread && sought.entryId !== line) {
+    setLine(sought.entryId);
+  }
+  return [line, setLine] as const;
+}
+
+function useOwnNewest(entries: readonly Entry[]): Id | undefined {
+  const newest = entries.at(-1);
+  return newest?.deviceId === useView().me?.deviceId ? newest?.id : undefined;
+}
+
+/**
+ * Returns a function that says whether the list should go back to an unread message above the screen. It does for messages that
+ * continue the conversation where the person left it. It does not for a late one, nor once the person has moved the list.
+ */
+function useCatchingUp({ entries }: PoolView, scroll: EntryScroll, unread: readonly number[]) {
+  const { atEnd, sought } = scroll;
+  const [openedAtMs] = useState(() => {
+    const missed = new Set(unread);
+    const isHad = ({ mine, kind }: Entry, at: number) =>
+      mine || ((kind === 'text' || kind === 'file') && !missed.has(at));
+    return entries.findLast(isHad)?.timeMs ?? 0;
+  });
+  const caughtUpMs = useRef(openedAtMs);
+  const ledAtMs = useRef(-Infinity);
+  const wasAtEnd = useRef(true);
+  const newestMs = entries.at(-1)?.timeMs ?? 0;
+  const ownNewest = useOwnNewest(entries);
+  const catchUp = useEffectEvent(() => {
+    caughtUpMs.current = newestMs;
+  });
+  useEffect(() => {
+    if (typeof sought === 'object' && sought.isUnread) ledAtMs.current = performance.now();
+    else if (sought !== undefined && sought !== 'unread') catchUp();
+  }, [sought]);
+  useEffect(() => {
+    if (ownNewest !== undefined || (atEnd && !wasAtEnd.current)) catchUp();
+    wasAtEnd.current = atEnd;
+  }, [ownNewest, atEnd]);
+  const readUpToMs = (entries[unread.at(-1) ?? -1]?.timeMs ?? 0) <= caughtUpMs.current && newestMs;
+  useEffect(() => {
+    if (readUpToMs === false) return;
+    const timer = setTimeout(() => catchUp(), CATCHING_UP_MS);
+    return () => clearTimeout(timer);
+  }, [readUpToMs]);
+  return (entry: Entry | undefined) => {
+    const isLed =
+      scroll.movedAtMs() < ledAtMs.current && performance.now() < ledAtMs.current + CATCHING_UP_MS;
+    return (atEnd || isLed) && entry !== undefined && entry.timeMs > caughtUpMs.current;
+  };
+}

@@ -1,0 +1,59 @@
+// Where the focus goes in each pane.
+
+import { isTouchScreen } from '../ui/touch.ts';
+
+export const MESSAGE_FIELD = '.composer textarea';
+
+export type Pane = 'pools' | 'conversation' | 'details';
+
+export function focusPane(pane: Pane): void {
+  if (pane === 'pools') focusFirstOf('.pool-rail [aria-current]', '.pool-rail button');
+  else if (pane === 'details') focusFirstOf('.details-head h2');
+  // The keyboard of a touch screen would cover half of the conversation.
+  else focusFirstOf(...(isTouchScreen() ? [] : [MESSAGE_FIELD]), '.home-main h1');
+}
+
+/** For a button of the conversation that goes away when it is pressed. */
+export function leavingButton(change: () => void): () => void {
+  return () => {
+    change();
+    focusPane('conversation');
+  };
+}
+
+/** Skips elements that are missing, hidden or disabled. */
+export function focusFirstOf(...selectors: readonly string[]): void {
+  for (const selector of selectors) {
+    const element = document.querySelector<HTMLElement>(selector);
+    if (element?.matches('h1, h2')) element.tabIndex = -1;
+    element?.focus();
+    if (element !== null && element === document.activeElement) return;
+  }
+}
+
+/** In the list of pools, the arrow keys, Home and End move the focus. False for any other key. */
+export function moveAmongPools(event: KeyboardEvent): boolean {
+  if (event.altKey || event.ctrlKey || event.metaKey || event.shiftKey) return false;
+  const pools = [...document.querySelectorAll<HTMLElement>('.pool-rail-list button')];
+  const at = pools.indexOf(document.activeElement as HTMLElement);
+  const to = { ArrowDown: at + 1, ArrowUp: at - 1, Home: 0, End: pools.length - 1 }[event.key];
+  if (at === -1 || to === undefined) return false;
+  pools[to]?.focus();
+  return true;
+}
+
+export function isTyping(): boolean {
+  return document.activeElement?.matches('input, textarea, select') === true;
+}
+
+export function isDialogOpen(): boolean {
+  return document.querySelector('dialog[open]') !== null;
+}
+
+/** The element that had it is gone or hidden. */
+export function isFocusLost(): boolean {
+  const { activeElement, body } = document;
+  if (activeElement === null || activeElement === body) return true;
+  const { visibility } = getComputedStyle(activeElement);
+  return visibility === 'hidden' || activeElement.getClientRects().length === 0;
+}

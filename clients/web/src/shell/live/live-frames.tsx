@@ -1,0 +1,115 @@
+import type { Id, PoolView } from '@rockpool/client-core';
+import { type ReactNode, useEffect, useLayoutEffect, useRef } from 'react';
+import { createPortal } from 'react-dom';
+import { useView } from '../../platform/services.ts';
+import { Held, useHeld } from '../../ui/held.ts';
+import { ownError } from '../../ui/own-error.ts';
+import { focusFirstOf, focusPane, isFocusLost } from '../focus.ts';
+import { t } from './texts.ts';
+import './live.css';
+
+/** Replaces the reason that the engine gives for the end of something in a pool that is gone. */
+export const POOL_GONE = ownError(t, 'poolGone');
+
+/** The elements of `LiveBriefs`. The last one is uppermost. */
+const briefPlaces = new Held<readonly HTMLElement[]>([]);
+
+/** One line under a pool's header: something runs there, and the person can take part. */
+export function LiveBar(props: {
+  readonly icon: ReactNode;
+  readonly text: ReactNode;
+  readonly children?: ReactNode;
+}) {
+  return (
+    <div className="live-bar">
+      {props.icon}
+      <p role="status">{props.text}</p>
+      {props.children}
+    </div>
+  );
+}
+
+/** The panels share their height, so that the conversation keeps some. */
+export function LivePanels({ children }: { readonly children: ReactNode }) {
+  return <div className="live-panels">{children}</div>;
+}
+
+/** For whatever hides the panels: shows a line for each, so that no microphone is on unseen. */
+export function LiveBriefs() {
+  return <div className="live-briefs" ref={addBriefPlace} />;
+}
+
+function addBriefPlace(place: HTMLDivElement) {
+  briefPlaces.set([...briefPlaces.get(), place]);
+  return () => briefPlaces.set(briefPlaces.get().filter((it) => it !== place));
+}
+
+/** Something in which this page takes part. It stays above the conversation, whichever pool is open. */
+export function LivePanel(props: {
+  readonly title: string;
+  /** A line under the title, whose changes are not read out. */
+  readonly facts: ReactNode;
+  readonly controls: ReactNode;
+  /** The few controls for `LiveBriefs`, as long as it runs. */
+  readonly brief?: ReactNode;
+  readonly children?: ReactNode;
+}) {
+  const { title, brief } = props;
+  const panel = useFocusHandedOn();
+  const place = useHeld(briefPlaces).at(-1);
+  // The button that has opened it may be gone.
+  useEffect(() => {
+    if (isFocusLost()) panel.current?.focus();
+  }, [panel]);
+  return (
+    <section className="live-panel" aria-label={title} ref={panel} tabIndex={-1}>
+      <div className="live-panel-head">
+        <div className="live-panel-title">
+          <h2>{title}</h2>
+          <p className="soft small">{props.facts}</p>
+        </div>
+        <div className="live-panel-controls">{props.controls}</div>
+      </div>
+      {props.children}
+      {place && brief && createPortal(<Brief title={title}>{brief}</Brief>, place)}
+    </section>
+  );
+}
+
+function Brief({ title, children }: { readonly title: string; readonly children: ReactNode }) {
+  return (
+    <section className="live-brief" aria-label={title} ref={useFocusHandedOn()}>
+      <p>{title}</p>
+      {children}
+    </section>
+  );
+}
+
+/** If the element goes away with the focus in it, the focus goes to what is on the screen then. */
+function useFocusHandedOn() {
+  const element = useRef<HTMLElement>(null);
+  useLayoutEffect(() => {
+    const { current } = element;
+    return () => {
+      if (current?.contains(document.activeElement)) setTimeout(focusWhatIsShown);
+    };
+  }, []);
+  return element;
+}
+
+function focusWhatIsShown(): void {
+  if (isFocusLost()) focusFirstOf('dialog[open] [data-first]');
+  for (const pane of ['conversation', 'details', 'pools'] as const)
+    if (isFocusLost()) focusPane(pane);
+}
+
+/** The pool of a panel, which need not be the open one. If the person is no longer in it, it is as it was last. */
+export function usePool(poolId: Id): { pool: PoolView | undefined; isGone: boolean } {
+  const { pools, ownPool } = useView();
+  const found = [ownPool, ...pools].find((pool) => pool?.id === poolId);
+  const last = useRef(found);
+  useEffect(() => {
+    last.current = found ?? last.current;
+  }, [found]);
+  return { pool: found ?? last.current, isGone: found === undefined };
+}

@@ -1,0 +1,58 @@
+import type { Quote } from '@rockpool/client-core';
+import { Reply } from 'lucide-react';
+import type { MouseEvent } from 'react';
+import { hashOf } from '../../platform/place/place.ts';
+import { goTo } from '../../platform/place/use-place.ts';
+import { fileName } from '../../ui/file-name.ts';
+import type { Message } from './allowed-actions.ts';
+import { withoutMarks } from './markdown.ts';
+import { useMessageContext } from './message-context.ts';
+import { t } from './texts.ts';
+
+/** More than one line can show. */
+const BEGINNING_CHARACTERS = 200;
+
+export function beginningOf(entry: Message): string {
+  return entry.kind === 'file'
+    ? fileName(entry)
+    : withoutMarks(entry.text).slice(0, BEGINNING_CHARACTERS);
+}
+
+/** The message that a reply answers, as a link to it. */
+export function QuoteLine(props: { readonly quote: Quote; readonly isTabStop: boolean }) {
+  const { entryId, author, kind, text = '' } = props.quote;
+  const { poolId, ignored } = useMessageContext();
+  const icon = <Reply role="img" aria-label={t('quote.label')} />;
+  if (entryId === undefined || author === undefined || kind === 'retracted') {
+    return (
+      <p className="entry-quote small">
+        {icon}
+        <i>{kind === 'retracted' ? t('quote.retracted') : t('quote.missing')}</i>
+      </p>
+    );
+  }
+  const jump = (event: MouseEvent) => {
+    if (event.ctrlKey || event.metaKey || event.shiftKey) return;
+    // The browser would do nothing if the address names that message already.
+    event.preventDefault();
+    goTo({ poolId, entryId });
+  };
+  return (
+    <a
+      className="entry-quote small"
+      href={hashOf({ poolId, entryId })}
+      tabIndex={props.isTabStop ? 0 : -1}
+      onClick={jump}
+    >
+      {icon}
+      {ignored[author.userId]?.how === 'blocked' ? (
+        <i>{t('quote.blocked')}</i>
+      ) : (
+        <span>
+          <bdi className="entry-quote-author">{author.name}</bdi>:{' '}
+          <bdi>{kind === 'text' ? withoutMarks(text) : text}</bdi>
+        </span>
+      )}
+    </a>
+  );
+}

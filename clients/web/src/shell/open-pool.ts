@@ -1,0 +1,59 @@
+// Which pool is open.
+
+import type { Id, PoolView } from '@rockpool/client-core';
+import { useEffect, useState } from 'react';
+import { pageStorage } from '../platform/adapters/borrowed-computer.ts';
+import { isSecretLink, OWN_POOL } from '../platform/place/place.ts';
+import { places, usePlace } from '../platform/place/use-place.ts';
+import { useView } from '../platform/services.ts';
+import { ONE_PANE } from '../ui/use-screen.ts';
+
+export const OPEN_POOL = 'rockpool-open-pool';
+
+/**
+ * The pool in the address, or else the one that was open last on this device, or else the first of `pools`. 'missing' if the
+ * address names a pool that this page has never had.
+ */
+export function useOpenPool(pools: readonly PoolView[]): PoolView | 'missing' | undefined {
+  const { ownPool } = useView();
+  const { poolId } = usePlace();
+  const [known] = useState(() => new Set<Id>());
+  const [lastId, setLastId] = useState(() => pageStorage().getItem(OPEN_POOL));
+  const find = (id: Id | null | undefined) =>
+    id === OWN_POOL ? ownPool : [ownPool, ...pools].find((pool) => pool?.id === id);
+  const named = poolId === undefined ? undefined : find(poolId);
+  const isMissing = poolId !== undefined && named === undefined && !known.has(poolId);
+  const open = isMissing ? undefined : (named ?? find(lastId) ?? pools[0]);
+  const namedId = named?.id;
+
+  useEffect(() => {
+    if (namedId === undefined) return;
+    known.add(namedId);
+    setLastId(namedId);
+    try {
+      pageStorage().setItem(OPEN_POOL, namedId);
+    } catch {
+      // The disk is full, so another pool may be open at the next start.
+    }
+  }, [known, namedId]);
+  useAddressOf(open?.id);
+  return isMissing ? 'missing' : open;
+}
+
+/** Puts the open pool into the address. On a phone, Back then leads to the list of pools before it leaves the app. */
+function useAddressOf(poolId: Id | undefined): void {
+  const place = usePlace();
+  const { arrival, me } = useView();
+  // While a new device fetches its pools, the one with the newest message is not known yet.
+  const isSettled = arrival.kind === 'none' && (place.poolId !== undefined || !me?.firstSync);
+  useEffect(() => {
+    const isStale = place !== places.current() || isSecretLink(location.hash);
+    if (poolId === undefined || place.pane === 'pools' || !isSettled || isStale) return;
+    const isOther = place.poolId !== undefined && ![poolId, OWN_POOL].includes(place.poolId);
+    const here = isOther ? { poolId } : { ...place, poolId };
+    if (matchMedia(ONE_PANE).matches && places.isFirstEntry) {
+      places.replace({ pane: 'pools' });
+      places.goTo(here);
+    } else if (place.poolId !== poolId) places.replace(here);
+  }, [poolId, place, isSettled]);
+}

@@ -1,0 +1,108 @@
+// The composition root: creates the engine with the browser's adapters.
+
+import {
+  createDeviceKeys,
+  createRockpool,
+  createWebCrypto,
+  type Platform,
+  type Rockpool,
+} from '@rockpool/client-core';
+import type { ReactNode } from 'react';
+import { watchBattery } from '../platform/adapters/battery.ts';
+import { type BrowserBlobs, browserBlobs } from '../platform/adapters/blobs.ts';
+import { browserName } from '../platform/adapters/browser-name.ts';
+import type { BrowserStorage, OpenedLock } from '../platform/adapters/browser-storage.ts';
+import { browserClock, browserRandom } from '../platform/adapters/clock.ts';
+import { LOCK_ROW, openDatabase } from '../platform/adapters/database.ts';
+import { deleteSiteData, openClearedPage } from '../platform/adapters/delete-site-data.ts';
+import { browserKeyStore } from '../platform/adapters/key-store.ts';
+import { linkedBlobs } from '../platform/adapters/linked-blobs.ts';
+import { browserNetwork } from '../platform/adapters/network.ts';
+import { browserPasskeys } from '../platform/adapters/passkeys.ts';
+import { browserPeers } from '../platform/adapters/peer-connections.ts';
+import {
+  deletesUnvisitedSites,
+  requestPersistence,
+} from '../platform/adapters/persistent-storage.ts';
+import { fillReserve, releaseReserveWhenFull } from '../platform/adapters/reserve.ts';
+import { browserSockets } from '../platform/adapters/sockets.ts';
+import type { StorageWarnings } from '../platform/adapters/storage-warnings.ts';
+import { openStoreAsOwner } from '../platform/adapters/store.ts';
+import { forgetOriginals, storedOriginals } from '../platform/adapters/stored-originals.ts';
+import { isSecretLink } from '../platform/place/place.ts';
+
+/** An engine that keeps its data in this browser. */
+export interface StoredEngine {
+  readonly rockpool: Rockpool;
+  readonly blobs: BrowserBlobs;
+  readonly storage: BrowserStorage;
+  readonly lock: OpenedLock | undefined;
+  stop(): Promise<void>;
+  /** The engine must have stopped. */
+  deleteAll(isAccountClosed?: boolean): Promise<'reloading' | 'offline'>;
+}
+
+/** A locked browser first calls `show` with the screen that asks for the passkey. */
+export async function startStored(
+  storageWarnings: StorageWarnings,
+  show: (screen: ReactNode) => void,
+): Promise<StoredEngine> {
+  const blobs = browserBlobs();
+  const retryWhenFull = releaseReserveWhenFull(blobs, () => storageWarnings.show('full'));
+  const database = await retryWhenFull(openDatabase);
+  const store = await retryWhenFull(() =>
+    openStoreAsOwner(database, crypto.getRandomValues(new Uint8Array(16))),
+  );
+  const deleteAll = async (isAccountClosed = false) => {
+    blobs.close();
+    await database.close();
+    await deleteSiteData();
+    // Without a network and a service worker this cannot be loaded, but then there are no notifications either.
+    await import('./later-parts.ts').then((parts) => parts.endNotifications()).catch(() => {});
+    return openClearedPage(isAccountClosed);
+  };
+  const storage = { database, store, blobs };
+  const lockRow = await store.get(LOCK_ROW);
+  const unlocked =
+    lockRow &&
+    (await import('./later-parts.ts').then(({ openLocked }) =>
+      openLocked(storage, lockRow, { show, deleteAll }),
+    ));
+  const engine = unlocked ?? { store, blobs, keys: browserKeyStore(database) };
+  if (unlocked) await forgetOriginals();
+  const files = await linkedBlobs(engine.blobs, unlocked ? undefined : storedOriginals);
+  const rockpool = createRockpool({
+    ...pagePlatform(),
+    store: { ...engine.store, write: (rows) => retryWhenFull(() => engine.store.write(rows)) },
+    blobs: files,
+    keys: createDeviceKeys(crypto.subtle, engine.keys, { exportable: unlocked !== undefined }),
+  });
+  void requestPersistence(rockpool, navigator.storage).then(async (kept) => {
+    if (!kept && deletesUnvisitedSites()) storageWarnings.show('forgetful');
+    if (!(await fillReserve(blobs))) storageWarnings.show('full');
+  });
+  // Other tabs cannot open the worker's files until it ends.
+  const stop = () => rockpool.stop().finally(() => blobs.close());
+  return { rockpool, blobs: files, storage, lock: unlocked?.lock, stop, deleteAll };
+}
+
+export function pagePlatform(): Omit<Platform, 'store' | 'blobs' | 'keys'> {
+  // By the screen's shorter side, because a phone may be held sideways.
+  const isPhone =
+    matchMedia('(pointer: coarse)').matches && Math.min(screen.width, screen.height) < 768;
+  return {
+    clock: browserClock,
+    random: browserRandom,
+    sockets: browserSockets,
+    peers: browserPeers,
+    network: { ...browserNetwork, isBatteryLow: watchBattery(navigator) },
+    crypto: createWebCrypto(crypto.subtle),
+    passkeys: browserPasskeys,
+    deviceKind: isPhone ? 'phone' : 'browser',
+    deviceName: browserName(navigator.userAgent),
+    arrivalFragment: isSecretLink(location.hash) ? location.hash.slice(1) : '',
+    clearArrival() {
+      if (isSecretLink(location.hash)) history.replaceState(history.state, '', location.pathname);
+    },
+  };
+}

@@ -1,0 +1,96 @@
+// Starts what this page shows: its own engine, that of another tab, or that of the agent.
+
+import { isAgentWindow } from '../platform/adapters/agent-window.ts';
+import { isBorrowedComputer } from '../platform/adapters/borrowed-computer.ts';
+import { findMissingFeature } from '../platform/adapters/browser-support.ts';
+import { leaveClearedPage } from '../platform/adapters/delete-site-data.ts';
+import { keepInstallOffer } from '../platform/adapters/install-offer.ts';
+import { holdPageBuild, pageBuild } from '../platform/adapters/page-build.ts';
+import { StorageWarnings } from '../platform/adapters/storage-warnings.ts';
+import { isSecretLink, NEARBY_PAGE } from '../platform/place/place.ts';
+import type { OpenPlace } from '../platform/service-worker/build.ts';
+import type { AppServices } from '../platform/services.ts';
+import { Tab } from '../platform/tabs/tab.ts';
+import { ownError } from '../ui/own-error.ts';
+import type { PageState } from './page-state.ts';
+import { t } from './page-texts.ts';
+import { pagePlatform, type StoredEngine, startStored } from './start-app.ts';
+
+const FILE_LINK = '#file=';
+
+export async function startPage(show: (state: PageState) => void): Promise<void> {
+  if (isAgentWindow) return (await import('./start-window.tsx')).startWindow(show);
+  followLinks();
+  if ([FILE_LINK, NEARBY_PAGE].some((start) => location.hash.startsWith(start))) {
+    // A visitor needs neither passkeys nor storage.
+    const { visitorPage } = await import('./visitor.tsx');
+    return show({ kind: 'opening', screen: visitorPage(pagePlatform(), location.hash.slice(1)) });
+  }
+  keepInstallOffer();
+  const by = await findMissingFeature();
+  if (by !== undefined) return show({ kind: 'blocked', by });
+  holdPageBuild();
+  if (!isBorrowedComputer) return startTab(show);
+  // That page shares nothing with other tabs.
+  const { startBorrowed } = await import('./start-borrowed.ts');
+  show({ kind: 'ready', services: await startBorrowed(pagePlatform()) });
+}
+
+function startTab(show: (state: PageState) => void): void {
+  const page = { ...leaveClearedPage(), storageWarnings: new StorageWarnings(localStorage) };
+  const takeOver = () => void tab.takeOver().catch(() => {});
+  const tab: Tab<StoredEngine> = new Tab({
+    locks: navigator.locks,
+    build: pageBuild(),
+    loadedMs: performance.timeOrigin,
+    // An engine reads a link when it starts.
+    takesOver: isSecretLink(location.hash),
+    isVisible: () => document.visibilityState === 'visible',
+    failure: () => ({ ok: false, error: ownError(t, 'interrupted') }),
+    start: (stayAlone) =>
+      startStored(page.storageWarnings, (screen) => {
+        // Only the tab in which the person has unlocked may show anything.
+        stayAlone();
+        show({ kind: 'opening', screen });
+      }),
+    onState(state) {
+      if (state.kind === 'elsewhere') show({ ...state, takeOver });
+      else if (state.kind !== 'ready') show(state);
+      else show({ kind: 'ready', services: { ...page, ...servicesOf(tab, state.engine) } });
+    },
+  });
+}
+
+function servicesOf(tab: Tab<StoredEngine>, engine: StoredEngine | undefined) {
+  return {
+    rockpool: tab.rockpool,
+    blobs: {
+      asFile: (name) => tab.asFile(name),
+      write: async (...piece) => (await tab.takeOver()).blobs.write(...piece),
+    },
+    lock: engine?.lock,
+    isBorrowed: false,
+    runsEngine: engine !== undefined,
+    seenPools: () => tab.seenPools(),
+    async takeStorage() {
+      const { rockpool, storage } = await tab.takeAlone();
+      await rockpool.stop();
+      return storage;
+    },
+    async startAnew(isAccountClosed) {
+      const own = await tab.takeAlone();
+      await own.stop();
+      return own.deleteAll(isAccountClosed);
+    },
+  } satisfies Partial<AppServices>;
+}
+
+function followLinks(): void {
+  // A link that is pasted into this tab only changes the fragment.
+  addEventListener('hashchange', () => {
+    if (isSecretLink(location.hash)) location.reload();
+  });
+  navigator.serviceWorker?.addEventListener('message', ({ data }: MessageEvent<OpenPlace>) => {
+    if (data.type === 'open') location.hash = new URL(data.path, location.href).hash;
+  });
+}

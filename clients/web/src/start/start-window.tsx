@@ -1,0 +1,100 @@
+// Starts the page as the window of an agent, which runs the engine.
+
+import { TAB_PROTOCOL } from '@rockpool/client-core/remote';
+import { AGENT_STOPS, type Welcome } from '@rockpool/client-core/window';
+import { NoAgent } from '../features/window/no-agent.tsx';
+import { t } from '../features/window/texts.ts';
+import { AgentValues, agentBlobs } from '../platform/adapters/agent-storage.ts';
+import { publicOrigin, setPublicOrigin } from '../platform/adapters/agent-window.ts';
+import { type PageStorage, setPageStorage } from '../platform/adapters/borrowed-computer.ts';
+import { chooseLanguage, chosenLanguage, LANGUAGE_CHOICE } from '../platform/language/choice.ts';
+import { loadLanguage } from '../platform/language/load-language.ts';
+import { placeOf } from '../platform/place/place.ts';
+import { goTo, places } from '../platform/place/use-place.ts';
+import type { AppServices } from '../platform/services.ts';
+import {
+  type AgentConnection,
+  connectToAgent,
+  firstAdmission,
+} from '../platform/tabs/agent-connection.ts';
+import { WindowRockpool } from '../platform/tabs/window-rockpool.ts';
+import { ownError } from '../ui/own-error.ts';
+import type { PageState } from './page-state.ts';
+
+/** A socket can break while the agent runs, as when the computer sleeps. */
+const RECONNECTS_MAX = 3;
+const RECONNECT_DELAY_MS = 500;
+/** Set in localStorage once this origin has got the language from the agent. */
+const HAS_LANGUAGE = 'rockpool-window-language';
+
+export async function startWindow(show: (state: PageState) => void): Promise<void> {
+  const end = (reason: Parameters<typeof NoAgent>[0]['reason']) =>
+    show({ kind: 'opening', screen: <NoAgent reason={reason} /> });
+  const api = new WindowRockpool({
+    interrupted: { ok: false, error: ownError(t, 'interrupted') },
+    notHere: { ok: false, error: ownError(t, 'notHere') },
+  });
+  let connection: AgentConnection | undefined;
+  const update = () => api.update(connection?.guest);
+  const admission = firstAdmission();
+  connection = admission && (await connectToAgent(admission, update));
+  if (connection === undefined) return end(admission?.proof ? 'stopped' : 'refused');
+  const { welcome } = connection;
+  if (welcome.protocol !== TAB_PROTOCOL) return end('otherVersion');
+  const storage = new AgentValues(welcome.values, () => dispatchEvent(new Event('storage')));
+  storage.connect(connection.guest);
+  setPageStorage(storage);
+  setPublicOrigin(welcome.origin);
+  await keepLanguage(storage);
+  // The agent sends its view before it answers anything.
+  update();
+  followLinks(api, welcome);
+  show({ kind: 'ready', services: servicesOf(api) });
+  while (connection !== undefined) {
+    let triesLeft = (await connection.closed) === AGENT_STOPS ? 0 : RECONNECTS_MAX;
+    connection = undefined;
+    update();
+    while (connection === undefined && triesLeft-- > 0) {
+      await new Promise((resolve) => setTimeout(resolve, RECONNECT_DELAY_MS));
+      connection = await connectToAgent(welcome, update);
+    }
+    if (connection !== undefined) storage.connect(connection.guest);
+    update();
+  }
+  end('stopped');
+}
+
+function servicesOf({ rockpool }: WindowRockpool): AppServices {
+  return {
+    rockpool,
+    blobs: agentBlobs(),
+    runsEngine: false,
+    seenPools: () => [],
+    startAnew: () => Promise.reject(new Error('only `rockpool agent --sign-out` deletes its data')),
+    isBorrowed: false,
+    isStartedAnew: false,
+  };
+}
+
+/** The page reads its language from localStorage, which is empty after each start of the agent. */
+async function keepLanguage(storage: PageStorage): Promise<void> {
+  if (localStorage.getItem(HAS_LANGUAGE) !== null) {
+    return storage.setItem(LANGUAGE_CHOICE, chosenLanguage());
+  }
+  localStorage.setItem(HAS_LANGUAGE, 'yes');
+  const kept = storage.getItem(LANGUAGE_CHOICE);
+  if (kept && chooseLanguage(kept)) await loadLanguage();
+}
+
+/** Shows the link of `rockpool open`. Links in messages to invites and places of these servers stay in the window too. */
+function followLinks(api: WindowRockpool, { fragment }: Welcome): void {
+  if (fragment?.startsWith('/')) places.replace(placeOf(`#${fragment}`));
+  else if (fragment !== undefined) api.arrive(fragment);
+  addEventListener('click', (event) => {
+    const link = event.target instanceof Element ? event.target.closest('a') : null;
+    if (link?.origin !== publicOrigin() || link.dataset['webClient'] !== undefined) return;
+    const isPlace = link.hash.startsWith('#/');
+    if (isPlace) goTo(placeOf(link.hash));
+    if (isPlace || api.arrive(link.hash.slice(1))) event.preventDefault();
+  });
+}

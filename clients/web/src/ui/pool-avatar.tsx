@@ -1,0 +1,24 @@
+import type { PoolView } from '@rockpool/client-core';
+import { MonitorSmartphone } from 'lucide-react';
+import { Avatar } from './avatar.tsx';
+
+/** The hue of the accent colour. */
+const OWN_POOL_HUE = 177;
+
+export function PoolAvatar(props: {
+  readonly pool: PoolView;
+  readonly isOwn: boolean;
+  readonly online?: boolean;
+}) {
+  const look = props.isOwn ? { hue: OWN_POOL_HUE, icon: <MonitorSmartphone /> } : {};
+  return (
+    <Avatar
+      name={props.pool.name}
+      hue={props.pool.hue}
+      picture={props.pool.picture}
+      online={props.online}
+      square
+      {...look}
+    />
+  );
+}

@@ -1,0 +1,7 @@
+import type { PoolView } from '@rockpool/client-core';
+import { fromEngine } from '../platform/language/language.ts';
+
+/** "My devices", whose id is its person's, is named by the engine; other pools by people. */
+export function poolName({ id, name, members }: PoolView): string {
+  return members[0]?.userId === id ? fromEngine(name) : name;
+}
