@@ -2,6 +2,6 @@
 import { existsSync } from 'node:fs';
 
 const isClone = existsSync(new URL('main.ts', import.meta.url));
-const main = isClone ? '../clients/desktop/src/library/index.ts' : '../dist/library/index.js';
+const main = isClone ? '../clients/desktop/src/connect.ts' : '../dist/library/index.js';
 
 export const { connect, RockpoolError } = await import(main);

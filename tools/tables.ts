@@ -1,6 +1,6 @@
 // The tables from which docs/errors.md and docs/limits.md are generated.
 import { CLIENT_ERRORS } from '../clients/core/src/client-errors.ts';
-import { AGENT_ERRORS } from '../clients/desktop/src/agent-errors.ts';
+import { AGENT_ERRORS } from '../clients/desktop/src/platform/agent-errors.ts';
 import { NODE_ERRORS } from '../cluster/src/node-error.ts';
 import { ERRORS } from '../protocol/src/errors.ts';
 import * as LIMITS from '../protocol/src/limits.ts';
@@ -22,7 +22,7 @@ export const ERROR_TABLES: ErrorTables = {
       errors: CLIENT_ERRORS,
     },
     {
-      path: 'clients/desktop/src/agent-errors.ts',
+      path: 'clients/desktop/src/platform/agent-errors.ts',
       title: 'The desktop agent',
       isPrinted: true,
       errors: AGENT_ERRORS,

@@ -17,8 +17,8 @@ import { FIRST_RELEASE, RELEASED, ReleasedData } from '../kit/released-data.ts';
 const CLONE = join(import.meta.dirname, '..', '..');
 const secrets: Record<string, string> = {};
 machine.fakeSystemKeyring(CLONE, secrets);
-const { systemKeyring } = await import('../../clients/desktop/src/adapters/keyring.ts');
-const { openMasterKey } = await import('../../clients/desktop/src/adapters/master-key.ts');
+const { systemKeyring } = await import('../../clients/desktop/src/platform/adapters/keyring.ts');
+const { openMasterKey } = await import('../../clients/desktop/src/platform/adapters/master-key.ts');
 
 for (const commit of ReleasedData.commits().filter((name) => name !== FIRST_RELEASE)) {
   const forms: machine.MachineForms = JSON.parse(

@@ -6,7 +6,7 @@ import { build } from 'rolldown';
 import { isolatedDeclarationSync } from 'rolldown/experimental';
 
 const SOURCES = join(import.meta.dirname, '..', '..', 'clients', 'desktop', 'src');
-const ENTRY = 'library/index.ts';
+const ENTRY = 'connect.ts';
 const RELATIVE_IMPORT = /from "(\.[^"]+)\.ts"/g;
 
 /** `external`: the native modules, none of which the library may need. */

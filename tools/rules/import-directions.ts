@@ -216,7 +216,7 @@ const FOLDER_RULES: readonly FolderRule[] = [
     files: [
       'tools',
       'clients/core/src/client-errors.ts',
-      'clients/desktop/src/agent-errors.ts',
+      'clients/desktop/src/platform/agent-errors.ts',
       'cluster/src/node-error.ts',
       'protocol/src/errors.ts',
       'protocol/src/limits.ts',

@@ -1,10 +1,10 @@
 // Everything that the engine needs from a desktop computer, and the errors.
 
-export type { Keyring, KeyringFailure } from './adapters/keyring.ts';
-export { KeyringError, systemKeyring } from './adapters/keyring.ts';
-export type { PassphrasePort } from './adapters/master-key.ts';
-export { nativePeers } from './adapters/peer-connections.ts';
-export type { AgentErrorCode } from './agent-errors.ts';
-export { AGENT_ERRORS, AgentError } from './agent-errors.ts';
-export type { DesktopPlatform, DesktopPlatformOptions } from './open-platform.ts';
-export { openDesktopPlatform } from './open-platform.ts';
+export type { Keyring, KeyringFailure } from './platform/adapters/keyring.ts';
+export { KeyringError, systemKeyring } from './platform/adapters/keyring.ts';
+export type { PassphrasePort } from './platform/adapters/master-key.ts';
+export { nativePeers } from './platform/adapters/peer-connections.ts';
+export type { AgentErrorCode } from './platform/agent-errors.ts';
+export { AGENT_ERRORS, AgentError } from './platform/agent-errors.ts';
+export type { DesktopPlatform, DesktopPlatformOptions } from './platform/open-platform.ts';
+export { openDesktopPlatform } from './platform/open-platform.ts';

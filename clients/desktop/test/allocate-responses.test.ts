@@ -1,5 +1,5 @@
 import t from 'tap';
-import { AllocateResponses } from '../src/adapters/allocate-responses.ts';
+import { AllocateResponses } from '../src/platform/adapters/allocate-responses.ts';
 
 const message = (type: string, rest: string) =>
   Buffer.from(`${type}${rest.padEnd(36, '0')}`, 'hex');

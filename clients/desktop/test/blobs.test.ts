@@ -1,9 +1,9 @@
 import { mkdtemp, open, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import t from 'tap';
-import { fileBlobs } from '../src/adapters/blobs.ts';
-import { RESERVE_BYTES } from '../src/adapters/disk-reserve.ts';
-import { IDLE_FILES_MAX, OpenFiles } from '../src/adapters/open-files.ts';
+import { fileBlobs } from '../src/platform/adapters/blobs.ts';
+import { RESERVE_BYTES } from '../src/platform/adapters/disk-reserve.ts';
+import { IDLE_FILES_MAX, OpenFiles } from '../src/platform/adapters/open-files.ts';
 
 const root = t.testdir();
 const fresh = () => mkdtemp(join(root, 'blobs-'));

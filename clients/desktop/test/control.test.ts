@@ -5,18 +5,18 @@ import { createConnection } from 'node:net';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import t from 'tap';
-import { AgentError } from '../src/agent-errors.ts';
-import { AgentConnection } from '../src/control/control-client.ts';
-import { type Caller, startControlServer } from '../src/control/control-server.ts';
+import { AgentConnection } from '../src/agent/control-client.ts';
+import { readAnswer, readRequest, requestMessage } from '../src/agent/control-messages.ts';
+import { type Caller, startControlServer } from '../src/agent/control-server.ts';
+import { AgentError } from '../src/platform/agent-errors.ts';
+import { type Failure, failureOf } from '../src/platform/failure.ts';
 import {
   encodeMessage,
   encodeSlice,
   type Frame,
   FrameReader,
   SLICE_BYTES_MAX,
-} from '../src/control/frames.ts';
-import { readAnswer, readRequest, requestMessage } from '../src/control/read-messages.ts';
-import { type Failure, failureOf } from '../src/failure.ts';
+} from '../src/platform/frames.ts';
 import { shortDirectory } from './kit/short-directory.ts';
 
 t.test('frames are decoded correctly, however the stream is split into chunks', (t) => {

@@ -3,8 +3,8 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import t from 'tap';
-import { startControlServer } from '../src/control/control-server.ts';
-import { NO_LIMITS } from '../src/limits/limit-settings.ts';
+import { startControlServer } from '../src/agent/control-server.ts';
+import { NO_LIMITS } from '../src/features/limits/limit-settings.ts';
 import { COMMAND } from '../testing/run-command.ts';
 import { shortDirectory } from './kit/short-directory.ts';
 

@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import type { DirectPort, DirectSocket } from '@rockpool/client-core';
 import t, { type Test } from 'tap';
-import { directPort, HANDSHAKES_PER_ADDRESS_MAX } from '../src/adapters/direct-port.ts';
 import { readDirectPort } from '../src/cli/direct-port-option.ts';
+import { directPort, HANDSHAKES_PER_ADDRESS_MAX } from '../src/platform/adapters/direct-port.ts';
 import { AgentProcess } from '../testing/index.ts';
 import { shortDirectory } from './kit/short-directory.ts';
 

@@ -4,11 +4,11 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Subcommand } from '@rockpool/cli';
 import t, { type Test } from 'tap';
-import { receiveCommand } from '../src/cli/receive-command.ts';
-import { sayCommand, textOf } from '../src/cli/say-command.ts';
-import { sendCommand } from '../src/cli/send-command.ts';
-import { type RequestHandler, startControlServer } from '../src/control/control-server.ts';
-import { NO_LIMITS } from '../src/limits/limit-settings.ts';
+import { type RequestHandler, startControlServer } from '../src/agent/control-server.ts';
+import { receiveCommand } from '../src/features/files/receive-command.ts';
+import { sendCommand } from '../src/features/files/send-command.ts';
+import { NO_LIMITS } from '../src/features/limits/limit-settings.ts';
+import { sayCommand, textOf } from '../src/features/messages/say-command.ts';
 import { shortDirectory } from './kit/short-directory.ts';
 
 const never = new Promise<never>(() => {});

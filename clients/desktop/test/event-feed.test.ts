@@ -4,10 +4,10 @@ import { fileOf, type TestClient, TestWorld } from '@rockpool/client-core/testin
 import { MESSAGE_TEXT_BYTES_MAX } from '@rockpool/protocol';
 import t, { type Test } from 'tap';
 import { shortMessageId } from '../src/agent/find-messages.ts';
+import type { PoolEvent } from '../src/agent/pool-events.ts';
 import { eventInWords } from '../src/cli/event-words.ts';
-import { encodeMessage } from '../src/control/frames.ts';
 import type { FeedOptions, Request } from '../src/control/messages.ts';
-import type { PoolEvent } from '../src/control/pool-events.ts';
+import { encodeMessage } from '../src/platform/frames.ts';
 import { handlerOf } from './kit/request-handler.ts';
 
 const ENTRIES_SHOWN = 10;

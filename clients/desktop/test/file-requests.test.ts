@@ -3,10 +3,10 @@
 import { randomBytes } from 'node:crypto';
 import { fileOf, TestWorld } from '@rockpool/client-core/testing';
 import t, { type Test } from 'tap';
-import { LostOriginals } from '../src/agent/lost-originals.ts';
-import { MissingRoomReport } from '../src/agent/report-missing-room.ts';
 import type { AgentProgress, Request } from '../src/control/messages.ts';
-import { encodeOriginal } from '../src/originals/original.ts';
+import { LostOriginals } from '../src/features/files/lost-originals.ts';
+import { MissingRoomReport } from '../src/features/files/report-missing-room.ts';
+import { encodeOriginal } from '../src/platform/originals/original.ts';
 import { handlerOf } from './kit/request-handler.ts';
 
 async function benWithRequests(t: Test) {

@@ -1,8 +1,8 @@
 import { appendFileSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import t from 'tap';
-import { nameBytes } from '../src/name-bytes.ts';
-import { findFilesToSend, openFileToSend } from '../src/sending/file-to-send.ts';
+import { nameBytes } from '../src/platform/name-bytes.ts';
+import { findFilesToSend, openFileToSend } from '../src/platform/sending/file-to-send.ts';
 
 t.test('a file that changes while it is read is refused', async (t) => {
   const path = join(t.testdir({ 'notes.txt': '' }), 'notes.txt');

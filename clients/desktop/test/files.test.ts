@@ -5,7 +5,7 @@ import * as fs from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import t from 'tap';
-import { connect } from '../src/library/index.ts';
+import { connect } from '../src/connect.ts';
 import { type AgentProcess, TestNode } from '../testing/index.ts';
 import { linkAgent } from './kit/link-agent.ts';
 import { runHere } from './kit/run-here.ts';

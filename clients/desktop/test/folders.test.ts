@@ -5,12 +5,12 @@ import * as fs from 'node:fs';
 import { join } from 'node:path';
 import { type FileSource, packFolder } from '@rockpool/client-core';
 import t from 'tap';
-import { decodeOriginal, encodeOriginal } from '../src/originals/original.ts';
-import { sourceOfOriginal } from '../src/originals/read-original.ts';
-import { saveFolder } from '../src/saving/save-folder.ts';
-import { membersOf } from '../src/saving/save-part.ts';
-import { unpackOrSave } from '../src/saving/save-received.ts';
-import { listFolder } from '../src/sending/list-folder.ts';
+import { unpackOrSave } from '../src/features/files/save-received.ts';
+import { decodeOriginal, encodeOriginal } from '../src/platform/originals/original.ts';
+import { sourceOfOriginal } from '../src/platform/originals/read-original.ts';
+import { saveFolder } from '../src/platform/saving/save-folder.ts';
+import { membersOf } from '../src/platform/saving/save-part.ts';
+import { listFolder } from '../src/platform/sending/list-folder.ts';
 
 const latin = (text: string) => Buffer.from(text, 'latin1');
 const below = (directory: string) => fs.readdirSync(directory, { recursive: true }).sort();

@@ -6,7 +6,7 @@ import { Side } from '@rockpool/client-core/suites';
 import { startStunServer } from '@rockpool/stun';
 import t from 'tap';
 import { RTCPeerConnection } from 'werift';
-import { type NativePeers, nativePeers } from '../src/adapters/peer-connections.ts';
+import { type NativePeers, nativePeers } from '../src/platform/adapters/peer-connections.ts';
 import { TranslatedStun } from '../testing/index.ts';
 
 const ATTEMPTS = 6;

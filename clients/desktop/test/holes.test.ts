@@ -1,8 +1,8 @@
 import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import t from 'tap';
-import { saveFile } from '../src/saving/save-file.ts';
-import { saveFolder } from '../src/saving/save-folder.ts';
+import { saveFile } from '../src/platform/saving/save-file.ts';
+import { saveFolder } from '../src/platform/saving/save-folder.ts';
 
 const MIB = 1024 * 1024;
 

@@ -5,11 +5,15 @@ import { setImmediate } from 'node:timers/promises';
 import { VirtualTime } from '@rockpool/client-core/testing';
 import { ClassicLevel } from 'classic-level';
 import t, { type Test } from 'tap';
-import { addresses, watchAddresses } from '../src/adapters/addresses.ts';
-import { readBatteryLow } from '../src/adapters/battery.ts';
-import { type HostSystem, hostSystem, type ProgramEvents } from '../src/adapters/host-system.ts';
-import { readMetered } from '../src/adapters/metered.ts';
-import { nodeNetwork } from '../src/adapters/network.ts';
+import { addresses, watchAddresses } from '../src/platform/adapters/addresses.ts';
+import { readBatteryLow } from '../src/platform/adapters/battery.ts';
+import {
+  type HostSystem,
+  hostSystem,
+  type ProgramEvents,
+} from '../src/platform/adapters/host-system.ts';
+import { readMetered } from '../src/platform/adapters/metered.ts';
+import { nodeNetwork } from '../src/platform/adapters/network.ts';
 
 type Files = Parameters<Test['testdir']>[0];
 

@@ -3,8 +3,8 @@
 import { randomBytes } from 'node:crypto';
 import { fileOf, reopen, type TestDevice, twoInAPool } from '@rockpool/client-core/testing';
 import t from 'tap';
-import { NO_LIMITS, parseHours, pauseOf } from '../src/limits/limit-settings.ts';
-import { TransferLimits } from '../src/limits/transfer-limits.ts';
+import { NO_LIMITS, parseHours, pauseOf } from '../src/features/limits/limit-settings.ts';
+import { TransferLimits } from '../src/features/limits/transfer-limits.ts';
 
 async function limited(place: TestDevice) {
   const platformOf = place.platform.bind(place);

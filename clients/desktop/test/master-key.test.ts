@@ -5,17 +5,21 @@ import type { CommandContext } from '@rockpool/cli';
 import { createDeviceKeys, type StorePort } from '@rockpool/client-core';
 import fc from 'fast-check';
 import t from 'tap';
-import { nodeCrypto, subtle } from '../src/adapters/crypto.ts';
-import { sealedKeyStore } from '../src/adapters/key-store.ts';
-import { type Keyring, KeyringError, type KeyringFailure } from '../src/adapters/keyring.ts';
-import { type MasterKeySources, openMasterKey } from '../src/adapters/master-key.ts';
+import { passphrasesOf } from '../src/cli/passphrases.ts';
+import { nodeCrypto, subtle } from '../src/platform/adapters/crypto.ts';
+import { sealedKeyStore } from '../src/platform/adapters/key-store.ts';
+import {
+  type Keyring,
+  KeyringError,
+  type KeyringFailure,
+} from '../src/platform/adapters/keyring.ts';
+import { type MasterKeySources, openMasterKey } from '../src/platform/adapters/master-key.ts';
 import {
   decodeMasterKeyFile,
   encodeMasterKeyFile,
   type MasterKeyLocation,
-} from '../src/adapters/master-key-file.ts';
-import { AgentError } from '../src/agent-errors.ts';
-import { passphrasesOf } from '../src/cli/passphrases.ts';
+} from '../src/platform/adapters/master-key-file.ts';
+import { AgentError } from '../src/platform/agent-errors.ts';
 
 const root = t.testdir();
 const freshFile = async () => join(await mkdtemp(join(root, 'key-')), 'master-key');

@@ -7,16 +7,22 @@ import t from 'tap';
 import { choosePool } from '../src/agent/choose.ts';
 import { codeLines } from '../src/cli/code-lines.ts';
 import { readAnswer } from '../src/cli/json-screen.ts';
-import { poolTable } from '../src/cli/pools-command.ts';
 import { progressLine } from '../src/cli/progress-line.ts';
-import { columnsOf, jsonLine, plainLine, plainLines, truncate } from '../src/plain-text.ts';
+import { poolTable } from '../src/features/pools/pools-command.ts';
+import {
+  columnsOf,
+  jsonLine,
+  plainLine,
+  plainLines,
+  truncate,
+} from '../src/platform/plain-text.ts';
 import {
   accountDirectory,
   dataDirectoryOf,
   originOf,
   saveServer,
   serverInSettings,
-} from '../src/settings.ts';
+} from '../src/platform/settings.ts';
 
 const anyText = fc.oneof(
   fc.string({ unit: 'binary' }),

@@ -6,11 +6,11 @@ import { fileURLToPath } from 'node:url';
 import type { CommandContext } from '@rockpool/cli';
 import { twoInAPool } from '@rockpool/client-core/testing';
 import t from 'tap';
-import { openCommand } from '../src/cli/open-command.ts';
 import { passphrasesOf } from '../src/cli/passphrases.ts';
-import { browserCommand } from '../src/window/browsers.ts';
-import { readLink } from '../src/window/read-link.ts';
-import { showWindow } from '../src/window/show-window.ts';
+import { browserCommand } from '../src/features/window/browsers.ts';
+import { openCommand } from '../src/features/window/open-command.ts';
+import { readLink } from '../src/features/window/read-link.ts';
+import { showWindow } from '../src/features/window/show-window.ts';
 
 const ORIGIN = 'https://pool.example.org';
 

@@ -3,12 +3,12 @@
 import * as fs from 'node:fs';
 import { join } from 'node:path';
 import t from 'tap';
-import { fileBlobs } from '../src/adapters/blobs.ts';
-import { decodeOriginal, encodeOriginal } from '../src/originals/original.ts';
-import { canRead } from '../src/originals/read-original.ts';
-import { openFileToSend } from '../src/sending/file-to-send.ts';
-import { listFolder } from '../src/sending/list-folder.ts';
-import { changeInWords } from '../src/sending/offer.ts';
+import { changeInWords } from '../src/features/files/offer.ts';
+import { fileBlobs } from '../src/platform/adapters/blobs.ts';
+import { decodeOriginal, encodeOriginal } from '../src/platform/originals/original.ts';
+import { canRead } from '../src/platform/originals/read-original.ts';
+import { openFileToSend } from '../src/platform/sending/file-to-send.ts';
+import { listFolder } from '../src/platform/sending/list-folder.ts';
 
 const TIME = new Date(1_600_000_000_000);
 

@@ -3,10 +3,10 @@
 import { join } from 'node:path';
 import { blobSuite, storeSuite, transportSuite } from '@rockpool/client-core/suites';
 import t from 'tap';
-import { fileBlobs } from '../src/adapters/blobs.ts';
-import { nativePeers } from '../src/adapters/peer-connections.ts';
-import { openDeviceStore, ROW_KIND } from '../src/adapters/store.ts';
-import { openDataDirectory } from '../src/data-directory.ts';
+import { fileBlobs } from '../src/platform/adapters/blobs.ts';
+import { nativePeers } from '../src/platform/adapters/peer-connections.ts';
+import { openDeviceStore, ROW_KIND } from '../src/platform/adapters/store.ts';
+import { openDataDirectory } from '../src/platform/data-directory.ts';
 
 const root = t.testdir();
 let directories = 0;

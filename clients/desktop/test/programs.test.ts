@@ -8,7 +8,7 @@ import { createInterface } from 'node:readline';
 import type { MediaChunk, TextEntry } from '@rockpool/client-core';
 import { fileOf } from '@rockpool/client-core/testing';
 import t, { type Test } from 'tap';
-import { connect, RockpoolError } from '../src/library/index.ts';
+import { connect, RockpoolError } from '../src/connect.ts';
 import { COMMAND, TestNode } from '../testing/index.ts';
 import { linkAgent } from './kit/link-agent.ts';
 import { shortDirectory } from './kit/short-directory.ts';

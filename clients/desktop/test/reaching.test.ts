@@ -9,11 +9,11 @@ import {
   type TestDevice,
 } from '@rockpool/client-core/testing';
 import t, { type Test } from 'tap';
-import { NewReports } from '../src/agent/new-reports.ts';
+import { startControlServer } from '../src/agent/control-server.ts';
 import { InputLines } from '../src/cli/input-lines.ts';
 import { JsonScreen } from '../src/cli/json-screen.ts';
 import { TextScreen } from '../src/cli/text-screen.ts';
-import { startControlServer } from '../src/control/control-server.ts';
+import { NewReports } from '../src/features/pools/new-reports.ts';
 import { handlerOf } from './kit/request-handler.ts';
 import { runHere } from './kit/run-here.ts';
 import { shortDirectory } from './kit/short-directory.ts';

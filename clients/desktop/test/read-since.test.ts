@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import t from 'tap';
-import { readSince } from '../src/control/read-since.ts';
+import { readSince } from '../src/platform/read-since.ts';
 
 process.env['TZ'] = 'Europe/Berlin';
 const NOW_MS = Date.parse('2026-12-26T12:00Z');

@@ -14,11 +14,11 @@ import {
 import { basename, join } from 'node:path';
 import type { Terminal } from '@rockpool/cli';
 import t from 'tap';
-import { FileSaver } from '../src/cli/file-saver.ts';
 import { LiveLine } from '../src/cli/live-line.ts';
 import type { AgentTask } from '../src/cli/with-agent.ts';
-import { saveFile } from '../src/saving/save-file.ts';
-import { removeLeftovers, temporaryPath } from '../src/saving/temporary-files.ts';
+import { FileSaver } from '../src/features/files/file-saver.ts';
+import { saveFile } from '../src/platform/saving/save-file.ts';
+import { removeLeftovers, temporaryPath } from '../src/platform/saving/temporary-files.ts';
 
 const never = new AbortController().signal;
 const options = (directory: string) => ({ directory, signal: never, onBytes: () => {} });

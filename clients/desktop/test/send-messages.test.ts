@@ -3,7 +3,7 @@ import {
   deliveredMessage,
   nobodyOnlineMessage,
   unfinishedMessage,
-} from '../src/cli/send-messages.ts';
+} from '../src/features/files/send-messages.ts';
 
 t.test('messages name the recipients of a file', (t) => {
   const pool = (members: number) => ({ name: 'Book club', members });

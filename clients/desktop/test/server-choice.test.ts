@@ -5,7 +5,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import t, { type Test } from 'tap';
-import { chooseServer, saveServer } from '../src/settings.ts';
+import { chooseServer, saveServer } from '../src/platform/settings.ts';
 import { AgentProcess } from '../testing/index.ts';
 import { shortDirectory } from './kit/short-directory.ts';
 

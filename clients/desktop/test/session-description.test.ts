@@ -3,8 +3,8 @@
 
 import fc from 'fast-check';
 import t from 'tap';
-import { nativePeers } from '../src/adapters/peer-connections.ts';
-import { checkDescription, isCandidate } from '../src/adapters/session-description.ts';
+import { nativePeers } from '../src/platform/adapters/peer-connections.ts';
+import { checkDescription, isCandidate } from '../src/platform/adapters/session-description.ts';
 
 const FINGERPRINT = Array.from({ length: 32 }, (_, at) => (at + 16).toString(16)).join(':');
 const OFFER = [

@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import t from 'tap';
-import { connect } from '../src/library/index.ts';
+import { connect } from '../src/connect.ts';
 import type { AgentProcess } from '../testing/index.ts';
 import { TestNode } from '../testing/test-node.ts';
 import { treeOf, until } from './kit/folder-devices.ts';

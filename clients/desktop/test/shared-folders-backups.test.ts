@@ -1,7 +1,7 @@
 // A directory or a store from an earlier time is never taken for the person's changes.
 import { cpSync, mkdirSync, renameSync, rmSync, statSync, utimesSync } from 'node:fs';
 import t from 'tap';
-import { continuityOf } from '../src/folder-index/continuity.ts';
+import { continuityOf } from '../src/features/shared-folders/folder-index/continuity.ts';
 import { type TestDevice, until } from './kit/folder-devices.ts';
 import { holds, networkFor, pair } from './kit/folder-pair.ts';
 

@@ -4,8 +4,8 @@ import { randomBytes } from 'node:crypto';
 import { existsSync, readFileSync, renameSync, rmSync, statSync, truncateSync } from 'node:fs';
 import { getHeapStatistics } from 'node:v8';
 import t from 'tap';
-import { LARGE_FILE_BYTES } from '../src/shared-folders/limits.ts';
-import { releaseMemoryAtRest } from '../src/shared-folders/release-memory.ts';
+import { LARGE_FILE_BYTES } from '../src/features/shared-folders/limits.ts';
+import { releaseMemoryAtRest } from '../src/features/shared-folders/release-memory.ts';
 import { type TestDevice, until } from './kit/folder-devices.ts';
 import { holds, pair } from './kit/folder-pair.ts';
 

@@ -15,9 +15,9 @@ import {
 import { DatabaseSync } from 'node:sqlite';
 import { setTimeout as sleep } from 'node:timers/promises';
 import t from 'tap';
-import { countsOf, problemsOf } from '../src/agent/folder-facts.ts';
-import { folderWarnings } from '../src/agent/folder-warnings.ts';
-import { FREE_BYTES_MIN } from '../src/shared-folders/limits.ts';
+import { countsOf, problemsOf } from '../src/features/shared-folders/folder-facts.ts';
+import { folderWarnings } from '../src/features/shared-folders/folder-warnings.ts';
+import { FREE_BYTES_MIN } from '../src/features/shared-folders/limits.ts';
 import { type TestDevice, until } from './kit/folder-devices.ts';
 import { binOf, holds, pair } from './kit/folder-pair.ts';
 

@@ -14,10 +14,10 @@ import {
 } from '@rockpool/protocol/live';
 import fc from 'fast-check';
 import t from 'tap';
-import { countsOf, problemsOf } from '../src/agent/folder-facts.ts';
-import { DELETED, FOLDER } from '../src/folder-index/folder-index.ts';
-import { acceptedChanges } from '../src/shared-folders/batch-rules.ts';
-import type { FolderTopic } from '../src/shared-folders/folder-topic.ts';
+import { acceptedChanges } from '../src/features/shared-folders/batch-rules.ts';
+import { countsOf, problemsOf } from '../src/features/shared-folders/folder-facts.ts';
+import { DELETED, FOLDER } from '../src/features/shared-folders/folder-index/folder-index.ts';
+import type { FolderTopic } from '../src/features/shared-folders/folder-topic.ts';
 import { type TestDevice, treeOf, until } from './kit/folder-devices.ts';
 import { holds, networkFor, pair } from './kit/folder-pair.ts';
 

@@ -2,8 +2,8 @@
 import { mkdirSync, renameSync, rmSync, statSync, utimesSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import t from 'tap';
-import { changesOf, restoreFiles } from '../src/agent/folder-past.ts';
-import { type FolderRequest, rowsOf } from '../src/control/folder-messages.ts';
+import { changesOf, restoreFiles } from '../src/features/shared-folders/folder-past.ts';
+import { type FolderRequest, rowsOf } from '../src/features/shared-folders/folder-rows.ts';
 import type { TestDevice } from './kit/folder-devices.ts';
 import { pair, taskOf } from './kit/folder-pair.ts';
 

@@ -4,10 +4,15 @@ import { renameSync, rmSync, statSync, utimesSync } from 'node:fs';
 import type { ProgramTopic } from '@rockpool/client-core';
 import { readFolderFrame } from '@rockpool/protocol/live';
 import t from 'tap';
-import { devicesOf, hasSecondCopy, needsWriter, pathsOf } from '../src/agent/folder-facts.ts';
-import { giveUp } from '../src/agent/folder-past.ts';
-import { freeFiles, waitForSecondCopy, want } from '../src/agent/folder-waits.ts';
-import { folderWarnings } from '../src/agent/folder-warnings.ts';
+import {
+  devicesOf,
+  hasSecondCopy,
+  needsWriter,
+  pathsOf,
+} from '../src/features/shared-folders/folder-facts.ts';
+import { giveUp } from '../src/features/shared-folders/folder-past.ts';
+import { freeFiles, waitForSecondCopy, want } from '../src/features/shared-folders/folder-waits.ts';
+import { folderWarnings } from '../src/features/shared-folders/folder-warnings.ts';
 import { type TestDevice, until } from './kit/folder-devices.ts';
 import { holds, networkFor, pair, taskOf } from './kit/folder-pair.ts';
 

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import t from 'tap';
-import { devicesOf, hasSecondCopy } from '../src/agent/folder-facts.ts';
+import { devicesOf, hasSecondCopy } from '../src/features/shared-folders/folder-facts.ts';
 import * as accidents from './kit/folder-accidents.ts';
 import * as commands from './kit/folder-commands.ts';
 import { labelsOf, nameIn } from './kit/folder-contents.ts';

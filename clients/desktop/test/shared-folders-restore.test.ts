@@ -1,10 +1,14 @@
 // The commands that bring files back or let go of them must lose nothing themselves.
 import { renameSync, rmSync } from 'node:fs';
 import t from 'tap';
-import { countsOf, devicesOf, noteToldBefore } from '../src/agent/folder-facts.ts';
-import { giveUp, restoreFiles } from '../src/agent/folder-past.ts';
-import { freeFiles } from '../src/agent/folder-waits.ts';
-import { folderLines } from '../src/cli/folder-words.ts';
+import {
+  countsOf,
+  devicesOf,
+  noteToldBefore,
+} from '../src/features/shared-folders/folder-facts.ts';
+import { giveUp, restoreFiles } from '../src/features/shared-folders/folder-past.ts';
+import { freeFiles } from '../src/features/shared-folders/folder-waits.ts';
+import { folderLines } from '../src/features/shared-folders/folder-words.ts';
 import { type TestDevice, until } from './kit/folder-devices.ts';
 import { pair, taskOf } from './kit/folder-pair.ts';
 

@@ -14,8 +14,8 @@ import {
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import t from 'tap';
-import { countsOf, pathsOf, problemsOf } from '../src/agent/folder-facts.ts';
-import { restore } from '../src/shared-folders/restore.ts';
+import { countsOf, pathsOf, problemsOf } from '../src/features/shared-folders/folder-facts.ts';
+import { restore } from '../src/features/shared-folders/restore.ts';
 import { type TestDevice, treeOf, until } from './kit/folder-devices.ts';
 import { binOf, holds, pair } from './kit/folder-pair.ts';
 

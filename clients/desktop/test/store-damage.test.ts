@@ -5,9 +5,9 @@ import { cp, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path';
 import fc from 'fast-check';
 import t from 'tap';
-import { openDeviceStore, ROW_KIND } from '../src/adapters/store.ts';
-import { AgentError } from '../src/agent-errors.ts';
-import { openDataDirectory } from '../src/data-directory.ts';
+import { openDeviceStore, ROW_KIND } from '../src/platform/adapters/store.ts';
+import { AgentError } from '../src/platform/agent-errors.ts';
+import { openDataDirectory } from '../src/platform/data-directory.ts';
 
 const ROWS = 60;
 const VALUE_BYTES = 400;

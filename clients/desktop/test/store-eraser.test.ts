@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { openLevelStore } from '@rockpool/storage';
 import t from 'tap';
-import { openDeviceStore, ROW_KIND } from '../src/adapters/store.ts';
-import { openDataDirectory } from '../src/data-directory.ts';
+import { openDeviceStore, ROW_KIND } from '../src/platform/adapters/store.ts';
+import { openDataDirectory } from '../src/platform/data-directory.ts';
 
 /** Snappy would shorten this. */
 const SECRET = Buffer.from('swordfish '.repeat(20));

@@ -2,7 +2,7 @@
 
 import type { StunProbeOptions, StunProbeResult } from '@rockpool/stun';
 import t from 'tap';
-import { StunChoice } from '../src/adapters/stun-choice.ts';
+import { StunChoice } from '../src/platform/adapters/stun-choice.ts';
 
 const NEAR = 'stun:192.0.2.1:3478';
 const FAR = 'stun:192.0.2.2:3478';

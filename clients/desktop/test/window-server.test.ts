@@ -18,8 +18,8 @@ import {
 import fc from 'fast-check';
 import t, { type Test } from 'tap';
 import { WebSocket } from 'ws';
-import { TOKEN_LIFE_MS } from '../src/window/admissions.ts';
-import { FRAME_BYTES_MAX, WindowServer } from '../src/window/window-server.ts';
+import { TOKEN_LIFE_MS } from '../src/features/window/admissions.ts';
+import { FRAME_BYTES_MAX, WindowServer } from '../src/features/window/window-server.ts';
 
 const SERVERS = 'https://pool.example.org';
 const { world, a, b } = await twoInAPool();

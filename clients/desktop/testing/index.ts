@@ -1,7 +1,7 @@
 // Runs `rockpool` commands, nodes and other servers as processes, for the tests of all packages. Needs Node.
 
-export { systemClock } from '../src/adapters/clock.ts';
-export { nodeSockets } from '../src/adapters/sockets.ts';
+export { systemClock } from '../src/platform/adapters/clock.ts';
+export { nodeSockets } from '../src/platform/adapters/sockets.ts';
 export { AgentProcess } from './agent-process.ts';
 export { originalSource } from './original-source.ts';
 export { revealedBy } from './revealed-addresses.ts';

@@ -16,8 +16,8 @@ const writtenMs = Date.now();
 
 const keyring = {};
 machine.fakeSystemKeyring(checkout, keyring);
-const { systemKeyring } = await load('clients/desktop/src/adapters/keyring');
-const { openMasterKey } = await load('clients/desktop/src/adapters/master-key');
+const { systemKeyring } = await load('clients/desktop/src/platform/adapters/keyring');
+const { openMasterKey } = await load('clients/desktop/src/platform/adapters/master-key');
 await openMasterKey('master-key', { keyring: systemKeyring });
 
 machine.fakeAuthority(checkout, async ({ csr }) => {

@@ -125,7 +125,7 @@ ada.kind = 'anchor';
 await interrupt('account', 'replacing');
 
 rare.fakeNearbyNetwork();
-const { OwnReceiver } = await load('clients/desktop/src/nearby/own-receiver');
+const { OwnReceiver } = await load('clients/desktop/src/features/nearby/own-receiver');
 await session([ada], async (a) => {
   for (const { userId, name, isMe } of a.pool.members) {
     if (!isMe)
@@ -157,7 +157,7 @@ const directory = fs.mkdtempSync(join(tmpdir(), 'rockpool-rare-'));
 process.on('exit', () => fs.rmSync(directory, { recursive: true }));
 process.chdir(directory);
 const keyring: rare.HexByName = {};
-await (await load('clients/desktop/src/adapters/master-key')).openMasterKey('master-key', {
+await (await load('clients/desktop/src/platform/adapters/master-key')).openMasterKey('master-key', {
   keyring: {
     write: (name: string, key: Uint8Array) => Object.assign(keyring, { [name]: toHex(key) }),
     read: (name: string) => Buffer.from(keyring[name] ?? '', 'hex'),
@@ -183,10 +183,10 @@ fs.mkdirSync('sent');
 fs.writeFileSync('sent/Grüße', rare.ORIGINAL);
 const { size, mtimeNs, ctimeNs } = fs.statSync('sent/Grüße', { bigint: true });
 const { originalSource } = await load('clients/desktop/testing/original-source');
-const { listFolder } = await load('clients/desktop/src/sending/list-folder');
-const originals = new (await load('clients/desktop/src/adapters/linked-originals')).LinkedOriginals(
-  '.',
-);
+const { listFolder } = await load('clients/desktop/src/platform/sending/list-folder');
+const originals = new (
+  await load('clients/desktop/src/platform/adapters/linked-originals')
+).LinkedOriginals('.');
 await originals.add('file', (await originalSource(resolve('sent/Grüße'))).original);
 await originals.add(
   'folder',

@@ -1,9 +1,9 @@
 // The state of the running agent, for `rockpool status --agent` and for the command that has started it.
 
 import type { ClientView, Clock, Rockpool } from '@rockpool/client-core';
-import { AgentError } from '../agent-errors.ts';
 import type { AgentStatus } from '../control/messages.ts';
-import type { SharedFolders } from '../shared-folders/shared-folders.ts';
+import type { SharedFolders } from '../features/shared-folders/shared-folders.ts';
+import { AgentError } from '../platform/agent-errors.ts';
 import { poolWarnings, warningInWords } from './pool-warnings.ts';
 import { waitForView } from './wait-for-view.ts';
 

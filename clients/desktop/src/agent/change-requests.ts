@@ -1,9 +1,9 @@
 // Handles the requests of commands that show or change pools and the account.
 
 import type { ActionResult, ClientView, PoolView, Rockpool } from '@rockpool/client-core';
-import { AgentError } from '../agent-errors.ts';
 import type { AccountSummary, ChangeRequest, PoolMembers } from '../control/messages.ts';
-import { ReportedError } from '../failure.ts';
+import { AgentError } from '../platform/agent-errors.ts';
+import { ReportedError } from '../platform/failure.ts';
 import { allPools } from './pool-facts.ts';
 import { connectionsOf, relayingSummary } from './reaching-facts.ts';
 import { waitForView } from './wait-for-view.ts';

@@ -1,7 +1,7 @@
 // Finds the pool, person, device or invite that somebody typed: by its name, or the beginning of its name or id.
 
 import type { ClientView, Id, OwnDeviceView, PoolView } from '@rockpool/client-core';
-import { AgentError, type AgentErrorCode } from '../agent-errors.ts';
+import { AgentError, type AgentErrorCode } from '../platform/agent-errors.ts';
 
 const CANDIDATES_MAX = 10;
 const ID_CHARACTERS_SHOWN = 8;

@@ -8,8 +8,8 @@ import {
   sharesNameWith,
   type TextEntry,
 } from '@rockpool/client-core';
-import type { Message, MessageFacts, Named, PoolEvent } from '../control/pool-events.ts';
 import { shortMessageId } from './find-messages.ts';
+import type { Message, MessageFacts, Named, PoolEvent } from './pool-events.ts';
 import type { News } from './report-entries.ts';
 
 /** One for each list of members, because a long list of messages would go through it for each. */

@@ -11,8 +11,8 @@ import type {
   Rockpool,
   TextEntry,
 } from '@rockpool/client-core';
-import { AgentError } from '../agent-errors.ts';
 import type { MessageChoice } from '../control/messages.ts';
+import { AgentError } from '../platform/agent-errors.ts';
 import { unwrap } from './change-requests.ts';
 import { shortId } from './choose.ts';
 import { allPools } from './pool-facts.ts';

@@ -1,30 +1,30 @@
 // Handles the requests of commands with the engine.
 
 import type { BlobPort, ClientView, Clock, Rockpool } from '@rockpool/client-core';
-import { AgentError } from '../agent-errors.ts';
-import type { Caller, RequestHandler } from '../control/control-server.ts';
 import type { ArchiveRequest, Request } from '../control/messages.ts';
-import type { TransferLimits } from '../limits/transfer-limits.ts';
-import type { OwnReceiver } from '../nearby/own-receiver.ts';
-import type { SharedFolders } from '../shared-folders/shared-folders.ts';
-import type { WindowRequests } from '../window/window-requests.ts';
+import { Archives, isArchiveRequest } from '../features/archive/requests.ts';
+import { answerAboutBroadcast, isBroadcastRequest } from '../features/broadcasts/requests.ts';
+import type { FileLimits } from '../features/files/file-limits.ts';
+import { limitedProgress } from '../features/files/limited-progress.ts';
+import { nextFile, wholeFile } from '../features/files/next-file.ts';
+import { answerOffer } from '../features/files/offers.ts';
+import { answerAboutFiles } from '../features/files/requests.ts';
+import type { SavedFiles } from '../features/files/saved-files.ts';
+import { waitForDelivery } from '../features/files/wait-for-delivery.ts';
+import type { TransferLimits } from '../features/limits/transfer-limits.ts';
+import { answerAboutMessages } from '../features/messages/requests.ts';
+import type { OwnReceiver } from '../features/nearby/own-receiver.ts';
+import { answerAboutFolders } from '../features/shared-folders/folder-actions.ts';
+import type { SharedFolders } from '../features/shared-folders/shared-folders.ts';
+import type { WindowRequests } from '../features/window/requests.ts';
+import { AgentError } from '../platform/agent-errors.ts';
 import { agentStatus } from './agent-status.ts';
-import { Archives, isArchiveRequest } from './archives.ts';
-import { answerAboutBroadcast, isBroadcastRequest } from './broadcast-requests.ts';
 import { answerChange, unwrap } from './change-requests.ts';
 import { chooseRecipient } from './choose.ts';
-import type { FileLimits } from './file-limits.ts';
-import { answerAboutFiles } from './file-requests.ts';
+import type { Caller, RequestHandler } from './control-server.ts';
 import { findPresent } from './find-messages.ts';
-import { answerAboutFolders } from './folder-requests.ts';
-import { limitedProgress } from './limited-progress.ts';
-import { answerAboutMessages } from './message-requests.ts';
-import { nextFile, wholeFile } from './next-file.ts';
-import { answerOffer } from './offer-requests.ts';
 import { poolSummaries, poolSummary } from './pool-facts.ts';
 import { readSlice } from './read-slices.ts';
-import type { SavedFiles } from './saved-files.ts';
-import { waitForDelivery } from './wait-for-delivery.ts';
 import { waitForView } from './wait-for-view.ts';
 
 export interface RequestContext {

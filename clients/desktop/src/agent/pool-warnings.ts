@@ -1,9 +1,9 @@
 // What a person must know about the agent's pools and shared folders, for its output and for `rockpool status --agent`.
 
 import type { ClientView, PoolView } from '@rockpool/client-core';
-import type { SharedFolders } from '../shared-folders/shared-folders.ts';
-import { offeredRow, poolWith } from './folder-facts.ts';
-import { folderWarnings } from './folder-warnings.ts';
+import { offeredRow, poolWith } from '../features/shared-folders/folder-facts.ts';
+import { folderWarnings } from '../features/shared-folders/folder-warnings.ts';
+import type { SharedFolders } from '../features/shared-folders/shared-folders.ts';
 import { allPools } from './pool-facts.ts';
 
 export interface PoolWarning {

@@ -1,10 +1,10 @@
 // Reads slices of files for commands.
 
 import type { FileSource, Rockpool } from '@rockpool/client-core';
-import { AgentError } from '../agent-errors.ts';
-import type { Caller } from '../control/control-server.ts';
 import type { Request } from '../control/messages.ts';
+import { AgentError } from '../platform/agent-errors.ts';
 import { unwrap } from './change-requests.ts';
+import type { Caller } from './control-server.ts';
 
 /** The file that each connection read last. Opening checks every file of an original folder. */
 const opened = new WeakMap<Caller, { readonly key: string; readonly file: FileSource }>();

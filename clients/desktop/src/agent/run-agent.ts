@@ -11,24 +11,24 @@ import {
   type Rockpool,
   withAlwaysOn,
 } from '@rockpool/client-core';
-import { AgentError } from '../agent-errors.ts';
-import { type AgentMode, storeBytes } from '../always-on-settings.ts';
-import { startControlServer } from '../control/control-server.ts';
-import { TransferLimits } from '../limits/transfer-limits.ts';
-import { type NearbyNews, OwnReceiver } from '../nearby/own-receiver.ts';
-import { SharedFolders } from '../shared-folders/shared-folders.ts';
-import { WindowRequests } from '../window/window-requests.ts';
-import { FileLimits } from './file-limits.ts';
+import { type TroubleNews, TroubleReport } from '../features/doctor/report-troubles.ts';
+import { FileLimits } from '../features/files/file-limits.ts';
+import { type LostOriginal, LostOriginals } from '../features/files/lost-originals.ts';
+import { type FileWithoutRoom, MissingRoomReport } from '../features/files/report-missing-room.ts';
+import { SavedFiles } from '../features/files/saved-files.ts';
+import { TransferLimits } from '../features/limits/transfer-limits.ts';
+import { type NearbyNews, OwnReceiver } from '../features/nearby/own-receiver.ts';
+import { NewReports, type ReportNews } from '../features/pools/new-reports.ts';
+import { SharedFolders } from '../features/shared-folders/shared-folders.ts';
+import { WindowRequests } from '../features/window/requests.ts';
+import { AgentError } from '../platform/agent-errors.ts';
+import { type AgentMode, storeBytes } from './always-on-settings.ts';
+import { startControlServer } from './control-server.ts';
 import { handleRequests } from './handle-requests.ts';
-import { linkDevice } from './link-device.ts';
-import { type LostOriginal, LostOriginals } from './lost-originals.ts';
-import { NewReports, type ReportNews } from './new-reports.ts';
 import { NAME_WAIT_MS, NewsDelay } from './news-delay.ts';
+import { linkDevice } from './pair-device.ts';
 import { type PoolWarning, poolWarnings, WarningReport } from './pool-warnings.ts';
 import { EntryReport, type News } from './report-entries.ts';
-import { type FileWithoutRoom, MissingRoomReport } from './report-missing-room.ts';
-import { type TroubleNews, TroubleReport } from './report-troubles.ts';
-import { SavedFiles } from './saved-files.ts';
 import { waitForView } from './wait-for-view.ts';
 
 /** Shows the agent's output to a person or a program. */

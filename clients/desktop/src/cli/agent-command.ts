@@ -10,13 +10,13 @@ import {
   UsageError,
 } from '@rockpool/cli';
 import type { Platform } from '@rockpool/client-core';
+import { chooseMode } from '../agent/always-on-settings.ts';
 import { runAgent } from '../agent/run-agent.ts';
 import { signOut } from '../agent/sign-out.ts';
-import { chooseMode } from '../always-on-settings.ts';
-import { deleteDeviceData } from '../data-directory.ts';
-import { failureOf } from '../failure.ts';
-import { jsonLine } from '../plain-text.ts';
-import { accountDirectory, chooseServer, saveServer } from '../settings.ts';
+import { deleteDeviceData } from '../platform/data-directory.ts';
+import { failureOf } from '../platform/failure.ts';
+import { jsonLine } from '../platform/plain-text.ts';
+import { accountDirectory, chooseServer, saveServer } from '../platform/settings.ts';
 import { directPortWarning, readDirectPort } from './direct-port-option.ts';
 import { InputLines } from './input-lines.ts';
 import { JsonScreen } from './json-screen.ts';
@@ -74,7 +74,7 @@ export const agentCommand: Subcommand = {
     try {
       const named = options.server ?? env['ROCKPOOL_SERVER'];
       const isLinked = async (directory: string) =>
-        (await import('../agent/is-linked.ts')).isLinked(directory);
+        (await import('../agent/has-account.ts')).isLinked(directory);
       const account = { data: options.data, server: named };
       const dataDirectory = await accountDirectory(account, env, isLinked);
       const origin = await chooseServer(dataDirectory, named, isLinked);

@@ -6,7 +6,7 @@ import {
   type ClientView,
   countInWords,
 } from '@rockpool/client-core';
-import type { AgentMode } from '../always-on-settings.ts';
+import type { AgentMode } from '../agent/always-on-settings.ts';
 
 export function modeInWords({ isAlwaysOn, diskLimitBytes }: AgentMode): string {
   const limit = Number.isFinite(diskLimitBytes)

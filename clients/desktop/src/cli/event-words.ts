@@ -2,8 +2,8 @@
 // of a member can imitate their absence.
 
 import { bytesInWords, countInWords, nameWithId } from '@rockpool/client-core';
-import type { FileMessage, MessageFacts, Named, PoolEvent } from '../control/pool-events.ts';
-import { plainLine, plainLines } from '../plain-text.ts';
+import type { FileMessage, MessageFacts, Named, PoolEvent } from '../agent/pool-events.ts';
+import { plainLine, plainLines } from '../platform/plain-text.ts';
 
 const CONTINUATION_INDENT = '  | ';
 const CHANGE_WORDS = {

@@ -8,18 +8,18 @@ import {
   type LinkingView,
   type PoolView,
 } from '@rockpool/client-core';
+import type { AgentMode } from '../agent/always-on-settings.ts';
 import { eventOf } from '../agent/event-of.ts';
-import type { LostOriginal } from '../agent/lost-originals.ts';
-import type { ReportNews } from '../agent/new-reports.ts';
 import { allPools, fileEntries, poolSummaries } from '../agent/pool-facts.ts';
 import type { PoolWarning } from '../agent/pool-warnings.ts';
 import type { News } from '../agent/report-entries.ts';
-import type { FileWithoutRoom } from '../agent/report-missing-room.ts';
-import type { TroubleNews } from '../agent/report-troubles.ts';
 import type { AgentScreen } from '../agent/run-agent.ts';
-import type { AgentMode } from '../always-on-settings.ts';
-import type { NearbyNews } from '../nearby/own-receiver.ts';
-import { jsonLine } from '../plain-text.ts';
+import type { TroubleNews } from '../features/doctor/report-troubles.ts';
+import type { LostOriginal } from '../features/files/lost-originals.ts';
+import type { FileWithoutRoom } from '../features/files/report-missing-room.ts';
+import type { NearbyNews } from '../features/nearby/own-receiver.ts';
+import type { ReportNews } from '../features/pools/new-reports.ts';
+import { jsonLine } from '../platform/plain-text.ts';
 import type { InputLines } from './input-lines.ts';
 
 export class JsonScreen implements AgentScreen {

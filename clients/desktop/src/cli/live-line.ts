@@ -2,7 +2,7 @@
 // standard error is not a terminal.
 
 import type { Terminal } from '@rockpool/cli';
-import { truncate } from '../plain-text.ts';
+import { truncate } from '../platform/plain-text.ts';
 
 const CLEAR = '\r\x1b[K';
 

@@ -3,9 +3,9 @@
 
 import { createReadStream } from 'node:fs';
 import type { CommandContext } from '@rockpool/cli';
-import type { PassphrasePort } from '../adapters/master-key.ts';
-import { hasValidLength } from '../adapters/passphrase-seal.ts';
-import { AGENT_ERRORS, AgentError } from '../agent-errors.ts';
+import type { PassphrasePort } from '../platform/adapters/master-key.ts';
+import { hasValidLength } from '../platform/adapters/passphrase-seal.ts';
+import { AGENT_ERRORS, AgentError } from '../platform/agent-errors.ts';
 
 const FILE_BYTES_MAX = 4096;
 

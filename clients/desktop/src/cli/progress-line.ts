@@ -1,7 +1,7 @@
 // One line with the progress of a file: name, bar, bytes, rate, time left.
 
 import { bytesInWords, secondsInWords } from '@rockpool/client-core';
-import { columnsOf, plainLine, truncate } from '../plain-text.ts';
+import { columnsOf, plainLine, truncate } from '../platform/plain-text.ts';
 
 const NAME_COLUMNS_MAX = 32;
 const NAME_COLUMNS_MIN = 6;

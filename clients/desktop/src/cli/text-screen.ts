@@ -11,25 +11,25 @@ import {
   findMemberDevice,
   type LinkingView,
 } from '@rockpool/client-core';
+import type { AgentMode } from '../agent/always-on-settings.ts';
 import { eventOf } from '../agent/event-of.ts';
 import { shortMessageId } from '../agent/find-messages.ts';
-import type { LostOriginal } from '../agent/lost-originals.ts';
-import type { ReportNews } from '../agent/new-reports.ts';
 import { allPools } from '../agent/pool-facts.ts';
 import { type PoolWarning, warningInWords } from '../agent/pool-warnings.ts';
 import type { News } from '../agent/report-entries.ts';
-import type { FileWithoutRoom } from '../agent/report-missing-room.ts';
-import type { TroubleNews } from '../agent/report-troubles.ts';
 import type { AgentScreen } from '../agent/run-agent.ts';
-import type { AgentMode } from '../always-on-settings.ts';
-import type { NearbyNews } from '../nearby/own-receiver.ts';
-import { plainLine } from '../plain-text.ts';
+import type { TroubleNews } from '../features/doctor/report-troubles.ts';
+import type { LostOriginal } from '../features/files/lost-originals.ts';
+import type { FileWithoutRoom } from '../features/files/report-missing-room.ts';
+import type { NearbyNews } from '../features/nearby/own-receiver.ts';
+import type { ReportNews } from '../features/pools/new-reports.ts';
+import { faultInWords } from '../features/pools/pool-words.ts';
+import { plainLine } from '../platform/plain-text.ts';
 import { firstSyncInWords, modeInWords, newsInWords } from './always-on-words.ts';
 import { codeLines, spaced } from './code-lines.ts';
 import { eventInWords } from './event-words.ts';
 import type { InputLines } from './input-lines.ts';
 import { LiveLine } from './live-line.ts';
-import { faultInWords } from './reaching-words.ts';
 
 const SECOND_MS = 1000;
 const YES = /^y(es)?$/i;

@@ -1,4 +1,4 @@
-import { columnsOf, plainLine } from '../plain-text.ts';
+import { columnsOf, plainLine } from '../platform/plain-text.ts';
 
 /** A table whose columns are as wide as their longest cell. */
 export function textTable(titles: readonly string[], rows: readonly (readonly string[])[]): string {

@@ -2,12 +2,12 @@
 // code.
 
 import { type CommandContext, readSeconds } from '@rockpool/cli';
-import { AgentError } from '../agent-errors.ts';
-import { AgentConnection } from '../control/control-client.ts';
+import { AgentConnection } from '../agent/control-client.ts';
 import type { PoolSummary, Recipient } from '../control/messages.ts';
-import { type Failure, failureOf } from '../failure.ts';
-import { jsonLine, plainLine } from '../plain-text.ts';
-import { accountDirectory, savedServer } from '../settings.ts';
+import { AgentError } from '../platform/agent-errors.ts';
+import { type Failure, failureOf } from '../platform/failure.ts';
+import { jsonLine, plainLine } from '../platform/plain-text.ts';
+import { accountDirectory, savedServer } from '../platform/settings.ts';
 
 export const EXIT = { done: 0, failed: 1, noAgent: 3, timeOver: 4, interrupted: 130 } as const;
 const NO_AGENT = ['AGENT_NOT_RUNNING', 'AGENT_NOT_LINKED', 'AGENT_STOPPED'];

@@ -1,6 +1,6 @@
 // The requests with which a program is the source of a broadcast. It lasts as long as their connection.
 
-import type { Named } from './pool-events.ts';
+import type { Named } from '../agent/pool-events.ts';
 
 export type BroadcastRequest =
   /** `description` is in base64. */

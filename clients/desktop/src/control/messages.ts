@@ -3,12 +3,12 @@
 
 import type { Delivery, DeviceView, OpenInviteView } from '@rockpool/client-core';
 import { MESSAGE_TEXT_BYTES_MAX } from '@rockpool/protocol';
-import { AgentError } from '../agent-errors.ts';
-import type { Failure } from '../failure.ts';
-import type { LimitSettings } from '../limits/limit-settings.ts';
+import type { FileRequest } from '../features/files/file-types.ts';
+import type { LimitSettings } from '../features/limits/limit-settings.ts';
+import type { FolderRequest } from '../features/shared-folders/folder-rows.ts';
+import { AgentError } from '../platform/agent-errors.ts';
+import type { Failure } from '../platform/failure.ts';
 import type { BroadcastRequest } from './broadcast-messages.ts';
-import type { FileRequest } from './file-messages.ts';
-import type { FolderRequest } from './folder-messages.ts';
 import type { NearbyRequest } from './nearby-messages.ts';
 import type { Connection, ReportSummary } from './reaching-messages.ts';
 

@@ -1,9 +1,8 @@
 // The calls of the library, as requests to the agent.
 
 import { choose } from '../agent/choose.ts';
-import { AgentError } from '../agent-errors.ts';
-import type { AgentConnection } from '../control/control-client.ts';
-import { type FileId, LINK_LIFE_MS } from '../control/file-messages.ts';
+import type { AgentConnection } from '../agent/control-client.ts';
+import type { Message, Named, PoolEvent } from '../agent/pool-events.ts';
 import {
   checkedText,
   LAST_MESSAGES,
@@ -12,11 +11,14 @@ import {
   type ReadyFile,
   type Said,
 } from '../control/messages.ts';
-import type { Message, Named, PoolEvent } from '../control/pool-events.ts';
-import { readSince, SINCE_FORMS } from '../control/read-since.ts';
-import { saveReceived } from '../saving/save-received.ts';
-import { findFilesToSend } from '../sending/file-to-send.ts';
-import { offerItem } from '../sending/offer.ts';
+import { startBroadcast } from '../features/broadcasts/library.ts';
+import { type FileId, LINK_LIFE_MS } from '../features/files/file-types.ts';
+import { offerItem } from '../features/files/offer.ts';
+import { saveReceived } from '../features/files/save-received.ts';
+import { foldersOn } from '../features/shared-folders/library.ts';
+import { AgentError } from '../platform/agent-errors.ts';
+import { readSince, SINCE_FORMS } from '../platform/read-since.ts';
+import { findFilesToSend } from '../platform/sending/file-to-send.ts';
 import type {
   Agent,
   BroadcastOptions,
@@ -30,9 +32,7 @@ import type {
   Sent,
   WriteOptions,
 } from './api.ts';
-import { startBroadcast } from './broadcast.ts';
 import type { Connections } from './connections.ts';
-import { foldersOn } from './folders.ts';
 import { typed } from './typed.ts';
 
 export function agentOn(connections: Connections): Agent {

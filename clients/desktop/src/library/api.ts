@@ -1,9 +1,9 @@
 // The types of `import { connect } from 'rockpool'`. docs/programs.md explains them.
 
+import type { Message, Named, PoolEvent } from '../agent/pool-events.ts';
 import type { BroadcastStatus } from '../control/broadcast-messages.ts';
-import type { Message, Named, PoolEvent } from '../control/pool-events.ts';
 import type { Connection, ReportSummary } from '../control/reaching-messages.ts';
-import type { Folders } from './folders-api.ts';
+import type { Folders } from '../features/shared-folders/api.ts';
 
 export interface ConnectOptions {
   /** The agent's data directory. Default: as for the commands, ROCKPOOL_AGENT_DATA or the user's data directory. */

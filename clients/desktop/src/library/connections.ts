@@ -2,10 +2,10 @@
 // goes on after a restart of the agent.
 
 import { UsageError } from '@rockpool/cli';
-import { AgentError } from '../agent-errors.ts';
-import { AgentConnection } from '../control/control-client.ts';
-import { failureOf } from '../failure.ts';
-import { accountDirectory } from '../settings.ts';
+import { AgentConnection } from '../agent/control-client.ts';
+import { AgentError } from '../platform/agent-errors.ts';
+import { failureOf } from '../platform/failure.ts';
+import { accountDirectory } from '../platform/settings.ts';
 import type { ConnectOptions } from './api.ts';
 import { RockpoolError } from './rockpool-error.ts';
 

@@ -1,4 +1,4 @@
-import { AgentError } from '../agent-errors.ts';
+import { AgentError } from '../platform/agent-errors.ts';
 import type { Choice } from './api.ts';
 
 /** A choice as a person would type it. */

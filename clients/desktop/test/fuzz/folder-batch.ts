@@ -9,9 +9,13 @@ import {
   FOLDER_BATCH_BYTES_MAX,
   type FolderChange,
 } from '@rockpool/protocol/live';
-import { DELETED, FOLDER, FolderIndex } from '../../src/folder-index/folder-index.ts';
-import { conflictPath } from '../../src/folder-index/paths.ts';
-import { acceptedChanges } from '../../src/shared-folders/batch-rules.ts';
+import { acceptedChanges } from '../../src/features/shared-folders/batch-rules.ts';
+import {
+  DELETED,
+  FOLDER,
+  FolderIndex,
+} from '../../src/features/shared-folders/folder-index/folder-index.ts';
+import { conflictPath } from '../../src/features/shared-folders/folder-index/paths.ts';
 
 const FILE = {
   kind: 'file',

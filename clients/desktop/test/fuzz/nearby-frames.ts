@@ -1,7 +1,7 @@
 // The bytes of a connection nearby, in two chunks.
 
 import type { FuzzTarget } from '@rockpool/protocol/fuzz';
-import { FrameReader } from '../../src/control/frames.ts';
+import { FrameReader } from '../../src/platform/frames.ts';
 import { CONVERSATIONS, framesOf } from './nearby.ts';
 
 export const target: FuzzTarget = {

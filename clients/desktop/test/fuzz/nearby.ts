@@ -9,10 +9,10 @@ import { connect } from 'node:tls';
 import { packFolder } from '@rockpool/client-core';
 import { utf8 } from '@rockpool/protocol';
 import { type FuzzTarget, sampleOf, valueIn } from '@rockpool/protocol/fuzz';
-import { AgentError } from '../../src/agent-errors.ts';
-import { encodeMessage, encodeSlice } from '../../src/control/frames.ts';
-import { startReceiver } from '../../src/nearby/receiver.ts';
-import { OPEN_KEY, TLS } from '../../src/nearby/wire.ts';
+import { startReceiver } from '../../src/features/nearby/receiver.ts';
+import { OPEN_KEY, TLS } from '../../src/features/nearby/wire.ts';
+import { AgentError } from '../../src/platform/agent-errors.ts';
+import { encodeMessage, encodeSlice } from '../../src/platform/frames.ts';
 
 const HOST = '127.0.0.1';
 const NONCE = '00'.repeat(32);

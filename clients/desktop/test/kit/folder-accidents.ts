@@ -1,7 +1,7 @@
 // For the random test: what happens to devices.
 
 import { mkdirSync, rmSync } from 'node:fs';
-import { DAY_MS, FREE_BYTES_MIN } from '../../src/shared-folders/limits.ts';
+import { DAY_MS, FREE_BYTES_MIN } from '../../src/features/shared-folders/limits.ts';
 import { labelsOf } from './folder-contents.ts';
 import type { TestDevice } from './folder-devices.ts';
 import { presentPath, saveNotes } from './folder-edits.ts';

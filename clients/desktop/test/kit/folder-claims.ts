@@ -1,9 +1,12 @@
 // For the random test: compares what the current agents say with the disks, after each turn and each frame. A claim about
 // another device is compared with that device's disk at the end of its last turn, of which it must have sent word.
 
-import { devicesOf, hasSecondCopy } from '../../src/agent/folder-facts.ts';
-import { isConflictCopy, isWithin } from '../../src/folder-index/paths.ts';
-import { type FolderSettings, isWanted } from '../../src/shared-folders/folder-settings.ts';
+import { devicesOf, hasSecondCopy } from '../../src/features/shared-folders/folder-facts.ts';
+import { isConflictCopy, isWithin } from '../../src/features/shared-folders/folder-index/paths.ts';
+import {
+  type FolderSettings,
+  isWanted,
+} from '../../src/features/shared-folders/folder-settings.ts';
 import { type Contents, type Labels, labelsOf, nameIn } from './folder-contents.ts';
 import { CURRENT, type TestDevice, type TestNetwork } from './folder-devices.ts';
 

@@ -1,9 +1,14 @@
 // For the random test: what people tell their agents.
 
-import { giveUp } from '../../src/agent/folder-past.ts';
-import { type FolderTask, freeFiles, requireRunning, want } from '../../src/agent/folder-waits.ts';
-import { recallHistory } from '../../src/shared-folders/recovery.ts';
-import { applyRewound, rewoundTo } from '../../src/shared-folders/rewind.ts';
+import { giveUp } from '../../src/features/shared-folders/folder-past.ts';
+import {
+  type FolderTask,
+  freeFiles,
+  requireRunning,
+  want,
+} from '../../src/features/shared-folders/folder-waits.ts';
+import { recallHistory } from '../../src/features/shared-folders/recovery.ts';
+import { applyRewound, rewoundTo } from '../../src/features/shared-folders/rewind.ts';
 import { labelsOf, nameIn } from './folder-contents.ts';
 import { CURRENT } from './folder-devices.ts';
 import { presentPath } from './folder-edits.ts';

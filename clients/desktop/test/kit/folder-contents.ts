@@ -2,7 +2,7 @@
 
 import { lstatSync, readFileSync } from 'node:fs';
 import type { FolderContent } from '@rockpool/protocol/live';
-import { blockBytesOf, sha256 } from '../../src/shared-folders/blocks.ts';
+import { blockBytesOf, sha256 } from '../../src/features/shared-folders/blocks.ts';
 import { type TestDevice, treeOf } from './folder-devices.ts';
 
 const LARGE_BYTES = 300_000;

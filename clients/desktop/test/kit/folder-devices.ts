@@ -24,13 +24,13 @@ import {
 } from '@rockpool/client-core';
 import { type Bytes, encodeCbor, toHex } from '@rockpool/protocol';
 import type { FolderDefinition } from '@rockpool/protocol/live';
-import { systemClock } from '../../src/adapters/clock.ts';
-import { stateOf } from '../../src/agent/folder-facts.ts';
-import { TransferLimits } from '../../src/limits/transfer-limits.ts';
-import type { Folder } from '../../src/shared-folders/folder.ts';
-import type { Timing } from '../../src/shared-folders/limits.ts';
-import { type Joining, SharedFolders } from '../../src/shared-folders/shared-folders.ts';
-import { Tree } from '../../src/shared-folders/tree.ts';
+import { TransferLimits } from '../../src/features/limits/transfer-limits.ts';
+import type { Folder } from '../../src/features/shared-folders/folder.ts';
+import { stateOf } from '../../src/features/shared-folders/folder-facts.ts';
+import type { Timing } from '../../src/features/shared-folders/limits.ts';
+import { type Joining, SharedFolders } from '../../src/features/shared-folders/shared-folders.ts';
+import { Tree } from '../../src/features/shared-folders/tree.ts';
+import { systemClock } from '../../src/platform/adapters/clock.ts';
 
 /** The code that a device runs. */
 export const CURRENT = { SharedFolders, Tree, stateOf };

@@ -10,7 +10,7 @@ import {
   utimesSync,
 } from 'node:fs';
 import { dirname } from 'node:path';
-import { isWithin } from '../../src/folder-index/paths.ts';
+import { isWithin } from '../../src/features/shared-folders/folder-index/paths.ts';
 import { labelsOf, nameIn } from './folder-contents.ts';
 import type { Step } from './folder-run.ts';
 

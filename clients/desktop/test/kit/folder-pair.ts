@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { Joining } from '../../src/shared-folders/shared-folders.ts';
+import type { Joining } from '../../src/features/shared-folders/shared-folders.ts';
 import { type TestDevice, TestNetwork, until } from './folder-devices.ts';
 import { shortDirectory } from './short-directory.ts';
 

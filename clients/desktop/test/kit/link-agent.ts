@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
-import { openMasterKey } from '../../src/adapters/master-key.ts';
-import { openDataDirectory } from '../../src/data-directory.ts';
+import { openMasterKey } from '../../src/platform/adapters/master-key.ts';
+import { openDataDirectory } from '../../src/platform/data-directory.ts';
 import { AgentProcess } from '../../testing/index.ts';
 import type { TestPerson } from './test-person.ts';
 

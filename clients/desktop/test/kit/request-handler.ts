@@ -1,11 +1,11 @@
 import type { Clock, Rockpool } from '@rockpool/client-core';
 import type { TestDevice } from '@rockpool/client-core/testing';
-import { FileLimits } from '../../src/agent/file-limits.ts';
 import { handleRequests } from '../../src/agent/handle-requests.ts';
-import { SavedFiles } from '../../src/agent/saved-files.ts';
-import { TransferLimits } from '../../src/limits/transfer-limits.ts';
-import { OwnReceiver } from '../../src/nearby/own-receiver.ts';
-import { SharedFolders } from '../../src/shared-folders/shared-folders.ts';
+import { FileLimits } from '../../src/features/files/file-limits.ts';
+import { SavedFiles } from '../../src/features/files/saved-files.ts';
+import { TransferLimits } from '../../src/features/limits/transfer-limits.ts';
+import { OwnReceiver } from '../../src/features/nearby/own-receiver.ts';
+import { SharedFolders } from '../../src/features/shared-folders/shared-folders.ts';
 
 /** Handles the requests of commands with this engine, as an agent does. */
 export async function handlerOf(rockpool: Rockpool, place: TestDevice, clock: Clock) {

@@ -2,7 +2,7 @@
 
 import { Readable } from 'node:stream';
 import { runCli } from '@rockpool/cli';
-import { deviceCommands } from '../../src/cli/command-group.ts';
+import { deviceCommands } from '../../src/commands.ts';
 
 interface RunOptions {
   readonly env?: Readonly<Record<string, string>>;

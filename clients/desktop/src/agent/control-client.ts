@@ -1,0 +1,125 @@
+// The client of the agent's control socket, for commands and the library. It sends one request at a time.
+
+import { createConnection, type Socket } from 'node:net';
+import { join } from 'node:path';
+import type { Bytes } from '@rockpool/protocol';
+import { type AgentProgress, CONTROL_SOCKET, type Request } from '../control/messages.ts';
+import { AgentError } from '../platform/agent-errors.ts';
+import { ReportedError } from '../platform/failure.ts';
+import { encodeMessage, encodeSlice, type Frame, FrameReader } from '../platform/frames.ts';
+import { readAnswer, requestMessage, wrongField } from './control-messages.ts';
+import type { PoolEvent } from './pool-events.ts';
+
+/** Called by the agent while it handles a request. */
+export interface RequestCallbacks {
+  onProgress?(event: AgentProgress): void;
+  /** Reads a slice of the offered file. Resolves to undefined if the file has changed. */
+  read?(offset: number, length: number): Promise<Bytes | undefined>;
+}
+
+interface Settlers {
+  resolve(value: unknown): void;
+  reject(error: Error): void;
+}
+
+interface Pending extends RequestCallbacks {
+  readonly done: Settlers;
+}
+
+export class AgentConnection {
+  readonly dataDirectory: string;
+  readonly #socket: Socket;
+  readonly #reader = new FrameReader();
+  #pending: Pending | undefined;
+
+  private constructor(socket: Socket, dataDirectory: string) {
+    this.dataDirectory = dataDirectory;
+    this.#socket = socket;
+    socket.on('data', (chunk) => {
+      const frames = this.#reader.push(chunk as Bytes & Buffer);
+      if (frames === undefined) this.#fail(new AgentError('AGENT_VERSION'));
+      for (const frame of frames ?? []) this.#receive(frame);
+    });
+    socket.on('error', () => socket.destroy());
+    socket.on('close', () => this.#fail(new AgentError('AGENT_STOPPED')));
+  }
+
+  /** Rejects with AGENT_NOT_RUNNING if no agent listens on the socket. */
+  static open(dataDirectory: string): Promise<AgentConnection> {
+    return new Promise((resolve, reject) => {
+      const socket = createConnection(join(dataDirectory, CONTROL_SOCKET));
+      socket.once('connect', () => {
+        socket.removeAllListeners('error');
+        resolve(new AgentConnection(socket, dataDirectory));
+      });
+      socket.once('error', () => {
+        reject(new AgentError('AGENT_NOT_RUNNING', dataDirectory));
+      });
+    });
+  }
+
+  /** Rejects with AgentError or ReportedError. */
+  request(request: Request, callbacks: RequestCallbacks = {}): Promise<unknown> {
+    if (this.#pending !== undefined) throw new Error('another request is still running');
+    const wrong = wrongField(request);
+    if (wrong !== undefined) return Promise.reject(new AgentError('ARGUMENT_WRONG', wrong));
+    return new Promise((resolve, reject) => {
+      this.#pending = { ...callbacks, done: { resolve, reject } };
+      if (this.#socket.destroyed) this.#fail(new AgentError('AGENT_STOPPED'));
+      else this.#socket.write(encodeMessage(requestMessage(request)));
+    });
+  }
+
+  /** The events of the feed that was opened on this connection. */
+  async *feed(): AsyncGenerator<PoolEvent> {
+    for (;;) {
+      const page = (await this.request({ op: 'feedPage' })) as readonly PoolEvent[];
+      if (page.length === 0) return;
+      yield* page;
+    }
+  }
+
+  /** All items of a list, which the agent sends in pages. */
+  async list<T>(request: Omit<Extract<Request, { op: 'list' }>, 'op'>): Promise<readonly T[]> {
+    await this.request({ op: 'list', ...request });
+    const items: T[] = [];
+    for (;;) {
+      const page = (await this.request({ op: 'listPage' })) as readonly T[];
+      if (page.length === 0) return items;
+      items.push(...page);
+    }
+  }
+
+  close(): void {
+    this.#socket.destroy();
+  }
+
+  #receive(frame: Frame): void {
+    const answer = frame.kind === 'slice' ? frame : readAnswer(frame.value);
+    if (answer === undefined) this.#fail(new AgentError('AGENT_VERSION'));
+    else if ('kind' in answer) this.#settle((done) => done.resolve(answer.bytes));
+    else if (answer.type === 'event') this.#pending?.onProgress?.(answer.event);
+    else if (answer.type === 'read') void this.#sendSlice(answer.offset, answer.length);
+    else if (answer.type === 'done') this.#settle((done) => done.resolve(answer.value));
+    else this.#settle((done) => done.reject(new ReportedError(answer.failure)));
+  }
+
+  async #sendSlice(offset: number, length: number): Promise<void> {
+    const bytes = await this.#pending?.read?.(offset, length).catch(() => undefined);
+    if (this.#socket.destroyed) return;
+    this.#socket.write(
+      bytes === undefined ? encodeMessage(requestMessage({ op: 'broken' })) : encodeSlice(bytes),
+    );
+  }
+
+  #settle(settlePromise: (done: Settlers) => void): void {
+    const pending = this.#pending;
+    this.#pending = undefined;
+    if (pending !== undefined) settlePromise(pending.done);
+  }
+
+  #fail(error: AgentError): void {
+    this.#settle((done) => done.reject(error));
+    this.#socket.destroy();
+  }
+}

@@ -1,0 +1,172 @@
+// The agent's control socket: a Unix socket in its data directory that only its own user can open.
+
+import { chmod, rm } from 'node:fs/promises';
+import { createServer, type Socket } from 'node:net';
+import { join } from 'node:path';
+import type { Bytes } from '@rockpool/protocol';
+import {
+  type AgentProgress,
+  type Answer,
+  CONTROL_SOCKET,
+  type Request,
+} from '../control/messages.ts';
+import { AgentError } from '../platform/agent-errors.ts';
+import { agentFailure, failureOf } from '../platform/failure.ts';
+import { encodeMessage, encodeSlice, type Frame, FrameReader } from '../platform/frames.ts';
+import { answerMessage, readRequest } from './control-messages.ts';
+
+const CONNECTIONS_MAX = 64;
+/** Some systems allow 104 bytes for the path of a socket, including the null byte at its end. */
+const SOCKET_PATH_BYTES_MAX = 103;
+
+/** A connected command. */
+export interface Caller {
+  /** Aborts when the command has disconnected. */
+  readonly gone: AbortSignal;
+  sendProgress(event: AgentProgress): void;
+  /** Reads a slice of what the command offers. A pipe gives fewer bytes at its end. */
+  read(offset: number, length: number, short?: 'or fewer'): Promise<Bytes>;
+}
+
+/** Handles a request. Resolves to a value, or to a slice of a file. */
+export type RequestHandler = (
+  request: Request,
+  caller: Caller,
+) => Promise<{ readonly value: unknown } | { readonly slice: Bytes }>;
+
+export interface ControlServer {
+  close(): Promise<void>;
+}
+
+/** Replaces an existing socket: the caller has locked the data directory, so the agent that created it has ended. */
+export async function startControlServer(
+  dataDirectory: string,
+  handle: RequestHandler,
+): Promise<ControlServer> {
+  const path = join(dataDirectory, CONTROL_SOCKET);
+  if (Buffer.byteLength(path) > SOCKET_PATH_BYTES_MAX) {
+    throw new AgentError('AGENT_SOCKET', path);
+  }
+  await rm(path, { force: true });
+  const open = new Set<Socket>();
+  const server = createServer((socket) => {
+    socket.on('error', () => socket.destroy());
+    if (open.size >= CONNECTIONS_MAX) {
+      socket.end(encodeMessage(answerMessage(errorAnswer(new AgentError('AGENT_BUSY')))));
+      return;
+    }
+    open.add(socket);
+    socket.on('close', () => open.delete(socket));
+    new Connection(socket, handle);
+  });
+  await new Promise<void>((resolve, reject) => {
+    server.once('error', (error) => {
+      reject(new AgentError('AGENT_SOCKET', path, { cause: error }));
+    });
+    server.listen(path, resolve);
+  });
+  await chmod(path, 0o600);
+  return {
+    close: () =>
+      new Promise((resolve) => {
+        for (const socket of open) socket.destroy();
+        server.close(() => resolve());
+      }),
+  };
+}
+
+class Connection implements Caller {
+  readonly #socket: Socket;
+  readonly #handle: RequestHandler;
+  readonly #reader = new FrameReader();
+  readonly #gone = new AbortController();
+  #busy = false;
+  #reading:
+    | { fits(length: number): boolean; readonly done: PromiseWithResolvers<Bytes> }
+    | undefined;
+
+  constructor(socket: Socket, handle: RequestHandler) {
+    this.#socket = socket;
+    this.#handle = handle;
+    socket.on('close', () => {
+      this.#gone.abort();
+      this.#reading?.done.reject(new AgentError('SEND_CHANGED'));
+    });
+    socket.on('data', (chunk) => {
+      const frames = this.#reader.push(chunk as Bytes & Buffer);
+      if (frames === undefined) this.#refuse();
+      for (const frame of frames ?? []) this.#receive(frame);
+    });
+  }
+
+  get gone(): AbortSignal {
+    return this.#gone.signal;
+  }
+
+  sendProgress(event: AgentProgress): void {
+    this.#send({ type: 'event', event });
+  }
+
+  read(offset: number, length: number, short?: 'or fewer'): Promise<Bytes> {
+    if (this.gone.aborted || this.#reading !== undefined) throw new AgentError('SEND_CHANGED');
+    const done = Promise.withResolvers<Bytes>();
+    this.#reading = { fits: (got) => (short ? got <= length : got === length), done };
+    this.#send({ type: 'read', offset, length });
+    return done.promise;
+  }
+
+  #receive(frame: Frame): void {
+    const request = frame.kind === 'slice' ? frame : readRequest(frame.value);
+    if (request === undefined) this.#refuse();
+    else if ('kind' in request) this.#receiveSlice(request.bytes);
+    else if (request.op === 'broken') this.#receiveSlice(undefined);
+    else if (this.#busy) this.#refuse();
+    else this.#run(request);
+  }
+
+  #run(request: Request): void {
+    this.#busy = true;
+    this.#handle(request, this)
+      .then(
+        (outcome) => {
+          if ('slice' in outcome) this.#write(encodeSlice(outcome.slice));
+          else this.#send({ type: 'done', value: outcome.value });
+        },
+        (error: unknown) => this.#send(errorAnswer(error)),
+      )
+      .finally(() => {
+        this.#busy = false;
+      });
+  }
+
+  /** `bytes` is undefined if the command could not read the requested slice. */
+  #receiveSlice(bytes: Bytes | undefined): void {
+    const reading = this.#reading;
+    this.#reading = undefined;
+    if (reading === undefined) this.#refuse();
+    else if (bytes !== undefined && reading.fits(bytes.length)) reading.done.resolve(bytes);
+    else reading.done.reject(new AgentError('SEND_CHANGED'));
+  }
+
+  #send(answer: Answer): void {
+    this.#write(encodeMessage(answerMessage(answer)));
+  }
+
+  #write(bytes: Bytes): void {
+    if (!this.#socket.destroyed) this.#socket.write(bytes);
+  }
+
+  /** Closes the connection after an invalid or unexpected frame, which another version of the command may send. */
+  #refuse(): void {
+    if (this.#socket.destroyed) return;
+    this.#socket.removeAllListeners('data');
+    this.#socket.end(encodeMessage(answerMessage(errorAnswer(new AgentError('AGENT_VERSION')))));
+  }
+}
+
+function errorAnswer(error: unknown): Answer {
+  return {
+    type: 'error',
+    failure: failureOf(error) ?? agentFailure(new AgentError('AGENT_FAILED')),
+  };
+}

@@ -1,0 +1,21 @@
+// Checks whether the device in a data directory belongs to an account, without starting its agent.
+
+import { loadAccount } from '@rockpool/client-core';
+import { openDeviceStore, ROW_KIND } from '../platform/adapters/store.ts';
+import { AgentError } from '../platform/agent-errors.ts';
+import { openDataDirectory } from '../platform/data-directory.ts';
+
+/** Also true while an agent uses the directory, because its store cannot be read then. */
+export async function isLinked(dataDirectory: string): Promise<boolean> {
+  try {
+    const store = await openDeviceStore(await openDataDirectory(dataDirectory), () => {});
+    try {
+      return (await loadAccount(store.rows(ROW_KIND.engine))) !== undefined;
+    } finally {
+      await store.close();
+    }
+  } catch (error) {
+    if (error instanceof AgentError && error.code === 'AGENT_RUNNING') return true;
+    throw error;
+  }
+}

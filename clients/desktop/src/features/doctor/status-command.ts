@@ -1,0 +1,38 @@
+// `rockpool status --agent`: whether the running agent is connected, and what it warns of.
+
+import { readOptions, type Subcommand } from '@rockpool/cli';
+import { countInWords } from '@rockpool/client-core';
+import { AGENT_OPTIONS, AGENT_OPTIONS_USAGE, EXIT, withAgent } from '../../cli/with-agent.ts';
+import type { AgentStatus } from '../../control/messages.ts';
+import { jsonLine, plainLine } from '../../platform/plain-text.ts';
+
+export const statusCommand: Subcommand = {
+  name: 'status',
+  summary: 'with --agent: shows whether this device is connected, and its warnings',
+  usage: [
+    'rockpool status --agent [--json]',
+    '',
+    '  --agent            show the running agent, and not a node',
+    AGENT_OPTIONS_USAGE.replace('1 failed', '1 failed, offline or with a warning'),
+  ].join('\n'),
+  isFor: (args) => args.includes('--agent'),
+  async run(context) {
+    const options = readOptions(context.args, { ...AGENT_OPTIONS, agent: { type: 'boolean' } });
+    let isWell = false;
+    const code = await withAgent(context, options, async ({ agent }) => {
+      const status = (await agent.request({ op: 'status' })) as AgentStatus;
+      isWell = status.server === 'online' && status.warnings.length === 0;
+      context.terminal.out(
+        options.json ? jsonLine({ event: 'agent', ...status }) : inWords(status),
+      );
+    });
+    return code === EXIT.done && !isWell ? EXIT.failed : code;
+  },
+};
+
+function inWords({ server, node, pools, warnings }: AgentStatus): string {
+  const connection =
+    server === 'online' ? `Connected to node ${node}` : 'Not connected to a server';
+  const first = `${connection} · ${countInWords(pools, 'pool', 'pools')}`;
+  return [first, ...warnings].map(plainLine).join('\n');
+}

@@ -1,0 +1,115 @@
+// Compares the web client that a server delivers with the one of this release.
+
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { AgentError } from '../../platform/agent-errors.ts';
+
+export interface WebClientReport {
+  readonly url: string;
+  /** The release that this command belongs to. */
+  readonly version: string;
+  readonly exact: boolean;
+  /** The release that the delivered page names. */
+  readonly claimed: string | undefined;
+  /** Files of this release with other content on the server, and those that it does not have. */
+  readonly different: readonly string[];
+  readonly missing: readonly string[];
+  /** Files that the delivered page loads and this release does not have. */
+  readonly added: readonly string[];
+}
+
+export interface Release {
+  readonly version: string;
+  /** clients/web/dist. */
+  readonly directory: string;
+}
+
+/** Limits how much of a page that differs is searched for the files that it loads. */
+const PAGE_BYTES_MAX = 1024 * 1024;
+const ADDED_MAX = 50;
+
+/** The server sends these instead of the file beside them, to browsers that accept the encoding. Hidden files belong to the build. */
+const NOT_LOADED = /\.(br|gz)$|^\./;
+const LOADED = /\b(?:src|href)\s*=\s*(?:"([^"]*)"|'([^']*)'|([^\s"'>]+))/gi;
+const VERSION = /<meta name="version" content="([\w.+-]{1,40})"/;
+
+/** Rejects with AgentError if the server does not answer, and with the reason of `signal`. */
+export async function compareWebClient(
+  origin: string,
+  { version, directory }: Release,
+  signal: AbortSignal,
+): Promise<WebClientReport> {
+  const files = readdirSync(directory, { withFileTypes: true, recursive: true })
+    .filter((entry) => entry.isFile() && !NOT_LOADED.test(entry.name))
+    .map((entry) => join(entry.parentPath, entry.name).slice(directory.length))
+    .sort();
+  const different: string[] = [];
+  const missing: string[] = [];
+  let page = '';
+  for (const file of files) {
+    const isPage = file === '/index.html';
+    const wanted = readFileSync(join(directory, file));
+    const bytesMax = isPage ? PAGE_BYTES_MAX : wanted.length;
+    const got = await download(new URL(isPage ? '/' : file, origin), bytesMax, signal);
+    if (isPage) page = got === undefined || got === 'too long' ? '' : got.toString();
+    if (got === undefined) missing.push(file);
+    else if (got === 'too long' || !got.equals(wanted)) different.push(file);
+  }
+  const added = namesIn(page, origin).filter((name) => !files.includes(name));
+  return {
+    url: origin,
+    version,
+    exact: different.length + missing.length + added.length === 0,
+    claimed: VERSION.exec(page)?.[1],
+    different,
+    missing,
+    added: added.slice(0, ADDED_MAX),
+  };
+}
+
+/** Undefined if the server does not have the file. It does not follow redirects, because a release needs none. */
+async function download(
+  url: URL,
+  bytesMax: number,
+  signal: AbortSignal,
+): Promise<Buffer | 'too long' | undefined> {
+  try {
+    const headers = { accept: url.pathname === '/' ? 'text/html' : '*/*' };
+    const response = await fetch(url, { headers, redirect: 'manual', signal });
+    if (response.status >= 500 || response.status === 429) {
+      throw new Error(`${url} answered with status ${response.status}.`);
+    }
+    if (response.status !== 200) {
+      await response.body?.cancel();
+      return undefined;
+    }
+    const chunks: Uint8Array[] = [];
+    let length = 0;
+    for await (const chunk of response.body ?? []) {
+      length += chunk.length;
+      // Leaving the loop cancels the download.
+      if (length > bytesMax) return 'too long';
+      chunks.push(chunk);
+    }
+    return Buffer.concat(chunks);
+  } catch (error) {
+    signal.throwIfAborted();
+    throw new AgentError('WEB_CLIENT_UNAVAILABLE', reasonOf(error), { cause: error });
+  }
+}
+
+/** `fetch` has the reason in the cause of its error. */
+function reasonOf(error: unknown): string {
+  const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
+  return cause instanceof Error ? cause.message : String(cause);
+}
+
+/** The files that a page loads: paths on this server, and whole addresses of others. */
+function namesIn(page: string, origin: string): readonly string[] {
+  const names = [...page.matchAll(LOADED)].map(([, quoted, single, bare]) => {
+    const name = quoted ?? single ?? bare ?? '';
+    const url = URL.parse(name, origin);
+    return url?.origin === origin ? url.pathname : (url?.href ?? name);
+  });
+  return [...new Set(names)];
+}

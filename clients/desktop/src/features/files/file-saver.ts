@@ -1,0 +1,110 @@
+// Saves files for `rockpool receive` and `rockpool files save`, and says what it does.
+
+import { bytesInWords, countInWords } from '@rockpool/client-core';
+import { fileInWords } from '../../cli/event-words.ts';
+import type { LiveLine } from '../../cli/live-line.ts';
+import { progressLine } from '../../cli/progress-line.ts';
+import type { AgentTask } from '../../cli/with-agent.ts';
+import type { AgentProgress, ReadyFile } from '../../control/messages.ts';
+import { failureOf } from '../../platform/failure.ts';
+import { jsonLine, plainLine } from '../../platform/plain-text.ts';
+import type { SaveOptions } from '../../platform/saving/save-file.ts';
+import { type Saved, saveReceived } from './save-received.ts';
+
+const RENAMED_SHOWN_MAX = 20;
+const NOT_UNPACKED = {
+  damaged: 'is damaged',
+  pathsRefused: 'has paths that this file system refuses',
+};
+
+export class FileSaver {
+  /** The message for the person if the command is interrupted now. */
+  unfinished = '';
+  readonly #task: AgentTask;
+  readonly #line: LiveLine;
+  readonly #directory: string;
+  readonly #json: boolean;
+  /** Entries whose download was announced in a log. */
+  readonly #announcedDownloads = new Set<string>();
+  #skipped: unknown;
+
+  constructor(task: AgentTask, line: LiveLine, directory: string, json: boolean) {
+    this.#task = task;
+    this.#line = line;
+    this.#directory = directory;
+    this.#json = json;
+  }
+
+  showDownload(progress: AgentProgress): void {
+    const { entry, name, size } = progress;
+    this.unfinished = 'The agent continues to download. Run the command again to save the files.';
+    if (this.#line.isVisible) this.#line.show(progressLine(progress, this.#line.columns));
+    if (this.#line.isVisible || this.#announcedDownloads.has(entry)) return;
+    this.#announcedDownloads.add(entry);
+    this.#line.printMessage(plainLine(`Downloading ${name} (${bytesInWords(size)})`));
+  }
+
+  /** `save` writes something else than the whole file. */
+  async save(
+    file: ReadyFile,
+    save = (options: SaveOptions) => saveReceived(this.#task.agent, file, options),
+  ): Promise<void> {
+    const { pool, entry, size, from, isWhisper, folder } = file;
+    const name = folder?.name ?? file.name;
+    this.unfinished = `Not saved: ${name}. The same command saves it from its beginning.`;
+    // Printed before saving, which can take long. A log shows no progress.
+    const how = isWhisper ? 'as a whisper from' : 'from';
+    this.#tell(`Saving ${fileInWords(file)} ${how} ${from} in ${pool.name}`);
+    const onBytes = (bytes: number) => {
+      if (!this.#line.isVisible) return;
+      const progress = { name, size, bytes, bytesPerSecond: 0 };
+      this.#line.show(progressLine(progress, this.#line.columns, 'saving'));
+    };
+    const saved = await save({ directory: this.#directory, signal: this.#task.signal, onBytes });
+    this.unfinished = '';
+    this.#line.hide();
+    this.#tellChanges(name, saved);
+    const { path, files, renamed, notUnpacked } = saved;
+    const changes = { notUnpacked, ...(renamed.length > 0 && { renamed }) };
+    const facts = { path, name, size, from, pool, entry, isWhisper, files, ...changes };
+    this.#line.printResult(this.#json ? jsonLine({ event: 'saved', ...facts }) : path);
+  }
+
+  /** A file for which the directory has no room must not hold up later ones. The agent does not offer it to this command again. */
+  async saveOrSkip(file: ReadyFile): Promise<void> {
+    try {
+      await this.save(file);
+    } catch (error) {
+      if (failureOf(error)?.code !== 'SAVE_FULL') throw error;
+      this.#skipped ??= error;
+      this.unfinished = '';
+      this.#line.hide();
+      this.#tell(`Not saved: ${fileInWords(file)} does not fit into ${this.#directory}.`);
+    }
+  }
+
+  failIfSkipped(): void {
+    if (this.#skipped !== undefined) throw this.#skipped;
+  }
+
+  #tellChanges(name: string, { path, renamed, notUnpacked }: Saved): void {
+    if (notUnpacked !== undefined) {
+      this.#tell(
+        `The folder ${name} ${NOT_UNPACKED[notUnpacked]}. Its archive is saved as ${path}.`,
+      );
+    }
+    for (const { from, to } of renamed.slice(0, RENAMED_SHOWN_MAX)) {
+      this.#tell(`Renamed in ${path}: ${from} is ${to}`);
+    }
+    const more = renamed.length - RENAMED_SHOWN_MAX;
+    if (more > 0) {
+      this.#tell(
+        `${countInWords(more, 'more path was', 'more paths were')} renamed; --json lists all.`,
+      );
+    }
+  }
+
+  #tell(message: string): void {
+    this.#line.printMessage(plainLine(message));
+  }
+}

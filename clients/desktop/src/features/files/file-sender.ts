@@ -1,0 +1,258 @@
+// Offers what `rockpool send` names, one after another, and reports the deliveries.
+
+import { setTimeout } from 'node:timers/promises';
+import type { Terminal } from '@rockpool/cli';
+import { bytesInWords, isAutoDownloaded } from '@rockpool/client-core';
+import { AgentConnection } from '../../agent/control-client.ts';
+import { LiveLine } from '../../cli/live-line.ts';
+import { progressLine } from '../../cli/progress-line.ts';
+import { type AgentProgress, DELIVERIES_MAX, type Recipient } from '../../control/messages.ts';
+import { AgentError } from '../../platform/agent-errors.ts';
+import { failureOf } from '../../platform/failure.ts';
+import { firstChange } from '../../platform/originals/read-original.ts';
+import { jsonLine, plainLine } from '../../platform/plain-text.ts';
+import type { FileToSend, ItemToSend } from '../../platform/sending/file-to-send.ts';
+import { copyOriginal, retractOffer, stateOfOffer } from './copy-original.ts';
+import { changeInWords, type OfferedItem, type OfferOptions, offerItem } from './offer.ts';
+import {
+  deliveredMessage,
+  nobodyOnlineMessage,
+  noRoomMessage,
+  offeredMessage,
+  skippedMessages,
+} from './send-messages.ts';
+
+/** Errors that concern only one file; the other files are still sent. */
+const SINGLE_FILE_ERRORS = ['SEND_UNREADABLE', 'SEND_CHANGED'];
+/** Originals stay open, so that one that is moved or deleted during the delivery can still be copied. */
+const OPEN_FILES_MAX = 256;
+const UNREADABLE_PAUSE_MS = 1000;
+
+interface Offer extends Omit<OfferedItem, 'file' | 'original'> {
+  readonly path: string;
+  readonly item: ItemToSend;
+  /** While it is read in place. */
+  original: OfferedItem['original'];
+  readonly file: FileToSend | undefined;
+  isUnreadable?: boolean;
+  /** The people of whom it was said that they lack room for it. */
+  toldWithoutRoom?: Set<string>;
+  state: 'offered' | 'lost' | 'delivered' | 'failed';
+}
+
+export interface SenderOptions {
+  readonly isInPlace: boolean;
+  readonly json?: boolean | undefined;
+  readonly again?: boolean | undefined;
+  readonly preserve?: boolean | undefined;
+  readonly name?: string | undefined;
+}
+
+export class FileSender {
+  /** The error of the first file that could not be offered or delivered. */
+  failure: unknown;
+  /** The paths that the person typed. */
+  readonly offeredPaths = new Set<string>();
+  readonly #line: LiveLine;
+  readonly #agent: AgentConnection;
+  readonly #pool: Recipient;
+  readonly #json: boolean;
+  readonly #options: OfferOptions;
+  /** By entry. */
+  readonly #offers = new Map<string, Offer>();
+  readonly #open = new Set<FileToSend>();
+  #hasWarnedNobodyOnline = false;
+
+  constructor(terminal: Terminal, agent: AgentConnection, pool: Recipient, options: SenderOptions) {
+    this.#line = new LiveLine(terminal);
+    this.#agent = agent;
+    this.#pool = pool;
+    this.#json = options.json === true;
+    this.#options = {
+      to: { pool: pool.id },
+      again: options.again === true,
+      isInPlace: options.isInPlace,
+      isPreserved: options.preserve,
+      name: options.name,
+      input: terminal.input,
+      onRead: (progress) => this.#showReading(progress),
+    };
+  }
+
+  /** Offered files that nobody else has yet. */
+  notDelivered(): { readonly paths: readonly string[]; readonly hasOriginals: boolean } {
+    const offers = this.#offersIn('offered', 'lost');
+    return {
+      paths: offers.map(({ path }) => path),
+      hasOriginals: offers.some((it) => it.original !== undefined),
+    };
+  }
+
+  async close(): Promise<void> {
+    this.#line.hide();
+    await Promise.all(Array.from(this.#open, (file) => file.close()));
+  }
+
+  async offerAll(items: readonly ItemToSend[]): Promise<void> {
+    for (const item of items) {
+      try {
+        await this.#offer(item);
+      } catch (error) {
+        const failure = failureOf(error);
+        if (items.length === 1 || !SINGLE_FILE_ERRORS.includes(failure?.code ?? '')) throw error;
+        this.failure ??= error;
+        this.#tell(`${item.path} was not offered. ${failure?.message}`);
+      }
+    }
+  }
+
+  async waitForDelivery(): Promise<void> {
+    const { id: pool, device } = this.#pool;
+    for (;;) {
+      const offers = this.#offersIn('offered').slice(0, DELIVERIES_MAX);
+      if (offers.length === 0) return;
+      const entries = offers.map(({ entryId }) => entryId);
+      await this.#agent.request(
+        { op: 'delivery', pool, entries, ...(device && { device: device.id }) },
+        { onProgress: (progress) => this.#showProgress(progress) },
+      );
+      for (const offer of this.#offersIn('lost')) await this.#replaceOriginal(offer);
+    }
+  }
+
+  /** For a command that ends before the delivery: the person may delete the originals next. Never rejects. */
+  async leaveCopies(onProgress?: () => void): Promise<void> {
+    const offers = this.#offersIn('offered', 'lost').filter((it) => it.original !== undefined);
+    if (offers.length === 0) return;
+    const onRead: OfferOptions['onRead'] = (progress) => {
+      onProgress?.();
+      this.#showReading(progress);
+    };
+    let agent: AgentConnection | undefined;
+    for (const offer of offers) {
+      try {
+        // An interruption has closed the first connection.
+        agent ??= await AgentConnection.open(this.#agent.dataDirectory);
+        const state = await stateOfOffer(agent, this.#pool.id, offer.entryId);
+        if (state !== 'original' && state !== 'originalLost') continue;
+        this.#tell(
+          `Copying ${offer.path} to the agent, which delivers it later. Ctrl-C skips this.`,
+        );
+        if (await copyOriginal(agent, offer, { ...this.#options, onRead }))
+          offer.original = undefined;
+        else if (!(await this.#failIfChanged(agent, offer)))
+          this.#tell(`${offer.path} cannot be copied now.`);
+        else if (this.#offers.size === 1)
+          this.#tell(`${offer.path} has changed and cannot be delivered.`);
+      } catch (error) {
+        this.#tell(`The agent has no copy of ${offer.path}. ${failureOf(error)?.message ?? error}`);
+      }
+    }
+    agent?.close();
+  }
+
+  #offersIn(...states: readonly Offer['state'][]): readonly Offer[] {
+    return [...this.#offers.values()].filter(({ state }) => states.includes(state));
+  }
+
+  async #offer(item: ItemToSend): Promise<void> {
+    const { path, folder } = item;
+    const skipped = folder?.skipped ?? [];
+    for (const message of skippedMessages(path, skipped)) this.#tell(message);
+    for (const each of skipped) this.#printEvent('skipped', path, each);
+    const offered = await offerItem(this.#agent, item, this.#options);
+    const { entryId: entry, shortId, name, size, file, original, isEarlier, isInPlace } = offered;
+    const open = this.#open.size < OPEN_FILES_MAX ? file : undefined;
+    if (open !== undefined) this.#open.add(open);
+    else await file?.close();
+    this.offeredPaths.add(path);
+    this.#offers.set(entry, { ...offered, path, item, original, file: open, state: 'offered' });
+    const files = folder?.original.members.filter(({ kind }) => kind !== 'folder').length;
+    // The settings of the recipients are unknown here.
+    const onRequest = (!this.#pool.isOwn && !isAutoDownloaded(size)) || undefined;
+    const facts = { size, files, isEarlier: isEarlier || undefined, isInPlace, onRequest };
+    this.#printEvent('offered', path, { entry, shortId, ...facts });
+    this.#tell(offeredMessage({ name, ...facts }, this.#pool));
+  }
+
+  /** Gives the agent a copy if the file is still open here with its content. Waits for a disk that does not answer. */
+  async #replaceOriginal(offer: Offer): Promise<void> {
+    const agent = this.#agent;
+    if (offer.file !== undefined && (await copyOriginal(agent, offer, this.#options))) {
+      offer.original = undefined;
+    } else if (await this.#failIfChanged(agent, offer)) return;
+    else {
+      if (!offer.isUnreadable) this.#tell(`${offer.path} cannot be read now. Its offer stays.`);
+      offer.isUnreadable = true;
+      await setTimeout(UNREADABLE_PAUSE_MS);
+      await stateOfOffer(agent, this.#pool.id, offer.entryId);
+    }
+    offer.state = 'offered';
+  }
+
+  /** Resolves to false if the original may still be as it was. */
+  async #failIfChanged(agent: AgentConnection, offer: Offer): Promise<boolean> {
+    const { original, path, entryId, shortId } = offer;
+    const change = original && (await firstChange(original));
+    if (original !== undefined && (change?.how ?? 'cannot be read') === 'cannot be read')
+      return false;
+    offer.state = 'failed';
+    const words = original === undefined ? `${path} has changed.` : await changeInWords(original);
+    const error = new AgentError('SEND_ORIGINAL_LOST', words);
+    // Otherwise recipients would wait for it for good.
+    if (!offer.isEarlier) await retractOffer(agent, this.#pool.id, entryId);
+    this.#printEvent('originalLost', path, { entry: entryId, shortId });
+    if (this.#offers.size > 1) this.#tell(`${path} was not delivered. ${error.detail}`);
+    this.failure ??= error;
+    return true;
+  }
+
+  #showReading({ name, bytes, size }: Parameters<NonNullable<OfferOptions['onRead']>>[0]): void {
+    if (!this.#line.isVisible) return;
+    this.#line.show(
+      size === undefined
+        ? plainLine(`reading ${bytesInWords(bytes)} of ${name}`)
+        : progressLine({ name, size, bytes, bytesPerSecond: 0 }, this.#line.columns, 'reading'),
+    );
+  }
+
+  #showProgress(progress: AgentProgress): void {
+    const offer = this.#offers.get(progress.entry);
+    if (offer?.state !== 'offered') return;
+    const { entry, devices, withoutRoom = [] } = progress;
+    if (devices === 0) for (const person of withoutRoom) this.#tellNoRoom(offer, person);
+    if (devices > 0) {
+      offer.state = 'delivered';
+      this.#printEvent('delivered', offer.path, { entry, devices });
+      this.#tell(deliveredMessage(offer.name, devices, this.#pool));
+    } else if (progress.isOriginalLost) offer.state = 'lost';
+    else if (progress.online === 0 && progress.bytes === 0) {
+      const { device, name } = this.#pool;
+      this.#line.show(plainLine(`Waiting for ${device?.name ?? `somebody in ${name}`}`));
+      if (this.#hasWarnedNobodyOnline) return;
+      this.#hasWarnedNobodyOnline = true;
+      this.#line.printMessage(nobodyOnlineMessage(progress.awaited ?? [], this.#pool));
+    } else if (this.#line.isVisible) {
+      this.#line.show(progressLine({ ...progress, name: offer.name }, this.#line.columns));
+    }
+  }
+
+  #tellNoRoom(offer: Offer, person: string): void {
+    offer.toldWithoutRoom ??= new Set();
+    if (offer.toldWithoutRoom.has(person)) return;
+    offer.toldWithoutRoom.add(person);
+    this.#printEvent('noRoom', offer.path, { entry: offer.entryId, person });
+    this.#tell(noRoomMessage(offer.name, person));
+  }
+
+  #tell(message: string): void {
+    this.#line.hide();
+    this.#line.printMessage(plainLine(message));
+  }
+
+  /** Prints a JSON event if --json was given. */
+  #printEvent(event: string, file: string, facts: object): void {
+    const { id, name } = this.#pool;
+    if (this.#json) this.#line.printResult(jsonLine({ event, file, pool: { id, name }, ...facts }));
+  }
+}

@@ -1,0 +1,129 @@
+// The actions of `rockpool files` for links with which somebody without an account gets a file.
+
+import { lstat } from 'node:fs/promises';
+import { UsageError } from '@rockpool/cli';
+import { bytesInWords } from '@rockpool/client-core';
+import { choose, shortId } from '../../agent/choose.ts';
+import { localTime } from '../../cli/local-time.ts';
+import { textTable } from '../../cli/text-table.ts';
+import { AgentError } from '../../platform/agent-errors.ts';
+import { failureOf } from '../../platform/failure.ts';
+import { jsonLine, plainLine } from '../../platform/plain-text.ts';
+import { durationMs } from '../../platform/read-since.ts';
+import { findFilesToSend, STANDARD_INPUT } from '../../platform/sending/file-to-send.ts';
+import { type FileId, LINK_LIFE_MS, type ListedLink } from './file-types.ts';
+import { type FilesAction, type FilesTask, fileNamed, printList, report } from './files-action.ts';
+import { download } from './files-change.ts';
+import { offerItem } from './offer.ts';
+import { skippedMessages } from './send-messages.ts';
+
+const LIFE_MS_MAX = 30 * 24 * 3_600_000;
+
+const link: FilesAction = {
+  takes: ['ID|PATH'],
+  options: ['for', 'once', 'in-place'],
+  prepare([choice = ''], { for: time, once: isOnce = false, 'in-place': isInPlace = false }) {
+    const lifeMs = time === undefined ? LINK_LIFE_MS : (durationMs(time) ?? 0);
+    if (lifeMs === 0 || lifeMs > LIFE_MS_MAX) {
+      throw new UsageError('--for takes a time of at most 30 days, such as 30m, 12h or 7d');
+    }
+    return async (task) => {
+      const file = (await isPath(task, choice))
+        ? await offerPath(task, choice, isInPlace)
+        : await fetched(task, choice);
+      const made = (await task.agent.request({
+        op: 'link',
+        ...file,
+        lifeMs,
+        isOnce,
+      })) as ListedLink;
+      task.line.hide();
+      task.line.printResult(task.json ? jsonLine({ event: 'link', ...made }) : made.link);
+      const use = `${isOnce ? 'once ' : ''}until ${localTime(made.expiresMs)}`;
+      task.line.printMessage(
+        plainLine(`Whoever has this link can download ${made.name} ${use}, while the agent runs.`),
+      );
+    };
+  },
+};
+
+/** Throws FILE_AMBIGUOUS if it names both something in this directory and an offer. */
+async function isPath(task: FilesTask, choice: string): Promise<boolean> {
+  if (choice === STANDARD_INPUT || /[/\ufffd]./.test(choice)) return true;
+  if ((await lstat(choice).catch(() => undefined)) === undefined) return false;
+  let offer = 'several offers';
+  try {
+    const { shortId, pool } = await fileNamed(task, choice);
+    offer = `the offer ${shortId} in ${pool.name}`;
+  } catch (error) {
+    const code = failureOf(error)?.code;
+    if (code === 'FILE_UNKNOWN') return true;
+    if (code !== 'FILE_AMBIGUOUS') throw error;
+  }
+  const detail = `"${choice}" names ${offer}, and something in this directory: for that, write ./${choice}.`;
+  throw new AgentError('FILE_AMBIGUOUS', detail);
+}
+
+async function fetched(task: FilesTask, choice: string): Promise<FileId> {
+  const file = await fileNamed(task, choice);
+  await download(task, file);
+  return { pool: file.pool.id, entry: file.entry };
+}
+
+/** Offers it in "My devices", where nobody else sees it. */
+async function offerPath(task: FilesTask, path: string, isInPlace: boolean): Promise<FileId> {
+  const { agent, context, signal, line } = task;
+  const pool = (await agent.request({ op: 'ownPool' })) as string;
+  const found = await findFilesToSend([path], { ...context, signal });
+  const [item = { path, location: path }] = found;
+  for (const message of skippedMessages(path, item.folder?.skipped ?? [])) {
+    line.printMessage(plainLine(message));
+  }
+  const { input } = context.terminal;
+  const offered = await offerItem(agent, item, { to: { pool }, again: false, isInPlace, input });
+  await offered.file?.close();
+  return { pool, entry: offered.entryId };
+}
+
+const links: FilesAction = {
+  takes: [],
+  options: [],
+  prepare: () => async (task) => {
+    const all = await task.agent.list<ListedLink>({ of: 'links', ...task.source });
+    const rowOf = (it: ListedLink) => [
+      shortId(it.id),
+      it.name,
+      bytesInWords(it.size),
+      localTime(it.expiresMs),
+      it.isRevoked ? 'revoked' : String(it.isOnce ? 'once' : it.downloads),
+      it.link,
+    ];
+    printList(task, all, {
+      event: 'link',
+      none: 'There are no links. Make one: rockpool files link FILE',
+      table: () => textTable(['id', 'name', 'size', 'until', 'downloads', 'link'], all.map(rowOf)),
+    });
+  },
+};
+
+const unlink: FilesAction = {
+  takes: ['LINK…'],
+  options: [],
+  prepare: (choices) => async (task) => {
+    const all = await task.agent.list<ListedLink>({ of: 'links' });
+    const chosen = choices.map((choice) => {
+      // An error would repeat the choice, and a link is a secret.
+      const typed = choice.includes('#') ? 'this link' : choice;
+      return all.find(({ link, id }) => link === choice || id === choice) ?? choose(all, typed);
+    });
+    for (const { id, name, deviceId } of new Set(chosen)) {
+      await task.agent.request({ op: 'unlink', id });
+      const end = deviceId
+        ? 'ends as soon as the device that made it is online together with another of yours'
+        : 'no longer works';
+      report(task, { event: 'unlinked', id, name, deviceId }, `The link to ${name} ${end}.`);
+    }
+  },
+};
+
+export const LINK_ACTIONS = { link, links, unlink };

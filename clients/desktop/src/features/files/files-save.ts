@@ -1,0 +1,121 @@
+// `rockpool files save` and `rockpool files show`.
+
+import { spawn } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { type Environment, UsageError } from '@rockpool/cli';
+import type { ReadyFile } from '../../control/messages.ts';
+import { AgentError } from '../../platform/agent-errors.ts';
+import { jsonLine, plainLine } from '../../platform/plain-text.ts';
+import { type ReceivedFile, withReceivedFile } from '../../platform/saving/received-file.ts';
+import { copySlices } from '../../platform/saving/save-file.ts';
+import { membersOf, partAt, savePart } from '../../platform/saving/save-part.ts';
+import { removeLeftovers } from '../../platform/saving/temporary-files.ts';
+import { FileSaver } from './file-saver.ts';
+import type { ListedFile, ListedTransfer } from './file-types.ts';
+import { type FilesAction, type FilesTask, fileNamed } from './files-action.ts';
+import { download } from './files-change.ts';
+import { noteSaved } from './save-received.ts';
+
+const OPENERS: Readonly<Record<string, string>> = { darwin: 'open', win32: 'explorer' };
+/** An opener that still runs after this time has become the file manager. */
+const OPENER_WAIT_MS = 2000;
+
+export const saveAction: FilesAction = {
+  takes: ['ID', '[INSIDE]', '[-]'],
+  options: ['into'],
+  prepare([choice = '', ...more], { into, json }) {
+    const isPrinted = more.at(-1) === '-' || into === '-';
+    const [inside, surplus] = more.at(-1) === '-' ? more.slice(0, -1) : more;
+    if (surplus !== undefined)
+      throw new UsageError('rockpool files save takes one path in a folder');
+    if (isPrinted && (json || (into ?? '-') !== '-')) {
+      throw new UsageError('- writes the file to standard output, so leave out --json and --into');
+    }
+    return async (task) => {
+      const file = await fileNamed(task, choice);
+      const directory = isPrinted ? undefined : (into ?? '.');
+      if (directory !== undefined) await removeLeftovers(directory);
+      if (inside !== undefined) return saveInside(task, file, inside, directory);
+      const ready = (await download(task, file)) as ReadyFile;
+      if (directory === undefined)
+        return withReceivedFile(task.agent, ready, (it) => print(task, it));
+      await new FileSaver(task, task.line, directory, task.json).save(ready);
+    };
+  },
+};
+
+/** Without a directory, it writes to standard output. */
+async function saveInside(task: FilesTask, file: ListedFile, inside: string, directory?: string) {
+  const { agent, line, json } = task;
+  if (file.files === undefined) {
+    throw new AgentError(
+      'FOLDER_PATH_UNKNOWN',
+      `${file.name} is no folder; --into DIR says where to save it.`,
+    );
+  }
+  await withReceivedFile(agent, { ...file, isEarly: true }, async (archive) => {
+    const part = partAt(await membersOf(archive), inside);
+    if (directory === undefined) {
+      if ('file' in part) return print(task, part.file);
+      throw new AgentError('FOLDER_PATH_UNKNOWN', `${inside} is a folder; save it without -.`);
+    }
+    const { pool, entry, from, isWhisper } = file;
+    const { name, size } = part;
+    const ready = { pool, entry, name, size, from: from.name, ...(isWhisper && { isWhisper }) };
+    await new FileSaver(task, line, directory, json).save(ready, async (options) => {
+      const saved = await savePart(archive, part, options);
+      await noteSaved(agent, file, saved.path, { isOnlyNoted: true });
+      return saved;
+    });
+  });
+}
+
+/** What other people wrote could give commands to a terminal. */
+async function print(
+  { context, line, signal }: FilesTask,
+  file: Pick<ReceivedFile, 'size' | 'read'>,
+) {
+  const { write, interactive } = context.terminal;
+  if (write === undefined || interactive) {
+    throw new UsageError('- does not write to a terminal: add | less or > FILE');
+  }
+  line.hide();
+  await copySlices(file, write, { signal });
+}
+
+export const showAction: FilesAction = {
+  takes: ['ID'],
+  options: [],
+  prepare:
+    ([choice = '']) =>
+    async (task) => {
+      const { pool, entry, name } = await fileNamed(task, choice);
+      const history = await task.agent.list<ListedTransfer>({ of: 'history', pool: pool.id });
+      const path = history.findLast((it) => it.isThisDevice && it.entry === entry)?.savedAs;
+      if (path === undefined || !existsSync(path))
+        throw new AgentError('FILE_NOT_SAVED', path ?? name);
+      // The directory around it: opening what somebody else sent could start a program.
+      await openDirectory(dirname(path), task.context.env);
+      task.line.printResult(
+        task.json ? jsonLine({ event: 'shown', pool, entry, path }) : plainLine(path),
+      );
+    },
+};
+
+function openDirectory(directory: string, env: Environment): Promise<void> {
+  const program = OPENERS[process.platform] ?? 'xdg-open';
+  return new Promise((resolve, reject) => {
+    const fail = () => reject(new AgentError('FILE_MANAGER_MISSING', `It is in ${directory}.`));
+    const opener = spawn(program, [directory], { env, stdio: 'ignore', detached: true });
+    opener.unref();
+    const timer = setTimeout(resolve, OPENER_WAIT_MS);
+    opener.once('error', fail);
+    opener.once('close', (code) => {
+      clearTimeout(timer);
+      // Explorer ends with 1 after a success too.
+      if (code === 0 || program === 'explorer') resolve();
+      else fail();
+    });
+  });
+}

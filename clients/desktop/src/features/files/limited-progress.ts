@@ -1,0 +1,24 @@
+import type { Clock, Id } from '@rockpool/client-core';
+import type { Caller } from '../../agent/control-server.ts';
+import type { AgentProgress } from '../../control/messages.ts';
+
+/** The minimum time between two progress events of a file. Its last event is sent at once. */
+const PROGRESS_INTERVAL_MS = 250;
+
+/** Sends progress events to the command, but no repeated ones, and not more often than PROGRESS_INTERVAL_MS. */
+export function limitedProgress(clock: Clock, caller: Caller): (event: AgentProgress) => void {
+  const lastSent = new Map<Id, { readonly atMs: number; readonly json: string }>();
+  return (event) => {
+    const last = lastSent.get(event.entry);
+    const isLast =
+      event.bytes === event.size ||
+      event.isOriginalLost === true ||
+      event.withoutRoom !== undefined;
+    const isTooSoon = last !== undefined && clock.nowMs() - last.atMs < PROGRESS_INTERVAL_MS;
+    if (isTooSoon && !isLast) return;
+    const json = JSON.stringify(event);
+    if (json === last?.json) return;
+    lastSent.set(event.entry, { atMs: clock.nowMs(), json });
+    caller.sendProgress(event);
+  };
+}

@@ -1,0 +1,170 @@
+// Finds the next file that no command has saved yet. Downloads it if necessary, even if it is too large to be downloaded
+// automatically.
+
+import type {
+  BlobPort,
+  ClientView,
+  Clock,
+  FileEntry,
+  Id,
+  PoolView,
+  Rockpool,
+} from '@rockpool/client-core';
+import type { Caller } from '../../agent/control-server.ts';
+import type { Present } from '../../agent/find-messages.ts';
+import { allPools, countOnlineDevices, fileEntries } from '../../agent/pool-facts.ts';
+import { waitForView } from '../../agent/wait-for-view.ts';
+import type { AgentProgress, ReadyFile } from '../../control/messages.ts';
+import { AgentError } from '../../platform/agent-errors.ts';
+import { Downloads } from './downloads.ts';
+import { Patience } from './patience.ts';
+import type { SavedFiles } from './saved-files.ts';
+
+export interface NextFileOptions {
+  readonly rockpool: Rockpool;
+  readonly blobs: BlobPort;
+  readonly saved: SavedFiles;
+  readonly caller: Caller;
+  /** Only return files from this pool. */
+  readonly pool?: Id;
+  /** If every file is saved, wait until somebody offers another one. */
+  readonly wait: boolean;
+  readonly isOnce?: boolean;
+  readonly clock: Clock;
+  /** When the agent started. */
+  readonly startedMs: number;
+  readonly onProgress: (event: AgentProgress) => void;
+}
+
+interface OfferedFile {
+  readonly pool: PoolView;
+  readonly entry: FileEntry;
+}
+
+/** Resolves to null if every file is saved and `wait` is false, or if `isOnce` is set and no more file comes. */
+export async function nextFile(options: NextFileOptions): Promise<ReadyFile | null> {
+  const { rockpool, saved, caller } = options;
+  const refused = new AbortController();
+  const downloads = new Downloads(options, refused);
+  const patience = new Patience(options.clock, options.startedMs);
+  const signal = AbortSignal.any([caller.gone, refused.signal, patience.over]);
+  const select = (view: ClientView) => {
+    const unsaved = filesFromOthers(view, options.pool).filter(({ pool, entry }) => {
+      return saved.isAvailable(pool.id, entry.id) && !entry.transfer.isPaused;
+    });
+    const complete = unsaved.find(({ entry }) => entry.transfer.state === 'complete');
+    if (complete !== undefined) {
+      // Reserved in the same turn, so that two commands never get the same file.
+      saved.reserve(complete.pool.id, complete.entry.id, caller);
+      return complete;
+    }
+    downloads.update(unsaved);
+    for (const { pool, entry } of unsaved) {
+      if (entry.transfer.state === 'receiving') options.onProgress(receivingProgress(pool, entry));
+    }
+    const [oldest] = unsaved;
+    if (oldest !== undefined && unsaved.every(({ entry }) => !entry.transfer.peopleOnline)) {
+      options.onProgress({ ...receivingProgress(oldest.pool, oldest.entry), isUnavailable: true });
+    }
+    if (allPools(view).some((pool) => pool.isReading)) return undefined;
+    if (options.isOnce) patience.update(unsaved.map(({ entry }) => entry));
+    return unsaved.length > 0 || options.wait || options.isOnce ? undefined : null;
+  };
+  try {
+    for (;;) {
+      const file = await waitForView(rockpool, signal, select);
+      const ready = file && (await readyFile(rockpool, file, signal));
+      if (ready !== undefined) return ready;
+      if (file !== null) saved.release(file.pool.id, file.entry.id);
+    }
+  } catch (error) {
+    if (!patience.over.aborted) throw error;
+    const { failure } = downloads;
+    if (failure !== undefined) throw failure;
+    return null;
+  } finally {
+    patience.stop();
+  }
+}
+
+/** Downloads the file of this message, whether or not a command has saved it. */
+export async function wholeFile(
+  context: Pick<NextFileOptions, 'rockpool' | 'blobs'>,
+  message: Present,
+  gone: AbortSignal,
+  onProgress: NextFileOptions['onProgress'],
+): Promise<ReadyFile> {
+  const { rockpool } = context;
+  if (message.entry.kind !== 'file') throw new AgentError('MESSAGE_NOT_A_FILE');
+  const refused = new AbortController();
+  const downloads = new Downloads(context, refused);
+  const signal = AbortSignal.any([gone, refused.signal]);
+  const select = (view: ClientView) => {
+    const pool = allPools(view).find(({ id }) => id === message.pool.id);
+    const entry = fileEntries(pool).find(({ id }) => id === message.entry.id);
+    if (pool?.isReading && entry === undefined) return undefined;
+    if (pool === undefined || entry === undefined) throw new AgentError('ENTRY_UNKNOWN');
+    if (entry.transfer.state === 'complete') return { pool, entry };
+    downloads.update([{ pool, entry }]);
+    onProgress(receivingProgress(pool, entry));
+    return undefined;
+  };
+  for (;;) {
+    const ready = await readyFile(rockpool, await waitForView(rockpool, signal, select), signal);
+    if (ready !== undefined) return ready;
+  }
+}
+
+/** Undefined if its content was an original of this device that is lost, so that it must be downloaded. */
+async function readyFile(
+  rockpool: Rockpool,
+  { pool, entry }: OfferedFile,
+  signal: AbortSignal,
+): Promise<ReadyFile | undefined> {
+  const opened = await rockpool.openFile(pool.id, entry.id);
+  if (!opened.ok && opened.error.code === 'FILE_ORIGINAL_LOST') {
+    // The view shows the loss a little later.
+    await waitForView(rockpool, signal, (view) => {
+      const files = fileEntries(allPools(view).find(({ id }) => id === pool.id));
+      return files.some((it) => it.id === entry.id && it.transfer.isOriginal) ? undefined : true;
+    });
+    return undefined;
+  }
+  const blob = opened.ok ? opened.value.blobName : undefined;
+  return {
+    pool: { id: pool.id, name: pool.name },
+    entry: entry.id,
+    name: entry.name,
+    size: entry.size,
+    from: entry.author.name,
+    mediaType: entry.mediaType,
+    ...(entry.whisperTo && { isWhisper: true }),
+    ...(entry.folder && { folder: entry.folder }),
+    ...(blob !== undefined && { blob }),
+  };
+}
+
+/**
+ * Files that other devices offer, including other devices of the same person; the oldest first. Without those of
+ * members who were not allowed to write.
+ */
+function filesFromOthers(view: ClientView, only: Id | undefined): readonly OfferedFile[] {
+  return allPools(view)
+    .filter((pool) => only === undefined || pool.id === only)
+    .flatMap((pool) => fileEntries(pool).map((entry) => ({ pool, entry })))
+    .filter(({ entry }) => entry.deviceId !== view.me?.deviceId && !entry.isUnpermitted)
+    .sort((a, b) => a.entry.timeMs - b.entry.timeMs);
+}
+
+function receivingProgress(pool: PoolView, entry: FileEntry): AgentProgress {
+  const { id, name, size, transfer } = entry;
+  return {
+    entry: id,
+    name,
+    size,
+    bytes: transfer.bytesHeld,
+    bytesPerSecond: transfer.bytesPerSecond,
+    devices: transfer.completeOn,
+    online: countOnlineDevices(pool),
+  };
+}

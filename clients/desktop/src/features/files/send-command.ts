@@ -1,0 +1,83 @@
+// `rockpool send`: offers files and folders in a pool, and waits until a recipient has all of each.
+
+import { type CommandContext, readArguments, type Subcommand, UsageError } from '@rockpool/cli';
+import {
+  AGENT_OPTIONS,
+  AGENT_OPTIONS_USAGE,
+  type AgentTask,
+  recipientOf,
+  TO_USAGE,
+  withAgent,
+} from '../../cli/with-agent.ts';
+import { findFilesToSend } from '../../platform/sending/file-to-send.ts';
+import { tellOfPause } from '../limits/limits-command.ts';
+import { FileSender } from './file-sender.ts';
+import { unfinishedMessage } from './send-messages.ts';
+
+export const sendCommand: Subcommand = {
+  name: 'send',
+  summary: 'offers files and folders in a pool and waits until a recipient has them',
+  usage: [
+    'rockpool send FILE… --to POOL [--no-wait] [--again] [--copy] [--in-place] [--preserve] [--name NAME]',
+    '',
+    '  FILE               a file, a folder, a pipe, or - for standard input',
+    TO_USAGE,
+    '  --no-wait          do not wait for the delivery; the agent keeps a copy and delivers it later',
+    '  --again            offer a file again even if this device already offers it',
+    '  --copy             the agent keeps a copy, so that you can change or delete the original at once',
+    '  --in-place         the agent keeps no copy of what has 4 MiB or more, even if this command ends before the delivery',
+    '  --preserve         send a single file with its time and executable bit; folders always have them',
+    '  --name NAME        the name that recipients see, for one file, folder or pipe',
+    AGENT_OPTIONS_USAGE,
+  ].join('\n'),
+  run(context: CommandContext): Promise<number> {
+    const { options, paths, to } = readSendArguments(context.args);
+    const waits = options['no-wait'] !== true;
+    const isInPlace = options['in-place'] ?? (waits && options.copy !== true);
+    let sender: FileSender | undefined;
+    const send = async ({ agent, signal }: AgentTask) => {
+      const pool = await recipientOf(agent, to);
+      await tellOfPause(agent, context.terminal.error);
+      // Checks all files first, so that one wrong path does not leave only some files offered.
+      const items = await findFilesToSend(paths, { ...context, signal });
+      sender = new FileSender(context.terminal, agent, pool, { ...options, isInPlace });
+      try {
+        await sender.offerAll(items);
+        if (waits) await sender.waitForDelivery();
+      } finally {
+        if (!options['in-place']) await sender.leaveCopies(context.postponeExit);
+        await sender.close();
+      }
+      if (sender.failure !== undefined) throw sender.failure;
+    };
+    // A closed terminal interrupts the command too, so that it leaves copies.
+    const hungUp = new Promise<void>((resolve) => context.onHangUp?.(resolve));
+    const stopped = Promise.race([context.stopped, hungUp]);
+    return withAgent({ ...context, stopped }, options, send, () => {
+      const notOffered = new Set(paths);
+      for (const path of sender?.offeredPaths ?? []) notOffered.delete(path);
+      const { paths: notDelivered = [], hasOriginals = false } = sender?.notDelivered() ?? {};
+      return unfinishedMessage([...notOffered], notDelivered, hasOriginals);
+    });
+  },
+};
+
+function readSendArguments(args: readonly string[]) {
+  const { values: options, positionals: paths } = readArguments(args, {
+    ...AGENT_OPTIONS,
+    to: { type: 'string' },
+    'no-wait': { type: 'boolean' },
+    again: { type: 'boolean' },
+    copy: { type: 'boolean' },
+    'in-place': { type: 'boolean' },
+    preserve: { type: 'boolean' },
+    name: { type: 'string' },
+  });
+  const { to, name } = options;
+  if (to === undefined) throw new UsageError('--to POOL is missing');
+  if (paths.length === 0) throw new UsageError('name the files to send');
+  if (options.copy && options['in-place']) throw new UsageError('--copy contradicts --in-place');
+  if (name !== undefined && paths.length > 1) throw new UsageError('--name is for one file');
+  if (name?.trim() === '') throw new UsageError('--name is empty');
+  return { options, paths, to };
+}

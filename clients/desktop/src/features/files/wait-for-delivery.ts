@@ -1,0 +1,67 @@
+// Waits until recipients have the files that a command has offered, and watches their originals meanwhile.
+
+import type { Clock, FileEntry, Id, PoolView, Rockpool } from '@rockpool/client-core';
+import type { Caller } from '../../agent/control-server.ts';
+import { allPools, fileEntries, recipients } from '../../agent/pool-facts.ts';
+import { waitForView } from '../../agent/wait-for-view.ts';
+import type { AgentProgress, Request } from '../../control/messages.ts';
+import { AgentError } from '../../platform/agent-errors.ts';
+import { limitedProgress } from './limited-progress.ts';
+import { checkOriginals } from './lost-originals.ts';
+
+/** Names in one progress event. */
+const WITHOUT_ROOM_MAX = 10;
+const CHECK_INTERVAL_MS = 1000;
+/** The check of a large folder takes seconds. The pause after it is this many times as long. */
+const CHECK_PAUSE_FACTOR = 20;
+
+/** Resolves when a recipient's device has all of each file, or as soon as the original of one is lost. Reports progress. */
+export async function waitForDelivery(
+  { rockpool, clock }: { readonly rockpool: Rockpool; readonly clock: Clock },
+  request: Extract<Request, { op: 'delivery' }>,
+  caller: Caller,
+): Promise<null> {
+  const pending = new Set(request.entries);
+  const onProgress = limitedProgress(clock, caller);
+  const poolNow = () => allPools(rockpool.view()).find(({ id }) => id === request.pool);
+  const pendingIn = (pool?: PoolView) => fileEntries(pool).filter(({ id }) => pending.has(id));
+  const check = async () => {
+    const startMs = clock.nowMs();
+    await checkOriginals(rockpool, request.pool, pendingIn(poolNow()));
+    const pauseMs = Math.max(CHECK_INTERVAL_MS, CHECK_PAUSE_FACTOR * (clock.nowMs() - startMs));
+    if (pending.size > 0) cancelCheck = clock.after(pauseMs, check);
+  };
+  let cancelCheck = clock.after(CHECK_INTERVAL_MS, check);
+  try {
+    return await waitForView(rockpool, caller.gone, () => {
+      const pool = poolNow();
+      const files = pendingIn(pool);
+      if (pool === undefined || files.length < pending.size) throw new AgentError('ENTRY_UNKNOWN');
+      const awaited = recipients(pool, request.device);
+      const progress = files.map((entry) => ({ ...sent(entry, request.device), ...awaited }));
+      for (const event of progress) {
+        onProgress(event);
+        if (event.devices > 0) pending.delete(event.entry);
+      }
+      return pending.size === 0 || progress.some((it) => it.isOriginalLost) ? null : undefined;
+    });
+  } finally {
+    pending.clear();
+    cancelCheck();
+  }
+}
+
+function sent(entry: FileEntry, device?: Id): Omit<AgentProgress, 'online'> {
+  const { id, name, size, transfer } = entry;
+  const { bytesPerSecond, holders = [], isOriginalLost, withoutRoom } = transfer;
+  let { delivery } = transfer;
+  if (device !== undefined && holders.includes(device)) delivery = { devices: 1, bytes: size };
+  // The bytes may be those of another device.
+  else if (device !== undefined && delivery.devices > 0) delivery = { devices: 0, bytes: 0 };
+  // Another device of the person may still deliver it.
+  const lost = isOriginalLost &&
+    delivery.devices === 0 &&
+    holders.length === 0 && { isOriginalLost };
+  const lacking = withoutRoom && { withoutRoom: withoutRoom.slice(0, WITHOUT_ROOM_MAX) };
+  return { entry: id, name, size, bytesPerSecond, ...delivery, ...lost, ...lacking };
+}

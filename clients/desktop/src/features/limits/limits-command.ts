@@ -1,0 +1,121 @@
+// `rockpool limits`: shows and sets how fast and when this device transfers files.
+
+import {
+  type CommandContext,
+  parseSize,
+  readOptions,
+  type Subcommand,
+  UsageError,
+} from '@rockpool/cli';
+import { bytesInWords } from '@rockpool/client-core';
+import type { AgentConnection } from '../../agent/control-client.ts';
+import { AGENT_OPTIONS, AGENT_OPTIONS_USAGE, withAgent } from '../../cli/with-agent.ts';
+import { jsonLine } from '../../platform/plain-text.ts';
+import {
+  type LimitSettings,
+  type LimitsSummary,
+  MINUTES_PER_DAY,
+  NO_LIMITS,
+  parseHours,
+  RATE_MIN,
+} from './limit-settings.ts';
+
+const TEXT = { type: 'string' } as const;
+const NO_LIMIT = ['none', 'unlimited'];
+
+export const limitsCommand: Subcommand = {
+  name: 'limits',
+  summary: 'shows and sets how fast and when this device transfers files',
+  usage: [
+    'rockpool limits [--up RATE] [--down RATE] [--hours FROM-UNTIL] [--metered pause|go] [--battery pause|go]',
+    '',
+    'The limits hold for the files of pools and for shared folders, not for messages. The agent remembers them.',
+    '',
+    '  --up, --down RATE  bytes a second, such as 500KB or 2MB; none: no limit',
+    '  --hours FROM-UNTIL  transfer only at these local times, such as 22:00-07:00; always: at any time',
+    '  --metered pause|go  what to do on a network that costs money',
+    '  --battery pause|go  what to do on a battery that has a fifth or less left',
+    AGENT_OPTIONS_USAGE,
+  ].join('\n'),
+  run(context: CommandContext): Promise<number> {
+    const limits = { up: TEXT, down: TEXT, hours: TEXT, metered: TEXT, battery: TEXT };
+    const options = readOptions(context.args, { ...AGENT_OPTIONS, ...limits });
+    const { up, down, hours, metered, battery } = options;
+    const changes = {
+      ...(up !== undefined && { up: readRate('up', up) }),
+      ...(down !== undefined && { down: readRate('down', down) }),
+      ...(hours !== undefined && { hours: readHours(hours) }),
+      ...(metered !== undefined && { pauseMetered: readPause('metered', metered) }),
+      ...(battery !== undefined && { pauseBattery: readPause('battery', battery) }),
+    };
+    return withAgent(context, options, async ({ agent }) => {
+      const summary = (await agent.request({ op: 'limits', changes })) as LimitsSummary;
+      context.terminal.out(options.json ? limitsAsJson(summary) : limitsInWords(summary));
+    });
+  },
+};
+
+/** Says why a command that transfers files would wait. */
+export async function tellOfPause(agent: AgentConnection, tell: (line: string) => void) {
+  const line = pauseInWords((await agent.request({ op: 'limits', changes: {} })) as LimitsSummary);
+  if (line !== undefined) tell(`${line} \`rockpool limits\` changes that.`);
+}
+
+function readRate(option: string, typed: string): number {
+  const text = typed.trim().replace(/\s*\/\s*s$/i, '');
+  if (NO_LIMIT.includes(text.toLowerCase())) return 0;
+  const rate = parseSize(text);
+  if (rate !== undefined && rate >= RATE_MIN) return Math.round(rate);
+  throw new UsageError(`--${option} takes bytes a second from 50KB on, such as 2MB, or none`);
+}
+
+function readHours(typed: string): LimitSettings['hours'] {
+  const hours = typed.trim().toLowerCase() === 'always' ? NO_LIMITS.hours : parseHours(typed);
+  if (hours !== undefined) return hours;
+  throw new UsageError('--hours takes two different times, such as 22:00-07:00, or always');
+}
+
+function readPause(option: string, typed: string): 0 | 1 {
+  if (typed === 'pause' || typed === 'go') return typed === 'pause' ? 1 : 0;
+  throw new UsageError(`--${option} takes pause or go`);
+}
+
+const timeInWords = (minute: number) =>
+  [Math.floor(minute / 60), minute % 60].map((part) => `${part}`.padStart(2, '0')).join(':');
+
+function hoursInWords([from, until]: LimitSettings['hours']): string {
+  return until - from === MINUTES_PER_DAY ? 'always' : `${timeInWords(from)}-${timeInWords(until)}`;
+}
+
+function pauseInWords({ pause, hours: [from] }: LimitsSummary): string | undefined {
+  const reasons = {
+    hours: `until ${timeInWords(from)}`,
+    metered: 'while the network is metered',
+    battery: 'while the battery is low',
+  };
+  return pause && `Transfers of files are paused ${reasons[pause]}.`;
+}
+
+function limitsInWords(summary: LimitsSummary): string {
+  const rate = (bytes: number) => (bytes === 0 ? 'no limit' : `${bytesInWords(bytes)}/s`);
+  return [
+    `upload           ${rate(summary.up)}`,
+    `download         ${rate(summary.down)}`,
+    `hours            ${hoursInWords(summary.hours)}`,
+    `metered network  ${summary.pauseMetered ? 'pause' : 'go'}`,
+    `low battery      ${summary.pauseBattery ? 'pause' : 'go'}`,
+    ...[pauseInWords(summary) ?? []].flat(),
+  ].join('\n');
+}
+
+function limitsAsJson({ up, down, hours, pauseMetered, pauseBattery, pause }: LimitsSummary) {
+  return jsonLine({
+    event: 'limits',
+    upBytesPerSecond: up || null,
+    downBytesPerSecond: down || null,
+    hours: hoursInWords(hours),
+    metered: pauseMetered ? 'pause' : 'go',
+    battery: pauseBattery ? 'pause' : 'go',
+    pause,
+  });
+}

@@ -1,0 +1,162 @@
+// The messages and events that one command reads: first stored messages, then what happens from that moment on. The
+// command asks for each page, so that a slow reader does not fill the socket's buffer.
+
+import type { ClientView, Clock, Id, PoolView, Rockpool } from '@rockpool/client-core';
+import { eventOf } from '../../agent/event-of.ts';
+import {
+  findMessage,
+  isBlocked,
+  isPresent,
+  listMessages,
+  type Source,
+  writtenBetween,
+} from '../../agent/find-messages.ts';
+import { NewsDelay } from '../../agent/news-delay.ts';
+import type { PoolEvent } from '../../agent/pool-events.ts';
+import { allPools } from '../../agent/pool-facts.ts';
+import { EntryReport, type News } from '../../agent/report-entries.ts';
+import type { FeedOptions } from '../../control/messages.ts';
+import { AgentError } from '../../platform/agent-errors.ts';
+
+/** Fits into a frame. A larger event is a page of its own. */
+const PAGE_BYTES_MAX = 128 * 1024;
+/** Events that wait for a command which reads slowly. */
+const UNREAD_EVENTS_MAX = 200_000;
+/** What a message answers and whom it tags are records of their own, which arrive a moment after it. */
+const NOTES_WAIT_MS = 250;
+
+export class EventFeed {
+  readonly #options: FeedOptions;
+  /** What is sent next, the last one first. */
+  #sending: News[] = [];
+  #unread: News[] = [];
+  /** A message that arrives while older ones are searched can be both a hit and news. */
+  #listed: ReadonlySet<Id> = new Set();
+  #hasLost = false;
+  #lateRead: Promise<void> = Promise.resolve();
+  #wake = () => {};
+
+  private constructor(options: FeedOptions) {
+    this.#options = options;
+  }
+
+  /** Lists old messages and follows new events from one view, so that none is missed or repeated. `gone` ends it. */
+  static async open(rockpool: Rockpool, clock: Clock, options: FeedOptions, gone: AbortSignal) {
+    const feed = new EventFeed(options);
+    const source = { rockpool, view: rockpool.view(), gone };
+    if (options.follow) feed.#follow(source, clock);
+    const stored = await storedMessages(source, options);
+    feed.#listed = new Set(stored.map(({ entry }) => entry.id));
+    feed.#sending = stored.map((found): News => ({ kind: 'entry', ...found })).reverse();
+    return feed;
+  }
+
+  /** Empty at the end of a feed that does not follow. Rejects with EVENTS_LOST. */
+  async nextPage(gone: AbortSignal): Promise<readonly PoolEvent[]> {
+    while (this.#sending.length === 0 && this.#options.follow) {
+      gone.throwIfAborted();
+      if (this.#unread.length === 0) {
+        if (this.#hasLost) throw new AgentError('EVENTS_LOST');
+        await new Promise<void>((resolve) => {
+          this.#wake = resolve;
+        });
+      }
+      this.#sending = this.#unread.filter((news) => !this.#wasListed(news)).reverse();
+      this.#unread = [];
+    }
+    const page: PoolEvent[] = [];
+    let bytes = 0;
+    for (let news = this.#sending.at(-1); news !== undefined; news = this.#sending.at(-1)) {
+      const event = eventOf(news);
+      bytes += Buffer.byteLength(JSON.stringify(event));
+      if (bytes > PAGE_BYTES_MAX && page.length > 0) break;
+      page.push(event);
+      this.#sending.pop();
+    }
+    return page;
+  }
+
+  #add(news: readonly News[], view: ClientView): void {
+    for (const each of news) {
+      this.#hasLost ||= this.#unread.length === UNREAD_EVENTS_MAX;
+      if (!this.#hasLost) this.#unread.push(withNotes(each, view));
+    }
+    this.#wake();
+  }
+
+  /** Their texts are read from the store, so they may come after later events. */
+  #addLateChanges(source: Source, pool: PoolView): void {
+    const read = async () => {
+      for (const { entryId, timeMs, reaction } of pool.lateChanges ?? []) {
+        if (timeMs < (this.#options.sinceMs ?? 0)) continue;
+        const found = await writtenBetween(source, pool, timeMs, timeMs);
+        const entry = found.find((it) => it.entry.id === entryId)?.entry;
+        if (entry?.kind !== 'text') continue;
+        const change = reaction
+          ? { kind: 'reacted' as const, ...reaction }
+          : { kind: 'edited' as const };
+        this.#add([{ ...change, pool, entry }], source.view);
+      }
+    };
+    this.#lateRead = this.#lateRead.then(read).catch(() => {
+      this.#hasLost = true;
+      this.#wake();
+    });
+  }
+
+  #wasListed({ kind, entry }: News): boolean {
+    return kind === 'entry' && entry.kind !== 'retracted' && this.#listed.has(entry.id);
+  }
+
+  #follow({ rockpool, view: first, gone }: Source, clock: Clock): void {
+    gone.throwIfAborted();
+    const { pool: only, sinceMs = 0 } = this.#options;
+    const report = new EntryReport(sinceMs, 'with own entries');
+    report.update(first);
+    const seen = new WeakSet(allPools(first).map(({ lateChanges = [] }) => lateChanges));
+    const update = () => {
+      const view = rockpool.view();
+      for (const pool of allPools(view)) {
+        const { id, lateChanges } = pool;
+        if (lateChanges === undefined || seen.has(lateChanges) || id !== (only ?? id)) continue;
+        seen.add(lateChanges);
+        this.#addLateChanges({ rockpool, view, gone }, pool);
+      }
+      const news = report
+        .update(view)
+        .filter((it) => it.pool.id === (only ?? it.pool.id) && !isBlocked(it));
+      const due = delay.add(view, news);
+      if (due.length > 0) clock.after(NOTES_WAIT_MS, () => this.#add(due, rockpool.view()));
+    };
+    const delay = new NewsDelay(clock, update);
+    const unsubscribe = rockpool.subscribe(update);
+    gone.addEventListener('abort', () => {
+      unsubscribe();
+      delay.stop();
+      this.#wake();
+    });
+  }
+}
+
+/** Leaves out later edits and reactions, which are news of their own. */
+function withNotes(news: News, view: ClientView): News {
+  const { kind, pool, entry } = news;
+  if (kind !== 'entry' || (entry.kind !== 'text' && entry.kind !== 'file')) return news;
+  const entries = allPools(view).find(({ id }) => id === pool.id)?.entries;
+  const now = entries?.findLast(({ id }) => id === entry.id);
+  if (now?.kind !== 'text' && now?.kind !== 'file') return news;
+  const { replyTo, mentions } = now;
+  return {
+    kind,
+    pool,
+    entry: { ...entry, ...(replyTo && { replyTo }), ...(mentions && { mentions }) },
+  };
+}
+
+async function storedMessages(source: Source, { pool, sinceMs, after, last }: FeedOptions) {
+  const start = after === undefined ? after : await findMessage(source, { message: after });
+  const all = await listMessages(source, { pool, sinceMs: start?.entry.timeMs ?? sinceMs, last });
+  const from = all.findIndex(({ entry }) => entry.id === start?.entry.id) + 1;
+  const present = all.slice(from).filter(isPresent);
+  return present.slice(Math.max(0, present.length - (last ?? present.length)));
+}

@@ -1,0 +1,69 @@
+// `rockpool messages`: prints stored messages, and then what happens in the pools.
+
+import { type CommandContext, readOptions, type Subcommand, UsageError } from '@rockpool/cli';
+import type { PoolEvent } from '../../agent/pool-events.ts';
+import { eventInWords } from '../../cli/event-words.ts';
+import { localTime } from '../../cli/local-time.ts';
+import { AGENT_OPTIONS, AGENT_OPTIONS_USAGE, sourceOf, withAgent } from '../../cli/with-agent.ts';
+import { type FeedOptions, LAST_MESSAGES } from '../../control/messages.ts';
+import { jsonLine } from '../../platform/plain-text.ts';
+import { readSince, SINCE_FORMS } from '../../platform/read-since.ts';
+
+const NO_ID = ' '.repeat(8);
+
+export const messagesCommand: Subcommand = {
+  name: 'messages',
+  summary: 'prints the messages of your pools, with ids for reply and react',
+  usage: [
+    'rockpool messages [--from POOL] [--since WHEN] [--last N] [--follow]',
+    '',
+    '  Prints the messages on this device, the oldest first: id, local time, pool, marks, author and text.',
+    '  --from POOL        only messages of this pool (see rockpool pools); me: of My devices',
+    '  --since WHEN       messages from this time on, or after this message; WHEN is one of',
+    `                     ${SINCE_FORMS}`,
+    `  --last N           only the newest N (default without --since: ${LAST_MESSAGES})`,
+    '  --follow           then print new messages, edits, reactions and other events until interrupted',
+    AGENT_OPTIONS_USAGE,
+  ].join('\n'),
+  run(context: CommandContext): Promise<number> {
+    const options = readOptions(context.args, {
+      ...AGENT_OPTIONS,
+      from: { type: 'string' },
+      since: { type: 'string' },
+      last: { type: 'string' },
+      follow: { type: 'boolean' },
+    });
+    const { terminal } = context;
+    const range = readRange(options.since, options.last);
+    const follow = options.follow === true;
+    return withAgent(context, options, async ({ agent }) => {
+      await agent.request({
+        op: 'feed',
+        ...(await sourceOf(agent, options.from)),
+        ...range,
+        follow,
+      });
+      if (follow) terminal.error('Following the messages (press Ctrl-C to stop).');
+      let isEmpty = true;
+      for await (const event of agent.feed()) {
+        terminal.out(options.json === true ? jsonLine(event) : eventLine(event));
+        isEmpty = false;
+      }
+      if (isEmpty) terminal.error('There are no such messages on this device.');
+    });
+  },
+};
+
+function readRange(since: string | undefined, last: string | undefined): Partial<FeedOptions> {
+  const start = since === undefined ? { last: LAST_MESSAGES } : readSince(since, Date.now());
+  if (start === undefined) throw new UsageError(`--since takes ${SINCE_FORMS}`);
+  if (last === undefined) return start;
+  if (!/^\d{1,9}$/.test(last)) throw new UsageError('--last takes a number of messages');
+  return { ...start, last: Number(last) };
+}
+
+/** An event about a message has the id and the time of that message. */
+function eventLine(event: PoolEvent): string {
+  const time = localTime(event.timeMs);
+  return `${'shortId' in event ? event.shortId : NO_ID}  ${time}  ${eventInWords(event)}`;
+}

@@ -1,0 +1,128 @@
+// What sending and receiving nearby share: this machine's identity, the question about the digits, progress, and the exit code.
+
+import { access, constants, mkdir } from 'node:fs/promises';
+import { isIP } from 'node:net';
+import { hostname } from 'node:os';
+import type { CommandContext, readArguments } from '@rockpool/cli';
+import { AgentConnection } from '../../agent/control-client.ts';
+import { InputLines } from '../../cli/input-lines.ts';
+import { LiveLine } from '../../cli/live-line.ts';
+import { progressLine } from '../../cli/progress-line.ts';
+import { AGENT_OPTIONS, withExitCode } from '../../cli/with-agent.ts';
+import type { NearbyRequest, NearbyState } from '../../control/nearby-messages.ts';
+import { AgentError } from '../../platform/agent-errors.ts';
+import { jsonLine, plainLine } from '../../platform/plain-text.ts';
+import { saveError } from '../../platform/saving/save-file.ts';
+import { accountDirectory } from '../../platform/settings.ts';
+import type { Self } from './greeting.ts';
+import type { Item } from './send-nearby.ts';
+
+const TYPED_AHEAD_MS = 50;
+const TEXT = { type: 'string' } as const;
+export const NEARBY_OPTIONS = {
+  ...AGENT_OPTIONS,
+  ...{ to: TEXT, text: TEXT, name: TEXT, into: TEXT, listen: TEXT },
+  follow: { type: 'boolean' },
+} as const;
+export type NearbyOptions = ReturnType<typeof readArguments<typeof NEARBY_OPTIONS>>['values'];
+
+export class NearbyTask {
+  readonly line: LiveLine;
+  readonly signal: AbortSignal;
+  readonly #context: CommandContext;
+  readonly #options: NearbyOptions;
+  readonly #input: InputLines;
+  #started: { readonly item: Item; readonly ms: number } | undefined;
+
+  private constructor(context: CommandContext, options: NearbyOptions, signal: AbortSignal) {
+    this.#context = context;
+    this.#options = options;
+    this.#input = new InputLines(context.terminal.input);
+    this.line = new LiveLine(context.terminal);
+    this.signal = signal;
+  }
+
+  /** Resolves to the exit code. */
+  static run(
+    context: CommandContext,
+    options: NearbyOptions,
+    run: (task: NearbyTask) => Promise<void>,
+  ): Promise<number> {
+    return withExitCode(context, options, (signal) => {
+      const task = new NearbyTask(context, options, signal);
+      return run(task).finally(() => task.line.hide());
+    });
+  }
+
+  /** Without a running agent, this machine is a stranger to everybody. */
+  async self(): Promise<Self> {
+    const ask = async (request: NearbyRequest) => {
+      const directory = await accountDirectory(this.#options, this.#context.env);
+      const agent = await AgentConnection.open(directory);
+      return agent.request(request).finally(() => agent.close());
+    };
+    const state = (await ask({ op: 'nearby' }).catch(() => undefined)) as NearbyState | undefined;
+    const name = this.#options.name?.trim() || state?.name || hostname() || 'Computer';
+    if (state === undefined) return { name };
+    const prove = (challenge: string) =>
+      ask({ op: 'nearbyProve', challenge }).then(String, () => '');
+    const check = (challenge: string, proof: string) =>
+      ask({ op: 'nearbyCheck', challenge, proof }).then(
+        (it) => it as string | null,
+        () => null,
+      );
+    return { name, device: { prove, check } };
+  }
+
+  /** Prints an event as JSON, or else its words as a result or a message. */
+  tell(event: object, words: string, as: 'result' | 'message' = 'message'): void {
+    if (this.#options.json) this.line.printResult(jsonLine(event));
+    else if (as === 'result') this.line.printResult(words);
+    else this.line.printMessage(plainLine(words));
+  }
+
+  /** False also if `over` aborts. Rejects with NEARBY_NO_ANSWER once the input has ended. */
+  async confirm(question: string, over: AbortSignal): Promise<boolean> {
+    const isTyped = this.#context.terminal.askSecret !== undefined;
+    // What a person has typed earlier was meant for another question. A script writes its answers in advance.
+    while (isTyped && (await this.#input.next(AbortSignal.timeout(TYPED_AHEAD_MS))) !== undefined);
+    for (;;) {
+      // Not as the live line, which a narrow terminal would cut.
+      this.line.hide();
+      this.line.printMessage(`${question} [y/n]`);
+      const ended = AbortSignal.any([this.signal, over]);
+      const answer = await this.#input.next(ended);
+      if (answer === undefined && !ended.aborted) throw new AgentError('NEARBY_NO_ANSWER');
+      if (answer === undefined || /^no?$/i.test(answer)) return false;
+      if (/^y(es)?$/i.test(answer)) return true;
+    }
+  }
+
+  readonly showProgress = (item: Item, bytes: number): void => {
+    const started = this.#started?.item === item ? this.#started : { item, ms: performance.now() };
+    const seconds = (performance.now() - started.ms) / 1000;
+    const bytesPerSecond = seconds < 0.5 ? 0 : bytes / seconds;
+    this.#started = started;
+    this.line.show(progressLine({ ...item, bytes, bytesPerSecond }, this.line.columns));
+  };
+}
+
+/** Fails now, rather than after somebody has begun to send. */
+export async function prepareDirectory(directory: string): Promise<void> {
+  try {
+    await mkdir(directory, { recursive: true });
+    await access(directory, constants.W_OK);
+  } catch (error) {
+    throw saveError(error, directory);
+  }
+}
+
+export const spacedDigits = (digits: string) => `${digits.slice(0, 3)} ${digits.slice(3)}`;
+
+/** Reads `192.0.2.7:4000`, `[2001:db8::7]:4000` or `desk.lan:4000`. */
+export function parseAddress(typed: string): { address: string; port: number } | undefined {
+  const [, v6, host, port] = /^(?:\[(.+)\]|([\w.-]+)):(\d{1,5})$/.exec(typed.trim()) ?? [];
+  const address = v6 ?? host ?? '';
+  const isAddress = isIP(address) !== 0 || /[a-z]/i.test(host ?? '');
+  return isAddress && Number(port) < 65_536 ? { address, port: Number(port) } : undefined;
+}

@@ -1,0 +1,106 @@
+// The agent's receiver for the person's own devices, which `rockpool nearby on` turns on for good.
+
+import type { Platform, Rockpool } from '@rockpool/client-core';
+import { decodeCbor, encodeCbor, lines, map, oneOf } from '@rockpool/protocol';
+import type { NearbyRequest, NearbyState } from '../../control/nearby-messages.ts';
+import { AgentError } from '../../platform/agent-errors.ts';
+import { type Failure, failureOf } from '../../platform/failure.ts';
+import type { OwnDevice } from './greeting.ts';
+import { ownDevice } from './own-device.ts';
+
+const ROW = 'agent/nearby';
+const ROW_BYTES_MAX = 20_000;
+const rowShape = map({ v: oneOf(1), directory: lines(ROW_BYTES_MAX) });
+
+export type NearbyNews = { readonly from: string } & (
+  | { readonly path: string }
+  | { readonly failure: Failure }
+);
+
+export class OwnReceiver {
+  readonly #platform: Platform;
+  readonly #rockpool: Rockpool;
+  readonly #device: OwnDevice;
+  readonly #tell: (news: NearbyNews) => void;
+  #running:
+    | { readonly directory: string; readonly port: number; stop(): Promise<void> }
+    | undefined;
+  #last: Promise<unknown> = Promise.resolve();
+
+  constructor(platform: Platform, rockpool: Rockpool, tell: (news: NearbyNews) => void) {
+    this.#platform = platform;
+    this.#rockpool = rockpool;
+    this.#device = ownDevice(platform, rockpool);
+    this.#tell = tell;
+  }
+
+  /** To be called after the sign-in. */
+  async load(): Promise<void> {
+    const row = await this.#platform.store.get(ROW);
+    const decoded = row && decodeCbor(row, rowShape, ROW_BYTES_MAX);
+    if (decoded?.ok) await this.#use(decoded.value.directory);
+  }
+
+  stop(): Promise<unknown> {
+    return this.#use(null);
+  }
+
+  async answer(request: NearbyRequest): Promise<NearbyState | string | null> {
+    if (request.op === 'nearbyProve') return this.#device.prove(request.challenge);
+    if (request.op === 'nearbyCheck') return this.#device.check(request.challenge, request.proof);
+    const { directory } = request;
+    if (directory !== undefined) {
+      const row = directory === null ? undefined : { v: 1, directory };
+      if (row && rowShape(row)) throw new AgentError('SAVE_FAILED', directory ?? '');
+      await this.#platform.store.write([[ROW, row && encodeCbor(row)]]);
+      await this.#use(directory);
+    }
+    const running = this.#running;
+    return {
+      name: this.#name(),
+      ...(running && { directory: running.directory, port: running.port }),
+    };
+  }
+
+  #name(): string {
+    const own = this.#rockpool.view().me?.devices.find(({ isThis }) => isThis);
+    return own?.name ?? this.#platform.deviceName ?? '';
+  }
+
+  #use(directory: string | null): Promise<unknown> {
+    const changed = this.#last.then(async () => {
+      await this.#running?.stop();
+      this.#running = undefined;
+      if (directory !== null) this.#running = await this.#start(directory);
+    });
+    this.#last = changed.catch(() => {});
+    return changed;
+  }
+
+  async #start(directory: string) {
+    // Loaded here, because most agents never need them.
+    const { startReceiver } = await import('./receiver.ts');
+    const { advertise } = await import('./discovery.ts');
+    const name = this.#name();
+    const { port, close } = await startReceiver({
+      self: { name, device: this.#device },
+      directory,
+      onSaved: (_item, path, from) => this.#tell({ from: from.name, path }),
+      onEnd: (from, { error }) => {
+        const failure = failureOf(error);
+        if (failure !== undefined) this.#tell({ from: from.name, failure });
+      },
+    });
+    let withdraw = advertise({ name, port, isOpen: false });
+    const unwatch = this.#platform.network.watch(() => {
+      withdraw();
+      withdraw = advertise({ name, port, isOpen: false });
+    });
+    const stop = () => {
+      unwatch();
+      withdraw();
+      return close();
+    };
+    return { directory, port, stop };
+  }
+}

@@ -1,0 +1,193 @@
+// Listens for programs nearby, and saves what they hand over. The agent uses it for the person's own devices, and
+// `rockpool nearby receive` also for strangers.
+
+import { once } from 'node:events';
+import { rm } from 'node:fs/promises';
+import type { AddressInfo, Socket } from 'node:net';
+import { createServer } from 'node:tls';
+import { FILE_BYTES_MAX, MESSAGE_TEXT_BYTES_MAX } from '@rockpool/protocol';
+import { AgentError } from '../../platform/agent-errors.ts';
+import { type ReceivedFile, withLocalFile } from '../../platform/saving/received-file.ts';
+import { saveFile } from '../../platform/saving/save-file.ts';
+import { removeLeftovers } from '../../platform/saving/temporary-files.ts';
+import { unpackOrSave } from '../files/save-received.ts';
+import { greet, type Other, type Self } from './greeting.ts';
+import type { Item } from './send-nearby.ts';
+import {
+  countField,
+  type Fields,
+  OPEN_KEY,
+  PATIENCE_MS,
+  SILENCE_MS,
+  TLS,
+  textField,
+  Wire,
+} from './wire.ts';
+
+const CONNECTIONS_MAX = 16;
+const UNSEEN_GREETINGS_MAX = 10;
+const ITEMS_MAX = 100_000;
+const NAME_CHARACTERS_MAX = 4096;
+const KINDS = ['file', 'folder', 'text'] as const;
+
+export interface Offer {
+  readonly count: number;
+  readonly size: number;
+  readonly first: string;
+  readonly kind: Item['kind'];
+}
+
+export interface Receiving {
+  readonly self: Self;
+  readonly directory: string;
+  /** Where to listen. Default: a free port on all addresses. */
+  readonly port?: number | undefined;
+  readonly host?: string | undefined;
+  /** Without it, only the person's own devices are served. One stranger at a time is asked about. */
+  readonly strangers?: {
+    onStranger(other: Other): void;
+    /** `over` aborts when the answer is not needed any more. */
+    confirm(other: Other, offer: Offer, over: AbortSignal): Promise<boolean>;
+    /** No stranger is served any more. */
+    onGuessing(): void;
+  };
+  /** Without it, a text is saved as a file. */
+  onText?(text: string, from: Other): void;
+  onProgress?(item: Item, bytes: number): void;
+  onSaved(item: Item, path: string, from: Other): void;
+  /** A sender that had greeted is done, or has failed. */
+  onEnd(from: Other, end: { readonly isAccepted: boolean; readonly error?: unknown }): void;
+}
+
+export async function startReceiver(receiving: Receiving) {
+  await removeLeftovers(receiving.directory);
+  const sockets = new Set<Socket>();
+  const running = new Set<Promise<void>>();
+  const state = { isServingOne: false, unseen: 0 };
+  const server = createServer({
+    ...TLS,
+    pskCallback: () => OPEN_KEY,
+    handshakeTimeout: SILENCE_MS,
+  });
+  server.maxConnections = CONNECTIONS_MAX;
+  server.on('connection', (socket: Socket) => {
+    sockets.add(socket.once('close', () => sockets.delete(socket)));
+  });
+  server.on('tlsClientError', (_error, socket) => socket.destroy());
+  server.on('secureConnection', (socket) => {
+    const served = serve(new Wire(socket), receiving, state).finally(() => running.delete(served));
+    running.add(served);
+  });
+  const { port = 0, host } = receiving;
+  server.listen({ port, ...(host && { host }) });
+  await once(server, 'listening').catch((cause: unknown) => {
+    throw new AgentError('NEARBY_PORT', `port ${port}`, { cause });
+  });
+  return {
+    port: (server.address() as AddressInfo).port,
+    /** Resolves once incomplete files are removed. */
+    async close() {
+      server.close();
+      for (const socket of sockets) socket.destroy();
+      await Promise.all(running);
+    },
+  };
+}
+
+interface Strangers {
+  isServingOne: boolean;
+  /** Greetings whose digits nobody has been shown. */
+  unseen: number;
+}
+
+/** [NEAR-3] Never rejects. */
+async function serve(wire: Wire, receiving: Receiving, state: Strangers) {
+  const { strangers } = receiving;
+  const refuse = (reason: string) => wire.send('refusal', { reason }).catch(() => {});
+  state.unseen++;
+  const other = await greet(wire, 'receiver', receiving.self)
+    .then((greeted) => wire.receive('ask').then(() => greeted))
+    .catch(() => undefined);
+  if (other === undefined) return wire.abort();
+  // [NEAR-1] Somebody in between could connect again and again, until the digits are those that the sender shows.
+  const isGuessed = state.unseen > UNSEEN_GREETINGS_MAX;
+  state.unseen--;
+  if (!other.isOwn && (strangers === undefined || state.isServingOne || isGuessed)) {
+    await refuse(strangers === undefined ? 'ownOnly' : 'busy');
+    if (isGuessed) strangers?.onGuessing();
+    return wire.close();
+  }
+  state.isServingOne ||= !other.isOwn;
+  const end: { isAccepted: boolean; error?: unknown } = { isAccepted: false };
+  try {
+    if (!other.isOwn) strangers?.onStranger(other);
+    await wire.send('listening');
+    const offer = offerOf(await wire.receive('offer', PATIENCE_MS));
+    const over = AbortSignal.any([wire.closed, AbortSignal.timeout(PATIENCE_MS)]);
+    if (!other.isOwn && !(await strangers?.confirm(other, offer, over)))
+      throw new AgentError(over.aborted ? 'NEARBY_BROKEN' : 'NEARBY_DECLINED');
+    await wire.send('accepted');
+    end.isAccepted = true;
+    for (let count = 0, bytesLeft = offer.size; count < offer.count; count++) {
+      const item = itemOf(await wire.receive('item'), bytesLeft);
+      if (count === 0 && (item.kind !== offer.kind || item.name !== offer.first))
+        throw new AgentError('NEARBY_BROKEN');
+      await receiveItem(wire, item, other, receiving);
+      bytesLeft -= item.size;
+    }
+  } catch (error) {
+    end.error = error;
+    await refuse(end.isAccepted ? 'notSaved' : 'declined');
+  }
+  if (!other.isOwn) state.isServingOne = false;
+  wire.close();
+  receiving.onEnd(other, end);
+}
+
+function kindOf(fields: Fields): Item['kind'] {
+  const kind = KINDS.find((it) => it === fields['kind']);
+  if (kind === undefined) throw new AgentError('NEARBY_BROKEN');
+  return kind;
+}
+
+function offerOf(fields: Fields): Offer {
+  return {
+    count: countField(fields, 'count', ITEMS_MAX),
+    size: countField(fields, 'size', Number.MAX_SAFE_INTEGER),
+    first: textField(fields, 'first', NAME_CHARACTERS_MAX),
+    kind: kindOf(fields),
+  };
+}
+
+/** Its size may not exceed what is left of the offer that the person has accepted. */
+function itemOf(fields: Fields, bytesLeft: number): Item {
+  const [kind, name] = [kindOf(fields), textField(fields, 'name', NAME_CHARACTERS_MAX)];
+  const bytesMax = kind === 'text' ? MESSAGE_TEXT_BYTES_MAX : FILE_BYTES_MAX;
+  const size = countField(fields, 'size', Math.min(bytesMax, bytesLeft));
+  return { kind, name, size, isNameDecoded: fields['isNameDecoded'] === true };
+}
+
+async function receiveItem(wire: Wire, item: Item, from: Other, receiving: Receiving) {
+  const { kind, name, isNameDecoded = false } = item;
+  const { directory, onText } = receiving;
+  const read: ReceivedFile['read'] = async (_offset, length) => {
+    const slice = await wire.receiveSlice();
+    if (slice.length !== length) throw new AgentError('NEARBY_BROKEN');
+    return slice;
+  };
+  const options = { directory, onBytes: (bytes: number) => receiving.onProgress?.(item, bytes) };
+  if (kind === 'text' && onText !== undefined) {
+    onText(item.size === 0 ? '' : new TextDecoder().decode(await read(0, item.size)), from);
+  } else if (kind !== 'folder') {
+    const path = await saveFile({ ...item, read }, { ...options, isNameDecoded });
+    receiving.onSaved(item, path, from);
+  } else {
+    // Unpacking reads an archive out of order.
+    const archive = await saveFile({ ...item, name: `${name}.part`, read }, options);
+    const { path, notUnpacked } = await withLocalFile(archive, `${name}.tar`, (file) =>
+      unpackOrSave(file, name, { directory }),
+    ).finally(() => rm(archive, { force: true }));
+    receiving.onSaved({ ...item, kind: notUnpacked ? 'file' : kind }, path, from);
+  }
+  await wire.send('saved');
+}

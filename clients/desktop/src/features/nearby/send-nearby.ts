@@ -1,0 +1,102 @@
+// Hands files, folders or a text to a program nearby.
+
+import { once } from 'node:events';
+import { connect } from 'node:tls';
+import type { FileSource } from '@rockpool/client-core';
+import { AgentError } from '../../platform/agent-errors.ts';
+import { SLICE_BYTES_MAX } from '../../platform/frames.ts';
+import { greet, type Other, type Self } from './greeting.ts';
+import { OPEN_KEY, PATIENCE_MS, TLS, Wire } from './wire.ts';
+
+const CONNECT_MS = 10_000;
+
+export interface Item {
+  readonly kind: 'file' | 'folder' | 'text';
+  readonly name: string;
+  readonly size: number;
+  /** The name stands for bytes that are not UTF-8. */
+  readonly isNameDecoded?: boolean;
+}
+
+export interface Sending {
+  readonly self: Self;
+  readonly items: readonly (Item & Pick<FileSource, 'read' | 'isUnchanged'>)[];
+  readonly signal: AbortSignal;
+  /** Asked unless the receiver is a device of the same person. `over` aborts when the receiver has gone. */
+  confirm(other: Other, over: AbortSignal): Promise<boolean>;
+  onProgress(item: Item, bytes: number): void;
+  onSaved(item: Item, to: Other): void;
+}
+
+/** Resolves when the receiver has saved everything. */
+export async function sendNearby(to: { address: string; port: number }, sending: Sending) {
+  const { self, items, signal } = sending;
+  const wire = await dial(to, signal);
+  const abort = () => wire.abort();
+  signal.addEventListener('abort', abort);
+  try {
+    const other = await greet(wire, 'sender', self);
+    // Before this person is asked, so that both see the digits at the same time.
+    await wire.send('ask');
+    await wire.receive('listening');
+    // [NEAR-3] Even the names of the files wait for the answer.
+    if (!other.isOwn && !(await sending.confirm(other, wire.closed))) {
+      await wire.send('refusal', { reason: 'declined' });
+      throw new AgentError('NEARBY_DECLINED');
+    }
+    const size = items.reduce((sum, item) => sum + item.size, 0);
+    await wire.send('offer', {
+      count: items.length,
+      size,
+      first: items[0]?.name,
+      kind: items[0]?.kind,
+    });
+    await wire.receive('accepted', PATIENCE_MS);
+    for (const item of items) {
+      await sendItem(wire, item, sending);
+      sending.onSaved(item, other);
+    }
+  } finally {
+    signal.removeEventListener('abort', abort);
+    wire.close();
+  }
+}
+
+async function sendItem(wire: Wire, item: Sending['items'][number], { onProgress }: Sending) {
+  const { kind, name, size, isNameDecoded } = item;
+  await wire.send('item', { kind, name, size, isNameDecoded });
+  // A receiver that cannot save says so at once, and this side must hear it although its writes fail.
+  const saved = wire.receive('saved', 2 ** 31 - 1);
+  saved.catch(() => wire.abort());
+  for (let offset = 0; offset < size; offset += SLICE_BYTES_MAX) {
+    const length = Math.min(SLICE_BYTES_MAX, size - offset);
+    const bytes = await item.read(offset, length).catch(() => undefined);
+    const isLast = offset + length === size;
+    if (bytes?.length !== length || (isLast && (await item.isUnchanged?.()) === false))
+      throw new AgentError('SEND_CHANGED', name);
+    await wire.sendSlice(bytes).catch(async (error: unknown) => {
+      await saved;
+      throw error;
+    });
+    onProgress(item, offset + length);
+  }
+  const timer = setTimeout(() => wire.abort(), PATIENCE_MS);
+  await saved.finally(() => clearTimeout(timer));
+}
+
+async function dial({ address, port }: { address: string; port: number }, signal: AbortSignal) {
+  const socket = connect({
+    ...{ ...TLS, host: address, port },
+    pskCallback: () => ({ psk: OPEN_KEY, identity: 'rockpool' }),
+    checkServerIdentity: () => undefined,
+  });
+  try {
+    await once(socket, 'secureConnect', {
+      signal: AbortSignal.any([signal, AbortSignal.timeout(CONNECT_MS)]),
+    });
+    return new Wire(socket);
+  } catch (cause) {
+    socket.destroy();
+    throw new AgentError('NEARBY_UNREACHABLE', `${address}, port ${port}`, { cause });
+  }
+}

@@ -1,0 +1,131 @@
+// The connection between two programs nearby: TLS 1.3 without certificates, and on it the frames of the control socket, whose
+// messages are checked here. docs/protocol/nearby.md has the rules.
+
+import { createHash } from 'node:crypto';
+import type { TLSSocket } from 'node:tls';
+import type { Bytes } from '@rockpool/protocol';
+import { AgentError } from '../../platform/agent-errors.ts';
+import { encodeMessage, encodeSlice, type Frame, FrameReader } from '../../platform/frames.ts';
+
+/** Everybody knows this key. It only lets TLS run without a certificate; the secrecy comes from its key exchange. */
+export const OPEN_KEY = createHash('sha256').update('rockpool/nearby/v1').digest();
+export const TLS = { minVersion: 'TLSv1.3', ciphers: 'TLS_AES_128_GCM_SHA256' } as const;
+/** For a person's answer, and for saving a large folder. */
+export const PATIENCE_MS = 5 * 60_000;
+/** For everything else. */
+export const SILENCE_MS = 30_000;
+
+export type Fields = Readonly<Record<string, unknown>>;
+
+export class Wire {
+  /** Equal on both sides, unless somebody is in between. */
+  readonly exporter: Bytes;
+  readonly closed: AbortSignal;
+  readonly #socket: TLSSocket;
+  readonly #chunks: AsyncIterator<Buffer>;
+  readonly #reader = new FrameReader();
+  #frames: Frame[] = [];
+
+  constructor(socket: TLSSocket) {
+    this.#socket = socket;
+    this.#chunks = socket[Symbol.asyncIterator]();
+    this.exporter = socket.exportKeyingMaterial(32, 'EXPORTER-rockpool-nearby', Buffer.alloc(0));
+    const closing = new AbortController();
+    this.closed = closing.signal;
+    socket.on('error', () => {}).once('close', () => closing.abort());
+  }
+
+  send(type: string, fields: Fields = {}): Promise<void> {
+    return this.#write(encodeMessage({ type, ...fields }));
+  }
+
+  sendSlice(bytes: Bytes): Promise<void> {
+    return this.#write(encodeSlice(bytes));
+  }
+
+  /** Rejects with the reason if the other side has sent `refusal`. */
+  async receive(type: string, waitMs = SILENCE_MS): Promise<Fields> {
+    const frame = await this.#next(waitMs);
+    const fields = fieldsOf(frame);
+    if (fields['type'] === type) return fields;
+    throw errorOf(fields);
+  }
+
+  async receiveSlice(): Promise<Bytes> {
+    const frame = await this.#next(SILENCE_MS);
+    if (frame.kind === 'slice') return frame.bytes;
+    throw errorOf(fieldsOf(frame));
+  }
+
+  /** What was sent still leaves, and what the other side sends meanwhile is dropped. */
+  close(): void {
+    this.#socket.setTimeout(1_000, () => this.#socket.destroy());
+    this.#socket.end();
+  }
+
+  abort(): void {
+    this.#socket.destroy();
+  }
+
+  #write(bytes: Bytes): Promise<void> {
+    return this.#within(SILENCE_MS, () => {
+      return new Promise((resolve, reject) => {
+        this.#socket.write(bytes, (error) => (error ? reject(error) : resolve()));
+      });
+    });
+  }
+
+  #next(waitMs: number): Promise<Frame> {
+    return this.#within(waitMs, async () => {
+      for (let frame = this.#frames.shift(); ; frame = this.#frames.shift()) {
+        if (frame !== undefined) return frame;
+        const { value, done } = await this.#chunks.next();
+        const frames = done ? undefined : this.#reader.push(value as Bytes & Buffer);
+        if (frames === undefined) throw new Error('the connection has ended');
+        this.#frames = [...frames];
+      }
+    });
+  }
+
+  async #within<T>(waitMs: number, run: () => Promise<T>): Promise<T> {
+    const timer = setTimeout(() => this.abort(), waitMs);
+    try {
+      return await run();
+    } catch (cause) {
+      throw new AgentError('NEARBY_BROKEN', '', { cause });
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+}
+
+function fieldsOf(frame: Frame): Fields {
+  const value = frame.kind === 'message' ? frame.value : undefined;
+  return typeof value === 'object' && value !== null ? (value as Fields) : {};
+}
+
+const REFUSALS: Readonly<Record<string, AgentError['code']>> = {
+  declined: 'NEARBY_DECLINED',
+  ownOnly: 'NEARBY_OWN_ONLY',
+  busy: 'NEARBY_BUSY',
+  notSaved: 'NEARBY_NOT_SAVED',
+};
+
+function errorOf({ type, reason }: Fields): AgentError {
+  const isKnown =
+    type === 'refusal' && typeof reason === 'string' && Object.hasOwn(REFUSALS, reason);
+  return new AgentError((isKnown && REFUSALS[reason]) || 'NEARBY_BROKEN');
+}
+
+export function textField(fields: Fields, name: string, charactersMax: number): string {
+  const value = fields[name];
+  if (typeof value === 'string' && value.length <= charactersMax) return value;
+  throw new AgentError('NEARBY_BROKEN');
+}
+
+export function countField(fields: Fields, name: string, max: number): number {
+  const value = fields[name];
+  if (Number.isSafeInteger(value) && Number(value) >= 0 && Number(value) <= max)
+    return Number(value);
+  throw new AgentError('NEARBY_BROKEN');
+}

@@ -1,0 +1,143 @@
+// `rockpool devices`: lists the devices of your account, and changes them. A passkey must confirm some changes, so the
+// command prints a link to the web client, and waits until the change is made there.
+
+import { type CommandContext, readArguments, type Subcommand, UsageError } from '@rockpool/cli';
+import { countInWords } from '@rockpool/client-core';
+import { choose, KIND_WORDS, shortId } from '../../agent/choose.ts';
+import { linkLines } from '../../cli/code-lines.ts';
+import { LiveLine } from '../../cli/live-line.ts';
+import { textTable } from '../../cli/text-table.ts';
+import {
+  AGENT_OPTIONS,
+  AGENT_OPTIONS_USAGE,
+  type AgentOptions,
+  type AgentTask,
+  withAgent,
+} from '../../cli/with-agent.ts';
+import type { AccountSummary, ChangeRequest } from '../../control/messages.ts';
+import { AgentError } from '../../platform/agent-errors.ts';
+import { jsonLine, plainLine } from '../../platform/plain-text.ts';
+
+const day = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium' });
+const dayAndTime = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyle: 'short' });
+
+export const devicesCommand: Subcommand = {
+  name: 'devices',
+  summary: 'lists your devices, renames this one, removes a lost one, and manages your passkeys',
+  usage: [
+    'rockpool devices [--json]',
+    'rockpool devices rename NAME',
+    'rockpool devices remove DEVICE',
+    'rockpool devices passkeys',
+    '',
+    '  rename             gives this device a name; the members of your pools see it',
+    '  remove             signs a lost device out, wherever it is; DEVICE is a name, or the beginning of a name or id',
+    '  passkeys           adds or removes a passkey, makes a paper key, or closes the account',
+    '',
+    'A passkey must confirm the last two, so they print a link to open in a browser, and wait.',
+    AGENT_OPTIONS_USAGE,
+  ].join('\n'),
+  run(context: CommandContext): Promise<number> {
+    const { values: options, positionals } = readArguments(context.args, AGENT_OPTIONS);
+    const [word, ...given] = positionals;
+    const takes = { rename: 'NAME', remove: 'DEVICE', passkeys: '' }[word ?? ''];
+    if (word !== undefined && takes === undefined) {
+      throw new UsageError('rockpool devices takes rename, remove, passkeys, or none of them');
+    }
+    if (given.length !== (takes ? 1 : 0)) {
+      throw new UsageError(`rockpool devices ${word ?? ''} takes ${takes || 'nothing more'}`);
+    }
+    const [text = ''] = given;
+    const change = withBrowser(context, options);
+    return withAgent(context, options, async (task) => {
+      if (word === 'rename') await rename(context, options, task, text);
+      else if (word === 'remove') await change(task, await chooseDevice(task, text));
+      else if (word === 'passkeys') await change(task);
+      else list(context, options, await accountOf(task));
+    });
+  },
+};
+
+async function accountOf({ agent }: AgentTask): Promise<AccountSummary> {
+  return (await agent.request({ op: 'account' })) as AccountSummary;
+}
+
+function list({ terminal }: CommandContext, { json }: AgentOptions, account: AccountSummary): void {
+  const { devices } = account;
+  if (json === true) {
+    for (const device of devices) terminal.out(jsonLine({ event: 'device', ...device }));
+    return;
+  }
+  const rows = devices.map(({ id, name, kind, isThis, online, addedMs, lastSeenMs }) => {
+    const seen = lastSeenMs === undefined ? '' : dayAndTime.format(lastSeenMs);
+    return [
+      name,
+      shortId(id),
+      KIND_WORDS[kind],
+      day.format(addedMs),
+      isThis ? 'this device' : online ? 'online' : seen,
+    ];
+  });
+  terminal.out(textTable(['device', 'id', 'kind', 'added', 'last seen'], rows));
+  terminal.error(waysBack(account));
+}
+
+async function rename(
+  { terminal }: CommandContext,
+  { json }: AgentOptions,
+  { agent }: AgentTask,
+  name: string,
+): Promise<void> {
+  await agent.request({ op: 'renameDevice', name });
+  if (json === true) terminal.out(jsonLine({ event: 'renamed', name }));
+  else terminal.error(plainLine(`This device is now called ${name}.`));
+}
+
+type Device = AccountSummary['devices'][number];
+
+async function chooseDevice(task: AgentTask, choice: string): Promise<Device> {
+  const device = choose((await accountOf(task)).devices, choice);
+  if (device.isThis) {
+    throw new UsageError(
+      'to sign this device out, stop the agent and run rockpool agent --sign-out',
+    );
+  }
+  return device;
+}
+
+/** Shows where to make the change, and resolves once it is made. Without a device, the passkeys change. */
+function withBrowser({ terminal }: CommandContext, options: AgentOptions) {
+  return async ({ agent, server }: AgentTask, device?: Device): Promise<void> => {
+    const link = `${server}/#account=${device?.id ?? 'devices'}`;
+    const request: ChangeRequest =
+      device === undefined
+        ? { op: 'accountChange', change: 'passkeys' }
+        : { op: 'accountChange', change: 'device', device: device.id };
+    const changed = agent.request(request) as Promise<AccountSummary>;
+    if (options.json === true) terminal.out(jsonLine({ event: 'link', link }));
+    else {
+      const { isVisible, columns, rows } = new LiveLine(terminal);
+      const lines = linkLines(link, isVisible ? { columns, rows } : undefined);
+      for (const line of lines) terminal.error(line);
+      terminal.error('Waiting until you have confirmed there with a passkey (Ctrl-C to stop)');
+    }
+    const account = await changed.catch(explainEnd);
+    if (options.json === true) terminal.out(jsonLine({ event: 'changed', ...account }));
+    else if (device !== undefined) terminal.error(plainLine(`${device.name} is removed.`));
+    else terminal.error(waysBack(account));
+  };
+}
+
+/** Closing the account ends the agent, and with it this command. */
+function explainEnd(error: unknown): never {
+  const hasEnded = error instanceof AgentError && error.code === 'AGENT_STOPPED';
+  if (!hasEnded) throw error;
+  const next =
+    'If you closed the account, `rockpool agent --sign-out` deletes what is stored here.';
+  throw new AgentError('AGENT_STOPPED', next, { cause: error });
+}
+
+function waysBack({ passkeys, paperKeyMs }: AccountSummary): string {
+  const paper = paperKeyMs === undefined ? 'no paper key' : 'a paper key';
+  return `Your account has ${countInWords(passkeys.length, 'passkey', 'passkeys')} and ${paper}.`;
+}

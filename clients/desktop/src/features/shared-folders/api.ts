@@ -1,0 +1,83 @@
+// The types of `agent.folders`. docs/shared-folders.md explains them.
+
+import type {
+  FolderCounts,
+  FolderDevice,
+  FolderFileChange,
+  FolderPath,
+  FolderProblem,
+  FolderVersion,
+  FreedFiles,
+  RewoundPath,
+  SharedFolder,
+} from './folder-rows.ts';
+
+/** A folder, pool or member, its name, or the beginning of its name or id. */
+type Choice = string | { readonly id: string };
+type Waiting = { readonly signal?: AbortSignal | undefined };
+
+export interface FolderStatus {
+  readonly folder: SharedFolder;
+  readonly counts: FolderCounts;
+  readonly problems: readonly FolderProblem[];
+  /** The paths of conflict copies. */
+  readonly conflicts: readonly string[];
+  /** The paths that were changed on a device that may only read. */
+  readonly unshared: readonly string[];
+  readonly devices: readonly FolderDevice[];
+}
+
+export interface ShareFolderOptions {
+  /** Default: "My devices". */
+  readonly pool?: Choice | undefined;
+  readonly name?: string | undefined;
+  /** Who may write beside this person. Default: all members. */
+  readonly writers?: readonly Choice[] | undefined;
+  readonly binBytes?: number | undefined;
+}
+
+export interface JoinFolderOptions {
+  readonly readOnly?: boolean | undefined;
+  readonly onDemand?: boolean | undefined;
+  readonly binBytes?: number | undefined;
+  /** Without it, a directory that has files is refused with SHARED_FOLDER_NOT_EMPTY, unless this device only reads. */
+  readonly shareExisting?: boolean | undefined;
+}
+
+export interface RestoreOptions {
+  /** One that `versions` returns. */
+  readonly version?: number | undefined;
+  /** Makes the path as it was at this time, on all devices. */
+  readonly asOf?: Date | undefined;
+  /** With `asOf`: changes nothing. */
+  readonly dryRun?: boolean | undefined;
+}
+
+/** The calls do what the `rockpool folders` commands of the same name do. A `path` is inside the folder; the default is all of it. */
+export interface Folders {
+  list(): Promise<SharedFolder[]>;
+  share(directory: string, options?: ShareFolderOptions): Promise<SharedFolder>;
+  join(folder: Choice, directory: string, options?: JoinFolderOptions): Promise<SharedFolder>;
+  status(folder: Choice): Promise<FolderStatus>;
+  paths(folder: Choice, path?: string): Promise<FolderPath[]>;
+  /** Resolves when a connected device has all that this one shares. */
+  wait(folder: Choice, options?: Waiting): Promise<FolderStatus>;
+  get(folder: Choice, path?: string, options?: Waiting): Promise<FolderStatus>;
+  free(folder: Choice, path: string): Promise<FreedFiles>;
+  /** The oldest first. Without `since`, all that the devices remember. */
+  changes(
+    folder: Choice,
+    path?: string,
+    options?: { readonly since?: Date | undefined },
+  ): Promise<FolderFileChange[]>;
+  versions(folder: Choice, path?: string): Promise<FolderVersion[]>;
+  restore(folder: Choice, path: string, options?: RestoreOptions): Promise<RewoundPath[]>;
+  giveUp(folder: Choice, path?: string): Promise<RewoundPath[]>;
+  pause(folder: Choice): Promise<FolderStatus>;
+  /** A folder that has paused by itself goes on only with `how`. */
+  resume(folder: Choice, how?: 'fetch' | 'send'): Promise<FolderStatus>;
+  scan(folder: Choice): Promise<FolderStatus>;
+  move(folder: Choice, directory: string): Promise<FolderStatus>;
+  set(folder: Choice, settings: { readonly binBytes: number }): Promise<FolderStatus>;
+  leave(folder: Choice): Promise<void>;
+}

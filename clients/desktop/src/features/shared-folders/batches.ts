@@ -1,0 +1,178 @@
+// The signed batches of a shared folder. Those that the index needs are in memory. Replaced ones stay in the store for a
+// while, as the folder's history.
+
+import { type Bytes, toHex } from '@rockpool/protocol';
+import {
+  FOLDER_BATCH_BYTES_MAX,
+  FOLDER_BATCH_CHANGES_MAX,
+  type FolderChange,
+  readFolderBatch,
+  readFolderChanges,
+} from '@rockpool/protocol/live';
+import type { DatedBatch } from './folder-index/past.ts';
+import { BIN_DAYS, DAY_MS, HISTORY_BATCHES_MAX, HISTORY_BYTES_MAX } from './limits.ts';
+import type { Rows } from './rows.ts';
+
+const [CURRENT, REPLACED, TIMES] = ['b/', 'r/', 't/'];
+export const BATCH_ROWS = [CURRENT, REPLACED, TIMES];
+
+/** A batch has no field for a time. `madeMs` is the earliest time at which a device is known to have had it. */
+export interface Times {
+  readonly madeMs: number;
+  readonly replacedMs?: number | undefined;
+}
+
+export interface ReplacedBatch extends Times {
+  readonly replacedMs: number;
+  readonly bytes: Bytes;
+}
+
+/** Numbers the batches of all folders, so that a folder that is left and joined again repeats no number. */
+let lastSeq = 1;
+
+export class Batches {
+  /** The number of the batch that came last. */
+  newestSeq = 0;
+  readonly #rows: Rows;
+  /** By id, with rising `seq`. */
+  readonly #current = new Map<string, { bytes: Bytes; seq: number; madeMs: number }>();
+  #storedSeq = 0;
+
+  constructor(rows: Rows) {
+    this.#rows = rows;
+  }
+
+  /** Batches that b3f8dd52 has stored have no time. */
+  async *stored(): AsyncGenerator<{ bytes: Bytes; madeMs: number | undefined }> {
+    const times = new Map(await this.#rows.listJson<Times>(TIMES));
+    for (const [id, bytes] of await this.#rows.list(CURRENT)) {
+      yield { bytes, madeMs: times.get(id)?.madeMs };
+    }
+  }
+
+  get(id: string): Bytes | undefined {
+    return this.#current.get(id)?.bytes;
+  }
+
+  /** The device (hex) that has signed it. */
+  authorOf(id: string | undefined): string | undefined {
+    const bytes = this.get(id ?? '');
+    const batch = bytes && readFolderBatch(bytes);
+    return batch?.ok ? toHex(batch.value.author) : undefined;
+  }
+
+  /** `unused` are the batches that the index needs no more, perhaps this one too. */
+  add(id: string, bytes: Bytes, unused: readonly string[], times: Times & { isStored?: boolean }) {
+    const { madeMs, replacedMs = madeMs, isStored } = times;
+    // An encoder's result may be a small part of a large buffer.
+    this.#current.set(id, { bytes: new Uint8Array(bytes), seq: ++lastSeq, madeMs });
+    if (!unused.includes(id)) this.newestSeq = lastSeq;
+    if (!isStored) {
+      this.#rows.put(CURRENT + id, bytes);
+      this.#rows.putJson(TIMES + id, { madeMs });
+    }
+    for (const old of unused) {
+      const batch = this.#current.get(old);
+      if (batch === undefined) continue;
+      this.#current.delete(old);
+      this.#rows.put(CURRENT + old, undefined);
+      this.#rows.put(REPLACED + old, batch.bytes);
+      const size = batch.bytes.length;
+      this.#rows.putJson(TIMES + old, { madeMs: batch.madeMs, replacedMs, size });
+    }
+  }
+
+  /** Another device has had it at this time. */
+  date(id: string, madeMs: number): void {
+    const batch = this.#current.get(id);
+    if (batch === undefined || batch.madeMs <= madeMs) return;
+    batch.madeMs = madeMs;
+    this.#rows.putJson(TIMES + id, { madeMs });
+  }
+
+  /** Returns the function to call once the batches that are here now are stored. */
+  beginSaving(): () => void {
+    const seq = lastSeq;
+    return () => {
+      this.#storedSeq = seq;
+    };
+  }
+
+  /** Only stored batches are listed: a device that forgot one of its own would use its counters again. */
+  list(after: number, max: number) {
+    const [ids, times]: [string[], number[]] = [[], []];
+    for (const [id, { seq, madeMs }] of this.#current) {
+      if (seq > this.#storedSeq) break;
+      if (ids.length === max) return { ids, times, upTo: seq - 1, isCut: true };
+      if (seq <= after) continue;
+      ids.push(id);
+      times.push(madeMs);
+    }
+    return { ids, times, upTo: this.#storedSeq, isCut: false };
+  }
+
+  /** As far as they are stored. */
+  async replaced(): Promise<ReadonlyMap<string, ReplacedBatch>> {
+    const times = new Map(await this.#rows.listJson<Times>(TIMES));
+    const rows = (await this.#rows.list(REPLACED)).map(([id, bytes]) => {
+      const { madeMs = 0, replacedMs = 0 } = times.get(id) ?? {};
+      return [id, { bytes, madeMs, replacedMs }] as const;
+    });
+    return new Map(rows);
+  }
+
+  /** All batches, the oldest first. Those that are replaced but not stored yet are missing. */
+  async history(): Promise<readonly DatedBatch[]> {
+    const current = [...this.#current];
+    const all = new Map([...(await this.replaced()), ...current].map(([id, it]) => [id, it]));
+    const dated = [...all].map(([id, { bytes, madeMs }]) => ({ id, madeMs, ...decoded(bytes) }));
+    return dated.sort((a, b) => a.madeMs - b.madeMs);
+  }
+
+  /** Deletes old history. `nowMs` is undefined while the clock may be wrong. */
+  async prune(nowMs: number | undefined): Promise<void> {
+    type Row = Times & { readonly size?: number };
+    const rows = await this.#rows.listJson<Row>(TIMES);
+    const lifeOf = ({ madeMs, replacedMs = madeMs }: Row) => replacedMs - madeMs;
+    const replaced = rows.filter(([id]) => !this.#current.has(id));
+    let [count, bytes] = [0, 0];
+    for (const [id, { replacedMs, size = 0 }] of replaced.sort(
+      (a, b) => lifeOf(b[1]) - lifeOf(a[1]),
+    )) {
+      // It was replaced during the reading, or by b3f8dd52, which leaves this row.
+      if (replacedMs === undefined) continue;
+      const isYoung = nowMs === undefined || nowMs - replacedMs < BIN_DAYS * DAY_MS;
+      if (isYoung) [count, bytes] = [count + 1, bytes + size];
+      if (isYoung && count <= HISTORY_BATCHES_MAX && bytes <= HISTORY_BYTES_MAX) continue;
+      for (const prefix of [REPLACED, TIMES]) this.#rows.put(prefix + id, undefined);
+    }
+  }
+}
+
+/** For a batch that was verified before it was stored. */
+export function decoded(bytes: Bytes): Pick<DatedBatch, 'author' | 'changes'> {
+  const batch = readFolderBatch(bytes);
+  if (!batch.ok) throw new Error(`a stored batch cannot be read: ${batch.detail}`);
+  const changes = readFolderChanges(batch.value.changes);
+  if (!changes.ok) throw new Error(`a stored batch cannot be read: ${changes.detail}`);
+  return { author: toHex(batch.value.author), changes: changes.value };
+}
+
+/** Divides changes, in their order, into groups that fit into a batch. */
+export function inBatches(changes: readonly FolderChange[]): readonly FolderChange[][] {
+  const batches: FolderChange[][] = [];
+  let bytes = 0;
+  for (const change of changes) {
+    const atMost = 200 + 3 * change.path.length + change.data.length + 20 * change.vector.length;
+    const last = batches.at(-1);
+    const fits = bytes + atMost < FOLDER_BATCH_BYTES_MAX;
+    if (last !== undefined && fits && last.length < FOLDER_BATCH_CHANGES_MAX) {
+      last.push(change);
+      bytes += atMost;
+    } else {
+      batches.push([change]);
+      bytes = atMost;
+    }
+  }
+  return batches;
+}

@@ -1,0 +1,220 @@
+// Keeps the files that changes of other devices have replaced or deleted, as `.rockpool/bin/TIME/PATH`.
+
+import { readdirSync, rmSync } from 'node:fs';
+import { FOLDER_OWN_NAME } from '@rockpool/protocol/live';
+import { sha256 } from './blocks.ts';
+import { overflowOf, type Weighed, type Worth } from './folder-index/bin-order.ts';
+import { childOf, isWithin, parentOf } from './folder-index/paths.ts';
+import type { Ledger } from './ledger.ts';
+import { BIN_DAYS, BINNED_BYTES_MIN, DAY_MS } from './limits.ts';
+import { pace } from './pace.ts';
+import { reasonOf } from './problem.ts';
+import type { Tree } from './tree.ts';
+
+const BIN_PATH = `${FOLDER_OWN_NAME}/bin`;
+export const BIN_ROWS = 'n/';
+
+export interface BinnedFile {
+  readonly path: string;
+  /** When it was put into the bin, in milliseconds. */
+  readonly version: number;
+  readonly size: number;
+  readonly modifiedMs: number;
+  /** Known for what other devices have had too, unless b3f8dd52 has put it here. */
+  readonly data?: string | undefined;
+  readonly hashes?: string | undefined;
+}
+
+export interface BinClock {
+  nowMs(): number;
+  isRight(): boolean;
+}
+
+export function binPathOf({ path, version }: Pick<BinnedFile, 'path' | 'version'>): string {
+  return `${BIN_PATH}/${version}/${path}`;
+}
+
+export function countedBytes({ size }: { readonly size: number }): number {
+  return Math.max(size, BINNED_BYTES_MIN);
+}
+
+export class Bin {
+  readonly #tree: Tree;
+  readonly #ledger: Ledger;
+  readonly #clock: BinClock;
+  /** By their place in the bin. */
+  readonly #files = new Map<string, BinnedFile>();
+  readonly #byData = new Map<string, Set<BinnedFile>>();
+  #isRead = false;
+  #version = 0;
+  #bytes = 0;
+
+  constructor(tree: Tree, ledger: Ledger, clock: BinClock) {
+    this.#tree = tree;
+    this.#ledger = ledger;
+    this.#clock = clock;
+  }
+
+  /** As the limit counts them. */
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  /** The files that follow get a new version. */
+  nextVersion(): void {
+    this.#version = Math.max(Math.floor(this.#clock.nowMs()), this.#version + 1);
+  }
+
+  /** Returns where the file is now. */
+  add(path: string, facts: Omit<BinnedFile, 'path' | 'version'>): BinnedFile {
+    const file = { ...facts, path, version: this.#version };
+    this.#tree.makeFolders(parentOf(binPathOf(file)));
+    this.#tree.move(path, binPathOf(file));
+    this.#remember(file);
+    this.#ledger.rows.putJson(rowOf(file), file);
+    return file;
+  }
+
+  /** For a file that has left the bin. */
+  forget(file: BinnedFile): void {
+    if (!this.#files.delete(binPathOf(file))) return;
+    this.#bytes -= countedBytes(file);
+    const twins = this.#byData.get(file.data ?? '');
+    if (twins?.delete(file) && twins.size === 0) this.#byData.delete(file.data ?? '');
+    this.#ledger.rows.put(rowOf(file), undefined);
+  }
+
+  /** Looks at the disk, because a person or a backup may have emptied the bin. */
+  find(data: string): BinnedFile | undefined {
+    const isThere = (file: BinnedFile) => {
+      try {
+        return this.#tree.stat(binPathOf(file))?.size === file.size;
+      } catch (error) {
+        reasonOf(error);
+        return false;
+      }
+    };
+    return this.#byData.get(data)?.values().find(isThere);
+  }
+
+  /** Reads the bin once. */
+  async load(stop: AbortSignal): Promise<void> {
+    if (!this.#isRead) await this.list('', stop);
+  }
+
+  /** Reads the directory, in which a person may have deleted something. Newest first. */
+  async list(top: string, stop: AbortSignal): Promise<readonly BinnedFile[]> {
+    const stored = this.#isRead ? [] : await this.#ledger.rows.listJson<BinnedFile>(BIN_ROWS);
+    for (const [, file] of stored) if (!this.#files.has(binPathOf(file))) this.#remember(file);
+    const found = new Map<string, BinnedFile>();
+    const walk = async (version: number, folder: string) => {
+      for (const name of readdirSync(this.#tree.at(binPathOf({ path: folder, version })))) {
+        await pace(stop);
+        const path = childOf(folder, name);
+        const place = binPathOf({ path, version });
+        const stat = this.#tree.stat(place);
+        if (stat?.isDirectory()) await walk(version, path);
+        if (!stat?.isFile()) continue;
+        const file = { path, version, size: stat.size, modifiedMs: stat.mtimeMs };
+        found.set(place, this.#files.get(place) ?? this.#remember(file));
+      }
+    };
+    for (const version of this.#versionsOnDisk()) await walk(version, '');
+    for (const [place, file] of this.#files) if (!found.has(place)) this.forget(file);
+    this.#isRead = true;
+    return [...found.values()].filter(({ path }) => isWithin(path, top)).reverse();
+  }
+
+  /** Whether a program has gone on writing to it. Copying the directory may round the time. */
+  hasChanged(file: BinnedFile): boolean {
+    const stat = this.#tree.stat(binPathOf(file));
+    if (stat === undefined) return false;
+    const isRounded = stat.mtimeMs % 1000 === 0;
+    const isLater = stat.mtimeMs - file.modifiedMs > (isRounded ? 2_000 : 1);
+    return stat.size !== file.size || isLater;
+  }
+
+  youngerThan(ageMs: number): readonly BinnedFile[] {
+    const sinceMs = this.#clock.nowMs() - ageMs;
+    return [...this.#files.values().filter(({ version }) => version > sinceMs)];
+  }
+
+  /** How much more the bin can keep of deleted files. */
+  roomBytes(limitBytes: number): number {
+    const last = this.#weighed().filter(({ worth }) => worth === 'last');
+    return last.reduce((room, { bytes }) => room - bytes, limitBytes);
+  }
+
+  /**
+   * [FOLD-15] Deletes what is too old, and what is beyond the limit. What came within the last `keptMs` stays, since a rename may
+   * need it. Returns the worth of each file that has left early.
+   */
+  async prune(limitBytes: number, keptMs: number, stop: AbortSignal): Promise<readonly Worth[]> {
+    await this.load(stop);
+    const ageOf = ({ version }: BinnedFile) => this.#clock.nowMs() - version;
+    const all = this.#clock.isRight() ? [...this.#files.values()] : [];
+    await this.#delete(
+      all.filter((it) => ageOf(it) >= BIN_DAYS * DAY_MS),
+      stop,
+    );
+    if (this.#bytes <= limitBytes) return [];
+    const overflow = overflowOf(this.#weighed(), limitBytes);
+    const early = overflow.filter(({ file }) => Math.abs(ageOf(file)) >= keptMs);
+    await this.#delete(
+      early.map(({ file }) => file),
+      stop,
+    );
+    return early.flatMap(({ file, worth }) => (this.#ledger.has(file.data ?? '') ? [] : worth));
+  }
+
+  async #delete(files: readonly BinnedFile[], stop: AbortSignal): Promise<void> {
+    if (files.length === 0) return;
+    for (const file of files) {
+      await pace(stop);
+      if (this.hasChanged(file)) continue;
+      rmSync(this.#tree.at(binPathOf(file)), { force: true });
+      this.forget(file);
+    }
+    const emptied = new Set(files.map(({ version }) => version));
+    for (const { version } of this.#files.values()) emptied.delete(version);
+    for (const version of emptied) {
+      await pace(stop);
+      rmSync(this.#tree.at(binPathOf({ path: '', version })), { recursive: true, force: true });
+    }
+  }
+
+  #weighed(): readonly (Weighed & { readonly file: BinnedFile })[] {
+    const ledger = this.#ledger;
+    const files = [...this.#files.values()].sort((a, b) => a.version - b.version);
+    const newest = new Map(files.map((file) => [file.path, file]));
+    const worthOf = (file: BinnedFile): Worth => {
+      if (ledger.has(file.data ?? '')) return 'surplus';
+      // Somebody is restoring it.
+      if (file.data !== undefined && ledger.index.target(file.path)?.data === file.data)
+        return 'last';
+      if (newest.get(file.path) !== file) return 'surplus';
+      return ledger.held(file.path)?.kind === 'file' ? 'previous' : 'last';
+    };
+    return files.map((file) => {
+      return { file, version: file.version, bytes: countedBytes(file), worth: worthOf(file) };
+    });
+  }
+
+  #versionsOnDisk(): readonly number[] {
+    const names = this.#tree.isFolder(BIN_PATH) ? readdirSync(this.#tree.at(BIN_PATH)) : [];
+    const versions = names.filter((name) => /^[1-9]\d{0,14}$/.test(name)).map(Number);
+    return versions.sort((a, b) => a - b);
+  }
+
+  #remember(file: BinnedFile): BinnedFile {
+    const { data } = file;
+    this.#files.set(binPathOf(file), file);
+    this.#bytes += countedBytes(file);
+    if (data !== undefined) this.#byData.set(data, (this.#byData.get(data) ?? new Set()).add(file));
+    return file;
+  }
+}
+
+function rowOf(file: BinnedFile): string {
+  return BIN_ROWS + sha256(Buffer.from(binPathOf(file)));
+}

@@ -1,0 +1,143 @@
+// Reads a changed path once it has come to rest.
+
+import { closeSync, fstatSync, readlinkSync, type Stats } from 'node:fs';
+import { type Hashed, hashFile } from './blocks.ts';
+import { FOLDER } from './folder-index/folder-index.ts';
+import { parentOf } from './folder-index/paths.ts';
+import type { Finding, FolderParts } from './folder-parts.ts';
+import { LargeFiles, type LargeResult } from './large-files.ts';
+import { COARSE_SETTLE_MS, GROWTH_BYTES_PER_MS_MAX, LARGE_FILE_BYTES } from './limits.ts';
+import { isOpenDatabase } from './locks.ts';
+import { Problem } from './problem.ts';
+import { birthOf, hasExecuteBit, stampOf } from './tree.ts';
+
+export class FileReader {
+  readonly large: LargeFiles;
+  /** Changed paths that wait for the end of their rest. */
+  readonly deferred = new Set<string>();
+  readonly #parts: FolderParts;
+  /** Until when a path is not read again. */
+  readonly #resting = new Map<string, number>();
+  /** For files that have changed too often to be read: since when, and their size then. */
+  readonly #restless = new Map<string, { readonly sinceMs: number; readonly size: number }>();
+  #results: ReadonlyMap<string, LargeResult> = new Map();
+
+  constructor(parts: FolderParts) {
+    this.#parts = parts;
+    this.large = new LargeFiles(parts);
+  }
+
+  /** Changed paths that are not read yet. */
+  unread(): readonly string[] {
+    return [...this.deferred, ...this.large.pending().map(([path]) => path)];
+  }
+
+  /** Begins a scan. Returns the paths that can be read now. */
+  takeDue(): readonly string[] {
+    const due = [];
+    for (const path of this.#restless.keys()) {
+      if (!this.deferred.has(path) && !this.large.has(path)) this.#restless.delete(path);
+    }
+    for (const [path, untilMs] of this.#resting) {
+      if (untilMs > performance.now()) continue;
+      this.#resting.delete(path);
+      if (this.deferred.delete(path)) due.push(path);
+    }
+    this.#results = this.large.takeResults();
+    for (const [path, { spentMs }] of this.#results) this.#rest(path, spentMs);
+    return [...due, ...this.#results.keys()];
+  }
+
+  /** Ends a scan. */
+  wakeForDeferred(): void {
+    for (const path of this.deferred) {
+      this.#parts.wake((this.#resting.get(path) ?? 0) - performance.now());
+    }
+  }
+
+  endRests(): void {
+    for (const path of this.#resting.keys()) this.#resting.set(path, 0);
+  }
+
+  defer(path: string, delayMs: number): undefined {
+    if (!this.#resting.has(path)) this.#resting.set(path, performance.now() + delayMs);
+    this.deferred.add(path);
+    return undefined;
+  }
+
+  /** Undefined if it is read later. */
+  async read(path: string): Promise<Finding | undefined> {
+    const { tree } = this.#parts;
+    // A folder above it may have become a link since the walk.
+    const stat = tree.isFolder(parentOf(path)) ? tree.stat(path) : undefined;
+    if (stat === undefined) throw new Problem('changing');
+    const disk = { stamp: stampOf(stat), hasExecuteBit: false };
+    if (stat.isDirectory()) return { path, found: FOLDER, disk: { ...disk, birth: birthOf(stat) } };
+    if (stat.isSymbolicLink()) {
+      const data = readlinkSync(tree.at(path), 'buffer').toString('hex');
+      return { path, found: { ...FOLDER, kind: 'link', data }, disk };
+    }
+    if (isOpenDatabase(tree, path)) throw new Problem('inUse');
+    const hashed = await this.#hashed(path, stat);
+    if (hashed === undefined) return undefined;
+    this.#restless.delete(path);
+    return this.#findingOf(path, ...hashed);
+  }
+
+  async #hashed(path: string, stat: Stats): Promise<[Stats, Hashed] | undefined> {
+    const result = this.#results.get(path);
+    if (result?.isGrowing || result?.stamp === stampOf(stat)) {
+      if (typeof result.outcome === 'string') throw new Problem(result.outcome);
+      if (result.isGrowing) this.defer(path, 0);
+      return [result.stat, result.outcome];
+    }
+    const isGrowing = this.#isGrowing(path, stat);
+    const settleMs = stat.ctimeMs % 1000 === 0 ? COARSE_SETTLE_MS : this.#parts.timing.settleMs;
+    const isSettled = isGrowing || Math.abs(Date.now() - stat.ctimeMs) >= settleMs;
+    if (this.#resting.has(path) || !isSettled) return this.defer(path, settleMs);
+    if (isGrowing || stat.size >= LARGE_FILE_BYTES)
+      return void this.large.add(path, stat, isGrowing);
+    const beganMs = performance.now();
+    try {
+      return [stat, await this.#hash(path, stat)];
+    } finally {
+      this.#rest(path, performance.now() - beganMs);
+    }
+  }
+
+  /** Whether it has grown slowly for a long time, as a log does. */
+  #isGrowing(path: string, { size }: Stats): boolean {
+    const first = this.#restless.get(path) ?? { sinceMs: performance.now(), size };
+    this.#restless.set(path, first);
+    const [grown, passedMs] = [size - first.size, performance.now() - first.sinceMs];
+    const isSlow = grown > 0 && grown < passedMs * GROWTH_BYTES_PER_MS_MAX;
+    return isSlow && passedMs >= this.#parts.timing.lastingMs;
+  }
+
+  async #hash(path: string, stat: Stats): Promise<Hashed> {
+    const { tree, stop } = this.#parts;
+    const file = tree.open(path, stampOf(stat));
+    try {
+      const hashed = await hashFile(file, stat.size, stop);
+      if (stampOf(fstatSync(file)) !== stampOf(stat)) throw new Problem('changing');
+      return hashed;
+    } finally {
+      closeSync(file);
+    }
+  }
+
+  #findingOf(path: string, stat: Stats, { data, hashes }: Hashed): Finding {
+    const [held, hasBit] = [this.#parts.ledger.held(path), hasExecuteBit(stat)];
+    const isExecutable = held?.hasExecuteBit === hasBit ? held.isExecutable : hasBit;
+    const modifiedMs = Math.min(Math.max(0, Math.round(stat.mtimeMs)), Number.MAX_SAFE_INTEGER);
+    return {
+      path,
+      found: { kind: 'file', size: stat.size, isExecutable, modifiedMs, data },
+      disk: { stamp: stampOf(stat), hasExecuteBit: hasBit, hashes },
+    };
+  }
+
+  #rest(path: string, spentMs: number): void {
+    this.#resting.set(path, performance.now() + this.#parts.timing.restMs + 10 * spentMs);
+  }
+}

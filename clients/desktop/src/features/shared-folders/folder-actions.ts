@@ -1,0 +1,181 @@
+// Handles the requests of `rockpool folders`.
+
+import { randomBytes } from 'node:crypto';
+import { stat as statOf } from 'node:fs/promises';
+import { basename } from 'node:path';
+import type { ClientView, Rockpool } from '@rockpool/client-core';
+import { encodeCbor } from '@rockpool/protocol';
+import { readAnnouncedFolders } from '@rockpool/protocol/live';
+import { choose } from '../../agent/choose.ts';
+import type { Caller } from '../../agent/control-server.ts';
+import { AgentError } from '../../platform/agent-errors.ts';
+import type { Folder } from './folder.ts';
+import {
+  hasSecondCopy,
+  joinedRow,
+  noteToldBefore,
+  offeredRow,
+  pathsOf,
+  poolWith,
+  statusOf,
+} from './folder-facts.ts';
+import { isWithin } from './folder-index/paths.ts';
+import { changesOf, giveUp, restoreFiles } from './folder-past.ts';
+import type { FolderRequest, FolderRow } from './folder-rows.ts';
+import {
+  type FolderTask,
+  freeFiles,
+  scan,
+  waitForSecondCopy,
+  waitUntilHere,
+  want,
+} from './folder-waits.ts';
+import { BIN_BYTES } from './limits.ts';
+import { reasonOf } from './problem.ts';
+import { pathInFolder } from './requests.ts';
+import type { SharedFolders } from './shared-folders.ts';
+
+/** Well below the size of a message. */
+const PAGE_BYTES = 128 * 1024;
+
+interface Context {
+  readonly rockpool: Rockpool;
+  readonly folders: SharedFolders;
+}
+
+/** The rows that a command has not fetched yet, last first. */
+const unsent = new WeakMap<AbortSignal, FolderRow[]>();
+
+export async function answerAboutFolders(
+  context: Context,
+  request: FolderRequest,
+  { gone }: Caller,
+): Promise<readonly FolderRow[]> {
+  if (request.action !== 'page')
+    unsent.set(gone, (await rowsFor(context, request, gone)).toReversed());
+  const [rows, page]: [FolderRow[], FolderRow[]] = [unsent.get(gone) ?? [], []];
+  for (let bytes = 0; bytes < PAGE_BYTES; ) {
+    const row = rows.pop();
+    if (row === undefined) break;
+    page.push(row);
+    bytes += Buffer.byteLength(JSON.stringify(row));
+  }
+  return page;
+}
+
+async function rowsFor(
+  context: Context,
+  request: FolderRequest,
+  gone: AbortSignal,
+): Promise<readonly FolderRow[]> {
+  const { rockpool, folders } = context;
+  const { action, folder: choice } = request;
+  const rowOf = (folder: Folder) => joinedRow(rockpool.view(), folders, folder);
+  const joined = [...folders.joined.values()];
+  if (action === 'list') {
+    const offered = folders.offered().filter(({ id }) => !folders.joined.has(id));
+    return [...joined.map(rowOf), ...offered.map((it) => offeredRow(rockpool.view(), it))];
+  }
+  if (action === 'share' || action === 'join') return [rowOf(await join(context, request))];
+  const statusRows = (it: Folder) => statusOf(rockpool.view(), folders, it);
+  if (action === 'status' && choice === undefined) return joined.flatMap(statusRows);
+  const named = joined.map((it) => ({ ...it.settings, ...it.settings.definition, it }));
+  const folder = (named.find(({ root }) => root === choice) ?? choose(named, choice ?? '')).it;
+  try {
+    if (action === 'move') return statusRows(await move(folders, folder, request.path ?? ''));
+    const task = { folders, folder, gone };
+    if (action === 'resume' && request.how !== 'delete') noteToldBefore(folder);
+    const inFolder = { ...request, path: inside(folder, request.path) };
+    return (await act(task, inFolder)) ?? statusRows(folder);
+  } catch (error) {
+    if (error instanceof AgentError || gone.aborted) throw error;
+    const reason = folder.parts.stop.aborted ? folder.failure : reasonOf(error);
+    throw new AgentError(
+      'SHARED_FOLDER_UNUSABLE',
+      `${folder.settings.root}: ${reason ?? 'stopped'}`,
+    );
+  }
+}
+
+/** Undefined if the answer is the status. */
+async function act(
+  task: FolderTask,
+  request: FolderRequest,
+): Promise<readonly FolderRow[] | undefined> {
+  const { folders, folder } = task;
+  const { action, path = '', how = 'fetch', binBytes, timeMs = 0, wait } = request;
+  const { parts, settings } = folder;
+  if (action === 'paths') return pathsOf(folder, path);
+  if (action === 'versions') {
+    const files = await folder.inTurn(() => parts.bin.list(path, parts.stop));
+    return files.map(({ path, version, size }) => ({ event: 'version', path, version, size }));
+  }
+  if (action === 'changes') return changesOf(task, path, timeMs);
+  if (action === 'restore') return restoreFiles(task, request);
+  if (action === 'giveUp') return giveUp(task, path);
+  if (action === 'free') return [{ event: 'freed', ...(await freeFiles(task, path)) }];
+  if (action === 'leave') {
+    const left = { id: settings.id, name: settings.definition.name, path: settings.root };
+    const isCopied = hasSecondCopy(folders, folder);
+    await folders.leave(folder);
+    return [{ event: 'left', ...left, hasSecondCopy: isCopied }];
+  }
+  if (action === 'resume') await folder.resume(how);
+  if (action === 'pause' || action === 'unpause')
+    await folder.change({ isPaused: action === 'pause' });
+  if (action === 'unpause' || action === 'resume') await folder.scanNow();
+  if (action === 'set' && binBytes !== undefined)
+    await folder.change({ binBytes, binLoss: undefined });
+  if (action === 'scan') await scan(task);
+  if (action === 'wait') await waitForSecondCopy(task);
+  if (action === 'get') await want(task, path);
+  if (action === 'get' && wait) await waitUntilHere(task, path);
+  return undefined;
+}
+
+/** A person may have typed the whole path on the disk. */
+function inside({ settings, parts }: Folder, path = ''): string {
+  const root = pathInFolder(settings.root);
+  const isOnDisk = isWithin(path, root) && parts.ledger.index.target(path) === undefined;
+  return isOnDisk ? pathInFolder(path.slice(root.length)) : path;
+}
+
+async function move(folders: SharedFolders, folder: Folder, to: string): Promise<Folder> {
+  const moved = await folders.move(folder, to);
+  await moved.scanNow();
+  return moved;
+}
+
+async function join({ rockpool, folders }: Context, request: FolderRequest): Promise<Folder> {
+  const { path: root = '', isReadOnly = false, binBytes = BIN_BYTES } = request;
+  // `join` creates the directory. For `share`, a missing one is most likely a typing error.
+  const stat = await statOf(root).catch(() => undefined);
+  if (stat ? !stat.isDirectory() : request.action === 'share')
+    throw new AgentError('SHARED_FOLDER_NO_DIRECTORY', root);
+  const offered = folders.offered().map((it) => ({ ...it, name: it.definition.name }));
+  const { pool, definition } =
+    request.action === 'share'
+      ? newFolder(rockpool.view(), request)
+      : choose(offered, request.folder ?? '');
+  const wanted = request.isOnDemand ? [] : [''];
+  const isRecovering = request.action === 'join';
+  return folders.join({ pool, definition, root, isReadOnly, binBytes, wanted, isRecovering });
+}
+
+function newFolder(view: ClientView, { pool = '', path = '', name, writers }: FolderRequest) {
+  const found = poolWith(view, pool);
+  if (found === undefined) throw new AgentError('POOL_UNKNOWN');
+  const members = found.members.map((it) => ({ ...it, id: it.userId }));
+  const users = writers && [
+    ...members.filter(({ isMe }) => isMe),
+    ...writers.map((it) => choose(members, it)),
+  ];
+  const definition = {
+    name: (name ?? basename(path)).normalize('NFC'),
+    nonce: randomBytes(16),
+    ...(users && { writers: [...new Set(users)].map(({ id }) => Buffer.from(id, 'hex')) }),
+  };
+  if (!readAnnouncedFolders(encodeCbor([definition])).ok)
+    throw new AgentError('SHARED_FOLDER_INVALID');
+  return { pool, definition };
+}

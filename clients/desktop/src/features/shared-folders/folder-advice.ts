@@ -1,0 +1,50 @@
+// The sentences about a shared folder that both the agent's warnings and `rockpool folders` use.
+
+import type { FolderState } from './folder-rows.ts';
+
+const command = (words: string) => `\`rockpool folders ${words}\``;
+
+/** `id` is the folder's short id. */
+export const PAUSE_ADVICE: Readonly<Partial<Record<FolderState, (id: string) => string>>> = {
+  paused: (id) => `Nothing is sent or fetched until ${command(`resume ${id}`)}.`,
+  emptied: (id) =>
+    `Many files are gone or overwritten here. Get them back with ${command(`resume ${id} --fetch`)}, or make the same changes on all devices with --send.`,
+  setBack: (id) =>
+    `The directory is from an earlier time, as after restoring a backup. Bring it up to date with ${command(`resume ${id} --fetch`)}, or set all devices back to it with --send.`,
+  missing: (id) =>
+    `The directory or its .rockpool is gone. Mount its disk, name its new place with ${command(`move ${id} DIR`)}, or fill it again with ${command(`resume ${id} --fetch`)}.`,
+  noPool: (id) =>
+    `This device is not in the folder's pool. ${command(`leave ${id}`)} keeps the files.`,
+};
+
+/** What to do about a problem that does not pass. */
+export const PROBLEM_ADVICE: Readonly<Record<string, (id: string) => string>> = {
+  unavailable: (id) =>
+    `If the device that has these files is gone for good, run ${command(`give-up ${id}`)}.`,
+  binFull: (id) =>
+    `Make the bin larger with ${command(`set ${id} --bin SIZE`)}, or delete these files here too with ${command(`resume ${id} --delete`)}.`,
+};
+
+const REASONS: Readonly<Record<string, string>> = {
+  changing: 'is being changed here',
+  blocked:
+    'something else is in its place, such as an ignored file or a name that differs only in case',
+  unavailable: 'no connected device has it',
+  diskFull: 'the disk is full',
+  unsupported: 'its name or kind cannot be shared, or it is on another file system',
+  inUse: 'a program has it open; it follows once that closes it',
+  binFull: 'it was deleted elsewhere, and stays here because the bin could not keep it',
+  ignoreRules:
+    'The rules in .rockpool/ignore cannot be read. Save them as UTF-8, in at most 256 KiB.',
+  EACCES: 'no permission',
+};
+
+export function reasonInWords(reason: string): string {
+  return REASONS[reason] ?? reason;
+}
+
+export const NEEDS_WRITER =
+  'It has changes of a removed device, which arrive only when a device that may write is online.';
+
+export const ONLY_MISSING =
+  'In a directory, restore brings back only missing files. To make it as it was, add --as-of TIME.';

@@ -1,0 +1,183 @@
+// Describes shared folders for commands.
+
+import type { ClientView, PoolView } from '@rockpool/client-core';
+import { toHex } from '@rockpool/protocol';
+import type { Folder } from './folder.ts';
+import { isSameContent } from './folder-index/folder-index.ts';
+import { isConflictCopy, isWithin } from './folder-index/paths.ts';
+import type { FolderCounts, FolderDevice, FolderRow, FolderState } from './folder-rows.ts';
+import { isOnDemand } from './folder-settings.ts';
+import type { OfferedFolder, SharedFolders } from './shared-folders.ts';
+
+/** Later, going back to that time would undo too much other work. */
+const TOLD_SHOWN_MS = 3_600_000;
+
+export function poolWith({ pools, ownPool }: ClientView, id: string): PoolView | undefined {
+  return ownPool?.id === id ? ownPool : pools.find((pool) => pool.id === id);
+}
+
+export function offeredRow(view: ClientView, { id, pool, definition, devices }: OfferedFolder) {
+  const found = poolWith(view, pool);
+  const writers = definition.writers?.map(toHex).map((user) => {
+    return { id: user, name: found?.members.find((it) => it.userId === user)?.name ?? '' };
+  });
+  return {
+    ...{ event: 'folder', id, name: definition.name, state: 'offered', devices: devices.length },
+    pool: {
+      id: pool,
+      name: found !== undefined && found === view.ownPool ? 'My devices' : (found?.name ?? ''),
+    },
+    ...(writers && { writers }),
+  } as const satisfies FolderRow;
+}
+
+export function joinedRow(view: ClientView, folders: SharedFolders, folder: Folder): FolderRow {
+  const { settings, failure, parts } = folder;
+  const devices = folders.offered().find(({ id }) => id === settings.id)?.devices ?? [];
+  return {
+    ...offeredRow(view, { ...settings, devices }),
+    state: stateOf(folders, folder),
+    path: settings.root,
+    isReadOnly: !parts.mayWrite(),
+    isOnDemand: isOnDemand(settings),
+    binBytes: settings.binBytes,
+    hasSecondCopy: hasSecondCopy(folders, folder),
+    ...(failure !== undefined && folder.halt === undefined && { failure }),
+    ...(folders.hasNewerChanges(folder) && { needsUpdate: true }),
+    ...(needsWriter(folders, folder) && { needsWriter: true }),
+  };
+}
+
+export function stateOf(folders: SharedFolders, folder: Folder): FolderState {
+  const { halt, failure, settings, puller, scanner } = folder;
+  if (!folder.hasPool) return 'noPool';
+  if (settings.isPaused) return 'paused';
+  if (halt !== undefined && halt !== 'paused') return halt;
+  if (failure !== undefined && failure !== 'changing') return 'failed';
+  if (settings.isEmptied) return 'emptied';
+  const others = folders.followings(folder);
+  const isInterrupted = failure !== undefined || halt !== undefined;
+  if (isInterrupted || folder.isBusy || others.some((it) => !it.hasCaughtUp)) return 'working';
+  if (folders.hasNewerChanges(folder) || needsWriter(folders, folder)) return 'incomplete';
+  if (puller.problems.size + scanner.problems.size > 0) return 'incomplete';
+  if (others.length === 0) return 'alone';
+  return others.some((it) => it.isReporting && it.progress?.isBehind !== 0)
+    ? 'waiting'
+    : 'upToDate';
+}
+
+export function needsWriter(folders: SharedFolders, folder: Folder): boolean {
+  return folders.followings(folder).some((it) => it.hasRefused);
+}
+
+/** [FOLD-13] Only what a device says now counts: one that is away may have lost its disk. */
+export function hasSecondCopy(folders: SharedFolders, folder: Folder): boolean {
+  const isAtRest = ['upToDate', 'waiting'].includes(stateOf(folders, folder));
+  const isElsewhere = folders.followings(folder).some((it) => it.progress?.files === 0);
+  return isAtRest && isElsewhere && folder.parts.ledger.counts.unshared === 0;
+}
+
+/** The other devices that are connected, online or remembered, as far as they still have the folder. */
+export function devicesOf(folders: SharedFolders, folder: Folder): readonly FolderDevice[] {
+  const host = folders.hostOf(folder);
+  if (host === undefined) return [];
+  const followings = new Map(folders.followings(folder).map((it) => [it.device, it]));
+  const records = new Map(folder.devices.all().map(([id, it]) => [host.describe(id).id, it]));
+  const online = folders.offered().find(({ id }) => id === folder.settings.id)?.devices ?? [];
+  const hasLeft = (id: string) => host.peers.has(id) && !followings.has(id) && !online.includes(id);
+  return [...new Set([...followings.keys(), ...online, ...records.keys()])].flatMap((id) => {
+    const { name, person, isRemoved } = host.describe(id);
+    if (isRemoved || hasLeft(id) || host.device(id) === undefined) return [];
+    const [following, record] = [followings.get(id), records.get(id)];
+    const { progress, isReporting = true, isStopped } = following ?? {};
+    const reckoned = record && isReporting ? folder.devices.lackedNow(record) : undefined;
+    // Of a connected device, only its own word shows that it lacks nothing.
+    const lacks = progress ?? (following && reckoned?.files === 0 ? undefined : reckoned);
+    const nowMs = Math.floor(folder.parts.clock.nowMs());
+    const inStepMs = progress?.files === 0 ? nowMs : record?.inStepMs;
+    return {
+      ...{ id, ...(name !== undefined && { name }), person, isConnected: following !== undefined },
+      ...(lacks && { lacks: { files: lacks.files, bytes: lacks.bytes } }),
+      ...(inStepMs !== undefined && { inStepMs }),
+      ...(isStopped && { isStopped: true as const }),
+      ...(progress?.isOnDemand === 1 && { isOnDemand: true as const }),
+    };
+  });
+}
+
+/** Ending a pause does not undo what was told before it, so the status goes on saying so. */
+const toldBeforePause = new WeakMap<Folder, FolderCounts['toldBefore']>();
+
+export function noteToldBefore(folder: Folder): void {
+  toldBeforePause.set(folder, toldBeforeOf(folder));
+}
+
+export function forgetToldBefore(folder: Folder): void {
+  toldBeforePause.delete(folder);
+}
+
+function toldBeforeOf(folder: Folder): FolderCounts['toldBefore'] {
+  const { toldFiles: files, beganAtMs: sinceMs } = folder.scanner.losses;
+  if (folder.settings.isEmptied && files > 0) return { files, sinceMs };
+  const noted = toldBeforePause.get(folder);
+  return noted && folder.parts.clock.nowMs() - noted.sinceMs < TOLD_SHOWN_MS ? noted : undefined;
+}
+
+export function countsOf(folder: Folder): FolderCounts {
+  const { parts, puller, scanner, settings } = folder;
+  const { ledger, bin } = parts;
+  const [{ binLoss }, toldBefore] = [settings, toldBeforeOf(folder)];
+  const counts = {
+    ...{ ...ledger.counts, neededFiles: 0, neededBytes: 0 },
+    heldBack: scanner.losses.files().length,
+    ...(toldBefore && { toldBefore }),
+    binUsedBytes: bin.bytes,
+    ...(binLoss && { binLoss }),
+  };
+  for (const path of ledger.index.paths()) {
+    const plan = puller.plan(path);
+    if (!('target' in plan) || plan.action === 'adopt' || plan.target.kind !== 'file') continue;
+    counts.neededFiles++;
+    counts.neededBytes += plan.target.size;
+  }
+  return counts;
+}
+
+export function problemsOf({ scanner, puller }: Folder, top = '') {
+  return [...new Map([...puller.problems, ...scanner.problems])]
+    .filter(([path]) => isWithin(path, top))
+    .map(([path, reason]) => ({ event: 'problem', path, reason }) as const);
+}
+
+function conflictsOf({ parts: { ledger } }: Folder) {
+  const copies = [...ledger.allHeld().keys()].filter(isConflictCopy);
+  return copies.sort().map((path) => ({ event: 'conflict', path }) as const);
+}
+
+function unsharedOf({ parts: { ledger } }: Folder) {
+  const all = ledger.counts.unshared === 0 ? [] : [...ledger.allHeld()];
+  const paths = all.flatMap(([path, { isUnshared }]) => (isUnshared ? path : []));
+  return paths.sort().map((path) => ({ event: 'unshared', path }) as const);
+}
+
+/** The names of the index, whether their content is here or not. */
+export function pathsOf({ parts: { ledger } }: Folder, top: string) {
+  const paths = [...ledger.index.paths()].filter((path) => isWithin(path, top));
+  return paths.sort().flatMap((path) => {
+    const [target, held] = [ledger.index.target(path), ledger.held(path)];
+    if (target === undefined || target.kind === 'deleted') return [];
+    const isHere = held !== undefined && isSameContent(held, target);
+    return [{ event: 'path', path, kind: target.kind, size: target.size, isHere } as const];
+  });
+}
+
+export function statusOf(view: ClientView, folders: SharedFolders, folder: Folder): FolderRow[] {
+  return [
+    joinedRow(view, folders, folder),
+    { event: 'counts', ...countsOf(folder) },
+    ...problemsOf(folder),
+    ...conflictsOf(folder),
+    ...unsharedOf(folder),
+    ...devicesOf(folders, folder).map((it) => ({ event: 'device', ...it }) as const),
+  ];
+}

@@ -1,0 +1,180 @@
+// The requests about a shared folder's past.
+
+import { AgentError } from '../../platform/agent-errors.ts';
+import type { Folder } from './folder.ts';
+import { ONLY_MISSING } from './folder-advice.ts';
+import { forgetToldBefore } from './folder-facts.ts';
+import { changesIn, type DatedBatch, filesOf } from './folder-index/past.ts';
+import { isWithin } from './folder-index/paths.ts';
+import type { FolderRequest, FolderRow } from './folder-rows.ts';
+import {
+  type FolderTask,
+  isRunning,
+  requireRunning,
+  scanAndTell,
+  waitUntilFollowed,
+} from './folder-waits.ts';
+import { recallHistory } from './recovery.ts';
+import { restore } from './restore.ts';
+import {
+  applyRewound,
+  givenUp,
+  historyStartMs,
+  previousVersions,
+  type Rewound,
+  rewoundTo,
+} from './rewind.ts';
+
+const TRYING_MS = 3_000;
+
+/** With what the connected devices remember. */
+async function historyOf(folder: Folder): Promise<readonly DatedBatch[]> {
+  const { parts } = folder;
+  await recallHistory(parts, false);
+  return folder.inTurn(async () => {
+    await parts.save();
+    return parts.ledger.batches.history();
+  });
+}
+
+export async function changesOf(
+  { folder }: FolderTask,
+  top: string,
+  sinceMs: number,
+): Promise<readonly FolderRow[]> {
+  const { host } = folder.parts.pool();
+  const isAsked = (path: string | undefined) => path !== undefined && isWithin(path, top);
+  const history = await historyOf(folder);
+  requireKnown(folder, top);
+  return changesIn(history)
+    .filter(({ timeMs, path, from }) => timeMs >= sinceMs && (isAsked(path) || isAsked(from)))
+    .map(({ author, ...change }) => {
+      const { id, name, person } = host.describe(author);
+      const device = { id, ...(name !== undefined && { name }) };
+      return { event: 'change', ...change, device, person };
+    });
+}
+
+export async function restoreFiles(
+  task: FolderTask,
+  { path: top = '', version, timeMs, isDryRun = false }: FolderRequest,
+): Promise<readonly FolderRow[]> {
+  if (timeMs !== undefined) return restoreAsOf(task, { top, timeMs, isDryRun });
+  const { folder } = task;
+  const mayRewind = version === undefined && folder.parts.mayWrite() && isRunning(task);
+  const rows = await (mayRewind
+    ? restorePrevious(task, top)
+    : restoreFromBin(folder, top, version));
+  if (rows.length > 0) return rows;
+  if (version === undefined) requireRunning(task);
+  throw new AgentError(
+    'SHARED_PATH_UNKNOWN',
+    `No bin within reach has an earlier version of ${top || 'a missing file'}. ${ONLY_MISSING}`,
+  );
+}
+
+async function restoreFromBin(folder: Folder, top: string, version?: number) {
+  const files = await folder.inTurn(() => restore(folder.parts, top, version));
+  return files.map(
+    ({ path, version, size }) => ({ event: 'restored', path, version, size }) as const,
+  );
+}
+
+/** This device's bin lacks what was written or deleted here, so the history says which version is the previous one. */
+async function restorePrevious(task: FolderTask, top: string): Promise<readonly FolderRow[]> {
+  const { folder } = task;
+  const { parts } = folder;
+  await scanAndTell(task);
+  const history = await historyOf(folder);
+  const binned = await folder.inTurn(() => parts.bin.list(top, parts.stop));
+  const newestHere = new Map(binned.toReversed().map(({ path, data }) => [path, data]));
+  const renamed = renamedAway(history);
+  const previous = (await previousVersions(parts, history, top)).filter(({ change }) => {
+    return change.path === top || !renamed.has(change.path);
+  });
+  const elsewhere = previous.filter(({ change }) => newestHere.get(change.path) !== change.data);
+  const [files, chosen] = [filesOf(history), new Map(previous.map((it) => [it.change.path, it]))];
+  const hasLater = (path: string) => {
+    const present = parts.ledger.index.target(path)?.data;
+    const last = files.get(path)?.findLast(({ data }) => data !== present);
+    return last !== undefined && last.data !== chosen.get(path)?.change.data;
+  };
+  const outdated = new Set(chosen.keys().filter(hasLater));
+  const rewound = elsewhere.length > 0 ? await apply(task, top, elsewhere) : [];
+  const isDone = elsewhere.some(({ change }) => change.path === top);
+  const rows = [...rewound, ...(isDone ? [] : await restoreFromBin(folder, top))];
+  return rows.map((row) => (outdated.has(row.path) ? { ...row, hasLater: true } : row));
+}
+
+/** The paths whose file is not missing, but has another name. */
+function renamedAway(history: readonly DatedBatch[]): ReadonlySet<string> {
+  const paths = new Set<string>();
+  for (const { path, from } of changesIn(history)) {
+    paths.delete(path);
+    if (from !== undefined) paths.add(from);
+  }
+  return paths;
+}
+
+async function restoreAsOf(
+  task: FolderTask,
+  { top, timeMs, isDryRun }: { top: string; timeMs: number; isDryRun: boolean },
+) {
+  const { parts } = task.folder;
+  requireWriter(task);
+  await scanAndTell(task);
+  const history = await historyOf(task.folder);
+  requireKnown(task.folder, top);
+  const startMs = historyStartMs(parts);
+  if (timeMs < startMs) {
+    const start = new Date(Math.min(startMs, parts.clock.nowMs()) + 999).toISOString();
+    throw new AgentError('SHARED_FOLDER_NO_HISTORY', `It begins at ${start.slice(0, 19)}Z.`);
+  }
+  const rewound = await rewoundTo(parts, history, { top, timeMs });
+  if (!isDryRun) forgetToldBefore(task.folder);
+  return isDryRun ? rowsFor(task, rewound) : apply(task, top, rewound);
+}
+
+export async function giveUp(task: FolderTask, top: string): Promise<readonly FolderRow[]> {
+  const { parts, puller } = task.folder;
+  requireWriter(task);
+  const history = await historyOf(task.folder);
+  // What is still being tried then is on its way.
+  await waitUntilFollowed(task, top, TRYING_MS);
+  const waiting = [...puller.problems].flatMap(([path, reason]) => {
+    return reason === 'unavailable' && isWithin(path, top) ? path : [];
+  });
+  return apply(task, top, await givenUp(parts, history, waiting));
+}
+
+function requireKnown({ parts }: Folder, path: string): void {
+  if (path !== '' && parts.ledger.index.target(path) === undefined) {
+    throw new AgentError('SHARED_PATH_UNKNOWN', path);
+  }
+}
+
+function requireWriter(task: FolderTask): void {
+  requireRunning(task);
+  if (!task.folder.parts.mayWrite()) throw new AgentError('SHARED_FOLDER_READ_ONLY');
+}
+
+async function apply(task: FolderTask, top: string, rewound: readonly Rewound[]) {
+  const rows = rowsFor(task, rewound);
+  await task.folder.inTurn(() => applyRewound(task.folder.parts, rewound));
+  await waitUntilFollowed(task, top);
+  return rows;
+}
+
+/** Leaves out folders. */
+function rowsFor({ folder }: FolderTask, rewound: readonly Rewound[]) {
+  return rewound.flatMap(({ change, isAvailable }) => {
+    // A folder that comes back removes the file in its place.
+    const present = folder.parts.ledger.index.target(change.path);
+    const isRemoved = ['deleted', 'folder'].includes(change.kind) && present?.kind !== 'deleted';
+    const { kind, size } = (isRemoved && present) || change;
+    const action = isRemoved ? 'removed' : isAvailable ? 'restored' : 'unavailable';
+    return kind === 'folder'
+      ? []
+      : ({ event: 'rewound', path: change.path, action, size } as const);
+  });
+}

@@ -1,0 +1,179 @@
+// The requests about a shared folder that wait for other devices.
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import { shortId } from '../../agent/choose.ts';
+import { AgentError } from '../../platform/agent-errors.ts';
+import type { Folder } from './folder.ts';
+import { PAUSE_ADVICE, reasonInWords } from './folder-advice.ts';
+import { hasSecondCopy, needsWriter, problemsOf, stateOf } from './folder-facts.ts';
+import { isWithin } from './folder-index/paths.ts';
+import { withWanted } from './folder-settings.ts';
+import type { Following } from './following.ts';
+import { free } from './free.ts';
+import { WANTED_PATHS_MAX } from './limits.ts';
+import type { SharedFolders } from './shared-folders.ts';
+
+const POLL_MS = 50;
+/** How long the other devices have to say how far they are. */
+const REPORT_WAIT_MS = 2_000;
+const TELLING_WAIT_MS = 5_000;
+const CONFIRMATION_WAIT_MS = 120_000;
+/** Problems that end without the person. */
+const PASSING = ['unavailable', 'changing', 'inUse'];
+const STOPPED = ['missing', 'emptied', 'setBack', 'paused', 'noPool', 'failed'];
+
+export interface FolderTask {
+  readonly folders: SharedFolders;
+  readonly folder: Folder;
+  /** Aborts when nobody waits for the answer any more. */
+  readonly gone: AbortSignal;
+}
+
+export function isRunning({ folders, folder }: FolderTask): boolean {
+  return !STOPPED.includes(stateOf(folders, folder));
+}
+
+export function requireRunning({ folders, folder }: FolderTask): void {
+  const [state, { root }] = [stateOf(folders, folder), folder.settings];
+  if (state === 'paused') throw new AgentError('SHARED_FOLDER_PAUSED', root);
+  if (!STOPPED.includes(state)) return;
+  const advice = PAUSE_ADVICE[state]?.(shortId(folder.settings.id));
+  throw new AgentError(
+    'SHARED_FOLDER_UNUSABLE',
+    advice ?? `${root}: ${reasonInWords(folder.failure ?? state)}`,
+  );
+}
+
+/** False if the time is over. */
+async function until(task: FolderTask, holds: () => boolean, maxMs = Infinity): Promise<boolean> {
+  const endMs = performance.now() + maxMs;
+  do {
+    await sleep(POLL_MS, undefined, { signal: task.gone });
+    requireRunning(task);
+    if (holds()) return true;
+  } while (performance.now() < endMs);
+  return false;
+}
+
+function exists({ parts }: Folder, path: string): boolean {
+  return path === '' || (parts.ledger.index.target(path)?.kind ?? 'deleted') !== 'deleted';
+}
+
+async function setWanted(folder: Folder, top: string, isIn: boolean): Promise<void> {
+  const lists = withWanted(folder.settings, top, isIn);
+  if (lists.wanted.length + lists.freed.length > WANTED_PATHS_MAX) {
+    throw new AgentError('SHARED_FOLDERS_TOO_MANY');
+  }
+  const { wanted, freed = [] } = folder.settings;
+  const isSame = JSON.stringify([wanted, freed]) === JSON.stringify([lists.wanted, lists.freed]);
+  if (isSame) folder.puller.retry();
+  else await folder.change(lists);
+}
+
+export async function want({ folders, folder, gone }: FolderTask, path: string): Promise<void> {
+  const { ledger, stop } = folder.parts;
+  while (!exists(folder, path)) {
+    const others = folders.followings(folder);
+    const isAwaited = others.length === 0 && ledger.index.size === 0;
+    const mayCome = isAwaited || others.some((it) => !it.hasCaughtUp || it.hasRefused);
+    if (!mayCome) throw new AgentError('SHARED_PATH_UNKNOWN', path);
+    await sleep(POLL_MS, undefined, { signal: AbortSignal.any([gone, stop]) });
+  }
+  await setWanted(folder, path, true);
+}
+
+/** Waits for another device if none is connected. */
+export async function waitUntilHere(task: FolderTask, top: string): Promise<void> {
+  const { folders, folder } = task;
+  await until(task, () => {
+    if (folders.hasNewerChanges(folder)) {
+      throw new AgentError('SHARED_FOLDER_NEWER', folder.settings.root);
+    }
+    const others = folders.followings(folder);
+    const hasIndex = others.length > 0 && others.every((it) => it.hasCaughtUp);
+    if (!hasIndex || needsWriter(folders, folder) || folder.puller.isBusyWith(top)) return false;
+    const problems = [...folder.puller.problems].filter(([path]) => isWithin(path, top));
+    failIfLasting(folder, problems);
+    return problems.length === 0;
+  });
+  const hasReports = () => !['working', 'waiting'].includes(stateOf(folders, folder));
+  if (!hasReports()) await until(task, hasReports, REPORT_WAIT_MS);
+}
+
+function failIfLasting(folder: Folder, problems: readonly (readonly [string, string])[]): void {
+  const lasting = problems.find(([, reason]) => !PASSING.includes(reason));
+  // A path can be blocked by a file that is not scanned yet.
+  if (lasting === undefined || folder.isBusy) return;
+  throw new AgentError('SHARED_PATH_FAILED', `${lasting[0]}: ${reasonInWords(lasting[1])}`);
+}
+
+/** Until the disk has followed the index as far as it can. */
+export async function waitUntilFollowed(task: FolderTask, top: string, maxMs?: number) {
+  await until(task, () => !task.folder.puller.isBusyWith(top), maxMs);
+}
+
+export async function scan(task: FolderTask): Promise<void> {
+  requireRunning(task);
+  await task.folder.scanNow();
+}
+
+/** So that the index has what the person did a moment ago. A file that never rests does not hold this up for long. */
+export async function scanAndTell(task: FolderTask): Promise<void> {
+  await scan(task);
+  await until(task, () => !task.folder.scanner.isBusy, TELLING_WAIT_MS);
+}
+
+export async function waitForSecondCopy(task: FolderTask): Promise<void> {
+  const { folders, folder } = task;
+  await scan(task);
+  const asked = new Set<Following>();
+  await until(task, () => {
+    const [{ root }, others] = [folder.settings, folders.followings(folder)];
+    for (const following of others.filter((it) => !asked.has(it))) {
+      asked.add(following);
+      following.ask();
+    }
+    if (folders.hasNewerChanges(folder)) throw new AgentError('SHARED_FOLDER_NEWER', root);
+    if (folder.isBusy) return false;
+    const lasting = problemsOf(folder).find(({ reason }) => !PASSING.includes(reason));
+    if (lasting)
+      throw new AgentError(
+        'SHARED_FOLDER_ONLY_HERE',
+        `${lasting.path}: ${reasonInWords(lasting.reason)}`,
+      );
+    if (folder.parts.ledger.counts.unshared > 0) {
+      throw new AgentError('SHARED_FOLDER_ONLY_HERE', 'this device only reads');
+    }
+    const isConfirmed = others.some((it) => it.isAnswered && it.progress?.files === 0);
+    return isConfirmed && hasSecondCopy(folders, folder);
+  });
+}
+
+/**
+ * [FOLD-13] Needs a device that has all files and keeps all. This one first says that it does not any more, so that two devices
+ * cannot each rely on the other.
+ */
+export async function freeFiles(task: FolderTask, top: string) {
+  const { folders, folder } = task;
+  requireRunning(task);
+  if (!exists(folder, top)) throw new AgentError('SHARED_PATH_UNKNOWN', top);
+  const { wanted, freed = [] } = folder.settings;
+  await setWanted(folder, top, false);
+  try {
+    const asked = folders.followings(folder).filter((it) => it.isReporting);
+    for (const following of asked) following.ask();
+    const keepsAll = ({ isAnswered, progress }: Following) =>
+      isAnswered && progress?.files === 0 && progress.isOnDemand === 0;
+    const isOver = (it: Following) => it.isAnswered || !folders.followings(folder).includes(it);
+    const isSettled = () => asked.some(keepsAll) || asked.every(isOver);
+    await until(task, isSettled, CONFIRMATION_WAIT_MS);
+    return await folder.inTurn(() => {
+      const isKept = folders.followings(folder).some((it) => asked.includes(it) && keepsAll(it));
+      if (!isKept) throw new AgentError('SHARED_FOLDER_NO_KEEPER');
+      return free(folder.parts, top);
+    });
+  } catch (error) {
+    await folder.change({ wanted, freed });
+    throw error;
+  }
+}

@@ -1,0 +1,211 @@
+// Shows the rows of `rockpool folders` to a person.
+
+import { bytesInWords, countInWords } from '@rockpool/client-core';
+import { shortId } from '../../agent/choose.ts';
+import { localTime } from '../../cli/local-time.ts';
+import { textTable } from '../../cli/text-table.ts';
+import { plainLine } from '../../platform/plain-text.ts';
+import { NEEDS_WRITER, PAUSE_ADVICE, PROBLEM_ADVICE, reasonInWords } from './folder-advice.ts';
+import {
+  type FolderCounts,
+  type FolderDevice,
+  type FolderRow,
+  type FolderState,
+  type FreedFiles,
+  rowsOf,
+  type SharedFolder,
+} from './folder-rows.ts';
+
+const PATHS_SHOWN = 20;
+const CHANGES_SHOWN = 50;
+
+const STATES: Readonly<Record<FolderState, string>> = {
+  offered: 'offered',
+  upToDate: 'up to date',
+  waiting: 'waiting for other devices',
+  alone: 'no other device connected',
+  working: 'working',
+  incomplete: 'some files are left out',
+  paused: 'paused',
+  emptied: 'paused: many files gone or overwritten',
+  setBack: 'paused: set back',
+  missing: 'paused: not found',
+  noPool: 'paused: not in the pool',
+  failed: 'paused: failed',
+};
+
+const filesInWords = (count: number) => countInWords(count, 'file', 'files');
+
+/** Such as `2026-12-26T09:14:05`, which --as-of takes. */
+function exactTime(timeMs: number): string {
+  const seconds = String(new Date(timeMs).getSeconds()).padStart(2, '0');
+  return `${localTime(timeMs).replace(' ', 'T')}:${seconds}`;
+}
+
+export function folderTable(rows: readonly FolderRow[]): string {
+  const cells = rowsOf(rows, 'folder').map(({ name, id, pool, state, path = '' }) => {
+    return [name, shortId(id), pool.name, STATES[state], path];
+  });
+  return textTable(['folder', 'id', 'pool', 'state', 'directory'], cells);
+}
+
+export function pathTable(rows: readonly FolderRow[]): string {
+  const cells = rowsOf(rows, 'path').map(({ path, kind, size, isHere }) => {
+    return [kind === 'file' ? bytesInWords(size) : kind, isHere ? 'yes' : 'no', path];
+  });
+  return textTable(['size', 'here', 'path'], cells);
+}
+
+export function versionTable(rows: readonly FolderRow[]): string {
+  const time = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyle: 'medium' });
+  const cells = rowsOf(rows, 'version').map(({ path, version, size }) => {
+    return [String(version), time.format(version), bytesInWords(size), path];
+  });
+  return textTable(['version', 'replaced', 'size', 'path'], cells);
+}
+
+export function changeTable(rows: readonly FolderRow[]): string {
+  const changes = rowsOf(rows, 'change');
+  const cells = changes.slice(-CHANGES_SHOWN).map(({ timeMs, device, person, action, ...it }) => {
+    const path = it.from === undefined ? it.path : `${it.from} -> ${it.path}`;
+    return [exactTime(timeMs), deviceInWords({ ...device, person }), action, path];
+  });
+  const table = textTable(['time', 'by', 'change', 'path'], cells);
+  const earlier = changes.slice(0, -CHANGES_SHOWN);
+  if (earlier[0] === undefined) return table;
+  const since = exactTime(earlier[0].timeMs);
+  return `${table}\nand ${earlier.length} earlier ones since ${since}; name a PATH, or list all with --json`;
+}
+
+export function rewoundLines(rows: readonly FolderRow[], isDryRun = false): string {
+  const all = rowsOf(rows, 'rewound');
+  const verbs = {
+    restored: isDryRun ? 'Would restore' : 'Restored',
+    removed: isDryRun ? 'Would remove' : 'Removed',
+    unavailable: 'No connected device has',
+  };
+  const lines = Object.entries(verbs).flatMap(([action, verb]) => {
+    const paths = all
+      .filter((it) => it.action === action)
+      .map((it) => `${verb} ${it.path}${laterInWords(it)}`);
+    const more = paths.length - PATHS_SHOWN;
+    return more > 0
+      ? [...paths.slice(0, PATHS_SHOWN), `and ${more} more; --json lists all`]
+      : paths;
+  });
+  if (all.some(({ action }) => action === 'unavailable')) {
+    lines.push('Files that came later stay, because not everything can be brought back.');
+  }
+  return lines.map(plainLine).join('\n');
+}
+
+export function folderLines(rows: readonly FolderRow[]): string {
+  let [paths, id] = [0, ''];
+  const advised = new Set<string>();
+  const lines = rows.flatMap((row): readonly string[] => {
+    if (row.event === 'folder') id = shortId(row.id);
+    const advice = row.event === 'problem' ? PROBLEM_ADVICE[row.reason]?.(id) : undefined;
+    paths = ['problem', 'conflict', 'unshared'].includes(row.event) ? paths + 1 : 0;
+    if (advice !== undefined) advised.add(advice);
+    if (paths <= PATHS_SHOWN) return linesOf(row, id);
+    return paths === PATHS_SHOWN + 1 ? ['and more; --json lists all'] : [];
+  });
+  return [rewoundLines(rows), ...[...lines, ...advised].map(plainLine)].filter(Boolean).join('\n');
+}
+
+function linesOf(row: FolderRow, id: string): readonly string[] {
+  if (row.event === 'folder') return headOf(row);
+  if (row.event === 'counts') return countLines(row, id);
+  if (row.event === 'device') return [`${deviceInWords(row)}: ${progressInWords(row)}`];
+  if (row.event === 'problem') return [`${row.path}: ${reasonInWords(row.reason)}`];
+  if (row.event === 'conflict')
+    return [`${row.path}: a conflict copy; keep what you need of it, then delete it`];
+  if (row.event === 'unshared')
+    return [`${row.path}: changed only here; delete it to get the shared version, if there is one`];
+  if (row.event === 'restored') return [`Restored ${row.path}${laterInWords(row)}`];
+  if (row.event === 'freed') return [freedInWords(row)];
+  if (row.event !== 'left') return [];
+  const lacking = row.hasSecondCopy === false ? ' Keep them: the other devices may lack some.' : '';
+  return [`This device has left ${row.name}. The files stay in ${row.path}.${lacking}`];
+}
+
+function laterInWords({ hasLater }: { readonly hasLater?: true }): string {
+  return hasLater ? '; a later version is on no connected device' : '';
+}
+
+function headOf(row: SharedFolder): readonly string[] {
+  const { name, id, pool, state, path, writers, failure } = row;
+  const notes = [
+    `other devices online: ${row.devices}`,
+    `writers: ${writers?.map((it) => it.name || 'a former member').join(', ') ?? `everybody in ${pool.name}`}`,
+    ...(row.isReadOnly ? ['this device only reads'] : []),
+    ...(row.isOnDemand ? ['files come on demand'] : []),
+  ];
+  const trouble = state === 'failed' ? reasonInWords(failure ?? '') : undefined;
+  return [
+    `${name} (${shortId(id)})${pool.name && ` of ${pool.name}`}, in ${path}: ${STATES[state]}`,
+    PAUSE_ADVICE[state]?.(shortId(id)) ?? trouble ?? notes.join('; '),
+    ...(row.needsUpdate
+      ? ['It has changes that this version cannot read. Update Rockpool on this device.']
+      : []),
+    ...(row.needsWriter ? [NEEDS_WRITER] : []),
+    row.hasSecondCopy
+      ? 'second copy: a connected device has all that is shared here'
+      : `second copy: not confirmed; \`rockpool folders wait ${shortId(id)}\` waits for one`,
+  ];
+}
+
+function countLines(counts: FolderCounts, id: string): readonly string[] {
+  const { files, bytes, neededFiles, neededBytes, conflicts, unshared, heldBack } = counts;
+  // An agent of b3f8dd52 that still runs does not tell the size.
+  const { binUsedBytes = 0, binLoss, toldBefore } = counts;
+  const sums = [
+    `files here: ${files} (${bytesInWords(bytes)})`,
+    ...(neededFiles > 0 ? [`to fetch: ${neededFiles} (${bytesInWords(neededBytes)})`] : []),
+    ...(conflicts > 0 ? [`conflict copies: ${conflicts}`] : []),
+    ...(unshared > 0 ? [`changed only here: ${unshared}`] : []),
+    ...(heldBack > 0 ? [`gone or overwritten only here: ${heldBack}`] : []),
+    ...(binUsedBytes > 0 ? [`bin: ${bytesInWords(binUsedBytes)}`] : []),
+  ];
+  const lines = [sums.join('; ')];
+  if (toldBefore) {
+    const restore = `rockpool folders restore ${id} . --as-of ${exactTime(toldBefore.sinceMs - 1)}`;
+    const told = filesInWords(toldBefore.files);
+    lines.push(
+      `The loss of ${told} was sent before the pause, and --fetch leaves it. Once the folder runs, \`${restore}\` undoes it.`,
+    );
+  }
+  if (binLoss) {
+    const versions = countInWords(binLoss.versions, 'version has', 'versions have');
+    const among =
+      binLoss.files > 0
+        ? `, among them the last or previous one of ${filesInWords(binLoss.files)}`
+        : '';
+    lines.push(
+      `${versions} left the bin early for lack of room${among}. Unless the disk was full, give it more with \`rockpool folders set ${id} --bin SIZE\`.`,
+    );
+  }
+  return lines;
+}
+
+function deviceInWords({ id, name, person }: Pick<FolderDevice, 'id' | 'name' | 'person'>): string {
+  return `${name ?? `device ${shortId(id)}`} (${person})`;
+}
+
+function progressInWords(device: FolderDevice): string {
+  const { isConnected, isStopped, lacks, inStepMs, isOnDemand } = device;
+  const connected = isStopped ? 'connected, but paused or starting' : 'connected';
+  const connection = isConnected ? connected : 'not connected';
+  if (lacks === undefined) return `${connection}; its progress is unknown`;
+  if (lacks.files === 0 && isConnected) return 'connected; has everything';
+  const last = inStepMs === undefined ? 'never in step' : `last in step ${localTime(inStepMs)}`;
+  if (lacks.files === 0) return `${connection}; ${last}, and nothing has come since`;
+  const size = lacks.bytes > 0 ? ` (${bytesInWords(lacks.bytes)})` : '';
+  const lacked = `lacks ${filesInWords(lacks.files)}${size}`;
+  return [connection, lacked, isOnDemand ? 'fetches on demand' : last].join('; ');
+}
+
+function freedInWords({ files, bytes, keptFiles }: FreedFiles): string {
+  const kept = keptFiles > 0 ? ` Kept, because changed or in use: ${filesInWords(keptFiles)}.` : '';
+  return `Freed ${filesInWords(files)} (${bytesInWords(bytes)}) on this device.${kept}`;
+}

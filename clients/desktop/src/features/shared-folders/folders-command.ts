@@ -1,0 +1,328 @@
+// `rockpool folders`: keeps directories the same on several devices.
+
+import { realpathSync } from 'node:fs';
+import { basename, resolve } from 'node:path';
+import {
+  type CommandContext,
+  parseSize,
+  readArguments,
+  type Subcommand,
+  UsageError,
+} from '@rockpool/cli';
+import { countInWords } from '@rockpool/client-core';
+import { choose, shortId } from '../../agent/choose.ts';
+import type { AgentConnection } from '../../agent/control-client.ts';
+import { InputLines } from '../../cli/input-lines.ts';
+import {
+  AGENT_OPTIONS,
+  AGENT_OPTIONS_USAGE,
+  type AgentTask,
+  sourceOf,
+  withAgent,
+} from '../../cli/with-agent.ts';
+import { AgentError } from '../../platform/agent-errors.ts';
+import { failureOf } from '../../platform/failure.ts';
+import { jsonLine, plainLine } from '../../platform/plain-text.ts';
+import { readSince } from '../../platform/read-since.ts';
+import { ONLY_MISSING } from './folder-advice.ts';
+import { type FolderRequest, type FolderRow, rowsOf } from './folder-rows.ts';
+import {
+  changeTable,
+  folderLines,
+  folderTable,
+  pathTable,
+  rewoundLines,
+  versionTable,
+} from './folder-words.ts';
+import {
+  askAboutFolders,
+  countExistingFiles,
+  EXISTING_FILES_MAX,
+  pathInFolder,
+} from './requests.ts';
+
+type Asked = Omit<FolderRequest, 'op'>;
+
+const TIME_FORMS = '10m, 2h, 3d, today, yesterday, 2026-12-01 or 2026-12-01T14:00';
+const CHANGES_SINCE = '7d';
+
+const OPTIONS = {
+  ...AGENT_OPTIONS,
+  to: { type: 'string' },
+  name: { type: 'string' },
+  writer: { type: 'string', multiple: true },
+  'read-only': { type: 'boolean' },
+  'on-demand': { type: 'boolean' },
+  bin: { type: 'string' },
+  'no-wait': { type: 'boolean' },
+  at: { type: 'string' },
+  fetch: { type: 'boolean' },
+  delete: { type: 'boolean' },
+  send: { type: 'boolean' },
+  yes: { type: 'boolean' },
+  'as-of': { type: 'string' },
+  'dry-run': { type: 'boolean' },
+  since: { type: 'string' },
+} as const;
+type Options = ReturnType<typeof readArguments<typeof OPTIONS>>['values'];
+
+/** The arguments of each action, and its options beside those that all have. */
+const ACTIONS = new Map<string, readonly [takes: string, ...options: (keyof Options)[]]>([
+  ['list', ['[FOLDER] [PATH]']],
+  ['share', ['DIR', 'to', 'name', 'writer', 'read-only', 'bin']],
+  ['join', ['FOLDER DIR', 'read-only', 'on-demand', 'bin', 'yes']],
+  ['status', ['[FOLDER]']],
+  ['get', ['FOLDER [PATH]', 'no-wait']],
+  ['versions', ['FOLDER [PATH]']],
+  ['restore', ['FOLDER PATH', 'at', 'as-of', 'dry-run']],
+  ['resume', ['FOLDER', 'fetch', 'delete', 'send']],
+  ['set', ['FOLDER', 'bin']],
+  ['leave', ['FOLDER']],
+  ['wait', ['FOLDER']],
+  ['changes', ['FOLDER [PATH]', 'since']],
+  ['free', ['FOLDER PATH']],
+  ['give-up', ['FOLDER [PATH]']],
+  ['pause', ['FOLDER']],
+  ['scan', ['FOLDER']],
+  ['move', ['FOLDER DIR']],
+]);
+
+const NO_FOLDERS = 'There is no shared folder. Share one: rockpool folders share DIR';
+const SHOWN: Partial<
+  Record<FolderRequest['action'], readonly [(rows: readonly FolderRow[]) => string, none: string]>
+> = {
+  list: [folderTable, NO_FOLDERS],
+  paths: [pathTable, 'There are no files.'],
+  versions: [
+    versionTable,
+    "This device's bin has no such files. `rockpool folders changes` and `restore` also ask the other devices.",
+  ],
+  changes: [changeTable, 'Nothing has changed in that time.'],
+  restore: [folderLines, 'Nothing has changed since then.'],
+  giveUp: [folderLines, 'Nothing waits for content that no connected device has.'],
+};
+
+const UNFINISHED: Readonly<Record<string, string>> = {
+  wait: 'No other device has confirmed all files yet; `rockpool folders status` says why.',
+  get: 'The agent goes on fetching; `rockpool folders status` says what is missing.',
+};
+
+export const foldersCommand: Subcommand = {
+  name: 'folders',
+  summary: 'keeps a directory the same on your computers, or on those of a pool',
+  usage: [
+    'rockpool folders [list [FOLDER [PATH]]]',
+    'rockpool folders share DIR [--to POOL] [--name NAME] [--read-only] [--writer PERSON]… [--bin SIZE]',
+    'rockpool folders join FOLDER DIR [--read-only] [--on-demand] [--bin SIZE] [--yes]',
+    'rockpool folders status [FOLDER]',
+    'rockpool folders wait FOLDER',
+    'rockpool folders get FOLDER [PATH] [--no-wait]',
+    'rockpool folders free FOLDER PATH',
+    'rockpool folders changes FOLDER [PATH] [--since TIME]',
+    'rockpool folders versions FOLDER [PATH]',
+    'rockpool folders restore FOLDER PATH [--at VERSION | --as-of TIME [--dry-run]]',
+    'rockpool folders give-up FOLDER [PATH]',
+    'rockpool folders pause|scan|leave FOLDER',
+    'rockpool folders resume FOLDER [--fetch|--send|--delete]',
+    'rockpool folders move FOLDER DIR',
+    'rockpool folders set FOLDER --bin SIZE',
+    '',
+    '  list               lists your folders and those that other devices offer; with a FOLDER, its paths',
+    '  share              offers a directory; each of the other devices decides whether it joins',
+    '  join               keeps a folder in a directory; files that are there already become part of it',
+    '  status             shows what each device lacks, and what is left out and why',
+    '  wait               waits until another device has all that is shared here',
+    '  get                fetches a path from now on, and waits until it is up to date',
+    '  free               deletes the copies of a path on this device only, and fetches it no more',
+    '  changes            lists who has changed what',
+    "  versions           lists this device's bin",
+    '  restore            brings a file back; for a directory, the files that are missing',
+    '  give-up            stops waiting for content that no connected device has, on all devices',
+    '  pause, resume      stops sending and fetching, and goes on',
+    '  scan               compares all files now',
+    '  move               moves the directory, or names the place to which you have moved it',
+    '  leave              ends the sharing on this device; the files stay',
+    '  FOLDER, PERSON     a name, or the beginning of a name or id; . is the folder whose directory you are in',
+    '  PATH               a path inside the folder',
+    '  --to POOL          every member of this pool can join (default: me, your own devices)',
+    '  --name NAME        what the others see (default: the name of the directory)',
+    '  --read-only        share: the other members may only read; join: this device sends no changes',
+    '  --writer PERSON    only you and this member may write; can be repeated, but not changed later',
+    '  --on-demand        fetch only the names, and files with get',
+    '  --bin SIZE         how much of replaced and deleted files this device keeps (default: 1GB)',
+    '  --no-wait          do not wait until the files are here',
+    '  --at VERSION       a number that versions prints (default: the newest)',
+    '  --as-of TIME       makes PATH as it was then, on all devices; . is the whole folder',
+    '  --dry-run          only lists what that would change',
+    `  --since TIME       default: ${CHANGES_SINCE}`,
+    `  TIME               ${TIME_FORMS}`,
+    '  --yes              do not ask before sharing the files that are in DIR already',
+    '  --fetch            after an accident or a restored backup: brings back what this disk has lost',
+    '  --send, --delete   instead: takes this disk as it is, for all devices, and allows deletions that the bin cannot keep',
+    AGENT_OPTIONS_USAGE,
+    '',
+    'DIR/.rockpool/ignore names the files that this device leaves out, as in .gitignore.',
+  ].join('\n'),
+  run(context: CommandContext): Promise<number> {
+    const { values: options, positionals } = readArguments(context.args, OPTIONS);
+    const [word = 'list', ...given] = positionals;
+    checkUse(word, given, options);
+    const request = requestOf(word, given, options);
+    const { terminal } = context;
+    const ask = async (task: AgentTask) => {
+      const { agent } = task;
+      if (word === 'join' && !options.yes) await agreeToExisting(context, task, request);
+      if (word === 'share') await warnOfNamesake(context, agent, request);
+      if (request.action === 'unpause') await requirePaused(agent, request);
+      if (word === 'wait' && terminal.interactive) terminal.error('Waiting for a second copy…');
+      const pool = word === 'share' ? await poolFor(agent, options.to) : {};
+      const rows = await askAboutFolders(agent, { ...request, ...pool });
+      const [inWords, none] = SHOWN[request.action] ?? [folderLines, NO_FOLDERS];
+      if (options.json) for (const row of rows) terminal.out(jsonLine(row));
+      else if (rows.length === 0) terminal.error(none);
+      else terminal.out(request.isDryRun ? rewoundLines(rows, true) : inWords(rows));
+      const isOfDirectory = rows.some((row) => 'path' in row && row.path !== request.path);
+      if (word === 'restore' && !options['as-of'] && isOfDirectory) terminal.error(ONLY_MISSING);
+      const lacking = rowsOf(rows, 'rewound').find(({ action }) => action === 'unavailable');
+      if (lacking && !request.isDryRun)
+        throw new AgentError('SHARED_PATH_UNAVAILABLE', lacking.path);
+    };
+    return withAgent(context, options, ask, () => UNFINISHED[word] ?? '');
+  },
+};
+
+/** Without a terminal nobody can answer, and scripts of b3f8dd52 expect the joining. */
+async function agreeToExisting(
+  { terminal }: CommandContext,
+  { agent, signal }: AgentTask,
+  { folder = '', path = '', isReadOnly }: Asked,
+): Promise<void> {
+  const count = isReadOnly ? 0 : await countExistingFiles(path);
+  if (count === 0) return;
+  const all = rowsOf(await askAboutFolders(agent, { action: 'list' }), 'folder');
+  const offered = all.filter(({ state }) => state === 'offered');
+  const { pool } = choose(offered, folder);
+  const files = `${count === EXISTING_FILES_MAX ? 'at least ' : ''}${countInWords(count, 'file', 'files')}`;
+  const warning = `${path} has ${files} already. Joining shares all of it with everybody in ${pool.name}.`;
+  terminal.error(plainLine(warning));
+  if (terminal.askSecret === undefined) return;
+  terminal.error('Go on? [y/n]');
+  const answer = await new InputLines(terminal.input).next(signal);
+  if (!/^y(es)?$/i.test(answer ?? '')) throw new AgentError('SHARED_FOLDER_NOT_EMPTY', path);
+}
+
+/** People share on each computer, and expect the two to meet. */
+async function warnOfNamesake({ terminal }: CommandContext, agent: AgentConnection, asked: Asked) {
+  const { path = '', name = basename(path) } = asked;
+  const all = rowsOf(await askAboutFolders(agent, { action: 'list' }), 'folder');
+  const other = all.find((it) => it.state === 'offered' && it.name === name.normalize('NFC'));
+  if (other === undefined) return;
+  const join = `rockpool folders join ${shortId(other.id)} DIR`;
+  terminal.error(
+    plainLine(
+      `Another device offers a folder ${name}, and this makes a separate one. To keep both the same, leave this one and run \`${join}\`.`,
+    ),
+  );
+}
+
+/** A folder that has paused by itself needs a decision. */
+async function requirePaused(agent: AgentConnection, { folder = '' }: Asked): Promise<void> {
+  const status = await askAboutFolders(agent, { action: 'status', folder }).catch(
+    (error: unknown) => {
+      if (failureOf(error)?.code === 'CHOICE_UNKNOWN') return [];
+      throw error;
+    },
+  );
+  if (rowsOf(status, 'folder')[0]?.state === 'paused') return;
+  throw new UsageError(
+    'rockpool folders resume takes --fetch or --send, unless you have paused the folder',
+  );
+}
+
+async function poolFor(agent: AgentConnection, to: string | undefined) {
+  // A pool's name could begin with "me".
+  if (to !== undefined) return sourceOf(agent, to);
+  return { pool: (await agent.request({ op: 'ownPool' })) as string };
+}
+
+function checkUse(word: string, given: readonly string[], options: Options): void {
+  const [takes, ...allowed] = ACTIONS.get(word) ?? [];
+  if (takes === undefined)
+    throw new UsageError(`rockpool folders takes ${[...ACTIONS.keys()].join(', ')}`);
+  const names = takes.split(' ');
+  const isTooFew = given.length < names.filter((it) => !it.startsWith('[')).length;
+  if (isTooFew || given.length > names.length || given.includes('')) {
+    throw new UsageError(`rockpool folders ${word} takes ${takes}`);
+  }
+  const wrong = Object.keys(options).find(
+    (it) => !(it in AGENT_OPTIONS) && !allowed.some((name) => name === it),
+  );
+  if (wrong !== undefined)
+    throw new UsageError(`rockpool folders ${word} has no option --${wrong}`);
+  if (options.fetch && (options.delete || options.send)) {
+    throw new UsageError('rockpool folders resume takes either --fetch or --send');
+  }
+  if (options.at !== undefined && options['as-of'] !== undefined) {
+    throw new UsageError('rockpool folders restore takes either --at or --as-of');
+  }
+  if (options['dry-run'] && options['as-of'] === undefined) {
+    throw new UsageError('--dry-run needs --as-of');
+  }
+  if (word === 'set' && options.bin === undefined)
+    throw new UsageError('rockpool folders set takes --bin SIZE');
+  if (options.at !== undefined && !/^\d{1,15}$/.test(options.at)) {
+    throw new UsageError(
+      '--at takes a number that rockpool folders versions prints; for a time, use --as-of',
+    );
+  }
+}
+
+function requestOf(word: string, [first, second]: readonly string[], options: Options): Asked {
+  const isDecided = options.fetch || options.delete || options.send;
+  const renamed = { 'give-up': 'giveUp', resume: isDecided ? word : 'unpause' }[word];
+  const action = (renamed ?? word) as Asked['action'];
+  const base = {
+    action,
+    ...(options.bin !== undefined && { binBytes: readBin(options.bin) }),
+  } as const;
+  if (action === 'share') {
+    const writers = options.writer ?? (options['read-only'] ? [] : undefined);
+    const { name } = options;
+    return {
+      ...base,
+      path: resolve(first ?? ''),
+      ...(writers && { writers }),
+      ...(name !== undefined && { name }),
+    };
+  }
+  if (first === undefined) return base;
+  if (action === 'join') {
+    const [isReadOnly, isOnDemand] = [options['read-only'] === true, options['on-demand'] === true];
+    return { ...base, folder: first, path: resolve(second ?? ''), isReadOnly, isOnDemand };
+  }
+  if (action === 'move') return { ...base, folder: first, path: resolve(second ?? '') };
+  const time = action === 'changes' ? (options.since ?? CHANGES_SINCE) : options['as-of'];
+  return {
+    ...base,
+    action: action === 'list' ? 'paths' : action,
+    folder: first === '.' ? realpathSync('.') : first,
+    path: pathInFolder(second),
+    wait: options['no-wait'] !== true,
+    how: options.delete || options.send ? 'delete' : 'fetch',
+    ...(options.at !== undefined && { version: Number(options.at) }),
+    ...(time !== undefined && { timeMs: readTime(time) }),
+    ...(options['dry-run'] && { isDryRun: true }),
+  };
+}
+
+function readBin(typed: string): number {
+  const bytes = typed === '0' ? 0 : parseSize(typed);
+  if (bytes !== undefined) return bytes;
+  throw new UsageError('--bin takes a size with its unit, such as 5GB, or 0');
+}
+
+function readTime(typed: string): number {
+  const timeMs = readSince(typed, Date.now())?.sinceMs;
+  if (timeMs !== undefined && timeMs <= Date.now()) return timeMs;
+  throw new UsageError(`a TIME is in the past, and like ${TIME_FORMS}`);
+}

@@ -1,0 +1,47 @@
+// Deletes this device's copies of files that stay in the folder.
+
+import { unlinkSync } from 'node:fs';
+import { isSameContent } from './folder-index/folder-index.ts';
+import { isLitter, parentOf } from './folder-index/paths.ts';
+import type { FolderParts } from './folder-parts.ts';
+import { isInUse } from './locks.ts';
+import { pace } from './pace.ts';
+import { Problem, reasonOf } from './problem.ts';
+import { stampOf } from './tree.ts';
+
+/** The caller must have made sure, in the same turn, that another device has all files of the index. */
+export async function free(parts: FolderParts, top: string) {
+  const { ledger, tree, stop } = parts;
+  parts.requireDirectory();
+  const freed = { files: 0, bytes: 0, keptFiles: 0 };
+  // Batches go on arriving, and nobody has confirmed what they bring.
+  const files = [top, ...ledger.below(top)].flatMap((path) => {
+    const [held, target] = [ledger.held(path), ledger.index.target(path)];
+    if (held?.kind !== 'file') return [];
+    const isElsewhere =
+      target && isSameContent(held, target) && !held.isUnshared && !isLitter(path);
+    if (!isElsewhere) freed.keptFiles++;
+    return isElsewhere ? { path, held } : [];
+  });
+  // Stored first: after a crash, a known file that is missing would count as deleted.
+  for (const { path } of files) ledger.forget(path);
+  await parts.save();
+  for (const { path, held } of files) {
+    await pace(stop);
+    try {
+      const stat = tree.isFolder(parentOf(path)) ? tree.stat(path) : undefined;
+      if (!stat || stampOf(stat) !== held.stamp || isInUse(tree, path))
+        throw new Problem('changing');
+      unlinkSync(tree.at(path));
+      freed.files++;
+      freed.bytes += held.size;
+    } catch (error) {
+      reasonOf(error);
+      ledger.hold(path, held);
+      parts.suspect(path);
+      freed.keptFiles++;
+    }
+  }
+  await parts.save();
+  return freed;
+}

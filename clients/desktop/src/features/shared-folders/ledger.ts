@@ -1,0 +1,215 @@
+// What a device stores of a shared folder: the signed batches, from which the index is built, and what it last saw at each
+// path of its disk.
+
+import type { Bytes } from '@rockpool/protocol';
+import type { FolderChange, VersionVector } from '@rockpool/protocol/live';
+import { Batches, decoded, type Times } from './batches.ts';
+import { sha256 } from './blocks.ts';
+import type { Known } from './folder-index/decide.ts';
+import { FolderIndex, isSameContent } from './folder-index/folder-index.ts';
+import { ancestorsOf, isConflictCopy, isLitter, parentOf } from './folder-index/paths.ts';
+import { FormerVersions } from './former-versions.ts';
+import type { Generation } from './generation.ts';
+import { SHARED_VECTORS_MAX } from './limits.ts';
+import type { Rows } from './rows.ts';
+
+export interface Held extends Known {
+  readonly stamp: string;
+  /** Differs from `isExecutable` on a file system that cannot keep the bit. */
+  readonly hasExecuteBit: boolean;
+  /** Of the blocks, in hex, if there are several. */
+  readonly hashes?: string | undefined;
+  /** Of a folder: the same after a rename. */
+  readonly birth?: string | undefined;
+  /** The generation with which this content came. The ledger sets it. */
+  readonly since?: number | undefined;
+}
+
+export class Ledger {
+  readonly index = new FolderIndex();
+  /** Paths at which the index or the disk has changed. Whoever acts on them takes them out. */
+  readonly touched = new Set<string>();
+  /** Of what is held. */
+  readonly counts = { files: 0, bytes: 0, conflicts: 0, unshared: 0 };
+  readonly rows: Rows;
+  readonly generation: Generation;
+  readonly batches: Batches;
+  readonly former: FormerVersions;
+  readonly #held = new Map<string, Held>();
+  readonly #children = new Map<string, Set<string>>();
+  /** Most content is at one path, and a set takes 170 bytes. */
+  readonly #byData = new Map<string, string | Set<string>>();
+  readonly #vectors = new Map<string, VersionVector>();
+  readonly #lacked = { files: 0, bytes: 0 };
+
+  private constructor(rows: Rows, generation: Generation) {
+    this.rows = rows;
+    this.generation = generation;
+    this.batches = new Batches(rows);
+    this.former = new FormerVersions(rows);
+  }
+
+  /** `undatedMs` is the time of the batches that have none. */
+  static async load(rows: Rows, generation: Generation, undatedMs: number): Promise<Ledger> {
+    const ledger = new Ledger(rows, generation);
+    for await (const { bytes, madeMs } of ledger.batches.stored()) {
+      const times = { madeMs: madeMs ?? undatedMs, isStored: madeMs !== undefined };
+      ledger.addBatch(bytes, decoded(bytes).changes, times);
+    }
+    // In parts, because the system does not get back all the memory that the rows take at one time.
+    for (const digit of '0123456789abcdef') {
+      for (const [, [path, held]] of await rows.listJson<[string, Held]>(`h/${digit}`)) {
+        ledger.#remember(path, held);
+      }
+    }
+    await ledger.former.load();
+    ledger.batches.beginSaving()();
+    return ledger;
+  }
+
+  /** The files and links of the index whose content is not at their path, whether it is wanted or not. */
+  get lacked(): { readonly files: number; readonly bytes: number } {
+    return this.#lacked;
+  }
+
+  held(path: string): Held | undefined {
+    return this.#held.get(path);
+  }
+
+  allHeld(): ReadonlyMap<string, Held> {
+    return this.#held;
+  }
+
+  childrenOf(path: string): readonly string[] {
+    return [...(this.#children.get(path) ?? [])];
+  }
+
+  /** The held paths below this one, each before its parent. */
+  below(path: string): readonly string[] {
+    return this.childrenOf(path).flatMap((child) => [...this.below(child), child]);
+  }
+
+  /** The paths of the files with this hash. */
+  pathsOf(data: string): Iterable<string> {
+    const paths = this.#byData.get(data) ?? [];
+    return typeof paths === 'string' ? [paths] : paths;
+  }
+
+  has(data: string): boolean {
+    return this.#byData.has(data);
+  }
+
+  hold(path: string, given: Held | undefined): void {
+    const before = this.#held.get(path);
+    const isOld = before && given && isSameContent(before, given);
+    const held = given && { ...given, since: isOld ? before.since : this.generation.number + 1 };
+    this.#remember(path, held);
+    if (held !== undefined) this.former.delete(path);
+    // A deleted folder may have waited for it.
+    else if (parentOf(path) !== '') this.touched.add(parentOf(path));
+    this.generation.noteChange();
+    this.rows.putJson(`h/${sha256(Buffer.from(path))}`, held && [path, held]);
+  }
+
+  /** For a path that is gone without being deleted. */
+  forget(path: string): void {
+    this.hold(path, undefined);
+    this.generation.noteForgetting();
+  }
+
+  addBatch(bytes: Bytes, changes: readonly FolderChange[], times: Times = { madeMs: Date.now() }) {
+    const id = sha256(bytes);
+    if (this.batches.get(id) !== undefined) return;
+    // A path above them may become a folder, or stop being one.
+    const paths = new Set(changes.flatMap(({ path }) => [path, ...ancestorsOf(path)]));
+    for (const path of paths) this.#countLacked(path, -1);
+    const { touched, unused } = this.index.add(
+      id,
+      changes.map((change) => ({ ...change, vector: this.#shared(change.vector) })),
+    );
+    for (const path of paths) this.#countLacked(path, 1);
+    for (const path of touched) this.touched.add(path);
+    this.batches.add(id, bytes, unused, times);
+  }
+
+  /** Writes all changes at once, after `first` has made durable what they describe. False if there were none. */
+  async save(first: () => Promise<void>): Promise<boolean> {
+    if (!this.rows.hasUnwritten) return false;
+    const onSaved = this.batches.beginSaving();
+    await this.rows.write(first);
+    onSaved();
+    return true;
+  }
+
+  /** Uses the texts of the index where they are equal, so that memory has each only once. */
+  #remember(givenPath: string, given: Held | undefined): void {
+    const [version] = this.index.versions(givenPath);
+    const path = version?.path ?? givenPath;
+    const isOfVersion = version?.vector.join() === given?.vector.join();
+    const held = given && {
+      kind: given.kind,
+      size: given.size,
+      data: version?.data === given.data ? version.data : given.data,
+      isExecutable: given.isExecutable,
+      modifiedMs: given.modifiedMs,
+      vector: version && isOfVersion ? version.vector : this.#shared(given.vector),
+      isUnshared: given.isUnshared === true,
+      stamp: given.stamp,
+      hasExecuteBit: given.hasExecuteBit,
+      hashes: given.hashes,
+      birth: given.birth,
+      since: given.since,
+    };
+    this.#count(path, -1);
+    setMember(this.#children, parentOf(path), path, held !== undefined);
+    if (held === undefined) this.#held.delete(path);
+    else this.#held.set(path, held);
+    this.#count(path, 1);
+    this.touched.add(path);
+  }
+
+  #count(path: string, by: 1 | -1): void {
+    this.#countLacked(path, by);
+    const held = this.#held.get(path);
+    if (held === undefined) return;
+    if (held.isUnshared) this.counts.unshared += by;
+    if (isConflictCopy(path)) this.counts.conflicts += by;
+    if (held.kind !== 'file') return;
+    this.counts.files += by;
+    this.counts.bytes += by * held.size;
+    this.#setPathOf(held.data, path, by === 1);
+  }
+
+  #countLacked(path: string, by: 1 | -1): void {
+    const [version, held] = [this.index.target(path), this.#held.get(path)];
+    if (version?.kind !== 'file' && version?.kind !== 'link') return;
+    if ((held && isSameContent(held, version)) || isLitter(path)) return;
+    this.#lacked.files += by;
+    this.#lacked.bytes += by * version.size;
+  }
+
+  #setPathOf(data: string, path: string, isIn: boolean): void {
+    const paths = this.#byData.get(data);
+    if (typeof paths === 'object') {
+      if (isIn) paths.add(path);
+      else if (paths.delete(path) && paths.size === 0) this.#byData.delete(data);
+    } else if (isIn) this.#byData.set(data, paths === undefined ? path : new Set([paths, path]));
+    else this.#byData.delete(data);
+  }
+
+  /** Most files have one of a few vectors, and a decoded one takes 400 bytes. */
+  #shared(vector: VersionVector): VersionVector {
+    const key = vector.join();
+    const known = this.#vectors.get(key);
+    if (known !== undefined) return known;
+    if (this.#vectors.size >= SHARED_VECTORS_MAX) this.#vectors.clear();
+    this.#vectors.set(key, vector);
+    return vector;
+  }
+}
+
+function setMember(sets: Map<string, Set<string>>, key: string, member: string, isIn: boolean) {
+  const set = sets.get(key) ?? new Set();
+  if (isIn) sets.set(key, set.add(member));
+  else if (set.delete(member) && set.size === 0) sets.delete(key);
+}

@@ -1,0 +1,151 @@
+// [FOLD-9] Holds back what a scan has found deleted or overwritten, until it is clear how much that is.
+
+import { isSameContent } from './folder-index/folder-index.ts';
+import type { Finding, FolderParts } from './folder-parts.ts';
+import { BURST, DELETION_WAIT_MAX_MS } from './limits.ts';
+
+/** Losses that follow each other closely. Content that has come since its beginning does not count. */
+interface Burst {
+  readonly generation: number;
+  readonly files: number;
+  readonly beganMs: number;
+  lastMs: number;
+  toldFiles: number;
+}
+
+export class Losses {
+  /** Known paths that are gone. */
+  readonly vanished = new Set<string>();
+  /** By path: what has taken the place of a known file, or of a folder with files. */
+  readonly overwritten = new Map<string, Finding>();
+  readonly #parts: FolderParts;
+  #burst: Burst | undefined;
+  #waitingSinceMs = 0;
+
+  constructor(parts: FolderParts) {
+    this.#parts = parts;
+  }
+
+  get size(): number {
+    return this.vanished.size + this.overwritten.size;
+  }
+
+  /** The files of the present burst that the other devices were told of. */
+  get toldFiles(): number {
+    return this.#burst?.toldFiles ?? 0;
+  }
+
+  /** When the present burst began, by the folder's clock. */
+  get beganAtMs(): number {
+    const nowMs = performance.now();
+    return Math.floor(this.#parts.clock.nowMs() - (nowMs - (this.#burst?.beganMs ?? nowMs)));
+  }
+
+  addVanished(path: string): void {
+    if (this.vanished.has(path)) return;
+    this.#extendBurst();
+    this.vanished.add(path);
+  }
+
+  /** False if the finding destroys nothing. */
+  addIfOverwriting(finding: Finding): boolean {
+    const { ledger } = this.#parts;
+    const { path, found } = finding;
+    const isKnown = ledger.index.versions(path).some((it) => isSameContent(it, found));
+    const held = ledger.held(path);
+    // A folder that replaces a file must be known before the files in it.
+    if (held === undefined || found.kind === 'folder' || isSameContent(held, found)) return false;
+    if (isKnown || ledger.former.has(path, found) || !this.#parts.mayWrite()) return false;
+    this.#endBurstIfOver();
+    if (!this.#filesAt(path).some((it) => this.#counts(it))) return false;
+    this.#extendBurst();
+    this.overwritten.set(path, finding);
+    return true;
+  }
+
+  /** The known files that are gone or overwritten. */
+  files(): readonly string[] {
+    const { ledger } = this.#parts;
+    const vanished = [...this.vanished].filter((it) => ledger.held(it)?.kind === 'file');
+    return [...vanished, ...[...this.overwritten.keys()].flatMap((it) => this.#filesAt(it))];
+  }
+
+  /** Whether the burst is still small, with so many more files that may turn out to be overwritten. */
+  areFew(unread: number): boolean {
+    const room = BURST.fewFiles - unread - this.toldFiles;
+    return this.size <= room && this.files().length <= room;
+  }
+
+  /** Whether the burst takes a large share of the folder. Files that were moved or copied are not lost. */
+  areMany(unread = 0): boolean {
+    const lost = this.#lostFiles() + this.toldFiles + unread;
+    const least = Math.max(BURST.manyFiles, BURST.share * (this.#burst?.files ?? 0));
+    return this.#parts.mayWrite() && lost >= least;
+  }
+
+  /** How much longer to wait for further losses. */
+  waitMs(): number {
+    const quietMs = (this.#burst?.lastMs ?? 0) + this.#parts.timing.deletionQuietMs;
+    return Math.min(quietMs, this.#waitingSinceMs + DELETION_WAIT_MAX_MS) - performance.now();
+  }
+
+  /** Returns the findings, which the caller tells. */
+  takeOverwritten(): readonly Finding[] {
+    const findings = [...this.overwritten.values()];
+    const files = findings.flatMap(({ path }) => this.#filesAt(path));
+    if (this.#burst) this.#burst.toldFiles += files.length;
+    this.overwritten.clear();
+    return findings;
+  }
+
+  /** Returns the paths, each before its parent, which the caller tells. */
+  takeVanished(): readonly string[] {
+    const paths = [...this.vanished].sort().reverse();
+    if (this.#burst) this.#burst.toldFiles += this.#lostFiles();
+    this.vanished.clear();
+    return paths;
+  }
+
+  /** After the person has decided. */
+  clear(): void {
+    this.vanished.clear();
+    this.overwritten.clear();
+    this.#burst = undefined;
+  }
+
+  #lostFiles(): number {
+    const { ledger } = this.#parts;
+    const files = new Set(this.files());
+    const counted = [...files].filter((path) => this.#counts(path));
+    const byData = Map.groupBy(counted, (path) => ledger.held(path)?.data ?? '');
+    const isLost = (data: string) =>
+      Iterator.from(ledger.pathsOf(data)).every((it) => files.has(it));
+    return [...byData].reduce((sum, [data, { length }]) => sum + (isLost(data) ? length : 0), 0);
+  }
+
+  #filesAt(path: string): readonly string[] {
+    const { ledger } = this.#parts;
+    return [path, ...ledger.below(path)].filter((it) => ledger.held(it)?.kind === 'file');
+  }
+
+  #counts(path: string): boolean {
+    return (this.#parts.ledger.held(path)?.since ?? 0) <= (this.#burst?.generation ?? Infinity);
+  }
+
+  #endBurstIfOver(): void {
+    if (this.#burst === undefined || this.size > 0) return;
+    const [{ beganMs, lastMs }, nowMs] = [this.#burst, performance.now()];
+    const gapMs = this.#parts.timing.burstGapMs;
+    if (nowMs - lastMs > gapMs || nowMs - beganMs > BURST.longestMs) this.#burst = undefined;
+  }
+
+  #extendBurst(): void {
+    const { generation, counts } = this.#parts.ledger;
+    const nowMs = performance.now();
+    this.#endBurstIfOver();
+    if (this.size === 0) this.#waitingSinceMs = nowMs;
+    const start = { generation: generation.number, files: counts.files, beganMs: nowMs };
+    this.#burst ??= { ...start, lastMs: nowMs, toldFiles: 0 };
+    this.#burst.lastMs = nowMs;
+  }
+}

@@ -1,0 +1,232 @@
+// The only code that changes a person's files on behalf of other devices. Each function checks that the disk still has
+// what is known of it, and acts in the same turn of the event loop. After a crash between two calls, a path is at worst
+// missing; that counts as a deletion of the old version, which loses against the new one.
+
+import {
+  chmodSync,
+  mkdirSync,
+  readdirSync,
+  rmdirSync,
+  type Stats,
+  symlinkSync,
+  unlinkSync,
+  utimesSync,
+} from 'node:fs';
+import type { FolderChange, FolderContent } from '@rockpool/protocol/live';
+import { type BinnedFile, binPathOf } from './bin.ts';
+import { withExecuteBits } from './download.ts';
+import { DELETED, isSameContent } from './folder-index/folder-index.ts';
+import { childOf, conflictPath, isLitter, nameOf, parentOf } from './folder-index/paths.ts';
+import { merged } from './folder-index/version-vector.ts';
+import type { Finding, FolderParts } from './folder-parts.ts';
+import { CONFLICT_NAMES_MAX, FREE_BYTES_MIN } from './limits.ts';
+import { isInUse } from './locks.ts';
+import { Problem, reasonOf } from './problem.ts';
+import { birthOf, hasExecuteBit, identityOf, stampOf } from './tree.ts';
+
+const END_OF_9999_MS = 253_402_300_799_999;
+
+/** [FOLD-8] Returns what is at the path. Throws unless that is what is known, in a known folder that is no link. */
+function checked(parts: FolderParts, path: string): Stats | undefined {
+  const { tree, ledger } = parts;
+  const parent = parentOf(path);
+  // A known folder has exactly this name. Another spelling could lead into a different one, or into `.rockpool`.
+  if (parent !== '' && ledger.held(parent)?.kind !== 'folder') throw new Problem('blocked');
+  const isSound = tree.isFolder(parent);
+  const [stat, held] = [isSound ? tree.stat(path) : undefined, ledger.held(path)];
+  if (isSound && (stat && stampOf(stat)) === held?.stamp) return stat;
+  parts.suspect(path);
+  throw new Problem(held === undefined ? 'blocked' : 'changing');
+}
+
+/** Like `checked`, for a path that is about to be replaced or moved. */
+export function unused(parts: FolderParts, path: string): Stats | undefined {
+  const stat = checked(parts, path);
+  if (isInUse(parts.tree, path)) throw new Problem('inUse');
+  return stat;
+}
+
+/** Files go to the bin. A folder must be empty but for litter. */
+export function remove(parts: FolderParts, path: string): void {
+  const { tree, ledger, bin } = parts;
+  const [stat, held] = [unused(parts, path), ledger.held(path)];
+  if (stat === undefined || held === undefined) return;
+  if (held.kind === 'folder') {
+    // Their deletion must be told first, or they would stay known without a folder.
+    if (ledger.childrenOf(path).length > 0) throw new Problem('blocked');
+    binLitter(parts, path);
+    rmdirSync(tree.at(path));
+  } else if (held.kind === 'link') unlinkSync(tree.at(path));
+  else {
+    const { size, data, hashes } = held;
+    const file = bin.add(path, { size, data, hashes, modifiedMs: stat.mtimeMs });
+    const moved = tree.stat(binPathOf(file));
+    // It was saved between its check and its move.
+    if (moved !== undefined && identityOf(moved) !== identityOf(stat)) {
+      takeBack(parts, file, tree.stat(path) === undefined);
+      throw new Problem('changing');
+    }
+  }
+  tree.noteChange(path);
+  ledger.hold(path, undefined);
+}
+
+/** Whether a deleted folder stays, because it has files that this device ignores. */
+export function keepsIgnored(parts: FolderParts, path: string): boolean {
+  const { tree, ledger } = parts;
+  const isKept = (child: string): boolean => {
+    if (ledger.held(child)?.kind === 'folder') return keepsIgnored(parts, child);
+    const stat = tree.stat(child);
+    const isFileOfLitter = stat?.isFile() && isLitter(child);
+    return !isFileOfLitter && tree.isIgnored(child, stat?.isDirectory() === true);
+  };
+  return tree.isFolder(path) && readdirSync(tree.at(path)).some((it) => isKept(childOf(path, it)));
+}
+
+function binLitter({ tree, bin }: FolderParts, folder: string): void {
+  const paths = readdirSync(tree.at(folder)).map((name) => childOf(folder, name));
+  if (!paths.every((path) => isLitter(path) && tree.isIgnored(path, false))) return;
+  for (const path of paths) {
+    const stat = tree.stat(path);
+    if (stat?.isFile()) bin.add(path, { size: stat.size, modifiedMs: stat.mtimeMs });
+  }
+}
+
+/** Brings a file out of the bin that a program has written to, under its own name or as a conflict copy. */
+export function takeBack(parts: FolderParts, file: BinnedFile, isNameFree = false): void {
+  const { tree, bin } = parts;
+  const path = tree.isFolder(parentOf(file.path)) ? file.path : nameOf(file.path);
+  const content = {
+    ...DELETED,
+    kind: 'file',
+    data: file.data ?? '0',
+    modifiedMs: parts.clock.nowMs(),
+  } as const;
+  const back = isNameFree ? file.path : freeConflictPath(parts, path, content);
+  tree.move(binPathOf(file), back);
+  bin.forget(file);
+  parts.suspect(back);
+}
+
+/** Renames the file to a conflict copy, which the next scan shares. The caller must record that the path is empty. */
+export function setAside(parts: FolderParts, path: string): void {
+  unused(parts, path);
+  const copy = freeConflictPath(parts, path, parts.ledger.held(path) ?? DELETED);
+  parts.tree.move(path, copy);
+  parts.suspect(copy);
+}
+
+/** The same for a file that a scan has just read, and that is not known. */
+export function setAsideFound(parts: FolderParts, { path, found, disk }: Finding): void {
+  const { tree } = parts;
+  try {
+    const stat = tree.isFolder(parentOf(path)) ? tree.stat(path) : undefined;
+    if (stat === undefined || stampOf(stat) !== disk?.stamp) throw new Problem('changing');
+    const copy = freeConflictPath(parts, path, found);
+    tree.move(path, copy);
+    parts.suspect(copy);
+    parts.ledger.touched.add(path);
+  } catch (error) {
+    // The puller reports the path as blocked, and has it scanned with each try.
+    if (reasonOf(error) === 'changing') parts.suspect(path);
+  }
+}
+
+function freeConflictPath(parts: FolderParts, path: string, content: FolderContent): string {
+  const { tree, ledger } = parts;
+  const { host } = parts.pool();
+  const version = ledger.index.versions(path).find((it) => isSameContent(it, content));
+  const { name, person } = host.describe(ledger.batches.authorOf(version?.batch) ?? host.self);
+  // In UTC, so that it is the same on all devices.
+  const time = new Date(Math.min((version ?? content).modifiedMs, END_OF_9999_MS));
+  const origin = {
+    data: content.data,
+    date: time.toISOString().slice(0, 10),
+    device: name ?? person,
+  };
+  for (let attempt = 1; attempt <= CONFLICT_NAMES_MAX; attempt++) {
+    const copy = conflictPath(path, origin, attempt);
+    const other = ledger.index.target(copy);
+    const isFree = !other || other.kind === 'deleted' || isSameContent(content, other);
+    if (isFree && tree.stat(copy) === undefined) return copy;
+  }
+  throw new Problem('blocked');
+}
+
+/** For a folder or a link. */
+export function create(parts: FolderParts, target: FolderChange): void {
+  const { tree } = parts;
+  // The disk may have been unmounted during this turn. Files need no such check: they come from within `.rockpool`.
+  if (!tree.hasMarker()) throw new Problem('changing');
+  if (tree.freeBytes() < FREE_BYTES_MIN) throw new Problem('diskFull');
+  remove(parts, target.path);
+  if (target.kind === 'folder') mkdirSync(tree.at(target.path));
+  else symlinkSync(Buffer.from(target.data, 'hex'), tree.at(target.path));
+  tree.noteChange(target.path);
+  hold(parts, target);
+  // The scan begins to watch a folder.
+  parts.suspect(target.path);
+}
+
+export function placeFile(
+  parts: FolderParts,
+  target: FolderChange,
+  { from, hashes }: { readonly from: string; readonly hashes: string | undefined },
+): void {
+  const stat = parts.tree.stat(from);
+  if (stat === undefined) throw new Problem('changing');
+  remove(parts, target.path);
+  parts.tree.place(from, target.path);
+  hold(parts, target, { hashes, expected: stat });
+}
+
+/** For a target whose content is at a known path that has been deleted. */
+export function rename(parts: FolderParts, from: string, target: FolderChange): void {
+  const { tree, ledger } = parts;
+  const [stat, held] = [unused(parts, from), ledger.held(from)];
+  if (stat === undefined || held === undefined) throw new Problem('changing');
+  remove(parts, target.path);
+  tree.move(from, target.path);
+  ledger.hold(from, undefined);
+  // Files with equal content may have changed places. The scan reads this one again, since a save could hide behind the new time.
+  if (held.modifiedMs !== target.modifiedMs) setTime(parts, target);
+  hold(parts, target, { hashes: held.hashes, expected: stat });
+}
+
+function setTime({ tree }: FolderParts, { path, modifiedMs }: FolderChange): void {
+  try {
+    utimesSync(tree.at(path), new Date(), modifiedMs / 1000);
+  } catch (error) {
+    // Some file systems keep no times.
+    reasonOf(error);
+  }
+}
+
+/** For a target whose content is at its path already. */
+export function adopt(parts: FolderParts, target: FolderChange): void {
+  const [stat, held] = [checked(parts, target.path), parts.ledger.held(target.path)];
+  if (stat === undefined || held === undefined) return;
+  if (held.isExecutable !== target.isExecutable) {
+    chmodSync(parts.tree.at(target.path), withExecuteBits(stat.mode, target.isExecutable));
+  }
+  const vector = merged([held.vector, target.vector]);
+  hold(parts, { ...target, vector }, { hashes: held.hashes, expected: stat });
+}
+
+function hold(
+  parts: FolderParts,
+  { path, kind, size, data, isExecutable, modifiedMs, vector }: FolderChange,
+  { hashes, expected }: { readonly hashes?: string | undefined; readonly expected?: Stats } = {},
+): void {
+  const stat = parts.tree.stat(path);
+  // If somebody has written to it already, no stamp matches, and the scan reads it.
+  const isIntact =
+    stat && (kind !== 'file' || (expected && identityOf(stat) === identityOf(expected)));
+  const disk = {
+    stamp: isIntact ? stampOf(stat) : '',
+    hasExecuteBit: !!stat && hasExecuteBit(stat),
+    birth: kind === 'folder' ? birthOf(stat) : undefined,
+  };
+  parts.ledger.hold(path, { kind, size, data, isExecutable, modifiedMs, vector, hashes, ...disk });
+  if (!isIntact) parts.suspect(path);
+}

@@ -1,0 +1,240 @@
+// Makes the disk follow the index: starts downloads, and has each path changed when its content is here.
+
+import { rmSync } from 'node:fs';
+import type { FolderChange } from '@rockpool/protocol/live';
+import { countedBytes } from './bin.ts';
+import { type Downloaded, download, unfinishedPathOf } from './download.ts';
+import { type Plan, planFor } from './folder-index/decide.ts';
+import { DELETED, isSameState } from './folder-index/folder-index.ts';
+import { isWithin } from './folder-index/paths.ts';
+import type { FolderParts } from './folder-parts.ts';
+import { isWanted } from './folder-settings.ts';
+import { DOWNLOADS_MAX } from './limits.ts';
+import { pace } from './pace.ts';
+import {
+  adopt,
+  create,
+  keepsIgnored,
+  placeFile,
+  remove,
+  rename,
+  setAside,
+  unused,
+} from './placing.ts';
+import { Problem, type Reason, reasonOf } from './problem.ts';
+import { UNFINISHED_PATH } from './tree.ts';
+
+/** Paths with the same content among which the old end of a rename is looked for. */
+const TWINS_MAX = 64;
+
+export class Puller {
+  readonly problems = new Map<string, Reason>();
+  readonly #parts: FolderParts;
+  readonly #queued = new Set<string>();
+  readonly #running = new Map<string, Promise<void>>();
+  readonly #ready = new Map<string, Downloaded>();
+  /** Paths whose old content was set aside, and which are wanted for that reason. */
+  readonly #replacing = new Set<string>();
+  /** Deletions that the person has allowed, although the bin cannot keep them. */
+  readonly #allowed = new Set<string>();
+  readonly #promised = { bytes: 0 };
+  /** Counts the reasons to try again, so that one which comes during a download is not missed. */
+  #retries = 0;
+  #passing: readonly string[] = [];
+  /** What an earlier run has left stays until the next download, which may be for the same file. */
+  #hasUnfinished = false;
+
+  constructor(parts: FolderParts) {
+    this.#parts = parts;
+  }
+
+  get isBusy(): boolean {
+    return this.isBusyWith('');
+  }
+
+  isBusyWith(top: string): boolean {
+    const all = [this.#parts.ledger.touched, this.#passing, this.#queued, this.#running.keys()];
+    return all.some((paths) => Iterator.from(paths).some((path) => isWithin(path, top)));
+  }
+
+  /** Whether the path is being tried again. */
+  isTrying(path: string): boolean {
+    return (
+      this.#parts.ledger.touched.has(path) || this.#queued.has(path) || this.#running.has(path)
+    );
+  }
+
+  /** Lets the deletions happen that wait for room in the bin. */
+  allowDeletions(): void {
+    for (const [path, reason] of this.problems) if (reason === 'binFull') this.#allowed.add(path);
+    this.retry('binFull');
+  }
+
+  /** Resolves when no download runs. */
+  async settled(): Promise<void> {
+    await Promise.all(this.#running.values());
+  }
+
+  /** Without reasons, tries everything again. */
+  retry(...reasons: readonly Reason[]): void {
+    if (reasons.includes('unavailable')) this.#retries++;
+    for (const [path, reason] of this.problems) {
+      if (reasons.length > 0 && !reasons.includes(reason)) continue;
+      this.#parts.ledger.touched.add(path);
+      this.#parts.wake();
+    }
+  }
+
+  /** Nothing for what is ignored, and for files that nobody has asked for. */
+  plan(path: string): Plan {
+    const { ledger, tree, mayWrite, settings } = this.#parts;
+    const held = ledger.held(path);
+    const plan = planFor(ledger.index, path, held, mayWrite());
+    if (plan.action === 'nothing') return plan;
+    const target = 'target' in plan ? plan.target : undefined;
+    const isIgnored = tree.isIgnored(path, (target ?? held)?.kind === 'folder');
+    const isLeftOut =
+      target?.kind === 'file' &&
+      !(held || isWanted(settings(), path) || this.#replacing.has(path) || this.#oldPathOf(target));
+    return isIgnored || isLeftOut ? { action: 'nothing' } : plan;
+  }
+
+  /** True if a path has changed. */
+  async pass(): Promise<boolean> {
+    const { ledger, bin, tree } = this.#parts;
+    // Each folder comes before what it contains.
+    const paths = [...ledger.touched].sort();
+    ledger.touched.clear();
+    this.#passing = paths;
+    bin.nextVersion();
+    const removals: string[] = [];
+    for (const path of paths) {
+      await this.#attempt(path, (plan) => {
+        if (plan.action === 'remove') removals.push(path);
+        return 'target' in plan ? this.#put(plan) : undefined;
+      });
+    }
+    // Last, because a rename takes the content from there.
+    await this.#removeAll(removals.reverse());
+    this.#passing = [];
+    const hasChanged = ledger.touched.size > 0;
+    this.#startDownloads();
+    if (this.#hasUnfinished && !this.isBusy && this.problems.size === 0) {
+      rmSync(tree.at(UNFINISHED_PATH), { recursive: true, force: true });
+      this.#ready.clear();
+      this.#hasUnfinished = false;
+    }
+    return hasChanged;
+  }
+
+  /** [FOLD-15] A file stays if the bin could not keep it, unless the person wants no bin. */
+  async #removeAll(paths: readonly string[]): Promise<void> {
+    const parts = this.#parts;
+    const { ledger, bin } = parts;
+    const { binBytes } = parts.settings();
+    let room = paths.length === 0 || binBytes === 0 ? Infinity : bin.roomBytes(binBytes);
+    for (const path of paths) {
+      await this.#attempt(path, ({ action }) => {
+        const held = ledger.held(path);
+        if (action !== 'remove' || held === undefined) return;
+        // The removal of each child touches its folder again.
+        if (held.kind === 'folder' && this.#hasReasonToStay(path)) return;
+        const [, twin] = ledger.pathsOf(held.data);
+        const bytes = held.kind === 'file' && twin === undefined ? countedBytes(held) : 0;
+        if (bytes > Math.max(0, room) && !this.#allowed.has(path)) throw new Problem('binFull');
+        remove(parts, path);
+        this.#allowed.delete(path);
+        room -= bytes;
+      });
+    }
+  }
+
+  /** Whether a deleted folder waits for a child that has a problem of its own, or has ignored files. */
+  #hasReasonToStay(folder: string): boolean {
+    const below = this.#parts.ledger.below(folder);
+    return below.some((path) => this.problems.has(path)) || keepsIgnored(this.#parts, folder);
+  }
+
+  async #attempt(path: string, act: (plan: Plan) => Promise<void> | void): Promise<void> {
+    await pace(this.#parts.stop);
+    this.problems.delete(path);
+    try {
+      await act(this.plan(path));
+    } catch (error) {
+      this.problems.set(path, reasonOf(error));
+    }
+  }
+
+  async #put({ action, target }: Extract<Plan, { target: FolderChange }>): Promise<void> {
+    const parts = this.#parts;
+    const { path } = target;
+    if (action === 'adopt') return adopt(parts, target);
+    if (this.#running.has(path)) return;
+    const ready = this.#ready.get(path);
+    const isReady = ready !== undefined && isSameState(ready.target, target);
+    const oldPath = isReady ? undefined : this.#oldPathOf(target);
+    if (target.kind === 'file' && !isReady && oldPath === undefined) {
+      unused(parts, path);
+      this.#queued.add(path);
+    } else if (action === 'setAside') {
+      setAside(parts, path);
+      this.#replacing.add(path);
+      await parts.record([{ path, found: DELETED }]);
+    } else {
+      if (isReady) unused(parts, path);
+      this.#ready.delete(path);
+      if (isReady) placeFile(parts, target, { from: unfinishedPathOf(path), hashes: ready.hashes });
+      else if (oldPath !== undefined) rename(parts, oldPath, target);
+      else create(parts, target);
+      this.#replacing.delete(path);
+    }
+  }
+
+  /** A path that has the content of the target, and should be removed. */
+  #oldPathOf(target: FolderChange): string | undefined {
+    const { ledger, mayWrite } = this.#parts;
+    if (target.kind !== 'file') return undefined;
+    const twins = Iterator.from(ledger.pathsOf(target.data)).take(TWINS_MAX);
+    const gone = [...twins].filter((path) => {
+      const held = ledger.held(path);
+      const { action } = planFor(ledger.index, path, held, mayWrite());
+      return action === 'remove' && held !== undefined && isSameState(held, target);
+    });
+    return gone.find((path) => ledger.held(path)?.modifiedMs === target.modifiedMs) ?? gone[0];
+  }
+
+  #startDownloads(): void {
+    for (const path of this.#queued) {
+      if (this.#running.size >= DOWNLOADS_MAX || this.#parts.stop.aborted) return;
+      this.#queued.delete(path);
+      const plan = this.plan(path);
+      const isNeeded = 'target' in plan && plan.action !== 'adopt' && plan.target.kind === 'file';
+      if (isNeeded) this.#running.set(path, this.#download(plan.target));
+    }
+  }
+
+  async #download(target: FolderChange): Promise<void> {
+    const { ledger, tree, wake, stop, fail } = this.#parts;
+    const [{ path }, retries] = [target, this.#retries];
+    this.#ready.delete(path);
+    try {
+      await pace(stop);
+      if (tree.stat(UNFINISHED_PATH) === undefined && tree.hasMarker())
+        tree.makeFolders(UNFINISHED_PATH);
+      this.#hasUnfinished = true;
+      this.#ready.set(path, await download(this.#parts, target, this.#promised));
+      ledger.touched.add(path);
+    } catch (error) {
+      try {
+        this.problems.set(path, reasonOf(error));
+      } catch {
+        fail(error);
+      }
+      const isOutdated = retries !== this.#retries || ledger.index.target(path) !== target;
+      if (isOutdated) ledger.touched.add(path);
+    }
+    this.#running.delete(path);
+    this.#startDownloads();
+    wake();
+  }
+}

@@ -1,0 +1,78 @@
+// Enters what a scan has found into the ledger, and signs what the other devices must be told.
+
+import { encodeFolderChanges, type FolderChange, isFolderPath } from '@rockpool/protocol/live';
+import { inBatches } from './batches.ts';
+import { overruling, versionFor } from './folder-index/decide.ts';
+import { DELETED } from './folder-index/folder-index.ts';
+import { ancestorsOf } from './folder-index/paths.ts';
+import type { Finding, FolderParts } from './folder-parts.ts';
+import { drawWriter, isWanted } from './folder-settings.ts';
+import type { Held } from './ledger.ts';
+import { setAsideFound } from './placing.ts';
+
+export async function record(parts: FolderParts, findings: readonly Finding[]): Promise<void> {
+  const { ledger, tree, clock } = parts;
+  const { writer } = ledger.generation;
+  const author = parts.mayWrite() ? { writer, nowMs: Math.floor(clock.nowMs()) } : undefined;
+  const changes: FolderChange[] = [];
+  const rows: [string, Held | undefined][] = [];
+  for (const finding of findings) {
+    const { path, found, disk } = finding;
+    const known = ledger.held(path);
+    if (tree.isIgnored(path, (disk ? found : known)?.kind === 'folder')) continue;
+    const isFormer = ledger.former.has(path, found);
+    const { vector, is } = versionFor(ledger.index, path, { known, found, isFormer }, author);
+    if (is === 'new') changes.push({ ...found, path, vector });
+    if (is === 'outdated') setAsideFound(parts, finding);
+    else rows.push([path, disk && { ...found, ...disk, vector, isUnshared: is === 'unshared' }]);
+  }
+  await parts.publish(changes, () => {
+    for (const [path, held] of rows) ledger.hold(path, held);
+  });
+}
+
+export async function publish(
+  parts: FolderParts,
+  changes: readonly FolderChange[],
+  alongside?: () => void,
+): Promise<void> {
+  const signing = inBatches(changes).map(async (batch) => {
+    const folder = { settings: parts.settings() };
+    return [await parts.pool().sign(folder, encodeFolderChanges(batch)), batch] as const;
+  });
+  const signed = await Promise.all(signing);
+  // The batches and what is known enter the ledger together, so that they are stored together.
+  const madeMs = Math.floor(parts.clock.nowMs());
+  for (const [bytes, batch] of signed) parts.ledger.addBatch(bytes, batch, { madeMs });
+  alongside?.();
+  await parts.save();
+}
+
+/** Files that this device does not fetch move with their directory. `renames` has the new path by the old one. */
+export async function followRenames(parts: FolderParts, renames: ReadonlyMap<string, string>) {
+  if (renames.size === 0 || !parts.mayWrite()) return;
+  const { ledger, tree } = parts;
+  const moved = (path: string) => {
+    const top = [path, ...ancestorsOf(path)].find((it) => renames.has(it));
+    return top === undefined ? path : renames.get(top) + path.slice(top.length);
+  };
+  const settings = parts.settings();
+  const { wanted, freed = [] } = settings;
+  if ([...wanted, ...freed].some((it) => moved(it) !== it)) {
+    await parts.change({ wanted: wanted.map(moved), freed: freed.map(moved) });
+  }
+  const writer = drawWriter();
+  const changes = [...(ledger.lacked.files > 0 ? ledger.index.paths() : [])].flatMap((path) => {
+    const [target, to] = [ledger.index.target(path), moved(path)];
+    const isTaken = (ledger.index.target(to)?.kind ?? 'deleted') !== 'deleted';
+    if (!target || target.kind === 'deleted' || isTaken || ledger.held(path)) return [];
+    // One that is on its way may be replaced before it arrives, and then no device would have it for the new path.
+    const isLeftOut = !isWanted(settings, path) || tree.isIgnored(path, target.kind === 'folder');
+    if (!isLeftOut || !isFolderPath(to)) return [];
+    return [
+      overruling(ledger.index, path, DELETED, writer),
+      overruling(ledger.index, to, target, writer),
+    ];
+  });
+  if (changes.length > 0) await parts.publish(changes);
+}

@@ -1,0 +1,44 @@
+// What `rockpool folders` and the library share. It runs in other people's programs too, so in Node 20.
+
+import { readdir } from 'node:fs/promises';
+import { join, posix } from 'node:path';
+import type { AgentConnection } from '../../agent/control-client.ts';
+import { isLitter } from './folder-index/paths.ts';
+import type { FolderRequest, FolderRow } from './folder-rows.ts';
+
+/** Counting stops here. */
+export const EXISTING_FILES_MAX = 10_000;
+
+export async function askAboutFolders(
+  agent: AgentConnection,
+  first: Omit<FolderRequest, 'op'>,
+): Promise<readonly FolderRow[]> {
+  const rows: FolderRow[] = [];
+  for (let request = first; ; request = { action: 'page' }) {
+    const page = (await agent.request({ op: 'folders', ...request })) as readonly FolderRow[];
+    if (page.length === 0) return rows;
+    rows.push(...page);
+  }
+}
+
+/** A path in a folder, as a person has typed it. */
+export function pathInFolder(typed = ''): string {
+  const path = process.platform === 'win32' ? typed.replaceAll('\\', '/') : typed;
+  return posix.join('/', path, '/').slice(1, -1);
+}
+
+/** The files that a directory would bring into a folder, apart from its ignore rules. */
+export async function countExistingFiles(directory: string): Promise<number> {
+  let count = 0;
+  for (const open = [directory]; count < EXISTING_FILES_MAX; ) {
+    const at = open.pop();
+    if (at === undefined) break;
+    // What cannot be read is not shared either.
+    for (const entry of await readdir(at, { withFileTypes: true }).catch(() => [])) {
+      if (entry.name === '.rockpool' || isLitter(entry.name)) continue;
+      if (entry.isDirectory()) open.push(join(at, entry.name));
+      else count++;
+    }
+  }
+  return Math.min(count, EXISTING_FILES_MAX);
+}

@@ -1,0 +1,59 @@
+// Brings files back from this device's bin. The next scan shares them like any other change.
+
+import { constants, rmSync } from 'node:fs';
+import { copyFile, open } from 'node:fs/promises';
+import { type BinnedFile, binPathOf } from './bin.ts';
+import { ancestorsOf, parentOf } from './folder-index/paths.ts';
+import type { FolderParts } from './folder-parts.ts';
+import { Problem, reasonOf } from './problem.ts';
+import { stampOf, UNFINISHED_PATH } from './tree.ts';
+
+const COPY = `${UNFINISHED_PATH}/restored`;
+
+/** Restores the newest or the given version of a file, or of each missing file below a folder. Returns what it restored. */
+export async function restore(
+  parts: FolderParts,
+  top: string,
+  version: number | undefined,
+): Promise<readonly BinnedFile[]> {
+  const { tree, bin, stop } = parts;
+  if (!tree.hasMarker()) throw new Problem('unavailable');
+  const all = await bin.list(top, stop);
+  const chosen = all.filter((file) => version === undefined || file.version === version);
+  const newest = new Map(chosen.reverse().map((file) => [file.path, file]));
+  const restored = [];
+  // Where a name was once a file and once a folder, the later one comes back.
+  for (const file of [...newest.values()].sort((a, b) => b.version - a.version)) {
+    const { path } = file;
+    const isBlocked = ancestorsOf(path)
+      .toReversed()
+      .some((it) => tree.stat(it)?.isDirectory() === false);
+    if (path !== top && (isBlocked || tree.stat(path) !== undefined)) continue;
+    if (isBlocked) throw new Problem('blocked');
+    await putBack(parts, file);
+    restored.push(file);
+  }
+  return restored.sort((a, b) => a.version - b.version || (a.path < b.path ? -1 : 1));
+}
+
+async function putBack({ tree, bin, ledger, suspect }: FolderParts, file: BinnedFile) {
+  const { path } = file;
+  tree.makeFolders(parentOf(path));
+  tree.makeFolders(UNFINISHED_PATH);
+  rmSync(tree.at(COPY), { force: true });
+  await copyFile(tree.at(binPathOf(file)), tree.at(COPY), constants.COPYFILE_FICLONE);
+  await using handle = await open(tree.at(COPY), 'r');
+  // Some file systems keep no times.
+  await handle.utimes(new Date(), file.modifiedMs / 1000).catch(reasonOf);
+  await handle.sync();
+  const [present, held] = [tree.stat(path), ledger.held(path)];
+  if (!tree.isFolder(parentOf(path)) || present?.isFile() === false) throw new Problem('blocked');
+  bin.nextVersion();
+  if (present !== undefined) {
+    const shared = held?.stamp === stampOf(present) && !held.isUnshared ? held : undefined;
+    const content = { data: shared?.data, hashes: shared?.hashes };
+    bin.add(path, { size: present.size, modifiedMs: present.mtimeMs, ...content });
+  }
+  tree.place(COPY, path);
+  suspect(path);
+}

@@ -1,0 +1,117 @@
+// [FOLD-14] Brings former versions back by the folder's history. It only changes the index: each device then fetches the content
+// like any other, from whichever bin has it.
+
+import type { FolderChange, VersionVector } from '@rockpool/protocol/live';
+import { isAvailable } from './download.ts';
+import { GIVEN_UP, overruling } from './folder-index/decide.ts';
+import { DELETED, isSameContent, isSameState } from './folder-index/folder-index.ts';
+import { type DatedBatch, filesOf, indexAt } from './folder-index/past.ts';
+import { isWithin } from './folder-index/paths.ts';
+import { outranking } from './folder-index/version-vector.ts';
+import type { FolderParts } from './folder-parts.ts';
+import { drawWriter } from './folder-settings.ts';
+import { BIN_DAYS, BLOCKS_AT_ONCE_MAX, DAY_MS } from './limits.ts';
+
+/** What a path is to become, and whether a device has that content. */
+export interface Rewound {
+  readonly change: FolderChange;
+  readonly isAvailable: boolean;
+  /** The present version, if it is to be outranked and not replaced, so that it becomes a conflict copy where it exists. */
+  readonly rival?: VersionVector;
+}
+
+/** The earliest time for which the history is complete. */
+export function historyStartMs({ settings, clock }: FolderParts): number {
+  return Math.max(settings().historySinceMs ?? Infinity, clock.nowMs() - BIN_DAYS * DAY_MS);
+}
+
+/** All that differs below `top` from the given time. */
+export async function rewoundTo(
+  parts: FolderParts,
+  history: readonly DatedBatch[],
+  { top, timeMs }: { readonly top: string; readonly timeMs: number },
+): Promise<readonly Rewound[]> {
+  const { index } = parts.ledger;
+  const past = indexAt(history, timeMs);
+  const changes = sharedPaths(parts, top).flatMap((path) => {
+    const then = past.target(path) ?? { ...DELETED, path, vector: [] };
+    return isSameState(then, index.target(path) ?? DELETED) ? [] : then;
+  });
+  const all = await inGroups(changes, async (change) => {
+    return { change, isAvailable: await isAvailable(parts, change) };
+  });
+  // A later file may be all that is left of one that cannot be brought back.
+  const isWhole = all.every((it) => it.isAvailable);
+  return all.filter(({ change }) => isWhole || change.kind !== 'deleted');
+}
+
+/** The version before the present one of the file `top`, or the last one of each deleted file below it. */
+export async function previousVersions(
+  parts: FolderParts,
+  history: readonly DatedBatch[],
+  top: string,
+): Promise<readonly Rewound[]> {
+  const files = filesOf(history);
+  const paths = sharedPaths(parts, top).filter((path) => {
+    const kind = parts.ledger.index.target(path)?.kind;
+    return kind === 'deleted' || (path === top && kind === 'file');
+  });
+  const changes = await inGroups(paths, (path) => previousOf(parts, path, files.get(path)));
+  return changes.flatMap((change) => (change ? { change, isAvailable: true } : []));
+}
+
+/** For these paths, if no connected device has their content: the version that exists, or else a deletion. */
+export async function givenUp(
+  parts: FolderParts,
+  history: readonly DatedBatch[],
+  paths: readonly string[],
+): Promise<readonly Rewound[]> {
+  const { ledger } = parts;
+  const files = filesOf(history);
+  const changes = await inGroups(paths, async (path): Promise<Rewound[]> => {
+    const target = ledger.index.target(path);
+    if (target === undefined || (await isAvailable(parts, target))) return [];
+    const former = ledger.held(path) ?? (await previousOf(parts, path, files.get(path)));
+    const change = { ...(former ?? GIVEN_UP), path, vector: former?.vector ?? [] };
+    return [
+      { change, isAvailable: true, ...(former?.kind === 'file' && { rival: target.vector }) },
+    ];
+  });
+  return changes.flat();
+}
+
+export async function applyRewound(parts: FolderParts, rewound: readonly Rewound[]): Promise<void> {
+  const writer = drawWriter();
+  const changes = rewound.flatMap(({ change, isAvailable, rival }) => {
+    if (rival) return { ...change, vector: outranking(change.vector, rival, writer) };
+    return isAvailable ? overruling(parts.ledger.index, change.path, change, writer) : [];
+  });
+  await parts.publish(changes);
+  parts.wake();
+}
+
+async function previousOf(
+  parts: FolderParts,
+  path: string,
+  oldestFirst: readonly FolderChange[] = [],
+): Promise<FolderChange | undefined> {
+  const target = parts.ledger.index.target(path) ?? DELETED;
+  for (const version of oldestFirst.toReversed()) {
+    if (!isSameContent(version, target) && (await isAvailable(parts, version))) return version;
+  }
+  return undefined;
+}
+
+function sharedPaths({ ledger, tree }: FolderParts, top: string): readonly string[] {
+  const isShared = (path: string) =>
+    !tree.isIgnored(path, ledger.index.target(path)?.kind === 'folder');
+  return [...ledger.index.paths()].filter((path) => isWithin(path, top) && isShared(path)).sort();
+}
+
+async function inGroups<T, R>(items: readonly T[], each: (item: T) => Promise<R>): Promise<R[]> {
+  const results: R[] = [];
+  for (let at = 0; at < items.length; at += BLOCKS_AT_ONCE_MAX) {
+    results.push(...(await Promise.all(items.slice(at, at + BLOCKS_AT_ONCE_MAX).map(each))));
+  }
+  return results;
+}

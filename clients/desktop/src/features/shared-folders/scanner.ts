@@ -1,0 +1,234 @@
+// Turns what has changed on the disk into changes of the index.
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import { FOLDER_BATCH_CHANGES_MAX, FOLDER_OWN_NAME } from '@rockpool/protocol/live';
+import { FileReader } from './file-reader.ts';
+import { DELETED, isSameContent } from './folder-index/folder-index.ts';
+import { parentOf } from './folder-index/paths.ts';
+import type { Finding, FolderParts } from './folder-parts.ts';
+import type { LargeFiles } from './large-files.ts';
+import { EMPTIED_FILES_MIN, UNTOLD_BYTES_MAX } from './limits.ts';
+import { Losses } from './losses.ts';
+import { type Reason, reasonOf } from './problem.ts';
+import { followRenames } from './recording.ts';
+import { Walk } from './walk.ts';
+import { Watcher } from './watcher.ts';
+
+export class Scanner {
+  readonly watcher: Watcher;
+  readonly large: LargeFiles;
+  readonly losses: Losses;
+  readonly problems = new Map<string, Reason>();
+  readonly #parts: FolderParts;
+  readonly #reader: FileReader;
+  readonly #suspects = new Set<string>(['']);
+  #walkedMs = 0;
+
+  constructor(parts: FolderParts) {
+    this.#parts = parts;
+    this.#reader = new FileReader(parts);
+    this.large = this.#reader.large;
+    this.losses = new Losses(parts);
+    this.watcher = new Watcher(parts.tree, (path) => this.suspect(path));
+  }
+
+  get isBusy(): boolean {
+    const paths = this.#suspects.size + this.#reader.deferred.size + this.losses.size;
+    return this.large.isBusy || paths > 0;
+  }
+
+  suspect(path: string): void {
+    // Each saving renames the mark in there.
+    if (parentOf(path) !== FOLDER_OWN_NAME) this.#suspects.add(path);
+    this.#parts.wake(this.#parts.timing.gatherMs);
+  }
+
+  /** Tells everything but losses. True if something has changed. */
+  async scan(): Promise<boolean> {
+    const { ledger, tree } = this.#parts;
+    for (const path of this.#reader.takeDue()) this.#suspects.add(path);
+    const isWhole = this.#suspects.has('');
+    const walk = await this.#walk();
+    if (walk !== undefined) await this.#tell(this.#readAll(walk.changed.keys()));
+    this.#reader.wakeForDeferred();
+    if (isWhole && !this.#suspects.has('')) {
+      const unread = new Set(this.#reader.unread());
+      ledger.former.keepOnly(
+        (path, isFolder) => unread.has(path) || tree.isIgnored(path, isFolder),
+      );
+    }
+    return walk?.changed.keys().some((path) => !this.large.has(path)) ?? false;
+  }
+
+  /** Reads the known files that a scan has left for later, once: the person's decision is about them too. */
+  async readUnread(): Promise<void> {
+    if (this.#unreadKnownFiles() === 0) return;
+    const { timing, stop } = this.#parts;
+    await sleep(timing.settleMs, undefined, { signal: stop });
+    this.#reader.endRests();
+    await this.scan();
+    const isKnown = ([path]: readonly [string, unknown]) => this.#parts.ledger.held(path);
+    if (this.large.pending().some(isKnown)) await this.large.settled();
+    await this.scan();
+  }
+
+  /** The files of the index that count as held, but are gone or overwritten, may be, or cannot be seen. */
+  doubtfulFiles(): number {
+    const { ledger } = this.#parts;
+    const hidden = [...this.problems.keys()].flatMap((path) => [path, ...ledger.below(path)]);
+    const paths = new Set([...hidden, ...this.losses.files(), ...this.#reader.unread()]);
+    return [...paths].filter((path) => {
+      const [held, target] = [ledger.held(path), ledger.index.target(path) ?? DELETED];
+      return held?.kind === 'file' && isSameContent(held, target);
+    }).length;
+  }
+
+  /** Whether some known file is gone or overwritten, or may be. */
+  hasLostFiles(): boolean {
+    return this.losses.files().length + this.#unreadKnownFiles() > 0;
+  }
+
+  /** Tells the losses once no more follow. `tooMany`: the person must decide. */
+  async tellLosses(): Promise<'told' | 'waiting' | 'tooMany'> {
+    const { losses } = this;
+    if (losses.size === 0) return 'waiting';
+    if (this.#looksEmptied()) return 'tooMany';
+    const unread = this.#unreadKnownFiles();
+    if (!this.#areLossesDue()) {
+      if (losses.overwritten.size === 0 || !losses.areFew(unread)) return 'waiting';
+      await this.#tell(losses.takeOverwritten());
+      return 'told';
+    }
+    if (losses.areMany()) return 'tooMany';
+    // The result of each reading asks for the next turn.
+    if (unread > 0 && losses.areMany(unread)) return 'waiting';
+    await this.tellAllLosses();
+    return 'told';
+  }
+
+  async tellAllLosses(): Promise<void> {
+    await this.#tell(this.losses.takeOverwritten());
+    await this.#parts.record(this.losses.takeVanished().map((path) => ({ path, found: DELETED })));
+  }
+
+  #unreadKnownFiles(): number {
+    return this.#reader.unread().filter((it) => this.#parts.ledger.held(it)?.kind === 'file')
+      .length;
+  }
+
+  /** Whether all is gone that `rm -r *` would delete. */
+  #looksEmptied(): boolean {
+    const { ledger, tree } = this.#parts;
+    const { vanished } = this.losses;
+    if (vanished.size < EMPTIED_FILES_MIN || this.losses.files().length < EMPTIED_FILES_MIN)
+      return false;
+    const visible = [
+      ...ledger.childrenOf(''),
+      ...this.#reader.unread().filter((it) => parentOf(it) === '' && tree.stat(it) !== undefined),
+    ].filter((path) => !path.startsWith('.'));
+    return visible.length > 0 && visible.every((path) => vanished.has(path));
+  }
+
+  /** If it is too early, it asks for a later turn. */
+  #areLossesDue(): boolean {
+    if (this.#mayBeRenaming()) return false;
+    const { deletionQuietMs } = this.#parts.timing;
+    // While many files were read, the folder may have been emptied, or a file may have come back. The next turn looks.
+    if (this.#suspects.size > 0 && performance.now() - this.#walkedMs > deletionQuietMs)
+      return false;
+    const waitMs = this.losses.waitMs();
+    if (waitMs > 0) this.#parts.wake(waitMs);
+    return waitMs <= 0;
+  }
+
+  /** Whether a large file that is not read yet may be one that has vanished. Its result asks for the next turn. */
+  #mayBeRenaming(): boolean {
+    const sizes = new Set(this.large.pending().map(([, { size }]) => size));
+    const { vanished } = this.losses;
+    return vanished.values().some((it) => sizes.has(this.#parts.ledger.held(it)?.size ?? -1));
+  }
+
+  async #walk(): Promise<Walk | undefined> {
+    if (this.#suspects.size === 0) return undefined;
+    const { ledger, settings } = this.#parts;
+    const { vanished, overwritten } = this.losses;
+    const paths = [...this.#suspects];
+    if (this.#suspects.has('')) {
+      this.watcher.isComplete = true;
+      this.watcher.add(FOLDER_OWN_NAME);
+      this.problems.clear();
+    }
+    this.#suspects.clear();
+    for (const path of paths) this.problems.delete(path);
+    const walk = new Walk(this.#parts, this.watcher, vanished);
+    await walk.run(paths);
+    this.#walkedMs = performance.now();
+    for (const path of vanished) {
+      const isBack = walk.visited.has(path) && !walk.absent.has(path);
+      if (isBack || !ledger.held(path)) vanished.delete(path);
+    }
+    for (const [path, { disk }] of overwritten) {
+      const hasChanged = walk.visited.has(path) && walk.changed.get(path) !== disk?.stamp;
+      const isOutdated = hasChanged || walk.absent.has(path) || !ledger.held(path);
+      if (isOutdated) overwritten.delete(path);
+    }
+    for (const path of walk.absent) {
+      if (settings().isRecovering) ledger.forget(path);
+      else this.losses.addVanished(path);
+    }
+    for (const [path, reason] of walk.problems) this.#onProblem(path, reason);
+    return walk;
+  }
+
+  async *#readAll(paths: Iterable<string>): AsyncGenerator<Finding> {
+    const { ledger, settings } = this.#parts;
+    for (const path of paths) {
+      if (this.losses.overwritten.has(path)) continue;
+      const finding = await this.#reader.read(path).catch((error: unknown) => {
+        return this.#onProblem(path, reasonOf(error));
+      });
+      if (finding === undefined) continue;
+      if (settings().isRecovering && finding.found.kind !== 'folder') {
+        for (const gone of ledger.below(path)) ledger.forget(gone);
+      }
+      if (!this.losses.addIfOverwriting(finding)) yield finding;
+    }
+  }
+
+  async #tell(found: AsyncIterable<Finding> | Iterable<Finding>): Promise<void> {
+    const { ledger, record } = this.#parts;
+    const { vanished } = this.losses;
+    const identityOf = (it: Finding['disk'], data?: string) => it?.birth ?? data;
+    const moved = Map.groupBy(vanished, (it) => identityOf(ledger.held(it), ledger.held(it)?.data));
+    const renamedFolders = new Map<string, string>();
+    let [findings, bytes]: [Finding[], number] = [[], 0];
+    for await (const finding of found) {
+      const { path, found: content } = finding;
+      const [source] = moved.get(identityOf(finding.disk, content.data))?.splice(-1) ?? [];
+      const from = source !== undefined && vanished.has(source) ? [source] : [];
+      if (content.kind === 'folder') for (const old of from) renamedFolders.set(old, path);
+      const replaced = content.kind === 'folder' ? [] : ledger.below(path);
+      if (replaced.length > 0) this.watcher.remove(path);
+      // Both ends of a rename go into one batch, so that the other devices rename too.
+      for (const gone of [...replaced, ...(content.kind === 'file' ? from : [])]) {
+        vanished.delete(gone);
+        this.watcher.remove(gone);
+        findings.push({ path: gone, found: DELETED });
+      }
+      findings.push(finding);
+      bytes += content.size;
+      if (findings.length < FOLDER_BATCH_CHANGES_MAX - 1 && bytes < UNTOLD_BYTES_MAX) continue;
+      await record(findings);
+      [findings, bytes] = [[], 0];
+    }
+    await record(findings);
+    await followRenames(this.#parts, renamedFolders);
+  }
+
+  #onProblem(path: string, reason: Reason): undefined {
+    const isPassing = ['changing', 'ENOENT', 'ENOTDIR', 'ELOOP'].includes(reason);
+    if (isPassing) this.#reader.defer(path, this.#parts.timing.gatherMs);
+    else this.problems.set(path, reason);
+    return undefined;
+  }
+}

@@ -1,0 +1,253 @@
+// All shared folders of an agent: those that it has joined, and those that other devices offer.
+
+import { existsSync, mkdirSync, realpathSync, renameSync } from 'node:fs';
+import { basename, dirname, join, sep } from 'node:path';
+import type {
+  ProgramTopic,
+  ProgramTopicHost,
+  StorePort,
+  TransferLimitPort,
+} from '@rockpool/client-core';
+import { encodeCbor, toHex } from '@rockpool/protocol';
+import { type FolderDefinition, folderIdOf, readAnnouncedFolders } from '@rockpool/protocol/live';
+import { AgentError } from '../../platform/agent-errors.ts';
+import { BATCH_ROWS } from './batches.ts';
+import { BIN_ROWS } from './bin.ts';
+import { Folder } from './folder.ts';
+import {
+  drawWriter,
+  type FolderSettings,
+  loadSettings,
+  saveSettings,
+  settingsKey,
+} from './folder-settings.ts';
+import { FolderTopic } from './folder-topic.ts';
+import type { Following } from './following.ts';
+import { removeMarks } from './generation.ts';
+import { FOLDER_TIMING, type Timing } from './limits.ts';
+import { reasonOf } from './problem.ts';
+import { Tree } from './tree.ts';
+
+export interface SharedFoldersOptions {
+  readonly store: StorePort;
+  /** No folder may contain it or be in it. */
+  readonly dataDirectory: string;
+  readonly transferLimits?: TransferLimitPort;
+  readonly timing?: Timing;
+  openTree?(root: string, writer: number): Tree;
+}
+
+export type Joining = Omit<FolderSettings, 'id' | 'writer' | 'isEmptied'>;
+
+export interface OfferedFolder {
+  readonly id: string;
+  readonly pool: string;
+  readonly definition: FolderDefinition;
+  /** The other devices that have it and are online. */
+  readonly devices: string[];
+}
+
+export class SharedFolders {
+  readonly joined = new Map<string, Folder>();
+  /** Called when something may need the person, or need them no more. */
+  onChanged: (() => void) | undefined;
+  readonly #options: SharedFoldersOptions;
+  readonly #unwatch: (() => void) | undefined;
+  /** By pool. */
+  readonly #topics = new Map<string, FolderTopic>();
+  /** Joining and leaving happen one after another, so that their checks hold. */
+  #changes: Promise<unknown> = Promise.resolve();
+
+  private constructor(options: SharedFoldersOptions) {
+    this.#options = options;
+    this.#unwatch = options.transferLimits?.watch(() => {
+      for (const { links } of this.#topics.values())
+        for (const link of links.values()) link.onLimitsReady();
+    });
+  }
+
+  static async load(options: SharedFoldersOptions): Promise<SharedFolders> {
+    const folders = new SharedFolders(options);
+    for (const settings of await loadSettings(options.store)) await folders.#open(settings);
+    return folders;
+  }
+
+  /** For `PlatformWithTopics`. */
+  readonly topics = {
+    folders: (host: ProgramTopicHost): ProgramTopic => {
+      const pool = toHex(host.pool);
+      const joined = () => (this.#topics.get(pool) === topic ? this.#inPool(pool) : []);
+      const topic: FolderTopic = new FolderTopic(host, joined, this.#options.transferLimits, () =>
+        this.onChanged?.(),
+      );
+      this.#topics.set(pool, topic);
+      setImmediate(() => topic.update());
+      return topic;
+    },
+  };
+
+  offered(): readonly OfferedFolder[] {
+    const offered = new Map<string, OfferedFolder>();
+    for (const [pool, { announced, host }] of this.#topics) {
+      for (const [device, definitions] of announced) {
+        if (host.isBlocked(device) || !host.isReachable(device)) continue;
+        for (const [id, definition] of definitions) {
+          const folder = offered.get(id) ?? { id, pool, definition, devices: [] };
+          offered.set(id, folder);
+          folder.devices.push(device);
+        }
+      }
+    }
+    return [...offered.values()];
+  }
+
+  hasNewerOffer(pool: string): boolean {
+    const topic = this.#topics.get(pool);
+    return [...(topic?.newerDevices ?? [])].some((device) => !topic?.host.isBlocked(device));
+  }
+
+  hasNewerChanges(folder: Folder): boolean {
+    return this.#topics.get(folder.settings.pool)?.newerFolders.has(folder) === true;
+  }
+
+  /** One for each connected device of the folder. */
+  followings({ settings }: Folder): readonly Following[] {
+    const links = [...(this.#topics.get(settings.pool)?.links.values() ?? [])];
+    return links.flatMap((link) => link.following.get(settings.id) ?? []);
+  }
+
+  hostOf({ settings }: Folder): ProgramTopicHost | undefined {
+    return this.#topics.get(settings.pool)?.host;
+  }
+
+  /** Also for the device that shares a new folder. Rejects with AgentError. */
+  join(joining: Joining): Promise<Folder> {
+    return this.#inOrder(async () => {
+      const { pool, definition } = joining;
+      const id = toHex(folderIdOf(Buffer.from(pool, 'hex'), definition));
+      const present = this.joined.get(id)?.settings.root;
+      if (present !== undefined) throw new AgentError('SHARED_FOLDER_JOINED', present);
+      const all = [...this.#inPool(pool).map(({ settings }) => settings.definition), definition];
+      if (!readAnnouncedFolders(encodeCbor(all)).ok)
+        throw new AgentError('SHARED_FOLDERS_TOO_MANY');
+      const [writer, root] = [drawWriter(), this.#checkedRoot(joining.root)];
+      const settings = { ignoresLitter: true, ...joining, id, root, writer, isEmptied: false };
+      const tree = this.#treeOf(settings);
+      try {
+        await tree.writeMarker(writer);
+        removeMarks(tree);
+      } catch (error) {
+        throw new AgentError('SHARED_FOLDER_UNUSABLE', `${root}: ${reasonOf(error)}`);
+      }
+      await saveSettings(this.#options.store, settings);
+      const folder = await this.#open(settings);
+      this.#topics.get(pool)?.update();
+      return folder;
+    });
+  }
+
+  /** The files and the bin stay. So does the index, by which a later joining recognises the files that were here. */
+  leave(folder: Folder): Promise<void> {
+    return this.#inOrder(async () => {
+      const { id } = folder.settings;
+      if (this.joined.get(id) !== folder) return;
+      await this.#close(folder);
+      await folder.parts.ledger.rows.erase([...BATCH_ROWS, BIN_ROWS], settingsKey(id));
+      folder.parts.tree.removeMarker();
+    });
+  }
+
+  /** Moves the directory, unless the person has moved or copied it there. Rejects with AgentError. */
+  move(folder: Folder, to: string): Promise<Folder> {
+    return this.#inOrder(async () => {
+      const root = this.#checkedRoot(to, folder);
+      await this.#close(folder);
+      let { settings } = folder;
+      try {
+        if (!this.#treeOf({ ...settings, root }).hasMarker())
+          moveDirectory(folder.parts.tree, root);
+        await saveSettings(this.#options.store, { ...settings, root });
+        settings = { ...settings, root };
+      } finally {
+        folder = await this.#open(settings);
+        this.#topics.get(settings.pool)?.update();
+      }
+      return folder;
+    });
+  }
+
+  /** Stores what a turn has left, such as the progress of the other devices. */
+  async #close(folder: Folder): Promise<void> {
+    const closed = folder.close();
+    this.joined.delete(folder.settings.id);
+    this.#topics.get(folder.settings.pool)?.update();
+    await closed;
+    // The next start finds again whatever this fails to store.
+    if (folder.failure === undefined) await folder.parts.save().catch(reasonOf);
+  }
+
+  async close(): Promise<void> {
+    this.#unwatch?.();
+    await this.#changes;
+    await Promise.all([...this.joined.values()].map((folder) => this.#close(folder)));
+  }
+
+  #inOrder<T>(change: () => Promise<T>): Promise<T> {
+    const result = this.#changes.then(change);
+    this.#changes = result.catch(() => {});
+    return result;
+  }
+
+  #inPool(pool: string): readonly Folder[] {
+    return [...this.joined.values()].filter(({ settings }) => settings.pool === pool);
+  }
+
+  #checkedRoot(given: string, moving?: Folder): string {
+    const root = resolved(given);
+    const others = [...this.joined.values()].filter((it) => it !== moving);
+    const roots = others.map(({ settings }) => settings.root);
+    const contains = (outer: string, inner: string) =>
+      join(inner, sep).startsWith(join(outer, sep));
+    const other = [resolved(this.#options.dataDirectory), ...roots].find((it) => {
+      return contains(it, root) || contains(root, it);
+    });
+    if (other !== undefined) throw new AgentError('SHARED_FOLDER_OVERLAPS', other);
+    return root;
+  }
+
+  #treeOf({ root, writer }: FolderSettings): Tree {
+    return this.#options.openTree?.(root, writer) ?? new Tree(root, writer);
+  }
+
+  async #open(settings: FolderSettings): Promise<Folder> {
+    const { store, timing = FOLDER_TIMING } = this.#options;
+    const folder = await Folder.open(settings, { store, timing, tree: this.#treeOf(settings) });
+    this.joined.set(settings.id, folder);
+    return folder;
+  }
+}
+
+function moveDirectory(tree: Tree, to: string): void {
+  try {
+    if (!tree.hasMarker())
+      throw new AgentError('SHARED_FOLDER_NOT_MOVED', `${to} is not its directory`);
+    if (to.startsWith(join(tree.root, sep)))
+      throw new AgentError('SHARED_FOLDER_NOT_MOVED', `${to} is inside the folder`);
+    mkdirSync(dirname(to), { recursive: true });
+    renameSync(tree.root, to);
+  } catch (error) {
+    if (error instanceof AgentError) throw error;
+    const why = { blocked: 'is not empty', EXDEV: 'is on another disk' }[String(reasonOf(error))];
+    throw new AgentError(
+      'SHARED_FOLDER_NOT_MOVED',
+      `${to} ${why ?? `fails with ${reasonOf(error)}`}`,
+    );
+  }
+}
+
+/** Without symbolic links, also if its end does not exist yet. */
+function resolved(path: string): string {
+  return existsSync(path)
+    ? realpathSync.native(path)
+    : join(resolved(dirname(path)), basename(path));
+}

@@ -1,0 +1,227 @@
+// The directory of a shared folder on this disk. Nothing here follows a symbolic link or replaces a file.
+
+import {
+  closeSync,
+  constants,
+  fstatSync,
+  linkSync,
+  lstatSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  renameSync,
+  type Stats,
+  statfsSync,
+  unlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { FOLDER_OWN_NAME } from '@rockpool/protocol/live';
+import { syncDirectory } from '@rockpool/storage';
+import ignore from 'ignore';
+import { decodeIgnoreRules } from './folder-index/ignore-text.ts';
+import { ancestorsOf, childOf, isLitter, parentOf } from './folder-index/paths.ts';
+import { IGNORE_FILE_BYTES_MAX } from './limits.ts';
+import { Problem, reasonOf } from './problem.ts';
+
+/** Without O_NONBLOCK, opening a named pipe would wait for a writer. */
+const READ_FLAGS = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK;
+const NOT_ON_WINDOWS = /[\\:*?"<>|]|[. ](\/|$)|(^|\/)(con|prn|aux|nul|com\d|lpt\d)([./]|$)/i;
+const IGNORE_PATH = `${FOLDER_OWN_NAME}/ignore`;
+export const UNFINISHED_PATH = `${FOLDER_OWN_NAME}/unfinished`;
+
+/** Is the same after a rename. */
+export function identityOf(stat: Stats): string {
+  return `${stat.ino}:${stat.size}:${stat.mtimeMs}`;
+}
+
+/** Changes whenever the content may have changed. */
+export function stampOf(stat: Stats): string {
+  return stat.isDirectory() ? 'folder' : `${identityOf(stat)}:${stat.ctimeMs}`;
+}
+
+/** Is the same after a rename, and another one for a copy. On Linux no program can set the time, and FAT has no lasting inodes. */
+export function birthOf(stat: Stats | undefined): string {
+  if (stat === undefined) return '';
+  const isTimeEnough = process.platform === 'linux' && stat.isFile() && stat.birthtimeMs > 0;
+  return `${isTimeEnough ? '' : stat.ino}:${stat.birthtimeMs}`;
+}
+
+export function hasExecuteBit(stat: Stats): boolean {
+  return stat.isFile() && (stat.mode & constants.S_IXUSR) !== 0;
+}
+
+function markerOf(writer: number): string {
+  return `${FOLDER_OWN_NAME}/marker-${writer}`;
+}
+
+export class Tree {
+  readonly root: string;
+  ignoresLitter = false;
+  #marker: string;
+  readonly #changedFolders = new Set<string>();
+  #fileSystem: number | undefined;
+  /** The newest first. */
+  #rules: readonly { text: string; matcher: ignore.Ignore; readMs: number }[] = [];
+
+  /** `writer` is part of the marker, so that the directory of another device or of an earlier time does not pass. */
+  constructor(root: string, writer: number) {
+    this.root = root;
+    this.#marker = markerOf(writer);
+  }
+
+  /** The path for calls of the file system. */
+  at(path: string): string {
+    if (process.platform === 'win32' && NOT_ON_WINDOWS.test(path)) throw new Problem('unsupported');
+    return `${this.root}/${path}`;
+  }
+
+  stat(path: string): Stats | undefined {
+    return lstatSync(this.at(path), { throwIfNoEntry: false });
+  }
+
+  /** Writes the rules first, unless there are some: a folder with a marker and no rules would share everything. */
+  async writeMarker(writer: number, ignoreRules = ''): Promise<void> {
+    this.#marker = markerOf(writer);
+    mkdirSync(this.root, { recursive: true });
+    this.makeFolders(FOLDER_OWN_NAME, 0o700);
+    if (ignoreRules !== '' && this.stat(IGNORE_PATH) === undefined)
+      writeFileSync(this.at(IGNORE_PATH), ignoreRules, { flag: 'wx', flush: true });
+    if (!this.hasMarker()) writeFileSync(this.at(this.#marker), '', { flag: 'wx' });
+    this.noteChange(this.#marker);
+    await this.sync();
+  }
+
+  removeMarker(): void {
+    if (this.hasMarker()) unlinkSync(this.at(this.#marker));
+  }
+
+  hasMarker(): boolean {
+    try {
+      this.#fileSystem = this.stat(FOLDER_OWN_NAME)?.dev;
+      return this.stat(this.#marker) !== undefined;
+    } catch (error) {
+      reasonOf(error);
+      return false;
+    }
+  }
+
+  /** Whether this and all above it are directories on the folder's file system, and no links to one. */
+  isFolder(path: string): boolean {
+    const outermostFirst = path === '' ? [] : [path, ...ancestorsOf(path)].reverse();
+    return outermostFirst.every((it) => {
+      const stat = this.stat(it);
+      return stat?.isDirectory() === true && stat.dev === this.#fileSystem;
+    });
+  }
+
+  makeFolders(path: string, mode = 0o777): void {
+    for (const it of path === '' ? [] : [path, ...ancestorsOf(path)].reverse()) {
+      if (this.stat(it)?.isDirectory()) continue;
+      mkdirSync(this.at(it), mode);
+      this.noteChange(it);
+    }
+  }
+
+  /** The caller must close the file. Throws if it has another stamp than the given one. */
+  open(path: string, stamp?: string): number {
+    const file = openSync(this.at(path), READ_FLAGS);
+    const stat = fstatSync(file);
+    if (stat.isFile() && (stamp === undefined || stampOf(stat) === stamp)) return file;
+    closeSync(file);
+    throw new Problem('changing');
+  }
+
+  /** Throws if something is at `to`. A rename would replace what a person has saved there a moment ago. */
+  place(from: string, to: string): void {
+    try {
+      linkSync(this.at(from), this.at(to));
+    } catch (error) {
+      if (reasonOf(error) === 'blocked') throw error;
+      // The file system has no hard links.
+      this.move(from, to);
+      return;
+    }
+    unlinkSync(this.at(from));
+    this.noteChange(to);
+  }
+
+  /** Moves whatever is at `from` at this moment. */
+  move(from: string, to: string): void {
+    if (this.stat(to) !== undefined) throw new Problem('blocked');
+    renameSync(this.at(from), this.at(to));
+    this.noteChange(from);
+    this.noteChange(to);
+  }
+
+  noteChange(path: string): void {
+    this.#changedFolders.add(parentOf(path));
+  }
+
+  /** Must precede storing what is known: after a power failure, a known file that is missing would count as deleted. */
+  async sync(): Promise<void> {
+    const folders = [...this.#changedFolders];
+    this.#changedFolders.clear();
+    for (const path of folders) {
+      try {
+        // It may be gone by now, or be a link to a named pipe, whose opening would never end.
+        if (this.isFolder(path)) await syncDirectory(this.at(path));
+      } catch (error) {
+        // Some file systems cannot sync a directory.
+        reasonOf(error);
+      }
+    }
+  }
+
+  freeBytes(): number {
+    const { bavail, bsize } = statfsSync(this.root);
+    return bavail * bsize;
+  }
+
+  /** The newest rules that hold and are not empty. */
+  get ignoreRules(): string {
+    return this.#rules.find(({ text }) => text !== '')?.text ?? '';
+  }
+
+  get hasFormerRules(): boolean {
+    return this.#rules.length > 1;
+  }
+
+  /**
+   * True if the rules have changed. Private files must not be shared by accident. So this throws if the file cannot be read,
+   * and former rules hold for `formerMs` more, since an editor may have emptied the file for a moment.
+   */
+  readIgnoreRules(formerMs: number): boolean {
+    // Notepad adds the extension, and Windows hides it.
+    const texts = [IGNORE_PATH, `${IGNORE_PATH}.txt`].map((path) => this.#rulesIn(path));
+    const text = texts.filter((it) => it !== '').join('\n');
+    const [newest] = this.#rules;
+    if (text !== (newest?.text ?? '')) {
+      const matcher = ignore({ ignorecase: false, allowRelativePaths: true }).add(text);
+      this.#rules = [{ text, matcher, readMs: performance.now() }, ...this.#rules];
+      return true;
+    }
+    if (!newest || !this.hasFormerRules || performance.now() - newest.readMs < formerMs)
+      return false;
+    this.#rules = [newest];
+    return true;
+  }
+
+  #rulesIn(path: string): string {
+    const size = this.stat(path)?.size ?? 0;
+    if (size === 0) return '';
+    const isSmall = size <= IGNORE_FILE_BYTES_MAX;
+    const text = isSmall ? decodeIgnoreRules(readFileSync(this.at(path))) : undefined;
+    if (text === undefined) throw new Problem('ignoreRules');
+    return text;
+  }
+
+  /** A rule with `!` brings litter back in. */
+  isIgnored(path: string, isFolder: boolean): boolean {
+    const isLeftOut = this.ignoresLitter && isLitter(path);
+    if (this.#rules.length === 0) return isLeftOut;
+    const name = (isFolder ? childOf(path, '') : path).normalize('NFC');
+    return this.#rules.some(({ matcher }) => {
+      return isLeftOut ? !matcher.test(name).unignored : matcher.ignores(name);
+    });
+  }
+}

@@ -1,0 +1,146 @@
+// What a folder looks after from time to time: its bin, its history, and problems that do not pass.
+
+import { outranking } from './folder-index/version-vector.ts';
+import type { FolderParts } from './folder-parts.ts';
+import { drawWriter } from './folder-settings.ts';
+import { BIN_LOSS_SHOWN_MS, BIN_WATCH_MS, FREE_BYTES_MIN, RESCAN_MS } from './limits.ts';
+import { pace } from './pace.ts';
+import { takeBack } from './placing.ts';
+import { type Reason, reasonOf } from './problem.ts';
+import type { Puller } from './puller.ts';
+import type { Scanner } from './scanner.ts';
+
+export class Upkeep {
+  /** The reasons of problems that have lasted, and that need a person. */
+  lasting: ReadonlySet<Reason> = new Set();
+  readonly #parts: FolderParts;
+  readonly #scanner: Scanner;
+  readonly #puller: Puller;
+  #problems = new Map<string, { readonly reason: Reason; readonly sinceMs: number }>();
+  readonly #lastMs = { problems: -Infinity, bin: -Infinity, whole: -Infinity };
+
+  constructor(parts: FolderParts, scanner: Scanner, puller: Puller) {
+    this.#parts = parts;
+    this.#scanner = scanner;
+    this.#puller = puller;
+  }
+
+  /** The next run does everything. */
+  hurry(): void {
+    Object.assign(this.#lastMs, { problems: -Infinity, bin: -Infinity, whole: -Infinity });
+  }
+
+  async run(): Promise<void> {
+    const { timing, clock, ledger, wake } = this.#parts;
+    const problems = this.#scanner.problems.size + this.#puller.problems.size;
+    if (problems + this.#problems.size > 0) {
+      const isDue = this.#isDue('problems', timing.markerMs);
+      if (!isDue || (await this.#lookAtProblems())) wake(timing.markerMs);
+    }
+    if (!this.#isDue('bin', timing.retryMs)) return;
+    const isWhole = this.#isDue('whole', RESCAN_MS);
+    await this.#takeBackChanged(isWhole ? Infinity : BIN_WATCH_MS);
+    await this.#prune(this.#parts.settings().binBytes, 2 * timing.retryMs);
+    if (isWhole) await ledger.batches.prune(clock.isRight() ? clock.nowMs() : undefined);
+  }
+
+  #isDue(job: 'problems' | 'bin' | 'whole', everyMs: number): boolean {
+    if (performance.now() - this.#lastMs[job] < everyMs) return false;
+    this.#lastMs[job] = performance.now();
+    return true;
+  }
+
+  /** True if some must be looked at again before they are tried again. */
+  async #lookAtProblems(): Promise<boolean> {
+    const [before, nowMs] = [this.#problems, performance.now()];
+    this.#problems = new Map([...before].filter(([path]) => this.#puller.isTrying(path)));
+    for (const [path, reason] of [...this.#puller.problems, ...this.#scanner.problems]) {
+      const known = before.get(path);
+      this.#problems.set(path, known?.reason === reason ? known : { reason, sinceMs: nowMs });
+    }
+    const [lasting, orphans] = [new Set<Reason>(), [] as string[]];
+    const isRemoved = this.#removedAuthors();
+    for (const [path, { reason, sinceMs }] of this.#problems) {
+      // No event tells that a program has given up its lock.
+      if (reason === 'inUse') this.#scanner.suspect(path);
+      if (reason === 'changing' || nowMs - sinceMs < this.#parts.timing.lastingMs) continue;
+      // A device that is only away will bring the content.
+      if (reason === 'unavailable' && !isRemoved(path)) continue;
+      if (reason === 'unavailable' && !this.#puller.isTrying(path)) orphans.push(path);
+      lasting.add(reason);
+    }
+    this.lasting = lasting;
+    this.#puller.retry('inUse');
+    await this.#fallBack(orphans);
+    await this.#makeRoom();
+    return this.#problems.values().some(({ reason, sinceMs }) => {
+      return reason === 'inUse' || nowMs - sinceMs < this.#parts.timing.lastingMs;
+    });
+  }
+
+  #removedAuthors(): (path: string) => boolean {
+    const { ledger, pool } = this.#parts;
+    const byBatch = new Map<string, boolean>();
+    return (path) => {
+      const batch = ledger.index.versions(path)[0]?.batch ?? '';
+      if (!byBatch.has(batch)) {
+        const author = ledger.batches.authorOf(batch);
+        byBatch.set(batch, author !== undefined && pool().host.describe(author).isRemoved);
+      }
+      return byBatch.get(batch) === true;
+    };
+  }
+
+  /** [FOLD-14] The version that is here counts again. If somebody has the newer one after all, that becomes a conflict copy. */
+  async #fallBack(paths: readonly string[]): Promise<void> {
+    const { ledger, mayWrite, publish } = this.#parts;
+    const changes = paths.flatMap((path) => {
+      const [held, target] = [ledger.held(path), ledger.index.target(path)];
+      if (!mayWrite() || held?.kind !== 'file' || target === undefined) return [];
+      return { ...held, path, vector: outranking(held.vector, target.vector, drawWriter()) };
+    });
+    if (changes.length === 0) return;
+    await publish(changes);
+    this.#parts.wake();
+  }
+
+  /** On a full disk, the bin gives way to the smallest waiting file, if that is enough. */
+  async #makeRoom(): Promise<void> {
+    const { ledger, tree, bin } = this.#parts;
+    let smallest = Infinity;
+    for (const [path, reason] of this.#puller.problems) {
+      if (reason === 'diskFull')
+        smallest = Math.min(smallest, ledger.index.target(path)?.size ?? 0);
+    }
+    if (smallest === Infinity) return;
+    const neededBytes = smallest + FREE_BYTES_MIN - tree.freeBytes();
+    if (neededBytes > bin.bytes) return;
+    if (neededBytes > 0) await this.#prune(bin.bytes - neededBytes, 0);
+    this.#puller.retry('diskFull');
+  }
+
+  async #takeBackChanged(ageMs: number): Promise<void> {
+    const { bin, stop } = this.#parts;
+    for (const file of bin.youngerThan(ageMs)) {
+      await pace(stop);
+      try {
+        if (bin.hasChanged(file)) takeBack(this.#parts, file);
+      } catch (error) {
+        this.#scanner.problems.set(file.path, reasonOf(error));
+      }
+    }
+  }
+
+  async #prune(limitBytes: number, keptMs: number): Promise<void> {
+    const { bin, stop, clock, settings, change } = this.#parts;
+    const early = await bin.prune(limitBytes, keptMs, stop);
+    const [{ binLoss, binBytes }, atMs] = [settings(), Math.floor(clock.nowMs())];
+    const before = binLoss && atMs - binLoss.atMs < BIN_LOSS_SHOWN_MS ? binLoss : undefined;
+    if (early.length === 0 || binBytes === 0) {
+      if (before !== binLoss) await change({ binLoss: undefined });
+      return;
+    }
+    const files = (before?.files ?? 0) + early.filter((worth) => worth !== 'surplus').length;
+    await change({ binLoss: { atMs, files, versions: (before?.versions ?? 0) + early.length } });
+  }
+}

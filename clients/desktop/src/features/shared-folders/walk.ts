@@ -1,0 +1,131 @@
+// Compares paths on the disk with what is known of them, without reading files.
+
+import { readdirSync } from 'node:fs';
+import { FOLDER_FILE_BYTES_MAX, FOLDER_OWN_NAME, isFolderPath } from '@rockpool/protocol/live';
+import { childOf, nameOf, parentOf } from './folder-index/paths.ts';
+import type { FolderParts } from './folder-parts.ts';
+import { pace } from './pace.ts';
+import { Problem, type Reason, reasonOf } from './problem.ts';
+import { birthOf, stampOf } from './tree.ts';
+import type { Watcher } from './watcher.ts';
+
+export class Walk {
+  /** With their stamps. Each folder comes before what it contains. */
+  readonly changed = new Map<string, string>();
+  /** Known paths that a directory which could be read does not list. An error never counts as that. */
+  readonly absent = new Set<string>();
+  readonly visited = new Set<string>();
+  readonly problems = new Map<string, Reason>();
+  readonly #parts: FolderParts;
+  readonly #watcher: Watcher;
+  readonly #vanished: ReadonlySet<string>;
+  readonly #listings = new Map<string, ReadonlySet<string>>();
+
+  constructor(parts: FolderParts, watcher: Watcher, vanished: ReadonlySet<string>) {
+    this.#vanished = vanished;
+    this.#parts = parts;
+    this.#watcher = watcher;
+  }
+
+  /** Visits these paths and all below them. */
+  async run(paths: readonly string[]): Promise<void> {
+    const { ledger, tree } = this.#parts;
+    const isSound = (folder: string) =>
+      folder === '' ||
+      this.#listings.has(folder) ||
+      (ledger.held(folder)?.kind === 'folder' && tree.isFolder(folder));
+    // Most events come from this device's own downloads, and listing a large directory for each would be slow.
+    const groups = [...Map.groupBy(paths, parentOf).values()];
+    const doubtful = groups.filter((group) => !group.every((path) => this.#isUnchangedFile(path)));
+    for (let path of doubtful.flat().sort()) {
+      try {
+        while (!isSound(parentOf(path))) path = parentOf(path);
+      } catch (error) {
+        this.problems.set(path, reasonOf(error));
+        continue;
+      }
+      await this.#visit(path);
+    }
+  }
+
+  #isUnchangedFile(path: string): boolean {
+    const held = this.#parts.ledger.held(path);
+    try {
+      const stat =
+        held?.kind === 'file' && !this.#vanished.has(path) && this.#parts.tree.stat(path);
+      return !!stat && stampOf(stat) === held?.stamp;
+    } catch {
+      return false;
+    }
+  }
+
+  async #visit(path: string): Promise<void> {
+    if (this.visited.has(path) || this.absent.has(path) || nameOf(path) === FOLDER_OWN_NAME) return;
+    await pace(this.#parts.stop);
+    this.visited.add(path);
+    try {
+      if (path !== '' && !this.#compare(path)) return;
+      // Before the listing, so that no change falls between the two.
+      this.#watcher.add(path);
+      this.#listings.delete(path);
+      const listed = [...this.#list(path)].map((name) => childOf(path, name));
+      for (const child of [...listed, ...this.#parts.ledger.childrenOf(path)]) {
+        await this.#visit(child);
+      }
+    } catch (error) {
+      this.problems.set(path, reasonOf(error));
+    }
+  }
+
+  /** True for a folder whose content is shared. */
+  #compare(path: string): boolean {
+    const { ledger, tree } = this.#parts;
+    const held = ledger.held(path);
+    // Only the listing has the exact name: where case is ignored, `a` can still be opened after a rename to `A`.
+    const isListed = this.#list(parentOf(path)).has(nameOf(path));
+    const stat = isListed ? tree.stat(path) : undefined;
+    const isIgnored = tree.isIgnored(path, stat?.isDirectory() ?? held?.kind === 'folder');
+    if (isIgnored || !isListed) {
+      for (const gone of [...ledger.below(path), ...(held ? [path] : [])]) {
+        this.#watcher.remove(gone);
+        if (isIgnored || tree.isIgnored(gone, ledger.held(gone)?.kind === 'folder'))
+          this.#leaveOut(gone);
+        else this.absent.add(gone);
+      }
+      return false;
+    }
+    if (held === undefined && !isFolderPath(path)) throw new Problem('unsupported');
+    if (stat === undefined) throw new Problem('changing');
+    // Another file system has no marker, so its files would count as deleted while it is not mounted.
+    const isSupported = stat.isDirectory()
+      ? tree.isFolder(path)
+      : stat.isSymbolicLink() || (stat.isFile() && stat.size <= FOLDER_FILE_BYTES_MAX);
+    if (!isSupported) throw new Problem('unsupported');
+    const isOtherFolder = stat.isDirectory() && birthOf(stat) !== held?.birth;
+    if (isOtherFolder || stampOf(stat) !== held?.stamp) this.changed.set(path, stampOf(stat));
+    return stat.isDirectory();
+  }
+
+  #leaveOut(path: string): void {
+    const { ledger } = this.#parts;
+    const held = ledger.held(path);
+    if (held !== undefined && !held.isUnshared) ledger.former.store(path, held);
+    ledger.hold(path, undefined);
+  }
+
+  #list(folder: string): ReadonlySet<string> {
+    const listed = this.#listings.get(folder);
+    if (listed !== undefined) return listed;
+    const { ledger, tree } = this.#parts;
+    const names = new Set(readdirSync(tree.at(folder)));
+    // Some file systems list a name in another Unicode form than it was given in.
+    for (const name of [...names]) {
+      const given = name.normalize('NFC');
+      const path = childOf(folder, given);
+      if (given === name || names.has(given) || !ledger.held(path) || !tree.stat(path)) continue;
+      names.add(given).delete(name);
+    }
+    this.#listings.set(folder, names);
+    return names;
+  }
+}

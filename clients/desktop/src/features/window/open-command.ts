@@ -1,0 +1,136 @@
+// `rockpool open`: shows the web client's interface in a window, for the account and the files of the agent.
+
+import { resolve } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
+import { type CommandContext, readArguments, type Subcommand, UsageError } from '@rockpool/cli';
+import { EXIT, showFailure, withAgent } from '../../cli/with-agent.ts';
+import { AgentError } from '../../platform/agent-errors.ts';
+import { failureOf } from '../../platform/failure.ts';
+import { accountDirectory, originOf, savedServer } from '../../platform/settings.ts';
+import { install, notify, startAtLogin, uninstall } from './desktop-entries.ts';
+import { showWindow } from './show-window.ts';
+import { ensureAgent, isRunning } from './start-agent.ts';
+
+const OPTIONS = {
+  data: { type: 'string' },
+  server: { type: 'string' },
+  browser: { type: 'string' },
+  print: { type: 'boolean' },
+  background: { type: 'boolean' },
+  quit: { type: 'boolean' },
+  install: { type: 'boolean' },
+  uninstall: { type: 'boolean' },
+  'at-login': { type: 'string' },
+  notify: { type: 'boolean' },
+} as const;
+const QUIT_POLL_MS = 50;
+
+type Options = ReturnType<typeof readArguments<typeof OPTIONS>>['values'];
+
+export const openCommand: Subcommand = {
+  name: 'open',
+  summary:
+    'shows your pools in a window, which this computer serves; starts the agent if none runs',
+  usage: [
+    'rockpool open [LINK] [--browser PROGRAM] [--print] [--server URL] [--data DIR]',
+    'rockpool open --background|--quit',
+    'rockpool open --install|--uninstall|--at-login WHAT',
+    '',
+    '  LINK               an invite, or the address of a pool or message: https://… or rockpool://…',
+    '  --browser PROGRAM  a browser with an app mode, or default for a tab in your default browser',
+    '                     (default: ROCKPOOL_BROWSER, or Chromium, Chrome or Edge if one is installed)',
+    '  --print            print an address that opens one window within two minutes; keep it secret',
+    '  --background       only start the agent',
+    '  --quit             stop the agent; it goes on running when its window is closed',
+    '  --install          add Rockpool to the menu, and let it open rockpool: links (Linux)',
+    '  --at-login WHAT    what starts when you log in: window, agent or nothing (Linux)',
+    '  --uninstall        undo --install and --at-login',
+    '  --notify           show errors as notifications too',
+    '  --server URL       your account on this server, if this machine has several',
+    '  --data DIR         the data directory of the agent (default: ROCKPOOL_AGENT_DATA)',
+    '',
+    'Exit codes: 0 done, 1 failed, 2 used wrongly, 3 no agent running or not linked, 130 interrupted.',
+  ].join('\n'),
+  async run(given) {
+    const { values: options, positionals } = readArguments(given.args, OPTIONS);
+    const { print, background, quit, uninstall } = options;
+    const isSetup = options.install || options['at-login'] !== undefined;
+    const tasks = [print || positionals.length > 0, background, quit, isSetup, uninstall];
+    if (positionals.length > 1) throw new UsageError('give at most one link');
+    if (tasks.filter(Boolean).length > 1) throw new UsageError('these do not go together');
+    const context = options.notify ? notifying(given) : given;
+    try {
+      if (quit) return await quitAgent(context, options);
+      if (!isSetup && !uninstall) return await open(context, options, positionals[0]);
+      await setUp(context, options);
+      return EXIT.done;
+    } catch (error) {
+      const failure = failureOf(error);
+      if (failure === undefined) throw error;
+      showFailure(context.terminal, failure, false);
+      return failure.code === 'WINDOW_NO_ACCOUNT' ? EXIT.noAgent : EXIT.failed;
+    }
+  },
+};
+
+async function open(context: CommandContext, options: Options, text: string | undefined) {
+  const { env, terminal, stopped } = context;
+  // Imported here, because it loads the protocol, which other commands do not need.
+  const link = text === undefined ? undefined : (await import('./read-link.ts')).readLink(text);
+  const server = options.server ?? link?.origin;
+  const data = await accountDirectory({ data: options.data, server }, env);
+  // A link may choose among the accounts of this computer, but it never leads to another server.
+  if (link !== undefined && link.origin !== (await savedServer(data))) {
+    const hasAccount = await savedServer(await accountDirectory(options, env));
+    if (hasAccount) throw new AgentError('LINK_ELSEWHERE', `It leads to ${link.origin}.`);
+    throw new AgentError('WINDOW_NO_ACCOUNT');
+  }
+  const interrupted = new AbortController();
+  void stopped.then(() => interrupted.abort());
+  if ((await ensureAgent(data, context, interrupted.signal)) && !options.print) {
+    terminal.out('The agent runs in the background now. To stop it: rockpool open --quit');
+  }
+  if (options.background) return EXIT.done;
+  return withAgent(context, { data }, async ({ agent }) => {
+    const fragment = link?.fragment === undefined ? {} : { fragment: link.fragment };
+    const address = (await agent.request({ op: 'window', ...fragment })) as string;
+    if (options.print) return terminal.out(address);
+    const browser = options.browser ?? env['ROCKPOOL_BROWSER'];
+    const opened = () => agent.request({ op: 'windowOpened' }) as Promise<boolean>;
+    await showWindow({ address, dataDirectory: data, browser, env, opened });
+  });
+}
+
+function quitAgent(context: CommandContext, { data, server }: Options): Promise<number> {
+  return withAgent(context, { data, server }, async ({ agent, signal }) => {
+    await agent.request({ op: 'quit' });
+    while (await isRunning(agent.dataDirectory)) await setTimeout(QUIT_POLL_MS, null, { signal });
+    context.terminal.out('The agent has stopped.');
+  });
+}
+
+async function setUp({ env, terminal }: CommandContext, options: Options): Promise<void> {
+  if (options.uninstall) return terminal.out(await uninstall(env));
+  const what = options['at-login'];
+  if (what !== undefined && what !== 'window' && what !== 'agent' && what !== 'nothing') {
+    throw new UsageError('--at-login takes window, agent or nothing');
+  }
+  const data = options.data ?? env['ROCKPOOL_AGENT_DATA'];
+  const browser = options.browser ?? env['ROCKPOOL_BROWSER'];
+  const kept = [
+    ...(data ? ['--data', resolve(data)] : []),
+    ...(options.server ? ['--server', originOf(options.server)] : []),
+    ...(browser ? ['--browser', browser] : []),
+  ];
+  if (options.install) terminal.out(await install(env, kept));
+  if (what !== undefined) terminal.out(await startAtLogin(env, what, kept));
+}
+
+function notifying(context: CommandContext): CommandContext {
+  const { env, terminal } = context;
+  const error = (text: string) => {
+    terminal.error(text);
+    notify(env, text);
+  };
+  return { ...context, terminal: { ...terminal, error } };
+}

@@ -1,0 +1,46 @@
+// The files of the web client that a window loads: those of this installation, without what installs it in a browser.
+
+import { readdir, readFile } from 'node:fs/promises';
+import { extname, join, sep } from 'node:path';
+import { AgentError } from '../../platform/agent-errors.ts';
+
+const PAGE = 'index.html';
+const TYPES: Readonly<Record<string, string>> = {
+  '.css': 'text/css; charset=utf-8',
+  '.js': 'text/javascript; charset=utf-8',
+  '.mjs': 'text/javascript; charset=utf-8',
+  '.png': 'image/png',
+  '.svg': 'image/svg+xml',
+  '.wasm': 'application/wasm',
+  '.woff2': 'font/woff2',
+};
+const NOT_SERVED = /^(sw[.-]|\.)|\.(br|gz|html|map|webmanifest)$/;
+const MANIFEST = /<link rel="manifest"[^>]*>/;
+
+export interface PageFile {
+  readonly type: string;
+  readonly content: Uint8Array | string;
+}
+
+/** Resolves to undefined for a path that the build does not have. */
+export type PageFiles = (path: string) => Promise<PageFile | undefined>;
+
+/** Throws WINDOW_NOT_BUILT. Only listed names are served, so no path of a request reaches the file system. */
+export async function listPageFiles(directory: string): Promise<PageFiles> {
+  const html = await readFile(join(directory, PAGE), 'utf8').catch((cause) => {
+    throw new AgentError('WINDOW_NOT_BUILT', directory, { cause });
+  });
+  // The mark tells the page to use the agent instead of starting an engine.
+  const page = html.replace('<html', '<html data-window').replace(MANIFEST, '');
+  const names = await readdir(directory, { recursive: true });
+  const served = names.filter((name) => !NOT_SERVED.test(name));
+  const byPath = new Map(served.map((name) => [`/${name.replaceAll(sep, '/')}`, name]));
+  return async (path) => {
+    if (path === '/') return { type: 'text/html; charset=utf-8', content: page };
+    const name = byPath.get(path);
+    if (name === undefined) return undefined;
+    // It may be a directory, or an update has deleted it.
+    const content = await readFile(join(directory, name)).catch(() => undefined);
+    return content && { type: TYPES[extname(name)] ?? 'application/octet-stream', content };
+  };
+}

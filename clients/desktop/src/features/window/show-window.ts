@@ -1,0 +1,48 @@
+// Hands the address of a window to a browser. Other users can read command lines, so the browser gets the path of a file
+// that only this user can read, and that leads on to the address.
+
+import { spawn } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import type { Environment } from '@rockpool/cli';
+import { AgentError } from '../../platform/agent-errors.ts';
+import { browserCommand } from './browsers.ts';
+
+export interface Showing {
+  readonly address: string;
+  readonly dataDirectory: string;
+  readonly browser: string | undefined;
+  readonly env: Environment;
+  /** Resolves to whether a browser has opened the address in time. */
+  opened(): Promise<boolean>;
+}
+
+/** Resolves when the window is connected. Throws WINDOW_NO_BROWSER. */
+export async function showWindow(showing: Showing): Promise<void> {
+  const { address, dataDirectory, browser, env } = showing;
+  // A browser from a snap, as on Ubuntu, reads only what is in the home directory and not hidden.
+  const home = env['HOME'];
+  const parent = home && existsSync(join(home, 'snap')) ? home : dataDirectory;
+  const directory = await mkdtemp(join(parent, 'rockpool-window-'));
+  try {
+    const path = join(directory, 'open.html');
+    const page = `<!doctype html><title>Rockpool</title><meta http-equiv="refresh" content="0;url=${address}">\n`;
+    await writeFile(path, page, { mode: 0o600 });
+    const computer = { platform: process.platform, env };
+    const [program, ...args] = browserCommand(pathToFileURL(path).href, browser, computer);
+    const child = spawn(program, args, { env, stdio: 'ignore', detached: true });
+    child.unref();
+    const failed = new Promise<false>((resolve) => {
+      child.once('error', () => resolve(false));
+      // A browser that runs already takes the address, and this process ends with 0.
+      child.once('exit', (code) => code !== 0 && resolve(false));
+    });
+    if (!(await Promise.race([showing.opened(), failed]))) {
+      throw new AgentError('WINDOW_NO_BROWSER', program);
+    }
+  } finally {
+    await rm(directory, { recursive: true, force: true });
+  }
+}

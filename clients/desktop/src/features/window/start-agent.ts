@@ -1,0 +1,114 @@
+// Starts an agent in the background, unless one runs.
+
+import { type ChildProcess, spawn } from 'node:child_process';
+import { open, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
+import { COMMAND_PATH, type CommandContext } from '@rockpool/cli';
+import { AgentConnection } from '../../agent/control-client.ts';
+import { AGENT_ERRORS, AgentError, type AgentErrorCode } from '../../platform/agent-errors.ts';
+import { failureOf } from '../../platform/failure.ts';
+import { savedServer } from '../../platform/settings.ts';
+
+/** Has the errors of the last agent that was started here. Its other output has messages, and is not kept. */
+const LOG = 'agent.log';
+const STARTS_MAX = 10;
+const POLL_MS = 50;
+/** The keyring may ask the person to unlock it. */
+const POLLS_MAX = 2_400;
+/** An agent ends itself if stopping takes 15 seconds. */
+const END_POLLS_MAX = 400;
+
+type Context = Pick<CommandContext, 'env' | 'terminal'>;
+
+/** Resolves to true if it has started one. */
+export async function ensureAgent(directory: string, context: Context, signal: AbortSignal) {
+  if (await isRunning(directory)) return false;
+  const { isLinked } = await import('../../agent/has-account.ts');
+  if ((await savedServer(directory)) === undefined || !(await isLinked(directory))) {
+    throw new AgentError('WINDOW_NO_ACCOUNT');
+  }
+  let failure = await start(directory, context.env, signal);
+  // Another agent has the directory, and is about to listen or to end.
+  for (let tries = 1; failure === 'AGENT_RUNNING' && tries < STARTS_MAX; tries++) {
+    if (await isRunning(directory)) return false;
+    failure = await start(directory, context.env, signal);
+  }
+  if (failure === 'AGENT_PASSPHRASE_NEEDED') {
+    const passphrase = await context.terminal.askSecret?.('Passphrase of this device: ');
+    if (passphrase !== undefined) failure = await start(directory, context.env, signal, passphrase);
+  }
+  if (failure !== undefined) throw new AgentError(failure);
+  return true;
+}
+
+async function start(
+  directory: string,
+  env: Context['env'],
+  signal: AbortSignal,
+  passphrase?: string,
+): Promise<AgentErrorCode | undefined> {
+  const logPath = join(directory, LOG);
+  const log = await open(logPath, 'w', 0o600);
+  // The directory says which server it is. Neither arguments nor variables are private enough for a passphrase.
+  const typed = passphrase !== undefined && { ROCKPOOL_PASSPHRASE_FILE: '-' };
+  const agent = spawn(process.execPath, [COMMAND_PATH, 'agent', '--json', '--data', directory], {
+    env: { ...env, ROCKPOOL_SERVER: '', ...typed },
+    stdio: ['pipe', 'ignore', log.fd],
+    detached: true,
+    windowsHide: true,
+  });
+  agent.on('error', () => {}).unref();
+  agent.stdin?.on('error', () => {}).end(passphrase);
+  await log.close();
+  for (let polls = 0; polls < POLLS_MAX && !signal.aborted; polls++) {
+    if (await isRunning(directory)) {
+      const refusal = await whyUnusable(directory);
+      if (refusal === undefined) return undefined;
+      // An agent whose sign-in has expired would wait to be linked, with a code that nobody sees.
+      if (refusal === 'AGENT_NOT_LINKED') agent.kill();
+      // The person's next command needs the directory, and the log has the reason only then.
+      await endOf(agent, signal);
+      if (refusal === 'AGENT_NOT_LINKED') return 'WINDOW_SIGNED_OUT';
+      if (!hasEnded(agent)) break;
+    }
+    if (hasEnded(agent)) return lastCode(await readFile(logPath, 'utf8'));
+    await setTimeout(POLL_MS);
+  }
+  agent.kill();
+  return 'WINDOW_NO_AGENT';
+}
+
+async function whyUnusable(directory: string): Promise<string | undefined> {
+  let agent: AgentConnection | undefined;
+  try {
+    agent = await AgentConnection.open(directory);
+    await agent.request({ op: 'status' });
+    return undefined;
+  } catch (error) {
+    return failureOf(error)?.code ?? 'AGENT_FAILED';
+  } finally {
+    agent?.close();
+  }
+}
+
+function hasEnded({ exitCode, signalCode }: ChildProcess): boolean {
+  return exitCode !== null || signalCode !== null;
+}
+
+async function endOf(agent: ChildProcess, signal: AbortSignal): Promise<void> {
+  for (let polls = 0; polls < END_POLLS_MAX && !hasEnded(agent) && !signal.aborted; polls++) {
+    await setTimeout(POLL_MS);
+  }
+}
+
+function lastCode(log: string): AgentErrorCode {
+  const [, code = ''] = /\(([A-Z_]+)\)\s*$/.exec(log) ?? [];
+  return Object.hasOwn(AGENT_ERRORS, code) ? (code as AgentErrorCode) : 'WINDOW_NO_AGENT';
+}
+
+export async function isRunning(directory: string): Promise<boolean> {
+  const agent = await AgentConnection.open(directory).catch(() => undefined);
+  agent?.close();
+  return agent !== undefined;
+}

@@ -1,0 +1,206 @@
+// Saves a received folder: writes it under a temporary name, flushes it to the disk, then renames it. Never replaces anything.
+// Files are written with synchronous calls, which is several times as fast for small ones.
+
+import { execFile } from 'node:child_process';
+import {
+  closeSync,
+  ftruncateSync,
+  futimesSync,
+  mkdirSync,
+  openSync,
+  utimesSync,
+  writeSync,
+} from 'node:fs';
+import { mkdir, open, rename, rm, rmdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import {
+  type ArchivedMember,
+  type NameRules,
+  pathInWords,
+  safeFileName,
+  safePaths,
+} from '@rockpool/client-core';
+import type { Bytes } from '@rockpool/protocol';
+import { syncDirectory } from '@rockpool/storage/whole-file';
+import { AgentError } from '../agent-errors.ts';
+import { SLICE_BYTES_MAX } from '../frames.ts';
+import { pathBelow } from '../originals/original.ts';
+import { isHole } from './holes.ts';
+import { nameRulesIn } from './name-rules.ts';
+import type { ReceivedFile } from './received-file.ts';
+import { codeOf, NAMES_TRIED_MAX, type SaveOptions, saveError, timeOf } from './save-file.ts';
+import { temporaryPath } from './temporary-files.ts';
+
+/** More paths are flushed with one call for the whole file system, where there is such a call. */
+const SINGLE_SYNCS_MAX = 64;
+
+export interface ReceivedFolder {
+  readonly name: string;
+  readonly archive: ReceivedFile;
+  /** All members, or those below one folder; in their order. */
+  readonly members: readonly ArchivedMember[];
+}
+
+export interface SavedFolder {
+  readonly path: string;
+  /** Paths inside the folder that differ from those of the sender. */
+  readonly renamed: readonly { readonly from: string; readonly to: string }[];
+}
+
+/** If it fails, it removes the incomplete folder, and rejects with SAVE_FULL or SAVE_FAILED. */
+export async function saveFolder(
+  folder: ReceivedFolder,
+  options: SaveOptions & { readonly rules?: NameRules },
+): Promise<SavedFolder> {
+  const { directory } = options;
+  const temporary = temporaryPath(directory);
+  try {
+    await mkdir(directory, { recursive: true });
+    await mkdir(temporary);
+    try {
+      const rules = options.rules ?? nameRulesIn(temporary);
+      const { written, renamed } = await writeMembers(
+        folder,
+        Buffer.from(temporary),
+        rules,
+        options,
+      );
+      await syncAll(temporary, written);
+      const path = await moveToFreeName(temporary, join(directory, safeFileName(folder.name)));
+      await syncDirectory(directory);
+      return { path, renamed };
+    } finally {
+      await rm(temporary, { recursive: true, force: true });
+    }
+  } catch (error) {
+    throw saveError(error, directory);
+  }
+}
+
+async function writeMembers(
+  { archive, members }: ReceivedFolder,
+  root: Buffer,
+  rules: NameRules,
+  options: SaveOptions,
+) {
+  const paths = safePaths(members, rules);
+  const readAt = readAhead(archive, members, options);
+  /** By path, with one character for each byte. */
+  const folders = new Map<string, { readonly path: Buffer; modifiedMs?: number }>();
+  const folderAt = (path: Buffer) => {
+    const key = path.toString('latin1');
+    if (!folders.has(key)) mkdirSync(path);
+    const folder = folders.get(key) ?? { path };
+    folders.set(key, folder);
+    return folder;
+  };
+  const written: Buffer[] = [root];
+  const renamed: SavedFolder['renamed'][number][] = [];
+  for (const [at, member] of members.entries()) {
+    const { names = [], isRenamed } = paths[at] ?? {};
+    const parent = names.slice(0, -1).reduce<Buffer>((above, name) => {
+      return folderAt(pathBelow(above, name)).path;
+    }, root);
+    const path = pathBelow(parent, names.at(-1) ?? new Uint8Array(0));
+    if (member.kind === 'folder') folderAt(path).modifiedMs = member.modifiedMs;
+    else {
+      await writeMember(path, member, readAt);
+      written.push(path);
+    }
+    const to = path.subarray(root.length + 1);
+    if (isRenamed) renamed.push({ from: pathInWords(member.path), to: pathInWords(to) });
+  }
+  // Last, because each new entry changes the time of its folder.
+  for (const { path, modifiedMs } of folders.values()) {
+    if (modifiedMs !== undefined)
+      ifSupported(() => utimesSync(path, new Date(), timeOf(modifiedMs)));
+    written.push(path);
+  }
+  return { written, renamed };
+}
+
+type ReadAt = (offset: number, lengthMax: number) => Promise<Bytes>;
+
+/** Reads whole slices of the archive, but nothing behind the last member. The returned function gives at least one byte. */
+function readAhead(
+  archive: ReceivedFile,
+  members: readonly ArchivedMember[],
+  { signal, onBytes }: SaveOptions,
+): ReadAt {
+  const last = members.at(-1);
+  const end = (last?.offset ?? 0) + (last?.size ?? 0);
+  let slice: Bytes = new Uint8Array(0);
+  let start = 0;
+  return async (offset, lengthMax) => {
+    if (offset >= start + slice.length) {
+      signal?.throwIfAborted();
+      onBytes?.(offset - (members[0]?.offset ?? 0));
+      start = offset;
+      slice = await archive.read(offset, Math.min(SLICE_BYTES_MAX, end - offset));
+      if (slice.length === 0) throw new AgentError('ENTRY_UNKNOWN');
+    }
+    return slice.subarray(offset - start, offset - start + lengthMax);
+  };
+}
+
+async function writeMember(path: Buffer, member: ArchivedMember, readAt: ReadAt): Promise<void> {
+  // `wx` fails if the path exists, also under another case.
+  const file = openSync(path, 'wx', member.kind === 'executable' ? 0o777 : 0o666);
+  try {
+    for (let done = 0; done < member.size; ) {
+      const piece = await readAt(member.offset + done, member.size - done);
+      if (isHole(piece)) {
+        done += piece.length;
+        ftruncateSync(file, done);
+      } else done += writeSync(file, piece, 0, piece.length, done);
+    }
+    ifSupported(() => futimesSync(file, new Date(), timeOf(member.modifiedMs)));
+  } finally {
+    closeSync(file);
+  }
+}
+
+/** Some file systems let nobody set times. */
+function ifSupported(setTimes: () => void): void {
+  try {
+    setTimes();
+  } catch (error) {
+    if (!['EPERM', 'ENOTSUP', 'ENOSYS', 'EINVAL'].includes(codeOf(error))) throw error;
+  }
+}
+
+async function syncAll(root: string, paths: readonly Buffer[]): Promise<void> {
+  if (paths.length > SINGLE_SYNCS_MAX && process.platform === 'linux') {
+    // Node has no syncfs().
+    const synced = await promisify(execFile)('sync', ['-f', '--', root]).catch(() => undefined);
+    if (synced !== undefined) return;
+  }
+  for (let at = 0; at < paths.length; at += SINGLE_SYNCS_MAX) {
+    await Promise.all(paths.slice(at, at + SINGLE_SYNCS_MAX).map(syncOne));
+  }
+}
+
+async function syncOne(path: Buffer): Promise<void> {
+  const handle = await open(path);
+  await handle.sync().finally(() => handle.close());
+}
+
+/** An empty directory reserves the name. rename() replaces that, but would refuse one with content. */
+async function moveToFreeName(temporary: string, wanted: string): Promise<string> {
+  for (let number = 1; number <= NAMES_TRIED_MAX; number++) {
+    const path = number === 1 ? wanted : `${wanted} (${number})`;
+    try {
+      await mkdir(path);
+    } catch (error) {
+      if (codeOf(error) === 'EEXIST') continue;
+      throw error;
+    }
+    await rename(temporary, path).catch(async (error: unknown) => {
+      await rmdir(path).catch(() => {});
+      throw error;
+    });
+    return path;
+  }
+  throw new AgentError('SAVE_FAILED', `There are too many folders with the name ${wanted}.`);
+}
