@@ -1,7 +1,6 @@
 // Chooses the groups of commands that the program loads.
 
 import { type GroupLoader, installationCommands } from '@rockpool/cli';
-import { COMMAND_LOADERS } from '@rockpool/desktop/load-command';
 
 /** The most frequent commands of servers. No command for devices has one of these names. */
 const OF_SERVERS = ['up', 'node', 'init', 'invite', 'backup', 'join', 'stun', 'may-stop'];
@@ -12,10 +11,13 @@ const devices: GroupLoader = async () => (await import('@rockpool/desktop/cli'))
 const servers: GroupLoader = async () => (await import('@rockpool/server/cli')).serverCommands;
 
 /** Each group takes tenths of a second to load, so a command loads only its own if that is known. */
-export function loadersOf([name = '', ...args]: readonly string[]): readonly GroupLoader[] {
+export async function loadersOf([name = '', ...args]: readonly string[]): Promise<
+  readonly GroupLoader[]
+> {
   const isNodeStatus = name === 'status' && !args.some((it) => AGENT_STATUS_OPTIONS.includes(it));
   if (isNodeStatus || OF_SERVERS.includes(name)) return [servers];
-  const load = COMMAND_LOADERS.get(name);
+  const { commandLoaders } = await import('@rockpool/desktop/load-command');
+  const load = (await commandLoaders()).get(name);
   if (load === undefined)
     return [devices, servers, async () => installationCommands([devices, servers])];
   // Those of servers are loaded only if they may have a command of the same name.

@@ -68,7 +68,7 @@ const context: CommandContext = {
   isInputDirectory: input.isDirectory,
   onHangUp: (listener) => void process.on('SIGHUP', listener),
 };
-process.exitCode = await runCli(loadersOf(context.args), context, VERSION);
+process.exitCode = await runCli(await loadersOf(context.args), context, VERSION);
 // The command has ended, so the channel's end is no request to stop.
 process.off('disconnect', stop);
 if (process.connected) process.disconnect();

@@ -11,7 +11,7 @@ const rockpool = (...args: readonly string[]) => {
 };
 
 async function commandsFor(...args: readonly string[]) {
-  const groups = await Promise.all(loadersOf(args).map((load) => load()));
+  const groups = await Promise.all((await loadersOf(args)).map((load) => load()));
   return groups.flatMap(({ commands }) => commands);
 }
 
@@ -28,11 +28,11 @@ t.test('each command that the help lists is loaded for its name', async (t) => {
 });
 
 t.test('each command for devices is loaded without the others', async (t) => {
-  const [devices] = loadersOf(['help']);
+  const [devices] = await loadersOf(['help']);
   const commands = (await devices?.())?.commands ?? [];
   t.ok(commands.some(({ name }) => name === 'pools'));
   for (const command of commands) {
-    const [first] = loadersOf([command.name, '--help']);
+    const [first] = await loadersOf([command.name, '--help']);
     t.strictSame((await first?.())?.commands, [command], command.name);
   }
 });

@@ -79,7 +79,7 @@ for (const commit of ReleasedData.commits().filter((name) => name !== FIRST_RELE
     t.equal(await a.failureOf(a.rockpool.sendText(a.pool.id, 'x')), 'CHAIN_FORK');
     const nearby = new OwnReceiver(a.device.platform(), a.rockpool, () => {});
     await nearby.load();
-    t.has(await nearby.answer({ op: 'nearby' }), { directory: '/srv/in' });
+    t.has(await nearby.answer({}), { directory: '/srv/in' });
     await a.stop();
   });
 

@@ -4,16 +4,17 @@ import { randomBytes } from 'node:crypto';
 import type { LinkingView } from '@rockpool/client-core';
 import { addDeviceTo, fileOf, TestWorld } from '@rockpool/client-core/testing';
 import t from 'tap';
+import type { AgentProgress } from '../src/agent/control-messages.ts';
 import type { Caller } from '../src/agent/control-server.ts';
-import { type LinkDialog, linkDevice } from '../src/agent/pair-device.ts';
+import { type PairingDialog, pairDevice } from '../src/agent/pair-device.ts';
 import { EntryReport, type News } from '../src/agent/report-entries.ts';
 import { type AgentScreen, runAgent } from '../src/agent/run-agent.ts';
 import { signOut } from '../src/agent/sign-out.ts';
-import type { AgentProgress, ReadyFile } from '../src/control/messages.ts';
+import type { CompleteFile } from '../src/features/files/file-types.ts';
 import { SavedFiles } from '../src/features/files/saved-files.ts';
 import { RESERVE_BYTES } from '../src/platform/adapters/disk-reserve.ts';
 import { failureOf } from '../src/platform/failure.ts';
-import { handlerOf } from './kit/request-handler.ts';
+import { features, handlerOf } from './kit/request-handler.ts';
 import { shortDirectory } from './kit/short-directory.ts';
 
 /** Ada with a pool, and a new device that is not linked to her account yet. */
@@ -35,11 +36,10 @@ const silentScreen: AgentScreen = {
   linked: () => {},
   signInEnded: () => {},
   news: () => {},
-  trouble: () => {},
   status: () => {},
 };
 
-const nobody: LinkDialog = { show: () => {}, confirmDigits: async () => undefined };
+const nobody: PairingDialog = { show: () => {}, confirmDigits: async () => undefined };
 
 t.test('unused codes are replaced ten times at most', async (t) => {
   const { world, ada, place } = await adaAndDevice();
@@ -49,7 +49,7 @@ t.test('unused codes are replaced ten times at most', async (t) => {
   const show = (step: LinkingView) => {
     if (step.step === 'waiting') codes.push(step.code);
   };
-  const linking = linkDevice(device.rockpool, { ...nobody, show }).catch((error) => error);
+  const linking = pairDevice(device.rockpool, { ...nobody, show }).catch((error) => error);
   const error = await world.time.settled(linking, 60 * 60_000);
   t.equal(error.code, 'AGENT_LINK_UNUSED');
   t.equal(new Set(codes).size, 10);
@@ -68,7 +68,7 @@ t.test('linking fails if the digits differ or nobody compares them', async (t) =
     const show = (step: LinkingView) => {
       if (step.step === 'waiting') void ada.rockpool.addDevice(step.code);
     };
-    const linking = linkDevice(device.rockpool, { show, confirmDigits: async () => same });
+    const linking = pairDevice(device.rockpool, { show, confirmDigits: async () => same });
     const failed = await world.time.settled(linking.then(() => undefined, failureOf));
     t.equal(failed?.code, code);
     await world.time.until('linking has ended', () => ada.view.linking === undefined);
@@ -86,6 +86,7 @@ t.test('the agent links itself, reports new entries but no earlier ones, and sto
   const dataDirectory = shortDirectory(t);
   let [hasStatus, linked] = [false, false];
   const running = runAgent({
+    features,
     platform: { ...place.platform(), deviceKind: 'desktop' },
     dataDirectory,
     hideAddress: undefined,
@@ -101,7 +102,6 @@ t.test('the agent links itself, reports new entries but no earlier ones, and sto
       },
       signInEnded: () => {},
       news: (each) => void news.push(each),
-      trouble: () => {},
       status: () => {
         hasStatus = true;
       },
@@ -133,6 +133,7 @@ t.test('an agent that reaches no server warns, and stops with the reason on day 
   const warnings = new Set<string | undefined>();
   let status = 'none';
   const running = runAgent({
+    features,
     platform: { ...place.platform(), deviceKind: 'desktop' },
     dataDirectory: shortDirectory(t),
     hideAddress: undefined,
@@ -163,7 +164,7 @@ t.test('after a restart the agent reports only the messages that it missed', asy
   await world.time.until('all have arrived', () => ben.texts.length === sent.length);
   await ben.stop();
   await ada.sendText('missed');
-  const report = new EntryReport(0);
+  const report = new EntryReport(0, []);
   const news: News[] = [];
   const restarted = place.open();
   const update = () => void news.push(...report.update(restarted.view));
@@ -188,7 +189,7 @@ t.test('the agent reports each new message once, also if it is too old for the v
     Promise.all(texts.map((text) => ada.rockpool.sendText(ada.pool.id, text))),
   );
   place.entriesShown = 20;
-  const report = new EntryReport(0);
+  const report = new EntryReport(0, []);
   const news: News[] = [];
   const restarted = place.open();
   restarted.rockpool.subscribe(() => void news.push(...report.update(restarted.view)));
@@ -261,7 +262,7 @@ t.test('only one command at a time gets a file, and no command after it is saved
   await ben.succeeds(ben.rockpool.offerFile(pool, fileOf('own', randomBytes(10))));
   const next = async (receive = command(), wait = false) => {
     const answer = await world.time.settled(handle({ op: 'next', wait }, receive.caller));
-    return ('value' in answer ? answer.value : null) as ReadyFile | null;
+    return ('value' in answer ? answer.value : null) as CompleteFile | null;
   };
   const first = command();
   const file = await next(first, true);
@@ -322,6 +323,7 @@ t.test('an agent that was removed from the account stops, and can be signed out'
   t.not(ada.view.me?.deviceId, deviceId);
   let isReady = false;
   const running = runAgent({
+    features,
     platform: { ...place.platform(), deviceKind: 'desktop' },
     dataDirectory: shortDirectory(t),
     hideAddress: undefined,

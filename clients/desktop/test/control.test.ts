@@ -3,11 +3,15 @@
 import { existsSync, statSync, writeFileSync } from 'node:fs';
 import { createConnection } from 'node:net';
 import { join } from 'node:path';
+import { twoInAPool } from '@rockpool/client-core/testing';
 import fc from 'fast-check';
 import t from 'tap';
+import { AGENT } from '../src/agent/agent-requests.ts';
 import { AgentConnection } from '../src/agent/control-client.ts';
 import { readAnswer, readRequest, requestMessage } from '../src/agent/control-messages.ts';
 import { type Caller, startControlServer } from '../src/agent/control-server.ts';
+import { FILES } from '../src/features/files/requests.ts';
+import { MESSAGES } from '../src/features/messages/requests.ts';
 import { AgentError } from '../src/platform/agent-errors.ts';
 import { type Failure, failureOf } from '../src/platform/failure.ts';
 import {
@@ -17,6 +21,7 @@ import {
   FrameReader,
   SLICE_BYTES_MAX,
 } from '../src/platform/frames.ts';
+import { handlerOf } from './kit/request-handler.ts';
 import { shortDirectory } from './kit/short-directory.ts';
 
 t.test('frames are decoded correctly, however the stream is split into chunks', (t) => {
@@ -73,20 +78,51 @@ t.test('invalid frames and messages are refused without an exception', (t) => {
     }),
   );
   t.same(readRequest(requestMessage({ op: 'next', wait: true })), { op: 'next', wait: true });
-  for (const wrong of [
-    { v: 2, op: 'pools' },
-    { v: 1, op: 'pools', more: 1 },
-    { v: 1, op: 'constructor' },
-    { v: 1, op: 'next', wait: 1 },
-    { v: 1, op: 'slice', pool: 'p', entry: 'e', offset: -1, length: 1 },
-    { v: 1, op: 'slice', pool: 'p', entry: 'e', offset: 0, length: SLICE_BYTES_MAX + 1 },
-    { v: 1, op: 'say', pool: 'p', text: 'x'.repeat(40_000) },
-    { v: 1, op: 'delivery', pool: 'p', entries: [1] },
-  ]) {
-    t.equal(readRequest(wrong), undefined, JSON.stringify(wrong).slice(0, 60));
-  }
+  t.equal(readRequest({ v: 2, op: 'pools' }), undefined);
   t.end();
 });
+
+t.test(
+  'an agent refuses a request that its declaration does not allow, and so does the client',
+  async (t) => {
+    const { world, b, placeB } = await twoInAPool();
+    const directory = shortDirectory(t);
+    const server = await startControlServer(
+      directory,
+      await handlerOf(b.rockpool, placeB, world.time),
+    );
+    t.teardown(() => server.close());
+    for (const wrong of [
+      { v: 1, op: 'pools', more: 1 },
+      { v: 1, op: 'constructor' },
+      { v: 1, op: 'next', wait: 1 },
+      { v: 1, op: 'slice', pool: 'p', entry: 'e', offset: -1, length: 1 },
+      { v: 1, op: 'slice', pool: 'p', entry: 'e', offset: 0, length: SLICE_BYTES_MAX + 1 },
+      { v: 1, op: 'say', pool: 'p', text: 'x'.repeat(40_000) },
+      { v: 1, op: 'delivery', pool: 'p', entries: [1] },
+    ]) {
+      const response = await responseTo(join(directory, 'agent.sock'), encodeMessage(wrong));
+      t.match(response, /AGENT_VERSION/, JSON.stringify(wrong).slice(0, 60));
+    }
+    const agent = await AgentConnection.open(directory);
+    for (const [name, input] of Object.entries({
+      wait: { wait: 1 },
+      pool: { wait: true, pool: 'x'.repeat(200) },
+      more: { wait: true, more: 1 },
+    })) {
+      await t.rejects(agent.request(FILES.next, input as never), {
+        code: 'ARGUMENT_WRONG',
+        detail: name,
+      });
+    }
+    await t.rejects(agent.request(FILES.next, {} as never), {
+      code: 'ARGUMENT_WRONG',
+      detail: 'wait',
+    });
+    t.match(await agent.request(AGENT.pool, { choice: 'me' }), { isOwn: true });
+    agent.close();
+  },
+);
 
 t.test('a request gets progress events, sends slices, and gets a result', async (t) => {
   const directory = shortDirectory(t);
@@ -103,23 +139,23 @@ t.test('a request gets progress events, sends slices, and gets a result', async 
   t.teardown(() => server.close());
   t.equal(statSync(join(directory, 'agent.sock')).mode & 0o777, 0o600);
   const agent = await AgentConnection.open(directory);
-  const offer = { op: 'offer', pool: 'p', name: 'n', size: 4, mediaType: 't' } as const;
+  const offer = { pool: 'p', name: 'n', size: 4, mediaType: 't' } as const;
   const events: number[] = [];
   const callbacks = {
     onProgress: ({ bytes }: { readonly bytes: number }) => void events.push(bytes),
     read: async (offset: number, length: number) => new Uint8Array(length).fill(offset),
   };
-  t.same(await agent.request(offer, callbacks), [3, 3, 3, 3]);
+  t.same(await agent.request(FILES.offer, offer, callbacks), [3, 3, 3, 3]);
   t.same(events, [2]);
   const changed = { read: async () => undefined };
-  t.match(await failure(agent.request(offer, changed)), { code: 'SEND_CHANGED' });
-  const slice = { op: 'slice', pool: 'p', entry: 'e', offset: 0, length: 1 } as const;
-  t.same(await agent.request(slice), content);
-  t.match(await failure(agent.request({ op: 'say', pool: 'p', text: 'x' })), {
+  t.match(await failure(agent.request(FILES.offer, offer, changed)), { code: 'SEND_CHANGED' });
+  const slice = { pool: 'p', entry: 'e', offset: 0, length: 1 } as const;
+  t.same(await agent.request(FILES.slice, slice), content);
+  t.match(await failure(agent.request(MESSAGES.say, { pool: 'p', text: 'x' })), {
     code: 'POOL_UNKNOWN',
     message: 'You are not in a pool with this name. "x".',
   });
-  t.match(await failure(agent.request({ op: 'saved', pool: 'p', entry: 'e' })), {
+  t.match(await failure(agent.request(FILES.saved, { pool: 'p', entry: 'e' })), {
     code: 'AGENT_FAILED',
     message: 'Something went wrong in the agent.',
   });
@@ -137,9 +173,9 @@ t.test(
     writeFileSync(join(directory, 'agent.sock'), 'left over');
     const server = await startControlServer(directory, async () => ({ value: 1 }));
     const agent = await AgentConnection.open(directory);
-    t.equal(await agent.request({ op: 'pools' }), 1);
+    t.equal(await agent.request(AGENT.pools, {}), 1);
     await server.close();
-    await t.rejects(agent.request({ op: 'pools' }), { code: 'AGENT_STOPPED' });
+    await t.rejects(agent.request(AGENT.pools, {}), { code: 'AGENT_STOPPED' });
     t.notOk(existsSync(join(directory, 'agent.sock')));
     const long = join(directory, 'x'.repeat(100));
     await t.rejects(
@@ -159,7 +195,7 @@ t.test('a disconnected command is noticed; unexpected frames are refused', async
   });
   t.teardown(() => server.close());
   const agent = await AgentConnection.open(directory);
-  const waiting = agent.request({ op: 'next', wait: true });
+  const waiting = agent.request(FILES.next, { wait: true });
   const { gone } = await connected;
   const disconnected = new Promise((resolve) => gone.addEventListener('abort', resolve));
   agent.close();

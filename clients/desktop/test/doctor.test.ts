@@ -3,7 +3,7 @@
 import type { ClientView } from '@rockpool/client-core';
 import { startStunServer } from '@rockpool/stun';
 import t from 'tap';
-import { TroubleReport } from '../src/features/doctor/report-troubles.ts';
+import { TroubleReport } from '../src/features/doctor/service.ts';
 import { runCommand } from '../testing/index.ts';
 import { shortDirectory } from './kit/short-directory.ts';
 

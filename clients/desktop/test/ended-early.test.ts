@@ -24,7 +24,7 @@ const agent: RequestHandler = async (request, caller) => {
   }
   if (request.op !== 'offer') return never;
   await caller.read(0, 1);
-  return request.name === 'slow.bin' ? never : { value: { entryId: request.name } };
+  return request['name'] === 'slow.bin' ? never : { value: { entryId: request['name'] } };
 };
 
 /** Runs a command, and interrupts it when its last line matches `until`. Without `until` it needs a --timeout. */

@@ -3,10 +3,11 @@
 import { fileOf, type TestClient, TestWorld } from '@rockpool/client-core/testing';
 import { MESSAGE_TEXT_BYTES_MAX } from '@rockpool/protocol';
 import t, { type Test } from 'tap';
+import type { RequestMessage } from '../src/agent/control-messages.ts';
 import { shortMessageId } from '../src/agent/find-messages.ts';
 import type { PoolEvent } from '../src/agent/pool-events.ts';
 import { eventInWords } from '../src/cli/event-words.ts';
-import type { FeedOptions, Request } from '../src/control/messages.ts';
+import type { FeedOptions } from '../src/features/messages/event-feed.ts';
 import { encodeMessage } from '../src/platform/frames.ts';
 import { handlerOf } from './kit/request-handler.ts';
 
@@ -33,7 +34,7 @@ async function adaAndAgent(t: Test) {
   });
   const connect = () => {
     const caller = { gone: end.signal, sendProgress() {}, read: async () => new Uint8Array() };
-    return async (request: Request) => {
+    return async (request: RequestMessage) => {
       const answer = await world.time.settled(handle(request, caller));
       // Throws if the answer does not fit into a frame.
       encodeMessage(answer);
@@ -68,7 +69,7 @@ const numbers = (from: number, to: number) =>
   Array.from({ length: to - from }, (_, at) => `${from + at}`);
 const textsOf = (events: readonly PoolEvent[]) => events.map((it) => 'text' in it && it.text);
 const wordsOf = (events: readonly PoolEvent[]) =>
-  events.map((event) => eventInWords(event).replace('Harbour  ', ''));
+  events.map((event) => eventInWords(event, []).replace('Harbour  ', ''));
 
 t.test(
   'messages before the view are listed once and in order, also with equal times',
@@ -242,7 +243,7 @@ t.test('no name or text can steer the terminal or begin a line', async (t) => {
   const marks = { isFromThisDevice: false, whisperTo: named, isUnpermitted: true } as const;
   const safe = 'a\ufffd[2J\ufffd\ufffd\ufffd';
   t.equal(
-    eventInWords({ event: 'message', ...facts, ...marks, text: evil }),
+    eventInWords({ event: 'message', ...facts, ...marks, text: evil }, []),
     `${safe} b  [whisper to ${safe} b, not permitted: only owners may write] ${safe} b: ${safe}\n  | b`,
   );
 });
@@ -254,7 +255,7 @@ t.test('people with the same name are printed with the beginning of their ids', 
   await ben.succeeds(ben.rockpool.renameMe('ada', 2));
   await settle();
   const [first, second] = [ada, ben].map(({ view }) => view.me?.userId.slice(0, 8));
-  t.same((await list({})).map(eventInWords).sort(), [
+  t.same((await list({})).map((event) => eventInWords(event, [])).sort(), [
     `Harbour  Ada (${first}): one`,
     `Harbour  ada (${second}): two`,
   ]);

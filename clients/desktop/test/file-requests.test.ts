@@ -3,7 +3,7 @@
 import { randomBytes } from 'node:crypto';
 import { fileOf, TestWorld } from '@rockpool/client-core/testing';
 import t, { type Test } from 'tap';
-import type { AgentProgress, Request } from '../src/control/messages.ts';
+import type { AgentProgress, RequestMessage } from '../src/agent/control-messages.ts';
 import { LostOriginals } from '../src/features/files/lost-originals.ts';
 import { MissingRoomReport } from '../src/features/files/report-missing-room.ts';
 import { encodeOriginal } from '../src/platform/originals/original.ts';
@@ -24,7 +24,7 @@ async function benWithRequests(t: Test) {
   const progress: AgentProgress[] = [];
   const caller = { gone: new AbortController().signal, sendProgress: progress.push.bind(progress) };
   /** `content` is what the command offers. */
-  const ask = async (request: Request, content: Uint8Array = new Uint8Array(0)) => {
+  const ask = async (request: RequestMessage, content: Uint8Array = new Uint8Array(0)) => {
     const read = async (offset: number, length: number) => content.slice(offset, offset + length);
     const answer = await world.time.settled(handle(request, { ...caller, read }));
     return 'value' in answer ? answer.value : answer.slice;

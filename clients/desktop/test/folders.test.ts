@@ -5,11 +5,11 @@ import * as fs from 'node:fs';
 import { join } from 'node:path';
 import { type FileSource, packFolder } from '@rockpool/client-core';
 import t from 'tap';
-import { unpackOrSave } from '../src/features/files/save-received.ts';
 import { decodeOriginal, encodeOriginal } from '../src/platform/originals/original.ts';
 import { sourceOfOriginal } from '../src/platform/originals/read-original.ts';
 import { saveFolder } from '../src/platform/saving/save-folder.ts';
 import { membersOf } from '../src/platform/saving/save-part.ts';
+import { unpackOrSave } from '../src/platform/saving/unpack.ts';
 import { listFolder } from '../src/platform/sending/list-folder.ts';
 
 const latin = (text: string) => Buffer.from(text, 'latin1');

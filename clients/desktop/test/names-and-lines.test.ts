@@ -245,8 +245,8 @@ t.test('an account on another server has a directory of its own', async (t) => {
   t.equal(await of(), first);
   t.equal(await of('a.example'), first);
   t.equal(await of('https://b.example:8443'), `${first}-b.example-8443`);
-  const isLinked = async () => false;
-  const mistyped = await accountDirectory({ server: 'https://b.example' }, env, isLinked);
+  const hasAccount = async () => false;
+  const mistyped = await accountDirectory({ server: 'https://b.example' }, env, hasAccount);
   t.equal(mistyped, first, 'the first server was mistyped');
   t.equal(await of('https://b.example', { ROCKPOOL_AGENT_DATA: '/named' }), '/named');
 });

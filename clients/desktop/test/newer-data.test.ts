@@ -6,17 +6,19 @@ import type { ClientView } from '@rockpool/client-core';
 import { twoInAPool } from '@rockpool/client-core/testing';
 import { encodeCbor } from '@rockpool/protocol';
 import t from 'tap';
-import { type PoolWarning, poolWarnings } from '../src/agent/pool-warnings.ts';
+import type { PoolWarning } from '../src/agent/pool-warnings.ts';
 import { runAgent } from '../src/agent/run-agent.ts';
 import { joinedRow, stateOf } from '../src/features/shared-folders/folder-facts.ts';
 import { FOLDER } from '../src/features/shared-folders/folder-index/folder-index.ts';
 import type { FolderTopic } from '../src/features/shared-folders/folder-topic.ts';
+import { allFolderWarnings } from '../src/features/shared-folders/folder-warnings.ts';
 import { folderLines } from '../src/features/shared-folders/folder-words.ts';
 import { openDeviceStore, ROW_KIND } from '../src/platform/adapters/store.ts';
 import { openDataDirectory } from '../src/platform/data-directory.ts';
 import { savedServer } from '../src/platform/settings.ts';
 import { type TestDevice, until } from './kit/folder-devices.ts';
 import { holds, pair } from './kit/folder-pair.ts';
+import { features } from './kit/request-handler.ts';
 import { runHere } from './kit/run-here.ts';
 import { shortDirectory } from './kit/short-directory.ts';
 
@@ -34,9 +36,10 @@ t.test('a newer statement is reported once, and stays in the status', async (t) 
   const [dataDirectory, stop] = [shortDirectory(t), new AbortController()];
   let hasStarted = false;
   const running = runAgent({
+    features,
     ...{ platform: placeB.platform(), dataDirectory, hideAddress: undefined, stop: stop.signal },
     screen: {
-      ...{ linking: ignore, linked: ignore, signInEnded: ignore, news: ignore, trouble: ignore },
+      ...{ linking: ignore, linked: ignore, signInEnded: ignore, news: ignore },
       confirmDigits: async () => undefined,
       status: () => {
         hasStarted = true;
@@ -88,7 +91,7 @@ t.test('a folder with a newer batch goes on, but is not up to date', async (t) =
   const row = joinedRow(viewOf(b), b.folders, b.folder);
   t.match(row, { state: 'incomplete', needsUpdate: true });
   t.match(folderLines([row]), /Update Rockpool/);
-  t.match(poolWarnings(viewOf(b), b.folders), [{ message: /has changes/, needsUpdate: true }]);
+  t.match(allFolderWarnings(viewOf(b), b.folders), [{ message: /has changes/, needsUpdate: true }]);
 });
 
 t.test('a newer folder does not hide the other folders of its device', async (t) => {
@@ -97,7 +100,7 @@ t.test('a newer folder does not hide the other folders of its device', async (t)
   (a.topic as FolderTopic).host.announce(encodeCbor([{ ...definition, quota: 1 }, definition]));
   a.write('two', '2');
   await holds(b, { one: '1', two: '2' });
-  t.match(poolWarnings(viewOf(b), b.folders), [
+  t.match(allFolderWarnings(viewOf(b), b.folders), [
     { message: /offers a shared folder/, needsUpdate: true },
   ]);
 });

@@ -10,10 +10,12 @@ import {
 } from '@rockpool/client-core/testing';
 import t, { type Test } from 'tap';
 import { startControlServer } from '../src/agent/control-server.ts';
+import type { Notice } from '../src/agent/running-features.ts';
 import { InputLines } from '../src/cli/input-lines.ts';
 import { JsonScreen } from '../src/cli/json-screen.ts';
 import { TextScreen } from '../src/cli/text-screen.ts';
-import { NewReports } from '../src/features/pools/new-reports.ts';
+import { start as startDoctor } from '../src/features/doctor/service.ts';
+import { start as startPools } from '../src/features/pools/service.ts';
 import { handlerOf } from './kit/request-handler.ts';
 import { runHere } from './kit/run-here.ts';
 import { shortDirectory } from './kit/short-directory.ts';
@@ -67,10 +69,16 @@ t.test('a path through a member is named wherever paths are shown', async (t) =>
   );
 
   const { printed, both } = screens();
-  const person = { id: 'c', name: 'Cem' };
-  for (const device of a.pool.members[2]?.devices ?? []) {
-    for (const screen of both) screen.trouble({ pool: a.pool, person, device, trouble: undefined });
-  }
+  const notices: Notice[] = [];
+  const doctor = startDoctor({ tell: (notice) => notices.push(notice) });
+  const trouble = { code: 'ownBlocked', reason: '', help: '' } as const;
+  const members = a.pool.members.map((it, at) => ({
+    ...it,
+    devices: it.devices.map((device) => (at === 2 ? { ...device, trouble } : device)),
+  }));
+  doctor.onView?.({ ...a.view, pools: [{ ...a.pool, members }] });
+  doctor.onView?.(a.view);
+  for (const screen of both) for (const notice of notices.slice(1)) screen.notice(notice);
   t.equal(printed[0], 'Harbour  A device of Cem can be reached again, connected through Ada (Pi).');
   t.match(JSON.parse(printed[1] ?? ''), { event: 'reached', through });
 });
@@ -113,10 +121,12 @@ t.test('an owner is told of a report once, and can dismiss it', async (t) => {
   t.notMatch(errors, '\u001b');
 
   const { printed, both } = screens();
-  const news = new NewReports();
-  for (const it of [...news.update(view()), ...news.update(view())]) {
-    for (const screen of both) screen.report(it);
-  }
+  const tell = (notice: Notice) => {
+    for (const screen of both) screen.notice(notice);
+  };
+  const pools = startPools({ tell });
+  pools.onView?.(view());
+  pools.onView?.(view());
   t.equal(printed.length, 2);
   t.equal(printed[0], errors);
   t.match(JSON.parse(printed[1] ?? ''), { event: 'report', pool: { name: 'Harbour' }, ...report });

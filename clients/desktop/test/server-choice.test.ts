@@ -32,8 +32,8 @@ t.test('a linked device cannot change its server', async (t) => {
   const directory = t.testdir();
   const [own, other] = ['https://own.example', 'https://other.example'];
   await saveServer(directory, own);
-  const isLinked = async () => true;
-  t.equal(await chooseServer(directory, own, isLinked), own);
-  t.equal(await chooseServer(directory, undefined, isLinked), own);
-  await t.rejects(chooseServer(directory, other, isLinked), { code: 'AGENT_SERVER_OTHER' });
+  const hasAccount = async () => true;
+  t.equal(await chooseServer(directory, own, hasAccount), own);
+  t.equal(await chooseServer(directory, undefined, hasAccount), own);
+  await t.rejects(chooseServer(directory, other, hasAccount), { code: 'AGENT_SERVER_OTHER' });
 });

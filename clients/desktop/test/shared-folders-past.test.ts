@@ -3,12 +3,13 @@ import { mkdirSync, renameSync, rmSync, statSync, utimesSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import t from 'tap';
 import { changesOf, restoreFiles } from '../src/features/shared-folders/folder-past.ts';
-import { type FolderRequest, rowsOf } from '../src/features/shared-folders/folder-rows.ts';
+import type { FolderRequest } from '../src/features/shared-folders/folder-request.ts';
+import { rowsOf } from '../src/features/shared-folders/folder-rows.ts';
 import type { TestDevice } from './kit/folder-devices.ts';
 import { pair, taskOf } from './kit/folder-pair.ts';
 
 async function restore(device: TestDevice, request: Partial<FolderRequest>) {
-  const rows = await restoreFiles(taskOf(device), { op: 'folders', action: 'restore', ...request });
+  const rows = await restoreFiles(taskOf(device), { action: 'restore', ...request });
   return rowsOf(rows, 'rewound').map(({ action, path }) => `${action} ${path}`);
 }
 

@@ -13,9 +13,7 @@ import { type TestDevice, until } from './kit/folder-devices.ts';
 import { pair, taskOf } from './kit/folder-pair.ts';
 
 async function restore(device: TestDevice, path: string): Promise<string> {
-  return folderLines(
-    await restoreFiles(taskOf(device), { op: 'folders', action: 'restore', path }),
-  );
+  return folderLines(await restoreFiles(taskOf(device), { action: 'restore', path }));
 }
 
 /** The bin of a has only the first version of `in/work`, and the last one of `in/other`. */
@@ -98,7 +96,7 @@ t.test('what was sent before a pause stays in the status until it is undone', as
   await a.folder.resume('fetch');
   await network.agree();
   const timeMs = (countsOf(a.folder).toldBefore?.sinceMs ?? 0) - 1;
-  await restoreFiles(taskOf(a), { op: 'folders', action: 'restore', timeMs });
+  await restoreFiles(taskOf(a), { action: 'restore', timeMs });
   t.strictSame([await network.agree(), countsOf(a.folder).toldBefore], [files, undefined]);
 });
 
@@ -108,6 +106,6 @@ t.test('a dry run names the file that a returning directory would replace', asyn
   rmSync(a.at('name'), { recursive: true });
   a.write('name', 'a file');
   await network.agree();
-  const request = { op: 'folders', action: 'restore', timeMs, isDryRun: true } as const;
+  const request = { action: 'restore', timeMs, isDryRun: true } as const;
   t.equal(folderLines(await restoreFiles(taskOf(a), request)), 'Restored name/in\nRemoved name');
 });

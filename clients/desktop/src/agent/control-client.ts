@@ -2,13 +2,13 @@
 
 import { createConnection, type Socket } from 'node:net';
 import { join } from 'node:path';
-import type { Bytes } from '@rockpool/protocol';
-import { type AgentProgress, CONTROL_SOCKET, type Request } from '../control/messages.ts';
+import type { Bytes, Shape } from '@rockpool/protocol';
 import { AgentError } from '../platform/agent-errors.ts';
 import { ReportedError } from '../platform/failure.ts';
 import { encodeMessage, encodeSlice, type Frame, FrameReader } from '../platform/frames.ts';
-import { readAnswer, requestMessage, wrongField } from './control-messages.ts';
-import type { PoolEvent } from './pool-events.ts';
+import type { AgentProgress } from './control-messages.ts';
+import { CONTROL_SOCKET, READ_FAILURE, readAnswer, requestMessage } from './control-messages.ts';
+import type { Request } from './request.ts';
 
 /** Called by the agent while it handles a request. */
 export interface RequestCallbacks {
@@ -16,6 +16,11 @@ export interface RequestCallbacks {
   /** Reads a slice of the offered file. Resolves to undefined if the file has changed. */
   read?(offset: number, length: number): Promise<Bytes | undefined>;
 }
+
+/** An optional field may also be undefined, and is then left out. */
+export type Given<Input> = {
+  [Name in keyof Input]: Input[Name] | (undefined extends Input[Name] ? undefined : never);
+};
 
 interface Settlers {
   resolve(value: unknown): void;
@@ -59,35 +64,21 @@ export class AgentConnection {
   }
 
   /** Rejects with AgentError or ReportedError. */
-  request(request: Request, callbacks: RequestCallbacks = {}): Promise<unknown> {
+  request<Input, Result>(
+    { op, input: shape }: Request<Input, Result>,
+    input: NoInfer<Given<Input>>,
+    callbacks: RequestCallbacks = {},
+  ): Promise<Result> {
     if (this.#pending !== undefined) throw new Error('another request is still running');
-    const wrong = wrongField(request);
+    const given = Object.entries(input ?? {}).filter(([, value]) => value !== undefined);
+    const fields = Object.fromEntries(given);
+    const wrong = wrongField(shape, fields);
     if (wrong !== undefined) return Promise.reject(new AgentError('ARGUMENT_WRONG', wrong));
     return new Promise((resolve, reject) => {
       this.#pending = { ...callbacks, done: { resolve, reject } };
       if (this.#socket.destroyed) this.#fail(new AgentError('AGENT_STOPPED'));
-      else this.#socket.write(encodeMessage(requestMessage(request)));
+      else this.#socket.write(encodeMessage(requestMessage({ op, ...fields })));
     });
-  }
-
-  /** The events of the feed that was opened on this connection. */
-  async *feed(): AsyncGenerator<PoolEvent> {
-    for (;;) {
-      const page = (await this.request({ op: 'feedPage' })) as readonly PoolEvent[];
-      if (page.length === 0) return;
-      yield* page;
-    }
-  }
-
-  /** All items of a list, which the agent sends in pages. */
-  async list<T>(request: Omit<Extract<Request, { op: 'list' }>, 'op'>): Promise<readonly T[]> {
-    await this.request({ op: 'list', ...request });
-    const items: T[] = [];
-    for (;;) {
-      const page = (await this.request({ op: 'listPage' })) as readonly T[];
-      if (page.length === 0) return items;
-      items.push(...page);
-    }
   }
 
   close(): void {
@@ -108,7 +99,7 @@ export class AgentConnection {
     const bytes = await this.#pending?.read?.(offset, length).catch(() => undefined);
     if (this.#socket.destroyed) return;
     this.#socket.write(
-      bytes === undefined ? encodeMessage(requestMessage({ op: 'broken' })) : encodeSlice(bytes),
+      bytes === undefined ? encodeMessage(requestMessage(READ_FAILURE)) : encodeSlice(bytes),
     );
   }
 
@@ -122,4 +113,13 @@ export class AgentConnection {
     this.#settle((done) => done.reject(error));
     this.#socket.destroy();
   }
+}
+
+/** The name of the first field for which the agent would refuse the request. */
+function wrongField(shape: Shape<unknown>, fields: object): string | undefined {
+  const problem = shape(fields);
+  if (problem === undefined) return undefined;
+  const known = Object.keys(shape.known?.(fields) ?? {});
+  const unknown = Object.keys(fields).find((name) => !known.includes(name));
+  return unknown ?? problem.replace(/^lacks /, '').split(' ')[0];
 }

@@ -4,16 +4,11 @@ import { chmod, rm } from 'node:fs/promises';
 import { createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import type { Bytes } from '@rockpool/protocol';
-import {
-  type AgentProgress,
-  type Answer,
-  CONTROL_SOCKET,
-  type Request,
-} from '../control/messages.ts';
 import { AgentError } from '../platform/agent-errors.ts';
 import { agentFailure, failureOf } from '../platform/failure.ts';
 import { encodeMessage, encodeSlice, type Frame, FrameReader } from '../platform/frames.ts';
-import { answerMessage, readRequest } from './control-messages.ts';
+import type { AgentProgress, Answer, RequestMessage } from './control-messages.ts';
+import { answerMessage, CONTROL_SOCKET, READ_FAILURE, readRequest } from './control-messages.ts';
 
 const CONNECTIONS_MAX = 64;
 /** Some systems allow 104 bytes for the path of a socket, including the null byte at its end. */
@@ -28,9 +23,9 @@ export interface Caller {
   read(offset: number, length: number, short?: 'or fewer'): Promise<Bytes>;
 }
 
-/** Handles a request. Resolves to a value, or to a slice of a file. */
+/** Handles a request. Resolves to a value, or to a slice of a file. Rejects with AGENT_VERSION if the request is invalid. */
 export type RequestHandler = (
-  request: Request,
+  request: RequestMessage,
   caller: Caller,
 ) => Promise<{ readonly value: unknown } | { readonly slice: Bytes }>;
 
@@ -116,15 +111,15 @@ class Connection implements Caller {
   }
 
   #receive(frame: Frame): void {
-    const request = frame.kind === 'slice' ? frame : readRequest(frame.value);
-    if (request === undefined) this.#refuse();
-    else if ('kind' in request) this.#receiveSlice(request.bytes);
-    else if (request.op === 'broken') this.#receiveSlice(undefined);
+    const request = frame.kind === 'slice' ? undefined : readRequest(frame.value);
+    if (frame.kind === 'slice') this.#receiveSlice(frame.bytes);
+    else if (request === undefined) this.#refuse();
+    else if (request.op === READ_FAILURE.op) this.#receiveSlice(undefined);
     else if (this.#busy) this.#refuse();
     else this.#run(request);
   }
 
-  #run(request: Request): void {
+  #run(request: RequestMessage): void {
     this.#busy = true;
     this.#handle(request, this)
       .then(
@@ -132,7 +127,10 @@ class Connection implements Caller {
           if ('slice' in outcome) this.#write(encodeSlice(outcome.slice));
           else this.#send({ type: 'done', value: outcome.value });
         },
-        (error: unknown) => this.#send(errorAnswer(error)),
+        (error: unknown) => {
+          if (failureOf(error)?.code === 'AGENT_VERSION') this.#refuse();
+          else this.#send(errorAnswer(error));
+        },
       )
       .finally(() => {
         this.#busy = false;

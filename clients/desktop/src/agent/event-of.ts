@@ -9,20 +9,21 @@ import {
   type TextEntry,
 } from '@rockpool/client-core';
 import { shortMessageId } from './find-messages.ts';
+import type { MessageEvents } from './message-events.ts';
 import type { Message, MessageFacts, Named, PoolEvent } from './pool-events.ts';
 import type { News } from './report-entries.ts';
 
 /** One for each list of members, because a long list of messages would go through it for each. */
 const nameTests = new WeakMap<PoolView['members'], ReturnType<typeof sharesNameWith>>();
 
-export function eventOf(news: News): PoolEvent {
+export function eventOf(news: News, events: readonly MessageEvents[]): PoolEvent {
   const { pool, entry } = news;
   if (news.kind === 'reacted') {
     const { userId: id, emoji, isOn } = news;
     const { name = 'A former member' } = pool.members.find(({ userId }) => userId === id) ?? {};
     return {
       event: 'reacted',
-      ...messageFacts(pool, news.entry),
+      ...messageFacts(pool, news.entry, events),
       by: named(pool, { userId: id, name }),
       emoji,
       isOn,
@@ -33,8 +34,9 @@ export function eventOf(news: News): PoolEvent {
   switch (entry.kind) {
     case 'text':
     case 'file': {
-      const message = messageOf(pool, entry);
+      const message = messageOf(pool, entry, events);
       if (news.kind === 'entry') return message;
+      if (news.kind === 'changed') return { ...message, event: news.event } as PoolEvent;
       if (message.event === 'file') return { ...message, event: 'received' };
       return { ...message, event: 'edited' };
     }
@@ -51,8 +53,12 @@ export function eventOf(news: News): PoolEvent {
   }
 }
 
-export function messageOf(pool: PoolView, entry: TextEntry | FileEntry): Message {
-  const facts = messageFacts(pool, entry);
+export function messageOf(
+  pool: PoolView,
+  entry: TextEntry | FileEntry,
+  events: readonly MessageEvents[],
+): Message {
+  const facts = messageFacts(pool, entry, events);
   if (entry.kind === 'file') {
     const { name, size, mediaType, folder } = entry;
     return { event: 'file', ...facts, name, size, mediaType, ...(folder && { folder }) };
@@ -61,11 +67,15 @@ export function messageOf(pool: PoolView, entry: TextEntry | FileEntry): Message
   return { event: 'message', ...facts, text: entry.text, ...(edit && { editedMs: edit.timeMs }) };
 }
 
-function messageFacts(pool: PoolView, entry: TextEntry | FileEntry): MessageFacts {
+function messageFacts(
+  pool: PoolView,
+  entry: TextEntry | FileEntry,
+  events: readonly MessageEvents[],
+): MessageFacts {
   const { replyTo, whisperTo, reactions, isPinned, importance, isUnpermitted } = entry;
   const me = pool.members.find(({ isMe }) => isMe);
   const answered = replyTo?.entryId;
-  return {
+  const facts: MessageFacts = {
     ...entryFacts(pool, entry),
     shortId: shortMessageId(entry.id),
     isMine: entry.mine,
@@ -83,6 +93,12 @@ function messageFacts(pool: PoolView, entry: TextEntry | FileEntry): MessageFact
     ...(importance?.missing === 0 && { isImportant: true }),
     ...(isUnpermitted && { isUnpermitted }),
   };
+  for (const it of events)
+    Object.assign(
+      facts,
+      it.fieldsOf?.(entry, (person) => named(pool, person)),
+    );
+  return facts;
 }
 
 function entryFacts(pool: PoolView, entry: News['entry']) {

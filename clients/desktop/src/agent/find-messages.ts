@@ -1,6 +1,6 @@
 // Finds messages by time or id, also those that are too old to be in the engine's view.
 
-import { hash } from 'node:crypto';
+import { createHash } from 'node:crypto';
 import type {
   ClientView,
   Entry,
@@ -9,13 +9,27 @@ import type {
   PoolView,
   RetractedEntry,
   Rockpool,
+  SendOptions,
   TextEntry,
 } from '@rockpool/client-core';
-import type { MessageChoice } from '../control/messages.ts';
 import { AgentError } from '../platform/agent-errors.ts';
-import { unwrap } from './change-requests.ts';
 import { shortId } from './choose.ts';
 import { allPools } from './pool-facts.ts';
+import { unwrap } from './request.ts';
+
+/** A message by its whole or short id, in one pool or in all. */
+export interface MessageChoice {
+  readonly message: string;
+  readonly pool?: string;
+}
+
+/** Where a text or file goes. */
+export interface Addressing {
+  readonly pool: string;
+  readonly replyTo?: string;
+  /** The id of a member. */
+  readonly whisperTo?: string;
+}
 
 /** A message that exists. */
 export interface Present {
@@ -45,7 +59,7 @@ export interface Range {
 
 /** Depends only on the entry's id, so it is the same on every device and at every time. */
 export function shortMessageId(entryId: Id): string {
-  return shortId(hash('sha256', entryId));
+  return shortId(createHash('sha256').update(entryId).digest('hex'));
 }
 
 /** The oldest first. Includes the retracted messages of the view, because their ids still name a place in the order. */
@@ -135,4 +149,16 @@ export async function writtenBetween(
   while (unwrap(await rockpool.search({ ...query, limit: 1 })).progress < 1) gone.throwIfAborted();
   const { hits } = unwrap(await rockpool.search({ ...query, limit: Number.MAX_SAFE_INTEGER }));
   return hits.map(({ entry }) => ({ pool, entry })).reverse();
+}
+
+/** The answer to a whisper goes to the other person of that whisper, whatever the command says. */
+export async function sendOptions(
+  source: Source,
+  { pool, replyTo, whisperTo }: Addressing,
+): Promise<SendOptions> {
+  if (replyTo === undefined) return whisperTo === undefined ? {} : { whisperTo };
+  const { entry } = await findPresent(source, { pool, message: replyTo });
+  const partner = entry.whisperTo && (entry.mine ? entry.whisperTo : entry.author);
+  const to = partner?.userId ?? whisperTo;
+  return { replyTo: entry.id, ...(to !== undefined && { whisperTo: to }) };
 }

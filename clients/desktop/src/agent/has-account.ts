@@ -6,7 +6,7 @@ import { AgentError } from '../platform/agent-errors.ts';
 import { openDataDirectory } from '../platform/data-directory.ts';
 
 /** Also true while an agent uses the directory, because its store cannot be read then. */
-export async function isLinked(dataDirectory: string): Promise<boolean> {
+export async function hasAccount(dataDirectory: string): Promise<boolean> {
   try {
     const store = await openDeviceStore(await openDataDirectory(dataDirectory), () => {});
     try {

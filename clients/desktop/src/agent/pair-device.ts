@@ -8,7 +8,7 @@ import { ReportedError } from '../platform/failure.ts';
 /** Linking fails after this many codes have expired unused. */
 const CODES_MAX = 10;
 
-export interface LinkDialog {
+export interface PairingDialog {
   /** Called for every step. */
   show(linking: LinkingView): void;
   /**
@@ -19,7 +19,7 @@ export interface LinkDialog {
 }
 
 /** Resolves when this device belongs to an account. Rejects with AgentError or ReportedError. */
-export async function linkDevice(rockpool: Rockpool, dialog: LinkDialog): Promise<void> {
+export async function pairDevice(rockpool: Rockpool, dialog: PairingDialog): Promise<void> {
   for (let codes = 0; codes < CODES_MAX; codes++) {
     const failure = await showCode(rockpool, dialog);
     if (failure === undefined) return;
@@ -30,7 +30,7 @@ export async function linkDevice(rockpool: Rockpool, dialog: LinkDialog): Promis
 
 async function showCode(
   rockpool: Rockpool,
-  dialog: LinkDialog,
+  dialog: PairingDialog,
 ): Promise<'unused' | Error | undefined> {
   const ended = new AbortController();
   let shown: LinkingView | undefined;

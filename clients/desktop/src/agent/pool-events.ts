@@ -1,5 +1,4 @@
-// Messages and events as programs get them, in JSON lines and from the library. This file imports nothing, because the
-// package's type declarations are made from it.
+// Messages, events and other facts about pools as programs get them, in JSON lines and from the library.
 
 /** A pool or a person. */
 export interface Named {
@@ -117,7 +116,14 @@ export interface Unreadable extends OtherFacts {
   readonly event: 'unreadable';
 }
 
+/** The events that features add, by name. Each has the fields of the message that has changed. */
+// biome-ignore lint/suspicious/noEmptyInterface: only an interface can be extended from other files
+export interface FeatureEvents {}
+
+export type FeatureEvent = FeatureEvents[keyof FeatureEvents];
+
 export type PoolEvent =
+  | FeatureEvent
   | Message
   | Edited
   | Received
@@ -127,3 +133,34 @@ export type PoolEvent =
   | MembershipChanged
   | Renamed
   | Unreadable;
+
+export interface MemberDevice {
+  readonly deviceId: string;
+  readonly kind: 'browser' | 'desktop' | 'phone' | 'anchor';
+  /** Omitted while it is not known. */
+  readonly name?: string;
+  readonly person: { readonly userId: string; readonly name: string };
+  /** It belongs to this person. */
+  readonly isMine: boolean;
+}
+
+/** To a device with which this one is or should be connected. */
+export interface Connection {
+  readonly device: MemberDevice;
+  readonly path: 'direct' | 'relayed' | 'connecting' | 'unreachable';
+  /** The member's device that relays. A `relayed` path without it leads through a TURN server. */
+  readonly through?: MemberDevice;
+  readonly roundTripMs?: number;
+}
+
+export interface ReportSummary {
+  readonly id: string;
+  readonly kind: 'twoRecords' | 'forged';
+  /** The person whose device has broken the rules. */
+  readonly from: { readonly id: string; readonly name: string };
+  readonly device: string;
+  readonly deviceName?: string;
+  readonly isMine: boolean;
+  /** This person may remove them from the pool. */
+  readonly isRemovable: boolean;
+}

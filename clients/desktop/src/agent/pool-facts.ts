@@ -1,8 +1,60 @@
 // The facts about a pool that commands get.
 
-import type { ClientView, FileEntry, Id, PoolView } from '@rockpool/client-core';
-import type { AgentProgress, PoolSummary } from '../control/messages.ts';
-import { reportsOf } from './reaching-facts.ts';
+import type {
+  ClientView,
+  FileEntry,
+  Id,
+  MemberView,
+  OpenInviteView,
+  PoolView,
+} from '@rockpool/client-core';
+import { findMemberDevice } from '@rockpool/client-core';
+import { AgentError } from '../platform/agent-errors.ts';
+import type { AgentProgress } from './control-messages.ts';
+import type { Connection, Named, ReportSummary } from './pool-events.ts';
+
+export interface PoolSummary {
+  readonly id: string;
+  readonly name: string;
+  readonly members: number;
+  /** Other members who are online. */
+  readonly online: number;
+  /** Other devices that are online, including the person's own. */
+  readonly devices: number;
+  /** Whether the person's always-on devices take part; omitted if there is none. */
+  readonly kept?: boolean;
+  /** For owners: devices that have provably broken the rules. Omitted if there are none. */
+  readonly reports?: readonly ReportSummary[];
+}
+
+/** What `--to` names. */
+export interface Recipient extends PoolSummary {
+  /** The pool is "My devices". */
+  readonly isOwn?: true;
+  /** The one device there that is meant. */
+  readonly device?: Named;
+}
+
+export interface PoolMembers {
+  /** What this device may do in the pool. */
+  readonly role: Role;
+  readonly members: readonly {
+    readonly id: string;
+    readonly name: string;
+    readonly role: Role;
+    readonly isMe: boolean;
+    readonly online: boolean;
+    readonly invite?: string;
+    /** Omitted if there are none. */
+    readonly connections?: readonly Connection[];
+  }[];
+  readonly invites: readonly OpenInviteView[];
+}
+
+type Role = 'owner' | 'member';
+
+/** An answer has a size limit. More reports follow when these are dismissed. */
+const REPORTS_MAX = 10;
 
 /** With "My devices". */
 export function allPools({ pools, ownPool }: ClientView): readonly PoolView[] {
@@ -55,4 +107,61 @@ export function recipients(
 
 export function fileEntries(pool: PoolView | undefined): readonly FileEntry[] {
   return pool?.files ?? [];
+}
+
+export function poolWithId({ pools }: ClientView, id: string): PoolView {
+  const pool = pools.find((it) => it.id === id);
+  if (pool === undefined) throw new AgentError('POOL_UNKNOWN');
+  return pool;
+}
+
+export function poolMembers(pool: PoolView): PoolMembers {
+  return {
+    role: pool.role,
+    members: pool.members.map((member) => {
+      const { userId: id, name, role, isMe, online, inviteId } = member;
+      const connections = connectionsOf(member, pool);
+      return {
+        id,
+        name,
+        role,
+        isMe,
+        online,
+        ...(inviteId && { invite: inviteId }),
+        ...(connections.length > 0 && { connections }),
+      };
+    }),
+    invites: pool.invites,
+  };
+}
+
+/** Only neighbours, so that the list stays short in a large pool. */
+function connectionsOf({ devices }: MemberView, { members }: PoolView): Connection[] {
+  return devices.flatMap(({ deviceId, isThis, path, throughDeviceId, roundTripMs }) => {
+    if (isThis || path === 'offline' || path === 'indirect') return [];
+    const device = findMemberDevice(members, deviceId);
+    if (device === undefined) return [];
+    const through = findMemberDevice(members, throughDeviceId);
+    return {
+      device,
+      path,
+      ...(through && { through }),
+      ...(roundTripMs !== undefined && { roundTripMs }),
+    };
+  });
+}
+
+export function reportsOf({ reports = [], members }: PoolView): ReportSummary[] {
+  return reports.slice(0, REPORTS_MAX).map(({ id, kind, person, deviceId, deviceName }) => {
+    const member = members.find(({ userId }) => userId === person.userId);
+    return {
+      id,
+      kind,
+      from: { id: person.userId, name: person.name },
+      device: deviceId,
+      ...(deviceName !== undefined && { deviceName }),
+      isMine: member?.isMe === true,
+      isRemovable: member?.isRemovable === true,
+    };
+  });
 }

@@ -1,9 +1,6 @@
-// What a person must know about the agent's pools and shared folders, for its output and for `rockpool status --agent`.
+// What a person must know about the agent's pools, for its output and for `rockpool status --agent`.
 
 import type { ClientView, PoolView } from '@rockpool/client-core';
-import { offeredRow, poolWith } from '../features/shared-folders/folder-facts.ts';
-import { folderWarnings } from '../features/shared-folders/folder-warnings.ts';
-import type { SharedFolders } from '../features/shared-folders/shared-folders.ts';
 import { allPools } from './pool-facts.ts';
 
 export interface PoolWarning {
@@ -13,52 +10,26 @@ export interface PoolWarning {
   readonly needsUpdate: boolean;
 }
 
-export function poolWarnings(view: ClientView, folders: SharedFolders): readonly PoolWarning[] {
-  return [...ofPools(view, folders), ...ofFolders(view, folders)];
-}
-
-function ofFolders(view: ClientView, folders: SharedFolders): readonly PoolWarning[] {
-  return [...folders.joined.values()].flatMap((folder) => {
-    const { pool } = offeredRow(view, { ...folder.settings, devices: [] });
-    // At the start, a folder gets its pool a moment after the view does.
-    const isOpening = () =>
-      poolWith(view, pool.id) !== undefined || view.server.status !== 'online';
-    if (!folder.hasPool && isOpening()) return [];
-    return folderWarnings(folders, folder).map((message) => ({
-      pool,
-      message,
-      needsUpdate: false,
-    }));
-  });
-}
-
-function ofPools(view: ClientView, folders: SharedFolders): readonly PoolWarning[] {
-  return allPools(view).flatMap((it) => {
-    const pool = { id: it.id, name: it === view.ownPool ? 'My devices' : it.name };
-    const warnings = newerFolders(it, folders).map((message) => ({
-      pool,
-      message,
-      needsUpdate: true,
-    }));
+export function poolAlarms(view: ClientView): readonly PoolWarning[] {
+  return allPools(view).flatMap((pool) => {
     // A notice ends by itself, and comes with each new member.
-    if (it.alarm === undefined || it.alarm.level === 'notice') return warnings;
-    const { message, needsUpdate = false } = it.alarm;
-    return [{ pool, message, needsUpdate }, ...warnings];
+    if (pool.alarm === undefined || pool.alarm.level === 'notice') return [];
+    return warningAbout(view, pool, pool.alarm.message, pool.alarm.needsUpdate ?? false);
   });
+}
+
+export function warningAbout(
+  view: ClientView,
+  pool: PoolView,
+  message: string,
+  needsUpdate: boolean,
+): PoolWarning {
+  const name = pool === view.ownPool ? 'My devices' : pool.name;
+  return { pool: { id: pool.id, name }, message, needsUpdate };
 }
 
 export function warningInWords({ pool, message }: PoolWarning): string {
   return pool.name === '' ? message : `${pool.name}: ${message}`;
-}
-
-function newerFolders({ id }: PoolView, folders: SharedFolders): readonly string[] {
-  const subjects = [...folders.joined.values()]
-    .filter((folder) => folder.settings.pool === id && folders.hasNewerChanges(folder))
-    .map(({ settings }) => `The shared folder ${settings.definition.name} has changes`);
-  if (folders.hasNewerOffer(id)) subjects.push('A device offers a shared folder');
-  return subjects.map(
-    (it) => `${it} that this version cannot read. Update Rockpool on this device.`,
-  );
 }
 
 /** Reports each warning when it begins. */

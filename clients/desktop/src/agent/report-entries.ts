@@ -1,6 +1,7 @@
 // Finds new messages, files and members, and changes of messages, in the engine's view. Reports each once, in the order of the pool.
 
 import type { ClientView, Entry, FileEntry, Id, PoolView, TextEntry } from '@rockpool/client-core';
+import type { MessageEvents } from './message-events.ts';
 import { allPools } from './pool-facts.ts';
 
 export type News =
@@ -13,6 +14,13 @@ export type News =
   /** A file was downloaded completely. */
   | { readonly kind: 'received'; readonly pool: PoolView; readonly entry: FileEntry }
   | { readonly kind: 'edited'; readonly pool: PoolView; readonly entry: TextEntry }
+  /** A feature has an event for a change of this message. */
+  | {
+      readonly kind: 'changed';
+      readonly pool: PoolView;
+      readonly entry: Message;
+      readonly event: string;
+    }
   | ({
       readonly kind: 'reacted';
       readonly pool: PoolView;
@@ -40,9 +48,11 @@ export class EntryReport {
   readonly #pools = new Map<Id, ReportedPool>();
   readonly #sinceMs: number;
   readonly #hasOwn: boolean;
+  readonly #events: readonly MessageEvents[];
 
   /** Entries from before `sinceMs` are not reported. Those that this device wrote are only reported on request. */
-  constructor(sinceMs: number, own?: 'with own entries') {
+  constructor(sinceMs: number, events: readonly MessageEvents[], own?: 'with own entries') {
+    this.#events = events;
     this.#sinceMs = sinceMs;
     this.#hasOwn = own !== undefined;
   }
@@ -76,7 +86,7 @@ export class EntryReport {
       if (isNew) news.push({ kind: 'entry', pool, entry });
       if (entry.kind === 'file' && !isOwn && isComplete(entry) && !isComplete(before))
         news.push({ kind: 'received', pool, entry });
-      if (before !== undefined) news.push(...changesOf(pool, before, entry));
+      if (before !== undefined) news.push(...changesOf(pool, before, entry, this.#events));
     }
     forgetOldest(last);
     return news;
@@ -87,13 +97,21 @@ function isComplete(entry: Entry | undefined): boolean {
   return entry?.kind === 'file' && entry.transfer.state === 'complete';
 }
 
-function changesOf(pool: PoolView, before: Entry, entry: Entry): readonly News[] {
+function changesOf(
+  pool: PoolView,
+  before: Entry,
+  entry: Entry,
+  events: readonly MessageEvents[],
+): readonly News[] {
   if ((entry.kind !== 'text' && entry.kind !== 'file') || before.kind !== entry.kind) return [];
   const reacted = [...onlyIn(before, entry, false), ...onlyIn(entry, before, true)];
   const isEdited = entry.kind === 'text' && before.kind === 'text' && entry.text !== before.text;
   return [
     ...(isEdited ? [{ kind: 'edited', pool, entry } as const] : []),
     ...reacted.map((change) => ({ kind: 'reacted', pool, entry, ...change }) as const),
+    ...events
+      .flatMap((it) => it.changeOf?.(before, entry) ?? [])
+      .map((event) => ({ kind: 'changed', pool, entry, event }) as const),
   ];
 }
 

@@ -4,32 +4,22 @@
 import {
   type AlwaysOnNews,
   type ClientView,
-  type Clock,
   createRockpool,
   type LinkingView,
   type Platform,
   type Rockpool,
   withAlwaysOn,
 } from '@rockpool/client-core';
-import { type TroubleNews, TroubleReport } from '../features/doctor/report-troubles.ts';
-import { FileLimits } from '../features/files/file-limits.ts';
-import { type LostOriginal, LostOriginals } from '../features/files/lost-originals.ts';
-import { type FileWithoutRoom, MissingRoomReport } from '../features/files/report-missing-room.ts';
-import { SavedFiles } from '../features/files/saved-files.ts';
-import { TransferLimits } from '../features/limits/transfer-limits.ts';
-import { type NearbyNews, OwnReceiver } from '../features/nearby/own-receiver.ts';
-import { NewReports, type ReportNews } from '../features/pools/new-reports.ts';
-import { SharedFolders } from '../features/shared-folders/shared-folders.ts';
-import { WindowRequests } from '../features/window/requests.ts';
 import { AgentError } from '../platform/agent-errors.ts';
 import { type AgentMode, storeBytes } from './always-on-settings.ts';
 import { startControlServer } from './control-server.ts';
-import { handleRequests } from './handle-requests.ts';
 import { NAME_WAIT_MS, NewsDelay } from './news-delay.ts';
-import { linkDevice } from './pair-device.ts';
-import { type PoolWarning, poolWarnings, WarningReport } from './pool-warnings.ts';
+import { pairDevice } from './pair-device.ts';
+import { type PoolWarning, WarningReport } from './pool-warnings.ts';
 import { EntryReport, type News } from './report-entries.ts';
-import { waitForView } from './wait-for-view.ts';
+import type { LoadedFeatures, Notice, Service } from './running-features.ts';
+import { RunningFeatures } from './running-features.ts';
+import { waitForView, waitForViewUpTo } from './wait-for-view.ts';
 
 /** Shows the agent's output to a person or a program. */
 export interface AgentScreen {
@@ -40,13 +30,9 @@ export interface AgentScreen {
   /** This device belonged to the account until then; it can be linked again. */
   signInEnded(atMs: number): void;
   news(news: News): void;
-  originalLost?(news: LostOriginal): void;
-  noRoom?(news: FileWithoutRoom): void;
-  /** A device that is online cannot be reached, or can be reached again. */
-  trouble(news: TroubleNews): void;
-  report?(news: ReportNews): void;
+  /** Shows what a feature has to tell. */
+  notice?(notice: Notice): void;
   warning?(warning: PoolWarning): void;
-  nearby?(news: NearbyNews): void;
   /** Called first, if the agent is always on or has a disk limit. */
   mode?(mode: AgentMode): void;
   alwaysOn?(news: AlwaysOnNews): void;
@@ -57,6 +43,7 @@ export interface AgentScreen {
 export interface RunAgentOptions {
   readonly platform: Platform;
   readonly dataDirectory: string;
+  readonly features: LoadedFeatures;
   readonly screen: AgentScreen;
   /** Whether to hide this device's address by connecting only through a relay. Undefined: keep the setting. */
   readonly hideAddress: boolean | undefined;
@@ -67,42 +54,36 @@ export interface RunAgentOptions {
 
 /** Resolves after `stop` has aborted and the agent has stopped. Rejects with an error that failureOf() knows. */
 export async function runAgent(options: RunAgentOptions): Promise<void> {
-  const { dataDirectory, hideAddress, screen, stop } = options;
-  const transferLimits = await TransferLimits.load(options.platform);
-  const folders = await SharedFolders.load({
-    store: options.platform.store,
-    dataDirectory,
-    transferLimits,
+  const { platform, dataDirectory, hideAddress, screen, stop } = options;
+  let checkWarnings: (() => void) | undefined;
+  const features = new RunningFeatures(options.features, {
+    ...{ platform, dataDirectory },
+    tell: (notice) => screen.notice?.(notice),
+    checkWarnings: () => checkWarnings?.(),
   });
-  // Not a copy of the platform, because `arrivalFragment` changes.
-  const platform = Object.assign(options.platform, { transferLimits, topics: folders.topics });
+  await features.beforeEngine();
   const rockpool = startEngine(options);
-  const nearby = new OwnReceiver(platform, rockpool, (news) => screen.nearby?.(news));
+  const warnings = new WarningReport();
+  const warn = () => {
+    for (const it of warnings.update(features.warnings(rockpool.view()))) screen.warning?.(it);
+  };
   try {
-    // Before the engine connects to other devices.
+    // This must happen before the engine connects to other devices.
     if (hideAddress !== undefined) await saveHideAddress(rockpool, hideAddress);
-    const saved = await SavedFiles.load(platform.store);
-    const lost = await LostOriginals.load(platform.store);
-    const limits = new FileLimits(rockpool);
-    const windows = new WindowRequests(rockpool, platform);
-    const control = await startControlServer(
-      dataDirectory,
-      handleRequests({ ...platform, rockpool, saved, limits, folders, nearby, windows }),
-    );
+    const control = await startControlServer(dataDirectory, await features.start(rockpool));
     try {
       const sinceMs = await signIn(rockpool, options);
-      await Promise.all([limits.load(), nearby.load()]);
-      await showNews(rockpool, { sinceMs, limits, lost, folders }, options);
+      await Promise.all(features.services.map((it) => it.onSignedIn?.()));
+      checkWarnings = warn;
+      await showNews(rockpool, { sinceMs, services: features.services, warn }, options);
     } finally {
+      checkWarnings = undefined;
       await control.close();
-      await windows.close();
     }
   } catch (error) {
     if (!stop.aborted) throw error;
   } finally {
-    transferLimits.stop();
-    await folders.close();
-    await Promise.all([nearby.stop(), rockpool.stop()]);
+    await features.stop().finally(() => rockpool.stop());
   }
 }
 
@@ -139,7 +120,7 @@ async function signIn(
   const cancel = () => rockpool.cancelLinking();
   stop.addEventListener('abort', cancel);
   try {
-    await linkDevice(rockpool, {
+    await pairDevice(rockpool, {
       show: (step) => screen.linking(step),
       confirmDigits: (digits, signal) => screen.confirmDigits(digits, signal),
     });
@@ -147,18 +128,12 @@ async function signIn(
     stop.removeEventListener('abort', cancel);
   }
   const linkedMs = platform.clock.nowMs();
-  await waitForOwnName(rockpool, platform.clock, stop);
+  // Another device sends the account's name in a moment.
+  await waitForViewUpTo(NAME_WAIT_MS, { rockpool, clock: platform.clock }, stop, ({ me }) =>
+    me?.hasInventedName === true ? undefined : true,
+  );
   screen.linked(rockpool.view());
   return linkedMs;
-}
-
-/** Resolves when another device has sent the account's name, or after NAME_WAIT_MS. */
-async function waitForOwnName(rockpool: Rockpool, clock: Clock, stop: AbortSignal): Promise<void> {
-  const timeout = new AbortController();
-  const cancel = clock.after(NAME_WAIT_MS, () => timeout.abort());
-  const isKnown = ({ me }: ClientView) => (me?.hasInventedName === true ? undefined : true);
-  await waitForView(rockpool, AbortSignal.any([stop, timeout.signal]), isKnown).catch(() => {});
-  cancel();
 }
 
 /** Linking needs a connection to a server, which creates the code. */
@@ -175,39 +150,28 @@ async function waitForServer(
 
 interface NewsSources {
   readonly sinceMs: number;
-  readonly limits: FileLimits;
-  readonly lost: LostOriginals;
-  readonly folders: SharedFolders;
+  readonly services: readonly Service[];
+  warn(): void;
 }
 
 /** Resolves when `stop` aborts. Rejects with AGENT_EXPIRED or AGENT_REMOVED if the sign-in ends. */
 async function showNews(
   rockpool: Rockpool,
-  { sinceMs, limits, lost, folders }: NewsSources,
-  { platform, screen, stop }: RunAgentOptions,
+  { sinceMs, services, warn }: NewsSources,
+  { platform, features, screen, stop }: RunAgentOptions,
 ): Promise<void> {
-  const entries = new EntryReport(sinceMs);
-  const troubles = new TroubleReport();
-  const reports = new NewReports();
-  const missingRoom = new MissingRoomReport();
-  const warnings = new WarningReport();
-  const warn = () => {
-    const current = poolWarnings(rockpool.view(), folders);
-    for (const news of warnings.update(current)) screen.warning?.(news);
-  };
+  const entries = new EntryReport(sinceMs, features.events);
   const update = () => {
     const view = rockpool.view();
-    for (const news of delay.add(view, entries.update(view))) screen.news(limits.mark(news));
-    for (const news of lost.update(view)) screen.originalLost?.(news);
-    for (const news of missingRoom.update(view)) screen.noRoom?.(news);
-    for (const news of troubles.update(view)) screen.trouble(news);
-    for (const news of reports.update(view)) screen.report?.(news);
+    for (const news of delay.add(view, entries.update(view))) {
+      screen.news(services.reduce((marked, it) => it.markNews?.(marked) ?? marked, news));
+    }
+    for (const service of services) service.onView?.(view);
     warn();
     screen.status(view);
   };
   const delay = new NewsDelay(platform.clock, update);
   const unsubscribe = rockpool.subscribe(update);
-  folders.onChanged = warn;
   update();
   try {
     const code = await waitForView(rockpool, stop, ({ stage, server, me }) => {
@@ -219,7 +183,6 @@ async function showNews(
     if (!stop.aborted) throw error;
   } finally {
     unsubscribe();
-    folders.onChanged = undefined;
     delay.stop();
   }
 }

@@ -1,31 +1,22 @@
 // Signs this device out for good: first on the servers, then by deleting what it stores.
 
 import { createRockpool, type Platform } from '@rockpool/client-core';
-import { waitForView } from './wait-for-view.ts';
+import { waitForViewUpTo } from './wait-for-view.ts';
 
 const SERVER_WAIT_MS = 20_000;
 
 /** Whether the servers know that this device is gone. The caller then deletes its data. */
 export async function signOut(platform: Platform, stop: AbortSignal): Promise<boolean> {
   const rockpool = createRockpool(platform);
-  const timeout = new AbortController();
-  const cancel = platform.clock.after(SERVER_WAIT_MS, () => timeout.abort());
+  const engine = { rockpool, clock: platform.clock };
   try {
-    const state = await waitForView(
-      rockpool,
-      AbortSignal.any([stop, timeout.signal]),
-      ({ stage, server }) => {
-        if (stage === 'starting') return undefined;
-        if (stage !== 'signedIn' || server.isDeviceUnknown) return 'gone';
-        return server.status === 'online' ? 'known' : undefined;
-      },
-    ).catch((error) => {
-      if (stop.aborted) throw error;
-      return 'offline' as const;
+    const state = await waitForViewUpTo(SERVER_WAIT_MS, engine, stop, ({ stage, server }) => {
+      if (stage === 'starting') return undefined;
+      if (stage !== 'signedIn' || server.isDeviceUnknown) return 'gone';
+      return server.status === 'online' ? 'known' : undefined;
     });
     return state === 'known' ? (await rockpool.signOut()).ok : state === 'gone';
   } finally {
-    cancel();
     await rockpool.stop();
   }
 }

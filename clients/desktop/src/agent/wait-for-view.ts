@@ -1,4 +1,4 @@
-import type { ClientView, Rockpool } from '@rockpool/client-core';
+import type { ClientView, Clock, Rockpool } from '@rockpool/client-core';
 
 /**
  * Calls `select` with the engine's view, now and after every change, until it returns a value. Resolves to that value.
@@ -29,4 +29,23 @@ export function waitForView<T>(
     if (signal.aborted) onAbort();
     else onView();
   });
+}
+
+/** The same, but resolves to undefined if the time is over first. */
+export async function waitForViewUpTo<T>(
+  waitMs: number,
+  { rockpool, clock }: { readonly rockpool: Rockpool; readonly clock: Clock },
+  signal: AbortSignal,
+  select: (view: ClientView) => T | undefined,
+): Promise<T | undefined> {
+  const timeout = new AbortController();
+  const cancel = clock.after(waitMs, () => timeout.abort());
+  try {
+    return await waitForView(rockpool, AbortSignal.any([signal, timeout.signal]), select);
+  } catch (error) {
+    if (!timeout.signal.aborted) throw error;
+    return undefined;
+  } finally {
+    cancel();
+  }
 }

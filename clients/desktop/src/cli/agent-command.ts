@@ -12,6 +12,8 @@ import {
 import type { Platform } from '@rockpool/client-core';
 import { chooseMode } from '../agent/always-on-settings.ts';
 import { runAgent } from '../agent/run-agent.ts';
+import type { AgentFeature, LoadedFeatures } from '../agent/running-features.ts';
+import { loadForAgent } from '../agent/running-features.ts';
 import { signOut } from '../agent/sign-out.ts';
 import { deleteDeviceData } from '../platform/data-directory.ts';
 import { failureOf } from '../platform/failure.ts';
@@ -24,7 +26,7 @@ import { passphrasesOf } from './passphrases.ts';
 import { TextScreen } from './text-screen.ts';
 import { EXIT, showFailure } from './with-agent.ts';
 
-export const agentCommand: Subcommand = {
+export const agentCommand = (features: readonly AgentFeature[]): Subcommand => ({
   name: 'agent',
   summary:
     'makes this machine a device of yours, without a browser; the first start adds it to your account',
@@ -73,11 +75,11 @@ export const agentCommand: Subcommand = {
     void stopped.then(() => stop.abort());
     try {
       const named = options.server ?? env['ROCKPOOL_SERVER'];
-      const isLinked = async (directory: string) =>
-        (await import('../agent/has-account.ts')).isLinked(directory);
+      const hasAccount = async (directory: string) =>
+        (await import('../agent/has-account.ts')).hasAccount(directory);
       const account = { data: options.data, server: named };
-      const dataDirectory = await accountDirectory(account, env, isLinked);
-      const origin = await chooseServer(dataDirectory, named, isLinked);
+      const dataDirectory = await accountDirectory(account, env, hasAccount);
+      const origin = await chooseServer(dataDirectory, named, hasAccount);
       const start = {
         dataDirectory,
         origin,
@@ -88,7 +90,7 @@ export const agentCommand: Subcommand = {
         stop,
       };
       if (options['sign-out'] === true) await endDevice(context, start);
-      else await run(context, start);
+      else await run(context, start, await loadForAgent(features));
       return EXIT.done;
     } catch (error) {
       const failure = failureOf(error);
@@ -97,7 +99,7 @@ export const agentCommand: Subcommand = {
       return EXIT.failed;
     }
   },
-};
+});
 
 interface AgentStart {
   readonly dataDirectory: string;
@@ -116,7 +118,11 @@ function yesOrNo(text: string | undefined): boolean | undefined {
   throw new UsageError('--hide-address takes yes or no');
 }
 
-async function run(context: CommandContext, start: AgentStart): Promise<void> {
+async function run(
+  context: CommandContext,
+  start: AgentStart,
+  features: LoadedFeatures,
+): Promise<void> {
   const { dataDirectory, origin, json, hideAddress, stop } = start;
   const { terminal } = context;
   await withPlatform(context, start, async (platform) => {
@@ -125,9 +131,19 @@ async function run(context: CommandContext, start: AgentStart): Promise<void> {
     if (warning !== undefined) terminal.error(warning);
     const mode = await chooseMode(platform.store, start.alwaysOn);
     const input = new InputLines(terminal.input);
-    const screen = json ? new JsonScreen(terminal, input) : new TextScreen(terminal, input, origin);
+    const screen = json
+      ? new JsonScreen(terminal, input, features.events)
+      : new TextScreen(terminal, input, origin, features.events);
     try {
-      await runAgent({ platform, dataDirectory, screen, hideAddress, mode, stop: stop.signal });
+      await runAgent({
+        platform,
+        dataDirectory,
+        features,
+        screen,
+        hideAddress,
+        mode,
+        stop: stop.signal,
+      });
     } finally {
       screen.close();
     }
@@ -155,7 +171,8 @@ async function withPlatform<T>(
   use: (platform: Platform) => Promise<T>,
 ): Promise<T> {
   // Imported here, because the other commands need neither WebRTC nor a database.
-  const { openDesktopPlatform, systemKeyring } = await import('../index.ts');
+  const { openDesktopPlatform } = await import('../platform/open-platform.ts');
+  const { systemKeyring } = await import('../platform/adapters/keyring.ts');
   let failed: Error | undefined;
   const { platform, close } = await openDesktopPlatform({
     dataDirectory,

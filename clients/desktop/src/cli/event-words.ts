@@ -2,6 +2,7 @@
 // of a member can imitate their absence.
 
 import { bytesInWords, countInWords, nameWithId } from '@rockpool/client-core';
+import type { MessageEvents } from '../agent/message-events.ts';
 import type { FileMessage, MessageFacts, Named, PoolEvent } from '../agent/pool-events.ts';
 import { plainLine, plainLines } from '../platform/plain-text.ts';
 
@@ -13,22 +14,25 @@ const CHANGE_WORDS = {
 };
 
 /** Safe to print. Begins with the name of the pool. */
-export function eventInWords(event: PoolEvent): string {
-  const hasText = event.event === 'message' || event.event === 'edited';
-  const text = hasText ? ` ${plainLines(event.text, CONTINUATION_INDENT)}` : '';
-  return `${plainLine(event.pool.name)}  ${plainLine(headOf(event))}${text}`;
+export function eventInWords(event: PoolEvent, events: readonly MessageEvents[]): string {
+  const added = events.flatMap((it) => ('isMine' in event && it.inWords?.(event)) || []);
+  const text = added.find((it) => it.text)?.text ?? ('text' in event ? event.text : undefined);
+  const head = plainLine(
+    headOf(
+      event,
+      added.map(({ mark }) => mark),
+    ),
+  );
+  const rest = text === undefined ? '' : ` ${plainLines(text, CONTINUATION_INDENT)}`;
+  return `${plainLine(event.pool.name)}  ${head}${rest}`;
 }
 
-function headOf(event: PoolEvent): string {
+function headOf(event: PoolEvent, marks: readonly string[]): string {
   const author = nameOf(event.from);
   const by = 'by' in event && event.by !== undefined ? ` (by ${nameOf(event.by)})` : '';
   switch (event.event) {
-    case 'message':
-      return `${marksOf(event, event.editedMs !== undefined)}${author}:`;
-    case 'edited':
-      return `${marksOf(event, true)}${author}:`;
     case 'file':
-      return `${marksOf(event)}${author} offers ${fileInWords(event)}`;
+      return `${marksOf(event, marks)}${author} offers ${fileInWords(event)}`;
     case 'received':
       return `${fileInWords(event)} has been downloaded`;
     case 'reacted':
@@ -45,6 +49,8 @@ function headOf(event: PoolEvent): string {
       return `${event.nameBefore} is now called ${event.name}`;
     case 'unreadable':
       return `${author} wrote something that this version cannot show. Update to see it.`;
+    default:
+      return `${marksOf(event, marks, event.event === 'edited' || 'editedMs' in event)}${author}:`;
   }
 }
 
@@ -58,7 +64,7 @@ export function fileInWords({
   return `${folder.name}/ (${countInWords(folder.files, 'file', 'files')}, ${bytesInWords(size)})`;
 }
 
-function marksOf(message: MessageFacts, isEdited = false): string {
+function marksOf(message: MessageFacts, added: readonly string[], isEdited = false): string {
   const { whisperTo, replyTo, reactions = [] } = message;
   const marks = [
     whisperTo && `whisper to ${message.isMine ? nameOf(whisperTo) : 'you'}`,
@@ -67,6 +73,7 @@ function marksOf(message: MessageFacts, isEdited = false): string {
     message.isPinned && 'pinned',
     replyTo && `reply to ${replyTo.shortId ?? 'a message that is not here'}`,
     isEdited && 'edited',
+    ...added,
     ...reactions.map(({ emoji, count }) => `${emoji} ${count}`),
   ].filter(Boolean);
   return marks.length === 0 ? '' : `[${marks.join(', ')}] `;

@@ -1,37 +1,34 @@
 // The agent's output for programs: prints one JSON object per line, and reads answers from standard input.
 
 import type { CommandContext } from '@rockpool/cli';
-import {
-  type AlwaysOnNews,
-  type ClientView,
-  findMemberDevice,
-  type LinkingView,
-  type PoolView,
-} from '@rockpool/client-core';
+import type { AlwaysOnNews, ClientView, LinkingView, PoolView } from '@rockpool/client-core';
 import type { AgentMode } from '../agent/always-on-settings.ts';
 import { eventOf } from '../agent/event-of.ts';
+import type { MessageEvents } from '../agent/message-events.ts';
 import { allPools, fileEntries, poolSummaries } from '../agent/pool-facts.ts';
 import type { PoolWarning } from '../agent/pool-warnings.ts';
 import type { News } from '../agent/report-entries.ts';
 import type { AgentScreen } from '../agent/run-agent.ts';
-import type { TroubleNews } from '../features/doctor/report-troubles.ts';
-import type { LostOriginal } from '../features/files/lost-originals.ts';
-import type { FileWithoutRoom } from '../features/files/report-missing-room.ts';
-import type { NearbyNews } from '../features/nearby/own-receiver.ts';
-import type { ReportNews } from '../features/pools/new-reports.ts';
+import type { Notice } from '../agent/running-features.ts';
 import { jsonLine } from '../platform/plain-text.ts';
 import type { InputLines } from './input-lines.ts';
 
 export class JsonScreen implements AgentScreen {
   readonly #terminal: CommandContext['terminal'];
   readonly #input: InputLines;
+  readonly #events: readonly MessageEvents[];
   #lastStatus = '';
   #copyWarning: string | undefined;
   #isAlwaysOn = false;
   /** The bytes in the last progress event, by entry. */
   readonly #reportedBytes = new Map<string, number>();
 
-  constructor(terminal: CommandContext['terminal'], input: InputLines) {
+  constructor(
+    terminal: CommandContext['terminal'],
+    input: InputLines,
+    events: readonly MessageEvents[] = [],
+  ) {
+    this.#events = events;
     this.#terminal = terminal;
     this.#input = input;
   }
@@ -78,7 +75,7 @@ export class JsonScreen implements AgentScreen {
   }
 
   news(news: News): void {
-    const event = eventOf(news);
+    const event = eventOf(news, this.#events);
     // A program that passes on each `message` must not publish a whisper.
     const isWhisper = event.event === 'message' && event.whisperTo !== undefined;
     const onRequest = news.kind === 'entry' && news.onRequest === true && !this.#isAlwaysOn;
@@ -89,18 +86,8 @@ export class JsonScreen implements AgentScreen {
     });
   }
 
-  noRoom({ pool, entry: { id, name, size } }: FileWithoutRoom): void {
-    this.#write({ event: 'noRoom', pool: { id: pool.id, name: pool.name }, entry: id, name, size });
-  }
-
-  originalLost({ pool, entry }: LostOriginal): void {
-    const { id, name, size, transfer } = entry;
-    const facts = { entry: id, name, size, isUnsent: transfer.isUnsent };
-    this.#write({ event: 'originalLost', pool: { id: pool.id, name: pool.name }, ...facts });
-  }
-
-  report({ pool, report }: ReportNews): void {
-    this.#write({ event: 'report', pool, ...report });
+  notice({ json }: Notice): void {
+    this.#write(json);
   }
 
   warning(warning: PoolWarning): void {
@@ -108,18 +95,6 @@ export class JsonScreen implements AgentScreen {
     // Also for the log of an agent in the background, which keeps no names.
     const subject = warning.needsUpdate ? 'Update Rockpool' : 'Something needs you';
     this.#terminal.error(`${subject}: see \`rockpool status --agent\`.`);
-  }
-
-  nearby(news: NearbyNews): void {
-    this.#write({ event: 'nearby', ...news });
-  }
-
-  trouble({ pool, person, device, trouble }: TroubleNews): void {
-    const { id, name } = pool;
-    const event = trouble === undefined ? 'reached' : 'unreachable';
-    const from = { id: person.id, name: person.name };
-    const through = findMemberDevice(pool.members, device.throughDeviceId);
-    this.#write({ event, pool: { id, name }, from, device: device.deviceId, through, ...trouble });
   }
 
   status(view: ClientView): void {

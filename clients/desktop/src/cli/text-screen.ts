@@ -3,27 +3,19 @@
 import type { CommandContext } from '@rockpool/cli';
 import {
   type AlwaysOnNews,
-  bytesInWords,
   type ClientView,
   countInWords,
-  deviceInWords,
   type FileEntry,
-  findMemberDevice,
   type LinkingView,
 } from '@rockpool/client-core';
 import type { AgentMode } from '../agent/always-on-settings.ts';
 import { eventOf } from '../agent/event-of.ts';
-import { shortMessageId } from '../agent/find-messages.ts';
+import type { MessageEvents } from '../agent/message-events.ts';
 import { allPools } from '../agent/pool-facts.ts';
 import { type PoolWarning, warningInWords } from '../agent/pool-warnings.ts';
 import type { News } from '../agent/report-entries.ts';
 import type { AgentScreen } from '../agent/run-agent.ts';
-import type { TroubleNews } from '../features/doctor/report-troubles.ts';
-import type { LostOriginal } from '../features/files/lost-originals.ts';
-import type { FileWithoutRoom } from '../features/files/report-missing-room.ts';
-import type { NearbyNews } from '../features/nearby/own-receiver.ts';
-import type { ReportNews } from '../features/pools/new-reports.ts';
-import { faultInWords } from '../features/pools/pool-words.ts';
+import type { Notice } from '../agent/running-features.ts';
 import { plainLine } from '../platform/plain-text.ts';
 import { firstSyncInWords, modeInWords, newsInWords } from './always-on-words.ts';
 import { codeLines, spaced } from './code-lines.ts';
@@ -38,6 +30,7 @@ const NO = /^no?$/i;
 export class TextScreen implements AgentScreen {
   readonly #line: LiveLine;
   readonly #input: InputLines;
+  readonly #events: readonly MessageEvents[];
   readonly #origin: string;
   #codes = 0;
   #countdown: NodeJS.Timeout | undefined;
@@ -51,7 +44,13 @@ export class TextScreen implements AgentScreen {
   #isAlwaysOn = false;
   #awaited: string | undefined;
 
-  constructor(terminal: CommandContext['terminal'], input: InputLines, origin: string) {
+  constructor(
+    terminal: CommandContext['terminal'],
+    input: InputLines,
+    origin: string,
+    events: readonly MessageEvents[] = [],
+  ) {
+    this.#events = events;
     this.#line = new LiveLine(terminal);
     this.#input = input;
     this.#origin = origin;
@@ -149,55 +148,18 @@ export class TextScreen implements AgentScreen {
   }
 
   news(news: News): void {
-    const event = eventOf(news);
+    const event = eventOf(news, this.#events);
     const onRequest = news.kind === 'entry' && news.onRequest === true && !this.#isAlwaysOn;
     const hint = onRequest ? '; use `rockpool receive` to download it' : '';
-    this.#line.printResult(eventInWords(event) + hint);
+    this.#line.printResult(eventInWords(event, this.#events) + hint);
   }
 
-  noRoom({ pool, entry }: FileWithoutRoom): void {
-    const file = `${entry.folder?.name ?? entry.name} (${bytesInWords(entry.size)}) in ${pool.name}`;
-    this.#line.printMessage(
-      plainLine(
-        `The disk has too little free space for ${file}. Make room, then run \`rockpool receive\`.`,
-      ),
-    );
-  }
-
-  originalLost({ pool, entry }: LostOriginal): void {
-    const name = plainLine(entry.folder?.name ?? entry.name);
-    const result = entry.transfer.isUnsent
-      ? `Nobody else has it: send it again, or run \`rockpool files retract ${shortMessageId(entry.id)}\`.`
-      : 'This device no longer passes it on.';
-    this.#line.printMessage(
-      `${plainLine(pool.name)}  The original of ${name} was moved, changed or deleted. ${result}`,
-    );
-  }
-
-  report({ pool, report }: ReportNews): void {
-    this.#line.printMessage(faultInWords(pool, report));
+  notice({ text }: Notice): void {
+    this.#line.printMessage(text);
   }
 
   warning(warning: PoolWarning): void {
     this.#line.printMessage(plainLine(warningInWords(warning)));
-  }
-
-  nearby(news: NearbyNews): void {
-    const what =
-      'path' in news ? `has sent ${news.path}` : `could not send: ${news.failure.message}`;
-    this.#line.printMessage(plainLine(`Nearby  ${news.from} ${what}`));
-  }
-
-  trouble({ pool, person, device, trouble }: TroubleNews): void {
-    const subject = `${plainLine(pool.name)}  A device of ${plainLine(person.name)}`;
-    if (trouble === undefined) {
-      const through = findMemberDevice(pool.members, device.throughDeviceId);
-      const way = through ? `, connected through ${plainLine(deviceInWords(through))}` : '';
-      this.#line.printMessage(`${subject} can be reached again${way}.`);
-    } else {
-      this.#line.printMessage(`${subject} cannot be reached. ${trouble.reason} ${trouble.help}`);
-      this.#line.printMessage('`rockpool doctor --network` tests the connection in detail.');
-    }
   }
 
   status(view: ClientView): void {

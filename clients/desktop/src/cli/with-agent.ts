@@ -2,8 +2,9 @@
 // code.
 
 import { type CommandContext, readSeconds } from '@rockpool/cli';
+import { AGENT } from '../agent/agent-requests.ts';
 import { AgentConnection } from '../agent/control-client.ts';
-import type { PoolSummary, Recipient } from '../control/messages.ts';
+import type { PoolSummary, Recipient } from '../agent/pool-facts.ts';
 import { AgentError } from '../platform/agent-errors.ts';
 import { type Failure, failureOf } from '../platform/failure.ts';
 import { jsonLine, plainLine } from '../platform/plain-text.ts';
@@ -125,7 +126,7 @@ export const TO_USAGE = [
 
 /** Throws POOL_UNKNOWN, POOL_AMBIGUOUS or CHOICE_AMBIGUOUS. */
 export async function recipientOf(agent: AgentConnection, choice: string): Promise<Recipient> {
-  return (await agent.request({ op: 'pool', choice })) as Recipient;
+  return await agent.request(AGENT.pool, { choice });
 }
 
 /** The pool that --from names, if it is given. */

@@ -6,8 +6,13 @@ import { AgentConnection } from '../agent/control-client.ts';
 import { AgentError } from '../platform/agent-errors.ts';
 import { failureOf } from '../platform/failure.ts';
 import { accountDirectory } from '../platform/settings.ts';
-import type { ConnectOptions } from './api.ts';
+import type { Agent, ConnectOptions } from './api.ts';
 import { RockpoolError } from './rockpool-error.ts';
+
+export interface LibraryFeature {
+  /** Loads the function that makes the feature's calls. Its api.ts declares them in Agent. */
+  readonly library?: () => Promise<(connections: Connections) => Partial<Agent>>;
+}
 
 export class Connections {
   isClosed = false;
@@ -30,8 +35,14 @@ export class Connections {
   /** Runs after the earlier ones have ended, so that messages keep the order of the calls. */
   inTurn<T>(run: () => Promise<T>): Promise<T> {
     const result = this.#lastInTurn.then(run);
+    // The caller gets the failure.
     this.#lastInTurn = result.catch(() => {});
     return result;
+  }
+
+  /** Runs a short call in turn, on a connection of its own. */
+  call<T>(run: (agent: AgentConnection) => Promise<T>): Promise<T> {
+    return this.inTurn(() => this.use(run));
   }
 
   /** Closes the connection after `run`, or when `signal` aborts. */

@@ -1,7 +1,5 @@
 // Reads what a person gives as the start of a list of messages.
 
-import type { FeedOptions } from '../control/messages.ts';
-
 export const SINCE_FORMS =
   '30m, 2h, 3d, 1w, today, yesterday, 2026-12-01, 2026-12-01T18:30, all, or the id of a message';
 
@@ -22,7 +20,7 @@ const MESSAGE_ID = /^(?:[0-9a-f]{8}|[0-9a-f]{64}-[0-9a-f]{32}-\d{1,10})$/;
 export function readSince(
   typed: string,
   nowMs: number,
-): Pick<FeedOptions, 'sinceMs' | 'after'> | undefined {
+): { readonly sinceMs?: number; readonly after?: string } | undefined {
   const text = typed.trim().toLowerCase();
   if (MESSAGE_ID.test(text)) return { after: text };
   const ms = timeOf(text, nowMs);

@@ -29,14 +29,14 @@ export function dataDirectoryOf(option: string | undefined, env: Environment): s
 export async function accountDirectory(
   { data, server }: { readonly data?: string | undefined; readonly server?: string | undefined },
   env: Environment,
-  isLinked: (directory: string) => Promise<boolean> = async () => true,
+  hasAccount: (directory: string) => Promise<boolean> = async () => true,
 ): Promise<string> {
   const directory = dataDirectoryOf(data, env);
   const isNamed = (data ?? env['ROCKPOOL_AGENT_DATA'] ?? '') !== '';
   if (isNamed || server === undefined || server === '') return directory;
   const origin = originOf(server);
   const first = await savedServer(directory);
-  if (first === undefined || first === origin || !(await isLinked(directory))) return directory;
+  if (first === undefined || first === origin || !(await hasAccount(directory))) return directory;
   return `${directory}-${new URL(origin).host.replace(':', '-')}`;
 }
 
@@ -67,12 +67,12 @@ function parseUrl(text: string): URL | null {
 export async function chooseServer(
   directory: string,
   named: string | undefined,
-  isLinked: (directory: string) => Promise<boolean>,
+  hasAccount: (directory: string) => Promise<boolean>,
 ): Promise<string> {
   const kept = await savedServer(directory);
   const origin = named === undefined || named === '' ? undefined : originOf(named);
   const differs = kept !== undefined && origin !== undefined && kept !== origin;
-  if (differs && (await isLinked(directory))) {
+  if (differs && (await hasAccount(directory))) {
     throw new AgentError('AGENT_SERVER_OTHER', `That server is ${kept}, not ${origin}.`);
   }
   const server = origin ?? kept;

@@ -4,11 +4,11 @@ import { mkdir, open, readdir, rmdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { type Subcommand, UsageError } from '@rockpool/cli';
 import { bytesInWords } from '@rockpool/client-core';
-import type { Bytes } from '@rockpool/protocol';
 import type { LiveLine } from '../../cli/live-line.ts';
 import { progressLine } from '../../cli/progress-line.ts';
 import { AGENT_OPTIONS_USAGE, type AgentTask } from '../../cli/with-agent.ts';
 import { saveError, writeAll } from '../../platform/saving/save-file.ts';
+import { ARCHIVE } from './requests.ts';
 import { withDirectory } from './with-directory.ts';
 
 /** An export has everything in readable form, also whispers, so it is as private as the data directory. */
@@ -62,11 +62,11 @@ async function writeExport(
   directory: string,
   line: LiveLine,
 ): Promise<number> {
-  const { bytes: size } = (await agent.request({ op: 'export' })) as { readonly bytes: number };
+  const { bytes: size } = await agent.request(ARCHIVE.export, {});
   line.printMessage(`Exporting about ${bytesInWords(size)}`);
   let bytes = 0;
   for (;;) {
-    const name = (await agent.request({ op: 'exportFile' })) as string | null;
+    const name = await agent.request(ARCHIVE.exportFile, {});
     if (name === null) return bytes;
     const path = join(directory, name);
     try {
@@ -75,7 +75,7 @@ async function writeExport(
       try {
         for (;;) {
           signal.throwIfAborted();
-          const slice = (await agent.request({ op: 'exportSlice' })) as Bytes;
+          const slice = await agent.request(ARCHIVE.exportSlice, {});
           if (slice.length === 0) break;
           await writeAll(file, slice);
           bytes += slice.length;

@@ -7,9 +7,9 @@ import { type ImportReport, importInWords } from '@rockpool/client-core';
 import type { LiveLine } from '../../cli/live-line.ts';
 import { progressLine } from '../../cli/progress-line.ts';
 import { AGENT_OPTIONS_USAGE, type AgentTask } from '../../cli/with-agent.ts';
-import { IMPORTED_PATHS_MAX } from '../../control/messages.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { type FileToSend, openFileToSend } from '../../platform/sending/file-to-send.ts';
+import { ARCHIVE, IMPORTED_PATHS_MAX } from './requests.ts';
 import { withDirectory } from './with-directory.ts';
 
 export const importCommand: Subcommand = {
@@ -44,7 +44,7 @@ async function importFrom(
 ): Promise<ImportReport> {
   const files = await filesIn(directory);
   for (let at = 0; at < files.length; at += IMPORTED_PATHS_MAX) {
-    await agent.request({ op: 'importFiles', files: files.slice(at, at + IMPORTED_PATHS_MAX) });
+    await agent.request(ARCHIVE.importFiles, { files: files.slice(at, at + IMPORTED_PATHS_MAX) });
   }
   const size = files.reduce((sum, file) => sum + file.size, 0);
   const reader = new JoinedFiles(directory, files);
@@ -54,7 +54,7 @@ async function importFrom(
     return reader.read(offset, length);
   };
   try {
-    return (await agent.request({ op: 'import' }, { read })) as ImportReport;
+    return await agent.request(ARCHIVE.import, {}, { read });
   } finally {
     await reader.close();
   }

@@ -1,29 +1,20 @@
 // Answers `rockpool export` and `rockpool import`. The commands write and read the files, so the permissions of their user
 // apply.
 
-import type {
-  ArchivedFile,
-  ArchiveReader,
-  ExportedFile,
-  ImportReport,
-  Rockpool,
-} from '@rockpool/client-core';
+import type { ArchivedFile, ArchiveReader, ExportedFile } from '@rockpool/client-core';
 import type { Bytes } from '@rockpool/protocol';
-import { unwrap } from '../../agent/change-requests.ts';
+import { array, FILE_BYTES_MAX, map, uint } from '@rockpool/protocol';
 import type { Caller } from '../../agent/control-server.ts';
-import type { ArchiveRequest, Request } from '../../control/messages.ts';
+import {
+  NAME_CHARACTERS_MAX,
+  noInput,
+  request,
+  requestTable,
+  typedText,
+  unwrap,
+} from '../../agent/request.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { SLICE_BYTES_MAX } from '../../platform/frames.ts';
-
-const REQUESTS = ['export', 'exportFile', 'exportSlice', 'importFiles', 'import'];
-
-type Answered = Exclude<ArchiveRequest, { op: 'exportSlice' }>;
-
-export function isArchiveRequest<R extends Request>(
-  request: R | ArchiveRequest,
-): request is Answered {
-  return REQUESTS.includes(request.op);
-}
 
 interface OpenExport {
   readonly files: Iterator<ExportedFile>;
@@ -41,46 +32,30 @@ interface NamedFile {
 
 const NOTHING = new Uint8Array(0);
 
-export class Archives {
-  readonly #rockpool: Rockpool;
-  readonly #exports = new WeakMap<Caller, OpenExport>();
-  readonly #imports = new WeakMap<Caller, NamedFile[]>();
+/** Files that one `importFiles` names. */
+export const IMPORTED_PATHS_MAX = 32;
 
-  constructor(rockpool: Rockpool) {
-    this.#rockpool = rockpool;
-  }
+const openExports = new WeakMap<Caller, OpenExport>();
+const namedFiles = new WeakMap<Caller, NamedFile[]>();
+const namedFile = map({ path: typedText(NAME_CHARACTERS_MAX), size: uint(FILE_BYTES_MAX) });
 
-  async answer(request: Answered, caller: Caller): Promise<unknown> {
-    switch (request.op) {
-      case 'export': {
-        const { bytes, files } = unwrap(await this.#rockpool.exportPools());
-        const open = { files: files[Symbol.iterator](), content: undefined, rest: NOTHING };
-        this.#exports.set(caller, open);
-        return { bytes };
-      }
-      case 'exportFile': {
-        const open = this.#exportOf(caller);
-        const { value: file } = open.files.next();
-        open.content = file?.content()[Symbol.asyncIterator]();
-        return file?.path ?? null;
-      }
-      case 'importFiles': {
-        const files = this.#imports.get(caller) ?? [];
-        this.#imports.set(caller, files);
-        for (const file of request.files) {
-          const last = files.at(-1);
-          files.push({ ...file, offset: last === undefined ? 0 : last.offset + last.size });
-        }
-        return null;
-      }
-      case 'import':
-        return this.#import(this.#imports.get(caller) ?? [], caller);
-    }
-  }
-
-  /** The next slice of an exported file. */
-  async slice(caller: Caller): Promise<Bytes> {
-    const open = this.#exportOf(caller);
+export const ARCHIVE = requestTable({
+  /** Begins an export. Returns about how many bytes it has. */
+  export: request(noInput, async (_, { rockpool, caller }) => {
+    const { bytes, files } = unwrap(await rockpool.exportPools());
+    openExports.set(caller, { files: files[Symbol.iterator](), content: undefined, rest: NOTHING });
+    return { bytes };
+  }),
+  /** Begins the next file of the export. Returns its path, or null after the last one. */
+  exportFile: request(noInput, (_, { caller }): string | null => {
+    const open = exportOf(caller);
+    const { value: file } = open.files.next();
+    open.content = file?.content()[Symbol.asyncIterator]();
+    return file?.path ?? null;
+  }),
+  /** Returns the next slice of that file, which is empty at its end. */
+  exportSlice: request(noInput, async (_, { caller }): Promise<Bytes> => {
+    const open = exportOf(caller);
     while (open.rest.length === 0) {
       const next = await open.content?.next();
       if (next === undefined || next.done === true) return NOTHING;
@@ -89,20 +64,32 @@ export class Archives {
     const slice = open.rest.subarray(0, SLICE_BYTES_MAX);
     open.rest = open.rest.subarray(slice.length);
     return slice;
-  }
-
-  #exportOf(caller: Caller): OpenExport {
-    const open = this.#exports.get(caller);
-    if (open === undefined) throw new AgentError('AGENT_VERSION');
-    return open;
-  }
-
-  async #import(files: readonly NamedFile[], caller: Caller): Promise<ImportReport> {
-    const archived = files.map((file): ArchivedFile => {
+  }),
+  /** Names files to import. Several of these requests may follow each other. */
+  importFiles: request(
+    map({ files: array(namedFile, IMPORTED_PATHS_MAX) }),
+    (input, { caller }) => {
+      const files = namedFiles.get(caller) ?? [];
+      namedFiles.set(caller, files);
+      for (const file of input.files) {
+        const last = files.at(-1);
+        files.push({ ...file, offset: last === undefined ? 0 : last.offset + last.size });
+      }
+    },
+  ),
+  /** Imports the files that were named. The agent reads slices of them as if they were one file. */
+  import: request(noInput, async (_, { rockpool, caller }) => {
+    const files = (namedFiles.get(caller) ?? []).map((file): ArchivedFile => {
       return { ...file, open: async () => readerOf(file, caller) };
     });
-    return unwrap(await this.#rockpool.importPools(archived));
-  }
+    return unwrap(await rockpool.importPools(files));
+  }),
+});
+
+function exportOf(caller: Caller): OpenExport {
+  const open = openExports.get(caller);
+  if (open === undefined) throw new AgentError('AGENT_VERSION');
+  return open;
 }
 
 function readerOf({ offset, size }: NamedFile, caller: Caller): ArchiveReader {

@@ -1,32 +1,58 @@
 // A broadcast of a program, on a connection of its own.
 
 import { CLIENT_ERRORS } from '@rockpool/client-core';
-import type { AgentConnection } from '../../agent/control-client.ts';
-import type { BroadcastNews, BroadcastRequest } from '../../control/broadcast-messages.ts';
-import type { Broadcast, BroadcastOptions } from '../../library/api.ts';
+import type { AgentConnection, Given } from '../../agent/control-client.ts';
+import type { Request } from '../../agent/request.ts';
+import type { Agent } from '../../library/api.ts';
+import { chosenPool } from '../../library/choices.ts';
 import type { Connections } from '../../library/connections.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { ReportedError } from '../../platform/failure.ts';
+import type { Broadcast, BroadcastOptions } from './api.ts';
+import type { BroadcastNews } from './requests.ts';
+import { BROADCASTS } from './requests.ts';
 
 /** How often the library asks for the status, and for who wants to listen. */
 const NEWS_MS = 200;
 
+export const library = (connections: Connections): Partial<Agent> => ({
+  async broadcast(choice, options) {
+    const agent = await connections.open();
+    try {
+      return await startBroadcast(
+        connections,
+        agent,
+        (await chosenPool(agent, choice)).id,
+        options,
+      );
+    } catch (error) {
+      connections.release(agent);
+      throw connections.errorFor(error);
+    }
+  },
+});
+
 /** Releases `agent` when the broadcast ends. */
-export async function startBroadcast(
+async function startBroadcast(
   connections: Connections,
   agent: AgentConnection,
   pool: string,
   { admit, audio, video, ...options }: BroadcastOptions,
 ): Promise<Broadcast> {
-  await agent.request({
-    ...{ op: 'broadcast', pool, isClosed: admit !== undefined, ...options },
+  await agent.request(BROADCASTS.broadcast, {
+    ...{ pool, isClosed: admit !== undefined, ...options },
     ...(audio && { audio: inBase64(audio) }),
     ...(video && { video: inBase64(video) }),
-  } as BroadcastRequest);
+  });
   let status = { isEnded: false, listeners: 0, copies: 0, isCongested: false };
   let last: Promise<unknown> = Promise.resolve();
-  const inTurn = (request: BroadcastRequest, data?: Uint8Array) => {
-    const result = last.then(() => agent.request(request, { read: async () => data }));
+  const inTurn = <Input, Result>(
+    request: Request<Input, Result>,
+    input: Given<Input>,
+    data?: Uint8Array,
+  ) => {
+    const result = last.then(() => agent.request(request, input, { read: async () => data }));
+    // The caller gets the failure.
     last = result.catch(() => {});
     return result;
   };
@@ -37,10 +63,13 @@ export async function startBroadcast(
   };
   const answer = async ({ device, member }: BroadcastNews['asking'][number]) => {
     const decided = await (async () => admit?.(member))().catch(() => false);
-    await inTurn({ op: 'broadcastAdmit', device, isAdmitted: decided === true }).catch(() => {});
+    // If the connection has ended, the next request for news notices it.
+    await inTurn(BROADCASTS.broadcastAdmit, { device, isAdmitted: decided === true }).catch(
+      () => {},
+    );
   };
   const readNews = async () => {
-    const news = (await inTurn({ op: 'broadcastNews' })) as BroadcastNews;
+    const news = await inTurn(BROADCASTS.broadcastNews, {});
     if (news.status.isEnded || status.isEnded) return close();
     status = news.status;
     for (const asking of news.asking) void answer(asking);
@@ -55,13 +84,13 @@ export async function startBroadcast(
           throw new ReportedError({ code: 'BROADCAST_ENDED', ...CLIENT_ERRORS.BROADCAST_ENDED });
         if (!(data instanceof Uint8Array)) throw new AgentError('ARGUMENT_WRONG', 'data');
         const chunk = { track, isKey, timestampUs, bytes: data.length };
-        await inTurn({ op: 'broadcastChunk', ...chunk }, Uint8Array.from(data));
+        await inTurn(BROADCASTS.broadcastChunk, { ...chunk }, Uint8Array.from(data));
       } catch (error) {
         throw connections.errorFor(error);
       }
     },
     // Closing the connection would end the broadcast too. The request lets the caller wait until it has ended.
-    end: () => inTurn({ op: 'broadcastEnd' }).then(close, close),
+    end: () => inTurn(BROADCASTS.broadcastEnd, {}).then(close, close),
   };
 }
 

@@ -1,63 +1,102 @@
-// Lets a connected program be the source of a broadcast.
+// Lets a connected program be the source of a broadcast. It lasts as long as the connection.
 
 import type { Broadcast, BroadcastOptions, Rockpool } from '@rockpool/client-core';
-import { unwrap } from '../../agent/change-requests.ts';
+import type { Shape, ShapeType } from '@rockpool/protocol';
+import { map, oneOf, uint } from '@rockpool/protocol';
 import type { Caller } from '../../agent/control-server.ts';
+import type { Named } from '../../agent/pool-events.ts';
 import { allPools } from '../../agent/pool-facts.ts';
-import type { BroadcastNews, BroadcastRequest } from '../../control/broadcast-messages.ts';
-import type { Request } from '../../control/messages.ts';
+import {
+  anyId,
+  flag,
+  NAME_CHARACTERS_MAX,
+  noInput,
+  request,
+  requestTable,
+  typedText,
+  URL_CHARACTERS_MAX,
+  unwrap,
+} from '../../agent/request.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
+import { SLICE_BYTES_MAX } from '../../platform/frames.ts';
+import type { BroadcastStatus } from './api.ts';
 
 /** So that the news fit into one message. The others follow with the next. */
 const ASKING_PER_NEWS_MAX = 100;
 
+export interface BroadcastNews {
+  readonly status: BroadcastStatus;
+  /** The devices that have asked to listen since the last news. */
+  readonly asking: readonly { readonly device: string; readonly member: Named }[];
+}
+
 interface Running {
-  broadcast?: Broadcast;
   status: BroadcastNews['status'];
   readonly asking: BroadcastNews['asking'][number][];
   /** By device. */
   readonly answers: Map<string, (isAdmitted: boolean) => void>;
 }
 
-const running = new WeakMap<Caller, Running>();
+const running = new WeakMap<Caller, Running & { readonly broadcast: Broadcast }>();
 
-export function isBroadcastRequest(request: Request): request is BroadcastRequest {
-  return request.op.startsWith('broadcast');
-}
+/** `description` is in base64. The engine checks the rest. */
+const trackWith = <Facts extends Record<string, Shape<number>>>(facts: Facts) =>
+  map({ ...facts, codec: anyId }, { description: typedText(URL_CHARACTERS_MAX) });
 
-export async function answerAboutBroadcast(
-  rockpool: Rockpool,
-  request: BroadcastRequest,
-  caller: Caller,
-): Promise<BroadcastNews | null> {
+const startShape = map(
+  { pool: anyId, isClosed: flag },
+  {
+    title: typedText(NAME_CHARACTERS_MAX),
+    relays: oneOf('members', 'owners', 'nobody'),
+    isRecorded: flag,
+    audio: trackWith({ sampleRate: uint(), channels: uint() }),
+    video: trackWith({ width: uint(), height: uint() }),
+  },
+);
+const chunkShape = map({
+  track: oneOf('audio', 'video'),
+  isKey: flag,
+  timestampUs: uint(),
+  bytes: uint(SLICE_BYTES_MAX),
+});
+
+export const BROADCASTS = requestTable({
+  broadcast: request(startShape, (input, { rockpool, caller }) => start(rockpool, input, caller)),
+  /** The agent reads the chunk's data as one slice. */
+  broadcastChunk: request(chunkShape, async ({ bytes, ...chunk }, { caller }) => {
+    const { broadcast } = runningOf(caller);
+    unwrap(await broadcast.push([{ ...chunk, data: await caller.read(0, bytes) }]));
+  }),
+  broadcastNews: request(noInput, (_, { caller }): BroadcastNews => {
+    const { status, asking } = runningOf(caller);
+    return { status, asking: asking.splice(0, ASKING_PER_NEWS_MAX) };
+  }),
+  broadcastAdmit: request(
+    map({ device: anyId, isAdmitted: flag }),
+    ({ device, isAdmitted }, { caller }) => {
+      const { answers } = runningOf(caller);
+      answers.get(device)?.(isAdmitted);
+      answers.delete(device);
+    },
+  ),
+  broadcastEnd: request(
+    noInput,
+    async (_, { caller }) => void (await runningOf(caller).broadcast.end()),
+  ),
+});
+
+function runningOf(caller: Caller) {
   const own = running.get(caller);
-  if (request.op === 'broadcast' && own === undefined) return start(rockpool, request, caller);
-  if (request.op === 'broadcast' || !own?.broadcast) throw new AgentError('AGENT_VERSION');
-  if (request.op === 'broadcastNews')
-    return { status: own.status, asking: own.asking.splice(0, ASKING_PER_NEWS_MAX) };
-  if (request.op === 'broadcastChunk') {
-    const { track, isKey, timestampUs, bytes } = request;
-    const data = await caller.read(0, bytes);
-    unwrap(await own.broadcast.push([{ track, isKey, timestampUs, data }]));
-  } else if (request.op === 'broadcastAdmit') {
-    own.answers.get(request.device)?.(request.isAdmitted);
-    own.answers.delete(request.device);
-  } else await own.broadcast.end();
-  return null;
+  if (own === undefined) throw new AgentError('AGENT_VERSION');
+  return own;
 }
 
 async function start(
   rockpool: Rockpool,
-  {
-    op: _,
-    pool,
-    isClosed,
-    audio,
-    video,
-    ...options
-  }: Extract<BroadcastRequest, { op: 'broadcast' }>,
+  { pool, isClosed, audio, video, ...options }: ShapeType<typeof startShape>,
   caller: Caller,
-): Promise<null> {
+): Promise<void> {
+  if (running.has(caller)) throw new AgentError('AGENT_VERSION');
   const status = { isEnded: false, listeners: 0, copies: 0, isCongested: false };
   const own: Running = { status, asking: [], answers: new Map() };
   const admit: BroadcastOptions['admit'] = ({ userId: id, deviceId: device }) => {
@@ -78,7 +117,6 @@ async function start(
   running.set(caller, Object.assign(own, { broadcast }));
   caller.gone.addEventListener('abort', () => void broadcast.end());
   if (caller.gone.aborted) await broadcast.end();
-  return null;
 }
 
 function withDescription<T extends { readonly description?: string }>({ description, ...rest }: T) {

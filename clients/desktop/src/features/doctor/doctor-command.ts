@@ -9,6 +9,7 @@ import { parseStunUrl } from '../../platform/adapters/stun-url.ts';
 import { jsonLine } from '../../platform/plain-text.ts';
 import { doctorServer } from './doctor-server.ts';
 import { reportInWords } from './report-words.ts';
+import { DOCTOR } from './requests.ts';
 
 const SERVERS_MAX = 16;
 
@@ -59,7 +60,7 @@ export const doctorCommand: Subcommand = {
     const code =
       stun === undefined
         ? await withAgent(context, options, async ({ agent }) => {
-            show((await agent.request({ op: 'check' })) as ConnectionReport);
+            show(await agent.request(DOCTOR.check, {}));
           })
         : await withoutAgent(stun, show);
     return code === EXIT.done && shown?.tone === 'bad' ? EXIT.failed : code;

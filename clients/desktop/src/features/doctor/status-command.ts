@@ -2,8 +2,9 @@
 
 import { readOptions, type Subcommand } from '@rockpool/cli';
 import { countInWords } from '@rockpool/client-core';
+import type { AgentStatus } from '../../agent/agent-requests.ts';
+import { AGENT } from '../../agent/agent-requests.ts';
 import { AGENT_OPTIONS, AGENT_OPTIONS_USAGE, EXIT, withAgent } from '../../cli/with-agent.ts';
-import type { AgentStatus } from '../../control/messages.ts';
 import { jsonLine, plainLine } from '../../platform/plain-text.ts';
 
 export const statusCommand: Subcommand = {
@@ -20,7 +21,7 @@ export const statusCommand: Subcommand = {
     const options = readOptions(context.args, { ...AGENT_OPTIONS, agent: { type: 'boolean' } });
     let isWell = false;
     const code = await withAgent(context, options, async ({ agent }) => {
-      const status = (await agent.request({ op: 'status' })) as AgentStatus;
+      const status = await agent.request(AGENT.status, {});
       isWell = status.server === 'online' && status.warnings.length === 0;
       context.terminal.out(
         options.json ? jsonLine({ event: 'agent', ...status }) : inWords(status),

@@ -3,8 +3,9 @@
 import type { AgentConnection } from '../../agent/control-client.ts';
 import { failureOf } from '../../platform/failure.ts';
 import type { FileToSend, ItemToSend } from '../../platform/sending/file-to-send.ts';
-import type { FileState, ListedFile } from './file-types.ts';
+import type { FileState } from './file-types.ts';
 import { copyOpenFile, type OfferOptions, offerItem } from './offer.ts';
+import { FILES } from './requests.ts';
 
 export interface OfferInPlace {
   readonly entryId: string;
@@ -42,7 +43,7 @@ export async function stateOfOffer(
   entry: string,
 ): Promise<FileState | undefined> {
   try {
-    return ((await agent.request({ op: 'findFile', choice: entry, pool })) as ListedFile).state;
+    return (await agent.request(FILES.findFile, { choice: entry, pool })).state;
   } catch (error) {
     if (failureOf(error)?.code === 'FILE_UNKNOWN') return undefined;
     throw error;
@@ -50,5 +51,5 @@ export async function stateOfOffer(
 }
 
 export async function retractOffer(agent: AgentConnection, pool: string, entry: string) {
-  await agent.request({ op: 'changeFile', action: 'retract', pool, entry });
+  await agent.request(FILES.changeFile, { action: 'retract', pool, entry });
 }

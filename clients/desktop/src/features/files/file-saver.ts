@@ -1,15 +1,17 @@
 // Saves files for `rockpool receive` and `rockpool files save`, and says what it does.
 
 import { bytesInWords, countInWords } from '@rockpool/client-core';
+import type { AgentProgress } from '../../agent/control-messages.ts';
 import { fileInWords } from '../../cli/event-words.ts';
 import type { LiveLine } from '../../cli/live-line.ts';
 import { progressLine } from '../../cli/progress-line.ts';
 import type { AgentTask } from '../../cli/with-agent.ts';
-import type { AgentProgress, ReadyFile } from '../../control/messages.ts';
 import { failureOf } from '../../platform/failure.ts';
 import { jsonLine, plainLine } from '../../platform/plain-text.ts';
 import type { SaveOptions } from '../../platform/saving/save-file.ts';
-import { type Saved, saveReceived } from './save-received.ts';
+import type { Saved } from '../../platform/saving/unpack.ts';
+import type { CompleteFile } from './file-types.ts';
+import { saveReceived } from './save-received.ts';
 
 const RENAMED_SHOWN_MAX = 20;
 const NOT_UNPACKED = {
@@ -46,7 +48,7 @@ export class FileSaver {
 
   /** `save` writes something else than the whole file. */
   async save(
-    file: ReadyFile,
+    file: CompleteFile,
     save = (options: SaveOptions) => saveReceived(this.#task.agent, file, options),
   ): Promise<void> {
     const { pool, entry, size, from, isWhisper, folder } = file;
@@ -71,7 +73,7 @@ export class FileSaver {
   }
 
   /** A file for which the directory has no room must not hold up later ones. The agent does not offer it to this command again. */
-  async saveOrSkip(file: ReadyFile): Promise<void> {
+  async saveOrSkip(file: CompleteFile): Promise<void> {
     try {
       await this.save(file);
     } catch (error) {

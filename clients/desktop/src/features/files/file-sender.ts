@@ -4,22 +4,25 @@ import { setTimeout } from 'node:timers/promises';
 import type { Terminal } from '@rockpool/cli';
 import { bytesInWords, isAutoDownloaded } from '@rockpool/client-core';
 import { AgentConnection } from '../../agent/control-client.ts';
+import type { AgentProgress } from '../../agent/control-messages.ts';
+import type { Recipient } from '../../agent/pool-facts.ts';
 import { LiveLine } from '../../cli/live-line.ts';
 import { progressLine } from '../../cli/progress-line.ts';
-import { type AgentProgress, DELIVERIES_MAX, type Recipient } from '../../control/messages.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { failureOf } from '../../platform/failure.ts';
 import { firstChange } from '../../platform/originals/read-original.ts';
 import { jsonLine, plainLine } from '../../platform/plain-text.ts';
 import type { FileToSend, ItemToSend } from '../../platform/sending/file-to-send.ts';
+import { skippedMessages } from '../../platform/sending/list-folder.ts';
 import { copyOriginal, retractOffer, stateOfOffer } from './copy-original.ts';
+import { DELIVERIES_MAX } from './file-types.ts';
 import { changeInWords, type OfferedItem, type OfferOptions, offerItem } from './offer.ts';
+import { FILES } from './requests.ts';
 import {
   deliveredMessage,
   nobodyOnlineMessage,
   noRoomMessage,
   offeredMessage,
-  skippedMessages,
 } from './send-messages.ts';
 
 /** Errors that concern only one file; the other files are still sent. */
@@ -113,7 +116,8 @@ export class FileSender {
       if (offers.length === 0) return;
       const entries = offers.map(({ entryId }) => entryId);
       await this.#agent.request(
-        { op: 'delivery', pool, entries, ...(device && { device: device.id }) },
+        FILES.delivery,
+        { pool, entries, ...(device && { device: device.id }) },
         { onProgress: (progress) => this.#showProgress(progress) },
       );
       for (const offer of this.#offersIn('lost')) await this.#replaceOriginal(offer);

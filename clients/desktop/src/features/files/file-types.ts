@@ -1,17 +1,13 @@
-// The requests about files that commands send to the agent, and their results.
+// What the agent answers about files.
 
 import type { FileLinkView, StorageUse, Transfer } from '@rockpool/client-core';
+import type { Named } from '../../agent/pool-events.ts';
 
 /** Smaller files and folders are always copied: the copy costs little, and stays when the original changes. */
 export const IN_PLACE_BYTES_MIN = 4 * 1024 * 1024;
 
 /** How long a link works, unless a time is given. */
 export const LINK_LIFE_MS = 24 * 3_600_000;
-
-interface Named {
-  readonly id: string;
-  readonly name: string;
-}
 
 export interface Offered {
   readonly entryId: string;
@@ -78,38 +74,29 @@ export interface CacheUse extends StorageUse {
   readonly limitBytes: number;
   readonly askAboveBytes: number;
   readonly freeBytes?: number;
-  /** By this request. */
+  /** What the request has freed, if it was asked to. */
   readonly freedBytes?: number;
 }
 
 export const FILE_ACTIONS = ['get', 'pause', 'delete', 'keep', 'unkeep', 'retract'] as const;
-export const FILE_LISTS = ['files', 'history', 'cache', 'links'] as const;
-
 export interface FileId {
   readonly pool: string;
   readonly entry: string;
 }
 
-/** Requests that list and manage files. */
-export type FileRequest =
-  /** Begins the one list of this connection. */
-  | { readonly op: 'list'; readonly of: (typeof FILE_LISTS)[number]; readonly pool?: string }
-  /** Returns the next items of that list; none at its end. */
-  | { readonly op: 'listPage' }
-  /** Finds a file by its whole or short id, or by its name. Returns a ListedFile. */
-  | { readonly op: 'findFile'; readonly choice: string; readonly pool?: string }
-  | ({ readonly op: 'changeFile'; readonly action: (typeof FILE_ACTIONS)[number] } & FileId)
-  /** Returns the id of "My devices", whatever other pools are called. */
-  | { readonly op: 'ownPool' }
-  /** Returns a ListedLink. */
-  | ({ readonly op: 'link'; readonly lifeMs: number; readonly isOnce: boolean } & FileId)
-  | { readonly op: 'unlink'; readonly id: string }
-  /** Makes the given changes, and returns a CacheUse. `pool` applies to `askAboveBytes` and `freeBytes`. */
-  | {
-      readonly op: 'cache';
-      readonly pool?: string;
-      readonly limitBytes?: number;
-      /** Null removes the limit of the pool. */
-      readonly askAboveBytes?: number | null;
-      readonly freeBytes?: number;
-    };
+/** A file of a pool, ready to be saved. */
+export interface CompleteFile {
+  readonly pool: Named;
+  readonly entry: string;
+  readonly name: string;
+  readonly size: number;
+  readonly from: string;
+  readonly isWhisper?: true;
+  readonly mediaType?: string;
+  readonly folder?: { readonly name: string; readonly files: number };
+  /** The name of its content in the data directory. */
+  readonly blob?: string;
+}
+
+/** Files whose delivery one request can await. */
+export const DELIVERIES_MAX = 1000;

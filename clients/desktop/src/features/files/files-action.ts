@@ -5,6 +5,7 @@ import type { LiveLine } from '../../cli/live-line.ts';
 import { AGENT_OPTIONS, type AgentTask } from '../../cli/with-agent.ts';
 import { jsonLine, plainLine } from '../../platform/plain-text.ts';
 import type { ListedFile } from './file-types.ts';
+import { FILES } from './requests.ts';
 
 export const FILES_OPTIONS = {
   ...AGENT_OPTIONS,
@@ -42,7 +43,7 @@ export interface FilesAction {
 
 /** Throws FILE_UNKNOWN or FILE_AMBIGUOUS. */
 export async function fileNamed({ agent, source }: FilesTask, choice: string): Promise<ListedFile> {
-  return (await agent.request({ op: 'findFile', choice, ...source })) as ListedFile;
+  return await agent.request(FILES.findFile, { choice, ...source });
 }
 
 /** Prints the event with --json, and otherwise the sentence for the person. */

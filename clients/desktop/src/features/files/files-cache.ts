@@ -6,6 +6,7 @@ import { textTable } from '../../cli/text-table.ts';
 import { jsonLine } from '../../platform/plain-text.ts';
 import type { CacheUse, PoolUse } from './file-types.ts';
 import type { FilesAction } from './files-action.ts';
+import { FILES, listOf } from './requests.ts';
 
 const NO_LIMIT = Number.MAX_SAFE_INTEGER;
 
@@ -24,8 +25,8 @@ export const cacheAction: FilesAction = {
       }),
     };
     return async ({ agent, source, line, json }) => {
-      const use = (await agent.request({ op: 'cache', ...source, ...changes })) as CacheUse;
-      const all = await agent.list<PoolUse>({ of: 'cache' });
+      const use = await agent.request(FILES.cache, { ...source, ...changes });
+      const all = await listOf(agent, { of: 'cache' });
       const pools = all.filter((it) => it.pool.id === (source.pool ?? it.pool.id));
       if (json) return line.printResult(jsonLine({ event: 'cache', ...use, pools }));
       line.printResult(summaryOf(use));

@@ -1,7 +1,7 @@
 // The actions of `rockpool files` that start, stop and delete downloads and offers.
 
+import type { AgentProgress } from '../../agent/control-messages.ts';
 import { progressLine } from '../../cli/progress-line.ts';
-import type { AgentProgress } from '../../control/messages.ts';
 import { plainLine } from '../../platform/plain-text.ts';
 import type { FILE_ACTIONS, ListedFile } from './file-types.ts';
 import {
@@ -11,6 +11,7 @@ import {
   fileNamed,
   report,
 } from './files-action.ts';
+import { FILES } from './requests.ts';
 
 type Change = (typeof FILE_ACTIONS)[number];
 
@@ -41,8 +42,7 @@ function changeAction(
         files.set(file.entry, file);
       }
       for (const file of files.values()) {
-        await task.agent.request({
-          op: 'changeFile',
+        await task.agent.request(FILES.changeFile, {
           action,
           pool: file.pool.id,
           entry: file.entry,
@@ -62,7 +62,7 @@ function reportOn(task: FilesTask, file: ListedFile, [event, words]: readonly [s
   report(task, { event, pool, entry, shortId, name }, `${name} ${words}`);
 }
 
-/** Waits until the agent has all of the file. Resolves to a ReadyFile. */
+/** Waits until the agent has all of the file. */
 export function download({ agent, line }: FilesTask, { pool, entry, name }: ListedFile) {
   let hasWarned = false;
   const onProgress = (progress: AgentProgress) => {
@@ -72,7 +72,7 @@ export function download({ agent, line }: FilesTask, { pool, entry, name }: List
     const later = 'The agent downloads it later, even if you stop this command with Ctrl-C.';
     line.printMessage(plainLine(`Nobody who could have ${name} is online. ${later}`));
   };
-  return agent.request({ op: 'file', pool: pool.id, message: entry }, { onProgress });
+  return agent.request(FILES.file, { pool: pool.id, message: entry }, { onProgress });
 }
 
 export const CHANGE_ACTIONS = {

@@ -3,6 +3,7 @@
 import { lstat } from 'node:fs/promises';
 import { UsageError } from '@rockpool/cli';
 import { bytesInWords } from '@rockpool/client-core';
+import { AGENT } from '../../agent/agent-requests.ts';
 import { choose, shortId } from '../../agent/choose.ts';
 import { localTime } from '../../cli/local-time.ts';
 import { textTable } from '../../cli/text-table.ts';
@@ -11,11 +12,12 @@ import { failureOf } from '../../platform/failure.ts';
 import { jsonLine, plainLine } from '../../platform/plain-text.ts';
 import { durationMs } from '../../platform/read-since.ts';
 import { findFilesToSend, STANDARD_INPUT } from '../../platform/sending/file-to-send.ts';
+import { skippedMessages } from '../../platform/sending/list-folder.ts';
 import { type FileId, LINK_LIFE_MS, type ListedLink } from './file-types.ts';
 import { type FilesAction, type FilesTask, fileNamed, printList, report } from './files-action.ts';
 import { download } from './files-change.ts';
 import { offerItem } from './offer.ts';
-import { skippedMessages } from './send-messages.ts';
+import { FILES, listOf } from './requests.ts';
 
 const LIFE_MS_MAX = 30 * 24 * 3_600_000;
 
@@ -31,12 +33,11 @@ const link: FilesAction = {
       const file = (await isPath(task, choice))
         ? await offerPath(task, choice, isInPlace)
         : await fetched(task, choice);
-      const made = (await task.agent.request({
-        op: 'link',
+      const made = await task.agent.request(FILES.link, {
         ...file,
         lifeMs,
         isOnce,
-      })) as ListedLink;
+      });
       task.line.hide();
       task.line.printResult(task.json ? jsonLine({ event: 'link', ...made }) : made.link);
       const use = `${isOnce ? 'once ' : ''}until ${localTime(made.expiresMs)}`;
@@ -73,7 +74,7 @@ async function fetched(task: FilesTask, choice: string): Promise<FileId> {
 /** Offers it in "My devices", where nobody else sees it. */
 async function offerPath(task: FilesTask, path: string, isInPlace: boolean): Promise<FileId> {
   const { agent, context, signal, line } = task;
-  const pool = (await agent.request({ op: 'ownPool' })) as string;
+  const pool = await agent.request(AGENT.ownPool, {});
   const found = await findFilesToSend([path], { ...context, signal });
   const [item = { path, location: path }] = found;
   for (const message of skippedMessages(path, item.folder?.skipped ?? [])) {
@@ -89,7 +90,7 @@ const links: FilesAction = {
   takes: [],
   options: [],
   prepare: () => async (task) => {
-    const all = await task.agent.list<ListedLink>({ of: 'links', ...task.source });
+    const all = await listOf(task.agent, { of: 'links', ...task.source });
     const rowOf = (it: ListedLink) => [
       shortId(it.id),
       it.name,
@@ -110,14 +111,14 @@ const unlink: FilesAction = {
   takes: ['LINK…'],
   options: [],
   prepare: (choices) => async (task) => {
-    const all = await task.agent.list<ListedLink>({ of: 'links' });
+    const all = await listOf(task.agent, { of: 'links' });
     const chosen = choices.map((choice) => {
       // An error would repeat the choice, and a link is a secret.
       const typed = choice.includes('#') ? 'this link' : choice;
       return all.find(({ link, id }) => link === choice || id === choice) ?? choose(all, typed);
     });
     for (const { id, name, deviceId } of new Set(chosen)) {
-      await task.agent.request({ op: 'unlink', id });
+      await task.agent.request(FILES.unlink, { id });
       const end = deviceId
         ? 'ends as soon as the device that made it is online together with another of yours'
         : 'no longer works';

@@ -3,10 +3,11 @@
 import { bytesInWords, countInWords, pathInWords } from '@rockpool/client-core';
 import { localTime } from '../../cli/local-time.ts';
 import { textTable } from '../../cli/text-table.ts';
-import { withReceivedFile } from '../../platform/saving/received-file.ts';
 import { membersOf } from '../../platform/saving/save-part.ts';
 import type { FileState, ListedFile, ListedTransfer } from './file-types.ts';
 import { type FilesAction, type FilesTask, fileNamed, printList } from './files-action.ts';
+import { listOf } from './requests.ts';
+import { withReceivedFile } from './save-received.ts';
 
 const STATE_WORDS: Readonly<Record<FileState, string>> = {
   here: 'here',
@@ -27,9 +28,7 @@ export const listAction: FilesAction = {
     async (task) => {
       const one = choice === undefined ? undefined : await fileNamed(task, choice);
       if (one?.files !== undefined) return listFolder(task, one);
-      const files = one
-        ? [one]
-        : await task.agent.list<ListedFile>({ of: 'files', ...task.source });
+      const files = one ? [one] : await listOf(task.agent, { of: 'files', ...task.source });
       printList(task, files, { event: 'file', none: 'There are no files yet.', table: fileTable });
     },
 };
@@ -78,7 +77,7 @@ export const historyAction: FilesAction = {
   takes: [],
   options: [],
   prepare: () => async (task) => {
-    const transfers = await task.agent.list<ListedTransfer>({ of: 'history', ...task.source });
+    const transfers = await listOf(task.agent, { of: 'history', ...task.source });
     const titles = ['time', '', 'name', 'size', 'pool', 'who', 'speed', 'device', 'saved as'];
     printList(task, transfers, {
       event: 'transfer',

@@ -4,18 +4,18 @@ import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { type Environment, UsageError } from '@rockpool/cli';
-import type { ReadyFile } from '../../control/messages.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { jsonLine, plainLine } from '../../platform/plain-text.ts';
-import { type ReceivedFile, withReceivedFile } from '../../platform/saving/received-file.ts';
+import type { ReceivedFile } from '../../platform/saving/received-file.ts';
 import { copySlices } from '../../platform/saving/save-file.ts';
 import { membersOf, partAt, savePart } from '../../platform/saving/save-part.ts';
 import { removeLeftovers } from '../../platform/saving/temporary-files.ts';
 import { FileSaver } from './file-saver.ts';
-import type { ListedFile, ListedTransfer } from './file-types.ts';
+import type { ListedFile } from './file-types.ts';
 import { type FilesAction, type FilesTask, fileNamed } from './files-action.ts';
 import { download } from './files-change.ts';
-import { noteSaved } from './save-received.ts';
+import { listOf } from './requests.ts';
+import { noteSaved, withReceivedFile } from './save-received.ts';
 
 const OPENERS: Readonly<Record<string, string>> = { darwin: 'open', win32: 'explorer' };
 /** An opener that still runs after this time has become the file manager. */
@@ -37,7 +37,7 @@ export const saveAction: FilesAction = {
       const directory = isPrinted ? undefined : (into ?? '.');
       if (directory !== undefined) await removeLeftovers(directory);
       if (inside !== undefined) return saveInside(task, file, inside, directory);
-      const ready = (await download(task, file)) as ReadyFile;
+      const ready = await download(task, file);
       if (directory === undefined)
         return withReceivedFile(task.agent, ready, (it) => print(task, it));
       await new FileSaver(task, task.line, directory, task.json).save(ready);
@@ -91,7 +91,7 @@ export const showAction: FilesAction = {
     ([choice = '']) =>
     async (task) => {
       const { pool, entry, name } = await fileNamed(task, choice);
-      const history = await task.agent.list<ListedTransfer>({ of: 'history', pool: pool.id });
+      const history = await listOf(task.agent, { of: 'history', pool: pool.id });
       const path = history.findLast((it) => it.isThisDevice && it.entry === entry)?.savedAs;
       if (path === undefined || !existsSync(path))
         throw new AgentError('FILE_NOT_SAVED', path ?? name);

@@ -1,6 +1,6 @@
 import type { Clock, Id } from '@rockpool/client-core';
+import type { AgentProgress } from '../../agent/control-messages.ts';
 import type { Caller } from '../../agent/control-server.ts';
-import type { AgentProgress } from '../../control/messages.ts';
 
 /** The minimum time between two progress events of a file. Its last event is sent at once. */
 const PROGRESS_INTERVAL_MS = 250;

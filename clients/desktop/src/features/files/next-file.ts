@@ -10,13 +10,14 @@ import type {
   PoolView,
   Rockpool,
 } from '@rockpool/client-core';
+import type { AgentProgress } from '../../agent/control-messages.ts';
 import type { Caller } from '../../agent/control-server.ts';
 import type { Present } from '../../agent/find-messages.ts';
 import { allPools, countOnlineDevices, fileEntries } from '../../agent/pool-facts.ts';
 import { waitForView } from '../../agent/wait-for-view.ts';
-import type { AgentProgress, ReadyFile } from '../../control/messages.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { Downloads } from './downloads.ts';
+import type { CompleteFile } from './file-types.ts';
 import { Patience } from './patience.ts';
 import type { SavedFiles } from './saved-files.ts';
 
@@ -42,7 +43,7 @@ interface OfferedFile {
 }
 
 /** Resolves to null if every file is saved and `wait` is false, or if `isOnce` is set and no more file comes. */
-export async function nextFile(options: NextFileOptions): Promise<ReadyFile | null> {
+export async function nextFile(options: NextFileOptions): Promise<CompleteFile | null> {
   const { rockpool, saved, caller } = options;
   const refused = new AbortController();
   const downloads = new Downloads(options, refused);
@@ -73,7 +74,7 @@ export async function nextFile(options: NextFileOptions): Promise<ReadyFile | nu
   try {
     for (;;) {
       const file = await waitForView(rockpool, signal, select);
-      const ready = file && (await readyFile(rockpool, file, signal));
+      const ready = file && (await completeFile(rockpool, file, signal));
       if (ready !== undefined) return ready;
       if (file !== null) saved.release(file.pool.id, file.entry.id);
     }
@@ -93,7 +94,7 @@ export async function wholeFile(
   message: Present,
   gone: AbortSignal,
   onProgress: NextFileOptions['onProgress'],
-): Promise<ReadyFile> {
+): Promise<CompleteFile> {
   const { rockpool } = context;
   if (message.entry.kind !== 'file') throw new AgentError('MESSAGE_NOT_A_FILE');
   const refused = new AbortController();
@@ -110,17 +111,17 @@ export async function wholeFile(
     return undefined;
   };
   for (;;) {
-    const ready = await readyFile(rockpool, await waitForView(rockpool, signal, select), signal);
+    const ready = await completeFile(rockpool, await waitForView(rockpool, signal, select), signal);
     if (ready !== undefined) return ready;
   }
 }
 
 /** Undefined if its content was an original of this device that is lost, so that it must be downloaded. */
-async function readyFile(
+async function completeFile(
   rockpool: Rockpool,
   { pool, entry }: OfferedFile,
   signal: AbortSignal,
-): Promise<ReadyFile | undefined> {
+): Promise<CompleteFile | undefined> {
   const opened = await rockpool.openFile(pool.id, entry.id);
   if (!opened.ok && opened.error.code === 'FILE_ORIGINAL_LOST') {
     // The view shows the loss a little later.

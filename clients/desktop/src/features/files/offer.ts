@@ -2,7 +2,7 @@
 
 import { type FileSource, pathInWords } from '@rockpool/client-core';
 import type { AgentConnection } from '../../agent/control-client.ts';
-import type { Addressing } from '../../control/messages.ts';
+import type { Addressing } from '../../agent/find-messages.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { failureOf } from '../../platform/failure.ts';
 import { NAME_BYTES_PARAMETER } from '../../platform/name-bytes.ts';
@@ -19,6 +19,7 @@ import { mediaTypeOf } from '../../platform/sending/media-type.ts';
 import { fileNameOf, reasonOf } from '../../platform/sending/named-files.ts';
 import { openPipe, slicesOf } from '../../platform/sending/read-pipe.ts';
 import { IN_PLACE_BYTES_MIN, type Offered } from './file-types.ts';
+import { FILES } from './requests.ts';
 
 const NAME_OF_PIPES = 'data';
 const NAMELESS_PIPE = /^(-|\/dev\/stdin|\/(dev|proc\/self)\/fd\/\d+)$/;
@@ -115,13 +116,14 @@ async function offerOriginal(
   { to, again, isInPlace, onRead }: OfferOptions,
 ): Promise<OfferedItem | undefined> {
   const record = encodeOriginal(original);
-  const offered = (await agent.request(
-    { op: 'offerOriginal', ...to, name, mediaType, again, isInPlace, recordBytes: record.length },
+  const offered = await agent.request(
+    FILES.offerOriginal,
+    { ...to, name, mediaType, again, isInPlace, recordBytes: record.length },
     {
       read: async (offset, length) => record.subarray(offset, offset + length),
       onProgress: ({ bytes, size }) => onRead?.({ name, bytes, size }),
     },
-  )) as Offered | null;
+  );
   if (offered === null) return undefined;
   return { ...offered, name, ...(offered.isInPlace && { original }) };
 }
@@ -135,8 +137,8 @@ async function offerSlices(
     onRead?.({ name, size, bytes: offset });
     return read(offset, length);
   };
-  const request = { op: 'offer', ...to, name, size, mediaType, ...(again && { again }) } as const;
-  return { ...((await agent.request(request, { read: readSlice })) as Offered), name, size };
+  const offer = { ...to, name, size, mediaType, ...(again && { again }) };
+  return { ...(await agent.request(FILES.offer, offer, { read: readSlice })), name, size };
 }
 
 async function offerPipe(agent: AgentConnection, item: ItemToSend, options: OfferOptions) {
@@ -156,8 +158,8 @@ async function offerPipe(agent: AgentConnection, item: ItemToSend, options: Offe
     });
   };
   try {
-    const request = { op: 'offerPipe', ...to, name, mediaType: mediaTypeOf(name), again } as const;
-    return { ...((await agent.request(request, { read })) as Offered), name };
+    const offer = { ...to, name, mediaType: mediaTypeOf(name), again };
+    return { ...(await agent.request(FILES.offerPipe, offer, { read })), name };
   } catch (error) {
     throw unreadable ?? error;
   } finally {

@@ -1,6 +1,7 @@
 // `rockpool receive`: saves each file and folder that others offer once.
 
 import { type CommandContext, readOptions, type Subcommand, UsageError } from '@rockpool/cli';
+import type { AgentProgress } from '../../agent/control-messages.ts';
 import { shortMessageId } from '../../agent/find-messages.ts';
 import { LiveLine } from '../../cli/live-line.ts';
 import {
@@ -10,11 +11,11 @@ import {
   sourceOf,
   withAgent,
 } from '../../cli/with-agent.ts';
-import type { AgentProgress, ReadyFile } from '../../control/messages.ts';
 import { plainLine } from '../../platform/plain-text.ts';
 import { removeLeftovers } from '../../platform/saving/temporary-files.ts';
 import { tellOfPause } from '../limits/limits-command.ts';
 import { FileSaver } from './file-saver.ts';
+import { FILES } from './requests.ts';
 
 /** Delays the message about waiting, so that it does not appear if a file is ready. */
 const WAITING_MESSAGE_DELAY_MS = 300;
@@ -76,10 +77,10 @@ export const receiveCommand: Subcommand = {
       for (let wait = !isOnce; ; wait = follow) {
         waiting = setTimeout(announceWaiting, WAITING_MESSAGE_DELAY_MS);
         const file = await task.agent
-          .request({ op: 'next', wait, ...source, ...(isOnce && { isOnce }) }, { onProgress })
+          .request(FILES.next, { wait, ...source, ...(isOnce && { isOnce }) }, { onProgress })
           .finally(() => [waiting, unavailable].forEach(clearTimeout));
         if (file === null) return saver.failIfSkipped();
-        await saver.saveOrSkip(file as ReadyFile);
+        await saver.saveOrSkip(file);
       }
     };
     const run = (task: AgentTask) => receive(task).finally(() => line.hide());

@@ -1,89 +1,180 @@
-// Handles the requests that list and manage files, the cache and links.
+// The requests that offer, fetch, list and manage files, the cache and links.
 
-import type { FileLinkView, Rockpool } from '@rockpool/client-core';
-import { unwrap } from '../../agent/change-requests.ts';
+import type { FileLinkView, FileSource, Id, Rockpool } from '@rockpool/client-core';
+import type { ShapeType } from '@rockpool/protocol';
+import {
+  array,
+  FILE_BYTES_MAX,
+  FILE_NAME_BYTES_MAX,
+  MEDIA_TYPE_BYTES_MAX,
+  map,
+  oneOf,
+  uint,
+} from '@rockpool/protocol';
+import type { AgentConnection } from '../../agent/control-client.ts';
 import type { Caller } from '../../agent/control-server.ts';
-import { waitForView } from '../../agent/wait-for-view.ts';
-import type { FileLimits } from './file-limits.ts';
-import type { CacheUse, FileRequest, ListedLink, PoolUse } from './file-types.ts';
+import { findPresent } from '../../agent/find-messages.ts';
+import type { RequestContext } from '../../agent/request.ts';
+import {
+  anyId,
+  flag,
+  NAME_CHARACTERS_MAX,
+  noInput,
+  orNull,
+  PATH_CHARACTERS_MAX,
+  Pages,
+  request,
+  requestTable,
+  typedText,
+  unwrap,
+} from '../../agent/request.ts';
+import { AgentError } from '../../platform/agent-errors.ts';
+import { SLICE_BYTES_MAX } from '../../platform/frames.ts';
+import { RECORD_BYTES_MAX } from '../../platform/originals/original.ts';
+import type { CacheUse, ListedLink, PoolUse } from './file-types.ts';
+import { DELIVERIES_MAX, FILE_ACTIONS } from './file-types.ts';
+import { limitedProgress } from './limited-progress.ts';
 import { findFile, listFiles, listTransfers, poolNamed } from './list-files.ts';
-import type { SavedFiles } from './saved-files.ts';
+import { nextFile, wholeFile } from './next-file.ts';
+import { takeOriginal, takePipe, takeSlices } from './take-offers.ts';
+import { waitForDelivery } from './wait-for-delivery.ts';
 
-/** With one more item, a page still fits into a frame. */
-const PAGE_BYTES = 128 * 1024;
+const file = { pool: anyId, entry: anyId };
+const offer = {
+  pool: anyId,
+  name: typedText(FILE_NAME_BYTES_MAX),
+  mediaType: typedText(MEDIA_TYPE_BYTES_MAX),
+};
+/** `again` makes a new offer even if this device already offers the same file. */
+const offerOptions = { replyTo: anyId, whisperTo: anyId, again: flag };
+const changeShape = map({ ...file, action: oneOf(...FILE_ACTIONS) });
+const sliceShape = map(
+  { ...file, offset: uint(FILE_BYTES_MAX), length: uint(SLICE_BYTES_MAX) },
+  { isEarly: flag },
+);
+/** `pool` applies to `askAboveBytes` and `freeBytes`. Null removes the limit of that pool. */
+const cacheShape = map(
+  {},
+  { pool: anyId, limitBytes: uint(), askAboveBytes: orNull(uint()), freeBytes: uint() },
+);
 
-interface Context {
-  readonly rockpool: Rockpool;
-  readonly saved: SavedFiles;
-  readonly limits: FileLimits;
-}
+const LISTS = {
+  files: ({ rockpool, gone }: RequestContext, pool?: Id) => listFiles(rockpool, gone, pool),
+  history: async ({ rockpool }: RequestContext, pool?: Id) => listTransfers(rockpool, pool),
+  cache: ({ rockpool }: RequestContext) => useByPool(rockpool),
+  links: async ({ rockpool }: RequestContext, pool?: Id) =>
+    unwrap(await rockpool.fileLinks())
+      .filter(({ poolId }) => poolId === (pool ?? poolId))
+      .map((link) => listedLink(rockpool, link)),
+};
+const pages = new Pages<unknown>();
 
-type RequestOf<Op> = Extract<FileRequest, { op: Op }>;
+export const FILES = requestTable({
+  /** The agent reads slices of the file from the command. */
+  offer: request(map({ ...offer, size: uint(FILE_BYTES_MAX) }, offerOptions), takeSlices),
+  /** The agent reads slices until one is short. */
+  offerPipe: request(map(offer, offerOptions), takePipe),
+  /** The agent reads slices of the record of an original, then the original itself. Returns null if it cannot. */
+  offerOriginal: request(
+    map({ ...offer, recordBytes: uint(RECORD_BYTES_MAX), isInPlace: flag }, offerOptions),
+    takeOriginal,
+  ),
+  /** Waits until a recipient's device, or the named one of the person, has all of each file, or until an original is lost. */
+  delivery: request(
+    map({ pool: anyId, entries: array(anyId, DELIVERIES_MAX) }, { device: anyId }),
+    waitForDelivery,
+  ),
+  /**
+   * Returns the next file that no command has saved. If there is none, `wait` waits until somebody offers one. With `isOnce`, it
+   * does not wait for files that no connected device sends.
+   */
+  next: request(map({ wait: flag }, { pool: anyId, isOnce: flag }), (input, context) =>
+    nextFile({ ...context, ...input, onProgress: limitedProgress(context.clock, context.caller) }),
+  ),
+  /** Downloads the file of this message, and waits until it is complete. */
+  file: request(map({ message: anyId }, { pool: anyId }), async (choice, context) => {
+    const onProgress = limitedProgress(context.clock, context.caller);
+    return wholeFile(context, await findPresent(context, choice), context.gone, onProgress);
+  }),
+  /** With `isEarly`, the file need not be complete, and the agent downloads this slice. */
+  slice: request(sliceShape, readSlice),
+  /** With `isOnlyNoted`, the history gets the path, but `next` still returns the file. */
+  saved: request(
+    map(file, { path: typedText(PATH_CHARACTERS_MAX), isOnlyNoted: flag }),
+    async ({ pool, entry, path, isOnlyNoted }, { rockpool, saved }) => {
+      if (!isOnlyNoted) await saved.markSaved(pool, entry);
+      // The file is saved, even if the history cannot note that.
+      if (path) await rockpool.noteSaved(pool, entry, path);
+    },
+  ),
+  /** Begins the one list of this connection. */
+  list: request(
+    map({ of: oneOf('files', 'history', 'cache', 'links') }, { pool: anyId }),
+    async ({ of, pool }, context) => pages.open(context.caller, await LISTS[of](context, pool)),
+  ),
+  /** Returns the next items of that list, and none at its end. */
+  listPage: request(noInput, (_, { caller }) => pages.next(caller)),
+  /** Finds a file by its whole or short id, or by its name. */
+  findFile: request(
+    map({ choice: typedText(NAME_CHARACTERS_MAX) }, { pool: anyId }),
+    (input, { rockpool, gone }) => findFile(rockpool, gone, input),
+  ),
+  changeFile: request(changeShape, changeFile),
+  /** Makes the given changes, and returns the state after them. */
+  cache: request(cacheShape, changeCache),
+  link: request(
+    map({ ...file, lifeMs: uint(), isOnce: flag }),
+    async ({ pool, entry, ...options }, { rockpool }) =>
+      listedLink(rockpool, unwrap(await rockpool.createFileLink(pool, entry, options))),
+  ),
+  unlink: request(map({ id: anyId }), async ({ id }, { rockpool }) =>
+    unwrap(await rockpool.revokeFileLink(id)),
+  ),
+});
 
-/** What remains of each connection's list, the next item last. */
-const lists = new WeakMap<Caller, unknown[]>();
-
-export async function answerAboutFiles(
-  context: Context,
-  request: FileRequest,
-  caller: Caller,
-): Promise<unknown> {
-  const { rockpool } = context;
-  switch (request.op) {
-    case 'list':
-      lists.set(caller, (await itemsOf(rockpool, request, caller.gone)).toReversed());
-      return null;
-    case 'listPage':
-      return nextPage(lists.get(caller) ?? []);
-    case 'findFile':
-      return findFile(rockpool, caller.gone, request);
-    case 'changeFile':
-      await changeFile(context, request);
-      return null;
-    case 'cache':
-      return changeCache(context, request);
-    case 'ownPool':
-      return waitForView(rockpool, caller.gone, ({ ownPool }) => ownPool?.id);
-    case 'link': {
-      const { pool, entry, lifeMs, isOnce } = request;
-      const made = await rockpool.createFileLink(pool, entry, { lifeMs, isOnce });
-      return listedLink(rockpool, unwrap(made));
-    }
-    case 'unlink':
-      return unwrap(await rockpool.revokeFileLink(request.id)) ?? null;
+/** Fetches all pages of a list. */
+export async function listOf<Name extends keyof typeof LISTS>(
+  agent: AgentConnection,
+  input: { readonly of: Name; readonly pool?: string },
+) {
+  await agent.request(FILES.list, input);
+  const items: unknown[] = [];
+  for (;;) {
+    const page = await agent.request(FILES.listPage, {});
+    if (page.length === 0) return items as Awaited<ReturnType<(typeof LISTS)[Name]>>;
+    items.push(...page);
   }
 }
 
-async function itemsOf(
-  rockpool: Rockpool,
-  { of, pool }: RequestOf<'list'>,
-  gone: AbortSignal,
-): Promise<readonly unknown[]> {
-  if (of === 'files') return listFiles(rockpool, gone, pool);
-  if (of === 'history') return listTransfers(rockpool, pool);
-  if (of === 'cache') return useByPool(rockpool);
-  const links = unwrap(await rockpool.fileLinks()).filter(
-    (it) => it.poolId === (pool ?? it.poolId),
-  );
-  return links.map((link) => listedLink(rockpool, link));
+/** The file that each connection read last. Opening checks every file of an original folder. */
+const opened = new WeakMap<Caller, { readonly key: string; readonly file: FileSource }>();
+
+async function readSlice(
+  { pool, entry, offset, length, isEarly = false }: ShapeType<typeof sliceShape>,
+  { rockpool, caller }: RequestContext,
+): Promise<Uint8Array> {
+  const open = async () => unwrap(await rockpool.openFile(pool, entry, { isEarly }));
+  const key = `${pool}/${entry}`;
+  const last = opened.get(caller);
+  const file = last?.key === key ? last.file : await open();
+  opened.set(caller, { key, file });
+  try {
+    return await file.read(offset, Math.max(0, Math.min(length, file.size - offset)));
+  } catch (cause) {
+    opened.delete(caller);
+    // It fails with the reason if the original is lost.
+    await open();
+    throw new AgentError(isEarly ? 'FILE_UNAVAILABLE' : 'ENTRY_UNKNOWN', '', { cause });
+  }
 }
 
 function listedLink(rockpool: Rockpool, { poolId, entryId, ...link }: FileLinkView): ListedLink {
   return { ...link, pool: poolNamed(rockpool.view(), poolId), entry: entryId };
 }
 
-function nextPage(rest: unknown[]): readonly unknown[] {
-  const page: unknown[] = [];
-  for (let bytes = 0; bytes < PAGE_BYTES && rest.length > 0; ) {
-    page.push(rest.pop());
-    bytes += Buffer.byteLength(JSON.stringify(page.at(-1)));
-  }
-  return page;
-}
-
 async function changeFile(
-  { rockpool, saved }: Context,
-  { action, pool, entry }: RequestOf<'changeFile'>,
+  { action, pool, entry }: ShapeType<typeof changeShape>,
+  { rockpool, saved }: RequestContext,
 ): Promise<void> {
   if (action === 'get') return unwrap(await rockpool.fetchFile(pool, entry));
   if (action === 'pause') return unwrap(await rockpool.pauseFile(pool, entry));
@@ -95,12 +186,12 @@ async function changeFile(
 }
 
 async function changeCache(
-  { rockpool, limits }: Context,
-  { pool, limitBytes, askAboveBytes, freeBytes: toFree }: RequestOf<'cache'>,
+  { pool, limitBytes, askAboveBytes, freeBytes: toFree }: ShapeType<typeof cacheShape>,
+  { rockpool, fileLimits }: RequestContext,
 ): Promise<CacheUse> {
   if (limitBytes !== undefined) unwrap(await rockpool.setFileSettings({ cacheBytes: limitBytes }));
   if (askAboveBytes !== undefined) await setAskAbove(rockpool, askAboveBytes, pool);
-  await limits.load();
+  await fileLimits.load();
   const freed = toFree === undefined ? {} : unwrap(await rockpool.freeUp(toFree, pool));
   const { settings, pools: _, ...use } = unwrap(await rockpool.storage());
   return {

@@ -1,24 +1,20 @@
 // Saves what the agent has received, as a file or as a folder, and tells the agent where.
 
-import { resolve } from 'node:path';
-import { openFolder } from '@rockpool/client-core';
+import { open } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
+import type { Bytes } from '@rockpool/protocol';
 import type { AgentConnection } from '../../agent/control-client.ts';
-import { type ReadyFile, SAVED_PATH_CHARACTERS_MAX } from '../../control/messages.ts';
+import { PATH_CHARACTERS_MAX } from '../../agent/request.ts';
+import { SLICE_BYTES_MAX } from '../../platform/frames.ts';
 import { NAME_BYTES_PARAMETER } from '../../platform/name-bytes.ts';
 import { attributesIn } from '../../platform/preserved-attributes.ts';
-import { type ReceivedFile, withReceivedFile } from '../../platform/saving/received-file.ts';
-import { codeOf, type SaveOptions, saveFile } from '../../platform/saving/save-file.ts';
-import { type SavedFolder, saveFolder } from '../../platform/saving/save-folder.ts';
-
-/** With these errors a file system refuses a path. */
-const PATH_REFUSALS = ['ENAMETOOLONG', 'EEXIST', 'EILSEQ', 'EINVAL', 'EMLINK'];
-
-export interface Saved extends SavedFolder {
-  /** The number of files, if a folder was saved. */
-  readonly files?: number;
-  /** Why a folder was saved as its archive. */
-  readonly notUnpacked?: 'damaged' | 'pathsRefused';
-}
+import type { ReceivedFile } from '../../platform/saving/received-file.ts';
+import { readerOf } from '../../platform/saving/received-file.ts';
+import { type SaveOptions, saveFile } from '../../platform/saving/save-file.ts';
+import type { Saved } from '../../platform/saving/unpack.ts';
+import { unpackOrSave } from '../../platform/saving/unpack.ts';
+import type { CompleteFile } from './file-types.ts';
+import { FILES } from './requests.ts';
 
 interface Noting {
   /** `rockpool receive` still saves the file. */
@@ -27,7 +23,7 @@ interface Noting {
 
 export async function saveReceived(
   agent: AgentConnection,
-  ready: ReadyFile,
+  ready: CompleteFile,
   options: SaveOptions & Noting,
 ): Promise<Saved> {
   const saved = await withReceivedFile(agent, ready, async (file) => {
@@ -40,37 +36,51 @@ export async function saveReceived(
   return saved;
 }
 
-/** A folder that cannot be unpacked is saved as its archive, so that nothing is lost and later files are not held up. */
-export async function unpackOrSave(
-  archive: ReceivedFile,
-  name: string,
-  options: SaveOptions,
-): Promise<Saved> {
-  const opened = await openArchive(archive);
-  if (opened.ok) {
-    const members = opened.value;
-    const files = members.filter(({ kind }) => kind !== 'folder').length;
-    try {
-      return { ...(await saveFolder({ name, archive, members }, options)), files };
-    } catch (error) {
-      if (!(error instanceof Error) || !PATH_REFUSALS.includes(codeOf(error.cause))) throw error;
-    }
-  }
-  const path = await saveFile(archive, options);
-  return { path, renamed: [], notUnpacked: opened.ok ? 'pathsRefused' : 'damaged' };
-}
-
-/** Copies what it reads, because the paths of the members refer to those bytes. */
-export function openArchive({ size, read }: ReceivedFile) {
-  return openFolder({ size, read: async (...part) => new Uint8Array(await read(...part)) });
-}
-
 export async function noteSaved(
   agent: AgentConnection,
-  { pool, entry }: Pick<ReadyFile, 'pool' | 'entry'>,
+  { pool, entry }: Pick<CompleteFile, 'pool' | 'entry'>,
   savedAs: string,
   { isOnlyNoted = false }: Noting,
 ): Promise<void> {
-  const path = resolve(savedAs).slice(0, SAVED_PATH_CHARACTERS_MAX);
-  await agent.request({ op: 'saved', pool: pool.id, entry, path, isOnlyNoted });
+  const path = resolve(savedAs).slice(0, PATH_CHARACTERS_MAX);
+  await agent.request(FILES.saved, { pool: pool.id, entry, path, isOnlyNoted });
+}
+
+type Wanted = Pick<CompleteFile, 'pool' | 'entry' | 'name' | 'size' | 'blob'>;
+
+/**
+ * Reads the file from its blob if this process may open that, and otherwise in slices over the socket. Without `isEarly` the file
+ * must be complete. With it, the agent downloads just what is read.
+ */
+export async function withReceivedFile<T>(
+  agent: AgentConnection,
+  wanted: Wanted & { readonly isEarly?: boolean },
+  use: (file: ReceivedFile) => Promise<T>,
+): Promise<T> {
+  const { name, size, blob } = wanted;
+  const path = join(agent.dataDirectory, 'blobs', blob ?? '');
+  // The agent may run as another user, or in a container.
+  const handle = blob === undefined ? undefined : await open(path).catch(() => undefined);
+  try {
+    const isWhole = handle !== undefined && (await handle.stat()).size === size;
+    const access = isWhole ? { path, read: readerOf(handle) } : { read: slicesOf(agent, wanted) };
+    return await use({ name, size, ...access });
+  } finally {
+    await handle?.close();
+  }
+}
+
+function slicesOf(
+  agent: AgentConnection,
+  { pool, entry, isEarly }: Wanted & { readonly isEarly?: boolean },
+): ReceivedFile['read'] {
+  const file = { pool: pool.id, entry, ...(isEarly && { isEarly }) };
+  return async (offset, length) => {
+    const slices: Bytes[] = [];
+    for (let at = 0; at < length; at += SLICE_BYTES_MAX) {
+      const part = { offset: offset + at, length: Math.min(SLICE_BYTES_MAX, length - at) };
+      slices.push(await agent.request(FILES.slice, { ...file, ...part }));
+    }
+    return slices.length === 1 && slices[0] ? slices[0] : Buffer.concat(slices);
+  };
 }

@@ -1,9 +1,8 @@
 // The messages of `rockpool send` about the delivery of files.
 
 import { bytesInWords, countInWords } from '@rockpool/client-core';
-import type { Recipient } from '../../control/messages.ts';
+import type { Recipient } from '../../agent/pool-facts.ts';
 import { plainLine } from '../../platform/plain-text.ts';
-import type { Skipped } from '../../platform/sending/list-folder.ts';
 
 const NAMES_SHOWN_MAX = 10;
 
@@ -32,15 +31,6 @@ export function offeredMessage(offer: OfferFacts, pool: Pool): string {
   ]
     .filter(Boolean)
     .join(' ');
-}
-
-/** What was left out of the folder with this path. */
-export function skippedMessages(folder: string, skipped: readonly Skipped[]): readonly string[] {
-  const shown = skipped
-    .slice(0, NAMES_SHOWN_MAX)
-    .map(({ path, reason }) => `Skipped: ${folder.replace(/\/+$/, '')}/${path} ${reason}.`);
-  const more = skipped.length - shown.length;
-  return more > 0 ? [...shown, `Skipped ${more} more; --json lists all.`] : shown;
 }
 
 export function deliveredMessage(

@@ -1,10 +1,10 @@
 // Waits until recipients have the files that a command has offered, and watches their originals meanwhile.
 
-import type { Clock, FileEntry, Id, PoolView, Rockpool } from '@rockpool/client-core';
-import type { Caller } from '../../agent/control-server.ts';
+import type { FileEntry, Id, PoolView } from '@rockpool/client-core';
+import type { AgentProgress } from '../../agent/control-messages.ts';
 import { allPools, fileEntries, recipients } from '../../agent/pool-facts.ts';
+import type { RequestContext } from '../../agent/request.ts';
 import { waitForView } from '../../agent/wait-for-view.ts';
-import type { AgentProgress, Request } from '../../control/messages.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { limitedProgress } from './limited-progress.ts';
 import { checkOriginals } from './lost-originals.ts';
@@ -17,9 +17,8 @@ const CHECK_PAUSE_FACTOR = 20;
 
 /** Resolves when a recipient's device has all of each file, or as soon as the original of one is lost. Reports progress. */
 export async function waitForDelivery(
-  { rockpool, clock }: { readonly rockpool: Rockpool; readonly clock: Clock },
-  request: Extract<Request, { op: 'delivery' }>,
-  caller: Caller,
+  request: { readonly pool: Id; readonly entries: readonly Id[]; readonly device?: Id },
+  { rockpool, clock, caller }: RequestContext,
 ): Promise<null> {
   const pending = new Set(request.entries);
   const onProgress = limitedProgress(clock, caller);

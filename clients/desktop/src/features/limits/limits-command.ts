@@ -19,6 +19,7 @@ import {
   parseHours,
   RATE_MIN,
 } from './limit-settings.ts';
+import { LIMITS } from './requests.ts';
 
 const TEXT = { type: 'string' } as const;
 const NO_LIMIT = ['none', 'unlimited'];
@@ -49,7 +50,7 @@ export const limitsCommand: Subcommand = {
       ...(battery !== undefined && { pauseBattery: readPause('battery', battery) }),
     };
     return withAgent(context, options, async ({ agent }) => {
-      const summary = (await agent.request({ op: 'limits', changes })) as LimitsSummary;
+      const summary = await agent.request(LIMITS.limits, { changes });
       context.terminal.out(options.json ? limitsAsJson(summary) : limitsInWords(summary));
     });
   },
@@ -57,7 +58,7 @@ export const limitsCommand: Subcommand = {
 
 /** Says why a command that transfers files would wait. */
 export async function tellOfPause(agent: AgentConnection, tell: (line: string) => void) {
-  const line = pauseInWords((await agent.request({ op: 'limits', changes: {} })) as LimitsSummary);
+  const line = pauseInWords(await agent.request(LIMITS.limits, { changes: {} }));
   if (line !== undefined) tell(`${line} \`rockpool limits\` changes that.`);
 }
 

@@ -1,7 +1,9 @@
 // The messages and events that one command reads: first stored messages, then what happens from that moment on. The
 // command asks for each page, so that a slow reader does not fill the socket's buffer.
 
-import type { ClientView, Clock, Id, PoolView, Rockpool } from '@rockpool/client-core';
+import type { ClientView, Clock, Id, PoolView } from '@rockpool/client-core';
+import type { ShapeType } from '@rockpool/protocol';
+import { map, uint } from '@rockpool/protocol';
 import { eventOf } from '../../agent/event-of.ts';
 import {
   findMessage,
@@ -15,7 +17,8 @@ import { NewsDelay } from '../../agent/news-delay.ts';
 import type { PoolEvent } from '../../agent/pool-events.ts';
 import { allPools } from '../../agent/pool-facts.ts';
 import { EntryReport, type News } from '../../agent/report-entries.ts';
-import type { FeedOptions } from '../../control/messages.ts';
+import type { RequestContext } from '../../agent/request.ts';
+import { anyId, flag } from '../../agent/request.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 
 /** Fits into a frame. A larger event is a page of its own. */
@@ -25,7 +28,16 @@ const UNREAD_EVENTS_MAX = 200_000;
 /** What a message answers and whom it tags are records of their own, which arrive a moment after it. */
 const NOTES_WAIT_MS = 250;
 
+export const feedShape = map(
+  /** `follow` goes on with what happens later. */
+  { follow: flag },
+  /** `after` is the id of the message after which the feed begins. `last` takes only the newest so many stored messages. */
+  { pool: anyId, sinceMs: uint(), after: anyId, last: uint() },
+);
+export type FeedOptions = ShapeType<typeof feedShape>;
+
 export class EventFeed {
+  readonly #context: RequestContext;
   readonly #options: FeedOptions;
   /** What is sent next, the last one first. */
   #sending: News[] = [];
@@ -36,13 +48,15 @@ export class EventFeed {
   #lateRead: Promise<void> = Promise.resolve();
   #wake = () => {};
 
-  private constructor(options: FeedOptions) {
+  private constructor(context: RequestContext, options: FeedOptions) {
+    this.#context = context;
     this.#options = options;
   }
 
-  /** Lists old messages and follows new events from one view, so that none is missed or repeated. `gone` ends it. */
-  static async open(rockpool: Rockpool, clock: Clock, options: FeedOptions, gone: AbortSignal) {
-    const feed = new EventFeed(options);
+  /** Lists old messages and follows new events from one view, so that none is missed or repeated. */
+  static async open(context: RequestContext, options: FeedOptions) {
+    const { rockpool, clock, gone } = context;
+    const feed = new EventFeed(context, options);
     const source = { rockpool, view: rockpool.view(), gone };
     if (options.follow) feed.#follow(source, clock);
     const stored = await storedMessages(source, options);
@@ -52,7 +66,10 @@ export class EventFeed {
   }
 
   /** Empty at the end of a feed that does not follow. Rejects with EVENTS_LOST. */
-  async nextPage(gone: AbortSignal): Promise<readonly PoolEvent[]> {
+  async nextPage(withFeatures: boolean): Promise<readonly PoolEvent[]> {
+    const { gone, events } = this.#context;
+    const isWanted = (news: News) =>
+      (withFeatures || news.kind !== 'changed') && !this.#wasListed(news);
     while (this.#sending.length === 0 && this.#options.follow) {
       gone.throwIfAborted();
       if (this.#unread.length === 0) {
@@ -61,13 +78,13 @@ export class EventFeed {
           this.#wake = resolve;
         });
       }
-      this.#sending = this.#unread.filter((news) => !this.#wasListed(news)).reverse();
+      this.#sending = this.#unread.filter(isWanted).reverse();
       this.#unread = [];
     }
     const page: PoolEvent[] = [];
     let bytes = 0;
     for (let news = this.#sending.at(-1); news !== undefined; news = this.#sending.at(-1)) {
-      const event = eventOf(news);
+      const event = eventOf(news, events);
       bytes += Buffer.byteLength(JSON.stringify(event));
       if (bytes > PAGE_BYTES_MAX && page.length > 0) break;
       page.push(event);
@@ -111,7 +128,7 @@ export class EventFeed {
   #follow({ rockpool, view: first, gone }: Source, clock: Clock): void {
     gone.throwIfAborted();
     const { pool: only, sinceMs = 0 } = this.#options;
-    const report = new EntryReport(sinceMs, 'with own entries');
+    const report = new EntryReport(sinceMs, this.#context.events, 'with own entries');
     report.update(first);
     const seen = new WeakSet(allPools(first).map(({ lateChanges = [] }) => lateChanges));
     const update = () => {

@@ -2,7 +2,10 @@
 
 import { type CommandContext, readArguments, type Subcommand, UsageError } from '@rockpool/cli';
 import { asEmoji } from '@rockpool/client-core';
+import { AGENT } from '../../agent/agent-requests.ts';
+import type { MessageChoice } from '../../agent/find-messages.ts';
 import type { Message } from '../../agent/pool-events.ts';
+import { ID_CHARACTERS_MAX } from '../../agent/request.ts';
 import {
   AGENT_OPTIONS,
   AGENT_OPTIONS_USAGE,
@@ -11,9 +14,9 @@ import {
   recipientOf,
   withAgent,
 } from '../../cli/with-agent.ts';
-import { ID_CHARACTERS_MAX, type MessageChoice } from '../../control/messages.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { jsonLine, plainLine } from '../../platform/plain-text.ts';
+import { MESSAGES } from './requests.ts';
 import { sayText, TEXT_USAGE, textOf } from './say-command.ts';
 
 const OPTIONS = { ...AGENT_OPTIONS, to: { type: 'string' } } as const;
@@ -38,7 +41,7 @@ export const replyCommand: Subcommand = {
     if (words.length === 0) throw new UsageError('rockpool reply takes ID TEXT');
     return withMessage(context, options, id, async (task, choice) => {
       const { agent } = task;
-      const { pool, entry } = (await agent.request({ op: 'message', ...choice })) as Message;
+      const { pool, entry } = await agent.request(AGENT.message, choice);
       const to = await recipientOf(agent, pool.id);
       await sayText(context, task, { to, words, replyTo: entry, json: options.json });
     });
@@ -64,7 +67,7 @@ export const reactCommand: Subcommand = {
     if (emoji === undefined) throw new UsageError('a reaction is one emoji, such as 👍');
     const isOn = options.remove !== true;
     return withMessage(context, options, id, async ({ agent }, choice) => {
-      const message = await agent.request({ op: 'react', ...choice, emoji, isOn });
+      const message = await agent.request(MESSAGES.react, { ...choice, emoji, isOn });
       const words = isOn ? `Added ${emoji} to` : `Removed ${emoji} from`;
       report(context, options, message, words, { event: 'reacted', emoji, isOn });
     });
@@ -81,7 +84,7 @@ export const editCommand: Subcommand = {
     if (words.length === 0) throw new UsageError('rockpool edit takes ID TEXT');
     return withMessage(context, options, id, async ({ agent, signal }, choice) => {
       const text = await textOf(words, context.terminal.input, signal);
-      const message = await agent.request({ op: 'edit', ...choice, text });
+      const message = await agent.request(MESSAGES.edit, { ...choice, text });
       report(context, options, message, 'Edited', { event: 'edited' });
     });
   },
@@ -95,7 +98,7 @@ export const retractCommand: Subcommand = {
     const { values: options, positionals } = readArguments(context.args, OPTIONS);
     if (positionals.length !== 1) throw new UsageError('rockpool retract takes one ID');
     return withMessage(context, options, positionals[0], async ({ agent }, choice) => {
-      const message = await agent.request({ op: 'retract', ...choice });
+      const message = await agent.request(MESSAGES.retract, choice);
       report(context, options, message, 'Retracted', { event: 'retracted' });
     });
   },
@@ -117,11 +120,11 @@ function withMessage(
 function report(
   { terminal }: CommandContext,
   { json }: AgentOptions,
-  message: unknown,
+  message: Message,
   words: string,
   event: object,
 ): void {
-  const { pool, from, entry, shortId, isMine } = message as Message;
+  const { pool, from, entry, shortId, isMine } = message;
   const whose = isMine ? 'your message' : `the message of ${from.name}`;
   terminal.error(plainLine(`${words} ${whose} in ${pool.name}.`));
   if (json === true) terminal.out(jsonLine({ ...event, pool, entry, shortId }));

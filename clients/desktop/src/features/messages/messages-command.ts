@@ -1,17 +1,21 @@
 // `rockpool messages`: prints stored messages, and then what happens in the pools.
 
 import { type CommandContext, readOptions, type Subcommand, UsageError } from '@rockpool/cli';
+import type { MessageEvents } from '../../agent/message-events.ts';
 import type { PoolEvent } from '../../agent/pool-events.ts';
+import type { AgentFeature } from '../../agent/running-features.ts';
+import { loadEvents } from '../../agent/running-features.ts';
 import { eventInWords } from '../../cli/event-words.ts';
 import { localTime } from '../../cli/local-time.ts';
 import { AGENT_OPTIONS, AGENT_OPTIONS_USAGE, sourceOf, withAgent } from '../../cli/with-agent.ts';
-import { type FeedOptions, LAST_MESSAGES } from '../../control/messages.ts';
 import { jsonLine } from '../../platform/plain-text.ts';
 import { readSince, SINCE_FORMS } from '../../platform/read-since.ts';
+import type { FeedOptions } from './event-feed.ts';
+import { LAST_MESSAGES, openFeed } from './requests.ts';
 
 const NO_ID = ' '.repeat(8);
 
-export const messagesCommand: Subcommand = {
+export const messagesCommand = (features: readonly AgentFeature[]): Subcommand => ({
   name: 'messages',
   summary: 'prints the messages of your pools, with ids for reply and react',
   usage: [
@@ -37,22 +41,22 @@ export const messagesCommand: Subcommand = {
     const range = readRange(options.since, options.last);
     const follow = options.follow === true;
     return withAgent(context, options, async ({ agent }) => {
-      await agent.request({
-        op: 'feed',
+      const events = await loadEvents(features);
+      const feed = await openFeed(agent, {
         ...(await sourceOf(agent, options.from)),
         ...range,
         follow,
       });
       if (follow) terminal.error('Following the messages (press Ctrl-C to stop).');
       let isEmpty = true;
-      for await (const event of agent.feed()) {
-        terminal.out(options.json === true ? jsonLine(event) : eventLine(event));
+      for await (const event of feed) {
+        terminal.out(options.json === true ? jsonLine(event) : eventLine(event, events));
         isEmpty = false;
       }
       if (isEmpty) terminal.error('There are no such messages on this device.');
     });
   },
-};
+});
 
 function readRange(since: string | undefined, last: string | undefined): Partial<FeedOptions> {
   const start = since === undefined ? { last: LAST_MESSAGES } : readSince(since, Date.now());
@@ -63,7 +67,7 @@ function readRange(since: string | undefined, last: string | undefined): Partial
 }
 
 /** An event about a message has the id and the time of that message. */
-function eventLine(event: PoolEvent): string {
+function eventLine(event: PoolEvent, events: readonly MessageEvents[]): string {
   const time = localTime(event.timeMs);
-  return `${'shortId' in event ? event.shortId : NO_ID}  ${time}  ${eventInWords(event)}`;
+  return `${'shortId' in event ? event.shortId : NO_ID}  ${time}  ${eventInWords(event, events)}`;
 }

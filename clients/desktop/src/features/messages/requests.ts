@@ -1,52 +1,114 @@
 // Handles the requests of commands that write, read and change messages.
 
-import type { Clock, Rockpool, SendOptions } from '@rockpool/client-core';
-import { unwrap } from '../../agent/change-requests.ts';
+import type { ActionResult, Delivery, Id } from '@rockpool/client-core';
+import { MESSAGE_TEXT_BYTES_MAX, map } from '@rockpool/protocol';
+import type { AgentConnection } from '../../agent/control-client.ts';
 import type { Caller } from '../../agent/control-server.ts';
 import { messageOf } from '../../agent/event-of.ts';
-import { findPresent, type Source, shortMessageId } from '../../agent/find-messages.ts';
+import type { Addressing, MessageChoice } from '../../agent/find-messages.ts';
+import {
+  findPresent,
+  type Source,
+  sendOptions,
+  shortMessageId,
+} from '../../agent/find-messages.ts';
+import type { Message, Named, PoolEvent } from '../../agent/pool-events.ts';
 import { allPools } from '../../agent/pool-facts.ts';
-import type { Addressing, MessageRequest, Said } from '../../control/messages.ts';
+import type { RequestContext } from '../../agent/request.ts';
+import { anyId, flag, request, requestTable, typedText, unwrap } from '../../agent/request.ts';
+import { waitForView } from '../../agent/wait-for-view.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
-import { EventFeed } from './event-feed.ts';
+import type { FeedOptions } from './event-feed.ts';
+import { EventFeed, feedShape } from './event-feed.ts';
+
+/** Messages that are listed unless a time or a number is given. */
+export const LAST_MESSAGES = 20;
+
+/** The engine says what is an emoji. */
+const EMOJI_CHARACTERS_MAX = 256;
+
+interface SentText {
+  /** Omitted if the text is blank. */
+  readonly entryId?: string;
+  readonly shortId?: string;
+  readonly whisperTo?: Named;
+  /** Recipients of whom no device is online. */
+  readonly waitsFor?: readonly Delivery[];
+}
 
 const feeds = new WeakMap<Caller, EventFeed>();
 
-export async function answerAboutMessages(
-  { rockpool, clock }: { readonly rockpool: Rockpool; readonly clock: Clock },
-  request: MessageRequest,
-  caller: Caller,
-): Promise<unknown> {
-  const { gone } = caller;
-  const source = { rockpool, view: rockpool.view(), gone };
-  if (request.op === 'say') return say(source, request);
-  if (request.op === 'feed') {
-    if (feeds.has(caller)) throw new AgentError('AGENT_VERSION');
-    feeds.set(caller, await EventFeed.open(rockpool, clock, request, gone));
-    return null;
-  }
-  if (request.op === 'feedPage') return feeds.get(caller)?.nextPage(gone) ?? [];
-  const { pool, entry } = await findPresent(source, request);
-  if (request.op === 'react')
-    unwrap(await rockpool.react(pool.id, entry.id, request.emoji, request.isOn));
-  if (request.op === 'edit') unwrap(await rockpool.editText(pool.id, entry.id, request.text));
-  if (request.op === 'retract') unwrap(await rockpool.retract(pool.id, entry.id));
-  return messageOf(pool, entry);
+const text = typedText(MESSAGE_TEXT_BYTES_MAX);
+const inPool = { pool: anyId };
+
+export const MESSAGES = requestTable({
+  say: request(map({ ...inPool, text }, { replyTo: anyId, whisperTo: anyId }), (input, context) =>
+    say(context, input),
+  ),
+  /** Waits until this device of the person has the texts in "My devices". */
+  textDelivery: request(map({ device: anyId }), ({ device }, { rockpool, gone }) =>
+    waitForView(rockpool, gone, ({ ownPool }) =>
+      ownPool?.delivery?.find(({ id }) => id === device)?.waiting === 0 ? null : undefined,
+    ),
+  ),
+  /** Opens the one feed of this connection. A released agent returns null, and refuses `withFeatures`. */
+  feed: request(
+    feedShape,
+    async (options, context): Promise<{ readonly hasFeatures: true } | null> => {
+      if (feeds.has(context.caller)) throw new AgentError('AGENT_VERSION');
+      feeds.set(context.caller, await EventFeed.open(context, options));
+      return { hasFeatures: true };
+    },
+  ),
+  /** Returns the next events, and none at the end. The events of features come only on request, since released commands fail on them. */
+  feedPage: request(
+    map({}, { withFeatures: flag }),
+    ({ withFeatures = false }, { caller }) => feeds.get(caller)?.nextPage(withFeatures) ?? [],
+  ),
+  react: request(
+    map({ message: anyId, emoji: typedText(EMOJI_CHARACTERS_MAX), isOn: flag }, inPool),
+    (input, context) =>
+      change(context, input, (pool, entry) =>
+        context.rockpool.react(pool, entry, input.emoji, input.isOn),
+      ),
+  ),
+  edit: request(map({ message: anyId, text }, inPool), (input, context) =>
+    change(context, input, (pool, entry) => context.rockpool.editText(pool, entry, input.text)),
+  ),
+  retract: request(map({ message: anyId }, inPool), (input, context) =>
+    change(context, input, (pool, entry) => context.rockpool.retract(pool, entry)),
+  ),
+});
+
+/** Resolves when the feed is open, so that it has everything that happens afterwards. */
+export async function openFeed(agent: AgentConnection, options: FeedOptions) {
+  const input = (await agent.request(MESSAGES.feed, options))?.hasFeatures
+    ? { withFeatures: true }
+    : {};
+  return (async function* (): AsyncGenerator<PoolEvent> {
+    for (;;) {
+      const page = await agent.request(MESSAGES.feedPage, input);
+      if (page.length === 0) return;
+      yield* page;
+    }
+  })();
 }
 
-/** The answer to a whisper goes to the other person of that whisper, whatever the command says. */
-export async function sendOptions(
+/** Returns the message as it was before the change. */
+async function change(
+  context: RequestContext,
+  choice: MessageChoice,
+  act: (pool: Id, entry: Id) => Promise<ActionResult<unknown>>,
+): Promise<Message> {
+  const { pool, entry } = await findPresent(context, choice);
+  unwrap(await act(pool.id, entry.id));
+  return messageOf(pool, entry, context.events);
+}
+
+async function say(
   source: Source,
-  { pool, replyTo, whisperTo }: Addressing,
-): Promise<SendOptions> {
-  if (replyTo === undefined) return whisperTo === undefined ? {} : { whisperTo };
-  const { entry } = await findPresent(source, { pool, message: replyTo });
-  const partner = entry.whisperTo && (entry.mine ? entry.whisperTo : entry.author);
-  const to = partner?.userId ?? whisperTo;
-  return { replyTo: entry.id, ...(to !== undefined && { whisperTo: to }) };
-}
-
-async function say(source: Source, request: Extract<MessageRequest, { op: 'say' }>): Promise<Said> {
+  request: Addressing & { readonly text: string },
+): Promise<SentText> {
   const { rockpool } = source;
   const options = await sendOptions(source, request);
   const { entryId } = unwrap(await rockpool.sendText(request.pool, request.text, options));

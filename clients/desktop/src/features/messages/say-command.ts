@@ -3,7 +3,9 @@
 import { type CommandContext, readArguments, type Subcommand, UsageError } from '@rockpool/cli';
 import { countInWords, deliveryInWords } from '@rockpool/client-core';
 import { MESSAGE_TEXT_BYTES_MAX } from '@rockpool/protocol';
+import { AGENT, checkedText } from '../../agent/agent-requests.ts';
 import { choose } from '../../agent/choose.ts';
+import type { Recipient } from '../../agent/pool-facts.ts';
 import {
   AGENT_OPTIONS,
   AGENT_OPTIONS_USAGE,
@@ -12,15 +14,10 @@ import {
   TO_USAGE,
   withAgent,
 } from '../../cli/with-agent.ts';
-import {
-  checkedText,
-  type PoolMembers,
-  type Recipient,
-  type Said,
-} from '../../control/messages.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { jsonLine, plainLine } from '../../platform/plain-text.ts';
 import { waitForSignals } from '../../platform/sending/end-of-input.ts';
+import { MESSAGES } from './requests.ts';
 
 export const TEXT_USAGE =
   '  TEXT               the message, also without quotes; `-` reads it from standard input';
@@ -61,7 +58,7 @@ export const sayCommand: Subcommand = {
       const { device } = pool;
       if (device === undefined || options['no-wait'] === true) return;
       unfinished = `The agent delivers the message when ${device.name} comes online.`;
-      await agent.request({ op: 'textDelivery', device: device.id });
+      await agent.request(MESSAGES.textDelivery, { device: device.id });
       terminal.error(plainLine(`${device.name} has it.`));
       if (json === true) terminal.out(jsonLine({ event: 'delivered', ...said, device }));
     };
@@ -84,7 +81,7 @@ export async function sayText(
   { to: { id, name, devices, device }, words, json, ...addressing }: Saying,
 ) {
   const text = await textOf(words, terminal.input, signal);
-  const sent = (await agent.request({ op: 'say', pool: id, text, ...addressing })) as Said;
+  const sent = await agent.request(MESSAGES.say, { pool: id, text, ...addressing });
   const { entryId: entry, shortId, whisperTo, waitsFor = [] } = sent;
   if (entry === undefined) throw new AgentError('TEXT_EMPTY');
   const awaited = waitsFor.filter((recipient) => recipient.id === (device ?? recipient).id);
@@ -109,7 +106,7 @@ export async function textOf(
 
 async function readerOf({ agent }: AgentTask, pool: Recipient, choice: string): Promise<string> {
   if (pool.isOwn) throw new UsageError('--whisper needs a pool with other people');
-  const { members } = (await agent.request({ op: 'members', pool: pool.id })) as PoolMembers;
+  const { members } = await agent.request(AGENT.members, { pool: pool.id });
   const others = members.filter(({ isMe }) => !isMe);
   return choose(others, choice).id;
 }

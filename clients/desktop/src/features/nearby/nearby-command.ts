@@ -4,9 +4,9 @@ import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { type CommandContext, readArguments, type Subcommand, UsageError } from '@rockpool/cli';
 import { AGENT_OPTIONS_USAGE, withAgent } from '../../cli/with-agent.ts';
-import type { NearbyState } from '../../control/nearby-messages.ts';
 import { jsonLine, plainLine } from '../../platform/plain-text.ts';
 import { NEARBY_OPTIONS, type NearbyOptions, prepareDirectory } from './nearby-task.ts';
+import { NEARBY } from './requests.ts';
 
 /** The options that each action takes beside the common ones. */
 const ACTIONS: Readonly<Record<string, readonly (keyof NearbyOptions)[]>> = {
@@ -65,7 +65,7 @@ function switchOwn(context: CommandContext, options: NearbyOptions, action: 'on'
     const directory =
       action === 'off' ? null : resolve(options.into ?? join(homedir(), 'Downloads'));
     if (directory !== null) await prepareDirectory(directory);
-    const state = (await agent.request({ op: 'nearby', directory })) as NearbyState;
+    const state = await agent.request(NEARBY.nearby, { directory });
     const words =
       directory === null
         ? 'This device does not announce itself on the network any more.'

@@ -3,7 +3,7 @@
 import { isIP } from 'node:net';
 import { type CommandContext, UsageError } from '@rockpool/cli';
 import { foldText } from '@rockpool/client-core';
-import { checkedText } from '../../control/messages.ts';
+import { checkedText } from '../../agent/agent-requests.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { sourceOfOriginal } from '../../platform/originals/read-original.ts';
 import { plainLine } from '../../platform/plain-text.ts';
@@ -12,7 +12,7 @@ import {
   type ItemToSend,
   openFileToSend,
 } from '../../platform/sending/file-to-send.ts';
-import { skippedMessages } from '../files/send-messages.ts';
+import { skippedMessages } from '../../platform/sending/list-folder.ts';
 import { type Found, findNearby } from './discovery.ts';
 import { type NearbyOptions, NearbyTask, parseAddress, spacedDigits } from './nearby-task.ts';
 import { type Sending, sendNearby } from './send-nearby.ts';

@@ -4,17 +4,19 @@ import { access, constants, mkdir } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import { hostname } from 'node:os';
 import type { CommandContext, readArguments } from '@rockpool/cli';
+import type { Given } from '../../agent/control-client.ts';
 import { AgentConnection } from '../../agent/control-client.ts';
+import type { Request } from '../../agent/request.ts';
 import { InputLines } from '../../cli/input-lines.ts';
 import { LiveLine } from '../../cli/live-line.ts';
 import { progressLine } from '../../cli/progress-line.ts';
 import { AGENT_OPTIONS, withExitCode } from '../../cli/with-agent.ts';
-import type { NearbyRequest, NearbyState } from '../../control/nearby-messages.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { jsonLine, plainLine } from '../../platform/plain-text.ts';
 import { saveError } from '../../platform/saving/save-file.ts';
 import { accountDirectory } from '../../platform/settings.ts';
-import type { Self } from './greeting.ts';
+import type { OwnDevice, Self } from './greeting.ts';
+import { NEARBY } from './requests.ts';
 import type { Item } from './send-nearby.ts';
 
 const TYPED_AHEAD_MS = 50;
@@ -56,22 +58,27 @@ export class NearbyTask {
 
   /** Without a running agent, this machine is a stranger to everybody. */
   async self(): Promise<Self> {
-    const ask = async (request: NearbyRequest) => {
-      const directory = await accountDirectory(this.#options, this.#context.env);
-      const agent = await AgentConnection.open(directory);
-      return agent.request(request).finally(() => agent.close());
-    };
-    const state = (await ask({ op: 'nearby' }).catch(() => undefined)) as NearbyState | undefined;
+    const state = await this.#ask(NEARBY.nearby, {});
     const name = this.#options.name?.trim() || state?.name || hostname() || 'Computer';
     if (state === undefined) return { name };
-    const prove = (challenge: string) =>
-      ask({ op: 'nearbyProve', challenge }).then(String, () => '');
-    const check = (challenge: string, proof: string) =>
-      ask({ op: 'nearbyCheck', challenge, proof }).then(
-        (it) => it as string | null,
-        () => null,
+    const device: OwnDevice = {
+      prove: async (challenge) => (await this.#ask(NEARBY.nearbyProve, { challenge })) ?? '',
+      check: async (challenge, proof) =>
+        (await this.#ask(NEARBY.nearbyCheck, { challenge, proof })) ?? null,
+    };
+    return { name, device };
+  }
+
+  /** Undefined if no agent answers. */
+  async #ask<Input, Result>(request: Request<Input, Result>, input: NoInfer<Given<Input>>) {
+    try {
+      const agent = await AgentConnection.open(
+        await accountDirectory(this.#options, this.#context.env),
       );
-    return { name, device: { prove, check } };
+      return await agent.request(request, input).finally(() => agent.close());
+    } catch {
+      return undefined;
+    }
   }
 
   /** Prints an event as JSON, or else its words as a result or a message. */

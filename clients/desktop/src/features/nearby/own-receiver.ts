@@ -2,7 +2,6 @@
 
 import type { Platform, Rockpool } from '@rockpool/client-core';
 import { decodeCbor, encodeCbor, lines, map, oneOf } from '@rockpool/protocol';
-import type { NearbyRequest, NearbyState } from '../../control/nearby-messages.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { type Failure, failureOf } from '../../platform/failure.ts';
 import type { OwnDevice } from './greeting.ts';
@@ -12,15 +11,23 @@ const ROW = 'agent/nearby';
 const ROW_BYTES_MAX = 20_000;
 const rowShape = map({ v: oneOf(1), directory: lines(ROW_BYTES_MAX) });
 
-export type NearbyNews = { readonly from: string } & (
+type NearbyNews = { readonly from: string } & (
   | { readonly path: string }
   | { readonly failure: Failure }
 );
 
+interface NearbyState {
+  /** The name of this device. */
+  readonly name: string;
+  /** Both are set while the agent receives. */
+  readonly directory?: string;
+  readonly port?: number;
+}
+
 export class OwnReceiver {
+  readonly device: OwnDevice;
   readonly #platform: Platform;
   readonly #rockpool: Rockpool;
-  readonly #device: OwnDevice;
   readonly #tell: (news: NearbyNews) => void;
   #running:
     | { readonly directory: string; readonly port: number; stop(): Promise<void> }
@@ -30,7 +37,7 @@ export class OwnReceiver {
   constructor(platform: Platform, rockpool: Rockpool, tell: (news: NearbyNews) => void) {
     this.#platform = platform;
     this.#rockpool = rockpool;
-    this.#device = ownDevice(platform, rockpool);
+    this.device = ownDevice(platform, rockpool);
     this.#tell = tell;
   }
 
@@ -45,10 +52,8 @@ export class OwnReceiver {
     return this.#use(null);
   }
 
-  async answer(request: NearbyRequest): Promise<NearbyState | string | null> {
-    if (request.op === 'nearbyProve') return this.#device.prove(request.challenge);
-    if (request.op === 'nearbyCheck') return this.#device.check(request.challenge, request.proof);
-    const { directory } = request;
+  /** Receives into `directory` from now on, or ends that if it is null. Without it, nothing changes. */
+  async answer({ directory }: { readonly directory?: string | null }): Promise<NearbyState> {
     if (directory !== undefined) {
       const row = directory === null ? undefined : { v: 1, directory };
       if (row && rowShape(row)) throw new AgentError('SAVE_FAILED', directory ?? '');
@@ -73,6 +78,7 @@ export class OwnReceiver {
       this.#running = undefined;
       if (directory !== null) this.#running = await this.#start(directory);
     });
+    // The caller gets the failure.
     this.#last = changed.catch(() => {});
     return changed;
   }
@@ -83,7 +89,7 @@ export class OwnReceiver {
     const { advertise } = await import('./discovery.ts');
     const name = this.#name();
     const { port, close } = await startReceiver({
-      self: { name, device: this.#device },
+      self: { name, device: this.device },
       directory,
       onSaved: (_item, path, from) => this.#tell({ from: from.name, path }),
       onEnd: (from, { error }) => {

@@ -10,7 +10,7 @@ import { AgentError } from '../../platform/agent-errors.ts';
 import { type ReceivedFile, withLocalFile } from '../../platform/saving/received-file.ts';
 import { saveFile } from '../../platform/saving/save-file.ts';
 import { removeLeftovers } from '../../platform/saving/temporary-files.ts';
-import { unpackOrSave } from '../files/save-received.ts';
+import { unpackOrSave } from '../../platform/saving/unpack.ts';
 import { greet, type Other, type Self } from './greeting.ts';
 import type { Item } from './send-nearby.ts';
 import {

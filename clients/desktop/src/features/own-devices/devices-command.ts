@@ -14,9 +14,10 @@ import {
   type AgentTask,
   withAgent,
 } from '../../cli/with-agent.ts';
-import type { AccountSummary, ChangeRequest } from '../../control/messages.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { jsonLine, plainLine } from '../../platform/plain-text.ts';
+import type { AccountSummary } from './requests.ts';
+import { DEVICES } from './requests.ts';
 
 const day = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium' });
 const dayAndTime = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyle: 'short' });
@@ -59,7 +60,7 @@ export const devicesCommand: Subcommand = {
 };
 
 async function accountOf({ agent }: AgentTask): Promise<AccountSummary> {
-  return (await agent.request({ op: 'account' })) as AccountSummary;
+  return await agent.request(DEVICES.account, {});
 }
 
 function list({ terminal }: CommandContext, { json }: AgentOptions, account: AccountSummary): void {
@@ -88,7 +89,7 @@ async function rename(
   { agent }: AgentTask,
   name: string,
 ): Promise<void> {
-  await agent.request({ op: 'renameDevice', name });
+  await agent.request(DEVICES.renameDevice, { name });
   if (json === true) terminal.out(jsonLine({ event: 'renamed', name }));
   else terminal.error(plainLine(`This device is now called ${name}.`));
 }
@@ -109,11 +110,10 @@ async function chooseDevice(task: AgentTask, choice: string): Promise<Device> {
 function withBrowser({ terminal }: CommandContext, options: AgentOptions) {
   return async ({ agent, server }: AgentTask, device?: Device): Promise<void> => {
     const link = `${server}/#account=${device?.id ?? 'devices'}`;
-    const request: ChangeRequest =
-      device === undefined
-        ? { op: 'accountChange', change: 'passkeys' }
-        : { op: 'accountChange', change: 'device', device: device.id };
-    const changed = agent.request(request) as Promise<AccountSummary>;
+    const changed = agent.request(
+      DEVICES.accountChange,
+      device ? { change: 'device', device: device.id } : { change: 'passkeys' },
+    );
     if (options.json === true) terminal.out(jsonLine({ event: 'link', link }));
     else {
       const { isVisible, columns, rows } = new LiveLine(terminal);

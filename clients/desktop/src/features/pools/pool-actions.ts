@@ -1,16 +1,19 @@
 // What `rockpool pools` can change in a pool.
 
 import { type CommandContext, UsageError } from '@rockpool/cli';
-import { countInWords, type InviteView } from '@rockpool/client-core';
+import { countInWords } from '@rockpool/client-core';
 import { INVITE_USES_MAX } from '@rockpool/protocol';
+import { AGENT } from '../../agent/agent-requests.ts';
 import { choose, OTHER_WORDS, shortId } from '../../agent/choose.ts';
 import type { AgentConnection } from '../../agent/control-client.ts';
+import type { Named } from '../../agent/pool-events.ts';
+import type { PoolMembers, PoolSummary } from '../../agent/pool-facts.ts';
 import { textTable } from '../../cli/text-table.ts';
 import { type AgentOptions, poolOf } from '../../cli/with-agent.ts';
-import type { ChangeRequest, PoolMembers, PoolName, PoolSummary } from '../../control/messages.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { jsonLine, plainLine } from '../../platform/plain-text.ts';
 import { connectionRow, faultInWords } from './pool-words.ts';
+import { POOLS } from './requests.ts';
 
 export interface PoolOptions extends AgentOptions {
   readonly people?: string | undefined;
@@ -58,9 +61,7 @@ export const POOL_ACTIONS: Readonly<Record<string, PoolAction | undefined>> = {
     takes: ['NAME'],
     prepare([name = ''], options) {
       return async (use) => {
-        const { poolId: id } = (await use.agent.request({ op: 'newPool', name })) as {
-          poolId: string;
-        };
+        const { poolId: id } = await use.agent.request(POOLS.newPool, { name });
         report(use, options, { event: 'pool', id, name }, 'The pool is ready. You are its owner.');
         if (options['no-keep'] === true) await setKept(use, { id, name }, false, options);
         if (options['on-server'] === true) await keepOnServer(use, { id, name }, options);
@@ -79,9 +80,7 @@ export const POOL_ACTIONS: Readonly<Record<string, PoolAction | undefined>> = {
     prepare([link = ''], options) {
       return async (use) => {
         const invite = await inviteOf(link, use.server);
-        const { poolId: pool } = (await use.agent.request({ op: 'join', invite })) as {
-          poolId: string;
-        };
+        const { poolId: pool } = await use.agent.request(POOLS.join, { invite });
         const text = 'You are a member now. Its name and messages come from the other members.';
         report(use, options, { event: 'joined', id: pool }, text);
       };
@@ -110,7 +109,7 @@ export const POOL_ACTIONS: Readonly<Record<string, PoolAction | undefined>> = {
     use.terminal.out(`\n${textTable(['open invite', 'people left', 'ends'], open)}`);
   }),
   rename: inPool(['NAME'], async (use, { id, name: before }, name, options) => {
-    await use.agent.request({ op: 'renamePool', pool: id, name });
+    await use.agent.request(POOLS.renamePool, { pool: id, name });
     report(use, options, { event: 'pool', id, name }, `${before} is now called ${name}.`);
   }),
   invite: {
@@ -119,7 +118,7 @@ export const POOL_ACTIONS: Readonly<Record<string, PoolAction | undefined>> = {
       const uses = readPeople(options.people);
       return async ({ agent, terminal }) => {
         const { id, name } = await poolOf(agent, choice);
-        const invite = (await agent.request({ op: 'invite', pool: id, uses })) as InviteView;
+        const invite = await agent.request(POOLS.invite, { pool: id, uses });
         const { link, expiryMs } = invite;
         if (options.json === true) {
           return terminal.out(jsonLine({ event: 'invited', pool: { id, name }, ...invite, uses }));
@@ -140,7 +139,7 @@ export const POOL_ACTIONS: Readonly<Record<string, PoolAction | undefined>> = {
       invites.map(({ id }) => ({ id, name: shortId(id) })),
       choice,
     );
-    await use.agent.request({ op: 'withdraw', pool: pool.id, invite });
+    await use.agent.request(POOLS.withdraw, { pool: pool.id, invite });
     report(use, options, { event: 'withdrawn', invite }, 'The link works no more.');
   }),
   remove: inPool(['PERSON'], async (use, pool, choice, options) => {
@@ -149,10 +148,10 @@ export const POOL_ACTIONS: Readonly<Record<string, PoolAction | undefined>> = {
       members.filter(({ isMe }) => !isMe),
       choice,
     );
-    await use.agent.request({ op: 'endMembership', pool: pool.id, user: person.id });
+    await use.agent.request(POOLS.endMembership, { pool: pool.id, user: person.id });
     const withdrawn = options['keep-invites'] === true ? [] : invites;
     for (const { id: invite } of withdrawn) {
-      await use.agent.request({ op: 'withdraw', pool: pool.id, invite });
+      await use.agent.request(POOLS.withdraw, { pool: pool.id, invite });
     }
     const text = `${person.name} gets nothing new of ${pool.name}; what ${person.name} has stays there.`;
     const open = countInWords(withdrawn.length, 'open invite was', 'open invites were');
@@ -162,14 +161,14 @@ export const POOL_ACTIONS: Readonly<Record<string, PoolAction | undefined>> = {
   dismiss: inPool(['PERSON'], async (use, pool, choice, options) => {
     const reported = new Map(pool.reports?.map(({ from }) => [from.id, from]));
     const { id: user, name } = choose([...reported.values()], choice, REPORTED_WORDS);
-    await use.agent.request({ op: 'dismiss', pool: pool.id, user });
+    await use.agent.request(POOLS.dismiss, { pool: pool.id, user });
     const text = `The reports about ${name} are dismissed, on all your devices.`;
     report(use, options, { event: 'dismissed', user, name }, text);
   }),
   leave: inPool([], async (use, pool, _, options) => {
     const { members } = await membersOf(use, pool);
     const me = members.find(({ isMe }) => isMe);
-    await use.agent.request({ op: 'endMembership', pool: pool.id, user: me?.id ?? '' });
+    await use.agent.request(POOLS.endMembership, { pool: pool.id, user: me?.id ?? '' });
     const text = `You have left ${pool.name}. What you wrote stays with the others.`;
     report(use, options, { event: 'left', id: pool.id, name: pool.name }, text);
   }),
@@ -179,26 +178,26 @@ export const POOL_ACTIONS: Readonly<Record<string, PoolAction | undefined>> = {
 
 async function setKept(
   use: Use,
-  { id, name }: PoolName,
+  { id, name }: Named,
   kept: boolean,
   options: PoolOptions,
 ): Promise<void> {
-  await use.agent.request({ op: 'keep', pool: id, isKept: kept });
+  await use.agent.request(POOLS.keep, { pool: id, isKept: kept });
   const text = kept
     ? `Your always-on devices keep ${name}.`
     : `Your always-on devices stay offline in ${name}. They delete its files first when they need room.`;
   report(use, options, { event: 'kept', id, name, kept }, text);
 }
 
-async function keepOnServer(use: Use, { id, name }: PoolName, options: PoolOptions): Promise<void> {
-  await use.agent.request({ op: 'addServerAnchor', pool: id });
+async function keepOnServer(use: Use, { id, name }: Named, options: PoolOptions): Promise<void> {
+  await use.agent.request(POOLS.addServerAnchor, { pool: id });
   const text = `The always-on device of whoever runs the server is a member of ${name} now. It can read everything that it keeps.`;
   report(use, options, { event: 'keptOnServer', id, name }, text);
 }
 
 async function mentionServerAnchor({ agent, terminal }: Use, pool: string): Promise<void> {
   // An agent of an older version refuses the question.
-  if ((await agent.request({ op: 'hasServerAnchor' }).catch(() => false)) !== true) return;
+  if ((await agent.request(POOLS.hasServerAnchor, {}).catch(() => false)) !== true) return;
   terminal.error(
     `Whoever runs the server offers an always-on device, through which messages arrive while nobody else is online. It would be a member, and could read everything that it keeps. To add it: rockpool pools keep ${shortId(pool)} --on-server`,
   );
@@ -221,14 +220,13 @@ function roleAction(role: 'owner' | 'member', result: string): PoolAction {
   return inPool(['PERSON'], async (use, pool, choice, options) => {
     const { members } = await membersOf(use, pool);
     const { id: user, name } = choose(members, choice);
-    await use.agent.request({ op: 'role', pool: pool.id, user, role });
+    await use.agent.request(POOLS.role, { pool: pool.id, user, role });
     report(use, options, { event: 'role', user, name, role }, `${name} ${result}.`);
   });
 }
 
-async function membersOf({ agent }: Use, { id: pool }: PoolSummary): Promise<PoolMembers> {
-  const request: ChangeRequest = { op: 'members', pool };
-  return (await agent.request(request)) as PoolMembers;
+function membersOf({ agent }: Use, { id: pool }: PoolSummary): Promise<PoolMembers> {
+  return agent.request(AGENT.members, { pool });
 }
 
 function report({ terminal }: Use, options: PoolOptions, event: object, text: string): void {

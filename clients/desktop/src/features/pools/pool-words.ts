@@ -1,14 +1,8 @@
-// Describes paths through members, relaying and reports. The names in these texts come from other people.
+// Describes paths through members, and reports. The names in these texts come from other people.
 
-import { bytesInWords, deviceInWords } from '@rockpool/client-core';
+import { deviceInWords } from '@rockpool/client-core';
 import { shortId } from '../../agent/choose.ts';
-import { localTime } from '../../cli/local-time.ts';
-import type { PoolName } from '../../control/messages.ts';
-import type {
-  Connection,
-  RelayingSummary,
-  ReportSummary,
-} from '../../control/reaching-messages.ts';
+import type { Connection, Named, ReportSummary } from '../../agent/pool-events.ts';
 import { plainLine } from '../../platform/plain-text.ts';
 
 const PATHS: Readonly<Record<Connection['path'], string>> = {
@@ -32,7 +26,7 @@ export function connectionRow({ device, path, through, roundTripMs }: Connection
 }
 
 /** What the device has done, and the commands that this person can use. */
-export function faultInWords(pool: PoolName, report: ReportSummary): string {
+export function faultInWords(pool: Named, report: ReportSummary): string {
   const { kind, from, device, deviceName = shortId(device), isMine, isRemovable } = report;
   const who = isMine ? 'Your device' : `A device of ${from.name}`;
   const names = `${shortId(pool.id)} ${shortId(from.id)}`;
@@ -45,23 +39,4 @@ export function faultInWords(pool: PoolName, report: ReportSummary): string {
     `To dismiss this report: rockpool pools dismiss ${names}`,
   ];
   return `${plainLine(pool.name)}  ${lines.map(plainLine).join('\n  ')}`;
-}
-
-export function relayingInWords(relaying: RelayingSummary): string {
-  const { bytesPerDay, usedBytes, resetMs, pause, pairs } = relaying;
-  if (pause === 'off') return 'This device relays nothing. To change that, use --quota.';
-  const pauses = {
-    usedUp: `Paused until ${localTime(resetMs)}: the quota is used up.`,
-    metered: 'Paused while this device is on a metered network.',
-    battery: 'Paused while the battery is low.',
-  };
-  const connected = pairs.map(({ pool, devices }) =>
-    plainLine(`${pool.name}: ${devices.map(deviceInWords).join(' and ')}`),
-  );
-  const now =
-    pairs.length === 0 ? 'Nobody is connected through it now.' : 'Connected through it now:';
-  return [
-    `This device has relayed ${bytesInWords(usedBytes)} of ${bytesInWords(bytesPerDay)} today. It cannot read what it passes on.`,
-    ...(pause === undefined ? [[now, ...connected].join('\n  ')] : [pauses[pause]]),
-  ].join('\n');
 }

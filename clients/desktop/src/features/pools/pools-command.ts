@@ -1,10 +1,11 @@
 // `rockpool pools`: lists the pools that other commands accept for --to and --from, and changes them.
 
 import { type CommandContext, readArguments, type Subcommand, UsageError } from '@rockpool/cli';
+import { AGENT } from '../../agent/agent-requests.ts';
 import { shortId } from '../../agent/choose.ts';
+import type { PoolSummary } from '../../agent/pool-facts.ts';
 import { textTable } from '../../cli/text-table.ts';
 import { AGENT_OPTIONS, AGENT_OPTIONS_USAGE, withAgent } from '../../cli/with-agent.ts';
-import type { PoolSummary } from '../../control/messages.ts';
 import { jsonLine } from '../../platform/plain-text.ts';
 import { POOL_ACTIONS, type PoolOptions } from './pool-actions.ts';
 import { faultInWords } from './pool-words.ts';
@@ -67,7 +68,7 @@ export const poolsCommand: Subcommand = {
 function listPools(context: CommandContext, options: PoolOptions): Promise<number> {
   const { terminal } = context;
   return withAgent(context, options, async ({ agent }) => {
-    const pools = (await agent.request({ op: 'pools' })) as readonly PoolSummary[];
+    const pools = await agent.request(AGENT.pools, {});
     if (options.json === true) {
       for (const pool of pools) terminal.out(jsonLine({ event: 'pool', ...pool }));
     } else if (pools.length === 0) {

@@ -7,10 +7,12 @@ import {
   type Subcommand,
   UsageError,
 } from '@rockpool/cli';
+import { bytesInWords, deviceInWords } from '@rockpool/client-core';
+import { localTime } from '../../cli/local-time.ts';
 import { AGENT_OPTIONS, AGENT_OPTIONS_USAGE, withAgent } from '../../cli/with-agent.ts';
-import type { RelayingSummary } from '../../control/reaching-messages.ts';
-import { jsonLine } from '../../platform/plain-text.ts';
-import { relayingInWords } from '../pools/pool-words.ts';
+import { jsonLine, plainLine } from '../../platform/plain-text.ts';
+import type { RelayingSummary } from './requests.ts';
+import { RELAYING } from './requests.ts';
 
 export const relayingCommand: Subcommand = {
   name: 'relaying',
@@ -34,7 +36,7 @@ export const relayingCommand: Subcommand = {
     }
     const change = options.quota === undefined ? {} : { bytesPerDay: readQuota(options.quota) };
     return withAgent(context, options, async ({ agent }) => {
-      const relaying = (await agent.request({ op: 'relaying', ...change })) as RelayingSummary;
+      const relaying = await agent.request(RELAYING.relaying, { ...change });
       context.terminal.out(
         options.json ? jsonLine({ event: 'relaying', ...relaying }) : relayingInWords(relaying),
       );
@@ -47,4 +49,23 @@ function readQuota(typed: string): number {
   const bytes = ['off', 'no', '0'].includes(typed.trim().toLowerCase()) ? 0 : parseSize(typed);
   if (bytes !== undefined) return bytes;
   throw new UsageError('--quota takes a size with its unit, such as 2GB, or off');
+}
+
+function relayingInWords(relaying: RelayingSummary): string {
+  const { bytesPerDay, usedBytes, resetMs, pause, pairs } = relaying;
+  if (pause === 'off') return 'This device relays nothing. To change that, use --quota.';
+  const pauses = {
+    usedUp: `Paused until ${localTime(resetMs)}: the quota is used up.`,
+    metered: 'Paused while this device is on a metered network.',
+    battery: 'Paused while the battery is low.',
+  };
+  const connected = pairs.map(({ pool, devices }) =>
+    plainLine(`${pool.name}: ${devices.map(deviceInWords).join(' and ')}`),
+  );
+  const now =
+    pairs.length === 0 ? 'Nobody is connected through it now.' : 'Connected through it now:';
+  return [
+    `This device has relayed ${bytesInWords(usedBytes)} of ${bytesInWords(bytesPerDay)} today. It cannot read what it passes on.`,
+    ...(pause === undefined ? [[now, ...connected].join('\n  ')] : [pauses[pause]]),
+  ].join('\n');
 }

@@ -1,5 +1,6 @@
 // The types of `agent.folders`. docs/shared-folders.md explains them.
 
+import type { Choice } from '../../library/api.ts';
 import type {
   FolderCounts,
   FolderDevice,
@@ -12,8 +13,6 @@ import type {
   SharedFolder,
 } from './folder-rows.ts';
 
-/** A folder, pool or member, its name, or the beginning of its name or id. */
-type Choice = string | { readonly id: string };
 type Waiting = { readonly signal?: AbortSignal | undefined };
 
 export interface FolderStatus {
@@ -80,4 +79,11 @@ export interface Folders {
   move(folder: Choice, directory: string): Promise<FolderStatus>;
   set(folder: Choice, settings: { readonly binBytes: number }): Promise<FolderStatus>;
   leave(folder: Choice): Promise<void>;
+}
+
+declare module '../../library/api.ts' {
+  interface Agent {
+    /** Shared folders. */
+    readonly folders: Folders;
+  }
 }

@@ -7,7 +7,6 @@ import type { ClientView, Rockpool } from '@rockpool/client-core';
 import { encodeCbor } from '@rockpool/protocol';
 import { readAnnouncedFolders } from '@rockpool/protocol/live';
 import { choose } from '../../agent/choose.ts';
-import type { Caller } from '../../agent/control-server.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import type { Folder } from './folder.ts';
 import {
@@ -21,7 +20,8 @@ import {
 } from './folder-facts.ts';
 import { isWithin } from './folder-index/paths.ts';
 import { changesOf, giveUp, restoreFiles } from './folder-past.ts';
-import type { FolderRequest, FolderRow } from './folder-rows.ts';
+import type { FolderRequest } from './folder-request.ts';
+import type { FolderRow } from './folder-rows.ts';
 import {
   type FolderTask,
   freeFiles,
@@ -35,35 +35,12 @@ import { reasonOf } from './problem.ts';
 import { pathInFolder } from './requests.ts';
 import type { SharedFolders } from './shared-folders.ts';
 
-/** Well below the size of a message. */
-const PAGE_BYTES = 128 * 1024;
-
 interface Context {
   readonly rockpool: Rockpool;
   readonly folders: SharedFolders;
 }
 
-/** The rows that a command has not fetched yet, last first. */
-const unsent = new WeakMap<AbortSignal, FolderRow[]>();
-
-export async function answerAboutFolders(
-  context: Context,
-  request: FolderRequest,
-  { gone }: Caller,
-): Promise<readonly FolderRow[]> {
-  if (request.action !== 'page')
-    unsent.set(gone, (await rowsFor(context, request, gone)).toReversed());
-  const [rows, page]: [FolderRow[], FolderRow[]] = [unsent.get(gone) ?? [], []];
-  for (let bytes = 0; bytes < PAGE_BYTES; ) {
-    const row = rows.pop();
-    if (row === undefined) break;
-    page.push(row);
-    bytes += Buffer.byteLength(JSON.stringify(row));
-  }
-  return page;
-}
-
-async function rowsFor(
+export async function rowsFor(
   context: Context,
   request: FolderRequest,
   gone: AbortSignal,

@@ -6,7 +6,8 @@ import { ONLY_MISSING } from './folder-advice.ts';
 import { forgetToldBefore } from './folder-facts.ts';
 import { changesIn, type DatedBatch, filesOf } from './folder-index/past.ts';
 import { isWithin } from './folder-index/paths.ts';
-import type { FolderRequest, FolderRow } from './folder-rows.ts';
+import type { FolderRequest } from './folder-request.ts';
+import type { FolderRow } from './folder-rows.ts';
 import {
   type FolderTask,
   isRunning,

@@ -1,9 +1,13 @@
 // What needs a person in a shared folder. A warning is printed when its text changes, so none has a number or a path.
 
+import type { ClientView, PoolView } from '@rockpool/client-core';
 import { shortId } from '../../agent/choose.ts';
+import { allPools } from '../../agent/pool-facts.ts';
+import type { PoolWarning } from '../../agent/pool-warnings.ts';
+import { warningAbout } from '../../agent/pool-warnings.ts';
 import type { Folder } from './folder.ts';
 import { NEEDS_WRITER, PAUSE_ADVICE, PROBLEM_ADVICE, reasonInWords } from './folder-advice.ts';
-import { stateOf } from './folder-facts.ts';
+import { offeredRow, poolWith, stateOf } from './folder-facts.ts';
 import type { SharedFolders } from './shared-folders.ts';
 
 export function folderWarnings(folders: SharedFolders, folder: Folder): readonly string[] {
@@ -25,4 +29,40 @@ export function folderWarnings(folders: SharedFolders, folder: Folder): readonly
       `${subject} has lost files from its bin before their 30 days, for lack of room. ${more}`,
   ];
   return [...problems, ...others.filter((it) => it !== false)];
+}
+
+/** For all shared folders, and for what only a newer version can read. */
+export function allFolderWarnings(
+  view: ClientView,
+  folders: SharedFolders,
+): readonly PoolWarning[] {
+  const ofNewer = allPools(view).flatMap((pool) =>
+    newerFolders(pool, folders).map((message) => warningAbout(view, pool, message, true)),
+  );
+  return [...ofNewer, ...ofFolders(view, folders)];
+}
+
+function ofFolders(view: ClientView, folders: SharedFolders): readonly PoolWarning[] {
+  return [...folders.joined.values()].flatMap((folder) => {
+    const { pool } = offeredRow(view, { ...folder.settings, devices: [] });
+    // At the start, a folder gets its pool a moment after the view does.
+    const isOpening = () =>
+      poolWith(view, pool.id) !== undefined || view.server.status !== 'online';
+    if (!folder.hasPool && isOpening()) return [];
+    return folderWarnings(folders, folder).map((message) => ({
+      pool,
+      message,
+      needsUpdate: false,
+    }));
+  });
+}
+
+function newerFolders({ id }: PoolView, folders: SharedFolders): readonly string[] {
+  const subjects = [...folders.joined.values()]
+    .filter((folder) => folder.settings.pool === id && folders.hasNewerChanges(folder))
+    .map(({ settings }) => `The shared folder ${settings.definition.name} has changes`);
+  if (folders.hasNewerOffer(id)) subjects.push('A device offers a shared folder');
+  return subjects.map(
+    (it) => `${it} that this version cannot read. Update Rockpool on this device.`,
+  );
 }

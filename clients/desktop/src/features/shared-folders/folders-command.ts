@@ -10,6 +10,7 @@ import {
   UsageError,
 } from '@rockpool/cli';
 import { countInWords } from '@rockpool/client-core';
+import { AGENT } from '../../agent/agent-requests.ts';
 import { choose, shortId } from '../../agent/choose.ts';
 import type { AgentConnection } from '../../agent/control-client.ts';
 import { InputLines } from '../../cli/input-lines.ts';
@@ -25,7 +26,8 @@ import { failureOf } from '../../platform/failure.ts';
 import { jsonLine, plainLine } from '../../platform/plain-text.ts';
 import { readSince } from '../../platform/read-since.ts';
 import { ONLY_MISSING } from './folder-advice.ts';
-import { type FolderRequest, type FolderRow, rowsOf } from './folder-rows.ts';
+import type { FolderRequest } from './folder-request.ts';
+import { type FolderRow, rowsOf } from './folder-rows.ts';
 import {
   changeTable,
   folderLines,
@@ -40,8 +42,6 @@ import {
   EXISTING_FILES_MAX,
   pathInFolder,
 } from './requests.ts';
-
-type Asked = Omit<FolderRequest, 'op'>;
 
 const TIME_FORMS = '10m, 2h, 3d, today, yesterday, 2026-12-01 or 2026-12-01T14:00';
 const CHANGES_SINCE = '7d';
@@ -195,7 +195,7 @@ export const foldersCommand: Subcommand = {
 async function agreeToExisting(
   { terminal }: CommandContext,
   { agent, signal }: AgentTask,
-  { folder = '', path = '', isReadOnly }: Asked,
+  { folder = '', path = '', isReadOnly }: FolderRequest,
 ): Promise<void> {
   const count = isReadOnly ? 0 : await countExistingFiles(path);
   if (count === 0) return;
@@ -212,7 +212,11 @@ async function agreeToExisting(
 }
 
 /** People share on each computer, and expect the two to meet. */
-async function warnOfNamesake({ terminal }: CommandContext, agent: AgentConnection, asked: Asked) {
+async function warnOfNamesake(
+  { terminal }: CommandContext,
+  agent: AgentConnection,
+  asked: FolderRequest,
+) {
   const { path = '', name = basename(path) } = asked;
   const all = rowsOf(await askAboutFolders(agent, { action: 'list' }), 'folder');
   const other = all.find((it) => it.state === 'offered' && it.name === name.normalize('NFC'));
@@ -226,7 +230,10 @@ async function warnOfNamesake({ terminal }: CommandContext, agent: AgentConnecti
 }
 
 /** A folder that has paused by itself needs a decision. */
-async function requirePaused(agent: AgentConnection, { folder = '' }: Asked): Promise<void> {
+async function requirePaused(
+  agent: AgentConnection,
+  { folder = '' }: FolderRequest,
+): Promise<void> {
   const status = await askAboutFolders(agent, { action: 'status', folder }).catch(
     (error: unknown) => {
       if (failureOf(error)?.code === 'CHOICE_UNKNOWN') return [];
@@ -242,7 +249,7 @@ async function requirePaused(agent: AgentConnection, { folder = '' }: Asked): Pr
 async function poolFor(agent: AgentConnection, to: string | undefined) {
   // A pool's name could begin with "me".
   if (to !== undefined) return sourceOf(agent, to);
-  return { pool: (await agent.request({ op: 'ownPool' })) as string };
+  return { pool: await agent.request(AGENT.ownPool, {}) };
 }
 
 function checkUse(word: string, given: readonly string[], options: Options): void {
@@ -277,10 +284,14 @@ function checkUse(word: string, given: readonly string[], options: Options): voi
   }
 }
 
-function requestOf(word: string, [first, second]: readonly string[], options: Options): Asked {
+function requestOf(
+  word: string,
+  [first, second]: readonly string[],
+  options: Options,
+): FolderRequest {
   const isDecided = options.fetch || options.delete || options.send;
   const renamed = { 'give-up': 'giveUp', resume: isDecided ? word : 'unpause' }[word];
-  const action = (renamed ?? word) as Asked['action'];
+  const action = (renamed ?? word) as FolderRequest['action'];
   const base = {
     action,
     ...(options.bin !== undefined && { binBytes: readBin(options.bin) }),

@@ -1,20 +1,22 @@
 // The calls of `agent.folders`, as requests to the agent.
 
 import { resolve } from 'node:path';
-import type { Named } from '../../agent/pool-events.ts';
+import { AGENT } from '../../agent/agent-requests.ts';
+import type { Given } from '../../agent/control-client.ts';
 import type { Choice } from '../../library/api.ts';
+import { typed } from '../../library/choices.ts';
 import type { Connections } from '../../library/connections.ts';
-import { typed } from '../../library/typed.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import type { FolderStatus, Folders, JoinFolderOptions, ShareFolderOptions } from './api.ts';
-import { type FolderRequest, type FolderRow, rowsOf } from './folder-rows.ts';
+import type { FolderRequest } from './folder-request.ts';
+import { type FolderRow, rowsOf } from './folder-rows.ts';
 import { askAboutFolders, countExistingFiles, pathInFolder } from './requests.ts';
 
-type Fields = {
-  [Name in keyof Omit<FolderRequest, 'op' | 'action'>]?: FolderRequest[Name] | undefined;
-};
+type Fields = Given<Omit<FolderRequest, 'action'>>;
 
-export function foldersOn(connections: Connections): Folders {
+export const library = (connections: Connections) => ({ folders: foldersOn(connections) });
+
+function foldersOn(connections: Connections): Folders {
   const ask = (
     action: FolderRequest['action'],
     folder: Choice,
@@ -22,7 +24,7 @@ export function foldersOn(connections: Connections): Folders {
     signal?: AbortSignal,
   ) =>
     connections.use((agent) => {
-      return askAboutFolders(agent, { action, folder: typed(folder), ...given(more) });
+      return askAboutFolders(agent, { action, folder: typed(folder), ...more });
     }, signal);
   const at = (path: string | undefined) => ({ path: pathInFolder(path) });
   return {
@@ -70,9 +72,9 @@ function share(connections: Connections, directory: string, options: ShareFolder
     const { pool: choice, name, binBytes } = options;
     const pool =
       choice === undefined
-        ? ((await agent.request({ op: 'ownPool' })) as string)
-        : ((await agent.request({ op: 'pool', choice: typed(choice) })) as Named).id;
-    const more = given({ name, binBytes, writers: options.writers?.map(typed) });
+        ? await agent.request(AGENT.ownPool, {})
+        : (await agent.request(AGENT.pool, { choice: typed(choice) })).id;
+    const more = { name, binBytes, writers: options.writers?.map(typed) };
     const rows = await askAboutFolders(agent, {
       action: 'share',
       path: resolve(directory),
@@ -95,7 +97,7 @@ function join(
     if (!isReadOnly && !shareExisting && (await countExistingFiles(path)) > 0) {
       throw new AgentError('SHARED_FOLDER_NOT_EMPTY', path);
     }
-    const more = given({ isReadOnly, isOnDemand, binBytes });
+    const more = { isReadOnly, isOnDemand, binBytes };
     const rows = await askAboutFolders(agent, {
       action: 'join',
       folder: typed(folder),
@@ -104,10 +106,6 @@ function join(
     });
     return first(fieldsOf(rows, 'folder'));
   });
-}
-
-function given(fields: Fields): Omit<FolderRequest, 'op' | 'action'> {
-  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
 }
 
 function fieldsOf<E extends FolderRow['event']>(rows: readonly FolderRow[], event: E) {

@@ -1,21 +1,34 @@
-// What `rockpool folders` and the library share. It runs in other people's programs too, so in Node 20.
+// The request for shared folders, and what `rockpool folders` and the library share. It runs in other people's programs too, so in Node 20.
 
 import { readdir } from 'node:fs/promises';
 import { join, posix } from 'node:path';
-import type { AgentConnection } from '../../agent/control-client.ts';
+import type { AgentConnection, Given } from '../../agent/control-client.ts';
+import { Pages, request, requestTable } from '../../agent/request.ts';
 import { isLitter } from './folder-index/paths.ts';
-import type { FolderRequest, FolderRow } from './folder-rows.ts';
+import type { FolderRequest } from './folder-request.ts';
+import { folderRequestShape } from './folder-request.ts';
+import type { FolderRow } from './folder-rows.ts';
 
 /** Counting stops here. */
 export const EXISTING_FILES_MAX = 10_000;
 
+const pages = new Pages<FolderRow>();
+
+export const FOLDERS = requestTable({
+  /** Each action returns the first of its rows. `page` returns the next ones, and none at the end. */
+  folders: request(folderRequestShape, async (input, { folderRows, rockpool, caller }) => {
+    if (input.action !== 'page') pages.open(caller, await folderRows(rockpool, input, caller.gone));
+    return pages.next(caller);
+  }),
+});
+
 export async function askAboutFolders(
   agent: AgentConnection,
-  first: Omit<FolderRequest, 'op'>,
+  first: Given<FolderRequest>,
 ): Promise<readonly FolderRow[]> {
   const rows: FolderRow[] = [];
-  for (let request = first; ; request = { action: 'page' }) {
-    const page = (await agent.request({ op: 'folders', ...request })) as readonly FolderRow[];
+  for (let input = first; ; input = { action: 'page' }) {
+    const page = await agent.request(FOLDERS.folders, input);
     if (page.length === 0) return rows;
     rows.push(...page);
   }

@@ -8,6 +8,7 @@ import { AgentError } from '../../platform/agent-errors.ts';
 import { failureOf } from '../../platform/failure.ts';
 import { accountDirectory, originOf, savedServer } from '../../platform/settings.ts';
 import { install, notify, startAtLogin, uninstall } from './desktop-entries.ts';
+import { WINDOW } from './requests.ts';
 import { showWindow } from './show-window.ts';
 import { ensureAgent, isRunning } from './start-agent.ts';
 
@@ -93,17 +94,17 @@ async function open(context: CommandContext, options: Options, text: string | un
   if (options.background) return EXIT.done;
   return withAgent(context, { data }, async ({ agent }) => {
     const fragment = link?.fragment === undefined ? {} : { fragment: link.fragment };
-    const address = (await agent.request({ op: 'window', ...fragment })) as string;
+    const address = await agent.request(WINDOW.window, { ...fragment });
     if (options.print) return terminal.out(address);
     const browser = options.browser ?? env['ROCKPOOL_BROWSER'];
-    const opened = () => agent.request({ op: 'windowOpened' }) as Promise<boolean>;
+    const opened = () => agent.request(WINDOW.windowOpened, {});
     await showWindow({ address, dataDirectory: data, browser, env, opened });
   });
 }
 
 function quitAgent(context: CommandContext, { data, server }: Options): Promise<number> {
   return withAgent(context, { data, server }, async ({ agent, signal }) => {
-    await agent.request({ op: 'quit' });
+    await agent.request(WINDOW.quit, {});
     while (await isRunning(agent.dataDirectory)) await setTimeout(QUIT_POLL_MS, null, { signal });
     context.terminal.out('The agent has stopped.');
   });

@@ -5,6 +5,7 @@ import { open, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { COMMAND_PATH, type CommandContext } from '@rockpool/cli';
+import { AGENT } from '../../agent/agent-requests.ts';
 import { AgentConnection } from '../../agent/control-client.ts';
 import { AGENT_ERRORS, AgentError, type AgentErrorCode } from '../../platform/agent-errors.ts';
 import { failureOf } from '../../platform/failure.ts';
@@ -24,8 +25,8 @@ type Context = Pick<CommandContext, 'env' | 'terminal'>;
 /** Resolves to true if it has started one. */
 export async function ensureAgent(directory: string, context: Context, signal: AbortSignal) {
   if (await isRunning(directory)) return false;
-  const { isLinked } = await import('../../agent/has-account.ts');
-  if ((await savedServer(directory)) === undefined || !(await isLinked(directory))) {
+  const { hasAccount } = await import('../../agent/has-account.ts');
+  if ((await savedServer(directory)) === undefined || !(await hasAccount(directory))) {
     throw new AgentError('WINDOW_NO_ACCOUNT');
   }
   let failure = await start(directory, context.env, signal);
@@ -83,7 +84,7 @@ async function whyUnusable(directory: string): Promise<string | undefined> {
   let agent: AgentConnection | undefined;
   try {
     agent = await AgentConnection.open(directory);
-    await agent.request({ op: 'status' });
+    await agent.request(AGENT.status, {});
     return undefined;
   } catch (error) {
     return failureOf(error)?.code ?? 'AGENT_FAILED';

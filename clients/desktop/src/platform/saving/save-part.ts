@@ -1,12 +1,13 @@
 // Reads and saves one file or folder out of a folder. The agent downloads only the blocks that this needs.
 
 import { type ArchivedMember, pathInWords } from '@rockpool/client-core';
-import { openArchive, type Saved } from '../../features/files/save-received.ts';
 import { AgentError } from '../agent-errors.ts';
 import { ReportedError } from '../failure.ts';
 import type { ReceivedFile } from './received-file.ts';
 import { type SaveOptions, saveFile } from './save-file.ts';
 import { saveFolder } from './save-folder.ts';
+import type { Saved } from './unpack.ts';
+import { openArchive } from './unpack.ts';
 
 const SLASH = 0x2f;
 

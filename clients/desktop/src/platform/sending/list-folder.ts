@@ -98,3 +98,14 @@ function targetOf(link: Buffer): Buffer | undefined {
     return undefined;
   }
 }
+
+const SKIPPED_SHOWN_MAX = 10;
+
+/** What was left out of the folder with this path. */
+export function skippedMessages(folder: string, skipped: readonly Skipped[]): readonly string[] {
+  const shown = skipped
+    .slice(0, SKIPPED_SHOWN_MAX)
+    .map(({ path, reason }) => `Skipped: ${folder.replace(/\/+$/, '')}/${path} ${reason}.`);
+  const more = skipped.length - shown.length;
+  return more > 0 ? [...shown, `Skipped ${more} more; --json lists all.`] : shown;
+}

@@ -1,8 +1,11 @@
 // Reports each device that is online but cannot be reached, and reports it again when it can be reached.
 
 import type { ClientView, DeviceView, Id, PathTrouble, PoolView } from '@rockpool/client-core';
+import { deviceInWords, findMemberDevice } from '@rockpool/client-core';
+import type { AgentHost, Notice, Service } from '../../agent/running-features.ts';
+import { plainLine } from '../../platform/plain-text.ts';
 
-export interface TroubleNews {
+interface TroubleNews {
   readonly pool: PoolView;
   readonly person: { readonly id: Id; readonly name: string };
   readonly device: DeviceView;
@@ -41,4 +44,33 @@ export class TroubleReport {
     // A device that went offline is not reported: that is no network problem.
     return reported !== undefined && (path === 'direct' || path === 'relayed') ? undefined : 'same';
   }
+}
+
+export function start({ tell }: Pick<AgentHost, 'tell'>): Service {
+  const troubles = new TroubleReport();
+  return {
+    onView(view) {
+      for (const news of troubles.update(view)) tell(noticeOf(news));
+    },
+  };
+}
+
+function noticeOf({ pool: { id, name, members }, person, device, trouble }: TroubleNews): Notice {
+  const event = trouble === undefined ? 'reached' : 'unreachable';
+  const through = findMemberDevice(members, device.throughDeviceId);
+  const json = {
+    event,
+    pool: { id, name },
+    from: person,
+    device: device.deviceId,
+    through,
+    ...trouble,
+  };
+  const subject = `${plainLine(name)}  A device of ${plainLine(person.name)}`;
+  if (trouble === undefined) {
+    const way = through ? `, connected through ${plainLine(deviceInWords(through))}` : '';
+    return { json, text: `${subject} can be reached again${way}.` };
+  }
+  const more = '`rockpool doctor --network` tests the connection in detail.';
+  return { json, text: `${subject} cannot be reached. ${trouble.reason} ${trouble.help}\n${more}` };
 }

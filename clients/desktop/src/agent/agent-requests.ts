@@ -1,0 +1,86 @@
+// The requests that belong to no feature, because the commands of all of them find pools, members and messages with them.
+
+import type { ClientView } from '@rockpool/client-core';
+import { MESSAGE_TEXT_BYTES_MAX, map, POOL_NAME_BYTES_MAX } from '@rockpool/protocol';
+import { AgentError } from '../platform/agent-errors.ts';
+import { chooseRecipient } from './choose.ts';
+import { messageOf } from './event-of.ts';
+import { findPresent } from './find-messages.ts';
+import type { Recipient } from './pool-facts.ts';
+import { poolMembers, poolSummaries, poolSummary, poolWithId } from './pool-facts.ts';
+import { warningInWords } from './pool-warnings.ts';
+import type { RequestContext } from './request.ts';
+import { anyId, noInput, request, requestTable, typedText } from './request.ts';
+import { waitForView, waitForViewUpTo } from './wait-for-view.ts';
+
+/** The wait is short, because `rockpool open` must also work offline. */
+const SERVER_WAIT_MS = 2_000;
+
+export interface AgentStatus {
+  readonly server: 'connecting' | 'online' | 'offline';
+  readonly node?: string;
+  readonly pools: number;
+  /** What a person must act on, each with its remedy. */
+  readonly warnings: readonly string[];
+  /** A warning is about data of a newer version. */
+  readonly needsUpdate?: true;
+}
+
+/** A pool is chosen by its name or id, or by the beginning of one of them. An id has 64 characters. */
+export const typedChoice = typedText(POOL_NAME_BYTES_MAX);
+
+export const AGENT = requestTable({
+  status: request(noInput, (_, context) => agentStatus(context)),
+  pools: request(noInput, (_, { view }) => poolSummaries(view)),
+  pool: request(map({ choice: typedChoice }), ({ choice }, { view }): Recipient => {
+    const { pool, device } = chooseRecipient(view, choice);
+    const own = pool === view.ownPool && { isOwn: true as const, ...(device && { device }) };
+    return { ...poolSummary(pool), ...own };
+  }),
+  /** Returns the id of "My devices", whatever other pools are called. */
+  ownPool: request(noInput, (_, { rockpool, gone }) =>
+    waitForView(rockpool, gone, ({ ownPool }) => ownPool?.id),
+  ),
+  members: request(map({ pool: anyId }), ({ pool }, { view }) =>
+    poolMembers(poolWithId(view, pool)),
+  ),
+  message: request(map({ message: anyId }, { pool: anyId }), async (choice, context) => {
+    const { pool, entry } = await findPresent(context, choice);
+    return messageOf(pool, entry, context.events);
+  }),
+});
+
+/** Waits a moment for a server, since only that can say that this device was removed. */
+async function agentStatus({
+  rockpool,
+  clock,
+  gone,
+  ...context
+}: RequestContext): Promise<AgentStatus> {
+  const isSettled = ({ server }: ClientView) =>
+    server.status !== 'connecting' || server.isDeviceUnknown;
+  await waitForViewUpTo(SERVER_WAIT_MS, { rockpool, clock }, gone, isSettled);
+  const { server, me, pools } = rockpool.view();
+  if (server.isDeviceUnknown || me?.isRemoved) throw new AgentError('AGENT_REMOVED');
+  const ofPools = context.warnings();
+  const warnings = [
+    me?.copyWarning,
+    me?.cannotConnect,
+    me?.signInWarning,
+    ...ofPools.map(warningInWords),
+  ];
+  return {
+    server: server.status,
+    ...(server.node === undefined ? {} : { node: server.node }),
+    pools: pools.length,
+    warnings: warnings.filter((warning) => warning !== undefined),
+    ...(ofPools.some(({ needsUpdate }) => needsUpdate) && { needsUpdate: true }),
+  };
+}
+
+/** Throws TEXT_TOO_LONG. */
+export function checkedText(text: string): string {
+  const isTooLong = typeof text === 'string' && Buffer.byteLength(text) > MESSAGE_TEXT_BYTES_MAX;
+  if (isTooLong) throw new AgentError('TEXT_TOO_LONG');
+  return text;
+}

@@ -1,0 +1,140 @@
+// What a feature gives the agent, and the object that starts, asks and stops all of that.
+
+import type { ClientView, Platform, Rockpool } from '@rockpool/client-core';
+import { AgentError } from '../platform/agent-errors.ts';
+import { AGENT } from './agent-requests.ts';
+import type { RequestHandler } from './control-server.ts';
+import type { MessageEvents } from './message-events.ts';
+import type { PoolWarning } from './pool-warnings.ts';
+import { poolAlarms } from './pool-warnings.ts';
+import type { News } from './report-entries.ts';
+import type { Request, Services } from './request.ts';
+import { waitForView } from './wait-for-view.ts';
+
+/** A line of the agent's output. */
+export interface Notice {
+  /** What `--json` prints. */
+  readonly json: object;
+  /** What a person reads. It must be safe to print. */
+  readonly text: string;
+}
+
+export interface AgentHost {
+  readonly platform: Platform;
+  readonly dataDirectory: string;
+  tell(notice: Notice): void;
+  /** Asks all services for their warnings again. That also happens after each change of the view. */
+  checkWarnings(): void;
+}
+
+/** The part of a feature that lives as long as the agent. */
+export interface Service {
+  /** Requests find these in their context. */
+  readonly provides?: Partial<Services>;
+  onSignedIn?(): Promise<void>;
+  /** Called after each change of the view, from the sign-in on. */
+  onView?(view: ClientView): void;
+  /** May add to news before the agent prints it. */
+  markNews?(news: News): News;
+  warnings?(view: ClientView): readonly PoolWarning[];
+  stop?(): unknown;
+}
+
+/** The exports of a feature's service.ts. */
+interface ServiceModule {
+  /** For a service that adds ports to the platform, which the engine and later services then find there. */
+  beforeEngine?(host: AgentHost): Promise<Service & { readonly ports: object }>;
+  start?(host: AgentHost, rockpool: Rockpool): Service | Promise<Service>;
+}
+
+/** Each part is loaded on use, so that a command starts without the code of the others. */
+export interface AgentFeature {
+  readonly requests?: () => Promise<Readonly<Record<string, Request>>>;
+  readonly service?: () => Promise<ServiceModule>;
+  readonly events?: () => Promise<MessageEvents>;
+}
+
+export interface LoadedFeatures {
+  readonly requests: ReadonlyMap<string, Request>;
+  readonly services: readonly ServiceModule[];
+  readonly events: readonly MessageEvents[];
+}
+
+export function loadEvents(features: readonly AgentFeature[]): Promise<readonly MessageEvents[]> {
+  return Promise.all(features.flatMap((it) => it.events?.() ?? []));
+}
+
+export async function loadForAgent(features: readonly AgentFeature[]): Promise<LoadedFeatures> {
+  const [tables, services, events] = await Promise.all([
+    Promise.all(features.flatMap((it) => it.requests?.() ?? [])),
+    Promise.all(features.flatMap((it) => it.service?.() ?? [])),
+    loadEvents(features),
+  ]);
+  const requests = new Map<string, Request>();
+  for (const it of [AGENT, ...tables].flatMap((table) => Object.values<Request>(table))) {
+    if (requests.has(it.op)) throw new Error(`two features declare the request ${it.op}`);
+    requests.set(it.op, it);
+  }
+  return { requests, services, events };
+}
+
+export class RunningFeatures {
+  /** In the order in which they have started. */
+  readonly services: Service[] = [];
+  readonly #features: LoadedFeatures;
+  readonly #host: AgentHost;
+
+  constructor(features: LoadedFeatures, host: AgentHost) {
+    this.#features = features;
+    this.#host = host;
+  }
+
+  async beforeEngine(): Promise<void> {
+    for (const { beforeEngine } of this.#features.services) {
+      if (beforeEngine === undefined) continue;
+      const service = await beforeEngine(this.#host);
+      this.services.push(service);
+      // The platform is not copied, because its `arrivalFragment` changes.
+      Object.assign(this.#host.platform, service.ports);
+    }
+  }
+
+  /** Starts the other services. Resolves to the handler of all requests. */
+  async start(rockpool: Rockpool): Promise<RequestHandler> {
+    for (const { start } of this.#features.services) {
+      if (start !== undefined) this.services.push(await start(this.#host, rockpool));
+    }
+    const { clock, blobs } = this.#host.platform;
+    const { requests, events } = this.#features;
+    const provided: Services = Object.assign({}, ...this.services.map((it) => it.provides));
+    const warnings = () => this.warnings(rockpool.view());
+    const shared = {
+      ...provided,
+      rockpool,
+      clock,
+      blobs,
+      events,
+      warnings,
+      startedMs: clock.nowMs(),
+    };
+    return async ({ op, ...input }, caller) => {
+      const request = requests.get(op);
+      if (request === undefined || request.input(input)) throw new AgentError('AGENT_VERSION');
+      const { gone } = caller;
+      const view = await waitForView(rockpool, gone, (it) =>
+        it.stage === 'starting' ? undefined : it,
+      );
+      if (view.stage !== 'signedIn') throw new AgentError('AGENT_NOT_LINKED');
+      const result = await request.run(input, { ...shared, view, caller, gone });
+      return result instanceof Uint8Array ? { slice: result } : { value: result ?? null };
+    };
+  }
+
+  warnings(view: ClientView): readonly PoolWarning[] {
+    return [...poolAlarms(view), ...this.services.flatMap((it) => it.warnings?.(view) ?? [])];
+  }
+
+  async stop(): Promise<void> {
+    for (const service of this.services) await service.stop?.();
+  }
+}

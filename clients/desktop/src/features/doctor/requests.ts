@@ -1,0 +1,6 @@
+import { noInput, request, requestTable, unwrap } from '../../agent/request.ts';
+
+export const DOCTOR = requestTable({
+  /** Tests the network and the connections. */
+  check: request(noInput, async (_, { rockpool }) => unwrap(await rockpool.checkConnection())),
+});

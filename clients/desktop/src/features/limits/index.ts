@@ -1,0 +1,7 @@
+// Limits how fast and when this device transfers files.
+
+export const commands = {
+  limits: async () => (await import('./limits-command.ts')).limitsCommand,
+};
+export const requests = async () => (await import('./requests.ts')).LIMITS;
+export const service = () => import('./service.ts');

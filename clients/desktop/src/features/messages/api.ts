@@ -1,0 +1,33 @@
+// The library's calls for messages.
+
+import type { Message, PoolEvent } from '../../agent/pool-events.ts';
+import type { Choice, MessageId, Sent, WriteOptions } from '../../library/api.ts';
+
+export interface MessageOptions {
+  /** Without it, all pools, including "My devices". */
+  readonly pool?: Choice | undefined;
+  /** From this time on, or after this message. A string is read like `--since`: `2h`, `2026-12-01`, `all` or an id. */
+  readonly since?: Date | MessageId | undefined;
+  /** Only the newest so many stored messages. */
+  readonly last?: number | undefined;
+}
+
+declare module '../../library/api.ts' {
+  interface Agent {
+    /** Stored messages, the oldest first. Without `since` and `last`, the newest 20. */
+    messages(options?: MessageOptions): Promise<Message[]>;
+    /**
+     * What happens from this call on, each event once. With `since` or `last`, those stored messages come first. Ends with
+     * `close`; rejects with AGENT_STOPPED if the agent ends.
+     */
+    events(options?: MessageOptions): AsyncIterableIterator<PoolEvent>;
+    /** Resolves when the agent has stored the text. It delivers it when others are online. */
+    say(pool: Choice, text: string, options?: WriteOptions): Promise<Sent>;
+    /** The answer to a whisper is a whisper to the same person. */
+    reply(message: MessageId, text: string): Promise<Sent>;
+    /** Adds one emoji, or removes it if `isOn` is false. */
+    react(message: MessageId, emoji: string, isOn?: boolean): Promise<void>;
+    edit(message: MessageId, text: string): Promise<void>;
+    retract(message: MessageId): Promise<void>;
+  }
+}

@@ -1,0 +1,7 @@
+// Hands files to a machine on the same network, without a server.
+
+export const commands = {
+  nearby: async () => (await import('./nearby-command.ts')).nearbyCommand,
+};
+export const requests = async () => (await import('./requests.ts')).NEARBY;
+export const service = () => import('./service.ts');

@@ -1,0 +1,66 @@
+// The requests about the account and its devices.
+
+import type { ClientView, DeviceView } from '@rockpool/client-core';
+import { FULL_NAME_BYTES_MAX, map, oneOf } from '@rockpool/protocol';
+import { anyId, noInput, request, requestTable, typedText, unwrap } from '../../agent/request.ts';
+import { waitForView } from '../../agent/wait-for-view.ts';
+import { AgentError } from '../../platform/agent-errors.ts';
+
+export interface AccountSummary {
+  readonly devices: readonly {
+    readonly id: string;
+    readonly name: string;
+    readonly kind: DeviceView['kind'];
+    readonly isThis: boolean;
+    readonly online: boolean;
+    readonly addedMs: number;
+    readonly lastSeenMs?: number;
+  }[];
+  /** Their ids. */
+  readonly passkeys: readonly string[];
+  /** When the paper key was made; omitted if there is none. */
+  readonly paperKeyMs?: number;
+}
+
+export const DEVICES = requestTable({
+  account: request(noInput, (_, { view }) => accountSummary(view)),
+  renameDevice: request(
+    map({ name: typedText(FULL_NAME_BYTES_MAX) }),
+    async ({ name }, { rockpool }) => unwrap(await rockpool.renameDevice(name)),
+  ),
+  /**
+   * Waits for a change that needs a passkey, which the person makes in the web client: `device` is removed, or a
+   * passkey or paper key changes.
+   */
+  accountChange: request(
+    map({ change: oneOf('device', 'passkeys') }, { device: anyId }),
+    ({ change, device }, { rockpool, view, gone }) => {
+      const before = accountSummary(view);
+      const hasChanged = ({ devices, passkeys, paperKeyMs }: AccountSummary) =>
+        change === 'device'
+          ? !devices.some(({ id }) => id === device)
+          : passkeys.join() !== before.passkeys.join() || paperKeyMs !== before.paperKeyMs;
+      return waitForView(rockpool, gone, (current) => [accountSummary(current)].find(hasChanged));
+    },
+  ),
+});
+
+function accountSummary({ me }: ClientView): AccountSummary {
+  if (me === undefined) throw new AgentError('AGENT_NOT_LINKED');
+  const devices = me.devices.map(
+    ({ deviceId: id, name, kind, isThis, online, addedMs, lastSeenMs }) => {
+      return {
+        id,
+        name: name ?? kind,
+        kind,
+        isThis,
+        online,
+        addedMs,
+        ...(lastSeenMs === undefined ? {} : { lastSeenMs }),
+      };
+    },
+  );
+  const { paperKeyMs } = me;
+  const passkeys = me.passkeys.map(({ passkeyId }) => passkeyId);
+  return { devices, passkeys, ...(paperKeyMs === undefined ? {} : { paperKeyMs }) };
+}

@@ -1,0 +1,45 @@
+// The library's calls for pools.
+
+import type { Connection, Named, ReportSummary } from '../../agent/pool-events.ts';
+import type { Choice } from '../../library/api.ts';
+
+export interface Pool extends Named {
+  readonly members: number;
+  /** Other members who are online. */
+  readonly online: number;
+  /** Other devices that are online, including the person's own. */
+  readonly devices: number;
+  /** For owners: devices that have provably broken the rules. Omitted if there are none. */
+  readonly reports?: readonly ReportSummary[];
+}
+
+export interface Member extends Named {
+  readonly role: 'owner' | 'member';
+  readonly isMe: boolean;
+  readonly online: boolean;
+  /** The id of the invite with which they joined. */
+  readonly invite?: string;
+  /** How this device reaches those of theirs that are its neighbours. Omitted if there are none. */
+  readonly connections?: readonly Connection[];
+}
+
+export interface Invite {
+  readonly id: string;
+  /** Whoever has it can join. */
+  readonly link: string;
+  readonly expiryMs: number;
+}
+
+declare module '../../library/api.ts' {
+  interface Agent {
+    /** Without "My devices", which other calls know as `me`. */
+    pools(): Promise<Pool[]>;
+    members(pool: Choice): Promise<Member[]>;
+    /** For owners. The link admits one person, or `people`. */
+    invite(pool: Choice, options?: { readonly people?: number | undefined }): Promise<Invite>;
+    /** For owners. Makes the link of an invite useless. */
+    withdraw(pool: Choice, invite: Choice): Promise<void>;
+    /** For owners. The member gets nothing new, and keeps what they have. Open invites stay valid. */
+    remove(pool: Choice, member: Choice): Promise<void>;
+  }
+}

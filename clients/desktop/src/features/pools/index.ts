@@ -1,0 +1,8 @@
+// Makes, joins and changes pools, and tells owners of reports.
+
+export const commands = {
+  pools: async () => (await import('./pools-command.ts')).poolsCommand,
+};
+export const requests = async () => (await import('./requests.ts')).POOLS;
+export const service = () => import('./service.ts');
+export const library = async () => (await import('./library.ts')).library;

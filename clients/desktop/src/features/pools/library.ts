@@ -1,0 +1,30 @@
+import { AGENT } from '../../agent/agent-requests.ts';
+import type { Agent } from '../../library/api.ts';
+import { chosenPool, otherMember, typed } from '../../library/choices.ts';
+import type { Connections } from '../../library/connections.ts';
+import { POOLS } from './requests.ts';
+
+export const library = (connections: Connections): Partial<Agent> => ({
+  pools: () => connections.call(async (agent) => [...(await agent.request(AGENT.pools, {}))]),
+  members: (choice) =>
+    connections.call(async (agent) => {
+      const { id: pool } = await chosenPool(agent, choice);
+      return [...(await agent.request(AGENT.members, { pool })).members];
+    }),
+  invite: (choice, { people: uses = 1 } = {}) =>
+    connections.call(async (agent) => {
+      const { id: pool } = await chosenPool(agent, choice);
+      return await agent.request(POOLS.invite, { pool, uses });
+    }),
+  withdraw: (choice, invite) =>
+    connections.call(async (agent) => {
+      const { id: pool } = await chosenPool(agent, choice);
+      await agent.request(POOLS.withdraw, { pool, invite: typed(invite) });
+    }),
+  remove: (choice, member) =>
+    connections.call(async (agent) => {
+      const pool = await chosenPool(agent, choice);
+      const user = await otherMember(agent, pool, member);
+      await agent.request(POOLS.endMembership, { pool: pool.id, user });
+    }),
+});

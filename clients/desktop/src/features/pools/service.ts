@@ -1,0 +1,25 @@
+// Tells an owner of each report once while the agent runs.
+
+import type { ClientView } from '@rockpool/client-core';
+import { reportsOf } from '../../agent/pool-facts.ts';
+import type { AgentHost, Service } from '../../agent/running-features.ts';
+import { faultInWords } from './pool-words.ts';
+
+export function start({ tell }: Pick<AgentHost, 'tell'>): Service {
+  /** The reports of the last view, as `pool/report`. */
+  let known = new Set<string>();
+  const onView = ({ pools }: ClientView) => {
+    const before = known;
+    known = new Set();
+    for (const it of pools) {
+      const pool = { id: it.id, name: it.name };
+      for (const report of reportsOf(it)) {
+        const key = `${pool.id}/${report.id}`;
+        known.add(key);
+        if (!before.has(key))
+          tell({ json: { event: 'report', pool, ...report }, text: faultInWords(pool, report) });
+      }
+    }
+  };
+  return { onView };
+}

@@ -1,0 +1,6 @@
+// Shows and limits what this device passes on between other members.
+
+export const commands = {
+  relaying: async () => (await import('./relaying-command.ts')).relayingCommand,
+};
+export const requests = async () => (await import('./requests.ts')).RELAYING;

@@ -1,0 +1,61 @@
+// What `rockpool folders` and the library ask the agent.
+
+import type { ShapeType } from '@rockpool/protocol';
+import { array, map, oneOf, uint } from '@rockpool/protocol';
+import { FOLDER_WRITERS_MAX } from '@rockpool/protocol/live';
+import { typedChoice } from '../../agent/agent-requests.ts';
+import {
+  anyId,
+  flag,
+  NAME_CHARACTERS_MAX,
+  PATH_CHARACTERS_MAX,
+  typedText,
+} from '../../agent/request.ts';
+
+const FOLDER_ACTIONS = [
+  'list',
+  'share',
+  'join',
+  'status',
+  'paths',
+  'get',
+  'versions',
+  'restore',
+  'resume',
+  'set',
+  'leave',
+  'changes',
+  'wait',
+  'pause',
+  'unpause',
+  'scan',
+  'move',
+  'free',
+  'giveUp',
+  'page',
+] as const;
+
+export const folderRequestShape = map(
+  { action: oneOf(...FOLDER_ACTIONS) },
+  {
+    /** As a person has typed it. */
+    folder: typedText(PATH_CHARACTERS_MAX),
+    /** A path in the folder. For `share`, `join` and `move`, it is the absolute path of the folder's directory. */
+    path: typedText(PATH_CHARACTERS_MAX),
+    pool: anyId,
+    name: typedText(NAME_CHARACTERS_MAX),
+    /** The members who may write beside this person, as they were typed. Without it, everybody may. */
+    writers: array(typedChoice, FOLDER_WRITERS_MAX),
+    isReadOnly: flag,
+    isOnDemand: flag,
+    binBytes: uint(),
+    version: uint(),
+    /** For `restore`, the time to go back to. For `changes`, the time from which they are listed. */
+    timeMs: uint(),
+    isDryRun: flag,
+    how: oneOf('fetch', 'delete'),
+    wait: flag,
+  },
+);
+
+export type FolderRequest = ShapeType<typeof folderRequestShape>;

@@ -1,0 +1,8 @@
+// Keeps directories the same on several devices.
+
+export const commands = {
+  folders: async () => (await import('./folders-command.ts')).foldersCommand,
+};
+export const requests = async () => (await import('./requests.ts')).FOLDERS;
+export const service = () => import('./service.ts');
+export const library = async () => (await import('./library.ts')).library;

@@ -1,0 +1,39 @@
+// Keeps the shared folders of the agent. They speak with other devices through a topic that the engine opens in each pool.
+
+import type { ClientView, Rockpool } from '@rockpool/client-core';
+import type { Services } from '../../agent/request.ts';
+import type { AgentHost } from '../../agent/running-features.ts';
+import { rowsFor } from './folder-actions.ts';
+import type { FolderRequest } from './folder-request.ts';
+import type { FolderRow } from './folder-rows.ts';
+import { allFolderWarnings } from './folder-warnings.ts';
+import { SharedFolders } from './shared-folders.ts';
+
+declare module '../../agent/request.ts' {
+  interface Services {
+    /** The request gets it from here, because commands load requests.ts and should not load all that it needs. */
+    folderRows(
+      rockpool: Rockpool,
+      request: FolderRequest,
+      gone: AbortSignal,
+    ): Promise<readonly FolderRow[]>;
+  }
+}
+
+export async function beforeEngine({ platform, dataDirectory, checkWarnings }: AgentHost) {
+  const { store, transferLimits } = platform;
+  const folders = await SharedFolders.load({
+    store,
+    dataDirectory,
+    ...(transferLimits && { transferLimits }),
+  });
+  folders.onChanged = checkWarnings;
+  const folderRows: Services['folderRows'] = (rockpool, request, gone) =>
+    rowsFor({ rockpool, folders }, request, gone);
+  return {
+    ports: { topics: folders.topics },
+    provides: { folderRows },
+    warnings: (view: ClientView) => allFolderWarnings(view, folders),
+    stop: () => folders.close(),
+  };
+}

@@ -1,0 +1,44 @@
+// Serves the windows of `rockpool open`. The agent listens for windows only from the first request for one on.
+
+import { join } from 'node:path';
+import { INSTALLATION } from '@rockpool/cli';
+import type { Rockpool } from '@rockpool/client-core';
+import type { Services } from '../../agent/request.ts';
+import type { AgentHost, Service } from '../../agent/running-features.ts';
+import type { WindowServer } from './window-server.ts';
+
+declare module '../../agent/request.ts' {
+  interface Services {
+    /** `gone` tells the callers apart. */
+    readonly windows: {
+      invite(fragment: string | undefined, gone: AbortSignal): Promise<string>;
+      wasOpened(gone: AbortSignal): Promise<boolean>;
+    };
+  }
+}
+
+export function start({ platform }: AgentHost, rockpool: Rockpool): Service {
+  const opened = new WeakMap<AbortSignal, Promise<boolean>>();
+  let server: Promise<WindowServer> | undefined;
+  const listen = async () => {
+    const { WindowServer } = await import('./window-server.ts');
+    const { store, clock, sockets } = platform;
+    const webDirectory = join(INSTALLATION, 'clients', 'web', 'dist');
+    return WindowServer.start({ rockpool, store, clock, origin: sockets.origin, webDirectory });
+  };
+  const windows: Services['windows'] = {
+    async invite(fragment, gone) {
+      server ??= listen().catch((error) => {
+        server = undefined;
+        throw error;
+      });
+      const { address, used } = (await server).invite(fragment);
+      opened.set(gone, used);
+      return address;
+    },
+    wasOpened: async (gone) => (await opened.get(gone)) ?? false,
+  };
+  // A failure to listen has reached the request that caused it.
+  const stop = async () => (await server?.catch(() => undefined))?.close();
+  return { provides: { windows }, stop };
+}

@@ -1,0 +1,43 @@
+// Saves a folder from its archive.
+
+import { openFolder } from '@rockpool/client-core';
+import type { ReceivedFile } from './received-file.ts';
+import type { SaveOptions } from './save-file.ts';
+import { codeOf, saveFile } from './save-file.ts';
+import type { SavedFolder } from './save-folder.ts';
+import { saveFolder } from './save-folder.ts';
+
+/** With these errors a file system refuses a path. */
+const PATH_REFUSALS = ['ENAMETOOLONG', 'EEXIST', 'EILSEQ', 'EINVAL', 'EMLINK'];
+
+export interface Saved extends SavedFolder {
+  /** The number of files, if a folder was saved. */
+  readonly files?: number;
+  /** Why a folder was saved as its archive. */
+  readonly notUnpacked?: 'damaged' | 'pathsRefused';
+}
+
+/** A folder that cannot be unpacked is saved as its archive, so that nothing is lost and later files are not held up. */
+export async function unpackOrSave(
+  archive: ReceivedFile,
+  name: string,
+  options: SaveOptions,
+): Promise<Saved> {
+  const opened = await openArchive(archive);
+  if (opened.ok) {
+    const members = opened.value;
+    const files = members.filter(({ kind }) => kind !== 'folder').length;
+    try {
+      return { ...(await saveFolder({ name, archive, members }, options)), files };
+    } catch (error) {
+      if (!(error instanceof Error) || !PATH_REFUSALS.includes(codeOf(error.cause))) throw error;
+    }
+  }
+  const path = await saveFile(archive, options);
+  return { path, renamed: [], notUnpacked: opened.ok ? 'pathsRefused' : 'damaged' };
+}
+
+/** Copies what it reads, because the paths of the members refer to those bytes. */
+export function openArchive({ size, read }: ReceivedFile) {
+  return openFolder({ size, read: async (...part) => new Uint8Array(await read(...part)) });
+}
