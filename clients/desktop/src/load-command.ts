@@ -3,13 +3,21 @@
 import type { Subcommand } from '@rockpool/cli';
 import { loadFeatures } from './features.ts';
 
+const loaded = new Map<string, Subcommand>();
+
 /** By name, in the order of the help. */
 export async function commandLoaders(): Promise<ReadonlyMap<string, () => Promise<Subcommand>>> {
   const features = await loadFeatures();
   const agent = async () => (await import('./cli/agent-command.ts')).agentCommand(features);
-  const others = features.flatMap(({ commands = {} }) => Object.entries(commands));
-  return new Map([
-    ['agent', agent],
-    ...others.map(([name, load]) => [name, () => load(features)] as const),
-  ]);
+  const all = [{ agent }, ...features.map(({ commands = {} }) => commands)];
+  const loaders = new Map<string, () => Promise<Subcommand>>();
+  for (const [name, load] of all.flatMap((commands) => Object.entries(commands))) {
+    if (loaders.has(name)) throw new Error(`two features declare the command ${name}`);
+    loaders.set(name, async () => {
+      const command = loaded.get(name) ?? (await load(features));
+      loaded.set(name, command);
+      return command;
+    });
+  }
+  return loaders;
 }
