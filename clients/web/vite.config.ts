@@ -57,6 +57,8 @@ export default defineConfig({
     assetsInlineLimit: 0,
     modulePreload: { polyfill: false },
     sourcemap: true,
+    // Otherwise the order of the rules would depend on which dialog was opened first.
+    cssCodeSplit: false,
     // e2e/test/first-load.test.ts limits what is transferred.
     chunkSizeWarningLimit: 600,
     // The first load is one file. The bundler would split off what later parts share with it, which compresses worse.

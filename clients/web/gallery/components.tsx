@@ -9,9 +9,8 @@ import { useView } from '../src/platform/services.ts';
 import { Attachments } from '../src/shell/composer/attachments.tsx';
 import type { Outbox, Outgoing } from '../src/shell/composer/outbox.ts';
 import { OutgoingList } from '../src/shell/composer/outgoing-list.tsx';
-import { AlarmBanner } from '../src/shell/conversation/alarm-banner.tsx';
-import { PoolItem } from '../src/shell/rail/pool-item.tsx';
-import { ServerStatus } from '../src/shell/rail/server-status.tsx';
+import { AlarmBanner } from '../src/shell/conversation/conversation.tsx';
+import { PoolItem, ServerStatus } from '../src/shell/rail/pool-rail.tsx';
 import { Avatar } from '../src/ui/avatar.tsx';
 import { Button, IconButton } from '../src/ui/button.tsx';
 import { Caution } from '../src/ui/caution.tsx';
@@ -207,7 +206,7 @@ function Features({ view: { pools, server } }: { readonly view: ClientView }) {
       <Group name="Sending">
         <Attachments draft={{ ...NO_CHANGES, files: [FILE], folders: [] }} />
         <div className="composer-row">
-          <VoiceButton onRecorded={nothing} />
+          <VoiceButton audience="" onRecorded={nothing} />
         </div>
         <OutgoingList items={OUTGOING} outbox={OUTBOX} />
       </Group>

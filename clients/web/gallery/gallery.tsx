@@ -12,17 +12,17 @@ import { PhoneWelcome } from '../src/features/account/welcome/phone-welcome.tsx'
 import { loadLanguage } from '../src/platform/language/load-language.ts';
 import { ServicesContext } from '../src/platform/services.ts';
 import { OPEN_POOL } from '../src/shell/open-pool.ts';
-import { App } from '../src/start/app.tsx';
-import { pretendNotifications } from './notification-scenes.ts';
-import '../src/ui/tokens.css';
+import { App } from '../src/start/page.tsx';
 import { APP_PAGES, pretendApp } from './app-scenes.tsx';
 import { Components } from './components.tsx';
 import { connectionReports } from './connection-reports.ts';
 import { LockedPage, lock, storage } from './fake-lock.tsx';
 import { fakeRockpool } from './fake-rockpool.ts';
+import { pretendNotifications } from './notification-scenes.ts';
 import { me } from './own-devices.ts';
 import { withPseudoData } from './pseudo-data.ts';
 import { scenes } from './scenes.ts';
+import '../src/ui/tokens.css';
 
 const PAGES: Readonly<Record<string, ComponentType>> = {
   ...APP_PAGES,

@@ -1,7 +1,6 @@
 import { createRoot } from 'react-dom/client';
 import { loadLanguage } from './platform/language/load-language.ts';
-import { Page } from './start/page.tsx';
-import type { PageState } from './start/page-state.ts';
+import { Page, type PageState } from './start/page.tsx';
 import { startPage } from './start/start-page.ts';
 import './ui/tokens.css';
 

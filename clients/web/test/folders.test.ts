@@ -5,8 +5,7 @@ import { openReceived } from '../src/features/files/folders/received-folder.ts';
 import { writeFolder } from '../src/features/files/folders/write-folder.ts';
 import { saveContent } from '../src/features/files/save-to-disk.ts';
 import { ungrouped, withAdded } from '../src/shell/composer/attached.ts';
-import { ChosenFolder } from '../src/shell/composer/chosen-folder.ts';
-import { droppedFolder } from '../src/shell/composer/list-folder.ts';
+import { ChosenFolder, droppedFolder } from '../src/shell/composer/chosen-folder.ts';
 import { offerAttachment } from '../src/shell/composer/offer-attachment.ts';
 
 /** A text is a file with that content, and null one that cannot be opened. */

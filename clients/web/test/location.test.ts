@@ -1,6 +1,6 @@
 import { crc32, inflateSync } from 'node:zlib';
 import t from 'tap';
-import { looseFolder } from '../src/shell/composer/list-folder.ts';
+import { looseFolder } from '../src/shell/composer/chosen-folder.ts';
 import { type Attachment, offerAttachment } from '../src/shell/composer/offer-attachment.ts';
 import { eraseLocation } from '../src/shell/location/erase-location.ts';
 import { firstQuestion, subscribeToQuestions } from '../src/shell/location/open-questions.ts';

@@ -2,13 +2,9 @@ import type { MemberView, PoolView } from '@rockpool/client-core';
 import t from 'tap';
 import { tagOffers } from '../src/shell/composer/tag-offers.ts';
 import { rowFacts } from '../src/shell/conversation/row-facts.ts';
-import {
-  allowedActions,
-  type Message,
-  type PoolRights,
-} from '../src/shell/message/allowed-actions.ts';
 import { namesInWords } from '../src/shell/message/people-in-words.ts';
 import { taggedIn } from '../src/shell/message/tags.ts';
+import type { Message } from '../src/shell/rights.ts';
 
 function member(userId: string, name: string, more: Partial<MemberView> = {}): MemberView {
   return { userId, name, role: 'member', isMe: false, ...more } as MemberView;
@@ -86,23 +82,6 @@ t.test(
     for (const text of ['mia@a', 'at @ ', 'https://a.org/@a', '@ann\n']) t.same(offered(text), []);
   },
 );
-
-t.test('only allowed actions are offered', async (t) => {
-  const actions = (entry: Message, pool: object = {}) =>
-    allowedActions(entry, { role: 'member', members, ...pool } as PoolRights, 'other').join(' ');
-  const [asOwner, announcing] = [{ role: 'owner' }, { rules: { writers: 'owners' } }];
-  t.equal(actions(message(ann)), 'react reply whisper copy copyLink save details');
-  t.equal(actions(message(me)), 'react reply edit copy copyLink save details retract');
-  t.match(actions(message(ann), asOwner), /save pin important details retract$/);
-  const proposed = { isPinned: true, importance: { userIds: ['owner'], missing: 1 } };
-  t.match(actions(message(ann, proposed), asOwner), /save unpin confirm unmark details/);
-  t.equal(actions(message(ann, { whisperTo: me }), asOwner), 'reply copy save');
-  t.equal(actions(message(me, { whisperTo: ann })), 'reply copy save retract');
-  t.equal(actions(message(me, { whisperTo: { userId: 'left' } })), 'copy save retract');
-  t.equal(actions(message(owner), announcing), 'react whisper copy copyLink save details');
-  t.equal(actions(message(ann, { whisperTo: me }), announcing), 'copy save');
-  t.equal(actions(message(me), { alarm: { level: 'stop' } }), 'copy copyLink save details');
-});
 
 t.test('people with the same name are told apart in reactions, seen and delivery', async (t) => {
   t.equal(namesInWords(['ann2', 'lee'], members), 'ann ANN2 and Ann Lee');

@@ -1,6 +1,6 @@
 import type { OwnDeviceView } from '@rockpool/client-core';
 import t from 'tap';
-import { ownDeviceName } from '../src/ui/own-device-name.ts';
+import { ownDeviceName } from '../src/ui/device-words.ts';
 
 function device(deviceId: string, name: string): OwnDeviceView {
   const times = { addedMs: 0, expiryMs: 1 };

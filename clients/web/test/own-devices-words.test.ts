@@ -1,8 +1,9 @@
 import type { DeviceView, Entry, MemberView, PoolView } from '@rockpool/client-core';
 import t from 'tap';
-import { alwaysOnInWords, isPresent } from '../src/features/always-on/always-on-words.ts';
+import { alwaysOnInWords } from '../src/features/always-on/feature.tsx';
 import { firstSyncInWords } from '../src/features/own-devices/first-sync-words.ts';
 import { rowFacts } from '../src/shell/conversation/row-facts.ts';
+import { isPresent } from '../src/ui/presence.ts';
 import { lastSeenInWords } from '../src/ui/words.ts';
 
 t.test('a new device names the devices and pools that it waits for', async (t) => {

@@ -1,6 +1,7 @@
 import t from 'tap';
-import { excerpt, indexOfFound } from '../src/features/search/excerpt.ts';
+import { excerpt } from '../src/features/search/excerpt.ts';
 import { authorOptions, NO_FILTERS, queryOf } from '../src/features/search/search-form.ts';
+import { indexOfFound } from '../src/shell/conversation/found-words.ts';
 
 const marked = (text: string, words: string) =>
   excerpt(text, words)

@@ -1,36 +1,64 @@
 // The page after sign-in: three panes on a wide screen; on a narrow one, either pools, conversation or
 // details.
 
-import type { Id } from '@rockpool/client-core';
-import { useEffect, useMemo, useState } from 'react';
-import { DevicesFromLink } from '../features/account/devices-from-link.tsx';
-import { BroadcastPanels } from '../features/broadcasts/broadcast-panels.tsx';
-import { CallPanel } from '../features/calls/call-panel.tsx';
-import { PlayingPanel } from '../features/files/voice/playing-panel.tsx';
-import { JoinInvitedPool } from '../features/pools/join-invited-pool.tsx';
-import { NoPools } from '../features/pools/no-pools.tsx';
-import { goTo, openPool, places, usePlace } from '../platform/place/use-place.ts';
+import type { Id, PoolView } from '@rockpool/client-core';
+import { SlidersHorizontal, X } from 'lucide-react';
+import { useEffect, useMemo, useState, useSyncExternalStore } from 'react';
+import english from '../../messages/en/shell.json' with { type: 'json' };
+import type { StorageWarnings } from '../platform/adapters/storage-warnings.ts';
+import { texts } from '../platform/language/texts.ts';
+import { loadInBackground } from '../platform/loaded-on-use.ts';
+import { goTo, openDialog, openPool, places, usePlace } from '../platform/place/use-place.ts';
 import { useServices, useView } from '../platform/services.ts';
+import { Button, IconButton } from '../ui/button.tsx';
+import { poolName } from '../ui/pool-name.ts';
 import { ONE_PANE, useMediaQuery, usePageInUse } from '../ui/use-screen.ts';
+import { useVisibleArea } from '../ui/use-visible-area.ts';
 import { useKeepUnsent } from './composer/keep-unsent.ts';
 import { useOutbox } from './composer/outbox.ts';
 import { useDrafts } from './composer/use-drafts.ts';
 import { Conversation } from './conversation/conversation.tsx';
-import { Details } from './details.tsx';
 import { Dialogs } from './dialogs.tsx';
-import { LiveBriefs, LivePanels } from './live/live-frames.tsx';
-import { LocationQuestion } from './location/location-question.tsx';
-import { MissingPool } from './missing-pool.tsx';
+import { LiveBriefs } from './live/live-frames.tsx';
+import { LocationQuestion } from './location/location-notes.tsx';
 import { useOpenPool } from './open-pool.ts';
 import { PoolRail } from './rail/pool-rail.tsx';
 import { recentFirst } from './rail/recent-first.ts';
+import { drawAll, useSlots } from './slots.tsx';
 import { useKeyboard } from './use-keyboard.ts';
 import './home.css';
+import './no-pools.css';
+import './page-bars.css';
+import '../ui/font.css';
+import './details.css';
+
+const t = texts('shell', english);
 
 /** Screens on which the details fit beside the conversation instead of covering it. */
 const WIDE_SCREEN = '(min-width: 1024px)';
 
+/** What the first screen needs has arrived by then. */
+const BACKGROUND_DELAY_MS = 2_000;
+
 export function Home() {
+  const { storageWarnings } = useServices();
+  const { pageBars } = useSlots();
+  useEffect(() => {
+    const timer = setTimeout(loadInBackground, BACKGROUND_DELAY_MS);
+    return () => clearTimeout(timer);
+  }, []);
+  useVisibleArea();
+  return (
+    <div className="signed-in">
+      {storageWarnings && <StorageWarningBar notes={storageWarnings} />}
+      {drawAll(pageBars, {})}
+      <Panes />
+    </div>
+  );
+}
+
+function Panes() {
+  const slots = useSlots();
   const view = useView();
   const { rockpool } = useServices();
   const place = usePlace();
@@ -63,13 +91,17 @@ export function Home() {
         onOpen={openPool}
       />
       <main className="home-main">
-        <LivePanels>
-          <CallPanel />
-          <BroadcastPanels />
-          <PlayingPanel pools={listed} shownId={isConversationShown ? active?.id : undefined} />
-        </LivePanels>
+        {/* The panels share their height, so that the conversation keeps some. */}
+        <div className="live-panels">
+          {drawAll(slots.panels, {
+            pools: listed,
+            shownId: isConversationShown ? active?.id : undefined,
+          })}
+        </div>
         {open === 'missing' && <MissingPool />}
-        {open === undefined && <NoPools onOpen={openPool} />}
+        {open === undefined && (
+          <section className="no-pools">{drawAll(slots.withoutPools, {})}</section>
+        )}
         {active !== undefined && (
           <Conversation
             key={active.id}
@@ -92,8 +124,7 @@ export function Home() {
       )}
       {!isConversationShown && <LiveBriefs />}
       <Dialogs pool={active} pools={listed} draftOf={draftOf} outbox={outbox} />
-      <JoinInvitedPool arrival={view.arrival} onOpen={openPool} />
-      <DevicesFromLink />
+      {drawAll(slots.pageParts, { pool: active })}
       <LocationQuestion />
     </div>
   );
@@ -111,4 +142,64 @@ function useDetails(poolId: Id | undefined) {
     else goTo({ poolId, entryId: place.entryId, pane: 'details' });
   };
   return { isOpen, toggle };
+}
+
+function MissingPool() {
+  const { poolId } = usePlace();
+  const removal = useView().me?.removedFrom?.find((it) => it.poolId === poolId);
+  return (
+    <section className="no-pools">
+      <h1>{removal ? t('removedTitle', { pool: removal.pool }) : t('missingTitle')}</h1>
+      <p className="soft">{removal ? t('removed', { name: removal.by }) : t('missing')}</p>
+      <Button look="primary" onClick={() => places.replace({ pane: 'pools' })}>
+        {t('toYourPools')}
+      </Button>
+    </section>
+  );
+}
+
+/** Shown at the top of the page until dismissed. */
+function StorageWarningBar({ notes }: { readonly notes: StorageWarnings }) {
+  const note = useSyncExternalStore(notes.subscribe, notes.current);
+  if (note === undefined) return null;
+  return (
+    <div className="device-note" role="status">
+      <p>{t(`storage.${note}`)}</p>
+      <Button look="quiet" onClick={notes.dismiss}>
+        {t('ok')}
+      </Button>
+    </div>
+  );
+}
+
+function Details(props: {
+  readonly pool: PoolView;
+  /** Scrolls to an entry in the conversation. */
+  readonly onShow: (entryId: Id) => void;
+  readonly onClose: () => void;
+}) {
+  const { pool } = props;
+  const isOwn = pool.id === useView().ownPool?.id;
+  const { detailSections, detailButtons, ownDetailSections } = useSlots();
+  // On a narrow screen, this pane is the page's main content.
+  const isOnlyPane = useMediaQuery(ONE_PANE);
+  const Pane = isOnlyPane ? 'main' : 'aside';
+  return (
+    <Pane className="details" aria-label={t('details')}>
+      <header className="details-head">
+        {isOnlyPane && <h1 className="visually-hidden">{t('details')}</h1>}
+        <h2>{poolName(pool)}</h2>
+        {!isOwn && (
+          <IconButton
+            label={t('settings')}
+            icon={<SlidersHorizontal />}
+            onClick={() => openDialog('settings')}
+          />
+        )}
+        <IconButton label={t('closeDetails')} icon={<X />} onClick={props.onClose} />
+      </header>
+      {drawAll(isOwn ? ownDetailSections : detailSections, { pool, onShow: props.onShow })}
+      {!isOwn && <div className="details-actions">{drawAll(detailButtons, { pool })}</div>}
+    </Pane>
+  );
 }

@@ -3,6 +3,7 @@
 import type { Id, PoolView } from '@rockpool/client-core';
 import { useEffect, useEffectEvent, useRef } from 'react';
 import { flushSync } from 'react-dom';
+import { pageFlag } from '../platform/page-flag.ts';
 import { goTo, openDialog, openPool, usePlace } from '../platform/place/use-place.ts';
 import { useView } from '../platform/services.ts';
 import {
@@ -16,7 +17,6 @@ import {
   type Pane,
 } from './focus.ts';
 import { type Action, actionOf, poolFor } from './shortcuts.ts';
-import { singleKeysOff } from './single-keys.ts';
 
 interface Panes {
   readonly pools: readonly PoolView[];
@@ -107,3 +107,6 @@ function useFocusInPane(shown: Pane, poolId: Id | undefined): void {
     }
   }, [shown, poolId, dialog]);
 }
+
+/** Speech input types letters by accident, so shortcuts of one key can be turned off (WCAG 2.1.4). */
+export const singleKeysOff = pageFlag('rockpool-single-keys-off');

@@ -1,15 +1,21 @@
 // Shows the app, or why it does not run in this tab.
 
-import { useEffect } from 'react';
+import type { Capabilities, ClientView } from '@rockpool/client-core';
+import { Component, type FunctionComponent, type ReactNode, useEffect, useState } from 'react';
+import english from '../../messages/en/page.json' with { type: 'json' };
 import { Blocked } from '../features/account/welcome/blocked.tsx';
-import { ServicesContext } from '../platform/services.ts';
+import { Welcome } from '../features/account/welcome/welcome.tsx';
+import { isAtPhoneAddress } from '../platform/address-kind.ts';
+import { texts } from '../platform/language/texts.ts';
+import { LoadedOnUse } from '../platform/loaded-on-use.ts';
+import { type AppServices, ServicesContext, useServices, useView } from '../platform/services.ts';
 import { Button } from '../ui/button.tsx';
 import { Failure } from '../ui/failure.tsx';
+import { Notices } from '../ui/notices.tsx';
+import { contentOnUse, onUse } from '../ui/on-use.tsx';
 import { WelcomeFrame } from '../ui/welcome-frame.tsx';
-import { App } from './app.tsx';
-import { Opening } from './opening.tsx';
-import type { PageState } from './page-state.ts';
-import { t } from './page-texts.ts';
+
+const t = texts('page', english);
 
 export function Page({ state }: { readonly state: PageState }) {
   switch (state.kind) {
@@ -59,6 +65,127 @@ function StartFailure({ cause }: { readonly cause: unknown }) {
   return (
     <WelcomeFrame title={t('failedTitle')}>
       <Failure error={error} />
+    </WelcomeFrame>
+  );
+}
+
+export type PageState =
+  | { readonly kind: 'opening'; readonly screen?: ReactNode }
+  | { readonly kind: 'ready'; readonly services: AppServices }
+  | { readonly kind: 'blocked'; readonly by: NonNullable<Capabilities['blockedBy']> }
+  | { readonly kind: 'elsewhere'; readonly takeOver: () => void }
+  | { readonly kind: 'outdated' }
+  | { readonly kind: 'failed'; readonly cause: unknown };
+
+const SignedIn = screenOnUse(async () => (await import('./signed-in.tsx')).SignedIn);
+const AccountClosed = screenOnUse(
+  async () => (await import('../features/account/welcome/account-closed.tsx')).AccountClosed,
+);
+const PhoneWelcome = screenOnUse(
+  async () => (await import('../features/account/welcome/phone-welcome.tsx')).PhoneWelcome,
+);
+const BorrowedWelcome = screenOnUse(
+  async () => (await import('../features/account/welcome/borrowed-welcome.tsx')).BorrowedWelcome,
+);
+const PairThisDevice = contentOnUse(
+  async () => (await import('../features/account/pair-this-device.tsx')).PairThisDevice,
+);
+const PaperKeySignIn = contentOnUse(
+  async () => (await import('../features/account/welcome/paper-key-sign-in.tsx')).PaperKeySignIn,
+);
+
+export function App() {
+  const view = useView();
+  return (
+    <>
+      <ErrorBoundary>
+        <Stage view={view} />
+      </ErrorBoundary>
+      <Notices notices={view.notices} />
+    </>
+  );
+}
+
+function Stage({ view }: { readonly view: ClientView }) {
+  const { isBorrowed, isAccountClosed } = useServices();
+  switch (view.stage) {
+    case 'starting':
+      return <Opening />;
+    case 'blocked':
+      return <Blocked by={view.capabilities.blockedBy} />;
+    case 'signedOut':
+      if (isAccountClosed) return <AccountClosed />;
+      if (isAtPhoneAddress()) return <PhoneWelcome />;
+      return isBorrowed ? (
+        <BorrowedWelcome />
+      ) : (
+        <Welcome pairing={<PairThisDevice />} paperKey={<PaperKeySignIn />} />
+      );
+    case 'signedIn':
+      return <SignedIn />;
+  }
+}
+
+function screenOnUse(load: () => Promise<FunctionComponent>): FunctionComponent {
+  return onUse(new LoadedOnUse(load), ({ hasFailed, retry }) =>
+    hasFailed ? <Incomplete retry={retry} /> : <Opening />,
+  );
+}
+
+/**
+ * Shows a message instead of an empty page if a part fails to render. React supports this only in
+ * class components.
+ */
+class ErrorBoundary extends Component<{ readonly children: ReactNode }, { hasFailed: boolean }> {
+  override state = { hasFailed: false };
+
+  static getDerivedStateFromError(): { hasFailed: boolean } {
+    return { hasFailed: true };
+  }
+
+  override render(): ReactNode {
+    return this.state.hasFailed ? <Incomplete /> : this.props.children;
+  }
+}
+
+function Incomplete({ retry }: { readonly retry?: () => void }) {
+  return (
+    <WelcomeFrame title={t('incomplete.title')}>
+      <p>{t('incomplete.text')}</p>
+      {retry && (
+        <Button look="primary" onClick={retry}>
+          {t('tryAgain')}
+        </Button>
+      )}
+      <Button look={retry ? 'plain' : 'primary'} onClick={() => location.reload()}>
+        {t('reload')}
+      </Button>
+    </WelcomeFrame>
+  );
+}
+
+const LONG_MS = 8_000;
+
+/** Shown while the app starts: nothing visible at first, and after LONG_MS a hint. */
+function Opening() {
+  const [long, setLong] = useState(false);
+
+  useEffect(() => {
+    const timer = setTimeout(() => setLong(true), LONG_MS);
+    return () => clearTimeout(timer);
+  }, []);
+
+  if (!long) {
+    return (
+      <p className="visually-hidden" role="status">
+        {t('opening')}
+      </p>
+    );
+  }
+  return (
+    <WelcomeFrame title={t('opening')}>
+      <p role="status">{t('openingTakesLong')}</p>
+      <Button onClick={() => location.reload()}>{t('reload')}</Button>
     </WelcomeFrame>
   );
 }

@@ -58,14 +58,16 @@ export async function startStored(
     await database.close();
     await deleteSiteData();
     // Without a network and a service worker this cannot be loaded, but then there are no notifications either.
-    await import('./later-parts.ts').then((parts) => parts.endNotifications()).catch(() => {});
+    await import('../platform/adapters/notifications.ts')
+      .then(({ endNotifications }) => endNotifications())
+      .catch(() => {});
     return openClearedPage(isAccountClosed);
   };
   const storage = { database, store, blobs };
   const lockRow = await store.get(LOCK_ROW);
   const unlocked =
     lockRow &&
-    (await import('./later-parts.ts').then(({ openLocked }) =>
+    (await import('../features/account/lock/open-locked.tsx').then(({ openLocked }) =>
       openLocked(storage, lockRow, { show, deleteAll }),
     ));
   const engine = unlocked ?? { store, blobs, keys: browserKeyStore(database) };

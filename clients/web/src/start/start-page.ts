@@ -1,5 +1,6 @@
 // Starts what this page shows: its own engine, that of another tab, or that of the agent.
 
+import english from '../../messages/en/page.json' with { type: 'json' };
 import { isAgentWindow } from '../platform/adapters/agent-window.ts';
 import { isBorrowedComputer } from '../platform/adapters/borrowed-computer.ts';
 import { findMissingFeature } from '../platform/adapters/browser-support.ts';
@@ -7,14 +8,16 @@ import { leaveClearedPage } from '../platform/adapters/delete-site-data.ts';
 import { keepInstallOffer } from '../platform/adapters/install-offer.ts';
 import { holdPageBuild, pageBuild } from '../platform/adapters/page-build.ts';
 import { StorageWarnings } from '../platform/adapters/storage-warnings.ts';
+import { texts } from '../platform/language/texts.ts';
 import { isSecretLink, NEARBY_PAGE } from '../platform/place/place.ts';
 import type { OpenPlace } from '../platform/service-worker/build.ts';
 import type { AppServices } from '../platform/services.ts';
 import { Tab } from '../platform/tabs/tab.ts';
 import { ownError } from '../ui/own-error.ts';
-import type { PageState } from './page-state.ts';
-import { t } from './page-texts.ts';
+import type { PageState } from './page.tsx';
 import { pagePlatform, type StoredEngine, startStored } from './start-app.ts';
+
+const t = texts('page', english);
 
 const FILE_LINK = '#file=';
 

@@ -2,13 +2,14 @@
 
 import { TAB_PROTOCOL } from '@rockpool/client-core/remote';
 import { AGENT_STOPS, type Welcome } from '@rockpool/client-core/window';
-import { NoAgent } from '../features/window/no-agent.tsx';
-import { t } from '../features/window/texts.ts';
+import english from '../../messages/en/window.json' with { type: 'json' };
+import { NoAgent } from '../features/window/window-notes.tsx';
 import { AgentValues, agentBlobs } from '../platform/adapters/agent-storage.ts';
 import { publicOrigin, setPublicOrigin } from '../platform/adapters/agent-window.ts';
 import { type PageStorage, setPageStorage } from '../platform/adapters/borrowed-computer.ts';
 import { chooseLanguage, chosenLanguage, LANGUAGE_CHOICE } from '../platform/language/choice.ts';
 import { loadLanguage } from '../platform/language/load-language.ts';
+import { texts } from '../platform/language/texts.ts';
 import { placeOf } from '../platform/place/place.ts';
 import { goTo, places } from '../platform/place/use-place.ts';
 import type { AppServices } from '../platform/services.ts';
@@ -19,7 +20,9 @@ import {
 } from '../platform/tabs/agent-connection.ts';
 import { WindowRockpool } from '../platform/tabs/window-rockpool.ts';
 import { ownError } from '../ui/own-error.ts';
-import type { PageState } from './page-state.ts';
+import type { PageState } from './page.tsx';
+
+const t = texts('window', english);
 
 /** A socket can break while the agent runs, as when the computer sleeps. */
 const RECONNECTS_MAX = 3;

@@ -1,7 +1,15 @@
-import type { DeviceView, MemberDevice, MemberView } from '@rockpool/client-core';
-import { t } from '../features/pools/members/texts.ts';
+// The names of devices.
+
+import {
+  type DeviceView,
+  type MemberDevice,
+  type MemberView,
+  nameKey,
+  type OwnDeviceView,
+} from '@rockpool/client-core';
+import { AppWindow, type LucideIcon, Monitor, Server, Smartphone } from 'lucide-react';
 import { distinctName } from './distinct-name.ts';
-import { nameInSentence } from './own-device-name.ts';
+import { t } from './texts.ts';
 
 /** `Calm Otter (Laptop)`, or `your phone`. With `members`, people of the same name are told apart. */
 export function deviceInWords(
@@ -20,4 +28,51 @@ export function deviceInWords(
 export function troubleToExplain(device: DeviceView, devices: readonly DeviceView[]) {
   const last = devices.findLast(({ trouble }) => trouble?.code === device.trouble?.code);
   return last === device ? device.trouble : undefined;
+}
+
+interface KindOfDevice {
+  readonly name: string;
+  readonly Icon: LucideIcon;
+}
+
+function kindOfDevice(kind: DeviceView['kind'], Icon: LucideIcon): KindOfDevice {
+  return {
+    Icon,
+    get name() {
+      return t(`kind.${kind}`);
+    },
+  };
+}
+
+export const DEVICE_KINDS: Readonly<Record<DeviceView['kind'], KindOfDevice>> = {
+  browser: kindOfDevice('browser', AppWindow),
+  desktop: kindOfDevice('desktop', Monitor),
+  phone: kindOfDevice('phone', Smartphone),
+  anchor: kindOfDevice('anchor', Server),
+};
+
+const ID_DIGITS = 4;
+const SENTENCE_NAME_MAX = 60;
+
+export function nameInSentence(name: string): string {
+  const letters = [...name];
+  return letters.length > SENTENCE_NAME_MAX
+    ? `${letters.slice(0, SENTENCE_NAME_MAX).join('')}…`
+    : name;
+}
+
+/**
+ * The name of a device, and `idEnd`, the last digits of its id, if another device has the same name. `full` joins both for
+ * use in a sentence, with a long name shortened.
+ */
+export function ownDeviceName(device: OwnDeviceView, devices: readonly OwnDeviceView[]) {
+  const nameOf = ({ name, kind }: OwnDeviceView) => name ?? DEVICE_KINDS[kind].name;
+  const name = nameOf(device);
+  const isShared = devices.some(
+    (it) => it.deviceId !== device.deviceId && nameKey(nameOf(it)) === nameKey(name),
+  );
+  const cut = nameInSentence(name);
+  if (!isShared) return { name, full: cut };
+  const idEnd = device.deviceId.slice(-ID_DIGITS).toUpperCase();
+  return { name, idEnd, full: `${cut} (${idEnd})` };
 }

@@ -1,6 +1,6 @@
 import type { Tone } from '@rockpool/client-core';
 import { CircleCheck, CircleHelp, CircleX, type LucideIcon, TriangleAlert } from 'lucide-react';
-import { t } from '../features/doctor/texts.ts';
+import { t } from './texts.ts';
 
 const ICONS: Readonly<Record<Tone, LucideIcon>> = {
   good: CircleCheck,

@@ -1,5 +1,5 @@
 import { useServices, useView } from '../../platform/services.ts';
-import { isOnlyOwner } from '../../shell/only-owner.ts';
+import { isOnlyOwner } from '../../shell/rights.ts';
 import { Button } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { Step } from '../../ui/step.tsx';

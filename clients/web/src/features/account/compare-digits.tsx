@@ -5,10 +5,10 @@ import { rich } from '../../platform/language/rich.ts';
 import { useServices } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
 import { Caution } from '../../ui/caution.tsx';
-import { DEVICE_KINDS } from '../../ui/device-kinds.ts';
+import { DEVICE_KINDS } from '../../ui/device-words.ts';
 import { Step } from '../../ui/step.tsx';
+import { TimeLeft } from '../../ui/time-left.tsx';
 import { digitsForScreenReader, groupDigits } from './pairing-code.ts';
-import { PairingFooter } from './pairing-footer.tsx';
 import { t } from './texts.ts';
 
 /** Time before the digits can be confirmed, so that the person looks at the other screen first. */
@@ -92,6 +92,18 @@ function Answers() {
         onClick={() => rockpool.answerDigits(true)}
       >
         {t('digits.same')}
+      </Button>
+    </div>
+  );
+}
+
+/** The remaining time, and a button to cancel. */
+export function PairingFooter(props: { readonly expiryMs: number; readonly onCancel: () => void }) {
+  return (
+    <div className="link-foot">
+      <TimeLeft expiryMs={props.expiryMs} />
+      <Button look="quiet" onClick={props.onCancel}>
+        {t('cancel')}
       </Button>
     </div>
   );

@@ -1,34 +1,40 @@
 import type { OwnDeviceView } from '@rockpool/client-core';
-import { Plus } from 'lucide-react';
+import { FULL_NAME_BYTES_MAX } from '@rockpool/protocol';
+import { Check, Copy, Pencil, Plus } from 'lucide-react';
 import { useEffect, useEffectEvent, useState } from 'react';
 import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
 import { isAtPhoneAddress } from '../../platform/address-kind.ts';
+import { fromEngine } from '../../platform/language/language.ts';
+import { rich } from '../../platform/language/rich.ts';
 import { useServices, useView } from '../../platform/services.ts';
-import { Button } from '../../ui/button.tsx';
+import { Button, IconButton } from '../../ui/button.tsx';
 import { Caution } from '../../ui/caution.tsx';
+import { copyText } from '../../ui/copy-text.ts';
+import { DEVICE_KINDS, ownDeviceName } from '../../ui/device-words.ts';
 import { Dialog } from '../../ui/dialog.tsx';
+import { Failure } from '../../ui/failure.tsx';
+import { TextField } from '../../ui/field.tsx';
 import { LanguageField } from '../../ui/language-field.tsx';
-import { ownDeviceName } from '../../ui/own-device-name.ts';
-import { Step as StepFrame } from '../../ui/step.tsx';
+import { Step } from '../../ui/step.tsx';
+import { Switch } from '../../ui/switch.tsx';
+import { tooLongInWords } from '../../ui/too-long.ts';
+import { useAction } from '../../ui/use-action.ts';
+import { dateInWords, lastSeenInWords, timeInWords } from '../../ui/words.ts';
 import { Archive } from '../archive/archive.tsx';
 import { RelayingSection } from '../relaying/relaying-section.tsx';
-import { InTerminal, InWebClient } from '../window/not-here.tsx';
-import { AccountId } from './account-id.tsx';
+import { InTerminal, InWebClient } from '../window/window-notes.tsx';
 import { AddDevice } from './add-device.tsx';
 import { CloseAccount } from './close-account.tsx';
 import { CreatePaperKey } from './create-paper-key.tsx';
-import { HideAddress } from './hide-address.tsx';
-import { ChangeLock } from './lock/change-lock.tsx';
-import { LockSection } from './lock/lock-section.tsx';
-import { OwnDevice } from './own-device.tsx';
+import { ChangeLock, LockSection } from './lock/change-lock.tsx';
+import { WaysBack } from './passkeys.tsx';
 import { RemoveDevice } from './remove-device.tsx';
-import { RenameDevice } from './rename-device.tsx';
 import { SignOut } from './sign-out.tsx';
 import { t } from './texts.ts';
-import { WaysBack } from './ways-back.tsx';
 import './devices-dialog.css';
+import '../../ui/two-lines.css';
 
-export type Step =
+export type DevicesStep =
   | 'list'
   | 'adding'
   | 'naming'
@@ -42,12 +48,12 @@ export type Step =
 /** Lists the account's devices and passkeys, and adds and removes them. */
 export function DevicesDialog(props: {
   /** Default: the list. */
-  readonly first?: Step;
+  readonly first?: DevicesStep;
   readonly onClose: () => void;
 }) {
   const { rockpool, takeStorage, lock } = useServices();
   const { arrival, linking, me } = useView();
-  const [step, setStep] = useState<Step>(props.first ?? 'list');
+  const [step, setStep] = useState<DevicesStep>(props.first ?? 'list');
   const showList = () => setStep('list');
   const leave = () => {
     // Once both sides have confirmed, the device is being added; before that, closing cancels.
@@ -97,13 +103,13 @@ export function DevicesDialog(props: {
   );
 }
 
-function DeviceList({ onStep }: { readonly onStep: (step: Step) => void }) {
+function DeviceList({ onStep }: { readonly onStep: (step: DevicesStep) => void }) {
   const { takeStorage } = useServices();
   const { me } = useView();
   const isTemporary = me?.temporaryUntilMs !== undefined;
   const hasPasskeys = !isAtPhoneAddress() && !isAgentWindow;
   return (
-    <StepFrame>
+    <Step>
       <div className="own-devices-lead">
         <p className="soft small">{t('list.lead')}</p>
         {!isTemporary && (
@@ -149,11 +155,11 @@ function DeviceList({ onStep }: { readonly onStep: (step: Step) => void }) {
           )}
         </div>
       )}
-    </StepFrame>
+    </Step>
   );
 }
 
-function titleOf(step: Step, devices: readonly OwnDeviceView[]): string {
+function titleOf(step: DevicesStep, devices: readonly OwnDeviceView[]): string {
   if (step === 'list') return t('title.list');
   if (step === 'adding') return t('addDevice');
   if (step === 'naming') return t('rename');
@@ -163,4 +169,129 @@ function titleOf(step: Step, devices: readonly OwnDeviceView[]): string {
   if (step === 'paperKey') return t('title.paperKey');
   if (step === 'signingOut') return t('title.signingOut');
   return t('title.removing', { name: ownDeviceName(step.removing, devices).full });
+}
+
+/** By this id the operator finds the account, because servers know no names. */
+export function AccountId({ id }: { readonly id: string }) {
+  const [copied, setCopied] = useState(false);
+  return (
+    <div className="account-id">
+      <p className="soft small">{rich(t, 'accountId', { id })}</p>
+      <Button
+        look="quiet"
+        icon={copied ? <Check aria-hidden="true" /> : <Copy aria-hidden="true" />}
+        onClick={async () => setCopied(await copyText(id))}
+      >
+        {copied ? t('copied') : t('copy')}
+      </Button>
+    </div>
+  );
+}
+
+/** The setting that hides this device's address: others then reach it through a relay only. */
+export function HideAddress() {
+  const { rockpool } = useServices();
+  const { me } = useView();
+  const { busy, error, run } = useAction();
+  if (me === undefined) return null;
+  return (
+    <section className="dialog-section" aria-label={t('address.section')}>
+      <Switch
+        label={t('address.hide')}
+        isOn={me.hidesAddress}
+        busy={busy}
+        onChange={(isOn) => run(() => rockpool.hideAddress(isOn))}
+      >
+        {t('address.explanation')}
+      </Switch>
+      <div role="status">
+        {me.cannotConnect !== undefined && <Caution>{fromEngine(me.cannotConnect)}</Caution>}
+      </div>
+      {error !== undefined && <Failure error={error} />}
+    </section>
+  );
+}
+
+/** One of the account's devices in the list. */
+export function OwnDevice(props: {
+  readonly device: OwnDeviceView;
+  /** All devices of the account. */
+  readonly devices: readonly OwnDeviceView[];
+  readonly canRemove: boolean;
+  readonly onRename: () => void;
+  readonly onRemove: () => void;
+}) {
+  const { device, onRename, onRemove } = props;
+  const { Icon } = DEVICE_KINDS[device.kind];
+  const { name, idEnd, full } = ownDeviceName(device, props.devices);
+  return (
+    <li className="own-device">
+      <Icon aria-hidden="true" />
+      <div>
+        <p className="own-device-title">
+          <strong className="two-lines">{name}</strong>
+          {device.isThis && <span className="own-device-mark">{t('thisDevice')}</span>}
+          {!device.isThis && device.online && (
+            <span className="own-device-mark">{t('online')}</span>
+          )}
+        </p>
+        <p className="soft small">
+          {arrivalInWords(device, idEnd !== undefined)}
+          {idEnd !== undefined && ` · ${idEnd}`}
+          {device.lastSeenMs !== undefined &&
+            ` · ${lastSeenInWords(device.lastSeenMs, Date.now())}`}
+        </p>
+      </div>
+      {device.isThis && <IconButton label={t('rename')} icon={<Pencil />} onClick={onRename} />}
+      {props.canRemove && (
+        <Button
+          look="quiet"
+          aria-label={device.isThis ? undefined : t('removeNamed', { name: full })}
+          onClick={onRemove}
+        >
+          {device.isThis ? t('signOut') : t('remove')}
+        </Button>
+      )}
+    </li>
+  );
+}
+
+function arrivalInWords(device: OwnDeviceView, withTime: boolean): string {
+  if (device.isTemporary) return t('borrowedUntil', { time: timeInWords(device.expiryMs) });
+  const day = dateInWords(device.addedMs, 'day');
+  const date = withTime ? t('dayAndTime', { day, time: timeInWords(device.addedMs) }) : day;
+  return t(device.isByPaperKey ? 'addedByPaperKey' : 'added', { date });
+}
+
+export function RenameDevice(props: { readonly name: string; readonly onEnd: () => void }) {
+  const { rockpool } = useServices();
+  const { busy, error, run } = useAction();
+  const [name, setName] = useState(props.name);
+  const isGood = name.trim() !== '' && tooLongInWords(name, FULL_NAME_BYTES_MAX) === undefined;
+  return (
+    <Step>
+      <form
+        className="dialog-form"
+        onSubmit={async (event) => {
+          event.preventDefault();
+          if ((await run(() => rockpool.renameDevice(name))).ok) props.onEnd();
+        }}
+      >
+        <TextField
+          label={t('renameLabel')}
+          value={name}
+          required
+          bytesMax={FULL_NAME_BYTES_MAX}
+          onChange={(event) => setName(event.target.value)}
+        />
+        {error !== undefined && <Failure error={error} />}
+        <div className="dialog-actions">
+          <Button onClick={props.onEnd}>{t('cancel')}</Button>
+          <Button look="primary" type="submit" busy={busy} disabled={!isGood}>
+            {t('save')}
+          </Button>
+        </div>
+      </form>
+    </Step>
+  );
 }

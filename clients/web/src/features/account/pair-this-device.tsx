@@ -3,9 +3,8 @@ import { useServices, useView } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
 import { QrCode } from '../../ui/qr-code.tsx';
 import { Step } from '../../ui/step.tsx';
-import { CompareDigits } from './compare-digits.tsx';
+import { CompareDigits, PairingFooter } from './compare-digits.tsx';
 import { codeForScreenReader } from './pairing-code.ts';
-import { PairingFooter } from './pairing-footer.tsx';
 import { t } from './texts.ts';
 import './pairing.css';
 

@@ -1,4 +1,4 @@
-import english from '../../../messages/en/devices.json' with { type: 'json' };
+import english from '../../../messages/en/account.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
 
-export const t = texts('devices', english);
+export const t = texts('account', english);

@@ -1,7 +1,7 @@
 import type { PoolView } from '@rockpool/client-core';
 import { Caution } from '../../ui/caution.tsx';
+import { nameInSentence } from '../../ui/device-words.ts';
 import { fileName } from '../../ui/file-name.ts';
-import { nameInSentence } from '../../ui/own-device-name.ts';
 import { withCommas } from '../../ui/words.ts';
 import { t } from './texts.ts';
 import { unsentIn } from './unsent.ts';

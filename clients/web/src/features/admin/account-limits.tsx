@@ -1,4 +1,4 @@
-import type { Overview } from '@rockpool/protocol';
+import { type Overview, USER_DEVICES_MAX, USER_POOLS_MAX } from '@rockpool/protocol';
 import { type FormEvent, useState } from 'react';
 import { useServices } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
@@ -7,6 +7,8 @@ import { TextField } from '../../ui/field.tsx';
 import { SelectField } from '../../ui/select-field.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { t } from './texts.ts';
+
+const MAX = { devices: USER_DEVICES_MAX, pools: USER_POOLS_MAX };
 
 type Settings = Overview['settings'];
 export type Counts = Omit<Settings, 'register'>;
@@ -18,11 +20,9 @@ const COUNTS = ['devices', 'pools'] as const;
 
 export function AccountLimits({
   settings,
-  max,
   onSaved,
 }: {
   readonly settings: Settings;
-  readonly max: Counts;
   readonly onSaved: () => Promise<void>;
 }) {
   const { rockpool } = useServices();
@@ -60,7 +60,7 @@ export function AccountLimits({
             type="number"
             required
             min={1}
-            max={max[name]}
+            max={MAX[name]}
             value={edits?.[name] ?? settings[name]}
             onChange={({ target }) => setEdits({ ...edits, [name]: target.value })}
           />

@@ -6,7 +6,7 @@ import { copyText } from '../../ui/copy-text.ts';
 import { Failure } from '../../ui/failure.tsx';
 import { ToneMark } from '../../ui/tone-mark.tsx';
 import { timeInWords } from '../../ui/words.ts';
-import { AccountLimits, type Counts } from './account-limits.tsx';
+import { AccountLimits } from './account-limits.tsx';
 import { AccountList } from './account-list.tsx';
 import { figuresOf, NODE_TONES, reportOf, sentence, summaryOf } from './admin-words.ts';
 import { t } from './texts.ts';
@@ -15,7 +15,7 @@ import './admin-page.css';
 
 const OVERVIEW = { op: 'overview' } as const;
 
-export function AdminPage({ max }: { readonly max: Counts }) {
+export function AdminPage() {
   const { overview, error, refresh } = useCurrent(OVERVIEW);
   if (error && (overview === undefined || error.code === 'AUTH_NOT_ADMIN'))
     return <Failure error={error} />;
@@ -35,7 +35,7 @@ export function AdminPage({ max }: { readonly max: Counts }) {
         <>
           <FurtherFindings overview={overview} />
           <Nodes overview={overview} />
-          <AccountLimits max={max} settings={overview.settings} onSaved={refresh} />
+          <AccountLimits settings={overview.settings} onSaved={refresh} />
           <AccountList />
         </>
       )}

@@ -1,5 +1,7 @@
 import type { ActionResult, ArchivedFile, Export } from '@rockpool/client-core';
 import { useEffect, useRef, useState } from 'react';
+import english from '../../../messages/en/archive.json' with { type: 'json' };
+import { texts } from '../../platform/language/texts.ts';
 import { useServices } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
@@ -8,10 +10,11 @@ import { ProgressBar } from '../../ui/progress-bar.tsx';
 import { Step } from '../../ui/step.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { bytesInWords } from '../../ui/words.ts';
-import { saveZip } from '../files/save-zip.ts';
+import { saveZip, zipFile } from '../files/save-zip.ts';
 import { streamReader } from '../files/stream-reader.ts';
 import { importInWords } from './import-in-words.ts';
-import { t } from './texts.ts';
+
+const t = texts('archive', english);
 
 /** Saves everything of this person as a ZIP file, and restores it from one. */
 export function Archive({ onEnd }: { readonly onEnd: () => void }) {
@@ -145,7 +148,7 @@ async function archivedFiles(
 ): Promise<ActionResult<readonly ArchivedFile[]>> {
   const [first] = files;
   if (first !== undefined && first.webkitRelativePath === '') {
-    const { readZip } = await import('../files/zip-file.ts');
+    const { readZip } = await zipFile.load();
     return readZip(first).then(
       (value) => ({ ok: true, value }),
       () => notZip,

@@ -1,5 +1,8 @@
 import type { ImportReport } from '@rockpool/client-core';
-import { t } from './texts.ts';
+import english from '../../../messages/en/archive.json' with { type: 'json' };
+import { texts } from '../../platform/language/texts.ts';
+
+const t = texts('archive', english);
 
 /** Says what an import has added, and what it refused and why. */
 export function importInWords(report: ImportReport): string {

@@ -3,7 +3,7 @@
 import type { PoolView } from '@rockpool/client-core';
 import { useEffect, useRef, useState } from 'react';
 import { useServices } from '../../platform/services.ts';
-import { mayWrite } from '../../shell/live/may-write.ts';
+import { mayWrite } from '../../shell/rights.ts';
 import { BoardLink, PREVIEW_KEYS_MAX } from './board-link.ts';
 import { endTyping } from './edit/commands.ts';
 import { Editor } from './edit/editor.ts';

@@ -5,10 +5,9 @@ import { RadioTower } from 'lucide-react';
 import { isolated } from '../../platform/language/isolated.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
 import { useServices } from '../../platform/services.ts';
-import { LiveBar } from '../../shell/live/live-frames.tsx';
-import type { LiveChoice } from '../../shell/live/live-menu.tsx';
-import { mayWrite } from '../../shell/live/may-write.ts';
-import { nameOf } from '../../shell/live/names.ts';
+import type { LiveChoice } from '../../shell/feature.ts';
+import { LiveBar, nameOf } from '../../shell/live/live-frames.tsx';
+import { mayWrite } from '../../shell/rights.ts';
 import { Button } from '../../ui/button.tsx';
 import { useHeld } from '../../ui/held.ts';
 import { useSettled } from '../../ui/use-settled.ts';
@@ -21,8 +20,8 @@ const BARS_MAX = 3;
 
 const isSource = (pool: PoolView) => pool.broadcasts?.some(({ isHere }) => isHere) === true;
 
-export function useBroadcastChoice(pool: PoolView): LiveChoice | undefined {
-  const isSending = useHeld(sending) !== undefined || isSource(pool);
+export function broadcastChoice(pool: PoolView): LiveChoice | undefined {
+  const isSending = sending.get() !== undefined || isSource(pool);
   if (isSending || !mayWrite(pool)) return undefined;
   const icon = <RadioTower aria-hidden="true" />;
   return { text: t('start'), icon, choose: () => openDialog('broadcast') };

@@ -5,9 +5,8 @@ import { CircleStop, Maximize, Mic, MicOff, Volume2, VolumeX } from 'lucide-reac
 import { useEffect } from 'react';
 import { isolated } from '../../platform/language/isolated.ts';
 import { useServices, useView } from '../../platform/services.ts';
-import { LivePanel, POOL_GONE, usePool } from '../../shell/live/live-frames.tsx';
-import { mayWrite } from '../../shell/live/may-write.ts';
-import { nameOf } from '../../shell/live/names.ts';
+import { LivePanel, nameOf, POOL_GONE, usePool } from '../../shell/live/live-frames.tsx';
+import { mayWrite } from '../../shell/rights.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { useHeld } from '../../ui/held.ts';

@@ -1,4 +1,4 @@
-import english from '../../../messages/en/broadcast.json' with { type: 'json' };
+import english from '../../../messages/en/broadcasts.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
 
-export const t = texts('broadcast', english);
+export const t = texts('broadcasts', english);

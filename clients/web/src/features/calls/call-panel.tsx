@@ -6,16 +6,18 @@ import { useServices } from '../../platform/services.ts';
 import { canCaptureScreen } from '../../shell/live/capture.ts';
 import { LivePanel, POOL_GONE, usePool } from '../../shell/live/live-frames.tsx';
 import { Button, IconButton } from '../../ui/button.tsx';
+import { Dialog } from '../../ui/dialog.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { useHeld } from '../../ui/held.ts';
 import { poolName } from '../../ui/pool-name.ts';
+import { SelectField } from '../../ui/select-field.tsx';
+import { Switch } from '../../ui/switch.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { useLeaveGuard } from '../../ui/use-leave-guard.ts';
 import { useWakeLock } from '../../ui/use-wake-lock.ts';
-import { CallSettings } from './call-settings.tsx';
 import { CallTiles } from './call-tiles.tsx';
 import { type Calling, calling } from './calling.ts';
-import type { OwnMedia } from './own-media.ts';
+import type { DeviceKind, OwnMedia } from './own-media.ts';
 import { t } from './texts.ts';
 import './call.css';
 
@@ -173,4 +175,57 @@ function Invitation({ pool }: { readonly pool: PoolView }) {
       </Button>
     </div>
   );
+}
+
+const KINDS: readonly (readonly [DeviceKind, MediaDeviceKind])[] = [
+  ['microphone', 'audioinput'],
+  ['camera', 'videoinput'],
+  ['speaker', 'audiooutput'],
+];
+
+function CallSettings({ media, onClose }: { readonly media: OwnMedia; onClose(): void }) {
+  const { chosen, isPushToTalk } = useHeld(media.state);
+  const devices = useDevices();
+  return (
+    <Dialog title={t('settings')} onClose={onClose}>
+      <div className="dialog-form">
+        {KINDS.map(([kind, browserKind]) => {
+          const found = devices.filter((device) => device.kind === browserKind);
+          if (kind === 'speaker' && found.length === 0) return null;
+          const named = found.map(({ deviceId: value, label: text }) => ({ value, text }));
+          return (
+            <SelectField
+              key={kind}
+              label={t(`device.${kind}`)}
+              value={chosen[kind]}
+              options={[{ value: '', text: t('systemChoice') }, ...named]}
+              onChoose={(id) => media.choose(kind, id)}
+            />
+          );
+        })}
+        <div>
+          <Switch
+            label={t('pushToTalk')}
+            isOn={isPushToTalk}
+            busy={false}
+            onChange={(isOn) => media.setPushToTalk(isOn)}
+          >
+            {t('pushToTalkHint')}
+          </Switch>
+        </div>
+      </div>
+    </Dialog>
+  );
+}
+
+/** A browser names devices of a kind only once the person has allowed one. */
+function useDevices(): readonly MediaDeviceInfo[] {
+  const [devices, setDevices] = useState<readonly MediaDeviceInfo[]>([]);
+  useEffect(() => {
+    const read = () => void navigator.mediaDevices?.enumerateDevices().then(setDevices, () => {});
+    read();
+    navigator.mediaDevices?.addEventListener('devicechange', read);
+    return () => navigator.mediaDevices?.removeEventListener('devicechange', read);
+  }, []);
+  return devices.filter(({ label, deviceId }) => label !== '' && deviceId !== 'default');
 }

@@ -4,7 +4,7 @@ import type { Caller, Id, PoolView } from '@rockpool/client-core';
 import { Maximize, MicOff } from 'lucide-react';
 import { type ReactNode, useEffect, useRef } from 'react';
 import { useView } from '../../platform/services.ts';
-import { nameOf } from '../../shell/live/names.ts';
+import { nameOf } from '../../shell/live/live-frames.tsx';
 import { Avatar } from '../../ui/avatar.tsx';
 import { IconButton } from '../../ui/button.tsx';
 import { useHeld } from '../../ui/held.ts';

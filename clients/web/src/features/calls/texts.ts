@@ -1,4 +1,4 @@
-import english from '../../../messages/en/call.json' with { type: 'json' };
+import english from '../../../messages/en/calls.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
 
-export const t = texts('call', english);
+export const t = texts('calls', english);

@@ -1,18 +1,21 @@
 import type { ConnectionReport, Finding, PeerFinding } from '@rockpool/client-core';
 import { LoaderCircle, RefreshCw } from 'lucide-react';
 import { useEffect, useRef, useState } from 'react';
+import english from '../../../messages/en/doctor.json' with { type: 'json' };
 import { fromEngine } from '../../platform/language/language.ts';
 import { rich } from '../../platform/language/rich.ts';
+import { texts } from '../../platform/language/texts.ts';
 import { useServices } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
 import { deviceInWords } from '../../ui/device-words.ts';
 import { Dialog } from '../../ui/dialog.tsx';
 import { Failure } from '../../ui/failure.tsx';
+import { ToneMark } from '../../ui/tone-mark.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { figuresInWords } from './peer-words.ts';
-import { t } from './texts.ts';
 import './connection-dialog.css';
-import { ToneMark } from '../../ui/tone-mark.tsx';
+
+const t = texts('doctor', english);
 
 /** The connection check, which runs when the dialog opens and on request. */
 export function ConnectionDialog({ onClose }: { readonly onClose: () => void }) {

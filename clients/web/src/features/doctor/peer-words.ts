@@ -1,6 +1,9 @@
 import type { PeerFinding } from '@rockpool/client-core';
+import english from '../../../messages/en/doctor.json' with { type: 'json' };
+import { texts } from '../../platform/language/texts.ts';
 import { bytesInWords } from '../../ui/words.ts';
-import { t } from './texts.ts';
+
+const t = texts('doctor', english);
 
 /** `12 ms, 0 % lost, 1.2 MB/s now`; unknown figures are omitted. */
 export function figuresInWords({ roundTripMs, lost, bytesPerSecond }: PeerFinding): string {

@@ -1,7 +1,9 @@
 import type { FileEntry, FileLinkView, Id } from '@rockpool/client-core';
 import { Check, Copy } from 'lucide-react';
 import { useState } from 'react';
+import english from '../../../messages/en/file-links.json' with { type: 'json' };
 import { isAtPhoneAddress, isOnLocalhost } from '../../platform/address-kind.ts';
+import { texts } from '../../platform/language/texts.ts';
 import { useServices } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
 import { Caution } from '../../ui/caution.tsx';
@@ -14,9 +16,9 @@ import { QrCode } from '../../ui/qr-code.tsx';
 import { SelectField } from '../../ui/select-field.tsx';
 import { Step } from '../../ui/step.tsx';
 import { useAction } from '../../ui/use-action.ts';
-import { LinkList, termsInWords } from './link-list.tsx';
-import { t } from './texts.ts';
-import { useFileLinks } from './use-file-links.ts';
+import { LinkList, termsInWords, useFileLinks } from './link-list.tsx';
+
+const t = texts('file-links', english);
 
 const HOUR_MS = 3_600_000;
 const TERMS = {

@@ -1,13 +1,18 @@
 import type { FileLinkView, Id } from '@rockpool/client-core';
+import { useCallback } from 'react';
+import english from '../../../messages/en/file-links.json' with { type: 'json' };
+import { texts } from '../../platform/language/texts.ts';
 import { useServices, useView } from '../../platform/services.ts';
 import { focusPane } from '../../shell/focus.ts';
 import { Button } from '../../ui/button.tsx';
+import { ownDeviceName } from '../../ui/device-words.ts';
 import { Failure } from '../../ui/failure.tsx';
-import { ownDeviceName } from '../../ui/own-device-name.ts';
 import { useAction } from '../../ui/use-action.ts';
+import { usePolled } from '../../ui/use-polled.ts';
 import { dateInWords } from '../../ui/words.ts';
-import { t } from './texts.ts';
 import './link-list.css';
+
+const t = texts('file-links', english);
 
 export function termsInWords({ isOnce, expiresMs, downloads }: FileLinkView): string {
   const date = dateInWords(expiresMs, 'shortDayAndTime');
@@ -76,4 +81,10 @@ function Source({ link }: { readonly link: FileLinkView }) {
       {t(link.isRevoked ? 'revokedOn' : 'servedBy', { name })}
     </p>
   );
+}
+
+export function useFileLinks() {
+  const { rockpool } = useServices();
+  const { value, refresh } = usePolled(useCallback(() => rockpool.fileLinks(), [rockpool]));
+  return { links: value ?? [], refresh };
 }

@@ -1,5 +1,7 @@
 import type { FileEntry, Id } from '@rockpool/client-core';
 import {
+  CloudDownload,
+  Download,
   FileArchive,
   FileAudio,
   File as FileIcon,
@@ -7,7 +9,12 @@ import {
   FileText,
   FileVideo,
   Folder,
+  FolderOpen,
+  Pause,
+  RotateCw,
 } from 'lucide-react';
+import { useEffect, useState } from 'react';
+import { permissionQuestion } from '../../platform/adapters/stored-originals.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
 import { useServices } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
@@ -15,10 +22,10 @@ import { Failure } from '../../ui/failure.tsx';
 import { fileName } from '../../ui/file-name.ts';
 import { Phrases } from '../../ui/phrases.tsx';
 import { ProgressBar } from '../../ui/progress-bar.tsx';
-import { useAction } from '../../ui/use-action.ts';
-import { AllowOriginal } from './allow-original.tsx';
-import { NextStepButton, showFolder } from './next-step-button.tsx';
-import { CardPreview, ViewButton } from './preview/file-preview.tsx';
+import { type ActionState, useAction } from '../../ui/use-action.ts';
+import { nextStep } from './next-step.ts';
+import { CardPreview, ViewButton } from './preview/image-preview.tsx';
+import { saveToDisk } from './save-to-disk.ts';
 import { t } from './texts.ts';
 import { factWords, noteWords, pathWords, transferWords } from './transfer-words.ts';
 import './file-card.css';
@@ -103,5 +110,68 @@ export function FileCard({ entry, poolId }: { readonly entry: FileEntry; readonl
       </div>
       {action.error !== undefined && <Failure error={action.error} />}
     </article>
+  );
+}
+
+/** After a restart, a browser reads an original only when the person has allowed it again. */
+function AllowOriginal(props: {
+  readonly entry: FileEntry;
+  readonly poolId: Id;
+  readonly action: ActionState;
+}) {
+  const { rockpool } = useServices();
+  const { entry, poolId, action } = props;
+  const [question, setQuestion] = useState<{ readonly ask: (() => Promise<void>) | undefined }>();
+  useEffect(() => {
+    void permissionQuestion(entry.size).then((ask) => setQuestion({ ask }));
+  }, [entry.size]);
+  const ask = question?.ask;
+  if (ask === undefined) return null;
+  // Opening the file makes the engine look for the original.
+  const allow = () => ask().then(() => rockpool.openFile(poolId, entry.id));
+  return (
+    <Button look="quiet" busy={action.busy} onClick={() => action.run(allow)}>
+      {t('allowOriginal')}
+    </Button>
+  );
+}
+
+const STEP_ICONS = {
+  save: Download,
+  open: FolderOpen,
+  download: CloudDownload,
+  pause: Pause,
+  continue: CloudDownload,
+  retry: RotateCw,
+};
+
+export function showFolder({ id }: FileEntry): void {
+  openDialog(`folder/${id}`);
+}
+
+/** It is the same element for every step, so that it keeps the focus. */
+function NextStepButton(props: {
+  readonly entry: FileEntry;
+  readonly poolId: Id;
+  readonly action: ActionState;
+}) {
+  const { entry, poolId, action } = props;
+  const services = useServices();
+  const step = nextStep(entry);
+  const Icon = STEP_ICONS[step];
+  const take = () => {
+    if (step === 'save') return saveToDisk(services, poolId, entry);
+    return services.rockpool[step === 'pause' ? 'pauseFile' : 'fetchFile'](poolId, entry.id);
+  };
+  return (
+    <Button
+      icon={<Icon aria-hidden="true" />}
+      busy={action.busy}
+      aria-label={t(`named.${step}`, { name: fileName(entry) })}
+      title={t(`step.${step}`)}
+      onClick={() => (step === 'open' ? showFolder(entry) : action.run(take))}
+    >
+      {t(`step.${step}`)}
+    </Button>
   );
 }

@@ -8,9 +8,9 @@ import { Failure } from '../../ui/failure.tsx';
 import { fileName } from '../../ui/file-name.ts';
 import { useAction } from '../../ui/use-action.ts';
 import { bytesInWords } from '../../ui/words.ts';
-import { t } from '../pools/members/texts.ts';
-import { showFolder } from './next-step-button.tsx';
+import { showFolder } from './file-card.tsx';
 import { saveToDisk } from './save-to-disk.ts';
+import { t } from './texts.ts';
 
 /** Number of files shown at first, and added by each press of the button. */
 const FILES_SHOWN = 100;

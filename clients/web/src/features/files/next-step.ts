@@ -20,7 +20,6 @@ export function fileMenu({ transfer }: FileEntry) {
     // A download that begins by itself may wait, for example for free space.
     fetch: state === 'waiting' && !onRequest && !transfer.queued,
     cancelDownload: !isComplete && (!onRequest || bytesHeld > 0),
-    fileLink: isComplete,
     keep: !isKept && !isOriginal,
     unkeep: isKept === true,
     deleteHere: isComplete && !isOriginal && !isUnsent,

@@ -3,9 +3,15 @@
 
 import type { ActionResult } from '@rockpool/client-core';
 import { toHex } from '@rockpool/protocol';
+import { loadedSoon } from '../../platform/loaded-on-use.ts';
 import type { AppServices } from '../../platform/services.ts';
 import { download, pickTarget, saveFailed, writeTarget } from './save-to-disk.ts';
 import type { ZipContent } from './zip-file.ts';
+
+export const zipFile = loadedSoon(async () => {
+  const { readZip, writeZip } = await import('./zip-file.ts');
+  return { readZip, writeZip };
+});
 
 export interface SaveOptions {
   readonly signal: AbortSignal;
@@ -22,7 +28,7 @@ export async function saveZip(
   const target = await pickTarget(name);
   if (target === 'cancelled') return { ok: true, value: undefined };
   try {
-    const { writeZip } = await import('./zip-file.ts');
+    const { writeZip } = await zipFile.load();
     if (target !== undefined) {
       await writeTarget(target, (out) => writeZip(content, out, options));
       return { ok: true, value: target.name };

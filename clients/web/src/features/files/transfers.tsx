@@ -1,5 +1,5 @@
 import type { FileEntry, PoolView } from '@rockpool/client-core';
-import { KeepOpenNote } from '../../shell/composer/keep-open-note.tsx';
+import { isMoving, isSending, KeepOpenNote } from '../../shell/composer/keep-open-note.tsx';
 import { fileName } from '../../ui/file-name.ts';
 import { Phrases } from '../../ui/phrases.tsx';
 import { ProgressBar } from '../../ui/progress-bar.tsx';
@@ -44,14 +44,6 @@ export function Transfers({ pools }: { readonly pools: readonly PoolView[] }) {
       <KeepOpenNote filesAre="moving" />
     </section>
   );
-}
-
-export function isMoving(entry: FileEntry): boolean {
-  return entry.transfer.state === 'receiving' || isSending(entry);
-}
-
-function isSending(entry: FileEntry): boolean {
-  return entry.transfer.state === 'complete' && entry.transfer.bytesPerSecond > 0;
 }
 
 function bytesTransferred(entry: FileEntry): number {

@@ -1,4 +1,4 @@
-import english from '../../../messages/en/nearby.json' with { type: 'json' };
+import english from '../../../messages/en/hand-over.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
 
-export const t = texts('nearby', english);
+export const t = texts('hand-over', english);

@@ -1,14 +1,17 @@
 import { Compass } from 'lucide-react';
 import { useState } from 'react';
+import english from '../../../messages/en/help.json' with { type: 'json' };
+import { texts } from '../../platform/language/texts.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
 import { SHORTCUTS } from '../../shell/shortcuts.ts';
-import { singleKeysOff } from '../../shell/single-keys.ts';
+import { singleKeysOff } from '../../shell/use-keyboard.ts';
 import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { Switch } from '../../ui/switch.tsx';
 import { isTouchScreen } from '../../ui/touch.ts';
-import { t } from './texts.ts';
 import './help-dialog.css';
+
+const t = texts('help', english);
 
 type Row = readonly [what: string, keys: readonly string[]];
 
@@ -18,7 +21,7 @@ export function HelpDialog({ onClose }: { readonly onClose: () => void }) {
   const rows = (areSingle: boolean) =>
     SHORTCUTS.filter(({ modifiers }) => (modifiers.length === 0) === areSingle).map((it): Row => {
       const key = 'name' in it ? it.name : it.key.toUpperCase();
-      return [t(it.action), [...it.modifiers.map((name) => t(`key.${name}`)), key]];
+      return [t(`action.${it.action}`), [...it.modifiers.map((name) => t(`key.${name}`)), key]];
     });
   const enter = t('key.enter');
   const writing: readonly Row[] = [

@@ -1,7 +1,9 @@
 import { ArrowLeftRight, Compass, Moon, Smartphone, X } from 'lucide-react';
 import { useRef, useState } from 'react';
 import { flushSync } from 'react-dom';
+import english from '../../../messages/en/introduction.json' with { type: 'json' };
 import { isAtPhoneAddress } from '../../platform/address-kind.ts';
+import { texts } from '../../platform/language/texts.ts';
 import { pageFlag } from '../../platform/page-flag.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
 import { useView } from '../../platform/services.ts';
@@ -9,8 +11,9 @@ import { focusPane } from '../../shell/focus.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { PhoneAddress, useOriginForPhone } from '../account/phone-address.tsx';
-import { t } from './introduction-texts.ts';
 import './introduction.css';
+
+const t = texts('introduction', english);
 
 const SCREENS = [
   { name: 'direct', Icon: ArrowLeftRight },

@@ -1,13 +1,16 @@
 import { Download } from 'lucide-react';
 import { useState } from 'react';
+import english from '../../../messages/en/install.json' with { type: 'json' };
 import { canInstall, install, isWebKit } from '../../platform/adapters/install-offer.ts';
 import { isAtPhoneAddress } from '../../platform/address-kind.ts';
 import { rich } from '../../platform/language/rich.ts';
+import { texts } from '../../platform/language/texts.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
 import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
-import { t } from './texts.ts';
 import './install.css';
+
+const t = texts('install', english);
 
 /** Installs the page as an app, or says how this browser does it. */
 export function InstallDialog({ onClose }: { readonly onClose: () => void }) {

@@ -1,6 +1,8 @@
 import type { Id, PoolView } from '@rockpool/client-core';
 import { useEffect, useState } from 'react';
+import english from '../../../messages/en/sharing.json' with { type: 'json' };
 import { takeShared } from '../../platform/adapters/service-worker.ts';
+import { texts } from '../../platform/language/texts.ts';
 import { openPool } from '../../platform/place/use-place.ts';
 import type { Shared } from '../../platform/service-worker/build.ts';
 import { useView } from '../../platform/services.ts';
@@ -10,8 +12,9 @@ import { PoolAvatar } from '../../ui/pool-avatar.tsx';
 import { poolName } from '../../ui/pool-name.ts';
 import { useSettled } from '../../ui/use-settled.ts';
 import { bytesInWords } from '../../ui/words.ts';
-import { t } from './sharing-texts.ts';
 import './share-dialog.css';
+
+const t = texts('sharing', english);
 
 /** The files with which the installed app was opened (`file_handlers` in the manifest). */
 interface LaunchQueue {

@@ -1,14 +1,17 @@
 import type { Id } from '@rockpool/client-core';
 import type { ReactNode } from 'react';
-import type { Message } from '../../shell/message/allowed-actions.ts';
+import english from '../../../messages/en/message-details.json' with { type: 'json' };
+import { texts } from '../../platform/language/texts.ts';
 import { useMessageContext } from '../../shell/message/message-context.ts';
 import { deviceOf, namesInWords, notSeenBy } from '../../shell/message/people-in-words.ts';
-import { t } from '../../shell/message/texts.ts';
-import { DEVICE_KINDS } from '../../ui/device-kinds.ts';
+import type { Message } from '../../shell/rights.ts';
+import { DEVICE_KINDS } from '../../ui/device-words.ts';
 import { Dialog } from '../../ui/dialog.tsx';
 import { PersonName } from '../../ui/person-name.tsx';
 import { dateInWords, timeInWords } from '../../ui/words.ts';
 import './message-details.css';
+
+const t = texts('message-details', english);
 
 export function MessageDetails(props: { readonly entry: Message; readonly onClose: () => void }) {
   const { entry } = props;

@@ -1,8 +1,11 @@
 import { findMemberDevice, type PoolView, type Report } from '@rockpool/client-core';
+import english from '../../../messages/en/reports.json' with { type: 'json' };
+import { texts } from '../../platform/language/texts.ts';
+import { nameInSentence } from '../../ui/device-words.ts';
 import { distinctName } from '../../ui/distinct-name.ts';
-import { nameInSentence } from '../../ui/own-device-name.ts';
-import { t as memberTexts } from '../pools/members/texts.ts';
-import { t } from './texts.ts';
+import { t as sharedTexts } from '../../ui/texts.ts';
+
+const t = texts('reports', english);
 
 /** What the device has done and what this person can do, with the dialog that confirms it. */
 export function reportInWords(report: Report, { members }: PoolView) {
@@ -11,7 +14,7 @@ export function reportInWords(report: Report, { members }: PoolView) {
   const name = distinctName(person, members);
   const device = nameInSentence(
     deviceName ??
-      memberTexts('device.kind', { kind: findMemberDevice(members, deviceId)?.kind ?? 'desktop' }),
+      sharedTexts('device.kind', { kind: findMemberDevice(members, deviceId)?.kind ?? 'desktop' }),
   );
   const who = member?.isMe ? t('who.mine', { device }) : t('who.other', { name, device });
   const facts = { fault: t(`fault.${kind}`, { who }), meaning: t(`meaning.${kind}`) };

@@ -1,5 +1,7 @@
 import type { PoolView } from '@rockpool/client-core';
 import { useId, useRef } from 'react';
+import english from '../../../messages/en/reports.json' with { type: 'json' };
+import { texts } from '../../platform/language/texts.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
 import { useServices } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
@@ -7,7 +9,8 @@ import { Dialog } from '../../ui/dialog.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { reportInWords } from './report-words.ts';
-import { t } from './texts.ts';
+
+const t = texts('reports', english);
 
 /** The proven faults of devices in a pool, and what an owner can do about each. */
 export function ReportsDialog(props: { readonly pool: PoolView; readonly onClose: () => void }) {

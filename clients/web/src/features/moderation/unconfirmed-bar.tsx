@@ -1,9 +1,12 @@
 import type { PoolView } from '@rockpool/client-core';
 import { MessageCircleQuestion } from 'lucide-react';
+import english from '../../../messages/en/unconfirmed.json' with { type: 'json' };
+import { texts } from '../../platform/language/texts.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
 import { Button } from '../../ui/button.tsx';
-import { t } from './unconfirmed-texts.ts';
 import './reports-bar.css';
+
+const t = texts('unconfirmed', english);
 
 /** Tells the person who has the say that messages of somebody removed wait for a decision. */
 export function UnconfirmedBar({ pool }: { readonly pool: PoolView }) {

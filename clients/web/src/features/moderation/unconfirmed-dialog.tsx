@@ -1,12 +1,15 @@
 import type { PoolView, UnconfirmedMessage, UnconfirmedQuestion } from '@rockpool/client-core';
+import english from '../../../messages/en/unconfirmed.json' with { type: 'json' };
+import { texts } from '../../platform/language/texts.ts';
 import { useServices, useView } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { dateInWords, dayInWords, listInWords, timeInWords } from '../../ui/words.ts';
-import { t } from './unconfirmed-texts.ts';
 import './unconfirmed-dialog.css';
+
+const t = texts('unconfirmed', english);
 
 /** Shows what others received from a removed member or device, and asks whether it counts. One question at a time. */
 export function UnconfirmedDialog(props: {

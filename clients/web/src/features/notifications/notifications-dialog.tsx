@@ -1,5 +1,7 @@
 import type { QuietHours } from '@rockpool/protocol/push';
+import english from '../../../messages/en/notifications.json' with { type: 'json' };
 import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
+import { texts } from '../../platform/language/texts.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
 import { useServices, useView } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
@@ -9,8 +11,9 @@ import { TextField } from '../../ui/field.tsx';
 import { Switch } from '../../ui/switch.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { setSetting, turnOn, useNotificationSettings } from './settings.ts';
-import { t } from './texts.ts';
 import './notifications.css';
+
+const t = texts('notifications', english);
 
 const NIGHT: QuietHours = { from: 22 * 60, to: 7 * 60 };
 const MINUTE_MS = 60_000;

@@ -1,13 +1,17 @@
 // Tells of messages and downloads: by notifications, in the title and on the icon.
 
-import type { ClientView, Id } from '@rockpool/client-core';
-import { isUnread } from '@rockpool/client-core';
+import { type ClientView, type Id, isUnread } from '@rockpool/client-core';
 import { useEffect, useEffectEvent, useMemo, useState } from 'react';
 import { createPortal } from 'react-dom';
+import english from '../../../messages/en/notifications.json' with { type: 'json' };
 import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
 import { closeNotifications, notifyingWorker } from '../../platform/adapters/notifications.ts';
-import { usePlace } from '../../platform/place/use-place.ts';
+import { texts } from '../../platform/language/texts.ts';
+import { goTo, usePlace } from '../../platform/place/use-place.ts';
+import { SUBSCRIPTION_CHANGED } from '../../platform/service-worker/build.ts';
 import {
+  type About,
+  type Notifying,
   type Preferences,
   saveState,
   setBadge,
@@ -20,15 +24,12 @@ import { poolName } from '../../ui/pool-name.ts';
 import { useLasting } from '../../ui/use-lasting.ts';
 import { usePageInUse } from '../../ui/use-screen.ts';
 import { hasExpired, isQuietNow, levelOf, NewsWatcher, unreadCount, withdrawnIds } from './news.ts';
-import { useNotificationSettings } from './settings.ts';
-import { t } from './texts.ts';
-import { usePush } from './use-push.ts';
-import { windowNotifications } from './window-notifications.ts';
+import { subscribe, unsubscribe } from './push-subscription.ts';
+import { type PushState, setSetting, useNotificationSettings } from './settings.ts';
+
+const t = texts('notifications', english);
 
 const NOTICE_MS = 6_000;
-/** Undefined: the service worker shows them. */
-const shownBy = isAgentWindow ? windowNotifications : undefined;
-
 /** A borrowed computer shows nothing outside the page, because its system and its history would keep that. */
 export function Notifier() {
   const { me } = useView();
@@ -147,3 +148,73 @@ function useNews(isOn: boolean, showsText: boolean) {
   }, [downloaded]);
   return downloaded;
 }
+
+const RETRY_FIRST_MS = 2_000;
+const RETRY_MAX_MS = 10 * 60_000;
+
+/** One change at a time, so that the last one counts. */
+let changing: Promise<unknown> = Promise.resolve();
+
+/** Subscribes at each new connection, because the servers may have another key by then. */
+function usePush(isOn: boolean): void {
+  const { rockpool, runsEngine } = useServices();
+  const { status, level } = useView().server;
+  const levelIfOnline = status === 'online' ? level : undefined;
+  useEffect(() => {
+    if (!runsEngine || (isOn && levelIfOnline === undefined)) return;
+    let timer: ReturnType<typeof setTimeout> | undefined;
+    let isCurrent = true;
+    const change = async (retryMs: number) => {
+      if (!isCurrent) return;
+      if (!isOn) return unsubscribe(rockpool, (await notifyingWorker())?.pushManager);
+      const { pushManager } = await navigator.serviceWorker.ready;
+      const state = await subscribe(rockpool, pushManager).catch((): PushState => 'failed');
+      setSetting('push', state);
+      if (state === 'failed')
+        timer = setTimeout(() => changeInTurn(Math.min(4 * retryMs, RETRY_MAX_MS)), retryMs);
+    };
+    const changeInTurn = (retryMs: number) => {
+      changing = changing.then(() => change(retryMs)).catch(() => {});
+    };
+    const onMessage = ({ data }: MessageEvent) => {
+      if (data.type === SUBSCRIPTION_CHANGED) changeInTurn(RETRY_FIRST_MS);
+    };
+    navigator.serviceWorker?.addEventListener('message', onMessage);
+    changeInTurn(RETRY_FIRST_MS);
+    return () => {
+      navigator.serviceWorker?.removeEventListener('message', onMessage);
+      isCurrent = false;
+      clearTimeout(timer);
+    };
+  }, [rockpool, runsEngine, isOn, levelIfOnline]);
+}
+
+// Shows notifications in the agent's window, which has no service worker (ADR 0045). They end with the page.
+
+/** By tag. */
+const shown = new Map<string, Notification>();
+
+const windowNotifications: Notifying = {
+  async showNotification(title, options) {
+    const notification = new Notification(title, options);
+    const { tag } = notification;
+    const { poolId, entryId }: About = options?.data ?? {};
+    shown.set(tag, notification);
+    notification.onclose = () => shown.get(tag) === notification && shown.delete(tag);
+    notification.onclick = () => {
+      notification.close();
+      focus();
+      goTo({ poolId, entryId });
+    };
+  },
+  getNotifications: async ({ tag } = {}) =>
+    [...shown.values()].filter((it) => tag === undefined || it.tag === tag),
+};
+
+// A click on one of them would lead nowhere.
+addEventListener('pagehide', () => {
+  for (const notification of shown.values()) notification.close();
+});
+
+/** Undefined: the service worker shows them. */
+const shownBy = isAgentWindow ? windowNotifications : undefined;

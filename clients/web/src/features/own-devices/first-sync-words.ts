@@ -1,4 +1,4 @@
-import type { FirstSync, Me, OwnDeviceView, PoolView } from '@rockpool/client-core';
+import type { FirstSync, OwnDeviceView, PoolView } from '@rockpool/client-core';
 import { listInWords } from '../../ui/words.ts';
 import { t } from './texts.ts';
 
@@ -6,11 +6,6 @@ const NAMED_MAX = 3;
 
 type Device = Pick<OwnDeviceView, 'deviceId' | 'name' | 'kind' | 'online'>;
 type Pool = Pick<PoolView, 'id' | 'name' | 'hasInventedName'>;
-
-/** Whether notes and settings have not arrived yet. */
-export function awaitsOwnDevice(me: Me | undefined): boolean {
-  return (me?.firstSync?.deviceIds.length ?? 0) > 0;
-}
 
 /** What a new device waits for, and what the person can do about it. */
 export function firstSyncInWords(

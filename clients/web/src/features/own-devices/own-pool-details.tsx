@@ -1,16 +1,17 @@
-import type { Id, OwnDeviceView, PoolView } from '@rockpool/client-core';
+import type { Id, OwnDeviceView, PoolView, Transfer } from '@rockpool/client-core';
+import { ArrowDownToLine, ArrowUpFromLine } from 'lucide-react';
+import { useEffect, useState } from 'react';
+import { hashOf } from '../../platform/place/place.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
 import { useServices, useView } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
-import { DEVICE_KINDS } from '../../ui/device-kinds.ts';
-import { ownDeviceName } from '../../ui/own-device-name.ts';
-import { lastSeenInWords } from '../../ui/words.ts';
-import { LinkList } from '../file-links/link-list.tsx';
-import { useFileLinks } from '../file-links/use-file-links.ts';
+import { DEVICE_KINDS, ownDeviceName } from '../../ui/device-words.ts';
+import { poolName } from '../../ui/pool-name.ts';
+import { bytesInWords, lastSeenInWords, listInWords, shortTimeInWords } from '../../ui/words.ts';
+import { LinkList, useFileLinks } from '../file-links/link-list.tsx';
 import { FileList } from '../files/file-list.tsx';
 import { KeptField } from '../pools/rules/kept-field.tsx';
 import { t } from './texts.ts';
-import { TransferHistory } from './transfer-history.tsx';
 import '../../ui/two-lines.css';
 import './own-pool.css';
 
@@ -72,4 +73,83 @@ function presenceInWords({ isThis, online, lastSeenMs }: OwnDeviceView): string 
   if (isThis) return t('thisDevice');
   if (online) return t('online');
   return lastSeenMs === undefined ? t('offline') : lastSeenInWords(lastSeenMs, Date.now());
+}
+
+/** Number of transfers shown at first, and added by each press of the button. */
+const TRANSFERS_SHOWN = 20;
+/** The history is no part of the view, so nothing reports a change. */
+const REFRESH_MS = 2_000;
+
+/** The files that the person's devices have sent and received in all pools. */
+export function TransferHistory() {
+  const { rockpool } = useServices();
+  const { me, pools, ownPool } = useView();
+  const [transfers, setTransfers] = useState(() => rockpool.transfers());
+  const [shown, setShown] = useState(TRANSFERS_SHOWN);
+  useEffect(() => {
+    const timer = setInterval(() => setTransfers(rockpool.transfers()), REFRESH_MS);
+    return () => clearInterval(timer);
+  }, [rockpool]);
+  if (transfers.length === 0 || me === undefined) return null;
+
+  const devices = me.devices.filter(({ isTemporary }) => !isTemporary);
+  const placeInWords = ({ direction, deviceId, poolId }: Transfer) => {
+    const device = devices.find(
+      (it) => it.deviceId === deviceId || it.formerIds?.includes(deviceId),
+    );
+    const pool = [ownPool, ...pools].find((it) => it?.id === poolId);
+    return t(direction === 'sent' ? 'sent' : 'received', {
+      hasDevice: device !== undefined,
+      device: device ? ownDeviceName(device, devices).full : '',
+      hasPool: pool !== undefined,
+      pool: pool ? poolName(pool) : '',
+    });
+  };
+  return (
+    <section>
+      <h3>{t('history')}</h3>
+      <ul aria-label={t('history')} className="details-members">
+        {transfers.slice(0, shown).map((transfer) => {
+          const { direction, name, size, timeMs, deviceId, poolId, entryId, savedAs } = transfer;
+          const course = courseInWords(transfer);
+          const Icon = direction === 'sent' ? ArrowUpFromLine : ArrowDownToLine;
+          return (
+            <li key={[deviceId, poolId, entryId, timeMs, name].join()} className="details-member">
+              <Icon aria-hidden="true" className="own-pool-icon" />
+              <div className="details-member-words">
+                {entryId === undefined ? (
+                  <span className="two-lines">{name}</span>
+                ) : (
+                  <a className="two-lines own-pool-transfer" href={hashOf({ poolId, entryId })}>
+                    {name}
+                  </a>
+                )}
+                <p className="soft small">
+                  {bytesInWords(size)} · {shortTimeInWords(timeMs, Date.now())}
+                </p>
+                <p className="soft small two-lines">{placeInWords(transfer)}</p>
+                {course !== '' && <p className="soft small two-lines">{course}</p>}
+                {savedAs !== undefined && (
+                  <p className="soft small two-lines">{t('savedAs', { name: savedAs })}</p>
+                )}
+              </div>
+            </li>
+          );
+        })}
+      </ul>
+      {shown < transfers.length && (
+        <Button look="quiet" onClick={() => setShown(shown + TRANSFERS_SHOWN)}>
+          {t('olderTransfers')}
+        </Button>
+      )}
+    </section>
+  );
+}
+
+/** With whom and how fast, as far as that is known. */
+function courseInWords({ direction, people = [], bytesPerSecond }: Transfer): string {
+  const who =
+    people.length > 0 && t(direction === 'sent' ? 'to' : 'from', { names: listInWords(people) });
+  const speed = bytesPerSecond && t('perSecond', { size: bytesInWords(bytesPerSecond) });
+  return [who, speed].filter(Boolean).join(' · ');
 }

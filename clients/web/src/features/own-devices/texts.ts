@@ -1,4 +1,4 @@
-import english from '../../../messages/en/own-pool.json' with { type: 'json' };
+import english from '../../../messages/en/own-devices.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
 
-export const t = texts('own-pool', english);
+export const t = texts('own-devices', english);

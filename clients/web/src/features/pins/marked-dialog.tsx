@@ -1,5 +1,7 @@
 import type { PoolView } from '@rockpool/client-core';
 import { useState } from 'react';
+import english from '../../../messages/en/pins.json' with { type: 'json' };
+import { texts } from '../../platform/language/texts.ts';
 import { useServices } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
@@ -7,8 +9,9 @@ import { Failure } from '../../ui/failure.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { MessageLink } from '../search/message-link.tsx';
 import { isImportant, type Marked, marksOf } from './marks.ts';
-import { t } from './texts.ts';
 import './marked.css';
+
+const t = texts('pins', english);
 
 /** Shown at first, and added by each press of the button. */
 const MARKED_SHOWN = 50;

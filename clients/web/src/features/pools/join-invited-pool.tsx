@@ -1,31 +1,30 @@
-import type { Arrival, Id } from '@rockpool/client-core';
 import { useEffect } from 'react';
+import english from '../../../messages/en/pools.json' with { type: 'json' };
 import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
 import { fromEngine } from '../../platform/language/language.ts';
+import { texts } from '../../platform/language/texts.ts';
+import { openPool } from '../../platform/place/use-place.ts';
 import { useServices, useView } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { useAction } from '../../ui/use-action.ts';
-import { t } from './texts.ts';
+
+const t = texts('pools', english);
 
 /** Asks a signed-in person who opened an invite link whether to join; opens the pool for a member. */
-export function JoinInvitedPool(props: {
-  readonly arrival: Arrival;
-  readonly onOpen: (poolId: Id) => void;
-}) {
+export function JoinInvitedPool() {
   const { rockpool } = useServices();
-  const { server } = useView();
+  const { server, arrival } = useView();
   const { busy, error, run } = useAction();
-  const { arrival, onOpen } = props;
   useEffect(() => {
     if (arrival.kind !== 'member') return;
-    onOpen(arrival.poolId);
+    openPool(arrival.poolId);
     rockpool.dismissArrival();
-  }, [arrival, onOpen, rockpool]);
+  }, [arrival, rockpool]);
   const close = () => rockpool.dismissArrival();
   if (arrival.kind === 'firstAdmin') {
-    // The link may belong to another cluster that now answers here; in that case, other-cluster.tsx offers to
+    // The link may belong to another cluster that now answers here; in that case, a bar offers to
     // start anew.
     if (server.status !== 'online') return null;
     return (
@@ -44,7 +43,7 @@ export function JoinInvitedPool(props: {
   }
   const join = async () => {
     const joined = await run(() => rockpool.acceptInvite());
-    if (joined.ok) onOpen(joined.value.poolId);
+    if (joined.ok) openPool(joined.value.poolId);
   };
   return (
     <Dialog title={t('invited.title')} onClose={close}>

@@ -1,6 +1,8 @@
 import type { PoolView } from '@rockpool/client-core';
 import { POOL_NAME_BYTES_MAX } from '@rockpool/protocol';
 import { useState } from 'react';
+import english from '../../../messages/en/pools.json' with { type: 'json' };
+import { texts } from '../../platform/language/texts.ts';
 import { useServices } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
@@ -8,7 +10,8 @@ import { Failure } from '../../ui/failure.tsx';
 import { TextField } from '../../ui/field.tsx';
 import { tooLongInWords } from '../../ui/too-long.ts';
 import { useAction } from '../../ui/use-action.ts';
-import { t } from './texts.ts';
+
+const t = texts('pools', english);
 
 export function RenamePoolDialog(props: { readonly pool: PoolView; readonly onClose: () => void }) {
   const { rockpool } = useServices();

@@ -1,4 +1,4 @@
-import english from '../../../messages/en/profile.json' with { type: 'json' };
+import english from '../../../messages/en/profiles.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
 
-export const t = texts('profile', english);
+export const t = texts('profiles', english);

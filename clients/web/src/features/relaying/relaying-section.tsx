@@ -1,12 +1,15 @@
 import { useCallback, useId } from 'react';
+import english from '../../../messages/en/relaying.json' with { type: 'json' };
+import { texts } from '../../platform/language/texts.ts';
 import { useServices, useView } from '../../platform/services.ts';
 import { Failure } from '../../ui/failure.tsx';
 import { SelectField } from '../../ui/select-field.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { usePolled } from '../../ui/use-polled.ts';
 import { pairInWords, quotaOptions, stateInWords, usedInWords } from './relaying-words.ts';
-import { t } from './texts.ts';
 import './relaying-section.css';
+
+const t = texts('relaying', english);
 
 /** What this device relays for others, and its quota. */
 export function RelayingSection() {

@@ -1,8 +1,11 @@
 import { findMemberDevice, type PoolView, type Relaying } from '@rockpool/client-core';
+import english from '../../../messages/en/relaying.json' with { type: 'json' };
+import { texts } from '../../platform/language/texts.ts';
 import { deviceInWords } from '../../ui/device-words.ts';
 import { poolName } from '../../ui/pool-name.ts';
 import { bytesInWords, timeInWords } from '../../ui/words.ts';
-import { t } from './texts.ts';
+
+const t = texts('relaying', english);
 
 const MB = 1_000_000;
 const GB = 1000 * MB;

@@ -1,6 +1,6 @@
-// Cuts a text to the part around the words that were searched, and finds them in it.
+// Cuts a text to the part around the words that were searched.
 
-import { foldText } from '@rockpool/client-core';
+import { foundCharacters } from '../../shell/conversation/found-words.ts';
 
 const CHARACTERS_BEFORE = 30;
 const CHARACTERS_MAX = 240;
@@ -28,29 +28,4 @@ export function excerpt(text: string, words: string): Part[] {
   }
   if (to < characters.length) parts.push({ start: to, text: '…', isFound: false });
   return parts;
-}
-
-/** The index in the text at which the first of the words stands, or -1. */
-export function indexOfFound(text: string, words: string): number {
-  const characters = Array.from(text);
-  const first = foundCharacters(characters, words).indexOf(true);
-  return first === -1 ? -1 : characters.slice(0, first).join('').length;
-}
-
-/** Folding changes the length of a text, so each character is folded by itself. */
-function foundCharacters(characters: readonly string[], words: string): boolean[] {
-  const isFound = characters.map(() => false);
-  const wanted = foldText(words).match(/\S+/g);
-  if (wanted === null) return isFound;
-  const folded = characters.map(foldText);
-  const text = folded.join('');
-  const characterAt = folded.flatMap((it, index) => Array<number>(it.length).fill(index));
-  for (const word of wanted) {
-    for (let at = text.indexOf(word); at !== -1; at = text.indexOf(word, at + word.length)) {
-      // Up to the next character that counts, so that an accent stays with its letter.
-      isFound.fill(true, characterAt[at], characterAt[at + word.length]);
-      isFound[characterAt[at + word.length - 1] ?? 0] = true;
-    }
-  }
-  return isFound;
 }

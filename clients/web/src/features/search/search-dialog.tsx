@@ -1,7 +1,15 @@
-import { type Id, type PoolView, SEARCH_HITS, type SearchResult } from '@rockpool/client-core';
+import {
+  type ActionError,
+  type Id,
+  type PoolView,
+  SEARCH_HITS,
+  type SearchQuery,
+  type SearchResult,
+} from '@rockpool/client-core';
 import { CalendarDays, ListFilter } from 'lucide-react';
 import { type KeyboardEvent, useEffect, useMemo, useRef, useState } from 'react';
 import { openDialog } from '../../platform/place/use-place.ts';
+import { useServices } from '../../platform/services.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { Failure } from '../../ui/failure.tsx';
@@ -9,17 +17,18 @@ import { TextField } from '../../ui/field.tsx';
 import { poolName } from '../../ui/pool-name.ts';
 import { ProgressBar } from '../../ui/progress-bar.tsx';
 import { SelectField } from '../../ui/select-field.tsx';
+import { DEVICE_FAILURE } from '../../ui/use-action.ts';
 import { MessageLink } from './message-link.tsx';
-import { SearchFilters } from './search-filters.tsx';
 import {
+  authorOptions,
   hasFilters,
   hasReversedDays,
+  knownAuthors,
   NO_FILTERS,
   queryOf,
   type SearchForm,
 } from './search-form.ts';
 import { t } from './texts.ts';
-import { useSearch } from './use-search.ts';
 import './search-dialog.css';
 
 const WORDS_CHARACTERS_MAX = 200;
@@ -175,4 +184,94 @@ function moveAmongHits(event: KeyboardEvent<HTMLElement>): void {
   if (at === -1 || event.nativeEvent.isComposing || !(isDown || event.key === 'ArrowUp')) return;
   event.preventDefault();
   stops[at + (isDown ? 1 : -1)]?.focus();
+}
+
+export function SearchFilters(props: {
+  /** Those that are searched. */
+  readonly pools: readonly PoolView[];
+  readonly result: SearchResult | undefined;
+  readonly form: SearchForm;
+  readonly onChange: (changes: Partial<SearchForm>) => void;
+}) {
+  const { form, onChange } = props;
+  const ofHits = props.result?.hits.map(({ entry }) => entry.author) ?? [];
+  const chosen = form.chosen?.userId === form.userId ? [form.chosen] : [];
+  const people = knownAuthors(props.pools, [...chosen, ...ofHits]);
+  return (
+    <div className="search-filters">
+      <SelectField
+        label={t('person')}
+        value={form.userId}
+        options={[{ value: '', text: t('anybody') }, ...authorOptions(people)]}
+        onChoose={(userId) =>
+          onChange({ userId, chosen: people.find((it) => it.userId === userId) })
+        }
+      />
+      <SelectField
+        label={t('kind')}
+        value={form.kind}
+        options={[
+          { value: '', text: t('anyKind') },
+          { value: 'file', text: t('onlyFiles') },
+          { value: 'text', text: t('onlyTexts') },
+        ]}
+        onChoose={(kind) => onChange({ kind })}
+      />
+      <TextField
+        label={t('firstDay')}
+        type="date"
+        value={form.firstDay}
+        onChange={({ target }) => onChange({ firstDay: target.value })}
+      />
+      <TextField
+        label={t('lastDay')}
+        type="date"
+        value={form.lastDay}
+        onChange={({ target }) => onChange({ lastDay: target.value })}
+      />
+    </div>
+  );
+}
+
+/** Before each search, so that fast typing causes few of them, and the page is drawn between two. */
+const PAUSE_MS = 30;
+/** After this time without an answer, the person is told that the search still runs. */
+const SLOW_MS = 300;
+/** Hits are asked for again, because their messages can be edited or deleted while they are shown. */
+const REFRESH_MS = 5_000;
+
+interface Answer {
+  /** What was asked. Until the next answer, this is not the newest query. */
+  readonly query: SearchQuery;
+  readonly result?: SearchResult;
+  readonly error?: ActionError;
+}
+
+/** Searches again and again, without a long pause until all stored messages are read. */
+export function useSearch(query: SearchQuery) {
+  const { rockpool } = useServices();
+  const [answer, setAnswer] = useState<Answer>();
+  const [isSlow, setIsSlow] = useState(false);
+  useEffect(() => {
+    let isStale = false;
+    let isAnswered = false;
+    const search = async () => {
+      const found = await rockpool
+        .search(query)
+        .catch(() => ({ ok: false, error: DEVICE_FAILURE }) as const);
+      if (isStale) return;
+      isAnswered = true;
+      setIsSlow(false);
+      setAnswer(found.ok ? { query, result: found.value } : { query, error: found.error });
+      if (found.ok) timer = setTimeout(search, found.value.progress < 1 ? PAUSE_MS : REFRESH_MS);
+    };
+    let timer = setTimeout(search, PAUSE_MS);
+    const slowTimer = setTimeout(() => isAnswered || setIsSlow(true), SLOW_MS);
+    return () => {
+      isStale = true;
+      clearTimeout(timer);
+      clearTimeout(slowTimer);
+    };
+  }, [rockpool, query]);
+  return { answer, isSlow };
 }

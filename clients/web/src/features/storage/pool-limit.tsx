@@ -1,11 +1,15 @@
-import type { Id } from '@rockpool/client-core';
+import type { ActionResult, Id, StorageView } from '@rockpool/client-core';
+import { useCallback, useEffect, useState } from 'react';
+import english from '../../../messages/en/storage.json' with { type: 'json' };
+import { texts } from '../../platform/language/texts.ts';
 import { useServices } from '../../platform/services.ts';
 import { Failure } from '../../ui/failure.tsx';
 import { SelectField } from '../../ui/select-field.tsx';
-import { askOptions } from './size-options.ts';
-import { t } from './texts.ts';
-import { useStorage } from './use-storage.ts';
+import { useAction } from '../../ui/use-action.ts';
+import { bytesInWords } from '../../ui/words.ts';
 import './storage.css';
+
+const t = texts('storage', english);
 
 const AS_OTHERS = -1;
 
@@ -37,4 +41,49 @@ export function PoolLimit({ poolId }: { readonly poolId: Id }) {
       </div>
     </section>
   );
+}
+
+// The sizes that a person can choose. A program may have set any other, which is then offered too.
+
+const MB = 1_000_000;
+const GB = 1000 * MB;
+const ANY_SIZE = Number.MAX_SAFE_INTEGER;
+const CACHE_SIZES = [500 * MB, GB, 2 * GB, 5 * GB, 10 * GB, 20 * GB, 50 * GB, 100 * GB, 500 * GB];
+const FILE_SIZES = [0, MB, 10 * MB, 50 * MB, 250 * MB, 2 ** 30, 5 * GB, ANY_SIZE];
+
+export function cacheOptions(current: number) {
+  return including(CACHE_SIZES, current).map((value) => ({ value, text: bytesInWords(value) }));
+}
+
+export function askOptions(current: number) {
+  return including(FILE_SIZES, current).map((value) => ({ value, text: limitInWords(value) }));
+}
+
+function limitInWords(bytes: number): string {
+  if (bytes === 0) return t('nothing');
+  return bytes === ANY_SIZE ? t('everything') : t('upTo', { size: bytesInWords(bytes) });
+}
+
+function including(sizes: readonly number[], current: number): readonly number[] {
+  return [...new Set([...sizes, current])].sort((a, b) => a - b);
+}
+
+/** Use and settings are no part of the view. They are read again after each `change`, and every `refreshMs`. */
+export function useStorage(refreshMs?: number) {
+  const { rockpool } = useServices();
+  const { busy, error, run } = useAction();
+  const [read, setRead] = useState<ActionResult<StorageView>>();
+  const refresh = useCallback(() => rockpool.storage().then(setRead), [rockpool]);
+  useEffect(() => {
+    void refresh();
+    if (refreshMs === undefined) return;
+    const timer = setInterval(refresh, refreshMs);
+    return () => clearInterval(timer);
+  }, [refresh, refreshMs]);
+  return {
+    storage: read?.ok ? read.value : undefined,
+    busy,
+    error: error ?? (read?.ok === false ? read.error : undefined),
+    change: <T,>(action: () => Promise<ActionResult<T>>) => run(() => action().finally(refresh)),
+  };
 }

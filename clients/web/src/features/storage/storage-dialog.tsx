@@ -1,6 +1,8 @@
 import type { FileSettings, Id, PoolView, StorageView } from '@rockpool/client-core';
 import { useState } from 'react';
+import english from '../../../messages/en/storage.json' with { type: 'json' };
 import { networkConnection } from '../../platform/adapters/network.ts';
+import { texts } from '../../platform/language/texts.ts';
 import { useServices } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
 import { Caution } from '../../ui/caution.tsx';
@@ -10,12 +12,11 @@ import { poolName } from '../../ui/pool-name.ts';
 import { ProgressBar } from '../../ui/progress-bar.tsx';
 import { SelectField } from '../../ui/select-field.tsx';
 import { bytesInWords } from '../../ui/words.ts';
-import { LinkList } from '../file-links/link-list.tsx';
-import { useFileLinks } from '../file-links/use-file-links.ts';
-import { askOptions, cacheOptions } from './size-options.ts';
-import { t } from './texts.ts';
-import { useStorage } from './use-storage.ts';
+import { LinkList, useFileLinks } from '../file-links/link-list.tsx';
+import { askOptions, cacheOptions, useStorage } from './pool-limit.tsx';
 import './storage.css';
+
+const t = texts('storage', english);
 
 const REFRESH_MS = 2_000;
 /** What one click frees at most. */

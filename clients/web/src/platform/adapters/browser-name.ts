@@ -1,6 +1,9 @@
 // What a person calls this browser until they name it, such as `Firefox on Windows`.
 
-import { t } from './texts.ts';
+import english from '../../../messages/en/adapters.json' with { type: 'json' };
+import { texts } from '../language/texts.ts';
+
+const t = texts('adapters', english);
 
 /** The first that fits counts: most browsers name others as well. */
 const BROWSERS = [

@@ -2,7 +2,10 @@
 // would not help a person.
 
 import type { Capabilities } from '@rockpool/client-core';
-import { t } from './texts.ts';
+import english from '../../../messages/en/adapters.json' with { type: 'json' };
+import { texts } from '../language/texts.ts';
+
+const t = texts('adapters', english);
 
 /** The first missing feature, with what to do; undefined if all are available. */
 export async function findMissingFeature(): Promise<Capabilities['blockedBy']> {

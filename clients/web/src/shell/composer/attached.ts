@@ -1,8 +1,7 @@
 // Changes of what is attached to a draft.
 
 import { fileKey } from '../../platform/adapters/file-source.ts';
-import { ChosenFolder } from './chosen-folder.ts';
-import { looseFolder } from './list-folder.ts';
+import { ChosenFolder, looseFolder } from './chosen-folder.ts';
 import type { Attachment } from './offer-attachment.ts';
 import type { Transferred } from './transferred-files.ts';
 

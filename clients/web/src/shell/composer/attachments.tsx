@@ -4,10 +4,10 @@ import { Button, IconButton } from '../../ui/button.tsx';
 import { useShownImage } from '../../ui/shown-images.ts';
 import { bytesInWords } from '../../ui/words.ts';
 import { leavingButton } from '../focus.ts';
-import { LocationChoice } from '../location/location-choice.tsx';
+import { LocationChoice } from '../location/location-notes.tsx';
 import type { ChosenFolder } from './chosen-folder.ts';
 import type { Draft } from './draft.ts';
-import { useFolderWords } from './folder-words.ts';
+import { useFolderWords } from './folder-button.tsx';
 import { t } from './texts.ts';
 import './attachments.css';
 

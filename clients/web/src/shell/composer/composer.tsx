@@ -1,24 +1,28 @@
 import type { PoolView } from '@rockpool/client-core';
-import { Check, Paperclip, SendHorizontal } from 'lucide-react';
+import { Camera, Check, Image, Paperclip, SendHorizontal, Smile } from 'lucide-react';
 import {
   type ClipboardEvent,
   type KeyboardEvent,
+  type ReactNode,
   type RefObject,
   useCallback,
   useEffect,
   useId,
   useLayoutEffect,
   useRef,
+  useState,
 } from 'react';
-import { isMoving } from '../../features/files/transfers.tsx';
-import { VoiceButton } from '../../features/files/voice/voice-button.tsx';
+import { canPickHandles, pickFiles } from '../../platform/adapters/file-handles.ts';
+import { places } from '../../platform/place/use-place.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { Caution } from '../../ui/caution.tsx';
 import { Failure } from '../../ui/failure.tsx';
+import { Popup } from '../../ui/popup.tsx';
 import { isTouchScreen } from '../../ui/touch.ts';
-import { t } from '../conversation/texts.ts';
 import { focusFirstOf, isFocusLost } from '../focus.ts';
-import { mayWrite } from '../message/allowed-actions.ts';
+import { EmojiGrid } from '../message/emoji-grid.tsx';
+import { mayWrite } from '../rights.ts';
+import { drawAll, useSlots } from '../slots.tsx';
 import { Attachments } from './attachments.tsx';
 import {
   EditNote,
@@ -29,12 +33,11 @@ import {
   WhisperNote,
 } from './composer-notes.tsx';
 import type { Draft } from './draft.ts';
-import { EmojiButton } from './emoji-button.tsx';
-import { FileButton, PictureButtons } from './file-button.tsx';
 import { FolderButton } from './folder-button.tsx';
-import { KeepOpenNote } from './keep-open-note.tsx';
+import { isMoving, KeepOpenNote } from './keep-open-note.tsx';
 import { isBeingPrepared, type Outbox } from './outbox.ts';
 import { OutgoingList } from './outgoing-list.tsx';
+import { t } from './texts.ts';
 import { pastedFiles, type Transferred } from './transferred-files.ts';
 import { type Sending, useSending } from './use-sending.ts';
 import { useTagList } from './use-tag-list.tsx';
@@ -101,6 +104,7 @@ function Box(props: FieldProps & { readonly sending: Sending }) {
   const { pool, draft, sending } = props;
   const field = useRef<HTMLTextAreaElement>(null);
   const notesId = useId();
+  const { composerButtons } = useSlots();
   const isWhisper = draft.whisperTo !== undefined && !draft.edit;
   const isEmpty =
     sending.text === '' && draft.files.length + draft.folders.length === 0 && !draft.edit;
@@ -133,12 +137,12 @@ function Box(props: FieldProps & { readonly sending: Sending }) {
         <span className="composer-whisper-button">
           {!draft.edit && <WhisperButton pool={pool} draft={draft} />}
         </span>
-        {/* A recording ends when its audience changes, so that it cannot reach the wrong people. */}
-        <VoiceButton
-          key={draft.whisperTo}
-          disabled={choice.disabled}
-          onRecorded={sending.sendRecording}
-        />
+        {drawAll(composerButtons, {
+          pool,
+          whisperTo: draft.whisperTo,
+          disabled: choice.disabled,
+          sendFile: sending.sendFile,
+        })}
         <span className="composer-send">
           <IconButton
             label={draft.edit ? t('saveEdit') : isWhisper ? t('sendWhisper') : t('send')}
@@ -260,4 +264,104 @@ function fitHeight(field: HTMLTextAreaElement | null): void {
   if (field === null || CSS.supports('field-sizing', 'content')) return;
   field.style.height = '';
   field.style.height = `${field.scrollHeight}px`;
+}
+
+interface Choice {
+  readonly disabled: boolean;
+  readonly onChosen: (files: readonly File[]) => void;
+}
+
+function PictureButtons({ hidden, ...choice }: Choice & { readonly hidden: boolean }) {
+  return (
+    <span className="composer-pictures" hidden={hidden}>
+      <FileButton label={t('photos')} icon={<Image />} accept="image/*,video/*" {...choice} />
+      <FileButton
+        label={t('camera')}
+        icon={<Camera />}
+        accept="image/*"
+        capture="environment"
+        {...choice}
+      />
+    </span>
+  );
+}
+
+/** Opens the system's choice of files, or with `capture` its camera. */
+function FileButton(
+  props: Choice & {
+    readonly label: string;
+    readonly icon: ReactNode;
+    readonly accept?: string;
+    readonly capture?: 'environment';
+  },
+) {
+  const picker = useRef<HTMLInputElement>(null);
+  const choose = async () => {
+    const givesHandles = props.accept === undefined && !isTouchScreen() && canPickHandles();
+    const picked = givesHandles ? await pickFiles() : undefined;
+    if (picked === undefined) picker.current?.click();
+    else props.onChosen(picked);
+  };
+  return (
+    <>
+      <input
+        ref={picker}
+        type="file"
+        accept={props.accept}
+        capture={props.capture}
+        multiple={props.capture === undefined}
+        hidden
+        onChange={({ target }) => {
+          props.onChosen([...(target.files ?? [])]);
+          target.value = '';
+        }}
+      />
+      <IconButton
+        label={props.label}
+        icon={props.icon}
+        disabled={props.disabled}
+        onClick={choose}
+      />
+    </>
+  );
+}
+
+/** Puts an emoji into the message field, in place of its selection. */
+function EmojiButton(props: {
+  readonly field: RefObject<HTMLTextAreaElement | null>;
+  readonly disabled: boolean;
+  readonly onWrite: (text: string) => void;
+}) {
+  const [beside, setBeside] = useState<DOMRect>();
+  useEffect(() => places.subscribe(() => setBeside(undefined)), []);
+  const insert = (emoji: string) => {
+    const field = props.field.current;
+    if (field === null) return;
+    const { value, selectionStart, selectionEnd } = field;
+    const upToCaret = value.slice(0, selectionStart) + emoji;
+    thenWrite(() => {
+      setBeside(undefined);
+      props.onWrite(upToCaret + value.slice(selectionEnd));
+    });
+    field.setSelectionRange(upToCaret.length, upToCaret.length);
+  };
+  return (
+    <>
+      <span className="composer-emoji-button">
+        <IconButton
+          label={t('emoji.insert')}
+          icon={<Smile />}
+          aria-haspopup="dialog"
+          disabled={props.disabled}
+          onClick={({ currentTarget }) => setBeside(currentTarget.getBoundingClientRect())}
+        />
+      </span>
+      {beside && (
+        <Popup title={t('emoji.insert')} beside={beside} onClose={() => setBeside(undefined)}>
+          <EmojiGrid onChoose={insert} />
+          <p className="popup-note soft small">{t('emoji.others')}</p>
+        </Popup>
+      )}
+    </>
+  );
 }

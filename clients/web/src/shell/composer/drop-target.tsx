@@ -1,8 +1,8 @@
 import type { Id, PoolView } from '@rockpool/client-core';
 import { useEffect, useRef, useState } from 'react';
-import { t } from '../../features/files/texts.ts';
 import { distinctName } from '../../ui/distinct-name.ts';
 import { poolName } from '../../ui/pool-name.ts';
+import { t } from './texts.ts';
 import { type Transferred, transferredFiles } from './transferred-files.ts';
 import './drop-target.css';
 

@@ -1,10 +1,10 @@
 import { FolderPlus } from 'lucide-react';
-import { useRef } from 'react';
-import { t } from '../../features/files/folders/texts.ts';
+import { useRef, useSyncExternalStore } from 'react';
 import { IconButton } from '../../ui/button.tsx';
-import type { ChosenFolder } from './chosen-folder.ts';
-import { inputFolder, pickedFolder } from './list-folder.ts';
+import { bytesInWords } from '../../ui/words.ts';
+import { type ChosenFolder, inputFolder, pickedFolder } from './chosen-folder.ts';
 import { pickFolder } from './pick-folder.ts';
+import { t } from './texts.ts';
 
 /** Opens the system's choice of a folder. */
 export function FolderButton(props: {
@@ -30,10 +30,18 @@ export function FolderButton(props: {
   };
   return (
     <IconButton
-      label={t('attach')}
+      label={t('attachFolder')}
       icon={<FolderPlus />}
       disabled={props.disabled}
       onClick={choose}
     />
   );
+}
+
+/** How much a folder has; while it is listed, how much was found so far. */
+export function useFolderWords(folder: ChosenFolder): string {
+  useSyncExternalStore(folder.subscribe, () => folder.changes);
+  if (folder.unreadable !== undefined) return t('unreadable', { path: folder.unreadable });
+  const values = { count: folder.files, size: bytesInWords(folder.size) };
+  return t(folder.isListed ? 'summary' : 'listing', values);
 }

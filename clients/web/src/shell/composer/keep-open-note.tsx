@@ -1,7 +1,8 @@
+import type { FileEntry } from '@rockpool/client-core';
 import { Sun } from 'lucide-react';
-import { t } from '../../features/files/texts.ts';
 import { isTouchScreen } from '../../ui/touch.ts';
-import '../../features/files/transfers.css';
+import { t } from './texts.ts';
+import './composer.css';
 
 /** Phones put a page to sleep as soon as it is not on the screen. */
 export function KeepOpenNote({ filesAre }: { readonly filesAre: 'moving' | 'prepared' }) {
@@ -12,4 +13,12 @@ export function KeepOpenNote({ filesAre }: { readonly filesAre: 'moving' | 'prep
       {t(`keepOpen.${filesAre}`)}
     </p>
   );
+}
+
+export function isMoving(entry: FileEntry): boolean {
+  return entry.transfer.state === 'receiving' || isSending(entry);
+}
+
+export function isSending(entry: FileEntry): boolean {
+  return entry.transfer.state === 'complete' && entry.transfer.bytesPerSecond > 0;
 }

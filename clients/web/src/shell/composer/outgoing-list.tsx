@@ -8,7 +8,7 @@ import { ProgressBar } from '../../ui/progress-bar.tsx';
 import { bytesInWords } from '../../ui/words.ts';
 import { leavingButton } from '../focus.ts';
 import { ChosenFolder } from './chosen-folder.ts';
-import { useFolderWords } from './folder-words.ts';
+import { useFolderWords } from './folder-button.tsx';
 import type { Outbox, Outgoing } from './outbox.ts';
 import { t } from './texts.ts';
 import './outgoing-list.css';

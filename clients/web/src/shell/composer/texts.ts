@@ -1,4 +1,4 @@
-import english from '../../../messages/en/sending.json' with { type: 'json' };
+import english from '../../../messages/en/composer.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
 
-export const t = texts('sending', english);
+export const t = texts('composer', english);

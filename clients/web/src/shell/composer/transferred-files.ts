@@ -2,8 +2,7 @@
 
 import { keepHandle } from '../../platform/adapters/file-handles.ts';
 import { LINKED_BYTES_MIN } from '../../platform/adapters/linked-blobs.ts';
-import type { ChosenFolder } from './chosen-folder.ts';
-import { droppedFolder } from './list-folder.ts';
+import { type ChosenFolder, droppedFolder } from './chosen-folder.ts';
 
 export interface Transferred {
   readonly files: readonly File[];

@@ -5,8 +5,10 @@ import { MESSAGE_TEXT_BYTES_MAX } from '@rockpool/protocol';
 import { useEffect, useMemo } from 'react';
 import { useServices } from '../../platform/services.ts';
 import { useAction } from '../../ui/use-action.ts';
-import { mayEdit, mayWrite, whisperPartners } from '../message/allowed-actions.ts';
+import { bodyOf } from '../feature.ts';
 import { taggedIn } from '../message/tags.ts';
+import { mayEdit, mayWrite, whisperPartners } from '../rights.ts';
+import { useSlots } from '../slots.tsx';
 import type { Draft } from './draft.ts';
 import type { Outbox } from './outbox.ts';
 
@@ -14,6 +16,7 @@ const VISIBLE = /[^\s\p{Cc}\p{Default_Ignorable_Code_Point}]/u;
 
 export function useSending(pool: PoolView, draft: Draft, outbox: Outbox) {
   const { rockpool } = useServices();
+  const { messageBodies } = useSlots();
   const saving = useAction();
   const { edit, whisperTo, replyTo } = draft;
   const edited = useEntry(pool, edit?.entryId);
@@ -64,13 +67,15 @@ export function useSending(pool: PoolView, draft: Draft, outbox: Outbox) {
       outbox.sendFiles(pool.id, attached, hasText ? whisper : address);
       draft.clear();
     },
-    sendRecording(file: File) {
+    sendFile(file: File) {
       outbox.sendFiles(pool.id, [file], address);
       draft.reply(undefined);
     },
     /** False if this person has written nothing that can be edited. */
     editLast(): boolean {
-      const last = pool.entries.findLast((it) => it.kind === 'text' && mayEdit(it, pool));
+      const last = pool.entries.findLast(
+        (it) => it.kind === 'text' && mayEdit(it, pool) && bodyOf(it, messageBodies) === undefined,
+      );
       if (last?.kind === 'text')
         draft.setEdit({ entryId: last.id, text: last.text, original: last.text });
       return last !== undefined;

@@ -1,19 +1,13 @@
-import type { MemberView, OwnDeviceView, PoolView } from '@rockpool/client-core';
-import { ArrowLeft, PanelRight, Search, UserPlus } from 'lucide-react';
+import type { Alarm, MemberView, OwnDeviceView, PoolView } from '@rockpool/client-core';
+import { ArrowLeft, Info, OctagonAlert, PanelRight, RefreshCw, UserPlus } from 'lucide-react';
 import { useMemo } from 'react';
-import { isPresent } from '../../features/always-on/always-on-words.ts';
-import { Audience } from '../../features/files/voice/voice-button.tsx';
-import { ReportsBar } from '../../features/moderation/reports-bar.tsx';
-import { UnconfirmedBar } from '../../features/moderation/unconfirmed-bar.tsx';
-import { MarkedBar } from '../../features/pins/marked-bar.tsx';
-import { InviteDialog } from '../../features/pools/invites/invite-dialog.tsx';
-import { useMadeInvite } from '../../features/pools/invites/use-made-invite.ts';
-import { t as searchTexts } from '../../features/search/texts.ts';
-import { openDialog, useDialog } from '../../platform/place/use-place.ts';
+import { fromEngine } from '../../platform/language/language.ts';
+import { openDialog } from '../../platform/place/use-place.ts';
 import { useView } from '../../platform/services.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { PoolAvatar } from '../../ui/pool-avatar.tsx';
 import { poolName } from '../../ui/pool-name.ts';
+import { isPresent } from '../../ui/presence.ts';
 import { useMediaQuery } from '../../ui/use-screen.ts';
 import { useSettled } from '../../ui/use-settled.ts';
 import { listInWords } from '../../ui/words.ts';
@@ -21,16 +15,21 @@ import { Composer } from '../composer/composer.tsx';
 import type { Draft } from '../composer/draft.ts';
 import { DropTarget } from '../composer/drop-target.tsx';
 import type { Outbox } from '../composer/outbox.ts';
-import { AlarmBanner } from './alarm-banner.tsx';
-import { EmptyConversation, EntriesMissing, HistoryMissing } from './empty-conversation.tsx';
-import { EmptyOwnPool } from './empty-own-pool.tsx';
+import { LiveMenu } from '../live/live-frames.tsx';
+import { drawAll, useSlots } from '../slots.tsx';
+import {
+  EmptyConversation,
+  EmptyOwnPool,
+  EntriesMissing,
+  HistoryMissing,
+} from './empty-conversation.tsx';
 import { EntryList } from './entry-list.tsx';
 import { lacksHistory } from './lacks-history.ts';
-import { PoolLiveBars, PoolLiveMenu } from './pool-live.tsx';
 import { rowFacts } from './row-facts.ts';
 import { t } from './texts.ts';
 import { UnheardNote } from './unheard-note.tsx';
 import './conversation.css';
+import './alarm-banner.css';
 
 /** Here the header and the message field have room for a few words only. */
 const NARROW_PHONE = '(max-width: 480px) and (pointer: coarse)';
@@ -55,8 +54,8 @@ export function Conversation(props: {
   const isNarrow = useMediaQuery(NARROW_PHONE);
   const placeholder = isNarrow ? t('message') : t('messagePlaceholder', { pool: pool.name });
   const mayInvite = pool.role === 'owner' && !isOwn;
-  const inviting = useDialog('invite', mayInvite);
-  const [invite, setInvite] = useMadeInvite(pool.id, inviting.isOpen);
+  const { poolButtons, poolBars } = useSlots();
+  const invite = () => openDialog('invite');
   const isEmpty = pool.members.length === 1 && pool.entries.length === 0;
   const isWritten = pool.entries.some(({ kind }) => kind === 'text' || kind === 'file');
   const awaitsHistory = lacksHistory(pool) || me?.firstSync?.poolIds.includes(pool.id) === true;
@@ -75,14 +74,10 @@ export function Conversation(props: {
               : onlineSummary(pool.members, { isShort: isNarrow, knowsPresence })}
           </p>
         </div>
-        <IconButton
-          label={searchTexts('inPool')}
-          icon={<Search />}
-          onClick={() => openDialog('search')}
-        />
-        <PoolLiveMenu pool={pool} />
+        {drawAll(poolButtons, { pool })}
+        <LiveMenu pool={pool} />
         {mayInvite && (
-          <Button icon={<UserPlus aria-hidden="true" />} onClick={inviting.open}>
+          <Button icon={<UserPlus aria-hidden="true" />} onClick={invite}>
             {t('invite')}
           </Button>
         )}
@@ -94,15 +89,12 @@ export function Conversation(props: {
         />
       </header>
       {pool.alarm !== undefined && <AlarmBanner alarm={pool.alarm} />}
-      <ReportsBar pool={pool} />
-      <UnconfirmedBar pool={pool} />
-      <PoolLiveBars pool={pool} />
-      <MarkedBar pool={pool} />
+      {drawAll(poolBars, { pool })}
       <EntriesMissing count={pool.missing} />
       {isOwn && !isWritten && !pool.hasOlder ? (
         <EmptyOwnPool pool={pool} />
       ) : isEmpty || (awaitsHistory && !isWritten) ? (
-        <EmptyConversation pool={pool} awaitsHistory={awaitsHistory} onInvite={inviting.open} />
+        <EmptyConversation pool={pool} awaitsHistory={awaitsHistory} onInvite={invite} />
       ) : (
         <>
           {awaitsHistory && me?.firstSync === undefined && <HistoryMissing />}
@@ -113,18 +105,13 @@ export function Conversation(props: {
         {announced}
       </p>
       {!awaitsHistory && <UnheardNote pool={pool} />}
-      <Audience value={`${me?.deviceId}/${pool.id}/${draft.whisperTo}`}>
-        <Composer
-          pool={pool}
-          placeholder={isOwn ? t('notePlaceholder') : placeholder}
-          draft={draft}
-          outbox={props.outbox}
-        />
-      </Audience>
+      <Composer
+        pool={pool}
+        placeholder={isOwn ? t('notePlaceholder') : placeholder}
+        draft={draft}
+        outbox={props.outbox}
+      />
       <DropTarget pool={pool} whisperTo={draft.whisperTo} onDrop={draft.attach} />
-      {inviting.isOpen && (
-        <InviteDialog pool={pool} made={invite} onMade={setInvite} onClose={inviting.close} />
-      )}
     </section>
   );
 }
@@ -157,4 +144,20 @@ function devicesSummary(devices: readonly OwnDeviceView[], knowsPresence: boolea
     online: all.filter(({ online }) => online).length,
     count: all.length,
   });
+}
+
+const ICONS = { notice: Info, check: RefreshCw, stop: OctagonAlert } as const;
+
+/** A warning about this pool's chains, styled by its level. */
+export function AlarmBanner({ alarm }: { readonly alarm: Alarm }) {
+  const Icon = ICONS[alarm.level];
+  return (
+    <p className={`alarm alarm-${alarm.level}`} role={alarm.level === 'stop' ? 'alert' : 'status'}>
+      <Icon aria-hidden="true" />
+      <span>
+        {alarm.level === 'stop' && <strong>{t('paused')} </strong>}
+        {fromEngine(alarm.message)}
+      </span>
+    </p>
+  );
 }

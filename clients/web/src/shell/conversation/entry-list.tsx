@@ -4,26 +4,34 @@
 
 import type { Entry, Id, PoolView } from '@rockpool/client-core';
 import type { Virtualizer } from '@tanstack/react-virtual';
-import { useCallback, useMemo, useState } from 'react';
+import { ArrowDown, ArrowUp, CheckCheck } from 'lucide-react';
+import {
+  type MouseEvent,
+  type PointerEvent,
+  useCallback,
+  useEffect,
+  useMemo,
+  useRef,
+  useState,
+} from 'react';
 import { usePlace } from '../../platform/place/use-place.ts';
+import { useServices } from '../../platform/services.ts';
+import { Button, IconButton } from '../../ui/button.tsx';
 import { sharesName } from '../../ui/distinct-name.ts';
 import { fileName } from '../../ui/file-name.ts';
 import { Notices } from '../../ui/notices.tsx';
 import type { Draft } from '../composer/draft.ts';
-import type { Message } from '../message/allowed-actions.ts';
+import { MessagePopup, openMenu } from '../message/action-menu.tsx';
 import { MessageContext, useMessageContext } from '../message/message-context.ts';
-import { MessagePopups } from '../message/message-popups.tsx';
 import { useMessageActions } from '../message/use-message-actions.ts';
-import { usePointedRow } from '../message/use-pointed-row.ts';
+import type { Message } from '../rights.ts';
 import { changeInWords } from './change-in-words.ts';
 import { EntryRow } from './entry-row.tsx';
 import { hideBlocked } from './hide-blocked.ts';
-import { listedEntries } from './listed-entries.ts';
 import type { RowFacts } from './row-facts.ts';
 import { t } from './texts.ts';
-import { UnreadButtons } from './unread-buttons.tsx';
-import { useEntryScroll } from './use-entry-scroll.ts';
-import { useReading } from './use-reading.ts';
+import { type EntryScroll, useEntryScroll } from './use-entry-scroll.ts';
+import { type Reading, useReading } from './use-reading.ts';
 import './entry-list.css';
 
 /** Scrollable areas must be reachable by keyboard, even without interactive content (WCAG 2.1.1). */
@@ -64,12 +72,12 @@ export function EntryList(props: {
             {...{ pool, hidden, virtualizer }}
             factsOf={props.factsOf}
             firstUnread={reading.line}
-            actedOn={actions.opened?.entryId}
+            actedOn={actions.popup?.entryId}
             onOpen={open}
           />
         </section>
-        {actions.opened && (
-          <MessagePopups pool={pool} opened={actions.opened} onClose={actions.close} />
+        {actions.popup && (
+          <MessagePopup pool={pool} popup={actions.popup} onClose={actions.close} />
         )}
       </MessageContext>
       <LastEntryAnnouncement entry={newest && hidden.has(newest.id) ? undefined : newest} />
@@ -97,7 +105,7 @@ function Rows(props: {
     (entry?.kind === 'text' || entry?.kind === 'file') && !hidden.has(entry.id);
   const { pointed, handlersOf } = usePointedRow((id, pressed) => {
     const entry = entries.findLast((it) => it.id === id);
-    if (isMessage(entry)) run('menu', entry, pressed);
+    if (isMessage(entry)) run(openMenu, entry, pressed);
   });
   const rows = virtualizer.getVirtualItems();
   // While a row has the focus, Tab leads out of the list.
@@ -169,4 +177,112 @@ function announcementOf(entry: Entry): string {
   return entry.kind === 'text'
     ? t('announceText', { name, text })
     : t('announceFile', { name, file: text });
+}
+
+/** The entries that the list has: those at the place of the last jump, then the newest. */
+function listedEntries({ earlier, entries }: PoolView): readonly Entry[] {
+  return earlier === undefined ? entries : [...earlier.entries, ...entries];
+}
+
+/** The buttons over the list that lead to unread messages above the screen, and to those below it or the end. */
+function UnreadButtons(props: {
+  readonly pool: PoolView;
+  readonly scroll: EntryScroll;
+  readonly reading: Reading;
+}) {
+  const { pool, scroll } = props;
+  const { line, above, below, next } = props.reading;
+  const { rockpool } = useServices();
+  const pressing = (act: () => void) => () => {
+    scroll.stopSeeking();
+    act();
+    // The button disappears.
+    scroll.scroller.current?.focus({ preventScroll: true });
+  };
+  const goDown = () => {
+    const lineAt = pool.entries.findLastIndex(({ id }) => id === line);
+    const isLineBelow = below > 0 && lineAt > (scroll.virtualizer.range?.endIndex ?? 0);
+    if (isLineBelow) scroll.seekUnread(line);
+    else if (next !== undefined) scroll.seekUnread(next);
+    else scroll.virtualizer.scrollToEnd();
+  };
+  return (
+    <>
+      <span className="entry-list-earlier" aria-live="polite">
+        {above > 0 && (
+          <>
+            <Button
+              look="primary"
+              icon={<ArrowUp aria-hidden="true" />}
+              onClick={pressing(() => scroll.seekUnread())}
+            >
+              {t('earlierUnread', { count: above })}
+            </Button>
+            <IconButton
+              label={t('markAllRead')}
+              icon={<CheckCheck />}
+              onClick={pressing(() => rockpool.markShown(pool.id, 'all'))}
+            />
+          </>
+        )}
+      </span>
+      {!scroll.atEnd && (
+        <span className="entry-list-new">
+          <Button
+            look={below > 0 ? 'primary' : 'plain'}
+            icon={<ArrowDown aria-hidden="true" />}
+            onClick={pressing(goDown)}
+          >
+            {below > 0 ? t('newMessages', { count: below }) : t('toEnd')}
+          </Button>
+        </span>
+      )}
+    </>
+  );
+}
+
+// Which message shows its actions: the one under the mouse, or the one that was tapped last. A long press opens its menu.
+
+const LONG_PRESS_MS = 450;
+/** These do something else when they are pressed. */
+const CONTROLS = 'a, button, input, audio, video';
+
+function usePointedRow(onLongPress: (entryId: Id, row: Element) => void) {
+  const [pointed, setPointed] = useState<Id>();
+  const press = useRef<{ timer: ReturnType<typeof setTimeout>; isLong: boolean }>(undefined);
+  const cancel = () => {
+    clearTimeout(press.current?.timer);
+    press.current = undefined;
+  };
+  useEffect(() => () => clearTimeout(press.current?.timer), []);
+  const isMouse = ({ pointerType }: PointerEvent) => pointerType === 'mouse';
+  const handlersOf = (entryId: Id) => ({
+    onPointerEnter: (event: PointerEvent) => isMouse(event) && setPointed(entryId),
+    onPointerLeave: (event: PointerEvent) => isMouse(event) && setPointed(undefined),
+    onPointerDown(event: PointerEvent) {
+      cancel();
+      const target = event.target as Element;
+      if (isMouse(event) || target.closest(CONTROLS) !== null) return;
+      const timer = setTimeout(() => {
+        press.current = { timer, isLong: true };
+        setPointed(entryId);
+        onLongPress(entryId, target);
+      }, LONG_PRESS_MS);
+      press.current = { timer, isLong: false };
+    },
+    onPointerUp() {
+      if (press.current?.isLong !== false) return;
+      cancel();
+      setPointed(pointed === entryId ? undefined : entryId);
+    },
+    // The browser cancels a pointer that begins to scroll.
+    onPointerCancel: cancel,
+    // Neither the browser's own menu nor a click may follow a long press.
+    onContextMenu: (event: MouseEvent) => press.current && event.preventDefault(),
+    onTouchEnd(event: { preventDefault(): void }) {
+      if (press.current?.isLong) event.preventDefault();
+      cancel();
+    },
+  });
+  return { pointed, handlersOf };
 }

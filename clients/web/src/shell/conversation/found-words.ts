@@ -1,7 +1,6 @@
 // Tells the conversation which words led to a message. They are not in the address, which browsers store.
 
-import type { Id } from '@rockpool/client-core';
-import { indexOfFound } from '../../features/search/excerpt.ts';
+import { foldText, type Id } from '@rockpool/client-core';
 
 let found: { readonly entryId: Id; readonly words: string } | undefined;
 
@@ -28,4 +27,29 @@ export function rangeOfFound(element: Element, words: string): Range | undefined
     return range;
   }
   return undefined;
+}
+
+/** The index in the text at which the first of the words stands, or -1. */
+export function indexOfFound(text: string, words: string): number {
+  const characters = Array.from(text);
+  const first = foundCharacters(characters, words).indexOf(true);
+  return first === -1 ? -1 : characters.slice(0, first).join('').length;
+}
+
+/** Folding changes the length of a text, so each character is folded by itself. */
+export function foundCharacters(characters: readonly string[], words: string): boolean[] {
+  const isFound = characters.map(() => false);
+  const wanted = foldText(words).match(/\S+/g);
+  if (wanted === null) return isFound;
+  const folded = characters.map(foldText);
+  const text = folded.join('');
+  const characterAt = folded.flatMap((it, index) => Array<number>(it.length).fill(index));
+  for (const word of wanted) {
+    for (let at = text.indexOf(word); at !== -1; at = text.indexOf(word, at + word.length)) {
+      // Up to the next character that counts, so that an accent stays with its letter.
+      isFound.fill(true, characterAt[at], characterAt[at + word.length]);
+      isFound[characterAt[at + word.length - 1] ?? 0] = true;
+    }
+  }
+  return isFound;
 }

@@ -1,6 +1,6 @@
 import type { Entry, OwnDeviceView, PoolView } from '@rockpool/client-core';
+import { ownDeviceName } from '../../ui/device-words.ts';
 import { distinctName } from '../../ui/distinct-name.ts';
-import { ownDeviceName } from '../../ui/own-device-name.ts';
 import { deliveryInWords } from './delivery-in-words.ts';
 import { isDelivered, isForRecipients, recipientsOf } from './recipients.ts';
 import { t } from './texts.ts';

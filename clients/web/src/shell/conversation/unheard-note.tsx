@@ -1,12 +1,12 @@
 import type { Id, PoolView } from '@rockpool/client-core';
 import { X } from 'lucide-react';
 import { useState } from 'react';
-import { t } from '../../features/pools/members/texts.ts';
 import { useView } from '../../platform/services.ts';
 import { IconButton } from '../../ui/button.tsx';
-import { DEVICE_KINDS } from '../../ui/device-kinds.ts';
+import { DEVICE_KINDS } from '../../ui/device-words.ts';
 import { useSettled } from '../../ui/use-settled.ts';
 import { listInWords } from '../../ui/words.ts';
+import { t } from './texts.ts';
 import './unheard-note.css';
 
 /** With more devices, their names are folded. */

@@ -1,12 +1,22 @@
 import type { Id, PoolView } from '@rockpool/client-core';
-import { type ReactNode, useEffect, useLayoutEffect, useRef } from 'react';
-import { createPortal } from 'react-dom';
-import { useView } from '../../platform/services.ts';
+import { Radio } from 'lucide-react';
+import { type ReactNode, useEffect, useLayoutEffect, useRef, useState } from 'react';
+import { createPortal, flushSync } from 'react-dom';
+import english from '../../../messages/en/live.json' with { type: 'json' };
+import { isolated } from '../../platform/language/isolated.ts';
+import { texts } from '../../platform/language/texts.ts';
+import { useServices, useView } from '../../platform/services.ts';
+import { IconButton } from '../../ui/button.tsx';
+import { distinctName } from '../../ui/distinct-name.ts';
 import { Held, useHeld } from '../../ui/held.ts';
 import { ownError } from '../../ui/own-error.ts';
+import { Popup } from '../../ui/popup.tsx';
+import type { PoolProps } from '../feature.ts';
 import { focusFirstOf, focusPane, isFocusLost } from '../focus.ts';
-import { t } from './texts.ts';
+import { useSlots } from '../slots.tsx';
 import './live.css';
+
+const t = texts('live', english);
 
 /** Replaces the reason that the engine gives for the end of something in a pool that is gone. */
 export const POOL_GONE = ownError(t, 'poolGone');
@@ -27,11 +37,6 @@ export function LiveBar(props: {
       {props.children}
     </div>
   );
-}
-
-/** The panels share their height, so that the conversation keeps some. */
-export function LivePanels({ children }: { readonly children: ReactNode }) {
-  return <div className="live-panels">{children}</div>;
 }
 
 /** For whatever hides the panels: shows a line for each, so that no microphone is on unseen. */
@@ -112,4 +117,50 @@ export function usePool(poolId: Id): { pool: PoolView | undefined; isGone: boole
     last.current = found ?? last.current;
   }, [found]);
   return { pool: found ?? last.current, isGone: found === undefined };
+}
+
+/** The control in a pool's header that offers what people can do together at the same time. */
+export function LiveMenu({ pool }: PoolProps) {
+  const { rockpool } = useServices();
+  const { liveChoices } = useSlots();
+  const [beside, setBeside] = useState<DOMRect>();
+  const offered = liveChoices.flatMap((choiceIn) => choiceIn(pool, rockpool) ?? []);
+  if (offered.length === 0) return null;
+  return (
+    <>
+      <IconButton
+        label={t('menu')}
+        icon={<Radio />}
+        aria-haspopup="dialog"
+        onClick={({ currentTarget }) => setBeside(currentTarget.getBoundingClientRect())}
+      />
+      {beside && (
+        <Popup title={t('menu')} beside={beside} onClose={() => setBeside(undefined)}>
+          <div className="popup-choices">
+            {offered.map(({ text, icon, choose }) => (
+              <button
+                key={text}
+                type="button"
+                onClick={() => {
+                  // The focus returns to the control first, and so also after the dialog that may follow.
+                  flushSync(() => setBeside(undefined));
+                  choose();
+                }}
+              >
+                {icon}
+                {text}
+              </button>
+            ))}
+          </div>
+        </Popup>
+      )}
+    </>
+  );
+}
+
+// Names as parts of plain sentences.
+
+export function nameOf(pool: PoolView | undefined, userId: Id): string {
+  const member = pool?.members.find((it) => it.userId === userId);
+  return pool && member ? isolated(distinctName(member, pool.members)) : '';
 }

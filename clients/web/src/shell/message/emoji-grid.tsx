@@ -1,5 +1,6 @@
+import { asEmoji } from '@rockpool/client-core';
 import { useState } from 'react';
-import { offeredEmoji } from './recent-emoji.ts';
+import { pageStorage } from '../../platform/adapters/borrowed-computer.ts';
 import '../../ui/popup.css';
 
 export function EmojiGrid(props: {
@@ -24,4 +25,26 @@ export function EmojiGrid(props: {
       ))}
     </div>
   );
+}
+
+const KEY = 'rockpool-recent-emoji';
+const RECENT_MAX = 6;
+const COMMON = '👍 ❤️ 😂 😮 😢 🙏 🎉 👀 ✅ 👎 🔥 🤔 👏 😊 😍 😅 😡 💯 🙌 💪 🤝 👋 ⭐ ❌'.split(' ');
+
+/** The thumbs-up, which keeps its place; then those that were used last in this browser; then common ones. */
+function offeredEmoji(count = COMMON.length): readonly string[] {
+  return [...new Set(['👍', ...recentEmoji(), ...COMMON])].slice(0, count);
+}
+
+export function rememberEmoji(emoji: string): void {
+  const recent = [...new Set([emoji, ...recentEmoji()])].slice(0, RECENT_MAX);
+  try {
+    pageStorage().setItem(KEY, recent.join(' '));
+  } catch {
+    // The disk is full, so the order stays as it was.
+  }
+}
+
+function recentEmoji(): readonly string[] {
+  return (pageStorage().getItem(KEY) ?? '').split(' ').flatMap((it) => asEmoji(it) ?? []);
 }

@@ -1,6 +1,7 @@
 import type { Id, MemberView, PoolView } from '@rockpool/client-core';
 import { createContext, useContext } from 'react';
-import type { Message, MessageAction } from './allowed-actions.ts';
+import type { MessageAction } from '../feature.ts';
+import type { Message } from '../rights.ts';
 
 /** What all messages of a pool need. It stays the same object while messages arrive, so that rows are not rendered again. */
 export interface MessageContextValue {
@@ -10,10 +11,8 @@ export interface MessageContextValue {
   readonly members: readonly MemberView[];
   readonly ignored: PoolView['ignored'];
   allowed(entry: Message): readonly MessageAction[];
-  /** A menu or picker opens beside `opener`. */
-  run(action: MessageAction | 'menu' | 'seen', entry: Message, opener?: Element): void;
-  /** Adds this person's reaction, or removes it if it is there. */
-  toggleReaction(entry: Message, emoji: string): void;
+  /** Closes the open popup, and runs an action or the one of this name. Its own popup opens beside `opener`. */
+  run(action: string | MessageAction['run'], entry: Message, opener?: Element): void;
 }
 
 export const MessageContext = createContext<MessageContextValue | undefined>(undefined);

@@ -1,22 +1,28 @@
-import { type Id, isMentioned } from '@rockpool/client-core';
-import { FileCard } from '../../features/files/file-card.tsx';
+import { type Id, isMentioned, type PersonView } from '@rockpool/client-core';
+import { Check, CheckCheck, Clock3, Eye, Lock, Megaphone, Pin } from 'lucide-react';
+import { type ComponentProps, useState } from 'react';
+import { rich } from '../../platform/language/rich.ts';
 import { hashOf } from '../../platform/place/place.ts';
+import { usePlace } from '../../platform/place/use-place.ts';
 import { Avatar } from '../../ui/avatar.tsx';
-import { DEVICE_KINDS } from '../../ui/device-kinds.ts';
+import { DEVICE_KINDS } from '../../ui/device-words.ts';
+import { sharesName } from '../../ui/distinct-name.ts';
+import { fileName } from '../../ui/file-name.ts';
 import { PersonName } from '../../ui/person-name.tsx';
 import { timeInWords } from '../../ui/words.ts';
 import type { RowFacts } from '../conversation/row-facts.ts';
-import { ActionBar } from './action-bar.tsx';
-import type { Message } from './allowed-actions.ts';
+import { bodyOf } from '../feature.ts';
+import type { Message } from '../rights.ts';
+import { drawAll, useSlots } from '../slots.tsx';
+import { ActionBar } from './action-menu.tsx';
 import { foldedText } from './folded-text.ts';
-import { LongText } from './long-text.tsx';
 import { useMessageContext } from './message-context.ts';
-import { DeliveryMark, ImportanceNote, Labels, Reactions } from './message-marks.tsx';
 import { MessageText } from './message-text.tsx';
-import { deviceOf } from './people-in-words.ts';
+import { deviceOf, namesInWords } from './people-in-words.ts';
 import { QuoteLine } from './quote.tsx';
 import { t } from './texts.ts';
 import './message-row.css';
+import './message-marks.css';
 
 /** A name in a whisper notifies nobody. */
 const NOBODY: readonly Id[] = [];
@@ -35,6 +41,7 @@ type MessageRowProps = RowState & { readonly entry: Message; readonly startsGrou
 export function MessageRow(props: MessageRowProps) {
   const { entry, startsGroup, isTabStop, isPointed, delivery } = props;
   const { poolId, me } = useMessageContext();
+  const { messageParts } = useSlots();
   const { author, importance } = entry;
   const tabIndex = isTabStop ? 0 : -1;
   const tagsMe = !entry.whisperTo && isMentioned(entry, me);
@@ -59,8 +66,7 @@ export function MessageRow(props: MessageRowProps) {
         <Labels entry={entry} />
         {entry.replyTo && <QuoteLine quote={entry.replyTo} isTabStop={isTabStop} />}
         <Content {...props} />
-        {entry.reactions && <Reactions entry={entry} tabIndex={tabIndex} />}
-        {importance && <ImportanceNote entry={entry} importance={importance} tabIndex={tabIndex} />}
+        {drawAll(messageParts, { entry, tabIndex })}
         {delivery !== undefined && <p className="entry-recipients soft small">{delivery}</p>}
       </div>
       <ActionBar entry={entry} isPointed={isPointed} isTabStop={isTabStop} />
@@ -111,7 +117,8 @@ function TimeLink(props: {
 }
 
 function Content({ entry, isNewest, isDelivered, isTabStop, delivery }: MessageRowProps) {
-  const { poolId, members, run } = useMessageContext();
+  const { members, run } = useMessageContext();
+  const { messageBodies } = useSlots();
   // An important message names those who have seen it on a line of its own.
   const isSeen = (entry.seenBy?.length ?? 0) > 0 && entry.importance?.missing !== 0;
   const mark = entry.mine && (
@@ -121,14 +128,10 @@ function Content({ entry, isNewest, isDelivered, isTabStop, delivery }: MessageR
       inWords={delivery === undefined ? isNewest : isSeen}
     />
   );
-  if (entry.kind === 'file') {
-    return (
-      <>
-        <FileCard entry={entry} poolId={poolId} />
-        {isSeen && mark}
-      </>
-    );
-  }
+  const Body = bodyOf(entry, messageBodies);
+  if (Body !== undefined)
+    return <Body {...{ entry, mark, isSeen }} tabIndex={isTabStop ? 0 : -1} />;
+  if (entry.kind === 'file') return <p className="entry-text">{fileName(entry)}</p>;
   const shown = { text: entry.text, members, mentions: entry.whisperTo ? NOBODY : entry.mentions };
   const folded = foldedText(entry.text);
   return (
@@ -153,4 +156,107 @@ function Content({ entry, isNewest, isDelivered, isTabStop, delivery }: MessageR
       {mark}
     </div>
   );
+}
+
+// What a message shows around its text or file.
+
+function Labels({ entry }: { readonly entry: Message }) {
+  const { whisperTo, isPinned, importance, mine, isUnconfirmed } = entry;
+  const isImportant = importance?.missing === 0;
+  const isFolded = mine && entry.isUnpermitted;
+  if (!whisperTo && !isPinned && !isImportant && !isFolded && !isUnconfirmed) return null;
+  return (
+    <p className="entry-labels small">
+      {whisperTo && (
+        <span data-label="whisper">
+          <Lock aria-hidden="true" />
+          {mine ? <WhisperTo person={whisperTo} /> : t('whisperToMe')}
+        </span>
+      )}
+      {isImportant && (
+        <span data-label="important">
+          <Megaphone aria-hidden="true" />
+          {t('important')}
+        </span>
+      )}
+      {isFolded && <span>{t('foldedForOthers')}</span>}
+      {isUnconfirmed && <span>{t('byRemoved')}</span>}
+      {isPinned && (
+        <span>
+          <Pin aria-hidden="true" />
+          {t('pinned')}
+        </span>
+      )}
+    </p>
+  );
+}
+
+function WhisperTo({ person }: { readonly person: PersonView }) {
+  const isShared = sharesName(person, useMessageContext().members);
+  return <span>{rich(t, 'whisperTo', { name: <PersonName {...{ person, isShared }} /> })}</span>;
+}
+
+/** Who has seen an own message, or else how many other devices store it, because no server does. */
+function DeliveryMark(props: {
+  readonly entry: Message;
+  readonly copies: number;
+  readonly inWords: boolean;
+}) {
+  const { copies } = props;
+  const { seenBy = [] } = props.entry;
+  const { members } = useMessageContext();
+  const stored = copies === 0 ? t('waitingForDevice') : t('onOtherDevices', { count: copies });
+  const isSeen = seenBy.length > 0;
+  const words = isSeen ? t('seenBy', { names: namesInWords(seenBy, members) }) : stored;
+  const Icon = isSeen ? Eye : copies === 0 ? Clock3 : copies === 1 ? Check : CheckCheck;
+  return (
+    <span className="entry-delivery small" title={words} data-seen={isSeen}>
+      <Icon aria-hidden="true" />
+      <span className={props.inWords ? undefined : 'visually-hidden'}>{words}</span>
+    </span>
+  );
+}
+
+/** A message that the address names is unfolded, because a search may have found its end. */
+function LongText(
+  props: ComponentProps<typeof MessageText> & {
+    readonly folded: string;
+    readonly entryId: Id;
+    readonly isTabStop: boolean;
+  },
+) {
+  const { text, folded, entryId, isTabStop, ...tags } = props;
+  const isAddressed = usePlace().entryId === entryId;
+  const [chosen, setChosen] = useState<boolean>();
+  const isOpen = chosen ?? isAddressed;
+  return (
+    <>
+      <MessageText text={isOpen ? text : folded} {...tags} />{' '}
+      <button
+        type="button"
+        className="entry-fold"
+        tabIndex={isTabStop ? 0 : -1}
+        onClick={({ currentTarget }) => {
+          if (!isOpen) keepInPlace(currentTarget.parentElement);
+          setChosen(!isOpen);
+        }}
+      >
+        {isOpen ? t('showLess') : t('showAll')}
+      </button>
+    </>
+  );
+}
+
+/** The list measures a row and follows its end within this number of frames, also on a busy device. */
+const SETTLE_FRAMES = 12;
+
+/** The list keeps what is below a growing row in view, and so would skip the text. */
+function keepInPlace(text: HTMLElement | null): void {
+  if (text === null) return;
+  const { top } = text.getBoundingClientRect();
+  const restore = (framesLeft: number) => {
+    text.closest('.entry-list')?.scrollBy(0, text.getBoundingClientRect().top - top);
+    if (framesLeft > 0) requestAnimationFrame(() => restore(framesLeft - 1));
+  };
+  requestAnimationFrame(() => restore(SETTLE_FRAMES));
 }

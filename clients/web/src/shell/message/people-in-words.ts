@@ -1,7 +1,7 @@
 import type { DeviceView, Entry, Id, MemberView } from '@rockpool/client-core';
 import { distinctName } from '../../ui/distinct-name.ts';
 import { listInWords } from '../../ui/words.ts';
-import type { Message } from './allowed-actions.ts';
+import type { Message } from '../rights.ts';
 import { t } from './texts.ts';
 
 const NAMES_SHOWN = 4;

@@ -4,7 +4,7 @@ import type { MouseEvent } from 'react';
 import { hashOf } from '../../platform/place/place.ts';
 import { goTo } from '../../platform/place/use-place.ts';
 import { fileName } from '../../ui/file-name.ts';
-import type { Message } from './allowed-actions.ts';
+import type { Message } from '../rights.ts';
 import { withoutMarks } from './markdown.ts';
 import { useMessageContext } from './message-context.ts';
 import { t } from './texts.ts';

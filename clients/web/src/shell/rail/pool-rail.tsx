@@ -1,42 +1,38 @@
-import type { Id, PoolView } from '@rockpool/client-core';
 import {
-  Bell,
-  CircleHelp,
-  HardDrive,
-  MonitorDown,
-  Pencil,
-  Plus,
-  Search,
-  Server,
-  Settings,
-  Wifi,
-} from 'lucide-react';
-import { Transfers } from '../../features/files/transfers.tsx';
-import { IntroductionOffer } from '../../features/help/introduction.tsx';
-import { NotificationsOffer } from '../../features/notifications/notifications-offer.tsx';
-import { t } from '../../features/pools/texts.ts';
-import { t as searchTexts } from '../../features/search/texts.ts';
-import { WindowNote } from '../../features/window/window-note.tsx';
-import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
-import { isInstalled } from '../../platform/adapters/install-offer.ts';
+  clockInWords,
+  type Entry,
+  type Id,
+  isUnread,
+  type PoolView,
+  type ServerView,
+} from '@rockpool/client-core';
+import { Pencil, Plus, Search, Settings, X } from 'lucide-react';
+import english from '../../../messages/en/rail.json' with { type: 'json' };
+import { directionOfLine } from '../../platform/language/isolated.ts';
+import { fromEngine } from '../../platform/language/language.ts';
+import { rich } from '../../platform/language/rich.ts';
+import { texts } from '../../platform/language/texts.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
-import { useView } from '../../platform/services.ts';
+import { useServices, useView } from '../../platform/services.ts';
 import { Avatar } from '../../ui/avatar.tsx';
 import { IconButton } from '../../ui/button.tsx';
+import { distinctName } from '../../ui/distinct-name.ts';
+import { fileName } from '../../ui/file-name.ts';
+import { PoolAvatar } from '../../ui/pool-avatar.tsx';
+import { poolName } from '../../ui/pool-name.ts';
+import { isPresent } from '../../ui/presence.ts';
+import { useLasting } from '../../ui/use-lasting.ts';
 import { ONE_PANE, useMediaQuery } from '../../ui/use-screen.ts';
-import { PoolItem } from './pool-item.tsx';
-import { RemovalNotes } from './removal-notes.tsx';
-import { ServerStatus } from './server-status.tsx';
+import { dateInWords, shortTimeInWords } from '../../ui/words.ts';
+import { changeInWords } from '../conversation/change-in-words.ts';
+import { focusPane } from '../focus.ts';
+import { withoutMarks } from '../message/markdown.ts';
+import { isFullDevice } from '../rights.ts';
+import { drawAll, useSlots } from '../slots.tsx';
 import './pool-rail.css';
+import './server-status.css';
 
-const TOOLS = [
-  { name: 'notifications', Icon: Bell },
-  { name: 'storage', Icon: HardDrive },
-  { name: 'connection', Icon: Wifi },
-  { name: 'admin', Icon: Server },
-  { name: 'install', Icon: MonitorDown },
-  { name: 'help', Icon: CircleHelp },
-] as const;
+const t = texts('rail', english);
 
 /**
  * The list of pools, and the buttons and status that concern all of them. On a narrow screen, this pane is
@@ -51,14 +47,7 @@ export function PoolRail(props: {
 }) {
   const view = useView();
   const isOnlyPane = useMediaQuery(ONE_PANE);
-  const isOffered = {
-    help: true,
-    notifications: view.me?.temporaryUntilMs === undefined,
-    storage: view.me !== undefined,
-    connection: true,
-    admin: view.server.isAdmin,
-    install: !isInstalled() && !isAgentWindow && view.me?.temporaryUntilMs === undefined,
-  };
+  const { railNotes, railFoot, tools } = useSlots();
   const Pane = isOnlyPane ? 'main' : 'nav';
   return (
     <Pane className="pool-rail" aria-label={t('pools')}>
@@ -66,7 +55,7 @@ export function PoolRail(props: {
         <img src="/icon.svg" alt="" width="28" height="28" />
         {isOnlyPane ? <h1>Rockpool</h1> : <strong>Rockpool</strong>}
         <IconButton
-          label={searchTexts('inAll')}
+          label={t('searchAll')}
           icon={<Search />}
           onClick={() => openDialog('search/all')}
         />
@@ -85,7 +74,7 @@ export function PoolRail(props: {
         ))}
         <RemovalNotes />
       </ul>
-      {view.me?.temporaryUntilMs === undefined && (
+      {isFullDevice(view) && (
         <button
           type="button"
           className="pool-rail-item pool-rail-new"
@@ -95,11 +84,9 @@ export function PoolRail(props: {
           {t('newPool')}
         </button>
       )}
-      {view.pools.length > 0 && view.me?.temporaryUntilMs === undefined && <IntroductionOffer />}
-      <NotificationsOffer />
-      <Transfers pools={props.pools} />
+      {drawAll(railNotes, { pools: props.pools })}
       <footer className="pool-rail-foot">
-        {isAgentWindow && <WindowNote />}
+        {drawAll(railFoot, {})}
         <div className="pool-rail-me">
           {view.me !== undefined && (
             <button
@@ -127,18 +114,154 @@ export function PoolRail(props: {
               {t('tool.devices')}
             </button>
             <div className="pool-rail-tools">
-              {TOOLS.filter(({ name }) => isOffered[name]).map(({ name, Icon }) => (
-                <IconButton
-                  key={name}
-                  label={t(`tool.${name}`)}
-                  icon={<Icon />}
-                  onClick={() => openDialog(name)}
-                />
-              ))}
+              {tools
+                .filter((tool) => tool.isOffered?.(view) ?? true)
+                .map(({ dialog, Icon, label }) => (
+                  <IconButton
+                    key={dialog}
+                    label={label()}
+                    icon={<Icon />}
+                    onClick={() => openDialog(dialog)}
+                  />
+                ))}
             </div>
           </div>
         )}
       </footer>
     </Pane>
   );
+}
+
+/** Items of the list of pools that say why a pool is no longer in it. */
+function RemovalNotes() {
+  const { rockpool } = useServices();
+  return useView().me?.removedFrom?.map(({ poolId, pool, by, timeMs }) => (
+    <li key={poolId} className="pool-rail-removed soft small">
+      <p>{t('removed', { pool, by, date: dateInWords(timeMs, 'shortDayAndTime') })}</p>
+      <IconButton
+        label={t('removed.dismiss', { pool })}
+        icon={<X />}
+        onClick={() => {
+          focusPane('pools');
+          rockpool.dismissRemoval(poolId);
+        }}
+      />
+    </li>
+  ));
+}
+
+const DRAFT_CHARACTERS_MAX = 200;
+
+/** A pool in the list, with its name, newest entry or draft, and time. */
+export function PoolItem(props: {
+  readonly pool: PoolView;
+  readonly isOwn: boolean;
+  readonly draft: string;
+  readonly active: boolean;
+  readonly onOpen: () => void;
+}) {
+  const { pool, isOwn } = props;
+  const draft = props.draft.trim().slice(0, DRAFT_CHARACTERS_MAX);
+  // Ignore name changes, which appear in every pool and need no attention.
+  const newest = pool.entries.findLast(
+    ({ kind, author }) => kind !== 'renamed' && pool.ignored[author.userId]?.how !== 'blocked',
+  );
+  const unread = useLasting(pool.unread, props.active);
+  // A message that has come late is not the last one.
+  const previewed = unread > 0 ? pool.entries.findLast(({ id }) => isUnread(pool, id)) : undefined;
+  const live = pool.callers ? 'call' : pool.broadcasts && 'live';
+  const mark = live ?? (draft === '' ? undefined : 'draft');
+  const online = pool.members.some((member) => !member.isMe && isPresent(member));
+  const line = live ? '' : draft || entryInWords(previewed ?? newest, pool, isOwn);
+  return (
+    <button
+      type="button"
+      className="pool-rail-item"
+      aria-current={props.active ? 'page' : undefined}
+      onClick={props.onOpen}
+    >
+      <PoolAvatar pool={pool} isOwn={isOwn} online={online} />
+      <span className="pool-rail-words">
+        <span className="pool-rail-line">
+          <span className="pool-rail-name">{poolName(pool)}</span>
+          {newest !== undefined && (
+            <span className="pool-rail-time soft small">
+              {shortTimeInWords(newest.timeMs, Date.now())}
+            </span>
+          )}
+        </span>
+        <span className="pool-rail-line soft small">
+          <span className="pool-rail-newest" dir={mark ? 'auto' : directionOfLine(line)}>
+            {mark && <span className="pool-rail-draft">{t(mark)} </span>}
+            {line}
+          </span>
+          {unread > 0 && (
+            <span className="pool-rail-unread">
+              {rich(t, 'unread', {
+                count: unread,
+                spoken: (text) => <span className="visually-hidden">{text}</span>,
+              })}
+            </span>
+          )}
+        </span>
+      </span>
+    </button>
+  );
+}
+
+function entryInWords(entry: Entry | undefined, pool: PoolView, isOwn: boolean): string {
+  if (entry === undefined) return isOwn ? t('notes') : t('noMessages');
+  if (entry.kind !== 'text' && entry.kind !== 'file') return changeInWords(entry);
+  const content = entry.kind === 'file' ? fileName(entry) : withoutMarks(entry.text);
+  if (entry.whisperTo) {
+    const name = distinctName(entry.mine ? entry.whisperTo : entry.author, pool.members);
+    return t(entry.mine ? 'newestOwnWhisper' : 'newestWhisper', { name, content });
+  }
+  return isOwn
+    ? content
+    : t(entry.mine ? 'newestOwn' : 'newest', { name: entry.author.name, content });
+}
+
+/** The servers' state in one line: never by colour alone, and with its consequence for the person. */
+export function ServerStatus({ server }: { readonly server: ServerView }) {
+  const stopped = server.nodes.flatMap(({ name, up }) => (up ? [] : name));
+  const back = server.nodes.flatMap(({ name, justBack }) => (justBack ? name : []));
+  const { tone, text } = wordsFor(server, stopped, back);
+  return (
+    <p className="server-status" data-tone={tone} role="status" aria-label={t('servers')}>
+      <span className="server-status-dot" aria-hidden="true" />
+      {text}
+    </p>
+  );
+}
+
+function wordsFor(server: ServerView, stopped: readonly string[], back: readonly string[]) {
+  if (server.isOtherCluster) {
+    return { tone: 'bad', text: t('otherCluster') };
+  }
+  if (server.isDeviceUnknown) {
+    return { tone: 'bad', text: t('signedOut') };
+  }
+  if (server.isSuspended) {
+    return { tone: 'bad', text: t('suspended') };
+  }
+  if (server.status === 'offline') {
+    return { tone: 'bad', text: t('offline') };
+  }
+  if (server.clockAheadMs !== undefined) {
+    return { tone: 'bad', text: fromEngine(clockInWords(server.clockAheadMs)) };
+  }
+  if (server.status === 'connecting') return { tone: 'warn', text: t('connecting') };
+  if (server.mayLackMajority) {
+    return { tone: 'bad', text: t('tooFewNodes', { names: stopped.join(', ') }) };
+  }
+  if (stopped.length > 0) {
+    return { tone: 'warn', text: t('nodesStopped', { names: stopped.join(', ') }) };
+  }
+  if (server.graceEndsMs !== undefined) {
+    const text = t('restored', { time: dateInWords(server.graceEndsMs, 'weekdayAndTime') });
+    return { tone: 'warn', text };
+  }
+  if (back.length > 0) return { tone: 'good', text: t('nodesBack', { names: back.join(', ') }) };
+  return { tone: 'good', text: t('connected', { name: server.node ?? '?' }) };
 }

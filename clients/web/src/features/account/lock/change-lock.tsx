@@ -1,11 +1,16 @@
 import { type Bytes, fromHex, toHex } from '@rockpool/protocol';
-import { useState } from 'react';
+import { useEffect, useState } from 'react';
+import english from '../../../../messages/en/lock.json' with { type: 'json' };
 import type { BrowserStorage } from '../../../platform/adapters/browser-storage.ts';
 import { browserPlaces } from '../../../platform/adapters/lock/browser-places.ts';
 import { type Lock, turnLockOff, turnLockOn } from '../../../platform/adapters/lock/convert.ts';
 import { createLock, SALT_BYTES } from '../../../platform/adapters/lock/lock-record.ts';
-import { askPasskeySecret } from '../../../platform/adapters/lock/passkey-secret.ts';
+import {
+  askPasskeySecret,
+  mayHaveSecrets,
+} from '../../../platform/adapters/lock/passkey-secret.ts';
 import { browserPasskeys } from '../../../platform/adapters/passkeys.ts';
+import { texts } from '../../../platform/language/texts.ts';
 import { places } from '../../../platform/place/use-place.ts';
 import { useServices, useView } from '../../../platform/services.ts';
 import { Button } from '../../../ui/button.tsx';
@@ -17,7 +22,8 @@ import { Step } from '../../../ui/step.tsx';
 import { isLeaveGuarded, releaseLeaveGuards } from '../../../ui/use-leave-guard.ts';
 import { hideNotificationTexts } from '../../notifications/hide-texts.ts';
 import { PASSKEY_FAILURES } from './passkey-failures.ts';
-import { t } from './texts.ts';
+
+const t = texts('lock', english);
 
 const CHALLENGE_BYTES = 32;
 
@@ -142,5 +148,52 @@ function Failed() {
         </Button>
       </div>
     </Step>
+  );
+}
+
+const KEYS_CHECK_MS = 1_000;
+
+/** Whether this browser is locked, in the list of devices. Nothing where the browser can have no lock. */
+export function LockSection({ onChange }: { readonly onChange: () => void }) {
+  const { lock } = useServices();
+  const { me, server } = useView();
+  const [isPossible, setIsPossible] = useState(lock !== undefined);
+  const [hasExposedKeys, setHasExposedKeys] = useState(false);
+
+  useEffect(() => {
+    if (lock === undefined) void mayHaveSecrets().then(setIsPossible);
+  }, [lock]);
+  // New keys change the list of devices. The old ones are deleted a moment later.
+  const devices = me?.devices;
+  useEffect(() => {
+    const check = () => void lock?.hasExposedKeys().then(setHasExposedKeys, () => {});
+    if (devices !== undefined) check();
+    const timer = hasExposedKeys ? setInterval(check, KEYS_CHECK_MS) : undefined;
+    return () => clearInterval(timer);
+  }, [lock, devices, hasExposedKeys]);
+
+  if (!isPossible) return null;
+  // A page of the first release would not find the locked data, and begin anew.
+  const isTooEarly = lock === undefined && (server.level ?? 1) < 2;
+  const locking = lock && toHex(lock.record.credential);
+  const isPasskeyRemoved =
+    locking !== undefined && me?.passkeys.every(({ passkeyId }) => passkeyId !== locking) === true;
+  return (
+    <section className="passkeys" aria-labelledby="lock-title">
+      <h3 id="lock-title">{lock === undefined ? t('off') : t('on')}</h3>
+      <p className="soft small">{lock === undefined ? t('offHint') : t('onHint')}</p>
+      {isPasskeyRemoved && <Caution>{t('passkeyRemoved')}</Caution>}
+      {hasExposedKeys && <Caution>{t('exposedKeys')}</Caution>}
+      {lock !== undefined && lock.openFiles > 0 && (
+        <Caution>{t('openFiles', { count: lock.openFiles })}</Caution>
+      )}
+      {isTooEarly ? (
+        <p className="soft small">
+          {t(server.level === undefined ? 'whenOnline' : 'whenUpgraded')}
+        </p>
+      ) : (
+        <Button onClick={onChange}>{lock === undefined ? t('turnOn') : t('turnOff')}</Button>
+      )}
+    </section>
   );
 }

@@ -1,5 +1,8 @@
+import english from '../../../../messages/en/lock.json' with { type: 'json' };
+import { texts } from '../../../platform/language/texts.ts';
 import { ownError } from '../../../ui/own-error.ts';
-import { t } from './texts.ts';
+
+const t = texts('lock', english);
 
 /** What to do if a passkey gives no secret, or a wrong one. */
 export const PASSKEY_FAILURES = {

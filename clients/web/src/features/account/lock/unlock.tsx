@@ -1,5 +1,6 @@
 import { KeyRound } from 'lucide-react';
 import { useEffect, useState } from 'react';
+import english from '../../../../messages/en/lock.json' with { type: 'json' };
 import type { Lock, OnProgress } from '../../../platform/adapters/lock/convert.ts';
 import {
   type LockRecord,
@@ -7,6 +8,7 @@ import {
   openLock,
 } from '../../../platform/adapters/lock/lock-record.ts';
 import { askPasskeySecret } from '../../../platform/adapters/lock/passkey-secret.ts';
+import { texts } from '../../../platform/language/texts.ts';
 import { Button } from '../../../ui/button.tsx';
 import { Caution } from '../../../ui/caution.tsx';
 import { Failure } from '../../../ui/failure.tsx';
@@ -14,7 +16,8 @@ import { ProgressBar } from '../../../ui/progress-bar.tsx';
 import { DEVICE_FAILURE } from '../../../ui/use-action.ts';
 import { WelcomeFrame } from '../../../ui/welcome-frame.tsx';
 import { PASSKEY_FAILURES } from './passkey-failures.ts';
-import { t } from './texts.ts';
+
+const t = texts('lock', english);
 
 type State = 'locked' | 'asking' | 'converting' | 'deleting';
 

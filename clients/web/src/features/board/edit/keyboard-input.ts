@@ -1,6 +1,6 @@
 // The board by keys alone. The arrows move the selection or, without one, a cursor; Enter presses and lifts the tool there.
 
-import { singleKeysOff } from '../../../shell/single-keys.ts';
+import { singleKeysOff } from '../../../shell/use-keyboard.ts';
 import { panned, showing, zoomed } from '../model/camera.ts';
 import { middleOf, moved } from '../model/geometry.ts';
 import type { Point } from '../model/shape.ts';

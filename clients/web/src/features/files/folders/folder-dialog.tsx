@@ -1,6 +1,8 @@
 import type { ActionResult, FileEntry, Id } from '@rockpool/client-core';
 import { FileArchive, FolderDown } from 'lucide-react';
 import { useEffect, useMemo, useRef, useState } from 'react';
+import english from '../../../../messages/en/folders.json' with { type: 'json' };
+import { texts } from '../../../platform/language/texts.ts';
 import { useServices } from '../../../platform/services.ts';
 import { canPickFolders } from '../../../shell/composer/pick-folder.ts';
 import { Button } from '../../../ui/button.tsx';
@@ -15,9 +17,10 @@ import { bytesInWords, listInWords } from '../../../ui/words.ts';
 import { MemberList } from './member-list.tsx';
 import { openReceived, type ReceivedMember } from './received-folder.ts';
 import { type Received, saveAll, saveMember } from './save-folder.ts';
-import { t } from './texts.ts';
 import type { WrittenFolder } from './write-folder.ts';
 import './folder-dialog.css';
+
+const t = texts('folders', english);
 
 const PATHS_NAMED_MAX = 3;
 

@@ -1,11 +1,14 @@
 import { useVirtualizer } from '@tanstack/react-virtual';
 import { Download, Folder } from 'lucide-react';
 import { useMemo, useRef, useState } from 'react';
+import english from '../../../../messages/en/folders.json' with { type: 'json' };
+import { texts } from '../../../platform/language/texts.ts';
 import { IconButton } from '../../../ui/button.tsx';
 import { TextField } from '../../../ui/field.tsx';
 import { bytesInWords } from '../../../ui/words.ts';
 import type { ReceivedMember } from './received-folder.ts';
-import { t } from './texts.ts';
+
+const t = texts('folders', english);
 
 const ROW_PX = 48;
 /** A shorter list needs no search. */

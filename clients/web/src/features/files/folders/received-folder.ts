@@ -11,8 +11,11 @@ import {
   safePaths,
 } from '@rockpool/client-core';
 import { BLOCK_BYTES } from '@rockpool/protocol';
+import english from '../../../../messages/en/folders.json' with { type: 'json' };
+import { texts } from '../../../platform/language/texts.ts';
 import { ownError } from '../../../ui/own-error.ts';
-import { t } from './texts.ts';
+
+const t = texts('folders', english);
 
 export interface ReceivedMember extends ArchivedMember {
   /** As the sender named it. */

@@ -2,6 +2,8 @@
 
 import type { ActionResult, FileEntry, FileSource, Id } from '@rockpool/client-core';
 import { useEffect, useRef, useState } from 'react';
+import english from '../../../../messages/en/preview.json' with { type: 'json' };
+import { texts } from '../../../platform/language/texts.ts';
 import { useServices } from '../../../platform/services.ts';
 import { isFocusLost } from '../../../shell/focus.ts';
 import { Button } from '../../../ui/button.tsx';
@@ -13,8 +15,9 @@ import { ImagePreview } from './image-preview.tsx';
 import { mediaUrl } from './media-url.ts';
 import { PdfPages } from './pdf-pages.tsx';
 import { previewKind, shownType } from './preview-kind.ts';
-import { t } from './texts.ts';
 import './preview.css';
+
+const t = texts('preview', english);
 
 const TEXT_BYTES_MAX = 500_000;
 

@@ -1,12 +1,18 @@
-import type { FileEntry, Id } from '@rockpool/client-core';
-import { Pause, Play } from 'lucide-react';
-import { useState, useSyncExternalStore } from 'react';
+import type { FileEntry, Id, PoolView } from '@rockpool/client-core';
+import { Pause, Play, X } from 'lucide-react';
+import { useEffect, useState, useSyncExternalStore } from 'react';
+import english from '../../../../messages/en/voice.json' with { type: 'json' };
+import { texts } from '../../../platform/language/texts.ts';
 import { useServices } from '../../../platform/services.ts';
+import { LivePanel } from '../../../shell/live/live-frames.tsx';
 import { IconButton } from '../../../ui/button.tsx';
+import { useHeld } from '../../../ui/held.ts';
+import { poolName } from '../../../ui/pool-name.ts';
 import { countdownInWords } from '../../../ui/words.ts';
-import { t } from './texts.ts';
-import { trackOf } from './track.ts';
+import { lastPlayed, stopPlaying, type Track, trackOf } from './track.ts';
 import './audio-player.css';
+
+const t = texts('voice', english);
 
 const SLIDER_KEYS = /^(Arrow|Page|Home|End)/;
 
@@ -53,5 +59,45 @@ export function AudioPlayer({ entry, poolId }: { readonly entry: FileEntry; read
         onClick={() => track.changeSpeed()}
       />
     </div>
+  );
+}
+
+/** Lets a voice message play on while its conversation is not on the screen. Playing ends when its file or pool is gone. */
+export function PlayingPanel(props: {
+  readonly pools: readonly PoolView[];
+  readonly shownId: Id | undefined;
+}) {
+  const track = useHeld(lastPlayed);
+  const pool = props.pools.find(({ id }) => id === track?.poolId);
+  const isGone = track !== undefined && !pool?.files.some(({ id }) => id === track.entry.id);
+  useEffect(() => {
+    if (isGone) stopPlaying();
+  }, [isGone]);
+  useEffect(() => stopPlaying, []);
+  if (track === undefined || pool === undefined || pool.id === props.shownId) return null;
+  return <Playing track={track} pool={pool} />;
+}
+
+function Playing({ track, pool }: { readonly track: Track; readonly pool: PoolView }) {
+  const { isPlaying, seconds } = useSyncExternalStore(track.subscribe, track.state);
+  if (!isPlaying && seconds === 0) return null;
+  const { name, author } = track.entry;
+  const controls = (
+    <>
+      <IconButton
+        label={t(isPlaying ? 'pause' : 'play', { name })}
+        icon={isPlaying ? <Pause /> : <Play />}
+        onClick={() => (isPlaying ? track.pause() : track.play())}
+      />
+      <IconButton label={t('stopPlaying')} icon={<X />} onClick={stopPlaying} />
+    </>
+  );
+  return (
+    <LivePanel
+      title={t('playing', { name: author.name, pool: poolName(pool) })}
+      facts={countdownInWords(Math.floor(seconds) * 1000)}
+      controls={controls}
+      brief={controls}
+    />
   );
 }

@@ -1,10 +1,13 @@
 // Records from the microphone into a file.
 
 import type { ActionError } from '@rockpool/client-core';
+import english from '../../../../messages/en/voice.json' with { type: 'json' };
+import { texts } from '../../../platform/language/texts.ts';
 import { release } from '../../../shell/live/capture.ts';
 import { timeInName } from '../../../ui/file-name.ts';
 import { ownError } from '../../../ui/own-error.ts';
-import { t } from './texts.ts';
+
+const t = texts('voice', english);
 
 export const RECORDING_MS_MAX = 15 * 60_000;
 /** Enough for speech. The longest recording then has 3.6 MB. */

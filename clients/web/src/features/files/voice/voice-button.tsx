@@ -1,8 +1,12 @@
 import type { ActionError } from '@rockpool/client-core';
 import { Mic, SendHorizontal, Trash2, X } from 'lucide-react';
-import { createContext, use, useEffect, useRef, useState } from 'react';
+import { useEffect, useRef, useState } from 'react';
 import { flushSync } from 'react-dom';
+import english from '../../../../messages/en/voice.json' with { type: 'json' };
+import { texts } from '../../../platform/language/texts.ts';
 import { usePlace } from '../../../platform/place/use-place.ts';
+import { useView } from '../../../platform/services.ts';
+import type { ComposerProps } from '../../../shell/feature.ts';
 import { IconButton } from '../../../ui/button.tsx';
 import { Failure } from '../../../ui/failure.tsx';
 import { useLeaveGuard } from '../../../ui/use-leave-guard.ts';
@@ -10,15 +14,13 @@ import { ONE_PANE, useMediaQuery } from '../../../ui/use-screen.ts';
 import { useWakeLock } from '../../../ui/use-wake-lock.ts';
 import { countdownInWords } from '../../../ui/words.ts';
 import { NOTHING_RECORDED, RECORDING_MS_MAX, type Recording, startRecording } from './recording.ts';
-import { t } from './texts.ts';
 import './voice-button.css';
+
+const t = texts('voice', english);
 
 const TICK_MS = 250;
 /** The limit is shown for this long before it is reached. */
 const LIMIT_NOTICE_MS = 60_000;
-
-/** Stands for those who would get a recording: a pool, or one of its members. */
-export const Audience = createContext('');
 
 /** By audience. A recording ends when the person goes elsewhere, and waits there to be sent or discarded. */
 const unsent = new Map<string, Recording>();
@@ -28,12 +30,14 @@ const unsent = new Map<string, Recording>();
  * the person presses Send.
  */
 export function VoiceButton(props: {
+  /** Stands for those who would get a recording: a pool, or one of its members. */
+  readonly audience: string;
   readonly onRecorded: (file: File) => void;
   readonly disabled?: boolean;
 }) {
   const frame = useRef<HTMLDivElement>(null);
   const isStarting = useRef(false);
-  const audience = use(Audience);
+  const { audience } = props;
   const [recording, setRecording] = useState(unsent.get(audience));
   const [error, setError] = useState<ActionError>();
   useEffect(() => recording?.stop, [recording]);
@@ -134,4 +138,12 @@ function useElapsed(recording: Recording) {
     return () => clearInterval(timer);
   }, [recording]);
   return state;
+}
+
+/** A recording ends when its audience changes, so that it cannot reach the wrong people. */
+export function VoiceInComposer({ pool, whisperTo, disabled, sendFile }: ComposerProps) {
+  const audience = `${useView().me?.deviceId}/${pool.id}/${whisperTo}`;
+  return (
+    <VoiceButton key={whisperTo} audience={audience} disabled={disabled} onRecorded={sendFile} />
+  );
 }

@@ -1,8 +1,10 @@
 import type { PoolView } from '@rockpool/client-core';
 import { Check, Copy } from 'lucide-react';
 import { useEffect, useRef, useState } from 'react';
+import english from '../../../../messages/en/invite.json' with { type: 'json' };
 import { isAtPhoneAddress, isOnLocalhost } from '../../../platform/address-kind.ts';
 import { rich } from '../../../platform/language/rich.ts';
+import { texts } from '../../../platform/language/texts.ts';
 import { useServices, useView } from '../../../platform/services.ts';
 import { Button } from '../../../ui/button.tsx';
 import { Caution } from '../../../ui/caution.tsx';
@@ -15,9 +17,10 @@ import { SelectField } from '../../../ui/select-field.tsx';
 import { useAction } from '../../../ui/use-action.ts';
 import { dateInWords } from '../../../ui/words.ts';
 import { updateFirst } from '../members/older-versions.ts';
-import { OpenInvites } from './open-invites.tsx';
-import { t } from './texts.ts';
 import type { MadeInvite } from './use-made-invite.ts';
+import './open-invites.css';
+
+const t = texts('invite', english);
 
 /** How many people one link can admit. */
 const GROUPS = [1, 5, 20, 100];
@@ -137,5 +140,34 @@ function LocalLinkCaution() {
       {rich(t, 'loopback', { option })}{' '}
       {phoneOrigin && rich(t, 'ownPhone', { address: <code>{phoneOrigin}</code> })}
     </Caution>
+  );
+}
+
+/** The invites of a pool that can still be used, whoever made them. */
+export function OpenInvites({ pool }: { readonly pool: PoolView }) {
+  const { rockpool } = useServices();
+  const { busy, error, run } = useAction();
+  if (pool.invites.length === 0) return null;
+  return (
+    <section>
+      <h3>{t('open')}</h3>
+      <ul className="open-invites">
+        {pool.invites.map(({ id, usesLeft, expiryMs }) => (
+          <li key={id}>
+            <span>
+              {t('openInvite', { count: usesLeft, date: dateInWords(expiryMs, 'shortDayAndTime') })}
+            </span>
+            <Button
+              look="quiet"
+              busy={busy}
+              onClick={() => run(() => rockpool.withdrawInvite(pool.id, id))}
+            >
+              {t('withdraw')}
+            </Button>
+          </li>
+        ))}
+      </ul>
+      {error !== undefined && <Failure error={error} />}
+    </section>
   );
 }

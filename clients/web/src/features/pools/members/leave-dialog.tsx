@@ -1,7 +1,7 @@
 import type { PoolView } from '@rockpool/client-core';
 import { useState } from 'react';
 import { useServices } from '../../../platform/services.ts';
-import { isOnlyOwner } from '../../../shell/only-owner.ts';
+import { isOnlyOwner } from '../../../shell/rights.ts';
 import { Button } from '../../../ui/button.tsx';
 import { Dialog } from '../../../ui/dialog.tsx';
 import { Failure } from '../../../ui/failure.tsx';

@@ -1,11 +1,14 @@
 import { type ActionResult, KEPT_DAYS_MAX } from '@rockpool/client-core';
 import { useRef, useState } from 'react';
+import english from '../../../../messages/en/rules.json' with { type: 'json' };
+import { texts } from '../../../platform/language/texts.ts';
 import { Button } from '../../../ui/button.tsx';
 import { Caution } from '../../../ui/caution.tsx';
 import { Failure } from '../../../ui/failure.tsx';
 import { SelectField } from '../../../ui/select-field.tsx';
 import { useAction } from '../../../ui/use-action.ts';
-import { t } from './texts.ts';
+
+const t = texts('rules', english);
 
 const OFFERED_DAYS = [1, 7, 30, 90, 365, KEPT_DAYS_MAX];
 

@@ -4,13 +4,16 @@ import {
   type PoolRules,
   type PoolView,
 } from '@rockpool/client-core';
+import english from '../../../../messages/en/rules.json' with { type: 'json' };
+import { texts } from '../../../platform/language/texts.ts';
 import { useServices } from '../../../platform/services.ts';
 import { lacksHistory } from '../../../shell/conversation/lacks-history.ts';
 import { Failure } from '../../../ui/failure.tsx';
 import { SelectField } from '../../../ui/select-field.tsx';
 import { useAction } from '../../../ui/use-action.ts';
 import { KeptField, keptInWords } from './kept-field.tsx';
-import { t } from './texts.ts';
+
+const t = texts('rules', english);
 
 const WRITERS = ['everybody', 'owners'] as const;
 const HISTORIES = ['all', 'sinceJoining'] as const;

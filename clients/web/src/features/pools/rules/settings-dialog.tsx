@@ -1,4 +1,6 @@
 import type { PoolView } from '@rockpool/client-core';
+import english from '../../../../messages/en/rules.json' with { type: 'json' };
+import { texts } from '../../../platform/language/texts.ts';
 import { useServices, useView } from '../../../platform/services.ts';
 import { Caution } from '../../../ui/caution.tsx';
 import { Dialog } from '../../../ui/dialog.tsx';
@@ -9,8 +11,9 @@ import { listInWords } from '../../../ui/words.ts';
 import { PictureField } from '../../profiles/picture-field.tsx';
 import { KeptField } from './kept-field.tsx';
 import { RuleFields, RuleList } from './pool-rules.tsx';
-import { t } from './texts.ts';
 import './settings-dialog.css';
+
+const t = texts('rules', english);
 
 /** What owners decide for a pool, and what each person decides. Changes take effect at once. */
 export function SettingsDialog(props: { readonly pool: PoolView; readonly onClose: () => void }) {

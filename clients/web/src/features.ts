@@ -1,0 +1,52 @@
+// The one list of features. Each slot of the page shows their parts in this order.
+
+import { account } from './features/account/feature.tsx';
+import { admin } from './features/admin/feature.tsx';
+import { alwaysOn } from './features/always-on/feature.tsx';
+import { board } from './features/board/feature.tsx';
+import { broadcasts } from './features/broadcasts/feature.tsx';
+import { calls } from './features/calls/feature.tsx';
+import { doctor } from './features/doctor/feature.tsx';
+import { fileLinks } from './features/file-links/feature.tsx';
+import { files } from './features/files/feature.tsx';
+import { handOver } from './features/hand-over/feature.tsx';
+import { help } from './features/help/feature.tsx';
+import { install } from './features/install/feature.tsx';
+import { messages } from './features/messages/feature.tsx';
+import { moderation } from './features/moderation/feature.tsx';
+import { notifications } from './features/notifications/feature.tsx';
+import { ownDevices } from './features/own-devices/feature.tsx';
+import { pins } from './features/pins/feature.tsx';
+import { pools } from './features/pools/feature.tsx';
+import { profiles } from './features/profiles/feature.tsx';
+import { reactions } from './features/reactions/feature.tsx';
+import { search } from './features/search/feature.tsx';
+import { storage } from './features/storage/feature.tsx';
+import { window } from './features/window/feature.tsx';
+import type { Feature } from './shell/feature.ts';
+
+export const FEATURES: readonly Feature[] = [
+  reactions,
+  messages,
+  pools,
+  account,
+  fileLinks,
+  ownDevices,
+  search,
+  moderation,
+  calls,
+  broadcasts,
+  board,
+  handOver,
+  files,
+  pins,
+  help,
+  notifications,
+  storage,
+  alwaysOn,
+  doctor,
+  admin,
+  install,
+  window,
+  profiles,
+];

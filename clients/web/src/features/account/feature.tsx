@@ -1,0 +1,186 @@
+// The person's account and devices. What comes before signing in is in `welcome/` and `lock/`.
+
+import type { ClientView } from '@rockpool/client-core';
+import { type ReactNode, useState } from 'react';
+import english from '../../../messages/en/account-bars.json' with { type: 'json' };
+import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
+import { pageStorage } from '../../platform/adapters/borrowed-computer.ts';
+import { isAtPhoneAddress } from '../../platform/address-kind.ts';
+import { fromEngine } from '../../platform/language/language.ts';
+import { rich } from '../../platform/language/rich.ts';
+import { texts } from '../../platform/language/texts.ts';
+import { useServices, useView } from '../../platform/services.ts';
+import { notBorrowed } from '../../shell/dialogs.tsx';
+import type { DialogProps, Feature } from '../../shell/feature.ts';
+import { Button } from '../../ui/button.tsx';
+import { dialogOnUse } from '../../ui/on-use.tsx';
+import { dayInWords, timeInWords } from '../../ui/words.ts';
+import type { RefusalReason } from './bar-dialogs.tsx';
+import type { DevicesStep } from './devices-dialog.tsx';
+
+const t = texts('account-bars', english);
+
+const DevicesDialog = dialogOnUse(async () => (await import('./devices-dialog.tsx')).DevicesDialog);
+const SignOutDialog = dialogOnUse(async () => (await import('./bar-dialogs.tsx')).SignOutDialog);
+const ShutOutDialog = dialogOnUse(async () => (await import('./bar-dialogs.tsx')).ShutOutDialog);
+const FinishRemovalDialog = dialogOnUse(
+  async () => (await import('./bar-dialogs.tsx')).FinishRemovalDialog,
+);
+const StartAnewDialog = dialogOnUse(
+  async () => (await import('./bar-dialogs.tsx')).StartAnewDialog,
+);
+
+export const account: Feature = {
+  dialogs: {
+    devices: DevicesAtAddress,
+    'add-device': notBorrowed(({ onClose }: DialogProps) => (
+      <DevicesDialog first="adding" onClose={onClose} />
+    )),
+    archive: notBorrowed(({ onClose }: DialogProps) => (
+      <DevicesDialog first="archive" onClose={onClose} />
+    )),
+  },
+  pageBars: [AccountBars],
+  pageParts: [DevicesFromLink],
+};
+
+/** Begins with the removal of the device that the address names, or else with the list. */
+function DevicesAtAddress({ id, onClose }: DialogProps) {
+  const device = useView().me?.devices.find(({ deviceId }) => deviceId === id);
+  const ofOther: DevicesStep =
+    device === undefined || isAtPhoneAddress() ? 'list' : { removing: device };
+  return (
+    <DevicesDialog key={id} first={device?.isThis ? 'signingOut' : ofOther} onClose={onClose} />
+  );
+}
+
+/** Opens the dialog if the page was opened with the QR code of a new device, or with a link that a command printed. */
+function DevicesFromLink() {
+  const view = useView();
+  // The engine discards the link once it is used; the dialog stays open to show the result.
+  const [first, setFirst] = useState(() => firstStep(view));
+  return first !== undefined && <DevicesDialog first={first} onClose={() => setFirst(undefined)} />;
+}
+
+function firstStep({ arrival, me }: ClientView): DevicesStep | undefined {
+  if (arrival.kind === 'newDevice') return 'adding';
+  if (arrival.kind !== 'account') return undefined;
+  const removing = me?.devices.find(({ deviceId }) => deviceId === arrival.deviceId);
+  return removing === undefined || removing.isThis ? 'list' : { removing };
+}
+
+function AccountBars() {
+  const { isBorrowed } = useServices();
+  const { me, server } = useView();
+  const startAnew = (reason: RefusalReason) => (
+    <Bar
+      text={t(`${reason}.state`)}
+      button={t('startAnew')}
+      dialog={(onClose) => <StartAnewDialog reason={reason} onClose={onClose} />}
+    />
+  );
+  return (
+    <>
+      {me?.temporaryUntilMs !== undefined && (
+        <Bar
+          text={t('borrowed', { time: timeInWords(me.temporaryUntilMs) })}
+          button={t('signOut')}
+          dialog={(onClose) => <SignOutDialog onClose={onClose} />}
+        />
+      )}
+      {me?.paperKeyUsedMs !== undefined && me.temporaryUntilMs === undefined && (
+        <PaperKeyUsedBar usedMs={me.paperKeyUsedMs} />
+      )}
+      {/* Nodes accept former keys of a removed device. Only a passkey can end them. */}
+      {me?.leftOpen && !isBorrowed && !isAgentWindow && (
+        <Bar
+          isAlert
+          text={rich(t, 'leftOpen.state')}
+          button={t('leftOpen.finish')}
+          dialog={(onClose) => <FinishRemovalDialog me={me} onClose={onClose} />}
+        />
+      )}
+      {/* Browsers keep the data of each address apart, so the page at the new one is a new device. */}
+      {server.movedTo !== undefined && (
+        <Bar
+          text={rich(t, 'moved', {
+            address: (
+              <a href={server.movedTo} target="_blank" rel="noreferrer">
+                {new URL(server.movedTo).host}
+              </a>
+            ),
+          })}
+        />
+      )}
+      {server.isOtherCluster && startAnew('otherCluster')}
+      {server.isSuspended && me !== undefined && (
+        <Bar text={rich(t, 'suspended', { accountId: me.accountId })} />
+      )}
+      {me?.copyWarning !== undefined && <Bar text={fromEngine(me.copyWarning)} />}
+      {(server.isDeviceUnknown || me?.isRemoved) && startAnew('unknownDevice')}
+    </>
+  );
+}
+
+function Bar(props: {
+  readonly text: ReactNode;
+  readonly isAlert?: boolean;
+  /** The label of the button that opens `dialog`. */
+  readonly button?: string;
+  readonly dialog?: (onClose: () => void) => ReactNode;
+}) {
+  const [isOpen, setOpen] = useState(false);
+  return (
+    <div
+      className={props.isAlert ? 'device-note device-note-long' : 'device-note'}
+      role={props.isAlert ? 'alert' : 'status'}
+    >
+      <p>{props.text}</p>
+      {props.button !== undefined && (
+        <Button look="quiet" onClick={() => setOpen(true)}>
+          {props.button}
+        </Button>
+      )}
+      {isOpen && props.dialog?.(() => setOpen(false))}
+    </div>
+  );
+}
+
+const SEEN_KEY = 'rockpool-paper-key-use-seen';
+
+/** Shown on the person's other devices after somebody came into the account with the paper key, until it is dismissed. */
+function PaperKeyUsedBar({ usedMs }: { readonly usedMs: number }) {
+  const storage = pageStorage();
+  const [seenMs, setSeenMs] = useState(() => Number(storage.getItem(SEEN_KEY) ?? 0));
+  const [dialog, setDialog] = useState<'undo' | 'newPaperKey'>();
+  if (usedMs <= seenMs) return null;
+  const dismiss = () => {
+    setSeenMs(usedMs);
+    try {
+      storage.setItem(SEEN_KEY, String(usedMs));
+    } catch {
+      // The disk is full, so the bar appears again at the next start.
+    }
+  };
+  const close = () => setDialog(undefined);
+  return (
+    <div className="device-note device-note-long" role="alert">
+      <p>
+        {rich(t, 'paperKeyUsed', {
+          day: dayInWords(usedMs, Date.now()),
+          time: timeInWords(usedMs),
+        })}
+      </p>
+      <Button look="quiet" onClick={() => setDialog('undo')}>
+        {t('notMe')}
+      </Button>
+      <Button look="quiet" onClick={dismiss}>
+        {t('me')}
+      </Button>
+      {dialog === 'undo' && (
+        <ShutOutDialog afterMs={seenMs} onClose={close} onUndone={() => setDialog('newPaperKey')} />
+      )}
+      {dialog === 'newPaperKey' && <DevicesDialog first="paperKey" onClose={dismiss} />}
+    </div>
+  );
+}

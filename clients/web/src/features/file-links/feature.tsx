@@ -1,0 +1,25 @@
+// Links to a file for people without an account.
+
+import { Share2 } from 'lucide-react';
+import english from '../../../messages/en/file-links.json' with { type: 'json' };
+import { texts } from '../../platform/language/texts.ts';
+import { ofFile } from '../../shell/dialogs.tsx';
+import type { Feature } from '../../shell/feature.ts';
+import { dialogOnUse } from '../../ui/on-use.tsx';
+
+const t = texts('file-links', english);
+
+const LinkDialog = dialogOnUse(async () => (await import('./link-dialog.tsx')).LinkDialog);
+
+export const fileLinks: Feature = {
+  dialogs: { 'file-link': ofFile(LinkDialog) },
+  messageActions: [
+    {
+      name: 'fileLink',
+      Icon: Share2,
+      label: () => t('action.fileLink'),
+      isAllowed: (entry) => entry.kind === 'file' && entry.transfer.state === 'complete',
+      run: ({ id }, { openDialog }) => openDialog(`file-link/${id}`),
+    },
+  ],
+};

@@ -1,0 +1,26 @@
+// The introduction, and the list of keys.
+
+import { CircleHelp } from 'lucide-react';
+import english from '../../../messages/en/help.json' with { type: 'json' };
+import { texts } from '../../platform/language/texts.ts';
+import { useView } from '../../platform/services.ts';
+import { atEnd, type Feature } from '../../shell/feature.ts';
+import { isFullDevice } from '../../shell/rights.ts';
+import { dialogOnUse } from '../../ui/on-use.tsx';
+import { FirstIntroduction, IntroductionDialog, IntroductionOffer } from './introduction.tsx';
+
+const t = texts('help', english);
+
+const HelpDialog = dialogOnUse(async () => (await import('./help-dialog.tsx')).HelpDialog);
+
+export const help: Feature = {
+  dialogs: { help: HelpDialog, introduction: IntroductionDialog },
+  withoutPools: [FirstIntroduction],
+  railNotes: [OfferAfterInvite],
+  tools: [atEnd({ dialog: 'help', Icon: CircleHelp, label: () => t('tool') })],
+};
+
+function OfferAfterInvite() {
+  const view = useView();
+  return view.pools.length > 0 && isFullDevice(view) && <IntroductionOffer />;
+}

@@ -1,0 +1,64 @@
+// The page as an installed app: installing it, its updates, and what other apps share with it.
+
+import { MonitorDown } from 'lucide-react';
+import { useEffect, useState } from 'react';
+import english from '../../../messages/en/install.json' with { type: 'json' };
+import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
+import { isBorrowedComputer } from '../../platform/adapters/borrowed-computer.ts';
+import { isInstalled } from '../../platform/adapters/install-offer.ts';
+import { installWorker, watchBuild } from '../../platform/adapters/service-worker.ts';
+import { texts } from '../../platform/language/texts.ts';
+import { SHARE_DIALOG } from '../../platform/service-worker/build.ts';
+import { useView } from '../../platform/services.ts';
+import { notBorrowed } from '../../shell/dialogs.tsx';
+import type { DialogProps, Feature } from '../../shell/feature.ts';
+import { isFullDevice } from '../../shell/rights.ts';
+import { Button } from '../../ui/button.tsx';
+import { dialogOnUse } from '../../ui/on-use.tsx';
+import { WindowDialog } from '../window/window-notes.tsx';
+import './install.css';
+
+const t = texts('install', english);
+
+const InstallDialog = dialogOnUse(async () => (await import('./install-dialog.tsx')).InstallDialog);
+const ShareDialog = dialogOnUse(async () => (await import('./share-dialog.tsx')).ShareDialog);
+
+export const install: Feature = {
+  dialogs: {
+    // A window is installed already, and says what that means.
+    install: notBorrowed<DialogProps>(isAgentWindow ? WindowDialog : InstallDialog),
+    [SHARE_DIALOG]: ShareDialog,
+  },
+  pageBars: isBorrowedComputer || isAgentWindow ? [] : [UpdateBar],
+  tools: [
+    {
+      dialog: 'install',
+      Icon: MonitorDown,
+      label: () => t('tool'),
+      isOffered: (view) => !isInstalled() && !isAgentWindow && isFullDevice(view),
+    },
+  ],
+};
+
+/** Keeps the page's files for a start without a network, and says when newer ones are there. It never reloads by itself. */
+function UpdateBar() {
+  const isOnline = useView().server.status === 'online';
+  const [state, setState] = useState<'current' | 'ready' | 'dismissed'>('current');
+  useEffect(() => watchBuild(() => setState('ready')), []);
+  // An upgrade restarts the nodes, so each new connection is a time to look.
+  useEffect(() => {
+    if (isOnline) void installWorker().then((isRemoved) => isRemoved && setState('ready'));
+  }, [isOnline]);
+  if (state !== 'ready') return null;
+  return (
+    <div className="device-note device-note-long update-bar" role="status">
+      <p>{t('updateReady')}</p>
+      <Button look="quiet" onClick={() => setState('dismissed')}>
+        {t('later')}
+      </Button>
+      <Button look="quiet" onClick={() => location.reload()}>
+        {t('reload')}
+      </Button>
+    </div>
+  );
+}

@@ -1,0 +1,128 @@
+// What people do with any message: answer, edit, copy, inspect and delete it.
+
+import type { Id } from '@rockpool/client-core';
+import { Copy, Info, Link, Lock, Pencil, Reply, Trash2 } from 'lucide-react';
+import english from '../../../messages/en/message-actions.json' with { type: 'json' };
+import { publicOrigin } from '../../platform/adapters/agent-window.ts';
+import { texts } from '../../platform/language/texts.ts';
+import { pathOf } from '../../platform/place/place.ts';
+import {
+  type ActionHost,
+  atEnd,
+  type Feature,
+  type MessageAction,
+  type PopupProps,
+} from '../../shell/feature.ts';
+import { ConfirmAtMessage } from '../../shell/message/action-menu.tsx';
+import {
+  mayEdit,
+  mayModerate,
+  maySend,
+  mayWrite,
+  type PoolRights,
+  partnerOf,
+  whisperPartners,
+} from '../../shell/rights.ts';
+import { copyText } from '../../ui/copy-text.ts';
+import { dialogOnUse } from '../../ui/on-use.tsx';
+
+const t = texts('message-actions', english);
+
+const MessageDetails = dialogOnUse(
+  async () => (await import('./message-details.tsx')).MessageDetails,
+);
+
+export const messages: Feature = {
+  messageActions: [
+    {
+      name: 'reply',
+      Icon: Reply,
+      label: () => t('action.reply'),
+      isInBar: true,
+      isAllowed: (entry, rights) => {
+        const partner = partnerOf(entry);
+        return (
+          maySend(rights) && (partner === undefined ? mayWrite(rights) : reaches(partner, rights))
+        );
+      },
+      run: (entry, { compose, draft }) =>
+        compose(() => {
+          // A reply to a whisper goes to its other person, and no reply ends whispering.
+          const answer = draft.to(partnerOf(entry) ?? draft.whisperTo);
+          answer.open();
+          answer.reply(entry.id);
+        }),
+    },
+    {
+      name: 'whisper',
+      Icon: Lock,
+      label: () => t('action.whisper'),
+      isAllowed: ({ whisperTo, author }, rights) =>
+        maySend(rights) && whisperTo === undefined && reaches(author.userId, rights),
+      run: ({ author }, { compose, draft }) => compose(() => draft.to(author.userId).open()),
+    },
+    {
+      name: 'edit',
+      Icon: Pencil,
+      label: () => t('action.edit'),
+      isInBar: true,
+      isAllowed: (entry, rights) =>
+        maySend(rights) && mayEdit(entry, rights) && rights.isPlainText(entry),
+      run(entry, { compose, draft }) {
+        if (entry.kind !== 'text') return;
+        compose(() => draft.setEdit({ entryId: entry.id, text: entry.text, original: entry.text }));
+      },
+    },
+    {
+      name: 'copy',
+      Icon: Copy,
+      label: () => t('action.copy'),
+      isAllowed: ({ kind }) => kind === 'text',
+      run: (entry, host) => entry.kind === 'text' && copy(entry.text, t('copied'), host),
+    },
+    {
+      name: 'copyLink',
+      Icon: Link,
+      label: () => t('action.copyLink'),
+      isAllowed: ({ whisperTo }) => whisperTo === undefined,
+      run: ({ id }, host) =>
+        copy(publicOrigin() + pathOf({ poolId: host.poolId, entryId: id }), t('linkCopied'), host),
+    },
+    atEnd<MessageAction>({
+      name: 'details',
+      Icon: Info,
+      label: () => t('action.details'),
+      isAllowed: ({ whisperTo }) => whisperTo === undefined,
+      run: (_entry, { open }) => open(MessageDetails),
+    }),
+    atEnd<MessageAction>({
+      name: 'retract',
+      Icon: Trash2,
+      label: ({ kind }) => t(kind === 'file' ? 'retract.confirm' : 'action.retract'),
+      isAllowed: (entry, rights) => mayModerate(entry, rights) || (maySend(rights) && entry.mine),
+      run: (_entry, { open }) => open(Retract),
+    }),
+  ],
+};
+
+function reaches(userId: Id, rights: PoolRights): boolean {
+  return whisperPartners(rights).some((partner) => partner.userId === userId);
+}
+
+async function copy(text: string, done: string, { tell }: ActionHost): Promise<void> {
+  if (await copyText(text)) tell('good', done);
+  else tell('bad', t('notCopied'));
+}
+
+/** It closes when the message is gone. */
+function Retract(props: PopupProps) {
+  return (
+    <ConfirmAtMessage
+      {...props}
+      title={t('retract.title')}
+      effect={t('retract.effect')}
+      confirm={t('retract.confirm')}
+      action={(rockpool, poolId) => rockpool.retract(poolId, props.entry.id)}
+    />
+  );
+}

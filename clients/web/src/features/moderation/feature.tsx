@@ -1,0 +1,40 @@
+// Reports about devices that broke the rules, and messages of removed members that an owner must decide on.
+
+import type { PoolView } from '@rockpool/client-core';
+import { ShieldAlert } from 'lucide-react';
+import english from '../../../messages/en/reports.json' with { type: 'json' };
+import { texts } from '../../platform/language/texts.ts';
+import { openDialog } from '../../platform/place/use-place.ts';
+import { inPool } from '../../shell/dialogs.tsx';
+import type { Feature } from '../../shell/feature.ts';
+import { Button } from '../../ui/button.tsx';
+import { dialogOnUse } from '../../ui/on-use.tsx';
+import { UnconfirmedBar } from './unconfirmed-bar.tsx';
+import './reports-bar.css';
+
+const t = texts('reports', english);
+
+const ReportsDialog = dialogOnUse(async () => (await import('./reports-dialog.tsx')).ReportsDialog);
+const UnconfirmedDialog = dialogOnUse(
+  async () => (await import('./unconfirmed-dialog.tsx')).UnconfirmedDialog,
+);
+
+export const moderation: Feature = {
+  dialogs: { reports: inPool(ReportsDialog), unconfirmed: inPool(UnconfirmedDialog) },
+  poolBars: [ReportsBar, UnconfirmedBar],
+};
+
+/** Tells an owner that there are reports. It has one line, however many there are. */
+function ReportsBar({ pool }: { readonly pool: PoolView }) {
+  const count = new Set(pool.reports?.map(({ deviceId }) => deviceId)).size;
+  if (count === 0) return null;
+  return (
+    <div className="reports-bar">
+      <ShieldAlert aria-hidden="true" />
+      <p role="status">{t('bar', { count })}</p>
+      <Button look="quiet" onClick={() => openDialog('reports')}>
+        {t('show')}
+      </Button>
+    </div>
+  );
+}

@@ -1,0 +1,102 @@
+// Notifications of new messages, also while the page is closed.
+
+import type { PoolView } from '@rockpool/client-core';
+import { defaultNotifyLevel } from '@rockpool/protocol/push';
+import { Bell, X } from 'lucide-react';
+import english from '../../../messages/en/notifications.json' with { type: 'json' };
+import { texts } from '../../platform/language/texts.ts';
+import { openDialog } from '../../platform/place/use-place.ts';
+import { useServices, useView } from '../../platform/services.ts';
+import { notBorrowed } from '../../shell/dialogs.tsx';
+import type { DialogProps, Feature } from '../../shell/feature.ts';
+import { isFullDevice } from '../../shell/rights.ts';
+import { Button, IconButton } from '../../ui/button.tsx';
+import { Failure } from '../../ui/failure.tsx';
+import { dialogOnUse } from '../../ui/on-use.tsx';
+import { SelectField } from '../../ui/select-field.tsx';
+import { useAction } from '../../ui/use-action.ts';
+import { levelOf } from './news.ts';
+import { Notifier } from './notifier.tsx';
+import { setSetting, turnOn, useNotificationSettings } from './settings.ts';
+import './notifications.css';
+
+const t = texts('notifications', english);
+
+const NotificationsDialog = dialogOnUse(
+  async () => (await import('./notifications-dialog.tsx')).NotificationsDialog,
+);
+
+export const notifications: Feature = {
+  dialogs: { notifications: notBorrowed<DialogProps>(NotificationsDialog) },
+  pageParts: [Notifier],
+  railNotes: [NotificationsOffer],
+  tools: [{ dialog: 'notifications', Icon: Bell, label: () => t('tool'), isOffered: isFullDevice }],
+  detailSections: [PoolLevel],
+};
+
+/** Asks once, as soon as there is somebody who could write. */
+function NotificationsOffer() {
+  const { me, pools } = useView();
+  const { permission, hasAnswered } = useNotificationSettings();
+  const isPossible = permission !== 'denied' && permission !== 'unsupported';
+  const hasCompany = pools.some(({ members }) => members.length > 1);
+  if (hasAnswered || !isPossible || !hasCompany || me?.temporaryUntilMs !== undefined) return null;
+  // Answering removes the offer and its focused button, so move the focus to the open pool first.
+  const leave = () => document.querySelector<HTMLElement>('.pool-rail-item[aria-current]')?.focus();
+  const decline = () => {
+    leave();
+    setSetting('choice', 'off');
+  };
+  const accept = async () => {
+    leave();
+    if (permission === 'uninstalled' || !(await turnOn())) openDialog('notifications');
+  };
+  return (
+    <section className="notifications-offer" aria-label={t('title')}>
+      <p className="small">{t('offer')}</p>
+      <IconButton label={t('notNow')} icon={<X />} onClick={decline} />
+      <Button look="quiet" onClick={accept}>
+        {t('turnOn')}
+      </Button>
+    </section>
+  );
+}
+
+const LEVELS = ['all', 'mentions', 'none'] as const;
+
+/** Which messages of a pool the person is told of. */
+function PoolLevel({ pool }: { readonly pool: PoolView }) {
+  const { rockpool } = useServices();
+  const { me } = useView();
+  const { isOn } = useNotificationSettings();
+  const { error, run } = useAction();
+  if (me === undefined || me.temporaryUntilMs !== undefined) return null;
+  const usual = t(`default.${defaultNotifyLevel(pool.members.length)}`);
+  return (
+    <section>
+      <h3>{t('title')}</h3>
+      <div className="notifications-level">
+        <SelectField
+          label={t('level')}
+          hint={t(`hint.${levelOf(pool)}`, {
+            name: (pool.members.find(({ isMe }) => isMe) ?? me).name,
+          })}
+          value={pool.notifyLevel ?? 'default'}
+          options={[
+            { value: 'default', text: usual },
+            ...LEVELS.map((value) => ({ value, text: t(`level.${value}`) })),
+          ]}
+          onChoose={(level) =>
+            run(() => rockpool.setNotifyLevel(pool.id, level === 'default' ? undefined : level))
+          }
+        />
+        {!isOn && levelOf(pool) !== 'none' && (
+          <Button look="quiet" onClick={() => openDialog('notifications')}>
+            {t('offInBrowser')}
+          </Button>
+        )}
+        {error !== undefined && <Failure error={error} />}
+      </div>
+    </section>
+  );
+}

@@ -1,0 +1,118 @@
+import type { Id } from '@rockpool/client-core';
+import { POOL_NAME_BYTES_MAX } from '@rockpool/protocol';
+import { MonitorSmartphone } from 'lucide-react';
+import { useState } from 'react';
+import english from '../../../messages/en/pools.json' with { type: 'json' };
+import { texts } from '../../platform/language/texts.ts';
+import { openPool } from '../../platform/place/use-place.ts';
+import { useServices, useView } from '../../platform/services.ts';
+import { Button } from '../../ui/button.tsx';
+import { Dialog } from '../../ui/dialog.tsx';
+import { Failure } from '../../ui/failure.tsx';
+import { TextField } from '../../ui/field.tsx';
+import { tooLongInWords } from '../../ui/too-long.ts';
+import { useAction } from '../../ui/use-action.ts';
+import { serverAnchorInWords, useServerAnchor } from '../always-on/feature.tsx';
+
+const t = texts('pools', english);
+
+function CreatePoolForm({ onCreated }: { readonly onCreated: (poolId: Id) => void }) {
+  const { rockpool } = useServices();
+  const { busy, error, run } = useAction();
+  const [name, setName] = useState('');
+  const hasOwnAnchor = useView().me?.devices.some(({ kind }) => kind === 'anchor') === true;
+  const [isKept, setIsKept] = useState(true);
+  const hasServerAnchor = useServerAnchor();
+  const [isOnServer, setIsOnServer] = useState(false);
+  const isTooLong = tooLongInWords(name, POOL_NAME_BYTES_MAX) !== undefined;
+  return (
+    <form
+      className="dialog-form"
+      onSubmit={async (event) => {
+        event.preventDefault();
+        const created = await run(() => rockpool.createPool(name.trim()));
+        if (!created.ok) return;
+        const { poolId } = created.value;
+        if (!isKept) await rockpool.keepPool(poolId, false);
+        // A notice tells the person if it does not join.
+        if (isOnServer) void rockpool.addServerAnchor(poolId);
+        onCreated(poolId);
+      }}
+    >
+      <TextField
+        label={t('name')}
+        hint={t('nameHint')}
+        value={name}
+        bytesMax={POOL_NAME_BYTES_MAX}
+        onChange={(event) => setName(event.target.value)}
+      />
+      {hasOwnAnchor && (
+        <Choice isChosen={isKept} onChange={setIsKept}>
+          {t('keepOnOwn')}
+        </Choice>
+      )}
+      {hasServerAnchor && (
+        <Choice isChosen={isOnServer} onChange={setIsOnServer}>
+          {t('keepOnServer')} {serverAnchorInWords()}
+        </Choice>
+      )}
+      {error !== undefined && <Failure error={error} />}
+      <Button look="primary" type="submit" busy={busy} disabled={isTooLong}>
+        {t('create')}
+      </Button>
+    </form>
+  );
+}
+
+function Choice(props: {
+  readonly isChosen: boolean;
+  readonly onChange: (isChosen: boolean) => void;
+  readonly children: React.ReactNode;
+}) {
+  return (
+    <div className="dialog-choice">
+      <label>
+        <input
+          type="checkbox"
+          checked={props.isChosen}
+          onChange={({ target }) => props.onChange(target.checked)}
+        />
+        {props.children}
+      </label>
+    </div>
+  );
+}
+
+export function CreatePoolDialog(props: { readonly onClose: () => void }) {
+  return (
+    <Dialog title={t('newPool')} onClose={props.onClose}>
+      <CreatePoolForm
+        onCreated={(poolId) => {
+          props.onClose();
+          openPool(poolId);
+        }}
+      />
+    </Dialog>
+  );
+}
+
+/** The first screen of a new account: explains pools and creates one. */
+export function NoPools() {
+  const { ownPool } = useView();
+  return (
+    <>
+      <h1>{t('first.title')}</h1>
+      <p className="soft">{t('first.text')}</p>
+      <CreatePoolForm onCreated={openPool} />
+      {ownPool !== undefined && (
+        <Button
+          look="quiet"
+          icon={<MonitorSmartphone aria-hidden="true" />}
+          onClick={() => openPool(ownPool.id)}
+        >
+          {ownPool.unread > 0 ? t('notesUnread', { count: ownPool.unread }) : t('notes')}
+        </Button>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,53 @@
+// Making, joining and changing a pool: its members, invites and rules.
+
+import { useDialog } from '../../platform/place/use-place.ts';
+import { useView } from '../../platform/services.ts';
+import { inSharedPool, notBorrowed } from '../../shell/dialogs.tsx';
+import { atEnd, type DialogProps, type Feature, type PoolProps } from '../../shell/feature.ts';
+import { dialogOnUse } from '../../ui/on-use.tsx';
+import { CreatePoolDialog, NoPools } from './create-pool.tsx';
+import { useMadeInvite } from './invites/use-made-invite.ts';
+import { JoinInvitedPool } from './join-invited-pool.tsx';
+import { IgnoredPeople } from './members/ignored-people.tsx';
+import { MemberList, MembershipButtons } from './members/member-list.tsx';
+
+const RenamePoolDialog = dialogOnUse(
+  async () => (await import('./rename-pool-dialog.tsx')).RenamePoolDialog,
+);
+const SettingsDialog = dialogOnUse(
+  async () => (await import('./rules/settings-dialog.tsx')).SettingsDialog,
+);
+const LeaveDialog = dialogOnUse(
+  async () => (await import('./members/leave-dialog.tsx')).LeaveDialog,
+);
+const MemberDialog = dialogOnUse(
+  async () => (await import('./members/member-dialog.tsx')).MemberDialog,
+);
+const InviteDialog = dialogOnUse(
+  async () => (await import('./invites/invite-dialog.tsx')).InviteDialog,
+);
+
+export const pools: Feature = {
+  dialogs: {
+    'new-pool': notBorrowed<DialogProps>(CreatePoolDialog),
+    settings: inSharedPool(SettingsDialog),
+    rename: inSharedPool(RenamePoolDialog),
+    leave: notBorrowed(inSharedPool(LeaveDialog)),
+    member: inSharedPool(({ pool, id, onClose }) => {
+      const member = pool.members.find(({ userId, isMe }) => userId === id && !isMe);
+      return member && <MemberDialog {...{ pool, member, onClose }} />;
+    }),
+  },
+  pageParts: [({ pool }) => pool && <Inviting key={pool.id} pool={pool} />, JoinInvitedPool],
+  withoutPools: [atEnd(NoPools)],
+  detailSections: [MemberList, atEnd(IgnoredPeople)],
+  detailButtons: [atEnd(MembershipButtons)],
+};
+
+/** It is not among the dialogs, because it keeps the last link while the dialog is closed. */
+function Inviting({ pool }: PoolProps) {
+  const { ownPool } = useView();
+  const { isOpen, close } = useDialog('invite', pool.role === 'owner' && pool.id !== ownPool?.id);
+  const [made, setMade] = useMadeInvite(pool.id, isOpen);
+  return isOpen && <InviteDialog pool={pool} made={made} onMade={setMade} onClose={close} />;
+}

@@ -1,0 +1,162 @@
+import { type DeviceView, findMemberDevice, type MemberView } from '@rockpool/client-core';
+import { Ellipsis, LoaderCircle, Pencil, Unplug } from 'lucide-react';
+import { memo } from 'react';
+import { fromEngine } from '../../../platform/language/language.ts';
+import { openDialog } from '../../../platform/place/use-place.ts';
+import { useView } from '../../../platform/services.ts';
+import type { PoolProps } from '../../../shell/feature.ts';
+import { isFullDevice } from '../../../shell/rights.ts';
+import { Avatar } from '../../../ui/avatar.tsx';
+import { Button, IconButton } from '../../../ui/button.tsx';
+import { DEVICE_KINDS, deviceInWords, troubleToExplain } from '../../../ui/device-words.ts';
+import { sharesName } from '../../../ui/distinct-name.ts';
+import { PersonName } from '../../../ui/person-name.tsx';
+import { Phrases } from '../../../ui/phrases.tsx';
+import { onlineFirst, presenceOf } from '../../../ui/presence.ts';
+import { t } from './texts.ts';
+import '../../../ui/two-lines.css';
+
+const NOBODY: readonly MemberView[] = [];
+
+/** The pool's members with the connections to their devices. */
+export function MemberList({ pool }: PoolProps) {
+  return (
+    <section>
+      <h3>{t('members')}</h3>
+      <ul aria-label={t('members')} className="details-members">
+        {onlineFirst(pool.members).map((member) => (
+          <Member
+            key={member.userId}
+            member={member}
+            isOwner={pool.role === 'owner'}
+            isShared={sharesName(member, pool.members)}
+            relays={member.devices.some((it) => it.throughDeviceId) ? pool.members : NOBODY}
+          />
+        ))}
+      </ul>
+    </section>
+  );
+}
+
+export function MembershipButtons() {
+  const mayLeave = isFullDevice(useView());
+  return (
+    <>
+      <Button look="quiet" onClick={() => openDialog('rename')}>
+        {t('rename')}
+      </Button>
+      {mayLeave && (
+        <Button look="quiet" className="button-danger-text" onClick={() => openDialog('leave')}>
+          {t('leave')}
+        </Button>
+      )}
+    </>
+  );
+}
+
+/** Memoized: unchanged members keep their object identity, so only changed ones are rendered again. */
+const Member = memo(function Member({
+  member,
+  isShared,
+  isOwner,
+  relays,
+}: {
+  readonly member: MemberView;
+  readonly isShared: boolean;
+  /** Whether the person who looks at the list is an owner. */
+  readonly isOwner: boolean;
+  /** The members whose devices may relay for this one's. Empty while none does, so that the row stays memoized. */
+  readonly relays: readonly MemberView[];
+}) {
+  const presence = presenceOf(member);
+  const isToldByDevices = presence !== 'away' && member.devices.length > 0;
+  return (
+    <li className="details-member">
+      <Avatar
+        name={member.name}
+        hue={member.hue}
+        picture={member.picture}
+        online={presence === 'online'}
+      />
+      <div className="details-member-words">
+        <p>
+          <strong className="two-lines">
+            <PersonName person={member} isShared={isShared} />
+          </strong>
+          {member.isMe && ` ${t('isYou')}`}{' '}
+          {member.role === 'owner' && <span className="details-role">{t('owner')}</span>}
+        </p>
+        <p className={isToldByDevices ? 'visually-hidden' : 'soft small'}>{t(presence)}</p>
+        <ul>
+          {member.devices.map((device) => (
+            <Device
+              key={device.deviceId}
+              device={device}
+              path={pathInWords(device, relays)}
+              trouble={troubleToExplain(device, member.devices)}
+            />
+          ))}
+        </ul>
+      </div>
+      {member.isMe ? (
+        <IconButton label={t('alias')} icon={<Pencil />} onClick={() => openDialog('alias')} />
+      ) : (
+        <IconButton
+          label={t(isOwner ? 'manage' : 'muteOrBlock', { name: member.name })}
+          icon={<Ellipsis />}
+          onClick={() => openDialog(`member/${member.userId}`)}
+        />
+      )}
+    </li>
+  );
+});
+
+function Device(props: {
+  readonly device: DeviceView;
+  readonly path: string;
+  readonly trouble: DeviceView['trouble'];
+}) {
+  const { device, path, trouble } = props;
+  const { Icon, name } = DEVICE_KINDS[device.kind];
+  return (
+    <li
+      className="details-device small"
+      data-path={device.isThis ? 'direct' : device.path}
+      data-trouble={device.trouble?.code}
+    >
+      <Icon aria-hidden="true" />
+      <bdi className="two-lines">{device.name ?? name}</bdi> ·{' '}
+      <Phrases text={device.isOlder ? `${path} · ${t('olderVersion')}` : path} />
+      {device.path === 'connecting' && <LoaderCircle aria-hidden="true" />}
+      {device.path === 'unreachable' && <Unplug aria-hidden="true" />}
+      {trouble !== undefined && <Trouble trouble={trouble} />}
+    </li>
+  );
+}
+
+function Trouble({ trouble }: { readonly trouble: NonNullable<DeviceView['trouble']> }) {
+  return (
+    <div className="details-trouble">
+      <p>
+        {fromEngine(trouble.reason)} {fromEngine(trouble.help)}
+      </p>
+      <Button look="quiet" onClick={() => openDialog('connection')}>
+        {t('checkConnection')}
+      </Button>
+    </div>
+  );
+}
+
+function pathInWords(device: DeviceView, relays: readonly MemberView[]): string {
+  if (device.isThis) return t('path.this');
+
+  // It may be running, and keep other pools only.
+  if (device.path === 'offline' && device.kind === 'anchor') return t('path.elsewhere');
+  const through = findMemberDevice(relays, device.throughDeviceId);
+  const way =
+    device.throughDeviceId === undefined
+      ? t(`path.${device.path}`)
+      : t('path.through', { device: deviceInWords(through, relays) });
+  const ms = ['direct', 'relayed'].includes(device.path) ? device.roundTripMs : undefined;
+  return ms === undefined ? way : t('pathWithTime', { way, ms });
+}

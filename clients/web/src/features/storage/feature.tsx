@@ -1,0 +1,18 @@
+// The space that files take on this device.
+
+import { HardDrive } from 'lucide-react';
+import english from '../../../messages/en/storage.json' with { type: 'json' };
+import { texts } from '../../platform/language/texts.ts';
+import type { Feature } from '../../shell/feature.ts';
+import { dialogOnUse } from '../../ui/on-use.tsx';
+import { PoolLimit } from './pool-limit.tsx';
+
+const t = texts('storage', english);
+
+const StorageDialog = dialogOnUse(async () => (await import('./storage-dialog.tsx')).StorageDialog);
+
+export const storage: Feature = {
+  dialogs: { storage: StorageDialog },
+  tools: [{ dialog: 'storage', Icon: HardDrive, label: () => t('tool') }],
+  detailSections: [({ pool }) => <PoolLimit key={pool.id} poolId={pool.id} />],
+};

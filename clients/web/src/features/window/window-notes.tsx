@@ -1,0 +1,85 @@
+// Tells the person that this interface did not come from a server, and what follows from that.
+
+import { ShieldCheck } from 'lucide-react';
+import english from '../../../messages/en/window.json' with { type: 'json' };
+import { publicOrigin } from '../../platform/adapters/agent-window.ts';
+import { rich } from '../../platform/language/rich.ts';
+import { texts } from '../../platform/language/texts.ts';
+import { pathOf } from '../../platform/place/place.ts';
+import { openDialog } from '../../platform/place/use-place.ts';
+import { Button } from '../../ui/button.tsx';
+import { Dialog } from '../../ui/dialog.tsx';
+import { WelcomeFrame } from '../../ui/welcome-frame.tsx';
+import './window.css';
+
+const t = texts('window', english);
+
+export function WindowNote() {
+  return (
+    <Button
+      look="quiet"
+      className="window-note"
+      icon={<ShieldCheck aria-hidden="true" />}
+      onClick={() => openDialog('install')}
+    >
+      {t('note')}
+    </Button>
+  );
+}
+
+export function WindowDialog({ onClose }: { readonly onClose: () => void }) {
+  return (
+    <Dialog title={t('note')} onClose={onClose}>
+      <p data-first tabIndex={-1}>
+        {t('promise')}
+      </p>
+      <p>{rich(t, 'closing', COMMANDS)}</p>
+      <InWebClient what="passkeys" />
+    </Dialog>
+  );
+}
+
+const command = (words: string) => (
+  <code className="window-command" dir="ltr">
+    {words}
+  </code>
+);
+
+/** The commands that the texts of the window name. */
+const COMMANDS = {
+  open: command('rockpool open'),
+  quit: command('rockpool open --quit'),
+  signOut: command('rockpool agent --sign-out'),
+  exportPools: command('rockpool export'),
+  importPools: command('rockpool import'),
+};
+
+// For an action that the agent's window lacks: tells the person where to do it instead.
+
+const WEB_CLIENT_DIALOGS = {
+  passkeys: 'devices',
+  adding: 'add-device',
+} as const;
+
+export function InWebClient({ what }: { readonly what: keyof typeof WEB_CLIENT_DIALOGS }) {
+  const href = publicOrigin() + pathOf({ dialog: WEB_CLIENT_DIALOGS[what] });
+  const address = (
+    <a href={href} target="_blank" rel="noreferrer" data-web-client>
+      {new URL(href).host}
+    </a>
+  );
+  return <p>{rich(t, `inWebClient.${what}`, { address })}</p>;
+}
+
+export function InTerminal({ what }: { readonly what: 'signingOut' | 'archive' }) {
+  return <p>{rich(t, `inTerminal.${what}`, COMMANDS)}</p>;
+}
+
+/** It offers no reload: the port of an agent that has stopped may belong to any program. */
+export function NoAgent({ reason }: { readonly reason: 'stopped' | 'refused' | 'otherVersion' }) {
+  return (
+    <WelcomeFrame title={t(`${reason}.title`)}>
+      <p role="alert">{rich(t, `${reason}.text`, COMMANDS)}</p>
+    </WelcomeFrame>
+  );
+}

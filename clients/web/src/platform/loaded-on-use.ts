@@ -1,0 +1,35 @@
+// Code that is loaded when it is needed.
+
+/** A failure is not remembered, so the next `load` tries again. */
+export class LoadedOnUse<Value> {
+  readonly #import: () => Promise<Value>;
+  #loaded: Value | undefined;
+
+  constructor(importValue: () => Promise<Value>) {
+    this.#import = importValue;
+  }
+
+  get loaded(): Value | undefined {
+    return this.#loaded;
+  }
+
+  async load(): Promise<Value> {
+    this.#loaded ??= await this.#import();
+    return this.#loaded;
+  }
+}
+
+const wantedSoon = new Set<LoadedOnUse<unknown>>();
+
+/** For code that must also work after the servers have gone, in a browser without a service worker. */
+export function loadedSoon<Value>(importValue: () => Promise<Value>): LoadedOnUse<Value> {
+  const code = new LoadedOnUse(importValue);
+  wantedSoon.add(code);
+  return code;
+}
+
+/** Loads all that `loadedSoon` was given, also by the code that is loaded meanwhile. */
+export async function loadInBackground(): Promise<void> {
+  // It is tried again when it is used.
+  for (const code of wantedSoon) await code.load().catch(() => {});
+}

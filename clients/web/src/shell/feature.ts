@@ -1,0 +1,236 @@
+// What a feature can add to the page. The shell imports no feature: it draws what the features have put into these slots,
+// in the order of `features.ts`.
+
+import type {
+  ActionResult,
+  ClientView,
+  Id,
+  Notice,
+  PoolView,
+  Rockpool,
+} from '@rockpool/client-core';
+import type { LucideIcon } from 'lucide-react';
+import type { FunctionComponent, ReactNode } from 'react';
+import type { Draft } from './composer/draft.ts';
+import type { Outbox } from './composer/outbox.ts';
+import type { Message, PoolRights } from './rights.ts';
+
+export interface Feature {
+  /** By the name in `?dialog=NAME` or `?dialog=NAME/ID`. Anybody can type an address, so each checks its conditions. */
+  readonly dialogs?: Readonly<Record<string, FunctionComponent<DialogProps>>>;
+
+  /** Lines above all panes. */
+  readonly pageBars?: readonly FunctionComponent[];
+  /** Parts that are there as long as the page is, and show a dialog or nothing. */
+  readonly pageParts?: readonly FunctionComponent<{ readonly pool: PoolView | undefined }>[];
+  /** What this page takes part in, above the conversation of whichever pool is open. */
+  readonly panels?: readonly FunctionComponent<PoolsProps & { readonly shownId: Id | undefined }>[];
+  /** The screen of an account without pools. */
+  readonly withoutPools?: readonly FunctionComponent[];
+
+  /** Below the list of pools. */
+  readonly railNotes?: readonly FunctionComponent<PoolsProps>[];
+  /** Above the person's name. */
+  readonly railFoot?: readonly FunctionComponent[];
+  /** The icons below the person's name. */
+  readonly tools?: readonly Tool[];
+
+  /** In the header of a conversation. */
+  readonly poolButtons?: readonly FunctionComponent<PoolProps>[];
+  /** In the header's menu "Together, live". Undefined offers nothing. */
+  readonly liveChoices?: readonly ((
+    pool: PoolView,
+    rockpool: Rockpool,
+  ) => LiveChoice | undefined)[];
+  /** Lines below that header. */
+  readonly poolBars?: readonly FunctionComponent<PoolProps>[];
+  /** Between the message field and the button that sends. */
+  readonly composerButtons?: readonly FunctionComponent<ComposerProps>[];
+
+  /** The first that takes a message draws it in place of its text. */
+  readonly messageBodies?: readonly MessageBody[];
+  /** Below the body of each message. */
+  readonly messageParts?: readonly FunctionComponent<MessageProps>[];
+  /** In the menu of a message. */
+  readonly messageActions?: readonly MessageAction[];
+
+  /** In the details of a pool with members. */
+  readonly detailSections?: readonly FunctionComponent<DetailProps>[];
+  /** The row of buttons below those. */
+  readonly detailButtons?: readonly FunctionComponent<PoolProps>[];
+  /** In the details of "My devices". */
+  readonly ownDetailSections?: readonly FunctionComponent<DetailProps>[];
+}
+
+export interface PoolProps {
+  readonly pool: PoolView;
+}
+
+export interface PoolsProps {
+  /** "My devices" is the first. */
+  readonly pools: readonly PoolView[];
+}
+
+export interface DialogProps extends PoolsProps {
+  /** The pool that is open. */
+  readonly pool: PoolView | undefined;
+  /** What follows the slash in the address. */
+  readonly id: string | undefined;
+  readonly draftOf: (poolId: Id) => Draft;
+  readonly outbox: Outbox;
+  readonly onClose: () => void;
+}
+
+export interface Tool {
+  readonly dialog: string;
+  readonly Icon: LucideIcon;
+  label(): string;
+  /** Default: always. */
+  isOffered?(view: ClientView): boolean;
+}
+
+export interface LiveChoice {
+  readonly text: string;
+  readonly icon: ReactNode;
+  choose(): void;
+}
+
+export interface ComposerProps extends PoolProps {
+  /** The only member who gets what is sent now. */
+  readonly whisperTo: Id | undefined;
+  /** Nothing new can be sent now, for example during an edit. */
+  readonly disabled: boolean;
+  /** Sends a file at once, as the reply or whisper that the field is set to. */
+  readonly sendFile: (file: File) => void;
+}
+
+export interface DetailProps extends PoolProps {
+  /** Scrolls to an entry in the conversation. */
+  readonly onShow: (entryId: Id) => void;
+}
+
+/** More about the message's pool comes from `useMessageContext`. */
+export interface MessageProps {
+  readonly entry: Message;
+  /** For each control. Tab stops in one message only, or it would lead through the whole history. */
+  readonly tabIndex: number;
+}
+
+export interface MessageBody {
+  takes(entry: Message): boolean;
+  readonly Body: FunctionComponent<MessageBodyProps>;
+}
+
+export interface MessageBodyProps extends MessageProps {
+  /** Says who has the message, if it is the person's own. */
+  readonly mark: ReactNode;
+  /** The mark names the people who have seen the message. */
+  readonly isSeen: boolean;
+}
+
+export interface MessageAction {
+  /** Unique among all features. A part of a message runs the action by this name. */
+  readonly name: string;
+  readonly Icon: LucideIcon;
+  label(entry: Message): string;
+  /** The engine checks it again. */
+  isAllowed(entry: Message, rights: MessageRights): boolean;
+  run(entry: Message, host: ActionHost): void;
+  /** It also has a button at the message under the pointer. */
+  readonly isInBar?: boolean;
+  /** Shown at the top of the menu while the action is allowed. */
+  readonly InMenu?: FunctionComponent<{ readonly entry: Message }>;
+}
+
+export interface MessageRights extends PoolRights {
+  readonly userId: Id;
+  /** Whether the message is in "My devices", or that exists beside its pool, or not yet. */
+  readonly ownPool: 'this' | 'other' | 'none';
+  /** False if a feature draws this message, so that its text is not what the person has written. */
+  isPlainText(entry: Message): boolean;
+}
+
+export interface PopupProps {
+  readonly entry: Message;
+  /** The button that has opened it. */
+  readonly beside: DOMRect | undefined;
+  readonly onClose: () => void;
+}
+
+/** What an action at a message can use. */
+export interface ActionHost {
+  readonly rockpool: Rockpool;
+  readonly poolId: Id;
+  readonly draft: Draft;
+  /** Shows a notice. One of the tone `info` stays until the next. */
+  tell(tone: Notice['tone'], text: string): void;
+  /** Shows the error, if there is one. */
+  succeeds(action: Promise<ActionResult<unknown>>): Promise<boolean>;
+  /** Shows a popup or dialog for the message. It closes when the message is gone. */
+  open(Popup: FunctionComponent<PopupProps>): void;
+  /** Changes the draft, and moves the focus to the message field. */
+  compose(change: () => void): void;
+  openDialog(name: string): void;
+}
+
+export type Slots = Required<Feature>;
+
+const lateParts = new WeakSet<object>();
+
+/** Puts a part behind those of all other features in its slot. */
+export function atEnd<Part extends object>(part: Part): Part {
+  lateParts.add(part);
+  return part;
+}
+
+/** Throws if two features have a dialog or a message action of the same name. */
+export function collectSlots(features: readonly Feature[]): Slots {
+  const dialogs = features.flatMap((feature) => Object.entries(feature.dialogs ?? {}));
+  const all = <Name extends Exclude<keyof Feature, 'dialogs'>>(name: Name) =>
+    features
+      .flatMap((feature): readonly object[] => feature[name] ?? [])
+      .sort(
+        (a, b) => Number(lateParts.has(a)) - Number(lateParts.has(b)),
+      ) as unknown as Slots[Name];
+  refuseDuplicates(
+    'dialog',
+    dialogs.map(([name]) => name),
+  );
+  refuseDuplicates(
+    'message action',
+    all('messageActions').map(({ name }) => name),
+  );
+  return {
+    dialogs: Object.fromEntries(dialogs),
+    pageBars: all('pageBars'),
+    pageParts: all('pageParts'),
+    panels: all('panels'),
+    withoutPools: all('withoutPools'),
+    railNotes: all('railNotes'),
+    railFoot: all('railFoot'),
+    tools: all('tools'),
+    poolButtons: all('poolButtons'),
+    liveChoices: all('liveChoices'),
+    poolBars: all('poolBars'),
+    composerButtons: all('composerButtons'),
+    messageBodies: all('messageBodies'),
+    messageParts: all('messageParts'),
+    messageActions: all('messageActions'),
+    detailSections: all('detailSections'),
+    detailButtons: all('detailButtons'),
+    ownDetailSections: all('ownDetailSections'),
+  };
+}
+
+function refuseDuplicates(kind: string, names: readonly string[]): void {
+  const twice = names.find((name, at) => names.indexOf(name) !== at);
+  if (twice !== undefined) throw new Error(`two features have the ${kind} "${twice}"`);
+}
+
+/** Undefined for a plain text. */
+export function bodyOf(
+  entry: Message,
+  bodies: readonly MessageBody[],
+): MessageBody['Body'] | undefined {
+  return bodies.find((body) => body.takes(entry))?.Body;
+}

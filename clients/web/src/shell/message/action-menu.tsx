@@ -1,0 +1,143 @@
+// The ways to the actions at a message: the buttons in its row, its menu, and the question before a deletion.
+
+import type { ActionResult, Id, Rockpool } from '@rockpool/client-core';
+import { Ellipsis } from 'lucide-react';
+import { type KeyboardEvent, useEffect } from 'react';
+import { useServices } from '../../platform/services.ts';
+import { Button, IconButton } from '../../ui/button.tsx';
+import { Dialog } from '../../ui/dialog.tsx';
+import { Failure } from '../../ui/failure.tsx';
+import { Popup } from '../../ui/popup.tsx';
+import { isTouchScreen } from '../../ui/touch.ts';
+import { useAction } from '../../ui/use-action.ts';
+import type { MessageAction, PoolProps, PopupProps } from '../feature.ts';
+import { focusFirstOf, isFocusLost } from '../focus.ts';
+import type { Message } from '../rights.ts';
+import { useMessageContext } from './message-context.ts';
+import { beginningOf } from './quote.tsx';
+import { t } from './texts.ts';
+import type { OpenPopup } from './use-message-actions.ts';
+import './action-bar.css';
+
+/** What is open for a message. It is outside the rows, which come and go while the list scrolls. */
+export function MessagePopup({
+  pool,
+  popup,
+  onClose,
+}: PoolProps & { readonly popup: OpenPopup; readonly onClose: () => void }) {
+  const entry = pool.entries.findLast(({ id }) => id === popup.entryId);
+  const isGone = entry?.kind !== 'text' && entry?.kind !== 'file';
+  useEffect(() => {
+    if (!isGone) return;
+    onClose();
+    if (isFocusLost()) focusFirstOf('.entry-list');
+  });
+  return !isGone && <popup.Popup entry={entry} beside={popup.beside} onClose={onClose} />;
+}
+
+export const openMenu: MessageAction['run'] = (_entry, { open }) => open(Menu);
+
+function Menu({ entry, beside, onClose }: PopupProps) {
+  const { allowed, run } = useMessageContext();
+  const actions = allowed(entry);
+  return (
+    <Popup title={t('actions')} beside={beside} onClose={onClose}>
+      {isTouchScreen() && <About entry={entry} />}
+      {actions.map(({ name, InMenu }) => InMenu && <InMenu key={name} entry={entry} />)}
+      <div className="popup-choices">
+        {actions.map(({ name, Icon, label }) => (
+          <button key={name} type="button" data-action={name} onClick={() => run(name, entry)}>
+            <Icon aria-hidden="true" />
+            {label(entry)}
+          </button>
+        ))}
+      </div>
+    </Popup>
+  );
+}
+
+/** Asks before an action at a message that cannot be undone. */
+export function ConfirmAtMessage(
+  props: PopupProps & {
+    readonly title: string;
+    readonly effect: string;
+    readonly confirm: string;
+    readonly action: (rockpool: Rockpool, poolId: Id) => Promise<ActionResult<unknown>>;
+  },
+) {
+  const { rockpool } = useServices();
+  const { poolId } = useMessageContext();
+  const { busy, error, run } = useAction();
+  return (
+    <Dialog title={props.title} onClose={props.onClose}>
+      <About entry={props.entry} />
+      <p>{props.effect}</p>
+      {error !== undefined && <Failure error={error} />}
+      <div className="dialog-actions">
+        <Button data-first onClick={props.onClose}>
+          {t('cancel')}
+        </Button>
+        <Button look="danger" busy={busy} onClick={() => run(() => props.action(rockpool, poolId))}>
+          {props.confirm}
+        </Button>
+      </div>
+    </Dialog>
+  );
+}
+
+/** Names the message, because a dialog may cover it. */
+function About({ entry }: { readonly entry: Message }) {
+  return (
+    <p className="popup-about soft">
+      <bdi>{entry.author.name}</bdi>: <bdi>{beginningOf(entry)}</bdi>
+    </p>
+  );
+}
+
+/**
+ * The button for the menu is always there, for keyboards and screen readers. Tab stops at one of these only, or it would
+ * lead through the whole history; arrow keys reach the others. The rest is rendered for the row at the pointer.
+ */
+export function ActionBar(props: {
+  readonly entry: Message;
+  readonly isPointed: boolean;
+  readonly isTabStop: boolean;
+}) {
+  const { entry, isPointed } = props;
+  const { allowed, run } = useMessageContext();
+  const actions = isPointed ? allowed(entry).filter(({ isInBar }) => isInBar) : [];
+  return (
+    <span className="entry-bar">
+      {actions.map(({ name, Icon, label }) => (
+        <IconButton
+          key={name}
+          label={label(entry)}
+          icon={<Icon />}
+          tabIndex={-1}
+          onClick={({ currentTarget }) => run(name, entry, currentTarget)}
+        />
+      ))}
+      <span className="entry-more">
+        <IconButton
+          label={t('actions')}
+          icon={<Ellipsis />}
+          tabIndex={props.isTabStop ? 0 : -1}
+          aria-haspopup="dialog"
+          aria-description={t('arrowKeys')}
+          onClick={({ currentTarget }) => run(openMenu, entry, currentTarget)}
+          onKeyDown={focusNeighbour}
+        />
+      </span>
+    </span>
+  );
+}
+
+function focusNeighbour(event: KeyboardEvent<HTMLElement>): void {
+  const step = { ArrowUp: -1, ArrowDown: 1 }[event.key];
+  if (step === undefined || event.altKey) return;
+  const buttons = [...document.querySelectorAll<HTMLElement>('.entry-more button')];
+  const neighbour = buttons[buttons.indexOf(event.currentTarget) + step];
+  if (neighbour === undefined) return;
+  event.preventDefault();
+  neighbour.focus();
+}

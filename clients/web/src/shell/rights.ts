@@ -1,0 +1,57 @@
+// What a person may do in a pool. The engine checks it again.
+
+import type {
+  ClientView,
+  FileEntry,
+  Id,
+  MemberView,
+  PoolView,
+  TextEntry,
+} from '@rockpool/client-core';
+
+export type Message = TextEntry | FileEntry;
+
+export type PoolRights = Pick<PoolView, 'role' | 'members'> & {
+  readonly rules?: PoolView['rules'] | undefined;
+  readonly alarm?: PoolView['alarm'] | undefined;
+};
+
+/** Who may write may also start a call, broadcast and draw. */
+export function mayWrite({ role, rules }: PoolRights): boolean {
+  return role === 'owner' || rules?.writers !== 'owners';
+}
+
+/** The members to whom this person may whisper. */
+export function whisperPartners(pool: PoolRights): readonly MemberView[] {
+  return pool.members.filter(({ isMe, role }) => !isMe && (mayWrite(pool) || role === 'owner'));
+}
+
+/** The other person of a whisper. */
+export function partnerOf({ whisperTo, mine, author }: Message): Id | undefined {
+  return whisperTo && (mine ? whisperTo : author).userId;
+}
+
+export function mayEdit(entry: Message, pool: PoolRights): entry is TextEntry {
+  return entry.kind === 'text' && entry.mine && entry.whisperTo === undefined && mayWrite(pool);
+}
+
+/** Whether the others would have no owner without this person. */
+export function isOnlyOwner({ role, members }: PoolView): boolean {
+  const others = members.filter(({ isMe }) => !isMe);
+  return role === 'owner' && others.length > 0 && others.every((it) => it.role === 'member');
+}
+
+/** An alarm about the pool's chains can stop all sending. */
+export function maySend({ alarm }: PoolRights): boolean {
+  return alarm?.level !== 'stop';
+}
+
+/** Whether this person may pin, mark or delete the message as an owner. */
+export function mayModerate(entry: Message, pool: PoolRights): boolean {
+  return maySend(pool) && entry.whisperTo === undefined && pool.role === 'owner';
+}
+
+/** False on a borrowed computer. */
+export function isFullDevice({ me }: ClientView): boolean {
+  return me?.temporaryUntilMs === undefined;
+}

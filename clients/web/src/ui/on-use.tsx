@@ -1,0 +1,91 @@
+// Parts of the page whose code is loaded when they are first shown. `React.lazy` is not used, because it remembers a
+// failure for good, and shows its fallback for at least 300 ms.
+
+import { type FunctionComponent, useEffect, useReducer, useState } from 'react';
+import { LoadedOnUse, loadedSoon } from '../platform/loaded-on-use.ts';
+import { Button } from './button.tsx';
+import { Dialog } from './dialog.tsx';
+import { Failure } from './failure.tsx';
+import { ownError } from './own-error.ts';
+import { t } from './texts.ts';
+
+const NOT_LOADED = ownError(t, 'notLoaded');
+
+/** What a placeholder knows about the part that it stands for. */
+export interface Loading {
+  readonly hasFailed: boolean;
+  readonly retry: () => void;
+}
+
+/** Shows `Placeholder` until the part is there. A failure is tried again on request, and when the network returns. */
+export function onUse<Props extends object>(
+  part: LoadedOnUse<FunctionComponent<Props>>,
+  Placeholder: FunctionComponent<NoInfer<Props> & Loading>,
+): FunctionComponent<Props> {
+  return function OnUse(props) {
+    const [, redraw] = useReducer((count: number) => count + 1, 0);
+    const [hasFailed, setFailed] = useState(false);
+    const Part = part.loaded;
+    const isLoaded = Part !== undefined;
+    useEffect(() => {
+      if (isLoaded) return;
+      if (!hasFailed) return void part.load().then(redraw, () => setFailed(true));
+      const retry = () => setFailed(false);
+      addEventListener('online', retry);
+      return () => removeEventListener('online', retry);
+    }, [isLoaded, hasFailed]);
+    if (Part !== undefined) return <Part {...props} />;
+    return <Placeholder {...props} hasFailed={hasFailed} retry={() => setFailed(false)} />;
+  };
+}
+
+/** A dialog that is loaded when it is opened, or a little after the start, so that it also opens without servers. */
+export function dialogOnUse<Props extends { readonly onClose: () => void }>(
+  load: () => Promise<FunctionComponent<Props>>,
+): FunctionComponent<Props> {
+  return onUse(loadedSoon(load), DialogPlaceholder);
+}
+
+/** The same for a part of a pane. */
+export function partOnUse<Props extends object>(
+  load: () => Promise<FunctionComponent<Props>>,
+): FunctionComponent<Props> {
+  return onUse(loadedSoon(load), ContentPlaceholder);
+}
+
+/** The content of a dialog that is too large to load for those who never open it. */
+export function contentOnUse<Props extends object>(
+  load: () => Promise<FunctionComponent<Props>>,
+): FunctionComponent<Props> {
+  return onUse(new LoadedOnUse(load), ContentPlaceholder);
+}
+
+function DialogPlaceholder({ onClose, ...loading }: Loading & { readonly onClose: () => void }) {
+  // It stays while it tries again, so that the focus stays on its button.
+  const [hasFailedOnce, setFailedOnce] = useState(false);
+  if (loading.hasFailed && !hasFailedOnce) setFailedOnce(true);
+  return (
+    hasFailedOnce && (
+      <Dialog title={t('notLoaded.title')} onClose={onClose}>
+        <NotLoaded {...loading} />
+      </Dialog>
+    )
+  );
+}
+
+function ContentPlaceholder(loading: Loading) {
+  return loading.hasFailed ? <NotLoaded {...loading} /> : <p>{t('loading')}</p>;
+}
+
+function NotLoaded({ hasFailed, retry }: Loading) {
+  return (
+    <>
+      {hasFailed && <Failure error={NOT_LOADED} />}
+      <div className="dialog-actions">
+        <Button look="primary" busy={!hasFailed} onClick={retry}>
+          {t('tryAgain')}
+        </Button>
+      </div>
+    </>
+  );
+}

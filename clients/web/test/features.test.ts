@@ -1,0 +1,105 @@
+// The slots, and what the list of features puts into them.
+
+import type { MemberView } from '@rockpool/client-core';
+import t from 'tap';
+import {
+  atEnd,
+  bodyOf,
+  collectSlots,
+  type MessageRights,
+  type PoolProps,
+} from '../src/shell/feature.ts';
+import type { Message } from '../src/shell/rights.ts';
+import { importFromPage } from './page-modules.ts';
+
+const { slots } =
+  await importFromPage<typeof import('../src/start/signed-in.tsx')>('start/signed-in.tsx');
+
+const member = (userId: string, more: Partial<MemberView> = {}) =>
+  ({ userId, name: userId, role: 'member', isMe: false, ...more }) as MemberView;
+const [me, owner, ann] = [
+  member('me', { isMe: true }),
+  member('owner', { role: 'owner' }),
+  member('ann'),
+];
+
+function message(author: MemberView, more: object = {}): Message {
+  return { kind: 'text', text: 'x', author, mine: author.isMe, ...more } as unknown as Message;
+}
+
+function actions(entry: Message, pool: object = {}): string {
+  const rights: MessageRights = {
+    role: 'member',
+    members: [me, owner, ann],
+    userId: 'me',
+    ownPool: 'other',
+    isPlainText: (it) => bodyOf(it, slots.messageBodies) === undefined,
+    ...pool,
+  };
+  return slots.messageActions
+    .flatMap(({ name, isAllowed }) => (isAllowed(entry, rights) ? name : []))
+    .join(' ');
+}
+
+t.test('a slot has its parts in the order of the features, and late ones last', async (t) => {
+  const [First, Second, Third, Late] = [() => 1, () => 2, () => 3, () => 4];
+  const { poolBars, panels } = collectSlots([
+    { poolBars: [atEnd(Late), First] },
+    {},
+    { poolBars: [Second, Third] },
+  ]);
+  t.same(
+    poolBars.map((bar) => bar({} as PoolProps)),
+    [1, 2, 3, 4],
+  );
+  t.same(panels, []);
+});
+
+t.test('two features cannot have a dialog or a message action of the same name', async (t) => {
+  const dialogs = { help: () => null };
+  t.throws(() => collectSlots([{ dialogs }, { dialogs }]), /the dialog "help"/);
+  const messageActions = slots.messageActions.slice(0, 1);
+  t.throws(() => collectSlots([{ messageActions }, { messageActions }]), /action "react"/);
+});
+
+t.test('each dialog that released pages had in their addresses still exists', async (t) => {
+  const released =
+    `add-device admin alias archive board broadcast connection date devices file-link folder help install
+    introduction leave marked member nearby new-pool notifications profile rename reports search settings share storage
+    unconfirmed view`.split(/\s+/);
+  t.same(
+    released.filter((name) => !(name in slots.dialogs)),
+    [],
+  );
+});
+
+t.test('only allowed actions are offered', async (t) => {
+  const [asOwner, announcing] = [{ role: 'owner' }, { rules: { writers: 'owners' } }];
+  t.equal(actions(message(ann)), 'react reply whisper copy copyLink save details');
+  t.equal(actions(message(me)), 'react reply edit copy copyLink save details retract');
+  t.match(actions(message(ann), asOwner), /save pin important details retract$/);
+  const proposed = { isPinned: true, importance: { userIds: ['owner'], missing: 1 } };
+  t.match(actions(message(ann, proposed), asOwner), /save unpin confirm unmark details/);
+  t.equal(actions(message(ann, { whisperTo: me }), asOwner), 'reply copy save');
+  t.equal(actions(message(me, { whisperTo: ann })), 'reply copy save retract');
+  t.equal(actions(message(me, { whisperTo: { userId: 'left' } })), 'copy save retract');
+  t.equal(actions(message(owner), announcing), 'react whisper copy copyLink save details');
+  t.equal(actions(message(ann, { whisperTo: me }), announcing), 'copy save');
+  t.equal(actions(message(me), { alarm: { level: 'stop' } }), 'copy copyLink save details');
+});
+
+t.test('the actions at a file follow from its transfer', async (t) => {
+  const file = (transfer: object) =>
+    actions(message(ann, { kind: 'file', transfer: { bytesHeld: 0, ...transfer } }));
+  t.match(file({ state: 'complete' }), /copyLink fileLink save keep deleteHere details$/);
+  t.match(file({ state: 'complete', isOriginal: true }), /copyLink fileLink save details$/);
+  t.match(file({ state: 'waiting' }), /copyLink fetch keep cancelDownload details$/);
+  t.match(file({ state: 'waiting', onRequest: true, isKept: true }), /copyLink unkeep details$/);
+});
+
+t.test('a text that a feature draws cannot be edited', async (t) => {
+  t.equal(
+    actions(message(me), { isPlainText: () => false }),
+    'react reply copy copyLink save details retract',
+  );
+});
