@@ -1,13 +1,6 @@
-import type {
-  ActionResult,
-  ClientView,
-  ConnectionReport,
-  ConversationActions,
-  Rockpool,
-} from '@rockpool/client-core';
+import type { ActionResult, ClientView, ConnectionReport, Rockpool } from '@rockpool/client-core';
+import { ACTION_NAMES } from '@rockpool/client-core/remote';
 import { adminAnswer } from './admin-answers.ts';
-import { fakeBoard } from './board-scenes.ts';
-import { fileAnswers } from './file-scenes.ts';
 import { transfers } from './own-pool-scenes.ts';
 import { fakeSearch } from './pool-scenes.ts';
 import { fakeRelaying } from './reaching-scenes.ts';
@@ -41,61 +34,11 @@ const changedFile = {
 } as const satisfies ActionResult;
 
 const refuse = async () => refused;
-const refusedConversation: ConversationActions = {
-  editText: refuse,
-  retract: refuse,
-  react: refuse,
-  markEntry: refuse,
-  markSeen: refuse,
-  shareSeen: refuse,
-  setRules: refuse,
-  setKeptDaysHere: refuse,
-  setPoolPicture: refuse,
-  setAlias: refuse,
-  setAliasPicture: refuse,
-  search: refuse,
-  showFrom: refuse,
-};
-
 /** The code of a fake device, which is added at once. */
 export const NEW_DEVICE_CODE = 'K7QM-3XPA';
 
 const LINK = `http://localhost:8080/#${'pGF2AWRwb29sghk0ElggAAECAwQFBgcICQoLDA0ODw'.repeat(5)}`;
 const INVITE_EXPIRY_MS = Date.UTC(2026, 10, 30, 9, 0);
-
-const fileActions = {
-  fetchFile: refuse,
-  pauseFile: refuse,
-  deleteFileHere: refuse,
-  keepFile: refuse,
-  ...fileAnswers(refuse),
-  revokeFileLink: refuse,
-  noteSaved: refuse,
-  setFileSettings: refuse,
-  freeUp: refuse,
-};
-
-const arrivalActions = {
-  createAccount: refuse,
-  signIn: refuse,
-  acceptInvite: refuse,
-  linkThisDevice: refuse,
-};
-
-const liveActions = {
-  ...fakeBoard(),
-  startBroadcast: refuse,
-  listen: refuse,
-  joinCall: refuse,
-  handOver: refuse,
-};
-
-const pathActions = {
-  hideAddress: async () => ({ ok: true, value: undefined }),
-  dismissReport: refuse,
-  decideUnconfirmed: refuse,
-  completeRemovals: refuse,
-} satisfies Partial<Rockpool>;
 
 const ignoredActions = {
   stopWaiting: () => {},
@@ -111,64 +54,34 @@ const ignoredActions = {
  * ends). All other actions fail.
  */
 export function fakeRockpool(view: () => ClientView, report?: ConnectionReport | 'busy'): Rockpool {
-  return {
+  const answers: Partial<Rockpool> = {
     view,
     subscribe: (onChange) => {
       addEventListener('scene', onChange);
       return () => removeEventListener('scene', onChange);
     },
-    ...arrivalActions,
     addDevice: async (code) =>
       code === NEW_DEVICE_CODE ? { ok: true, value: undefined } : unknownCode,
     answerDigits: () => {},
     cancelLinking: () => {},
-    shutOutDevice: refuse,
-    createPasskey: refuse,
-    addPasskey: refuse,
-    removePasskey: refuse,
     createPaperKey: async () => ({ ok: true, value: '008J-4CT4-ANK7-F24S-NAXW-SQFE-ZZQY' }),
-    addPaperKey: refuse,
-    removePaperKey: refuse,
     findPaperKeyUse: async () => {
       return { ok: true, value: { deviceIds: ['d8'], passkeyIds: ['02'], isKeyKnown: true } };
     },
-    undoPaperKeyUse: refuse,
-    recoverAccount: refuse,
-    signOut: refuse,
-    closeAccount: refuse,
     dismissArrival: () => {},
-    createPool: refuse,
     invite: async () => ({ ok: true, value: { id: 'i1', link: LINK, expiryMs: INVITE_EXPIRY_MS } }),
-    withdrawInvite: refuse,
-    endMembership: refuse,
-    setRole: refuse,
-    ignore: refuse,
-    sendText: refuse,
-    shareDraft: refuse,
-    saveEntry: refuse,
-    keepPool: refuse,
-    setNotifyLevel: refuse,
-    setQuietHours: refuse,
-    pushKey: refuse,
-    setPushSubscription: refuse,
     hasServerAnchor: async () => true,
-    addServerAnchor: refuse,
     transfers: () => transfers,
-    setPicture: refuse,
     offerFile: (_pool, file) =>
       file.read(0, file.size ?? 0).then(
         () => refused,
         () => changedFile,
       ),
-    ...fileActions,
+    ...fileAnswers(refuse),
     exportPools: async () => ({ ok: true, value: { bytes: 1_234_000_000, files: [] } }),
-    importPools: refuse,
-    ...pathActions,
-    ...liveActions,
+    hideAddress: async () => ({ ok: true, value: undefined }),
+    ...fakeBoard(),
     ...fakeRelaying(view),
-    renameMe: refuse,
-    renameDevice: refuse,
-    renamePool: refuse,
     checkConnection: () => {
       if (report === 'busy') return new Promise(() => {});
       return Promise.resolve(report === undefined ? refused : { ok: true, value: report });
@@ -178,9 +91,12 @@ export function fakeRockpool(view: () => ClientView, report?: ConnectionReport |
       return value === undefined ? refused : { ok: true, value };
     },
     ...ignoredActions,
-    ...refusedConversation,
     search: fakeSearch(view),
     showFrom: showFirstUnread(() => view().pools),
     stop: async () => {},
   };
+  return {
+    ...Object.fromEntries(ACTION_NAMES.map((name) => [name, refuse])),
+    ...answers,
+  } as Rockpool;
 }
