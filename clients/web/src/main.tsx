@@ -1,8 +1,11 @@
 import { createRoot } from 'react-dom/client';
 import { loadLanguage } from './platform/language/load-language.ts';
+import { logUncaught } from './platform/log.ts';
 import { Page, type PageState } from './start/page.tsx';
 import { startPage } from './start/start-page.ts';
 import './ui/tokens.css';
+
+logUncaught(window);
 
 const element = document.getElementById('root');
 if (element === null) throw new Error('the page has no root element');

@@ -1,5 +1,7 @@
 // Code that is loaded when it is needed.
 
+import { log } from './log.ts';
+
 /** A failure is not remembered, so the next `load` tries again. */
 export class LoadedOnUse<Value> {
   readonly #import: () => Promise<Value>;
@@ -14,8 +16,13 @@ export class LoadedOnUse<Value> {
   }
 
   async load(): Promise<Value> {
-    this.#loaded ??= await this.#import();
-    return this.#loaded;
+    try {
+      this.#loaded ??= await this.#import();
+      return this.#loaded;
+    } catch (cause) {
+      log.warn('A part of the page was not loaded.', cause);
+      throw cause;
+    }
   }
 }
 
@@ -30,6 +37,6 @@ export function loadedSoon<Value>(importValue: () => Promise<Value>): LoadedOnUs
 
 /** Loads all that `loadedSoon` was given, also by the code that is loaded meanwhile. */
 export async function loadInBackground(): Promise<void> {
-  // It is tried again when it is used.
+  // A failure has been logged, and that code is tried again when it is used.
   for (const code of wantedSoon) await code.load().catch(() => {});
 }

@@ -2,7 +2,7 @@
 
 import type { Id, PoolView } from '@rockpool/client-core';
 import { useEffect, useState } from 'react';
-import { pageStorage } from '../platform/adapters/borrowed-computer.ts';
+import { keepIfPossible, pageStorage } from '../platform/adapters/borrowed-computer.ts';
 import { isSecretLink, OWN_POOL } from '../platform/place/place.ts';
 import { places, usePlace } from '../platform/place/use-place.ts';
 import { useView } from '../platform/services.ts';
@@ -30,11 +30,7 @@ export function useOpenPool(pools: readonly PoolView[]): PoolView | 'missing' | 
     if (namedId === undefined) return;
     known.add(namedId);
     setLastId(namedId);
-    try {
-      pageStorage().setItem(OPEN_POOL, namedId);
-    } catch {
-      // The disk is full, so another pool may be open at the next start.
-    }
+    keepIfPossible(OPEN_POOL, namedId);
   }, [known, namedId]);
   useAddressOf(open?.id);
   return isMissing ? 'missing' : open;

@@ -8,9 +8,10 @@ import { Welcome } from '../features/account/welcome/welcome.tsx';
 import { isAtPhoneAddress } from '../platform/address-kind.ts';
 import { texts } from '../platform/language/texts.ts';
 import { LoadedOnUse } from '../platform/loaded-on-use.ts';
+import { log } from '../platform/log.ts';
 import { type AppServices, ServicesContext, useServices, useView } from '../platform/services.ts';
 import { Button } from '../ui/button.tsx';
-import { Failure } from '../ui/failure.tsx';
+import { CopyReport, Failure } from '../ui/failure.tsx';
 import { Notices } from '../ui/notices.tsx';
 import { contentOnUse, onUse } from '../ui/on-use.tsx';
 import { WelcomeFrame } from '../ui/welcome-frame.tsx';
@@ -57,14 +58,14 @@ const START_FAILURES: Readonly<Record<string, 'full' | 'newer'>> = {
   VersionError: 'newer',
 };
 
-/** Shows a helpful text, and logs the browser's error to the console. */
 function StartFailure({ cause }: { readonly cause: unknown }) {
-  useEffect(() => console.error(cause), [cause]);
+  useEffect(() => log.error('The page did not start.', cause), [cause]);
   const reason = (cause instanceof DOMException && START_FAILURES[cause.name]) || 'unopened';
   const error = { message: t(`${reason}.message`), remedy: t(`${reason}.remedy`) };
   return (
     <WelcomeFrame title={t('failedTitle')}>
       <Failure error={error} />
+      <CopyReport />
     </WelcomeFrame>
   );
 }
@@ -143,6 +144,10 @@ class ErrorBoundary extends Component<{ readonly children: ReactNode }, { hasFai
     return { hasFailed: true };
   }
 
+  override componentDidCatch(cause: unknown): void {
+    log.error('A part of the page was not drawn.', cause);
+  }
+
   override render(): ReactNode {
     return this.state.hasFailed ? <Incomplete /> : this.props.children;
   }
@@ -160,6 +165,7 @@ function Incomplete({ retry }: { readonly retry?: () => void }) {
       <Button look={retry ? 'plain' : 'primary'} onClick={() => location.reload()}>
         {t('reload')}
       </Button>
+      <CopyReport />
     </WelcomeFrame>
   );
 }

@@ -29,6 +29,7 @@ import { browserSockets } from '../platform/adapters/sockets.ts';
 import type { StorageWarnings } from '../platform/adapters/storage-warnings.ts';
 import { openStoreAsOwner } from '../platform/adapters/store.ts';
 import { forgetOriginals, storedOriginals } from '../platform/adapters/stored-originals.ts';
+import { consoleLog, logged } from '../platform/log.ts';
 import { isSecretLink } from '../platform/place/place.ts';
 
 /** An engine that keeps its data in this browser. */
@@ -60,7 +61,7 @@ export async function startStored(
     // Without a network and a service worker this cannot be loaded, but then there are no notifications either.
     await import('../platform/adapters/notifications.ts')
       .then(({ endNotifications }) => endNotifications())
-      .catch(() => {});
+      .catch(logged('Notifications were not ended.'));
     return openClearedPage(isAccountClosed);
   };
   const storage = { database, store, blobs };
@@ -93,6 +94,7 @@ export function pagePlatform(): Omit<Platform, 'store' | 'blobs' | 'keys'> {
   const isPhone =
     matchMedia('(pointer: coarse)').matches && Math.min(screen.width, screen.height) < 768;
   return {
+    log: consoleLog,
     clock: browserClock,
     random: browserRandom,
     sockets: browserSockets,

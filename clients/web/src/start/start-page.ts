@@ -9,6 +9,7 @@ import { keepInstallOffer } from '../platform/adapters/install-offer.ts';
 import { holdPageBuild, pageBuild } from '../platform/adapters/page-build.ts';
 import { StorageWarnings } from '../platform/adapters/storage-warnings.ts';
 import { texts } from '../platform/language/texts.ts';
+import { logged } from '../platform/log.ts';
 import { isSecretLink, NEARBY_PAGE } from '../platform/place/place.ts';
 import type { OpenPlace } from '../platform/service-worker/build.ts';
 import type { AppServices } from '../platform/services.ts';
@@ -41,7 +42,8 @@ export async function startPage(show: (state: PageState) => void): Promise<void>
 
 function startTab(show: (state: PageState) => void): void {
   const page = { ...leaveClearedPage(), storageWarnings: new StorageWarnings(localStorage) };
-  const takeOver = () => void tab.takeOver().catch(() => {});
+  const takeOver = () =>
+    void tab.takeOver().catch(logged('This tab did not take the engine over.'));
   const tab: Tab<StoredEngine> = new Tab({
     locks: navigator.locks,
     build: pageBuild(),

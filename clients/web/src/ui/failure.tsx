@@ -1,16 +1,65 @@
+// Errors as a person sees them, and the report that helps somebody to diagnose them.
+
 import type { ActionError } from '@rockpool/client-core';
-import { TriangleAlert } from 'lucide-react';
+import { ClipboardCopy, TriangleAlert } from 'lucide-react';
+import { useContext, useState } from 'react';
+import { browserName } from '../platform/adapters/browser-name.ts';
+import { pageBuild } from '../platform/adapters/page-build.ts';
 import { fromEngine } from '../platform/language/language.ts';
+import { failureReport } from '../platform/log.ts';
+import { ServicesContext } from '../platform/services.ts';
+import { Button } from './button.tsx';
+import { copyText } from './copy-text.ts';
+import { isUnexplained } from './own-error.ts';
+import { t } from './texts.ts';
 import './failure.css';
 
 /** An error and what to do, announced by screen readers at once. */
 export function Failure({ error }: { readonly error: Pick<ActionError, 'message' | 'remedy'> }) {
   return (
-    <div role="alert" className="failure">
-      <TriangleAlert aria-hidden="true" />
-      <p>
-        <strong>{fromEngine(error.message)}</strong> {fromEngine(error.remedy)}
-      </p>
+    <>
+      <div role="alert" className="failure">
+        <TriangleAlert aria-hidden="true" />
+        <p>
+          <strong>{fromEngine(error.message)}</strong> {fromEngine(error.remedy)}
+        </p>
+      </div>
+      {isUnexplained(error) && <CopyReport />}
+    </>
+  );
+}
+
+/** Copies the last failures of the page and the engine. If the browser refuses, it shows them to be copied by hand. */
+export function CopyReport() {
+  const rockpool = useContext(ServicesContext)?.rockpool;
+  const [made, setMade] = useState<{ readonly report: string; readonly isCopied: boolean }>();
+  const copy = async () => {
+    const version = document.querySelector<HTMLMetaElement>('meta[name="version"]')?.content;
+    const page = {
+      version: `${version} (${pageBuild()})`,
+      browser: browserName(navigator.userAgent),
+    };
+    const report = await failureReport(page, rockpool);
+    setMade({ report, isCopied: await copyText(report) });
+  };
+  return (
+    <div className="copy-report small">
+      <Button look="quiet" icon={<ClipboardCopy aria-hidden="true" />} onClick={copy}>
+        {t('report.copy')}
+      </Button>
+      <span className="soft" aria-live="polite">
+        {made && t(made.isCopied ? 'report.copied' : 'report.notCopied')}
+      </span>
+      {made?.isCopied === false && (
+        <textarea
+          aria-label={t('report.label')}
+          dir="ltr"
+          rows={6}
+          readOnly
+          value={made.report}
+          onFocus={({ target }) => target.select()}
+        />
+      )}
     </div>
   );
 }

@@ -1,10 +1,6 @@
 import type { ActionError, ActionResult } from '@rockpool/client-core';
 import { useState } from 'react';
-import { ownError } from './own-error.ts';
-import { t } from './texts.ts';
-
-/** Shown for unexpected exceptions. */
-export const DEVICE_FAILURE = ownError(t, 'unexpected');
+import { failedUnexpectedly } from './own-error.ts';
 
 /** Runs an action and tracks whether it is running and why it failed. */
 export function useAction() {
@@ -13,7 +9,7 @@ export function useAction() {
   async function run<T>(action: () => Promise<ActionResult<T>>): Promise<ActionResult<T>> {
     setBusy(true);
     setError(undefined);
-    const result = await action().catch(() => ({ ok: false, error: DEVICE_FAILURE }) as const);
+    const result = await action().catch(failedUnexpectedly);
     setBusy(false);
     if (!result.ok) setError(result.error);
     return result;

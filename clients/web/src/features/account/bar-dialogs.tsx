@@ -5,12 +5,14 @@ import { useState } from 'react';
 import english from '../../../messages/en/account-bars.json' with { type: 'json' };
 import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
 import { texts } from '../../platform/language/texts.ts';
+import { log } from '../../platform/log.ts';
 import { useServices } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
 import { ownDeviceName } from '../../ui/device-words.ts';
 import { Dialog } from '../../ui/dialog.tsx';
 import { Failure } from '../../ui/failure.tsx';
-import { DEVICE_FAILURE, useAction } from '../../ui/use-action.ts';
+import { DEVICE_FAILURE } from '../../ui/own-error.ts';
+import { useAction } from '../../ui/use-action.ts';
 import { withCommas } from '../../ui/words.ts';
 import { InTerminal } from '../window/window-notes.tsx';
 import { SignOut } from './sign-out.tsx';
@@ -31,7 +33,10 @@ export function StartAnewDialog(props: {
     setState('deleting');
     startAnew().then(
       (ended) => ended === 'offline' && location.reload(),
-      () => setState('failed'),
+      (cause) => {
+        log.error('The stored data was not deleted.', cause);
+        setState('failed');
+      },
     );
   };
   if (isAgentWindow) {

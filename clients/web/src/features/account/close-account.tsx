@@ -1,3 +1,4 @@
+import { logged } from '../../platform/log.ts';
 import { useServices, useView } from '../../platform/services.ts';
 import { isOnlyOwner } from '../../shell/rights.ts';
 import { Button } from '../../ui/button.tsx';
@@ -20,7 +21,7 @@ export function CloseAccount({ onCancel }: { readonly onCancel: () => void }) {
     if (!closed.ok) return;
     forgetPasskeys(me?.passkeys ?? []);
     // If deleting fails, the page shows the closed account, with a way to try again.
-    const ended = await startAnew(true).catch(() => 'failed' as const);
+    const ended = await startAnew(true).catch(logged('The stored data was not deleted.'));
     if (ended !== 'reloading') location.reload();
   };
   return (

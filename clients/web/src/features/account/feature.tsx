@@ -4,7 +4,7 @@ import type { ClientView } from '@rockpool/client-core';
 import { type ReactNode, useState } from 'react';
 import english from '../../../messages/en/account-bars.json' with { type: 'json' };
 import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
-import { pageStorage } from '../../platform/adapters/borrowed-computer.ts';
+import { keepIfPossible, pageStorage } from '../../platform/adapters/borrowed-computer.ts';
 import { isAtPhoneAddress } from '../../platform/address-kind.ts';
 import { fromEngine } from '../../platform/language/language.ts';
 import { rich } from '../../platform/language/rich.ts';
@@ -156,11 +156,7 @@ function PaperKeyUsedBar({ usedMs }: { readonly usedMs: number }) {
   if (usedMs <= seenMs) return null;
   const dismiss = () => {
     setSeenMs(usedMs);
-    try {
-      storage.setItem(SEEN_KEY, String(usedMs));
-    } catch {
-      // The disk is full, so the bar appears again at the next start.
-    }
+    keepIfPossible(SEEN_KEY, String(usedMs));
   };
   const close = () => setDialog(undefined);
   return (

@@ -1,13 +1,14 @@
 import type { PoolView } from '@rockpool/client-core';
 import { useEffect, useState } from 'react';
 import { rich } from '../../platform/language/rich.ts';
+import { logged } from '../../platform/log.ts';
 import { useServices, useView } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
 import { Caution } from '../../ui/caution.tsx';
 import { Failure } from '../../ui/failure.tsx';
+import { DEVICE_FAILURE } from '../../ui/own-error.ts';
 import { poolName } from '../../ui/pool-name.ts';
 import { Step } from '../../ui/step.tsx';
-import { DEVICE_FAILURE } from '../../ui/use-action.ts';
 import { isLeaveGuarded, releaseLeaveGuards } from '../../ui/use-leave-guard.ts';
 import { withCommas } from '../../ui/words.ts';
 import { t } from './texts.ts';
@@ -24,7 +25,7 @@ export function SignOut({ onCancel }: { readonly onCancel: () => void }) {
     setState('deleting');
     releaseLeaveGuards();
     if (server.status === 'online') await rockpool.signOut();
-    const ended = await startAnew().catch(() => 'failed' as const);
+    const ended = (await startAnew().catch(logged('The stored data was not deleted.'))) ?? 'failed';
     if (ended !== 'reloading') setState(ended);
   };
   if (state === 'offline') return <SignedOutOffline />;

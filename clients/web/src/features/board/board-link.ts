@@ -11,6 +11,7 @@ import type {
   Id,
   OpenBoard,
 } from '@rockpool/client-core';
+import { logged } from '../../platform/log.ts';
 import { ownError } from '../../ui/own-error.ts';
 import type { BoardModel } from './model/board-model.ts';
 import type { Patch } from './model/shape.ts';
@@ -74,7 +75,8 @@ export class BoardLink {
     this.viewers = [];
     this.#set({ isRead: false });
     const opened = await this.#rockpool.openBoard(this.#poolId, this.#eventsOf(opening));
-    if (opening !== this.#opening) return void (opened.ok && opened.value.close().catch(() => {}));
+    if (opening !== this.#opening)
+      return void (opened.ok && opened.value.close().catch(logged('The board was not closed.')));
     this.#board = opened.ok ? opened.value : undefined;
     if (!opened.ok) this.#set({ error: opened.error });
     this.#showAfter(opened.ok ? 0 : CHECK_MS);
@@ -82,7 +84,7 @@ export class BoardLink {
 
   close(): void {
     clearTimeout(this.#timer);
-    this.#board?.close().catch(() => {});
+    this.#board?.close().catch(logged('The board was not closed.'));
     this.#board = undefined;
     this.#opening = undefined;
   }

@@ -4,6 +4,7 @@ import type { ListenerStatus } from '@rockpool/client-core';
 import { CircleStop, Maximize, Mic, MicOff, Volume2, VolumeX } from 'lucide-react';
 import { useEffect } from 'react';
 import { isolated } from '../../platform/language/isolated.ts';
+import { logged } from '../../platform/log.ts';
 import { useServices, useView } from '../../platform/services.ts';
 import { LivePanel, nameOf, POOL_GONE, usePool } from '../../shell/live/live-frames.tsx';
 import { mayWrite } from '../../shell/rights.ts';
@@ -152,7 +153,7 @@ function ListeningPanel({ heard }: { readonly heard: Listening }) {
 
 function FullScreenButton({ canvas }: { readonly canvas: HTMLCanvasElement }) {
   if (!document.fullscreenEnabled) return null;
-  const enlarge = () => canvas.requestFullscreen().catch(() => {});
+  const enlarge = () => canvas.requestFullscreen().catch(logged('The full screen was refused.'));
   return <IconButton label={t('fullScreen')} icon={<Maximize />} onClick={enlarge} />;
 }
 

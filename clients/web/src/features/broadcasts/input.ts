@@ -1,6 +1,7 @@
 // Opens what a person broadcasts: the microphone, the camera, the screen or a media file.
 
 import type { ActionResult } from '@rockpool/client-core';
+import { logged } from '../../platform/log.ts';
 import { captureDevices, captureScreen, release } from '../../shell/live/capture.ts';
 import { ownError } from '../../ui/own-error.ts';
 import { t } from './texts.ts';
@@ -67,7 +68,7 @@ async function fromStream(
   });
   if (video !== undefined) {
     element.srcObject = new MediaStream([video]);
-    await element.play().catch(() => {});
+    await element.play().catch(logged('The picture for a broadcast did not start.'));
   }
   return {
     kind,

@@ -8,6 +8,7 @@ import type {
   MediaChunk,
   Rockpool,
 } from '@rockpool/client-core';
+import { logged } from '../../platform/log.ts';
 import { Held } from '../../ui/held.ts';
 import { ownError } from '../../ui/own-error.ts';
 import { type Player, picturePlayer, soundPlayer } from './players.ts';
@@ -141,6 +142,8 @@ export class Listening {
 
   /** The call rejects if the engine was in a tab that is closed. */
   #endSession(): void {
-    Promise.resolve(this.#session?.stop()).catch(() => {});
+    Promise.resolve(this.#session?.stop()).catch(
+      logged('The engine did not hear that listening has ended.'),
+    );
   }
 }

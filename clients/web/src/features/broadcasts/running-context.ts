@@ -6,8 +6,9 @@ export function runningContext(): AudioContext {
   const context = new AudioContext();
   const closed = new AbortController();
   const resume = () => {
-    if (context.state === 'closed') closed.abort();
-    else if (context.state !== 'running') context.resume().catch(() => {});
+    if (context.state === 'closed') return closed.abort();
+    // The browser refuses until the person presses something, and then this runs again.
+    if (context.state !== 'running') context.resume().catch(() => {});
   };
   context.addEventListener('statechange', resume);
   for (const type of ['visibilitychange', 'click'])

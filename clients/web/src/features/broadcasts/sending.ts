@@ -8,6 +8,7 @@ import type {
   Rockpool,
   SourceStatus,
 } from '@rockpool/client-core';
+import { logged } from '../../platform/log.ts';
 import { Held } from '../../ui/held.ts';
 import { ownError } from '../../ui/own-error.ts';
 import { canEncode, Encoder } from './encoder.ts';
@@ -76,7 +77,7 @@ export class Sending {
   }
 
   async start(rockpool: Rockpool): Promise<ActionResult> {
-    const started = await this.#start(rockpool).catch(() => undefined);
+    const started = await this.#start(rockpool).catch(logged('A broadcast did not start.'));
     if (started?.ok) sending.set(this);
     else await this.end();
     return started ?? { ok: false, error: CANNOT_ENCODE };
@@ -96,7 +97,9 @@ export class Sending {
     const recorded = this.#endRecording?.();
     this.#input.close();
     await this.encoder.close();
-    await this.#broadcast?.end().catch(() => {});
+    await this.#broadcast
+      ?.end()
+      .catch(logged('The engine did not hear that the broadcast has ended.'));
     const file = await recorded;
     void this.#context.close();
     if (file !== undefined) this.choice.onRecorded(file);

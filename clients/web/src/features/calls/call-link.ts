@@ -4,6 +4,7 @@
 
 import type { CallSignal, IcePaths } from '@rockpool/client-core';
 import { configurationOf } from '../../platform/adapters/peer-connections.ts';
+import { logged } from '../../platform/log.ts';
 import { Held } from '../../ui/held.ts';
 import { encodingOf, SLOTS, type Slot } from './rates.ts';
 
@@ -131,7 +132,9 @@ export class CallLink {
 
   /** A step that fails leaves the connection unconnected, which `check` notices. */
   #step(run: () => Promise<void>): void {
-    this.#steps = this.#steps.then(() => (this.#isClosed ? undefined : run())).catch(() => {});
+    this.#steps = this.#steps
+      .then(() => (this.#isClosed ? undefined : run()))
+      .catch(logged('A step of connecting a call failed.'));
   }
 
   /** Credentials for TURN expire, so each round takes the current ones. */

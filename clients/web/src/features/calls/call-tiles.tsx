@@ -3,6 +3,7 @@
 import type { Caller, Id, PoolView } from '@rockpool/client-core';
 import { Maximize, MicOff } from 'lucide-react';
 import { type ReactNode, useEffect, useRef } from 'react';
+import { logged } from '../../platform/log.ts';
 import { useView } from '../../platform/services.ts';
 import { nameOf } from '../../shell/live/live-frames.tsx';
 import { Avatar } from '../../ui/avatar.tsx';
@@ -105,7 +106,9 @@ function Tile(props: {
         <IconButton
           label={t('fullScreen')}
           icon={<Maximize />}
-          onClick={() => video.current?.requestFullscreen().catch(() => {})}
+          onClick={() =>
+            video.current?.requestFullscreen().catch(logged('The full screen was refused.'))
+          }
         />
       )}
       {props.children}
@@ -122,7 +125,7 @@ function Voice(props: { readonly track: MediaStreamTrack | undefined; readonly s
       srcObject: new MediaStream([track]),
       autoplay: true,
     });
-    audio.setSinkId?.(speaker).catch(() => {});
+    audio.setSinkId?.(speaker).catch(logged('The chosen speaker is not used.'));
     place.current?.append(audio);
     // A media element that leaves the document pauses.
     return () => audio.remove();

@@ -10,6 +10,7 @@ import type {
   Rockpool,
 } from '@rockpool/client-core';
 import { browserNetwork } from '../../platform/adapters/network.ts';
+import { logged } from '../../platform/log.ts';
 import { Held } from '../../ui/held.ts';
 import { ownError } from '../../ui/own-error.ts';
 import { CallLink, CHECK_MS } from './call-link.ts';
@@ -133,7 +134,10 @@ export class Calling {
 
   /** The call's functions reject if the engine was in a tab that is closed. */
   #use(run: (call: Call) => unknown): void {
-    if (this.#call !== undefined) Promise.resolve(run(this.#call)).catch(() => {});
+    if (this.#call !== undefined)
+      Promise.resolve(run(this.#call)).catch(
+        logged('The engine did not hear of a change in the call.'),
+      );
   }
 
   #end(error?: ActionError): void {

@@ -1,7 +1,7 @@
 // The microphone, camera and screen of this page in a call.
 
 import type { ActionError, ActionResult } from '@rockpool/client-core';
-import { pageStorage } from '../../platform/adapters/borrowed-computer.ts';
+import { keepIfPossible, pageStorage } from '../../platform/adapters/borrowed-computer.ts';
 import { captureDevices, captureScreen, release } from '../../shell/live/capture.ts';
 import { Held } from '../../ui/held.ts';
 import { ownError } from '../../ui/own-error.ts';
@@ -123,9 +123,5 @@ export class OwnMedia {
 }
 
 function store(setting: Parameters<typeof keyOf>[0], value: string): void {
-  try {
-    pageStorage().setItem(keyOf(setting), value);
-  } catch {
-    // The disk is full, so the choice holds for this call only.
-  }
+  keepIfPossible(keyOf(setting), value);
 }

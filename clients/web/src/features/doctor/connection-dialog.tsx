@@ -9,7 +9,7 @@ import { useServices } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
 import { deviceInWords } from '../../ui/device-words.ts';
 import { Dialog } from '../../ui/dialog.tsx';
-import { Failure } from '../../ui/failure.tsx';
+import { CopyReport, Failure } from '../../ui/failure.tsx';
 import { ToneMark } from '../../ui/tone-mark.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { figuresInWords } from './peer-words.ts';
@@ -51,6 +51,7 @@ export function ConnectionDialog({ onClose }: { readonly onClose: () => void }) 
         </p>
         {error !== undefined && <Failure error={error} />}
         {report !== undefined && <Report report={report} />}
+        <CopyReport />
         <div className="dialog-actions">
           <Button icon={<RefreshCw aria-hidden="true" />} busy={busy} onClick={check}>
             {t('checkAgain')}

@@ -12,6 +12,7 @@ import { useEffect, useState } from 'react';
 import english from '../../../messages/en/visitor.json' with { type: 'json' };
 import { browserBlobs } from '../../platform/adapters/blobs.ts';
 import { texts } from '../../platform/language/texts.ts';
+import { logged } from '../../platform/log.ts';
 import { Button } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { ownError } from '../../ui/own-error.ts';
@@ -72,7 +73,9 @@ function Offer({ file }: { readonly file: LinkedFile }) {
     setRunning(controller);
     setBytes(0);
     setSaved(undefined);
-    const result = await saveLinkedFile(file, options).catch(() => INTERRUPTED);
+    const result =
+      (await saveLinkedFile(file, options).catch(logged('A linked file was not saved.'))) ??
+      INTERRUPTED;
     if (result.ok && result.value !== undefined) void file.finish();
     setRunning(undefined);
     if (result.ok || result.error.code === 'STORE_FULL') setSaved(result);
@@ -162,7 +165,8 @@ function memorySpool(): Spool {
 
 function storedSpool(): Spool {
   const blobs = browserBlobs();
-  const remove = (name: string | null) => name && blobs.remove(name).catch(() => {});
+  const remove = (name: string | null) =>
+    name && blobs.remove(name).catch(logged('A temporary file was not deleted.'));
   return {
     async write(name, offset, data) {
       if (offset === 0) {

@@ -4,6 +4,7 @@
 import type { ActionResult, FileEntry, FileSource, Id } from '@rockpool/client-core';
 import { WINDOW_FILES_PATH } from '@rockpool/client-core/window';
 import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
+import { log, logged } from '../../platform/log.ts';
 import type { AppServices } from '../../platform/services.ts';
 import { ownError } from '../../ui/own-error.ts';
 import { t } from './texts.ts';
@@ -77,9 +78,10 @@ export async function writeTarget(
     out = await target.createWritable();
     await write(out);
   } catch (cause) {
-    await out?.abort().catch(() => {});
+    await out?.abort().catch(logged('A file that was not saved stays open.'));
+    // A file that is gone needs no removing.
     const left = await target.getFile().catch(() => undefined);
-    if (left?.size === 0) await target.remove?.().catch(() => {});
+    if (left?.size === 0) await target.remove?.().catch(logged('An empty file was left behind.'));
     throw cause;
   }
 }
@@ -122,6 +124,7 @@ export function writeContent(content: Content, target: FileSystemFileHandle): Pr
 }
 
 export function saveFailed(cause: unknown): ActionResult<never> {
+  log.warn('A file was not saved.', cause);
   const full = cause instanceof DOMException && cause.name === 'QuotaExceededError';
   return full ? diskFull : unreadable;
 }

@@ -27,6 +27,7 @@ export function streamReader(stream: ReadableStream<Uint8Array>): ArchiveReader 
       }
       return piece;
     },
+    // A stream that has failed cannot be cancelled, and its reader has got that failure.
     close: () => reader.cancel().catch(() => {}),
   };
 }

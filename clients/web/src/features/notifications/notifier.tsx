@@ -7,6 +7,7 @@ import english from '../../../messages/en/notifications.json' with { type: 'json
 import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
 import { closeNotifications, notifyingWorker } from '../../platform/adapters/notifications.ts';
 import { texts } from '../../platform/language/texts.ts';
+import { logged } from '../../platform/log.ts';
 import { goTo, usePlace } from '../../platform/place/use-place.ts';
 import { SUBSCRIPTION_CHANGED } from '../../platform/service-worker/build.ts';
 import {
@@ -50,7 +51,10 @@ function OwnNotifier() {
   usePush(isOn);
   useClosing(isOn, view, isInUse && pane === undefined ? shown?.id : undefined);
   useEffect(() => {
-    if (runsEngine && isOn) saveState({ ...preferences(showsText), unread }).catch(() => {});
+    if (runsEngine && isOn)
+      saveState({ ...preferences(showsText), unread }).catch(
+        logged('The state for notifications was not stored.'),
+      );
     if (runsEngine) setBadge(unread);
   }, [runsEngine, isOn, showsText, unread]);
   const downloaded = useNews(isOn, showsText);
@@ -95,7 +99,7 @@ function useClosing(isOn: boolean, { pools, ownPool }: ClientView, seenId: Id | 
   const kept = [ownPool, ...pools].map((pool) => [pool?.unread, pool?.files.length]);
   const state = [isOn, seenId, ...read, ...withdrawn, ...kept].join();
   useEffect(() => {
-    if (state) close().catch(() => {});
+    if (state) close().catch(logged('Notifications were not closed.'));
   }, [state]);
 }
 
@@ -140,7 +144,9 @@ function useNews(isOn: boolean, showsText: boolean) {
   useEffect(() => {
     const watcher = new NewsWatcher();
     watcher.next(rockpool.view(), Date.now());
-    return rockpool.subscribe(() => void tell(watcher).catch(() => {}));
+    return rockpool.subscribe(
+      () => void tell(watcher).catch(logged('A notification was not shown.')),
+    );
   }, [rockpool]);
   useEffect(() => {
     const timer = downloaded && setTimeout(() => setDownloaded(undefined), NOTICE_MS);
@@ -174,7 +180,9 @@ function usePush(isOn: boolean): void {
         timer = setTimeout(() => changeInTurn(Math.min(4 * retryMs, RETRY_MAX_MS)), retryMs);
     };
     const changeInTurn = (retryMs: number) => {
-      changing = changing.then(() => change(retryMs)).catch(() => {});
+      changing = changing
+        .then(() => change(retryMs))
+        .catch(logged('The push subscription was not changed.'));
     };
     const onMessage = ({ data }: MessageEvent) => {
       if (data.type === SUBSCRIPTION_CHANGED) changeInTurn(RETRY_FIRST_MS);

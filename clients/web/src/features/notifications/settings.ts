@@ -2,7 +2,7 @@
 
 import { useSyncExternalStore } from 'react';
 import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
-import { pageStorage } from '../../platform/adapters/borrowed-computer.ts';
+import { keepIfPossible, pageStorage } from '../../platform/adapters/borrowed-computer.ts';
 import { isInstalled, isWebKit } from '../../platform/adapters/install-offer.ts';
 
 const KEYS = {
@@ -41,11 +41,7 @@ function subscribe(onChange: () => void): () => void {
 }
 
 export function setSetting(name: keyof typeof KEYS, value: string): void {
-  try {
-    pageStorage().setItem(KEYS[name], value);
-  } catch {
-    // The storage is full, and the page says so elsewhere.
-  }
+  keepIfPossible(KEYS[name], value);
   for (const listener of listeners) listener();
 }
 

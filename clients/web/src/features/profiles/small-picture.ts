@@ -32,6 +32,7 @@ export async function smallPicture(file: File): Promise<SmallPicture | Refusal> 
   const fault = await imageFault(file);
   if (fault === 'unreadable' && /\.hei[cf]$/i.test(file.name)) return 'heic';
   if (fault !== undefined) return fault;
+  // The person is told that the picture is unreadable.
   const photo = await createImageBitmap(file).catch(() => undefined);
   if (photo === undefined) return 'unreadable';
   try {

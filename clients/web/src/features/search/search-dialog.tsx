@@ -14,10 +14,10 @@ import { Button, IconButton } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { TextField } from '../../ui/field.tsx';
+import { failedUnexpectedly } from '../../ui/own-error.ts';
 import { poolName } from '../../ui/pool-name.ts';
 import { ProgressBar } from '../../ui/progress-bar.tsx';
 import { SelectField } from '../../ui/select-field.tsx';
-import { DEVICE_FAILURE } from '../../ui/use-action.ts';
 import { MessageLink } from './message-link.tsx';
 import {
   authorOptions,
@@ -256,9 +256,7 @@ export function useSearch(query: SearchQuery) {
     let isStale = false;
     let isAnswered = false;
     const search = async () => {
-      const found = await rockpool
-        .search(query)
-        .catch(() => ({ ok: false, error: DEVICE_FAILURE }) as const);
+      const found = await rockpool.search(query).catch(failedUnexpectedly);
       if (isStale) return;
       isAnswered = true;
       setIsSlow(false);

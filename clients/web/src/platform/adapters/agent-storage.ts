@@ -2,6 +2,7 @@
 
 import type { Guest } from '@rockpool/client-core/remote';
 import { WINDOW_FILES_PATH } from '@rockpool/client-core/window';
+import { logged } from '../log.ts';
 import type { BrowserBlobs } from './blobs.ts';
 import type { PageStorage } from './borrowed-computer.ts';
 
@@ -51,7 +52,7 @@ export class AgentValues implements PageStorage {
     };
     agent
       .call('watchValues', [onAll, (...change: Change) => this.#take(...change)])
-      .catch(() => {});
+      .catch(logged('The values of the window are not watched.'));
     for (const change of this.#unsaved.values()) this.#send(change);
   }
 

@@ -1,6 +1,7 @@
 // The page for borrowed computers keeps keys, messages and files in memory only. It never opens the data that the
 // computer's owner may have at the same address.
 
+import { log } from '../log.ts';
 import { BORROWED_PAGE } from '../place/place.ts';
 
 /** Undefined in tests without a page. */
@@ -28,3 +29,12 @@ const memoryStorage = {
   setItem: (key: string, value: string) => void values.set(key, value),
   removeItem: (key: string) => void values.delete(key),
 };
+
+/** For a value without which the page still works, such as the pool that was open last. A full disk only loses it. */
+export function keepIfPossible(key: string, value: string): void {
+  try {
+    pageStorage().setItem(key, value);
+  } catch (cause) {
+    log.warn('A setting was not stored.', cause);
+  }
+}

@@ -41,6 +41,7 @@ export function reconnectingDatabase(connect: () => Promise<DatabaseConnection>)
     try {
       return await work(await used);
     } catch (cause) {
+      // If the connection did not open, `cause` is that failure.
       const opened = await used.catch(() => undefined);
       // The next call opens a new connection. Other work on the closed connection may fail.
       if (current === used && (opened === undefined || mayBeDisconnected(cause))) {
@@ -58,6 +59,7 @@ export function reconnectingDatabase(connect: () => Promise<DatabaseConnection>)
       }),
     async close() {
       closed = true;
+      // A connection that did not open needs no closing.
       (await current?.catch(() => undefined))?.close();
     },
   };

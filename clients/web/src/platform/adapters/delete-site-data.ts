@@ -24,6 +24,7 @@ export async function deleteSiteData(): Promise<void> {
 
 /** Opens the page that makes the browser clear its own copies. That needs a server. */
 export async function openClearedPage(isAccountClosed: boolean): Promise<'reloading' | 'offline'> {
+  // The person is told if no server answers.
   const answer = await fetch(CLEARED_PAGE, { method: 'HEAD' }).catch(() => undefined);
   // An invite is still of use, while the address of a pool is not.
   const link = isSecretLink(location.hash) ? location.hash : '';

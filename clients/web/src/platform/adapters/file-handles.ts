@@ -12,6 +12,7 @@ const handles = new WeakMap<File, Promise<FileSystemHandle | null | undefined>>(
 
 /** Must be called during the event. */
 export function keepHandle(file: File, item: DataTransferItem): void {
+  // Without a handle the file is copied, as in browsers that give none.
   const handle = (item as HandleItem).getAsFileSystemHandle?.().catch(() => undefined);
   if (handle !== undefined) handles.set(file, handle);
 }

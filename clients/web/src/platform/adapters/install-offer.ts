@@ -1,5 +1,7 @@
 // Chromium offers a page once, soon after it has loaded, to ask the person for its installation.
 
+import { logged } from '../log.ts';
+
 interface InstallOffer extends Event {
   prompt(): Promise<{ readonly outcome: 'accepted' | 'dismissed' }>;
 }
@@ -25,7 +27,10 @@ export function canInstall(): boolean {
 export async function install(): Promise<boolean> {
   const asked = offer?.prompt();
   offer = undefined;
-  return (await asked?.catch(() => undefined))?.outcome === 'accepted';
+  return (
+    (await asked?.catch(logged('The browser did not offer to install the page.')))?.outcome ===
+    'accepted'
+  );
 }
 
 export function isInstalled(): boolean {

@@ -92,6 +92,7 @@ export async function linkedBlobs(
 function linkTo({ handle, size, lastModified }: StoredOriginal): Link {
   let file: File | undefined;
   return async (isFresh) => {
+    // The person may have moved or deleted the original, which its card then says.
     if (isFresh || !file) file = await handle.getFile().catch(() => undefined);
     return file?.size === size && file.lastModified === lastModified ? file : undefined;
   };

@@ -19,6 +19,7 @@ export async function installWorker(): Promise<boolean> {
     await registration?.update();
     return false;
   } catch {
+    // Without a network nothing is known about the servers, so the worker stays.
     const answer = await fetch(SCRIPT, { method: 'HEAD' }).catch(() => undefined);
     if (answer?.status !== 404) return false;
     return (await (await workers?.getRegistration())?.unregister()) === true;

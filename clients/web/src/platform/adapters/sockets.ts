@@ -15,6 +15,7 @@ export const browserSockets: SocketPort = {
       signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS),
     })
       .then(async (answer) => (answer.ok ? new Uint8Array(await answer.arrayBuffer()) : undefined))
+      // No answer is usual while the device is offline, and the engine asks again.
       .catch(() => undefined),
   open(path, events) {
     const socket = new WebSocket(location.origin.replace(/^http/, 'ws') + path);

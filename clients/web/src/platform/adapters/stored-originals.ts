@@ -2,6 +2,7 @@
 // has none. They have a database of their own, because released pages cannot open a newer version of the main one.
 
 import { deleteDB, type IDBPDatabase, openDB } from 'idb';
+import { logged } from '../log.ts';
 import type { StoredOriginal, StoredOriginals } from './linked-blobs.ts';
 
 const DATABASE = 'rockpool-originals';
@@ -49,6 +50,9 @@ export async function permissionQuestion(size: number) {
   }
   if (asked.length === 0) return undefined;
   return async () => {
-    for (const handle of asked) await handle.requestPermission?.().catch(() => {});
+    for (const handle of asked)
+      await handle
+        .requestPermission?.()
+        .catch(logged('The browser did not ask for access to an original.'));
   };
 }

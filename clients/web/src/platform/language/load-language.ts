@@ -1,6 +1,7 @@
 // Finds the page's language, and loads its messages.
 
 import { translations } from 'virtual:translations';
+import { logged } from '../log.ts';
 import { chosenLanguage } from './choice.ts';
 import { bestLanguage, bestLocale, directionOf, ENGLISH, setLanguage } from './language.ts';
 
@@ -11,7 +12,7 @@ export async function loadLanguage(
 ): Promise<void> {
   const wanted = [choice, ...navigator.languages];
   const best = bestLanguage(wanted, [ENGLISH, ...Object.keys(available)]);
-  const loaded = await available[best]?.().catch(() => undefined);
+  const loaded = await available[best]?.().catch(logged('The language was not loaded.'));
   const tag = loaded === undefined ? ENGLISH : best;
   const locale = bestLocale(tag, navigator.languages);
   setLanguage({ tag, locale, catalogs: {}, ...loaded });

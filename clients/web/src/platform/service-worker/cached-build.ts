@@ -45,5 +45,6 @@ export function cachedAnswer(
 /** If the browser has lost or damaged the cache, the page still opens from the servers. */
 function find(path: string, cacheName?: string): Promise<Response | undefined> {
   const where = cacheName === undefined ? {} : { cacheName };
+  // The file is then fetched, like one that is not cached.
   return caches.match(path, { ...where, ignoreVary: true }).catch(() => undefined);
 }

@@ -95,6 +95,7 @@ export async function withNotifications(run: () => Promise<void>): Promise<void>
 }
 
 export function setBadge(count: number): void {
+  // Browsers refuse the badge to a page that is not installed.
   navigator.setAppBadge?.(count).catch(() => {});
 }
 

@@ -28,9 +28,9 @@ async function show(registration: ServiceWorkerRegistration, bytes: Uint8Array):
   const message = decodePushPayload(bytes);
   const about = message ? { poolId: message.pool, entryId: message.entry, timeMs: Date.now() } : {};
   const count = Math.min(message?.count ?? 0, COUNT_MAX);
-  const state = await changeState(
-    (before) => before && { ...before, unread: before.unread + count },
-  ).catch(() => undefined);
+  const counted = changeState((before) => before && { ...before, unread: before.unread + count });
+  // Without the stored count, the notification is still shown.
+  const state = await counted.catch(() => undefined);
   if (state !== undefined) setBadge(state.unread);
   await showMessage(registration, about, message, state);
 }

@@ -9,6 +9,7 @@ import {
   WINDOW_SOCKET_PATH,
   WINDOW_SUBPROTOCOL,
 } from '@rockpool/client-core/window';
+import { logged } from '../log.ts';
 
 /** In sessionStorage, which belongs to one tab and one port, and lasts through a reload. */
 const ADMISSION = 'rockpool-window';
@@ -55,7 +56,9 @@ export async function connectToAgent(
     };
   });
   await Promise.race([closed, new Promise((resolve) => socket.addEventListener('open', resolve))]);
-  const welcome = (await guest.call('welcome', []).catch(() => undefined)) as Welcome | undefined;
+  const welcome = (await guest.call('welcome', []).catch(logged('The agent did not answer.'))) as
+    | Welcome
+    | undefined;
   if (welcome === undefined || (proof !== undefined && welcome.proof !== proof)) {
     guest.close();
     return undefined;

@@ -55,6 +55,7 @@ export class GuestTab extends Guest {
   /** False if a message was lost. The answer to each call of this shows that, even if nothing else has changed since. */
   check(): boolean {
     if (this.view() === undefined) return ++this.#checksWithoutView <= CHECKS_WITHOUT_VIEW_MAX;
+    // The call only tests the link, which closes itself if the other tab has gone.
     this.link.call('ping').catch(() => {});
     return !this.link.isClosed;
   }

@@ -3,6 +3,7 @@
 
 import type { ActionResult, ClientView, Id, Rockpool } from '@rockpool/client-core';
 import { ACTION_NAMES, ACTIONS, type ActionName, type Backend } from '@rockpool/client-core/remote';
+import { log } from '../log.ts';
 
 export interface TabRockpoolOptions {
   /** Resolves when this tab runs the engine. */
@@ -59,7 +60,8 @@ export class TabRockpool<Used extends Backend> {
     try {
       if (ACTIONS[name] === 'here') await this.#takeOver();
       return await (name === 'offerFile' ? this.#offerFile(args) : this.#call(name, args));
-    } catch {
+    } catch (cause) {
+      log.warn('An action did not reach the engine.', cause);
       return ACTIONS[name] === 'sent' ? undefined : this.#options.failure();
     }
   }

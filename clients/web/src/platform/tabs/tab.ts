@@ -3,6 +3,7 @@
 
 import type { ActionResult, Id, Rockpool } from '@rockpool/client-core';
 import { TAB_PROTOCOL } from '@rockpool/client-core/remote';
+import { logged } from '../log.ts';
 import { type Announcement, ENGINE_LOCK, TAB_CHANNEL, type TabMessage } from './messages.ts';
 import { GuestTab, HostTab, type SharedEngine } from './tab-links.ts';
 import { TabRockpool } from './tab-rockpool.ts';
@@ -75,7 +76,7 @@ export class Tab<Engine extends TabEngine> {
       failure: options.failure,
     });
     this.#channel.onmessage = ({ data }) => this.#receive(data);
-    if (options.takesOver) this.takeOver().catch(() => {});
+    if (options.takesOver) this.takeOver().catch(logged('This tab did not take the engine over.'));
     this.#waitInLine();
     this.#post({ type: 'ask' });
   }
@@ -137,6 +138,7 @@ export class Tab<Engine extends TabEngine> {
 
   #newTerm(): Term<Engine> {
     const [started, ended] = [Promise.withResolvers<Engine>(), Promise.withResolvers<void>()];
+    // Nobody may be waiting for a term that ends early, and those who are get the failure.
     started.promise.catch(() => {});
     this.#term = { id: crypto.randomUUID(), state: 'starting', started, ended };
     this.#use(undefined);
@@ -216,7 +218,7 @@ export class Tab<Engine extends TabEngine> {
     }
     this.#waitInLine();
     if (host.build !== build && host.loadedMs < loadedMs) {
-      this.takeOver().catch(() => {});
+      this.takeOver().catch(logged('This tab did not take the engine over.'));
       return;
     }
     this.#hasMetNewerBuild ||= host.build !== build;
@@ -239,7 +241,8 @@ export class Tab<Engine extends TabEngine> {
     const isElsewhere = this.#state.kind === 'elsewhere';
     const unanswered = this.#unanswered++;
     if (isElsewhere && unanswered >= UNANSWERED_IN_RELOAD) this.#waitInLine();
-    if (!isElsewhere && unanswered >= this.#unansweredMax) this.takeOver().catch(() => {});
+    if (!isElsewhere && unanswered >= this.#unansweredMax)
+      this.takeOver().catch(logged('This tab did not take the engine over.'));
     else this.#post({ type: 'ask' });
   }
 

@@ -4,7 +4,7 @@
 import type { ActionError, Id, SendOptions } from '@rockpool/client-core';
 import { useState } from 'react';
 import { useServices } from '../../platform/services.ts';
-import { DEVICE_FAILURE } from '../../ui/use-action.ts';
+import { failedUnexpectedly } from '../../ui/own-error.ts';
 import { useLeaveGuard } from '../../ui/use-leave-guard.ts';
 import { useWakeLock } from '../../ui/use-wake-lock.ts';
 import { ChosenFolder } from './chosen-folder.ts';
@@ -72,7 +72,7 @@ export function useOutbox(): Outbox {
   const sendText = async (item: OutgoingText) => {
     const sent = await rockpool
       .sendText(item.poolId, item.text, item.options)
-      .catch(() => ({ ok: false, error: DEVICE_FAILURE }) as const);
+      .catch(failedUnexpectedly);
     if (sent.ok) remove(item.id);
     else update(item.id, { error: sent.error });
   };
@@ -83,7 +83,7 @@ export function useOutbox(): Outbox {
       offer: (source) => rockpool.offerFile(item.poolId, source, item.options),
       isCancelled: () => dropped.has(item.id),
       onRead: (bytes, size) => update(item.id, { shareRead: bytes / size }),
-    }).catch(() => ({ ok: false, error: DEVICE_FAILURE }) as const);
+    }).catch(failedUnexpectedly);
     if (offered === undefined) return remove(item.id);
     // The person cancelled it after its last read.
     if (offered.ok && dropped.has(item.id))

@@ -4,6 +4,8 @@ import { Lock, X } from 'lucide-react';
 import { useRef } from 'react';
 import { fromEngine } from '../../platform/language/language.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
+import { CopyReport } from '../../ui/failure.tsx';
+import { isUnexplained } from '../../ui/own-error.ts';
 import { ProgressBar } from '../../ui/progress-bar.tsx';
 import { bytesInWords } from '../../ui/words.ts';
 import { leavingButton } from '../focus.ts';
@@ -56,6 +58,7 @@ function OutgoingItem({ item, outbox }: { readonly item: Outgoing; readonly outb
             <ProgressBar label={t('preparingNamed', { name })} value={item.shareRead} max={1} />
           </>
         )}
+        {item.error !== undefined && isUnexplained(item.error) && <CopyReport />}
       </div>
       {item.error?.code === 'FILE_CHANGED'
         ? item.kind === 'file' &&

@@ -2,6 +2,7 @@
 
 import type { Id, PoolView } from '@rockpool/client-core';
 import { useEffect, useEffectEvent, useRef } from 'react';
+import { logged } from '../../platform/log.ts';
 import type { Place } from '../../platform/place/place.ts';
 import { places, usePlace } from '../../platform/place/use-place.ts';
 import { useServices } from '../../platform/services.ts';
@@ -31,7 +32,9 @@ export function useShowFrom(
   const { rockpool } = useServices();
   const show = useEffectEvent(async ({ entryId }: Target) => {
     if (pool.entries.some(({ id }) => id === entryId)) return true;
-    const shown = await rockpool.showFrom(pool.id, { entryId }).catch(() => undefined);
+    const shown = await rockpool
+      .showFrom(pool.id, { entryId })
+      .catch(logged('The message in the address was not read.'));
     return shown?.ok === true && shown.value.entryId === entryId;
   });
   const giveUp = useEffectEvent(onMissing);

@@ -13,6 +13,7 @@ import {
   useRef,
   useState,
 } from 'react';
+import { logged } from '../../platform/log.ts';
 import { useServices, useView } from '../../platform/services.ts';
 import { rangeOfFound } from './found-words.ts';
 import {
@@ -272,7 +273,8 @@ function useMissingEntries(
   const needsOlder = earlier ? isNear(gapAt) && !isAboveGap : hasOlder && isNear(0);
   useEffect(() => {
     // If this fails, the reader can scroll away and back to try again.
-    if (timeMs !== undefined) rockpool.showFrom(id, { timeMs }).catch(() => {});
+    if (timeMs !== undefined)
+      rockpool.showFrom(id, { timeMs }).catch(logged('Missing messages were not read.'));
   }, [rockpool, id, timeMs]);
   // The engine ignores the request while it reads, so it is repeated when the list has changed.
   const askedAt = needsOlder ? entries : undefined;

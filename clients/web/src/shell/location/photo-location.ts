@@ -1,6 +1,7 @@
 // A photo is sent without the place where it was taken, unless the person wants that to be known. If that place may remain,
 // the person is asked first.
 
+import { log } from '../../platform/log.ts';
 import { eraseLocation } from './erase-location.ts';
 
 export interface Finding {
@@ -54,7 +55,8 @@ async function examine(file: File): Promise<Finding> {
       withoutLocation: erased ? new File([erased], name, { type, lastModified }) : file,
       rest: doubt !== undefined || isUnknownPhoto ? 'unsure' : 'nothing',
     };
-  } catch {
+  } catch (cause) {
+    log.warn('A file was not checked for a location.', cause);
     // The disk may answer again, and the file must then be checked anew.
     findings.delete(file);
     // A file that was changed or deleted fails again when it is sent, and the person is told so.

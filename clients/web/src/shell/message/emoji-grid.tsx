@@ -1,6 +1,6 @@
 import { asEmoji } from '@rockpool/client-core';
 import { useState } from 'react';
-import { pageStorage } from '../../platform/adapters/borrowed-computer.ts';
+import { keepIfPossible, pageStorage } from '../../platform/adapters/borrowed-computer.ts';
 import '../../ui/popup.css';
 
 export function EmojiGrid(props: {
@@ -38,11 +38,7 @@ function offeredEmoji(count = COMMON.length): readonly string[] {
 
 export function rememberEmoji(emoji: string): void {
   const recent = [...new Set([emoji, ...recentEmoji()])].slice(0, RECENT_MAX);
-  try {
-    pageStorage().setItem(KEY, recent.join(' '));
-  } catch {
-    // The disk is full, so the order stays as it was.
-  }
+  keepIfPossible(KEY, recent.join(' '));
 }
 
 function recentEmoji(): readonly string[] {

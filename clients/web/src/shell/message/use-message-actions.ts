@@ -13,7 +13,7 @@ import { flushSync } from 'react-dom';
 import { fromEngine } from '../../platform/language/language.ts';
 import { openDialog, places } from '../../platform/place/use-place.ts';
 import { useServices, useView } from '../../platform/services.ts';
-import { DEVICE_FAILURE } from '../../ui/use-action.ts';
+import { failedUnexpectedly } from '../../ui/own-error.ts';
 import type { Draft } from '../composer/draft.ts';
 import { type ActionHost, bodyOf, type PopupProps } from '../feature.ts';
 import { focusFirstOf, MESSAGE_FIELD } from '../focus.ts';
@@ -91,7 +91,7 @@ function useRun(
   const { rockpool } = useServices();
   const { messageActions } = useSlots();
   const succeeds: ActionHost['succeeds'] = async (action) => {
-    const result = await action.catch(() => ({ ok: false, error: DEVICE_FAILURE }) as const);
+    const result = await action.catch(failedUnexpectedly);
     if (!result.ok)
       tell('bad', `${fromEngine(result.error.message)} ${fromEngine(result.error.remedy)}`);
     return result.ok;

@@ -11,6 +11,7 @@ import {
 } from '../../../platform/adapters/lock/passkey-secret.ts';
 import { browserPasskeys } from '../../../platform/adapters/passkeys.ts';
 import { texts } from '../../../platform/language/texts.ts';
+import { log } from '../../../platform/log.ts';
 import { places } from '../../../platform/place/use-place.ts';
 import { useServices, useView } from '../../../platform/services.ts';
 import { Button } from '../../../ui/button.tsx';
@@ -90,7 +91,12 @@ export function ChangeLock(props: {
         <Button
           look="primary"
           busy={state === 'asking'}
-          onClick={() => void change().catch(() => setState('failed'))}
+          onClick={() =>
+            void change().catch((cause) => {
+              log.error('The lock was not changed.', cause);
+              setState('failed');
+            })
+          }
         >
           {lock === undefined ? t('confirmOn') : t('confirmOff')}
         </Button>

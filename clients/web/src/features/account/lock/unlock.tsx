@@ -9,11 +9,12 @@ import {
 } from '../../../platform/adapters/lock/lock-record.ts';
 import { askPasskeySecret } from '../../../platform/adapters/lock/passkey-secret.ts';
 import { texts } from '../../../platform/language/texts.ts';
+import { log, logged } from '../../../platform/log.ts';
 import { Button } from '../../../ui/button.tsx';
 import { Caution } from '../../../ui/caution.tsx';
 import { Failure } from '../../../ui/failure.tsx';
+import { DEVICE_FAILURE } from '../../../ui/own-error.ts';
 import { ProgressBar } from '../../../ui/progress-bar.tsx';
-import { DEVICE_FAILURE } from '../../../ui/use-action.ts';
 import { WelcomeFrame } from '../../../ui/welcome-frame.tsx';
 import { PASSKEY_FAILURES } from './passkey-failures.ts';
 
@@ -51,7 +52,7 @@ export function Unlock(props: {
     const opened =
       answer === 'unsupported'
         ? undefined
-        : await openLock(record, answer.secret).catch(() => undefined);
+        : await openLock(record, answer.secret).catch(logged('The passkey did not open the lock.'));
     const seal = opened ?? (await openEmptyLock(record));
     if (seal === undefined) return fail(PASSKEY_FAILURES.other);
     setState('converting');
@@ -63,7 +64,10 @@ export function Unlock(props: {
     if ((await props.deleteAll()) === 'offline') location.reload();
   };
   const run = (action: () => Promise<void>) => () =>
-    void action().catch(() => fail(DEVICE_FAILURE));
+    void action().catch((cause) => {
+      log.error('The browser was not unlocked.', cause);
+      fail(DEVICE_FAILURE);
+    });
 
   if (isDeleting) {
     return (

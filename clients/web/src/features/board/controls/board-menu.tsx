@@ -1,6 +1,7 @@
 import { Download, Ellipsis, Keyboard, List } from 'lucide-react';
 import { type ReactNode, type RefObject, useState } from 'react';
 import { flushSync } from 'react-dom';
+import { log } from '../../../platform/log.ts';
 import { IconButton } from '../../../ui/button.tsx';
 import { Popup } from '../../../ui/popup.tsx';
 import { download } from '../../files/save-to-disk.ts';
@@ -25,7 +26,8 @@ export function BoardMenu(props: {
       const file = await (format === 'png' ? toPng(shapes, images) : toSvg(shapes, model.get));
       download(file, `whiteboard-${new Date().toISOString().slice(0, 10)}.${format}`);
       editor.say(t('said.saved'));
-    } catch {
+    } catch (cause) {
+      log.warn('The board was not exported.', cause);
       editor.set({ problem: 'export' });
     }
   };

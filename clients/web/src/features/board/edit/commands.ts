@@ -1,5 +1,6 @@
 // What buttons and keys do to the selection, and the steps of typing a text and adding an image.
 
+import { logged } from '../../../platform/log.ts';
 import { areaOf, showing } from '../model/camera.ts';
 import { frameOf, middleOf, moved, storedBox } from '../model/geometry.ts';
 import { newId, type Point, type Shape, type Style } from '../model/shape.ts';
@@ -122,7 +123,7 @@ export function endTyping(editor: Editor): void {
 
 /** In the middle of the screen, of which it takes at most half. */
 export async function addImage(editor: Editor, file: Blob): Promise<void> {
-  const small = await smallImage(file).catch(() => undefined);
+  const small = await smallImage(file).catch(logged('An image for the board was not made.'));
   if (small === undefined) return editor.set({ problem: 'image' });
   const area = areaOf(editor.state.camera);
   const scale = Math.min(1, area[2] / 2 / small.width, area[3] / 2 / small.height);

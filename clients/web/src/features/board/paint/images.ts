@@ -26,6 +26,7 @@ export interface SmallImage {
 /** It has none of the file's data, such as the place of a photo. Undefined if the file is no image, or too large. */
 export async function smallImage(file: Blob): Promise<SmallImage | undefined> {
   if (file.size > IMAGE_FILE_BYTES_MAX || (await imageFault(file)) !== undefined) return undefined;
+  // The person is told that the file is no usable image.
   const image = await createImageBitmap(file).catch(() => undefined);
   if (image === undefined) return undefined;
   try {

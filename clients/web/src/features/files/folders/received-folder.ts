@@ -13,6 +13,7 @@ import {
 import { BLOCK_BYTES } from '@rockpool/protocol';
 import english from '../../../../messages/en/folders.json' with { type: 'json' };
 import { texts } from '../../../platform/language/texts.ts';
+import { logged } from '../../../platform/log.ts';
 import { ownError } from '../../../ui/own-error.ts';
 
 const t = texts('folders', english);
@@ -51,7 +52,7 @@ export async function openReceived(
 export async function receivedMembers(
   archive: Pick<FileSource, 'size' | 'read'>,
 ): Promise<ActionResult<readonly ReceivedMember[]>> {
-  const members = await openFolder(archive).catch(() => undefined);
+  const members = await openFolder(archive).catch(logged('A folder was not listed.'));
   if (members === undefined) return { ok: false, error: ownError(t, 'notListed') };
   if (!members.ok) return members;
   const paths = safePaths(members.value, 'portable');

@@ -82,6 +82,7 @@ function displayableHeic(entryId: Id, read: () => Promise<Blob>): Promise<Blob |
     if (converted.size > CONVERTED_MAX) converted.delete(oldest);
     return image;
   });
+  // The caller gets the failure. The next image only waits for its turn.
   last = result.catch(() => {});
   return result;
 }

@@ -115,6 +115,7 @@ async function openPdf(file: FileSource, closed: AbortSignal): Promise<PDFDocume
     maxImageSize: IMAGE_PIXELS_MAX,
   });
   closed.addEventListener('abort', () => {
+    // The worker ends in the next line, whatever state it is in.
     task.destroy().catch(() => {});
     port.terminate();
   });

@@ -4,6 +4,7 @@ import type { ActionResult, FileEntry, FileSource, Id } from '@rockpool/client-c
 import { useEffect, useRef, useState } from 'react';
 import english from '../../../../messages/en/preview.json' with { type: 'json' };
 import { texts } from '../../../platform/language/texts.ts';
+import { logged } from '../../../platform/log.ts';
 import { useServices } from '../../../platform/services.ts';
 import { isFocusLost } from '../../../shell/focus.ts';
 import { Button } from '../../../ui/button.tsx';
@@ -67,7 +68,9 @@ function Player({ file }: { readonly file: FileSource }) {
   useEffect(() => {
     if (isStopped) return;
     const typed = { ...file, mediaType: shownType(file) ?? '' };
-    const opening = mediaUrl(typed, blobs, () => setFault('unavailable')).catch(() => undefined);
+    const opening = mediaUrl(typed, blobs, () => setFault('unavailable')).catch(
+      logged('A file was not opened for playing.'),
+    );
     void opening.then((media) => (media ? setUrl(media.url) : setFault('unavailable')));
     return () => {
       setUrl(undefined);

@@ -1,6 +1,6 @@
 import type { Id, InviteView, PoolRules } from '@rockpool/client-core';
 import { useEffect, useState } from 'react';
-import { pageStorage } from '../../../platform/adapters/borrowed-computer.ts';
+import { keepIfPossible, pageStorage } from '../../../platform/adapters/borrowed-computer.ts';
 
 export interface MadeInvite extends InviteView {
   /** For how many people it was made. */
@@ -19,11 +19,7 @@ export function useMadeInvite(poolId: Id, isOpen: boolean) {
   const shown = isOpen ? state[0] : undefined;
   useEffect(() => {
     if (shown === undefined) return;
-    try {
-      pageStorage().setItem(key, JSON.stringify(shown));
-    } catch {
-      // The disk is full, so a reload makes another link.
-    }
+    keepIfPossible(key, JSON.stringify(shown));
     return () => pageStorage().removeItem(key);
   }, [key, shown]);
   return state;

@@ -95,5 +95,6 @@ export async function openLock({ key }: LockRecord, secret: Bytes): Promise<Seal
  * its key anew would not help, because the browser's files keep the former row.
  */
 export function openEmptyLock(record: LockRecord): Promise<Seal | undefined> {
+  // A lock that has a real secret does not open with the empty one.
   return openLock(record, new Uint8Array(0)).catch(() => undefined);
 }

@@ -1,6 +1,7 @@
 // Drafts and small settings in a locked browser, in one encrypted row instead of localStorage.
 
 import type { StorePort } from '@rockpool/client-core';
+import { logged } from '../../log.ts';
 import type { PageStorage } from '../borrowed-computer.ts';
 
 const KEY = 'PAGE';
@@ -20,7 +21,9 @@ export async function sealedPageStorage(store: StorePort): Promise<PageStorage> 
   const values = new Map(Object.entries(await readPageValues(store)));
   const save = () => {
     // If this fails, a draft is lost at the next reload, as with a full localStorage.
-    storePageValues(store, Object.fromEntries(values)).catch(() => {});
+    storePageValues(store, Object.fromEntries(values)).catch(
+      logged('The drafts and settings were not stored.'),
+    );
   };
   return {
     getItem: (key) => values.get(key) ?? null,

@@ -40,6 +40,7 @@ export function sealedBlobs(
       // One after another, because a write may first read what the one before it has written.
       const before = writing.get(name) ?? Promise.resolve();
       const written = before.then(() => blocks.write(name, offset, data));
+      // The caller gets the failure. The next write only waits for its turn.
       const ended = written.catch(() => {});
       writing.set(name, ended);
       void ended.then(() => writing.get(name) === ended && writing.delete(name));

@@ -17,6 +17,7 @@ export function sealedStore(rows: StorePort, seal: Seal): StorePort {
     async write(changes) {
       const sealing = sealAll(changes, seal);
       const sealed = earlier.then(() => sealing);
+      // The caller gets the failure below. The next write only waits for its turn.
       earlier = sealed.catch(() => {});
       await rows.write(await sealed);
     },

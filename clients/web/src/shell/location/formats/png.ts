@@ -96,6 +96,7 @@ async function inflate({ check }: Region, compressed: Bytes): Promise<Bytes> {
       parts.push(next.value);
     }
   } catch (cause) {
+    // A stream that has failed cannot be cancelled.
     await reader.cancel().catch(() => {});
     throw cause instanceof Doubt ? cause : new Doubt('a compressed text is damaged');
   }

@@ -1,0 +1,63 @@
+// What has failed in this page. No line has content or keys, so a person can pass a report on.
+
+import {
+  type ActionResult,
+  Log,
+  type LogPort,
+  logLine,
+  RecentFailures,
+  type Rockpool,
+} from '@rockpool/client-core';
+
+/** The console also gets the cause itself, with its stack. */
+export const consoleLog: LogPort = {
+  write(entry) {
+    if (entry.level === 'info') console.debug(logLine(entry));
+    else console.warn(logLine(entry), entry.cause ?? '');
+  },
+};
+
+const pageFailures = new RecentFailures(Date.now, consoleLog);
+
+export const log = new Log(pageFailures, 'page');
+
+/** For `catch`: logs the failure as a warning, and resolves to undefined. */
+export function logged(message: string): (cause: unknown) => undefined {
+  return (cause) => void log.warn(message, cause);
+}
+
+export function logUncaught(page: Pick<Window, 'addEventListener'>): void {
+  page.addEventListener('error', ({ error }) => {
+    // Events without an error, such as that of a resize observer, are no failures.
+    if (error) log.error('An exception was not caught.', error);
+  });
+  page.addEventListener('unhandledrejection', ({ reason }) =>
+    log.error('A rejection was not handled.', reason),
+  );
+}
+
+/** A browser allows copying only for a short time after the click. */
+const ENGINE_WAIT_MS = 800;
+
+/** It is in English, like the lines in it. A page that has no engine yet passes none. */
+export async function failureReport(
+  page: { readonly version: string; readonly browser: string },
+  engine:
+    | (Pick<Rockpool, 'view'> & { recentFailures?(): Promise<ActionResult<readonly string[]>> })
+    | undefined,
+): Promise<string> {
+  const answer = await Promise.race([
+    engine?.recentFailures?.().catch(logged('The engine did not name its failures.')),
+    new Promise<undefined>((resolve) => setTimeout(resolve, ENGINE_WAIT_MS)),
+  ]);
+  const section = (lines: readonly string[]) => (lines.length === 0 ? ['none'] : lines);
+  return [
+    `Rockpool ${page.version}, ${page.browser}`,
+    '',
+    'Failures of the page:',
+    ...section(pageFailures.lines()),
+    '',
+    'Failures of the engine:',
+    ...(answer?.ok ? section(answer.value) : ['unknown: it does not answer']),
+  ].join('\n');
+}
