@@ -1,13 +1,24 @@
 // The options of an always-on agent, which `rockpool agent` and `rockpool service install` share.
 
 import { type Environment, UsageError } from './command.ts';
+import { parserOptions } from './read-options.ts';
 
-export const ALWAYS_ON_OPTIONS = {
-  'always-on': { type: 'boolean' },
-  'no-always-on': { type: 'boolean' },
-  'for-everybody': { type: 'boolean' },
-  'disk-limit': { type: 'string' },
+export const ALWAYS_ON_DECLARATIONS = {
+  'always-on': {
+    help: 'keep your pools, with files of any size, for members who come at different times (or ROCKPOOL_ALWAYS_ON=yes); saved for later starts',
+  },
+  'no-always-on': { help: 'be an ordinary device again' },
+  'for-everybody': {
+    help: 'also join and keep the pool of anybody on your server who asks; for administrators (or ROCKPOOL_ALWAYS_ON_FOR_EVERYBODY=yes)',
+  },
+  'disk-limit': {
+    value: 'SIZE',
+    help: 'such as 20GB, or none: delete the oldest files of others to stay below it (or ROCKPOOL_AGENT_DISK_LIMIT; default: 10GB if always on); saved for later starts',
+  },
 } as const;
+
+/** The same for `readOptions`. */
+export const ALWAYS_ON_OPTIONS = parserOptions(ALWAYS_ON_DECLARATIONS);
 
 interface Options {
   readonly 'always-on'?: boolean | undefined;

@@ -40,11 +40,26 @@ export interface CommandContext {
   readonly onHangUp?: (listener: () => void) => void;
 }
 
+export interface OptionDeclaration {
+  /** The name of its value, such as DIR, or its choices, such as `yes|no`. Without it, the option is only switched on. */
+  readonly value?: string;
+  readonly help: string;
+  readonly default?: string | false;
+  /** It can be repeated. */
+  readonly multiple?: true;
+}
+
+/** By name, without the dashes. */
+export type OptionDeclarations = Readonly<Record<string, OptionDeclaration>>;
+
+/** `command` makes one from its declaration. */
 export interface Subcommand {
   readonly name: string;
   /** One line for `rockpool help`. */
   readonly summary: string;
   readonly usage: string;
+  /** What a shell can complete. The arguments are named as the values of options are. */
+  readonly takes?: { readonly options: OptionDeclarations; readonly arguments: readonly string[] };
   /**
    * For a command whose name another group has too: whether these arguments are meant for it. If not, the command of the other group
    * runs.

@@ -1,6 +1,7 @@
 // Shared by the commands for servers and the commands for devices.
 
 export {
+  ALWAYS_ON_DECLARATIONS,
   ALWAYS_ON_OPTIONS,
   type AlwaysOnChoice,
   DISK_LIMIT_FORM,
@@ -16,10 +17,19 @@ export {
   type Terminal,
   UsageError,
 } from './command.ts';
+export { type CommandInput, command } from './declare-command.ts';
 export { COMMAND_PATH, INSTALLATION, IS_CLONE, VERSION } from './installation.ts';
 export { installationCommands } from './installation-commands.ts';
 export { qrCode } from './qr-code.ts';
-export { readArguments, readOptions, readPort, readSeconds } from './read-options.ts';
+export {
+  type OptionValues,
+  parserOptions,
+  readArguments,
+  readDeclared,
+  readOptions,
+  readPort,
+  readSeconds,
+} from './read-options.ts';
 export { FileTooLongError, readShortFile } from './read-short-file.ts';
 export { type GroupLoader, runCli } from './run-cli.ts';
 export { securityHeaders } from './security-headers.ts';

@@ -1,27 +1,25 @@
 // `rockpool man`: prints a manual page that is made from the help of all commands.
 
 import type { CommandGroup, Subcommand } from './command.ts';
-import { readOptions } from './read-options.ts';
+import { command } from './declare-command.ts';
 
 /** `load` returns all commands of `rockpool`. */
 export function manCommand(load: () => Promise<readonly CommandGroup[]>): Subcommand {
-  return {
+  return command({
     name: 'man',
     summary: 'prints a manual page with all commands',
-    usage: [
-      'rockpool man',
-      '',
+    forms: [''],
+    about: [
       'Prints the page in the format of man. So that "man rockpool" shows it:',
       '',
       '  mkdir -p ~/.local/share/man/man1',
       '  rockpool man >~/.local/share/man/man1/rockpool.1',
     ].join('\n'),
-    async run({ args, terminal }) {
-      readOptions(args, {});
+    async run({ terminal }) {
       terminal.out(manualPage(await load()));
       return 0;
     },
-  };
+  });
 }
 
 export function manualPage(groups: readonly CommandGroup[]): string {

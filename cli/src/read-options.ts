@@ -1,9 +1,52 @@
 // Parses the arguments of a subcommand, with clear error messages.
 
 import { type ParseArgsConfig, parseArgs } from 'node:util';
-import { UsageError } from './command.ts';
+import { type OptionDeclaration, type OptionDeclarations, UsageError } from './command.ts';
 
 const SECONDS_MAX = 365 * 24 * 3600;
+
+type Value<Option> = Option extends { value: string }
+  ? Option extends { multiple: true }
+    ? string[]
+    : string
+  : boolean;
+type WithDefault<Options> = {
+  [Name in keyof Options]: Options[Name] extends { default: unknown } ? Name : never;
+}[keyof Options];
+
+export type OptionValues<Options> = { readonly [Name in keyof Options]?: Value<Options[Name]> } & {
+  readonly [Name in WithDefault<Options>]: Value<Options[Name]>;
+};
+
+type ParserOptions<Options> = {
+  readonly [Name in keyof Options]: {
+    readonly type: Options[Name] extends { value: string } ? 'string' : 'boolean';
+  };
+};
+
+/** The options in the form that Node's parseArgs takes. */
+export function parserOptions<Options extends OptionDeclarations>(
+  options: Options,
+): ParserOptions<Options> {
+  const converted = ({ value, help: _, ...rest }: OptionDeclaration) => ({
+    ...rest,
+    type: value === undefined ? 'boolean' : 'string',
+  });
+  const entries = Object.entries(options).map(([name, option]) => [name, converted(option)]);
+  return Object.fromEntries(entries);
+}
+
+export function readDeclared<Options extends OptionDeclarations>(
+  args: readonly string[],
+  options: Options,
+  takesArguments = false,
+) {
+  const parsed: ParseArgsConfig['options'] = parserOptions(options);
+  const { values, positionals } = takesArguments
+    ? readArguments(args, parsed)
+    : { values: readOptions(args, parsed), positionals: [] };
+  return { values: values as OptionValues<Options>, positionals };
+}
 
 /** Accepts options only. */
 export function readOptions<T extends NonNullable<ParseArgsConfig['options']>>(

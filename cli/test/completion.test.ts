@@ -3,7 +3,8 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { dirname, join } from 'node:path';
 import t from 'tap';
-import { readUsage } from '../src/completion/read-usage.ts';
+import { wordsOf } from '../src/completion/command-words.ts';
+import { command } from '../src/index.ts';
 import { shellWord } from '../src/shell-word.ts';
 
 const COMMAND = join(import.meta.dirname, '..', '..', 'bin', 'rockpool.cjs');
@@ -97,19 +98,21 @@ t.test('a shell that is not supported is refused', async (t) => {
   t.match(rockpool('completion'), { status: 2, stdout: '' });
 });
 
-t.test('options and arguments are read from the usage text', async (t) => {
-  const usage = [
-    'rockpool copy FILE… --to POOL [--data DIR]',
-    'rockpool copy - --to POOL < FILE',
-    '',
-    '  FILE            what to copy',
-    '  --to POOL       the pool; see rockpool pools',
-    '  --timeout SECONDS  give up after this time',
-    '  --data DIR      directory for the data (else ROCKPOOL_DATA)',
-  ].join('\n');
-  const run = async () => 0;
-  const read = readUsage({ name: 'copy', summary: 'copies', usage, run });
-  t.match(read, {
+t.test('options and arguments come from the declaration of a command', async (t) => {
+  const words = wordsOf(
+    command({
+      name: 'copy',
+      summary: 'copies',
+      forms: ['FILE… --to [--data]', '- --to < FILE'],
+      options: {
+        to: { value: 'POOL', help: 'the pool; see rockpool pools' },
+        data: { value: 'DIR', help: 'directory for the data (else ROCKPOOL_DATA)' },
+        timeout: { value: 'SECONDS', help: 'give up after this time' },
+      },
+      run: async () => 0,
+    }),
+  );
+  t.match(words, {
     options: [
       { name: '--to', summary: 'the pool', value: { kind: 'other' } },
       { name: '--data', summary: 'directory for the data', value: { kind: 'directory' } },
@@ -117,5 +120,5 @@ t.test('options and arguments are read from the usage text', async (t) => {
     ],
     arguments: [{ name: 'FILE', kind: 'file' }],
   });
-  t.equal(read.options.length, 3);
+  t.equal(words.options.length, 3);
 });

@@ -1,6 +1,6 @@
 // Writes the completion script for bash.
 
-import type { CommandWords, Value } from './read-usage.ts';
+import type { CommandWords, Value } from './command-words.ts';
 
 export function bashScript(commands: readonly CommandWords[]): string {
   return `# Completes the arguments of rockpool in bash.

@@ -1,12 +1,12 @@
 // `rockpool completion`: prints a script with which a shell completes the arguments of `rockpool`.
 
-import { type CommandContext, type CommandGroup, type Subcommand, UsageError } from '../command.ts';
+import { type CommandGroup, type Subcommand, UsageError } from '../command.ts';
+import { command } from '../declare-command.ts';
 import { COMMAND_PATH } from '../installation.ts';
-import { readArguments } from '../read-options.ts';
 import { shellWord } from '../shell-word.ts';
 import { bashScript } from './bash.ts';
+import { type CommandWords, wordsOf } from './command-words.ts';
 import { fishScript } from './fish.ts';
-import { type CommandWords, readUsage } from './read-usage.ts';
 import { zshScript } from './zsh.ts';
 
 const SCRIPTS = new Map([
@@ -20,29 +20,27 @@ const COMMAND = shellWord(COMMAND_PATH).replaceAll("'", "'\\''");
 
 /** `load` returns all commands of `rockpool`. */
 export function completionCommand(load: () => Promise<readonly CommandGroup[]>): Subcommand {
-  return {
+  return command({
     name: 'completion',
     summary: 'completes these commands when you press Tab in your shell',
-    usage: [
-      'rockpool completion bash|zsh|fish',
-      '',
+    forms: ['bash|zsh|fish'],
+    about: [
       'Prints a script for the shell. To switch completion on, for new shells:',
       '',
       `  bash  echo 'eval "$(${COMMAND} completion bash)"' >>~/.bashrc`,
       `  zsh   echo 'eval "$(${COMMAND} completion zsh)"' >>~/.zshrc`,
       `  fish  echo '${COMMAND} completion fish | source' >>~/.config/fish/config.fish`,
     ].join('\n'),
-    async run({ args, terminal }: CommandContext): Promise<number> {
-      const { positionals } = readArguments(args, {});
+    async run({ terminal, positionals }) {
       const script = SCRIPTS.get(positionals[0] ?? '');
       if (script === undefined || positionals.length > 1) {
         throw new UsageError('name your shell: bash, zsh or fish');
       }
-      const commands = byName((await load()).flatMap((group) => group.commands.map(readUsage)));
+      const commands = byName((await load()).flatMap((group) => group.commands.map(wordsOf)));
       terminal.out(script([...commands, helpCommand(commands)]));
       return 0;
     },
-  };
+  });
 }
 
 /** Two groups may have a command of the same name, with different options. */

@@ -1,6 +1,6 @@
 // Writes the completion script for fish.
 
-import type { CommandWords, Value } from './read-usage.ts';
+import type { CommandWords, Value } from './command-words.ts';
 
 export function fishScript(commands: readonly CommandWords[]): string {
   return `# Completes the arguments of rockpool in fish.

@@ -1,6 +1,6 @@
 // Writes the completion script for zsh.
 
-import type { CommandWords, Value } from './read-usage.ts';
+import type { CommandWords, Value } from './command-words.ts';
 
 export function zshScript(commands: readonly CommandWords[]): string {
   return `#compdef rockpool

@@ -2,9 +2,9 @@
 
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { ALWAYS_ON_OPTIONS, alwaysOnVariables } from '../always-on-options.ts';
-import { type CommandContext, type Environment, type Subcommand, UsageError } from '../command.ts';
-import { readArguments } from '../read-options.ts';
+import { ALWAYS_ON_DECLARATIONS, alwaysOnVariables } from '../always-on-options.ts';
+import { type Environment, type Subcommand, UsageError } from '../command.ts';
+import { command } from '../declare-command.ts';
 import { shellWord } from '../shell-word.ts';
 import { COPIES_OF_NPX, type Machine, thisMachine } from './machine.ts';
 import { type Service, serviceOf, stepsAfterInstall, stepsAfterRemove } from './services.ts';
@@ -17,21 +17,25 @@ const HIDDEN_FROM_NODE = /^\/(home|root|run\/user|tmp|var\/tmp)\//;
 
 /** `machineOf` is for tests. */
 export function serviceCommand(machineOf = thisMachine): Subcommand {
-  return {
+  return command({
     name: 'service',
     summary: 'starts a node or an agent with this machine (systemd)',
-    usage: [
-      'rockpool service install|remove [node|agent] [--always-on] [--no-always-on] [--for-everybody] [--disk-limit SIZE]',
-      '',
-      '  agent  a service of yours, which runs as you (the default)',
-      '  node   a service of the system, with a user of its own; only root installs it (the default for root)',
-      '',
+    forms: [
+      'install|remove [node|agent] [--always-on] [--no-always-on] [--for-everybody] [--disk-limit]',
+    ],
+    terms: {
+      agent: 'a service of yours, which runs as you (the default)',
+      node: 'a service of the system, with a user of its own; only root installs it (the default for root)',
+    },
+    options: {
+      ...ALWAYS_ON_DECLARATIONS,
+    },
+    notes: [
       'The ROCKPOOL_ variables that are set now become the first settings of the service.',
-      'The options are for installing an agent: see rockpool help agent. They change an installed service too.',
+      'The options are for installing an agent. They change an installed service too.',
     ].join('\n'),
-    async run({ args, env, terminal }: CommandContext): Promise<number> {
+    async run({ env, terminal, options: values, positionals }) {
       const machine = machineOf(env);
-      const { values, positionals } = readArguments(args, ALWAYS_ON_OPTIONS);
       const chosen = alwaysOnVariables(values);
       const [action, kind = machine.isRoot ? 'node' : 'agent', ...more] = positionals;
       if (action !== 'install' && action !== 'remove') {
@@ -58,7 +62,7 @@ export function serviceCommand(machineOf = thisMachine): Subcommand {
       );
       return 0;
     },
-  };
+  });
 }
 
 function problemWith({ kind, unit }: Service, machine: Machine): string | undefined {

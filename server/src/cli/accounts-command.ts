@@ -1,12 +1,6 @@
 // `rockpool accounts`: lists the accounts, suspends and resumes them, and sets who may create one.
 
-import {
-  type CommandContext,
-  readArguments,
-  type Subcommand,
-  type Terminal,
-  UsageError,
-} from '@rockpool/cli';
+import { command, type Terminal, UsageError } from '@rockpool/cli';
 import { USER_DEVICES_MAX, USER_POOLS_MAX } from '@rockpool/protocol';
 import {
   askAccountChange,
@@ -21,37 +15,47 @@ import { startedNodeDirectory } from './wait-for-start.ts';
 
 const ID = /^[0-9a-f]{16}$/;
 
-export const accountsCommand: Subcommand = {
+export const accountsCommand = command({
   name: 'accounts',
   summary: 'lists accounts, suspends and resumes them, and sets who may create one',
-  usage: [
-    'rockpool accounts [--json]',
-    'rockpool accounts suspend|resume|promote|demote ID…',
-    'rockpool accounts settings [--register WHO] [--devices N] [--pools N] [--json]',
-    '',
+  forms: [
+    '[--json]',
+    'suspend|resume|promote|demote ID…',
+    'settings [--register] [--devices] [--pools] [--json]',
+  ],
+  about:
     'Servers know no names: people find the id of their account under "Your devices and account".',
-    '',
-    '  suspend         no node lets the devices of the account in. What is on them stays, and conversations that are open',
-    '                  between devices go on',
-    '  resume          lets them in again',
-    '  promote         makes it an administrator, who sees nodes and accounts in the web client, suspends, and changes settings',
-    '  demote          ends that',
-    '  settings        shows who may create an account and how much each may have, or changes it for the whole cluster',
-    '  --register WHO  admin: only with a link of rockpool invite; invited: also with an invite to a pool; everybody',
-    `  --devices N     devices that each account may have, at most ${USER_DEVICES_MAX}; more than that stay signed in`,
-    `  --pools N       pools that each account may be in, at most ${USER_POOLS_MAX}; nobody loses one`,
-    '  --data DIR      the data directory of a running node (else ROCKPOOL_DATA)',
-    '  --json          prints JSON; for the list one object a line',
-  ].join('\n'),
-  async run(context: CommandContext): Promise<number> {
-    const { args, terminal } = context;
-    const { values, positionals } = readArguments(args, {
-      register: { type: 'string', default: '' },
-      devices: { type: 'string', default: '' },
-      pools: { type: 'string', default: '' },
-      json: { type: 'boolean', default: false },
-      data: { type: 'string' },
-    });
+  terms: {
+    suspend:
+      'no node lets the devices of the account in. What is on them stays, and conversations that are open between devices go on',
+    resume: 'lets them in again',
+    promote:
+      'makes it an administrator, who sees nodes and accounts in the web client, suspends, and changes settings',
+    demote: 'ends that',
+    settings:
+      'shows who may create an account and how much each may have, or changes it for the whole cluster',
+  },
+  options: {
+    register: {
+      value: 'WHO',
+      help: 'admin: only with a link of rockpool invite; invited: also with an invite to a pool; everybody',
+      default: '',
+    },
+    devices: {
+      value: 'N',
+      help: `devices that each account may have, at most ${USER_DEVICES_MAX}; more than that stay signed in`,
+      default: '',
+    },
+    pools: {
+      value: 'N',
+      help: `pools that each account may be in, at most ${USER_POOLS_MAX}; nobody loses one`,
+      default: '',
+    },
+    data: { value: 'DIR', help: 'the data directory of a running node (else ROCKPOOL_DATA)' },
+    json: { help: 'prints JSON; for the list one object a line', default: false },
+  },
+  async run(context) {
+    const { terminal, options: values, positionals } = context;
     const { register, devices, pools, json } = values;
     const [word, ...ids] = positionals;
     const changes = { register, devices, pools };
@@ -89,7 +93,7 @@ export const accountsCommand: Subcommand = {
       return 1;
     }
   },
-};
+});
 
 function checkSettings(changes: { register: string; devices: string; pools: string }): void {
   const { register, devices, pools } = changes;

@@ -1,27 +1,25 @@
 // `rockpool audit`: shows who changed what by a command at the nodes of this machine.
 
 import { accessSync, constants } from 'node:fs';
-import { type CommandContext, readOptions, type Subcommand } from '@rockpool/cli';
+import { command } from '@rockpool/cli';
 import { type AuditEntry, readAuditLog } from '../control/audit-log.ts';
 import { operatorMessage } from '../operator-errors.ts';
 import { nodeDirectories } from './data-directory.ts';
 
-export const auditCommand: Subcommand = {
+export const auditCommand = command({
   name: 'audit',
   summary: 'shows who changed what by a command on this machine',
-  usage: [
-    'rockpool audit [--json] [--data DIR]',
-    '',
+  forms: ['[--json] [--data]'],
+  about:
     'Each node keeps the commands that it was asked to run, in audit.log of its data directory: at least the newest 3,000.',
-    '',
-    '  --data DIR  the data directory of a node, which need not run (else ROCKPOOL_DATA)',
-    '  --json      prints one JSON object a line',
-  ].join('\n'),
-  run({ args, env, terminal }: CommandContext): Promise<number> {
-    const { json, data } = readOptions(args, {
-      json: { type: 'boolean' },
-      data: { type: 'string' },
-    });
+  options: {
+    data: {
+      value: 'DIR',
+      help: 'the data directory of a node, which need not run (else ROCKPOOL_DATA)',
+    },
+    json: { help: 'prints one JSON object a line' },
+  },
+  run({ env, terminal, options: { json, data } }) {
     const directories = nodeDirectories(env, data);
     const unread = directories.find((directory) => !isReadable(directory));
     if (unread !== undefined) {
@@ -36,7 +34,7 @@ export const auditCommand: Subcommand = {
     if (entries.length === 0) terminal.error('No command has changed anything yet.');
     return Promise.resolve(0);
   },
-};
+});
 
 function isReadable(directory: string): boolean {
   try {

@@ -2,13 +2,7 @@
 
 import { resolve } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import {
-  type CommandContext,
-  readArguments,
-  type Subcommand,
-  type Terminal,
-  UsageError,
-} from '@rockpool/cli';
+import { type CommandContext, command, type Terminal, UsageError } from '@rockpool/cli';
 import { contentsText } from '../backup/backup-contents.ts';
 import { backupFailure, exists, writeBackup, writeBackupFile } from '../backup/backup-file.ts';
 import { makeKey } from '../backup/backup-key.ts';
@@ -17,27 +11,23 @@ import { OperatorFailure, operatorMessage } from '../operator-errors.ts';
 import { BackupProgress, sizeOf } from './backup-progress.ts';
 import { startedNodeDirectory } from './wait-for-start.ts';
 
-export const backupCommand: Subcommand = {
+export const backupCommand = command({
   name: 'backup',
   summary: 'writes a backup of the running cluster to a file',
-  usage: [
-    'rockpool backup FILE [--data DIR]',
-    'rockpool backup --new-key [--print]',
-    '',
-    '  FILE        a new file, or - for standard output',
-    '  --data DIR  the data directory of a running node (else ROCKPOOL_DATA)',
-    '  --new-key   makes a key pair: nodes get the public key, and only the secret key can read their backups',
-    '  --print     prints the secret key even if the output is not a terminal',
-    '',
-    'The file is encrypted if a node of the cluster has a ROCKPOOL_BACKUP_KEY.',
-  ].join('\n'),
-  async run(context: CommandContext): Promise<number> {
-    const { args, terminal } = context;
-    const { values, positionals } = readArguments(args, {
-      data: { type: 'string' },
-      'new-key': { type: 'boolean' },
-      print: { type: 'boolean' },
-    });
+  forms: ['FILE [--data]', '--new-key [--print]'],
+  terms: {
+    FILE: 'a new file, or - for standard output',
+  },
+  options: {
+    data: { value: 'DIR', help: 'the data directory of a running node (else ROCKPOOL_DATA)' },
+    'new-key': {
+      help: 'makes a key pair: nodes get the public key, and only the secret key can read their backups',
+    },
+    print: { help: 'prints the secret key even if the output is not a terminal' },
+  },
+  notes: 'The file is encrypted if a node of the cluster has a ROCKPOOL_BACKUP_KEY.',
+  async run(context) {
+    const { terminal, options: values, positionals } = context;
     const [name, ...more] = positionals;
     if (values['new-key'] === true) {
       if (name !== undefined) throw new UsageError('--new-key writes no backup: leave out FILE');
@@ -73,7 +63,7 @@ export const backupCommand: Subcommand = {
       return 1;
     }
   },
-};
+});
 
 async function backupKeyAt(dataDir: string): Promise<string | undefined> {
   const silent = (await askPeers(dataDir)).find(({ figures }) => figures === undefined);

@@ -1,7 +1,7 @@
 // `rockpool branches`: after a restore, devices may bring back two histories of one account or pool. Where no rule decides between
 // them, the operator chooses here.
 
-import { type CommandContext, readOptions, type Subcommand } from '@rockpool/cli';
+import { command } from '@rockpool/cli';
 import { askBranchChoice, askBranches, ControlError } from '../control/control-client.ts';
 import type { BranchesAnswer, UndecidedChain } from '../control/control-messages.ts';
 import { chainsOf } from '../phrases.ts';
@@ -10,23 +10,17 @@ import { startedNodeDirectory } from './wait-for-start.ts';
 /** Characters of a hash that are printed: enough to be unique, and short enough to type. */
 const HASH_CHARACTERS_SHOWN = 16;
 
-export const branchesCommand: Subcommand = {
+export const branchesCommand = command({
   name: 'branches',
   summary: 'lists accounts and pools with two histories after a restore, and chooses one of them',
-  usage: [
-    'rockpool branches [--take HASH] [--json] [--data DIR]',
-    '',
-    '  --take HASH  chooses the history that is listed with this hash',
-    '  --data DIR   the data directory of a running node (else ROCKPOOL_DATA)',
-    '  --json       prints one JSON object',
-  ].join('\n'),
-  async run(context: CommandContext): Promise<number> {
-    const { args, terminal } = context;
-    const options = readOptions(args, {
-      take: { type: 'string' },
-      json: { type: 'boolean' },
-      data: { type: 'string' },
-    });
+  forms: ['[--take] [--json] [--data]'],
+  options: {
+    take: { value: 'HASH', help: 'chooses the history that is listed with this hash' },
+    data: { value: 'DIR', help: 'the data directory of a running node (else ROCKPOOL_DATA)' },
+    json: { help: 'prints one JSON object' },
+  },
+  async run(context) {
+    const { terminal, options } = context;
     const data = await startedNodeDirectory(
       context,
       options.data,
@@ -49,7 +43,7 @@ export const branchesCommand: Subcommand = {
       return 1;
     }
   },
-};
+});
 
 function branchesText({ undecided, more, overruled }: BranchesAnswer): string {
   const lines = undecided.flatMap(chainText);

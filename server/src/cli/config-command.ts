@@ -1,13 +1,7 @@
 // `rockpool config`: prints the settings that a node would start with, or everything that is wrong with them. Starts nothing.
 
 import { existsSync } from 'node:fs';
-import {
-  type CommandContext,
-  type Environment,
-  readOptions,
-  type Subcommand,
-  type Terminal,
-} from '@rockpool/cli';
+import { command, type Environment, type Terminal } from '@rockpool/cli';
 import { type Config, loadConfig } from '../config.ts';
 import { VARIABLES, type VariableName } from '../config-variables.ts';
 import { OperatorFailure, operatorMessage } from '../operator-errors.ts';
@@ -26,24 +20,20 @@ export interface SettingInForce {
   readonly source: 'environment' | 'file' | 'default';
 }
 
-export const configCommand: Subcommand = {
+export const configCommand = command({
   name: 'config',
   summary: 'shows the settings that a node would start with, or what is wrong with them',
-  usage: [
-    'rockpool config [--json] [--dotenv FILE]',
-    '',
-    '  --json         prints one JSON object',
-    '  --dotenv FILE  the .env beside a compose file: shows only the settings that the compose file passes on, and also',
-    '                 reports names that it does not pass on, and values that the front door or the relay cannot use',
-    '',
-    'Starts nothing. Exit code 1 if a node would refuse the settings.',
-  ].join('\n'),
-  async run({ args, env, terminal }: CommandContext): Promise<number> {
+  forms: ['[--json] [--dotenv]'],
+  options: {
+    json: { help: 'prints one JSON object' },
+    dotenv: {
+      value: 'FILE',
+      help: 'the .env beside a compose file: shows only the settings that the compose file passes on, and also reports names that it does not pass on, and values that the front door or the relay cannot use',
+    },
+  },
+  notes: 'Starts nothing. Exit code 1 if a node would refuse the settings.',
+  async run({ env, terminal, options: { json = false, dotenv } }) {
     // Not called "--env-file", because Node would take that option for itself in any position.
-    const { json = false, dotenv } = readOptions(args, {
-      json: { type: 'boolean' },
-      dotenv: { type: 'string' },
-    });
     const loaded = loadConfig(env);
     const found = [
       ...(dotenv === undefined ? [] : composeProblems(dotenv, env)),
@@ -66,7 +56,7 @@ export const configCommand: Subcommand = {
     }
     return problems.length === 0 ? 0 : 1;
   },
-};
+});
 
 /** Reads the secret to check it, but never prints it. */
 function relayProblems(

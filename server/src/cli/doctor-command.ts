@@ -1,13 +1,7 @@
 // `rockpool doctor` on a server: checks a running node, and its public host name as clients meet it.
 
 import { existsSync } from 'node:fs';
-import {
-  type CommandContext,
-  type Environment,
-  readOptions,
-  type Subcommand,
-  UsageError,
-} from '@rockpool/cli';
+import { command, type Environment, UsageError } from '@rockpool/cli';
 import { askFacts, askPeers, ControlError } from '../control/control-client.ts';
 import { type Finding, findingsText } from '../findings/finding.ts';
 import { undecided } from '../findings/next-step.ts';
@@ -24,27 +18,24 @@ const CONTAINER_FILES = ['/.dockerenv', '/run/.containerenv'];
 /** deploy/guard makes it while the services run with former settings. */
 const FALLBACK_FILE = '/settings/fallback';
 
-export const doctorCommand: Subcommand = {
+export const doctorCommand = command({
   name: 'doctor',
   summary: 'checks a running node and its public host name, and says what to do',
-  usage: [
-    'rockpool doctor [--data DIR] [--json]',
-    'rockpool doctor --host NAME [--stun URLS] [--json]',
-    '',
-    '  --data DIR   the data directory of a running node (else ROCKPOOL_DATA)',
-    '  --host NAME  checks only addresses, certificates, clocks, cluster and STUN of this host name; needs no node',
-    '  --stun URLS  with --host: its STUN servers, separated by commas, or none (else stun:NAME:3478)',
-    '  --json       prints one JSON object',
-    '',
-    'Exit code 1 if there is a problem. The report names no secret, account or pool.',
-  ].join('\n'),
-  async run({ args, env, terminal }: CommandContext): Promise<number> {
-    const { host, stun, data, json } = readOptions(args, {
-      host: { type: 'string' },
-      stun: { type: 'string' },
-      data: { type: 'string' },
-      json: { type: 'boolean' },
-    });
+  forms: ['[--data] [--json]', '--host [--stun] [--json]'],
+  options: {
+    data: { value: 'DIR', help: 'the data directory of a running node (else ROCKPOOL_DATA)' },
+    host: {
+      value: 'NAME',
+      help: 'checks only addresses, certificates, clocks, cluster and STUN of this host name; needs no node',
+    },
+    stun: {
+      value: 'URLS',
+      help: 'with --host: its STUN servers, separated by commas, or none (else stun:NAME:3478)',
+    },
+    json: { help: 'prints one JSON object' },
+  },
+  notes: 'Exit code 1 if there is a problem. The report names no secret, account or pool.',
+  async run({ env, terminal, options: { host, stun, data, json } }) {
     if (stun !== undefined && host === undefined) throw new UsageError('--stun needs --host');
     try {
       const findings =
@@ -60,7 +51,7 @@ export const doctorCommand: Subcommand = {
       return 1;
     }
   },
-};
+});
 
 export function refusedSettings(env: Environment, file = FALLBACK_FILE): readonly Finding[] {
   if (!isInCompose(env) || !existsSync(file)) return [];

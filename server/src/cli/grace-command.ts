@@ -1,23 +1,21 @@
 // `rockpool grace`: the grace period after a restore or recovery, in which devices bring back changes that the cluster lost.
 
-import { type CommandContext, readOptions, type Subcommand } from '@rockpool/cli';
+import { command } from '@rockpool/cli';
 import { askGraceEnd, askStatus, ControlError } from '../control/control-client.ts';
 import { graceLines } from './grace-period.ts';
 import { startedNodeDirectory } from './wait-for-start.ts';
 
-export const graceCommand: Subcommand = {
+export const graceCommand = command({
   name: 'grace',
   summary:
     'shows or ends the grace period after a restore, in which devices bring back lost changes',
-  usage: [
-    'rockpool grace [--end] [--data DIR]',
-    '',
-    '  --end       ends the period now: changes that no device has brought back yet are lost',
-    '  --data DIR  the data directory of a running node (else ROCKPOOL_DATA)',
-  ].join('\n'),
-  async run(context: CommandContext): Promise<number> {
-    const { args, terminal } = context;
-    const options = readOptions(args, { end: { type: 'boolean' }, data: { type: 'string' } });
+  forms: ['[--end] [--data]'],
+  options: {
+    end: { help: 'ends the period now: changes that no device has brought back yet are lost' },
+    data: { value: 'DIR', help: 'the data directory of a running node (else ROCKPOOL_DATA)' },
+  },
+  async run(context) {
+    const { terminal, options } = context;
     const data = await startedNodeDirectory(
       context,
       options.data,
@@ -45,4 +43,4 @@ export const graceCommand: Subcommand = {
       return 1;
     }
   },
-};
+});

@@ -13,10 +13,10 @@ const HOUR_MS = 3_600_000;
 const GRACE_HOURS = '24';
 const HOURS_MAX = GRACE_MAX_MS / HOUR_MS;
 
-export const GRACE_USAGE = [
-  '  --grace HOURS how long devices may bring back changes that the cluster lacks; in this time',
-  `                new changes are refused. 0 to ${HOURS_MAX} [${GRACE_HOURS}]; 0 only if nothing is missing`,
-].join('\n');
+export const GRACE_OPTION = {
+  value: 'HOURS',
+  help: `how long devices may bring back changes that the cluster lacks; in this time new changes are refused. 0 to ${HOURS_MAX} [${GRACE_HOURS}]; 0 only if nothing is missing`,
+} as const;
 
 export function readGrace(text = GRACE_HOURS): number {
   const hours = /^\d{1,3}(\.\d{1,3})?$/.test(text) ? Number(text) : Number.NaN;

@@ -1,12 +1,6 @@
 // `rockpool init`: creates a cluster. If the cluster exists it changes nothing, so that a service can run it before every start.
 
-import {
-  type CommandContext,
-  type Environment,
-  readOptions,
-  type Subcommand,
-  UsageError,
-} from '@rockpool/cli';
+import { command, type Environment, UsageError } from '@rockpool/cli';
 import { type InitNode, initCluster, isInitialised, NodeError } from '@rockpool/cluster';
 import { LEVEL } from '@rockpool/protocol';
 import { loadConfig } from '../config.ts';
@@ -20,27 +14,22 @@ import { writeRelay } from './write-relay.ts';
 
 export const SINGLE_NODE: InitNode = { name: '1', peerAddress: '127.0.0.1:7400' };
 
-export const initCommand: Subcommand = {
+export const initCommand = command({
   name: 'init',
   summary: 'makes a new cluster of one or three nodes in empty data directories',
-  usage: [
-    'rockpool init [--data DIR] [--nodes NAME=HOST:PORT,NAME=HOST:PORT,NAME=HOST:PORT] [--if-first] [--new]',
-    '',
-    '  --data DIR    directory for the data (else ROCKPOOL_DATA)',
-    '  --nodes LIST  where the nodes reach each other; their directories are DIR/node-NAME.',
-    '                Without this option, one node in DIR itself.',
-    '  --if-first    makes no cluster if ROCKPOOL_HOST leads to one, or to several machines',
-    '  --new         makes one even if ROCKPOOL_BACKUP_DIR has backups, or DIR has other nodes',
-    '',
+  forms: ['[--data] [--nodes] [--if-first] [--new]'],
+  options: {
+    data: { value: 'DIR', help: 'directory for the data (else ROCKPOOL_DATA)' },
+    nodes: {
+      value: 'LIST',
+      help: 'where the nodes reach each other, as NAME=HOST:PORT,NAME=HOST:PORT,NAME=HOST:PORT; their directories are DIR/node-NAME. Without this option, one node in DIR itself.',
+    },
+    'if-first': { help: 'makes no cluster if ROCKPOOL_HOST leads to one, or to several machines' },
+    new: { help: 'makes one even if ROCKPOOL_BACKUP_DIR has backups, or DIR has other nodes' },
+  },
+  notes:
     'With ROCKPOOL_RELAY=yes this command also writes the configuration of the relay into ROCKPOOL_RELAY_DIR.',
-  ].join('\n'),
-  async run({ args, env, terminal }: CommandContext): Promise<number> {
-    const options = readOptions(args, {
-      data: { type: 'string' },
-      nodes: { type: 'string' },
-      'if-first': { type: 'boolean' },
-      new: { type: 'boolean' },
-    });
+  async run({ env, terminal, options }) {
     const data = dataDirectory(env, options.data);
     const nodes = options.nodes === undefined ? [SINGLE_NODE] : readNodes(options.nodes);
     const single = options.nodes === undefined;
@@ -78,7 +67,7 @@ export const initCommand: Subcommand = {
       return 1;
     }
   },
-};
+});
 
 async function newClusterProblem(
   env: Environment,

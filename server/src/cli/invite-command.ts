@@ -1,29 +1,24 @@
 // `rockpool invite --first-admin`: creates a one-time link for the first administrator. The link is a secret, so it is printed only
 // to a terminal unless --print is given: otherwise it could end up in a log.
 
-import { type CommandContext, readOptions, type Subcommand, UsageError } from '@rockpool/cli';
+import { command, UsageError } from '@rockpool/cli';
 import { askFirstAdminInvite, ControlError } from '../control/control-client.ts';
 import { operatorMessage } from '../operator-errors.ts';
 import { startedNodeDirectory } from './wait-for-start.ts';
 
-export const inviteCommand: Subcommand = {
+export const inviteCommand = command({
   name: 'invite',
   summary: 'makes a one-time link for the first administrator',
-  usage: [
-    'rockpool invite --first-admin [--data DIR] [--print]',
-    '',
+  forms: ['--first-admin [--data] [--print]'],
+  about:
     'Once there is an administrator, a link makes an ordinary account: see rockpool accounts promote.',
-    '',
-    '  --data DIR  the data directory of a running node (else ROCKPOOL_DATA)',
-    '  --print     prints the link even if the output is not a terminal (it is a secret)',
-  ].join('\n'),
-  async run(context: CommandContext): Promise<number> {
-    const { args, terminal } = context;
-    const options = readOptions(args, {
-      'first-admin': { type: 'boolean' },
-      data: { type: 'string' },
-      print: { type: 'boolean' },
-    });
+  options: {
+    'first-admin': { help: 'the link makes the first account, which is an administrator' },
+    data: { value: 'DIR', help: 'the data directory of a running node (else ROCKPOOL_DATA)' },
+    print: { help: 'prints the link even if the output is not a terminal (it is a secret)' },
+  },
+  async run(context) {
+    const { terminal, options } = context;
     if (options['first-admin'] !== true) throw new UsageError('--first-admin is missing');
     if (!terminal.interactive && options.print !== true) {
       const words =
@@ -44,4 +39,4 @@ export const inviteCommand: Subcommand = {
       return 1;
     }
   },
-};
+});

@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type CommandContext, readArguments, type Subcommand, UsageError } from '@rockpool/cli';
+import { command, UsageError } from '@rockpool/cli';
 import { admitByToken, isInitialised, joinCluster, NodeError } from '@rockpool/cluster';
 import { OperatorFailure, operatorMessage } from '../operator-errors.ts';
 import { isInCompose } from '../turn/compose-services.ts';
@@ -16,27 +16,23 @@ const NODES_MAX = 64;
 /** In the data directory: the digest of the token by which the node joined. */
 const TOKEN_FILE = 'joined-by';
 
-export const joinCommand: Subcommand = {
+export const joinCommand = command({
   name: 'join',
   summary: 'adds this machine to a running cluster, with a token from rockpool token',
-  usage: [
-    'rockpool join TOKEN --peer-address HOST:PORT [--name NAME] [--data DIR] [--once]',
-    '',
-    '  --peer-address HOST:PORT  where the other nodes reach this one',
-    '  --name NAME               a new name for this node: letters, digits, dashes (else the next free number)',
-    '  --data DIR                an empty directory for its data (else ROCKPOOL_DATA)',
-    '  --once                    before each start of a service: writes the files of the relay, and joins if there is no node yet.',
-    '                            If there is one, TOKEN must be the one by which it joined, or empty.',
-    '',
-    'Then start the new node: rockpool node.',
-  ].join('\n'),
-  async run({ args, env, terminal }: CommandContext): Promise<number> {
-    const { values, positionals } = readArguments(args, {
-      name: { type: 'string' },
-      'peer-address': { type: 'string' },
-      data: { type: 'string' },
-      once: { type: 'boolean' },
-    });
+  forms: ['TOKEN --peer-address [--name] [--data] [--once]'],
+  options: {
+    'peer-address': { value: 'HOST:PORT', help: 'where the other nodes reach this one' },
+    name: {
+      value: 'NAME',
+      help: 'a new name for this node: letters, digits, dashes (else the next free number)',
+    },
+    data: { value: 'DIR', help: 'an empty directory for its data (else ROCKPOOL_DATA)' },
+    once: {
+      help: 'before each start of a service: writes the files of the relay, and joins if there is no node yet. If there is one, TOKEN must be the one by which it joined, or empty.',
+    },
+  },
+  notes: 'Then start the new node: rockpool node.',
+  async run({ env, terminal, options: values, positionals }) {
     const { name, 'peer-address': peerAddress } = values;
     const [token, ...more] = positionals;
     if (token === undefined || more.length > 0)
@@ -88,7 +84,7 @@ export const joinCommand: Subcommand = {
       return 1;
     }
   },
-};
+});
 
 type Admit = ReturnType<typeof admitByToken>;
 

@@ -1,7 +1,7 @@
 // `rockpool may-stop`: tells a script such as deploy/apply whether the cluster keeps its majority without a node.
 
 import { setTimeout as pause } from 'node:timers/promises';
-import { type CommandContext, readOptions, type Subcommand } from '@rockpool/cli';
+import { command } from '@rockpool/cli';
 import type { ClusterStatus } from '@rockpool/cluster';
 import { askStatus, ControlError } from '../control/control-client.ts';
 import { mayBeRunning } from '../control/start-signal.ts';
@@ -12,17 +12,15 @@ import { dataDirectory } from './data-directory.ts';
 /** Enough for a node that has just restarted to connect again. */
 const WAIT_SECONDS = 15;
 
-export const mayStopCommand: Subcommand = {
+export const mayStopCommand = command({
   name: 'may-stop',
   summary: 'fails if a node is needed for the majority because others are away',
-  usage: [
-    'rockpool may-stop [--wait] [--data DIR]',
-    '',
-    `  --wait      gives the others ${WAIT_SECONDS} s to come back`,
-    '  --data DIR  the data directory of the node (else ROCKPOOL_DATA)',
-  ].join('\n'),
-  async run({ args, env, terminal }: CommandContext): Promise<number> {
-    const options = readOptions(args, { data: { type: 'string' }, wait: { type: 'boolean' } });
+  forms: ['[--wait] [--data]'],
+  options: {
+    wait: { help: `gives the others ${WAIT_SECONDS} s to come back` },
+    data: { value: 'DIR', help: 'the data directory of the node (else ROCKPOOL_DATA)' },
+  },
+  async run({ env, terminal, options }) {
     const data = dataDirectory(env, options.data);
     let problem = await problemAt(data);
     for (let left = options.wait ? WAIT_SECONDS : 0; problem && left > 0; left -= 1) {
@@ -33,7 +31,7 @@ export const mayStopCommand: Subcommand = {
     terminal.error(problem);
     return 1;
   },
-};
+});
 
 async function problemAt(dataDir: string): Promise<string | undefined> {
   try {

@@ -1,6 +1,6 @@
 // `rockpool node`: runs one node until the process is asked to stop.
 
-import { type CommandContext, type Subcommand, UsageError } from '@rockpool/cli';
+import { type CommandContext, command } from '@rockpool/cli';
 import { NodeError } from '@rockpool/cluster';
 import { loadConfig } from '../config.ts';
 import { VARIABLES } from '../config-variables.ts';
@@ -11,12 +11,11 @@ import { printProblems } from './config-command.ts';
 
 const NAME_COLUMNS = Math.max(...Object.keys(VARIABLES).map((name) => name.length));
 
-export const nodeCommand: Subcommand = {
+export const nodeCommand = command({
   name: 'node',
   summary: 'runs one node of a cluster (configured by environment or file)',
-  usage: [
-    'rockpool node',
-    '',
+  forms: [''],
+  about: [
     'Settings, from the environment or the JSON file that ROCKPOOL_CONFIG names:',
     '',
     ...Object.entries(VARIABLES).map(([name, { initial, means }]) => {
@@ -24,7 +23,6 @@ export const nodeCommand: Subcommand = {
     }),
   ].join('\n'),
   async run(context: CommandContext): Promise<number> {
-    if (context.args.length > 0) throw new UsageError('rockpool node takes no options');
     const loaded = loadConfig(context.env);
     if (!loaded.ok) {
       printProblems(context.terminal, loaded.problems);
@@ -58,7 +56,7 @@ export const nodeCommand: Subcommand = {
       endSignal();
     }
   },
-};
+});
 
 function startFailure(error: unknown): string {
   if (error instanceof NodeError && error.code === 'NODE_NOT_INITIALISED') {

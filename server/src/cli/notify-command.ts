@@ -3,14 +3,7 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import {
-  type CommandContext,
-  readOptions,
-  readPort,
-  readShortFile,
-  type Subcommand,
-  UsageError,
-} from '@rockpool/cli';
+import { command, readPort, readShortFile, UsageError } from '@rockpool/cli';
 import { type Bytes, fromBase64url, toBase64url } from '@rockpool/protocol';
 import { parsePushServices } from '../push-services.ts';
 import { Problem, parseAddress, parseLogFormat, parseProxies } from '../setting-values.ts';
@@ -18,32 +11,43 @@ import { Problem, parseAddress, parseLogFormat, parseProxies } from '../setting-
 const SECRET_BYTES = 32;
 const KEY_FILE_BYTES_MAX = 1024;
 
-export const notifyCommand: Subcommand = {
+export const notifyCommand = command({
   name: 'notify',
   summary: 'runs only the service that passes notifications on to browsers',
-  usage: [
-    'rockpool notify --contact URL [--key-file notify.key] [--address 127.0.0.1] [--port 8070]',
-    '                [--push-services known] [--trusted-proxies loopback]',
-    '',
-    '  --contact          mailto: or https: address at which push services can reach you',
-    '  --key-file         made at the first start; with another key, browsers have to subscribe anew',
-    '  --address          IP address to listen on, behind a proxy that has the certificate',
-    '  --port             port to listen on',
-    '  --push-services    known (Google, Mozilla, Apple, Microsoft) and further origins, separated by commas',
-    '  --trusted-proxies  addresses or networks of proxies whose X-Forwarded-For is used',
-    '',
+  forms: ['--contact [--key-file] [--address] [--port] [--push-services] [--trusted-proxies]'],
+  options: {
+    contact: {
+      value: 'URL',
+      help: 'mailto: or https: address at which push services can reach you',
+      default: '',
+    },
+    'key-file': {
+      value: 'FILE',
+      help: 'made at the first start; with another key, browsers have to subscribe anew (default: notify.key)',
+      default: 'notify.key',
+    },
+    address: {
+      value: 'IP',
+      help: 'IP address to listen on, behind a proxy that has the certificate (default: 127.0.0.1)',
+      default: '127.0.0.1',
+    },
+    port: { value: 'PORT', help: 'port to listen on (default: 8070)', default: '8070' },
+    'push-services': {
+      value: 'LIST',
+      help: 'known (Google, Mozilla, Apple, Microsoft) and further origins, separated by commas (default: known)',
+      default: 'known',
+    },
+    'trusted-proxies': {
+      value: 'LIST',
+      help: 'addresses or networks of proxies whose X-Forwarded-For is used (default: loopback)',
+      default: 'loopback',
+    },
+  },
+  notes: [
     'It serves any number of clusters, whose nodes name it in ROCKPOOL_NOTIFY_SERVICE. It can read no message.',
     'Warnings are JSON lines, or text with ROCKPOOL_LOG_FORMAT=text.',
   ].join('\n'),
-  async run({ args, env, terminal, stopped }: CommandContext): Promise<number> {
-    const options = readOptions(args, {
-      contact: { type: 'string', default: '' },
-      'key-file': { type: 'string', default: 'notify.key' },
-      address: { type: 'string', default: '127.0.0.1' },
-      port: { type: 'string', default: '8070' },
-      'push-services': { type: 'string', default: 'known' },
-      'trusted-proxies': { type: 'string', default: 'loopback' },
-    });
+  async run({ env, terminal, stopped, options }) {
     const { contact } = options;
     if (!/^(mailto:[^\s@]+@|https:\/\/)[^\s@]+$/.test(contact))
       throw new UsageError('--contact must be an address such as mailto:you@example.org');
@@ -78,7 +82,7 @@ export const notifyCommand: Subcommand = {
     await app.close();
     return 0;
   },
-};
+});
 
 function valid<T>(name: string, value: T | Problem): T {
   if (value instanceof Problem) throw new UsageError(`${name} ${value.words}`);

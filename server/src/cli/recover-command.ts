@@ -1,13 +1,7 @@
 // `rockpool recover`: creates a new cluster from one node when a majority of the disks is lost for good.
 
 import { resolve } from 'node:path';
-import {
-  type CommandContext,
-  readArguments,
-  type Subcommand,
-  type Terminal,
-  UsageError,
-} from '@rockpool/cli';
+import { command, type Terminal, UsageError } from '@rockpool/cli';
 import {
   groupsNewerIn,
   inspectNode,
@@ -20,33 +14,31 @@ import { LEVEL } from '@rockpool/protocol';
 import { operatorMessage } from '../operator-errors.ts';
 import { groupsOf } from '../phrases.ts';
 import { dataDirectory } from './data-directory.ts';
-import { GRACE_USAGE, graceMessage, graceOpening, readGrace } from './grace-period.ts';
+import { GRACE_OPTION, graceMessage, graceOpening, readGrace } from './grace-period.ts';
 
 const CONFIRMATION = 'what is missing is lost';
 const ANSWER_BYTES_MAX = 256;
 
-export const recoverCommand: Subcommand = {
+export const recoverCommand = command({
   name: 'recover',
   summary: 'makes a cluster of one node from the data that is left when most disks are lost',
-  usage: [
-    'rockpool recover --inspect DIR [DIR…]',
-    'rockpool recover [--data DIR] [--yes] [--grace HOURS] [DIR…]',
-    '',
-    '  --inspect   only compares the data of stopped nodes, and says which has the most',
-    '  --data DIR  the data directory of the stopped node to recover (else ROCKPOOL_DATA)',
-    '  DIR…        data directories of the other nodes that are left: the recovery is refused if one of them has newer data',
-    '  --yes       skips the question',
-    GRACE_USAGE,
-    '',
+  forms: ['--inspect DIR [DIR…]', '[--data] [--yes] [--grace] [DIR…]'],
+  terms: {
+    'DIR…':
+      'data directories of the other nodes that are left: the recovery is refused if one of them has newer data',
+  },
+  options: {
+    inspect: { help: 'only compares the data of stopped nodes, and says which has the most' },
+    data: {
+      value: 'DIR',
+      help: 'the data directory of the stopped node to recover (else ROCKPOOL_DATA)',
+    },
+    yes: { help: 'skips the question' },
+    grace: GRACE_OPTION,
+  },
+  notes:
     'Use this command only if a majority of the nodes is lost for good. Never start another node of the old cluster again.',
-  ].join('\n'),
-  async run({ args, env, terminal }: CommandContext): Promise<number> {
-    const { values, positionals } = readArguments(args, {
-      inspect: { type: 'boolean' },
-      data: { type: 'string' },
-      yes: { type: 'boolean' },
-      grace: { type: 'string' },
-    });
+  async run({ env, terminal, options: values, positionals }) {
     const graceMs = readGrace(values.grace);
     const skipsQuestion = values.yes === true;
     const named = positionals.map((name) => resolve(name));
@@ -65,7 +57,7 @@ export const recoverCommand: Subcommand = {
       return 1;
     }
   },
-};
+});
 
 async function recover(
   dataDirs: readonly string[],

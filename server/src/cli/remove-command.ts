@@ -1,22 +1,25 @@
 // `rockpool remove`: removes a node from its cluster, whether it runs or not.
 
-import { type CommandContext, readArguments, type Subcommand, UsageError } from '@rockpool/cli';
+import { command, UsageError } from '@rockpool/cli';
 import { askRemoval } from '../control/control-client.ts';
 import { startedNodeDirectory } from './wait-for-start.ts';
 import { watchDeparture } from './watch-departure.ts';
 
-export const removeCommand: Subcommand = {
+export const removeCommand = command({
   name: 'remove',
   summary: 'removes a node from the cluster for good',
-  usage: [
-    'rockpool remove NODE [--data DIR]',
-    '',
-    '  NODE        name or id of the node to remove; it need not run',
-    '  --data DIR  the data directory of another node, which must run (else ROCKPOOL_DATA)',
-  ].join('\n'),
-  async run(context: CommandContext): Promise<number> {
-    const { args, terminal, stopped } = context;
-    const { values, positionals } = readArguments(args, { data: { type: 'string' } });
+  forms: ['NODE [--data]'],
+  terms: {
+    NODE: 'name or id of the node to remove; it need not run',
+  },
+  options: {
+    data: {
+      value: 'DIR',
+      help: 'the data directory of another node, which must run (else ROCKPOOL_DATA)',
+    },
+  },
+  async run(context) {
+    const { terminal, stopped, options: values, positionals } = context;
     const [node, ...more] = positionals;
     if (node === undefined || more.length > 0) throw new UsageError('give one NODE to remove');
     const data = await startedNodeDirectory(context, values.data, 'ready', [node]);
@@ -28,4 +31,4 @@ export const removeCommand: Subcommand = {
       done: ({ name, id }) => `Node ${name} (${id}) has left the cluster. You can delete its data.`,
     });
   },
-};
+});

@@ -1,30 +1,31 @@
 // `rockpool reload` and `rockpool renew-key`: give running nodes new settings or a new key.
 
 import { basename } from 'node:path';
-import { type CommandContext, readOptions, type Subcommand } from '@rockpool/cli';
+import { type CommandContext, command } from '@rockpool/cli';
 import { askKeyRenewal, askReload, ControlError } from '../control/control-client.ts';
 import { nodeDirectories } from './data-directory.ts';
 
-const DATA_USAGE =
+const DATA_HELP =
   'the data directory of a running node, or one that contains several (else ROCKPOOL_DATA)';
 
-export const reloadCommand: Subcommand = {
+export const reloadCommand = command({
   name: 'reload',
   summary: 'lets a running node read its settings and secrets again',
-  usage: [
-    'rockpool reload [--environment] [--data DIR]',
-    '',
+  forms: ['[--environment] [--data]'],
+  about: [
     'The node reads the file of ROCKPOOL_CONFIG and its secret files, as after SIGHUP. Log level, backups, and STUN and',
     'TURN servers for clients change at once; other changes are named. If a setting is wrong, nothing changes.',
-    '',
-    "  --environment  the ROCKPOOL_ variables of this command replace the node's, until it restarts",
-    `  --data DIR     ${DATA_USAGE}`,
   ].join('\n'),
+  options: {
+    environment: {
+      help: "the ROCKPOOL_ variables of this command replace the node's, until it restarts",
+    },
+    data: { value: 'DIR', help: DATA_HELP },
+  },
   async run(context) {
-    const { data, environment } = readOptions(context.args, {
-      data: { type: 'string' },
-      environment: { type: 'boolean' },
-    });
+    const {
+      options: { data, environment },
+    } = context;
     return await askEach(context, data, async (dataDir) => {
       const { applied, needRestart } = await askReload(
         dataDir,
@@ -37,14 +38,19 @@ export const reloadCommand: Subcommand = {
       ].join('\n');
     });
   },
-};
+});
 
-export const renewKeyCommand: Subcommand = {
+export const renewKeyCommand = command({
   name: 'renew-key',
   summary: 'gives a running node a new key for connections to the other nodes',
-  usage: ['rockpool renew-key [--data DIR]', '', `  --data DIR  ${DATA_USAGE}`].join('\n'),
+  forms: ['[--data]'],
+  options: {
+    data: { value: 'DIR', help: DATA_HELP },
+  },
   async run(context) {
-    const { data } = readOptions(context.args, { data: { type: 'string' } });
+    const {
+      options: { data },
+    } = context;
     return await askEach(context, data, async (dataDir) => {
       const { name, away } = await askKeyRenewal(dataDir);
       return [
@@ -53,7 +59,7 @@ export const renewKeyCommand: Subcommand = {
       ].join('\n');
     });
   },
-};
+});
 
 /** Goes on after a node has failed. Returns the exit code. */
 async function askEach(

@@ -1,22 +1,25 @@
 // `rockpool replace`: a node that has joined replaces another one, which may be dead.
 
-import { type CommandContext, readArguments, type Subcommand, UsageError } from '@rockpool/cli';
+import { command, UsageError } from '@rockpool/cli';
 import { askReplacement } from '../control/control-client.ts';
 import { startedNodeDirectory } from './wait-for-start.ts';
 import { watchDeparture } from './watch-departure.ts';
 
-export const replaceCommand: Subcommand = {
+export const replaceCommand = command({
   name: 'replace',
   summary: 'replaces a node, running or dead, with one that has joined',
-  usage: [
-    'rockpool replace OLD NEW [--data DIR]',
-    '',
-    '  OLD, NEW    names or ids; NEW has joined (rockpool join) and runs, OLD need not run',
-    '  --data DIR  the data directory of a running node that stays (else ROCKPOOL_DATA)',
-  ].join('\n'),
-  async run(context: CommandContext): Promise<number> {
-    const { args, terminal, stopped } = context;
-    const { values, positionals } = readArguments(args, { data: { type: 'string' } });
+  forms: ['OLD NEW [--data]'],
+  terms: {
+    'OLD, NEW': 'names or ids; NEW has joined (rockpool join) and runs, OLD need not run',
+  },
+  options: {
+    data: {
+      value: 'DIR',
+      help: 'the data directory of a running node that stays (else ROCKPOOL_DATA)',
+    },
+  },
+  async run(context) {
+    const { terminal, stopped, options: values, positionals } = context;
     const [former, node, ...more] = positionals;
     if (former === undefined || node === undefined || more.length > 0) {
       throw new UsageError('give two nodes: OLD and NEW');
@@ -31,4 +34,4 @@ export const replaceCommand: Subcommand = {
         `Node ${node} has replaced node ${name} (${id}), which has left the cluster.`,
     });
   },
-};
+});

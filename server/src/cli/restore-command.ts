@@ -1,7 +1,7 @@
 // `rockpool restore`: creates a new cluster from a backup, in empty directories.
 
 import { resolve } from 'node:path';
-import { type CommandContext, readArguments, type Subcommand, UsageError } from '@rockpool/cli';
+import { command, UsageError } from '@rockpool/cli';
 import { restoreCluster } from '@rockpool/cluster';
 import { LEVEL } from '@rockpool/protocol';
 import { keepBackupKey } from '../backup/cluster-backup-key.ts';
@@ -9,32 +9,25 @@ import { openBackup } from '../backup/open-backup.ts';
 import { nodeDirectory } from '../node-directory.ts';
 import { BackupProgress } from './backup-progress.ts';
 import { dataDirectory } from './data-directory.ts';
-import { GRACE_USAGE, graceMessage, graceOpening, readGrace } from './grace-period.ts';
+import { GRACE_OPTION, graceMessage, graceOpening, readGrace } from './grace-period.ts';
 import { countOf, readNodes, SINGLE_NODE } from './init-command.ts';
-import { KEY_USAGE, readFailure } from './verify-command.ts';
+import { KEY_OPTION, readFailure } from './verify-command.ts';
 
-export const restoreCommand: Subcommand = {
+export const restoreCommand = command({
   name: 'restore',
   summary: 'makes a cluster of one or three nodes from a backup, in empty data directories',
-  usage: [
-    'rockpool restore FILE [--data DIR] [--nodes NAME=HOST:PORT,NAME=HOST:PORT,NAME=HOST:PORT]',
-    '                 [--grace HOURS] [--key FILE]',
-    '',
-    '  --data DIR    directory for the data (else ROCKPOOL_DATA)',
-    '  --nodes LIST  where the nodes reach each other; their directories are DIR/node-NAME.',
-    '                Without this option, one node in DIR itself.',
-    GRACE_USAGE,
-    KEY_USAGE,
-    '',
-    'Stop every node of the former cluster first, and never start one again.',
-  ].join('\n'),
-  async run({ args, env, terminal }: CommandContext): Promise<number> {
-    const { values, positionals } = readArguments(args, {
-      data: { type: 'string' },
-      nodes: { type: 'string' },
-      grace: { type: 'string' },
-      key: { type: 'string' },
-    });
+  forms: ['FILE [--data] [--nodes] [--grace] [--key]'],
+  options: {
+    data: { value: 'DIR', help: 'directory for the data (else ROCKPOOL_DATA)' },
+    nodes: {
+      value: 'LIST',
+      help: 'where the nodes reach each other, as NAME=HOST:PORT,NAME=HOST:PORT,NAME=HOST:PORT; their directories are DIR/node-NAME. Without this option, one node in DIR itself.',
+    },
+    grace: GRACE_OPTION,
+    key: KEY_OPTION,
+  },
+  notes: 'Stop every node of the former cluster first, and never start one again.',
+  async run({ env, terminal, options: values, positionals }) {
     const graceMs = readGrace(values.grace);
     const [name, ...more] = positionals;
     if (name === undefined || more.length > 0)
@@ -69,4 +62,4 @@ export const restoreCommand: Subcommand = {
       return 1;
     }
   },
-};
+});

@@ -1,6 +1,6 @@
 // `rockpool status`: what a running node knows of itself, its groups and its peers.
 
-import { type CommandContext, readOptions, type Subcommand } from '@rockpool/cli';
+import { command } from '@rockpool/cli';
 import { probeStun } from '@rockpool/stun';
 import { askStatus, ControlError } from '../control/control-client.ts';
 import type { StunStatus } from '../observability/stun-status.ts';
@@ -14,22 +14,18 @@ const OWN_ADDRESS = new Map([
   ['::', '::1'],
 ]);
 
-export const statusCommand: Subcommand = {
+export const statusCommand = command({
   name: 'status',
   summary: 'shows a running node: its groups and why one has no leader, peers, disk, STUN',
-  usage: [
-    'rockpool status [--groups] [--json] [--data DIR]',
-    '',
-    '  --groups    lists each group by itself, with the newest entry on each node; else groups in the same state share a line',
-    '  --data DIR  the data directory of a running node (else ROCKPOOL_DATA)',
-    '  --json      prints one JSON object',
-  ].join('\n'),
-  async run({ args, env, terminal }: CommandContext): Promise<number> {
-    const options = readOptions(args, {
-      groups: { type: 'boolean' },
-      json: { type: 'boolean' },
-      data: { type: 'string' },
-    });
+  forms: ['[--groups] [--json] [--data]'],
+  options: {
+    groups: {
+      help: 'lists each group by itself, with the newest entry on each node; else groups in the same state share a line',
+    },
+    data: { value: 'DIR', help: 'the data directory of a running node (else ROCKPOOL_DATA)' },
+    json: { help: 'prints one JSON object' },
+  },
+  async run({ env, terminal, options }) {
     const data = await runningNodeDirectory(env, options.data);
     try {
       const status = await askStatus(data);
@@ -44,7 +40,7 @@ export const statusCommand: Subcommand = {
       return 1;
     }
   },
-};
+});
 
 /** Call this after reading the counters: the probe itself is counted. */
 async function isAnswering({ addresses: [address = ''], port }: StunStatus): Promise<boolean> {

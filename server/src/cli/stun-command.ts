@@ -1,13 +1,6 @@
 // `rockpool stun`: runs only the STUN server, on a machine with a public address, for a cluster whose nodes are behind NAT.
 
-import {
-  type CommandContext,
-  type Environment,
-  readOptions,
-  readPort,
-  type Subcommand,
-  UsageError,
-} from '@rockpool/cli';
+import { command, type Environment, readPort, UsageError } from '@rockpool/cli';
 import { StunError, startStunServer } from '@rockpool/stun';
 import { offerStunCounters } from '../health/stun-counters.ts';
 import { textOf } from '../observability/log-format.ts';
@@ -15,29 +8,29 @@ import { type LogFormat, Problem, parseLogFormat } from '../setting-values.ts';
 
 const DEFAULT_PORT = '3478';
 
-export const stunCommand: Subcommand = {
+export const stunCommand = command({
   name: 'stun',
   summary: 'runs only the STUN server',
-  usage: [
-    'rockpool stun [--port 3478] [--tcp] [--share-port] [--no-batches] [--address A,B --alternate-port 3479]',
-    '',
-    '  --tcp             answers over TCP too',
-    '  --share-port      lets several processes with this option use the same port',
-    '  --address         IP addresses to listen on, separated by commas (else all)',
-    '  --alternate-port  a second port: with two addresses, clients can test their NAT',
-    '  --no-batches      receives and sends one datagram at a time, as on systems other than Linux',
-    '',
-    'Warnings are JSON lines, or text with ROCKPOOL_LOG_FORMAT=text.',
-  ].join('\n'),
-  async run({ args, env, terminal, stopped }: CommandContext): Promise<number> {
-    const options = readOptions(args, {
-      port: { type: 'string', default: DEFAULT_PORT },
-      tcp: { type: 'boolean', default: false },
-      'share-port': { type: 'boolean', default: false },
-      'no-batches': { type: 'boolean', default: false },
-      address: { type: 'string' },
-      'alternate-port': { type: 'string' },
-    });
+  forms: ['[--port] [--tcp] [--share-port] [--no-batches] [--address --alternate-port]'],
+  options: {
+    port: { value: 'PORT', help: 'UDP port to listen on (default: 3478)', default: DEFAULT_PORT },
+    tcp: { help: 'answers over TCP too', default: false },
+    'share-port': {
+      help: 'lets several processes with this option use the same port',
+      default: false,
+    },
+    address: { value: 'A,B', help: 'IP addresses to listen on, separated by commas (else all)' },
+    'alternate-port': {
+      value: 'PORT',
+      help: 'a second port: with two addresses, clients can test their NAT',
+    },
+    'no-batches': {
+      help: 'receives and sends one datagram at a time, as on systems other than Linux',
+      default: false,
+    },
+  },
+  notes: 'Warnings are JSON lines, or text with ROCKPOOL_LOG_FORMAT=text.',
+  async run({ env, terminal, stopped, options }) {
     const alternate = options['alternate-port'];
     const format = logFormatOf(env);
     const logger = {
@@ -66,7 +59,7 @@ export const stunCommand: Subcommand = {
       return 1;
     }
   },
-};
+});
 
 function logFormatOf(env: Environment): LogFormat {
   const format = parseLogFormat(env['ROCKPOOL_LOG_FORMAT'] || 'json');

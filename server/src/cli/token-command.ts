@@ -1,7 +1,7 @@
 // `rockpool token`: creates a token with which one new machine can join the cluster. The token is a secret, so it is printed only to
 // a terminal unless --print is given: otherwise it could end up in a log.
 
-import { type CommandContext, readOptions, type Subcommand } from '@rockpool/cli';
+import { command } from '@rockpool/cli';
 import { askToken, ControlError } from '../control/control-client.ts';
 import { operatorMessage } from '../operator-errors.ts';
 import { startedNodeDirectory } from './wait-for-start.ts';
@@ -10,23 +10,21 @@ const LOOPBACK = /^(127\.|localhost:|\[::1\])/;
 const LOOPBACK_HINT =
   'Only this machine can reach the address in this token. To add another machine, make a token with --address HOST:PORT, and start the new node with ROCKPOOL_PEERS=NAME=HOST:PORT, the name and address of this node.';
 
-export const tokenCommand: Subcommand = {
+export const tokenCommand = command({
   name: 'token',
   summary: 'makes a token with which one new machine can join the cluster',
-  usage: [
-    'rockpool token [--address HOST:PORT] [--data DIR] [--print]',
-    '',
-    '  --address HOST:PORT  where the new machine reaches the peer port of this node (default: the address that the other nodes use)',
-    '  --data DIR           the data directory of a running node (else ROCKPOOL_DATA)',
-    '  --print              prints the token even if the output is not a terminal (it is a secret)',
-  ].join('\n'),
-  async run(context: CommandContext): Promise<number> {
-    const { args, terminal } = context;
-    const options = readOptions(args, {
-      address: { type: 'string', default: '' },
-      data: { type: 'string' },
-      print: { type: 'boolean' },
-    });
+  forms: ['[--address] [--data] [--print]'],
+  options: {
+    address: {
+      value: 'HOST:PORT',
+      help: 'where the new machine reaches the peer port of this node (default: the address that the other nodes use)',
+      default: '',
+    },
+    data: { value: 'DIR', help: 'the data directory of a running node (else ROCKPOOL_DATA)' },
+    print: { help: 'prints the token even if the output is not a terminal (it is a secret)' },
+  },
+  async run(context) {
+    const { terminal, options } = context;
     if (!terminal.interactive && options.print !== true) {
       const words =
         'The token is a secret, and the output is not a terminal. Add --print to print it anyway.';
@@ -54,4 +52,4 @@ export const tokenCommand: Subcommand = {
       return 1;
     }
   },
-};
+});

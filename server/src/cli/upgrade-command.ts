@@ -1,6 +1,6 @@
 // `rockpool upgrade`: after an update of all nodes, when the cluster begins to use what only the new version knows.
 
-import { type CommandContext, readArguments, type Subcommand, UsageError } from '@rockpool/cli';
+import { command, UsageError } from '@rockpool/cli';
 import type { ClusterStatus } from '@rockpool/cluster';
 import { askPeers, askStatus, askUpgradeChange, ControlError } from '../control/control-client.ts';
 import { byName, levelText, peerLevelText } from './level-text.ts';
@@ -8,26 +8,24 @@ import { startedNodeDirectory } from './wait-for-start.ts';
 
 const CHANGES = { finish: 'finish-upgrade', hold: 'hold-upgrade' } as const;
 
-export const upgradeCommand: Subcommand = {
+export const upgradeCommand = command({
   name: 'upgrade',
   summary: 'shows which nodes are updated, and finishes or holds the upgrade of the cluster',
-  usage: [
-    'rockpool upgrade [finish|hold] [--json] [--data DIR]',
-    '',
+  forms: ['[finish|hold] [--json] [--data]'],
+  about: [
     'The cluster uses what is new in a version 7 days after its last node was updated. Until then, nodes can go back to',
     'the version before.',
-    '',
-    '  finish      uses it now; refused while a node is older or away',
-    '  hold        waits until you run finish on the same node',
-    '  --data DIR  the data directory of a running node (else ROCKPOOL_DATA)',
-    '  --json      prints one JSON object',
   ].join('\n'),
-  async run(context: CommandContext): Promise<number> {
-    const { args, terminal } = context;
-    const { values, positionals } = readArguments(args, {
-      json: { type: 'boolean' },
-      data: { type: 'string' },
-    });
+  terms: {
+    finish: 'uses it now; refused while a node is older or away',
+    hold: 'waits until you run finish on the same node',
+  },
+  options: {
+    data: { value: 'DIR', help: 'the data directory of a running node (else ROCKPOOL_DATA)' },
+    json: { help: 'prints one JSON object' },
+  },
+  async run(context) {
+    const { terminal, options: values, positionals } = context;
     const [word, ...more] = positionals;
     if (more.length > 0 || (word !== undefined && !isChange(word))) {
       throw new UsageError('rockpool upgrade takes finish, hold, or neither');
@@ -64,7 +62,7 @@ export const upgradeCommand: Subcommand = {
       return 1;
     }
   },
-};
+});
 
 function isChange(word: string): word is keyof typeof CHANGES {
   return Object.hasOwn(CHANGES, word);

@@ -2,7 +2,7 @@
 
 import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { type CommandContext, readArguments, type Subcommand, UsageError } from '@rockpool/cli';
+import { command, UsageError } from '@rockpool/cli';
 import { NodeError } from '@rockpool/cluster';
 import { contentsText, readContents } from '../backup/backup-contents.ts';
 import { codeOf } from '../backup/backup-file.ts';
@@ -10,15 +10,19 @@ import { openBackup } from '../backup/open-backup.ts';
 import { OperatorFailure, operatorMessage } from '../operator-errors.ts';
 import { BackupProgress, sizeOf } from './backup-progress.ts';
 
-export const KEY_USAGE =
-  '  --key FILE    the secret key of an encrypted backup (-: from standard input)';
+export const KEY_OPTION = {
+  value: 'FILE',
+  help: 'the secret key of an encrypted backup (-: from standard input)',
+} as const;
 
-export const verifyCommand: Subcommand = {
+export const verifyCommand = command({
   name: 'verify',
   summary: 'checks every byte of a backup, and counts its accounts and pools',
-  usage: ['rockpool verify FILE [--key FILE]', '', KEY_USAGE].join('\n'),
-  async run({ args, terminal }: CommandContext): Promise<number> {
-    const { values, positionals } = readArguments(args, { key: { type: 'string' } });
+  forms: ['FILE [--key]'],
+  options: {
+    key: KEY_OPTION,
+  },
+  async run({ terminal, options: values, positionals }) {
     const [name, ...more] = positionals;
     if (name === undefined || more.length > 0)
       throw new UsageError('give one FILE, the backup to check');
@@ -46,7 +50,7 @@ export const verifyCommand: Subcommand = {
       return 1;
     }
   },
-};
+});
 
 /** The message to print when a backup cannot be read. */
 export function readFailure(error: unknown, path: string): string {

@@ -6,7 +6,7 @@ import {
   type Environment,
   INSTALLATION,
   IS_CLONE,
-  readOptions,
+  readDeclared,
   readPort,
   UsageError,
 } from '@rockpool/cli';
@@ -29,6 +29,37 @@ export interface LauncherOptions {
 
 const LETS_ENCRYPT = 'https://acme-v02.api.letsencrypt.org/directory';
 
+export const LAUNCHER_OPTIONS = {
+  nodes: { value: '1|3', help: 'nodes on this machine: 3 (default), or 1', default: '3' },
+  port: {
+    value: 'PORT',
+    help: 'port at which people open Rockpool: 8080 by default, 443 with --host',
+  },
+  data: {
+    value: 'DIR',
+    help: 'data directory: ~/.local/share/rockpool by default, .data in a clone of the repository',
+  },
+  host: {
+    value: 'NAME',
+    help: 'public host name, such as pool.example.org, under which other machines open Rockpool. It needs the ports 80 and 443, and a certificate from Let’s Encrypt, whose terms you accept with this option',
+  },
+  authority: {
+    value: 'URL',
+    help: 'ACME directory of another certificate authority',
+    default: LETS_ENCRYPT,
+  },
+  phone: {
+    help: 'lets phones on the local network open Rockpool too, with a certificate made here',
+    default: false,
+  },
+  'phone-address': {
+    value: 'IP',
+    help: 'the same at this address, if the machine is on several networks',
+  },
+  fresh: { help: 'deletes the data directory first (asks at a terminal)', default: false },
+  demo: { help: 'opens two browser windows as two people, with virtual passkeys', default: false },
+} as const;
+
 /** Where `rockpool up` keeps its data by default: in a clone beside the sources, else in the data directory of the user. */
 export function launcherData(env: Environment): string {
   if (IS_CLONE) return join(INSTALLATION, '.data');
@@ -37,17 +68,7 @@ export function launcherData(env: Environment): string {
 
 /** Throws a UsageError. */
 export function readLauncherOptions(args: readonly string[], env: Environment): LauncherOptions {
-  const values = readOptions(args, {
-    nodes: { type: 'string', default: '3' },
-    port: { type: 'string' },
-    host: { type: 'string' },
-    authority: { type: 'string', default: LETS_ENCRYPT },
-    data: { type: 'string', default: launcherData(env) },
-    fresh: { type: 'boolean', default: false },
-    demo: { type: 'boolean', default: false },
-    phone: { type: 'boolean', default: false },
-    'phone-address': { type: 'string' },
-  });
+  const { values } = readDeclared(args, LAUNCHER_OPTIONS);
   const nodes = values.nodes === '1' ? 1 : values.nodes === '3' ? 3 : undefined;
   if (nodes === undefined) throw new UsageError('--nodes must be 1 or 3');
   const { fresh, demo, authority } = values;
@@ -61,7 +82,7 @@ export function readLauncherOptions(args: readonly string[], env: Environment): 
   return {
     nodes,
     port: readPort(values.port ?? usualPort),
-    dataDir: resolve(values.data),
+    dataDir: resolve(values.data ?? launcherData(env)),
     fresh,
     demo,
     ...(host === undefined ? {} : { host, authority }),

@@ -1,11 +1,11 @@
 // `rockpool agent`: runs this device until SIGINT or SIGTERM.
 
 import {
-  ALWAYS_ON_OPTIONS,
+  ALWAYS_ON_DECLARATIONS,
   type AlwaysOnChoice,
   type CommandContext,
+  command,
   readAlwaysOn,
-  readOptions,
   type Subcommand,
   UsageError,
 } from '@rockpool/cli';
@@ -26,80 +26,79 @@ import { passphrasesOf } from './passphrases.ts';
 import { TextScreen } from './text-screen.ts';
 import { EXIT, showFailure } from './with-agent.ts';
 
-export const agentCommand = (features: readonly AgentFeature[]): Subcommand => ({
-  name: 'agent',
-  summary:
-    'makes this machine a device of yours, without a browser; the first start adds it to your account',
-  usage: [
-    'rockpool agent [--server URL] [--data DIR] [--hide-address yes|no] [--direct-port PORT] [--json]',
-    'rockpool agent --always-on [--for-everybody] [--disk-limit SIZE]',
-    'rockpool agent --sign-out [--server URL] [--data DIR]',
-    '',
-    '  --server URL  the address at which people open Rockpool; only needed at the first start',
-    '                (default: ROCKPOOL_SERVER), or to use an account on a second server',
-    '  --data DIR    the directory for keys, messages and files (default: ROCKPOOL_AGENT_DATA,',
-    '                or ~/.local/share/rockpool-agent)',
-    '  --hide-address yes|no  yes: connect only through the relay of your server, so that other',
-    '                people do not learn the network address of this device; saved for later starts',
-    '  --direct-port PORT  the TCP port for TLS connections with other agents: a number, any',
-    '                or off (default: ROCKPOOL_AGENT_DIRECT_PORT, or any)',
-    '  --always-on   keep your pools, with files of any size, for members who come at different times',
-    '                (or ROCKPOOL_ALWAYS_ON=yes); saved for later starts',
-    '  --no-always-on  be an ordinary device again',
-    '  --for-everybody  also join and keep the pool of anybody on your server who asks; for',
-    '                administrators (or ROCKPOOL_ALWAYS_ON_FOR_EVERYBODY=yes)',
-    '  --disk-limit SIZE  such as 20GB, or none: delete the oldest files of others to stay below it',
-    '                (or ROCKPOOL_AGENT_DISK_LIMIT; default: 10GB if always on); saved for later starts',
-    '  --sign-out    remove this device from your account, and delete its keys, messages and files',
-    '  --json        print one JSON object per line; to confirm or reject the digits, write a line',
-    '                {"same":true} or {"same":false} to standard input',
-    '',
-    'Without a keyring, ROCKPOOL_PASSPHRASE_FILE can name a file with the passphrase that protects the keys.',
-    'Exit codes: 0 stopped by SIGINT or SIGTERM, 1 failed, 2 used wrongly.',
-  ].join('\n'),
-  async run(context: CommandContext): Promise<number> {
-    const { args, env, terminal, stopped } = context;
-    const options = readOptions(args, {
-      server: { type: 'string' },
-      data: { type: 'string' },
-      json: { type: 'boolean' },
-      'hide-address': { type: 'string' },
-      'direct-port': { type: 'string' },
-      'sign-out': { type: 'boolean' },
-      ...ALWAYS_ON_OPTIONS,
-    });
-    const alwaysOn = readAlwaysOn(options, env);
-    const hideAddress = yesOrNo(options['hide-address']);
-    const directPort = readDirectPort(options['direct-port'], env);
-    const stop = new AbortController();
-    void stopped.then(() => stop.abort());
-    try {
-      const named = options.server ?? env['ROCKPOOL_SERVER'];
-      const hasAccount = async (directory: string) =>
-        (await import('../agent/has-account.ts')).hasAccount(directory);
-      const account = { data: options.data, server: named };
-      const dataDirectory = await accountDirectory(account, env, hasAccount);
-      const origin = await chooseServer(dataDirectory, named, hasAccount);
-      const start = {
-        dataDirectory,
-        origin,
-        json: options.json === true,
-        hideAddress,
-        directPort,
-        alwaysOn,
-        stop,
-      };
-      if (options['sign-out'] === true) await endDevice(context, start);
-      else await run(context, start, await loadForAgent(features));
-      return EXIT.done;
-    } catch (error) {
-      const failure = failureOf(error);
-      if (failure === undefined) throw error;
-      showFailure(terminal, failure, options.json === true);
-      return EXIT.failed;
-    }
-  },
-});
+export const agentCommand = (features: readonly AgentFeature[]): Subcommand =>
+  command({
+    name: 'agent',
+    summary:
+      'makes this machine a device of yours, without a browser; the first start adds it to your account',
+    forms: [
+      '[--server] [--data] [--hide-address] [--direct-port] [--json]',
+      '--always-on [--for-everybody] [--disk-limit]',
+      '--sign-out [--server] [--data]',
+    ],
+    options: {
+      server: {
+        value: 'URL',
+        help: 'the address at which people open Rockpool; only needed at the first start (default: ROCKPOOL_SERVER), or to use an account on a second server',
+      },
+      data: {
+        value: 'DIR',
+        help: 'the directory for keys, messages and files (default: ROCKPOOL_AGENT_DATA, or ~/.local/share/rockpool-agent)',
+      },
+      'hide-address': {
+        value: 'yes|no',
+        help: 'yes: connect only through the relay of your server, so that other people do not learn the network address of this device; saved for later starts',
+      },
+      'direct-port': {
+        value: 'PORT',
+        help: 'the TCP port for TLS connections with other agents: a number, any or off (default: ROCKPOOL_AGENT_DIRECT_PORT, or any)',
+      },
+      ...ALWAYS_ON_DECLARATIONS,
+      'sign-out': {
+        help: 'remove this device from your account, and delete its keys, messages and files',
+      },
+      json: {
+        help: 'print one JSON object per line; to confirm or reject the digits, write a line {"same":true} or {"same":false} to standard input',
+      },
+    },
+    notes: [
+      'Without a keyring, ROCKPOOL_PASSPHRASE_FILE can name a file with the passphrase that protects the keys.',
+      'Exit codes: 0 stopped by SIGINT or SIGTERM, 1 failed, 2 used wrongly.',
+    ].join('\n'),
+    async run(context) {
+      const { env, terminal, stopped, options } = context;
+      const alwaysOn = readAlwaysOn(options, env);
+      const hideAddress = yesOrNo(options['hide-address']);
+      const directPort = readDirectPort(options['direct-port'], env);
+      const stop = new AbortController();
+      void stopped.then(() => stop.abort());
+      try {
+        const named = options.server ?? env['ROCKPOOL_SERVER'];
+        const hasAccount = async (directory: string) =>
+          (await import('../agent/has-account.ts')).hasAccount(directory);
+        const account = { data: options.data, server: named };
+        const dataDirectory = await accountDirectory(account, env, hasAccount);
+        const origin = await chooseServer(dataDirectory, named, hasAccount);
+        const start = {
+          dataDirectory,
+          origin,
+          json: options.json === true,
+          hideAddress,
+          directPort,
+          alwaysOn,
+          stop,
+        };
+        if (options['sign-out'] === true) await endDevice(context, start);
+        else await run(context, start, await loadForAgent(features));
+        return EXIT.done;
+      } catch (error) {
+        const failure = failureOf(error);
+        if (failure === undefined) throw error;
+        showFailure(terminal, failure, options.json === true);
+        return EXIT.failed;
+      }
+    },
+  });
 
 interface AgentStart {
   readonly dataDirectory: string;

@@ -15,21 +15,14 @@ const NO_AGENT = ['AGENT_NOT_RUNNING', 'AGENT_NOT_LINKED', 'AGENT_STOPPED'];
 
 /** The options that all these commands have. */
 export const AGENT_OPTIONS = {
-  data: { type: 'string' },
-  server: { type: 'string' },
-  json: { type: 'boolean' },
-  timeout: { type: 'string' },
+  timeout: { value: 'SECONDS', help: 'give up after this time (exit code 4)' },
+  json: { help: 'print one JSON object per line' },
+  server: { value: 'URL', help: 'your account on this server, if this machine has several' },
+  data: { value: 'DIR', help: 'the data directory of the agent (default: ROCKPOOL_AGENT_DATA)' },
 } as const;
 
-export const AGENT_OPTIONS_USAGE = [
-  '  --timeout SECONDS  give up after this time (exit code 4)',
-  '  --json             print one JSON object per line',
-  '  --server URL       your account on this server, if this machine has several',
-  '  --data DIR         the data directory of the agent (default: ROCKPOOL_AGENT_DATA)',
-  '',
-  'Exit codes: 0 done, 1 failed, 2 used wrongly, 3 no agent running or not linked, 4 time over,',
-  '130 interrupted.',
-].join('\n');
+export const EXIT_CODES =
+  'Exit codes: 0 done, 1 failed, 2 used wrongly, 3 no agent running or not linked, 4 time over,\n130 interrupted.';
 
 export interface AgentOptions {
   readonly server?: string | undefined;
@@ -119,10 +112,10 @@ export function showFailure(
   if (json) terminal.out(jsonLine({ event: 'failed', code, message, remedy }));
 }
 
-export const TO_USAGE = [
-  '  --to POOL          the name of a pool, or the beginning of its name or id (see rockpool pools);',
-  '                     if no pool matches: me for all your devices, or the name or kind of one, such as phone',
-].join('\n');
+export const TO_OPTION = {
+  value: 'POOL',
+  help: 'the name of a pool, or the beginning of its name or id (see rockpool pools); if no pool matches: me for all your devices, or the name or kind of one, such as phone',
+} as const;
 
 /** Throws POOL_UNKNOWN, POOL_AMBIGUOUS or CHOICE_AMBIGUOUS. */
 export async function recipientOf(agent: AgentConnection, choice: string): Promise<Recipient> {

@@ -2,11 +2,12 @@
 
 import { mkdir, open, readdir, rmdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { type Subcommand, UsageError } from '@rockpool/cli';
+import { command, UsageError } from '@rockpool/cli';
 import { bytesInWords } from '@rockpool/client-core';
 import type { LiveLine } from '../../cli/live-line.ts';
 import { progressLine } from '../../cli/progress-line.ts';
-import { AGENT_OPTIONS_USAGE, type AgentTask } from '../../cli/with-agent.ts';
+import type { AgentTask } from '../../cli/with-agent.ts';
+import { AGENT_OPTIONS, EXIT_CODES } from '../../cli/with-agent.ts';
 import { saveError, writeAll } from '../../platform/saving/save-file.ts';
 import { ARCHIVE } from './requests.ts';
 import { withDirectory } from './with-directory.ts';
@@ -15,17 +16,17 @@ import { withDirectory } from './with-directory.ts';
 const DIRECTORY_MODE = 0o700;
 const FILE_MODE = 0o600;
 
-export const exportCommand: Subcommand = {
+export const exportCommand = command({
   name: 'export',
   summary: 'writes all your messages and files to a directory',
-  usage: [
-    'rockpool export DIR',
-    '',
-    '  Makes a folder for each pool: messages.html to read, messages.json for programs, the files, and',
-    '  history.rockpool, from which "rockpool import" or a browser restores everything on another device of yours.',
-    '  Nothing of it is encrypted, and only your user may read it. DIR must be new or empty.',
-    AGENT_OPTIONS_USAGE,
+  forms: ['DIR'],
+  about: [
+    'Makes a folder for each pool: messages.html to read, messages.json for programs, the files, and',
+    'history.rockpool, from which "rockpool import" or a browser restores everything on another device of yours.',
+    'Nothing of it is encrypted, and only your user may read it. DIR must be new or empty.',
   ].join('\n'),
+  options: AGENT_OPTIONS,
+  notes: EXIT_CODES,
   run: (context) =>
     withDirectory(context, {
       command: 'export',
@@ -43,7 +44,7 @@ export const exportCommand: Subcommand = {
       inWords: ({ directory, bytes }) => `Exported ${bytesInWords(bytes)} to ${directory}.`,
       unfinished: (directory) => `${directory} is incomplete. Delete it.`,
     }),
-};
+});
 
 /** True if the directory did not exist. */
 async function makeEmpty(directory: string): Promise<boolean> {

@@ -2,26 +2,27 @@
 
 import { readdir, stat } from 'node:fs/promises';
 import { join, relative, sep } from 'node:path';
-import type { Subcommand } from '@rockpool/cli';
+import { command } from '@rockpool/cli';
 import { type ImportReport, importInWords } from '@rockpool/client-core';
 import type { LiveLine } from '../../cli/live-line.ts';
 import { progressLine } from '../../cli/progress-line.ts';
-import { AGENT_OPTIONS_USAGE, type AgentTask } from '../../cli/with-agent.ts';
+import type { AgentTask } from '../../cli/with-agent.ts';
+import { AGENT_OPTIONS, EXIT_CODES } from '../../cli/with-agent.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { type FileToSend, openFileToSend } from '../../platform/sending/file-to-send.ts';
 import { ARCHIVE, IMPORTED_PATHS_MAX } from './requests.ts';
 import { withDirectory } from './with-directory.ts';
 
-export const importCommand: Subcommand = {
+export const importCommand = command({
   name: 'import',
   summary: 'restores messages and files from an export',
-  usage: [
-    'rockpool import DIR',
-    '',
-    '  DIR is a directory that "rockpool export" has made, or the unpacked ZIP file of a browser. Adds what this',
-    '  device lacks in pools of which you are a member.',
-    AGENT_OPTIONS_USAGE,
+  forms: ['DIR'],
+  about: [
+    'DIR is a directory that "rockpool export" has made, or the unpacked ZIP file of a browser. Adds what this',
+    'device lacks in pools of which you are a member.',
   ].join('\n'),
+  options: AGENT_OPTIONS,
+  notes: EXIT_CODES,
   run: (context) =>
     withDirectory(context, {
       command: 'import',
@@ -30,7 +31,7 @@ export const importCommand: Subcommand = {
       inWords: importInWords,
       unfinished: () => 'Run the command again to import the rest.',
     }),
-};
+});
 
 interface FoundFile {
   readonly path: string;

@@ -1,8 +1,8 @@
 // Runs `rockpool export` or `rockpool import`: both take one directory, show their progress, and tell a result.
 
-import { type CommandContext, readArguments, UsageError } from '@rockpool/cli';
+import { type CommandInput, UsageError } from '@rockpool/cli';
 import { LiveLine } from '../../cli/live-line.ts';
-import { AGENT_OPTIONS, type AgentTask, withAgent } from '../../cli/with-agent.ts';
+import { type AGENT_OPTIONS, type AgentTask, withAgent } from '../../cli/with-agent.ts';
 import { jsonLine, plainLine } from '../../platform/plain-text.ts';
 
 interface DirectoryTask<T extends object> {
@@ -16,10 +16,10 @@ interface DirectoryTask<T extends object> {
 }
 
 export function withDirectory<T extends object>(
-  context: CommandContext,
+  context: CommandInput<typeof AGENT_OPTIONS>,
   { command, event, run, inWords, unfinished }: DirectoryTask<T>,
 ): Promise<number> {
-  const { values: options, positionals } = readArguments(context.args, AGENT_OPTIONS);
+  const { options, positionals } = context;
   const [directory] = positionals;
   if (directory === undefined || positionals.length > 1) {
     throw new UsageError(`rockpool ${command} takes DIR`);

@@ -1,9 +1,9 @@
 // `rockpool doctor`: tests the network and the connections of this device, or the web client of a server.
 
 import { parseArgs } from 'node:util';
-import { type CommandContext, readArguments, type Subcommand, UsageError } from '@rockpool/cli';
+import { command, parserOptions, UsageError } from '@rockpool/cli';
 import { type ConnectionReport, connectionReport } from '@rockpool/client-core';
-import { AGENT_OPTIONS, AGENT_OPTIONS_USAGE, EXIT, withAgent } from '../../cli/with-agent.ts';
+import { AGENT_OPTIONS, EXIT, EXIT_CODES, withAgent } from '../../cli/with-agent.ts';
 import { measureNetwork } from '../../platform/adapters/network.ts';
 import { parseStunUrl } from '../../platform/adapters/stun-url.ts';
 import { jsonLine } from '../../platform/plain-text.ts';
@@ -13,22 +13,26 @@ import { DOCTOR } from './requests.ts';
 
 const SERVERS_MAX = 16;
 
-export const doctorCommand: Subcommand = {
+export const doctorCommand = command({
   name: 'doctor',
   summary: 'tests the network and connections of this device, or the web client of a server',
-  usage: [
-    'rockpool doctor --network [--stun URL,URL] [--json]',
-    'rockpool doctor URL [--json]',
-    '',
-    '  --network          test the network and the connections of the running agent',
-    '  --stun URL,URL     test only the network, with these servers (stun:HOST:PORT); needs no agent',
-    '  URL                compare the web client that this server delivers with the one of this release',
-    AGENT_OPTIONS_USAGE.replace('1 failed', '1 failed or found a problem'),
-  ].join('\n'),
+  forms: ['--network [--stun] [--json]', 'URL [--json]'],
+  terms: {
+    URL: 'compare the web client that this server delivers with the one of this release',
+  },
+  options: {
+    network: { help: 'test the network and the connections of the running agent' },
+    stun: {
+      value: 'URL,URL',
+      help: 'test only the network, with these servers (stun:HOST:PORT); needs no agent',
+    },
+    ...AGENT_OPTIONS,
+  },
+  notes: EXIT_CODES.replace('1 failed', '1 failed or found a problem'),
   isFor: (args) => {
     // --host is an option of the command for servers.
     const options = {
-      ...AGENT_OPTIONS,
+      ...parserOptions(AGENT_OPTIONS),
       stun: { type: 'string' },
       host: { type: 'string' },
     } as const;
@@ -37,12 +41,8 @@ export const doctorCommand: Subcommand = {
       positionals.length > 0 || 'network' in values || ('stun' in values && !('host' in values))
     );
   },
-  async run(context: CommandContext): Promise<number> {
-    const { values: options, positionals } = readArguments(context.args, {
-      ...AGENT_OPTIONS,
-      network: { type: 'boolean' },
-      stun: { type: 'string' },
-    });
+  async run(context) {
+    const { terminal, options, positionals } = context;
     const [server, ...more] = positionals;
     if ((server === undefined) !== (options.network === true) || more.length > 0) {
       throw new UsageError('give either --network or the address of one server');
@@ -51,7 +51,6 @@ export const doctorCommand: Subcommand = {
     let shown: ConnectionReport | undefined;
     const show = (report: ConnectionReport) => {
       shown = report;
-      const { terminal } = context;
       terminal.out(
         options.json === true ? jsonLine({ event: 'network', ...report }) : reportInWords(report),
       );
@@ -65,7 +64,7 @@ export const doctorCommand: Subcommand = {
         : await withoutAgent(stun, show);
     return code === EXIT.done && shown?.tone === 'bad' ? EXIT.failed : code;
   },
-};
+});
 
 async function withoutAgent(
   list: string,

@@ -1,24 +1,24 @@
 // `rockpool status --agent`: whether the running agent is connected, and what it warns of.
 
-import { readOptions, type Subcommand } from '@rockpool/cli';
+import { command } from '@rockpool/cli';
 import { countInWords } from '@rockpool/client-core';
 import type { AgentStatus } from '../../agent/agent-requests.ts';
 import { AGENT } from '../../agent/agent-requests.ts';
-import { AGENT_OPTIONS, AGENT_OPTIONS_USAGE, EXIT, withAgent } from '../../cli/with-agent.ts';
+import { AGENT_OPTIONS, EXIT, EXIT_CODES, withAgent } from '../../cli/with-agent.ts';
 import { jsonLine, plainLine } from '../../platform/plain-text.ts';
 
-export const statusCommand: Subcommand = {
+export const statusCommand = command({
   name: 'status',
   summary: 'with --agent: shows whether this device is connected, and its warnings',
-  usage: [
-    'rockpool status --agent [--json]',
-    '',
-    '  --agent            show the running agent, and not a node',
-    AGENT_OPTIONS_USAGE.replace('1 failed', '1 failed, offline or with a warning'),
-  ].join('\n'),
+  forms: ['--agent [--json]'],
+  options: {
+    agent: { help: 'show the running agent, and not a node' },
+    ...AGENT_OPTIONS,
+  },
+  notes: EXIT_CODES.replace('1 failed', '1 failed, offline or with a warning'),
   isFor: (args) => args.includes('--agent'),
   async run(context) {
-    const options = readOptions(context.args, { ...AGENT_OPTIONS, agent: { type: 'boolean' } });
+    const { options } = context;
     let isWell = false;
     const code = await withAgent(context, options, async ({ agent }) => {
       const status = await agent.request(AGENT.status, {});
@@ -29,7 +29,7 @@ export const statusCommand: Subcommand = {
     });
     return code === EXIT.done && !isWell ? EXIT.failed : code;
   },
-};
+});
 
 function inWords({ server, node, pools, warnings }: AgentStatus): string {
   const connection =

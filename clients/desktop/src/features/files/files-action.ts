@@ -1,6 +1,6 @@
 // What the actions of `rockpool files` share.
 
-import type { CommandContext, readArguments } from '@rockpool/cli';
+import type { CommandContext, OptionValues } from '@rockpool/cli';
 import type { LiveLine } from '../../cli/live-line.ts';
 import { AGENT_OPTIONS, type AgentTask } from '../../cli/with-agent.ts';
 import { jsonLine, plainLine } from '../../platform/plain-text.ts';
@@ -8,21 +8,30 @@ import type { ListedFile } from './file-types.ts';
 import { FILES } from './requests.ts';
 
 export const FILES_OPTIONS = {
+  from: { value: 'POOL', help: 'only the files of this pool; me: of My devices' },
+  'no-wait': { help: 'do not wait until the download is complete' },
+  remove: { help: 'the file may be deleted to make room again' },
+  into: { value: 'DIR', help: 'the directory to save in (default: the current one)' },
+  limit: {
+    value: 'SIZE',
+    help: 'beyond this size, such as 20GB, the oldest files are deleted; or none',
+  },
+  free: { value: 'SIZE', help: 'delete the oldest files now until this much is freed; or all' },
+  'ask-above': {
+    value: 'SIZE',
+    help: 'larger files come only on request; or none; with --pool also default',
+  },
+  pool: { value: 'POOL', help: 'the pool for --free and --ask-above' },
+  for: {
+    value: 'TIME',
+    help: 'how long the link works, such as 30m, 12h or 7d (default: 1d; at most 30d)',
+  },
+  once: { help: 'the link works for one download' },
+  'in-place': { help: 'the agent makes no copy of a path with 4 MiB or more' },
   ...AGENT_OPTIONS,
-  from: { type: 'string' },
-  pool: { type: 'string' },
-  into: { type: 'string' },
-  'no-wait': { type: 'boolean' },
-  remove: { type: 'boolean' },
-  limit: { type: 'string' },
-  free: { type: 'string' },
-  'ask-above': { type: 'string' },
-  for: { type: 'string' },
-  once: { type: 'boolean' },
-  'in-place': { type: 'boolean' },
 } as const;
 
-export type FilesOptions = ReturnType<typeof readArguments<typeof FILES_OPTIONS>>['values'];
+export type FilesOptions = OptionValues<typeof FILES_OPTIONS>;
 
 export interface FilesTask extends AgentTask {
   readonly context: CommandContext;
@@ -32,14 +41,11 @@ export interface FilesTask extends AgentTask {
   readonly json: boolean;
 }
 
-export interface FilesAction {
-  /** The arguments, as in the usage text. `[…]` is optional, and one that ends with `…` can be repeated. */
-  readonly takes: readonly string[];
-  /** Beside those that all have. */
-  readonly options: readonly (keyof FilesOptions)[];
-  /** Throws UsageError before the agent is asked. */
-  prepare(given: readonly string[], options: FilesOptions): (task: FilesTask) => Promise<void>;
-}
+/** Throws UsageError before the agent is asked. Returns what to do with the agent. */
+export type FilesAction = (
+  given: readonly string[],
+  options: FilesOptions,
+) => (task: FilesTask) => Promise<void>;
 
 /** Throws FILE_UNKNOWN or FILE_AMBIGUOUS. */
 export async function fileNamed({ agent, source }: FilesTask, choice: string): Promise<ListedFile> {

@@ -10,29 +10,28 @@ import { FILES, listOf } from './requests.ts';
 
 const NO_LIMIT = Number.MAX_SAFE_INTEGER;
 
-export const cacheAction: FilesAction = {
-  takes: [],
-  options: ['limit', 'free', 'ask-above'],
-  prepare(_, { limit, free, 'ask-above': ask, from, pool = from }) {
-    if (pool !== undefined && limit !== undefined) {
-      throw new UsageError('--limit applies to all pools together, so leave out --pool');
-    }
-    const changes = {
-      ...(limit !== undefined && { limitBytes: sizeOf('--limit', limit, 'none') }),
-      ...(free !== undefined && { freeBytes: sizeOf('--free', free, 'all') }),
-      ...(ask !== undefined && {
-        askAboveBytes: ask === 'default' && pool ? null : sizeOf('--ask-above', ask, 'none'),
-      }),
-    };
-    return async ({ agent, source, line, json }) => {
-      const use = await agent.request(FILES.cache, { ...source, ...changes });
-      const all = await listOf(agent, { of: 'cache' });
-      const pools = all.filter((it) => it.pool.id === (source.pool ?? it.pool.id));
-      if (json) return line.printResult(jsonLine({ event: 'cache', ...use, pools }));
-      line.printResult(summaryOf(use));
-      if (pools.length > 0) line.printResult(`\n${poolTable(pools)}`);
-    };
-  },
+export const cacheAction: FilesAction = (
+  _,
+  { limit, free, 'ask-above': ask, from, pool = from },
+) => {
+  if (pool !== undefined && limit !== undefined) {
+    throw new UsageError('--limit applies to all pools together, so leave out --pool');
+  }
+  const changes = {
+    ...(limit !== undefined && { limitBytes: sizeOf('--limit', limit, 'none') }),
+    ...(free !== undefined && { freeBytes: sizeOf('--free', free, 'all') }),
+    ...(ask !== undefined && {
+      askAboveBytes: ask === 'default' && pool ? null : sizeOf('--ask-above', ask, 'none'),
+    }),
+  };
+  return async ({ agent, source, line, json }) => {
+    const use = await agent.request(FILES.cache, { ...source, ...changes });
+    const all = await listOf(agent, { of: 'cache' });
+    const pools = all.filter((it) => it.pool.id === (source.pool ?? it.pool.id));
+    if (json) return line.printResult(jsonLine({ event: 'cache', ...use, pools }));
+    line.printResult(summaryOf(use));
+    if (pools.length > 0) line.printResult(`\n${poolTable(pools)}`);
+  };
 };
 
 function sizeOf(option: string, typed: string, unlimited: string): number {

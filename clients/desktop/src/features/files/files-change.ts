@@ -25,35 +25,28 @@ const RESULTS: Readonly<Record<Change, readonly [event: string, words: string]>>
   retract: ['retracted', 'is retracted; other devices delete it when they learn of that.'],
 };
 
-function changeAction(
-  options: FilesAction['options'],
-  changeFor: (options: FilesOptions) => Change,
-): FilesAction {
-  return {
-    takes: ['ID…'],
-    options,
-    prepare: (choices, given) => async (task) => {
-      const action = changeFor(given);
-      const waits = action === 'get' && !given['no-wait'];
-      // Finds all files first, so that one wrong id changes nothing.
-      const files = new Map<string, ListedFile>();
-      for (const choice of choices) {
-        const file = await fileNamed(task, choice);
-        files.set(file.entry, file);
-      }
-      for (const file of files.values()) {
-        await task.agent.request(FILES.changeFile, {
-          action,
-          pool: file.pool.id,
-          entry: file.entry,
-        });
-        if (!waits) reportOn(task, file, RESULTS[action]);
-      }
-      for (const file of waits ? files.values() : []) {
-        await download(task, file);
-        reportOn(task, file, ['received', 'is here; `rockpool files save` saves it.']);
-      }
-    },
+function changeAction(changeFor: (options: FilesOptions) => Change): FilesAction {
+  return (choices, given) => async (task) => {
+    const action = changeFor(given);
+    const waits = action === 'get' && !given['no-wait'];
+    // Finds all files first, so that one wrong id changes nothing.
+    const files = new Map<string, ListedFile>();
+    for (const choice of choices) {
+      const file = await fileNamed(task, choice);
+      files.set(file.entry, file);
+    }
+    for (const file of files.values()) {
+      await task.agent.request(FILES.changeFile, {
+        action,
+        pool: file.pool.id,
+        entry: file.entry,
+      });
+      if (!waits) reportOn(task, file, RESULTS[action]);
+    }
+    for (const file of waits ? files.values() : []) {
+      await download(task, file);
+      reportOn(task, file, ['received', 'is here; `rockpool files save` saves it.']);
+    }
   };
 }
 
@@ -76,9 +69,9 @@ export function download({ agent, line }: FilesTask, { pool, entry, name }: List
 }
 
 export const CHANGE_ACTIONS = {
-  get: changeAction(['no-wait'], () => 'get'),
-  pause: changeAction([], () => 'pause'),
-  delete: changeAction([], () => 'delete'),
-  keep: changeAction(['remove'], ({ remove }) => (remove ? 'unkeep' : 'keep')),
-  retract: changeAction([], () => 'retract'),
+  get: changeAction(() => 'get'),
+  pause: changeAction(() => 'pause'),
+  delete: changeAction(() => 'delete'),
+  keep: changeAction(({ remove }) => (remove ? 'unkeep' : 'keep')),
+  retract: changeAction(() => 'retract'),
 };

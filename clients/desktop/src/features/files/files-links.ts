@@ -21,31 +21,30 @@ import { FILES, listOf } from './requests.ts';
 
 const LIFE_MS_MAX = 30 * 24 * 3_600_000;
 
-const link: FilesAction = {
-  takes: ['ID|PATH'],
-  options: ['for', 'once', 'in-place'],
-  prepare([choice = ''], { for: time, once: isOnce = false, 'in-place': isInPlace = false }) {
-    const lifeMs = time === undefined ? LINK_LIFE_MS : (durationMs(time) ?? 0);
-    if (lifeMs === 0 || lifeMs > LIFE_MS_MAX) {
-      throw new UsageError('--for takes a time of at most 30 days, such as 30m, 12h or 7d');
-    }
-    return async (task) => {
-      const file = (await isPath(task, choice))
-        ? await offerPath(task, choice, isInPlace)
-        : await fetched(task, choice);
-      const made = await task.agent.request(FILES.link, {
-        ...file,
-        lifeMs,
-        isOnce,
-      });
-      task.line.hide();
-      task.line.printResult(task.json ? jsonLine({ event: 'link', ...made }) : made.link);
-      const use = `${isOnce ? 'once ' : ''}until ${localTime(made.expiresMs)}`;
-      task.line.printMessage(
-        plainLine(`Whoever has this link can download ${made.name} ${use}, while the agent runs.`),
-      );
-    };
-  },
+const link: FilesAction = (
+  [choice = ''],
+  { for: time, once: isOnce = false, 'in-place': isInPlace = false },
+) => {
+  const lifeMs = time === undefined ? LINK_LIFE_MS : (durationMs(time) ?? 0);
+  if (lifeMs === 0 || lifeMs > LIFE_MS_MAX) {
+    throw new UsageError('--for takes a time of at most 30 days, such as 30m, 12h or 7d');
+  }
+  return async (task) => {
+    const file = (await isPath(task, choice))
+      ? await offerPath(task, choice, isInPlace)
+      : await fetched(task, choice);
+    const made = await task.agent.request(FILES.link, {
+      ...file,
+      lifeMs,
+      isOnce,
+    });
+    task.line.hide();
+    task.line.printResult(task.json ? jsonLine({ event: 'link', ...made }) : made.link);
+    const use = `${isOnce ? 'once ' : ''}until ${localTime(made.expiresMs)}`;
+    task.line.printMessage(
+      plainLine(`Whoever has this link can download ${made.name} ${use}, while the agent runs.`),
+    );
+  };
 };
 
 /** Throws FILE_AMBIGUOUS if it names both something in this directory and an offer. */
@@ -86,45 +85,37 @@ async function offerPath(task: FilesTask, path: string, isInPlace: boolean): Pro
   return { pool, entry: offered.entryId };
 }
 
-const links: FilesAction = {
-  takes: [],
-  options: [],
-  prepare: () => async (task) => {
-    const all = await listOf(task.agent, { of: 'links', ...task.source });
-    const rowOf = (it: ListedLink) => [
-      shortId(it.id),
-      it.name,
-      bytesInWords(it.size),
-      localTime(it.expiresMs),
-      it.isRevoked ? 'revoked' : String(it.isOnce ? 'once' : it.downloads),
-      it.link,
-    ];
-    printList(task, all, {
-      event: 'link',
-      none: 'There are no links. Make one: rockpool files link FILE',
-      table: () => textTable(['id', 'name', 'size', 'until', 'downloads', 'link'], all.map(rowOf)),
-    });
-  },
+const links: FilesAction = () => async (task) => {
+  const all = await listOf(task.agent, { of: 'links', ...task.source });
+  const rowOf = (it: ListedLink) => [
+    shortId(it.id),
+    it.name,
+    bytesInWords(it.size),
+    localTime(it.expiresMs),
+    it.isRevoked ? 'revoked' : String(it.isOnce ? 'once' : it.downloads),
+    it.link,
+  ];
+  printList(task, all, {
+    event: 'link',
+    none: 'There are no links. Make one: rockpool files link FILE',
+    table: () => textTable(['id', 'name', 'size', 'until', 'downloads', 'link'], all.map(rowOf)),
+  });
 };
 
-const unlink: FilesAction = {
-  takes: ['LINK…'],
-  options: [],
-  prepare: (choices) => async (task) => {
-    const all = await listOf(task.agent, { of: 'links' });
-    const chosen = choices.map((choice) => {
-      // An error would repeat the choice, and a link is a secret.
-      const typed = choice.includes('#') ? 'this link' : choice;
-      return all.find(({ link, id }) => link === choice || id === choice) ?? choose(all, typed);
-    });
-    for (const { id, name, deviceId } of new Set(chosen)) {
-      await task.agent.request(FILES.unlink, { id });
-      const end = deviceId
-        ? 'ends as soon as the device that made it is online together with another of yours'
-        : 'no longer works';
-      report(task, { event: 'unlinked', id, name, deviceId }, `The link to ${name} ${end}.`);
-    }
-  },
+const unlink: FilesAction = (choices) => async (task) => {
+  const all = await listOf(task.agent, { of: 'links' });
+  const chosen = choices.map((choice) => {
+    // An error would repeat the choice, and a link is a secret.
+    const typed = choice.includes('#') ? 'this link' : choice;
+    return all.find(({ link, id }) => link === choice || id === choice) ?? choose(all, typed);
+  });
+  for (const { id, name, deviceId } of new Set(chosen)) {
+    await task.agent.request(FILES.unlink, { id });
+    const end = deviceId
+      ? 'ends as soon as the device that made it is online together with another of yours'
+      : 'no longer works';
+    report(task, { event: 'unlinked', id, name, deviceId }, `The link to ${name} ${end}.`);
+  }
 };
 
 export const LINK_ACTIONS = { link, links, unlink };

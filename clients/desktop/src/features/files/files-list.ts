@@ -20,18 +20,14 @@ const STATE_WORDS: Readonly<Record<FileState, string>> = {
   originalLost: 'original lost',
 };
 
-export const listAction: FilesAction = {
-  takes: ['[ID]'],
-  options: [],
-  prepare:
-    ([choice]) =>
-    async (task) => {
-      const one = choice === undefined ? undefined : await fileNamed(task, choice);
-      if (one?.files !== undefined) return listFolder(task, one);
-      const files = one ? [one] : await listOf(task.agent, { of: 'files', ...task.source });
-      printList(task, files, { event: 'file', none: 'There are no files yet.', table: fileTable });
-    },
-};
+export const listAction: FilesAction =
+  ([choice]) =>
+  async (task) => {
+    const one = choice === undefined ? undefined : await fileNamed(task, choice);
+    if (one?.files !== undefined) return listFolder(task, one);
+    const files = one ? [one] : await listOf(task.agent, { of: 'files', ...task.source });
+    printList(task, files, { event: 'file', none: 'There are no files yet.', table: fileTable });
+  };
 
 function fileTable(files: readonly ListedFile[]): string {
   return textTable(
@@ -73,18 +69,14 @@ async function listFolder(task: FilesTask, folder: ListedFile): Promise<void> {
   });
 }
 
-export const historyAction: FilesAction = {
-  takes: [],
-  options: [],
-  prepare: () => async (task) => {
-    const transfers = await listOf(task.agent, { of: 'history', ...task.source });
-    const titles = ['time', '', 'name', 'size', 'pool', 'who', 'speed', 'device', 'saved as'];
-    printList(task, transfers, {
-      event: 'transfer',
-      none: 'Nothing was sent or received yet.',
-      table: () => textTable(titles, transfers.map(transferRow)),
-    });
-  },
+export const historyAction: FilesAction = () => async (task) => {
+  const transfers = await listOf(task.agent, { of: 'history', ...task.source });
+  const titles = ['time', '', 'name', 'size', 'pool', 'who', 'speed', 'device', 'saved as'];
+  printList(task, transfers, {
+    event: 'transfer',
+    none: 'Nothing was sent or received yet.',
+    table: () => textTable(titles, transfers.map(transferRow)),
+  });
 };
 
 function transferRow(transfer: ListedTransfer): readonly string[] {

@@ -21,28 +21,23 @@ const OPENERS: Readonly<Record<string, string>> = { darwin: 'open', win32: 'expl
 /** An opener that still runs after this time has become the file manager. */
 const OPENER_WAIT_MS = 2000;
 
-export const saveAction: FilesAction = {
-  takes: ['ID', '[INSIDE]', '[-]'],
-  options: ['into'],
-  prepare([choice = '', ...more], { into, json }) {
-    const isPrinted = more.at(-1) === '-' || into === '-';
-    const [inside, surplus] = more.at(-1) === '-' ? more.slice(0, -1) : more;
-    if (surplus !== undefined)
-      throw new UsageError('rockpool files save takes one path in a folder');
-    if (isPrinted && (json || (into ?? '-') !== '-')) {
-      throw new UsageError('- writes the file to standard output, so leave out --json and --into');
-    }
-    return async (task) => {
-      const file = await fileNamed(task, choice);
-      const directory = isPrinted ? undefined : (into ?? '.');
-      if (directory !== undefined) await removeLeftovers(directory);
-      if (inside !== undefined) return saveInside(task, file, inside, directory);
-      const ready = await download(task, file);
-      if (directory === undefined)
-        return withReceivedFile(task.agent, ready, (it) => print(task, it));
-      await new FileSaver(task, task.line, directory, task.json).save(ready);
-    };
-  },
+export const saveAction: FilesAction = ([choice = '', ...more], { into, json }) => {
+  const isPrinted = more.at(-1) === '-' || into === '-';
+  const [inside, surplus] = more.at(-1) === '-' ? more.slice(0, -1) : more;
+  if (surplus !== undefined) throw new UsageError('rockpool files save takes one path in a folder');
+  if (isPrinted && (json || (into ?? '-') !== '-')) {
+    throw new UsageError('- writes the file to standard output, so leave out --json and --into');
+  }
+  return async (task) => {
+    const file = await fileNamed(task, choice);
+    const directory = isPrinted ? undefined : (into ?? '.');
+    if (directory !== undefined) await removeLeftovers(directory);
+    if (inside !== undefined) return saveInside(task, file, inside, directory);
+    const ready = await download(task, file);
+    if (directory === undefined)
+      return withReceivedFile(task.agent, ready, (it) => print(task, it));
+    await new FileSaver(task, task.line, directory, task.json).save(ready);
+  };
 };
 
 /** Without a directory, it writes to standard output. */
@@ -84,24 +79,20 @@ async function print(
   await copySlices(file, write, { signal });
 }
 
-export const showAction: FilesAction = {
-  takes: ['ID'],
-  options: [],
-  prepare:
-    ([choice = '']) =>
-    async (task) => {
-      const { pool, entry, name } = await fileNamed(task, choice);
-      const history = await listOf(task.agent, { of: 'history', pool: pool.id });
-      const path = history.findLast((it) => it.isThisDevice && it.entry === entry)?.savedAs;
-      if (path === undefined || !existsSync(path))
-        throw new AgentError('FILE_NOT_SAVED', path ?? name);
-      // The directory around it: opening what somebody else sent could start a program.
-      await openDirectory(dirname(path), task.context.env);
-      task.line.printResult(
-        task.json ? jsonLine({ event: 'shown', pool, entry, path }) : plainLine(path),
-      );
-    },
-};
+export const showAction: FilesAction =
+  ([choice = '']) =>
+  async (task) => {
+    const { pool, entry, name } = await fileNamed(task, choice);
+    const history = await listOf(task.agent, { of: 'history', pool: pool.id });
+    const path = history.findLast((it) => it.isThisDevice && it.entry === entry)?.savedAs;
+    if (path === undefined || !existsSync(path))
+      throw new AgentError('FILE_NOT_SAVED', path ?? name);
+    // The directory around it: opening what somebody else sent could start a program.
+    await openDirectory(dirname(path), task.context.env);
+    task.line.printResult(
+      task.json ? jsonLine({ event: 'shown', pool, entry, path }) : plainLine(path),
+    );
+  };
 
 function openDirectory(directory: string, env: Environment): Promise<void> {
   const program = OPENERS[process.platform] ?? 'xdg-open';

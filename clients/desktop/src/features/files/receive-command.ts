@@ -1,13 +1,13 @@
 // `rockpool receive`: saves each file and folder that others offer once.
 
-import { type CommandContext, readOptions, type Subcommand, UsageError } from '@rockpool/cli';
+import { command, UsageError } from '@rockpool/cli';
 import type { AgentProgress } from '../../agent/control-messages.ts';
 import { shortMessageId } from '../../agent/find-messages.ts';
 import { LiveLine } from '../../cli/live-line.ts';
 import {
   AGENT_OPTIONS,
-  AGENT_OPTIONS_USAGE,
   type AgentTask,
+  EXIT_CODES,
   sourceOf,
   withAgent,
 } from '../../cli/with-agent.ts';
@@ -22,27 +22,31 @@ const WAITING_MESSAGE_DELAY_MS = 300;
 /** Connected devices say within this time that they have a file. */
 const UNAVAILABLE_MESSAGE_DELAY_MS = 2000;
 
-export const receiveCommand: Subcommand = {
+export const receiveCommand = command({
   name: 'receive',
   summary: 'saves files and folders that others offer',
-  usage: [
-    'rockpool receive [--into DIR] [--from POOL] [--follow] [--once]',
-    '',
-    '  Saves all files and folders that were not saved before. If there are none, waits for one.',
-    '  --into DIR         the directory for the files, created if necessary (default: the current one)',
-    '  --from POOL        save only files from this pool (see rockpool pools); me: from My devices',
-    '  --follow           keep waiting for more files until interrupted',
-    '  --once             save what can be had now, and end; prints nothing if there is nothing (for cron)',
-    AGENT_OPTIONS_USAGE,
-  ].join('\n'),
-  run(context: CommandContext): Promise<number> {
-    const options = readOptions(context.args, {
-      ...AGENT_OPTIONS,
-      into: { type: 'string', default: '.' },
-      from: { type: 'string' },
-      follow: { type: 'boolean' },
-      once: { type: 'boolean' },
-    });
+  forms: ['[--into] [--from] [--follow] [--once]'],
+  about:
+    'Saves all files and folders that were not saved before. If there are none, waits for one.',
+  options: {
+    into: {
+      value: 'DIR',
+      help: 'the directory for the files, created if necessary (default: the current one)',
+      default: '.',
+    },
+    from: {
+      value: 'POOL',
+      help: 'save only files from this pool (see rockpool pools); me: from My devices',
+    },
+    follow: { help: 'keep waiting for more files until interrupted' },
+    once: {
+      help: 'save what can be had now, and end; prints nothing if there is nothing (for cron)',
+    },
+    ...AGENT_OPTIONS,
+  },
+  notes: EXIT_CODES,
+  run(context) {
+    const { options } = context;
     const { from, into, json, follow = false, once: isOnce } = options;
     if (follow && isOnce) throw new UsageError('--follow contradicts --once');
     const line = new LiveLine(context.terminal);
@@ -86,7 +90,7 @@ export const receiveCommand: Subcommand = {
     const run = (task: AgentTask) => receive(task).finally(() => line.hide());
     return withAgent(context, options, run, () => saver?.unfinished ?? '');
   },
-};
+});
 
 function unavailableMessage({ name, entry }: AgentProgress): string {
   const giveUp = `\`rockpool files delete ${shortMessageId(entry)}\` gives it up`;

@@ -1,12 +1,12 @@
 // `rockpool send`: offers files and folders in a pool, and waits until a recipient has all of each.
 
-import { type CommandContext, readArguments, type Subcommand, UsageError } from '@rockpool/cli';
+import { command, UsageError } from '@rockpool/cli';
 import {
   AGENT_OPTIONS,
-  AGENT_OPTIONS_USAGE,
   type AgentTask,
+  EXIT_CODES,
   recipientOf,
-  TO_USAGE,
+  TO_OPTION,
   withAgent,
 } from '../../cli/with-agent.ts';
 import { findFilesToSend } from '../../platform/sending/file-to-send.ts';
@@ -14,24 +14,38 @@ import { tellOfPause } from '../limits/limits-command.ts';
 import { FileSender } from './file-sender.ts';
 import { unfinishedMessage } from './send-messages.ts';
 
-export const sendCommand: Subcommand = {
+export const sendCommand = command({
   name: 'send',
   summary: 'offers files and folders in a pool and waits until a recipient has them',
-  usage: [
-    'rockpool send FILE… --to POOL [--no-wait] [--again] [--copy] [--in-place] [--preserve] [--name NAME]',
-    '',
-    '  FILE               a file, a folder, a pipe, or - for standard input',
-    TO_USAGE,
-    '  --no-wait          do not wait for the delivery; the agent keeps a copy and delivers it later',
-    '  --again            offer a file again even if this device already offers it',
-    '  --copy             the agent keeps a copy, so that you can change or delete the original at once',
-    '  --in-place         the agent keeps no copy of what has 4 MiB or more, even if this command ends before the delivery',
-    '  --preserve         send a single file with its time and executable bit; folders always have them',
-    '  --name NAME        the name that recipients see, for one file, folder or pipe',
-    AGENT_OPTIONS_USAGE,
-  ].join('\n'),
-  run(context: CommandContext): Promise<number> {
-    const { options, paths, to } = readSendArguments(context.args);
+  forms: ['FILE… --to [--no-wait] [--again] [--copy] [--in-place] [--preserve] [--name]'],
+  terms: {
+    FILE: 'a file, a folder, a pipe, or - for standard input',
+  },
+  options: {
+    to: TO_OPTION,
+    'no-wait': {
+      help: 'do not wait for the delivery; the agent keeps a copy and delivers it later',
+    },
+    again: { help: 'offer a file again even if this device already offers it' },
+    copy: { help: 'the agent keeps a copy, so that you can change or delete the original at once' },
+    'in-place': {
+      help: 'the agent keeps no copy of what has 4 MiB or more, even if this command ends before the delivery',
+    },
+    preserve: {
+      help: 'send a single file with its time and executable bit; folders always have them',
+    },
+    name: { value: 'NAME', help: 'the name that recipients see, for one file, folder or pipe' },
+    ...AGENT_OPTIONS,
+  },
+  notes: EXIT_CODES,
+  run(context) {
+    const { options, positionals: paths } = context;
+    const { to, name } = options;
+    if (to === undefined) throw new UsageError('--to POOL is missing');
+    if (paths.length === 0) throw new UsageError('name the files to send');
+    if (options.copy && options['in-place']) throw new UsageError('--copy contradicts --in-place');
+    if (name !== undefined && paths.length > 1) throw new UsageError('--name is for one file');
+    if (name?.trim() === '') throw new UsageError('--name is empty');
     const waits = options['no-wait'] !== true;
     const isInPlace = options['in-place'] ?? (waits && options.copy !== true);
     let sender: FileSender | undefined;
@@ -60,24 +74,4 @@ export const sendCommand: Subcommand = {
       return unfinishedMessage([...notOffered], notDelivered, hasOriginals);
     });
   },
-};
-
-function readSendArguments(args: readonly string[]) {
-  const { values: options, positionals: paths } = readArguments(args, {
-    ...AGENT_OPTIONS,
-    to: { type: 'string' },
-    'no-wait': { type: 'boolean' },
-    again: { type: 'boolean' },
-    copy: { type: 'boolean' },
-    'in-place': { type: 'boolean' },
-    preserve: { type: 'boolean' },
-    name: { type: 'string' },
-  });
-  const { to, name } = options;
-  if (to === undefined) throw new UsageError('--to POOL is missing');
-  if (paths.length === 0) throw new UsageError('name the files to send');
-  if (options.copy && options['in-place']) throw new UsageError('--copy contradicts --in-place');
-  if (name !== undefined && paths.length > 1) throw new UsageError('--name is for one file');
-  if (name?.trim() === '') throw new UsageError('--name is empty');
-  return { options, paths, to };
-}
+});

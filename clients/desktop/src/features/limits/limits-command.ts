@@ -1,15 +1,9 @@
 // `rockpool limits`: shows and sets how fast and when this device transfers files.
 
-import {
-  type CommandContext,
-  parseSize,
-  readOptions,
-  type Subcommand,
-  UsageError,
-} from '@rockpool/cli';
+import { command, parseSize, UsageError } from '@rockpool/cli';
 import { bytesInWords } from '@rockpool/client-core';
 import type { AgentConnection } from '../../agent/control-client.ts';
-import { AGENT_OPTIONS, AGENT_OPTIONS_USAGE, withAgent } from '../../cli/with-agent.ts';
+import { AGENT_OPTIONS, EXIT_CODES, withAgent } from '../../cli/with-agent.ts';
 import { jsonLine } from '../../platform/plain-text.ts';
 import {
   type LimitSettings,
@@ -21,26 +15,31 @@ import {
 } from './limit-settings.ts';
 import { LIMITS } from './requests.ts';
 
-const TEXT = { type: 'string' } as const;
 const NO_LIMIT = ['none', 'unlimited'];
 
-export const limitsCommand: Subcommand = {
+export const limitsCommand = command({
   name: 'limits',
   summary: 'shows and sets how fast and when this device transfers files',
-  usage: [
-    'rockpool limits [--up RATE] [--down RATE] [--hours FROM-UNTIL] [--metered pause|go] [--battery pause|go]',
-    '',
+  forms: ['[--up] [--down] [--hours] [--metered] [--battery]'],
+  about:
     'The limits hold for the files of pools and for shared folders, not for messages. The agent remembers them.',
-    '',
-    '  --up, --down RATE  bytes a second, such as 500KB or 2MB; none: no limit',
-    '  --hours FROM-UNTIL  transfer only at these local times, such as 22:00-07:00; always: at any time',
-    '  --metered pause|go  what to do on a network that costs money',
-    '  --battery pause|go  what to do on a battery that has a fifth or less left',
-    AGENT_OPTIONS_USAGE,
-  ].join('\n'),
-  run(context: CommandContext): Promise<number> {
-    const limits = { up: TEXT, down: TEXT, hours: TEXT, metered: TEXT, battery: TEXT };
-    const options = readOptions(context.args, { ...AGENT_OPTIONS, ...limits });
+  options: {
+    up: {
+      value: 'RATE',
+      help: 'bytes a second that it sends, such as 500KB or 2MB; none: no limit',
+    },
+    down: { value: 'RATE', help: 'the same for what it receives' },
+    hours: {
+      value: 'FROM-UNTIL',
+      help: 'transfer only at these local times, such as 22:00-07:00; always: at any time',
+    },
+    metered: { value: 'pause|go', help: 'what to do on a network that costs money' },
+    battery: { value: 'pause|go', help: 'what to do on a battery that has a fifth or less left' },
+    ...AGENT_OPTIONS,
+  },
+  notes: EXIT_CODES,
+  run(context) {
+    const { options } = context;
     const { up, down, hours, metered, battery } = options;
     const changes = {
       ...(up !== undefined && { up: readRate('up', up) }),
@@ -54,7 +53,7 @@ export const limitsCommand: Subcommand = {
       context.terminal.out(options.json ? limitsAsJson(summary) : limitsInWords(summary));
     });
   },
-};
+});
 
 /** Says why a command that transfers files would wait. */
 export async function tellOfPause(agent: AgentConnection, tell: (line: string) => void) {

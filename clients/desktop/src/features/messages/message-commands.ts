@@ -1,6 +1,6 @@
 // `rockpool reply`, `react`, `edit` and `retract`: the commands that name a message by its id.
 
-import { type CommandContext, readArguments, type Subcommand, UsageError } from '@rockpool/cli';
+import { type CommandContext, command, UsageError } from '@rockpool/cli';
 import { asEmoji } from '@rockpool/client-core';
 import { AGENT } from '../../agent/agent-requests.ts';
 import type { MessageChoice } from '../../agent/find-messages.ts';
@@ -8,35 +8,32 @@ import type { Message } from '../../agent/pool-events.ts';
 import { ID_CHARACTERS_MAX } from '../../agent/request.ts';
 import {
   AGENT_OPTIONS,
-  AGENT_OPTIONS_USAGE,
   type AgentOptions,
   type AgentTask,
+  EXIT_CODES,
   recipientOf,
   withAgent,
 } from '../../cli/with-agent.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { jsonLine, plainLine } from '../../platform/plain-text.ts';
 import { MESSAGES } from './requests.ts';
-import { sayText, TEXT_USAGE, textOf } from './say-command.ts';
+import { sayText, TEXT_HELP, textOf } from './say-command.ts';
 
-const OPTIONS = { ...AGENT_OPTIONS, to: { type: 'string' } } as const;
+const ID = 'the id of a message, as rockpool messages prints it';
+const OPTIONS = {
+  to: { value: 'POOL', help: 'look for the message only in this pool (default: in all)' },
+  ...AGENT_OPTIONS,
+} as const;
 
-const usageOf = (synopsis: string, ...explanations: string[]) =>
-  [
-    `rockpool ${synopsis} [--to POOL]`,
-    '',
-    '  ID                 the id of a message, as rockpool messages prints it',
-    ...explanations,
-    '  --to POOL          look for the message only in this pool (default: in all)',
-    AGENT_OPTIONS_USAGE,
-  ].join('\n');
-
-export const replyCommand: Subcommand = {
+export const replyCommand = command({
   name: 'reply',
   summary: 'answers a message; the answer to a whisper is a whisper',
-  usage: usageOf('reply ID TEXT', TEXT_USAGE),
+  forms: ['ID TEXT [--to]'],
+  terms: { ID, TEXT: TEXT_HELP },
+  options: OPTIONS,
+  notes: EXIT_CODES,
   run(context) {
-    const { values: options, positionals } = readArguments(context.args, OPTIONS);
+    const { options, positionals } = context;
     const [id, ...words] = positionals;
     if (words.length === 0) throw new UsageError('rockpool reply takes ID TEXT');
     return withMessage(context, options, id, async (task, choice) => {
@@ -46,21 +43,17 @@ export const replyCommand: Subcommand = {
       await sayText(context, task, { to, words, replyTo: entry, json: options.json });
     });
   },
-};
+});
 
-export const reactCommand: Subcommand = {
+export const reactCommand = command({
   name: 'react',
   summary: 'adds an emoji to a message',
-  usage: usageOf(
-    'react ID EMOJI [--remove]',
-    '  EMOJI              one emoji, such as 👍',
-    '  --remove           take this reaction back',
-  ),
+  forms: ['ID EMOJI [--remove] [--to]'],
+  terms: { ID, EMOJI: 'one emoji, such as 👍' },
+  options: { remove: { help: 'take this reaction back' }, ...OPTIONS },
+  notes: EXIT_CODES,
   run(context) {
-    const { values: options, positionals } = readArguments(context.args, {
-      ...OPTIONS,
-      remove: { type: 'boolean' },
-    });
+    const { options, positionals } = context;
     const [id, typed = ''] = positionals;
     if (positionals.length !== 2) throw new UsageError('rockpool react takes ID EMOJI');
     const emoji = asEmoji(typed);
@@ -72,14 +65,17 @@ export const reactCommand: Subcommand = {
       report(context, options, message, words, { event: 'reacted', emoji, isOn });
     });
   },
-};
+});
 
-export const editCommand: Subcommand = {
+export const editCommand = command({
   name: 'edit',
   summary: 'replaces a text of yours; its earlier versions stay visible',
-  usage: usageOf('edit ID TEXT', TEXT_USAGE),
+  forms: ['ID TEXT [--to]'],
+  terms: { ID, TEXT: TEXT_HELP },
+  options: OPTIONS,
+  notes: EXIT_CODES,
   run(context) {
-    const { values: options, positionals } = readArguments(context.args, OPTIONS);
+    const { options, positionals } = context;
     const [id, ...words] = positionals;
     if (words.length === 0) throw new UsageError('rockpool edit takes ID TEXT');
     return withMessage(context, options, id, async ({ agent, signal }, choice) => {
@@ -88,21 +84,24 @@ export const editCommand: Subcommand = {
       report(context, options, message, 'Edited', { event: 'edited' });
     });
   },
-};
+});
 
-export const retractCommand: Subcommand = {
+export const retractCommand = command({
   name: 'retract',
   summary: 'deletes a message on every device that is reached',
-  usage: usageOf('retract ID'),
+  forms: ['ID [--to]'],
+  terms: { ID },
+  options: OPTIONS,
+  notes: EXIT_CODES,
   run(context) {
-    const { values: options, positionals } = readArguments(context.args, OPTIONS);
+    const { options, positionals } = context;
     if (positionals.length !== 1) throw new UsageError('rockpool retract takes one ID');
     return withMessage(context, options, positionals[0], async ({ agent }, choice) => {
       const message = await agent.request(MESSAGES.retract, choice);
       report(context, options, message, 'Retracted', { event: 'retracted' });
     });
   },
-};
+});
 
 function withMessage(
   context: CommandContext,

@@ -1,13 +1,13 @@
 // `rockpool messages`: prints stored messages, and then what happens in the pools.
 
-import { type CommandContext, readOptions, type Subcommand, UsageError } from '@rockpool/cli';
+import { command, type Subcommand, UsageError } from '@rockpool/cli';
 import type { MessageEvents } from '../../agent/message-events.ts';
 import type { PoolEvent } from '../../agent/pool-events.ts';
 import type { AgentFeature } from '../../agent/running-features.ts';
 import { loadEvents } from '../../agent/running-features.ts';
 import { eventInWords } from '../../cli/event-words.ts';
 import { localTime } from '../../cli/local-time.ts';
-import { AGENT_OPTIONS, AGENT_OPTIONS_USAGE, sourceOf, withAgent } from '../../cli/with-agent.ts';
+import { AGENT_OPTIONS, EXIT_CODES, sourceOf, withAgent } from '../../cli/with-agent.ts';
 import { jsonLine } from '../../platform/plain-text.ts';
 import { readSince, SINCE_FORMS } from '../../platform/read-since.ts';
 import type { FeedOptions } from './event-feed.ts';
@@ -15,48 +15,50 @@ import { LAST_MESSAGES, openFeed } from './requests.ts';
 
 const NO_ID = ' '.repeat(8);
 
-export const messagesCommand = (features: readonly AgentFeature[]): Subcommand => ({
-  name: 'messages',
-  summary: 'prints the messages of your pools, with ids for reply and react',
-  usage: [
-    'rockpool messages [--from POOL] [--since WHEN] [--last N] [--follow]',
-    '',
-    '  Prints the messages on this device, the oldest first: id, local time, pool, marks, author and text.',
-    '  --from POOL        only messages of this pool (see rockpool pools); me: of My devices',
-    '  --since WHEN       messages from this time on, or after this message; WHEN is one of',
-    `                     ${SINCE_FORMS}`,
-    `  --last N           only the newest N (default without --since: ${LAST_MESSAGES})`,
-    '  --follow           then print new messages, edits, reactions and other events until interrupted',
-    AGENT_OPTIONS_USAGE,
-  ].join('\n'),
-  run(context: CommandContext): Promise<number> {
-    const options = readOptions(context.args, {
+export const messagesCommand = (features: readonly AgentFeature[]): Subcommand =>
+  command({
+    name: 'messages',
+    summary: 'prints the messages of your pools, with ids for reply and react',
+    forms: ['[--from] [--since] [--last] [--follow]'],
+    about:
+      'Prints the messages on this device, the oldest first: id, local time, pool, marks, author and text.',
+    options: {
+      from: {
+        value: 'POOL',
+        help: 'only messages of this pool (see rockpool pools); me: of My devices',
+      },
+      since: {
+        value: 'WHEN',
+        help: `messages from this time on, or after this message; WHEN is one of ${SINCE_FORMS}`,
+      },
+      last: { value: 'N', help: `only the newest N (default without --since: ${LAST_MESSAGES})` },
+      follow: {
+        help: 'then print new messages, edits, reactions and other events until interrupted',
+      },
       ...AGENT_OPTIONS,
-      from: { type: 'string' },
-      since: { type: 'string' },
-      last: { type: 'string' },
-      follow: { type: 'boolean' },
-    });
-    const { terminal } = context;
-    const range = readRange(options.since, options.last);
-    const follow = options.follow === true;
-    return withAgent(context, options, async ({ agent }) => {
-      const events = await loadEvents(features);
-      const feed = await openFeed(agent, {
-        ...(await sourceOf(agent, options.from)),
-        ...range,
-        follow,
+    },
+    notes: EXIT_CODES,
+    run(context) {
+      const { terminal, options } = context;
+      const range = readRange(options.since, options.last);
+      const follow = options.follow === true;
+      return withAgent(context, options, async ({ agent }) => {
+        const events = await loadEvents(features);
+        const feed = await openFeed(agent, {
+          ...(await sourceOf(agent, options.from)),
+          ...range,
+          follow,
+        });
+        if (follow) terminal.error('Following the messages (press Ctrl-C to stop).');
+        let isEmpty = true;
+        for await (const event of feed) {
+          terminal.out(options.json === true ? jsonLine(event) : eventLine(event, events));
+          isEmpty = false;
+        }
+        if (isEmpty) terminal.error('There are no such messages on this device.');
       });
-      if (follow) terminal.error('Following the messages (press Ctrl-C to stop).');
-      let isEmpty = true;
-      for await (const event of feed) {
-        terminal.out(options.json === true ? jsonLine(event) : eventLine(event, events));
-        isEmpty = false;
-      }
-      if (isEmpty) terminal.error('There are no such messages on this device.');
-    });
-  },
-});
+    },
+  });
 
 function readRange(since: string | undefined, last: string | undefined): Partial<FeedOptions> {
   const start = since === undefined ? { last: LAST_MESSAGES } : readSince(since, Date.now());

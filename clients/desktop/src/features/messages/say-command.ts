@@ -1,6 +1,6 @@
 // `rockpool say`: sends a text message to a pool.
 
-import { type CommandContext, readArguments, type Subcommand, UsageError } from '@rockpool/cli';
+import { type CommandContext, command, UsageError } from '@rockpool/cli';
 import { countInWords, deliveryInWords } from '@rockpool/client-core';
 import { MESSAGE_TEXT_BYTES_MAX } from '@rockpool/protocol';
 import { AGENT, checkedText } from '../../agent/agent-requests.ts';
@@ -8,10 +8,10 @@ import { choose } from '../../agent/choose.ts';
 import type { Recipient } from '../../agent/pool-facts.ts';
 import {
   AGENT_OPTIONS,
-  AGENT_OPTIONS_USAGE,
   type AgentTask,
+  EXIT_CODES,
   recipientOf,
-  TO_USAGE,
+  TO_OPTION,
   withAgent,
 } from '../../cli/with-agent.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
@@ -19,30 +19,27 @@ import { jsonLine, plainLine } from '../../platform/plain-text.ts';
 import { waitForSignals } from '../../platform/sending/end-of-input.ts';
 import { MESSAGES } from './requests.ts';
 
-export const TEXT_USAGE =
-  '  TEXT               the message, also without quotes; `-` reads it from standard input';
+export const TEXT_HELP = 'the message, also without quotes; `-` reads it from standard input';
 
-export const sayCommand: Subcommand = {
+export const sayCommand = command({
   name: 'say',
   summary: 'sends a text message to a pool',
-  usage: [
-    'rockpool say TEXT --to POOL [--whisper PERSON]',
-    'rockpool say - --to POOL < FILE',
-    '',
-    TEXT_USAGE,
-    TO_USAGE,
-    '  --whisper PERSON   only this member of the pool can read it; a name, or the beginning of a name or id',
-    '  --no-wait          do not wait until the one device that --to names has the message',
-    AGENT_OPTIONS_USAGE,
-  ].join('\n'),
-  run(context: CommandContext): Promise<number> {
-    const { values: options, positionals } = readArguments(context.args, {
-      ...AGENT_OPTIONS,
-      to: { type: 'string' },
-      whisper: { type: 'string' },
-      'no-wait': { type: 'boolean' },
-    });
-    const { terminal } = context;
+  forms: ['TEXT --to [--whisper]', '- --to < FILE'],
+  terms: {
+    TEXT: TEXT_HELP,
+  },
+  options: {
+    to: TO_OPTION,
+    whisper: {
+      value: 'PERSON',
+      help: 'only this member of the pool can read it; a name, or the beginning of a name or id',
+    },
+    'no-wait': { help: 'do not wait until the one device that --to names has the message' },
+    ...AGENT_OPTIONS,
+  },
+  notes: EXIT_CODES,
+  run(context) {
+    const { terminal, options, positionals } = context;
     const { to, whisper, json } = options;
     if (to === undefined) throw new UsageError('--to POOL is missing');
     if (positionals.length === 0) {
@@ -64,7 +61,7 @@ export const sayCommand: Subcommand = {
     };
     return withAgent(context, options, say, () => unfinished);
   },
-};
+});
 
 interface Saying {
   readonly to: Recipient;

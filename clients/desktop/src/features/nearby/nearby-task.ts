@@ -3,7 +3,7 @@
 import { access, constants, mkdir } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import { hostname } from 'node:os';
-import type { CommandContext, readArguments } from '@rockpool/cli';
+import type { CommandContext, OptionValues } from '@rockpool/cli';
 import type { Given } from '../../agent/control-client.ts';
 import { AgentConnection } from '../../agent/control-client.ts';
 import type { Request } from '../../agent/request.ts';
@@ -20,13 +20,23 @@ import { NEARBY } from './requests.ts';
 import type { Item } from './send-nearby.ts';
 
 const TYPED_AHEAD_MS = 50;
-const TEXT = { type: 'string' } as const;
 export const NEARBY_OPTIONS = {
+  to: {
+    value: 'NAME|ADDRESS:PORT',
+    help: 'the beginning of a name in the list, or an address in it; ADDRESS:PORT needs no discovery',
+  },
+  text: { value: 'TEXT', help: 'a text to send' },
+  into: { value: 'DIR', help: 'the directory to save in' },
+  follow: { help: 'go on waiting after the first sender' },
+  name: { value: 'NAME', help: 'how the other side sees you (default: the name of this device)' },
+  listen: {
+    value: 'ADDRESS:PORT',
+    help: 'receive there, unannounced; for networks that block discovery',
+  },
   ...AGENT_OPTIONS,
-  ...{ to: TEXT, text: TEXT, name: TEXT, into: TEXT, listen: TEXT },
-  follow: { type: 'boolean' },
 } as const;
-export type NearbyOptions = ReturnType<typeof readArguments<typeof NEARBY_OPTIONS>>['values'];
+
+export type NearbyOptions = OptionValues<typeof NEARBY_OPTIONS>;
 
 export class NearbyTask {
   readonly line: LiveLine;

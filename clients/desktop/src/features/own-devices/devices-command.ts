@@ -1,7 +1,7 @@
 // `rockpool devices`: lists the devices of your account, and changes them. A passkey must confirm some changes, so the
 // command prints a link to the web client, and waits until the change is made there.
 
-import { type CommandContext, readArguments, type Subcommand, UsageError } from '@rockpool/cli';
+import { type CommandContext, command, UsageError } from '@rockpool/cli';
 import { countInWords } from '@rockpool/client-core';
 import { choose, KIND_WORDS, shortId } from '../../agent/choose.ts';
 import { linkLines } from '../../cli/code-lines.ts';
@@ -9,9 +9,9 @@ import { LiveLine } from '../../cli/live-line.ts';
 import { textTable } from '../../cli/text-table.ts';
 import {
   AGENT_OPTIONS,
-  AGENT_OPTIONS_USAGE,
   type AgentOptions,
   type AgentTask,
+  EXIT_CODES,
   withAgent,
 } from '../../cli/with-agent.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
@@ -22,24 +22,24 @@ import { DEVICES } from './requests.ts';
 const day = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium' });
 const dayAndTime = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyle: 'short' });
 
-export const devicesCommand: Subcommand = {
+export const devicesCommand = command({
   name: 'devices',
   summary: 'lists your devices, renames this one, removes a lost one, and manages your passkeys',
-  usage: [
-    'rockpool devices [--json]',
-    'rockpool devices rename NAME',
-    'rockpool devices remove DEVICE',
-    'rockpool devices passkeys',
-    '',
-    '  rename             gives this device a name; the members of your pools see it',
-    '  remove             signs a lost device out, wherever it is; DEVICE is a name, or the beginning of a name or id',
-    '  passkeys           adds or removes a passkey, makes a paper key, or closes the account',
+  forms: ['[--json]', 'rename NAME', 'remove DEVICE', 'passkeys'],
+  terms: {
+    rename: 'gives this device a name; the members of your pools see it',
+    remove:
+      'signs a lost device out, wherever it is; DEVICE is a name, or the beginning of a name or id',
+    passkeys: 'adds or removes a passkey, makes a paper key, or closes the account',
+  },
+  options: AGENT_OPTIONS,
+  notes: [
+    EXIT_CODES,
     '',
     'A passkey must confirm the last two, so they print a link to open in a browser, and wait.',
-    AGENT_OPTIONS_USAGE,
   ].join('\n'),
-  run(context: CommandContext): Promise<number> {
-    const { values: options, positionals } = readArguments(context.args, AGENT_OPTIONS);
+  run(context) {
+    const { options, positionals } = context;
     const [word, ...given] = positionals;
     const takes = { rename: 'NAME', remove: 'DEVICE', passkeys: '' }[word ?? ''];
     if (word !== undefined && takes === undefined) {
@@ -57,7 +57,7 @@ export const devicesCommand: Subcommand = {
       else list(context, options, await accountOf(task));
     });
   },
-};
+});
 
 async function accountOf({ agent }: AgentTask): Promise<AccountSummary> {
   return await agent.request(DEVICES.account, {});

@@ -1,55 +1,56 @@
 // `rockpool pools`: lists the pools that other commands accept for --to and --from, and changes them.
 
-import { type CommandContext, readArguments, type Subcommand, UsageError } from '@rockpool/cli';
+import { type CommandContext, command, UsageError } from '@rockpool/cli';
 import { AGENT } from '../../agent/agent-requests.ts';
 import { shortId } from '../../agent/choose.ts';
 import type { PoolSummary } from '../../agent/pool-facts.ts';
 import { textTable } from '../../cli/text-table.ts';
-import { AGENT_OPTIONS, AGENT_OPTIONS_USAGE, withAgent } from '../../cli/with-agent.ts';
+import { AGENT_OPTIONS, EXIT_CODES, withAgent } from '../../cli/with-agent.ts';
 import { jsonLine } from '../../platform/plain-text.ts';
 import { POOL_ACTIONS, type PoolOptions } from './pool-actions.ts';
 import { faultInWords } from './pool-words.ts';
 
-export const poolsCommand: Subcommand = {
+export const poolsCommand = command({
   name: 'pools',
   summary: 'lists your pools, for --to and --from; invites and removes people',
-  usage: [
-    'rockpool pools [--json]',
-    'rockpool pools new NAME [--no-keep] [--on-server]',
-    'rockpool pools keep POOL [--on-server]',
-    'rockpool pools drop POOL',
-    'rockpool pools join LINK',
-    'rockpool pools show|leave POOL',
-    'rockpool pools rename POOL NAME',
-    'rockpool pools invite POOL [--people N]',
-    'rockpool pools withdraw POOL INVITE',
-    'rockpool pools remove POOL PERSON [--keep-invites]',
-    'rockpool pools owner|member POOL PERSON',
-    'rockpool pools dismiss POOL PERSON',
-    '',
-    '  show               lists the members, how their devices are connected, and the open invites',
-    '  keep, drop         says whether your always-on devices take part in a pool; at first they do',
-    '  invite             prints a link with which one person can join, or N people',
-    '  withdraw           makes an open invite useless',
-    '  remove             ends a membership and withdraws the open invites; what the person wrote stays',
-    '  owner, member      says whether a member can invite and remove people',
-    '  dismiss            hides the reports that a device of this person has broken the rules',
-    '  --no-keep          your always-on devices do not take part in the new pool',
-    '  --on-server        invites the always-on device of whoever runs the server, if there is one: it becomes a',
-    '                     member, and can read everything that it keeps',
-    '  --people N         how many people the link admits (default: 1)',
-    '  --keep-invites     keep the open invites, with which the person could come back; those of owners always end',
-    '  POOL, PERSON       a name, or the beginning of a name or id',
-    AGENT_OPTIONS_USAGE,
-  ].join('\n'),
-  run(context: CommandContext): Promise<number> {
-    const { values: options, positionals } = readArguments(context.args, {
-      ...AGENT_OPTIONS,
-      people: { type: 'string' },
-      'no-keep': { type: 'boolean' },
-      'on-server': { type: 'boolean' },
-      'keep-invites': { type: 'boolean' },
-    });
+  forms: [
+    '[--json]',
+    'new NAME [--no-keep] [--on-server]',
+    'keep POOL [--on-server]',
+    'drop POOL',
+    'join LINK',
+    'show|leave POOL',
+    'rename POOL NAME',
+    'invite POOL [--people]',
+    'withdraw POOL INVITE',
+    'remove POOL PERSON [--keep-invites]',
+    'owner|member POOL PERSON',
+    'dismiss POOL PERSON',
+  ],
+  terms: {
+    show: 'lists the members, how their devices are connected, and the open invites',
+    'keep, drop': 'says whether your always-on devices take part in a pool; at first they do',
+    invite: 'prints a link with which one person can join, or N people',
+    withdraw: 'makes an open invite useless',
+    remove: 'ends a membership and withdraws the open invites; what the person wrote stays',
+    'owner, member': 'says whether a member can invite and remove people',
+    dismiss: 'hides the reports that a device of this person has broken the rules',
+    'POOL, PERSON': 'a name, or the beginning of a name or id',
+  },
+  options: {
+    'no-keep': { help: 'your always-on devices do not take part in the new pool' },
+    'on-server': {
+      help: 'invites the always-on device of whoever runs the server, if there is one: it becomes a member, and can read everything that it keeps',
+    },
+    people: { value: 'N', help: 'how many people the link admits (default: 1)' },
+    'keep-invites': {
+      help: 'keep the open invites, with which the person could come back; those of owners always end',
+    },
+    ...AGENT_OPTIONS,
+  },
+  notes: EXIT_CODES,
+  run(context) {
+    const { terminal, options, positionals } = context;
     const [word, ...given] = positionals;
     if (word === undefined) return listPools(context, options);
     const action = POOL_ACTIONS[word];
@@ -60,10 +61,9 @@ export const poolsCommand: Subcommand = {
       throw new UsageError(`rockpool pools ${word} takes ${action.takes.join(' ')}`);
     }
     const run = action.prepare(given, options);
-    const { terminal } = context;
     return withAgent(context, options, ({ agent, server }) => run({ agent, server, terminal }));
   },
-};
+});
 
 function listPools(context: CommandContext, options: PoolOptions): Promise<number> {
   const { terminal } = context;

@@ -1,39 +1,31 @@
 // `rockpool relaying`: shows what this device relays for other members, and sets its quota.
 
-import {
-  type CommandContext,
-  parseSize,
-  readArguments,
-  type Subcommand,
-  UsageError,
-} from '@rockpool/cli';
+import { command, parseSize, UsageError } from '@rockpool/cli';
 import { bytesInWords, deviceInWords } from '@rockpool/client-core';
 import { localTime } from '../../cli/local-time.ts';
-import { AGENT_OPTIONS, AGENT_OPTIONS_USAGE, withAgent } from '../../cli/with-agent.ts';
+import { AGENT_OPTIONS, EXIT_CODES, withAgent } from '../../cli/with-agent.ts';
 import { jsonLine, plainLine } from '../../platform/plain-text.ts';
 import type { RelayingSummary } from './requests.ts';
 import { RELAYING } from './requests.ts';
 
-export const relayingCommand: Subcommand = {
+export const relayingCommand = command({
   name: 'relaying',
   summary: 'shows and limits what this device passes on between other members',
-  usage: [
-    'rockpool relaying [--quota SIZE|off] [--json]',
-    '',
+  forms: ['[--quota] [--json]'],
+  about: [
     'Two devices without a direct path connect through a third one of their pool, which cannot read their data.',
     "This has nothing to do with the server's relay (TURN).",
-    '',
-    '  --quota SIZE       how much this device relays in a day, such as 2GB; off: nothing. The agent remembers it',
-    AGENT_OPTIONS_USAGE,
   ].join('\n'),
-  run(context: CommandContext): Promise<number> {
-    const { values: options, positionals } = readArguments(context.args, {
-      ...AGENT_OPTIONS,
-      quota: { type: 'string' },
-    });
-    if (positionals.length > 0) {
-      throw new UsageError('rockpool relaying takes only options, such as --quota 2GB');
-    }
+  options: {
+    quota: {
+      value: 'SIZE|off',
+      help: 'how much this device relays in a day, such as 2GB; off: nothing. The agent remembers it',
+    },
+    ...AGENT_OPTIONS,
+  },
+  notes: EXIT_CODES,
+  run(context) {
+    const { options } = context;
     const change = options.quota === undefined ? {} : { bytesPerDay: readQuota(options.quota) };
     return withAgent(context, options, async ({ agent }) => {
       const relaying = await agent.request(RELAYING.relaying, { ...change });
@@ -42,7 +34,7 @@ export const relayingCommand: Subcommand = {
       );
     });
   },
-};
+});
 
 /** `none` is refused: for the other sizes it means no limit, and here it reads like the opposite. */
 function readQuota(typed: string): number {

@@ -2,13 +2,8 @@
 
 import { realpathSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
-import {
-  type CommandContext,
-  parseSize,
-  readArguments,
-  type Subcommand,
-  UsageError,
-} from '@rockpool/cli';
+import type { OptionValues } from '@rockpool/cli';
+import { type CommandContext, command, parseSize, UsageError } from '@rockpool/cli';
 import { countInWords } from '@rockpool/client-core';
 import { AGENT } from '../../agent/agent-requests.ts';
 import { choose, shortId } from '../../agent/choose.ts';
@@ -16,8 +11,8 @@ import type { AgentConnection } from '../../agent/control-client.ts';
 import { InputLines } from '../../cli/input-lines.ts';
 import {
   AGENT_OPTIONS,
-  AGENT_OPTIONS_USAGE,
   type AgentTask,
+  EXIT_CODES,
   sourceOf,
   withAgent,
 } from '../../cli/with-agent.ts';
@@ -47,45 +42,39 @@ const TIME_FORMS = '10m, 2h, 3d, today, yesterday, 2026-12-01 or 2026-12-01T14:0
 const CHANGES_SINCE = '7d';
 
 const OPTIONS = {
+  to: { value: 'POOL', help: 'every member of this pool can join (default: me, your own devices)' },
+  name: { value: 'NAME', help: 'what the others see (default: the name of the directory)' },
+  'read-only': {
+    help: 'share: the other members may only read; join: this device sends no changes',
+  },
+  writer: {
+    value: 'PERSON',
+    help: 'only you and this member may write; can be repeated, but not changed later',
+    multiple: true,
+  },
+  'on-demand': { help: 'fetch only the names, and files with get' },
+  bin: {
+    value: 'SIZE',
+    help: 'how much of replaced and deleted files this device keeps (default: 1GB)',
+  },
+  'no-wait': { help: 'do not wait until the files are here' },
+  at: { value: 'VERSION', help: 'a number that versions prints (default: the newest)' },
+  'as-of': {
+    value: 'TIME',
+    help: 'makes PATH as it was then, on all devices; . is the whole folder',
+  },
+  'dry-run': { help: 'only lists what that would change' },
+  since: { value: 'TIME', help: `default: ${CHANGES_SINCE}` },
+  yes: { help: 'do not ask before sharing the files that are in DIR already' },
+  fetch: { help: 'after an accident or a restored backup: brings back what this disk has lost' },
+  send: {
+    help: 'instead: takes this disk as it is, for all devices, and allows deletions that the bin cannot keep',
+  },
+  delete: { help: 'the same as --send' },
   ...AGENT_OPTIONS,
-  to: { type: 'string' },
-  name: { type: 'string' },
-  writer: { type: 'string', multiple: true },
-  'read-only': { type: 'boolean' },
-  'on-demand': { type: 'boolean' },
-  bin: { type: 'string' },
-  'no-wait': { type: 'boolean' },
-  at: { type: 'string' },
-  fetch: { type: 'boolean' },
-  delete: { type: 'boolean' },
-  send: { type: 'boolean' },
-  yes: { type: 'boolean' },
-  'as-of': { type: 'string' },
-  'dry-run': { type: 'boolean' },
-  since: { type: 'string' },
 } as const;
-type Options = ReturnType<typeof readArguments<typeof OPTIONS>>['values'];
 
-/** The arguments of each action, and its options beside those that all have. */
-const ACTIONS = new Map<string, readonly [takes: string, ...options: (keyof Options)[]]>([
-  ['list', ['[FOLDER] [PATH]']],
-  ['share', ['DIR', 'to', 'name', 'writer', 'read-only', 'bin']],
-  ['join', ['FOLDER DIR', 'read-only', 'on-demand', 'bin', 'yes']],
-  ['status', ['[FOLDER]']],
-  ['get', ['FOLDER [PATH]', 'no-wait']],
-  ['versions', ['FOLDER [PATH]']],
-  ['restore', ['FOLDER PATH', 'at', 'as-of', 'dry-run']],
-  ['resume', ['FOLDER', 'fetch', 'delete', 'send']],
-  ['set', ['FOLDER', 'bin']],
-  ['leave', ['FOLDER']],
-  ['wait', ['FOLDER']],
-  ['changes', ['FOLDER [PATH]', 'since']],
-  ['free', ['FOLDER PATH']],
-  ['give-up', ['FOLDER [PATH]']],
-  ['pause', ['FOLDER']],
-  ['scan', ['FOLDER']],
-  ['move', ['FOLDER DIR']],
-]);
+type Options = OptionValues<typeof OPTIONS>;
 
 const NO_FOLDERS = 'There is no shared folder. Share one: rockpool folders share DIR';
 const SHOWN: Partial<
@@ -107,68 +96,58 @@ const UNFINISHED: Readonly<Record<string, string>> = {
   get: 'The agent goes on fetching; `rockpool folders status` says what is missing.',
 };
 
-export const foldersCommand: Subcommand = {
+export const foldersCommand = command({
   name: 'folders',
   summary: 'keeps a directory the same on your computers, or on those of a pool',
-  usage: [
-    'rockpool folders [list [FOLDER [PATH]]]',
-    'rockpool folders share DIR [--to POOL] [--name NAME] [--read-only] [--writer PERSON]… [--bin SIZE]',
-    'rockpool folders join FOLDER DIR [--read-only] [--on-demand] [--bin SIZE] [--yes]',
-    'rockpool folders status [FOLDER]',
-    'rockpool folders wait FOLDER',
-    'rockpool folders get FOLDER [PATH] [--no-wait]',
-    'rockpool folders free FOLDER PATH',
-    'rockpool folders changes FOLDER [PATH] [--since TIME]',
-    'rockpool folders versions FOLDER [PATH]',
-    'rockpool folders restore FOLDER PATH [--at VERSION | --as-of TIME [--dry-run]]',
-    'rockpool folders give-up FOLDER [PATH]',
-    'rockpool folders pause|scan|leave FOLDER',
-    'rockpool folders resume FOLDER [--fetch|--send|--delete]',
-    'rockpool folders move FOLDER DIR',
-    'rockpool folders set FOLDER --bin SIZE',
-    '',
-    '  list               lists your folders and those that other devices offer; with a FOLDER, its paths',
-    '  share              offers a directory; each of the other devices decides whether it joins',
-    '  join               keeps a folder in a directory; files that are there already become part of it',
-    '  status             shows what each device lacks, and what is left out and why',
-    '  wait               waits until another device has all that is shared here',
-    '  get                fetches a path from now on, and waits until it is up to date',
-    '  free               deletes the copies of a path on this device only, and fetches it no more',
-    '  changes            lists who has changed what',
-    "  versions           lists this device's bin",
-    '  restore            brings a file back; for a directory, the files that are missing',
-    '  give-up            stops waiting for content that no connected device has, on all devices',
-    '  pause, resume      stops sending and fetching, and goes on',
-    '  scan               compares all files now',
-    '  move               moves the directory, or names the place to which you have moved it',
-    '  leave              ends the sharing on this device; the files stay',
-    '  FOLDER, PERSON     a name, or the beginning of a name or id; . is the folder whose directory you are in',
-    '  PATH               a path inside the folder',
-    '  --to POOL          every member of this pool can join (default: me, your own devices)',
-    '  --name NAME        what the others see (default: the name of the directory)',
-    '  --read-only        share: the other members may only read; join: this device sends no changes',
-    '  --writer PERSON    only you and this member may write; can be repeated, but not changed later',
-    '  --on-demand        fetch only the names, and files with get',
-    '  --bin SIZE         how much of replaced and deleted files this device keeps (default: 1GB)',
-    '  --no-wait          do not wait until the files are here',
-    '  --at VERSION       a number that versions prints (default: the newest)',
-    '  --as-of TIME       makes PATH as it was then, on all devices; . is the whole folder',
-    '  --dry-run          only lists what that would change',
-    `  --since TIME       default: ${CHANGES_SINCE}`,
-    `  TIME               ${TIME_FORMS}`,
-    '  --yes              do not ask before sharing the files that are in DIR already',
-    '  --fetch            after an accident or a restored backup: brings back what this disk has lost',
-    '  --send, --delete   instead: takes this disk as it is, for all devices, and allows deletions that the bin cannot keep',
-    AGENT_OPTIONS_USAGE,
+  forms: [
+    '[list [FOLDER [PATH]]]',
+    'share DIR [--to] [--name] [--read-only] [--writer]… [--bin]',
+    'join FOLDER DIR [--read-only] [--on-demand] [--bin] [--yes]',
+    'status [FOLDER]',
+    'wait FOLDER',
+    'get FOLDER [PATH] [--no-wait]',
+    'free FOLDER PATH',
+    'changes FOLDER [PATH] [--since]',
+    'versions FOLDER [PATH]',
+    'restore FOLDER PATH [--at | --as-of [--dry-run]]',
+    'give-up FOLDER [PATH]',
+    'pause|scan|leave FOLDER',
+    'resume FOLDER [--fetch|--send|--delete]',
+    'move FOLDER DIR',
+    'set FOLDER --bin',
+  ],
+  terms: {
+    list: 'lists your folders and those that other devices offer; with a FOLDER, its paths',
+    share: 'offers a directory; each of the other devices decides whether it joins',
+    join: 'keeps a folder in a directory; files that are there already become part of it',
+    status: 'shows what each device lacks, and what is left out and why',
+    wait: 'waits until another device has all that is shared here',
+    get: 'fetches a path from now on, and waits until it is up to date',
+    free: 'deletes the copies of a path on this device only, and fetches it no more',
+    changes: 'lists who has changed what',
+    versions: "lists this device's bin",
+    restore: 'brings a file back; for a directory, the files that are missing',
+    'give-up': 'stops waiting for content that no connected device has, on all devices',
+    'pause, resume': 'stops sending and fetching, and goes on',
+    scan: 'compares all files now',
+    move: 'moves the directory, or names the place to which you have moved it',
+    leave: 'ends the sharing on this device; the files stay',
+    'FOLDER, PERSON':
+      'a name, or the beginning of a name or id; . is the folder whose directory you are in',
+    PATH: 'a path inside the folder',
+    TIME: `${TIME_FORMS}`,
+  },
+  options: OPTIONS,
+  notes: [
+    EXIT_CODES,
     '',
     'DIR/.rockpool/ignore names the files that this device leaves out, as in .gitignore.',
   ].join('\n'),
-  run(context: CommandContext): Promise<number> {
-    const { values: options, positionals } = readArguments(context.args, OPTIONS);
-    const [word = 'list', ...given] = positionals;
+  run(context) {
+    const { terminal, options } = context;
+    const [word, ...given] = context.action('list');
     checkUse(word, given, options);
     const request = requestOf(word, given, options);
-    const { terminal } = context;
     const ask = async (task: AgentTask) => {
       const { agent } = task;
       if (word === 'join' && !options.yes) await agreeToExisting(context, task, request);
@@ -189,7 +168,7 @@ export const foldersCommand: Subcommand = {
     };
     return withAgent(context, options, ask, () => UNFINISHED[word] ?? '');
   },
-};
+});
 
 /** Without a terminal nobody can answer, and scripts of b3f8dd52 expect the joining. */
 async function agreeToExisting(
@@ -253,19 +232,7 @@ async function poolFor(agent: AgentConnection, to: string | undefined) {
 }
 
 function checkUse(word: string, given: readonly string[], options: Options): void {
-  const [takes, ...allowed] = ACTIONS.get(word) ?? [];
-  if (takes === undefined)
-    throw new UsageError(`rockpool folders takes ${[...ACTIONS.keys()].join(', ')}`);
-  const names = takes.split(' ');
-  const isTooFew = given.length < names.filter((it) => !it.startsWith('[')).length;
-  if (isTooFew || given.length > names.length || given.includes('')) {
-    throw new UsageError(`rockpool folders ${word} takes ${takes}`);
-  }
-  const wrong = Object.keys(options).find(
-    (it) => !(it in AGENT_OPTIONS) && !allowed.some((name) => name === it),
-  );
-  if (wrong !== undefined)
-    throw new UsageError(`rockpool folders ${word} has no option --${wrong}`);
+  if (given.includes('')) throw new UsageError(`rockpool folders ${word} takes no empty argument`);
   if (options.fetch && (options.delete || options.send)) {
     throw new UsageError('rockpool folders resume takes either --fetch or --send');
   }

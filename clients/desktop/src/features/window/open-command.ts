@@ -2,7 +2,8 @@
 
 import { resolve } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { type CommandContext, readArguments, type Subcommand, UsageError } from '@rockpool/cli';
+import type { OptionValues } from '@rockpool/cli';
+import { type CommandContext, command, UsageError } from '@rockpool/cli';
 import { EXIT, showFailure, withAgent } from '../../cli/with-agent.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { failureOf } from '../../platform/failure.ts';
@@ -13,47 +14,45 @@ import { showWindow } from './show-window.ts';
 import { ensureAgent, isRunning } from './start-agent.ts';
 
 const OPTIONS = {
-  data: { type: 'string' },
-  server: { type: 'string' },
-  browser: { type: 'string' },
-  print: { type: 'boolean' },
-  background: { type: 'boolean' },
-  quit: { type: 'boolean' },
-  install: { type: 'boolean' },
-  uninstall: { type: 'boolean' },
-  'at-login': { type: 'string' },
-  notify: { type: 'boolean' },
+  browser: {
+    value: 'PROGRAM',
+    help: 'a browser with an app mode, or default for a tab in your default browser (default: ROCKPOOL_BROWSER, or Chromium, Chrome or Edge if one is installed)',
+  },
+  print: { help: 'print an address that opens one window within two minutes; keep it secret' },
+  background: { help: 'only start the agent' },
+  quit: { help: 'stop the agent; it goes on running when its window is closed' },
+  install: { help: 'add Rockpool to the menu, and let it open rockpool: links (Linux)' },
+  'at-login': {
+    value: 'WHAT',
+    help: 'what starts when you log in: window, agent or nothing (Linux)',
+  },
+  uninstall: { help: 'undo --install and --at-login' },
+  notify: { help: 'show errors as notifications too' },
+  server: { value: 'URL', help: 'your account on this server, if this machine has several' },
+  data: { value: 'DIR', help: 'the data directory of the agent (default: ROCKPOOL_AGENT_DATA)' },
 } as const;
+
 const QUIT_POLL_MS = 50;
 
-type Options = ReturnType<typeof readArguments<typeof OPTIONS>>['values'];
+type Options = OptionValues<typeof OPTIONS>;
 
-export const openCommand: Subcommand = {
+export const openCommand = command({
   name: 'open',
   summary:
     'shows your pools in a window, which this computer serves; starts the agent if none runs',
-  usage: [
-    'rockpool open [LINK] [--browser PROGRAM] [--print] [--server URL] [--data DIR]',
-    'rockpool open --background|--quit',
-    'rockpool open --install|--uninstall|--at-login WHAT',
-    '',
-    '  LINK               an invite, or the address of a pool or message: https://… or rockpool://…',
-    '  --browser PROGRAM  a browser with an app mode, or default for a tab in your default browser',
-    '                     (default: ROCKPOOL_BROWSER, or Chromium, Chrome or Edge if one is installed)',
-    '  --print            print an address that opens one window within two minutes; keep it secret',
-    '  --background       only start the agent',
-    '  --quit             stop the agent; it goes on running when its window is closed',
-    '  --install          add Rockpool to the menu, and let it open rockpool: links (Linux)',
-    '  --at-login WHAT    what starts when you log in: window, agent or nothing (Linux)',
-    '  --uninstall        undo --install and --at-login',
-    '  --notify           show errors as notifications too',
-    '  --server URL       your account on this server, if this machine has several',
-    '  --data DIR         the data directory of the agent (default: ROCKPOOL_AGENT_DATA)',
-    '',
+  forms: [
+    '[LINK] [--browser] [--print] [--server] [--data]',
+    '--background|--quit',
+    '--install|--uninstall|--at-login',
+  ],
+  terms: {
+    LINK: 'an invite, or the address of a pool or message: https://… or rockpool://…',
+  },
+  options: OPTIONS,
+  notes:
     'Exit codes: 0 done, 1 failed, 2 used wrongly, 3 no agent running or not linked, 130 interrupted.',
-  ].join('\n'),
   async run(given) {
-    const { values: options, positionals } = readArguments(given.args, OPTIONS);
+    const { options, positionals } = given;
     const { print, background, quit, uninstall } = options;
     const isSetup = options.install || options['at-login'] !== undefined;
     const tasks = [print || positionals.length > 0, background, quit, isSetup, uninstall];
@@ -72,7 +71,7 @@ export const openCommand: Subcommand = {
       return failure.code === 'WINDOW_NO_ACCOUNT' ? EXIT.noAgent : EXIT.failed;
     }
   },
-};
+});
 
 async function open(context: CommandContext, options: Options, text: string | undefined) {
   const { env, terminal, stopped } = context;
