@@ -1,6 +1,8 @@
 import type { ActionResult, ClientView, ConnectionReport, Rockpool } from '@rockpool/client-core';
 import { ACTION_NAMES } from '@rockpool/client-core/remote';
 import { adminAnswer } from './admin-answers.ts';
+import { fakeBoard } from './board-scenes.ts';
+import { fileAnswers } from './file-scenes.ts';
 import { transfers } from './own-pool-scenes.ts';
 import { fakeSearch } from './pool-scenes.ts';
 import { fakeRelaying } from './reaching-scenes.ts';
