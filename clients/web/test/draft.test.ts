@@ -1,6 +1,6 @@
 import t from 'tap';
 import { Drafts } from '../src/shell/composer/draft.ts';
-import { keepUnsent } from '../src/shell/composer/keep-unsent.ts';
+import { keepUnsent } from '../src/shell/composer/outbox.ts';
 
 /** A storage with room for `charactersMax` in each text. */
 function storageOf(charactersMax = 100) {

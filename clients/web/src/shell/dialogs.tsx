@@ -6,7 +6,7 @@ import { closeDialog, usePlace } from '../platform/place/use-place.ts';
 import { useView } from '../platform/services.ts';
 import type { DialogProps, PoolProps } from './feature.ts';
 import { isFullDevice } from './rights.ts';
-import { useSlots } from './slots.tsx';
+import { useSlots } from './slots.ts';
 
 /** It is outside the panes, so that it stays open when the screen is rotated and shows another number of them. */
 export function Dialogs(props: Omit<DialogProps, 'id' | 'onClose'>) {

@@ -1,7 +1,7 @@
 import { FEATURES } from '../features.ts';
 import { collectSlots } from '../shell/feature.ts';
 import { Home } from '../shell/home.tsx';
-import { SlotsContext } from '../shell/slots.tsx';
+import { SlotsContext } from '../shell/slots.ts';
 
 export const slots = collectSlots(FEATURES);
 

@@ -22,7 +22,7 @@ import { isTouchScreen } from '../../ui/touch.ts';
 import { focusFirstOf, isFocusLost } from '../focus.ts';
 import { EmojiGrid } from '../message/emoji-grid.tsx';
 import { mayWrite } from '../rights.ts';
-import { drawAll, useSlots } from '../slots.tsx';
+import { drawAll, useSlots } from '../slots.ts';
 import { Attachments } from './attachments.tsx';
 import {
   EditNote,

@@ -1,13 +1,15 @@
 // Messages and files that were sent from this page but are not stored on this device yet. They stay when
 // another pool is opened. Closing the page needs confirmation, also for items that failed.
 
-import type { ActionError, Id, SendOptions } from '@rockpool/client-core';
-import { useState } from 'react';
+import type { ActionError, Id, Rockpool, SendOptions } from '@rockpool/client-core';
+import { useEffect, useState } from 'react';
 import { useServices } from '../../platform/services.ts';
+import { Held, useHeld } from '../../ui/held.ts';
 import { failedUnexpectedly } from '../../ui/own-error.ts';
 import { useLeaveGuard } from '../../ui/use-leave-guard.ts';
 import { useWakeLock } from '../../ui/use-wake-lock.ts';
 import { ChosenFolder } from './chosen-folder.ts';
+import type { Draft } from './draft.ts';
 import { type Attachment, offerAttachment } from './offer-attachment.ts';
 
 interface Item {
@@ -53,64 +55,99 @@ export function isBeingPrepared({ kind, error }: Outgoing): boolean {
 
 let lastId = 0;
 
+export class SendQueue {
+  readonly items = new Held<readonly Outgoing[]>([]);
+  readonly #rockpool: Pick<Rockpool, 'sendText' | 'offerFile' | 'retract'>;
+  readonly #dropped = new Set<number>();
+  /** Files are read one after another, so that the first ones are available early. */
+  #lastFile = Promise.resolve();
+
+  constructor(rockpool: Pick<Rockpool, 'sendText' | 'offerFile' | 'retract'>) {
+    this.#rockpool = rockpool;
+  }
+
+  /** With the items as they are now. */
+  outbox(): Outbox {
+    return {
+      items: this.items.get(),
+      sendText: (poolId, text, options) =>
+        this.#send({ id: ++lastId, kind: 'text', poolId, text, options }),
+      sendFiles: (poolId, files, options) => {
+        for (const file of files)
+          this.#send({ id: ++lastId, kind: 'file', poolId, file, options, shareRead: 0 });
+      },
+      retry: ({ error: _error, ...item }) => this.#send(item as Outgoing),
+      drop: (item) => {
+        if (item.kind === 'file' && item.file instanceof ChosenFolder) item.file.cancel();
+        this.#dropped.add(item.id);
+        this.#remove(item.id);
+      },
+    };
+  }
+
+  #send(item: Outgoing): void {
+    this.items.set([...this.items.get().filter(({ id }) => id !== item.id), item]);
+    if (item.kind === 'text') void this.#sendText(item);
+    else this.#lastFile = this.#lastFile.then(() => this.#sendFile(item));
+  }
+
+  async #sendText({ id, poolId, text, options }: OutgoingText): Promise<void> {
+    const sent = await this.#rockpool.sendText(poolId, text, options).catch(failedUnexpectedly);
+    if (sent.ok) this.#remove(id);
+    else this.#update(id, { error: sent.error });
+  }
+
+  async #sendFile({ id, poolId, file, options }: OutgoingFile): Promise<void> {
+    const isCancelled = () => this.#dropped.has(id);
+    if (isCancelled()) return;
+    const offered = await offerAttachment(file, {
+      offer: (source) => this.#rockpool.offerFile(poolId, source, options),
+      isCancelled,
+      onRead: (bytes, size) => this.#update(id, { shareRead: bytes / size }),
+    }).catch(failedUnexpectedly);
+    // The person has cancelled the file after its last piece was read.
+    if (offered?.ok && isCancelled()) void this.#rockpool.retract(poolId, offered.value.entryId);
+    if (offered === undefined || offered.ok || isCancelled()) this.#remove(id);
+    else this.#update(id, { error: offered.error });
+  }
+
+  #update(id: number, change: Partial<OutgoingFile>): void {
+    this.items.set(
+      this.items.get().map((it) => (it.id === id ? ({ ...it, ...change } as Outgoing) : it)),
+    );
+  }
+
+  #remove(id: number): void {
+    this.items.set(this.items.get().filter((item) => item.id !== id));
+  }
+}
+
 export function useOutbox(): Outbox {
   const { rockpool } = useServices();
-  const [items, setItems] = useState<readonly Outgoing[]>([]);
-  const [dropped] = useState(() => new Set<number>());
-  // Read files one after another, so that the first ones are available early.
-  const [queue] = useState(() => ({ last: Promise.resolve() }));
+  const [queue] = useState(() => new SendQueue(rockpool));
+  const items = useHeld(queue.items);
   useLeaveGuard(items.length > 0);
   useWakeLock(items.some(isBeingPrepared));
+  return queue.outbox();
+}
 
-  const update = (id: number, change: Partial<OutgoingFile>) => {
-    setItems((before) =>
-      before.map((item) => (item.id === id ? ({ ...item, ...change } as Outgoing) : item)),
-    );
-  };
-  const remove = (id: number) => setItems((before) => before.filter((item) => item.id !== id));
+/**
+ * Texts that are not stored when the page closes become drafts again. A text may then be both a message and a
+ * draft, but none is lost.
+ */
+export function useKeepUnsent(items: readonly Outgoing[], draftOf: (poolId: Id) => Draft): void {
+  useEffect(() => {
+    const keep = () => keepUnsent(items, draftOf);
+    window.addEventListener('pagehide', keep);
+    return () => window.removeEventListener('pagehide', keep);
+  });
+}
 
-  const sendText = async (item: OutgoingText) => {
-    const sent = await rockpool
-      .sendText(item.poolId, item.text, item.options)
-      .catch(failedUnexpectedly);
-    if (sent.ok) remove(item.id);
-    else update(item.id, { error: sent.error });
-  };
-
-  const sendFile = async (item: OutgoingFile) => {
-    if (dropped.has(item.id)) return;
-    const offered = await offerAttachment(item.file, {
-      offer: (source) => rockpool.offerFile(item.poolId, source, item.options),
-      isCancelled: () => dropped.has(item.id),
-      onRead: (bytes, size) => update(item.id, { shareRead: bytes / size }),
-    }).catch(failedUnexpectedly);
-    if (offered === undefined) return remove(item.id);
-    // The person cancelled it after its last read.
-    if (offered.ok && dropped.has(item.id))
-      void rockpool.retract(item.poolId, offered.value.entryId);
-    if (offered.ok || dropped.has(item.id)) remove(item.id);
-    else update(item.id, { error: offered.error });
-  };
-
-  const send = (item: Outgoing) => {
-    setItems((before) => [...before.filter(({ id }) => id !== item.id), item]);
-    if (item.kind === 'text') void sendText(item);
-    else queue.last = queue.last.then(() => sendFile(item));
-  };
-
-  return {
-    items,
-    sendText: (poolId, text, options) =>
-      send({ id: ++lastId, kind: 'text', poolId, text, options }),
-    sendFiles: (poolId, files, options) => {
-      for (const file of files)
-        send({ id: ++lastId, kind: 'file', poolId, file, options, shareRead: 0 });
-    },
-    retry: ({ error: _error, ...item }) => send(item as Outgoing),
-    drop: (item) => {
-      if (item.kind === 'file' && item.file instanceof ChosenFolder) item.file.cancel();
-      dropped.add(item.id);
-      remove(item.id);
-    },
-  };
+export function keepUnsent(items: readonly Outgoing[], draftOf: (poolId: Id) => Draft): void {
+  for (const item of items.toReversed()) {
+    if (item.kind !== 'text') continue;
+    const draft = draftOf(item.poolId).to(item.options?.whisperTo);
+    if (item.options?.replyTo !== undefined) draft.reply(item.options.replyTo);
+    draft.write(draft.text === '' ? item.text : `${item.text}\n${draft.text}`);
+  }
 }

@@ -7,18 +7,58 @@ import { useServices } from '../../platform/services.ts';
 import { useAction } from '../../ui/use-action.ts';
 import { bodyOf } from '../feature.ts';
 import { taggedIn } from '../message/tags.ts';
-import { mayEdit, mayWrite, whisperPartners } from '../rights.ts';
-import { useSlots } from '../slots.tsx';
+import { mayEdit, maySend, mayWrite, type PoolRights, whisperPartners } from '../rights.ts';
+import { useSlots } from '../slots.ts';
 import type { Draft } from './draft.ts';
 import type { Outbox } from './outbox.ts';
 
 const VISIBLE = /[^\s\p{Cc}\p{Default_Ignorable_Code_Point}]/u;
 
+/** What the field shows, and whether that can be sent. */
+export function fieldState(pool: PoolRights, { edit, whisperTo, replyTo, ...draft }: Draft) {
+  const text = edit?.text ?? draft.text;
+  const hasText = VISIBLE.test(text);
+  const isTooLong = new TextEncoder().encode(text).length > MESSAGE_TEXT_BYTES_MAX;
+  const partner = whisperPartners(pool).find(({ userId }) => userId === whisperTo);
+  const reaches = whisperTo === undefined ? mayWrite(pool) : partner !== undefined;
+  const isPaused = !maySend(pool);
+  const hasFiles = draft.files.length + draft.folders.length > 0;
+  const hasContent = edit ? hasText : reaches && (hasText || hasFiles);
+  return {
+    text,
+    partner,
+    isTooLong,
+    isPaused,
+    isEmptyEdit: edit !== undefined && !hasText,
+    canSend: hasContent && !isTooLong && !isPaused,
+    canAttach: reaches && !isPaused,
+    address: {
+      ...(whisperTo !== undefined && { whisperTo }),
+      ...(replyTo !== undefined && { replyTo }),
+    },
+  };
+}
+
+/** Sends the text and then the files. These answer a message only if there is no text that does. */
+export function sendDraft(
+  pool: PoolRights & { readonly id: Id },
+  draft: Draft,
+  outbox: Outbox,
+): void {
+  const { text, address } = fieldState(pool, draft);
+  const { replyTo: _replyTo, ...audience } = address;
+  const hasText = VISIBLE.test(text);
+  const tags = draft.whisperTo ? {} : { mentions: taggedIn(text, pool.members, draft.tagged) };
+  if (hasText) outbox.sendText(pool.id, text, { ...address, ...tags });
+  outbox.sendFiles(pool.id, [...draft.files, ...draft.folders], hasText ? audience : address);
+  draft.clear();
+}
+
 export function useSending(pool: PoolView, draft: Draft, outbox: Outbox) {
   const { rockpool } = useServices();
   const { messageBodies } = useSlots();
   const saving = useAction();
-  const { edit, whisperTo, replyTo } = draft;
+  const { edit, replyTo } = draft;
   const edited = useEntry(pool, edit?.entryId);
   const original = useEntry(pool, replyTo);
   useEffect(() => {
@@ -26,33 +66,24 @@ export function useSending(pool: PoolView, draft: Draft, outbox: Outbox) {
     if (original?.kind === 'retracted') draft.reply(undefined);
   });
 
-  const text = edit?.text ?? draft.text;
-  const hasText = VISIBLE.test(text);
-  const isTooLong = new TextEncoder().encode(text).length > MESSAGE_TEXT_BYTES_MAX;
-  const partner = whisperPartners(pool).find(({ userId }) => userId === whisperTo);
-  const reaches = whisperTo === undefined ? mayWrite(pool) : partner !== undefined;
-  const isPaused = pool.alarm?.level === 'stop';
-  const attached = [...draft.files, ...draft.folders];
-  const hasContent = edit ? hasText : reaches && (hasText || attached.length > 0);
-  const whisper = whisperTo === undefined ? {} : { whisperTo };
-  const address = replyTo === undefined ? whisper : { ...whisper, replyTo };
-
+  const { text, partner, isTooLong, isEmptyEdit, isPaused, canAttach, address, ...field } =
+    fieldState(pool, draft);
   const saveEdit = async (entryId: Id) => {
     const isSame = edited?.kind === 'text' && edited.text === text;
     if (isSame || (await saving.run(() => rockpool.editText(pool.id, entryId, text))).ok) {
       draft.setEdit(undefined);
     }
   };
-  const canSend = hasContent && !isTooLong && !isPaused && !saving.busy;
+  const canSend = field.canSend && !saving.busy;
   return {
     text,
     original,
     partner,
     isTooLong,
-    isEmptyEdit: edit !== undefined && !hasText,
+    isEmptyEdit,
     isPaused,
     canSend,
-    canAttach: reaches && !isPaused,
+    canAttach,
     editError: edit && saving.error,
     write(newText: string) {
       saving.forgetError();
@@ -62,10 +93,7 @@ export function useSending(pool: PoolView, draft: Draft, outbox: Outbox) {
     send() {
       if (!canSend) return;
       if (edit) return void saveEdit(edit.entryId);
-      const tags = whisperTo ? {} : { mentions: taggedIn(text, pool.members, draft.tagged) };
-      if (hasText) outbox.sendText(pool.id, text, { ...address, ...tags });
-      outbox.sendFiles(pool.id, attached, hasText ? whisper : address);
-      draft.clear();
+      sendDraft(pool, draft, outbox);
     },
     sendFile(file: File) {
       outbox.sendFiles(pool.id, [file], address);

@@ -16,7 +16,7 @@ import type { Draft } from '../composer/draft.ts';
 import { DropTarget } from '../composer/drop-target.tsx';
 import type { Outbox } from '../composer/outbox.ts';
 import { LiveMenu } from '../live/live-frames.tsx';
-import { drawAll, useSlots } from '../slots.tsx';
+import { drawAll, useSlots } from '../slots.ts';
 import {
   EmptyConversation,
   EmptyOwnPool,

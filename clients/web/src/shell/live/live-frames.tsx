@@ -13,7 +13,7 @@ import { ownError } from '../../ui/own-error.ts';
 import { Popup } from '../../ui/popup.tsx';
 import type { PoolProps } from '../feature.ts';
 import { focusFirstOf, focusPane, isFocusLost } from '../focus.ts';
-import { useSlots } from '../slots.tsx';
+import { useSlots } from '../slots.ts';
 import './live.css';
 
 const t = texts('live', english);

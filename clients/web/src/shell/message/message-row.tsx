@@ -13,7 +13,7 @@ import { timeInWords } from '../../ui/words.ts';
 import type { RowFacts } from '../conversation/row-facts.ts';
 import { bodyOf } from '../feature.ts';
 import type { Message } from '../rights.ts';
-import { drawAll, useSlots } from '../slots.tsx';
+import { drawAll, useSlots } from '../slots.ts';
 import { ActionBar } from './action-menu.tsx';
 import { foldedText } from './folded-text.ts';
 import { useMessageContext } from './message-context.ts';

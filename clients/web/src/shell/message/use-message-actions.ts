@@ -18,7 +18,7 @@ import type { Draft } from '../composer/draft.ts';
 import { type ActionHost, bodyOf, type PopupProps } from '../feature.ts';
 import { focusFirstOf, MESSAGE_FIELD } from '../focus.ts';
 import type { Message } from '../rights.ts';
-import { useSlots } from '../slots.tsx';
+import { useSlots } from '../slots.ts';
 import type { MessageContextValue } from './message-context.ts';
 import { t } from './texts.ts';
 

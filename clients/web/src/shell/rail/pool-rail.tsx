@@ -28,7 +28,7 @@ import { changeInWords } from '../conversation/change-in-words.ts';
 import { focusPane } from '../focus.ts';
 import { withoutMarks } from '../message/markdown.ts';
 import { isFullDevice } from '../rights.ts';
-import { drawAll, useSlots } from '../slots.tsx';
+import { drawAll, useSlots } from '../slots.ts';
 import './pool-rail.css';
 import './server-status.css';
 

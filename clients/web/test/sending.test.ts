@@ -1,0 +1,146 @@
+// From the message field to the engine.
+import type { ActionResult, MemberView, Rockpool } from '@rockpool/client-core';
+import { MESSAGE_TEXT_BYTES_MAX } from '@rockpool/protocol';
+import t from 'tap';
+import { Drafts } from '../src/shell/composer/draft.ts';
+import { SendQueue } from '../src/shell/composer/outbox.ts';
+import { fieldState, sendDraft } from '../src/shell/composer/use-sending.ts';
+import { DEVICE_FAILURE } from '../src/ui/own-error.ts';
+
+const members = [
+  { userId: 'me', name: 'Mia', role: 'member', isMe: true },
+  { userId: 'ann', name: 'Ann', role: 'member' },
+  { userId: 'zoe', name: 'Zoe', role: 'owner' },
+] as unknown as MemberView[];
+const pool = { id: 'pool', role: 'member', members } as const;
+const FULL = {
+  ok: false,
+  error: { code: 'STORE_FULL', message: 'Full.', remedy: 'Free some.' },
+} as const;
+const OFFERED = { ok: true, value: { entryId: 'entry' } } as const;
+const file = (name: string) => new File(['tide'], name);
+
+/** Returns a function that gives the draft as it is now. */
+function newDraft() {
+  const values = new Map<string, string>();
+  const drafts = new Drafts({
+    getItem: (key) => values.get(key) ?? null,
+    setItem: (key, value) => void values.set(key, value),
+    removeItem: (key) => void values.delete(key),
+  });
+  return () => drafts.of('me', 'pool', () => {});
+}
+
+/** An outbox over an engine whose calls the test answers. */
+function newOutbox() {
+  type Call = { args: unknown[] } & PromiseWithResolvers<ActionResult<unknown>>;
+  const calls = new TransformStream<Call & { name: string }, Call & { name: string }>();
+  const [writer, reader] = [calls.writable.getWriter(), calls.readable.getReader()];
+  const action =
+    (name: string) =>
+    (...args: unknown[]) => {
+      const answer = Promise.withResolvers<ActionResult<unknown>>();
+      void writer.write({ name, args, ...answer });
+      return answer.promise;
+    };
+  const engine = {
+    sendText: action('sendText'),
+    offerFile: action('offerFile'),
+    retract: action('retract'),
+  };
+  const queue = new SendQueue(engine as unknown as Rockpool);
+  return {
+    outbox: () => queue.outbox(),
+    nextCall: async () => (await reader.read()).value!,
+    changed: () => new Promise<void>((resolve) => queue.items.subscribe(resolve)),
+  };
+}
+
+t.test('a field can be sent if it has a visible text or a file, and fits', async (t) => {
+  const draft = newDraft();
+  const canSend = (text: string) => {
+    draft().write(text);
+    return fieldState(pool, draft()).canSend;
+  };
+  t.same(['', ' \u200b\n', 'hi'].map(canSend), [false, false, true]);
+  t.equal(canSend('x'.repeat(MESSAGE_TEXT_BYTES_MAX)), true);
+  t.equal(canSend(`ä${'x'.repeat(MESSAGE_TEXT_BYTES_MAX - 1)}`), false, 'the limit is in bytes');
+  draft().attach({ files: [file('a.txt')], folders: [] });
+  t.equal(canSend(''), true);
+  draft().setEdit({ entryId: 'e', text: ' ', original: 'hi' });
+  t.match(fieldState(pool, draft()), { isEmptyEdit: true, canSend: false });
+});
+
+t.test('where only owners write, a member can only whisper to an owner', async (t) => {
+  const announcing = { ...pool, rules: { writers: 'owners' } } as unknown as Parameters<
+    typeof fieldState
+  >[0];
+  const draft = newDraft();
+  const canSendTo = (userId: string | undefined, where = announcing) => {
+    draft().to(userId).write('hi');
+    return fieldState(where, draft().to(userId)).canSend;
+  };
+  t.same(
+    [undefined, 'ann', 'zoe'].map((userId) => canSendTo(userId)),
+    [false, false, true],
+  );
+  t.equal(canSendTo('left', pool), false, 'a whisper to somebody who has left goes to nobody');
+});
+
+t.test('a whisper and its file go to one member, tag nobody, and answer once', async (t) => {
+  const [draft, { outbox }] = [newDraft(), newOutbox()];
+  draft().to('ann').open();
+  draft().write('@Zoe must not know');
+  draft().attach({ files: [file('a.txt')], folders: [] });
+  draft().reply('question');
+  sendDraft(pool, draft(), outbox());
+  t.strictSame(
+    outbox().items.map(({ kind, options }) => [kind, options]),
+    [
+      ['text', { whisperTo: 'ann', replyTo: 'question' }],
+      ['file', { whisperTo: 'ann' }],
+    ],
+  );
+  t.same(
+    [draft().text, draft().files, draft().replyTo, draft().whisperTo],
+    ['', [], undefined, 'ann'],
+  );
+});
+
+t.test('a text that was refused stays with its error until a retry succeeds', async (t) => {
+  const { outbox, nextCall, changed } = newOutbox();
+  outbox().sendText('pool', 'hi', { replyTo: 'question' });
+  (await nextCall()).resolve(FULL);
+  await changed();
+  t.equal(outbox().items[0]?.error, FULL.error);
+  outbox().retry(outbox().items[0]!);
+  t.same(
+    outbox().items.map(({ error }) => error),
+    [undefined],
+  );
+  const again = await nextCall();
+  t.same(again.args, ['pool', 'hi', { replyTo: 'question' }]);
+  again.resolve(OFFERED);
+  await changed();
+  t.same(outbox().items, []);
+});
+
+t.test('a text is not lost if the engine throws', async (t) => {
+  t.capture(console, 'warn');
+  const { outbox, nextCall, changed } = newOutbox();
+  outbox().sendText('pool', 'hi');
+  (await nextCall()).reject(new TypeError('a fault'));
+  await changed();
+  t.equal(outbox().items[0]?.error, DEVICE_FAILURE);
+});
+
+t.test('files go one after another, and a cancelled one is skipped or taken back', async (t) => {
+  const { outbox, nextCall } = newOutbox();
+  outbox().sendFiles('pool', ['a', 'b', 'c'].map(file));
+  const first = await nextCall();
+  t.match(first, { name: 'offerFile', args: ['pool', { name: 'a' }] });
+  for (const item of outbox().items.slice(0, 2)) outbox().drop(item);
+  first.resolve(OFFERED);
+  t.match(await nextCall(), { name: 'retract', args: ['pool', 'entry'] });
+  t.match(await nextCall(), { name: 'offerFile', args: ['pool', { name: 'c' }] });
+});
