@@ -1,7 +1,7 @@
 // How a request of the control socket is declared. The agent's check of its input, its dispatch and the type of the result that
 // a caller gets all follow from that one declaration.
 
-import type { ActionResult, ClientView, Platform, Rockpool } from '@rockpool/client-core';
+import type { ActionResult, ClientView, Log, Platform, Rockpool } from '@rockpool/client-core';
 import type { Shape } from '@rockpool/protocol';
 import { map } from '@rockpool/protocol';
 import { ReportedError } from '../platform/failure.ts';
@@ -22,6 +22,7 @@ export interface RequestContext extends Services, Pick<Platform, 'clock' | 'blob
   readonly gone: AbortSignal;
   /** When the agent started. */
   readonly startedMs: number;
+  readonly log: Log;
   readonly events: readonly MessageEvents[];
   warnings(): readonly PoolWarning[];
 }

@@ -6,6 +6,7 @@ import {
   type ClientView,
   createRockpool,
   type LinkingView,
+  Log,
   type Platform,
   type Rockpool,
   withAlwaysOn,
@@ -63,6 +64,7 @@ export async function runAgent(options: RunAgentOptions): Promise<void> {
   });
   await features.beforeEngine();
   const rockpool = startEngine(options);
+  const log = new Log(platform.log, 'agent');
   const warnings = new WarningReport();
   const warn = () => {
     for (const it of warnings.update(features.warnings(rockpool.view()))) screen.warning?.(it);
@@ -71,8 +73,10 @@ export async function runAgent(options: RunAgentOptions): Promise<void> {
     // This must happen before the engine connects to other devices.
     if (hideAddress !== undefined) await saveHideAddress(rockpool, hideAddress);
     const control = await startControlServer(dataDirectory, await features.start(rockpool));
+    log.info('The control socket listens.');
     try {
       const sinceMs = await signIn(rockpool, options);
+      log.info('This device is signed in.');
       await Promise.all(features.services.map((it) => it.onSignedIn?.()));
       checkWarnings = warn;
       await showNews(rockpool, { sinceMs, services: features.services, warn }, options);
@@ -83,6 +87,7 @@ export async function runAgent(options: RunAgentOptions): Promise<void> {
   } catch (error) {
     if (!stop.aborted) throw error;
   } finally {
+    log.info('The agent stops.');
     await features.stop().finally(() => rockpool.stop());
   }
 }

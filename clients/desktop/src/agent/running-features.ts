@@ -1,7 +1,9 @@
 // What a feature gives the agent, and the object that starts, asks and stops all of that.
 
 import type { ClientView, Platform, Rockpool } from '@rockpool/client-core';
+import { Log } from '@rockpool/client-core';
 import { AgentError } from '../platform/agent-errors.ts';
+import { failureOf } from '../platform/failure.ts';
 import { AGENT } from './agent-requests.ts';
 import type { RequestHandler } from './control-server.ts';
 import type { MessageEvents } from './message-events.ts';
@@ -105,6 +107,7 @@ export class RunningFeatures {
       if (start !== undefined) this.services.push(await start(this.#host, rockpool));
     }
     const { clock, blobs } = this.#host.platform;
+    const log = new Log(this.#host.platform.log, 'agent');
     const { requests, events } = this.#features;
     const provided: Services = Object.assign({}, ...this.services.map((it) => it.provides));
     const warnings = () => this.warnings(rockpool.view());
@@ -113,6 +116,7 @@ export class RunningFeatures {
       rockpool,
       clock,
       blobs,
+      log,
       events,
       warnings,
       startedMs: clock.nowMs(),
@@ -125,8 +129,16 @@ export class RunningFeatures {
         it.stage === 'starting' ? undefined : it,
       );
       if (view.stage !== 'signedIn') throw new AgentError('AGENT_NOT_LINKED');
-      const result = await request.run(input, { ...shared, view, caller, gone });
-      return result instanceof Uint8Array ? { slice: result } : { value: result ?? null };
+      log.info(`A command asks for ${request.op}.`);
+      try {
+        const result = await request.run(input, { ...shared, view, caller, gone });
+        return result instanceof Uint8Array ? { slice: result } : { value: result ?? null };
+      } catch (error) {
+        // The caller only gets AGENT_FAILED, because it may be a program that passes its errors on.
+        if (failureOf(error) === undefined && !gone.aborted)
+          log.error(`The request ${request.op} has failed.`, error);
+        throw error;
+      }
     };
   }
 

@@ -19,6 +19,7 @@ import { deleteDeviceData } from '../platform/data-directory.ts';
 import { failureOf } from '../platform/failure.ts';
 import { jsonLine } from '../platform/plain-text.ts';
 import { accountDirectory, chooseServer, saveServer } from '../platform/settings.ts';
+import { textLog } from '../platform/text-log.ts';
 import { directPortWarning, readDirectPort } from './direct-port-option.ts';
 import { InputLines } from './input-lines.ts';
 import { JsonScreen } from './json-screen.ts';
@@ -32,7 +33,7 @@ export const agentCommand = (features: readonly AgentFeature[]): Subcommand =>
     summary:
       'makes this machine a device of yours, without a browser; the first start adds it to your account',
     forms: [
-      '[--server] [--data] [--hide-address] [--direct-port] [--json]',
+      '[--server] [--data] [--hide-address] [--direct-port] [--json] [--verbose]',
       '--always-on [--for-everybody] [--disk-limit]',
       '--sign-out [--server] [--data]',
     ],
@@ -56,6 +57,9 @@ export const agentCommand = (features: readonly AgentFeature[]): Subcommand =>
       ...ALWAYS_ON_DECLARATIONS,
       'sign-out': {
         help: 'remove this device from your account, and delete its keys, messages and files',
+      },
+      verbose: {
+        help: 'print warnings and steps to standard error, beside the errors; no line has messages, files or keys',
       },
       json: {
         help: 'print one JSON object per line; to confirm or reject the digits, write a line {"same":true} or {"same":false} to standard input',
@@ -83,6 +87,7 @@ export const agentCommand = (features: readonly AgentFeature[]): Subcommand =>
           dataDirectory,
           origin,
           json: options.json === true,
+          isVerbose: options.verbose === true,
           hideAddress,
           directPort,
           alwaysOn,
@@ -104,6 +109,7 @@ interface AgentStart {
   readonly dataDirectory: string;
   readonly origin: string;
   readonly json: boolean;
+  readonly isVerbose: boolean;
   /** Undefined: keep the saved setting. */
   readonly hideAddress: boolean | undefined;
   readonly directPort: number | 'off';
@@ -124,34 +130,39 @@ async function run(
 ): Promise<void> {
   const { dataDirectory, origin, json, hideAddress, stop } = start;
   const { terminal } = context;
-  await withPlatform(context, start, async (platform) => {
-    await saveServer(dataDirectory, origin);
-    const warning = await directPortWarning(platform, start.directPort);
-    if (warning !== undefined) terminal.error(warning);
-    const mode = await chooseMode(platform.store, start.alwaysOn);
-    const input = new InputLines(terminal.input);
-    const screen = json
-      ? new JsonScreen(terminal, input, features.events)
-      : new TextScreen(terminal, input, origin, features.events);
-    try {
-      await runAgent({
-        platform,
-        dataDirectory,
-        features,
-        screen,
-        hideAddress,
-        mode,
-        stop: stop.signal,
-      });
-    } finally {
-      screen.close();
-    }
-  });
+  const input = new InputLines(terminal.input);
+  const screen = json
+    ? new JsonScreen(terminal, input, features.events)
+    : new TextScreen(terminal, input, origin, features.events);
+  await withPlatform(
+    context,
+    start,
+    (line) => screen.log(line),
+    async (platform) => {
+      await saveServer(dataDirectory, origin);
+      const warning = await directPortWarning(platform, start.directPort);
+      if (warning !== undefined) terminal.error(warning);
+      const mode = await chooseMode(platform.store, start.alwaysOn);
+      try {
+        await runAgent({
+          platform,
+          dataDirectory,
+          features,
+          screen,
+          hideAddress,
+          mode,
+          stop: stop.signal,
+        });
+      } finally {
+        screen.close();
+      }
+    },
+  );
 }
 
 async function endDevice(context: CommandContext, start: AgentStart): Promise<void> {
   const { dataDirectory, json, stop } = start;
-  const isKnownToServers = await withPlatform(context, start, (platform) =>
+  const isKnownToServers = await withPlatform(context, start, context.terminal.error, (platform) =>
     signOut(platform, stop.signal),
   );
   await deleteDeviceData(dataDirectory);
@@ -166,7 +177,8 @@ async function endDevice(context: CommandContext, start: AgentStart): Promise<vo
 
 async function withPlatform<T>(
   context: CommandContext,
-  { dataDirectory, origin, directPort, stop }: AgentStart,
+  { dataDirectory, origin, directPort, isVerbose, stop }: AgentStart,
+  printLog: (line: string) => void,
   use: (platform: Platform) => Promise<T>,
 ): Promise<T> {
   // Imported here, because the other commands need neither WebRTC nor a database.
@@ -178,6 +190,7 @@ async function withPlatform<T>(
     origin,
     directPort,
     keyring: systemKeyring,
+    log: textLog(printLog, isVerbose),
     passphrases: passphrasesOf(context),
     onStoreFailed: (error) => {
       failed = error;

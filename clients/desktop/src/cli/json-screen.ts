@@ -86,6 +86,10 @@ export class JsonScreen implements AgentScreen {
     });
   }
 
+  log(line: string): void {
+    this.#terminal.error(line);
+  }
+
   notice({ json }: Notice): void {
     this.#write(json);
   }

@@ -154,6 +154,10 @@ export class TextScreen implements AgentScreen {
     this.#line.printResult(eventInWords(event, this.#events) + hint);
   }
 
+  log(line: string): void {
+    this.#line.printMessage(line);
+  }
+
   notice({ text }: Notice): void {
     this.#line.printMessage(text);
   }

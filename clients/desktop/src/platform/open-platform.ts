@@ -1,6 +1,7 @@
 // Opens everything that the engine needs from a desktop computer, with one data directory.
 
 import { hostname } from 'node:os';
+import type { LogPort } from '@rockpool/client-core';
 import { createDeviceKeys, type Platform } from '@rockpool/client-core';
 import { fileBlobs } from './adapters/blobs.ts';
 import { systemClock, systemRandom } from './adapters/clock.ts';
@@ -26,6 +27,8 @@ export interface DesktopPlatformOptions extends MasterKeySources {
   readonly arrivalFragment?: string;
   /** The TCP port for direct connections with other agents. Default: any free one. */
   readonly directPort?: number | 'off' | undefined;
+  /** Where the engine and the agent report failures. Without it, they are dropped. */
+  readonly log?: LogPort;
 }
 
 export interface DesktopPlatform {
@@ -64,6 +67,7 @@ export async function openDesktopPlatform(
         keys: createDeviceKeys(subtle, keys, { exportable: true }),
         crypto: nodeCrypto(),
         passkeys: noPasskeys,
+        ...(options.log && { log: options.log }),
         deviceKind: 'desktop',
         deviceName: hostname() || 'Computer',
         get arrivalFragment() {

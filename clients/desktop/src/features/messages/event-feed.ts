@@ -115,7 +115,8 @@ export class EventFeed {
         this.#add([{ ...change, pool, entry }], source.view);
       }
     };
-    this.#lateRead = this.#lateRead.then(read).catch(() => {
+    this.#lateRead = this.#lateRead.then(read).catch((cause: unknown) => {
+      this.#context.log.warn('A change of an old message was not read.', cause);
       this.#hasLost = true;
       this.#wake();
     });

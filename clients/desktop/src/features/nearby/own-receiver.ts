@@ -1,6 +1,7 @@
 // The agent's receiver for the person's own devices, which `rockpool nearby on` turns on for good.
 
 import type { Platform, Rockpool } from '@rockpool/client-core';
+import { Log } from '@rockpool/client-core';
 import { decodeCbor, encodeCbor, lines, map, oneOf } from '@rockpool/protocol';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { type Failure, failureOf } from '../../platform/failure.ts';
@@ -95,6 +96,8 @@ export class OwnReceiver {
       onEnd: (from, { error }) => {
         const failure = failureOf(error);
         if (failure !== undefined) this.#tell({ from: from.name, failure });
+        else if (error !== undefined)
+          new Log(this.#platform.log, 'nearby').error('Receiving has failed.', error);
       },
     });
     let withdraw = advertise({ name, port, isOpen: false });

@@ -103,10 +103,12 @@ interface Strangers {
 /** [NEAR-3] Never rejects. */
 async function serve(wire: Wire, receiving: Receiving, state: Strangers) {
   const { strangers } = receiving;
+  // A sender that has gone needs no refusal.
   const refuse = (reason: string) => wire.send('refusal', { reason }).catch(() => {});
   state.unseen++;
   const other = await greet(wire, 'receiver', receiving.self)
     .then((greeted) => wire.receive('ask').then(() => greeted))
+    // Anybody on the network can connect and then fail to greet.
     .catch(() => undefined);
   if (other === undefined) return wire.abort();
   // [NEAR-1] Somebody in between could connect again and again, until the digits are those that the sender shows.

@@ -70,6 +70,7 @@ async function sendItem(wire: Wire, item: Sending['items'][number], { onProgress
   saved.catch(() => wire.abort());
   for (let offset = 0; offset < size; offset += SLICE_BYTES_MAX) {
     const length = Math.min(SLICE_BYTES_MAX, size - offset);
+    // A failed read becomes SEND_CHANGED below.
     const bytes = await item.read(offset, length).catch(() => undefined);
     const isLast = offset + length === size;
     if (bytes?.length !== length || (isLast && (await item.isUnchanged?.()) === false))

@@ -117,6 +117,7 @@ export class Folder {
   inTurn<T>(job: () => Promise<T>): Promise<T> {
     this.#turnsOpen++;
     const result = this.#turns.then(job).finally(() => this.#turnsOpen--);
+    // The caller gets the failure.
     this.#turns = result.catch(() => {});
     return result;
   }

@@ -194,6 +194,7 @@ export class SharedFolders {
 
   #inOrder<T>(change: () => Promise<T>): Promise<T> {
     const result = this.#changes.then(change);
+    // The caller gets the failure.
     this.#changes = result.catch(() => {});
     return result;
   }

@@ -63,13 +63,10 @@ export class PageValues {
       return [PREFIX + key, value === undefined ? value : new TextEncoder().encode(value)] as const;
     });
     this.#unwritten.clear();
-    // The values before may be drafts.
-    if (rows.length > 0)
-      await this.#store
-        .write(
-          rows,
-          rows.map(([key]) => key),
-        )
-        .catch(() => {});
+    if (rows.length === 0) return;
+    // The former values may be drafts, so they are erased.
+    const erased = rows.map(([key]) => key);
+    // The store reports a failed write itself, and stops the agent.
+    await this.#store.write(rows, erased).catch(() => {});
   }
 }

@@ -3,6 +3,7 @@
 import { join } from 'node:path';
 import { INSTALLATION } from '@rockpool/cli';
 import type { Rockpool } from '@rockpool/client-core';
+import { Log } from '@rockpool/client-core';
 import type { Services } from '../../agent/request.ts';
 import type { AgentHost, Service } from '../../agent/running-features.ts';
 import type { WindowServer } from './window-server.ts';
@@ -23,8 +24,16 @@ export function start({ platform }: AgentHost, rockpool: Rockpool): Service {
   const listen = async () => {
     const { WindowServer } = await import('./window-server.ts');
     const { store, clock, sockets } = platform;
+    const log = new Log(platform.log, 'window');
     const webDirectory = join(INSTALLATION, 'clients', 'web', 'dist');
-    return WindowServer.start({ rockpool, store, clock, origin: sockets.origin, webDirectory });
+    return WindowServer.start({
+      rockpool,
+      store,
+      clock,
+      log,
+      origin: sockets.origin,
+      webDirectory,
+    });
   };
   const windows: Services['windows'] = {
     async invite(fragment, gone) {

@@ -109,6 +109,7 @@ function lastCode(log: string): AgentErrorCode {
 }
 
 export async function isRunning(directory: string): Promise<boolean> {
+  // That nobody listens is the answer.
   const agent = await AgentConnection.open(directory).catch(() => undefined);
   agent?.close();
   return agent !== undefined;

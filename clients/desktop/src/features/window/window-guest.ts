@@ -35,6 +35,7 @@ export function serveWindow(socket: WebSocket, admission: Admission, context: Gu
     /** Also tells the present values, since some may have changed after `welcome`. */
     watchValues(onAll: Passed, onChange: Passed) {
       if (typeof onChange !== 'function') throw new TypeError('a watcher must be a function');
+      // A window that has closed needs no more values.
       values.watchers.set(socket, (...change) => void onChange(...change).catch(() => {}));
       return onAll(values.all());
     },

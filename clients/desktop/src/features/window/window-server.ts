@@ -6,7 +6,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { securityHeaders } from '@rockpool/cli';
-import type { Clock, Rockpool, StorePort } from '@rockpool/client-core';
+import type { Clock, Log, Rockpool, StorePort } from '@rockpool/client-core';
 import { Host } from '@rockpool/client-core/remote';
 import {
   AGENT_STOPS,
@@ -35,6 +35,7 @@ export interface WindowServerOptions {
   readonly rockpool: Rockpool;
   readonly store: StorePort;
   readonly clock: Clock;
+  readonly log?: Log;
   /** The address of the web client. */
   readonly origin: string;
   /** The build of the web client. */
@@ -65,7 +66,10 @@ export class WindowServer {
     this.#admissions = new Admissions(options.clock);
     this.#http.maxConnections = CONNECTIONS_MAX;
     this.#http.on('request', (request, response) => {
-      this.#answer(request, response).catch(() => response.destroy());
+      this.#answer(request, response).catch((cause: unknown) => {
+        options.log?.warn('A request of a window has failed.', cause);
+        response.destroy();
+      });
     });
     this.#http.on('upgrade', (request, socket, head) => this.#upgrade(request, socket, head));
   }

@@ -31,6 +31,7 @@ export const hostSystem: HostSystem = {
     // Without free memory or descriptors, `execFile` throws instead of calling back.
     return new Promise<string | undefined>((resolve) => {
       execFile(program, args, options, (error, out) => resolve(error ? undefined : out));
+      // A program that cannot be started tells nothing, like one that fails.
     }).catch(() => undefined);
   },
   follow(program, args, { printed, ended }) {

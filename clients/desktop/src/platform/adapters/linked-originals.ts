@@ -68,6 +68,7 @@ export class LinkedOriginals {
   /** Checks the files that it reads. Empty if one has changed. */
   async read(name: string, offset: number, length: number): Promise<Bytes> {
     const loaded = await this.#load(name);
+    // The engine takes missing bytes as the sign that the original is lost, and tells the person.
     const bytes = await loaded?.source.read(offset, length).catch(() => undefined);
     return bytes ?? new Uint8Array(0);
   }

@@ -116,6 +116,7 @@ export class OpenFiles {
 
   /** Drops a file that could not be opened, so that the next use tries again, and closes surplus files. */
   async #afterUse(path: string, entry: Entry): Promise<void> {
+    // Whoever used the file has got the failure to open it.
     const found = await entry.opened.catch(() => undefined);
     const isCurrent = this.#entries.get(path) === entry;
     if (found === undefined) {
@@ -141,6 +142,7 @@ export class OpenFiles {
 }
 
 async function closeFile(entry: Entry): Promise<void> {
+  // Whoever used the file has got the failure to open it.
   const found = await entry.opened.catch(() => undefined);
   if (found === undefined) return;
   try {

@@ -28,6 +28,7 @@ export class StunChoice {
     const probes = urls.map(async (url) => {
       if (!(await this.#answersOverIpv4(url))) throw new Error('no answer over IPv4');
     });
+    // It is normal that no server answers while the device is offline.
     await Promise.any(probes).catch(() => {});
   }
 

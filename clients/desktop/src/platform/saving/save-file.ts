@@ -67,9 +67,10 @@ async function write(path: string, file: ReceivedFile, options: FileOptions): Pr
     mode,
   );
   try {
-    // The copy has the mode of the blob. Some file systems have neither modes nor times to set.
+    // The copy has the mode of the blob. Some file systems have no modes to set.
     if (isCopied) await handle.chmod(mode & ~process.umask()).catch(() => {});
     else await writeSlices(file, handle, options);
+    // Some file systems have no times to set.
     if (attributes) await handle.utimes(new Date(), timeOf(attributes.modifiedMs)).catch(() => {});
     await handle.sync();
   } finally {

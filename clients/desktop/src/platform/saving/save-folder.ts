@@ -197,6 +197,7 @@ async function moveToFreeName(temporary: string, wanted: string): Promise<string
       throw error;
     }
     await rename(temporary, path).catch(async (error: unknown) => {
+      // The failure to rename is the one to report.
       await rmdir(path).catch(() => {});
       throw error;
     });

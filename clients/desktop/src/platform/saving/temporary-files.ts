@@ -27,6 +27,7 @@ export async function removeLeftovers(directory: string): Promise<void> {
     const path = join(directory, name);
     const hasEnded = computer === COMPUTER && !isRunning(Number(pid));
     if (hasEnded || (await isUnchanged(path)))
+      // What stays is tried again with the next saving.
       await rm(path, { recursive: true, force: true }).catch(() => {});
   }
 }
@@ -42,6 +43,7 @@ function isRunning(pid: number): boolean {
 }
 
 async function isUnchanged(path: string): Promise<boolean> {
+  // Its owner may just have renamed it.
   const stats = await lstat(path).catch(() => undefined);
   return stats !== undefined && Date.now() - stats.mtimeMs > UNCHANGED_MAX_MS;
 }

@@ -85,6 +85,7 @@ export async function findFilesToSend(
 /** Rejects with SEND_UNREADABLE. A pipe is not opened yet: closing it again would end its writer. */
 async function itemToSend(file: NamedFile, signal?: AbortSignal): Promise<ItemToSend> {
   if (file.path === STANDARD_INPUT) return { ...file, isPipe: true };
+  // Opening it fails later with the reason.
   const stats = await stat(file.location).catch(() => undefined);
   if (stats?.isDirectory()) return { ...file, folder: await listFolder(file, signal) };
   if (stats?.isFIFO()) {
