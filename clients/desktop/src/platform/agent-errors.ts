@@ -330,6 +330,10 @@ export const AGENT_ERRORS = {
     'Hand it over on another network, or start again if you know that it was no attack.',
   ),
   NEARBY_BUSY: entry('The receiver is busy with somebody else.', 'Try again in a moment.'),
+  NEARBY_PAUSED: entry(
+    'The limits of one of the two machines pause transfers of files now.',
+    '`rockpool limits` there says why, and changes that. Texts still go.',
+  ),
   NEARBY_DECLINED: entry(
     'One of you has said no, so nothing was handed over.',
     'If the digits differed, somebody else on this network has answered: choose the receiver by its address.',

@@ -22,7 +22,7 @@ export const limitsCommand = command({
   summary: 'shows and sets how fast and when this device transfers files',
   forms: ['[--up] [--down] [--hours] [--metered] [--battery]'],
   about:
-    'The limits hold for the files of pools and for shared folders, not for messages. The agent remembers them.',
+    'The limits hold for the files of pools, shared folders, links and nearby, not for messages. The agent remembers them.',
   options: {
     up: {
       value: 'RATE',

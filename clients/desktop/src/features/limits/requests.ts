@@ -1,10 +1,15 @@
-// The request of `rockpool limits`, which the commands that transfer files use too.
+// The requests of `rockpool limits`, and of the commands that must obey the limits.
 
 import type { Shape } from '@rockpool/protocol';
-import { map } from '@rockpool/protocol';
+import { map, oneOf } from '@rockpool/protocol';
 import { request, requestTable } from '../../agent/request.ts';
 import type { LimitSettings } from './limit-settings.ts';
 import { limitsShape, NO_LIMITS } from './limit-settings.ts';
+
+/** A grant is what a rate allows in this time. */
+const GRANT_SECONDS = 0.1;
+/** A command without a rate asks again after this many bytes, and so notices a new limit. */
+export const UNLIMITED_GRANT_BYTES = 64 * 1024 * 1024;
 
 const changes: Shape<Partial<LimitSettings>> = (value) =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
@@ -16,4 +21,18 @@ export const LIMITS = requestTable({
     if (Object.keys(input.changes).length > 0) await transferLimits.change(input.changes);
     return transferLimits.summary();
   }),
+  /**
+   * For a command that moves bytes itself: waits for its turn among the agent's own transfers, and returns how many bytes it may
+   * move. Returns 0 during a pause.
+   */
+  grant: request(
+    map({ direction: oneOf('up', 'down') }),
+    async ({ direction }, { transferLimits }) => {
+      if (transferLimits.isPaused) return 0;
+      const rate = transferLimits.summary()[direction];
+      const bytes = rate === 0 ? UNLIMITED_GRANT_BYTES : Math.ceil(rate * GRANT_SECONDS);
+      await transferLimits.turn(direction, bytes);
+      return bytes;
+    },
+  ),
 });

@@ -3,6 +3,7 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { type Bytes, toHex } from '@rockpool/protocol';
 import { AgentError } from '../../platform/agent-errors.ts';
+import type { Pace } from './wire.ts';
 import { textField, type Wire } from './wire.ts';
 
 export const NAME_CHARACTERS_MAX = 200;
@@ -20,6 +21,8 @@ export interface Self {
   readonly name: string;
   /** Omitted if no agent runs here. */
   readonly device?: OwnDevice | undefined;
+  /** The limits are those of the agent, so it is omitted then too. */
+  readonly pace?: Pace;
 }
 
 export interface Other {

@@ -15,9 +15,11 @@ import { AgentError } from '../../platform/agent-errors.ts';
 import { jsonLine, plainLine } from '../../platform/plain-text.ts';
 import { saveError } from '../../platform/saving/save-file.ts';
 import { accountDirectory } from '../../platform/settings.ts';
+import { LIMITS, UNLIMITED_GRANT_BYTES } from '../limits/requests.ts';
 import type { OwnDevice, Self } from './greeting.ts';
 import { NEARBY } from './requests.ts';
 import type { Item } from './send-nearby.ts';
+import type { Pace } from './wire.ts';
 
 const TYPED_AHEAD_MS = 50;
 export const NEARBY_OPTIONS = {
@@ -76,7 +78,23 @@ export class NearbyTask {
       check: async (challenge, proof) =>
         (await this.#ask(NEARBY.nearbyCheck, { challenge, proof })) ?? null,
     };
-    return { name, device };
+    return { name, device, pace: this.#pace() };
+  }
+
+  /** The bytes pass through this process, so it asks the agent for a share of the rates, a little at a time. */
+  #pace(): Pace {
+    const granted = { up: 0, down: 0 };
+    return async (direction, bytes) => {
+      // Each transfer begins with 0 bytes, and must not use what was granted before a change of the limits.
+      if (bytes === 0) granted[direction] = Math.min(0, granted[direction]);
+      granted[direction] -= bytes;
+      while (granted[direction] <= 0) {
+        // An agent that has stopped, or a released one, sets no limits.
+        const more = (await this.#ask(LIMITS.grant, { direction })) ?? UNLIMITED_GRANT_BYTES;
+        if (more === 0) throw new AgentError('NEARBY_PAUSED');
+        granted[direction] += more;
+      }
+    };
   }
 
   /** Undefined if no agent answers. */

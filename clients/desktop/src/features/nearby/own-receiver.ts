@@ -7,6 +7,7 @@ import { AgentError } from '../../platform/agent-errors.ts';
 import { type Failure, failureOf } from '../../platform/failure.ts';
 import type { OwnDevice } from './greeting.ts';
 import { ownDevice } from './own-device.ts';
+import type { Pace } from './wire.ts';
 
 const ROW = 'agent/nearby';
 const ROW_BYTES_MAX = 20_000;
@@ -89,8 +90,13 @@ export class OwnReceiver {
     const { startReceiver } = await import('./receiver.ts');
     const { advertise } = await import('./discovery.ts');
     const name = this.#name();
+    const { transferLimits } = this.#platform;
+    const pace: Pace = async (direction, bytes) => {
+      if (transferLimits?.isPaused) throw new AgentError('NEARBY_PAUSED');
+      await transferLimits?.turn(direction, bytes);
+    };
     const { port, close } = await startReceiver({
-      self: { name, device: this.device },
+      self: { name, device: this.device, pace },
       directory,
       onSaved: (_item, path, from) => this.#tell({ from: from.name, path }),
       onEnd: (from, { error }) => {

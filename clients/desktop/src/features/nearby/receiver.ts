@@ -7,6 +7,7 @@ import type { AddressInfo, Socket } from 'node:net';
 import { createServer } from 'node:tls';
 import { FILE_BYTES_MAX, MESSAGE_TEXT_BYTES_MAX } from '@rockpool/protocol';
 import { AgentError } from '../../platform/agent-errors.ts';
+import { failureOf } from '../../platform/failure.ts';
 import { type ReceivedFile, withLocalFile } from '../../platform/saving/received-file.ts';
 import { saveFile } from '../../platform/saving/save-file.ts';
 import { removeLeftovers } from '../../platform/saving/temporary-files.ts';
@@ -125,6 +126,7 @@ async function serve(wire: Wire, receiving: Receiving, state: Strangers) {
     if (!other.isOwn) strangers?.onStranger(other);
     await wire.send('listening');
     const offer = offerOf(await wire.receive('offer', PATIENCE_MS));
+    if (offer.kind !== 'text' || offer.count > 1) await receiving.self.pace?.('down', 0);
     const over = AbortSignal.any([wire.closed, AbortSignal.timeout(PATIENCE_MS)]);
     if (!other.isOwn && !(await strangers?.confirm(other, offer, over)))
       throw new AgentError(over.aborted ? 'NEARBY_BROKEN' : 'NEARBY_DECLINED');
@@ -139,7 +141,8 @@ async function serve(wire: Wire, receiving: Receiving, state: Strangers) {
     }
   } catch (error) {
     end.error = error;
-    await refuse(end.isAccepted ? 'notSaved' : 'declined');
+    const isPaused = failureOf(error)?.code === 'NEARBY_PAUSED';
+    await refuse(isPaused ? 'paused' : end.isAccepted ? 'notSaved' : 'declined');
   }
   if (!other.isOwn) state.isServingOne = false;
   wire.close();
@@ -173,7 +176,7 @@ async function receiveItem(wire: Wire, item: Item, from: Other, receiving: Recei
   const { kind, name, isNameDecoded = false } = item;
   const { directory, onText } = receiving;
   const read: ReceivedFile['read'] = async (_offset, length) => {
-    const slice = await wire.receiveSlice();
+    const slice = await wire.receiveSlice(kind === 'text' ? undefined : receiving.self.pace);
     if (slice.length !== length) throw new AgentError('NEARBY_BROKEN');
     return slice;
   };

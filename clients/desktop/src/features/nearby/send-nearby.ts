@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { connect } from 'node:tls';
 import type { FileSource } from '@rockpool/client-core';
 import { AgentError } from '../../platform/agent-errors.ts';
+import { failureOf } from '../../platform/failure.ts';
 import { SLICE_BYTES_MAX } from '../../platform/frames.ts';
 import { greet, type Other, type Self } from './greeting.ts';
 import { OPEN_KEY, PATIENCE_MS, TLS, Wire } from './wire.ts';
@@ -31,6 +32,8 @@ export interface Sending {
 /** Resolves when the receiver has saved everything. */
 export async function sendNearby(to: { address: string; port: number }, sending: Sending) {
   const { self, items, signal } = sending;
+  // Nobody should compare digits for a transfer that cannot begin.
+  if (items.some(({ kind }) => kind !== 'text')) await self.pace?.('up', 0);
   const wire = await dial(to, signal);
   const abort = () => wire.abort();
   signal.addEventListener('abort', abort);
@@ -62,7 +65,7 @@ export async function sendNearby(to: { address: string; port: number }, sending:
   }
 }
 
-async function sendItem(wire: Wire, item: Sending['items'][number], { onProgress }: Sending) {
+async function sendItem(wire: Wire, item: Sending['items'][number], { self, onProgress }: Sending) {
   const { kind, name, size, isNameDecoded } = item;
   await wire.send('item', { kind, name, size, isNameDecoded });
   // A receiver that cannot save says so at once, and this side must hear it although its writes fail.
@@ -75,10 +78,12 @@ async function sendItem(wire: Wire, item: Sending['items'][number], { onProgress
     const isLast = offset + length === size;
     if (bytes?.length !== length || (isLast && (await item.isUnchanged?.()) === false))
       throw new AgentError('SEND_CHANGED', name);
-    await wire.sendSlice(bytes).catch(async (error: unknown) => {
-      await saved;
-      throw error;
-    });
+    await wire
+      .sendSlice(bytes, kind === 'text' ? undefined : self.pace)
+      .catch(async (error: unknown) => {
+        if (failureOf(error)?.code !== 'NEARBY_PAUSED') await saved;
+        throw error;
+      });
     onProgress(item, offset + length);
   }
   const timer = setTimeout(() => wire.abort(), PATIENCE_MS);

@@ -15,6 +15,12 @@ export const PATIENCE_MS = 5 * 60_000;
 /** For everything else. */
 export const SILENCE_MS = 30_000;
 
+/** A slice leaves in pieces, so that a low rate is spread evenly. */
+const PIECE_BYTES = 64 * 1024;
+
+/** Resolves when the person's limits let these bytes of a file move. Rejects with NEARBY_PAUSED, because the other side would not wait. */
+export type Pace = (direction: 'up' | 'down', bytes: number) => Promise<void>;
+
 export type Fields = Readonly<Record<string, unknown>>;
 
 export class Wire {
@@ -39,8 +45,15 @@ export class Wire {
     return this.#write(encodeMessage({ type, ...fields }));
   }
 
-  sendSlice(bytes: Bytes): Promise<void> {
-    return this.#write(encodeSlice(bytes));
+  async sendSlice(bytes: Bytes, pace?: Pace): Promise<void> {
+    const frame = encodeSlice(bytes);
+    for (let at = 0; at < frame.length; at += PIECE_BYTES) {
+      const piece = frame.subarray(at, at + PIECE_BYTES);
+      await this.#paced(pace?.('up', piece.length));
+      // A receiver with a low rate empties the system's buffers only slowly.
+      if (at + PIECE_BYTES >= frame.length) await this.#write(piece, PATIENCE_MS);
+      else this.#socket.write(piece);
+    }
   }
 
   /** Rejects with the reason if the other side has sent `refusal`. */
@@ -51,7 +64,12 @@ export class Wire {
     throw errorOf(fields);
   }
 
-  async receiveSlice(): Promise<Bytes> {
+  /** With a low rate on either side a slice takes long, so only a silence within it counts. */
+  async receiveSlice(pace?: Pace): Promise<Bytes> {
+    while (this.#frames.length === 0) {
+      const bytes = await this.#within(SILENCE_MS, () => this.#readChunk());
+      await this.#paced(pace?.('down', bytes));
+    }
     const frame = await this.#next(SILENCE_MS);
     if (frame.kind === 'slice') return frame.bytes;
     throw errorOf(fieldsOf(frame));
@@ -67,8 +85,8 @@ export class Wire {
     this.#socket.destroy();
   }
 
-  #write(bytes: Bytes): Promise<void> {
-    return this.#within(SILENCE_MS, () => {
+  #write(bytes: Bytes, waitMs = SILENCE_MS): Promise<void> {
+    return this.#within(waitMs, () => {
       return new Promise((resolve, reject) => {
         this.#socket.write(bytes, (error) => (error ? reject(error) : resolve()));
       });
@@ -79,12 +97,29 @@ export class Wire {
     return this.#within(waitMs, async () => {
       for (let frame = this.#frames.shift(); ; frame = this.#frames.shift()) {
         if (frame !== undefined) return frame;
-        const { value, done } = await this.#chunks.next();
-        const frames = done ? undefined : this.#reader.push(value as Bytes & Buffer);
-        if (frames === undefined) throw new Error('the connection has ended');
-        this.#frames = [...frames];
+        await this.#readChunk();
       }
     });
+  }
+
+  /** Resolves to the number of bytes that have arrived. */
+  async #readChunk(): Promise<number> {
+    const { value, done } = await this.#chunks.next();
+    const frames = done ? undefined : this.#reader.push(value as Bytes & Buffer);
+    if (frames === undefined) throw new Error('the connection has ended');
+    this.#frames = [...frames];
+    return value.length;
+  }
+
+  /** Stops waiting when the connection ends. The next read or write then fails. */
+  #paced(turn: Promise<void> | undefined): Promise<void> | undefined {
+    if (turn === undefined) return undefined;
+    const { promise, resolve, reject } = Promise.withResolvers<void>();
+    const onClosed = () => resolve();
+    this.closed.addEventListener('abort', onClosed);
+    if (this.closed.aborted) resolve();
+    turn.then(resolve, reject);
+    return promise.finally(() => this.closed.removeEventListener('abort', onClosed));
   }
 
   async #within<T>(waitMs: number, run: () => Promise<T>): Promise<T> {
@@ -109,6 +144,7 @@ const REFUSALS: Readonly<Record<string, AgentError['code']>> = {
   ownOnly: 'NEARBY_OWN_ONLY',
   busy: 'NEARBY_BUSY',
   notSaved: 'NEARBY_NOT_SAVED',
+  paused: 'NEARBY_PAUSED',
 };
 
 function errorOf({ type, reason }: Fields): AgentError {
