@@ -1,6 +1,7 @@
 // The decisions of a call, over a browser's connection that does nothing by itself.
 import { setImmediate as settled } from 'node:timers/promises';
 import type { CallSignal } from '@rockpool/client-core';
+import t, { type Test } from 'tap';
 import { CallLink } from '../src/features/calls/call-link.ts';
 import { encodingOf } from '../src/features/calls/rates.ts';
 
@@ -42,7 +43,7 @@ function newLink(t: Test, isOffering: boolean, isAllowed = true) {
   const link = new CallLink({
     isOffering,
     signal: (signal) => signals.push(signal),
-    paths: async () => (isAllowed ? { stun: [], relayOnly: false } : undefined),
+    paths: async () => (isAllowed ? { stun: [], turn: undefined, relayOnly: false } : undefined),
     sent: () => ({ tracks: {}, others: 1 }),
   });
   /** Resolves to the kinds of the signals that were sent meanwhile. */
