@@ -5,6 +5,7 @@ import { log } from './log.ts';
 /** A failure is not remembered, so the next `load` tries again. */
 export class LoadedOnUse<Value> {
   readonly #import: () => Promise<Value>;
+  readonly #listeners = new Set<() => void>();
   #loaded: Value | undefined;
 
   constructor(importValue: () => Promise<Value>) {
@@ -15,9 +16,15 @@ export class LoadedOnUse<Value> {
     return this.#loaded;
   }
 
+  readonly subscribe = (onLoaded: () => void): (() => void) => {
+    this.#listeners.add(onLoaded);
+    return () => this.#listeners.delete(onLoaded);
+  };
+
   async load(): Promise<Value> {
     try {
       this.#loaded ??= await this.#import();
+      for (const listener of this.#listeners) listener();
       return this.#loaded;
     } catch (cause) {
       log.warn('A part of the page was not loaded.', cause);

@@ -11,6 +11,7 @@ import { loadInBackground } from '../platform/loaded-on-use.ts';
 import { goTo, openDialog, openPool, places, usePlace } from '../platform/place/use-place.ts';
 import { useServices, useView } from '../platform/services.ts';
 import { Button, IconButton } from '../ui/button.tsx';
+import { FailedRunDialog } from '../ui/on-use.tsx';
 import { poolName } from '../ui/pool-name.ts';
 import { ONE_PANE, useMediaQuery, usePageInUse } from '../ui/use-screen.ts';
 import { useVisibleArea } from '../ui/use-visible-area.ts';
@@ -125,6 +126,7 @@ function Panes() {
       <Dialogs pool={active} pools={listed} draftOf={draftOf} outbox={outbox} />
       {drawAll(slots.pageParts, { pool: active })}
       <LocationQuestion />
+      <FailedRunDialog />
     </div>
   );
 }

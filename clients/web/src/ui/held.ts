@@ -26,6 +26,11 @@ export class Held<T> {
   }
 }
 
-export function useHeld<T>(held: Held<T>): T {
-  return useSyncExternalStore(held.subscribe, held.get);
+const NOTHING = new Held(undefined);
+
+export function useHeld<T>(held: Held<T>): T;
+export function useHeld<T>(held: Held<T> | undefined): T | undefined;
+export function useHeld<T>(held: Held<T> | undefined): T | undefined {
+  const { subscribe, get } = held ?? NOTHING;
+  return useSyncExternalStore<T | undefined>(subscribe, get);
 }

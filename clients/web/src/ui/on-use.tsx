@@ -1,11 +1,12 @@
 // Parts of the page whose code is loaded when they are first shown. `React.lazy` is not used, because it remembers a
 // failure for good, and shows its fallback for at least 300 ms.
 
-import { type FunctionComponent, useEffect, useReducer, useState } from 'react';
+import { type FunctionComponent, useEffect, useState, useSyncExternalStore } from 'react';
 import { LoadedOnUse, loadedSoon } from '../platform/loaded-on-use.ts';
 import { Button } from './button.tsx';
 import { Dialog } from './dialog.tsx';
 import { Failure } from './failure.tsx';
+import { Held, useHeld } from './held.ts';
 import { ownError } from './own-error.ts';
 import { t } from './texts.ts';
 
@@ -17,19 +18,23 @@ export interface Loading {
   readonly retry: () => void;
 }
 
+/** Undefined until something has loaded the code. */
+export function useLoaded<Value>(code: LoadedOnUse<Value>): Value | undefined {
+  return useSyncExternalStore(code.subscribe, () => code.loaded);
+}
+
 /** Shows `Placeholder` until the part is there. A failure is tried again on request, and when the network returns. */
 export function onUse<Props extends object>(
   part: LoadedOnUse<FunctionComponent<Props>>,
   Placeholder: FunctionComponent<NoInfer<Props> & Loading>,
 ): FunctionComponent<Props> {
   return function OnUse(props) {
-    const [, redraw] = useReducer((count: number) => count + 1, 0);
     const [hasFailed, setFailed] = useState(false);
-    const Part = part.loaded;
+    const Part = useLoaded(part);
     const isLoaded = Part !== undefined;
     useEffect(() => {
       if (isLoaded) return;
-      if (!hasFailed) return void part.load().then(redraw, () => setFailed(true));
+      if (!hasFailed) return void part.load().catch(() => setFailed(true));
       const retry = () => setFailed(false);
       addEventListener('online', retry);
       return () => removeEventListener('online', retry);
@@ -58,6 +63,23 @@ export function contentOnUse<Props extends object>(
   load: () => Promise<FunctionComponent<Props>>,
 ): FunctionComponent<Props> {
   return onUse(new LoadedOnUse(load), ContentPlaceholder);
+}
+
+/** Tries again what `runOnUse` could not load. */
+const failedRun = new Held<(() => void) | undefined>(undefined);
+
+/** For a button. Code that is there runs at once, so that the browser takes it for a result of the click. */
+export function runOnUse<Value>(code: LoadedOnUse<Value>, run: (value: Value) => void): void {
+  failedRun.set(undefined);
+  if (code.loaded !== undefined) run(code.loaded);
+  else code.load().then(run, () => failedRun.set(() => runOnUse(code, run)));
+}
+
+export function FailedRunDialog() {
+  const retry = useHeld(failedRun);
+  return (
+    retry && <DialogPlaceholder hasFailed retry={retry} onClose={() => failedRun.set(undefined)} />
+  );
 }
 
 function DialogPlaceholder({ onClose, ...loading }: Loading & { readonly onClose: () => void }) {

@@ -1,15 +1,9 @@
-import { publicOrigin } from '../../platform/adapters/agent-window.ts';
-import { isAtPhoneAddress, isOnLocalhost } from '../../platform/address-kind.ts';
+import { isAtPhoneAddress, useOriginForPhone } from '../../platform/address-kind.ts';
 import { rich } from '../../platform/language/rich.ts';
 import { useView } from '../../platform/services.ts';
 import { QrCode } from '../../ui/qr-code.tsx';
 import { t } from './texts.ts';
 import './phone-address.css';
-
-/** Where a phone opens this Rockpool, if it can. */
-export function useOriginForPhone(): string | undefined {
-  return useView().server.phoneOrigin ?? (isOnLocalhost() ? undefined : publicOrigin());
-}
 
 /** Tells where a phone opens this Rockpool, or what is needed before one can. */
 export function PhoneAddress() {

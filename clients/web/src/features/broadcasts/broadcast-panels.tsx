@@ -16,7 +16,7 @@ import { poolName } from '../../ui/pool-name.ts';
 import { useLeaveGuard } from '../../ui/use-leave-guard.ts';
 import { useSettled } from '../../ui/use-settled.ts';
 import { useWakeLock } from '../../ui/use-wake-lock.ts';
-import { broadcastInWords } from './broadcast-bars.tsx';
+import { broadcastInWords } from './broadcast-words.ts';
 import { type Listening, type ListeningState, listening } from './listening.ts';
 import { type Sending, sending } from './sending.ts';
 import { t } from './texts.ts';

@@ -1,18 +1,95 @@
 // Sound and pictures from one member to many.
 
+import type { PoolView } from '@rockpool/client-core';
+import { RadioTower } from 'lucide-react';
+import { loadedSoon } from '../../platform/loaded-on-use.ts';
+import { openDialog } from '../../platform/place/use-place.ts';
+import { useServices } from '../../platform/services.ts';
 import { inPool } from '../../shell/dialogs.tsx';
-import type { Feature } from '../../shell/feature.ts';
-import { dialogOnUse } from '../../ui/on-use.tsx';
-import { BroadcastBars, broadcastChoice, OwnBroadcastBar } from './broadcast-bars.tsx';
-import { BroadcastPanels } from './broadcast-panels.tsx';
+import type { Feature, LiveChoice } from '../../shell/feature.ts';
+import { LiveBar } from '../../shell/live/live-frames.tsx';
+import { mayWrite } from '../../shell/rights.ts';
+import { Button } from '../../ui/button.tsx';
+import { useHeld } from '../../ui/held.ts';
+import { dialogOnUse, runOnUse, useLoaded } from '../../ui/on-use.tsx';
+import { useSettled } from '../../ui/use-settled.ts';
+import { broadcastInWords } from './broadcast-words.ts';
+import { t } from './texts.ts';
 
-const BroadcastDialog = dialogOnUse(
-  async () => (await import('./broadcast-dialog.tsx')).BroadcastDialog,
-);
+const broadcastCode = loadedSoon(async () => {
+  const [{ sending }, { listening, startListening }, { BroadcastPanels }] = await Promise.all([
+    import('./sending.ts'),
+    import('./listening.ts'),
+    import('./broadcast-panels.tsx'),
+  ]);
+  return { sending, listening, startListening, BroadcastPanels };
+});
+
+// What the dialog starts must have its panel, so that no microphone is on unseen.
+const BroadcastDialog = dialogOnUse(async () => {
+  await broadcastCode.load();
+  return (await import('./broadcast-dialog.tsx')).BroadcastDialog;
+});
 
 export const broadcasts: Feature = {
   dialogs: { broadcast: inPool(BroadcastDialog) },
-  panels: [BroadcastPanels],
+  panels: [Panels],
   liveChoices: [broadcastChoice],
   poolBars: [OwnBroadcastBar, BroadcastBars],
 };
+
+/** More would cover the conversation. Those with the most listeners are shown. */
+const BARS_MAX = 3;
+
+const isSource = (pool: PoolView) => pool.broadcasts?.some(({ isHere }) => isHere) === true;
+
+function broadcastChoice(pool: PoolView): LiveChoice | undefined {
+  const isSending = broadcastCode.loaded?.sending.get() !== undefined || isSource(pool);
+  if (isSending || !mayWrite(pool)) return undefined;
+  const icon = <RadioTower aria-hidden="true" />;
+  return { text: t('start'), icon, choose: () => openDialog('broadcast') };
+}
+
+/** No panel of this page shows such a broadcast. */
+function OwnBroadcastBar({ pool }: { readonly pool: PoolView }) {
+  const isElsewhere =
+    useHeld(useLoaded(broadcastCode)?.sending)?.choice.poolId !== pool.id && isSource(pool);
+  // That is also so for a moment while this page starts or ends one.
+  if (!(useSettled(isElsewhere, false) && isElsewhere)) return null;
+  return <LiveBar icon={<RadioTower aria-hidden="true" />} text={t('liveElsewhere')} />;
+}
+
+function BroadcastBars({ pool }: { readonly pool: PoolView }) {
+  const { rockpool } = useServices();
+  const heard = useHeld(useLoaded(broadcastCode)?.listening)?.broadcast.id;
+  const others = (pool.broadcasts ?? []).filter(({ id, isHere }) => !isHere && id !== heard);
+  const shown = others.toSorted((a, b) => b.listeners - a.listeners).slice(0, BARS_MAX);
+  return others
+    .filter((broadcast) => shown.includes(broadcast))
+    .map((broadcast) => (
+      <LiveBar
+        key={broadcast.id}
+        icon={<RadioTower aria-hidden="true" />}
+        text={
+          <>
+            {broadcastInWords(pool, broadcast)}
+            {broadcast.isRecorded && ` · ${t('recorded')}`}
+          </>
+        }
+      >
+        <Button
+          look="primary"
+          onClick={() =>
+            runOnUse(broadcastCode, (code) => code.startListening(rockpool, pool.id, broadcast))
+          }
+        >
+          {t(broadcast.video ? 'watch' : 'listen')}
+        </Button>
+      </LiveBar>
+    ));
+}
+
+function Panels() {
+  const code = useLoaded(broadcastCode);
+  return code && <code.BroadcastPanels />;
+}

@@ -3,33 +3,41 @@
 import type { PoolView, Rockpool } from '@rockpool/client-core';
 import { CALL_DEVICES_MAX } from '@rockpool/protocol/limits';
 import { Phone } from 'lucide-react';
+import { loadedSoon } from '../../platform/loaded-on-use.ts';
 import { useServices } from '../../platform/services.ts';
 import type { Feature, LiveChoice } from '../../shell/feature.ts';
 import { LiveBar, nameOf } from '../../shell/live/live-frames.tsx';
 import { mayWrite } from '../../shell/rights.ts';
 import { Button } from '../../ui/button.tsx';
 import { useHeld } from '../../ui/held.ts';
+import { runOnUse, useLoaded } from '../../ui/on-use.tsx';
 import { listInWords } from '../../ui/words.ts';
-import { CallPanel } from './call-panel.tsx';
-import { calling, joinCall } from './calling.ts';
 import { t } from './texts.ts';
 
+const callCode = loadedSoon(async () => {
+  const [{ calling, joinCall }, { CallPanel }] = await Promise.all([
+    import('./calling.ts'),
+    import('./call-panel.tsx'),
+  ]);
+  return { calling, joinCall, CallPanel };
+});
+
 export const calls: Feature = {
-  panels: [CallPanel],
+  panels: [Panel],
   liveChoices: [callChoice],
   poolBars: [CallBar],
 };
 
 function callChoice(pool: PoolView, rockpool: Rockpool): LiveChoice | undefined {
-  const isIn = calling.get()?.poolId === pool.id;
+  const isIn = callCode.loaded?.calling.get()?.poolId === pool.id;
   if (isIn || (pool.callers === undefined && !mayWrite(pool))) return undefined;
   const text = t(pool.callers ? 'joinCall' : 'start');
-  return { text, icon: <Phone aria-hidden="true" />, choose: () => joinCall(rockpool, pool.id) };
+  return { text, icon: <Phone aria-hidden="true" />, choose: () => join(rockpool, pool) };
 }
 
 function CallBar({ pool }: { readonly pool: PoolView }) {
   const { rockpool } = useServices();
-  const isIn = useHeld(calling)?.poolId === pool.id;
+  const isIn = useHeld(useLoaded(callCode)?.calling)?.poolId === pool.id;
   if (pool.callers === undefined || isIn) return null;
   const names = [...new Set(pool.callers.map(({ userId }) => nameOf(pool, userId)))];
   return (
@@ -40,10 +48,19 @@ function CallBar({ pool }: { readonly pool: PoolView }) {
       {pool.callers.length >= CALL_DEVICES_MAX ? (
         <span className="small">{t('isFull')}</span>
       ) : (
-        <Button look="primary" onClick={() => joinCall(rockpool, pool.id)}>
+        <Button look="primary" onClick={() => join(rockpool, pool)}>
           {t('join')}
         </Button>
       )}
     </LiveBar>
   );
+}
+
+function join(rockpool: Rockpool, pool: PoolView): void {
+  runOnUse(callCode, ({ joinCall }) => joinCall(rockpool, pool.id));
+}
+
+function Panel() {
+  const code = useLoaded(callCode);
+  return code && <code.CallPanel />;
 }

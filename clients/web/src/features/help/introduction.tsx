@@ -2,7 +2,7 @@ import { ArrowLeftRight, Compass, Moon, Smartphone, X } from 'lucide-react';
 import { useRef, useState } from 'react';
 import { flushSync } from 'react-dom';
 import english from '../../../messages/en/introduction.json' with { type: 'json' };
-import { isAtPhoneAddress } from '../../platform/address-kind.ts';
+import { isAtPhoneAddress, useOriginForPhone } from '../../platform/address-kind.ts';
 import { texts } from '../../platform/language/texts.ts';
 import { pageFlag } from '../../platform/page-flag.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
@@ -10,8 +10,12 @@ import { useView } from '../../platform/services.ts';
 import { focusPane } from '../../shell/focus.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
-import { PhoneAddress, useOriginForPhone } from '../account/phone-address.tsx';
+import { partOnUse } from '../../ui/on-use.tsx';
 import './introduction.css';
+
+const PhoneAddress = partOnUse(
+  async () => (await import('../account/phone-address.tsx')).PhoneAddress,
+);
 
 const t = texts('introduction', english);
 

@@ -1,8 +1,8 @@
 // A photo is sent without the place where it was taken, unless the person wants that to be known. If that place may remain,
 // the person is asked first.
 
+import { loadedSoon } from '../../platform/loaded-on-use.ts';
 import { log } from '../../platform/log.ts';
-import { eraseLocation } from './erase-location.ts';
 
 export interface Finding {
   /** The same file, unless a location was removed. */
@@ -14,6 +14,9 @@ export interface Finding {
 /** A name or type never decides what is changed. It only tells that an unknown content is meant as a photo. */
 const PHOTO_NAME = /\.(jpe?g|jxl|hei[cf]|hif|avif|webp|png|tiff?|dng|raw)$/i;
 const PHOTO_TYPE = /^image\/(?!svg)/;
+
+/** If it cannot be loaded, the person is asked about each file. */
+const eraser = loadedSoon(async () => (await import('./erase-location.ts')).eraseLocation);
 
 /** The photos whose location the person wants to send. */
 export const keepsLocation = new WeakSet<File>();
@@ -48,7 +51,7 @@ export async function unsureAmong(files: readonly File[]): Promise<readonly File
 async function examine(file: File): Promise<Finding> {
   const { name, type, lastModified } = file;
   try {
-    const { kind, erased, doubt } = await eraseLocation(file);
+    const { kind, erased, doubt } = await (await eraser.load())(file);
     if (kind === 'video') return { withoutLocation: file, rest: erased ? 'video' : 'nothing' };
     const isUnknownPhoto = kind === 'other' && (PHOTO_TYPE.test(type) || PHOTO_NAME.test(name));
     return {
