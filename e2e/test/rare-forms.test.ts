@@ -12,7 +12,7 @@ import { readAlwaysOn } from '../../cli/src/always-on-options.ts';
 import { serviceOf } from '../../cli/src/service/services.ts';
 import { stateOf } from '../../cli/src/service/unit-file.ts';
 import { OwnReceiver } from '../../clients/desktop/src/features/nearby/own-receiver.ts';
-import { LinkedOriginals } from '../../clients/desktop/src/platform/adapters/linked-originals.ts';
+import { InPlaceOriginals } from '../../clients/desktop/src/platform/adapters/in-place-originals.ts';
 import { openMasterKey } from '../../clients/desktop/src/platform/adapters/master-key.ts';
 import { decodeOriginal, stampOf } from '../../clients/desktop/src/platform/originals/original.ts';
 import { OwnMedia } from '../../clients/web/src/features/calls/own-media.ts';
@@ -155,7 +155,7 @@ for (const commit of ReleasedData.commits().filter((name) => name !== FIRST_RELE
       stamp: stampOf({ size, mtimeNs, ctimeNs } as BigIntStats),
     };
     const original = (name: string) => decodeOriginal(readFileSync(at(`${name}.original`)));
-    t.same(await new LinkedOriginals(directory).names(), new Set(['file', 'folder']));
+    t.same(await new InPlaceOriginals(directory).names(), new Set(['file', 'folder']));
     t.has(original('file'), facts);
     t.match(String(original('file')?.path), /\/sent\/Grüße$/);
     t.has(original('folder'), {

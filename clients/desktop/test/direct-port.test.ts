@@ -7,7 +7,7 @@ import { setImmediate } from 'node:timers/promises';
 import type { DirectPort, DirectSocket } from '@rockpool/client-core';
 import t, { type Test } from 'tap';
 import { readDirectPort } from '../src/cli/direct-port-option.ts';
-import { directPort, HANDSHAKES_PER_ADDRESS_MAX } from '../src/platform/adapters/direct-port.ts';
+import { tlsPort, HANDSHAKES_PER_ADDRESS_MAX } from '../src/platform/adapters/tls-port.ts';
 import { AgentProcess } from '../testing/index.ts';
 import { shortDirectory } from './kit/short-directory.ts';
 
@@ -23,7 +23,7 @@ async function listen(t: Test, port: DirectPort) {
 }
 
 function dial(target: Parameters<DirectPort['dial']>[0]): Promise<DirectSocket> {
-  return new Promise((resolve) => directPort({ port: 0 }).dial(target, resolve));
+  return new Promise((resolve) => tlsPort({ port: 0 }).dial(target, resolve));
 }
 
 function receive(socket: DirectSocket, length: number) {
@@ -51,7 +51,7 @@ function closing(socket: ReturnType<typeof connect>): Promise<void> {
 }
 
 t.test('both ends share an exporter value, and the socket outlives the listening', async (t) => {
-  const { target, listener, accepted } = await listen(t, directPort({ port: 0 }));
+  const { target, listener, accepted } = await listen(t, tlsPort({ port: 0 }));
   const content = randomBytes(50 * 60_000);
   const [client, server] = await Promise.all([dial(target), accepted]);
   const [atClient, atServer] = [receive(client, content.length), receive(server, content.length)];
@@ -74,14 +74,14 @@ t.test('both ends share an exporter value, and the socket outlives the listening
 });
 
 t.test('the port answers at whichever address the other side has selected', async (t) => {
-  const { target, accepted } = await listen(t, directPort({ port: 0 }));
+  const { target, accepted } = await listen(t, tlsPort({ port: 0 }));
   const sockets = await Promise.all([dial({ ...target, address: '127.0.0.2' }), accepted]);
   t.same(sockets[0].exporter, sockets[1].exporter);
   for (const socket of sockets) socket.close();
 });
 
 t.test('small frames for a device that does not read take little memory', async (t) => {
-  const { target, accepted } = await listen(t, directPort({ port: 0 }));
+  const { target, accepted } = await listen(t, tlsPort({ port: 0 }));
   const [client, server] = await Promise.all([dial(target), accepted]);
   const large = new Uint8Array(2 ** 16);
   for (let count = 0; count < 256; count++) client.write(large);
@@ -97,7 +97,7 @@ t.test('small frames for a device that does not read take little memory', async 
 });
 
 t.test('what is written just before closing arrives', async (t) => {
-  const { target, accepted } = await listen(t, directPort({ port: 0 }));
+  const { target, accepted } = await listen(t, tlsPort({ port: 0 }));
   const [client, server] = await Promise.all([dial(target), accepted]);
   const atServer = receive(server, 2);
   client.write(Uint8Array.of(7, 8));
@@ -107,8 +107,8 @@ t.test('what is written just before closing arrives', async (t) => {
 });
 
 t.test('[EXT-3] a socket without the key is never handed over', async (t) => {
-  const { target, accepted } = await listen(t, directPort({ port: 0 }));
-  const stop = directPort({ port: 0 }).dial({ ...target, key: randomBytes(32) }, () => {
+  const { target, accepted } = await listen(t, tlsPort({ port: 0 }));
+  const stop = tlsPort({ port: 0 }).dial({ ...target, key: randomBytes(32) }, () => {
     t.fail('a wrong key was accepted');
   });
   await closing(connect(target.port, address).end('GET / HTTP/1.1\r\n\r\n'));
@@ -120,7 +120,7 @@ t.test('[EXT-3] a socket without the key is never handed over', async (t) => {
 });
 
 t.test('sockets that do not finish the handshake are limited in number and time', async (t) => {
-  const patient = await listen(t, directPort({ port: 0, handshakeTimeoutMs: 600_000 }));
+  const patient = await listen(t, tlsPort({ port: 0, handshakeTimeoutMs: 600_000 }));
   const sockets = [];
   for (let i = 0; i <= HANDSHAKES_PER_ADDRESS_MAX; i++) {
     const socket = connect(patient.target.port, address);
@@ -132,7 +132,7 @@ t.test('sockets that do not finish the handshake are limited in number and time'
   patient.listener.close();
   await Promise.all(sockets.map(({ closed }) => closed));
 
-  const hasty = await listen(t, directPort({ port: 0, handshakeTimeoutMs: 20 }));
+  const hasty = await listen(t, tlsPort({ port: 0, handshakeTimeoutMs: 20 }));
   await t.resolves(closing(connect(hasty.target.port, address)));
 });
 
@@ -140,7 +140,7 @@ t.test('a fixed port serves several attempts, and one that is in use is reported
   const other = createServer().listen(0, address);
   await once(other, 'listening');
   const fixed = (other.address() as AddressInfo).port;
-  const port = directPort({ port: fixed, host: address });
+  const port = tlsPort({ port: fixed, host: address });
   t.equal(await port.listen(randomBytes(32), () => {}), undefined);
   await once(other.close(), 'close');
   const [first, second] = [await listen(t, port), await listen(t, port)];

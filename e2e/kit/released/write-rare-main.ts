@@ -185,8 +185,8 @@ const { size, mtimeNs, ctimeNs } = fs.statSync('sent/Grüße', { bigint: true })
 const { originalSource } = await load('clients/desktop/testing/original-source');
 const { listFolder } = await load('clients/desktop/src/platform/sending/list-folder');
 const originals = new (
-  await load('clients/desktop/src/platform/adapters/linked-originals')
-).LinkedOriginals('.');
+  await load('clients/desktop/src/platform/adapters/in-place-originals')
+).InPlaceOriginals('.');
 await originals.add('file', (await originalSource(resolve('sent/Grüße'))).original);
 await originals.add(
   'folder',

@@ -132,13 +132,13 @@ async function signIn(
   } finally {
     stop.removeEventListener('abort', cancel);
   }
-  const linkedMs = platform.clock.nowMs();
+  const pairedMs = platform.clock.nowMs();
   // Another device sends the account's name in a moment.
   await waitForViewUpTo(NAME_WAIT_MS, { rockpool, clock: platform.clock }, stop, ({ me }) =>
     me?.hasInventedName === true ? undefined : true,
   );
   screen.linked(rockpool.view());
-  return linkedMs;
+  return pairedMs;
 }
 
 /** Linking needs a connection to a server, which creates the code. */

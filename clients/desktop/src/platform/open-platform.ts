@@ -6,7 +6,7 @@ import { createDeviceKeys, type Platform } from '@rockpool/client-core';
 import { fileBlobs } from './adapters/blobs.ts';
 import { systemClock, systemRandom } from './adapters/clock.ts';
 import { nodeCrypto, subtle } from './adapters/crypto.ts';
-import { directPort } from './adapters/direct-port.ts';
+import { tlsPort } from './adapters/tls-port.ts';
 import { sealedKeyStore } from './adapters/key-store.ts';
 import { type MasterKeySources, openMasterKey } from './adapters/master-key.ts';
 import { nodeNetwork } from './adapters/network.ts';
@@ -60,7 +60,7 @@ export async function openDesktopPlatform(
         random: systemRandom,
         sockets,
         peers,
-        ...(port === 'off' ? {} : { direct: directPort({ port }) }),
+        ...(port === 'off' ? {} : { direct: tlsPort({ port }) }),
         network: nodeNetwork(systemClock),
         store: store.rows(ROW_KIND.engine),
         blobs,

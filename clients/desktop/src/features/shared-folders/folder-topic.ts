@@ -17,7 +17,7 @@ import {
 } from '@rockpool/protocol/live';
 import { isWriter } from './batch-rules.ts';
 import type { Folder } from './folder.ts';
-import { FolderLink } from './folder-link.ts';
+import { FolderExchange } from './folder-exchange.ts';
 import type { FolderPool } from './folder-parts.ts';
 import { WANTED_DEVICES_MAX } from './limits.ts';
 
@@ -25,7 +25,7 @@ export class FolderTopic implements ProgramTopic, FolderPool {
   readonly host: ProgramTopicHost;
   /** What the other devices have joined, by device and folder. */
   readonly announced = new Map<string, ReadonlyMap<string, FolderDefinition>>();
-  readonly links = new Map<LivePeer, FolderLink>();
+  readonly links = new Map<LivePeer, FolderExchange>();
   /** The devices that announce a folder whose definition only a newer version can read. */
   readonly newerDevices = new Set<string>();
   /** Folders with a batch that only a newer version can read. They lack its changes, also after its sender has gone. */
@@ -107,7 +107,7 @@ export class FolderTopic implements ProgramTopic, FolderPool {
       this.#onChanged();
     };
     const limits = this.#limits;
-    this.links.set(peer, new FolderLink(this.host, peer, this.#folders, { limits, onNewer }));
+    this.links.set(peer, new FolderExchange(this.host, peer, this.#folders, { limits, onNewer }));
     this.#updateLink(peer);
   }
 

@@ -7,7 +7,7 @@ import type { BlobPort } from '@rockpool/client-core';
 import { DiskFullError, isDiskFull } from '../disk-full.ts';
 import type { Original } from '../originals/original.ts';
 import { diskReserve } from './disk-reserve.ts';
-import { LinkedOriginals } from './linked-originals.ts';
+import { InPlaceOriginals } from './in-place-originals.ts';
 import { type OpenFile, OpenFiles } from './open-files.ts';
 
 const NAME = /^[0-9a-f]{1,64}$/;
@@ -35,7 +35,7 @@ const realDisk: Disk = {
 
 export function fileBlobs(directory: string, disk: Disk = realDisk): FileBlobs {
   const files = new OpenFiles();
-  const originals = new LinkedOriginals(directory);
+  const originals = new InPlaceOriginals(directory);
   const ifRoom = diskReserve(directory, () => disk.freeBytes(directory));
   const rethrow = (error: unknown) => {
     throw isDiskFull(error) ? new DiskFullError(directory, { cause: error }) : error;

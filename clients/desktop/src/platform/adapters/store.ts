@@ -97,7 +97,7 @@ function allMessages(error: unknown): string {
   return `${error.message}\n${allMessages(error.cause)}`;
 }
 
-interface Opened {
+interface StoreAtStart {
   readonly batch: number;
   readonly last: LastBatch;
   readonly onFailed: (error: AgentError) => void;
@@ -113,7 +113,7 @@ class LevelDeviceStore implements DeviceStore {
   #failed: AgentError | undefined;
   #closed = false;
 
-  constructor(database: LevelStore, { batch, last, onFailed }: Opened) {
+  constructor(database: LevelStore, { batch, last, onFailed }: StoreAtStart) {
     this.#database = database;
     this.#last = last;
     const fail = (error: AgentError) => {

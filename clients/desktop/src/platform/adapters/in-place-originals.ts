@@ -17,7 +17,7 @@ interface Loaded {
   readonly source: FileSource;
 }
 
-export class LinkedOriginals {
+export class InPlaceOriginals {
   readonly #directory: string;
   /** By name, the least recently used first. Undefined for a damaged record. */
   readonly #loaded = new Map<string, Promise<Loaded | undefined>>();

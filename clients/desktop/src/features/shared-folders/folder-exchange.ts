@@ -23,7 +23,7 @@ interface Recalled {
 
 const bytesOf = (hex: string) => Buffer.from(hex, 'hex');
 
-export class FolderLink {
+export class FolderExchange {
   readonly requests: PartRequests;
   readonly answers: PartAnswers;
   /** By folder, like the other maps: those that both devices have joined. */

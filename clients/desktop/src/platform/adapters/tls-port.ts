@@ -6,7 +6,7 @@ import { once } from 'node:events';
 import { type AddressInfo, isIP, type Socket } from 'node:net';
 import { connect, createServer, type Server, type TLSSocket } from 'node:tls';
 import type { DirectPort, DirectSocket } from '@rockpool/client-core';
-import { BatchedSocket } from './direct-socket.ts';
+import { BatchedSocket } from './tls-socket.ts';
 
 /** A pre-shared key needs a cipher suite with SHA-256. */
 const TLS = {
@@ -18,7 +18,7 @@ const HANDSHAKES_MAX = 128;
 export const HANDSHAKES_PER_ADDRESS_MAX = 32;
 const HANDSHAKE_TIMEOUT_MS = 5_000;
 
-export interface DirectSettings {
+export interface TlsSettings {
   /** 0: any free port. */
   readonly port: number;
   /** By default all addresses: the two ends of a WebRTC connection may have selected different ones, such as IPv4 and IPv6. */
@@ -28,7 +28,7 @@ export interface DirectSettings {
 
 type OnSocket = (socket: DirectSocket) => void;
 
-export function directPort(settings: DirectSettings): DirectPort {
+export function tlsPort(settings: TlsSettings): DirectPort {
   let shared: Listener | undefined;
   return {
     async listen(key, onSocket) {
@@ -78,7 +78,7 @@ class Listener {
   /** Sockets that have not finished the handshake, by remote address and port. */
   readonly #unknown = new Map<string, { readonly address: string; readonly socket: Socket }>();
 
-  constructor({ host, port, handshakeTimeoutMs = HANDSHAKE_TIMEOUT_MS }: DirectSettings) {
+  constructor({ host, port, handshakeTimeoutMs = HANDSHAKE_TIMEOUT_MS }: TlsSettings) {
     const server = createServer({
       ...TLS,
       pskCallback: (socket, identity) => {
