@@ -7,7 +7,7 @@ import { setImmediate } from 'node:timers/promises';
 import type { DirectPort, DirectSocket } from '@rockpool/client-core';
 import t, { type Test } from 'tap';
 import { readDirectPort } from '../src/cli/direct-port-option.ts';
-import { tlsPort, HANDSHAKES_PER_ADDRESS_MAX } from '../src/platform/adapters/tls-port.ts';
+import { HANDSHAKES_PER_ADDRESS_MAX, tlsPort } from '../src/platform/adapters/tls-port.ts';
 import { AgentProcess } from '../testing/index.ts';
 import { shortDirectory } from './kit/short-directory.ts';
 

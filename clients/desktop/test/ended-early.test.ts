@@ -8,7 +8,7 @@ import { type RequestHandler, startControlServer } from '../src/agent/control-se
 import { receiveCommand } from '../src/features/files/receive-command.ts';
 import { sendCommand } from '../src/features/files/send-command.ts';
 import { NO_LIMITS } from '../src/features/limits/limit-settings.ts';
-import { sayCommand, textOf } from '../src/features/messages/say-command.ts';
+import { sayCommand, textOf } from '../src/features/messages/writing-commands.ts';
 import { shortDirectory } from './kit/short-directory.ts';
 
 const never = new Promise<never>(() => {});

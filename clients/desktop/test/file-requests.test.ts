@@ -5,7 +5,7 @@ import { fileOf, TestWorld } from '@rockpool/client-core/testing';
 import t, { type Test } from 'tap';
 import type { AgentProgress, RequestMessage } from '../src/agent/control-messages.ts';
 import { LostOriginals } from '../src/features/files/lost-originals.ts';
-import { MissingRoomReport } from '../src/features/files/report-missing-room.ts';
+import { MissingRoomReport } from '../src/features/files/service.ts';
 import { encodeOriginal } from '../src/platform/originals/original.ts';
 import { handlerOf } from './kit/request-handler.ts';
 

@@ -11,7 +11,7 @@ import t, { type Test } from 'tap';
 import { greet, type Self } from '../src/features/nearby/greeting.ts';
 import { chooseReceiver } from '../src/features/nearby/nearby-send.ts';
 import { parseAddress } from '../src/features/nearby/nearby-task.ts';
-import { ownDevice } from '../src/features/nearby/own-device.ts';
+import { ownDevice } from '../src/features/nearby/own-receiver.ts';
 import { type Receiving, startReceiver } from '../src/features/nearby/receiver.ts';
 import { type Sending, sendNearby } from '../src/features/nearby/send-nearby.ts';
 import { OPEN_KEY, TLS, Wire } from '../src/features/nearby/wire.ts';

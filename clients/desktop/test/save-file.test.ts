@@ -157,7 +157,7 @@ t.test('a large blob is copied exactly, and an interruption leaves nothing', asy
 
 t.test('receive skips a file that does not fit, saves the next, and then fails', async (t) => {
   const directory = t.testdir();
-  const request = async ({ op, entry }: { op: string; entry: string }) => {
+  const request = async ({ op }: { op: string }, { entry }: { entry: string }) => {
     if (entry === 'big') throw Object.assign(new Error('full'), { code: 'ENOSPC' });
     return op === 'slice' ? new Uint8Array(3) : null;
   };

@@ -4,8 +4,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { brotliCompressSync, gzipSync } from 'node:zlib';
 import t, { type Test } from 'tap';
-import { webClientInWords } from '../src/features/doctor/doctor-server.ts';
-import { compareWebClient } from '../src/features/doctor/web-client-report.ts';
+import { compareWebClient, webClientInWords } from '../src/features/doctor/web-client-report.ts';
 import { runCommand } from '../testing/index.ts';
 
 const PAGE =

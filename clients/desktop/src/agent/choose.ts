@@ -16,7 +16,7 @@ interface Words {
   readonly unknown: AgentErrorCode;
   readonly ambiguous: AgentErrorCode;
   readonly none: string;
-  /** Before the list of all. */
+  /** These words begin the list of all choices. */
   readonly all: string;
 }
 

@@ -50,7 +50,7 @@ export interface Source {
 }
 
 export interface Range {
-  /** Without it, all pools. */
+  /** Without it, the range covers all pools. */
   readonly pool?: Id | undefined;
   readonly sinceMs?: number | undefined;
   /** At least the newest so many are needed. */

@@ -1,11 +1,11 @@
-// Links this device to an account: shows codes until one is used on another device, then asks the person whether both
+// Pairs this device with an account: shows codes until one is used on another device, then asks the person whether both
 // devices show the same digits.
 
 import type { LinkingView, Rockpool } from '@rockpool/client-core';
 import { AgentError } from '../platform/agent-errors.ts';
 import { ReportedError } from '../platform/failure.ts';
 
-/** Linking fails after this many codes have expired unused. */
+/** Pairing fails after this many codes have expired unused. */
 const CODES_MAX = 10;
 
 export interface PairingDialog {

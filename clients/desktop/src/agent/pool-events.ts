@@ -50,7 +50,7 @@ export interface TextMessage extends MessageFacts {
 export interface FileMessage extends MessageFacts {
   readonly event: 'file';
   readonly name: string;
-  /** In bytes. */
+  /** The size in bytes. */
   readonly size: number;
   readonly mediaType: string;
   /** It is a folder with this many files. `name` and `size` are those of its archive. */

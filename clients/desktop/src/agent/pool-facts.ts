@@ -56,12 +56,12 @@ type Role = 'owner' | 'member';
 /** An answer has a size limit. More reports follow when these are dismissed. */
 const REPORTS_MAX = 10;
 
-/** With "My devices". */
+/** Includes "My devices". */
 export function allPools({ pools, ownPool }: ClientView): readonly PoolView[] {
   return ownPool === undefined ? pools : [ownPool, ...pools];
 }
 
-/** Without "My devices". `kept` is left out for a person who has no always-on device. */
+/** Leaves out "My devices". `kept` is left out for a person who has no always-on device. */
 export function poolSummaries({ pools, me }: ClientView): readonly PoolSummary[] {
   const hasAnchor = me?.devices.some(({ kind }) => kind === 'anchor');
   return pools.map((pool) => ({

@@ -1,4 +1,4 @@
-// Runs the engine without a window: links this device if necessary, reports news and handles the requests of commands
+// Runs the engine without a window: pairs this device if necessary, reports news and handles the requests of commands
 // until it is stopped.
 
 import {
@@ -28,7 +28,7 @@ export interface AgentScreen {
   /** Asks whether the other device shows the same digits. Resolves to undefined if there is nobody to ask. */
   confirmDigits(digits: string, signal: AbortSignal): Promise<boolean | undefined>;
   linked(view: ClientView): void;
-  /** This device belonged to the account until then; it can be linked again. */
+  /** This device belonged to the account until then; it can be paired again. */
   signInEnded(atMs: number): void;
   news(news: News): void;
   /** Shows what a feature has to tell. */
@@ -108,7 +108,7 @@ async function saveHideAddress(rockpool: Rockpool, hideAddress: boolean): Promis
   if (!result.ok) throw new AgentError('AGENT_FAILED', result.error.message);
 }
 
-/** Links this device if it has no account. Resolves to the time from which entries are reported as news. */
+/** Pairs this device if it has no account. Resolves to the time from which entries are reported as news. */
 async function signIn(
   rockpool: Rockpool,
   { platform, screen, stop }: RunAgentOptions,
@@ -141,7 +141,7 @@ async function signIn(
   return pairedMs;
 }
 
-/** Linking needs a connection to a server, which creates the code. */
+/** Pairing needs a connection to a server, which creates the code. */
 async function waitForServer(
   rockpool: Rockpool,
   screen: AgentScreen,

@@ -81,7 +81,7 @@ export async function loadForAgent(features: readonly AgentFeature[]): Promise<L
 }
 
 export class RunningFeatures {
-  /** In the order in which they have started. */
+  /** They are listed in the order in which they have started. */
   readonly services: Service[] = [];
   readonly #features: LoadedFeatures;
   readonly #host: AgentHost;

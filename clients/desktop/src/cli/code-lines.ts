@@ -33,7 +33,7 @@ export function codeLines(
   ];
 }
 
-/** For a change that is made in the web client. */
+/** Leads to the web client, for a change that can only be made there. */
 export function linkLines(link: string, window: Window | undefined): readonly string[] {
   const qr = qrCode(link);
   const fits =

@@ -1,4 +1,4 @@
-// The setting for direct connections between agents.
+// The setting of the port for TLS connections between agents.
 
 import { type Environment, UsageError } from '@rockpool/cli';
 import type { Platform } from '@rockpool/client-core';

@@ -6,7 +6,6 @@ import { createDeviceKeys, type Platform } from '@rockpool/client-core';
 import { fileBlobs } from './adapters/blobs.ts';
 import { systemClock, systemRandom } from './adapters/clock.ts';
 import { nodeCrypto, subtle } from './adapters/crypto.ts';
-import { tlsPort } from './adapters/tls-port.ts';
 import { sealedKeyStore } from './adapters/key-store.ts';
 import { type MasterKeySources, openMasterKey } from './adapters/master-key.ts';
 import { nodeNetwork } from './adapters/network.ts';
@@ -14,6 +13,7 @@ import { noPasskeys } from './adapters/passkeys.ts';
 import { nativePeers } from './adapters/peer-connections.ts';
 import { nodeSockets } from './adapters/sockets.ts';
 import { openDeviceStore, ROW_KIND } from './adapters/store.ts';
+import { tlsPort } from './adapters/tls-port.ts';
 import type { AgentError } from './agent-errors.ts';
 import { openDataDirectory } from './data-directory.ts';
 
@@ -25,7 +25,7 @@ export interface DesktopPlatformOptions extends MasterKeySources {
   readonly onStoreFailed: (error: AgentError) => void;
   /** The fragment of an invite link that the agent was started with; empty by default. */
   readonly arrivalFragment?: string;
-  /** The TCP port for direct connections with other agents. Default: any free one. */
+  /** The TCP port for TLS connections with other agents. Default: any free one. */
   readonly directPort?: number | 'off' | undefined;
   /** Where the engine and the agent report failures. Without it, they are dropped. */
   readonly log?: LogPort;

@@ -1,7 +1,7 @@
 // Exports all pools to a directory, and imports them from one.
 
 export const commands = {
-  export: async () => (await import('./export-command.ts')).exportCommand,
-  import: async () => (await import('./import-command.ts')).importCommand,
+  export: async () => (await import('./commands.ts')).exportCommand,
+  import: async () => (await import('./commands.ts')).importCommand,
 };
 export const requests = async () => (await import('./requests.ts')).ARCHIVE;

@@ -34,14 +34,14 @@ export interface MediaChunk {
 export interface Broadcast {
   /** Send chunks in order, at the pace at which they are played. */
   push(chunk: MediaChunk): Promise<void>;
-  /** As of the last second. */
+  /** The status is at most a second old. */
   status(): BroadcastStatus;
   end(): Promise<void>;
 }
 
 export interface BroadcastStatus {
   readonly isEnded: boolean;
-  /** Devices. */
+  /** The number of devices that listen. */
   readonly listeners: number;
   /** The devices to which the agent itself sends: at most three. */
   readonly copies: number;

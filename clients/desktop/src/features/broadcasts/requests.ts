@@ -21,7 +21,7 @@ import { AgentError } from '../../platform/agent-errors.ts';
 import { SLICE_BYTES_MAX } from '../../platform/frames.ts';
 import type { BroadcastStatus } from './api.ts';
 
-/** So that the news fit into one message. The others follow with the next. */
+/** The news must fit into one message, so further devices follow with the next. */
 const ASKING_PER_NEWS_MAX = 100;
 
 export interface BroadcastNews {
@@ -33,7 +33,7 @@ export interface BroadcastNews {
 interface Running {
   status: BroadcastNews['status'];
   readonly asking: BroadcastNews['asking'][number][];
-  /** By device. */
+  /** The key is the id of the device that asks. */
   readonly answers: Map<string, (isAdmitted: boolean) => void>;
 }
 

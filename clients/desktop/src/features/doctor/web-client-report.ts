@@ -1,8 +1,13 @@
-// Compares the web client that a server delivers with the one of this release.
+// `rockpool doctor URL`: compares the web client that a server delivers with the one of this release.
 
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { type CommandContext, INSTALLATION, readSeconds, UsageError, VERSION } from '@rockpool/cli';
+import { type AgentOptions, EXIT, showFailure } from '../../cli/with-agent.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
+import { failureOf } from '../../platform/failure.ts';
+import { jsonLine, plainLine } from '../../platform/plain-text.ts';
+import { originOf } from '../../platform/settings.ts';
 
 export interface WebClientReport {
   readonly url: string;
@@ -31,7 +36,7 @@ const ADDED_MAX = 50;
 /** The server sends these instead of the file beside them, to browsers that accept the encoding. Hidden files belong to the build. */
 const NOT_LOADED = /\.(br|gz)$|^\./;
 const LOADED = /\b(?:src|href)\s*=\s*(?:"([^"]*)"|'([^']*)'|([^\s"'>]+))/gi;
-const VERSION = /<meta name="version" content="([\w.+-]{1,40})"/;
+const CLAIMED_VERSION = /<meta name="version" content="([\w.+-]{1,40})"/;
 
 /** Rejects with AgentError if the server does not answer, and with the reason of `signal`. */
 export async function compareWebClient(
@@ -60,7 +65,7 @@ export async function compareWebClient(
     url: origin,
     version,
     exact: different.length + missing.length + added.length === 0,
-    claimed: VERSION.exec(page)?.[1],
+    claimed: CLAIMED_VERSION.exec(page)?.[1],
     different,
     missing,
     added: added.slice(0, ADDED_MAX),
@@ -112,4 +117,52 @@ function namesIn(page: string, origin: string): readonly string[] {
     return url?.origin === origin ? url.pathname : (url?.href ?? name);
   });
   return [...new Set(names)];
+}
+
+const SECONDS_MAX = 120;
+
+export async function doctorServer(
+  { terminal, stopped }: CommandContext,
+  address: string,
+  { json = false, timeout }: AgentOptions,
+): Promise<number> {
+  const origin = originOf(address);
+  const directory = join(INSTALLATION, 'clients', 'web', 'dist');
+  if (!existsSync(join(directory, 'index.html'))) {
+    throw new UsageError('There is no web client to compare with: run npm run build first.');
+  }
+  const seconds = timeout === undefined ? SECONDS_MAX : readSeconds(timeout);
+  const interrupted = new AbortController();
+  void stopped.then(() => interrupted.abort());
+  const timeOver = AbortSignal.timeout(seconds * 1000);
+  const signal = AbortSignal.any([interrupted.signal, timeOver]);
+  try {
+    const report = await compareWebClient(origin, { version: VERSION, directory }, signal);
+    terminal.out(json ? jsonLine({ event: 'webClient', ...report }) : webClientInWords(report));
+    return report.exact ? EXIT.done : EXIT.failed;
+  } catch (error) {
+    if (interrupted.signal.aborted) return EXIT.interrupted;
+    const failure = failureOf(timeOver.aborted ? new AgentError('TIME_OVER') : error);
+    if (failure === undefined) throw error;
+    showFailure(terminal, failure, json);
+    return timeOver.aborted ? EXIT.timeOver : EXIT.failed;
+  }
+}
+
+export function webClientInWords(report: WebClientReport): string {
+  const { url, version, exact, claimed, different, missing, added } = report;
+  const release = `the web client of Rockpool ${version}`;
+  if (exact) return `${url} delivers exactly ${release}.`;
+  if (claimed !== undefined && claimed !== version) {
+    return `${url} says that it delivers Rockpool ${claimed}, and this is ${version}. Only that version can check it.`;
+  }
+  const lines = (label: string, files: readonly string[]) => {
+    return files.map((file) => `  ${label}  ${plainLine(file)}`);
+  };
+  return [
+    `${url} does not deliver ${release}:`,
+    ...lines('different', different),
+    ...lines('missing  ', missing),
+    ...lines('added    ', added),
+  ].join('\n');
 }

@@ -14,9 +14,15 @@ import { firstChange } from '../../platform/originals/read-original.ts';
 import { jsonLine, plainLine } from '../../platform/plain-text.ts';
 import type { FileToSend, ItemToSend } from '../../platform/sending/file-to-send.ts';
 import { skippedMessages } from '../../platform/sending/list-folder.ts';
-import { copyOriginal, retractOffer, stateOfOffer } from './copy-original.ts';
+import type { FileState } from './file-types.ts';
 import { DELIVERIES_MAX } from './file-types.ts';
-import { changeInWords, type OfferedItem, type OfferOptions, offerItem } from './offer.ts';
+import {
+  changeInWords,
+  copyOpenFile,
+  type OfferedItem,
+  type OfferOptions,
+  offerItem,
+} from './offer.ts';
 import { FILES } from './requests.ts';
 import {
   deliveredMessage,
@@ -34,7 +40,7 @@ const UNREADABLE_PAUSE_MS = 1000;
 interface Offer extends Omit<OfferedItem, 'file' | 'original'> {
   readonly path: string;
   readonly item: ItemToSend;
-  /** While it is read in place. */
+  /** It is set while the agent reads the item in place. */
   original: OfferedItem['original'];
   readonly file: FileToSend | undefined;
   isUnreadable?: boolean;
@@ -61,7 +67,7 @@ export class FileSender {
   readonly #pool: Recipient;
   readonly #json: boolean;
   readonly #options: OfferOptions;
-  /** By entry. */
+  /** The key is the id of the entry. */
   readonly #offers = new Map<string, Offer>();
   readonly #open = new Set<FileToSend>();
   #hasWarnedNobodyOnline = false;
@@ -259,4 +265,51 @@ export class FileSender {
     const { id, name } = this.#pool;
     if (this.#json) this.#line.printResult(jsonLine({ event, file, pool: { id, name }, ...facts }));
   }
+}
+
+interface OfferInPlace {
+  readonly entryId: string;
+  readonly item: ItemToSend;
+  /** If it is still open. Otherwise the item is read by its path. */
+  readonly file?: FileToSend | undefined;
+}
+
+/** Resolves to false if the content is no longer that of the offer, or cannot be read. */
+async function copyOriginal(
+  agent: AgentConnection,
+  { entryId, item, file }: OfferInPlace,
+  offerOptions: OfferOptions,
+): Promise<boolean> {
+  const options = { ...offerOptions, again: false, isInPlace: false };
+  const { pool } = options.to;
+  if (file !== undefined && !(await file.isUnchanged().catch(() => false))) return false;
+  try {
+    const copy = await (file
+      ? copyOpenFile(agent, file, options)
+      : offerItem(agent, item, options));
+    // Only the hash shows that a file was rewritten with the same size and time. Nobody asked to send that content.
+    if (!copy.isEarlier) await retractOffer(agent, pool, copy.entryId);
+  } catch (error) {
+    if (['SEND_CHANGED', 'SEND_UNREADABLE'].includes(failureOf(error)?.code ?? '')) return false;
+    throw error;
+  }
+  return (await stateOfOffer(agent, pool, entryId)) === 'here';
+}
+
+/** The agent checks the original first. Undefined if the offer was retracted. */
+async function stateOfOffer(
+  agent: AgentConnection,
+  pool: string,
+  entry: string,
+): Promise<FileState | undefined> {
+  try {
+    return (await agent.request(FILES.findFile, { choice: entry, pool })).state;
+  } catch (error) {
+    if (failureOf(error)?.code === 'FILE_UNKNOWN') return undefined;
+    throw error;
+  }
+}
+
+async function retractOffer(agent: AgentConnection, pool: string, entry: string) {
+  await agent.request(FILES.changeFile, { action: 'retract', pool, entry });
 }

@@ -32,7 +32,7 @@ export interface ListedFile {
   readonly pool: Named;
   readonly entry: string;
   readonly shortId: string;
-  /** Of a folder, without the extension of its archive. */
+  /** The name of a folder lacks the extension of its archive. */
   readonly name: string;
   readonly size: number;
   /** The number of files, if it is a folder. */
@@ -40,7 +40,7 @@ export interface ListedFile {
   readonly from: Named;
   readonly timeMs: number;
   readonly state: FileState;
-  /** On this device. */
+  /** How much of it this device has. */
   readonly bytes: number;
   /** Other devices that are known to have all of it. */
   readonly devices: number;
@@ -66,7 +66,7 @@ export interface ListedLink extends Omit<FileLinkView, 'poolId' | 'entryId'> {
 
 export interface PoolUse extends StorageUse {
   readonly pool: Named;
-  /** If the pool has its own limit. */
+  /** It is set if the pool has its own limit. */
   readonly askAboveBytes?: number;
 }
 

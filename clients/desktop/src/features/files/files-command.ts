@@ -4,11 +4,9 @@ import { command } from '@rockpool/cli';
 import { LiveLine } from '../../cli/live-line.ts';
 import { EXIT_CODES, sourceOf, withAgent } from '../../cli/with-agent.ts';
 import { tellOfPause } from '../limits/limits-command.ts';
-import { FILES_OPTIONS, type FilesAction } from './files-action.ts';
-import { cacheAction } from './files-cache.ts';
-import { CHANGE_ACTIONS } from './files-change.ts';
+import { CHANGE_ACTIONS, FILES_OPTIONS, type FilesAction } from './files-action.ts';
 import { LINK_ACTIONS } from './files-links.ts';
-import { historyAction, listAction } from './files-list.ts';
+import { cacheAction, historyAction, listAction } from './files-list.ts';
 import { saveAction, showAction } from './files-save.ts';
 
 const ACTIONS: Readonly<Record<string, FilesAction>> = {

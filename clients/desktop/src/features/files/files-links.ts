@@ -14,8 +14,14 @@ import { durationMs } from '../../platform/read-since.ts';
 import { findFilesToSend, STANDARD_INPUT } from '../../platform/sending/file-to-send.ts';
 import { skippedMessages } from '../../platform/sending/list-folder.ts';
 import { type FileId, LINK_LIFE_MS, type ListedLink } from './file-types.ts';
-import { type FilesAction, type FilesTask, fileNamed, printList, report } from './files-action.ts';
-import { download } from './files-change.ts';
+import {
+  download,
+  type FilesAction,
+  type FilesTask,
+  fileNamed,
+  printList,
+  report,
+} from './files-action.ts';
 import { offerItem } from './offer.ts';
 import { FILES, listOf } from './requests.ts';
 

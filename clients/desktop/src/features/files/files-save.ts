@@ -12,8 +12,7 @@ import { membersOf, partAt, savePart } from '../../platform/saving/save-part.ts'
 import { removeLeftovers } from '../../platform/saving/temporary-files.ts';
 import { FileSaver } from './file-saver.ts';
 import type { ListedFile } from './file-types.ts';
-import { type FilesAction, type FilesTask, fileNamed } from './files-action.ts';
-import { download } from './files-change.ts';
+import { download, type FilesAction, type FilesTask, fileNamed } from './files-action.ts';
 import { listOf } from './requests.ts';
 import { noteSaved, withReceivedFile } from './save-received.ts';
 

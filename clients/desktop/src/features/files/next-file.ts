@@ -10,15 +10,16 @@ import type {
   PoolView,
   Rockpool,
 } from '@rockpool/client-core';
+import { bytesInWords } from '@rockpool/client-core';
 import type { AgentProgress } from '../../agent/control-messages.ts';
 import type { Caller } from '../../agent/control-server.ts';
 import type { Present } from '../../agent/find-messages.ts';
 import { allPools, countOnlineDevices, fileEntries } from '../../agent/pool-facts.ts';
 import { waitForView } from '../../agent/wait-for-view.ts';
+import { RESERVE_BYTES } from '../../platform/adapters/disk-reserve.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
-import { Downloads } from './downloads.ts';
+import { ReportedError } from '../../platform/failure.ts';
 import type { CompleteFile } from './file-types.ts';
-import { Patience } from './patience.ts';
 import type { SavedFiles } from './saved-files.ts';
 
 export interface NextFileOptions {
@@ -168,4 +169,115 @@ function receivingProgress(pool: PoolView, entry: FileEntry): AgentProgress {
     devices: transfer.completeOn,
     online: countOnlineDevices(pool),
   };
+}
+
+interface Context {
+  readonly rockpool: Rockpool;
+  readonly blobs: BlobPort;
+}
+
+interface Awaited {
+  readonly pool: { readonly id: Id };
+  readonly entry: FileEntry;
+}
+
+/** Requests the downloads that a command waits for. A file that does not fit does not hold up the others. */
+class Downloads {
+  readonly #context: Context;
+  readonly #refused: AbortController;
+  /** By entry. An error says why the file does not fit. */
+  readonly #states = new Map<Id, 'requesting' | 'accepted' | Error>();
+  #awaited: readonly Awaited[] = [];
+
+  /** `refused` aborts if none of the files fits into the disk or its limit. */
+  constructor(context: Context, refused: AbortController) {
+    this.#context = context;
+    this.#refused = refused;
+  }
+
+  /** Why the first of the awaited files that do not fit does not. */
+  get failure(): Error | undefined {
+    const states = this.#awaited.map(({ entry }) => this.#states.get(entry.id));
+    return states.find((state) => state instanceof Error);
+  }
+
+  /** Requests each file once. This also retries a download that failed earlier. */
+  update(awaited: readonly Awaited[]): void {
+    this.#awaited = awaited;
+    for (const { pool, entry } of awaited) {
+      const state = this.#states.get(entry.id);
+      if (state === undefined) void this.#request(pool.id, entry);
+      else if (state === 'accepted' && entry.transfer.state === 'failed')
+        this.#states.set(entry.id, diskFull(entry));
+    }
+    this.#abortIfNoneFits();
+  }
+
+  async #request(pool: Id, entry: FileEntry): Promise<void> {
+    const { rockpool, blobs } = this.#context;
+    const { id, size, transfer } = entry;
+    this.#states.set(id, 'requesting');
+    // A download that cannot end would take the space that other files need.
+    const room = transfer.lacksRoom && (await blobs.room().catch(() => undefined));
+    if (room !== undefined && size - transfer.bytesHeld > room - RESERVE_BYTES) {
+      this.#states.set(id, diskFull(entry));
+    } else {
+      const result = await rockpool.fetchFile(pool, id);
+      const isRefused = !result.ok && result.error.code === 'DISK_LIMIT';
+      this.#states.set(id, isRefused ? new ReportedError(result.error) : 'accepted');
+    }
+    this.#abortIfNoneFits();
+  }
+
+  #abortIfNoneFits(): void {
+    const isRefused = ({ entry }: Awaited) => this.#states.get(entry.id) instanceof Error;
+    if (this.#awaited.length > 0 && this.#awaited.every(isRefused))
+      this.#refused.abort(this.failure);
+  }
+}
+
+function diskFull({ name, size }: FileEntry): AgentError {
+  return new AgentError('AGENT_DISK_FULL', `${name} (${bytesInWords(size)}) does not fit.`);
+}
+
+/** A new agent needs this long to connect to the others and learn what they offer. */
+const CATCH_UP_MS = 8_000;
+/** Connected devices say within this time that they have a file. */
+const NOBODY_ONLINE_MS = 2_000;
+const STALLED_MS = 60_000;
+
+/** Decides how long `receive --once` waits for files that do not come. */
+class Patience {
+  readonly #clock: Clock;
+  readonly #caughtUpMs: number;
+  readonly #over = new AbortController();
+  #state: string | undefined;
+  #cancel: (() => void) | undefined;
+
+  constructor(clock: Clock, agentStartedMs: number) {
+    this.#clock = clock;
+    this.#caughtUpMs = agentStartedMs + CATCH_UP_MS;
+  }
+
+  /** Aborts when waiting is of no more use. */
+  get over(): AbortSignal {
+    return this.#over.signal;
+  }
+
+  /** Takes the files that are awaited. The time begins again whenever bytes arrive. */
+  update(files: readonly FileEntry[]): void {
+    const bytes = files.reduce((sum, { transfer }) => sum + transfer.bytesHeld, 0);
+    const isOffered = files.some(({ transfer }) => transfer.peopleOnline !== undefined);
+    const waitMs = files.length === 0 ? 0 : isOffered ? STALLED_MS : NOBODY_ONLINE_MS;
+    const state = `${bytes}/${waitMs}`;
+    if (state === this.#state) return;
+    this.#state = state;
+    this.stop();
+    const catchUpMs = Math.min(CATCH_UP_MS, this.#caughtUpMs - this.#clock.nowMs());
+    this.#cancel = this.#clock.after(Math.max(waitMs, catchUpMs), () => this.#over.abort());
+  }
+
+  stop(): void {
+    this.#cancel?.();
+  }
 }

@@ -39,7 +39,7 @@ export interface OfferOptions {
 
 export interface OfferedItem extends Offered {
   readonly name: string;
-  /** If it is read in place. */
+  /** It is set if the agent reads the item in place. */
   readonly original?: Original;
   /** If a single file is read in place, it is still open. The caller must close it. */
   readonly file?: FileToSend;

@@ -1,13 +1,20 @@
 // Keeps what the agent knows about files beside the engine, and tells of files that need the person.
 
-import type { FileEntry, PoolView, Rockpool } from '@rockpool/client-core';
+import type {
+  ClientView,
+  FileEntry,
+  FileSettings,
+  Id,
+  PoolView,
+  Rockpool,
+} from '@rockpool/client-core';
 import { bytesInWords } from '@rockpool/client-core';
 import { shortMessageId } from '../../agent/find-messages.ts';
+import { allPools } from '../../agent/pool-facts.ts';
+import type { News } from '../../agent/report-entries.ts';
 import type { AgentHost, Notice, Service } from '../../agent/running-features.ts';
 import { plainLine } from '../../platform/plain-text.ts';
-import { FileLimits } from './file-limits.ts';
 import { LostOriginals } from './lost-originals.ts';
-import { MissingRoomReport } from './report-missing-room.ts';
 import { SavedFiles } from './saved-files.ts';
 
 declare module '../../agent/request.ts' {
@@ -57,4 +64,60 @@ function noRoomNotice(pool: PoolView, entry: FileEntry): Notice {
       `The disk has too little free space for ${file}. Make room, then run \`rockpool receive\`.`,
     ),
   };
+}
+
+/** This device's settings for files, kept at hand for the lines that the agent prints. */
+class FileLimits {
+  readonly #rockpool: Rockpool;
+  #settings: FileSettings | undefined;
+
+  constructor(rockpool: Rockpool) {
+    this.#rockpool = rockpool;
+  }
+
+  /** Must be called after the sign-in, and after each change. */
+  async load(): Promise<void> {
+    const storage = await this.#rockpool.storage();
+    if (storage.ok) this.#settings = storage.value.settings;
+  }
+
+  /** Marks a new file that these settings keep from coming by itself. */
+  mark(news: News): News {
+    const { pool, entry } = news;
+    if (news.kind !== 'entry' || entry.kind !== 'file' || this.#settings === undefined) return news;
+    const { cacheBytes, askAboveBytes, askAboveBytesByPool } = this.#settings;
+    const bytesMax = Math.min(cacheBytes, askAboveBytesByPool[pool.id] ?? askAboveBytes);
+    const isOwnPool = pool.id === this.#rockpool.view().ownPool?.id;
+    const comes = isOwnPool || entry.size <= bytesMax || entry.transfer.state === 'complete';
+    return comes ? news : { ...news, onRequest: true };
+  }
+}
+
+interface FileWithoutRoom {
+  readonly pool: PoolView;
+  readonly entry: FileEntry;
+}
+
+/** Reports each file of this run that does not come because the disk is almost full. */
+export class MissingRoomReport {
+  readonly #reported = new Set<Id>();
+  readonly #checked = new WeakSet<PoolView['files']>();
+
+  /** Returns the files that are new in this view. */
+  update(view: ClientView): readonly FileWithoutRoom[] {
+    const news: FileWithoutRoom[] = [];
+    for (const pool of allPools(view)) {
+      if (this.#checked.has(pool.files)) continue;
+      this.#checked.add(pool.files);
+      for (const entry of pool.files) {
+        const { lacksRoom, state } = entry.transfer;
+        if (!lacksRoom) this.#reported.delete(entry.id);
+        else if ((!entry.wasStored || state === 'failed') && !this.#reported.has(entry.id)) {
+          this.#reported.add(entry.id);
+          news.push({ pool, entry });
+        }
+      }
+    }
+    return news;
+  }
 }

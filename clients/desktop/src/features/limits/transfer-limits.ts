@@ -24,7 +24,7 @@ const SLACK_MS = 50;
 interface Lane {
   /** When what has passed so far is paid for at the rate. */
   freeMs: number;
-  /** In order, so that each connection gets its share. */
+  /** They are served in order, so that each connection gets its share. */
   readonly waiting: { readonly bytes: number; go(): void }[];
 }
 

@@ -4,11 +4,11 @@ import type { Message, PoolEvent } from '../../agent/pool-events.ts';
 import type { Choice, MessageId, Sent, WriteOptions } from '../../library/api.ts';
 
 export interface MessageOptions {
-  /** Without it, all pools, including "My devices". */
+  /** Without it, the call covers all pools, including "My devices". */
   readonly pool?: Choice | undefined;
   /** From this time on, or after this message. A string is read like `--since`: `2h`, `2026-12-01`, `all` or an id. */
   readonly since?: Date | MessageId | undefined;
-  /** Only the newest so many stored messages. */
+  /** Takes only the newest so many stored messages. */
   readonly last?: number | undefined;
 }
 

@@ -5,11 +5,11 @@ import type { AgentFeature } from '../../agent/running-features.ts';
 export const commands = {
   messages: async (all: readonly AgentFeature[]) =>
     (await import('./messages-command.ts')).messagesCommand(all),
-  say: async () => (await import('./say-command.ts')).sayCommand,
-  reply: async () => (await import('./message-commands.ts')).replyCommand,
-  react: async () => (await import('./message-commands.ts')).reactCommand,
-  edit: async () => (await import('./message-commands.ts')).editCommand,
-  retract: async () => (await import('./message-commands.ts')).retractCommand,
+  say: async () => (await import('./writing-commands.ts')).sayCommand,
+  reply: async () => (await import('./writing-commands.ts')).replyCommand,
+  react: async () => (await import('./writing-commands.ts')).reactCommand,
+  edit: async () => (await import('./writing-commands.ts')).editCommand,
+  retract: async () => (await import('./writing-commands.ts')).retractCommand,
 };
 export const requests = async () => (await import('./requests.ts')).MESSAGES;
 export const library = async () => (await import('./library.ts')).library;

@@ -16,7 +16,7 @@ const ANSWER_WAIT_MS = 500;
 const NAME_CHARACTERS_SHOWN = 60;
 
 export interface Found {
-  /** As it claims. */
+  /** The name that it claims to have. */
   readonly name: string;
   readonly address: string;
   readonly port: number;
@@ -57,7 +57,7 @@ export function advertise({ name, port, isOpen }: Omit<Found, 'address'>): () =>
   };
 }
 
-/** Without this machine's own agent. */
+/** Leaves out this machine's own agent. */
 export async function findNearby(signal: AbortSignal): Promise<readonly Found[]> {
   const all = openAll();
   const found = new Map<string, Found>();

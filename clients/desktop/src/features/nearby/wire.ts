@@ -10,9 +10,9 @@ import { encodeMessage, encodeSlice, type Frame, FrameReader } from '../../platf
 /** Everybody knows this key. It only lets TLS run without a certificate; the secrecy comes from its key exchange. */
 export const OPEN_KEY = createHash('sha256').update('rockpool/nearby/v1').digest();
 export const TLS = { minVersion: 'TLSv1.3', ciphers: 'TLS_AES_128_GCM_SHA256' } as const;
-/** For a person's answer, and for saving a large folder. */
+/** How long a side waits for a person's answer, for a large folder to be saved, or for a slice to leave. */
 export const PATIENCE_MS = 5 * 60_000;
-/** For everything else. */
+/** How long a side waits for anything else. */
 export const SILENCE_MS = 30_000;
 
 /** A slice leaves in pieces, so that a low rate is spread evenly. */

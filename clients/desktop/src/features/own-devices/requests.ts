@@ -16,7 +16,7 @@ export interface AccountSummary {
     readonly addedMs: number;
     readonly lastSeenMs?: number;
   }[];
-  /** Their ids. */
+  /** The ids of the passkeys. */
   readonly passkeys: readonly string[];
   /** When the paper key was made; omitted if there is none. */
   readonly paperKeyMs?: number;

@@ -32,7 +32,7 @@ export interface Invite {
 
 declare module '../../library/api.ts' {
   interface Agent {
-    /** Without "My devices", which other calls know as `me`. */
+    /** Leaves out "My devices", which other calls know as `me`. */
     pools(): Promise<Pool[]>;
     members(pool: Choice): Promise<Member[]>;
     /** For owners. The link admits one person, or `people`. */

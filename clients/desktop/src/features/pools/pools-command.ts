@@ -1,14 +1,25 @@
 // `rockpool pools`: lists the pools that other commands accept for --to and --from, and changes them.
 
 import { type CommandContext, command, UsageError } from '@rockpool/cli';
+import { countInWords } from '@rockpool/client-core';
+import { INVITE_USES_MAX } from '@rockpool/protocol';
 import { AGENT } from '../../agent/agent-requests.ts';
-import { shortId } from '../../agent/choose.ts';
-import type { PoolSummary } from '../../agent/pool-facts.ts';
+import { choose, OTHER_WORDS, shortId } from '../../agent/choose.ts';
+import type { AgentConnection } from '../../agent/control-client.ts';
+import type { Named } from '../../agent/pool-events.ts';
+import type { PoolMembers, PoolSummary } from '../../agent/pool-facts.ts';
 import { textTable } from '../../cli/text-table.ts';
-import { AGENT_OPTIONS, EXIT_CODES, withAgent } from '../../cli/with-agent.ts';
-import { jsonLine } from '../../platform/plain-text.ts';
-import { POOL_ACTIONS, type PoolOptions } from './pool-actions.ts';
-import { faultInWords } from './pool-words.ts';
+import {
+  AGENT_OPTIONS,
+  type AgentOptions,
+  EXIT_CODES,
+  poolOf,
+  withAgent,
+} from '../../cli/with-agent.ts';
+import { AgentError } from '../../platform/agent-errors.ts';
+import { jsonLine, plainLine } from '../../platform/plain-text.ts';
+import { connectionRow, faultInWords } from './pool-words.ts';
+import { POOLS } from './requests.ts';
 
 export const poolsCommand = command({
   name: 'pools',
@@ -94,4 +105,231 @@ export function poolTable(pools: readonly PoolSummary[]): string {
     ];
   });
   return textTable(['pool', 'id', 'people', 'online', ...(hasKept ? ['kept'] : [])], rows);
+}
+
+interface PoolOptions extends AgentOptions {
+  readonly people?: string | undefined;
+  readonly 'no-keep'?: boolean | undefined;
+  readonly 'on-server'?: boolean | undefined;
+  readonly 'keep-invites'?: boolean | undefined;
+}
+
+interface Use {
+  readonly agent: AgentConnection;
+  /** Where the account is. */
+  readonly server: string | undefined;
+  readonly terminal: CommandContext['terminal'];
+}
+
+interface PoolAction {
+  readonly takes: readonly string[];
+  /** Throws UsageError if the arguments are wrong. Returns what to do with the agent. */
+  prepare(given: readonly string[], options: PoolOptions): (use: Use) => Promise<void>;
+}
+
+const dateTime = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyle: 'short' });
+
+const REPORTED_WORDS = {
+  ...OTHER_WORDS,
+  none: 'this pool has no reports',
+  all: 'there are reports about ',
+};
+
+/** An action on the pool that the first argument names. */
+function inPool(
+  takes: readonly string[],
+  run: (use: Use, pool: PoolSummary, other: string, options: PoolOptions) => Promise<void>,
+): PoolAction {
+  return {
+    takes: ['POOL', ...takes],
+    prepare([choice = '', other = ''], options) {
+      return async (use) => run(use, await poolOf(use.agent, choice), other, options);
+    },
+  };
+}
+
+const POOL_ACTIONS: Readonly<Record<string, PoolAction | undefined>> = {
+  new: {
+    takes: ['NAME'],
+    prepare([name = ''], options) {
+      return async (use) => {
+        const { poolId: id } = await use.agent.request(POOLS.newPool, { name });
+        report(use, options, { event: 'pool', id, name }, 'The pool is ready. You are its owner.');
+        if (options['no-keep'] === true) await setKept(use, { id, name }, false, options);
+        if (options['on-server'] === true) await keepOnServer(use, { id, name }, options);
+        else if (options.json !== true) await mentionServerAnchor(use, id);
+      };
+    },
+  },
+  keep: inPool([], (use, pool, _, options) =>
+    options['on-server'] === true
+      ? keepOnServer(use, pool, options)
+      : setKept(use, pool, true, options),
+  ),
+  drop: inPool([], (use, pool, _, options) => setKept(use, pool, false, options)),
+  join: {
+    takes: ['LINK'],
+    prepare([link = ''], options) {
+      return async (use) => {
+        const invite = await inviteOf(link, use.server);
+        const { poolId: pool } = await use.agent.request(POOLS.join, { invite });
+        const text = 'You are a member now. Its name and messages come from the other members.';
+        report(use, options, { event: 'joined', id: pool }, text);
+      };
+    },
+  },
+  show: inPool([], async (use, pool, _, options) => {
+    const { role, members, invites } = await membersOf(use, pool);
+    const { id, name, reports } = pool;
+    if (options.json === true) {
+      return use.terminal.out(
+        jsonLine({ event: 'members', pool: { id, name }, role, members, invites, reports }),
+      );
+    }
+    const people = members.map((member) => {
+      const state = member.isMe ? 'you' : member.online ? 'online' : 'offline';
+      return [member.name, shortId(member.id), member.role, state];
+    });
+    use.terminal.out(textTable(['member', 'id', 'role', ''], people));
+    const paths = members.flatMap(({ connections = [] }) => connections.map(connectionRow));
+    if (paths.length > 0) use.terminal.out(`\n${textTable(['device', 'path'], paths)}`);
+    for (const it of reports ?? []) use.terminal.error(faultInWords(pool, it));
+    if (invites.length === 0) return;
+    const open = invites.map(({ id: invite, usesLeft, expiryMs }) => {
+      return [shortId(invite), String(usesLeft), dateTime.format(expiryMs)];
+    });
+    use.terminal.out(`\n${textTable(['open invite', 'people left', 'ends'], open)}`);
+  }),
+  rename: inPool(['NAME'], async (use, { id, name: before }, name, options) => {
+    await use.agent.request(POOLS.renamePool, { pool: id, name });
+    report(use, options, { event: 'pool', id, name }, `${before} is now called ${name}.`);
+  }),
+  invite: {
+    takes: ['POOL'],
+    prepare([choice = ''], options) {
+      const uses = readPeople(options.people);
+      return async ({ agent, terminal }) => {
+        const { id, name } = await poolOf(agent, choice);
+        const invite = await agent.request(POOLS.invite, { pool: id, uses });
+        const { link, expiryMs } = invite;
+        if (options.json === true) {
+          return terminal.out(jsonLine({ event: 'invited', pool: { id, name }, ...invite, uses }));
+        }
+        terminal.out(link);
+        const people = countInWords(uses, 'person', 'people');
+        terminal.error(
+          plainLine(
+            `With this link, ${people} can join ${name} until ${dateTime.format(expiryMs)}.`,
+          ),
+        );
+      };
+    },
+  },
+  withdraw: inPool(['INVITE'], async (use, pool, choice, options) => {
+    const { invites } = await membersOf(use, pool);
+    const { id: invite } = choose(
+      invites.map(({ id }) => ({ id, name: shortId(id) })),
+      choice,
+    );
+    await use.agent.request(POOLS.withdraw, { pool: pool.id, invite });
+    report(use, options, { event: 'withdrawn', invite }, 'The link works no more.');
+  }),
+  remove: inPool(['PERSON'], async (use, pool, choice, options) => {
+    const { members, invites } = await membersOf(use, pool);
+    const person = choose(
+      members.filter(({ isMe }) => !isMe),
+      choice,
+    );
+    await use.agent.request(POOLS.endMembership, { pool: pool.id, user: person.id });
+    const withdrawn = options['keep-invites'] === true ? [] : invites;
+    for (const { id: invite } of withdrawn) {
+      await use.agent.request(POOLS.withdraw, { pool: pool.id, invite });
+    }
+    const text = `${person.name} gets nothing new of ${pool.name}; what ${person.name} has stays there.`;
+    const open = countInWords(withdrawn.length, 'open invite was', 'open invites were');
+    const more = withdrawn.length > 0 ? ` ${open} withdrawn.` : '';
+    report(use, options, { event: 'removed', user: person.id, name: person.name }, text + more);
+  }),
+  dismiss: inPool(['PERSON'], async (use, pool, choice, options) => {
+    const reported = new Map(pool.reports?.map(({ from }) => [from.id, from]));
+    const { id: user, name } = choose([...reported.values()], choice, REPORTED_WORDS);
+    await use.agent.request(POOLS.dismiss, { pool: pool.id, user });
+    const text = `The reports about ${name} are dismissed, on all your devices.`;
+    report(use, options, { event: 'dismissed', user, name }, text);
+  }),
+  leave: inPool([], async (use, pool, _, options) => {
+    const { members } = await membersOf(use, pool);
+    const me = members.find(({ isMe }) => isMe);
+    await use.agent.request(POOLS.endMembership, { pool: pool.id, user: me?.id ?? '' });
+    const text = `You have left ${pool.name}. What you wrote stays with the others.`;
+    report(use, options, { event: 'left', id: pool.id, name: pool.name }, text);
+  }),
+  owner: roleAction('owner', 'can invite and remove people now'),
+  member: roleAction('member', 'can invite and remove nobody any more'),
+};
+
+async function setKept(
+  use: Use,
+  { id, name }: Named,
+  kept: boolean,
+  options: PoolOptions,
+): Promise<void> {
+  await use.agent.request(POOLS.keep, { pool: id, isKept: kept });
+  const text = kept
+    ? `Your always-on devices keep ${name}.`
+    : `Your always-on devices stay offline in ${name}. They delete its files first when they need room.`;
+  report(use, options, { event: 'kept', id, name, kept }, text);
+}
+
+async function keepOnServer(use: Use, { id, name }: Named, options: PoolOptions): Promise<void> {
+  await use.agent.request(POOLS.addServerAnchor, { pool: id });
+  const text = `The always-on device of whoever runs the server is a member of ${name} now. It can read everything that it keeps.`;
+  report(use, options, { event: 'keptOnServer', id, name }, text);
+}
+
+async function mentionServerAnchor({ agent, terminal }: Use, pool: string): Promise<void> {
+  // An agent of an older version refuses the question.
+  if ((await agent.request(POOLS.hasServerAnchor, {}).catch(() => false)) !== true) return;
+  terminal.error(
+    `Whoever runs the server offers an always-on device, through which messages arrive while nobody else is online. It would be a member, and could read everything that it keeps. To add it: rockpool pools keep ${shortId(pool)} --on-server`,
+  );
+}
+
+/** The part of the link that joins a pool. A link names its server. */
+async function inviteOf(link: string, server: string | undefined): Promise<string> {
+  const url = URL.parse(link.trim());
+  if (url === null || url.hash === '') throw new UsageError('give the whole invite link');
+  if (url.origin !== server) {
+    throw new AgentError(
+      'LINK_ELSEWHERE',
+      `It leads to ${url.origin}, and your account is on ${server}.`,
+    );
+  }
+  return url.hash.slice(1);
+}
+
+function roleAction(role: 'owner' | 'member', result: string): PoolAction {
+  return inPool(['PERSON'], async (use, pool, choice, options) => {
+    const { members } = await membersOf(use, pool);
+    const { id: user, name } = choose(members, choice);
+    await use.agent.request(POOLS.role, { pool: pool.id, user, role });
+    report(use, options, { event: 'role', user, name, role }, `${name} ${result}.`);
+  });
+}
+
+function membersOf({ agent }: Use, { id: pool }: PoolSummary): Promise<PoolMembers> {
+  return agent.request(AGENT.members, { pool });
+}
+
+function report({ terminal }: Use, options: PoolOptions, event: object, text: string): void {
+  if (options.json === true) terminal.out(jsonLine(event));
+  else terminal.error(plainLine(text));
+}
+
+function readPeople(text = '1'): number {
+  const people = /^\d{1,3}$/.test(text) ? Number(text) : 0;
+  if (people < 1 || people > INVITE_USES_MAX) {
+    throw new UsageError(`--people takes a number from 1 to ${INVITE_USES_MAX}`);
+  }
+  return people;
 }

@@ -9,7 +9,7 @@ import { request, requestTable, unwrap } from '../../agent/request.ts';
 
 export interface RelayingSummary {
   readonly bytesPerDay: number;
-  /** Since the day began, in UTC. */
+  /** What was relayed since the day began in UTC. */
   readonly usedBytes: number;
   readonly resetMs: number;
   readonly pause?: 'off' | 'usedUp' | 'metered' | 'battery';

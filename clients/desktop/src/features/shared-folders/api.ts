@@ -48,7 +48,7 @@ export interface RestoreOptions {
   readonly version?: number | undefined;
   /** Makes the path as it was at this time, on all devices. */
   readonly asOf?: Date | undefined;
-  /** With `asOf`: changes nothing. */
+  /** With `asOf`, the call only lists what it would change. */
   readonly dryRun?: boolean | undefined;
 }
 

@@ -28,7 +28,7 @@ import {
 
 const TRYING_MS = 3_000;
 
-/** With what the connected devices remember. */
+/** Includes what the connected devices remember. */
 async function historyOf(folder: Folder): Promise<readonly DatedBatch[]> {
   const { parts } = folder;
   await recallHistory(parts, false);

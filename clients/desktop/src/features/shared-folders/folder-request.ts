@@ -38,7 +38,7 @@ const FOLDER_ACTIONS = [
 export const folderRequestShape = map(
   { action: oneOf(...FOLDER_ACTIONS) },
   {
-    /** As a person has typed it. */
+    /** Names the folder, as a person has typed it. */
     folder: typedText(PATH_CHARACTERS_MAX),
     /** A path in the folder. For `share`, `join` and `move`, it is the absolute path of the folder's directory. */
     path: typedText(PATH_CHARACTERS_MAX),

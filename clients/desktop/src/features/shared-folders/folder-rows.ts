@@ -38,16 +38,16 @@ export interface SharedFolder {
 }
 
 export interface FolderCounts {
-  /** On this device. */
+  /** The files that are on this device. */
   readonly files: number;
   readonly bytes: number;
-  /** Still to be fetched. */
+  /** The files that are still to be fetched. */
   readonly neededFiles: number;
   readonly neededBytes: number;
   readonly conflicts: number;
-  /** Changed on a device that may only read. */
+  /** The files that were changed on a device that may only read. */
   readonly unshared: number;
-  /** Gone or overwritten here, and not told. */
+  /** The files that are gone or overwritten here, of which no other device was told. */
   readonly heldBack: number;
   /** While the state is `emptied`, and for an hour afterwards: the files that were told before it, from this time on. */
   readonly toldBefore?: { readonly files: number; readonly sinceMs: number };

@@ -107,7 +107,7 @@ function failIfLasting(folder: Folder, problems: readonly (readonly [string, str
   throw new AgentError('SHARED_PATH_FAILED', `${lasting[0]}: ${reasonInWords(lasting[1])}`);
 }
 
-/** Until the disk has followed the index as far as it can. */
+/** Waits until the disk has followed the index as far as it can. */
 export async function waitUntilFollowed(task: FolderTask, top: string, maxMs?: number) {
   await until(task, () => !task.folder.puller.isBusyWith(top), maxMs);
 }
@@ -117,7 +117,7 @@ export async function scan(task: FolderTask): Promise<void> {
   await task.folder.scanNow();
 }
 
-/** So that the index has what the person did a moment ago. A file that never rests does not hold this up for long. */
+/** Makes sure that the index has what the person did a moment ago. A file that never rests does not hold this up for long. */
 export async function scanAndTell(task: FolderTask): Promise<void> {
   await scan(task);
   await until(task, () => !task.folder.scanner.isBusy, TELLING_WAIT_MS);

@@ -4,7 +4,7 @@
 import type { Clock, StorePort } from '@rockpool/client-core';
 
 const PREFIX = 'agent/window/';
-/** As much as browsers allow in localStorage. */
+/** Browsers allow as much in localStorage. */
 const CHARACTERS_MAX = 5_000_000;
 /** A draft changes with each key, and each write waits for the disk. */
 const WRITE_DELAY_MS = 1_000;
@@ -13,7 +13,7 @@ const WRITE_DELAY_MS = 1_000;
 export type ValueWatcher = (key: string, value?: string) => void;
 
 export class PageValues {
-  /** By window. */
+  /** Each window has one watcher. */
   readonly watchers = new Map<object, ValueWatcher>();
   readonly #store: StorePort;
   readonly #clock: Clock;

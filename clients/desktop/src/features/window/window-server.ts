@@ -55,7 +55,7 @@ export class WindowServer {
     maxPayload: FRAME_BYTES_MAX,
     handleProtocols: () => WINDOW_SUBPROTOCOL,
   });
-  /** With the port. */
+  /** The address and port at which this server listens. */
   #ownHost = '';
 
   private constructor(options: WindowServerOptions, pageFiles: PageFiles, values: PageValues) {
