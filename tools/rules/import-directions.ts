@@ -215,7 +215,7 @@ const FOLDER_RULES: readonly FolderRule[] = [
     path: 'tools',
     files: [
       'tools',
-      'clients/core/src/client-errors.ts',
+      'clients/core/src/base/errors.ts',
       'clients/desktop/src/platform/agent-errors.ts',
       'cluster/src/node-error.ts',
       'protocol/src/errors.ts',

@@ -17,7 +17,7 @@ export const levelComparisons: Rule = {
           path,
           line: lineAt(code, match.index),
           what: `${match[0]} becomes wrong with the next level`,
-          remedy: 'ask for a feature with knows() of clients/core/src/mesh/levels.ts',
+          remedy: 'ask for a feature with knows() of clients/core/src/net/mesh/levels.ts',
         }));
       }),
 };

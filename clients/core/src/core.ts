@@ -1,10 +1,10 @@
 // The interface through which the parts of the engine use each other. Engine implements it.
 
 import type { Ref } from '@rockpool/protocol';
-import type { OwnNames } from './pool/own-names.ts';
+import type { OwnNames } from './engine/own-names.ts';
+import type { Account } from './identity/account.ts';
 import type { PoolRoom } from './pool/pool-room.ts';
 import type { PoolRoomHost } from './pool/pool-room-host.ts';
-import type { Account } from './store/account.ts';
 
 export interface Core extends PoolRoomHost {
   /** The open pools by id (hex), also the person's own. */

@@ -1,31 +1,36 @@
 // The public API of the engine. Actions never throw; a failure is a value with a message for people.
 
-import { failed, succeeded } from './action.ts';
+import type { Platform } from './base/ports.ts';
+import { failed, succeeded } from './base/result.ts';
+import { Engine } from './engine/engine.ts';
+import type { OwnDevices } from './features/own-devices/own-devices.ts';
+import { createInvite } from './features/pools/create.ts';
+import {
+  createNamedPool,
+  renameDevice,
+  renameMe,
+  renamePool,
+} from './features/profiles/profiles.ts';
+import type { ConversationActions } from './features/search/api.ts';
+import { joinAccount } from './features/sign-in/join-account.ts';
+import { signIn } from './features/sign-in/passkey-sign-in.ts';
 import {
   acceptInvite,
   addNewDevice,
   checkInvite,
   registerAccount,
   signInBy,
-} from './arrival-actions.ts';
-import type { ConversationActions } from './conversation-view.ts';
-import { Engine } from './engine/engine.ts';
-import { createInvite } from './identity/own-pools.ts';
-import { signIn } from './identity/sign-in.ts';
+} from './features/sign-in/sign-in.ts';
+import type { Outcome, PairingAttempt } from './identity/pairing/pairing-attempt.ts';
 import { signOut } from './identity/sign-out.ts';
 import { liveActions } from './live-actions.ts';
-import { createNamedPool, renameDevice, renameMe, renamePool } from './name-actions.ts';
-import type { OwnDevices } from './own/own-devices.ts';
-import { joinAccount } from './pairing/join-account.ts';
-import type { Outcome, PairingAttempt } from './pairing/pairing-attempt.ts';
 import type { PoolRoom } from './pool/pool-room.ts';
-import type { Platform } from './ports.ts';
-import type { ActionResult, Id, Rockpool } from './view.ts';
+import type { ActionResult, Id, Rockpool } from './view/client.ts';
 
 const LATER_PARTS_DELAY_MS = 10_000;
 
 const laterActions = () => import('./later-actions.ts');
-const ownActions = () => import('./own/own-parts.ts');
+const ownActions = () => import('./engine/own-parts.ts');
 const paperKeys = () => import('./identity/paper-keys.ts');
 const loadLaterParts = () => void Promise.allSettled([laterActions(), paperKeys(), ownActions()]);
 

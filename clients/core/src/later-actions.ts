@@ -1,14 +1,14 @@
 // Loaded when somebody first needs one of them.
 
-export { administer } from './administer.ts';
-export { exportPools } from './archive/export-pools.ts';
-export { importPools } from './archive/import-pools.ts';
-export { checkConnection } from './check-connection.ts';
-export { addPasskey, createPasskey, removePasskey } from './identity/change-account.ts';
-export { closeAccount } from './identity/close-account.ts';
+export { addPasskey, createPasskey, removePasskey } from './features/account/change-account.ts';
+export { closeAccount } from './features/account/close-account.ts';
+export { completeRemovals, shutOutDevices } from './features/account/shut-out.ts';
+export { administer } from './features/admin/admin.ts';
+export { addServerAnchor, findServerAnchor } from './features/always-on/server-anchor.ts';
+export { exportPools } from './features/archive/export-pools.ts';
+export { importPools } from './features/archive/import-pools.ts';
+export { checkConnection } from './features/doctor/doctor.ts';
+export { handOver } from './features/hand-over/hand-over.ts';
+export { endMembership, setRole, withdrawInvite } from './features/pools/take-back.ts';
+export { findPaperKeyUse, undoPaperKeyUse } from './features/recovery/undo-paper-key-use.ts';
 export { replaceExposedKeys } from './identity/replace-exposed-keys.ts';
-export { addServerAnchor, findServerAnchor } from './identity/server-anchor.ts';
-export { completeRemovals, shutOutDevices } from './identity/shut-out.ts';
-export { endMembership, setRole, withdrawInvite } from './identity/take-back.ts';
-export { findPaperKeyUse, undoPaperKeyUse } from './identity/undo-paper-key-use.ts';
-export { handOver } from './nearby/hand-over.ts';

@@ -1,8 +1,8 @@
 // The actions for what happens live in a pool.
 
-import type { ActionResult } from './action.ts';
+import type { ActionResult } from './base/result.ts';
 import type { PoolRoom } from './pool/pool-room.ts';
-import type { Id, Rockpool } from './view.ts';
+import type { Id, Rockpool } from './view/client.ts';
 
 type WithRoom = <T>(
   poolId: Id,

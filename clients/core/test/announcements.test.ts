@@ -2,8 +2,8 @@
 
 import type { ChannelFrame } from '@rockpool/protocol';
 import t from 'tap';
-import { Announcements } from '../src/live/announcements.ts';
-import type { LiveHost, LivePeer } from '../src/live/topic.ts';
+import { Announcements } from '../src/pool/live/announcements.ts';
+import type { LiveHost, LivePeer } from '../src/pool/live/topic.ts';
 import { VirtualTime } from '../testing/index.ts';
 
 const BODY = Uint8Array.of(1);

@@ -4,8 +4,8 @@ import { randomBytes } from 'node:crypto';
 import { encodeCbor } from '@rockpool/protocol';
 import fc from 'fast-check';
 import t from 'tap';
-import { encodePart, type HistoryPart, readPart } from '../src/archive/history-file.ts';
-import { importInWords } from '../src/archive/import-in-words.ts';
+import { encodePart, type HistoryPart, readPart } from '../src/features/archive/history-file.ts';
+import { importInWords } from '../src/features/archive/import-in-words.ts';
 import type { ArchivedFile, ArchiveReader, BoardUpdate } from '../src/index.ts';
 import { act, say, userOf } from '../testing/conversation.ts';
 import {

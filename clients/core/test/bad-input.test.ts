@@ -21,7 +21,7 @@ import {
   verifyChecks,
 } from '@rockpool/protocol/testing';
 import t from 'tap';
-import { extendPool, type PoolChain } from '../src/chains/held-chain.ts';
+import { extendPool, type PoolChain } from '../src/identity/chains/held-chain.ts';
 import { fileOf, type TestClient, type TestWorld, twoInAPool } from '../testing/index.ts';
 
 const random = (length: number): Bytes => new Uint8Array(randomBytes(length));

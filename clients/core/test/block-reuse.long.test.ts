@@ -9,10 +9,10 @@ import {
   verifyMerkleProof,
 } from '@rockpool/protocol';
 import t from 'tap';
-import { provenLeaves } from '../src/files/leaf-requests.ts';
+import { provenLeaves } from '../src/blocks/files/leaf-requests.ts';
 import { type FileSource, packFolder } from '../src/index.ts';
 import { DRAFT_BYTES_MIN, FOLDER_ALIGNED_BYTES, SOURCE_SILENCE_MS } from '../src/limits.ts';
-import type { Peer } from '../src/mesh/peer.ts';
+import type { Peer } from '../src/net/mesh/peer.ts';
 import { join, userOf } from '../testing/conversation.ts';
 import { FakeLinks } from '../testing/fake-links.ts';
 import { contentHash, hashOf, offer, requestsTo, untilComplete } from '../testing/files.ts';

@@ -5,11 +5,11 @@ import { BOARD_UPDATE_BYTES_MAX } from '@rockpool/protocol/limits';
 import { readBoardFrame } from '@rockpool/protocol/live';
 import fc from 'fast-check';
 import t from 'tap';
+import { neighboursOf } from '../src/features/board/board.ts';
+import { BoardFeed, type BoardSource } from '../src/features/board/board-feed.ts';
+import { BOARD_RECORDS_MAX } from '../src/features/board/limits.ts';
 import type { BoardEnd, BoardEvents, BoardUpdate, BoardViewer } from '../src/index.ts';
 import { EXPIRY_CHECK_MS } from '../src/limits.ts';
-import { neighboursOf } from '../src/live/board/board.ts';
-import { BoardFeed, type BoardSource } from '../src/live/board/board-feed.ts';
-import { BOARD_RECORDS_MAX } from '../src/live/board/limits.ts';
 import { act, join, restart, say, threeInAPool, userOf } from '../testing/conversation.ts';
 import { stopAll, type TestClient, twoInAPool } from '../testing/index.ts';
 

@@ -3,6 +3,7 @@
 import { randomBytes } from 'node:crypto';
 import { toHex } from '@rockpool/protocol';
 import t from 'tap';
+import { poolsInTurn } from '../src/engine/pool-turns.ts';
 import {
   ALWAYS_ON_CONNECTIONS_MAX,
   BUSY_POOLS_MAX,
@@ -10,9 +11,8 @@ import {
   TURN_MS,
   TURNS_PER_ROUND,
 } from '../src/limits.ts';
-import { Mesh } from '../src/mesh/mesh.ts';
-import type { MeshHost } from '../src/mesh/mesh-host.ts';
-import { poolsInTurn } from '../src/own/pool-turns.ts';
+import { Mesh } from '../src/net/mesh/mesh.ts';
+import type { MeshHost } from '../src/net/mesh/mesh-host.ts';
 import {
   fileOf,
   furtherDevice,

@@ -4,10 +4,10 @@ import { encodeCbor, MESSAGE_TEXT_BYTES_MAX, type SecondBodies } from '@rockpool
 import { decodeWhisperContent, encodeWhisperContent } from '@rockpool/protocol/conversation';
 import fc from 'fast-check';
 import t from 'tap';
-import { judgeNotes } from '../src/conversation/marks.ts';
-import { Notes } from '../src/conversation/notes.ts';
+import { judgeNotes } from '../src/features/pins/pins.ts';
 import { asEmoji, foldText, mentionedIn } from '../src/index.ts';
-import type { HeldRecord } from '../src/messages/device-log.ts';
+import { Notes } from '../src/pool/notes/notes.ts';
+import type { HeldRecord } from '../src/records/logs/device-log.ts';
 
 const SEED = 22;
 const of = new Uint8Array(32);

@@ -1,7 +1,7 @@
 // Two agents with the same keys, and what must not look like that.
 
 import t from 'tap';
-import { COPY_WARNING } from '../src/own/copy-watch.ts';
+import { COPY_WARNING } from '../src/features/own-devices/copy-watch.ts';
 import { type TestClient, type TestDevice, TestWorld } from '../testing/index.ts';
 import { MemoryStore } from '../testing/memory-store.ts';
 import { furtherDevice, reopen, stopAll } from '../testing/own-devices.ts';

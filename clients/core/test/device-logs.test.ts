@@ -14,14 +14,14 @@ import {
   type VectorEntry,
 } from '@rockpool/protocol';
 import t from 'tap';
+import { RowWriter } from '../src/base/store/row-writer.ts';
 import { RECORD_LOGS_MAX, RECORD_LOGS_PER_DEVICE_MAX } from '../src/limits.ts';
-import type { Peer } from '../src/mesh/peer.ts';
-import { logKeyOf } from '../src/messages/device-log.ts';
-import { HybridClock } from '../src/messages/hybrid-clock.ts';
-import { MovedRecords } from '../src/messages/moved-records.ts';
-import { PoolLog } from '../src/messages/pool-log.ts';
-import { RowWriter } from '../src/store/row-writer.ts';
-import { PeerSync, type SentLogs } from '../src/sync/peer-sync.ts';
+import type { Peer } from '../src/net/mesh/peer.ts';
+import { logKeyOf } from '../src/records/logs/device-log.ts';
+import { HybridClock } from '../src/records/logs/hybrid-clock.ts';
+import { MovedRecords } from '../src/records/logs/moved-records.ts';
+import { PoolLog } from '../src/records/logs/pool-log.ts';
+import { PeerSync, type SentLogs } from '../src/records/sync/peer-sync.ts';
 import { MemoryStore, twoInAPool } from '../testing/index.ts';
 
 const QUOTA = Object.assign(new Error('full'), { name: 'QuotaExceededError' });

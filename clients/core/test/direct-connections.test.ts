@@ -10,8 +10,8 @@ import {
   EXTRA_RETRY_MS,
   MOVES_MAX,
   MOVES_PERIOD_MS,
-} from '../src/mesh/extra/limits.ts';
-import { StreamReader, streamHeader } from '../src/mesh/extra/stream-frames.ts';
+} from '../src/net/mesh/extra/limits.ts';
+import { StreamReader, streamHeader } from '../src/net/mesh/extra/stream-frames.ts';
 import type { TestClient, TestWorld } from '../testing/index.ts';
 import { connectionOf, twoPrograms } from '../testing/two-programs.ts';
 

@@ -1,7 +1,7 @@
 // Files of which no neighbour has a copy, in the simulated network.
 
 import t from 'tap';
-import { fileId } from '../src/files/shared-file.ts';
+import { fileId } from '../src/blocks/files/shared-file.ts';
 import { ASKER_KEPT_MS, UNWANTED_CONNECTION_MS } from '../src/limits.ts';
 import { Dice } from '../testing/mesh/dice.ts';
 import type { Nat } from '../testing/mesh/network.ts';

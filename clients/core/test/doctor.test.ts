@@ -1,10 +1,18 @@
 // Findings from measurements of a network and its connections.
 import t from 'tap';
-import { connectionReport } from '../src/doctor/connection-report.ts';
-import type { NetworkMeasurement, PathMeasurement } from '../src/doctor/measurement.ts';
-import { networkFindings, type RouterKind, routerKind } from '../src/doctor/network-findings.ts';
-import { figuresInWords, type MeasuredPeer, peerFinding } from '../src/doctor/peer-findings.ts';
-import type { RelayFacts } from '../src/doctor/relay-finding.ts';
+import type { NetworkMeasurement, PathMeasurement } from '../src/base/network/measurement.ts';
+import { connectionReport } from '../src/features/doctor/connection-report.ts';
+import {
+  networkFindings,
+  type RouterKind,
+  routerKind,
+} from '../src/features/doctor/network-findings.ts';
+import {
+  figuresInWords,
+  type MeasuredPeer,
+  peerFinding,
+} from '../src/features/doctor/peer-findings.ts';
+import type { RelayFacts } from '../src/features/doctor/relay-finding.ts';
 import { twoInAPool } from '../testing/index.ts';
 
 const answering = [

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { BLOCK_BYTES, merkleTree, verifyMerkleProof } from '@rockpool/protocol';
 import t from 'tap';
-import { draftProofs } from '../src/files/draft-blocks.ts';
+import { draftProofs } from '../src/blocks/files/draft-blocks.ts';
 import { DRAFT_BYTES_MIN } from '../src/limits.ts';
 import { threeInAPool, userOf } from '../testing/conversation.ts';
 import { contentHash, hashOf, requestsTo, untilComplete } from '../testing/files.ts';

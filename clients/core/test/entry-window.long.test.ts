@@ -4,7 +4,7 @@ import { queryObjects } from 'node:v8';
 import { decodeCbor, encodeCbor, fromHex, wireRecordShape } from '@rockpool/protocol';
 import { createTestPerson } from '@rockpool/protocol/testing';
 import t, { type Test } from 'tap';
-import { changePool } from '../src/identity/take-back.ts';
+import { changePool } from '../src/features/pools/take-back.ts';
 import { RECORDS_PER_READ } from '../src/limits.ts';
 import { countReads } from '../testing/count-reads.ts';
 import {

@@ -3,9 +3,9 @@
 import { decodeCbor, encodeCbor } from '@rockpool/protocol';
 import { createTestPerson } from '@rockpool/protocol/testing';
 import t from 'tap';
+import { noteTransfer } from '../src/features/files/transfer-history.ts';
 import type { StorePort } from '../src/index.ts';
 import { EXPIRY_CHECK_MS, RECORDS_PER_READ, RECORDS_PER_SUMMARY } from '../src/limits.ts';
-import { noteTransfer } from '../src/own/transfer-history.ts';
 import { act, openWithSlowWrites, restart, say, storedText } from '../testing/conversation.ts';
 import {
   fileOf,

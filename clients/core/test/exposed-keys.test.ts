@@ -5,7 +5,7 @@ import t from 'tap';
 import { rockpoolOf } from '../src/create-rockpool.ts';
 import { Engine } from '../src/engine/engine.ts';
 import { renewDevice } from '../src/identity/renew-device.ts';
-import type { ActionResult } from '../src/view.ts';
+import type { ActionResult } from '../src/view/client.ts';
 import { fileOf, TestClient, type TestDevice, twoInAPool } from '../testing/index.ts';
 
 /** Opens a tab in which the keys that the device has now count as exposed. */

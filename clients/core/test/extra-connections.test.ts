@@ -4,7 +4,7 @@ import { encodeCbor } from '@rockpool/protocol';
 import { type ExtraSignal, readExtraSignal } from '@rockpool/protocol/extra';
 import fc from 'fast-check';
 import t from 'tap';
-import { EXTRA_IDLE_MS, EXTRA_SILENCE_MS } from '../src/mesh/extra/limits.ts';
+import { EXTRA_IDLE_MS, EXTRA_SILENCE_MS } from '../src/net/mesh/extra/limits.ts';
 import type { TestClient } from '../testing/index.ts';
 import { connectionOf, twoPrograms } from '../testing/two-programs.ts';
 

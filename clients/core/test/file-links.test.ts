@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { toBase64url } from '@rockpool/protocol';
 import { decodeFileLink } from '@rockpool/protocol/file-link';
 import t from 'tap';
-import { LinkKey } from '../src/file-links/link-key.ts';
+import { LinkKey } from '../src/features/file-links/link-key.ts';
 import { type FileLinkOptions, openFileLink } from '../src/index.ts';
 import { act, restart, storedText, userOf } from '../testing/conversation.ts';
 import { hashOf, offer, untilComplete } from '../testing/files.ts';

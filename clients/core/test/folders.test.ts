@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { BLOCK_BYTES, concatBytes, utf8 } from '@rockpool/protocol';
 import fc from 'fast-check';
 import t from 'tap';
-import { decodeManifest, encodeManifest } from '../src/folders/manifest.ts';
+import { decodeManifest, encodeManifest } from '../src/blocks/folders/manifest.ts';
 import {
   type FolderMember,
   type NameRules,

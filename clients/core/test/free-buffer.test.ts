@@ -1,5 +1,5 @@
 import t from 'tap';
-import { freeBuffer } from '../src/free-buffer.ts';
+import { freeBuffer } from '../src/base/free-buffer.ts';
 
 t.test('a whole buffer is freed, and one that others share is not', async (t) => {
   const whole = new Uint8Array(8).fill(1);

@@ -2,7 +2,7 @@
 // are renewed.
 import fc from 'fast-check';
 import t from 'tap';
-import { relayCandidateOnly, withoutOwnAddresses } from '../src/paths/hidden-address.ts';
+import { relayCandidateOnly, withoutOwnAddresses } from '../src/net/paths/hidden-address.ts';
 import { type TestClient, TestWorld, twoInAPool } from '../testing/index.ts';
 
 const RELAY = 'candidate:1 1 udp 41885695 198.51.100.7 49152 typ relay';

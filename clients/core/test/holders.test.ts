@@ -1,10 +1,10 @@
 import { randomBytes } from 'node:crypto';
 import { encodeCbor, toHex, type VectorEntry } from '@rockpool/protocol';
 import t from 'tap';
-import { logKeyOf } from '../src/messages/device-log.ts';
-import { RecordHolders } from '../src/pool/holders.ts';
-import type { Platform } from '../src/ports.ts';
-import { RowWriter } from '../src/store/row-writer.ts';
+import type { Platform } from '../src/base/ports.ts';
+import { RowWriter } from '../src/base/store/row-writer.ts';
+import { RecordHolders } from '../src/pool/delivery/holders.ts';
+import { logKeyOf } from '../src/records/logs/device-log.ts';
 import { MemoryStore } from '../testing/index.ts';
 
 const LOGS = 1_250;

@@ -20,13 +20,13 @@ import {
   createTestPool,
 } from '@rockpool/protocol/testing';
 import t from 'tap';
+import { createWebCrypto } from '../src/base/webcrypto/web-crypto.ts';
 import { Engine } from '../src/engine/engine.ts';
-import { createAccount } from '../src/identity/create-account.ts';
-import { joinPool } from '../src/identity/join-pool.ts';
-import { readOwnChain } from '../src/identity/sign-in.ts';
-import { emptyLog } from '../src/messages/device-log.ts';
-import { validateRecord } from '../src/messages/validate-record.ts';
-import { createWebCrypto } from '../src/webcrypto/web-crypto.ts';
+import { createAccount } from '../src/features/sign-in/create-account.ts';
+import { joinPool } from '../src/features/sign-in/join-pool.ts';
+import { readOwnChain } from '../src/features/sign-in/passkey-sign-in.ts';
+import { emptyLog } from '../src/records/logs/device-log.ts';
+import { validateRecord } from '../src/records/logs/validate-record.ts';
 import { FakeAuthenticator, TestWorld, twoInAPool } from '../testing/index.ts';
 
 const subtle = globalThis.crypto.subtle as unknown as Parameters<typeof createWebCrypto>[0];

@@ -1,11 +1,11 @@
 // Saving a file's state during a download: a slow write never undoes a later one.
 
 import t from 'tap';
-import { HashPages } from '../src/files/hash-pages.ts';
-import { HashTree } from '../src/files/hash-tree.ts';
-import { SharedFile } from '../src/files/shared-file.ts';
+import { RowWriter } from '../src/base/store/row-writer.ts';
+import { HashPages } from '../src/blocks/files/hash-pages.ts';
+import { HashTree } from '../src/blocks/files/hash-tree.ts';
+import { SharedFile } from '../src/blocks/files/shared-file.ts';
 import { HASH_PAGES_CACHED } from '../src/limits.ts';
-import { RowWriter } from '../src/store/row-writer.ts';
 import { MemoryBlobs, MemoryStore } from '../testing/index.ts';
 
 const TWO_BLOCKS = 300_000;

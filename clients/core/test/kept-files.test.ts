@@ -11,14 +11,14 @@ import {
   utf8,
 } from '@rockpool/protocol';
 import t from 'tap';
-import { Bitfield } from '../src/files/bitfield.ts';
-import { HashPages } from '../src/files/hash-pages.ts';
-import { importFile } from '../src/files/import-file.ts';
-import type { FileStores } from '../src/files/shared-file.ts';
-import { loadStoredFiles } from '../src/files/stored-files.ts';
+import type { Platform } from '../src/base/ports.ts';
+import { RowWriter } from '../src/base/store/row-writer.ts';
+import { Bitfield } from '../src/blocks/files/bitfield.ts';
+import { HashPages } from '../src/blocks/files/hash-pages.ts';
+import { importFile } from '../src/blocks/files/import-file.ts';
+import type { FileStores } from '../src/blocks/files/shared-file.ts';
+import { loadStoredFiles } from '../src/blocks/files/stored-files.ts';
 import type { FileSource } from '../src/index.ts';
-import type { Platform } from '../src/ports.ts';
-import { RowWriter } from '../src/store/row-writer.ts';
 import { fileOf, MemoryBlobs, MemoryStore } from '../testing/index.ts';
 
 function imported(platform: Platform, stores: FileStores, source: FileSource) {

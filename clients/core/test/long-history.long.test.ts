@@ -3,13 +3,13 @@
 import { randomBytes } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import t from 'tap';
-import type { TextEntry } from '../src/entry-view.ts';
 import { createRockpool } from '../src/index.ts';
 import { FRAMES_UNCONFIRMED_MAX, INITIAL_RECORDS } from '../src/limits.ts';
-import type { Peer } from '../src/mesh/peer.ts';
-import { type DeviceLog, emptyLog, type HeldRecord } from '../src/messages/device-log.ts';
-import { Timeline, type TimelineItem } from '../src/messages/timeline.ts';
-import { PeerSync, type SentLogs } from '../src/sync/peer-sync.ts';
+import type { Peer } from '../src/net/mesh/peer.ts';
+import { type DeviceLog, emptyLog, type HeldRecord } from '../src/records/logs/device-log.ts';
+import { PeerSync, type SentLogs } from '../src/records/sync/peer-sync.ts';
+import { Timeline, type TimelineItem } from '../src/records/timeline.ts';
+import type { TextEntry } from '../src/view/entries.ts';
 import { openWithSlowWrites } from '../testing/conversation.ts';
 import { TestClient, type TestDevice, twoInAPool } from '../testing/index.ts';
 

@@ -2,14 +2,14 @@ import { type DeviceEntry, fromHex, type PoolState, type Ref, toHex } from '@roc
 import { createTestDevice } from '@rockpool/protocol/testing';
 import fc from 'fast-check';
 import t from 'tap';
-import type { Chains } from '../src/chains/chains.ts';
-import type { UserChain } from '../src/chains/held-chain.ts';
+import type { Chains } from '../src/identity/chains/chains.ts';
+import type { UserChain } from '../src/identity/chains/held-chain.ts';
 import { DIRECT_NEIGHBOURS_MIN, UNWANTED_CONNECTION_MS } from '../src/limits.ts';
-import { Ring } from '../src/mesh/neighbours.ts';
-import { OnlineDevices } from '../src/mesh/online-devices.ts';
-import { MemberViews } from '../src/pool/member-views.ts';
-import { Members } from '../src/pool/members.ts';
-import { People } from '../src/pool/people.ts';
+import { Ring } from '../src/net/mesh/neighbours.ts';
+import { OnlineDevices } from '../src/net/mesh/online-devices.ts';
+import { MemberViews } from '../src/pool/members/member-views.ts';
+import { Members } from '../src/pool/members/members.ts';
+import { People } from '../src/pool/members/people.ts';
 import { type TestClient, TestWorld } from '../testing/index.ts';
 import { deviceOf } from '../testing/relayed-pair.ts';
 

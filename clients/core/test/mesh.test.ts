@@ -9,10 +9,10 @@ import {
   FULL_MESH_DEVICES_MAX,
   SIGNAL_SENDERS_MAX,
 } from '../src/limits.ts';
-import { DeviceConnection } from '../src/mesh/device-connection.ts';
-import { Mesh } from '../src/mesh/mesh.ts';
-import { Negotiation } from '../src/mesh/negotiation.ts';
-import { Ring } from '../src/mesh/neighbours.ts';
+import { DeviceConnection } from '../src/net/mesh/device-connection.ts';
+import { Mesh } from '../src/net/mesh/mesh.ts';
+import { Negotiation } from '../src/net/mesh/negotiation.ts';
+import { Ring } from '../src/net/mesh/neighbours.ts';
 import {
   decodeSignal,
   sealSignal,
@@ -20,7 +20,7 @@ import {
   signDescription,
   type VerifiedDescription,
   verifyDescription,
-} from '../src/mesh/signal-proof.ts';
+} from '../src/net/mesh/signal-proof.ts';
 import {
   FakePeerNetwork,
   TestClient,

@@ -1,10 +1,10 @@
 // The move of two channels to two sockets, with every frame delivered at a random time.
 import fc from 'fast-check';
 import t from 'tap';
-import type { Stream } from '../src/mesh/extra/direct-stream.ts';
-import { Move } from '../src/mesh/extra/move.ts';
-import { STREAM_KIND } from '../src/mesh/extra/stream-frames.ts';
-import { MovableChannel } from '../src/mesh/movable-channel.ts';
+import type { Stream } from '../src/net/mesh/extra/direct-stream.ts';
+import { Move } from '../src/net/mesh/extra/move.ts';
+import { STREAM_KIND } from '../src/net/mesh/extra/stream-frames.ts';
+import { MovableChannel } from '../src/net/mesh/movable-channel.ts';
 import { VirtualTime } from '../testing/virtual-time.ts';
 
 const CHANNELS = [0, 1] as const;

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import t from 'tap';
-import { type Rename, Renames } from '../src/pool/renames.ts';
+import { type Rename, Renames } from '../src/pool/members/renames.ts';
 import { fileOf, twoInAPool } from '../testing/index.ts';
 
 t.test(

@@ -2,9 +2,9 @@
 
 import { encodeCbor, toBase64url } from '@rockpool/protocol';
 import t from 'tap';
-import { openFileLink } from '../src/file-links/open-file-link.ts';
+import { rowKeys } from '../src/base/store/row-keys.ts';
+import { openFileLink } from '../src/features/file-links/open-file-link.ts';
 import { loadAccount } from '../src/index.ts';
-import { rowKeys } from '../src/store/row-keys.ts';
 import { restart, say, threeInAPool } from '../testing/conversation.ts';
 import { stopAll, type TestClient, TestWorld, twoInAPool } from '../testing/index.ts';
 

@@ -3,8 +3,8 @@
 import { type Bytes, encodeCbor, utf8 } from '@rockpool/protocol';
 import { decodeHandOverStep } from '@rockpool/protocol/live';
 import t from 'tap';
+import { decodeDeviceAdd } from '../src/identity/pairing/device-add-statement.ts';
 import { takeOver } from '../src/index.ts';
-import { decodeDeviceAdd } from '../src/pairing/device-add-statement.ts';
 import { twoInAPool } from '../testing/index.ts';
 import { rewriteBodies, stepOf, waitForCode, withAccount } from '../testing/two-devices.ts';
 

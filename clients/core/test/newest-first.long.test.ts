@@ -12,11 +12,11 @@ import {
 import { createTestPerson } from '@rockpool/protocol/testing';
 import t from 'tap';
 import { EARLY_RECORDS_PER_LOG_MAX, PAGE_TIMEOUT_MS, PAGES_ASKED_MAX } from '../src/limits.ts';
-import type { Peer } from '../src/mesh/peer.ts';
-import { logKeyOf } from '../src/messages/device-log.ts';
-import type { EarlyRecords } from '../src/messages/early-records.ts';
-import { EarlyPages } from '../src/sync/early-pages.ts';
-import { PeerSync, type SentLogs } from '../src/sync/peer-sync.ts';
+import type { Peer } from '../src/net/mesh/peer.ts';
+import { logKeyOf } from '../src/records/logs/device-log.ts';
+import type { EarlyRecords } from '../src/records/logs/early-records.ts';
+import { EarlyPages } from '../src/records/sync/early-pages.ts';
+import { PeerSync, type SentLogs } from '../src/records/sync/peer-sync.ts';
 import {
   type TestClient,
   TestWorld,

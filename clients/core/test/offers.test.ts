@@ -11,12 +11,12 @@ import {
   merkleTree,
 } from '@rockpool/protocol';
 import t from 'tap';
-import { fileId } from '../src/files/shared-file.ts';
-import { Swarm } from '../src/files/swarm.ts';
+import type { Platform } from '../src/base/ports.ts';
+import { RowWriter } from '../src/base/store/row-writer.ts';
+import { fileId } from '../src/blocks/files/shared-file.ts';
+import { Swarm } from '../src/blocks/files/swarm.ts';
 import { FREE_BYTES_RESERVED } from '../src/limits.ts';
-import type { Peer } from '../src/mesh/peer.ts';
-import type { Platform } from '../src/ports.ts';
-import { RowWriter } from '../src/store/row-writer.ts';
+import type { Peer } from '../src/net/mesh/peer.ts';
 import { fileOf, MemoryBlobs, MemoryStore, twoInAPool } from '../testing/index.ts';
 
 const OURS = '0a'.repeat(32);

@@ -6,9 +6,9 @@ import {
   type PairingBody,
 } from '@rockpool/protocol';
 import t from 'tap';
+import { PairingAttempt } from '../src/identity/pairing/pairing-attempt.ts';
 import { PAIRING_BODIES_MAX } from '../src/limits.ts';
-import { PairingAttempt } from '../src/pairing/pairing-attempt.ts';
-import type { NodeConnection } from '../src/session/node-connection.ts';
+import type { NodeConnection } from '../src/net/session/node-connection.ts';
 import type { ClusterSocket } from '../testing/fake-cluster.ts';
 import { type TestClient, VirtualTime } from '../testing/index.ts';
 import {

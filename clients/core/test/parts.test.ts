@@ -15,20 +15,20 @@ import {
 import { createTestPerson, createTestPool } from '@rockpool/protocol/testing';
 import fc from 'fast-check';
 import t from 'tap';
-import type { TextEntry } from '../src/entry-view.ts';
-import { Bitfield } from '../src/files/bitfield.ts';
-import { PAGE_LEAVES } from '../src/files/hash-page.ts';
-import { HashPages } from '../src/files/hash-pages.ts';
-import { HashTree } from '../src/files/hash-tree.ts';
-import { pickBlock, pickEndgame } from '../src/files/pick-block.ts';
+import { backoffMs } from '../src/base/backoff.ts';
+import { RowWriter } from '../src/base/store/row-writer.ts';
+import { cleanFileName, cleanLines } from '../src/base/text/clean-text.ts';
+import { Bitfield } from '../src/blocks/files/bitfield.ts';
+import { PAGE_LEAVES } from '../src/blocks/files/hash-page.ts';
+import { HashPages } from '../src/blocks/files/hash-pages.ts';
+import { HashTree } from '../src/blocks/files/hash-tree.ts';
+import { pickBlock, pickEndgame } from '../src/blocks/files/pick-block.ts';
+import { previewInvite } from '../src/features/sign-in/preview-invite.ts';
 import { arrivalView, readArrival } from '../src/identity/arrival.ts';
-import { previewInvite } from '../src/identity/preview-invite.ts';
-import { cleanFileName, cleanLines } from '../src/messages/clean-text.ts';
-import { laterTime, tickClock } from '../src/messages/hybrid-clock.ts';
-import { compareKeys, Timeline, type TimelineKey } from '../src/messages/timeline.ts';
-import { backoffMs } from '../src/session/backoff.ts';
-import { applyNodeList, markNodeStopped, nodeViews } from '../src/session/node-status.ts';
-import { RowWriter } from '../src/store/row-writer.ts';
+import { applyNodeList, markNodeStopped, nodeViews } from '../src/net/session/node-status.ts';
+import { laterTime, tickClock } from '../src/records/logs/hybrid-clock.ts';
+import { compareKeys, Timeline, type TimelineKey } from '../src/records/timeline.ts';
+import type { TextEntry } from '../src/view/entries.ts';
 import { MemoryStore, twoInAPool } from '../testing/index.ts';
 
 t.test('rows put while a batch is written go into one next batch, in order', async (t) => {

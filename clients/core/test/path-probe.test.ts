@@ -1,7 +1,7 @@
 // Packet loss to another device, measured by probes without a reply.
 import t from 'tap';
-import { PathProbe, PROBE_LABEL } from '../src/mesh/path-probe.ts';
-import type { Channel } from '../src/ports.ts';
+import type { Channel } from '../src/base/ports.ts';
+import { PathProbe, PROBE_LABEL } from '../src/net/mesh/path-probe.ts';
 import { type TestClient, TestWorld, twoInAPool } from '../testing/index.ts';
 import { VirtualTime } from '../testing/virtual-time.ts';
 

@@ -1,9 +1,9 @@
 // Reasons why two devices cannot connect, from the candidates of both.
 import fc from 'fast-check';
 import t from 'tap';
-import { isPublicAddress, parseCandidate } from '../src/network/candidate.ts';
-import { explainTrouble } from '../src/network/path-trouble.ts';
-import { SeenCandidates } from '../src/network/seen-candidates.ts';
+import { isPublicAddress, parseCandidate } from '../src/base/network/candidate.ts';
+import { SeenCandidates } from '../src/base/network/seen-candidates.ts';
+import { explainTrouble } from '../src/net/paths/path-trouble.ts';
 
 const host = (address: string, port = 5000) =>
   `candidate:1 1 UDP 2122252543 ${address} ${port} typ host`;

@@ -2,7 +2,7 @@
 
 import { type ChannelFrame, decodeChannelFrame, encodeCbor } from '@rockpool/protocol';
 import t from 'tap';
-import { commonLevel, FEATURE_LEVELS, knows } from '../src/mesh/levels.ts';
+import { commonLevel, FEATURE_LEVELS, knows } from '../src/net/mesh/levels.ts';
 import { TestWorld } from '../testing/index.ts';
 
 /** Connects two people, the first of whom has a device of this level. */

@@ -1,6 +1,6 @@
 import { merkleTree, sha256Bytes } from '@rockpool/protocol';
 import t from 'tap';
-import { proofVerifier } from '../src/files/proof-verifier.ts';
+import { proofVerifier } from '../src/blocks/files/proof-verifier.ts';
 
 const leaves = Array.from({ length: 11 }, (_, at) => sha256Bytes(Uint8Array.of(at)));
 const tree = merkleTree(leaves);

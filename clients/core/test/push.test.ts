@@ -5,9 +5,9 @@ import { fromBase64url, toBase64url, toHex, utf8 } from '@rockpool/protocol';
 import { decodePushPayload } from '@rockpool/protocol/push';
 import { createTestSubscription } from '@rockpool/protocol/testing';
 import t from 'tap';
+import { encryptPush } from '../src/features/notifications/encrypt-push.ts';
 import type { SendOptions } from '../src/index.ts';
 import { PUSH_PAUSE_MS, PUSH_WAIT_MAX_MS } from '../src/limits.ts';
-import { encryptPush } from '../src/push/encrypt-push.ts';
 import { join, say, userOf } from '../testing/conversation.ts';
 import { fileOf, furtherDevice, reopen, stopAll, twoInAPool } from '../testing/index.ts';
 

@@ -14,8 +14,8 @@ import {
 } from '@rockpool/protocol';
 import { createTestPerson } from '@rockpool/protocol/testing';
 import t from 'tap';
-import { newestState } from '../src/chains/held-chain.ts';
-import { releasedPoolLinks, releasedUserLinks } from '../src/pool/released-readers.ts';
+import { newestState } from '../src/identity/chains/held-chain.ts';
+import { releasedPoolLinks, releasedUserLinks } from '../src/pool/members/released-readers.ts';
 import { type TestClient, TestWorld, twoInAPool } from '../testing/index.ts';
 
 /** Adds a link of a later kind to the pool's chain at the nodes, and on those devices that know the kind. */

@@ -2,7 +2,7 @@
 
 import { encodeCbor, fromHex } from '@rockpool/protocol';
 import t from 'tap';
-import { changeAccount, remaining } from '../src/identity/change-account.ts';
+import { changeAccount, remaining } from '../src/features/account/change-account.ts';
 import { endKeys } from '../src/identity/sign-out.ts';
 import { ownAuthor, signStatement } from '../src/identity/submit-link.ts';
 import { join, say, threeInAPool, userOf } from '../testing/conversation.ts';

@@ -9,7 +9,7 @@ import {
 } from '@rockpool/protocol';
 import t from 'tap';
 import { BODY_BYTES_PER_DAY_MAX } from '../src/limits.ts';
-import { BodyBudget } from '../src/messages/body-budget.ts';
+import { BodyBudget } from '../src/records/logs/body-budget.ts';
 import { type MemoryStore, type TestClient, TestWorld, twoInAPool } from '../testing/index.ts';
 
 /** All texts in the store of a device, also those that are not shown. */

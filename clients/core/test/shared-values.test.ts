@@ -11,7 +11,7 @@ import {
 } from '@rockpool/protocol';
 import fc from 'fast-check';
 import t from 'tap';
-import { Section } from '../src/sharing/section.ts';
+import { Section } from '../src/identity/values/section.ts';
 import {
   furtherDevice,
   reopen,

@@ -1,5 +1,5 @@
 import t from 'tap';
-import { Speed } from '../src/files/speed.ts';
+import { Speed } from '../src/blocks/files/speed.ts';
 
 t.test('the speed is smoothed during a transfer and zero soon after it', async (t) => {
   const speed = new Speed(0);

@@ -2,7 +2,7 @@
 
 import { LOG_ENDS_MAX, peekPoolStatement, toHex } from '@rockpool/protocol';
 import t from 'tap';
-import { changePool } from '../src/identity/take-back.ts';
+import { changePool } from '../src/features/pools/take-back.ts';
 import { HIDDEN_RECORDS_KEPT_MS } from '../src/limits.ts';
 import {
   act,

@@ -1,9 +1,9 @@
 import { encodeCbor, fromHex } from '@rockpool/protocol';
 import t from 'tap';
+import { rowKeys } from '../src/base/store/row-keys.ts';
 import { isUnread } from '../src/index.ts';
-import { recordPlace } from '../src/messages/entry-id.ts';
-import { rowKeys } from '../src/store/row-keys.ts';
-import { has, type Runs, sizeOf, withoutRun, withRun } from '../src/unread/runs.ts';
+import { has, type Runs, sizeOf, withoutRun, withRun } from '../src/pool/unread/runs.ts';
+import { recordPlace } from '../src/records/logs/entry-id.ts';
 import {
   act,
   join,

@@ -4,8 +4,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fromHex, toHex } from '@rockpool/protocol';
 import t from 'tap';
-import { signalInfo } from '../src/mesh/signal-proof.ts';
-import { openSealed } from '../src/webcrypto/hpke.ts';
+import { openSealed } from '../src/base/webcrypto/hpke.ts';
+import { signalInfo } from '../src/net/mesh/signal-proof.ts';
 
 const page = readFileSync(
   join(import.meta.dirname, '..', '..', '..', 'docs', 'protocol', 'vectors.md'),

@@ -1,6 +1,6 @@
 // One end of a data channel of the fake peer network.
 
-import type { Channel, ChannelEvents } from '../src/ports.ts';
+import type { Channel, ChannelEvents } from '../src/base/ports.ts';
 import type { FakeLinks } from './fake-links.ts';
 import type { VirtualTime } from './virtual-time.ts';
 

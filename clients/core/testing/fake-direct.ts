@@ -2,7 +2,7 @@
 
 import { randomBytes } from 'node:crypto';
 import { equalBytes } from '@rockpool/protocol';
-import type { DirectPort, DirectSocket, DirectSocketEvents } from '../src/ports.ts';
+import type { DirectPort, DirectSocket, DirectSocketEvents } from '../src/base/ports.ts';
 import type { VirtualTime } from './virtual-time.ts';
 
 interface Listener {

@@ -1,7 +1,7 @@
 // A network with properties set by the test.
 
-import type { NetworkMeasurement } from '../src/doctor/measurement.ts';
-import type { NetworkPort } from '../src/ports.ts';
+import type { NetworkMeasurement } from '../src/base/network/measurement.ts';
+import type { NetworkPort } from '../src/base/ports.ts';
 
 export class FakeNetwork implements NetworkPort {
   /** The result of a measurement, without the servers, which all answer. */

@@ -21,7 +21,7 @@ import {
   validateAssertion,
   WIRE_VERSION,
 } from '@rockpool/protocol';
-import type { Socket, SocketEvents } from '../src/ports.ts';
+import type { Socket, SocketEvents } from '../src/base/ports.ts';
 import {
   type ClusterSocket,
   FAKE_ORIGIN,

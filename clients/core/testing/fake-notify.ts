@@ -12,9 +12,9 @@ import {
   pushRulesShape,
   pushSealInfo,
 } from '@rockpool/protocol/push';
-import { MemoryKeys } from '../src/memory/memory-keys.ts';
-import { createDeviceKeys } from '../src/webcrypto/device-keys.ts';
-import type { Subtle } from '../src/webcrypto/subtle.ts';
+import { MemoryKeys } from '../src/base/memory/memory-keys.ts';
+import { createDeviceKeys } from '../src/base/webcrypto/device-keys.ts';
+import type { Subtle } from '../src/base/webcrypto/subtle.ts';
 
 export class FakeNotify {
   readonly pushes: (PushAddress & { readonly rules: PushRules; readonly body: Bytes })[] = [];

@@ -2,7 +2,7 @@
 
 import { equalBytes } from '@rockpool/protocol';
 import type { TestPasskey } from '@rockpool/protocol/testing';
-import type { PasskeyFailure, PasskeyPort } from '../src/ports.ts';
+import type { PasskeyFailure, PasskeyPort } from '../src/base/ports.ts';
 import { type FakeCrypto, REAL_CRYPTO } from './fake-crypto.ts';
 
 export class FakeAuthenticator {

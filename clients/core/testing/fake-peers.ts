@@ -2,7 +2,7 @@
 // opens only between the two devices whose certificates they announce.
 
 import { toHex } from '@rockpool/protocol';
-import type { PathMeasurement } from '../src/doctor/measurement.ts';
+import type { PathMeasurement } from '../src/base/network/measurement.ts';
 import type {
   Channel,
   ChannelEvents,
@@ -10,7 +10,7 @@ import type {
   PeerConnection,
   PeerConnectionEvents,
   PeerConnectionPort,
-} from '../src/ports.ts';
+} from '../src/base/ports.ts';
 import { FakeChannel } from './fake-channel.ts';
 import { type FakeCrypto, REAL_CRYPTO } from './fake-crypto.ts';
 import type { FakeLinks } from './fake-links.ts';

@@ -1,4 +1,4 @@
-import type { SocketPort } from '../src/ports.ts';
+import type { SocketPort } from '../src/base/ports.ts';
 import { FAKE_ORIGIN, type FakeCluster } from './fake-cluster.ts';
 import { FakeNodeSocket } from './fake-node-socket.ts';
 

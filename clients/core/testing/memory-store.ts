@@ -1,7 +1,7 @@
 import type { Bytes } from '@rockpool/protocol';
-import { MemoryBlobs as Blobs } from '../src/memory/memory-blobs.ts';
-import { MemoryKeys as Keys } from '../src/memory/memory-keys.ts';
-import { MemoryStore as Store } from '../src/memory/memory-store.ts';
+import { MemoryBlobs as Blobs } from '../src/base/memory/memory-blobs.ts';
+import { MemoryKeys as Keys } from '../src/base/memory/memory-keys.ts';
+import { MemoryStore as Store } from '../src/base/memory/memory-store.ts';
 
 /** `copy` returns a snapshot, for tests that restore a device to an older state. */
 export class MemoryStore extends Store {

@@ -3,8 +3,8 @@
 import { type ChannelFrame, decodeChannelFrame, encodeCbor } from '@rockpool/protocol';
 import { readBulkPiece } from '@rockpool/protocol/circuit';
 import type { DeviceView } from '../src/index.ts';
-import type { DeviceConnection } from '../src/mesh/device-connection.ts';
-import { relayTo } from '../src/mesh/scores.ts';
+import type { DeviceConnection } from '../src/net/mesh/device-connection.ts';
+import { relayTo } from '../src/net/mesh/scores.ts';
 import { type TestClient, type TestDevice, TestWorld } from './test-client.ts';
 
 export const deviceOf = ({ pool }: TestClient): string =>

@@ -2,8 +2,8 @@
 
 import assert from 'node:assert';
 // Loaded in advance, because virtual time does not wait for an import.
-import '../src/mesh/extra/direct.ts';
-import '../src/mesh/extra/extra-connections.ts';
+import '../src/net/mesh/extra/direct.ts';
+import '../src/net/mesh/extra/extra-connections.ts';
 import { FakeLinks } from './fake-links.ts';
 import { type TestClient, type TestDevice, TestWorld } from './test-client.ts';
 

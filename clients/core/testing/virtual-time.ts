@@ -1,7 +1,7 @@
 // Virtual time for tests. It stands still while real work (crypto, stores, deliveries) is pending, and then
 // jumps to the next timer. So tests never sleep, and do not time out on slow machines.
 
-import type { Clock } from '../src/ports.ts';
+import type { Clock } from '../src/base/ports.ts';
 
 interface Timer {
   readonly atMs: number;

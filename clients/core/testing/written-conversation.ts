@@ -14,13 +14,13 @@ import {
   recordLink,
   SALT_BYTES,
 } from '@rockpool/protocol';
+import { MemoryStore } from '../src/base/memory/memory-store.ts';
+import { logKeys } from '../src/base/store/row-keys.ts';
 import { RECORDS_PER_SUMMARY } from '../src/limits.ts';
-import { MemoryStore } from '../src/memory/memory-store.ts';
-import { type HeldRecord, logKeyOf } from '../src/messages/device-log.ts';
-import { LogSummaries } from '../src/messages/log-summaries.ts';
-import { RecordIndex } from '../src/messages/record-index.ts';
-import { INCARNATION_BYTES } from '../src/messages/stored-records.ts';
-import { logKeys } from '../src/store/row-keys.ts';
+import { type HeldRecord, logKeyOf } from '../src/records/logs/device-log.ts';
+import { LogSummaries } from '../src/records/logs/log-summaries.ts';
+import { RecordIndex } from '../src/records/logs/record-index.ts';
+import { INCARNATION_BYTES } from '../src/records/logs/stored-records.ts';
 import { seeded } from './seeded.ts';
 import { EMPTY_SIGNATURE, recordIn } from './written-history.ts';
 

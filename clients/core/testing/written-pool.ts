@@ -15,9 +15,9 @@ import {
   toHex,
 } from '@rockpool/protocol';
 import { createTestPool, type TestPerson } from '@rockpool/protocol/testing';
-import { logKeyOf } from '../src/messages/device-log.ts';
-import { INCARNATION_BYTES } from '../src/messages/stored-records.ts';
-import { logKeys } from '../src/store/row-keys.ts';
+import { logKeys } from '../src/base/store/row-keys.ts';
+import { logKeyOf } from '../src/records/logs/device-log.ts';
+import { INCARNATION_BYTES } from '../src/records/logs/stored-records.ts';
 import type { TestWorld } from './test-client.ts';
 
 /** `invites` are the fragments of two links, with each of which `uses` engines can join. */

@@ -63,7 +63,7 @@ t.test('each sentence in the source of the engine is listed', async (t) => {
 
 t.test('each finding in the source of the engine and the nodes is listed', async (t) => {
   const paths = [
-    'clients/core/src/doctor/{connection-report,*-finding,*-findings}.ts',
+    'clients/core/src/features/doctor/{connection-report,*-finding,*-findings}.ts',
     'server/src/admin/overview.ts',
     'server/src/findings/{next-step,node-findings,service-findings}.ts',
   ].flatMap((pattern) => globSync(pattern, { cwd: ROOT }));

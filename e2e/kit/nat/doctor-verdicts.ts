@@ -5,7 +5,7 @@ import { STUN_URLS } from './lab-servers.ts';
 import type { NatLab } from './nat-lab.ts';
 import { NAT_KINDS, type NatKind } from './router-rules.ts';
 
-/** The doctor's names for the kinds of routers (clients/core/src/doctor/network-findings.ts). */
+/** The doctor's names for the kinds of routers (clients/core/src/features/doctor/network-findings.ts). */
 const VERDICTS: Readonly<Record<NatKind, string>> = {
   none: 'none',
   'full cone': 'letsAnyone',

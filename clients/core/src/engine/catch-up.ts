@@ -1,5 +1,5 @@
 import type { Core } from '../core.ts';
-import type { OwnDevices } from '../own/own-devices.ts';
+import type { OwnDevices } from '../features/own-devices/own-devices.ts';
 import type { ChainFollower } from './chain-follower.ts';
 import type { DeviceExpiry } from './device-expiry.ts';
 import type { Retries } from './retries.ts';

@@ -9,12 +9,12 @@ import {
   type ServerFrame,
   toHex,
 } from '@rockpool/protocol';
-import type { Ask } from '../chains/fetch-links.ts';
-import { newestState } from '../chains/held-chain.ts';
-import { restoreChains } from '../chains/restore-chains.ts';
 import type { Core } from '../core.ts';
+import type { Ask } from '../identity/chains/fetch-links.ts';
+import { newestState } from '../identity/chains/held-chain.ts';
+import { restoreChains } from '../identity/chains/restore-chains.ts';
 import { MEMBERS_READ_MAX } from '../limits.ts';
-import { isPassing } from '../session/next-try.ts';
+import { isPassing } from '../net/session/next-try.ts';
 import { addedDeviceNotices } from './device-notices.ts';
 import type { Retries, Tried } from './retries.ts';
 

@@ -1,19 +1,19 @@
 // Builds the ClientView and reuses the parts that did not change.
 
 import { accountId, friendlyName, isFriendlyName, toHex } from '@rockpool/protocol';
-import type { Me } from '../account-view.ts';
+import { reuseIfEqual } from '../base/reuse-if-equal.ts';
 import type { Core } from '../core.ts';
+import type { OwnDevices } from '../features/own-devices/own-devices.ts';
+import { type ArrivalSecret, arrivalView } from '../identity/arrival.ts';
+import { isTemporaryDevice } from '../identity/temporary-device.ts';
+import type { Me } from '../view/account.ts';
+import type { Capabilities, ClientView, Stage } from '../view/client.ts';
 import {
   accountDevices,
   accountPaperKey,
   accountPasskeys,
   idsLeftOpen,
-} from '../identity/account-devices.ts';
-import { type ArrivalSecret, arrivalView } from '../identity/arrival.ts';
-import { isTemporaryDevice } from '../identity/temporary-device.ts';
-import type { OwnDevices } from '../own/own-devices.ts';
-import { reuseIfEqual } from '../reuse-if-equal.ts';
-import type { Capabilities, ClientView, Stage } from '../view.ts';
+} from './account-devices.ts';
 
 export interface ViewInput {
   readonly core: Core;

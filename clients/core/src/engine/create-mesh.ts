@@ -1,14 +1,14 @@
 // Connects the mesh with the engine's pools, chains and keys.
 
 import { type Head, type Ref, toHex } from '@rockpool/protocol';
+import type { Swarm } from '../blocks/files/swarm.ts';
 import type { Core } from '../core.ts';
-import type { Swarm } from '../files/swarm.ts';
-import { Mesh } from '../mesh/mesh.ts';
-import type { Peer, PeerHandlers } from '../mesh/peer.ts';
-import type { OwnDevices } from '../own/own-devices.ts';
+import type { OwnDevices } from '../features/own-devices/own-devices.ts';
+import { Mesh } from '../net/mesh/mesh.ts';
+import type { Peer, PeerHandlers } from '../net/mesh/peer.ts';
+import { sendSignal } from '../net/session/send-signal.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
 import type { ChainFollower } from './chain-follower.ts';
-import { sendSignal } from './send-signal.ts';
 
 interface MeshCore extends Core {
   readonly own: OwnDevices | undefined;

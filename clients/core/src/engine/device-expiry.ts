@@ -2,13 +2,13 @@
 // have expired.
 
 import { ERRORS, type ErrorCode } from '@rockpool/protocol';
+import { rowKeys } from '../base/store/row-keys.ts';
 import type { Core } from '../core.ts';
+import type { Account } from '../identity/account.ts';
 import { hasOtherKind, renewDevice } from '../identity/renew-device.ts';
+import { retireKeys } from '../identity/retired-keys.ts';
 import { isTemporaryDevice } from '../identity/temporary-device.ts';
 import { DEVICE_EXPIRY_CHECK_MS, DEVICE_RENEWAL_MS, DEVICE_WARNING_MS } from '../limits.ts';
-import type { Account } from '../store/account.ts';
-import { retireKeys } from '../store/retired-keys.ts';
-import { rowKeys } from '../store/row-keys.ts';
 
 const UNREACHED = {
   message: 'It has reached no server for a while.',

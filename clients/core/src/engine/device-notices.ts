@@ -1,8 +1,8 @@
 // Notices about the devices of the person's own account.
 
 import { type Bytes, type DeviceKind, equalBytes, peekUserStatement } from '@rockpool/protocol';
-import type { UserChain } from '../chains/held-chain.ts';
-import { renewedBy } from '../chains/renewed-devices.ts';
+import type { UserChain } from '../identity/chains/held-chain.ts';
+import { renewedBy } from '../identity/chains/renewed-devices.ts';
 
 export const PAIRING_ELSEWHERE = 'Another of your devices is adding a new device to your account.';
 

@@ -3,8 +3,8 @@
 import { equalBytes, equalRefs, type Ref, type ServerFrame } from '@rockpool/protocol';
 import { VISIT_POOL } from '@rockpool/protocol/file-link';
 import type { Core } from '../core.ts';
-import type { OwnDevices } from '../own/own-devices.ts';
-import type { Pairing } from '../pairing/pairing.ts';
+import type { OwnDevices } from '../features/own-devices/own-devices.ts';
+import type { Pairing } from '../identity/pairing/pairing.ts';
 import { PAIRING_ELSEWHERE } from './device-notices.ts';
 
 export type ChangedFrame = Extract<ServerFrame, { type: 'changed' }>;

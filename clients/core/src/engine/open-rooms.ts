@@ -1,13 +1,13 @@
 // The pools that are open on this device, and what the person's devices share. Both exist while it has an account.
 
 import { type Ref, toHex } from '@rockpool/protocol';
+import { loadHpke } from '../base/webcrypto/load-hpke.ts';
+import type { Swarm } from '../blocks/files/swarm.ts';
 import type { Core } from '../core.ts';
-import type { Swarm } from '../files/swarm.ts';
+import type { OwnDevices, OwnDevicesHost } from '../features/own-devices/own-devices.ts';
+import type { Account } from '../identity/account.ts';
 import { isTemporaryDevice } from '../identity/temporary-device.ts';
-import type { OwnDevices, OwnDevicesHost } from '../own/own-devices.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
-import type { Account } from '../store/account.ts';
-import { loadHpke } from '../webcrypto/load-hpke.ts';
 
 export class OpenRooms {
   readonly byId = new Map<string, PoolRoom>();
@@ -65,15 +65,13 @@ export class OpenRooms {
 
   #loadOwn(account: Account): Promise<OwnDevices> {
     // HPKE is loaded before any pool opens: if it failed to load later, a whisper would count as somebody else's.
-    this.#loading ??= Promise.all([import('../own/own-parts.ts'), loadHpke()]).then(
-      async ([parts]) => {
-        const own = new parts.OwnDevices(this.#core, this.#host, account);
-        this.swarm ??= parts.createSwarm(this.#core, () => this.own?.files);
-        await Promise.all([own.load(), this.swarm.load()]);
-        this.own = own;
-        return own;
-      },
-    );
+    this.#loading ??= Promise.all([import('./own-parts.ts'), loadHpke()]).then(async ([parts]) => {
+      const own = new parts.OwnDevices(this.#core, this.#host, account);
+      this.swarm ??= parts.createSwarm(this.#core, () => this.own?.files);
+      await Promise.all([own.load(), this.swarm.load()]);
+      this.own = own;
+      return own;
+    });
     return this.#loading;
   }
 

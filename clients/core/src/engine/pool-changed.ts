@@ -1,7 +1,7 @@
 import { equalBytes, type Ref, toHex } from '@rockpool/protocol';
 import type { Core } from '../core.ts';
-import type { OwnDevices } from '../own/own-devices.ts';
-import { membershipChange } from '../pool/membership-change.ts';
+import type { OwnDevices } from '../features/own-devices/own-devices.ts';
+import { membershipChange } from '../pool/members/membership-change.ts';
 
 /** The chain of a pool grew. Tells the person if somebody else removed them, because the pool disappears. */
 export function poolChanged(

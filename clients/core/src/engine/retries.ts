@@ -2,7 +2,9 @@
 // refusal for a passing reason they are repeated with backoff, until they succeed.
 
 import type { ErrorCode } from '@rockpool/protocol';
-import type { Refreshed } from '../chains/chains.ts';
+import { backoffMs } from '../base/backoff.ts';
+import type { Clock, Random } from '../base/ports.ts';
+import type { Refreshed } from '../identity/chains/chains.ts';
 import {
   LAGGING_NODE_TRIES_MAX,
   RETRIES_WAITING_MAX,
@@ -10,10 +12,8 @@ import {
   RETRY_FIRST_MS,
   RETRY_MAX_MS,
 } from '../limits.ts';
-import type { Refused } from '../node-request.ts';
-import type { Clock, Random } from '../ports.ts';
-import { backoffMs } from '../session/backoff.ts';
-import { isPassing } from '../session/next-try.ts';
+import { isPassing } from '../net/session/next-try.ts';
+import type { Refused } from '../net/session/node-request.ts';
 
 /** Each group is applied by itself, so a node can name a pool or user whose chain it does not have yet. */
 const LAGGING: readonly ErrorCode[] = ['CHAIN_UNKNOWN', 'CHAIN_STALE'];

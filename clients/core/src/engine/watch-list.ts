@@ -2,8 +2,8 @@
 // time.
 
 import type { Ref } from '@rockpool/protocol';
-import type { Clock } from '../ports.ts';
-import type { Session } from '../session/session.ts';
+import type { Clock } from '../base/ports.ts';
+import type { Session } from '../net/session/session.ts';
 import type { Retries, Tried } from './retries.ts';
 
 const DELAY_MS = 5;

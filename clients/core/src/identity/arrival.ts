@@ -11,7 +11,7 @@ import {
   type PairingLink,
   toHex,
 } from '@rockpool/protocol';
-import type { Arrival } from '../view.ts';
+import type { Arrival } from '../view/client.ts';
 import { possibleSecrets } from './link-secrets.ts';
 
 export type ArrivalSecret =

@@ -1,5 +1,5 @@
 import type { InviteLink } from '@rockpool/protocol';
-import type { Platform } from '../ports.ts';
+import type { Platform } from '../base/ports.ts';
 import { type ArrivalSecret, readArrival } from './arrival.ts';
 
 /** The link with which the page was opened, until it is used or declined. */

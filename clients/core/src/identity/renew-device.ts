@@ -18,11 +18,11 @@ import {
   USER_DEVICES_MAX,
   type UserState,
 } from '@rockpool/protocol';
-import { newestState } from '../chains/held-chain.ts';
+import { rowKeys } from '../base/store/row-keys.ts';
 import type { Core } from '../core.ts';
-import { encodeDeviceAdd } from '../pairing/device-add-statement.ts';
-import type { Account } from '../store/account.ts';
-import { rowKeys } from '../store/row-keys.ts';
+import type { Account } from './account.ts';
+import { newestState } from './chains/held-chain.ts';
+import { encodeDeviceAdd } from './pairing/device-add-statement.ts';
 import { type Submitted, submitUserLink } from './submit-link.ts';
 
 const renewalShape = map({ v: oneOf(1), keys: text(64) });

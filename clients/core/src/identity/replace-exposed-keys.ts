@@ -11,11 +11,11 @@ import {
   oneOf,
   text,
 } from '@rockpool/protocol';
+import { rowKeys } from '../base/store/row-keys.ts';
 import type { Core } from '../core.ts';
-import type { Account } from '../store/account.ts';
-import { retireKeys } from '../store/retired-keys.ts';
-import { rowKeys } from '../store/row-keys.ts';
+import type { Account } from './account.ts';
 import { hasOtherKind, renewDevice } from './renew-device.ts';
+import { retireKeys } from './retired-keys.ts';
 import { endKeys, endRetiredKeys } from './sign-out.ts';
 import { isTemporaryDevice } from './temporary-device.ts';
 

@@ -8,11 +8,11 @@ import {
   refuse,
   signInput,
 } from '@rockpool/protocol';
-import { succeeded } from '../action.ts';
+import { succeeded } from '../base/result.ts';
 import type { Core } from '../core.ts';
-import type { Account } from '../store/account.ts';
-import { loadRetiredKeys } from '../store/retired-keys.ts';
-import type { ActionResult } from '../view.ts';
+import type { ActionResult } from '../view/client.ts';
+import type { Account } from './account.ts';
+import { loadRetiredKeys } from './retired-keys.ts';
 import { resultOf, type Submitted, submitUserLink } from './submit-link.ts';
 
 type Keys = Pick<Account, 'keys' | 'device'>;

@@ -1,8 +1,8 @@
 // Loads the account that an earlier run stored, and checks its expiry.
 
-import type { Platform } from '../ports.ts';
-import { openNodeConnection } from '../session/open-node-connection.ts';
-import { type Account, loadAccount } from '../store/account.ts';
+import type { Platform } from '../base/ports.ts';
+import { openNodeConnection } from '../net/session/open-node-connection.ts';
+import { type Account, loadAccount } from './account.ts';
 
 /** An account whose keys are missing is ignored. */
 export async function loadUsableAccount({ store, keys }: Platform): Promise<Account | undefined> {

@@ -11,11 +11,11 @@ import {
   signInput,
   type UserState,
 } from '@rockpool/protocol';
-import { failedBy, succeeded } from '../action.ts';
-import { newestState, type PoolChain } from '../chains/held-chain.ts';
+import { failedBy, succeeded } from '../base/result.ts';
+import type { ChainName } from '../base/store/row-keys.ts';
 import type { Core } from '../core.ts';
-import type { ChainName } from '../store/row-keys.ts';
-import type { ActionResult } from '../view.ts';
+import type { ActionResult } from '../view/client.ts';
+import { newestState, type PoolChain } from './chains/held-chain.ts';
 
 const TRIES_MAX = 4;
 

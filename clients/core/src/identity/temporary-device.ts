@@ -1,6 +1,6 @@
 import { findDevice } from '@rockpool/protocol';
-import { newestState } from '../chains/held-chain.ts';
 import type { Core } from '../core.ts';
+import { newestState } from './chains/held-chain.ts';
 
 /** Whether this device is signed in for a limited time, for example on a borrowed computer. */
 export function isTemporaryDevice(core: Pick<Core, 'account' | 'chains'>): boolean {

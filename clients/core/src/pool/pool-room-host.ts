@@ -1,15 +1,15 @@
 // What an open pool needs from the engine.
 
 import type { Bytes, Ref } from '@rockpool/protocol';
-import type { Chains } from '../chains/chains.ts';
-import type { Swarm } from '../files/swarm.ts';
-import type { Mesh } from '../mesh/mesh.ts';
-import type { PathChoice } from '../paths/path-choice.ts';
-import type { RelayQuota } from '../paths/relay-quota.ts';
-import type { Platform } from '../ports.ts';
-import type { Session } from '../session/session.ts';
-import type { RowWriter } from '../store/row-writer.ts';
-import type { Notice } from '../view.ts';
+import type { Platform } from '../base/ports.ts';
+import type { RowWriter } from '../base/store/row-writer.ts';
+import type { Swarm } from '../blocks/files/swarm.ts';
+import type { Chains } from '../identity/chains/chains.ts';
+import type { Mesh } from '../net/mesh/mesh.ts';
+import type { PathChoice } from '../net/paths/path-choice.ts';
+import type { RelayQuota } from '../net/paths/relay-quota.ts';
+import type { Session } from '../net/session/session.ts';
+import type { Notice } from '../view/client.ts';
 
 export interface PoolRoomHost {
   readonly platform: Platform;

@@ -10,34 +10,34 @@ import {
   toHex,
   type WireRecord,
 } from '@rockpool/protocol';
-import { headOf, newestState } from '../chains/held-chain.ts';
-import { DEFAULT_RULES } from '../conversation/default-rules.ts';
-import type { Entry } from '../entry-view.ts';
-import { knows } from '../mesh/levels.ts';
-import type { MeshDevice } from '../mesh/mesh-host.ts';
-import type { HeldRecord } from '../messages/device-log.ts';
-import { entryId, recordPlace } from '../messages/entry-id.ts';
-import type { RecordsResult } from '../messages/pool-log-host.ts';
-import type { PoolLogs } from '../messages/pool-logs.ts';
-import { RemovalExchange } from '../removal/removal-exchange.ts';
-import type { Review } from '../removal/review.ts';
-import type { PoolValues } from '../sharing/pool-values.ts';
-import type { Account } from '../store/account.ts';
-import type { PoolView } from '../view.ts';
-import type { DeviceNames } from './device-names.ts';
-import { GrantWriter } from './grant-writer.ts';
-import type { Member, Members } from './members.ts';
-import type { People } from './people.ts';
-import type { PoolEntries } from './pool-entries.ts';
-import type { PoolFiles } from './pool-files.ts';
+import { SeenWriter } from '../features/receipts/seen-writer.ts';
+import { GrantWriter } from '../features/whispers/grant-writer.ts';
+import type { Account } from '../identity/account.ts';
+import { headOf, newestState } from '../identity/chains/held-chain.ts';
+import { knows } from '../net/mesh/levels.ts';
+import type { MeshDevice } from '../net/mesh/mesh-host.ts';
+import type { HeldRecord } from '../records/logs/device-log.ts';
+import { entryId, recordPlace } from '../records/logs/entry-id.ts';
+import type { RecordsResult } from '../records/logs/pool-log-host.ts';
+import type { PoolLogs } from '../records/logs/pool-logs.ts';
+import type { PoolView } from '../view/client.ts';
+import { DEFAULT_RULES } from '../view/default-rules.ts';
+import type { Entry } from '../view/entries.ts';
+import type { PoolEntries } from './entries/pool-entries.ts';
+import type { PoolFiles } from './entries/pool-files.ts';
+import { StoredHistory } from './entries/stored-history.ts';
+import type { DeviceNames } from './members/device-names.ts';
+import type { Member, Members } from './members/members.ts';
+import type { People } from './members/people.ts';
 import type { PoolRoomHost } from './pool-room-host.ts';
+import type { PoolValues } from './pool-values.ts';
+import { RemovalExchange } from './removal/removal-exchange.ts';
+import type { Review } from './removal/review.ts';
 import { openLogs } from './room-logs.ts';
 import { createRoomParts, type RoomParts, type RoomPlace } from './room-parts.ts';
 import { RoomPeers } from './room-peers.ts';
 import { createReview } from './room-review.ts';
 import { RoomView } from './room-view.ts';
-import { SeenWriter } from './seen-writer.ts';
-import { StoredHistory } from './stored-history.ts';
 
 type Host = PoolRoomHost & { readonly rooms: ReadonlyMap<string, PoolRoom> };
 

@@ -1,13 +1,13 @@
 // Connects what happens live in a pool with its members, rules and connections.
 
 import { toHex } from '@rockpool/protocol';
-import { Board } from '../live/board/board.ts';
-import { Broadcasts } from '../live/broadcast/broadcasts.ts';
-import { PoolCall } from '../live/call.ts';
-import type { DeviceDescription, PlatformWithTopics, ProgramTopic } from '../live/topic.ts';
-import { Topics } from '../live/topics.ts';
-import type { Peer } from '../mesh/peer.ts';
-import type { PoolView } from '../view.ts';
+import { Board } from '../features/board/board.ts';
+import { Broadcasts } from '../features/broadcasts/broadcasts.ts';
+import { PoolCall } from '../features/calls/call.ts';
+import type { Peer } from '../net/mesh/peer.ts';
+import type { PoolView } from '../view/client.ts';
+import type { DeviceDescription, PlatformWithTopics, ProgramTopic } from './live/topic.ts';
+import { Topics } from './live/topics.ts';
 import type { RoomParts } from './room-parts.ts';
 
 export class RoomLive {

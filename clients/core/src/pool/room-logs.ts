@@ -1,8 +1,8 @@
 // Opens the logs of a pool: connects them with its chain, members and entries.
 
 import { toHex } from '@rockpool/protocol';
-import { type DeviceLog, deviceOf, type HeldRecord } from '../messages/device-log.ts';
-import { PoolLogs, type PoolLogsHost } from '../messages/pool-logs.ts';
+import { type DeviceLog, deviceOf, type HeldRecord } from '../records/logs/device-log.ts';
+import { PoolLogs, type PoolLogsHost } from '../records/logs/pool-logs.ts';
 import type { RoomParts } from './room-parts.ts';
 import { mayRule } from './room-review.ts';
 

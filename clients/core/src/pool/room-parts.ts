@@ -1,30 +1,30 @@
 // The parts of an open pool from which its logs, its connections and its view are made.
 
 import { equalRefs, type Ref, toHex } from '@rockpool/protocol';
-import { newestState } from '../chains/held-chain.ts';
-import { Rules } from '../conversation/rules.ts';
-import { Whispers } from '../conversation/whispers.ts';
-import type { Entry } from '../entry-view.ts';
-import type { PoolLogs } from '../messages/pool-logs.ts';
-import { ChainEnds } from '../removal/chain-ends.ts';
-import type { Suspensions } from '../removal/suspensions.ts';
-import type { PoolValues } from '../sharing/pool-values.ts';
-import type { Account } from '../store/account.ts';
-import { UnreadMessages, type UnreadMessagesHost } from '../unread/unread-messages.ts';
-import { BoardRecords } from './board-records.ts';
-import { IgnoredPeople } from './ignored-people.ts';
-import { Keeping, type KeepingHost } from './keeping.ts';
-import { KnownLengths } from './known-lengths.ts';
-import { LateChanges } from './late-changes.ts';
-import { Members } from './members.ts';
-import { Pictures } from './pictures.ts';
-import { PoolAlarm } from './pool-alarm.ts';
-import { PoolEntries, type PoolEntriesHost } from './pool-entries.ts';
+import { BoardRecords } from '../features/board/board-records.ts';
+import { LateChanges } from '../features/late-changes/late-changes.ts';
+import { Reports, type ReportsHost } from '../features/moderation/reports.ts';
+import { Pictures } from '../features/profiles/pictures.ts';
+import { Whispers } from '../features/whispers/whisper-keys.ts';
+import type { Account } from '../identity/account.ts';
+import { newestState } from '../identity/chains/held-chain.ts';
+import type { PoolLogs } from '../records/logs/pool-logs.ts';
+import type { Entry } from '../view/entries.ts';
+import { KnownLengths } from './delivery/known-lengths.ts';
+import { Recipients } from './delivery/recipients.ts';
+import { PoolEntries, type PoolEntriesHost } from './entries/pool-entries.ts';
+import { IgnoredPeople } from './members/ignored-people.ts';
+import { Members } from './members/members.ts';
+import { PoolAlarm } from './members/pool-alarm.ts';
+import { RecordAuthors } from './members/record-authors.ts';
+import { ReleasedReaders } from './members/released-readers.ts';
 import type { PoolRoomHost } from './pool-room-host.ts';
-import { Recipients } from './recipients.ts';
-import { RecordAuthors } from './record-authors.ts';
-import { ReleasedReaders } from './released-readers.ts';
-import { Reports, type ReportsHost } from './reports.ts';
+import type { PoolValues } from './pool-values.ts';
+import { ChainEnds } from './removal/chain-ends.ts';
+import type { Suspensions } from './removal/suspensions.ts';
+import { Keeping, type KeepingHost } from './rules/keeping.ts';
+import { Rules } from './rules/rules.ts';
+import { UnreadMessages, type UnreadMessagesHost } from './unread/unread-messages.ts';
 
 /** What the parts need from the pool that has them. None is called while they are made. */
 export interface RoomEvents

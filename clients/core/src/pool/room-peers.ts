@@ -1,13 +1,13 @@
 // The connected devices of one pool: passes their frames on, and knows whether something is on its way.
 
 import { toHex, type VectorEntry } from '@rockpool/protocol';
-import { knows } from '../mesh/levels.ts';
-import type { Peer, PeerHandlers } from '../mesh/peer.ts';
-import { deviceOf, logKeyOf, type Position } from '../messages/device-log.ts';
-import type { PoolLogs } from '../messages/pool-logs.ts';
-import type { Review } from '../removal/review.ts';
-import { PoolSync } from '../sync/pool-sync.ts';
-import { Deliveries } from './deliveries.ts';
+import { knows } from '../net/mesh/levels.ts';
+import type { Peer, PeerHandlers } from '../net/mesh/peer.ts';
+import { deviceOf, logKeyOf, type Position } from '../records/logs/device-log.ts';
+import type { PoolLogs } from '../records/logs/pool-logs.ts';
+import { PoolSync } from '../records/sync/pool-sync.ts';
+import { Deliveries } from './delivery/deliveries.ts';
+import type { Review } from './removal/review.ts';
 import { RoomLive } from './room-live.ts';
 import type { RoomParts } from './room-parts.ts';
 

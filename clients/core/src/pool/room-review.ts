@@ -1,9 +1,9 @@
 // Who has the say on the unconfirmed records of a pool, and the review in which they are asked.
 
 import { toHex } from '@rockpool/protocol';
-import { deviceOf, type HeldRecord, shownTime } from '../messages/device-log.ts';
-import type { PoolLogs } from '../messages/pool-logs.ts';
-import { Review, type ReviewHost } from '../removal/review.ts';
+import { deviceOf, type HeldRecord, shownTime } from '../records/logs/device-log.ts';
+import type { PoolLogs } from '../records/logs/pool-logs.ts';
+import { Review, type ReviewHost } from './removal/review.ts';
 import type { RoomParts } from './room-parts.ts';
 
 /**

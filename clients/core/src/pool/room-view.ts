@@ -1,16 +1,16 @@
 // Builds the view of one pool when it is asked for, and returns the same object until something has changed.
 
 import { friendlyName, friendlyPoolName, toHex } from '@rockpool/protocol';
-import { DEFAULT_RULES } from '../conversation/default-rules.ts';
-import type { Entry, Id } from '../entry-view.ts';
-import type { Review } from '../removal/review.ts';
-import { reuseIfEqual } from '../reuse-if-equal.ts';
-import type { MemberView, PoolView, Report } from '../view.ts';
-import { MemberViews } from './member-views.ts';
-import { membershipChange } from './membership-change.ts';
+import { reuseIfEqual } from '../base/reuse-if-equal.ts';
+import type { MemberView, PoolView, Report } from '../view/client.ts';
+import { DEFAULT_RULES } from '../view/default-rules.ts';
+import type { Entry, Id } from '../view/entries.ts';
+import type { StoredHistory } from './entries/stored-history.ts';
+import { MemberViews } from './members/member-views.ts';
+import { membershipChange } from './members/membership-change.ts';
+import type { Review } from './removal/review.ts';
 import type { RoomParts } from './room-parts.ts';
 import type { RoomPeers } from './room-peers.ts';
-import type { StoredHistory } from './stored-history.ts';
 
 const OWN_POOL_NAME = 'My devices';
 

@@ -1,7 +1,7 @@
 // What a guest can ask of the host that runs the engine: another tab (ADR 0013), or the agent behind a window (ADR 0045).
 
-import type { Transfer } from '../account-view.ts';
-import type { ClientView, Rockpool } from '../view.ts';
+import type { Transfer } from '../view/account.ts';
+import type { ClientView, Rockpool } from '../view/client.ts';
 
 /** Raise this when a page of the build before could not show the view, or would call an action wrongly. */
 export const TAB_PROTOCOL = 1;

@@ -1,6 +1,6 @@
 // Serves the engine to its guests, and to the tab in which it runs.
 
-import type { ClientView, Id, Rockpool } from '../view.ts';
+import type { ClientView, Id, Rockpool } from '../view/client.ts';
 import { ACTION_NAMES, ACTIONS, type Backend, type Shown } from './actions.ts';
 import { type Callable, type Channel, Link } from './link.ts';
 import { patchBetween } from './patch.ts';

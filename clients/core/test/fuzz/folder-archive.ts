@@ -8,8 +8,8 @@ import {
   encodeManifest,
   type ManifestEntry,
   TRAILER_BYTES,
-} from '../../src/folders/manifest.ts';
-import { headerOf, layOut } from '../../src/folders/tar.ts';
+} from '../../src/blocks/folders/manifest.ts';
+import { headerOf, layOut } from '../../src/blocks/folders/tar.ts';
 import { openFolder, safePaths } from '../../src/index.ts';
 
 const entry = (path: string, kind: ManifestEntry['kind'], size = 0, isAligned = false) => {

@@ -2,7 +2,7 @@
 
 import { concatBytes } from '@rockpool/protocol';
 import { type FuzzTarget, sampleOf, valueIn } from '@rockpool/protocol/fuzz';
-import { readPart } from '../../src/archive/history-file.ts';
+import { readPart } from '../../src/features/archive/history-file.ts';
 import { act, say } from '../../testing/conversation.ts';
 import { fileOf, stopAll, twoInAPool } from '../../testing/index.ts';
 import { archived } from './archived.ts';

@@ -2,13 +2,13 @@
 // round trips, limited uplinks, and devices that crash without a word.
 
 import { type ChannelFrame, toHex } from '@rockpool/protocol';
+import { Broadcasts } from '../../src/features/broadcasts/broadcasts.ts';
 import { CONNECTIONS_MAX } from '../../src/limits.ts';
-import { Broadcasts } from '../../src/live/broadcast/broadcasts.ts';
-import type { LivePeer } from '../../src/live/topic.ts';
-import { Topics } from '../../src/live/topics.ts';
-import type { MeshDevice } from '../../src/mesh/mesh-host.ts';
-import { Ring } from '../../src/mesh/neighbours.ts';
-import { Scores } from '../../src/mesh/scores.ts';
+import type { MeshDevice } from '../../src/net/mesh/mesh-host.ts';
+import { Ring } from '../../src/net/mesh/neighbours.ts';
+import { Scores } from '../../src/net/mesh/scores.ts';
+import type { LivePeer } from '../../src/pool/live/topic.ts';
+import { Topics } from '../../src/pool/live/topics.ts';
 import { cheapCrypto, createPoint, sign } from '../mesh/cheap-crypto.ts';
 import { SimClock } from '../mesh/clock.ts';
 import { Dice } from '../mesh/dice.ts';

@@ -1,7 +1,7 @@
 // One end of a reliable, ordered data channel. Loss delays frames; a broken path holds them back.
 
 import type { Bytes } from '@rockpool/protocol';
-import type { Channel, ChannelEvents } from '../../src/ports.ts';
+import type { Channel, ChannelEvents } from '../../src/base/ports.ts';
 import type { Machine, Network } from './network.ts';
 
 const LOW_MARK_BYTES = 256 * 1024;

@@ -4,7 +4,7 @@
 import { hash } from 'node:crypto';
 import { crc32 } from 'node:zlib';
 import { type Bytes, concatBytes, equalBytes } from '@rockpool/protocol';
-import type { CryptoPort } from '../../src/ports.ts';
+import type { CryptoPort } from '../../src/base/ports.ts';
 import type { Dice } from './dice.ts';
 
 const TAG_BYTES = 16;

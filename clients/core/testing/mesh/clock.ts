@@ -1,7 +1,7 @@
 // Virtual time for many devices. Everything in the simulation is a promise or a timer of this clock, so the clock may advance
 // as soon as no promise has work left.
 
-import type { Clock } from '../../src/ports.ts';
+import type { Clock } from '../../src/base/ports.ts';
 
 const START_MS = 1_790_000_000_000;
 

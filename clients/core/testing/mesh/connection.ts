@@ -2,9 +2,9 @@
 // their machines have a path. It reports a lost path after the times that browsers take.
 
 import type { Bytes } from '@rockpool/protocol';
-import type { PathMeasurement } from '../../src/doctor/measurement.ts';
-import { PROBE_LABEL } from '../../src/mesh/path-probe.ts';
-import type { ChannelEvents, PeerConnection, PeerConnectionEvents } from '../../src/ports.ts';
+import type { PathMeasurement } from '../../src/base/network/measurement.ts';
+import type { ChannelEvents, PeerConnection, PeerConnectionEvents } from '../../src/base/ports.ts';
+import { PROBE_LABEL } from '../../src/net/mesh/path-probe.ts';
 import { SimChannel } from './channel.ts';
 import type { Machine, Network } from './network.ts';
 

@@ -1,9 +1,9 @@
 // A member's device: what stays when its program ends.
 
 import { type Bytes, type ChannelFrame, type Ref, toHex } from '@rockpool/protocol';
-import { MemoryBlobs } from '../../src/memory/memory-blobs.ts';
-import { MemoryStore } from '../../src/memory/memory-store.ts';
-import type { Position } from '../../src/messages/device-log.ts';
+import { MemoryBlobs } from '../../src/base/memory/memory-blobs.ts';
+import { MemoryStore } from '../../src/base/memory/memory-store.ts';
+import type { Position } from '../../src/records/logs/device-log.ts';
 import { createPoint } from './cheap-crypto.ts';
 import type { SimConnection } from './connection.ts';
 import type { Dice } from './dice.ts';

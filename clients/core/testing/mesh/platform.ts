@@ -1,6 +1,6 @@
 // The ports of a simulated device.
 
-import type { Clock, Platform, StorePort } from '../../src/ports.ts';
+import type { Clock, Platform, StorePort } from '../../src/base/ports.ts';
 import { cheapCrypto } from './cheap-crypto.ts';
 import { SimConnection } from './connection.ts';
 import type { Device } from './device.ts';

@@ -2,14 +2,14 @@
 // Every device is a member from the start.
 
 import { type Bytes, type Head, type Ref, toHex } from '@rockpool/protocol';
-import { Swarm } from '../../src/files/swarm.ts';
-import { Mesh } from '../../src/mesh/mesh.ts';
-import type { Peer, PeerHandlers } from '../../src/mesh/peer.ts';
-import { deviceOf, type HeldRecord, type Position } from '../../src/messages/device-log.ts';
-import { PoolLogs } from '../../src/messages/pool-logs.ts';
-import type { Platform } from '../../src/ports.ts';
-import { RowWriter } from '../../src/store/row-writer.ts';
-import { PoolSync } from '../../src/sync/pool-sync.ts';
+import type { Platform } from '../../src/base/ports.ts';
+import { RowWriter } from '../../src/base/store/row-writer.ts';
+import { Swarm } from '../../src/blocks/files/swarm.ts';
+import { Mesh } from '../../src/net/mesh/mesh.ts';
+import type { Peer, PeerHandlers } from '../../src/net/mesh/peer.ts';
+import { deviceOf, type HeldRecord, type Position } from '../../src/records/logs/device-log.ts';
+import { PoolLogs } from '../../src/records/logs/pool-logs.ts';
+import { PoolSync } from '../../src/records/sync/pool-sync.ts';
 import { open, sign } from './cheap-crypto.ts';
 import type { Device, OfferedFile, Surroundings } from './device.ts';
 import type { Machine } from './network.ts';

@@ -1,10 +1,10 @@
 // What must hold in the simulation. Each check says what is wrong, or returns undefined.
 
 import { equalBytes } from '@rockpool/protocol';
-import { fileId } from '../../src/files/shared-file.ts';
+import { fileId } from '../../src/blocks/files/shared-file.ts';
 import { CONNECTIONS_MAX, DIRECT_NEIGHBOURS_MIN, FULL_MESH_DEVICES_MAX } from '../../src/limits.ts';
-import { PARALLEL_CONNECTIONS_TOTAL_MAX } from '../../src/mesh/extra/limits.ts';
-import { Ring } from '../../src/mesh/neighbours.ts';
+import { PARALLEL_CONNECTIONS_TOTAL_MAX } from '../../src/net/mesh/extra/limits.ts';
+import { Ring } from '../../src/net/mesh/neighbours.ts';
 import type { OfferedFile } from './device.ts';
 import type { Machine } from './network.ts';
 import type { Program } from './program.ts';

@@ -2,7 +2,7 @@
 
 import type { Bytes, Ref } from '@rockpool/protocol';
 import { HEARTBEAT_MS, HEARTBEAT_SILENCE_MS } from '../../src/limits.ts';
-import type { Mesh } from '../../src/mesh/mesh.ts';
+import type { Mesh } from '../../src/net/mesh/mesh.ts';
 import type { SimClock } from './clock.ts';
 import type { Dice } from './dice.ts';
 import type { Machine } from './network.ts';

@@ -2,7 +2,7 @@
 
 import { readdirSync } from 'node:fs';
 import type { Bytes, ChannelFrame, Ref } from '@rockpool/protocol';
-import { type HeldRecord, type Position, positionOf } from '../../src/messages/device-log.ts';
+import { type HeldRecord, type Position, positionOf } from '../../src/records/logs/device-log.ts';
 import { SimClock } from './clock.ts';
 import type { SimConnection } from './connection.ts';
 import { Device, type OfferedFile, type Surroundings } from './device.ts';

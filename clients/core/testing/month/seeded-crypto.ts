@@ -4,7 +4,7 @@
 import { createECDH } from 'node:crypto';
 import { type Bytes, concatBytes, equalBytes, SEAL_KEY_BYTES } from '@rockpool/protocol';
 import { createTestPasskey } from '@rockpool/protocol/testing';
-import type { CryptoPort, DeviceKeyPort } from '../../src/ports.ts';
+import type { CryptoPort, DeviceKeyPort } from '../../src/base/ports.ts';
 import type { FakeCrypto } from '../fake-crypto.ts';
 import { cheapCrypto, createPoint, open, seal, sign } from '../mesh/cheap-crypto.ts';
 import type { Dice } from '../mesh/dice.ts';

@@ -1,4 +1,4 @@
-import type { BlobPort } from '../../src/ports.ts';
+import type { BlobPort } from '../../src/base/ports.ts';
 import { isEqual, pattern, type SuiteTest } from './suite-test.ts';
 
 /** One device's blobs, which can be closed and opened again. */

@@ -9,8 +9,6 @@ import {
   toHex,
   utf8,
 } from '@rockpool/protocol';
-import { Negotiation } from '../../src/mesh/negotiation.ts';
-import { openConnection } from '../../src/paths/hidden-address.ts';
 import type {
   Channel,
   ChannelEvents,
@@ -18,7 +16,9 @@ import type {
   PeerConnection,
   PeerConnectionEvents,
   PeerConnectionPort,
-} from '../../src/ports.ts';
+} from '../../src/base/ports.ts';
+import { Negotiation } from '../../src/net/mesh/negotiation.ts';
+import { openConnection } from '../../src/net/paths/hidden-address.ts';
 import { withTimeout } from './suite-test.ts';
 
 /** A channel of one side, with all events that it reported. */

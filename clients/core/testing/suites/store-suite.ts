@@ -1,4 +1,4 @@
-import type { StorePort } from '../../src/ports.ts';
+import type { StorePort } from '../../src/base/ports.ts';
 import { isEqual, pattern, type SuiteTest } from './suite-test.ts';
 
 /** One device's store, which can be closed and opened again. */

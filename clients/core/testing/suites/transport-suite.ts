@@ -2,8 +2,8 @@
 // platforms has its own test.
 
 import { CHANNEL_FRAME_BYTES_MAX, sdpFingerprint } from '@rockpool/protocol';
-import type { PathMeasurement } from '../../src/doctor/measurement.ts';
-import type { PeerConnectionPort } from '../../src/ports.ts';
+import type { PathMeasurement } from '../../src/base/network/measurement.ts';
+import type { PeerConnectionPort } from '../../src/base/ports.ts';
 import { type TestChannel, TestSide } from './connected-peers.ts';
 import { isEqual, isRefused, pattern, type SuiteTest, withTimeout } from './suite-test.ts';
 

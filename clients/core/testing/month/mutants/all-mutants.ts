@@ -3,7 +3,7 @@
 import type { Mutant } from './mutant.ts';
 
 const NO_GRANTS = [
-  'pool/grant-writer.ts',
+  'features/whispers/grant-writer.ts',
   'return !devices.every(hasKey);',
   'return false;',
 ] as const;
@@ -13,8 +13,12 @@ export const MUTANTS: readonly Mutant[] = [
     id: 'former-keys',
     mistake: 'a removal ends only the newest keys of a device',
     edits: [
-      ['identity/shut-out.ts', 'devices.flatMap((id) => withFormerIds(endings, id))', 'devices'],
-      ['chains/ended-devices.ts', 'withFormerIds({ formerOf }, toHex(id))', 'toHex(id)'],
+      [
+        'features/account/shut-out.ts',
+        'devices.flatMap((id) => withFormerIds(endings, id))',
+        'devices',
+      ],
+      ['identity/chains/ended-devices.ts', 'withFormerIds({ formerOf }, toHex(id))', 'toHex(id)'],
     ],
     seed: 1,
     steps:
@@ -24,7 +28,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     id: 'open-invite',
     mistake: 'the invites of a removed device end only with its logs, which need the history',
-    edits: [['identity/follow-up.ts', 'return isKnown ? {', 'return false ? {']],
+    edits: [['engine/follow-up.ts', 'return isKnown ? {', 'return false ? {']],
     seed: 1,
     steps:
       'a1 invite i1 1; a1 go; a2 sign-in browser; a2 shut-out a1; b1 find i1; a2 send m1; meet',
@@ -34,7 +38,7 @@ export const MUTANTS: readonly Mutant[] = [
     id: 'stale-whisper',
     mistake: 'a whisper is sealed once, to the devices that its author happens to know',
     edits: [
-      ['pool-actions/send-message.ts', 'if (session.online) await', 'if (false) await'],
+      ['pool/write-message.ts', 'if (session.online) await', 'if (false) await'],
       ['engine/catch-up.ts', 'await follower.readMembersOfSmallPools();', ''],
       NO_GRANTS,
     ],
@@ -46,7 +50,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     id: 'untold-removal',
     mistake: 'only the servers tell of a removal',
-    edits: [['removal/removal-exchange.ts', "peer.send({ type: 'removal', envelope });", '']],
+    edits: [['pool/removal/removal-exchange.ts', "peer.send({ type: 'removal', envelope });", '']],
     seed: 1,
     steps:
       'a1 invite i0 2; b1 join i0; c1 join i0; meet; b1 lose-server; c1 lose-server; a1 remove c; a1 send m1; meet',
@@ -55,7 +59,9 @@ export const MUTANTS: readonly Mutant[] = [
   {
     id: 'lasting-edit',
     mistake: 'an edit expires by its own time',
-    edits: [['messages/pool-logs.ts', 'if (message === undefined) return false;', 'return false;']],
+    edits: [
+      ['records/logs/pool-logs.ts', 'if (message === undefined) return false;', 'return false;'],
+    ],
     seed: 1,
     steps: 'a1 kept-days 7; a1 send m1; hours 100; a1 edit m1 e2; hours 100; meet',
     violates: 'gone',
@@ -64,7 +70,11 @@ export const MUTANTS: readonly Mutant[] = [
     id: 'lasting-transfer',
     mistake: 'the history of files forgets only those that were deleted, and not expired ones',
     edits: [
-      ['own/own-files.ts', 'room.logs.isDeleted(record)', 'room.logs.showsRetraction(record)'],
+      [
+        'features/files/files.ts',
+        'room.logs.isDeleted(record)',
+        'room.logs.showsRetraction(record)',
+      ],
     ],
     seed: 1,
     steps: 'a1 kept-days 7; a1 file m1; hours 200; meet',
@@ -74,7 +84,7 @@ export const MUTANTS: readonly Mutant[] = [
     id: 'cut-logs',
     mistake: 'a removal hides all that the remover lacked',
     edits: [
-      ['messages/log-ends.ts', 'return this.isDisowned(logKey) ? this', 'return true ? this'],
+      ['records/logs/log-ends.ts', 'return this.isDisowned(logKey) ? this', 'return true ? this'],
     ],
     seed: 1,
     steps:
@@ -119,7 +129,11 @@ export const MUTANTS: readonly Mutant[] = [
     id: 'stored-is-delivered',
     mistake: 'a whisper counts as delivered on a device that cannot open it',
     edits: [
-      ['pool/message-items.ts', 'if (chain === undefined) return Number(', 'return Number('],
+      [
+        'pool/entries/message-items.ts',
+        'if (chain === undefined) return Number(',
+        'return Number(',
+      ],
       NO_GRANTS,
     ],
     seed: 1,
@@ -129,7 +143,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     id: 'lasting-draft',
     mistake: 'a draft stays on a device that gets its message through a member',
-    edits: [['sharing/sent-draft.ts', 'return since.some(', 'return [].some(']],
+    edits: [['features/own-devices/sent-draft.ts', 'return since.some(', 'return [].some(']],
     seed: 1,
     steps:
       'a1 invite i0 2; b1 join i0; a2 sign-in browser; a1 draft m1; meet; a2 go; a1 send m1; meet; a1 go; a2 come; meet',
@@ -140,8 +154,8 @@ export const MUTANTS: readonly Mutant[] = [
     mistake:
       'a picture, pin or reaction does not return when the one that replaced it stops counting',
     edits: [
-      ['messages/pool-logs.ts', "header.kind === 'reaction' || (key", '(key'],
-      ['messages/pool-logs.ts', 'reader.show(await reader.readState());', ''],
+      ['records/logs/pool-logs.ts', "header.kind === 'reaction' || (key", '(key'],
+      ['records/logs/pool-logs.ts', 'reader.show(await reader.readState());', ''],
     ],
     seed: 1,
     steps:

@@ -1,8 +1,0 @@
-import { type Ref, toHex } from '@rockpool/protocol';
-import type { PoolChain } from '../chains/held-chain.ts';
-
-/** The members and former members of a pool, each once. */
-export function usersOf({ states }: PoolChain): Iterable<Ref> {
-  const { members = [], former = [] } = states.at(-1) ?? {};
-  return new Map([...members, ...former].map(({ user }) => [toHex(user[1]), user])).values();
-}

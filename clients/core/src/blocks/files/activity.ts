@@ -1,0 +1,44 @@
+// Samples the speed of active transfers, gives up silent sources, and updates the view every SPEED_SAMPLE_MS.
+
+import type { Clock } from '../../base/ports.ts';
+import { SPEED_SAMPLE_MS } from '../../limits.ts';
+import type { FileState } from './file-state.ts';
+
+export class TransferActivity {
+  readonly #clock: Clock;
+  readonly #onChanged: (id: string) => void;
+  /** Files with a current or very recent transfer. */
+  readonly #active = new Set<FileState>();
+  #cancel: (() => void) | undefined;
+  #stopped = false;
+
+  constructor(clock: Clock, onChanged: (id: string) => void) {
+    this.#clock = clock;
+    this.#onChanged = onChanged;
+  }
+
+  /** Marks a file as active after a block was requested or sent. */
+  markActive(fileState: FileState): void {
+    this.#active.add(fileState);
+    if (!this.#stopped) this.#cancel ??= this.#clock.after(SPEED_SAMPLE_MS, () => this.#sample());
+  }
+
+  stop(): void {
+    this.#stopped = true;
+    this.#cancel?.();
+  }
+
+  #sample(): void {
+    this.#cancel = undefined;
+    const now = this.#clock.nowMs();
+    for (const fileState of [...this.#active]) {
+      const { download, file, sentSpeed } = fileState;
+      sentSpeed.sample(now);
+      download?.speed.sample(now);
+      download?.checkSilence();
+      if (download?.receiving === true || sentSpeed.active) this.markActive(fileState);
+      else this.#active.delete(fileState);
+      this.#onChanged(file.id);
+    }
+  }
+}

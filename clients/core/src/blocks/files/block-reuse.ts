@@ -1,0 +1,181 @@
+// Copies the blocks of a download that are here already in other files, so that only the others are fetched. The download
+// does not wait for the search: it is held back only once a block has been found.
+
+import { type Bytes, LEAVES_PER_FRAME_MAX } from '@rockpool/protocol';
+import { freeBuffer } from '../../base/free-buffer.ts';
+import type { Platform } from '../../base/ports.ts';
+import {
+  DRAFT_BLOCKS_MAX,
+  DRAFT_BLOCKS_PER_KNOWN_MIN,
+  REUSE_BLOCKS_MIN,
+  REUSE_PARALLEL_BLOCKS,
+} from '../../limits.ts';
+import { knows } from '../../net/mesh/levels.ts';
+import type { Peer } from '../../net/mesh/peer.ts';
+import { audiencesOf } from './audience.ts';
+import { Bitfield } from './bitfield.ts';
+import type { BlockRequest, Download } from './download.ts';
+import type { FileRegistry } from './file-registry.ts';
+import type { FileState } from './file-state.ts';
+import { type FindBlock, LeafIndex, type StoredBlock } from './leaf-index.ts';
+import { LeafRequests, type ProvenLeaves, provenLeaves, splitLeaves } from './leaf-requests.ts';
+import type { Source } from './source.ts';
+
+export interface ReuseHost {
+  readonly platform: Platform;
+  readonly registry: FileRegistry;
+  /** Whether only this person's devices are in the pool (hex). */
+  isOwnPool(pool: string): boolean;
+}
+
+interface Progress {
+  /** The first block of each frame of leaves that is still to be examined, in order. */
+  readonly frames: number[];
+  /** Each source is tried once. */
+  readonly tried: WeakSet<Source>;
+  isRunning: boolean;
+}
+
+export class BlockReuse {
+  readonly leafRequests: LeafRequests;
+  readonly #host: ReuseHost;
+  readonly #index: LeafIndex;
+  readonly #progress = new WeakMap<Download, Progress>();
+
+  constructor(host: ReuseHost) {
+    this.#host = host;
+    this.#index = new LeafIndex(host.platform.clock, host.registry);
+    this.leafRequests = new LeafRequests(host.platform.clock, host.registry);
+  }
+
+  stop(): void {
+    this.#index.stop();
+    this.leafRequests.stop();
+  }
+
+  /** Called for each request, so that only downloads whose turn has come search, and another source can take over. */
+  onRequest({ file, pools }: FileState, { download, source, block }: BlockRequest): void {
+    const { peer, has } = source;
+    if (download.file !== file || file.blocks < REUSE_BLOCKS_MIN || !download.wantsAll) return;
+    if (!knows(peer, 'leafRequests') || !has.full) return;
+    const progress = this.#progress.get(download) ?? newProgress(file.blocks, block);
+    this.#progress.set(download, progress);
+    if (progress.isRunning || progress.frames.length === 0 || progress.tried.has(source)) return;
+    progress.isRunning = true;
+    progress.tried.add(source);
+    // The whole pool sees how fast a file arrives that was offered to all.
+    const audiences = pools.has(peer.pool) ? [peer.pool] : audiencesOf(peer);
+    void this.#search(peer, audiences, file.size)
+      .then((find) => find && this.#copyAll(download, source, progress.frames, find))
+      .finally(() => {
+        progress.isRunning = false;
+        download.notToRequest = undefined;
+        download.pump();
+      });
+  }
+
+  /** [FILE-17] The leaves of a draft cannot be verified, so they are only counted. */
+  watchDraft(peer: Peer, size: number): (leaves: Bytes) => Promise<boolean> {
+    const searching = this.#search(peer, audiencesOf(peer), size);
+    let [seen, known] = [0, 0];
+    return async (bytes) => {
+      const leaves = splitLeaves(bytes);
+      if (leaves.length === 0 || seen >= DRAFT_BLOCKS_MAX) return false;
+      seen += leaves.length;
+      const find = await searching;
+      known += leaves.filter((leaf) => find?.(leaf) !== undefined).length;
+      return known * DRAFT_BLOCKS_PER_KNOWN_MIN >= seen;
+    };
+  }
+
+  /** [FILE-16] Only in files that these audiences could download from here: a sender sees which blocks are not requested. */
+  #search(peer: Peer, audiences: readonly string[], size: number) {
+    const isOwn = this.#host.isOwnPool(peer.pool);
+    return this.#index.search(
+      size,
+      ({ servedPools }) => isOwn || audiences.some((audience) => servedPools.has(audience)),
+    );
+  }
+
+  /** Leaves in `frames` what this source did not help with. */
+  async #copyAll(download: Download, source: Source, frames: number[], find: FindBlock) {
+    const { file } = download;
+    for (let from = frames[0]; from !== undefined && !download.isOver; from = frames[0]) {
+      if (missingBlocks(download, from).length > 0) {
+        const answer = await this.leafRequests.ask(source.peer, file.root, from);
+        if (answer.leaves.length === 0 || download.isOver) return;
+        const proven = provenLeaves(file, from, answer);
+        if (proven === undefined) return download.strike(source);
+        await copyFrame({ download, source, frames, find }, from, proven);
+      }
+      frames.shift();
+    }
+  }
+}
+
+/** Begins where the download does. */
+function newProgress(blocks: number, start: number): Progress {
+  const count = Math.ceil(blocks / LEAVES_PER_FRAME_MAX);
+  const first = Math.floor(start / LEAVES_PER_FRAME_MAX);
+  const frames = Array.from(
+    { length: count },
+    (_, at) => ((first + at) % count) * LEAVES_PER_FRAME_MAX,
+  );
+  return { frames, tried: new WeakSet(), isRunning: false };
+}
+
+/** Among those of one frame. */
+function missingBlocks({ file }: Download, from: number): readonly number[] {
+  const length = Math.min(LEAVES_PER_FRAME_MAX, file.blocks - from);
+  return Array.from({ length }, (_, at) => from + at).filter((block) => !file.held.has(block));
+}
+
+interface Copying {
+  readonly download: Download;
+  readonly source: Source;
+  readonly frames: readonly number[];
+  readonly find: FindBlock;
+}
+
+async function copyFrame(copying: Copying, from: number, proven: ProvenLeaves): Promise<void> {
+  const { download, source, frames, find } = copying;
+  const found: [block: number, stored: StoredBlock][] = [];
+  const others: number[] = [];
+  for (const block of missingBlocks(download, from)) {
+    const leaf = proven.leaves[block - from];
+    const stored = leaf && find(leaf);
+    if (stored === undefined) others.push(block);
+    else found.push([block, stored]);
+  }
+  if (found.length > 0) download.notToRequest ??= heldOrIn(download, frames);
+  const request = (blocks: readonly number[]) => {
+    for (const block of blocks) {
+      if (!download.file.held.has(block)) download.notToRequest?.clear(block);
+    }
+    download.pump();
+  };
+  request(others);
+  const queue = found.values();
+  const work = async () => {
+    for (const [block, stored] of queue) {
+      if (download.isOver) return;
+      const data = await stored.file.readBlock(stored.block);
+      if (data !== undefined) {
+        await download.addCopy(source, block, data, proven.proof(block - from));
+        freeBuffer(data);
+      }
+      // It could not be read, or has changed on the disk.
+      if (!download.file.held.has(block)) request([block]);
+    }
+  };
+  await Promise.all(Array.from({ length: REUSE_PARALLEL_BLOCKS }, work));
+}
+
+/** Where one block is here, others probably are too. So the blocks of later frames wait until those are examined. */
+function heldOrIn({ file }: Download, frames: readonly number[]): Bitfield {
+  const blocks = new Bitfield(file.blocks, file.held.bits);
+  for (const from of frames) {
+    for (let at = 0; at < LEAVES_PER_FRAME_MAX; at++) blocks.set(from + at);
+  }
+  return blocks;
+}

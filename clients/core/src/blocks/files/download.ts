@@ -1,0 +1,385 @@
+// Downloads one file from all devices that have blocks of it. Each block is verified against the signed root
+// hash before it is written, and a source that sends invalid blocks is dropped.
+
+import {
+  BLOCK_BYTES,
+  type BlockFrame,
+  type Bytes,
+  blockLength,
+  type ErrorCode,
+} from '@rockpool/protocol';
+import type { Platform } from '../../base/ports.ts';
+import { BLOCKS_PENDING_MAX } from '../../limits.ts';
+import type { Peer } from '../../net/mesh/peer.ts';
+import type { Bitfield } from './bitfield.ts';
+import type { DownloadTarget } from './download-target.ts';
+import { hasMissingBlock, type PickState, pickBlock, pickEndgame } from './pick-block.ts';
+import { Source } from './source.ts';
+import { Speed } from './speed.ts';
+
+/** Space before each block for the prefix byte of a leaf, so that hashing needs no copy. */
+const LEAF_PREFIX_BYTES = 1;
+
+export interface BlockRequest {
+  readonly download: Download;
+  readonly source: Source;
+  readonly block: number;
+  readonly length: number;
+  /** Whether the source may name another block instead. */
+  readonly isAnyWelcome: boolean;
+  readonly askedMs: number;
+  /** The prefix byte and the block; allocated with the first frame. */
+  buffer: Bytes | undefined;
+  received: number;
+  proof: readonly Bytes[] | undefined;
+}
+
+type BlockContent = Pick<BlockRequest, 'source' | 'block' | 'length' | 'buffer' | 'proof'>;
+type Origin = 'source' | 'copy';
+
+export interface DownloadHost {
+  readonly platform: Platform;
+  /**
+   * Sends the request to the peer. Returns the transfer number, or undefined if the peer cannot be asked now.
+   */
+  request(peer: Peer, request: BlockRequest): number | undefined;
+  cancel(peer: Peer, transfer: number): void;
+  /** Blocks to request before all others. */
+  urgentBlocks?(): Iterable<number>;
+  /** If false, only the urgent blocks are requested. */
+  wantsAll?(): boolean;
+  /** Whether other connected devices could pass blocks on. */
+  hasOthers?(): boolean;
+  /** `bytes` is 0 for a block that was copied. */
+  onBlock?(from: Peer, bytes: number): void;
+  onComplete?(): void;
+  onFailed?(download: Download): void;
+}
+
+export class Download {
+  readonly file: DownloadTarget;
+  readonly speed: Speed;
+  failure: ErrorCode | 'STORE_FULL' | 'DEVICE_FAILED' | undefined;
+  /** While blocks are copied from other files: those that are held or may be copied. Only a read requests them. */
+  notToRequest: Bitfield | undefined;
+  readonly #host: DownloadHost;
+  readonly #sources = new Map<Peer, Source>();
+  /** Number of open requests per block. */
+  readonly #inFlight = new Map<number, number>();
+  /** The block at which searches start. */
+  #searchStart: number;
+  /** Buffers of written blocks, for reuse: allocating one per block burdens the garbage collector. */
+  readonly #freeBuffers: Bytes[] = [];
+  /** Received blocks that are not yet verified and written. */
+  readonly #pending = new Map<number, Promise<void>>();
+  #requestCount = 0;
+  #isStopped = false;
+
+  constructor(file: DownloadTarget, start: number, host: DownloadHost) {
+    this.file = file;
+    this.#host = host;
+    this.speed = new Speed(host.platform.clock.nowMs());
+    this.#searchStart = file.blocks === 0 ? 0 : start % file.blocks;
+  }
+
+  get receiving(): boolean {
+    return this.#requestCount > 0 || this.#pending.size > 0 || this.notToRequest !== undefined;
+  }
+
+  get isOver(): boolean {
+    return this.#isStopped || this.failure !== undefined;
+  }
+
+  get wantsAll(): boolean {
+    return this.#host.wantsAll?.() ?? true;
+  }
+
+  /** Resolves when the blocks that have arrived so far are written or given up. */
+  written(): Promise<unknown> {
+    return Promise.all(this.#pending.values());
+  }
+
+  /** Whether a connected source may still be asked. */
+  get hasUsableSource(): boolean {
+    if (this.failure !== undefined) return false;
+    for (const { isUsable } of this.#sources.values()) if (isUsable) return true;
+    return false;
+  }
+
+  /** Nothing is requested, although a connected source offers missing blocks: other downloads go first. */
+  get isQueued(): boolean {
+    if (this.receiving || this.failure !== undefined || !this.wantsAll) return false;
+    for (const { has, isUsable, refused } of this.#sources.values()) {
+      if (isUsable && refused.size === 0 && hasMissingBlock(this.file.held, has)) return true;
+    }
+    return false;
+  }
+
+  get hasSources(): boolean {
+    return this.#sources.size > 0;
+  }
+
+  hasUsableSourceOn(peer: Peer): boolean {
+    return this.#sources.get(peer)?.isUsable === true;
+  }
+
+  /** Records which blocks a peer has. */
+  addBlocksOf(peer: Peer, all: boolean, from: number, bits: Bytes): void {
+    let source = this.#sources.get(peer);
+    if (source === undefined) {
+      source = new Source(peer, this.file.blocks);
+      this.#sources.set(peer, source);
+    }
+    if (all) source.has.fill();
+    else source.has.merge(from, bits);
+    source.refused.clear();
+  }
+
+  /** Stops requests and further writes for good. */
+  stop(): void {
+    this.#isStopped = true;
+    for (const source of this.#sources.values()) this.#cancelRequests(source);
+  }
+
+  /** False if the peer was no source of this file. */
+  removePeer(peer: Peer): boolean {
+    const source = this.#sources.get(peer);
+    if (source === undefined) return false;
+    this.#sources.delete(peer);
+    this.#cancelRequests(source);
+    return true;
+  }
+
+  /** Requests as many blocks from each source as its window allows, from the fastest first. */
+  pump(): void {
+    if (this.isOver) return;
+    for (const source of [...this.#sources.values()].sort((a, b) => b.window - a.window)) {
+      if (!source.isUsable || !source.peer.bulkOpen) continue;
+      while (
+        source.outstanding.size < source.window &&
+        this.#requestCount + this.#pending.size < BLOCKS_PENDING_MAX
+      ) {
+        if (!this.#requestNext(source)) break;
+      }
+    }
+  }
+
+  #requestNext(source: Source): boolean {
+    for (const block of this.#host.urgentBlocks?.() ?? []) {
+      if (!this.#isNeededFrom(source, block)) continue;
+      // A player will read on from here.
+      this.#searchStart = block;
+      return this.#request(source, block);
+    }
+    if (!this.wantsAll || this.notToRequest?.full === true) return false;
+    const asked = (block: number) => this.#isAsked(source, block) || this.file.held.has(block);
+    const pick = this.#pickState();
+    const block = pickBlock(pick, source.has, asked);
+    if (block !== undefined) {
+      return this.#request(source, block, source.has.full && this.#host.hasOthers?.() === true);
+    }
+    // Before the end, a second copy would only take the upload of a device that passes blocks on.
+    const { held, blocks } = this.file;
+    if (held.count + this.#pending.size + this.#inFlight.size < blocks) return false;
+    const again = pickEndgame(pick, source.has, asked);
+    return again !== undefined && this.#request(source, again);
+  }
+
+  #isAsked({ outstanding, refused }: Source, block: number): boolean {
+    return outstanding.has(block) || refused.has(block) || this.#pending.has(block);
+  }
+
+  #isNeededFrom(source: Source, block: number): boolean {
+    if (this.file.held.has(block) || this.#inFlight.has(block)) return false;
+    return source.has.has(block) && !this.#isAsked(source, block);
+  }
+
+  #request(source: Source, block: number, isAnyWelcome = false): boolean {
+    const request: BlockRequest = {
+      download: this,
+      source,
+      block,
+      length: blockLength(this.file.size, block),
+      isAnyWelcome,
+      askedMs: this.#now(),
+      buffer: undefined,
+      received: 0,
+      proof: undefined,
+    };
+    const transfer = this.#host.request(source.peer, request);
+    if (transfer === undefined) return false;
+    if (source.outstanding.size === 0) source.lastActiveMs = this.#now();
+    source.outstanding.set(block, transfer);
+    this.#requestCount++;
+    this.#inFlight.set(block, (this.#inFlight.get(block) ?? 0) + 1);
+    return true;
+  }
+
+  #pickState(): PickState {
+    const { blocks } = this.file;
+    const held = this.notToRequest ?? this.file.held;
+    // Advance past stored blocks once, not in each search.
+    while (!held.full && held.has(this.#searchStart))
+      this.#searchStart = (this.#searchStart + 1) % blocks;
+    const sources = [...this.#sources.values()];
+    return {
+      held,
+      inFlight: this.#inFlight,
+      sourcesOf: (block) => {
+        let count = 0;
+        for (const { has } of sources) if (has.has(block)) count++;
+        return count;
+      },
+      fullSources: sources.filter(({ has }) => has.full).length,
+      start: this.#searchStart,
+    };
+  }
+
+  /** False if the frame is not the next part of its block. */
+  addFrame(request: BlockRequest, { offset, payload }: BlockFrame): boolean {
+    if (offset !== request.received || offset + payload.length > request.length) return false;
+    request.buffer ??= this.#buffer(request.length);
+    request.buffer.set(payload, LEAF_PREFIX_BYTES + offset);
+    request.received += payload.length;
+    request.source.lastActiveMs = this.#now();
+    this.speed.add(payload.length);
+    return true;
+  }
+
+  #buffer(length: number): Bytes {
+    const spare = length === BLOCK_BYTES ? this.#freeBuffers.pop() : undefined;
+    return spare ?? new Uint8Array(LEAF_PREFIX_BYTES + length);
+  }
+
+  isWhole({ length, received, proof }: BlockRequest): boolean {
+    return proof !== undefined && received === length;
+  }
+
+  /** The block and its proof are complete, and the request is closed. */
+  finish(request: BlockRequest): void {
+    this.release(request);
+    const { source, block } = request;
+    source.onBlock(this.#now() - request.askedMs);
+    // Of two copies of a block, the first counts. If it is invalid, the block is requested again.
+    if (!this.#pending.has(block) && !this.#isStopped) void this.#store(request, 'source');
+    this.pump();
+  }
+
+  /** Stores a block that was read from another file, if it is valid. `source` has sent the proof. */
+  async addCopy(
+    source: Source,
+    block: number,
+    data: Bytes,
+    proof: readonly Bytes[],
+  ): Promise<void> {
+    const length = blockLength(this.file.size, block);
+    if (this.isOver || this.#pending.has(block) || data.length !== length) return;
+    const buffer = this.#buffer(length);
+    buffer.set(data, LEAF_PREFIX_BYTES);
+    this.speed.add(length);
+    await this.#store({ source, block, length, buffer, proof }, 'copy');
+  }
+
+  #store(content: BlockContent, origin: Origin): Promise<void> {
+    const storing = this.#verifyAndStore(content, origin).finally(() => {
+      this.#pending.delete(content.block);
+      this.pump();
+    });
+    this.#pending.set(content.block, storing);
+    return storing;
+  }
+
+  /** The source refused to send this block. [FILE-14] With `instead`, it would rather send that one. */
+  onRefused(request: BlockRequest, instead: number | undefined): void {
+    const { source, block, isAnyWelcome } = request;
+    this.release(request);
+    if (instead === undefined || !isAnyWelcome) source.refused.add(block);
+    else if (this.#isNeededFrom(source, instead) && this.notToRequest?.has(instead) !== true) {
+      this.#searchStart = instead;
+      this.#request(source, instead);
+    } else if (this.#isNeededFrom(source, block)) this.#request(source, block);
+    this.pump();
+  }
+
+  /** The source sent an invalid block, or was silent. */
+  strike(source: Source, reason: 'invalid' | 'silent' = 'invalid'): void {
+    source.strike(reason);
+    if (!source.isUsable) this.#cancelRequests(source);
+    this.pump();
+  }
+
+  /** Cancels the requests to silent sources, so that others are asked. */
+  checkSilence(): void {
+    const now = this.#now();
+    for (const source of this.#sources.values()) {
+      if (!source.isSilent(now)) continue;
+      this.#cancelRequests(source);
+      source.lastActiveMs = now;
+      this.strike(source, 'silent');
+    }
+  }
+
+  async #verifyAndStore(content: BlockContent, origin: Origin): Promise<void> {
+    const { block, length, buffer, proof, source } = content;
+    const { file } = this;
+    if (buffer === undefined || file.held.has(block)) return;
+    const input = buffer.subarray(0, LEAF_PREFIX_BYTES + length);
+    try {
+      const leaf = await this.#host.platform.crypto.sha256(input);
+      if (!(await file.verifyLeaf(block, leaf, proof ?? []))) {
+        if (origin === 'source') this.strike(source);
+        return;
+      }
+      if (this.#isStopped || file.held.has(block)) return;
+      const data = input.subarray(LEAF_PREFIX_BYTES);
+      await file.write(block, data);
+      if (length === BLOCK_BYTES) this.#freeBuffers.push(buffer);
+    } catch (cause) {
+      const full = cause instanceof Error && cause.name === 'QuotaExceededError';
+      this.failure = full ? 'STORE_FULL' : 'DEVICE_FAILED';
+      this.#host.onFailed?.(this);
+      return;
+    }
+    if (!file.held.set(block)) return;
+    this.notToRequest?.set(block);
+    this.#cancelDuplicates(block);
+    this.#host.onBlock?.(source.peer, origin === 'source' ? length : 0);
+    // Also if it was stopped during this write, or the complete file would never be saved.
+    if (file.held.full) {
+      this.#isStopped = true;
+      this.#host.onComplete?.();
+    }
+  }
+
+  #cancelDuplicates(block: number): void {
+    for (const source of this.#sources.values()) {
+      const transfer = source.outstanding.get(block);
+      if (transfer === undefined) continue;
+      this.#removeRequest(source, block);
+      this.#host.cancel(source.peer, transfer);
+    }
+  }
+
+  #cancelRequests(source: Source): void {
+    for (const [block, transfer] of [...source.outstanding]) {
+      this.#removeRequest(source, block);
+      this.#host.cancel(source.peer, transfer);
+    }
+  }
+
+  release({ source, block }: BlockRequest): void {
+    if (source.outstanding.has(block)) this.#removeRequest(source, block);
+  }
+
+  #removeRequest(source: Source, block: number): void {
+    source.outstanding.delete(block);
+    this.#requestCount--;
+    const copies = (this.#inFlight.get(block) ?? 1) - 1;
+    if (copies === 0) this.#inFlight.delete(block);
+    else this.#inFlight.set(block, copies);
+  }
+
+  #now(): number {
+    return this.#host.platform.clock.nowMs();
+  }
+}

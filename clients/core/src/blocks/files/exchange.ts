@@ -1,0 +1,396 @@
+// Exchanges blocks with the connected devices: who has which, downloads, and uploads. A device can download only files offered
+// in the pool of its connection. A pool may also be a smaller audience (audience.ts).
+
+import type { Bytes, ChannelFrame } from '@rockpool/protocol';
+import { FILES_SOUGHT_MAX, UNREADABLE_PAUSE_MS } from '../../limits.ts';
+import type { FileConnection, Peer } from '../../net/mesh/peer.ts';
+import { TransferActivity } from './activity.ts';
+import { audienceAmong, audiencesOf } from './audience.ts';
+import { BlockReuse, type ReuseHost } from './block-reuse.ts';
+import { Download, type DownloadHost } from './download.ts';
+import { DownloadQueue } from './download-queue.ts';
+import type { FileRegistry } from './file-registry.ts';
+import { type FileState, partialBlocksOf } from './file-state.ts';
+import { HandedOut } from './handed-out.ts';
+import { haveFrames, haveNothing, newHaveFrames } from './have-frames.ts';
+import { setNoRoom, tellIfNoRoom } from './missing-room.ts';
+import { PausedFiles } from './paused-files.ts';
+import { ReceivedDrafts, type ReceivedDraftsHost } from './received-drafts.ts';
+import { reportProgress } from './report-progress.ts';
+import { BlockRequests } from './requests.ts';
+import { sampleOf } from './sample-blocks.ts';
+import { FileSeeker } from './seeker.ts';
+import { SentDrafts } from './sent-drafts.ts';
+import { type ServingHost, servedBlock } from './served-block.ts';
+import type { SharedFile } from './shared-file.ts';
+import { Upload } from './upload.ts';
+
+export interface ExchangeHost
+  extends Pick<ReceivedDraftsHost, 'accepts' | 'newBlobName'>,
+    ReuseHost {
+  save(file: SharedFile): void;
+  /** The state of the file with this id has changed. */
+  onChanged(id: string): void;
+  onDownloaded(id: string): void;
+  /** Replaces the file with this id if its original is lost. */
+  checkOriginal(id: string): Promise<void>;
+}
+
+interface PeerState {
+  readonly uploads: Map<FileConnection, Upload>;
+  readonly seeker: FileSeeker;
+  readonly requests: BlockRequests;
+}
+
+export class BlockExchange {
+  readonly sentDrafts: SentDrafts;
+  readonly receivedDrafts: ReceivedDrafts;
+  readonly #host: ExchangeHost;
+  readonly #registry: FileRegistry;
+  readonly #downloads = new DownloadQueue();
+  readonly #peers = new Map<Peer, PeerState>();
+  readonly #activity: TransferActivity;
+  readonly #handedOut: HandedOut;
+  readonly #reuse: BlockReuse;
+  readonly #paused: PausedFiles;
+  readonly #serving: ServingHost;
+  readonly #requests: Pick<DownloadHost, 'platform' | 'request' | 'cancel'>;
+
+  constructor(host: ExchangeHost) {
+    const { platform, accepts, newBlobName } = host;
+    this.#host = host;
+    this.#registry = host.registry;
+    this.#activity = new TransferActivity(platform.clock, host.onChanged);
+    this.#handedOut = new HandedOut(platform);
+    this.#serving = {
+      clock: platform.clock,
+      isConnected: (peer) => this.#peers.has(peer),
+      onUnreadable: (fileState) => this.#onUnreadable(fileState),
+      onSent: (fileState) => this.#activity.markActive(fileState),
+    };
+    this.#paused = new PausedFiles(platform.transferLimits, (denied) => {
+      for (const fileState of denied)
+        this.#ifStillHere(fileState.file, () => this.announce(fileState.file));
+      for (const peer of this.#peers.keys()) this.onBulkReady(peer);
+    });
+    this.#requests = {
+      platform,
+      request: (peer, block) => this.#peers.get(peer)?.requests.send(block),
+      cancel: (peer, transfer) => this.#peers.get(peer)?.requests.cancel(transfer),
+    };
+    this.sentDrafts = new SentDrafts(platform, () => this.#peers.keys());
+    this.#reuse = new BlockReuse(host);
+    const watchDraft = (peer: Peer, size: number) => this.#reuse.watchDraft(peer, size);
+    this.receivedDrafts = new ReceivedDrafts({
+      ...this.#requests,
+      accepts,
+      newBlobName,
+      watchDraft,
+    });
+  }
+
+  stop(): void {
+    this.#activity.stop();
+    this.#reuse.stop();
+    this.#paused.stop();
+    this.receivedDrafts.stop();
+    for (const download of this.#downloads.all()) download.stop();
+  }
+
+  addPeer(peer: Peer): void {
+    const hasEnoughDownloads = () => this.#downloads.countFrom(peer) >= FILES_SOUGHT_MAX;
+    const { clock, transferLimits } = this.#host.platform;
+    const seeker = new FileSeeker(clock, peer, hasEnoughDownloads);
+    const requests = new BlockRequests(peer, () => this.#downloads.pumpSoon(), transferLimits);
+    this.#peers.set(peer, { uploads: new Map(), seeker, requests });
+    seeker.add(this.#registry.sharedWith(peer));
+  }
+
+  removePeer(peer: Peer): void {
+    this.#peers.delete(peer);
+    this.#reuse.leafRequests.removePeer(peer);
+    this.receivedDrafts.discard(peer);
+    setNoRoom(this.#registry.sharedWith(peer), peer, false, this.#host);
+    for (const fileState of this.#registry.sharedWith(peer)) {
+      fileState.partlyOn.delete(peer.device);
+      if (this.#removeSource(fileState, peer)) this.#host.onChanged(fileState.file.id);
+    }
+    this.#downloads.pumpSoon();
+  }
+
+  /** False if the device was neither a source nor known to have the file. */
+  #removeSource(fileState: FileState, peer: Peer): boolean {
+    const wasHolder = fileState.connectedHolders.delete(peer);
+    if (fileState.download?.removePeer(peer) !== true) return wasHolder;
+    if (!fileState.download.hasSources) this.endDownload(fileState);
+    return true;
+  }
+
+  onBulkReady(peer: Peer): void {
+    this.onDrained(peer);
+    this.receivedDrafts.pump(peer);
+    this.#downloads.pumpSoon();
+  }
+
+  onDrained(peer: Peer): void {
+    for (const upload of this.#peers.get(peer)?.uploads.values() ?? []) upload.pump();
+  }
+
+  onExtraClosed(peer: Peer, connection: FileConnection): void {
+    const state = this.#peers.get(peer);
+    state?.uploads.delete(connection);
+    state?.requests.onClosed(connection);
+    this.onBulkReady(peer);
+  }
+
+  /** `via` is the connection on which the frame came. */
+  onFrame(peer: Peer, frame: ChannelFrame, via: FileConnection = peer): void {
+    const state = this.#peers.get(peer);
+    if (state === undefined) return;
+    switch (frame.type) {
+      case 'seek':
+        for (const root of frame.roots) this.#answerSeek(peer, root);
+        break;
+      case 'have':
+        for (const fileState of this.#registry.ofRoot(frame.root))
+          this.#onHave(peer, fileState, frame);
+        this.#downloads.pumpSoon();
+        break;
+      case 'noRoom':
+        setNoRoom(this.#registry.ofRoot(frame.root), peer, true, this.#host);
+        break;
+      case 'request':
+        this.#onRequest(peer, state, frame, via);
+        break;
+      case 'cancel':
+        state.uploads.get(via)?.cancel(frame.transfer);
+        break;
+      case 'proof':
+        state.requests.onProof(frame);
+        break;
+      case 'draft':
+        this.receivedDrafts.onDraft(peer, frame);
+        break;
+      case 'draftEnd':
+        this.receivedDrafts.onDraftEnd(peer, frame);
+        break;
+      default:
+        this.#reuse.leafRequests.onFrame(peer, frame);
+    }
+  }
+
+  onBulk(peer: Peer, bytes: Bytes): void {
+    this.#peers.get(peer)?.requests.onBulk(bytes);
+  }
+
+  /** Asks the devices of a pool for these files. */
+  seek(pool: string, files: readonly FileState[]): void {
+    for (const [peer, { seeker }] of this.#peers)
+      if (audiencesOf(peer).includes(pool)) seeker.add(files);
+  }
+
+  /** Tells the devices that may download the file which blocks are here. */
+  announce(file: SharedFile): void {
+    this.#tell(file, haveFrames(file));
+  }
+
+  announceDeletion(file: SharedFile): void {
+    this.#tell(file, [haveNothing(file.root)]);
+  }
+
+  endDownload(fileState: FileState): void {
+    if (fileState.download === undefined) return;
+    fileState.download.stop();
+    this.#downloads.remove(fileState.download);
+    fileState.download = undefined;
+  }
+
+  #tell({ servedPools }: SharedFile, frames: readonly ChannelFrame[]): void {
+    for (const peer of this.#peers.keys()) {
+      if (audienceAmong(servedPools, peer)) for (const frame of frames) peer.send(frame);
+    }
+  }
+
+  #answerSeek(peer: Peer, root: Bytes): void {
+    setNoRoom(this.#registry.ofRoot(root), peer, false, this.#host);
+    for (const { file } of this.#registry.ofRoot(root)) {
+      if (!audienceAmong(file.servedPools, peer)) continue;
+      this.#ifStillHere(file, () => {
+        for (const have of haveFrames(file)) peer.send(have);
+      });
+    }
+  }
+
+  /** The other device may delete its own copy when it hears that this one has the file. */
+  #ifStillHere(file: SharedFile, tell: () => void): void {
+    const tellIfSame = () => this.#registry.get(file.id)?.file === file && tell();
+    if (file.use.isLinked) this.#host.checkOriginal(file.id).then(tellIfSame, () => {});
+    else tellIfSame();
+  }
+
+  /** A device asks for no refused block again until it is told of the file anew. */
+  #onUnreadable(fileState: FileState): void {
+    const { file } = fileState;
+    this.#host.checkOriginal(file.id).catch(() => {});
+    if (fileState.isAnnouncing) return;
+    fileState.isAnnouncing = true;
+    this.#host.platform.clock.after(UNREADABLE_PAUSE_MS, () => {
+      fileState.isAnnouncing = false;
+      this.announce(fileState.file);
+    });
+  }
+
+  #onRequest(
+    peer: Peer,
+    { uploads }: PeerState,
+    { transfer, root, block, any }: Extract<ChannelFrame, { type: 'request' }>,
+    via: FileConnection,
+  ): void {
+    const fileState = this.#registry.toServe(peer, { root, block });
+    if (this.#paused.denies(peer, root, fileState)) return;
+    const instead = fileState && this.#handedOut.take(fileState.file, block, any === 1);
+    if (instead !== undefined) {
+      via.send({ type: 'proof', transfer, instead });
+      return;
+    }
+    const upload = uploads.get(via) ?? new Upload(via, this.#host.platform.transferLimits);
+    uploads.set(via, upload);
+    upload.request(
+      transfer,
+      fileState
+        ? servedBlock(this.#serving, peer, fileState, block)
+        : this.sentDrafts.toServe(peer, root, block),
+    );
+  }
+
+  #onHave(peer: Peer, fileState: FileState, frame: Extract<ChannelFrame, { type: 'have' }>): void {
+    const { file, completeOn, connectedHolders, reads } = fileState;
+    const pool = audienceAmong(fileState.pools, peer);
+    if (pool === undefined) return;
+    const all = frame.blocks >= file.blocks;
+    const shown = () =>
+      [completeOn.size, connectedHolders.size, fileState.download?.isQueued].join();
+    const before = shown();
+    if (all) {
+      completeOn.add(peer.device);
+      fileState.partlyOn.delete(peer.device);
+      if (!file.complete) connectedHolders.add(peer);
+    } else {
+      completeOn.delete(peer.device);
+      connectedHolders.delete(peer);
+      if (frame.blocks === 0) fileState.partlyOn.delete(peer.device);
+      else partialBlocksOf(peer, fileState)?.merge(frame.from, frame.bits);
+    }
+    if (frame.blocks === 0) this.#removeSource(fileState, peer);
+    else if (!file.complete && (file.wanted || !reads.isEmpty)) {
+      this.#download(fileState).addBlocksOf(peer, all, frame.from, frame.bits);
+      // Somebody waits, so the queue does not apply.
+      if (!reads.isEmpty) fileState.download?.pump();
+    } else if (file.complete && all && !audienceAmong(file.servedPools, peer)) {
+      this.#fetchSample(fileState, peer, pool);
+    }
+    tellIfNoRoom(fileState, [peer]);
+    if (before !== shown()) this.#host.onChanged(file.id);
+  }
+
+  #fetchSample(fileState: FileState, peer: Peer, pool: string): void {
+    const { file } = fileState;
+    this.endDownload(fileState);
+    const download = this.#startDownload(fileState, sampleOf(file), 0, {
+      onComplete: () => {
+        this.endDownload(fileState);
+        file.servedPools.add(pool);
+        this.announce(file);
+        this.#host.save(file);
+      },
+    });
+    download.addBlocksOf(peer, true, 0, new Uint8Array(0));
+  }
+
+  #download(fileState: FileState): Download {
+    if (fileState.download !== undefined) return fileState.download;
+    const { file, reads } = fileState;
+    // With one source, the order does not matter. With several, a random start lets devices exchange blocks.
+    const [a = 0, b = 0, c = 0] = this.#host.platform.random.bytes(3);
+    const start = this.#peers.size > 1 ? a * 65_536 + b * 256 + c : 0;
+    const moved = { sinceMs: this.#now(), bytes: 0 };
+    fileState.moved = moved;
+    /** The blocks that were announced, and to how many pools. */
+    let told = { bits: new Uint8Array(0), pools: -1 };
+    const announce = () => {
+      const pools = file.servedPools.size;
+      if (told.pools !== pools) told = { bits: new Uint8Array(file.held.bits.length), pools };
+      if (fileState.file === file) this.#tell(file, newHaveFrames(file, told.bits));
+    };
+    return this.#startDownload(fileState, file, start, {
+      // No other block is written before the blocks of a draft are proven.
+      urgentBlocks: () => (file.draft === undefined ? reads.blocks() : [file.draft.leaves.length]),
+      wantsAll: () => file.wanted && file.draft === undefined,
+      hasOthers: () => this.#peers.size > 1,
+      onBlock: (from, bytes) => {
+        const pool = audienceAmong(fileState.pools, from);
+        if (pool !== undefined) file.servedPools.add(pool);
+        file.users.add(from.user);
+        file.countPath(from, bytes);
+        moved.bytes += bytes;
+        this.#onProgress(fileState, announce);
+      },
+      onComplete: () => {
+        if (this.#registry.get(file.id)?.file === file) this.#onComplete(fileState);
+      },
+      onFailed: (download) => {
+        this.#downloads.remove(download);
+        reads.cancel();
+        tellIfNoRoom(fileState, this.#peers.keys());
+        this.#host.onChanged(file.id);
+      },
+    });
+  }
+
+  #startDownload(
+    fileState: FileState,
+    target: Download['file'],
+    start: number,
+    host: Partial<DownloadHost>,
+  ): Download {
+    fileState.download = new Download(target, start, {
+      ...host,
+      ...this.#requests,
+      request: (peer, block) => {
+        this.#activity.markActive(fileState);
+        this.#reuse.onRequest(fileState, block);
+        return this.#requests.request(peer, block);
+      },
+    });
+    this.#downloads.add(fileState.download);
+    return fileState.download;
+  }
+
+  #onProgress(fileState: FileState, announce: () => void): void {
+    this.#downloads.pumpSoon();
+    this.#registry.awaited.update(fileState);
+    fileState.reads.update(fileState.file.held);
+    reportProgress(this.#host.platform.clock, fileState, {
+      save: () => this.#host.save(fileState.file),
+      announce: this.#peers.size > 1 ? announce : undefined,
+    });
+  }
+
+  #onComplete(fileState: FileState): void {
+    const { file } = fileState;
+    this.endDownload(fileState);
+    fileState.connectedHolders.clear();
+    // Reads may have completed it. Only a file that this device offered is complete without being wanted.
+    file.wanted = true;
+    if (file.use.usedMs > 0) file.use.usedMs = this.#now();
+    this.#host.onChanged(file.id);
+    this.#host.onDownloaded(file.id);
+    fileState.moved = undefined;
+    this.announce(file);
+    this.#host.save(file);
+  }
+
+  #now(): number {
+    return this.#host.platform.clock.nowMs();
+  }
+}

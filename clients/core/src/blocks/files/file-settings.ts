@@ -1,0 +1,81 @@
+// This device's settings for files, and what follows from them: which files come without a question.
+
+import { array, decodeCbor, encodeCbor, map, oneOf, text, tuple, uint } from '@rockpool/protocol';
+import type { Platform } from '../../base/ports.ts';
+import { rowKeys } from '../../base/store/row-keys.ts';
+import type { RowWriter } from '../../base/store/row-writer.ts';
+import type { FileSettings } from '../../features/files/api.ts';
+import {
+  AUTO_DOWNLOAD_BYTES_MAX,
+  CACHE_BYTES,
+  METERED_AUTO_DOWNLOAD_BYTES_MAX,
+  PHONE_AUTO_DOWNLOAD_BYTES_MAX,
+  PHONE_CACHE_BYTES,
+} from '../../limits.ts';
+
+const POOLS_MAX = 1024;
+const ROW_BYTES_MAX = 128 * 1024;
+const rowShape = map({
+  v: oneOf(1),
+  cacheBytes: uint(),
+  askAboveBytes: uint(),
+  askAboveMeteredBytes: uint(),
+  pools: array(tuple(text(64), uint()), POOLS_MAX),
+});
+
+/** Whether a computer with the default settings downloads a file of this size without a request. */
+export function isAutoDownloaded(size: number): boolean {
+  return size <= AUTO_DOWNLOAD_BYTES_MAX;
+}
+
+export interface FileSettingsHost {
+  readonly platform: Platform;
+  readonly writer: RowWriter;
+  /** Whether only this person's devices are in the pool (hex). */
+  isOwnPool(pool: string): boolean;
+}
+
+export class StoredFileSettings {
+  current: FileSettings;
+  readonly #host: FileSettingsHost;
+
+  constructor(host: FileSettingsHost) {
+    const isPhone = host.platform.deviceKind === 'phone';
+    // Programs rely on an agent's downloads on any network, and no command changes this limit.
+    const isAgent = ['desktop', 'anchor'].includes(host.platform.deviceKind);
+    this.#host = host;
+    this.current = {
+      cacheBytes: isPhone ? PHONE_CACHE_BYTES : CACHE_BYTES,
+      askAboveBytes: isPhone ? PHONE_AUTO_DOWNLOAD_BYTES_MAX : AUTO_DOWNLOAD_BYTES_MAX,
+      askAboveMeteredBytes: isAgent ? Number.MAX_SAFE_INTEGER : METERED_AUTO_DOWNLOAD_BYTES_MAX,
+      askAboveBytesByPool: {},
+    };
+  }
+
+  async load(): Promise<void> {
+    const row = await this.#host.platform.store.get(rowKeys.fileSettings);
+    const decoded = row && decodeCbor(row, rowShape, ROW_BYTES_MAX);
+    if (!decoded?.ok) return;
+    const { v: _, pools, ...limits } = decoded.value;
+    this.current = { ...limits, askAboveBytesByPool: Object.fromEntries(pools) };
+  }
+
+  /** False if a size is no whole number from 0 on. */
+  async change(changes: Partial<FileSettings>): Promise<boolean> {
+    const settings = { ...this.current, ...changes };
+    const { askAboveBytesByPool, ...limits } = settings;
+    const row = { v: 1, ...limits, pools: Object.entries(askAboveBytesByPool) };
+    if (rowShape(row) !== undefined) return false;
+    await this.#host.writer.put(rowKeys.fileSettings, encodeCbor(row));
+    this.current = settings;
+    return true;
+  }
+
+  /** [FILE-13] Whether a file of this size in this pool (hex) is downloaded without a request. */
+  comesByItself(pool: string, size: number): boolean {
+    const { cacheBytes, askAboveBytes, askAboveMeteredBytes, askAboveBytesByPool } = this.current;
+    if (this.#host.isOwnPool(pool)) return true;
+    if (size > askAboveMeteredBytes && this.#host.platform.network.isMetered?.()) return false;
+    return size <= Math.min(cacheBytes, askAboveBytesByPool[pool] ?? askAboveBytes);
+  }
+}

@@ -1,0 +1,40 @@
+// [FILE-14] The blocks of a complete file that devices have lately asked for. The receivers do not know what the others have
+// requested, so only the source can see to it that its upload carries each block once.
+
+import type { Platform } from '../../base/ports.ts';
+import { HANDED_OUT_KEPT_MS } from '../../limits.ts';
+import { Bitfield } from './bitfield.ts';
+import type { SharedFile } from './shared-file.ts';
+
+export class HandedOut {
+  readonly #platform: Pick<Platform, 'clock' | 'random'>;
+  readonly #files = new WeakMap<SharedFile, { readonly blocks: Bitfield; usedMs: number }>();
+
+  constructor(platform: Pick<Platform, 'clock' | 'random'>) {
+    this.#platform = platform;
+  }
+
+  /** Notes a request. If any block will do and this one was handed out, returns one that was not, and notes that too. */
+  take(file: SharedFile, block: number, isAnyWelcome: boolean): number | undefined {
+    if (!file.complete || file.blocks < 2) return undefined;
+    const blocks = this.#blocksOf(file);
+    if (blocks.set(block) || !isAnyWelcome || blocks.full) return undefined;
+    // The receiver goes on from there, so each should get a place of its own.
+    const [a = 0, b = 0, c = 0] = this.#platform.random.bytes(3);
+    let other = (a * 65_536 + b * 256 + c) % file.blocks;
+    while (!blocks.set(other)) {
+      const isByteFull = other % 8 === 0 && blocks.bits[other / 8] === 255;
+      other = (other + (isByteFull ? 8 : 1)) % file.blocks;
+    }
+    return other;
+  }
+
+  #blocksOf(file: SharedFile): Bitfield {
+    const nowMs = this.#platform.clock.nowMs();
+    const known = this.#files.get(file);
+    const isRecent = known !== undefined && nowMs - known.usedMs < HANDED_OUT_KEPT_MS;
+    const blocks = isRecent ? known.blocks : new Bitfield(file.blocks);
+    this.#files.set(file, { blocks, usedMs: nowMs });
+    return blocks;
+  }
+}

@@ -1,0 +1,30 @@
+// [FILE-18] A device that has too little free space for a file says so, and the sender need not wait without knowing why.
+
+import { knows } from '../../net/mesh/levels.ts';
+import type { Peer } from '../../net/mesh/peer.ts';
+import { audienceAmong } from './audience.ts';
+import { type FileState, lacksRoom } from './file-state.ts';
+
+/** Tells those of these devices that have the whole file. */
+export function tellIfNoRoom(fileState: FileState, peers: Iterable<Peer>): void {
+  if (!lacksRoom(fileState)) return;
+  for (const peer of peers) {
+    if (knows(peer, 'noRoom') && fileState.connectedHolders.has(peer))
+      peer.send({ type: 'noRoom', root: fileState.file.root });
+  }
+}
+
+/** Records whether the device has said that it lacks room for these files. */
+export function setNoRoom(
+  files: Iterable<FileState>,
+  peer: Peer,
+  isLacking: boolean,
+  host: { onChanged(id: string): void },
+): void {
+  for (const { file, pools, withoutRoom } of files) {
+    if (withoutRoom.has(peer) === isLacking || !audienceAmong(pools, peer)) continue;
+    if (isLacking) withoutRoom.add(peer);
+    else withoutRoom.delete(peer);
+    host.onChanged(file.id);
+  }
+}

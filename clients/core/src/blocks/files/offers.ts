@@ -1,0 +1,147 @@
+// Decides which offered files are downloaded automatically: those that the settings allow, if there is enough free
+// space. Others wait for a request.
+
+import { type Bytes, toHex } from '@rockpool/protocol';
+import type { Platform } from '../../base/ports.ts';
+import { FREE_BYTES_RESERVED, SMALL_FILE_BYTES_MAX } from '../../limits.ts';
+import type { FileRegistry } from './file-registry.ts';
+import type { StoredFileSettings } from './file-settings.ts';
+import type { FileState } from './file-state.ts';
+import { noteOffer } from './file-use.ts';
+import type { DraftGrowth, ReceivedDrafts } from './received-drafts.ts';
+import { type FileStores, fileId, SharedFile } from './shared-file.ts';
+
+export interface Offer {
+  /** The pool, or a smaller audience in it. */
+  readonly audience: string;
+  readonly root: Bytes;
+  readonly size: number;
+  /** The pool whose settings say whether the file comes by itself. Without it, only a request downloads the file. */
+  readonly automaticIn?: string;
+  /** The time of its message. */
+  readonly offeredMs?: number;
+}
+
+export interface OffersHost {
+  readonly platform: Platform;
+  readonly stores: FileStores;
+  readonly registry: FileRegistry;
+  readonly settings: StoredFileSettings;
+  readonly drafts: ReceivedDrafts;
+  /** Resolves when the stored files are known. */
+  load(): Promise<void>;
+  /** Files were offered in a pool, so its devices can be asked for them. */
+  onOffered(pool: string, files: readonly FileState[]): void;
+  /** Whether only this person's devices are in the pool (hex). */
+  isOwnPool(pool: string): boolean;
+  /** A file is complete in a further pool without a download. */
+  onServed(fileState: FileState): void;
+}
+
+export class Offers {
+  readonly #host: OffersHost;
+  /** Offers that are not processed yet. */
+  #pending: Offer[] = [];
+  #processing: Promise<void> | undefined;
+
+  constructor(host: OffersHost) {
+    this.#host = host;
+  }
+
+  /** Adds an offer. Resolves once it is processed, together with others that arrive meanwhile. */
+  add(offer: Offer): Promise<void> {
+    this.#pending.push(offer);
+    // Engine.start reports a store that cannot be read.
+    this.#processing ??= this.#process().catch(() => {});
+    return this.#processing;
+  }
+
+  /** Resolves once the offers so far are processed. */
+  async settled(): Promise<void> {
+    await this.#processing;
+  }
+
+  /** Adds the file to the registry. Undefined if too many sizes are claimed for this root. */
+  register({ audience: pool, root, size }: Offer): FileState | undefined {
+    const { registry } = this.#host;
+    const fileState = registry.get(fileId(root, size)) ?? registry.add(this.#newFile(root, size));
+    if (fileState === undefined) return undefined;
+    registry.addToPool(fileState, pool);
+    // [FILE-5] An empty file is no secret, and nothing is from the person's own devices.
+    const { file } = fileState;
+    const isServed = size === 0 || (file.complete && this.#host.isOwnPool(pool));
+    if (isServed && !file.servedPools.has(pool)) {
+      file.servedPools.add(pool);
+      this.#host.onServed(fileState);
+    }
+    return fileState;
+  }
+
+  #newFile(root: Bytes, size: number): SharedFile {
+    const { stores, drafts } = this.#host;
+    const draft = drafts.take(fileId(root, size));
+    const file = new SharedFile(root, size, draft?.blob ?? this.newBlobName(), stores);
+    file.draft = draft;
+    return file;
+  }
+
+  /** A file of the same size that is here is most likely the same one, which need not come again. */
+  async acceptsDraft(pool: string, { size, addedBytes, isStream }: DraftGrowth): Promise<boolean> {
+    const { platform, registry, settings } = this.#host;
+    if (platform.fetchesOnRequest || !settings.comesByItself(pool, size)) return false;
+    if (!this.#fitsCache(pool, size)) return false;
+    if (!isStream) for (const { file } of registry.all()) if (file.size === size) return false;
+    return addedBytes <= (await this.#freeBytesLeft());
+  }
+
+  newBlobName(): string {
+    return toHex(this.#host.platform.random.bytes(16));
+  }
+
+  async #process(): Promise<void> {
+    const { platform, registry, settings, load, onOffered } = this.#host;
+    await load();
+    let freeBytes = await this.#freeBytesLeft();
+    const offers = this.#pending;
+    this.#pending = [];
+    this.#processing = undefined;
+    const byPool = new Map<string, FileState[]>();
+    for (const offer of offers) {
+      const { audience: pool, root, size, automaticIn } = offer;
+      if (platform.fetchesOnRequest && registry.get(fileId(root, size)) === undefined) continue;
+      const fileState = this.register(offer);
+      if (fileState === undefined) continue;
+      const { file } = fileState;
+      const inPool = byPool.get(pool) ?? [];
+      inPool.push(fileState);
+      byPool.set(pool, inPool);
+      if (automaticIn !== undefined) noteOffer(file.use, offer.offeredMs ?? 0);
+      if (file.complete || registry.awaited.has(fileState)) continue;
+      const missing = size - file.bytesStored;
+      if (automaticIn !== undefined && !platform.fetchesOnRequest && !file.use.isDeclined) {
+        const comes = this.#fitsCache(pool, missing) && settings.comesByItself(automaticIn, size);
+        file.wanted ||= comes && missing <= freeBytes;
+        fileState.wasTooLargeForDisk = comes && !file.wanted;
+      }
+      if (!file.wanted) continue;
+      registry.awaited.update(fileState);
+      freeBytes -= missing;
+    }
+    for (const [pool, files] of byPool) onOffered(pool, files);
+  }
+
+  /** More than the cache holds would only be deleted again. But large files that never arrive must not hold up a photo. */
+  #fitsCache(pool: string, bytes: number): boolean {
+    const { registry, settings, isOwnPool } = this.#host;
+    if (bytes <= SMALL_FILE_BYTES_MAX || isOwnPool(pool)) return true;
+    return registry.awaited.bytes + bytes <= settings.current.cacheBytes;
+  }
+
+  /** Free space for further automatic downloads, after those that are pending. */
+  async #freeBytesLeft(): Promise<number> {
+    const freeBytes = await this.#host.platform.blobs.room().catch(() => undefined);
+    const { registry, drafts } = this.#host;
+    const pending = registry.awaited.bytes + drafts.bytes;
+    return (freeBytes ?? Number.POSITIVE_INFINITY) - FREE_BYTES_RESERVED - pending;
+  }
+}

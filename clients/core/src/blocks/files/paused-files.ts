@@ -1,0 +1,33 @@
+// While the person's limits pause all transfers, this device tells whoever asks for a block that it has none. So the other device
+// turns to other sources, and holds no silence against this one.
+
+import type { Bytes } from '@rockpool/protocol';
+import type { TransferLimitPort } from '../../base/ports.ts';
+import type { Peer } from '../../net/mesh/peer.ts';
+import type { FileState } from './file-state.ts';
+import { haveNothing } from './have-frames.ts';
+
+export class PausedFiles {
+  readonly stop: () => void;
+  readonly #limits: TransferLimitPort | undefined;
+  readonly #denied = new Set<FileState>();
+
+  /** `onReady` is called when transfers may go on, with the files that must be announced again. */
+  constructor(limits: TransferLimitPort | undefined, onReady: (denied: FileState[]) => void) {
+    this.#limits = limits;
+    const unwatch = limits?.watch(() => {
+      const denied = [...this.#denied];
+      this.#denied.clear();
+      onReady(denied);
+    });
+    this.stop = () => unwatch?.();
+  }
+
+  /** True if the request is answered. */
+  denies(peer: Peer, root: Bytes, fileState: FileState | undefined): boolean {
+    if (!this.#limits?.isPaused || fileState === undefined) return false;
+    this.#denied.add(fileState);
+    peer.send(haveNothing(root));
+    return true;
+  }
+}

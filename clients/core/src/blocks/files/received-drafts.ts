@@ -1,0 +1,189 @@
+// [FILE-10] Downloads the first blocks of a file while its sender still hashes it. Nobody sees these blocks, and no row names
+// them, until the signed offer proves them.
+
+import {
+  BLOCK_BYTES,
+  type Bytes,
+  blockCount,
+  type ChannelFrame,
+  equalBytes,
+} from '@rockpool/protocol';
+import type { Platform } from '../../base/ports.ts';
+import { DRAFT_BLOCKS_MAX, DRAFT_BYTES_MIN, DRAFT_WAIT_MS } from '../../limits.ts';
+import type { Peer } from '../../net/mesh/peer.ts';
+import { Bitfield } from './bitfield.ts';
+import { Download, type DownloadHost } from './download.ts';
+import type { DraftBlocks } from './draft-blocks.ts';
+import { fileId } from './shared-file.ts';
+
+type Frame<T> = Extract<ChannelFrame, { type: T }>;
+
+export interface DraftGrowth {
+  /** Of the file, or of what was read of a stream so far. */
+  readonly size: number;
+  /** The part of `size` that was not accepted before. */
+  readonly addedBytes: number;
+  readonly isStream: boolean;
+}
+
+export interface ReceivedDraftsHost extends Pick<DownloadHost, 'request' | 'cancel'> {
+  readonly platform: Platform;
+  newBlobName(): string;
+  /** Whether a file of this size from this device would come without a request. */
+  accepts(peer: Peer, growth: DraftGrowth): Promise<boolean>;
+  /** Returns a function that takes the leaves of a new draft, and says whether enough of its blocks are here already. */
+  watchDraft(peer: Peer, size: number): (leaves: Bytes) => Promise<boolean>;
+}
+
+interface Draft {
+  readonly id: Bytes;
+  /** A stream has none. */
+  readonly size: number | undefined;
+  readonly blob: string;
+  readonly leaves: Bytes[];
+  /** The number of blocks that the sender has read. */
+  readyBlocks: number;
+  /** Nothing beyond is requested. */
+  acceptedBytes: number;
+  /** A refused draft is remembered until its end, so that it does not begin again. */
+  state: 'open' | 'checking' | 'refused';
+  /** Undefined unless the draft is accepted. */
+  download?: Download | undefined;
+  isKnown?: (leaves: Bytes) => Promise<boolean>;
+  /** Set once the sender has named the root. */
+  ended?: { readonly file: string; readonly blocks: number; cancelTimer(): void };
+}
+
+export class ReceivedDrafts {
+  readonly #host: ReceivedDraftsHost;
+  /** A device has one draft at most. */
+  readonly #drafts = new Map<Peer, Draft>();
+
+  constructor(host: ReceivedDraftsHost) {
+    this.#host = host;
+  }
+
+  /** What the drafts that are being downloaded may still add to the store. */
+  get bytes(): number {
+    let bytes = 0;
+    for (const { download, ended, acceptedBytes } of this.#drafts.values())
+      if (download && !ended) bytes += acceptedBytes - download.file.held.count * BLOCK_BYTES;
+    return bytes;
+  }
+
+  onDraft(peer: Peer, { id, size, blocks, leaves }: Frame<'draft'>): void {
+    if (this.#drafts.get(peer)?.ended !== undefined) this.discard(peer);
+    let draft = this.#drafts.get(peer);
+    if (draft === undefined) {
+      const blob = this.#host.newBlobName();
+      draft = { id, size, blob, leaves: [], readyBlocks: 0, acceptedBytes: 0, state: 'open' };
+      this.#drafts.set(peer, draft);
+    }
+    if (!equalBytes(draft.id, id)) return;
+    draft.readyBlocks = Math.max(draft.readyBlocks, blocks);
+    void this.#acceptGrowth(peer, draft);
+    if (leaves !== undefined) void this.#stopIfKnown(peer, draft, leaves);
+    this.pump(peer);
+  }
+
+  /** [FILE-17] After the offer, the blocks that are here can be proven and copied. */
+  async #stopIfKnown(peer: Peer, draft: Draft, leaves: Bytes): Promise<void> {
+    draft.isKnown ??= this.#host.watchDraft(peer, draft.size ?? DRAFT_BYTES_MIN);
+    if (await draft.isKnown(leaves)) draft.download?.stop();
+  }
+
+  onDraftEnd(peer: Peer, { id, file }: Frame<'draftEnd'>): void {
+    const draft = this.#drafts.get(peer);
+    if (draft === undefined || draft.ended !== undefined || !equalBytes(draft.id, id)) return;
+    // The content of a smaller file would end with bytes that nothing proves.
+    if (file === undefined || draft.download === undefined || file.size < draft.acceptedBytes) {
+      this.discard(peer);
+      return;
+    }
+    draft.download.stop();
+    // The last block is fetched with its proof, so that there always is one that proves the others.
+    let blocks = 0;
+    while (draft.download.file.held.has(blocks) && blocks < blockCount(file.size) - 1) blocks++;
+    const cancelTimer = this.#host.platform.clock.after(DRAFT_WAIT_MS, () => this.discard(peer));
+    draft.ended = { file: fileId(file.root, file.size), blocks, cancelTimer };
+  }
+
+  /** Hands over the draft of the file with this id. The caller owns its content from then on. */
+  take(file: string): DraftBlocks | undefined {
+    for (const [peer, { ended, download, blob, leaves }] of this.#drafts) {
+      if (ended?.file !== file || download === undefined) continue;
+      ended.cancelTimer();
+      this.#drafts.delete(peer);
+      return { blob, leaves: leaves.slice(0, ended.blocks), written: download.written() };
+    }
+    return undefined;
+  }
+
+  discard(peer: Peer): void {
+    const draft = this.#drafts.get(peer);
+    this.#drafts.delete(peer);
+    if (draft !== undefined) this.#refuse(draft);
+  }
+
+  stop(): void {
+    for (const peer of [...this.#drafts.keys()]) this.discard(peer);
+  }
+
+  pump(peer: Peer): void {
+    const { download, readyBlocks = 0, acceptedBytes = 0 } = this.#drafts.get(peer) ?? {};
+    if (download === undefined) return;
+    const acceptedBlocks = Math.floor(acceptedBytes / BLOCK_BYTES);
+    const ready = new Bitfield(Math.min(readyBlocks, acceptedBlocks, DRAFT_BLOCKS_MAX));
+    ready.fill();
+    download.addBlocksOf(peer, false, 0, ready.bits);
+    download.pump();
+  }
+
+  /** What cannot be deleted now is deleted at the next start. */
+  #refuse(draft: Draft): void {
+    const { download, ended, blob } = draft;
+    draft.state = 'refused';
+    draft.download = undefined;
+    ended?.cancelTimer();
+    download?.stop();
+    download
+      ?.written()
+      .then(() => this.#host.platform.blobs.remove(blob))
+      .catch(() => {});
+  }
+
+  /** A file is checked against this device's limits once, and a stream whenever it has grown. */
+  async #acceptGrowth(peer: Peer, draft: Draft): Promise<void> {
+    while (draft.state === 'open') {
+      const size = draft.size ?? draft.readyBlocks * BLOCK_BYTES;
+      const addedBytes = size - draft.acceptedBytes;
+      if (addedBytes <= 0) return;
+      draft.state = 'checking';
+      const isStream = draft.size === undefined;
+      const isAccepted = await this.#host.accepts(peer, { size, addedBytes, isStream });
+      if (this.#drafts.get(peer) !== draft || draft.ended !== undefined) return;
+      if (!isAccepted) return this.#refuse(draft);
+      draft.state = 'open';
+      draft.acceptedBytes = size;
+      draft.download ??= this.#newDownload(draft);
+      this.pump(peer);
+    }
+  }
+
+  #newDownload({ id, size = DRAFT_BLOCKS_MAX * BLOCK_BYTES, blob, leaves }: Draft): Download {
+    const { platform, request, cancel } = this.#host;
+    const blocks = Math.min(blockCount(size), DRAFT_BLOCKS_MAX);
+    const target = {
+      root: id,
+      size,
+      blocks,
+      held: new Bitfield(blocks),
+      verifyLeaf: async (block: number, leaf: Bytes) => {
+        leaves[block] = leaf;
+        return true;
+      },
+      write: (block: number, data: Bytes) => platform.blobs.write(blob, block * BLOCK_BYTES, data),
+    };
+    return new Download(target, 0, { platform, request, cancel });
+  }
+}

@@ -1,0 +1,36 @@
+// Saves and announces which blocks of an incomplete file are here, each at most once in a while.
+
+import type { Clock } from '../../base/ports.ts';
+import { BITFIELD_SAVE_MS, HAVE_BYTES_PER_UPDATE, HAVE_UPDATE_MS } from '../../limits.ts';
+import type { FileState } from './file-state.ts';
+
+interface Reports {
+  save(): void;
+  /** Undefined if no other device could use the blocks. */
+  readonly announce: (() => void) | undefined;
+}
+
+/** To be called after each new block. */
+export function reportProgress(clock: Clock, fileState: FileState, reports: Reports): void {
+  const { save, announce } = reports;
+  if (fileState.file.complete) return;
+  // A file that is not wanted any more may be deleted by then.
+  const isLoading = () =>
+    (fileState.file.wanted || fileState.download !== undefined) && !fileState.file.complete;
+  if (!fileState.isSaving) {
+    fileState.isSaving = true;
+    clock.after(BITFIELD_SAVE_MS, () => {
+      fileState.isSaving = false;
+      if (isLoading()) save();
+    });
+  }
+  if (!fileState.isAnnouncing && announce !== undefined) {
+    fileState.isAnnouncing = true;
+    // Block lists of large files are large, so compare them less often to keep the work constant.
+    const share = Math.max(1, fileState.file.held.bits.length / HAVE_BYTES_PER_UPDATE);
+    clock.after(HAVE_UPDATE_MS * share, () => {
+      fileState.isAnnouncing = false;
+      if (isLoading()) announce();
+    });
+  }
+}

@@ -1,0 +1,54 @@
+// Asks one device which blocks of the pool's files it has: one page of files at a time, and the next page
+// only when few downloads are left. This bounds memory and traffic in pools of any size.
+
+import type { Clock } from '../../base/ports.ts';
+import { FILES_SOUGHT_MAX, SEEK_PAUSE_MS } from '../../limits.ts';
+import type { Peer } from '../../net/mesh/peer.ts';
+import type { FileState } from './file-state.ts';
+
+export class FileSeeker {
+  readonly #clock: Clock;
+  readonly #peer: Peer;
+  readonly #hasEnoughDownloads: () => boolean;
+  /** Files that are missing here are asked for first; for complete ones only the number of copies matters. */
+  readonly #missing: FileState[] = [];
+  readonly #complete: FileState[] = [];
+  #pausing = false;
+
+  /** `hasEnoughDownloads`: whether this device already provides enough downloads. */
+  constructor(clock: Clock, peer: Peer, hasEnoughDownloads: () => boolean) {
+    this.#clock = clock;
+    this.#peer = peer;
+    this.#hasEnoughDownloads = hasEnoughDownloads;
+  }
+
+  /** Adds files, which are asked for before those added earlier. */
+  add(files: readonly FileState[]): void {
+    for (const fileState of files.toReversed()) {
+      (fileState.file.complete ? this.#complete : this.#missing).push(fileState);
+    }
+    if (!this.#pausing) this.#sendPage();
+  }
+
+  #sendPage(): void {
+    if (this.#missing.length + this.#complete.length === 0) return;
+    const roots = this.#hasEnoughDownloads() ? [] : this.#takePage();
+    if (roots.length > 0 && !this.#peer.send({ type: 'seek', roots })) return;
+    this.#pausing = true;
+    this.#clock.after(SEEK_PAUSE_MS, () => {
+      this.#pausing = false;
+      this.#sendPage();
+    });
+  }
+
+  #takePage() {
+    const roots: Uint8Array[] = [];
+    while (roots.length < FILES_SOUGHT_MAX) {
+      const next = this.#missing.pop() ?? this.#complete.pop();
+      if (next === undefined) break;
+      const { file, completeOn } = next;
+      if (!file.complete || !completeOn.has(this.#peer.device)) roots.push(file.root);
+    }
+    return roots;
+  }
+}

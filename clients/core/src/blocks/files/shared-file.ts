@@ -1,0 +1,305 @@
+// One file as this device stores it, completely or in part, with the rows that persist it. A block's bit is
+// set only after the block was verified and written.
+
+import {
+  array,
+  BLOCK_BYTES,
+  type Bytes,
+  blockCount,
+  blockLength,
+  bytes,
+  bytesUpTo,
+  decodeCbor,
+  encodeCbor,
+  FILE_BYTES_MAX,
+  fromHex,
+  LEAVES_PER_FRAME_MAX,
+  map,
+  oneOf,
+  text,
+  toHex,
+  uint,
+} from '@rockpool/protocol';
+import type { BlobPort, StorePort } from '../../base/ports.ts';
+import { rowKeys } from '../../base/store/row-keys.ts';
+import type { RowWriter } from '../../base/store/row-writer.ts';
+import { Bitfield } from './bitfield.ts';
+import { type DraftBlocks, draftProofs } from './draft-blocks.ts';
+import { decodeFileUse, encodeFileUse, newFileUse } from './file-use.ts';
+import { readFirstVersionHashes } from './first-version-hashes.ts';
+import type { HashPages } from './hash-pages.ts';
+import { HashTree } from './hash-tree.ts';
+import { type ProofVerifier, proofVerifier } from './proof-verifier.ts';
+
+const USERS_STORED_MAX = 32;
+const POOLS_STORED_MAX = 64;
+const flag = oneOf(0, 1);
+const rowShape = map({
+  v: oneOf(1),
+  size: uint(FILE_BYTES_MAX),
+  blob: text(64),
+  bits: bytesUpTo(FILE_BYTES_MAX / BLOCK_BYTES / 8),
+  /** Users whose devices sent the file here, or received it if it was offered here. */
+  users: array(bytes(32), USERS_STORED_MAX),
+  /** Pools whose devices may download the file from here. */
+  pools: array(bytes(32), POOLS_STORED_MAX),
+  /** Number of rows with hashes in the first version's format; see first-version-hashes.ts. */
+  parts: uint(),
+  wanted: flag,
+  throughServer: uint(),
+});
+const ROW_BYTES_MAX = 1024 * 1024;
+
+/** Where files are stored. */
+export interface FileStores {
+  readonly store: StorePort;
+  readonly writer: RowWriter;
+  readonly blobs: BlobPort;
+  readonly pages: HashPages;
+}
+
+/** The id includes the size, because the root hash does not determine it and an offer may claim any size. */
+export function fileId(root: Bytes, size: number): string {
+  return `${toHex(root)}/${size}`;
+}
+
+export class SharedFile {
+  readonly root: Bytes;
+  readonly id: string;
+  readonly size: number;
+  readonly blocks: number;
+  readonly blob: string;
+  readonly held: Bitfield;
+  /** The file was requested, or is downloaded automatically. */
+  wanted = false;
+  use = newFileUse();
+  /** Blocks that are written but not proven. The block after them proves them. */
+  draft: DraftBlocks | undefined;
+  bytesThroughServer = 0;
+  /** Users (hex) whose devices sent the file here, or received it if it was offered here. */
+  readonly users = new Set<string>();
+  /**
+   * Pools (hex) whose devices may download the file from here: those in which this device offered it or
+   * received verified blocks of it. An offer of the same root in another pool gives no access.
+   */
+  readonly servedPools = new Set<string>();
+  readonly #stores: FileStores;
+  readonly #hashes: HashTree;
+  #verify: ProofVerifier | undefined;
+  #saving: Promise<void> = Promise.resolve();
+  /**
+   * Resolves when the hashes have the current format. Undefined until their conversion from the first version's format
+   * has started.
+   */
+  #hashesMigrated: Promise<void> | undefined = Promise.resolve();
+
+  constructor(root: Bytes, size: number, blob: string, stores: FileStores) {
+    this.root = root;
+    this.id = fileId(root, size);
+    this.size = size;
+    this.blob = blob;
+    this.blocks = blockCount(size);
+    this.held = new Bitfield(this.blocks);
+    this.#stores = stores;
+    this.#hashes = new HashTree(stores.pages, blob, this.blocks);
+  }
+
+  get complete(): boolean {
+    return this.held.full;
+  }
+
+  /** The original was moved, changed or deleted. Nothing may be written to this file. */
+  get isLost(): boolean {
+    return this.use.isLinked && !this.complete;
+  }
+
+  get bytesHeld(): number {
+    const last = this.blocks - 1;
+    if (last < 0 || !this.held.has(last)) return this.held.count * BLOCK_BYTES;
+    return (this.held.count - 1) * BLOCK_BYTES + blockLength(this.size, last);
+  }
+
+  /** What it takes in this device's store. */
+  get bytesStored(): number {
+    if (this.use.isLinked) return 0;
+    return Math.max(this.bytesHeld, (this.draft?.leaves.length ?? 0) * BLOCK_BYTES);
+  }
+
+  /** Sibling hashes of a block; undefined if they are unknown. */
+  async proof(block: number): Promise<readonly Bytes[] | undefined> {
+    await this.#migrateHashes();
+    return this.#hashes.proof(block);
+  }
+
+  /** The leaves of one frame, concatenated. The file must be complete, and have several blocks. */
+  async leaves(from: number): Promise<Bytes> {
+    await this.#migrateHashes();
+    return this.#hashes.leaves(from, LEAVES_PER_FRAME_MAX);
+  }
+
+  /** Verifies the leaf hash of a block. If it is valid, stores it with its proof, to prove the block to others. */
+  async verifyLeaf(block: number, leaf: Bytes, proof: readonly Bytes[]): Promise<boolean> {
+    this.#verify ??= proofVerifier(this.root, this.blocks);
+    if (!this.#verify(leaf, block, proof)) return false;
+    await this.#migrateHashes();
+    await this.#hashes.addProof(block, leaf, proof);
+    if (block === this.draft?.leaves.length) await this.#proveDraft(this.draft, { leaf, proof });
+    return true;
+  }
+
+  /** [FILE-10] Blocks of the draft that have no valid proof stay missing, and are downloaded again. */
+  async #proveDraft(draft: DraftBlocks, next: Parameters<typeof draftProofs>[2]): Promise<void> {
+    await draft.written;
+    const proofOf = draftProofs(draft.leaves, this.blocks, next);
+    for (const [block, leaf] of draft.leaves.entries()) {
+      if (await this.verifyLeaf(block, leaf, proofOf(block))) this.held.set(block);
+    }
+    this.draft = undefined;
+  }
+
+  write(block: number, data: Bytes): Promise<void> {
+    return this.#stores.blobs.write(this.blob, block * BLOCK_BYTES, data);
+  }
+
+  /** Undefined if the block cannot be read. */
+  async readBlock(block: number): Promise<Bytes | undefined> {
+    const length = blockLength(this.size, block);
+    const reading = this.#stores.blobs.read(this.blob, block * BLOCK_BYTES, length);
+    const data = await reading.catch(() => undefined);
+    return data?.length === length ? data : undefined;
+  }
+
+  /** Saves all changes. No bit becomes durable before its block and its hashes. */
+  save(): Promise<void> {
+    // Save one at a time: an older row written last would undo newer bits.
+    const saved = this.#saving.then(() => this.#save());
+    this.#saving = saved.catch(() => {});
+    return saved;
+  }
+
+  async #save(): Promise<void> {
+    const { blobs, writer } = this.#stores;
+    if (this.complete) this.#verify = undefined;
+    if (this.isLost) return;
+    const [row, use] = [this.#row(), encodeFileUse(this.use)];
+    await this.#migrateHashes();
+    await blobs.flush(this.blob);
+    await Promise.all([
+      this.#hashes.save(writer),
+      writer.put(rowKeys.file(this.id), row),
+      writer.put(rowKeys.fileUse(this.id), use),
+    ]);
+  }
+
+  /** The same file, of which nothing is here. Its row is saved after those of this one. */
+  withoutContent(blob: string): SharedFile {
+    const empty = new SharedFile(this.root, this.size, blob, this.#stores);
+    empty.#saving = this.#saving;
+    const { offers, offeredMs } = this.use;
+    Object.assign(empty.use, { isDeclined: true, offers, offeredMs });
+    return empty;
+  }
+
+  /** The same file after its original was lost. It is never saved. */
+  withoutOriginal(): SharedFile {
+    const lost = this.withoutContent(this.blob);
+    lost.use.isLinked = true;
+    return lost;
+  }
+
+  /** Takes over what was decided about another copy of the same file. */
+  replaces(other: SharedFile): void {
+    const { isKept, offers } = other.use;
+    Object.assign(this.use, { isKept, offers });
+    this.#saving = other.#saving;
+    for (const pool of other.servedPools) this.servedPools.add(pool);
+  }
+
+  /** Deletes the file from this device. `written`: its pending writes, which would recreate the content. */
+  async remove(written?: Promise<unknown>): Promise<void> {
+    const { writer } = this.#stores;
+    await this.#saving;
+    await Promise.all(
+      [rowKeys.file, rowKeys.fileUse].map((key) => writer.put(key(this.id), undefined)),
+    );
+    await written;
+    await this.removeContent();
+  }
+
+  /** Deletes the content only, because the row belongs to another copy of the file. */
+  async removeContent(): Promise<void> {
+    await this.#hashes.remove(this.#stores.writer);
+    await this.#stores.blobs.remove(this.blob);
+  }
+
+  #migrateHashes(): Promise<void> {
+    this.#hashesMigrated ??= this.#rewriteFirstVersionHashes().catch((cause) => {
+      this.#hashesMigrated = undefined;
+      throw cause;
+    });
+    return this.#hashesMigrated;
+  }
+
+  async #rewriteFirstVersionHashes(): Promise<void> {
+    const { store, writer } = this.#stores;
+    const keys = await readFirstVersionHashes(
+      { store, id: this.id, held: this.held },
+      this.#hashes,
+    );
+    if (keys.length === 0) return;
+    const changes = keys.map((key) => writer.put(key, undefined));
+    await Promise.all([this.#hashes.save(writer), ...changes]);
+  }
+
+  /** Notes by which way a block has come or gone. */
+  countPath(peer: { readonly relayed: boolean; readonly through?: string }, bytes: number): void {
+    if (peer.relayed) this.bytesThroughServer += bytes;
+    this.use.isThroughMember ||= peer.through !== undefined;
+  }
+
+  #row(): Bytes {
+    return encodeCbor({
+      v: 1,
+      size: this.size,
+      blob: this.blob,
+      bits: this.held.bits,
+      users: [...this.users]
+        .slice(0, USERS_STORED_MAX)
+        .flatMap((id) => [fromHex(id) ?? new Uint8Array(32)]),
+      pools: [...this.servedPools]
+        .slice(0, POOLS_STORED_MAX)
+        .flatMap((id) => [fromHex(id) ?? new Uint8Array(32)]),
+      parts: 0,
+      wanted: this.wanted ? 1 : 0,
+      throughServer: this.bytesThroughServer,
+    });
+  }
+
+  /**
+   * Restores a file from its row and that of its use; undefined if the row is invalid. Its blocks count only if `hasContent`
+   * confirms that the content still exists.
+   */
+  static async restore(
+    [key, row, useRow]: readonly [key: string, row: Bytes, useRow?: Bytes | undefined],
+    stores: FileStores,
+    hasContent: (blob: string) => Promise<boolean>,
+  ): Promise<SharedFile | undefined> {
+    const decoded = decodeCbor(row, rowShape, ROW_BYTES_MAX);
+    const [root = ''] = key.slice(rowKeys.files.length).split('/');
+    const hash = fromHex(root);
+    if (!decoded.ok || hash === undefined) return undefined;
+    const stored = decoded.value;
+    const file = new SharedFile(hash, stored.size, stored.blob, stores);
+    file.wanted = stored.wanted === 1;
+    file.use = decodeFileUse(useRow);
+    if (file.use.isLinked && (await stores.blobs.size(file.blob)) !== file.size)
+      return file.withoutOriginal();
+    if (stored.size > 0 && !(await hasContent(stored.blob))) return file;
+    file.held.merge(0, stored.bits);
+    for (const user of stored.users) file.users.add(toHex(user));
+    for (const pool of stored.pools) file.servedPools.add(toHex(pool));
+    file.bytesThroughServer = stored.throughServer;
+    if (file.blocks > 1 && (file.complete || stored.parts > 0)) file.#hashesMigrated = undefined;
+    return file;
+  }
+}

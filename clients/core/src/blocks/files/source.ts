@@ -1,0 +1,66 @@
+// A device from which a download gets blocks, and how many it is asked for at once.
+
+import {
+  BUSY_SOURCE_SILENCE_MS,
+  REQUEST_QUEUE_MS,
+  REQUESTS_PER_CONNECTION_MIN,
+  REQUESTS_PER_SOURCE_MAX,
+  SOURCE_SILENCE_MS,
+  SOURCE_STRIKES_MAX,
+} from '../../limits.ts';
+import type { Peer } from '../../net/mesh/peer.ts';
+import { Bitfield } from './bitfield.ts';
+
+export class Source {
+  readonly peer: Peer;
+  readonly has: Bitfield;
+  /** Transfer numbers of open requests by block. */
+  readonly outstanding = new Map<number, number>();
+  readonly refused = new Set<number>();
+  lastActiveMs = 0;
+  #window = REQUESTS_PER_CONNECTION_MIN;
+  #invalidBlocks = 0;
+  /** No block has come since the last strike. */
+  #isDoubted = false;
+
+  constructor(peer: Peer, blocks: number) {
+    this.peer = peer;
+    this.has = new Bitfield(blocks);
+  }
+
+  /** [CLI-4] False after SOURCE_STRIKES_MAX invalid blocks of this file, and while the device rests. */
+  get isUsable(): boolean {
+    return this.#invalidBlocks < SOURCE_STRIKES_MAX && this.peer.score?.rests('source') !== true;
+  }
+
+  /** A request that is cancelled while it waits behind other blocks would only add one more to those. */
+  isSilent(nowMs: number): boolean {
+    const isBusy = nowMs - (this.peer.bulkMovedMs ?? Number.NEGATIVE_INFINITY) < SOURCE_SILENCE_MS;
+    const limitMs = isBusy ? BUSY_SOURCE_SILENCE_MS : SOURCE_SILENCE_MS;
+    // Requests are served in order, and on a slow uplink those of other files take minutes.
+    const activeMs = Math.max(this.lastActiveMs, (isBusy && this.peer.blockArrivedMs) || 0);
+    return this.outstanding.size > 0 && nowMs - activeMs >= limitMs;
+  }
+
+  /** The number of requests that may be open. It follows the source's rate. */
+  get window(): number {
+    const connections = this.peer.extra?.preferred?.length ?? 1;
+    return this.#isDoubted ? 1 : Math.max(this.#window, REQUESTS_PER_CONNECTION_MIN * connections);
+  }
+
+  /**
+   * A block took this long from its request. The window grows until blocks wait for REQUEST_QUEUE_MS. So a slow source holds
+   * few blocks back, and one that serves many devices is asked for a block only shortly before it can send it.
+   */
+  onBlock(tookMs: number): void {
+    const step = tookMs <= (this.peer.roundTripMs ?? 0) + REQUEST_QUEUE_MS ? 1 : -1;
+    this.#window = Math.min(REQUESTS_PER_SOURCE_MAX, this.window + step);
+    this.#isDoubted = false;
+  }
+
+  strike(reason: 'invalid' | 'silent'): void {
+    if (reason === 'invalid') this.#invalidBlocks++;
+    this.peer.score?.strike('source');
+    this.#isDoubted = true;
+  }
+}

@@ -1,0 +1,366 @@
+// The files of all pools on this device, from their offer to their deletion. `exchange` moves their blocks.
+
+import { BLOCK_BYTES, type Bytes } from '@rockpool/protocol';
+import { DRAFT_BYTES_MIN } from '../../limits.ts';
+import type { FileSource, StreamSource } from '../../view/client.ts';
+import { BlockExchange } from './exchange.ts';
+import { FileRegistry } from './file-registry.ts';
+import { type FileSettingsHost, StoredFileSettings } from './file-settings.ts';
+import { type FileState, type TransferFacts, transferFacts } from './file-state.ts';
+import { isBetterContent, poolOfOffer } from './file-use.ts';
+import { HashPages } from './hash-pages.ts';
+import { importFile } from './import-file.ts';
+import { type Offer, Offers } from './offers.ts';
+import type { FileStores, SharedFile } from './shared-file.ts';
+import { loadStoredFile, loadStoredFiles } from './stored-files.ts';
+
+export interface SwarmHost extends FileSettingsHost {
+  /** The state of the file with this id has changed. */
+  onChanged(id: string): void;
+  onDownloaded(id: string): void;
+  /** A recipient in the pool (hex) has all of a file that this device offered there. */
+  onSent(id: string, pool: string): void;
+  /** An entry that offered a file was deleted. */
+  onWithdrawn?(): void;
+}
+
+export class Swarm {
+  readonly exchange: BlockExchange;
+  readonly settings: StoredFileSettings;
+  readonly #host: SwarmHost;
+  readonly #stores: FileStores;
+  readonly #registry: FileRegistry;
+  readonly #offers: Offers;
+  /** Pending writes. `stop` waits for them before the store is closed. */
+  readonly #writes = new Set<Promise<unknown>>();
+  readonly #runningOffers = new Map<string, Promise<unknown>>();
+  #loading: Promise<void> | undefined;
+  #stopped = false;
+
+  constructor(host: SwarmHost) {
+    const { platform, writer, isOwnPool, onChanged, onDownloaded } = host;
+    const { store, blobs } = platform;
+    const registry = new FileRegistry(platform.clock);
+    this.#host = host;
+    this.#stores = { store, writer, blobs, pages: new HashPages(store) };
+    this.#registry = registry;
+    this.settings = new StoredFileSettings(host);
+    this.exchange = new BlockExchange({
+      platform,
+      registry,
+      isOwnPool,
+      onChanged,
+      onDownloaded,
+      newBlobName: () => this.#offers.newBlobName(),
+      accepts: (peer, growth) => this.#offers.acceptsDraft(peer.pool, growth),
+      save: (file) => {
+        if (!this.#stopped) this.#save(file);
+      },
+      checkOriginal: (id) => this.checkOriginal(id),
+    });
+    this.#offers = new Offers({
+      platform,
+      stores: this.#stores,
+      registry,
+      settings: this.settings,
+      drafts: this.exchange.receivedDrafts,
+      load: () => this.load(),
+      onOffered: (pool, files) => this.exchange.seek(pool, files),
+      isOwnPool,
+      onServed: ({ file }) => {
+        this.exchange.announce(file);
+        onChanged(file.id);
+      },
+    });
+  }
+
+  /** Loads the files that this device stores, which all other methods need. */
+  load(): Promise<void> {
+    this.#loading ??= this.settings.load().then(async () => {
+      for (const file of await loadStoredFiles(this.#stores)) this.#registry.add(file);
+    });
+    return this.#loading;
+  }
+
+  async stop(): Promise<void> {
+    this.#stopped = true;
+    this.exchange.stop();
+    for (const { reads } of this.#registry.all()) reads.cancel();
+    for (const { file } of this.#registry.awaited.all()) if (file.held.count > 0) this.#save(file);
+    await Promise.allSettled(this.#writes);
+  }
+
+  /** Hashes a file, and copies it into this device's store or links it. Devices in `pools` get its blocks meanwhile. */
+  async importFile(
+    source: FileSource | StreamSource,
+    pools: readonly string[] = [],
+  ): Promise<SharedFile> {
+    await this.load();
+    const read: FileSource['read'] = async (offset, length) => {
+      if (this.#stopped) throw new Error('the engine was stopped');
+      return source.read(offset, length);
+    };
+    const blob = this.#offers.newBlobName();
+    const isLarge = source.size === undefined || source.size >= DRAFT_BYTES_MIN;
+    const draft = isLarge ? this.exchange.sentDrafts.begin(pools, blob, source.size) : undefined;
+    const target = { blob, stores: this.#stores, onStored: draft?.onStored };
+    let file: SharedFile | undefined;
+    try {
+      file = await this.#trackWrite(importFile(this.#host.platform, { ...source, read }, target));
+      return file;
+    } finally {
+      draft?.end(file);
+    }
+  }
+
+  /** Serves an imported file in these pools from now on. Resolves with true if the file was new here. */
+  async shareFile(pools: readonly string[], file: SharedFile): Promise<boolean> {
+    await this.checkOriginal(file.id);
+    const known = this.#registry.get(file.id);
+    if (known?.file.complete === true && !isBetterContent(file.use, known.file.use)) {
+      for (const pool of pools) known.file.servedPools.add(pool);
+      await known.file.save().finally(() => file.removeContent());
+      this.exchange.announce(known.file);
+      return false;
+    }
+    if (known !== undefined) {
+      this.exchange.endDownload(known);
+      file.replaces(known.file);
+    }
+    for (const pool of pools) file.servedPools.add(pool);
+    try {
+      await this.#trackWrite(file.save());
+    } catch (cause) {
+      await file.removeContent().catch(() => {});
+      throw cause;
+    }
+    const fileState = this.#registry.get(file.id) ?? this.#registry.add(file);
+    if (fileState === undefined) return false;
+    const before = fileState.file;
+    this.#replace(fileState, file);
+    this.exchange.announce(file);
+    if (before !== file) await before.removeContent().catch(() => {});
+    return known === undefined;
+  }
+
+  /** Nothing may delete the file with this id while `offer` shares it and writes its entry. */
+  async whileOffering<T>(id: string, offer: () => Promise<T>): Promise<T> {
+    const running = Promise.resolve(this.#runningOffers.get(id)).then(offer);
+    const ended = running.catch(() => {});
+    this.#runningOffers.set(id, ended);
+    await ended;
+    if (this.#runningOffers.get(id) === ended) this.#runningOffers.delete(id);
+    return running;
+  }
+
+  /** Asks again who has the file. Those who had it may have deleted it since. */
+  forgetHolders(id: string): void {
+    const fileState = this.#registry.get(id);
+    if (fileState === undefined) return;
+    fileState.completeOn.clear();
+    for (const pool of fileState.pools) this.exchange.seek(pool, [fileState]);
+  }
+
+  /** Settles when the file is not being offered any more; undefined if it is not. */
+  runningOffer(id: string): Promise<unknown> | undefined {
+    return this.#runningOffers.get(id);
+  }
+
+  /** A recipient has all of the file. `offer` is an `offerKey`. */
+  markSent(id: string, offer: string): void {
+    const file = this.file(id);
+    if (file?.use.offers.get(offer) !== 'unsent' || this.#stopped) return;
+    file.use.offers.set(offer, 'sent');
+    this.#save(file);
+    this.#host.onSent(id, poolOfOffer(offer));
+  }
+
+  /** Serves what this device has of a file, now and later, in a further pool. */
+  serve(id: string, pool: string): void {
+    const file = this.file(id);
+    if (file === undefined || file.servedPools.has(pool)) return;
+    file.servedPools.add(pool);
+    this.exchange.announce(file);
+  }
+
+  /** These pools offer the file no more. Deletes it unless another one does. */
+  async withdraw(id: string, pools: readonly string[]): Promise<void> {
+    this.#host.onWithdrawn?.();
+    await this.#offers.settled();
+    const fileState = this.#registry.get(id);
+    if (fileState === undefined || this.#stopped) return;
+    if (!this.#registry.withdraw(fileState, pools)) return this.#save(fileState.file);
+    const written = fileState.download?.written();
+    this.exchange.endDownload(fileState);
+    fileState.reads.cancel();
+    await this.#trackWrite(fileState.file.remove(written));
+  }
+
+  /** Adds an offer that was read in a pool. */
+  addOffer(offer: Offer): Promise<void> {
+    return this.#offers.add(offer);
+  }
+
+  /** Ends a download. If `isDeclined`, later offers and starts do not continue it either. */
+  pause(id: string, isDeclined: boolean): void {
+    const fileState = this.#registry.get(id);
+    if (fileState === undefined || fileState.file.complete) return;
+    const { file } = fileState;
+    file.wanted = false;
+    file.use.isDeclined ||= isDeclined;
+    file.use.isPaused ||= isDeclined;
+    this.#replace(fileState, file);
+    this.#save(file);
+  }
+
+  /** Deletes a file's content. Its row stays, and says that it is not wanted. */
+  async dropContent(id: string): Promise<void> {
+    const fileState = this.#registry.get(id);
+    if (fileState === undefined) return;
+    const { file, download } = fileState;
+    const empty = file.withoutContent(this.#offers.newBlobName());
+    this.#replace(fileState, empty);
+    fileState.reads.cancel();
+    this.exchange.announceDeletion(file);
+    for (const pool of fileState.pools) this.exchange.seek(pool, [fileState]);
+    // A pending write would recreate the content.
+    await download?.written();
+    await this.#trackWrite(file.removeContent().then(() => fileState.file.save()));
+  }
+
+  /** Notices that an original was moved, changed or deleted, or that it is back. Its row stays meanwhile. */
+  async checkOriginal(id: string): Promise<void> {
+    const file = this.file(id);
+    if (!file?.use.isLinked) return;
+    const isThere = (await this.#stores.blobs.size(file.blob)) === file.size;
+    if (isThere === file.complete) return;
+    const now = isThere ? await loadStoredFile(this.#stores, id) : file.withoutOriginal();
+    const fileState = this.#registry.get(file.id);
+    if (fileState?.file !== file || now?.complete !== isThere) return;
+    if (isThere) now.replaces(file);
+    this.#replace(fileState, now);
+    if (isThere) this.exchange.announce(now);
+    else this.exchange.announceDeletion(file);
+  }
+
+  /** Downloads a file on request, even if it is large, was paused or failed before. */
+  async fetch(pool: string, root: Bytes, size: number): Promise<void> {
+    const fileState = await this.register(pool, root, size);
+    if (fileState === undefined || fileState.file.complete) return;
+    const { file, download } = fileState;
+    file.wanted = true;
+    file.use.isDeclined = false;
+    file.use.isPaused = false;
+    file.use.usedMs = this.#host.platform.clock.nowMs();
+    this.#registry.awaited.update(fileState);
+    for (const peer of fileState.connectedHolders) peer.score?.endRest('source');
+    if (download?.hasUsableSource === false) this.exchange.endDownload(fileState);
+    this.exchange.seek(pool, [fileState]);
+    this.#host.onChanged(file.id);
+    // Remember the request across restarts, unless the disk is full.
+    await this.#trackWrite(file.save()).catch(() => {});
+  }
+
+  /** Prepares a file for `read`, without downloading it. */
+  async register(pool: string, root: Bytes, size: number): Promise<FileState | undefined> {
+    await this.load();
+    const fileState = this.#offers.register({ audience: pool, root, size });
+    if (fileState?.file.isLost) await this.dropContent(fileState.file.id);
+    return fileState;
+  }
+
+  /** Reads a part of a file, after downloading the blocks that are missing. Rejects if they do not arrive. */
+  async read(id: string, offset: number, wanted: number): Promise<Bytes> {
+    const { clock, blobs } = this.#host.platform;
+    const fileState = this.#registry.get(id);
+    if (fileState === undefined || fileState.file.isLost || this.#stopped)
+      throw new Error('the file was deleted');
+    const length = Math.min(wanted, fileState.file.size - offset);
+    if (length <= 0) return new Uint8Array(0);
+    fileState.file.use.usedMs = clock.nowMs();
+    if (!fileState.file.complete) {
+      const [first, end] = [offset / BLOCK_BYTES, (offset + length) / BLOCK_BYTES];
+      const arrived = fileState.reads.wait(clock, Math.floor(first), Math.ceil(end));
+      fileState.reads.update(fileState.file.held);
+      if (!fileState.reads.isEmpty) this.#downloadReads(fileState);
+      if (!(await arrived)) throw new Error('no connected device sends this part of the file');
+    }
+    const { file } = fileState;
+    const data = await blobs.read(file.blob, offset, length);
+    if (data.length === length) return data;
+    await this.checkOriginal(id);
+    throw new Error('the file was changed or deleted');
+  }
+
+  async setKept(id: string, isKept: boolean): Promise<void> {
+    const file = this.file(id);
+    if (file === undefined) return;
+    Object.assign(file.use, { isKept, isOlderThanCache: false });
+    this.#host.onChanged(id);
+    await this.#trackWrite(file.save());
+  }
+
+  file(id: string): SharedFile | undefined {
+    return this.#registry.get(id)?.file;
+  }
+
+  files(): readonly SharedFile[] {
+    return Array.from(this.#registry.all(), ({ file }) => file);
+  }
+
+  /** Files that were requested in a pool, and that no connected device sends. Whispered ones are not in the pool. */
+  stalledRoots(pool: string): readonly Bytes[] {
+    return [...this.#registry.awaited.all()]
+      .filter(({ file, pools }) => file.use.usedMs > 0 && pools.has(pool))
+      .filter(({ download: it }) => !it || !(it.receiving || it.isQueued || it.failure))
+      .map(({ file }) => file.root);
+  }
+
+  servesRoot(pool: string, root: Bytes): boolean {
+    return this.#registry
+      .ofRoot(root)
+      .some(({ file }) => file.complete && file.servedPools.has(pool));
+  }
+
+  transferFacts(id: string): TransferFacts | undefined {
+    const fileState = this.#registry.get(id);
+    return fileState && transferFacts(fileState);
+  }
+
+  /** The average speed of the file's download or, once it is complete, of its uploads; 0 if nothing was moved. */
+  averageSpeed(id: string): number {
+    const { bytes = 0, sinceMs = 0 } = this.#registry.get(id)?.moved ?? {};
+    return Math.round((bytes * 1000) / Math.max(1, this.#host.platform.clock.nowMs() - sinceMs));
+  }
+
+  #downloadReads(fileState: FileState): void {
+    if (fileState.download?.hasUsableSource) fileState.download.pump();
+    else {
+      this.exchange.endDownload(fileState);
+      for (const pool of fileState.pools) this.exchange.seek(pool, [fileState]);
+    }
+  }
+
+  /** Ends the download, and shows the state of `file`, which may be the same as before. */
+  #replace(fileState: FileState, file: SharedFile): void {
+    this.exchange.endDownload(fileState);
+    fileState.file = file;
+    fileState.moved = undefined;
+    fileState.reads.update(file.held);
+    if (!file.complete && !fileState.reads.isEmpty) this.#downloadReads(fileState);
+    this.#registry.awaited.update(fileState);
+    this.#host.onChanged(file.id);
+  }
+
+  #trackWrite<T>(work: Promise<T>): Promise<T> {
+    const done = () => this.#writes.delete(work);
+    this.#writes.add(work);
+    work.then(done, done);
+    return work;
+  }
+
+  /** A failed save is repeated with the next change. */
+  #save(file: SharedFile): void {
+    this.#trackWrite(file.save()).catch(() => {});
+  }
+}

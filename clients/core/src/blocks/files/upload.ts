@@ -1,0 +1,100 @@
+// Sends requested blocks on one connection, in order, reading ahead of the channel without exceeding its buffer
+// limit.
+
+import {
+  BLOCK_FRAME_BYTES_MAX,
+  BLOCK_FRAME_PAYLOAD_BYTES,
+  type Bytes,
+  encodeBlockFrame,
+} from '@rockpool/protocol';
+import { freeBuffer } from '../../base/free-buffer.ts';
+import type { TransferLimitPort } from '../../base/ports.ts';
+import { BULK_BUFFER_HIGH_BYTES, READ_AHEAD_BLOCKS, REQUESTS_SERVED_MAX } from '../../limits.ts';
+import type { FileConnection } from '../../net/mesh/peer.ts';
+
+/** A block that a device may get. If `read` or `proof` fails or has no result, the request is refused. */
+export interface ServedBlock {
+  /** The caller owns the result. */
+  read(): Promise<Bytes | undefined>;
+  proof(): Promise<readonly Bytes[] | undefined>;
+  onSent(): void;
+}
+
+interface Job {
+  readonly transfer: number;
+  readonly block: ServedBlock;
+  data: Promise<Bytes | undefined> | undefined;
+}
+
+export class Upload {
+  readonly #connection: FileConnection;
+  /** Reused for every frame, because a channel copies what it sends. */
+  readonly #frame = new Uint8Array(BLOCK_FRAME_BYTES_MAX);
+  readonly #limits: TransferLimitPort | undefined;
+  #jobs: Job[] = [];
+  #running = false;
+
+  constructor(connection: FileConnection, limits?: TransferLimitPort) {
+    this.#limits = limits;
+    this.#connection = connection;
+  }
+
+  /** `block` is undefined if this device has no such block or may not serve it. */
+  request(transfer: number, block: ServedBlock | undefined): void {
+    if (block === undefined || this.#jobs.length >= REQUESTS_SERVED_MAX) {
+      this.#connection.send({ type: 'proof', transfer });
+      return;
+    }
+    this.#jobs.push({ transfer, block, data: undefined });
+    this.pump();
+  }
+
+  cancel(transfer: number): void {
+    this.#jobs = this.#jobs.filter((job) => job.transfer !== transfer);
+  }
+
+  pump(): void {
+    if (!this.#running) void this.#run();
+  }
+
+  async #run(): Promise<void> {
+    this.#running = true;
+    while (
+      this.#connection.bulkOpen &&
+      this.#connection.bulkBufferedBytes <= BULK_BUFFER_HIGH_BYTES
+    ) {
+      for (const ahead of this.#jobs.slice(0, READ_AHEAD_BLOCKS)) ahead.data ??= this.#read(ahead);
+      const job = this.#jobs.shift();
+      if (job === undefined) break;
+      await this.#serve(job);
+    }
+    this.#running = false;
+  }
+
+  async #serve(job: Job): Promise<void> {
+    const { transfer, block } = job;
+    const [data, hashes] = await Promise.all([
+      job.data ?? this.#read(job),
+      block.proof().catch(() => undefined),
+    ]);
+    if (data === undefined || hashes === undefined) {
+      this.#connection.send({ type: 'proof', transfer });
+      return;
+    }
+    if (!this.#connection.send({ type: 'proof', transfer, hashes })) return;
+    for (let offset = 0; offset < data.length; offset += BLOCK_FRAME_PAYLOAD_BYTES) {
+      const payload = data.subarray(offset, offset + BLOCK_FRAME_PAYLOAD_BYTES);
+      // For each frame, so that no device that waits for its turn takes this one for silent.
+      const turn = this.#limits?.turn('up', payload.length);
+      if (turn !== undefined) await turn;
+      const frame = encodeBlockFrame({ transfer, offset, payload }, this.#frame);
+      if (!this.#connection.sendBulk(frame)) return;
+    }
+    freeBuffer(data);
+    block.onSent();
+  }
+
+  #read({ block }: Job): Promise<Bytes | undefined> {
+    return block.read().catch(() => undefined);
+  }
+}

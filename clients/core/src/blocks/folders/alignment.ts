@@ -1,0 +1,35 @@
+// Chooses the files whose content begins with a block of the archive. The blocks from such a file on do not depend on what
+// lies before it, so a receiver finds them in an earlier version of the folder. Each costs half a block on average.
+// A device that reads a folder in place computes its archive anew after each start: another choice loses those offers.
+
+import type { Bytes } from '@rockpool/protocol';
+import { FOLDER_ALIGNED_BYTES } from '../../limits.ts';
+import type { FolderEntry, ManifestEntry } from './manifest.ts';
+import { RECORD_BYTES } from './tar.ts';
+
+/** A small file is not aligned this soon after another aligned one. That bounds the padding, and evens out the distances. */
+const GAP_BYTES_MIN = FOLDER_ALIGNED_BYTES / 4;
+
+/**
+ * A large file is always aligned, so its blocks are those of the same file outside a folder. A small one is chosen by its
+ * path, with a chance in proportion to its size, so that two versions of a folder mostly choose the same.
+ */
+export function withAlignment<T extends FolderEntry>(entries: readonly T[]): (T & ManifestEntry)[] {
+  let gap = 0;
+  return entries.map((entry) => {
+    const bytes = RECORD_BYTES + entry.size;
+    const chance = gap < GAP_BYTES_MIN ? 0 : bytes / (FOLDER_ALIGNED_BYTES - GAP_BYTES_MIN);
+    const isAligned = entry.size >= FOLDER_ALIGNED_BYTES || fractionOf(entry.path) < chance;
+    gap = (isAligned ? 0 : gap) + bytes;
+    return { ...entry, isAligned };
+  });
+}
+
+/** From 0 to 1: FNV-1a, mixed like the end of MurmurHash3 because paths often differ in their last bytes only. */
+function fractionOf(path: Bytes): number {
+  let hash = 0x811c9dc5;
+  for (const byte of path) hash = Math.imul(hash ^ byte, 0x01000193);
+  hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
+  hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35);
+  return ((hash ^ (hash >>> 16)) >>> 0) / 2 ** 32;
+}

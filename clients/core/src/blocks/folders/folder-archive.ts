@@ -1,0 +1,101 @@
+// Makes one file of a folder, and opens such a file again. Neither stores anything: each read computes its slice.
+
+import type { Bytes } from '@rockpool/protocol';
+import { failed, succeeded } from '../../base/result.ts';
+import { countBefore } from '../../base/sorted-index.ts';
+import type { ActionResult, FileSource } from '../../view/client.ts';
+import { withAlignment } from './alignment.ts';
+import { folderOffer } from './folder-type.ts';
+import {
+  decodeManifest,
+  encodeManifest,
+  type FolderEntry,
+  manifestLength,
+  TRAILER_BYTES,
+} from './manifest.ts';
+import { headerOf, layOut, type Place } from './tar.ts';
+
+/** An entry of a folder with its content. */
+export interface FolderMember extends FolderEntry {
+  read(offset: number, length: number): Promise<Bytes>;
+}
+
+/** `offset`: where the content begins in the archive. Members are in the order of their offsets. */
+export type ArchivedMember = FolderMember & Pick<Place, 'offset'>;
+
+interface PackOptions {
+  /**
+   * Tells tar which paths are not UTF-8. It is a choice because it changes the bytes, and a folder that is read in place
+   * must keep those with which it was offered.
+   */
+  readonly marksBinaryPaths?: boolean | undefined;
+}
+
+/** The same members in the same order give the same bytes. A read rejects if a member returns too few bytes. */
+export function packFolder(
+  name: string,
+  members: readonly FolderMember[],
+  { marksBinaryPaths }: PackOptions = {},
+): ActionResult<FileSource> {
+  const entries = withAlignment(members);
+  const manifest = encodeManifest(entries);
+  if (manifest === undefined) return failed('FOLDER_TOO_LARGE');
+  const { placed, length: tarBytes } = layOut(entries);
+  const size = tarBytes + manifest.length;
+  return succeeded<FileSource>({
+    ...folderOffer(name, members.filter(({ kind }) => kind !== 'folder').length),
+    size,
+    async read(offset, length) {
+      const slice = new Uint8Array(Math.max(0, Math.min(length, size - offset)));
+      const first = countBefore(placed, (member) => member.offset + member.size <= offset);
+      const end = countBefore(placed, (member) => member.headerOffset < offset + slice.length);
+      const copies = placed.slice(first, end).map((member) => {
+        if (member.offset > offset)
+          copyOverlap(headerOf(member, marksBinaryPaths), member.headerOffset, slice, offset);
+        return copyContent(member, slice, offset);
+      });
+      await Promise.all(copies);
+      copyOverlap(manifest, tarBytes, slice, offset);
+      return slice;
+    },
+  });
+}
+
+async function copyContent(member: FolderMember & Place, slice: Bytes, sliceOffset: number) {
+  const from = Math.max(member.offset, sliceOffset);
+  const length = Math.min(member.offset + member.size, sliceOffset + slice.length) - from;
+  if (length <= 0) return;
+  const content = await member.read(from - member.offset, length);
+  if (content.length !== length) throw new Error('a file of the folder changed while it was read');
+  slice.set(content, from - sliceOffset);
+}
+
+/** Both offsets are places in the archive. */
+function copyOverlap(part: Bytes, partOffset: number, slice: Bytes, sliceOffset: number): void {
+  const from = Math.max(partOffset, sliceOffset);
+  const end = Math.min(partOffset + part.length, sliceOffset + slice.length);
+  if (from < end) slice.set(part.subarray(from - partOffset, end - partOffset), from - sliceOffset);
+}
+
+/**
+ * Reads the manifest only. The paths are as the sender wrote them: pass them through `safePaths` before they reach a disk.
+ * Rejects if `archive` does.
+ */
+export async function openFolder(
+  archive: Pick<FileSource, 'size' | 'read'>,
+): Promise<ActionResult<readonly ArchivedMember[]>> {
+  const end = archive.size - TRAILER_BYTES;
+  const length = end < 0 ? undefined : manifestLength(await archive.read(end, TRAILER_BYTES));
+  if (length === undefined || length > end) return failed('FOLDER_DAMAGED');
+  const entries = decodeManifest(await archive.read(end - length, length));
+  const layout = entries && layOut(entries);
+  // [FILE-11] So no two entries share bytes, and a small archive cannot fill a disk.
+  if (layout?.length !== end - length) return failed('FOLDER_DAMAGED');
+  return succeeded(
+    layout.placed.map(({ headerOffset: _, isAligned: __, ...entry }): ArchivedMember => {
+      const read = (offset: number, wanted: number) =>
+        archive.read(entry.offset + offset, Math.max(0, Math.min(wanted, entry.size - offset)));
+      return { ...entry, read };
+    }),
+  );
+}

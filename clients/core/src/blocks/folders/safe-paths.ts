@@ -1,0 +1,102 @@
+// Turns the paths that another person chose into paths that stay inside one folder and never name the same file twice.
+
+import { type Bytes, utf8 } from '@rockpool/protocol';
+import { numberedFileName, portableFileName } from '../../base/text/safe-file-name.ts';
+import { FOLDER_DEPTH_MAX, FOLDER_ENTRIES_MAX } from '../../limits.ts';
+import type { FolderEntry } from './manifest.ts';
+
+/**
+ * `linux` keeps all names that Linux allows, but for control characters. `portable` makes names that Windows, macOS and
+ * browsers accept, and takes names that differ only in case or Unicode form for the same.
+ */
+export type NameRules = 'linux' | 'portable';
+
+export interface SafePath {
+  /** From the outermost folder inward. With `portable`, all are UTF-8. */
+  readonly names: readonly Bytes[];
+  /** The person should be told, because it is not the sender's path. */
+  readonly isRenamed: boolean;
+}
+
+interface Folder extends SafePath {
+  /** By the sender's name. */
+  readonly folders: Map<string, Folder>;
+  /** The last number that was tried for each name; a name is taken if it is here. */
+  readonly taken: Map<string, number>;
+}
+
+const NAME_BYTES_MAX = 255;
+/** Leaves space for a number. */
+const SHORT_NAME_BYTES = 230;
+const UTF8 = new TextDecoder();
+
+/** A path for people. Bytes that are not UTF-8 and control characters become U+FFFD. */
+export function pathInWords(path: Bytes): string {
+  return UTF8.decode(path).replace(/[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu, '\ufffd');
+}
+
+/** [FILE-12] One path for each entry, in the same order. Only entries of the same folder get the same one. */
+export function safePaths(
+  entries: readonly Pick<FolderEntry, 'path' | 'kind'>[],
+  rules: NameRules,
+): readonly SafePath[] {
+  const top = newFolder({ names: [], isRenamed: false });
+  let folders = 0;
+  return entries.map(({ path, kind }) => {
+    const parts = oneCharacterPerByte(path).split('/');
+    // Few deep paths can imply millions of folders.
+    const depthMax = folders < FOLDER_ENTRIES_MAX ? FOLDER_DEPTH_MAX : 1;
+    const last = parts.splice(depthMax - 1).join('/') || undefined;
+    const name = last ?? parts.pop() ?? '';
+    let parent = top;
+    for (const part of parts) {
+      if (!parent.folders.has(part)) folders++;
+      parent = folderIn(parent, part, rules);
+    }
+    const { names, isRenamed } =
+      kind === 'folder' ? folderIn(parent, name, rules) : takeName(parent, name, rules);
+    return { names, isRenamed };
+  });
+}
+
+function newFolder(path: SafePath): Folder {
+  return { ...path, folders: new Map(), taken: new Map() };
+}
+
+function folderIn(parent: Folder, name: string, rules: NameRules): Folder {
+  const folder = parent.folders.get(name) ?? newFolder(takeName(parent, name, rules));
+  parent.folders.set(name, folder);
+  return folder;
+}
+
+/** `given` has one character per byte. */
+function takeName({ names, isRenamed, taken }: Folder, given: string, rules: NameRules): SafePath {
+  const isLinux = rules === 'linux';
+  const text = isLinux ? given : UTF8.decode(bytesOf(given));
+  const safe = isLinux ? linuxName(given) : portableFileName(text);
+  const keyOf = (name: string) => (isLinux ? name : name.toUpperCase().toLowerCase());
+  let number = taken.get(keyOf(safe)) ?? 1;
+  let name = safe;
+  while (taken.has(keyOf(name))) {
+    name = numberedFileName(isLinux ? safe.slice(0, SHORT_NAME_BYTES) : safe, ++number);
+  }
+  taken.set(keyOf(name), 1).set(keyOf(safe), number);
+  const isSame = isLinux ? name === given : name === text.normalize() && !text.includes('\ufffd');
+  return {
+    names: [...names, isLinux ? bytesOf(name) : utf8(name)],
+    isRenamed: isRenamed || !isSame,
+  };
+}
+
+function linuxName(name: string): string {
+  if (name === '' || name === '.' || name === '..') return '_'.repeat(name.length || 1);
+  return name.slice(0, NAME_BYTES_MAX).replace(/[^ -.0-~\x80-\xff]/g, '_');
+}
+
+function oneCharacterPerByte(bytes: Bytes): string {
+  return String.fromCharCode(...bytes);
+}
+
+function bytesOf(characters: string): Bytes {
+  return Uint8Array.from(characters, (character) => character.charCodeAt(0));
+}

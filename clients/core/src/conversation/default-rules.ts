@@ -1,8 +1,0 @@
-import type { PoolRules } from '../pool-view.ts';
-
-export const DEFAULT_RULES: PoolRules = {
-  writers: 'everybody',
-  history: 'all',
-  confirmations: 1,
-  keptDays: 0,
-};

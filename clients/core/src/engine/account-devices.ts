@@ -1,0 +1,115 @@
+// Lists the devices and passkeys of this account from its verified chain.
+
+import { isDeviceActive, toHex } from '@rockpool/protocol';
+import type { Core } from '../core.ts';
+import { accountHistory } from '../identity/chains/account-history.ts';
+import { deviceEndings, withFormerIds } from '../identity/chains/ended-devices.ts';
+import { newestState } from '../identity/chains/held-chain.ts';
+import type { Me, OwnDeviceView, PasskeyView } from '../view/account.ts';
+
+/** This device first, then the newest. Without devices that have expired or have new keys. */
+export function accountDevices(
+  core: Core,
+  lastSeenOf: (device: string) => number | undefined,
+): readonly OwnDeviceView[] {
+  const account = core.account();
+  const chain = account && core.chains.user(account.user);
+  if (account === undefined || chain === undefined) return [];
+  const nowMs = core.session.nowMs();
+  const self = toHex(account.device);
+  const devices: OwnDeviceView[] = [];
+  const { renewed, arrivedSeq, passkeyOfDevice, byPaperKey } = accountHistory(chain);
+  const endings = deviceEndings(chain);
+  for (const entry of newestState(chain).devices) {
+    const deviceId = toHex(entry.id);
+    const isThis = deviceId === self;
+    if (!isThis && (renewed.has(deviceId) || !isDeviceActive(entry, nowMs))) continue;
+    const passkeyId = passkeyOfDevice.get(deviceId);
+    const name = isThis ? core.names.device : nameInAnyPool(core, deviceId);
+    const online = isThis || isOnlineAnywhere(core, deviceId);
+    const seenMs = online ? undefined : lastSeenOf(deviceId);
+    const formerIds = [...renewed.keys()].filter(
+      (id) => arrivedSeq.get(id) === arrivedSeq.get(deviceId),
+    );
+    const addedById = endings.addedBy.get(withFormerIds(endings, deviceId).at(-1) ?? '');
+    devices.push({
+      deviceId,
+      ...(formerIds.length === 0 ? {} : { formerIds }),
+      ...(name === undefined ? {} : { name }),
+      ...(addedById === undefined ? {} : { addedById }),
+      kind: entry.keys.kind,
+      isThis,
+      addedMs: chain.links[arrivedSeq.get(deviceId) ?? entry.addedSeq]?.time ?? 0,
+      expiryMs: entry.expiry,
+      online,
+      ...(seenMs === undefined ? {} : { lastSeenMs: seenMs }),
+      ...(passkeyId === undefined ? {} : { passkeyId }),
+      ...(entry.capability === 'temporary' ? { isTemporary: true } : {}),
+      ...(byPaperKey.has(deviceId) ? { isByPaperKey: true } : {}),
+    });
+  }
+  return devices.sort((a, b) => Number(b.isThis) - Number(a.isThis) || b.addedMs - a.addedMs);
+}
+
+/** [USR-23] The ids that have ended although nodes still accept them. */
+export function idsLeftOpen(core: Core): readonly string[] {
+  const account = core.account();
+  const chain = account && core.chains.user(account.user);
+  if (chain === undefined) return [];
+  const { ended } = deviceEndings(chain);
+  const active = newestState(chain).devices.filter((it) =>
+    isDeviceActive(it, core.session.nowMs()),
+  );
+  return active.map(({ id }) => toHex(id)).filter((id) => ended.has(id));
+}
+
+/** The newest last. */
+export function accountPasskeys(core: Core): readonly PasskeyView[] {
+  const account = core.account();
+  const chain = account && core.chains.user(account.user);
+  if (chain === undefined) return [];
+  const { passkeyAddedMs, byPaperKey } = accountHistory(chain);
+  return newestState(chain).credentials.map(({ id, rpId }) => {
+    const passkeyId = toHex(id);
+    const addedMs = passkeyAddedMs.get(passkeyId) ?? 0;
+    return {
+      passkeyId,
+      rpId,
+      addedMs,
+      ...(byPaperKey.has(passkeyId) ? { isByPaperKey: true } : {}),
+    };
+  });
+}
+
+/** A device writes its name to all its pools. */
+function nameInAnyPool(core: Core, deviceId: string): string | undefined {
+  for (const room of core.rooms.values()) {
+    const name = room.deviceNames.of(deviceId);
+    if (name !== undefined) return name;
+  }
+  return undefined;
+}
+
+export function accountPaperKey(
+  core: Core,
+): Pick<Me, 'paperKeyMs' | 'paperKeyUsedMs' | 'passkeysMayBeLost'> {
+  const account = core.account();
+  const chain = account && core.chains.user(account.user);
+  if (account === undefined || chain === undefined) return {};
+  const { recoverySeq } = newestState(chain);
+  const { paperKeyUse, arrivedSeq, passkeysMayBeLost } = accountHistory(chain);
+  const isNews = paperKeyUse > (arrivedSeq.get(toHex(account.device)) ?? paperKeyUse);
+  return {
+    ...(recoverySeq === undefined ? {} : { paperKeyMs: chain.links[recoverySeq]?.time ?? 0 }),
+    ...(passkeysMayBeLost ? { passkeysMayBeLost } : {}),
+    ...(isNews ? { paperKeyUsedMs: chain.links[paperKeyUse]?.time ?? 0 } : {}),
+  };
+}
+
+/** Borrowed computers and released devices are not in the person's own pool. */
+function isOnlineAnywhere(core: Core, deviceId: string): boolean {
+  for (const pool of core.rooms.keys()) {
+    if (core.mesh.path(pool, deviceId).path !== 'offline') return true;
+  }
+  return false;
+}

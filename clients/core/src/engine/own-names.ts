@@ -1,0 +1,126 @@
+// The names and the picture that the person chose for themselves and for this device. They are stored here, and written to each pool.
+
+import { toHex } from '@rockpool/protocol';
+import type { Platform } from '../base/ports.ts';
+import type { RowWriter } from '../base/store/row-writer.ts';
+import {
+  type Account,
+  loadDeviceName,
+  loadProfile,
+  saveDeviceName,
+  saveProfile,
+} from '../identity/account.ts';
+import type { NameTag } from '../pool/members/people.ts';
+import type { PoolRoom } from '../pool/pool-room.ts';
+
+export interface OwnNamesHost {
+  readonly platform: Platform;
+  readonly writer: RowWriter;
+  readonly rooms: ReadonlyMap<string, PoolRoom>;
+  account(): Account | undefined;
+}
+
+export class OwnNames {
+  readonly #host: OwnNamesHost;
+  #person: NameTag | undefined;
+  #device: string | undefined;
+  /** The device name that is being written, or was written last. */
+  readonly #written = new WeakMap<PoolRoom, string>();
+
+  constructor(host: OwnNamesHost) {
+    this.#host = host;
+  }
+
+  async load(): Promise<void> {
+    const { store } = this.#host.platform;
+    this.#person = await loadProfile(store);
+    this.#device = await loadDeviceName(store);
+  }
+
+  /** The newest name and colour that the person chose, here or on another device. */
+  get chosen(): NameTag | undefined {
+    const tagIn = (rooms: Iterable<PoolRoom>) =>
+      [...rooms].map(({ people }) => people.tag(this.#userId ?? '')).find(Boolean);
+    // New names are not written to pools that the person has left.
+    return tagIn(this.#openRooms()) ?? this.#person ?? tagIn(this.#host.rooms.values());
+  }
+
+  /** A `data:` URL. */
+  get picture(): string | undefined {
+    return this.#roomWithPicture()?.pictures.url(this.#userId ?? '');
+  }
+
+  async setPicture(image: Uint8Array): Promise<void> {
+    for (const room of this.#openRooms()) await room.writeSecond('picture', { v: 1, image });
+  }
+
+  #roomWithPicture(): PoolRoom | undefined {
+    return this.#openRooms().find(({ pictures }) => pictures.image(this.#userId ?? ''));
+  }
+
+  get device(): string | undefined {
+    return this.#device ?? this.#host.platform.deviceName;
+  }
+
+  async renamePerson(person: NameTag): Promise<void> {
+    this.#person = person;
+    await saveProfile(this.#host.writer, person);
+    for (const room of this.#openRooms()) await room.write('profile', { v: 1, ...person });
+  }
+
+  async renameDevice(name: string): Promise<void> {
+    this.#device = name;
+    await saveDeviceName(this.#host.writer, name);
+    await this.shareDevice();
+  }
+
+  /** Writes the names to a pool that does not have them yet. */
+  async share(room: PoolRoom): Promise<void> {
+    const { chosen } = this;
+    const userId = this.#userId;
+    if (userId === undefined || !room.isMember) return;
+    const known = room.people.tag(userId);
+    if (chosen !== undefined && (known?.name !== chosen.name || known.hue !== chosen.hue)) {
+      await room.write('profile', { v: 1, name: chosen.name, hue: chosen.hue });
+    }
+    const image = this.#roomWithPicture()?.pictures.image(userId);
+    if (image !== undefined && room.pictures.image(userId) === undefined) {
+      await room.writeSecond('picture', { v: 1, image });
+    }
+    await this.#shareDevice(room);
+  }
+
+  /** Also names the person in their own pool, which accounts of the first release get late. */
+  async shareDevice(): Promise<void> {
+    for (const room of this.#openRooms()) {
+      const lacksPerson = room.isOwn && room.people.tag(room.id) === undefined;
+      await (lacksPerson ? this.share(room) : this.#shareDevice(room));
+    }
+  }
+
+  async #shareDevice(room: PoolRoom): Promise<void> {
+    const account = this.#host.account();
+    const name = this.device;
+    if (account === undefined || name === undefined) return;
+    const known = this.#written.get(room) ?? room.deviceNames.of(toHex(account.device));
+    if (known === name) return;
+    this.#written.set(room, name);
+    await room.writeSecond('device', { v: 1, name });
+  }
+
+  get #userId(): string | undefined {
+    const account = this.#host.account();
+    return account && toHex(account.user[1]);
+  }
+
+  /**
+   * Those with the newest names first: released devices do not write to the person's own pool, and an always-on device
+   * learns nothing in pools that it does not keep.
+   */
+  #openRooms(): readonly PoolRoom[] {
+    const rank = ({ isOwn, values }: PoolRoom) => (isOwn ? 1 : values.isKept ? 0 : 2);
+    return [...this.#host.rooms.values()]
+      .filter((room) => room.isMember && !room.isSendingPaused)
+      .sort((a, b) => rank(a) - rank(b));
+  }
+}

@@ -1,0 +1,29 @@
+import type { ActionError, Id } from '../../view/client.ts';
+
+interface PoolName {
+  readonly id: Id;
+  readonly name: string;
+}
+
+/** The file that an event is about. Only its size is known if no pool of the person offers it any more. */
+interface AboutFile {
+  readonly pool?: PoolName;
+  readonly entry?: Id;
+  readonly name?: string;
+  readonly size: number;
+}
+
+/** What an agent has decided by itself. */
+export type AlwaysOnNews =
+  /** The content of a file was deleted for the disk limit. */
+  | ({ readonly event: 'deleted' } & AboutFile)
+  /** A file is not downloaded, because it does not fit. */
+  | ({ readonly event: 'skipped' } & AboutFile)
+  /** Messages and the device's own offers alone exceed the limit. */
+  | { readonly event: 'overLimit' }
+  /** Whether the servers accept that this device offers itself to everybody. */
+  | { readonly event: 'offering'; readonly refusal?: ActionError }
+  /** It could not use such an invite. */
+  | { readonly event: 'notJoined'; readonly refusal: ActionError }
+  /** It has joined a pool on such an invite, or left one in which nobody else is. */
+  | { readonly event: 'keeping' | 'abandoned'; readonly pool: PoolName };

@@ -1,0 +1,247 @@
+// Keeps a device within a disk limit. It decides which files are fetched, and stands between the engine and the disk: before a
+// block is written that would exceed the limit, files of lower rank are deleted. So a false offer of a huge file deletes nothing.
+
+import type { BlobPort } from '../../base/ports.ts';
+import type { SharedFile } from '../../blocks/files/shared-file.ts';
+import type { Engine } from '../../engine/engine.ts';
+import { DISK_LEFT_FREE_BYTES } from '../../limits.ts';
+import type { FileEntry } from '../../view/entries.ts';
+import type { AlwaysOnNews } from './always-on-news.ts';
+import { type RankedFile, rankFiles } from './rank-files.ts';
+
+export interface DiskLimitHost {
+  readonly blobs: BlobPort;
+  readonly limitBytes: number;
+  /** Whether the files of pinned messages are deleted last. */
+  readonly countsPins: boolean;
+  engine(): Engine;
+  /** What the store with the messages takes on the disk. */
+  storeBytes(): Promise<number>;
+  report(news: AlwaysOnNews): void;
+}
+
+class DiskLimitError extends Error {
+  override readonly name = 'QuotaExceededError';
+}
+
+export class DiskLimit {
+  /** For the engine. */
+  readonly blobs: BlobPort;
+  readonly #host: DiskLimitHost;
+  /** By blob; with writes that are running, and files that are being imported. */
+  readonly #bytes = new Map<string, number>();
+  /** By blob: the offsets that `#bytes` includes. A block may arrive again while its first write waits. */
+  readonly #offsets = new Map<string, Set<number>>();
+  readonly #requestedMs = new Map<string, number>();
+  readonly #skipped = new Set<string>();
+  /** By file: the entry of its newest offer that arrived in this run. */
+  readonly #lastOffers = new Map<string, string>();
+  #usedBytes = 0;
+  /** For the content of files. */
+  #capacityBytes = 0;
+  #ranked: readonly RankedFile[] | undefined;
+  #isOverLimit = false;
+  #isStopped = false;
+  #onRanked: () => void = () => {};
+  /** Nothing is written or deleted before the files have a rank. */
+  readonly #firstRanking = new Promise<void>((resolve) => {
+    this.#onRanked = resolve;
+  });
+  #last: Promise<unknown> = Promise.resolve();
+
+  constructor(host: DiskLimitHost) {
+    const { blobs } = host;
+    this.#host = host;
+    this.blobs = {
+      read: (name, offset, length) => blobs.read(name, offset, length),
+      flush: (name) => blobs.flush(name),
+      room: () => blobs.room(),
+      size: (name) => blobs.size(name),
+      ...(blobs.names && { names: blobs.names.bind(blobs) }),
+      ...(blobs.link && { link: blobs.link.bind(blobs) }),
+      write: async (name, offset, data) => {
+        await this.#reserve(name, offset, data.length);
+        await blobs.write(name, offset, data);
+      },
+      remove: async (name) => {
+        await blobs.remove(name);
+        this.#usedBytes -= this.#bytes.get(name) ?? 0;
+        this.#bytes.delete(name);
+        this.#offsets.delete(name);
+      },
+    };
+  }
+
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    this.#onRanked();
+    await this.#last;
+  }
+
+  /** Whether a file fits if all that can be deleted is deleted. */
+  async fits(size: number): Promise<boolean> {
+    await this.#firstRanking;
+    return size <= this.#bytesForOthers();
+  }
+
+  /** A file that the person asks for counts as new. */
+  onRequested(id: string): void {
+    this.#requestedMs.set(id, this.#host.engine().session.nowMs());
+    if (this.#ranked !== undefined)
+      this.#ranked = rankFiles(this.#host.engine(), this.#requestedMs, this.#host);
+  }
+
+  /** To be called when files, pools or messages have changed, but not before all pools are read. */
+  update(): Promise<void> {
+    return this.#inOrder(async () => {
+      if (this.#isStopped) return;
+      await this.#measure();
+      this.#onRanked();
+      const isOverLimit = !(await this.#makeRoom(0));
+      if (isOverLimit && !this.#isOverLimit) this.#host.report({ event: 'overLimit' });
+      this.#isOverLimit = isOverLimit;
+      await this.#chooseDownloads();
+    });
+  }
+
+  #inOrder<T>(run: () => Promise<T>): Promise<T> {
+    const result = this.#last.then(run);
+    this.#last = result.catch(() => {});
+    return result;
+  }
+
+  async #measure(): Promise<void> {
+    const { blobs, limitBytes, storeBytes } = this.#host;
+    const engine = this.#host.engine();
+    const [stored, free = Number.POSITIVE_INFINITY] = await Promise.all([
+      storeBytes(),
+      blobs.room(),
+    ]);
+    if (this.#ranked === undefined) {
+      for (const { blob, bytesHeld, use } of engine.swarm.files())
+        if (!use.isLinked) this.#count(blob, bytesHeld);
+    }
+    this.#capacityBytes = Math.min(
+      limitBytes - stored,
+      this.#usedBytes + free - DISK_LEFT_FREE_BYTES,
+    );
+    this.#ranked = rankFiles(engine, this.#requestedMs, this.#host);
+  }
+
+  #count(blob: string, bytes: number): void {
+    this.#bytes.set(blob, (this.#bytes.get(blob) ?? 0) + bytes);
+    this.#usedBytes += bytes;
+  }
+
+  /** Returns a test of whether a file is never deleted: the person has offered it, keeps it, or has a valid link to it. */
+  #stays(): (file: SharedFile | undefined) => boolean {
+    const { own, rooms } = this.#host.engine();
+    const links = own?.files.links.here.list() ?? [];
+    const linked = new Set(links.map((it) => rooms.get(it.poolId)?.files.ofEntry(it.entryId)?.id));
+    // Only a file that this device has offered is complete without being wanted.
+    return (file) =>
+      file?.complete === true && (!file.wanted || file.use.isKept || linked.has(file.id));
+  }
+
+  #bytesForOthers(): number {
+    const staying = this.#host.engine().swarm.files().filter(this.#stays());
+    return staying.reduce(
+      (left, { size, use }) => left - (use.isLinked ? 0 : size),
+      this.#capacityBytes,
+    );
+  }
+
+  /** True if the block is counted now, or was before. */
+  #countIfFits(blob: string, offset: number, bytes: number): boolean {
+    const offsets = this.#offsets.get(blob) ?? new Set();
+    if (offsets.has(offset)) return true;
+    if (this.#usedBytes + bytes > this.#capacityBytes) return false;
+    this.#offsets.set(blob, offsets.add(offset));
+    this.#count(blob, bytes);
+    return true;
+  }
+
+  async #reserve(blob: string, offset: number, bytes: number): Promise<void> {
+    if (this.#countIfFits(blob, offset, bytes)) return;
+    const { swarm } = this.#host.engine();
+    await this.#firstRanking;
+    const download = swarm.files().find((file) => file.blob === blob);
+    await this.#inOrder(async () => {
+      // The download itself may have been deleted while this block waited.
+      const isGone = download !== undefined && swarm.file(download.id) !== download;
+      if (isGone) throw new DiskLimitError();
+      // Other blocks may take the room while files are deleted. Each round deletes one more, or ends.
+      while (!this.#countIfFits(blob, offset, bytes)) {
+        if (!(await this.#makeRoom(bytes, download?.id))) throw new DiskLimitError();
+      }
+    });
+  }
+
+  /** Deletes files from the lowest rank up to the file `forId`. False if that is not enough. */
+  async #makeRoom(bytes: number, forId?: string): Promise<boolean> {
+    const { swarm } = this.#host.engine();
+    const hasRoom = () => this.#usedBytes + bytes <= this.#capacityBytes;
+    if (hasRoom()) return true;
+    const stays = this.#stays();
+    for (const ranked of [...(this.#ranked ?? [])].reverse()) {
+      if (hasRoom() || ranked.id === forId || this.#isStopped) break;
+      const file = swarm.file(ranked.id);
+      if (file !== undefined && file.bytesHeld > 0 && !stays(file) && !file.use.isKept)
+        await this.#delete(ranked);
+    }
+    return hasRoom();
+  }
+
+  async #chooseDownloads(): Promise<void> {
+    const { swarm, rooms } = this.#host.engine();
+    const stays = this.#stays();
+    let leftBytes = this.#bytesForOthers();
+    for (const ranked of this.#ranked ?? []) {
+      if (this.#isStopped) return;
+      const { id, size, offer } = ranked;
+      const file = swarm.file(id);
+      if (stays(file)) continue;
+      const fits = size <= Math.max(0, leftBytes);
+      const isAwaited = file?.wanted === true && !file.complete;
+      if (isAwaited && !fits) await this.#delete(ranked);
+      else if (offer !== undefined && this.#isToFetch(ranked, offer.entry, file)) {
+        if (fits) await rooms.get(offer.pool.id)?.files.fetch(offer.entry.id);
+        else if (!offer.entry.wasStored) this.#reportSkipped(ranked);
+      }
+      leftBytes -= swarm.file(id)?.bytesHeld ?? 0;
+    }
+  }
+
+  /** A file that is known but not wanted was deleted. It comes again only if somebody offers it again. */
+  #isToFetch(
+    { id, isAutomatic }: RankedFile,
+    entry: FileEntry,
+    file: SharedFile | undefined,
+  ): boolean {
+    const isNewOffer = !entry.wasStored && this.#lastOffers.get(id) !== entry.id;
+    if (isNewOffer) this.#lastOffers.set(id, entry.id);
+    if (file?.wanted) return entry.transfer.failure === 'STORE_FULL';
+    return isAutomatic && (file === undefined || isNewOffer);
+  }
+
+  async #delete(ranked: RankedFile): Promise<void> {
+    const { swarm } = this.#host.engine();
+    const hadContent = swarm.file(ranked.id)?.bytesHeld !== 0;
+    await swarm.dropContent(ranked.id);
+    this.#requestedMs.delete(ranked.id);
+    if (hadContent) this.#host.report({ event: 'deleted', ...about(ranked) });
+    else this.#reportSkipped(ranked);
+  }
+
+  #reportSkipped(ranked: RankedFile): void {
+    if (!this.#skipped.has(ranked.id)) this.#host.report({ event: 'skipped', ...about(ranked) });
+    this.#skipped.add(ranked.id);
+  }
+}
+
+function about({ size, offer }: RankedFile) {
+  return {
+    size,
+    ...(offer && { pool: offer.pool, entry: offer.entry.id, name: offer.entry.name }),
+  };
+}

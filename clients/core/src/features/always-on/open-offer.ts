@@ -1,0 +1,78 @@
+// Offers this always-on device to everybody on its servers: it joins the pools whose invites reach it, and leaves those of them in
+// which nobody else is left.
+
+import { ANCHOR_POOL, type Bytes, equalRefs, type ServerFrame } from '@rockpool/protocol';
+import { failedBy } from '../../base/result.ts';
+import { rowKeys } from '../../base/store/row-keys.ts';
+import type { Engine } from '../../engine/engine.ts';
+import { hasOtherKind } from '../../identity/renew-device.ts';
+import { ANCHOR_INVITES_PENDING_MAX } from '../../limits.ts';
+import type { Rockpool } from '../../view/client.ts';
+import type { AlwaysOnNews } from './always-on-news.ts';
+import { anchorInviteInfo } from './server-anchor.ts';
+
+export class OpenOffer {
+  readonly #engine: Engine;
+  readonly #rockpool: Rockpool;
+  readonly #report: (news: AlwaysOnNews) => void;
+  #pendingInvites = 0;
+  /** The servers' last answer to the offer. */
+  #answer: string | undefined;
+
+  constructor(engine: Engine, rockpool: Rockpool, report: (news: AlwaysOnNews) => void) {
+    this.#engine = engine;
+    this.#rockpool = rockpool;
+    this.#report = report;
+  }
+
+  /** An offer lasts as long as its socket. A refused one may be accepted later. */
+  async offer(): Promise<void> {
+    const { session } = this.#engine;
+    // A released node would close the socket. New keys bring a new socket.
+    if ((session.hello?.level ?? 1) < 2 || hasOtherKind(this.#engine)) return;
+    const refused = await session.sendOnce({ type: 'anchorOffer' });
+    const answer = refused === 'offline' ? this.#answer : (refused?.code ?? 'ok');
+    if (answer === this.#answer) return;
+    this.#answer = answer;
+    this.#report({ event: 'offering', ...(refused && { refusal: failedBy(refused).error }) });
+  }
+
+  async onPush(frame: ServerFrame): Promise<void> {
+    if (frame.type !== 'signal' || !equalRefs(frame.pool, ANCHOR_POOL)) return;
+    if (this.#pendingInvites >= ANCHOR_INVITES_PENDING_MAX) return;
+    this.#pendingInvites++;
+    await this.#join(frame.body).finally(() => this.#pendingInvites--);
+  }
+
+  async #join(sealed: Bytes): Promise<void> {
+    const { platform, writer } = this.#engine;
+    const account = this.#engine.account();
+    const secret =
+      account && (await platform.keys.open(account.keys, sealed, anchorInviteInfo(account.device)));
+    if (secret === undefined) return;
+    const before = this.#rockpool.view().pools.map(({ id }) => id);
+    const joined = await this.#rockpool.acceptInvite(String.fromCharCode(...secret));
+    if (!joined.ok) return this.#report({ event: 'notJoined', refusal: joined.error });
+    // The person's own pools are never left.
+    if (before.includes(joined.value.poolId)) return;
+    const { poolId: id } = joined.value;
+    await writer.put(rowKeys.keptForOthers + id, Uint8Array.of(1));
+    this.#report({
+      event: 'keeping',
+      pool: { id, name: this.#engine.rooms.get(id)?.view().name ?? '' },
+    });
+  }
+
+  async leaveEmptyPools(): Promise<void> {
+    const { platform, writer, session } = this.#engine;
+    for (const { id, name, members } of this.#rockpool.view().pools) {
+      const [only] = members;
+      const key = rowKeys.keptForOthers + id;
+      if (only === undefined || members.length > 1 || !session.online) continue;
+      if ((await platform.store.get(key)) === undefined) continue;
+      if (!(await this.#rockpool.endMembership(id, only.userId)).ok) continue;
+      await writer.put(key, undefined);
+      this.#report({ event: 'abandoned', pool: { id, name } });
+    }
+  }
+}

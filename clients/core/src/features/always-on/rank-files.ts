@@ -1,0 +1,76 @@
+// Puts the files that a device stores, or could fetch, in the order in which they deserve its disk.
+
+import type { Bytes } from '@rockpool/protocol';
+import type { Core } from '../../core.ts';
+import type { FileEntry } from '../../view/entries.ts';
+
+export interface RankedFile {
+  readonly id: string;
+  readonly root: Bytes;
+  readonly size: number;
+  /** Of its newest offer or request. */
+  readonly timeMs: number;
+  readonly isKept: boolean;
+  readonly isPinned: boolean;
+  /** The device fetches it without a request. */
+  readonly isAutomatic: boolean;
+  /** The offer that counts; none if the person has left its pool, or it was deleted. */
+  readonly offer?: {
+    readonly pool: { readonly id: string; readonly name: string };
+    readonly entry: FileEntry;
+  };
+}
+
+function byRank(a: RankedFile, b: RankedFile): number {
+  return (
+    Number(b.isKept) - Number(a.isKept) ||
+    Number(b.isPinned) - Number(a.isPinned) ||
+    b.timeMs - a.timeMs
+  );
+}
+
+/** Files of kept pools first, then those of pinned messages, then the newest. `requestedMs`: when the person asked for a file. */
+export function rankFiles(
+  { rooms, swarm, platform }: Pick<Core, 'rooms' | 'swarm' | 'platform'>,
+  requestedMs: ReadonlyMap<string, number>,
+  { countsPins }: { readonly countsPins: boolean },
+): readonly RankedFile[] {
+  const isAnchor = platform.deviceKind === 'anchor';
+  const files = new Map<string, RankedFile>();
+  for (const { id, root, size, bytesHeld } of swarm.files()) {
+    if (bytesHeld > 0)
+      files.set(id, {
+        id,
+        root,
+        size,
+        timeMs: 0,
+        isKept: false,
+        isPinned: false,
+        isAutomatic: false,
+      });
+  }
+  for (const room of rooms.values()) {
+    if (!room.isMember) continue;
+    const { id: poolId, name, files: entries } = room.view();
+    for (const entry of entries) {
+      const offered = room.files.ofEntry(entry.id);
+      if (offered === undefined) continue;
+      const { id, root, size } = offered;
+      const isKept = !isAnchor || room.values.isKept;
+      const file = {
+        id,
+        root,
+        size,
+        timeMs: Math.max(entry.timeMs, requestedMs.get(id) ?? 0),
+        isKept: isKept || requestedMs.has(id),
+        isPinned: countsPins && entry.isPinned === true,
+        isAutomatic:
+          isKept && offered.isAutomatic && (isAnchor || swarm.settings.comesByItself(poolId, size)),
+        offer: { pool: { id: poolId, name }, entry },
+      };
+      const other = files.get(id);
+      if (other === undefined || byRank(file, other) < 0) files.set(id, file);
+    }
+  }
+  return [...files.values()].sort(byRank);
+}

@@ -1,0 +1,145 @@
+// Exports all pools of this person: each as a folder with its conversation, its files, and the signed history from which
+// another device can restore both.
+
+import { type Bytes, utf8, type WireRecord } from '@rockpool/protocol';
+import { numberedFileName, safeFileName } from '../../base/text/safe-file-name.ts';
+import type { Core } from '../../core.ts';
+import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { FileEntry } from '../../view/entries.ts';
+import { nameWithId, sharesNameWith } from '../../view/shared-names.ts';
+import type { Export, ExportedFile } from './api.ts';
+import { type Conversation, htmlPieces, jsonPieces } from './conversation-files.ts';
+import { encodePart, PART_ITEMS_MAX } from './history-file.ts';
+import { usersOf } from './users-of.ts';
+import { WholeHistory } from './whole-history.ts';
+
+const PIECE_BYTES = 1024 * 1024;
+const PIECE_CHARACTERS = 64 * 1024;
+/** A message is in three files: signed, for people, and for programs. */
+const COPIES = 3;
+
+export async function exportPools(core: Core): Promise<Export> {
+  const files: ExportedFile[] = [];
+  let bytes = 0;
+  const freeFolder = uniqueNames();
+  for (const room of core.rooms.values()) {
+    if (!room.isMember || (room.isOwn && room.view().entries.length === 0)) continue;
+    const exported = await exportPool(core, room, freeFolder(room.view().name));
+    files.push(...exported.files);
+    bytes += exported.bytes;
+  }
+  return { bytes, files };
+}
+
+async function exportPool(core: Core, room: PoolRoom, folder: string): Promise<Export> {
+  const entries = await room.entries();
+  const history = new WholeHistory(room.logs, entries);
+  const { files, pathOf, bytes: fileBytes } = exportedFiles(core, room, entries.fileEntries());
+  const isNameShared = sharesNameWith([...room.view().members, ...history.everJoined()]);
+  const conversation: Conversation = {
+    pool: { id: room.id, name: room.view().name },
+    entries: () => history.entries(),
+    pathOf,
+    nameOf: (person) => (isNameShared(person) ? nameWithId(person) : person.name),
+  };
+  const all: readonly ExportedFile[] = [
+    { path: 'messages.html', content: () => textOf(htmlPieces(conversation)) },
+    { path: 'messages.json', content: () => textOf(jsonPieces(conversation)) },
+    ...files,
+    // The last file, so that an export that was interrupted is not taken for a complete one.
+    { path: 'history.rockpool', content: () => historyOf(core, room, history) },
+  ];
+  return {
+    bytes: fileBytes + COPIES * (await history.estimateBytes()),
+    files: all.map((file) => ({ ...file, path: `${folder}/${file.path}` })),
+  };
+}
+
+/** Files of the same content are exported once. */
+function exportedFiles(core: Core, room: PoolRoom, entries: readonly FileEntry[]) {
+  const files: ExportedFile[] = [];
+  const paths = new Map<string, string>();
+  const freeName = uniqueNames();
+  let bytes = 0;
+  for (const entry of entries) {
+    const id = room.files.ofEntry(entry.id)?.id;
+    const file = id === undefined ? undefined : core.swarm.file(id);
+    if (file?.complete !== true || paths.has(file.id)) continue;
+    const path = `files/${freeName(entry.name)}`;
+    paths.set(file.id, path);
+    files.push({ path, content: () => contentOf(core, file) });
+    bytes += file.size;
+  }
+  const pathOf = ({ id }: FileEntry) => paths.get(room.files.ofEntry(id)?.id ?? '');
+  return { files, pathOf, bytes };
+}
+
+async function* contentOf(
+  { platform }: Core,
+  { blob, size }: { readonly blob: string; readonly size: number },
+): AsyncIterable<Bytes> {
+  for (let offset = 0; offset < size; offset += PIECE_BYTES) {
+    yield await platform.blobs.read(blob, offset, Math.min(PIECE_BYTES, size - offset));
+  }
+}
+
+async function* textOf(pieces: AsyncIterable<string>): AsyncIterable<Bytes> {
+  let text = '';
+  for await (const piece of pieces) {
+    text += piece;
+    if (text.length < PIECE_CHARACTERS) continue;
+    yield utf8(text);
+    text = '';
+  }
+  yield utf8(text);
+}
+
+async function* historyOf(
+  { chains }: Core,
+  { ref: pool, logs }: PoolRoom,
+  history: WholeHistory,
+): AsyncIterable<Bytes> {
+  yield encodePart({ kind: 'pool', v: 1, pool });
+  const chain = chains.pool(pool);
+  if (chain === undefined) throw new Error('the chain of this pool is not stored here');
+  for (const ref of usersOf(chain)) {
+    for (const links of pagesOf(chains.user(ref)?.links ?? [])) {
+      yield encodePart({ kind: 'links', chain: 'user', ref, links });
+    }
+  }
+  for (const links of pagesOf(chain.links)) {
+    yield encodePart({ kind: 'links', chain: 'pool', ref: pool, links });
+  }
+  const records: WireRecord[] = [];
+  // Expired notes may still wait for their deletion.
+  const part = async () =>
+    encodePart({ kind: 'records', records: await logs.withoutOrphans(records.splice(0)) });
+  for await (const { wire } of history.records()) {
+    if (records.push(wire) >= PART_ITEMS_MAX) yield await part();
+  }
+  if (records.length > 0) yield await part();
+  yield encodePart({ kind: 'end' });
+}
+
+function* pagesOf<T>(items: readonly T[]): Iterable<readonly T[]> {
+  for (let at = 0; at < items.length; at += PART_ITEMS_MAX) {
+    yield items.slice(at, at + PART_ITEMS_MAX);
+  }
+}
+
+/** Makes names safe, and numbers those that some file systems would take for the same. */
+function uniqueNames(): (name: string) => string {
+  const next = new Map<string, number>();
+  const taken = new Set<string>();
+  return (name) => {
+    const safe = safeFileName(name);
+    const key = safe.toLowerCase();
+    for (let number = next.get(key) ?? 1; ; number++) {
+      const numbered = numberedFileName(safe, number);
+      if (taken.has(numbered.toLowerCase())) continue;
+      taken.add(numbered.toLowerCase());
+      next.set(key, number + 1);
+      return numbered;
+    }
+  };
+}

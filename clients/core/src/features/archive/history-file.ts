@@ -1,0 +1,61 @@
+// The file `history.rockpool` of an exported pool: its chains and records as they are stored, so that they can be verified
+// again. It consists of parts: the length in four bytes, then CBOR. The last part shows that the file is complete.
+
+import {
+  array,
+  type Bytes,
+  concatBytes,
+  decodeCbor,
+  encodeCbor,
+  map,
+  oneOf,
+  RECORDS_PER_FRAME_MAX,
+  refShape,
+  type ShapeType,
+  storedLinkShape,
+  union,
+  wireRecordShape,
+} from '@rockpool/protocol';
+import type { ArchiveReader } from './api.ts';
+
+/** Links and records per part. */
+export const PART_ITEMS_MAX = RECORDS_PER_FRAME_MAX;
+const PART_BYTES_MAX = 4 * 1024 * 1024;
+const LENGTH_BYTES = 4;
+
+const partShape = union('kind', {
+  pool: map({ kind: oneOf('pool'), v: oneOf(1), pool: refShape }),
+  links: map({
+    kind: oneOf('links'),
+    chain: oneOf('user', 'pool'),
+    ref: refShape,
+    links: array(storedLinkShape, PART_ITEMS_MAX, 1),
+  }),
+  records: map({
+    kind: oneOf('records'),
+    records: array(wireRecordShape, PART_ITEMS_MAX, 1),
+  }),
+  end: map({ kind: oneOf('end') }),
+});
+export type HistoryPart = ShapeType<typeof partShape>;
+
+export function encodePart(part: HistoryPart): Bytes {
+  const body = encodeCbor(part);
+  const length = new Uint8Array(LENGTH_BYTES);
+  new DataView(length.buffer).setUint32(0, body.length);
+  return concatBytes(length, body);
+}
+
+/** The next part. Undefined if the file is damaged or ends too early. */
+export async function readPart(
+  file: ArchiveReader,
+): Promise<HistoryPart | { readonly kind: 'newer' } | undefined> {
+  const read = (length: number) => file.read(length).catch(() => new Uint8Array(0));
+  const head = await read(LENGTH_BYTES);
+  if (head.length < LENGTH_BYTES) return undefined;
+  const length = new DataView(head.buffer, head.byteOffset).getUint32(0);
+  if (length > PART_BYTES_MAX) return undefined;
+  const body = await read(length);
+  const decoded = body.length < length ? undefined : decodeCbor(body, partShape, PART_BYTES_MAX);
+  return decoded?.ok ? decoded.value : decoded?.isNewer && { kind: 'newer' };
+}

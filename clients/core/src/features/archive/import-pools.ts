@@ -1,0 +1,202 @@
+// Imports what another device has exported. Its chains and records are verified like those from a node or another device,
+// and a file counts if its content is what somebody offered in the pool.
+
+import {
+  decodeAnyRecord,
+  type Ref,
+  type StoredLink,
+  toHex,
+  type WireRecord,
+} from '@rockpool/protocol';
+import type { Core } from '../../core.ts';
+import type { Ask } from '../../identity/chains/fetch-links.ts';
+import { IMPORTED_LINK_BYTES_MAX } from '../../limits.ts';
+import type { PoolRoom } from '../../pool/pool-room.ts';
+import { logKeyOf } from '../../records/logs/device-log.ts';
+import type { FileSource } from '../../view/client.ts';
+import type { ArchivedFile, ArchiveReader, ImportReport } from './api.ts';
+import { readPart } from './history-file.ts';
+import { usersOf } from './users-of.ts';
+
+const HISTORY = 'history.rockpool';
+type Counts = { -readonly [K in keyof ImportReport]: number };
+
+/** Resolves to undefined if there is no export. `onProgress` gets the number of bytes that have been read or skipped. */
+export async function importPools(
+  core: Core,
+  files: readonly ArchivedFile[],
+  onProgress: (bytes: number) => void = () => {},
+): Promise<ImportReport | undefined> {
+  const histories = files.filter(({ path }) => path.split('/').at(-1) === HISTORY);
+  if (histories.length === 0) return undefined;
+  const counts: Counts = {
+    messages: 0,
+    files: 0,
+    present: 0,
+    refusedMessages: 0,
+    refusedFiles: 0,
+    foreignPools: 0,
+    damagedPools: 0,
+  };
+  let bytes = 0;
+  const done = ({ size }: ArchivedFile) => {
+    bytes += size;
+    onProgress(bytes);
+  };
+  for (const history of histories) {
+    const room = await importHistory(core, history, counts);
+    done(history);
+    if (room === undefined) continue;
+    const folder = `${history.path.slice(0, -HISTORY.length)}files/`;
+    for (const file of files.filter(({ path }) => path.startsWith(folder))) {
+      await importContent(core, room, file, counts);
+      done(file);
+    }
+  }
+  return counts;
+}
+
+async function readKnownPart(file: ArchiveReader, counts: Counts) {
+  const part = await readPart(file);
+  if (part?.kind !== 'newer') return part;
+  counts.newerPools = (counts.newerPools ?? 0) + 1;
+  return undefined;
+}
+
+/** Resolves to the pool; undefined if it is none of this person's. */
+async function importHistory(
+  core: Core,
+  history: ArchivedFile,
+  counts: Counts,
+): Promise<PoolRoom | undefined> {
+  const file = await history.open();
+  try {
+    const first = await readKnownPart(file, counts);
+    if (first?.kind !== 'pool') {
+      counts.damagedPools++;
+      return undefined;
+    }
+    const room = core.rooms.get(toHex(first.pool[1]));
+    if (room?.isMember !== true) {
+      counts.foreignPools++;
+      return undefined;
+    }
+    if (!(await importParts(core, room, file, counts))) counts.damagedPools++;
+    return room;
+  } finally {
+    await file.close();
+  }
+}
+
+/** False if the file is damaged. */
+async function importParts(
+  core: Core,
+  room: PoolRoom,
+  file: ArchiveReader,
+  counts: Counts,
+): Promise<boolean> {
+  const links = new ArchivedLinks();
+  let hasReadLinks = false;
+  for (;;) {
+    const part = await readKnownPart(file, counts);
+    if (part === undefined || part.kind === 'pool') return false;
+    if (part.kind === 'links') {
+      if (hasReadLinks || !links.add(part.ref, part.links)) return false;
+      continue;
+    }
+    if (!hasReadLinks) await readChains(core, room.ref, links);
+    hasReadLinks = true;
+    if (part.kind === 'end') return true;
+    counts.present += part.records.filter((wire) => isText(wire) && isHeld(room, wire)).length;
+    const { stored, refused } = await room.importRecords(part.records);
+    counts.messages += stored.filter(({ wire }) => isText(wire)).length;
+    counts.refusedMessages += refused.length;
+  }
+}
+
+/** Names and retracted messages are records too, but a person does not count them. */
+function isText({ record, body }: WireRecord): boolean {
+  const signed = decodeAnyRecord(record);
+  return signed.ok && signed.value.header.kind === 'text' && body !== undefined;
+}
+
+function isHeld({ logs }: PoolRoom, { record }: WireRecord): boolean {
+  const signed = decodeAnyRecord(record);
+  if (!signed.ok) return false;
+  const { device, incarnation, seq } = signed.value.header;
+  return (logs.log(logKeyOf(device, incarnation))?.length ?? 0) > seq;
+}
+
+/** The chains of an archive, which answers questions for them like a node. */
+class ArchivedLinks {
+  readonly #links = new Map<string, StoredLink[]>();
+  #bytes = 0;
+
+  /** False if there are too many. */
+  add([, id]: Ref, links: readonly StoredLink[]): boolean {
+    const held = this.#links.get(toHex(id)) ?? [];
+    this.#links.set(toHex(id), held);
+    for (const link of links) {
+      held.push(link);
+      this.#bytes += link.envelope.length;
+    }
+    return this.#bytes <= IMPORTED_LINK_BYTES_MAX;
+  }
+
+  readonly ask: Ask = async (request) => {
+    const held = request.type === 'fetch' && this.#links.get(toHex(request.ref[1]));
+    if (!held) return 'offline';
+    const { chain, ref, from } = request;
+    const links = held.slice(from);
+    return { ok: true, value: { type: 'chain', re: 0, chain, ref, from, links, more: 0 } };
+  };
+}
+
+/** A server may have lost links, and sends a new device no chains of former members. */
+async function readChains(core: Core, pool: Ref, { ask }: ArchivedLinks): Promise<void> {
+  await core.chains.refreshPool(pool, ask);
+  const chain = core.chains.pool(pool);
+  for (const user of chain === undefined ? [] : usersOf(chain)) {
+    await core.chains.refreshUser(user, ask);
+  }
+}
+
+async function importContent(
+  core: Core,
+  room: PoolRoom,
+  archived: ArchivedFile,
+  counts: Counts,
+): Promise<void> {
+  const { size } = archived;
+  const offered = [...room.files.all()].filter((file) => file.size === size);
+  const isMissing = offered.some((file) => !room.files.isServed(file));
+  if (!isMissing) {
+    if (offered.length === 0) counts.refusedFiles++;
+    else counts.present++;
+    return;
+  }
+  const reader = await archived.open();
+  try {
+    let isReadable = true;
+    // An import reads from start to end.
+    const read: FileSource['read'] = async (_offset, length) => {
+      const piece = await reader.read(length).catch(() => new Uint8Array(0));
+      isReadable &&= piece.length === length;
+      return piece;
+    };
+    const source = { name: '', mediaType: '', size, read };
+    const file = await core.swarm.importFile(source).catch((cause) => {
+      if (isReadable) throw cause;
+    });
+    if (file === undefined || !offered.some(({ id }) => id === file.id)) {
+      counts.refusedFiles++;
+      return await file?.removeContent();
+    }
+    const wasPresent = core.swarm.file(file.id)?.complete === true;
+    await room.files.addContent(file);
+    if (wasPresent) counts.present++;
+    else counts.files++;
+  } finally {
+    await reader.close();
+  }
+}

@@ -1,0 +1,103 @@
+// All records and entries of a pool in the order of time, read from the store page by page.
+
+import { countBefore } from '../../base/sorted-index.ts';
+import { RECORDS_PER_READ, RECORDS_PER_SHORT_READ } from '../../limits.ts';
+import { isDroppable } from '../../pool/entries/entry-window.ts';
+import type { PoolEntries } from '../../pool/entries/pool-entries.ts';
+import type { HeldRecord } from '../../records/logs/device-log.ts';
+import type { PoolLogs } from '../../records/logs/pool-logs.ts';
+import { compareKeys, keyOf, type TimelineKey } from '../../records/timeline.ts';
+import type { Entry, PersonView } from '../../view/entries.ts';
+
+/** Up to this many logs, a long page of each is in memory. */
+const FEW_LOGS = 100;
+
+interface OpenLog {
+  readonly record: HeldRecord;
+  readonly key: TimelineKey;
+  readonly rest: AsyncIterator<HeldRecord>;
+}
+
+/** Has what is stored when it is made, except what is retracted later. */
+export class WholeHistory {
+  readonly #logs: PoolLogs;
+  readonly #entries: PoolEntries;
+  readonly #lengths: ReadonlyMap<string, number>;
+  /** The entries that are always in memory. */
+  readonly #others;
+
+  constructor(logs: PoolLogs, entries: PoolEntries) {
+    this.#logs = logs;
+    this.#entries = entries;
+    this.#lengths = new Map([...logs.logs()].map(({ key, length }) => [key, length]));
+    this.#others = entries.window.timeline.items().filter(({ entry }) => !isDroppable(entry));
+  }
+
+  /** Includes former members. */
+  everJoined(): readonly PersonView[] {
+    const changes = this.#others.map(({ entry }) => entry);
+    return changes.filter(({ deviceId }) => deviceId === '').map(({ author }) => author);
+  }
+
+  /** About how many bytes the records have, judging by the newest of each log. */
+  async estimateBytes(): Promise<number> {
+    let bytes = 0;
+    for (const [key, length] of this.#lengths) {
+      const page = await this.#logs.reader.read(
+        key,
+        Math.max(0, length - RECORDS_PER_READ),
+        length,
+      );
+      for (const { wire } of page) {
+        bytes += ((wire.record.length + (wire.body?.length ?? 0)) * length) / page.length;
+      }
+    }
+    return Math.round(bytes);
+  }
+
+  /** Those of one log stay in order, whatever times its author claims. */
+  async *records(): AsyncIterable<HeldRecord> {
+    /** The log with the oldest next record is last. */
+    const open: OpenLog[] = [];
+    const advance = async (rest: OpenLog['rest']) => {
+      const { done, value: record } = await rest.next();
+      if (done) return;
+      const key = keyOf(record);
+      const at = countBefore(open, (other) => compareKeys(other.key, key) > 0);
+      open.splice(at, 0, { record, key, rest });
+    };
+    for (const [key, length] of this.#lengths) await advance(this.#recordsOf(key, length));
+    for (let next = open.pop(); next !== undefined; next = open.pop()) {
+      yield next.record;
+      await advance(next.rest);
+    }
+  }
+
+  async *#recordsOf(key: string, length: number): AsyncIterator<HeldRecord> {
+    const count = this.#lengths.size <= FEW_LOGS ? RECORDS_PER_READ : RECORDS_PER_SHORT_READ;
+    for (let from = 0; from < length; from += count) {
+      yield* await this.#logs.reader.read(key, from, Math.min(length, from + count));
+    }
+  }
+
+  async *entries(): AsyncIterable<Entry> {
+    // Showing the second logs adds the edits and reactions of all messages.
+    for (const [key, length] of this.#lengths) {
+      for (let from = 0; this.#logs.isSecond(key) && from < length; from += RECORDS_PER_READ) {
+        await this.#logs.reader.readAndShow(key, from, from + RECORDS_PER_READ);
+      }
+    }
+    const others = this.#others.values();
+    const current = (entry: Entry) => this.#entries.find(entry.id) ?? entry;
+    let other = others.next().value;
+    for await (const record of this.records()) {
+      const message = await this.#entries.stored.of(record);
+      if (message === undefined) continue;
+      for (; other && compareKeys(other.key, keyOf(record)) < 0; other = others.next().value) {
+        yield current(other.entry);
+      }
+      yield message;
+    }
+    for (; other; other = others.next().value) yield current(other.entry);
+  }
+}

@@ -1,0 +1,106 @@
+// [BOARD-5] Exchanges pointers and previews with the connected viewers of a board. Only the newest of each device counts.
+
+import { type Bytes, toHex } from '@rockpool/protocol';
+import { BOARD_DISTANCE_MAX, BOARD_PREVIEW_BYTES_MAX } from '@rockpool/protocol/limits';
+import { type BoardFrame, readBoardFrame } from '@rockpool/protocol/live';
+import { MinuteLimit } from '../../net/mesh/minute-limit.ts';
+import type { LivePeer, TopicHost } from '../../pool/live/topic.ts';
+import type { BoardActivity, BoardViewer } from './api.ts';
+import { BOARD_FRAME_PAUSE_MS, BOARD_FRAMES_PER_MINUTE_MAX } from './limits.ts';
+
+/** A connection on which more waits gets the newest frame later, so that pointers do not delay records. */
+const BUFFERED_BYTES_MAX = 2 * BOARD_PREVIEW_BYTES_MAX;
+
+export class Activities {
+  readonly #host: TopicHost;
+  readonly #onChanged: () => void;
+  readonly #limit: MinuteLimit;
+  readonly #frames = new Map<string, BoardFrame>();
+  /** The viewers that lack the own frame. */
+  readonly #due = new Set<string>();
+  #viewers: ReadonlySet<string> = new Set();
+  #own: BoardFrame = { type: 'show' };
+  #cancelPause: (() => void) | undefined;
+
+  constructor(host: TopicHost, onChanged: () => void) {
+    this.#host = host;
+    this.#onChanged = onChanged;
+    this.#limit = new MinuteLimit(host.clock, BOARD_FRAMES_PER_MINUTE_MAX);
+  }
+
+  /** None while the board is not open here. */
+  setViewers(devices: readonly string[]): void {
+    const before = this.#viewers;
+    this.#viewers = new Set(devices);
+    for (const device of before) if (!this.#viewers.has(device)) this.forget(device);
+    for (const device of devices) if (!before.has(device)) this.#due.add(device);
+    // Its frame may have come before its announcement.
+    if (devices.some((it) => !before.has(it) && this.#frames.has(it))) this.#onChanged();
+    if (devices.length > 0) this.#send();
+    else this.#endPause();
+  }
+
+  show({ pointer, preview }: BoardActivity): void {
+    const isOnBoard = pointer?.every((it) => Math.abs(it) <= BOARD_DISTANCE_MAX);
+    const fromEdge = (value: number) => Math.round(value) + BOARD_DISTANCE_MAX;
+    this.#own = {
+      type: 'show',
+      ...(pointer && isOnBoard && { pointer: [fromEdge(pointer[0]), fromEdge(pointer[1])] }),
+      ...(preview?.length && preview.length <= BOARD_PREVIEW_BYTES_MAX ? { preview } : {}),
+    };
+    for (const device of this.#viewers) this.#due.add(device);
+    this.#send();
+  }
+
+  onPeer({ device }: LivePeer): void {
+    if (!this.#viewers.has(device)) return;
+    this.#due.add(device);
+    this.#send();
+  }
+
+  onFrame({ device }: LivePeer, body: Bytes): void {
+    const frame = this.#limit.allows(device) ? readBoardFrame(body) : undefined;
+    if (!frame?.ok) return;
+    this.#frames.set(device, frame.value);
+    if (this.#viewers.has(device)) this.#onChanged();
+  }
+
+  forget(device: string): void {
+    this.#due.delete(device);
+    if (this.#frames.delete(device)) this.#onChanged();
+  }
+
+  others(): readonly BoardViewer[] {
+    return [...this.#frames].flatMap(([deviceId, { pointer, preview }]): BoardViewer[] => {
+      const user = this.#host.device(deviceId)?.user[1];
+      if (user === undefined || !this.#viewers.has(deviceId)) return [];
+      const activity: BoardActivity = {
+        ...(pointer && {
+          pointer: [pointer[0] - BOARD_DISTANCE_MAX, pointer[1] - BOARD_DISTANCE_MAX],
+        }),
+        ...(preview && this.#host.mayWrite(deviceId) && { preview }),
+      };
+      const isActive = activity.pointer !== undefined || activity.preview !== undefined;
+      return isActive ? [{ deviceId, userId: toHex(user), ...activity }] : [];
+    });
+  }
+
+  #send(): void {
+    if (this.#cancelPause !== undefined || this.#due.size === 0) return;
+    this.#cancelPause = this.#host.clock.after(BOARD_FRAME_PAUSE_MS, () => {
+      this.#endPause();
+      this.#send();
+    });
+    for (const device of this.#due) {
+      const peer = this.#host.peers.get(device);
+      if (peer !== undefined && peer.controlBufferedBytes > BUFFERED_BYTES_MAX) continue;
+      this.#due.delete(device);
+      if (peer !== undefined) this.#host.send(peer, this.#own);
+    }
+  }
+
+  #endPause(): void {
+    this.#cancelPause?.();
+    this.#cancelPause = undefined;
+  }
+}

@@ -1,0 +1,53 @@
+// The whiteboard as user interfaces see it. The engine stores its updates and passes them on, and never decodes them.
+
+import type { ActionResult } from '../../base/result.ts';
+import type { Id } from '../../view/entries.ts';
+
+export interface BoardUpdate {
+  /** Of its record. */
+  readonly id: Id;
+  /** A safe integer that grows with the time of its record. Of two changes to one thing, the greater counts. */
+  readonly order: number;
+  readonly update: Uint8Array;
+}
+
+/** What somebody does right now. It is never stored. */
+export interface BoardActivity {
+  /** [x, y], each at most BOARD_DISTANCE_MAX from 0. */
+  readonly pointer?: readonly [number, number] | undefined;
+  /** A change that is not finished. Left out if it has over BOARD_PREVIEW_BYTES_MAX. */
+  readonly preview?: Uint8Array | undefined;
+}
+
+export interface BoardViewer extends BoardActivity {
+  readonly deviceId: Id;
+  readonly userId: Id;
+}
+
+/** Why a board is closed: it must be read again, since some updates do not count any more; or the store failed. */
+export type BoardEnd = 'outdated' | 'failed';
+
+/** If one of these rejects, the board is closed. */
+export interface BoardEvents {
+  /** The stored ones, roughly the newest first, and new ones as they arrive. The next call waits for the result. */
+  onUpdates(updates: readonly BoardUpdate[]): unknown;
+  /** The stored updates were passed. `isCut`: all but the oldest, for which the board has no room. */
+  onRead(isCut: boolean): unknown;
+  /** The other devices that point or draw. Called when that changes, and every few seconds. */
+  onViewers(viewers: readonly BoardViewer[]): unknown;
+  /** Nothing is called afterwards. */
+  onClosed(why: BoardEnd): unknown;
+}
+
+export interface OpenBoard {
+  /** Replaces what the others see of this device. Resolves to false once the board is closed. */
+  show(activity: BoardActivity): Promise<boolean>;
+  close(): Promise<void>;
+}
+
+export interface BoardActions {
+  /** While it is open, the pool knows that this device views the board. */
+  openBoard(poolId: Id, events: BoardEvents): Promise<ActionResult<OpenBoard>>;
+  /** Stores each update, of at most BOARD_UPDATE_BYTES_MAX, as a record. Open boards get them like those of others. */
+  changeBoard(poolId: Id, updates: readonly Uint8Array[]): Promise<ActionResult>;
+}

@@ -1,0 +1,92 @@
+// Passes the updates of a board to one user interface: each once, and no more than a board has room for.
+
+import type { BoardEnd, BoardEvents, BoardUpdate } from './api.ts';
+import { BOARD_BYTES_MAX, BOARD_RECORDS_MAX } from './limits.ts';
+
+export interface BoardWatcher {
+  onUpdate(update: BoardUpdate): void;
+  /** Updates that were passed on do not count any more, or some that were left out do. */
+  onOutdated(): void;
+}
+
+/** The updates that count on this device. */
+export interface BoardSource {
+  /** In pages, roughly the newest first. */
+  read(): AsyncIterable<readonly BoardUpdate[]>;
+  /** Until the result is called. */
+  watch(watcher: BoardWatcher): () => void;
+  /** Roles, rules or blocked people may have changed. */
+  onMembersChanged(): void;
+}
+
+/** An open board may grow to this share of its limits before it is read again. */
+const GROWTH_MAX = 1.25;
+
+export class BoardFeed {
+  readonly events: BoardEvents;
+  readonly #onClosed: () => void;
+  readonly #unwatch: () => void;
+  readonly #ids = new Set<string>();
+  #bytes = 0;
+  #waiting: BoardUpdate[] = [];
+  #passed: Promise<unknown> = Promise.resolve();
+  #isClosed = false;
+
+  constructor(source: BoardSource, events: BoardEvents, onClosed: () => void) {
+    this.events = events;
+    this.#onClosed = onClosed;
+    this.#unwatch = source.watch({
+      onUpdate: (update) => this.#add(update),
+      onOutdated: () => this.close('outdated'),
+    });
+    this.#read(source).catch(() => this.close('failed'));
+  }
+
+  get isClosed(): boolean {
+    return this.#isClosed;
+  }
+
+  /** Without `why`, the user interface is not told. */
+  close(why?: BoardEnd): void {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    this.#unwatch();
+    this.#onClosed();
+    if (why !== undefined) this.#after(() => this.events.onClosed(why));
+  }
+
+  async #read(source: BoardSource): Promise<void> {
+    let isCut = false;
+    for await (const page of source.read()) {
+      for (const update of page) {
+        isCut ||= this.#share >= 1;
+        if (!isCut) this.#add(update);
+      }
+      await this.#passed;
+      if (isCut || this.#isClosed) break;
+    }
+    this.#after(() => this.#isClosed || this.events.onRead(isCut));
+  }
+
+  get #share(): number {
+    return Math.max(this.#bytes / BOARD_BYTES_MAX, this.#ids.size / BOARD_RECORDS_MAX);
+  }
+
+  #add(update: BoardUpdate): void {
+    if (this.#isClosed || this.#ids.has(update.id)) return;
+    this.#ids.add(update.id);
+    this.#bytes += update.update.length;
+    if (this.#share > GROWTH_MAX) this.close('outdated');
+    else if (this.#waiting.push(update) === 1) this.#after(() => this.#passWaiting());
+  }
+
+  #passWaiting(): unknown {
+    const updates = this.#waiting;
+    this.#waiting = [];
+    return this.#isClosed || this.events.onUpdates(updates);
+  }
+
+  #after(call: () => unknown): void {
+    this.#passed = this.#passed.then(call).catch(() => this.close());
+  }
+}

@@ -1,0 +1,115 @@
+// Finds the records of a pool's whiteboard, and decides which of them count. Does nothing while no board is open.
+
+import { toHex } from '@rockpool/protocol';
+import { RECORDS_PER_READ } from '../../limits.ts';
+import type { IgnoredPeople } from '../../pool/members/ignored-people.ts';
+import type { RecordAuthors } from '../../pool/members/record-authors.ts';
+import type { Rules } from '../../pool/rules/rules.ts';
+import { type HeldRecord, shownTime } from '../../records/logs/device-log.ts';
+import type { PoolLogs } from '../../records/logs/pool-logs.ts';
+import { secondBodyOf } from '../../records/logs/second-body.ts';
+import { keyOf } from '../../records/timeline.ts';
+import type { BoardUpdate } from './api.ts';
+import type { BoardSource, BoardWatcher } from './board-feed.ts';
+
+export interface BoardRecordsHost {
+  readonly rules: Rules;
+  readonly authors: RecordAuthors;
+  readonly ignored: IgnoredPeople;
+  logs(): PoolLogs;
+}
+
+/** The latest time that `order` can hold as a safe integer, which is in the year 2109. */
+const ORDER_MS_MAX = 2 ** 42 - 2 ** 20;
+
+export class BoardRecords implements BoardSource {
+  readonly #host: BoardRecordsHost;
+  readonly #watchers = new Set<BoardWatcher>();
+  /** What the open boards were told depends on these: the rules, each author's standing, and the length of each log. */
+  #rules: Rules['current'] | undefined;
+  readonly #standings = new Map<string, string>();
+  readonly #lengths = new Map<string, number>();
+
+  constructor(host: BoardRecordsHost) {
+    this.#host = host;
+  }
+
+  watch(watcher: BoardWatcher): () => void {
+    if (this.#watchers.size === 0) {
+      this.#rules = this.#host.rules.current;
+      this.#standings.clear();
+      this.#lengths.clear();
+    }
+    this.#watchers.add(watcher);
+    return () => this.#watchers.delete(watcher);
+  }
+
+  /** Always reads on in the log that has got least far into the past, so that stopping leaves out the oldest. */
+  async *read(): AsyncIterable<readonly BoardUpdate[]> {
+    const { reader } = this.#host.logs();
+    const byLog = Map.groupBy(await reader.positionsOf('board'), ([logKey]) => logKey);
+    let logs = [...byLog.values()].map((rest) => ({ rest, ms: Number.POSITIVE_INFINITY }));
+    while (logs.length > 0) {
+      const log = logs.reduce((a, b) => (b.ms > a.ms ? b : a));
+      const records = await reader.readAt(log.rest.splice(-RECORDS_PER_READ));
+      log.ms = Math.min(log.ms, ...records.map((record) => shownTime(record).ms));
+      logs = logs.filter(({ rest }) => rest.length > 0);
+      yield records.flatMap((record) => this.#updateOf(record) ?? []).reverse();
+    }
+  }
+
+  /** Reads a record of any kind. */
+  add(record: HeldRecord): void {
+    const update = this.#watchers.size > 0 ? this.#updateOf(record) : undefined;
+    if (update !== undefined) for (const watcher of this.#watchers) watcher.onUpdate(update);
+  }
+
+  remove({ header, wire }: HeldRecord): void {
+    if (header.kind === 'board' && wire.body !== undefined) this.#outdate();
+  }
+
+  /** The records of a log from seq `length` on do not count any more. */
+  cut(logKey: string, length: number): void {
+    if (length < (this.#lengths.get(logKey) ?? 0)) this.#outdate();
+  }
+
+  onMembersChanged(): void {
+    if (this.#watchers.size === 0) return;
+    const hasChanged = [...this.#standings].some(([user, was]) => was !== this.#standingOf(user));
+    if (hasChanged || this.#rules !== this.#host.rules.current) this.#outdate();
+  }
+
+  #outdate(): void {
+    for (const watcher of [...this.#watchers]) watcher.onOutdated();
+  }
+
+  #standingOf(user: string): string {
+    const { ignored, authors } = this.#host;
+    if (ignored.isBlocked(user)) return 'blocked';
+    return authors.isOrWasOwner(user, Number.POSITIVE_INFINITY) ? 'owner' : 'member';
+  }
+
+  /** [BOARD-2] */
+  #updateOf(record: HeldRecord): BoardUpdate | undefined {
+    const { rules, authors, logs } = this.#host;
+    const { header, logKey } = record;
+    const body = header.kind === 'board' ? secondBodyOf(record) : undefined;
+    const user = body && authors.authorOf(record);
+    if (body?.kind !== 'board' || user === undefined || logs().isDeleted(record)) return undefined;
+    if (!this.#standings.has(user)) this.#standings.set(user, this.#standingOf(user));
+    this.#lengths.set(logKey, Math.max(header.seq + 1, this.#lengths.get(logKey) ?? 0));
+    const key = keyOf(record);
+    const isPermitted = rules.at(key).writers === 'everybody' || authors.isOrWasOwner(user, key.ms);
+    if (!isPermitted || this.#standings.get(user) === 'blocked') return undefined;
+    return { id: toHex(record.id), order: orderOf(record), update: body.update };
+  }
+}
+
+/** [BOARD-3] */
+function orderOf(record: HeldRecord): number {
+  const { header, arrivedMs } = record;
+  // Records from a clock that is far ahead may all have arrived in one millisecond.
+  const counter = arrivedMs === undefined ? header.counter : header.seq;
+  const ms = Math.min(Math.floor(shownTime(record).ms), ORDER_MS_MAX);
+  return ms * 2048 + (counter % 2 ** 16) * 16 + ((header.device[0] ?? 0) % 16);
+}

@@ -1,0 +1,144 @@
+// The whiteboard of one pool: who views it, where it is open on this device, and what this device adds to it.
+
+import { type Bytes, encodeCbor, toHex } from '@rockpool/protocol';
+import { BOARD_UPDATE_BYTES_MAX } from '@rockpool/protocol/limits';
+import { type ActionResult, failed, succeeded } from '../../base/result.ts';
+import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
+import { notify } from '../../pool/live/notify.ts';
+import type { LivePeer, Topic, TopicHost } from '../../pool/live/topic.ts';
+import { Activities } from './activities.ts';
+import type { BoardEvents, OpenBoard } from './api.ts';
+import { BoardFeed, type BoardSource } from './board-feed.ts';
+import {
+  BOARD_BYTES_PER_DAY_MAX,
+  BOARD_CHECK_MS,
+  BOARD_NEIGHBOURS_MAX,
+  OPEN_BOARDS_MAX,
+} from './limits.ts';
+
+const DAY_MS = 24 * 3600 * 1000;
+const VIEWING = encodeCbor({ v: 1 });
+
+export class Board implements Topic {
+  /** The people who view it on other devices. The same array until they change. */
+  userIds: readonly string[] = [];
+  readonly #host: TopicHost;
+  readonly #source: BoardSource;
+  readonly #activities: Activities;
+  readonly #feeds = new Set<BoardFeed>();
+  #wanted: readonly string[] = [];
+  #written = { day: 0, bytes: 0 };
+  #cancelCheck: (() => void) | undefined;
+
+  constructor(host: TopicHost, source: BoardSource) {
+    this.#host = host;
+    this.#source = source;
+    this.#activities = new Activities(host, () => this.#tellViewers());
+  }
+
+  open(events: BoardEvents): ActionResult<OpenBoard> {
+    if (this.#feeds.size >= OPEN_BOARDS_MAX) [...this.#feeds][0]?.close('failed');
+    const feed: BoardFeed = new BoardFeed(this.#source, events, () => {
+      this.#feeds.delete(feed);
+      this.#activities.show({});
+      this.#update();
+    });
+    this.#feeds.add(feed);
+    this.#update();
+    this.#tellViewers();
+    return succeeded({
+      show: async (activity) => {
+        if (!feed.isClosed) this.#activities.show(activity);
+        return !feed.isClosed;
+      },
+      close: async () => feed.close(),
+    });
+  }
+
+  async change(
+    updates: readonly Bytes[],
+    write: (update: Bytes) => Promise<unknown>,
+  ): Promise<ActionResult> {
+    const { mayWrite, self, serverMs } = this.#host;
+    if (!mayWrite(self)) return failed('POOL_OWNERS_WRITE');
+    const fits = (it: Bytes) => it.length > 0 && it.length <= BOARD_UPDATE_BYTES_MAX;
+    if (!updates.every((it) => it instanceof Uint8Array && fits(it))) return failed('BOARD_UPDATE');
+    const added = updates.reduce((sum, { length }) => sum + length, 0);
+    if (added > BOARD_BYTES_PER_DAY_MAX) return failed('BOARD_UPDATE');
+    const day = Math.floor(serverMs() / DAY_MS);
+    const bytes = added + (day === this.#written.day ? this.#written.bytes : 0);
+    if (bytes > BOARD_BYTES_PER_DAY_MAX) return failed('BOARD_DAILY_LIMIT');
+    this.#written = { day, bytes };
+    await Promise.all(updates.map(write));
+    return succeeded();
+  }
+
+  onFrame(peer: LivePeer, body: Bytes): void {
+    if (this.#feeds.size > 0) this.#activities.onFrame(peer, body);
+  }
+
+  onAnnounced(): void {
+    this.#update();
+  }
+
+  onPeer(peer: LivePeer): void {
+    this.#activities.onPeer(peer);
+  }
+
+  onPeerClosed(peer: LivePeer): void {
+    this.#activities.forget(peer.device);
+  }
+
+  onMembersChanged(): void {
+    this.#source.onMembersChanged();
+    this.#update();
+  }
+
+  wanted(): readonly string[] {
+    return this.#wanted;
+  }
+
+  stop(): void {
+    for (const feed of [...this.#feeds]) feed.close('outdated');
+  }
+
+  #update(): void {
+    const { announced, isBlocked, device, self } = this.#host;
+    const isOpen = this.#feeds.size > 0;
+    const viewers = [...announced().keys()].filter((it) => !isBlocked(it)).sort();
+    this.#host.announce(isOpen ? VIEWING : undefined);
+    this.#activities.setViewers(isOpen ? viewers : []);
+    if (!isOpen) this.#cancelCheck?.();
+
+    const wanted = reuseIfEqual(this.#wanted, isOpen ? neighboursOf(self, viewers) : []);
+    if (wanted !== this.#wanted) {
+      this.#wanted = wanted;
+      this.#host.onWantedChanged();
+    }
+    const users = viewers.flatMap((it) => device(it) ?? []).map(({ user }) => toHex(user[1]));
+    const userIds = reuseIfEqual(this.userIds, [...new Set(users)]);
+    if (userIds === this.userIds) return;
+    this.userIds = userIds;
+    this.#host.changed();
+  }
+
+  #tellViewers(): void {
+    this.#cancelCheck?.();
+    if (this.#feeds.size === 0) return;
+    this.#cancelCheck = this.#host.clock.after(BOARD_CHECK_MS, () => this.#tellViewers());
+    const viewers = this.#activities.others();
+    for (const feed of this.#feeds) {
+      notify(
+        () => feed.events.onViewers(viewers),
+        () => feed.close(),
+      );
+    }
+  }
+}
+
+/** [BOARD-4] The nearest on both sides in the ring of sorted ids, so that two devices want each other or neither does. */
+export function neighboursOf(self: string, sorted: readonly string[]): readonly string[] {
+  const ring = [...sorted.filter((it) => it > self), ...sorted.filter((it) => it < self)];
+  const half = BOARD_NEIGHBOURS_MAX / 2;
+  return ring.filter((_, at) => at < half || at >= ring.length - half);
+}

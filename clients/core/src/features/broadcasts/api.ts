@@ -1,0 +1,116 @@
+// Broadcasts as user interfaces and programs see them. The engine passes encoded chunks on, and never decodes them.
+
+import type { ActionResult } from '../../base/result.ts';
+import type { Id } from '../../view/entries.ts';
+
+/** As WebCodecs encodes it. */
+export interface MediaChunk {
+  readonly track: 'audio' | 'video';
+  /** Decoding can begin here. Only read for video, which should have a key frame every two seconds. */
+  readonly isKey: boolean;
+  /** A whole number from 0 on. Both tracks count from the same moment. */
+  readonly timestampUs: number;
+  /** At most BROADCAST_CHUNK_BYTES_MAX. */
+  readonly data: Uint8Array;
+}
+
+/** What a decoder needs to know. At least one track is there. `codec` is a codec string of WebCodecs. */
+export interface BroadcastTracks {
+  readonly audio?: {
+    readonly codec: string;
+    readonly sampleRate: number;
+    readonly channels: number;
+    readonly description?: Uint8Array;
+  };
+  readonly video?: {
+    readonly codec: string;
+    readonly width: number;
+    readonly height: number;
+    readonly description?: Uint8Array;
+  };
+}
+
+/** Whose devices may pass a broadcast on. With `nobody`, at most three devices can listen. */
+export type BroadcastRelays = 'members' | 'owners' | 'nobody';
+
+export interface BroadcastView extends BroadcastTracks {
+  readonly id: Id;
+  /** May be empty. */
+  readonly title: string;
+  readonly userId: Id;
+  readonly deviceId: Id;
+  /** This device is the source. */
+  readonly isHere: boolean;
+  readonly relays: BroadcastRelays;
+  /** The source says that it records. It sends the recording as a file. */
+  readonly isRecorded: boolean;
+  /** The source decides who may listen. */
+  readonly isClosed: boolean;
+  /** Devices, as they count themselves. */
+  readonly listeners: number;
+}
+
+export interface SourceStatus {
+  readonly isEnded: boolean;
+  readonly listeners: number;
+  /** The devices to which this one sends: at most three. */
+  readonly copies: number;
+  /** None of them keeps up. The source should lower its bit rate. */
+  readonly isCongested: boolean;
+}
+
+export interface BroadcastOptions extends BroadcastTracks {
+  readonly title?: string;
+  /** `members` by default. */
+  readonly relays?: BroadcastRelays;
+  readonly isRecorded?: boolean;
+  /** Asked for each device that wants to listen. Without it, all members may. */
+  admit?(who: { readonly userId: Id; readonly deviceId: Id }): boolean | Promise<boolean>;
+  /** Called every second, and at the end. If it rejects, the broadcast ends. */
+  onStatus?(status: SourceStatus): unknown;
+}
+
+export interface Broadcast {
+  readonly id: Id;
+  /** Chunks must come in order, at the pace at which they are played. */
+  push(chunks: readonly MediaChunk[]): Promise<ActionResult>;
+  end(): Promise<void>;
+}
+
+export interface ListenerStatus {
+  /**
+   * `seeking`: nothing arrives, and this device looks for one that sends. `refused` and `ended` are final.
+   * `asking`: the source has not yet said whether this device may listen.
+   */
+  readonly state: 'asking' | 'seeking' | 'playing' | 'refused' | 'ended';
+  /** An estimate of the time from the source's engine to this one. */
+  readonly delayMs: number;
+  /** Of the packets of the last seconds. */
+  readonly lossPercent: number;
+  /** The number of connections from the source to this device. */
+  readonly hops: number;
+  /** The devices to which this one passes the broadcast on. */
+  readonly copies: number;
+}
+
+/** If one of these rejects, listening ends. */
+export interface ListenerEvents {
+  /**
+   * Video begins with a key frame, also after a loss. The first chunks may be some seconds old, because a listener starts at
+   * the newest key frame.
+   */
+  onChunks(chunks: readonly MediaChunk[]): unknown;
+  /** Called every second, and when `state` changes. */
+  onStatus(status: ListenerStatus): unknown;
+}
+
+export interface BroadcastActions {
+  /** A device has one broadcast in a pool at a time. */
+  startBroadcast(poolId: Id, options: BroadcastOptions): Promise<ActionResult<Broadcast>>;
+  /** An earlier call for the same broadcast ends. */
+  listen(
+    poolId: Id,
+    broadcastId: Id,
+    events: ListenerEvents,
+  ): Promise<ActionResult<{ stop(): void }>>;
+}

@@ -1,0 +1,157 @@
+// The broadcasts of one pool: those that are announced, the one of this device, and those to which it listens.
+
+import { type Bytes, concatBytes, encodeCbor, fromHex, toHex } from '@rockpool/protocol';
+import {
+  type AnnouncedBroadcast,
+  readBroadcast,
+  readBroadcastFrame,
+} from '@rockpool/protocol/live';
+import { type ActionResult, failed, succeeded } from '../../base/result.ts';
+import type { LivePeer, Topic, TopicHost } from '../../pool/live/topic.ts';
+import type { Broadcast, BroadcastOptions, BroadcastView, ListenerEvents } from './api.ts';
+import { Listener } from './listener.ts';
+import { Source } from './source.ts';
+
+export class Broadcasts implements Topic {
+  readonly #host: TopicHost;
+  /** By the device that is the source. */
+  #announced = new Map<string, AnnouncedBroadcast>();
+  /** By the id of the broadcast, in hex. */
+  readonly #listeners = new Map<string, Listener>();
+  #source: Source | undefined;
+  #view: readonly BroadcastView[] = [];
+
+  constructor(host: TopicHost) {
+    this.#host = host;
+  }
+
+  get isRunning(): boolean {
+    return this.#source !== undefined || this.#listeners.size > 0;
+  }
+
+  view(): readonly BroadcastView[] {
+    return this.#view;
+  }
+
+  start(options: BroadcastOptions): ActionResult<Broadcast> {
+    const host = this.#host;
+    if (this.#source !== undefined) return failed('BROADCAST_RUNNING');
+    if (!host.mayWrite(host.self)) return failed('POOL_OWNERS_WRITE');
+    const broadcast = announcementOf(
+      options,
+      concatBytes(fromHex(prefixOf(host.self)) ?? new Uint8Array(0), host.random.bytes(8)),
+    );
+    if (broadcast === undefined) return failed('BROADCAST_INVALID');
+    const source = new Source({ ...host, onChanged: () => this.#update() }, broadcast, options);
+    this.#source = source;
+    source.start();
+    const id = toHex(broadcast.id);
+    return succeeded({ id, push: (chunks) => source.push(chunks), end: () => source.end() });
+  }
+
+  listen(id: string, events: ListenerEvents): ActionResult<{ stop(): void }> {
+    const shown = this.#view.find((broadcast) => broadcast.id === id && !broadcast.isHere);
+    const source = shown?.deviceId ?? '';
+    const current = () => {
+      const broadcast = this.#announced.get(source);
+      return broadcast && toHex(broadcast.id) === id ? broadcast : undefined;
+    };
+    const broadcast = current();
+    if (broadcast === undefined) return failed('BROADCAST_ENDED');
+    this.#listeners.get(id)?.stop();
+    const onEnded = () => {
+      this.#listeners.delete(id);
+      this.#host.onWantedChanged();
+    };
+    const listener = new Listener({ ...this.#host, source, current, onEnded }, broadcast, events);
+    this.#listeners.set(id, listener);
+    this.#host.onWantedChanged();
+    return succeeded({ stop: () => listener.stop() });
+  }
+
+  stop(): void {
+    void this.#source?.end();
+    for (const listener of this.#listeners.values()) listener.stop();
+  }
+
+  wanted(): readonly string[] {
+    return [this.#source, ...this.#listeners.values()].flatMap((end) => end?.wanted ?? []);
+  }
+
+  onFrame(peer: LivePeer, body: Bytes): void {
+    const read = readBroadcastFrame(body);
+    if (!read.ok) return;
+    const id = toHex(read.value.id);
+    const isOwn = this.#source !== undefined && toHex(this.#source.announced.id) === id;
+    (isOwn ? this.#source : this.#listeners.get(id))?.onFrame(peer, read.value);
+  }
+
+  onPeer(peer: LivePeer): void {
+    for (const listener of this.#listeners.values()) listener.onPeer(peer);
+  }
+
+  onPeerClosed(peer: LivePeer): void {
+    for (const end of [this.#source, ...this.#listeners.values()]) end?.onPeerClosed(peer);
+  }
+
+  onAnnounced(): void {
+    this.#update();
+  }
+
+  onMembersChanged(): void {
+    const { mayWrite, isBlocked, self } = this.#host;
+    if (!mayWrite(self)) void this.#source?.end();
+    for (const listener of this.#listeners.values())
+      if (!mayWrite(listener.source) || isBlocked(listener.source)) listener.stop();
+    this.#update();
+  }
+
+  #update(): void {
+    const { announced, mayWrite, isBlocked, self, changed } = this.#host;
+    if (this.#source?.isEnded) this.#source = undefined;
+    this.#announced = new Map();
+    if (this.#source !== undefined) this.#announced.set(self, this.#source.announced);
+    for (const [device, body] of announced()) {
+      const read = readBroadcast(body);
+      if (!read.ok || !mayWrite(device) || isBlocked(device)) continue;
+      if (!toHex(read.value.id).startsWith(prefixOf(device))) continue;
+      if (read.value.audio || read.value.video) this.#announced.set(device, read.value);
+    }
+    const view = [...this.#announced].map((entry) => this.#viewOf(...entry));
+    if (view.length === this.#view.length && view.every((it, at) => it === this.#view[at])) return;
+    this.#view = view;
+    changed();
+  }
+
+  /** Only the number of listeners changes during a broadcast. */
+  #viewOf(deviceId: string, broadcast: AnnouncedBroadcast): BroadcastView {
+    const { title, relays, listeners, audio, video } = broadcast;
+    const id = toHex(broadcast.id);
+    const before = this.#view.find((it) => it.id === id && it.deviceId === deviceId);
+    if (before) return before.listeners === listeners ? before : { ...before, listeners };
+    const user = this.#host.device(deviceId)?.user[1];
+    return {
+      ...{ id, title, deviceId, relays, listeners },
+      ...(audio && { audio }),
+      ...(video && { video }),
+      userId: user ? toHex(user) : '',
+      isHere: deviceId === this.#host.self,
+      isRecorded: broadcast.recorded === 1,
+      isClosed: broadcast.closed === 1,
+    };
+  }
+}
+
+/** The id of a broadcast begins with that of its source, so that nobody else can announce it. */
+const prefixOf = (device: string) => device.slice(0, 16);
+
+/** Undefined if listeners would refuse it. */
+function announcementOf(options: BroadcastOptions, id: Bytes): AnnouncedBroadcast | undefined {
+  const { title = '', relays = 'members', audio, video } = options;
+  const flags = { recorded: options.isRecorded ? 1 : 0, closed: options.admit ? 1 : 0 };
+  const tracks = { ...(audio && { audio }), ...(video && { video }) };
+  const read = readBroadcast(
+    encodeCbor({ id, title, relays, ...flags, ...tracks, listeners: 0, places: [] }),
+  );
+  return read.ok && (audio || video) ? read.value : undefined;
+}

@@ -1,0 +1,232 @@
+// This device as a listener of one broadcast: checks the packets of its parent, plays them, and passes them on.
+
+import { type Bytes, fromHex } from '@rockpool/protocol';
+import { BROADCAST_COPIES_MAX } from '@rockpool/protocol/limits';
+import {
+  type AnnouncedBroadcast,
+  BROADCAST_DEPTH_MAX,
+  type BroadcastFrame,
+  packetSignInput,
+  readPacket,
+  ticketSignInput,
+} from '@rockpool/protocol/live';
+import { notify } from '../../pool/live/notify.ts';
+import type { LivePeer, TopicHost } from '../../pool/live/topic.ts';
+import type { ListenerEvents, ListenerStatus } from './api.ts';
+import { Children, type Frame } from './children.ts';
+import { CHECK_MS, SEEK_SLOW_MS, STATUS_MS, UNCHECKED_PACKETS_MAX } from './limits.ts';
+import { ChunkJoiner, hasKeyFrame } from './packets.ts';
+import { Parent } from './parent.ts';
+import { Reception } from './reception.ts';
+import { mayRelay } from './relay-rule.ts';
+
+export interface ListenerHost extends TopicHost {
+  readonly source: string;
+  /** Undefined once the source has ceased to announce it. */
+  current(): AnnouncedBroadcast | undefined;
+  onEnded(): void;
+}
+
+/** A phone has less battery and, often, less uplink. */
+const PHONE_COPIES_MAX = 1;
+/** A shorter silence is not shown, because most repairs need less. */
+const SHOWN_SILENCE_MS = 1_500;
+
+export class Listener {
+  readonly #host: ListenerHost;
+  readonly #broadcast: AnnouncedBroadcast;
+  readonly #events: ListenerEvents;
+  readonly #reception = new Reception();
+  readonly #joiner = new ChunkJoiner();
+  readonly #children: Children;
+  readonly #parent: Parent;
+  /** Devices whose tickets are being checked. */
+  readonly #joining = new Set<LivePeer>();
+  #ticket: Bytes | undefined;
+  #checking: Promise<void> = Promise.resolve();
+  #unchecked = 0;
+  #told = { state: '', ms: 0 };
+  #ackedMs = Number.NEGATIVE_INFINITY;
+  #askedMs = Number.NEGATIVE_INFINITY;
+  #end: 'ended' | 'refused' | undefined;
+  #cancelCheck: () => void;
+
+  constructor(host: ListenerHost, broadcast: AnnouncedBroadcast, events: ListenerEvents) {
+    const [reception, { id }] = [this.#reception, broadcast];
+    const relays = (device: string) => mayRelay(host, broadcast, host.source, device);
+    this.#host = host;
+    this.#broadcast = broadcast;
+    this.#events = events;
+    this.#children = new Children({
+      ...{ ...host, id, mayRelay: relays },
+      capacity: () => (relays(host.self) && host.relayQuota.mayRelay ? this.#copiesMax() : 0),
+      way: () => ({ depth: reception.depth, delay: reception.wayMs, loss: reception.lossPercent }),
+      onSent: (bytes) => host.relayQuota.add(bytes),
+    });
+    this.#parent = new Parent({
+      ...{ ...host, id, reception, mayRelay: relays },
+      places: () => host.current()?.places ?? [],
+      slots: () => this.#children.slots,
+      children: () => this.#children.devices,
+      ticket: () => this.#ticket,
+    });
+    this.#cancelCheck = host.clock.after(0, () => this.#check());
+  }
+
+  get source(): string {
+    return this.#host.source;
+  }
+
+  get wanted(): readonly string[] {
+    if (this.#needsTicket) return [this.#host.source];
+    return [...this.#parent.wanted, ...this.#children.devices];
+  }
+
+  stop(end: 'ended' | 'refused' = 'ended'): void {
+    if (this.#end !== undefined) return;
+    this.#end = end;
+    this.#cancelCheck();
+    this.#parent.stop();
+    this.#children.stop();
+    this.#tell();
+    this.#host.onEnded();
+  }
+
+  onFrame(peer: LivePeer, frame: BroadcastFrame): void {
+    if (frame.type === 'packet') this.#onPacket(peer, frame);
+    else if (frame.type === 'ack') this.#children.onAck(peer, frame);
+    else if (frame.type === 'seek') this.#children.onSeek(peer, frame);
+    else if (frame.type === 'join') void this.#onJoin(peer, frame).catch(() => {});
+    else if (frame.type === 'leave') this.onPeerClosed(peer, frame.instead);
+    else if (frame.type === 'offer' && !this.#needsTicket) this.#parent.onOffer(peer, frame);
+    else if (frame.type === 'ticket' && this.#needsTicket && peer.device === this.#host.source) {
+      this.#ticket = frame.sig;
+      if (frame.sig === undefined) this.stop('refused');
+    }
+  }
+
+  onPeer(peer: LivePeer): void {
+    if (!this.#needsTicket) this.#parent.onPeer(peer);
+  }
+
+  onPeerClosed(peer: LivePeer, instead?: Bytes): void {
+    this.#joining.delete(peer);
+    this.#children.remove(peer);
+    this.#parent.onLost(peer, instead);
+  }
+
+  get #needsTicket(): boolean {
+    return this.#broadcast.closed === 1 && this.#ticket === undefined;
+  }
+
+  #copiesMax(): number {
+    const { device, self } = this.#host;
+    return device(self)?.kind === 'phone' ? PHONE_COPIES_MAX : BROADCAST_COPIES_MAX;
+  }
+
+  #check(): void {
+    const { clock, current } = this.#host;
+    this.#cancelCheck = clock.after(CHECK_MS, () => this.#check());
+    // Packets may still be on their way when the announcement ends.
+    if (current() === undefined && this.#parent.isCutOff) {
+      this.stop();
+      return;
+    }
+    if (this.#needsTicket) this.#askForTicket();
+    else this.#parent.check();
+    this.#children.check();
+    this.#ack();
+    this.#tell();
+  }
+
+  #askForTicket(): void {
+    const { clock, peers, source, send } = this.#host;
+    const peer = peers.get(source);
+    if (peer === undefined || Math.abs(clock.nowMs() - this.#askedMs) < SEEK_SLOW_MS) return;
+    this.#askedMs = clock.nowMs();
+    send(peer, { type: 'askTicket', id: this.#broadcast.id } satisfies BroadcastFrame);
+  }
+
+  /** [CAST-8] */
+  async #onJoin(peer: LivePeer, join: Frame<'join'>): Promise<void> {
+    const { id, closed } = this.#broadcast;
+    if (closed === 1) {
+      const device = fromHex(peer.device);
+      if (device === undefined || join.ticket === undefined || this.#joining.has(peer)) return;
+      this.#joining.add(peer);
+      const input = ticketSignInput(this.#host.pool, id, device);
+      const isValid = await this.#isSigned(input, join.ticket);
+      if (!this.#joining.delete(peer) || !isValid || this.#end) return;
+    }
+    this.#children.onJoin(peer, join);
+  }
+
+  /** Signatures are checked side by side, and the packets are taken in order. */
+  #onPacket(peer: LivePeer, frame: Frame<'packet'>): void {
+    if (!this.#parent.sends(peer) || this.#unchecked >= UNCHECKED_PACKETS_MAX) return;
+    this.#unchecked++;
+    const input = packetSignInput(this.#host.pool, this.#broadcast.id, frame.body);
+    const checked = this.#isSigned(input, frame.sig);
+    this.#checking = Promise.all([checked, this.#checking]).then(([isValid]) => {
+      this.#unchecked--;
+      if (this.#end !== undefined) return;
+      if (isValid) this.#take(peer, frame);
+      else if (this.#parent.sends(peer)) this.#parent.onForged(peer);
+    });
+  }
+
+  async #isSigned(input: Bytes, sig: Bytes): Promise<boolean> {
+    const { crypto, device, source } = this.#host;
+    const point = device(source)?.sign;
+    if (point === undefined) this.stop();
+    return point !== undefined && crypto.verifyP256(point, input, sig).catch(() => false);
+  }
+
+  #take(peer: LivePeer, { body, sig, depth, delay }: Frame<'packet'>): void {
+    const read = readPacket(body);
+    if (!read.ok) return;
+    const [packet, reception] = [read.value, this.#reception];
+    const isNew = packet.seq > reception.seq;
+    if (isNew) reception.add(packet, this.#host.clock.nowMs());
+    this.#parent.onPacket(peer, packet.seq);
+    if (peer === this.#parent.peer) {
+      reception.depth = Math.min(depth + 1, BROADCAST_DEPTH_MAX);
+      reception.wayMs = Math.round(Math.min(delay, 60_000) + (peer.roundTripMs ?? 0) / 2);
+    }
+    if (!isNew) return;
+    const isKey = this.#broadcast.video === undefined || hasKeyFrame(packet.pieces);
+    this.#children.forward({ seq: packet.seq, time: packet.time, isKey, body, sig });
+    const chunks = this.#joiner.add(packet);
+    if (chunks.length > 0) this.#notify(() => this.#events.onChunks(chunks));
+    // Browsers slow down the timers of hidden pages, but not their data channels.
+    this.#ack();
+    this.#tell();
+  }
+
+  #ack(): void {
+    const nowMs = this.#host.clock.nowMs();
+    const { peer } = this.#parent;
+    if (peer === undefined || Math.abs(nowMs - this.#ackedMs) < CHECK_MS) return;
+    this.#ackedMs = nowMs;
+    const { listeners, places } = this.#children.summary();
+    const [{ id }, { seq }, { slots }] = [this.#broadcast, this.#reception, this.#children];
+    const ack: BroadcastFrame = { type: 'ack', id, seq, slots, listeners: listeners + 1, places };
+    this.#host.send(peer, ack);
+  }
+
+  #tell(): void {
+    const nowMs = this.#host.clock.nowMs();
+    const { arrivedMs, delayMs, lossPercent, depth: hops } = this.#reception;
+    const waiting = this.#needsTicket ? 'asking' : 'seeking';
+    const state = this.#end ?? (nowMs - arrivedMs < SHOWN_SILENCE_MS ? 'playing' : waiting);
+    if (state === this.#told.state && Math.abs(nowMs - this.#told.ms) < STATUS_MS) return;
+    this.#told = { state, ms: nowMs };
+    const copies = this.#children.devices.length;
+    const status: ListenerStatus = { state, delayMs, lossPercent, hops, copies };
+    this.#notify(() => this.#events.onStatus(status));
+  }
+
+  #notify(call: () => unknown): void {
+    notify(call, () => this.stop());
+  }
+}

@@ -1,0 +1,214 @@
+// Finds the device from which a listener gets a broadcast, and replaces it when it fails or a better one has a place. The former
+// parent sends until the first packet of the new one has arrived.
+
+import { type Bytes, toHex } from '@rockpool/protocol';
+import type { BroadcastFrame, Place } from '@rockpool/protocol/live';
+import type { LivePeer, TopicHost } from '../../pool/live/topic.ts';
+import type { Frame } from './children.ts';
+import { chooseParent, isExcused, type Offer, type Standing } from './choose-parent.ts';
+import {
+  CHECK_MS,
+  JOIN_WAIT_MS,
+  OFFER_WAIT_MS,
+  SEEK_PAUSE_MS,
+  SEEK_SLOW_MS,
+  SILENCE_MS,
+} from './limits.ts';
+import type { Reception } from './reception.ts';
+import { Standbys } from './standbys.ts';
+
+export interface ParentHost extends TopicHost {
+  readonly id: Bytes;
+  readonly reception: Reception;
+  mayRelay(device: string): boolean;
+  places(): readonly Place[];
+  slots(): number;
+  children(): readonly string[];
+  ticket(): Bytes | undefined;
+}
+
+interface Joining {
+  readonly peer: LivePeer;
+  readonly after: number;
+  readonly sinceMs: number;
+  /** The former parent is to blame if this one does better. */
+  readonly blames: boolean;
+}
+
+export class Parent {
+  peer: LivePeer | undefined;
+  readonly #host: ParentHost;
+  readonly #standbys: Standbys;
+  /** Of the newest round. */
+  readonly #offers = new Map<LivePeer, Offer & { readonly peer: LivePeer }>();
+  /** Devices that have sent a packet which the source has not signed. */
+  readonly #forgers = new Set<string>();
+  #joining: Joining | undefined;
+  #soughtMs = Number.NEGATIVE_INFINITY;
+  #soughtDepth = 0;
+  #isRoundOpen = false;
+  #cutOffMs: number | undefined;
+  #cancelChoice: (() => void) | undefined;
+
+  constructor(host: ParentHost) {
+    this.#host = host;
+    this.#standbys = new Standbys(host);
+  }
+
+  get isCutOff(): boolean {
+    const { clock, reception } = this.#host;
+    return this.peer === undefined || clock.nowMs() - reception.arrivedMs > SILENCE_MS;
+  }
+
+  get wanted(): readonly string[] {
+    const peers = [this.peer, this.#joining?.peer];
+    return [...peers.flatMap((peer) => peer?.device ?? []), ...this.#standbys.devices];
+  }
+
+  sends(peer: LivePeer): boolean {
+    return peer === this.peer || peer === this.#joining?.peer;
+  }
+
+  /** To be called every CHECK_MS. */
+  check(): void {
+    const nowMs = this.#host.clock.nowMs();
+    const joining = this.#joining;
+    const waitMs = JOIN_WAIT_MS + 2 * (joining?.peer.roundTripMs ?? 0);
+    if (joining !== undefined && Math.abs(nowMs - joining.sinceMs) > waitMs) {
+      joining.peer.score?.strike('forwarder');
+      this.#leave(joining.peer);
+    }
+    if (this.#isRoundOpen && nowMs - this.#soughtMs >= this.#roundMs()) this.#endRound();
+    this.#cutOffMs = this.isCutOff ? (this.#cutOffMs ?? nowMs) : undefined;
+    const cutOffPauseMs = nowMs - (this.#cutOffMs ?? 0) > SEEK_PAUSE_MS ? SEEK_SLOW_MS : CHECK_MS;
+    const pauseMs = this.isCutOff ? cutOffPauseMs : SEEK_PAUSE_MS;
+    if (this.#joining === undefined && Math.abs(nowMs - this.#soughtMs) >= pauseMs) this.#seek();
+  }
+
+  onPeer(peer: LivePeer): void {
+    if (this.isCutOff) this.#ask(peer);
+  }
+
+  onOffer(peer: LivePeer, frame: Frame<'offer'>): void {
+    if (!this.#isUsable(peer)) return;
+    this.#offers.set(peer, {
+      ...frame,
+      peer,
+      roundTripMs: peer.roundTripMs ?? 0,
+      isRelayed: peer.relayed || peer.through !== undefined,
+      penalty: peer.score?.penalty('forwarder') ?? 0,
+    });
+    if (!this.isCutOff || frame.place === 'none') return;
+    this.#cancelChoice ??= this.#host.clock.after(OFFER_WAIT_MS, () => this.#choose());
+  }
+
+  /** A device for which `sends` is true has sent a packet of the source. */
+  onPacket(peer: LivePeer, seq: number): void {
+    const [former, joining] = [this.peer, this.#joining];
+    if (peer !== joining?.peer || seq <= joining.after) return;
+    [this.peer, this.#joining] = [peer, undefined];
+    this.#host.reception.forgetLoss();
+    if (joining.blames) former?.score?.strike('forwarder');
+    if (former !== undefined) this.#leave(former);
+  }
+
+  /** [CAST-4] */
+  onForged(peer: LivePeer): void {
+    this.#forgers.add(peer.device);
+    peer.score?.strike('forwarder');
+    this.#leave(peer);
+    this.#seek();
+  }
+
+  /** The device has sent `leave`, or its connection is closed. */
+  onLost(peer: LivePeer, instead?: Bytes): void {
+    const wasSending = this.sends(peer);
+    this.#forget(peer);
+    if (!wasSending) return;
+    if (instead !== undefined) this.#standbys.add(toHex(instead));
+    if (!this.isCutOff) return;
+    // Another offer of the last round may still hold.
+    this.#choose();
+    if (this.#joining === undefined) this.#seek();
+  }
+
+  stop(): void {
+    this.#cancelChoice?.();
+    for (const peer of [this.peer, this.#joining?.peer]) if (peer) this.#leave(peer);
+  }
+
+  #seek(): void {
+    this.#soughtMs = this.#host.clock.nowMs();
+    this.#soughtDepth = this.#host.reception.depth;
+    this.#isRoundOpen = true;
+    // Answers of distant devices arrive during the next round.
+    if (!this.isCutOff) this.#offers.clear();
+    else if (this.peer && this.#cutOffMs === this.#soughtMs) this.#offers.delete(this.peer);
+    for (const peer of this.#host.peers.values()) this.#ask(peer);
+  }
+
+  #ask(peer: LivePeer): void {
+    const { id, slots } = this.#host;
+    if (this.#isUsable(peer)) this.#send(peer, { type: 'seek', id, slots: slots() });
+  }
+
+  #roundMs(): number {
+    return this.isCutOff ? CHECK_MS : 2 * CHECK_MS;
+  }
+
+  #endRound(): void {
+    this.#isRoundOpen = false;
+    const { reception, places, children } = this.#host;
+    const isUseful = ({ peer, place, depth, seq }: Offer & { peer: LivePeer }) =>
+      place !== 'none' &&
+      !children().includes(peer.device) &&
+      // A deeper device may be below this one, and fail with it.
+      (this.isCutOff ? seq > reception.seq : depth <= reception.depth);
+    const useful = [...this.#offers.values()].filter(isUseful).map(({ peer }) => peer.device);
+    this.#standbys.update(useful, places(), this.isCutOff);
+    this.#choose();
+  }
+
+  #choose(): void {
+    const { id, clock, reception, slots, ticket, children } = this.#host;
+    this.#cancelChoice?.();
+    this.#cancelChoice = undefined;
+    if (this.#joining !== undefined) return;
+    const { seq, time, depth, lossPercent: loss } = reception;
+    const own: Standing = { seq, time, depth, loss, isCutOff: this.isCutOff };
+    // Offers that were made while this device stood elsewhere in the tree may be those of devices below it.
+    if (!own.isCutOff && depth > this.#soughtDepth) return;
+    const offers = [...this.#offers.values()].filter(
+      ({ peer }) => peer !== this.peer && (own.isCutOff || !children().includes(peer.device)),
+    );
+    const chosen = chooseParent(own, offers);
+    if (chosen === undefined) return;
+    const { peer } = chosen.offer;
+    const blames = !isExcused(chosen.reason, own, this.peer && this.#offers.get(this.peer));
+    const sig = ticket();
+    this.#offers.delete(peer);
+    this.#joining = { peer, after: seq, sinceMs: clock.nowMs(), blames };
+    this.#send(peer, { type: 'join', id, slots: slots(), after: seq, ...(sig && { ticket: sig }) });
+    this.#host.onWantedChanged();
+  }
+
+  #isUsable({ device, score }: LivePeer): boolean {
+    return this.#host.mayRelay(device) && !this.#forgers.has(device) && !score?.rests('forwarder');
+  }
+
+  #leave(peer: LivePeer): void {
+    this.#send(peer, { type: 'leave', id: this.#host.id });
+    this.#forget(peer);
+    this.#host.onWantedChanged();
+  }
+
+  #forget(peer: LivePeer): void {
+    this.#offers.delete(peer);
+    if (peer === this.peer) this.peer = undefined;
+    if (peer === this.#joining?.peer) this.#joining = undefined;
+  }
+
+  #send(peer: LivePeer, frame: BroadcastFrame): void {
+    this.#host.send(peer, frame);
+  }
+}

@@ -1,0 +1,199 @@
+// This device as the source of a broadcast: signs its chunks in packets, announces it, and gives out tickets.
+
+import { type Bytes, encodeCbor, toHex } from '@rockpool/protocol';
+import { BROADCAST_CHUNK_BYTES_MAX, BROADCAST_COPIES_MAX } from '@rockpool/protocol/limits';
+import {
+  type AnnouncedBroadcast,
+  type BroadcastFrame,
+  type Packet,
+  packetSignInput,
+  ticketSignInput,
+} from '@rockpool/protocol/live';
+import { type ActionResult, failed, succeeded } from '../../base/result.ts';
+import { notify } from '../../pool/live/notify.ts';
+import type { LivePeer, TopicHost } from '../../pool/live/topic.ts';
+import type { BroadcastOptions, MediaChunk } from './api.ts';
+import { Children } from './children.ts';
+import {
+  CHECK_MS,
+  EMPTY_PACKET_MS,
+  PACKET_PAUSE_MS,
+  PLACES_PAUSE_MS,
+  REFUSAL_KEPT_MS,
+  STATUS_MS,
+} from './limits.ts';
+import { cutChunks, hasKeyFrame } from './packets.ts';
+import { mayRelay } from './relay-rule.ts';
+
+export interface SourceHost extends TopicHost {
+  /** `announced` has changed, or the broadcast has ended. */
+  onChanged(): void;
+}
+
+/** `sig` is missing for a refusal; `answeredMs` while the source decides. */
+interface Ticket {
+  readonly sig?: Bytes | undefined;
+  readonly answeredMs?: number;
+}
+
+export class Source {
+  announced: AnnouncedBroadcast;
+  isEnded = false;
+  readonly #host: SourceHost;
+  readonly #options: Pick<BroadcastOptions, 'admit' | 'onStatus'>;
+  readonly #children: Children;
+  /** By device. Only devices of members are connected, so the pool's size limits it. */
+  readonly #tickets = new Map<string, Ticket>();
+  #chunks: MediaChunk[] = [];
+  #seq = 0;
+  #sending: Promise<void> = Promise.resolve();
+  #sentMs = Number.NEGATIVE_INFINITY;
+  #announcedMs = Number.NEGATIVE_INFINITY;
+  #toldMs = Number.NEGATIVE_INFINITY;
+  #cancelSend: (() => void) | undefined;
+  #cancelCheck: (() => void) | undefined;
+
+  constructor(host: SourceHost, broadcast: AnnouncedBroadcast, options: BroadcastOptions) {
+    this.#host = host;
+    this.#options = options;
+    this.announced = broadcast;
+    this.#children = new Children({
+      ...host,
+      id: broadcast.id,
+      capacity: () => BROADCAST_COPIES_MAX,
+      way: () => ({ depth: 0, delay: 0, loss: 0 }),
+      mayRelay: (device) => mayRelay(host, broadcast, host.self, device),
+      onSent: () => {},
+    });
+  }
+
+  start(): void {
+    this.#send();
+    this.#check();
+  }
+
+  get wanted(): readonly string[] {
+    return this.#children.devices;
+  }
+
+  /** Resolves when the chunks before are sent, so that a caller who waits cannot fill the memory. */
+  async push(chunks: readonly MediaChunk[]): Promise<ActionResult> {
+    if (this.isEnded) return failed('BROADCAST_ENDED');
+    if (!chunks.every((chunk) => this.#isValid(chunk))) return failed('BROADCAST_CHUNK');
+    for (const chunk of chunks) this.#chunks.push({ ...chunk, data: Uint8Array.from(chunk.data) });
+    const waiting = this.#chunks.reduce((sum, { data }) => sum + data.length, 0);
+    const sinceMs = Math.abs(this.#host.clock.nowMs() - this.#sentMs);
+    if (sinceMs >= PACKET_PAUSE_MS || waiting >= BROADCAST_CHUNK_BYTES_MAX) this.#send();
+    else this.#sendAfter(PACKET_PAUSE_MS - sinceMs);
+    await this.#sending;
+    return succeeded();
+  }
+
+  async end(): Promise<void> {
+    if (this.isEnded) return;
+    this.#send();
+    this.isEnded = true;
+    this.#cancelSend?.();
+    this.#cancelCheck?.();
+    this.#host.announce();
+    this.#host.onChanged();
+    await this.#sending;
+    this.#children.stop();
+    this.#tell();
+  }
+
+  onFrame(peer: LivePeer, frame: BroadcastFrame): void {
+    const isAdmitted = !this.announced.closed || this.#tickets.get(peer.device)?.sig !== undefined;
+    if (frame.type === 'ack') this.#children.onAck(peer, frame);
+    else if (frame.type === 'seek') this.#children.onSeek(peer, frame);
+    else if (frame.type === 'join' && isAdmitted) this.#children.onJoin(peer, frame);
+    else if (frame.type === 'leave') this.#children.remove(peer);
+    else if (frame.type === 'askTicket') void this.#answer(peer).catch(() => {});
+  }
+
+  onPeerClosed(peer: LivePeer): void {
+    this.#children.remove(peer);
+  }
+
+  #isValid({ track, timestampUs, data }: MediaChunk): boolean {
+    const isTrack = (track === 'audio' || track === 'video') && this.announced[track] !== undefined;
+    const isData = data?.length > 0 && data.length <= BROADCAST_CHUNK_BYTES_MAX;
+    return isTrack && isData && Number.isSafeInteger(timestampUs) && timestampUs >= 0;
+  }
+
+  #sendAfter(delayMs: number): void {
+    this.#cancelSend?.();
+    this.#cancelSend = this.#host.clock.after(delayMs, () => this.#send());
+  }
+
+  /** [CAST-1] */
+  #send(): void {
+    const { clock, pool, sign } = this.#host;
+    const { id, video } = this.announced;
+    const time = Math.floor(clock.nowMs());
+    for (const pieces of cutChunks(this.#chunks)) {
+      const seq = ++this.#seq;
+      const body = encodeCbor({ seq, time, pieces } satisfies Packet);
+      const isKey = video === undefined || hasKeyFrame(pieces);
+      this.#sending = Promise.all([sign(packetSignInput(pool, id, body)), this.#sending]).then(
+        ([sig]) => this.#children.forward({ seq, time, isKey, body, sig }),
+        () => void this.end(),
+      );
+    }
+    [this.#chunks, this.#sentMs] = [[], time];
+    this.#sendAfter(EMPTY_PACKET_MS);
+  }
+
+  #check(): void {
+    const { clock, announce } = this.#host;
+    const nowMs = clock.nowMs();
+    this.#cancelCheck = clock.after(CHECK_MS, () => this.#check());
+    this.#children.check();
+    if (Math.abs(nowMs - this.#toldMs) >= STATUS_MS) this.#tell();
+    if (Math.abs(nowMs - this.#announcedMs) < PLACES_PAUSE_MS) return;
+    this.#announcedMs = nowMs;
+    this.announced = { ...this.announced, ...this.#children.summary() };
+    announce(encodeCbor(this.announced));
+    this.#host.onChanged();
+  }
+
+  #tell(): void {
+    const children = this.#children;
+    const status = {
+      isEnded: this.isEnded,
+      listeners: children.summary().listeners,
+      copies: children.devices.length,
+      isCongested: children.uplink.isCongested,
+    };
+    this.#toldMs = this.#host.clock.nowMs();
+    notify(
+      () => this.#options.onStatus?.(status),
+      () => void this.end(),
+    );
+  }
+
+  /** [CAST-8] The listener asks until it gets an answer. */
+  async #answer(peer: LivePeer): Promise<void> {
+    const { clock, send } = this.#host;
+    let ticket = this.#tickets.get(peer.device);
+    if (ticket !== undefined && ticket.answeredMs === undefined) return;
+    if (!ticket?.sig && clock.nowMs() - (ticket?.answeredMs ?? 0) >= REFUSAL_KEPT_MS) {
+      this.#tickets.set(peer.device, {});
+      const sig = await this.#decide(peer.device).catch(() => undefined);
+      ticket = { sig, answeredMs: clock.nowMs() };
+      this.#tickets.set(peer.device, ticket);
+    }
+    const { id } = this.announced;
+    const frame: BroadcastFrame = { type: 'ticket', id, ...(ticket?.sig && { sig: ticket.sig }) };
+    send(peer, frame);
+  }
+
+  async #decide(deviceId: string): Promise<Bytes | undefined> {
+    const { device, pool, sign } = this.#host;
+    const asking = device(deviceId);
+    if (asking === undefined) return undefined;
+    const isAdmitted = await this.#options.admit?.({ userId: toHex(asking.user[1]), deviceId });
+    if (isAdmitted !== true) return undefined;
+    return sign(ticketSignInput(pool, this.announced.id, asking.device));
+  }
+}

@@ -1,0 +1,57 @@
+// In a large pool, no neighbour may listen to a broadcast. A listener then connects to devices that the source has named as
+// having a free place, and keeps a few such connections, so that a repair need not wait for a new one.
+
+import { toHex } from '@rockpool/protocol';
+import type { Place } from '@rockpool/protocol/live';
+import type { TopicHost } from '../../pool/live/topic.ts';
+import { SEEK_SLOW_MS, STANDBY_WAIT_MS, STANDBYS } from './limits.ts';
+
+/** While a listener is cut off, it tries so many at once. */
+const TRIED_MAX = 4;
+
+export class Standbys {
+  readonly #host: TopicHost;
+  /** When each device was chosen, or has last offered a place. */
+  readonly #chosen = new Map<string, number>();
+  #addedMs = Number.NEGATIVE_INFINITY;
+
+  constructor(host: TopicHost) {
+    this.#host = host;
+  }
+
+  get devices(): readonly string[] {
+    return [...this.#chosen.keys()];
+  }
+
+  add(device: string): void {
+    const [oldest = ''] = this.#chosen.keys();
+    if (this.#chosen.size >= TRIED_MAX) this.#chosen.delete(oldest);
+    this.#chosen.set(device, this.#host.clock.nowMs());
+    this.#host.onWantedChanged();
+  }
+
+  /** After each round of offers. `useful` are the connected devices that could replace the parent. */
+  update(useful: readonly string[], places: readonly Place[], isCutOff: boolean): void {
+    const { clock, random, peers, self } = this.#host;
+    const nowMs = clock.nowMs();
+    for (const [device, sinceMs] of this.#chosen) {
+      if (useful.slice(0, STANDBYS).includes(device)) this.#chosen.set(device, nowMs);
+      else if (Math.abs(nowMs - sinceMs) > STANDBY_WAIT_MS) {
+        this.#chosen.delete(device);
+        this.#host.onWantedChanged();
+      }
+    }
+    const isEnough = isCutOff ? useful.length > 0 : useful.length >= STANDBYS;
+    if (isEnough || Math.abs(nowMs - this.#addedMs) < SEEK_SLOW_MS) return;
+    const others = places
+      .map(([device]) => toHex(device))
+      .filter((device) => device !== self && !peers.has(device) && !this.#chosen.has(device));
+    // At random, so that listeners who come together do not all ask one device.
+    for (const byte of random.bytes(STANDBYS - (isCutOff ? 0 : useful.length))) {
+      const [device] = others.splice(byte % others.length, 1);
+      if (device === undefined) return;
+      this.#addedMs = nowMs;
+      this.add(device);
+    }
+  }
+}

@@ -1,0 +1,96 @@
+// Measures the network and every connection for the connection check. Connections are measured before and
+// after the network test, to compute their current throughput. Loss is measured first, because its probes
+// would count as traffic.
+
+import type { Core } from '../../core.ts';
+import { measureLosses, measurePaths } from '../../net/mesh/measure-connections.ts';
+import type { Id } from '../../view/client.ts';
+import { findMemberDevice } from '../../view/device-in-words.ts';
+import type { OwnDevices } from '../own-devices/own-devices.ts';
+import { type ConnectionReport, connectionReport } from './connection-report.ts';
+import type { MeasuredPeer } from './peer-findings.ts';
+import type { RelayFacts } from './relay-finding.ts';
+
+export async function checkConnection(
+  core: Core & { readonly own: OwnDevices | undefined },
+): Promise<ConnectionReport> {
+  const { clock, network } = core.platform;
+  const losses = await measureLosses(core.mesh.connections());
+  const startedMs = clock.nowMs();
+  const before = await measurePaths(core.mesh.connections());
+  const measured = await network.measure(core.session.hello?.stun ?? []);
+  const after = await measurePaths(core.mesh.connections());
+  const elapsedMs = clock.nowMs() - startedMs;
+  const peers = onlinePeers(core).map((peer) => ({
+    ...peer,
+    ...optional('before', before.get(peer.deviceId)),
+    ...optional('after', after.get(peer.deviceId)),
+    ...optional('lost', losses.get(peer.deviceId)),
+    elapsedMs,
+  }));
+  const { online: serverOnline } = core.session;
+  const { clockAheadMs, isOtherCluster, isSuspended } = core.session.view();
+  const relay = serverOnline ? await tryRelay(core) : undefined;
+  return connectionReport({
+    network: measured,
+    peers,
+    serverOnline,
+    isOtherCluster,
+    isSuspended,
+    clockAheadMs,
+    copyWarning: core.own?.copies.warning,
+    relay,
+  });
+}
+
+async function tryRelay({ paths, platform }: Core): Promise<RelayFacts | undefined> {
+  if (platform.peers.tryRelay === undefined) return undefined;
+  await paths.refresh();
+  const turn = paths.current()?.turn;
+  return turn === undefined ? 'none' : platform.peers.tryRelay(turn);
+}
+
+function optional<Name extends string, Value>(name: Name, measured: Value | undefined) {
+  return measured === undefined ? {} : ({ [name]: measured } as Record<Name, Value>);
+}
+
+type OnlinePeer = Omit<MeasuredPeer, 'elapsedMs' | 'before' | 'after' | 'lost'>;
+
+/** A device has a path in each pool. The one that tells most about the connection is shown. */
+const PATH_RANKS: Readonly<Record<OnlinePeer['path'], number>> = {
+  direct: 0,
+  relayed: 1,
+  unreachable: 2,
+  connecting: 3,
+  indirect: 4,
+};
+
+/** Online devices, each once, even if it shares several pools with this one. */
+function onlinePeers(core: Core): readonly OnlinePeer[] {
+  const peers = new Map<Id, OnlinePeer>();
+  for (const room of core.rooms.values()) {
+    if (!room.isMember) continue;
+    const pool = room.view();
+    for (const { name, hue, devices } of pool.members) {
+      for (const device of devices) {
+        const { deviceId, kind, isThis, path, trouble, isOlder, throughDeviceId } = device;
+        if (isThis || path === 'offline') continue;
+        const held = peers.get(deviceId);
+        const pools = [...(held?.pools ?? []), pool.name];
+        const peer = {
+          deviceId,
+          kind,
+          person: { name, hue },
+          path,
+          ...optional('trouble', trouble),
+          ...optional('isOlder', isOlder),
+          ...optional('through', findMemberDevice(pool.members, throughDeviceId)),
+          ...optional('roundTripMs', device.roundTripMs),
+        };
+        const keepsHeld = held !== undefined && PATH_RANKS[held.path] <= PATH_RANKS[path];
+        peers.set(deviceId, { ...(keepsHeld ? held : peer), pools });
+      }
+    }
+  }
+  return [...peers.values()];
+}

@@ -1,0 +1,131 @@
+// Turns connection measurements into findings in plain words.
+
+import type { PathMeasurement } from '../../base/network/measurement.ts';
+import { bytesInWords } from '../../base/text/words.ts';
+import type { PathTrouble } from '../../net/paths/path-trouble.ts';
+import { deviceInWords, type MemberDevice } from '../../view/device-in-words.ts';
+import type { Tone } from './network-findings.ts';
+
+/** An online device, with two measurements of its path if it is connected. */
+export interface MeasuredPeer {
+  readonly deviceId: string;
+  readonly kind: 'browser' | 'desktop' | 'phone' | 'anchor';
+  readonly person: { readonly name: string; readonly hue: number };
+  readonly pools: readonly string[];
+  readonly path: 'direct' | 'relayed' | 'indirect' | 'connecting' | 'unreachable';
+  readonly trouble?: PathTrouble;
+  /** The member's device that relays. Such a path has no measurements but `roundTripMs`. */
+  readonly through?: MemberDevice;
+  readonly roundTripMs?: number;
+  /** The device runs an older version. */
+  readonly isOlder?: boolean;
+  readonly before?: PathMeasurement;
+  readonly after?: PathMeasurement;
+  /** Share of small messages that did not come back, from 0 to 1. */
+  readonly lost?: number;
+  /** Time between `before` and `after`. */
+  readonly elapsedMs: number;
+}
+
+export interface PeerFinding {
+  readonly deviceId: string;
+  readonly kind: MeasuredPeer['kind'];
+  readonly person: MeasuredPeer['person'];
+  readonly pools: readonly string[];
+  readonly tone: Tone;
+  /** How the device is reached, or why it is not. */
+  readonly words: string;
+  readonly help?: string;
+  /** By a TURN server, or by the member's device `through`. */
+  readonly relayed: boolean;
+  readonly through?: MemberDevice;
+  readonly roundTripMs?: number;
+  /** Share of probes without a reply, from 0 to 1. */
+  readonly lost?: number;
+  readonly bytesPerSecond?: number;
+  /** The ICE candidate types of both ends, for experts and programs. */
+  readonly pair?: string;
+}
+
+/** Loss that people notice. */
+const LOSS_NOTICEABLE = 0.05;
+
+export function peerFinding(peer: MeasuredPeer): PeerFinding {
+  const { deviceId, kind, person, pools, path, trouble, after, lost, through, roundTripMs } = peer;
+  const base = { deviceId, kind, person, pools };
+  if (path === 'unreachable') {
+    const words = trouble?.reason ?? 'The device cannot be reached.';
+    const help = trouble === undefined ? {} : { help: trouble.help };
+    return { ...base, tone: 'bad', words, ...help, relayed: false };
+  }
+  if (path === 'indirect') {
+    const words = 'Online. Messages and files come and go through other devices.';
+    return { ...base, tone: 'good', words, relayed: false };
+  }
+  if (through !== undefined) {
+    const words = `Connected through ${deviceInWords(through)}`;
+    const figures = roundTripMs === undefined ? {} : { roundTripMs };
+    const help = helpFor(false, peer.isOlder);
+    return { ...base, tone: 'fair', words, ...help, relayed: true, through, ...figures };
+  }
+  if (path === 'connecting' || after === undefined) {
+    return { ...base, tone: 'unknown', words: 'Connecting', relayed: false };
+  }
+  const relayed = after.relayed ?? path === 'relayed';
+  const hasHighLoss = lost !== undefined && lost > LOSS_NOTICEABLE;
+  const rate = bytesPerSecond(peer);
+  return {
+    ...base,
+    tone: relayed || hasHighLoss ? 'fair' : 'good',
+    words: relayed ? 'Through a relay server' : directWayInWords(after),
+    ...helpFor(hasHighLoss, peer.isOlder),
+    relayed,
+    ...(after.roundTripMs === undefined ? {} : { roundTripMs: after.roundTripMs }),
+    ...(lost === undefined ? {} : { lost }),
+    ...(rate === undefined ? {} : { bytesPerSecond: rate }),
+    ...pairOf(after),
+  };
+}
+
+function helpFor(hasHighLoss: boolean, isOlder = false): { readonly help?: string } {
+  if (hasHighLoss) {
+    return { help: 'Many packets get lost. Use a cable, or move closer to the Wi-Fi router.' };
+  }
+  return isOlder ? { help: 'It runs an older version, which cannot show everything.' } : {};
+}
+
+function directWayInWords({ own, other, ipv6, isOtherPrivate }: PathMeasurement): string {
+  if (ipv6 === true) return 'Direct, by newer addresses (IPv6)';
+  if (own === undefined || other === undefined) return 'Direct';
+  if (own === 'host' && other === 'host') return 'Direct, without a router in between';
+  // A neighbour is `prflx` too if its first packet comes before its candidate.
+  return isOtherPrivate === true ? 'Direct' : 'Direct, over the internet';
+}
+
+function pairOf({ own, other, ipv6 }: PathMeasurement): { readonly pair?: string } {
+  if (own === undefined || other === undefined) return {};
+  return { pair: `${own} to ${other}${ipv6 === true ? ', IPv6' : ''}` };
+}
+
+function bytesPerSecond({ before, after, elapsedMs }: MeasuredPeer): number | undefined {
+  if (before === undefined || after === undefined || elapsedMs <= 0) return undefined;
+  const transferred = totalBytes(after) - totalBytes(before);
+  return Number.isFinite(transferred)
+    ? Math.round((Math.max(0, transferred) * 1000) / elapsedMs)
+    : undefined;
+}
+
+function totalBytes({ bytesSent, bytesReceived }: PathMeasurement): number {
+  return (bytesSent ?? Number.NaN) + (bytesReceived ?? Number.NaN);
+}
+
+/** `12 ms, 0 % lost, 1.2 MB/s now`; unknown figures are omitted. */
+export function figuresInWords({ roundTripMs, lost, bytesPerSecond }: PeerFinding): string {
+  return [
+    roundTripMs === undefined ? [] : [`${Math.round(roundTripMs)} ms`],
+    lost === undefined ? [] : [`${Math.round(lost * 100)} % lost`],
+    bytesPerSecond === undefined ? [] : [`${bytesInWords(bytesPerSecond)}/s now`],
+  ]
+    .flat()
+    .join(', ');
+}

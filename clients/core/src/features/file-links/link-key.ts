@@ -1,0 +1,51 @@
+// [LINK-1] Seals the signals of a visit with the key of its link: AES-256-GCM, with a random nonce before the ciphertext.
+
+import { type Bytes, concatBytes, encodeCbor, utf8 } from '@rockpool/protocol';
+import { decodeVisitSignal, type VisitSignal } from '@rockpool/protocol/file-link';
+import type { Platform } from '../../base/ports.ts';
+
+const NONCE_BYTES = 12;
+
+export type Sender = 'visitor' | 'device';
+export type LinkPlatform = Pick<Platform, 'clock' | 'random' | 'sockets' | 'peers' | 'crypto'>;
+
+type Cipher = (parameters: object, key: unknown, data: Bytes) => Promise<ArrayBuffer>;
+interface AesSubtle {
+  importKey(format: 'raw', key: Bytes, name: string, exports: false, uses: string[]): unknown;
+  encrypt: Cipher;
+  decrypt: Cipher;
+}
+
+export class LinkKey {
+  readonly #platform: LinkPlatform;
+  readonly #key: Bytes;
+
+  constructor(platform: LinkPlatform, key: Bytes) {
+    this.#platform = platform;
+    this.#key = key;
+  }
+
+  async seal(sender: Sender, signal: VisitSignal): Promise<Bytes> {
+    const nonce = this.#platform.random.bytes(NONCE_BYTES);
+    return concatBytes(nonce, await this.#run('encrypt', sender, nonce, encodeCbor(signal)));
+  }
+
+  /** Undefined unless that side sealed a valid signal with this key. */
+  async open(sender: Sender, body: Bytes): Promise<VisitSignal | undefined> {
+    const [nonce, sealed] = [body.subarray(0, NONCE_BYTES), body.subarray(NONCE_BYTES)];
+    const plain = await this.#run('decrypt', sender, nonce, sealed).catch(() => undefined);
+    const decoded = plain && decodeVisitSignal(plain);
+    return decoded?.ok ? decoded.value : undefined;
+  }
+
+  async #run(use: 'encrypt' | 'decrypt', sender: Sender, iv: Bytes, data: Bytes): Promise<Bytes> {
+    const additionalData = utf8(`rockpool/visit/v1\0${sender}`);
+    const result = await this.#platform.crypto.withSubtle?.(async (given) => {
+      const subtle = given as AesSubtle;
+      const key = await subtle.importKey('raw', this.#key, 'AES-GCM', false, [use]);
+      return subtle[use]({ name: 'AES-GCM', iv, additionalData }, key, data);
+    });
+    if (result === undefined) throw new Error('this platform has no WebCrypto');
+    return new Uint8Array(result);
+  }
+}

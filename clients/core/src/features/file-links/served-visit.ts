@@ -1,0 +1,100 @@
+// Sends a file to one visitor: its name and size, and then the parts that the visitor asks for.
+
+import { BLOCK_FRAME_PAYLOAD_BYTES, type Bytes, encodeCbor } from '@rockpool/protocol';
+import { decodeVisitRequest } from '@rockpool/protocol/file-link';
+import { BULK_BUFFER_HIGH_BYTES, VISIT_IDLE_MS, VISIT_READS_MAX } from '../../limits.ts';
+import type { FileSource } from '../../view/client.ts';
+import { VisitConnection, type VisitConnectionHost } from './visit-connection.ts';
+
+export interface ServedVisitHost
+  extends Pick<VisitConnectionHost, 'platform' | 'paths' | 'id' | 'send'> {
+  readonly file: FileSource;
+  /** Asked before each read. False ends the visit. */
+  mayRead(): boolean;
+  /** `isComplete`: the visitor has saved the file, or was sent as many bytes as it has. */
+  onEnd(isComplete: boolean): void;
+}
+
+export class ServedVisit {
+  readonly connection: VisitConnection;
+  /** The visitor has asked for content. */
+  hasBegun = false;
+  readonly #host: ServedVisitHost;
+  readonly #reads: { readonly offset: number; readonly length: number }[] = [];
+  #sentBytes = 0;
+  /** The part of them that may not have left this device. */
+  #bufferedBytes = 0;
+  #isDone = false;
+  #isSending = false;
+  #cancelIdle = () => {};
+
+  constructor(host: ServedVisitHost) {
+    const { name, size, mediaType: type } = host.file;
+    this.#host = host;
+    this.connection = new VisitConnection({
+      ...host,
+      onOpen: () => {
+        this.#restartIdleTimer();
+        this.connection.channel?.send(encodeCbor({ name, size, type }));
+      },
+      onMessage: (message) => this.#onRequest(message),
+      onDrained: () => {
+        this.#bufferedBytes = 0;
+        this.#restartIdleTimer();
+        void this.#send();
+      },
+      onClose: () => {
+        this.#cancelIdle();
+        host.onEnd(
+          this.#isDone || (this.hasBegun && this.#sentBytes - this.#bufferedBytes >= size),
+        );
+      },
+    });
+  }
+
+  #onRequest(message: Bytes): void {
+    const decoded = decodeVisitRequest(message);
+    const request = decoded.ok ? decoded.value : undefined;
+    this.#isDone = request?.type === 'done';
+    if (request?.type !== 'read' || this.#reads.length >= VISIT_READS_MAX) {
+      this.connection.close();
+      return;
+    }
+    this.#restartIdleTimer();
+    this.#reads.push(request);
+    void this.#send();
+  }
+
+  async #send(): Promise<void> {
+    const { channel } = this.connection;
+    if (this.#isSending || channel === undefined) return;
+    this.#isSending = true;
+    while (!this.connection.isClosed && channel.bufferedBytes <= BULK_BUFFER_HIGH_BYTES) {
+      const read = this.#reads.shift();
+      if (read === undefined) break;
+      const data = await this.#read(read.offset, read.length);
+      if (data?.length !== read.length) return this.connection.close();
+      for (let at = 0; at < data.length; at += BLOCK_FRAME_PAYLOAD_BYTES) {
+        if (!channel.send(data.subarray(at, at + BLOCK_FRAME_PAYLOAD_BYTES)))
+          return this.connection.close();
+      }
+      this.#sentBytes += data.length;
+      this.#bufferedBytes = channel.bufferedBytes;
+    }
+    this.#isSending = false;
+  }
+
+  async #read(offset: number, length: number): Promise<Bytes | undefined> {
+    if (!this.#host.mayRead()) return undefined;
+    this.hasBegun = true;
+    return this.#host.file.read(offset, length).catch(() => undefined);
+  }
+
+  /** A page that is only looked at must not keep its place. It connects again when it needs to. */
+  #restartIdleTimer(): void {
+    this.#cancelIdle();
+    this.#cancelIdle = this.#host.platform.clock.after(VISIT_IDLE_MS, () =>
+      this.connection.close(),
+    );
+  }
+}

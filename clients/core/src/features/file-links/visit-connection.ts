@@ -1,0 +1,107 @@
+// The WebRTC connection of one visit, on either side. The visitor offers, and it is never negotiated again. The platform checks
+// the certificates against the descriptions, which only holders of the link can have sealed.
+
+import { type Bytes, utf8 } from '@rockpool/protocol';
+import type { VisitSignal } from '@rockpool/protocol/file-link';
+import type { Channel, ChannelEvents, IcePaths, PeerConnection } from '../../base/ports.ts';
+import { CONNECT_TIMEOUT_MS } from '../../limits.ts';
+import { openConnection } from '../../net/paths/hidden-address.ts';
+import type { LinkPlatform } from './link-key.ts';
+
+const LABEL = 'file';
+
+export interface VisitConnectionHost extends Omit<ChannelEvents, 'onClose'> {
+  readonly platform: LinkPlatform;
+  readonly paths: IcePaths;
+  readonly id: Bytes;
+  /** Resolves when the next signal may follow. */
+  send(signal: VisitSignal): Promise<unknown>;
+  /** Called once, whatever ended the connection. */
+  onClose(): void;
+}
+
+export class VisitConnection {
+  channel: Channel | undefined;
+  readonly #host: VisitConnectionHost;
+  readonly #connection: PeerConnection;
+  readonly #cancelTimeout: () => void;
+  /** Signals are sent and applied in order, so no candidate comes before its description. */
+  #last: Promise<unknown> = Promise.resolve();
+  #isClosed = false;
+
+  /** With `visitor`, this side is the visitor. */
+  constructor(host: VisitConnectionHost, visitor?: Bytes) {
+    const { platform, paths, id: connection } = host;
+    this.#host = host;
+    this.#cancelTimeout = platform.clock.after(CONNECT_TIMEOUT_MS, () => this.close());
+    this.#connection = openConnection(platform.peers, paths, {
+      onNegotiationNeeded: () => {},
+      onCandidate: (candidate, mid) => {
+        if (candidate !== '')
+          this.#inOrder(() => host.send({ type: 'candidate', connection, candidate, mid }));
+      },
+      onChannel: (channel, listen) => {
+        if (this.channel !== undefined || channel.label !== LABEL) return channel.close();
+        this.channel = channel;
+        listen(this.#channelEvents());
+      },
+      onState: (state) => {
+        if (state === 'failed' || state === 'closed') this.close();
+      },
+    });
+    if (visitor === undefined) return;
+    this.channel = this.#connection.createChannel(LABEL, this.#channelEvents());
+    this.#inOrder(async () => {
+      await host.send({ type: 'offer', connection, visitor, sdp: await this.#describe() });
+    });
+  }
+
+  get isClosed(): boolean {
+    return this.#isClosed;
+  }
+
+  onSignal(signal: VisitSignal): void {
+    const { id: connection, send } = this.#host;
+    this.#inOrder(async () => {
+      if (signal.type === 'candidate') {
+        await this.#connection.addCandidate(signal.candidate, signal.mid).catch(() => {});
+      } else if (signal.type !== 'refusal') {
+        const sdp = new TextDecoder().decode(signal.sdp);
+        await this.#connection.setRemoteDescription(signal.type, sdp);
+        if (signal.type === 'offer')
+          await send({ type: 'answer', connection, sdp: await this.#describe() });
+      }
+    });
+  }
+
+  close(): void {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    this.#cancelTimeout();
+    this.#connection.close();
+    this.#host.onClose();
+  }
+
+  async #describe(): Promise<Bytes> {
+    return utf8((await this.#connection.setLocalDescription()).sdp);
+  }
+
+  #channelEvents(): ChannelEvents {
+    const { onOpen, onMessage, onDrained } = this.#host;
+    return {
+      onOpen: () => {
+        this.#cancelTimeout();
+        onOpen();
+      },
+      onMessage,
+      onDrained,
+      onClose: () => this.close(),
+    };
+  }
+
+  #inOrder(step: () => Promise<unknown>): void {
+    this.#last = this.#last
+      .then(() => (this.#isClosed ? undefined : step()))
+      .catch(() => this.close());
+  }
+}

@@ -1,0 +1,152 @@
+// One connection of a visitor to the device of a link: through any node for the signals, then directly.
+
+import { type Bytes, encodeCbor, equalBytes, type ServerFrame } from '@rockpool/protocol';
+import {
+  decodeVisitHeader,
+  type FileLink,
+  type VisitHeader,
+  type VisitRequest,
+} from '@rockpool/protocol/file-link';
+import { failed, succeeded } from '../../base/result.ts';
+import { SOURCE_SILENCE_MS, VISIT_ANSWER_MS } from '../../limits.ts';
+import { NodeConnection } from '../../net/session/node-connection.ts';
+import type { ActionError, ActionResult } from '../../view/client.ts';
+import { LinkKey, type LinkPlatform } from './link-key.ts';
+import { VisitConnection } from './visit-connection.ts';
+
+interface Read {
+  readonly data: Bytes;
+  received: number;
+  resolve(data: Bytes | undefined): void;
+}
+
+export class Visit {
+  /** Resolves once the device has named its file, or the visit has failed. */
+  readonly opened: Promise<ActionResult<VisitHeader>>;
+  isClosed = false;
+  /** When content arrived last. */
+  lastDataMs = 0;
+  readonly #platform: LinkPlatform;
+  readonly #key: LinkKey;
+  readonly #id: Bytes;
+  readonly #node: NodeConnection;
+  readonly #reads: Read[] = [];
+  #connection: VisitConnection | undefined;
+  #settle: (result: ActionResult<VisitHeader>) => void = () => {};
+  /** What the visitor is told if the visit ends before it is open. */
+  #failure: ActionError['code'] = 'OFFLINE';
+  #isOpen = false;
+  #lastSignal: Promise<unknown> = Promise.resolve();
+  #cancelTimer = () => {};
+
+  constructor(platform: LinkPlatform, { user, key }: FileLink, visitor: Bytes) {
+    this.#platform = platform;
+    this.#key = new LinkKey(platform, key);
+    this.#id = platform.random.bytes(16);
+    this.opened = new Promise((resolve) => {
+      this.#settle = resolve;
+    });
+    this.#node = new NodeConnection(platform.sockets, platform.clock, '/ws', {
+      onHello: ({ stun }) => this.#connect(stun, user, visitor),
+      onPush: (frame) => {
+        this.#lastSignal = this.#lastSignal.then(() => this.#onPush(frame));
+      },
+      onEnd: () => {
+        if (this.#failure !== 'FILE_LINK_NO_PATH') this.close();
+      },
+    });
+  }
+
+  /** Undefined if the connection ends first. */
+  read(offset: number, length: number): Promise<Bytes | undefined> {
+    if (this.isClosed) return Promise.resolve(undefined);
+    return new Promise((resolve) => {
+      if (this.#reads.length === 0) this.#closeAfter(3 * SOURCE_SILENCE_MS);
+      this.#reads.push({ data: new Uint8Array(length), received: 0, resolve });
+      this.send({ type: 'read', offset, length });
+    });
+  }
+
+  send(request: VisitRequest): void {
+    if (this.#connection?.channel?.send(encodeCbor(request)) !== true) this.close();
+  }
+
+  close(): void {
+    if (this.isClosed) return;
+    this.isClosed = true;
+    this.#cancelTimer();
+    this.#settle(failed(this.#failure));
+    for (const { resolve } of this.#reads.splice(0)) resolve(undefined);
+    this.#connection?.close();
+    // The socket may end before the constructor has it.
+    void Promise.resolve().then(() => this.#node.close());
+  }
+
+  #connect(stun: readonly string[], user: FileLink['user'], visitor: Bytes): void {
+    this.#failure = 'FILE_LINK_SILENT';
+    this.#closeAfter(VISIT_ANSWER_MS);
+    this.#connection = new VisitConnection(
+      {
+        platform: this.#platform,
+        paths: { stun, turn: undefined, relayOnly: false },
+        id: this.#id,
+        send: async (signal) =>
+          this.#node.request({
+            type: 'visit',
+            user,
+            body: await this.#key.seal('visitor', signal),
+          }),
+        onOpen: () => {},
+        onMessage: (message) => (this.#isOpen ? this.#onData(message) : this.#onHeader(message)),
+        onDrained: () => {},
+        onClose: () => this.close(),
+      },
+      visitor,
+    );
+  }
+
+  async #onPush(frame: ServerFrame): Promise<void> {
+    const signal = frame.type === 'signal' ? await this.#key.open('device', frame.body) : undefined;
+    if (signal === undefined || !equalBytes(signal.connection, this.#id)) return;
+    if (signal.type === 'refusal') {
+      this.#failure = signal.reason === 'busy' ? 'FILE_LINK_BUSY' : 'FILE_LINK_GONE';
+      this.close();
+    } else if (signal.type === 'candidate') this.#connection?.onSignal(signal);
+    else if (signal.type === 'answer' && this.#failure === 'FILE_LINK_SILENT') {
+      this.#failure = 'FILE_LINK_NO_PATH';
+      this.#closeAfter(3 * SOURCE_SILENCE_MS);
+      this.#connection?.onSignal(signal);
+    }
+  }
+
+  #onHeader(message: Bytes): void {
+    const header = decodeVisitHeader(message);
+    if (!header.ok) {
+      this.close();
+      return;
+    }
+    this.#isOpen = true;
+    this.#cancelTimer();
+    this.#node.close();
+    this.#settle(succeeded(header.value));
+  }
+
+  #onData(message: Bytes): void {
+    const [read] = this.#reads;
+    if (read === undefined || read.received + message.length > read.data.length) {
+      this.close();
+      return;
+    }
+    this.lastDataMs = this.#platform.clock.nowMs();
+    read.data.set(message, read.received);
+    read.received += message.length;
+    if (read.received === read.data.length) this.#reads.shift()?.resolve(read.data);
+    if (this.#reads.length > 0) this.#closeAfter(3 * SOURCE_SILENCE_MS);
+    else this.#cancelTimer();
+  }
+
+  #closeAfter(delayMs: number): void {
+    this.#cancelTimer();
+    this.#cancelTimer = this.#platform.clock.after(delayMs, () => this.close());
+  }
+}

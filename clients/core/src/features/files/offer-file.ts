@@ -1,0 +1,125 @@
+// Offers a file in a pool, and opens one that was offered. If a file changes while it is read, nothing is offered.
+
+import {
+  FILE_BYTES_MAX,
+  FILE_NAME_BYTES_MAX,
+  MEDIA_TYPE_BYTES_MAX,
+  toCleanLine,
+  utf8,
+} from '@rockpool/protocol';
+import { failed, succeeded } from '../../base/result.ts';
+import { cleanFileName } from '../../base/text/clean-text.ts';
+import { offerKey } from '../../blocks/files/file-use.ts';
+import type { SharedFile } from '../../blocks/files/shared-file.ts';
+import type { Core } from '../../core.ts';
+import type { PoolRoom } from '../../pool/pool-room.ts';
+import { prepareMessage } from '../../pool/write-message.ts';
+import type { ActionResult, FileOffer, FileSource, Id, StreamSource } from '../../view/client.ts';
+import type { SendOptions } from '../search/api.ts';
+
+const PLAIN_MEDIA_TYPE = 'application/octet-stream';
+
+type Source = FileSource | StreamSource;
+
+class SourceChanged extends Error {}
+class SourceTooLarge extends Error {}
+
+export async function offerFile(
+  core: Pick<Core, 'swarm' | 'onOffered'>,
+  room: PoolRoom,
+  { source, once = false, ...options }: SendOptions & { source: Source; once?: boolean },
+): Promise<ActionResult<FileOffer>> {
+  const { swarm } = core;
+  if ((source.size ?? 0) > FILE_BYTES_MAX) return failed('FILE_TOO_LARGE');
+  const write = await prepareMessage(room, options);
+  if (!write.ok) return write;
+  const { whisperTo: to, replyTo } = options;
+  const audiences = room.files.audiences(to === undefined ? to : { from: room.parts.userId, to });
+  const named = toCleanLine(source.mediaType);
+  const type = named === '' || utf8(named).length > MEDIA_TYPE_BYTES_MAX ? PLAIN_MEDIA_TYPE : named;
+  const name = cleanFileName(source.name, FILE_NAME_BYTES_MAX);
+  try {
+    const read = source.size === undefined ? readStream(source) : readUnchanged(source);
+    const file = await swarm.importFile({ ...source, read }, audiences);
+    return await swarm.whileOffering(file.id, async () => {
+      const isNew = await swarm.shareFile(audiences, file);
+      const { id, root, size } = file;
+      const isPlain = to === undefined && replyTo === undefined;
+      const earlier = once && isPlain ? await room.ownOffer(id, name) : undefined;
+      if (earlier !== undefined) return succeeded({ entryId: earlier, isEarlier: true });
+      let result: ActionResult<FileOffer> | undefined;
+      swarm.forgetHolders(id);
+      const restore = markUnsent(swarm.file(id), offerKey(room.id, to));
+      try {
+        await swarm.file(id)?.save();
+        result = await write.value({ file: { v: 1, hash: 'sha256', root, size, type, name } });
+        if (result.ok) core.onOffered(room, result.value.entryId);
+        return result;
+      } finally {
+        if (!result?.ok) restore();
+        if (isNew && !result?.ok) await swarm.withdraw(id, audiences).catch(() => {});
+      }
+    });
+  } catch (cause) {
+    if (cause instanceof SourceChanged) return failed('FILE_CHANGED');
+    if (cause instanceof SourceTooLarge) return failed('FILE_TOO_LARGE');
+    throw cause;
+  }
+}
+
+/** Returns a function that undoes it. */
+function markUnsent(file: SharedFile | undefined, offer: string): () => void {
+  const offers = file?.use.offers;
+  const before = offers?.get(offer);
+  offers?.set(offer, 'unsent');
+  return () => void (before === undefined ? offers?.delete(offer) : offers?.set(offer, before));
+}
+
+/** Wraps `source.read`: throws SourceChanged if a read fails, or if the file has changed after the last one. */
+function readUnchanged(source: FileSource): FileSource['read'] {
+  return async (offset, length) => {
+    try {
+      const piece = await source.read(offset, length);
+      const isLast = offset + length >= source.size;
+      const isUnchanged = !isLast || (await source.isUnchanged?.()) !== false;
+      if (piece.length === length && isUnchanged) return piece;
+    } catch (cause) {
+      throw new SourceChanged('the file could not be read', { cause });
+    }
+    throw new SourceChanged('the file changed while it was read');
+  };
+}
+
+/** Wraps `source.read`: throws SourceChanged if a read fails, and SourceTooLarge if the stream does not end in time. */
+function readStream(source: StreamSource): StreamSource['read'] {
+  return async (offset, length) => {
+    const piece = await source.read(offset, length).catch((cause: unknown) => {
+      throw new SourceChanged('the stream could not be read', { cause });
+    });
+    if (offset + piece.length > FILE_BYTES_MAX) throw new SourceTooLarge();
+    return piece;
+  };
+}
+
+export async function openFile(
+  { swarm }: Pick<Core, 'swarm'>,
+  room: PoolRoom,
+  entryId: Id,
+  { isEarly = false }: { readonly isEarly?: boolean } = {},
+): Promise<ActionResult<FileSource>> {
+  const entry = room.entry(entryId);
+  const id = room.files.ofEntry(entryId)?.id ?? '';
+  await swarm.checkOriginal(id);
+  if (swarm.file(id)?.isLost) return failed('FILE_ORIGINAL_LOST');
+  if (isEarly) await room.files.prepareReads(entryId);
+  const file = swarm.file(id);
+  if (entry?.kind !== 'file' || file === undefined || !(file.complete || isEarly))
+    return failed('FILE_BLOCK');
+  return succeeded<FileSource>({
+    name: entry.name,
+    size: entry.size,
+    mediaType: entry.mediaType,
+    ...(file.complete && { blobName: file.blob }),
+    read: (offset, length) => swarm.read(id, offset, length),
+  });
+}

@@ -1,0 +1,114 @@
+// [NEAR-6] Both sides of handing a text or a link to a page without an account.
+
+import { encodeCbor, equalBytes, utf8 } from '@rockpool/protocol';
+import { HANDED_TEXT_BYTES_MAX } from '@rockpool/protocol/limits';
+import {
+  decodeHandedContent,
+  type HandedContent,
+  handedHash,
+  handOverCheck,
+  handOverCommit,
+} from '@rockpool/protocol/live';
+import type { Platform } from '../../base/ports.ts';
+import { type ActionResult, failed, succeeded } from '../../base/result.ts';
+import type { Pairing } from '../../identity/pairing/pairing.ts';
+import { NodeConnection } from '../../net/session/node-connection.ts';
+import type { Session } from '../../net/session/session.ts';
+import type { Handed, HandOver, HandOverEvents } from './api.ts';
+import { Meeting, MeetingEnded } from './meeting.ts';
+
+const KEYS = 'nearby';
+const INFO = utf8('rockpool/handover/v1');
+
+interface Sender {
+  readonly platform: Platform;
+  readonly session: Session;
+  readonly pairing: Pairing;
+}
+
+export async function handOver(
+  { platform, session, pairing }: Sender,
+  { kind, value }: Handed,
+  events: HandOverEvents,
+): Promise<ActionResult<HandOver>> {
+  const content: HandedContent = { salt: platform.random.bytes(32), kind, value: utf8(value) };
+  const { length } = content.value;
+  if (length === 0 || length > HANDED_TEXT_BYTES_MAX) return failed('NEARBY_TEXT_SIZE');
+  const connection = await session.connection('auth');
+  if (connection === undefined) return failed('OFFLINE');
+  const meeting = new Meeting(platform.clock);
+  const release = pairing.divert((frame) => meeting.onFrame(frame));
+  if (release === undefined) return failed('NEARBY_RUNNING');
+  const opened = await connection.request({ type: 'handOver' });
+  if (opened === 'closed' || !opened.ok || opened.value.type !== 'rendezvous') {
+    release();
+    return failed(opened !== 'closed' && !opened.ok ? opened.code : 'OFFLINE');
+  }
+  meeting.bindTo(connection);
+  const done = outcomeOf(meeting, async () => {
+    const contentHash = handedHash(content);
+    await meeting.receive('met');
+    await meeting.send({ step: 'commit', commit: handOverCommit(contentHash) });
+    const { key } = await meeting.receive('key');
+    await meeting.send({ step: 'reveal', contentHash });
+    await meeting.confirm(() => events.confirm(handOverCheck(contentHash, key)));
+    await meeting.receive('yes');
+    await meeting.send({
+      step: 'sealed',
+      sealed: await platform.crypto.seal(key, encodeCbor(content), INFO),
+    });
+    await meeting.receive('done');
+    return undefined;
+  }).finally(release);
+  const cancel = () => meeting.end('NEARBY_SAID_NO');
+  return succeeded({ code: opened.value.code, done: () => done, cancel });
+}
+
+/** `keys` should keep nothing. */
+export async function takeOver(
+  { clock, sockets, keys }: Pick<Platform, 'clock' | 'sockets' | 'keys'>,
+  code: string,
+  events: HandOverEvents,
+): Promise<ActionResult<Handed>> {
+  const meeting = new Meeting(clock);
+  const opening = Promise.withResolvers<unknown>();
+  const connection = new NodeConnection(sockets, clock, '/ws', {
+    onHello: opening.resolve,
+    onPush: (frame) => meeting.onFrame(frame),
+    onEnd: opening.resolve,
+  });
+  await opening.promise;
+  meeting.bindTo(connection);
+  return outcomeOf(meeting, async () => {
+    const met = await connection.request({ type: 'takeOver', code });
+    if (met === 'closed') throw new MeetingEnded('OFFLINE');
+    if (!met.ok)
+      throw new MeetingEnded(met.code === 'LINK_UNKNOWN' ? 'NEARBY_CODE_UNKNOWN' : met.code);
+    const { commit } = await meeting.receive('commit');
+    const { ecdh: key } = await keys.create(KEYS);
+    await meeting.send({ step: 'key', key });
+    const { contentHash } = await meeting.receive('reveal');
+    if (!equalBytes(commit, handOverCommit(contentHash))) throw new MeetingEnded('NEARBY_LEFT');
+    await meeting.confirm(() => events.confirm(handOverCheck(contentHash, key)));
+    await meeting.send({ step: 'yes' });
+    const plain = await keys.open(KEYS, (await meeting.receive('sealed')).sealed, INFO);
+    const content = plain && decodeHandedContent(plain);
+    if (content?.ok === false && content.isNewer) throw new MeetingEnded('UPDATE_NEEDED');
+    // Anybody can seal something to the key, but the check number covers only the sender's content.
+    if (!content?.ok || !equalBytes(handedHash(content.value), contentHash))
+      throw new MeetingEnded('NEARBY_LEFT');
+    await meeting.send({ step: 'done' });
+    return { kind: content.value.kind, value: new TextDecoder().decode(content.value.value) };
+  }).finally(() => connection.close());
+}
+
+async function outcomeOf<T>(meeting: Meeting, run: () => Promise<T>): Promise<ActionResult<T>> {
+  try {
+    return succeeded(await run());
+  } catch (error) {
+    // Sealing to a key that is no point of the curve throws too.
+    return failed(error instanceof MeetingEnded ? error.code : 'NEARBY_LEFT');
+  } finally {
+    await meeting.leave();
+  }
+}

@@ -1,0 +1,102 @@
+// One side of two sockets that nodes have connected by a code. Each wait ends when the meeting does.
+
+import { encodeCbor, PAIRING_LIFE_MS, type ServerFrame } from '@rockpool/protocol';
+import { decodeHandOverStep, type HandOverStep } from '@rockpool/protocol/live';
+import type { Clock } from '../../base/ports.ts';
+import type { ActionError } from '../../base/result.ts';
+import { PAIRING_BODIES_MAX } from '../../limits.ts';
+import type { NodeConnection } from '../../net/session/node-connection.ts';
+
+type Arrival = HandOverStep | { readonly step: 'met' };
+
+export class MeetingEnded extends Error {
+  readonly code: ActionError['code'];
+
+  constructor(code: ActionError['code']) {
+    super(code);
+    this.code = code;
+  }
+}
+
+export class Meeting {
+  readonly #clock: Clock;
+  readonly #arrivals: Arrival[] = [];
+  #connection: NodeConnection | undefined;
+  #end: ActionError['code'] | undefined;
+  #wake = () => {};
+  #unbind = () => {};
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  bindTo(connection: NodeConnection): void {
+    this.#connection = connection;
+    this.#unbind = connection.onEnded(() => this.end('NEARBY_LEFT'));
+  }
+
+  onFrame(frame: ServerFrame): void {
+    const read = frame.type === 'passed' ? decodeHandOverStep(frame.body) : undefined;
+    const isFull = this.#arrivals.length >= PAIRING_BODIES_MAX;
+    if (read?.ok === false && read.isNewer) this.end('UPDATE_NEEDED');
+    else if (frame.type === 'parted' || read?.ok === false || isFull) this.end('NEARBY_LEFT');
+    else if (read?.value.step === 'no') this.end('NEARBY_SAID_NO');
+    else if (read !== undefined) this.#arrivals.push(read.value);
+    else if (frame.type === 'met') this.#arrivals.push({ step: 'met' });
+    this.#wake();
+  }
+
+  /** The first reason is kept. */
+  end(code: ActionError['code']): void {
+    this.#end ??= code;
+    this.#wake();
+  }
+
+  /** If it does not arrive, the next wait ends the meeting. */
+  async send(step: HandOverStep): Promise<void> {
+    await this.#connection?.request({ type: 'pass', body: encodeCbor(step) });
+  }
+
+  /** Rejects with MeetingEnded, also for any other step. */
+  async receive<S extends Arrival['step']>(step: S): Promise<Extract<Arrival, { step: S }>> {
+    const arrival = await this.#until(() => this.#arrivals.shift());
+    if (arrival.step !== step) throw new MeetingEnded('NEARBY_LEFT');
+    return arrival as Extract<Arrival, { step: S }>;
+  }
+
+  /** Rejects with MeetingEnded unless the person says yes. */
+  async confirm(ask: () => boolean | Promise<boolean>): Promise<void> {
+    let answer: boolean | undefined;
+    void (async () => (await ask()) === true)()
+      .catch(() => false)
+      .then((isYes) => {
+        answer = isYes;
+        this.#wake();
+      });
+    if (await this.#until(() => answer)) return;
+    await this.send({ step: 'no' });
+    throw new MeetingEnded('NEARBY_SAID_NO');
+  }
+
+  async leave(): Promise<void> {
+    this.#unbind();
+    await this.#connection?.request({ type: 'part' });
+  }
+
+  /** What has arrived counts also after the other side has left, but not after a no. */
+  async #until<T>(find: () => T | undefined): Promise<T> {
+    const cancel = this.#clock.after(PAIRING_LIFE_MS, () => this.end('NEARBY_TIME_OVER'));
+    try {
+      for (;;) {
+        const found = this.#end === undefined || this.#end === 'NEARBY_LEFT' ? find() : undefined;
+        if (found !== undefined) return found;
+        if (this.#end !== undefined) throw new MeetingEnded(this.#end);
+        await new Promise<void>((resolve) => {
+          this.#wake = resolve;
+        });
+      }
+    } finally {
+      cancel();
+    }
+  }
+}

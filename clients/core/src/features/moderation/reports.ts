@@ -1,0 +1,130 @@
+// [REC-14] Passes proofs against a device on to the pool's owners, as `report` records, and checks those of others.
+
+import { type Bytes, fromHex, toHex } from '@rockpool/protocol';
+import type { Platform } from '../../base/ports.ts';
+import { REPORT_DELAY_MS, REPORTS_PER_DEVICE_MAX } from '../../limits.ts';
+import type { Members } from '../../pool/members/members.ts';
+import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
+import type { RecordsResult } from '../../records/logs/pool-log-host.ts';
+import type { PoolLogs } from '../../records/logs/pool-logs.ts';
+import { type Claim, claimOf, type Proof } from '../../records/logs/proofs.ts';
+import { secondBodyOf } from '../../records/logs/second-body.ts';
+
+export interface ReportsHost {
+  readonly platform: Platform;
+  readonly pool: Bytes;
+  /** This device, in hex. */
+  readonly device: string;
+  readonly members: Members;
+  logs(): PoolLogs;
+  writeReport(proof: Proof): Promise<unknown>;
+  changed(): void;
+}
+
+export class Reports {
+  readonly #host: ReportsHost;
+  readonly #proven: Claim[] = [];
+  /** Claims about devices whose chains are not read yet. */
+  #unchecked: readonly Claim[] = [];
+  /** The places of the reports that were read, by reporter and signer. */
+  readonly #read = new Map<string, Set<string>>();
+  /** What this device has found and not yet reported, by the claim's id. */
+  readonly #found = new Map<string, { readonly signer: string; cancel(): void }>();
+  #isStopped = false;
+
+  constructor(host: ReportsHost) {
+    this.#host = host;
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    for (const { cancel } of this.#found.values()) cancel();
+  }
+
+  /** One proven claim for each fault of a device that may still write. */
+  current(): readonly Claim[] {
+    const counting = this.#proven.filter((claim) => this.#counts(claim));
+    return [...new Map(counting.map((claim) => [claim.id, claim])).values()];
+  }
+
+  /** Reads a record of any kind. */
+  add(record: HeldRecord): void {
+    const body = record.header.kind === 'report' ? secondBodyOf(record) : undefined;
+    if (body?.kind !== 'report') return;
+    const signer = toHex(body.signer);
+    const key = `${deviceOf(record.logKey)}/${this.#host.members.device(signer) ? signer : ''}`;
+    const place = `${record.logKey}/${record.header.seq}`;
+    const read = this.#read.get(key) ?? new Set();
+    if (read.has(place) || read.size >= REPORTS_PER_DEVICE_MAX) return;
+    this.#read.set(key, read.add(place));
+    const claim = claimOf(this.#host.pool, body);
+    if (claim !== undefined) this.#check(claim);
+  }
+
+  onMembersChanged(): void {
+    const claims = this.#unchecked;
+    this.#unchecked = [];
+    for (const claim of claims) this.#check(claim);
+  }
+
+  /** Looks for proofs among the records that a device (hex) has sent and that were refused. */
+  onRefused(sender: string, { conflicts, missigned }: RecordsResult): void {
+    const signer = fromHex(sender) ?? new Uint8Array(0);
+    const proofs = [
+      ...conflicts,
+      ...missigned.slice(0, 1).map((it) => ({ signer, records: [it] })),
+    ];
+    for (const proof of proofs) void this.#reportIfProven(proof).catch(() => {});
+  }
+
+  async #reportIfProven(proof: Proof): Promise<void> {
+    const { platform, pool, device, writeReport } = this.#host;
+    const claim = claimOf(pool, proof);
+    if (claim === undefined || claim.signer === device || this.#found.has(claim.id)) return;
+    if (!(await this.#isSigned(claim)) || this.#isStopped || this.#found.has(claim.id)) return;
+    if (this.#isReported(claim) || this.#written(claim.signer) >= REPORTS_PER_DEVICE_MAX) return;
+    // A device that was restored from a backup repairs its log meanwhile. The random part lets one finder write first.
+    const [spread = 0] = platform.random.bytes(1);
+    const delayMs = Math.round(REPORT_DELAY_MS * (1 + spread / 256));
+    const cancel = platform.clock.after(delayMs, () => {
+      this.#found.delete(claim.id);
+      if (!this.#isReported(claim) && this.#counts(claim)) writeReport(proof).catch(() => {});
+    });
+    this.#found.set(claim.id, { signer: claim.signer, cancel });
+  }
+
+  /** The reports about a device (hex) that this one has written or is about to write. */
+  #written(signer: string): number {
+    const written = this.#read.get(`${this.#host.device}/${signer}`)?.size ?? 0;
+    return written + [...this.#found.values()].filter((it) => it.signer === signer).length;
+  }
+
+  /** A fault that was repaired must not hide a later one in the same log. */
+  #isReported({ id }: Claim): boolean {
+    return this.#proven.some((claim) => claim.id === id && this.#counts(claim));
+  }
+
+  #check(claim: Claim): void {
+    if (this.#host.members.device(claim.signer) === undefined) {
+      this.#unchecked = [...this.#unchecked, claim];
+      return;
+    }
+    void this.#isSigned(claim).then((isSigned) => {
+      if (!isSigned) return;
+      this.#proven.push(claim);
+      this.#host.changed();
+    });
+  }
+
+  async #isSigned(claim: Claim): Promise<boolean> {
+    const point = this.#host.members.device(claim.signer)?.sign;
+    return point !== undefined && claim.isSignedBy(this.#host.platform.crypto, point);
+  }
+
+  /** Two records for one place do no harm once their device has moved one of them (REC-11). */
+  #counts({ kind, signer, logKey, recordIds }: Claim): boolean {
+    const { members, logs } = this.#host;
+    const isRepaired = kind === 'twoRecords' && recordIds.some((id) => logs().isMoved(logKey, id));
+    return members.mayWrite(signer) && !isRepaired;
+  }
+}

@@ -1,0 +1,146 @@
+// Tells each pool where this device can be woken, and what its person wants to be told of (docs/protocol/push.md).
+
+import {
+  type Bytes,
+  decodeKnownFields,
+  encodeCbor,
+  equalBytes,
+  fromHex,
+  sha256Bytes,
+  toHex,
+} from '@rockpool/protocol';
+import {
+  encodePushPart,
+  IGNORED_ID_BYTES,
+  NOTIFY_PATH,
+  notifyKeysShape,
+  PUSH_IGNORED_MAX,
+  type PushAddress,
+  pushSealInfo,
+} from '@rockpool/protocol/push';
+import { rowKeys } from '../../base/store/row-keys.ts';
+import type { Core } from '../../core.ts';
+import type { Account } from '../../identity/account.ts';
+import { isTemporaryDevice } from '../../identity/temporary-device.ts';
+import { NOTIFY_ANSWER_BYTES_MAX, PUSH_RETRY_MS, PUSH_UPDATE_DELAY_MS } from '../../limits.ts';
+import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { BrowserSubscription } from '../../view/account.ts';
+
+interface ServerKeys {
+  readonly vapid?: Bytes;
+  readonly seal?: Bytes;
+}
+
+export class OwnPush {
+  readonly #core: Core;
+  /** `unknown` until the platform has said whether it has one. */
+  #subscription: BrowserSubscription | undefined | 'unknown' = 'unknown';
+  /** They are asked for again on each new connection. */
+  #keys: { readonly hello: unknown; readonly keys: ServerKeys } | undefined;
+  #updating: Promise<void> = Promise.resolve();
+  #cancelUpdate: (() => void) | undefined;
+  #isStopped = false;
+
+  constructor(core: Core) {
+    this.#core = core;
+  }
+
+  /** Undefined if no node answers. */
+  async serverKeys(): Promise<ServerKeys | undefined> {
+    const { session, platform } = this.#core;
+    const { hello } = session;
+    if (hello === undefined) return undefined;
+    if ((hello.level ?? 1) < 2 || platform.sockets.request === undefined) return {};
+    if (this.#keys?.hello === hello) return this.#keys.keys;
+    const answer = await platform.sockets.request(NOTIFY_PATH);
+    const keys = answer && decodeKnownFields(answer, notifyKeysShape, NOTIFY_ANSWER_BYTES_MAX);
+    if (!keys?.ok) return undefined;
+    this.#keys = { hello, keys: keys.value };
+    return keys.value;
+  }
+
+  subscribe(subscription: BrowserSubscription | undefined): Promise<void> {
+    this.#subscription = subscription;
+    return this.#update();
+  }
+
+  /** To be called when the pools or the person's wishes have changed, and when a node is reached. */
+  updateSoon(delayMs = PUSH_UPDATE_DELAY_MS): void {
+    if (this.#isStopped) return;
+    this.#cancelUpdate?.();
+    this.#cancelUpdate = this.#core.platform.clock.after(delayMs, () => void this.#update());
+  }
+
+  /** Resolves once nothing more is written. */
+  stop(): Promise<void> {
+    this.#isStopped = true;
+    this.#cancelUpdate?.();
+    return this.#updating;
+  }
+
+  #update(): Promise<void> {
+    this.#updating = this.#updating
+      .then(() => this.#writeAll())
+      .catch(() => this.updateSoon(PUSH_RETRY_MS));
+    return this.#updating;
+  }
+
+  async #writeAll(): Promise<void> {
+    await this.#core.replacing;
+    const account = this.#core.account();
+    if (account === undefined || isTemporaryDevice(this.#core)) return;
+    const rooms = [...this.#core.rooms.values()].filter((room) => this.#hasToTell(room, account));
+    if (rooms.length === 0 || !this.#core.session.online) return;
+    const keys = await this.serverKeys();
+    if (keys === undefined) return this.updateSoon(PUSH_RETRY_MS);
+    for (const room of rooms) {
+      const isCurrent = !this.#isStopped && account === this.#core.account();
+      if (keys.seal !== undefined && isCurrent) await this.#write(room, account, keys.seal);
+    }
+  }
+
+  /** A device without a subscription passes wishes on for those of its person that are closed. */
+  #hasToTell(room: PoolRoom, { user, device }: Account): boolean {
+    if (room.isOwn || !room.isMember || room.isSendingPaused) return false;
+    const hasTarget = (id: string) => room.push.of(id)?.target !== undefined;
+    if (typeof this.#subscription === 'object') return true;
+    if (hasTarget(toHex(device))) return this.#subscription === undefined;
+    const devices = [...(room.members.get(toHex(user[1]))?.devices.keys() ?? [])];
+    return devices.some((id) => hasTarget(id) && room.device(id) !== undefined);
+  }
+
+  async #write(room: PoolRoom, { user, device }: Account, point: Bytes): Promise<void> {
+    const { platform, writer } = this.#core;
+    const pool = room.ref[1];
+    const { notifyLevel: level, quietHours: quiet, wishesVersion: version } = room.values;
+    const ignored = [...room.values.ignored().keys()]
+      .flatMap((id) => fromHex(id)?.slice(0, IGNORED_ID_BYTES) ?? [])
+      .slice(0, PUSH_IGNORED_MAX);
+    const rules = { ignored, ...(quiet && { quiet }) };
+    const own = typeof this.#subscription === 'object' ? this.#subscription : undefined;
+    // Sealing gives other bytes each time, so the record cannot be compared.
+    const digest = sha256Bytes(encodeCbor({ device, point, level, version, rules, own }));
+    const row = encodeCbor({ v: 1, digest });
+    const written = await platform.store.get(rowKeys.push(pool));
+    if (written && equalBytes(written, row) && room.push.of(toHex(device))) return;
+    const sealAddress = ({ endpoint, zone }: PushAddress) =>
+      platform.crypto.seal(
+        point,
+        encodePushPart('address', { endpoint, zone }),
+        pushSealInfo('address', pool, device),
+      );
+    await room.writeSecond('push', {
+      v: 1,
+      service: sha256Bytes(point).slice(0, 8),
+      version,
+      rules: await platform.crypto.seal(
+        point,
+        encodePushPart('rules', rules),
+        pushSealInfo('rules', pool, user[1]),
+      ),
+      ...(level && { level }),
+      ...(own && { target: { address: await sealAddress(own), key: own.key, auth: own.auth } }),
+    });
+    await writer.put(rowKeys.push(pool), row);
+  }
+}

@@ -1,0 +1,208 @@
+// Wakes the devices of other members that do not get a message of this device otherwise (docs/protocol/push.md).
+
+import {
+  type Bytes,
+  DISPLAY_NAME_BYTES_MAX,
+  decodeKnownFields,
+  encodeCbor,
+  POOL_NAME_BYTES_MAX,
+  utf8,
+} from '@rockpool/protocol';
+import {
+  defaultNotifyLevel,
+  encodePushPayload,
+  isWanted,
+  NOTIFY_PATH,
+  notifyAnswerShape,
+  notifySignInput,
+  PUSH_PAYLOAD_BYTES,
+  PUSH_TEXT_BYTES_MAX,
+  PUSHES_PER_REQUEST_MAX,
+  type Push,
+} from '@rockpool/protocol/push';
+import { truncate } from '../../base/text/clean-text.ts';
+import type { Core } from '../../core.ts';
+import { NOTIFY_ANSWER_BYTES_MAX, PUSH_PAUSE_MS, PUSH_WAIT_MAX_MS } from '../../limits.ts';
+import { isTextOrFile } from '../../pool/notes/marked-entry.ts';
+import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Path } from '../../view/client.ts';
+import type { FileEntry, PersonView, TextEntry } from '../../view/entries.ts';
+import { isMentioned } from '../../view/mentions.ts';
+import { encryptPush } from './encrypt-push.ts';
+import type { PushRecord } from './push-records.ts';
+
+/** The newest of `count` messages that a device has not been told of. */
+interface Due {
+  readonly entryId: string;
+  readonly count: number;
+  readonly sinceMs: number;
+}
+
+interface Target {
+  /** Hex. */
+  readonly deviceId: string;
+  readonly path: Path;
+  readonly record: PushRecord;
+  readonly wishes: PushRecord;
+  readonly member: PersonView;
+}
+
+/** For one pool. */
+export class PushSender {
+  readonly #core: Core;
+  readonly #poolId: string;
+  /** By device (hex). */
+  readonly #due = new Map<string, Due>();
+  /** When each device (hex) was last pushed to. */
+  readonly #pushedMs = new Map<string, number>();
+  readonly #gone = new WeakSet<PushRecord>();
+  #sending: Promise<void> = Promise.resolve();
+  #cancelRound: (() => void) | undefined;
+  #isStopped = false;
+
+  constructor(core: Core, poolId: string) {
+    this.#core = core;
+    this.#poolId = poolId;
+  }
+
+  onSent(room: PoolRoom, entryId: string): void {
+    const entry = room.entry(entryId);
+    if (!isTextOrFile(entry)) return;
+    const nowMs = this.#core.platform.clock.nowMs();
+    for (const { deviceId, wishes, member } of this.#targets(room)) {
+      const level = wishes.level ?? defaultNotifyLevel(room.members.size);
+      const mayRead = member.userId === (entry.whisperTo ?? member).userId;
+      if (!mayRead || !isWanted(level, isMentioned(entry, member))) continue;
+      const before = this.#due.get(deviceId);
+      const isWaiting = before !== undefined && !room.isHeldBy(deviceId, before.entryId);
+      const { count, sinceMs } = isWaiting ? before : { count: 0, sinceMs: nowMs };
+      this.#due.set(deviceId, { entryId, count: count + 1, sinceMs });
+    }
+    if (this.#due.size > 0) this.#round();
+  }
+
+  /** Resolves once the last request is answered: a command may end right after its message. */
+  stop(): Promise<void> {
+    this.#isStopped = true;
+    this.#cancelRound?.();
+    return this.#sending;
+  }
+
+  /** The devices of other members that are in use and can be woken. */
+  *#targets(room: PoolRoom): Iterable<Target> {
+    if (room.push.isEmpty) return;
+    for (const member of room.view().members) {
+      const { isMe, devices } = member;
+      const ids = devices.map(({ deviceId }) => deviceId);
+      for (const { deviceId, path } of isMe ? [] : devices) {
+        const record = room.push.of(deviceId);
+        if (record?.target === undefined || this.#gone.has(record)) continue;
+        yield { deviceId, path, record, member, wishes: room.push.wishes(record, ids) };
+      }
+    }
+  }
+
+  #round(): void {
+    const { rooms, platform, session } = this.#core;
+    const room = rooms.get(this.#poolId);
+    this.#cancelRound?.();
+    if (this.#isStopped || !room?.isMember) return;
+    const ready = this.#takeReady(room, session.online);
+    for (let at = 0; at < ready.length; at += PUSHES_PER_REQUEST_MAX) {
+      const some = ready.slice(at, at + PUSHES_PER_REQUEST_MAX);
+      this.#sending = this.#sending.then(() => this.#send(room, some)).catch(() => {});
+    }
+    if (this.#due.size > 0) this.#roundLater(platform.clock.nowMs());
+  }
+
+  #roundLater(nowMs: number): void {
+    const timesMs = [...this.#due].map(([id, { sinceMs }]) => this.#pushedMs.get(id) ?? sinceMs);
+    const waitsMs = timesMs.map((ms) => ms + PUSH_PAUSE_MS - nowMs).filter((ms) => ms > 0);
+    this.#cancelRound?.();
+    if (this.#isStopped) return;
+    const waitMs = Math.min(PUSH_PAUSE_MS, ...waitsMs);
+    this.#cancelRound = this.#core.platform.clock.after(waitMs, () => this.#round());
+  }
+
+  /** Drops what needs no push any more, and returns what needs one now. */
+  #takeReady(room: PoolRoom, isOnline: boolean): (readonly [Target, Due])[] {
+    const nowMs = this.#core.platform.clock.nowMs();
+    const before = new Map(this.#due);
+    const ready: (readonly [Target, Due])[] = [];
+    this.#due.clear();
+    for (const target of this.#targets(room)) {
+      const { deviceId, path } = target;
+      const due = before.get(deviceId);
+      if (due === undefined || nowMs - due.sinceMs > PUSH_WAIT_MAX_MS) continue;
+      // Others pass the message on to a device that is not connected here, and it tells only them.
+      if (path === 'indirect' || room.isHeldBy(deviceId, due.entryId)) continue;
+      // A page that a phone has put to sleep seems online for a while, but takes no message.
+      const isAway = path === 'offline' || nowMs - due.sinceMs >= PUSH_PAUSE_MS;
+      const hasRested = nowMs - (this.#pushedMs.get(deviceId) ?? 0) >= PUSH_PAUSE_MS;
+      if (isOnline && isAway && hasRested) {
+        ready.push([target, due]);
+        this.#pushedMs.set(deviceId, nowMs);
+      } else this.#due.set(deviceId, due);
+    }
+    return ready;
+  }
+
+  async #send(room: PoolRoom, ready: readonly (readonly [Target, Due])[]): Promise<void> {
+    const { platform, session } = this.#core;
+    const account = this.#core.account();
+    const all = await Promise.all(
+      ready.map(async ([target, due]) => {
+        // A member may have named a key that is none.
+        const push = await this.#pushFor(room, target, due).catch(() => undefined);
+        return push === undefined ? [] : [{ target, due, push }];
+      }),
+    );
+    const sent = all.flat();
+    if (account === undefined || sent.length === 0) return;
+    const { realm, user, device } = account;
+    const [time, pushes] = [Math.floor(session.nowMs()), sent.map(({ push }) => push)];
+    const request = { v: 1, pool: room.ref, user, device, time, pushes } as const;
+    const sig = await this.#core.sign(notifySignInput(realm, request));
+    const bytes = await platform.sockets.request?.(NOTIFY_PATH, encodeCbor({ ...request, sig }));
+    const answer = bytes && decodeKnownFields(bytes, notifyAnswerShape, NOTIFY_ANSWER_BYTES_MAX);
+    for (const [place, { target, due }] of sent.entries()) {
+      if (!answer?.ok && !this.#due.has(target.deviceId)) this.#due.set(target.deviceId, due);
+      if (answer?.ok && answer.value.gone.includes(place)) this.#gone.add(target.record);
+    }
+    if (!answer?.ok) this.#roundLater(platform.clock.nowMs());
+  }
+
+  async #pushFor(room: PoolRoom, target: Target, due: Due): Promise<Push | undefined> {
+    const { platform } = this.#core;
+    const entry = room.entry(due.entryId);
+    const owner = room.device(target.deviceId);
+    const { target: browser } = target.record;
+    if (!isTextOrFile(entry) || !owner || !browser) return undefined;
+    const options = {
+      ...browser,
+      salt: platform.random.bytes(16),
+      paddedBytes: PUSH_PAYLOAD_BYTES,
+    };
+    const payload = payloadOf(room, entry, due.count);
+    const body = await platform.crypto.withSubtle?.((subtle) =>
+      encryptPush(subtle, payload, options),
+    );
+    const { user, device } = owner;
+    return body && { user, device, address: browser.address, rules: target.wishes.rules, body };
+  }
+}
+
+function payloadOf(room: PoolRoom, entry: TextEntry | FileEntry, count: number): Bytes {
+  const whole = entry.kind === 'text' ? entry.text.trim() : (entry.folder?.name ?? entry.name);
+  const start = truncate(whole, PUSH_TEXT_BYTES_MAX - utf8('…').length);
+  return encodePushPayload({
+    v: 1,
+    pool: room.id,
+    entry: entry.id,
+    count,
+    kind: entry.kind,
+    poolName: truncate(room.view().name, POOL_NAME_BYTES_MAX),
+    author: truncate(entry.author.name, DISPLAY_NAME_BYTES_MAX),
+    text: start === whole ? whole : `${start}…`,
+  });
+}

@@ -1,0 +1,86 @@
+// [OWN-11] Notices that a copy of this device runs, with the same keys. Nodes give a device's signals to its newest socket
+// only, so an agent sends signals to itself: the older of two misses its own, and the newer gets those of the other.
+// Nothing depends on the path, the machine or the address, so a device that has only moved notices nothing.
+
+import { type Bytes, equalBytes } from '@rockpool/protocol';
+import type { Core } from '../../core.ts';
+import type { Account } from '../../identity/account.ts';
+
+export const COPY_WARNING =
+  'A copy of this device is running with the same keys, so only one of the two gets messages and files. Stop one of them for good. To use both, stop one, move its data directory away, and add it to your account anew. Do not sign one out: that signs out both.';
+
+const FIRST_ROUND_MS = 3_000;
+/** Nodes cut a dead socket within this time. Until then it may count as the newest, if the nodes' clocks differ. */
+const ROUND_MS = 30_000;
+const MISSES_MIN = 2;
+/** The warning ends after so many rounds without a sign of the copy. */
+const QUIET_ROUNDS = 3;
+const MARK_BYTES = 16;
+
+export class CopyWatch {
+  readonly #core: Core;
+  readonly #account: Account;
+  /** Is not stored, so that each copy has its own. */
+  readonly #mark: Bytes;
+  #hasReturned = false;
+  #misses = 0;
+  #warnedRounds = 0;
+  #isStopped = false;
+  #cancel: (() => void) | undefined;
+
+  constructor(core: Core, account: Account) {
+    this.#core = core;
+    this.#account = account;
+    this.#mark = core.platform.random.bytes(MARK_BYTES);
+  }
+
+  get warning(): string | undefined {
+    return this.#warnedRounds > 0 ? COPY_WARNING : undefined;
+  }
+
+  /** To be called when a node is reached. Browsers do not take part: they are many, and people rarely copy their profiles. */
+  start(): void {
+    const { deviceKind } = this.#core.platform;
+    const isAgent = deviceKind === 'desktop' || deviceKind === 'anchor';
+    if (isAgent && this.#cancel === undefined) this.#roundAfter(FIRST_ROUND_MS);
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#cancel?.();
+  }
+
+  /** For a signal whose sender is this device. */
+  onSignal(body: Bytes): void {
+    if (equalBytes(body, this.#mark)) this.#hasReturned = true;
+    else this.#setWarnedRounds(QUIET_ROUNDS);
+  }
+
+  #roundAfter(delayMs: number): void {
+    if (this.#isStopped) return;
+    this.#cancel = this.#core.platform.clock.after(delayMs, async () => {
+      this.#misses = (await this.#goesElsewhere()) ? this.#misses + 1 : 0;
+      this.#setWarnedRounds(this.#misses >= MISSES_MIN ? QUIET_ROUNDS : this.#warnedRounds - 1);
+      if (this.#core.session.online || this.#warnedRounds > 0) this.#roundAfter(ROUND_MS);
+      else this.#cancel = undefined;
+    });
+  }
+
+  /** True only if the node took the signal, and answered a later request on the same socket. */
+  async #goesElsewhere(): Promise<boolean> {
+    const { user: pool, device: to } = this.#account;
+    const connection = await this.#core.session.connection('auth');
+    if (connection === undefined) return false;
+    this.#hasReturned = false;
+    const sent = await connection.request({ type: 'signal', pool, to, body: this.#mark });
+    if (sent === 'closed' || !sent.ok || this.#hasReturned) return false;
+    const pong = await connection.request({ type: 'ping' });
+    return pong !== 'closed' && pong.ok && !this.#hasReturned;
+  }
+
+  #setWarnedRounds(rounds: number): void {
+    const before = this.warning;
+    this.#warnedRounds = Math.max(0, rounds);
+    if (this.warning !== before) this.#core.changed();
+  }
+}

@@ -1,0 +1,102 @@
+// What a device that is new in an account still waits for: another device of the person, and the messages of each pool.
+
+import { array, decodeCbor, encodeCbor, map, oneOf, text, toHex } from '@rockpool/protocol';
+import { rowKeys } from '../../base/store/row-keys.ts';
+import type { Core } from '../../core.ts';
+import type { Account } from '../../identity/account.ts';
+import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { FirstSync } from '../../view/account.ts';
+
+const POOLS_DONE_MAX = 256;
+const ROW_BYTES_MAX = 32 * 1024;
+/** The row exists while the first sync runs. `done`: the pools (hex) that have caught up, also the person's own. */
+const rowShape = map({ v: oneOf(1), done: array(text(64), POOLS_DONE_MAX) });
+
+type Host = Pick<Core, 'platform' | 'writer' | 'rooms' | 'session' | 'changed'>;
+
+export class FirstSyncState {
+  readonly #host: Host;
+  readonly #account: Account;
+  readonly #key: string;
+  #isRunning = false;
+  #hasValues = false;
+  #done = new Set<string>();
+  /** The node has named the person's pools, and they are open. */
+  #knowsPools = false;
+
+  constructor(host: Host, account: Account) {
+    this.#host = host;
+    this.#account = account;
+    this.#key = rowKeys.firstSync(account.user[1]);
+  }
+
+  /** Whether this device is new, and has not fetched the messages of a pool (hex) yet. */
+  awaits(pool: string): boolean {
+    return this.#isRunning && !this.#done.has(pool);
+  }
+
+  async load(): Promise<void> {
+    const row = await this.#host.platform.store.get(this.#key);
+    const decoded = row && decodeCbor(row, rowShape, ROW_BYTES_MAX);
+    this.#isRunning = decoded?.ok === true;
+    if (decoded?.ok) this.#done = new Set(decoded.value.done);
+  }
+
+  /** This device has just come into the account. */
+  begin(): void {
+    this.#done.clear();
+    this.#setRunning(true);
+  }
+
+  onValuesReceived(): void {
+    this.#hasValues = true;
+    this.#host.changed();
+  }
+
+  onPoolsRead(): void {
+    this.#knowsPools = true;
+    this.#host.changed();
+  }
+
+  end(): void {
+    if (this.#isRunning) this.#setRunning(false);
+  }
+
+  /** Ends the first sync once nothing is missing. */
+  check(): FirstSync | undefined {
+    const { rooms, platform } = this.#host;
+    const own = rooms.get(toHex(this.#account.user[1]));
+    if (!this.#isRunning || own === undefined) return undefined;
+    const others = own.view().members.flatMap(({ devices }) => devices.filter((it) => !it.isThis));
+    this.#noteCaughtUp();
+    const waitsForDevice = !this.#done.has(own.id);
+    const isLacking = ({ id, isOwn, isMember, values }: PoolRoom) =>
+      isMember &&
+      !isOwn &&
+      !this.#done.has(id) &&
+      (platform.deviceKind !== 'anchor' || values.isKept);
+    const poolIds = [...rooms.values()].filter(isLacking).map(({ id }) => id);
+    const deviceIds = waitsForDevice ? others.map(({ deviceId }) => deviceId) : [];
+    const canMeet = others.length > 0 && this.#host.session.view().level !== 1;
+    if (canMeet && (deviceIds.length + poolIds.length > 0 || !this.#knowsPools)) {
+      return { deviceIds, poolIds };
+    }
+    this.end();
+    return undefined;
+  }
+
+  #noteCaughtUp(): void {
+    const before = this.#done.size;
+    for (const { id, isOwn, peers } of this.#host.rooms.values()) {
+      if (peers.hasCaughtUp && (!isOwn || this.#hasValues)) this.#done.add(id);
+    }
+    if (this.#done.size > before) this.#setRunning(true);
+  }
+
+  #setRunning(isRunning: boolean): void {
+    this.#isRunning = isRunning;
+    const row = encodeCbor({ v: 1, done: [...this.#done].slice(-POOLS_DONE_MAX) });
+    this.#host.writer.put(this.#key, isRunning ? row : undefined).catch(() => {});
+    this.#host.changed();
+  }
+}

@@ -1,0 +1,77 @@
+// Creates pools and invites.
+
+import { encodeCbor, encodeInviteLink, linkHash, poolRef, toHex } from '@rockpool/protocol';
+import { failed, failedBy, succeeded } from '../../base/result.ts';
+import type { Core } from '../../core.ts';
+import { newestState } from '../../identity/chains/held-chain.ts';
+import { ownAuthor, signStatement, submitPoolLink } from '../../identity/submit-link.ts';
+import type { PoolRoom } from '../../pool/pool-room.ts';
+import { INVITE_LIFE_MS } from '../../pool/rules/hiding-invite.ts';
+import type { ActionResult, InviteView } from '../../view/client.ts';
+
+const TRIES_MAX = 3;
+
+export async function createPool(
+  core: Core,
+  name: string,
+): Promise<ActionResult<{ readonly poolId: string }>> {
+  const account = core.account();
+  if (account === undefined) return failed('AUTH_REQUIRED');
+  const salt = core.platform.random.bytes(16);
+  for (let tries = 0; tries < TRIES_MAX; tries++) {
+    const statement = encodeCbor({ v: 1, kind: 'pool.genesis', salt, author: ownAuthor(core) });
+    const envelope = await signStatement(core, statement);
+    const pool = poolRef(linkHash(statement));
+    const request = { type: 'statement' as const, chain: 'pool' as const, ref: pool, envelope };
+    const answer = await core.session.request(request);
+    if (answer === 'offline') return failed('OFFLINE');
+    if (answer.ok) {
+      const time = 'time' in answer.value ? answer.value.time : undefined;
+      const logTime = time ?? core.session.nowMs();
+      await core.chains.addAcceptedLink('pool', pool, { envelope, time: logTime });
+      const room = await core.openPool(pool);
+      if (name !== '') await room.write('pool', { v: 1, name });
+      return succeeded({ poolId: toHex(pool[1]) });
+    }
+    if (answer.code !== 'CHAIN_STALE') return failedBy(answer);
+    await core.chains.refreshUser(account.user);
+  }
+  return failed('CHAIN_STALE');
+}
+
+export async function createInvite(
+  core: Core,
+  room: PoolRoom,
+  uses = 1,
+): Promise<ActionResult<InviteView>> {
+  const account = core.account();
+  if (account === undefined) return failed('AUTH_REQUIRED');
+  const { priv, pub } = await core.platform.crypto.createInviteKey();
+  let [id, expiry] = ['', 0];
+  const submitted = await submitPoolLink(core, room.ref, async (chain) => {
+    const state = newestState(chain);
+    const time = core.session.nowMs();
+    expiry = time + INVITE_LIFE_MS[room.parts.rules.current.history];
+    const statement = encodeCbor({
+      v: 1,
+      kind: 'pool.invite',
+      pool: room.ref,
+      seq: state.seq + 1,
+      prev: state.head,
+      time,
+      author: ownAuthor(core),
+      key: pub,
+      role: 'member',
+      uses,
+      expiry,
+      approval: 0,
+    });
+    id = toHex(linkHash(statement));
+    return { ok: true, value: await signStatement(core, statement) };
+  });
+  if (submitted === 'offline') return failed('OFFLINE');
+  if (!submitted.ok) return failedBy(submitted);
+  const { realm } = account;
+  const fragment = encodeInviteLink({ v: 1, realm, pool: room.ref, priv, pub });
+  return succeeded({ id, link: `${core.platform.sockets.origin}/#${fragment}`, expiryMs: expiry });
+}

@@ -1,0 +1,40 @@
+// The pools from which somebody has removed the person. Each stays in the list of all own devices until it is dismissed, because
+// the person may be away when the pool disappears.
+
+import { FULL_NAME_BYTES_MAX, map, text, uint } from '@rockpool/protocol';
+import type { SharedValues } from '../../identity/values/shared-values.ts';
+import type { RemovalNote } from '../../view/account.ts';
+import type { Id } from '../../view/entries.ts';
+
+const SECTION = 'removed';
+const name = text(2 * FULL_NAME_BYTES_MAX);
+const noteShape = map({ pool: name, by: name, timeMs: uint() });
+
+export class RemovalNotes {
+  readonly #values: SharedValues;
+  readonly #onStoreFailed: () => void;
+
+  constructor(values: SharedValues, onStoreFailed: () => void) {
+    this.#values = values;
+    this.#onStoreFailed = onStoreFailed;
+  }
+
+  all(): readonly RemovalNote[] {
+    return this.#values.keys(SECTION).flatMap((poolId) => {
+      const note = this.#values.get(SECTION, poolId, noteShape);
+      return note === undefined ? [] : { poolId, ...note };
+    });
+  }
+
+  /** The version comes from `seq`, the removal's place in the chain: a device that learns of it later repeats no dismissed note. */
+  add({ poolId, ...note }: RemovalNote, seq: number): void {
+    this.#values.raise(SECTION, poolId, 2 * seq, note).catch(this.#onStoreFailed);
+  }
+
+  dismiss(poolId: Id): void {
+    if (this.#values.get(SECTION, poolId, noteShape) === undefined) return;
+    this.#values
+      .raise(SECTION, poolId, this.#values.version(SECTION, poolId) + 1)
+      .catch(this.#onStoreFailed);
+  }
+}

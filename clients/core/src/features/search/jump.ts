@@ -1,0 +1,74 @@
+// Shows an old message and its neighbours, without reading what lies between them and the newest entries.
+
+import { countBefore } from '../../base/sorted-index.ts';
+import type { TimeSpan } from '../../pool/entries/earlier-entries.ts';
+import type { PoolRoom } from '../../pool/pool-room.ts';
+import { entryId } from '../../records/logs/entry-id.ts';
+import type { Summary } from '../../records/logs/log-summaries.ts';
+import type { Entry, Id } from '../../view/entries.ts';
+import type { ConversationActions } from './api.ts';
+import { ENTRIES_PER_JUMP } from './limits.ts';
+import type { SearchIndex } from './search-index.ts';
+
+export type JumpTarget = Parameters<ConversationActions['showFrom']>[1];
+
+export interface JumpHost {
+  /** Whether the index of the pool is in memory. */
+  hasIndex(): boolean;
+  index(): SearchIndex;
+  /** Whether another jump has begun since this one. */
+  isReplaced(): boolean;
+}
+
+/** Resolves with the entry, or the first one from that time on. */
+export async function jump(
+  room: PoolRoom,
+  to: JumpTarget,
+  host: JumpHost,
+): Promise<Id | undefined> {
+  const entry = await entryOf(room, to);
+  const wanted = entry?.id;
+  const timeMs = 'timeMs' in to ? to.timeMs : entry?.timeMs;
+  if (timeMs === undefined) return undefined;
+  const { window } = room.parts.entries;
+  const isInView = () => !window.hasOlder || (window.newest()[0]?.timeMs ?? Infinity) < timeMs;
+  // A page that opens where it was left mostly wants one of the newest entries, and those need no index.
+  if (!isInView() && wanted !== undefined && !host.hasIndex()) await window.filled;
+  if (!isInView() && !host.isReplaced()) await showAround(room, host.index(), timeMs);
+  const { earlier, entries } = room.view();
+  const isWanted = (it: Entry) => (wanted ? it.id === wanted : it.timeMs >= timeMs);
+  return ((isInView() ? undefined : earlier?.entries.find(isWanted)) ?? entries.find(isWanted))?.id;
+}
+
+async function entryOf(room: PoolRoom, to: JumpTarget): Promise<Entry | undefined> {
+  const entryAt = async (id: Id) => room.entry(id) ?? (await room.message(id)).entry;
+  if ('firstUnread' in to) return room.unread.first(entryAt);
+  return 'entryId' in to ? entryAt(to.entryId) : undefined;
+}
+
+async function showAround(room: PoolRoom, index: SearchIndex, timeMs: number): Promise<void> {
+  const { entries, keeping } = room.parts;
+  const { window, marks } = entries;
+  do await index.read(1, keeping.deletedBeforeMs);
+  while (index.progress.read < index.progress.stored && !window.isClosed);
+  const { startMs } = keeping;
+  const all = index.candidates().filter((it) => it.about === '' && it.timeMs >= startMs);
+  const { span, messages } = spanAround(all, timeMs);
+  await window.earlier.show(span, async () => {
+    await room.logs.reader.showAt(messages.map(({ logKey, seq }) => [logKey, seq]));
+    const ids = messages.map(({ logKey, seq }) => entryId(logKey, seq));
+    await index.readNotes(ids.flatMap((id) => marks.idsWithUnreadNotes(id)));
+  });
+}
+
+/** `all` is sorted, the newest first. Messages of the same millisecond are not separated. */
+function spanAround(all: readonly Summary[], timeMs: number) {
+  const at = countBefore(all, (it) => it.timeMs >= timeMs);
+  const toMs = all[Math.max(0, at - ENTRIES_PER_JUMP)]?.timeMs ?? timeMs;
+  const fromMs = all[at + ENTRIES_PER_JUMP]?.timeMs ?? 0;
+  const start = countBefore(all, (it) => it.timeMs > toMs);
+  const end = countBefore(all, (it) => it.timeMs >= fromMs);
+  const [newerMs, olderMs] = [all[start - 1]?.timeMs, all[end]?.timeMs];
+  const span: TimeSpan = { olderMs, newerMs };
+  return { span, messages: all.slice(start, end) };
+}

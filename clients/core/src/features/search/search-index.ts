@@ -1,0 +1,132 @@
+// The summaries of one pool's records in memory. They are read from the store when somebody searches or jumps, the newest
+// first. The index only names candidates; what a message says now is read from its record and its notes.
+
+import type { Summaries, Summary } from '../../records/logs/log-summaries.ts';
+import type { PoolLogs } from '../../records/logs/pool-logs.ts';
+import { RECORDS_PER_SEARCH, SUMMARIZED_PER_SEARCH } from './limits.ts';
+
+/** The records of a log in [from, to) are read. */
+interface Range {
+  from: number;
+  to: number;
+  /** The time of the oldest summary among them. */
+  oldestMs: number;
+}
+
+export class SearchIndex {
+  readonly #logs: PoolLogs;
+  readonly #ranges = new Map<string, Range>();
+  /** Summaries of notes, such as edits, that `readNotes` has not loaded yet. The key is their message's record id in hex. */
+  readonly #notes = new Map<string, Summary[]>();
+  #candidates: Summary[] = [];
+  #isSorted = true;
+  #filledBodies = 0;
+  /** Older messages have expired, and are not read. */
+  #startMs = 0;
+  #queue: Promise<unknown> = Promise.resolve();
+
+  constructor(logs: PoolLogs) {
+    this.#logs = logs;
+  }
+
+  /** Numbers of records. */
+  get progress(): { readonly read: number; readonly stored: number } {
+    let [read, stored] = [0, 0];
+    for (const { from, to, oldestMs } of this.#ranges.values()) {
+      read += oldestMs < this.#startMs ? to : to - from;
+      stored += to;
+    }
+    return { read, stored };
+  }
+
+  /** Messages and edits, newest first. */
+  candidates(): readonly Summary[] {
+    // A copy, because an earlier search may still go through the list.
+    if (!this.#isSorted) {
+      this.#candidates = this.#candidates.toSorted((a, b) => b.timeMs - a.timeMs || b.seq - a.seq);
+    }
+    this.#isSorted = true;
+    return this.#candidates;
+  }
+
+  /** Adds the notes about these record ids (hex) to those in memory. */
+  readonly readNotes = async (ids: readonly string[]): Promise<void> => {
+    const notes = ids.flatMap((id) => this.#notes.get(id) ?? []);
+    if (notes.length === 0) return;
+    await this.#logs.reader.showAt(notes.map(({ logKey, seq }) => [logKey, seq]));
+    for (const id of ids) this.#notes.delete(id);
+  };
+
+  /**
+   * Reads all records that are new since the last call, and older ones with this share of the work that one search may do.
+   * Returns the share that is left.
+   */
+  read(share: number, startMs: number): Promise<number> {
+    this.#startMs = startMs;
+    const done = this.#queue.then(() => this.#read(share));
+    this.#queue = done.catch(() => {});
+    return done;
+  }
+
+  async #read(share: number): Promise<number> {
+    if (this.#filledBodies !== this.#logs.filledBodies) {
+      this.#filledBodies = this.#logs.filledBodies;
+      this.#ranges.clear();
+      this.#notes.clear();
+      this.#candidates = [];
+    }
+    for (const { key, length } of [...this.#logs.logs()]) {
+      const range = this.#rangeOf(key, length);
+      const added: Summaries[] = [];
+      for (let to = length; to > range.to; to = added.at(-1)?.from ?? 0) {
+        added.push(await this.#logs.reader.summarize(key, range.to, to));
+      }
+      for (const { items } of added) this.#add(items);
+      range.to = length;
+    }
+    let left = share;
+    for (let next = this.#newestUnread(); next && left > 0; next = this.#newestUnread()) {
+      const [key, range] = next;
+      const { from, items, recordsRead } = await this.#logs.reader.summarize(key, 0, range.from);
+      this.#add(items);
+      left -= recordsRead / RECORDS_PER_SEARCH || (range.from - from) / SUMMARIZED_PER_SEARCH;
+      range.from = from;
+      range.oldestMs = items[0]?.timeMs ?? range.oldestMs;
+    }
+    return left;
+  }
+
+  /** Begins anew if the log has become shorter. */
+  #rangeOf(key: string, length: number): Range {
+    const known = this.#ranges.get(key);
+    if (known !== undefined && known.to <= length) return known;
+    if (known !== undefined) this.#candidates = this.#candidates.filter((it) => it.logKey !== key);
+    // Second logs first, so that the edits of a text are known when it is found.
+    const oldestMs = this.#logs.isSecond(key) ? Number.POSITIVE_INFINITY : Number.MAX_VALUE;
+    const range = { from: length, to: length, oldestMs };
+    this.#ranges.set(key, range);
+    return range;
+  }
+
+  #newestUnread(): readonly [string, Range] | undefined {
+    let newest: readonly [string, Range] | undefined;
+    for (const entry of this.#ranges) {
+      const { from, oldestMs } = entry[1];
+      if (from === 0 || oldestMs < this.#startMs) continue;
+      if (oldestMs > (newest?.[1].oldestMs ?? -1)) newest = entry;
+    }
+    return newest;
+  }
+
+  #add(items: readonly Summary[]): void {
+    for (const item of items) {
+      const { about, folded } = item;
+      const others = about === '' ? undefined : this.#notes.get(about);
+      if (others !== undefined) others.push(item);
+      else if (about !== '') this.#notes.set(about, [item]);
+      if (about !== '' && folded === '') continue;
+      this.#candidates.push(item);
+      this.#isSorted = false;
+    }
+  }
+}

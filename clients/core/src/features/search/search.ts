@@ -1,0 +1,164 @@
+// Finds messages in the pools of this device. Files and whispers are always in memory; other texts come from an index,
+// which is dropped again when nobody searches or jumps to an old message.
+
+import { type ActionResult, succeeded } from '../../base/result.ts';
+import { foldText } from '../../base/text/fold-text.ts';
+import type { Core } from '../../core.ts';
+import { isTextOrFile, type Message } from '../../pool/notes/marked-entry.ts';
+import type { PoolRoom } from '../../pool/pool-room.ts';
+import { deviceOf } from '../../records/logs/device-log.ts';
+import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
+import type { Summary } from '../../records/logs/log-summaries.ts';
+import type { Id } from '../../view/entries.ts';
+import type { SearchHit, SearchQuery, SearchResult } from './api.ts';
+import { type JumpTarget, jump } from './jump.ts';
+import { SEARCH_HITS, SEARCH_INDEX_KEPT_MS, SEARCH_WORDS_MAX } from './limits.ts';
+import { SearchIndex } from './search-index.ts';
+
+interface Filter extends Pick<SearchQuery, 'userId' | 'kind'> {
+  readonly words: readonly string[];
+  readonly sinceMs: number;
+  readonly beforeMs: number;
+  readonly limit: number;
+}
+
+export class Search {
+  readonly #core: Pick<Core, 'rooms' | 'platform'>;
+  #indexes = new WeakMap<PoolRoom, SearchIndex>();
+  readonly #newestJump = new WeakMap<PoolRoom, JumpTarget>();
+  #cancelDrop: (() => void) | undefined;
+
+  constructor(core: Pick<Core, 'rooms' | 'platform'>) {
+    this.#core = core;
+  }
+
+  /** Frees the memory. */
+  stop(): void {
+    this.#cancelDrop?.();
+    this.#indexes = new WeakMap();
+  }
+
+  #indexOf(room: PoolRoom): SearchIndex {
+    this.#cancelDrop?.();
+    this.#cancelDrop = this.#core.platform.clock.after(SEARCH_INDEX_KEPT_MS, () => this.stop());
+    const index = this.#indexes.get(room) ?? new SearchIndex(room.logs);
+    this.#indexes.set(room, index);
+    return index;
+  }
+
+  async showFrom(room: PoolRoom, to: JumpTarget): Promise<ActionResult<{ readonly entryId?: Id }>> {
+    this.#newestJump.set(room, to);
+    const entryId = await jump(room, to, {
+      hasIndex: () => this.#indexes.has(room),
+      index: () => this.#indexOf(room),
+      isReplaced: () => this.#newestJump.get(room) !== to,
+    });
+    return succeeded(entryId === undefined ? {} : { entryId });
+  }
+
+  async run(query: SearchQuery): Promise<SearchResult> {
+    const filter = filterOf(query);
+    const rooms = [...this.#core.rooms.values()].filter(
+      ({ id, isMember }) => isMember && id === (query.poolId ?? id),
+    );
+    const hits: SearchHit[] = [];
+    let [read, stored, left] = [0, 0, 1];
+    for (const room of rooms) {
+      const index = this.#indexOf(room);
+      const { deletedBeforeMs } = room.parts.keeping;
+      if (query.kind !== 'file') {
+        left = await index.read(left, deletedBeforeMs);
+        read += index.progress.read;
+        stored += index.progress.stored;
+      }
+      const sinceMs = Math.max(filter.sinceMs, deletedBeforeMs);
+      for (const entry of await findIn(room, index, { ...filter, sinceMs })) {
+        hits.push({ poolId: room.id, entry });
+      }
+    }
+    const seqOf = ({ entry }: SearchHit) => recordPlace(entry.id)[1];
+    hits.sort((a, b) => b.entry.timeMs - a.entry.timeMs || seqOf(b) - seqOf(a));
+    const { limit } = filter;
+    const progress = stored === 0 ? 1 : read / stored;
+    return { hits: hits.slice(0, limit), hasMore: hits.length > limit, progress };
+  }
+}
+
+function filterOf(query: SearchQuery): Filter {
+  const words = foldText(query.words ?? '').split(/\s+/);
+  const limit = Math.max(1, Math.floor(query.limit ?? SEARCH_HITS));
+  const { sinceMs = 0, beforeMs = Number.POSITIVE_INFINITY } = query;
+  const distinct = [...new Set(words)].filter(Boolean).slice(0, SEARCH_WORDS_MAX);
+  return { ...query, words: distinct, sinceMs, beforeMs, limit };
+}
+
+/** More than the limit if there are more. */
+async function findIn(
+  room: PoolRoom,
+  index: SearchIndex,
+  filter: Filter,
+): Promise<readonly Message[]> {
+  const entries = await room.entries();
+  const { ignored } = room.view();
+  const isHit = (entry: Message) =>
+    matches(entry, filter) && ignored[entry.author.userId]?.how !== 'blocked';
+  const found = new Map<string, Message>();
+  const { stored } = entries;
+  for (const page of pagesOf(filter.kind === 'file' ? [] : index.candidates(), room, filter)) {
+    const texts = page.filter(({ about }) => about === '');
+    const edited = page.flatMap(({ about }) => (about === '' ? [] : [about]));
+    const read = await Promise.all([
+      stored.at(
+        texts.map(({ logKey, seq }) => entryId(logKey, seq)),
+        index.readNotes,
+      ),
+      index.readNotes(edited).then(() => Promise.all(edited.map((id) => stored.withId(id)))),
+    ]);
+    for (const entry of read.flat().filter(isTextOrFile).filter(isHit)) found.set(entry.id, entry);
+    if (found.size > filter.limit) break;
+  }
+  const files = entries
+    .fileEntries()
+    .filter(isHit)
+    .slice(-filter.limit - 1);
+  const fileIds = files.map(({ id }) => id);
+  const withNotes = (await stored.at(fileIds, index.readNotes)).filter(isTextOrFile);
+  return [...found.values(), ...withNotes, ...entries.whisperedTexts().filter(isHit)];
+}
+
+/** Those that may match, in pages of one more than the limit. Most searches need the first page only. */
+function* pagesOf(
+  candidates: readonly Summary[],
+  { parts: { authors } }: PoolRoom,
+  filter: Filter,
+): Iterable<readonly Summary[]> {
+  const page: Summary[] = [];
+  const users = new Map<string, string | undefined>();
+  const userOf = (logKey: string) => {
+    if (!users.has(logKey)) users.set(logKey, authors.userOf(deviceOf(logKey)));
+    return users.get(logKey);
+  };
+  for (const candidate of candidates) {
+    if (candidate.folded === '' || !mayMatch(candidate, filter)) continue;
+    if (filter.userId !== undefined && userOf(candidate.logKey) !== filter.userId) continue;
+    if (page.push(candidate) > filter.limit) yield page.splice(0);
+  }
+  yield page;
+}
+
+function mayMatch(candidate: Omit<Summary, 'logKey' | 'seq'>, filter: Filter): boolean {
+  const { folded, timeMs, about } = candidate;
+  for (const word of filter.words) if (!folded.includes(word)) return false;
+  if (timeMs < filter.sinceMs) return false;
+  // An edit is later than its message. Without words, the message itself is a candidate.
+  return about === '' ? timeMs < filter.beforeMs : filter.words.length > 0;
+}
+
+function matches(entry: Message, filter: Filter): boolean {
+  const { author, kind, timeMs } = entry;
+  if (kind !== (filter.kind ?? kind) || author.userId !== (filter.userId ?? author.userId))
+    return false;
+  const folded =
+    filter.words.length === 0 ? '' : foldText(entry.kind === 'text' ? entry.text : entry.name);
+  return mayMatch({ folded, timeMs, about: '' }, filter);
+}

@@ -1,0 +1,167 @@
+// Creates an account. This device creates the keys, the handle, the challenge and the genesis; the node only
+// provides a nonce. A first-admin token or the key of an invite admits the account.
+
+import {
+  admitInput,
+  type Bytes,
+  DEVICE_LIFE_MAX_MS,
+  deviceId,
+  EXPIRY_MARGIN_MS,
+  encodeCbor,
+  encodeEnvelope,
+  friendlyName,
+  type InviteLink,
+  linkHash,
+  type Result,
+  registrationChallenge,
+  type ServerFrame,
+  signInput,
+  toHex,
+  userHandle,
+  userRef,
+} from '@rockpool/protocol';
+import { failed, failedBy, succeeded } from '../../base/result.ts';
+import type { Core } from '../../core.ts';
+import { saveProfile } from '../../identity/account.ts';
+import type { NodeConnection } from '../../net/session/node-connection.ts';
+import type { ActionResult } from '../../view/client.ts';
+import { PASSKEY_FAILURES } from '../account/change-account.ts';
+
+export type Admission =
+  | { readonly by: 'token'; readonly token: Bytes }
+  | { readonly by: 'invite'; readonly invite: InviteLink }
+  /** Servers that let everybody create an account. */
+  | { readonly by: 'nobody' };
+
+const REGISTER_TRIES_MAX = 3;
+
+/**
+ * Keys and salt of an account that is being created. They determine the handle, and authenticators replace a
+ * passkey by a new one with the same handle.
+ */
+interface AccountDraft {
+  readonly keys: string;
+  readonly points: { readonly sign: Bytes; readonly ecdh: Bytes };
+  readonly salt: Bytes;
+}
+
+/**
+ * Drafts of attempts that made a passkey but no account. The next attempt reuses the draft, so that its
+ * passkey replaces the unused one.
+ */
+const unusedDrafts = new WeakMap<Core, AccountDraft>();
+
+async function createDraft({ platform }: Core): Promise<AccountDraft> {
+  const keys = `device-${toHex(platform.random.bytes(8))}`;
+  const points = await platform.keys.create(keys);
+  return { keys, points, salt: platform.random.bytes(16) };
+}
+
+/** The passkey signs the nonce of this socket, so the connection must stay open during the prompt. */
+export async function createAccount(
+  core: Core,
+  connection: NodeConnection,
+  admission: Admission,
+): Promise<ActionResult> {
+  const { platform, session } = core;
+  const { hello } = connection;
+  if (hello === undefined) return failed('OFFLINE');
+  const draft = unusedDrafts.get(core) ?? (await createDraft(core));
+  const { keys, points, salt } = draft;
+  const handle = userHandle(points.sign, salt);
+  const me = friendlyName(handle);
+  const registration = await platform.passkeys.register({
+    rpId: hello.rpId,
+    challenge: registrationChallenge(hello.nonce, handle),
+    userHandle: handle,
+    userName: me.name,
+  });
+  if (typeof registration === 'string') {
+    if (!unusedDrafts.has(core)) await platform.keys.remove(keys);
+    return failed(PASSKEY_FAILURES[registration]);
+  }
+  unusedDrafts.delete(core);
+  const expiry = session.nowMs() + DEVICE_LIFE_MAX_MS - EXPIRY_MARGIN_MS;
+  const statement = encodeCbor({
+    v: 1,
+    kind: 'user.genesis',
+    salt,
+    credential: {
+      id: registration.credential,
+      key: registration.coseKey,
+      rpId: hello.rpId,
+      origins: [platform.sockets.origin],
+    },
+    device: { ...points, kind: platform.deviceKind },
+    expiry,
+    policy: 0,
+  });
+  const device = deviceId(points.sign);
+  const sig = await platform.keys.sign(keys, signInput('stmt', statement));
+  const genesis = encodeEnvelope({ v: 1, link: statement, sigs: [{ by: 'device', device, sig }] });
+  const { attestation, clientData } = registration;
+  const request = {
+    type: 'register' as const,
+    genesis,
+    attestation,
+    clientData,
+    ...(await admissionFields(core, admission, hello.realm, handle)),
+  };
+  const user = userRef(handle, linkHash(statement));
+  const wasOpen = !connection.ended;
+  const account = { realm: hello.realm, user, device, keys, expiry };
+  const answer = await registerWithRetries(core, connection, request);
+  if (answer === 'closed' || !answer.ok) {
+    const refused = failedBy(answer === 'closed' ? 'offline' : answer);
+    const mayHaveSucceeded = answer === 'closed' ? wasOpen : RETRYABLE.has(answer.code);
+    if (!mayHaveSucceeded) return keepDraft(core, draft, me.name, refused);
+    // The node may have stopped after it created the account. Ask another one.
+    if (!(await core.isKnownDevice(account))) return refused;
+  }
+  const time = answer !== 'closed' && answer.ok && 'time' in answer.value && answer.value.time;
+  const logTime = time || session.nowMs();
+  await core.chains.addAcceptedLink('user', user, { envelope: genesis, time: logTime });
+  // The authenticator lists the account under the name generated from its handle, so the account starts with
+  // that name.
+  await saveProfile(core.writer, me);
+  await core.adoptAccount(account);
+  return succeeded();
+}
+
+/** Keeps the draft, and tells the person what to do with the unused passkey. */
+function keepDraft(
+  core: Core,
+  draft: AccountDraft,
+  name: string,
+  { error }: ReturnType<typeof failed>,
+): ActionResult {
+  unusedDrafts.set(core, draft);
+  const unused = `The passkey “${name}” that you have just made belongs to no account yet. Another try replaces it; otherwise you can delete it.`;
+  return { ok: false, error: { ...error, remedy: `${error.remedy} ${unused}` } };
+}
+
+async function admissionFields(core: Core, admission: Admission, realm: Bytes, handle: Bytes) {
+  if (admission.by === 'token') return { token: admission.token };
+  if (admission.by === 'nobody') return {};
+  const { pool, priv, pub } = admission.invite;
+  const { crypto } = core.platform;
+  const sig = await crypto.signWithInviteKey(priv, pub, admitInput(realm, handle));
+  return { admission: { pool, key: pub, sig } };
+}
+
+/** The nonce is valid on this socket only, so retries use the same connection. */
+async function registerWithRetries(
+  core: Core,
+  connection: NodeConnection,
+  request: Parameters<NodeConnection['request']>[0],
+): Promise<Result<ServerFrame> | 'closed'> {
+  let answer = await connection.request(request);
+  for (let tries = 1; tries < REGISTER_TRIES_MAX; tries++) {
+    if (answer === 'closed' || answer.ok || !RETRYABLE.has(answer.code)) return answer;
+    await core.session.backOff(tries);
+    answer = await connection.request(request);
+  }
+  return answer;
+}
+
+const RETRYABLE: ReadonlySet<string> = new Set(['CLUSTER_TIMEOUT', 'CLUSTER_UNAVAILABLE']);

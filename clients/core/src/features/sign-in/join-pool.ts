@@ -1,0 +1,154 @@
+// Joins a pool with an invite link: proves possession of the invite's key, previews the chain, signs the join
+// with both keys, and verifies everything before the pool is shown.
+
+import {
+  encodeCbor,
+  encodeEnvelope,
+  equalBytes,
+  type InviteLink,
+  inviteProofBytes,
+  type Refusal,
+  type Result,
+  refuse,
+  SOCKET_PROOF_LIFE_MAX_MS,
+  signInput,
+  toHex,
+} from '@rockpool/protocol';
+import { CLIENT_ERRORS } from '../../base/errors.ts';
+import { failed, failedBy, succeeded } from '../../base/result.ts';
+import type { Core } from '../../core.ts';
+import { fetchLinks } from '../../identity/chains/fetch-links.ts';
+import { ownAuthor } from '../../identity/submit-link.ts';
+import type { NodeConnection } from '../../net/session/node-connection.ts';
+import type { ActionResult } from '../../view/client.ts';
+import { type InvitePreview, previewInvite } from './preview-invite.ts';
+
+const TRIES_MAX = 4;
+
+/** Proves possession of the invite's key to the node, and reads the pool's chain. */
+export async function proveInvite(
+  core: Core,
+  connection: NodeConnection,
+  invite: InviteLink,
+): Promise<Result<InvitePreview> | 'offline'> {
+  const { hello } = connection;
+  if (hello === undefined) return 'offline';
+  if (!equalBytes(hello.realm, invite.realm)) {
+    return refuse('CHAIN_UNKNOWN', 'the invite belongs to another cluster');
+  }
+  const { pool, pub, priv } = invite;
+  const { crypto, sockets } = core.platform;
+  // The socket may have been open for days.
+  const expiry = core.session.nowMs() + SOCKET_PROOF_LIFE_MAX_MS / 2;
+  const { realm, node, nonce } = hello;
+  const proof = { realm, node, origin: sockets.origin, nonce, invite: pub, expiry };
+  const sig = await crypto.signWithInviteKey(priv, pub, inviteProofBytes(proof));
+  const shown = await connection.request({ type: 'prove', pool, key: pub, expiry, sig });
+  if (shown === 'closed') return 'offline';
+  if (!shown.ok) return shown;
+  const ask = async (request: Parameters<NodeConnection['request']>[0]) => {
+    const answer = await connection.request(request);
+    return answer === 'closed' ? ('offline' as const) : answer;
+  };
+  const links = await fetchLinks(ask, 'pool', pool, 0, shown.value);
+  if (links === 'offline' || !links.ok) return links;
+  return previewInvite(links.value, invite, core.account()?.user, core.session.nowMs());
+}
+
+export async function joinPool(
+  core: Core,
+  invite: InviteLink,
+): Promise<ActionResult<{ readonly poolId: string }>> {
+  let last: Refusal | 'offline' = 'offline';
+  for (let tries = 0; tries < TRIES_MAX; tries++) {
+    const connection = await core.session.connection('auth');
+    if (connection === undefined) return failed('OFFLINE');
+    const preview = await proveInvite(core, connection, invite);
+    if (preview !== 'offline' && preview.ok) {
+      if (preview.value.isMember) return openJoinedPool(core, invite);
+      const envelope = await joinEnvelope(core, invite, preview.value);
+      const { pool } = invite;
+      const answer = await connection.request({
+        type: 'statement',
+        chain: 'pool',
+        ref: pool,
+        envelope,
+      });
+      if (answer !== 'closed' && answer.ok) return openJoinedPool(core, invite);
+      last = answer === 'closed' ? 'offline' : answer;
+    } else {
+      last = preview;
+    }
+    if (last !== 'offline' && !RETRYABLE.has(last.code)) {
+      // This person may have used the invite: on another device, or in an attempt whose response was lost.
+      const opened = await openJoinedPool(core, invite, tries === 0 ? 1 : TRIES_MAX);
+      if (opened.ok) return opened;
+      return last === preview ? inviteRefused(last) : failedBy(last);
+    }
+    const account = core.account();
+    if (account !== undefined) await core.chains.refreshUser(account.user);
+    await core.session.backOff(tries);
+  }
+  return failedBy(last);
+}
+
+/** Words a refusal by `proveInvite` for a person who opened an invite link. The default texts do not mention invites. */
+export function inviteRefused(refusal: Refusal | 'offline'): ReturnType<typeof failed> {
+  const { error } = failedBy(refusal);
+  const ended = CLIENT_ERRORS.INVITE_ENDED;
+  if (error.code === 'CHAIN_UNKNOWN') return { ok: false, error: { ...error, ...ended } };
+  if (error.code !== 'CHAIN_EXPIRED') return { ok: false, error };
+  return { ok: false, error: { ...error, ...ended, message: 'This invite link has expired.' } };
+}
+
+const RETRYABLE: ReadonlySet<string> = new Set([
+  'CHAIN_CONFLICT',
+  'CHAIN_STALE',
+  'CLUSTER_UNAVAILABLE',
+  'CLUSTER_TIMEOUT',
+  'LIMIT_RATE',
+]);
+
+async function joinEnvelope(core: Core, invite: InviteLink, { head, invite: hash }: InvitePreview) {
+  const author = ownAuthor(core);
+  const statement = encodeCbor({
+    v: 1,
+    kind: 'pool.join',
+    pool: invite.pool,
+    seq: head[0] + 1,
+    prev: head[1],
+    time: core.session.nowMs(),
+    author,
+    invite: hash,
+  });
+  const message = signInput('stmt', statement);
+  const { crypto } = core.platform;
+  const byInvite = await crypto.signWithInviteKey(invite.priv, invite.pub, message);
+  const byDevice = await core.sign(message);
+  return encodeEnvelope({
+    v: 1,
+    link: statement,
+    sigs: [
+      { by: 'invite', sig: byInvite },
+      { by: 'device', device: author.device, sig: byDevice },
+    ],
+  });
+}
+
+/** After the join was accepted: reads and verifies the whole chain and its authors' chains, and opens the pool. */
+async function openJoinedPool(
+  core: Core,
+  { pool }: InviteLink,
+  triesMax = TRIES_MAX,
+): Promise<ActionResult<{ readonly poolId: string }>> {
+  let last: Awaited<ReturnType<Core['chains']['refreshPool']>> = 'offline';
+  for (let tries = 0; tries < triesMax; tries++) {
+    last = await core.chains.refreshPool(pool);
+    if (last === 'ok') {
+      const room = await core.openPool(pool);
+      if (room.isMember) return succeeded({ poolId: toHex(pool[1]) });
+    }
+    await core.session.backOff(tries);
+  }
+  return typeof last === 'string' ? failed('OFFLINE') : failedBy(last);
+}

@@ -1,0 +1,151 @@
+// The actions with which a person or a device arrives: a new account, a sign-in, an invite, a new device.
+
+import { ERRORS, equalBytes, type InviteLink, type Refusal, toHex } from '@rockpool/protocol';
+import { failed, succeeded } from '../../base/result.ts';
+import type { Engine } from '../../engine/engine.ts';
+import { type ArrivalSecret, readArrival } from '../../identity/arrival.ts';
+import {
+  failure,
+  type Outcome,
+  type PairingAttempt,
+} from '../../identity/pairing/pairing-attempt.ts';
+import type { NodeConnection } from '../../net/session/node-connection.ts';
+import { openNodeConnection } from '../../net/session/open-node-connection.ts';
+import type { ActionResult, Id } from '../../view/client.ts';
+import { addDevice } from './add-device.ts';
+import { createAccount } from './create-account.ts';
+import { inviteRefused, joinPool, proveInvite } from './join-pool.ts';
+
+/** Says that an invite is no longer valid before a person makes a passkey for it. */
+export async function checkInvite(engine: Engine): Promise<void> {
+  const arrival = engine.arrival.secret;
+  if (arrival.kind !== 'invite') return;
+  const { pool } = arrival.invite;
+  const wasMember = engine.isMemberOf(pool);
+  if (wasMember) engine.arrival.setMember(toHex(pool[1]));
+  const connection = await engine.session.connection(engine.account() ? 'auth' : 'hello');
+  if (wasMember) {
+    // The person may have been removed, and invited again, while this device was away.
+    if (connection !== undefined) await engine.chains.refreshPool(pool);
+    if (engine.isMemberOf(pool))
+      return engine.notify('info', 'You are a member of this pool already.');
+    engine.arrival.restore(arrival);
+  }
+  if (connection === undefined) return;
+  const preview = await proveInvite(engine, connection, arrival.invite);
+  if (preview === 'offline' || preview.ok || ERRORS[preview.code].retry !== 'never') return;
+  const { message, remedy } = inviteFailed(engine, arrival.invite, preview).error;
+  engine.arrival.refuse(arrival.invite, `${message} ${remedy}`);
+}
+
+/** Nodes do not tell a stranger whether the pool exists. */
+function inviteFailed(
+  engine: Engine,
+  invite: InviteLink,
+  refusal: Refusal | 'offline',
+): ReturnType<typeof failed> {
+  if (isOfOtherCluster(engine, invite)) return failed('INVITE_ELSEWHERE');
+  const isEnded = refusal !== 'offline' && refusal.code === 'CHAIN_UNKNOWN';
+  return isEnded ? failed('INVITE_ENDED') : inviteRefused(refusal);
+}
+
+function isOfOtherCluster({ session }: Engine, { realm }: InviteLink): boolean {
+  return session.hello !== undefined && !equalBytes(session.hello.realm, realm);
+}
+
+export async function registerAccount(engine: Engine): Promise<ActionResult> {
+  const arrival = engine.arrival.secret;
+  if (await pairedMeanwhile(engine)) return succeeded();
+  const isAdmitted = arrival.kind === 'firstAdmin' || arrival.kind === 'invite';
+  if (!isAdmitted && engine.session.view().register !== 'everybody')
+    return failed('AUTH_ADMISSION');
+  if ((await engine.session.connection('hello')) === undefined) return failed('OFFLINE');
+  const connection = await openNodeConnection(engine.platform);
+  if (connection === undefined) return failed('OFFLINE');
+  try {
+    return await registerWithConnection(engine, connection, arrival);
+  } finally {
+    connection.close();
+  }
+}
+
+const FIRST_ADMIN_REFUSED: ActionResult = {
+  ok: false,
+  error: {
+    code: 'AUTH_ADMISSION',
+    message: 'An account was already created with this link, or the link is older than an hour.',
+    remedy: 'If the account is yours, sign in. Otherwise ask for a new link.',
+  },
+};
+
+async function registerWithConnection(
+  engine: Engine,
+  connection: NodeConnection,
+  arrival: ArrivalSecret,
+): Promise<ActionResult> {
+  if (arrival.kind === 'firstAdmin') {
+    const created = await createAccount(engine, connection, { by: 'token', token: arrival.token });
+    if (created.ok) engine.arrival.forget();
+    return !created.ok && created.error.code === 'AUTH_ADMISSION' ? FIRST_ADMIN_REFUSED : created;
+  }
+  if (arrival.kind !== 'invite') return createAccount(engine, connection, { by: 'nobody' });
+  // Check the invite before asking for a passkey.
+  const preview = await proveInvite(engine, connection, arrival.invite);
+  if (preview === 'offline' || !preview.ok) return inviteFailed(engine, arrival.invite, preview);
+  const created = await createAccount(engine, connection, { by: 'invite', invite: arrival.invite });
+  return created.ok ? withoutValue(await acceptInvite(engine)) : created;
+}
+
+/** Cancels pairing, because a device has one account. True if the pairing succeeded before it was cancelled. */
+async function pairedMeanwhile(engine: Engine): Promise<boolean> {
+  const before = engine.account();
+  await engine.pairing.cancel();
+  return engine.account() !== before;
+}
+
+export function signInBy(engine: Engine, run: () => Promise<ActionResult>): Promise<ActionResult> {
+  return engine.whileSigningIn(() => signInHere(engine, run));
+}
+
+async function signInHere(engine: Engine, run: () => Promise<ActionResult>): Promise<ActionResult> {
+  if (await pairedMeanwhile(engine)) return succeeded();
+  const done = await run();
+  if (done.ok && engine.arrival.secret.kind === 'firstAdmin') engine.arrival.forget();
+  if (!done.ok || engine.arrival.secret.kind !== 'invite') return done;
+  return withoutValue(await acceptInvite(engine));
+}
+
+export async function addNewDevice(
+  engine: Engine,
+  attempt: PairingAttempt,
+  typed: string | undefined,
+): Promise<Outcome<unknown>> {
+  const arrival = engine.arrival.secret;
+  if (engine.account() === undefined) return failure('AUTH_REQUIRED');
+  if (typed !== undefined) return addDevice(engine, attempt, typed);
+  if (arrival.kind !== 'newDevice') return failure('LINK_UNKNOWN');
+  // The pairing code is valid for one attempt, successful or not.
+  engine.arrival.forget();
+  return addDevice(engine, attempt, arrival.link.code, arrival.link);
+}
+
+function withoutValue(result: ActionResult<unknown>): ActionResult {
+  return result.ok ? succeeded() : result;
+}
+
+/** Without a link, the one with which the page was opened. */
+export async function acceptInvite(
+  engine: Engine,
+  fragment?: string,
+): Promise<ActionResult<{ readonly poolId: Id }>> {
+  const arrival = fragment === undefined ? engine.arrival.secret : readArrival(fragment);
+  if (arrival.kind !== 'invite' || engine.account() === undefined) return failed('AUTH_ADMISSION');
+  if (isOfOtherCluster(engine, arrival.invite)) return failed('INVITE_ELSEWHERE');
+  const { pool } = arrival.invite;
+  if (engine.isMemberOf(pool)) await engine.chains.refreshPool(pool);
+  const done = engine.isMemberOf(pool)
+    ? succeeded({ poolId: toHex(pool[1]) })
+    : await joinPool(engine, arrival.invite);
+  if (done.ok) engine.arrival.forget();
+  return done;
+}

@@ -1,0 +1,100 @@
+// Encrypts a whisper with a key of its own, and seals that key to each device of author and recipient.
+
+import { type Bytes, concatBytes, type SecondBodies } from '@rockpool/protocol';
+import {
+  decodeGrantContent,
+  decodeWhisperContent,
+  encodeWhisperContent,
+  type GrantContent,
+  WHISPER_KEY_BYTES,
+  WHISPER_SLOT_BYTES,
+  WHISPER_SLOTS,
+  type WhisperContent,
+} from '@rockpool/protocol/conversation';
+import type { CryptoPort, Platform } from '../../base/ports.ts';
+
+/** The part of SubtleCrypto that is needed here. */
+interface Subtle {
+  importKey(
+    format: 'raw',
+    data: Bytes,
+    algorithm: string,
+    extractable: boolean,
+    usages: string[],
+  ): Promise<object>;
+  encrypt(algorithm: object, key: object, data: Bytes): Promise<ArrayBuffer>;
+  decrypt(algorithm: object, key: object, data: Bytes): Promise<ArrayBuffer>;
+}
+
+type Whisper = SecondBodies['whisper'];
+
+/** Each key encrypts one message only. */
+const NONCE = new Uint8Array(12);
+
+export interface Sealing {
+  readonly context: Bytes;
+  /** The ECDH keys of the devices that can read it, by slot. */
+  readonly readers: ReadonlyMap<number, Bytes>;
+  /** Any valid ECDH key. */
+  readonly filler: Bytes;
+}
+
+/** [CON-6] An empty slot holds random bytes that are sealed in the same way, because a slot begins with a curve point. */
+export async function sealWhisper(
+  { crypto, random }: Pick<Platform, 'crypto' | 'random'>,
+  content: WhisperContent | GrantContent,
+  { context, readers, filler }: Sealing,
+): Promise<Whisper> {
+  const key = random.bytes(WHISPER_KEY_BYTES);
+  const slots = Array.from({ length: WHISPER_SLOTS }, (_, slot) => {
+    const fill = () => crypto.seal(filler, random.bytes(WHISPER_KEY_BYTES), context);
+    const reader = readers.get(slot);
+    // A member may have named a key that is none.
+    return reader === undefined ? fill() : crypto.seal(reader, key, context).catch(fill);
+  });
+  const sealed = await aesGcm(crypto, 'encrypt', { key, context }, encodeWhisperContent(content));
+  return { v: 1, slots: concatBytes(...(await Promise.all(slots))), sealed };
+}
+
+export function slotOf({ slots }: Whisper, slot: number): Bytes {
+  return slots.subarray(slot * WHISPER_SLOT_BYTES, (slot + 1) * WHISPER_SLOT_BYTES);
+}
+
+/** Undefined if the key does not fit, or the content is malformed. 'newer' if a newer version wrote it. */
+export async function openWhisper(
+  crypto: CryptoPort,
+  { sealed }: Whisper,
+  secret: { readonly key: Bytes; readonly context: Bytes },
+): Promise<WhisperContent | 'newer' | undefined> {
+  const padded = await aesGcm(crypto, 'decrypt', secret, sealed).catch(() => undefined);
+  const content = padded && decodeWhisperContent(padded);
+  return content?.ok ? content.value : content?.isNewer && 'newer';
+}
+
+/** Undefined if the key does not fit, or this version cannot read the content. */
+export async function openGrant(
+  crypto: CryptoPort,
+  { sealed }: Whisper,
+  secret: { readonly key: Bytes; readonly context: Bytes },
+): Promise<GrantContent | undefined> {
+  const padded = await aesGcm(crypto, 'decrypt', secret, sealed).catch(() => undefined);
+  const content = padded && decodeGrantContent(padded);
+  return content?.ok ? content.value : undefined;
+}
+
+function aesGcm(
+  crypto: CryptoPort,
+  direction: 'encrypt' | 'decrypt',
+  { key, context }: { readonly key: Bytes; readonly context: Bytes },
+  data: Bytes,
+): Promise<Bytes> {
+  const run = async (subtle: Subtle) => {
+    const aes = await subtle.importKey('raw', key, 'AES-GCM', false, [direction]);
+    const algorithm = { name: 'AES-GCM', iv: NONCE, additionalData: context };
+    return new Uint8Array(await subtle[direction](algorithm, aes, data));
+  };
+  return (
+    crypto.withSubtle?.((subtle) => run(subtle as Subtle)) ??
+    Promise.reject(new Error('this platform has no AES'))
+  );
+}

@@ -1,0 +1,72 @@
+// [CON-8] Which devices of the other person can open each whisper of this person. A whisper is sealed to the devices that its
+// author knew of, and a grant brings its key to those that came later. Pure.
+
+import { type Bytes, toHex } from '@rockpool/protocol';
+import { accountHistory } from '../../identity/chains/account-history.ts';
+import { deviceEndings } from '../../identity/chains/ended-devices.ts';
+import { newestState, type UserChain } from '../../identity/chains/held-chain.ts';
+import type { Position } from '../../records/logs/device-log.ts';
+
+/** A record that has the key of a whisper for the devices in the other person's chain up to link `seq`. */
+export interface Seal {
+  readonly position: Position;
+  readonly seq: number;
+}
+
+/** A whisper that this device has opened. */
+export interface OpenedWhisper extends Seal {
+  readonly tag: Bytes;
+  readonly key: Bytes;
+  /** Its recipient, or its author if it is for this person (hex). */
+  readonly other: string;
+  readonly isOwn: boolean;
+}
+
+export class WhisperReaders {
+  /** By position. */
+  readonly #opened = new Map<string, OpenedWhisper>();
+  /** The grants of this person's devices, by the tag (hex) of the whisper, then by their position. */
+  readonly #grants = new Map<string, Map<string, Seal>>();
+
+  add(whisper: OpenedWhisper): void {
+    this.#opened.set(whisper.position.join(), whisper);
+  }
+
+  /** The whisper is deleted, or does not count any more. */
+  remove(position: Position): void {
+    this.#opened.delete(position.join());
+  }
+
+  addGrant(tags: readonly Bytes[], seal: Seal): void {
+    for (const tag of tags.map(toHex)) {
+      const seals = this.#grants.get(tag) ?? new Map<string, Seal>();
+      this.#grants.set(tag, seals.set(seal.position.join(), seal));
+    }
+  }
+
+  get hasGrants(): boolean {
+    return this.#grants.size > 0;
+  }
+
+  all(): Iterable<OpenedWhisper> {
+    return this.#opened.values();
+  }
+
+  /** The whisper at this position itself, and the grants of its key. */
+  sealsOf(position: Position): readonly Seal[] {
+    const whisper = this.#opened.get(position.join());
+    return whisper ? [whisper, ...(this.#grants.get(toHex(whisper.tag))?.values() ?? [])] : [];
+  }
+}
+
+/** Whether the device (hex) has a slot in the seal. After a renewal it still has the keys that it had before. */
+export function opens(chain: UserChain, device: string, { seq }: Seal): boolean {
+  const former = deviceEndings(chain).formerOf.get(device) ?? device;
+  const entry = newestState(chain).devices.find(({ id }) => toHex(id) === former);
+  return entry !== undefined && entry.addedSeq <= seq;
+}
+
+/** Whether the device (hex) was in the account at the time of the seal, whatever keys it had. */
+export function wasThere(chain: UserChain, device: string, { seq }: Seal): boolean {
+  return (accountHistory(chain).arrivedSeq.get(device) ?? Number.POSITIVE_INFINITY) <= seq;
+}

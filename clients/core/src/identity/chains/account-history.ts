@@ -1,0 +1,88 @@
+// What the links of an account's chain tell beyond its newest state.
+
+import { deviceId, peekUserStatement, toHex } from '@rockpool/protocol';
+import type { Id } from '../../view/client.ts';
+import type { UserChain } from './held-chain.ts';
+import { renewedBy } from './renewed-devices.ts';
+
+export interface AccountHistory {
+  /** For each device that goes on with new keys: its next id. */
+  readonly renewed: ReadonlyMap<Id, Id>;
+  readonly passkeyAddedMs: ReadonlyMap<Id, number>;
+  /** The passkey with which a device signed in, or that was made before it came with the paper key. */
+  readonly passkeyOfDevice: ReadonlyMap<Id, Id>;
+  /** Devices and passkeys that the paper key added. */
+  readonly byPaperKey: ReadonlySet<Id>;
+  /** Seq of the link with which a device came, perhaps with former keys. */
+  readonly arrivedSeq: ReadonlyMap<Id, number>;
+  /** Somebody came with the paper key and made no passkey, and no passkey has signed since. */
+  readonly passkeysMayBeLost: boolean;
+  /** Seq of the newest link that the paper key authorised; -1 if there is none. */
+  readonly paperKeyUse: number;
+}
+
+const read = new WeakMap<
+  UserChain,
+  { readonly length: number; readonly history: AccountHistory }
+>();
+
+/** The same object until the chain grows. */
+export function accountHistory(chain: UserChain): AccountHistory {
+  const { length } = chain.links;
+  const before = read.get(chain);
+  if (before?.length === length) return before.history;
+  const history = readHistory(chain);
+  read.set(chain, { length, history });
+  return history;
+}
+
+function readHistory(chain: UserChain): AccountHistory {
+  const renewed = new Map<Id, Id>();
+  const passkeyAddedMs = new Map<Id, number>();
+  const passkeyOfDevice = new Map<Id, Id>();
+  const arrivedSeq = new Map<Id, number>();
+  const byPaperKey = new Set<Id>();
+  let paperKeyUse = -1;
+  let passkeysMayBeLost = false;
+  // Whoever comes back with the paper key makes a passkey first, and then adds the device.
+  let passkeyOfNext: Id | undefined;
+  for (const [seq, { envelope: bytes, time }] of chain.links.entries()) {
+    const peeked = peekUserStatement(bytes);
+    if (!peeked.ok) continue;
+    const { statement, envelope } = peeked.value;
+    const [signature] = envelope.sigs;
+    const isByPaperKey = signature?.by === 'recovery';
+    if (isByPaperKey) paperKeyUse = seq;
+    if (signature?.by === 'passkey') passkeysMayBeLost = false;
+    const added = statement.kind === 'user.genesis' ? statement.credential : undefined;
+    const passkey = added ?? (statement.kind === 'user.change' ? statement.add : undefined);
+    if (passkey !== undefined) passkeyAddedMs.set(toHex(passkey.id), time);
+    if (passkey !== undefined && isByPaperKey) {
+      passkeysMayBeLost = false;
+      passkeyOfNext = toHex(passkey.id);
+      byPaperKey.add(passkeyOfNext);
+    }
+    if (statement.kind === 'user.change') continue;
+    const device = toHex(deviceId(statement.device.sign));
+    const former = renewedBy(chain, seq);
+    if (former !== undefined) renewed.set(former, device);
+    arrivedSeq.set(device, arrivedSeq.get(former ?? '') ?? seq);
+    if (isByPaperKey || byPaperKey.has(former ?? '')) byPaperKey.add(device);
+    let signedIn = signature?.by === 'passkey' ? toHex(signature.credential) : undefined;
+    if (isByPaperKey) {
+      passkeysMayBeLost = passkeyOfNext === undefined;
+      [signedIn, passkeyOfNext] = [passkeyOfNext, undefined];
+    }
+    const used = added ? toHex(added.id) : (signedIn ?? passkeyOfDevice.get(former ?? ''));
+    if (used !== undefined) passkeyOfDevice.set(device, used);
+  }
+  return {
+    renewed,
+    passkeyAddedMs,
+    passkeyOfDevice,
+    byPaperKey,
+    arrivedSeq,
+    passkeysMayBeLost,
+    paperKeyUse,
+  };
+}

@@ -1,0 +1,70 @@
+// Which device ids of an account have ended. A device gets a new id at each renewal, and its former keys stay valid for up to
+// 30 days. Release b3f8dd52 named only the newest id when it ended a device, so readers work out the others themselves.
+
+import { deviceId, peekUserStatement, toHex } from '@rockpool/protocol';
+import type { Id } from '../../view/client.ts';
+import type { UserChain } from './held-chain.ts';
+import { renewedBy } from './renewed-devices.ts';
+
+export interface Ending {
+  /** Seq of the link that ended the id, or the device from which it comes. */
+  readonly seq: number;
+  /** False if the device signed itself out. */
+  readonly isShutOut: boolean;
+}
+
+export interface DeviceEndings {
+  /** [USR-23] The ids that a link names, their former ids, and whatever any of them added afterwards. */
+  readonly ended: ReadonlyMap<Id, Ending>;
+  /** For each id that a device signed into the account without a passkey: the id of that device. */
+  readonly addedBy: ReadonlyMap<Id, Id>;
+  /** For each id that came by a renewal: the id before it. */
+  readonly formerOf: ReadonlyMap<Id, Id>;
+}
+
+const read = new WeakMap<UserChain, DeviceEndings & { readonly length: number }>();
+
+/** The same object until the chain grows. */
+export function deviceEndings(chain: UserChain): DeviceEndings {
+  const { length } = chain.links;
+  const before = read.get(chain);
+  if (before?.length === length) return before;
+  const endings = { ...readEndings(chain), length };
+  read.set(chain, endings);
+  return endings;
+}
+
+/** The id and all that its device had before, the newest first. */
+export function withFormerIds({ formerOf }: Pick<DeviceEndings, 'formerOf'>, id: Id): Id[] {
+  const ids = [];
+  for (let each: Id | undefined = id; each !== undefined; each = formerOf.get(each)) ids.push(each);
+  return ids;
+}
+
+function readEndings(chain: UserChain): DeviceEndings {
+  const ended = new Map<Id, Ending>();
+  const addedBy = new Map<Id, Id>();
+  const formerOf = new Map<Id, Id>();
+  for (const [seq, link] of chain.links.entries()) {
+    const peeked = peekUserStatement(link.envelope);
+    if (!peeked.ok) continue;
+    const { statement, envelope } = peeked.value;
+    const [signature] = envelope.sigs;
+    if (statement.kind === 'user.change') {
+      const isShutOut = signature?.by !== 'device';
+      const ids = (statement.devices ?? []).flatMap((id) => withFormerIds({ formerOf }, toHex(id)));
+      for (const id of ids) {
+        const before = ended.get(id);
+        if (before === undefined || (isShutOut && !before.isShutOut))
+          ended.set(id, { seq, isShutOut });
+      }
+    } else if (statement.kind === 'device.add' && signature?.by === 'device') {
+      const [id, signer] = [toHex(deviceId(statement.device.sign)), toHex(signature.device)];
+      addedBy.set(id, signer);
+      if (renewedBy(chain, seq) !== undefined) formerOf.set(id, signer);
+      const ending = ended.get(signer);
+      if (ending !== undefined) ended.set(id, ending);
+    }
+  }
+  return { ended, addedBy, formerOf };
+}

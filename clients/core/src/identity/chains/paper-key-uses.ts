@@ -1,0 +1,43 @@
+// Finds out what somebody who found the paper key has in the account: what it let in, and whatever that let in afterwards.
+
+import { deviceId, peekUserStatement, type Signature, toHex } from '@rockpool/protocol';
+import type { Id } from '../../view/client.ts';
+import type { UserChain } from './held-chain.ts';
+
+/** Stands for the paper key among the ids of devices and passkeys. */
+export const PAPER_KEY: Id = 'paperKey';
+
+/** For each device and passkey that came by the paper key, directly or not: seq of the link that the paper key signed. */
+export function readPaperKeyUses({ links }: UserChain): ReadonlyMap<Id, number> {
+  const uses = new Map<Id, number>();
+  for (const [seq, { envelope: bytes }] of links.entries()) {
+    const peeked = peekUserStatement(bytes);
+    if (!peeked.ok) continue;
+    const { statement, envelope } = peeked.value;
+    const [signature] = envelope.sigs;
+    if (signature?.by === 'recovery') uses.set(PAPER_KEY, seq);
+    const use = uses.get(signerId(signature));
+    const added: Id[] = [];
+    if (statement.kind !== 'user.change') added.push(toHex(deviceId(statement.device.sign)));
+    else if (statement.add !== undefined) added.push(toHex(statement.add.id));
+    if (statement.kind === 'user.change' && statement.recovery !== undefined) added.push(PAPER_KEY);
+    for (const id of added) {
+      if (use === undefined) uses.delete(id);
+      else uses.set(id, use);
+    }
+  }
+  return uses;
+}
+
+function signerId(signature: Signature | undefined): Id {
+  switch (signature?.by) {
+    case 'recovery':
+      return PAPER_KEY;
+    case 'passkey':
+      return toHex(signature.credential);
+    case 'device':
+      return toHex(signature.device);
+    default:
+      return '';
+  }
+}

@@ -1,0 +1,188 @@
+// After the servers were restored from an older state, sends them the links that they lost. Links are signed,
+// so any device that stores them may send them: for its own chains and for those of members it knows.
+
+import {
+  type Bytes,
+  EVIDENCE_BYTES_MAX,
+  equalBytes,
+  OFFER_EVIDENCE_LINKS_MAX,
+  OFFER_LINKS_MAX,
+  peekPoolStatement,
+  type Ref,
+  type StoredLink,
+  toHex,
+} from '@rockpool/protocol';
+import type { Clock } from '../../base/ports.ts';
+import type { ChainName } from '../../base/store/row-keys.ts';
+import type { Chains } from './chains.ts';
+import type { Ask } from './fetch-links.ts';
+import { newestState, type PoolChain, type UserChain } from './held-chain.ts';
+
+/** Links and evidence per frame. Frames may have twice that size. */
+const OFFER_BYTES_MAX = EVIDENCE_BYTES_MAX;
+
+/** Limits for the delay that a busy server asks for. */
+const WAIT_MIN_MS = 1_000;
+const WAIT_MAX_MS = 600_000;
+
+export interface RestorePorts {
+  readonly clock: Clock;
+  readonly chains: Chains;
+  readonly ask: Ask;
+  /** The servers do not know this device, so they send it no chains. */
+  readonly isUnknownDevice?: boolean;
+}
+
+interface RestoredChain {
+  readonly name: ChainName;
+  readonly ref: Ref;
+  /** A pool that lists the user as a member, so that the servers accept an account that they lost. */
+  readonly pool?: Ref;
+}
+
+/** Sends one chain. Resolves once the servers have all of it, or refuse the rest. */
+async function restoreChain(ports: RestorePorts, target: RestoredChain): Promise<void> {
+  const { chains, isUnknownDevice } = ports;
+  const { name, ref } = target;
+  const chain = name === 'user' ? chains.user(ref) : chains.pool(ref);
+  const serverHead = isUnknownDevice ? 'unknown' : chains.serverHead(name, ref);
+  if (chain === undefined || serverHead === undefined || chains.isForked(name, ref)) return;
+  let next =
+    serverHead === 'unknown' ? await findFirstMissing(ports, target, chain) : serverHead[0] + 1;
+  // The servers have another history, which a person has to examine.
+  if (serverHead !== 'unknown' && !includesLink(chain, serverHead[0], serverHead[1])) return;
+  while (next !== undefined && next < chain.links.length) {
+    next = await offerLinks(ports, target, chain, next);
+  }
+}
+
+function includesLink(chain: UserChain | PoolChain, seq: number, hash: Bytes): boolean {
+  const state = chain.states[seq];
+  return state !== undefined && equalBytes(state.head, hash);
+}
+
+/**
+ * The servers do not send the chain: either they lack it, or in their state this person is no member. Finds
+ * the first missing link by binary search: CHAIN_STALE means that they have later links, CHAIN_CONFLICT that
+ * they lack earlier ones.
+ */
+async function findFirstMissing(
+  ports: RestorePorts,
+  target: RestoredChain,
+  chain: UserChain | PoolChain,
+): Promise<number | undefined> {
+  let [from, to] = [0, chain.links.length - 1];
+  while (from <= to) {
+    const middle = Math.floor((from + to) / 2);
+    const answer = await ports.ask(offerFrame(ports, target, chain, middle).frame);
+    if (answer === 'offline') return undefined;
+    if (answer.ok) return middle;
+    if (answer.code === 'CHAIN_STALE') from = middle + 1;
+    else if (answer.code === 'CHAIN_CONFLICT' && middle > 0) to = middle - 1;
+    else if (answer.code === 'CHAIN_CONFLICT') from = middle + 1;
+    else return undefined;
+  }
+  return undefined;
+}
+
+/** Sends the next links. Returns the seq after them; undefined if the servers refuse them. */
+async function offerLinks(
+  ports: RestorePorts,
+  target: RestoredChain,
+  chain: UserChain | PoolChain,
+  from: number,
+): Promise<number | undefined> {
+  const { frame, next } = offerFrame(ports, target, chain, from);
+  const answer = await ports.ask(frame);
+  return answer !== 'offline' && answer.ok ? next : undefined;
+}
+
+function offerFrame(
+  { chains }: RestorePorts,
+  { name, ref, pool }: RestoredChain,
+  chain: UserChain | PoolChain,
+  from: number,
+) {
+  const parent = chain.states[from - 1]?.head;
+  const links: StoredLink[] = [];
+  let evidence: readonly StoredLink[] = [];
+  for (const link of chain.links.slice(from, from + OFFER_LINKS_MAX)) {
+    const more =
+      name === 'user' ? [] : evidenceOf(chains, chain as PoolChain, from, [...links, link]);
+    const isOverLimit =
+      more.length > OFFER_EVIDENCE_LINKS_MAX ||
+      bytesOf([...links, link, ...more]) > OFFER_BYTES_MAX;
+    if (isOverLimit && links.length > 0) break;
+    links.push(link);
+    evidence = more.slice(0, OFFER_EVIDENCE_LINKS_MAX);
+  }
+  const optional = {
+    ...(parent === undefined ? {} : { parent }),
+    ...(pool === undefined ? {} : { pool }),
+  };
+  const frame = { type: 'offer', chain: name, ref, links, evidence, ...optional } as const;
+  return { frame, next: from + links.length };
+}
+
+/**
+ * Evidence for new links: their authors' own links up to the cited heads, without those that earlier links of
+ * the pool cite.
+ */
+function evidenceOf(
+  chains: Chains,
+  chain: PoolChain,
+  from: number,
+  links: readonly StoredLink[],
+): readonly StoredLink[] {
+  const members = chain.states[from - 1]?.members ?? [];
+  const cited = new Map<string, { readonly user: Ref; readonly seq: number }>();
+  for (const { envelope } of links) {
+    const opened = peekPoolStatement(envelope);
+    if (!opened.ok) continue;
+    const { user, head } = opened.value.author;
+    cited.set(toHex(user[1]), { user, seq: head[0] });
+  }
+  return [...cited].flatMap(([id, { user, seq }]) => {
+    const known = members.find((member) => toHex(member.user[1]) === id);
+    const first = known === undefined ? 0 : known.userHead[0] + 1;
+    return chains.user(user)?.links.slice(first, seq + 1) ?? [];
+  });
+}
+
+/** Retries while the servers are busy, because many devices send their links at the same time. */
+function retryWhenLimited({ ask, clock }: RestorePorts): Ask {
+  return async (request) => {
+    for (;;) {
+      const answer = await ask(request);
+      if (answer === 'offline' || answer.ok || answer.code !== 'LIMIT_RATE') return answer;
+      const { retryAfterMs = WAIT_MIN_MS } = answer;
+      const waitMs = Math.min(Math.max(retryAfterMs, WAIT_MIN_MS), WAIT_MAX_MS);
+      await new Promise<void>((resolve) => void clock.after(waitMs, resolve));
+    }
+  };
+}
+
+function bytesOf(links: readonly StoredLink[]): number {
+  let bytes = 0;
+  for (const { envelope } of links) bytes += envelope.length;
+  return bytes;
+}
+
+/** Sends the chains of all pools on this device, of its account, and of the pools' members. */
+export async function restoreChains(all: RestorePorts, user: Ref | undefined): Promise<void> {
+  const ports = { ...all, ask: retryWhenLimited(all) };
+  const { chains } = ports;
+  const people = new Map<string, RestoredChain>();
+  const add = (ref: Ref, pool?: Ref) => {
+    const target = { name: 'user' as const, ref, ...(pool === undefined ? {} : { pool }) };
+    people.set(toHex(ref[1]), target);
+  };
+  if (user !== undefined) add(user);
+  for (const ref of chains.poolRefs()) {
+    await restoreChain(ports, { name: 'pool', ref });
+    const chain = chains.pool(ref);
+    for (const member of chain === undefined ? [] : newestState(chain).members)
+      add(member.user, ref);
+  }
+  for (const place of people.values()) await restoreChain(ports, place);
+}

@@ -1,0 +1,172 @@
+// The state of one pairing attempt, on either device: received messages, the person's answer, the progress to
+// show, and the reason for a failure. The two flows wait here for the next event; every wait ends when the
+// attempt does.
+
+import {
+  decodePairingBody,
+  encodePairingBody,
+  type PairingBody,
+  type PairingStep,
+  type ServerFrame,
+} from '@rockpool/protocol';
+import type { Clock } from '../../base/ports.ts';
+import { PAIRING_BODIES_MAX, PAIRING_LEAVE_MS } from '../../limits.ts';
+import type { NodeConnection } from '../../net/session/node-connection.ts';
+import type { LinkingView } from '../../view/account.ts';
+import type { ActionError } from '../../view/client.ts';
+
+type FailureCode = ActionError['code'];
+/** Result of one step: a value, or the error code for the person. */
+export type Outcome<T> =
+  | { readonly ok: true; readonly value: T }
+  | { readonly ok: false; readonly code: FailureCode };
+
+export const success = <T>(value: T): Outcome<T> => ({ ok: true, value });
+export const failure = (code: FailureCode): { readonly ok: false; readonly code: FailureCode } => ({
+  ok: false,
+  code,
+});
+
+export type BodyOf<S extends PairingStep> = Extract<PairingBody, { step: S }>;
+type Unversioned<B> = B extends PairingBody ? Omit<B, 'v'> : never;
+
+export interface PairingHost {
+  readonly clock: Clock;
+  changed(): void;
+}
+
+export class PairingAttempt {
+  readonly #host: PairingHost;
+  readonly #bodies: PairingBody[] = [];
+  #view: LinkingView | undefined;
+  #connection: NodeConnection | undefined;
+  #unbind: () => void = () => {};
+  #peerArrived = false;
+  #answer: boolean | undefined;
+  #failure: FailureCode | undefined;
+  #wake: () => void = () => {};
+
+  constructor(host: PairingHost) {
+    this.#host = host;
+  }
+
+  get view(): LinkingView | undefined {
+    return this.#view;
+  }
+
+  /** Cancelled by the person or by this device. No step may complete after that. */
+  get cancelled(): boolean {
+    return this.#failure === 'LINK_CANCELLED';
+  }
+
+  show(view: LinkingView): void {
+    this.#view = view;
+    this.#host.changed();
+  }
+
+  /** Ties the attempt to this connection: it fails when the connection ends. */
+  bindTo(connection: NodeConnection): void {
+    this.#connection = connection;
+    this.#unbind = connection.onEnded(() => this.end('LINK_ENDED'));
+  }
+
+  /** Fails the attempt. The first code is kept. */
+  end(code: FailureCode): void {
+    this.#failure ??= code;
+    this.#wake();
+  }
+
+  /**
+   * The person's answer, accepted while digits are shown. The person may report a mismatch even after
+   * confirming the digits, or if no answer was requested.
+   */
+  answerDigits(same: boolean): void {
+    if (this.#view?.step !== 'comparing' || (same && this.#view.answered)) return;
+    this.#answer = same;
+    if (!same) this.end('LINK_DIGITS');
+    this.show({ ...this.#view, answered: true });
+    this.#wake();
+  }
+
+  onFrame(frame: Extract<ServerFrame, { type: 'met' | 'passed' | 'parted' }>): void {
+    if (frame.type === 'met') this.#peerArrived = true;
+    else if (frame.type === 'parted') this.end('LINK_ENDED');
+    else {
+      const body = decodePairingBody(frame.body);
+      if (!body.ok && body.isNewer) this.end('UPDATE_NEEDED');
+      else if (!body.ok || this.#bodies.length >= PAIRING_BODIES_MAX) this.end('LINK_ENDED');
+      else this.#bodies.push(body.value);
+    }
+    this.#wake();
+  }
+
+  async send(body: Unversioned<PairingBody>): Promise<Outcome<undefined>> {
+    const answer = await this.#connection?.request({ type: 'pass', body: encodePairingBody(body) });
+    if (this.#failure === undefined && answer !== 'closed' && answer?.ok) return success(undefined);
+    if (this.#peerDiffers()) return failure('LINK_DIGITS');
+    const code = answer === undefined || answer === 'closed' || answer.ok ? undefined : answer.code;
+    return failure(this.#failure ?? code ?? 'LINK_ENDED');
+  }
+
+  /**
+   * Leaves the pairing on the node, which informs the other device. Its earlier messages arrive before the
+   * node's response, so that none is taken for a message of the next pairing.
+   */
+  async leave(): Promise<void> {
+    this.#unbind();
+    if (this.#answer === false) await this.send({ step: 'differ' });
+    await this.#connection?.request({ type: 'part' }, PAIRING_LEAVE_MS);
+  }
+
+  /** Waits until another device has entered this device's code. */
+  waitForPeer(untilMs: number): Promise<Outcome<true>> {
+    return this.wait(untilMs, () => this.#peerArrived || undefined);
+  }
+
+  /** The next message of the other device. Any step but the given ones fails the attempt. */
+  async receive<S extends PairingStep>(
+    untilMs: number,
+    ...steps: S[]
+  ): Promise<Outcome<BodyOf<S>>> {
+    const body = await this.wait(untilMs, () => this.#bodies.shift());
+    if (!body.ok) return body;
+    const { value } = body;
+    if (value.step === 'differ') return failure('LINK_DIGITS');
+    return isOneOf(value, steps) ? success(value) : failure('LINK_ENDED');
+  }
+
+  /** Waits for the person's answer. A `differ` from the other device has priority. */
+  async waitForAnswer(untilMs: number): Promise<Outcome<true>> {
+    const answer = await this.wait(untilMs, () => (this.#peerDiffers() ? false : this.#answer));
+    if (!answer.ok) return answer;
+    return answer.value ? success(true) : failure('LINK_DIGITS');
+  }
+
+  #peerDiffers(): boolean {
+    return this.#bodies.some(({ step }) => step === 'differ');
+  }
+
+  /** Waits until `findValue` returns a value, the attempt fails, or the time is over. */
+  async wait<T>(untilMs: number, findValue: () => T | undefined): Promise<Outcome<T>> {
+    const { clock } = this.#host;
+    for (;;) {
+      // Read the last messages of the other device before reporting that it left.
+      const picked = this.cancelled || this.#answer === false ? undefined : findValue();
+      if (picked !== undefined) return success(picked);
+      if (this.#failure !== undefined) return failure(this.#failure);
+      const leftMs = untilMs - clock.nowMs();
+      if (leftMs <= 0) return failure('LINK_TIMEOUT');
+      await new Promise<void>((resolve) => {
+        const cancel = clock.after(leftMs, resolve);
+        this.#wake = () => {
+          cancel();
+          resolve();
+        };
+      });
+    }
+  }
+}
+
+function isOneOf<S extends PairingStep>(body: PairingBody, steps: readonly S[]): body is BodyOf<S> {
+  return steps.some((step) => step === body.step);
+}

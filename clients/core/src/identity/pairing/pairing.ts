@@ -1,0 +1,68 @@
+// Runs pairing attempts, one at a time. Public names say "linking" (`view.linking`, `cancelLinking`).
+
+import type { ServerFrame } from '@rockpool/protocol';
+import { failed, succeeded } from '../../base/result.ts';
+import type { LinkingView } from '../../view/account.ts';
+import type { ActionResult } from '../../view/client.ts';
+import { type Outcome, PairingAttempt, type PairingHost } from './pairing-attempt.ts';
+
+type PairingFrame = Extract<ServerFrame, { type: 'met' | 'passed' | 'parted' }>;
+
+export class Pairing {
+  readonly #host: PairingHost;
+  #attempt: PairingAttempt | undefined;
+  #diverted: ((frame: PairingFrame) => void) | undefined;
+  #running: Promise<void> = Promise.resolve();
+
+  constructor(host: PairingHost) {
+    this.#host = host;
+  }
+
+  get view(): LinkingView | undefined {
+    return this.#attempt?.view;
+  }
+
+  run(flow: (attempt: PairingAttempt) => Promise<Outcome<unknown>>): Promise<ActionResult> {
+    if (this.#attempt || this.#diverted) return Promise.resolve(failed('LINK_BUSY'));
+    const running = this.#run(flow);
+    const ended = () => {};
+    this.#running = running.then(ended, ended);
+    return running;
+  }
+
+  async #run(flow: (attempt: PairingAttempt) => Promise<Outcome<unknown>>): Promise<ActionResult> {
+    const attempt = new PairingAttempt(this.#host);
+    this.#attempt = attempt;
+    try {
+      const outcome = await flow(attempt);
+      return outcome.ok ? succeeded() : failed(outcome.code);
+    } finally {
+      this.#attempt = undefined;
+      this.#host.changed();
+    }
+  }
+
+  answerDigits(same: boolean): void {
+    this.#attempt?.answerDigits(same);
+  }
+
+  /** Resolves once the attempt has ended. It may have succeeded before the cancellation, so check the account. */
+  cancel(): Promise<void> {
+    this.#attempt?.end('LINK_CANCELLED');
+    return this.#running;
+  }
+
+  /** Lends the socket's one pairing to something else, until the returned function is called. Undefined if it is in use. */
+  divert(onFrame: (frame: PairingFrame) => void): (() => void) | undefined {
+    if (this.#attempt || this.#diverted) return undefined;
+    this.#diverted = onFrame;
+    return () => {
+      this.#diverted = undefined;
+    };
+  }
+
+  onFrame(frame: PairingFrame): void {
+    this.#diverted?.(frame);
+    this.#attempt?.onFrame(frame);
+  }
+}

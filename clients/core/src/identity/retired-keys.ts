@@ -1,0 +1,31 @@
+// The keys that this device had before it last renewed them. They stay until the next renewal, because whispers that were
+// sealed to them may still be on their way.
+
+import { bytes, decodeCbor, encodeCbor, map, oneOf, text } from '@rockpool/protocol';
+import type { Platform, StorePort } from '../base/ports.ts';
+import { rowKeys } from '../base/store/row-keys.ts';
+import type { RowWriter } from '../base/store/row-writer.ts';
+import type { Account } from './account.ts';
+
+type Keys = Pick<Account, 'keys' | 'device'>;
+
+const rowShape = map({ v: oneOf(1), keys: text(64), device: bytes(32) });
+const ROW_BYTES_MAX = 256;
+
+export async function loadRetiredKeys(store: StorePort): Promise<Keys | undefined> {
+  const row = await store.get(rowKeys.retiredKeys);
+  const decoded = row && decodeCbor(row, rowShape, ROW_BYTES_MAX);
+  return decoded?.ok ? decoded.value : undefined;
+}
+
+/** Deletes the keys that were retired before. */
+export async function retireKeys(
+  { platform, writer }: { readonly platform: Platform; readonly writer: RowWriter },
+  retired: Keys,
+): Promise<void> {
+  const before = await loadRetiredKeys(platform.store);
+  // They are the same if the device was stopped right after this.
+  if (before !== undefined && before.keys !== retired.keys) await platform.keys.remove(before.keys);
+  const row = encodeCbor({ v: 1, keys: retired.keys, device: retired.device });
+  await writer.put(rowKeys.retiredKeys, row);
+}

@@ -1,0 +1,128 @@
+// What a person's devices share besides messages: read marks, drafts, settings. Each is a value with a version, and
+// replaces the one before (docs/adr/0031-values-between-own-devices.md). Sections of later versions are kept too.
+
+import {
+  type Bytes,
+  bytesUpTo,
+  decodeCbor,
+  encodeCbor,
+  map,
+  oneOf,
+  type Ref,
+  SHARED_SECTIONS_MAX,
+  SHARED_VALUE_BYTES_MAX,
+  SHARED_VERSION_AHEAD_MAX_MS,
+  type Shape,
+  type SharedValue,
+  uint,
+} from '@rockpool/protocol';
+import type { StorePort } from '../../base/ports.ts';
+import { rowKeys } from '../../base/store/row-keys.ts';
+import type { RowWriter } from '../../base/store/row-writer.ts';
+import { Section } from './section.ts';
+
+const rowShape = map({ v: oneOf(1), version: uint(), value: bytesUpTo(SHARED_VALUE_BYTES_MAX) });
+const ROW_BYTES_MAX = SHARED_VALUE_BYTES_MAX + 64;
+/** Names of sections and keys become parts of the keys of rows. */
+const NAME = /^[0-9a-z.]+$/;
+const NOTHING = new Uint8Array(0);
+
+type Value = object | string | number | undefined;
+
+export interface SharedValuesHost {
+  readonly store: StorePort;
+  readonly writer: RowWriter;
+  readonly user: Ref;
+  /** The servers' time, as far as it is known. */
+  nowMs(): number;
+  /** Values were changed, here or by the device (hex) `from`. */
+  onChanged(section: string, keys: readonly string[], from: string | undefined): void;
+}
+
+export class SharedValues {
+  readonly sections = new Map<string, Section>();
+  readonly #host: SharedValuesHost;
+  readonly #prefix: string;
+
+  constructor(host: SharedValuesHost) {
+    this.#host = host;
+    this.#prefix = rowKeys.shared(host.user[1]);
+  }
+
+  async load(): Promise<void> {
+    for (const [rowKey, row] of await this.#host.store.list(this.#prefix)) {
+      const [section = '', key = ''] = rowKey.slice(this.#prefix.length).split('/');
+      const decoded = decodeCbor(row, rowShape, ROW_BYTES_MAX);
+      if (!decoded.ok) continue;
+      this.#sectionOf(section).merge([key, decoded.value.version, decoded.value.value]);
+    }
+  }
+
+  keys(section: string): readonly string[] {
+    return [...(this.sections.get(section)?.values.keys() ?? [])];
+  }
+
+  /** 0 if there is no such value. */
+  version(section: string, key: string): number {
+    return this.sections.get(section)?.values.get(key)?.[1] ?? 0;
+  }
+
+  /** Undefined if the value was removed, or has another shape. */
+  get<T>(section: string, key: string, shape: Shape<T>): T | undefined {
+    const value = this.sections.get(section)?.values.get(key)?.[2];
+    const decoded = value && decodeCbor(value, shape, SHARED_VALUE_BYTES_MAX);
+    return decoded?.ok ? decoded.value : undefined;
+  }
+
+  /**
+   * Replaces a value on all devices; undefined removes it. The version is higher than the one before, whatever clock
+   * made that. Rejects if the store is full; the other devices get the value all the same.
+   */
+  set(section: string, key: string, value: Value): Promise<void> {
+    const version = Math.max(Math.floor(this.#host.nowMs()), this.version(section, key) + 1);
+    return this.raise(section, key, version, value);
+  }
+
+  /** Like `set`, for a version with a meaning of its own. Does nothing if a higher one is known. */
+  raise(section: string, key: string, version: number, value?: Value): Promise<void> {
+    const bytes = value === undefined ? NOTHING : encodeCbor(value);
+    return this.#merge(section, [[key, version, bytes]], undefined);
+  }
+
+  /** Takes the values of another device (hex) of this person. */
+  receive(section: string, values: readonly SharedValue[], from: string): Promise<void> {
+    const hasRoom = this.sections.has(section) || this.sections.size < SHARED_SECTIONS_MAX;
+    const versionMax = this.#host.nowMs() + SHARED_VERSION_AHEAD_MAX_MS;
+    const valid = values.filter(([key, version]) => NAME.test(key) && version <= versionMax);
+    if (!hasRoom || !NAME.test(section) || valid.length === 0) return Promise.resolve();
+    return this.#merge(section, valid, from);
+  }
+
+  async #merge(name: string, values: readonly SharedValue[], from: string | undefined) {
+    const section = this.#sectionOf(name);
+    const keys = [...new Set(values.flatMap((value) => section.merge(value)))];
+    if (keys.length === 0) return;
+    const writes = keys.map((key) => {
+      const held = section.values.get(key);
+      const write = replacesWords(name, held) ? 'erase' : 'put';
+      return this.#host.writer[write](`${this.#prefix}${name}/${key}`, rowOf(held));
+    });
+    this.#host.onChanged(name, keys, from);
+    await Promise.all(writes);
+  }
+
+  #sectionOf(name: string): Section {
+    const section = this.sections.get(name) ?? new Section();
+    this.sections.set(name, section);
+    return section;
+  }
+}
+
+/** Whether the value before was a draft, or had the name of a file that is now forgotten. */
+function replacesWords(section: string, held: SharedValue | undefined): boolean {
+  return section === 'draft' || (['transfer', 'link'].includes(section) && !held?.[2].length);
+}
+
+function rowOf(held: SharedValue | undefined): Bytes | undefined {
+  return held && encodeCbor({ v: 1, version: held[1], value: held[2] });
+}

@@ -1,0 +1,181 @@
+// [CIR-1] Keeps one circuit to a device while there is no direct connection to it: chooses the relay, and another one after a
+// failure.
+
+import { type Bytes, fromHex, type Head, type Ref, toHex } from '@rockpool/protocol';
+import type { CircuitOffer } from '@rockpool/protocol/circuit';
+import { backoffMs } from '../../../base/backoff.ts';
+import {
+  CIRCUIT_ANSWER_MS,
+  CIRCUIT_OVERLAP_MS,
+  CONNECT_RETRY_FIRST_MS,
+  CONNECT_RETRY_MAX_MS,
+} from '../../../limits.ts';
+import type { MeshDevice, MeshHost, MeshSelf } from '../mesh-host.ts';
+import type { Peer, PeerHandlers } from '../peer.ts';
+import { relayTo, type Score } from '../scores.ts';
+import { Suspects } from '../suspects.ts';
+import { Circuit, type CircuitFault } from './circuit.ts';
+import type { PoolCircuits } from './pool-circuits.ts';
+
+export interface CircuitAttemptsHost {
+  readonly mesh: MeshHost;
+  readonly pool: Ref;
+  readonly self: MeshSelf;
+  readonly remote: MeshDevice;
+  readonly score: Score;
+  readonly circuits: PoolCircuits;
+  /** Whether this device has the higher id. */
+  readonly isInitiator: boolean;
+  /** The neighbours that can relay to the device, the best first. */
+  relays(): readonly Peer[];
+  onOpen(circuit: Circuit, head: Head): PeerHandlers;
+  onChanged(): void;
+}
+
+/** A circuit that lasted this long did not fail because of its relay. */
+const LASTING_MS = 60_000;
+
+export class CircuitAttempts {
+  active: Circuit | undefined;
+  readonly #host: CircuitAttemptsHost;
+  readonly #suspects: Suspects;
+  /** All that are not closed, with the time at which they began. */
+  readonly #all = new Map<Circuit, { readonly sinceMs: number; readonly isOwn: boolean }>();
+  /** Failed circuits in a row, by relay (hex). */
+  readonly #failures = new Map<string, number>();
+  /** Undefined while no circuit is wanted. */
+  #delayMs: number | undefined;
+  #cancelPause: (() => void) | undefined;
+  #cancelOverlap: (() => void) | undefined;
+
+  constructor(host: CircuitAttemptsHost) {
+    this.#host = host;
+    this.#suspects = new Suspects(host.mesh.platform.clock, toHex(host.remote.device));
+  }
+
+  get isOpening(): boolean {
+    return [...this.#all.keys()].some(({ isOpen }) => !isOpen);
+  }
+
+  /** From `delayMs` on, a circuit is offered whenever there is none. Without it, none is. */
+  want(delayMs: number | undefined): void {
+    const isNew = this.#delayMs === undefined;
+    this.#delayMs = delayMs;
+    if (delayMs === undefined) this.#endPause();
+    else if (isNew) this.#offerAfter(delayMs);
+  }
+
+  /** To be called when a relay may have become available. */
+  offerIfDue(): void {
+    if (this.#delayMs === undefined || this.#cancelPause || this.#hasCircuit()) return;
+    const failuresOf = ({ device }: Peer) => this.#failures.get(device) ?? 0;
+    const [relay] = this.#host.relays().toSorted((a, b) => failuresOf(a) - failuresOf(b));
+    const via = relay && fromHex(relay.device);
+    if (relay && via)
+      this.#create(this.#host.mesh.platform.random.bytes(16), relay, true).offer(via);
+  }
+
+  onOffer(relay: Peer, offer: CircuitOffer): void {
+    this.#create(offer.circuit, relay, false).answer(offer);
+  }
+
+  /** [CIR-7] A direct connection has opened. Transfers move to it while the circuit still works. */
+  replace(): void {
+    const { active } = this;
+    this.active = undefined;
+    this.#failures.clear();
+    this.#suspects.onAnswer(undefined);
+    this.#cancelOverlap?.();
+    this.#closeAllBut(active);
+    if (active === undefined) return;
+    const { clock } = this.#host.mesh.platform;
+    this.#cancelOverlap = clock.after(CIRCUIT_OVERLAP_MS, () => active.close());
+  }
+
+  close(): void {
+    this.want(undefined);
+    this.#cancelOverlap?.();
+    this.#closeAllBut(undefined);
+  }
+
+  /** Offers that came from a relay do not count before they open, because it may have made them up. */
+  #hasCircuit(): boolean {
+    return [...this.#all].some(([circuit, { isOwn }]) => isOwn || circuit.wasOpened);
+  }
+
+  #closeAllBut(kept: Circuit | undefined): void {
+    for (const circuit of [...this.#all.keys()]) if (circuit !== kept) circuit.close();
+  }
+
+  /** The device with the lower id offers only if the other one does not. */
+  #offerAfter(delayMs: number): void {
+    const { isInitiator, mesh } = this.#host;
+    this.#endPause();
+    this.#cancelPause = mesh.platform.clock.after(
+      delayMs + (isInitiator ? 0 : CIRCUIT_ANSWER_MS),
+      () => {
+        this.#cancelPause = undefined;
+        this.offerIfDue();
+      },
+    );
+  }
+
+  #endPause(): void {
+    this.#cancelPause?.();
+    this.#cancelPause = undefined;
+  }
+
+  #create(id: Bytes, relay: Peer, isOwn: boolean): Circuit {
+    const { mesh, pool, self, remote, score, circuits } = this.#host;
+    const circuit = new Circuit(id, {
+      ...{ platform: mesh.platform, pool: pool[1], poolHead: mesh.poolHead(pool, 2) },
+      ...{ self, remote, score, relay },
+      onOpen: (opened, head) => this.#onOpen(opened, head),
+      onClosed: (closed, fault) => this.#onClosed(closed, fault),
+      onPathChanged: () => this.#host.onChanged(),
+    });
+    this.#all.set(circuit, { sinceMs: mesh.platform.clock.nowMs(), isOwn });
+    circuits.add(circuit);
+    return circuit;
+  }
+
+  #onOpen(circuit: Circuit, head: Head): PeerHandlers | undefined {
+    if (this.#isPreferred(this.active) && !this.#isPreferred(circuit)) return undefined;
+    const before = this.active;
+    this.active = circuit;
+    before?.close();
+    this.#suspects.onAnswer(circuit.through);
+    return this.#host.onOpen(circuit, head);
+  }
+
+  /** If both devices have offered a circuit at the same time, both keep that of the higher id. */
+  #isPreferred(circuit: Circuit | undefined): boolean {
+    const held = circuit && this.#all.get(circuit);
+    return held?.isOwn === this.#host.isInitiator && this.#ageMs(held) < 2 * CIRCUIT_ANSWER_MS;
+  }
+
+  #onClosed(circuit: Circuit, fault: CircuitFault | undefined): void {
+    const held = this.#all.get(circuit);
+    this.#all.delete(circuit);
+    this.#host.circuits.delete(circuit);
+    if (this.active === circuit) this.active = undefined;
+    if (fault === 'changed') circuit.relay.score?.strike(relayTo(circuit.device));
+    else if (fault === 'silent') this.#suspects.add(circuit.relay);
+    if (held !== undefined && (held.isOwn || circuit.wasOpened))
+      this.#tryAgain(circuit, this.#ageMs(held));
+    this.#host.onChanged();
+  }
+
+  #tryAgain({ through }: Circuit, lastedMs: number): void {
+    if (lastedMs > LASTING_MS) this.#failures.clear();
+    const failures = this.#failures.get(through) ?? 0;
+    this.#failures.set(through, failures + 1);
+    const range = { firstMs: CONNECT_RETRY_FIRST_MS, maxMs: CONNECT_RETRY_MAX_MS };
+    const pauseMs = backoffMs(range, failures, this.#host.mesh.platform.random);
+    if (this.#delayMs !== undefined) this.#offerAfter(pauseMs);
+  }
+
+  #ageMs({ sinceMs }: { readonly sinceMs: number }): number {
+    return this.#host.mesh.platform.clock.nowMs() - sinceMs;
+  }
+}

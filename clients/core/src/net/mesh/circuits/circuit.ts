@@ -1,0 +1,281 @@
+// One end of a circuit. To the rest of the engine it is a connected device like any other.
+
+import {
+  type Bytes,
+  type ChannelFrame,
+  encodeCbor,
+  type Head,
+  LEVEL,
+  readChannelFrame,
+  toHex,
+} from '@rockpool/protocol';
+import {
+  type CircuitAnswer,
+  type CircuitOffer,
+  encodeBulkPiece,
+  type Lane,
+  WINDOW_BYTES,
+} from '@rockpool/protocol/circuit';
+import {
+  CIRCUIT_ANSWER_MS,
+  CIRCUIT_LATE_MS,
+  CIRCUIT_PING_MS,
+  CIRCUIT_SILENCE_MS,
+  CONTROL_BUFFER_MAX_BYTES,
+} from '../../../limits.ts';
+import { commonLevel, FEATURE_LEVELS } from '../levels.ts';
+import type { Peer, PeerHandlers } from '../peer.ts';
+import type { Score } from '../scores.ts';
+import { type Agreement, answerOffer, type Ends, makeOffer } from './handshake.ts';
+import { LaneReceiver, LaneSender } from './lanes.ts';
+
+/** `changed`: something arrived that the other end had not sent. `silent`: what it had sent did not arrive in time. */
+export type CircuitFault = 'changed' | 'silent';
+
+export interface CircuitHost extends Ends {
+  /** The direct connection to the relay. */
+  readonly relay: Peer;
+  readonly score: Score;
+  /** The other end is authenticated. Undefined if the circuit is not needed. */
+  onOpen(circuit: Circuit, head: Head): PeerHandlers | undefined;
+  onClosed(circuit: Circuit, fault: CircuitFault | undefined): void;
+  onPathChanged(): void;
+}
+
+const SILENT_PINGS_MAX = CIRCUIT_SILENCE_MS / CIRCUIT_PING_MS;
+const STEADY_PINGS = 3;
+const PROGRESS_BYTES = 16 * 1024;
+
+export class Circuit implements Peer {
+  readonly id: Bytes;
+  readonly relay: Peer;
+  readonly pool: string;
+  readonly device: string;
+  readonly user: string;
+  readonly through: string;
+  readonly score: Score;
+  /** The other end names its level in its pings, because a relay drops the fields of a handshake that it does not know. */
+  level: number = FEATURE_LEVELS.routing;
+  roundTripMs: number | undefined;
+  bulkMovedMs = 0;
+  readonly #host: CircuitHost;
+  #finish: ((answer: CircuitAnswer) => Promise<Agreement | undefined>) | undefined;
+  #senders: Record<Lane, LaneSender> | undefined;
+  #receivers: Record<Lane, LaneReceiver> | undefined;
+  #handlers: PeerHandlers | undefined;
+  #isClosed = false;
+  #cancelTimer: () => void;
+  /** Pings since the last sign of progress on each lane. */
+  readonly #silentPings: Record<Lane, number> = { control: 0, bulk: 0 };
+  #bulkFramesAnnounced = 0;
+  /** On the control lane, since the last ping. */
+  #movedBytes = 0;
+  #hasBulkMoved = false;
+  /** Pings in a row before which a bulk frame has come. */
+  #busyPings = 0;
+
+  constructor(id: Bytes, host: CircuitHost) {
+    this.id = id;
+    this.#host = host;
+    this.relay = host.relay;
+    this.pool = toHex(host.pool);
+    this.device = toHex(host.remote.device);
+    this.user = toHex(host.remote.user[1]);
+    this.through = host.relay.device;
+    this.score = {
+      ...host.score,
+      // While pings get no answer, the relay may be the one that fails.
+      strike: (role) => {
+        if (this.#silentPings.control <= 1) host.score.strike(role);
+      },
+    };
+    this.#cancelTimer = host.platform.clock.after(CIRCUIT_ANSWER_MS, () => this.close('silent'));
+  }
+
+  get wasOpened(): boolean {
+    return this.#handlers !== undefined;
+  }
+
+  get isOpen(): boolean {
+    return this.wasOpened && !this.#isClosed;
+  }
+
+  get relayed(): boolean {
+    return this.relay.relayed;
+  }
+
+  get bulkOpen(): boolean {
+    return this.isOpen;
+  }
+
+  get controlBufferedBytes(): number {
+    return this.#senders?.control.bufferedBytes ?? 0;
+  }
+
+  get bulkBufferedBytes(): number {
+    return this.#senders?.bulk.bufferedBytes ?? 0;
+  }
+
+  /** Begins the handshake. `via` is the relay's id. */
+  offer(via: Bytes): void {
+    this.#step(async () => {
+      const { offer, finish } = await makeOffer(this.#host, this.id, via);
+      this.#finish = finish;
+      if (!this.#isClosed) this.relay.send(offer);
+    });
+  }
+
+  /** The circuit opens with the first piece, because only that proves that the offer is no replayed one. */
+  answer(offer: CircuitOffer): void {
+    this.#step(async () => {
+      const answered = await answerOffer(this.#host, offer);
+      if (answered === undefined || this.#isClosed) return this.close('changed');
+      this.#createLanes(answered.agreement);
+      this.relay.send(answered.answer);
+    });
+  }
+
+  onAnswer(answer: CircuitAnswer): void {
+    const finish = this.#finish;
+    this.#finish = undefined;
+    this.#step(async () => {
+      const agreement = await finish?.(answer);
+      if (agreement === undefined || this.#isClosed) return this.close('changed');
+      this.#createLanes(agreement);
+      this.#open(agreement.poolHead);
+    });
+  }
+
+  onPiece(lane: Lane, piece: Bytes): void {
+    if (this.#receivers === undefined) this.close('changed');
+    else this.#receivers[lane].receive(piece);
+  }
+
+  onCredit(lane: Lane, bytes: number): void {
+    if (lane === 'control' && this.controlBufferedBytes > 0) this.#onBacklogMoved(bytes);
+    this.#senders?.[lane].onCredit(bytes);
+  }
+
+  send(frame: ChannelFrame): boolean {
+    if (this.controlBufferedBytes > CONTROL_BUFFER_MAX_BYTES) this.close('silent');
+    return this.#send('control', encodeCbor(frame));
+  }
+
+  sendBulk(frame: Bytes): boolean {
+    return this.#send('bulk', frame);
+  }
+
+  close(fault?: CircuitFault): void {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    this.#cancelTimer();
+    this.relay.send({ type: 'circuitEnd', circuit: this.id });
+    this.#handlers?.onClosed();
+    this.#host.onClosed(this, fault);
+  }
+
+  #step(run: () => Promise<void>): void {
+    run().catch(() => this.close());
+  }
+
+  #send(lane: Lane, frame: Bytes): boolean {
+    if (this.#isClosed || this.#senders === undefined) return false;
+    this.#senders[lane].send(frame);
+    return true;
+  }
+
+  #createLanes({ cipher, poolHead }: Agreement): void {
+    const sender = (lane: Lane) =>
+      new LaneSender(cipher('sent', lane), {
+        clock: this.#host.platform.clock,
+        windowBytes: WINDOW_BYTES[lane],
+        sendPiece: (piece) => this.#sendPiece(lane, piece),
+        onDrained: () => this.#handlers?.[lane === 'bulk' ? 'onBulkDrained' : 'onControlDrained'](),
+        onFailed: () => this.close(),
+      });
+    const receiver = (lane: Lane) =>
+      new LaneReceiver(cipher('received', lane), {
+        onFrame: (frame) => {
+          if (this.#handlers === undefined && !this.#isClosed) this.#open(poolHead);
+          if (!this.#isClosed) this.#receive(lane, frame);
+        },
+        onInvalid: () => this.close('changed'),
+      });
+    this.#senders = { control: sender('control'), bulk: sender('bulk') };
+    this.#receivers = { control: receiver('control'), bulk: receiver('bulk') };
+  }
+
+  #sendPiece(lane: Lane, piece: Bytes): void {
+    if (this.#isClosed) return;
+    if (lane === 'bulk') this.relay.sendBulk(encodeBulkPiece(this.id, piece));
+    else this.relay.send({ type: 'circuitData', circuit: this.id, piece });
+  }
+
+  #open(head: Head): void {
+    this.#cancelTimer();
+    this.#handlers = this.#host.onOpen(this, head);
+    if (this.#handlers === undefined) this.close();
+    this.#handlers?.onBulkOpen();
+    this.#ping();
+  }
+
+  #receive(lane: Lane, bytes: Bytes): void {
+    if (lane === 'bulk') {
+      this.#silentPings.bulk = 0;
+      this.#hasBulkMoved = true;
+      this.#handlers?.onBulk(bytes);
+      return;
+    }
+    this.#onBacklogMoved(bytes.length);
+    const decoded = readChannelFrame(bytes);
+    if (decoded.ok) this.#handleFrame(decoded.value);
+    else if (decoded.code !== 'PROTOCOL_UNKNOWN_FRAME') this.close();
+  }
+
+  /** On a slow link, pings wait behind a long history. Then its progress counts as their answer. */
+  #onBacklogMoved(bytes: number): void {
+    this.#movedBytes += bytes;
+    if (this.#movedBytes >= PROGRESS_BYTES) this.#silentPings.control = 0;
+  }
+
+  #handleFrame(frame: ChannelFrame): void {
+    if (frame.type === 'ping') {
+      this.level = Math.max(this.level, commonLevel(frame.level ?? this.level));
+      this.#bulkFramesAnnounced = frame.bulk ?? 0;
+      if (this.#bulkFramesAnnounced > (this.#receivers?.bulk.frames ?? 0))
+        this.bulkMovedMs = this.#host.platform.clock.nowMs();
+      this.send({ type: 'pong', time: frame.time });
+    } else if (frame.type === 'pong') {
+      const tookMs = this.#host.platform.clock.nowMs() - frame.time;
+      if (tookMs < 0 || tookMs > CIRCUIT_LATE_MS) return;
+      this.#silentPings.control = 0;
+      this.roundTripMs = tookMs;
+      this.#host.onPathChanged();
+    } else {
+      // The other end asks for a block when an earlier one has arrived.
+      if (frame.type === 'request') this.#silentPings.control = 0;
+      this.#handlers?.onFrame(frame);
+    }
+  }
+
+  /** [CIR-4] Pings count the bulk frames, so that a relay which holds back only those is noticed too. */
+  #ping(): void {
+    if (this.#isClosed) return;
+    const silent = this.#silentPings;
+    this.#movedBytes = 0;
+    // An agent has one queue for all channels, so on a slow link pings wait behind blocks. Those then come steadily, whereas
+    // a relay that delays the requests causes pauses.
+    this.#busyPings = this.#hasBulkMoved ? this.#busyPings + 1 : 0;
+    this.#hasBulkMoved = false;
+    if (this.#busyPings >= STEADY_PINGS) silent.control = 0;
+    if ((this.#receivers?.bulk.frames ?? 0) >= this.#bulkFramesAnnounced) silent.bulk = 0;
+    if (Math.max(silent.control++, silent.bulk++) >= SILENT_PINGS_MAX) {
+      this.close('silent');
+      return;
+    }
+    const { clock } = this.#host.platform;
+    this.#cancelTimer = clock.after(CIRCUIT_PING_MS, () => this.#ping());
+    const bulk = this.#senders?.bulk.frames ?? 0;
+    this.send({ type: 'ping', time: clock.nowMs(), bulk, level: LEVEL });
+  }
+}

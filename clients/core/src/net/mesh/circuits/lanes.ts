@@ -1,0 +1,139 @@
+// The two directions of a circuit's lane: frames are cut into encrypted pieces, sent as the relay gives credit, and joined.
+
+import {
+  type Bytes,
+  CHANNEL_FRAME_BYTES_MAX,
+  CIRCUIT_PIECE_BYTES_MAX,
+  concatBytes,
+} from '@rockpool/protocol';
+import { PIECE_FLAGS } from '@rockpool/protocol/circuit';
+import type { Clock } from '../../../base/ports.ts';
+import { CIRCUIT_INBOX_BYTES_MAX, CIRCUIT_KEY_BYTES, CIRCUIT_KEY_MS } from '../../../limits.ts';
+import type { LaneCipher } from './cipher.ts';
+
+/** As on a data channel. */
+const BUFFER_LOW_BYTES = 256 * 1024;
+/** The flags and the tag of AES-GCM. */
+const PIECE_OVERHEAD_BYTES = 17;
+
+export interface LaneSenderHost {
+  readonly clock: Pick<Clock, 'nowMs'>;
+  readonly windowBytes: number;
+  sendPiece(piece: Bytes): void;
+  onDrained(): void;
+  onFailed(): void;
+}
+
+export class LaneSender {
+  /** Accepted, but not yet given to the relay. */
+  bufferedBytes = 0;
+  frames = 0;
+  readonly #cipher: LaneCipher;
+  readonly #host: LaneSenderHost;
+  readonly #sealed: Bytes[] = [];
+  #sealing: Promise<void> = Promise.resolve();
+  #credit: number;
+  #key: { sinceMs: number; bytes: number };
+
+  constructor(cipher: LaneCipher, host: LaneSenderHost) {
+    this.#cipher = cipher;
+    this.#host = host;
+    this.#credit = host.windowBytes;
+    this.#key = { sinceMs: host.clock.nowMs(), bytes: 0 };
+  }
+
+  send(frame: Bytes): void {
+    this.frames++;
+    for (let at = 0; at < frame.length; at += CIRCUIT_PIECE_BYTES_MAX) {
+      const plain = frame.subarray(at, at + CIRCUIT_PIECE_BYTES_MAX);
+      const more = at + plain.length < frame.length ? PIECE_FLAGS.more : 0;
+      const sealed = this.#cipher.seal(more | this.#keyFlag(plain.length), plain);
+      this.bufferedBytes += plain.length + PIECE_OVERHEAD_BYTES;
+      this.#sealing = Promise.all([sealed, this.#sealing]).then(
+        ([piece]) => {
+          this.#sealed.push(piece);
+          this.#flush();
+        },
+        () => this.#host.onFailed(),
+      );
+    }
+  }
+
+  onCredit(bytes: number): void {
+    this.#credit = Math.min(this.#host.windowBytes, this.#credit + bytes);
+    this.#flush();
+  }
+
+  #keyFlag(bytes: number): number {
+    const nowMs = this.#host.clock.nowMs();
+    this.#key.bytes += bytes;
+    const isOld = Math.abs(nowMs - this.#key.sinceMs) >= CIRCUIT_KEY_MS;
+    if (!isOld && this.#key.bytes <= CIRCUIT_KEY_BYTES) return 0;
+    this.#key = { sinceMs: nowMs, bytes };
+    return PIECE_FLAGS.nextKey;
+  }
+
+  #flush(): void {
+    const before = this.bufferedBytes;
+    for (
+      let [piece] = this.#sealed;
+      piece && piece.length <= this.#credit;
+      [piece] = this.#sealed
+    ) {
+      this.#sealed.shift();
+      this.#credit -= piece.length;
+      this.bufferedBytes -= piece.length;
+      this.#host.sendPiece(piece);
+    }
+    if (before > BUFFER_LOW_BYTES && this.bufferedBytes <= BUFFER_LOW_BYTES) this.#host.onDrained();
+  }
+}
+
+export interface LaneReceiverHost {
+  onFrame(frame: Bytes): void;
+  /** A piece could not be opened, or too much has arrived. */
+  onInvalid(): void;
+}
+
+export class LaneReceiver {
+  frames = 0;
+  readonly #cipher: LaneCipher;
+  readonly #host: LaneReceiverHost;
+  #opening: Promise<void> = Promise.resolve();
+  #waitingBytes = 0;
+  /** The pieces of a frame that is not complete. */
+  #begun: Bytes | undefined;
+
+  constructor(cipher: LaneCipher, host: LaneReceiverHost) {
+    this.#cipher = cipher;
+    this.#host = host;
+  }
+
+  /** `piece` need be valid only during the call. */
+  receive(piece: Bytes): void {
+    // Short pieces cost memory too.
+    const cost = Math.max(piece.length, 1024);
+    this.#waitingBytes += cost;
+    if (this.#waitingBytes > CIRCUIT_INBOX_BYTES_MAX) {
+      this.#host.onInvalid();
+      return;
+    }
+    const isMore = ((piece[0] ?? 0) & PIECE_FLAGS.more) !== 0;
+    const opened = this.#cipher.open(piece).catch(() => undefined);
+    this.#opening = Promise.all([opened, this.#opening]).then(([plain]) => {
+      this.#waitingBytes -= cost;
+      if (plain === undefined) this.#host.onInvalid();
+      else this.#join(plain, isMore);
+    });
+  }
+
+  #join(plain: Bytes, isMore: boolean): void {
+    const frame = this.#begun === undefined ? plain : concatBytes(this.#begun, plain);
+    this.#begun = isMore ? frame : undefined;
+    if (frame.length > CHANNEL_FRAME_BYTES_MAX) this.#host.onInvalid();
+    else if (!isMore) {
+      this.frames++;
+      this.#host.onFrame(frame);
+    }
+  }
+}

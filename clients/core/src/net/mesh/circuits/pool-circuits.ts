@@ -1,0 +1,89 @@
+// Passes the circuit frames of one pool to the circuit that ends on this device, or else to its relay.
+
+import { type Bytes, type ChannelFrame, toHex } from '@rockpool/protocol';
+import { type CircuitOffer, readBulkPiece } from '@rockpool/protocol/circuit';
+import { CIRCUITS_PER_NEIGHBOUR_MAX } from '../../../limits.ts';
+import type { Peer } from '../peer.ts';
+import type { RecentIds } from '../recent-ids.ts';
+import type { Circuit } from './circuit.ts';
+import type { Relay } from './relay.ts';
+
+export interface PoolCircuitsHost {
+  /** This device, in hex. */
+  readonly self: string;
+  readonly relay: Relay;
+  readonly usedIds: RecentIds;
+  /** The direct connection with a device (hex) of level 2. */
+  directTo(device: string): Peer | undefined;
+  /** Answers an offer to this device. False if it is refused. */
+  onOffer(relay: Peer, offer: CircuitOffer): boolean;
+}
+
+export class PoolCircuits {
+  readonly #host: PoolCircuitsHost;
+  /** Those that end here, by id in hex. */
+  readonly #circuits = new Map<string, Circuit>();
+
+  constructor(host: PoolCircuitsHost) {
+    this.#host = host;
+  }
+
+  add(circuit: Circuit): void {
+    this.#circuits.set(toHex(circuit.id), circuit);
+  }
+
+  delete(circuit: Circuit): void {
+    this.#circuits.delete(toHex(circuit.id));
+    if (circuit.wasOpened) this.#host.usedIds.add(circuit.id);
+  }
+
+  /** `peer` is a direct connection. */
+  onFrame(peer: Peer, frame: Extract<ChannelFrame, { circuit: Bytes }>): void {
+    const circuit = this.#find(peer, frame.circuit);
+    if (frame.type === 'circuitOffer') this.#onOffer(peer, frame);
+    else if (circuit === undefined) this.#host.relay.onFrame(peer, frame);
+    else if (frame.type === 'circuitAnswer') circuit.onAnswer(frame);
+    else if (frame.type === 'circuitData') circuit.onPiece('control', frame.piece);
+    else if (frame.type === 'circuitCredit') circuit.onCredit(frame.lane, frame.bytes);
+    else circuit.close();
+  }
+
+  /** False for a block frame. */
+  onBulk(peer: Peer, frame: Bytes): boolean {
+    const read = readBulkPiece(frame);
+    if (read === undefined) return false;
+    const circuit = this.#find(peer, read.circuit);
+    if (circuit === undefined) this.#host.relay.onPiece(peer, read.circuit, 'bulk', read.piece);
+    else circuit.onPiece('bulk', read.piece);
+    return true;
+  }
+
+  onPeerClosed(peer: Peer): void {
+    for (const circuit of this.#through(peer)) circuit.close();
+    this.#host.relay.endCircuits(peer);
+  }
+
+  #onOffer(peer: Peer, offer: CircuitOffer): void {
+    const { self, relay, usedIds } = this.#host;
+    const [to, via] = [toHex(offer.to), toHex(offer.via)];
+    if (via === self) {
+      relay.onOffer(peer, this.#host.directTo(to), offer);
+      return;
+    }
+    // A replayed offer gets no `circuitEnd`, which would end the circuit that it has opened.
+    if (usedIds.has(offer.circuit) || this.#circuits.has(toHex(offer.circuit))) return;
+    const opening = this.#through(peer).filter(({ isOpen }) => !isOpen).length;
+    const isValid = to === self && via === peer.device && opening < CIRCUITS_PER_NEIGHBOUR_MAX;
+    if (!isValid || !this.#host.onOffer(peer, offer))
+      peer.send({ type: 'circuitEnd', circuit: offer.circuit });
+  }
+
+  #find(peer: Peer, id: Bytes): Circuit | undefined {
+    const circuit = this.#circuits.get(toHex(id));
+    return circuit?.relay === peer ? circuit : undefined;
+  }
+
+  #through(peer: Peer): readonly Circuit[] {
+    return [...this.#circuits.values()].filter(({ relay }) => relay === peer);
+  }
+}

@@ -1,0 +1,163 @@
+// [CIR-5] Passes the circuits of others between two direct connections, in all pools. It gives credit only as fast as the next
+// connection sends, so that a circuit holds no more than its windows in this device's memory.
+
+import { type Bytes, type ChannelFrame, toHex } from '@rockpool/protocol';
+import {
+  type CircuitOffer,
+  encodeBulkPiece,
+  LANES,
+  type Lane,
+  WINDOW_BYTES,
+} from '@rockpool/protocol/circuit';
+import {
+  ALWAYS_ON_RELAYED_CIRCUITS_MAX,
+  CIRCUITS_PER_NEIGHBOUR_MAX,
+  RELAY_BUFFER_HIGH_BYTES,
+  RELAY_BUFFER_MAX_BYTES,
+  RELAY_IDLE_MS,
+  RELAYED_CIRCUITS_MAX,
+} from '../../../limits.ts';
+import type { Relaying } from '../../../view/pool.ts';
+import type { MeshHost } from '../mesh-host.ts';
+import type { Peer } from '../peer.ts';
+
+interface Relayed {
+  readonly id: Bytes;
+  /** The one that made the offer comes first. */
+  readonly ends: readonly [End, End];
+  isAnswered: boolean;
+  /** Something has passed since the last check. */
+  isUsed: boolean;
+  cancelCheck: () => void;
+}
+
+interface End {
+  readonly peer: Peer;
+  /** Bytes that came from this end, and for which it has got no credit. */
+  readonly owed: Record<Lane, number>;
+}
+
+/** What the frames around a piece add, on the wire and in memory. */
+const PIECE_COST_BYTES = 64;
+
+export class Relay {
+  readonly #host: Pick<MeshHost, 'platform' | 'relayQuota'>;
+  /** By the circuit's id in hex. */
+  readonly #circuits = new Map<string, Relayed>();
+
+  constructor(host: Pick<MeshHost, 'platform' | 'relayQuota'>) {
+    this.#host = host;
+  }
+
+  pairs(): Relaying['pairs'] {
+    return [...this.#circuits.values()]
+      .filter(({ isAnswered }) => isAnswered)
+      .map(({ ends: [a, b] }) => ({
+        poolId: a.peer.pool,
+        deviceIds: [a.peer.device, b.peer.device],
+      }));
+  }
+
+  /** `to` is the direct connection with the device that the offer names, if there is one. */
+  onOffer(from: Peer, to: Peer | undefined, offer: CircuitOffer): void {
+    const id = offer.circuit;
+    for (const held of this.#of(from)) if (held.ends[1].peer === to) this.#end(held);
+    const isValid = to !== undefined && to !== from && toHex(offer.from) === from.device;
+    if (!isValid || !this.#hasRoom(from, to) || this.#circuits.has(toHex(id))) {
+      from.send({ type: 'circuitEnd', circuit: id });
+      return;
+    }
+    const endOf = (peer: Peer): End => ({ peer, owed: { control: 0, bulk: 0 } });
+    const ends = [endOf(from), endOf(to)] as const;
+    const relayed = { id, ends, isAnswered: false, isUsed: true, cancelCheck: () => {} };
+    this.#circuits.set(toHex(id), relayed);
+    this.#endWhenIdle(relayed);
+    to.send(offer);
+  }
+
+  onFrame(from: Peer, frame: Extract<ChannelFrame, { circuit: Bytes }>): void {
+    const relayed = this.#find(from, frame.circuit);
+    if (relayed === undefined) return;
+    const [offering, answering] = relayed.ends;
+    if (frame.type === 'circuitData') this.onPiece(from, frame.circuit, 'control', frame.piece);
+    else if (frame.type === 'circuitAnswer' && from === answering.peer && !relayed.isAnswered) {
+      relayed.isAnswered = true;
+      offering.peer.send(frame);
+    } else this.#end(relayed);
+  }
+
+  onPiece(from: Peer, circuit: Bytes, lane: Lane, piece: Bytes): void {
+    const relayed = this.#find(from, circuit);
+    if (relayed === undefined) return;
+    const [a, b] = relayed.ends;
+    const [sender, receiver] = a.peer === from ? [a, b] : [b, a];
+    sender.owed[lane] += piece.length;
+    if (!relayed.isAnswered || sender.owed[lane] > WINDOW_BYTES[lane]) {
+      from.score?.strike('neighbour');
+      this.#end(relayed);
+      return;
+    }
+    relayed.isUsed = true;
+    if (lane === 'bulk') receiver.peer.sendBulk(encodeBulkPiece(circuit, piece));
+    else receiver.peer.send({ type: 'circuitData', circuit, piece });
+    this.#giveCredit(relayed, sender, receiver, lane);
+    this.#host.relayQuota.add(piece.length + PIECE_COST_BYTES);
+  }
+
+  onDrained(peer: Peer): void {
+    for (const relayed of this.#of(peer)) {
+      const [a, b] = relayed.ends;
+      const [sender, receiver] = b.peer === peer ? [a, b] : [b, a];
+      for (const lane of LANES) this.#giveCredit(relayed, sender, receiver, lane);
+    }
+  }
+
+  /** Without `peer`, ends all circuits. */
+  endCircuits(peer?: Peer): void {
+    for (const relayed of peer ? this.#of(peer) : [...this.#circuits.values()]) this.#end(relayed);
+  }
+
+  #hasRoom(from: Peer, to: Peer): boolean {
+    // Each new circuit brings new credit, whatever its predecessors have left in the buffers.
+    if (to.bulkBufferedBytes > RELAY_BUFFER_MAX_BYTES) return false;
+    if (to.controlBufferedBytes > RELAY_BUFFER_HIGH_BYTES) return false;
+    const { platform, relayQuota } = this.#host;
+    const isAlwaysOn = platform.deviceKind === 'anchor';
+    const max = isAlwaysOn ? ALWAYS_ON_RELAYED_CIRCUITS_MAX : RELAYED_CIRCUITS_MAX;
+    const opened = this.#of(from).filter(({ ends }) => ends[0].peer === from).length;
+    return relayQuota.mayRelay && this.#circuits.size < max && opened < CIRCUITS_PER_NEIGHBOUR_MAX;
+  }
+
+  #giveCredit({ id }: Relayed, sender: End, { peer }: End, lane: Lane): void {
+    const bytes = sender.owed[lane];
+    const buffered = lane === 'bulk' ? peer.bulkBufferedBytes : peer.controlBufferedBytes;
+    if (bytes < WINDOW_BYTES[lane] / 4 || buffered > RELAY_BUFFER_HIGH_BYTES) return;
+    sender.owed[lane] = 0;
+    sender.peer.send({ type: 'circuitCredit', circuit: id, lane, bytes });
+  }
+
+  #endWhenIdle(relayed: Relayed): void {
+    if (!relayed.isUsed) {
+      this.#end(relayed);
+      return;
+    }
+    relayed.isUsed = false;
+    const { clock } = this.#host.platform;
+    relayed.cancelCheck = clock.after(RELAY_IDLE_MS, () => this.#endWhenIdle(relayed));
+  }
+
+  #end({ id, ends, cancelCheck }: Relayed): void {
+    if (!this.#circuits.delete(toHex(id))) return;
+    cancelCheck();
+    for (const { peer } of ends) peer.send({ type: 'circuitEnd', circuit: id });
+  }
+
+  #find(peer: Peer, id: Bytes): Relayed | undefined {
+    const relayed = this.#circuits.get(toHex(id));
+    return relayed?.ends.some((end) => end.peer === peer) ? relayed : undefined;
+  }
+
+  #of(peer: Peer): readonly Relayed[] {
+    return [...this.#circuits.values()].filter(({ ends }) => ends.some((end) => end.peer === peer));
+  }
+}

@@ -1,0 +1,29 @@
+// What a connection to one device needs from the attempts that open it.
+
+import type { Bytes, Head, PeerSignal } from '@rockpool/protocol';
+import type { IcePaths, Platform } from '../../base/ports.ts';
+import type { PeerHandlers } from './peer.ts';
+import type { Score } from './scores.ts';
+
+export interface ConnectionHost<Connection> {
+  readonly platform: Platform;
+  sign(message: Bytes): Promise<Bytes>;
+  /** The pool's head that a device of this level can verify. */
+  poolHead(level: number): Head;
+  /** Undefined while no connection is allowed. */
+  paths(): IcePaths | undefined;
+  readonly score: Score;
+  /** Whether both devices are programs, which may be able to move the connection to TLS. */
+  readonly isBetweenPrograms: boolean;
+  /** When the newest connections with this device moved. */
+  readonly movedMs: number[];
+  /** Timeout for an offer without an answer. */
+  readonly answerTimeoutMs: number;
+  sendSignal(signal: PeerSignal): Promise<void>;
+  /** The other device is authenticated. `head` is the newest link of the pool's chain that it knows. */
+  onAuthenticated(connection: Connection, head: Head): PeerHandlers;
+  onClosed(connection: Connection): void;
+  onPathChanged(): void;
+  /** A transfer on a moved connection makes no progress. */
+  onStalled(): void;
+}

@@ -1,0 +1,387 @@
+// A WebRTC connection to one device in one pool. It counts as connected once the other device's hello has
+// signed both descriptions over the open channel. Two programs then move it to TLS if they can.
+
+import {
+  type Bytes,
+  bindingSignInput,
+  CHANNEL_VERSION,
+  type ChannelFrame,
+  encodeCbor,
+  LEVEL,
+  readChannelFrame,
+  toHex,
+} from '@rockpool/protocol';
+import { freeBuffer } from '../../base/free-buffer.ts';
+import type { PathMeasurement } from '../../base/network/measurement.ts';
+import type {
+  Channel,
+  ChannelEvents,
+  IcePaths,
+  PeerConnection,
+  PeerConnectionEvents,
+} from '../../base/ports.ts';
+import { CONNECT_TIMEOUT_MS, CONTROL_BUFFER_MAX_BYTES, PEER_PING_MS } from '../../limits.ts';
+import { openConnection } from '../paths/hidden-address.ts';
+import { explainTrouble, type PathTrouble } from '../paths/path-trouble.ts';
+import type { ConnectionHost } from './connection-host.ts';
+import { LazyExtra } from './extra/lazy-extra.ts';
+import { bindingOf, type ConnectionParties, isHelloValid } from './hello.ts';
+import { commonLevel, knows } from './levels.ts';
+import { MovableChannel } from './movable-channel.ts';
+import { Negotiation } from './negotiation.ts';
+import { PathProbe, PROBE_LABEL } from './path-probe.ts';
+import { PathRecovery } from './path-recovery.ts';
+import type { Peer, PeerHandlers } from './peer.ts';
+import type { Score } from './scores.ts';
+import { signDescription, type VerifiedDescription } from './signal-proof.ts';
+
+type DeviceConnectionHost = ConnectionHost<DeviceConnection>;
+
+const EARLY_FRAMES_MAX = 64;
+const PINGS_LOST_MAX = 3;
+
+export class DeviceConnection implements Peer {
+  readonly parties: ConnectionParties;
+  readonly pool: string;
+  readonly device: string;
+  readonly user: string;
+  /** Known once the other side has named its level. */
+  level = 1;
+  roundTripMs: number | undefined;
+  /** The last known value; the path may be changing. */
+  relayed: boolean;
+  bulkOpen = false;
+  closed = false;
+  extra: LazyExtra | undefined;
+  /**
+   * Why the connection failed before the other device was authenticated; undefined if it ended in another
+   * way.
+   */
+  trouble: PathTrouble | undefined;
+  readonly createdMs: number;
+  readonly #host: DeviceConnectionHost;
+  readonly #relayOnly: boolean;
+  readonly #connection: PeerConnection;
+  readonly #negotiation: Negotiation;
+  readonly #control = new MovableChannel('control', this.#controlEvents());
+  readonly #bulk = new MovableChannel('bulk', this.#bulkEvents());
+  readonly #probe: PathProbe;
+  #handlers: PeerHandlers | undefined;
+  /** Settles once our own hello is sent. Nothing else may be sent before it. */
+  #helloSent: Promise<void> | undefined;
+  #isHelloReceived = false;
+  #earlyFrames: ChannelFrame[] = [];
+  #pingsLost = 0;
+  /** Each report builds a new view, which an idle device is spared. */
+  #reportedPath = '';
+  readonly #timers = new Set<() => void>();
+  readonly #recovery: PathRecovery;
+  /** Defined once the channels have moved to TLS. */
+  #measureMoved: (() => PathMeasurement) | undefined;
+
+  constructor(parties: ConnectionParties, host: DeviceConnectionHost, paths: IcePaths) {
+    this.parties = parties;
+    this.#host = host;
+    this.pool = toHex(parties.pool);
+    this.device = toHex(parties.remote);
+    this.user = toHex(parties.remoteUser);
+    this.#relayOnly = paths.relayOnly;
+    this.relayed = paths.relayOnly;
+    this.createdMs = host.platform.clock.nowMs();
+    this.#probe = new PathProbe(host.platform.clock, () => this.#handlers !== undefined);
+    this.#connection = openConnection(host.platform.peers, paths, {
+      onNegotiationNeeded: () => this.#negotiation.onNegotiationNeeded(),
+      onCandidate: (candidate, mid) => this.#negotiation.onLocalCandidate(candidate, mid),
+      onChannel: (channel, listen) => this.#acceptChannel(channel, listen),
+      onState: (state) => this.#stateChanged(state),
+    });
+    const restartIce = () => void (parties.initiator && this.#connection.restartIce());
+    this.#recovery = new PathRecovery(host.platform.clock, restartIce, () => this.close());
+    const polite = toHex(parties.self) < this.device;
+    this.#negotiation = new Negotiation(this.#connection, polite, {
+      sendDescription: (role, sdp, offer) => this.#sendDescription(role, sdp, offer),
+      sendCandidate: (candidate, mid) => {
+        const { pool, connection } = parties;
+        void host.sendSignal({ type: 'candidate', pool, connection, candidate, mid });
+      },
+      onBroken: () => this.close(),
+    });
+    if (parties.initiator) {
+      const [connection, control, bulk] = [this.#connection, this.#control, this.#bulk];
+      control.outlet = connection.createChannel('control', control.events(), undefined, `${LEVEL}`);
+      bulk.outlet = connection.createChannel('bulk', bulk.events());
+      this.#probe.attach(connection.createChannel(PROBE_LABEL, this.#probe.events(), 'once'));
+    }
+    this.#after(CONNECT_TIMEOUT_MS, () => {
+      if (this.#handlers === undefined) this.#giveUp();
+    });
+    if (!parties.initiator || host.answerTimeoutMs >= CONNECT_TIMEOUT_MS) return;
+    this.#after(host.answerTimeoutMs, () => {
+      if (this.#negotiation.remoteFingerprint === undefined) this.close();
+    });
+  }
+
+  get score(): Score {
+    return this.#host.score;
+  }
+
+  get controlBufferedBytes(): number {
+    return this.#control.bufferedBytes;
+  }
+
+  get bulkBufferedBytes(): number {
+    return this.#bulk.bufferedBytes;
+  }
+
+  send(frame: ChannelFrame): boolean {
+    if (this.controlBufferedBytes > CONTROL_BUFFER_MAX_BYTES) this.close();
+    return !this.closed && this.#control.send(encodeCbor(frame));
+  }
+
+  sendBulk(frame: Bytes): boolean {
+    return !this.closed && this.#bulk.send(frame);
+  }
+
+  onRemoteDescription(verified: VerifiedDescription): void {
+    this.#negotiation.onRemoteDescription(verified);
+  }
+
+  onRemoteCandidate(candidate: string, mid: string): void {
+    this.#negotiation.onRemoteCandidate(candidate, mid);
+  }
+
+  /** Restarts ICE after a network change, before the connection is lost. TLS sockets cannot change their path. */
+  networkChanged(): void {
+    if (this.#measureMoved) this.close();
+    else if (!this.closed && this.#handlers !== undefined) this.#connection.restartIce();
+  }
+
+  async measure(): Promise<PathMeasurement> {
+    if (this.#measureMoved === undefined) return this.#connection.stats();
+    const { roundTripMs } = this;
+    return { ...this.#measureMoved(), ...(roundTripMs === undefined ? {} : { roundTripMs }) };
+  }
+
+  /** TCP hides its losses. */
+  async lossRatio(): Promise<number | undefined> {
+    const ratio = this.#measureMoved ? undefined : await this.#probe.lossRatio();
+    return this.#measureMoved ? undefined : ratio;
+  }
+
+  /** Restarts ICE with new relay credentials before the old ones expire. False if the platform cannot. */
+  renew(): boolean {
+    const paths = this.#host.paths();
+    if (this.closed || paths === undefined || !this.#connection.takePaths(paths)) return false;
+    this.#connection.restartIce();
+    return true;
+  }
+
+  close(): void {
+    if (this.closed) return;
+    this.closed = true;
+    this.#negotiation.close();
+    for (const cancel of this.#timers) cancel();
+    this.#recovery.stop();
+    this.#connection.close();
+    this.extra?.close();
+    this.#handlers?.onClosed();
+    this.#host.onClosed(this);
+  }
+
+  #giveUp(): void {
+    const { localCandidates: own, remoteCandidates: other, remoteFingerprint } = this.#negotiation;
+    const answered = remoteFingerprint !== undefined;
+    this.trouble = explainTrouble({ own, other, answered, relayOnly: this.#relayOnly });
+    this.close();
+  }
+
+  async #sendDescription(
+    role: 'offer' | 'answer',
+    sdp: Bytes,
+    offer: Bytes | undefined,
+  ): Promise<void> {
+    const { pool, self, remote, connection } = this.parties;
+    const unsigned = {
+      type: 'description' as const,
+      pool,
+      from: self,
+      to: remote,
+      connection,
+      role,
+      sdp,
+      time: this.#host.platform.clock.nowMs(),
+      ...(offer === undefined ? {} : { offer }),
+    };
+    const signed = await signDescription(unsigned, (message) => this.#host.sign(message));
+    await this.#host.sendSignal(signed);
+  }
+
+  /** Accepts the channels that the initiator created. */
+  #acceptChannel(channel: Channel, listen: (events: ChannelEvents) => void): void {
+    if (channel.label === 'control' && this.#control.outlet === undefined) {
+      this.#control.outlet = channel;
+      this.level = commonLevel(Number(channel.protocol));
+      listen(this.#control.events());
+    } else if (channel.label === 'bulk' && this.#bulk.outlet === undefined) {
+      this.#bulk.outlet = channel;
+      listen(this.#bulk.events());
+    } else if (channel.label === PROBE_LABEL && this.#probe.attach(channel)) {
+      listen(this.#probe.events());
+    } else {
+      channel.close();
+    }
+  }
+
+  #controlEvents(): ChannelEvents {
+    return {
+      // The side that began learns the level from the other's hello, and answers it.
+      onOpen: () => {
+        if (!this.parties.initiator) this.#helloSent = this.#sendHello(this.level);
+      },
+      onMessage: (frame) => this.#receive(frame),
+      onClose: () => this.close(),
+      onDrained: () => this.#handlers?.onControlDrained(),
+    };
+  }
+
+  #bulkEvents(): ChannelEvents {
+    return {
+      onOpen: () => {
+        this.bulkOpen = true;
+        if (this.#handlers) this.#onReady(this.#handlers);
+      },
+      onMessage: (frame) => {
+        this.#handlers?.onBulk(frame);
+        freeBuffer(frame);
+      },
+      onClose: () => this.close(),
+      onDrained: () => this.#handlers?.onBulkDrained(),
+    };
+  }
+
+  async #sendHello(version: number): Promise<void> {
+    const poolHead = this.#host.poolHead(this.level);
+    const binding = bindingOf(this.parties, this.#negotiation, 'self', poolHead);
+    if (binding === undefined) {
+      this.close();
+      return;
+    }
+    const sig = await this.#host.sign(bindingSignInput(binding));
+    this.send({ type: 'hello', version, device: this.parties.self, sig, poolHead });
+  }
+
+  #receive(bytes: Bytes): void {
+    if (this.closed) return;
+    const decoded = readChannelFrame(bytes);
+    if (!decoded.ok) {
+      if (decoded.code !== 'PROTOCOL_UNKNOWN_FRAME') this.close();
+      return;
+    }
+    const frame = decoded.value;
+    if (frame.type === 'hello') {
+      if (this.#isHelloReceived) {
+        this.close();
+        return;
+      }
+      this.#isHelloReceived = true;
+      if (this.parties.initiator) {
+        this.level = commonLevel(frame.version);
+        this.#helloSent = this.#sendHello(CHANNEL_VERSION);
+      }
+      void this.#verifyHello(frame);
+    } else if (!this.#isHelloReceived) {
+      this.close();
+    } else if (this.#handlers === undefined) {
+      if (this.#earlyFrames.length >= EARLY_FRAMES_MAX) this.close();
+      else this.#earlyFrames.push(frame);
+    } else {
+      this.#handleFrame(frame, this.#handlers);
+    }
+  }
+
+  #handleFrame(frame: ChannelFrame, handlers: PeerHandlers): void {
+    if (frame.type === 'ping') this.send({ type: 'pong', time: frame.time });
+    else if (frame.type === 'extra') this.extra?.onSignals(frame.signals);
+    else if (frame.type === 'pong') {
+      this.#pingsLost = 0;
+      const rtt = this.#host.platform.clock.nowMs() - frame.time;
+      if (rtt >= 0 && (this.#measureMoved || this.roundTripMs === undefined))
+        this.roundTripMs = rtt;
+    } else handlers.onFrame(frame);
+  }
+
+  async #verifyHello(hello: Extract<ChannelFrame, { type: 'hello' }>): Promise<void> {
+    const { crypto } = this.#host.platform;
+    const connection = this.#connection;
+    if (!(await isHelloValid(hello, this.parties, this.#negotiation, connection, crypto))) {
+      this.close();
+      return;
+    }
+    await this.#helloSent;
+    if (this.closed) return;
+    const handlers = this.#host.onAuthenticated(this, hello.poolHead);
+    this.#handlers = handlers;
+    if (knows(this, 'extraConnections')) this.extra = this.#createExtra(handlers);
+    for (const frame of this.#earlyFrames.splice(0)) this.#handleFrame(frame, handlers);
+    if (this.bulkOpen) this.#onReady(handlers);
+    this.#ping();
+  }
+
+  #createExtra(handlers: PeerHandlers): LazyExtra {
+    return new LazyExtra(this, {
+      ...{ ...this.#host, parties: this.parties, first: this.#connection, handlers },
+      channels: [this.#control, this.#bulk],
+      onMoved: (measure) => {
+        this.#measureMoved = measure;
+        this.#recovery.stop();
+      },
+      close: () => this.close(),
+    });
+  }
+
+  /** The other device is authenticated, and both channels are open. */
+  #onReady(handlers: PeerHandlers): void {
+    handlers.onBulkOpen();
+    if (this.#host.isBetweenPrograms) this.extra?.move();
+  }
+
+  #ping(): void {
+    if (this.closed) return;
+    if (this.#pingsLost >= PINGS_LOST_MAX) {
+      // Only ICE can tell a broken path from a device that does not answer.
+      if (this.#measureMoved === undefined) this.score.strike('neighbour');
+      this.close();
+      return;
+    }
+    this.#pingsLost++;
+    this.send({ type: 'ping', time: this.#host.platform.clock.nowMs() });
+    void this.measure().then(
+      (stats) => {
+        this.relayed = stats.relayed ?? this.relayed;
+        this.roundTripMs = stats.roundTripMs ?? this.roundTripMs;
+        const path = `${this.relayed} ${Math.round(this.roundTripMs ?? -1)}`;
+        if (path !== this.#reportedPath) this.#host.onPathChanged();
+        this.#reportedPath = path;
+      },
+      () => {},
+    );
+    this.#after(PEER_PING_MS, () => this.#ping());
+  }
+
+  #stateChanged(state: Parameters<PeerConnectionEvents['onState']>[0]): void {
+    if (this.closed || this.#measureMoved) return;
+    if (state === 'connected') this.#recovery.stop();
+    else if (state === 'closed') this.close();
+    else if (state !== 'disconnected' && state !== 'failed') return;
+    else if (this.#handlers !== undefined) this.#recovery.start(state);
+    else if (state === 'failed') this.#giveUp();
+  }
+
+  #after(delayMs: number, run: () => void): void {
+    const cancel = this.#host.platform.clock.after(delayMs, () => {
+      this.#timers.delete(cancel);
+      run();
+    });
+    this.#timers.add(cancel);
+  }
+}

@@ -1,0 +1,310 @@
+// Opens the WebRTC connection to one device in one pool, and tries again until it works. The device with the higher id sends the
+// first offer; the other one asks for it with `restart`. A new connection replaces an old one only after it is
+// authenticated, so that neither a forged nor a lost signal can end a working connection.
+
+import {
+  type Bytes,
+  equalBytes,
+  type Head,
+  type PeerSignal,
+  type Ref,
+  type SignedDescription,
+  toHex,
+} from '@rockpool/protocol';
+import { backoffMs } from '../../base/backoff.ts';
+import {
+  ANSWER_TIMEOUT_FIRST_MS,
+  CONNECT_RETRY_FIRST_MS,
+  CONNECT_RETRY_MAX_MS,
+  CONNECT_TIMEOUT_MS,
+  DIRECT_RETRY_MAX_MS,
+} from '../../limits.ts';
+import { type PathTrouble, trouble } from '../paths/path-trouble.ts';
+import { DeviceConnection } from './device-connection.ts';
+import type { MeshDevice, MeshHost, MeshSelf } from './mesh-host.ts';
+import type { MinuteLimit } from './minute-limit.ts';
+import type { PeerHandlers } from './peer.ts';
+import type { RecentIds } from './recent-ids.ts';
+import { relayTo, type Score } from './scores.ts';
+import { decodeSignal, sealSignal, signalInfo, verifyDescription } from './signal-proof.ts';
+import type { Route, SignalRoutes } from './signal-routes.ts';
+import { Suspects } from './suspects.ts';
+
+export interface DirectAttemptsHost {
+  readonly mesh: MeshHost;
+  readonly pool: Ref;
+  readonly self: MeshSelf;
+  readonly remote: MeshDevice;
+  readonly score: Score;
+  readonly routes: SignalRoutes;
+  readonly usedIds: RecentIds;
+  readonly offerLimit: MinuteLimit;
+  hasCircuit(): boolean;
+  onAuthenticated(connection: DeviceConnection, head: Head): PeerHandlers;
+  onChanged(): void;
+  /** The pause after a failure is over. */
+  onRetry(): void;
+}
+
+/** Minimum age of a connection attempt before it may be restarted. */
+const RESTART_AFTER_MS = 4_000;
+/** Unanswered `restart` signals before this is shown as a problem. */
+const UNANSWERED_RESTARTS_MAX = 3;
+const PROGRAM_KINDS: readonly MeshDevice['kind'][] = ['desktop', 'anchor'];
+
+export class DirectAttempts {
+  active: DeviceConnection | undefined;
+  pending: DeviceConnection | undefined;
+  /** Why the last attempt failed. */
+  trouble: PathTrouble | undefined;
+  /** An attempt has failed since the last connection. */
+  hasFailed = false;
+  readonly isInitiator: boolean;
+  readonly #host: DirectAttemptsHost;
+  readonly #suspects: Suspects;
+  readonly #movedMs: number[] = [];
+  #attempt = 0;
+  /** Attempts in a row without an answer, including the current one. */
+  #unanswered = 0;
+  /** The signals of an attempt take one way, and in order, because a candidate is useless before its description. */
+  #route: { readonly way: Route; readonly sinceMs: number } | undefined;
+  #sending: Promise<void> = Promise.resolve();
+  #cancelRetry: (() => void) | undefined;
+  #isClosed = false;
+
+  constructor(host: DirectAttemptsHost) {
+    this.#host = host;
+    this.#suspects = new Suspects(host.mesh.platform.clock, toHex(host.remote.device));
+    this.isInitiator = toHex(host.self.device) > toHex(host.remote.device);
+  }
+
+  /** Whether the current attempt's signals travel through members. */
+  get isIntroducedByPeer(): boolean {
+    return this.#route !== undefined && this.#route.way !== 'server';
+  }
+
+  /** Begins an attempt, unless there is a connection, an attempt or a pause. True if it did. */
+  connectIfIdle(): boolean {
+    if (this.active || this.pending || this.#cancelRetry) return false;
+    this.#connect();
+    return true;
+  }
+
+  /** Restarts ICE on a WebRTC connection, replaces a TLS connection, and retries a failed attempt at once. */
+  networkChanged(): void {
+    const before = this.active;
+    this.#route = undefined;
+    // What has cut the sockets on the old path says nothing about the new one.
+    this.#movedMs.length = 0;
+    before?.networkChanged();
+    this.#attempt = 0;
+    this.hasFailed = false;
+    this.#endPause();
+    // Signal through a server: while the other device thinks the old connection is open, it ignores a relayed `restart`.
+    if (before?.closed) this.#connect('server');
+  }
+
+  /** Gives a relayed connection the new relay credentials before the old ones expire. */
+  renewRelay(): void {
+    if (this.active?.relayed === true && !this.active.renew()) this.#connect();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#endPause();
+    this.pending?.close();
+    this.active?.close();
+  }
+
+  /** `back` is the way on which the signal came. */
+  async onSignal(body: Bytes, back: Route): Promise<void> {
+    const { pool, self, remote } = this.#host;
+    const plain = await self.open(body, signalInfo(pool[1], remote.device, self.device));
+    const signal = plain && decodeSignal(plain, pool[1]);
+    if (!signal?.ok || this.#isClosed) return;
+    const { value } = signal;
+    if (value.type === 'description') await this.#onDescription(value, back);
+    else if (value.type === 'restart') this.#onRestart(back);
+    else this.#withId(value.connection)?.onRemoteCandidate(value.candidate, value.mid);
+  }
+
+  #connect(way?: Route): void {
+    const { mesh, pool } = this.#host;
+    if (mesh.lacksRelay) this.trouble = trouble('noRelay');
+    if (mesh.paths() === undefined) return;
+    this.#begin(way);
+    if (this.isInitiator) {
+      this.#open(mesh.platform.random.bytes(16));
+      return;
+    }
+    void this.#send({ type: 'restart', pool: pool[1], connection: new Uint8Array(16) });
+    if (this.#attempt >= UNANSWERED_RESTARTS_MAX) this.trouble ??= trouble('noAnswer');
+    this.#retryLater();
+  }
+
+  /** Chooses the way of an attempt. That of a `restart` is taken unless a member has let the last attempt fail. */
+  #begin(back: Route | undefined): void {
+    const { routes, remote } = this.#host;
+    const last = this.#route?.way ?? 'server';
+    const isLastLost = this.#unanswered > 0;
+    if (isLastLost && last !== 'server' && last.first.device !== toHex(remote.device))
+      this.#suspects.add(last.first);
+    this.hasFailed ||= isLastLost;
+    const isTrusted = back === 'server' || !isLastLost || last === 'server';
+    this.#take((isTrusted ? back : undefined) ?? routes.choose(remote.device, this.#unanswered));
+    this.#unanswered++;
+  }
+
+  #take(way: Route): Route {
+    this.#route = { way, sinceMs: this.#nowMs() };
+    return way;
+  }
+
+  #open(connection: Bytes): DeviceConnection | undefined {
+    const { mesh, pool, self, remote, score } = this.#host;
+    const paths = mesh.paths();
+    if (paths === undefined || this.#isClosed) return undefined;
+    const before = this.pending;
+    const parties = {
+      pool: pool[1],
+      self: self.device,
+      remote: remote.device,
+      remoteUser: remote.user[1],
+      remotePoint: remote.sign,
+      connection,
+      initiator: this.isInitiator,
+    };
+    const host = {
+      platform: mesh.platform,
+      score,
+      isBetweenPrograms: mesh.platform.direct !== undefined && PROGRAM_KINDS.includes(remote.kind),
+      movedMs: this.#movedMs,
+      sign: (message: Bytes) => self.sign(message),
+      poolHead: (level: number) => mesh.poolHead(pool, level),
+      paths: () => mesh.paths(),
+      answerTimeoutMs: ANSWER_TIMEOUT_FIRST_MS * 2 ** Math.max(0, this.#unanswered - 1),
+      sendSignal: (signal: PeerSignal) => this.#send(signal),
+      onAuthenticated: (opened: DeviceConnection, head: Head) =>
+        this.#onAuthenticated(opened, head),
+      onClosed: (closed: DeviceConnection) => this.#onClosed(closed),
+      onPathChanged: () => this.#host.onChanged(),
+      onStalled: () => void (this.pending ?? this.#connect()),
+    };
+    try {
+      this.pending = new DeviceConnection(parties, host, paths);
+    } catch {
+      // Chromium allows 500 connections, and counts closed ones until it has collected them.
+      this.#retryLater();
+      return undefined;
+    }
+    before?.close();
+    return this.pending;
+  }
+
+  #onAuthenticated(connection: DeviceConnection, head: Head): PeerHandlers {
+    const before = this.active;
+    this.active = connection;
+    if (this.pending === connection) this.pending = undefined;
+    this.#attempt = 0;
+    this.#route = undefined;
+    this.trouble = undefined;
+    this.hasFailed = false;
+    this.#endPause();
+    before?.close();
+    return this.#host.onAuthenticated(connection, head);
+  }
+
+  #onClosed(connection: DeviceConnection): void {
+    this.#host.usedIds.add(connection.parties.connection);
+    if (this.pending === connection) {
+      this.pending = undefined;
+      this.trouble = connection.trouble ?? this.trouble;
+      this.hasFailed = this.active === undefined;
+    } else if (this.active === connection) {
+      this.active = undefined;
+      this.trouble = undefined;
+    } else return;
+    if (!this.active && !this.pending) this.#retryLater();
+    this.#host.onChanged();
+  }
+
+  #retryLater(): void {
+    if (this.#isClosed) return;
+    const maxMs = this.#host.hasCircuit() ? DIRECT_RETRY_MAX_MS : CONNECT_RETRY_MAX_MS;
+    const { clock, random } = this.#host.mesh.platform;
+    this.#endPause();
+    // The side that asks for an offer waits longer, so that the offer can arrive.
+    const waitMs =
+      backoffMs({ firstMs: CONNECT_RETRY_FIRST_MS, maxMs }, this.#attempt++, random) +
+      (this.isInitiator ? 0 : RESTART_AFTER_MS);
+    this.#cancelRetry = clock.after(waitMs, () => {
+      this.#cancelRetry = undefined;
+      this.#host.onRetry();
+    });
+  }
+
+  #endPause(): void {
+    this.#cancelRetry?.();
+    this.#cancelRetry = undefined;
+  }
+
+  #send(signal: PeerSignal): Promise<void> {
+    const { mesh, pool, self, remote, routes } = this.#host;
+    const step = async () => {
+      if (this.#isClosed) return;
+      const info = signalInfo(pool[1], self.device, remote.device);
+      const body = await sealSignal(mesh.platform.crypto, signal, remote.ecdh, info);
+      const held = this.#route;
+      const isCurrent = held && this.#nowMs() - held.sinceMs < CONNECT_TIMEOUT_MS;
+      const way = isCurrent ? held.way : this.#take(routes.choose(remote.device, 0));
+      await routes.send(way, remote.device, body);
+    };
+    this.#sending = this.#sending.then(step).catch(() => {});
+    return this.#sending;
+  }
+
+  async #onDescription(description: SignedDescription, back: Route): Promise<void> {
+    const { mesh, pool, self, remote, usedIds } = this.#host;
+    const verified = await verifyDescription(mesh.platform.crypto, description, {
+      pool: pool[1],
+      from: remote.device,
+      to: self.device,
+      point: remote.sign,
+      nowMs: this.#nowMs(),
+    });
+    if (!verified.ok) return;
+    const { connection: id, role } = description;
+    const mayOpen = () =>
+      role === 'offer' && !this.isInitiator && !usedIds.has(id) && this.#isOfferAllowed();
+    const connection = this.#withId(id) ?? (mayOpen() ? this.#open(id) : undefined);
+    if (connection === undefined) return;
+    this.#unanswered = 0;
+    this.#suspects.onAnswer(back === 'server' ? undefined : back.first.device);
+    if (role === 'offer') this.#take(back);
+    connection.onRemoteDescription(verified.value);
+  }
+
+  #onRestart(back: Route): void {
+    const isNew = (held?: DeviceConnection) =>
+      held !== undefined && this.#nowMs() - held.createdMs < RESTART_AFTER_MS;
+    // Nobody signs a `restart`, so the member who brought it may have made it up.
+    const role = relayTo(toHex(this.#host.remote.device));
+    if (back !== 'server' && (this.active !== undefined || back.first.score?.rests(role))) return;
+    if (!this.isInitiator || isNew(this.active) || isNew(this.pending)) return;
+    if (!this.#isOfferAllowed()) return;
+    this.#begin(back);
+    this.#open(this.#host.mesh.platform.random.bytes(16));
+  }
+
+  #withId(id: Bytes): DeviceConnection | undefined {
+    return [this.active, this.pending].find((it) => it && equalBytes(it.parties.connection, id));
+  }
+
+  #isOfferAllowed(): boolean {
+    return this.#host.offerLimit.allows(toHex(this.#host.remote.device));
+  }
+
+  #nowMs(): number {
+    return this.#host.mesh.platform.clock.nowMs();
+  }
+}

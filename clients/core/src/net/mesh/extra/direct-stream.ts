@@ -1,0 +1,113 @@
+// [EXT-4] One TLS socket between two devices, as a stream of frames. Both sign its exporter value before any other frame counts.
+
+import type { Bytes } from '@rockpool/protocol';
+import { directSignInput } from '@rockpool/protocol/extra';
+import type { DirectSocket } from '../../../base/ports.ts';
+import type { ExtraHost } from './extra-host.ts';
+import { STREAM_KIND, StreamReader, streamHeader } from './stream-frames.ts';
+
+const SIGNATURE_BYTES = 64;
+
+export type Role = 'client' | 'server';
+
+export interface StreamEvents {
+  onVerified?(): void;
+  /** `content` is valid only during the call. */
+  onFrame(kind: number, content: Bytes): void;
+  /** A part of a frame has come. */
+  onPart?(): void;
+  onDrained?(): void;
+  onClosed?(): void;
+}
+
+export type Stream = Omit<DirectStream, 'isVerified'>;
+
+export class DirectStream {
+  events: StreamEvents;
+  bytesSent = 0;
+  bytesReceived = 0;
+  readonly #host: ExtraHost;
+  readonly #socket: DirectSocket;
+  readonly #role: Role;
+  readonly #signed: Promise<void>;
+  /** The other device may send one frame while its signature is verified. Then it waits for the answer. */
+  #early: readonly [kind: number, content: Bytes] | undefined;
+  #state: 'new' | 'verifying' | 'verified' | 'closed' = 'new';
+
+  constructor(host: ExtraHost, socket: DirectSocket, role: Role, events: StreamEvents) {
+    this.#host = host;
+    this.#socket = socket;
+    this.#role = role;
+    this.events = events;
+    const reader = new StreamReader((kind, content) => this.#onFrame(kind, content));
+    socket.listen({
+      onData: (chunk) => {
+        this.bytesReceived += chunk.length;
+        if (this.#state === 'closed') return;
+        if (!reader.add(chunk)) this.close();
+        else if (reader.isWithinFrame) this.events.onPart?.();
+      },
+      onDrained: () => this.events.onDrained?.(),
+      onClose: () => this.close(),
+    });
+    this.#signed = this.#sign().catch(() => this.close());
+  }
+
+  get isVerified(): boolean {
+    return this.#state === 'verified';
+  }
+
+  get bufferedBytes(): number {
+    return this.#socket.bufferedBytes;
+  }
+
+  write(kind: number, content: Bytes): boolean {
+    if (this.#state === 'closed') return false;
+    const header = streamHeader(kind, content.length);
+    this.#socket.write(header);
+    this.#socket.write(content);
+    this.bytesSent += header.length + content.length;
+    return true;
+  }
+
+  close(): void {
+    if (this.#state === 'closed') return;
+    this.#state = 'closed';
+    this.#socket.close();
+    this.events.onClosed?.();
+  }
+
+  #signInput(from: Bytes, to: Bytes, role: Role): Bytes {
+    const { pool } = this.#host.parties;
+    return directSignInput({ exporter: this.#socket.exporter, from, to, pool, role });
+  }
+
+  async #sign(): Promise<void> {
+    const { self, remote } = this.#host.parties;
+    const signature = await this.#host.sign(this.#signInput(self, remote, this.#role));
+    this.write(STREAM_KIND.signature, signature);
+  }
+
+  async #verify(signature: Bytes): Promise<void> {
+    const { platform, parties } = this.#host;
+    const role = this.#role === 'client' ? 'server' : 'client';
+    const input = this.#signInput(parties.remote, parties.self, role);
+    const isValid = await platform.crypto.verifyP256(parties.remotePoint, input, signature);
+    await this.#signed;
+    if (!isValid || this.#state === 'closed') return this.close();
+    this.#state = 'verified';
+    this.events.onVerified?.();
+    if (this.#early !== undefined) this.#onFrame(...this.#early);
+    this.#early = undefined;
+  }
+
+  #onFrame(kind: number, content: Bytes): void {
+    const isSignature = kind === STREAM_KIND.signature && content.length === SIGNATURE_BYTES;
+    if (this.#state === 'verified') this.events.onFrame(kind, content);
+    else if (this.#state === 'new' && isSignature) {
+      this.#state = 'verifying';
+      this.#verify(content.slice()).catch(() => this.close());
+    } else if (this.#state === 'verifying' && !this.#early) this.#early = [kind, content.slice()];
+    else this.close();
+  }
+}

@@ -1,0 +1,91 @@
+// The open channels of a parallel connection. It carries requests for blocks and their answers, and nothing else. It closes
+// itself when it is silent or idle.
+
+import { type Bytes, type ChannelFrame, encodeCbor, readChannelFrame } from '@rockpool/protocol';
+import type { Channel, Clock } from '../../../base/ports.ts';
+import { CONTROL_BUFFER_MAX_BYTES } from '../../../limits.ts';
+import type { FileConnection, PeerHandlers } from '../peer.ts';
+import { EXTRA_IDLE_MS, EXTRA_PING_MS, EXTRA_SILENCE_MS } from './limits.ts';
+
+export interface Transport {
+  readonly control: Channel;
+  readonly bulk: Channel;
+  close(): void;
+}
+
+const FILE_FRAMES: ReadonlySet<ChannelFrame['type']> = new Set(['request', 'proof', 'cancel']);
+
+export class ExtraConnection implements FileConnection {
+  bulkOpen = true;
+  readonly #clock: Clock;
+  readonly #transport: Transport;
+  readonly #handlers: PeerHandlers;
+  /** Both count timer periods, not the clock, so that a process that was suspended closes nothing. */
+  #silentMs = 0;
+  #idleMs = 0;
+  #cancelPing = () => {};
+
+  constructor(clock: Clock, transport: Transport, handlers: PeerHandlers) {
+    this.#clock = clock;
+    this.#transport = transport;
+    this.#handlers = handlers;
+    this.#ping();
+  }
+
+  get bulkBufferedBytes(): number {
+    return this.#transport.bulk.bufferedBytes;
+  }
+
+  send(frame: ChannelFrame): boolean {
+    // The other device asks, and does not read the answers.
+    if (this.#transport.control.bufferedBytes > CONTROL_BUFFER_MAX_BYTES) this.close();
+    return this.bulkOpen && this.#transport.control.send(encodeCbor(frame));
+  }
+
+  sendBulk(frame: Bytes): boolean {
+    this.#idleMs = 0;
+    return this.bulkOpen && this.#transport.bulk.send(frame);
+  }
+
+  onControl(bytes: Bytes): void {
+    if (!this.bulkOpen) return;
+    this.#silentMs = 0;
+    const frame = readChannelFrame(bytes);
+    if (!frame.ok) {
+      if (frame.code !== 'PROTOCOL_UNKNOWN_FRAME') this.close();
+    } else if (FILE_FRAMES.has(frame.value.type)) {
+      this.#idleMs = 0;
+      this.#handlers.onFrame(frame.value, this);
+    }
+  }
+
+  onBulk(frame: Bytes): void {
+    if (!this.bulkOpen) return;
+    this.#silentMs = 0;
+    this.#idleMs = 0;
+    this.#handlers.onBulk(frame);
+  }
+
+  onDrained(): void {
+    if (this.bulkOpen) this.#handlers.onBulkDrained();
+  }
+
+  close(): void {
+    if (!this.bulkOpen) return;
+    this.bulkOpen = false;
+    this.#cancelPing();
+    this.#transport.close();
+    // Not within a call of `send`, whose caller is in the middle of a request.
+    void Promise.resolve().then(() => this.#handlers.onExtraClosed(this));
+  }
+
+  #ping(): void {
+    this.#cancelPing = this.#clock.after(EXTRA_PING_MS, () => {
+      this.#silentMs += EXTRA_PING_MS;
+      this.#idleMs += EXTRA_PING_MS;
+      if (this.#silentMs >= EXTRA_SILENCE_MS || this.#idleMs >= EXTRA_IDLE_MS) this.close();
+      else this.#ping();
+    });
+    this.send({ type: 'ping', time: 0 });
+  }
+}

@@ -1,0 +1,109 @@
+// Decides which extra connections to one device are opened and used. A browser loads it with the first large transfer.
+
+import type { Bytes } from '@rockpool/protocol';
+import { readExtraSignal } from '@rockpool/protocol/extra';
+import type { PathMeasurement } from '../../../base/network/measurement.ts';
+import type { FileConnection, Peer } from '../peer.ts';
+import type { Direct } from './direct.ts';
+import type { ExtraHost, ExtraParts } from './extra-host.ts';
+import {
+  EXTRA_RETRY_MS,
+  EXTRA_SIGNALS_MAX,
+  LONG_ROUND_TRIP_MS,
+  MOVE_PAUSE_MAX_MS,
+} from './limits.ts';
+import { Parallel } from './parallel.ts';
+import { signalSender } from './signal-sender.ts';
+
+export async function loadExtraConnections(
+  peer: Peer,
+  parts: ExtraParts,
+): Promise<ExtraConnections> {
+  const host: ExtraHost = { ...parts, sendSignal: signalSender(parts.platform.clock, peer) };
+  const port = parts.isBetweenPrograms ? parts.platform.direct : undefined;
+  const direct = port && new (await import('./direct.ts')).Direct(host, port);
+  return new ExtraConnections(peer, host, direct);
+}
+
+export class ExtraConnections {
+  readonly #peer: Peer;
+  readonly #host: ExtraHost;
+  readonly #direct: Direct | undefined;
+  readonly #parallel: Parallel;
+  #attemptMs = Number.NEGATIVE_INFINITY;
+  /** The shortest one seen: a transfer fills queues, which makes a short path seem long. */
+  #roundTripMs = Number.POSITIVE_INFINITY;
+  #steps: Promise<void> = Promise.resolve();
+  #stepsWaiting = 0;
+  #isClosed = false;
+  #cancelMove = () => {};
+
+  constructor(peer: Peer, host: ExtraHost, direct: Direct | undefined) {
+    this.#peer = peer;
+    this.#host = host;
+    this.#direct = direct;
+    this.#parallel = new Parallel(host);
+  }
+
+  /** The connections on which blocks should be requested now. */
+  get preferred(): readonly FileConnection[] {
+    return this.#direct?.hasMoved ? [this.#peer] : [this.#peer, ...this.#parallel.connections];
+  }
+
+  /** Tries to move the first connection to TLS, and again after growing pauses. */
+  move(pauseMs = EXTRA_RETRY_MS): void {
+    if (this.#isClosed || this.#direct?.hasMoved) return;
+    const again = () => this.move(Math.min(4 * pauseMs, MOVE_PAUSE_MAX_MS));
+    this.#cancelMove = this.#host.platform.clock.after(pauseMs, again);
+    this.#ifAllowed((path) => this.#direct?.open(path));
+  }
+
+  /** Many blocks are to be fetched. May be called for each of them. */
+  open(): void {
+    const nowMs = this.#host.platform.clock.nowMs();
+    const isRecent = Math.abs(nowMs - this.#attemptMs) < EXTRA_RETRY_MS;
+    if (isRecent || this.#direct?.hasMoved) return;
+    this.#attemptMs = nowMs;
+    this.#ifAllowed((path) => {
+      this.#direct?.open(path);
+      const isLong = this.#roundTripMs >= LONG_ROUND_TRIP_MS;
+      if (isLong && Number.isFinite(this.#roundTripMs)) this.#parallel.open();
+    });
+  }
+
+  onSignal(body: Bytes): void {
+    const signal = readExtraSignal(body);
+    if (!signal.ok) return;
+    const { value } = signal;
+    this.#ifAllowed((path) => {
+      if (value.type === 'direct') this.#direct?.onSignal(value, path);
+      else this.#parallel.onSignal(value);
+    });
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#cancelMove();
+    this.#direct?.close();
+    this.#parallel.close();
+  }
+
+  /** [EXT-2] Runs the steps in order, unless this device hides its address, or the first connection is relayed or has moved. */
+  #ifAllowed(step: (path: PathMeasurement) => void): void {
+    if (this.#stepsWaiting >= EXTRA_SIGNALS_MAX) return;
+    this.#stepsWaiting++;
+    const run = async () => {
+      this.#stepsWaiting--;
+      const path = await this.#host.first.stats();
+      for (const ms of [path.roundTripMs, this.#peer.roundTripMs]) {
+        // A platform reports 0 before it has measured.
+        if (ms) this.#roundTripMs = Math.min(this.#roundTripMs, ms);
+      }
+      const isAllowed = path.relayed === false && this.#host.paths()?.relayOnly === false;
+      const isOpen = !this.#isClosed && this.#peer.bulkOpen;
+      if (isAllowed && isOpen && !this.#direct?.hasMoved) step(path);
+    };
+    // The first connection carries the transfer if the platform refuses a step.
+    this.#steps = this.#steps.then(run).catch(() => {});
+  }
+}

@@ -1,0 +1,33 @@
+// What the extra connections need from the first connection of two devices.
+
+import type { Bytes } from '@rockpool/protocol';
+import type { ExtraSignal } from '@rockpool/protocol/extra';
+import type { PathMeasurement } from '../../../base/network/measurement.ts';
+import type { IcePaths, PeerConnection, Platform } from '../../../base/ports.ts';
+import type { ConnectionParties } from '../hello.ts';
+import type { MovableChannel } from '../movable-channel.ts';
+import type { PeerHandlers } from '../peer.ts';
+
+export interface ExtraParts {
+  readonly platform: Platform;
+  readonly parties: ConnectionParties;
+  readonly first: Pick<PeerConnection, 'remoteAddress' | 'stats' | 'close'>;
+  /** Its control and bulk channel. */
+  readonly channels: readonly MovableChannel[];
+  readonly isBetweenPrograms: boolean;
+  /** When the newest connections with this device moved to TLS. The list outlives them. */
+  readonly movedMs: number[];
+  readonly handlers: PeerHandlers;
+  sign(message: Bytes): Promise<Bytes>;
+  paths(): IcePaths | undefined;
+  /** Nothing more will come over WebRTC. `measure` takes the place of its statistics. */
+  onMoved(measure: () => PathMeasurement): void;
+  /** Asks for a new connection, which replaces this one if it opens. */
+  onStalled(): void;
+  /** Ends the whole connection. */
+  close(): void;
+}
+
+export interface ExtraHost extends ExtraParts {
+  sendSignal(signal: ExtraSignal): void;
+}

@@ -1,0 +1,209 @@
+// [EXT-9] Moves the control and bulk channels of a connection to two TLS sockets, without losing a frame or changing their
+// order. Each side ends its data channel with a mark, and holds later frames until the other side has read that mark.
+
+import { type Bytes, CHANNEL_FRAME_BYTES_MAX } from '@rockpool/protocol';
+import type { PathMeasurement } from '../../../base/network/measurement.ts';
+import type { MovableChannel, Outlet } from '../movable-channel.ts';
+import type { Stream } from './direct-stream.ts';
+import type { ExtraHost } from './extra-host.ts';
+import { StallWatch } from './stall-watch.ts';
+import { STREAM_KIND } from './stream-frames.ts';
+
+/** No valid frame is one byte long. A device that expects no mark takes it for a bad frame, and closes. */
+const END_MARK = Uint8Array.of(0xff);
+const READY = Uint8Array.of(0);
+/** A mark may wait behind blocks. */
+const MOVE_TIMEOUT_MS = 60_000;
+/** When the other side closes, the last control frames may come later than the end of the bulk socket. */
+const LAST_FRAMES_MS = 500;
+
+type MoveHost = Pick<ExtraHost, 'channels' | 'onMoved' | 'onStalled' | 'close'> & {
+  readonly platform: Pick<ExtraHost['platform'], 'clock'>;
+  readonly first: Pick<ExtraHost['first'], 'close'>;
+};
+
+export class Move {
+  /** From now on the connection cannot stay with WebRTC. */
+  hasBegun = false;
+  readonly #host: MoveHost;
+  readonly #streams: readonly Stream[];
+  readonly #channels: readonly ChannelMove[];
+  readonly #onBegun: () => void;
+  readonly #path: PathMeasurement;
+  #isMoved = false;
+  #isClosed = false;
+  #cancelMoveTimeout = () => {};
+
+  /** `streams` are in the order of `host.channels`. `path` is what was measured of the WebRTC connection. */
+  constructor(
+    host: MoveHost,
+    streams: readonly Stream[],
+    path: PathMeasurement,
+    onBegun: () => void,
+  ) {
+    this.#host = host;
+    this.#streams = streams;
+    this.#path = path;
+    this.#onBegun = onBegun;
+    const events = {
+      onEnded: () => this.#onEnded(),
+      onReady: () => this.#closeDataChannelsIfDone(),
+      onClosed: (label: MovableChannel['label']) => {
+        if (label === 'bulk' && this.hasBegun && !this.#isClosed) this.#closeAfter(LAST_FRAMES_MS);
+        else this.close();
+      },
+    };
+    this.#channels = host.channels.flatMap((channel, at) => {
+      const stream = streams[at];
+      if (stream === undefined) return [];
+      // The control channel has the pings of the connection.
+      const isWatched = channel.label === 'bulk';
+      const watch = isWatched
+        ? new StallWatch(host.platform.clock, stream, host.onStalled)
+        : undefined;
+      return [new ChannelMove(channel, stream, watch, events)];
+    });
+  }
+
+  begin(): void {
+    if (this.hasBegun) return;
+    this.hasBegun = true;
+    this.#onBegun();
+    this.#cancelMoveTimeout = this.#closeAfter(MOVE_TIMEOUT_MS);
+    if (!this.#channels.every((channel) => channel.leave())) this.close();
+  }
+
+  close(): void {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    this.#cancelMoveTimeout();
+    for (const stream of this.#streams) stream.close();
+    if (this.hasBegun) this.#host.close();
+    else for (const channel of this.#host.channels) channel.listener = channel.handlers;
+  }
+
+  #closeAfter(delayMs: number): () => void {
+    return this.#host.platform.clock.after(delayMs, () => this.close());
+  }
+
+  #onEnded(): void {
+    this.begin();
+    if (this.#isMoved || !this.#channels.every(({ hasEnded }) => hasEnded)) return;
+    this.#isMoved = true;
+    this.#host.onMoved(() => this.#measure());
+    this.#closeDataChannelsIfDone();
+  }
+
+  #closeDataChannelsIfDone(): void {
+    const isDone = this.#isMoved && this.#channels.every(({ isReady }) => isReady);
+    if (!isDone) return;
+    this.#cancelMoveTimeout();
+    this.#host.first.close();
+  }
+
+  #measure(): PathMeasurement {
+    let { bytesSent = 0, bytesReceived = 0, roundTripMs: _, ...path } = this.#path;
+    for (const stream of this.#streams) {
+      bytesSent += stream.bytesSent;
+      bytesReceived += stream.bytesReceived;
+    }
+    return { ...path, bytesSent, bytesReceived };
+  }
+}
+
+interface ChannelMoveEvents {
+  onEnded(): void;
+  onReady(): void;
+  onClosed(label: MovableChannel['label']): void;
+}
+
+class ChannelMove implements Outlet {
+  /** The other side's mark has come. */
+  hasEnded = false;
+  /** The other side has read this side's mark. */
+  isReady = false;
+  readonly #channel: MovableChannel;
+  readonly #stream: Stream;
+  readonly #watch: StallWatch | undefined;
+  readonly #events: ChannelMoveEvents;
+  readonly #held: Bytes[] = [];
+  #heldBytes = 0;
+
+  constructor(
+    channel: MovableChannel,
+    stream: Stream,
+    watch: StallWatch | undefined,
+    events: ChannelMoveEvents,
+  ) {
+    this.#watch = watch;
+    this.#channel = channel;
+    this.#stream = stream;
+    this.#events = events;
+    const { handlers } = channel;
+    channel.listener = {
+      ...handlers,
+      onMessage: (frame) => this.#onDataChannelFrame(frame),
+      onClose: () => void (this.hasEnded || handlers.onClose()),
+    };
+    stream.events = {
+      onFrame: (kind, content) => this.#onStreamFrame(kind, content),
+      onPart: () => watch?.onPart(),
+      onDrained: () => handlers.onDrained(),
+      onClosed: () => {
+        watch?.stop();
+        events.onClosed(channel.label);
+      },
+    };
+  }
+
+  get bufferedBytes(): number {
+    return this.#heldBytes + this.#stream.bufferedBytes;
+  }
+
+  send(frame: Bytes): boolean {
+    // A data channel refuses such a frame too. On a socket it would end the connection.
+    if (frame.length > CHANNEL_FRAME_BYTES_MAX) return false;
+    if (this.isReady) {
+      this.#watch?.onSent();
+      return this.#stream.write(STREAM_KIND.frame, frame);
+    }
+    this.#held.push(new Uint8Array(frame));
+    this.#heldBytes += frame.length;
+    return true;
+  }
+
+  /** False if the data channel has not taken the mark. */
+  leave(): boolean {
+    const isSent = this.#channel.send(END_MARK);
+    this.#channel.outlet = this;
+    return isSent;
+  }
+
+  #onDataChannelFrame(frame: Bytes): void {
+    if (this.hasEnded) return;
+    if (frame.length !== 1 || frame[0] !== END_MARK[0]) {
+      this.#channel.handlers.onMessage(frame);
+      return;
+    }
+    this.hasEnded = true;
+    this.#stream.write(STREAM_KIND.ready, READY);
+    this.#events.onEnded();
+  }
+
+  #onStreamFrame(kind: number, content: Bytes): void {
+    const { handlers, outlet, label } = this.#channel;
+    if (kind === STREAM_KIND.frame && this.hasEnded) {
+      this.#watch?.onReceived();
+      // Decoded control frames may keep parts of their bytes.
+      handlers.onMessage(label === 'control' ? content.slice() : content);
+    } else if (kind === STREAM_KIND.count && this.isReady) {
+      this.#watch?.onCount(content);
+    } else if (kind === STREAM_KIND.ready && outlet === this && !this.isReady) {
+      this.isReady = true;
+      this.#heldBytes = 0;
+      for (const frame of this.#held.splice(0)) this.send(frame);
+      this.#events.onReady();
+      handlers.onDrained();
+    } else this.#stream.close();
+  }
+}

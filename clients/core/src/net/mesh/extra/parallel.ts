@@ -1,0 +1,75 @@
+// [EXT-6] Further WebRTC connections to one device. The channels of one connection share a congestion window, which a lost
+// packet halves and each round trip grows by one packet. So on a long path with loss, each connection adds its own rate.
+
+import type { ExtraSignal } from '@rockpool/protocol/extra';
+import type { PeerConnectionPort } from '../../../base/ports.ts';
+import type { ExtraConnection } from './extra-connection.ts';
+import type { ExtraHost } from './extra-host.ts';
+import {
+  EXTRA_OPEN_TIMEOUT_MS,
+  PARALLEL_CONNECTIONS_MAX,
+  PARALLEL_CONNECTIONS_TOTAL_MAX,
+} from './limits.ts';
+import { ParallelConnection } from './parallel-connection.ts';
+
+/** The number of such connections of each device. Tests run many devices in one process. */
+const totals = new WeakMap<PeerConnectionPort, number>();
+
+export class Parallel {
+  readonly #host: ExtraHost;
+  readonly #connections = new Map<number, ParallelConnection>();
+  #nextNumber = 0;
+  /** When the newest connections were created. */
+  #createdMs: number[] = [];
+
+  constructor(host: ExtraHost) {
+    this.#host = host;
+  }
+
+  get connections(): readonly ExtraConnection[] {
+    return [...this.#connections.values()].flatMap(({ usable }) => usable ?? []);
+  }
+
+  /** Opens those that are missing. Only the device that began offers, so that offers never cross. */
+  open(): void {
+    if (this.#connections.size >= PARALLEL_CONNECTIONS_MAX) return;
+    if (!this.#host.parties.initiator) this.#host.sendSignal({ type: 'more' });
+    else for (let i = 0; i < PARALLEL_CONNECTIONS_MAX; i++) this.#create(this.#nextNumber);
+  }
+
+  onSignal(signal: Exclude<ExtraSignal, { type: 'direct' }>): void {
+    const { initiator } = this.#host.parties;
+    if (signal.type === 'more') {
+      if (initiator) this.open();
+      return;
+    }
+    const isOffer = signal.type === 'description' && signal.role === 'offer';
+    if (isOffer && !initiator && signal.number >= this.#nextNumber) this.#create(signal.number);
+    this.#connections.get(signal.number)?.onSignal(signal);
+  }
+
+  close(): void {
+    for (const connection of [...this.#connections.values()]) connection.close();
+  }
+
+  #create(number: number): void {
+    const { peers, clock } = this.#host.platform;
+    const paths = this.#host.paths();
+    const nowMs = clock.nowMs();
+    this.#createdMs = this.#createdMs.filter((ms) => Math.abs(nowMs - ms) < EXTRA_OPEN_TIMEOUT_MS);
+    const count = Math.max(this.#connections.size, this.#createdMs.length);
+    const total = totals.get(peers) ?? 0;
+    if (count >= PARALLEL_CONNECTIONS_MAX || total >= PARALLEL_CONNECTIONS_TOTAL_MAX) return;
+    if (paths === undefined || paths.relayOnly) return;
+    this.#nextNumber = number + 1;
+    this.#createdMs.push(nowMs);
+    const onClosed = () => {
+      this.#connections.delete(number);
+      totals.set(peers, (totals.get(peers) ?? 1) - 1);
+    };
+    // A relay has few allocations, and those are for devices that have no other path.
+    const direct = { ...paths, turn: undefined };
+    this.#connections.set(number, new ParallelConnection(this.#host, number, direct, onClosed));
+    totals.set(peers, total + 1);
+  }
+}

@@ -1,0 +1,23 @@
+// Sends signals in few frames. During a transfer each control frame waits for a frame of a block, which on a slow path
+// takes half a second.
+
+import { type Bytes, encodeCbor } from '@rockpool/protocol';
+import type { ExtraSignal } from '@rockpool/protocol/extra';
+import type { Clock } from '../../../base/ports.ts';
+import type { Peer } from '../peer.ts';
+import { SIGNAL_BATCH_BYTES, SIGNAL_BATCH_MAX, SIGNAL_BATCH_MS } from './limits.ts';
+
+export function signalSender(clock: Clock, peer: Peer): (signal: ExtraSignal) => void {
+  const waiting: Bytes[] = [];
+  const flush = () => {
+    if (waiting.length > 0) peer.send({ type: 'extra', signals: waiting.splice(0) });
+  };
+  return (signal) => {
+    waiting.push(encodeCbor(signal));
+    const bytes = waiting.reduce((sum, { length }) => sum + length, 0);
+    const isFull = waiting.length >= SIGNAL_BATCH_MAX || bytes >= SIGNAL_BATCH_BYTES;
+    // A direct connection needs only one signal from each side.
+    if (isFull || signal.type === 'direct') flush();
+    else if (waiting.length === 1) clock.after(SIGNAL_BATCH_MS, flush);
+  };
+}

@@ -1,0 +1,75 @@
+// [EXT-10] Notices a socket that has stopped in the middle of a transfer. TCP would try again for minutes, with growing pauses.
+// A socket without traffic costs no timer.
+
+import type { Bytes } from '@rockpool/protocol';
+import type { Clock } from '../../../base/ports.ts';
+import type { Stream } from './direct-stream.ts';
+import { EXTRA_PING_MS, EXTRA_SILENCE_MS } from './limits.ts';
+import { STREAM_KIND } from './stream-frames.ts';
+
+const COUNT_MODULUS = 2 ** 16;
+/** About as long as the control channel may be silent. */
+const GIVE_UP_MS = 5 * EXTRA_SILENCE_MS;
+
+export class StallWatch {
+  readonly #clock: Clock;
+  readonly #stream: Stream;
+  readonly #onStalled: () => void;
+  readonly #frames = { sent: 0, confirmed: 0, received: 0 };
+  #isCountDue = false;
+  /** Counts timer periods, not the clock, so that a process that was suspended reports nothing. */
+  #silentMs = 0;
+  #cancelTimer: (() => void) | undefined;
+
+  constructor(clock: Clock, stream: Stream, onStalled: () => void) {
+    this.#clock = clock;
+    this.#stream = stream;
+    this.#onStalled = onStalled;
+  }
+
+  onSent(): void {
+    this.#frames.sent = (this.#frames.sent + 1) % COUNT_MODULUS;
+    this.#checkLater();
+  }
+
+  onReceived(): void {
+    this.#frames.received = (this.#frames.received + 1) % COUNT_MODULUS;
+    this.onPart();
+  }
+
+  /** On a slow path one frame takes many seconds, in which the sender must hear something. */
+  onPart(): void {
+    this.#isCountDue = true;
+    this.#checkLater();
+  }
+
+  onCount([high = 0, low = 0]: Bytes): void {
+    this.#frames.confirmed = (high << 8) | low;
+  }
+
+  stop(): void {
+    this.#cancelTimer?.();
+    this.#cancelTimer = () => {};
+  }
+
+  #checkLater(): void {
+    const { bytesReceived } = this.#stream;
+    this.#cancelTimer ??= this.#clock.after(EXTRA_PING_MS, () => {
+      this.#cancelTimer = undefined;
+      this.#check(bytesReceived);
+    });
+  }
+
+  #check(bytesBefore: number): void {
+    const { sent, confirmed, received } = this.#frames;
+    const count = Uint8Array.of(received >> 8, received);
+    if (this.#isCountDue) this.#stream.write(STREAM_KIND.count, count);
+    this.#isCountDue = false;
+    const isWaiting = sent !== confirmed;
+    const isSilent = isWaiting && this.#stream.bytesReceived === bytesBefore;
+    this.#silentMs = isSilent ? this.#silentMs + EXTRA_PING_MS : 0;
+    if (isWaiting) this.#checkLater();
+    if (this.#silentMs >= GIVE_UP_MS) this.#stream.close();
+    else if (isSilent && this.#silentMs % EXTRA_SILENCE_MS === 0) this.#onStalled();
+  }
+}

@@ -1,0 +1,58 @@
+// The first frame of each side. It proves which device owns the connection, and tells which level both know.
+
+import {
+  type Binding,
+  type Bytes,
+  bindingSignInput,
+  type ChannelFrame,
+  equalBytes,
+  type Head,
+  LEVEL,
+} from '@rockpool/protocol';
+import type { CryptoPort, PeerConnection } from '../../base/ports.ts';
+import type { Negotiation } from './negotiation.ts';
+
+type Hello = Extract<ChannelFrame, { type: 'hello' }>;
+
+export interface ConnectionParties {
+  readonly pool: Bytes;
+  readonly self: Bytes;
+  readonly remote: Bytes;
+  readonly remoteUser: Bytes;
+  readonly remotePoint: Bytes;
+  readonly connection: Bytes;
+  readonly initiator: boolean;
+}
+
+/** What the device `from` signs; undefined before both descriptions are known. */
+export function bindingOf(
+  { pool, self, remote, connection }: ConnectionParties,
+  { offerHash: offer, answerHash: answer }: Negotiation,
+  from: 'self' | 'remote',
+  poolHead: Head,
+): Binding | undefined {
+  if (offer === undefined || answer === undefined) return undefined;
+  const [sender, receiver] = from === 'self' ? [self, remote] : [remote, self];
+  return { pool, from: sender, to: receiver, connection, offer, answer, poolHead };
+}
+
+/** [CLI-2] The other device must sign both descriptions over this channel. */
+export async function isHelloValid(
+  hello: Hello,
+  parties: ConnectionParties,
+  negotiation: Negotiation,
+  connection: Pick<PeerConnection, 'remoteFingerprint'>,
+  crypto: CryptoPort,
+): Promise<boolean> {
+  const binding = bindingOf(parties, negotiation, 'remote', hello.poolHead);
+  const isKnownVersion = hello.version >= 1 && hello.version <= LEVEL;
+  if (binding === undefined || !isKnownVersion) return false;
+  if (!equalBytes(hello.device, parties.remote)) return false;
+  const live = connection.remoteFingerprint();
+  if (live !== 'unavailable' && !isAnnounced(live, negotiation.remoteFingerprint)) return false;
+  return crypto.verifyP256(parties.remotePoint, bindingSignInput(binding), hello.sig);
+}
+
+function isAnnounced(live: Bytes, announced: Bytes | undefined): boolean {
+  return announced !== undefined && equalBytes(live, announced);
+}

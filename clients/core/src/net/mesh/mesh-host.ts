@@ -1,0 +1,54 @@
+// What the mesh needs: the devices of members, this device, and functions of the engine.
+
+import type { Bytes, Head, Ref } from '@rockpool/protocol';
+import type { IcePaths, Platform } from '../../base/ports.ts';
+import type { Peer, PeerHandlers } from './peer.ts';
+
+/** A device of a member, from verified chains. */
+export interface MeshDevice {
+  readonly user: Ref;
+  readonly device: Bytes;
+  readonly sign: Bytes;
+  readonly ecdh: Bytes;
+  readonly kind: Platform['deviceKind'];
+}
+
+export interface MeshSelf {
+  readonly device: Bytes;
+  sign(message: Bytes): Promise<Bytes>;
+  open(sealed: Bytes, info: Bytes): Promise<Bytes | undefined>;
+}
+
+export interface MeshHost {
+  readonly platform: Platform;
+  self(): MeshSelf | undefined;
+  /** Looks up a verified, unexpired device of a member by its id in hex. None in a pool that this device has left. */
+  device(pool: Ref, device: string): MeshDevice | undefined;
+  /** Devices (hex) to connect to although they are no neighbours, because only they have a whispered file, or for something live. */
+  awaitedDevices(pool: Ref): readonly string[];
+  /** The roots of files that the person has asked for in a pool, and that no connected device sends. */
+  stalledFiles(pool: Ref): readonly Bytes[];
+  /** Whether all devices of a pool may get the whole file from this one. */
+  servesFile(pool: Ref, root: Bytes): boolean;
+  /** Resolves when all chain links that nodes have sent so far are read. */
+  pendingChainReads(): Promise<void>;
+  /** Reads the chains again because an unknown device appeared. */
+  refreshChains(pool: Ref, user: Ref): Promise<void>;
+  /** The newest link of the pool's chain that a device of this level can verify. */
+  poolHead(pool: Ref, level: number): Head;
+  /** The servers that connections may use; undefined while no connection is allowed. */
+  paths(): IcePaths | undefined;
+  /** A relay is required and the servers have none. */
+  readonly lacksRelay: boolean;
+  readonly relayQuota: {
+    readonly mayRelay: boolean;
+    /** This device has passed on these bytes for others. */
+    add(bytes: number): void;
+  };
+  isServerOnline(): boolean;
+  /** Resolves when a node has accepted the signal or refused it. */
+  sendSignal(pool: Ref, to: Bytes, body: Bytes): Promise<void>;
+  onPeer(peer: Peer, head: Head): PeerHandlers;
+  /** Devices (hex) came online, went offline or have another path. */
+  onChanged(pool: Ref, devices: Iterable<string>): void;
+}

@@ -1,0 +1,157 @@
+// The connections of this device, in all its pools. Each pool has a mesh of its own; they share limits, scores and the relay.
+
+import { type Bytes, type Ref, type ServerFrame, toHex } from '@rockpool/protocol';
+import {
+  ALWAYS_ON_CONNECTIONS_MAX,
+  BROUGHT_PER_MINUTE_MAX,
+  CONNECTIONS_MAX,
+  OFFERS_PER_MINUTE_MAX,
+  PASSED_PER_MINUTE_MAX,
+} from '../../limits.ts';
+import type { Relaying } from '../../view/pool.ts';
+import { Relay } from './circuits/relay.ts';
+import type { DeviceConnection } from './device-connection.ts';
+import type { MeshHost } from './mesh-host.ts';
+import { MinuteLimit } from './minute-limit.ts';
+import type { OnlineDevice } from './online-devices.ts';
+import { type MeshParts, PoolMesh } from './pool-mesh.ts';
+import { RecentIds } from './recent-ids.ts';
+import { Scores } from './scores.ts';
+import { SignalQueues } from './signal-queues.ts';
+import type { DevicePath, Target } from './target.ts';
+
+type SignalFrame = Extract<ServerFrame, { type: 'signal' }>;
+
+export class Mesh {
+  readonly #host: MeshHost;
+  readonly #parts: MeshParts;
+  /** By pool id in hex. */
+  readonly #pools = new Map<string, PoolMesh>();
+  #isStopped = false;
+
+  constructor(host: MeshHost) {
+    const { clock, deviceKind } = host.platform;
+    const max = deviceKind === 'anchor' ? ALWAYS_ON_CONNECTIONS_MAX : CONNECTIONS_MAX;
+    this.#host = host;
+    this.#parts = {
+      mesh: host,
+      scores: new Scores(clock, (device) => {
+        for (const pool of this.#pools.values()) pool.onRestChanged(device);
+      }),
+      relay: new Relay(host),
+      signals: new SignalQueues(),
+      usedIds: new RecentIds(),
+      offerLimit: new MinuteLimit(clock, OFFERS_PER_MINUTE_MAX),
+      passedLimit: new MinuteLimit(clock, PASSED_PER_MINUTE_MAX),
+      broughtLimit: new MinuteLimit(clock, BROUGHT_PER_MINUTE_MAX),
+      hasRoom: () => this.#targets().length < max,
+    };
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.restart();
+    this.#parts.scores.stop();
+  }
+
+  isOnline(pool: string, device: string): boolean {
+    return this.#pools.get(pool)?.online.has(device) ?? false;
+  }
+
+  isReachable(pool: string, device: string): boolean {
+    return this.#pools.get(pool)?.isReachable(device) ?? false;
+  }
+
+  path(pool: string, device: string): DevicePath {
+    return this.#pools.get(pool)?.path(device) ?? { path: 'offline' };
+  }
+
+  /** The list of all online devices of a pool, in one page or several. */
+  onOnlineList(pool: Ref, page: readonly OnlineDevice[], isMore = false): void {
+    const change = this.#meshOf(pool)?.online.addPage(page, isMore);
+    if (change !== undefined) this.onOnlineChanged(pool, change.up, change.down);
+  }
+
+  /** A new socket sends its lists from the first page. */
+  dropUnfinishedLists(): void {
+    for (const { online } of this.#pools.values()) online.dropPages();
+  }
+
+  /** Devices of a pool came online or went offline. */
+  onOnlineChanged(pool: Ref, up: readonly OnlineDevice[], down: readonly Bytes[]): void {
+    const mesh = this.#meshOf(pool);
+    if (mesh === undefined) return;
+    mesh.update(mesh.online.apply(up, down));
+    for (const [id, user] of mesh.online.unidentified()) void this.#readChainsOf(pool, user, id);
+  }
+
+  /** Opens and closes connections of a pool to match the verified devices. `devices` are in a chain that has grown. */
+  updateConnections(pool: Ref, devices: Iterable<string> = []): void {
+    this.#meshOf(pool)?.update(devices);
+  }
+
+  networkChanged(): void {
+    for (const pool of this.#pools.values()) pool.networkChanged();
+  }
+
+  /** All authenticated WebRTC connections. */
+  connections(): readonly DeviceConnection[] {
+    return this.#targets().flatMap(({ direct }) => direct.active ?? []);
+  }
+
+  relayedPairs(): Relaying['pairs'] {
+    return this.#parts.relay.pairs();
+  }
+
+  /** This device has begun or ceased to relay for others. */
+  onQuotaChanged(): void {
+    if (!this.#host.relayQuota.mayRelay) this.#parts.relay.endCircuits();
+    for (const pool of this.#pools.values()) pool.tellLinksSoon();
+  }
+
+  /** Gives relayed connections the new relay credentials before the old ones expire. */
+  renewRelays(): void {
+    for (const { direct } of this.#targets()) direct.renewRelay();
+  }
+
+  /** Reconnects to all devices, after the allowed paths changed. */
+  reconnectAll(): void {
+    for (const pool of this.#pools.values()) pool.closeAll();
+    for (const pool of this.#pools.values()) pool.update();
+  }
+
+  /** This device has other keys now: closes all connections, and waits for new lists of online devices. */
+  restart(): void {
+    for (const pool of this.#pools.values()) pool.stop();
+    this.#pools.clear();
+  }
+
+  /** Closes the connections of a pool in which this device is not online any more. */
+  leave(pool: Ref): void {
+    this.onOnlineList(pool, []);
+  }
+
+  onSignal({ pool, user, from, body }: SignalFrame): void {
+    const id = toHex(from);
+    this.#meshOf(pool)?.onSignal(id, body, 'server', async () => {
+      if (this.#host.device(pool, id) === undefined) await this.#readChainsOf(pool, user, id);
+    });
+  }
+
+  #meshOf(pool: Ref): PoolMesh | undefined {
+    const id = toHex(pool[1]);
+    const self = this.#pools.has(id) || this.#isStopped ? undefined : this.#host.self();
+    if (self !== undefined) this.#pools.set(id, new PoolMesh(this.#parts, pool, self));
+    return this.#pools.get(id);
+  }
+
+  #targets(): readonly Target[] {
+    return [...this.#pools.values()].flatMap(({ targets }) => [...targets.values()]);
+  }
+
+  /** Reads the chains again for a device that is in none so far. If a chain grows, the connections are updated. */
+  async #readChainsOf(pool: Ref, user: Ref, id: string): Promise<void> {
+    await this.#host.pendingChainReads();
+    if (this.#host.device(pool, id) === undefined) await this.#host.refreshChains(pool, user);
+  }
+}

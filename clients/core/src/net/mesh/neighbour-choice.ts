@@ -1,0 +1,126 @@
+// Chooses the devices of one pool with which this one wants to be connected. All ids are hex.
+
+import { FULL_MESH_DEVICES_MAX } from '../../limits.ts';
+import type { Links } from './links.ts';
+import type { MeshDevice } from './mesh-host.ts';
+import { NextReachable } from './next-reachable.ts';
+import type { OnlineDevices } from './online-devices.ts';
+import { type Role, relayTo } from './scores.ts';
+import { type Reach, Spares } from './spares.ts';
+import type { Target } from './target.ts';
+
+export interface NeighbourChoiceHost {
+  readonly self: string;
+  readonly online: OnlineDevices;
+  readonly links: Links;
+  readonly targets: ReadonlyMap<string, Target>;
+  /** A verified, unexpired device of a member. */
+  device(id: string): MeshDevice | undefined;
+  rests(id: string): boolean;
+  /** Whether it has lately had to rest in this role. */
+  hasRested(id: string, role: Role): boolean;
+}
+
+export class NeighbourChoice {
+  /** Those that the servers report, or that neighbours are connected with. A circuit replaces a missing path to them. */
+  neighbours: ReadonlySet<string> = new Set();
+  /** Devices that stand in for unreachable neighbours. They count only if they are reached directly. */
+  spares: ReadonlySet<string> = new Set();
+  readonly #host: NeighbourChoiceHost;
+  readonly #spares = new Spares();
+  readonly #next = new NextReachable();
+
+  constructor(host: NeighbourChoiceHost) {
+    this.#host = host;
+  }
+
+  get isLarge(): boolean {
+    return this.#host.online.identifiedCount > FULL_MESH_DEVICES_MAX;
+  }
+
+  has(id: string): boolean {
+    return this.neighbours.has(id) || this.spares.has(id);
+  }
+
+  /** [MESH-7] A neighbour that rests is left alone, unless this device would have no other. */
+  isAvoided(id: string): boolean {
+    const { targets, rests } = this.#host;
+    return rests(id) && [...targets.values()].some((it) => it.direct.active && !rests(it.id));
+  }
+
+  networkChanged(): void {
+    this.#spares.reset();
+    this.#next.reset();
+  }
+
+  update(): void {
+    const named = this.#host.online.neighbours((id) => this.#host.device(id) !== undefined);
+    const chosen = this.isLarge ? named : [...named, ...this.#unreported(named.length)];
+    this.neighbours = new Set(chosen.filter((id) => !this.isAvoided(id)));
+    const reachOf = (id: string) => this.#reachOf(id);
+    this.spares = new Set(
+      this.isLarge
+        ? [
+            ...this.#spares.choose(named, reachOf, () => this.#candidates()),
+            ...this.#nextReachable(),
+          ]
+        : [],
+    );
+  }
+
+  /** A device without any connection has no neighbours to be cut off with, and already tries all others. */
+  #nextReachable(): readonly string[] {
+    const { self, online, targets } = this.#host;
+    if (![...targets.values()].some(({ direct }) => direct.active)) return [];
+    return this.#next.choose(online.identified(), self, (id, next) => {
+      if (!this.#counts(id) || this.#host.hasRested(id, relayTo(next))) return 'failed';
+      if (targets.get(id)?.peer) return 'connected';
+      return this.#reachOf(id) === 'failed' ? 'failed' : 'trying';
+    });
+  }
+
+  /** [MESH-5] Devices that the servers do not report, but that this one or a neighbour is connected with. They fill the full mesh. */
+  #unreported(named: number): readonly string[] {
+    const { targets, links, online } = this.#host;
+    const connected = [...targets.values()].flatMap(({ id, peer }) => (peer ? [id] : []));
+    const all = [...new Set([...connected, ...links.heard()])];
+    const unreported = all.filter((id) => !online.has(id) && this.#isUsable(id));
+    return unreported.slice(0, Math.max(0, FULL_MESH_DEVICES_MAX - 1 - named));
+  }
+
+  #reachOf(id: string): Reach {
+    const { direct } = this.#host.targets.get(id) ?? {};
+    if (!this.#counts(id)) return 'failed';
+    if (direct?.active) return 'direct';
+    return direct?.hasFailed ? 'failed' : 'trying';
+  }
+
+  /**
+   * First come the devices that are connected already, always-on devices, and those that a neighbour has reached. Each
+   * device then begins with the ids after its own, so that not all try the same ones.
+   */
+  #candidates(): readonly string[] {
+    const { self, online, links, targets, device } = this.#host;
+    const heard = links.heard();
+    const ids = [...new Set([...online.identified(), ...heard])]
+      .filter((id) => this.#counts(id))
+      .sort();
+    const ranks = [
+      ids.filter((id) => targets.get(id)?.direct.active),
+      ids.filter((id) => device(id)?.kind === 'anchor'),
+      ids.filter((id) => heard.has(id)),
+      ids.filter((id) => id > self),
+      ids,
+    ];
+    return [...new Set(ranks.flat())];
+  }
+
+  /** A neighbour that sends no blocks stays, but must not be the only way to the others. */
+  #counts(id: string): boolean {
+    return this.#isUsable(id) && !this.#host.hasRested(id, 'source');
+  }
+
+  #isUsable(id: string): boolean {
+    return id !== this.#host.self && this.#host.device(id) !== undefined && !this.isAvoided(id);
+  }
+}

@@ -1,0 +1,57 @@
+// [MESH-9] A few devices that reach each other have enough neighbours, and may still be cut off from all others. So a device
+// that cannot reach the next id of the ring connects to the first one after it that it can. All ids are hex.
+
+import { countBefore } from '../../base/sorted-index.ts';
+import { SPARES_TRIED_QUICKLY } from '../../limits.ts';
+
+export type Contact = 'connected' | 'trying' | 'failed';
+
+const ATTEMPTS_MAX = 3;
+
+export class NextReachable {
+  #reached: string | undefined;
+  readonly #failed = new Set<string>();
+  #failures = 0;
+
+  /** `ring` is sorted and contains `self`. `contactOf` says `trying` for a device that was not tried yet. */
+  choose(
+    ring: readonly string[],
+    self: string,
+    contactOf: (device: string, nextId: string) => Contact,
+  ): readonly string[] {
+    const own = countBefore(ring, (id) => id < self);
+    const idAt = (step: number) => ring[(own + step) % ring.length] ?? '';
+    // The devices before it failed in a network that has changed since.
+    if (this.#reached !== undefined && contactOf(this.#reached, idAt(1)) !== 'connected')
+      this.reset();
+    const pace = this.#failures < SPARES_TRIED_QUICKLY ? ATTEMPTS_MAX : 1;
+    const tried: string[] = [];
+    for (let step = 1; step < ring.length && tried.length < pace; step++) {
+      const id = idAt(step);
+      const contact = contactOf(id, idAt(1));
+      // The next id is a neighbour, which is tried anyway.
+      if (step === 1 && contact !== 'failed') {
+        this.reset();
+        return [];
+      }
+      if (contact === 'connected') {
+        this.#reached = id;
+        return [...tried, id];
+      }
+      if (this.#failed.has(id)) continue;
+      if (contact === 'trying') tried.push(id);
+      else {
+        this.#failed.add(id);
+        this.#failures++;
+      }
+    }
+    if (tried.length === 0) this.#failed.clear();
+    return tried;
+  }
+
+  reset(): void {
+    this.#reached = undefined;
+    this.#failed.clear();
+    this.#failures = 0;
+  }
+}

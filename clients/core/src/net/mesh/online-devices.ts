@@ -1,0 +1,132 @@
+// The online devices of one pool, as reported by the servers. Devices in verified chains form the ring from
+// which neighbours are chosen; the others are unidentified until a chain lists them.
+
+import { type Bytes, fromHex, type Ref, toHex } from '@rockpool/protocol';
+import { OLDER_DEVICES_MAX, ONLINE_DEVICES_MAX } from '../../limits.ts';
+import { Ring } from './neighbours.ts';
+
+export interface OnlineDevice {
+  readonly user: Ref;
+  readonly device: Bytes;
+}
+
+interface OnlineChange {
+  readonly up: readonly OnlineDevice[];
+  readonly down: readonly Bytes[];
+}
+
+export class OnlineDevices {
+  readonly #self: string;
+  readonly #users = new Map<string, Ref>();
+  /** Always contains this device. */
+  readonly #ring = new Ring();
+  /**
+   * The ring without devices that run an older version. Those pass on only what they know, so the others need a mesh of their
+   * own.
+   */
+  readonly #currentRing = new Ring();
+  readonly #older = new Set<string>();
+  readonly #unidentified = new Set<string>();
+  /** Pages of a list that is not complete yet. */
+  #pages: Map<string, OnlineDevice> | undefined;
+
+  constructor(self: string) {
+    this.#self = self;
+    this.#ring.add(self);
+    this.#currentRing.add(self);
+  }
+
+  has(device: string): boolean {
+    return this.#users.has(device);
+  }
+
+  /** The number of devices in verified chains, with this one. */
+  get identifiedCount(): number {
+    return this.#ring.ids.length;
+  }
+
+  identified(): readonly string[] {
+    return this.#ring.ids;
+  }
+
+  /** Returns the changes once the last page is here; undefined before. */
+  addPage(page: readonly OnlineDevice[], isMore: boolean): OnlineChange | undefined {
+    const list = this.#pages ?? new Map<string, OnlineDevice>();
+    this.#pages = isMore ? list : undefined;
+    for (const present of page) {
+      if (list.size < ONLINE_DEVICES_MAX) list.set(toHex(present.device), present);
+    }
+    if (isMore) return undefined;
+    const gone = [...this.#users.keys()].filter((id) => !list.has(id));
+    const down = gone.flatMap((id) => fromHex(id) ?? []);
+    return { up: [...list.values()], down };
+  }
+
+  dropPages(): void {
+    this.#pages = undefined;
+  }
+
+  /** Returns the ids whose state changed. */
+  apply(up: readonly OnlineDevice[], down: readonly Bytes[]): readonly string[] {
+    const removed = down.map(toHex).filter((id) => this.#delete(id));
+    const added = up.flatMap(({ user, device }) => {
+      const id = toHex(device);
+      return this.#add(id, user) ? [id] : [];
+    });
+    return [...removed, ...added];
+  }
+
+  unidentified(): readonly (readonly [device: string, user: Ref])[] {
+    return [...this.#unidentified].flatMap((device) => {
+      const user = this.#users.get(device);
+      return user === undefined ? [] : [[device, user] as const];
+    });
+  }
+
+  /** Moves a device into the ring because a verified chain lists it. */
+  markIdentified(device: string): void {
+    if (!this.#unidentified.delete(device)) return;
+    this.#ring.add(device);
+    if (!this.#older.has(device)) this.#currentRing.add(device);
+  }
+
+  /** Each older neighbour leads to one more connection, so only some of them count. False if nothing changes. */
+  markOlder(device: string): boolean {
+    if (this.#older.has(device) || this.#older.size >= OLDER_DEVICES_MAX) return false;
+    this.#older.add(device);
+    this.#currentRing.delete(device);
+    return true;
+  }
+
+  /** Devices to connect to. Those that `isKnown` rejects become unidentified again. */
+  neighbours(isKnown: (device: string) => boolean): readonly string[] {
+    for (;;) {
+      const current = this.#older.size > 0 ? this.#currentRing.neighbours(this.#self) : [];
+      const found = [...new Set([...this.#ring.neighbours(this.#self), ...current])];
+      const unknown = found.filter((device) => !isKnown(device));
+      if (unknown.length === 0) return found;
+      for (const device of unknown) {
+        this.#removeFromRings(device);
+        this.#unidentified.add(device);
+      }
+    }
+  }
+
+  #add(device: string, user: Ref): boolean {
+    if (this.#users.has(device) || this.#users.size >= ONLINE_DEVICES_MAX) return false;
+    this.#users.set(device, user);
+    if (device !== this.#self) this.#unidentified.add(device);
+    return true;
+  }
+
+  #delete(device: string): boolean {
+    if (!this.#unidentified.delete(device) && device !== this.#self) this.#removeFromRings(device);
+    this.#older.delete(device);
+    return this.#users.delete(device);
+  }
+
+  #removeFromRings(device: string): void {
+    this.#ring.delete(device);
+    this.#currentRing.delete(device);
+  }
+}

@@ -1,0 +1,381 @@
+// The connections of one pool: opens those that are wanted, closes the others, and handles the frames by which devices carry
+// signals and circuits for each other.
+
+import {
+  type Bytes,
+  type ChannelFrame,
+  equalBytes,
+  fromHex,
+  type Head,
+  LINKS_MAX,
+  type Ref,
+  toHex,
+} from '@rockpool/protocol';
+import {
+  CIRCUIT_AFTER_LARGE_MS,
+  CIRCUIT_AFTER_MS,
+  LINKS_DELAY_MS,
+  STRIKES_MAX,
+  UNWANTED_CONNECTION_MS,
+} from '../../limits.ts';
+import { PoolCircuits } from './circuits/pool-circuits.ts';
+import type { Relay } from './circuits/relay.ts';
+import { DistantSources } from './distant-sources.ts';
+import { knows } from './levels.ts';
+import { Links } from './links.ts';
+import type { MeshHost, MeshSelf } from './mesh-host.ts';
+import type { MinuteLimit } from './minute-limit.ts';
+import { NeighbourChoice } from './neighbour-choice.ts';
+import { OnlineDevices } from './online-devices.ts';
+import type { Peer, PeerHandlers } from './peer.ts';
+import type { RecentIds } from './recent-ids.ts';
+import { relayTo, type Scores } from './scores.ts';
+import type { SignalQueues } from './signal-queues.ts';
+import { type Route, SignalRoutes } from './signal-routes.ts';
+import { type DevicePath, Target } from './target.ts';
+
+/** What the pools share. */
+export interface MeshParts {
+  readonly mesh: MeshHost;
+  readonly scores: Scores;
+  readonly relay: Relay;
+  readonly signals: SignalQueues;
+  readonly usedIds: RecentIds;
+  readonly offerLimit: MinuteLimit;
+  readonly passedLimit: MinuteLimit;
+  readonly broughtLimit: MinuteLimit;
+  /** Whether there may be one more connection. */
+  hasRoom(): boolean;
+}
+
+export class PoolMesh {
+  readonly online: OnlineDevices;
+  /** By device id in hex. */
+  readonly targets = new Map<string, Target>();
+  readonly #parts: MeshParts;
+  readonly #pool: Ref;
+  readonly #self: MeshSelf;
+  readonly #links = new Links();
+  readonly #choice: NeighbourChoice;
+  readonly #routes: SignalRoutes;
+  readonly #circuits: PoolCircuits;
+  readonly #sources: DistantSources;
+  /** The last `links` frame that each connection got, as a text. */
+  readonly #told = new WeakMap<Peer, string>();
+  #wanted: ReadonlySet<string> = new Set();
+  #cancelLinks: (() => void) | undefined;
+  #cancelUpdate: (() => void) | undefined;
+  #isStopped = false;
+
+  constructor(parts: MeshParts, pool: Ref, self: MeshSelf) {
+    const { mesh, scores } = parts;
+    const [id, links, targets] = [toHex(self.device), this.#links, this.targets];
+    const current = (peer?: Peer) => (peer && knows(peer, 'routing') ? peer : undefined);
+    this.#parts = parts;
+    this.#pool = pool;
+    this.#self = self;
+    this.online = new OnlineDevices(id);
+    this.#choice = new NeighbourChoice({
+      ...{ self: id, online: this.online, links, targets },
+      device: (other) => mesh.device(pool, other),
+      rests: (other) => scores.of(other).rests('neighbour'),
+      hasRested: (other, role) => scores.of(other).penalty(role) >= STRIKES_MAX,
+    });
+    this.#routes = new SignalRoutes({
+      ...{ self: self.device, links },
+      peerOf: (other) => current(targets.get(other)?.peer),
+      carriersTo: (other) => this.#carriersTo(other),
+      isChosen: (other) => this.#choice.has(other),
+      isServerOnline: () => mesh.isServerOnline(),
+      sendThroughServer: (to, body) => mesh.sendSignal(pool, to, body),
+      onSignal: (from, body, back) => this.onSignal(toHex(from), body, back),
+    });
+    this.#sources = new DistantSources({
+      ...{ platform: mesh.platform, self: self.device },
+      peers: () => this.#peers(),
+      mayRelay: (peer) => links.mayRelay(peer),
+      stalled: () => mesh.stalledFiles(pool),
+      serves: (root) => mesh.servesFile(pool, root),
+      onChanged: () => this.update(),
+    });
+    this.#circuits = new PoolCircuits({
+      ...{ ...parts, self: id },
+      directTo: (other) => current(targets.get(other)?.direct.active),
+      onOffer: (relay, offer) => {
+        const from = toHex(offer.from);
+        const target = relay.score?.rests(relayTo(from)) ? undefined : this.#target(from);
+        target?.circuit.onOffer(relay, offer);
+        return target !== undefined;
+      },
+    });
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#cancelLinks?.();
+    this.#cancelUpdate?.();
+    this.#sources.stop();
+    this.closeAll();
+  }
+
+  closeAll(): void {
+    for (const target of [...this.targets.values()]) this.#remove(target);
+  }
+
+  /** The servers do not report a device that has lost its socket, although its connections last. */
+  isReachable(device: string): boolean {
+    const isConnected = this.targets.get(device)?.peer !== undefined;
+    return isConnected || this.online.has(device) || this.#links.heard().has(device);
+  }
+
+  /** [MESH-3] A device that is no neighbour gets messages through those that are. */
+  path(device: string): DevicePath {
+    const isOnline = this.online.has(device);
+    const target = this.targets.get(device);
+    const isNeighbour = this.#choice.neighbours.has(device);
+    if (target !== undefined && (isNeighbour || target.peer)) return target.path(isOnline);
+    return { path: isOnline ? 'indirect' : 'offline' };
+  }
+
+  /** Opens and closes connections. `devices` (hex) came online, went offline or are in a chain that has grown. */
+  update(devices: Iterable<string> = []): void {
+    if (this.#isStopped) return;
+    const { mesh } = this.#parts;
+    const [pool, choice] = [this.#pool, this.#choice];
+    const isKnown = (id: string) => mesh.device(pool, id) !== undefined;
+    const changed = new Set(devices);
+    for (const id of changed) if (isKnown(id)) this.online.markIdentified(id);
+    const before = choice.neighbours;
+    choice.update();
+    for (const id of [...before, ...choice.neighbours])
+      if (before.has(id) !== choice.neighbours.has(id)) changed.add(id);
+    // A removed device may still be listed as online, and have a file that this one waits for.
+    const awaited = mesh.awaitedDevices(pool).filter((id) => this.online.has(id) && isKnown(id));
+    this.#sources.setAsking(choice.isLarge);
+    const needed = new Set([
+      ...choice.neighbours,
+      ...awaited,
+      ...this.#sources.wanted().filter(isKnown),
+    ]);
+    const wanted = new Set([...needed, ...choice.spares]);
+    this.#wanted = wanted;
+    for (const target of [...this.targets.values()]) {
+      const { id } = target;
+      if (wanted.has(id)) target.neededMs = mesh.platform.clock.nowMs();
+      else if (isKnown(id) && !choice.isAvoided(id) && this.#isKept(target))
+        target.wantCircuit(undefined);
+      else {
+        this.#remove(target);
+        changed.add(id);
+      }
+    }
+    const delayMs = choice.isLarge ? CIRCUIT_AFTER_LARGE_MS : CIRCUIT_AFTER_MS;
+    for (const id of wanted) {
+      const target = this.#target(id);
+      if (target?.direct.connectIfIdle()) changed.add(id);
+      target?.wantCircuit(needed.has(id) ? delayMs : undefined);
+    }
+    // Unwanted connections expire, and may leave room for wanted ones.
+    const isSettled =
+      this.targets.size === wanted.size && [...wanted].every((id) => this.targets.has(id));
+    // Spares are given up once the neighbours are reached.
+    if (!isSettled || choice.spares.size > 0) this.#updateLater();
+    this.tellLinksSoon();
+    mesh.onChanged(pool, changed);
+  }
+
+  /** After a network change, open connections look for new paths, and failed ones are retried at once. */
+  networkChanged(): void {
+    this.#choice.networkChanged();
+    for (const target of [...this.targets.values()]) target.direct.networkChanged();
+    this.update();
+  }
+
+  onRestChanged(device: string): void {
+    const target = this.targets.get(device);
+    if (target === undefined && !this.online.has(device)) return;
+    this.update([device]);
+    target?.onRestEnded();
+    this.#offerCircuits();
+  }
+
+  /** `back` is the way on which the signal came; `before` runs first, in the order of this sender's signals. */
+  onSignal(from: string, body: Bytes, back: Route, before?: () => Promise<void>): void {
+    this.#parts.signals.add(`${toHex(this.#pool[1])}/${from}`, async () => {
+      await before?.();
+      const target = this.#target(from);
+      await target?.direct.onSignal(body, back);
+      if (target !== undefined) this.#removeIfIdle(target);
+    });
+  }
+
+  /** Each neighbour gets the list, so a device with more of them combines more changes. */
+  tellLinksSoon(): void {
+    if (this.#isStopped || this.#cancelLinks || this.#peers().length === 0) return;
+    this.#cancelLinks = this.#parts.mesh.platform.clock.after(
+      LINKS_DELAY_MS * this.targets.size,
+      () => {
+        this.#cancelLinks = undefined;
+        this.#tellLinks();
+      },
+    );
+  }
+
+  /** [MESH-1] Other connections are left out: one that fetches a whispered file would show who got the whisper. */
+  #tellLinks(): void {
+    const peers = this.#peers();
+    const isListed = (peer: Peer) =>
+      peer.through === undefined && (this.#choice.has(peer.device) || this.#links.isWantedBy(peer));
+    const ids = peers
+      .filter(isListed)
+      .map(({ device }) => device)
+      .slice(0, LINKS_MAX);
+    const devices = ids.flatMap((id) => fromHex(id) ?? []);
+    const relays = this.#parts.mesh.relayQuota.mayRelay ? 1 : 0;
+    const list = ids.join();
+    for (const peer of peers) {
+      const wants = this.#choice.has(peer.device) ? 1 : 0;
+      const told = `${relays}${wants}${list}`;
+      if (this.#told.get(peer) !== told) peer.send({ type: 'links', devices, relays, wants });
+      this.#told.set(peer, told);
+    }
+  }
+
+  /** The connections that can route. */
+  #peers(): readonly Peer[] {
+    return [...this.targets.values()].flatMap(({ peer }) =>
+      peer && knows(peer, 'routing') ? [peer] : [],
+    );
+  }
+
+  /** [MESH-6] Whether a connection or attempt stays although this device does not want it. */
+  #isKept(target: Target): boolean {
+    const { id, peer, direct, circuit } = target;
+    const nowMs = this.#parts.mesh.platform.clock.nowMs();
+    if (peer === undefined) {
+      const isThere = this.online.has(id) || direct.isIntroducedByPeer;
+      return circuit.isOpening || (direct.pending !== undefined && isThere);
+    }
+    // Older versions choose neighbours differently, and do not say which.
+    if (!knows(peer, 'routing') || this.#links.isWantedBy(peer)) target.neededMs = nowMs;
+    return nowMs - target.neededMs < UNWANTED_CONNECTION_MS;
+  }
+
+  #updateLater(): void {
+    if (this.#isStopped) return;
+    this.#cancelUpdate ??= this.#parts.mesh.platform.clock.after(UNWANTED_CONNECTION_MS / 2, () => {
+      this.#cancelUpdate = undefined;
+      this.update();
+    });
+  }
+
+  #carriersTo(device: string): readonly Peer[] {
+    const kindOf = (id: string) => this.#parts.mesh.device(this.#pool, id)?.kind ?? 'browser';
+    return this.#links.carriersTo(device, kindOf);
+  }
+
+  #target(id: string): Target | undefined {
+    const held = this.targets.get(id);
+    if (held !== undefined || this.#isStopped) return held;
+    const { mesh, scores, hasRoom } = this.#parts;
+    const remote = id === toHex(this.#self.device) ? undefined : mesh.device(this.#pool, id);
+    if (remote === undefined || !hasRoom() || this.#choice.isAvoided(id)) return undefined;
+    const target: Target = new Target({
+      ...{ ...this.#parts, pool: this.#pool, self: this.#self, remote, score: scores.of(id) },
+      ...{ routes: this.#routes, circuits: this.#circuits },
+      relays: () => this.#carriersTo(id).filter((peer) => this.#links.mayRelay(peer)),
+      onPeer: (peer, head) => this.#onPeer(target, peer, head),
+      onChanged: () => this.#onChanged(target),
+      onRetry: () => this.update(),
+    });
+    this.targets.set(id, target);
+    return target;
+  }
+
+  #remove(target: Target): void {
+    this.targets.delete(target.id);
+    target.close();
+  }
+
+  /** A signal or an offer that began nothing must not take the place of a connection. */
+  #removeIfIdle(target: Target): void {
+    const { id, peer, direct, circuit } = target;
+    if (this.#wanted.has(id) || this.targets.get(id) !== target) return;
+    if (peer || direct.pending || circuit.isOpening) this.#updateLater();
+    else this.#remove(target);
+  }
+
+  #onChanged(target: Target): void {
+    const { id, peer } = target;
+    this.#removeIfIdle(target);
+    if (peer !== undefined && !knows(peer, 'routing') && this.online.markOlder(id)) this.update();
+    this.#parts.mesh.onChanged(this.#pool, [id]);
+  }
+
+  #offerCircuits(): void {
+    for (const target of this.targets.values()) target.circuit.offerIfDue();
+  }
+
+  #onPeer(target: Target, peer: Peer, head: Head): PeerHandlers {
+    const { mesh, relay } = this.#parts;
+    const handlers = mesh.onPeer(peer, head);
+    if (!knows(peer, 'routing')) return handlers;
+    const markNeeded = () => {
+      target.neededMs = mesh.platform.clock.nowMs();
+    };
+    markNeeded();
+    this.tellLinksSoon();
+    return {
+      ...handlers,
+      onFrame: (frame, via) => {
+        if (frame.type === 'request' || frame.type === 'proof' || 'circuit' in frame) markNeeded();
+        if (!this.#onFrame(peer, frame)) handlers.onFrame(frame, via);
+      },
+      onBulk: (frame) => {
+        peer.bulkMovedMs = mesh.platform.clock.nowMs();
+        if (!this.#circuits.onBulk(peer, frame)) handlers.onBulk(frame);
+      },
+      onBulkOpen: () => {
+        this.#offerCircuits();
+        handlers.onBulkOpen();
+      },
+      // Circuits first: this device's own uploads would fill the channel again.
+      onBulkDrained: () => {
+        relay.onDrained(peer);
+        handlers.onBulkDrained();
+      },
+      onControlDrained: () => {
+        relay.onDrained(peer);
+        handlers.onControlDrained();
+      },
+      onClosed: () => {
+        this.#links.delete(peer);
+        this.#circuits.onPeerClosed(peer);
+        this.tellLinksSoon();
+        handlers.onClosed();
+      },
+    };
+  }
+
+  /** False if the frame is not for the mesh. */
+  #onFrame(peer: Peer, frame: ChannelFrame): boolean {
+    if (frame.type === 'signal' || frame.type === 'circuitOffer') {
+      const to = frame.type === 'signal' ? frame.ahead.at(-1) : frame.to;
+      const isBrought = to !== undefined && equalBytes(to, this.#self.device);
+      if (!this.#parts[isBrought ? 'broughtLimit' : 'passedLimit'].allows(peer.device)) return true;
+    }
+    if (frame.type === 'links') {
+      this.#links.set(peer, frame);
+      // In a large pool, what neighbours say changes no choice of neighbours.
+      if (this.#choice.isLarge) this.tellLinksSoon();
+      else this.update();
+      this.#offerCircuits();
+    } else if (frame.type === 'signal') this.#routes.onFrame(peer, frame);
+    else if (frame.type === 'locate') {
+      if (this.#parts.mesh.device(this.#pool, toHex(frame.from)))
+        this.#sources.onLocate(peer, frame);
+    } else if (!('circuit' in frame)) return false;
+    else if (peer.through === undefined) this.#circuits.onFrame(peer, frame);
+    return true;
+  }
+}

@@ -1,0 +1,117 @@
+// [MESH-7] Counts the promises that other devices have broken. A score comes only from what this device has seen itself,
+// and is never sent or stored.
+
+import type { Clock } from '../../base/ports.ts';
+import {
+  REST_FIRST_MS,
+  REST_MAX_MS,
+  RESTS_KEPT_MS,
+  SCORES_MAX,
+  STRIKE_PAUSE_MS,
+  STRIKES_KEPT_MS,
+  STRIKES_MAX,
+} from '../../limits.ts';
+
+/** A `source` sends blocks, a `neighbour` passes records on, a `forwarder` broadcasts, and a relay circuits and signals. */
+export type Role = 'source' | 'neighbour' | 'forwarder' | `relay to ${string}`;
+
+/** A relay has a score for each device (hex) behind it. That device can cause strikes too, and must not harm other pairs. */
+export const relayTo = (device: string): Role => `relay to ${device}`;
+
+export interface Score {
+  /** The device has broken a promise. */
+  strike(role: Role): void;
+  /** Recent strikes and rests: 0 for a device that has kept its promises. */
+  penalty(role: Role): number;
+  rests(role: Role): boolean;
+  /** The person wants another try. */
+  endRest(role: Role): void;
+}
+
+interface Tally {
+  strikesMs: readonly number[];
+  lastStrikeMs: number;
+  rests: number;
+  /** Set during a rest. */
+  cancelRest?: (() => void) | undefined;
+}
+
+export class Scores {
+  readonly #clock: Clock;
+  readonly #onRestChanged: (device: string) => void;
+  /** By `keyOf`. */
+  readonly #tallies = new Map<string, Tally>();
+
+  /** `onRestChanged` is called with a device (hex) soon after its rest has begun, and when it ends. */
+  constructor(clock: Clock, onRestChanged: (device: string) => void) {
+    this.#clock = clock;
+    this.#onRestChanged = onRestChanged;
+  }
+
+  of(device: string): Score {
+    return {
+      strike: (role) => this.#strike(device, role),
+      penalty: (role) => {
+        const tally = this.#tallies.get(keyOf(device, role));
+        if (tally === undefined) return 0;
+        this.#forgetOld(tally);
+        return tally.strikesMs.length + tally.rests * STRIKES_MAX;
+      },
+      rests: (role) => this.#tallies.get(keyOf(device, role))?.cancelRest !== undefined,
+      endRest: (role) => this.#endRest(device, role),
+    };
+  }
+
+  stop(): void {
+    for (const key of this.#tallies.keys()) this.#forget(key);
+  }
+
+  #strike(device: string, role: Role): void {
+    const nowMs = this.#clock.nowMs();
+    const tally = this.#tallyOf(device, role);
+    if (tally.cancelRest || Math.abs(nowMs - tally.lastStrikeMs) < STRIKE_PAUSE_MS) return;
+    this.#forgetOld(tally);
+    tally.lastStrikeMs = nowMs;
+    tally.strikesMs = [...tally.strikesMs, nowMs];
+    if (tally.strikesMs.length < STRIKES_MAX) return;
+    tally.strikesMs = [];
+    const restMs = Math.min(REST_MAX_MS, REST_FIRST_MS * 2 ** tally.rests++);
+    tally.cancelRest = this.#clock.after(restMs, () => this.#endRest(device, role));
+    // The caller may be in the middle of using the device's connection.
+    this.#clock.after(0, () => this.#onRestChanged(device));
+  }
+
+  #endRest(device: string, role: Role): void {
+    const tally = this.#tallies.get(keyOf(device, role));
+    if (tally?.cancelRest === undefined) return;
+    tally.cancelRest();
+    tally.cancelRest = undefined;
+    this.#onRestChanged(device);
+  }
+
+  #forgetOld(tally: Tally): void {
+    const nowMs = this.#clock.nowMs();
+    tally.strikesMs = tally.strikesMs.filter((ms) => nowMs - ms < STRIKES_KEPT_MS);
+    if (nowMs - tally.lastStrikeMs > RESTS_KEPT_MS) tally.rests = 0;
+  }
+
+  #tallyOf(device: string, role: Role): Tally {
+    const key = keyOf(device, role);
+    const tally = this.#tallies.get(key) ?? {
+      strikesMs: [],
+      lastStrikeMs: Number.NEGATIVE_INFINITY,
+      rests: 0,
+    };
+    this.#tallies.set(key, tally);
+    const [oldest = ''] = this.#tallies.keys();
+    if (this.#tallies.size > SCORES_MAX) this.#forget(oldest);
+    return tally;
+  }
+
+  #forget(key: string): void {
+    this.#tallies.get(key)?.cancelRest?.();
+    this.#tallies.delete(key);
+  }
+}
+
+const keyOf = (device: string, role: Role) => `${device} ${role}`;

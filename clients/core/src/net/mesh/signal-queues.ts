@@ -1,0 +1,24 @@
+// Handles the signals of each sender in order. The number of senders and of signals per sender is limited.
+
+import { SIGNAL_SENDERS_MAX, SIGNALS_QUEUED_MAX } from '../../limits.ts';
+
+export class SignalQueues {
+  readonly #queues = new Map<string, { length: number; tail: Promise<void> }>();
+
+  /** Drops the signal if a limit is reached. The sender retries. */
+  add(sender: string, handle: () => Promise<void>): void {
+    const held = this.#queues.get(sender);
+    if (held === undefined && this.#queues.size >= SIGNAL_SENDERS_MAX) return;
+    const queue = held ?? { length: 0, tail: Promise.resolve() };
+    if (queue.length >= SIGNALS_QUEUED_MAX) return;
+    queue.length++;
+    this.#queues.set(sender, queue);
+    queue.tail = queue.tail
+      .then(handle)
+      .catch(() => {})
+      .finally(() => {
+        queue.length--;
+        if (queue.length === 0) this.#queues.delete(sender);
+      });
+  }
+}

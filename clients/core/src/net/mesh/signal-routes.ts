@@ -1,0 +1,86 @@
+// [MESH-4] Chooses the way of a pool's signals, through members or through the servers, and passes on those of others.
+
+import { type Bytes, type ChannelFrame, SIGNAL_HOPS_MAX, toHex } from '@rockpool/protocol';
+import { RELAY_BUFFER_HIGH_BYTES } from '../../limits.ts';
+import type { Links } from './links.ts';
+import type { Peer } from './peer.ts';
+
+type SignalFrame = Extract<ChannelFrame, { type: 'signal' }>;
+
+/** Through a connected device. `ahead` ends with the recipient; devices find their own way where it has gaps. */
+export interface PeerRoute {
+  readonly first: Peer;
+  readonly ahead: readonly Bytes[];
+}
+
+export type Route = 'server' | PeerRoute;
+
+export interface SignalRoutesHost {
+  readonly self: Bytes;
+  readonly links: Links;
+  /** The connection with a device (hex) of level 2. */
+  peerOf(device: string): Peer | undefined;
+  /** The neighbours that are connected with a device (hex), the best first. */
+  carriersTo(device: string): readonly Peer[];
+  /** Whether this device has chosen the other (hex) as a neighbour. */
+  isChosen(device: string): boolean;
+  isServerOnline(): boolean;
+  sendThroughServer(to: Bytes, body: Bytes): Promise<void>;
+  /** `back` is the way on which the signal came, reversed. */
+  onSignal(from: Bytes, body: Bytes, back: PeerRoute): void;
+}
+
+export class SignalRoutes {
+  readonly #host: SignalRoutesHost;
+
+  constructor(host: SignalRoutesHost) {
+    this.#host = host;
+  }
+
+  /** `unanswered` counts the attempts that got no answer in a row. They take turns among the possible ways. */
+  choose(to: Bytes, unanswered: number): Route {
+    const { links, self } = this.#host;
+    const id = toHex(to);
+    const peer = this.#host.peerOf(id);
+    const isOnline = this.#host.isServerOnline();
+    // The direct connection itself needs signals only when its path is broken, and the others may then be broken too.
+    if (isOnline && peer !== undefined && peer.through === undefined) return 'server';
+    if (isOnline && unanswered % 2 === 1) return 'server';
+    if (peer?.through !== undefined) return { first: peer, ahead: [to] };
+    // No member must learn who fetches a whispered file.
+    if (isOnline && !this.#host.isChosen(id)) return 'server';
+    const carriers = this.#host.carriersTo(id);
+    const turn = isOnline ? Math.floor(unanswered / 2) : unanswered;
+    const carrier = carriers[turn % carriers.length];
+    // Only the servers know a way for certain to a device that no neighbour has named.
+    const first = carrier ?? (isOnline ? undefined : links.towards(id, [toHex(self), id]));
+    return first === undefined ? 'server' : { first, ahead: [to] };
+  }
+
+  async send(route: Route, to: Bytes, body: Bytes): Promise<void> {
+    const passed = [this.#host.self];
+    if (
+      route !== 'server' &&
+      route.first.send({ type: 'signal', passed, ahead: route.ahead, body })
+    )
+      return;
+    await this.#host.sendThroughServer(to, body);
+  }
+
+  onFrame(from: Peer, { passed, ahead, body }: SignalFrame): void {
+    const { self, links } = this.#host;
+    const passedIds = passed.map(toHex);
+    const own = toHex(self);
+    if (passedIds.at(-1) !== from.device || passedIds.includes(own)) return;
+    const rest = ahead.slice(ahead.map(toHex).lastIndexOf(own) + 1);
+    const [origin] = passed;
+    const [next, to] = [rest[0], rest.at(-1)].map((id) => id && toHex(id));
+    if (next === undefined || to === undefined) {
+      if (origin) this.#host.onSignal(origin, body, { first: from, ahead: passed.toReversed() });
+    } else if (passed.length < SIGNAL_HOPS_MAX) {
+      const hop = this.#host.peerOf(next) ?? links.towards(to, [...passedIds, own]);
+      if (hop === undefined || hop.controlBufferedBytes > RELAY_BUFFER_HIGH_BYTES) return;
+      hop.send({ type: 'signal', passed: [...passed, self], ahead: rest, body });
+    }
+  }
+}

@@ -1,0 +1,51 @@
+// [MESH-2] In a large pool, the neighbours that the skip graph names may all be unreachable. A device with too few direct
+// connections then tries other devices, and keeps those that it reaches. All ids are hex.
+
+import { DIRECT_NEIGHBOURS_MIN, SPARES_TRIED_QUICKLY } from '../../limits.ts';
+
+export type Reach = 'direct' | 'trying' | 'failed';
+
+/** Attempts at a time for each connection that is missing. */
+const ATTEMPTS_PER_MISSING = 2;
+
+export class Spares {
+  #chosen: readonly string[] = [];
+  readonly #failed = new Set<string>();
+  #failures = 0;
+
+  /** `reachOf` says `trying` for a device that was not tried yet. `candidates` are in the order in which to try them. */
+  choose(
+    neighbours: readonly string[],
+    reachOf: (device: string) => Reach,
+    candidates: () => readonly string[],
+  ): readonly string[] {
+    const promising = neighbours.filter((device) => reachOf(device) !== 'failed');
+    const needed = Math.max(0, DIRECT_NEIGHBOURS_MIN - promising.length);
+    const held = this.#chosen.filter((device) => !neighbours.includes(device));
+    const having = (reach: Reach) => held.filter((device) => reachOf(device) === reach);
+    for (const device of having('failed')) this.#failed.add(device);
+    this.#failures += having('failed').length;
+    const kept = having('direct').slice(0, needed);
+    if (kept.length === needed) this.reset();
+    const pace = this.#failures < SPARES_TRIED_QUICKLY ? Number.POSITIVE_INFINITY : 1;
+    const attempts = Math.min(pace, (needed - kept.length) * ATTEMPTS_PER_MISSING);
+    const tried = having('trying').slice(0, attempts);
+    const isNew = (device: string) => !neighbours.includes(device) && !held.includes(device);
+    const others = tried.length < attempts ? this.#untried(candidates().filter(isNew)) : [];
+    this.#chosen = [...kept, ...tried, ...others.slice(0, attempts - tried.length)];
+    return this.#chosen;
+  }
+
+  /** On another network, every device is worth an attempt again. */
+  reset(): void {
+    this.#failed.clear();
+    this.#failures = 0;
+  }
+
+  #untried(candidates: readonly string[]): readonly string[] {
+    const untried = candidates.filter((device) => !this.#failed.has(device));
+    if (untried.length > 0) return untried;
+    this.#failed.clear();
+    return candidates;
+  }
+}

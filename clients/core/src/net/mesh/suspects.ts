@@ -1,0 +1,36 @@
+// When a request through a relay gets no answer, either the relay or the device behind it has failed. The relay gets the strike
+// only if that device soon answers on another way.
+
+import type { Clock } from '../../base/ports.ts';
+import type { Peer } from './peer.ts';
+import { relayTo } from './scores.ts';
+
+const SUSPICION_MS = 30_000;
+
+export class Suspects {
+  readonly #clock: Clock;
+  readonly #device: string;
+  #suspects: readonly { readonly relay: Peer; readonly sinceMs: number }[] = [];
+
+  /** `device` (hex) is the one behind the relays. */
+  constructor(clock: Clock, device: string) {
+    this.#clock = clock;
+    this.#device = device;
+  }
+
+  add(relay: Peer): void {
+    const others = this.#recent().filter((held) => held.relay.device !== relay.device);
+    this.#suspects = [...others, { relay, sinceMs: this.#clock.nowMs() }];
+  }
+
+  /** The device has answered; `through` is the relay (hex) that has brought the answer, if any. */
+  onAnswer(through: string | undefined): void {
+    for (const { relay } of this.#recent())
+      if (relay.device !== through) relay.score?.strike(relayTo(this.#device));
+    this.#suspects = [];
+  }
+
+  #recent() {
+    return this.#suspects.filter(({ sinceMs }) => this.#clock.nowMs() - sinceMs < SUSPICION_MS);
+  }
+}

@@ -1,0 +1,106 @@
+// Another device in one pool, with which this one is or should be connected: directly, or else by a circuit.
+
+import { type Head, toHex } from '@rockpool/protocol';
+import type { DeviceView } from '../../view/client.ts';
+import { CircuitAttempts, type CircuitAttemptsHost } from './circuits/circuit-attempts.ts';
+import { DirectAttempts, type DirectAttemptsHost } from './direct-attempts.ts';
+import { knows } from './levels.ts';
+import type { Peer, PeerHandlers } from './peer.ts';
+
+export type DevicePath = Pick<
+  DeviceView,
+  'path' | 'throughDeviceId' | 'roundTripMs' | 'trouble' | 'isOlder'
+>;
+
+export interface TargetHost
+  extends Omit<DirectAttemptsHost, 'hasCircuit' | 'onAuthenticated'>,
+    Pick<CircuitAttemptsHost, 'circuits' | 'relays'> {
+  onPeer(peer: Peer, head: Head): PeerHandlers;
+}
+
+export class Target {
+  /** In hex. */
+  readonly id: string;
+  readonly direct: DirectAttempts;
+  readonly circuit: CircuitAttempts;
+  /** When either side last wanted the connection, or it carried a file or a circuit. */
+  neededMs: number;
+  readonly #host: TargetHost;
+  readonly #handlers = new WeakMap<Peer, PeerHandlers>();
+  #circuitDelayMs: number | undefined;
+
+  constructor(host: TargetHost) {
+    this.#host = host;
+    this.id = toHex(host.remote.device);
+    this.neededMs = host.mesh.platform.clock.nowMs();
+    const onChanged = () => this.#onChanged();
+    this.direct = new DirectAttempts({
+      ...host,
+      onChanged,
+      hasCircuit: () => this.circuit.active !== undefined,
+      onAuthenticated: (connection, head) => {
+        this.circuit.want(undefined);
+        this.circuit.replace();
+        return this.#onPeer(connection, head);
+      },
+    });
+    this.circuit = new CircuitAttempts({
+      ...host,
+      onChanged,
+      isInitiator: this.direct.isInitiator,
+      onOpen: (circuit, head) => this.#onPeer(circuit, head),
+    });
+  }
+
+  get peer(): Peer | undefined {
+    return this.direct.active ?? this.circuit.active;
+  }
+
+  /** `isOnline`: the servers report the device. */
+  path(isOnline: boolean): DevicePath {
+    const { peer, direct } = this;
+    if (peer !== undefined) {
+      const { roundTripMs, relayed, through } = peer;
+      return {
+        path: relayed || through !== undefined ? 'relayed' : 'direct',
+        ...(through === undefined ? {} : { throughDeviceId: through }),
+        ...(roundTripMs === undefined ? {} : { roundTripMs: Math.round(roundTripMs) }),
+        ...(knows(peer, 'secondLogs') ? {} : { isOlder: true }),
+      };
+    }
+    if (!isOnline) return { path: 'offline' };
+    return direct.trouble
+      ? { path: 'unreachable', trouble: direct.trouble }
+      : { path: 'connecting' };
+  }
+
+  /** A circuit is offered once there has been no direct connection for `delayMs`. Without it, none is. */
+  wantCircuit(delayMs: number | undefined): void {
+    this.#circuitDelayMs = delayMs;
+    this.circuit.want(this.direct.active === undefined ? delayMs : undefined);
+  }
+
+  /** Lets downloads ask the device again. */
+  onRestEnded(): void {
+    const { peer } = this;
+    if (peer?.bulkOpen) this.#handlers.get(peer)?.onBulkOpen();
+  }
+
+  close(): void {
+    this.#circuitDelayMs = undefined;
+    this.circuit.close();
+    this.direct.close();
+  }
+
+  #onPeer(peer: Peer, head: Head): PeerHandlers {
+    const handlers = this.#host.onPeer(peer, head);
+    this.#handlers.set(peer, handlers);
+    this.#onChanged();
+    return handlers;
+  }
+
+  #onChanged(): void {
+    this.wantCircuit(this.#circuitDelayMs);
+    this.#host.onChanged();
+  }
+}

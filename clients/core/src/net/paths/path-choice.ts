@@ -1,0 +1,86 @@
+// Decides which paths connections may use: any, or relays only if the person hides this device's address.
+// That setting belongs to the device and is not sent anywhere.
+
+import type { IcePaths, PeerConnectionPort, StorePort } from '../../base/ports.ts';
+import { loadDeviceSettings, saveDeviceSettings } from '../../base/store/device-settings.ts';
+import type { RowWriter } from '../../base/store/row-writer.ts';
+import { Relays, type RelaysHost } from './relays.ts';
+
+const NO_RELAY =
+  'This device hides its network address, and your server has no relay that it could use. So it cannot connect to any other device. Ask whoever runs the server for a relay (TURN), or stop hiding the address.';
+
+export interface PathChoiceHost extends Omit<RelaysHost, 'isUsable' | 'onRelays'> {
+  readonly peers: PeerConnectionPort;
+  readonly store: StorePort;
+  readonly writer: RowWriter;
+  stunUrls(): readonly string[];
+  /** Relayed connections need the new credentials. */
+  onCredentialsRenewed(): void;
+  /** The allowed paths changed, so connections must be opened again. */
+  onPathsChanged(): void;
+}
+
+export class PathChoice {
+  readonly #host: PathChoiceHost;
+  readonly #relays: Relays;
+  #hidesAddress = false;
+
+  constructor(host: PathChoiceHost) {
+    this.#host = host;
+    this.#relays = new Relays({
+      ...host,
+      nowMs: () => host.nowMs(),
+      ask: (frame) => host.ask(frame),
+      isUsable: (url) => host.peers.canRelay(url),
+      onRelays: (change) => {
+        if (change === 'renewed') host.onCredentialsRenewed();
+        else if (this.#hidesAddress) host.onPathsChanged();
+      },
+    });
+  }
+
+  async load(): Promise<void> {
+    this.#hidesAddress = (await loadDeviceSettings(this.#host.store)).hidesAddress;
+  }
+
+  stop(): void {
+    this.#relays.stop();
+  }
+
+  /**
+   * Resolves when the servers have answered or refused the request for relays, and the platform has tested
+   * its STUN servers.
+   */
+  async refresh(): Promise<void> {
+    const { stun } = this.current() ?? { stun: [] };
+    await Promise.all([this.#relays.refresh(), this.#host.peers.prepare?.(stun)]);
+  }
+
+  get hidesAddress(): boolean {
+    return this.#hidesAddress;
+  }
+
+  async hideAddress(hidesAddress: boolean): Promise<void> {
+    if (hidesAddress === this.#hidesAddress) return;
+    this.#hidesAddress = hidesAddress;
+    this.#host.onPathsChanged();
+    await saveDeviceSettings(this.#host.writer, { hidesAddress });
+  }
+
+  /** Undefined while no connection is allowed. */
+  current(): IcePaths | undefined {
+    const { turn } = this.#relays;
+    if (!this.#hidesAddress) return { stun: this.#host.stunUrls(), turn, relayOnly: false };
+    return turn === undefined ? undefined : { stun: [], turn, relayOnly: true };
+  }
+
+  /** The text for the person if no device can be reached. */
+  get cannotConnect(): string | undefined {
+    return this.lacksRelay ? NO_RELAY : undefined;
+  }
+
+  /** A relay is required and the servers have none. */
+  get lacksRelay(): boolean {
+    return this.#hidesAddress && this.#relays.isKnown && this.#relays.turn === undefined;
+  }
+}

@@ -1,0 +1,121 @@
+// [CIR-6] Decides whether this device relays for others: within a quota for each day, and neither on a metered network nor
+// on a low battery.
+
+import { decodeCbor, encodeCbor, map, oneOf, uint } from '@rockpool/protocol';
+import type { Platform } from '../../base/ports.ts';
+import { rowKeys } from '../../base/store/row-keys.ts';
+import type { RowWriter } from '../../base/store/row-writer.ts';
+import {
+  ALWAYS_ON_RELAY_BYTES_PER_DAY,
+  PHONE_RELAY_BYTES_PER_DAY,
+  RELAY_BYTES_PER_DAY,
+} from '../../limits.ts';
+import type { Relaying } from '../../view/pool.ts';
+
+const DAY_MS = 24 * 60 * 60_000;
+/** How often the count is stored, and how often a pause is checked: no event tells of a charged battery. */
+const CHECK_MS = 10_000;
+const ROW_BYTES_MAX = 256;
+/** `bytesPerDay` is missing until the person sets it. */
+const rowShape = map({ v: oneOf(1), day: uint(), usedBytes: uint() }, { bytesPerDay: uint() });
+
+const DEFAULT_BYTES_PER_DAY: Readonly<Record<Platform['deviceKind'], number>> = {
+  browser: RELAY_BYTES_PER_DAY,
+  desktop: RELAY_BYTES_PER_DAY,
+  phone: PHONE_RELAY_BYTES_PER_DAY,
+  anchor: ALWAYS_ON_RELAY_BYTES_PER_DAY,
+};
+
+export class RelayQuota {
+  readonly #platform: Platform;
+  readonly #writer: RowWriter;
+  readonly #onChanged: () => void;
+  #chosenBytes: number | undefined;
+  #day = 0;
+  #usedBytes = 0;
+  #isSaved = true;
+  #mayRelay = true;
+  #cancelCheck: (() => void) | undefined;
+
+  /** `onChanged` is called when `mayRelay` has changed. */
+  constructor(platform: Platform, writer: RowWriter, onChanged: () => void) {
+    this.#platform = platform;
+    this.#writer = writer;
+    this.#onChanged = onChanged;
+  }
+
+  async load(): Promise<void> {
+    const row = await this.#platform.store.get(rowKeys.relayQuota);
+    const decoded = row && decodeCbor(row, rowShape, ROW_BYTES_MAX);
+    if (decoded?.ok) {
+      this.#chosenBytes = decoded.value.bytesPerDay;
+      this.#day = decoded.value.day;
+      this.#usedBytes = decoded.value.usedBytes;
+    }
+    this.check();
+  }
+
+  stop(): void {
+    this.#cancelCheck?.();
+    this.#saveCount();
+  }
+
+  /** Whoever gets `false` is told when that changes. */
+  get mayRelay(): boolean {
+    this.check();
+    return this.#mayRelay;
+  }
+
+  view(): Omit<Relaying, 'pairs'> {
+    const { clock, network, deviceKind } = this.#platform;
+    const day = Math.floor(clock.nowMs() / DAY_MS);
+    if (day !== this.#day) [this.#day, this.#usedBytes] = [day, 0];
+    const bytesPerDay = this.#chosenBytes ?? DEFAULT_BYTES_PER_DAY[deviceKind];
+    const counts = { bytesPerDay, usedBytes: this.#usedBytes, resetMs: (day + 1) * DAY_MS };
+    if (bytesPerDay === 0) return { ...counts, pause: 'off' };
+    if (network.isMetered?.()) return { ...counts, pause: 'metered' };
+    if (network.isBatteryLow?.()) return { ...counts, pause: 'battery' };
+    return this.#usedBytes >= bytesPerDay ? { ...counts, pause: 'usedUp' } : counts;
+  }
+
+  /** False if the number is no whole number from 0 on. */
+  async set(bytesPerDay: number): Promise<boolean> {
+    if (!Number.isSafeInteger(bytesPerDay) || bytesPerDay < 0) return false;
+    await this.#save(bytesPerDay);
+    this.#chosenBytes = bytesPerDay;
+    this.check();
+    return true;
+  }
+
+  add(bytes: number): void {
+    this.#usedBytes += bytes;
+    this.#isSaved = false;
+    this.check();
+  }
+
+  /** To be called when the network may have changed. */
+  check(): void {
+    const { pause } = this.view();
+    const before = this.#mayRelay;
+    this.#mayRelay = pause === undefined;
+    if (!this.#isSaved || (pause !== undefined && pause !== 'off')) {
+      this.#cancelCheck ??= this.#platform.clock.after(CHECK_MS, () => {
+        this.#cancelCheck = undefined;
+        this.#saveCount();
+        this.check();
+      });
+    }
+    if (before !== this.#mayRelay) this.#onChanged();
+  }
+
+  /** A count that is lost only lets the device relay a little more. */
+  #saveCount(): void {
+    if (!this.#isSaved) this.#save(this.#chosenBytes).catch(() => {});
+  }
+
+  #save(bytesPerDay: number | undefined): Promise<void> {
+    this.#isSaved = true;
+    const row = { v: 1, day: this.#day, usedBytes: this.#usedBytes, bytesPerDay };
+    return this.#writer.put(rowKeys.relayQuota, encodeCbor(row));
+  }
+}

@@ -1,0 +1,77 @@
+// The cluster's TURN servers with their credentials. Requested after each authentication if missing or due,
+// and renewed by a timer long before they expire.
+
+import type { Result, ServerFrame } from '@rockpool/protocol';
+import type { Clock, TurnServer } from '../../base/ports.ts';
+import type { NodeRequest } from '../session/node-request.ts';
+
+/** Share of the remaining lifetime after which credentials are renewed. The rest leaves time for retries. */
+const RENEW_AFTER_SHARE = 0.75;
+const RETRY_MS = 60_000;
+
+export interface RelaysHost {
+  readonly clock: Clock;
+  /** The servers' time. */
+  nowMs(): number;
+  ask(frame: NodeRequest): Promise<Result<ServerFrame> | 'offline'>;
+  /** Whether this platform can use the TURN server with this URL. */
+  isUsable(url: string): boolean;
+  onRelays(change: 'first' | 'renewed'): void;
+}
+
+export class Relays {
+  readonly #host: RelaysHost;
+  #answer: { readonly turn: TurnServer | undefined; readonly renewAtMs: number } | undefined;
+  #asking: Promise<void> | undefined;
+  #cancelTimer: () => void = () => {};
+
+  constructor(host: RelaysHost) {
+    this.#host = host;
+  }
+
+  /** False until the servers have answered. */
+  get isKnown(): boolean {
+    return this.#answer !== undefined;
+  }
+
+  get turn(): TurnServer | undefined {
+    return this.#answer?.turn;
+  }
+
+  /** Requests the relays if they are missing or due. Resolves when that has succeeded or failed. */
+  refresh(): Promise<void> {
+    const found = this.#answer;
+    if (found?.turn !== undefined && this.#host.nowMs() < found.renewAtMs) return Promise.resolve();
+    this.#asking ??= this.#ask().finally(() => {
+      this.#asking = undefined;
+    });
+    return this.#asking;
+  }
+
+  stop(): void {
+    this.#cancelTimer();
+  }
+
+  async #ask(): Promise<void> {
+    const answer = await this.#host.ask({ type: 'relays' });
+    if (answer === 'offline' || !answer.ok || answer.value.type !== 'relays') {
+      this.#refreshAfter(RETRY_MS);
+      return;
+    }
+    const { urls: all, username, credential, expiry } = answer.value;
+    const urls = all.filter((url) => this.#host.isUsable(url));
+    const turn = urls.length === 0 ? undefined : { urls, username, credential };
+    const before = this.#answer;
+    const now = this.#host.nowMs();
+    const renewAtMs = expiry === undefined ? Infinity : now + (expiry - now) * RENEW_AFTER_SHARE;
+    this.#answer = { turn, renewAtMs };
+    if (renewAtMs !== Infinity) this.#refreshAfter(Math.max(RETRY_MS, renewAtMs - now));
+    if (before !== undefined && before.turn === undefined && turn === undefined) return;
+    this.#host.onRelays(before?.turn === undefined ? 'first' : 'renewed');
+  }
+
+  #refreshAfter(delayMs: number): void {
+    this.#cancelTimer();
+    this.#cancelTimer = this.#host.clock.after(delayMs, () => void this.refresh());
+  }
+}

@@ -1,0 +1,53 @@
+// Authenticates this device on a socket. If the servers were restored from an older state and do not know the
+// device, it first sends them the links that they lost.
+
+import {
+  type Bytes,
+  encodeCbor,
+  type Ref,
+  type ServerHello,
+  SOCKET_PROOF_LIFE_MAX_MS,
+  signInput,
+} from '@rockpool/protocol';
+import type { Ask } from '../../identity/chains/fetch-links.ts';
+import { AUTH_TIMEOUT_MS } from '../../limits.ts';
+import type { NodeConnection, RequestOutcome } from './node-connection.ts';
+import { isLostByServers } from './refusals.ts';
+
+/** The device as which sockets are authenticated. */
+export interface SessionDevice {
+  readonly realm: Bytes;
+  readonly user: Ref;
+  readonly device: Bytes;
+  sign(message: Bytes): Promise<Bytes>;
+}
+
+interface AuthenticationOptions {
+  readonly origin: string;
+  /**
+   * Sends the servers the links that they lost. Undefined if the caller only wants to find out whether the
+   * servers know the device.
+   */
+  readonly restoreLinks: ((ask: Ask) => Promise<void>) | undefined;
+}
+
+export async function authenticateDevice(
+  connection: NodeConnection,
+  hello: ServerHello,
+  { user, device, sign }: SessionDevice,
+  { origin, restoreLinks }: AuthenticationOptions,
+): Promise<RequestOutcome> {
+  const { realm, node, nonce, time } = hello;
+  const expiry = time + SOCKET_PROOF_LIFE_MAX_MS / 2;
+  const proof = { realm, node, origin, nonce, device, expiry };
+  const sig = await sign(signInput('ws', encodeCbor(proof)));
+  const request = { type: 'auth', user, device, expiry, sig } as const;
+  const answer = await connection.request(request, AUTH_TIMEOUT_MS);
+  if (restoreLinks === undefined || answer === 'closed' || !isLostByServers(answer, hello))
+    return answer;
+  await restoreLinks(async (asked) => {
+    const response = await connection.request(asked);
+    return response === 'closed' ? 'offline' : response;
+  });
+  return connection.request(request, AUTH_TIMEOUT_MS);
+}

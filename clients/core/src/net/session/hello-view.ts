@@ -1,0 +1,20 @@
+import { isPasskeyOrigin, type ServerHello } from '@rockpool/protocol';
+import type { ServerView } from '../../view/client.ts';
+
+/** What the newest hello says about the cluster. */
+export function helloView(
+  hello: ServerHello | undefined,
+  nowMs: number,
+): Omit<ServerView, 'status' | 'nodes'> {
+  if (hello === undefined) return { unclaimed: false };
+  const { grace, register, moved, phone, level = 1 } = hello;
+  return {
+    unclaimed: hello.unclaimed === 1,
+    level,
+    ...(grace !== undefined && grace > nowMs ? { graceEndsMs: grace } : {}),
+    ...(register === undefined ? {} : { register }),
+    // These become links, so they must be nothing but origins.
+    ...(moved !== undefined && isPasskeyOrigin(moved) ? { movedTo: moved } : {}),
+    ...(phone !== undefined && /^https:\/\/[\d.:]+$/.test(phone) ? { phoneOrigin: phone } : {}),
+  };
+}

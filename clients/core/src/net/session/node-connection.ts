@@ -1,0 +1,204 @@
+// One WebSocket to one node: hello, numbered requests and their responses, heartbeat. Session reconnects to
+// other nodes.
+
+import {
+  type Bytes,
+  encodeCbor,
+  isErrorCode,
+  LEVEL,
+  readServerFrame,
+  refuse,
+  type ServerFrame,
+  type ServerHello,
+} from '@rockpool/protocol';
+import type { Clock, Socket, SocketPort } from '../../base/ports.ts';
+import {
+  HEARTBEAT_MS,
+  HEARTBEAT_SILENCE_MS,
+  HELLO_TIMEOUT_MS,
+  NETWORK_CHANGE_SILENCE_MS,
+  REQUEST_TIMEOUT_MS,
+  REQUESTS_PENDING_MAX,
+  SIGNAL_REFUSAL_MS,
+  SIGNAL_SILENCE_MS,
+  SIGNALS_PENDING_MAX,
+} from '../../limits.ts';
+import type { NodeRequest, NodeResponse } from './node-request.ts';
+
+/** 'closed' when the socket ended first: whether the node executed the request is unknown. */
+export type RequestOutcome = NodeResponse | 'closed';
+
+export interface NodeConnectionEvents {
+  onHello(hello: ServerHello): void;
+  onPush(frame: ServerFrame): void;
+  onEnd(code: number): void;
+}
+
+interface Pending {
+  readonly settle: (answer: RequestOutcome) => void;
+  readonly cancelTimer: () => void;
+}
+
+export class NodeConnection {
+  hello: ServerHello | undefined;
+  readonly #clock: Clock;
+  readonly #events: NodeConnectionEvents;
+  readonly #socket: Socket;
+  readonly #pending = new Map<number, Pending>();
+  /** Most signals get no answer, so they do not count against the limit of pending requests. */
+  readonly #signals = new Map<number, Pending>();
+  #isCheckingSilence = false;
+  #next = 1;
+  #framesReceived = 0;
+  #ended = false;
+  readonly #endListeners = new Set<() => void>();
+  #cancelHeartbeat: () => void;
+
+  constructor(sockets: SocketPort, clock: Clock, path: string, events: NodeConnectionEvents) {
+    this.#clock = clock;
+    this.#events = events;
+    this.#cancelHeartbeat = clock.after(HELLO_TIMEOUT_MS, () => this.close());
+    this.#socket = sockets.open(`${path}?level=${LEVEL}`, {
+      onOpen: () => {},
+      onFrame: (frame) => this.#receive(frame),
+      onClose: (code) => this.#end(code),
+    });
+  }
+
+  get ended(): boolean {
+    return this.#ended;
+  }
+
+  /** Calls `run` when the socket ends, or at once if it has ended. The returned function unsubscribes. */
+  onEnded(run: () => void): () => void {
+    if (this.#ended) run();
+    else this.#endListeners.add(run);
+    return () => void this.#endListeners.delete(run);
+  }
+
+  request(frame: NodeRequest, timeoutMs = REQUEST_TIMEOUT_MS): Promise<RequestOutcome> {
+    if (this.#ended) return Promise.resolve('closed');
+    if (frame.type === 'signal') return this.#signal(frame);
+    if (this.#pending.size >= REQUESTS_PENDING_MAX) {
+      return Promise.resolve(
+        refuse('LIMIT_RATE', 'too many requests to the node are still unanswered'),
+      );
+    }
+    const re = this.#next++;
+    const receivedBefore = this.#framesReceived;
+    return new Promise((resolve) => {
+      const cancelTimer = this.#clock.after(timeoutMs, () => {
+        // A node that sent nothing at all is out of reach. Another one can answer the request.
+        if (this.#framesReceived === receivedBefore) this.close();
+        const detail = `the node did not answer the request ${frame.type} in time`;
+        this.#settle(re, refuse('CLUSTER_TIMEOUT', detail));
+      });
+      this.#pending.set(re, { settle: resolve, cancelTimer });
+      this.#socket.send(encodeCbor({ ...frame, re }));
+    });
+  }
+
+  /**
+   * Sends a ping now, and closes the socket if no reply arrives soon. The timeout is longer while listeners
+   * depend on this connection, so that a slow network does not end it.
+   */
+  async probe(): Promise<void> {
+    const silenceMs =
+      this.#endListeners.size > 0 ? HEARTBEAT_SILENCE_MS : NETWORK_CHANGE_SILENCE_MS;
+    const answer = await this.request({ type: 'ping' }, silenceMs);
+    if (answer !== 'closed' && !answer.ok) this.close();
+  }
+
+  close(): void {
+    if (this.#ended) return;
+    this.#socket.close(1000);
+    this.#end(1000);
+  }
+
+  /** Nodes of level 2 answer a signal only to refuse it (HUB-14). Any other frame shows that the node is there. */
+  #signal(frame: NodeRequest): Promise<RequestOutcome> {
+    if (this.#signals.size >= SIGNALS_PENDING_MAX)
+      return Promise.resolve(refuse('LIMIT_RATE', 'too many signals were sent at once'));
+    const re = this.#next++;
+    const receivedBefore = this.#framesReceived;
+    return new Promise((settle) => {
+      const cancelTimer = this.#clock.after(SIGNAL_REFUSAL_MS, () => {
+        this.#settle(re, { ok: true, value: { type: 'ok', re } });
+        if (this.#framesReceived === receivedBefore) void this.#checkSilence();
+      });
+      this.#signals.set(re, { settle, cancelTimer });
+      this.#socket.send(encodeCbor({ ...frame, re }));
+    });
+  }
+
+  async #checkSilence(): Promise<void> {
+    if (this.#isCheckingSilence) return;
+    this.#isCheckingSilence = true;
+    await this.request({ type: 'ping' }, SIGNAL_SILENCE_MS);
+    this.#isCheckingSilence = false;
+  }
+
+  #receive(bytes: Bytes): void {
+    if (this.#ended) return;
+    this.#framesReceived += 1;
+    const decoded = readServerFrame(bytes);
+    if (!decoded.ok) {
+      if (decoded.code !== 'PROTOCOL_UNKNOWN_FRAME') this.close();
+      return;
+    }
+    const frame = decoded.value;
+    if (frame.type === 'hello') {
+      if (this.hello !== undefined) return;
+      this.hello = frame;
+      this.#heartbeat();
+      this.#events.onHello(frame);
+      return;
+    }
+    if (this.hello === undefined) {
+      this.close();
+      return;
+    }
+    this.#heartbeat();
+    if ('re' in frame) this.#settle(frame.re, toResponse(frame));
+    else this.#events.onPush(frame);
+  }
+
+  /** Sends a ping after HEARTBEAT_MS of silence, and closes the socket if no reply arrives. */
+  #heartbeat(): void {
+    this.#cancelHeartbeat();
+    this.#cancelHeartbeat = this.#clock.after(HEARTBEAT_MS, () => {
+      void this.request({ type: 'ping' }, HEARTBEAT_SILENCE_MS + 1000);
+      this.#cancelHeartbeat = this.#clock.after(HEARTBEAT_SILENCE_MS, () => this.close());
+    });
+  }
+
+  #settle(re: number, answer: RequestOutcome): void {
+    const pending = this.#pending.get(re) ?? this.#signals.get(re);
+    if (pending === undefined) return;
+    this.#pending.delete(re);
+    this.#signals.delete(re);
+    pending.cancelTimer();
+    pending.settle(answer);
+  }
+
+  #end(code: number): void {
+    if (this.#ended) return;
+    this.#ended = true;
+    this.#cancelHeartbeat();
+    for (const re of [...this.#pending.keys(), ...this.#signals.keys()]) this.#settle(re, 'closed');
+    for (const run of this.#endListeners) run();
+    this.#events.onEnd(code);
+  }
+}
+
+function toResponse(frame: ServerFrame): NodeResponse {
+  if (frame.type !== 'error') return { ok: true, value: frame };
+  const { code, detail = code, retryAfterMs } = frame;
+  const refused = refuse(isErrorCode(code) ? code : 'INTERNAL', detail);
+  return retryAfterMs === undefined ? refused : { ...refused, retryAfterMs };
+}
+
+/** Our own close codes (4000 and up) and a normal close do not mean that the node crashed. */
+export function isCrash(code: number): boolean {
+  return code !== 1000 && code < 4000;
+}

@@ -1,0 +1,404 @@
+// Keeps this device connected to some node of the cluster: authenticates on each connection, and changes to
+// another node when one stops. Callers need not know which node responds.
+
+import {
+  ERRORS,
+  equalBytes,
+  type NodeState,
+  type Refusal,
+  type ServerFrame,
+  type ServerHello,
+  WIRE_VERSION,
+} from '@rockpool/protocol';
+import { backoffMs, fraction } from '../../base/backoff.ts';
+import type { Platform } from '../../base/ports.ts';
+import type { Ask } from '../../identity/chains/fetch-links.ts';
+import {
+  NODE_BACK_SHOWN_MS,
+  NODE_SUSPECT_MS,
+  RECONNECT_FIRST_MS,
+  RECONNECT_MAX_MS,
+  REQUEST_TIMEOUT_MS,
+  REQUEST_TRIES_MAX,
+  UNKNOWN_DEVICE_RECONNECT_MAX_MS,
+} from '../../limits.ts';
+import type { Notice, ServerView } from '../../view/client.ts';
+import { authenticateDevice, type SessionDevice } from './authenticate-device.ts';
+import { helloView } from './hello-view.ts';
+import { nextPath, nextTry, otherNodes } from './next-try.ts';
+import { isCrash, NodeConnection } from './node-connection.ts';
+import type { NodeRequest, NodeResponse, Refused } from './node-request.ts';
+import {
+  applyNodeList,
+  markNodeStopped,
+  mayLackMajority,
+  type NodeStatusChange,
+  type NodeStatuses,
+  nodeViews,
+} from './node-status.ts';
+import { REFUSED_VIEWS, refusalMessage, refusedAs, SERVERS_UNREACHABLE } from './refusals.ts';
+import { ServerClock } from './server-clock.ts';
+
+export interface SessionHost {
+  device(): SessionDevice | undefined;
+  /** The socket is authenticated. Subscriptions and presence must be requested again. */
+  onOnline(): void;
+  /** The servers were restored from an older state without this device. Send them the stored links with `ask`. */
+  onDeviceUnknown(ask: Ask): Promise<void>;
+  onPush(frame: ServerFrame): void;
+  /** This device's clock was compared with the servers' for the first time, or after it was set. */
+  onServerTime(): void;
+  onChange(): void;
+  notify(tone: Notice['tone'], text: string): void;
+}
+
+type Readiness = 'hello' | 'auth';
+interface Waiter {
+  readonly need: Readiness;
+  readonly settle: (connection: NodeConnection | undefined) => void;
+}
+
+/** Failed attempts before the person is informed. */
+const SILENT_ATTEMPTS_MAX = 3;
+
+export class Session {
+  readonly #platform: Platform;
+  readonly #host: SessionHost;
+  readonly #serverClock: ServerClock;
+  #connection: NodeConnection | undefined;
+  #isAuthenticated = false;
+  #isAdmin = false;
+  #nodes: NodeStatuses = [];
+  #lastNodeList: readonly NodeState[] = [];
+  /** Node whose socket broke. Reported as stopped once another node responds: our network may be the cause. */
+  #suspectNode: string | undefined;
+  #lastHello: ServerHello | undefined;
+  #attempt = 0;
+  #stopped = false;
+  #isTroubleShown = false;
+  /** Set while another cluster answers, or the servers do not accept this device. */
+  #refused: keyof typeof REFUSED_VIEWS | undefined;
+  #cancelRetry: () => void = () => {};
+  #cancelRecoveryTimer: () => void = () => {};
+  readonly #waiters = new Set<Waiter>();
+
+  constructor(platform: Platform, host: SessionHost) {
+    this.#platform = platform;
+    this.#host = host;
+    this.#serverClock = new ServerClock(platform, () => host.onServerTime());
+  }
+
+  start(): void {
+    this.#serverClock.start();
+    this.#open('/ws');
+  }
+
+  stop(): void {
+    this.#stopped = true;
+    this.#cancelRetry();
+    this.#cancelRecoveryTimer();
+    this.#serverClock.stop();
+    this.#connection?.close();
+    for (const waiter of [...this.#waiters]) waiter.settle(undefined);
+  }
+
+  view(): ServerView {
+    const hello = this.#connection?.hello;
+    const { aheadMs } = this.#serverClock;
+    const base = {
+      nodes: nodeViews(this.#nodes, this.#platform.clock.nowMs()),
+      ...(mayLackMajority(this.#nodes) && { mayLackMajority: true as const }),
+      ...helloView(this.#lastHello, this.nowMs()),
+      ...(aheadMs === 0 ? {} : { clockAheadMs: aheadMs }),
+      ...(this.#refused === undefined ? {} : REFUSED_VIEWS[this.#refused]),
+      ...(this.#isAdmin && !this.#refused && { isAdmin: true as const }),
+    };
+    if (hello === undefined || (this.#host.device() !== undefined && !this.#isAuthenticated)) {
+      return { ...base, status: this.#attempt >= SILENT_ATTEMPTS_MAX ? 'offline' : 'connecting' };
+    }
+    return { ...base, status: 'online', node: hello.name };
+  }
+
+  get hello(): ServerHello | undefined {
+    return this.#lastHello;
+  }
+
+  get online(): boolean {
+    return this.#isAuthenticated;
+  }
+
+  /** The servers' time, for expiries. Records use this device's own clock. */
+  nowMs(): number {
+    return this.#serverClock.nowMs();
+  }
+
+  get isClockRight(): boolean {
+    return this.#serverClock.isRight;
+  }
+
+  /** The current connection once it is ready; undefined after the timeout. */
+  connection(need: Readiness, timeoutMs = REQUEST_TIMEOUT_MS): Promise<NodeConnection | undefined> {
+    if (this.#isReady(need)) return Promise.resolve(this.#connection);
+    return new Promise((resolve) => {
+      const waiter: Waiter = {
+        need,
+        settle: (connection) => {
+          cancel();
+          this.#waiters.delete(waiter);
+          resolve(connection);
+        },
+      };
+      const cancel = this.#platform.clock.after(timeoutMs, () => waiter.settle(undefined));
+      this.#waiters.add(waiter);
+    });
+  }
+
+  /**
+   * Sends a request on an authenticated socket. Retries on other nodes if the connection broke or the error
+   * allows it, so the request must be idempotent.
+   */
+  async request(frame: NodeRequest): Promise<NodeResponse | 'offline'> {
+    let last: Refused | 'offline' = 'offline';
+    for (let tries = 0; tries < REQUEST_TRIES_MAX; tries++) {
+      const connection = await this.connection('auth');
+      if (connection === undefined) return last;
+      const answer = await connection.request(frame);
+      if (answer === 'closed') continue;
+      if (answer.ok) return answer;
+      const next = nextTry(answer.code, this.#otherNodes(connection));
+      if (next === 'none') return answer;
+      last = answer;
+      await this.backOff(tries);
+      if (next === 'elsewhere' && connection === this.#connection) connection.close();
+    }
+    return last;
+  }
+
+  /** Sends a request once, without retries. Resolves with the refusal, if there is one. */
+  async sendOnce(frame: NodeRequest): Promise<Refusal | undefined | 'offline'> {
+    if (!this.#isAuthenticated || this.#connection === undefined) return 'offline';
+    const answer = await this.#connection.request(frame);
+    if (answer === 'closed') return 'offline';
+    return answer.ok ? undefined : answer;
+  }
+
+  /** Authenticates the current socket after an account was created on this device. */
+  async authenticate(): Promise<void> {
+    const device = this.#host.device();
+    const connection = this.#connection;
+    if (device === undefined || connection?.hello === undefined) return;
+    if (this.#isAuthenticated || (await this.#auth(connection, connection.hello, device)))
+      this.#onAuthenticated();
+  }
+
+  /** Tries to authenticate the current socket as this device. False if the cluster does not know it. */
+  async authenticateAs(device: SessionDevice): Promise<boolean> {
+    const connection = await this.connection('hello');
+    if (connection?.hello === undefined || !equalBytes(connection.hello.realm, device.realm))
+      return false;
+    return this.#auth(connection, connection.hello, device, false);
+  }
+
+  /** Replaces a socket that is authenticated, because this device has another account or other keys now. */
+  reconnect(): void {
+    if (this.#isAuthenticated) this.#connection?.close();
+  }
+
+  /** Checks the connection at once, or reconnects. Resolves when a node is reached. */
+  async networkChanged(): Promise<void> {
+    const connection = this.#connection;
+    if (connection !== undefined) await connection.probe();
+    else if (!this.#stopped) {
+      this.#cancelRetry();
+      this.#attempt = 0;
+      this.#open('/ws');
+    }
+    await this.connection('auth');
+  }
+
+  backOff(tries: number): Promise<void> {
+    const range = { firstMs: 200, maxMs: 2_000 };
+    return new Promise((resolve) => {
+      this.#platform.clock.after(backoffMs(range, tries, this.#platform.random), resolve);
+    });
+  }
+
+  #isReady(need: Readiness): boolean {
+    return need === 'auth' ? this.#isAuthenticated : this.#connection?.hello !== undefined;
+  }
+
+  #open(path: string): void {
+    if (this.#stopped) return;
+    const { sockets, clock } = this.#platform;
+    const connection: NodeConnection = new NodeConnection(sockets, clock, path, {
+      onHello: (hello) => void this.#onHello(connection, hello),
+      onPush: (frame) => this.#onPush(connection, frame),
+      onEnd: (code) => this.#onEnd(connection, code),
+    });
+    // The socket may have ended while it was opened.
+    if (!connection.ended) this.#connection = connection;
+    this.#host.onChange();
+  }
+
+  async #onHello(connection: NodeConnection, hello: ServerHello): Promise<void> {
+    this.#connection = connection;
+    const device = this.#host.device();
+    if (hello.version !== WIRE_VERSION) {
+      const { message, remedy } = ERRORS.PROTOCOL_VERSION;
+      this.#notifyTrouble(`${message} ${remedy}`);
+      connection.close();
+      return;
+    }
+    if (device !== undefined && !equalBytes(device.realm, hello.realm)) {
+      this.#refused = 'cluster';
+      connection.close();
+      return;
+    }
+    this.#lastHello = hello;
+    this.#serverClock.readHello(hello);
+    if (hello.grace !== undefined) {
+      const remainingMs = Math.max(0, hello.grace - this.nowMs());
+      const changed = () => this.#host.onChange();
+      this.#cancelRecoveryTimer();
+      this.#cancelRecoveryTimer = this.#platform.clock.after(remainingMs, changed);
+    }
+    this.#reportSuspect(hello.name);
+    this.#updateNodes(hello.nodes);
+    if (device === undefined) this.#attempt = 0;
+    this.#settleWaiters('hello');
+    if (device !== undefined && (await this.#auth(connection, hello, device)))
+      this.#onAuthenticated();
+    this.#host.onChange();
+  }
+
+  async #auth(
+    connection: NodeConnection,
+    hello: ServerHello,
+    device: SessionDevice,
+    notifies = true,
+  ): Promise<boolean> {
+    const answer = await authenticateDevice(connection, hello, device, {
+      origin: this.#platform.sockets.origin,
+      restoreLinks: notifies ? (ask) => this.#host.onDeviceUnknown(ask) : undefined,
+    });
+    if (connection !== this.#connection || connection.ended) return false;
+    if (answer === 'closed' || !answer.ok) {
+      if (answer !== 'closed' && notifies) this.#onRefused(answer, hello);
+      connection.close();
+      return false;
+    }
+    this.#isAuthenticated = true;
+    this.#isAdmin = answer.value.type === 'ok' && answer.value.admin === 1;
+    this.#refused = undefined;
+    this.#attempt = 0;
+    this.#isTroubleShown = false;
+    this.#settleWaiters('hello');
+    this.#settleWaiters('auth');
+    return true;
+  }
+
+  #onAuthenticated(): void {
+    this.#host.onOnline();
+    this.#host.onChange();
+  }
+
+  #onPush(connection: NodeConnection, frame: ServerFrame): void {
+    if (connection !== this.#connection) return;
+    if (frame.type === 'nodes') {
+      this.#updateNodes(frame.nodes);
+      this.#host.onChange();
+    } else if (frame.type === 'drain') {
+      this.#cancelRetry();
+      this.#attempt = 0;
+      const to = frame.to[Math.floor(fraction(this.#platform.random) * frame.to.length)];
+      this.#drop(connection);
+      this.#open(to === undefined ? '/ws' : `/n/${to}/ws`);
+    } else {
+      this.#host.onPush(frame);
+    }
+  }
+
+  /** Closes a connection on purpose, so that its end does not count as a failure. */
+  #drop(connection: NodeConnection): void {
+    this.#connection = undefined;
+    this.#isAuthenticated = false;
+    connection.close();
+  }
+
+  #onEnd(connection: NodeConnection, code: number): void {
+    const wasCurrent = connection === this.#connection;
+    if (!wasCurrent && this.#connection !== undefined) return;
+    if (this.#stopped) return;
+    if (wasCurrent && this.#isAuthenticated && isCrash(code))
+      this.#suspectNode = connection.hello?.name;
+    const left = !wasCurrent && connection.hello !== undefined;
+    this.#connection = undefined;
+    this.#isAuthenticated = false;
+    if (left) return;
+    this.#attempt++;
+    if (this.#attempt === SILENT_ATTEMPTS_MAX + 1 && !this.#refused)
+      this.#notifyTrouble(SERVERS_UNREACHABLE);
+    const maxMs = this.#refused === 'device' ? UNKNOWN_DEVICE_RECONNECT_MAX_MS : RECONNECT_MAX_MS;
+    const range = { firstMs: RECONNECT_FIRST_MS, maxMs };
+    const wait = backoffMs(range, this.#attempt - 1, this.#platform.random);
+    this.#cancelRetry();
+    this.#cancelRetry = this.#platform.clock.after(wait, () =>
+      this.#open(nextPath(this.#otherNodes(connection), this.#attempt, this.#platform.random)),
+    );
+    this.#host.onChange();
+  }
+
+  #otherNodes({ hello }: NodeConnection): NodeStatuses {
+    return otherNodes(this.#nodes, hello?.name);
+  }
+
+  #reportSuspect(answering: string): void {
+    const { clock } = this.#platform;
+    const name = this.#suspectNode;
+    this.#suspectNode = undefined;
+    if (name === undefined || name === answering) return;
+    this.#applyNodeChange(markNodeStopped(this.#nodes, name, clock.nowMs()));
+    // If the other nodes still list the node as running by then, only the socket had broken.
+    clock.after(NODE_SUSPECT_MS, () => this.#updateNodes(this.#lastNodeList));
+  }
+
+  #updateNodes(states: readonly NodeState[]): void {
+    this.#lastNodeList = states;
+    this.#applyNodeChange(applyNodeList(this.#nodes, states, this.#platform.clock.nowMs()));
+  }
+
+  #applyNodeChange(change: NodeStatusChange): void {
+    this.#nodes = change.statuses;
+    if (change.restarted.length > 0) {
+      this.#platform.clock.after(NODE_BACK_SHOWN_MS, () => this.#host.onChange());
+    }
+    if (change.stopped.length + change.restarted.length > 0) this.#host.onChange();
+    for (const name of change.stopped) {
+      if (mayLackMajority(this.#nodes)) {
+        this.#host.notify('bad', `Node ${name} stopped; tell whoever runs the servers`);
+      } else this.#host.notify('info', `Node ${name} stopped; no action needed`);
+    }
+    for (const name of change.restarted) this.#host.notify('good', `Node ${name} is back`);
+  }
+
+  #settleWaiters(need: Readiness): void {
+    const ready = this.#isReady(need) ? this.#connection : undefined;
+    for (const waiter of [...this.#waiters]) if (waiter.need === need) waiter.settle(ready);
+  }
+
+  #onRefused(refusal: Refusal, hello: ServerHello): void {
+    const refused = refusedAs(refusal, hello);
+    if (refused === undefined) this.#notifyTrouble(refusalMessage(refusal, hello));
+    else {
+      this.#refused = refused;
+      this.#settleWaiters('auth');
+    }
+  }
+
+  /** Shows a lasting problem once, until the next success. */
+  #notifyTrouble(text: string): void {
+    if (this.#isTroubleShown) return;
+    this.#isTroubleShown = true;
+    this.#host.notify('bad', text);
+  }
+}

@@ -1,0 +1,240 @@
+// How much of each log each recipient has. Devices pass this on, so that an author learns of a delivery through whichever
+// member brought it. It is a claim of members and has no effect but words on a screen.
+// While the author is online, news goes only towards the author's devices: if every device learned of every other, the cost
+// of a message would grow with the square of the pool. The other neighbours are told once the author has left.
+
+import {
+  DELIVERY_LOGS_PER_FRAME_MAX,
+  type DeliveredLog,
+  decodeCbor,
+  deliveredLogShape,
+  encodeCbor,
+  type Ref,
+} from '@rockpool/protocol';
+import type { Platform } from '../../base/ports.ts';
+import { rowKeys } from '../../base/store/row-keys.ts';
+import type { RowWriter } from '../../base/store/row-writer.ts';
+import { CONTROL_BUFFER_HIGH_BYTES, DELIVERY_DELAY_MS } from '../../limits.ts';
+import { knows } from '../../net/mesh/levels.ts';
+import { isCloser, nextHops } from '../../net/mesh/next-hops.ts';
+import type { Peer } from '../../net/mesh/peer.ts';
+import { type LogLength, logIdOf, logKeyOf } from '../../records/logs/device-log.ts';
+
+const ROW_BYTES_MAX = 4096;
+
+export interface DeliveriesHost {
+  readonly platform: Platform;
+  readonly writer: RowWriter;
+  readonly pool: Ref;
+  /** This device (hex). */
+  readonly device: string;
+  readonly recipients: {
+    /** The numbers of all recipients. */
+    all(): ReadonlySet<number>;
+    /** The recipient for whom a device (hex) fetches messages. */
+    ofDevice(device: string): number | undefined;
+  };
+  /** The length of a log on this device, as far as its author is shown who has it. */
+  lengthOf(logKey: string): number;
+  /** The online devices (hex) of the person who writes a log, maybe including this one. */
+  authorDevices(logKey: string): readonly string[];
+  changed(logKey: string): void;
+}
+
+interface Listener {
+  /** By log: how much of it the device had when it last said so. */
+  readonly held: Map<string, number>;
+  /** By log: the newest change, and what the device held, when it was last told. */
+  readonly told: Map<string, { readonly change: number; readonly held: number }>;
+}
+
+interface Claim {
+  readonly length: number;
+  /** The number of its change, so that a change costs nothing for neighbours that are not told. */
+  readonly change: number;
+  /** The device (hex) that passed it on, and need not be told. */
+  readonly from?: string | undefined;
+}
+
+export class Deliveries {
+  readonly #host: DeliveriesHost;
+  /** By log and recipient. */
+  readonly #lengths = new Map<string, Map<number, Claim>>();
+  readonly #listeners = new Map<Peer, Listener>();
+  readonly #unsaved = new Set<string>();
+  /** Logs that have news, or whose way to the author may have changed. */
+  readonly #due = new Set<string>();
+  /** Logs whose news came from a device that found no way to the author. */
+  readonly #spreading = new Set<string>();
+  /** By log: the number of changes since the start. */
+  readonly #changes = new Map<string, number>();
+  #cancelTimer: (() => void) | undefined;
+
+  constructor(host: DeliveriesHost) {
+    this.#host = host;
+  }
+
+  async load(): Promise<void> {
+    const { platform, pool } = this.#host;
+    for (const [, row] of await platform.store.list(rowKeys.deliveries(pool[1]))) {
+      const decoded = decodeCbor(row, deliveredLogShape, ROW_BYTES_MAX);
+      if (!decoded.ok) continue;
+      const [device, incarnation, lengths] = decoded.value;
+      const claims = lengths.map(([id, length]) => [id, { length, change: 0 }] as const);
+      this.#lengths.set(logKeyOf(device, incarnation), new Map(claims));
+    }
+  }
+
+  lengthAt(recipient: number, logKey: string): number {
+    return this.#lengths.get(logKey)?.get(recipient)?.length ?? 0;
+  }
+
+  /** Grows whenever `lengthAt` does for this log. */
+  changesOf(logKey: string): number {
+    return this.#changes.get(logKey) ?? 0;
+  }
+
+  /** Whether any device has said how much of this log it has. */
+  knows(logKey: string): boolean {
+    return this.#lengths.has(logKey);
+  }
+
+  addPeer(peer: Peer): void {
+    if (knows(peer, 'deliveries')) this.#listeners.set(peer, { told: new Map(), held: new Map() });
+  }
+
+  removePeer(peer: Peer): void {
+    if (this.#listeners.delete(peer)) this.onPathsChanged();
+  }
+
+  /** Devices have come or gone, so other neighbours may need what was held back. */
+  onPathsChanged(): void {
+    for (const logKey of this.#lengths.keys()) this.#due.add(logKey);
+    if (this.#due.size > 0) this.#flushSoon();
+  }
+
+  /** A connected device (hex) has this much of these logs. From now on it accepts news of that part, so it is told. */
+  onHeld(holder: string, lengths: readonly LogLength[]): void {
+    if (this.#host.recipients.all().size === 0) return;
+    const recipient = this.#host.recipients.ofDevice(holder);
+    if (recipient === undefined || !this.#host.recipients.all().has(recipient)) return;
+    const listener = [...this.#listeners].find(([peer]) => peer.device === holder)?.[1];
+    for (const [logKey, length] of lengths) {
+      this.#raise(logKey, [[recipient, length]]);
+      if (listener === undefined || !this.knows(logKey)) continue;
+      listener.held.set(logKey, length);
+      this.#due.add(logKey);
+    }
+    this.#flushSoon();
+  }
+
+  onDelivered(from: Peer, logs: readonly DeliveredLog[]): void {
+    for (const [device, incarnation, claims] of logs) {
+      const logKey = logKeyOf(device, incarnation);
+      const isNew = this.#raise(logKey, claims, from.device);
+      if (isNew && !this.#isOnWay(from, logKey)) this.#spreading.add(logKey);
+    }
+  }
+
+  #isOnWay(from: Peer, logKey: string): boolean {
+    const { device, authorDevices } = this.#host;
+    return authorDevices(logKey).some((target) => isCloser(device, from.device, target));
+  }
+
+  /** Only what has grown is passed on. False if nothing has. */
+  #raise(logKey: string, claims: DeliveredLog[2], from?: string): boolean {
+    const recipients = this.#host.recipients.all();
+    const held = this.#host.lengthOf(logKey);
+    const change = (this.#changes.get(logKey) ?? 0) + 1;
+    let isRaised = false;
+    for (const [recipient, claimed] of claims) {
+      // Otherwise one false claim would cover all messages that are not written yet.
+      const length = Math.min(claimed, held);
+      if (!recipients.has(recipient) || length <= this.lengthAt(recipient, logKey)) continue;
+      const lengths = this.#lengths.get(logKey) ?? new Map<number, Claim>();
+      this.#lengths.set(logKey, lengths.set(recipient, { length, change, from }));
+      isRaised = true;
+    }
+    if (!isRaised) return false;
+    this.#changes.set(logKey, change);
+    this.#due.add(logKey);
+    this.#unsaved.add(logKey);
+    this.#flushSoon();
+    this.#host.changed(logKey);
+    return true;
+  }
+
+  #flushSoon(): void {
+    this.#cancelTimer ??= this.#host.platform.clock.after(DELIVERY_DELAY_MS, () => {
+      this.save();
+      this.#tellDue();
+    });
+  }
+
+  #tellDue(): void {
+    const neighbours = [...this.#listeners.keys()].map(({ device }) => device);
+    const routes = [...this.#due].map((key) => ({ key, to: this.#routeOf(key, neighbours) }));
+    const unsent = new Set<string>();
+    for (const [peer, listener] of this.#listeners) {
+      const due = routes.filter(({ to }) => to.includes(peer.device));
+      const keys = due.map(({ key }) => key);
+      for (const key of this.#tell(peer, listener, keys)) unsent.add(key);
+    }
+    for (const { key } of routes.filter(({ key }) => !unsent.has(key))) {
+      this.#due.delete(key);
+      this.#spreading.delete(key);
+    }
+    if (unsent.size > 0) this.#flushSoon();
+  }
+
+  /** The neighbours (hex) that are told about a log now. */
+  #routeOf(logKey: string, neighbours: readonly string[]): readonly string[] {
+    const { device, authorDevices } = this.#host;
+    const targets = authorDevices(logKey);
+    if (targets.length === 0 || this.#spreading.has(logKey)) return neighbours;
+    const others = targets.filter((target) => target !== device);
+    return nextHops(device, neighbours, others) ?? neighbours;
+  }
+
+  /** Returns the logs for which the channel had no room. */
+  #tell(peer: Peer, { held, told }: Listener, keys: readonly string[]): readonly string[] {
+    for (let at = 0; at < keys.length; at += DELIVERY_LOGS_PER_FRAME_MAX) {
+      if (peer.controlBufferedBytes > CONTROL_BUFFER_HIGH_BYTES) return keys.slice(at);
+      const page = keys.slice(at, at + DELIVERY_LOGS_PER_FRAME_MAX).flatMap((key) => {
+        const before = told.get(key) ?? { change: -1, held: 0 };
+        const now = { change: this.#changes.get(key) ?? 0, held: held.get(key) ?? 0 };
+        if (now.change === before.change && now.held === before.held) return [];
+        told.set(key, now);
+        // A device cuts a claim to the length of its own log, so it is told again when that log has grown.
+        const isUntold = ({ length, change, from }: Claim) =>
+          from !== peer.device &&
+          (change > before.change || Math.min(length, now.held) > before.held);
+        return [this.#logOf(key, isUntold)];
+      });
+      const logs = page.filter(([, , lengths]) => lengths.length > 0);
+      if (logs.length > 0) peer.send({ type: 'delivered', logs });
+    }
+    return [];
+  }
+
+  /** What a full store refuses, other devices tell again. */
+  save(): void {
+    const { writer, pool } = this.#host;
+    this.#cancelTimer?.();
+    this.#cancelTimer = undefined;
+    for (const key of this.#unsaved) {
+      writer.put(rowKeys.deliveries(pool[1]) + key, encodeCbor(this.#logOf(key))).catch(() => {});
+    }
+    this.#unsaved.clear();
+  }
+
+  #logOf(logKey: string, isNamed = (_: Claim) => true): DeliveredLog {
+    const [device, incarnation] = logIdOf(logKey);
+    const recipients = this.#host.recipients.all();
+    const lengths: (readonly [number, number])[] = [];
+    for (const [id, claim] of this.#lengths.get(logKey) ?? []) {
+      if (isNamed(claim) && recipients.has(id)) lengths.push([id, claim.length]);
+    }
+    return [device, incarnation, lengths];
+  }
+}

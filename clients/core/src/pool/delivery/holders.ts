@@ -1,0 +1,224 @@
+// Counts how many other devices store each record, from the vectors that they sent. Saved across restarts,
+// because devices keep what they have stored. A device whose keys were renewed is still the same one; devices that
+// expired, were shut out or signed out do not count.
+
+import {
+  array,
+  type Bytes,
+  decodeCbor,
+  encodeCbor,
+  fromHex,
+  toHex,
+  VECTOR_ENTRIES_MAX,
+  vectorEntryShape,
+} from '@rockpool/protocol';
+import type { Platform } from '../../base/ports.ts';
+import { countBefore } from '../../base/sorted-index.ts';
+import { rowKeys } from '../../base/store/row-keys.ts';
+import type { RowWriter } from '../../base/store/row-writer.ts';
+import { RECORD_LOGS_MAX } from '../../limits.ts';
+import { deviceOf, type LogLength, logIdOf, logKeyOf } from '../../records/logs/device-log.ts';
+
+const SAVE_DELAY_MS = 2_000;
+const ROW_BYTES_MAX = 128 * 1024;
+const rowShape = array(vectorEntryShape, VECTOR_ENTRIES_MAX);
+/** Entries per row, so that a new message rewrites one small row, whatever the number of logs. */
+const PAGE_ENTRIES = 16;
+
+/** What one device has. A pool has this for each neighbour and log, so it takes no object for a log. */
+interface Vector {
+  /** By log key: the position in the two lists, which is also that in the rows. */
+  readonly indexOf: Map<string, number>;
+  readonly keys: string[];
+  readonly lengths: number[];
+}
+
+/** How much of a log the devices in use have, except its author's and this one. */
+interface Copies {
+  /** The author's device (hex), if it is in use. */
+  readonly author: string | undefined;
+  readonly lengthOn: Map<string, number>;
+  readonly ascending: number[];
+}
+
+export interface RecordHoldersHost {
+  readonly platform: Platform;
+  readonly writer: RowWriter;
+  readonly pool: Bytes;
+  readonly self: Bytes;
+  /** The device (hex) that a key belonged or belongs to, under its newest key. Undefined if it is not in use any more. */
+  deviceInUse(device: string): string | undefined;
+}
+
+export class RecordHolders {
+  readonly #host: RecordHoldersHost;
+  readonly #self: string;
+  /** By device. */
+  readonly #vectors = new Map<string, Vector>();
+  /** By log key, for the rows. */
+  readonly #logIds = new Map<string, ReturnType<typeof logIdOf>>();
+  /** By log key: its greatest length on any device except its author's, in use or not. */
+  readonly #longest = new Map<string, number>();
+  readonly #copies = new Map<string, Copies>();
+  /** Answers of `deviceInUse` on which the counts are based. */
+  readonly #inUse = new Map<string, string | undefined>();
+  /** Changed pages of each device. */
+  readonly #unsaved = new Map<string, Set<number>>();
+  #cancelSave: (() => void) | undefined;
+
+  constructor(host: RecordHoldersHost) {
+    this.#host = host;
+    this.#self = toHex(host.self);
+  }
+
+  async load(): Promise<void> {
+    const { platform, pool } = this.#host;
+    const prefix = rowKeys.vectors(pool);
+    for (const [key, row] of await platform.store.list(prefix)) {
+      const decoded = decodeCbor(row, rowShape, ROW_BYTES_MAX);
+      const [device = '', page = '0'] = key.slice(prefix.length).split('/');
+      if (!decoded.ok || device === this.#self) continue;
+      const isInPlace =
+        (this.#vectors.get(device)?.keys.length ?? 0) === Number(page) * PAGE_ENTRIES;
+      for (const [author, incarnation, length] of decoded.value) {
+        this.#update(device, logKeyOf(author, incarnation), length);
+      }
+      // Earlier versions stored more entries in a row. Those stay marked as unsaved, so that they are written again in
+      // pages.
+      if (isInPlace && decoded.value.length <= PAGE_ENTRIES)
+        this.#unsaved.get(device)?.delete(Number(page));
+    }
+  }
+
+  /** Updates what a device stores. `onNewlyHeld` gets the range [from, to) of new records in each log. */
+  update(
+    device: string,
+    lengths: readonly LogLength[],
+    onNewlyHeld: (logKey: string, from: number, to: number) => void,
+  ): void {
+    if (device === this.#self) return;
+    for (const [logKey, length] of lengths) {
+      const before = this.#update(device, logKey, length);
+      if (before !== undefined) onNewlyHeld(logKey, before, length);
+    }
+    if (this.#unsaved.size > 0) this.#saveSoon();
+  }
+
+  /** Returns the previously known length of the log, if the new one is longer. */
+  #update(device: string, logKey: string, length: number): number | undefined {
+    const vector: Vector = this.#vectors.get(device) ?? {
+      indexOf: new Map(),
+      keys: [],
+      lengths: [],
+    };
+    this.#vectors.set(device, vector);
+    const index = vector.indexOf.get(logKey) ?? vector.keys.length;
+    const before = vector.lengths[index] ?? 0;
+    if (length <= before || index >= RECORD_LOGS_MAX) return undefined;
+    vector.indexOf.set(logKey, index);
+    vector.keys[index] = logKey;
+    vector.lengths[index] = length;
+    if (!logKey.startsWith(device)) {
+      this.#longest.set(logKey, Math.max(length, this.lengthElsewhere(logKey)));
+    }
+    this.#addCopy(device, logKey, length);
+    const pages = this.#unsaved.get(device) ?? new Set<number>();
+    this.#unsaved.set(device, pages.add(Math.floor(index / PAGE_ENTRIES)));
+    return before;
+  }
+
+  /** Number of other devices in use that store the record. The author's has all of its own. */
+  count(logKey: string, seq: number): number {
+    const { ascending, author } = this.#copiesOf(logKey);
+    const copies = ascending.length - countUpTo(ascending, seq);
+    return author === undefined || author === this.#self ? copies : copies + 1;
+  }
+
+  /** Whether the device (hex) has said that it stores the record. */
+  has(device: string, logKey: string, seq: number): boolean {
+    const vector = this.#vectors.get(device);
+    return seq < (vector?.lengths[vector.indexOf.get(logKey) ?? -1] ?? 0);
+  }
+
+  /** The devices (hex) that have said so, in use or not. */
+  devicesWith(logKey: string, seq: number): readonly string[] {
+    return [...this.#vectors.keys()].filter((device) => this.has(device, logKey, seq));
+  }
+
+  /** Call this when devices may have come, renewed their keys or ended. True if the counts have changed. */
+  devicesChanged(): boolean {
+    const isSame = ([device, before]: [string, string | undefined]) =>
+      this.#host.deviceInUse(device) === before;
+    if ([...this.#inUse].every(isSame)) return false;
+    this.#inUse.clear();
+    this.#copies.clear();
+    for (const [device, { indexOf, lengths }] of this.#vectors) {
+      for (const [logKey, index] of indexOf) this.#addCopy(device, logKey, lengths[index] ?? 0);
+    }
+    return true;
+  }
+
+  /** The greatest length of the log on any device except its author's. */
+  lengthElsewhere(logKey: string): number {
+    return this.#longest.get(logKey) ?? 0;
+  }
+
+  /** The greatest lengths of all logs of a device (hex) elsewhere, by log key. */
+  lengthsElsewhere(device: string): readonly LogLength[] {
+    return [...this.#longest].filter(([key]) => deviceOf(key) === device);
+  }
+
+  #deviceInUse(device: string): string | undefined {
+    if (device === this.#self) return device;
+    if (!this.#inUse.has(device)) this.#inUse.set(device, this.#host.deviceInUse(device));
+    return this.#inUse.get(device);
+  }
+
+  #copiesOf(logKey: string): Copies {
+    const known = this.#copies.get(logKey);
+    if (known !== undefined) return known;
+    const author = this.#deviceInUse(deviceOf(logKey));
+    const copies = { author, lengthOn: new Map(), ascending: [] };
+    this.#copies.set(logKey, copies);
+    return copies;
+  }
+
+  #addCopy(device: string, logKey: string, length: number): void {
+    const holder = this.#deviceInUse(device);
+    if (holder === undefined || holder === this.#self) return;
+    const { author, lengthOn, ascending } = this.#copiesOf(logKey);
+    if (holder === author) return;
+    const before = lengthOn.get(holder) ?? 0;
+    if (length <= before) return;
+    lengthOn.set(holder, length);
+    if (before > 0) ascending.splice(countUpTo(ascending, before) - 1, 1);
+    ascending.splice(countUpTo(ascending, length), 0, length);
+  }
+
+  #saveSoon(): void {
+    this.#cancelSave ??= this.#host.platform.clock.after(SAVE_DELAY_MS, () => this.save());
+  }
+
+  save(): void {
+    const { writer, pool } = this.#host;
+    this.#cancelSave = undefined;
+    for (const [device, pages] of this.#unsaved) {
+      const { keys = [], lengths = [] } = this.#vectors.get(device) ?? {};
+      for (const page of pages) {
+        const from = page * PAGE_ENTRIES;
+        const row = keys.slice(from, from + PAGE_ENTRIES).map((logKey, at) => {
+          const id = this.#logIds.get(logKey) ?? logIdOf(logKey);
+          this.#logIds.set(logKey, id);
+          return [...id, lengths[from + at] ?? 0];
+        });
+        const key = rowKeys.vector(pool, fromHex(device) ?? new Uint8Array(0), page);
+        writer.put(key, encodeCbor(row)).catch(() => {});
+      }
+    }
+    this.#unsaved.clear();
+  }
+}
+
+function countUpTo(ascending: readonly number[], value: number): number {
+  return countBefore(ascending, (other) => other <= value);
+}

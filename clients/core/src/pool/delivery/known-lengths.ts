@@ -1,0 +1,69 @@
+// How long the logs are whose newest records were shown early. Those records end with the program, but the person must
+// still be told that a part of the conversation is missing. Lengths in a peer's vector would be mere claims.
+
+import { array, decodeCbor, encodeCbor, type Ref, text, tuple, uint } from '@rockpool/protocol';
+import type { Platform } from '../../base/ports.ts';
+import { rowKeys } from '../../base/store/row-keys.ts';
+import type { RowWriter } from '../../base/store/row-writer.ts';
+import { RECORD_LOGS_MAX } from '../../limits.ts';
+import type { HeldRecord } from '../../records/logs/device-log.ts';
+import type { PoolLogs } from '../../records/logs/pool-logs.ts';
+
+const rowShape = array(tuple(text(128), uint()), RECORD_LOGS_MAX);
+const ROW_BYTES_MAX = 2 * 1024 * 1024;
+const SAVE_DELAY_MS = 300;
+
+export interface KnownLengthsHost {
+  readonly platform: Platform;
+  readonly writer: RowWriter;
+  readonly pool: Ref;
+  logs(): Pick<PoolLogs, 'log' | 'endOf' | 'isSecond' | 'missingBodies'>;
+}
+
+export class KnownLengths {
+  readonly #host: KnownLengthsHost;
+  /** By log key. */
+  #lengths = new Map<string, number>();
+  #cancelSave: (() => void) | undefined;
+
+  constructor(host: KnownLengthsHost) {
+    this.#host = host;
+  }
+
+  async load(): Promise<void> {
+    const row = await this.#host.platform.store.get(rowKeys.knownLengths(this.#host.pool[1]));
+    const decoded = row && decodeCbor(row, rowShape, ROW_BYTES_MAX);
+    if (decoded?.ok) this.#lengths = new Map(decoded.value);
+  }
+
+  addEarly({ logKey, header }: HeldRecord): void {
+    if (header.flags !== undefined || header.seq < (this.#lengths.get(logKey) ?? 0)) return;
+    this.#lengths.set(logKey, header.seq + 1);
+    this.#saveSoon();
+  }
+
+  /** The number of records that are known to exist, and not stored here, or without their texts. */
+  missing(): number {
+    const logs = this.#host.logs();
+    let missing = logs.missingBodies.countAwaited((logKey) => !logs.isSecond(logKey));
+    for (const [logKey, known] of this.#lengths) {
+      const length = Math.min(known, logs.endOf(logKey)?.count ?? known);
+      const lacking = length - (logs.log(logKey)?.length ?? 0);
+      if (lacking > 0) missing += lacking;
+      else if (this.#lengths.delete(logKey)) this.#saveSoon();
+    }
+    return missing;
+  }
+
+  #saveSoon(): void {
+    this.#cancelSave ??= this.#host.platform.clock.after(SAVE_DELAY_MS, () => this.save());
+  }
+
+  save(): void {
+    if (this.#cancelSave === undefined) return;
+    this.#cancelSave();
+    this.#cancelSave = undefined;
+    const { writer, pool } = this.#host;
+    writer.put(rowKeys.knownLengths(pool[1]), encodeCbor([...this.#lengths])).catch(() => {});
+  }
+}

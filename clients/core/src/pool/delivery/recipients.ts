@@ -1,0 +1,122 @@
+// For whom messages wait: the members of a pool or, in a person's own pool, the devices. All devices give a recipient
+// the same number, which is the seq of the link with which the recipient came.
+
+import { DELIVERY_RECIPIENTS_MAX, type Ref, toHex } from '@rockpool/protocol';
+import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
+import { countBefore } from '../../base/sorted-index.ts';
+import { accountHistory } from '../../identity/chains/account-history.ts';
+import type { Chains } from '../../identity/chains/chains.ts';
+import { DELIVERY_ENTRIES_MAX } from '../../limits.ts';
+import { deviceOf } from '../../records/logs/device-log.ts';
+import { recordPlace } from '../../records/logs/entry-id.ts';
+import type { Entry } from '../../view/entries.ts';
+import type { Delivery, MemberView } from '../../view/pool.ts';
+import type { Members } from '../members/members.ts';
+import { isTextOrFile } from '../notes/marked-entry.ts';
+import type { Deliveries } from './deliveries.ts';
+
+export class Recipients {
+  readonly #chains: Pick<Chains, 'user'>;
+  readonly #members: Members;
+  #numbers: { readonly seq: number; readonly all: ReadonlySet<number> } | undefined;
+  #last:
+    | { members: readonly MemberView[]; basis: string; delivery: readonly Delivery[] }
+    | undefined;
+
+  constructor(chains: Pick<Chains, 'user'>, members: Members) {
+    this.#chains = chains;
+    this.#members = members;
+  }
+
+  /** Empty if there are more than DELIVERY_RECIPIENTS_MAX. */
+  all(): ReadonlySet<number> {
+    const { seq, ref, members } = this.#members.state;
+    if (this.#numbers?.seq !== seq) {
+      const numbers = this.#members.isOwn
+        ? [...new Set(this.#arrivals(ref)?.values())].slice(-DELIVERY_RECIPIENTS_MAX)
+        : members.map(({ joinedSeq }) => joinedSeq);
+      this.#numbers = {
+        seq,
+        all: new Set(numbers.length > DELIVERY_RECIPIENTS_MAX ? [] : numbers),
+      };
+    }
+    return this.#numbers.all;
+  }
+
+  /** The recipient for whom a device (hex) fetches messages. */
+  ofDevice(device: string): number | undefined {
+    const user = this.#members.device(device)?.user;
+    if (user === undefined) return undefined;
+    return this.#members.isOwn ? this.#arrivals(user)?.get(device) : this.ofUser(toHex(user[1]));
+  }
+
+  /**
+   * How many of this person's newest texts and files wait for each other recipient. Empty if there is none. Returns
+   * the same array until it changes.
+   */
+  delivery(
+    entries: readonly Entry[],
+    members: readonly MemberView[],
+    own: MemberView | undefined,
+    deliveries: Pick<Deliveries, 'lengthAt' | 'knows' | 'changesOf'>,
+    hiding: { readonly rule: string; beforeMs(user: string): number | undefined },
+  ): readonly Delivery[] {
+    if (this.all().size === 0) return [];
+    const self = own?.devices.find(({ isThis }) => isThis)?.deviceId;
+    // Of an imported log, only other devices can tell.
+    const written = [...ownMessages(entries)].filter(
+      ([logKey]) => this.#members.newestId(deviceOf(logKey)) === self || deliveries.knows(logKey),
+    );
+    if (written.length === 0) return [];
+    // Otherwise each message of others would cost each device a step for each member.
+    const logs = written.map(([logKey, seqs]) => [logKey, deliveries.changesOf(logKey), seqs]);
+    const basis = `${this.#members.state.seq} ${hiding.rule} ${logs.join(' ')}`;
+    if (this.#last?.members === members && this.#last.basis === basis) return this.#last.delivery;
+    const delivery = this.#others(members).flatMap(({ number, ...recipient }) => {
+      if (number === undefined) return [];
+      let waiting = 0;
+      for (const [logKey, descending] of written) {
+        const length = deliveries.lengthAt(number, logKey);
+        waiting += countBefore(descending, (seq) => seq >= length);
+      }
+      const hiddenBeforeMs = hiding.beforeMs(recipient.id);
+      return [{ ...recipient, waiting, ...(hiddenBeforeMs && { hiddenBeforeMs }) }];
+    });
+    this.#last = { members, basis, delivery: reuseIfEqual(this.#last?.delivery, delivery) };
+    return this.#last.delivery;
+  }
+
+  #others(members: readonly MemberView[]) {
+    if (!this.#members.isOwn) {
+      const others = members.filter(({ isMe }) => !isMe);
+      return others.map(({ userId: id, name }) => ({ id, name, number: this.ofUser(id) }));
+    }
+    const others = members.flatMap(({ devices }) => devices).filter(({ isThis }) => !isThis);
+    return others.map(({ deviceId: id, name = 'another device' }) => {
+      return { id, name, number: this.ofDevice(id) };
+    });
+  }
+
+  ofUser(user: string): number | undefined {
+    return this.#members.all().get(user)?.entry.joinedSeq;
+  }
+
+  #arrivals(user: Ref): ReadonlyMap<string, number> | undefined {
+    const chain = this.#chains.user(user);
+    return chain && accountHistory(chain).arrivedSeq;
+  }
+}
+
+/** The seqs of this person's texts and files among the newest entries, by log, the highest first. */
+function ownMessages(entries: readonly Entry[]): ReadonlyMap<string, readonly number[]> {
+  const byLog = new Map<string, number[]>();
+  for (const entry of entries.slice(-DELIVERY_ENTRIES_MAX).reverse()) {
+    // A whisper waits for one member only, which its own entry says.
+    if (!entry.mine || !isTextOrFile(entry) || entry.whisperTo !== undefined) continue;
+    const [logKey, seq] = recordPlace(entry.id);
+    const seqs = byLog.get(logKey) ?? [];
+    seqs.push(seq);
+    byLog.set(logKey, seqs);
+  }
+  return byLog;
+}

@@ -1,0 +1,241 @@
+// The entries of a pool that are in memory: the newest ones, which the view shows, and all that are not messages. Older
+// messages are only in the store. For each log it knows where those end, and reads on in the log whose next one is newest.
+
+import {
+  INITIAL_READS_MAX,
+  INITIAL_RECORDS,
+  LATE_ENTRIES_MAX,
+  RECORDS_PER_READ,
+  RECORDS_PER_SHORT_READ,
+} from '../../limits.ts';
+import type { DeviceLog, HeldRecord } from '../../records/logs/device-log.ts';
+import { recordPlace } from '../../records/logs/entry-id.ts';
+import {
+  compareKeys,
+  keyOf,
+  Timeline,
+  type TimelineItem,
+  type TimelineKey,
+} from '../../records/timeline.ts';
+import type { Entry } from '../../view/entries.ts';
+import { isMarked } from '../notes/entry-marks.ts';
+import { EarlierEntries } from './earlier-entries.ts';
+
+/** Messages are dropped once the window has grown by this part of its size, so that the total work is linear. */
+const SLACK = 1 / 20;
+const AFTER_ALL: TimelineKey = { ms: Number.POSITIVE_INFINITY, counter: 0, device: '', seq: 0 };
+
+export interface EntryWindowHost {
+  /** Entries in the view at first, and how many `showOlder` adds. */
+  readonly size: number;
+  lengthOf(logKey: string): number;
+  /** Reads records, and inserts their entries before it resolves. */
+  read(logKey: string, from: number, to: number): Promise<readonly HeldRecord[]>;
+  /** Nothing older needs to be read. */
+  startMs(): number;
+  /** A message has left the memory. */
+  onDropped(entryId: string): void;
+  changed(): void;
+  /** The store could not be read. */
+  failed(): void;
+}
+
+/** The start of a log, whose messages may not be in memory. */
+interface OlderPart {
+  readonly logKey: string;
+  readonly length: number;
+  /** None of them is newer, unless its author's clock went back. */
+  readonly newest: TimelineKey;
+}
+
+export class EntryWindow {
+  readonly timeline = new Timeline();
+  readonly earlier = new EarlierEntries(this.timeline, () => this.#onJumped());
+  isReading = false;
+  readonly #host: EntryWindowHost;
+  readonly #older = new Map<string, OlderPart>();
+  /** The newest of `#older`. What is in memory from before it has gaps, and is not shown. */
+  #next: OlderPart | undefined;
+  /** New since the last view. */
+  #arrived: TimelineItem[] = [];
+  #size: number;
+  #lengthAfterDrop = 0;
+  #filled: Promise<void> = Promise.resolve();
+  #state: 'opening' | 'open' | 'closed' = 'opening';
+
+  constructor(host: EntryWindowHost) {
+    this.#host = host;
+    this.#size = host.size;
+  }
+
+  /** Reads enough to show the pool, and the others afterwards. The newest record of each log must be inserted. */
+  async open(logs: Iterable<DeviceLog>): Promise<void> {
+    for (const { key: logKey, length, newest } of logs) {
+      if (newest === undefined) this.#older.set(logKey, { logKey, length, newest: AFTER_ALL });
+      else this.#setOlder(logKey, newest);
+    }
+    this.#findNext();
+    const first = Math.min(INITIAL_RECORDS, this.#size);
+    for (let reads = 0; reads < INITIAL_READS_MAX && this.#lacks(first); reads++) {
+      await this.#readNext();
+    }
+    this.#state = 'open';
+    this.fill();
+  }
+
+  /** Reads the logs once more from their ends. */
+  async readAgain(logs: Iterable<DeviceLog>): Promise<void> {
+    await this.#filled;
+    for (const { key: logKey, length } of logs) {
+      this.#older.set(logKey, { logKey, length, newest: AFTER_ALL });
+    }
+    this.#findNext();
+    this.fill();
+    await this.#filled;
+  }
+
+  get isClosed(): boolean {
+    return this.#state === 'closed';
+  }
+
+  close(): void {
+    this.#state = 'closed';
+  }
+
+  /** The entries that are shown. Returns the same array until they change. */
+  newest(): readonly Entry[] {
+    return this.timeline.newest(Math.min(this.#size, this.#gapless));
+  }
+
+  /** Resolves once no records are being read. */
+  get filled(): Promise<void> {
+    return this.#filled;
+  }
+
+  /** Whether every record from this time on has been read from the store. */
+  covers(key: TimelineKey): boolean {
+    return this.#next === undefined || compareKeys(key, this.#next.newest) >= 0;
+  }
+
+  onArrived(item: TimelineItem): void {
+    if (this.#arrived.length < LATE_ENTRIES_MAX) this.#arrived.push(item);
+  }
+
+  /** The entries that have arrived since `onPublished`, and are older than all that are shown. */
+  late(): readonly Entry[] {
+    const { length } = this.timeline;
+    const from = length - this.newest().length;
+    const [oldest] = this.timeline.items(from, from + 1);
+    const isLate = ({ key }: TimelineItem) => compareKeys(key, oldest?.key ?? AFTER_ALL) < 0;
+    return this.#arrived.filter(isLate).map(({ entry }) => entry);
+  }
+
+  onPublished(): void {
+    this.#arrived = [];
+  }
+
+  get hasOlder(): boolean {
+    return this.#next !== undefined || this.timeline.length > this.#size;
+  }
+
+  showOlder(): void {
+    if (!this.hasOlder || this.#lacks(this.#size)) return;
+    this.#size += this.#host.size;
+    this.fill();
+    this.#host.changed();
+  }
+
+  insert(items: readonly TimelineItem[]): void {
+    this.timeline.insertAll(items);
+    // A read decides where its log goes on, and must know of what was dropped.
+    if (this.#state === 'open' && !this.isReading) this.#dropOldest();
+  }
+
+  #onJumped(): void {
+    this.#lengthAfterDrop = 0;
+    this.insert([]);
+    this.#host.changed();
+  }
+
+  /** Reads entries if the view has room for them. */
+  fill(): void {
+    if (this.#state !== 'open' || this.isReading || !this.#lacks(this.#size)) return;
+    this.isReading = true;
+    this.#filled = this.#fill();
+  }
+
+  async #fill(): Promise<void> {
+    try {
+      while (this.#state === 'open' && this.#lacks(this.#size)) await this.#readNext();
+    } catch {
+      this.#older.clear();
+      this.#next = undefined;
+      if (this.#state === 'open') this.#host.failed();
+    }
+    this.isReading = false;
+    this.#host.changed();
+  }
+
+  get #gapless(): number {
+    const { timeline } = this;
+    return this.#next === undefined ? timeline.length : timeline.countFrom(this.#next.newest);
+  }
+
+  #lacks(count: number): boolean {
+    return this.#next !== undefined && this.#gapless < count;
+  }
+
+  async #readNext(): Promise<void> {
+    if (this.#next === undefined) return;
+    const { logKey } = this.#next;
+    const length = this.#host.lengthOf(logKey);
+    const to = Math.min(this.#next.length, length);
+    // With many authors, few records of each are among the newest.
+    const count = length - to < RECORDS_PER_SHORT_READ ? RECORDS_PER_SHORT_READ : RECORDS_PER_READ;
+    const [oldest] = await this.#host.read(logKey, Math.max(0, to - count), to);
+    // Without records, the log has become shorter, and is read again from its new end.
+    if (oldest !== undefined) this.#setOlder(logKey, oldest);
+    else if (to === 0) this.#older.delete(logKey);
+    this.#findNext();
+    this.#dropOldest();
+    this.#host.changed();
+  }
+
+  /** This record of a log is in memory, and all later ones. */
+  #setOlder(logKey: string, record: HeldRecord): void {
+    const length = record.header.seq;
+    if (length === 0) this.#older.delete(logKey);
+    else this.#older.set(logKey, { logKey, length, newest: keyOf(record) });
+  }
+
+  #dropOldest(): void {
+    const { timeline } = this;
+    if (timeline.length <= Math.max(this.#lengthAfterDrop, this.#size) + this.#size * SLACK) return;
+    const isDropped = (entry: Entry) =>
+      isDroppable(entry) && !isMarked(entry) && !this.earlier.keeps(entry);
+    for (const { key, entry } of timeline.removeOldest(timeline.length - this.#size, isDropped)) {
+      this.#host.onDropped(entry.id);
+      const [logKey, seq] = recordPlace(entry.id);
+      const older = this.#older.get(logKey);
+      const isCovered = older !== undefined && seq < older.length;
+      const newest = isCovered && compareKeys(older.newest, key) > 0 ? older.newest : key;
+      this.#older.set(logKey, { logKey, length: isCovered ? older.length : seq + 1, newest });
+    }
+    this.#lengthAfterDrop = timeline.length;
+    this.#findNext();
+  }
+
+  #findNext(): void {
+    let next: OlderPart | undefined;
+    for (const older of this.#older.values()) {
+      if (next === undefined || compareKeys(older.newest, next.newest) > 0) next = older;
+    }
+    this.#next = next !== undefined && next.newest.ms >= this.#host.startMs() ? next : undefined;
+  }
+}
+
+/** Whether an entry is in memory only while it is among the newest, or marked. */
+export function isDroppable(entry: Entry): boolean {
+  if (entry.kind === 'text') return entry.whisperTo === undefined;
+  return entry.kind === 'retracted' || entry.kind === 'unreadable';
+}

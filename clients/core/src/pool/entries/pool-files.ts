@@ -1,0 +1,234 @@
+// The files that one pool's entries offer. Entries arrive in any order, and several may offer the same file.
+
+import type { Bytes } from '@rockpool/protocol';
+import { memberAudience } from '../../blocks/files/audience.ts';
+import { offerKey } from '../../blocks/files/file-use.ts';
+import { fileId, type SharedFile } from '../../blocks/files/shared-file.ts';
+import type { Swarm } from '../../blocks/files/swarm.ts';
+import type { FileEntry } from '../../view/entries.ts';
+import { type TransferPeople, transferView } from './transfer-view.ts';
+
+/** The two users (hex) of a whisper. */
+export interface Whispered {
+  readonly from: string;
+  readonly to: string;
+}
+
+export interface FileOfEntry {
+  readonly root: Bytes;
+  readonly size: number;
+  /** It comes by itself, if it is small. */
+  readonly isAutomatic: boolean;
+  readonly whispered?: Whispered | undefined;
+  readonly timeMs?: number;
+}
+
+export interface OfferedFile {
+  readonly id: string;
+  readonly root: Bytes;
+  readonly size: number;
+  isAutomatic: boolean;
+  /** Ids of the entries that offer it. */
+  readonly entries: Set<string>;
+}
+
+export interface PoolFilesHost extends TransferPeople {
+  /** The pool's id in hex. */
+  readonly pool: string;
+  /** This person (hex). */
+  readonly self: string;
+  readonly swarm: Swarm;
+  /** The user (hex) of a device. */
+  userOf(device: string): string | undefined;
+  /** Shows the changed transfer state of an entry's file. */
+  show(entryId: string, transfer: FileEntry['transfer']): void;
+  /** `awaitedAuthors` may have a further member. */
+  onAwaited(): void;
+}
+
+export class PoolFiles {
+  readonly #host: PoolFilesHost;
+  readonly #byId = new Map<string, OfferedFile>();
+  readonly #byEntry = new Map<string, OfferedFile>();
+  /** By entry. */
+  readonly #whispered = new Map<string, Whispered>();
+
+  constructor(host: PoolFilesHost) {
+    this.#host = host;
+  }
+
+  /** Adds a file entry. Returns its transfer state; later changes are passed to `show`. */
+  add(entryId: string, offer: FileOfEntry): FileEntry['transfer'] {
+    const { root, size, isAutomatic, whispered } = offer;
+    const id = fileId(root, size);
+    const file = this.#byId.get(id) ?? { id, root, size, isAutomatic, entries: new Set<string>() };
+    file.isAutomatic ||= isAutomatic;
+    file.entries.add(entryId);
+    this.#byId.set(id, file);
+    this.#byEntry.set(entryId, file);
+    if (whispered !== undefined) this.#whispered.set(entryId, whispered);
+    // Update again afterwards, because the swarm's events do not reach a pool that is still being opened.
+    void this.#offer(entryId, file, isAutomatic ? offer.timeMs : undefined);
+    return this.#transfer(file, whispered);
+  }
+
+  /** [FILE-9] The devices with which a file is exchanged. */
+  audiences(whispered: Whispered | undefined): readonly string[] {
+    const { pool, self } = this.#host;
+    if (whispered === undefined) return [pool];
+    const users = whispered.from === self ? [self, whispered.to] : [whispered.from];
+    return users.map((user) => memberAudience(pool, user));
+  }
+
+  #audiencesOf(entryId: string): readonly string[] {
+    return this.audiences(this.#whispered.get(entryId));
+  }
+
+  async #offer(entryId: string, file: OfferedFile, offeredMs = 0): Promise<void> {
+    const { root, size, isAutomatic } = file;
+    const { swarm, pool } = this.#host;
+    const offer = { root, size, offeredMs, ...(isAutomatic && { automaticIn: pool }) };
+    await Promise.all(
+      this.#audiencesOf(entryId).map((audience) => swarm.addOffer({ ...offer, audience })),
+    );
+    this.#onOffered(entryId, file);
+  }
+
+  /** Downloads the file of an entry, even if it is large. False if the entry has none. */
+  async fetch(entryId: string): Promise<boolean> {
+    const file = this.#byEntry.get(entryId);
+    if (file === undefined) return false;
+    for (const audience of this.#audiencesOf(entryId)) {
+      await this.#host.swarm.fetch(audience, file.root, file.size);
+    }
+    this.#onOffered(entryId, file);
+    return true;
+  }
+
+  /** Lets `swarm.read` download parts of an entry's file. */
+  async prepareReads(entryId: string): Promise<void> {
+    const file = this.#byEntry.get(entryId);
+    if (file === undefined) return;
+    for (const audience of this.#audiencesOf(entryId)) {
+      await this.#host.swarm.register(audience, file.root, file.size);
+    }
+  }
+
+  #onOffered(entryId: string, { id }: OfferedFile): void {
+    const { swarm, self, onAwaited } = this.#host;
+    const whispered = this.#whispered.get(entryId);
+    // Each device of the author passes the file on, whichever of them it came from.
+    if (whispered?.from === self) for (const to of this.audiences(whispered)) swarm.serve(id, to);
+    if (whispered !== undefined) onAwaited();
+    this.changed(id);
+  }
+
+  /** The authors (hex) of whispered files that this device waits for. Nobody else can pass those on. */
+  awaitedAuthors(): ReadonlySet<string> {
+    const isAwaited = ([entryId]: [string, Whispered]) => {
+      const file = this.#host.swarm.file(this.#byEntry.get(entryId)?.id ?? '');
+      return file?.wanted === true && !file.complete;
+    };
+    return new Set([...this.#whispered].filter(isAwaited).map(([, { from }]) => from));
+  }
+
+  /** Whether the file is complete here, and served as its entries say. */
+  isServed({ id, entries }: OfferedFile): boolean {
+    const file = this.#host.swarm.file(id);
+    const audiences = [...entries].flatMap((entryId) => this.#audiencesOf(entryId));
+    return file?.complete === true && audiences.every((it) => file.servedPools.has(it));
+  }
+
+  /** Adds the content of an offered file, which comes from an export. */
+  async addContent(content: SharedFile): Promise<void> {
+    const file = this.#byId.get(content.id);
+    const entries = [...(file?.entries ?? [])];
+    if (file === undefined) return content.removeContent();
+    const audiences = new Set(entries.flatMap((entryId) => this.#audiencesOf(entryId)));
+    await this.#host.swarm.shareFile([...audiences], content);
+    // A large file that nobody asked for is not known to the pool's devices yet.
+    await Promise.all(entries.map((entryId) => this.#offer(entryId, file)));
+  }
+
+  /** Whether the files of these entries come by themselves from now on. If not, stops downloads that have begun. */
+  setAutomatic(entries: readonly FileEntry[], isAutomatic: boolean): void {
+    for (const { id } of entries) {
+      const file = this.#byEntry.get(id);
+      if (file === undefined) continue;
+      file.isAutomatic = isAutomatic;
+      if (!isAutomatic) this.#host.swarm.pause(file.id, false);
+      void this.#offer(id, file);
+    }
+  }
+
+  /** Removes a file entry. */
+  remove(entryId: string): void {
+    const file = this.#byEntry.get(entryId);
+    this.#byEntry.delete(entryId);
+    this.#whispered.delete(entryId);
+    file?.entries.delete(entryId);
+    if (file?.entries.size === 0) this.#byId.delete(file.id);
+  }
+
+  /** An entry that offered this file was deleted. Deletes the content, unless another entry or pool has it. */
+  async withdraw(id: string, whispered: Whispered | undefined): Promise<void> {
+    const { swarm, pool } = this.#host;
+    const offering = swarm.runningOffer(id);
+    // Not awaited, because that offer may wait for the log that this deletion is changing.
+    if (offering) return void offering.then(() => this.withdraw(id, whispered)).catch(() => {});
+    const used = new Set([...this.entriesOf(id)].flatMap((entryId) => this.#audiencesOf(entryId)));
+    const unused = this.audiences(whispered).filter((audience) => !used.has(audience));
+    if (unused.length > 0) swarm.file(id)?.use.offers.delete(offerKey(pool, whispered?.to));
+    await swarm.withdraw(id, unused);
+  }
+
+  /** The file that an entry offers. */
+  ofEntry(entryId: string): OfferedFile | undefined {
+    return this.#byEntry.get(entryId);
+  }
+
+  all(): Iterable<OfferedFile> {
+    return this.#byId.values();
+  }
+
+  /** Ids of the entries that offer the file with this id. */
+  entriesOf(id: string): Iterable<string> {
+    return this.#byId.get(id)?.entries ?? [];
+  }
+
+  /** Shows the new transfer state of a file. */
+  changed(id: string): void {
+    const file = this.#byId.get(id);
+    if (file === undefined) return;
+    const { swarm, pool } = this.#host;
+    const forAll = this.#transfer(file);
+    for (const entryId of file.entries) {
+      const whispered = this.#whispered.get(entryId);
+      const transfer = whispered === undefined ? forAll : this.#transfer(file, whispered);
+      this.#host.show(entryId, transfer);
+      if (transfer.delivery.devices > 0) swarm.markSent(id, offerKey(pool, whispered?.to));
+    }
+  }
+
+  /** Shows again whose devices sent the files, because names have changed. */
+  showSources(): void {
+    for (const file of this.#byId.values()) {
+      if (this.#transfer(file).sources.length > 0) this.changed(file.id);
+    }
+  }
+
+  #transfer(file: OfferedFile, whispered?: Whispered): FileEntry['transfer'] {
+    const { swarm, pool, self } = this.#host;
+    const { id, size } = file;
+    const isAutomatic = file.isAutomatic && swarm.settings.comesByItself(pool, size);
+    const offer = { key: offerKey(pool, whispered?.to), size, isAutomatic };
+    const isRecipient = (device: string) => this.#host.userOf(device) === whispered?.to;
+    // The card of an own whisper must not say that it went to somebody else.
+    const nameOf = (user: string) =>
+      whispered?.to === self || [whispered?.to, self].includes(user)
+        ? this.#host.nameOf(user)
+        : undefined;
+    const people = whispered === undefined ? this.#host : { ...this.#host, isRecipient, nameOf };
+    return transferView(swarm.transferFacts(id), offer, people);
+  }
+}

@@ -1,0 +1,94 @@
+// The entry that shows a record, as it was written: without what later records say about it. Changes nothing.
+
+import { decodeRecordBody, type FileBody, FLAG_SHOWN, toHex } from '@rockpool/protocol';
+import type { WhisperContent } from '@rockpool/protocol/conversation';
+import { offeredFolder } from '../../blocks/folders/folder-type.ts';
+import { deviceOf, type HeldRecord, shownTime } from '../../records/logs/device-log.ts';
+import { entryId } from '../../records/logs/entry-id.ts';
+import { secondBodyOf } from '../../records/logs/second-body.ts';
+import type { Entry, FileEntry, PersonView } from '../../view/entries.ts';
+
+export interface RecordEntriesHost {
+  /** This person (hex). */
+  readonly self: string;
+  /** The member (hex) who wrote the record. */
+  authorOf(record: HeldRecord): string | undefined;
+  person(user: string): PersonView;
+  heldByOthers(record: HeldRecord): number;
+  isRetracted(record: HeldRecord): boolean;
+}
+
+/** The entry of a file still needs the state of its transfer. */
+export type BareEntry =
+  | { readonly entry: Exclude<Entry, FileEntry>; readonly file?: undefined }
+  | { readonly entry: Omit<FileEntry, 'transfer'>; readonly file: FileBody };
+
+/** Undefined if the record has no entry, or its author is unknown. Not for whispers. */
+export function bareEntry(host: RecordEntriesHost, record: HeldRecord): BareEntry | undefined {
+  const { header, wire } = record;
+  if (header.flags !== undefined) {
+    const isShown = header.flags % 2 === FLAG_SHOWN && secondBodyOf(record)?.kind === 'unknown';
+    return isShown ? unreadableEntry(host, record) : undefined;
+  }
+  if (header.kind !== 'text' && header.kind !== 'file') return undefined;
+  if (wire.body === undefined) return retractedEntry(host, record);
+  if (header.kind === 'text') {
+    const body = decodeRecordBody('text', wire.body);
+    return body.ok ? messageEntry(baseOf(host, record), body.value) : undefined;
+  }
+  const body = decodeRecordBody('file', wire.body);
+  return body.ok ? messageEntry(baseOf(host, record), { file: body.value }) : undefined;
+}
+
+export function whisperEntry(
+  host: RecordEntriesHost,
+  record: HeldRecord,
+  content: WhisperContent,
+): BareEntry | undefined {
+  const base = baseOf(host, record);
+  const whispered = base && { ...base, whisperTo: host.person(toHex(content.to)) };
+  return messageEntry(whispered, content);
+}
+
+/** For what a newer version wrote. */
+export function unreadableEntry(
+  host: RecordEntriesHost,
+  record: HeldRecord,
+): BareEntry | undefined {
+  const base = baseOf(host, record);
+  return base && { entry: { ...base, kind: 'unreadable' } };
+}
+
+/** For a record without a body. */
+export function retractedEntry(host: RecordEntriesHost, record: HeldRecord): BareEntry | undefined {
+  const base = host.isRetracted(record) ? baseOf(host, record) : undefined;
+  return base && { entry: { ...base, kind: 'retracted' } };
+}
+
+function messageEntry(
+  base: ReturnType<typeof baseOf>,
+  { text, file }: { readonly text?: string; readonly file?: FileBody },
+): BareEntry | undefined {
+  if (base === undefined) return undefined;
+  if (text !== undefined) return { entry: { ...base, kind: 'text', text } };
+  if (file === undefined) return undefined;
+  const { name, size, type: mediaType } = file;
+  const folder = offeredFolder(name, mediaType);
+  return {
+    entry: { ...base, kind: 'file', name, size, mediaType, ...(folder && { folder }) },
+    file,
+  };
+}
+
+function baseOf(host: RecordEntriesHost, record: HeldRecord) {
+  const user = host.authorOf(record);
+  if (user === undefined) return undefined;
+  return {
+    id: entryId(record.logKey, record.header.seq),
+    author: host.person(user),
+    deviceId: deviceOf(record.logKey),
+    mine: user === host.self,
+    timeMs: shownTime(record).ms,
+    heldByOthers: host.heldByOthers(record),
+  };
+}

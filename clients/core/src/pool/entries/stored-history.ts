@@ -1,0 +1,77 @@
+// Reads a pool's records from the store: the newest before the pool is shown, and afterwards what else is needed of it.
+
+import type { PoolLogs } from '../../records/logs/pool-logs.ts';
+import type { EntryWindow } from './entry-window.ts';
+
+export interface StoredHistoryHost {
+  readonly logs: PoolLogs;
+  readonly window: EntryWindow;
+  /** Nothing older needs to be read. */
+  startMs(): number;
+  /** Whether messages from some time are hidden from this device, maybe after its start. */
+  isWithholding(): boolean;
+  /** The store failed. */
+  onFailed(): void;
+  /** No more is read. */
+  onEnd(): void;
+}
+
+export class StoredHistory {
+  /** Resolves once all offers of files are known. */
+  read: Promise<void> = Promise.resolve();
+  readonly #host: StoredHistoryHost;
+  #isReading = false;
+  #stopped = false;
+  /** The latest start that the window has had; undefined until it is open. */
+  #startMs: number | undefined;
+  #wasWithholding = false;
+
+  constructor(host: StoredHistoryHost) {
+    this.#host = host;
+  }
+
+  /** Entries or offers of files are still being read. */
+  get isReading(): boolean {
+    return this.#isReading || this.#host.window.isReading;
+  }
+
+  async load(): Promise<void> {
+    const { logs, window } = this.#host;
+    await logs.load();
+    await window.open(logs.logs());
+    this.#startMs = this.#host.startMs();
+    this.#wasWithholding = this.#host.isWithholding();
+    this.#isReading = true;
+    this.read = this.#readRest();
+  }
+
+  /** If this device may have earlier messages now, reads the logs again, which finds the bodies to ask for. */
+  onStartChanged(): void {
+    const { logs, window, startMs, isWithholding, onEnd, onFailed } = this.#host;
+    if (this.#startMs === undefined) return;
+    const isEarlier = startMs() < this.#startMs || (this.#wasWithholding && !isWithholding());
+    this.#startMs = startMs();
+    this.#wasWithholding = isWithholding();
+    if (!isEarlier) return;
+    this.read = this.read
+      .then(() => (this.#stopped ? undefined : window.readAgain(logs.logs())))
+      .then(onEnd, onFailed);
+  }
+
+  async #readRest(): Promise<void> {
+    try {
+      for await (const _ of this.#host.logs.reader.readRest()) if (this.#stopped) break;
+    } catch {
+      if (!this.#stopped) this.#host.onFailed();
+    }
+    this.#isReading = false;
+    this.#host.onEnd();
+  }
+
+  /** Resolves once nothing is read any more. */
+  stop(): Promise<void> {
+    this.#stopped = true;
+    this.#host.window.close();
+    return this.read;
+  }
+}

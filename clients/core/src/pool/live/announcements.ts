@@ -1,0 +1,209 @@
+// [LIVE-1] Passes signed announcements on to a whole pool, and keeps the newest one of each device and topic until it ends.
+
+import { type Bytes, equalBytes, fromHex, toHex } from '@rockpool/protocol';
+import { announcementSignInput, type LiveAnnouncement } from '@rockpool/protocol/live';
+import { CONTROL_BUFFER_HIGH_BYTES } from '../../limits.ts';
+import { MinuteLimit } from '../../net/mesh/minute-limit.ts';
+import {
+  ANNOUNCEMENT_CHECKS_MAX,
+  ANNOUNCEMENT_PAUSE_MS,
+  ANNOUNCEMENT_REPEAT_MAX_MS,
+  ANNOUNCEMENT_REPEAT_MS,
+  ANNOUNCEMENT_SKEW_MS,
+  ANNOUNCEMENTS_PER_MINUTE_MAX,
+  FORGED_ANNOUNCEMENTS_MAX,
+  TOPICS_PER_DEVICE_MAX,
+} from './limits.ts';
+import type { AnnounceOptions, LiveHost, LivePeer } from './topic.ts';
+
+interface Held {
+  readonly frame: LiveAnnouncement;
+  readonly heardMs: number;
+  /** Set until it ends. The frame stays, so that a copy of it does not count as new. */
+  cancelEnd?: (() => void) | undefined;
+}
+
+interface Own {
+  body: Bytes;
+  isLasting: boolean;
+  sentMs: number;
+  /** How often it was sent since it changed, or since the last new connection. */
+  sends: number;
+  cancel?: (() => void) | undefined;
+}
+
+const WITHDRAWN = new Uint8Array(0);
+
+export class Announcements {
+  readonly #host: LiveHost;
+  readonly #peers: ReadonlyMap<string, LivePeer>;
+  readonly #onChanged: (topic: string, device: string) => void;
+  /** By device and topic. */
+  readonly #held = new Map<string, Map<string, Held>>();
+  readonly #own = new Map<string, Own>();
+  readonly #limit: MinuteLimit;
+  readonly #forged: MinuteLimit;
+  readonly #checks = new WeakMap<LivePeer, number>();
+  #lastTime = 0;
+  #isStopped = false;
+
+  constructor(
+    host: LiveHost,
+    peers: ReadonlyMap<string, LivePeer>,
+    onChanged: (topic: string, device: string) => void,
+  ) {
+    this.#host = host;
+    this.#peers = peers;
+    this.#onChanged = onChanged;
+    this.#limit = new MinuteLimit(host.clock, ANNOUNCEMENTS_PER_MINUTE_MAX);
+    this.#forged = new MinuteLimit(host.clock, FORGED_ANNOUNCEMENTS_MAX);
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    for (const { cancel } of this.#own.values()) cancel?.();
+    for (const { cancelEnd } of this.#all()) cancelEnd?.();
+  }
+
+  /** The bodies of the other devices. */
+  of(topic: string): ReadonlyMap<string, Bytes> {
+    const bodies = new Map<string, Bytes>();
+    for (const [device, topics] of this.#held) {
+      const held = topics.get(topic);
+      if (held?.cancelEnd && device !== this.#host.self && this.#host.device(device))
+        bodies.set(device, held.frame.body);
+    }
+    return bodies;
+  }
+
+  announce(
+    topic: string,
+    body: Bytes = WITHDRAWN,
+    { isLasting = false }: AnnounceOptions = {},
+  ): void {
+    const own = this.#ownOf(topic);
+    if (equalBytes(own.body, body)) return;
+    Object.assign(own, { body, isLasting });
+    this.#beginAgain(topic, own, ANNOUNCEMENT_PAUSE_MS);
+  }
+
+  onPeer(peer: LivePeer): void {
+    const { clock, self, isReachable } = this.#host;
+    for (const [device, topics] of this.#held) {
+      // The receiver restarts the lifetime, so forwarding would keep an offline device's announcement alive.
+      const isThere = device === self || isReachable(device);
+      for (const { frame, heardMs } of topics.values()) {
+        const hasEnded = clock.nowMs() - heardMs >= frame.life;
+        if (!hasEnded && (isThere || frame.body.length === 0)) peer.send(frame);
+      }
+    }
+    // This device may have slept or been cut off, so that its announcements have ended everywhere.
+    for (const [topic, own] of this.#own) {
+      if (own.isLasting && own.body.length > 0)
+        this.#beginAgain(topic, own, ANNOUNCEMENT_REPEAT_MS);
+    }
+  }
+
+  async onFrame(peer: LivePeer, frame: LiveAnnouncement): Promise<void> {
+    const { crypto, pool, self } = this.#host;
+    const from = toHex(frame.from);
+    const point = this.#host.device(from)?.sign;
+    const checks = this.#checks.get(peer) ?? 0;
+    const isRecent = Math.abs(frame.time - this.#host.serverMs()) <= ANNOUNCEMENT_SKEW_MS;
+    if (point === undefined || !isRecent || !this.#isNew(frame)) return;
+    if (checks >= ANNOUNCEMENT_CHECKS_MAX || this.#forged.isUsedUp(peer.device)) return;
+    this.#checks.set(peer, checks + 1);
+    const isValid = await crypto.verifyP256(point, announcementSignInput(pool, frame), frame.sig);
+    this.#checks.set(peer, (this.#checks.get(peer) ?? 1) - 1);
+    if (!isValid) this.#forged.allows(peer.device);
+    else if (!this.#isNew(frame) || !this.#limit.allows(from)) return;
+    else if (from === self) this.#replaceEarlier(frame);
+    else this.#keep(frame, peer);
+  }
+
+  /** This device has announced something before it started again, such as a call in a page that was reloaded. */
+  #replaceEarlier({ topic, time }: LiveAnnouncement): void {
+    this.#lastTime = Math.max(this.#lastTime, time);
+    this.#beginAgain(topic, this.#ownOf(topic), 0);
+  }
+
+  #ownOf(topic: string): Own {
+    const none = { body: WITHDRAWN, isLasting: false, sentMs: Number.NEGATIVE_INFINITY, sends: 0 };
+    const own = this.#own.get(topic) ?? none;
+    this.#own.set(topic, own);
+    return own;
+  }
+
+  /** Sends it once `pauseMs` have passed since the last time, and then with the shortest pauses. */
+  #beginAgain(topic: string, own: Own, pauseMs: number): void {
+    own.sends = 0;
+    this.#sendAfter(topic, own, pauseMs - Math.abs(this.#host.clock.nowMs() - own.sentMs));
+  }
+
+  #sendAfter(topic: string, own: Own, delayMs: number): void {
+    own.cancel?.();
+    if (this.#isStopped) return;
+    if (delayMs <= 0) void this.#send(topic, own).catch(() => {});
+    else own.cancel = this.#host.clock.after(delayMs, () => this.#sendAfter(topic, own, 0));
+  }
+
+  async #send(topic: string, own: Own): Promise<void> {
+    const { clock, pool, self } = this.#host;
+    const { body } = own;
+    own.sentMs = clock.nowMs();
+    const pauseMs = nextPauseMs(own);
+    own.sends += 1;
+    // It outlasts one lost repetition.
+    const life = pauseMs + 1.5 * nextPauseMs(own);
+    if (body.length > 0) this.#sendAfter(topic, own, pauseMs);
+    const time = Math.max(this.#lastTime + 1, Math.floor(this.#host.serverMs()));
+    this.#lastTime = time;
+    const unsigned = { from: fromHex(self) ?? WITHDRAWN, topic, time, life, body };
+    const sig = await this.#host.sign(announcementSignInput(pool, unsigned));
+    const frame = { type: 'announcement', ...unsigned, sig } as const;
+    if (this.#isNew(frame)) this.#keep(frame);
+  }
+
+  #isNew({ from, topic, time }: LiveAnnouncement): boolean {
+    const topics = this.#held.get(toHex(from));
+    const held = topics?.get(topic)?.frame;
+    if (this.#isStopped) return false;
+    if (held === undefined) return (topics?.size ?? 0) < TOPICS_PER_DEVICE_MAX;
+    // A time far ahead was written before a clock was put right.
+    return time > held.time || held.time > this.#host.serverMs() + ANNOUNCEMENT_SKEW_MS;
+  }
+
+  #keep(frame: LiveAnnouncement, sender?: LivePeer): void {
+    const { clock, self } = this.#host;
+    const [device, { topic, body }] = [toHex(frame.from), frame];
+    const topics = this.#held.get(device) ?? new Map<string, Held>();
+    const before = topics.get(topic);
+    const held: Held = { frame, heardMs: clock.nowMs() };
+    const changed = () => device !== self && this.#onChanged(topic, device);
+    this.#held.set(device, topics.set(topic, held));
+    before?.cancelEnd?.();
+    if (body.length > 0) {
+      held.cancelEnd = clock.after(frame.life, () => {
+        held.cancelEnd = undefined;
+        changed();
+      });
+    }
+    for (const peer of this.#peers.values()) {
+      const isTold = peer === sender || peer.device === device;
+      // A full channel misses a repetition, which the next one makes up for.
+      const isRepeated = before !== undefined && equalBytes(before.frame.body, body);
+      const isFull = peer.controlBufferedBytes > (isRepeated ? 1 : 16) * CONTROL_BUFFER_HIGH_BYTES;
+      if (!isTold && !isFull) peer.send(frame);
+    }
+    if (!equalBytes(before?.cancelEnd ? before.frame.body : WITHDRAWN, body)) changed();
+  }
+
+  #all(): readonly Held[] {
+    return [...this.#held.values()].flatMap((topics) => [...topics.values()]);
+  }
+}
+
+function nextPauseMs({ isLasting, sends }: Own): number {
+  const factor = isLasting ? 2 ** sends : 1;
+  return Math.min(ANNOUNCEMENT_REPEAT_MS * factor, ANNOUNCEMENT_REPEAT_MAX_MS);
+}

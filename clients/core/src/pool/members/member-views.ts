@@ -1,0 +1,149 @@
+// The members of a pool for the view. Only changed members are built again; the others keep their object
+// identity.
+
+import { mayOverrule, type Ref, toHex } from '@rockpool/protocol';
+import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
+import type { Pictures } from '../../features/profiles/pictures.ts';
+import type { Mesh } from '../../net/mesh/mesh.ts';
+import type { DeviceView, MemberView } from '../../view/client.ts';
+import type { DeviceNames } from './device-names.ts';
+import type { Member, Members } from './members.ts';
+import type { People } from './people.ts';
+
+export interface MemberViewsHost {
+  readonly pool: Ref;
+  readonly members: Members;
+  readonly people: People;
+  readonly deviceNames: Pick<DeviceNames, 'of'>;
+  readonly pictures: Pick<Pictures, 'url' | 'aliasUrl'>;
+  readonly mesh: Pick<Mesh, 'path'>;
+  readonly selfUser: string;
+  readonly selfDevice: string;
+  /** The invite that the link with this seq used to join. */
+  inviteAt(seq: number): string | undefined;
+  nowMs(): number;
+  /** Whether this device is connected to a node. */
+  selfOnline(): boolean;
+}
+
+export class MemberViews {
+  readonly #host: MemberViewsHost;
+  readonly #pool: string;
+  readonly #views = new Map<string, MemberView>();
+  /** Members (hex) whose view must be built again. */
+  readonly #changed = new Set<string>();
+  /** Members (hex) that are left out, because their removal was passed on. */
+  readonly #suspended = new Set<string>();
+  #list: readonly MemberView[] = [];
+  #wasOnline = false;
+  /** When the next displayed device expires. */
+  #expiryMs = 0;
+  /** By user (hex). Somebody who joins again gets another place in the list. */
+  readonly #joinedSeqs = new Map<string, number>();
+
+  constructor(host: MemberViewsHost) {
+    this.#host = host;
+    this.#pool = toHex(host.pool[1]);
+  }
+
+  memberChanged(user: string): void {
+    this.#changed.add(user);
+  }
+
+  deviceChanged(device: string): void {
+    const owner = this.#host.members.device(device)?.user;
+    if (owner !== undefined) this.#changed.add(toHex(owner[1]));
+  }
+
+  /** The view of this device's user, as of the last call of `list`. */
+  get own(): MemberView | undefined {
+    return this.#views.get(this.#host.selfUser);
+  }
+
+  /** Returns the same array if nothing changed. */
+  list(): readonly MemberView[] {
+    const { members, selfUser, nowMs, selfOnline } = this.#host;
+    const all = members.all();
+    const isOnline = selfOnline();
+    if (isOnline !== this.#wasOnline) this.#changed.add(selfUser);
+    this.#wasOnline = isOnline;
+    if (nowMs() >= this.#expiryMs) {
+      this.#expiryMs = Number.POSITIVE_INFINITY;
+      for (const id of all.keys()) this.#changed.add(id);
+    }
+    const replaced = new Map<MemberView, MemberView>();
+    let isComplete = this.#list.length === all.size - this.#suspended.size;
+    let isSame = isComplete;
+    for (const id of this.#changed) {
+      const before = this.#views.get(id);
+      const member = this.#listed(id);
+      const view = member && reuseIfEqual(before, this.#view(id, member));
+      if (view === undefined) this.#views.delete(id);
+      else this.#views.set(id, view);
+      const hasMoved = member !== undefined && this.#joinedSeqs.get(id) !== member.entry.joinedSeq;
+      if (hasMoved) this.#joinedSeqs.set(id, member.entry.joinedSeq);
+      if (view === before && !hasMoved) continue;
+      isSame = false;
+      if (view === undefined || before === undefined || hasMoved) isComplete = false;
+      else replaced.set(before, view);
+    }
+    this.#changed.clear();
+    if (isSame) return this.#list;
+    this.#list = isComplete
+      ? this.#list.map((view) => replaced.get(view) ?? view)
+      : [...all.keys()].flatMap((id) => this.#views.get(id) ?? []);
+    return this.#list;
+  }
+
+  #listed(id: string): Member | undefined {
+    const { members, selfUser } = this.#host;
+    const member = members.all().get(id);
+    const isSuspended = member !== undefined && id !== selfUser && members.isSuspended(member);
+    if (isSuspended) this.#suspended.add(id);
+    else this.#suspended.delete(id);
+    return isSuspended ? undefined : member;
+  }
+
+  #view(id: string, { entry: member, devices: held }: Member): MemberView {
+    const { people, deviceNames, selfUser, selfDevice } = this.#host;
+    const nowMs = this.#host.nowMs();
+    const devices: DeviceView[] = [];
+    for (const [deviceId, { entry }] of held) {
+      const isThis = deviceId === selfDevice;
+      const isActive = this.#host.members.activeDevice(deviceId, nowMs) !== undefined;
+      if (isActive) this.#expiryMs = Math.min(this.#expiryMs, entry.expiry);
+      if (!isThis && !isActive) continue;
+      const path = this.#pathOf(deviceId, isThis);
+      // Devices that have new keys by now are listed with those only.
+      if (path.path === 'offline' && this.#host.members.renewedAs(deviceId)) continue;
+      const name = deviceNames.of(deviceId);
+      const named = name === undefined ? {} : { name };
+      devices.push({ deviceId, kind: entry.keys.kind, isThis, ...named, ...path });
+    }
+    const online = devices.some((device) => device.path !== 'offline');
+    const self = this.#host.members.all().get(selfUser)?.entry;
+    const aliasPicture = this.#host.pictures.aliasUrl(id);
+    const picture = aliasPicture ?? this.#host.pictures.url(id);
+    const inviteId = this.#host.inviteAt(member.joinedSeq);
+    return {
+      ...people.person(id),
+      ...(inviteId !== undefined && { inviteId }),
+      ...(picture === undefined ? {} : { picture }),
+      ...(people.aliases.of(id) !== undefined && { hasAlias: true }),
+      ...(aliasPicture !== undefined && { hasAliasPicture: true }),
+      role: member.role,
+      isMe: id === selfUser,
+      isRemovable: id !== selfUser && self !== undefined && mayOverrule(self, member),
+      online,
+      devices,
+    };
+  }
+
+  #pathOf(
+    device: string,
+    isThis: boolean,
+  ): Omit<DeviceView, 'deviceId' | 'kind' | 'isThis' | 'name'> {
+    if (isThis) return { path: this.#wasOnline ? 'direct' : 'offline' };
+    return this.#host.mesh.path(this.#pool, device);
+  }
+}

@@ -1,0 +1,120 @@
+// The names of a pool and of its people, from the records that set them. Those come in any order, and more than once.
+
+import { type Bytes, decodeRecordBody, equalBytes, toHex } from '@rockpool/protocol';
+import type { HeldRecord } from '../../records/logs/device-log.ts';
+import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
+import { secondBodyOf } from '../../records/logs/second-body.ts';
+import { compareKeys, keyOf, type TimelineKey } from '../../records/timeline.ts';
+import { People } from './people.ts';
+import { type Rename, Renames } from './renames.ts';
+
+export interface PoolNamesHost {
+  /** The member (hex) who owns the device. */
+  userOf(device: Bytes): string | undefined;
+  /** A user's (hex) current name has changed. */
+  onRenamed(user: string): void;
+  /** Adds the entry for a change of name. Removes that entry if the name is the first, or equals the one before. */
+  show(rename: Rename): void;
+}
+
+export class PoolNames {
+  readonly people = new People();
+  readonly #host: PoolNamesHost;
+  readonly #renames = new Renames();
+  /** By id (hex). */
+  readonly #records = new Map<string, HeldRecord>();
+  /** By the id of the record that has the name shortened. */
+  readonly #fullNames = new Map<string, { readonly device: Bytes; readonly name: string }>();
+  #pool: { readonly key: TimelineKey; readonly name: string } | undefined;
+
+  constructor(host: PoolNamesHost) {
+    this.#host = host;
+  }
+
+  get poolName(): string | undefined {
+    return this.#pool?.name;
+  }
+
+  add(record: HeldRecord): void {
+    const { header, wire } = record;
+    this.#addFullName(record);
+    this.#addAlias(record);
+    if (wire.body === undefined || !isName(record)) return;
+    const user = this.#host.userOf(header.device);
+    if (user === undefined || this.#records.has(toHex(record.id))) return;
+    this.#records.set(toHex(record.id), record);
+    const key = keyOf(record);
+    if (header.kind === 'pool') {
+      const body = decodeRecordBody('pool', wire.body);
+      const isOld = this.#pool !== undefined && compareKeys(key, this.#pool.key) < 0;
+      if (body.ok && !isOld) this.#pool = { key, name: this.#inFull(record, body.value.name) };
+      return;
+    }
+    const body = decodeRecordBody('profile', wire.body);
+    if (!body.ok) return;
+    const name = this.#inFull(record, body.value.name);
+    if (this.people.setTag(user, key, { ...body.value, name })) this.#onRenamed(user);
+    const id = entryId(record.logKey, header.seq);
+    for (const rename of this.#renames.add({ id, user, key, name })) this.#host.show(rename);
+  }
+
+  /** The current names stay until newer records replace them. */
+  remove(record: HeldRecord): void {
+    const id = entryId(record.logKey, record.header.seq);
+    if (record.header.kind === 'alias') this.#removeAliases((other) => other === id);
+    if (!isName(record)) return;
+    const held = this.#records.get(toHex(record.id));
+    const user = this.#host.userOf(record.header.device);
+    this.#records.delete(toHex(record.id));
+    if (held === undefined || user === undefined) return;
+    for (const rename of this.#renames.remove(user, keyOf(held))) this.#host.show(rename);
+  }
+
+  /** Removes the records of a log from seq `length` on. */
+  cut(logKey: string, length: number): void {
+    for (const record of this.#records.values()) {
+      if (record.logKey === logKey && record.header.seq >= length) this.remove(record);
+    }
+    this.#removeAliases((id) => recordPlace(id)[0] === logKey && recordPlace(id)[1] >= length);
+  }
+
+  #addAlias(record: HeldRecord): void {
+    const { logKey, header } = record;
+    const body = header.kind === 'alias' ? secondBodyOf(record) : undefined;
+    const user = body && this.#host.userOf(header.device);
+    if (body?.kind !== 'alias' || user === undefined) return;
+    const alias = { id: entryId(logKey, header.seq), user, key: keyOf(record), name: body.name };
+    if (this.people.aliases.add(alias)) this.#onRenamed(user);
+  }
+
+  #removeAliases(isRemoved: (entryId: string) => boolean): void {
+    for (const user of this.people.aliases.remove(isRemoved)) this.#onRenamed(user);
+  }
+
+  #onRenamed(user: string): void {
+    const { people } = this;
+    people.onAliasChanged(user);
+    this.#host.onRenamed(user);
+    for (const it of people.aliases.renames(user, people.usual(user).name)) this.#host.show(it);
+  }
+
+  #addFullName(record: HeldRecord): void {
+    const body = record.header.kind === 'name' ? secondBodyOf(record) : undefined;
+    if (body?.kind !== 'name' || this.#fullNames.has(toHex(body.of))) return;
+    this.#fullNames.set(toHex(body.of), { device: record.header.device, name: body.name });
+    const shortened = this.#records.get(toHex(body.of));
+    if (shortened === undefined) return;
+    this.remove(shortened);
+    this.add(shortened);
+  }
+
+  /** The full name, if the device that wrote the short one has written it. */
+  #inFull({ id, header }: HeldRecord, short: string): string {
+    const full = this.#fullNames.get(toHex(id));
+    return full !== undefined && equalBytes(full.device, header.device) ? full.name : short;
+  }
+}
+
+function isName({ header: { flags, kind } }: HeldRecord): boolean {
+  return flags === undefined && (kind === 'profile' || kind === 'pool');
+}

@@ -1,0 +1,136 @@
+// Who wrote a record, and what the pool's chain says about them at that point.
+
+import { findMember, type PoolState, type Ref, toHex } from '@rockpool/protocol';
+import { countBefore } from '../../base/sorted-index.ts';
+import type { Chains } from '../../identity/chains/chains.ts';
+import type { UserChain } from '../../identity/chains/held-chain.ts';
+import {
+  deviceOf,
+  type HeldRecord,
+  type Position,
+  positionOf,
+} from '../../records/logs/device-log.ts';
+import { joinsWithoutHistory } from '../rules/hiding-invite.ts';
+import type { Members } from './members.ts';
+
+/** A link of the pool's chain. */
+interface Moment {
+  readonly seq: number;
+  readonly timeMs: number;
+}
+
+export interface Absence {
+  /** Undefined before a person's first join. */
+  readonly left: Moment | undefined;
+  readonly joined: Moment;
+}
+
+export class RecordAuthors {
+  readonly #chains: Pick<Chains, 'pool' | 'user'>;
+  readonly #pool: Ref;
+  readonly #members: Members;
+  /** By the state after a join, which another branch of the chain would not share. */
+  readonly #hidingJoins = new WeakMap<object, boolean>();
+  /** By the state after a person's last join. */
+  readonly #absences = new WeakMap<object, readonly Absence[]>();
+  /** [REC-15] */
+  readonly isUnconfirmed: (position: Position) => boolean;
+
+  constructor(
+    chains: Pick<Chains, 'pool' | 'user'>,
+    pool: Ref,
+    members: Members,
+    isUnconfirmed: (position: Position) => boolean,
+  ) {
+    this.isUnconfirmed = isUnconfirmed;
+    this.#chains = chains;
+    this.#pool = pool;
+    this.#members = members;
+  }
+
+  /** The member or former member (hex) who owns the device (hex). */
+  readonly userOf = (device: string): string | undefined => {
+    const user = this.#members.device(device)?.user;
+    return user && toHex(user[1]);
+  };
+
+  readonly authorOf = ({ logKey }: HeldRecord): string | undefined => this.userOf(deviceOf(logKey));
+
+  /** Whether the record has an owner's rights. */
+  readonly isByOwner = (record: HeldRecord): boolean =>
+    this.citesOwnership(record) && !this.isUnconfirmed(positionOf(record));
+
+  /** Whether its author was an owner at the link that it cites. Only records of second logs cite the newest link. */
+  citesOwnership({ logKey, header }: Pick<HeldRecord, 'logKey' | 'header'>): boolean {
+    const user = this.#members.device(deviceOf(logKey))?.user;
+    const state = this.#states[header.poolSeq];
+    return user !== undefined && state !== undefined && findMember(state, user)?.role === 'owner';
+  }
+
+  /** The chain of a member (hex). */
+  chainOf(user: string): UserChain | undefined {
+    const member = this.#members.all().get(user);
+    return member && this.#chains.user(member.entry.user);
+  }
+
+  /** Any device (hex) of a member (hex). */
+  deviceOf(user: string): string | undefined {
+    return this.#members.all().get(user)?.devices.keys().next().value;
+  }
+
+  isMember(user: string): boolean {
+    return this.#members.all().has(user);
+  }
+
+  /** Whether a user (hex) is an owner now, or was one at this time. */
+  isOrWasOwner(user: string, timeMs: number): boolean {
+    if (this.#members.all().get(user)?.entry.role === 'owner') return true;
+    const states = this.#states;
+    const { members = [] } = states[countBefore(states, (it) => it.timeMs <= timeMs) - 1] ?? {};
+    return members.some((member) => member.role === 'owner' && toHex(member.user[1]) === user);
+  }
+
+  get owners(): number {
+    return this.#members.state.members.filter(({ role }) => role === 'owner').length;
+  }
+
+  /** The times in which the owner of a device (hex) was no member, and then joined. The oldest first. */
+  absencesOf(device: string): readonly Absence[] {
+    const { user, joinedSeq: first } = this.#members.device(device) ?? {};
+    if (user === undefined || first === undefined) return [];
+    const last = this.#members.all().get(toHex(user[1]))?.entry.joinedSeq ?? first;
+    const state = this.#states[last];
+    if (state === undefined) return [];
+    const absences = this.#absences.get(state) ?? absencesIn(this.#states, user, first, last);
+    this.#absences.set(state, absences);
+    return absences;
+  }
+
+  /** Whether the invite of the join with this seq says that the pool hides its history. */
+  wasInvitedWithoutHistory(seq: number): boolean {
+    const [chain, state] = [this.#chains.pool(this.#pool), this.#states[seq]];
+    if (chain === undefined || state === undefined) return false;
+    const hides = this.#hidingJoins.get(state) ?? joinsWithoutHistory(chain, seq);
+    this.#hidingJoins.set(state, hides);
+    return hides;
+  }
+
+  get #states() {
+    return this.#chains.pool(this.#pool)?.states ?? [];
+  }
+}
+
+function absencesIn(states: readonly PoolState[], user: Ref, first: number, last: number) {
+  const absences: Absence[] = [];
+  let left: Moment | undefined;
+  for (const state of states.slice(first, last + 1)) {
+    const now = { seq: state.seq, timeMs: state.timeMs };
+    const member = findMember(state, user);
+    if (member === undefined) left ??= now;
+    else if (member.joinedSeq === state.seq) {
+      absences.push({ left, joined: now });
+      left = undefined;
+    }
+  }
+  return absences;
+}

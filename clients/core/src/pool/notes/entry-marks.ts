@@ -1,0 +1,292 @@
+// Keeps the marks of the entries in memory up to date. Notes are later than their messages, and history is read from the
+// newest record backwards, so the notes of every shown entry have been read. Older messages are fetched only if they are
+// pinned, important or answered.
+
+import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
+import { SeenLengths } from '../../features/receipts/seen.ts';
+import type { HeldRecord, Position } from '../../records/logs/device-log.ts';
+import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
+import type { Timeline, TimelineKey } from '../../records/timeline.ts';
+import type { Entry, Quote } from '../../view/entries.ts';
+import type { Written } from '../rules/rules.ts';
+import {
+  editOf,
+  isTextOrFile,
+  type MarkContext,
+  type Message,
+  markEntry,
+  type Origin,
+  quoteOf,
+} from './marked-entry.ts';
+import { Notes, type NotesHost } from './notes.ts';
+
+export interface EntryMarksHost
+  extends NotesHost,
+    Omit<MarkContext, 'notesAbout' | 'quote' | 'seenBy'> {
+  readonly window: {
+    readonly timeline: Pick<Timeline, 'find'>;
+    /** Resolves once no history is being read. */
+    readonly filled: Promise<void>;
+    readonly isClosed: boolean;
+    /** Whether every record from this time on has been read from the store. */
+    covers(key: TimelineKey): boolean;
+  };
+  update(entryId: string, change: (entry: Entry) => Entry): void;
+  /** Reads the message with this record id (hex) and its edits from the store, and adds them. */
+  fetch(id: string): Promise<Entry | undefined>;
+  /** The entry with the current number of its copies. */
+  recount<E extends Entry>(entry: E): E;
+  changed(): void;
+  isOwnLog(logKey: string): boolean;
+  /** Whether a member (hex) gets no text of a message, because it is from before they joined. */
+  isHiddenFrom(user: string, written: Written): boolean;
+}
+
+/** A message that entries in memory answer. */
+interface Answered {
+  quote: Quote;
+  readonly by: Set<string>;
+}
+
+export class EntryMarks {
+  readonly seen = new SeenLengths();
+  readonly #host: EntryMarksHost;
+  readonly #notes: Notes;
+  readonly #context: MarkContext;
+  /** By entry id. */
+  readonly #origins = new Map<string, Origin>();
+  /** Entry ids by record id (hex). */
+  readonly #entryIds = new Map<string, string>();
+  /** The same by the id that a record had before it was moved. Any member can claim such an id. */
+  readonly #copies = new Map<string, string>();
+  /** By record id (hex). */
+  readonly #answered = new Map<string, Answered>();
+  /** By entry id: the record id (hex) that it answers. */
+  readonly #answers = new Map<string, string>();
+  /** Record ids (hex) to fetch. */
+  readonly #wanted = new Set<string>();
+  // The following have entry ids.
+  readonly #outdated = new Set<string>();
+  readonly #marked = new Set<string>();
+  readonly #unreached = new Set<string>();
+  /** By entry id of an edited text of this person: where its newest edit is. */
+  readonly #edits = new Map<string, Position>();
+  #markedEntries: readonly Message[] = [];
+
+  constructor(host: EntryMarksHost) {
+    this.#host = host;
+    this.#notes = new Notes(host);
+    this.#context = {
+      ...host,
+      notesAbout: (id) => this.#notes.about(id),
+      quote: (id, by) => this.#quote(id, by),
+      seenBy: (id, written) =>
+        this.seen.usersOf(...recordPlace(id)).filter((user) => !host.isHiddenFrom(user, written)),
+    };
+  }
+
+  /** Reads a record of any kind. */
+  addRecord(record: HeldRecord): void {
+    if (record.header.flags === undefined) return;
+    this.seen.add(record, this.#host.authorOf, (logKey, from, to) =>
+      this.#onSeen(logKey, from, to),
+    );
+    const [id, note] = this.#notes.add(record) ?? [];
+    if (id === undefined || note === undefined) return;
+    const isMark =
+      note.isByOwner && note.isOn && (note.kind === 'pin' || note.kind === 'important');
+    // A message that came without its body has no entry yet.
+    const isRetraction = note.kind === 'retract';
+    const isShown = this.#onNoted(id);
+    if (isMark || (!isShown && (isRetraction || this.#answered.has(id)))) this.#want(id);
+  }
+
+  removeRecord(record: HeldRecord, id: string): void {
+    const noted = this.#notes.remove(record);
+    if (noted !== undefined) this.#onNoted(noted);
+    this.#setQuote(id, {});
+  }
+
+  /** The records of a log from seq `length` on do not count any more. */
+  cut(logKey: string, length: number): void {
+    for (const id of this.#notes.cut(logKey, length)) this.#onNoted(id);
+  }
+
+  /** False if the message is not in memory. */
+  #onNoted(id: string): boolean {
+    const shown = this.#entryIds.get(id);
+    for (const it of [shown, this.#copies.get(id)]) if (it !== undefined) this.#outdated.add(it);
+    return shown !== undefined;
+  }
+
+  #onSeen(logKey: string, from: number, to: number): void {
+    const isInRange = (id: string) => {
+      const [key, seq] = recordPlace(id);
+      return key === logKey && from <= seq && seq < to;
+    };
+    const isOwn = this.#host.isOwnLog(logKey);
+    const ids =
+      isOwn && to - from < this.#origins.size
+        ? Array.from({ length: to - from }, (_, at) => entryId(logKey, from + at))
+        : [...(isOwn ? this.#origins : this.#marked).keys()].filter(isInRange);
+    for (const id of ids) this.#outdated.add(id);
+  }
+
+  /** Marks an entry that is about to be kept in memory. */
+  add<E extends Entry>(entry: E, origin: Origin): E {
+    this.#origins.set(entry.id, origin);
+    this.#entryIds.set(origin.id, entry.id);
+    if (origin.formerId !== undefined) this.#copies.set(origin.formerId, entry.id);
+    return this.#mark(entry, origin);
+  }
+
+  /** Marks an entry that is not kept. Reading the message that it answers is left to the caller. */
+  markOnce<E extends Entry>(entry: E, origin: Origin, quote: (id: string) => Quote): E {
+    return markEntry(entry, origin, { ...this.#context, quote });
+  }
+
+  /** The record ids (hex) of an entry in memory, if it is so old that not all notes about it may have been read. */
+  idsWithUnreadNotes(entryId: string): readonly string[] {
+    const origin = this.#origins.get(entryId);
+    if (origin === undefined || this.#host.window.covers(origin.key)) return [];
+    return origin.formerId === undefined ? [origin.id] : [origin.id, origin.formerId];
+  }
+
+  /** The link and time of an entry's record. Undefined if the entry is not in memory. */
+  writtenOf(entryId: string): Written | undefined {
+    return this.#origins.get(entryId)?.written;
+  }
+
+  /** Undefined unless the entry is in memory, this person's, and edited. */
+  editOf(entryId: string): Position | undefined {
+    return this.#edits.get(entryId);
+  }
+
+  /** The entry has left the memory. */
+  remove(id: string): void {
+    const origin = this.#origins.get(id);
+    if (origin === undefined) return;
+    // It may have been pinned a moment ago.
+    if (this.#outdated.delete(id)) this.#want(origin.id);
+    this.#entryIds.delete(origin.id);
+    this.#copies.delete(origin.formerId ?? '');
+    const answers = this.#answers.get(id) ?? '';
+    this.#answered.get(answers)?.by.delete(id);
+    if (this.#answered.get(answers)?.by.size === 0) this.#answered.delete(answers);
+    const kept = [this.#origins, this.#answers, this.#marked, this.#unreached, this.#edits];
+    for (const all of kept) all.delete(id);
+  }
+
+  /** A record was written again, and this was its id (hex) before. */
+  onMoved(id: string, formerId: string): void {
+    const origin = this.#origins.get(id);
+    if (origin === undefined) return;
+    this.#origins.set(id, { ...origin, formerId });
+    this.#copies.set(formerId, id);
+    if (this.#answered.has(formerId)) this.#want(formerId);
+    this.#outdated.add(id);
+  }
+
+  /** Rules or roles have changed. */
+  outdateAll(): void {
+    for (const id of this.#origins.keys()) this.#outdated.add(id);
+  }
+
+  /** Devices have reported what they store, or have come or gone. */
+  outdateUnreached(): void {
+    for (const id of [...this.#unreached, ...this.#edits.keys()]) this.#outdated.add(id);
+  }
+
+  onRenamed(): void {
+    for (const [id, { quote }] of this.#answered) {
+      const author = quote.author && this.#host.person(quote.author.userId);
+      if (author !== undefined) this.#setQuote(id, { ...quote, author });
+    }
+  }
+
+  /** Marks the outdated entries again. Many notes about one message cost one pass that way. */
+  refresh(): void {
+    for (const id of this.#outdated) {
+      this.#outdated.delete(id);
+      const origin = this.#origins.get(id);
+      if (origin !== undefined) this.#host.update(id, (entry) => this.#mark(entry, origin));
+    }
+  }
+
+  /** Those that are pinned or have `importance`, oldest first. Returns the same array until they change. */
+  marked(): readonly Message[] {
+    const entries = [...this.#marked]
+      .map((id) => this.#host.window.timeline.find(id))
+      .filter(isTextOrFile);
+    entries.sort((a, b) => a.timeMs - b.timeMs || (a.id < b.id ? -1 : 1));
+    const before = this.#markedEntries;
+    const isSame = entries.length === before.length && entries.every((it, at) => it === before[at]);
+    if (!isSame) this.#markedEntries = entries;
+    return this.#markedEntries;
+  }
+
+  #mark<E extends Entry>(before: E, origin: Origin): E {
+    const marked = markEntry(before, origin, this.#context);
+    const entry: Entry = marked;
+    setMember(this.#marked, entry.id, isMarked(entry));
+    setMember(this.#unreached, entry.id, entry.kind === 'retracted' && (entry.unreached ?? 0) > 0);
+    if (this.#answered.has(origin.id)) this.#setQuote(origin.id, quoteOf(entry));
+    const isOwnEdit = entry.mine && entry.kind === 'text' && entry.versions !== undefined;
+    const edit = isOwnEdit ? editOf(entry, origin, this.#context) : undefined;
+    const wasEdited = this.#edits.delete(entry.id);
+    if (edit !== undefined) this.#edits.set(entry.id, edit.position);
+    return wasEdited || edit !== undefined ? this.#host.recount(marked) : marked;
+  }
+
+  #quote(id: string, by: string): Quote {
+    const known = this.#answered.get(id);
+    const shown = known ? undefined : this.#host.window.timeline.find(this.#entryIds.get(id) ?? '');
+    const answered = known ?? { quote: shown ? quoteOf(shown) : {}, by: new Set<string>() };
+    if (known === undefined) this.#want(id);
+    answered.by.add(by);
+    this.#answered.set(id, answered);
+    this.#answers.set(by, id);
+    return answered.quote;
+  }
+
+  #setQuote(id: string, quote: Quote): void {
+    const answered = this.#answered.get(id);
+    if (answered === undefined || reuseIfEqual(answered.quote, quote) === answered.quote) return;
+    answered.quote = quote;
+    for (const by of answered.by) this.#outdated.add(by);
+    this.#host.changed();
+  }
+
+  #want(id: string): void {
+    const isIdle = this.#wanted.size === 0;
+    this.#wanted.add(id);
+    if (isIdle) void Promise.resolve().then(() => this.#fetchWanted());
+  }
+
+  /** Most of them come with the history that is being read. An older one in memory may still lack its edits. */
+  async #fetchWanted(): Promise<void> {
+    const { window, fetch } = this.#host;
+    for (const id of this.#wanted) {
+      await window.filled;
+      if (window.isClosed) return;
+      const shown = this.#entryIds.get(id) ?? '';
+      const key = this.#origins.get(shown)?.key;
+      // A failed read is reported when the history is read.
+      const entry =
+        key && window.covers(key)
+          ? window.timeline.find(shown)
+          : await fetch(id).catch(() => undefined);
+      if (entry !== undefined) this.#setQuote(id, quoteOf(entry));
+      this.#wanted.delete(id);
+    }
+  }
+}
+
+export function isMarked(entry: Entry): boolean {
+  return isTextOrFile(entry) && (entry.isPinned === true || entry.importance !== undefined);
+}
+
+function setMember(ids: Set<string>, id: string, isMember: boolean): void {
+  if (isMember) ids.add(id);
+  else ids.delete(id);
+}

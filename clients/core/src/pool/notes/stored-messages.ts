@@ -1,0 +1,84 @@
+// Reads single messages with their marks, however old, without keeping them in memory.
+
+import { fromHex, toHex } from '@rockpool/protocol';
+import { type HeldRecord, positionOf } from '../../records/logs/device-log.ts';
+import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
+import type { PoolLogs } from '../../records/logs/pool-logs.ts';
+import type { Entry, Quote } from '../../view/entries.ts';
+import { quoteOf } from './marked-entry.ts';
+
+export interface StoredMessagesHost {
+  logs(): PoolLogs;
+  /** The entry, if it is in memory. */
+  find(entryId: string): Entry | undefined;
+  /** The entry of a record that is no file and no whisper. `quote` gets the record id (hex) that it answers. */
+  entryOf(record: HeldRecord, quote: (id: string) => Quote): Entry | undefined;
+  idsWithUnreadNotes(entryId: string): readonly string[];
+  addNotes(records: readonly HeldRecord[]): void;
+}
+
+export class StoredMessages {
+  readonly #host: StoredMessagesHost;
+
+  constructor(host: StoredMessagesHost) {
+    this.#host = host;
+  }
+
+  /** Those that exist, in any order. `readNotes` adds the notes about record ids (hex) to those in memory. */
+  async at(
+    entryIds: readonly string[],
+    readNotes: (ids: readonly string[]) => Promise<void>,
+  ): Promise<readonly Entry[]> {
+    const { find, logs, idsWithUnreadNotes } = this.#host;
+    const before = entryIds.flatMap((id) => find(id) ?? []);
+    const others = entryIds.filter((id) => find(id) === undefined).map(recordPlace);
+    const records = await logs().reader.readAt(others);
+    await readNotes([
+      ...before.flatMap(({ id }) => idsWithUnreadNotes(id)),
+      ...records.flatMap((record) => [toHex(record.id), logs().formerId(record) ?? []].flat()),
+    ]);
+    const shown = before.map((entry) => find(entry.id) ?? entry);
+    const read = await Promise.all(records.map((record) => this.of(record)));
+    return [...shown, ...read.flatMap((entry) => entry ?? [])];
+  }
+
+  /** The message with this record id (hex), with its edits. */
+  async withId(id: string): Promise<Entry | undefined> {
+    const record = await this.#find(id);
+    return record && (this.#shown(record) ?? this.of(record));
+  }
+
+  /** Also adds the message to those in memory. It stays there if it is pinned or important. */
+  async show(id: string): Promise<Entry | undefined> {
+    const record = await this.#find(id);
+    if (record !== undefined) await this.#host.logs().reader.showAt([positionOf(record)]);
+    return record && this.#withoutQuote(record);
+  }
+
+  async #find(id: string): Promise<HeldRecord | undefined> {
+    const { logs, addNotes } = this.#host;
+    const [record, ...edits] = await logs().findWithEdits(fromHex(id) ?? new Uint8Array(0));
+    addNotes(edits);
+    return record;
+  }
+
+  #shown({ logKey, header }: HeldRecord): Entry | undefined {
+    return this.#host.find(entryId(logKey, header.seq));
+  }
+
+  #withoutQuote(record: HeldRecord): Entry | undefined {
+    return this.#shown(record) ?? this.#host.entryOf(record, () => ({}));
+  }
+
+  /** Undefined for a file or whisper, which are always in memory. */
+  async of(record: HeldRecord): Promise<Entry | undefined> {
+    let answers: string | undefined;
+    const entry = this.#host.entryOf(record, (id) => {
+      answers = id;
+      return {};
+    });
+    const original = answers && (await this.#find(answers));
+    const answered = original && this.#withoutQuote(original);
+    return answered ? this.#host.entryOf(record, () => quoteOf(answered)) : entry;
+  }
+}

@@ -1,0 +1,120 @@
+// Reads and verifies what a witness holds of a log beyond its end. Nothing of it is stored: it may be a thief's, and a stored
+// retraction would delete at once.
+
+import {
+  type Bytes,
+  decodeAnyRecord,
+  decodeRecordBody,
+  equalBytes,
+  recordLink,
+  type WireRecord,
+} from '@rockpool/protocol';
+import type { Platform } from '../../base/ports.ts';
+import { type HeldRecord, logKeyOf } from '../../records/logs/device-log.ts';
+import type { End } from '../../records/logs/log-ends.ts';
+import { isSigned } from '../../records/logs/received-records.ts';
+import { secondBodyOf } from '../../records/logs/second-body.ts';
+import { validateBody } from '../../records/logs/validate-record.ts';
+import type { UnconfirmedMessage } from '../../view/pool.ts';
+import {
+  UNCONFIRMED_CHARACTERS_MAX,
+  UNCONFIRMED_RECORDS_MAX,
+  UNCONFIRMED_SHOWN_MAX,
+} from './limits.ts';
+
+/** A device that holds records beyond an end: a connected one, or this one. */
+export interface Witness {
+  /** Its person (hex). */
+  readonly user: string;
+  /** A page of a log, from this seq on. Empty if it sends none. */
+  read(logKey: string, from: number): Promise<readonly WireRecord[]>;
+}
+
+/** Verified records that continue a log from seq `from`. `count` and `id` are the end that a ruling would name. */
+export interface Tail extends End {
+  readonly from: number;
+  readonly witness: string;
+  /** The first of its texts, files, edits and deletions. */
+  readonly messages: readonly UnconfirmedMessage[];
+  /** The number of its other records that a person has caused, such as further messages, whispers and reactions. */
+  readonly more: number;
+}
+
+export interface TailHost {
+  readonly platform: Platform;
+  signingPoint(device: Bytes): Bytes | undefined;
+  /** Who wrote the message with this record id, and when. Undefined unless this device has it. */
+  messageWithId(
+    id: Bytes,
+  ): Promise<{ readonly author: string; readonly timeMs: number } | undefined>;
+}
+
+const COUNTED_KINDS = ['text', 'file', 'edit', 'whisper', 'retract', 'reaction', 'board'];
+
+/** Stops before the first record that is not valid. */
+export async function readTail(
+  host: TailHost,
+  witness: Witness,
+  { logKey, end, length }: { logKey: string; end: End; length: number },
+): Promise<Tail> {
+  const messages: UnconfirmedMessage[] = [];
+  const tail = { ...end, from: end.count, witness: witness.user, messages, more: 0 };
+  const upTo = Math.min(length, end.count + UNCONFIRMED_RECORDS_MAX);
+  for (let before = -1; before < tail.count && tail.count < upTo; ) {
+    before = tail.count;
+    for (const wire of await witness.read(logKey, tail.count)) {
+      const record = await nextRecord(host, wire, logKey, tail);
+      if (record === undefined) return tail;
+      const hasRoom = messages.length < UNCONFIRMED_SHOWN_MAX;
+      const message = hasRoom ? await messageOf(host, record) : undefined;
+      if (message !== undefined) messages.push(message);
+      else if (wire.body !== undefined && COUNTED_KINDS.includes(record.header.kind)) tail.more++;
+      tail.count++;
+      tail.id = record.id;
+    }
+  }
+  return tail;
+}
+
+async function nextRecord(
+  host: TailHost,
+  wire: WireRecord,
+  logKey: string,
+  end: End,
+): Promise<HeldRecord | undefined> {
+  const signed = decodeAnyRecord(wire.record);
+  if (!signed.ok || !validateBody(signed.value, wire).ok) return undefined;
+  const { header, headerBytes } = signed.value;
+  const isNext = header.seq === end.count && equalBytes(header.previous, end.id);
+  if (!isNext || logKeyOf(header.device, header.incarnation) !== logKey) return undefined;
+  if (!(await isSigned(host, signed.value))) return undefined;
+  return { id: recordLink(headerBytes), header, wire, logKey };
+}
+
+async function messageOf(
+  host: TailHost,
+  record: HeldRecord,
+): Promise<UnconfirmedMessage | undefined> {
+  const { header, wire } = record;
+  const nowMs = host.platform.clock.nowMs();
+  const shown = (kind: UnconfirmedMessage['kind'], whole: string) => {
+    const start = whole.slice(0, UNCONFIRMED_CHARACTERS_MAX).replace(/\p{Surrogate}$/u, '');
+    return {
+      kind,
+      timeMs: Math.min(header.ms, nowMs),
+      text: start === whole ? whole : `${start}…`,
+    };
+  };
+  if (header.flags !== undefined) {
+    const body = secondBodyOf(record);
+    if (body?.kind === 'edit') return shown('edit', body.text);
+    // Without its text, which must not stay here if the message is deleted or expires before the answer.
+    const deleted = body?.kind === 'retract' ? await host.messageWithId(body.of) : undefined;
+    return deleted && { ...shown('deletion', deleted.author), writtenMs: deleted.timeMs };
+  }
+  if (wire.body === undefined) return undefined;
+  const text = header.kind === 'text' ? decodeRecordBody('text', wire.body) : undefined;
+  if (text?.ok) return shown('text', text.value.text);
+  const file = header.kind === 'file' ? decodeRecordBody('file', wire.body) : undefined;
+  return file?.ok ? shown('file', file.value.name) : undefined;
+}

@@ -1,0 +1,118 @@
+// [CLI-20] Tells the connected devices of one pool of its removals before anything else, and lets nothing of a device through
+// while a removal from it is verified. So what is written after a removal reaches only devices that know of it.
+
+import { type Bytes, equalRefs, findMember, type Ref, toHex } from '@rockpool/protocol';
+import { newestState } from '../../identity/chains/held-chain.ts';
+import { knows } from '../../net/mesh/levels.ts';
+import type { Peer, PeerHandlers } from '../../net/mesh/peer.ts';
+import { DEVICE_REMOVALS_TOLD_MAX, FRAMES_HELD_MAX } from './limits.ts';
+import type { StoredChains } from './signed-removal.ts';
+import type { Suspensions } from './suspensions.ts';
+
+export interface RemovalExchangeHost {
+  readonly chains: StoredChains;
+  readonly suspensions: Suspensions;
+  readonly pool: Ref;
+  nowMs(): number;
+}
+
+interface Link {
+  /** The link's hash (hex). */
+  readonly id: string;
+  readonly envelope: Bytes;
+  /** Its seq, if it is in the stored chain of the pool. */
+  readonly poolSeq?: number;
+}
+
+interface Listener {
+  /** The newest link of the pool's chain that the device named when it connected. */
+  readonly poolSeq: number;
+  readonly told: Set<string>;
+}
+
+export class RemovalExchange {
+  readonly #host: RemovalExchangeHost;
+  readonly #listeners = new Map<Peer, Listener>();
+  #links: readonly Link[] | undefined;
+
+  constructor(host: RemovalExchangeHost) {
+    this.#host = host;
+  }
+
+  /** To be called when members, their devices or the suspensions have changed. */
+  onMembersChanged(): void {
+    this.#links = undefined;
+    for (const [peer, listener] of this.#listeners) this.#tell(peer, listener);
+  }
+
+  /** `connect` adds the device to everything else, and returns the handlers for its frames. */
+  addPeer(peer: Peer, poolSeq: number, connect: () => PeerHandlers): PeerHandlers {
+    if (!knows(peer, 'removals')) return connect();
+    const listener = { poolSeq, told: new Set<string>() };
+    this.#listeners.set(peer, listener);
+    this.#tell(peer, listener);
+    const handlers = connect();
+    let waiting: Parameters<PeerHandlers['onFrame']>[] | undefined;
+    const resume = (isKnown: boolean) => {
+      if (!this.#listeners.has(peer)) return;
+      if (!isKnown) return peer.close();
+      const frames = waiting ?? [];
+      waiting = undefined;
+      for (const frame of frames) if (this.#listeners.has(peer)) onFrame(...frame);
+    };
+    const onFrame: PeerHandlers['onFrame'] = (frame, via) => {
+      if (waiting !== undefined) {
+        if (waiting.push([frame, via]) > FRAMES_HELD_MAX) peer.close();
+      } else if (frame.type === 'removal') {
+        const verified = this.#host.suspensions.add(frame.envelope);
+        if (verified === undefined) return;
+        waiting = [];
+        verified.then(resume, () => resume(false));
+      } else handlers.onFrame(frame, via);
+    };
+    const onClosed = () => {
+      this.#listeners.delete(peer);
+      handlers.onClosed();
+    };
+    return { ...handlers, onFrame, onClosed };
+  }
+
+  #tell(peer: Peer, { poolSeq, told }: Listener): void {
+    this.#links ??= this.#findLinks();
+    for (const { id, envelope, poolSeq: seq = Infinity } of this.#links) {
+      if (seq <= poolSeq || told.has(id)) continue;
+      told.add(id);
+      peer.send({ type: 'removal', envelope });
+    }
+  }
+
+  /** The devices first, because a removed one may have signed what follows. */
+  #findLinks(): readonly Link[] {
+    const { chains, pool, suspensions } = this.#host;
+    const chain = chains.pool(pool);
+    if (chain === undefined) return [];
+    const state = newestState(chain);
+    const ofDevices = state.members.flatMap(({ user }) => this.#deviceRemovals(user));
+    const ofMembers = (state.former ?? []).flatMap(({ user, endedSeq: poolSeq }) => {
+      const [link, after] = [chain.links[poolSeq], chain.states[poolSeq]];
+      if (link === undefined || after === undefined || findMember(state, user)) return [];
+      return [{ id: toHex(after.head), envelope: link.envelope, poolSeq }];
+    });
+    const shown = suspensions
+      .all()
+      .filter((it) => (it.pool ? equalRefs(it.pool, pool) : findMember(state, it.user)));
+    const newest = ofDevices.sort((a, b) => a.time - b.time).slice(-DEVICE_REMOVALS_TOLD_MAX);
+    return [...newest, ...ofMembers, ...shown];
+  }
+
+  /** The links that end devices of a user which would not have expired yet. */
+  #deviceRemovals(user: Ref): readonly (Link & { readonly time: number })[] {
+    const chain = this.#host.chains.user(user);
+    if (chain === undefined) return [];
+    const unexpired = newestState(chain).devices.filter((it) => it.expiry > this.#host.nowMs());
+    return [...new Set(unexpired.flatMap(({ ended }) => ended?.seq ?? []))].flatMap((seq) => {
+      const [link, after] = [chain.links[seq], chain.states[seq]];
+      return link && after ? [{ ...link, id: toHex(after.head) }] : [];
+    });
+  }
+}

@@ -1,0 +1,275 @@
+// [REC-16] Brings unconfirmed records before the person who may rule on them. A witness names its logs to that person's devices,
+// which fetch and verify the records and ask. A witness could be lying together with the removed, so no device decides by itself.
+
+import {
+  type ChannelFrame,
+  LOG_ENDS_MAX,
+  type LogEnd,
+  RECORDS_PER_FRAME_MAX,
+  type SecondBodies,
+  toHex,
+  type WireRecord,
+} from '@rockpool/protocol';
+import { RULING_LOGS_MAX } from '@rockpool/protocol/conversation';
+import { knows } from '../../net/mesh/levels.ts';
+import type { Peer } from '../../net/mesh/peer.ts';
+import {
+  type HeldRecord,
+  type LogLength,
+  logIdOf,
+  logKeyOf,
+} from '../../records/logs/device-log.ts';
+import type { End } from '../../records/logs/log-ends.ts';
+import type { PoolLogs } from '../../records/logs/pool-logs.ts';
+import { firstPage } from '../../records/sync/peer-sync.ts';
+import type { PersonView } from '../../view/entries.ts';
+import type { UnconfirmedQuestion } from '../../view/pool.ts';
+import type { ChainEnds } from './chain-ends.ts';
+import { UNCONFIRMED_SHOWN_MAX, WITNESS_TIMEOUT_MS } from './limits.ts';
+import { readTail, type Tail, type TailHost, type Witness } from './read-tail.ts';
+
+export interface ReviewHost extends TailHost {
+  readonly logs: PoolLogs;
+  readonly chainEnds: ChainEnds;
+  /** This device and its person (hex). */
+  readonly device: string;
+  readonly user: string;
+  /** Whether a device (hex) may rule on a log now. */
+  hasSay(device: string, logKey: string): boolean;
+  /** The records as a device (hex) gets them. */
+  sentTo(device: string, records: readonly HeldRecord[]): Promise<readonly HeldRecord[]>;
+  /** Messages from before this time have expired. */
+  expiredBeforeMs(): number;
+  person(user: string): PersonView;
+  writeRuling(body: SecondBodies['ruling']): Promise<unknown>;
+  changed(): void;
+  /** The store could not be read or written. */
+  failed(): void;
+}
+
+interface Neighbour extends Witness {
+  /** What it has last said that it holds, and what it was last told. */
+  claims: readonly LogLength[];
+  told: string;
+  onPage: ((records: readonly WireRecord[]) => void) | undefined;
+}
+
+export class Review {
+  readonly #host: ReviewHost;
+  readonly #neighbours = new Map<Peer, Neighbour>();
+  /** By log. They stay when their witness leaves, so that the person can answer later. */
+  readonly #tails = new Map<string, Tail>();
+  #reading: Promise<unknown> = Promise.resolve();
+  #isReadingDue = false;
+  #isStopped = false;
+
+  constructor(host: ReviewHost) {
+    this.#host = host;
+  }
+
+  addPeer(peer: Peer): void {
+    if (!knows(peer, 'removals')) return;
+    const read = (logKey: string, from: number) => this.#ask(peer, logKey, from);
+    const neighbour = { user: peer.user, read, claims: [], told: '', onPage: undefined };
+    this.#neighbours.set(peer, neighbour);
+    this.#tell(peer, neighbour);
+  }
+
+  removePeer(peer: Peer): void {
+    const neighbour = this.#neighbours.get(peer);
+    this.#neighbours.delete(peer);
+    neighbour?.onPage?.([]);
+  }
+
+  /** Resolves once the store is not used any more. */
+  stop(): Promise<unknown> {
+    this.#isStopped = true;
+    for (const peer of [...this.#neighbours.keys()]) this.removePeer(peer);
+    return this.#reading;
+  }
+
+  /** To be called once the pool is loaded, and when ends or roles have changed. */
+  update(): void {
+    for (const [peer, neighbour] of this.#neighbours) this.#tell(peer, neighbour);
+    for (const [logKey, tail] of this.#tails) {
+      if (this.#openEndOf(logKey)?.count !== tail.from) this.#tails.delete(logKey);
+    }
+    this.#readSoon();
+  }
+
+  /** False if the frame has nothing to do with unconfirmed records. */
+  onFrame(peer: Peer, frame: ChannelFrame): boolean {
+    const neighbour = this.#neighbours.get(peer);
+    if (frame.type === 'unconfirmed') {
+      const claims = frame.logs.map(([id, log, length]): LogLength => [logKeyOf(id, log), length]);
+      if (neighbour !== undefined) neighbour.claims = claims;
+      this.#readSoon();
+    } else if (frame.type === 'askUnconfirmed') {
+      const [device, incarnation, from] = frame.log;
+      this.#answer(peer, logKeyOf(device, incarnation), from).catch(this.#host.failed);
+    } else if (frame.type === 'unconfirmedRecords') neighbour?.onPage?.(frame.records);
+    else return false;
+    return true;
+  }
+
+  /** Those of these devices (hex) that this one must meet, because they may rule on what it holds. */
+  wantedAmong(devices: () => Iterable<string>): readonly string[] {
+    const held = this.#host.logs.unconfirmed.awaitingRuling();
+    if (held.length === 0) return [];
+    return [...devices()].filter((device) => held.some(([key]) => this.#host.hasSay(device, key)));
+  }
+
+  #tell(peer: Peer, neighbour: Neighbour): void {
+    const { logs, hasSay } = this.#host;
+    const all = logs.unconfirmed.awaitingRuling().filter(([key]) => hasSay(peer.device, key));
+    const held = all.slice(0, RULING_LOGS_MAX);
+    if (held.join() === neighbour.told) return;
+    neighbour.told = held.join();
+    const entries = held.map(([key, length]) => [...logIdOf(key), length] as const);
+    if (entries.length > 0) peer.send({ type: 'unconfirmed', logs: entries });
+  }
+
+  async #answer(peer: Peer, logKey: string, from: number): Promise<void> {
+    const { logs, hasSay, sentTo } = this.#host;
+    const mayRead = hasSay(peer.device, logKey) && !this.#isStopped;
+    const held = mayRead ? await logs.reader.read(logKey, from, from + RECORDS_PER_FRAME_MAX) : [];
+    peer.send({ type: 'unconfirmedRecords', records: firstPage(await sentTo(peer.device, held)) });
+  }
+
+  #ask(peer: Peer, logKey: string, from: number): Promise<readonly WireRecord[]> {
+    const neighbour = this.#neighbours.get(peer);
+    if (neighbour === undefined) return Promise.resolve([]);
+    return new Promise((resolve) => {
+      const cancelTimeout = this.#host.platform.clock.after(WITNESS_TIMEOUT_MS, () => peer.close());
+      neighbour.onPage = (records) => {
+        cancelTimeout();
+        neighbour.onPage = undefined;
+        resolve(records);
+      };
+      peer.send({ type: 'askUnconfirmed', log: [...logIdOf(logKey), from] });
+    });
+  }
+
+  /** The end of a log beyond which this person may still rule. */
+  #openEndOf(logKey: string): End | undefined {
+    const { logs, hasSay, device } = this.#host;
+    const isOpen = hasSay(device, logKey) && !logs.ends.isDisowned(logKey);
+    return isOpen ? logs.ends.removalEndOf(logKey) : undefined;
+  }
+
+  #readSoon(): void {
+    if (this.#isReadingDue) return;
+    this.#isReadingDue = true;
+    this.#reading = this.#reading.then(() => this.#readAll()).catch(this.#host.failed);
+  }
+
+  async #readAll(): Promise<void> {
+    const { logs, user } = this.#host;
+    this.#isReadingDue = false;
+    if (this.#isStopped) return;
+    await this.#keepUnnamed();
+    const read = async (logKey: string, from: number) => {
+      const records = await logs.reader.read(logKey, from, from + RECORDS_PER_FRAME_MAX);
+      return records.map(({ wire }) => wire);
+    };
+    await this.#readFrom({ user, read }, logs.unconfirmed.awaitingRuling());
+    for (const neighbour of [...this.#neighbours.values()]) {
+      await this.#readFrom(neighbour, neighbour.claims);
+    }
+  }
+
+  /** All logs of a witness become a question together, so that the person is asked once. */
+  async #readFrom(witness: Witness, claims: readonly LogLength[]): Promise<void> {
+    const found = new Map<string, Tail>();
+    for (const [logKey, length] of claims) {
+      const end = this.#isStopped ? undefined : this.#openEndOf(logKey);
+      if (end === undefined) continue;
+      const before = this.#tails.get(logKey);
+      // Of two witnesses with the same records, the person trusts their own devices more.
+      const isCloser = witness.user === this.#host.user && before?.witness !== witness.user;
+      const needed = Math.max(end.count + 1, (before?.count ?? 0) + Number(!isCloser));
+      if (length < needed) continue;
+      const tail = await readTail(this.#host, witness, { logKey, end, length });
+      if (tail.count >= needed) found.set(logKey, tail);
+    }
+    for (const [logKey, tail] of found) {
+      if (this.#openEndOf(logKey)?.count === tail.from) this.#tails.set(logKey, tail);
+    }
+    if (found.size > 0) this.#host.changed();
+  }
+
+  /** A statement has room for 64 logs. Nobody is asked about the others if this device holds them itself. */
+  async #keepUnnamed(): Promise<void> {
+    const { logs, chainEnds } = this.#host;
+    const unnamed = [...logs.logs()].filter(({ key }) => {
+      const subject = logs.unconfirmed.from(key) === 0 ? chainEnds.subjectOf(key) : undefined;
+      const isFull = subject && chainEnds.newest(subject.id)?.logs.length === LOG_ENDS_MAX;
+      return isFull && !subject.isDevice && this.#openEndOf(key)?.count === 0;
+    });
+    const ends = unnamed.map(
+      ({ key, length, head }) => [key, { count: length, id: head }] as const,
+    );
+    await this.#rule(ends, true);
+  }
+
+  async #rule(ends: readonly (readonly [logKey: string, End])[], keeps: boolean): Promise<void> {
+    const all = ends.map(([key, { count, id }]) => [...logIdOf(key), count, id] as const);
+    for (let at = 0; at < all.length; at += RULING_LOGS_MAX) {
+      const logs = all.slice(at, at + RULING_LOGS_MAX);
+      await this.#host.writeRuling({ v: 1, keeps: keeps ? 1 : 0, logs });
+    }
+  }
+
+  /** One for each removed member, and one for this person's lost devices. */
+  questions(): readonly UnconfirmedQuestion[] {
+    return [...this.#byQuestion()].map(([id, tails]) => {
+      const { person, chainEnds } = this.#host;
+      const subject = chainEnds.subjectOf(tails[0]?.[0] ?? '');
+      const all = tails.flatMap(([, { messages }]) => messages).sort((a, b) => a.timeMs - b.timeMs);
+      const kept = all.filter(({ timeMs }) => timeMs >= this.#host.expiredBeforeMs());
+      const messages = kept.slice(0, UNCONFIRMED_SHOWN_MAX);
+      return {
+        id,
+        person: person(subject?.user ?? ''),
+        ...(subject?.isDevice && { isOfLostDevice: true as const }),
+        witnesses: [...new Set(tails.map(([, { witness }]) => witness))].map(person),
+        messages,
+        more: tails.reduce((sum, [, { more }]) => sum + more, all.length - messages.length),
+      };
+    });
+  }
+
+  /** False if the question is not open any more, or has grown since the person saw it. */
+  async decide(questionId: string, keeps: boolean): Promise<boolean> {
+    const tails = this.#byQuestion().get(questionId);
+    if (tails === undefined) return false;
+    await this.#rule(tails, keeps);
+    await this.#host.logs.settled();
+    return true;
+  }
+
+  /** The id of a question changes with the records that it covers. */
+  #byQuestion(): ReadonlyMap<string, readonly (readonly [logKey: string, Tail])[]> {
+    const groups = Map.groupBy(this.#tails, ([logKey]) => {
+      const subject = this.#host.chainEnds.subjectOf(logKey);
+      return `${subject?.user}/${subject?.isDevice}`;
+    });
+    const idOf = (tails: readonly [string, Tail][]) =>
+      tails.map(([, { id }]) => toHex(id.subarray(0, 8))).join('');
+    return new Map([...groups.values()].map((tails) => [idOf(tails), tails]));
+  }
+
+  /** By device or user (hex): the ends that rulings have moved beyond those of the chain, where this device has the say. */
+  keptEnds(): ReadonlyMap<string, readonly LogEnd[]> {
+    const { logs, chainEnds, hasSay, device } = this.#host;
+    const kept = new Map<string, readonly LogEnd[]>();
+    for (const logKey of logs.ends.ruledLogs()) {
+      const [subject, end] = [chainEnds.subjectOf(logKey), logs.ends.removalEndOf(logKey)];
+      if (subject === undefined || end === undefined || !hasSay(device, logKey)) continue;
+      if (end.count === chainEnds.endOf(logKey)?.count) continue;
+      const logEnd: LogEnd = [logIdOf(logKey)[1], end.count, end.id];
+      kept.set(subject.id, [...(kept.get(subject.id) ?? []), logEnd]);
+    }
+    return kept;
+  }
+}

@@ -1,0 +1,131 @@
+// [CLI-20] The removals that other devices have shown and no node has. Such a link has no proof that it was committed, so it
+// never enters the stored chain and proves no fork. It only suspends whom it names, until a node shows its place.
+
+import {
+  type Bytes,
+  bytesUpTo,
+  decodeCbor,
+  ENVELOPE_BYTES_MAX,
+  encodeCbor,
+  equalRefs,
+  map,
+  oneOf,
+  type Ref,
+} from '@rockpool/protocol';
+import type { Platform } from '../../base/ports.ts';
+import { rowKeys } from '../../base/store/row-keys.ts';
+import type { RowWriter } from '../../base/store/row-writer.ts';
+import type { Chains } from '../../identity/chains/chains.ts';
+import { SUSPENSIONS_MAX } from './limits.ts';
+import {
+  checksOf,
+  devicesEndedBy,
+  isSettled,
+  readRemoval,
+  type SignedRemoval,
+} from './signed-removal.ts';
+
+export interface SuspensionsHost {
+  readonly platform: Pick<Platform, 'store'>;
+  readonly writer: RowWriter;
+  readonly chains: Pick<Chains, 'pool' | 'user' | 'verify' | 'refreshPool' | 'refreshUser'>;
+  readonly session: { readonly online: boolean; nowMs(): number };
+}
+
+const rowShape = map({ v: oneOf(1), envelope: bytesUpTo(ENVELOPE_BYTES_MAX) });
+const ROW_BYTES_MAX = 2 * ENVELOPE_BYTES_MAX;
+
+export class Suspensions {
+  readonly #host: SuspensionsHost;
+  readonly #onChanged: () => void;
+  readonly #held = new Map<string, SignedRemoval>();
+
+  constructor(host: SuspensionsHost, onChanged: () => void) {
+    this.#host = host;
+    this.#onChanged = onChanged;
+  }
+
+  /** The signatures were verified before the rows were written. */
+  async load(): Promise<void> {
+    const { platform, chains } = this.#host;
+    for (const [, row] of await platform.store.list(rowKeys.suspensions)) {
+      const decoded = decodeCbor(row, rowShape, ROW_BYTES_MAX);
+      const removal = decoded.ok ? readRemoval(chains, decoded.value.envelope) : undefined;
+      if (removal !== undefined) this.#held.set(removal.id, removal);
+    }
+    this.onChainChanged();
+  }
+
+  all(): readonly SignedRemoval[] {
+    return [...this.#held.values()];
+  }
+
+  /** Whether a device (hex) of this user is suspended. Without a pool, only the removals of devices count. */
+  has(pool: Ref | undefined, user: Ref, device: string): boolean {
+    for (const removal of this.#held.values()) {
+      if (!equalRefs(removal.user, user)) continue;
+      const endsMembership = pool && removal.pool && equalRefs(removal.pool, pool);
+      if (endsMembership || removal.devices?.includes(device)) return true;
+    }
+    return false;
+  }
+
+  /**
+   * Reads a link that a device has passed on. Undefined if it suspends nobody new. Otherwise resolves to false if it can be
+   * neither verified nor read from a node, so that this device does not know whom it must keep out.
+   */
+  add(envelope: Bytes): Promise<boolean> | undefined {
+    const { chains, session } = this.#host;
+    const removal = readRemoval(chains, envelope);
+    if (removal === undefined || isSettled(chains, removal)) return undefined;
+    const { pool, user } = removal;
+    const isNew = (device: string) => !this.has(pool, user, device);
+    return devicesEndedBy(chains, removal, session.nowMs()).some(isNew)
+      ? this.#verify(removal)
+      : undefined;
+  }
+
+  async #verify(removal: SignedRemoval): Promise<boolean> {
+    const { chains, session } = this.#host;
+    const { id, envelope, pool, user } = removal;
+    const checks = this.#checksOf(removal);
+    const isValid = checks !== undefined && (await chains.verify(checks));
+    if (isSettled(chains, removal)) return true;
+    const readChain = async () => {
+      if (session.online) await (pool ? chains.refreshPool(pool) : chains.refreshUser(user));
+      return isSettled(chains, removal);
+    };
+    if (!isValid || this.#held.size >= SUSPENSIONS_MAX) return readChain();
+    this.#held.set(id, removal);
+    this.#onChanged();
+    this.#save(id, encodeCbor({ v: 1, envelope }));
+    // The suspension holds whether or not the chain can be read, and the next authentication reads it again.
+    readChain().catch(() => {});
+    return true;
+  }
+
+  /** Drops the removals whose place is known now, and those whose signers have lost their right. */
+  onChainChanged(): void {
+    const { chains } = this.#host;
+    const over = this.all().filter((it) => isSettled(chains, it) || !this.#checksOf(it));
+    for (const { id } of over) {
+      this.#held.delete(id);
+      this.#save(id, undefined);
+    }
+    if (over.length > 0) this.#onChanged();
+  }
+
+  #checksOf(removal: SignedRemoval) {
+    const { chains, session } = this.#host;
+    const { pool, author, user } = removal;
+    // Who leaves is suspended by that very link.
+    const isOwn = author !== undefined && equalRefs(author.user, user);
+    if (author && this.has(isOwn ? undefined : pool, author.user, author.device)) return undefined;
+    return checksOf(chains, removal, session.nowMs());
+  }
+
+  /** If the store fails, neighbours pass the link on again at the next start, and a row that stays is dropped again. */
+  #save(id: string, row: Bytes | undefined): void {
+    this.#host.writer.put(rowKeys.suspensions + id, row).catch(() => {});
+  }
+}

@@ -1,0 +1,32 @@
+// [CON-4] An invite tells whether the pool hid its history when it was made. Every device has read the invite before it meets
+// the newcomer, while the `setting` comes only from other members. Released nodes and devices refuse a statement with a further
+// field, so the length of the invite's life says it.
+
+import {
+  EXPIRY_MARGIN_MS,
+  equalBytes,
+  INVITE_LIFE_MAX_MS,
+  peekPoolStatement,
+} from '@rockpool/protocol';
+import type { PoolChain } from '../../identity/chains/held-chain.ts';
+import type { PoolRules } from '../../view/pool.ts';
+
+/** From the statement's `time` to its `expiry`. */
+export const INVITE_LIFE_MS: Readonly<Record<PoolRules['history'], number>> = {
+  all: INVITE_LIFE_MAX_MS - EXPIRY_MARGIN_MS,
+  sinceJoining: INVITE_LIFE_MAX_MS - 2 * EXPIRY_MARGIN_MS - 1,
+};
+
+/** Whether the link with this seq is a join with such an invite. */
+export function joinsWithoutHistory({ links, states }: PoolChain, seq: number): boolean {
+  const statementAt = (at: number) => {
+    const peeked = links[at] && peekPoolStatement(links[at].envelope);
+    return peeked?.ok ? peeked.value.statement : undefined;
+  };
+  const join = statementAt(seq);
+  if (join?.kind !== 'pool.join') return false;
+  const invite = statementAt(states.findLastIndex(({ head }) => equalBytes(head, join.invite)));
+  return (
+    invite?.kind === 'pool.invite' && invite.expiry - invite.time === INVITE_LIFE_MS.sinceJoining
+  );
+}

@@ -1,0 +1,270 @@
+// Which messages this device keeps and passes on: it deletes those that are too old, and sends newcomers no earlier ones
+// if the rules say so. Headers always stay, because they link the logs.
+
+import {
+  array,
+  decodeCbor,
+  encodeCbor,
+  map,
+  oneOf,
+  type Ref,
+  text,
+  tuple,
+  uint,
+} from '@rockpool/protocol';
+import type { Platform } from '../../base/ports.ts';
+import { rowKeys } from '../../base/store/row-keys.ts';
+import type { RowWriter } from '../../base/store/row-writer.ts';
+import {
+  EXPIRY_CHECK_MS,
+  EXPIRY_PAUSE_MS,
+  EXPIRY_PAUSES_MAX,
+  RECORD_LOGS_MAX,
+} from '../../limits.ts';
+import type { Session } from '../../net/session/session.ts';
+import { type HeldRecord, shownTime } from '../../records/logs/device-log.ts';
+import { EXPIRING_NOTE_KINDS } from '../../records/logs/expiring-notes.ts';
+import type { PoolLogs } from '../../records/logs/pool-logs.ts';
+import { secondBodyOf } from '../../records/logs/second-body.ts';
+import type { Absence, RecordAuthors } from '../members/record-authors.ts';
+import { DAY_MS, type Rules, type Written } from './rules.ts';
+
+const CONTENT_KINDS = ['text', 'file', 'edit', 'whisper', 'grant', 'board'];
+/** `done`: by log, the number of records at its start whose bodies are deleted. */
+const rowShape = map({
+  v: oneOf(1),
+  days: uint(),
+  hereBeforeMs: uint(),
+  deletedBeforeMs: uint(),
+  done: array(tuple(text(128), uint()), 2 * RECORD_LOGS_MAX),
+});
+/**
+ * Comes before the keys in `done`. b3f8dd52 wrote them without it and left the notes, so its logs are gone through again. A
+ * new version of the row would make that release forget this device's limit after a rollback.
+ */
+const DONE_VERSION = '2:';
+/** In `done` once this device has deleted what it got from before its person joined. */
+const DONE_WITHHELD = `${DONE_VERSION}withheld`;
+const ROW_BYTES_MAX = 4 * 1024 * 1024;
+
+export interface KeepingHost {
+  readonly platform: Platform;
+  readonly writer: RowWriter;
+  readonly session: Pick<Session, 'nowMs' | 'isClockRight'>;
+  readonly pool: Ref;
+  /** This device (hex). */
+  readonly device: string;
+  readonly rules: Rules;
+  readonly authors: RecordAuthors;
+  logs(): PoolLogs;
+  /** Whether a connected device has records that are not here yet. */
+  isBehind(): boolean;
+  /** Messages from before this time are being deleted. */
+  onExpired(beforeMs: number): void;
+}
+
+export class Keeping {
+  /** How long this device keeps the pool's messages; 0: as long as the pool does. */
+  daysHere = 0;
+  readonly #host: KeepingHost;
+  /** By this device's own limit. Never goes back, so that what was deleted is not fetched again. */
+  #hereBeforeMs = 0;
+  /** By either limit. */
+  #deletedBeforeMs = 0;
+  #pauses = 0;
+  #done = new Map<string, number>();
+  #running: Promise<unknown> | undefined;
+  #cancelCheck: (() => void) | undefined;
+  #isStopped = false;
+
+  constructor(host: KeepingHost) {
+    this.#host = host;
+  }
+
+  async load(): Promise<void> {
+    const row = await this.#host.platform.store.get(rowKeys.keeping(this.#host.pool[1]));
+    const decoded = row && decodeCbor(row, rowShape, ROW_BYTES_MAX);
+    if (!decoded?.ok) return;
+    this.daysHere = decoded.value.days;
+    this.#hereBeforeMs = decoded.value.hereBeforeMs;
+    this.#deletedBeforeMs = decoded.value.deletedBeforeMs;
+    this.#done = new Map(decoded.value.done.filter(([key]) => key.startsWith(DONE_VERSION)));
+  }
+
+  /** Begins to delete once `ready` resolves. */
+  start(ready: Promise<unknown>): void {
+    this.#running = ready;
+    this.check();
+  }
+
+  /** Resolves once the store is not used any more. */
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    this.#cancelCheck?.();
+    await this.#running;
+  }
+
+  async setDaysHere(days: number): Promise<void> {
+    this.daysHere = days;
+    await this.#save();
+    this.check();
+  }
+
+  /** This device has no messages from before this time, and need not look for any. */
+  get startMs(): number {
+    const first = this.#hiddenAbsences(this.#host.device).find(({ left }) => left === undefined);
+    return Math.max(this.#deletedBeforeMs, first?.joined.timeMs ?? 0);
+  }
+
+  get deletedBeforeMs(): number {
+    return this.#deletedBeforeMs;
+  }
+
+  /** [CON-5] By the record's own time. A note is later than its message, and goes with that if the message is here. */
+  isExpired(record: HeldRecord): boolean {
+    if (shownTime(record).ms >= this.#deletedBeforeMs) return false;
+    return hasContent(record) || EXPIRING_NOTE_KINDS.includes(record.header.kind);
+  }
+
+  /** [CON-4] Whether a device (hex) is not sent the body of this record. */
+  isWithheld(record: HeldRecord, device = this.#host.device): boolean {
+    const { authorOf, userOf } = this.#host.authors;
+    const isHidden = this.isHiddenFrom(device, record.header) && hasContent(record);
+    // A person may have written before they heard that they were out.
+    return isHidden && authorOf(record) !== userOf(device);
+  }
+
+  isHiddenFrom(device: string, written: Written): boolean {
+    return this.#hiddenAbsences(device).some((it) => isDuring(it, written));
+  }
+
+  /** The same by the rule at its person's joining. The history may have been opened since. */
+  wasHiddenFrom(device: string, written: Written): boolean {
+    return this.#onceHiddenAbsences(device).some((it) => isDuring(it, written));
+  }
+
+  /** The time of the last join before which messages were hidden from a member (hex), if there is one. */
+  hiddenBeforeMs(user: string): number | undefined {
+    return this.#onceHiddenAbsences(this.#host.authors.deviceOf(user) ?? '').at(-1)?.joined.timeMs;
+  }
+
+  /** The records as a device (hex) gets them. */
+  async sentTo(device: string, records: readonly HeldRecord[]): Promise<readonly HeldRecord[]> {
+    if (this.#hiddenAbsences(device).length === 0) return records;
+    const sent = records.map(async (record) => {
+      const body = record.header.kind === 'edit' ? secondBodyOf(record) : undefined;
+      const edited = body?.kind === 'edit' && (await this.#host.logs().reader.find(body.of));
+      const isWithheld = [record, edited].some((it) => it && this.isWithheld(it, device));
+      return isWithheld ? { ...record, wire: { record: record.wire.record } } : record;
+    });
+    return Promise.all(sent);
+  }
+
+  #hiddenAbsences(device: string): readonly Absence[] {
+    const { rules, authors } = this.#host;
+    const hides = ({ joined: { seq } }: Absence) =>
+      rules.hidesHistoryFrom(seq) ?? authors.wasInvitedWithoutHistory(seq);
+    return authors.absencesOf(device).filter(hides);
+  }
+
+  #onceHiddenAbsences(device: string): readonly Absence[] {
+    const { rules, authors } = this.#host;
+    const hid = ({ joined: { seq } }: Absence) =>
+      rules.hidHistoryFrom(seq) ?? authors.wasInvitedWithoutHistory(seq);
+    return authors.absencesOf(device).filter(hid);
+  }
+
+  /** Deletes what has become too old. To be called when the rules change, and when the servers' time is known. */
+  check(): void {
+    if (this.#running === undefined || this.#isStopped) return;
+    this.#cancelCheck?.();
+    const { rules, platform, isBehind } = this.#host;
+    // The record that lifts a limit may be among those that are on their way.
+    const isWithholdingDue = this.isWithholding !== this.#done.has(DONE_WITHHELD);
+    const isDue = rules.current.keptDays > 0 || isWithholdingDue;
+    const isPaused = isDue && this.#pauses < EXPIRY_PAUSES_MAX && isBehind();
+    this.#pauses = isPaused ? this.#pauses + 1 : 0;
+    // Afterwards, because the records that are being read may have further rules.
+    if (!isPaused) void Promise.resolve().then(() => this.#expire());
+    if (!isPaused && isWithholdingDue) this.#run(() => this.#deleteWithheld());
+    if (this.daysHere === 0 && !isDue) return;
+    const delayMs = isPaused ? EXPIRY_PAUSE_MS : EXPIRY_CHECK_MS;
+    this.#cancelCheck = platform.clock.after(delayMs, () => this.check());
+  }
+
+  /** Hides expired messages at once, without waiting for the store or for a deletion that is running. */
+  #expire(): void {
+    const { session, rules, onExpired } = this.#host;
+    // A clock that is a month ahead must not delete a month of messages.
+    if (!session.isClockRight || this.#isStopped) return;
+    const nowMs = Math.floor(session.nowMs());
+    if (this.daysHere > 0) {
+      this.#hereBeforeMs = Math.max(this.#hereBeforeMs, nowMs - this.daysHere * DAY_MS);
+    }
+    const beforeMs = Math.max(this.#hereBeforeMs, rules.expiredBeforeMs(nowMs));
+    if (beforeMs === 0 && this.#deletedBeforeMs === 0) return;
+    // Bodies that were deleted too early come back from other devices.
+    if (beforeMs < this.#deletedBeforeMs) this.#done = new Map();
+    this.#deletedBeforeMs = beforeMs;
+    onExpired(beforeMs);
+    this.#run(() => this.#deleteExpired());
+  }
+
+  #run(deletion: () => Promise<void>): void {
+    // If the store fails, the next check goes on at the same place.
+    this.#running = this.#running?.then(deletion).catch(() => {});
+  }
+
+  /** Whether some messages are hidden from this device. */
+  get isWithholding(): boolean {
+    return this.#hiddenAbsences(this.#host.device).length > 0;
+  }
+
+  /** [CON-4] Earlier messages may have come from a member who knew as little of the rule as this device. */
+  async #deleteWithheld(): Promise<void> {
+    const { logs, device } = this.#host;
+    const join = this.#hiddenAbsences(device).at(-1)?.joined;
+    if ((join !== undefined) === this.#done.has(DONE_WITHHELD)) return;
+    for (const { key } of [...logs().logs()]) {
+      for (let [from, to] = [-1, 0]; join !== undefined && from < to; ) {
+        if (this.#isStopped) return;
+        [from, to] = [to, await logs().deleteBefore(key, to, join.timeMs)];
+      }
+    }
+    if (join === undefined) this.#done.delete(DONE_WITHHELD);
+    else this.#done.set(DONE_WITHHELD, 1);
+    await this.#save();
+  }
+
+  async #deleteExpired(): Promise<void> {
+    const { logs } = this.#host;
+    const done = this.#done;
+    await this.#save();
+    for (const { key } of [...logs().logs()]) {
+      const name = DONE_VERSION + key;
+      for (let from = -1; !this.#isStopped && from < (done.get(name) ?? 0); ) {
+        from = done.get(name) ?? 0;
+        done.set(name, await logs().deleteBefore(key, from, this.#deletedBeforeMs));
+      }
+    }
+    await this.#save();
+  }
+
+  #save(): Promise<void> {
+    const done = [...this.#done].filter(([, length]) => length > 0);
+    const times = { hereBeforeMs: this.#hereBeforeMs, deletedBeforeMs: this.#deletedBeforeMs };
+    const row = { v: 1, days: this.daysHere, ...times, done };
+    return this.#host.writer.put(rowKeys.keeping(this.#host.pool[1]), encodeCbor(row));
+  }
+}
+
+function hasContent({ header }: HeldRecord): boolean {
+  return CONTENT_KINDS.includes(header.kind);
+}
+
+function isDuring({ left, joined }: Absence, { poolSeq, ms }: Written): boolean {
+  // Neither suffices alone: first logs may cite an old link, and a clock may be behind.
+  const isBefore = (link: Absence['left']) =>
+    link !== undefined && poolSeq < link.seq && ms < link.timeMs;
+  return isBefore(joined) && !isBefore(left);
+}

@@ -1,0 +1,65 @@
+// What a person has had on the screen of any device. A mark says how much of a log was read without a gap, and runs say what
+// was read beyond it (docs/adr/0047-unread-by-message.md). Both are shared values.
+
+import type { PoolValues } from '../pool-values.ts';
+import { type Run, type Runs, withoutRun, withRun } from './runs.ts';
+
+export type Lengths = readonly (readonly [logKey: string, length: number])[];
+
+export type MarkValues = Pick<PoolValues, 'readLength' | 'markRead' | 'readRuns' | 'setReadRuns'>;
+
+export class ReadMarks {
+  readonly #values: MarkValues;
+  /** By log key: positions that were read. Those below the log's read mark may be missing here. */
+  readonly #runs = new Map<string, Runs>();
+  /** The logs of which something was read here, and is not shared yet. */
+  readonly #unshared = new Set<string>();
+
+  constructor(values: MarkValues) {
+    this.#values = values;
+  }
+
+  of(logKey: string): Runs {
+    return withRun(this.#runs.get(logKey) ?? [], [0, this.#values.readLength(logKey)]);
+  }
+
+  /** Returns whether any of it is new. */
+  add(logKey: string, run: Run): boolean {
+    const read = this.of(logKey);
+    if (run[1] === 0 || read.some(([from, to]) => from <= run[0] && run[1] <= to)) return false;
+    this.#runs.set(logKey, withRun(read, run));
+    this.#unshared.add(logKey);
+    return true;
+  }
+
+  /** Takes over the runs that the person's devices have shared. */
+  update(): void {
+    for (const [logKey, from, to] of this.#values.readRuns()) {
+      this.#runs.set(logKey, withRun(this.#runs.get(logKey) ?? [], [from, to]));
+    }
+  }
+
+  /**
+   * Shares what was read here, and returns the new marks. `withoutNews` is the length of a log that is known to have no unread
+   * message: a mark passes over the other records, which nobody reads.
+   */
+  share(withoutNews: (logKey: string) => number): Lengths {
+    if (this.#unshared.size === 0) return [];
+    const marks = [...this.#unshared].map((logKey) => {
+      const read = this.of(logKey);
+      const [first] = withRun(read, [0, Math.min(withoutNews(logKey), read.at(-1)?.[1] ?? 0)]);
+      return [logKey, first?.[0] === 0 ? first[1] : 0] as const;
+    });
+    this.#unshared.clear();
+    // Values count at once. If the store is full, they come back from the other devices.
+    const marked = marks.filter(([logKey, length]) => length > this.#values.readLength(logKey));
+    const writes = marked.map(([logKey, length]) => this.#values.markRead(logKey, length));
+    const beyond = [...this.#runs].flatMap(([logKey, runs]) =>
+      withoutRun(runs, [0, this.#values.readLength(logKey)]).map(
+        (run) => [logKey, ...run] as const,
+      ),
+    );
+    void Promise.allSettled([...writes, this.#values.setReadRuns(beyond)]);
+    return marked;
+  }
+}

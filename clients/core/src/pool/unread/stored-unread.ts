@@ -1,0 +1,75 @@
+// The row in which a device keeps the unread messages of a pool, and the counts that released versions kept instead.
+
+import {
+  array,
+  type Bytes,
+  decodeCbor,
+  encodeCbor,
+  map,
+  oneOf,
+  type Shape,
+  text,
+  tuple,
+  uint,
+} from '@rockpool/protocol';
+import type { StorePort } from '../../base/ports.ts';
+import { rowKeys } from '../../base/store/row-keys.ts';
+import { RECORD_LOGS_MAX } from '../../limits.ts';
+import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
+import { type Runs, withRun } from './runs.ts';
+
+/** Each whisper is a run of its own. Of more runs in one log, the oldest count as read after a restart. */
+const RUNS_MAX = 10_000;
+const ROW_BYTES_MAX = 16 * 1024 * 1024;
+const runsShape = array(tuple(uint(), uint()), RUNS_MAX);
+const rowShape = map({
+  v: oneOf(1),
+  logs: array(tuple(text(128), runsShape), 2 * RECORD_LOGS_MAX),
+});
+const totalShape = map({ v: oneOf(1), unread: uint() });
+/** Log key, count, and the seq after the newest unread entry. */
+const countsShape = array(tuple(text(128), uint(), uint()), RECORD_LOGS_MAX);
+
+/** What a released version has counted. The first release knew only the total. */
+export interface ReleasedCounts {
+  readonly total: number;
+  readonly byLog: readonly (readonly [logKey: string, count: number, end: number])[];
+}
+
+export async function loadUnread(store: StorePort, pool: Bytes) {
+  const read = async <T>(key: string, shape: Shape<T>) => {
+    const row = await store.get(key);
+    const decoded = row && decodeCbor(row, shape, ROW_BYTES_MAX);
+    return decoded?.ok ? decoded.value : undefined;
+  };
+  const logs = (await read(rowKeys.unreadRuns(pool), rowShape))?.logs ?? [];
+  const total = (await read(rowKeys.pool(pool), totalShape))?.unread;
+  const byLog = (await read(rowKeys.unread(pool), countsShape)) ?? [];
+  const released: ReleasedCounts | undefined = total === undefined ? undefined : { total, byLog };
+  return { logs: logs.map(([key, runs]) => [key, runs.reduce(withRun, [])] as const), released };
+}
+
+export function unreadRow(logs: readonly (readonly [logKey: string, runs: Runs])[]): Bytes {
+  return encodeCbor({ v: 1, logs: logs.map(([key, runs]) => [key, runs.slice(-RUNS_MAX)]) });
+}
+
+/** The entries that released counts stand for: the newest of each log, and of all for the rest. `news` is sorted, oldest first. */
+export function countedEntries(
+  { total, byLog }: ReleasedCounts,
+  news: readonly string[],
+): string[] {
+  const places = news.map(recordPlace);
+  const counted = new Set(
+    byLog.flatMap(([logKey, count, end]) => {
+      const seqs = places.filter(([key, seq]) => key === logKey && seq < end).map(([, seq]) => seq);
+      return last(seqs, count).map((seq) => entryId(logKey, seq));
+    }),
+  );
+  const rest = total - byLog.reduce((sum, [, count]) => sum + count, 0);
+  const others = news.filter((id) => !counted.has(id));
+  return [...counted, ...last(others, rest)];
+}
+
+function last<T>(items: readonly T[], count: number): readonly T[] {
+  return count > 0 ? items.slice(-count) : [];
+}

@@ -1,0 +1,197 @@
+// The messages of others in a pool that the person has had on the screen of no device. They are known by their positions in the
+// logs, not by times, because an old message may arrive after newer ones were read.
+
+import type { Ref } from '@rockpool/protocol';
+import type { Platform } from '../../base/ports.ts';
+import { rowKeys } from '../../base/store/row-keys.ts';
+import type { RowWriter } from '../../base/store/row-writer.ts';
+import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
+import type { Entry } from '../../view/entries.ts';
+import type { PoolView } from '../../view/pool.ts';
+import { type Lengths, type MarkValues, ReadMarks } from './read-marks.ts';
+import { has, type Run, type Runs, sizeOf, withoutRun, withRun } from './runs.ts';
+import { countedEntries, loadUnread, type ReleasedCounts, unreadRow } from './stored-unread.ts';
+
+const SAVE_DELAY_MS = 300;
+
+export interface UnreadMessagesHost {
+  readonly platform: Platform;
+  readonly writer: RowWriter;
+  readonly pool: Ref;
+  readonly values: MarkValues;
+  /** The lengths of the first logs that are stored here. */
+  lengths(): Lengths;
+  /** How many records of this log are stored here. Unlike `lengths`, it also covers second logs, which have the whispers. */
+  lengthOf(logKey: string): number;
+  /** Whether an entry counts as unread until it is shown. */
+  isNews(entry: Entry | undefined): entry is Entry;
+  changed(): void;
+  /** The person has read these logs up to these lengths on this device. */
+  onRead(lengths: Lengths): void;
+}
+
+type UnreadView = Pick<PoolView, 'unread' | 'unreadRuns'>;
+
+export class UnreadMessages {
+  readonly #host: UnreadMessagesHost;
+  readonly #marks: ReadMarks;
+  readonly #byLog = new Map<string, Runs>();
+  /** Until `migrate` has found their messages. */
+  #released: ReleasedCounts | undefined;
+  #hasReleasedRows = false;
+  #view: UnreadView | undefined;
+  #onScreen = false;
+  #cancelSave: (() => void) | undefined;
+
+  constructor(host: UnreadMessagesHost) {
+    this.#host = host;
+    this.#marks = new ReadMarks(host.values);
+  }
+
+  /** Returns the same object until something changes. */
+  view(): UnreadView {
+    this.#view ??= {
+      unread: sizeOf([...this.#byLog.values()].flat()) + (this.#released?.total ?? 0),
+      ...(this.#byLog.size > 0 && { unreadRuns: Object.fromEntries(this.#byLog) }),
+    };
+    return this.#view;
+  }
+
+  async load(): Promise<void> {
+    const { logs, released } = await loadUnread(this.#host.platform.store, this.#host.pool[1]);
+    for (const [logKey, runs] of logs) this.#byLog.set(logKey, runs);
+    this.#released = released;
+    this.#hasReleasedRows = released !== undefined;
+    this.#view = undefined;
+    this.onMarksChanged();
+  }
+
+  get needsMigration(): boolean {
+    return this.#released !== undefined;
+  }
+
+  /** Turns the counts of a released version into messages. `entries`: those that it has stored, oldest first. */
+  migrate(entries: readonly Entry[]): void {
+    const released = this.#released;
+    if (released === undefined) return;
+    this.#forgetReleased();
+    const news = entries.filter(this.#host.isNews).map(({ id }) => id);
+    for (const id of countedEntries(released, news)) this.#add(id);
+  }
+
+  /** A record has arrived, or a whisper was opened. */
+  add(entry: Entry | undefined): void {
+    if (this.#host.isNews(entry)) this.#add(entry.id);
+  }
+
+  #add(id: string): void {
+    const [logKey, seq] = recordPlace(id);
+    if (this.#onScreen) this.#read(logKey, [0, seq + 1]);
+    if (has(this.#marks.of(logKey), seq)) return;
+    this.#set(logKey, withRun(this.#byLog.get(logKey) ?? [], [seq, seq + 1]));
+  }
+
+  /** These records were deleted, have expired or do not count any more. */
+  remove(logKey: string, run: Run): void {
+    const runs = this.#byLog.get(logKey);
+    if (runs !== undefined) this.#set(logKey, withoutRun(runs, run));
+  }
+
+  markShown(entryIds: readonly string[]): void {
+    for (const [logKey, seq] of entryIds.map(recordPlace)) {
+      if (has(this.#byLog.get(logKey) ?? [], seq)) this.#read(logKey, [seq, seq + 1]);
+    }
+  }
+
+  /** In "My devices", what a device has written is news on the others until it is shown there, or the pool is opened here again. */
+  markLogs(logKeys: readonly string[]): void {
+    for (const logKey of logKeys) this.#read(logKey, [0, this.#host.lengthOf(logKey)]);
+  }
+
+  markAll(): void {
+    if (this.#released !== undefined) this.#forgetReleased();
+    for (const [logKey, length] of this.#host.lengths()) this.#read(logKey, [0, length]);
+    // Whispers are in second logs, and the newest messages may be here before they are stored.
+    for (const [logKey, runs] of this.#byLog) this.#read(logKey, [0, runs.at(-1)?.[1] ?? 0]);
+  }
+
+  /** For programs that do not say which entries they show: while the pool is on their screen, all of it is read. */
+  setOnScreen(onScreen: boolean): void {
+    this.#onScreen = onScreen;
+    if (onScreen) this.markAll();
+  }
+
+  /** Subtracts what the person has read on other devices. */
+  onMarksChanged(): void {
+    this.#marks.update();
+    for (const [logKey, runs] of this.#byLog) {
+      this.#set(logKey, this.#marks.of(logKey).reduce(withoutRun, runs));
+    }
+  }
+
+  /** The oldest. Drops those before it that are no news any more, such as the messages of somebody who was muted since. */
+  async first(entryAt: (id: string) => Promise<Entry | undefined>): Promise<Entry | undefined> {
+    const firsts = await Promise.all([...this.#byLog.keys()].map((it) => this.#first(it, entryAt)));
+    return firsts.filter((it) => it !== undefined).sort((a, b) => a.timeMs - b.timeMs)[0];
+  }
+
+  async #first(logKey: string, entryAt: (id: string) => Promise<Entry | undefined>) {
+    const next = () => this.#byLog.get(logKey)?.[0]?.[0];
+    for (let seq = next(); seq !== undefined; seq = next()) {
+      const entry = await entryAt(entryId(logKey, seq));
+      if (this.#host.isNews(entry)) return entry;
+      this.remove(logKey, [seq, seq + 1]);
+    }
+    return undefined;
+  }
+
+  #read(logKey: string, run: Run): void {
+    if (this.#marks.add(logKey, run)) this.#saveSoon();
+    this.remove(logKey, run);
+  }
+
+  #set(logKey: string, runs: Runs): void {
+    if (runs === this.#byLog.get(logKey)) return;
+    if (runs.length === 0) this.#byLog.delete(logKey);
+    else this.#byLog.set(logKey, runs);
+    this.#changed();
+  }
+
+  #forgetReleased(): void {
+    this.#released = undefined;
+    this.#changed();
+  }
+
+  #changed(): void {
+    this.#view = undefined;
+    this.#saveSoon();
+    this.#host.changed();
+  }
+
+  #saveSoon(): void {
+    this.#cancelSave ??= this.#host.platform.clock.after(SAVE_DELAY_MS, () => this.save());
+  }
+
+  /** If the store is full, the next change tries again. */
+  save(): void {
+    const { writer, lengthOf, onRead } = this.#host;
+    const [, pool] = this.#host.pool;
+    this.#cancelSave?.();
+    this.#cancelSave = undefined;
+    // What is not stored yet arrives again after a restart.
+    const stored = [...this.#byLog]
+      .map(([key, runs]) => [key, withoutRun(runs, [lengthOf(key), Infinity])] as const)
+      .filter(([, runs]) => runs.length > 0);
+    const writes = [writer.put(rowKeys.unreadRuns(pool), unreadRow(stored))];
+    if (this.#hasReleasedRows && this.#released === undefined) {
+      this.#hasReleasedRows = false;
+      for (const key of [rowKeys.pool(pool), rowKeys.unread(pool)]) {
+        writes.push(writer.put(key, undefined));
+      }
+    }
+    void Promise.allSettled(writes);
+    const withoutNews = (key: string) =>
+      this.needsMigration ? 0 : Math.min(lengthOf(key), this.#byLog.get(key)?.[0]?.[0] ?? Infinity);
+    onRead(this.#marks.share(withoutNews));
+  }
+}

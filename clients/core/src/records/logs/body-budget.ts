@@ -1,0 +1,21 @@
+// Limits how much of one author's text this device stores, so that nobody can fill the disks of the others.
+
+import { BODY_BYTES_PER_DAY_MAX, BODY_DAYS_MAX } from '../../limits.ts';
+
+const DAY_MS = 24 * 3600 * 1000;
+
+export class BodyBudget {
+  readonly #used = new Map<string, number>();
+
+  /** Whether a body fits into what its author may write on the day of the record. If so, it counts. */
+  take(author: string, ms: number, bytes: number): boolean {
+    const day = `${author}/${Math.floor(ms / DAY_MS)}`;
+    const used = (this.#used.get(day) ?? 0) + bytes;
+    if (used > BODY_BYTES_PER_DAY_MAX) return false;
+    if (!this.#used.has(day) && this.#used.size >= BODY_DAYS_MAX) {
+      this.#used.delete(this.#used.keys().next().value ?? '');
+    }
+    this.#used.set(day, used);
+    return true;
+  }
+}

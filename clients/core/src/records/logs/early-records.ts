@@ -1,0 +1,204 @@
+// The newest records of long logs, received before the older ones. They are verified backwards from the newest, shown at
+// once, and kept only in memory until the stored log has grown up to them.
+
+import {
+  type AnyHeader,
+  type Bytes,
+  decodeAnyRecord,
+  equalBytes,
+  NO_RECORD,
+  RECORDS_PER_FRAME_MAX,
+  recordLink,
+  type SignedRecord,
+  toHex,
+  type WireRecord,
+} from '@rockpool/protocol';
+import { EARLY_BYTES_MAX, EARLY_RECORDS_PER_LOG_MAX } from '../../limits.ts';
+import { type DeviceLog, type HeldRecord, logKeyOf } from './device-log.ts';
+import type { PoolLogHost } from './pool-log-host.ts';
+import { arrivalOf, isSigned } from './received-records.ts';
+import { validateInPool } from './validate-record.ts';
+
+export interface EarlyRecordsHost
+  extends Pick<
+    PoolLogHost,
+    'platform' | 'self' | 'recordContext' | 'signingPoint' | 'isClockRight'
+  > {
+  /** The stored log. */
+  log(key: string): DeviceLog | undefined;
+  onEarly(record: HeldRecord): void;
+  /** An early record was replaced by the stored one, or does not count. */
+  onEarlyRemoved(record: HeldRecord): void;
+}
+
+interface PageRecord {
+  readonly signed: SignedRecord<AnyHeader>;
+  readonly record: HeldRecord;
+}
+
+export class EarlyRecords {
+  readonly #host: EarlyRecordsHost;
+  /** By log: consecutive records, none of which is stored. */
+  readonly #byLog = new Map<string, readonly HeldRecord[]>();
+  readonly #byId = new Map<string, HeldRecord>();
+  #bytes = 0;
+  #queue: Promise<unknown> = Promise.resolve();
+
+  constructor(host: EarlyRecordsHost) {
+    this.#host = host;
+  }
+
+  /** Whether further pages must wait until stored records have replaced others. */
+  get isFull(): boolean {
+    return this.#bytes >= EARLY_BYTES_MAX;
+  }
+
+  /**
+   * The page to ask a device for that stores `length` records of this log: the newest, or the one before a seq.
+   * Undefined if no page is missing.
+   */
+  missingPage(logKey: string, length: number): { readonly before?: number } | undefined {
+    const stored = this.#host.log(logKey)?.length ?? 0;
+    // What this device has lost of its own logs is recovered in another way.
+    const isOwn = logKey.startsWith(toHex(this.#host.self));
+    if (isOwn || length - stored <= RECORDS_PER_FRAME_MAX) return undefined;
+    const early = this.#byLog.get(logKey) ?? [];
+    const [first, newest] = [early[0]?.header.seq, early.at(-1)?.header.seq];
+    if (first === undefined || newest === undefined || newest + 1 < length) return {};
+    const isEnough = first <= stored || early.length >= EARLY_RECORDS_PER_LOG_MAX;
+    return isEnough ? undefined : { before: first };
+  }
+
+  at(logKey: string, seq: number): HeldRecord | undefined {
+    const early = this.#byLog.get(logKey);
+    return early?.[seq - (early[0]?.header.seq ?? 0)];
+  }
+
+  find(id: string): HeldRecord | undefined {
+    return this.#byId.get(id);
+  }
+
+  /** Verifies a page of a log and shows what is new in it. Refused if that is nothing. */
+  add(wires: readonly WireRecord[]): Promise<'added' | 'refused' | 'needsChains'> {
+    const result = this.#queue.then(() => this.#add(wires));
+    this.#queue = result.catch(() => {});
+    return result;
+  }
+
+  /** Resolves once all pages that have arrived are verified. */
+  settled(): Promise<unknown> {
+    return this.#queue;
+  }
+
+  async #add(wires: readonly WireRecord[]): Promise<'added' | 'refused' | 'needsChains'> {
+    const page = readPage(wires, this.#host.recordContext().pool);
+    const newest = page?.at(-1);
+    if (page === undefined || newest === undefined) return 'refused';
+    // Through `previous` this covers all headers. The other signatures are neither stored nor passed on.
+    const isValid = await isSigned(this.#host, newest.signed);
+    const context = this.#host.recordContext();
+    for (const { signed, record } of page) {
+      const valid = validateInPool(signed, record.wire, record.logKey, context);
+      if (!valid.ok) return valid.code === 'RECORD_CHAIN' ? 'needsChains' : 'refused';
+    }
+    if (!isValid) return 'refused';
+    const records = page.map(({ record }) => {
+      return { ...record, arrivedMs: arrivalOf(this.#host, record.header) };
+    });
+    return this.#join(records) ? 'added' : 'refused';
+  }
+
+  /** Adds a valid page before or after the early records of its log. False if it has nothing new. */
+  #join(page: readonly HeldRecord[]): boolean {
+    const logKey = page[0]?.logKey ?? '';
+    const log = this.#host.log(logKey);
+    const stored = log?.length ?? 0;
+    const early = this.#byLog.get(logKey) ?? [];
+    const newest = early.at(-1);
+    const isBefore = continues(page.at(-1), early[0]);
+    const from = isBefore ? stored : Math.max(stored, (newest?.header.seq ?? -1) + 1);
+    const added = page.filter(({ header }) => header.seq >= from);
+    const [first] = added;
+    if (first === undefined) return false;
+    const { seq, previous } = first.header;
+    if (seq === stored && !equalBytes(previous, log?.head ?? NO_RECORD)) return false;
+    // If there is a gap after the others, they are shown again once they are stored.
+    if (!isBefore && !continues(newest, first)) this.#drop(logKey);
+    const kept = this.#byLog.get(logKey) ?? [];
+    this.#byLog.set(logKey, isBefore ? [...added, ...kept] : [...kept, ...added]);
+    for (const record of added) {
+      this.#bytes += sizeOf(record);
+      this.#byId.set(toHex(record.id), record);
+      this.#host.onEarly(record);
+    }
+    return true;
+  }
+
+  /** To be called when a record was stored, which replaces the early one. Returns whether there was one. */
+  onStored(record: HeldRecord): boolean {
+    const early = this.#byLog.get(record.logKey);
+    const [first] = early ?? [];
+    if (early === undefined || first === undefined) return false;
+    if (equalBytes(record.id, first.id)) {
+      this.#byLog.set(record.logKey, early.slice(1));
+      if (early.length === 1) this.#byLog.delete(record.logKey);
+      this.#remove(first);
+      return true;
+    }
+    // After a fork, the stored part of the log counts.
+    if (record.header.seq + 1 >= first.header.seq && !continues(record, first)) {
+      this.#drop(record.logKey);
+    }
+    return false;
+  }
+
+  /** Removes the early records of logs that end before them. */
+  removeBeyondEnds(): void {
+    const { endOf } = this.#host.recordContext();
+    for (const [logKey, early] of [...this.#byLog]) {
+      const count = endOf(logKey)?.count ?? Number.POSITIVE_INFINITY;
+      if ((early.at(-1)?.header.seq ?? 0) >= count) this.#drop(logKey);
+    }
+  }
+
+  #drop(logKey: string): void {
+    const early = this.#byLog.get(logKey) ?? [];
+    this.#byLog.delete(logKey);
+    for (const record of early) this.#remove(record);
+  }
+
+  #remove(record: HeldRecord): void {
+    this.#bytes -= sizeOf(record);
+    this.#byId.delete(toHex(record.id));
+    this.#host.onEarlyRemoved(record);
+  }
+}
+
+/** Decodes consecutive records of one log in this pool. */
+function readPage(wires: readonly WireRecord[], pool: Bytes): readonly PageRecord[] | undefined {
+  const page: PageRecord[] = [];
+  for (const wire of wires) {
+    const signed = decodeAnyRecord(wire.record);
+    if (!signed.ok || !equalBytes(signed.value.header.pool, pool)) return undefined;
+    const { header, headerBytes } = signed.value;
+    const logKey = logKeyOf(header.device, header.incarnation);
+    const record = { id: recordLink(headerBytes), header, wire, logKey };
+    if (page.length > 0 && !continues(page.at(-1)?.record, record)) return undefined;
+    page.push({ signed: signed.value, record });
+  }
+  return page;
+}
+
+/** Whether `next` is the record after `record` in its log. */
+function continues(record: HeldRecord | undefined, next: HeldRecord | undefined): boolean {
+  if (record === undefined || next === undefined || record.logKey !== next.logKey) return false;
+  return (
+    next.header.seq === record.header.seq + 1 &&
+    next.header.poolSeq >= record.header.poolSeq &&
+    equalBytes(next.header.previous, record.id)
+  );
+}
+
+function sizeOf({ wire }: HeldRecord): number {
+  return wire.record.length + (wire.body?.length ?? 0);
+}

@@ -1,0 +1,263 @@
+// The first or the second logs of all devices in one pool: their ends in memory, their records and the index in the store.
+// Stored logs have no gaps, so one number says how much of a log is stored. Calls must not overlap.
+
+import { equalBytes, NO_RECORD, type WireRecord } from '@rockpool/protocol';
+import { logKeys } from '../../base/store/row-keys.ts';
+import type { Row } from '../../base/store/row-writer.ts';
+import { HIDDEN_RECORDS_KEPT_MS, RECORDS_PER_READ, RECORDS_PER_SUMMARY } from '../../limits.ts';
+import {
+  type DeviceLog,
+  deviceOf,
+  emptyLog,
+  type HeldRecord,
+  type Position,
+  positionOf,
+  positionsIn,
+  setNewest,
+} from './device-log.ts';
+import { isFarAhead } from './hybrid-clock.ts';
+import type { End } from './log-ends.ts';
+import { LogSummaries, pageStart, type Summaries, summariesOf } from './log-summaries.ts';
+import type { PoolLogHost } from './pool-log-host.ts';
+import { markOf, RecordIndex } from './record-index.ts';
+import { StoredRecords } from './stored-records.ts';
+
+export class HeldLogs {
+  readonly byKey = new Map<string, DeviceLog>();
+  readonly rows: StoredRecords;
+  readonly index: RecordIndex;
+  /** Key of the log that this device currently writes. */
+  ownKey = '';
+  /** The keys of `byKey`, by device (hex). */
+  readonly #keysOf = new Map<string, Set<string>>();
+  readonly #summaries: LogSummaries;
+  readonly #host: PoolLogHost;
+
+  constructor(host: PoolLogHost) {
+    this.#host = host;
+    const keys = logKeys(host.pool, host.which);
+    this.rows = new StoredRecords(host.platform.store, keys);
+    this.index = new RecordIndex(host.platform.store, keys, host.which);
+    this.#summaries = new LogSummaries(host.platform.store, keys);
+  }
+
+  async load(): Promise<void> {
+    await this.index.load();
+    for (const log of await this.rows.load()) {
+      this.#keep(log);
+      if (log.newest === undefined) await this.#cutAtGap(log);
+      if (log.newest !== undefined) this.#advanceClock(log.newest);
+    }
+  }
+
+  #keep(log: DeviceLog): void {
+    if (this.byKey.get(log.key) === log) return;
+    this.byKey.set(log.key, log);
+    const device = deviceOf(log.key);
+    this.#keysOf.set(device, (this.#keysOf.get(device) ?? new Set<string>()).add(log.key));
+  }
+
+  /** The number of logs of a device (hex). */
+  countOf(device: string): number {
+    return this.#keysOf.get(device)?.size ?? 0;
+  }
+
+  /** The record at each position; undefined where none is held. */
+  async at(positions: readonly Position[]): Promise<readonly (HeldRecord | undefined)[]> {
+    const isOlder = ([logKey, seq]: Position) => seq + 1 < (this.byKey.get(logKey)?.length ?? 0);
+    const older = (await this.rows.read(positions.filter(isOlder))).values();
+    return positions.map((position) => {
+      if (isOlder(position)) return older.next().value;
+      const newest = this.byKey.get(position[0])?.newest;
+      return newest?.header.seq === position[1] ? newest : undefined;
+    });
+  }
+
+  /** The records of a log from seq `from` up to, but without, seq `to`; fewer if the log is or becomes shorter. */
+  async read(log: DeviceLog, from: number, to: number): Promise<readonly HeldRecord[]> {
+    const { length, newest } = log;
+    if (from >= Math.min(to, length)) return [];
+    if (from === newest?.header.seq) return [newest];
+    const records = await this.#readLinked(log, from, to);
+    if (from + records.length === Math.min(to, length)) return records;
+    await this.#cutAtGap(log);
+    if (log.length === length) throw new Error('the store returned different rows for one key');
+    return this.read(log, from, to);
+  }
+
+  /** Summarizes the records before seq `to`, as far back as one read goes, and at most to seq `from`. */
+  async summarize(log: DeviceLog, from: number, to: number): Promise<Summaries> {
+    const end = Math.min(to, log.length);
+    const stored = await this.#summaries.read(log.key, from, end);
+    if (stored !== undefined) return stored;
+    const start = Math.max(from, pageStart(end - 1));
+    const records = await this.read(log, start, end);
+    // If the store is full, the page is read again for the next search.
+    if (records.length === RECORDS_PER_SUMMARY) {
+      await this.write([this.#summaries.rowOf(records)]).catch(() => {});
+    }
+    return { from: start, items: summariesOf(records), recordsRead: records.length };
+  }
+
+  /** The rows for the pages that these records complete. */
+  async #summaryRows(records: readonly HeldRecord[]): Promise<readonly Row[]> {
+    const rows: Row[] = [];
+    for (const { logKey, header } of records) {
+      if (pageStart(header.seq + 1) <= header.seq) continue;
+      const from = pageStart(header.seq);
+      const added = records.filter(
+        (it) => it.logKey === logKey && pageStart(it.header.seq) === from,
+      );
+      const stored = await this.rows.read(positionsIn(logKey, from, header.seq + 1 - added.length));
+      const page = [...stored, ...added].filter((record) => record !== undefined);
+      const isWhole = page.length === RECORDS_PER_SUMMARY;
+      rows.push(isWhole ? this.#summaries.rowOf(page) : this.#summaries.removalOf([logKey, from]));
+    }
+    return rows;
+  }
+
+  /** Stops before the first record that is missing, or does not continue the one before it. */
+  async #readLinked(log: DeviceLog, from: number, to: number): Promise<readonly HeldRecord[]> {
+    const start = Math.max(0, from - 1);
+    const linked: HeldRecord[] = [];
+    for (const record of await this.rows.read(
+      positionsIn(log.key, start, Math.min(to, log.length)),
+    )) {
+      const before = linked.at(-1);
+      if (record === undefined || (before && !equalBytes(record.header.previous, before.id))) break;
+      linked.push(record);
+    }
+    return linked.slice(from - start);
+  }
+
+  /** The store is damaged. What follows the first gap of the log does not count, and is requested from other devices. */
+  async #cutAtGap(log: DeviceLog): Promise<void> {
+    let length = 0;
+    for (let read = RECORDS_PER_READ; read === RECORDS_PER_READ; length += read) {
+      read = (await this.#readLinked(log, length, length + RECORDS_PER_READ)).length;
+    }
+    await this.cut(log, length);
+    this.#host.onShortened(log);
+    if (this.#indexedLength(log) <= length) return;
+    // The rows after the gap stay. Building the index finds the gap again at the next start, unless it is filled by then.
+    this.index.lengths.set(log.key, length);
+    await this.write([this.index.lengthRow(log.key, length)]).catch(() => {});
+  }
+
+  /** The records from seq `length` on do not count any more. Their rows are left to the caller. */
+  async cut(log: DeviceLog, length: number): Promise<void> {
+    const [newest] = length === 0 ? [] : await this.rows.read([[log.key, length - 1]]);
+    Object.assign(log, { length, newest, head: NO_RECORD, poolSeq: 0 });
+    if (newest !== undefined) setNewest(log, newest);
+    if (length === 0) {
+      this.byKey.delete(log.key);
+      this.#keysOf.get(deviceOf(log.key))?.delete(log.key);
+    }
+    this.#host.onCut(log.key, length);
+  }
+
+  /** Stores records that continue their logs, in one batch with other rows. If the store refuses it, none counts. */
+  async append(records: readonly HeldRecord[], others: readonly Row[] = []): Promise<void> {
+    await this.#index(records, [...others, ...records.flatMap((it) => this.rows.rowsOf(it))]);
+    for (const record of records) {
+      const { device, incarnation } = record.header;
+      const log = this.byKey.get(record.logKey) ?? emptyLog(device, incarnation);
+      this.#keep(log);
+      setNewest(log, record);
+      this.#advanceClock(record);
+    }
+  }
+
+  /** A log with records that are not in the index. */
+  unindexed(): DeviceLog | undefined {
+    return [...this.byKey.values()].find((log) => this.#indexedLength(log) < log.length);
+  }
+
+  /** Adds the next page of a log to the index, and returns it. */
+  async indexPage(log: DeviceLog): Promise<readonly HeldRecord[]> {
+    const from = this.#indexedLength(log);
+    const records = await this.read(log, from, from + RECORDS_PER_READ);
+    await this.#index(records, []);
+    return records;
+  }
+
+  async #index(records: readonly HeldRecord[], others: readonly Row[]): Promise<void> {
+    const lengths = new Map<string, number>();
+    for (const { logKey, header } of records) {
+      const length = lengths.get(logKey) ?? this.index.lengths.get(logKey) ?? 0;
+      if (header.seq <= length) lengths.set(logKey, header.seq + 1);
+    }
+    await this.write([
+      ...others,
+      ...(await this.#summaryRows(records)),
+      ...records.flatMap((record) => this.index.rowsOf(record)),
+      ...[...lengths].map(([logKey, length]) => this.index.lengthRow(logKey, length)),
+    ]);
+    for (const [logKey, length] of lengths) this.index.lengths.set(logKey, length);
+  }
+
+  #indexedLength({ key }: DeviceLog): number {
+    return this.index.lengths.get(key) ?? 0;
+  }
+
+  /** Hides the records beyond the end of a log. Their rows are kept for a while, because the end may be corrected. */
+  async hideBeyond(log: DeviceLog, end: End | undefined): Promise<void> {
+    const { key, length } = log;
+    if (end === undefined || length <= end.count) return;
+    await this.cut(log, end.count);
+    const nowMs = this.#host.platform.clock.nowMs();
+    const sinceMs = await this.rows.readHiddenSince(key);
+    if (sinceMs === undefined) return this.write([this.rows.hiddenSinceRow(key, nowMs)]);
+    if (nowMs - sinceMs < HIDDEN_RECORDS_KEPT_MS) return;
+    // From the newest, so that an interruption leaves no gap.
+    for (let to = length; to > end.count; to -= RECORDS_PER_READ) {
+      await this.erase(await this.removalOf(key, Math.max(end.count, to - RECORDS_PER_READ), to));
+    }
+    await this.write([this.rows.hiddenSinceRow(key, undefined)]);
+  }
+
+  /** The rows that remove a part of a log. */
+  async removalOf(logKey: string, from: number, to: number): Promise<readonly Row[]> {
+    const positions = positionsIn(logKey, from, to);
+    const records = await this.rows.read(positions);
+    return [
+      ...positions.flatMap((position) => this.rows.removalOf(position)),
+      ...positions.map((position) => this.#summaries.removalOf(position)),
+      ...records.flatMap((record) => (record === undefined ? [] : this.index.removalOf(record))),
+    ];
+  }
+
+  /** Replaces what may change of a record: its body, or when it is shown. */
+  async replace(
+    before: HeldRecord,
+    change: { readonly wire?: WireRecord; readonly arrivedMs?: number },
+  ): Promise<void> {
+    const record = { ...before, ...change };
+    const mark = markOf(before);
+    const unmarked = mark === undefined ? [] : [this.index.removalOfMark(mark, positionOf(before))];
+    const rows = [...this.rows.rowsOf(record), this.#summaries.removalOf(positionOf(record))];
+    // A body that was deleted here is not missing.
+    if (record.wire.body === undefined) await Promise.all([this.write(unmarked), this.erase(rows)]);
+    else await this.write([...unmarked, ...rows, ...this.index.rowsOf(record)]);
+    const log = this.byKey.get(record.logKey);
+    if (log?.length === record.header.seq + 1) log.newest = record;
+    this.#host.onRemoved(before);
+    this.#host.onStored(record);
+  }
+
+  /** One batch. */
+  async write(rows: readonly Row[]): Promise<void> {
+    await Promise.all(new Set(rows.map(([key, value]) => this.#host.writer.put(key, value))));
+  }
+
+  /** Like `write`, for rows that had bodies. */
+  async erase(rows: readonly Row[]): Promise<void> {
+    await Promise.all(new Set(rows.map(([key, value]) => this.#host.writer.erase(key, value))));
+  }
+
+  /** Advances the clock to the record's time. Times far ahead are ignored, except in this device's current log. */
+  #advanceClock({ header, logKey }: HeldRecord): void {
+    const isCredible = !isFarAhead(header, this.#host.platform.clock.nowMs());
+    if (isCredible || logKey === this.ownKey) this.#host.clock.advance(header);
+  }
+}

@@ -1,0 +1,141 @@
+// Which bodies of records this device keeps, and which it lacks. A retraction deletes the body of a record, of its edits,
+// and of what its author wrote again in another log. Expired and withheld bodies are deleted in the same way.
+
+import { type Bytes, type SecondBodies, type SecondBody, toHex } from '@rockpool/protocol';
+import type { StorePort } from '../../base/ports.ts';
+import { MISSING_BODIES_MAX } from '../../limits.ts';
+import { BodyBudget } from './body-budget.ts';
+import { type HeldRecord, type Position, positionOf } from './device-log.ts';
+import { MissingBodies, type MissingBodiesHost } from './missing-bodies.ts';
+import type { MovedRecords } from './moved-records.ts';
+import { Retractions } from './retractions.ts';
+import { secondBodyOf } from './second-body.ts';
+
+export interface KeptBodiesHost extends MissingBodiesHost {
+  readonly moved: MovedRecords;
+  /** The member who owns the device (hex). */
+  userOf(device: Bytes): string | undefined;
+  isByOwner(record: HeldRecord): boolean;
+  /** The record is older than this device keeps bodies. */
+  isExpired(record: HeldRecord): boolean;
+  /** Others do not send its body here, because it is from before this person joined. */
+  isWithheld(record: HeldRecord): boolean;
+  /** Deletes the retracted or expired bodies at these positions, and those of the record with this id and of its edits. */
+  deleteBodies(positions: readonly Position[], id?: Bytes): void;
+}
+
+/** Kinds that others need in order to understand the logs, and reports, which an owner whom they name must not delete. */
+const LASTING_KINDS = ['retract', 'moved', 'closed', 'ruling', 'report'];
+
+export class KeptBodies {
+  readonly missing: MissingBodies;
+  readonly #host: KeptBodiesHost;
+  readonly #retractions: Retractions;
+  readonly #budget = new BodyBudget();
+  readonly #refused = new Set<string>();
+
+  constructor(host: KeptBodiesHost) {
+    this.#host = host;
+    this.missing = new MissingBodies(host);
+    this.#retractions = new Retractions(host.writer, host.pool);
+  }
+
+  async load(store: StorePort): Promise<void> {
+    await Promise.all([this.#retractions.load(store), this.missing.load(store)]);
+  }
+
+  /** Whether to store the body of a record that a peer sent. */
+  keeps(record: HeldRecord): boolean {
+    const { header, wire } = record;
+    if (isLasting(record)) return true;
+    if (this.isDeleted(record)) return false;
+    const author = this.#host.userOf(header.device) ?? toHex(header.device);
+    const isKept = this.#budget.take(author, header.ms, wire.body?.length ?? 0);
+    if (!isKept && this.#refused.size < MISSING_BODIES_MAX) this.#refused.add(toHex(record.id));
+    return isKept;
+  }
+
+  /** A record was stored or read, maybe not for the first time. False if it must not have a body. */
+  add(record: HeldRecord, isNew = false): boolean {
+    const body = secondBodyOf(record);
+    if (body !== undefined) this.#apply(record, body);
+    const isDeleted = this.dropIfDeleted(record);
+    const position = positionOf(record);
+    if (record.wire.body !== undefined) {
+      this.missing.delete(record.id);
+      // Expired and withheld ones are deleted a page at a time, by whoever decides that.
+      if (isDeleted && this.isRetracted(record)) this.#host.deleteBodies([position]);
+    } else if (this.isMissing(record) && !this.#refused.has(toHex(record.id))) {
+      this.missing.add(record, isNew);
+    }
+    return !isDeleted;
+  }
+
+  #apply(record: HeldRecord, body: SecondBody): void {
+    const { header } = record;
+    if (body.kind === 'retract') {
+      const user = this.#host.userOf(header.device);
+      if (user === undefined) return;
+      const byOwner = this.#host.isByOwner(record);
+      if (this.#retractions.add(body.of, user, byOwner)) this.carryOut(body.of);
+    } else if (body.kind === 'moved') {
+      this.addMoved(header.device, body);
+    }
+  }
+
+  /** Takes an owner's right from a retraction, or with `isWhole` all of its effect. Returns the id of its message if that is new. */
+  async undoRetraction(record: HeldRecord, isWhole: boolean): Promise<Bytes | undefined> {
+    const body = record.header.kind === 'retract' ? secondBodyOf(record) : undefined;
+    const user = this.#host.userOf(record.header.device);
+    if (body?.kind !== 'retract' || user === undefined) return undefined;
+    return (await this.#retractions.undo(body.of, user, isWhole)) ? body.of : undefined;
+  }
+
+  /** Retractions of the former ids apply to the copies. */
+  addMoved(device: Bytes, body: SecondBodies['moved']): void {
+    const author = this.#host.userOf(device);
+    for (const [id, copy] of this.#host.moved.add(device, body)) {
+      if (this.#retractions.has(id, author)) this.#host.deleteBodies([copy]);
+    }
+  }
+
+  /** Deletes the stored bodies that the retractions of this id apply to. */
+  carryOut(id: Bytes): void {
+    this.#host.deleteBodies(this.#host.moved.claimedCopies(id), id);
+  }
+
+  /** Like `isDeleted`. If so, its body does not count as missing any more. */
+  dropIfDeleted(record: HeldRecord): boolean {
+    const isDeleted = this.isDeleted(record);
+    if (isDeleted) this.missing.delete(record.id);
+    return isDeleted;
+  }
+
+  /** Whether a record is retracted, has expired or is withheld. */
+  isDeleted(record: HeldRecord): boolean {
+    return (
+      this.isRetracted(record) || this.#host.isExpired(record) || this.#host.isWithheld(record)
+    );
+  }
+
+  /** Whether a record lacks a body that others may send. */
+  isMissing(record: HeldRecord): boolean {
+    return record.wire.body === undefined && !this.isDeleted(record);
+  }
+
+  isRetracted(record: HeldRecord): boolean {
+    // A former owner must not bring back earlier rules.
+    const isRule = record.header.kind === 'setting';
+    if (this.#retractions.isEmpty || isLasting(record) || isRule) return false;
+    const author = this.#host.userOf(record.header.device);
+    const body = secondBodyOf(record);
+    const edited = body?.kind === 'edit' ? toHex(body.of) : undefined;
+    return [toHex(record.id), this.#host.moved.formerId(record), edited].some(
+      (id) => id !== undefined && this.#retractions.has(id, author),
+    );
+  }
+}
+
+function isLasting({ header }: HeldRecord): boolean {
+  return header.flags !== undefined && LASTING_KINDS.includes(header.kind);
+}

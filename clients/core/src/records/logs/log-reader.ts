@@ -1,0 +1,148 @@
+// Reads the stored records of both kinds of logs in one pool. Each passes the retractions first, in case its body could
+// not be deleted before.
+
+import { type Bytes, equalBytes } from '@rockpool/protocol';
+import { RECORDS_PER_READ } from '../../limits.ts';
+import type { HeldRecord, Position } from './device-log.ts';
+import type { KeptBodies } from './kept-bodies.ts';
+import type { Summaries } from './log-summaries.ts';
+import type { PoolLog } from './pool-log.ts';
+import { type Mark, markOf } from './record-index.ts';
+import { secondBodyOf } from './second-body.ts';
+
+export interface LogReaderHost {
+  /** The second logs before the first, because they say how to read those. */
+  readonly logs: readonly PoolLog[];
+  readonly bodies: KeptBodies;
+  /** Shows records that were read, maybe not for the first time. */
+  onRead(records: readonly HeldRecord[]): void;
+}
+
+export class LogReader {
+  readonly #host: LogReaderHost;
+  /** The logs in which a record of the whiteboard was met. In others, looking for its marks would only cost time. */
+  readonly #withBoard = new Set<string>();
+
+  constructor(host: LogReaderHost) {
+    this.#host = host;
+  }
+
+  /** The records of a log from seq `from` up to, but without, seq `to`; fewer if it is shorter. */
+  async read(logKey: string, from: number, to: number): Promise<readonly HeldRecord[]> {
+    const records = (await this.#logOf(logKey)?.read(logKey, from, to)) ?? [];
+    return records.map((record) => this.#withoutDeletedBody(record));
+  }
+
+  /** Like `read`, and shows them. */
+  async readAndShow(logKey: string, from: number, to: number): Promise<readonly HeldRecord[]> {
+    return (await this.#logOf(logKey)?.read(logKey, from, to, this.show)) ?? [];
+  }
+
+  /** Like `readAndShow`, but passes over those of the whiteboard. The first of the result is where it has stopped. */
+  async showOlder(logKey: string, from: number, to: number): Promise<readonly HeldRecord[]> {
+    if (!this.#withBoard.has(logKey)) return this.readAndShow(logKey, from, to);
+    return (await this.#logOf(logKey)?.readWithout('board', logKey, from, to, this.show)) ?? [];
+  }
+
+  /** Like PoolLog's. A text in it may have been retracted a moment ago. */
+  async summarize(logKey: string, from: number, to: number): Promise<Summaries> {
+    const read = await this.#logOf(logKey)?.summarize(logKey, from, to);
+    return read ?? { from, items: [], recordsRead: 0 };
+  }
+
+  /** Those that are held, in any order. */
+  async readAt(positions: readonly Position[]): Promise<readonly HeldRecord[]> {
+    const found = await Promise.all(this.#host.logs.map((log) => log.readAt(positions)));
+    return found.flat().map((record) => this.#withoutDeletedBody(record));
+  }
+
+  /** Like `readAt`, and shows them. */
+  async showAt(positions: readonly Position[]): Promise<void> {
+    for (const log of this.#host.logs) await log.readAt(positions, this.show);
+  }
+
+  /** The record with this id and its edits, in any order, or others if the index is out of date. */
+  async findAll(id: Bytes): Promise<readonly HeldRecord[]> {
+    const found = await Promise.all(this.#host.logs.map((log) => log.find(id)));
+    return found.flat().map((record) => this.#withoutDeletedBody(record));
+  }
+
+  async find(id: Bytes): Promise<HeldRecord | undefined> {
+    return (await this.findAll(id)).find((record) => equalBytes(record.id, id));
+  }
+
+  /** The records that have a name or a picture, or say how to read others. */
+  async readState(): Promise<readonly HeldRecord[]> {
+    const pages: (readonly HeldRecord[])[] = [];
+    for await (const [log, page] of this.#marked('state')) pages.push(await log.readAt(page));
+    return pages.flat();
+  }
+
+  /** The newest record of each log. */
+  newest(): readonly HeldRecord[] {
+    const logs = this.#host.logs.flatMap((log) => [...log.logs()]);
+    return logs.flatMap(({ newest }) => newest ?? []);
+  }
+
+  /** The positions of the records with a mark, log by log, in the order of their seq. */
+  async positionsOf(mark: Mark): Promise<readonly Position[]> {
+    return (await Promise.all(this.#host.logs.map((log) => log.marked(mark)))).flat();
+  }
+
+  /** The positions of the records with a mark, a page at a time. */
+  async *#marked(mark: Mark): AsyncIterable<readonly [PoolLog, readonly Position[]]> {
+    for (const log of this.#host.logs) {
+      const positions = await log.marked(mark);
+      for (let to = positions.length; to > 0; to -= RECORDS_PER_READ) {
+        yield [log, positions.slice(Math.max(0, to - RECORDS_PER_READ), to)];
+      }
+    }
+  }
+
+  /**
+   * Does what need not be done before a pool is shown, and pauses after each page: shows all offers of files and whispers, finds
+   * missing bodies, carries out retractions, and adds what is missing to the index.
+   */
+  async *readRest(): AsyncIterable<void> {
+    const { logs, bodies } = this.#host;
+    for await (const [log, page] of this.#marked('file')) {
+      await log.readAt(page, this.show);
+      yield;
+    }
+    for await (const [log, page] of this.#marked('open')) {
+      const records = await log.readAt(page, this.show);
+      for (const body of records.map(secondBodyOf)) {
+        if (body?.kind === 'retract') bodies.carryOut(body.of);
+      }
+      await Promise.all(logs.map((each) => each.settled()));
+      const done = records.filter((record) => !bodies.isMissing(record));
+      await log.removeMarks('open', done).catch(() => {});
+      yield;
+    }
+    for (const log of logs) {
+      while (!log.isIndexed) {
+        await log.indexPage((records) => this.show(records, (it) => markOf(it) !== undefined));
+        yield;
+      }
+    }
+  }
+
+  /** Passes on those that are not retracted, and the others once their bodies are deleted. */
+  readonly show = (records: readonly HeldRecord[], isShown = (_: HeldRecord) => true): void => {
+    const { bodies, onRead } = this.#host;
+    for (const { header, logKey } of records)
+      if (header.kind === 'board') this.#withBoard.add(logKey);
+    const counts = (record: HeldRecord) => bodies.add(record) || record.wire.body === undefined;
+    onRead(records.filter((record) => counts(record) && isShown(record)));
+  };
+
+  #withoutDeletedBody(record: HeldRecord): HeldRecord {
+    return this.#host.bodies.add(record)
+      ? record
+      : { ...record, wire: { record: record.wire.record } };
+  }
+
+  #logOf(logKey: string): PoolLog | undefined {
+    return this.#host.logs.find((log) => log.log(logKey) !== undefined);
+  }
+}

@@ -1,0 +1,141 @@
+// What the search and the jump to a date need to know of a log, with one row for each full page of its records. A browser
+// reads such a row about as fast as three records. Whoever changes or removes a record removes the row of its page in the
+// same batch, so a deleted text leaves no copy; the next search writes the row again.
+
+import {
+  decodeCbor,
+  decodeRecordBody,
+  encodeCbor,
+  FLAG_SHOWN,
+  map,
+  oneOf,
+  type Shape,
+  toHex,
+} from '@rockpool/protocol';
+import type { StorePort } from '../../base/ports.ts';
+import { type LogKeys, positionIn } from '../../base/store/row-keys.ts';
+import type { Row } from '../../base/store/row-writer.ts';
+import { foldText } from '../../base/text/fold-text.ts';
+import { RECORDS_PER_SUMMARY } from '../../limits.ts';
+import { type HeldRecord, type Position, shownTime } from './device-log.ts';
+import { secondBodyOf } from './second-body.ts';
+
+/** Of a record that may have an entry, or says something about another. */
+export interface Summary {
+  readonly logKey: string;
+  readonly seq: number;
+  readonly timeMs: number;
+  /** The record id (hex) of the message that it is about; empty if it is a message itself. */
+  readonly about: string;
+  /** The folded text of a message or an edit, in one line; empty for others. */
+  readonly folded: string;
+}
+
+export interface Summaries {
+  /** The seq at which they begin. */
+  readonly from: number;
+  /** Oldest first. */
+  readonly items: readonly Summary[];
+  /** The number of records that were read because they had no row. */
+  readonly recordsRead: number;
+}
+
+/** A page of very long texts gets no row. */
+const ROW_BYTES_MAX = 512 * 1024;
+/** The rows of one read: those whose keys differ in the last two digits. */
+const ROWS_PER_READ = 100;
+const anyText: Shape<string> = (value) =>
+  typeof value === 'string' ? undefined : 'must be a text';
+/** One text, because decoding a CBOR item for each field would take most of the time of a first search. */
+/** A change of `foldText` needs another version. */
+const rowShape = map({ v: oneOf(2), lines: anyText });
+const LINE = /(\d+) (\d+) ([0-9a-f]*) (.*)\n/g;
+
+/** The first seq of the page that has this one. */
+export function pageStart(seq: number): number {
+  return seq - (seq % RECORDS_PER_SUMMARY);
+}
+
+export function summariesOf(records: readonly HeldRecord[]): readonly Summary[] {
+  return records.flatMap((record) => {
+    const { about = '', text = '', isOmitted } = contentOf(record);
+    if (isOmitted) return [];
+    // A text of accents alone folds to nothing.
+    const folded = text && (foldText(text).replace(/[^\S ]/g, ' ') || ' ');
+    const { logKey, header } = record;
+    return [{ logKey, seq: header.seq, timeMs: shownTime(record).ms, about, folded }];
+  });
+}
+
+function contentOf(record: HeldRecord): { about?: string; text?: string; isOmitted?: boolean } {
+  const { header, wire } = record;
+  if (header.flags === undefined) {
+    const body =
+      header.kind === 'text' ? wire.body && decodeRecordBody('text', wire.body) : undefined;
+    if (body?.ok) return { text: body.value.text };
+    return { isOmitted: header.kind !== 'text' && header.kind !== 'file' };
+  }
+  const body = header.kind === 'board' ? undefined : secondBodyOf(record);
+  if (body?.kind === 'unknown') return { isOmitted: header.flags % 2 !== FLAG_SHOWN };
+  if (body === undefined || !('of' in body) || typeof body.of === 'string')
+    return { isOmitted: true };
+  return { about: toHex(body.of), text: body.kind === 'edit' ? body.text : '' };
+}
+
+export class LogSummaries {
+  readonly #store: StorePort;
+  readonly #keys: LogKeys;
+
+  constructor(store: StorePort, keys: LogKeys) {
+    this.#store = store;
+    this.#keys = keys;
+  }
+
+  /** The row for all records of one page. */
+  rowOf(page: readonly HeldRecord[]): Row {
+    const [first] = page;
+    if (first === undefined) throw new Error('a page has records');
+    const lines = summariesOf(page).map(
+      (it) => `${it.seq} ${it.timeMs} ${it.about} ${it.folded}\n`,
+    );
+    const row = encodeCbor({ v: 2, lines: lines.join('') });
+    return [
+      this.#keyOf([first.logKey, first.header.seq]),
+      row.length > ROW_BYTES_MAX ? undefined : row,
+    ];
+  }
+
+  removalOf(position: Position): Row {
+    return [this.#keyOf(position), undefined];
+  }
+
+  /** The whole pages that end at seq `to`, as far back as seq `from`, a missing row or one read allows. Undefined for none. */
+  async read(logKey: string, from: number, to: number): Promise<Summaries | undefined> {
+    if (to !== pageStart(to) || to - from < RECORDS_PER_SUMMARY) return undefined;
+    const prefix = this.#keyOf([logKey, to - 1]).slice(0, -Math.log10(ROWS_PER_READ));
+    const rows = await this.#store.list(prefix);
+    const byStart = new Map(
+      rows.map(([key, row]) => [positionIn(key)[1] * RECORDS_PER_SUMMARY, row]),
+    );
+    const pages: string[] = [];
+    let start = to;
+    for (; start - RECORDS_PER_SUMMARY >= from; start -= RECORDS_PER_SUMMARY) {
+      const row = byStart.get(start - RECORDS_PER_SUMMARY);
+      const decoded = row && decodeCbor(row, rowShape, ROW_BYTES_MAX);
+      if (!decoded?.ok) break;
+      pages.unshift(decoded.value.lines);
+    }
+    if (start === to) return undefined;
+    const items: Summary[] = [];
+    for (const lines of pages) {
+      for (const [, seq, timeMs, about = '', folded = ''] of lines.matchAll(LINE)) {
+        items.push({ logKey, seq: Number(seq), timeMs: Number(timeMs), about, folded });
+      }
+    }
+    return { from: start, items, recordsRead: 0 };
+  }
+
+  #keyOf([logKey, seq]: Position): string {
+    return this.#keys.summary(logKey, Math.floor(seq / RECORDS_PER_SUMMARY));
+  }
+}

@@ -1,0 +1,116 @@
+// The records that are stored without a body which other devices may have. A log's length does not show them, so a device tells
+// which of them it still awaits (CLI-21). Those are saved, because they must not count as delivered after a restart either.
+
+import {
+  type Bytes,
+  decodeCbor,
+  encodeCbor,
+  fromHex,
+  text,
+  toHex,
+  tuple,
+  uint,
+} from '@rockpool/protocol';
+import type { StorePort } from '../../base/ports.ts';
+import { rowKeys } from '../../base/store/row-keys.ts';
+import { MISSING_BODIES_MAX } from '../../limits.ts';
+import { type HeldRecord, type Position, positionOf } from './device-log.ts';
+import type { PoolLogHost } from './pool-log-host.ts';
+
+/** Their authors are shown who has them. */
+const AWAITED_KINDS = ['text', 'file', 'edit', 'whisper'];
+const rowShape = tuple(text(128), uint());
+const ROW_BYTES_MAX = 256;
+
+export interface MissingBodiesHost extends Pick<PoolLogHost, 'writer' | 'pool'> {
+  onAwaitedChanged(): void;
+  onWriteFailed(): void;
+}
+
+export class MissingBodies {
+  readonly #host: MissingBodiesHost;
+  /** By record id (hex). */
+  readonly #all = new Map<string, { readonly id: Bytes; readonly position: Position }>();
+  /** A part of `#all`. */
+  readonly #awaited = new Map<string, Position>();
+  #firstAwaited: ReadonlyMap<string, number> | undefined;
+
+  constructor(host: MissingBodiesHost) {
+    this.#host = host;
+  }
+
+  async load(store: StorePort): Promise<void> {
+    const prefix = rowKeys.awaitedBodies(this.#host.pool);
+    for (const [key, row] of await store.list(prefix)) {
+      const id = fromHex(key.slice(prefix.length));
+      const position = decodeCbor(row, rowShape, ROW_BYTES_MAX);
+      if (id === undefined || !position.ok) continue;
+      this.#all.set(toHex(id), { id, position: position.value });
+      this.#awaited.set(toHex(id), position.value);
+    }
+    this.#firstAwaited = undefined;
+  }
+
+  ids(): readonly Bytes[] {
+    return [...this.#all.values()].map(({ id }) => id);
+  }
+
+  /** The seq of a log's first record whose body is missing; infinite if there is none. */
+  first(logKey: string): number {
+    const places = [...this.#all.values()].map(({ position }) => position);
+    return Math.min(...places.filter(([key]) => key === logKey).map(([, seq]) => seq));
+  }
+
+  /** By log key: the seq of the first record whose body is awaited. Returns the same map until that may have changed. */
+  firstAwaited(): ReadonlyMap<string, number> {
+    this.#firstAwaited ??= new Map([...this.#awaited.values()].sort(([, a], [, b]) => b - a));
+    return this.#firstAwaited;
+  }
+
+  countAwaited(isCounted: (logKey: string) => boolean): number {
+    return [...this.#awaited.values()].filter(([logKey]) => isCounted(logKey)).length;
+  }
+
+  /** A record that is only read again is not awaited again: its author may have been asked in vain. */
+  add(record: HeldRecord, isNew: boolean): void {
+    if (this.#all.size >= MISSING_BODIES_MAX) return;
+    const [id, position] = [toHex(record.id), positionOf(record)];
+    this.#all.set(id, { id: record.id, position });
+    if (!isNew || !AWAITED_KINDS.includes(record.header.kind)) return;
+    this.#awaited.set(id, position);
+    this.#changed(this.#host.writer.put(this.#rowKey(id), encodeCbor(position)));
+  }
+
+  delete(id: Bytes): void {
+    if (this.#all.size > 0 && this.#all.delete(toHex(id))) this.#endWait(toHex(id));
+  }
+
+  /** The records of a log from seq `length` on do not count any more. */
+  cut(logKey: string, length: number): void {
+    for (const { id, position } of this.#all.values()) {
+      if (position[0] === logKey && position[1] >= length) this.delete(id);
+    }
+  }
+
+  /** A device was asked for these bodies in vain. Those that it wrote itself would hold up its later messages for ever. */
+  giveUp(ids: readonly Bytes[], isItsLog: (logKey: string) => boolean): void {
+    for (const id of ids.map(toHex)) {
+      const [logKey] = this.#awaited.get(id) ?? [];
+      if (logKey !== undefined && isItsLog(logKey)) this.#endWait(id);
+    }
+  }
+
+  #endWait(id: string): void {
+    if (this.#awaited.delete(id)) this.#changed(this.#host.writer.put(this.#rowKey(id), undefined));
+  }
+
+  #changed(saved: Promise<void>): void {
+    saved.catch(() => this.#host.onWriteFailed());
+    this.#firstAwaited = undefined;
+    this.#host.onAwaitedChanged();
+  }
+
+  #rowKey(id: string): string {
+    return rowKeys.awaitedBodies(this.#host.pool) + id;
+  }
+}

@@ -1,0 +1,163 @@
+// The log that this device writes. It begins a new incarnation when others hold what this device has lost, or when its
+// clock was wrong.
+
+import { type Bytes, equalBytes } from '@rockpool/protocol';
+import { RECORDS_PER_READ } from '../../limits.ts';
+import { composeRecords, type RecordContent } from './compose-records.ts';
+import { type DeviceLog, emptyLog, type HeldRecord, logKeyOf } from './device-log.ts';
+import type { HeldLogs } from './held-logs.ts';
+import { isFarAhead } from './hybrid-clock.ts';
+import { NOTHING } from './log-ends.ts';
+import { conflictAt } from './own-conflict.ts';
+import type { PoolLogHost, ReceivedRecord } from './pool-log-host.ts';
+import { INCARNATION_BYTES } from './stored-records.ts';
+
+export class OwnLog {
+  readonly #host: PoolLogHost;
+  readonly #held: HeldLogs;
+  #incarnation: Bytes = new Uint8Array(INCARNATION_BYTES);
+
+  constructor(host: PoolLogHost, held: HeldLogs) {
+    this.#host = host;
+    this.#held = held;
+  }
+
+  async load(): Promise<void> {
+    const stored = await this.#held.rows.readOwnIncarnation();
+    this.#use(stored ?? this.#createIncarnation());
+    if (stored === undefined) await this.#save(this.#incarnation);
+  }
+
+  #save(incarnation: Bytes): Promise<void> {
+    return this.#held.write([this.#held.rows.ownIncarnationRow(incarnation)]);
+  }
+
+  #use(incarnation: Bytes): void {
+    this.#incarnation = incarnation;
+    this.#held.ownKey = logKeyOf(this.#host.self, incarnation);
+  }
+
+  async write(content: RecordContent): Promise<HeldRecord> {
+    // Who joins a pool again begins a new log, because the end of the former one stays.
+    const end = this.#host.recordContext().endOf(this.#held.ownKey);
+    if (end !== undefined && end !== NOTHING) {
+      const incarnation = this.#createIncarnation();
+      await this.#save(incarnation);
+      this.#use(incarnation);
+    }
+    const log =
+      this.#held.byKey.get(this.#held.ownKey) ?? emptyLog(this.#host.self, this.#incarnation);
+    const [record] = await composeRecords(this.#host, log, [content]);
+    if (record === undefined) throw new Error('no record was created');
+    // Store the record before using it. If the store refuses it, it must not be sent or referred to.
+    await this.#held.append([record]);
+    this.#host.onStored(record);
+    return record;
+  }
+
+  /**
+   * [CLI-3] A record that this device signed but does not have proves that the store was rolled back. From
+   * then on this device writes to a new incarnation of its log. Records that conflict with the copies on
+   * other devices are written again there, also those of its earlier logs and of its former keys. Once
+   * those keys have expired, their signature proves nothing: a thief may have found them.
+   */
+  async recoverFromRollback(received: readonly ReceivedRecord[]): Promise<DeviceLog | undefined> {
+    for (const record of received) {
+      const { logKey: key, signed, isSignatureValid } = record;
+      const { header } = signed;
+      const isFormer = this.#host.isFormerSelf(header.device);
+      if (!isFormer && !equalBytes(header.device, this.#host.self)) continue;
+      const current = key === this.#held.ownKey;
+      const log = this.#held.byKey.get(key) ?? emptyLog(header.device, header.incarnation);
+      const from = conflictAt(log, record);
+      const isBeyondClosing = isFormer && this.#isBeyondClosing(record);
+      if (from === undefined || (!current && !isBeyondClosing && from === log.length)) continue;
+      if (!(await isSignatureValid)) continue;
+      await this.#moveRecords(log, from, current ? this.#createIncarnation() : this.#incarnation);
+      return log;
+    }
+    return undefined;
+  }
+
+  #isBeyondClosing({ logKey, signed }: ReceivedRecord): boolean {
+    const end = this.#host.isClosed(logKey) && this.#host.recordContext().endOf(logKey);
+    return end ? signed.header.seq >= end.count : false;
+  }
+
+  /** [REC-10] Takes this `closed` of the former keys out of its log. Returns that log. */
+  async reopen({
+    logKey,
+    header,
+  }: Pick<HeldRecord, 'logKey' | 'header'>): Promise<DeviceLog | undefined> {
+    const log = this.#held.byKey.get(logKey);
+    if (log !== undefined) await this.#moveRecords(log, header.seq, this.#incarnation);
+    return log;
+  }
+
+  /**
+   * Released devices refuse records written with a clock that was far ahead, and all later records of that log.
+   * So once the clock is correct, a new log is started, and records that no other device has are written
+   * again there. The others are shown at this time.
+   */
+  async replaceLogFromFuture(): Promise<boolean> {
+    const nowMs = this.#host.platform.clock.nowMs();
+    const isAhead = (record: HeldRecord | undefined) =>
+      record !== undefined && isFarAhead(record.header, nowMs);
+    const log = this.#held.byKey.get(this.#held.ownKey);
+    if (log === undefined || !isAhead(log.newest)) return false;
+    if (!this.#host.isClockRight()) return false;
+    let firstAhead = log.length;
+    for (let to = firstAhead; to > 0 && to === firstAhead; to -= RECORDS_PER_READ) {
+      const page = await this.#held.read(log, Math.max(0, to - RECORDS_PER_READ), to);
+      firstAhead = page.find(isAhead)?.header.seq ?? firstAhead;
+    }
+    const from = Math.max(firstAhead, this.#host.lengthElsewhere(log.key));
+    // New records may be earlier than those written with the wrong clock.
+    this.#host.clock.reset();
+    this.#host.clock.advance({ ms: nowMs, counter: 0 });
+    for (const record of await this.#held.read(log, firstAhead, from)) {
+      await this.#held.replace(record, { arrivedMs: nowMs });
+    }
+    await this.#moveRecords(log, from, this.#createIncarnation());
+    return true;
+  }
+
+  /**
+   * Moves the records of a log from seq `from` on to this device's log with the given incarnation, which is
+   * used from then on. All rows are one batch, so an interrupted run changes nothing.
+   */
+  async #moveRecords(log: DeviceLog, from: number, incarnation: Bytes): Promise<void> {
+    const { self } = this.#host;
+    const { rows, byKey } = this.#held;
+    const removed = await this.#held.read(log, from, log.length);
+    const moved = removed.filter(isCopied);
+    const into = byKey.get(logKeyOf(self, incarnation)) ?? emptyLog(self, incarnation);
+    const written = await composeRecords(this.#host, into, moved.flatMap(contentOf));
+    const removal = await this.#held.removalOf(log.key, from, from + removed.length);
+    await this.#held.append(written, [...removal, rows.ownIncarnationRow(incarnation)]);
+    this.#use(incarnation);
+    if (removed.length > 0) await this.#held.cut(log, from);
+    for (const record of written) this.#host.onStored(record);
+    const [first] = written;
+    if (first !== undefined) this.#host.onMoved(moved, first);
+    const dropped = removed.filter((record) => !isCopied(record));
+    if (dropped.length > 0) this.#host.onDropped(dropped);
+    // A later deletion of the copies would not reach the former rows in the store's files.
+    await this.#held.erase(removal);
+  }
+
+  #createIncarnation(): Bytes {
+    return this.#host.platform.random.bytes(INCARNATION_BYTES);
+  }
+}
+
+/** A copy of `closed` would end the logs of the present keys. */
+function isCopied({ header, wire }: HeldRecord): boolean {
+  return wire.body !== undefined && header.kind !== 'closed';
+}
+
+function contentOf({ header, wire: { body } }: HeldRecord): readonly RecordContent[] {
+  if (body === undefined) return [];
+  const { kind, flags } = header;
+  return [(flags === undefined ? { kind, body } : { kind, flags, body }) as RecordContent];
+}

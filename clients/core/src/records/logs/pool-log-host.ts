@@ -1,0 +1,87 @@
+// What PoolLog needs from its pool, and what it returns for records of a peer.
+
+import type {
+  AnyHeader,
+  Bytes,
+  ErrorCode,
+  Head,
+  SignedRecord,
+  WireRecord,
+} from '@rockpool/protocol';
+import type { Platform } from '../../base/ports.ts';
+import type { RowWriter } from '../../base/store/row-writer.ts';
+import type { DeviceLog, HeldRecord } from './device-log.ts';
+import type { HybridClock } from './hybrid-clock.ts';
+import type { MovedRecords } from './moved-records.ts';
+import type { Proof } from './proofs.ts';
+import type { RecordContext } from './validate-record.ts';
+
+export interface PoolLogHost {
+  readonly platform: Platform;
+  readonly writer: RowWriter;
+  readonly pool: Bytes;
+  readonly self: Bytes;
+  /** Which of their two logs in this pool devices write here. */
+  readonly which: 'first' | 'second';
+  /** Both logs of this device use the same clock. */
+  readonly clock: HybridClock;
+  readonly moved: MovedRecords;
+  sign(message: Bytes): Promise<Bytes>;
+  /** The link of the pool's chain that new records cite. */
+  citedHead(): Head;
+  recordContext(): RecordContext;
+  /** Signing key of a member's device, expired or not, because earlier records stay valid. */
+  signingPoint(device: Bytes): Bytes | undefined;
+  /** A new record was verified and stored. Called in log order. Those from an export are old to the person. */
+  onStored(record: HeldRecord, from?: 'peer' | 'export'): void;
+  /** A record is replaced, because its body or its time has changed. `onStored` follows. */
+  onRemoved(record: HeldRecord): void;
+  /**
+   * The records of a log from seq `length` on do not count any more: they were written again in a new incarnation, lie
+   * beyond its end, or follow a gap in a damaged store.
+   */
+  onCut(logKey: string, length: number): void;
+  /** Whether this device's clock agrees with the servers'. False while that is unknown. */
+  isClockRight(): boolean;
+  /** The greatest length of this device's log on another device. */
+  lengthElsewhere(logKey: string): number;
+  /** Whether this is the id that this device had before it renewed its keys, and those keys are still valid. */
+  isFormerSelf(device: Bytes): boolean;
+  /** Whether a `closed` record ends the log. */
+  isClosed(logKey: string): boolean;
+  /** Whether to store the body of a record that a peer sent. */
+  keepsBody(record: HeldRecord): boolean;
+  /** These records of this device were written again: consecutively, from `first` on. */
+  onMoved(records: readonly HeldRecord[], first: HeldRecord): void;
+  /** This device has taken records out of its log that it cannot write again, because their bodies are deleted, or they close it. */
+  onDropped(records: readonly HeldRecord[]): void;
+  /** The log is shorter than previously reported to peers. */
+  onShortened(log: DeviceLog): void;
+}
+
+export interface ReceivedRecord {
+  readonly signed: SignedRecord<AnyHeader>;
+  readonly wire: WireRecord;
+  readonly logKey: string;
+  /** Another record that is stored in its place. */
+  readonly held: HeldRecord | undefined;
+  readonly isSignatureValid: Promise<boolean>;
+}
+
+export interface RecordsResult {
+  readonly stored: readonly HeldRecord[];
+  /** A record can only be validated after the chains are read again. */
+  readonly needsChains: boolean;
+  readonly refused: readonly ErrorCode[];
+  /** Stored records that conflict with what the peer sent. Their author must receive them. */
+  readonly contradicting: readonly HeldRecord[];
+  /** Each such conflict, as a proof whose signatures are not checked yet. */
+  readonly conflicts: readonly Proof[];
+  /** Records whose signature is not that of the device that they name. */
+  readonly missigned: readonly Bytes[];
+  /**
+   * Logs of this device, if a peer's records prove that the store was rolled back. Their lengths must be sent to
+   * all peers again.
+   */
+  readonly rolledBack: readonly DeviceLog[];
+}

@@ -1,0 +1,497 @@
+// Both logs of all devices in one pool. The first log has only what the first release can read, whose readers would stop
+// at anything else; the second log has all later kinds of records.
+
+import {
+  type Bytes,
+  DISPLAY_NAME_BYTES_MAX,
+  decodeAnyRecord,
+  encodeCbor,
+  equalBytes,
+  fromHex,
+  type Head,
+  isOfSecondLog,
+  type LogEnd,
+  MOVED_RECORDS_MAX,
+  POOL_NAME_BYTES_MAX,
+  type RecordBodies,
+  type RecordKind,
+  type SecondBodies,
+  type SecondKind,
+  toHex,
+  type WireRecord,
+} from '@rockpool/protocol';
+import { truncate } from '../../base/text/clean-text.ts';
+import { RECORDS_PER_READ } from '../../limits.ts';
+import {
+  type DeviceLog,
+  deviceOf,
+  type HeldRecord,
+  logIdOf,
+  type Position,
+  positionOf,
+  shownTime,
+} from './device-log.ts';
+import { EarlyRecords, type EarlyRecordsHost } from './early-records.ts';
+import { messageOf } from './expiring-notes.ts';
+import { HybridClock } from './hybrid-clock.ts';
+import { KeptBodies, type KeptBodiesHost } from './kept-bodies.ts';
+import { type End, LogEnds, type LogEndsHost } from './log-ends.ts';
+import { LogReader } from './log-reader.ts';
+import type { MissingBodies } from './missing-bodies.ts';
+import { MovedRecords, NO_LOG } from './moved-records.ts';
+import { PoolLog } from './pool-log.ts';
+import type { PoolLogHost, RecordsResult } from './pool-log-host.ts';
+import { UnconfirmedRecords } from './unconfirmed-records.ts';
+import type { RecordContext } from './validate-record.ts';
+
+export interface PoolLogsHost
+  extends Omit<
+      PoolLogHost,
+      | 'which'
+      | 'clock'
+      | 'moved'
+      | 'citedHead'
+      | 'isClosed'
+      | 'keepsBody'
+      | 'onMoved'
+      | 'onDropped'
+      | 'onStored'
+      | 'recordContext'
+    >,
+    LogEndsHost,
+    Pick<EarlyRecordsHost, 'onEarly' | 'onEarlyRemoved'>,
+    Pick<KeptBodiesHost, 'userOf' | 'isByOwner' | 'isExpired' | 'isWithheld' | 'onAwaitedChanged'> {
+  /** Whether this device has a time before which it keeps no messages. */
+  hasStart(): boolean;
+  /** A record that no action waits for could not be stored. */
+  onWriteFailed(): void;
+  /** Like PoolLogHost's. `wasEarly` tells whether the record was shown before. */
+  onStored(record: HeldRecord, wasEarly: boolean): void;
+  /** Records were read from the store, maybe not for the first time, or come from an export. */
+  onRead(records: readonly HeldRecord[]): void;
+  /** The link of the pool's chain that new records of a log cite. */
+  citedHead(which: PoolLogHost['which']): Head;
+  recordContext(): Omit<RecordContext, 'endOf'>;
+  /** Reads new links of the pool's chain. Returns whether one of them may change where logs end. */
+  readChainEnds(): boolean;
+  /** Logs end elsewhere now. With `isShownChanged`, records that are held here have changed their standing. */
+  onEndsChanged(isShownChanged: boolean): void;
+  /** Records could not be read or hidden after an end had changed. */
+  onEndsFailed(): void;
+  /** This device wrote a record on its own. */
+  onWritten(logKey: string): void;
+}
+
+export class PoolLogs {
+  /** Grows when a stored record gets the body that it lacked. */
+  filledBodies = 0;
+  readonly early: EarlyRecords;
+  readonly reader: LogReader;
+  readonly ends: LogEnds;
+  readonly unconfirmed: UnconfirmedRecords;
+  readonly #first: PoolLog;
+  readonly #second: PoolLog;
+  readonly #bodies: KeptBodies;
+  readonly #moved = new MovedRecords((device) => this.idsOf(device));
+  #applyingEnds: Promise<unknown> = Promise.resolve();
+  readonly #host: PoolLogsHost;
+
+  constructor(host: PoolLogsHost) {
+    this.#host = host;
+    this.ends = new LogEnds(host);
+    this.unconfirmed = new UnconfirmedRecords({
+      ends: this.ends,
+      logs: () => this.logs(),
+      read: (key, from, to) => this.#kindOf(key).read(key, from, to),
+      isTooLate: ({ header: { device, ms } }) =>
+        host.userOf(device) !== undefined && !host.recordContext().mayGrow(device, ms),
+      undo: (record, isDisowned) => this.#undoRetraction(record, isDisowned),
+    });
+    const bodies = new KeptBodies({
+      ...host,
+      moved: this.#moved,
+      deleteBodies: (positions, id) => this.#deleteBodies(positions, id),
+    });
+    this.#bodies = bodies;
+    this.early = new EarlyRecords({
+      ...host,
+      recordContext: () => this.#recordContext(),
+      log: (key) => this.log(key),
+      onEarly: (record) => {
+        if (!bodies.isDeleted(record)) host.onEarly(record);
+      },
+    });
+    const clock = new HybridClock();
+    this.#first = this.#createLog('first', clock);
+    this.#second = this.#createLog('second', clock);
+    this.reader = new LogReader({
+      logs: [this.#second, this.#first],
+      bodies,
+      onRead: (records) => {
+        host.onRead(records);
+        this.#readEnds(records);
+      },
+    });
+  }
+
+  #createLog(which: PoolLogHost['which'], clock: HybridClock): PoolLog {
+    const [host, bodies] = [this.#host, this.#bodies];
+    return new PoolLog({
+      ...host,
+      clock,
+      moved: this.#moved,
+      which,
+      citedHead: () => host.citedHead(which),
+      isClosed: (logKey) => this.ends.closingOf(deviceOf(logKey)) !== undefined,
+      keepsBody: (record) => bodies.keeps(record),
+      recordContext: () => this.#recordContext(),
+      onStored: (record, from) => {
+        const wasEarly = this.early.onStored(record);
+        bodies.add(record, true);
+        if (from === 'export') host.onRead([record]);
+        else host.onStored(record, wasEarly);
+        this.#readEnds([record]);
+      },
+      onRemoved: (record) => {
+        if (record.wire.body === undefined) this.filledBodies++;
+        host.onRemoved(record);
+      },
+      onCut: (logKey, length) => {
+        bodies.missing.cut(logKey, length);
+        this.unconfirmed.onCut(logKey, length);
+        host.onCut(logKey, length);
+      },
+      onMoved: (records, { header: { incarnation, seq } }) =>
+        void this.#writeMoved(records, [incarnation, seq]).catch(host.onWriteFailed),
+      onDropped: (records) =>
+        void this.#writeMoved(records, [NO_LOG, records[0]?.header.seq ?? 0]).catch(
+          host.onWriteFailed,
+        ),
+    });
+  }
+
+  #recordContext(): RecordContext {
+    return { ...this.#host.recordContext(), endOf: (key) => this.endOf(key) };
+  }
+
+  #kindOf(logKey: string): PoolLog {
+    return this.isSecond(logKey) ? this.#second : this.#first;
+  }
+
+  /** Shows the names and the newest record of each log. Everything else is left to `reader`. */
+  async load(): Promise<void> {
+    await this.#bodies.load(this.#host.platform.store);
+    await this.#first.load();
+    await this.#second.load();
+    this.#host.readChainEnds();
+    const state = await this.reader.readState();
+    for (const record of [...state, ...this.reader.newest()]) this.ends.add(record);
+    await this.unconfirmed.update();
+    await this.#hideBeyondEnds();
+    const counts = ({ logKey, header }: HeldRecord) => header.seq < (this.log(logKey)?.length ?? 0);
+    this.reader.show([...state.filter(counts), ...this.reader.newest()]);
+  }
+
+  #readEnds(records: readonly HeldRecord[]): void {
+    if (records.filter((record) => this.ends.add(record)).length > 0) this.#applyEnds();
+  }
+
+  #deleteBodies(positions: readonly Position[], id?: Bytes): void {
+    const early = id && this.early.find(toHex(id));
+    if (early !== undefined && this.#bodies.isRetracted(early)) this.#host.onEarlyRemoved(early);
+    for (const log of [this.#first, this.#second]) {
+      // If this fails, the body is deleted when the record is read again.
+      log
+        .deleteBodies(positions, id, (record) => this.#bodies.dropIfDeleted(record))
+        .catch(() => {});
+    }
+  }
+
+  /** Whether to show a line for a retracted record. Expired and withheld records get none. */
+  showsRetraction(record: HeldRecord): boolean {
+    const { isExpired, isWithheld } = this.#host;
+    return this.#bodies.isRetracted(record) && !isExpired(record) && !isWithheld(record);
+  }
+
+  /** Whether a record is retracted, has expired or is withheld. */
+  isDeleted(record: HeldRecord): boolean {
+    return this.#bodies.isDeleted(record);
+  }
+
+  /** Deletes expired and withheld bodies in one page of a log. Returns the seq up to which its records are older than this time. */
+  async deleteBefore(logKey: string, from: number, timeMs: number): Promise<number> {
+    const log = this.#kindOf(logKey);
+    const page = await log.read(logKey, from, from + RECORDS_PER_READ);
+    const newer = page.findIndex((record) => shownTime(record).ms >= timeMs);
+    const old = newer === -1 ? page : page.slice(0, newer);
+    if (log === this.#first) await this.#deleteNotesOn(old);
+    await log.deleteBodies(old.map(positionOf), undefined, (it) => this.#bodies.dropIfDeleted(it));
+    return from + old.length;
+  }
+
+  /** Of a withheld message, only the edits go. Other devices cannot tell that a newcomer does not want its other notes. */
+  #goesWith(message: HeldRecord | undefined, noteKind: string): boolean {
+    if (message === undefined) return false;
+    return this.#host.isExpired(message) || (noteKind === 'edit' && this.#host.isWithheld(message));
+  }
+
+  async #deleteNotesOn(records: readonly HeldRecord[]): Promise<void> {
+    const gone = records.filter((record) => this.#goesWith(record, 'edit'));
+    if (gone.length === 0) return;
+    const byId = new Map(gone.map((record) => [toHex(record.id), record]));
+    const notes = await this.#second.notesOn(gone.map(({ id }) => id));
+    await this.#second.deleteBodies(notes, undefined, (note) => {
+      const id = messageOf(note);
+      return this.#goesWith(id && byId.get(toHex(id)), note.header.kind);
+    });
+  }
+
+  /** These records, without the bodies of notes whose messages have expired here or are withheld. */
+  async withoutOrphans(wires: readonly WireRecord[]): Promise<readonly WireRecord[]> {
+    if (!this.#host.hasStart()) return wires;
+    const notes = await Promise.all(
+      wires.map(async (wire) => {
+        const signed = decodeAnyRecord(wire.record);
+        const id = signed.ok && messageOf({ header: signed.value.header, wire });
+        const message = id && (await this.#first.find(id)).find((it) => equalBytes(it.id, id));
+        return message ? { message, kind: signed.value.header.kind } : undefined;
+      }),
+    );
+    return wires.map((wire, at) => {
+      const note = notes[at];
+      return note && this.#goesWith(note.message, note.kind) ? { record: wire.record } : wire;
+    });
+  }
+
+  /** The id (hex) that a record had in an earlier log of its device. */
+  formerId(record: HeldRecord): string | undefined {
+    return this.#moved.formerId(record);
+  }
+
+  /** The ids (hex) whose logs a device mends: its own, and the one before it. */
+  idsOf(device: string): readonly string[] {
+    const former = this.#host.formerOf(device);
+    return former === undefined ? [device] : [device, former];
+  }
+
+  /** Whether the device of this log has written the record with this id again in another log. */
+  isMoved(logKey: string, id: Bytes): boolean {
+    return this.#moved.copiesOf(logKey, id).length > 0;
+  }
+
+  /** The record with this id, or its copy if it was moved, followed by its edits. Empty if it is not stored. */
+  async findWithEdits(id: Bytes): Promise<readonly HeldRecord[]> {
+    const found = await this.reader.findAll(id);
+    const edits = found.filter((record) => !equalBytes(record.id, id));
+    const [record] =
+      edits.length < found.length
+        ? found.filter((it) => !edits.includes(it))
+        : await this.reader.readAt(this.#moved.claimedCopies(id));
+    return record === undefined ? [] : [record, ...edits];
+  }
+
+  /** To be called when the pool's chain has grown. */
+  chainChanged(): void {
+    if (this.#host.readChainEnds()) this.#applyEnds();
+  }
+
+  /** To be called when a member's chain has grown that shuts out a device, or renews keys again. */
+  onDevicesEnded(): void {
+    this.#applyEnds();
+  }
+
+  /** Undefined while the log may grow. */
+  endOf(logKey: string): End | undefined {
+    return this.ends.endOf(logKey);
+  }
+
+  /** How much of a log this device passes on. */
+  confirmedLength(logKey: string): number {
+    const length = Math.min(this.log(logKey)?.length ?? 0, this.unconfirmed.from(logKey));
+    return Math.min(length, this.endOf(logKey)?.count ?? length);
+  }
+
+  /** The logs of a device (hex), as far as they count now. */
+  endsOf(device: string): readonly LogEnd[] {
+    return [...this.logs()].flatMap(({ key, incarnation, length, head }): LogEnd[] => {
+      if (deviceOf(key) !== device) return [];
+      const { count, id } = this.endOf(key) ?? { count: length, id: head };
+      return count === 0 ? [] : [[incarnation, count, id]];
+    });
+  }
+
+  #applyEnds(): void {
+    this.early.removeBeyondEnds();
+    const apply = async () => {
+      // Records that were accepted a moment ago may still be on their way into the store.
+      await Promise.all([this.#first.settled(), this.#second.settled()]);
+      const changed = await this.unconfirmed.update();
+      await this.#hideBeyondEnds();
+      for (const position of changed) await this.#showAgain(position);
+      this.#host.onEndsChanged(changed.length > 0);
+    };
+    this.#applyingEnds = this.#applyingEnds.then(apply).catch(() => this.#host.onEndsFailed());
+  }
+
+  async #hideBeyondEnds(): Promise<void> {
+    const endOf = (key: string) => this.ends.shownEndOf(key);
+    await Promise.all([this.#first.hideBeyond(endOf), this.#second.hideBeyond(endOf)]);
+  }
+
+  /**
+   * The records of a log from this position on count for more or less than before. Readers keep only the newest of a person's
+   * pictures, pins or reactions, so those that these records had replaced are read again too.
+   */
+  async #showAgain([logKey, from]: Position): Promise<void> {
+    const { reader } = this;
+    const author = (key: string) => this.#host.userOf(logIdOf(key)[0]);
+    if (this.isSecond(logKey)) this.#host.onCut(logKey, from);
+    for (const { key, length } of [...this.#second.logs()]) {
+      if (author(key) !== author(logKey)) continue;
+      const isDue = ({ header }: HeldRecord) =>
+        header.kind === 'reaction' || (key === logKey && header.seq >= from);
+      for (let at = 0; at < length; at += RECORDS_PER_READ) {
+        await this.#second.read(key, at, at + RECORDS_PER_READ, (page) => {
+          reader.show(page.filter(isDue));
+        });
+      }
+    }
+    reader.show(await reader.readState());
+  }
+
+  /** The body of the message is missing then, and other devices are asked for it. */
+  async #undoRetraction(record: HeldRecord, isDisowned: boolean): Promise<void> {
+    const id = await this.#bodies.undoRetraction(record, isDisowned);
+    if (id === undefined) return;
+    for (const log of [this.#first, this.#second]) {
+      await log.restoreBodies(id, (found) => this.#bodies.isMissing(found));
+    }
+  }
+
+  /** Ends all logs of this device, because its keys are being replaced. */
+  async close(): Promise<void> {
+    await this.settled();
+    const [, writing] = logIdOf(this.#second.ownKey);
+    const logs = this.endsOf(toHex(this.#host.self)).filter(([it]) => !equalBytes(it, writing));
+    const { logKey } = await this.writeSecond('closed', { v: 1, logs });
+    this.#host.onWritten(logKey);
+  }
+
+  *logs(): Iterable<DeviceLog> {
+    yield* this.#first.logs();
+    yield* this.#second.logs();
+  }
+
+  log(key: string): DeviceLog | undefined {
+    return this.#first.log(key) ?? this.#second.log(key);
+  }
+
+  isSecond(key: string): boolean {
+    return this.#second.log(key) !== undefined;
+  }
+
+  /** Keys of the logs that this device currently writes. */
+  get ownKeys(): readonly string[] {
+    return [this.#first.ownKey, this.#second.ownKey];
+  }
+
+  /** Names that are too long for the first log are shortened there, and follow in full in the second. */
+  async write<K extends RecordKind>(kind: K, body: RecordBodies[K]): Promise<HeldRecord> {
+    const name = 'name' in body && kind !== 'file' ? body.name : '';
+    const short = truncate(name, kind === 'profile' ? DISPLAY_NAME_BYTES_MAX : POOL_NAME_BYTES_MAX);
+    if (short === name) return this.#first.append({ kind, body: encodeCbor(body) });
+    const record = await this.#first.append({ kind, body: encodeCbor({ ...body, name: short }) });
+    const { logKey } = await this.writeSecond('name', { v: 1, of: record.id, name });
+    this.#host.onWritten(logKey);
+    return record;
+  }
+
+  /** `flags` has FLAG_SHOWN if people should be told when their version does not know the kind. */
+  writeSecond<K extends SecondKind>(
+    kind: K,
+    body: SecondBodies[K],
+    flags = 0,
+  ): Promise<HeldRecord> {
+    return this.#second.append({ kind, flags, body: encodeCbor(body) });
+  }
+
+  /** Deletes the body of a record on every device. Others ignore it unless this person wrote it or is an owner. */
+  async retract(record: HeldRecord): Promise<readonly HeldRecord[]> {
+    const former = this.#moved.formerId(record);
+    const ids = [record.id, ...(former === undefined ? [] : [fromHex(former) ?? record.id])];
+    return Promise.all(ids.map((of) => this.writeSecond('retract', { v: 1, of })));
+  }
+
+  /** Replies and retractions of the former ids still apply. */
+  async #writeMoved(
+    records: readonly HeldRecord[],
+    [log, first]: SecondBodies['moved']['to'],
+  ): Promise<void> {
+    const bodies: SecondBodies['moved'][] = [];
+    for (let at = 0; at < records.length; at += MOVED_RECORDS_MAX) {
+      const from = records.slice(at, at + MOVED_RECORDS_MAX).map(({ id }) => id);
+      bodies.push({ v: 1, from, to: [log, first + at] });
+    }
+    // At once, because a peer may send the former records back before these are stored.
+    for (const body of bodies) this.#bodies.addMoved(this.#host.self, body);
+    const written = await Promise.all(bodies.map((body) => this.writeSecond('moved', body)));
+    for (const { logKey } of written) this.#host.onWritten(logKey);
+  }
+
+  /** [REC-11] Removes moved records from the ends of logs, once their copies are here. */
+  async #dropMoved(): Promise<void> {
+    const isHere = ([key, seq]: Position) =>
+      equalBytes(logIdOf(key)[1], NO_LOG) || seq < (this.log(key)?.length ?? 0);
+    const isReplaced = ({ logKey, id }: HeldRecord) =>
+      this.#moved.copiesOf(logKey, id).some(isHere);
+    await this.#first.dropNewest(isReplaced);
+    await this.#second.dropNewest(isReplaced);
+  }
+
+  /** Resolves once everything that was begun before is stored. */
+  async settled(): Promise<void> {
+    await Promise.all([this.#first.settled(), this.#second.settled(), this.early.settled()]);
+    await this.#applyingEnds;
+    // Records of one kind of log may have caused changes in the other.
+    await Promise.all([this.#first.settled(), this.#second.settled()]);
+  }
+
+  get missingBodies(): MissingBodies {
+    return this.#bodies.missing;
+  }
+
+  /** To be called when this device's clock may be correct again. True if a new log was started for that reason. */
+  async onClockSet(): Promise<boolean> {
+    const hasNewFirst = await this.#first.onClockSet();
+    return (await this.#second.onClockSet()) || hasNewFirst;
+  }
+
+  /** Validates and stores a peer's records. Known records are skipped; signatures are verified in parallel. */
+  async addFromPeer(
+    wires: readonly WireRecord[],
+    from?: 'peer' | 'export',
+  ): Promise<RecordsResult> {
+    const ofSecond = wires.filter(({ record }) => isOfSecondLog(record));
+    const ofFirst = wires.filter((wire) => !ofSecond.includes(wire));
+    const first = await this.#first.addFromPeer(ofFirst, from);
+    const second = await this.#second.addFromPeer(await this.withoutOrphans(ofSecond), from);
+    // Notes may have come before their messages.
+    await this.#deleteNotesOn(first.stored);
+    const rolledBack = [...first.rolledBack, ...second.rolledBack];
+    // The former keys have closed their logs without knowing all of them.
+    const closing = rolledBack.map(({ key }) => this.ends.closingOf(deviceOf(key))).find(Boolean);
+    const isFormer = closing !== undefined && this.#host.isFormerSelf(closing.record.header.device);
+    const reopened = isFormer ? await this.#second.reopen(closing.record) : undefined;
+    const stored = [...first.stored, ...second.stored];
+    if (stored.some(({ logKey }) => this.#moved.hasMoved(logKey))) await this.#dropMoved();
+    return {
+      stored,
+      needsChains: first.needsChains || second.needsChains,
+      refused: [...first.refused, ...second.refused],
+      contradicting: [...first.contradicting, ...second.contradicting],
+      conflicts: [...first.conflicts, ...second.conflicts],
+      missigned: [...first.missigned, ...second.missigned],
+      rolledBack: reopened === undefined ? rolledBack : [...rolledBack, reopened],
+    };
+  }
+}

@@ -1,0 +1,70 @@
+// [REC-13] Checks the two kinds of proof that a device has broken the rules. Both consist of signed headers, so everybody can check
+// them, nobody can make one up about another device, and they show no message.
+
+import {
+  type AnyHeader,
+  type Bytes,
+  decodeAnyRecord,
+  equalBytes,
+  recordLink,
+  recordSignInput,
+  type SecondBodies,
+  type SignedRecord,
+  toHex,
+} from '@rockpool/protocol';
+import type { CryptoPort } from '../../base/ports.ts';
+import { logKeyOf } from './device-log.ts';
+
+export type Proof = Omit<SecondBodies['report'], 'v'>;
+
+/** What a proof shows if its signatures are valid. */
+export interface Claim {
+  /** Equal for all proofs of the same fault. */
+  readonly id: string;
+  /** `twoRecords`: for one place of a log. `forged`: a record in the name of another device. */
+  readonly kind: 'twoRecords' | 'forged';
+  /** In hex. */
+  readonly signer: string;
+  readonly logKey: string;
+  readonly recordIds: readonly Bytes[];
+  /** Whether all records are signed with this key. */
+  isSignedBy(crypto: CryptoPort, point: Bytes): Promise<boolean>;
+}
+
+const ID_DIGITS = 16;
+
+/** Undefined if the records show no fault in this pool. */
+export function claimOf(pool: Bytes, { signer, records }: Proof): Claim | undefined {
+  const signed = records.flatMap((record) => {
+    const decoded = decodeAnyRecord(record);
+    return decoded.ok && equalBytes(decoded.value.header.pool, pool) ? [decoded.value] : [];
+  });
+  const [first, second] = signed;
+  if (first === undefined || signed.length < records.length) return undefined;
+  const { device, incarnation } = first.header;
+  const isOwnLog = equalBytes(device, signer);
+  if (second === undefined ? isOwnLog : !isOwnLog || !contradicts(first, second)) return undefined;
+  const parts = second === undefined ? [signer] : [signer, incarnation];
+  return {
+    id: parts.map((part) => toHex(part).slice(0, ID_DIGITS)).join('.'),
+    kind: second === undefined ? 'forged' : 'twoRecords',
+    signer: toHex(signer),
+    logKey: logKeyOf(device, incarnation),
+    recordIds: signed.map(({ headerBytes }) => recordLink(headerBytes)),
+    isSignedBy: async (crypto, point) => {
+      const checks = signed.map(({ headerBytes, signature }) =>
+        crypto.verifyP256(point, recordSignInput(headerBytes), signature),
+      );
+      return (await Promise.all(checks)).every(Boolean);
+    },
+  };
+}
+
+/** The second record has the place of the first, or follows another record in that place. */
+function contradicts(first: SignedRecord<AnyHeader>, second: SignedRecord<AnyHeader>): boolean {
+  const [a, b] = [first.header, second.header];
+  if (logKeyOf(a.device, a.incarnation) !== logKeyOf(b.device, b.incarnation)) return false;
+  // Headers are compared, because anybody can make a second valid ECDSA signature from a first.
+  if (a.seq === b.seq) return !equalBytes(first.headerBytes, second.headerBytes);
+  return b.seq === a.seq + 1 && !equalBytes(b.previous, recordLink(first.headerBytes));
+}

@@ -1,0 +1,149 @@
+// Rows that find records of one pool's first or second logs without reading the logs: by id, by the message that they are
+// about, and by what they are needed for. They are written in the batch of their record. Whoever follows one must check the
+// record, which may have changed.
+
+import {
+  array,
+  type Bytes,
+  decodeCbor,
+  encodeCbor,
+  map,
+  oneOf,
+  uint,
+  vectorEntryShape,
+} from '@rockpool/protocol';
+import type { StorePort } from '../../base/ports.ts';
+import { type LogKeys, positionIn } from '../../base/store/row-keys.ts';
+import type { Row } from '../../base/store/row-writer.ts';
+import { type HeldRecord, logKeyOf, type Position, positionOf } from './device-log.ts';
+import { messageOf } from './expiring-notes.ts';
+
+/**
+ * Why a record is read, however old it is: `board` when the whiteboard is opened, the others at each start.
+ * - `state`: it has a name, a picture, a rule, a pin or a push subscription, or it changes how other records are read.
+ * - `file`: it offers a file, or is a whisper or a grant of keys to whispers.
+ * - `open`: its body is missing, or it is a retraction that may not have been carried out.
+ */
+export type Mark = 'state' | 'file' | 'open' | 'board';
+
+/** A change of one of these tables needs a higher number in VERSIONS, so that the index is built again. */
+const FIRST_MARKS = new Map<string, Mark>([
+  ['profile', 'state'],
+  ['pool', 'state'],
+  ['file', 'file'],
+]);
+const SECOND_MARKS = new Map<string, Mark>([
+  ['name', 'state'],
+  ['alias', 'state'],
+  ['device', 'state'],
+  ['picture', 'state'],
+  ['push', 'state'],
+  ['setting', 'state'],
+  ['pin', 'state'],
+  ['important', 'state'],
+  ['confirm', 'state'],
+  ['acknowledge', 'state'],
+  ['whisper', 'file'],
+  ['grant', 'file'],
+  ['moved', 'state'],
+  ['closed', 'state'],
+  ['ruling', 'state'],
+  ['report', 'state'],
+  ['retract', 'open'],
+  ['board', 'board'],
+]);
+
+const VERSIONS = { first: 7, second: 9 } as const;
+const MARK_ROW = encodeCbor({ v: 1 });
+const ROW_BYTES_MAX = 128;
+const releasedNamesShape = array(vectorEntryShape, 2_000);
+const RELEASED_NAMES_BYTES_MAX = 256 * 1024;
+
+export function markOf({ header, wire }: HeldRecord): Mark | undefined {
+  if (wire.body === undefined) return 'open';
+  return (header.flags === undefined ? FIRST_MARKS : SECOND_MARKS).get(header.kind);
+}
+
+export class RecordIndex {
+  /** By log: the number of records at its start that are in the index. The first release writes records without one. */
+  readonly lengths = new Map<string, number>();
+  readonly #store: StorePort;
+  readonly #keys: LogKeys;
+  readonly #version: number;
+
+  constructor(store: StorePort, keys: LogKeys, which: keyof typeof VERSIONS) {
+    this.#version = VERSIONS[which];
+    this.#store = store;
+    this.#keys = keys;
+  }
+
+  async load(): Promise<void> {
+    const { indexed } = this.#keys;
+    const lengthShape = map({ v: oneOf(this.#version), length: uint() });
+    for (const [key, row] of await this.#store.list(indexed)) {
+      const decoded = decodeCbor(row, lengthShape, ROW_BYTES_MAX);
+      if (decoded.ok) this.lengths.set(key.slice(indexed.length), decoded.value.length);
+    }
+  }
+
+  lengthRow(logKey: string, length: number): Row {
+    return [this.#keys.indexed + logKey, encodeCbor({ v: this.#version, length })];
+  }
+
+  /** The rows that add a record to the index. */
+  rowsOf(record: HeldRecord): readonly Row[] {
+    const { id, header } = record;
+    const position = encodeCbor([header.device, header.incarnation, header.seq]);
+    const rows: Row[] = [[this.#keys.byId(id), position]];
+    const message = messageOf(record);
+    if (message !== undefined) rows.push([this.#keys.noteOn(message, id), position]);
+    if (message !== undefined && header.kind === 'edit')
+      rows.push([this.#keys.byId(message, id), position]);
+    const mark = markOf(record);
+    if (mark !== undefined) rows.push([this.#keys.mark(mark, ...positionOf(record)), MARK_ROW]);
+    return rows;
+  }
+
+  removalOf(record: HeldRecord): readonly Row[] {
+    return this.rowsOf(record).map(([key]) => [key, undefined]);
+  }
+
+  removalOfMark(mark: Mark, position: Position): Row {
+    return [this.#keys.mark(mark, ...position), undefined];
+  }
+
+  async marked(mark: Mark): Promise<readonly Position[]> {
+    return (await this.#store.list(this.#keys.marks(mark))).map(([key]) => positionIn(key));
+  }
+
+  /** The seqs with a mark in one log, among the thousand that begin at `from`, a multiple of 1000. */
+  async markedFrom(mark: Mark, logKey: string, from: number): Promise<ReadonlySet<number>> {
+    const rows = await this.#store.list(this.#keys.mark(mark, logKey, from).slice(0, -3));
+    return new Set(rows.map(([key]) => positionIn(key)[1]));
+  }
+
+  /** The record with this id, and its edits. */
+  find(id: Bytes): Promise<readonly Position[]> {
+    return this.#positionsAt(this.#keys.byId(id));
+  }
+
+  /** The notes that expire with the message with this id. */
+  notesOn(id: Bytes): Promise<readonly Position[]> {
+    return this.#positionsAt(this.#keys.noteOn(id));
+  }
+
+  async #positionsAt(prefix: string): Promise<readonly Position[]> {
+    return (await this.#store.list(prefix)).flatMap(([, row]): Position[] => {
+      const decoded = decodeCbor(row, vectorEntryShape, ROW_BYTES_MAX);
+      return decoded.ok ? [[logKeyOf(decoded.value[0], decoded.value[1]), decoded.value[2]]] : [];
+    });
+  }
+
+  /** The records with current names, as the first release noted them. They serve until the index is complete. */
+  async releasedNames(): Promise<readonly Position[]> {
+    const row = await this.#store.get(this.#keys.names);
+    const decoded = row && decodeCbor(row, releasedNamesShape, RELEASED_NAMES_BYTES_MAX);
+    if (!decoded?.ok) return [];
+    return decoded.value.map(([device, incarnation, seq]) => [logKeyOf(device, incarnation), seq]);
+  }
+}

@@ -1,0 +1,143 @@
+// The rows of one pool's first or second logs.
+
+import {
+  type Bytes,
+  bytes,
+  decodeAnyRecord,
+  decodeCbor,
+  encodeCbor,
+  fromHex,
+  map,
+  oneOf,
+  recordLink,
+  uint,
+  type WireRecord,
+  wireRecordShape,
+} from '@rockpool/protocol';
+import type { StorePort } from '../../base/ports.ts';
+import { type LogKeys, positionIn } from '../../base/store/row-keys.ts';
+import type { Row } from '../../base/store/row-writer.ts';
+import {
+  type DeviceLog,
+  emptyLog,
+  type HeldRecord,
+  logKeyOf,
+  type Position,
+  positionOf,
+  setNewest,
+} from './device-log.ts';
+
+const ROW_BYTES_MAX = 64 * 1024;
+export const INCARNATION_BYTES = 16;
+const timeShape = map({ v: oneOf(1), ms: uint() });
+const ownLogShape = map({ v: oneOf(1), incarnation: bytes(INCARNATION_BYTES) });
+
+export class StoredRecords {
+  readonly #store: StorePort;
+  readonly #keys: LogKeys;
+  /** By the key of their row. */
+  readonly #arrivals = new Map<string, number>();
+
+  constructor(store: StorePort, keys: LogKeys) {
+    this.#store = store;
+    this.#keys = keys;
+  }
+
+  /** Finds the logs by their last rows. To be called before anything else is read. */
+  async load(): Promise<readonly DeviceLog[]> {
+    for (const [key, row] of await this.#store.list(this.#keys.arrivals)) {
+      const decoded = decodeCbor(row, timeShape, ROW_BYTES_MAX);
+      if (decoded.ok) this.#arrivals.set(key, decoded.value.ms);
+    }
+    const { records } = this.#keys;
+    const rows = await (this.#store.lastOfEach?.(records) ?? this.#store.list(records));
+    const last = new Map(rows.map((row) => [positionIn(row[0])[0], row]));
+    return [...last.values()].flatMap(([key, row]) => {
+      const [logKey, seq] = positionIn(key);
+      const [device, incarnation] = logKey.split('/').map(fromHex);
+      if (device === undefined || incarnation === undefined || !Number.isInteger(seq)) return [];
+      const log = { ...emptyLog(device, incarnation), length: seq + 1 };
+      const newest = this.#decode([logKey, seq], row);
+      if (newest !== undefined) setNewest(log, newest);
+      return [log];
+    });
+  }
+
+  /** The record at each position; undefined where the row is missing or damaged. */
+  async read(positions: readonly Position[]): Promise<readonly (HeldRecord | undefined)[]> {
+    const keys = positions.map((position) => this.#keys.record(...position));
+    const found = [...requestsFor(keys)].map(async ([prefix, only]): Promise<readonly Row[]> => {
+      return only === undefined ? this.#store.list(prefix) : [[only, await this.#store.get(only)]];
+    });
+    const rows = new Map((await Promise.all(found)).flat());
+    return positions.map((position, at) => this.#decode(position, rows.get(keys[at] ?? '')));
+  }
+
+  /** The rows that store a record. */
+  rowsOf(record: HeldRecord): readonly Row[] {
+    const position = positionOf(record);
+    const row: Row = [this.#keys.record(...position), encodeCbor(record.wire)];
+    return [row, ...this.#arrivalRows(position, record.arrivedMs)];
+  }
+
+  /** The rows that remove a record. */
+  removalOf(position: Position): readonly Row[] {
+    return [[this.#keys.record(...position), undefined], ...this.#arrivalRows(position, undefined)];
+  }
+
+  #arrivalRows(position: Position, ms: number | undefined): readonly Row[] {
+    const key = this.#keys.arrival(...position);
+    if (ms === undefined) return this.#arrivals.delete(key) ? [[key, undefined]] : [];
+    this.#arrivals.set(key, ms);
+    return [[key, encodeCbor({ v: 1, ms })]];
+  }
+
+  /** The incarnation that this device writes; undefined if it has not written yet. */
+  async readOwnIncarnation(): Promise<Bytes | undefined> {
+    const row = await this.#store.get(this.#keys.ownLog);
+    const own = row && decodeCbor(row, ownLogShape, ROW_BYTES_MAX);
+    return own?.ok ? own.value.incarnation : undefined;
+  }
+
+  ownIncarnationRow(incarnation: Bytes): Row {
+    return [this.#keys.ownLog, encodeCbor({ v: 1, incarnation })];
+  }
+
+  /** The time at which this device hid the records after the end of a log. They are deleted some weeks later. */
+  async readHiddenSince(logKey: string): Promise<number | undefined> {
+    const row = await this.#store.get(this.#keys.hidden(logKey));
+    const since = row && decodeCbor(row, timeShape, ROW_BYTES_MAX);
+    return since?.ok ? since.value.ms : undefined;
+  }
+
+  hiddenSinceRow(logKey: string, ms: number | undefined): Row {
+    return [this.#keys.hidden(logKey), ms === undefined ? undefined : encodeCbor({ v: 1, ms })];
+  }
+
+  #decode([logKey, seq]: Position, row: Bytes | undefined): HeldRecord | undefined {
+    const wire = row && decodeCbor<WireRecord>(row, wireRecordShape, ROW_BYTES_MAX);
+    const signed = wire?.ok ? decodeAnyRecord(wire.value.record) : undefined;
+    if (!wire?.ok || !signed?.ok) return undefined;
+    const { header, headerBytes } = signed.value;
+    if (header.seq !== seq || logKeyOf(header.device, header.incarnation) !== logKey)
+      return undefined;
+    const arrivedMs =
+      this.#arrivals.size === 0 ? undefined : this.#arrivals.get(this.#keys.arrival(logKey, seq));
+    return { id: recordLink(headerBytes), header, wire: wire.value, logKey, arrivedMs };
+  }
+}
+
+/**
+ * By prefix: the only key that is wanted of it, or undefined for all. A request costs a browser as much as many rows, so
+ * rows whose keys differ in the last digit are read together, and those that differ in two if a third of them is wanted.
+ */
+function requestsFor(keys: readonly string[]): ReadonlyMap<string, string | undefined> {
+  const requests = new Map<string, string | undefined>();
+  const wanted = new Map<string, number>();
+  for (const key of keys) wanted.set(key.slice(0, -2), (wanted.get(key.slice(0, -2)) ?? 0) + 1);
+  for (const key of keys) {
+    const prefix = key.slice(0, (wanted.get(key.slice(0, -2)) ?? 0) > 100 / 3 ? -2 : -1);
+    requests.set(prefix, requests.has(prefix) ? undefined : key);
+  }
+  return requests;
+}

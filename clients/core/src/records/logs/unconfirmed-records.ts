@@ -1,0 +1,116 @@
+// [REC-15] The records that this device accepted before it learned that their log ends earlier. They stay, but are not
+// passed on and affect nobody else's messages, until a ruling keeps or disowns them.
+
+import { equalBytes } from '@rockpool/protocol';
+import { RECORDS_PER_READ } from '../../limits.ts';
+import type { DeviceLog, HeldRecord, LogLength, Position } from './device-log.ts';
+import type { End, LogEnds } from './log-ends.ts';
+
+export interface UnconfirmedRecordsHost {
+  readonly ends: LogEnds;
+  logs(): Iterable<DeviceLog>;
+  /** Reads from the store, without any effect. */
+  read(logKey: string, from: number, to: number): Promise<readonly HeldRecord[]>;
+  /** Whether a device that was shut out has written the record after that. */
+  isTooLate(record: HeldRecord): boolean;
+  /** Takes back what a record has deleted of others' messages, or with `isDisowned` of any. */
+  undo(record: HeldRecord, isDisowned: boolean): Promise<void>;
+}
+
+/** What a program writes by itself. No person is asked about a log that has nothing else beyond its end. */
+const BOOKKEEPING = ['seen', 'acknowledge', 'push', 'device', 'grant', 'closed', 'report'];
+
+interface Tail {
+  readonly from: number;
+  readonly isDisowned: boolean;
+  /** The log is another one than the end names, so its author has signed two. Nothing of it is confirmed. */
+  readonly isForked: boolean;
+  readonly hasContent: boolean;
+}
+
+export class UnconfirmedRecords {
+  readonly #host: UnconfirmedRecordsHost;
+  /** By log. */
+  readonly #tails = new Map<string, Tail>();
+  /** By log: the end for which it was last looked at. */
+  readonly #checked = new Map<string, string>();
+
+  constructor(host: UnconfirmedRecordsHost) {
+    this.#host = host;
+  }
+
+  /** The seq of the first unconfirmed record of a log; infinite if it has none. */
+  from(logKey: string): number {
+    return this.#tails.get(logKey)?.from ?? Number.POSITIVE_INFINITY;
+  }
+
+  /** The logs on which a person should rule, with their lengths here. */
+  awaitingRuling(): readonly LogLength[] {
+    if (this.#tails.size === 0) return [];
+    return [...this.#host.logs()].flatMap(({ key, length }): LogLength[] => {
+      const tail = this.#tails.get(key);
+      return tail?.hasContent && !tail.isForked && !tail.isDisowned ? [[key, length]] : [];
+    });
+  }
+
+  /** Compares all logs with their ends. Returns from where records have changed their standing. Calls must not overlap. */
+  async update(): Promise<readonly Position[]> {
+    const { ends } = this.#host;
+    const changed: Position[] = [];
+    for (const log of [...this.#host.logs()]) {
+      const end = ends.endOf(log.key) ?? (await this.#endInTime(log));
+      const isDisowned = end !== undefined && ends.isDisowned(log.key);
+      const standing = end === undefined ? '' : `${end.count} ${isDisowned}`;
+      if (standing === (this.#checked.get(log.key) ?? '')) continue;
+      const before = this.#tails.get(log.key);
+      const tail = end && (await this.#readTail(log, end, isDisowned));
+      if (tail === undefined) this.#tails.delete(log.key);
+      else this.#tails.set(log.key, tail);
+      this.#checked.set(log.key, standing);
+      const from = Math.min(before?.from ?? Infinity, tail?.from ?? Infinity);
+      if (before?.hasContent || tail?.hasContent) changed.push([log.key, from]);
+    }
+    return changed;
+  }
+
+  /**
+   * The chain may end the logs of a lost device much later, or never. Until then, others refuse what it wrote after its
+   * removal. Undefined if the log has no such record.
+   */
+  async #endInTime({ key, length, newest }: DeviceLog): Promise<End | undefined> {
+    const { isTooLate, read } = this.#host;
+    if (newest === undefined || !isTooLate(newest)) return undefined;
+    let { header } = newest;
+    for (let to = length; to > 0 && to >= header.seq; to -= RECORDS_PER_READ) {
+      const page = await read(key, Math.max(0, to - RECORDS_PER_READ), to);
+      header = page.find(isTooLate)?.header ?? header;
+    }
+    return { count: header.seq, id: header.previous };
+  }
+
+  /** The log's rows from this seq on are hidden, so others may come in their places. */
+  onCut(logKey: string, length: number): void {
+    if (length <= this.from(logKey)) this.#tails.delete(logKey);
+  }
+
+  async #readTail(log: DeviceLog, end: End, isDisowned: boolean): Promise<Tail | undefined> {
+    const { key, length } = log;
+    if (length < end.count) return undefined;
+    const [last] = end.count === 0 ? [] : await this.#host.read(key, end.count - 1, end.count);
+    // A device that closes another log than this was set back, and the beginning is still its own.
+    const isRemoved = this.#host.ends.removalEndOf(key) !== undefined;
+    const isForked = isRemoved && last !== undefined && !equalBytes(last.id, end.id);
+    const from = isForked ? 0 : end.count;
+    if (from === length) return undefined;
+    // Before the records are read again, so that their authors count as owners no more.
+    this.#tails.set(key, { from, isDisowned, isForked, hasContent: true });
+    let hasContent = false;
+    for (let at = from; at < length; at += RECORDS_PER_READ) {
+      for (const record of await this.#host.read(key, at, at + RECORDS_PER_READ)) {
+        hasContent ||= !BOOKKEEPING.includes(record.header.kind);
+        if (!isForked) await this.#host.undo(record, isDisowned);
+      }
+    }
+    return { from, isDisowned, isForked, hasContent };
+  }
+}

@@ -1,0 +1,98 @@
+// Asks other devices for the newest pages of long logs, so that people see them before everything older has arrived. Each
+// page is asked from one device, and from the next one if that sends nothing valid.
+
+import { decodeAnyRecord, type WireRecord } from '@rockpool/protocol';
+import type { Clock } from '../../base/ports.ts';
+import { PAGE_TIMEOUT_MS, PAGES_ASKED_MAX } from '../../limits.ts';
+import { logKeyOf } from '../logs/device-log.ts';
+import type { EarlyRecords } from '../logs/early-records.ts';
+import type { PeerSync } from './peer-sync.ts';
+
+export interface EarlyPagesHost {
+  readonly clock: Pick<Clock, 'after'>;
+  readonly early: EarlyRecords;
+  peers(): Iterable<PeerSync>;
+  refreshChains(): Promise<void>;
+}
+
+interface Question {
+  readonly sync: PeerSync;
+  readonly cancelTimeout: () => void;
+  isAnswered: boolean;
+}
+
+export class EarlyPages {
+  readonly #host: EarlyPagesHost;
+  /** Logs of which pages may be missing. The newest pages of all come before any older one. */
+  readonly #queue = new Set<string>();
+  readonly #asked = new Map<string, Question>();
+  #stopped = false;
+
+  constructor(host: EarlyPagesHost) {
+    this.#host = host;
+  }
+
+  /** To be called when these logs have grown, here or on another device. */
+  ask(logKeys: Iterable<string>): void {
+    if (this.#stopped || this.#host.early.isFull) return;
+    for (const key of logKeys) this.#queue.add(key);
+    for (const key of this.#queue) {
+      // The answer queues this log again.
+      if (this.#asked.has(key) || !this.#mustWait(key)) this.#queue.delete(key);
+    }
+  }
+
+  /** Asks for a page if one is missing. True if all devices that have it must answer others first. */
+  #mustWait(key: string): boolean {
+    let isBusy = false;
+    for (const sync of this.#host.peers()) {
+      const page = this.#host.early.missingPage(key, sync.heldLength(key));
+      if (page === undefined || sync.logsWithoutPages.has(key)) continue;
+      if (sync.pagesAsked >= PAGES_ASKED_MAX) isBusy = true;
+      else if (sync.askForPage(key, page)) {
+        const cancelTimeout = this.#host.clock.after(PAGE_TIMEOUT_MS, () => this.#end(key, false));
+        this.#asked.set(key, { sync, cancelTimeout, isAnswered: false });
+        sync.pagesAsked++;
+        return false;
+      }
+    }
+    return isBusy;
+  }
+
+  async onPage(sync: PeerSync, records: readonly WireRecord[]): Promise<void> {
+    const signed = records[0] && decodeAnyRecord(records[0].record);
+    if (!signed?.ok) return;
+    const key = logKeyOf(signed.value.header.device, signed.value.header.incarnation);
+    const question = this.#asked.get(key);
+    if (question?.sync !== sync || question.isAnswered) return;
+    question.isAnswered = true;
+    const { early, refreshChains } = this.#host;
+    let result = await early.add(records);
+    if (result === 'needsChains') {
+      await refreshChains();
+      if (!this.#stopped) result = await early.add(records);
+    }
+    if (this.#asked.get(key) === question) this.#end(key, result === 'added');
+  }
+
+  #end(key: string, isValid: boolean): void {
+    const question = this.#asked.get(key);
+    if (question === undefined) return;
+    question.cancelTimeout();
+    question.sync.pagesAsked--;
+    if (!isValid) question.sync.logsWithoutPages.add(key);
+    this.#asked.delete(key);
+    this.ask([key]);
+  }
+
+  removePeer(sync: PeerSync): void {
+    for (const [key, question] of [...this.#asked]) {
+      if (question.sync === sync) this.#end(key, false);
+    }
+  }
+
+  stop(): void {
+    this.#stopped = true;
+    for (const { cancelTimeout } of this.#asked.values()) cancelTimeout();
+  }
+}

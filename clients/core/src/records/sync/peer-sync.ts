@@ -1,0 +1,327 @@
+// Sends one connected device the records that it lacks. Its vectors say how much of each log it stores; later
+// records are read from the store and sent once, in pages, as the channel has room.
+
+import {
+  type Bytes,
+  RECORDS_PER_FRAME_MAX,
+  toHex,
+  VECTOR_ENTRIES_MAX,
+  type VectorEntry,
+  type WireRecord,
+} from '@rockpool/protocol';
+import type { Clock } from '../../base/ports.ts';
+import {
+  CONFIRMATION_TIMEOUT_MS,
+  CONTROL_BUFFER_HIGH_BYTES,
+  FRAMES_UNCONFIRMED_MAX,
+  MISSING_BODIES_MAX,
+  PAGES_ASKED_MAX,
+  RECORD_LOGS_MAX,
+  RECORDS_PER_SHORT_READ,
+} from '../../limits.ts';
+import { knows } from '../../net/mesh/levels.ts';
+import type { Peer } from '../../net/mesh/peer.ts';
+import { type HeldRecord, type LogLength, logIdOf, type Position } from '../logs/device-log.ts';
+import { isFarAhead } from '../logs/hybrid-clock.ts';
+import type { LogReader } from '../logs/log-reader.ts';
+
+/** Record bytes per frame. The rest of its 64 KiB is for CBOR keys and lengths. */
+const PAGE_BYTES_MAX = 60 * 1024;
+const RECORD_OVERHEAD_BYTES = 128;
+
+export interface SentLogs extends Pick<LogReader, 'read' | 'find'> {
+  /** 0 if the device cannot read the log. */
+  lengthOf(key: string): number;
+  /** Whether or not the device can read it. */
+  storedLength(key: string): number;
+  /** By log: the seq of the first record whose body this device awaits. */
+  awaited(): ReadonlyMap<string, number>;
+}
+
+export class PeerSync {
+  readonly peer: Peer;
+  /** The first vector has arrived. Nothing may be sent before it. */
+  isReady = false;
+  /** Logs of which the device sent no valid page. It is not asked again. */
+  readonly logsWithoutPages = new Set<string>();
+  /** Number of pages that the device was asked for and has not sent. */
+  pagesAsked = 0;
+  /** By log: how long it was here when the device was last asked for it. */
+  readonly wantedAt = new Map<string, number>();
+  /** Number of its frames of records that wait to be verified and stored. */
+  framesUnstored = 0;
+  readonly #logs: SentLogs;
+  readonly #heldLengths = new Map<string, number>();
+  /** The logs that were longer on the device than here, when that was last compared. */
+  readonly #ahead = new Set<string>();
+  readonly #sentLengths = new Map<string, number>();
+  readonly #queuedLogs = new Set<string>();
+  readonly #askedBodies = new Set<string>();
+  /** By log: the seq of the first record whose body the device awaits. */
+  #awaitedThere: ReadonlyMap<string, number> = new Map();
+  /** The same for this device, as the other one was last told. */
+  #awaitedTold: ReadonlyMap<string, number> = new Map();
+  /** Pages that the device asked for, by log: the seq before which they end. */
+  readonly #wantedPages = new Map<string, number>();
+  readonly #wantedBodies: Bytes[] = [];
+  readonly #clock: Pick<Clock, 'after' | 'nowMs'>;
+  #cancelTimeout: (() => void) | undefined;
+  /** One frame is read at a time. `again`: more may have become due meanwhile. */
+  #state: 'idle' | 'sending' | 'again' | 'stopped' = 'idle';
+  /**
+   * The ends of frames that the device has not confirmed yet. It may verify records more slowly than the
+   * network delivers them.
+   */
+  #unconfirmed: { readonly key: string; readonly next: number }[] = [];
+
+  constructor(peer: Peer, clock: Pick<Clock, 'after' | 'nowMs'>, logs: SentLogs) {
+    this.peer = peer;
+    this.#clock = clock;
+    this.#logs = logs;
+  }
+
+  /** The logs that are longer on the device. */
+  longerLogs(): readonly string[] {
+    for (const key of this.#ahead) this.#compare(key);
+    return [...this.#ahead];
+  }
+
+  #compare(key: string): void {
+    if (this.heldLength(key) > this.#logs.storedLength(key)) this.#ahead.add(key);
+    else this.#ahead.delete(key);
+  }
+
+  heldLength(key: string): number {
+    return this.#heldLengths.get(key) ?? 0;
+  }
+
+  /**
+   * Handles a vector. An entry that repeats a length requests the records after it again; returns the keys of
+   * these logs.
+   */
+  onVector(lengths: readonly LogLength[]): readonly string[] {
+    this.isReady = true;
+    const requestedAgain: string[] = [];
+    for (const [key, next] of lengths) {
+      const before = this.#heldLengths.get(key);
+      if (before === undefined && this.#heldLengths.size >= RECORD_LOGS_MAX) continue;
+      if (before !== undefined && next <= before) {
+        this.#sentLengths.set(key, next);
+        requestedAgain.push(key);
+      }
+      this.#heldLengths.set(key, next);
+      this.#compare(key);
+    }
+    this.#unconfirmed = this.#unconfirmed.filter(({ key, next }) => {
+      return next > this.heldLength(key) && !requestedAgain.includes(key);
+    });
+    return requestedAgain;
+  }
+
+  /** The log was cut here, so other records may come in the places of those that were sent. */
+  forgetSent(key: string): void {
+    this.#sentLengths.delete(key);
+    this.#compare(key);
+  }
+
+  /** Marks records as stored on the device, because it sent them. */
+  markHeld(key: string, next: number): void {
+    if (next > this.heldLength(key)) this.#heldLengths.set(key, next);
+  }
+
+  /** Sends the missing records of these logs, now or as the channel drains. */
+  sendLogs(keys: Iterable<string>): void {
+    if (!this.isReady) return;
+    for (const key of keys) this.#queuedLogs.add(key);
+    this.pump();
+  }
+
+  /** Sends what is due, as far as the channel has room. */
+  pump(): void {
+    if (this.#state === 'sending') this.#state = 'again';
+    if (this.#state !== 'idle') return;
+    this.#state = 'sending';
+    void this.#sendDue()
+      // What could not be read stays queued.
+      .catch(() => {})
+      .then(() => {
+        const isDue = this.#state === 'again';
+        if (this.#state !== 'stopped') this.#state = 'idle';
+        if (isDue) this.pump();
+      });
+  }
+
+  stop(): void {
+    this.#state = 'stopped';
+  }
+
+  get #hasRoom(): boolean {
+    return this.#state !== 'stopped' && this.peer.controlBufferedBytes <= CONTROL_BUFFER_HIGH_BYTES;
+  }
+
+  /** Sends one page of each log in turn, so that short logs do not wait for long ones. */
+  async #sendDue(): Promise<void> {
+    await this.#sendWanted();
+    for (const key of this.#queuedLogs) {
+      const from = this.#nextSeq(key);
+      if (from >= this.#logs.lengthOf(key)) {
+        this.#queuedLogs.delete(key);
+        continue;
+      }
+      if (this.#isWaiting() || !this.#hasRoom) return;
+      const records = await this.#readPage(key, from);
+      if (records.length === 0) continue;
+      // A vector may have arrived meanwhile.
+      if (from === this.#nextSeq(key)) {
+        if (!this.peer.send({ type: 'records', records })) return;
+        this.#sentLengths.set(key, from + records.length);
+        this.#unconfirmed.push({ key, next: from + records.length });
+        if (!this.#heldLengths.has(key)) this.#heldLengths.set(key, 0);
+      }
+      // The loop comes to this log again after all others.
+      this.#queuedLogs.delete(key);
+      this.#queuedLogs.add(key);
+      await this.#sendWanted();
+    }
+  }
+
+  #nextSeq(key: string): number {
+    return Math.max(this.heldLength(key), this.#sentLengths.get(key) ?? 0);
+  }
+
+  /** Reads a few records first, because one large record fills a frame. */
+  async #readPage(key: string, from: number): Promise<readonly WireRecord[]> {
+    const middle = from + RECORDS_PER_SHORT_READ;
+    const first = await this.#logs.read(key, from, middle);
+    const page = this.#pageOf(first);
+    if (page.length < RECORDS_PER_SHORT_READ || !this.#hasRoom) return page;
+    const others = await this.#logs.read(key, middle, from + RECORDS_PER_FRAME_MAX);
+    return this.#pageOf([...first, ...others]);
+  }
+
+  /** Whether too many frames are unconfirmed to send more. */
+  #isWaiting(): boolean {
+    if (this.#unconfirmed.length < FRAMES_UNCONFIRMED_MAX) return false;
+    const [oldest] = this.#unconfirmed;
+    this.#cancelTimeout ??= this.#clock.after(CONFIRMATION_TIMEOUT_MS, () => {
+      this.#cancelTimeout = undefined;
+      // Refused records are never confirmed.
+      if (this.#unconfirmed[0] === oldest) this.#unconfirmed = [];
+      this.pump();
+    });
+    return true;
+  }
+
+  /** The device may answer differently from now on. */
+  forgetAskedBodies(): void {
+    this.#askedBodies.clear();
+  }
+
+  /** Asks for some of these bodies that it was not asked for yet, if it can answer. Returns their ids. */
+  askForBodies(missing: readonly Bytes[]): readonly Bytes[] {
+    if (!knows(this.peer, 'recordRequests') || !this.isReady) return [];
+    const ids = missing.filter((id) => !this.#askedBodies.has(toHex(id)));
+    const next = ids.slice(0, RECORDS_PER_FRAME_MAX);
+    for (const id of next) this.#askedBodies.add(toHex(id));
+    return next.length > 0 && this.peer.send({ type: 'bodies', ids: next }) ? next : [];
+  }
+
+  /** [CLI-21] Tells the device which bodies this one awaits, if that has changed. */
+  tellAwaited(): void {
+    const [before, now] = [this.#awaitedTold, this.#logs.awaited()];
+    if (now === before || !knows(this.peer, 'recordRequests')) return;
+    this.#awaitedTold = now;
+    if (now.size === before.size && [...now].every(([key, seq]) => before.get(key) === seq)) return;
+    const logs = [...now].map(([key, seq]): VectorEntry => [...logIdOf(key), seq]);
+    this.peer.send({ type: 'awaited', logs: logs.slice(0, VECTOR_ENTRIES_MAX) });
+  }
+
+  /** Returns the lengths of the logs in which the device awaited bodies before. */
+  onAwaited(firsts: readonly Position[]): readonly LogLength[] {
+    const before = [...this.#awaitedThere.keys()];
+    this.#awaitedThere = new Map(firsts);
+    return before.map((key) => [key, this.heldLength(key)]);
+  }
+
+  /** These lengths of the device's logs, cut before the first body that it awaits. */
+  readable(lengths: readonly LogLength[]): readonly LogLength[] {
+    if (this.#awaitedThere.size === 0) return lengths;
+    return lengths.map(([key, length]) => [
+      key,
+      Math.min(length, this.#awaitedThere.get(key) ?? length),
+    ]);
+  }
+
+  /** Asks for what the device has of these logs, and has not sent yet. */
+  want(keys: readonly string[]): void {
+    for (let at = 0; at < keys.length; at += VECTOR_ENTRIES_MAX) {
+      this.peer.send({ type: 'want', logs: keys.slice(at, at + VECTOR_ENTRIES_MAX).map(logIdOf) });
+    }
+  }
+
+  /** Asks for the newest page of a log, or the one before a seq. False if the device cannot answer. */
+  askForPage(key: string, page: { readonly before?: number }): boolean {
+    if (!knows(this.peer, 'recordRequests')) return false;
+    const [device, incarnation] = logIdOf(key);
+    return this.peer.send({ type: 'page', device, incarnation, ...page });
+  }
+
+  /** Queues a page that the device asked for. It is sent before all other history. */
+  onPageWanted(key: string, before = Number.POSITIVE_INFINITY): void {
+    if (!knows(this.peer, 'recordRequests') || this.#wantedPages.size >= PAGES_ASKED_MAX) return;
+    this.#wantedPages.set(key, before);
+    this.pump();
+  }
+
+  /** Queues bodies that the device asked for. It can ask others for those beyond the limit. */
+  onBodiesWanted(ids: readonly Bytes[]): void {
+    if (this.#wantedBodies.length < MISSING_BODIES_MAX) this.#wantedBodies.push(...ids);
+    this.pump();
+  }
+
+  async #sendWanted(): Promise<void> {
+    for (const [key, before] of this.#wantedPages) {
+      if (!this.#hasRoom) return;
+      this.#wantedPages.delete(key);
+      const end = Math.min(before, this.#logs.lengthOf(key));
+      const records = await this.#logs.read(key, Math.max(0, end - RECORDS_PER_FRAME_MAX), end);
+      const page = this.#pageOf(records.toReversed()).toReversed();
+      if (page.length > 0) this.peer.send({ type: 'early', records: page });
+    }
+    while (this.#wantedBodies.length > 0 && this.#hasRoom) {
+      const ids = this.#wantedBodies.splice(0, RECORDS_PER_FRAME_MAX);
+      const found = await Promise.all(ids.map((id) => this.#logs.find(id)));
+      let rest = found.flatMap((record) => (record?.wire.body === undefined ? [] : [record]));
+      for (let page = this.#pageOf(rest); page.length > 0; page = this.#pageOf(rest)) {
+        if (!this.peer.send({ type: 'records', records: page })) return;
+        rest = rest.slice(page.length);
+      }
+    }
+  }
+
+  sendVector(entries: readonly VectorEntry[]): void {
+    this.tellAwaited();
+    for (let at = 0; at === 0 || at < entries.length; at += VECTOR_ENTRIES_MAX) {
+      this.peer.send({ type: 'vector', entries: entries.slice(at, at + VECTOR_ENTRIES_MAX) });
+    }
+  }
+
+  /** Devices of level 1 refuse records that are far ahead, and would ask for them again and again. */
+  #pageOf(records: readonly HeldRecord[]): readonly WireRecord[] {
+    if (knows(this.peer, 'secondLogs')) return firstPage(records);
+    const ahead = records.findIndex(({ header }) => isFarAhead(header, this.#clock.nowMs()));
+    return firstPage(ahead === -1 ? records : records.slice(0, ahead));
+  }
+}
+
+/** As many of the records as fit into one frame. */
+export function firstPage(records: readonly HeldRecord[]): readonly WireRecord[] {
+  const page: WireRecord[] = [];
+  let pageBytes = 0;
+  for (const { wire } of records.slice(0, RECORDS_PER_FRAME_MAX)) {
+    pageBytes += wire.record.length + (wire.body?.length ?? 0) + RECORD_OVERHEAD_BYTES;
+    if (page.length > 0 && pageBytes > PAGE_BYTES_MAX) break;
+    page.push(wire);
+  }
+  return page;
+}

@@ -1,0 +1,446 @@
+// Synchronizes records between the devices of one pool. New records are sent to all connected devices,
+// vectors report which records a device stores, and devices without a connection to the author ask a neighbour.
+
+import {
+  type ChannelFrame,
+  decodeAnyRecord,
+  RECORDS_PER_FRAME_MAX,
+  type VectorEntry,
+  type WireRecord,
+} from '@rockpool/protocol';
+import type { Clock } from '../../base/ports.ts';
+import {
+  BODIES_ANSWER_MS,
+  BODIES_PAUSE_MS,
+  CONTROL_BUFFER_HIGH_BYTES,
+  FORWARD_DELAY_MS,
+  INBOX_FRAMES_MAX,
+  VECTOR_DELAY_MS,
+} from '../../limits.ts';
+import { knows } from '../../net/mesh/levels.ts';
+import type { Peer } from '../../net/mesh/peer.ts';
+import {
+  type DeviceLog,
+  deviceOf,
+  type HeldRecord,
+  type LogLength,
+  logIdOf,
+  logKeyOf,
+  type Position,
+  shownTime,
+} from '../logs/device-log.ts';
+import type { RecordsResult } from '../logs/pool-log-host.ts';
+import type { PoolLogs } from '../logs/pool-logs.ts';
+import { EarlyPages } from './early-pages.ts';
+import { PeerSync } from './peer-sync.ts';
+import { SilenceWatch } from './silence-watch.ts';
+import { WantedLogs } from './wanted-logs.ts';
+
+export interface PoolSyncHost {
+  readonly clock: Clock;
+  readonly log: PoolLogs;
+  /** Whether a device of this level can read the log. */
+  isReadable(log: DeviceLog, level: number): boolean;
+  /** The records as a device (hex) gets them: some may be without their bodies. */
+  sentTo(device: string, records: readonly HeldRecord[]): Promise<readonly HeldRecord[]>;
+  /** Reads the chains again. Resolves when records can be validated again. */
+  refreshChains(): Promise<void>;
+  /** Whether a log was written by this device (hex), maybe with its former keys. */
+  isAuthor(device: string, logKey: string): boolean;
+  /** A device reported how much of these logs it stores, up to the first body that it awaits. */
+  onHeld(device: string, lengths: readonly LogLength[]): void;
+  /** A device (hex) has sent records that contradict stored ones, or that their author has not signed. */
+  onSuspect?(device: string, result: RecordsResult): void;
+  /** Received records could not be stored. */
+  onStoreFailed(): void;
+}
+
+const RETRY_REFUSED_MS = 5_000;
+
+export class PoolSync {
+  readonly #host: PoolSyncHost;
+  readonly #peers = new Map<Peer, PeerSync>();
+  /** Of devices of level 2. Released ones hold records back for reasons that this device cannot know. */
+  readonly #silences = new Map<Peer, SilenceWatch>();
+  readonly #pages: EarlyPages;
+  readonly #wanted: WantedLogs;
+  readonly #unannounced = new Set<string>();
+  #cancelAnnouncement: (() => void) | undefined;
+  #cancelQuestion: (() => void) | undefined;
+  readonly #inbox: { sync: PeerSync; records: readonly WireRecord[] }[] = [];
+  #isStoring = false;
+  #stopped = false;
+
+  constructor(host: PoolSyncHost) {
+    this.#host = host;
+    this.#pages = new EarlyPages({
+      clock: host.clock,
+      early: host.log.early,
+      peers: () => this.#peers.values(),
+      refreshChains: () => host.refreshChains(),
+    });
+    this.#wanted = new WantedLogs({
+      clock: host.clock,
+      lengthOf: (key) => this.#neededFrom(key),
+      peers: () => this.#peers.values(),
+    });
+  }
+
+  /** The seq of the first record that a log lacks; infinite if it has ended before that. */
+  #neededFrom(key: string): number {
+    const length = this.#host.log.log(key)?.length ?? 0;
+    const end = this.#host.log.endOf(key)?.count ?? Number.POSITIVE_INFINITY;
+    return length < end ? length : Number.POSITIVE_INFINITY;
+  }
+
+  addPeer(peer: Peer): void {
+    const { log: logs, clock, sentTo } = this.#host;
+    const sync = new PeerSync(peer, clock, {
+      lengthOf: (key) => {
+        const log = logs.log(key);
+        return log && this.#host.isReadable(log, peer.level) ? logs.confirmedLength(key) : 0;
+      },
+      storedLength: (key) => logs.log(key)?.length ?? 0,
+      awaited: () => logs.missingBodies.firstAwaited(),
+      read: async (key, from, to) => {
+        const records = await logs.reader.read(key, from, Math.min(to, logs.confirmedLength(key)));
+        return sentTo(peer.device, records);
+      },
+      find: async (id) => {
+        const record = await logs.reader.find(id);
+        return record && (await sentTo(peer.device, [record]))[0];
+      },
+    });
+    this.#peers.set(peer, sync);
+    if (knows(peer, 'recordRequests')) this.#silences.set(peer, this.#watchSilence(sync));
+    sync.sendVector(this.#entriesFor(peer, this.#newestFirst()));
+  }
+
+  #watchSilence(sync: PeerSync): SilenceWatch {
+    const missing = () => {
+      const needed = sync.longerLogs().map((key): LogLength => [key, this.#neededFrom(key)]);
+      return new Map(needed.filter(([key, from]) => from < sync.heldLength(key)));
+    };
+    return new SilenceWatch({
+      clock: this.#host.clock,
+      missing,
+      isBusyHere: () => sync.framesUnstored > 0 || sync.peer.controlBufferedBytes > 0,
+      askAgain: (entries) => sync.sendVector(entries),
+      strike: () => sync.peer.score?.strike('neighbour'),
+    });
+  }
+
+  /** All logs, in the order in which a device should get them: it asks for pages in the order of a vector. */
+  #newestFirst(): readonly DeviceLog[] {
+    const timeOf = ({ newest }: DeviceLog) => (newest === undefined ? 0 : shownTime(newest).ms);
+    return [...this.#host.log.logs()].sort((a, b) => timeOf(b) - timeOf(a));
+  }
+
+  /** False if the frame has nothing to do with records. */
+  onFrame(peer: Peer, frame: ChannelFrame): boolean {
+    const sync = this.#peers.get(peer);
+    if (frame.type === 'vector') this.#onVector(peer, frame.entries);
+    else if (frame.type === 'want') {
+      const keys = frame.logs.map(([device, incarnation]) => logKeyOf(device, incarnation));
+      sync?.sendLogs(keys.filter((key) => this.#host.log.log(key) !== undefined));
+    } else if (frame.type === 'bodies') sync?.onBodiesWanted(frame.ids);
+    else if (frame.type === 'awaited') this.#onAwaited(peer, frame.logs);
+    else if (frame.type === 'page') {
+      sync?.onPageWanted(logKeyOf(frame.device, frame.incarnation), frame.before);
+    } else if (frame.type === 'early') {
+      if (sync !== undefined) void this.#pages.onPage(sync, frame.records).catch(() => {});
+    } else if (frame.type === 'records') {
+      if (!this.#onRecords(peer, frame.records)) peer.close();
+    } else return false;
+    return true;
+  }
+
+  /** Asks one device after another for missing bodies, and each only once. */
+  #askForBodiesSoon(): void {
+    this.#cancelQuestion ??= this.#host.clock.after(BODIES_PAUSE_MS, () => {
+      this.#cancelQuestion = undefined;
+      if ([...this.#peers.values()].some((sync) => this.#askForBodies(sync)))
+        this.#askForBodiesSoon();
+    });
+  }
+
+  /** False if there is nothing to ask this device for. */
+  #askForBodies(sync: PeerSync): boolean {
+    const { clock, log, isAuthor } = this.#host;
+    const ids = sync.askForBodies(log.missingBodies.ids());
+    if (ids.length === 0) return false;
+    clock.after(BODIES_ANSWER_MS, () => {
+      if (this.#stopped || this.#peers.get(sync.peer) !== sync) return;
+      log.missingBodies.giveUp(ids, (key) => isAuthor(sync.peer.device, key));
+    });
+    return true;
+  }
+
+  onAwaitedChanged(): void {
+    if (!this.#stopped && this.#peers.size > 0) this.#announceSoon([]);
+  }
+
+  #onAwaited(peer: Peer, logs: readonly VectorEntry[]): void {
+    const sync = this.#peers.get(peer);
+    const firsts = logs.map(([device, id, seq]): Position => [logKeyOf(device, id), seq]);
+    if (sync !== undefined) this.#onHeld(sync, sync.onAwaited(firsts));
+  }
+
+  #onHeld(sync: PeerSync, lengths: readonly LogLength[]): void {
+    this.#host.onHeld(sync.peer.device, sync.readable(lengths));
+  }
+
+  removePeer(peer: Peer): void {
+    const sync = this.#peers.get(peer);
+    this.#peers.delete(peer);
+    if (sync === undefined) return;
+    sync.stop();
+    this.#silences.get(peer)?.stop();
+    this.#silences.delete(peer);
+    this.#pages.removePeer(sync);
+    this.#wanted.removePeer(sync);
+  }
+
+  /** Drops received records that are not stored yet. They are sent again at the next start. */
+  stop(): void {
+    this.#stopped = true;
+    this.#inbox.length = 0;
+    this.#pages.stop();
+    this.#wanted.stop();
+    for (const part of [...this.#peers.values(), ...this.#silences.values()]) part.stop();
+    this.#cancelAnnouncement?.();
+    this.#cancelQuestion?.();
+  }
+
+  onDrained(peer: Peer): void {
+    this.#peers.get(peer)?.pump();
+  }
+
+  /** Records without bodies may have been found in the store. */
+  onOlderRead(): void {
+    if (!this.#stopped && this.#peers.size > 0) this.#askForBodiesSoon();
+  }
+
+  /** Whether a connected device has said that it has records that are not here. */
+  get isBehind(): boolean {
+    return [...this.#peers.values()].some((sync) => this.#neededLogs(sync).length > 0);
+  }
+
+  #neededLogs(sync: PeerSync): readonly string[] {
+    return sync.longerLogs().filter((key) => this.#neededFrom(key) < sync.heldLength(key));
+  }
+
+  /** Logs end elsewhere now. Tells how much of them counts here, and asks again for what was refused before. */
+  onEndsChanged(): void {
+    if (this.#stopped) return;
+    const { log: logs } = this.#host;
+    const ended = [...logs.logs()].filter(
+      ({ key }) => logs.ends.removalEndOf(key) !== undefined || logs.ends.isReopened(key),
+    );
+    this.#sendLengths(ended);
+    for (const sync of this.#peers.values()) {
+      const needed = this.#neededLogs(sync);
+      const absent = needed.filter((key) => logs.log(key) === undefined);
+      if (absent.length > 0) sync.sendVector(absent.map((key) => [...logIdOf(key), 0]));
+      for (const key of needed) sync.wantedAt.delete(key);
+      this.#wanted.ask(needed);
+    }
+    this.onOlderRead();
+  }
+
+  /** Devices may send bodies now that they withheld before. */
+  onRulesChanged(): void {
+    for (const sync of this.#peers.values()) sync.forgetAskedBodies();
+  }
+
+  /** Asks all devices for the records after the end of a log that has become shorter. */
+  requestLost(log: DeviceLog): void {
+    for (const sync of this.#peers.values()) sync.forgetSent(log.key);
+    this.#sendLengths([log]);
+  }
+
+  #sendLengths(logs: readonly DeviceLog[]): void {
+    for (const [peer, sync] of this.#peers) {
+      const entries = this.#entriesFor(peer, logs);
+      if (entries.length > 0) sync.sendVector(entries);
+      else sync.tellAwaited();
+    }
+  }
+
+  /** The lengths of those logs that the device can read. */
+  #entriesFor({ level }: Peer, logs: Iterable<DeviceLog>): readonly VectorEntry[] {
+    const readable = [...logs].filter((log) => this.#host.isReadable(log, level));
+    return readable.map(({ key, device, incarnation }) => {
+      return [device, incarnation, this.#host.log.confirmedLength(key)];
+    });
+  }
+
+  /** Sends a new record of this device to all devices at once. */
+  onWritten(keys: readonly string[]): void {
+    for (const sync of this.#peers.values()) sync.sendLogs(keys);
+    this.#announceSoon(keys);
+  }
+
+  #onVector(peer: Peer, entries: readonly VectorEntry[]): void {
+    const sync = this.#peers.get(peer);
+    if (sync === undefined) return;
+    const first = !sync.isReady;
+    if (first) this.#askForBodiesSoon();
+    const lengths = entries.map(([device, incarnation, length]): LogLength => {
+      const key = logKeyOf(device, incarnation);
+      // Each neighbour names each log, so all share the log's own string.
+      return [this.#host.log.log(key)?.key ?? key, length];
+    });
+    const requestedAgain = sync.onVector(lengths);
+    const keys = lengths.map(([key]) => key);
+    this.#onHeld(sync, lengths);
+    const ahead = keys.filter(
+      (key) => sync.heldLength(key) > (this.#host.log.log(key)?.length ?? 0),
+    );
+    this.#pages.ask(ahead);
+    this.#wanted.ask(ahead);
+    if (ahead.length > 0 && !this.#stopped) this.#silences.get(peer)?.onAnnounced();
+    sync.sendLogs(first ? this.#newestFirst().map((log) => log.key) : requestedAgain);
+    if (first) this.#showAuthorItsLogs(sync);
+    else this.#forwardSoon([sync], keys);
+  }
+
+  /** A device that was set back may have written as many new records as it lost, or have closed its logs too early. Lengths do not show that. */
+  #showAuthorItsLogs(sync: PeerSync): void {
+    const { peer } = sync;
+    const { log: logs } = this.#host;
+    const ids = logs.idsOf(peer.device);
+    const records = [...logs.logs()].flatMap(({ key, length, newest }) => {
+      if (newest === undefined || !ids.includes(deviceOf(key))) return [];
+      const held = sync.heldLength(key);
+      return logs.confirmedLength(key) <= held && held <= length
+        ? [{ record: newest.wire.record }]
+        : [];
+    });
+    if (!knows(peer, 'recordRequests') || records.length === 0) return;
+    peer.send({ type: 'records', records: records.slice(0, RECORDS_PER_FRAME_MAX) });
+  }
+
+  /** False if the device sends too much and should be disconnected. */
+  #onRecords(peer: Peer, records: readonly WireRecord[]): boolean {
+    const sync = this.#peers.get(peer);
+    if (sync === undefined || this.#stopped) return true;
+    if (this.#inbox.length >= INBOX_FRAMES_MAX) return false;
+    this.#inbox.push({ sync, records });
+    sync.framesUnstored++;
+    if (!this.#isStoring) void this.#storeAll();
+    return true;
+  }
+
+  async #storeAll(): Promise<void> {
+    this.#isStoring = true;
+    for (let next = this.#inbox.shift(); next !== undefined; next = this.#inbox.shift()) {
+      const { sync, records } = next;
+      await this.#storeRecords(sync, records).catch(() => {
+        if (this.#stopped) return;
+        this.#silences.get(sync.peer)?.onRecords();
+        this.#host.onStoreFailed();
+        this.#requestLater(sync, records);
+      });
+      sync.framesUnstored--;
+    }
+    this.#isStoring = false;
+  }
+
+  /** Adds records from an export. They are verified like those of a device, and passed on to all. */
+  async import(records: readonly WireRecord[]): Promise<RecordsResult> {
+    const result = await this.#add(records, 'export');
+    this.#announceStored(result.stored);
+    return result;
+  }
+
+  async #add(records: readonly WireRecord[], from: 'peer' | 'export'): Promise<RecordsResult> {
+    const { log } = this.#host;
+    let result = await log.addFromPeer(records, from);
+    if (result.needsChains) {
+      await this.#host.refreshChains();
+      if (this.#stopped) return result;
+      const again = await log.addFromPeer(records, from);
+      const rolledBack = [...result.rolledBack, ...again.rolledBack];
+      result = { ...again, rolledBack, stored: [...result.stored, ...again.stored] };
+    }
+    if (result.rolledBack.length > 0) this.onWritten(log.ownKeys);
+    for (const lost of result.rolledBack) this.requestLost(lost);
+    return result;
+  }
+
+  async #storeRecords(sync: PeerSync, records: readonly WireRecord[]): Promise<void> {
+    const result = await this.#add(records, 'peer');
+    if (this.#stopped) return;
+    if (!result.refused.includes('RECORD_SIGNATURE')) this.#silences.get(sync.peer)?.onRecords();
+    if (result.needsChains) this.#requestLater(sync, records);
+    this.#sendContradicting(sync, result.contradicting);
+    if (result.missigned.length > 0) sync.peer.score?.strike('neighbour');
+    if (result.missigned.length + result.conflicts.length > 0)
+      this.#host.onSuspect?.(sync.peer.device, result);
+    if (result.stored.length === 0) return;
+    const held = result.stored.map(({ header, logKey }): LogLength => {
+      sync.markHeld(logKey, header.seq + 1);
+      return [logKey, header.seq + 1];
+    });
+    this.#onHeld(sync, held);
+    this.#announceStored(result.stored);
+  }
+
+  #announceStored(stored: readonly HeldRecord[]): void {
+    if (this.#stopped || stored.length === 0) return;
+    const keys = new Set(stored.map((record) => record.logKey));
+    this.#askForBodiesSoon();
+    this.#announceSoon(keys);
+    this.#forwardSoon(this.#peers.values(), keys);
+    this.#pages.ask(keys);
+    this.#wanted.ask(keys);
+  }
+
+  /**
+   * Sends an author the stored record that conflicts with its new one. This proves to the author that its
+   * store was rolled back.
+   */
+  #sendContradicting(sync: PeerSync, held: readonly HeldRecord[]): void {
+    const { peer } = sync;
+    const ids = this.#host.log.idsOf(peer.device);
+    const record = held.find(({ logKey }) => ids.includes(deviceOf(logKey)));
+    if (record === undefined || peer.controlBufferedBytes > CONTROL_BUFFER_HIGH_BYTES) return;
+    peer.send({ type: 'records', records: [record.wire] });
+  }
+
+  /** Sends all devices the new log lengths, combined for VECTOR_DELAY_MS. */
+  #announceSoon(keys: Iterable<string>): void {
+    for (const key of keys) this.#unannounced.add(key);
+    this.#cancelAnnouncement ??= this.#host.clock.after(VECTOR_DELAY_MS, () => {
+      this.#cancelAnnouncement = undefined;
+      const logs = [...this.#unannounced].flatMap((key) => this.#host.log.log(key) ?? []);
+      this.#unannounced.clear();
+      this.#sendLengths(logs);
+    });
+  }
+
+  /** Devices of level 1 do not ask. If they still lack records after a delay, they probably have no connection to the author. */
+  #forwardSoon(peers: Iterable<PeerSync>, keys: Iterable<string>): void {
+    const older = [...peers].filter(({ peer }) => !knows(peer, 'recordRequests'));
+    if (older.length === 0) return;
+    this.#host.clock.after(FORWARD_DELAY_MS, () => {
+      for (const sync of older) sync.sendLogs(keys);
+    });
+  }
+
+  /** Requests again the records that could not be validated, by repeating the lengths of their logs. */
+  #requestLater(sync: PeerSync, records: readonly WireRecord[]): void {
+    const entries = new Map<string, VectorEntry>();
+    for (const { record } of records) {
+      const signed = decodeAnyRecord(record);
+      if (!signed.ok) continue;
+      const { device, incarnation } = signed.value.header;
+      const key = logKeyOf(device, incarnation);
+      entries.set(key, [device, incarnation, this.#host.log.log(key)?.length ?? 0]);
+    }
+    this.#host.clock.after(RETRY_REFUSED_MS, () => {
+      if (this.#peers.get(sync.peer) === sync) sync.sendVector([...entries.values()]);
+    });
+  }
+}

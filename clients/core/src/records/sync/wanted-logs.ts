@@ -1,0 +1,90 @@
+// [CLI-8] Asks for the records that other devices have announced. Each log is asked from one device at a time, so that a
+// record comes once, however many neighbours have it.
+
+import type { Clock } from '../../base/ports.ts';
+import { WANT_TIMEOUT_MS } from '../../limits.ts';
+import { knows } from '../../net/mesh/levels.ts';
+import { deviceOf } from '../logs/device-log.ts';
+import type { PeerSync } from './peer-sync.ts';
+
+export interface WantedLogsHost {
+  readonly clock: Pick<Clock, 'after'>;
+  /** The length of a log here; infinite if no further record would count. */
+  lengthOf(key: string): number;
+  peers(): Iterable<PeerSync>;
+}
+
+interface Question {
+  readonly sync: PeerSync;
+  /** It is answered once the log has this length. */
+  readonly upTo: number;
+  readonly cancelTimeout: () => void;
+}
+
+export class WantedLogs {
+  readonly #host: WantedLogsHost;
+  readonly #questions = new Map<string, Question>();
+  #stopped = false;
+
+  constructor(host: WantedLogsHost) {
+    this.#host = host;
+  }
+
+  /** To be called when these logs have grown, here or on another device. */
+  ask(keys: Iterable<string>): void {
+    if (this.#stopped) return;
+    const asked = new Map<PeerSync, string[]>();
+    for (const key of keys) {
+      const length = this.#host.lengthOf(key);
+      const before = this.#questions.get(key);
+      if (before !== undefined && length < before.upTo) continue;
+      this.#end(key);
+      const sync = this.#sourceOf(key, length, before?.sync);
+      if (sync === undefined) continue;
+      sync.wantedAt.set(key, length);
+      this.#wait(key, sync, Math.max(length + 1, sync.heldLength(key)));
+      const others = asked.get(sync) ?? [];
+      asked.set(sync, others);
+      others.push(key);
+    }
+    for (const [sync, wanted] of asked) sync.want(wanted);
+  }
+
+  /** The author sends new records unasked, and a device that has answered may still be sending. */
+  #sourceOf(key: string, length: number, before: PeerSync | undefined): PeerSync | undefined {
+    const untried = [...this.#host.peers()].filter(
+      ({ peer, wantedAt }) => knows(peer, 'recordRequests') && wantedAt.get(key) !== length,
+    );
+    const holders = untried.filter((sync) => sync.heldLength(key) > length);
+    if (holders.length === 0) return undefined;
+    const author = untried.find(({ peer }) => peer.device === deviceOf(key));
+    return holders.find((sync) => sync === before) ?? author ?? holders[0];
+  }
+
+  #wait(key: string, sync: PeerSync, upTo: number): void {
+    const length = this.#host.lengthOf(key);
+    const cancelTimeout = this.#host.clock.after(WANT_TIMEOUT_MS, () => {
+      this.#questions.delete(key);
+      const now = this.#host.lengthOf(key);
+      if (now < upTo && (now > length || sync.framesUnstored > 0)) this.#wait(key, sync, upTo);
+      else this.ask([key]);
+    });
+    this.#questions.set(key, { sync, upTo, cancelTimeout });
+  }
+
+  #end(key: string): void {
+    this.#questions.get(key)?.cancelTimeout();
+    this.#questions.delete(key);
+  }
+
+  removePeer(sync: PeerSync): void {
+    const keys = [...this.#questions].flatMap(([key, it]) => (it.sync === sync ? [key] : []));
+    for (const key of keys) this.#end(key);
+    this.ask(keys);
+  }
+
+  stop(): void {
+    this.#stopped = true;
+    for (const key of this.#questions.keys()) this.#end(key);
+  }
+}

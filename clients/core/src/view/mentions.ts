@@ -1,0 +1,34 @@
+// Who is tagged in a message.
+
+import type { FileEntry, Id, PersonView, TextEntry } from './entries.ts';
+
+type Person = Pick<PersonView, 'userId' | 'name'>;
+
+const EVERYBODY = 'all';
+/** Scripts without spaces between words, in which a name may be followed by a letter. */
+const UNSPACED = ['Thai', 'Lao', 'Khmer', 'Myanmar', 'Han', 'Hiragana', 'Katakana']
+  .map((script) => `\\p{Script=${script}}`)
+  .join('');
+const NAME_END = `(?![\\p{M}\\d]|(?![${UNSPACED}])\\p{L})`;
+
+/** The people whose whole name follows an `@`; all of them for `@all`. */
+export function mentionedIn(text: string, people: readonly Person[]): readonly Id[] {
+  if (!text.includes('@')) return [];
+  const isForAll = hasTag(text, EVERYBODY);
+  return people.filter(({ name }) => isForAll || hasTag(text, name)).map(({ userId }) => userId);
+}
+
+/** Whether another member's message is meant for this person in particular. */
+export function isMentioned(entry: TextEntry | FileEntry, { userId, name }: Person): boolean {
+  if (entry.author.userId === userId) return false;
+  if (entry.whisperTo !== undefined) return entry.whisperTo.userId === userId;
+  if (entry.mentions !== undefined) return entry.mentions.includes(userId);
+  // Released devices write no `mention`.
+  return entry.kind === 'text' && mentionedIn(entry.text, [{ userId, name }]).length > 0;
+}
+
+/** In any case. Not within a longer name or an e-mail address. */
+function hasTag(text: string, name: string): boolean {
+  const literal = name.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&');
+  return new RegExp(`(?<![\\p{Script=Latin}\\d])@${literal}${NAME_END}`, 'iu').test(text);
+}

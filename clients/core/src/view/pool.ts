@@ -1,0 +1,241 @@
+// What a user interface shows of a pool and its members.
+
+import type { NotifyLevel } from '@rockpool/protocol/push';
+import type { BroadcastView } from '../features/broadcasts/api.ts';
+import type { Caller } from '../features/calls/api.ts';
+import type { PathTrouble } from '../net/paths/path-trouble.ts';
+import type { DeviceKind } from './account.ts';
+import type { Entry, FileEntry, Id, PersonView, TextEntry } from './entries.ts';
+
+/**
+ * `relayed`: connected through a TURN server or a member's device, which cannot read the data. `indirect`: online, but
+ * reached through other devices, because a large pool is no full mesh.
+ */
+export type Path = 'direct' | 'relayed' | 'indirect' | 'connecting' | 'unreachable' | 'offline';
+
+export interface DeviceView {
+  readonly deviceId: Id;
+  /** Omitted while it is not known. */
+  readonly name?: string;
+  readonly kind: DeviceKind;
+  readonly isThis: boolean;
+  readonly path: Path;
+  /** The device of a member that relays, if `path` is `relayed`. Without it, a TURN server does. */
+  readonly throughDeviceId?: Id;
+  readonly roundTripMs?: number;
+  /** The device runs an older version, which cannot show everything. */
+  readonly isOlder?: boolean;
+  /** Why attempts to connect have failed so far, if `path` is `unreachable`. They continue. */
+  readonly trouble?: PathTrouble;
+}
+
+/** What this device passes on, encrypted, between devices that have no direct path to each other. */
+export interface Relaying {
+  readonly bytesPerDay: number;
+  /** Since the day began, in UTC. */
+  readonly usedBytes: number;
+  /** When the next day begins. */
+  readonly resetMs: number;
+  /** Why it relays nothing now. `off`: the quota is 0. */
+  readonly pause?: 'off' | 'usedUp' | 'metered' | 'battery';
+  /** The pairs of devices that are connected through this one. */
+  readonly pairs: readonly { readonly poolId: Id; readonly deviceIds: readonly [Id, Id] }[];
+}
+
+export interface MemberView extends PersonView {
+  readonly role: 'owner' | 'member';
+  readonly isMe: boolean;
+  /** The id of the invite with which they joined. The pool's founder has none. */
+  readonly inviteId?: Id;
+  /** This person may remove the member, and lower them if they are an owner. */
+  readonly isRemovable: boolean;
+  readonly online: boolean;
+  /** A `data:` URL, if the person has chosen a picture. */
+  readonly picture?: string;
+  /** The name is the one that the person chose for this pool. */
+  readonly hasAlias?: true;
+  /** The picture is the one that the person chose for this pool. */
+  readonly hasAliasPicture?: true;
+  readonly devices: readonly DeviceView[];
+}
+
+export interface InviteView {
+  /** That of its OpenInviteView. */
+  readonly id: Id;
+  readonly link: string;
+  readonly expiryMs: number;
+}
+
+/** An invite that can still be used. */
+export interface OpenInviteView {
+  readonly id: Id;
+  readonly usesLeft: number;
+  readonly expiryMs: number;
+}
+
+/** How serious a problem with a chain is. */
+export type Alarm = {
+  readonly level: 'notice' | 'check' | 'stop';
+  readonly message: string;
+  /** The cause is a statement of a newer version. */
+  readonly needsUpdate?: true;
+};
+
+/**
+ * A device has provably broken the rules; this device has checked the proof. `twoRecords`: it has signed two records for one
+ * place of its log, so that members may see different messages. `forged`: it has signed a record in the name of another
+ * device, which all devices refuse.
+ */
+export interface Report {
+  readonly id: string;
+  readonly kind: 'twoRecords' | 'forged';
+  readonly person: PersonView;
+  readonly deviceId: Id;
+  readonly deviceName?: string;
+}
+
+export interface UnconfirmedMessage {
+  readonly kind: 'text' | 'file' | 'edit' | 'deletion';
+  /** The text, the name of the file, the new text, or the name of the deleted message's author. A long one is shortened. */
+  readonly text: string;
+  readonly timeMs: number;
+  /** Of a deletion: when the deleted message was written. */
+  readonly writtenMs?: number;
+}
+
+/**
+ * Somebody received messages of a removed member or lost device that the remover did not have. The signatures are valid, but
+ * whoever has the removed keys could have written them afterwards, together with a witness. See `decideUnconfirmed`.
+ */
+export interface UnconfirmedQuestion {
+  readonly id: string;
+  /** Whose keys signed them. */
+  readonly person: PersonView;
+  /** They are from a device that this person has shut out. Otherwise from a member who was removed or has left. */
+  readonly isOfLostDevice?: true;
+  /** The people whose devices hold them. */
+  readonly witnesses: readonly PersonView[];
+  /** The oldest first. */
+  readonly messages: readonly UnconfirmedMessage[];
+  /** The number of further messages, whispers, deletions, reactions and drawings. */
+  readonly more: number;
+}
+
+/** `muted`: counts as read. `blocked`: also hidden, and files come on request only. */
+export type Ignored = 'muted' | 'blocked';
+
+/** Whom this person muted or blocked in a pool, even if they are no member any more. */
+export interface IgnoredPerson extends PersonView {
+  readonly how: Ignored;
+}
+
+/** How far this person's newest messages have come to another member or, in the person's own pool, to another device. */
+export interface Delivery {
+  readonly id: Id;
+  readonly name: string;
+  /** Texts and offers of files that no device of the recipient is known to have. */
+  readonly waiting: number;
+  /** The pool's rules may hide messages from before this time from the recipient, also if none of them waits. */
+  readonly hiddenBeforeMs?: number;
+}
+
+/** Set by the pool's owners. */
+export interface PoolRules {
+  /** With `owners`, members can still react, and whisper to owners. */
+  readonly writers: 'everybody' | 'owners';
+  /** What people get who join from now on: all messages, or those written after they joined. */
+  readonly history: 'all' | 'sinceJoining';
+  /** How many owners make a message important, including the one who marks it. From 1 to CONFIRMATIONS_MAX. */
+  readonly confirmations: number;
+  /** Older messages and their files are deleted on all devices. 0: never; at most KEPT_DAYS_MAX. */
+  readonly keptDays: number;
+}
+
+/** An edit of a text, or a reaction to it. A search for its time finds the text as it is now. */
+export interface LateChange {
+  readonly entryId: Id;
+  /** Of the text. */
+  readonly timeMs: number;
+  /** Omitted for an edit. */
+  readonly reaction?: { readonly userId: Id; readonly emoji: string; readonly isOn: boolean };
+}
+
+/** A part of a long history. `showFrom` with one of its times adds the entries on that side. */
+export interface EarlierView {
+  /** Oldest first. */
+  readonly entries: readonly Entry[];
+  /** The time of the message before them. Omitted if they begin the history. */
+  readonly olderMs?: number;
+  /** The time of the message after them. Omitted if the pool's `entries` follow without a gap. */
+  readonly newerMs?: number;
+}
+
+export interface PoolView {
+  readonly id: Id;
+  readonly name: string;
+  /** The name is generated from the id, because the pool has none or it has not arrived yet. */
+  readonly hasInventedName?: boolean;
+  readonly hue: number;
+  /** A `data:` URL, if an owner has chosen a picture. */
+  readonly picture?: string;
+  /** Omitted while DEFAULT_RULES count. */
+  readonly rules?: PoolRules;
+  /** This device deletes older messages and files. */
+  readonly keptDaysHere?: number;
+  /** When the pool was made, by the servers' time. */
+  readonly createdMs?: number;
+  /** What this person may do from this device. */
+  readonly role: 'owner' | 'member';
+  readonly members: readonly MemberView[];
+  /** The newest entries, oldest first. */
+  readonly entries: readonly Entry[];
+  /** Entries that have arrived since the view before, but are too old to be among `entries`. */
+  readonly late?: readonly Entry[];
+  /** What has happened to texts older than `entries` since the view before. */
+  readonly lateChanges?: readonly LateChange[];
+  /** There may be older entries. They are still being read from the store, or `showOlder` adds them. */
+  readonly hasOlder?: boolean;
+  /** Entries before `entries`, at the place to which `showFrom` has led last. */
+  readonly earlier?: EarlierView;
+  /** Older entries or offers of files are being read from this device's storage. */
+  readonly isReading?: boolean;
+  /** All file entries that have been read so far, however old. */
+  readonly files: readonly FileEntry[];
+  /** The messages that are pinned or have `importance`, however old, oldest first. Omitted if there are none. */
+  readonly marked?: readonly (TextEntry | FileEntry)[];
+  /**
+   * Devices that may have newer messages: they are offline, and this one has not met them since it came online. Omitted if
+   * there are none, or it has met an always-on device.
+   */
+  readonly unheard?: readonly Id[];
+  /** About so many entries exist on other devices and are not stored here yet. Short gaps are not known. */
+  readonly missing?: number;
+  /** Entries of others that the person has seen on no device. */
+  readonly unread: number;
+  /** Which these are, for `isUnread`. Omitted if there are none. */
+  readonly unreadRuns?: Readonly<Record<string, readonly (readonly [from: number, to: number])[]>>;
+  /** Omitted if this person wrote none of the newest entries, and in pools of over 100 people. */
+  readonly delivery?: readonly Delivery[];
+  /** The unsent text that a device of the person has shared last. */
+  readonly draft?: string;
+  /** The entry that `draft` answers. */
+  readonly draftReplyTo?: Id;
+  /** The person's always-on devices do not take part. */
+  readonly isNotKept?: true;
+  /** Omitted unless the person has chosen one: then `defaultNotifyLevel` counts. */
+  readonly notifyLevel?: NotifyLevel;
+  /** By user id. */
+  readonly ignored: Readonly<Record<Id, IgnoredPerson>>;
+  readonly invites: readonly OpenInviteView[];
+  readonly alarm?: Alarm;
+  /** For owners, until the device or its person is removed, or the report is dismissed. Omitted if there are none. */
+  readonly reports?: readonly Report[];
+  /** What this person should rule on. Omitted if there is nothing. */
+  readonly unconfirmed?: readonly UnconfirmedQuestion[];
+  /** The people who have the whiteboard open on another device. Omitted if there are none. */
+  readonly boardUserIds?: readonly Id[];
+  /** Those that run now. Omitted if there are none. */
+  readonly broadcasts?: readonly BroadcastView[];
+  /** The devices in the pool's call, in the order in which they came. Omitted if there are none. */
+  readonly callers?: readonly Caller[];
+}
