@@ -1,5 +1,5 @@
 // The tables from which docs/errors.md and docs/limits.md are generated.
-import { CLIENT_ERRORS } from '../clients/core/src/base/errors.ts';
+import { CLIENT_ERRORS } from '../clients/core/src/rockpool.ts';
 import { AGENT_ERRORS } from '../clients/desktop/src/platform/agent-errors.ts';
 import { NODE_ERRORS } from '../cluster/src/node-error.ts';
 import { ERRORS } from '../protocol/src/errors.ts';
@@ -16,7 +16,7 @@ export const ERROR_TABLES: ErrorTables = {
   coded: { path: 'protocol/src/errors.ts', errors: ERRORS },
   plain: [
     {
-      path: 'clients/core/src/base/errors.ts',
+      path: 'clients/core/src/rockpool.ts',
       title: 'In the client alone',
       isPrinted: true,
       errors: CLIENT_ERRORS,

@@ -209,13 +209,12 @@ const FOLDER_RULES: readonly FolderRule[] = [
   },
   { path: 'tools/interface', files: ['tools/interface'], packages: ['typescript'], node: true },
   { path: 'tools/rules/jsx-text.ts', files: ['tools'], packages: ['rolldown'], node: false },
-  // Generators import the tables that they document. Those import nothing else, so `npm run check` also works when other code
-  // is broken.
+  // Generators import the tables that they document.
   {
     path: 'tools',
     files: [
       'tools',
-      'clients/core/src/base/errors.ts',
+      'clients/core/src/rockpool.ts',
       'clients/desktop/src/platform/agent-errors.ts',
       'cluster/src/node-error.ts',
       'protocol/src/errors.ts',

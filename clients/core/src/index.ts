@@ -1,6 +1,5 @@
 // The peer-to-peer engine: everything that a user interface or an agent uses.
 
-export { CLIENT_ERRORS } from './base/errors.ts';
 export { freeBuffer } from './base/free-buffer.ts';
 export { Log, type LogEntry, type LogPort, logLine, RecentFailures } from './base/log.ts';
 export { MemoryBlobs } from './base/memory/memory-blobs.ts';
@@ -17,6 +16,7 @@ export type {
 export { type Mapping, SeenCandidates } from './base/network/seen-candidates.ts';
 export type {
   BlobPort,
+  Capabilities,
   Channel,
   ChannelEvents,
   Clock,
@@ -43,7 +43,7 @@ export type {
   TransferLimitPort,
   TurnServer,
 } from './base/ports.ts';
-export { isNewerStore } from './base/store/store-version.ts';
+export type { ActionError, ActionResult } from './base/result.ts';
 export { cleanLines } from './base/text/clean-text.ts';
 export { foldText } from './base/text/fold-text.ts';
 export { numberedFileName, safeFileName } from './base/text/safe-file-name.ts';
@@ -51,7 +51,9 @@ export { bytesInWords, clockInWords, countInWords, secondsInWords } from './base
 export type { KeyStore } from './base/webcrypto/device-keys.ts';
 export { createDeviceKeys } from './base/webcrypto/device-keys.ts';
 export { createWebCrypto } from './base/webcrypto/web-crypto.ts';
+export type { FileSettings } from './blocks/files/file-settings.ts';
 export { isAutoDownloaded } from './blocks/files/file-settings.ts';
+export type { FileSource, StreamSource } from './blocks/files/file-source.ts';
 export {
   type ArchivedMember,
   type FolderMember,
@@ -65,9 +67,11 @@ export {
   type SafePath,
   safePaths,
 } from './blocks/folders/safe-paths.ts';
-export { createRockpool } from './create-rockpool.ts';
+export { FOLDER_ENTRIES_MAX } from './blocks/limits.ts';
+export type { ActionInput } from './engine/feature.ts';
+export type { NewPasskey } from './features/account/api.ts';
+export type { AdminAnswer } from './features/admin/api.ts';
 export type { AlwaysOnNews } from './features/always-on/always-on-news.ts';
-export { type AlwaysOnSettings, withAlwaysOn } from './features/always-on/with-always-on.ts';
 export type {
   ArchivedFile,
   ArchiveReader,
@@ -76,9 +80,33 @@ export type {
   ImportReport,
 } from './features/archive/api.ts';
 export { importInWords } from './features/archive/import-in-words.ts';
-export type * from './features/board/api.ts';
-export type * from './features/broadcasts/api.ts';
-export type * from './features/calls/api.ts';
+export type {
+  BoardActivity,
+  BoardEnd,
+  BoardEvents,
+  BoardUpdate,
+  BoardViewer,
+  OpenBoard,
+} from './features/board/api.ts';
+export type {
+  Broadcast,
+  BroadcastOptions,
+  BroadcastRelays,
+  BroadcastTracks,
+  BroadcastView,
+  ListenerEvents,
+  ListenerStatus,
+  MediaChunk,
+  SourceStatus,
+} from './features/broadcasts/api.ts';
+export type {
+  Call,
+  CallEvents,
+  Caller,
+  CallMedia,
+  CallSignal,
+  OtherCaller,
+} from './features/calls/api.ts';
 export { type ConnectionReport, connectionReport } from './features/doctor/connection-report.ts';
 export {
   type Finding,
@@ -92,94 +120,53 @@ export {
   type MeasuredPeer,
   type PeerFinding,
 } from './features/doctor/peer-findings.ts';
+export type { FileLinkOptions, FileLinkView } from './features/file-links/api.ts';
+export { FILE_LINK_LIFE_MAX_MS } from './features/file-links/limits.ts';
 export { type LinkedFile, openFileLink } from './features/file-links/open-file-link.ts';
-export type {
-  FileActions,
-  FileLinkOptions,
-  FileLinkView,
-  FileSettings,
-  StorageUse,
-  StorageView,
-} from './features/files/api.ts';
-export type * from './features/hand-over/api.ts';
+export type { FileOffer, StorageUse, StorageView, Transfer } from './features/files/api.ts';
+export type { Handed, HandOver, HandOverEvents } from './features/hand-over/api.ts';
 export { takeOver } from './features/hand-over/hand-over.ts';
+export type { Report } from './features/moderation/api.ts';
+export type { BrowserSubscription } from './features/notifications/api.ts';
+export type { FirstSync } from './features/own-devices/api.ts';
+export type { Importance } from './features/pins/api.ts';
+export type { InviteView } from './features/pools/api.ts';
+export type { ProgramTopic, ProgramTopicHost } from './features/program-topics/api.ts';
+export type { Reaction } from './features/reactions/api.ts';
 export { asEmoji } from './features/reactions/emoji.ts';
-export type {
-  ConversationActions,
-  SearchHit,
-  SearchQuery,
-  SearchResult,
-  SendOptions,
-} from './features/search/api.ts';
+export type { PaperKeyUse } from './features/recovery/api.ts';
+export type { SearchHit, SearchQuery, SearchResult } from './features/search/api.ts';
 export { SEARCH_HITS } from './features/search/limits.ts';
 export { loadAccount } from './identity/account.ts';
-export {
-  CONFIRMATIONS_MAX,
-  FILE_LINK_LIFE_MAX_MS,
-  FOLDER_ENTRIES_MAX,
-  KEPT_DAYS_MAX,
-} from './limits.ts';
-export type { PathTrouble } from './net/paths/path-trouble.ts';
-export type { LivePeer, ProgramTopic, ProgramTopicHost } from './pool/live/topic.ts';
+export { isNewerStore } from './identity/store-version.ts';
+export { Sender } from './net/sender.ts';
+export { CONFIRMATIONS_MAX, KEPT_DAYS_MAX } from './pool/limits.ts';
+export type { LivePeer } from './pool/live/topic.ts';
 export { isUnread } from './pool/unread/is-unread.ts';
-export type {
-  BrowserSubscription,
-  FirstSync,
-  LinkingView,
-  Me,
-  NewDeviceView,
-  NewPasskey,
-  OwnDeviceView,
-  PaperKeyUse,
-  PasskeyView,
-  Transfer,
-} from './view/account.ts';
+export type { SendOptions } from './pool/write-message.ts';
+export type * from './released-types.ts';
+export type { Rockpool } from './rockpool.ts';
+export {
+  CLIENT_ERRORS,
+  createRockpool,
+  PROGRAM_ACTIONS,
+  type ProgramActionName,
+} from './rockpool.ts';
+export type { LinkingView, Me, NewDeviceView, OwnDeviceView, PasskeyView } from './view/account.ts';
 export { changeInWords } from './view/change-in-words.ts';
-export type {
-  ActionError,
-  ActionResult,
-  AdminAnswer,
-  Alarm,
-  Arrival,
-  Capabilities,
-  ClientView,
-  Delivery,
-  DeviceView,
-  FileOffer,
-  FileSource,
-  Id,
-  Ignored,
-  IgnoredPerson,
-  InviteView,
-  MemberView,
-  NodeView,
-  Notice,
-  OpenInviteView,
-  Path,
-  PersonView,
-  PoolRules,
-  PoolView,
-  Relaying,
-  Report,
-  Rockpool,
-  ServerView,
-  Stage,
-  StreamSource,
-  UnconfirmedMessage,
-  UnconfirmedQuestion,
-} from './view/client.ts';
+export type { Arrival, ClientView, NodeView, Notice, ServerView, Stage } from './view/client.ts';
 export { DEFAULT_RULES } from './view/default-rules.ts';
 export { deliveryInWords } from './view/delivery-in-words.ts';
 export { deviceInWords, findMemberDevice, type MemberDevice } from './view/device-in-words.ts';
 export type {
   Entry,
   FileEntry,
-  Importance,
+  Id,
   JoinEntry,
   MembershipEntry,
   MessageMarks,
+  PersonView,
   Quote,
-  Reaction,
   RenameEntry,
   RetractedEntry,
   TextEntry,
@@ -188,4 +175,21 @@ export type {
   UnreadableEntry,
 } from './view/entries.ts';
 export { isMentioned, mentionedIn } from './view/mentions.ts';
+export type {
+  Alarm,
+  Delivery,
+  DeviceView,
+  Ignored,
+  IgnoredPerson,
+  MemberView,
+  OpenInviteView,
+  Path,
+  PathTrouble,
+  PoolRules,
+  PoolView,
+  Relaying,
+  UnconfirmedMessage,
+  UnconfirmedQuestion,
+} from './view/pool.ts';
 export { nameKey, nameWithId, sharesNameWith } from './view/shared-names.ts';
+export { type AlwaysOnSettings, withAlwaysOn } from './with-always-on.ts';

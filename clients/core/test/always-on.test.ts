@@ -7,9 +7,9 @@ import {
   SOCKET_PROOF_LIFE_MAX_MS,
 } from '@rockpool/protocol';
 import t from 'tap';
+import { AUTO_DOWNLOAD_BYTES_MAX } from '../src/blocks/limits.ts';
 import { DiskLimit } from '../src/features/always-on/disk-limit.ts';
 import { type AlwaysOnNews, MemoryBlobs, withAlwaysOn } from '../src/index.ts';
-import { AUTO_DOWNLOAD_BYTES_MAX } from '../src/limits.ts';
 import { furtherDevice } from '../testing/own-devices.ts';
 import { fileOf, TestClient, twoInAPool } from '../testing/test-client.ts';
 

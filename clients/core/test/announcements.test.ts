@@ -2,6 +2,7 @@
 
 import type { ChannelFrame } from '@rockpool/protocol';
 import t from 'tap';
+import { Log } from '../src/base/log.ts';
 import { Announcements } from '../src/pool/live/announcements.ts';
 import type { LiveHost, LivePeer } from '../src/pool/live/topic.ts';
 import { VirtualTime } from '../testing/index.ts';
@@ -19,6 +20,7 @@ function twoDevices() {
       crypto: { verifyP256: async () => true },
       sign: async () => new Uint8Array(64),
       serverMs: () => time.nowMs(),
+      log: new Log(undefined, 'live'),
       device: () => ({ sign: new Uint8Array(65) }),
       isReachable: (id: string) => !offline.has(id),
     } as unknown as LiveHost;

@@ -1,7 +1,7 @@
 // How records get to devices without a connection to their author, in the simulated network.
 
 import t from 'tap';
-import { SILENCE_CHECK_MS, SILENT_CHECKS_MAX, WANT_TIMEOUT_MS } from '../src/limits.ts';
+import { SILENCE_CHECK_MS, SILENT_CHECKS_MAX, WANT_TIMEOUT_MS } from '../src/records/limits.ts';
 import { corrupt } from '../testing/mesh/bad-members.ts';
 import type { Device } from '../testing/mesh/device.ts';
 import { Dice } from '../testing/mesh/dice.ts';

@@ -10,8 +10,8 @@ import {
 } from '@rockpool/protocol';
 import t from 'tap';
 import { provenLeaves } from '../src/blocks/files/leaf-requests.ts';
+import { DRAFT_BYTES_MIN, FOLDER_ALIGNED_BYTES, SOURCE_SILENCE_MS } from '../src/blocks/limits.ts';
 import { type FileSource, packFolder } from '../src/index.ts';
-import { DRAFT_BYTES_MIN, FOLDER_ALIGNED_BYTES, SOURCE_SILENCE_MS } from '../src/limits.ts';
 import type { Peer } from '../src/net/mesh/peer.ts';
 import { join, userOf } from '../testing/conversation.ts';
 import { FakeLinks } from '../testing/fake-links.ts';

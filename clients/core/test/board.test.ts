@@ -9,7 +9,7 @@ import { neighboursOf } from '../src/features/board/board.ts';
 import { BoardFeed, type BoardSource } from '../src/features/board/board-feed.ts';
 import { BOARD_RECORDS_MAX } from '../src/features/board/limits.ts';
 import type { BoardEnd, BoardEvents, BoardUpdate, BoardViewer } from '../src/index.ts';
-import { EXPIRY_CHECK_MS } from '../src/limits.ts';
+import { EXPIRY_CHECK_MS } from '../src/pool/limits.ts';
 import { act, join, restart, say, threeInAPool, userOf } from '../testing/conversation.ts';
 import { stopAll, type TestClient, twoInAPool } from '../testing/index.ts';
 

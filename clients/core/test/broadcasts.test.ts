@@ -184,7 +184,7 @@ t.test('nobody can announce the broadcast of another device as their own', async
   const frames = sentBy(a);
   await start(a);
   const { body } = frames.find((frame) => frame.type === 'announcement') ?? {};
-  b.room.peers.live.topics.add('broadcast', (host) => {
+  b.room.topics.add('broadcast', (host) => {
     host.announce(body);
     return { onFrame() {}, onAnnounced() {}, wanted: () => [], stop() {} };
   });

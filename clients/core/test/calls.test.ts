@@ -90,7 +90,7 @@ t.test('[CALL-1] a newcomer who claims to have come first pushes nobody out', as
   for (const client of all) callers.push(await enter(client));
   await world.time.pass(11_000);
   const claim = { session: new Uint8Array(16), since: 0, microphone: 1, camera: 0, screen: 0 };
-  intruder.room.peers.live.topics.add('call', (host) => {
+  intruder.room.topics.add('call', (host) => {
     host.announce(encodeCbor(claim));
     return { onFrame() {}, onAnnounced() {}, wanted: () => [], stop() {} };
   });

@@ -3,7 +3,7 @@
 import { randomBytes } from 'node:crypto';
 import { WINDOW_BYTES } from '@rockpool/protocol/circuit';
 import t from 'tap';
-import { CIRCUIT_KEY_MS, RELAY_BUFFER_HIGH_BYTES } from '../src/limits.ts';
+import { CIRCUIT_KEY_MS, RELAY_BUFFER_HIGH_BYTES } from '../src/net/limits.ts';
 import { say, userOf } from '../testing/conversation.ts';
 import { FakeLinks } from '../testing/fake-links.ts';
 import { contentHash, hashOf, transferOf, untilComplete } from '../testing/files.ts';

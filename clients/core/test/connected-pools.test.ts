@@ -3,14 +3,9 @@
 import { randomBytes } from 'node:crypto';
 import { toHex } from '@rockpool/protocol';
 import t from 'tap';
+import { BUSY_POOLS_MAX, TURN_MS, TURNS_PER_ROUND } from '../src/engine/limits.ts';
 import { poolsInTurn } from '../src/engine/pool-turns.ts';
-import {
-  ALWAYS_ON_CONNECTIONS_MAX,
-  BUSY_POOLS_MAX,
-  CONNECTIONS_MAX,
-  TURN_MS,
-  TURNS_PER_ROUND,
-} from '../src/limits.ts';
+import { ALWAYS_ON_CONNECTIONS_MAX, CONNECTIONS_MAX } from '../src/net/limits.ts';
 import { Mesh } from '../src/net/mesh/mesh.ts';
 import type { MeshHost } from '../src/net/mesh/mesh-host.ts';
 import {

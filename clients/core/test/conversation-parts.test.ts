@@ -4,24 +4,38 @@ import { encodeCbor, MESSAGE_TEXT_BYTES_MAX, type SecondBodies } from '@rockpool
 import { decodeWhisperContent, encodeWhisperContent } from '@rockpool/protocol/conversation';
 import fc from 'fast-check';
 import t from 'tap';
-import { judgeNotes } from '../src/features/pins/pins.ts';
+import { start as startPins } from '../src/features/pins/pins.ts';
+import { start as startReactions } from '../src/features/reactions/reactions.ts';
 import { asEmoji, foldText, mentionedIn } from '../src/index.ts';
+import type { MarkContext, Origin } from '../src/pool/notes/marked-entry.ts';
+import { MESSAGE_NOTES, markEntry } from '../src/pool/notes/marked-entry.ts';
 import { Notes } from '../src/pool/notes/notes.ts';
 import type { HeldRecord } from '../src/records/logs/device-log.ts';
+import type { MessageMarks, TextEntry } from '../src/view/entries.ts';
 
 const SEED = 22;
 const of = new Uint8Array(32);
 
-function judged(records: readonly HeldRecord[]) {
+/** The marks of a text by user0, who alone is no owner. */
+function judged(records: readonly HeldRecord[]): MessageMarks {
+  const room = { rules: { at: () => ({ confirmations: 2 }) }, authors: { owners: 2 } } as never;
+  const markers = [startReactions(), startPins()].flatMap((it) => it.pool(room).marker ?? []);
   const notes = new Notes({
     isUnconfirmed: () => false,
     authorOf: ({ logKey }) => logKey,
     isByOwner: ({ logKey }) => logKey !== 'user0',
   });
+  for (const kind of [...MESSAGE_NOTES, ...markers.flatMap((it) => it.notes)]) notes.addKind(kind);
   for (const record of records) notes.add(record);
-  const original = { text: 'first', timeMs: 0 };
-  const message = { author: 'user0', original, confirmationsAt: () => 2 };
-  return judgeNotes(notes.about('00'.repeat(32)), message);
+  const entry = { kind: 'text', id: 'log/0', author: { userId: 'user0' }, text: 'first' };
+  const origin = { id: '00'.repeat(32), text: 'first' } as Origin;
+  const context: Partial<MarkContext> = {
+    markers,
+    notesAbout: (id) => notes.about(id),
+    mayWrite: () => true,
+    isUnconfirmed: () => false,
+  };
+  return markEntry(entry as TextEntry, origin, context as MarkContext);
 }
 
 function noteOf(user: number, seq: number, kind: keyof SecondBodies, fields: object): HeldRecord {

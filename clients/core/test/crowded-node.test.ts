@@ -1,7 +1,7 @@
 // After a failure thousands of clients return at once. One that gave up waiting would lose its place in the node's queue.
 
 import t from 'tap';
-import { HEARTBEAT_MS, HEARTBEAT_SILENCE_MS, REQUEST_TIMEOUT_MS } from '../src/limits.ts';
+import { HEARTBEAT_MS, HEARTBEAT_SILENCE_MS, REQUEST_TIMEOUT_MS } from '../src/net/limits.ts';
 import { twoInAPool } from '../testing/test-client.ts';
 
 /** A device starts again. The node answers its `auth` late, and everything else only if `isAlive`. */

@@ -1,7 +1,7 @@
 // A message counts as delivered only where its text can be read. The length of a log does not show that.
 
 import t from 'tap';
-import { BODIES_ANSWER_MS } from '../src/limits.ts';
+import { BODIES_ANSWER_MS } from '../src/records/limits.ts';
 import { act, join, messageAt, restart, say, userOf } from '../testing/conversation.ts';
 import { reopen, stopAll, type TestClient, twoInAPool } from '../testing/index.ts';
 

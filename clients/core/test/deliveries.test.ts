@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto';
 import { fromHex, readChannelFrame } from '@rockpool/protocol';
 import t from 'tap';
 import { deliveryInWords } from '../src/index.ts';
-import { FULL_MESH_DEVICES_MAX } from '../src/limits.ts';
+import { FULL_MESH_DEVICES_MAX } from '../src/net/limits.ts';
 import { nextHops } from '../src/net/mesh/next-hops.ts';
 import { join } from '../testing/conversation.ts';
 import {

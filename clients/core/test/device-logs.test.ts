@@ -15,8 +15,8 @@ import {
 } from '@rockpool/protocol';
 import t from 'tap';
 import { RowWriter } from '../src/base/store/row-writer.ts';
-import { RECORD_LOGS_MAX, RECORD_LOGS_PER_DEVICE_MAX } from '../src/limits.ts';
 import type { Peer } from '../src/net/mesh/peer.ts';
+import { RECORD_LOGS_MAX, RECORD_LOGS_PER_DEVICE_MAX } from '../src/records/limits.ts';
 import { logKeyOf } from '../src/records/logs/device-log.ts';
 import { HybridClock } from '../src/records/logs/hybrid-clock.ts';
 import { MovedRecords } from '../src/records/logs/moved-records.ts';

@@ -4,7 +4,7 @@ import { CHANNEL_FRAME_BYTES_MAX, concatBytes, encodeCbor, toHex } from '@rockpo
 import { directSignInput } from '@rockpool/protocol/extra';
 import fc from 'fast-check';
 import t from 'tap';
-import { PEER_PING_MS } from '../src/limits.ts';
+import { PEER_PING_MS } from '../src/net/limits.ts';
 import {
   EXTRA_OPEN_TIMEOUT_MS,
   EXTRA_RETRY_MS,

@@ -2,7 +2,7 @@
 
 import t from 'tap';
 import { fileId } from '../src/blocks/files/shared-file.ts';
-import { ASKER_KEPT_MS, UNWANTED_CONNECTION_MS } from '../src/limits.ts';
+import { ASKER_KEPT_MS, UNWANTED_CONNECTION_MS } from '../src/net/limits.ts';
 import { Dice } from '../testing/mesh/dice.ts';
 import type { Nat } from '../testing/mesh/network.ts';
 import type { Program } from '../testing/mesh/program.ts';

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { BLOCK_BYTES, merkleTree, verifyMerkleProof } from '@rockpool/protocol';
 import t from 'tap';
 import { draftProofs } from '../src/blocks/files/draft-blocks.ts';
-import { DRAFT_BYTES_MIN } from '../src/limits.ts';
+import { DRAFT_BYTES_MIN } from '../src/blocks/limits.ts';
 import { threeInAPool, userOf } from '../testing/conversation.ts';
 import { contentHash, hashOf, requestsTo, untilComplete } from '../testing/files.ts';
 import { fileOf, stopAll, type TestClient, TestWorld, twoInAPool } from '../testing/index.ts';

@@ -4,8 +4,8 @@ import { queryObjects } from 'node:v8';
 import { decodeCbor, encodeCbor, fromHex, wireRecordShape } from '@rockpool/protocol';
 import { createTestPerson } from '@rockpool/protocol/testing';
 import t, { type Test } from 'tap';
-import { changePool } from '../src/features/pools/take-back.ts';
-import { RECORDS_PER_READ } from '../src/limits.ts';
+import { changePool } from '../src/identity/submit-link.ts';
+import { RECORDS_PER_READ } from '../src/records/limits.ts';
 import { countReads } from '../testing/count-reads.ts';
 import {
   fileOf,
@@ -252,7 +252,7 @@ t.test('[REC-16] a disowned log loses its old offers, and older messages are sho
   await b.stop();
   const narrow = await openNarrow(placeB);
   await a.succeeds(a.rockpool.setRole(a.pool.id, narrow.view.me?.userId ?? '', 'owner'));
-  const end = { kind: 'pool.end', user: a.room.parts.self.user, logs: [] } as const;
+  const end = { kind: 'pool.end', user: a.room.self.user, logs: [] } as const;
   await world.time.settled(changePool(a.engine, a.room.ref, end));
   await narrow.until('asked', () => narrow.pool.unconfirmed !== undefined);
   const question = narrow.pool.unconfirmed?.[0]?.id ?? '';

@@ -5,7 +5,8 @@ import { createTestPerson } from '@rockpool/protocol/testing';
 import t from 'tap';
 import { noteTransfer } from '../src/features/files/transfer-history.ts';
 import type { StorePort } from '../src/index.ts';
-import { EXPIRY_CHECK_MS, RECORDS_PER_READ, RECORDS_PER_SUMMARY } from '../src/limits.ts';
+import { EXPIRY_CHECK_MS } from '../src/pool/limits.ts';
+import { RECORDS_PER_READ, RECORDS_PER_SUMMARY } from '../src/records/limits.ts';
 import { act, openWithSlowWrites, restart, say, storedText } from '../testing/conversation.ts';
 import {
   fileOf,
@@ -112,7 +113,7 @@ t.test('[CON-5] the name of a file expires also on a device that lacks its offer
   // As another device of this person would have shared it.
   const place = { poolId: a.pool.id, deviceId: 'another', timeMs: offer!.timeMs };
   const absent = { ...offer!, id: offer!.id.replace(/\d+$/, '99'), name: 'absent.txt' };
-  await world.time.settled(noteTransfer(a.engine.own!.values, absent, place, {}));
+  await world.time.settled(noteTransfer(a.engine.signedIn!.values, absent, place, {}));
   const names = () => a.rockpool.transfers().map(({ name }) => name);
   await world.time.pass(EXPIRY_CHECK_MS);
   t.same(names().sort(), ['absent.txt', 'plan.txt']);

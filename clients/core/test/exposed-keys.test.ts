@@ -2,10 +2,10 @@
 
 import { toHex } from '@rockpool/protocol';
 import t from 'tap';
-import { rockpoolOf } from '../src/create-rockpool.ts';
+import type { ActionResult } from '../src/base/result.ts';
 import { Engine } from '../src/engine/engine.ts';
 import { renewDevice } from '../src/identity/renew-device.ts';
-import type { ActionResult } from '../src/view/client.ts';
+import { rockpoolOf } from '../src/rockpool.ts';
 import { fileOf, TestClient, type TestDevice, twoInAPool } from '../testing/index.ts';
 
 /** Opens a tab in which the keys that the device has now count as exposed. */

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import t from 'tap';
+import { CACHE_CHECK_MS, CACHE_GRACE_MS } from '../src/features/files/limits.ts';
 import { createRockpool } from '../src/index.ts';
-import { CACHE_CHECK_MS, CACHE_GRACE_MS } from '../src/limits.ts';
 import { act, restart, threeInAPool, userOf } from '../testing/conversation.ts';
 import { offer, transferOf, untilComplete } from '../testing/files.ts';
 import { fileOf, stopAll, TestClient, type TestDevice, twoInAPool } from '../testing/index.ts';

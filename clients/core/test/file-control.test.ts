@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { BLOCK_BYTES } from '@rockpool/protocol';
 import t from 'tap';
-import { READ_WAIT_MS, SAMPLE_BLOCKS } from '../src/limits.ts';
+import { READ_WAIT_MS, SAMPLE_BLOCKS } from '../src/blocks/limits.ts';
 import { join, restart, storedText, threeInAPool } from '../testing/conversation.ts';
 import {
   contentHash,

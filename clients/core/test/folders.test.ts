@@ -6,6 +6,7 @@ import { BLOCK_BYTES, concatBytes, utf8 } from '@rockpool/protocol';
 import fc from 'fast-check';
 import t from 'tap';
 import { decodeManifest, encodeManifest } from '../src/blocks/folders/manifest.ts';
+import { FOLDER_ALIGNED_BYTES, FOLDER_ENTRIES_MAX } from '../src/blocks/limits.ts';
 import {
   type FolderMember,
   type NameRules,
@@ -13,7 +14,6 @@ import {
   packFolder,
   safePaths,
 } from '../src/index.ts';
-import { FOLDER_ALIGNED_BYTES, FOLDER_ENTRIES_MAX } from '../src/limits.ts';
 import { hashOf, offer, transferOf } from '../testing/files.ts';
 import { fileOf, stopAll, twoInAPool } from '../testing/index.ts';
 

@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto';
 import { type ChannelFrame, fromHex } from '@rockpool/protocol';
 import { type CircuitOffer, encodeBulkPiece } from '@rockpool/protocol/circuit';
 import t from 'tap';
-import { RELAY_IDLE_MS } from '../src/limits.ts';
+import { RELAY_IDLE_MS } from '../src/net/limits.ts';
 import { relayTo } from '../src/net/mesh/scores.ts';
 import { userOf } from '../testing/conversation.ts';
 import { FakeLinks } from '../testing/fake-links.ts';

@@ -228,7 +228,7 @@ t.test(
     const { world, placeA, a, b } = await twoInAPool();
     const liar = new Engine(world.device().platform(await a.inviteFragment(), {}));
     const within = <T>(work: Promise<T>) => world.time.settled(work);
-    await within(liar.start());
+    await within(liar.start([]));
     const link = await within(liar.session.connection('hello'));
     const arrival = liar.arrival.secret;
     if (link === undefined || arrival.kind !== 'invite') throw new Error('no link');

@@ -5,7 +5,7 @@ import { RowWriter } from '../src/base/store/row-writer.ts';
 import { HashPages } from '../src/blocks/files/hash-pages.ts';
 import { HashTree } from '../src/blocks/files/hash-tree.ts';
 import { SharedFile } from '../src/blocks/files/shared-file.ts';
-import { HASH_PAGES_CACHED } from '../src/limits.ts';
+import { HASH_PAGES_CACHED } from '../src/blocks/limits.ts';
 import { MemoryBlobs, MemoryStore } from '../testing/index.ts';
 
 const TWO_BLOCKS = 300_000;

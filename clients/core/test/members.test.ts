@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import t from 'tap';
 import type { Chains } from '../src/identity/chains/chains.ts';
 import type { UserChain } from '../src/identity/chains/held-chain.ts';
-import { DIRECT_NEIGHBOURS_MIN, UNWANTED_CONNECTION_MS } from '../src/limits.ts';
+import { DIRECT_NEIGHBOURS_MIN, UNWANTED_CONNECTION_MS } from '../src/net/limits.ts';
 import { Ring } from '../src/net/mesh/neighbours.ts';
 import { OnlineDevices } from '../src/net/mesh/online-devices.ts';
 import { MemberViews } from '../src/pool/members/member-views.ts';
@@ -99,7 +99,7 @@ t.test('a view rebuilds only the changed member', (t) => {
     members,
     people,
     deviceNames: { of: () => undefined },
-    pictures: { url: () => undefined, aliasUrl: () => undefined },
+    additions: () => ({}),
     mesh: { path },
     selfUser: idOf(1),
     selfDevice: '',

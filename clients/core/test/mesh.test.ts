@@ -8,7 +8,7 @@ import {
   CONTROL_BUFFER_MAX_BYTES,
   FULL_MESH_DEVICES_MAX,
   SIGNAL_SENDERS_MAX,
-} from '../src/limits.ts';
+} from '../src/net/limits.ts';
 import { DeviceConnection } from '../src/net/mesh/device-connection.ts';
 import { Mesh } from '../src/net/mesh/mesh.ts';
 import { Negotiation } from '../src/net/mesh/negotiation.ts';

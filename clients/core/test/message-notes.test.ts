@@ -1,7 +1,7 @@
 // Replies, edits, reactions, pins and important messages, between real engines.
 
 import t from 'tap';
-import { REACTIONS_PER_PERSON_MAX, REACTIONS_SHOWN_MAX } from '../src/limits.ts';
+import { REACTIONS_PER_PERSON_MAX, REACTIONS_SHOWN_MAX } from '../src/features/reactions/limits.ts';
 import { act, messageAt, restart, say, threeInAPool, userOf } from '../testing/conversation.ts';
 import { fileOf, stopAll, type TestClient, TestWorld, twoInAPool } from '../testing/index.ts';
 

@@ -1,7 +1,7 @@
 // A client with network problems reports them, retries, and notices a change of network.
 import t from 'tap';
 import type { DeviceView } from '../src/index.ts';
-import { CONNECT_TIMEOUT_MS, DISCONNECTED_WAIT_MS, HEARTBEAT_MS } from '../src/limits.ts';
+import { CONNECT_TIMEOUT_MS, DISCONNECTED_WAIT_MS, HEARTBEAT_MS } from '../src/net/limits.ts';
 import { type TestClient, TestWorld, twoInAPool } from '../testing/index.ts';
 
 function otherDevice(client: TestClient): DeviceView | undefined {

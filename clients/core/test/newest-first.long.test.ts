@@ -11,8 +11,12 @@ import {
 } from '@rockpool/protocol';
 import { createTestPerson } from '@rockpool/protocol/testing';
 import t from 'tap';
-import { EARLY_RECORDS_PER_LOG_MAX, PAGE_TIMEOUT_MS, PAGES_ASKED_MAX } from '../src/limits.ts';
 import type { Peer } from '../src/net/mesh/peer.ts';
+import {
+  EARLY_RECORDS_PER_LOG_MAX,
+  PAGE_TIMEOUT_MS,
+  PAGES_ASKED_MAX,
+} from '../src/records/limits.ts';
 import { logKeyOf } from '../src/records/logs/device-log.ts';
 import type { EarlyRecords } from '../src/records/logs/early-records.ts';
 import { EarlyPages } from '../src/records/sync/early-pages.ts';

@@ -15,7 +15,7 @@ import type { Platform } from '../src/base/ports.ts';
 import { RowWriter } from '../src/base/store/row-writer.ts';
 import { fileId } from '../src/blocks/files/shared-file.ts';
 import { Swarm } from '../src/blocks/files/swarm.ts';
-import { FREE_BYTES_RESERVED } from '../src/limits.ts';
+import { FREE_BYTES_RESERVED } from '../src/blocks/limits.ts';
 import type { Peer } from '../src/net/mesh/peer.ts';
 import { fileOf, MemoryBlobs, MemoryStore, twoInAPool } from '../testing/index.ts';
 

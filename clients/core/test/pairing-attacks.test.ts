@@ -6,8 +6,8 @@ import {
   type PairingBody,
 } from '@rockpool/protocol';
 import t from 'tap';
+import { PAIRING_BODIES_MAX } from '../src/identity/limits.ts';
 import { PairingAttempt } from '../src/identity/pairing/pairing-attempt.ts';
-import { PAIRING_BODIES_MAX } from '../src/limits.ts';
 import type { NodeConnection } from '../src/net/session/node-connection.ts';
 import type { ClusterSocket } from '../testing/fake-cluster.ts';
 import { type TestClient, VirtualTime } from '../testing/index.ts';

@@ -10,7 +10,7 @@ import {
 } from '@rockpool/protocol';
 import { createTestDevice } from '@rockpool/protocol/testing';
 import t from 'tap';
-import { NETWORK_CHANGE_SILENCE_MS } from '../src/limits.ts';
+import { NETWORK_CHANGE_SILENCE_MS } from '../src/net/limits.ts';
 import type { ClusterSocket } from '../testing/fake-cluster.ts';
 import { TestWorld } from '../testing/index.ts';
 import {

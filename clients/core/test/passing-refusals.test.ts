@@ -2,7 +2,7 @@
 
 import { type ErrorCode, toHex } from '@rockpool/protocol';
 import t from 'tap';
-import { LAGGING_NODE_TRIES_MAX, RETRY_MAX_MS } from '../src/limits.ts';
+import { LAGGING_NODE_TRIES_MAX, RETRY_MAX_MS } from '../src/engine/limits.ts';
 import type { FakeCluster } from '../testing/fake-cluster.ts';
 import { type TestClient, type TestWorld, twoInAPool } from '../testing/test-client.ts';
 

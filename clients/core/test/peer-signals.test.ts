@@ -3,7 +3,7 @@
 import { randomBytes } from 'node:crypto';
 import { fromHex } from '@rockpool/protocol';
 import t from 'tap';
-import { PASSED_PER_MINUTE_MAX } from '../src/limits.ts';
+import { PASSED_PER_MINUTE_MAX } from '../src/net/limits.ts';
 import { sealSignal, signalInfo } from '../src/net/mesh/signal-proof.ts';
 import { join, say, threeInAPool } from '../testing/conversation.ts';
 import { stopAll, type TestClient, type TestWorld } from '../testing/index.ts';

@@ -1,7 +1,7 @@
 // Who may write, what newcomers get, how long messages are kept, and names and pictures for one pool.
 
 import t from 'tap';
-import { EXPIRY_CHECK_MS } from '../src/limits.ts';
+import { EXPIRY_CHECK_MS } from '../src/pool/limits.ts';
 import {
   act,
   join,
@@ -295,7 +295,7 @@ t.test('[CON-4] the invite tells the rule to those who have not heard of it', as
   t.same([newcomer.texts, newcomer.files, member.pool.rules], [['welcome'], [], undefined]);
   t.notMatch(await storedText(place.store), 'earlier');
   const records = await member.room.logs.reader.read(member.room.logs.ownKeys[0] ?? '', 0, 10);
-  const sent = await member.room.parts.keeping.sentTo(newcomer.view.me?.deviceId ?? '', records);
+  const sent = await member.room.keeping.sentTo(newcomer.view.me?.deviceId ?? '', records);
   t.notMatch(
     sent.map(({ wire }) => Buffer.from(wire.body ?? [])).join(),
     'earlier',

@@ -6,9 +6,13 @@ import { decodePushPayload } from '@rockpool/protocol/push';
 import { createTestSubscription } from '@rockpool/protocol/testing';
 import t from 'tap';
 import { encryptPush } from '../src/features/notifications/encrypt-push.ts';
+import { PUSH_PAUSE_MS, PUSH_WAIT_MAX_MS } from '../src/features/notifications/limits.ts';
+import type { PushRecord } from '../src/features/notifications/push-records.ts';
+import { pushRecordIn } from '../src/features/notifications/push-records.ts';
 import type { SendOptions } from '../src/index.ts';
-import { PUSH_PAUSE_MS, PUSH_WAIT_MAX_MS } from '../src/limits.ts';
+import { compareKeys } from '../src/records/timeline.ts';
 import { join, say, userOf } from '../testing/conversation.ts';
+import type { TestClient } from '../testing/index.ts';
 import { fileOf, furtherDevice, reopen, stopAll, twoInAPool } from '../testing/index.ts';
 
 const ZONE = 'Europe/Berlin';
@@ -159,9 +163,19 @@ t.test('[PUSH-3] a level chosen on another device counts for a closed one', asyn
   await stopAll(a, laptop);
 });
 
+/** The newest `push` record of a device that a client has stored. */
+async function newestPush({ room, world }: TestClient, device: string): Promise<PushRecord> {
+  const records = await world.time.settled(room.logs.reader.readState());
+  const all = records.flatMap((record) => {
+    const [author, push] = pushRecordIn(record) ?? [];
+    return author === device && push ? [push] : [];
+  });
+  return all.sort((x, y) => compareKeys(x.key, y.key)).at(-1)!;
+}
+
 t.test('[PUSH-2] only the nodes learn endpoint, zone, quiet hours and who is muted', async (t) => {
   const { a, b, ben, notify, subscription, benLeaves, says } = await subscribed();
-  const before = a.room.push.of(ben.deviceId)!;
+  const before = await newestPush(a, ben.deviceId);
   const quiet = { from: 22 * 60, to: 7 * 60 };
   const ada = a.view.me!.userId;
   await b.succeeds(b.rockpool.setQuietHours(quiet));
@@ -172,7 +186,7 @@ t.test('[PUSH-2] only the nodes learn endpoint, zone, quiet hours and who is mut
   const { endpoint } = subscription;
   t.match(notify.pushes, [{ endpoint, zone: ZONE, rules: { quiet } }]);
   t.same(notify.pushes[0]?.rules.ignored.map(toHex), [ada.slice(0, 16)]);
-  const after = a.room.push.of(ben.deviceId)!;
+  const after = await newestPush(a, ben.deviceId);
   t.ok(after.version > before.version);
   t.equal(after.rules.length, before.rules.length, 'the length tells nothing');
   t.notOk(Buffer.from(after.target!.address).includes('push.example'));
@@ -181,8 +195,8 @@ t.test('[PUSH-2] only the nodes learn endpoint, zone, quiet hours and who is mut
 
 t.test('[PUSH-2] a record is written only for a change, and outlasts restarts', async (t) => {
   const { a, b, placeA, placeB, ben, subscription, notify, texts, settle } = await subscribed();
-  const newest = () => a.room.push.of(ben.deviceId)!;
-  const first = newest();
+  const newest = () => newestPush(a, ben.deviceId);
+  const first = await newest();
   await b.stop();
   const visit = async (subscribes: boolean) => {
     const client = await reopen(placeB);
@@ -196,9 +210,9 @@ t.test('[PUSH-2] a record is written only for a change, and outlasts restarts', 
     await client.stop();
   };
   await visit(true);
-  t.equal(newest(), first);
+  t.same(await newest(), first);
   await visit(false);
-  t.equal(newest().target, undefined);
+  t.equal((await newest()).target, undefined);
   notify.keyName = 'after a restore';
   await visit(true);
   await a.stop();

@@ -123,13 +123,13 @@ t.test(
     t.same(fresh.pool.invites, [], 'when the action is done');
     const finder = world.device().open(fragment);
     await finder.until('the page says so', () => finder.view.arrival.kind === 'broken');
-    t.equal(fresh.room.parts.chainEnds.names(lostId), false, 'no end without logs');
+    t.equal(fresh.room.chainEnds.names(lostId), false, 'no end without logs');
     await fresh.inviteFragment();
     await world.time.pass(10_000);
     t.equal(fresh.pool.invites.length, 1, 'a later invite stays');
 
     const member = await reopen(placeB);
-    await fresh.until('the logs end', () => fresh.room.parts.chainEnds.names(lostId));
+    await fresh.until('the logs end', () => fresh.room.chainEnds.names(lostId));
     t.same([fresh.texts, member.texts], [['before'], ['before']]);
     await stopAll(fresh, member, finder);
   },
@@ -142,7 +142,7 @@ t.test('another owner ends the invites that an earlier removal has left open', a
   const lostId = idOf(a);
   await stopAll(a, b);
   const { client: fresh } = await furtherDevice(placeA);
-  fresh.engine.own?.followUp.stop();
+  fresh.engine.signedIn?.followUp.stop();
   await shutOutNewestId(fresh, lostId);
   await world.time.pass(10_000);
   t.equal(fresh.pool.invites.length, 1);
@@ -162,7 +162,7 @@ t.test('[CLI-20] a member without a server passes nothing to one who was removed
   await a.succeeds(a.rockpool.offerFile(a.pool.id, fileOf('new.txt', new Uint8Array(9))));
   await world.time.pass(60_000);
   t.same([b.texts, c.texts, c.files], [['after the removal'], [], []]);
-  t.equal(b.room.members.size, 3, 'the link is not in the stored chain');
+  t.equal(b.room.members.all().size, 3, 'the link is not in the stored chain');
   await b.sendText('for those who are left');
   t.same(
     [b.pool.members.length, b.pool.delivery?.map(({ id }) => id)],
@@ -173,7 +173,7 @@ t.test('[CLI-20] a member without a server passes nothing to one who was removed
   const whispered = b.rockpool.sendText(b.pool.id, 'psst', { whisperTo: userOf(c) });
   t.equal(await b.failureOf(whispered), 'WHISPER_NO_RECIPIENT');
   world.cluster.letThrough(b.tab);
-  await b.until('a node shows it', () => b.room.members.size === 2);
+  await b.until('a node shows it', () => b.room.members.all().size === 2);
   t.equal(b.pool.members.length, 2);
   await stopAll(a, b, c);
 });

@@ -12,7 +12,7 @@ import {
   recordSignInput,
 } from '@rockpool/protocol';
 import t from 'tap';
-import { REPORT_DELAY_MS } from '../src/limits.ts';
+import { REPORT_DELAY_MS } from '../src/features/moderation/limits.ts';
 import { restart, say, threeInAPool, userOf } from '../testing/conversation.ts';
 import { reopen, stopAll, type TestClient } from '../testing/index.ts';
 import { connectionTo, deviceOf } from '../testing/relayed-pair.ts';

@@ -8,7 +8,7 @@ import {
   wireRecordShape,
 } from '@rockpool/protocol';
 import t from 'tap';
-import { BODY_BYTES_PER_DAY_MAX } from '../src/limits.ts';
+import { BODY_BYTES_PER_DAY_MAX } from '../src/records/limits.ts';
 import { BodyBudget } from '../src/records/logs/body-budget.ts';
 import { type MemoryStore, type TestClient, TestWorld, twoInAPool } from '../testing/index.ts';
 

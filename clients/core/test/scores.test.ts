@@ -1,6 +1,11 @@
 import { randomBytes } from 'node:crypto';
 import t from 'tap';
-import { REST_FIRST_MS, RESTS_KEPT_MS, STRIKE_PAUSE_MS, STRIKES_KEPT_MS } from '../src/limits.ts';
+import {
+  REST_FIRST_MS,
+  RESTS_KEPT_MS,
+  STRIKE_PAUSE_MS,
+  STRIKES_KEPT_MS,
+} from '../src/net/limits.ts';
 import { Scores } from '../src/net/mesh/scores.ts';
 import { type Reach, Spares } from '../src/net/mesh/spares.ts';
 import { say, threeInAPool } from '../testing/conversation.ts';

@@ -4,7 +4,7 @@ import { encodeCbor } from '@rockpool/protocol';
 import t from 'tap';
 import { ENTRIES_PER_JUMP } from '../src/features/search/limits.ts';
 import type { Entry, SearchQuery } from '../src/index.ts';
-import { RECORDS_PER_SUMMARY } from '../src/limits.ts';
+import { RECORDS_PER_SUMMARY } from '../src/records/limits.ts';
 import { act, restart, say, storedText, userOf } from '../testing/conversation.ts';
 import { countReads } from '../testing/count-reads.ts';
 import {

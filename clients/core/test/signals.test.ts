@@ -1,6 +1,6 @@
 // A client sends signals without waiting for answers, and still notices refusals and a silent node.
 import t from 'tap';
-import { REQUESTS_PENDING_MAX, SIGNAL_REFUSAL_MS, SIGNAL_SILENCE_MS } from '../src/limits.ts';
+import { REQUESTS_PENDING_MAX, SIGNAL_REFUSAL_MS, SIGNAL_SILENCE_MS } from '../src/net/limits.ts';
 import { openNodeConnection } from '../src/net/session/open-node-connection.ts';
 import { fakeSockets } from '../testing/fake-sockets.ts';
 import { TestWorld } from '../testing/index.ts';

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { BLOCK_BYTES } from '@rockpool/protocol';
 import t from 'tap';
-import { FREE_BYTES_RESERVED } from '../src/limits.ts';
+import { FREE_BYTES_RESERVED } from '../src/blocks/limits.ts';
 import { contentHash, hashOf, requestsTo, untilComplete } from '../testing/files.ts';
 import { fileOf, stopAll, type TestClient, twoInAPool } from '../testing/index.ts';
 

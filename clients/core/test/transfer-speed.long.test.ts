@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { BLOCK_BYTES } from '@rockpool/protocol';
 import t from 'tap';
-import { SOURCE_SILENCE_MS } from '../src/limits.ts';
+import { SOURCE_SILENCE_MS } from '../src/blocks/limits.ts';
 import { FakeLinks } from '../testing/fake-links.ts';
 import { contentHash, hashOf, offer, transferOf, untilComplete } from '../testing/files.ts';
 import { fileOf, stopAll, type TestClient, TestWorld } from '../testing/index.ts';

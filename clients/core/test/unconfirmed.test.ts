@@ -2,8 +2,8 @@
 
 import { LOG_ENDS_MAX, peekPoolStatement, toHex } from '@rockpool/protocol';
 import t from 'tap';
-import { changePool } from '../src/features/pools/take-back.ts';
-import { HIDDEN_RECORDS_KEPT_MS } from '../src/limits.ts';
+import { changePool } from '../src/identity/submit-link.ts';
+import { HIDDEN_RECORDS_KEPT_MS } from '../src/records/limits.ts';
 import {
   act,
   join,
@@ -94,7 +94,7 @@ t.test('[REC-16] an owner is asked once, and then everybody has it', async (t) =
   t.same([shown(owner), shown(witness), owner.pool.unconfirmed], [ALL, ALL, undefined]);
   t.equal(owner.files[0]?.transfer.state, 'complete');
   t.equal(owner.pool.entries.filter(({ kind }) => kind === 'membership').length, 1);
-  const { chainEnds } = owner.room.parts;
+  const { chainEnds } = owner.room;
   t.same(
     [...owner.room.logs.logs()].filter(
       ({ key, length }) => length > (chainEnds.endOf(key)?.count ?? length),
@@ -285,7 +285,7 @@ t.test('a second removal repeats the ends of the first', async (t) => {
   await say(c, 'first membership');
   const { place, client: second } = await furtherDevice(placeA);
   await act(a, (it, pool) => it.endMembership(pool, userOf(c)));
-  const [fragment, first] = [await a.inviteFragment(), a.room.parts.chainEnds.newest(userOf(c))];
+  const [fragment, first] = [await a.inviteFragment(), a.room.chainEnds.newest(userOf(c))];
   await stopAll(a, b, c, second);
   const back = placeC.open(fragment);
   await back.until('it has started', () => back.view.stage === 'signedIn');

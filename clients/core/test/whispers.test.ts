@@ -1,8 +1,9 @@
 // What author, recipient and everybody else learn of a whisper.
 
 import t from 'tap';
+import { WhisperKeys } from '../src/features/whispers/whisper-keys.ts';
 import { isMentioned } from '../src/index.ts';
-import { FULL_MESH_DEVICES_MAX } from '../src/limits.ts';
+import { FULL_MESH_DEVICES_MAX } from '../src/net/limits.ts';
 import {
   act,
   join,
@@ -82,7 +83,7 @@ t.test('[CON-6] a copy of a whisper under another name is no whisper', async (t)
   const { world, a, b, c } = await threeInAPool();
   await say(a, 'a secret', { whisperTo: userOf(b) });
   const sealed = await world.time.settled(
-    a.room.parts.whispers.seal(b.room.parts.self.user, { text: 'repeated' }),
+    new WhisperKeys(a.room).seal(b.room.self.user, { text: 'repeated' }),
   );
   await world.time.settled(c.room.writeSecond('whisper', sealed!));
   await world.time.pass(5_000);

@@ -1,10 +1,10 @@
 // Fakes of all ports for client tests. Needs Node. The suites that real ports must pass too are in `suites/`,
 // because browser pages run them.
 
-export { rockpoolOf } from '../src/create-rockpool.ts';
 // For what has no action yet.
 export { Engine } from '../src/engine/engine.ts';
-export { AUTH_TIMEOUT_MS, HELLO_TIMEOUT_MS } from '../src/limits.ts';
+export { AUTH_TIMEOUT_MS, HELLO_TIMEOUT_MS } from '../src/net/limits.ts';
+export { rockpoolOf } from '../src/rockpool.ts';
 export { FAKE_ORIGIN, FAKE_RP_ID, FakeCluster } from './fake-cluster.ts';
 export { FakeAuthenticator } from './fake-passkeys.ts';
 export { FakePeerNetwork } from './fake-peers.ts';

@@ -2,7 +2,6 @@
 
 import { webcrypto } from 'node:crypto';
 import { toBase64url } from '@rockpool/protocol';
-import { rockpoolOf } from '../src/create-rockpool.ts';
 import { Engine } from '../src/engine/engine.ts';
 import {
   type ActionResult,
@@ -16,6 +15,7 @@ import {
   type Rockpool,
 } from '../src/index.ts';
 import type { PoolRoom } from '../src/pool/pool-room.ts';
+import { rockpoolOf } from '../src/rockpool.ts';
 import { FAKE_ORIGIN, FakeCluster } from './fake-cluster.ts';
 import { FakeDirectNetwork } from './fake-direct.ts';
 import { FakeNetwork } from './fake-network.ts';

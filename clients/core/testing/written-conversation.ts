@@ -16,7 +16,7 @@ import {
 } from '@rockpool/protocol';
 import { MemoryStore } from '../src/base/memory/memory-store.ts';
 import { logKeys } from '../src/base/store/row-keys.ts';
-import { RECORDS_PER_SUMMARY } from '../src/limits.ts';
+import { RECORDS_PER_SUMMARY } from '../src/records/limits.ts';
 import { type HeldRecord, logKeyOf } from '../src/records/logs/device-log.ts';
 import { LogSummaries } from '../src/records/logs/log-summaries.ts';
 import { RecordIndex } from '../src/records/logs/record-index.ts';
@@ -79,7 +79,7 @@ class WrittenLog {
     this.#next = log === 'first' ? start : { ...start, flags: 0 };
     this.#keys = logKeys(model.pool, log);
     this.#index = new RecordIndex(new MemoryStore(), this.#keys, log);
-    this.#summaries = new LogSummaries(new MemoryStore(), this.#keys);
+    this.#summaries = new LogSummaries(new MemoryStore(), this.#keys, log);
     this.#logKey = logKeyOf(model.device, incarnation);
   }
 

@@ -7,12 +7,12 @@ import { createTestPerson, type TestKey, type TestPerson } from '@rockpool/proto
 import type { Platform } from '../src/base/ports.ts';
 import { logKeys, rowKeys } from '../src/base/store/row-keys.ts';
 import { type Row, RowWriter } from '../src/base/store/row-writer.ts';
-import { rockpoolOf } from '../src/create-rockpool.ts';
 import { Engine } from '../src/engine/engine.ts';
 import { saveAccount } from '../src/identity/account.ts';
 import { Chains } from '../src/identity/chains/chains.ts';
 import { RecordIndex } from '../src/records/logs/record-index.ts';
 import { StoredRecords } from '../src/records/logs/stored-records.ts';
+import { rockpoolOf } from '../src/rockpool.ts';
 import { MemoryStore } from './memory-store.ts';
 import { TestClient, type TestDevice, type TestWorld } from './test-client.ts';
 import { writtenPool } from './written-pool.ts';

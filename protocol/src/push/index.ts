@@ -8,7 +8,7 @@ export {
   PUSH_TEXT_BYTES_MAX,
   PUSHES_PER_REQUEST_MAX,
 } from '../limits.ts';
-export { notifyLevelShape } from '../records/second-bodies.ts';
+export { notifyLevelShape } from '../records/kinds/notifications.ts';
 export {
   type ForwardRequest,
   forwardRequestShape,

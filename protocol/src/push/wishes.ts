@@ -2,7 +2,7 @@
 
 import { map, type ShapeType, uint } from '../encoding/shape.ts';
 import { NOTIFY_ALL_MEMBERS_MAX } from '../limits.ts';
-import type { notifyLevelShape } from '../records/second-bodies.ts';
+import type { notifyLevelShape } from '../records/kinds/notifications.ts';
 
 export type NotifyLevel = ShapeType<typeof notifyLevelShape>;
 

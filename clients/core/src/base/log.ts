@@ -41,8 +41,18 @@ export class Log {
 
   /** For work that nobody awaits. `failure` is logged as a warning if it rejects. */
   spawn(work: Promise<unknown> | undefined, failure: string): void {
-    work?.catch((cause: unknown) => this.warn(failure, cause));
+    work?.catch(this.warning(failure));
   }
+
+  /** For `catch`: logs the failure as a warning, and lets the work go on without a result. */
+  warning(failure: string): (cause: unknown) => undefined {
+    return (cause) => void this.warn(failure, cause);
+  }
+}
+
+/** The log of a part that has the platform. */
+export function logOf(platform: { readonly log?: LogPort | undefined }, source: string): Log {
+  return new Log(platform.log, source);
 }
 
 const CAUSE_LENGTH_MAX = 300;

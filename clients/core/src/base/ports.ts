@@ -2,8 +2,6 @@
 // interfaces; tests use the fakes in ../testing. No DOM and no Node types appear here.
 
 import type { Bytes } from '@rockpool/protocol';
-import type { Capabilities } from '../view/client.ts';
-import type { IcePaths, TurnServer } from './ice-paths.ts';
 import type { LogPort } from './log.ts';
 import type {
   NetworkMeasurement,
@@ -11,7 +9,31 @@ import type {
   RelayMeasurement,
 } from './network/measurement.ts';
 
-export type { IcePaths, TurnServer };
+/** A TURN server with all its URLs. */
+export interface TurnServer {
+  readonly urls: readonly string[];
+  readonly username: string;
+  readonly credential: string;
+}
+
+/** The STUN and TURN servers that a connection may use. */
+export interface IcePaths {
+  readonly stun: readonly string[];
+  readonly turn: TurnServer | undefined;
+  /** Relay candidates only, so that the other device does not learn this device's address. */
+  readonly relayOnly: boolean;
+}
+
+/** What this device supports, checked before the person is asked for anything. */
+export interface Capabilities {
+  /** Whether Rockpool runs here. If not, `blockedBy` has the reason. */
+  readonly usable: boolean;
+  readonly blockedBy?: { readonly reason: string; readonly remedy: string };
+  /** Where the passkey may be: on this device, on a phone, or on a security key. */
+  readonly thisDevice: boolean;
+  readonly phone: boolean;
+  readonly securityKey: boolean;
+}
 
 export interface Clock {
   nowMs(): number;

@@ -2,7 +2,8 @@
 // client's own.
 
 import { ERRORS, type ErrorCode, type Refusal } from '@rockpool/protocol';
-import { CLIENT_ERRORS, type ClientErrorCode } from './errors.ts';
+import type { ClientErrorCode, ErrorTable } from './errors.ts';
+import { ENGINE_ERRORS } from './errors.ts';
 
 /** Why an action failed: a code, and texts for the person. */
 export interface ActionError {
@@ -23,16 +24,25 @@ export function succeeded(value?: unknown): ActionResult<unknown> {
   return { ok: true, value };
 }
 
-export function failed(code: ActionError['code']): {
-  readonly ok: false;
-  readonly error: ActionError;
-} {
-  const words =
-    code in CLIENT_ERRORS ? CLIENT_ERRORS[code as ClientErrorCode] : ERRORS[code as ErrorCode];
-  return { ok: false, error: { code, message: words.message, remedy: words.remedy } };
+export type Failure = Extract<ActionResult, { readonly ok: false }>;
+
+/** Returns a function that makes the failure for a code of this table, of the engine or of the protocol. */
+export function failuresOf<Code extends ClientErrorCode>(table: Record<Code, ErrorTable[string]>) {
+  return (code: Code | EngineErrorCode): Failure => {
+    const words = [table, ENGINE_ERRORS, ERRORS].map((all: ErrorTable) => all[code]).find(Boolean);
+    return {
+      ok: false,
+      error: { code, message: words?.message ?? '', remedy: words?.remedy ?? '' },
+    };
+  };
 }
 
+/** The codes that belong to no feature. */
+export type EngineErrorCode = ErrorCode | keyof typeof ENGINE_ERRORS;
+
+export const failed = failuresOf(ENGINE_ERRORS);
+
 /** For a refusal by a node, or for a request that no node answered. */
-export function failedBy(refusal: Refusal | 'offline'): ReturnType<typeof failed> {
+export function failedBy(refusal: Refusal | 'offline'): Failure {
   return failed(refusal === 'offline' ? 'OFFLINE' : refusal.code);
 }

@@ -1,21 +1,18 @@
 // Lists the devices and passkeys of this account from its verified chain.
 
 import { isDeviceActive, toHex } from '@rockpool/protocol';
-import type { Core } from '../core.ts';
 import { accountHistory } from '../identity/chains/account-history.ts';
 import { deviceEndings, withFormerIds } from '../identity/chains/ended-devices.ts';
 import { newestState } from '../identity/chains/held-chain.ts';
 import type { Me, OwnDeviceView, PasskeyView } from '../view/account.ts';
+import type { EngineContext } from './context.ts';
 
 /** This device first, then the newest. Without devices that have expired or have new keys. */
-export function accountDevices(
-  core: Core,
-  lastSeenOf: (device: string) => number | undefined,
-): readonly OwnDeviceView[] {
-  const account = core.account();
-  const chain = account && core.chains.user(account.user);
+export function accountDevices(engine: EngineContext): readonly OwnDeviceView[] {
+  const account = engine.account();
+  const chain = account && engine.chains.user(account.user);
   if (account === undefined || chain === undefined) return [];
-  const nowMs = core.session.nowMs();
+  const nowMs = engine.session.nowMs();
   const self = toHex(account.device);
   const devices: OwnDeviceView[] = [];
   const { renewed, arrivedSeq, passkeyOfDevice, byPaperKey } = accountHistory(chain);
@@ -25,9 +22,8 @@ export function accountDevices(
     const isThis = deviceId === self;
     if (!isThis && (renewed.has(deviceId) || !isDeviceActive(entry, nowMs))) continue;
     const passkeyId = passkeyOfDevice.get(deviceId);
-    const name = isThis ? core.names.device : nameInAnyPool(core, deviceId);
-    const online = isThis || isOnlineAnywhere(core, deviceId);
-    const seenMs = online ? undefined : lastSeenOf(deviceId);
+    const name = isThis ? engine.names.device : nameInAnyPool(engine, deviceId);
+    const online = isThis || isOnlineAnywhere(engine, deviceId);
     const formerIds = [...renewed.keys()].filter(
       (id) => arrivedSeq.get(id) === arrivedSeq.get(deviceId),
     );
@@ -42,7 +38,6 @@ export function accountDevices(
       addedMs: chain.links[arrivedSeq.get(deviceId) ?? entry.addedSeq]?.time ?? 0,
       expiryMs: entry.expiry,
       online,
-      ...(seenMs === undefined ? {} : { lastSeenMs: seenMs }),
       ...(passkeyId === undefined ? {} : { passkeyId }),
       ...(entry.capability === 'temporary' ? { isTemporary: true } : {}),
       ...(byPaperKey.has(deviceId) ? { isByPaperKey: true } : {}),
@@ -52,21 +47,21 @@ export function accountDevices(
 }
 
 /** [USR-23] The ids that have ended although nodes still accept them. */
-export function idsLeftOpen(core: Core): readonly string[] {
-  const account = core.account();
-  const chain = account && core.chains.user(account.user);
+export function idsLeftOpen(engine: EngineContext): readonly string[] {
+  const account = engine.account();
+  const chain = account && engine.chains.user(account.user);
   if (chain === undefined) return [];
   const { ended } = deviceEndings(chain);
   const active = newestState(chain).devices.filter((it) =>
-    isDeviceActive(it, core.session.nowMs()),
+    isDeviceActive(it, engine.session.nowMs()),
   );
   return active.map(({ id }) => toHex(id)).filter((id) => ended.has(id));
 }
 
 /** The newest last. */
-export function accountPasskeys(core: Core): readonly PasskeyView[] {
-  const account = core.account();
-  const chain = account && core.chains.user(account.user);
+export function accountPasskeys(engine: EngineContext): readonly PasskeyView[] {
+  const account = engine.account();
+  const chain = account && engine.chains.user(account.user);
   if (chain === undefined) return [];
   const { passkeyAddedMs, byPaperKey } = accountHistory(chain);
   return newestState(chain).credentials.map(({ id, rpId }) => {
@@ -82,8 +77,8 @@ export function accountPasskeys(core: Core): readonly PasskeyView[] {
 }
 
 /** A device writes its name to all its pools. */
-function nameInAnyPool(core: Core, deviceId: string): string | undefined {
-  for (const room of core.rooms.values()) {
+function nameInAnyPool(engine: EngineContext, deviceId: string): string | undefined {
+  for (const room of engine.rooms.values()) {
     const name = room.deviceNames.of(deviceId);
     if (name !== undefined) return name;
   }
@@ -91,10 +86,10 @@ function nameInAnyPool(core: Core, deviceId: string): string | undefined {
 }
 
 export function accountPaperKey(
-  core: Core,
+  engine: EngineContext,
 ): Pick<Me, 'paperKeyMs' | 'paperKeyUsedMs' | 'passkeysMayBeLost'> {
-  const account = core.account();
-  const chain = account && core.chains.user(account.user);
+  const account = engine.account();
+  const chain = account && engine.chains.user(account.user);
   if (account === undefined || chain === undefined) return {};
   const { recoverySeq } = newestState(chain);
   const { paperKeyUse, arrivedSeq, passkeysMayBeLost } = accountHistory(chain);
@@ -107,9 +102,9 @@ export function accountPaperKey(
 }
 
 /** Borrowed computers and released devices are not in the person's own pool. */
-function isOnlineAnywhere(core: Core, deviceId: string): boolean {
-  for (const pool of core.rooms.keys()) {
-    if (core.mesh.path(pool, deviceId).path !== 'offline') return true;
+function isOnlineAnywhere(engine: EngineContext, deviceId: string): boolean {
+  for (const pool of engine.rooms.keys()) {
+    if (engine.mesh.path(pool, deviceId).path !== 'offline') return true;
   }
   return false;
 }

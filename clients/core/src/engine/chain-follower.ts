@@ -9,13 +9,13 @@ import {
   type ServerFrame,
   toHex,
 } from '@rockpool/protocol';
-import type { Core } from '../core.ts';
-import type { Ask } from '../identity/chains/fetch-links.ts';
 import { newestState } from '../identity/chains/held-chain.ts';
 import { restoreChains } from '../identity/chains/restore-chains.ts';
-import { MEMBERS_READ_MAX } from '../limits.ts';
 import { isPassing } from '../net/session/next-try.ts';
+import type { Ask } from '../net/session/node-request.ts';
+import type { EngineContext } from './context.ts';
 import { addedDeviceNotices } from './device-notices.ts';
+import { MEMBERS_READ_MAX } from './limits.ts';
 import type { Retries, Tried } from './retries.ts';
 
 type Changed = Extract<ServerFrame, { type: 'changed' }>;
@@ -26,7 +26,7 @@ const MEMBERS_PAUSE_MS = 60_000;
 const REFRESHES_REMEMBERED_MAX = 1_000;
 
 export class ChainFollower {
-  readonly #core: Core;
+  readonly #engine: EngineContext;
   readonly #retries: Retries;
   /** Number of links in the account's chain that need no notice any more: announced, or older than this run. */
   #linksAnnounced: number | undefined;
@@ -37,14 +37,14 @@ export class ChainFollower {
     { readonly atMs: number; readonly done: Promise<unknown> }
   >();
 
-  constructor(core: Core, retries: Retries) {
-    this.#core = core;
+  constructor(engine: EngineContext, retries: Retries) {
+    this.#engine = engine;
     this.#retries = retries;
   }
 
   /** Reads all chains after a socket was authenticated, because pushes may have been missed. */
   async readAll(): Promise<Tried> {
-    const { session, rooms } = this.#core;
+    const { session, rooms } = this.#engine;
     const answer = await session.request({ type: 'pools' });
     if (answer === 'offline' || !answer.ok) return answer;
     if (answer.value.type !== 'pools') return undefined;
@@ -62,15 +62,15 @@ export class ChainFollower {
 
   /** The restored servers do not know this device. Sends them all links, so that they can learn it again. */
   async restoreUnknownDevice(ask: Ask): Promise<void> {
-    const { chains, platform } = this.#core;
-    const account = this.#core.account();
+    const { chains, platform } = this.#engine;
+    const account = this.#engine.account();
     if (account === undefined) return;
     const { clock } = platform;
     await restoreChains({ chains, ask, clock, isUnknownDevice: true }, account.user);
   }
 
   async #restoreAll(): Promise<Tried> {
-    const { chains, platform, session } = this.#core;
+    const { chains, platform, session } = this.#engine;
     let refused: Tried;
     const ask: Ask = async (request) => {
       const answer = await session.request(request);
@@ -83,17 +83,17 @@ export class ChainFollower {
         await chains.refreshUser(user, ask);
       }
     }
-    await restoreChains({ chains, ask, clock: platform.clock }, this.#core.account()?.user);
+    await restoreChains({ chains, ask, clock: platform.clock }, this.#engine.account()?.user);
     return refused;
   }
 
   /** Reads the new links of a pool that is open. */
   refreshPool(ref: Ref): Promise<void> {
-    return this.#retries.run(`pool/${toHex(ref[1])}`, () => this.#core.chains.refreshPool(ref));
+    return this.#retries.run(`pool/${toHex(ref[1])}`, () => this.#engine.chains.refreshPool(ref));
   }
 
   #refreshUser(ref: Ref): Promise<void> {
-    return this.#retries.run(`user/${toHex(ref[1])}`, () => this.#core.chains.refreshUser(ref));
+    return this.#retries.run(`user/${toHex(ref[1])}`, () => this.#engine.chains.refreshUser(ref));
   }
 
   /** Refreshes a pool's chain and that of the user whose device is unknown, or of all members. */
@@ -109,19 +109,19 @@ export class ChainFollower {
    * there it learns of them from its neighbours, and when it needs a member's devices.
    */
   async readMembersOfSmallPools(): Promise<void> {
-    const { rooms, session } = this.#core;
+    const { rooms, session } = this.#engine;
     const small = [...rooms.values()].filter(
-      ({ isMember, members }) => isMember && members.size <= MEMBERS_READ_MAX,
+      ({ isMember, members }) => isMember && members.all().size <= MEMBERS_READ_MAX,
     );
-    const members = new Map(small.flatMap((room) => [...room.members]));
-    members.delete(toHex(this.#core.account()?.user[1] ?? new Uint8Array()));
+    const members = new Map(small.flatMap((room) => [...room.members.all()]));
+    members.delete(toHex(this.#engine.account()?.user[1] ?? new Uint8Array()));
     for (const { entry } of members.values())
       if (session.online) await this.#refreshUser(entry.user);
   }
 
   /** Nodes report only what happens while this device is online. Former members may have added devices before they left. */
   async #readMembers(pool: Ref): Promise<void> {
-    const { chains } = this.#core;
+    const { chains } = this.#engine;
     const chain = chains.pool(pool);
     if (chain === undefined) return;
     const { members, former = [] } = newestState(chain);
@@ -134,7 +134,7 @@ export class ChainFollower {
     refresh: () => Promise<unknown>,
     pauseMs = REFRESH_PAUSE_MS,
   ): Promise<unknown> {
-    const now = this.#core.platform.clock.nowMs();
+    const now = this.#engine.platform.clock.nowMs();
     const before = this.#refreshes.get(id);
     if (before !== undefined && now - before.atMs < pauseMs) return before.done;
     const done = refresh();
@@ -156,9 +156,9 @@ export class ChainFollower {
   }
 
   async #readChanged({ chain, ref, link, evidence }: Changed): Promise<void> {
-    const me = this.#core.account()?.user;
+    const me = this.#engine.account()?.user;
     const isMine = me !== undefined && equalRefs(ref, me);
-    const { chains, rooms } = this.#core;
+    const { chains, rooms } = this.#engine;
     const isFollowed = chain === 'pool' ? rooms.has(toHex(ref[1])) : !isMine;
     if (link !== undefined && isFollowed) {
       if (await chains.addPushedLink(chain, ref, link, evidence)) return;
@@ -174,8 +174,8 @@ export class ChainFollower {
 
   /** Reads the account's chain, and announces devices that the person's other devices have added. */
   async #tryOwnChain(): Promise<Tried> {
-    const { chains } = this.#core;
-    const account = this.#core.account();
+    const { chains } = this.#engine;
+    const account = this.#engine.account();
     if (account === undefined) return undefined;
     this.#linksAnnounced ??= chains.user(account.user)?.links.length;
     const refreshed = await chains.refreshUser(account.user);
@@ -186,7 +186,7 @@ export class ChainFollower {
     const from = this.#linksAnnounced ?? chain.links.length;
     this.#linksAnnounced = chain.links.length;
     for (const news of addedDeviceNotices(chain, from, account.device))
-      this.#core.notify('info', news);
+      this.#engine.notify('info', news);
     return refreshed;
   }
 
@@ -195,16 +195,17 @@ export class ChainFollower {
   }
 
   async #tryPool(ref: Ref): Promise<Tried> {
-    const { chains, rooms } = this.#core;
+    const { chains, rooms } = this.#engine;
     const refreshed = await chains.refreshPool(ref);
-    if (chains.pool(ref) !== undefined && !rooms.has(toHex(ref[1]))) await this.#core.openPool(ref);
+    if (chains.pool(ref) !== undefined && !rooms.has(toHex(ref[1])))
+      await this.#engine.openPool(ref);
     if (typeof refreshed !== 'string') this.#notifyRefusal(refreshed);
     return refreshed;
   }
 
   #notifyRefusal(refusal: Refusal): void {
     if (refusal.code === 'CHAIN_FORK' || refusal.code === 'CHAIN_SIGNATURE') {
-      this.#core.notify(
+      this.#engine.notify(
         'bad',
         'A server sent an invalid history of a pool. This device ignored it.',
       );

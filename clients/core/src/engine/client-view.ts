@@ -1,23 +1,25 @@
 // Builds the ClientView and reuses the parts that did not change.
 
 import { accountId, friendlyName, isFriendlyName, toHex } from '@rockpool/protocol';
+import type { Capabilities } from '../base/ports.ts';
 import { reuseIfEqual } from '../base/reuse-if-equal.ts';
-import type { Core } from '../core.ts';
-import type { OwnDevices } from '../features/own-devices/own-devices.ts';
 import { type ArrivalSecret, arrivalView } from '../identity/arrival.ts';
 import { isTemporaryDevice } from '../identity/temporary-device.ts';
 import type { Me } from '../view/account.ts';
-import type { Capabilities, ClientView, Stage } from '../view/client.ts';
+import type { ClientView, Stage } from '../view/client.ts';
 import {
   accountDevices,
   accountPaperKey,
   accountPasskeys,
   idsLeftOpen,
 } from './account-devices.ts';
+import type { EngineContext } from './context.ts';
+import type { DevicePart } from './feature.ts';
 
 export interface ViewInput {
-  readonly core: Core;
-  readonly own: OwnDevices | undefined;
+  readonly engine: EngineContext;
+  readonly parts: Iterable<DevicePart>;
+  readonly signInWarning: string | undefined;
   readonly stage: Stage;
   readonly capabilities: Capabilities;
   readonly arrival: ArrivalSecret;
@@ -37,9 +39,9 @@ export const INITIAL_VIEW: ClientView = {
 
 /** Returns `before` itself if nothing changed. */
 export function clientView(before: ClientView, input: ViewInput): ClientView {
-  const { core, stage, notices, signInEndedMs } = input;
+  const { engine, stage, notices, signInEndedMs } = input;
   const me = reuseIfEqual(before.me, stage === 'signedIn' ? meView(input) : undefined);
-  const rooms = stage === 'signedIn' ? [...core.rooms.values()] : [];
+  const rooms = stage === 'signedIn' ? [...engine.rooms.values()] : [];
   const pools = rooms
     .filter((room) => room.isMember && !room.isOwn)
     .map((room) => room.publishView());
@@ -50,7 +52,7 @@ export function clientView(before: ClientView, input: ViewInput): ClientView {
     stage,
     capabilities: reuseIfEqual(before.capabilities, input.capabilities),
     arrival: reuseIfEqual(before.arrival, arrivalView(input.arrival)),
-    server: reuseIfEqual(before.server, core.session.view()),
+    server: reuseIfEqual(before.server, engine.session.view()),
     ...(me === undefined ? {} : { me }),
     ...(input.linking === undefined ? {} : { linking: input.linking }),
     pools: samePools ? before.pools : pools,
@@ -73,41 +75,31 @@ export function clientView(before: ClientView, input: ViewInput): ClientView {
   return keys.every((key) => before[key] === view[key]) ? before : view;
 }
 
-function meView({ core, own }: ViewInput): Me | undefined {
-  const account = core.account();
+function meView({ engine, parts, signInWarning }: ViewInput): Me | undefined {
+  const account = engine.account();
   if (account === undefined) return undefined;
   const userId = toHex(account.user[1]);
-  const { name, hue } = core.names.chosen ?? friendlyName(account.user[1]);
-  const { hidesAddress, cannotConnect } = core.paths;
-  const { warning: signInWarning } = core.expiry;
-  const { picture } = core.names;
-  const firstSync = own?.firstSync.check();
-  const copyWarning = own?.copies.warning;
-  const quietHours = own?.quietHours;
-  const removedFrom = own?.removalNotes.all().filter((it) => !core.rooms.get(it.poolId)?.isMember);
-  const devices = accountDevices(core, (device) => own?.lastSeenMs(device));
-  return {
+  const { name, hue } = engine.names.chosen ?? friendlyName(account.user[1]);
+  const { hidesAddress, cannotConnect } = engine.paths;
+  const devices = accountDevices(engine);
+  const me: Me = {
     userId,
     accountId: accountId(account.user),
     name,
     hue,
     ...(isFriendlyName(name) ? { hasInventedName: true } : {}),
     deviceId: toHex(account.device),
-    ...(picture === undefined ? {} : { picture }),
-    ...(firstSync === undefined ? {} : { firstSync }),
-    ...(quietHours && { quietHours }),
-    ...(own?.sharesSeen && { sharesSeen: true }),
-    ...(removedFrom?.length ? { removedFrom } : {}),
     hidesAddress,
     ...(cannotConnect === undefined ? {} : { cannotConnect }),
     ...(signInWarning === undefined ? {} : { signInWarning }),
-    ...(copyWarning && { copyWarning }),
     devices,
-    ...leftOpenView(idsLeftOpen(core), devices),
-    passkeys: accountPasskeys(core),
-    ...accountPaperKey(core),
-    ...(isTemporaryDevice(core) ? { temporaryUntilMs: account.expiry } : {}),
+    ...leftOpenView(idsLeftOpen(engine), devices),
+    passkeys: accountPasskeys(engine),
+    ...accountPaperKey(engine),
+    ...(isTemporaryDevice(engine) ? { temporaryUntilMs: account.expiry } : {}),
   };
+  for (const part of parts) Object.assign(me, part.me?.(me));
+  return me;
 }
 
 function leftOpenView(

@@ -10,8 +10,6 @@ export interface ConnectedPoolsHost extends Pick<PoolRoomHost, 'platform' | 'ses
   readonly rooms: ReadonlyMap<string, PoolRoom>;
   /** Reads the new links of a pool's chain. */
   refreshPool(ref: Ref): void;
-  /** Whether this device is new, and has not fetched the messages of a pool (hex) yet. */
-  awaits(pool: string): boolean;
   /** The node needs the new list. */
   onChanged(): void;
 }
@@ -63,13 +61,13 @@ export class ConnectedPools {
   }
 
   #choose(pools: readonly PoolRoom[]): (room: PoolRoom) => boolean {
-    const { platform, session, awaits } = this.#host;
+    const { platform, session } = this.#host;
     if (platform.deviceKind === 'anchor') return ({ values }) => values.isKept;
     if (platform.deviceKind !== 'phone') return () => true;
     const nowMs = platform.clock.nowMs();
     const facts = pools.map(({ id, peers }) => ({ id, quietMs: nowMs - peers.trafficMs }));
     const inTurn = poolsInTurn(facts, this.#active, session.nowMs());
-    return ({ id, peers }) => inTurn.has(id) || awaits(id) || peers.live.isRunning;
+    return (room) => inTurn.has(room.id) || room.isBusy;
   }
 
   stop(): void {

@@ -3,21 +3,21 @@
 
 import { ERRORS, type ErrorCode } from '@rockpool/protocol';
 import { rowKeys } from '../base/store/row-keys.ts';
-import type { Core } from '../core.ts';
 import type { Account } from '../identity/account.ts';
+import { DEVICE_RENEWAL_MS } from '../identity/limits.ts';
 import { hasOtherKind, renewDevice } from '../identity/renew-device.ts';
+import { replaceExposedKeys } from '../identity/replace-exposed-keys.ts';
 import { retireKeys } from '../identity/retired-keys.ts';
 import { isTemporaryDevice } from '../identity/temporary-device.ts';
-import { DEVICE_EXPIRY_CHECK_MS, DEVICE_RENEWAL_MS, DEVICE_WARNING_MS } from '../limits.ts';
+import type { EngineContext } from './context.ts';
+import { DEVICE_EXPIRY_CHECK_MS, DEVICE_WARNING_MS } from './limits.ts';
 
 const UNREACHED = {
   message: 'It has reached no server for a while.',
   remedy: 'Check its connection.',
 };
 
-const laterActions = () => import('../later-actions.ts');
-
-export interface DeviceExpiryHost extends Core {
+export interface DeviceExpiryHost extends EngineContext {
   /** Goes on with the new keys of this account. */
   replaceDevice(account: Account): Promise<void>;
   /** The keys have expired. */
@@ -64,13 +64,15 @@ export class DeviceExpiry {
     // The row is there if this device was stopped between getting new keys and ending the former ones.
     const isUnfinished = (await platform.store.get(rowKeys.formerKeys)) !== undefined;
     if (isUnfinished || platform.keys.isExposed || hasOtherKind(this.#host))
-      await (await laterActions()).replaceExposedKeys(this.#host);
+      await replaceExposedKeys(this.#host);
     const account = this.#host.account();
     const leftMs =
       account === undefined ? Number.POSITIVE_INFINITY : account.expiry - session.nowMs();
     const isTemporary = isTemporaryDevice(this.#host);
     const pauseMs = isTemporary ? Math.max(1, leftMs) : DEVICE_EXPIRY_CHECK_MS;
-    this.#cancel = platform.clock.after(pauseMs, () => void this.check());
+    this.#cancel = platform.clock.after(pauseMs, () => {
+      this.check().catch((cause) => this.#host.fail('Keys could not be renewed.', cause));
+    });
     if (account === undefined || leftMs > DEVICE_RENEWAL_MS) return;
     // This device's own clock may be wrong, so only the servers' time ends a sign-in.
     if (leftMs <= 0 && session.hello !== undefined) return this.#host.endSignIn(account);

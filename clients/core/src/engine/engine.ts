@@ -1,37 +1,47 @@
-// Creates the parts of the engine and passes events between them: server frames to chains and mesh, peer
-// frames to their pool, and every change to the view.
+// Creates the parts of the engine, and passes events between them and to the features: frames of nodes to chains and mesh,
+// and every change to the view.
 
-import { type Ref, type ServerFrame, toHex } from '@rockpool/protocol';
-import { CLIENT_ERRORS } from '../base/errors.ts';
-import type { Platform } from '../base/ports.ts';
+import type { Bytes } from '@rockpool/protocol';
+import { equalBytes, type Ref, type ServerFrame, toHex } from '@rockpool/protocol';
+import { ENGINE_ERRORS } from '../base/errors.ts';
+import { CodeNotLoaded, loadOnce } from '../base/load-once.ts';
+import type { LogPort } from '../base/log.ts';
+import { Log, logOf, RecentFailures } from '../base/log.ts';
+import type { Capabilities, Platform } from '../base/ports.ts';
+import { failed } from '../base/result.ts';
+import type { ChainName } from '../base/store/row-keys.ts';
 import { RowWriter } from '../base/store/row-writer.ts';
-import { isNewerStore } from '../base/store/store-version.ts';
+import { isStorageFailure, watched } from '../base/store/watched.ts';
+import { loadHpke } from '../base/webcrypto/load-hpke.ts';
 import type { Swarm } from '../blocks/files/swarm.ts';
-import type { OwnDevices } from '../features/own-devices/own-devices.ts';
 import { type Account, saveAccount } from '../identity/account.ts';
 import { Chains } from '../identity/chains/chains.ts';
 import { CurrentArrival } from '../identity/current-arrival.ts';
 import { Pairing } from '../identity/pairing/pairing.ts';
+import { isNewerStore } from '../identity/store-version.ts';
 import { hasExpired, loadUsableAccount } from '../identity/stored-account.ts';
-import { ENTRIES_SHOWN } from '../limits.ts';
+import { isTemporaryDevice } from '../identity/temporary-device.ts';
 import type { Mesh } from '../net/mesh/mesh.ts';
 import { PathChoice } from '../net/paths/path-choice.ts';
 import { RelayQuota } from '../net/paths/relay-quota.ts';
 import { Session } from '../net/session/session.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
-import type { Capabilities, ClientView, Notice, Stage } from '../view/client.ts';
-import { catchUp } from './catch-up.ts';
+import type { ClientView, Notice, Stage } from '../view/client.ts';
+import type { Id } from '../view/entries.ts';
 import { ChainFollower } from './chain-follower.ts';
 import { clientView, INITIAL_VIEW } from './client-view.ts';
 import { createMesh } from './create-mesh.ts';
 import { DeviceExpiry, type DeviceExpiryHost } from './device-expiry.ts';
-import { handlePush } from './handle-push.ts';
+import { PAIRING_ELSEWHERE } from './device-notices.ts';
+import type { Feature } from './feature.ts';
+import { FeatureHost } from './feature-host.ts';
+import { ENTRIES_SHOWN } from './limits.ts';
 import { NoticeList } from './notice-list.ts';
-import { OpenRooms } from './open-rooms.ts';
 import { OwnNames } from './own-names.ts';
-import { poolChanged } from './pool-changed.ts';
 import { Publisher } from './publisher.ts';
+import type { Tried } from './retries.ts';
 import { Retries } from './retries.ts';
+import type { SignedIn, SignedInHost } from './signed-in.ts';
 import { WatchList } from './watch-list.ts';
 
 const STORE_BLOCKED = {
@@ -40,10 +50,17 @@ const STORE_BLOCKED = {
 };
 const STORE_NEWER = {
   reason: 'A newer version of Rockpool has stored the data on this device. Nothing is lost.',
-  remedy: CLIENT_ERRORS.UPDATE_NEEDED.remedy,
+  remedy: ENGINE_ERRORS.UPDATE_NEEDED.remedy,
 };
 
-export class Engine implements DeviceExpiryHost {
+/** A person reads the first page for longer than this, and then needs the code for an account. */
+const ACCOUNT_CODE_DELAY_MS = 1_000;
+/** An open page needs all its code when its servers have gone, or have only the files of a newer release. */
+const OTHER_CODE_DELAY_MS = 10_000;
+
+const loadSignedIn = loadOnce(() => import('./signed-in.ts'));
+
+export class Engine implements DeviceExpiryHost, SignedInHost {
   readonly platform: Platform;
   readonly entriesShown: number;
   readonly writer: RowWriter;
@@ -52,11 +69,8 @@ export class Engine implements DeviceExpiryHost {
   readonly mesh: Mesh;
   readonly paths: PathChoice;
   readonly relayQuota: RelayQuota;
-  readonly #open = new OpenRooms(this, {
-    refreshPool: (ref) => this.#background(this.#follower.refreshPool(ref)),
-    onPoolsChanged: () => this.#watchList.sendSoon(),
-  });
-  readonly rooms: ReadonlyMap<string, PoolRoom> = this.#open.byId;
+  readonly rooms = new Map<string, PoolRoom>();
+  readonly failures: RecentFailures;
   readonly pairing: Pairing;
   readonly arrival: CurrentArrival;
   readonly #retries: Retries;
@@ -64,11 +78,13 @@ export class Engine implements DeviceExpiryHost {
   readonly #follower: ChainFollower;
   readonly #notices: NoticeList;
   readonly #publisher: Publisher;
-  readonly expiry = new DeviceExpiry(this);
-  readonly names = new OwnNames(this);
+  readonly #log: Log;
+  readonly #expiry = new DeviceExpiry(this);
+  readonly names: OwnNames = new OwnNames(this);
   replacing: Promise<unknown> = Promise.resolve();
-  /** For a part that only some platforms start. */
-  listener: { onOnline(): void; onPush(frame: ServerFrame): void } | undefined;
+  features: FeatureHost = new FeatureHost([], this);
+  signedIn: SignedIn | undefined;
+  #swarm: Swarm | undefined;
   #account: Account | undefined;
   #signInEndedMs: number | undefined;
   #stage: Stage = 'starting';
@@ -77,18 +93,24 @@ export class Engine implements DeviceExpiryHost {
   #stopped = false;
   /** Resolves when the newest socket has sent its watch list. */
   #watching = Promise.resolve();
-  #unwatchNetwork: () => void = () => {};
+  /** End the timers and subscriptions of `start`. */
+  readonly #cancels: (() => void)[] = [];
 
-  constructor(platform: Platform, entriesShown = ENTRIES_SHOWN) {
+  constructor(given: Platform, entriesShown = ENTRIES_SHOWN) {
     this.entriesShown = entriesShown;
+    this.failures = new RecentFailures(() => given.clock.nowMs(), given.log);
+    // Work that was under way fails when the engine stops.
+    const platform = withLog(given, (entry) => this.#stopped || this.failures.write(entry));
+    this.#log = logOf(platform, 'engine');
     this.platform = platform;
     this.writer = new RowWriter(platform.store);
     this.arrival = new CurrentArrival(platform, () => this.changed());
     this.#notices = new NoticeList(platform.clock, () => this.changed());
     this.#publisher = new Publisher(platform.clock, (before) =>
       clientView(before, {
-        core: this,
-        own: this.own,
+        engine: this,
+        parts: this.features.parts(),
+        signInWarning: this.#expiry.warning,
         stage: this.#isSigningIn && this.#stage === 'signedIn' ? 'signedOut' : this.#stage,
         capabilities: this.#capabilities,
         arrival: this.arrival.secret,
@@ -102,10 +124,7 @@ export class Engine implements DeviceExpiryHost {
       device: () => this.#sessionDevice(),
       onOnline: () => this.#onOnline(),
       onDeviceUnknown: (ask) => this.#follower.restoreUnknownDevice(ask),
-      onPush: (frame) => {
-        this.listener?.onPush(frame);
-        handlePush(this, frame, (changed) => this.#background(this.#follower.onChanged(changed)));
-      },
+      onPush: (frame) => this.#onServerFrame(frame),
       onServerTime: () => {
         for (const room of this.rooms.values()) this.#background(room.onServerTime());
       },
@@ -118,12 +137,7 @@ export class Engine implements DeviceExpiryHost {
       writer: this.writer,
       ask: (request) => this.session.request(request),
       self: () => this.#account?.user,
-      onChanged: (name, ref) => {
-        if (name === 'pool') poolChanged(this, ref, () => this.#watchList.sendSoon());
-        else for (const room of this.rooms.values()) room.userChanged(ref);
-        this.own?.onChainChanged();
-        this.changed();
-      },
+      onChanged: (name, ref) => this.#onChainChanged(name, ref),
     });
     this.#retries = new Retries({
       ...platform,
@@ -152,49 +166,68 @@ export class Engine implements DeviceExpiryHost {
     this.mesh = createMesh(this, this.#follower, (work) => this.#background(work));
   }
 
-  get own(): OwnDevices | undefined {
-    return this.#open.own;
-  }
-
   get isStarting(): boolean {
     return this.#stage === 'starting' || this.#stage === 'blocked';
   }
 
   get swarm(): Swarm {
-    if (this.#open.swarm === undefined) throw new Error('a device without an account has no files');
-    return this.#open.swarm;
-  }
-
-  onOffered(room: PoolRoom, entryId: string): void {
-    this.own?.files.onOffered(room, entryId);
-    this.own?.onSent(room, entryId);
+    if (this.#swarm === undefined) throw new Error('a device without an account has no files');
+    return this.#swarm;
   }
 
   async followUpRemovals(): Promise<void> {
     // Nodes report new invites only in the pools in which this device is online.
     await this.#follower.readAll();
-    await this.own?.followUp.run();
+    await this.signedIn?.followUp.run();
   }
 
   followUpRemovalsSoon(): void {
-    this.own?.followUp.runSoon();
+    this.signedIn?.followUp.runSoon();
   }
 
-  forgetDeletedSoon(): void {
-    this.own?.files.forgetDeletedSoon();
+  onDeleted(): void {
+    for (const part of this.features.parts()) part.onDeleted?.();
+  }
+
+  filesInUse(): readonly Id[] {
+    return [...this.features.parts()].flatMap((part) => part.filesInUse?.() ?? []);
+  }
+
+  async introduce(room: PoolRoom): Promise<void> {
+    for (const part of this.features.parts()) await part.introduce?.(room);
+  }
+
+  refreshPool(ref: Ref): void {
+    this.#background(this.#follower.refreshPool(ref));
+  }
+
+  onPoolsChanged(): void {
+    this.#watchList.sendSoon();
+  }
+
+  setActivePool(poolId?: Id, alsoShown: readonly Id[] = [], scrolled: readonly Id[] = []): void {
+    for (const room of this.rooms.values()) {
+      const isShown = room.id === poolId || alsoShown.includes(room.id);
+      room.unread.setOnScreen(isShown && !scrolled.includes(room.id));
+      if (isShown && room.isOwn) room.unread.markLogs(room.logs.ownKeys);
+    }
+    this.signedIn?.pools.setActive(poolId);
   }
 
   /** Undefined unless the person is a member, and this device is online in the pool. */
   connectedRoom(pool: Ref): PoolRoom | undefined {
     const room = this.rooms.get(toHex(pool[1]));
-    return room && this.own?.pools.has(room) ? room : undefined;
+    return room && this.signedIn?.pools.has(room) ? room : undefined;
   }
 
-  async start(): Promise<void> {
+  /** Never rejects. The view says if the engine cannot run. */
+  async start(features: readonly Feature[]): Promise<void> {
+    this.features = new FeatureHost(features, this);
     try {
       await this.#start();
-    } catch {
-      this.#block(STORE_BLOCKED);
+    } catch (cause) {
+      this.#log.error('The engine could not start.', cause);
+      this.#block(reasonOf(cause));
     }
   }
 
@@ -213,18 +246,44 @@ export class Engine implements DeviceExpiryHost {
     await this.chains.load();
     if (account !== undefined && !(await hasExpired(this.platform, account))) {
       this.#account = account;
-      await this.#open.openOwn(account);
-      for (const ref of this.chains.poolRefs()) await this.#open.open(ref);
+      await this.#signIn(account);
+      for (const ref of this.chains.poolRefs()) await this.signedIn?.open(ref);
     } else if (account !== undefined) this.#showSignInEnded(account);
     if (this.#stopped) return;
     this.#setStage(this.#account === undefined ? 'signedOut' : 'signedIn');
     this.session.start();
-    this.#unwatchNetwork = this.platform.network.watch(() => {
+    const loadAfter = (delayMs: number, load: () => Promise<unknown>) =>
+      this.platform.clock.after(delayMs, () => this.#log.spawn(load(), 'Code was not preloaded.'));
+    const unwatch = this.platform.network.watch(() => {
       this.relayQuota.check();
       // [HUB-6] A node refuses the signals of a new socket until that watches the pool.
       const ready = this.session.networkChanged().then(() => this.#watching);
       void ready.then(() => this.mesh.networkChanged());
     });
+    this.#cancels.push(
+      unwatch,
+      loadAfter(ACCOUNT_CODE_DELAY_MS, () => this.prepareSignIn()),
+      loadAfter(OTHER_CODE_DELAY_MS, () => this.features.loadCode('onUse')),
+    );
+    for (const part of this.features.parts()) part.onStarted?.();
+  }
+
+  prepareSignIn() {
+    // HPKE is loaded before any pool opens: if it failed to load later, a whisper would count as somebody else's.
+    return Promise.all([loadSignedIn(), loadHpke(), this.features.loadCode('withAccount')]);
+  }
+
+  /** Starts all that needs an account, and opens the person's own pool. A borrowed computer has none. */
+  async #signIn(account: Account): Promise<PoolRoom | undefined> {
+    if (this.signedIn === undefined) {
+      const [{ SignedIn, createSwarm }] = await this.prepareSignIn();
+      this.#swarm ??= createSwarm(this);
+      const signedIn = new SignedIn(this, account);
+      await signedIn.load();
+      this.signedIn = signedIn;
+    }
+    const isListed = this.chains.user(account.user) !== undefined;
+    return isListed && !isTemporaryDevice(this) ? this.signedIn.open(account.user) : undefined;
   }
 
   isMemberOf(pool: Ref): boolean {
@@ -233,8 +292,8 @@ export class Engine implements DeviceExpiryHost {
 
   async stop(): Promise<void> {
     this.#stopped = true;
-    this.#unwatchNetwork();
-    this.expiry.stop();
+    for (const cancel of this.#cancels) cancel();
+    this.#expiry.stop();
     this.#retries.cancelAll();
     void this.pairing.cancel();
     this.#publisher.stop();
@@ -242,8 +301,8 @@ export class Engine implements DeviceExpiryHost {
     this.session.stop();
     this.mesh.stop();
     this.relayQuota.stop();
-    await this.#open.swarm?.stop();
-    await this.#open.close();
+    await this.#swarm?.stop();
+    await Promise.all([this.features.stop(), this.signedIn?.close()]);
     await this.writer.close();
   }
 
@@ -269,9 +328,9 @@ export class Engine implements DeviceExpiryHost {
     await saveAccount(this.writer, account);
     this.#account = account;
     await this.names.load();
-    const room = await this.#open.openOwn(account);
+    const room = await this.#signIn(account);
     if (room !== undefined) {
-      this.own?.firstSync.begin();
+      for (const part of this.features.parts()) part.onNewDevice?.();
       await this.names.share(room);
     }
     await this.session.authenticate();
@@ -280,6 +339,7 @@ export class Engine implements DeviceExpiryHost {
 
   replaceDevice(account: Account): Promise<void> {
     const replaced = this.#reopenAs(account);
+    // The caller gets the failure.
     this.replacing = replaced.catch(() => {});
     return replaced;
   }
@@ -289,10 +349,10 @@ export class Engine implements DeviceExpiryHost {
     await saveAccount(this.writer, account);
     // The old keys sign the ends of their logs. Without them, the logs just stay open.
     for (const room of this.rooms.values())
-      await room.closeLogs().catch(() => this.notify('bad', STORE_BLOCKED.reason));
+      await room.closeLogs().catch((cause) => this.fail('Logs could not be closed.', cause));
     this.#account = account;
     this.mesh.restart();
-    await this.#open.reopenAll();
+    await this.signedIn?.reopenAll();
     // Only now: a connection that was made earlier belongs to a pool that is closed.
     this.mesh.restart();
     this.session.reconnect();
@@ -309,8 +369,9 @@ export class Engine implements DeviceExpiryHost {
     this.#retries.cancelAll();
     this.mesh.restart();
     this.session.reconnect();
-    this.#background(this.#open.close());
-    this.#open.forget();
+    this.#background(Promise.all([this.features.signOut(), this.signedIn?.close()]));
+    this.signedIn = undefined;
+    this.rooms.clear();
     this.#setStage('signedOut');
   }
 
@@ -318,12 +379,12 @@ export class Engine implements DeviceExpiryHost {
     return this.session.authenticateAs(this.#deviceOf(account));
   }
 
-  openPool(ref: Ref): Promise<PoolRoom> {
-    return this.#open.open(ref).then(async (room) => {
-      this.#watchList.sendSoon();
-      await this.names.share(room);
-      return room;
-    });
+  async openPool(ref: Ref): Promise<PoolRoom> {
+    if (this.signedIn === undefined) throw new Error('cannot open a pool without an account');
+    const room = await this.signedIn.open(ref);
+    this.#watchList.sendSoon();
+    await this.names.share(room);
+    return room;
   }
 
   refreshChains(pool: Ref, user?: Ref): Promise<void> {
@@ -344,13 +405,10 @@ export class Engine implements DeviceExpiryHost {
     this.#notices.add(tone, text);
   }
 
-  /**
-   * Hides the account until `run` is done. A person with an invite gets an account first and joins the pool
-   * second; the view shows both together.
-   */
   async whileSigningIn<T>(run: () => Promise<T>): Promise<T> {
     this.#isSigningIn = true;
     try {
+      await this.prepareSignIn();
       return await run();
     } finally {
       this.#isSigningIn = false;
@@ -360,11 +418,54 @@ export class Engine implements DeviceExpiryHost {
 
   #onOnline(): void {
     this.mesh.dropUnfinishedLists();
-    this.own?.onOnline();
-    this.listener?.onOnline();
+    for (const part of this.features.parts()) part.onOnline?.();
+    this.signedIn?.pools.update();
     // Some peers are reachable only through a relay, so ask for relays before looking for peers.
     this.#watching = this.paths.refresh().then(() => this.#watchList.sendAndWait());
-    this.#background(catchUp(this, this.#follower, this.#retries));
+    this.#background(this.#retries.run('all', () => this.#catchUp()));
+  }
+
+  /** After each authentication: reads what this device has missed, and does what became due meanwhile. */
+  async #catchUp(): Promise<Tried> {
+    const refused = await this.#follower.readAll();
+    if (refused === undefined) for (const part of this.features.parts()) part.onPoolsRead?.();
+    await this.#expiry.check();
+    await this.signedIn?.followUp.run();
+    await this.names.shareDevice();
+    await this.#follower.readMembersOfSmallPools();
+    // Without a connection no retry is needed: the next authentication runs all this again.
+    return refused === 'offline' ? undefined : refused;
+  }
+
+  /** A node has sent a frame without a request. */
+  #onServerFrame(frame: ServerFrame): void {
+    for (const part of this.features.parts()) part.onServerFrame?.(frame);
+    const { mesh } = this;
+    const isOpen = 'pool' in frame && this.connectedRoom(frame.pool) !== undefined;
+    const isSelf = (device: Bytes) => this.#account && equalBytes(device, this.#account.device);
+    const online = ([user, device]: readonly [Ref, Bytes]) => ({ user, device });
+    if (frame.type === 'presence' && isOpen) mesh.onOnlineList(frame.pool, frame.devices);
+    else if (frame.type === 'online' && isOpen)
+      mesh.onOnlineList(frame.pool, frame.devices.map(online), frame.more === 1);
+    else if (frame.type === 'onlineChanged' && isOpen)
+      mesh.onOnlineChanged(frame.pool, frame.up.map(online), frame.down);
+    else if (frame.type === 'signal' && isOpen && !isSelf(frame.from)) mesh.onSignal(frame);
+    else if (frame.type === 'changed') this.#background(this.#follower.onChanged(frame));
+    else if (frame.type === 'meets' && isSelf(frame.device) === false)
+      this.notify('info', PAIRING_ELSEWHERE);
+    else if (frame.type === 'met' || frame.type === 'passed' || frame.type === 'parted')
+      this.pairing.onFrame(frame);
+  }
+
+  #onChainChanged(name: ChainName, ref: Ref): void {
+    if (name === 'user') for (const room of this.rooms.values()) room.userChanged(ref);
+    else {
+      const wasMember = this.isMemberOf(ref);
+      this.rooms.get(toHex(ref[1]))?.chainChanged();
+      if (!wasMember && this.isMemberOf(ref)) this.#watchList.sendSoon();
+    }
+    this.signedIn?.onChainChanged();
+    this.changed();
   }
 
   #setStage(stage: Stage): void {
@@ -388,8 +489,32 @@ export class Engine implements DeviceExpiryHost {
     return { realm, user, device, sign };
   }
 
-  /** Runs work that nobody awaits. It can only fail if the store does. */
-  #background(work: Promise<unknown>): void {
-    work.catch(() => this.notify('bad', STORE_BLOCKED.reason));
+  fail(failure: string, cause: unknown): void {
+    this.#log.error(failure, cause);
+    this.notify('bad', reasonOf(cause).reason);
   }
+
+  /** Runs work that nobody awaits. */
+  #background(work: Promise<unknown>): void {
+    work.catch((cause: unknown) => this.fail('Work in the background has failed.', cause));
+  }
+}
+
+/** The platform with this log, which also gets the failures of its storage. */
+function withLog(platform: Platform, write: LogPort['write']): Platform {
+  const log = { write };
+  return {
+    ...platform,
+    log,
+    store: watched(platform.store, new Log(log, 'store')),
+    blobs: watched(platform.blobs, new Log(log, 'blobs')),
+    keys: watched(platform.keys, new Log(log, 'keys')),
+  };
+}
+
+/** What the person is told of an exception. */
+function reasonOf(cause: unknown): typeof STORE_BLOCKED {
+  if (isStorageFailure(cause)) return STORE_BLOCKED;
+  const { error } = failed(cause instanceof CodeNotLoaded ? 'CODE_NOT_LOADED' : 'DEVICE_FAILED');
+  return { reason: error.message, remedy: error.remedy };
 }

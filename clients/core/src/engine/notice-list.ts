@@ -1,8 +1,8 @@
 // Short notices for the person. Each disappears after some seconds.
 
 import type { Clock } from '../base/ports.ts';
-import { NOTICE_LIFE_MS, NOTICES_MAX } from '../limits.ts';
 import type { Notice } from '../view/client.ts';
+import { NOTICE_LIFE_MS, NOTICES_MAX } from './limits.ts';
 
 export class NoticeList {
   notices: readonly Notice[] = [];

@@ -1,4 +1,4 @@
-// The names and the picture that the person chose for themselves and for this device. They are stored here, and written to each pool.
+// The names that the person chose for themselves and for this device. They are stored here, and written to each pool.
 
 import { toHex } from '@rockpool/protocol';
 import type { Platform } from '../base/ports.ts';
@@ -18,6 +18,8 @@ export interface OwnNamesHost {
   readonly writer: RowWriter;
   readonly rooms: ReadonlyMap<string, PoolRoom>;
   account(): Account | undefined;
+  /** Lets the features write what else a pool should know of the person. */
+  introduce(room: PoolRoom): Promise<void>;
 }
 
 export class OwnNames {
@@ -42,20 +44,7 @@ export class OwnNames {
     const tagIn = (rooms: Iterable<PoolRoom>) =>
       [...rooms].map(({ people }) => people.tag(this.#userId ?? '')).find(Boolean);
     // New names are not written to pools that the person has left.
-    return tagIn(this.#openRooms()) ?? this.#person ?? tagIn(this.#host.rooms.values());
-  }
-
-  /** A `data:` URL. */
-  get picture(): string | undefined {
-    return this.#roomWithPicture()?.pictures.url(this.#userId ?? '');
-  }
-
-  async setPicture(image: Uint8Array): Promise<void> {
-    for (const room of this.#openRooms()) await room.writeSecond('picture', { v: 1, image });
-  }
-
-  #roomWithPicture(): PoolRoom | undefined {
-    return this.#openRooms().find(({ pictures }) => pictures.image(this.#userId ?? ''));
+    return tagIn(this.writtenRooms()) ?? this.#person ?? tagIn(this.#host.rooms.values());
   }
 
   get device(): string | undefined {
@@ -65,7 +54,7 @@ export class OwnNames {
   async renamePerson(person: NameTag): Promise<void> {
     this.#person = person;
     await saveProfile(this.#host.writer, person);
-    for (const room of this.#openRooms()) await room.write('profile', { v: 1, ...person });
+    for (const room of this.writtenRooms()) await room.write('profile', { v: 1, ...person });
   }
 
   async renameDevice(name: string): Promise<void> {
@@ -83,16 +72,13 @@ export class OwnNames {
     if (chosen !== undefined && (known?.name !== chosen.name || known.hue !== chosen.hue)) {
       await room.write('profile', { v: 1, name: chosen.name, hue: chosen.hue });
     }
-    const image = this.#roomWithPicture()?.pictures.image(userId);
-    if (image !== undefined && room.pictures.image(userId) === undefined) {
-      await room.writeSecond('picture', { v: 1, image });
-    }
+    await this.#host.introduce(room);
     await this.#shareDevice(room);
   }
 
   /** Also names the person in their own pool, which accounts of the first release get late. */
   async shareDevice(): Promise<void> {
-    for (const room of this.#openRooms()) {
+    for (const room of this.writtenRooms()) {
       const lacksPerson = room.isOwn && room.people.tag(room.id) === undefined;
       await (lacksPerson ? this.share(room) : this.#shareDevice(room));
     }
@@ -114,10 +100,10 @@ export class OwnNames {
   }
 
   /**
-   * Those with the newest names first: released devices do not write to the person's own pool, and an always-on device
+   * The pools to which names are written. Those with the newest names come first: released devices do not write to the person's own pool, and an always-on device
    * learns nothing in pools that it does not keep.
    */
-  #openRooms(): readonly PoolRoom[] {
+  writtenRooms(): readonly PoolRoom[] {
     const rank = ({ isOwn, values }: PoolRoom) => (isOwn ? 1 : values.isKept ? 0 : 2);
     return [...this.#host.rooms.values()]
       .filter((room) => room.isMember && !room.isSendingPaused)

@@ -1,9 +1,9 @@
 // Combines changes within VIEW_INTERVAL_MS into one view, and calls listeners only if it differs.
 
 import type { Clock } from '../base/ports.ts';
-import { VIEW_INTERVAL_MS } from '../limits.ts';
 import type { ClientView } from '../view/client.ts';
 import { INITIAL_VIEW } from './client-view.ts';
+import { VIEW_INTERVAL_MS } from './limits.ts';
 
 export class Publisher {
   view: ClientView = INITIAL_VIEW;

@@ -5,15 +5,15 @@ import type { ErrorCode } from '@rockpool/protocol';
 import { backoffMs } from '../base/backoff.ts';
 import type { Clock, Random } from '../base/ports.ts';
 import type { Refreshed } from '../identity/chains/chains.ts';
+import { isPassing } from '../net/session/next-try.ts';
+import type { Refused } from '../net/session/node-request.ts';
 import {
   LAGGING_NODE_TRIES_MAX,
   RETRIES_WAITING_MAX,
   RETRY_AFTER_MAX_MS,
   RETRY_FIRST_MS,
   RETRY_MAX_MS,
-} from '../limits.ts';
-import { isPassing } from '../net/session/next-try.ts';
-import type { Refused } from '../net/session/node-request.ts';
+} from './limits.ts';
 
 /** Each group is applied by itself, so a node can name a pool or user whose chain it does not have yet. */
 const LAGGING: readonly ErrorCode[] = ['CHAIN_UNKNOWN', 'CHAIN_STALE'];

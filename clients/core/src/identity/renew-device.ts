@@ -19,9 +19,9 @@ import {
   type UserState,
 } from '@rockpool/protocol';
 import { rowKeys } from '../base/store/row-keys.ts';
-import type { Core } from '../core.ts';
 import type { Account } from './account.ts';
 import { newestState } from './chains/held-chain.ts';
+import type { AccountContext } from './context.ts';
 import { encodeDeviceAdd } from './pairing/device-add-statement.ts';
 import { type Submitted, submitUserLink } from './submit-link.ts';
 
@@ -29,36 +29,38 @@ const renewalShape = map({ v: oneOf(1), keys: text(64) });
 const ROW_BYTES_MAX = 128;
 
 /** Whether this device has become an always-on device, or is one no more, since it got its keys. */
-export function hasOtherKind(core: Core): boolean {
-  const account = core.account();
-  const chain = account && core.chains.user(account.user);
+export function hasOtherKind(context: AccountContext): boolean {
+  const account = context.account();
+  const chain = account && context.chains.user(account.user);
   const kind = chain && findDevice(newestState(chain), account.device)?.keys.kind;
-  return kind !== undefined && (kind === 'anchor') !== (core.platform.deviceKind === 'anchor');
+  return kind !== undefined && (kind === 'anchor') !== (context.platform.deviceKind === 'anchor');
 }
 
 /** Resolves to the account with the new keys. */
 export async function renewDevice(
-  core: Core,
+  context: AccountContext,
   account: Account,
 ): Promise<Result<Account> | 'offline'> {
-  const { platform, writer } = core;
-  const keys = await newKeys(core);
+  const { platform, writer } = context;
+  const keys = await newKeys(context);
   const points = await platform.keys.load(keys);
   if (points === undefined) throw new Error('the new keys of this device are missing');
   const added = { ...points, kind: platform.deviceKind };
   const device = deviceId(points.sign);
-  const submitted = await submitUserLink(core, async (state) => {
-    const refusal = refuseIfFull(core, state);
+  const submitted = await submitUserLink(context, async (state) => {
+    const refusal = refuseIfFull(context, state);
     if (refusal !== undefined) return refusal;
-    const link = encodeDeviceAdd(state, added, core.session.nowMs());
+    const link = encodeDeviceAdd(state, added, context.session.nowMs());
     const message = signInput('stmt', link);
     const own = await platform.keys.sign(keys, message);
-    const sigs = [{ by: 'device' as const, device: account.device, sig: await core.sign(message) }];
+    const sigs = [
+      { by: 'device' as const, device: account.device, sig: await context.sign(message) },
+    ];
     return { ok: true, value: encodeEnvelope({ v: 1, link, own, sigs }) };
   });
   if (isFinal(submitted)) return submitted;
-  await core.chains.refreshUser(account.user);
-  const chain = core.chains.user(account.user);
+  await context.chains.refreshUser(account.user);
+  const chain = context.chains.user(account.user);
   const entry = chain && findDevice(newestState(chain), device);
   if (entry === undefined)
     return submitted === 'offline'
@@ -74,7 +76,7 @@ function isFinal(submitted: Submitted): submitted is Exclude<Submitted, { ok: tr
 }
 
 /** Clusters of level 1 count expired devices for ever, so half of the places are left for people's own new devices. */
-function refuseIfFull({ session }: Core, state: UserState) {
+function refuseIfFull({ session }: AccountContext, state: UserState) {
   const isCounted = (session.hello?.level ?? 1) < 2;
   return isCounted && state.devices.length >= USER_DEVICES_MAX / 2
     ? refuse('CHAIN_LEVEL', 'this cluster still counts expired devices')
@@ -82,7 +84,7 @@ function refuseIfFull({ session }: Core, state: UserState) {
 }
 
 /** The name is stored first, so that keys that may be in the chain already are used at the next try. */
-async function newKeys({ platform, writer }: Core): Promise<string> {
+async function newKeys({ platform, writer }: AccountContext): Promise<string> {
   const row: Bytes | undefined = await platform.store.get(rowKeys.renewal);
   const begun = row && decodeCbor(row, renewalShape, ROW_BYTES_MAX);
   if (begun?.ok && (await platform.keys.load(begun.value.keys)) !== undefined) {

@@ -12,14 +12,14 @@ import {
   text,
 } from '@rockpool/protocol';
 import { rowKeys } from '../base/store/row-keys.ts';
-import type { Core } from '../core.ts';
 import type { Account } from './account.ts';
+import type { AccountContext } from './context.ts';
 import { hasOtherKind, renewDevice } from './renew-device.ts';
 import { retireKeys } from './retired-keys.ts';
 import { endKeys, endRetiredKeys } from './sign-out.ts';
 import { isTemporaryDevice } from './temporary-device.ts';
 
-export interface ExposedKeysHost extends Core {
+export interface ExposedKeysHost extends AccountContext {
   /** Goes on with the new keys of this account. */
   replaceDevice(account: Account): Promise<void>;
 }
@@ -50,17 +50,17 @@ export async function replaceExposedKeys(host: ExposedKeysHost): Promise<void> {
   await endFormerKeys(host);
 }
 
-async function endFormerKeys(core: Core): Promise<void> {
-  const { platform, session, writer } = core;
+async function endFormerKeys(context: AccountContext): Promise<void> {
+  const { platform, session, writer } = context;
   const row: Bytes | undefined = await platform.store.get(rowKeys.formerKeys);
   const former = row && decodeCbor(row, formerShape, ROW_BYTES_MAX);
-  const account = core.account();
+  const account = context.account();
   if (!former?.ok || account === undefined) return;
   const { keys, device } = former.value;
   // The tab was closed before the new keys were used.
   if (equalBytes(device, account.device)) return;
   if ((await session.connection('auth')) === undefined) return;
-  const ended = await endKeys(core, former.value);
+  const ended = await endKeys(context, former.value);
   if (ended === 'offline' || !ended.ok) return;
   await platform.keys.remove(keys);
   await writer.put(rowKeys.formerKeys, undefined);

@@ -1,8 +1,10 @@
 // Adds a link to a chain. When another link came first, the new state is checked and the link is built and
 // signed again.
 
+import type { PoolEnd, PoolRoleChange, PoolWithdraw } from '@rockpool/protocol';
 import {
   type Bytes,
+  encodeCbor,
   encodeEnvelope,
   type Ref,
   type Refusal,
@@ -11,11 +13,11 @@ import {
   signInput,
   type UserState,
 } from '@rockpool/protocol';
+import type { ActionResult } from '../base/result.ts';
 import { failedBy, succeeded } from '../base/result.ts';
 import type { ChainName } from '../base/store/row-keys.ts';
-import type { Core } from '../core.ts';
-import type { ActionResult } from '../view/client.ts';
 import { newestState, type PoolChain } from './chains/held-chain.ts';
+import type { AccountContext } from './context.ts';
 
 const TRIES_MAX = 4;
 
@@ -23,17 +25,17 @@ export type Submitted = Result<undefined> | 'offline';
 
 /** `build` returns the envelope for the chain's current state, or the reason why there is nothing to add. */
 export function submitPoolLink(
-  core: Core,
+  context: AccountContext,
   pool: Ref,
   build: (chain: PoolChain) => Promise<Result<Bytes>>,
 ): Promise<Submitted> {
   const refresh = async () => {
-    const account = core.account();
-    if (account !== undefined) await core.chains.refreshUser(account.user);
-    await core.chains.refreshPool(pool);
+    const account = context.account();
+    if (account !== undefined) await context.chains.refreshUser(account.user);
+    await context.chains.refreshPool(pool);
   };
-  return submit(core, 'pool', pool, refresh, async () => {
-    const chain = core.chains.pool(pool);
+  return submit(context, 'pool', pool, refresh, async () => {
+    const chain = context.chains.pool(pool);
     return chain === undefined
       ? refuse('CHAIN_UNKNOWN', 'the pool is not stored here')
       : build(chain);
@@ -42,14 +44,14 @@ export function submitPoolLink(
 
 /** Adds a link to the chain of this device's account. */
 export async function submitUserLink(
-  core: Core,
+  context: AccountContext,
   build: (state: UserState) => Promise<Result<Bytes>>,
 ): Promise<Submitted> {
-  const user = core.account()?.user;
+  const user = context.account()?.user;
   if (user === undefined) return refuse('AUTH_REQUIRED', 'this device has no account');
-  const refresh = () => core.chains.refreshUser(user);
-  return submit(core, 'user', user, refresh, async () => {
-    const chain = core.chains.user(user);
+  const refresh = () => context.chains.refreshUser(user);
+  return submit(context, 'user', user, refresh, async () => {
+    const chain = context.chains.user(user);
     return chain === undefined
       ? refuse('CHAIN_UNKNOWN', "the account's chain is not stored here")
       : build(newestState(chain));
@@ -57,7 +59,7 @@ export async function submitUserLink(
 }
 
 async function submit(
-  core: Core,
+  context: AccountContext,
   chain: ChainName,
   ref: Ref,
   refresh: () => Promise<unknown>,
@@ -71,25 +73,25 @@ async function submit(
     const built = await build();
     if (!built.ok) return built;
     const envelope = built.value;
-    const answer = await core.session.request({ type: 'statement', chain, ref, envelope });
+    const answer = await context.session.request({ type: 'statement', chain, ref, envelope });
     if (answer === 'offline') return answer;
     if (answer.ok) {
       const time = 'time' in answer.value ? answer.value.time : undefined;
-      if (time !== undefined) await core.chains.addAcceptedLink(chain, ref, { envelope, time });
+      if (time !== undefined) await context.chains.addAcceptedLink(chain, ref, { envelope, time });
       return { ok: true, value: undefined };
     }
     if (answer.code !== 'CHAIN_CONFLICT' && answer.code !== 'CHAIN_STALE') return answer;
     last = answer;
     await refresh();
-    await core.session.backOff(tries);
+    await context.session.backOff(tries);
   }
   return last;
 }
 
 /** This device as the author of a pool link, with the current head of its account's chain. */
-export function ownAuthor(core: Core) {
-  const account = core.account();
-  const chain = account && core.chains.user(account.user);
+export function ownAuthor(context: AccountContext) {
+  const account = context.account();
+  const chain = account && context.chains.user(account.user);
   if (account === undefined || chain === undefined)
     throw new Error('cannot sign a link, because this device has no account');
   const { seq, head } = newestState(chain);
@@ -97,12 +99,35 @@ export function ownAuthor(core: Core) {
 }
 
 /** An envelope that this device alone has signed. */
-export async function signStatement(core: Core, statement: Bytes): Promise<Bytes> {
-  const { device } = ownAuthor(core);
-  const sig = await core.sign(signInput('stmt', statement));
+export async function signStatement(context: AccountContext, statement: Bytes): Promise<Bytes> {
+  const { device } = ownAuthor(context);
+  const sig = await context.sign(signInput('stmt', statement));
   return encodeEnvelope({ v: 1, link: statement, sigs: [{ by: 'device', device, sig }] });
 }
 
 export function resultOf(submitted: Submitted): ActionResult {
   return submitted !== 'offline' && submitted.ok ? succeeded() : failedBy(submitted);
+}
+
+type Own<Statement> = Omit<Statement, 'v' | 'pool' | 'seq' | 'prev' | 'time' | 'author'>;
+export type PoolChange = Own<PoolEnd> | Own<PoolRoleChange> | Own<PoolWithdraw>;
+
+/** Adds the change to the pool's chain, signed by this device. A function is asked before each try whether it is still due. */
+export async function changePool(
+  context: AccountContext,
+  pool: Ref,
+  wanted: PoolChange | (() => PoolChange | undefined),
+): Promise<Submitted> {
+  const { hello } = context.session;
+  // A released node would say that it does not know the kind of statement.
+  if (hello !== undefined && (hello.level ?? 1) < 2)
+    return refuse('CHAIN_LEVEL', 'clusters of level 1 take nothing back');
+  return submitPoolLink(context, pool, async (chain) => {
+    const change = typeof wanted === 'function' ? wanted() : wanted;
+    if (change === undefined) return refuse('CHAIN_USED', 'another device has made the change');
+    const { seq, head: prev } = newestState(chain);
+    const place = { v: 1, pool, seq: seq + 1, prev, time: context.session.nowMs() };
+    const statement = encodeCbor({ ...place, author: ownAuthor(context), ...change });
+    return { ok: true, value: await signStatement(context, statement) };
+  });
 }

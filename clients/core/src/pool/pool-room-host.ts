@@ -30,8 +30,10 @@ export interface PoolRoomHost {
   refreshChains(pool: Ref, user?: Ref): Promise<void>;
   /** Records or rulings have come that may let this device end or correct the logs of a removed one. */
   followUpRemovalsSoon(): void;
-  /** A message may be gone whose name this device knows only from its person's history of files or links. */
-  forgetDeletedSoon(): void;
+  /** A message may have been deleted, so whoever keeps a copy of its name must look. */
+  onDeleted(): void;
+  /** Logs that work which nobody awaits has failed, and tells the person. `failure` is for the log. */
+  fail(failure: string, cause: unknown): void;
   changed(): void;
   notify(tone: Notice['tone'], text: string): void;
 }

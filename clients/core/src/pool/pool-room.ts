@@ -1,189 +1,350 @@
-// One open pool on this device: its log and synchronization, its people, and its entries.
+// A room is a pool that is open on this device: its members and rules, its logs, its entries and its connections. It knows no
+// feature. Those add their parts to it before it loads.
 
-import {
-  equalRefs,
-  type Head,
-  type RecordBodies,
-  type Ref,
-  type SecondBodies,
-  type SecondKind,
-  toHex,
-  type WireRecord,
-} from '@rockpool/protocol';
-import { SeenWriter } from '../features/receipts/seen-writer.ts';
-import { GrantWriter } from '../features/whispers/grant-writer.ts';
+import type { Head, RecordBodies, Ref, SecondBodies, SecondKind } from '@rockpool/protocol';
+import { equalRefs, toHex } from '@rockpool/protocol';
+import type { Log } from '../base/log.ts';
+import { logOf } from '../base/log.ts';
 import type { Account } from '../identity/account.ts';
 import { headOf, newestState } from '../identity/chains/held-chain.ts';
+import type { SharedValues } from '../identity/values/shared-values.ts';
 import { knows } from '../net/mesh/levels.ts';
 import type { MeshDevice } from '../net/mesh/mesh-host.ts';
 import type { HeldRecord } from '../records/logs/device-log.ts';
+import { deviceOf } from '../records/logs/device-log.ts';
 import { entryId, recordPlace } from '../records/logs/entry-id.ts';
-import type { RecordsResult } from '../records/logs/pool-log-host.ts';
-import type { PoolLogs } from '../records/logs/pool-logs.ts';
-import type { PoolView } from '../view/client.ts';
+import type { PoolLogsHost } from '../records/logs/pool-logs.ts';
+import { PoolLogs } from '../records/logs/pool-logs.ts';
+import type { NewestRule, RecordReader } from '../records/readers.ts';
+import { NewestRecords } from '../records/readers.ts';
 import { DEFAULT_RULES } from '../view/default-rules.ts';
 import type { Entry } from '../view/entries.ts';
-import type { PoolEntries } from './entries/pool-entries.ts';
+import type { PoolView } from '../view/pool.ts';
+import { KnownLengths } from './delivery/known-lengths.ts';
+import { Recipients } from './delivery/recipients.ts';
+import type { PrivateMessages } from './entries/pool-entries.ts';
+import { PoolEntries } from './entries/pool-entries.ts';
 import type { PoolFiles } from './entries/pool-files.ts';
 import { StoredHistory } from './entries/stored-history.ts';
-import type { DeviceNames } from './members/device-names.ts';
-import type { Member, Members } from './members/members.ts';
+import { createTopics } from './live/room-topics.ts';
+import type { Topics } from './live/topics.ts';
+import { logRules } from './log-rules.ts';
+import { IgnoredPeople } from './members/ignored-people.ts';
+import { Members } from './members/members.ts';
 import type { People } from './members/people.ts';
+import { PoolAlarm } from './members/pool-alarm.ts';
+import { deviceNameIn } from './members/pool-names.ts';
+import { RecordAuthors } from './members/record-authors.ts';
+import { ReleasedReaders } from './members/released-readers.ts';
+import type { PoolPart } from './pool-part.ts';
 import type { PoolRoomHost } from './pool-room-host.ts';
-import type { PoolValues } from './pool-values.ts';
+import { PoolValues } from './pool-values.ts';
+import { ChainEnds } from './removal/chain-ends.ts';
 import { RemovalExchange } from './removal/removal-exchange.ts';
 import type { Review } from './removal/review.ts';
-import { openLogs } from './room-logs.ts';
-import { createRoomParts, type RoomParts, type RoomPlace } from './room-parts.ts';
+import { createReview } from './removal/rulers.ts';
+import type { Suspensions } from './removal/suspensions.ts';
 import { RoomPeers } from './room-peers.ts';
-import { createReview } from './room-review.ts';
 import { RoomView } from './room-view.ts';
+import { Keeping } from './rules/keeping.ts';
+import { Rules } from './rules/rules.ts';
+import { UnreadMessages } from './unread/unread-messages.ts';
 
 type Host = PoolRoomHost & { readonly rooms: ReadonlyMap<string, PoolRoom> };
 
 export class PoolRoom {
+  readonly host: Host;
   readonly ref: Ref;
+  /** This and the next two are hex. */
   readonly id: string;
-  readonly parts: RoomParts;
-  readonly unread: RoomParts['unread'];
+  readonly userId: string;
+  readonly deviceId: string;
+  readonly self: Account;
   readonly values: PoolValues;
-  readonly pictures: RoomParts['pictures'];
-  readonly alarm: RoomParts['alarm'];
-  readonly peers: RoomPeers;
+  readonly members: Members;
+  readonly authors: RecordAuthors;
+  readonly ignored: IgnoredPeople;
+  readonly recipients: Recipients;
+  readonly released: ReleasedReaders;
+  readonly alarm: PoolAlarm;
+  readonly chainEnds: ChainEnds;
   readonly removals: RemovalExchange;
+  readonly rules: Rules;
+  readonly keeping: Keeping;
+  /** By device (hex). Each device writes its own. */
+  readonly deviceNames: NewestRecords<string>;
+  readonly entries: PoolEntries;
+  readonly unread: UnreadMessages;
+  readonly known: KnownLengths;
+  readonly logs: PoolLogs;
+  readonly history: StoredHistory;
   readonly review: Review;
-  readonly #seen: SeenWriter;
-  readonly #grants: GrantWriter;
-  readonly #host: Host;
-  readonly #log: PoolLogs;
-  readonly #entries: PoolEntries;
-  readonly #members: Members;
-  readonly #history: StoredHistory;
+  readonly topics: Topics;
+  readonly peers: RoomPeers;
+  /** By the name of their feature. */
+  readonly parts = new Map<string, PoolPart>();
+  privateMessages: PrivateMessages | undefined;
+  readonly #readers: RecordReader[] = [];
   readonly #view: RoomView;
-  #isLoading = true;
+  readonly #log: Log;
+  #state: 'loading' | 'open' | 'closed' = 'loading';
+  #readingState: Promise<unknown> = Promise.resolve();
+  #isStateDue = false;
 
-  constructor(host: Host, ref: Ref, self: Account, own: Pick<RoomPlace, 'values' | 'suspensions'>) {
-    const { values, suspensions } = own;
-    const changed = () => this.#invalidate();
-    const failed = () => this.#onReadFailed();
-    const parts = createRoomParts(
-      { host, pool: ref, self, ...own },
-      {
-        changed,
-        failed,
-        logs: () => this.#log,
-        memberChanged: (user) => this.#view.members.memberChanged(user),
-        onRulesChanged: () => this.#onRulesChanged(),
-        onExpired: (beforeMs) => {
-          this.#entries.removeBefore(beforeMs);
-          // Bodies that were refused as too old may be wanted now.
-          this.peers.sync.onRulesChanged();
-          this.#history.onStartChanged();
-          host.forgetDeletedSoon();
-        },
-        isBehind: () => this.peers.sync.isBehind,
-        isDelivered: (user, position) => this.peers.isDelivered(user, position),
-        onWhisperOpened: () => this.#grants.checkSoon(),
-        onRead: (lengths) => this.#seen.onRead(lengths),
-        writeReport: (proof) => this.writeSecond('report', { v: 1, ...proof }),
-      },
+  constructor(
+    host: Host,
+    pool: Ref,
+    self: Account,
+    shared: SharedValues,
+    suspensions: Suspensions,
+  ) {
+    const { platform, writer, chains, session } = host;
+    const chain = chains.pool(pool);
+    if (chain === undefined) throw new Error('the chain of this pool is not stored here');
+    const { changed } = this;
+    const nowMs = () => session.nowMs();
+    const logs = () => this.logs;
+    this.host = host;
+    this.ref = pool;
+    this.self = self;
+    this.id = toHex(pool[1]);
+    this.userId = toHex(self.user[1]);
+    this.deviceId = toHex(self.device);
+    this.#log = logOf(platform, 'pool');
+    this.values = new PoolValues(shared, pool, self.device);
+    const members = new Members(chains, newestState(chain), (user, device) =>
+      suspensions.has(pool, user, device),
     );
-    this.#host = host;
-    this.ref = ref;
-    this.id = toHex(ref[1]);
-    this.parts = parts;
-    this.values = values;
-    this.unread = parts.unread;
-    this.pictures = parts.pictures;
-    this.alarm = parts.alarm;
-    this.#members = parts.members;
-    this.#entries = parts.entries;
-    this.#log = openLogs({
-      ...parts,
-      onShortened: (log) => this.peers.sync.requestLost(log),
+    this.members = members;
+    const authors = new RecordAuthors(chains, pool, members, ([logKey, seq]) => {
+      return seq >= this.logs.unconfirmed.from(logKey);
+    });
+    this.authors = authors;
+    this.ignored = new IgnoredPeople(this.values);
+    this.recipients = new Recipients(chains, members);
+    this.released = new ReleasedReaders(chains, pool);
+    this.alarm = new PoolAlarm(chains, pool, members, changed);
+    this.chainEnds = new ChainEnds(authors);
+    this.removals = new RemovalExchange({ chains, suspensions, pool, nowMs });
+    this.rules = new Rules({ isByOwner: authors.isByOwner, changed: () => this.#onRulesChanged() });
+    // Before all other readers, because those depend on the rules.
+    this.#readers.push(this.rules);
+    this.keeping = new Keeping({
+      ...{ platform, writer, session, pool, authors, logs },
+      device: this.deviceId,
+      rules: this.rules,
+      isBehind: () => this.peers.sync.isBehind,
+      onExpired: (beforeMs) => this.#onExpired(beforeMs),
+    });
+    this.deviceNames = this.newestRecords({
+      read: deviceNameIn,
+      changed: (_, device) => this.memberChanged(authors.userOf(device) ?? ''),
+    });
+    this.entries = new PoolEntries({
+      ...{ platform, writer, pool, self, members, authors, logs, nowMs, changed },
+      ...{ swarm: host.swarm, entriesShown: host.entriesShown },
+      ...{ ignored: this.ignored, rules: this.rules, keeping: this.keeping },
+      privateMessages: () => this.privateMessages,
+      memberChanged: (user) => this.memberChanged(user),
+      onPrivateMessage: (entry) => this.unread.add(entry),
+      onAwaited: () => host.mesh.updateConnections(pool),
+      failed: this.onReadFailed,
+    });
+    this.unread = this.#createUnread();
+    this.known = new KnownLengths({ platform, writer, pool, logs });
+    this.logs = this.#createLogs();
+    this.history = this.#createHistory();
+    this.review = createReview(this, (body) => this.writeSecond('ruling', body));
+    this.topics = createTopics(this);
+    this.peers = new RoomPeers(this);
+    this.#view = new RoomView(this);
+  }
+
+  /** Before `load`. */
+  addPart(feature: string, part: PoolPart): void {
+    this.parts.set(feature, part);
+    this.#readers.push(...(part.readers ?? []));
+    if (part.marker !== undefined) this.entries.marks.addMarker(part.marker);
+    if (part.privateMessages === undefined) return;
+    if (this.privateMessages !== undefined) throw new Error('two features have private messages');
+    this.privateMessages = part.privateMessages;
+  }
+
+  /** Keeps the newest value that the pool's records give each name. Before `load`. */
+  newestRecords<Value>(rule: NewestRule<Value>): NewestRecords<Value> {
+    const newest = new NewestRecords(rule, () => this.#readStateAgain());
+    this.#readers.push(newest);
+    return newest;
+  }
+
+  #readStateAgain(): void {
+    if (this.#isStateDue) return;
+    this.#isStateDue = true;
+    const read = async () => {
+      await this.logs.settled();
+      this.#isStateDue = false;
+      if (this.#state !== 'closed') this.logs.reader.show(await this.logs.reader.readState());
+    };
+    this.#readingState = this.#readingState.then(read).catch(this.onReadFailed);
+  }
+
+  #createUnread(): UnreadMessages {
+    const { host, values, members, ignored } = this;
+    return new UnreadMessages({
+      ...{ platform: host.platform, writer: host.writer, pool: this.ref, changed: this.changed },
+      values: {
+        readLength: (logKey) => values.readLength(logKey),
+        readRuns: () => values.readRuns(),
+        setReadRuns: (runs) => values.setReadRuns(runs),
+        // A read mark passes over records that are no messages. One without its body may still become one, so it waits there.
+        markRead: (logKey, length) =>
+          values.markRead(logKey, Math.min(length, this.logs.missingBodies.first(logKey))),
+      },
+      // What the person sends from one device to the others is new there.
+      isNews: (entry): entry is Entry =>
+        (entry?.kind === 'text' || entry?.kind === 'file' || entry?.kind === 'unreadable') &&
+        (members.isOwn ? entry.deviceId !== this.deviceId : ignored.isNews(entry)),
+      lengths: () =>
+        [...this.logs.logs()]
+          .filter(({ key }) => !this.logs.isSecond(key))
+          .map(({ key, length }) => [key, length]),
+      lengthOf: (logKey) => this.logs.log(logKey)?.length ?? 0,
+      onRead: (lengths) => {
+        for (const part of this.parts.values()) part.onRead?.(lengths);
+      },
+    });
+  }
+
+  #createLogs(): PoolLogs {
+    const { host, ref: pool, self, keeping } = this;
+    const { platform, writer, session } = host;
+    return new PoolLogs({
+      ...this.#recordEvents(),
+      ...logRules(this),
+      ...{ platform, writer, pool: pool[1], self: self.device },
+      sign: (message) => host.sign(message),
+      hasStart: () => keeping.startMs > 0 || keeping.isWithholding,
+      isExpired: (record) => keeping.isExpired(record),
+      isWithheld: (record) => keeping.isWithheld(record),
+      isClockRight: () => session.isClockRight,
+      lengthElsewhere: (logKey) => this.entries.holders.lengthElsewhere(logKey),
       onWritten: (logKey) => this.peers.sync.onWritten([logKey]),
+      onShortened: (log) => this.peers.sync.requestLost(log),
       onAwaitedChanged: () => {
         this.peers.sync.onAwaitedChanged();
-        changed();
+        this.changed();
       },
-      offersRead: () => this.entries(),
       onEndsChanged: (isShownChanged) => this.#onEndsChanged(isShownChanged),
-      failed,
+      onEndsFailed: this.onReadFailed,
+      onWriteFailed: (cause) => host.fail('A record could not be stored.', cause),
     });
-    const writeRuling = (body: SecondBodies['ruling']) => this.writeSecond('ruling', body);
-    const review = createReview(parts, this.#log, { writeRuling, changed, failed });
-    const nowMs = () => host.session.nowMs();
-    this.review = review;
-    this.removals = new RemovalExchange({ chains: host.chains, suspensions, pool: ref, nowMs });
-    this.peers = new RoomPeers({ ...parts, log: this.#log, review, changed });
-    this.#seen = new SeenWriter({
-      ...parts,
-      isFirstLog: (logKey) => !this.#log.isSecond(logKey),
-      write: (body) => this.writeSecond('seen', body),
-    });
-    this.#grants = new GrantWriter({
-      ...parts,
-      failed,
-      opened: () => this.entries(),
-      isDelivered: (user, position) => this.peers.isDelivered(user, position),
-      write: (body) => this.writeSecond('grant', body),
-    });
-    this.#history = new StoredHistory({
-      logs: this.#log,
-      window: this.#entries.window,
-      startMs: () => parts.keeping.startMs,
-      isWithholding: () => parts.keeping.isWithholding,
-      onFailed: failed,
+  }
+
+  /** Passes the records on to the readers, the entries and the count of unread messages. */
+  #recordEvents() {
+    const { host, entries, unread } = this;
+    const removeUnread = ({ logKey, header: { seq } }: HeldRecord) =>
+      unread.remove(logKey, [seq, seq + 1]);
+    return {
+      onEarly: (record) => {
+        this.known.addEarly(record);
+        unread.add(entries.addEarly(record));
+      },
+      onEarlyRemoved: (record) => {
+        entries.remove(record);
+        removeUnread(record);
+      },
+      onStored: (record, wasEarly) => {
+        for (const reader of this.#readers) reader.add(record, true);
+        unread.add(entries.add(record, wasEarly));
+        if (!this.members.mayWrite(deviceOf(record.logKey))) host.followUpRemovalsSoon();
+        if (record.wire.body === undefined || record.header.kind === 'retract') host.onDeleted();
+      },
+      onRead: (records) => {
+        for (const reader of this.#readers) for (const record of records) reader.add(record, false);
+        entries.addStored(records);
+      },
+      onRemoved: (record) => {
+        if (this.logs.isDeleted(record)) {
+          const deleting = entries.deleteFileOf(record, () => this.allEntries());
+          this.#log.spawn(deleting, 'The file of a deleted message could not be deleted.');
+        }
+        for (const reader of [...this.#readers, entries]) reader.remove?.(record);
+        removeUnread(record);
+      },
+      onCut: (logKey, length) => {
+        for (const reader of [...this.#readers, entries]) reader.cut?.(logKey, length);
+        // A log that is only read again keeps its length, and its unread messages.
+        unread.remove(logKey, [this.logs.log(logKey)?.length ?? 0, Infinity]);
+      },
+    } satisfies Partial<PoolLogsHost>;
+  }
+
+  #createHistory(): StoredHistory {
+    return new StoredHistory({
+      logs: this.logs,
+      window: this.entries.window,
+      startMs: () => this.keeping.startMs,
+      isWithholding: () => this.keeping.isWithholding,
+      onFailed: this.onReadFailed,
       onEnd: () => {
         this.peers.sync.onOlderRead();
-        changed();
+        this.changed();
       },
     });
-    const { peers } = this;
-    this.#view = new RoomView({ ...parts, peers, review, history: this.#history, changed });
+  }
+
+  #onExpired(beforeMs: number): void {
+    this.entries.removeBefore(beforeMs);
+    // Bodies that were refused as too old may be wanted now.
+    this.peers.sync.onRulesChanged();
+    this.history.onStartChanged();
+    this.host.onDeleted();
   }
 
   #onEndsChanged(isShownChanged: boolean): void {
     this.peers.sync.onEndsChanged();
     this.review.update();
-    this.#host.followUpRemovalsSoon();
+    this.host.followUpRemovalsSoon();
     if (isShownChanged) {
-      this.#entries.marks.outdateAll();
-      this.#host.mesh.updateConnections(this.ref);
+      this.entries.marks.outdateAll();
+      this.host.mesh.updateConnections(this.ref);
     }
-    this.#invalidate();
+    this.changed();
   }
 
   #onRulesChanged(): void {
-    this.#entries.onRulesChanged();
-    this.parts.keeping.check();
+    this.entries.onRulesChanged();
+    this.keeping.check();
     this.peers.sync.onRulesChanged();
-    this.peers.live.topics.onMembersChanged();
-    this.#history.onStartChanged();
+    this.topics.onMembersChanged();
+    this.history.onStartChanged();
   }
 
-  #onReadFailed(): void {
+  /** Stored records could not be read. */
+  readonly onReadFailed = (cause: unknown): void => {
     const { name = 'a pool' } = this;
-    this.#host.notify('bad', `Older messages of ${name} could not be read. Reload to try again.`);
-  }
+    this.#log.error('Stored records could not be read.', cause);
+    this.host.notify('bad', `Older messages of ${name} could not be read. Reload to try again.`);
+  };
 
   /** Resolves once the newest entries are loaded. Older ones are read afterwards. */
   async load(): Promise<void> {
-    const { known, keeping } = this.parts;
-    await Promise.all([this.peers.deliveries.load(), known.load(), keeping.load()]);
-    await this.#entries.load();
+    await Promise.all([this.peers.deliveries.load(), this.known.load(), this.keeping.load()]);
+    await this.entries.holders.load();
     await this.unread.load();
-    const chain = this.#host.chains.pool(this.ref);
-    if (chain !== undefined) this.#entries.addChainLinks(chain, true);
-    await this.#history.load();
-    keeping.start(this.entries());
-    this.#isLoading = false;
-    this.#invalidate();
-    if (this.unread.needsMigration) this.#migrateUnread().catch(() => this.#onReadFailed());
+    const chain = this.host.chains.pool(this.ref);
+    if (chain !== undefined) this.entries.addChainLinks(chain, true);
+    await this.history.load();
+    this.keeping.start(this.allEntries());
+    this.#state = 'open';
+    this.changed();
+    if (this.unread.needsMigration) this.#migrateUnread().catch(this.onReadFailed);
+    for (const part of this.parts.values()) part.onOpened?.();
   }
 
   async #migrateUnread(): Promise<void> {
-    const { window } = await this.entries();
+    const { window } = await this.allEntries();
     await window.filled;
     const stored = window.timeline.items().filter(({ entry }) => entry.wasStored);
     if (!window.isClosed) this.unread.migrate(stored.map(({ entry }) => entry));
@@ -191,18 +352,18 @@ export class PoolRoom {
 
   /** Stops reading and receiving, and saves all pending changes. Resolves once nothing uses the store any more. */
   async close(): Promise<void> {
+    this.#state = 'closed';
     this.peers.sync.stop();
-    this.peers.live.topics.stop();
-    this.parts.reports.stop();
-    this.#grants.stop();
-    await Promise.all([this.#history.stop(), this.parts.keeping.stop(), this.review.stop()]);
-    await this.#log.settled();
-    await this.#entries.opened;
-    this.#entries.save();
+    this.topics.stop();
+    for (const part of this.parts.values()) part.stop?.();
+    await Promise.all([this.history.stop(), this.keeping.stop(), this.review.stop()]);
+    await this.#readingState;
+    await this.logs.settled();
+    await this.privateMessages?.opened;
+    this.entries.holders.save();
     this.peers.deliveries.save();
-    this.parts.known.save();
+    this.known.save();
     this.unread.save();
-    this.#seen.stop();
     this.#view.stop();
   }
 
@@ -211,63 +372,44 @@ export class PoolRoom {
    * ended already, and an earlier end would keep the rest from whoever gets it first.
    */
   async closeLogs(): Promise<void> {
-    if (!this.#members.isRenewedTwice(toHex(this.parts.self.device))) await this.#log.close();
+    if (!this.members.isRenewedTwice(this.deviceId)) await this.logs.close();
   }
 
   get people(): People {
-    return this.#entries.people;
-  }
-
-  get deviceNames(): DeviceNames {
-    return this.#entries.deviceNames;
-  }
-
-  get push(): PoolEntries['push'] {
-    return this.#entries.push;
-  }
-
-  /** Whether a device (hex) has said that it stores the record of an entry. */
-  isHeldBy(device: string, entry: string): boolean {
-    return this.#entries.isHeldBy(device, entry);
+    return this.entries.people;
   }
 
   get files(): PoolFiles {
-    return this.#entries.files;
-  }
-
-  lengthsElsewhere(device: string): ReturnType<PoolEntries['lengthsElsewhere']> {
-    return this.#entries.lengthsElsewhere(device);
+    return this.entries.files;
   }
 
   get isMember(): boolean {
-    return this.#members.all().has(this.parts.userId);
+    return this.members.all().has(this.userId);
   }
 
   /** Whether this person may act as an owner from this device. */
   get isOwner(): boolean {
-    return this.view().role === 'owner';
+    const { members, userId, self } = this;
+    return members.all().get(userId)?.entry.role === 'owner' && !members.isTemporary(self.device);
   }
 
   /** Whether this is "My devices". */
   get isOwn(): boolean {
-    return this.#members.isOwn;
+    return this.members.isOwn;
   }
 
-  get members(): ReadonlyMap<string, Member> {
-    return this.#members.all();
-  }
-
-  get logs(): PoolLogs {
-    return this.#log;
+  /** Whether a phone must stay connected in this pool. */
+  get isBusy(): boolean {
+    return [...this.parts.values()].some((part) => part.isBusy?.());
   }
 
   get head(): Head {
-    return headOf(this.#members.state);
+    return headOf(this.members.state);
   }
 
   /** The newest link of the pool's chain that a device of this level can verify. */
   headFor(level: number): Head {
-    return knows({ level }, 'removals') ? this.head : this.parts.released.head();
+    return knows({ level }, 'removals') ? this.head : this.released.head();
   }
 
   get isSendingPaused(): boolean {
@@ -275,55 +417,55 @@ export class PoolRoom {
   }
 
   get name(): string | undefined {
-    return this.#entries.poolName;
+    return this.entries.poolName;
   }
 
   /** An unexpired device of a member, by its id in hex. */
   device(device: string): MeshDevice | undefined {
-    return this.#members.activeDevice(device, this.#host.session.nowMs());
+    return this.members.activeDevice(device, this.host.session.nowMs());
   }
 
   /** Handles a pool chain that grew or forked. */
   chainChanged(): void {
-    const chain = this.#host.chains.pool(this.ref);
+    const chain = this.host.chains.pool(this.ref);
     if (chain === undefined) return;
-    const members = this.#members.poolChanged(newestState(chain));
-    this.#entries.addChainLinks(chain, this.#isLoading);
+    const members = this.members.poolChanged(newestState(chain));
+    this.entries.addChainLinks(chain, this.#state === 'loading');
     // Who may write and confirm depends on the roles.
-    if (this.parts.rules.current !== DEFAULT_RULES) this.#entries.marks.outdateAll();
-    this.#log.chainChanged();
+    if (this.rules.current !== DEFAULT_RULES) this.entries.marks.outdateAll();
+    this.logs.chainChanged();
     this.#membersChanged(members);
   }
 
   /** Handles a user's chain that grew or forked. */
   userChanged(user: Ref): void {
     if (equalRefs(user, this.ref)) this.chainChanged();
-    else if (this.#members.userChanged(user)) this.#membersChanged([toHex(user[1])]);
-    const devices = [...(this.members.get(toHex(user[1]))?.devices ?? [])];
-    if (devices.some(([id, { ending }]) => ending?.isShutOut || this.#members.isRenewedTwice(id)))
-      this.#log.onDevicesEnded();
+    else if (this.members.userChanged(user)) this.#membersChanged([toHex(user[1])]);
+    const devices = [...(this.members.all().get(toHex(user[1]))?.devices ?? [])];
+    if (devices.some(([id, { ending }]) => ending?.isShutOut || this.members.isRenewedTwice(id)))
+      this.logs.onDevicesEnded();
   }
 
   /** Reads all members again, because chains may have grown while the pool was being loaded. */
   readMembers(): void {
     this.chainChanged();
-    const all = this.#members.all();
-    for (const { entry } of all.values()) this.#members.userChanged(entry.user);
+    const all = this.members.all();
+    for (const { entry } of all.values()) this.members.userChanged(entry.user);
     this.#membersChanged([...all.keys()]);
   }
 
   #membersChanged(members: readonly string[]): void {
-    for (const member of members) this.#view.members.memberChanged(member);
+    for (const member of members) this.memberChanged(member);
+    this.entries.marks.onMembersChanged();
     const devices = members.flatMap((id) => [
-      ...(this.#members.all().get(id)?.devices.keys() ?? []),
+      ...(this.members.all().get(id)?.devices.keys() ?? []),
     ]);
-    this.#host.mesh.updateConnections(this.ref, devices);
+    this.host.mesh.updateConnections(this.ref, devices);
     this.removals.onMembersChanged();
     this.review.update();
-    this.#grants.checkSoon();
-    this.parts.reports.onMembersChanged();
-    this.peers.live.topics.onMembersChanged();
-    this.#invalidate();
+    for (const part of this.parts.values()) part.onMembersChanged?.();
+    this.topics.onMembersChanged();
+    this.changed();
   }
 
   /** Writes a record and returns the id of its entry. Others get what `writeNotes` writes about it first. */
@@ -332,11 +474,11 @@ export class PoolRoom {
     body: RecordBodies[K],
     writeNotes?: (record: HeldRecord) => Promise<unknown>,
   ): Promise<string> {
-    const room = await this.#current();
-    const record = await room.#log.write(kind, body);
+    const room = await this.current();
+    const record = await room.logs.write(kind, body);
     const { logKey, header } = record;
     // The record is stored, so the person must not be asked to send it again.
-    await writeNotes?.(record).catch(() => {});
+    await writeNotes?.(record).catch(this.#log.warning('A note could not be written.'));
     room.peers.sync.onWritten([logKey]);
     room.peers.markTraffic();
     return entryId(logKey, header.seq);
@@ -348,24 +490,23 @@ export class PoolRoom {
     body: SecondBodies[K],
     flags?: number,
   ): Promise<string> {
-    const room = await this.#current();
-    const { logKey, header } = await room.#log.writeSecond(kind, body, flags);
+    const room = await this.current();
+    const { logKey, header } = await room.logs.writeSecond(kind, body, flags);
     room.peers.sync.onWritten([logKey]);
-    if (kind === 'whisper' || kind === 'grant') await room.#entries.opened;
     return entryId(logKey, header.seq);
   }
 
   /** New keys replace all rooms. What an old one wrote after closing its logs would count nowhere. */
-  async #current(): Promise<PoolRoom> {
-    await this.#host.replacing;
-    return this.#host.rooms.get(this.id) ?? this;
+  async current(): Promise<PoolRoom> {
+    await this.host.replacing;
+    return this.host.rooms.get(this.id) ?? this;
   }
 
   /** The record of an entry; undefined if it comes from the pool's chain. */
   async record(entry: string): Promise<HeldRecord | undefined> {
     const [logKey, seq] = recordPlace(entry);
     return (
-      this.#log.early.at(logKey, seq) ?? (await this.#log.reader.read(logKey, seq, seq + 1))[0]
+      this.logs.early.at(logKey, seq) ?? (await this.logs.reader.read(logKey, seq, seq + 1))[0]
     );
   }
 
@@ -373,7 +514,8 @@ export class PoolRoom {
   async message(id: string): Promise<{ entry?: Entry | undefined; record?: HeldRecord }> {
     const record = Number.isInteger(recordPlace(id)[1]) ? await this.record(id) : undefined;
     if (record === undefined) return {};
-    const entry = this.entry(id) ?? (await (await this.entries()).stored.withId(toHex(record.id)));
+    const entry =
+      this.entry(id) ?? (await (await this.allEntries()).stored.withId(toHex(record.id)));
     return { entry, record };
   }
 
@@ -381,59 +523,42 @@ export class PoolRoom {
   async retract(entry: string): Promise<void> {
     const record = await this.record(entry);
     if (record === undefined) return;
-    const written = await this.#log.retract(record);
+    const written = await this.logs.retract(record);
     this.peers.sync.onWritten(written.map(({ logKey }) => logKey));
-    await this.#log.settled();
-    await this.#entries.opened;
+    await this.logs.settled();
+    await this.privateMessages?.opened;
   }
 
   /** Called when this device's clock was compared with the servers'. Rewrites records that have a wrong time. */
   async onServerTime(): Promise<void> {
-    for (const member of this.#members.all().keys()) this.#view.members.memberChanged(member);
-    this.parts.keeping.check();
-    if (await this.#log.onClockSet()) this.peers.sync.onWritten(this.#log.ownKeys);
-    this.#invalidate();
+    for (const member of this.members.all().keys()) this.memberChanged(member);
+    this.keeping.check();
+    if (await this.logs.onClockSet()) this.peers.sync.onWritten(this.logs.ownKeys);
+    this.changed();
   }
 
   /** Values about this pool have changed, here or on another device of the person. */
   valuesChanged(): void {
-    const { ignored, whispers } = this.parts;
-    const unlocked = whispers.takeUnlocked();
-    if (unlocked.length > 0) this.#log.reader.showAt(unlocked).catch(() => this.#onReadFailed());
+    const { ignored } = this;
+    for (const part of this.parts.values()) part.onValuesChanged?.();
     for (const user of ignored.update()) {
-      const files = this.#entries.fileEntries().filter(({ author }) => author.userId === user);
+      const files = this.entries.fileEntries().filter(({ author }) => author.userId === user);
       this.files.setAutomatic(files, !ignored.isBlocked(user));
     }
     this.unread.onMarksChanged();
-    this.peers.live.topics.onMembersChanged();
-    this.#invalidate();
+    this.topics.onMembersChanged();
+    this.changed();
   }
 
   entry(id: string): Entry | undefined {
-    return this.#entries.find(id);
+    return this.entries.find(id);
   }
 
-  /** Resolves once all offers of files and all whispers are among them. */
-  async entries(): Promise<PoolEntries> {
-    await this.#history.read;
-    await this.#entries.opened;
-    return this.#entries;
-  }
-
-  /** Adds records from an export, which count as read. */
-  importRecords(records: readonly WireRecord[]): Promise<RecordsResult> {
-    return this.peers.sync.import(records);
-  }
-
-  /** The entry with which this device already offers the file under this name, however old. */
-  async ownOffer(fileId: string, name: string): Promise<string | undefined> {
-    await this.#history.read;
-    const own = toHex(this.parts.self.device);
-    return [...this.files.entriesOf(fileId)].find((id) => {
-      const entry = this.entry(id);
-      if (entry?.kind !== 'file' || entry.whisperTo !== undefined) return false;
-      return entry.deviceId === own && entry.name === name;
-    });
+  /** Resolves once all offers of files and all private messages are among them. */
+  async allEntries(): Promise<PoolEntries> {
+    await this.history.read;
+    await this.privateMessages?.opened;
+    return this.entries;
   }
 
   /** Devices (hex) came online, went offline or have another path. */
@@ -442,7 +567,7 @@ export class PoolRoom {
       this.#view.members.deviceChanged(device);
       this.peers.onPathChanged(device);
     }
-    this.#invalidate();
+    this.changed();
   }
 
   view(): PoolView {
@@ -452,15 +577,19 @@ export class PoolRoom {
   /** The view that listeners get. The next one does not have its late entries. */
   publishView(): PoolView {
     const view = this.view();
-    this.#entries.window.onPublished();
-    this.parts.lateChanges.unpublished = [];
-    // If the store is full, the draft is only hidden.
-    if (view.draft === undefined) this.values.endSentDraft(view.entries).catch(() => {});
+    this.entries.window.onPublished();
+    for (const part of this.parts.values()) part.onPublished?.(view);
     return view;
   }
 
-  #invalidate(): void {
-    this.#view.invalidate();
-    if (!this.#isLoading) this.#host.changed();
+  /** What the view shows of a member (hex) has changed. */
+  memberChanged(user: string): void {
+    this.#view.members.memberChanged(user);
   }
+
+  /** The view must be built again. */
+  readonly changed = (): void => {
+    this.#view.invalidate();
+    if (this.#state !== 'loading') this.host.changed();
+  };
 }

@@ -1,19 +1,43 @@
 // The connected devices of one pool: passes their frames on, and knows whether something is on its way.
 
+import type { Ref } from '@rockpool/protocol';
 import { toHex, type VectorEntry } from '@rockpool/protocol';
+import { logOf } from '../base/log.ts';
 import { knows } from '../net/mesh/levels.ts';
 import type { Peer, PeerHandlers } from '../net/mesh/peer.ts';
 import { deviceOf, logKeyOf, type Position } from '../records/logs/device-log.ts';
 import type { PoolLogs } from '../records/logs/pool-logs.ts';
 import { PoolSync } from '../records/sync/pool-sync.ts';
 import { Deliveries } from './delivery/deliveries.ts';
+import type { Recipients } from './delivery/recipients.ts';
+import type { PoolEntries, PrivateMessages } from './entries/pool-entries.ts';
+import type { Topics } from './live/topics.ts';
+import type { IgnoredPeople } from './members/ignored-people.ts';
+import type { Members } from './members/members.ts';
+import type { RecordAuthors } from './members/record-authors.ts';
+import type { ReleasedReaders } from './members/released-readers.ts';
+import type { PoolPart } from './pool-part.ts';
+import type { PoolRoomHost } from './pool-room-host.ts';
 import type { Review } from './removal/review.ts';
-import { RoomLive } from './room-live.ts';
-import type { RoomParts } from './room-parts.ts';
+import type { Keeping } from './rules/keeping.ts';
 
-export interface RoomPeersParts extends RoomParts {
-  readonly log: PoolLogs;
+export interface PeersRoom {
+  readonly host: PoolRoomHost;
+  readonly ref: Ref;
+  readonly userId: string;
+  readonly deviceId: string;
+  readonly members: Members;
+  readonly authors: RecordAuthors;
+  readonly ignored: IgnoredPeople;
+  readonly released: ReleasedReaders;
+  readonly recipients: Recipients;
+  readonly keeping: Keeping;
+  readonly entries: PoolEntries;
+  readonly logs: PoolLogs;
   readonly review: Review;
+  readonly topics: Topics;
+  readonly parts: ReadonlyMap<string, PoolPart>;
+  readonly privateMessages: PrivateMessages | undefined;
   changed(): void;
 }
 
@@ -25,8 +49,7 @@ export class RoomPeers {
   trafficMs = Number.NEGATIVE_INFINITY;
   readonly sync: PoolSync;
   readonly deliveries: Deliveries;
-  readonly live: RoomLive;
-  readonly #parts: RoomPeersParts;
+  readonly #room: PeersRoom;
   /** What each device had when it connected, as far as this device lacks it. */
   readonly #missing = new Map<Peer, readonly VectorEntry[]>();
   /** Devices (hex), as of their last change. */
@@ -34,28 +57,27 @@ export class RoomPeers {
   #hasCaughtUp = false;
   #met: ReadonlySet<string> = new Set();
 
-  constructor(parts: RoomPeersParts) {
-    const { host, pool, log, members, released, entries, recipients, changed } = parts;
+  constructor(room: PeersRoom) {
+    const { host, ref: pool, logs: log, members, released, entries, recipients, changed } = room;
     const { platform, writer } = host;
-    const isOwn = (logKey: string) => parts.authors.userOf(deviceOf(logKey)) === parts.userId;
-    this.#parts = parts;
-    this.live = new RoomLive(parts, changed);
+    const isOwn = (logKey: string) => room.authors.userOf(deviceOf(logKey)) === room.userId;
+    this.#room = room;
     this.deliveries = new Deliveries({
       platform,
       writer,
       pool,
-      device: toHex(parts.self.device),
+      device: room.deviceId,
       recipients,
-      // Nobody is shown who has a reaction. Own logs count in full, because their whispers may not be read yet.
+      // Nobody is shown who has a reaction. Own logs count in full, because their private messages may not be read yet.
       lengthOf: (key) =>
         log.isSecond(key) && !isOwn(key)
-          ? Math.min(this.#lengthOf(key), parts.whispers.endOf(key))
+          ? Math.min(this.#lengthOf(key), room.privateMessages?.endOf(key) ?? 0)
           : this.#lengthOf(key),
-      authorDevices: (key) => this.#onlineDevices(parts.authors.userOf(deviceOf(key)) ?? ''),
+      authorDevices: (key) => this.#onlineDevices(room.authors.userOf(deviceOf(key)) ?? ''),
       // The view shows the deliveries of this person's messages only.
       changed: (key) => {
         if (!isOwn(key)) return;
-        if (log.isSecond(key)) entries.recountWhispers();
+        if (log.isSecond(key)) entries.recountPrivate();
         changed();
       },
     });
@@ -71,7 +93,7 @@ export class RoomPeers {
         if (author === undefined || log.isSecond(deviceLog.key)) return false;
         return released.canRead(deviceLog, author);
       },
-      sentTo: (device, records) => parts.keeping.sentTo(device, records),
+      sentTo: (device, records) => room.keeping.sentTo(device, records),
       isAuthor: (device, key) =>
         members.deviceInUse(deviceOf(key), host.session.nowMs()) === device,
       refreshChains: () => host.refreshChains(pool),
@@ -79,25 +101,27 @@ export class RoomPeers {
         entries.updateHolders(device, held);
         this.deliveries.onHeld(device, held);
       },
-      onSuspect: (device, result) => parts.reports.onRefused(device, result),
+      onSuspect: (device, result) => {
+        for (const part of room.parts.values()) part.onRefused?.(device, result);
+      },
+      onFailed: logOf(platform, 'sync').warning('A page of records was not handled.'),
       onStoreFailed: () =>
         host.notify('bad', 'This device could not store new messages. Free some space.'),
     });
   }
 
   #lengthOf(logKey: string): number {
-    return this.#parts.log.log(logKey)?.length ?? 0;
+    return this.#room.logs.log(logKey)?.length ?? 0;
   }
 
   #onlineDevices(user: string): readonly string[] {
-    const devices = [...(this.#parts.members.all().get(user)?.devices.keys() ?? [])];
+    const devices = [...(this.#room.members.all().get(user)?.devices.keys() ?? [])];
     return devices.filter((device) => this.#isOnline(device));
   }
 
   #isOnline(device: string): boolean {
-    const { host, pool, self } = this.#parts;
-    const { path } = host.mesh.path(toHex(pool[1]), device);
-    return path !== 'offline' || device === toHex(self.device);
+    const { host, ref, deviceId } = this.#room;
+    return host.mesh.path(toHex(ref[1]), device).path !== 'offline' || device === deviceId;
   }
 
   /** Most changes of the path to a device (hex) are new round-trip times. */
@@ -111,7 +135,7 @@ export class RoomPeers {
 
   /** Whether some device has said that a member (hex) has this record. */
   isDelivered(user: string, [logKey, seq]: Position): boolean {
-    const recipient = this.#parts.recipients.ofUser(user);
+    const recipient = this.#room.recipients.ofUser(user);
     return recipient !== undefined && seq < this.deliveries.lengthAt(recipient, logKey);
   }
 
@@ -120,7 +144,7 @@ export class RoomPeers {
     for (const [peer, entries] of this.#hasCaughtUp ? [] : this.#missing) {
       const missing = entries.filter(([device, incarnation, length]) => {
         const key = logKeyOf(device, incarnation);
-        return Math.min(length, this.#parts.log.endOf(key)?.count ?? length) > this.#lengthOf(key);
+        return Math.min(length, this.#room.logs.endOf(key)?.count ?? length) > this.#lengthOf(key);
       });
       this.#missing.set(peer, missing);
       this.#hasCaughtUp ||= missing.length === 0;
@@ -134,52 +158,57 @@ export class RoomPeers {
   }
 
   markTraffic(): void {
-    this.trafficMs = this.#parts.host.platform.clock.nowMs();
+    this.trafficMs = this.#room.host.platform.clock.nowMs();
   }
 
   add(peer: Peer): PeerHandlers {
     const { sync, deliveries } = this;
-    const { review } = this.#parts;
-    const { exchange } = this.#parts.host.swarm;
-    const { topics, ofProgram } = this.live;
+    const { review, topics } = this.#room;
+    const { exchange } = this.#room.host.swarm;
     deliveries.addPeer(peer);
     sync.addPeer(peer);
     review.addPeer(peer);
     exchange.addPeer(peer);
     if (knows(peer, 'liveTopics')) topics.addPeer(peer);
+    const ofParts = [...this.#room.parts.values()].flatMap((part) => part.onPeer?.(peer) ?? []);
     return {
       onFrame: (frame, via) => {
+        for (const part of ofParts) part.onFrame?.(frame, via);
         if (topics.onFrame(peer, frame) || review.onFrame(peer, frame)) return;
         if (TRAFFIC.has(frame.type)) this.markTraffic();
         if (frame.type === 'vector' && !this.#missing.has(peer)) {
           this.#missing.set(peer, frame.entries);
           this.#met = new Set(this.#met).add(peer.device);
-          this.#parts.changed();
+          this.#room.changed();
         }
-        if (frame.type === 'draft' && this.#parts.ignored.isBlocked(peer.user)) return;
+        if (frame.type === 'draft' && this.#room.ignored.isBlocked(peer.user)) return;
         if (frame.type === 'delivered') deliveries.onDelivered(peer, frame.logs);
         else if (!sync.onFrame(peer, frame)) exchange.onFrame(peer, frame, via);
       },
       onBulk: (frame) => {
-        if (!ofProgram.some((topic) => topic.onBulk(peer, frame))) exchange.onBulk(peer, frame);
+        if (!ofParts.some((part) => part.onBulk?.(frame))) exchange.onBulk(peer, frame);
       },
       onBulkOpen: () => {
         exchange.onBulkReady(peer);
-        for (const topic of ofProgram) topic.onBulkReady(peer);
+        for (const part of ofParts) part.onBulkOpen?.();
       },
       onBulkDrained: () => {
         exchange.onDrained(peer);
-        for (const topic of ofProgram) topic.onBulkReady(peer);
+        for (const part of ofParts) part.onBulkDrained?.();
       },
       onExtraClosed: (connection) => {
         exchange.onExtraClosed(peer, connection);
-        for (const topic of ofProgram) topic.onExtraClosed(peer);
+        for (const part of ofParts) part.onExtraClosed?.(connection);
       },
-      onControlDrained: () => sync.onDrained(peer),
+      onControlDrained: () => {
+        for (const part of ofParts) part.onControlDrained?.();
+        sync.onDrained(peer);
+      },
       onClosed: () => {
+        for (const part of ofParts) part.onClosed?.();
         this.#hasCaughtUp = this.hasCaughtUp;
         this.#missing.delete(peer);
-        if (!this.#parts.host.session.online) this.#met = new Set();
+        if (!this.#room.host.session.online) this.#met = new Set();
         deliveries.removePeer(peer);
         sync.removePeer(peer);
         review.removePeer(peer);

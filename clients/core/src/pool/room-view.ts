@@ -2,29 +2,37 @@
 
 import { friendlyName, friendlyPoolName, toHex } from '@rockpool/protocol';
 import { reuseIfEqual } from '../base/reuse-if-equal.ts';
-import type { MemberView, PoolView, Report } from '../view/client.ts';
+import type { NewestRecords } from '../records/readers.ts';
 import { DEFAULT_RULES } from '../view/default-rules.ts';
 import type { Entry, Id } from '../view/entries.ts';
+import type { MemberView, PoolView } from '../view/pool.ts';
+import type { KnownLengths } from './delivery/known-lengths.ts';
 import type { StoredHistory } from './entries/stored-history.ts';
 import { MemberViews } from './members/member-views.ts';
 import { membershipChange } from './members/membership-change.ts';
-import type { Review } from './removal/review.ts';
-import type { RoomParts } from './room-parts.ts';
-import type { RoomPeers } from './room-peers.ts';
+import type { PoolAlarm } from './members/pool-alarm.ts';
+import type { PoolValues } from './pool-values.ts';
+import type { PeersRoom, RoomPeers } from './room-peers.ts';
+import type { Rules } from './rules/rules.ts';
+import type { UnreadMessages } from './unread/unread-messages.ts';
 
 const OWN_POOL_NAME = 'My devices';
 
-export interface RoomViewParts extends RoomParts {
+export interface ViewedRoom extends PeersRoom {
+  readonly isOwner: boolean;
+  readonly values: PoolValues;
+  readonly rules: Rules;
+  readonly deviceNames: NewestRecords<string>;
+  readonly unread: UnreadMessages;
+  readonly known: KnownLengths;
+  readonly alarm: PoolAlarm;
   readonly peers: RoomPeers;
-  readonly review: Review;
   readonly history: StoredHistory;
-  /** The view has changed because time has passed. */
-  changed(): void;
 }
 
 export class RoomView {
   readonly members: MemberViews;
-  readonly #parts: RoomViewParts;
+  readonly #room: ViewedRoom;
   #last: PoolView | undefined;
   #isCurrent = false;
   #isStopped = false;
@@ -32,18 +40,19 @@ export class RoomView {
   #own: { readonly all: readonly Entry[]; readonly shown: readonly Entry[] } | undefined;
   #unheard: { readonly from: readonly unknown[]; readonly ids: readonly Id[] } | undefined;
 
-  constructor(parts: RoomViewParts) {
-    const { host, pool, self, members, entries, pictures } = parts;
-    this.#parts = parts;
+  constructor(room: ViewedRoom) {
+    const { host, ref: pool, members, entries } = room;
+    this.#room = room;
     this.members = new MemberViews({
       pool,
       members,
       people: entries.people,
-      deviceNames: entries.deviceNames,
-      pictures,
+      deviceNames: room.deviceNames,
+      additions: (user) =>
+        Object.assign({}, ...[...room.parts.values()].map((part) => part.memberView?.(user))),
       mesh: host.mesh,
-      selfUser: toHex(self.user[1]),
-      selfDevice: toHex(self.device),
+      selfUser: room.userId,
+      selfDevice: room.deviceId,
       inviteAt(seq) {
         const chain = host.chains.pool(pool);
         const change = chain && membershipChange(chain, seq);
@@ -66,6 +75,7 @@ export class RoomView {
   current(): PoolView {
     if (this.#isCurrent && this.#last !== undefined) return this.#last;
     const view = this.#build();
+    for (const part of this.#room.parts.values()) Object.assign(view, part.view?.(view));
     this.#isCurrent = true;
     this.#last = sameView(this.#last, view) ? this.#last : view;
     return this.#last;
@@ -73,8 +83,8 @@ export class RoomView {
 
   /** Nobody needs to be told of their own new name. */
   #newest(): readonly Entry[] {
-    const all = this.#parts.entries.newest();
-    if (!this.#parts.members.isOwn) return all;
+    const all = this.#room.entries.newest();
+    if (!this.#room.members.isOwn) return all;
     if (this.#own?.all !== all) {
       this.#own = { all, shown: all.filter(({ kind }) => kind !== 'renamed') };
     }
@@ -82,51 +92,34 @@ export class RoomView {
   }
 
   #older(): Partial<PoolView> {
-    const { entries, members, lateChanges } = this.#parts;
+    const { entries, members } = this.#room;
     const { window } = entries;
     const late = window.late();
     const isShown = ({ kind }: Entry) => !members.isOwn || kind !== 'renamed';
     const earlier = window.earlier.view(window.newest().length, isShown);
     return {
       ...(late.length > 0 && { late }),
-      ...(lateChanges.unpublished.length > 0 && { lateChanges: lateChanges.unpublished }),
       ...(earlier && { earlier }),
       ...(window.hasOlder && { hasOlder: true }),
     };
   }
 
   #conversation(people: readonly MemberView[]): Partial<PoolView> {
-    const { pictures, rules, keeping, entries, peers } = this.#parts;
-    const picture = pictures.poolUrl;
-    const marked = entries.marks.marked();
+    const { rules, keeping, peers } = this.#room;
     const from = [people, peers.met];
     if (!this.#unheard?.from.every((part, at) => part === from[at])) {
       this.#unheard = { from, ids: reuseIfEqual(this.#unheard?.ids, unheard(people, peers.met)) };
     }
     return {
-      ...(picture !== undefined && { picture }),
       ...(rules.current !== DEFAULT_RULES && { rules: rules.current }),
       ...(keeping.daysHere > 0 && { keptDaysHere: keeping.daysHere }),
-      ...(marked.length > 0 && { marked }),
       ...(this.#unheard.ids.length > 0 && { unheard: this.#unheard.ids }),
     };
   }
 
-  #reports(role: PoolView['role']): Pick<PoolView, 'reports'> {
-    const { reports, values, authors, entries } = this.#parts;
-    const shown = (role === 'owner' ? reports.current() : [])
-      .filter(({ id }) => !values.isReportDismissed(id))
-      .map(({ id, kind, signer: deviceId }): Report => {
-        const deviceName = entries.deviceNames.of(deviceId);
-        const person = entries.people.person(authors.userOf(deviceId) ?? '');
-        return { id, kind, person, deviceId, ...(deviceName !== undefined && { deviceName }) };
-      });
-    return shown.length > 0 ? { reports: reuseIfEqual(this.#last?.reports, shown) } : {};
-  }
-
   /** Returns the open invites, and sets a timer that rebuilds the view when the first one expires. */
   #invites(): PoolView['invites'] {
-    const { host, members, changed } = this.#parts;
+    const { host, members, changed } = this.#room;
     const nowMs = host.session.nowMs();
     const invites = members.openInvites(nowMs);
     this.#cancelExpiry?.();
@@ -138,22 +131,20 @@ export class RoomView {
   }
 
   #build(): PoolView {
-    const { host, pool, self, members, values, entries, history, recipients, peers } = this.#parts;
+    const { host, ref: pool, members, values, entries, history, recipients, peers } = this.#room;
     const people = this.members.list();
     if (people !== this.#last?.members) entries.devicesChanged();
     entries.marks.refresh();
     const mine = this.members.own;
-    const role = members.isTemporary(self.device) ? 'member' : (mine?.role ?? 'member');
-    const alarm = this.#parts.alarm.current();
+    const alarm = this.#room.alarm.current();
     const name = members.isOwn ? OWN_POOL_NAME : (entries.poolName ?? values.listedName);
     const newest = this.#newest();
     const delivery = recipients.delivery(newest, people, mine, peers.deliveries, {
-      rule: this.#parts.rules.current.history,
-      beforeMs: (user) => this.#parts.keeping.hiddenBeforeMs(user),
+      rule: this.#room.rules.current.history,
+      beforeMs: (user) => this.#room.keeping.hiddenBeforeMs(user),
     });
-    const missing = this.#parts.known.missing();
-    const questions = this.#parts.review.questions();
-    const { isKept, notifyLevel } = values;
+    const missing = this.#room.known.missing();
+    const questions = this.#room.review.questions();
     return {
       id: toHex(pool[1]),
       name: name ?? friendlyPoolName(pool[1]),
@@ -161,24 +152,19 @@ export class RoomView {
       hue: friendlyName(pool[1]).hue,
       ...this.#conversation(people),
       createdMs: host.chains.pool(pool)?.states[0]?.timeMs ?? 0,
-      role,
-      ...this.#reports(role),
+      role: this.#room.isOwner ? 'owner' : 'member',
       ...(questions.length > 0 && {
         unconfirmed: reuseIfEqual(this.#last?.unconfirmed, questions),
       }),
-      ...peers.live.view(),
       members: people,
       entries: newest,
       ...this.#older(),
       ...(history.isReading ? { isReading: true } : {}),
       ...(missing > 0 ? { missing } : {}),
       files: entries.fileEntries(),
-      ...this.#parts.unread.view(),
+      ...this.#room.unread.view(),
       ...(delivery.length > 0 ? { delivery } : {}),
-      ...values.draft(newest),
-      ...(isKept ? {} : { isNotKept: true }),
-      ...(notifyLevel && { notifyLevel }),
-      ignored: this.#parts.ignored.view(entries.people),
+      ignored: this.#room.ignored.view(entries.people),
       invites: this.#invites(),
       ...(alarm === undefined ? {} : { alarm }),
     };

@@ -1,72 +1,73 @@
-// Writes a text or the offer of a file, with what the author says about it, or as a whisper.
+// Writes a text or the offer of a file, with what the author says about it, or as a private message. Each function refuses
+// what the other devices would ignore.
 
-import { type FileBody, fromHex, MESSAGE_TEXT_BYTES_MAX, utf8 } from '@rockpool/protocol';
-import { type ActionError, failed, succeeded } from '../base/result.ts';
-import { cleanLines, isBlank } from '../base/text/clean-text.ts';
-import type { SendOptions } from '../features/search/api.ts';
+import type { Bytes } from '@rockpool/protocol';
+import { type FileBody, fromHex } from '@rockpool/protocol';
+import type { ActionResult, EngineErrorCode, Failure } from '../base/result.ts';
+import { failed, succeeded } from '../base/result.ts';
 import type { HeldRecord } from '../records/logs/device-log.ts';
-import type { ActionResult, Id } from '../view/client.ts';
+import type { Id } from '../view/entries.ts';
 import { mentionedIn } from '../view/mentions.ts';
+import type { Message } from './notes/marked-entry.ts';
 import { isTextOrFile } from './notes/marked-entry.ts';
 import type { PoolRoom } from './pool-room.ts';
 
+export interface SendOptions {
+  /** The entry that this one answers. The answer to a whisper must be a whisper to the same person. */
+  readonly replyTo?: Id;
+  /** The members who are notified. Without it: those whose name follows an `@` in the text, or everybody for `@all`. */
+  readonly mentions?: readonly Id[];
+  /** The only member who can read it, beside the author. */
+  readonly whisperTo?: Id;
+}
+
 type Content = { readonly text: string } | { readonly file: FileBody };
 
-/** Writes the message, and resolves with the id of its entry. */
-export type WriteMessage = (content: Content) => Promise<ActionResult<{ readonly entryId: Id }>>;
-
-export async function sendText(
-  room: PoolRoom,
-  typed: string,
-  options: SendOptions = {},
-): Promise<ActionResult<{ readonly entryId?: Id }>> {
-  const text = cleanLines(typed);
-  if (isBlank(text)) return succeeded({});
-  if (utf8(text).length > MESSAGE_TEXT_BYTES_MAX) return failedFinally('PROTOCOL_TOO_LARGE');
-  const write = await prepareMessage(room, options);
-  return write.ok ? write.value({ text }) : write;
-}
+/** Writes the message, and resolves with the id of its entry. Others get what `writeNote` writes about it first. */
+export type WriteMessage = (
+  content: Content,
+  writeNote?: (of: Bytes) => Promise<unknown>,
+) => Promise<ActionResult<{ readonly entryId: Id }>>;
 
 /** Refuses before the content is needed, because reading a file takes long. */
 export async function prepareMessage(
   room: PoolRoom,
   { replyTo, mentions, whisperTo }: SendOptions,
 ): Promise<ActionResult<WriteMessage>> {
-  const recipient = whisperTo === undefined ? undefined : room.members.get(whisperTo)?.entry;
-  if (whisperTo !== undefined && (recipient === undefined || whisperTo === room.parts.userId)) {
+  const recipient = whisperTo === undefined ? undefined : room.members.all().get(whisperTo)?.entry;
+  if (whisperTo !== undefined && (recipient === undefined || whisperTo === room.userId)) {
     return failedFinally('WHISPER_NO_RECIPIENT');
   }
-  const mayWrite = room.parts.rules.current.writers === 'everybody' || room.isOwner;
+  const mayWrite = room.rules.current.writers === 'everybody' || room.isOwner;
   if (!mayWrite && recipient?.role !== 'owner') return failed('POOL_OWNERS_WRITE');
   const answered = replyTo === undefined ? undefined : await findAnswered(room, replyTo, whisperTo);
   if (answered?.ok === false) return answered;
   const to = answered?.value.id;
-  return succeeded<WriteMessage>(async (content) => {
+  const sent = (entryId: Id) => {
+    for (const part of room.parts.values()) part.onSent?.(entryId);
+    return succeeded({ entryId });
+  };
+  return succeeded<WriteMessage>(async (content, writeNote) => {
     if (recipient !== undefined) {
-      const { chains, session } = room.parts.host;
-      // Nodes report a member's new and removed devices only to devices that are online at that moment.
-      if (session.online) await chains.refreshUser(recipient.user);
-      const sealed = await room.parts.whispers.seal(recipient.user, {
-        ...content,
-        ...(to && { replyTo: to }),
-      });
-      if (sealed === undefined) return failed('WHISPER_NO_RECIPIENT');
-      return succeeded({ entryId: await room.writeSecond('whisper', sealed) });
+      const whole = { ...content, ...(to && { replyTo: to }) };
+      const entryId = await room.privateMessages?.write(recipient.user, whole);
+      return entryId === undefined ? failed('WHISPER_NO_RECIPIENT') : sent(entryId);
     }
     const users = taggedUsers(room, 'text' in content ? content.text : '', mentions);
     const writeNotes = ({ id: of }: HeldRecord) =>
       Promise.all([
         to && room.writeSecond('reply', { v: 1, of, to }),
         users && room.writeSecond('mention', { v: 1, of, users }),
+        writeNote?.(of),
       ]);
     const entryId = await ('text' in content
       ? room.write('text', { v: 1, text: content.text }, writeNotes)
       : room.write('file', content.file, writeNotes));
-    return succeeded({ entryId });
+    return sent(entryId);
   });
 }
 
-function failedFinally(code: ActionError['code']): ReturnType<typeof failed> {
+export function failedFinally(code: EngineErrorCode): Failure {
   return { ok: false, error: { ...failed(code).error, isFinal: true } };
 }
 
@@ -86,7 +87,18 @@ async function findAnswered(
 function taggedUsers(room: PoolRoom, text: string, chosen: readonly Id[] | undefined) {
   const named = text.includes('@') ? mentionedIn(text, room.view().members) : [];
   if (named.length === 0 && !chosen?.length) return undefined;
-  const isOther = (id: Id) => id !== room.parts.userId && room.members.has(id);
+  const isOther = (id: Id) => id !== room.userId && room.members.all().has(id);
   const users = [...new Set(chosen ?? named)].filter(isOther);
   return users.map(fromHex).filter((id) => id !== undefined);
+}
+
+/** Runs an action that writes a note about a text or file. `of` is the id of its record. Whispers take no notes. */
+export async function withMessage(
+  room: PoolRoom,
+  entryId: Id,
+  run: (entry: Message, of: Bytes) => Promise<ActionResult>,
+): Promise<ActionResult> {
+  const { entry, record } = await room.message(entryId);
+  if (!isTextOrFile(entry) || record === undefined) return failed('MESSAGE_UNKNOWN');
+  return entry.whisperTo === undefined ? run(entry, record.id) : failed('MESSAGE_IS_WHISPER');
 }

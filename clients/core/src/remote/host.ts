@@ -1,6 +1,8 @@
 // Serves the engine to its guests, and to the tab in which it runs.
 
-import type { ClientView, Id, Rockpool } from '../view/client.ts';
+import type { Rockpool } from '../rockpool.ts';
+import type { ClientView } from '../view/client.ts';
+import type { Id } from '../view/entries.ts';
 import { ACTION_NAMES, ACTIONS, type Backend, type Shown } from './actions.ts';
 import { type Callable, type Channel, Link } from './link.ts';
 import { patchBetween } from './patch.ts';
@@ -85,6 +87,7 @@ export class Host implements Backend {
     for (const [link, before] of this.#guests) {
       const patch = patchBetween(before, shown);
       this.#guests.set(link, shown);
+      // A guest that has gone cannot answer. Whoever has admitted it removes it.
       if (patch !== undefined) link.call('show', patch).catch(() => {});
     }
   }

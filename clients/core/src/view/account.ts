@@ -1,6 +1,5 @@
 // What a user interface shows of a person's own account: its devices and passkeys, and a device that is being added.
 
-import type { QuietHours } from '@rockpool/protocol/push';
 import type { Id, PersonView } from './entries.ts';
 
 export type DeviceKind = 'browser' | 'desktop' | 'phone' | 'anchor';
@@ -9,18 +8,12 @@ export interface Me extends PersonView {
   /** By this id whoever runs the servers finds the account, because servers know no names. */
   readonly accountId: string;
   readonly deviceId: Id;
-  /** A `data:` URL, if the person has chosen a picture. */
-  readonly picture?: string;
-  /** Set while this device is new in the account and lacks what the others have. */
-  readonly firstSync?: FirstSync;
   /** Others reach this device through a relay only, so that they do not learn its address. */
   readonly hidesAddress: boolean;
   /** Why this device cannot connect to any other device, if that is so. */
   readonly cannotConnect?: string;
   /** This device will be signed out soon, because it could not renew its keys. */
   readonly signInWarning?: string;
-  /** A copy of this agent runs with the same keys. */
-  readonly copyWarning?: string;
   /**
    * Set while keys of a removed device are still valid, because an earlier version removed it. `deviceIds` are those of
    * `devices` that these keys have added since. Current devices refuse all of them already.
@@ -28,8 +21,6 @@ export interface Me extends PersonView {
   readonly leftOpen?: { readonly deviceIds: readonly Id[] };
   /** This device comes from keys that were removed, so no current device connects to it. */
   readonly isRemoved?: true;
-  /** The pools from which the person was removed, until `dismissRemoval`; omitted if there is none. */
-  readonly removedFrom?: readonly RemovalNote[];
   /** Devices of this account: this one first, then the newest. */
   readonly devices: readonly OwnDeviceView[];
   readonly passkeys: readonly PasskeyView[];
@@ -41,53 +32,6 @@ export interface Me extends PersonView {
   readonly passkeysMayBeLost?: true;
   /** This device is signed in until then, for example on a borrowed computer. */
   readonly temporaryUntilMs?: number;
-  /** The person has turned read receipts on. */
-  readonly sharesSeen?: true;
-  /** When the person wants no notifications, by the clock of each of their devices. */
-  readonly quietHours?: QuietHours;
-}
-
-/** Where a closed browser can be woken by Web Push. */
-export interface BrowserSubscription {
-  readonly endpoint: string;
-  /** `p256dh` and `auth` of the subscription. */
-  readonly key: Uint8Array;
-  readonly auth: Uint8Array;
-  /** The browser's IANA time zone, for quiet hours. */
-  readonly zone: string;
-}
-
-/** What a new device waits for. Both lists are empty while it asks the servers for the person's pools. */
-export interface FirstSync {
-  /** Any one of these devices of the person brings notes, read marks and settings. Empty once one has. */
-  readonly deviceIds: readonly Id[];
-  /** Pools whose messages are not all here. Any device in the pool can bring them. */
-  readonly poolIds: readonly Id[];
-}
-
-/** A file that a device of the person has offered, or received completely. */
-export interface Transfer {
-  readonly direction: 'sent' | 'received';
-  readonly name: string;
-  readonly size: number;
-  readonly poolId: Id;
-  readonly deviceId: Id;
-  readonly timeMs: number;
-  readonly entryId?: Id;
-  /** Names of some who sent it or received it. Omitted, like the speed, until the transfer has ended. */
-  readonly people?: readonly string[];
-  /** The average; 0 if nothing had to be transferred. */
-  readonly bytesPerSecond?: number;
-  /** Where it was last saved on that device. */
-  readonly savedAs?: string;
-}
-
-/** A passkey that does not belong to the account yet. */
-export interface NewPasskey {
-  readonly id: Uint8Array;
-  readonly key: Uint8Array;
-  readonly rpId: string;
-  readonly origins: readonly string[];
 }
 
 export interface PasskeyView {
@@ -97,14 +41,6 @@ export interface PasskeyView {
   readonly addedMs: number;
   /** It was made by somebody who came back with the paper key. */
   readonly isByPaperKey?: true;
-}
-
-/** What came of a use of the paper key: directly, or through a device or passkey that had come so. */
-export interface PaperKeyUse {
-  readonly deviceIds: readonly Id[];
-  readonly passkeyIds: readonly Id[];
-  /** The account still has the paper key that was used, or one that was made by such a device or passkey. */
-  readonly isKeyKnown: boolean;
 }
 
 export interface OwnDeviceView {
@@ -121,8 +57,6 @@ export interface OwnDeviceView {
   readonly formerIds?: readonly Id[];
   /** The id that the device had which added this one without a passkey. */
   readonly addedById?: Id;
-  /** When it was last online, if it is not now, and a device of the person has met it. */
-  readonly lastSeenMs?: number;
   /** It is signed in until `expiryMs` only, for example on a borrowed computer. */
   readonly isTemporary?: true;
   /** The passkey with which it signed in, or that was made when it came with the paper key. */
@@ -165,12 +99,4 @@ export interface NewDeviceView {
   /** The network address that its node sees. `nearby`: both devices have the same public address. */
   readonly address: string;
   readonly nearby: boolean;
-}
-
-/** `pool` and `by` are the names that the pool and the owner had then. */
-export interface RemovalNote {
-  readonly poolId: Id;
-  readonly pool: string;
-  readonly by: string;
-  readonly timeMs: number;
 }

@@ -36,34 +36,15 @@ export interface Quote {
   readonly text?: string;
 }
 
-export interface Reaction {
-  readonly emoji: string;
-  readonly userIds: readonly Id[];
-}
-
-/** An owner has marked the message. It counts as important once enough owners support that. */
-export interface Importance {
-  /** The owners who marked or confirmed it. */
-  readonly userIds: readonly Id[];
-  /** How many more must confirm it; 0 if it counts. */
-  readonly missing: number;
-}
-
 /** What a text and a file can have. */
 export interface MessageMarks {
   readonly replyTo?: Quote;
-  /** In the order of their first use. At most REACTIONS_SHOWN_MAX, the most frequent ones. */
-  readonly reactions?: readonly Reaction[];
-  /** The number of reactions that are left out. */
-  readonly moreReactions?: number;
-  readonly isPinned?: true;
-  readonly importance?: Importance;
   /** The members whom the author has tagged. Older versions tag only by `@` and the name in the text. */
   readonly mentions?: readonly Id[];
-  /** The other members who say that they have seen it. Only for this person's messages, and those with `importance`. */
-  readonly seenBy?: readonly Id[];
   /** The only member who can read it, beside the author. */
   readonly whisperTo?: PersonView;
+  /** Its text cannot be edited, because others answer it as it is. */
+  readonly isFixed?: true;
   /** Only owners were allowed to write, and the author was none. It is not counted as unread. */
   readonly isUnpermitted?: true;
   /** It, or its newest edit, came here before its author was removed, but the remover lacked it. Others may not see it. */

@@ -1,17 +1,28 @@
 // What a user interface shows of a pool and its members.
 
-import type { NotifyLevel } from '@rockpool/protocol/push';
-import type { BroadcastView } from '../features/broadcasts/api.ts';
-import type { Caller } from '../features/calls/api.ts';
-import type { PathTrouble } from '../net/paths/path-trouble.ts';
 import type { DeviceKind } from './account.ts';
-import type { Entry, FileEntry, Id, PersonView, TextEntry } from './entries.ts';
+import type { Entry, FileEntry, Id, PersonView } from './entries.ts';
 
 /**
  * `relayed`: connected through a TURN server or a member's device, which cannot read the data. `indirect`: online, but
  * reached through other devices, because a large pool is no full mesh.
  */
 export type Path = 'direct' | 'relayed' | 'indirect' | 'connecting' | 'unreachable' | 'offline';
+
+export type PathTroubleCode =
+  | 'ownBlocked'
+  | 'otherBlocked'
+  | 'noAnswer'
+  | 'strictRouters'
+  | 'noPath'
+  | 'noRelay'
+  | 'relaySilent';
+
+export interface PathTrouble {
+  readonly code: PathTroubleCode;
+  readonly reason: string;
+  readonly help: string;
+}
 
 export interface DeviceView {
   readonly deviceId: Id;
@@ -50,20 +61,9 @@ export interface MemberView extends PersonView {
   /** This person may remove the member, and lower them if they are an owner. */
   readonly isRemovable: boolean;
   readonly online: boolean;
-  /** A `data:` URL, if the person has chosen a picture. */
-  readonly picture?: string;
   /** The name is the one that the person chose for this pool. */
   readonly hasAlias?: true;
-  /** The picture is the one that the person chose for this pool. */
-  readonly hasAliasPicture?: true;
   readonly devices: readonly DeviceView[];
-}
-
-export interface InviteView {
-  /** That of its OpenInviteView. */
-  readonly id: Id;
-  readonly link: string;
-  readonly expiryMs: number;
 }
 
 /** An invite that can still be used. */
@@ -80,19 +80,6 @@ export type Alarm = {
   /** The cause is a statement of a newer version. */
   readonly needsUpdate?: true;
 };
-
-/**
- * A device has provably broken the rules; this device has checked the proof. `twoRecords`: it has signed two records for one
- * place of its log, so that members may see different messages. `forged`: it has signed a record in the name of another
- * device, which all devices refuse.
- */
-export interface Report {
-  readonly id: string;
-  readonly kind: 'twoRecords' | 'forged';
-  readonly person: PersonView;
-  readonly deviceId: Id;
-  readonly deviceName?: string;
-}
 
 export interface UnconfirmedMessage {
   readonly kind: 'text' | 'file' | 'edit' | 'deletion';
@@ -151,15 +138,6 @@ export interface PoolRules {
   readonly keptDays: number;
 }
 
-/** An edit of a text, or a reaction to it. A search for its time finds the text as it is now. */
-export interface LateChange {
-  readonly entryId: Id;
-  /** Of the text. */
-  readonly timeMs: number;
-  /** Omitted for an edit. */
-  readonly reaction?: { readonly userId: Id; readonly emoji: string; readonly isOn: boolean };
-}
-
 /** A part of a long history. `showFrom` with one of its times adds the entries on that side. */
 export interface EarlierView {
   /** Oldest first. */
@@ -176,8 +154,6 @@ export interface PoolView {
   /** The name is generated from the id, because the pool has none or it has not arrived yet. */
   readonly hasInventedName?: boolean;
   readonly hue: number;
-  /** A `data:` URL, if an owner has chosen a picture. */
-  readonly picture?: string;
   /** Omitted while DEFAULT_RULES count. */
   readonly rules?: PoolRules;
   /** This device deletes older messages and files. */
@@ -191,8 +167,6 @@ export interface PoolView {
   readonly entries: readonly Entry[];
   /** Entries that have arrived since the view before, but are too old to be among `entries`. */
   readonly late?: readonly Entry[];
-  /** What has happened to texts older than `entries` since the view before. */
-  readonly lateChanges?: readonly LateChange[];
   /** There may be older entries. They are still being read from the store, or `showOlder` adds them. */
   readonly hasOlder?: boolean;
   /** Entries before `entries`, at the place to which `showFrom` has led last. */
@@ -201,8 +175,6 @@ export interface PoolView {
   readonly isReading?: boolean;
   /** All file entries that have been read so far, however old. */
   readonly files: readonly FileEntry[];
-  /** The messages that are pinned or have `importance`, however old, oldest first. Omitted if there are none. */
-  readonly marked?: readonly (TextEntry | FileEntry)[];
   /**
    * Devices that may have newer messages: they are offline, and this one has not met them since it came online. Omitted if
    * there are none, or it has met an always-on device.
@@ -216,26 +188,10 @@ export interface PoolView {
   readonly unreadRuns?: Readonly<Record<string, readonly (readonly [from: number, to: number])[]>>;
   /** Omitted if this person wrote none of the newest entries, and in pools of over 100 people. */
   readonly delivery?: readonly Delivery[];
-  /** The unsent text that a device of the person has shared last. */
-  readonly draft?: string;
-  /** The entry that `draft` answers. */
-  readonly draftReplyTo?: Id;
-  /** The person's always-on devices do not take part. */
-  readonly isNotKept?: true;
-  /** Omitted unless the person has chosen one: then `defaultNotifyLevel` counts. */
-  readonly notifyLevel?: NotifyLevel;
   /** By user id. */
   readonly ignored: Readonly<Record<Id, IgnoredPerson>>;
   readonly invites: readonly OpenInviteView[];
   readonly alarm?: Alarm;
-  /** For owners, until the device or its person is removed, or the report is dismissed. Omitted if there are none. */
-  readonly reports?: readonly Report[];
   /** What this person should rule on. Omitted if there is nothing. */
   readonly unconfirmed?: readonly UnconfirmedQuestion[];
-  /** The people who have the whiteboard open on another device. Omitted if there are none. */
-  readonly boardUserIds?: readonly Id[];
-  /** Those that run now. Omitted if there are none. */
-  readonly broadcasts?: readonly BroadcastView[];
-  /** The devices in the pool's call, in the order in which they came. Omitted if there are none. */
-  readonly callers?: readonly Caller[];
 }

@@ -1,9 +1,10 @@
-// Devices with the real topics of src/live over a simulated mesh: neighbours as in a pool, further connections after a delay,
+// Devices with the real topics of src/pool/live over a simulated mesh: neighbours as in a pool, further connections after a delay,
 // round trips, limited uplinks, and devices that crash without a word.
 
 import { type ChannelFrame, toHex } from '@rockpool/protocol';
+import { Log } from '../../src/base/log.ts';
 import { Broadcasts } from '../../src/features/broadcasts/broadcasts.ts';
-import { CONNECTIONS_MAX } from '../../src/limits.ts';
+import { CONNECTIONS_MAX } from '../../src/net/limits.ts';
 import type { MeshDevice } from '../../src/net/mesh/mesh-host.ts';
 import { Ring } from '../../src/net/mesh/neighbours.ts';
 import { Scores } from '../../src/net/mesh/scores.ts';
@@ -56,6 +57,7 @@ export class LiveDevice {
     const { verifyP256 = async () => false } = cheapCrypto(dice);
     this.topics = new Topics({
       ...{ clock, random: dice, crypto: { verifyP256 }, pool: world.pool, self: this.id },
+      log: new Log(undefined, 'live'),
       sign: async (message) => sign(point, message),
       serverMs: () => clock.nowMs(),
       device: (id) => world.devices.get(id)?.identity,

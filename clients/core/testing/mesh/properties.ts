@@ -2,7 +2,11 @@
 
 import { equalBytes } from '@rockpool/protocol';
 import { fileId } from '../../src/blocks/files/shared-file.ts';
-import { CONNECTIONS_MAX, DIRECT_NEIGHBOURS_MIN, FULL_MESH_DEVICES_MAX } from '../../src/limits.ts';
+import {
+  CONNECTIONS_MAX,
+  DIRECT_NEIGHBOURS_MIN,
+  FULL_MESH_DEVICES_MAX,
+} from '../../src/net/limits.ts';
 import { PARALLEL_CONNECTIONS_TOTAL_MAX } from '../../src/net/mesh/extra/limits.ts';
 import { Ring } from '../../src/net/mesh/neighbours.ts';
 import type { OfferedFile } from './device.ts';

@@ -1,7 +1,7 @@
 // Who can be reached, judged from the network alone, and whether they are. Only honest members count, as ends and as
 // ways between them.
 
-import { FULL_MESH_DEVICES_MAX } from '../../src/limits.ts';
+import { FULL_MESH_DEVICES_MAX } from '../../src/net/limits.ts';
 import type { Machine } from './network.ts';
 import type { Program } from './program.ts';
 import type { World } from './world.ts';

@@ -1,7 +1,7 @@
 // The servers as devices see them: they tell who is online, and pass signals on. Both ends notice a dead socket late.
 
 import type { Bytes, Ref } from '@rockpool/protocol';
-import { HEARTBEAT_MS, HEARTBEAT_SILENCE_MS } from '../../src/limits.ts';
+import { HEARTBEAT_MS, HEARTBEAT_SILENCE_MS } from '../../src/net/limits.ts';
 import type { Mesh } from '../../src/net/mesh/mesh.ts';
 import type { SimClock } from './clock.ts';
 import type { Dice } from './dice.ts';

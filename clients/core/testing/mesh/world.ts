@@ -22,7 +22,7 @@ export function loadLazyCode(): Promise<void> {
 }
 
 async function importAll(): Promise<void> {
-  for (const name of ['mesh', 'sync', 'files']) {
+  for (const name of ['net/mesh', 'records/sync', 'blocks/files']) {
     const folder = new URL(`../../src/${name}/`, import.meta.url);
     const files = readdirSync(folder, { recursive: true, encoding: 'utf8' });
     for (const file of files) if (file.endsWith('.ts')) await import(new URL(file, folder).href);

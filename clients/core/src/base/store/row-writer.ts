@@ -27,6 +27,12 @@ export class RowWriter {
     return this.#next;
   }
 
+  /** For a row that only saves work after a restart, or is written again with its next change. */
+  putUnawaited(key: string, value: Bytes | undefined): void {
+    // The engine logs each failure of its store.
+    this.put(key, value).catch(() => {});
+  }
+
   /** Like `put`, where the former value must not stay in the store's files. */
   erase(key: string, value?: Bytes): Promise<void> {
     this.#erased.add(key);

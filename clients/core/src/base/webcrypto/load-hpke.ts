@@ -1,7 +1,4 @@
-let loaded: typeof import('./hpke.ts') | undefined;
+import { loadOnce } from '../load-once.ts';
 
-/** Only a device with an account seals or opens anything, so the first page of a new person goes without the library. */
-export async function loadHpke(): Promise<typeof import('./hpke.ts')> {
-  loaded ??= await import('./hpke.ts');
-  return loaded;
-}
+/** The code of HPKE is large, and the first page does not need it. */
+export const loadHpke = loadOnce(() => import('./hpke.ts'));

@@ -1,7 +1,7 @@
 // Samples the speed of active transfers, gives up silent sources, and updates the view every SPEED_SAMPLE_MS.
 
 import type { Clock } from '../../base/ports.ts';
-import { SPEED_SAMPLE_MS } from '../../limits.ts';
+import { SPEED_SAMPLE_MS } from '../limits.ts';
 import type { FileState } from './file-state.ts';
 
 export class TransferActivity {

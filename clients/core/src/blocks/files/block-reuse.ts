@@ -4,14 +4,14 @@
 import { type Bytes, LEAVES_PER_FRAME_MAX } from '@rockpool/protocol';
 import { freeBuffer } from '../../base/free-buffer.ts';
 import type { Platform } from '../../base/ports.ts';
+import { knows } from '../../net/mesh/levels.ts';
+import type { Peer } from '../../net/mesh/peer.ts';
 import {
   DRAFT_BLOCKS_MAX,
   DRAFT_BLOCKS_PER_KNOWN_MIN,
   REUSE_BLOCKS_MIN,
   REUSE_PARALLEL_BLOCKS,
-} from '../../limits.ts';
-import { knows } from '../../net/mesh/levels.ts';
-import type { Peer } from '../../net/mesh/peer.ts';
+} from '../limits.ts';
 import { audiencesOf } from './audience.ts';
 import { Bitfield } from './bitfield.ts';
 import type { BlockRequest, Download } from './download.ts';

@@ -1,8 +1,8 @@
 // Downloads with at least one source, smallest file first, so that pictures need not wait for a film.
 
 import { countBefore } from '../../base/sorted-index.ts';
-import { BLOCKS_PENDING_MAX, DOWNLOADS_ACTIVE_MAX } from '../../limits.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
+import { BLOCKS_PENDING_MAX, DOWNLOADS_ACTIVE_MAX } from '../limits.ts';
 import type { Download } from './download.ts';
 
 export class DownloadQueue {

@@ -9,8 +9,8 @@ import {
   type ErrorCode,
 } from '@rockpool/protocol';
 import type { Platform } from '../../base/ports.ts';
-import { BLOCKS_PENDING_MAX } from '../../limits.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
+import { BLOCKS_PENDING_MAX } from '../limits.ts';
 import type { Bitfield } from './bitfield.ts';
 import type { DownloadTarget } from './download-target.ts';
 import { hasMissingBlock, type PickState, pickBlock, pickEndgame } from './pick-block.ts';
@@ -53,7 +53,7 @@ export interface DownloadHost {
   /** `bytes` is 0 for a block that was copied. */
   onBlock?(from: Peer, bytes: number): void;
   onComplete?(): void;
-  onFailed?(download: Download): void;
+  onFailed?(download: Download, cause: unknown): void;
 }
 
 export class Download {
@@ -337,7 +337,7 @@ export class Download {
     } catch (cause) {
       const full = cause instanceof Error && cause.name === 'QuotaExceededError';
       this.failure = full ? 'STORE_FULL' : 'DEVICE_FAILED';
-      this.#host.onFailed?.(this);
+      this.#host.onFailed?.(this, cause);
       return;
     }
     if (!file.held.set(block)) return;

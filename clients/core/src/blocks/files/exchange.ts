@@ -2,8 +2,9 @@
 // in the pool of its connection. A pool may also be a smaller audience (audience.ts).
 
 import type { Bytes, ChannelFrame } from '@rockpool/protocol';
-import { FILES_SOUGHT_MAX, UNREADABLE_PAUSE_MS } from '../../limits.ts';
+import { logOf } from '../../base/log.ts';
 import type { FileConnection, Peer } from '../../net/mesh/peer.ts';
+import { FILES_SOUGHT_MAX, UNREADABLE_PAUSE_MS } from '../limits.ts';
 import { TransferActivity } from './activity.ts';
 import { audienceAmong, audiencesOf } from './audience.ts';
 import { BlockReuse, type ReuseHost } from './block-reuse.ts';
@@ -224,14 +225,22 @@ export class BlockExchange {
   /** The other device may delete its own copy when it hears that this one has the file. */
   #ifStillHere(file: SharedFile, tell: () => void): void {
     const tellIfSame = () => this.#registry.get(file.id)?.file === file && tell();
-    if (file.use.isLinked) this.#host.checkOriginal(file.id).then(tellIfSame, () => {});
+    if (file.use.isLinked)
+      this.#host
+        .checkOriginal(file.id)
+        .then(
+          tellIfSame,
+          logOf(this.#host.platform, 'files').warning('An original was not checked.'),
+        );
     else tellIfSame();
   }
 
   /** A device asks for no refused block again until it is told of the file anew. */
   #onUnreadable(fileState: FileState): void {
     const { file } = fileState;
-    this.#host.checkOriginal(file.id).catch(() => {});
+    this.#host
+      .checkOriginal(file.id)
+      .catch(logOf(this.#host.platform, 'files').warning('An original was not checked.'));
     if (fileState.isAnnouncing) return;
     fileState.isAnnouncing = true;
     this.#host.platform.clock.after(UNREADABLE_PAUSE_MS, () => {
@@ -338,7 +347,8 @@ export class BlockExchange {
       onComplete: () => {
         if (this.#registry.get(file.id)?.file === file) this.#onComplete(fileState);
       },
-      onFailed: (download) => {
+      onFailed: (download, cause) => {
+        logOf(this.#host.platform, 'files').error('A block could not be stored.', cause);
         this.#downloads.remove(download);
         reads.cancel();
         tellIfNoRoom(fileState, this.#peers.keys());

@@ -3,8 +3,8 @@
 
 import { type Bytes, toHex } from '@rockpool/protocol';
 import type { Clock } from '../../base/ports.ts';
-import { SIZES_PER_ROOT_MAX } from '../../limits.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
+import { SIZES_PER_ROOT_MAX } from '../limits.ts';
 import { audienceAmong, audiencesOf } from './audience.ts';
 import { AwaitedFiles } from './awaited-files.ts';
 import { createFileState, type FileState } from './file-state.ts';

@@ -4,14 +4,26 @@ import { array, decodeCbor, encodeCbor, map, oneOf, text, tuple, uint } from '@r
 import type { Platform } from '../../base/ports.ts';
 import { rowKeys } from '../../base/store/row-keys.ts';
 import type { RowWriter } from '../../base/store/row-writer.ts';
-import type { FileSettings } from '../../features/files/api.ts';
+import type { Id } from '../../view/entries.ts';
 import {
   AUTO_DOWNLOAD_BYTES_MAX,
   CACHE_BYTES,
   METERED_AUTO_DOWNLOAD_BYTES_MAX,
   PHONE_AUTO_DOWNLOAD_BYTES_MAX,
   PHONE_CACHE_BYTES,
-} from '../../limits.ts';
+} from '../limits.ts';
+
+/** They apply to this device only. Files in "My devices" come without a question and are never deleted by themselves. */
+export interface FileSettings {
+  /** Beyond this, the oldest files that can be deleted are deleted. */
+  readonly cacheBytes: number;
+  /** A larger file comes only on request. */
+  readonly askAboveBytes: number;
+  /** The same on a network that costs money, if it is lower. */
+  readonly askAboveMeteredBytes: number;
+  /** Replaces `askAboveBytes` in these pools. */
+  readonly askAboveBytesByPool: Readonly<Record<Id, number>>;
+}
 
 const POOLS_MAX = 1024;
 const ROW_BYTES_MAX = 128 * 1024;

@@ -2,7 +2,7 @@
 // requested, so only the source can see to it that its upload carries each block once.
 
 import type { Platform } from '../../base/ports.ts';
-import { HANDED_OUT_KEPT_MS } from '../../limits.ts';
+import { HANDED_OUT_KEPT_MS } from '../limits.ts';
 import { Bitfield } from './bitfield.ts';
 import type { SharedFile } from './shared-file.ts';
 

@@ -3,7 +3,7 @@
 
 import type { Bytes } from '@rockpool/protocol';
 import type { StorePort } from '../../base/ports.ts';
-import { HASH_PAGES_CACHED } from '../../limits.ts';
+import { HASH_PAGES_CACHED } from '../limits.ts';
 import { HashPage } from './hash-page.ts';
 
 interface CachedPage {

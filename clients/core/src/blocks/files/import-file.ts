@@ -3,9 +3,10 @@
 
 import { BLOCK_BYTES, type Bytes, blockCount, concatBytes, sha256Bytes } from '@rockpool/protocol';
 import { freeBuffer } from '../../base/free-buffer.ts';
+import { logOf } from '../../base/log.ts';
 import type { Platform } from '../../base/ports.ts';
-import { HASH_PARALLEL_BLOCKS } from '../../limits.ts';
-import type { FileSource, StreamSource } from '../../view/client.ts';
+import { HASH_PARALLEL_BLOCKS } from '../limits.ts';
+import type { FileSource, StreamSource } from './file-source.ts';
 import { PAGE_LEAVES } from './hash-page.ts';
 import { HashTree } from './hash-tree.ts';
 import { type FileStores, SharedFile } from './shared-file.ts';
@@ -46,8 +47,14 @@ export async function importFile(
   } catch (cause) {
     await treeOf(state)
       .remove(stores.writer)
-      .catch(() => {});
-    await platform.blobs.remove(blob).catch(() => {});
+      .catch(logOf(platform, 'files').warning('The hashes of a failed import stay.'));
+    await platform.blobs
+      .remove(blob)
+      .catch(
+        logOf(platform, 'files').warning(
+          'The content of a failed import stays until the next start.',
+        ),
+      );
     throw cause;
   }
 }

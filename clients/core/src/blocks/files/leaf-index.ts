@@ -3,7 +3,7 @@
 
 import { type Bytes, LEAVES_PER_FRAME_MAX } from '@rockpool/protocol';
 import type { Clock } from '../../base/ports.ts';
-import { REUSE_INDEX_BLOCKS_MAX, REUSE_INDEX_KEPT_MS } from '../../limits.ts';
+import { REUSE_INDEX_BLOCKS_MAX, REUSE_INDEX_KEPT_MS } from '../limits.ts';
 import type { FileRegistry } from './file-registry.ts';
 import { splitLeaves } from './leaf-requests.ts';
 import type { SharedFile } from './shared-file.ts';
@@ -64,6 +64,7 @@ export class LeafIndex {
       if (!table.files.has(file))
         table.files.set(
           file,
+          // The store logs its failure, and the blocks of this file are just not reused.
           this.#add(table, file).catch(() => {}),
         );
       await table.files.get(file);

@@ -8,8 +8,8 @@ import {
   verifyMerkleProof,
 } from '@rockpool/protocol';
 import type { Clock } from '../../base/ports.ts';
-import { LEAF_REQUESTS_SERVED_MAX, SOURCE_SILENCE_MS } from '../../limits.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
+import { LEAF_REQUESTS_SERVED_MAX, SOURCE_SILENCE_MS } from '../limits.ts';
 import type { FileRegistry } from './file-registry.ts';
 import type { SharedFile } from './shared-file.ts';
 

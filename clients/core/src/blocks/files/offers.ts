@@ -2,8 +2,9 @@
 // space. Others wait for a request.
 
 import { type Bytes, toHex } from '@rockpool/protocol';
+import { logOf } from '../../base/log.ts';
 import type { Platform } from '../../base/ports.ts';
-import { FREE_BYTES_RESERVED, SMALL_FILE_BYTES_MAX } from '../../limits.ts';
+import { FREE_BYTES_RESERVED, SMALL_FILE_BYTES_MAX } from '../limits.ts';
 import type { FileRegistry } from './file-registry.ts';
 import type { StoredFileSettings } from './file-settings.ts';
 import type { FileState } from './file-state.ts';
@@ -51,8 +52,9 @@ export class Offers {
   /** Adds an offer. Resolves once it is processed, together with others that arrive meanwhile. */
   add(offer: Offer): Promise<void> {
     this.#pending.push(offer);
-    // Engine.start reports a store that cannot be read.
-    this.#processing ??= this.#process().catch(() => {});
+    this.#processing ??= this.#process().catch(
+      logOf(this.#host.platform, 'files').warning('Offers of files were not processed.'),
+    );
     return this.#processing;
   }
 
@@ -139,6 +141,7 @@ export class Offers {
 
   /** Free space for further automatic downloads, after those that are pending. */
   async #freeBytesLeft(): Promise<number> {
+    // The blobs log their failure. It counts like a platform that does not report its space.
     const freeBytes = await this.#host.platform.blobs.room().catch(() => undefined);
     const { registry, drafts } = this.#host;
     const pending = registry.awaited.bytes + drafts.bytes;

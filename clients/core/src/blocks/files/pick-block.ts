@@ -1,7 +1,7 @@
 // Chooses the next block to request from a source: the rarest missing one, or, near the end of a download,
 // one that was already requested from another source.
 
-import { PICK_SCAN_BLOCKS_MAX } from '../../limits.ts';
+import { PICK_SCAN_BLOCKS_MAX } from '../limits.ts';
 import type { Bitfield } from './bitfield.ts';
 
 export interface PickState {

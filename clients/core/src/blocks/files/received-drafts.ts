@@ -8,9 +8,10 @@ import {
   type ChannelFrame,
   equalBytes,
 } from '@rockpool/protocol';
+import { logOf } from '../../base/log.ts';
 import type { Platform } from '../../base/ports.ts';
-import { DRAFT_BLOCKS_MAX, DRAFT_BYTES_MIN, DRAFT_WAIT_MS } from '../../limits.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
+import { DRAFT_BLOCKS_MAX, DRAFT_BYTES_MIN, DRAFT_WAIT_MS } from '../limits.ts';
 import { Bitfield } from './bitfield.ts';
 import { Download, type DownloadHost } from './download.ts';
 import type { DraftBlocks } from './draft-blocks.ts';
@@ -149,7 +150,7 @@ export class ReceivedDrafts {
     download
       ?.written()
       .then(() => this.#host.platform.blobs.remove(blob))
-      .catch(() => {});
+      .catch(logOf(this.#host.platform, 'files').warning('A draft stays until the next start.'));
   }
 
   /** A file is checked against this device's limits once, and a stream whenever it has grown. */

@@ -1,7 +1,7 @@
 // Saves and announces which blocks of an incomplete file are here, each at most once in a while.
 
 import type { Clock } from '../../base/ports.ts';
-import { BITFIELD_SAVE_MS, HAVE_BYTES_PER_UPDATE, HAVE_UPDATE_MS } from '../../limits.ts';
+import { BITFIELD_SAVE_MS, HAVE_BYTES_PER_UPDATE, HAVE_UPDATE_MS } from '../limits.ts';
 import type { FileState } from './file-state.ts';
 
 interface Reports {

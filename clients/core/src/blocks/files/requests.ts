@@ -2,9 +2,9 @@
 
 import { type Bytes, blockLength, type ChannelFrame, decodeBlockFrame } from '@rockpool/protocol';
 import type { TransferLimitPort } from '../../base/ports.ts';
-import { EXTRA_BLOCKS_MIN, REQUESTS_PER_PEER_MAX } from '../../limits.ts';
 import { knows } from '../../net/mesh/levels.ts';
 import type { FileConnection, Peer } from '../../net/mesh/peer.ts';
+import { EXTRA_BLOCKS_MIN, REQUESTS_PER_PEER_MAX } from '../limits.ts';
 import type { BlockRequest } from './download.ts';
 
 export class BlockRequests {

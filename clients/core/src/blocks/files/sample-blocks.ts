@@ -2,7 +2,7 @@
 // that the pool has the file and not only its root. From then on this device can say there that it has it.
 
 import { sha256Bytes, utf8 } from '@rockpool/protocol';
-import { SAMPLE_BLOCKS } from '../../limits.ts';
+import { SAMPLE_BLOCKS } from '../limits.ts';
 import { Bitfield } from './bitfield.ts';
 import type { DownloadTarget } from './download-target.ts';
 import type { SharedFile } from './shared-file.ts';

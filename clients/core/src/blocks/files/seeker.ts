@@ -2,8 +2,8 @@
 // only when few downloads are left. This bounds memory and traffic in pools of any size.
 
 import type { Clock } from '../../base/ports.ts';
-import { FILES_SOUGHT_MAX, SEEK_PAUSE_MS } from '../../limits.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
+import { FILES_SOUGHT_MAX, SEEK_PAUSE_MS } from '../limits.ts';
 import type { FileState } from './file-state.ts';
 
 export class FileSeeker {

@@ -2,9 +2,9 @@
 
 import { BLOCK_BYTES, type Bytes, type ChannelFrame, concatBytes, toHex } from '@rockpool/protocol';
 import type { Platform } from '../../base/ports.ts';
-import { DRAFT_ANNOUNCE_MS, DRAFT_STEP_BLOCKS_MAX } from '../../limits.ts';
 import { knows } from '../../net/mesh/levels.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
+import { DRAFT_ANNOUNCE_MS, DRAFT_STEP_BLOCKS_MAX } from '../limits.ts';
 import { audienceAmong } from './audience.ts';
 import type { ServedBlock } from './upload.ts';
 

@@ -165,6 +165,7 @@ export class SharedFile {
   async readBlock(block: number): Promise<Bytes | undefined> {
     const length = blockLength(this.size, block);
     const reading = this.#stores.blobs.read(this.blob, block * BLOCK_BYTES, length);
+    // The blobs log their failure.
     const data = await reading.catch(() => undefined);
     return data?.length === length ? data : undefined;
   }
@@ -173,6 +174,7 @@ export class SharedFile {
   save(): Promise<void> {
     // Save one at a time: an older row written last would undo newer bits.
     const saved = this.#saving.then(() => this.#save());
+    // The caller gets the failure.
     this.#saving = saved.catch(() => {});
     return saved;
   }

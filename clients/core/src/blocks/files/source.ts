@@ -1,5 +1,6 @@
 // A device from which a download gets blocks, and how many it is asked for at once.
 
+import type { Peer } from '../../net/mesh/peer.ts';
 import {
   BUSY_SOURCE_SILENCE_MS,
   REQUEST_QUEUE_MS,
@@ -7,8 +8,7 @@ import {
   REQUESTS_PER_SOURCE_MAX,
   SOURCE_SILENCE_MS,
   SOURCE_STRIKES_MAX,
-} from '../../limits.ts';
-import type { Peer } from '../../net/mesh/peer.ts';
+} from '../limits.ts';
 import { Bitfield } from './bitfield.ts';
 
 export class Source {

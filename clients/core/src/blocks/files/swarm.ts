@@ -1,11 +1,12 @@
 // The files of all pools on this device, from their offer to their deletion. `exchange` moves their blocks.
 
 import { BLOCK_BYTES, type Bytes } from '@rockpool/protocol';
-import { DRAFT_BYTES_MIN } from '../../limits.ts';
-import type { FileSource, StreamSource } from '../../view/client.ts';
+import { logOf } from '../../base/log.ts';
+import { DRAFT_BYTES_MIN } from '../limits.ts';
 import { BlockExchange } from './exchange.ts';
 import { FileRegistry } from './file-registry.ts';
 import { type FileSettingsHost, StoredFileSettings } from './file-settings.ts';
+import type { FileSource, StreamSource } from './file-source.ts';
 import { type FileState, type TransferFacts, transferFacts } from './file-state.ts';
 import { isBetterContent, poolOfOffer } from './file-use.ts';
 import { HashPages } from './hash-pages.ts';
@@ -131,7 +132,11 @@ export class Swarm {
     try {
       await this.#trackWrite(file.save());
     } catch (cause) {
-      await file.removeContent().catch(() => {});
+      await file
+        .removeContent()
+        .catch(
+          logOf(this.#host.platform, 'files').warning('Unused content stays until the next start.'),
+        );
       throw cause;
     }
     const fileState = this.#registry.get(file.id) ?? this.#registry.add(file);
@@ -139,13 +144,19 @@ export class Swarm {
     const before = fileState.file;
     this.#replace(fileState, file);
     this.exchange.announce(file);
-    if (before !== file) await before.removeContent().catch(() => {});
+    if (before !== file)
+      await before
+        .removeContent()
+        .catch(
+          logOf(this.#host.platform, 'files').warning('Unused content stays until the next start.'),
+        );
     return known === undefined;
   }
 
   /** Nothing may delete the file with this id while `offer` shares it and writes its entry. */
   async whileOffering<T>(id: string, offer: () => Promise<T>): Promise<T> {
     const running = Promise.resolve(this.#runningOffers.get(id)).then(offer);
+    // The caller gets the failure.
     const ended = running.catch(() => {});
     this.#runningOffers.set(id, ended);
     await ended;
@@ -361,6 +372,8 @@ export class Swarm {
 
   /** A failed save is repeated with the next change. */
   #save(file: SharedFile): void {
-    this.#trackWrite(file.save()).catch(() => {});
+    this.#trackWrite(file.save()).catch(
+      logOf(this.#host.platform, 'files').warning('The state of a file was not saved.'),
+    );
   }
 }

@@ -1,16 +1,12 @@
 // Sends requested blocks on one connection, in order, reading ahead of the channel without exceeding its buffer
 // limit.
 
-import {
-  BLOCK_FRAME_BYTES_MAX,
-  BLOCK_FRAME_PAYLOAD_BYTES,
-  type Bytes,
-  encodeBlockFrame,
-} from '@rockpool/protocol';
+import { BLOCK_FRAME_BYTES_MAX, type Bytes, encodeBlockFrame } from '@rockpool/protocol';
 import { freeBuffer } from '../../base/free-buffer.ts';
 import type { TransferLimitPort } from '../../base/ports.ts';
-import { BULK_BUFFER_HIGH_BYTES, READ_AHEAD_BLOCKS, REQUESTS_SERVED_MAX } from '../../limits.ts';
 import type { FileConnection } from '../../net/mesh/peer.ts';
+import { Sender } from '../../net/sender.ts';
+import { READ_AHEAD_BLOCKS, REQUESTS_SERVED_MAX } from '../limits.ts';
 
 /** A block that a device may get. If `read` or `proof` fails or has no result, the request is refused. */
 export interface ServedBlock {
@@ -30,12 +26,18 @@ export class Upload {
   readonly #connection: FileConnection;
   /** Reused for every frame, because a channel copies what it sends. */
   readonly #frame = new Uint8Array(BLOCK_FRAME_BYTES_MAX);
-  readonly #limits: TransferLimitPort | undefined;
+  readonly #sender: Sender;
   #jobs: Job[] = [];
   #running = false;
 
   constructor(connection: FileConnection, limits?: TransferLimitPort) {
-    this.#limits = limits;
+    this.#sender = new Sender(
+      {
+        send: (frame) => connection.sendBulk(frame),
+        bufferedBytes: () => connection.bulkBufferedBytes,
+      },
+      limits,
+    );
     this.#connection = connection;
   }
 
@@ -59,10 +61,7 @@ export class Upload {
 
   async #run(): Promise<void> {
     this.#running = true;
-    while (
-      this.#connection.bulkOpen &&
-      this.#connection.bulkBufferedBytes <= BULK_BUFFER_HIGH_BYTES
-    ) {
+    while (this.#connection.bulkOpen && this.#sender.hasRoom) {
       for (const ahead of this.#jobs.slice(0, READ_AHEAD_BLOCKS)) ahead.data ??= this.#read(ahead);
       const job = this.#jobs.shift();
       if (job === undefined) break;
@@ -75,6 +74,7 @@ export class Upload {
     const { transfer, block } = job;
     const [data, hashes] = await Promise.all([
       job.data ?? this.#read(job),
+      // The store logs its failure, and the request is refused.
       block.proof().catch(() => undefined),
     ]);
     if (data === undefined || hashes === undefined) {
@@ -82,19 +82,15 @@ export class Upload {
       return;
     }
     if (!this.#connection.send({ type: 'proof', transfer, hashes })) return;
-    for (let offset = 0; offset < data.length; offset += BLOCK_FRAME_PAYLOAD_BYTES) {
-      const payload = data.subarray(offset, offset + BLOCK_FRAME_PAYLOAD_BYTES);
-      // For each frame, so that no device that waits for its turn takes this one for silent.
-      const turn = this.#limits?.turn('up', payload.length);
-      if (turn !== undefined) await turn;
-      const frame = encodeBlockFrame({ transfer, offset, payload }, this.#frame);
-      if (!this.#connection.sendBulk(frame)) return;
-    }
+    const frameOf = (payload: Bytes, offset: number) =>
+      encodeBlockFrame({ transfer, offset, payload }, this.#frame);
+    if (!(await this.#sender.send(data, frameOf))) return;
     freeBuffer(data);
     block.onSent();
   }
 
   #read({ block }: Job): Promise<Bytes | undefined> {
+    // The blobs log their failure, and the request is refused.
     return block.read().catch(() => undefined);
   }
 }

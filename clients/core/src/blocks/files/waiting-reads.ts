@@ -1,7 +1,7 @@
 // Reads of a file that wait for blocks, such as those of a player. Their blocks are downloaded before all others.
 
 import type { Clock } from '../../base/ports.ts';
-import { READ_WAIT_MS } from '../../limits.ts';
+import { READ_WAIT_MS } from '../limits.ts';
 import type { Bitfield } from './bitfield.ts';
 
 interface Read {

@@ -3,7 +3,7 @@
 // A device that reads a folder in place computes its archive anew after each start: another choice loses those offers.
 
 import type { Bytes } from '@rockpool/protocol';
-import { FOLDER_ALIGNED_BYTES } from '../../limits.ts';
+import { FOLDER_ALIGNED_BYTES } from '../limits.ts';
 import type { FolderEntry, ManifestEntry } from './manifest.ts';
 import { RECORD_BYTES } from './tar.ts';
 

@@ -1,9 +1,10 @@
 // Makes one file of a folder, and opens such a file again. Neither stores anything: each read computes its slice.
 
 import type { Bytes } from '@rockpool/protocol';
+import type { ActionResult } from '../../base/result.ts';
 import { failed, succeeded } from '../../base/result.ts';
 import { countBefore } from '../../base/sorted-index.ts';
-import type { ActionResult, FileSource } from '../../view/client.ts';
+import type { FileSource } from '../files/file-source.ts';
 import { withAlignment } from './alignment.ts';
 import { folderOffer } from './folder-type.ts';
 import {

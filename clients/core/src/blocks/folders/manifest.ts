@@ -1,11 +1,7 @@
 // The list of what a folder contains, as it stands at the end of the folder's archive (docs/protocol/files.md, "Folders").
 
 import type { Bytes } from '@rockpool/protocol';
-import {
-  FOLDER_ENTRIES_MAX,
-  FOLDER_MANIFEST_BYTES_MAX,
-  FOLDER_PATH_BYTES_MAX,
-} from '../../limits.ts';
+import { FOLDER_ENTRIES_MAX, FOLDER_MANIFEST_BYTES_MAX, FOLDER_PATH_BYTES_MAX } from '../limits.ts';
 
 export interface FolderEntry {
   /** Names with `/` between them, relative to the folder. Bytes, because a name on Linux need not be UTF-8. */

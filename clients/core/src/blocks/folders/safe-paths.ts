@@ -2,7 +2,7 @@
 
 import { type Bytes, utf8 } from '@rockpool/protocol';
 import { numberedFileName, portableFileName } from '../../base/text/safe-file-name.ts';
-import { FOLDER_DEPTH_MAX, FOLDER_ENTRIES_MAX } from '../../limits.ts';
+import { FOLDER_DEPTH_MAX, FOLDER_ENTRIES_MAX } from '../limits.ts';
 import type { FolderEntry } from './manifest.ts';
 
 /**

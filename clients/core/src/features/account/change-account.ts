@@ -14,12 +14,15 @@ import {
   type UserState,
 } from '@rockpool/protocol';
 import type { PasskeyFailure } from '../../base/ports.ts';
-import { failed, failedBy, succeeded } from '../../base/result.ts';
-import type { Core } from '../../core.ts';
+import type { ActionResult } from '../../base/result.ts';
+import { failedBy, succeeded } from '../../base/result.ts';
+import type { EngineContext } from '../../engine/context.ts';
 import { newestState } from '../../identity/chains/held-chain.ts';
+import { PASSKEY_FAILURES } from '../../identity/passkey-failures.ts';
 import { submitUserLink } from '../../identity/submit-link.ts';
-import type { NewPasskey } from '../../view/account.ts';
-import type { ActionResult, Id } from '../../view/client.ts';
+import type { Id } from '../../view/entries.ts';
+import type { NewPasskey } from './api.ts';
+import { failed } from './api.ts';
 
 export interface AccountChange {
   readonly change: Pick<UserChange, 'add' | 'passkeys' | 'devices' | 'recovery'>;
@@ -31,25 +34,17 @@ export interface AccountChange {
 
 const CHALLENGE_BYTES = 32;
 
-export const PASSKEY_FAILURES = {
-  cancelled: 'PASSKEY_CANCELLED',
-  unavailable: 'PASSKEY_UNAVAILABLE',
-  exists: 'PASSKEY_EXISTS',
-  otherHost: 'PASSKEY_OTHER_HOST',
-  last: 'PASSKEY_LAST',
-} as const satisfies Record<PasskeyFailure | 'last', string>;
-
 /** The new passkey does not belong to the account before `addPasskey`. */
-export async function createPasskey(core: Core): Promise<ActionResult<NewPasskey>> {
-  const state = ownState(core);
-  const rpId = core.session.hello?.rpId;
+export async function createPasskey(engine: EngineContext): Promise<ActionResult<NewPasskey>> {
+  const state = ownState(engine);
+  const rpId = engine.session.hello?.rpId;
   if (state === undefined || rpId === undefined) return failed('OFFLINE');
-  return refuseOldCluster(core) ?? registerPasskey(core, rpId, state);
+  return refuseOldCluster(engine) ?? registerPasskey(engine, rpId, state);
 }
 
 /** Makes a passkey with the handle of this account, in a place that has none of it. */
 export async function registerPasskey(
-  { names, platform }: Core,
+  { names, platform }: EngineContext,
   rpId: string,
   { handle, credentials }: UserState,
 ): Promise<ActionResult<NewPasskey>> {
@@ -66,15 +61,15 @@ export async function registerPasskey(
 }
 
 /** A passkey that the account has signs that the new one belongs to it. */
-export function addPasskey(core: Core, add: NewPasskey): Promise<ActionResult> {
-  return changeAccount(core, (state) => ({ change: { add }, signers: remaining(state) }));
+export function addPasskey(engine: EngineContext, add: NewPasskey): Promise<ActionResult> {
+  return changeAccount(engine, (state) => ({ change: { add }, signers: remaining(state) }));
 }
 
 /** The passkey itself stays where it is kept, because a browser may be locked with it. */
-export async function removePasskey(core: Core, passkey: Id): Promise<ActionResult> {
+export async function removePasskey(engine: EngineContext, passkey: Id): Promise<ActionResult> {
   const id = fromHex(passkey);
   if (id === undefined) return failed('CHAIN_UNKNOWN');
-  return changeAccount(core, (state) => {
+  return changeAccount(engine, (state) => {
     return { change: { passkeys: [id] }, signers: remaining(state, id) };
   });
 }
@@ -84,19 +79,19 @@ export async function removePasskey(core: Core, passkey: Id): Promise<ActionResu
  * again.
  */
 export async function changeAccount(
-  core: Core,
+  engine: EngineContext,
   changeOf: (state: UserState) => AccountChange,
 ): Promise<ActionResult> {
-  const refusal = refuseOldCluster(core);
+  const refusal = refuseOldCluster(engine);
   if (refusal !== undefined) return refusal;
-  const { passkeys } = core.platform;
-  const rpId = core.session.hello?.rpId ?? '';
-  let failure: keyof typeof PASSKEY_FAILURES | undefined;
-  const submitted = await submitUserLink(core, async (state) => {
+  const { passkeys } = engine.platform;
+  const rpId = engine.session.hello?.rpId ?? '';
+  let failure: PasskeyFailure | 'last' | undefined;
+  const submitted = await submitUserLink(engine, async (state) => {
     const { ref: user, seq, head: prev } = state;
     const { change, signers: allow, paperKeySigns } = changeOf(state);
     const place = { v: 1, kind: 'user.change', user, seq: seq + 1, prev };
-    const link = encodeCbor({ ...place, time: core.session.nowMs(), ...change });
+    const link = encodeCbor({ ...place, time: engine.session.nowMs(), ...change });
     // Browsers take an empty list for permission to use any passkey.
     const isLast = allow.length === 0;
     const signed = isLast
@@ -111,6 +106,7 @@ export async function changeAccount(
     const sigs = paperKeySigns === undefined ? [passkey] : [passkey, await paperKeySigns(link)];
     return { ok: true, value: encodeEnvelope({ v: 1, link, sigs }) };
   });
+  if (failure === 'last') return failed('PASSKEY_LAST');
   if (failure !== undefined) return failed(PASSKEY_FAILURES[failure]);
   if (submitted === 'offline' || !submitted.ok) return failedBy(submitted);
   return succeeded();
@@ -122,14 +118,16 @@ export function remaining({ credentials }: UserState, removed?: Bytes): readonly
   return removed === undefined ? ids : ids.filter((id) => !equalBytes(id, removed));
 }
 
-export function ownState(core: Core): UserState | undefined {
-  const account = core.account();
-  const chain = account && core.chains.user(account.user);
+export function ownState(engine: EngineContext): UserState | undefined {
+  const account = engine.account();
+  const chain = account && engine.chains.user(account.user);
   return chain && newestState(chain);
 }
 
 /** Asks for no passkey in vain. */
-export function refuseOldCluster({ session }: Core): ReturnType<typeof failed> | undefined {
+export function refuseOldCluster({
+  session,
+}: EngineContext): ReturnType<typeof failed> | undefined {
   if (session.hello === undefined) return failed('OFFLINE');
   return (session.hello.level ?? 1) < 2 ? failed('CHAIN_LEVEL') : undefined;
 }

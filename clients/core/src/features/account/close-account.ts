@@ -1,30 +1,31 @@
 // Closes an account for good: it leaves all pools, and then nothing can sign for it any more.
 
 import { isDeviceActive, NO_PAPER_KEY, toHex } from '@rockpool/protocol';
+import type { ActionResult } from '../../base/result.ts';
 import { failed } from '../../base/result.ts';
-import type { Core } from '../../core.ts';
+import type { EngineContext } from '../../engine/context.ts';
 import { orDisconnected } from '../../identity/sign-out.ts';
-import type { ActionResult } from '../../view/client.ts';
 import { endMembership } from '../pools/take-back.ts';
 import { changeAccount } from './change-account.ts';
 
 /** Stops at a pool that this person may not leave, because others would have no owner. */
-export async function closeAccount(core: Core): Promise<ActionResult> {
-  const account = core.account();
+export async function closeAccount(engine: EngineContext): Promise<ActionResult> {
+  const account = engine.account();
   if (account === undefined) return failed('AUTH_REQUIRED');
   const userId = toHex(account.user[1]);
-  for (const room of [...core.rooms.values()]) {
-    const left = room.isMember && !room.isOwn ? await endMembership(core, room, userId) : undefined;
+  for (const room of [...engine.rooms.values()]) {
+    const left =
+      room.isMember && !room.isOwn ? await endMembership(engine, room, userId) : undefined;
     if (left?.ok === false) return left;
   }
-  const closed = await changeAccount(core, ({ credentials, devices, recovery }) => {
+  const closed = await changeAccount(engine, ({ credentials, devices, recovery }) => {
     const passkeys = credentials.map(({ id }) => id);
-    const active = devices.filter((device) => isDeviceActive(device, core.session.nowMs()));
+    const active = devices.filter((device) => isDeviceActive(device, engine.session.nowMs()));
     const change = { passkeys, devices: active.map(({ id }) => id) };
     return {
       change: recovery === undefined ? change : { ...change, recovery: NO_PAPER_KEY },
       signers: passkeys,
     };
   });
-  return orDisconnected(core, closed);
+  return orDisconnected(engine, closed);
 }

@@ -9,45 +9,50 @@ import {
   USER_DEVICES_MAX,
   type UserState,
 } from '@rockpool/protocol';
+import type { ActionResult } from '../../base/result.ts';
 import { failed, succeeded } from '../../base/result.ts';
-import type { Core } from '../../core.ts';
 import { idsLeftOpen } from '../../engine/account-devices.ts';
+import type { EngineContext } from '../../engine/context.ts';
 import { deviceEndings, withFormerIds } from '../../identity/chains/ended-devices.ts';
-import type { ActionResult, Id } from '../../view/client.ts';
+import type { Id } from '../../view/entries.ts';
 import { changeAccount, remaining } from './change-account.ts';
 
 /** With `passkey`, the passkey that may be on the lost device is removed by the same signature. */
 export async function shutOutDevices(
-  core: Core,
+  engine: EngineContext,
   devices: readonly Id[],
   passkey: Id | undefined,
 ): Promise<ActionResult> {
   const named = devices.map(fromHex).filter((id) => id !== undefined);
   if (named.length < devices.length) return failed('CHAIN_UNKNOWN');
   const lost = passkey === undefined ? undefined : fromHex(passkey);
-  const done = await changeAccount(core, (state) => {
-    const ids = allIdsOf(core, state, devices);
+  const done = await changeAccount(engine, (state) => {
+    const ids = allIdsOf(engine, state, devices);
     // Without an id that is still open, the node says why: the device is unknown, or was shut out before.
     const change = { devices: ids.length > 0 ? ids : named, ...(lost && { passkeys: [lost] }) };
     return { change, signers: remaining(state, lost) };
   });
-  if (done.ok) await core.followUpRemovals();
+  if (done.ok) await engine.followUpRemovals();
   return done;
 }
 
 /** Shuts out the keys that an earlier removal has left valid, and the devices that they have added since. */
-export function completeRemovals(core: Core): Promise<ActionResult> {
-  const open = idsLeftOpen(core);
-  return open.length === 0 ? Promise.resolve(succeeded()) : shutOutDevices(core, open, undefined);
+export function completeRemovals(engine: EngineContext): Promise<ActionResult> {
+  const open = idsLeftOpen(engine);
+  return open.length === 0 ? Promise.resolve(succeeded()) : shutOutDevices(engine, open, undefined);
 }
 
 /**
  * The former ids of these devices, and the later ones: a device may renew its keys while the person reads the question.
  * Leaves out what was shut out before. If one link cannot name all, it names those that can still sign.
  */
-function allIdsOf(core: Core, state: UserState, devices: readonly Id[]): readonly Bytes[] {
-  const chain = core.chains.user(state.ref);
-  const self = core.account()?.device;
+function allIdsOf(
+  engine: EngineContext,
+  state: UserState,
+  devices: readonly Id[],
+): readonly Bytes[] {
+  const chain = engine.chains.user(state.ref);
+  const self = engine.account()?.device;
   if (chain === undefined || self === undefined) return [];
   const endings = deviceEndings(chain);
   const ids = new Set(devices.flatMap((id) => withFormerIds(endings, id)));
@@ -56,7 +61,7 @@ function allIdsOf(core: Core, state: UserState, devices: readonly Id[]): readonl
   const open = state.devices.filter(
     ({ id, ended }) => (ids.has(toHex(id)) || isLater(id)) && (ended?.by ?? 'device') === 'device',
   );
-  const nowMs = core.session.nowMs();
+  const nowMs = engine.session.nowMs();
   return open
     .toReversed()
     .sort((a, b) => Number(isDeviceActive(b, nowMs)) - Number(isDeviceActive(a, nowMs)))

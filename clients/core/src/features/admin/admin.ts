@@ -1,11 +1,18 @@
 // Sends a request of the administrators' page, once: the page asks again by itself, and a person decides to repeat a change.
 
 import type { AdminRequest } from '@rockpool/protocol';
+import type { ActionResult } from '../../base/result.ts';
 import { failed, failedBy, succeeded } from '../../base/result.ts';
+import type { EngineContext } from '../../engine/context.ts';
+import type { PartOf } from '../../engine/feature.ts';
 import type { Session } from '../../net/session/session.ts';
-import type { ActionResult, AdminAnswer } from '../../view/client.ts';
+import type { AdminAnswer, admin } from './api.ts';
 
-export async function administer(
+export function start({ session }: EngineContext): PartOf<typeof admin> {
+  return { actions: { administer: (request) => administer(session, request) } };
+}
+
+async function administer(
   session: Session,
   request: AdminRequest,
 ): Promise<ActionResult<AdminAnswer>> {

@@ -1,4 +1,5 @@
-import type { ActionError, Id } from '../../view/client.ts';
+import type { ActionError } from '../../base/result.ts';
+import type { Id } from '../../view/entries.ts';
 
 interface PoolName {
   readonly id: Id;

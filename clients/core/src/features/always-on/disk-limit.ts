@@ -3,10 +3,10 @@
 
 import type { BlobPort } from '../../base/ports.ts';
 import type { SharedFile } from '../../blocks/files/shared-file.ts';
-import type { Engine } from '../../engine/engine.ts';
-import { DISK_LEFT_FREE_BYTES } from '../../limits.ts';
+import type { EngineContext } from '../../engine/context.ts';
 import type { FileEntry } from '../../view/entries.ts';
 import type { AlwaysOnNews } from './always-on-news.ts';
+import { DISK_LEFT_FREE_BYTES } from './limits.ts';
 import { type RankedFile, rankFiles } from './rank-files.ts';
 
 export interface DiskLimitHost {
@@ -14,7 +14,7 @@ export interface DiskLimitHost {
   readonly limitBytes: number;
   /** Whether the files of pinned messages are deleted last. */
   readonly countsPins: boolean;
-  engine(): Engine;
+  engine(): EngineContext;
   /** What the store with the messages takes on the disk. */
   storeBytes(): Promise<number>;
   report(news: AlwaysOnNews): void;
@@ -106,6 +106,7 @@ export class DiskLimit {
 
   #inOrder<T>(run: () => Promise<T>): Promise<T> {
     const result = this.#last.then(run);
+    // The caller gets the failure.
     this.#last = result.catch(() => {});
     return result;
   }
@@ -135,9 +136,13 @@ export class DiskLimit {
 
   /** Returns a test of whether a file is never deleted: the person has offered it, keeps it, or has a valid link to it. */
   #stays(): (file: SharedFile | undefined) => boolean {
-    const { own, rooms } = this.#host.engine();
-    const links = own?.files.links.here.list() ?? [];
-    const linked = new Set(links.map((it) => rooms.get(it.poolId)?.files.ofEntry(it.entryId)?.id));
+    const engine = this.#host.engine();
+    const rooms = [...engine.rooms.values()];
+    const linked = new Set(
+      engine
+        .filesInUse()
+        .flatMap((entryId) => rooms.map(({ files }) => files.ofEntry(entryId)?.id)),
+    );
     // Only a file that this device has offered is complete without being wanted.
     return (file) =>
       file?.complete === true && (!file.wanted || file.use.isKept || linked.has(file.id));

@@ -4,24 +4,31 @@
 import { ANCHOR_POOL, type Bytes, equalRefs, type ServerFrame } from '@rockpool/protocol';
 import { failedBy } from '../../base/result.ts';
 import { rowKeys } from '../../base/store/row-keys.ts';
-import type { Engine } from '../../engine/engine.ts';
+import type { EngineContext } from '../../engine/context.ts';
+import type { SignatureOf } from '../../engine/feature.ts';
 import { hasOtherKind } from '../../identity/renew-device.ts';
-import { ANCHOR_INVITES_PENDING_MAX } from '../../limits.ts';
-import type { Rockpool } from '../../view/client.ts';
+import type { pools } from '../pools/api.ts';
+import type { signIn } from '../sign-in/api.ts';
 import type { AlwaysOnNews } from './always-on-news.ts';
+import { ANCHOR_INVITES_PENDING_MAX } from './limits.ts';
 import { anchorInviteInfo } from './server-anchor.ts';
 
+interface Actions {
+  readonly acceptInvite: SignatureOf<typeof signIn.actions.acceptInvite>;
+  readonly endMembership: SignatureOf<typeof pools.actions.endMembership>;
+}
+
 export class OpenOffer {
-  readonly #engine: Engine;
-  readonly #rockpool: Rockpool;
+  readonly #engine: EngineContext;
+  readonly #actions: Actions;
   readonly #report: (news: AlwaysOnNews) => void;
   #pendingInvites = 0;
   /** The servers' last answer to the offer. */
   #answer: string | undefined;
 
-  constructor(engine: Engine, rockpool: Rockpool, report: (news: AlwaysOnNews) => void) {
+  constructor(engine: EngineContext, actions: Actions, report: (news: AlwaysOnNews) => void) {
     this.#engine = engine;
-    this.#rockpool = rockpool;
+    this.#actions = actions;
     this.#report = report;
   }
 
@@ -50,8 +57,8 @@ export class OpenOffer {
     const secret =
       account && (await platform.keys.open(account.keys, sealed, anchorInviteInfo(account.device)));
     if (secret === undefined) return;
-    const before = this.#rockpool.view().pools.map(({ id }) => id);
-    const joined = await this.#rockpool.acceptInvite(String.fromCharCode(...secret));
+    const before = this.#engine.view().pools.map(({ id }) => id);
+    const joined = await this.#actions.acceptInvite(String.fromCharCode(...secret));
     if (!joined.ok) return this.#report({ event: 'notJoined', refusal: joined.error });
     // The person's own pools are never left.
     if (before.includes(joined.value.poolId)) return;
@@ -65,12 +72,12 @@ export class OpenOffer {
 
   async leaveEmptyPools(): Promise<void> {
     const { platform, writer, session } = this.#engine;
-    for (const { id, name, members } of this.#rockpool.view().pools) {
+    for (const { id, name, members } of this.#engine.view().pools) {
       const [only] = members;
       const key = rowKeys.keptForOthers + id;
       if (only === undefined || members.length > 1 || !session.online) continue;
       if ((await platform.store.get(key)) === undefined) continue;
-      if (!(await this.#rockpool.endMembership(id, only.userId)).ok) continue;
+      if (!(await this.#actions.endMembership(id, only.userId)).ok) continue;
       await writer.put(key, undefined);
       this.#report({ event: 'abandoned', pool: { id, name } });
     }

@@ -1,5 +1,9 @@
 // What the shells see of exports and imports. They only write and read the files, as a folder or as a ZIP file.
 
+import { failuresOf } from '../../base/result.ts';
+import type { Acted } from '../../engine/feature.ts';
+import { onDevice } from '../../engine/feature.ts';
+
 /** One file of an export. */
 export interface ExportedFile {
   /** With `/` between its folders, such as `Harbour/files/plan.pdf`. */
@@ -46,3 +50,31 @@ export interface ImportReport {
   /** Those of `damagedPools` that a newer version wrote, and that may be whole. Omitted if there are none. */
   readonly newerPools?: number;
 }
+
+const ERRORS = {
+  IMPORT_NOTHING: {
+    message: 'There is no export of Rockpool here.',
+    remedy: 'Choose the ZIP file or the folder as it was exported, with everything in it.',
+  },
+} as const;
+
+declare module '../../base/errors.ts' {
+  interface ErrorTables {
+    readonly archive: typeof ERRORS;
+  }
+}
+
+export const failed = failuresOf(ERRORS);
+
+export const archive = {
+  name: 'archive',
+  errors: ERRORS,
+  actions: {
+    /** Everything that this person has in their pools, to be written to a folder or ZIP file. */
+    exportPools: onDevice<() => Acted<Export>>({ guest: 'here' }),
+    /** Adds what is missing here from an export of this person or another member. */
+    importPools: onDevice<
+      (files: readonly ArchivedFile[], onProgress?: (bytes: number) => void) => Acted<ImportReport>
+    >({ guest: 'here' }),
+  },
+} as const;

@@ -3,7 +3,7 @@
 
 import { type Bytes, utf8, type WireRecord } from '@rockpool/protocol';
 import { numberedFileName, safeFileName } from '../../base/text/safe-file-name.ts';
-import type { Core } from '../../core.ts';
+import type { EngineContext } from '../../engine/context.ts';
 import type { PoolRoom } from '../../pool/pool-room.ts';
 import type { FileEntry } from '../../view/entries.ts';
 import { nameWithId, sharesNameWith } from '../../view/shared-names.ts';
@@ -18,23 +18,23 @@ const PIECE_CHARACTERS = 64 * 1024;
 /** A message is in three files: signed, for people, and for programs. */
 const COPIES = 3;
 
-export async function exportPools(core: Core): Promise<Export> {
+export async function exportPools(engine: EngineContext): Promise<Export> {
   const files: ExportedFile[] = [];
   let bytes = 0;
   const freeFolder = uniqueNames();
-  for (const room of core.rooms.values()) {
+  for (const room of engine.rooms.values()) {
     if (!room.isMember || (room.isOwn && room.view().entries.length === 0)) continue;
-    const exported = await exportPool(core, room, freeFolder(room.view().name));
+    const exported = await exportPool(engine, room, freeFolder(room.view().name));
     files.push(...exported.files);
     bytes += exported.bytes;
   }
   return { bytes, files };
 }
 
-async function exportPool(core: Core, room: PoolRoom, folder: string): Promise<Export> {
-  const entries = await room.entries();
+async function exportPool(engine: EngineContext, room: PoolRoom, folder: string): Promise<Export> {
+  const entries = await room.allEntries();
   const history = new WholeHistory(room.logs, entries);
-  const { files, pathOf, bytes: fileBytes } = exportedFiles(core, room, entries.fileEntries());
+  const { files, pathOf, bytes: fileBytes } = exportedFiles(engine, room, entries.fileEntries());
   const isNameShared = sharesNameWith([...room.view().members, ...history.everJoined()]);
   const conversation: Conversation = {
     pool: { id: room.id, name: room.view().name },
@@ -47,7 +47,7 @@ async function exportPool(core: Core, room: PoolRoom, folder: string): Promise<E
     { path: 'messages.json', content: () => textOf(jsonPieces(conversation)) },
     ...files,
     // The last file, so that an export that was interrupted is not taken for a complete one.
-    { path: 'history.rockpool', content: () => historyOf(core, room, history) },
+    { path: 'history.rockpool', content: () => historyOf(engine, room, history) },
   ];
   return {
     bytes: fileBytes + COPIES * (await history.estimateBytes()),
@@ -56,18 +56,18 @@ async function exportPool(core: Core, room: PoolRoom, folder: string): Promise<E
 }
 
 /** Files of the same content are exported once. */
-function exportedFiles(core: Core, room: PoolRoom, entries: readonly FileEntry[]) {
+function exportedFiles(engine: EngineContext, room: PoolRoom, entries: readonly FileEntry[]) {
   const files: ExportedFile[] = [];
   const paths = new Map<string, string>();
   const freeName = uniqueNames();
   let bytes = 0;
   for (const entry of entries) {
     const id = room.files.ofEntry(entry.id)?.id;
-    const file = id === undefined ? undefined : core.swarm.file(id);
+    const file = id === undefined ? undefined : engine.swarm.file(id);
     if (file?.complete !== true || paths.has(file.id)) continue;
     const path = `files/${freeName(entry.name)}`;
     paths.set(file.id, path);
-    files.push({ path, content: () => contentOf(core, file) });
+    files.push({ path, content: () => contentOf(engine, file) });
     bytes += file.size;
   }
   const pathOf = ({ id }: FileEntry) => paths.get(room.files.ofEntry(id)?.id ?? '');
@@ -75,7 +75,7 @@ function exportedFiles(core: Core, room: PoolRoom, entries: readonly FileEntry[]
 }
 
 async function* contentOf(
-  { platform }: Core,
+  { platform }: EngineContext,
   { blob, size }: { readonly blob: string; readonly size: number },
 ): AsyncIterable<Bytes> {
   for (let offset = 0; offset < size; offset += PIECE_BYTES) {
@@ -95,7 +95,7 @@ async function* textOf(pieces: AsyncIterable<string>): AsyncIterable<Bytes> {
 }
 
 async function* historyOf(
-  { chains }: Core,
+  { chains }: EngineContext,
   { ref: pool, logs }: PoolRoom,
   history: WholeHistory,
 ): AsyncIterable<Bytes> {

@@ -8,14 +8,14 @@ import {
   toHex,
   type WireRecord,
 } from '@rockpool/protocol';
-import type { Core } from '../../core.ts';
-import type { Ask } from '../../identity/chains/fetch-links.ts';
-import { IMPORTED_LINK_BYTES_MAX } from '../../limits.ts';
+import type { FileSource } from '../../blocks/files/file-source.ts';
+import type { EngineContext } from '../../engine/context.ts';
+import type { Ask } from '../../net/session/node-request.ts';
 import type { PoolRoom } from '../../pool/pool-room.ts';
 import { logKeyOf } from '../../records/logs/device-log.ts';
-import type { FileSource } from '../../view/client.ts';
 import type { ArchivedFile, ArchiveReader, ImportReport } from './api.ts';
 import { readPart } from './history-file.ts';
+import { IMPORTED_LINK_BYTES_MAX } from './limits.ts';
 import { usersOf } from './users-of.ts';
 
 const HISTORY = 'history.rockpool';
@@ -23,7 +23,7 @@ type Counts = { -readonly [K in keyof ImportReport]: number };
 
 /** Resolves to undefined if there is no export. `onProgress` gets the number of bytes that have been read or skipped. */
 export async function importPools(
-  core: Core,
+  engine: EngineContext,
   files: readonly ArchivedFile[],
   onProgress: (bytes: number) => void = () => {},
 ): Promise<ImportReport | undefined> {
@@ -44,12 +44,12 @@ export async function importPools(
     onProgress(bytes);
   };
   for (const history of histories) {
-    const room = await importHistory(core, history, counts);
+    const room = await importHistory(engine, history, counts);
     done(history);
     if (room === undefined) continue;
     const folder = `${history.path.slice(0, -HISTORY.length)}files/`;
     for (const file of files.filter(({ path }) => path.startsWith(folder))) {
-      await importContent(core, room, file, counts);
+      await importContent(engine, room, file, counts);
       done(file);
     }
   }
@@ -65,7 +65,7 @@ async function readKnownPart(file: ArchiveReader, counts: Counts) {
 
 /** Resolves to the pool; undefined if it is none of this person's. */
 async function importHistory(
-  core: Core,
+  engine: EngineContext,
   history: ArchivedFile,
   counts: Counts,
 ): Promise<PoolRoom | undefined> {
@@ -76,12 +76,12 @@ async function importHistory(
       counts.damagedPools++;
       return undefined;
     }
-    const room = core.rooms.get(toHex(first.pool[1]));
+    const room = engine.rooms.get(toHex(first.pool[1]));
     if (room?.isMember !== true) {
       counts.foreignPools++;
       return undefined;
     }
-    if (!(await importParts(core, room, file, counts))) counts.damagedPools++;
+    if (!(await importParts(engine, room, file, counts))) counts.damagedPools++;
     return room;
   } finally {
     await file.close();
@@ -90,7 +90,7 @@ async function importHistory(
 
 /** False if the file is damaged. */
 async function importParts(
-  core: Core,
+  engine: EngineContext,
   room: PoolRoom,
   file: ArchiveReader,
   counts: Counts,
@@ -104,11 +104,11 @@ async function importParts(
       if (hasReadLinks || !links.add(part.ref, part.links)) return false;
       continue;
     }
-    if (!hasReadLinks) await readChains(core, room.ref, links);
+    if (!hasReadLinks) await readChains(engine, room.ref, links);
     hasReadLinks = true;
     if (part.kind === 'end') return true;
     counts.present += part.records.filter((wire) => isText(wire) && isHeld(room, wire)).length;
-    const { stored, refused } = await room.importRecords(part.records);
+    const { stored, refused } = await room.peers.sync.import(part.records);
     counts.messages += stored.filter(({ wire }) => isText(wire)).length;
     counts.refusedMessages += refused.length;
   }
@@ -153,16 +153,16 @@ class ArchivedLinks {
 }
 
 /** A server may have lost links, and sends a new device no chains of former members. */
-async function readChains(core: Core, pool: Ref, { ask }: ArchivedLinks): Promise<void> {
-  await core.chains.refreshPool(pool, ask);
-  const chain = core.chains.pool(pool);
+async function readChains(engine: EngineContext, pool: Ref, { ask }: ArchivedLinks): Promise<void> {
+  await engine.chains.refreshPool(pool, ask);
+  const chain = engine.chains.pool(pool);
   for (const user of chain === undefined ? [] : usersOf(chain)) {
-    await core.chains.refreshUser(user, ask);
+    await engine.chains.refreshUser(user, ask);
   }
 }
 
 async function importContent(
-  core: Core,
+  engine: EngineContext,
   room: PoolRoom,
   archived: ArchivedFile,
   counts: Counts,
@@ -185,14 +185,14 @@ async function importContent(
       return piece;
     };
     const source = { name: '', mediaType: '', size, read };
-    const file = await core.swarm.importFile(source).catch((cause) => {
+    const file = await engine.swarm.importFile(source).catch((cause) => {
       if (isReadable) throw cause;
     });
     if (file === undefined || !offered.some(({ id }) => id === file.id)) {
       counts.refusedFiles++;
       return await file?.removeContent();
     }
-    const wasPresent = core.swarm.file(file.id)?.complete === true;
+    const wasPresent = engine.swarm.file(file.id)?.complete === true;
     await room.files.addContent(file);
     if (wasPresent) counts.present++;
     else counts.files++;

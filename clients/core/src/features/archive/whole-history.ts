@@ -1,9 +1,9 @@
 // All records and entries of a pool in the order of time, read from the store page by page.
 
 import { countBefore } from '../../base/sorted-index.ts';
-import { RECORDS_PER_READ, RECORDS_PER_SHORT_READ } from '../../limits.ts';
 import { isDroppable } from '../../pool/entries/entry-window.ts';
 import type { PoolEntries } from '../../pool/entries/pool-entries.ts';
+import { RECORDS_PER_READ, RECORDS_PER_SHORT_READ } from '../../records/limits.ts';
 import type { HeldRecord } from '../../records/logs/device-log.ts';
 import type { PoolLogs } from '../../records/logs/pool-logs.ts';
 import { compareKeys, keyOf, type TimelineKey } from '../../records/timeline.ts';

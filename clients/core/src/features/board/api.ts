@@ -1,6 +1,8 @@
 // The whiteboard as user interfaces see it. The engine stores its updates and passes them on, and never decodes them.
 
-import type { ActionResult } from '../../base/result.ts';
+import { failuresOf } from '../../base/result.ts';
+import type { Acted } from '../../engine/feature.ts';
+import { inPool } from '../../engine/feature.ts';
 import type { Id } from '../../view/entries.ts';
 
 export interface BoardUpdate {
@@ -45,9 +47,39 @@ export interface OpenBoard {
   close(): Promise<void>;
 }
 
-export interface BoardActions {
-  /** While it is open, the pool knows that this device views the board. */
-  openBoard(poolId: Id, events: BoardEvents): Promise<ActionResult<OpenBoard>>;
-  /** Stores each update, of at most BOARD_UPDATE_BYTES_MAX, as a record. Open boards get them like those of others. */
-  changeBoard(poolId: Id, updates: readonly Uint8Array[]): Promise<ActionResult>;
+declare module '../../view/pool.ts' {
+  interface PoolView {
+    /** The people who have the whiteboard open on another device. Omitted if there are none. */
+    readonly boardUserIds?: readonly Id[];
+  }
 }
+
+const ERRORS = {
+  BOARD_UPDATE: {
+    message: 'This change of the whiteboard is empty or too large.',
+    remedy: 'Change fewer shapes at once.',
+  },
+  BOARD_DAILY_LIMIT: {
+    message: 'This device has added as much to the whiteboard today as it may.',
+    remedy: 'Go on tomorrow, or send pictures as files.',
+  },
+} as const;
+
+declare module '../../base/errors.ts' {
+  interface ErrorTables {
+    readonly board: typeof ERRORS;
+  }
+}
+
+export const failed = failuresOf(ERRORS);
+
+export const board = {
+  name: 'board',
+  errors: ERRORS,
+  actions: {
+    /** While it is open, the pool knows that this device views the board. */
+    openBoard: inPool<(poolId: Id, events: BoardEvents) => Acted<OpenBoard>>(),
+    /** Stores each update, of at most BOARD_UPDATE_BYTES_MAX, as a record. Open boards get them like those of others. */
+    changeBoard: inPool<(poolId: Id, updates: readonly Uint8Array[]) => Acted>(),
+  },
+} as const;

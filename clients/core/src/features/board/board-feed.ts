@@ -39,6 +39,7 @@ export class BoardFeed {
       onUpdate: (update) => this.#add(update),
       onOutdated: () => this.close('outdated'),
     });
+    // The store logs its failure.
     this.#read(source).catch(() => this.close('failed'));
   }
 

@@ -1,42 +1,33 @@
 // Finds the records of a pool's whiteboard, and decides which of them count. Does nothing while no board is open.
 
 import { toHex } from '@rockpool/protocol';
-import { RECORDS_PER_READ } from '../../limits.ts';
-import type { IgnoredPeople } from '../../pool/members/ignored-people.ts';
-import type { RecordAuthors } from '../../pool/members/record-authors.ts';
+import type { PoolRoom } from '../../pool/pool-room.ts';
 import type { Rules } from '../../pool/rules/rules.ts';
+import { RECORDS_PER_READ } from '../../records/limits.ts';
 import { type HeldRecord, shownTime } from '../../records/logs/device-log.ts';
-import type { PoolLogs } from '../../records/logs/pool-logs.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import { keyOf } from '../../records/timeline.ts';
 import type { BoardUpdate } from './api.ts';
 import type { BoardSource, BoardWatcher } from './board-feed.ts';
 
-export interface BoardRecordsHost {
-  readonly rules: Rules;
-  readonly authors: RecordAuthors;
-  readonly ignored: IgnoredPeople;
-  logs(): PoolLogs;
-}
-
 /** The latest time that `order` can hold as a safe integer, which is in the year 2109. */
 const ORDER_MS_MAX = 2 ** 42 - 2 ** 20;
 
 export class BoardRecords implements BoardSource {
-  readonly #host: BoardRecordsHost;
+  readonly #room: PoolRoom;
   readonly #watchers = new Set<BoardWatcher>();
   /** What the open boards were told depends on these: the rules, each author's standing, and the length of each log. */
   #rules: Rules['current'] | undefined;
   readonly #standings = new Map<string, string>();
   readonly #lengths = new Map<string, number>();
 
-  constructor(host: BoardRecordsHost) {
-    this.#host = host;
+  constructor(room: PoolRoom) {
+    this.#room = room;
   }
 
   watch(watcher: BoardWatcher): () => void {
     if (this.#watchers.size === 0) {
-      this.#rules = this.#host.rules.current;
+      this.#rules = this.#room.rules.current;
       this.#standings.clear();
       this.#lengths.clear();
     }
@@ -46,7 +37,7 @@ export class BoardRecords implements BoardSource {
 
   /** Always reads on in the log that has got least far into the past, so that stopping leaves out the oldest. */
   async *read(): AsyncIterable<readonly BoardUpdate[]> {
-    const { reader } = this.#host.logs();
+    const { reader } = this.#room.logs;
     const byLog = Map.groupBy(await reader.positionsOf('board'), ([logKey]) => logKey);
     let logs = [...byLog.values()].map((rest) => ({ rest, ms: Number.POSITIVE_INFINITY }));
     while (logs.length > 0) {
@@ -76,7 +67,7 @@ export class BoardRecords implements BoardSource {
   onMembersChanged(): void {
     if (this.#watchers.size === 0) return;
     const hasChanged = [...this.#standings].some(([user, was]) => was !== this.#standingOf(user));
-    if (hasChanged || this.#rules !== this.#host.rules.current) this.#outdate();
+    if (hasChanged || this.#rules !== this.#room.rules.current) this.#outdate();
   }
 
   #outdate(): void {
@@ -84,18 +75,18 @@ export class BoardRecords implements BoardSource {
   }
 
   #standingOf(user: string): string {
-    const { ignored, authors } = this.#host;
+    const { ignored, authors } = this.#room;
     if (ignored.isBlocked(user)) return 'blocked';
     return authors.isOrWasOwner(user, Number.POSITIVE_INFINITY) ? 'owner' : 'member';
   }
 
   /** [BOARD-2] */
   #updateOf(record: HeldRecord): BoardUpdate | undefined {
-    const { rules, authors, logs } = this.#host;
+    const { rules, authors, logs } = this.#room;
     const { header, logKey } = record;
     const body = header.kind === 'board' ? secondBodyOf(record) : undefined;
     const user = body && authors.authorOf(record);
-    if (body?.kind !== 'board' || user === undefined || logs().isDeleted(record)) return undefined;
+    if (body?.kind !== 'board' || user === undefined || logs.isDeleted(record)) return undefined;
     if (!this.#standings.has(user)) this.#standings.set(user, this.#standingOf(user));
     this.#lengths.set(logKey, Math.max(header.seq + 1, this.#lengths.get(logKey) ?? 0));
     const key = keyOf(record);

@@ -2,13 +2,16 @@
 
 import { type Bytes, encodeCbor, toHex } from '@rockpool/protocol';
 import { BOARD_UPDATE_BYTES_MAX } from '@rockpool/protocol/limits';
-import { type ActionResult, failed, succeeded } from '../../base/result.ts';
+import { type ActionResult, succeeded } from '../../base/result.ts';
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
+import type { PartOf } from '../../engine/feature.ts';
 import { notify } from '../../pool/live/notify.ts';
 import type { LivePeer, Topic, TopicHost } from '../../pool/live/topic.ts';
 import { Activities } from './activities.ts';
-import type { BoardEvents, OpenBoard } from './api.ts';
+import type { BoardEvents, board, OpenBoard } from './api.ts';
+import { failed } from './api.ts';
 import { BoardFeed, type BoardSource } from './board-feed.ts';
+import { BoardRecords } from './board-records.ts';
 import {
   BOARD_BYTES_PER_DAY_MAX,
   BOARD_CHECK_MS,
@@ -19,7 +22,25 @@ import {
 const DAY_MS = 24 * 3600 * 1000;
 const VIEWING = encodeCbor({ v: 1 });
 
-export class Board implements Topic {
+export function start(): PartOf<typeof board> {
+  return {
+    pool: (room) => {
+      const records = new BoardRecords(room);
+      const topic = room.topics.add('board', (host) => new Board(host, records));
+      return {
+        readers: [records],
+        view: () => (topic.userIds.length > 0 ? { boardUserIds: topic.userIds } : {}),
+        actions: {
+          openBoard: (events) => topic.open(events),
+          changeBoard: (updates) =>
+            topic.change(updates, (update) => room.writeSecond('board', { v: 1, update })),
+        },
+      };
+    },
+  };
+}
+
+class Board implements Topic {
   /** The people who view it on other devices. The same array until they change. */
   userIds: readonly string[] = [];
   readonly #host: TopicHost;

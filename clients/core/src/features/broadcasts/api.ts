@@ -1,6 +1,9 @@
 // Broadcasts as user interfaces and programs see them. The engine passes encoded chunks on, and never decodes them.
 
 import type { ActionResult } from '../../base/result.ts';
+import { failuresOf } from '../../base/result.ts';
+import type { Acted } from '../../engine/feature.ts';
+import { inPool } from '../../engine/feature.ts';
 import type { Id } from '../../view/entries.ts';
 
 /** As WebCodecs encodes it. */
@@ -104,13 +107,49 @@ export interface ListenerEvents {
   onStatus(status: ListenerStatus): unknown;
 }
 
-export interface BroadcastActions {
-  /** A device has one broadcast in a pool at a time. */
-  startBroadcast(poolId: Id, options: BroadcastOptions): Promise<ActionResult<Broadcast>>;
-  /** An earlier call for the same broadcast ends. */
-  listen(
-    poolId: Id,
-    broadcastId: Id,
-    events: ListenerEvents,
-  ): Promise<ActionResult<{ stop(): void }>>;
+declare module '../../view/pool.ts' {
+  interface PoolView {
+    /** Those that run now. Omitted if there are none. */
+    readonly broadcasts?: readonly BroadcastView[];
+  }
 }
+
+const ERRORS = {
+  BROADCAST_RUNNING: {
+    message: 'This device already broadcasts in this pool.',
+    remedy: 'End that broadcast first.',
+  },
+  BROADCAST_ENDED: {
+    message: 'The broadcast has ended.',
+    remedy: 'Wait for a new one, or start one.',
+  },
+  BROADCAST_INVALID: {
+    message: 'The broadcast cannot be announced like this.',
+    remedy:
+      'Give it a title of at most 100 characters, and sound or video with a codec and whole numbers.',
+  },
+  BROADCAST_CHUNK: {
+    message: 'A picture or a piece of sound cannot be broadcast.',
+    remedy: 'Use an announced track, a whole timestamp from 0 on, and 1 byte to 1 MiB of data.',
+  },
+} as const;
+
+declare module '../../base/errors.ts' {
+  interface ErrorTables {
+    readonly broadcasts: typeof ERRORS;
+  }
+}
+
+export const failed = failuresOf(ERRORS);
+
+export const broadcasts = {
+  name: 'broadcasts',
+  errors: ERRORS,
+  actions: {
+    /** A device has one broadcast in a pool at a time. */
+    startBroadcast: inPool<(poolId: Id, options: BroadcastOptions) => Acted<Broadcast>>(),
+    /** An earlier call for the same broadcast ends. */
+    listen:
+      inPool<(poolId: Id, broadcastId: Id, events: ListenerEvents) => Acted<{ stop(): void }>>(),
+  },
+} as const;

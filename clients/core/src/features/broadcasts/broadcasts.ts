@@ -6,11 +6,35 @@ import {
   readBroadcast,
   readBroadcastFrame,
 } from '@rockpool/protocol/live';
-import { type ActionResult, failed, succeeded } from '../../base/result.ts';
+import { type ActionResult, succeeded } from '../../base/result.ts';
+import type { PartOf } from '../../engine/feature.ts';
 import type { LivePeer, Topic, TopicHost } from '../../pool/live/topic.ts';
-import type { Broadcast, BroadcastOptions, BroadcastView, ListenerEvents } from './api.ts';
+import type {
+  Broadcast,
+  BroadcastOptions,
+  BroadcastView,
+  broadcasts,
+  ListenerEvents,
+} from './api.ts';
+import { failed } from './api.ts';
 import { Listener } from './listener.ts';
 import { Source } from './source.ts';
+
+export function start(): PartOf<typeof broadcasts> {
+  return {
+    pool: (room) => {
+      const topic = room.topics.add('broadcast', (host) => new Broadcasts(host));
+      return {
+        view: () => (topic.view().length > 0 ? { broadcasts: topic.view() } : {}),
+        isBusy: () => topic.isRunning,
+        actions: {
+          startBroadcast: (options) => topic.start(options),
+          listen: (id, events) => topic.listen(id, events),
+        },
+      };
+    },
+  };
+}
 
 export class Broadcasts implements Topic {
   readonly #host: TopicHost;

@@ -96,7 +96,8 @@ export class Listener {
     if (frame.type === 'packet') this.#onPacket(peer, frame);
     else if (frame.type === 'ack') this.#children.onAck(peer, frame);
     else if (frame.type === 'seek') this.#children.onSeek(peer, frame);
-    else if (frame.type === 'join') void this.#onJoin(peer, frame).catch(() => {});
+    else if (frame.type === 'join')
+      void this.#onJoin(peer, frame).catch(this.#host.log.warning('A listener could not join.'));
     else if (frame.type === 'leave') this.onPeerClosed(peer, frame.instead);
     else if (frame.type === 'offer' && !this.#needsTicket) this.#parent.onOffer(peer, frame);
     else if (frame.type === 'ticket' && this.#needsTicket && peer.device === this.#host.source) {

@@ -9,10 +9,11 @@ import {
   packetSignInput,
   ticketSignInput,
 } from '@rockpool/protocol/live';
-import { type ActionResult, failed, succeeded } from '../../base/result.ts';
+import { type ActionResult, succeeded } from '../../base/result.ts';
 import { notify } from '../../pool/live/notify.ts';
 import type { LivePeer, TopicHost } from '../../pool/live/topic.ts';
 import type { BroadcastOptions, MediaChunk } from './api.ts';
+import { failed } from './api.ts';
 import { Children } from './children.ts';
 import {
   CHECK_MS,
@@ -108,7 +109,8 @@ export class Source {
     else if (frame.type === 'seek') this.#children.onSeek(peer, frame);
     else if (frame.type === 'join' && isAdmitted) this.#children.onJoin(peer, frame);
     else if (frame.type === 'leave') this.#children.remove(peer);
-    else if (frame.type === 'askTicket') void this.#answer(peer).catch(() => {});
+    else if (frame.type === 'askTicket')
+      void this.#answer(peer).catch(this.#host.log.warning('A listener got no answer.'));
   }
 
   onPeerClosed(peer: LivePeer): void {
@@ -179,7 +181,9 @@ export class Source {
     if (ticket !== undefined && ticket.answeredMs === undefined) return;
     if (!ticket?.sig && clock.nowMs() - (ticket?.answeredMs ?? 0) >= REFUSAL_KEPT_MS) {
       this.#tickets.set(peer.device, {});
-      const sig = await this.#decide(peer.device).catch(() => undefined);
+      const sig = await this.#decide(peer.device).catch(
+        this.#host.log.warning('A listener is refused, because asking has failed.'),
+      );
       ticket = { sig, answeredMs: clock.nowMs() };
       this.#tickets.set(peer.device, ticket);
     }

@@ -1,8 +1,10 @@
 // Calls as user interfaces see them. The engine knows who takes part and carries their signals. Sound and pictures take
 // connections that the user interface makes itself.
 
-import type { IcePaths } from '../../base/ice-paths.ts';
-import type { ActionResult } from '../../base/result.ts';
+import type { IcePaths } from '../../base/ports.ts';
+import { failuresOf } from '../../base/result.ts';
+import type { Acted } from '../../engine/feature.ts';
+import { inPool } from '../../engine/feature.ts';
 import type { Id } from '../../view/entries.ts';
 
 /** What a device sends now. */
@@ -51,7 +53,33 @@ export interface Call {
   leave(): void;
 }
 
-export interface CallActions {
-  /** A pool has one call, which begins when the first device joins. An earlier call of this device in the pool ends. */
-  joinCall(poolId: Id, media: CallMedia, events: CallEvents): Promise<ActionResult<Call>>;
+declare module '../../view/pool.ts' {
+  interface PoolView {
+    /** The devices in the pool's call, in the order in which they came. Omitted if there are none. */
+    readonly callers?: readonly Caller[];
+  }
 }
+
+const ERRORS = {
+  CALL_FULL: {
+    message: 'The call is full: six devices are in it.',
+    remedy: 'Wait until somebody leaves. A broadcast reaches any number of people.',
+  },
+} as const;
+
+declare module '../../base/errors.ts' {
+  interface ErrorTables {
+    readonly calls: typeof ERRORS;
+  }
+}
+
+export const failed = failuresOf(ERRORS);
+
+export const calls = {
+  name: 'calls',
+  errors: ERRORS,
+  actions: {
+    /** A pool has one call, which begins when the first device joins. An earlier call of this device in the pool ends. */
+    joinCall: inPool<(poolId: Id, media: CallMedia, events: CallEvents) => Acted<Call>>(),
+  },
+} as const;

@@ -2,35 +2,44 @@
 // after the network test, to compute their current throughput. Loss is measured first, because its probes
 // would count as traffic.
 
-import type { Core } from '../../core.ts';
+import { succeeded } from '../../base/result.ts';
+import type { EngineContext } from '../../engine/context.ts';
+import type { PartOf } from '../../engine/feature.ts';
 import { measureLosses, measurePaths } from '../../net/mesh/measure-connections.ts';
-import type { Id } from '../../view/client.ts';
 import { findMemberDevice } from '../../view/device-in-words.ts';
-import type { OwnDevices } from '../own-devices/own-devices.ts';
+import type { Id } from '../../view/entries.ts';
+import type { doctor } from './api.ts';
 import { type ConnectionReport, connectionReport } from './connection-report.ts';
 import type { MeasuredPeer } from './peer-findings.ts';
 import type { RelayFacts } from './relay-finding.ts';
 
-export async function checkConnection(
-  core: Core & { readonly own: OwnDevices | undefined },
-): Promise<ConnectionReport> {
-  const { clock, network } = core.platform;
-  const losses = await measureLosses(core.mesh.connections());
+export function start(engine: EngineContext): PartOf<typeof doctor> {
+  return {
+    actions: {
+      checkConnection: async () => succeeded(await checkConnection(engine)),
+      recentFailures: () => succeeded(engine.failures.lines()),
+    },
+  };
+}
+
+async function checkConnection(engine: EngineContext): Promise<ConnectionReport> {
+  const { clock, network } = engine.platform;
+  const losses = await measureLosses(engine.mesh.connections());
   const startedMs = clock.nowMs();
-  const before = await measurePaths(core.mesh.connections());
-  const measured = await network.measure(core.session.hello?.stun ?? []);
-  const after = await measurePaths(core.mesh.connections());
+  const before = await measurePaths(engine.mesh.connections());
+  const measured = await network.measure(engine.session.hello?.stun ?? []);
+  const after = await measurePaths(engine.mesh.connections());
   const elapsedMs = clock.nowMs() - startedMs;
-  const peers = onlinePeers(core).map((peer) => ({
+  const peers = onlinePeers(engine).map((peer) => ({
     ...peer,
     ...optional('before', before.get(peer.deviceId)),
     ...optional('after', after.get(peer.deviceId)),
     ...optional('lost', losses.get(peer.deviceId)),
     elapsedMs,
   }));
-  const { online: serverOnline } = core.session;
-  const { clockAheadMs, isOtherCluster, isSuspended } = core.session.view();
-  const relay = serverOnline ? await tryRelay(core) : undefined;
+  const { online: serverOnline } = engine.session;
+  const { clockAheadMs, isOtherCluster, isSuspended } = engine.session.view();
+  const relay = serverOnline ? await tryRelay(engine) : undefined;
   return connectionReport({
     network: measured,
     peers,
@@ -38,12 +47,12 @@ export async function checkConnection(
     isOtherCluster,
     isSuspended,
     clockAheadMs,
-    copyWarning: core.own?.copies.warning,
+    copyWarning: engine.view().me?.copyWarning,
     relay,
   });
 }
 
-async function tryRelay({ paths, platform }: Core): Promise<RelayFacts | undefined> {
+async function tryRelay({ paths, platform }: EngineContext): Promise<RelayFacts | undefined> {
   if (platform.peers.tryRelay === undefined) return undefined;
   await paths.refresh();
   const turn = paths.current()?.turn;
@@ -66,9 +75,9 @@ const PATH_RANKS: Readonly<Record<OnlinePeer['path'], number>> = {
 };
 
 /** Online devices, each once, even if it shares several pools with this one. */
-function onlinePeers(core: Core): readonly OnlinePeer[] {
+function onlinePeers(engine: EngineContext): readonly OnlinePeer[] {
   const peers = new Map<Id, OnlinePeer>();
-  for (const room of core.rooms.values()) {
+  for (const room of engine.rooms.values()) {
     if (!room.isMember) continue;
     const pool = room.view();
     for (const { name, hue, devices } of pool.members) {

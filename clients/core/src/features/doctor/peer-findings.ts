@@ -2,8 +2,8 @@
 
 import type { PathMeasurement } from '../../base/network/measurement.ts';
 import { bytesInWords } from '../../base/text/words.ts';
-import type { PathTrouble } from '../../net/paths/path-trouble.ts';
 import { deviceInWords, type MemberDevice } from '../../view/device-in-words.ts';
+import type { PathTrouble } from '../../view/pool.ts';
 import type { Tone } from './network-findings.ts';
 
 /** An online device, with two measurements of its path if it is connected. */

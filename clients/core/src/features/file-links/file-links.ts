@@ -1,243 +1,138 @@
-// The links of this device to its files, and the visitors who use them.
+// The links to files of all devices of a person: which of them still work, and how any device revokes one.
 
-import {
-  type Bytes,
-  decodeCbor,
-  encodeCbor,
-  equalBytes,
-  type Ref,
-  toHex,
-} from '@rockpool/protocol';
-import { encodeFileLink, type VisitSignal } from '@rockpool/protocol/file-link';
-import { failed, succeeded } from '../../base/result.ts';
-import { rowKeys } from '../../base/store/row-keys.ts';
-import { offeredFolder } from '../../blocks/folders/folder-type.ts';
-import type { Core } from '../../core.ts';
-import { FILE_LINK_LIFE_MAX_MS, FILE_LINKS_MAX, VISITS_MAX } from '../../limits.ts';
-import type { ActionResult, FileSource, Id } from '../../view/client.ts';
-import type { FileLinkOptions, FileLinkView } from '../files/api.ts';
-import { openFile } from '../files/offer-file.ts';
-import { LinkKey } from './link-key.ts';
-import { ServedVisit } from './served-visit.ts';
-import { type Link, linkShape, type SharedLinks } from './shared-links.ts';
+import { equalRefs, type Ref, toHex } from '@rockpool/protocol';
+import { VISIT_POOL } from '@rockpool/protocol/file-link';
+import { logOf } from '../../base/log.ts';
+import { succeeded } from '../../base/result.ts';
+import { Soon } from '../../base/soon.ts';
+import type { EngineContext, SignIn } from '../../engine/context.ts';
+import type { PartOf } from '../../engine/feature.ts';
+import type { SharedValues } from '../../identity/values/shared-values.ts';
+import { DAY_MS } from '../../pool/rules/rules.ts';
+import { shownTime } from '../../records/logs/device-log.ts';
+import type { Id } from '../../view/entries.ts';
+import type { FileLinkView, fileLinks } from './api.ts';
+import { failed } from './api.ts';
+import { ServedLinks } from './served-links.ts';
+import { LINKS_SECTION, type SharedLink, SharedLinks } from './shared-links.ts';
 
-const ROW_BYTES_MAX = 2048;
-/** Signals that wait to be opened. Anybody can send them. */
-const SIGNALS_WAITING_MAX = 64;
-type Offer = Extract<VisitSignal, { type: 'offer' }>;
+/** One pass over the links then covers all files that are deleted together. */
+const END_DELAY_MS = 500;
 
-interface Visit {
-  readonly link: Id;
-  readonly visitor: Bytes;
-  readonly served: ServedVisit;
+export function start(
+  engine: EngineContext,
+  { account, values }: SignIn,
+): PartOf<typeof fileLinks> {
+  const links = new OwnLinks(engine, values, account.user);
+  const { here } = links;
+  const log = logOf(engine.platform, 'file-links');
+  const ending = new Soon(engine.platform.clock, END_DELAY_MS, () =>
+    log.spawn(links.endDead(), 'Links to deleted files stay until the next start.'),
+  );
+  /** Another device of the person may have revoked some. */
+  const compare = () => {
+    log.spawn(here.update(), 'Revoked links have ended, but stay stored until the next start.');
+    ending.request();
+  };
+  return {
+    load: () => here.load(),
+    actions: {
+      createFileLink: (poolId, entryId, options) => here.create(poolId, entryId, options),
+      fileLinks: async () => succeeded(await links.list()),
+      revokeFileLink: async (id) =>
+        (await links.revoke(id)) ? succeeded() : failed('FILE_LINK_UNKNOWN'),
+    },
+    pool: (room) => (room.isOwn ? { onPeer: () => void compare() } : {}),
+    filesInUse: () => here.list().map(({ entryId }) => entryId),
+    onServerFrame: (frame) => {
+      if (frame.type === 'signal' && equalRefs(frame.pool, VISIT_POOL))
+        here.onSignal(frame.from, frame.body);
+    },
+    onValuesChanged: (section, _, from) => {
+      if (section === LINKS_SECTION && from !== undefined) compare();
+    },
+    onDeleted: ending.request,
+    stop: () => {
+      ending.stop();
+      here.stop();
+    },
+  };
 }
 
-export class FileLinks {
-  readonly #core: Core;
+class OwnLinks {
+  /** Those that this device serves. */
+  readonly here: ServedLinks;
+  readonly #engine: EngineContext;
+  readonly #user: Id;
   readonly #shared: SharedLinks;
-  readonly #user: Ref;
-  readonly #prefix: string;
-  readonly #links = new Map<Id, Link>();
-  /** By connection (hex). */
-  readonly #visits = new Map<string, Visit>();
-  #lastSignal: Promise<unknown> = Promise.resolve();
-  #waitingSignals = 0;
 
-  constructor(core: Core, shared: SharedLinks, user: Ref) {
-    this.#core = core;
-    this.#shared = shared;
-    this.#user = user;
-    this.#prefix = rowKeys.fileLinks(user[1]);
+  constructor(engine: EngineContext, values: SharedValues, user: Ref) {
+    this.#engine = engine;
+    this.#user = toHex(user[1]);
+    this.#shared = new SharedLinks(values);
+    this.here = new ServedLinks(engine, this.#shared, user);
   }
 
-  async load(): Promise<void> {
-    for (const [, row] of await this.#core.platform.store.list(this.#prefix)) {
-      const decoded = decodeCbor(row, linkShape, ROW_BYTES_MAX);
-      if (decoded.ok) this.#links.set(decoded.value.id, decoded.value);
-    }
-  }
-
-  stop(): void {
-    for (const { served } of [...this.#visits.values()]) served.connection.close();
-    this.#links.clear();
-  }
-
-  /** The valid links, and those whose download outlasts them. */
-  list(): readonly FileLinkView[] {
-    return this.#inUse()
-      .filter(hasFile)
-      .map((link) => this.viewOf(link));
-  }
-
-  has(id: Id): boolean {
-    return this.#links.has(id);
-  }
-
-  /** Ends the links that have expired or that another device has revoked, and shares the rest. */
-  async update(): Promise<void> {
-    const inUse = this.#inUse();
-    const changes = [...this.#links.values()].map((link) => {
-      const isRevoked = hasFile(link) && this.#shared.isRevoked(link);
-      return isRevoked || !inUse.includes(link) ? this.revoke(link.id) : this.#share(link);
+  async list(): Promise<readonly FileLinkView[]> {
+    await this.endDead();
+    const elsewhere = this.#shared.all().flatMap((shared) => {
+      const { device, offeredMs: _, ...link } = shared;
+      const deviceId = this.#deviceInUse(device);
+      if (this.here.has(link.id) || deviceId === undefined || deviceId === this.#thisDevice)
+        return [];
+      const state = this.#shared.isRevoked(link) && ({ isRevoked: true } as const);
+      return { ...this.here.viewOf(link), deviceId, ...state };
     });
-    await Promise.all(changes);
+    return [...this.here.list(), ...elsewhere];
   }
 
-  /** The file of a link is gone. */
-  async giveUp(id: Id): Promise<void> {
-    const link = this.#links.get(id);
-    if (link !== undefined) await this.#save({ ...link, name: '', size: 0 });
-  }
-
-  async create(
-    poolId: Id,
-    entryId: Id,
-    { lifeMs, isOnce }: FileLinkOptions,
-  ): Promise<ActionResult<FileLinkView>> {
-    const { platform, session, rooms } = this.#core;
-    if (!rooms.has(toHex(this.#user[1]))) return failed('DEVICE_BORROWED');
-    if (!(lifeMs > 0 && lifeMs <= FILE_LINK_LIFE_MAX_MS)) return failed('FILE_LINK_LIFE');
-    const file = await this.#open({ poolId, entryId });
-    if (!file.ok) return file;
-    if (this.#valid().filter(hasFile).length >= FILE_LINKS_MAX)
-      return failed('FILE_LINKS_TOO_MANY');
-    await this.update();
-    const { size, mediaType } = file.value;
-    const folder = offeredFolder(file.value.name, mediaType);
-    // What the visitor gets.
-    const name = folder === undefined ? file.value.name : `${folder.name}.zip`;
-    const link: Link = {
-      ...{ v: 1, id: toHex(platform.random.bytes(4)), key: platform.random.bytes(32) },
-      ...{ poolId, entryId, name, size, once: isOnce ? 1 : 0, downloads: 0 },
-      expiresMs: Math.floor(session.nowMs() + lifeMs),
-    };
-    await this.#save(link);
-    return succeeded(this.viewOf(link));
-  }
-
-  /** Also ends the downloads that are running. False if there is no such link. */
+  /** False if there is no such link. */
   async revoke(id: Id): Promise<boolean> {
-    const revoked = this.#links.get(id);
-    if (revoked === undefined) return false;
-    this.#links.delete(id);
-    for (const { link, served } of [...this.#visits.values()])
-      if (link === id) served.connection.close();
-    await Promise.all([this.#core.writer.erase(this.#prefix + id), this.#shared.end(revoked)]);
-    return true;
+    if (await this.here.revoke(id)) return true;
+    const link = this.#shared.get(id);
+    if (link !== undefined) await this.#shared.revoke(link);
+    return link !== undefined;
   }
 
-  /** A signal from the visitor with this address. All devices of the person get it, and only the one that made the link answers. */
-  onSignal(from: Bytes, body: Bytes): void {
-    if (this.#links.size === 0 || this.#waitingSignals >= SIGNALS_WAITING_MAX) return;
-    this.#waitingSignals++;
-    this.#lastSignal = this.#lastSignal
-      .then(() => this.#handleSignal(from, body))
-      .catch(() => {})
-      .finally(() => this.#waitingSignals--);
-  }
-
-  async #handleSignal(to: Bytes, body: Bytes): Promise<void> {
-    const { platform, session } = this.#core;
-    for (const link of this.#valid()) {
-      const key = new LinkKey(platform, link.key);
-      const signal = await key.open('visitor', body);
-      if (signal === undefined) continue;
-      const send = async (answer: VisitSignal) =>
-        session.sendOnce({ type: 'visitAnswer', to, body: await key.seal('device', answer) });
-      const visit = this.#visits.get(toHex(signal.connection));
-      if (signal.type === 'offer' && visit === undefined) await this.#admit(link, signal, send);
-      if (signal.type === 'candidate' && visit?.link === link.id)
-        visit.served.connection.onSignal(signal);
-      return;
+  /** Ends the links that cannot work any more, so that no list and no store keeps the names of their files. */
+  async endDead(): Promise<void> {
+    const engine = this.#engine;
+    await engine.replacing;
+    await this.here.update();
+    for (const link of this.#shared.all()) {
+      const isHere = this.here.has(link.id);
+      const isOver = !isHere && link.expiresMs <= engine.session.nowMs();
+      if (!isOver && !(await this.#isFileGone(link, isHere))) continue;
+      await (isHere ? this.here.giveUp(link.id) : this.#shared.end(link));
     }
   }
 
-  async #admit(link: Link, offer: Offer, send: (signal: VisitSignal) => Promise<unknown>) {
-    const { platform } = this.#core;
-    const { connection, visitor } = offer;
-    // The visitor's former connection has broken, which this side may not know yet.
-    for (const visit of [...this.#visits.values()])
-      if (equalBytes(visit.visitor, visitor)) visit.served.connection.close();
-    const file = hasFile(link) ? await this.#open(link) : failed('FILE_LINK_GONE');
-    const paths = this.#core.paths.current();
-    const isBusy = this.#visits.size >= VISITS_MAX || !this.#mayRead(link, visitor);
-    if (!file.ok || paths === undefined || isBusy) {
-      const isGone = !file.ok || !this.#links.has(link.id);
-      return void send({ type: 'refusal', connection, reason: isGone ? 'gone' : 'busy' });
-    }
-    const served = new ServedVisit({
-      ...{ platform, paths, send, id: connection, file: file.value },
-      mayRead: () => this.#mayRead(link, visitor) && this.#isHere(link),
-      onEnd: (isComplete) => {
-        this.#visits.delete(toHex(connection));
-        if (isComplete) this.#countDownload(link.id).catch(() => {});
-      },
-    });
-    this.#visits.set(toHex(connection), { link: link.id, visitor, served });
-    served.connection.onSignal(offer);
+  /** A pool or an offer that this device lacks may be on its way, so only what it knows to be gone counts. */
+  async #isFileGone({ poolId, entryId, offeredMs }: SharedLink, isHere: boolean): Promise<boolean> {
+    const { rooms, swarm, session } = this.#engine;
+    const room = rooms.get(poolId);
+    if (room === undefined) return false;
+    if (!room.isMember) return isHere;
+    await room.allEntries();
+    const file = swarm.file(room.files.ofEntry(entryId)?.id ?? '');
+    if (file !== undefined) return isHere && !file.complete && !file.isLost;
+    const record = await room.record(entryId);
+    if (record !== undefined && !room.logs.isDeleted(record)) return false;
+    if (record !== undefined && (isHere || room.logs.showsRetraction(record))) return true;
+    const timeMs = record ? shownTime(record).ms : (offeredMs ?? Number.POSITIVE_INFINITY);
+    // This device's own time limit takes no file from another device.
+    const { keptDays } = room.rules.current;
+    return keptDays > 0 && session.isClockRight && timeMs < session.nowMs() - keptDays * DAY_MS;
   }
 
-  /** [LINK-3] A link for one download serves one visitor at a time. A download that has begun may outlast its link's time. */
-  #mayRead({ id, once }: Link, visitor: Bytes): boolean {
-    const isOther = (visit: Visit) =>
-      visit.link === id && visit.served.hasBegun && !equalBytes(visit.visitor, visitor);
-    return this.#links.has(id) && !(once === 1 && [...this.#visits.values()].some(isOther));
+  get #thisDevice(): Id | undefined {
+    const account = this.#engine.account();
+    return account && toHex(account.device);
   }
 
-  async #countDownload(id: Id): Promise<void> {
-    const link = this.#links.get(id);
-    if (link?.once === 1) await this.revoke(id);
-    else if (link !== undefined) await this.#save({ ...link, downloads: link.downloads + 1 });
+  /** Nodes pass no visitor to a device that was removed or has expired. */
+  #deviceInUse(device: Id): Id | undefined {
+    const { rooms, session } = this.#engine;
+    return rooms.get(this.#user)?.members.deviceInUse(device, session.nowMs());
   }
-
-  #inUse(): readonly Link[] {
-    const visited = [...this.#visits.values()].flatMap(({ link }) => this.#links.get(link) ?? []);
-    return [...new Set([...this.#valid(), ...visited])];
-  }
-
-  /** False once the entry is retracted, or the file deleted here. A read would download it again. */
-  #isHere({ poolId, entryId }: Link): boolean {
-    const { rooms, swarm } = this.#core;
-    return swarm.file(rooms.get(poolId)?.files.ofEntry(entryId)?.id ?? '')?.complete === true;
-  }
-
-  async #open(place: Pick<Link, 'poolId' | 'entryId'>): Promise<ActionResult<FileSource>> {
-    const room = this.#core.rooms.get(place.poolId);
-    if (!room?.isMember) return failed('CHAIN_UNKNOWN');
-    await room.entries();
-    return openFile(this.#core, room, place.entryId);
-  }
-
-  #valid(): readonly Link[] {
-    const nowMs = this.#core.session.nowMs();
-    return [...this.#links.values()].filter(({ expiresMs }) => expiresMs > nowMs);
-  }
-
-  async #save(link: Link): Promise<void> {
-    this.#links.set(link.id, link);
-    const stored = this.#core.writer[hasFile(link) ? 'put' : 'erase'](
-      this.#prefix + link.id,
-      encodeCbor(link),
-    );
-    await Promise.all([stored, this.#share(link)]);
-  }
-
-  async #share(link: Link): Promise<void> {
-    const account = this.#core.account();
-    if (!hasFile(link)) return this.#shared.end(link);
-    if (account === undefined || this.#shared.get(link.id)?.downloads === link.downloads) return;
-    const offer = this.#core.rooms.get(link.poolId)?.entry(link.entryId);
-    const offered = offer && { offeredMs: Math.floor(offer.timeMs) };
-    await this.#shared.share({ ...link, ...offered, device: toHex(account.device) });
-  }
-
-  viewOf({ v: _, key, once, ...facts }: Link): FileLinkView {
-    const fragment = encodeFileLink({ v: 1, user: this.#user, key });
-    const link = `${this.#core.platform.sockets.origin}/#${fragment}`;
-    return { ...facts, link, isOnce: once === 1 };
-  }
-}
-
-function hasFile({ name }: Link): boolean {
-  return name !== '';
 }

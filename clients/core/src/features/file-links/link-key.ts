@@ -33,6 +33,7 @@ export class LinkKey {
   /** Undefined unless that side sealed a valid signal with this key. */
   async open(sender: Sender, body: Bytes): Promise<VisitSignal | undefined> {
     const [nonce, sealed] = [body.subarray(0, NONCE_BYTES), body.subarray(NONCE_BYTES)];
+    // A signal for another link does not open with this key.
     const plain = await this.#run('decrypt', sender, nonce, sealed).catch(() => undefined);
     const decoded = plain && decodeVisitSignal(plain);
     return decoded?.ok ? decoded.value : undefined;

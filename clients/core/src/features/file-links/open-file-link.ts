@@ -6,11 +6,13 @@ import {
   VISIT_READ_BYTES_MAX,
   type VisitHeader,
 } from '@rockpool/protocol/file-link';
-import { failed, succeeded } from '../../base/result.ts';
+import type { ActionResult } from '../../base/result.ts';
+import { succeeded } from '../../base/result.ts';
+import type { FileSource } from '../../blocks/files/file-source.ts';
 import { offeredFolder } from '../../blocks/folders/folder-type.ts';
-import { VISIT_READS_MAX, VISIT_STALL_MS, VISIT_TRIES_MAX } from '../../limits.ts';
-import type { ActionResult, FileSource } from '../../view/client.ts';
 import type { FileEntry } from '../../view/entries.ts';
+import { failed } from './api.ts';
+import { VISIT_READS_MAX, VISIT_STALL_MS, VISIT_TRIES_MAX } from './limits.ts';
 import type { LinkPlatform } from './link-key.ts';
 import { Visit } from './visit.ts';
 

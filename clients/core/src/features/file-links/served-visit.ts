@@ -1,13 +1,16 @@
 // Sends a file to one visitor: its name and size, and then the parts that the visitor asks for.
 
-import { BLOCK_FRAME_PAYLOAD_BYTES, type Bytes, encodeCbor } from '@rockpool/protocol';
+import { type Bytes, encodeCbor } from '@rockpool/protocol';
 import { decodeVisitRequest } from '@rockpool/protocol/file-link';
-import { BULK_BUFFER_HIGH_BYTES, VISIT_IDLE_MS, VISIT_READS_MAX } from '../../limits.ts';
-import type { FileSource } from '../../view/client.ts';
+import { logOf } from '../../base/log.ts';
+import type { Platform } from '../../base/ports.ts';
+import type { FileSource } from '../../blocks/files/file-source.ts';
+import { Sender } from '../../net/sender.ts';
+import { VISIT_IDLE_MS, VISIT_READS_MAX } from './limits.ts';
 import { VisitConnection, type VisitConnectionHost } from './visit-connection.ts';
 
-export interface ServedVisitHost
-  extends Pick<VisitConnectionHost, 'platform' | 'paths' | 'id' | 'send'> {
+export interface ServedVisitHost extends Pick<VisitConnectionHost, 'paths' | 'id' | 'send'> {
+  readonly platform: Platform;
   readonly file: FileSource;
   /** Asked before each read. False ends the visit. */
   mayRead(): boolean;
@@ -69,15 +72,19 @@ export class ServedVisit {
     const { channel } = this.connection;
     if (this.#isSending || channel === undefined) return;
     this.#isSending = true;
-    while (!this.connection.isClosed && channel.bufferedBytes <= BULK_BUFFER_HIGH_BYTES) {
+    const send = (frame: Bytes) => {
+      // Under a low limit, one read may take longer than a visitor may be idle.
+      this.#restartIdleTimer();
+      return channel.send(frame);
+    };
+    const outlet = { send, bufferedBytes: () => channel.bufferedBytes };
+    const sender = new Sender(outlet, this.#host.platform.transferLimits);
+    while (!this.connection.isClosed && sender.hasRoom) {
       const read = this.#reads.shift();
       if (read === undefined) break;
       const data = await this.#read(read.offset, read.length);
       if (data?.length !== read.length) return this.connection.close();
-      for (let at = 0; at < data.length; at += BLOCK_FRAME_PAYLOAD_BYTES) {
-        if (!channel.send(data.subarray(at, at + BLOCK_FRAME_PAYLOAD_BYTES)))
-          return this.connection.close();
-      }
+      if (!(await sender.send(data))) return this.connection.close();
       this.#sentBytes += data.length;
       this.#bufferedBytes = channel.bufferedBytes;
     }
@@ -87,12 +94,17 @@ export class ServedVisit {
   async #read(offset: number, length: number): Promise<Bytes | undefined> {
     if (!this.#host.mayRead()) return undefined;
     this.hasBegun = true;
-    return this.#host.file.read(offset, length).catch(() => undefined);
+    return this.#host.file
+      .read(offset, length)
+      .catch(
+        logOf(this.#host.platform, 'file-links').warning('The file of a link could not be read.'),
+      );
   }
 
   /** A page that is only looked at must not keep its place. It connects again when it needs to. */
   #restartIdleTimer(): void {
     this.#cancelIdle();
+    if (this.connection.isClosed) return;
     this.#cancelIdle = this.#host.platform.clock.after(VISIT_IDLE_MS, () =>
       this.connection.close(),
     );

@@ -4,7 +4,7 @@
 import { type Bytes, utf8 } from '@rockpool/protocol';
 import type { VisitSignal } from '@rockpool/protocol/file-link';
 import type { Channel, ChannelEvents, IcePaths, PeerConnection } from '../../base/ports.ts';
-import { CONNECT_TIMEOUT_MS } from '../../limits.ts';
+import { CONNECT_TIMEOUT_MS } from '../../net/limits.ts';
 import { openConnection } from '../../net/paths/hidden-address.ts';
 import type { LinkPlatform } from './link-key.ts';
 
@@ -64,6 +64,7 @@ export class VisitConnection {
     const { id: connection, send } = this.#host;
     this.#inOrder(async () => {
       if (signal.type === 'candidate') {
+        // A candidate that the platform refuses does not affect the connection.
         await this.#connection.addCandidate(signal.candidate, signal.mid).catch(() => {});
       } else if (signal.type !== 'refusal') {
         const sdp = new TextDecoder().decode(signal.sdp);

@@ -7,10 +7,12 @@ import {
   type VisitHeader,
   type VisitRequest,
 } from '@rockpool/protocol/file-link';
-import { failed, succeeded } from '../../base/result.ts';
-import { SOURCE_SILENCE_MS, VISIT_ANSWER_MS } from '../../limits.ts';
+import type { ActionResult } from '../../base/result.ts';
+import { succeeded } from '../../base/result.ts';
+import { SOURCE_SILENCE_MS } from '../../blocks/limits.ts';
 import { NodeConnection } from '../../net/session/node-connection.ts';
-import type { ActionError, ActionResult } from '../../view/client.ts';
+import { failed } from './api.ts';
+import { VISIT_ANSWER_MS } from './limits.ts';
 import { LinkKey, type LinkPlatform } from './link-key.ts';
 import { VisitConnection } from './visit-connection.ts';
 
@@ -34,7 +36,7 @@ export class Visit {
   #connection: VisitConnection | undefined;
   #settle: (result: ActionResult<VisitHeader>) => void = () => {};
   /** What the visitor is told if the visit ends before it is open. */
-  #failure: ActionError['code'] = 'OFFLINE';
+  #failure: Parameters<typeof failed>[0] = 'OFFLINE';
   #isOpen = false;
   #lastSignal: Promise<unknown> = Promise.resolve();
   #cancelTimer = () => {};

@@ -1,19 +1,12 @@
-// What a user interface can do with files, beside offering and opening them. docs/files.md says how people see it.
+// Offering, fetching and keeping files. docs/files.md says how people see it.
 
-import type { ActionResult } from '../../base/result.ts';
+import { failuresOf } from '../../base/result.ts';
+import type { FileSettings } from '../../blocks/files/file-settings.ts';
+import type { FileSource, StreamSource } from '../../blocks/files/file-source.ts';
+import type { Acted } from '../../engine/feature.ts';
+import { atOnce, inPool, onDevice } from '../../engine/feature.ts';
+import type { SendOptions } from '../../pool/write-message.ts';
 import type { Id } from '../../view/entries.ts';
-
-/** They apply to this device only. Files in "My devices" come without a question and are never deleted by themselves. */
-export interface FileSettings {
-  /** Beyond this, the oldest files that can be deleted are deleted. */
-  readonly cacheBytes: number;
-  /** A larger file comes only on request. */
-  readonly askAboveBytes: number;
-  /** The same on a network that costs money, if it is lower. */
-  readonly askAboveMeteredBytes: number;
-  /** Replaces `askAboveBytes` in these pools. */
-  readonly askAboveBytesByPool: Readonly<Record<Id, number>>;
-}
 
 export interface StorageUse {
   /** Of all files here, without originals that are read in place. */
@@ -31,58 +24,96 @@ export interface StorageView extends StorageUse {
   readonly pools: readonly (StorageUse & { readonly poolId: Id })[];
 }
 
-export interface FileLinkOptions {
-  /** At most FILE_LINK_LIFE_MAX_MS. */
-  readonly lifeMs: number;
-  /** The link ends after one download. */
-  readonly isOnce: boolean;
+export interface FileOffer {
+  readonly entryId: Id;
+  /** The offer existed already. */
+  readonly isEarlier?: boolean;
 }
 
-/** A link with which somebody without an account gets a file from this device, while it runs. */
-export interface FileLinkView {
-  readonly id: Id;
-  /** A secret: whoever has it gets the file. */
-  readonly link: string;
-  readonly poolId: Id;
-  readonly entryId: Id;
+/** A file that a device of the person has offered, or received completely. */
+export interface Transfer {
+  readonly direction: 'sent' | 'received';
   readonly name: string;
   readonly size: number;
-  readonly expiresMs: number;
-  readonly isOnce: boolean;
-  readonly downloads: number;
-  /** The device that serves it, if that is another one of the person. */
-  readonly deviceId?: Id;
-  /** It was revoked, and works until that device has learnt of it. */
-  readonly isRevoked?: true;
+  readonly poolId: Id;
+  readonly deviceId: Id;
+  readonly timeMs: number;
+  readonly entryId?: Id;
+  /** Names of some who sent it or received it. Omitted, like the speed, until the transfer has ended. */
+  readonly people?: readonly string[];
+  /** The average; 0 if nothing had to be transferred. */
+  readonly bytesPerSecond?: number;
+  /** Where it was last saved on that device. */
+  readonly savedAs?: string;
 }
 
-export interface FileActions {
-  /** Starts, continues or retries the download of a file. */
-  fetchFile(poolId: Id, entryId: Id): Promise<ActionResult>;
-  /** Stops a download until `fetchFile` is called. What has arrived stays. */
-  pauseFile(poolId: Id, entryId: Id): Promise<ActionResult>;
-  /**
-   * Cancels a download, or deletes this device's copy; never an original. The file comes again with `fetchFile` or a new offer. Refused
-   * while no recipient has a file that this device offers.
-   */
-  deleteFileHere(poolId: Id, entryId: Id): Promise<ActionResult>;
-  /** A kept file is fetched, and never deleted to make room. */
-  keepFile(poolId: Id, entryId: Id, isKept: boolean): Promise<ActionResult>;
-  /** Adds to the history of transfers where the file was saved: a path, or the name that a browser gave it. */
-  noteSaved(poolId: Id, entryId: Id, savedAs: string): Promise<ActionResult>;
-  /** The file must be complete here. It is not deleted to make room while the link is valid. */
-  createFileLink(
-    poolId: Id,
-    entryId: Id,
-    options: FileLinkOptions,
-  ): Promise<ActionResult<FileLinkView>>;
-  /** The links of all the person's devices that still work. */
-  fileLinks(): Promise<ActionResult<readonly FileLinkView[]>>;
-  /** Also ends the downloads that use the link. The link of another device ends when that one learns of it. */
-  revokeFileLink(id: Id): Promise<ActionResult>;
-  storage(): Promise<ActionResult<StorageView>>;
-  /** Changes the given settings. `askAboveBytesByPool` is replaced as a whole. */
-  setFileSettings(settings: Partial<FileSettings>): Promise<ActionResult>;
-  /** Deletes the oldest freeable files, of one pool or of all, until this much is freed or none is left. */
-  freeUp(bytes: number, poolId?: Id): Promise<ActionResult<{ readonly freedBytes: number }>>;
+const ERRORS = {
+  FILE_CHANGED: {
+    message: 'The file was changed or deleted while it was read.',
+    remedy: 'Wait until the file is written completely, then choose it again.',
+  },
+  FILE_ORIGINAL_LOST: {
+    message: 'The original of this file was moved, changed or deleted.',
+    remedy: 'Send it again, or download it from a device that has it.',
+  },
+  FILE_UNSENT: {
+    message: 'Nobody else has this file yet.',
+    remedy: 'Wait until it is delivered, or delete it for everybody.',
+  },
+} as const;
+
+declare module '../../base/errors.ts' {
+  interface ErrorTables {
+    readonly files: typeof ERRORS;
+  }
 }
+
+export const failed = failuresOf(ERRORS);
+
+export const files = {
+  name: 'files',
+  errors: ERRORS,
+  actions: {
+    offerFile:
+      inPool<
+        (
+          poolId: Id,
+          file: FileSource | StreamSource,
+          options?: SendOptions & {
+            /**
+             * If this device already offers the same content under the same name, returns that offer instead of a
+             * new one.
+             */
+            readonly once?: boolean;
+          },
+        ) => Acted<FileOffer>
+      >(),
+    /**
+     * Opens a complete file for reading in slices, for previews and for saving. With `isEarly` it need not be complete: a read
+     * then downloads the blocks that it needs, and no others, and rejects if no device sends them.
+     */
+    openFile: inPool<
+      (poolId: Id, entryId: Id, options?: { readonly isEarly?: boolean }) => Acted<FileSource>
+    >({ isLocal: true }),
+    /** Starts, continues or retries the download of a file. */
+    fetchFile: inPool<(poolId: Id, entryId: Id) => Acted>({ isLocal: true }),
+    /** Stops a download until `fetchFile` is called. What has arrived stays. */
+    pauseFile: inPool<(poolId: Id, entryId: Id) => Acted>({ isLocal: true }),
+    /**
+     * Cancels a download, or deletes this device's copy; never an original. The file comes again with `fetchFile` or a new offer. Refused
+     * while no recipient has a file that this device offers.
+     */
+    deleteFileHere: inPool<(poolId: Id, entryId: Id) => Acted>({ isLocal: true }),
+    /** A kept file is fetched, and never deleted to make room. */
+    keepFile: inPool<(poolId: Id, entryId: Id, isKept: boolean) => Acted>({ isLocal: true }),
+    /** Adds to the history of transfers where the file was saved: a path, or the name that a browser gave it. */
+    noteSaved: inPool<(poolId: Id, entryId: Id, savedAs: string) => Acted>({ isLocal: true }),
+    storage: onDevice<() => Acted<StorageView>>(),
+    /** Changes the given settings. `askAboveBytesByPool` is replaced as a whole. */
+    setFileSettings: onDevice<(settings: Partial<FileSettings>) => Acted>(),
+    /** Deletes the oldest freeable files, of one pool or of all, until this much is freed or none is left. */
+    freeUp: onDevice<(bytes: number, poolId?: Id) => Acted<{ readonly freedBytes: number }>>(),
+    /** The newest files that the person's devices have sent and received, the newest first. */
+    transfers: atOnce<() => readonly Transfer[]>({ guest: 'own', otherwise: () => [] }),
+  },
+} as const;

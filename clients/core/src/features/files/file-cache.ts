@@ -1,10 +1,11 @@
 // Keeps the files that came by themselves within the size that the person set, and says what takes up the space.
 
+import { logOf } from '../../base/log.ts';
 import { poolOfOffer } from '../../blocks/files/file-use.ts';
 import type { SharedFile } from '../../blocks/files/shared-file.ts';
-import type { Core } from '../../core.ts';
-import { CACHE_CHECK_MS, CACHE_GRACE_MS } from '../../limits.ts';
-import type { FileLinkView, StorageUse, StorageView } from './api.ts';
+import type { EngineContext } from '../../engine/context.ts';
+import type { StorageUse, StorageView } from './api.ts';
+import { CACHE_CHECK_MS, CACHE_GRACE_MS } from './limits.ts';
 
 interface StoredFile {
   readonly file: SharedFile;
@@ -16,14 +17,12 @@ interface StoredFile {
 }
 
 export class FileCache {
-  readonly #core: Core;
-  readonly #links: () => readonly FileLinkView[];
+  readonly #engine: EngineContext;
   #cancelCheck: (() => void) | undefined;
   #isStopped = false;
 
-  constructor(core: Core, links: () => readonly FileLinkView[]) {
-    this.#links = links;
-    this.#core = core;
+  constructor(engine: EngineContext) {
+    this.#engine = engine;
   }
 
   stop(): void {
@@ -33,17 +32,17 @@ export class FileCache {
 
   /** To be called when the cache may have grown. A device with a disk limit has always-on/disk-limit.ts instead. */
   checkSoon(): void {
-    const { platform } = this.#core;
+    const { platform } = this.#engine;
     if (this.#isStopped || platform.fetchesOnRequest) return;
     this.#cancelCheck ??= platform.clock.after(CACHE_CHECK_MS, () => {
       this.#cancelCheck = undefined;
       // What fails is tried again after the next download.
-      this.#check().catch(() => {});
+      logOf(platform, 'files').spawn(this.#check(), 'The cache was not checked.');
     });
   }
 
   async view(): Promise<StorageView> {
-    const { swarm, platform, rooms } = this.#core;
+    const { swarm, platform, rooms } = this.#engine;
     const [stored, freeBytes] = await Promise.all([this.#stored(), platform.blobs.room()]);
     const pools = [...rooms.keys()]
       .map((poolId) => ({ poolId, ...useOf(stored.filter((it) => it.pools.has(poolId))) }))
@@ -60,9 +59,9 @@ export class FileCache {
   }
 
   async #check(): Promise<void> {
-    const { swarm, platform } = this.#core;
+    const { swarm, platform } = this.#engine;
     const { cacheBytes } = swarm.settings.current;
-    if (this.#core.isStarting) return this.checkSoon();
+    if (this.#engine.isStarting) return this.checkSoon();
     if (bytesOf(swarm.files().filter(takesSpace)) <= cacheBytes) return;
     const cached = (await this.#stored()).filter(({ file }) => !file.use.isOlderThanCache);
     const excess = useOf(cached).freeableBytes - cacheBytes;
@@ -73,7 +72,7 @@ export class FileCache {
   }
 
   async #deleteOldest(stored: readonly StoredFile[], bytes: number): Promise<number> {
-    const { swarm } = this.#core;
+    const { swarm } = this.#engine;
     let freed = 0;
     for (const { file, isFreeable } of stored.toSorted((a, b) => a.timeMs - b.timeMs)) {
       if (freed >= bytes || this.#isStopped) break;
@@ -86,7 +85,7 @@ export class FileCache {
 
   /** Whether this device has offered the file in a pool of the person, and no recipient has had it yet. */
   isUnsent({ id, use, wanted }: SharedFile): boolean {
-    const { rooms, swarm } = this.#core;
+    const { rooms, swarm } = this.#engine;
     // A released version did not store who has a file.
     if (use.isOlderThanCache && !wanted) return swarm.transferFacts(id)?.completeDevices.size === 0;
     const isOpen = (offer: string) => rooms.get(poolOfOffer(offer))?.isMember;
@@ -95,7 +94,7 @@ export class FileCache {
 
   /** A part that nobody asked for, and that does not grow, may never become complete. A stopped one is to go on. */
   #isNeeded(file: SharedFile): boolean {
-    const { swarm, isStarting } = this.#core;
+    const { swarm, isStarting } = this.#engine;
     const { id, use, wanted, complete } = file;
     if (isStarting || use.isKept || swarm.runningOffer(id) !== undefined) return true;
     if (complete) return this.isUnsent(file);
@@ -106,22 +105,22 @@ export class FileCache {
 
   /** Waits until all pools are read, because any of them may have pinned a file. */
   async #stored(): Promise<readonly StoredFile[]> {
-    const { swarm, rooms, replacing } = this.#core;
+    const { swarm, rooms, replacing } = this.#engine;
     await replacing;
-    await Promise.all([...rooms.values()].map((room) => room.entries()));
+    await Promise.all([...rooms.values()].map((room) => room.allEntries()));
     const stored = new Map<string, StoredFile>();
     for (const file of swarm.files().filter(takesSpace)) {
       const timeMs = file.use.usedMs;
       stored.set(file.id, { file, pools: new Set(), timeMs, isFreeable: !this.#isNeeded(file) });
     }
-    const linked = new Set(this.#links().map(({ entryId }) => entryId));
+    const inUse = new Set(this.#engine.filesInUse());
     for (const room of rooms.values()) {
       for (const entry of room.view().files) {
         const known = stored.get(room.files.ofEntry(entry.id)?.id ?? '');
         if (known === undefined) continue;
         known.pools.add(room.id);
         known.timeMs = Math.max(known.timeMs, entry.timeMs);
-        if (room.isOwn || entry.isPinned || linked.has(entry.id)) known.isFreeable = false;
+        if (room.isOwn || entry.isPinned || inUse.has(entry.id)) known.isFreeable = false;
       }
     }
     return [...stored.values()];

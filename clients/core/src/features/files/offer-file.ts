@@ -7,15 +7,20 @@ import {
   toCleanLine,
   utf8,
 } from '@rockpool/protocol';
-import { failed, succeeded } from '../../base/result.ts';
+import { logOf } from '../../base/log.ts';
+import type { ActionResult } from '../../base/result.ts';
+import { succeeded } from '../../base/result.ts';
 import { cleanFileName } from '../../base/text/clean-text.ts';
+import type { FileSource, StreamSource } from '../../blocks/files/file-source.ts';
 import { offerKey } from '../../blocks/files/file-use.ts';
 import type { SharedFile } from '../../blocks/files/shared-file.ts';
-import type { Core } from '../../core.ts';
+import type { EngineContext } from '../../engine/context.ts';
 import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { SendOptions } from '../../pool/write-message.ts';
 import { prepareMessage } from '../../pool/write-message.ts';
-import type { ActionResult, FileOffer, FileSource, Id, StreamSource } from '../../view/client.ts';
-import type { SendOptions } from '../search/api.ts';
+import type { Id } from '../../view/entries.ts';
+import type { FileOffer } from './api.ts';
+import { failed } from './api.ts';
 
 const PLAIN_MEDIA_TYPE = 'application/octet-stream';
 
@@ -25,16 +30,16 @@ class SourceChanged extends Error {}
 class SourceTooLarge extends Error {}
 
 export async function offerFile(
-  core: Pick<Core, 'swarm' | 'onOffered'>,
+  engine: Pick<EngineContext, 'swarm' | 'platform'>,
   room: PoolRoom,
   { source, once = false, ...options }: SendOptions & { source: Source; once?: boolean },
 ): Promise<ActionResult<FileOffer>> {
-  const { swarm } = core;
+  const { swarm } = engine;
   if ((source.size ?? 0) > FILE_BYTES_MAX) return failed('FILE_TOO_LARGE');
   const write = await prepareMessage(room, options);
   if (!write.ok) return write;
   const { whisperTo: to, replyTo } = options;
-  const audiences = room.files.audiences(to === undefined ? to : { from: room.parts.userId, to });
+  const audiences = room.files.audiences(to === undefined ? to : { from: room.userId, to });
   const named = toCleanLine(source.mediaType);
   const type = named === '' || utf8(named).length > MEDIA_TYPE_BYTES_MAX ? PLAIN_MEDIA_TYPE : named;
   const name = cleanFileName(source.name, FILE_NAME_BYTES_MAX);
@@ -45,7 +50,7 @@ export async function offerFile(
       const isNew = await swarm.shareFile(audiences, file);
       const { id, root, size } = file;
       const isPlain = to === undefined && replyTo === undefined;
-      const earlier = once && isPlain ? await room.ownOffer(id, name) : undefined;
+      const earlier = once && isPlain ? await ownOffer(room, id, name) : undefined;
       if (earlier !== undefined) return succeeded({ entryId: earlier, isEarlier: true });
       let result: ActionResult<FileOffer> | undefined;
       swarm.forgetHolders(id);
@@ -53,11 +58,15 @@ export async function offerFile(
       try {
         await swarm.file(id)?.save();
         result = await write.value({ file: { v: 1, hash: 'sha256', root, size, type, name } });
-        if (result.ok) core.onOffered(room, result.value.entryId);
         return result;
       } finally {
         if (!result?.ok) restore();
-        if (isNew && !result?.ok) await swarm.withdraw(id, audiences).catch(() => {});
+        if (isNew && !result?.ok)
+          await swarm
+            .withdraw(id, audiences)
+            .catch(
+              logOf(engine.platform, 'files').warning('A file without an offer was not deleted.'),
+            );
       }
     });
   } catch (cause) {
@@ -65,6 +74,16 @@ export async function offerFile(
     if (cause instanceof SourceTooLarge) return failed('FILE_TOO_LARGE');
     throw cause;
   }
+}
+
+/** The entry with which this device already offers the file under this name, however old. */
+async function ownOffer(room: PoolRoom, fileId: string, name: string): Promise<Id | undefined> {
+  await room.history.read;
+  return [...room.files.entriesOf(fileId)].find((id) => {
+    const entry = room.entry(id);
+    if (entry?.kind !== 'file' || entry.whisperTo !== undefined) return false;
+    return entry.deviceId === room.deviceId && entry.name === name;
+  });
 }
 
 /** Returns a function that undoes it. */
@@ -102,7 +121,7 @@ function readStream(source: StreamSource): StreamSource['read'] {
 }
 
 export async function openFile(
-  { swarm }: Pick<Core, 'swarm'>,
+  { swarm }: Pick<EngineContext, 'swarm'>,
   room: PoolRoom,
   entryId: Id,
   { isEarly = false }: { readonly isEarly?: boolean } = {},

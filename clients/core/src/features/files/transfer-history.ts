@@ -13,11 +13,18 @@ import {
   uint,
   utf8,
 } from '@rockpool/protocol';
+import type { Log } from '../../base/log.ts';
+import { logOf } from '../../base/log.ts';
+import { Soon } from '../../base/soon.ts';
 import { truncate } from '../../base/text/clean-text.ts';
+import type { EngineContext } from '../../engine/context.ts';
 import type { SharedValues } from '../../identity/values/shared-values.ts';
-import type { Transfer } from '../../view/account.ts';
-import type { FileEntry } from '../../view/entries.ts';
+import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { FileEntry, Id } from '../../view/entries.ts';
+import type { Transfer } from './api.ts';
 
+/** One pass over the history then covers all files that are deleted together. */
+const FORGET_DELAY_MS = 500;
 const KEY_DIGITS = 16;
 const id = text(128);
 const PEOPLE_MAX = 3;
@@ -38,6 +45,86 @@ const transferShape = map(
     savedAs: text(SAVED_AS_BYTES_MAX),
   },
 );
+
+/** The history as this device adds to it, and clears it of deleted files. */
+export class OwnTransfers {
+  /** The history has its own copy of each name, which must not outlast a file that was deleted for everybody or has expired. */
+  readonly forgetting: Soon;
+  readonly #engine: EngineContext;
+  readonly #values: SharedValues;
+  readonly #log: Log;
+  #wasRead = false;
+  #isStopped = false;
+
+  constructor(engine: EngineContext, values: SharedValues) {
+    this.#engine = engine;
+    this.#values = values;
+    this.#log = logOf(engine.platform, 'files');
+    this.forgetting = new Soon(engine.platform.clock, FORGET_DELAY_MS, () => {
+      const done = forgetTransfers(values, (...transfer) => this.#isDeleted(...transfer));
+      this.#log.spawn(done, 'Deleted files stay in the history until the next start.');
+    });
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.forgetting.stop();
+  }
+
+  /** The newest first. */
+  list(): readonly Transfer[] {
+    // A file may have been deleted before this start.
+    if (!this.#wasRead) this.forgetting.request();
+    this.#wasRead = true;
+    return transfersOf(this.#values);
+  }
+
+  async #isDeleted({ poolId, entryId }: Transfer, offeredMs: number): Promise<boolean> {
+    const room = this.#engine.rooms.get(poolId);
+    if (this.#isStopped || room === undefined || entryId === undefined) return false;
+    if (room.files.ofEntry(entryId) !== undefined) return false;
+    const record = await room.record(entryId);
+    if (this.#isStopped) return false;
+    // The offer may never come here.
+    return record ? room.logs.isDeleted(record) : offeredMs < room.keeping.deletedBeforeMs;
+  }
+
+  /** What an always-on device fetches by itself is no part of the person's history. */
+  onDownloaded(fileId: string): void {
+    if (this.#engine.platform.deviceKind === 'anchor') return;
+    for (const room of this.#engine.rooms.values()) {
+      const [entryId] = room.files.entriesOf(fileId);
+      if (entryId !== undefined) this.#noteEnd(room, entryId, fileId, 'received');
+    }
+  }
+
+  onUploaded(fileId: string, pool: string): void {
+    const room = this.#engine.rooms.get(pool);
+    const entryId = [...(room?.files.entriesOf(fileId) ?? [])].findLast(
+      (id) => room?.entry(id)?.mine,
+    );
+    if (room !== undefined && entryId !== undefined) this.#noteEnd(room, entryId, fileId, 'sent');
+  }
+
+  #noteEnd(room: PoolRoom, entryId: Id, fileId: string, direction: Transfer['direction']): void {
+    const entry = room.entry(entryId);
+    const people = entry?.kind === 'file' ? entry.transfer.sources : [];
+    const bytesPerSecond = this.#engine.swarm.averageSpeed(fileId);
+    void this.note(room, entryId, { direction, people, bytesPerSecond });
+  }
+
+  /** A full store loses the note only. */
+  async note(room: PoolRoom, entryId: Id, facts: Partial<Transfer>): Promise<void> {
+    const account = this.#engine.account();
+    const entry = room.entry(entryId);
+    if (account === undefined || entry?.kind !== 'file') return;
+    const timeMs = Math.floor(this.#engine.session.nowMs());
+    const place = { poolId: room.id, deviceId: toHex(account.device), timeMs };
+    await noteTransfer(this.#values, entry, place, facts).catch(
+      this.#log.warning('A transfer was not noted.'),
+    );
+  }
+}
 
 /**
  * Adds a transfer, or further facts to it. The version begins at the time of the offer, so that a new device that fetches old
@@ -67,7 +154,7 @@ export function noteTransfer(
  * Removes these transfers on all devices. A removal gets the next version: with the current time as its version, it would
  * push real transfers out of the history.
  */
-export async function forgetTransfers(
+async function forgetTransfers(
   values: SharedValues,
   isDeleted: (transfer: Transfer, offeredMs: number) => Promise<boolean>,
 ): Promise<void> {
@@ -80,7 +167,7 @@ export async function forgetTransfers(
 }
 
 /** The newest first. */
-export function transfersOf(values: SharedValues): readonly Transfer[] {
+function transfersOf(values: SharedValues): readonly Transfer[] {
   return values
     .keys('transfer')
     .flatMap((key) => values.get('transfer', key, transferShape) ?? [])

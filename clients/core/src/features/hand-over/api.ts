@@ -1,6 +1,9 @@
 // Handing a text or a file to a page without an account, by a code of six digits.
 
 import type { ActionResult } from '../../base/result.ts';
+import { failuresOf } from '../../base/result.ts';
+import type { Acted } from '../../engine/feature.ts';
+import { onDevice } from '../../engine/feature.ts';
 
 /** A `link` is the fragment of a link to a file, without its `#`. */
 export interface Handed {
@@ -20,7 +23,47 @@ export interface HandOver {
   cancel(): void;
 }
 
-export interface NearbyActions {
-  /** The other page calls `takeOver` with the code, within two minutes. */
-  handOver(handed: Handed, events: HandOverEvents): Promise<ActionResult<HandOver>>;
+const ERRORS = {
+  NEARBY_CODE_UNKNOWN: {
+    message: 'Nobody waits under this code.',
+    remedy: 'Check the digits. A code works once, for two minutes.',
+  },
+  NEARBY_SAID_NO: {
+    message: 'One of you has said no, so nothing was handed over.',
+    remedy:
+      'If the check numbers differed, somebody else has used the code. Begin again with a new one.',
+  },
+  NEARBY_LEFT: {
+    message: 'The other side has left before it was handed over.',
+    remedy: 'Begin again with a new code.',
+  },
+  NEARBY_TIME_OVER: {
+    message: 'Two minutes have passed without an answer.',
+    remedy: 'Begin again with a new code.',
+  },
+  NEARBY_RUNNING: {
+    message: 'This device is already handing something over, or adding a device.',
+    remedy: 'Finish that first; it may be in another tab.',
+  },
+  NEARBY_TEXT_SIZE: {
+    message: 'This text is empty or too long to hand over.',
+    remedy: 'Hand a long text over as a file.',
+  },
+} as const;
+
+declare module '../../base/errors.ts' {
+  interface ErrorTables {
+    readonly handOver: typeof ERRORS;
+  }
 }
+
+export const failed = failuresOf(ERRORS);
+
+export const handOver = {
+  name: 'hand-over',
+  errors: ERRORS,
+  actions: {
+    /** The other page calls `takeOver` with the code, within two minutes. */
+    handOver: onDevice<(handed: Handed, events: HandOverEvents) => Acted<HandOver>>(),
+  },
+} as const;

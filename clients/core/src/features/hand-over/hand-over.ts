@@ -10,24 +10,23 @@ import {
   handOverCommit,
 } from '@rockpool/protocol/live';
 import type { Platform } from '../../base/ports.ts';
-import { type ActionResult, failed, succeeded } from '../../base/result.ts';
-import type { Pairing } from '../../identity/pairing/pairing.ts';
+import { type ActionResult, succeeded } from '../../base/result.ts';
+import type { EngineContext } from '../../engine/context.ts';
+import type { PartOf } from '../../engine/feature.ts';
 import { NodeConnection } from '../../net/session/node-connection.ts';
-import type { Session } from '../../net/session/session.ts';
-import type { Handed, HandOver, HandOverEvents } from './api.ts';
+import type { Handed, HandOver, HandOverEvents, handOver } from './api.ts';
+import { failed } from './api.ts';
 import { Meeting, MeetingEnded } from './meeting.ts';
 
 const KEYS = 'nearby';
 const INFO = utf8('rockpool/handover/v1');
 
-interface Sender {
-  readonly platform: Platform;
-  readonly session: Session;
-  readonly pairing: Pairing;
+export function start(engine: EngineContext): PartOf<typeof handOver> {
+  return { actions: { handOver: (handed, events) => give(engine, handed, events) } };
 }
 
-export async function handOver(
-  { platform, session, pairing }: Sender,
+async function give(
+  { platform, session, pairing }: EngineContext,
   { kind, value }: Handed,
   events: HandOverEvents,
 ): Promise<ActionResult<HandOver>> {

@@ -3,16 +3,16 @@
 import { encodeCbor, PAIRING_LIFE_MS, type ServerFrame } from '@rockpool/protocol';
 import { decodeHandOverStep, type HandOverStep } from '@rockpool/protocol/live';
 import type { Clock } from '../../base/ports.ts';
-import type { ActionError } from '../../base/result.ts';
-import { PAIRING_BODIES_MAX } from '../../limits.ts';
+import { PAIRING_BODIES_MAX } from '../../identity/limits.ts';
 import type { NodeConnection } from '../../net/session/node-connection.ts';
+import type { failed } from './api.ts';
 
 type Arrival = HandOverStep | { readonly step: 'met' };
 
 export class MeetingEnded extends Error {
-  readonly code: ActionError['code'];
+  readonly code: Parameters<typeof failed>[0];
 
-  constructor(code: ActionError['code']) {
+  constructor(code: Parameters<typeof failed>[0]) {
     super(code);
     this.code = code;
   }
@@ -22,7 +22,7 @@ export class Meeting {
   readonly #clock: Clock;
   readonly #arrivals: Arrival[] = [];
   #connection: NodeConnection | undefined;
-  #end: ActionError['code'] | undefined;
+  #end: Parameters<typeof failed>[0] | undefined;
   #wake = () => {};
   #unbind = () => {};
 
@@ -47,7 +47,7 @@ export class Meeting {
   }
 
   /** The first reason is kept. */
-  end(code: ActionError['code']): void {
+  end(code: Parameters<typeof failed>[0]): void {
     this.#end ??= code;
     this.#wake();
   }

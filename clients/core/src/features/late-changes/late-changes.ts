@@ -1,47 +1,59 @@
-// New edits of texts that are older than the view, and new reactions to them. Comparing two views does not show these.
+// Comparing two views does not show what happens to older texts, so programs that follow a pool get it here.
 
 import { toHex } from '@rockpool/protocol';
-import { LATE_ENTRIES_MAX } from '../../limits.ts';
-import type { PoolEntries } from '../../pool/entries/pool-entries.ts';
-import type { RecordAuthors } from '../../pool/members/record-authors.ts';
-import { type HeldRecord, shownTime } from '../../records/logs/device-log.ts';
+import { logOf } from '../../base/log.ts';
+import type { EngineContext } from '../../engine/context.ts';
+import type { PartOf } from '../../engine/feature.ts';
+import { LATE_ENTRIES_MAX } from '../../pool/limits.ts';
+import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { HeldRecord } from '../../records/logs/device-log.ts';
+import { shownTime } from '../../records/logs/device-log.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
-import type { LateChange } from '../../view/pool.ts';
 import { asEmoji } from '../reactions/emoji.ts';
+import type { LateChange, lateChanges } from './api.ts';
 
-export interface LateChangesHost {
-  readonly entries: Pick<PoolEntries, 'window' | 'stored'>;
-  readonly authors: RecordAuthors;
-  /** Earlier notes are left out. A device that fetches a long history would look up the message of each. */
-  readonly sinceMs: number;
-  changed(): void;
+export function start({ platform, session }: EngineContext): PartOf<typeof lateChanges> {
+  return {
+    pool: (room) => {
+      // A device that fetches a long history would look up the message of each earlier note.
+      const sinceMs = session.nowMs();
+      let unpublished: readonly LateChange[] = [];
+      const report = async (record: HeldRecord) => {
+        const change = await changeIn(room, record);
+        if (change === undefined || unpublished.length >= LATE_ENTRIES_MAX) return;
+        unpublished = [...unpublished, change];
+        room.changed();
+      };
+      const add = (record: HeldRecord, isNew: boolean) => {
+        if (isNew && room.entries.window.hasOlder && shownTime(record).ms >= sinceMs)
+          logOf(platform, 'late-changes').spawn(report(record), 'An older text was not read.');
+      };
+      return {
+        readers: [{ add }],
+        view: () => (unpublished.length > 0 ? { lateChanges: unpublished } : {}),
+        onPublished: () => {
+          unpublished = [];
+        },
+      };
+    },
+  };
 }
 
-export class LateChanges {
-  /** Since the last published view. */
-  unpublished: readonly LateChange[] = [];
-  readonly #host: LateChangesHost;
-
-  constructor(host: LateChangesHost) {
-    this.#host = host;
-  }
-
-  /** A record of any kind has been stored. */
-  async add(record: HeldRecord): Promise<void> {
-    const { entries, authors, sinceMs, changed } = this.#host;
-    if (!entries.window.hasOlder || shownTime(record).ms < sinceMs) return;
-    const body = secondBodyOf(record);
-    if (body?.kind !== 'edit' && body?.kind !== 'reaction') return;
-    const entry = await entries.stored.withId(toHex(body.of));
-    const userId = authors.authorOf(record);
-    if (entry?.kind !== 'text' || entry.whisperTo !== undefined || userId === undefined) return;
-    if (entries.window.newest().some(({ id }) => id === entry.id)) return;
-    const emoji = body.kind === 'reaction' ? asEmoji(body.emoji) : undefined;
-    const reaction = emoji && 'on' in body && { userId, emoji, isOn: body.on === 1 };
-    const isEdited = 'text' in body && body.text === entry.text && userId === entry.author.userId;
-    if ((!reaction && !isEdited) || this.unpublished.length >= LATE_ENTRIES_MAX) return;
-    const { id: entryId, timeMs } = entry;
-    this.unpublished = [...this.unpublished, { entryId, timeMs, ...(reaction && { reaction }) }];
-    changed();
-  }
+async function changeIn(
+  { entries, authors }: PoolRoom,
+  record: HeldRecord,
+): Promise<LateChange | undefined> {
+  const body = secondBodyOf(record);
+  if (body?.kind !== 'edit' && body?.kind !== 'reaction') return undefined;
+  const entry = await entries.stored.withId(toHex(body.of));
+  const userId = authors.authorOf(record);
+  if (entry?.kind !== 'text' || entry.whisperTo || userId === undefined) return undefined;
+  if (entries.window.newest().some(({ id }) => id === entry.id)) return undefined;
+  const change = { entryId: entry.id, timeMs: entry.timeMs };
+  if (body.kind === 'edit')
+    return body.text === entry.text && userId === entry.author.userId ? change : undefined;
+  const emoji = asEmoji(body.emoji);
+  return emoji === undefined
+    ? undefined
+    : { ...change, reaction: { userId, emoji, isOn: body.on === 1 } };
 }

@@ -1,28 +1,18 @@
 // [REC-14] Passes proofs against a device on to the pool's owners, as `report` records, and checks those of others.
 
-import { type Bytes, fromHex, toHex } from '@rockpool/protocol';
-import type { Platform } from '../../base/ports.ts';
-import { REPORT_DELAY_MS, REPORTS_PER_DEVICE_MAX } from '../../limits.ts';
-import type { Members } from '../../pool/members/members.ts';
+import { fromHex, toHex } from '@rockpool/protocol';
+import type { Log } from '../../base/log.ts';
+import { logOf } from '../../base/log.ts';
+import type { PoolRoom } from '../../pool/pool-room.ts';
 import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
 import type { RecordsResult } from '../../records/logs/pool-log-host.ts';
-import type { PoolLogs } from '../../records/logs/pool-logs.ts';
 import { type Claim, claimOf, type Proof } from '../../records/logs/proofs.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
-
-export interface ReportsHost {
-  readonly platform: Platform;
-  readonly pool: Bytes;
-  /** This device, in hex. */
-  readonly device: string;
-  readonly members: Members;
-  logs(): PoolLogs;
-  writeReport(proof: Proof): Promise<unknown>;
-  changed(): void;
-}
+import { REPORT_DELAY_MS, REPORTS_PER_DEVICE_MAX } from './limits.ts';
 
 export class Reports {
-  readonly #host: ReportsHost;
+  readonly #room: PoolRoom;
+  readonly #log: Log;
   readonly #proven: Claim[] = [];
   /** Claims about devices whose chains are not read yet. */
   #unchecked: readonly Claim[] = [];
@@ -32,8 +22,9 @@ export class Reports {
   readonly #found = new Map<string, { readonly signer: string; cancel(): void }>();
   #isStopped = false;
 
-  constructor(host: ReportsHost) {
-    this.#host = host;
+  constructor(room: PoolRoom) {
+    this.#room = room;
+    this.#log = logOf(room.host.platform, 'moderation');
   }
 
   stop(): void {
@@ -52,12 +43,12 @@ export class Reports {
     const body = record.header.kind === 'report' ? secondBodyOf(record) : undefined;
     if (body?.kind !== 'report') return;
     const signer = toHex(body.signer);
-    const key = `${deviceOf(record.logKey)}/${this.#host.members.device(signer) ? signer : ''}`;
+    const key = `${deviceOf(record.logKey)}/${this.#room.members.device(signer) ? signer : ''}`;
     const place = `${record.logKey}/${record.header.seq}`;
     const read = this.#read.get(key) ?? new Set();
     if (read.has(place) || read.size >= REPORTS_PER_DEVICE_MAX) return;
     this.#read.set(key, read.add(place));
-    const claim = claimOf(this.#host.pool, body);
+    const claim = claimOf(this.#room.ref[1], body);
     if (claim !== undefined) this.#check(claim);
   }
 
@@ -74,12 +65,14 @@ export class Reports {
       ...conflicts,
       ...missigned.slice(0, 1).map((it) => ({ signer, records: [it] })),
     ];
-    for (const proof of proofs) void this.#reportIfProven(proof).catch(() => {});
+    for (const proof of proofs)
+      this.#log.spawn(this.#reportIfProven(proof), 'A proof was not checked.');
   }
 
   async #reportIfProven(proof: Proof): Promise<void> {
-    const { platform, pool, device, writeReport } = this.#host;
-    const claim = claimOf(pool, proof);
+    const room = this.#room;
+    const [{ platform }, device] = [room.host, room.deviceId];
+    const claim = claimOf(room.ref[1], proof);
     if (claim === undefined || claim.signer === device || this.#found.has(claim.id)) return;
     if (!(await this.#isSigned(claim)) || this.#isStopped || this.#found.has(claim.id)) return;
     if (this.#isReported(claim) || this.#written(claim.signer) >= REPORTS_PER_DEVICE_MAX) return;
@@ -88,14 +81,15 @@ export class Reports {
     const delayMs = Math.round(REPORT_DELAY_MS * (1 + spread / 256));
     const cancel = platform.clock.after(delayMs, () => {
       this.#found.delete(claim.id);
-      if (!this.#isReported(claim) && this.#counts(claim)) writeReport(proof).catch(() => {});
+      if (this.#isReported(claim) || !this.#counts(claim)) return;
+      this.#log.spawn(room.writeSecond('report', { v: 1, ...proof }), 'A report was not written.');
     });
     this.#found.set(claim.id, { signer: claim.signer, cancel });
   }
 
   /** The reports about a device (hex) that this one has written or is about to write. */
   #written(signer: string): number {
-    const written = this.#read.get(`${this.#host.device}/${signer}`)?.size ?? 0;
+    const written = this.#read.get(`${this.#room.deviceId}/${signer}`)?.size ?? 0;
     return written + [...this.#found.values()].filter((it) => it.signer === signer).length;
   }
 
@@ -105,26 +99,26 @@ export class Reports {
   }
 
   #check(claim: Claim): void {
-    if (this.#host.members.device(claim.signer) === undefined) {
+    if (this.#room.members.device(claim.signer) === undefined) {
       this.#unchecked = [...this.#unchecked, claim];
       return;
     }
     void this.#isSigned(claim).then((isSigned) => {
       if (!isSigned) return;
       this.#proven.push(claim);
-      this.#host.changed();
+      this.#room.changed();
     });
   }
 
   async #isSigned(claim: Claim): Promise<boolean> {
-    const point = this.#host.members.device(claim.signer)?.sign;
-    return point !== undefined && claim.isSignedBy(this.#host.platform.crypto, point);
+    const point = this.#room.members.device(claim.signer)?.sign;
+    return point !== undefined && claim.isSignedBy(this.#room.host.platform.crypto, point);
   }
 
   /** Two records for one place do no harm once their device has moved one of them (REC-11). */
   #counts({ kind, signer, logKey, recordIds }: Claim): boolean {
-    const { members, logs } = this.#host;
-    const isRepaired = kind === 'twoRecords' && recordIds.some((id) => logs().isMoved(logKey, id));
+    const { members, logs } = this.#room;
+    const isRepaired = kind === 'twoRecords' && recordIds.some((id) => logs.isMoved(logKey, id));
     return members.mayWrite(signer) && !isRepaired;
   }
 }

@@ -1,44 +1,74 @@
-// The actions by which a person chooses what they are told of.
-
-import {
-  type NotifyLevel,
-  notifyLevelShape,
-  pushAddressShape,
-  type QuietHours,
-  quietHoursShape,
-} from '@rockpool/protocol/push';
+import { notifyLevelShape, pushAddressShape, quietHoursShape } from '@rockpool/protocol/push';
 import { failed, succeeded } from '../../base/result.ts';
+import type { EngineContext, SignIn } from '../../engine/context.ts';
+import type { PartOf } from '../../engine/feature.ts';
 import type { PoolRoom } from '../../pool/pool-room.ts';
-import type { BrowserSubscription } from '../../view/account.ts';
-import type { ActionResult } from '../../view/client.ts';
-import type { OwnDevices } from '../own-devices/own-devices.ts';
+import type { BrowserSubscription, notifications } from './api.ts';
+import { OwnPush } from './own-push.ts';
+import type { PushRecords } from './push-records.ts';
+import { notifyLevelOf, pushRecordIn, quietHoursOf } from './push-records.ts';
+import { PushSender } from './push-sender.ts';
 
-export async function setNotifyLevel(room: PoolRoom, level?: NotifyLevel): Promise<ActionResult> {
-  if (level !== undefined && notifyLevelShape(level)) return failed('PROTOCOL_MALFORMED');
-  await room.values.setNotifyLevel(level);
-  return succeeded();
+/** The sections of the shared values that a `push` record repeats. */
+const WISHES = ['notify', 'quiet', 'ignored'];
+
+export function start(engine: EngineContext, { values }: SignIn): PartOf<typeof notifications> {
+  const records = new WeakMap<PoolRoom, PushRecords>();
+  const recordsOf = (room: PoolRoom) => records.get(room);
+  const own = new OwnPush(engine, recordsOf);
+  /** By pool (hex). What is due outlasts the room, which new keys replace. */
+  const senders = new Map<string, PushSender>();
+  return {
+    actions: {
+      setQuietHours: async (hours) => {
+        if (hours !== undefined && quietHoursShape(hours)) return failed('PROTOCOL_MALFORMED');
+        await values.set('quiet', 'hours', hours);
+        return succeeded();
+      },
+      pushKey: async () => {
+        const keys = await own.serverKeys();
+        return keys === undefined ? failed('OFFLINE') : succeeded(keys.vapid);
+      },
+      setPushSubscription: async (subscription) => {
+        if (subscription && !isValid(subscription)) return failed('PROTOCOL_MALFORMED');
+        await own.subscribe(subscription);
+        return succeeded();
+      },
+    },
+    me: () => {
+      const quietHours = quietHoursOf(values);
+      return quietHours ? { quietHours } : {};
+    },
+    pool: (room) => {
+      records.set(room, room.newestRecords({ read: pushRecordIn }));
+      const sender = senders.get(room.id) ?? new PushSender(engine, room.id, recordsOf);
+      senders.set(room.id, sender);
+      return {
+        actions: {
+          setNotifyLevel: async (level) => {
+            if (level !== undefined && notifyLevelShape(level)) return failed('PROTOCOL_MALFORMED');
+            await values.set('notify', room.id, level);
+            return succeeded();
+          },
+        },
+        view: () => {
+          const notifyLevel = notifyLevelOf(room);
+          return notifyLevel ? { notifyLevel } : {};
+        },
+        onOpened: () => own.updateSoon(),
+        onSent: (entryId) => sender.onSent(room, entryId),
+      };
+    },
+    onOnline: () => own.updateSoon(),
+    onValuesChanged: (section) => {
+      if (WISHES.includes(section)) own.updateSoon();
+    },
+    // A command may end right after its message, so the engine waits for the last push.
+    stop: () => Promise.all([own, ...senders.values()].map((part) => part.stop())),
+  };
 }
 
-export async function setQuietHours(own: OwnDevices, hours?: QuietHours): Promise<ActionResult> {
-  if (hours !== undefined && quietHoursShape(hours)) return failed('PROTOCOL_MALFORMED');
-  await own.values.set('quiet', 'hours', hours);
-  return succeeded();
-}
-
-export async function pushKey(own: OwnDevices): Promise<ActionResult<Uint8Array | undefined>> {
-  const keys = await own.push.serverKeys();
-  return keys === undefined ? failed('OFFLINE') : succeeded(keys.vapid);
-}
-
-export async function setPushSubscription(
-  own: OwnDevices,
-  subscription?: BrowserSubscription,
-): Promise<ActionResult> {
-  if (subscription !== undefined) {
-    const { endpoint, zone, key, auth } = subscription;
-    const hasKeys = key.length === 65 && auth.length === 16;
-    if (!hasKeys || pushAddressShape({ endpoint, zone })) return failed('PROTOCOL_MALFORMED');
-  }
-  await own.push.subscribe(subscription);
-  return succeeded();
+function isValid({ endpoint, zone, key, auth }: BrowserSubscription): boolean {
+  const hasKeys = key.length === 65 && auth.length === 16;
+  return hasKeys && pushAddressShape({ endpoint, zone }) === undefined;
 }

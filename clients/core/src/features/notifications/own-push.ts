@@ -18,13 +18,16 @@ import {
   type PushAddress,
   pushSealInfo,
 } from '@rockpool/protocol/push';
+import { logOf } from '../../base/log.ts';
 import { rowKeys } from '../../base/store/row-keys.ts';
-import type { Core } from '../../core.ts';
+import type { EngineContext } from '../../engine/context.ts';
 import type { Account } from '../../identity/account.ts';
 import { isTemporaryDevice } from '../../identity/temporary-device.ts';
-import { NOTIFY_ANSWER_BYTES_MAX, PUSH_RETRY_MS, PUSH_UPDATE_DELAY_MS } from '../../limits.ts';
 import type { PoolRoom } from '../../pool/pool-room.ts';
-import type { BrowserSubscription } from '../../view/account.ts';
+import type { BrowserSubscription } from './api.ts';
+import { NOTIFY_ANSWER_BYTES_MAX, PUSH_RETRY_MS, PUSH_UPDATE_DELAY_MS } from './limits.ts';
+import type { PushRecords } from './push-records.ts';
+import { notifyLevelOf, quietHoursOf, wishesVersionOf } from './push-records.ts';
 
 interface ServerKeys {
   readonly vapid?: Bytes;
@@ -32,7 +35,8 @@ interface ServerKeys {
 }
 
 export class OwnPush {
-  readonly #core: Core;
+  readonly #engine: EngineContext;
+  readonly #recordsOf: (room: PoolRoom) => PushRecords | undefined;
   /** `unknown` until the platform has said whether it has one. */
   #subscription: BrowserSubscription | undefined | 'unknown' = 'unknown';
   /** They are asked for again on each new connection. */
@@ -41,13 +45,14 @@ export class OwnPush {
   #cancelUpdate: (() => void) | undefined;
   #isStopped = false;
 
-  constructor(core: Core) {
-    this.#core = core;
+  constructor(engine: EngineContext, recordsOf: (room: PoolRoom) => PushRecords | undefined) {
+    this.#recordsOf = recordsOf;
+    this.#engine = engine;
   }
 
   /** Undefined if no node answers. */
   async serverKeys(): Promise<ServerKeys | undefined> {
-    const { session, platform } = this.#core;
+    const { session, platform } = this.#engine;
     const { hello } = session;
     if (hello === undefined) return undefined;
     if ((hello.level ?? 1) < 2 || platform.sockets.request === undefined) return {};
@@ -68,7 +73,7 @@ export class OwnPush {
   updateSoon(delayMs = PUSH_UPDATE_DELAY_MS): void {
     if (this.#isStopped) return;
     this.#cancelUpdate?.();
-    this.#cancelUpdate = this.#core.platform.clock.after(delayMs, () => void this.#update());
+    this.#cancelUpdate = this.#engine.platform.clock.after(delayMs, () => void this.#update());
   }
 
   /** Resolves once nothing more is written. */
@@ -81,20 +86,23 @@ export class OwnPush {
   #update(): Promise<void> {
     this.#updating = this.#updating
       .then(() => this.#writeAll())
-      .catch(() => this.updateSoon(PUSH_RETRY_MS));
+      .catch((cause: unknown) => {
+        logOf(this.#engine.platform, 'notifications').warn('A push record was not written.', cause);
+        this.updateSoon(PUSH_RETRY_MS);
+      });
     return this.#updating;
   }
 
   async #writeAll(): Promise<void> {
-    await this.#core.replacing;
-    const account = this.#core.account();
-    if (account === undefined || isTemporaryDevice(this.#core)) return;
-    const rooms = [...this.#core.rooms.values()].filter((room) => this.#hasToTell(room, account));
-    if (rooms.length === 0 || !this.#core.session.online) return;
+    await this.#engine.replacing;
+    const account = this.#engine.account();
+    if (account === undefined || isTemporaryDevice(this.#engine)) return;
+    const rooms = [...this.#engine.rooms.values()].filter((room) => this.#hasToTell(room, account));
+    if (rooms.length === 0 || !this.#engine.session.online) return;
     const keys = await this.serverKeys();
     if (keys === undefined) return this.updateSoon(PUSH_RETRY_MS);
     for (const room of rooms) {
-      const isCurrent = !this.#isStopped && account === this.#core.account();
+      const isCurrent = !this.#isStopped && account === this.#engine.account();
       if (keys.seal !== undefined && isCurrent) await this.#write(room, account, keys.seal);
     }
   }
@@ -102,17 +110,18 @@ export class OwnPush {
   /** A device without a subscription passes wishes on for those of its person that are closed. */
   #hasToTell(room: PoolRoom, { user, device }: Account): boolean {
     if (room.isOwn || !room.isMember || room.isSendingPaused) return false;
-    const hasTarget = (id: string) => room.push.of(id)?.target !== undefined;
+    const hasTarget = (id: string) => this.#recordsOf(room)?.of(id)?.target !== undefined;
     if (typeof this.#subscription === 'object') return true;
     if (hasTarget(toHex(device))) return this.#subscription === undefined;
-    const devices = [...(room.members.get(toHex(user[1]))?.devices.keys() ?? [])];
+    const devices = [...(room.members.all().get(toHex(user[1]))?.devices.keys() ?? [])];
     return devices.some((id) => hasTarget(id) && room.device(id) !== undefined);
   }
 
   async #write(room: PoolRoom, { user, device }: Account, point: Bytes): Promise<void> {
-    const { platform, writer } = this.#core;
+    const { platform, writer } = this.#engine;
     const pool = room.ref[1];
-    const { notifyLevel: level, quietHours: quiet, wishesVersion: version } = room.values;
+    const [level, version] = [notifyLevelOf(room), wishesVersionOf(room)];
+    const quiet = quietHoursOf(room.values.shared);
     const ignored = [...room.values.ignored().keys()]
       .flatMap((id) => fromHex(id)?.slice(0, IGNORED_ID_BYTES) ?? [])
       .slice(0, PUSH_IGNORED_MAX);
@@ -122,7 +131,7 @@ export class OwnPush {
     const digest = sha256Bytes(encodeCbor({ device, point, level, version, rules, own }));
     const row = encodeCbor({ v: 1, digest });
     const written = await platform.store.get(rowKeys.push(pool));
-    if (written && equalBytes(written, row) && room.push.of(toHex(device))) return;
+    if (written && equalBytes(written, row) && this.#recordsOf(room)?.of(toHex(device))) return;
     const sealAddress = ({ endpoint, zone }: PushAddress) =>
       platform.crypto.seal(
         point,

@@ -1,44 +1,55 @@
-// The newest `push` record of each device in a pool: where it can be woken, and what its person wants to be told of.
+// What the person wants to be told of in one pool, and the newest `push` record of each device there: where it can be woken,
+// and what its person wants.
 
-import { equalBytes, type SecondBodies, toHex } from '@rockpool/protocol';
+import type { SecondBodies } from '@rockpool/protocol';
+import { equalBytes, toHex } from '@rockpool/protocol';
+import {
+  type NotifyLevel,
+  notifyLevelShape,
+  type QuietHours,
+  quietHoursShape,
+} from '@rockpool/protocol/push';
+import type { SharedValues } from '../../identity/values/shared-values.ts';
+import type { PoolRoom } from '../../pool/pool-room.ts';
 import type { HeldRecord } from '../../records/logs/device-log.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
-import { compareKeys, keyOf, type TimelineKey } from '../../records/timeline.ts';
+import type { NewestRecords } from '../../records/readers.ts';
+import type { TimelineKey } from '../../records/timeline.ts';
+import { compareKeys, keyOf } from '../../records/timeline.ts';
 
 export type PushRecord = SecondBodies['push'] & { readonly key: TimelineKey };
 
-export class PushRecords {
-  /** By device (hex). */
-  readonly #records = new Map<string, PushRecord>();
+/** By device (hex). */
+export type PushRecords = NewestRecords<PushRecord>;
 
-  /** Reads a record of any kind. */
-  add(record: HeldRecord): void {
-    const body = record.header.kind === 'push' ? secondBodyOf(record) : undefined;
-    if (body?.kind !== 'push') return;
-    const device = toHex(record.header.device);
-    const key = keyOf(record);
-    const before = this.#records.get(device);
-    if (before === undefined || compareKeys(before.key, key) < 0)
-      this.#records.set(device, { ...body, key });
-  }
+export function pushRecordIn(record: HeldRecord): readonly [string, PushRecord] | undefined {
+  const body = record.header.kind === 'push' ? secondBodyOf(record) : undefined;
+  if (body?.kind !== 'push') return undefined;
+  return [toHex(record.header.device), { ...body, key: keyOf(record) }];
+}
 
-  get isEmpty(): boolean {
-    return this.#records.size === 0;
-  }
+/** Among the records of one person's devices, the one with the newest wishes that the nodes of `record` can open. */
+export function newestWishes(record: PushRecord, all: readonly PushRecord[]): PushRecord {
+  return all
+    .filter(({ service }) => equalBytes(service, record.service))
+    .reduce((a, b) => ((b.version - a.version || compareKeys(b.key, a.key)) > 0 ? b : a), record);
+}
 
-  of(device: string): PushRecord | undefined {
-    return this.#records.get(device);
-  }
+export function quietHoursOf(values: SharedValues): QuietHours | undefined {
+  return values.get('quiet', 'hours', quietHoursShape);
+}
 
-  /** Among the devices (hex) of one person, the record with the newest wishes that the nodes of `record` can open. */
-  wishes(record: PushRecord, devices: Iterable<string>): PushRecord {
-    let newest = record;
-    for (const device of devices) {
-      const other = this.#records.get(device);
-      if (other === undefined || !equalBytes(other.service, record.service)) continue;
-      if ((other.version - newest.version || compareKeys(other.key, newest.key)) > 0)
-        newest = other;
-    }
-    return newest;
-  }
+/** Undefined unless the person has chosen one. */
+export function notifyLevelOf({ values, id }: PoolRoom): NotifyLevel | undefined {
+  return values.shared.get('notify', id, notifyLevelShape);
+}
+
+/** The newest version among the level, the quiet hours and the ignored people. */
+export function wishesVersionOf({ values: { shared }, id }: PoolRoom): number {
+  const ignored = shared.keys('ignored').filter((key) => key.startsWith(id));
+  return Math.max(
+    shared.version('notify', id),
+    shared.version('quiet', 'hours'),
+    ...ignored.map((key) => shared.version('ignored', key)),
+  );
 }

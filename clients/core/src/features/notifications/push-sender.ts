@@ -20,16 +20,20 @@ import {
   PUSHES_PER_REQUEST_MAX,
   type Push,
 } from '@rockpool/protocol/push';
+import type { Log } from '../../base/log.ts';
+import { logOf } from '../../base/log.ts';
 import { truncate } from '../../base/text/clean-text.ts';
-import type { Core } from '../../core.ts';
-import { NOTIFY_ANSWER_BYTES_MAX, PUSH_PAUSE_MS, PUSH_WAIT_MAX_MS } from '../../limits.ts';
+import type { EngineContext } from '../../engine/context.ts';
 import { isTextOrFile } from '../../pool/notes/marked-entry.ts';
 import type { PoolRoom } from '../../pool/pool-room.ts';
-import type { Path } from '../../view/client.ts';
+import { recordPlace } from '../../records/logs/entry-id.ts';
 import type { FileEntry, PersonView, TextEntry } from '../../view/entries.ts';
 import { isMentioned } from '../../view/mentions.ts';
+import type { Path } from '../../view/pool.ts';
 import { encryptPush } from './encrypt-push.ts';
-import type { PushRecord } from './push-records.ts';
+import { NOTIFY_ANSWER_BYTES_MAX, PUSH_PAUSE_MS, PUSH_WAIT_MAX_MS } from './limits.ts';
+import type { PushRecord, PushRecords } from './push-records.ts';
+import { newestWishes } from './push-records.ts';
 
 /** The newest of `count` messages that a device has not been told of. */
 interface Due {
@@ -49,8 +53,10 @@ interface Target {
 
 /** For one pool. */
 export class PushSender {
-  readonly #core: Core;
+  readonly #engine: EngineContext;
   readonly #poolId: string;
+  readonly #recordsOf: (room: PoolRoom) => PushRecords | undefined;
+  readonly #log: Log;
   /** By device (hex). */
   readonly #due = new Map<string, Due>();
   /** When each device (hex) was last pushed to. */
@@ -60,21 +66,27 @@ export class PushSender {
   #cancelRound: (() => void) | undefined;
   #isStopped = false;
 
-  constructor(core: Core, poolId: string) {
-    this.#core = core;
+  constructor(
+    engine: EngineContext,
+    poolId: string,
+    recordsOf: (room: PoolRoom) => PushRecords | undefined,
+  ) {
+    this.#recordsOf = recordsOf;
+    this.#log = logOf(engine.platform, 'notifications');
+    this.#engine = engine;
     this.#poolId = poolId;
   }
 
   onSent(room: PoolRoom, entryId: string): void {
     const entry = room.entry(entryId);
     if (!isTextOrFile(entry)) return;
-    const nowMs = this.#core.platform.clock.nowMs();
+    const nowMs = this.#engine.platform.clock.nowMs();
     for (const { deviceId, wishes, member } of this.#targets(room)) {
-      const level = wishes.level ?? defaultNotifyLevel(room.members.size);
+      const level = wishes.level ?? defaultNotifyLevel(room.members.all().size);
       const mayRead = member.userId === (entry.whisperTo ?? member).userId;
       if (!mayRead || !isWanted(level, isMentioned(entry, member))) continue;
       const before = this.#due.get(deviceId);
-      const isWaiting = before !== undefined && !room.isHeldBy(deviceId, before.entryId);
+      const isWaiting = before !== undefined && !isHeldBy(room, deviceId, before.entryId);
       const { count, sinceMs } = isWaiting ? before : { count: 0, sinceMs: nowMs };
       this.#due.set(deviceId, { entryId, count: count + 1, sinceMs });
     }
@@ -90,27 +102,30 @@ export class PushSender {
 
   /** The devices of other members that are in use and can be woken. */
   *#targets(room: PoolRoom): Iterable<Target> {
-    if (room.push.isEmpty) return;
+    const records = this.#recordsOf(room);
+    if (!records?.size) return;
     for (const member of room.view().members) {
       const { isMe, devices } = member;
-      const ids = devices.map(({ deviceId }) => deviceId);
+      const all = devices.flatMap(({ deviceId }) => records.of(deviceId) ?? []);
       for (const { deviceId, path } of isMe ? [] : devices) {
-        const record = room.push.of(deviceId);
+        const record = records.of(deviceId);
         if (record?.target === undefined || this.#gone.has(record)) continue;
-        yield { deviceId, path, record, member, wishes: room.push.wishes(record, ids) };
+        yield { deviceId, path, record, member, wishes: newestWishes(record, all) };
       }
     }
   }
 
   #round(): void {
-    const { rooms, platform, session } = this.#core;
+    const { rooms, platform, session } = this.#engine;
     const room = rooms.get(this.#poolId);
     this.#cancelRound?.();
     if (this.#isStopped || !room?.isMember) return;
     const ready = this.#takeReady(room, session.online);
     for (let at = 0; at < ready.length; at += PUSHES_PER_REQUEST_MAX) {
       const some = ready.slice(at, at + PUSHES_PER_REQUEST_MAX);
-      this.#sending = this.#sending.then(() => this.#send(room, some)).catch(() => {});
+      this.#sending = this.#sending
+        .then(() => this.#send(room, some))
+        .catch(this.#log.warning('Pushes were not sent.'));
     }
     if (this.#due.size > 0) this.#roundLater(platform.clock.nowMs());
   }
@@ -121,12 +136,12 @@ export class PushSender {
     this.#cancelRound?.();
     if (this.#isStopped) return;
     const waitMs = Math.min(PUSH_PAUSE_MS, ...waitsMs);
-    this.#cancelRound = this.#core.platform.clock.after(waitMs, () => this.#round());
+    this.#cancelRound = this.#engine.platform.clock.after(waitMs, () => this.#round());
   }
 
   /** Drops what needs no push any more, and returns what needs one now. */
   #takeReady(room: PoolRoom, isOnline: boolean): (readonly [Target, Due])[] {
-    const nowMs = this.#core.platform.clock.nowMs();
+    const nowMs = this.#engine.platform.clock.nowMs();
     const before = new Map(this.#due);
     const ready: (readonly [Target, Due])[] = [];
     this.#due.clear();
@@ -135,7 +150,7 @@ export class PushSender {
       const due = before.get(deviceId);
       if (due === undefined || nowMs - due.sinceMs > PUSH_WAIT_MAX_MS) continue;
       // Others pass the message on to a device that is not connected here, and it tells only them.
-      if (path === 'indirect' || room.isHeldBy(deviceId, due.entryId)) continue;
+      if (path === 'indirect' || isHeldBy(room, deviceId, due.entryId)) continue;
       // A page that a phone has put to sleep seems online for a while, but takes no message.
       const isAway = path === 'offline' || nowMs - due.sinceMs >= PUSH_PAUSE_MS;
       const hasRested = nowMs - (this.#pushedMs.get(deviceId) ?? 0) >= PUSH_PAUSE_MS;
@@ -148,8 +163,8 @@ export class PushSender {
   }
 
   async #send(room: PoolRoom, ready: readonly (readonly [Target, Due])[]): Promise<void> {
-    const { platform, session } = this.#core;
-    const account = this.#core.account();
+    const { platform, session } = this.#engine;
+    const account = this.#engine.account();
     const all = await Promise.all(
       ready.map(async ([target, due]) => {
         // A member may have named a key that is none.
@@ -162,7 +177,7 @@ export class PushSender {
     const { realm, user, device } = account;
     const [time, pushes] = [Math.floor(session.nowMs()), sent.map(({ push }) => push)];
     const request = { v: 1, pool: room.ref, user, device, time, pushes } as const;
-    const sig = await this.#core.sign(notifySignInput(realm, request));
+    const sig = await this.#engine.sign(notifySignInput(realm, request));
     const bytes = await platform.sockets.request?.(NOTIFY_PATH, encodeCbor({ ...request, sig }));
     const answer = bytes && decodeKnownFields(bytes, notifyAnswerShape, NOTIFY_ANSWER_BYTES_MAX);
     for (const [place, { target, due }] of sent.entries()) {
@@ -173,7 +188,7 @@ export class PushSender {
   }
 
   async #pushFor(room: PoolRoom, target: Target, due: Due): Promise<Push | undefined> {
-    const { platform } = this.#core;
+    const { platform } = this.#engine;
     const entry = room.entry(due.entryId);
     const owner = room.device(target.deviceId);
     const { target: browser } = target.record;
@@ -190,6 +205,11 @@ export class PushSender {
     const { user, device } = owner;
     return body && { user, device, address: browser.address, rules: target.wishes.rules, body };
   }
+}
+
+/** Whether a device (hex) has said that it stores the record of an entry. */
+function isHeldBy({ entries }: PoolRoom, device: string, entryId: string): boolean {
+  return entries.holders.has(device, ...recordPlace(entryId));
 }
 
 function payloadOf(room: PoolRoom, entry: TextEntry | FileEntry, count: number): Bytes {

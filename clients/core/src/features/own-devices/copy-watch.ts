@@ -3,7 +3,7 @@
 // Nothing depends on the path, the machine or the address, so a device that has only moved notices nothing.
 
 import { type Bytes, equalBytes } from '@rockpool/protocol';
-import type { Core } from '../../core.ts';
+import type { EngineContext } from '../../engine/context.ts';
 import type { Account } from '../../identity/account.ts';
 
 export const COPY_WARNING =
@@ -18,7 +18,7 @@ const QUIET_ROUNDS = 3;
 const MARK_BYTES = 16;
 
 export class CopyWatch {
-  readonly #core: Core;
+  readonly #engine: EngineContext;
   readonly #account: Account;
   /** Is not stored, so that each copy has its own. */
   readonly #mark: Bytes;
@@ -28,10 +28,10 @@ export class CopyWatch {
   #isStopped = false;
   #cancel: (() => void) | undefined;
 
-  constructor(core: Core, account: Account) {
-    this.#core = core;
+  constructor(engine: EngineContext, account: Account) {
+    this.#engine = engine;
     this.#account = account;
-    this.#mark = core.platform.random.bytes(MARK_BYTES);
+    this.#mark = engine.platform.random.bytes(MARK_BYTES);
   }
 
   get warning(): string | undefined {
@@ -40,7 +40,7 @@ export class CopyWatch {
 
   /** To be called when a node is reached. Browsers do not take part: they are many, and people rarely copy their profiles. */
   start(): void {
-    const { deviceKind } = this.#core.platform;
+    const { deviceKind } = this.#engine.platform;
     const isAgent = deviceKind === 'desktop' || deviceKind === 'anchor';
     if (isAgent && this.#cancel === undefined) this.#roundAfter(FIRST_ROUND_MS);
   }
@@ -58,10 +58,10 @@ export class CopyWatch {
 
   #roundAfter(delayMs: number): void {
     if (this.#isStopped) return;
-    this.#cancel = this.#core.platform.clock.after(delayMs, async () => {
+    this.#cancel = this.#engine.platform.clock.after(delayMs, async () => {
       this.#misses = (await this.#goesElsewhere()) ? this.#misses + 1 : 0;
       this.#setWarnedRounds(this.#misses >= MISSES_MIN ? QUIET_ROUNDS : this.#warnedRounds - 1);
-      if (this.#core.session.online || this.#warnedRounds > 0) this.#roundAfter(ROUND_MS);
+      if (this.#engine.session.online || this.#warnedRounds > 0) this.#roundAfter(ROUND_MS);
       else this.#cancel = undefined;
     });
   }
@@ -69,7 +69,7 @@ export class CopyWatch {
   /** True only if the node took the signal, and answered a later request on the same socket. */
   async #goesElsewhere(): Promise<boolean> {
     const { user: pool, device: to } = this.#account;
-    const connection = await this.#core.session.connection('auth');
+    const connection = await this.#engine.session.connection('auth');
     if (connection === undefined) return false;
     this.#hasReturned = false;
     const sent = await connection.request({ type: 'signal', pool, to, body: this.#mark });
@@ -81,6 +81,6 @@ export class CopyWatch {
   #setWarnedRounds(rounds: number): void {
     const before = this.warning;
     this.#warnedRounds = Math.max(0, rounds);
-    if (this.warning !== before) this.#core.changed();
+    if (this.warning !== before) this.#engine.changed();
   }
 }

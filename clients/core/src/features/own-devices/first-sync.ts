@@ -2,17 +2,17 @@
 
 import { array, decodeCbor, encodeCbor, map, oneOf, text, toHex } from '@rockpool/protocol';
 import { rowKeys } from '../../base/store/row-keys.ts';
-import type { Core } from '../../core.ts';
+import type { EngineContext } from '../../engine/context.ts';
 import type { Account } from '../../identity/account.ts';
 import type { PoolRoom } from '../../pool/pool-room.ts';
-import type { FirstSync } from '../../view/account.ts';
+import type { FirstSync } from './api.ts';
 
 const POOLS_DONE_MAX = 256;
 const ROW_BYTES_MAX = 32 * 1024;
 /** The row exists while the first sync runs. `done`: the pools (hex) that have caught up, also the person's own. */
 const rowShape = map({ v: oneOf(1), done: array(text(64), POOLS_DONE_MAX) });
 
-type Host = Pick<Core, 'platform' | 'writer' | 'rooms' | 'session' | 'changed'>;
+type Host = Pick<EngineContext, 'platform' | 'writer' | 'rooms' | 'session' | 'changed'>;
 
 export class FirstSyncState {
   readonly #host: Host;
@@ -96,7 +96,7 @@ export class FirstSyncState {
   #setRunning(isRunning: boolean): void {
     this.#isRunning = isRunning;
     const row = encodeCbor({ v: 1, done: [...this.#done].slice(-POOLS_DONE_MAX) });
-    this.#host.writer.put(this.#key, isRunning ? row : undefined).catch(() => {});
+    this.#host.writer.putUnawaited(this.#key, isRunning ? row : undefined);
     this.#host.changed();
   }
 }

@@ -10,8 +10,8 @@ import {
 } from '@rockpool/protocol';
 import { sizeOf } from '../../identity/values/section.ts';
 import type { SharedValues } from '../../identity/values/shared-values.ts';
-import { CONTROL_BUFFER_HIGH_BYTES } from '../../limits.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
+import { CONTROL_BUFFER_HIGH_BYTES } from '../../records/limits.ts';
 
 /** CBOR's lengths and the version. */
 const VALUE_OVERHEAD_BYTES = 16;

@@ -1,57 +1,58 @@
 // Creates pools and invites.
 
 import { encodeCbor, encodeInviteLink, linkHash, poolRef, toHex } from '@rockpool/protocol';
+import type { ActionResult } from '../../base/result.ts';
 import { failed, failedBy, succeeded } from '../../base/result.ts';
-import type { Core } from '../../core.ts';
+import type { EngineContext } from '../../engine/context.ts';
 import { newestState } from '../../identity/chains/held-chain.ts';
 import { ownAuthor, signStatement, submitPoolLink } from '../../identity/submit-link.ts';
 import type { PoolRoom } from '../../pool/pool-room.ts';
 import { INVITE_LIFE_MS } from '../../pool/rules/hiding-invite.ts';
-import type { ActionResult, InviteView } from '../../view/client.ts';
+import type { InviteView } from './api.ts';
 
 const TRIES_MAX = 3;
 
 export async function createPool(
-  core: Core,
+  engine: EngineContext,
   name: string,
 ): Promise<ActionResult<{ readonly poolId: string }>> {
-  const account = core.account();
+  const account = engine.account();
   if (account === undefined) return failed('AUTH_REQUIRED');
-  const salt = core.platform.random.bytes(16);
+  const salt = engine.platform.random.bytes(16);
   for (let tries = 0; tries < TRIES_MAX; tries++) {
-    const statement = encodeCbor({ v: 1, kind: 'pool.genesis', salt, author: ownAuthor(core) });
-    const envelope = await signStatement(core, statement);
+    const statement = encodeCbor({ v: 1, kind: 'pool.genesis', salt, author: ownAuthor(engine) });
+    const envelope = await signStatement(engine, statement);
     const pool = poolRef(linkHash(statement));
     const request = { type: 'statement' as const, chain: 'pool' as const, ref: pool, envelope };
-    const answer = await core.session.request(request);
+    const answer = await engine.session.request(request);
     if (answer === 'offline') return failed('OFFLINE');
     if (answer.ok) {
       const time = 'time' in answer.value ? answer.value.time : undefined;
-      const logTime = time ?? core.session.nowMs();
-      await core.chains.addAcceptedLink('pool', pool, { envelope, time: logTime });
-      const room = await core.openPool(pool);
+      const logTime = time ?? engine.session.nowMs();
+      await engine.chains.addAcceptedLink('pool', pool, { envelope, time: logTime });
+      const room = await engine.openPool(pool);
       if (name !== '') await room.write('pool', { v: 1, name });
       return succeeded({ poolId: toHex(pool[1]) });
     }
     if (answer.code !== 'CHAIN_STALE') return failedBy(answer);
-    await core.chains.refreshUser(account.user);
+    await engine.chains.refreshUser(account.user);
   }
   return failed('CHAIN_STALE');
 }
 
 export async function createInvite(
-  core: Core,
+  engine: EngineContext,
   room: PoolRoom,
   uses = 1,
 ): Promise<ActionResult<InviteView>> {
-  const account = core.account();
+  const account = engine.account();
   if (account === undefined) return failed('AUTH_REQUIRED');
-  const { priv, pub } = await core.platform.crypto.createInviteKey();
+  const { priv, pub } = await engine.platform.crypto.createInviteKey();
   let [id, expiry] = ['', 0];
-  const submitted = await submitPoolLink(core, room.ref, async (chain) => {
+  const submitted = await submitPoolLink(engine, room.ref, async (chain) => {
     const state = newestState(chain);
-    const time = core.session.nowMs();
-    expiry = time + INVITE_LIFE_MS[room.parts.rules.current.history];
+    const time = engine.session.nowMs();
+    expiry = time + INVITE_LIFE_MS[room.rules.current.history];
     const statement = encodeCbor({
       v: 1,
       kind: 'pool.invite',
@@ -59,7 +60,7 @@ export async function createInvite(
       seq: state.seq + 1,
       prev: state.head,
       time,
-      author: ownAuthor(core),
+      author: ownAuthor(engine),
       key: pub,
       role: 'member',
       uses,
@@ -67,11 +68,15 @@ export async function createInvite(
       approval: 0,
     });
     id = toHex(linkHash(statement));
-    return { ok: true, value: await signStatement(core, statement) };
+    return { ok: true, value: await signStatement(engine, statement) };
   });
   if (submitted === 'offline') return failed('OFFLINE');
   if (!submitted.ok) return failedBy(submitted);
   const { realm } = account;
   const fragment = encodeInviteLink({ v: 1, realm, pool: room.ref, priv, pub });
-  return succeeded({ id, link: `${core.platform.sockets.origin}/#${fragment}`, expiryMs: expiry });
+  return succeeded({
+    id,
+    link: `${engine.platform.sockets.origin}/#${fragment}`,
+    expiryMs: expiry,
+  });
 }

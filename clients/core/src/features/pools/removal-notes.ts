@@ -3,8 +3,8 @@
 
 import { FULL_NAME_BYTES_MAX, map, text, uint } from '@rockpool/protocol';
 import type { SharedValues } from '../../identity/values/shared-values.ts';
-import type { RemovalNote } from '../../view/account.ts';
 import type { Id } from '../../view/entries.ts';
+import type { RemovalNote } from './api.ts';
 
 const SECTION = 'removed';
 const name = text(2 * FULL_NAME_BYTES_MAX);
@@ -12,9 +12,9 @@ const noteShape = map({ pool: name, by: name, timeMs: uint() });
 
 export class RemovalNotes {
   readonly #values: SharedValues;
-  readonly #onStoreFailed: () => void;
+  readonly #onStoreFailed: (cause: unknown) => void;
 
-  constructor(values: SharedValues, onStoreFailed: () => void) {
+  constructor(values: SharedValues, onStoreFailed: (cause: unknown) => void) {
     this.#values = values;
     this.#onStoreFailed = onStoreFailed;
   }

@@ -1,57 +1,101 @@
-// The actions with a name that a person typed.
-
 import {
   DISPLAY_NAME_BYTES_MAX,
   FULL_NAME_BYTES_MAX,
-  POOL_NAME_BYTES_MAX,
+  PICTURE_BYTES_MAX,
   toCleanLine,
-  utf8,
+  toHex,
 } from '@rockpool/protocol';
-import { failed, succeeded } from '../../base/result.ts';
-import type { Engine } from '../../engine/engine.ts';
+import { succeeded } from '../../base/result.ts';
+import { nameFailure } from '../../base/text/name-failure.ts';
+import type { EngineContext, SignIn } from '../../engine/context.ts';
+import type { Acted, PartOf, PoolPartOf } from '../../engine/feature.ts';
 import type { PoolRoom } from '../../pool/pool-room.ts';
-import type { ActionResult } from '../../view/client.ts';
-import { createPool } from '../pools/create.ts';
+import type { profiles } from './api.ts';
+import { failed } from './api.ts';
+import { Pictures } from './pictures.ts';
 
 const HUE_DEGREES = 360;
+const JPEG_START = [0xff, 0xd8, 0xff];
 
-function nameError(name: string, bytesMax: number): ReturnType<typeof failed> | undefined {
-  if (name === '') return failed('NAME_EMPTY');
-  return utf8(name).length > bytesMax ? failed('NAME_TOO_LONG') : undefined;
+export function start({ names }: EngineContext, { account }: SignIn): PartOf<typeof profiles> {
+  const userId = toHex(account.user[1]);
+  const picturesIn = new WeakMap<PoolRoom, Pictures>();
+  /** Those of the first pool that knows the person's usual picture, or that it was removed. */
+  const newest = () =>
+    names
+      .writtenRooms()
+      .map((room) => picturesIn.get(room))
+      .find((it) => it?.image(userId));
+  return {
+    actions: {
+      renameMe: async (typed, anyHue) => {
+        const name = toCleanLine(typed);
+        const hue = ((Math.round(anyHue) % HUE_DEGREES) + HUE_DEGREES) % HUE_DEGREES;
+        return (
+          nameFailure(name, DISPLAY_NAME_BYTES_MAX) ??
+          names.renamePerson({ name, hue }).then(() => succeeded())
+        );
+      },
+      renameDevice: async (typed) => {
+        const name = toCleanLine(typed);
+        return (
+          nameFailure(name, FULL_NAME_BYTES_MAX) ?? names.renameDevice(name).then(() => succeeded())
+        );
+      },
+      setPicture: (image) => setPicture(names.writtenRooms(), image),
+    },
+    me: () => {
+      const picture = newest()?.url(userId);
+      return picture === undefined ? {} : { picture };
+    },
+    introduce: async (room) => {
+      const image = newest()?.image(userId);
+      if (image !== undefined && picturesIn.get(room)?.image(userId) === undefined)
+        await room.writeSecond('picture', { v: 1, image });
+    },
+    pool: (room) => {
+      const pictures = new Pictures(room);
+      picturesIn.set(room, pictures);
+      return poolPart(room, pictures);
+    },
+  };
 }
 
-/** An empty name gives the pool a generated one. */
-export async function createNamedPool(engine: Engine, name: string): ReturnType<typeof createPool> {
-  const text = toCleanLine(name);
-  const wrong = text === '' ? undefined : nameError(text, POOL_NAME_BYTES_MAX);
-  return wrong ?? createPool(engine, text);
+function poolPart(room: PoolRoom, pictures: Pictures): PoolPartOf<typeof profiles> {
+  return {
+    actions: {
+      setAlias: (name) => setAlias(room, name),
+      setAliasPicture: (image) => setPicture([room], image, 'alias'),
+      setPoolPicture: (image) =>
+        room.isOwner ? setPicture([room], image, 'pool') : failed('POOL_OWNERS_ONLY'),
+    },
+    view: () => (pictures.poolUrl === undefined ? {} : { picture: pictures.poolUrl }),
+    memberView: (user) => {
+      const [alias, usual] = [pictures.aliasUrl(user), pictures.url(user)];
+      if (alias !== undefined) return { picture: alias, hasAliasPicture: true };
+      return usual === undefined ? {} : { picture: usual };
+    },
+  };
 }
 
-export async function renamePool(room: PoolRoom, name: string): Promise<ActionResult> {
-  const text = toCleanLine(name);
-  const wrong = nameError(text, POOL_NAME_BYTES_MAX);
-  if (wrong !== undefined) return wrong;
-  await room.write('pool', { v: 1, name: text });
+async function setAlias(room: PoolRoom, typed: string | undefined): Acted {
+  const name = toCleanLine(typed ?? '');
+  const failure = typed === undefined ? undefined : nameFailure(name, FULL_NAME_BYTES_MAX);
+  if (failure !== undefined) return failure;
+  if (name !== (room.people.aliases.of(room.userId) ?? ''))
+    await room.writeSecond('alias', { v: 1, name });
   return succeeded();
 }
 
-export async function renameMe(engine: Engine, name: string, hue: number): Promise<ActionResult> {
-  const text = toCleanLine(name);
-  const wrong = nameError(text, DISPLAY_NAME_BYTES_MAX);
-  if (wrong !== undefined) return wrong;
-  if (engine.account() === undefined) return failed('AUTH_REQUIRED');
-  await engine.names.renamePerson({
-    name: text,
-    hue: ((Math.round(hue) % HUE_DEGREES) + HUE_DEGREES) % HUE_DEGREES,
-  });
-  return succeeded();
-}
-
-export async function renameDevice(engine: Engine, name: string): Promise<ActionResult> {
-  const text = toCleanLine(name);
-  const wrong = nameError(text, FULL_NAME_BYTES_MAX);
-  if (wrong !== undefined) return wrong;
-  if (engine.account() === undefined) return failed('AUTH_REQUIRED');
-  await engine.names.renameDevice(text);
+/** Without an image, the picture is removed. */
+async function setPicture(
+  rooms: readonly PoolRoom[],
+  image: Uint8Array | undefined,
+  of?: 'alias' | 'pool',
+): Acted {
+  const isJpeg = JPEG_START.every((byte, at) => image?.[at] === byte);
+  if (image && (!isJpeg || image.length > PICTURE_BYTES_MAX)) return failed('PICTURE_REFUSED');
+  const body = { v: 1, image: image ?? new Uint8Array(0), ...(of && { of }) } as const;
+  for (const room of rooms) await room.writeSecond('picture', body);
   return succeeded();
 }

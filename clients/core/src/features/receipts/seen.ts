@@ -3,7 +3,7 @@
 
 import { fromHex, type SecondBodies } from '@rockpool/protocol';
 import { SEEN_LOGS_MAX } from '@rockpool/protocol/conversation';
-import { RECORD_LOGS_MAX } from '../../limits.ts';
+import { RECORD_LOGS_MAX } from '../../records/limits.ts';
 import { type HeldRecord, logKeyOf } from '../../records/logs/device-log.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 

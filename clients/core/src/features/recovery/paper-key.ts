@@ -1,4 +1,4 @@
-// Makes and removes the account's paper key. Loaded only when somebody uses it, because the arithmetic of the curve is large.
+// Makes and removes the account's paper key.
 
 import { p256 } from '@noble/curves/nist.js';
 import {
@@ -14,10 +14,10 @@ import {
   signInput,
 } from '@rockpool/protocol';
 import type { CryptoPort } from '../../base/ports.ts';
+import type { ActionResult } from '../../base/result.ts';
 import { failedBy, succeeded } from '../../base/result.ts';
-import type { Core } from '../../core.ts';
+import type { EngineContext } from '../../engine/context.ts';
 import { newestState } from '../../identity/chains/held-chain.ts';
-import type { ActionResult } from '../../view/client.ts';
 import { changeAccount, refuseOldCluster } from '../account/change-account.ts';
 
 export interface PaperKey {
@@ -37,37 +37,37 @@ export async function signByPaperKey({ point, sign }: PaperKey, link: Bytes): Pr
 }
 
 /** Returns the text for a new paper, which is stored nowhere. It opens nothing before `addPaperKey`. */
-export function createPaperKey(core: Core): ActionResult<string> {
-  const text = paperText(core.platform.random.bytes(PAPER_SECRET_BYTES));
-  return refuseOldCluster(core) ?? succeeded(text);
+export function createPaperKey(engine: EngineContext): ActionResult<string> {
+  const text = paperText(engine.platform.random.bytes(PAPER_SECRET_BYTES));
+  return refuseOldCluster(engine) ?? succeeded(text);
 }
 
 /** The account takes this paper key. The former one is void from then on. */
-export async function addPaperKey(core: Core, text: string): Promise<ActionResult> {
+export async function addPaperKey(engine: EngineContext, text: string): Promise<ActionResult> {
   const secret = readPaperText(text);
   if (!secret.ok) return failedBy(secret);
-  const paper = paperKeyOf(core.platform.crypto, secret.value);
+  const paper = paperKeyOf(engine.platform.crypto, secret.value);
   const recovery = paperKeyHash(paper.point);
-  const done = await changeAccount(core, ({ credentials }) => ({
+  const done = await changeAccount(engine, ({ credentials }) => ({
     change: { recovery },
     signers: credentials.map(({ id }) => id),
     paperKeySigns: (link) => signByPaperKey(paper, link),
   }));
   // The answer of the node may be lost, and then the former paper is void already.
-  return done.ok || (await hasPaperKey(core, recovery)) ? succeeded() : done;
+  return done.ok || (await hasPaperKey(engine, recovery)) ? succeeded() : done;
 }
 
-export function removePaperKey(core: Core): Promise<ActionResult> {
-  return changeAccount(core, ({ credentials }) => {
+export function removePaperKey(engine: EngineContext): Promise<ActionResult> {
+  return changeAccount(engine, ({ credentials }) => {
     return { change: { recovery: NO_PAPER_KEY }, signers: credentials.map(({ id }) => id) };
   });
 }
 
-async function hasPaperKey(core: Core, hash: Bytes): Promise<boolean> {
-  const user = core.account()?.user;
-  if (user === undefined || (await core.session.connection('auth')) === undefined) return false;
-  await core.chains.refreshUser(user);
-  const chain = core.chains.user(user);
+async function hasPaperKey(engine: EngineContext, hash: Bytes): Promise<boolean> {
+  const user = engine.account()?.user;
+  if (user === undefined || (await engine.session.connection('auth')) === undefined) return false;
+  await engine.chains.refreshUser(user);
+  const chain = engine.chains.user(user);
   const { recovery } = chain === undefined ? {} : newestState(chain);
   return recovery !== undefined && equalBytes(recovery, hash);
 }

@@ -20,41 +20,47 @@ import {
   toHex,
   type UserState,
 } from '@rockpool/protocol';
-import { failed, failedBy, succeeded } from '../../base/result.ts';
-import type { Core } from '../../core.ts';
-import type { Ask } from '../../identity/chains/fetch-links.ts';
+import type { ActionResult } from '../../base/result.ts';
+import { failedBy, succeeded } from '../../base/result.ts';
+import type { EngineContext } from '../../engine/context.ts';
 import { encodeDeviceAdd } from '../../identity/pairing/device-add-statement.ts';
 import type { NodeConnection } from '../../net/session/node-connection.ts';
+import type { Ask } from '../../net/session/node-request.ts';
 import { openNodeConnection } from '../../net/session/open-node-connection.ts';
-import type { NewPasskey } from '../../view/account.ts';
-import type { ActionResult } from '../../view/client.ts';
+import type { NewPasskey } from '../account/api.ts';
 import { registerPasskey } from '../account/change-account.ts';
 import { readShownChain } from '../sign-in/passkey-sign-in.ts';
+import { failed } from './api.ts';
 import { type PaperKey, paperKeyOf, signByPaperKey } from './paper-key.ts';
 
 const TRIES_MAX = 3;
 
 /** `makesPasskey`: the account gets a new passkey in a place that the person chooses. */
 export async function recoverAccount(
-  core: Core,
+  engine: EngineContext,
   typed: string,
   makesPasskey: boolean,
 ): Promise<ActionResult> {
   const secret = readPaperText(typed);
   if (!secret.ok) return mistyped(secret);
-  const hello = (await core.session.connection('hello'))?.hello;
+  const hello = (await engine.session.connection('hello'))?.hello;
   if (hello === undefined) return failed('OFFLINE');
-  const paper = paperKeyOf(core.platform.crypto, secret.value);
+  const paper = paperKeyOf(engine.platform.crypto, secret.value);
   if (makesPasskey) {
     // Find the account before asking for a passkey.
-    const found = await withAccount(core, paper, async (_, state) => ({ ok: true, value: state }));
+    const found = await withAccount(engine, paper, async (_, state) => ({
+      ok: true,
+      value: state,
+    }));
     if (found === 'offline' || !found.ok) return failedBy(found);
-    const made = await registerPasskey(core, hello.rpId, found.value);
+    const made = await registerPasskey(engine, hello.rpId, found.value);
     if (!made.ok) return made;
-    const added = await submit(core, paper, (state) => passkeyLink(core, paper, state, made.value));
+    const added = await submit(engine, paper, (state) =>
+      passkeyLink(engine, paper, state, made.value),
+    );
     if (added === 'offline' || !added.ok) return failedBy(added);
   }
-  return addThisDevice(core, paper, hello.realm);
+  return addThisDevice(engine, paper, hello.realm);
 }
 
 function mistyped({ detail }: Refusal): ActionResult {
@@ -63,7 +69,7 @@ function mistyped({ detail }: Refusal): ActionResult {
 }
 
 async function passkeyLink(
-  { session }: Core,
+  { session }: EngineContext,
   paper: PaperKey,
   { ref: user, seq, head: prev }: UserState,
   add: NewPasskey,
@@ -73,13 +79,17 @@ async function passkeyLink(
   return encodeEnvelope({ v: 1, link, sigs: [await signByPaperKey(paper, link)] });
 }
 
-async function addThisDevice(core: Core, paper: PaperKey, realm: Bytes): Promise<ActionResult> {
-  const { platform, session } = core;
+async function addThisDevice(
+  engine: EngineContext,
+  paper: PaperKey,
+  realm: Bytes,
+): Promise<ActionResult> {
+  const { platform, session } = engine;
   const keys = `device-${toHex(platform.random.bytes(8))}`;
   const points = await platform.keys.create(keys);
   const device = { ...points, kind: platform.deviceKind };
   const nowMs = session.nowMs();
-  const added = await submit(core, paper, async (state) => {
+  const added = await submit(engine, paper, async (state) => {
     const link = encodeDeviceAdd(state, device, nowMs);
     const own = await platform.keys.sign(keys, signInput('stmt', link));
     return encodeEnvelope({ v: 1, link, own, sigs: [await signByPaperKey(paper, link)] });
@@ -90,46 +100,46 @@ async function addThisDevice(core: Core, paper: PaperKey, realm: Bytes): Promise
   }
   const expiry = nowMs + DEVICE_LIFE_MAX_MS - EXPIRY_MARGIN_MS;
   const id = deviceId(points.sign);
-  await core.adoptAccount({ realm, user: added.value.ref, device: id, keys, expiry });
+  await engine.adoptAccount({ realm, user: added.value.ref, device: id, keys, expiry });
   return succeeded();
 }
 
 /** Adds the next link to the account's chain. If another link came first, it is built again. */
 async function submit(
-  core: Core,
+  engine: EngineContext,
   paper: PaperKey,
   build: (state: UserState) => Promise<Bytes>,
 ): Promise<Result<UserState> | 'offline'> {
   let last: Result<UserState> | 'offline' = 'offline';
   for (let tries = 0; tries < TRIES_MAX; tries++) {
-    last = await withAccount(core, paper, async (ask, state) => {
+    last = await withAccount(engine, paper, async (ask, state) => {
       const { ref } = state;
       const envelope = await build(state);
       const answer = await ask({ type: 'statement', chain: 'user', ref, envelope });
       if (answer === 'offline' || !answer.ok) return answer;
-      await core.chains.refreshUser(ref, ask);
+      await engine.chains.refreshUser(ref, ask);
       return { ok: true, value: state };
     });
     if (last === 'offline' || last.ok || last.code !== 'CHAIN_CONFLICT') return last;
-    await core.session.backOff(tries);
+    await engine.session.backOff(tries);
   }
   return last;
 }
 
 /** Opens a new socket for each step, because nodes close idle ones, and a passkey prompt may take minutes. */
 async function withAccount(
-  core: Core,
+  engine: EngineContext,
   paper: PaperKey,
   run: (ask: Ask, state: UserState) => Promise<Result<UserState> | 'offline'>,
 ): Promise<Result<UserState> | 'offline'> {
-  const connection = await openNodeConnection(core.platform);
+  const connection = await openNodeConnection(engine.platform);
   if (connection === undefined) return 'offline';
   try {
     const ask: Ask = async (request) => {
       const answer = await connection.request(request);
       return answer === 'closed' ? 'offline' : answer;
     };
-    const state = await findAccount(core, connection, ask, paper);
+    const state = await findAccount(engine, connection, ask, paper);
     return state === 'offline' || !state.ok ? state : await run(ask, state.value);
   } finally {
     connection.close();
@@ -141,7 +151,7 @@ async function withAccount(
  * names any key.
  */
 async function findAccount(
-  core: Core,
+  engine: EngineContext,
   { hello }: NodeConnection,
   ask: Ask,
   { point, sign }: PaperKey,
@@ -150,12 +160,12 @@ async function findAccount(
   if ((hello.level ?? 1) < 2) return refuse('CHAIN_LEVEL', 'the cluster knows no paper keys');
   const { realm, node, nonce, time } = hello;
   const expiry = time + SOCKET_PROOF_LIFE_MAX_MS / 2;
-  const { origin } = core.platform.sockets;
+  const { origin } = engine.platform.sockets;
   const sig = await sign(paperProofBytes({ realm, node, origin, nonce, paper: point, expiry }));
   const shown = await ask({ type: 'recover', key: point, expiry, sig });
   if (shown === 'offline' || !shown.ok) return shown;
   const hash = paperKeyHash(point);
-  return readShownChain(core, ask, shown.value, ({ recovery, recoverySeq }) =>
+  return readShownChain(engine, ask, shown.value, ({ recovery, recoverySeq }) =>
     recovery !== undefined && recoverySeq !== undefined && equalBytes(recovery, hash)
       ? undefined
       : 'the paper key has not signed in this chain',

@@ -1,25 +1,28 @@
 // For a person whose paper key somebody else found and used: one signature takes away all that came of it.
 
 import { type Bytes, NO_PAPER_KEY, toHex, type UserState } from '@rockpool/protocol';
+import type { ActionResult } from '../../base/result.ts';
 import { failed, succeeded } from '../../base/result.ts';
-import type { Core } from '../../core.ts';
+import type { EngineContext } from '../../engine/context.ts';
 import { accountHistory } from '../../identity/chains/account-history.ts';
 import { PAPER_KEY, readPaperKeyUses } from '../../identity/chains/paper-key-uses.ts';
-import type { PaperKeyUse } from '../../view/account.ts';
-import type { ActionResult } from '../../view/client.ts';
 import { changeAccount, ownState } from '../account/change-account.ts';
+import type { PaperKeyUse } from './api.ts';
 
-export function findPaperKeyUse(core: Core, afterMs: number): ActionResult<PaperKeyUse> {
-  const state = ownState(core);
+export function findPaperKeyUse(engine: EngineContext, afterMs: number): ActionResult<PaperKeyUse> {
+  const state = ownState(engine);
   if (state === undefined) return failed('AUTH_REQUIRED');
-  const { devices, passkeys, isKeyKnown } = usedAfter(core, state, afterMs);
+  const { devices, passkeys, isKeyKnown } = usedAfter(engine, state, afterMs);
   const [deviceIds, passkeyIds] = [devices.map(toHex), passkeys.map(toHex)];
   return succeeded({ deviceIds, passkeyIds, isKeyKnown });
 }
 
-export async function undoPaperKeyUse(core: Core, afterMs: number): Promise<ActionResult> {
-  const done = await changeAccount(core, (state) => {
-    const { devices, passkeys, isKeyKnown } = usedAfter(core, state, afterMs);
+export async function undoPaperKeyUse(
+  engine: EngineContext,
+  afterMs: number,
+): Promise<ActionResult> {
+  const done = await changeAccount(engine, (state) => {
+    const { devices, passkeys, isKeyKnown } = usedAfter(engine, state, afterMs);
     const change = {
       ...(devices.length === 0 ? {} : { devices }),
       ...(passkeys.length === 0 ? {} : { passkeys }),
@@ -28,14 +31,14 @@ export async function undoPaperKeyUse(core: Core, afterMs: number): Promise<Acti
     const ids = state.credentials.map(({ id }) => id);
     return { change, signers: ids.filter((id) => !passkeys.includes(id)) };
   });
-  if (done.ok) await core.followUpRemovals();
+  if (done.ok) await engine.followUpRemovals();
   return done;
 }
 
 /** This device and all that came before it are no result of a later use. */
-function usedAfter(core: Core, state: UserState, afterMs: number) {
-  const account = core.account();
-  const chain = account && core.chains.user(account.user);
+function usedAfter(engine: EngineContext, state: UserState, afterMs: number) {
+  const account = engine.account();
+  const chain = account && engine.chains.user(account.user);
   if (account === undefined || chain === undefined)
     return { devices: [], passkeys: [], isKeyKnown: false };
   const arrived = accountHistory(chain).arrivedSeq.get(toHex(account.device)) ?? 0;

@@ -6,11 +6,9 @@ import type { PoolRoom } from '../../pool/pool-room.ts';
 import { entryId } from '../../records/logs/entry-id.ts';
 import type { Summary } from '../../records/logs/log-summaries.ts';
 import type { Entry, Id } from '../../view/entries.ts';
-import type { ConversationActions } from './api.ts';
+import type { JumpTarget } from './api.ts';
 import { ENTRIES_PER_JUMP } from './limits.ts';
 import type { SearchIndex } from './search-index.ts';
-
-export type JumpTarget = Parameters<ConversationActions['showFrom']>[1];
 
 export interface JumpHost {
   /** Whether the index of the pool is in memory. */
@@ -30,7 +28,7 @@ export async function jump(
   const wanted = entry?.id;
   const timeMs = 'timeMs' in to ? to.timeMs : entry?.timeMs;
   if (timeMs === undefined) return undefined;
-  const { window } = room.parts.entries;
+  const { window } = room.entries;
   const isInView = () => !window.hasOlder || (window.newest()[0]?.timeMs ?? Infinity) < timeMs;
   // A page that opens where it was left mostly wants one of the newest entries, and those need no index.
   if (!isInView() && wanted !== undefined && !host.hasIndex()) await window.filled;
@@ -47,7 +45,7 @@ async function entryOf(room: PoolRoom, to: JumpTarget): Promise<Entry | undefine
 }
 
 async function showAround(room: PoolRoom, index: SearchIndex, timeMs: number): Promise<void> {
-  const { entries, keeping } = room.parts;
+  const { entries, keeping } = room;
   const { window, marks } = entries;
   do await index.read(1, keeping.deletedBeforeMs);
   while (index.progress.read < index.progress.stored && !window.isClosed);

@@ -64,6 +64,7 @@ export class SearchIndex {
   read(share: number, startMs: number): Promise<number> {
     this.#startMs = startMs;
     const done = this.#queue.then(() => this.#read(share));
+    // The caller gets the failure.
     this.#queue = done.catch(() => {});
     return done;
   }

@@ -3,15 +3,16 @@
 
 import { type ActionResult, succeeded } from '../../base/result.ts';
 import { foldText } from '../../base/text/fold-text.ts';
-import type { Core } from '../../core.ts';
+import type { EngineContext } from '../../engine/context.ts';
+import type { PartOf } from '../../engine/feature.ts';
 import { isTextOrFile, type Message } from '../../pool/notes/marked-entry.ts';
 import type { PoolRoom } from '../../pool/pool-room.ts';
 import { deviceOf } from '../../records/logs/device-log.ts';
 import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
 import type { Summary } from '../../records/logs/log-summaries.ts';
 import type { Id } from '../../view/entries.ts';
-import type { SearchHit, SearchQuery, SearchResult } from './api.ts';
-import { type JumpTarget, jump } from './jump.ts';
+import type { JumpTarget, SearchHit, SearchQuery, SearchResult, search } from './api.ts';
+import { jump } from './jump.ts';
 import { SEARCH_HITS, SEARCH_INDEX_KEPT_MS, SEARCH_WORDS_MAX } from './limits.ts';
 import { SearchIndex } from './search-index.ts';
 
@@ -22,14 +23,23 @@ interface Filter extends Pick<SearchQuery, 'userId' | 'kind'> {
   readonly limit: number;
 }
 
-export class Search {
-  readonly #core: Pick<Core, 'rooms' | 'platform'>;
+export function start(engine: EngineContext): PartOf<typeof search> {
+  const finder = new Search(engine);
+  return {
+    actions: { search: async (query) => succeeded(await finder.run(query)) },
+    pool: (room) => ({ actions: { showFrom: (from) => finder.showFrom(room, from) } }),
+    stop: () => finder.stop(),
+  };
+}
+
+class Search {
+  readonly #engine: Pick<EngineContext, 'rooms' | 'platform'>;
   #indexes = new WeakMap<PoolRoom, SearchIndex>();
   readonly #newestJump = new WeakMap<PoolRoom, JumpTarget>();
   #cancelDrop: (() => void) | undefined;
 
-  constructor(core: Pick<Core, 'rooms' | 'platform'>) {
-    this.#core = core;
+  constructor(engine: Pick<EngineContext, 'rooms' | 'platform'>) {
+    this.#engine = engine;
   }
 
   /** Frees the memory. */
@@ -40,7 +50,7 @@ export class Search {
 
   #indexOf(room: PoolRoom): SearchIndex {
     this.#cancelDrop?.();
-    this.#cancelDrop = this.#core.platform.clock.after(SEARCH_INDEX_KEPT_MS, () => this.stop());
+    this.#cancelDrop = this.#engine.platform.clock.after(SEARCH_INDEX_KEPT_MS, () => this.stop());
     const index = this.#indexes.get(room) ?? new SearchIndex(room.logs);
     this.#indexes.set(room, index);
     return index;
@@ -58,14 +68,14 @@ export class Search {
 
   async run(query: SearchQuery): Promise<SearchResult> {
     const filter = filterOf(query);
-    const rooms = [...this.#core.rooms.values()].filter(
+    const rooms = [...this.#engine.rooms.values()].filter(
       ({ id, isMember }) => isMember && id === (query.poolId ?? id),
     );
     const hits: SearchHit[] = [];
     let [read, stored, left] = [0, 0, 1];
     for (const room of rooms) {
       const index = this.#indexOf(room);
-      const { deletedBeforeMs } = room.parts.keeping;
+      const { deletedBeforeMs } = room.keeping;
       if (query.kind !== 'file') {
         left = await index.read(left, deletedBeforeMs);
         read += index.progress.read;
@@ -98,7 +108,7 @@ async function findIn(
   index: SearchIndex,
   filter: Filter,
 ): Promise<readonly Message[]> {
-  const entries = await room.entries();
+  const entries = await room.allEntries();
   const { ignored } = room.view();
   const isHit = (entry: Message) =>
     matches(entry, filter) && ignored[entry.author.userId]?.how !== 'blocked';
@@ -123,13 +133,13 @@ async function findIn(
     .slice(-filter.limit - 1);
   const fileIds = files.map(({ id }) => id);
   const withNotes = (await stored.at(fileIds, index.readNotes)).filter(isTextOrFile);
-  return [...found.values(), ...withNotes, ...entries.whisperedTexts().filter(isHit)];
+  return [...found.values(), ...withNotes, ...entries.privateTexts().filter(isHit)];
 }
 
 /** Those that may match, in pages of one more than the limit. Most searches need the first page only. */
 function* pagesOf(
   candidates: readonly Summary[],
-  { parts: { authors } }: PoolRoom,
+  { authors }: PoolRoom,
   filter: Filter,
 ): Iterable<readonly Summary[]> {
   const page: Summary[] = [];

@@ -18,7 +18,7 @@ import {
   signInput,
   type UserState,
 } from '@rockpool/protocol';
-import type { Core } from '../../core.ts';
+import type { EngineContext } from '../../engine/context.ts';
 import { headOf, newestState } from '../../identity/chains/held-chain.ts';
 import { encodeDeviceAdd } from '../../identity/pairing/device-add-statement.ts';
 import {
@@ -27,12 +27,12 @@ import {
   type PairingAttempt,
   success,
 } from '../../identity/pairing/pairing-attempt.ts';
-import { PAIRING_REPLY_MS, PAIRING_STATEMENT_TRIES_MAX } from '../../limits.ts';
 import type { NewDeviceView } from '../../view/account.ts';
+import { PAIRING_REPLY_MS, PAIRING_STATEMENT_TRIES_MAX } from './limits.ts';
 
 /** `scanned`: the content of the new device's QR code, if it was scanned. */
 export async function addDevice(
-  core: Core,
+  engine: EngineContext,
   attempt: PairingAttempt,
   typed: string,
   scanned?: PairingLink,
@@ -40,12 +40,12 @@ export async function addDevice(
   attempt.show({ step: 'finding' });
   const code = readPairingCode(typed);
   if (code === undefined) return failure('LINK_UNKNOWN');
-  const connection = await core.session.connection('auth');
+  const connection = await engine.session.connection('auth');
   if (connection?.hello === undefined) return failure('OFFLINE');
   if (scanned !== undefined && !equalBytes(scanned.realm, connection.hello.realm)) {
     return failure('LINK_UNKNOWN');
   }
-  const state = await ownState(core);
+  const state = await ownState(engine);
   if (!state.ok) return state;
   if (attempt.cancelled) return failure('LINK_CANCELLED');
   attempt.bindTo(connection);
@@ -56,7 +56,7 @@ export async function addDevice(
     if (found.value.type !== 'meeting') return failure('PROTOCOL_MALFORMED');
     const location = { address: found.value.address, nearby: found.value.nearby === 1 };
     return await pairWithNewDevice(
-      core,
+      engine,
       attempt,
       connection.hello.realm,
       state.value,
@@ -69,14 +69,14 @@ export async function addDevice(
 }
 
 async function pairWithNewDevice(
-  core: Core,
+  engine: EngineContext,
   attempt: PairingAttempt,
   realm: Bytes,
   state: UserState,
   location: Pick<NewDeviceView, 'address' | 'nearby'>,
   scanned: PairingLink | undefined,
 ): Promise<Outcome<undefined>> {
-  const { clock, random } = core.platform;
+  const { clock, random } = engine.platform;
   const endMs = clock.nowMs() + PAIRING_LIFE_MS;
   const replyDeadline = () => Math.min(endMs, clock.nowMs() + PAIRING_REPLY_MS);
   const committed = await attempt.receive(replyDeadline(), 'commit');
@@ -84,7 +84,7 @@ async function pairWithNewDevice(
   const { commit } = committed.value;
   // A different commit means that this is not the device whose QR code was scanned.
   if (scanned !== undefined && !equalBytes(scanned.commit, commit)) return failure('LINK_DIGITS');
-  const introduction = createIntroduction(core, state, random.bytes(32));
+  const introduction = createIntroduction(engine, state, random.bytes(32));
   const transcript: PairingTranscript = { realm, commit, introduction };
   const mac = scanned === undefined ? {} : { mac: pairingMac(scanned.secret, transcript) };
   const sent = await attempt.send({ step: 'introduce', introduction, ...mac });
@@ -97,11 +97,11 @@ async function pairWithNewDevice(
   const other = { ...location, kind: announcement.device.kind };
   attempt.show({ step: 'comparing', digits, answered: false, expiryMs: endMs, other });
   const same = await attempt.waitForAnswer(endMs);
-  return same.ok ? signAndSubmit(core, attempt, announcement, endMs) : same;
+  return same.ok ? signAndSubmit(engine, attempt, announcement, endMs) : same;
 }
 
-function createIntroduction(core: Core, state: UserState, nonce: Bytes): Introduction {
-  const account = core.account();
+function createIntroduction(engine: EngineContext, state: UserState, nonce: Bytes): Introduction {
+  const account = engine.account();
   if (account === undefined)
     throw new Error('cannot add a device, because this device has no account');
   return { user: account.user, head: headOf(state), device: account.device, nonce };
@@ -109,18 +109,18 @@ function createIntroduction(core: Core, state: UserState, nonce: Bytes): Introdu
 
 /** Both devices sign the next link of the chain. They repeat that if another link came first. */
 async function signAndSubmit(
-  core: Core,
+  engine: EngineContext,
   attempt: PairingAttempt,
   { device }: Announcement,
   endMs: number,
 ): Promise<Outcome<undefined>> {
   let last: Outcome<undefined> = failure('CHAIN_CONFLICT');
   for (let tries = 0; tries < PAIRING_STATEMENT_TRIES_MAX; tries++) {
-    const state = await ownState(core);
-    const account = core.account();
+    const state = await ownState(engine);
+    const account = engine.account();
     if (!state.ok) return state;
     if (account === undefined) return failure('OFFLINE');
-    const statement = encodeDeviceAdd(state.value, device, core.session.nowMs());
+    const statement = encodeDeviceAdd(state.value, device, engine.session.nowMs());
     const sent = await attempt.send({ step: 'statement', link: statement });
     if (!sent.ok) return sent;
     const signed = await attempt.receive(endMs, 'own');
@@ -130,18 +130,18 @@ async function signAndSubmit(
     const message = signInput('stmt', statement);
     // A node would refuse this signature too. Checking here reports it while the other device is still
     // connected.
-    if (!(await core.platform.crypto.verifyP256(device.sign, message, own))) {
+    if (!(await engine.platform.crypto.verifyP256(device.sign, message, own))) {
       return failure('LINK_ENDED');
     }
     if (attempt.cancelled) return failure('LINK_CANCELLED');
-    const sig = await core.sign(message);
+    const sig = await engine.sign(message);
     const sigs = [{ by: 'device' as const, device: account.device, sig }];
     const envelope = encodeEnvelope({ v: 1, link: statement, own, sigs });
     const request = { type: 'statement' as const, chain: 'user' as const, ref: account.user };
-    const answer = await core.session.request({ ...request, envelope });
+    const answer = await engine.session.request({ ...request, envelope });
     if (answer !== 'offline' && answer.ok) {
       await attempt.send({ step: 'added' });
-      await core.chains.refreshUser(account.user);
+      await engine.chains.refreshUser(account.user);
       return success(undefined);
     }
     last = failure(answer === 'offline' ? 'OFFLINE' : answer.code);
@@ -151,11 +151,11 @@ async function signAndSubmit(
 }
 
 /** The current state of the account's chain. */
-async function ownState(core: Core): Promise<Outcome<UserState>> {
-  const account = core.account();
+async function ownState(engine: EngineContext): Promise<Outcome<UserState>> {
+  const account = engine.account();
   if (account === undefined) return failure('OFFLINE');
-  const refreshed = await core.chains.refreshUser(account.user);
-  const chain = core.chains.user(account.user);
+  const refreshed = await engine.chains.refreshUser(account.user);
+  const chain = engine.chains.user(account.user);
   if (refreshed === 'ok' && chain !== undefined) return success(newestState(chain));
-  return failure(core.chains.isNewer('user', account.user) ? 'UPDATE_NEEDED' : 'OFFLINE');
+  return failure(engine.chains.isNewer('user', account.user) ? 'UPDATE_NEEDED' : 'OFFLINE');
 }

@@ -20,12 +20,12 @@ import {
   userHandle,
   userRef,
 } from '@rockpool/protocol';
+import type { ActionResult } from '../../base/result.ts';
 import { failed, failedBy, succeeded } from '../../base/result.ts';
-import type { Core } from '../../core.ts';
+import type { EngineContext } from '../../engine/context.ts';
 import { saveProfile } from '../../identity/account.ts';
+import { PASSKEY_FAILURES } from '../../identity/passkey-failures.ts';
 import type { NodeConnection } from '../../net/session/node-connection.ts';
-import type { ActionResult } from '../../view/client.ts';
-import { PASSKEY_FAILURES } from '../account/change-account.ts';
 
 export type Admission =
   | { readonly by: 'token'; readonly token: Bytes }
@@ -49,9 +49,9 @@ interface AccountDraft {
  * Drafts of attempts that made a passkey but no account. The next attempt reuses the draft, so that its
  * passkey replaces the unused one.
  */
-const unusedDrafts = new WeakMap<Core, AccountDraft>();
+const unusedDrafts = new WeakMap<EngineContext, AccountDraft>();
 
-async function createDraft({ platform }: Core): Promise<AccountDraft> {
+async function createDraft({ platform }: EngineContext): Promise<AccountDraft> {
   const keys = `device-${toHex(platform.random.bytes(8))}`;
   const points = await platform.keys.create(keys);
   return { keys, points, salt: platform.random.bytes(16) };
@@ -59,14 +59,14 @@ async function createDraft({ platform }: Core): Promise<AccountDraft> {
 
 /** The passkey signs the nonce of this socket, so the connection must stay open during the prompt. */
 export async function createAccount(
-  core: Core,
+  engine: EngineContext,
   connection: NodeConnection,
   admission: Admission,
 ): Promise<ActionResult> {
-  const { platform, session } = core;
+  const { platform, session } = engine;
   const { hello } = connection;
   if (hello === undefined) return failed('OFFLINE');
-  const draft = unusedDrafts.get(core) ?? (await createDraft(core));
+  const draft = unusedDrafts.get(engine) ?? (await createDraft(engine));
   const { keys, points, salt } = draft;
   const handle = userHandle(points.sign, salt);
   const me = friendlyName(handle);
@@ -77,10 +77,10 @@ export async function createAccount(
     userName: me.name,
   });
   if (typeof registration === 'string') {
-    if (!unusedDrafts.has(core)) await platform.keys.remove(keys);
+    if (!unusedDrafts.has(engine)) await platform.keys.remove(keys);
     return failed(PASSKEY_FAILURES[registration]);
   }
-  unusedDrafts.delete(core);
+  unusedDrafts.delete(engine);
   const expiry = session.nowMs() + DEVICE_LIFE_MAX_MS - EXPIRY_MARGIN_MS;
   const statement = encodeCbor({
     v: 1,
@@ -105,60 +105,65 @@ export async function createAccount(
     genesis,
     attestation,
     clientData,
-    ...(await admissionFields(core, admission, hello.realm, handle)),
+    ...(await admissionFields(engine, admission, hello.realm, handle)),
   };
   const user = userRef(handle, linkHash(statement));
   const wasOpen = !connection.ended;
   const account = { realm: hello.realm, user, device, keys, expiry };
-  const answer = await registerWithRetries(core, connection, request);
+  const answer = await registerWithRetries(engine, connection, request);
   if (answer === 'closed' || !answer.ok) {
     const refused = failedBy(answer === 'closed' ? 'offline' : answer);
     const mayHaveSucceeded = answer === 'closed' ? wasOpen : RETRYABLE.has(answer.code);
-    if (!mayHaveSucceeded) return keepDraft(core, draft, me.name, refused);
+    if (!mayHaveSucceeded) return keepDraft(engine, draft, me.name, refused);
     // The node may have stopped after it created the account. Ask another one.
-    if (!(await core.isKnownDevice(account))) return refused;
+    if (!(await engine.isKnownDevice(account))) return refused;
   }
   const time = answer !== 'closed' && answer.ok && 'time' in answer.value && answer.value.time;
   const logTime = time || session.nowMs();
-  await core.chains.addAcceptedLink('user', user, { envelope: genesis, time: logTime });
+  await engine.chains.addAcceptedLink('user', user, { envelope: genesis, time: logTime });
   // The authenticator lists the account under the name generated from its handle, so the account starts with
   // that name.
-  await saveProfile(core.writer, me);
-  await core.adoptAccount(account);
+  await saveProfile(engine.writer, me);
+  await engine.adoptAccount(account);
   return succeeded();
 }
 
 /** Keeps the draft, and tells the person what to do with the unused passkey. */
 function keepDraft(
-  core: Core,
+  engine: EngineContext,
   draft: AccountDraft,
   name: string,
   { error }: ReturnType<typeof failed>,
 ): ActionResult {
-  unusedDrafts.set(core, draft);
+  unusedDrafts.set(engine, draft);
   const unused = `The passkey “${name}” that you have just made belongs to no account yet. Another try replaces it; otherwise you can delete it.`;
   return { ok: false, error: { ...error, remedy: `${error.remedy} ${unused}` } };
 }
 
-async function admissionFields(core: Core, admission: Admission, realm: Bytes, handle: Bytes) {
+async function admissionFields(
+  engine: EngineContext,
+  admission: Admission,
+  realm: Bytes,
+  handle: Bytes,
+) {
   if (admission.by === 'token') return { token: admission.token };
   if (admission.by === 'nobody') return {};
   const { pool, priv, pub } = admission.invite;
-  const { crypto } = core.platform;
+  const { crypto } = engine.platform;
   const sig = await crypto.signWithInviteKey(priv, pub, admitInput(realm, handle));
   return { admission: { pool, key: pub, sig } };
 }
 
 /** The nonce is valid on this socket only, so retries use the same connection. */
 async function registerWithRetries(
-  core: Core,
+  engine: EngineContext,
   connection: NodeConnection,
   request: Parameters<NodeConnection['request']>[0],
 ): Promise<Result<ServerFrame> | 'closed'> {
   let answer = await connection.request(request);
   for (let tries = 1; tries < REGISTER_TRIES_MAX; tries++) {
     if (answer === 'closed' || answer.ok || !RETRYABLE.has(answer.code)) return answer;
-    await core.session.backOff(tries);
+    await engine.session.backOff(tries);
     answer = await connection.request(request);
   }
   return answer;

@@ -23,7 +23,7 @@ import {
   signInput,
   toHex,
 } from '@rockpool/protocol';
-import type { Core } from '../../core.ts';
+import type { EngineContext } from '../../engine/context.ts';
 import type { Account } from '../../identity/account.ts';
 import { newestState } from '../../identity/chains/held-chain.ts';
 import { decodeDeviceAdd } from '../../identity/pairing/device-add-statement.ts';
@@ -33,26 +33,26 @@ import {
   type PairingAttempt,
   success,
 } from '../../identity/pairing/pairing-attempt.ts';
-import { PAIRING_CONFIRM_TRIES_MAX, PAIRING_REPLY_MS } from '../../limits.ts';
 import type { NodeConnection } from '../../net/session/node-connection.ts';
+import { PAIRING_CONFIRM_TRIES_MAX, PAIRING_REPLY_MS } from './limits.ts';
 
 export async function joinAccount(
-  core: Core,
+  engine: EngineContext,
   attempt: PairingAttempt,
 ): Promise<Outcome<undefined>> {
   attempt.show({ step: 'opening' });
-  const connection = await core.session.connection('hello');
+  const connection = await engine.session.connection('hello');
   if (connection?.hello === undefined) return failure('OFFLINE');
-  if (core.account() !== undefined) return failure('LINK_CANCELLED');
+  if (engine.account() !== undefined) return failure('LINK_CANCELLED');
   attempt.bindTo(connection);
-  const newDevice = await createNewDevice(core, connection.hello.realm);
+  const newDevice = await createNewDevice(engine, connection.hello.realm);
   try {
-    const account = await pairWithAccount(core, attempt, connection, newDevice);
-    const joined = account.ok ? await confirmAccount(core, attempt, account.value) : account;
-    if (!joined.ok) await core.platform.keys.remove(newDevice.keys);
+    const account = await pairWithAccount(engine, attempt, connection, newDevice);
+    const joined = account.ok ? await confirmAccount(engine, attempt, account.value) : account;
+    if (!joined.ok) await engine.platform.keys.remove(newDevice.keys);
     return joined;
   } finally {
-    if (core.account() === undefined) core.session.reconnect();
+    if (engine.account() === undefined) engine.session.reconnect();
     await attempt.leave();
   }
 }
@@ -71,7 +71,7 @@ interface AgreedAccount {
   readonly introduction: Introduction;
 }
 
-async function createNewDevice({ platform }: Core, realm: Bytes): Promise<NewDevice> {
+async function createNewDevice({ platform }: EngineContext, realm: Bytes): Promise<NewDevice> {
   const keys = `device-${toHex(platform.random.bytes(8))}`;
   const points = await platform.keys.create(keys);
   const device = { ...points, kind: platform.deviceKind };
@@ -80,12 +80,12 @@ async function createNewDevice({ platform }: Core, realm: Bytes): Promise<NewDev
 }
 
 async function pairWithAccount(
-  core: Core,
+  engine: EngineContext,
   attempt: PairingAttempt,
   connection: NodeConnection,
   newDevice: NewDevice,
 ): Promise<Outcome<AgreedAccount>> {
-  const { platform } = core;
+  const { platform } = engine;
   const { realm, commit, announcement } = newDevice;
   const opened = await connection.request({ type: 'rendezvous' });
   if (opened === 'closed') return failure('OFFLINE');
@@ -122,12 +122,12 @@ async function pairWithAccount(
     const same = await attempt.waitForAnswer(endMs);
     if (!same.ok) return same;
   }
-  return signStatements(core, attempt, newDevice, introduction, endMs);
+  return signStatements(engine, attempt, newDevice, introduction, endMs);
 }
 
 /** Signs the link that adds this device to the agreed account; again each time the chain has grown meanwhile. */
 async function signStatements(
-  core: Core,
+  engine: EngineContext,
   attempt: PairingAttempt,
   { keys, announcement, realm }: NewDevice,
   introduction: Introduction,
@@ -148,12 +148,12 @@ async function signStatements(
     const { link } = received.value;
     const statement = decodeDeviceAdd(link);
     if (!statement.ok) return failure(statement.isNewer ? 'UPDATE_NEEDED' : 'LINK_ENDED');
-    if (!addsThisDevice(core, statement.value, announcement, introduction)) {
+    if (!addsThisDevice(engine, statement.value, announcement, introduction)) {
       return failure('LINK_ENDED');
     }
     attempt.show({ step: 'adding' });
     signed = statement.value;
-    const sig = await core.platform.keys.sign(keys, signInput('stmt', link));
+    const sig = await engine.platform.keys.sign(keys, signInput('stmt', link));
     const sent = await attempt.send({ step: 'own', sig });
     if (!sent.ok) return sent;
   }
@@ -163,12 +163,12 @@ async function signStatements(
  * [MEET-5] The link must add exactly the announced keys to the introduced account, after the introduced head.
  */
 function addsThisDevice(
-  core: Core,
+  engine: EngineContext,
   statement: DeviceAdd,
   { device }: Announcement,
   { user, head }: Introduction,
 ): boolean {
-  const nowMs = core.session.nowMs();
+  const nowMs = engine.session.nowMs();
   return (
     equalRefs(statement.user, user) &&
     statement.seq > head[0] &&
@@ -186,19 +186,19 @@ function addsThisDevice(
  * sockets break and the other device may still be submitting the link.
  */
 async function confirmAccount(
-  core: Core,
+  engine: EngineContext,
   attempt: PairingAttempt,
   agreedAccount: AgreedAccount,
 ): Promise<Outcome<undefined>> {
   const { account } = agreedAccount;
   let last: Outcome<undefined> = failure('LINK_ENDED');
   for (let tries = 0; tries < PAIRING_CONFIRM_TRIES_MAX; tries++) {
-    if (tries > 0) await core.session.backOff(tries);
+    if (tries > 0) await engine.session.backOff(tries);
     if (attempt.cancelled) return failure('LINK_CANCELLED');
-    if (!(await core.isKnownDevice(account))) continue;
-    const refreshed = await core.chains.refreshUser(account.user);
-    if (refreshed === 'ok') return adoptIfListed(core, attempt, agreedAccount);
-    if (core.chains.isNewer('user', account.user)) return failure('UPDATE_NEEDED');
+    if (!(await engine.isKnownDevice(account))) continue;
+    const refreshed = await engine.chains.refreshUser(account.user);
+    if (refreshed === 'ok') return adoptIfListed(engine, attempt, agreedAccount);
+    if (engine.chains.isNewer('user', account.user)) return failure('UPDATE_NEEDED');
     last = failure(typeof refreshed === 'string' ? 'OFFLINE' : refreshed.code);
     if (typeof refreshed !== 'string') return last;
   }
@@ -206,12 +206,12 @@ async function confirmAccount(
 }
 
 async function adoptIfListed(
-  core: Core,
+  engine: EngineContext,
   attempt: PairingAttempt,
   { account, introduction }: AgreedAccount,
 ): Promise<Outcome<undefined>> {
   const { user, head } = introduction;
-  const chain = core.chains.user(user);
+  const chain = engine.chains.user(user);
   const agreed = chain?.states[head[0]];
   const isListed =
     chain !== undefined &&
@@ -220,6 +220,6 @@ async function adoptIfListed(
     findDevice(newestState(chain), account.device) !== undefined;
   if (!isListed) return failure('CHAIN_FORK');
   if (attempt.cancelled) return failure('LINK_CANCELLED');
-  await core.adoptAccount(account);
+  await engine.adoptAccount(account);
   return success(undefined);
 }

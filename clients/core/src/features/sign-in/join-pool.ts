@@ -14,20 +14,20 @@ import {
   signInput,
   toHex,
 } from '@rockpool/protocol';
-import { CLIENT_ERRORS } from '../../base/errors.ts';
-import { failed, failedBy, succeeded } from '../../base/result.ts';
-import type { Core } from '../../core.ts';
+import type { ActionResult } from '../../base/result.ts';
+import { failedBy, succeeded } from '../../base/result.ts';
+import type { EngineContext } from '../../engine/context.ts';
 import { fetchLinks } from '../../identity/chains/fetch-links.ts';
 import { ownAuthor } from '../../identity/submit-link.ts';
 import type { NodeConnection } from '../../net/session/node-connection.ts';
-import type { ActionResult } from '../../view/client.ts';
+import { failed } from './api.ts';
 import { type InvitePreview, previewInvite } from './preview-invite.ts';
 
 const TRIES_MAX = 4;
 
 /** Proves possession of the invite's key to the node, and reads the pool's chain. */
 export async function proveInvite(
-  core: Core,
+  engine: EngineContext,
   connection: NodeConnection,
   invite: InviteLink,
 ): Promise<Result<InvitePreview> | 'offline'> {
@@ -37,9 +37,9 @@ export async function proveInvite(
     return refuse('CHAIN_UNKNOWN', 'the invite belongs to another cluster');
   }
   const { pool, pub, priv } = invite;
-  const { crypto, sockets } = core.platform;
+  const { crypto, sockets } = engine.platform;
   // The socket may have been open for days.
-  const expiry = core.session.nowMs() + SOCKET_PROOF_LIFE_MAX_MS / 2;
+  const expiry = engine.session.nowMs() + SOCKET_PROOF_LIFE_MAX_MS / 2;
   const { realm, node, nonce } = hello;
   const proof = { realm, node, origin: sockets.origin, nonce, invite: pub, expiry };
   const sig = await crypto.signWithInviteKey(priv, pub, inviteProofBytes(proof));
@@ -52,21 +52,21 @@ export async function proveInvite(
   };
   const links = await fetchLinks(ask, 'pool', pool, 0, shown.value);
   if (links === 'offline' || !links.ok) return links;
-  return previewInvite(links.value, invite, core.account()?.user, core.session.nowMs());
+  return previewInvite(links.value, invite, engine.account()?.user, engine.session.nowMs());
 }
 
 export async function joinPool(
-  core: Core,
+  engine: EngineContext,
   invite: InviteLink,
 ): Promise<ActionResult<{ readonly poolId: string }>> {
   let last: Refusal | 'offline' = 'offline';
   for (let tries = 0; tries < TRIES_MAX; tries++) {
-    const connection = await core.session.connection('auth');
+    const connection = await engine.session.connection('auth');
     if (connection === undefined) return failed('OFFLINE');
-    const preview = await proveInvite(core, connection, invite);
+    const preview = await proveInvite(engine, connection, invite);
     if (preview !== 'offline' && preview.ok) {
-      if (preview.value.isMember) return openJoinedPool(core, invite);
-      const envelope = await joinEnvelope(core, invite, preview.value);
+      if (preview.value.isMember) return openJoinedPool(engine, invite);
+      const envelope = await joinEnvelope(engine, invite, preview.value);
       const { pool } = invite;
       const answer = await connection.request({
         type: 'statement',
@@ -74,20 +74,20 @@ export async function joinPool(
         ref: pool,
         envelope,
       });
-      if (answer !== 'closed' && answer.ok) return openJoinedPool(core, invite);
+      if (answer !== 'closed' && answer.ok) return openJoinedPool(engine, invite);
       last = answer === 'closed' ? 'offline' : answer;
     } else {
       last = preview;
     }
     if (last !== 'offline' && !RETRYABLE.has(last.code)) {
       // This person may have used the invite: on another device, or in an attempt whose response was lost.
-      const opened = await openJoinedPool(core, invite, tries === 0 ? 1 : TRIES_MAX);
+      const opened = await openJoinedPool(engine, invite, tries === 0 ? 1 : TRIES_MAX);
       if (opened.ok) return opened;
       return last === preview ? inviteRefused(last) : failedBy(last);
     }
-    const account = core.account();
-    if (account !== undefined) await core.chains.refreshUser(account.user);
-    await core.session.backOff(tries);
+    const account = engine.account();
+    if (account !== undefined) await engine.chains.refreshUser(account.user);
+    await engine.session.backOff(tries);
   }
   return failedBy(last);
 }
@@ -95,7 +95,7 @@ export async function joinPool(
 /** Words a refusal by `proveInvite` for a person who opened an invite link. The default texts do not mention invites. */
 export function inviteRefused(refusal: Refusal | 'offline'): ReturnType<typeof failed> {
   const { error } = failedBy(refusal);
-  const ended = CLIENT_ERRORS.INVITE_ENDED;
+  const { code: _, ...ended } = failed('INVITE_ENDED').error;
   if (error.code === 'CHAIN_UNKNOWN') return { ok: false, error: { ...error, ...ended } };
   if (error.code !== 'CHAIN_EXPIRED') return { ok: false, error };
   return { ok: false, error: { ...error, ...ended, message: 'This invite link has expired.' } };
@@ -109,22 +109,26 @@ const RETRYABLE: ReadonlySet<string> = new Set([
   'LIMIT_RATE',
 ]);
 
-async function joinEnvelope(core: Core, invite: InviteLink, { head, invite: hash }: InvitePreview) {
-  const author = ownAuthor(core);
+async function joinEnvelope(
+  engine: EngineContext,
+  invite: InviteLink,
+  { head, invite: hash }: InvitePreview,
+) {
+  const author = ownAuthor(engine);
   const statement = encodeCbor({
     v: 1,
     kind: 'pool.join',
     pool: invite.pool,
     seq: head[0] + 1,
     prev: head[1],
-    time: core.session.nowMs(),
+    time: engine.session.nowMs(),
     author,
     invite: hash,
   });
   const message = signInput('stmt', statement);
-  const { crypto } = core.platform;
+  const { crypto } = engine.platform;
   const byInvite = await crypto.signWithInviteKey(invite.priv, invite.pub, message);
-  const byDevice = await core.sign(message);
+  const byDevice = await engine.sign(message);
   return encodeEnvelope({
     v: 1,
     link: statement,
@@ -137,18 +141,18 @@ async function joinEnvelope(core: Core, invite: InviteLink, { head, invite: hash
 
 /** After the join was accepted: reads and verifies the whole chain and its authors' chains, and opens the pool. */
 async function openJoinedPool(
-  core: Core,
+  engine: EngineContext,
   { pool }: InviteLink,
   triesMax = TRIES_MAX,
 ): Promise<ActionResult<{ readonly poolId: string }>> {
-  let last: Awaited<ReturnType<Core['chains']['refreshPool']>> = 'offline';
+  let last: Awaited<ReturnType<EngineContext['chains']['refreshPool']>> = 'offline';
   for (let tries = 0; tries < triesMax; tries++) {
-    last = await core.chains.refreshPool(pool);
+    last = await engine.chains.refreshPool(pool);
     if (last === 'ok') {
-      const room = await core.openPool(pool);
+      const room = await engine.openPool(pool);
       if (room.isMember) return succeeded({ poolId: toHex(pool[1]) });
     }
-    await core.session.backOff(tries);
+    await engine.session.backOff(tries);
   }
   return typeof last === 'string' ? failed('OFFLINE') : failedBy(last);
 }

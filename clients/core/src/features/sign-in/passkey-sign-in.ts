@@ -25,13 +25,14 @@ import {
   type UserState,
 } from '@rockpool/protocol';
 import type { PasskeyAssertion } from '../../base/ports.ts';
+import type { ActionResult } from '../../base/result.ts';
 import { failed, failedBy, succeeded } from '../../base/result.ts';
-import type { Core } from '../../core.ts';
-import { type Ask, fetchLinks } from '../../identity/chains/fetch-links.ts';
+import type { EngineContext } from '../../engine/context.ts';
+import { fetchLinks } from '../../identity/chains/fetch-links.ts';
+import { PASSKEY_FAILURES } from '../../identity/passkey-failures.ts';
 import type { NodeConnection } from '../../net/session/node-connection.ts';
+import type { Ask } from '../../net/session/node-request.ts';
 import { openNodeConnection } from '../../net/session/open-node-connection.ts';
-import type { ActionResult } from '../../view/client.ts';
-import { PASSKEY_FAILURES } from '../account/change-account.ts';
 
 const TRIES_MAX = 3;
 
@@ -48,8 +49,11 @@ interface NewDevice {
 }
 
 /** With `lifeMs`, this device is temporary: it can add no other device and no pool, and ends by itself. */
-export async function signIn(core: Core, lifeMs?: number): Promise<ActionResult> {
-  const { platform, session } = core;
+export async function signInWithPasskey(
+  engine: EngineContext,
+  lifeMs?: number,
+): Promise<ActionResult> {
+  const { platform, session } = engine;
   const hello = (await session.connection('hello'))?.hello;
   if (hello === undefined) return failed('OFFLINE');
   const keys = `device-${toHex(platform.random.bytes(8))}`;
@@ -81,7 +85,7 @@ export async function signIn(core: Core, lifeMs?: number): Promise<ActionResult>
   // Open a new socket: nodes close idle ones, and the prompt may have taken minutes.
   const connection = await openNodeConnection(platform);
   const done =
-    connection === undefined ? 'offline' : await enrol(core, connection, added, assertion);
+    connection === undefined ? 'offline' : await enrol(engine, connection, added, assertion);
   connection?.close();
   if (done === 'offline') return failed('OFFLINE');
   if (!done.ok) {
@@ -89,7 +93,7 @@ export async function signIn(core: Core, lifeMs?: number): Promise<ActionResult>
     return failedBy(done);
   }
   const { user, expiry } = done.value;
-  await core.adoptAccount({
+  await engine.adoptAccount({
     realm: hello.realm,
     user,
     device: deviceId(points.sign),
@@ -100,7 +104,7 @@ export async function signIn(core: Core, lifeMs?: number): Promise<ActionResult>
 }
 
 async function enrol(
-  core: Core,
+  engine: EngineContext,
   connection: NodeConnection,
   added: NewDevice,
   assertion: PasskeyAssertion,
@@ -120,20 +124,20 @@ async function enrol(
   for (let tries = 0; tries < TRIES_MAX; tries++) {
     const shown = await ask({ type: 'enrol', ...proof });
     if (shown === 'offline' || !shown.ok) return shown;
-    const state = await readOwnChain(core, ask, shown.value, assertion);
+    const state = await readOwnChain(engine, ask, shown.value, assertion);
     if (state === 'offline' || !state.ok) return state;
-    const expiry = core.session.nowMs() + added.lifeMs - EXPIRY_MARGIN_MS;
-    const envelope = await deviceAdd(core, state.value, added, assertion, expiry);
+    const expiry = engine.session.nowMs() + added.lifeMs - EXPIRY_MARGIN_MS;
+    const envelope = await deviceAdd(engine, state.value, added, assertion, expiry);
     const { ref } = state.value;
     const answer = await ask({ type: 'statement', chain: 'user', ref, envelope });
     if (answer === 'offline') return answer;
     if (answer.ok) {
-      await core.chains.refreshUser(ref, ask);
+      await engine.chains.refreshUser(ref, ask);
       return { ok: true, value: { user: ref, expiry } };
     }
     if (answer.code !== 'CHAIN_CONFLICT') return answer;
     last = answer;
-    await core.session.backOff(tries);
+    await engine.session.backOff(tries);
   }
   return last;
 }
@@ -143,12 +147,12 @@ async function enrol(
  * chain that a server made and that merely lists the person's credential is refused.
  */
 export function readOwnChain(
-  core: Pick<Core, 'platform'>,
+  engine: Pick<EngineContext, 'platform'>,
   ask: Ask,
   shown: ServerFrame,
   { credential, userHandle }: Pick<PasskeyAssertion, 'userHandle' | 'credential'>,
 ): Promise<Result<UserState> | 'offline'> {
-  return readShownChain(core, ask, shown, ({ credentials, handle }) => {
+  return readShownChain(engine, ask, shown, ({ credentials, handle }) => {
     if (!credentials.some(({ id }) => equalBytes(id, credential))) {
       return 'the chain does not list the passkey';
     }
@@ -160,7 +164,7 @@ export function readOwnChain(
 
 /** Verifies the user's chain that a node shows to a device without an account. `foreign` says why it is not this person's. */
 export async function readShownChain(
-  core: Pick<Core, 'platform'>,
+  engine: Pick<EngineContext, 'platform'>,
   ask: Ask,
   shown: ServerFrame,
   foreign: (state: UserState) => string | undefined,
@@ -177,7 +181,7 @@ export async function readShownChain(
     ? foreign(state)
     : 'it is the chain of another user';
   if (reason !== undefined) return refuse('CHAIN_FOREIGN', reason);
-  const { crypto } = core.platform;
+  const { crypto } = engine.platform;
   const verdicts = await Promise.all(
     checks.map((check) =>
       check.kind === 'p256'
@@ -191,7 +195,7 @@ export async function readShownChain(
 }
 
 async function deviceAdd(
-  core: Core,
+  engine: EngineContext,
   state: UserState,
   { keys, certificate, capability, device }: NewDevice,
   assertion: PasskeyAssertion,
@@ -203,13 +207,13 @@ async function deviceAdd(
     user: state.ref,
     seq: state.seq + 1,
     prev: state.head,
-    time: core.session.nowMs(),
+    time: engine.session.nowMs(),
     device,
     capability,
     expiry,
     enrol: enrolmentChallenge(certificate),
   });
-  const own = await core.platform.keys.sign(keys, signInput('stmt', statement));
+  const own = await engine.platform.keys.sign(keys, signInput('stmt', statement));
   const { credential, authData, clientData, sig } = assertion;
   const passkey = { by: 'passkey' as const, credential, authData, clientData, sig };
   return encodeEnvelope({ v: 1, link: statement, own, sigs: [{ ...passkey, enrol: certificate }] });

@@ -1,23 +1,54 @@
 // The actions with which a person or a device arrives: a new account, a sign-in, an invite, a new device.
 
 import { ERRORS, equalBytes, type InviteLink, type Refusal, toHex } from '@rockpool/protocol';
-import { failed, succeeded } from '../../base/result.ts';
-import type { Engine } from '../../engine/engine.ts';
+import { logOf } from '../../base/log.ts';
+import type { ActionResult } from '../../base/result.ts';
+import { succeeded } from '../../base/result.ts';
+import type { EngineContext } from '../../engine/context.ts';
+import type { PartOf } from '../../engine/feature.ts';
 import { type ArrivalSecret, readArrival } from '../../identity/arrival.ts';
 import {
   failure,
   type Outcome,
   type PairingAttempt,
 } from '../../identity/pairing/pairing-attempt.ts';
+import { signOut } from '../../identity/sign-out.ts';
 import type { NodeConnection } from '../../net/session/node-connection.ts';
 import { openNodeConnection } from '../../net/session/open-node-connection.ts';
-import type { ActionResult, Id } from '../../view/client.ts';
+import type { Id } from '../../view/entries.ts';
 import { addDevice } from './add-device.ts';
+import type { signIn } from './api.ts';
+import { failed } from './api.ts';
 import { createAccount } from './create-account.ts';
+import { joinAccount } from './join-account.ts';
 import { inviteRefused, joinPool, proveInvite } from './join-pool.ts';
+import { signInWithPasskey } from './passkey-sign-in.ts';
+
+export function start(engine: EngineContext): PartOf<typeof signIn> {
+  const { pairing, arrival } = engine;
+  return {
+    onStarted: () =>
+      logOf(engine.platform, 'sign-in').spawn(checkInvite(engine), 'An invite was not checked.'),
+    actions: {
+      createAccount: () => engine.whileSigningIn(() => registerAccount(engine)),
+      signIn: (lifeMs) => signInBy(engine, () => signInWithPasskey(engine, lifeMs)),
+      acceptInvite: (fragment) => acceptInvite(engine, fragment),
+      dismissArrival: () => arrival.forget(),
+      linkThisDevice: () =>
+        pairing.run(async (attempt) => {
+          await engine.prepareSignIn();
+          return joinAccount(engine, attempt);
+        }),
+      addDevice: (code) => pairing.run((attempt) => addNewDevice(engine, attempt, code)),
+      answerDigits: (same) => pairing.answerDigits(same),
+      cancelLinking: () => void pairing.cancel(),
+      signOut: () => signOut(engine),
+    },
+  };
+}
 
 /** Says that an invite is no longer valid before a person makes a passkey for it. */
-export async function checkInvite(engine: Engine): Promise<void> {
+async function checkInvite(engine: EngineContext): Promise<void> {
   const arrival = engine.arrival.secret;
   if (arrival.kind !== 'invite') return;
   const { pool } = arrival.invite;
@@ -40,7 +71,7 @@ export async function checkInvite(engine: Engine): Promise<void> {
 
 /** Nodes do not tell a stranger whether the pool exists. */
 function inviteFailed(
-  engine: Engine,
+  engine: EngineContext,
   invite: InviteLink,
   refusal: Refusal | 'offline',
 ): ReturnType<typeof failed> {
@@ -49,11 +80,11 @@ function inviteFailed(
   return isEnded ? failed('INVITE_ENDED') : inviteRefused(refusal);
 }
 
-function isOfOtherCluster({ session }: Engine, { realm }: InviteLink): boolean {
+function isOfOtherCluster({ session }: EngineContext, { realm }: InviteLink): boolean {
   return session.hello !== undefined && !equalBytes(session.hello.realm, realm);
 }
 
-export async function registerAccount(engine: Engine): Promise<ActionResult> {
+async function registerAccount(engine: EngineContext): Promise<ActionResult> {
   const arrival = engine.arrival.secret;
   if (await pairedMeanwhile(engine)) return succeeded();
   const isAdmitted = arrival.kind === 'firstAdmin' || arrival.kind === 'invite';
@@ -79,7 +110,7 @@ const FIRST_ADMIN_REFUSED: ActionResult = {
 };
 
 async function registerWithConnection(
-  engine: Engine,
+  engine: EngineContext,
   connection: NodeConnection,
   arrival: ArrivalSecret,
 ): Promise<ActionResult> {
@@ -97,17 +128,23 @@ async function registerWithConnection(
 }
 
 /** Cancels pairing, because a device has one account. True if the pairing succeeded before it was cancelled. */
-async function pairedMeanwhile(engine: Engine): Promise<boolean> {
+async function pairedMeanwhile(engine: EngineContext): Promise<boolean> {
   const before = engine.account();
   await engine.pairing.cancel();
   return engine.account() !== before;
 }
 
-export function signInBy(engine: Engine, run: () => Promise<ActionResult>): Promise<ActionResult> {
+export function signInBy(
+  engine: EngineContext,
+  run: () => Promise<ActionResult>,
+): Promise<ActionResult> {
   return engine.whileSigningIn(() => signInHere(engine, run));
 }
 
-async function signInHere(engine: Engine, run: () => Promise<ActionResult>): Promise<ActionResult> {
+async function signInHere(
+  engine: EngineContext,
+  run: () => Promise<ActionResult>,
+): Promise<ActionResult> {
   if (await pairedMeanwhile(engine)) return succeeded();
   const done = await run();
   if (done.ok && engine.arrival.secret.kind === 'firstAdmin') engine.arrival.forget();
@@ -115,8 +152,8 @@ async function signInHere(engine: Engine, run: () => Promise<ActionResult>): Pro
   return withoutValue(await acceptInvite(engine));
 }
 
-export async function addNewDevice(
-  engine: Engine,
+async function addNewDevice(
+  engine: EngineContext,
   attempt: PairingAttempt,
   typed: string | undefined,
 ): Promise<Outcome<unknown>> {
@@ -134,8 +171,8 @@ function withoutValue(result: ActionResult<unknown>): ActionResult {
 }
 
 /** Without a link, the one with which the page was opened. */
-export async function acceptInvite(
-  engine: Engine,
+async function acceptInvite(
+  engine: EngineContext,
   fragment?: string,
 ): Promise<ActionResult<{ readonly poolId: Id }>> {
   const arrival = fragment === undefined ? engine.arrival.secret : readArrival(fragment);

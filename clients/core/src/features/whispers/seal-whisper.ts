@@ -66,6 +66,7 @@ export async function openWhisper(
   { sealed }: Whisper,
   secret: { readonly key: Bytes; readonly context: Bytes },
 ): Promise<WhisperContent | 'newer' | undefined> {
+  // Decrypting fails with any key but the right one.
   const padded = await aesGcm(crypto, 'decrypt', secret, sealed).catch(() => undefined);
   const content = padded && decodeWhisperContent(padded);
   return content?.ok ? content.value : content?.isNewer && 'newer';
@@ -77,6 +78,7 @@ export async function openGrant(
   { sealed }: Whisper,
   secret: { readonly key: Bytes; readonly context: Bytes },
 ): Promise<GrantContent | undefined> {
+  // Decrypting fails with any key but the right one.
   const padded = await aesGcm(crypto, 'decrypt', secret, sealed).catch(() => undefined);
   const content = padded && decodeGrantContent(padded);
   return content?.ok ? content.value : undefined;

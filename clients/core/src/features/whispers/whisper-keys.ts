@@ -3,6 +3,7 @@
 
 import {
   type Bytes,
+  bytes,
   decodeCbor,
   encodeCbor,
   equalBytes,
@@ -15,18 +16,19 @@ import {
 } from '@rockpool/protocol';
 import {
   type GrantContent,
+  WHISPER_KEY_BYTES,
   type WhisperContent,
   whisperContext,
   whisperSlot,
   whisperTag,
 } from '@rockpool/protocol/conversation';
+import { logOf } from '../../base/log.ts';
 import type { Platform } from '../../base/ports.ts';
 import { rowKeys } from '../../base/store/row-keys.ts';
-import type { RowWriter } from '../../base/store/row-writer.ts';
-import type { Account } from '../../identity/account.ts';
-import { newestState, type UserChain } from '../../identity/chains/held-chain.ts';
+import { newestState } from '../../identity/chains/held-chain.ts';
 import { loadRetiredKeys } from '../../identity/retired-keys.ts';
-import type { PoolValues } from '../../pool/pool-values.ts';
+import type { PoolRoom } from '../../pool/pool-room.ts';
+import { SHORT_ID_DIGITS } from '../../pool/pool-values.ts';
 import { type HeldRecord, type Position, positionOf } from '../../records/logs/device-log.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import { openGrant, openWhisper, sealWhisper, slotOf } from './seal-whisper.ts';
@@ -34,26 +36,14 @@ import { type OpenedWhisper, WhisperReaders } from './whisper-readers.ts';
 
 type Sealed = SecondBodies['whisper'];
 
-export interface WhispersHost {
-  readonly platform: Platform;
-  readonly writer: RowWriter;
-  readonly values: Pick<PoolValues, 'whisperKey' | 'shareWhisperKey'>;
-  readonly pool: Ref;
-  readonly self: Account;
-  /** The chain of a member (hex). */
-  chainOf(user: string): UserChain | undefined;
-  /** Whether a device (hex) may get anything new. */
-  isActive(device: string): boolean;
-  /** The member (hex) who wrote the record. */
-  authorOf(record: HeldRecord): string | undefined;
-}
-
+const keyShape = bytes(WHISPER_KEY_BYTES);
 const sealedForShape = map({ v: oneOf(1), seq: uint() });
 const ROW_BYTES_MAX = 64;
 
-export class Whispers {
+export class WhisperKeys {
   readonly readers = new WhisperReaders();
-  readonly #host: WhispersHost;
+  readonly #room: PoolRoom;
+  readonly #platform: Platform;
   /** Whispers without a key, by record id (hex). Another device of either person may still send one. */
   readonly #unopened = new Map<string, { readonly position: Position; readonly tag: string }>();
   /** The keys that grants have brought, by the tag (hex) of the whisper and then by who wrote the grant. Anybody can name a tag. */
@@ -63,8 +53,9 @@ export class Whispers {
   /** By log key. */
   readonly #ends = new Map<string, number>();
 
-  constructor(host: WhispersHost) {
-    this.#host = host;
+  constructor(room: PoolRoom) {
+    this.#room = room;
+    this.#platform = room.host.platform;
   }
 
   /** Reads a whisper or a grant, whomever it is for. */
@@ -83,7 +74,7 @@ export class Whispers {
     const sealed = await this.#seal(to, { v: 1, to: to[1], ...content });
     if (sealed === undefined) return undefined;
     const row = encodeCbor({ v: 1, seq });
-    await this.#host.writer.put(rowKeys.sealedFor(whisperTag(sealed.slots)), row);
+    await this.#room.host.writer.put(rowKeys.sealedFor(whisperTag(sealed.slots)), row);
     return sealed;
   }
 
@@ -94,12 +85,16 @@ export class Whispers {
   }
 
   #newestSeqOf(user: Ref): number {
-    const chain = this.#host.chainOf(toHex(user[1]));
+    const chain = this.#room.authors.chainOf(toHex(user[1]));
     return chain === undefined ? 0 : newestState(chain).seq;
   }
 
   async #seal(to: Ref, content: WhisperContent | GrantContent): Promise<Sealed | undefined> {
-    const { platform, pool, self } = this.#host;
+    const {
+      host: { platform },
+      ref: pool,
+      self,
+    } = this.#room;
     const theirs = this.#slotsOf(to, 'recipient');
     const own = await platform.keys.load(self.keys);
     if (theirs.length === 0 || own === undefined) return undefined;
@@ -111,19 +106,19 @@ export class Whispers {
   /** If two devices have the same slot, the later one in this list gets it: not a borrowed one, and else the newer. */
   #slotsOf(user: Ref, side: 'author' | 'recipient'): readonly (readonly [number, Bytes])[] {
     return [...this.#devicesOf(user).entries()]
-      .filter(([, { id }]) => this.#host.isActive(toHex(id)))
+      .filter(([, { id }]) => this.#room.device(toHex(id)) !== undefined)
       .sort(([, a], [, b]) => Number(a.capability === 'full') - Number(b.capability === 'full'))
       .map(([place, { keys }]) => [whisperSlot(side, place), keys.ecdh]);
   }
 
   #devicesOf(user: Ref) {
-    const chain = this.#host.chainOf(toHex(user[1]));
+    const chain = this.#room.authors.chainOf(toHex(user[1]));
     return chain === undefined ? [] : newestState(chain).devices;
   }
 
   /** Undefined unless this person wrote the whisper or it is for them. */
   async open(record: HeldRecord): Promise<WhisperContent | 'newer' | undefined> {
-    const { platform, self } = this.#host;
+    const [platform, { self }] = [this.#platform, this.#room];
     const body = secondBodyOf(record);
     if (body?.kind !== 'whisper') return undefined;
     const found = await this.#findKey(record, body);
@@ -157,7 +152,7 @@ export class Whispers {
     const body = secondBodyOf(record);
     if (body?.kind !== 'grant') return [];
     const { key, isStored, author, isOwn, context } = await this.#findKey(record, body);
-    const grant = key && (await openGrant(this.#host.platform.crypto, body, { key, context }));
+    const grant = key && (await openGrant(this.#platform.crypto, body, { key, context }));
     if (key === undefined || grant === undefined) return [];
     if (!isStored) this.#keep(record, key);
     const tags = grant.keys.map(([tag]) => tag);
@@ -171,33 +166,42 @@ export class Whispers {
   }
 
   async #findKey(record: HeldRecord, body: Sealed) {
-    const { platform, values, pool, self } = this.#host;
-    const author = this.#host.authorOf(record) ?? '';
+    const [platform, { ref: pool, self }] = [this.#platform, this.#room];
+    const author = this.#room.authors.authorOf(record) ?? '';
     const isOwn = author === toHex(self.user[1]);
     const context = whisperContext(pool[1], record.header.device);
     const stored = await platform.store.get(rowKeys.whisperKey(record.id));
     const inSlot = stored === undefined ? await this.#keyInSlot(body, isOwn, context) : undefined;
     // The shared key last, because it may arrive while the slot is tried.
-    const key = stored ?? inSlot ?? values.whisperKey(toHex(record.id));
+    const key = stored ?? inSlot ?? this.#sharedKey(toHex(record.id));
     const source = { isStored: stored !== undefined, isInSlot: inSlot !== undefined };
     return { key, ...source, author, isOwn, context };
   }
 
   /** If the store fails, the key is found in the same way at the next start. */
   #keep({ id }: HeldRecord, key: Bytes): void {
-    const { writer, values } = this.#host;
-    void Promise.allSettled([
-      writer.put(rowKeys.whisperKey(id), key),
-      values.shareWhisperKey(toHex(id), key),
-    ]);
+    const { host, values } = this.#room;
+    host.writer.putUnawaited(rowKeys.whisperKey(id), key);
+    if (this.#sharedKey(toHex(id)) !== undefined) return;
+    const sharing = values.shared.set('whisper', this.#sharedName(toHex(id)), key);
+    logOf(this.#platform, 'whispers').spawn(sharing, 'The key of a whisper was not shared.');
+  }
+
+  /** The key of the whisper with this record id (hex), if a device of the person has opened it. */
+  #sharedKey(id: string): Bytes | undefined {
+    return this.#room.values.shared.get('whisper', this.#sharedName(id), keyShape);
+  }
+
+  #sharedName(id: string): string {
+    return `${this.#room.id}.${id.slice(0, 2 * SHORT_ID_DIGITS)}`;
   }
 
   /** How much of the other person's chain a whisper was sealed for. Only the device that wrote it knows; others go by its time. */
   async #sealedSeq({ header }: HeldRecord, tag: Bytes, other: string): Promise<number> {
-    const row = await this.#host.platform.store.get(rowKeys.sealedFor(tag));
+    const row = await this.#platform.store.get(rowKeys.sealedFor(tag));
     const decoded = row && decodeCbor(row, sealedForShape, ROW_BYTES_MAX);
     if (decoded?.ok) return decoded.value.seq;
-    const links = this.#host.chainOf(other)?.links ?? [];
+    const links = this.#room.authors.chainOf(other)?.links ?? [];
     return links.findLastIndex(({ time }) => time <= header.ms);
   }
 
@@ -208,16 +212,17 @@ export class Whispers {
 
   /** Whether this device has opened the whisper, whose body may be deleted by now. */
   async wasOpened({ id }: HeldRecord): Promise<boolean> {
-    return (await this.#host.platform.store.get(rowKeys.whisperKey(id))) !== undefined;
+    return (await this.#platform.store.get(rowKeys.whisperKey(id))) !== undefined;
   }
 
   async #keyInSlot(body: Sealed, isOwn: boolean, context: Bytes) {
-    const { platform, self } = this.#host;
+    const [platform, { self }] = [this.#platform, this.#room];
     const retired = await loadRetiredKeys(platform.store);
     for (const { device, keys } of retired === undefined ? [self] : [self, retired]) {
       const place = this.#devicesOf(self.user).findIndex(({ id }) => equalBytes(id, device));
       if (place === -1) continue;
       const slot = slotOf(body, whisperSlot(isOwn ? 'author' : 'recipient', place));
+      // The slot of another device, or one with random bytes, does not open.
       const key = await platform.keys.open(keys, slot, context).catch(() => undefined);
       if (key !== undefined) return key;
     }
@@ -226,7 +231,7 @@ export class Whispers {
 
   /** The whispers whose keys have come from another device of the person since they were read. */
   takeUnlocked(): readonly Position[] {
-    return this.#takeUnopened((id) => this.#host.values.whisperKey(id) !== undefined);
+    return this.#takeUnopened((id) => this.#sharedKey(id) !== undefined);
   }
 
   #takeUnopened(isUnlocked: (id: string, tag: string) => boolean): readonly Position[] {

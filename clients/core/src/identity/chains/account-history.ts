@@ -1,7 +1,7 @@
 // What the links of an account's chain tell beyond its newest state.
 
 import { deviceId, peekUserStatement, toHex } from '@rockpool/protocol';
-import type { Id } from '../../view/client.ts';
+import type { Id } from '../../view/entries.ts';
 import type { UserChain } from './held-chain.ts';
 import { renewedBy } from './renewed-devices.ts';
 

@@ -1,6 +1,6 @@
 // Derives the warning about a pool's chains from what is known about them.
 
-import type { Alarm } from '../../view/client.ts';
+import type { Alarm } from '../../view/pool.ts';
 
 export interface ChainFacts {
   /** Two validly signed histories of the pool's or a member's chain were received. */

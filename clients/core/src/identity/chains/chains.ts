@@ -27,7 +27,8 @@ import {
 import type { CryptoPort, StorePort } from '../../base/ports.ts';
 import { type ChainName, rowKeys } from '../../base/store/row-keys.ts';
 import type { RowWriter } from '../../base/store/row-writer.ts';
-import { type Ask, type Fetched, fetchLinks } from './fetch-links.ts';
+import type { Ask } from '../../net/session/node-request.ts';
+import { type Fetched, fetchLinks } from './fetch-links.ts';
 import {
   type AuthorAt,
   type Extension,
@@ -294,7 +295,7 @@ export class Chains {
     this.#forked.add(id);
     const evidence = encodeCbor({ v: 1, shown });
     // If this fails, the fork is found again when a node or peer sends it.
-    this.#host.writer.put(rowKeys.fork(name, ref[1]), evidence).catch(() => {});
+    this.#host.writer.putUnawaited(rowKeys.fork(name, ref[1]), evidence);
     this.#host.onChanged(name, ref);
   }
 

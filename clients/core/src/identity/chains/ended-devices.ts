@@ -2,7 +2,7 @@
 // 30 days. Release b3f8dd52 named only the newest id when it ended a device, so readers work out the others themselves.
 
 import { deviceId, peekUserStatement, toHex } from '@rockpool/protocol';
-import type { Id } from '../../view/client.ts';
+import type { Id } from '../../view/entries.ts';
 import type { UserChain } from './held-chain.ts';
 import { renewedBy } from './renewed-devices.ts';
 

@@ -1,11 +1,8 @@
 import type { Head, Ref, Refusal, ServerFrame, StoredLink } from '@rockpool/protocol';
 import { equalRefs, refuse } from '@rockpool/protocol';
 import type { ChainName } from '../../base/store/row-keys.ts';
-import { CHAIN_PAGES_MAX } from '../../limits.ts';
-import type { NodeRequest, NodeResponse } from '../../net/session/node-request.ts';
-
-/** Sends a request to any node. */
-export type Ask = (request: NodeRequest) => Promise<NodeResponse | 'offline'>;
+import type { Ask } from '../../net/session/node-request.ts';
+import { CHAIN_PAGES_MAX } from '../limits.ts';
 
 export type Fetched =
   /** `head`: the head of the servers' chain, if it is before `from`. */

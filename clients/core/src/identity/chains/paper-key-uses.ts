@@ -1,7 +1,7 @@
 // Finds out what somebody who found the paper key has in the account: what it let in, and whatever that let in afterwards.
 
 import { deviceId, peekUserStatement, type Signature, toHex } from '@rockpool/protocol';
-import type { Id } from '../../view/client.ts';
+import type { Id } from '../../view/entries.ts';
 import type { UserChain } from './held-chain.ts';
 
 /** Stands for the paper key among the ids of devices and passkeys. */

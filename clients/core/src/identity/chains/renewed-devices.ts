@@ -1,7 +1,7 @@
 // Tells which devices of an account are the former keys of another one.
 
 import { type Bytes, findDevice, peekUserStatement, toHex } from '@rockpool/protocol';
-import { DEVICE_RENEWAL_MS } from '../../limits.ts';
+import { DEVICE_RENEWAL_MS } from '../limits.ts';
 import type { UserChain } from './held-chain.ts';
 
 /**

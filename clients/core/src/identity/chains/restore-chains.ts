@@ -14,8 +14,8 @@ import {
 } from '@rockpool/protocol';
 import type { Clock } from '../../base/ports.ts';
 import type { ChainName } from '../../base/store/row-keys.ts';
+import type { Ask } from '../../net/session/node-request.ts';
 import type { Chains } from './chains.ts';
-import type { Ask } from './fetch-links.ts';
 import { newestState, type PoolChain, type UserChain } from './held-chain.ts';
 
 /** Links and evidence per frame. Frames may have twice that size. */

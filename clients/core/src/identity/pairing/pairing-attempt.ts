@@ -10,19 +10,20 @@ import {
   type ServerFrame,
 } from '@rockpool/protocol';
 import type { Clock } from '../../base/ports.ts';
-import { PAIRING_BODIES_MAX, PAIRING_LEAVE_MS } from '../../limits.ts';
+import type { EngineErrorCode } from '../../base/result.ts';
 import type { NodeConnection } from '../../net/session/node-connection.ts';
 import type { LinkingView } from '../../view/account.ts';
-import type { ActionError } from '../../view/client.ts';
+import { PAIRING_BODIES_MAX, PAIRING_LEAVE_MS } from '../limits.ts';
 
-type FailureCode = ActionError['code'];
 /** Result of one step: a value, or the error code for the person. */
 export type Outcome<T> =
   | { readonly ok: true; readonly value: T }
-  | { readonly ok: false; readonly code: FailureCode };
+  | { readonly ok: false; readonly code: EngineErrorCode };
 
 export const success = <T>(value: T): Outcome<T> => ({ ok: true, value });
-export const failure = (code: FailureCode): { readonly ok: false; readonly code: FailureCode } => ({
+export const failure = (
+  code: EngineErrorCode,
+): { readonly ok: false; readonly code: EngineErrorCode } => ({
   ok: false,
   code,
 });
@@ -43,7 +44,7 @@ export class PairingAttempt {
   #unbind: () => void = () => {};
   #peerArrived = false;
   #answer: boolean | undefined;
-  #failure: FailureCode | undefined;
+  #failure: EngineErrorCode | undefined;
   #wake: () => void = () => {};
 
   constructor(host: PairingHost) {
@@ -71,7 +72,7 @@ export class PairingAttempt {
   }
 
   /** Fails the attempt. The first code is kept. */
-  end(code: FailureCode): void {
+  end(code: EngineErrorCode): void {
     this.#failure ??= code;
     this.#wake();
   }

@@ -1,9 +1,9 @@
 // Runs pairing attempts, one at a time. Public names say "linking" (`view.linking`, `cancelLinking`).
 
 import type { ServerFrame } from '@rockpool/protocol';
+import type { ActionResult } from '../../base/result.ts';
 import { failed, succeeded } from '../../base/result.ts';
 import type { LinkingView } from '../../view/account.ts';
-import type { ActionResult } from '../../view/client.ts';
 import { type Outcome, PairingAttempt, type PairingHost } from './pairing-attempt.ts';
 
 type PairingFrame = Extract<ServerFrame, { type: 'met' | 'passed' | 'parted' }>;

@@ -20,9 +20,10 @@ import type {
   PeerConnection,
   PeerConnectionEvents,
 } from '../../base/ports.ts';
-import { CONNECT_TIMEOUT_MS, CONTROL_BUFFER_MAX_BYTES, PEER_PING_MS } from '../../limits.ts';
+import type { PathTrouble } from '../../view/pool.ts';
+import { CONNECT_TIMEOUT_MS, CONTROL_BUFFER_MAX_BYTES, PEER_PING_MS } from '../limits.ts';
 import { openConnection } from '../paths/hidden-address.ts';
-import { explainTrouble, type PathTrouble } from '../paths/path-trouble.ts';
+import { explainTrouble } from '../paths/path-trouble.ts';
 import type { ConnectionHost } from './connection-host.ts';
 import { LazyExtra } from './extra/lazy-extra.ts';
 import { bindingOf, type ConnectionParties, isHelloValid } from './hello.ts';

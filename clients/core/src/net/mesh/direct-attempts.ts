@@ -12,14 +12,16 @@ import {
   toHex,
 } from '@rockpool/protocol';
 import { backoffMs } from '../../base/backoff.ts';
+import { logOf } from '../../base/log.ts';
+import type { PathTrouble } from '../../view/pool.ts';
 import {
   ANSWER_TIMEOUT_FIRST_MS,
   CONNECT_RETRY_FIRST_MS,
   CONNECT_RETRY_MAX_MS,
   CONNECT_TIMEOUT_MS,
   DIRECT_RETRY_MAX_MS,
-} from '../../limits.ts';
-import { type PathTrouble, trouble } from '../paths/path-trouble.ts';
+} from '../limits.ts';
+import { trouble } from '../paths/path-trouble.ts';
 import { DeviceConnection } from './device-connection.ts';
 import type { MeshDevice, MeshHost, MeshSelf } from './mesh-host.ts';
 import type { MinuteLimit } from './minute-limit.ts';
@@ -192,7 +194,8 @@ export class DirectAttempts {
     };
     try {
       this.pending = new DeviceConnection(parties, host, paths);
-    } catch {
+    } catch (cause) {
+      logOf(this.#host.mesh.platform, 'mesh').warn('The platform made no connection.', cause);
       // Chromium allows 500 connections, and counts closed ones until it has collected them.
       this.#retryLater();
       return undefined;
@@ -259,7 +262,9 @@ export class DirectAttempts {
       const way = isCurrent ? held.way : this.#take(routes.choose(remote.device, 0));
       await routes.send(way, remote.device, body);
     };
-    this.#sending = this.#sending.then(step).catch(() => {});
+    this.#sending = this.#sending
+      .then(step)
+      .catch(logOf(this.#host.mesh.platform, 'mesh').warning('A signal was not sent.'));
     return this.#sending;
   }
 

@@ -11,7 +11,7 @@ import {
   LOCATE_PAUSE_MAX_MS,
   LOCATES_PER_MINUTE_MAX,
   RELAY_BUFFER_HIGH_BYTES,
-} from '../../limits.ts';
+} from '../limits.ts';
 import { MinuteLimit } from './minute-limit.ts';
 import type { Peer } from './peer.ts';
 import { RecentIds } from './recent-ids.ts';

@@ -9,6 +9,7 @@ export async function measurePaths(
 ): Promise<ReadonlyMap<string, PathMeasurement>> {
   const measured = new Map<string, PathMeasurement>();
   for (const connection of connections) {
+    // A connection that has just closed has no statistics.
     const path = await connection.measure().catch(() => undefined);
     if (path !== undefined) measured.set(connection.device, path);
   }

@@ -1,14 +1,15 @@
 // The connections of this device, in all its pools. Each pool has a mesh of its own; they share limits, scores and the relay.
 
 import { type Bytes, type Ref, type ServerFrame, toHex } from '@rockpool/protocol';
+import { logOf } from '../../base/log.ts';
+import type { Relaying } from '../../view/pool.ts';
 import {
   ALWAYS_ON_CONNECTIONS_MAX,
   BROUGHT_PER_MINUTE_MAX,
   CONNECTIONS_MAX,
   OFFERS_PER_MINUTE_MAX,
   PASSED_PER_MINUTE_MAX,
-} from '../../limits.ts';
-import type { Relaying } from '../../view/pool.ts';
+} from '../limits.ts';
 import { Relay } from './circuits/relay.ts';
 import type { DeviceConnection } from './device-connection.ts';
 import type { MeshHost } from './mesh-host.ts';
@@ -39,7 +40,7 @@ export class Mesh {
         for (const pool of this.#pools.values()) pool.onRestChanged(device);
       }),
       relay: new Relay(host),
-      signals: new SignalQueues(),
+      signals: new SignalQueues(logOf(host.platform, 'mesh')),
       usedIds: new RecentIds(),
       offerLimit: new MinuteLimit(clock, OFFERS_PER_MINUTE_MAX),
       passedLimit: new MinuteLimit(clock, PASSED_PER_MINUTE_MAX),

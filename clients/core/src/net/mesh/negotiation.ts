@@ -115,6 +115,7 @@ export class Negotiation {
       await this.#sendLocalDescription(hash);
     }
     for (const [candidate, mid] of this.#queuedRemote.splice(0)) {
+      // A candidate that the platform refuses does not affect the connection.
       await this.#connection.addCandidate(candidate, mid).catch(() => {});
     }
   }

@@ -1,6 +1,6 @@
 // Chooses the devices of one pool with which this one wants to be connected. All ids are hex.
 
-import { FULL_MESH_DEVICES_MAX } from '../../limits.ts';
+import { FULL_MESH_DEVICES_MAX } from '../limits.ts';
 import type { Links } from './links.ts';
 import type { MeshDevice } from './mesh-host.ts';
 import { NextReachable } from './next-reachable.ts';

@@ -5,7 +5,7 @@
 // goes changes about a dozen of them, whatever the size of the pool.
 
 import { countBefore } from '../../base/sorted-index.ts';
-import { FULL_MESH_DEVICES_MAX } from '../../limits.ts';
+import { FULL_MESH_DEVICES_MAX } from '../limits.ts';
 
 const SUFFIX_DIGITS = 8;
 

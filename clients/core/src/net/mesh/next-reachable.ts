@@ -2,7 +2,7 @@
 // that cannot reach the next id of the ring connects to the first one after it that it can. All ids are hex.
 
 import { countBefore } from '../../base/sorted-index.ts';
-import { SPARES_TRIED_QUICKLY } from '../../limits.ts';
+import { SPARES_TRIED_QUICKLY } from '../limits.ts';
 
 export type Contact = 'connected' | 'trying' | 'failed';
 

@@ -2,7 +2,7 @@
 // which neighbours are chosen; the others are unidentified until a chain lists them.
 
 import { type Bytes, fromHex, type Ref, toHex } from '@rockpool/protocol';
-import { OLDER_DEVICES_MAX, ONLINE_DEVICES_MAX } from '../../limits.ts';
+import { OLDER_DEVICES_MAX, ONLINE_DEVICES_MAX } from '../limits.ts';
 import { Ring } from './neighbours.ts';
 
 export interface OnlineDevice {

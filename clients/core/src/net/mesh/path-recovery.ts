@@ -1,7 +1,7 @@
 // Restarts ICE when the path of an open connection breaks, and gives up only if that fails.
 
 import type { Clock } from '../../base/ports.ts';
-import { DISCONNECTED_WAIT_MS, ICE_RESTART_WAIT_MS } from '../../limits.ts';
+import { DISCONNECTED_WAIT_MS, ICE_RESTART_WAIT_MS } from '../limits.ts';
 
 export class PathRecovery {
   readonly #clock: Clock;

@@ -17,7 +17,7 @@ import {
   LINKS_DELAY_MS,
   STRIKES_MAX,
   UNWANTED_CONNECTION_MS,
-} from '../../limits.ts';
+} from '../limits.ts';
 import { PoolCircuits } from './circuits/pool-circuits.ts';
 import type { Relay } from './circuits/relay.ts';
 import { DistantSources } from './distant-sources.ts';

@@ -1,7 +1,7 @@
 // The ids of connections and circuits that were used, so that a replayed offer starts nothing.
 
 import { type Bytes, toHex } from '@rockpool/protocol';
-import { CONNECTIONS_REMEMBERED_MAX } from '../../limits.ts';
+import { CONNECTIONS_REMEMBERED_MAX } from '../limits.ts';
 
 export class RecentIds {
   readonly #ids = new Set<string>();

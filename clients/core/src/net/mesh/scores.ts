@@ -10,7 +10,7 @@ import {
   STRIKE_PAUSE_MS,
   STRIKES_KEPT_MS,
   STRIKES_MAX,
-} from '../../limits.ts';
+} from '../limits.ts';
 
 /** A `source` sends blocks, a `neighbour` passes records on, a `forwarder` broadcasts, and a relay circuits and signals. */
 export type Role = 'source' | 'neighbour' | 'forwarder' | `relay to ${string}`;

@@ -1,9 +1,15 @@
 // Handles the signals of each sender in order. The number of senders and of signals per sender is limited.
 
-import { SIGNAL_SENDERS_MAX, SIGNALS_QUEUED_MAX } from '../../limits.ts';
+import type { Log } from '../../base/log.ts';
+import { SIGNAL_SENDERS_MAX, SIGNALS_QUEUED_MAX } from '../limits.ts';
 
 export class SignalQueues {
   readonly #queues = new Map<string, { length: number; tail: Promise<void> }>();
+  readonly #log: Log;
+
+  constructor(log: Log) {
+    this.#log = log;
+  }
 
   /** Drops the signal if a limit is reached. The sender retries. */
   add(sender: string, handle: () => Promise<void>): void {
@@ -15,7 +21,7 @@ export class SignalQueues {
     this.#queues.set(sender, queue);
     queue.tail = queue.tail
       .then(handle)
-      .catch(() => {})
+      .catch(this.#log.warning('A signal was not handled.'))
       .finally(() => {
         queue.length--;
         if (queue.length === 0) this.#queues.delete(sender);

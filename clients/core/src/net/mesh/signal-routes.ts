@@ -1,7 +1,7 @@
 // [MESH-4] Chooses the way of a pool's signals, through members or through the servers, and passes on those of others.
 
 import { type Bytes, type ChannelFrame, SIGNAL_HOPS_MAX, toHex } from '@rockpool/protocol';
-import { RELAY_BUFFER_HIGH_BYTES } from '../../limits.ts';
+import { RELAY_BUFFER_HIGH_BYTES } from '../limits.ts';
 import type { Links } from './links.ts';
 import type { Peer } from './peer.ts';
 

@@ -1,7 +1,7 @@
 // [MESH-2] In a large pool, the neighbours that the skip graph names may all be unreachable. A device with too few direct
 // connections then tries other devices, and keeps those that it reaches. All ids are hex.
 
-import { DIRECT_NEIGHBOURS_MIN, SPARES_TRIED_QUICKLY } from '../../limits.ts';
+import { DIRECT_NEIGHBOURS_MIN, SPARES_TRIED_QUICKLY } from '../limits.ts';
 
 export type Reach = 'direct' | 'trying' | 'failed';
 

@@ -1,7 +1,7 @@
 // Another device in one pool, with which this one is or should be connected: directly, or else by a circuit.
 
 import { type Head, toHex } from '@rockpool/protocol';
-import type { DeviceView } from '../../view/client.ts';
+import type { DeviceView } from '../../view/pool.ts';
 import { CircuitAttempts, type CircuitAttemptsHost } from './circuits/circuit-attempts.ts';
 import { DirectAttempts, type DirectAttemptsHost } from './direct-attempts.ts';
 import { knows } from './levels.ts';

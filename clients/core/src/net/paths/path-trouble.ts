@@ -2,21 +2,7 @@
 // while no member relays for the pair.
 
 import type { SeenCandidates } from '../../base/network/seen-candidates.ts';
-
-export type PathTroubleCode =
-  | 'ownBlocked'
-  | 'otherBlocked'
-  | 'noAnswer'
-  | 'strictRouters'
-  | 'noPath'
-  | 'noRelay'
-  | 'relaySilent';
-
-export interface PathTrouble {
-  readonly code: PathTroubleCode;
-  readonly reason: string;
-  readonly help: string;
-}
+import type { PathTrouble, PathTroubleCode } from '../../view/pool.ts';
 
 const OTHER_WAYS =
   'A third device of the pool that reaches both and relays for others can connect you, such as an always-on device. Or connect one of the two devices to another network, such as a phone’s hotspot, or both to the same one.';

@@ -2,15 +2,16 @@
 // on a low battery.
 
 import { decodeCbor, encodeCbor, map, oneOf, uint } from '@rockpool/protocol';
+import { logOf } from '../../base/log.ts';
 import type { Platform } from '../../base/ports.ts';
 import { rowKeys } from '../../base/store/row-keys.ts';
 import type { RowWriter } from '../../base/store/row-writer.ts';
+import type { Relaying } from '../../view/pool.ts';
 import {
   ALWAYS_ON_RELAY_BYTES_PER_DAY,
   PHONE_RELAY_BYTES_PER_DAY,
   RELAY_BYTES_PER_DAY,
-} from '../../limits.ts';
-import type { Relaying } from '../../view/pool.ts';
+} from '../limits.ts';
 
 const DAY_MS = 24 * 60 * 60_000;
 /** How often the count is stored, and how often a pause is checked: no event tells of a charged battery. */
@@ -110,7 +111,10 @@ export class RelayQuota {
 
   /** A count that is lost only lets the device relay a little more. */
   #saveCount(): void {
-    if (!this.#isSaved) this.#save(this.#chosenBytes).catch(() => {});
+    if (!this.#isSaved)
+      this.#save(this.#chosenBytes).catch(
+        logOf(this.#platform, 'relaying').warning('The count of relayed bytes was not saved.'),
+      );
   }
 
   #save(bytesPerDay: number | undefined): Promise<void> {

@@ -9,9 +9,9 @@ import {
   SOCKET_PROOF_LIFE_MAX_MS,
   signInput,
 } from '@rockpool/protocol';
-import type { Ask } from '../../identity/chains/fetch-links.ts';
-import { AUTH_TIMEOUT_MS } from '../../limits.ts';
+import { AUTH_TIMEOUT_MS } from '../limits.ts';
 import type { NodeConnection, RequestOutcome } from './node-connection.ts';
+import type { Ask } from './node-request.ts';
 import { isLostByServers } from './refusals.ts';
 
 /** The device as which sockets are authenticated. */

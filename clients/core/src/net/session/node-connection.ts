@@ -22,7 +22,7 @@ import {
   SIGNAL_REFUSAL_MS,
   SIGNAL_SILENCE_MS,
   SIGNALS_PENDING_MAX,
-} from '../../limits.ts';
+} from '../limits.ts';
 import type { NodeRequest, NodeResponse } from './node-request.ts';
 
 /** 'closed' when the socket ended first: whether the node executed the request is unknown. */

@@ -10,3 +10,6 @@ export interface Refused extends Refusal {
   readonly retryAfterMs?: number;
 }
 export type NodeResponse = { readonly ok: true; readonly value: ServerFrame } | Refused;
+
+/** Sends a request to any node. */
+export type Ask = (request: NodeRequest) => Promise<NodeResponse | 'offline'>;

@@ -2,8 +2,8 @@
 // just broke counts as stopped until their list is up to date.
 
 import type { NodeState } from '@rockpool/protocol';
-import { NODE_BACK_SHOWN_MS, NODE_SUSPECT_MS } from '../../limits.ts';
 import type { NodeView } from '../../view/client.ts';
+import { NODE_BACK_SHOWN_MS, NODE_SUSPECT_MS } from '../limits.ts';
 
 export interface NodeStatus {
   readonly name: string;

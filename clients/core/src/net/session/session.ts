@@ -12,7 +12,7 @@ import {
 } from '@rockpool/protocol';
 import { backoffMs, fraction } from '../../base/backoff.ts';
 import type { Platform } from '../../base/ports.ts';
-import type { Ask } from '../../identity/chains/fetch-links.ts';
+import type { Notice, ServerView } from '../../view/client.ts';
 import {
   NODE_BACK_SHOWN_MS,
   NODE_SUSPECT_MS,
@@ -21,13 +21,12 @@ import {
   REQUEST_TIMEOUT_MS,
   REQUEST_TRIES_MAX,
   UNKNOWN_DEVICE_RECONNECT_MAX_MS,
-} from '../../limits.ts';
-import type { Notice, ServerView } from '../../view/client.ts';
+} from '../limits.ts';
 import { authenticateDevice, type SessionDevice } from './authenticate-device.ts';
 import { helloView } from './hello-view.ts';
 import { nextPath, nextTry, otherNodes } from './next-try.ts';
 import { isCrash, NodeConnection } from './node-connection.ts';
-import type { NodeRequest, NodeResponse, Refused } from './node-request.ts';
+import type { Ask, NodeRequest, NodeResponse, Refused } from './node-request.ts';
 import {
   applyNodeList,
   markNodeStopped,

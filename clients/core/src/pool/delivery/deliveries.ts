@@ -14,11 +14,12 @@ import {
 import type { Platform } from '../../base/ports.ts';
 import { rowKeys } from '../../base/store/row-keys.ts';
 import type { RowWriter } from '../../base/store/row-writer.ts';
-import { CONTROL_BUFFER_HIGH_BYTES, DELIVERY_DELAY_MS } from '../../limits.ts';
 import { knows } from '../../net/mesh/levels.ts';
 import { isCloser, nextHops } from '../../net/mesh/next-hops.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
+import { CONTROL_BUFFER_HIGH_BYTES } from '../../records/limits.ts';
 import { type LogLength, logIdOf, logKeyOf } from '../../records/logs/device-log.ts';
+import { DELIVERY_DELAY_MS } from '../limits.ts';
 
 const ROW_BYTES_MAX = 4096;
 
@@ -223,7 +224,7 @@ export class Deliveries {
     this.#cancelTimer?.();
     this.#cancelTimer = undefined;
     for (const key of this.#unsaved) {
-      writer.put(rowKeys.deliveries(pool[1]) + key, encodeCbor(this.#logOf(key))).catch(() => {});
+      writer.putUnawaited(rowKeys.deliveries(pool[1]) + key, encodeCbor(this.#logOf(key)));
     }
     this.#unsaved.clear();
   }

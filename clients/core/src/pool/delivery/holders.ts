@@ -16,7 +16,7 @@ import type { Platform } from '../../base/ports.ts';
 import { countBefore } from '../../base/sorted-index.ts';
 import { rowKeys } from '../../base/store/row-keys.ts';
 import type { RowWriter } from '../../base/store/row-writer.ts';
-import { RECORD_LOGS_MAX } from '../../limits.ts';
+import { RECORD_LOGS_MAX } from '../../records/limits.ts';
 import { deviceOf, type LogLength, logIdOf, logKeyOf } from '../../records/logs/device-log.ts';
 
 const SAVE_DELAY_MS = 2_000;
@@ -212,7 +212,7 @@ export class RecordHolders {
           return [...id, lengths[from + at] ?? 0];
         });
         const key = rowKeys.vector(pool, fromHex(device) ?? new Uint8Array(0), page);
-        writer.put(key, encodeCbor(row)).catch(() => {});
+        writer.putUnawaited(key, encodeCbor(row));
       }
     }
     this.#unsaved.clear();

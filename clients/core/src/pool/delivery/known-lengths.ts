@@ -5,7 +5,7 @@ import { array, decodeCbor, encodeCbor, type Ref, text, tuple, uint } from '@roc
 import type { Platform } from '../../base/ports.ts';
 import { rowKeys } from '../../base/store/row-keys.ts';
 import type { RowWriter } from '../../base/store/row-writer.ts';
-import { RECORD_LOGS_MAX } from '../../limits.ts';
+import { RECORD_LOGS_MAX } from '../../records/limits.ts';
 import type { HeldRecord } from '../../records/logs/device-log.ts';
 import type { PoolLogs } from '../../records/logs/pool-logs.ts';
 
@@ -64,6 +64,6 @@ export class KnownLengths {
     this.#cancelSave();
     this.#cancelSave = undefined;
     const { writer, pool } = this.#host;
-    writer.put(rowKeys.knownLengths(pool[1]), encodeCbor([...this.#lengths])).catch(() => {});
+    writer.putUnawaited(rowKeys.knownLengths(pool[1]), encodeCbor([...this.#lengths]));
   }
 }

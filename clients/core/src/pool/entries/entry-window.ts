@@ -1,13 +1,7 @@
 // The entries of a pool that are in memory: the newest ones, which the view shows, and all that are not messages. Older
 // messages are only in the store. For each log it knows where those end, and reads on in the log whose next one is newest.
 
-import {
-  INITIAL_READS_MAX,
-  INITIAL_RECORDS,
-  LATE_ENTRIES_MAX,
-  RECORDS_PER_READ,
-  RECORDS_PER_SHORT_READ,
-} from '../../limits.ts';
+import { RECORDS_PER_READ, RECORDS_PER_SHORT_READ } from '../../records/limits.ts';
 import type { DeviceLog, HeldRecord } from '../../records/logs/device-log.ts';
 import { recordPlace } from '../../records/logs/entry-id.ts';
 import {
@@ -18,7 +12,7 @@ import {
   type TimelineKey,
 } from '../../records/timeline.ts';
 import type { Entry } from '../../view/entries.ts';
-import { isMarked } from '../notes/entry-marks.ts';
+import { INITIAL_READS_MAX, INITIAL_RECORDS, LATE_ENTRIES_MAX } from '../limits.ts';
 import { EarlierEntries } from './earlier-entries.ts';
 
 /** Messages are dropped once the window has grown by this part of its size, so that the total work is linear. */
@@ -33,11 +27,13 @@ export interface EntryWindowHost {
   read(logKey: string, from: number, to: number): Promise<readonly HeldRecord[]>;
   /** Nothing older needs to be read. */
   startMs(): number;
+  /** Whether a message stays in memory, however old it is. */
+  isKept(entry: Entry): boolean;
   /** A message has left the memory. */
   onDropped(entryId: string): void;
   changed(): void;
   /** The store could not be read. */
-  failed(): void;
+  failed(cause: unknown): void;
 }
 
 /** The start of a log, whose messages may not be in memory. */
@@ -167,10 +163,10 @@ export class EntryWindow {
   async #fill(): Promise<void> {
     try {
       while (this.#state === 'open' && this.#lacks(this.#size)) await this.#readNext();
-    } catch {
+    } catch (cause) {
       this.#older.clear();
       this.#next = undefined;
-      if (this.#state === 'open') this.#host.failed();
+      if (this.#state === 'open') this.#host.failed(cause);
     }
     this.isReading = false;
     this.#host.changed();
@@ -212,7 +208,7 @@ export class EntryWindow {
     const { timeline } = this;
     if (timeline.length <= Math.max(this.#lengthAfterDrop, this.#size) + this.#size * SLACK) return;
     const isDropped = (entry: Entry) =>
-      isDroppable(entry) && !isMarked(entry) && !this.earlier.keeps(entry);
+      isDroppable(entry) && !this.#host.isKept(entry) && !this.earlier.keeps(entry);
     for (const { key, entry } of timeline.removeOldest(timeline.length - this.#size, isDropped)) {
       this.#host.onDropped(entry.id);
       const [logKey, seq] = recordPlace(entry.id);

@@ -1,60 +1,100 @@
 // Turns a pool's records and joins into its entries, its name, and the names of its people.
 
-import { type Ref, toHex } from '@rockpool/protocol';
+import { equalRefs, type Ref, toHex } from '@rockpool/protocol';
+import type { WhisperContent } from '@rockpool/protocol/conversation';
+import { logOf } from '../../base/log.ts';
+import type { Platform } from '../../base/ports.ts';
+import type { RowWriter } from '../../base/store/row-writer.ts';
 import { fileId } from '../../blocks/files/shared-file.ts';
-import { PushRecords } from '../../features/notifications/push-records.ts';
+import type { Swarm } from '../../blocks/files/swarm.ts';
+import type { Account } from '../../identity/account.ts';
 import type { PoolChain } from '../../identity/chains/held-chain.ts';
+import type { Position } from '../../records/logs/device-log.ts';
 import { type HeldRecord, type LogLength, logKeyOf } from '../../records/logs/device-log.ts';
 import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
+import type { PoolLogs } from '../../records/logs/pool-logs.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
-import { isOffer, markStored, Timeline, type TimelineItem } from '../../records/timeline.ts';
-import type { Entry, FileEntry, TextEntry } from '../../view/entries.ts';
+import { isOffer, keyOf, markStored, Timeline, type TimelineItem } from '../../records/timeline.ts';
+import type { Entry, FileEntry, Id, TextEntry } from '../../view/entries.ts';
 import { RecordHolders } from '../delivery/holders.ts';
-import { DeviceNames } from '../members/device-names.ts';
+import type { IgnoredPeople } from '../members/ignored-people.ts';
+import type { Members } from '../members/members.ts';
 import { membershipItem } from '../members/membership-change.ts';
 import { type People, withNames } from '../members/people.ts';
 import { PoolNames } from '../members/pool-names.ts';
+import type { RecordAuthors } from '../members/record-authors.ts';
 import type { Rename } from '../members/renames.ts';
-import type { EntryMarks } from '../notes/entry-marks.ts';
+import { EntryMarks } from '../notes/entry-marks.ts';
+import type { Origin } from '../notes/marked-entry.ts';
 import { isTextOrFile } from '../notes/marked-entry.ts';
-import type { StoredMessages } from '../notes/stored-messages.ts';
-import type { PoolRoomHost } from '../pool-room-host.ts';
+import { StoredMessages } from '../notes/stored-messages.ts';
+import type { Keeping } from '../rules/keeping.ts';
+import type { Rules, Written } from '../rules/rules.ts';
 import { EntryWindow } from './entry-window.ts';
-import { MessageItems, type MessageItemsHost } from './message-items.ts';
 import { PoolFiles } from './pool-files.ts';
+import type { BareEntry, RecordEntriesHost } from './record-entries.ts';
+import { bareEntry, retractedEntry, unreadableEntry, whisperEntry } from './record-entries.ts';
 
-export interface PoolEntriesHost
-  extends MessageItemsHost,
-    Pick<PoolRoomHost, 'platform' | 'writer' | 'swarm' | 'entriesShown'> {
+/** Messages that only one other member can read. The pool shows and counts them; a feature encrypts them. */
+export interface PrivateMessages {
+  /** Resolves once those among the records so far are entries. */
+  readonly opened: Promise<void>;
+  /** Resolves with the id of the new entry. Undefined if no device of the recipient is known. */
+  write(to: Ref, content: Omit<WhisperContent, 'v' | 'to'>): Promise<Id | undefined>;
+  /** Undefined unless the record is such a message, and this person can read it. */
+  contentOf(record: HeldRecord): Promise<WhisperContent | undefined>;
+  /** On how many devices the recipient (hex) can read this person's message. */
+  copiesOf(position: Position, to: string): number;
+  /** The length of a log up to its newest record that such a message needs. */
+  endOf(logKey: string): number;
+  /** Another device has reported more records of a second log. */
+  onHeld(): void;
+  /** An entry of any kind has left the memory. */
+  onRemoved(entryId: Id): void;
+}
+
+export interface PoolEntriesHost {
+  readonly platform: Platform;
+  readonly writer: RowWriter;
+  readonly swarm: Swarm;
   readonly pool: Ref;
-  /** Nothing older needs to be read. */
-  startMs(): number;
-  /** Whether this device (hex) is a recipient of the person's files. */
-  isRecipient(device: string): boolean;
+  readonly self: Account;
+  /** Entries in the view, and how many `showOlder` adds. */
+  readonly entriesShown: number;
+  readonly members: Members;
+  readonly authors: RecordAuthors;
+  readonly ignored: IgnoredPeople;
+  readonly rules: Rules;
+  readonly keeping: Keeping;
+  logs(): PoolLogs;
+  privateMessages(): PrivateMessages | undefined;
+  nowMs(): number;
+  changed(): void;
   /** A user's (hex) name has changed. */
   memberChanged(user: string): void;
-  /** Called when this device has decrypted a whisper that has just arrived or been written. */
-  onWhisper(entry: Entry): void;
-  /** Called when a whispered file is offered or requested, so that this device connects to its author. */
+  /** This device has decrypted a private message that has just arrived or been written. */
+  onPrivateMessage(entry: Entry): void;
+  /** A private file is offered or requested, so this device must connect to its author. */
   onAwaited(): void;
   /** Older records could not be read from the store. */
-  failed(): void;
+  failed(cause: unknown): void;
 }
 
 export class PoolEntries {
   readonly files: PoolFiles;
-  readonly deviceNames: DeviceNames;
-  readonly push = new PushRecords();
   readonly window: EntryWindow;
+  readonly marks: EntryMarks;
+  readonly stored: StoredMessages;
+  /** Which records the other devices store. */
+  readonly holders: RecordHolders;
   readonly #host: PoolEntriesHost;
   readonly #selfUser: string;
-  readonly #holders: RecordHolders;
   readonly #names: PoolNames;
-  readonly #items: MessageItems;
+  readonly #records: RecordEntriesHost;
   readonly #timeline: Timeline;
   /** The file entries of the timeline. */
   readonly #fileEntries = new Timeline<FileEntry>();
-  readonly #whisperedTexts = new Set<string>();
+  readonly #privateTexts = new Set<string>();
   /** Users whose entries still have their former names. */
   readonly #renamed = new Set<string>();
   #isAddingStored = false;
@@ -62,24 +102,25 @@ export class PoolEntries {
 
   constructor(host: PoolEntriesHost) {
     this.#host = host;
-    const { platform, writer, pool, self, deviceInUse, authors } = host;
+    const { platform, writer, pool, self, authors, logs } = host;
     this.#selfUser = toHex(self.user[1]);
     this.window = new EntryWindow({
       size: host.entriesShown,
       lengthOf: (logKey) => this.#lengthOf(logKey),
-      read: (logKey, from, to) => host.logs().reader.showOlder(logKey, from, to),
-      startMs: host.startMs,
-      onDropped: (id) => this.#items.remove(id),
+      read: (logKey, from, to) => logs().reader.showOlder(logKey, from, to),
+      startMs: () => host.keeping.startMs,
+      isKept: (entry) => this.marks.isKept(entry),
+      onDropped: (id) => this.#forget(id),
       changed: host.changed,
       failed: host.failed,
     });
     this.#timeline = this.window.timeline;
-    this.#holders = new RecordHolders({
+    this.holders = new RecordHolders({
       platform,
       writer,
       pool: pool[1],
       self: self.device,
-      deviceInUse,
+      deviceInUse: this.#deviceInUse,
     });
     this.#names = new PoolNames({
       userOf: (device) => authors.userOf(toHex(device)),
@@ -89,53 +130,70 @@ export class PoolEntries {
       },
       show: (rename) => this.#showRename(rename),
     });
-    this.deviceNames = new DeviceNames((device) => {
-      const user = authors.userOf(device);
-      if (user !== undefined) host.memberChanged(user);
+    this.#records = {
+      self: this.#selfUser,
+      person: (user) => this.people.person(user),
+      authorOf: authors.authorOf,
+      heldByOthers: ({ logKey, header }) => this.#copiesWithBody([logKey, header.seq], header),
+      isRetracted: (record) => logs().showsRetraction(record),
+    };
+    this.files = this.#createFiles();
+    this.marks = this.#createMarks();
+    this.stored = new StoredMessages({
+      logs,
+      find: (id) => this.find(id),
+      entryOf: (record, quote) => {
+        const { entry, file } = bareEntry(this.#records, record) ?? {};
+        if (entry === undefined || file !== undefined) return undefined;
+        return this.marks.markOnce(entry, this.#originOf(record, entry), quote);
+      },
+      idsWithUnreadNotes: (id) => this.marks.idsWithUnreadNotes(id),
+      addNotes: (records) => {
+        for (const record of records) this.marks.addRecord(record);
+      },
     });
-    this.files = new PoolFiles({
+  }
+
+  readonly #deviceInUse = (device: string) =>
+    this.#host.members.deviceInUse(device, this.#host.nowMs());
+
+  #createFiles(): PoolFiles {
+    const { pool, self, swarm, members, authors, onAwaited } = this.#host;
+    return new PoolFiles({
       pool: toHex(pool[1]),
       self: this.#selfUser,
-      swarm: host.swarm,
-      onAwaited: host.onAwaited,
+      swarm,
+      onAwaited,
       nameOf: (user) =>
         authors.isMember(user) || this.people.tag(user) ? this.people.person(user).name : undefined,
-      deviceInUse,
-      isRecipient: host.isRecipient,
-      userOf: (device) => authors.userOf(device),
+      deviceInUse: this.#deviceInUse,
+      // This person's files are for the devices of others or, if nobody else is in the pool, for the person's own.
+      isRecipient: (device) => {
+        const owner = members.device(device)?.user;
+        return owner !== undefined && (members.all().size === 1 || !equalRefs(owner, self.user));
+      },
+      userOf: authors.userOf,
       show: (entryId, transfer) => this.#showTransfer(entryId, transfer),
     });
-    this.#items = new MessageItems(host, {
-      people: this.people,
-      files: this.files,
-      holders: this.#holders,
+  }
+
+  #createMarks(): EntryMarks {
+    const { platform, members, authors, rules, nowMs, changed } = this.#host;
+    const notRead = logOf(platform, 'pool').warning('An older message could not be read.');
+    return new EntryMarks({
+      ...authors,
+      self: this.#selfUser,
+      person: this.#records.person,
       window: this.window,
       update: (id, change) => this.#update(id, change),
-      addWhisper: (item, isNew) => this.#addWhisper(item, isNew),
-      recountWhispers: () => this.recountWhispers(),
+      mayWrite: (user, key) =>
+        rules.at(key).writers === 'everybody' || authors.isOrWasOwner(user, key.ms),
+      unreached: (position) =>
+        Math.max(0, members.devicesInUse(nowMs()) - 1 - this.holders.count(...position)),
+      fetch: (id) => this.stored.show(id).catch(notRead),
+      recount: this.#recount,
+      changed,
     });
-  }
-
-  get marks(): EntryMarks {
-    return this.#items.marks;
-  }
-
-  get stored(): StoredMessages {
-    return this.#items.stored;
-  }
-
-  /** Resolves once the whispers among the records so far are entries. */
-  get opened(): Promise<void> {
-    return this.#items.opened;
-  }
-
-  /** Loads what is known before the records are read. */
-  load(): Promise<void> {
-    return this.#holders.load();
-  }
-
-  save(): void {
-    this.#holders.save();
   }
 
   get people(): People {
@@ -155,8 +213,8 @@ export class PoolEntries {
     return this.#fileEntries.newest(this.#fileEntries.length);
   }
 
-  whisperedTexts(): readonly TextEntry[] {
-    return [...this.#whisperedTexts].map((id) => this.find(id)).filter((it) => it?.kind === 'text');
+  privateTexts(): readonly TextEntry[] {
+    return [...this.#privateTexts].map((id) => this.find(id)).filter((it) => it?.kind === 'text');
   }
 
   /** Finds texts only while they are among the newest. */
@@ -169,14 +227,13 @@ export class PoolEntries {
   add(record: HeldRecord, wasEarly: boolean): Entry | undefined {
     this.#addNames([record], false);
     this.#addMoved(record);
-    this.#items.addWhisper(record, true);
     return this.addEarly(record, !wasEarly);
   }
 
-  /** Adds a record that is not stored yet. A name or a whisper in it counts once it is. */
+  /** Adds a record that is not stored yet. A name or a private message in it counts once it is. */
   addEarly(record: HeldRecord, isNew = true): Entry | undefined {
     this.marks.addRecord(record);
-    const item = this.#isShown(record) ? undefined : this.#items.add(record);
+    const item = this.isShown(record) ? undefined : this.#publicItem(record);
     this.#insert(item === undefined ? [] : [item]);
     if (item !== undefined && isNew) this.window.onArrived(item);
     return item?.entry;
@@ -187,21 +244,69 @@ export class PoolEntries {
     this.#addNames(records, true);
     for (const record of records) this.marks.addRecord(record);
     const byId = new Map(records.map((it) => [entryId(it.logKey, it.header.seq), it]));
-    const unknown = [...byId.values()].filter((record) => !this.#isShown(record));
-    for (const record of unknown) this.#items.addWhisper(record, false);
-    this.#insert(unknown.flatMap((record) => this.#items.add(record) ?? []).map(markStored));
+    const unknown = [...byId.values()].filter((record) => !this.isShown(record));
+    this.#insert(unknown.flatMap((record) => this.#publicItem(record) ?? []).map(markStored));
   }
 
-  #isShown({ logKey, header }: HeldRecord): boolean {
+  isShown({ logKey, header }: HeldRecord): boolean {
     return this.#timeline.has(entryId(logKey, header.seq));
   }
 
-  #addWhisper(item: TimelineItem, isNew: boolean): void {
-    if (item.entry.kind === 'text') this.#whisperedTexts.add(item.entry.id);
+  /** Undefined if the record has no entry, or is a private message. */
+  #publicItem(record: HeldRecord): TimelineItem | undefined {
+    return this.#itemOf(record, bareEntry(this.#records, record));
+  }
+
+  /**
+   * Adds a private message that this person can read or, without its body, could read. `isNew`: it is news to this device.
+   * Returns whether it has an entry.
+   */
+  addPrivate(
+    record: HeldRecord,
+    content: WhisperContent | 'newer' | 'deleted',
+    isNew: boolean,
+  ): boolean {
+    const readable = typeof content === 'string' ? undefined : content;
+    const placeholder = content === 'newer' ? unreadableEntry : retractedEntry;
+    const bare = readable
+      ? whisperEntry(this.#records, record, readable)
+      : placeholder(this.#records, record);
+    const made = this.#itemOf(record, bare, readable);
+    if (made === undefined) return false;
+    const item = { ...made, entry: this.#recount(made.entry) };
+    if (item.entry.kind === 'text') this.#privateTexts.add(item.entry.id);
     this.#insert([isNew ? item : markStored(item)]);
-    if (!isNew) return;
-    this.window.onArrived(item);
-    this.#host.onWhisper(item.entry);
+    if (isNew) {
+      this.window.onArrived(item);
+      this.#host.onPrivateMessage(item.entry);
+    }
+    return true;
+  }
+
+  #itemOf(record: HeldRecord, bare: BareEntry | undefined, whisper?: WhisperContent) {
+    if (bare === undefined) return undefined;
+    const origin = this.#originOf(record, bare.entry, whisper);
+    if (bare.file === undefined)
+      return { key: origin.key, entry: this.marks.add(bare.entry, origin) };
+    const { id, author } = bare.entry;
+    const transfer = this.files.add(id, {
+      ...bare.file,
+      timeMs: bare.entry.timeMs,
+      isAutomatic: !this.#host.ignored.isBlocked(author.userId),
+      whispered: whisper && { from: author.userId, to: toHex(whisper.to) },
+    });
+    return { key: origin.key, entry: this.marks.add<Entry>({ ...bare.entry, transfer }, origin) };
+  }
+
+  #originOf(record: HeldRecord, entry: BareEntry['entry'], whisper?: WhisperContent): Origin {
+    return {
+      id: toHex(record.id),
+      formerId: this.#host.logs().formerId(record),
+      key: keyOf(record),
+      written: { poolSeq: record.header.poolSeq, ms: record.header.ms },
+      text: entry.kind === 'text' ? entry.text : undefined,
+      answers: whisper?.replyTo && toHex(whisper.replyTo),
+    };
   }
 
   /** [REC-11] The copies may be shown before this device learns their former ids. */
@@ -229,17 +334,20 @@ export class PoolEntries {
 
   /** The body of a record is being deleted. Deletes its file too, once `ready` says that all other offers are known. */
   async deleteFileOf(record: HeldRecord, ready: () => Promise<unknown>): Promise<void> {
-    const offer = await this.#items.offerIn(record);
-    if (offer === undefined) return;
+    const from = this.#host.authors.authorOf(record);
+    const content = await this.#host.privateMessages()?.contentOf(record);
+    const offer = record.header.kind === 'file' ? bareEntry(this.#records, record) : content;
+    if (offer?.file === undefined || from === undefined) return;
     await ready();
-    await this.files.withdraw(fileId(offer.root, offer.size), offer.whispered);
+    const whispered = content && { from, to: toHex(content.to) };
+    await this.files.withdraw(fileId(offer.file.root, offer.file.size), whispered);
   }
 
   /** Removes the entries of a log from seq `length` on. */
   cut(logKey: string, length: number): void {
     this.#names.cut(logKey, length);
     this.#showNewNames();
-    this.#items.cut(logKey, length);
+    this.marks.cut(logKey, length);
     const ids = this.#timeline.items().map(({ entry }) => entry.id);
     this.#remove(
       ids.filter((id) => {
@@ -264,13 +372,18 @@ export class PoolEntries {
     for (const id of ids) {
       this.#timeline.remove(id);
       this.#fileEntries.remove(id);
-      this.#whisperedTexts.delete(id);
-      this.#items.remove(id);
+      this.#privateTexts.delete(id);
+      this.#forget(id);
       this.files.remove(id);
     }
     // Afterwards, because an entry that is replaced comes back at once.
     void Promise.resolve().then(() => this.window.fill());
     this.#host.changed();
+  }
+
+  #forget(id: string): void {
+    this.marks.remove(id);
+    this.#host.privateMessages()?.onRemoved(id);
   }
 
   /** Adds what is new in the pool's chain. */
@@ -287,13 +400,13 @@ export class PoolEntries {
     let stepsLeft = this.#timeline.length;
     let isSecondHeld = false;
     const [openingLog, openingSeq = -1] = this.#host.rules.opened ?? [];
-    this.#holders.update(device, lengths, (logKey, from, to) => {
+    this.holders.update(device, lengths, (logKey, from, to) => {
       const end = Math.min(to, this.#lengthOf(logKey));
       stepsLeft -= Math.max(0, end - from);
       // The device may count for all earlier messages now.
       if (logKey === openingLog && from <= openingSeq && openingSeq < to) stepsLeft = -1;
       for (let seq = from; seq < end && stepsLeft >= 0; seq++) {
-        this.#update(entryId(logKey, seq), this.#items.recount);
+        this.#update(entryId(logKey, seq), this.#recount);
       }
       isSecondHeld ||= this.#host.logs().isSecond(logKey);
       this.#host.changed();
@@ -301,15 +414,14 @@ export class PoolEntries {
     if (stepsLeft < 0) this.#recountAll();
     if (!isSecondHeld) return;
     this.marks.outdateUnreached();
-    // The device may have got a grant.
-    if (this.#host.whispers.readers.hasGrants) this.recountWhispers();
+    this.#host.privateMessages()?.onHeld();
   }
 
   /** Counts again where the entries are, if a device renewed its keys or is not in use any more. */
   devicesChanged(): void {
     this.marks.outdateUnreached();
-    if (this.#holders.devicesChanged()) this.#recountAll();
-    else this.recountWhispers();
+    if (this.holders.devicesChanged()) this.#recountAll();
+    else this.recountPrivate();
   }
 
   onRulesChanged(): void {
@@ -318,29 +430,50 @@ export class PoolEntries {
   }
 
   #recountAll(): void {
-    this.#timeline.updateAll(this.#items.recount);
-    this.#fileEntries.updateAll(this.#items.recount);
+    this.#timeline.updateAll(this.#recount);
+    this.#fileEntries.updateAll(this.#recount);
   }
 
-  /** There is news of who has this person's whispers. */
-  recountWhispers(): void {
+  /** There is news of who has this person's private messages. */
+  recountPrivate(): void {
     const files = this.fileEntries().filter(({ whisperTo }) => whisperTo !== undefined);
-    for (const id of [...this.#whisperedTexts, ...files.map((file) => file.id)]) {
-      this.#update(id, this.#items.recount);
+    for (const id of [...this.#privateTexts, ...files.map((file) => file.id)]) {
+      this.#update(id, this.#recount);
     }
   }
 
-  /** The greatest length of this device's log on another device. */
-  lengthsElsewhere(device: string): readonly LogLength[] {
-    return this.#holders.lengthsElsewhere(device);
+  /** The entry with the current number of its copies. */
+  readonly #recount = <E extends Entry>(entry: E): E => {
+    if (entry.deviceId === '') return entry;
+    const heldByOthers = this.#copiesOf(entry);
+    return entry.heldByOthers === heldByOthers ? entry : { ...entry, heldByOthers };
+  };
+
+  #copiesOf(entry: Entry): number {
+    const position = recordPlace(entry.id);
+    const to = entry.mine && isTextOrFile(entry) ? entry.whisperTo?.userId : undefined;
+    if (to !== undefined) return this.#host.privateMessages()?.copiesOf(position, to) ?? 0;
+    const written = this.marks.writtenOf(entry.id);
+    // A device that lacks the newest edit shows another text.
+    const edit = this.marks.editOf(entry.id);
+    const places = edit === undefined ? [position] : [position, edit];
+    return Math.min(...places.map((place) => this.#copiesWithBody(place, written)));
   }
 
-  isHeldBy(device: string, id: string): boolean {
-    return this.#holders.has(device, ...recordPlace(id));
-  }
-
-  lengthElsewhere(logKey: string): number {
-    return this.#holders.lengthElsewhere(logKey);
+  /** [CON-4] Counts the other devices that have the message. Newcomers who store only its header do not count. */
+  #copiesWithBody(position: Position, written: Written | undefined): number {
+    const { rules, keeping } = this.#host;
+    const { holders } = this;
+    const all = holders.count(...position);
+    if (written === undefined || !rules.hasHiddenHistory) return all;
+    const { opened } = rules;
+    // A device fetches the bodies when it learns that the history is open.
+    const lacksBody = (device: string) =>
+      opened && holders.has(device, ...opened)
+        ? keeping.isHiddenFrom(device, written)
+        : keeping.wasHiddenFrom(device, written);
+    const hidden = holders.devicesWith(...position).filter(lacksBody);
+    return Math.max(0, all - new Set(hidden.flatMap((it) => this.#deviceInUse(it) ?? [])).size);
   }
 
   #lengthOf(logKey: string): number {
@@ -349,11 +482,7 @@ export class PoolEntries {
 
   #addNames(records: readonly HeldRecord[], wasStored: boolean): void {
     this.#isAddingStored = wasStored;
-    for (const record of records) {
-      this.#names.add(record);
-      this.deviceNames.add(record);
-      this.push.add(record);
-    }
+    for (const record of records) this.#names.add(record);
     this.#isAddingStored = false;
     this.#showNewNames();
   }

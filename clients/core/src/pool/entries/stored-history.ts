@@ -11,7 +11,7 @@ export interface StoredHistoryHost {
   /** Whether messages from some time are hidden from this device, maybe after its start. */
   isWithholding(): boolean;
   /** The store failed. */
-  onFailed(): void;
+  onFailed(cause: unknown): void;
   /** No more is read. */
   onEnd(): void;
 }
@@ -61,8 +61,8 @@ export class StoredHistory {
   async #readRest(): Promise<void> {
     try {
       for await (const _ of this.#host.logs.reader.readRest()) if (this.#stopped) break;
-    } catch {
-      if (!this.#stopped) this.#host.onFailed();
+    } catch (cause) {
+      if (!this.#stopped) this.#host.onFailed(cause);
     }
     this.#isReading = false;
     this.#host.onEnd();

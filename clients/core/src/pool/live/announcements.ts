@@ -2,8 +2,8 @@
 
 import { type Bytes, equalBytes, fromHex, toHex } from '@rockpool/protocol';
 import { announcementSignInput, type LiveAnnouncement } from '@rockpool/protocol/live';
-import { CONTROL_BUFFER_HIGH_BYTES } from '../../limits.ts';
 import { MinuteLimit } from '../../net/mesh/minute-limit.ts';
+import { CONTROL_BUFFER_HIGH_BYTES } from '../../records/limits.ts';
 import {
   ANNOUNCEMENT_CHECKS_MAX,
   ANNOUNCEMENT_PAUSE_MS,
@@ -143,7 +143,8 @@ export class Announcements {
   #sendAfter(topic: string, own: Own, delayMs: number): void {
     own.cancel?.();
     if (this.#isStopped) return;
-    if (delayMs <= 0) void this.#send(topic, own).catch(() => {});
+    if (delayMs <= 0)
+      void this.#send(topic, own).catch(this.#host.log.warning('An announcement was not sent.'));
     else own.cancel = this.#host.clock.after(delayMs, () => this.#sendAfter(topic, own, 0));
   }
 

@@ -1,9 +1,10 @@
 // What happens live in a pool is divided into topics, such as broadcasts. Ids of devices are hex.
 
 import type { Bytes } from '@rockpool/protocol';
-import type { Clock, CryptoPort, Platform, Random } from '../../base/ports.ts';
+import type { Log } from '../../base/log.ts';
+import type { Clock, CryptoPort, Random } from '../../base/ports.ts';
 import type { MeshDevice } from '../../net/mesh/mesh-host.ts';
-import type { FileConnection, Peer } from '../../net/mesh/peer.ts';
+import type { Peer } from '../../net/mesh/peer.ts';
 
 export type LivePeer = Pick<
   Peer,
@@ -14,6 +15,7 @@ export type LivePeer = Pick<
 export interface LiveHost {
   readonly clock: Clock;
   readonly random: Random;
+  readonly log: Log;
   readonly crypto: Pick<CryptoPort, 'verifyP256'>;
   readonly pool: Bytes;
   readonly self: string;
@@ -34,42 +36,6 @@ export interface LiveHost {
   onWantedChanged(): void;
   /** The pool's view has changed. */
   changed(): void;
-}
-
-/** A topic of the program itself, whose code is not in the engine. It may also use the connections for files. */
-export interface ProgramTopic extends Topic {
-  /** False if the frame is not of this topic. It is valid only during the call. */
-  onBulk(peer: LivePeer, frame: Bytes): boolean;
-  /** A connection for files has opened, or takes more. */
-  onBulkReady(peer: LivePeer): void;
-  /** What was on its way on an extra connection is lost. */
-  onExtraClosed(peer: LivePeer): void;
-}
-
-export interface ProgramTopicHost extends TopicHost {
-  /** The connections for files to a device of `peers`. */
-  files(peer: LivePeer): FileConnection & Pick<Peer, 'extra'>;
-  /** Whether the servers report the device. */
-  isOnline(id: string): boolean;
-  /** A device of a member or former member, expired or not. */
-  knownDevice(id: string): MeshDevice | undefined;
-  describe(id: string): DeviceDescription;
-  /** Whether a server has confirmed this device's clock. */
-  isClockRight(): boolean;
-}
-
-export interface DeviceDescription {
-  /** The device's newest id. It gets another one with each renewal of its keys. */
-  readonly id: string;
-  readonly name: string | undefined;
-  readonly person: string;
-  /** It was shut out, or its person is no member. A device whose keys have only expired is not removed. */
-  readonly isRemoved: boolean;
-}
-
-export interface PlatformWithTopics extends Platform {
-  /** By name. Each is made once for each pool that opens, and may use its host only after that call. */
-  readonly topics?: Readonly<Record<string, (host: ProgramTopicHost) => ProgramTopic>>;
 }
 
 export interface AnnounceOptions {

@@ -67,7 +67,10 @@ export class Topics {
     if (frame.type !== 'live' && frame.type !== 'announcement') return false;
     if (this.#peers.get(peer.device) !== peer) return true;
     if (frame.type === 'live') this.#topics.get(frame.topic)?.onFrame(peer, frame.body);
-    else void this.#announcements.onFrame(peer, frame).catch(() => {});
+    else
+      void this.#announcements
+        .onFrame(peer, frame)
+        .catch(this.#host.log.warning('An announcement was not read.'));
     return true;
   }
 }

@@ -1,7 +1,7 @@
 // The names that people chose for one pool only. Each change makes an entry, so that nobody takes another name unnoticed.
 
-import { ALIASES_KEPT_MAX } from '../../limits.ts';
 import { compareKeys } from '../../records/timeline.ts';
+import { ALIASES_KEPT_MAX } from '../limits.ts';
 import type { NameRecord, Rename } from './renames.ts';
 
 export class Aliases {

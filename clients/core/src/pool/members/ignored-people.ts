@@ -1,8 +1,8 @@
 // Whom this person muted or blocked in a pool. Only the person's own devices know it.
 
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
-import type { Ignored, PoolView } from '../../view/client.ts';
 import type { Entry } from '../../view/entries.ts';
+import type { Ignored, PoolView } from '../../view/pool.ts';
 import type { PoolValues } from '../pool-values.ts';
 import type { People } from './people.ts';
 

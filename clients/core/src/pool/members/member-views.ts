@@ -3,10 +3,9 @@
 
 import { mayOverrule, type Ref, toHex } from '@rockpool/protocol';
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
-import type { Pictures } from '../../features/profiles/pictures.ts';
 import type { Mesh } from '../../net/mesh/mesh.ts';
-import type { DeviceView, MemberView } from '../../view/client.ts';
-import type { DeviceNames } from './device-names.ts';
+import type { NewestRecords } from '../../records/readers.ts';
+import type { DeviceView, MemberView } from '../../view/pool.ts';
 import type { Member, Members } from './members.ts';
 import type { People } from './people.ts';
 
@@ -14,13 +13,14 @@ export interface MemberViewsHost {
   readonly pool: Ref;
   readonly members: Members;
   readonly people: People;
-  readonly deviceNames: Pick<DeviceNames, 'of'>;
-  readonly pictures: Pick<Pictures, 'url' | 'aliasUrl'>;
+  readonly deviceNames: Pick<NewestRecords<string>, 'of'>;
   readonly mesh: Pick<Mesh, 'path'>;
   readonly selfUser: string;
   readonly selfDevice: string;
   /** The invite that the link with this seq used to join. */
   inviteAt(seq: number): string | undefined;
+  /** What features add to the view of a member (hex). */
+  additions(user: string): Partial<MemberView>;
   nowMs(): number;
   /** Whether this device is connected to a node. */
   selfOnline(): boolean;
@@ -122,15 +122,12 @@ export class MemberViews {
     }
     const online = devices.some((device) => device.path !== 'offline');
     const self = this.#host.members.all().get(selfUser)?.entry;
-    const aliasPicture = this.#host.pictures.aliasUrl(id);
-    const picture = aliasPicture ?? this.#host.pictures.url(id);
     const inviteId = this.#host.inviteAt(member.joinedSeq);
     return {
       ...people.person(id),
       ...(inviteId !== undefined && { inviteId }),
-      ...(picture === undefined ? {} : { picture }),
+      ...this.#host.additions(id),
       ...(people.aliases.of(id) !== undefined && { hasAlias: true }),
-      ...(aliasPicture !== undefined && { hasAliasPicture: true }),
       role: member.role,
       isMe: id === selfUser,
       isRemovable: id !== selfUser && self !== undefined && mayOverrule(self, member),

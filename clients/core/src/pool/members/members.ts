@@ -16,7 +16,7 @@ import type { Chains } from '../../identity/chains/chains.ts';
 import { deviceEndings, type Ending } from '../../identity/chains/ended-devices.ts';
 import { newestState } from '../../identity/chains/held-chain.ts';
 import type { MeshDevice } from '../../net/mesh/mesh-host.ts';
-import type { OpenInviteView } from '../../view/client.ts';
+import type { OpenInviteView } from '../../view/pool.ts';
 
 type MemberEntry = PoolState['members'][number];
 

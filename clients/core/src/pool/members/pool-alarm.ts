@@ -4,7 +4,7 @@ import type { Ref } from '@rockpool/protocol';
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import { alarmOf } from '../../identity/chains/alarm.ts';
 import type { Chains } from '../../identity/chains/chains.ts';
-import type { Alarm } from '../../view/client.ts';
+import type { Alarm } from '../../view/pool.ts';
 import type { Members } from './members.ts';
 
 export class PoolAlarm {

@@ -118,3 +118,11 @@ export class PoolNames {
 function isName({ header: { flags, kind } }: HeldRecord): boolean {
   return flags === undefined && (kind === 'profile' || kind === 'pool');
 }
+
+/** The name that a device (hex) gives itself with this record. */
+export function deviceNameIn(
+  record: HeldRecord,
+): readonly [device: string, name: string] | undefined {
+  const body = record.header.kind === 'device' ? secondBodyOf(record) : undefined;
+  return body?.kind === 'device' ? [toHex(record.header.device), body.name] : undefined;
+}

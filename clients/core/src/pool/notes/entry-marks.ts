@@ -1,28 +1,30 @@
 // Keeps the marks of the entries in memory up to date. Notes are later than their messages, and history is read from the
 // newest record backwards, so the notes of every shown entry have been read. Older messages are fetched only if they are
-// pinned, important or answered.
+// answered, or a marker keeps them, as that of pins does.
 
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
-import { SeenLengths } from '../../features/receipts/seen.ts';
 import type { HeldRecord, Position } from '../../records/logs/device-log.ts';
 import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
 import type { Timeline, TimelineKey } from '../../records/timeline.ts';
 import type { Entry, Quote } from '../../view/entries.ts';
 import type { Written } from '../rules/rules.ts';
+import type { Marker } from './marked-entry.ts';
 import {
   editOf,
   isTextOrFile,
   type MarkContext,
+  MESSAGE_NOTES,
   type Message,
   markEntry,
   type Origin,
   quoteOf,
+  RETRACT,
 } from './marked-entry.ts';
 import { Notes, type NotesHost } from './notes.ts';
 
 export interface EntryMarksHost
   extends NotesHost,
-    Omit<MarkContext, 'notesAbout' | 'quote' | 'seenBy'> {
+    Omit<MarkContext, 'markers' | 'notesAbout' | 'quote'> {
   readonly window: {
     readonly timeline: Pick<Timeline, 'find'>;
     /** Resolves once no history is being read. */
@@ -32,14 +34,11 @@ export interface EntryMarksHost
     covers(key: TimelineKey): boolean;
   };
   update(entryId: string, change: (entry: Entry) => Entry): void;
-  /** Reads the message with this record id (hex) and its edits from the store, and adds them. */
+  /** Reads the message with this record id (hex) and its edits from the store, and adds them. Never rejects. */
   fetch(id: string): Promise<Entry | undefined>;
   /** The entry with the current number of its copies. */
   recount<E extends Entry>(entry: E): E;
   changed(): void;
-  isOwnLog(logKey: string): boolean;
-  /** Whether a member (hex) gets no text of a message, because it is from before they joined. */
-  isHiddenFrom(user: string, written: Written): boolean;
 }
 
 /** A message that entries in memory answer. */
@@ -49,9 +48,9 @@ interface Answered {
 }
 
 export class EntryMarks {
-  readonly seen = new SeenLengths();
   readonly #host: EntryMarksHost;
   readonly #notes: Notes;
+  readonly #markers: Marker[] = [];
   readonly #context: MarkContext;
   /** By entry id. */
   readonly #origins = new Map<string, Origin>();
@@ -67,38 +66,40 @@ export class EntryMarks {
   readonly #wanted = new Set<string>();
   // The following have entry ids.
   readonly #outdated = new Set<string>();
-  readonly #marked = new Set<string>();
+  readonly #kept = new Set<string>();
+  readonly #followingMembers = new Set<string>();
   readonly #unreached = new Set<string>();
   /** By entry id of an edited text of this person: where its newest edit is. */
   readonly #edits = new Map<string, Position>();
-  #markedEntries: readonly Message[] = [];
+  #keptEntries: readonly Message[] = [];
 
   constructor(host: EntryMarksHost) {
     this.#host = host;
     this.#notes = new Notes(host);
+    for (const kind of MESSAGE_NOTES) this.#notes.addKind(kind);
     this.#context = {
       ...host,
+      markers: this.#markers,
       notesAbout: (id) => this.#notes.about(id),
       quote: (id, by) => this.#quote(id, by),
-      seenBy: (id, written) =>
-        this.seen.usersOf(...recordPlace(id)).filter((user) => !host.isHiddenFrom(user, written)),
     };
+  }
+
+  /** Before the first record is read. */
+  addMarker(marker: Marker): void {
+    this.#markers.push(marker);
+    for (const kind of marker.notes) this.#notes.addKind(kind);
   }
 
   /** Reads a record of any kind. */
   addRecord(record: HeldRecord): void {
-    if (record.header.flags === undefined) return;
-    this.seen.add(record, this.#host.authorOf, (logKey, from, to) =>
-      this.#onSeen(logKey, from, to),
-    );
-    const [id, note] = this.#notes.add(record) ?? [];
-    if (id === undefined || note === undefined) return;
-    const isMark =
-      note.isByOwner && note.isOn && (note.kind === 'pin' || note.kind === 'important');
-    // A message that came without its body has no entry yet.
-    const isRetraction = note.kind === 'retract';
+    const added = record.header.flags === undefined ? undefined : this.#notes.add(record);
+    if (added === undefined) return;
+    const [id, note, kind] = added;
     const isShown = this.#onNoted(id);
-    if (isMark || (!isShown && (isRetraction || this.#answered.has(id)))) this.#want(id);
+    // A message that came without its body has no entry yet.
+    const isLacking = !isShown && (RETRACT.has(note) || this.#answered.has(id));
+    if (isLacking || kind.fetchesMessage?.(note)) this.#want(id);
   }
 
   removeRecord(record: HeldRecord, id: string): void {
@@ -119,16 +120,16 @@ export class EntryMarks {
     return shown !== undefined;
   }
 
-  #onSeen(logKey: string, from: number, to: number): void {
+  /** A marker has other marks now for the records [from, to) of a log: for all, or for those that stay in memory. */
+  outdateRange(logKey: string, [from, to]: readonly [number, number], which: 'all' | 'kept'): void {
     const isInRange = (id: string) => {
       const [key, seq] = recordPlace(id);
       return key === logKey && from <= seq && seq < to;
     };
-    const isOwn = this.#host.isOwnLog(logKey);
     const ids =
-      isOwn && to - from < this.#origins.size
+      which === 'all' && to - from < this.#origins.size
         ? Array.from({ length: to - from }, (_, at) => entryId(logKey, from + at))
-        : [...(isOwn ? this.#origins : this.#marked).keys()].filter(isInRange);
+        : [...(which === 'all' ? this.#origins : this.#kept).keys()].filter(isInRange);
     for (const id of ids) this.#outdated.add(id);
   }
 
@@ -173,8 +174,8 @@ export class EntryMarks {
     const answers = this.#answers.get(id) ?? '';
     this.#answered.get(answers)?.by.delete(id);
     if (this.#answered.get(answers)?.by.size === 0) this.#answered.delete(answers);
-    const kept = [this.#origins, this.#answers, this.#marked, this.#unreached, this.#edits];
-    for (const all of kept) all.delete(id);
+    for (const byId of [this.#origins, this.#answers, this.#edits]) byId.delete(id);
+    for (const ids of [this.#kept, this.#followingMembers, this.#unreached]) ids.delete(id);
   }
 
   /** A record was written again, and this was its id (hex) before. */
@@ -197,7 +198,12 @@ export class EntryMarks {
     for (const id of [...this.#unreached, ...this.#edits.keys()]) this.#outdated.add(id);
   }
 
+  onMembersChanged(): void {
+    for (const id of this.#followingMembers) this.#outdated.add(id);
+  }
+
   onRenamed(): void {
+    this.onMembersChanged();
     for (const [id, { quote }] of this.#answered) {
       const author = quote.author && this.#host.person(quote.author.userId);
       if (author !== undefined) this.#setQuote(id, { ...quote, author });
@@ -213,22 +219,30 @@ export class EntryMarks {
     }
   }
 
-  /** Those that are pinned or have `importance`, oldest first. Returns the same array until they change. */
-  marked(): readonly Message[] {
-    const entries = [...this.#marked]
+  /** Whether an entry stays in memory, however old it is. */
+  isKept(entry: Entry): boolean {
+    return isTextOrFile(entry) && this.#markers.some((marker) => marker.keeps?.(entry));
+  }
+
+  /** Those entries, oldest first. Returns the same array until they change. */
+  kept(): readonly Message[] {
+    const entries = [...this.#kept]
       .map((id) => this.#host.window.timeline.find(id))
       .filter(isTextOrFile);
     entries.sort((a, b) => a.timeMs - b.timeMs || (a.id < b.id ? -1 : 1));
-    const before = this.#markedEntries;
+    const before = this.#keptEntries;
     const isSame = entries.length === before.length && entries.every((it, at) => it === before[at]);
-    if (!isSame) this.#markedEntries = entries;
-    return this.#markedEntries;
+    if (!isSame) this.#keptEntries = entries;
+    return this.#keptEntries;
   }
 
   #mark<E extends Entry>(before: E, origin: Origin): E {
     const marked = markEntry(before, origin, this.#context);
     const entry: Entry = marked;
-    setMember(this.#marked, entry.id, isMarked(entry));
+    const follows = ({ followsMembers, fields }: Marker) =>
+      followsMembers && fields.some((name) => name in entry);
+    setMember(this.#kept, entry.id, this.isKept(entry));
+    setMember(this.#followingMembers, entry.id, this.#markers.some(follows));
     setMember(this.#unreached, entry.id, entry.kind === 'retracted' && (entry.unreached ?? 0) > 0);
     if (this.#answered.has(origin.id)) this.#setQuote(origin.id, quoteOf(entry));
     const isOwnEdit = entry.mine && entry.kind === 'text' && entry.versions !== undefined;
@@ -271,19 +285,11 @@ export class EntryMarks {
       if (window.isClosed) return;
       const shown = this.#entryIds.get(id) ?? '';
       const key = this.#origins.get(shown)?.key;
-      // A failed read is reported when the history is read.
-      const entry =
-        key && window.covers(key)
-          ? window.timeline.find(shown)
-          : await fetch(id).catch(() => undefined);
+      const entry = key && window.covers(key) ? window.timeline.find(shown) : await fetch(id);
       if (entry !== undefined) this.#setQuote(id, quoteOf(entry));
       this.#wanted.delete(id);
     }
   }
-}
-
-export function isMarked(entry: Entry): boolean {
-  return isTextOrFile(entry) && (entry.isPinned === true || entry.importance !== undefined);
 }
 
 function setMember(ids: Set<string>, id: string, isMember: boolean): void {

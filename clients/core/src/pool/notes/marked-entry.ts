@@ -1,7 +1,7 @@
 // Puts into an entry what later records and the pool's rules say about its message. Pure.
 
-import { acknowledgedBy, judgeNotes } from '../../features/pins/pins.ts';
-import { QUOTE_CHARACTERS_MAX } from '../../limits.ts';
+import { toHex } from '@rockpool/protocol';
+import { isBlank } from '../../base/text/clean-text.ts';
 import type { Position } from '../../records/logs/device-log.ts';
 import { recordPlace } from '../../records/logs/entry-id.ts';
 import { compareKeys, type TimelineKey } from '../../records/timeline.ts';
@@ -14,8 +14,10 @@ import type {
   RetractedEntry,
   TextEntry,
 } from '../../view/entries.ts';
+import { EDITS_KEPT_MAX, QUOTE_CHARACTERS_MAX } from '../limits.ts';
 import type { Written } from '../rules/rules.ts';
-import type { Note } from './notes.ts';
+import type { Note, NoteKind } from './notes.ts';
+import { noteKind } from './notes.ts';
 
 export type Message = TextEntry | FileEntry;
 
@@ -33,15 +35,53 @@ export interface Origin {
   readonly answers: string | undefined;
 }
 
+/** A message as a marker sees it. */
+export interface NotedMessage {
+  readonly entry: Message;
+  readonly origin: Origin;
+  /** Of all kinds, the oldest first. A whisper has none. */
+  readonly notes: readonly Note[];
+  /** The newest edit by its author. */
+  readonly lastEdit: Note | undefined;
+  /** What the markers before this one have made of it. */
+  readonly marks: MessageMarks;
+}
+
+/** A feature's part in each text and file: the notes that it reads, and the marks that it makes of them. */
+export interface Marker {
+  readonly notes: readonly NoteKind[];
+  /** The fields that `mark` may return. */
+  readonly fields: readonly (keyof MessageMarks)[];
+  /** Must not depend on the order in which the notes have arrived. It runs again when they change. */
+  mark(message: NotedMessage): MessageMarks;
+  /** Its marks have names or roles of members, so they are made again when those change. */
+  readonly followsMembers?: true;
+  /** Whether a message with these marks stays in memory, however old it is. */
+  keeps?(marks: MessageMarks): boolean;
+}
+
+const REPLY = noteKind('reply', { read: ({ to }) => toHex(to), countsUnconfirmed: true });
+const EDIT = noteKind('edit', {
+  read: ({ text }) => (isBlank(text) ? undefined : text),
+  kept: EDITS_KEPT_MAX,
+  countsUnconfirmed: true,
+});
+const MENTION = noteKind('mention', {
+  read: ({ users }) => users.map(toHex),
+  countsUnconfirmed: true,
+});
+export const RETRACT = noteKind('retract', { read: () => true, countsUnconfirmed: true });
+
+/** The notes that decide what a message says. Quotes, deliveries and deletion depend on them. */
+export const MESSAGE_NOTES: readonly NoteKind[] = [REPLY, EDIT, MENTION, RETRACT];
+
 export interface MarkContext {
+  readonly markers: readonly Marker[];
   /** This person (hex). */
   readonly self: string;
   notesAbout(id: string): readonly Note[];
   /** The message with this record id (hex), which the entry answers. */
   quote(id: string, entryId: string): Quote;
-  /** The users (hex) whose read receipts cover this entry, except those from whom it is hidden. */
-  seenBy(entryId: string, written: Written): readonly string[];
-  confirmationsAt(key: TimelineKey): number;
   /** Whether the rules let this user (hex) write at that time. */
   mayWrite(user: string, key: TimelineKey): boolean;
   person(user: string): PersonView;
@@ -53,18 +93,13 @@ export interface MarkContext {
 
 const MARKS = [
   'replyTo',
-  'reactions',
-  'moreReactions',
-  'isPinned',
-  'importance',
   'mentions',
-  'seenBy',
   'isUnpermitted',
   'isUnconfirmed',
   'versions',
   'by',
   'unreached',
-] as const;
+];
 
 /** Returns the entry itself if nothing changes. */
 export function markEntry<E extends Entry>(entry: E, origin: Origin, context: MarkContext): E {
@@ -77,9 +112,11 @@ export function markEntry<E extends Entry>(entry: E, origin: Origin, context: Ma
   const before: Record<string, unknown> = { ...message };
   const isSame = (name: string) =>
     before[name] === marks[name] || JSON.stringify(before[name]) === JSON.stringify(marks[name]);
-  if (MARKS.every(isSame)) return entry;
+  if (MARKS.every(isSame) && context.markers.every(({ fields }) => fields.every(isSame)))
+    return entry;
   const next = { ...entry };
-  for (const name of MARKS) Reflect.deleteProperty(next, name);
+  const names = [...MARKS, ...context.markers.flatMap(({ fields }) => fields)];
+  for (const name of names) Reflect.deleteProperty(next, name);
   return { ...next, ...marks };
 }
 
@@ -104,38 +141,33 @@ function newestEdit(notes: readonly Note[], author: string): Note | undefined {
   return notes.findLast(({ kind, user }) => kind === 'edit' && user === author);
 }
 
+/** [CON-1] */
 function messageMarks(entry: Message, origin: Origin, context: MarkContext) {
   const { id, author, whisperTo, timeMs } = entry;
   const { key, text } = origin;
   // [CON-6] A note by the recipient would tell everybody whom the whisper is for.
   const notes = whisperTo === undefined ? notesOf(origin, author.userId, context) : [];
-  const { answers = origin.answers, ...judged } = judgeNotes(notes, {
-    author: author.userId,
-    original: text === undefined ? undefined : { text, timeMs },
-    confirmationsAt: context.confirmationsAt,
-  });
-  const showsSeen = whisperTo === undefined && (entry.mine || judged.importance !== undefined);
-  // [CON-3] The length of a log does not say which text of a message somebody has seen.
-  const isChangedNotice = judged.importance !== undefined && judged.versions !== undefined;
-  const readers = showsSeen && !isChangedNotice ? context.seenBy(id, origin.written) : [];
-  const seenBy = [
-    ...new Set([...readers, ...(showsSeen ? acknowledgedBy(notes, author.userId) : [])]),
-  ]
-    .filter((user) => user !== author.userId)
-    .sort();
+  const own = notes.filter(({ user }) => user === author.userId);
+  const edits = text === undefined ? [] : own.filter(EDIT.has).slice(-EDITS_KEPT_MAX);
+  const lastEdit = edits.at(-1);
+  const versions = edits.map((edit) => ({ text: edit.value, timeMs: edit.key.ms }));
+  const answers = own.findLast(REPLY.has)?.value ?? origin.answers;
+  const mentions = own.findLast(MENTION.has)?.value;
   const isPermitted = [author, whisperTo].some((it) => it && context.mayWrite(it.userId, key));
-  const edit = newestEdit(notes, author.userId);
-  const isUnconfirmed = [recordPlace(id), edit?.position].some(
+  const isUnconfirmed = [recordPlace(id), newestEdit(notes, author.userId)?.position].some(
     (it) => it && context.isUnconfirmed(it),
   );
-  return {
-    ...judged,
-    ...(text !== undefined && { text: judged.versions?.at(-1)?.text ?? text }),
+  const marks = {
+    ...(text !== undefined && { text: lastEdit?.value ?? text }),
+    ...(lastEdit && { versions: [{ text, timeMs }, ...versions] }),
     ...(answers !== undefined && { replyTo: context.quote(answers, id) }),
-    ...(seenBy.length > 0 && { seenBy }),
-    ...(!isPermitted && { isUnpermitted: true }),
+    ...(mentions && { mentions }),
+    ...(!isPermitted && { isUnpermitted: true as const }),
     ...(isUnconfirmed && { isUnconfirmed }),
-  } satisfies MessageMarks;
+  };
+  const message = { entry, origin, notes, lastEdit, marks };
+  for (const marker of context.markers) Object.assign(marks, marker.mark(message));
+  return marks;
 }
 
 function retractionMarks({ author }: RetractedEntry, origin: Origin, context: MarkContext) {

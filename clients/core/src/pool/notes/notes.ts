@@ -1,42 +1,52 @@
 // Notes are the records of second logs that say something about one message: a reply, an edit, a reaction and so on. They
-// come in any order, more than once, and often before their message, so who may write which is judged later (marks.ts).
+// come in any order, more than once, and often before their message, so who may write which is judged when a message is marked.
 
-import { type SecondBody, toHex } from '@rockpool/protocol';
-import { isBlank } from '../../base/text/clean-text.ts';
-import { asEmoji } from '../../features/reactions/emoji.ts';
-import { EDITS_KEPT_MAX, NOTES_PER_PERSON_MAX, REACTIONS_PER_PERSON_MAX } from '../../limits.ts';
+import type { Bytes, SecondBodies, SecondKind } from '@rockpool/protocol';
+import { toHex } from '@rockpool/protocol';
 import { type HeldRecord, type Position, positionOf } from '../../records/logs/device-log.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import { compareKeys, keyOf, type TimelineKey } from '../../records/timeline.ts';
-
-const KINDS = [
-  'reply',
-  'edit',
-  'reaction',
-  'retract',
-  'pin',
-  'important',
-  'confirm',
-  'acknowledge',
-  'mention',
-] as const;
-/** [REC-15] What an author says about an own message counts also while it is unconfirmed. */
-const AUTHORS_KINDS = ['reply', 'edit', 'retract', 'mention'];
-type NoteKind = (typeof KINDS)[number];
-type NoteBody = Extract<SecondBody, { readonly kind: NoteKind }>;
+import { NOTES_PER_PERSON_MAX } from '../limits.ts';
 
 /** Has no bytes of its record, which would keep a whole frame in memory. */
-export interface Note {
-  readonly kind: NoteKind;
+export interface Note<Value = unknown> {
+  readonly kind: string;
   /** The author (hex). */
   readonly user: string;
   readonly isByOwner: boolean;
   readonly key: TimelineKey;
   readonly position: Position;
-  readonly isOn: boolean;
-  /** The text of an edit, the emoji of a reaction, or the record id (hex) that a reply answers. */
-  readonly value: string;
-  readonly mentioned?: readonly string[];
+  readonly value: Value;
+}
+
+interface NoteRules<Body, Value> {
+  /** What the note says. Undefined if it does not count. */
+  read(body: Body): Value | undefined;
+  /** How many of the newest notes of one person about one message are kept. One by default. */
+  readonly kept?: number;
+  /** A note replaces the earlier ones of its person with the same subject. */
+  subjectOf?(value: Value): string;
+  /** [REC-15] What an author says about an own message counts also while it is unconfirmed. */
+  readonly countsUnconfirmed?: true;
+  /** Whether the message must be fetched from the store for this note, however old it is. */
+  fetchesMessage?(note: Note<Value>): boolean;
+}
+
+export interface NoteKind<Value = unknown> extends NoteRules<unknown, Value> {
+  readonly kind: SecondKind;
+  has(note: Note): note is Note<Value>;
+}
+
+type KindOfNote = {
+  [K in SecondKind]: SecondBodies[K] extends { of: Bytes } ? K : never;
+}[SecondKind];
+
+/** Declares how the records of a kind are read as notes. */
+export function noteKind<Kind extends KindOfNote, Value>(
+  kind: Kind,
+  rules: NoteRules<SecondBodies[Kind], Value>,
+): NoteKind<Value> {
+  return { ...rules, kind, has: (note): note is Note<Value> => note.kind === kind };
 }
 
 export interface NotesHost {
@@ -48,6 +58,7 @@ export interface NotesHost {
 
 export class Notes {
   readonly #host: NotesHost;
+  readonly #kinds = new Map<string, NoteKind>();
   /** By the record id of the message (hex), then by author. */
   readonly #notes = new Map<string, Map<string, readonly Note[]>>();
   readonly #countOf = new Map<string, number>();
@@ -56,41 +67,51 @@ export class Notes {
     this.#host = host;
   }
 
+  addKind(kind: NoteKind): void {
+    if (this.#kinds.has(kind.kind)) throw new Error(`two parts read the notes ${kind.kind}`);
+    this.#kinds.set(kind.kind, kind);
+  }
+
   /** The notes about a record id (hex), oldest first. */
   about(id: string): readonly Note[] {
     const notes = [...(this.#notes.get(id)?.values() ?? [])].flat();
     return notes.sort((a, b) => compareKeys(a.key, b.key));
   }
 
-  /** Reads a record of any kind. If it changes the notes, returns the new one and the id of its message. */
-  add(record: HeldRecord): readonly [id: string, note: Note] | undefined {
-    const body = noteBodyOf(record);
+  /** Reads a record of any kind. If it changes the notes, returns the new one, its kind, and the id of its message. */
+  add(record: HeldRecord): readonly [id: string, note: Note, kind: NoteKind] | undefined {
+    const { kind, body, id } = this.#parse(record) ?? {};
     const user = body && this.#host.authorOf(record);
-    const content = body && contentOf(body);
-    if (body === undefined || user === undefined || content === undefined) return undefined;
-    if (!AUTHORS_KINDS.includes(body.kind) && this.#host.isUnconfirmed(positionOf(record)))
-      return undefined;
+    const value = body && kind?.read(body);
+    if (!kind || id === undefined || user === undefined || value === undefined) return undefined;
+    if (!kind.countsUnconfirmed && this.#host.isUnconfirmed(positionOf(record))) return undefined;
     const note: Note = {
-      kind: body.kind,
+      kind: kind.kind,
       user,
       isByOwner: this.#host.isByOwner(record),
       key: keyOf(record),
       position: positionOf(record),
-      ...content,
+      value,
     };
-    const id = toHex(body.of);
     const before = this.#notes.get(id)?.get(user) ?? [];
-    const after = withNote(before, note);
+    const after = withNote(before, note, kind);
     const isFull = (this.#countOf.get(user) ?? 0) >= NOTES_PER_PERSON_MAX;
     if (!after.includes(note) || (isFull && after.length > before.length)) return undefined;
     this.#set(id, user, after);
-    return [id, note];
+    return [id, note, kind];
+  }
+
+  /** `id` is that of the message (hex). */
+  #parse(record: HeldRecord) {
+    const kind = this.#kinds.get(record.header.kind);
+    const body = kind && secondBodyOf(record);
+    const of = body && 'of' in body ? body.of : undefined;
+    return kind && of instanceof Uint8Array ? { kind, body, id: toHex(of) } : undefined;
   }
 
   /** Returns the id of the message whose note the record was. */
   remove(record: HeldRecord): string | undefined {
-    const body = noteBodyOf(record);
-    const id = body && toHex(body.of);
+    const id = this.#parse(record)?.id;
     const isOther = ([key, seq]: Position) => key !== record.logKey || seq !== record.header.seq;
     return id !== undefined && this.#keep(id, isOther) ? id : undefined;
   }
@@ -123,47 +144,16 @@ export class Notes {
   }
 }
 
-function noteBodyOf(record: HeldRecord): NoteBody | undefined {
-  const isNote = KINDS.some((kind) => kind === record.header.kind);
-  const body = isNote ? secondBodyOf(record) : undefined;
-  return body?.kind === 'unknown' ? undefined : (body as NoteBody | undefined);
-}
-
-/** Undefined for a reaction that is no emoji, and for a blank edit. */
-function contentOf(body: NoteBody): Pick<Note, 'isOn' | 'value' | 'mentioned'> | undefined {
-  const isOn = !('on' in body) || body.on === 1;
-  switch (body.kind) {
-    case 'reply':
-      return { isOn, value: toHex(body.to) };
-    case 'edit':
-      return isBlank(body.text) ? undefined : { isOn, value: body.text };
-    case 'reaction': {
-      const value = asEmoji(body.emoji);
-      return value === undefined ? undefined : { isOn, value };
-    }
-    case 'mention':
-      return { isOn, value: '', mentioned: body.users.map(toHex) };
-    default:
-      return { isOn, value: '' };
-  }
-}
-
 /**
  * Adds a note to those of one person about one message, and drops the ones that it replaces. Ignores duplicates. The
  * result does not depend on the order in which notes arrive.
  */
-function withNote(notes: readonly Note[], added: Note): readonly Note[] {
-  const { kind, value } = added;
+function withNote(notes: readonly Note[], added: Note, kind: NoteKind): readonly Note[] {
   if (notes.some(({ key }) => compareKeys(key, added.key) === 0)) return notes;
-  const alike = [...notes.filter((it) => it.kind === kind), added];
-  alike.sort((a, b) => compareKeys(b.key, a.key));
-  const newest = alike.find((it) => it.value === value);
-  // Reactions that were taken back need places too, or they would come back when their older record is read.
-  const kept =
-    kind === 'reaction'
-      ? alike
-          .filter((it) => it.value !== value || it === newest)
-          .slice(0, 4 * REACTIONS_PER_PERSON_MAX)
-      : alike.slice(0, kind === 'edit' ? EDITS_KEPT_MAX : 1);
-  return [...notes.filter((it) => it.kind !== kind), ...kept];
+  const alike = [...notes.filter(kind.has), added].sort((a, b) => compareKeys(b.key, a.key));
+  const subject = kind.subjectOf?.(added.value);
+  const isRival = ({ value }: Note) => subject !== undefined && kind.subjectOf?.(value) === subject;
+  const newest = alike.find(isRival);
+  const kept = alike.filter((it) => it === newest || !isRival(it)).slice(0, kind.kept ?? 1);
+  return [...notes.filter((it) => it.kind !== kind.kind), ...kept];
 }

@@ -44,7 +44,7 @@ export interface ReviewHost extends TailHost {
   writeRuling(body: SecondBodies['ruling']): Promise<unknown>;
   changed(): void;
   /** The store could not be read or written. */
-  failed(): void;
+  failed(cause: unknown): void;
 }
 
 interface Neighbour extends Witness {

@@ -126,6 +126,6 @@ export class Suspensions {
 
   /** If the store fails, neighbours pass the link on again at the next start, and a row that stays is dropped again. */
   #save(id: string, row: Bytes | undefined): void {
-    this.#host.writer.put(rowKeys.suspensions + id, row).catch(() => {});
+    this.#host.writer.putUnawaited(rowKeys.suspensions + id, row);
   }
 }

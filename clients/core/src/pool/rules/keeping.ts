@@ -12,24 +12,21 @@ import {
   tuple,
   uint,
 } from '@rockpool/protocol';
+import { SECOND_KINDS } from '@rockpool/protocol/conversation';
+import { logOf } from '../../base/log.ts';
 import type { Platform } from '../../base/ports.ts';
 import { rowKeys } from '../../base/store/row-keys.ts';
 import type { RowWriter } from '../../base/store/row-writer.ts';
-import {
-  EXPIRY_CHECK_MS,
-  EXPIRY_PAUSE_MS,
-  EXPIRY_PAUSES_MAX,
-  RECORD_LOGS_MAX,
-} from '../../limits.ts';
 import type { Session } from '../../net/session/session.ts';
+import { RECORD_LOGS_MAX } from '../../records/limits.ts';
 import { type HeldRecord, shownTime } from '../../records/logs/device-log.ts';
-import { EXPIRING_NOTE_KINDS } from '../../records/logs/expiring-notes.ts';
+import { isExpiringNote } from '../../records/logs/expiring-notes.ts';
 import type { PoolLogs } from '../../records/logs/pool-logs.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
+import { EXPIRY_CHECK_MS, EXPIRY_PAUSE_MS, EXPIRY_PAUSES_MAX } from '../limits.ts';
 import type { Absence, RecordAuthors } from '../members/record-authors.ts';
 import { DAY_MS, type Rules, type Written } from './rules.ts';
 
-const CONTENT_KINDS = ['text', 'file', 'edit', 'whisper', 'grant', 'board'];
 /** `done`: by log, the number of records at its start whose bodies are deleted. */
 const rowShape = map({
   v: oneOf(1),
@@ -123,7 +120,7 @@ export class Keeping {
   /** [CON-5] By the record's own time. A note is later than its message, and goes with that if the message is here. */
   isExpired(record: HeldRecord): boolean {
     if (shownTime(record).ms >= this.#deletedBeforeMs) return false;
-    return hasContent(record) || EXPIRING_NOTE_KINDS.includes(record.header.kind);
+    return hasContent(record) || isExpiringNote(record);
   }
 
   /** [CON-4] Whether a device (hex) is not sent the body of this record. */
@@ -212,7 +209,9 @@ export class Keeping {
 
   #run(deletion: () => Promise<void>): void {
     // If the store fails, the next check goes on at the same place.
-    this.#running = this.#running?.then(deletion).catch(() => {});
+    this.#running = this.#running
+      ?.then(deletion)
+      .catch(logOf(this.#host.platform, 'pool').warning('Expired messages were not deleted.'));
   }
 
   /** Whether some messages are hidden from this device. */
@@ -258,8 +257,8 @@ export class Keeping {
   }
 }
 
-function hasContent({ header }: HeldRecord): boolean {
-  return CONTENT_KINDS.includes(header.kind);
+function hasContent({ header: { kind } }: HeldRecord): boolean {
+  return kind === 'text' || kind === 'file' || SECOND_KINDS.get(kind)?.isContent === true;
 }
 
 function isDuring({ left, joined }: Absence, { poolSeq, ms }: Written): boolean {

@@ -1,11 +1,11 @@
 // What a pool allows, now and at earlier times, from the `setting` records of its owners.
 
-import { CONFIRMATIONS_MAX, KEPT_DAYS_MAX } from '../../limits.ts';
 import { type HeldRecord, type Position, positionOf } from '../../records/logs/device-log.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import { compareKeys, keyOf, type TimelineKey } from '../../records/timeline.ts';
 import { DEFAULT_RULES } from '../../view/default-rules.ts';
 import type { PoolRules } from '../../view/pool.ts';
+import { CONFIRMATIONS_MAX, KEPT_DAYS_MAX } from '../limits.ts';
 
 export const DAY_MS = 24 * 3600 * 1000;
 

@@ -59,6 +59,7 @@ export class ReadMarks {
         (run) => [logKey, ...run] as const,
       ),
     );
+    // The store logs its failure, and the next change writes the marks again.
     void Promise.allSettled([...writes, this.#values.setReadRuns(beyond)]);
     return marked;
   }

@@ -14,7 +14,7 @@ import {
 } from '@rockpool/protocol';
 import type { StorePort } from '../../base/ports.ts';
 import { rowKeys } from '../../base/store/row-keys.ts';
-import { RECORD_LOGS_MAX } from '../../limits.ts';
+import { RECORD_LOGS_MAX } from '../../records/limits.ts';
 import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
 import { type Runs, withRun } from './runs.ts';
 

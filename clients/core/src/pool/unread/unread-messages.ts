@@ -189,6 +189,7 @@ export class UnreadMessages {
         writes.push(writer.put(key, undefined));
       }
     }
+    // The store logs its failure, and the next change writes these rows again.
     void Promise.allSettled(writes);
     const withoutNews = (key: string) =>
       this.needsMigration ? 0 : Math.min(lengthOf(key), this.#byLog.get(key)?.[0]?.[0] ?? Infinity);

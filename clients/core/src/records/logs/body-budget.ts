@@ -1,6 +1,6 @@
 // Limits how much of one author's text this device stores, so that nobody can fill the disks of the others.
 
-import { BODY_BYTES_PER_DAY_MAX, BODY_DAYS_MAX } from '../../limits.ts';
+import { BODY_BYTES_PER_DAY_MAX, BODY_DAYS_MAX } from '../limits.ts';
 
 const DAY_MS = 24 * 3600 * 1000;
 

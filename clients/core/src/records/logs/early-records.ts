@@ -13,7 +13,7 @@ import {
   toHex,
   type WireRecord,
 } from '@rockpool/protocol';
-import { EARLY_BYTES_MAX, EARLY_RECORDS_PER_LOG_MAX } from '../../limits.ts';
+import { EARLY_BYTES_MAX, EARLY_RECORDS_PER_LOG_MAX } from '../limits.ts';
 import { type DeviceLog, type HeldRecord, logKeyOf } from './device-log.ts';
 import type { PoolLogHost } from './pool-log-host.ts';
 import { arrivalOf, isSigned } from './received-records.ts';
@@ -81,6 +81,7 @@ export class EarlyRecords {
   /** Verifies a page of a log and shows what is new in it. Refused if that is nothing. */
   add(wires: readonly WireRecord[]): Promise<'added' | 'refused' | 'needsChains'> {
     const result = this.#queue.then(() => this.#add(wires));
+    // The caller gets the failure.
     this.#queue = result.catch(() => {});
     return result;
   }

@@ -1,23 +1,17 @@
 // [CON-5] The notes that expire with their message, however much later they were written.
 
 import type { Bytes } from '@rockpool/protocol';
+import { SECOND_KINDS } from '@rockpool/protocol/conversation';
 import type { HeldRecord } from './device-log.ts';
 import { secondBodyOf } from './second-body.ts';
 
-/** A retraction stays, because a device with a longer limit may still have its message. */
-export const EXPIRING_NOTE_KINDS = [
-  'reply',
-  'edit',
-  'reaction',
-  'mention',
-  'pin',
-  'important',
-  'confirm',
-  'acknowledge',
-];
+/** A retraction is none: it stays, because a device with a longer limit may still have its message. */
+export function isExpiringNote({ header }: Pick<HeldRecord, 'header'>): boolean {
+  return SECOND_KINDS.get(header.kind)?.isNote === true;
+}
 
 /** The id of the message with which a record expires. Undefined for other kinds, and without a body. */
 export function messageOf(record: Pick<HeldRecord, 'header' | 'wire'>): Bytes | undefined {
-  const body = EXPIRING_NOTE_KINDS.includes(record.header.kind) ? secondBodyOf(record) : undefined;
+  const body = isExpiringNote(record) ? secondBodyOf(record) : undefined;
   return body !== undefined && 'of' in body && typeof body.of !== 'string' ? body.of : undefined;
 }

@@ -2,9 +2,10 @@
 // Stored logs have no gaps, so one number says how much of a log is stored. Calls must not overlap.
 
 import { equalBytes, NO_RECORD, type WireRecord } from '@rockpool/protocol';
+import { logOf } from '../../base/log.ts';
 import { logKeys } from '../../base/store/row-keys.ts';
 import type { Row } from '../../base/store/row-writer.ts';
-import { HIDDEN_RECORDS_KEPT_MS, RECORDS_PER_READ, RECORDS_PER_SUMMARY } from '../../limits.ts';
+import { HIDDEN_RECORDS_KEPT_MS, RECORDS_PER_READ, RECORDS_PER_SUMMARY } from '../limits.ts';
 import {
   type DeviceLog,
   deviceOf,
@@ -38,7 +39,7 @@ export class HeldLogs {
     const keys = logKeys(host.pool, host.which);
     this.rows = new StoredRecords(host.platform.store, keys);
     this.index = new RecordIndex(host.platform.store, keys, host.which);
-    this.#summaries = new LogSummaries(host.platform.store, keys);
+    this.#summaries = new LogSummaries(host.platform.store, keys, host.which);
   }
 
   async load(): Promise<void> {
@@ -94,7 +95,9 @@ export class HeldLogs {
     const records = await this.read(log, start, end);
     // If the store is full, the page is read again for the next search.
     if (records.length === RECORDS_PER_SUMMARY) {
-      await this.write([this.#summaries.rowOf(records)]).catch(() => {});
+      await this.write([this.#summaries.rowOf(records)]).catch(
+        logOf(this.#host.platform, 'records').warning('A summary was not stored.'),
+      );
     }
     return { from: start, items: summariesOf(records), recordsRead: records.length };
   }
@@ -141,7 +144,9 @@ export class HeldLogs {
     if (this.#indexedLength(log) <= length) return;
     // The rows after the gap stay. Building the index finds the gap again at the next start, unless it is filled by then.
     this.index.lengths.set(log.key, length);
-    await this.write([this.index.lengthRow(log.key, length)]).catch(() => {});
+    await this.write([this.index.lengthRow(log.key, length)]).catch(
+      logOf(this.#host.platform, 'records').warning('A gap was not noted in the index.'),
+    );
   }
 
   /** The records from seq `length` on do not count any more. Their rows are left to the caller. */

@@ -3,7 +3,7 @@
 
 import { type Bytes, type SecondBodies, type SecondBody, toHex } from '@rockpool/protocol';
 import type { StorePort } from '../../base/ports.ts';
-import { MISSING_BODIES_MAX } from '../../limits.ts';
+import { MISSING_BODIES_MAX } from '../limits.ts';
 import { BodyBudget } from './body-budget.ts';
 import { type HeldRecord, type Position, positionOf } from './device-log.ts';
 import { MissingBodies, type MissingBodiesHost } from './missing-bodies.ts';

@@ -2,7 +2,7 @@
 // not be deleted before.
 
 import { type Bytes, equalBytes } from '@rockpool/protocol';
-import { RECORDS_PER_READ } from '../../limits.ts';
+import { RECORDS_PER_READ } from '../limits.ts';
 import type { HeldRecord, Position } from './device-log.ts';
 import type { KeptBodies } from './kept-bodies.ts';
 import type { Summaries } from './log-summaries.ts';
@@ -116,6 +116,7 @@ export class LogReader {
       }
       await Promise.all(logs.map((each) => each.settled()));
       const done = records.filter((record) => !bodies.isMissing(record));
+      // The store logs its failure, and the marks are removed at the next start.
       await log.removeMarks('open', done).catch(() => {});
       yield;
     }

@@ -12,11 +12,12 @@ import {
   type Shape,
   toHex,
 } from '@rockpool/protocol';
+import { SECOND_KINDS } from '@rockpool/protocol/conversation';
 import type { StorePort } from '../../base/ports.ts';
 import { type LogKeys, positionIn } from '../../base/store/row-keys.ts';
 import type { Row } from '../../base/store/row-writer.ts';
 import { foldText } from '../../base/text/fold-text.ts';
-import { RECORDS_PER_SUMMARY } from '../../limits.ts';
+import { RECORDS_PER_SUMMARY } from '../limits.ts';
 import { type HeldRecord, type Position, shownTime } from './device-log.ts';
 import { secondBodyOf } from './second-body.ts';
 
@@ -46,9 +47,8 @@ const ROW_BYTES_MAX = 512 * 1024;
 const ROWS_PER_READ = 100;
 const anyText: Shape<string> = (value) =>
   typeof value === 'string' ? undefined : 'must be a text';
-/** One text, because decoding a CBOR item for each field would take most of the time of a first search. */
-/** A change of `foldText` needs another version. */
-const rowShape = map({ v: oneOf(2), lines: anyText });
+/** A change of `foldText` needs other versions. Rows leave out the kinds that their writer did not know. */
+const VERSIONS = { first: 2, second: 2 + SECOND_KINDS.size } as const;
 const LINE = /(\d+) (\d+) ([0-9a-f]*) (.*)\n/g;
 
 /** The first seq of the page that has this one. */
@@ -85,8 +85,10 @@ function contentOf(record: HeldRecord): { about?: string; text?: string; isOmitt
 export class LogSummaries {
   readonly #store: StorePort;
   readonly #keys: LogKeys;
+  readonly #version: number;
 
-  constructor(store: StorePort, keys: LogKeys) {
+  constructor(store: StorePort, keys: LogKeys, which: keyof typeof VERSIONS) {
+    this.#version = VERSIONS[which];
     this.#store = store;
     this.#keys = keys;
   }
@@ -98,7 +100,8 @@ export class LogSummaries {
     const lines = summariesOf(page).map(
       (it) => `${it.seq} ${it.timeMs} ${it.about} ${it.folded}\n`,
     );
-    const row = encodeCbor({ v: 2, lines: lines.join('') });
+    // One text, because decoding a CBOR item for each field would take most of the time of a first search.
+    const row = encodeCbor({ v: this.#version, lines: lines.join('') });
     return [
       this.#keyOf([first.logKey, first.header.seq]),
       row.length > ROW_BYTES_MAX ? undefined : row,
@@ -117,6 +120,7 @@ export class LogSummaries {
     const byStart = new Map(
       rows.map(([key, row]) => [positionIn(key)[1] * RECORDS_PER_SUMMARY, row]),
     );
+    const rowShape = map({ v: oneOf(this.#version), lines: anyText });
     const pages: string[] = [];
     let start = to;
     for (; start - RECORDS_PER_SUMMARY >= from; start -= RECORDS_PER_SUMMARY) {

@@ -13,7 +13,7 @@ import {
 } from '@rockpool/protocol';
 import type { StorePort } from '../../base/ports.ts';
 import { rowKeys } from '../../base/store/row-keys.ts';
-import { MISSING_BODIES_MAX } from '../../limits.ts';
+import { MISSING_BODIES_MAX } from '../limits.ts';
 import { type HeldRecord, type Position, positionOf } from './device-log.ts';
 import type { PoolLogHost } from './pool-log-host.ts';
 
@@ -24,7 +24,7 @@ const ROW_BYTES_MAX = 256;
 
 export interface MissingBodiesHost extends Pick<PoolLogHost, 'writer' | 'pool'> {
   onAwaitedChanged(): void;
-  onWriteFailed(): void;
+  onWriteFailed(cause: unknown): void;
 }
 
 export class MissingBodies {
@@ -105,7 +105,7 @@ export class MissingBodies {
   }
 
   #changed(saved: Promise<void>): void {
-    saved.catch(() => this.#host.onWriteFailed());
+    saved.catch(this.#host.onWriteFailed);
     this.#firstAwaited = undefined;
     this.#host.onAwaitedChanged();
   }

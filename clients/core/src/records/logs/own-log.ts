@@ -2,7 +2,7 @@
 // clock was wrong.
 
 import { type Bytes, equalBytes } from '@rockpool/protocol';
-import { RECORDS_PER_READ } from '../../limits.ts';
+import { RECORDS_PER_READ } from '../limits.ts';
 import { composeRecords, type RecordContent } from './compose-records.ts';
 import { type DeviceLog, emptyLog, type HeldRecord, logKeyOf } from './device-log.ts';
 import type { HeldLogs } from './held-logs.ts';

@@ -20,8 +20,9 @@ import {
   toHex,
   type WireRecord,
 } from '@rockpool/protocol';
+import { logOf } from '../../base/log.ts';
 import { truncate } from '../../base/text/clean-text.ts';
-import { RECORDS_PER_READ } from '../../limits.ts';
+import { RECORDS_PER_READ } from '../limits.ts';
 import {
   type DeviceLog,
   deviceOf,
@@ -32,7 +33,7 @@ import {
   shownTime,
 } from './device-log.ts';
 import { EarlyRecords, type EarlyRecordsHost } from './early-records.ts';
-import { messageOf } from './expiring-notes.ts';
+import { isExpiringNote, messageOf } from './expiring-notes.ts';
 import { HybridClock } from './hybrid-clock.ts';
 import { KeptBodies, type KeptBodiesHost } from './kept-bodies.ts';
 import { type End, LogEnds, type LogEndsHost } from './log-ends.ts';
@@ -64,7 +65,7 @@ export interface PoolLogsHost
   /** Whether this device has a time before which it keeps no messages. */
   hasStart(): boolean;
   /** A record that no action waits for could not be stored. */
-  onWriteFailed(): void;
+  onWriteFailed(cause: unknown): void;
   /** Like PoolLogHost's. `wasEarly` tells whether the record was shown before. */
   onStored(record: HeldRecord, wasEarly: boolean): void;
   /** Records were read from the store, maybe not for the first time, or come from an export. */
@@ -77,7 +78,7 @@ export interface PoolLogsHost
   /** Logs end elsewhere now. With `isShownChanged`, records that are held here have changed their standing. */
   onEndsChanged(isShownChanged: boolean): void;
   /** Records could not be read or hidden after an end had changed. */
-  onEndsFailed(): void;
+  onEndsFailed(cause: unknown): void;
   /** This device wrote a record on its own. */
   onWritten(logKey: string): void;
 }
@@ -203,7 +204,11 @@ export class PoolLogs {
       // If this fails, the body is deleted when the record is read again.
       log
         .deleteBodies(positions, id, (record) => this.#bodies.dropIfDeleted(record))
-        .catch(() => {});
+        .catch(
+          logOf(this.#host.platform, 'records').warning(
+            'Deleted bodies stay stored until the next start.',
+          ),
+        );
     }
   }
 
@@ -330,7 +335,7 @@ export class PoolLogs {
       for (const position of changed) await this.#showAgain(position);
       this.#host.onEndsChanged(changed.length > 0);
     };
-    this.#applyingEnds = this.#applyingEnds.then(apply).catch(() => this.#host.onEndsFailed());
+    this.#applyingEnds = this.#applyingEnds.then(apply).catch(this.#host.onEndsFailed);
   }
 
   async #hideBeyondEnds(): Promise<void> {
@@ -348,8 +353,8 @@ export class PoolLogs {
     if (this.isSecond(logKey)) this.#host.onCut(logKey, from);
     for (const { key, length } of [...this.#second.logs()]) {
       if (author(key) !== author(logKey)) continue;
-      const isDue = ({ header }: HeldRecord) =>
-        header.kind === 'reaction' || (key === logKey && header.seq >= from);
+      const isDue = (record: HeldRecord) =>
+        isExpiringNote(record) || (key === logKey && record.header.seq >= from);
       for (let at = 0; at < length; at += RECORDS_PER_READ) {
         await this.#second.read(key, at, at + RECORDS_PER_READ, (page) => {
           reader.show(page.filter(isDue));

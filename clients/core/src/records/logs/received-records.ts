@@ -10,7 +10,7 @@ import {
   type SignedRecord,
   type WireRecord,
 } from '@rockpool/protocol';
-import { RECORD_LOGS_MAX, RECORD_LOGS_PER_DEVICE_MAX } from '../../limits.ts';
+import { RECORD_LOGS_MAX, RECORD_LOGS_PER_DEVICE_MAX } from '../limits.ts';
 import {
   type DeviceLog,
   deviceOf,

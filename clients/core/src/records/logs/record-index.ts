@@ -12,6 +12,7 @@ import {
   uint,
   vectorEntryShape,
 } from '@rockpool/protocol';
+import { SECOND_KINDS } from '@rockpool/protocol/conversation';
 import type { StorePort } from '../../base/ports.ts';
 import { type LogKeys, positionIn } from '../../base/store/row-keys.ts';
 import type { Row } from '../../base/store/row-writer.ts';
@@ -33,27 +34,17 @@ const FIRST_MARKS = new Map<string, Mark>([
   ['file', 'file'],
 ]);
 const SECOND_MARKS = new Map<string, Mark>([
-  ['name', 'state'],
-  ['alias', 'state'],
-  ['device', 'state'],
-  ['picture', 'state'],
-  ['push', 'state'],
-  ['setting', 'state'],
-  ['pin', 'state'],
-  ['important', 'state'],
-  ['confirm', 'state'],
-  ['acknowledge', 'state'],
+  ...[...SECOND_KINDS].flatMap(([kind, { isState }]) =>
+    isState ? [[kind, 'state'] as const] : [],
+  ),
   ['whisper', 'file'],
   ['grant', 'file'],
-  ['moved', 'state'],
-  ['closed', 'state'],
-  ['ruling', 'state'],
-  ['report', 'state'],
   ['retract', 'open'],
   ['board', 'board'],
 ]);
 
-const VERSIONS = { first: 7, second: 9 } as const;
+/** Records of a kind that this device did not know when it stored them have no rows, so each new kind raises the version. */
+const VERSIONS = { first: 7, second: 9 + SECOND_KINDS.size } as const;
 const MARK_ROW = encodeCbor({ v: 1 });
 const ROW_BYTES_MAX = 128;
 const releasedNamesShape = array(vectorEntryShape, 2_000);

@@ -38,7 +38,7 @@ export class Retractions {
     if (!this.#remember(id, user, byOwner)) return false;
     const row = encodeCbor({ v: 1, byOwner: byOwner ? 1 : 0 });
     // If this fails, the retraction is found again at the next start, because its record is marked.
-    this.#writer.put(`${this.#prefix}${id}/${user}`, row).catch(() => {});
+    this.#writer.putUnawaited(`${this.#prefix}${id}/${user}`, row);
     return true;
   }
 

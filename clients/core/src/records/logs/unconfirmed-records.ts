@@ -2,7 +2,7 @@
 // passed on and affect nobody else's messages, until a ruling keeps or disowns them.
 
 import { equalBytes } from '@rockpool/protocol';
-import { RECORDS_PER_READ } from '../../limits.ts';
+import { RECORDS_PER_READ } from '../limits.ts';
 import type { DeviceLog, HeldRecord, LogLength, Position } from './device-log.ts';
 import type { End, LogEnds } from './log-ends.ts';
 

@@ -3,7 +3,7 @@
 
 import { decodeAnyRecord, type WireRecord } from '@rockpool/protocol';
 import type { Clock } from '../../base/ports.ts';
-import { PAGE_TIMEOUT_MS, PAGES_ASKED_MAX } from '../../limits.ts';
+import { PAGE_TIMEOUT_MS, PAGES_ASKED_MAX } from '../limits.ts';
 import { logKeyOf } from '../logs/device-log.ts';
 import type { EarlyRecords } from '../logs/early-records.ts';
 import type { PeerSync } from './peer-sync.ts';

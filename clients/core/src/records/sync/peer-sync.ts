@@ -10,6 +10,8 @@ import {
   type WireRecord,
 } from '@rockpool/protocol';
 import type { Clock } from '../../base/ports.ts';
+import { knows } from '../../net/mesh/levels.ts';
+import type { Peer } from '../../net/mesh/peer.ts';
 import {
   CONFIRMATION_TIMEOUT_MS,
   CONTROL_BUFFER_HIGH_BYTES,
@@ -18,9 +20,7 @@ import {
   PAGES_ASKED_MAX,
   RECORD_LOGS_MAX,
   RECORDS_PER_SHORT_READ,
-} from '../../limits.ts';
-import { knows } from '../../net/mesh/levels.ts';
-import type { Peer } from '../../net/mesh/peer.ts';
+} from '../limits.ts';
 import { type HeldRecord, type LogLength, logIdOf, type Position } from '../logs/device-log.ts';
 import { isFarAhead } from '../logs/hybrid-clock.ts';
 import type { LogReader } from '../logs/log-reader.ts';

@@ -9,6 +9,8 @@ import {
   type WireRecord,
 } from '@rockpool/protocol';
 import type { Clock } from '../../base/ports.ts';
+import { knows } from '../../net/mesh/levels.ts';
+import type { Peer } from '../../net/mesh/peer.ts';
 import {
   BODIES_ANSWER_MS,
   BODIES_PAUSE_MS,
@@ -16,9 +18,7 @@ import {
   FORWARD_DELAY_MS,
   INBOX_FRAMES_MAX,
   VECTOR_DELAY_MS,
-} from '../../limits.ts';
-import { knows } from '../../net/mesh/levels.ts';
-import type { Peer } from '../../net/mesh/peer.ts';
+} from '../limits.ts';
 import {
   type DeviceLog,
   deviceOf,
@@ -51,6 +51,8 @@ export interface PoolSyncHost {
   onHeld(device: string, lengths: readonly LogLength[]): void;
   /** A device (hex) has sent records that contradict stored ones, or that their author has not signed. */
   onSuspect?(device: string, result: RecordsResult): void;
+  /** A page of the newest records could not be handled. It comes again with the older ones. */
+  onFailed?(cause: unknown): void;
   /** Received records could not be stored. */
   onStoreFailed(): void;
 }
@@ -148,7 +150,8 @@ export class PoolSync {
     else if (frame.type === 'page') {
       sync?.onPageWanted(logKeyOf(frame.device, frame.incarnation), frame.before);
     } else if (frame.type === 'early') {
-      if (sync !== undefined) void this.#pages.onPage(sync, frame.records).catch(() => {});
+      if (sync !== undefined)
+        void this.#pages.onPage(sync, frame.records).catch((cause) => this.#host.onFailed?.(cause));
     } else if (frame.type === 'records') {
       if (!this.#onRecords(peer, frame.records)) peer.close();
     } else return false;

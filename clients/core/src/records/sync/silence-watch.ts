@@ -3,7 +3,7 @@
 
 import type { VectorEntry } from '@rockpool/protocol';
 import type { Clock } from '../../base/ports.ts';
-import { SILENCE_CHECK_MS, SILENT_CHECKS_MAX } from '../../limits.ts';
+import { SILENCE_CHECK_MS, SILENT_CHECKS_MAX } from '../limits.ts';
 import { logIdOf } from '../logs/device-log.ts';
 
 export interface SilenceWatchHost {

@@ -2,8 +2,8 @@
 // record comes once, however many neighbours have it.
 
 import type { Clock } from '../../base/ports.ts';
-import { WANT_TIMEOUT_MS } from '../../limits.ts';
 import { knows } from '../../net/mesh/levels.ts';
+import { WANT_TIMEOUT_MS } from '../limits.ts';
 import { deviceOf } from '../logs/device-log.ts';
 import type { PeerSync } from './peer-sync.ts';
 

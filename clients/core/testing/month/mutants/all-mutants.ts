@@ -38,8 +38,8 @@ export const MUTANTS: readonly Mutant[] = [
     id: 'stale-whisper',
     mistake: 'a whisper is sealed once, to the devices that its author happens to know',
     edits: [
-      ['pool/write-message.ts', 'if (session.online) await', 'if (false) await'],
-      ['engine/catch-up.ts', 'await follower.readMembersOfSmallPools();', ''],
+      ['features/whispers/whispers.ts', 'if (session.online) await', 'if (false) await'],
+      ['engine/engine.ts', 'await this.#follower.readMembersOfSmallPools();', ''],
       NO_GRANTS,
     ],
     seed: 1,
@@ -71,7 +71,7 @@ export const MUTANTS: readonly Mutant[] = [
     mistake: 'the history of files forgets only those that were deleted, and not expired ones',
     edits: [
       [
-        'features/files/files.ts',
+        'features/files/transfer-history.ts',
         'room.logs.isDeleted(record)',
         'room.logs.showsRetraction(record)',
       ],
@@ -97,19 +97,19 @@ export const MUTANTS: readonly Mutant[] = [
     edits: [
       [
         'pool/room-view.ts',
-        '...this.#parts.unread.view(),',
-        `...this.#parts.unread.view(),
+        '...this.#room.unread.view(),',
+        `...this.#room.unread.view(),
         unreadRuns: newest
           .filter(({ mine, kind }) => !mine && (kind === 'text' || kind === 'file'))
           .reverse()
-          .slice(0, this.#parts.unread.view().unread)
+          .slice(0, this.#room.unread.view().unread)
           .map(({ id }) => recordPlace(id))
           .reduce((runs, [log, seq]) => ({ ...runs, [log]: [[seq, seq + 1], ...(runs[log] ?? [])] }), {}),`,
       ],
       [
         'pool/room-view.ts',
         'const OWN_POOL_NAME',
-        "import { recordPlace } from '../messages/entry-id.ts';\nconst OWN_POOL_NAME",
+        "import { recordPlace } from '../records/logs/entry-id.ts';\nconst OWN_POOL_NAME",
       ],
     ],
     seed: 1,
@@ -120,7 +120,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     id: 'open-is-read',
     mistake: 'a pool on the screen counts as wholly read',
-    edits: [['create-rockpool.ts', 'isShown && !scrolled.includes(room.id)', 'isShown']],
+    edits: [['engine/engine.ts', 'isShown && !scrolled.includes(room.id)', 'isShown']],
     seed: 1,
     steps: 'a1 invite i0 2; b1 join i0; a1 read all; b1 send m1; meet',
     violates: 'unread',
@@ -130,7 +130,7 @@ export const MUTANTS: readonly Mutant[] = [
     mistake: 'a whisper counts as delivered on a device that cannot open it',
     edits: [
       [
-        'pool/entries/message-items.ts',
+        'features/whispers/whispers.ts',
         'if (chain === undefined) return Number(',
         'return Number(',
       ],
@@ -143,7 +143,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     id: 'lasting-draft',
     mistake: 'a draft stays on a device that gets its message through a member',
-    edits: [['features/own-devices/sent-draft.ts', 'return since.some(', 'return [].some(']],
+    edits: [['features/own-devices/drafts.ts', 'return since.some(', 'return [].some(']],
     seed: 1,
     steps:
       'a1 invite i0 2; b1 join i0; a2 sign-in browser; a1 draft m1; meet; a2 go; a1 send m1; meet; a1 go; a2 come; meet',
@@ -154,7 +154,7 @@ export const MUTANTS: readonly Mutant[] = [
     mistake:
       'a picture, pin or reaction does not return when the one that replaced it stops counting',
     edits: [
-      ['records/logs/pool-logs.ts', "header.kind === 'reaction' || (key", '(key'],
+      ['records/logs/pool-logs.ts', 'isExpiringNote(record) || (key', '(key'],
       ['records/logs/pool-logs.ts', 'reader.show(await reader.readState());', ''],
     ],
     seed: 1,

@@ -9,7 +9,7 @@ import {
   CIRCUIT_OVERLAP_MS,
   CONNECT_RETRY_FIRST_MS,
   CONNECT_RETRY_MAX_MS,
-} from '../../../limits.ts';
+} from '../../limits.ts';
 import type { MeshDevice, MeshHost, MeshSelf } from '../mesh-host.ts';
 import type { Peer, PeerHandlers } from '../peer.ts';
 import { relayTo, type Score } from '../scores.ts';

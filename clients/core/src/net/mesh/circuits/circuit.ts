@@ -22,7 +22,7 @@ import {
   CIRCUIT_PING_MS,
   CIRCUIT_SILENCE_MS,
   CONTROL_BUFFER_MAX_BYTES,
-} from '../../../limits.ts';
+} from '../../limits.ts';
 import { commonLevel, FEATURE_LEVELS } from '../levels.ts';
 import type { Peer, PeerHandlers } from '../peer.ts';
 import type { Score } from '../scores.ts';

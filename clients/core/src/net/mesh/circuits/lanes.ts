@@ -8,7 +8,7 @@ import {
 } from '@rockpool/protocol';
 import { PIECE_FLAGS } from '@rockpool/protocol/circuit';
 import type { Clock } from '../../../base/ports.ts';
-import { CIRCUIT_INBOX_BYTES_MAX, CIRCUIT_KEY_BYTES, CIRCUIT_KEY_MS } from '../../../limits.ts';
+import { CIRCUIT_INBOX_BYTES_MAX, CIRCUIT_KEY_BYTES, CIRCUIT_KEY_MS } from '../../limits.ts';
 import type { LaneCipher } from './cipher.ts';
 
 /** As on a data channel. */
@@ -119,6 +119,7 @@ export class LaneReceiver {
       return;
     }
     const isMore = ((piece[0] ?? 0) & PIECE_FLAGS.more) !== 0;
+    // A piece that does not open was changed on its way, which ends the circuit below.
     const opened = this.#cipher.open(piece).catch(() => undefined);
     this.#opening = Promise.all([opened, this.#opening]).then(([plain]) => {
       this.#waitingBytes -= cost;

@@ -2,7 +2,7 @@
 
 import { type Bytes, type ChannelFrame, toHex } from '@rockpool/protocol';
 import { type CircuitOffer, readBulkPiece } from '@rockpool/protocol/circuit';
-import { CIRCUITS_PER_NEIGHBOUR_MAX } from '../../../limits.ts';
+import { CIRCUITS_PER_NEIGHBOUR_MAX } from '../../limits.ts';
 import type { Peer } from '../peer.ts';
 import type { RecentIds } from '../recent-ids.ts';
 import type { Circuit } from './circuit.ts';

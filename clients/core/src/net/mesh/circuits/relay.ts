@@ -9,6 +9,7 @@ import {
   type Lane,
   WINDOW_BYTES,
 } from '@rockpool/protocol/circuit';
+import type { Relaying } from '../../../view/pool.ts';
 import {
   ALWAYS_ON_RELAYED_CIRCUITS_MAX,
   CIRCUITS_PER_NEIGHBOUR_MAX,
@@ -16,8 +17,7 @@ import {
   RELAY_BUFFER_MAX_BYTES,
   RELAY_IDLE_MS,
   RELAYED_CIRCUITS_MAX,
-} from '../../../limits.ts';
-import type { Relaying } from '../../../view/pool.ts';
+} from '../../limits.ts';
 import type { MeshHost } from '../mesh-host.ts';
 import type { Peer } from '../peer.ts';
 

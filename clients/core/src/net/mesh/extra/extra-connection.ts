@@ -3,7 +3,7 @@
 
 import { type Bytes, type ChannelFrame, encodeCbor, readChannelFrame } from '@rockpool/protocol';
 import type { Channel, Clock } from '../../../base/ports.ts';
-import { CONTROL_BUFFER_MAX_BYTES } from '../../../limits.ts';
+import { CONTROL_BUFFER_MAX_BYTES } from '../../limits.ts';
 import type { FileConnection, PeerHandlers } from '../peer.ts';
 import { EXTRA_IDLE_MS, EXTRA_PING_MS, EXTRA_SILENCE_MS } from './limits.ts';
 

@@ -1,6 +1,7 @@
 // The extra connections to one device. Their code is loaded when either side first wants one.
 
 import type { Bytes } from '@rockpool/protocol';
+import { logOf } from '../../../base/log.ts';
 import type { Peer } from '../peer.ts';
 import type { ExtraConnections } from './extra-connections.ts';
 import type { ExtraParts } from './extra-host.ts';
@@ -36,12 +37,18 @@ export class LazyExtra {
     if (this.#loading !== undefined) this.#use((extra) => extra.close());
   }
 
-  /** If the code cannot be loaded, the first connection carries all files. */
+  /** If the code cannot be loaded, the first connection carries all files until a later try succeeds. */
   #use(run: (extra: ExtraConnections) => void): void {
     this.#loading ??= import('./extra-connections.ts').then(async ({ loadExtraConnections }) => {
       this.#loaded = await loadExtraConnections(this.#peer, this.#parts);
       return this.#loaded;
     });
-    this.#loading.then(run, () => {});
+    this.#loading.then(run, (cause: unknown) => {
+      this.#loading = undefined;
+      logOf(this.#parts.platform, 'mesh').warn(
+        'The code of extra connections could not be loaded.',
+        cause,
+      );
+    });
   }
 }

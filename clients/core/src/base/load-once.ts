@@ -1,0 +1,15 @@
+// Code that is loaded when it is needed. In a browser that takes the network, so it can fail, and succeed later.
+
+export class CodeNotLoaded extends Error {}
+
+/** Only a success is remembered. A failure rejects with CodeNotLoaded. */
+export function loadOnce<Code>(load: () => Promise<Code>): () => Promise<Code> {
+  let loading: Promise<Code> | undefined;
+  return () => {
+    loading ??= load().catch((cause: unknown) => {
+      loading = undefined;
+      throw new CodeNotLoaded('code could not be loaded', { cause });
+    });
+    return loading;
+  };
+}

@@ -1,0 +1,29 @@
+import type { Clock } from './ports.ts';
+
+/** Work that many events ask for, and that is done once for all of them after a delay. */
+export class Soon {
+  readonly #clock: Clock;
+  readonly #delayMs: number;
+  readonly #run: () => void;
+  #cancel: (() => void) | undefined;
+  #isStopped = false;
+
+  constructor(clock: Clock, delayMs: number, run: () => void) {
+    this.#clock = clock;
+    this.#delayMs = delayMs;
+    this.#run = run;
+  }
+
+  readonly request = (): void => {
+    if (this.#isStopped) return;
+    this.#cancel ??= this.#clock.after(this.#delayMs, () => {
+      this.#cancel = undefined;
+      this.#run();
+    });
+  };
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#cancel?.();
+  }
+}

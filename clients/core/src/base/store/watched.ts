@@ -1,0 +1,29 @@
+// Failures of the platform's storage are logged where they arise, and can be told from mistakes of the engine afterwards.
+
+import type { Log } from '../log.ts';
+
+const failures = new WeakSet<object>();
+
+export function isStorageFailure(cause: unknown): boolean {
+  return typeof cause === 'object' && cause !== null && failures.has(cause);
+}
+
+/** The same port. Its methods return the same promises. */
+export function watched<Port extends object>(port: Port, log: Log): Port {
+  return new Proxy(port, {
+    get(target, name) {
+      const member: unknown = Reflect.get(target, name);
+      if (typeof member !== 'function') return member;
+      return (...args: unknown[]) => {
+        const result: unknown = member.apply(target, args);
+        if (result instanceof Promise) {
+          result.catch((cause: unknown) => {
+            if (typeof cause === 'object' && cause !== null) failures.add(cause);
+            log.warn(`The call of ${String(name)} has failed.`, cause);
+          });
+        }
+        return result;
+      };
+    },
+  });
+}

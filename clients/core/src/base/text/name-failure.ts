@@ -1,0 +1,9 @@
+import { utf8 } from '@rockpool/protocol';
+import type { Failure } from '../result.ts';
+import { failed } from '../result.ts';
+
+/** Undefined if a clean name is neither empty nor too long. */
+export function nameFailure(name: string, bytesMax: number): Failure | undefined {
+  if (name === '') return failed('NAME_EMPTY');
+  return utf8(name).length > bytesMax ? failed('NAME_TOO_LONG') : undefined;
+}

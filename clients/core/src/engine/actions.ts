@@ -1,0 +1,135 @@
+// Makes the functions that a user interface calls from the actions that the features declare. None of them throws: a failure is
+// a value with a message for people.
+
+import { CodeNotLoaded } from '../base/load-once.ts';
+import { logOf } from '../base/log.ts';
+import type { ActionResult } from '../base/result.ts';
+import { failed } from '../base/result.ts';
+import type { ClientView } from '../view/client.ts';
+import type { Id } from '../view/entries.ts';
+import type { Engine } from './engine.ts';
+import type { Action, ActionInput, Feature } from './feature.ts';
+
+/** What every user interface has of the engine, beside the actions of the features. */
+export interface EngineBasics {
+  view(): ClientView;
+  subscribe(listener: () => void): () => void;
+  /**
+   * Sets the pool on screen. Its entries count as read, and a phone stays connected in it. Those of `alsoShown`, the pools in
+   * other windows, count as read too. In the pools of `scrolled`, only what `markShown` names is read.
+   */
+  setActivePool(poolId: Id | undefined, alsoShown?: readonly Id[], scrolled?: readonly Id[]): void;
+  stop(): Promise<void>;
+}
+
+type Result = ActionResult<unknown>;
+type Call = (...args: unknown[]) => unknown;
+
+interface Declared {
+  readonly feature: Feature;
+  readonly name: string;
+  readonly action: Action<unknown>;
+}
+
+/** Starts the engine with these features. */
+export function startEngine(engine: Engine, features: readonly Feature[]): EngineBasics {
+  const started = engine.start(features);
+  const runner = new ActionRunner(engine, started);
+  const calls = new Map<string, Call>();
+  for (const feature of features) {
+    for (const [name, action] of Object.entries(feature.api.actions)) {
+      if (calls.has(name)) throw new Error(`two features have the action ${name}`);
+      calls.set(name, (...args) => runner.run({ feature, name, action }, args));
+    }
+  }
+  return {
+    ...Object.fromEntries(calls),
+    view: () => engine.view(),
+    subscribe: (listener) => engine.subscribe(listener),
+    setActivePool: (...args) => engine.setActivePool(...args),
+    stop: () => started.then(() => engine.stop()),
+  };
+}
+
+class ActionRunner {
+  readonly #engine: Engine;
+  /** Passkey prompts and changes of chains run one after another, and after the start. */
+  #last: Promise<unknown>;
+
+  constructor(engine: Engine, started: Promise<void>) {
+    this.#engine = engine;
+    this.#last = started;
+  }
+
+  run(declared: Declared, args: unknown[]): unknown {
+    const { feature, name, action } = declared;
+    if (action.on === 'atOnce') {
+      const part = this.#engine.features.running(feature);
+      return part === undefined ? action.otherwise?.() : handlerOf(part, name)(...args);
+    }
+    if (!fitsInput(action, action.on === 'pool' ? args.slice(1) : args))
+      return Promise.resolve(failed('ACTION_INPUT'));
+    if (action.on === 'pool') return this.#inPool(declared, args);
+    return this.#inOrder(declared, async () => {
+      const { features } = this.#engine;
+      const part = features.running(feature) ?? (await features.use(feature));
+      return part === undefined ? failed('AUTH_REQUIRED') : handlerOf(part, name)(...args);
+    });
+  }
+
+  async #inPool(declared: Declared, [poolId, ...args]: unknown[]): Promise<Result> {
+    const { feature, name, action } = declared;
+    const engine = this.#engine;
+    await engine.replacing;
+    const room = engine.rooms.get(poolId as Id);
+    if (!room?.isMember) return failed('CHAIN_UNKNOWN');
+    if (!action.isLocal && room.isSendingPaused) return failed('CHAIN_FORK');
+    if (action.isNotForOwnPool && room.isOwn) return this.#finish(failed('POOL_IS_OWN'));
+    return this.#inOrder(declared, async () => {
+      const part =
+        room.parts.get(feature.api.name) ?? (await engine.features.use(feature))?.pool?.(room);
+      return part === undefined ? failed('AUTH_REQUIRED') : handlerOf(part, name)(...args);
+    });
+  }
+
+  #inOrder({ feature, name, action }: Declared, run: () => Promise<unknown>): Promise<Result> {
+    const running = (action.order === undefined ? run() : this.#last.then(run)) as Promise<Result>;
+    const done = running
+      .catch((cause: unknown) => {
+        logOf(this.#engine.platform, feature.api.name).error(`${name} has failed.`, cause);
+        return failed(codeOf(cause));
+      })
+      .then((result) => this.#finish(result));
+    if (action.order === 'inTurn') this.#last = done;
+    return done;
+  }
+
+  /** Publishes the view first, so that the caller of an action finds its effect there. */
+  #finish(result: Result): Result {
+    this.#engine.publishNow();
+    if (result.ok || result.error.code !== 'OFFLINE') return result;
+    // Servers that refuse this device answer no request, but they can be reached.
+    const { isDeviceUnknown, isSuspended } = this.#engine.session.view();
+    if (isSuspended) return failed('AUTH_SUSPENDED');
+    return isDeviceUnknown ? failed('AUTH_DEVICE_UNKNOWN') : result;
+  }
+}
+
+/** The list of features has checked the types of the handlers. */
+function handlerOf(part: object, name: string): Call {
+  const handler = (part as { readonly actions?: Readonly<Record<string, Call>> }).actions?.[name];
+  if (handler === undefined) throw new Error(`the action ${name} has no handler`);
+  return handler;
+}
+
+function fitsInput({ input }: Action<unknown>, args: readonly unknown[]): boolean {
+  const fits = (shape: ActionInput, at: number) =>
+    shape === 'entry' ? typeof args[at] === 'string' : shape(args[at]) === undefined;
+  return input === undefined || input.every(fits);
+}
+
+function codeOf(cause: unknown) {
+  if (cause instanceof CodeNotLoaded) return 'CODE_NOT_LOADED';
+  const isFull = cause instanceof Error && cause.name === 'QuotaExceededError';
+  return isFull ? 'STORE_FULL' : 'DEVICE_FAILED';
+}

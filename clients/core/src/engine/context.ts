@@ -1,0 +1,50 @@
+// The engine as its own parts and the features see it.
+
+import type { Ref } from '@rockpool/protocol';
+import type { RecentFailures } from '../base/log.ts';
+import type { Account } from '../identity/account.ts';
+import type { AccountContext } from '../identity/context.ts';
+import type { CurrentArrival } from '../identity/current-arrival.ts';
+import type { Pairing } from '../identity/pairing/pairing.ts';
+import type { SharedValues } from '../identity/values/shared-values.ts';
+import type { PoolRoom } from '../pool/pool-room.ts';
+import type { PoolRoomHost } from '../pool/pool-room-host.ts';
+import type { ClientView } from '../view/client.ts';
+import type { Id } from '../view/entries.ts';
+import type { OwnNames } from './own-names.ts';
+
+export interface EngineContext extends PoolRoomHost, AccountContext {
+  /** The open pools by id (hex), also the person's own. */
+  readonly rooms: ReadonlyMap<string, PoolRoom>;
+  /** The stored pools are not all open yet. */
+  readonly isStarting: boolean;
+  readonly names: OwnNames;
+  readonly pairing: Pairing;
+  readonly arrival: CurrentArrival;
+  readonly failures: RecentFailures;
+  view(): ClientView;
+  subscribe(listener: () => void): () => void;
+  /** Signs this device in to the account: stores it and authenticates the socket. */
+  adoptAccount(account: Account): Promise<void>;
+  /** Loads the code that an account needs. Do that before making one, so that a failure leaves nothing half done. */
+  prepareSignIn(): Promise<unknown>;
+  /** Prepares it, and hides the account until `run` is done. So the view shows a new account and its first pool together. */
+  whileSigningIn<T>(run: () => Promise<T>): Promise<T>;
+  /** Whether the cluster knows this device. If so, the current socket is authenticated as this device. */
+  isKnownDevice(account: Account): Promise<boolean>;
+  /** Whether the pool is open and the person is a member. */
+  isMemberOf(pool: Ref): boolean;
+  /** Opens a pool whose chain is stored here, and subscribes to its events. */
+  openPool(ref: Ref): Promise<PoolRoom>;
+  /** Resolves once the pools' chains say what follows from removals, as far as that is possible now. */
+  followUpRemovals(): Promise<void>;
+  /** The entries whose files some feature needs on this device. */
+  filesInUse(): readonly Id[];
+}
+
+/** What a feature that starts with the account gets beside the engine. */
+export interface SignIn {
+  /** As it was at the start. `EngineContext.account` has the present keys. */
+  readonly account: Account;
+  readonly values: SharedValues;
+}

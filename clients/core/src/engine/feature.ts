@@ -1,0 +1,173 @@
+// What a feature is (docs/adding-a-feature.md). Its api.ts declares its actions and errors, and can be loaded without the engine.
+// Its code makes the part that runs on this device, and that makes a part for each open pool.
+
+import type { ServerFrame, Shape } from '@rockpool/protocol';
+import type { ErrorTable } from '../base/errors.ts';
+import { loadOnce } from '../base/load-once.ts';
+import type { ActionResult } from '../base/result.ts';
+import type { PoolPart } from '../pool/pool-part.ts';
+import type { PoolRoom } from '../pool/pool-room.ts';
+import type { Me } from '../view/account.ts';
+import type { Id } from '../view/entries.ts';
+import type { EngineContext, SignIn } from './context.ts';
+
+export type Acted<Value = undefined> = Promise<ActionResult<Value>>;
+
+/** An argument as a program gives it: the id of an entry of the pool, or a value of this shape. */
+export type ActionInput = 'entry' | Shape<unknown>;
+
+export interface ActionRules {
+  /**
+   * Where it runs if another tab or an agent has the engine. `forwarded` (the default): there. `sent`: the same, without a
+   * result that could report a failure. `here`: the tab first takes the engine over, because browsers ask for a passkey only in
+   * the tab in front, or because the action reads a whole archive; a window cannot, so it does not offer the action. `own`: each
+   * tab has its own form of it.
+   */
+  readonly guest?: 'forwarded' | 'sent' | 'here' | 'own';
+  /** It waits for earlier actions with `inTurn`. Later ones wait for it too, unless it has `afterOthers`. */
+  readonly order?: 'inTurn' | 'afterOthers';
+  /** It writes no record, so it also runs while a forked chain stops the pool. */
+  readonly isLocal?: true;
+  /** "My devices" refuses it. */
+  readonly isNotForOwnPool?: true;
+  /** The arguments after the pool's id. The engine checks them, and an agent offers the action to programs. */
+  readonly input?: readonly ActionInput[];
+  /** For `atOnce`: the result while the feature does not run. */
+  readonly otherwise?: () => unknown;
+}
+
+type AnyFunction = (...args: never[]) => unknown;
+
+export interface Action<Signature = AnyFunction, On = 'device' | 'pool' | 'atOnce'>
+  extends ActionRules {
+  readonly on: On;
+  /** Never set. It only carries the type. */
+  readonly signature?: Signature;
+}
+
+/** An action of the device. It never throws, and its caller finds its effect in the view. */
+export function onDevice<Signature extends (...args: never[]) => Acted<unknown>>(
+  rules: ActionRules = {},
+): Action<Signature, 'device'> {
+  return { ...rules, on: 'device' };
+}
+
+/** The same in a pool of which the person is a member. Its handler gets the arguments after the pool's id. */
+export function inPool<Signature extends (poolId: Id, ...args: never[]) => Acted<unknown>>(
+  rules: ActionRules = {},
+): Action<Signature, 'pool'> {
+  return { ...rules, on: 'pool' };
+}
+
+/** An action that cannot fail, and whose handler is called directly. */
+export function atOnce<Signature extends AnyFunction>(
+  rules: ActionRules = {},
+): Action<Signature, 'atOnce'> {
+  return { guest: 'sent', ...rules, on: 'atOnce' };
+}
+
+/** Also offers an action on the agent's control socket and in its library. */
+export function forPrograms<Declared extends Action<unknown, 'device' | 'pool'>>(
+  input: readonly ActionInput[],
+  action: Declared,
+): Declared & { readonly input: readonly ActionInput[] } {
+  return { ...action, input };
+}
+
+export interface FeatureApi {
+  readonly name: string;
+  readonly actions: Readonly<Record<string, Action<unknown>>>;
+  readonly errors?: ErrorTable;
+}
+
+export type SignatureOf<Declared> = Declared extends Action<infer Signature> ? Signature : never;
+
+type Handler<Declared extends Action<unknown>> =
+  SignatureOf<Declared> extends (...args: infer Args) => infer Result
+    ? (
+        ...args: Declared['on'] extends 'pool' ? WithoutFirst<Args> : Args
+      ) => Result | (Declared['on'] extends 'atOnce' ? never : Awaited<Result>)
+    : never;
+type WithoutFirst<Args> = Args extends [unknown, ...infer Rest] ? Rest : never;
+
+type Handlers<Actions extends FeatureApi['actions'], On> = {
+  readonly [Name in keyof Actions as Actions[Name]['on'] extends On ? Name : never]: Handler<
+    Actions[Name]
+  >;
+};
+type WithActions<All> = keyof All extends never ? unknown : { readonly actions: All };
+
+/** What a feature adds to one open pool, with the handlers of its actions there. */
+export type PoolPartOf<Api extends FeatureApi> = PoolPart &
+  WithActions<Handlers<Api['actions'], 'pool'>>;
+
+/** What a feature adds to the device, with the handlers of its actions there. */
+export type PartOf<Api extends FeatureApi> = DevicePart &
+  WithActions<Handlers<Api['actions'], 'device' | 'atOnce'>> &
+  (keyof Handlers<Api['actions'], 'pool'> extends never
+    ? unknown
+    : { pool(room: PoolRoom): PoolPartOf<Api> });
+
+/** The engine tells its parts of events at once, in the order of the list of features. A part that starts on use gets none. */
+export interface DevicePart {
+  /** Reads the store. No pool opens, and no event comes, before this resolves. */
+  load?(): Promise<unknown>;
+  /** Called for each pool that opens, and again after this device has got new keys. */
+  pool?(room: PoolRoom): PoolPart;
+  /** Further or other fields of `ClientView.me`. */
+  me?(me: Me): Partial<Me>;
+  /** Writes what a pool should know of the person, unless it has that. */
+  introduce?(room: PoolRoom): Promise<unknown>;
+  /** The entries whose files must stay on this device. */
+  filesInUse?(): readonly Id[];
+  /** The store is open. */
+  onStarted?(): void;
+  /** This device has just come into the account, and "My devices" is open. */
+  onNewDevice?(): void;
+  /** A node has accepted this device. */
+  onOnline?(): void;
+  /** That node has named the person's pools, and they are open. */
+  onPoolsRead?(): void;
+  /** A node has sent a frame without a request. */
+  onServerFrame?(frame: ServerFrame): void;
+  /** Shared values have changed, here or on the device (hex) `from`. */
+  onValuesChanged?(section: string, keys: readonly string[], from: string | undefined): void;
+  /** The state of a file has changed; it is complete now; or a device in a pool (hex) has got all of it. */
+  onFileChanged?(): void;
+  onDownloaded?(fileId: string): void;
+  onUploaded?(fileId: string, pool: string): void;
+  /** A message or file may have been deleted. A copy of its name must not outlast it. */
+  onDeleted?(): void;
+  /** The engine waits for the result. */
+  stop?(): unknown;
+}
+
+export type Start<Part = DevicePart> = (engine: EngineContext) => Part;
+export type StartWithAccount<Part = DevicePart> = (engine: EngineContext, signIn: SignIn) => Part;
+
+export type Feature<Api extends FeatureApi = FeatureApi> = { readonly api: Api } & (
+  | { readonly starts: 'first'; readonly start: Start }
+  | { readonly starts: 'withAccount'; load(): Promise<{ start: StartWithAccount }> }
+  | { readonly starts: 'onUse'; load(): Promise<{ start: Start }> }
+);
+
+/** For what a person needs before they have an account. Its code is in the first load of the page. */
+export function first<Api extends FeatureApi>(api: Api, start: Start<PartOf<Api>>): Feature<Api> {
+  return { api, starts: 'first', start };
+}
+
+/** For a feature that reads records, frames or events. Its actions need an account. */
+export function withAccount<Api extends FeatureApi>(
+  api: Api,
+  load: () => Promise<{ start: StartWithAccount<PartOf<Api>> }>,
+): Feature<Api> {
+  return { api, starts: 'withAccount', load: loadOnce(load) };
+}
+
+/** For a feature that only has actions. */
+export function onUse<Api extends FeatureApi>(
+  api: Api,
+  load: () => Promise<{ start: Start<PartOf<Api>> }>,
+): Feature<Api> {
+  return { api, starts: 'onUse', load: loadOnce(load) };
+}

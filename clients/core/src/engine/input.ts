@@ -1,0 +1,10 @@
+// Shapes for the arguments that programs give to actions, beside those of the protocol.
+
+import type { Shape } from '@rockpool/protocol';
+
+/** As a person typed it. The action cleans it, and has its own limit. */
+export const anyText: Shape<string> = (value) =>
+  typeof value === 'string' ? undefined : 'must be a text';
+
+export const flag: Shape<boolean | undefined> = (value) =>
+  value === undefined || typeof value === 'boolean' ? undefined : 'must be true or false';

@@ -1,0 +1,37 @@
+// The limits of this layer. Each name ends with its unit.
+
+/** Pauses before a refused request that no person waits for is made again. */
+export const RETRY_FIRST_MS = 250;
+export const RETRY_MAX_MS = 8_000;
+/** Longest further pause that a node can ask for. */
+export const RETRY_AFTER_MAX_MS = 60_000;
+/** Such requests that can wait for their next try. */
+export const RETRIES_WAITING_MAX = 1_000;
+/** Tries of such a request while a node does not know a chain: about two minutes. */
+export const LAGGING_NODE_TRIES_MAX = 25;
+export const NOTICE_LIFE_MS = 8_000;
+export const NOTICES_MAX = 5;
+
+/** The person is told if the keys of this device expire within this time, because they could not be renewed. */
+export const DEVICE_WARNING_MS = 15 * 24 * 3600 * 1000;
+export const DEVICE_EXPIRY_CHECK_MS = 6 * 3600 * 1000;
+
+/** Changes of chains and arriving records are collected for this long before a device looks at what follows from a removal. */
+export const FOLLOW_UP_DELAY_MS = 1_000;
+/** How long a device waits for records of a removed one that others are known to have, before it ends the logs without them. */
+export const LOG_END_WAIT_MS = 24 * 3600 * 1000;
+/** In a pool of up to this many members, a device reads all their chains each time it comes online. */
+export const MEMBERS_READ_MAX = 50;
+
+/** Entries in a pool's view, and how many older ones `showOlder` adds. Older messages are only in the store. */
+export const ENTRIES_SHOWN = 10_000;
+
+/** How long a phone is connected in a pool that is not the active one. */
+export const TURN_MS = 8_000;
+/** Each pool has one turn in a round. All phones must use the same two numbers, or they do not meet. */
+export const TURNS_PER_ROUND = 6;
+/** Pools that stay connected after their turn, because records or files have moved within TRAFFIC_PAUSE_MS. */
+export const BUSY_POOLS_MAX = 2;
+export const TRAFFIC_PAUSE_MS = 3_000;
+
+export const VIEW_INTERVAL_MS = 16;

@@ -1,0 +1,141 @@
+// What a device has while it is signed in: the values that the person's devices share, and the open pools.
+
+import type { Ref } from '@rockpool/protocol';
+import { toHex } from '@rockpool/protocol';
+import { Swarm } from '../blocks/files/swarm.ts';
+import type { Account } from '../identity/account.ts';
+import { SharedValues } from '../identity/values/shared-values.ts';
+import { PoolRoom } from '../pool/pool-room.ts';
+import { Suspensions } from '../pool/removal/suspensions.ts';
+import { ConnectedPools } from './connected-pools.ts';
+import type { EngineContext, SignIn } from './context.ts';
+import type { FeatureHost } from './feature-host.ts';
+import { RemovalFollowUp } from './follow-up.ts';
+
+export interface SignedInHost extends EngineContext {
+  readonly rooms: Map<string, PoolRoom>;
+  readonly features: FeatureHost;
+  /** Reads the new links of a pool's chain. */
+  refreshPool(ref: Ref): void;
+  /** The pools in which this device is online have changed. */
+  onPoolsChanged(): void;
+}
+
+/** The swarm outlives a sign-in. */
+export function createSwarm(engine: SignedInHost): Swarm {
+  const { platform, writer, rooms, features } = engine;
+  return new Swarm({
+    platform,
+    writer,
+    isOwnPool: (pool) => {
+      const account = engine.account();
+      return account !== undefined && pool === toHex(account.user[1]);
+    },
+    onChanged: (id) => {
+      for (const room of rooms.values()) room.files.changed(id);
+      for (const part of features.parts()) part.onFileChanged?.();
+    },
+    onDownloaded: (id) => {
+      for (const part of features.parts()) part.onDownloaded?.(id);
+    },
+    onSent: (id, pool) => {
+      for (const part of features.parts()) part.onUploaded?.(id, pool);
+    },
+    onWithdrawn: () => engine.onDeleted(),
+  });
+}
+
+export class SignedIn implements SignIn {
+  readonly account: Account;
+  readonly values: SharedValues;
+  readonly pools: ConnectedPools;
+  readonly followUp: RemovalFollowUp;
+  readonly #engine: SignedInHost;
+  readonly #suspensions: Suspensions;
+  readonly #opening = new Map<string, Promise<PoolRoom>>();
+
+  constructor(engine: SignedInHost, account: Account) {
+    const { platform, writer, session, rooms, mesh } = engine;
+    this.#engine = engine;
+    this.account = account;
+    this.values = new SharedValues({
+      store: platform.store,
+      writer,
+      user: account.user,
+      nowMs: () => session.nowMs(),
+      onChanged: (section, keys, from) => this.#onValuesChanged(section, keys, from),
+    });
+    this.followUp = new RemovalFollowUp(engine);
+    this.#suspensions = new Suspensions(engine, () => {
+      for (const room of rooms.values()) room.readMembers();
+    });
+    this.pools = new ConnectedPools({
+      ...{ platform, session, rooms, mesh },
+      refreshPool: (ref) => engine.refreshPool(ref),
+      onChanged: () => engine.onPoolsChanged(),
+    });
+  }
+
+  async load(): Promise<void> {
+    await Promise.all([this.values.load(), this.#suspensions.load(), this.#engine.swarm.load()]);
+    await this.#engine.features.signIn(this);
+  }
+
+  /** Opens a pool whose chain is stored here, unless it is open. */
+  open(ref: Ref): Promise<PoolRoom> {
+    const id = toHex(ref[1]);
+    const held = this.#engine.rooms.get(id);
+    if (held !== undefined) return Promise.resolve(held);
+    const opening =
+      this.#opening.get(id) ?? this.#loadRoom(ref).finally(() => this.#opening.delete(id));
+    this.#opening.set(id, opening);
+    return opening;
+  }
+
+  /** After this device has got new keys. */
+  async reopenAll(): Promise<void> {
+    for (const room of [...this.#engine.rooms.values()]) {
+      await room.close();
+      await this.#loadRoom(room.ref);
+    }
+  }
+
+  async #loadRoom(ref: Ref): Promise<PoolRoom> {
+    const engine = this.#engine;
+    const account = engine.account();
+    if (account === undefined) throw new Error('cannot open a pool without an account');
+    const room = new PoolRoom(engine, ref, account, this.values, this.#suspensions);
+    engine.features.addPartsTo(room);
+    await room.load();
+    // The device may have stopped before its features followed a deletion.
+    void room.allEntries().then(() => engine.onDeleted());
+    this.followUp.runSoon();
+    engine.rooms.set(room.id, room);
+    this.pools.update();
+    room.valuesChanged();
+    room.readMembers();
+    return room;
+  }
+
+  /** The chain of a pool or user has grown. */
+  onChainChanged(): void {
+    this.#suspensions.onChainChanged();
+    this.followUp.runSoon();
+  }
+
+  #onValuesChanged(section: string, keys: readonly string[], from: string | undefined): void {
+    const engine = this.#engine;
+    for (const part of engine.features.parts()) part.onValuesChanged?.(section, keys, from);
+    for (const room of engine.rooms.values())
+      if (room.values.isAmong(section, keys)) room.valuesChanged();
+    if (section === 'keep') this.pools.update();
+    engine.changed();
+  }
+
+  /** Resolves once no pool uses the store any more. */
+  close(): Promise<unknown> {
+    this.followUp.stop();
+    this.pools.stop();
+    return Promise.all([...this.#engine.rooms.values()].map((room) => room.close()));
+  }
+}

@@ -1,0 +1,62 @@
+// The one list of the engine's features, and when the code of each is loaded. docs/adding-a-feature.md says how to add one.
+// Events reach them in this order, and a marker sees the marks of those before it.
+
+import { first, onUse, withAccount } from './engine/feature.ts';
+import { account } from './features/account/api.ts';
+import { admin } from './features/admin/api.ts';
+import { alwaysOn } from './features/always-on/api.ts';
+import { archive } from './features/archive/api.ts';
+import { board } from './features/board/api.ts';
+import { broadcasts } from './features/broadcasts/api.ts';
+import { calls } from './features/calls/api.ts';
+import { doctor } from './features/doctor/api.ts';
+import { fileLinks } from './features/file-links/api.ts';
+import { files } from './features/files/api.ts';
+import { handOver } from './features/hand-over/api.ts';
+import { lateChanges } from './features/late-changes/api.ts';
+import { messages } from './features/messages/api.ts';
+import { moderation } from './features/moderation/api.ts';
+import { notifications } from './features/notifications/api.ts';
+import { ownDevices } from './features/own-devices/api.ts';
+import { pins } from './features/pins/api.ts';
+import { pools } from './features/pools/api.ts';
+import { profiles } from './features/profiles/api.ts';
+import { programTopics } from './features/program-topics/api.ts';
+import { reactions } from './features/reactions/api.ts';
+import { receipts } from './features/receipts/api.ts';
+import { recovery } from './features/recovery/api.ts';
+import { relaying } from './features/relaying/api.ts';
+import { search } from './features/search/api.ts';
+import { signIn } from './features/sign-in/api.ts';
+import { start as startSignIn } from './features/sign-in/sign-in.ts';
+import { whispers } from './features/whispers/api.ts';
+
+export const FEATURES = [
+  first(signIn, startSignIn),
+  withAccount(pools, () => import('./features/pools/pools.ts')),
+  withAccount(messages, () => import('./features/messages/messages.ts')),
+  withAccount(reactions, () => import('./features/reactions/reactions.ts')),
+  withAccount(pins, () => import('./features/pins/pins.ts')),
+  withAccount(receipts, () => import('./features/receipts/receipts.ts')),
+  withAccount(whispers, () => import('./features/whispers/whispers.ts')),
+  withAccount(lateChanges, () => import('./features/late-changes/late-changes.ts')),
+  withAccount(profiles, () => import('./features/profiles/profiles.ts')),
+  withAccount(moderation, () => import('./features/moderation/moderation.ts')),
+  withAccount(files, () => import('./features/files/files.ts')),
+  withAccount(fileLinks, () => import('./features/file-links/file-links.ts')),
+  withAccount(search, () => import('./features/search/search.ts')),
+  withAccount(ownDevices, () => import('./features/own-devices/own-devices.ts')),
+  withAccount(notifications, () => import('./features/notifications/notifications.ts')),
+  withAccount(alwaysOn, () => import('./features/always-on/always-on.ts')),
+  withAccount(board, () => import('./features/board/board.ts')),
+  withAccount(broadcasts, () => import('./features/broadcasts/broadcasts.ts')),
+  withAccount(calls, () => import('./features/calls/calls.ts')),
+  withAccount(programTopics, () => import('./features/program-topics/program-topics.ts')),
+  onUse(account, () => import('./features/account/account.ts')),
+  onUse(recovery, () => import('./features/recovery/recovery.ts')),
+  onUse(relaying, () => import('./features/relaying/relaying.ts')),
+  onUse(archive, () => import('./features/archive/archive.ts')),
+  onUse(handOver, () => import('./features/hand-over/hand-over.ts')),
+  onUse(doctor, () => import('./features/doctor/doctor.ts')),
+  onUse(admin, () => import('./features/admin/admin.ts')),
+] as const;

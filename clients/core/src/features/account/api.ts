@@ -1,0 +1,53 @@
+// Changes of the person's account that a passkey must sign.
+
+import { failuresOf } from '../../base/result.ts';
+import type { Acted } from '../../engine/feature.ts';
+import { onDevice } from '../../engine/feature.ts';
+import type { Id } from '../../view/entries.ts';
+
+/** A passkey that does not belong to the account yet. */
+export interface NewPasskey {
+  readonly id: Uint8Array;
+  readonly key: Uint8Array;
+  readonly rpId: string;
+  readonly origins: readonly string[];
+}
+
+const ERRORS = {
+  PASSKEY_LAST: {
+    message: 'Your account has no other passkey.',
+    remedy: 'Add another one first.',
+  },
+} as const;
+
+declare module '../../base/errors.ts' {
+  interface ErrorTables {
+    readonly account: typeof ERRORS;
+  }
+}
+
+export const failed = failuresOf(ERRORS);
+
+export const account = {
+  name: 'account',
+  errors: ERRORS,
+  actions: {
+    /**
+     * Asks for a passkey. `passkeyId`: a passkey to remove as well, because it may be on the lost device. `otherIds`: devices
+     * to remove with it, such as those that it has added.
+     */
+    shutOutDevice: onDevice<(deviceId: Id, passkeyId?: Id, otherIds?: readonly Id[]) => Acted>({
+      guest: 'here',
+      order: 'inTurn',
+    }),
+    /** Asks for a passkey, and shuts out what `Me.leftOpen` is about. */
+    completeRemovals: onDevice<() => Acted>({ guest: 'here', order: 'inTurn' }),
+    /** Makes a passkey in a place that has none of this account. */
+    createPasskey: onDevice<() => Acted<NewPasskey>>({ guest: 'here', order: 'inTurn' }),
+    /** Asks for a passkey that the account has. Call it after another click: some browsers show one prompt for each. */
+    addPasskey: onDevice<(passkey: NewPasskey) => Acted>({ guest: 'here', order: 'inTurn' }),
+    removePasskey: onDevice<(passkeyId: Id) => Acted>({ guest: 'here', order: 'inTurn' }),
+    /** Leaves all pools and ends the account for good. What this person wrote stays with the others. Asks for a passkey. */
+    closeAccount: onDevice<() => Acted>({ guest: 'here', order: 'inTurn' }),
+  },
+} as const;

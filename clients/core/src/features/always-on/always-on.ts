@@ -1,0 +1,24 @@
+import { logOf } from '../../base/log.ts';
+import { succeeded } from '../../base/result.ts';
+import type { EngineContext } from '../../engine/context.ts';
+import type { PartOf } from '../../engine/feature.ts';
+import type { alwaysOn } from './api.ts';
+import { addServerAnchor, findServerAnchor } from './server-anchor.ts';
+
+export function start(engine: EngineContext): PartOf<typeof alwaysOn> {
+  const notAsked = logOf(engine.platform, 'always-on').warning(
+    'The servers were not asked for their device.',
+  );
+  return {
+    actions: {
+      hasServerAnchor: async () => (await findServerAnchor(engine).catch(notAsked)) !== undefined,
+    },
+    pool: (room) => ({
+      view: () => (room.values.isKept ? {} : { isNotKept: true }),
+      actions: {
+        keepPool: (isKept) => room.values.setKept(isKept).then(() => succeeded()),
+        addServerAnchor: () => addServerAnchor(engine, room),
+      },
+    }),
+  };
+}

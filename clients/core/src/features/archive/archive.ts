@@ -1,0 +1,19 @@
+import { succeeded } from '../../base/result.ts';
+import type { EngineContext } from '../../engine/context.ts';
+import type { PartOf } from '../../engine/feature.ts';
+import type { archive } from './api.ts';
+import { failed } from './api.ts';
+import { exportPools } from './export-pools.ts';
+import { importPools } from './import-pools.ts';
+
+export function start(engine: EngineContext): PartOf<typeof archive> {
+  return {
+    actions: {
+      exportPools: async () => succeeded(await exportPools(engine)),
+      importPools: async (files, onProgress) => {
+        const report = await importPools(engine, files, onProgress);
+        return report ? succeeded(report) : failed('IMPORT_NOTHING');
+      },
+    },
+  };
+}

@@ -1,0 +1,237 @@
+// The call of one pool: who is in it, and the signals between this device and the others.
+
+import { type Bytes, encodeCbor, equalBytes, toHex, utf8 } from '@rockpool/protocol';
+import { CALL_DEVICES_MAX, SIGNAL_BODY_BYTES_MAX } from '@rockpool/protocol/limits';
+import {
+  type AnnouncedCaller,
+  type CallFrame,
+  readCaller,
+  readCallFrame,
+} from '@rockpool/protocol/live';
+import type { IcePaths } from '../../base/ports.ts';
+import { type ActionResult, succeeded } from '../../base/result.ts';
+import type { EngineContext } from '../../engine/context.ts';
+import type { PartOf } from '../../engine/feature.ts';
+import { MinuteLimit } from '../../net/mesh/minute-limit.ts';
+import { relayCandidateOnly, withoutOwnAddresses } from '../../net/paths/hidden-address.ts';
+import { notify } from '../../pool/live/notify.ts';
+import type { LivePeer, Topic, TopicHost } from '../../pool/live/topic.ts';
+import type { Call, CallEvents, Caller, CallMedia, CallSignal, calls } from './api.ts';
+import { failed } from './api.ts';
+import { CALL_RACE_MS, CALL_SIGNALS_PER_MINUTE_MAX, CALL_STATE_MS } from './limits.ts';
+
+interface CallHost extends TopicHost {
+  paths(): IcePaths | undefined;
+  hidesAddress(): boolean;
+}
+
+interface Own {
+  announced: AnnouncedCaller;
+  hidesAddress: boolean;
+  readonly events: CallEvents;
+  cancelState?: () => void;
+}
+
+export function start({ paths }: EngineContext): PartOf<typeof calls> {
+  const addresses = { paths: () => paths.current(), hidesAddress: () => paths.hidesAddress };
+  return {
+    pool: (room) => {
+      const call = room.topics.add('call', (host) => new PoolCall({ ...host, ...addresses }));
+      return {
+        view: () => (call.view().length > 0 ? { callers: call.view() } : {}),
+        isBusy: () => call.isJoined,
+        actions: { joinCall: (media, events) => call.join(media, events) },
+      };
+    },
+  };
+}
+
+class PoolCall implements Topic {
+  readonly #host: CallHost;
+  readonly #limit: MinuteLimit;
+  /** The session that each device has last said to have left. */
+  readonly #left = new Map<string, Bytes>();
+  /** The other devices: first the partners, then in the order in which they came. */
+  #others: readonly (readonly [device: string, AnnouncedCaller])[] = [];
+  #own: Own | undefined;
+  #view: readonly Caller[] = [];
+
+  constructor(host: CallHost) {
+    this.#host = host;
+    this.#limit = new MinuteLimit(host.clock, CALL_SIGNALS_PER_MINUTE_MAX);
+  }
+
+  get isJoined(): boolean {
+    return this.#own !== undefined;
+  }
+
+  view(): readonly Caller[] {
+    return this.#view;
+  }
+
+  /** [CALL-1] */
+  join(media: CallMedia, events: CallEvents): ActionResult<Call> {
+    const { mayWrite, self, random, serverMs, paths, hidesAddress } = this.#host;
+    if (this.#others.length >= CALL_DEVICES_MAX) return failed('CALL_FULL');
+    if (this.#others.length === 0 && !mayWrite(self)) return failed('POOL_OWNERS_WRITE');
+    this.stop();
+    const announced = { session: random.bytes(16), since: Math.floor(serverMs()), ...flags(media) };
+    const own: Own = { announced, events, hidesAddress: hidesAddress() };
+    this.#own = own;
+    this.#announce(own, {});
+    return succeeded({
+      setMedia: (next) => this.#announce(own, flags(next)),
+      signal: (link, signal) => this.#signal(own, link, signal),
+      paths: async () => paths(),
+      leave: () => this.#leave(own, 'left'),
+    });
+  }
+
+  stop(): void {
+    if (this.#own !== undefined) this.#leave(this.#own, 'left');
+  }
+
+  wanted(): readonly string[] {
+    return this.#partners().map(([device]) => device);
+  }
+
+  onAnnounced(): void {
+    this.#update();
+  }
+
+  onMembersChanged(): void {
+    this.#update();
+  }
+
+  /** [CALL-2] The control channel has proven which device sends. */
+  onFrame(peer: LivePeer, body: Bytes): void {
+    const read = readCallFrame(body);
+    if (!read.ok || !this.#limit.allows(peer.device)) return;
+    const [frame, own] = [read.value, this.#own];
+    if (frame.type === 'left') {
+      this.#left.set(peer.device, frame.from);
+      this.#update();
+      return;
+    }
+    const [, other] = this.#partners().find(([device]) => device === peer.device) ?? [];
+    if (!own || !other || !equalBytes(frame.to, own.announced.session)) return;
+    if (!equalBytes(frame.from, other.session)) return;
+    const signal = {
+      kind: frame.kind,
+      round: frame.round,
+      text: new TextDecoder().decode(frame.text),
+    };
+    this.#notify(own, () => own.events.onSignal(linkOf(own, peer.device, other), signal));
+  }
+
+  /** [CALL-3] */
+  #signal(own: Own, link: string, { kind, round, text }: CallSignal): void {
+    const [device = '', other] = this.#partners().find((it) => linkOf(own, ...it) === link) ?? [];
+    const peer = this.#host.peers.get(device);
+    if (own !== this.#own || other === undefined || peer === undefined) return;
+    const hide = kind === 'candidate' ? relayCandidateOnly : withoutOwnAddresses;
+    const shown = this.#host.hidesAddress() ? hide(text) : text;
+    if (shown === undefined || shown.length > SIGNAL_BODY_BYTES_MAX) return;
+    const ends = { from: own.announced.session, to: other.session };
+    this.#send(peer, { type: 'signal', ...ends, kind, round, text: utf8(shown) });
+  }
+
+  #partners(): readonly (readonly [device: string, AnnouncedCaller])[] {
+    return this.#own === undefined ? [] : this.#others.slice(0, CALL_DEVICES_MAX - 1);
+  }
+
+  #announce(own: Own, change: Partial<AnnouncedCaller>): void {
+    if (own !== this.#own) return;
+    own.announced = { ...own.announced, ...change };
+    this.#host.announce(encodeCbor(own.announced));
+    this.#update();
+  }
+
+  #leave(own: Own, end: 'left' | 'full'): void {
+    if (own !== this.#own) return;
+    for (const [device] of this.#partners()) {
+      const peer = this.#host.peers.get(device);
+      if (peer !== undefined) this.#send(peer, { type: 'left', from: own.announced.session });
+    }
+    this.#own = undefined;
+    own.cancelState?.();
+    this.#host.announce();
+    this.#notify(own, () => own.events.onState({ others: [], end }));
+    this.#host.onWantedChanged();
+    this.#update();
+  }
+
+  #update(): void {
+    const { announced, self, changed, isBlocked } = this.#host;
+    const own = this.#own;
+    const all = [...announced()].flatMap(([device, body]) => {
+      const read = readCaller(body);
+      const left = this.#left.get(device);
+      const isIn = read.ok && !(left && equalBytes(left, read.value.session));
+      return isIn ? [[device, read.value] as const] : [];
+    });
+    if (own !== undefined) all.push([self, own.announced]);
+    all.sort(([a, first], [b, second]) => first.since - second.since || (a < b ? -1 : 1));
+    // A device names its `since` itself, so that must not let it take the place of a partner.
+    const partners = new Set(this.#partners().map(([device]) => device));
+    this.#others = all
+      .filter(([device]) => device !== self)
+      .sort(([a], [b]) => Number(partners.has(b)) - Number(partners.has(a)));
+    // A call with a blocked person is shown, so that nobody is heard by them unknowingly. One of blocked people alone is not.
+    const shown = all.every(([device]) => isBlocked(device)) ? [] : all;
+    const view = shown.slice(0, CALL_DEVICES_MAX).map((it) => this.#callerOf(...it));
+    if (JSON.stringify(view) !== JSON.stringify(this.#view)) {
+      this.#view = view;
+      changed();
+    }
+    if (own === undefined) return;
+    const isNew = Math.abs(this.#host.serverMs() - own.announced.since) < CALL_RACE_MS;
+    const place = all.findIndex(([device]) => device === self);
+    if (isNew && place >= CALL_DEVICES_MAX) this.#leave(own, 'full');
+    else {
+      this.#host.onWantedChanged();
+      this.#tell(own);
+    }
+  }
+
+  #tell(own: Own): void {
+    const { clock, self, random, hidesAddress } = this.#host;
+    own.cancelState?.();
+    own.cancelState = clock.after(CALL_STATE_MS, () => this.#tell(own));
+    // A new session replaces the connections, which were made for the other setting.
+    if (own.hidesAddress !== hidesAddress()) {
+      own.hidesAddress = hidesAddress();
+      this.#announce(own, { session: random.bytes(16) });
+      return;
+    }
+    const others = this.#partners().map(([device, other]) => ({
+      ...this.#callerOf(device, other),
+      link: linkOf(own, device, other),
+      isOffering: self > device,
+    }));
+    this.#notify(own, () => own.events.onState({ others }));
+  }
+
+  #callerOf(deviceId: string, { microphone, camera, screen }: AnnouncedCaller): Caller {
+    const user = this.#host.device(deviceId)?.user[1];
+    const media = { hasMicrophone: !!microphone, hasCamera: !!camera, hasScreen: !!screen };
+    return { deviceId, userId: user ? toHex(user) : '', ...media };
+  }
+
+  #notify(own: Own, call: () => unknown): void {
+    notify(call, () => this.#leave(own, 'left'));
+  }
+
+  #send(peer: LivePeer, frame: CallFrame): void {
+    this.#host.send(peer, frame);
+  }
+}
+
+function flags({ hasMicrophone, hasCamera, hasScreen }: CallMedia) {
+  const flag = (isOn: boolean) => (isOn ? (1 as const) : (0 as const));
+  return { microphone: flag(hasMicrophone), camera: flag(hasCamera), screen: flag(hasScreen) };
+}
+
+function linkOf(own: Own, device: string, other: AnnouncedCaller): string {
+  return `${device}/${toHex(other.session)}/${toHex(own.announced.session)}`;
+}

@@ -1,0 +1,6 @@
+/** How often a call's state is reported, so that a user interface notices an engine that is gone. */
+export const CALL_STATE_MS = 1_000;
+/** A device that finds a call overfull within this time after it joined leaves again. Later, a newcomer cannot push it out. */
+export const CALL_RACE_MS = 10_000;
+/** Signals of a call that one device may send a minute. */
+export const CALL_SIGNALS_PER_MINUTE_MAX = 600;

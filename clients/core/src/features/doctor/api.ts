@@ -1,0 +1,15 @@
+// Finding out why something does not work.
+
+import type { Acted } from '../../engine/feature.ts';
+import { onDevice } from '../../engine/feature.ts';
+import type { ConnectionReport } from './connection-report.ts';
+
+export const doctor = {
+  name: 'doctor',
+  actions: {
+    /** Measures this device's network and connections, which takes some seconds. */
+    checkConnection: onDevice<() => Acted<ConnectionReport>>(),
+    /** The last errors and warnings of the engine, each in one line, the newest last. They have no content and no keys. */
+    recentFailures: onDevice<() => Acted<readonly string[]>>(),
+  },
+} as const;

@@ -1,0 +1,251 @@
+// The links of this device to its files, and the visitors who use them.
+
+import {
+  type Bytes,
+  decodeCbor,
+  encodeCbor,
+  equalBytes,
+  type Ref,
+  toHex,
+} from '@rockpool/protocol';
+import { encodeFileLink, type VisitSignal } from '@rockpool/protocol/file-link';
+import type { Log } from '../../base/log.ts';
+import { logOf } from '../../base/log.ts';
+import type { ActionResult } from '../../base/result.ts';
+import { succeeded } from '../../base/result.ts';
+import { rowKeys } from '../../base/store/row-keys.ts';
+import type { FileSource } from '../../blocks/files/file-source.ts';
+import { offeredFolder } from '../../blocks/folders/folder-type.ts';
+import type { EngineContext } from '../../engine/context.ts';
+import type { Id } from '../../view/entries.ts';
+import { openFile } from '../files/offer-file.ts';
+import type { FileLinkOptions, FileLinkView } from './api.ts';
+import { failed } from './api.ts';
+import { FILE_LINK_LIFE_MAX_MS, FILE_LINKS_MAX, VISITS_MAX } from './limits.ts';
+import { LinkKey } from './link-key.ts';
+import { ServedVisit } from './served-visit.ts';
+import { type Link, linkShape, type SharedLinks } from './shared-links.ts';
+
+const ROW_BYTES_MAX = 2048;
+/** Signals that wait to be opened. Anybody can send them. */
+const SIGNALS_WAITING_MAX = 64;
+type Offer = Extract<VisitSignal, { type: 'offer' }>;
+
+interface Visit {
+  readonly link: Id;
+  readonly visitor: Bytes;
+  readonly served: ServedVisit;
+}
+
+export class ServedLinks {
+  readonly #engine: EngineContext;
+  readonly #shared: SharedLinks;
+  readonly #user: Ref;
+  readonly #log: Log;
+  readonly #prefix: string;
+  readonly #links = new Map<Id, Link>();
+  /** By connection (hex). */
+  readonly #visits = new Map<string, Visit>();
+  #lastSignal: Promise<unknown> = Promise.resolve();
+  #waitingSignals = 0;
+
+  constructor(engine: EngineContext, shared: SharedLinks, user: Ref) {
+    this.#engine = engine;
+    this.#shared = shared;
+    this.#user = user;
+    this.#log = logOf(engine.platform, 'file-links');
+    this.#prefix = rowKeys.fileLinks(user[1]);
+  }
+
+  async load(): Promise<void> {
+    for (const [, row] of await this.#engine.platform.store.list(this.#prefix)) {
+      const decoded = decodeCbor(row, linkShape, ROW_BYTES_MAX);
+      if (decoded.ok) this.#links.set(decoded.value.id, decoded.value);
+    }
+  }
+
+  stop(): void {
+    for (const { served } of [...this.#visits.values()]) served.connection.close();
+    this.#links.clear();
+  }
+
+  /** The valid links, and those whose download outlasts them. */
+  list(): readonly FileLinkView[] {
+    return this.#inUse()
+      .filter(hasFile)
+      .map((link) => this.viewOf(link));
+  }
+
+  has(id: Id): boolean {
+    return this.#links.has(id);
+  }
+
+  /** Ends the links that have expired or that another device has revoked, and shares the rest. */
+  async update(): Promise<void> {
+    const inUse = this.#inUse();
+    const changes = [...this.#links.values()].map((link) => {
+      const isRevoked = hasFile(link) && this.#shared.isRevoked(link);
+      return isRevoked || !inUse.includes(link) ? this.revoke(link.id) : this.#share(link);
+    });
+    await Promise.all(changes);
+  }
+
+  /** The file of a link is gone. */
+  async giveUp(id: Id): Promise<void> {
+    const link = this.#links.get(id);
+    if (link !== undefined) await this.#save({ ...link, name: '', size: 0 });
+  }
+
+  async create(
+    poolId: Id,
+    entryId: Id,
+    { lifeMs, isOnce }: FileLinkOptions,
+  ): Promise<ActionResult<FileLinkView>> {
+    const { platform, session, rooms } = this.#engine;
+    if (!rooms.has(toHex(this.#user[1]))) return failed('DEVICE_BORROWED');
+    if (!(lifeMs > 0 && lifeMs <= FILE_LINK_LIFE_MAX_MS)) return failed('FILE_LINK_LIFE');
+    const file = await this.#open({ poolId, entryId });
+    if (!file.ok) return file;
+    if (this.#valid().filter(hasFile).length >= FILE_LINKS_MAX)
+      return failed('FILE_LINKS_TOO_MANY');
+    await this.update();
+    const { size, mediaType } = file.value;
+    const folder = offeredFolder(file.value.name, mediaType);
+    // What the visitor gets.
+    const name = folder === undefined ? file.value.name : `${folder.name}.zip`;
+    const link: Link = {
+      ...{ v: 1, id: toHex(platform.random.bytes(4)), key: platform.random.bytes(32) },
+      ...{ poolId, entryId, name, size, once: isOnce ? 1 : 0, downloads: 0 },
+      expiresMs: Math.floor(session.nowMs() + lifeMs),
+    };
+    await this.#save(link);
+    return succeeded(this.viewOf(link));
+  }
+
+  /** Also ends the downloads that are running. False if there is no such link. */
+  async revoke(id: Id): Promise<boolean> {
+    const revoked = this.#links.get(id);
+    if (revoked === undefined) return false;
+    this.#links.delete(id);
+    for (const { link, served } of [...this.#visits.values()])
+      if (link === id) served.connection.close();
+    await Promise.all([this.#engine.writer.erase(this.#prefix + id), this.#shared.end(revoked)]);
+    return true;
+  }
+
+  /** A signal from the visitor with this address. All devices of the person get it, and only the one that made the link answers. */
+  onSignal(from: Bytes, body: Bytes): void {
+    if (this.#links.size === 0 || this.#waitingSignals >= SIGNALS_WAITING_MAX) return;
+    this.#waitingSignals++;
+    this.#lastSignal = this.#lastSignal
+      .then(() => this.#handleSignal(from, body))
+      .catch(this.#log.warning('A signal of a visitor was not handled.'))
+      .finally(() => this.#waitingSignals--);
+  }
+
+  async #handleSignal(to: Bytes, body: Bytes): Promise<void> {
+    const { platform, session } = this.#engine;
+    for (const link of this.#valid()) {
+      const key = new LinkKey(platform, link.key);
+      const signal = await key.open('visitor', body);
+      if (signal === undefined) continue;
+      const send = async (answer: VisitSignal) =>
+        session.sendOnce({ type: 'visitAnswer', to, body: await key.seal('device', answer) });
+      const visit = this.#visits.get(toHex(signal.connection));
+      if (signal.type === 'offer' && visit === undefined) await this.#admit(link, signal, send);
+      if (signal.type === 'candidate' && visit?.link === link.id)
+        visit.served.connection.onSignal(signal);
+      return;
+    }
+  }
+
+  async #admit(link: Link, offer: Offer, send: (signal: VisitSignal) => Promise<unknown>) {
+    const { platform } = this.#engine;
+    const { connection, visitor } = offer;
+    // The visitor's former connection has broken, which this side may not know yet.
+    for (const visit of [...this.#visits.values()])
+      if (equalBytes(visit.visitor, visitor)) visit.served.connection.close();
+    const file = hasFile(link) ? await this.#open(link) : failed('FILE_LINK_GONE');
+    const paths = this.#engine.paths.current();
+    const isBusy = this.#visits.size >= VISITS_MAX || !this.#mayRead(link, visitor);
+    if (!file.ok || paths === undefined || isBusy) {
+      const isGone = !file.ok || !this.#links.has(link.id);
+      return void send({ type: 'refusal', connection, reason: isGone ? 'gone' : 'busy' });
+    }
+    const served = new ServedVisit({
+      ...{ platform, paths, send, id: connection, file: file.value },
+      mayRead: () => this.#mayRead(link, visitor) && this.#isHere(link),
+      onEnd: (isComplete) => {
+        this.#visits.delete(toHex(connection));
+        if (isComplete)
+          this.#log.spawn(this.#countDownload(link.id), 'A download was not counted.');
+      },
+    });
+    this.#visits.set(toHex(connection), { link: link.id, visitor, served });
+    served.connection.onSignal(offer);
+  }
+
+  /** [LINK-3] A link for one download serves one visitor at a time. A download that has begun may outlast its link's time. */
+  #mayRead({ id, once }: Link, visitor: Bytes): boolean {
+    const isOther = (visit: Visit) =>
+      visit.link === id && visit.served.hasBegun && !equalBytes(visit.visitor, visitor);
+    return this.#links.has(id) && !(once === 1 && [...this.#visits.values()].some(isOther));
+  }
+
+  async #countDownload(id: Id): Promise<void> {
+    const link = this.#links.get(id);
+    if (link?.once === 1) await this.revoke(id);
+    else if (link !== undefined) await this.#save({ ...link, downloads: link.downloads + 1 });
+  }
+
+  #inUse(): readonly Link[] {
+    const visited = [...this.#visits.values()].flatMap(({ link }) => this.#links.get(link) ?? []);
+    return [...new Set([...this.#valid(), ...visited])];
+  }
+
+  /** False once the entry is retracted, or the file deleted here. A read would download it again. */
+  #isHere({ poolId, entryId }: Link): boolean {
+    const { rooms, swarm } = this.#engine;
+    return swarm.file(rooms.get(poolId)?.files.ofEntry(entryId)?.id ?? '')?.complete === true;
+  }
+
+  async #open(place: Pick<Link, 'poolId' | 'entryId'>): Promise<ActionResult<FileSource>> {
+    const room = this.#engine.rooms.get(place.poolId);
+    if (!room?.isMember) return failed('CHAIN_UNKNOWN');
+    await room.allEntries();
+    return openFile(this.#engine, room, place.entryId);
+  }
+
+  #valid(): readonly Link[] {
+    const nowMs = this.#engine.session.nowMs();
+    return [...this.#links.values()].filter(({ expiresMs }) => expiresMs > nowMs);
+  }
+
+  async #save(link: Link): Promise<void> {
+    this.#links.set(link.id, link);
+    const stored = this.#engine.writer[hasFile(link) ? 'put' : 'erase'](
+      this.#prefix + link.id,
+      encodeCbor(link),
+    );
+    await Promise.all([stored, this.#share(link)]);
+  }
+
+  async #share(link: Link): Promise<void> {
+    const account = this.#engine.account();
+    if (!hasFile(link)) return this.#shared.end(link);
+    if (account === undefined || this.#shared.get(link.id)?.downloads === link.downloads) return;
+    const offer = this.#engine.rooms.get(link.poolId)?.entry(link.entryId);
+    const offered = offer && { offeredMs: Math.floor(offer.timeMs) };
+    await this.#shared.share({ ...link, ...offered, device: toHex(account.device) });
+  }
+
+  viewOf({ v: _, key, once, ...facts }: Link): FileLinkView {
+    const fragment = encodeFileLink({ v: 1, user: this.#user, key });
+    const link = `${this.#engine.platform.sockets.origin}/#${fragment}`;
+    return { ...facts, link, isOnce: once === 1 };
+  }
+}
+
+function hasFile({ name }: Link): boolean {
+  return name !== '';
+}

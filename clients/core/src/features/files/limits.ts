@@ -1,0 +1,6 @@
+// The limits of this feature. Each name ends with its unit.
+
+/** The cache is checked this long after it has grown. */
+export const CACHE_CHECK_MS = 5_000;
+/** A file stays in a full cache for this long after it was requested or read. */
+export const CACHE_GRACE_MS = 600_000;

@@ -1,0 +1,50 @@
+// Writing, editing, deleting and reading texts. docs/conversation.md says how people see it.
+
+import { failuresOf } from '../../base/result.ts';
+import type { Acted } from '../../engine/feature.ts';
+import { atOnce, inPool } from '../../engine/feature.ts';
+import type { SendOptions } from '../../pool/write-message.ts';
+import type { Id } from '../../view/entries.ts';
+
+const ERRORS = {
+  MESSAGE_NOT_OWN: {
+    message: 'You can change only the texts that you wrote.',
+    remedy: 'Reply to the message instead.',
+  },
+  MESSAGE_EMPTY: {
+    message: 'The new text is empty.',
+    remedy: 'Write something, or delete the message.',
+  },
+  MESSAGE_FIXED: {
+    message: 'This text cannot be edited, because others answer it as it is.',
+    remedy: 'Delete it, and write a new one.',
+  },
+} as const;
+
+declare module '../../base/errors.ts' {
+  interface ErrorTables {
+    readonly messages: typeof ERRORS;
+  }
+}
+
+export const failed = failuresOf(ERRORS);
+
+export const messages = {
+  name: 'messages',
+  errors: ERRORS,
+  actions: {
+    /** Resolves with the id of the new entry; none if the text is blank. */
+    sendText:
+      inPool<
+        (poolId: Id, text: string, options?: SendOptions) => Acted<{ readonly entryId?: Id }>
+      >(),
+    /** Edits a text that this person wrote. Its earlier versions stay visible. Whispers cannot be edited. */
+    editText: inPool<(poolId: Id, entryId: Id, text: string) => Acted>(),
+    /** Deletes a text or file on every device that is reached. For its author, and for owners unless it is a whisper. */
+    retract: inPool<(poolId: Id, entryId: Id) => Acted>(),
+    /** Adds older entries to the view of a pool, if it has some. */
+    showOlder: atOnce<(poolId: Id) => void>(),
+    /** The person has these entries on the screen, or wants all to count as read. */
+    markShown: atOnce<(poolId: Id, entryIds: readonly Id[] | 'all') => void>(),
+  },
+} as const;

@@ -1,0 +1,45 @@
+import { oneOf } from '@rockpool/protocol';
+import { failed, succeeded } from '../../base/result.ts';
+import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
+import type { PartOf, PoolPartOf } from '../../engine/feature.ts';
+import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { moderation, Report } from './api.ts';
+import { Reports } from './reports.ts';
+
+export function start(): PartOf<typeof moderation> {
+  return { pool: poolPart };
+}
+
+function poolPart(room: PoolRoom): PoolPartOf<typeof moderation> {
+  const { values, review, authors } = room;
+  const reports = new Reports(room);
+  const dismissalOf = (id: string) => `${room.id}.${id}`;
+  let shown: readonly Report[] = [];
+  return {
+    readers: [reports],
+    onRefused: (device, result) => reports.onRefused(device, result),
+    onMembersChanged: () => reports.onMembersChanged(),
+    stop: () => reports.stop(),
+    view: ({ role }) => {
+      const open = (role === 'owner' ? reports.current() : [])
+        .filter(({ id }) => values.shared.get('report', dismissalOf(id), oneOf(0, 1)) !== 1)
+        .map(({ id, kind, signer: deviceId }): Report => {
+          const deviceName = room.deviceNames.of(deviceId);
+          const person = room.people.person(authors.userOf(deviceId) ?? '');
+          return { id, kind, person, deviceId, ...(deviceName !== undefined && { deviceName }) };
+        });
+      shown = reuseIfEqual(shown, open);
+      return shown.length > 0 ? { reports: shown } : {};
+    },
+    actions: {
+      ignore: (userId, how) => values.setIgnored(userId, how).then(() => succeeded()),
+      dismissReport: async (reportId) => {
+        if (room.view().reports?.some(({ id }) => id === reportId))
+          await values.shared.set('report', dismissalOf(reportId), 1);
+        return succeeded();
+      },
+      decideUnconfirmed: async (questionId, keeps) =>
+        (await review.decide(questionId, keeps)) ? succeeded() : failed('MESSAGE_UNKNOWN'),
+    },
+  };
+}

@@ -1,0 +1,44 @@
+// What a person wants to be told of, and waking their closed browsers for it.
+
+import type { NotifyLevel, QuietHours } from '@rockpool/protocol/push';
+import type { Acted } from '../../engine/feature.ts';
+import { inPool, onDevice } from '../../engine/feature.ts';
+import type { Id } from '../../view/entries.ts';
+
+/** Where a closed browser can be woken by Web Push. */
+export interface BrowserSubscription {
+  readonly endpoint: string;
+  /** `p256dh` and `auth` of the subscription. */
+  readonly key: Uint8Array;
+  readonly auth: Uint8Array;
+  /** The browser's IANA time zone, for quiet hours. */
+  readonly zone: string;
+}
+
+declare module '../../view/account.ts' {
+  interface Me {
+    /** When the person wants no notifications, by the clock of each of their devices. */
+    readonly quietHours?: QuietHours;
+  }
+}
+
+declare module '../../view/pool.ts' {
+  interface PoolView {
+    /** Omitted unless the person has chosen one: then `defaultNotifyLevel` counts. */
+    readonly notifyLevel?: NotifyLevel;
+  }
+}
+
+export const notifications = {
+  name: 'notifications',
+  actions: {
+    /** Which messages of a pool the person is told of, on all their devices. Without `level`, the default counts again. */
+    setNotifyLevel: inPool<(poolId: Id, level?: NotifyLevel) => Acted>({ isLocal: true }),
+    /** On all devices of this person. Without `hours` there are none. */
+    setQuietHours: onDevice<(hours?: QuietHours) => Acted>(),
+    /** The key with which a browser subscribes to Web Push; undefined if these servers send no pushes. */
+    pushKey: onDevice<() => Acted<Uint8Array | undefined>>(),
+    /** Tells the person's pools where this device can be woken, or that it cannot. Call it at each start. */
+    setPushSubscription: onDevice<(subscription?: BrowserSubscription) => Acted>(),
+  },
+} as const;

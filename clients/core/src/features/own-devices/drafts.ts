@@ -1,0 +1,109 @@
+// The unsent text of one pool, which the person's devices share. A draft travels only between those, and its message
+// through any member. So a device may have the message, and not yet know that the draft has ended.
+
+import type { ShapeType } from '@rockpool/protocol';
+import { lines, MESSAGE_TEXT_BYTES_MAX, map, text, uint, utf8 } from '@rockpool/protocol';
+import { failed, succeeded } from '../../base/result.ts';
+import { cleanLines } from '../../base/text/clean-text.ts';
+import type { Acted } from '../../engine/feature.ts';
+import type { SharedValues } from '../../identity/values/shared-values.ts';
+import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Entry, Id } from '../../view/entries.ts';
+import type { PoolView } from '../../view/pool.ts';
+
+const ENTRY_ID_BYTES_MAX = 200;
+/** `after`: the version of the newest draft of another device that `device` knew. */
+const draftShape = map({ text: lines(MESSAGE_TEXT_BYTES_MAX), device: text(64), after: uint() });
+/** `draft`: the version of the draft that answers the entry `to`. */
+const replyShape = map({ to: text(ENTRY_ID_BYTES_MAX), draft: uint() });
+
+type Draft = ShapeType<typeof draftShape> & { readonly version: number };
+
+export class Drafts {
+  readonly #values: SharedValues;
+  readonly #pool: string;
+  readonly #device: string;
+  #lastDraft: Draft | undefined;
+
+  constructor({ values, id, deviceId }: PoolRoom) {
+    this.#values = values.shared;
+    this.#pool = id;
+    this.#device = deviceId;
+    this.#lastDraft = this.#read();
+  }
+
+  /** `shown`: what the view has now. */
+  async share(shown: PoolView, typed: string, replyTo?: Id): Acted {
+    const text = cleanLines(typed);
+    const isTooLong = utf8(replyTo ?? '').length > ENTRY_ID_BYTES_MAX;
+    if (isTooLong || utf8(text).length > MESSAGE_TEXT_BYTES_MAX)
+      return failed('PROTOCOL_TOO_LARGE');
+    const isChanged =
+      text !== (shown.draft ?? '') || (text !== '' && replyTo !== shown.draftReplyTo);
+    if (isChanged) await this.#set(text, replyTo);
+    return succeeded();
+  }
+
+  /** The draft, unless it is among these entries of the pool. */
+  view(entries: readonly Entry[]): Pick<PoolView, 'draft' | 'draftReplyTo'> {
+    const draft = this.#read();
+    if (!draft?.text || wasSent(draft.text, draft.version, entries)) return {};
+    const reply = this.#values.get('draft', `${this.#pool}.reply`, replyShape);
+    // Released devices change the text alone.
+    const isOfDraft = reply !== undefined && reply.draft === draft.version;
+    return { draft: draft.text, ...(isOfDraft && { draftReplyTo: reply.to }) };
+  }
+
+  /**
+   * Empties the draft if one of these entries is the message that was sent from it. Otherwise the draft would come back when
+   * that message is edited or deleted. Its version grows by one only, which lets any newer draft win.
+   */
+  async endSentDraft(entries: readonly Entry[]): Promise<void> {
+    const draft = this.#read();
+    if (!draft?.text || !wasSent(draft.text, draft.version, entries)) return;
+    const { version, ...value } = draft;
+    await this.#values.raise('draft', this.#pool, version + 1, { ...value, text: '' });
+  }
+
+  async #set(text: string, replyTo?: Id): Promise<void> {
+    const before = this.#read();
+    const after = (before?.device === this.#device ? before.after : before?.version) ?? 0;
+    const writes = [this.#values.set('draft', this.#pool, { text, device: this.#device, after })];
+    if (text !== '' && replyTo !== undefined) {
+      const reply = { to: replyTo, draft: this.#values.version('draft', this.#pool) };
+      writes.push(this.#values.set('draft', `${this.#pool}.reply`, reply));
+    }
+    await Promise.all(writes);
+  }
+
+  /** To be called after each change. The draft of this device, if another one has just replaced it without knowing it. */
+  takeOverwrittenDraft(): string | undefined {
+    const [before, now] = [this.#lastDraft, this.#read()];
+    this.#lastDraft = now;
+    if (before?.device !== this.#device || now === undefined || now.device === this.#device)
+      return undefined;
+    return now.after < before.version && !now.text.includes(before.text) ? before.text : undefined;
+  }
+
+  #read(): Draft | undefined {
+    const draft = this.#values.get('draft', this.#pool, draftShape);
+    return draft && { ...draft, version: this.#values.version('draft', this.#pool) };
+  }
+}
+
+/** Enough to tell one text from another. */
+const COMPARED_WORDS_MAX = 50;
+
+/**
+ * Whether a later message of the person has over half of the draft's words. The text may have been edited before it was sent.
+ * `entries` are sorted, the newest last.
+ */
+function wasSent(draft: string, sharedMs: number, entries: readonly Entry[]): boolean {
+  const words = draft.toLowerCase().split(/\s+/, COMPARED_WORDS_MAX).filter(Boolean);
+  const since = entries.slice(entries.findLastIndex(({ timeMs }) => timeMs < sharedMs) + 1);
+  return since.some((entry) => {
+    if (!entry.mine || entry.kind !== 'text') return false;
+    const text = (entry.versions?.[0] ?? entry).text.toLowerCase();
+    return 2 * words.filter((word) => text.includes(word)).length > words.length;
+  });
+}

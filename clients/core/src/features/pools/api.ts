@@ -1,0 +1,82 @@
+// Making pools, and changing their members and rules.
+
+import { failuresOf } from '../../base/result.ts';
+import type { Acted } from '../../engine/feature.ts';
+import { atOnce, inPool, onDevice } from '../../engine/feature.ts';
+import type { Id } from '../../view/entries.ts';
+import type { PoolRules } from '../../view/pool.ts';
+
+export interface InviteView {
+  /** That of its OpenInviteView. */
+  readonly id: Id;
+  readonly link: string;
+  readonly expiryMs: number;
+}
+
+/** `pool` and `by` are the names that the pool and the owner had then. */
+export interface RemovalNote {
+  readonly poolId: Id;
+  readonly pool: string;
+  readonly by: string;
+  readonly timeMs: number;
+}
+
+declare module '../../view/account.ts' {
+  interface Me {
+    /** The pools from which the person was removed, until `dismissRemoval`; omitted if there is none. */
+    readonly removedFrom?: readonly RemovalNote[];
+  }
+}
+
+const ERRORS = {
+  POOL_ONLY_OWNER: {
+    message: 'You are the only owner of this pool.',
+    remedy: 'Make another member an owner first.',
+  },
+  RULE_REFUSED: {
+    message: 'This setting has no such value.',
+    remedy: 'Choose 1 to 10 owners, or 0 to 3650 days.',
+  },
+} as const;
+
+declare module '../../base/errors.ts' {
+  interface ErrorTables {
+    readonly pools: typeof ERRORS;
+  }
+}
+
+export const failed = failuresOf(ERRORS);
+
+export const pools = {
+  name: 'pools',
+  errors: ERRORS,
+  actions: {
+    createPool: onDevice<(name: string) => Acted<{ readonly poolId: Id }>>({ order: 'inTurn' }),
+    renamePool: inPool<(poolId: Id, name: string) => Acted>({ isNotForOwnPool: true }),
+    /** `uses`: how many people the link admits; 1 by default. */
+    invite: inPool<(poolId: Id, uses?: number) => Acted<InviteView>>({
+      isNotForOwnPool: true,
+      order: 'inTurn',
+    }),
+    withdrawInvite: inPool<(poolId: Id, inviteId: Id) => Acted>({
+      isNotForOwnPool: true,
+      order: 'inTurn',
+    }),
+    /** Ends the membership of a user, or that of this person. What was written stays with the others. */
+    endMembership: inPool<(poolId: Id, userId: Id) => Acted>({
+      isNotForOwnPool: true,
+      order: 'inTurn',
+      isLocal: true,
+    }),
+    setRole: inPool<(poolId: Id, userId: Id, role: 'owner' | 'member') => Acted>({
+      isNotForOwnPool: true,
+      order: 'inTurn',
+    }),
+    /** For owners. Changes the given rules. */
+    setRules: inPool<(poolId: Id, rules: Partial<PoolRules>) => Acted>(),
+    /** This device deletes older messages and files of the pool, also if the pool keeps them. 0: never. */
+    setKeptDaysHere: inPool<(poolId: Id, days: number) => Acted>({ isLocal: true }),
+    /** Takes a pool off `me.removedFrom`, on all the person's devices. */
+    dismissRemoval: atOnce<(poolId: Id) => void>(),
+  },
+} as const;

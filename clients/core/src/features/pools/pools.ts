@@ -1,0 +1,91 @@
+import { equalBytes, POOL_NAME_BYTES_MAX, toCleanLine, toHex } from '@rockpool/protocol';
+import { succeeded } from '../../base/result.ts';
+import { nameFailure } from '../../base/text/name-failure.ts';
+import type { EngineContext, SignIn } from '../../engine/context.ts';
+import type { Acted, PartOf } from '../../engine/feature.ts';
+import { membershipChange } from '../../pool/members/membership-change.ts';
+import type { PoolRoom } from '../../pool/pool-room.ts';
+import { parseRule } from '../../pool/rules/rules.ts';
+import type { PoolRules } from '../../view/pool.ts';
+import type { pools } from './api.ts';
+import { failed } from './api.ts';
+import { createInvite, createPool } from './create.ts';
+import { RemovalNotes } from './removal-notes.ts';
+import { endMembership, setRole, withdrawInvite } from './take-back.ts';
+
+export function start(engine: EngineContext, { values }: SignIn): PartOf<typeof pools> {
+  const notes = new RemovalNotes(values, (cause) => engine.fail('A removal was not noted.', cause));
+  return {
+    actions: {
+      createPool: (typed) => {
+        // A pool without a name shows a generated one.
+        const name = toCleanLine(typed);
+        return (name !== '' && nameFailure(name, POOL_NAME_BYTES_MAX)) || createPool(engine, name);
+      },
+      dismissRemoval: (poolId) => notes.dismiss(poolId),
+    },
+    me: () => {
+      const removedFrom = notes.all().filter(({ poolId }) => !engine.rooms.get(poolId)?.isMember);
+      return removedFrom.length > 0 ? { removedFrom } : {};
+    },
+    pool: (room) => {
+      let wasMember = room.isMember;
+      return {
+        actions: {
+          renamePool: (name) => renamePool(room, name),
+          invite: (uses) => createInvite(engine, room, uses),
+          withdrawInvite: (inviteId) => withdrawInvite(engine, room, inviteId),
+          endMembership: (userId) => endMembership(engine, room, userId),
+          setRole: (userId, role) => setRole(engine, room, userId, role),
+          setRules: (rules) => setRules(room, rules),
+          setKeptDaysHere: (days) => setKeptDaysHere(room, days),
+        },
+        onMembersChanged: () => {
+          if (wasMember === room.isMember) return;
+          wasMember = room.isMember;
+          if (room.isMember) notes.dismiss(room.id);
+          else tellOfRemoval(engine, room, notes);
+        },
+      };
+    },
+  };
+}
+
+async function renamePool(room: PoolRoom, typed: string): Acted {
+  const name = toCleanLine(typed);
+  const failure = nameFailure(name, POOL_NAME_BYTES_MAX);
+  if (failure !== undefined) return failure;
+  await room.write('pool', { v: 1, name });
+  return succeeded();
+}
+
+async function setRules(room: PoolRoom, rules: Partial<PoolRules>): Acted {
+  if (!room.isOwner) return failed('POOL_OWNERS_ONLY');
+  const current = new Map(Object.entries(room.rules.current));
+  const changes = Object.entries(rules).filter(([key, value]) => value !== current.get(key));
+  if (!changes.every(([key, value]) => parseRule(key, `${value}`))) return failed('RULE_REFUSED');
+  for (const [key, value] of changes) {
+    await room.writeSecond('setting', { v: 1, key, value: `${value}` });
+  }
+  return succeeded();
+}
+
+async function setKeptDaysHere(room: PoolRoom, days: number): Acted {
+  if (parseRule('keptDays', `${days}`) === undefined) return failed('RULE_REFUSED');
+  await room.keeping.setDaysHere(days);
+  return succeeded();
+}
+
+/** Tells the person if somebody else has removed them, because the pool disappears. */
+function tellOfRemoval(engine: EngineContext, room: PoolRoom, notes: RemovalNotes): void {
+  const [, user] = room.self.user;
+  const chain = engine.chains.pool(room.ref);
+  const end = chain?.links
+    .map((_, seq) => membershipChange(chain, seq))
+    .findLast((change) => change !== undefined && equalBytes(change.user, user));
+  if (end === undefined || equalBytes(end.author, user)) return;
+  const { name } = room.people.person(toHex(end.author));
+  const [pool, timeMs] = [room.view().name, chain?.links[end.seq]?.time ?? 0];
+  engine.notify('info', `${name} removed you from “${pool}”.`);
+  notes.add({ poolId: room.id, pool, by: name, timeMs }, end.seq);
+}

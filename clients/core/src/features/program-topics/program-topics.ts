@@ -1,0 +1,52 @@
+import type { EngineContext } from '../../engine/context.ts';
+import type { PartOf } from '../../engine/feature.ts';
+import type { Peer } from '../../net/mesh/peer.ts';
+import type { TopicHost } from '../../pool/live/topic.ts';
+import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { PlatformWithTopics, ProgramTopicHost, programTopics } from './api.ts';
+
+export function start({ platform }: EngineContext): PartOf<typeof programTopics> {
+  const { topics = {} }: PlatformWithTopics = platform;
+  return {
+    pool: (room) => {
+      const all = Object.entries(topics).map(([name, create]) =>
+        room.topics.add(name, (host) => create(hostOf(room, host))),
+      );
+      const onBulkReady = (peer: Peer) => () => {
+        for (const topic of all) topic.onBulkReady(peer);
+      };
+      return {
+        onPeer: (peer) => ({
+          onBulk: (frame) => all.some((topic) => topic.onBulk(peer, frame)),
+          onBulkOpen: onBulkReady(peer),
+          onBulkDrained: onBulkReady(peer),
+          onExtraClosed: () => {
+            for (const topic of all) topic.onExtraClosed(peer);
+          },
+        }),
+      };
+    },
+  };
+}
+
+function hostOf(room: PoolRoom, host: TopicHost): ProgramTopicHost {
+  const { members, authors, deviceNames } = room;
+  const { mesh, session } = room.host;
+  return {
+    ...host,
+    // The pool gives its topics whole peers.
+    files: (peer) => peer as Peer,
+    isOnline: (device) => mesh.isOnline(room.id, device),
+    knownDevice: (device) => members.device(device),
+    describe: (device) => {
+      const id = members.newestId(device);
+      return {
+        id,
+        name: deviceNames.of(id) ?? deviceNames.of(device),
+        person: room.people.person(authors.userOf(device) ?? '').name,
+        isRemoved: members.isRemoved(device),
+      };
+    },
+    isClockRight: () => session.isClockRight,
+  };
+}

@@ -1,0 +1,62 @@
+import { succeeded } from '../../base/result.ts';
+import type { Acted, PartOf } from '../../engine/feature.ts';
+import type { Marker, NotedMessage } from '../../pool/notes/marked-entry.ts';
+import { noteKind } from '../../pool/notes/notes.ts';
+import type { PoolRoom } from '../../pool/pool-room.ts';
+import { withMessage } from '../../pool/write-message.ts';
+import type { Id, MessageMarks } from '../../view/entries.ts';
+import type { Reaction, reactions } from './api.ts';
+import { failed } from './api.ts';
+import { asEmoji } from './emoji.ts';
+import { REACTIONS_PER_PERSON_MAX, REACTIONS_SHOWN_MAX } from './limits.ts';
+
+const REACTION = noteKind('reaction', {
+  read: (body) => {
+    const emoji = asEmoji(body.emoji);
+    return emoji === undefined ? undefined : { emoji, isOn: body.on === 1 };
+  },
+  subjectOf: ({ emoji }) => emoji,
+  // Reactions that were taken back need places too, or they would come back when their older record is read.
+  kept: 4 * REACTIONS_PER_PERSON_MAX,
+});
+
+const marker: Marker = { notes: [REACTION], fields: ['reactions', 'moreReactions'], mark };
+
+export function start(): PartOf<typeof reactions> {
+  return {
+    pool: (room) => ({
+      marker,
+      actions: { react: (entryId, emoji, isOn) => react(room, entryId, emoji, isOn) },
+    }),
+  };
+}
+
+function react(room: PoolRoom, entryId: Id, typed: string, isOn: boolean): Acted {
+  return withMessage(room, entryId, async ({ reactions = [] }, of) => {
+    const emoji = asEmoji(typed);
+    if (emoji === undefined) return failed('REACTION_NO_EMOJI');
+    const own = reactions.filter(({ userIds }) => userIds.includes(room.userId));
+    if (isOn && own.some((reaction) => reaction.emoji === emoji)) return succeeded();
+    if (isOn && own.length >= REACTIONS_PER_PERSON_MAX) return failed('REACTION_TOO_MANY');
+    await room.writeSecond('reaction', { v: 1, of, emoji, on: isOn ? 1 : 0 });
+    return succeeded();
+  });
+}
+
+function mark({ notes }: NotedMessage): MessageMarks {
+  if (notes.length === 0) return {};
+  const byEmoji = new Map<string, Set<string>>();
+  for (const { value, user } of notes.filter(REACTION.has)) {
+    const { emoji, isOn } = value;
+    if (isOn) byEmoji.set(emoji, (byEmoji.get(emoji) ?? new Set<string>()).add(user));
+    else byEmoji.get(emoji)?.delete(user);
+  }
+  const all: readonly Reaction[] = [...byEmoji]
+    .filter(([, users]) => users.size > 0)
+    .map(([emoji, users]) => ({ emoji, userIds: [...users] }));
+  if (all.length === 0) return {};
+  const byFrequency = all.toSorted((a, b) => b.userIds.length - a.userIds.length);
+  const rare = new Set(byFrequency.slice(REACTIONS_SHOWN_MAX));
+  const moreReactions = [...rare].reduce((sum, { userIds }) => sum + userIds.length, 0);
+  return { reactions: all.filter((it) => !rare.has(it)), ...(rare.size > 0 && { moreReactions }) };
+}

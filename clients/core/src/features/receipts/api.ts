@@ -1,0 +1,29 @@
+// Read receipts: who says that they have seen a message.
+
+import type { Acted } from '../../engine/feature.ts';
+import { inPool, onDevice } from '../../engine/feature.ts';
+import type { Id } from '../../view/entries.ts';
+
+declare module '../../view/entries.ts' {
+  interface MessageMarks {
+    /** The other members who say that they have seen it. Only for this person's messages, and those with `importance`. */
+    readonly seenBy?: readonly Id[];
+  }
+}
+
+declare module '../../view/account.ts' {
+  interface Me {
+    /** The person has turned read receipts on. */
+    readonly sharesSeen?: true;
+  }
+}
+
+export const receipts = {
+  name: 'receipts',
+  actions: {
+    /** Sends a read receipt for the current text of this one message, even if `shareSeen` is off. */
+    markSeen: inPool<(poolId: Id, entryId: Id) => Acted>(),
+    /** Turns read receipts on or off, for all pools and devices of this person. They are off by default. */
+    shareSeen: onDevice<(isShared: boolean) => Acted>(),
+  },
+} as const;

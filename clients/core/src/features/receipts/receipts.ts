@@ -1,0 +1,122 @@
+import { oneOf } from '@rockpool/protocol';
+import { logOf } from '../../base/log.ts';
+import { succeeded } from '../../base/result.ts';
+import { Soon } from '../../base/soon.ts';
+import type { EngineContext, SignIn } from '../../engine/context.ts';
+import type { Acted, PartOf, PoolPartOf } from '../../engine/feature.ts';
+import type { Marker, NotedMessage } from '../../pool/notes/marked-entry.ts';
+import { noteKind } from '../../pool/notes/notes.ts';
+import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Lengths } from '../../pool/unread/read-marks.ts';
+import { withMessage } from '../../pool/write-message.ts';
+import type { HeldRecord } from '../../records/logs/device-log.ts';
+import { deviceOf } from '../../records/logs/device-log.ts';
+import { recordPlace } from '../../records/logs/entry-id.ts';
+import type { Id, MessageMarks } from '../../view/entries.ts';
+import type { receipts } from './api.ts';
+import { SEEN_DELAY_MS, SEEN_MEMBERS_MAX } from './limits.ts';
+import { SeenLengths, seenBodies } from './seen.ts';
+
+const ACKNOWLEDGE = noteKind('acknowledge', { read: () => true });
+
+export function start(_: EngineContext, { values }: SignIn): PartOf<typeof receipts> {
+  const sharesSeen = () => values.get('privacy', 'seen', oneOf(0, 1)) === 1;
+  return {
+    actions: {
+      shareSeen: (isShared) =>
+        values.set('privacy', 'seen', isShared ? 1 : 0).then(() => succeeded()),
+    },
+    me: () => (sharesSeen() ? { sharesSeen: true } : {}),
+    pool: (room) => new Receipts(room, sharesSeen),
+  };
+}
+
+class Receipts implements PoolPartOf<typeof receipts> {
+  readonly readers = [{ add: (record: HeldRecord) => this.#add(record) }];
+  readonly marker: Marker = {
+    notes: [ACKNOWLEDGE],
+    fields: ['seenBy'],
+    mark: (message) => this.#mark(message),
+  };
+  readonly actions = { markSeen: (entryId: Id) => this.#acknowledge(entryId) };
+  readonly #room: PoolRoom;
+  readonly #sharesSeen: () => boolean;
+  readonly #seen = new SeenLengths();
+  /** What the person has read and the pool has not been told, by log. */
+  readonly #due = new Map<string, number>();
+  readonly #telling: Soon;
+
+  constructor(room: PoolRoom, sharesSeen: () => boolean) {
+    const { platform } = room.host;
+    this.#room = room;
+    this.#sharesSeen = sharesSeen;
+    // If this fails or is stopped, the next message that the person sees makes up for it.
+    this.#telling = new Soon(platform.clock, SEEN_DELAY_MS, () =>
+      logOf(platform, 'receipts').spawn(this.#tell(), 'A read receipt was not written.'),
+    );
+  }
+
+  stop(): void {
+    this.#telling.stop();
+  }
+
+  #add(record: HeldRecord): void {
+    const { authors, entries, userId } = this.#room;
+    this.#seen.add(record, authors.authorOf, (logKey, from, to) => {
+      const isOwn = authors.userOf(deviceOf(logKey)) === userId;
+      entries.marks.outdateRange(logKey, [from, to], isOwn ? 'all' : 'kept');
+    });
+  }
+
+  /** [CON-3] */
+  #mark({ entry, origin, notes, lastEdit, marks }: NotedMessage): MessageMarks {
+    const isImportant = marks.importance !== undefined;
+    if (entry.whisperTo !== undefined || !(entry.mine || isImportant)) return {};
+    const { authors, keeping } = this.#room;
+    const hasText = (user: string) =>
+      !keeping.isHiddenFrom(authors.deviceOf(user) ?? '', origin.written);
+    // The length of a log does not say which text of a message somebody has seen.
+    const readers = isImportant && lastEdit ? [] : this.#seen.usersOf(...recordPlace(entry.id));
+    const ofThisText = lastEdit ? notes.slice(notes.indexOf(lastEdit) + 1) : notes;
+    const acknowledging = ofThisText.filter(ACKNOWLEDGE.has).map(({ user }) => user);
+    const seenBy = [...new Set([...readers.filter(hasText), ...acknowledging])]
+      .filter((user) => user !== entry.author.userId)
+      .sort();
+    return seenBy.length > 0 ? { seenBy } : {};
+  }
+
+  #acknowledge(entryId: Id): Acted {
+    const room = this.#room;
+    return withMessage(room, entryId, async ({ seenBy = [] }, of) => {
+      if (!seenBy.includes(room.userId)) await room.writeSecond('acknowledge', { v: 1, of });
+      return succeeded();
+    });
+  }
+
+  onRead(lengths: Lengths): void {
+    if (!this.#sharesSeen() || this.#room.isOwn) return;
+    for (const [logKey, length] of lengths) if (this.#isTold(logKey)) this.#due.set(logKey, length);
+    if (this.#due.size > 0) this.#telling.request();
+  }
+
+  /** [CON-3] Each `seen` goes to every device, so in a large pool it is written for important messages only. */
+  #isTold(logKey: string): boolean {
+    const { authors, members, ignored, entries, userId, logs } = this.#room;
+    const author = authors.userOf(deviceOf(logKey)) ?? userId;
+    if (author === userId || ignored.isBlocked(author) || logs.isSecond(logKey)) return false;
+    if (members.all().size <= SEEN_MEMBERS_MAX) return true;
+    return entries.marks.kept().some((entry) => {
+      const { id, importance, seenBy = [] } = entry;
+      const isEdited = entry.kind === 'text' && entry.versions !== undefined;
+      return importance && !isEdited && recordPlace(id)[0] === logKey && !seenBy.includes(userId);
+    });
+  }
+
+  async #tell(): Promise<void> {
+    const room = this.#room;
+    const due = this.#sharesSeen() ? [...this.#due] : [];
+    this.#due.clear();
+    const news = due.filter(([key, length]) => length > this.#seen.lengthOf(key, room.userId));
+    for (const body of seenBodies(news)) await room.writeSecond('seen', body);
+  }
+}

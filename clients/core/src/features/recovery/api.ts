@@ -1,0 +1,56 @@
+// The paper key, with which a person comes back who has lost every passkey.
+
+import { failuresOf } from '../../base/result.ts';
+import type { Acted } from '../../engine/feature.ts';
+import { onDevice } from '../../engine/feature.ts';
+import type { Id } from '../../view/entries.ts';
+
+/** What came of a use of the paper key: directly, or through a device or passkey that had come so. */
+export interface PaperKeyUse {
+  readonly deviceIds: readonly Id[];
+  readonly passkeyIds: readonly Id[];
+  /** The account still has the paper key that was used, or one that was made by such a device or passkey. */
+  readonly isKeyKnown: boolean;
+}
+
+const ERRORS = {
+  PAPER_KEY_MISTYPED: {
+    message: 'This is no paper key.',
+    remedy: 'Compare each group with the paper.',
+  },
+} as const;
+
+declare module '../../base/errors.ts' {
+  interface ErrorTables {
+    readonly recovery: typeof ERRORS;
+  }
+}
+
+export const failed = failuresOf(ERRORS);
+
+export const recovery = {
+  name: 'recovery',
+  errors: ERRORS,
+  actions: {
+    /**
+     * Returns the text of a new paper key, with which the person comes back without a passkey. It is stored nowhere, and
+     * works only after `addPaperKey`.
+     */
+    createPaperKey: onDevice<() => Acted<string>>({ guest: 'here' }),
+    /** Call it once the person has the text on paper: the former paper key is void then. Asks for a passkey. */
+    addPaperKey: onDevice<(text: string) => Acted>({ guest: 'here', order: 'inTurn' }),
+    removePaperKey: onDevice<() => Acted>({ guest: 'here', order: 'inTurn' }),
+    /**
+     * Signs in on this device with what a person typed from their paper. With `makesPasskey`, the account also gets a new
+     * passkey.
+     */
+    recoverAccount: onDevice<(typed: string, makesPasskey: boolean) => Acted>({
+      guest: 'here',
+      order: 'inTurn',
+    }),
+    /** What somebody has in the account who used the paper key after this time, and after this device came. */
+    findPaperKeyUse: onDevice<(afterMs: number) => Acted<PaperKeyUse>>(),
+    /** Removes all of that, and the paper key that they know. Asks for a passkey that is not of that use. */
+    undoPaperKeyUse: onDevice<(afterMs: number) => Acted>({ guest: 'here', order: 'inTurn' }),
+  },
+} as const;

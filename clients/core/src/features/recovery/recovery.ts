@@ -1,0 +1,21 @@
+import type { EngineContext } from '../../engine/context.ts';
+import type { PartOf } from '../../engine/feature.ts';
+import { signInBy } from '../sign-in/sign-in.ts';
+import type { recovery } from './api.ts';
+import { addPaperKey, createPaperKey, removePaperKey } from './paper-key.ts';
+import { recoverAccount } from './recover-account.ts';
+import { findPaperKeyUse, undoPaperKeyUse } from './undo-paper-key-use.ts';
+
+export function start(engine: EngineContext): PartOf<typeof recovery> {
+  return {
+    actions: {
+      createPaperKey: () => createPaperKey(engine),
+      addPaperKey: (text) => addPaperKey(engine, text),
+      removePaperKey: () => removePaperKey(engine),
+      recoverAccount: (typed, makesPasskey) =>
+        signInBy(engine, () => recoverAccount(engine, typed, makesPasskey)),
+      findPaperKeyUse: (afterMs) => findPaperKeyUse(engine, afterMs),
+      undoPaperKeyUse: (afterMs) => undoPaperKeyUse(engine, afterMs),
+    },
+  };
+}

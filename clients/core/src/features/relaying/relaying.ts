@@ -1,0 +1,15 @@
+import { failed, succeeded } from '../../base/result.ts';
+import type { EngineContext } from '../../engine/context.ts';
+import type { PartOf } from '../../engine/feature.ts';
+import type { relaying } from './api.ts';
+
+export function start({ paths, relayQuota, mesh }: EngineContext): PartOf<typeof relaying> {
+  return {
+    actions: {
+      hideAddress: (hides) => paths.hideAddress(hides).then(() => succeeded()),
+      relaying: () => succeeded({ ...relayQuota.view(), pairs: mesh.relayedPairs() }),
+      setRelayQuota: async (bytesPerDay) =>
+        (await relayQuota.set(bytesPerDay)) ? succeeded() : failed('SIZE_INVALID'),
+    },
+  };
+}

@@ -1,0 +1,60 @@
+// How a person or a device comes into an account and a pool, and how a device leaves.
+
+import { failuresOf } from '../../base/result.ts';
+import type { Acted } from '../../engine/feature.ts';
+import { atOnce, onDevice } from '../../engine/feature.ts';
+import type { Id } from '../../view/entries.ts';
+
+const ERRORS = {
+  INVITE_ENDED: {
+    message: 'This invite link no longer works: it has been used, was withdrawn or has expired.',
+    remedy: 'Ask the person who invited you for a new link.',
+  },
+  INVITE_ELSEWHERE: {
+    message: 'This invite belongs to another server than the one at this address.',
+    remedy: 'Open the whole link as you got it, or ask for a new one.',
+  },
+} as const;
+
+declare module '../../base/errors.ts' {
+  interface ErrorTables {
+    readonly signIn: typeof ERRORS;
+  }
+}
+
+export const failed = failuresOf(ERRORS);
+
+export const signIn = {
+  name: 'sign-in',
+  errors: ERRORS,
+  actions: {
+    /** Creates an account with the first-admin or invite link with which the page was opened. */
+    createAccount: onDevice<() => Acted>({ guest: 'here', order: 'inTurn' }),
+    /**
+     * Signs in on this device with an existing passkey. Also joins the pool if the page was opened with an
+     * invite link. With `lifeMs` (a day at most), this device cannot add others, and is signed out after that time.
+     */
+    signIn: onDevice<(lifeMs?: number) => Acted>({ guest: 'here', order: 'inTurn' }),
+    /** Joins a pool with this device's account: that of the link with which the page was opened, or with this fragment. */
+    acceptInvite: onDevice<(fragment?: string) => Acted<{ readonly poolId: Id }>>({
+      order: 'inTurn',
+    }),
+    /** Discards the invite, first-admin or new-device link. */
+    dismissArrival: atOnce<() => void>(),
+    /**
+     * For a device without an account: shows a code (`view.linking`) until a device of the person's account
+     * adds this one. Resolves when that has succeeded, failed, timed out or been cancelled.
+     */
+    linkThisDevice: onDevice<() => Acted>({ guest: 'here', order: 'afterOthers' }),
+    /**
+     * For a device of the account: adds the new device that shows `code`, or, without `code`, the one whose QR
+     * code opened this page. Resolves when that has succeeded, failed, timed out or been cancelled.
+     */
+    addDevice: onDevice<(code?: string) => Acted>({ guest: 'here', order: 'afterOthers' }),
+    /** Says whether both screens show the same six digits. `false` cancels on both devices. */
+    answerDigits: atOnce<(same: boolean) => void>(),
+    cancelLinking: atOnce<() => void>(),
+    /** The servers and other devices accept this device no more. The caller then deletes what is stored here. */
+    signOut: onDevice<() => Acted>({ guest: 'here', order: 'inTurn' }),
+  },
+} as const;

@@ -1,0 +1,8 @@
+// The limits of this feature. Each name ends with its unit.
+
+/** How long the other device may take for a pairing step that needs no person. */
+export const PAIRING_REPLY_MS = 15_000;
+/** How many times a new device that has signed asks whether the cluster knows it, over about ten seconds. */
+export const PAIRING_CONFIRM_TRIES_MAX = 10;
+/** Attempts to add the new device when the account's chain grew in the meantime. */
+export const PAIRING_STATEMENT_TRIES_MAX = 4;

@@ -1,0 +1,5 @@
+// The limits of this feature. Each name ends with its unit.
+
+/** How long a device waits before it grants the keys of whispers to new devices: at first, and at most. */
+export const GRANT_DELAY_MS = 2_000;
+export const GRANT_DELAY_MAX_MS = 3_600_000;

@@ -1,0 +1,162 @@
+// Turns the whispers that this person can read into entries, and says where their own have arrived.
+
+import type { Ref } from '@rockpool/protocol';
+import { toHex } from '@rockpool/protocol';
+import type { WhisperContent } from '@rockpool/protocol/conversation';
+import type { Log } from '../../base/log.ts';
+import { logOf } from '../../base/log.ts';
+import type { PartOf } from '../../engine/feature.ts';
+import { newestState } from '../../identity/chains/held-chain.ts';
+import type { PrivateMessages } from '../../pool/entries/pool-entries.ts';
+import type { PoolPart } from '../../pool/pool-part.ts';
+import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { HeldRecord, Position } from '../../records/logs/device-log.ts';
+import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
+import type { RecordReader } from '../../records/readers.ts';
+import type { Id } from '../../view/entries.ts';
+import type { whispers } from './api.ts';
+import { GrantWriter, writeSealed } from './grant-writer.ts';
+import { WhisperKeys } from './whisper-keys.ts';
+import { opens, wasThere } from './whisper-readers.ts';
+
+export function start(): PartOf<typeof whispers> {
+  return { pool: (room) => new Whispers(room) };
+}
+
+class Whispers implements PoolPart, PrivateMessages, RecordReader {
+  readonly readers = [this];
+  readonly privateMessages = this;
+  opened: Promise<void> = Promise.resolve();
+  readonly #room: PoolRoom;
+  readonly #keys: WhisperKeys;
+  readonly #grants: GrantWriter;
+  readonly #log: Log;
+  /** The whispers and grants that are being opened, by entry id. */
+  readonly #opening = new Map<string, HeldRecord>();
+
+  constructor(room: PoolRoom) {
+    this.#room = room;
+    this.#keys = new WhisperKeys(room);
+    this.#grants = new GrantWriter(room, this.#keys);
+    this.#log = logOf(room.host.platform, 'whispers');
+  }
+
+  stop(): void {
+    this.#grants.stop();
+  }
+
+  onMembersChanged(): void {
+    this.#grants.checkSoon();
+  }
+
+  /** Another device of the person may have shared keys. */
+  onValuesChanged(): void {
+    const { logs, onReadFailed } = this.#room;
+    const unlocked = this.#keys.takeUnlocked();
+    if (unlocked.length > 0) logs.reader.showAt(unlocked).catch(onReadFailed);
+  }
+
+  async write(to: Ref, content: Omit<WhisperContent, 'v' | 'to'>): Promise<Id | undefined> {
+    const { chains, session } = this.#room.host;
+    // Nodes report a member's new and removed devices only to devices that are online at that moment.
+    if (session.online) await chains.refreshUser(to);
+    const sealed = await this.#keys.seal(to, content);
+    return sealed && writeSealed(this.#room, 'whisper', sealed);
+  }
+
+  add(record: HeldRecord, isNew: boolean): void {
+    const { kind, seq } = record.header;
+    if (kind !== 'whisper' && kind !== 'grant') return;
+    const id = entryId(record.logKey, seq);
+    if (this.#opening.has(id) || (!isNew && this.#room.entries.isShown(record))) return;
+    this.#keys.add(record);
+    this.#opening.set(id, record);
+    this.opened = this.opened.then(() =>
+      kind === 'grant' ? this.#useGrant(id, record, isNew) : this.#show(id, record, isNew),
+    );
+  }
+
+  cut(logKey: string, length: number): void {
+    for (const id of this.#opening.keys()) {
+      const [key, seq] = recordPlace(id);
+      if (key === logKey && seq >= length) this.#opening.delete(id);
+    }
+  }
+
+  onRemoved(id: Id): void {
+    this.#opening.delete(id);
+    this.#keys.readers.remove(recordPlace(id));
+  }
+
+  async #show(id: string, record: HeldRecord, isNew: boolean): Promise<void> {
+    const content = await this.#open(record).catch(
+      this.#log.warning('A whisper was not opened. That is tried again at the next start.'),
+    );
+    if (this.#opening.get(id) !== record) return;
+    this.#opening.delete(id);
+    if (content === undefined) return;
+    const isLate = this.#keys.takeOpenedLate(record);
+    if (this.#room.entries.addPrivate(record, content, isNew || isLate)) this.#grants.checkSoon();
+  }
+
+  async #open(record: HeldRecord): Promise<WhisperContent | 'newer' | 'deleted' | undefined> {
+    if (record.wire.body !== undefined) return this.#keys.open(record);
+    return (await this.#keys.wasOpened(record)) ? 'deleted' : undefined;
+  }
+
+  async #useGrant(id: string, grant: HeldRecord, isNew: boolean): Promise<void> {
+    const room = this.#room;
+    const unlocked = await this.#keys
+      .openGrant(grant)
+      .then((positions) => (positions.length > 0 ? room.logs.reader.readAt(positions) : []))
+      .catch(this.#log.warning('A grant was not read. That is tried again at the next start.'));
+    this.#opening.delete(id);
+    for (const record of unlocked ?? []) {
+      const unlockedId = entryId(record.logKey, record.header.seq);
+      this.#opening.set(unlockedId, record);
+      await this.#show(unlockedId, record, isNew);
+    }
+    room.entries.recountPrivate();
+    room.changed();
+  }
+
+  async contentOf(record: HeldRecord): Promise<WhisperContent | undefined> {
+    const content = await this.#keys.open(record);
+    return content === 'newer' ? undefined : content;
+  }
+
+  endOf(logKey: string): number {
+    return this.#keys.endOf(logKey);
+  }
+
+  /** The device may have got a grant. */
+  onHeld(): void {
+    if (this.#keys.readers.hasGrants) this.#room.entries.recountPrivate();
+  }
+
+  /** [CON-8] All devices store a whisper, but its author wants to know whether the recipient (hex) can read it. */
+  copiesOf(position: Position, to: string): number {
+    const { host, authors, members, peers, entries } = this.#room;
+    const { holders } = entries;
+    const deviceInUse = (device: string) => members.deviceInUse(device, host.session.nowMs());
+    const [chain, seals] = [authors.chainOf(to), this.#keys.readers.sealsOf(position)];
+    const holding = holders.devicesWith(...position).filter((it) => authors.userOf(it) === to);
+    // Nobody seals it again for somebody who has left.
+    if (chain === undefined) return Number(holding.length > 0);
+    const readers = holding.filter((device) =>
+      seals.some((seal) => opens(chain, device, seal) && holders.has(device, ...seal.position)),
+    );
+    // A third device does not say which of the recipient's devices has it, so all of them must have a key.
+    const devices = newestState(chain).devices.map(({ id }) => toHex(id));
+    const inUse = devices.filter((device) => deviceInUse(device) === device);
+    const isOnAny = seals.some(
+      (seal) =>
+        peers.isDelivered(to, seal.position) && inUse.every((it) => wasThere(chain, it, seal)),
+    );
+    const count = new Set(readers.flatMap((device) => deviceInUse(device) ?? [])).size;
+    return Math.max(
+      count,
+      Number(readers.length > 0 || (isOnAny && peers.isDelivered(to, position))),
+    );
+  }
+}

@@ -1,0 +1,48 @@
+// Sends the content of files on one connection: blocks of a pool, reads of a link to a file, or what a program sends itself.
+// Whatever the format, it obeys the person's limits, and says when the connection has enough to do.
+
+import type { Bytes } from '@rockpool/protocol';
+import { BLOCK_FRAME_PAYLOAD_BYTES } from '@rockpool/protocol';
+import type { TransferLimitPort } from '../base/ports.ts';
+import { BULK_BUFFER_HIGH_BYTES } from './limits.ts';
+
+export interface Outlet {
+  /** False when the connection is closed. The frame may be reused after the call. */
+  send(frame: Bytes): boolean;
+  bufferedBytes(): number;
+}
+
+export class Sender {
+  readonly #outlet: Outlet;
+  readonly #limits: TransferLimitPort | undefined;
+
+  constructor(outlet: Outlet, limits: TransferLimitPort | undefined) {
+    this.#outlet = outlet;
+    this.#limits = limits;
+  }
+
+  /** If false, the caller sends no more until the connection has drained. */
+  get hasRoom(): boolean {
+    return this.#outlet.bufferedBytes() <= BULK_BUFFER_HIGH_BYTES;
+  }
+
+  /** Sends content in pieces that fit a frame. Resolves to false if the connection has closed. */
+  async send(
+    content: Bytes,
+    frameOf: (piece: Bytes, offset: number) => Bytes = (piece) => piece,
+  ): Promise<boolean> {
+    for (let offset = 0; offset < content.length; offset += BLOCK_FRAME_PAYLOAD_BYTES) {
+      const piece = content.subarray(offset, offset + BLOCK_FRAME_PAYLOAD_BYTES);
+      // A turn for each piece, so that no device that waits for its turn takes this one for silent.
+      const turn = this.#limits?.turn('up', piece.length);
+      if (turn !== undefined) await turn;
+      if (!this.#outlet.send(frameOf(piece, offset))) return false;
+    }
+    return true;
+  }
+
+  /** For a caller that cannot wait. Counts these bytes if they may go now; the limits' `watch` tells when to ask again. */
+  maySend(bytes: number): boolean {
+    return this.#limits?.take('up', bytes) !== false;
+  }
+}

@@ -1,0 +1,31 @@
+// The limits of this layer. Each name ends with its unit.
+
+/** Newest entries of a pool that are read before the pool is shown. The others in its view are read afterwards. */
+export const INITIAL_RECORDS = 500;
+/** Reads for them. Each finds at least the next older entry, also if every entry has another author. */
+export const INITIAL_READS_MAX = 64;
+/** Entries that one view reports as having arrived behind those. */
+export const LATE_ENTRIES_MAX = 10_000;
+
+/** The newest edits of a text that are shown beside the original. */
+export const EDITS_KEPT_MAX = 20;
+/** A device keeps this many replies, edits, reactions and pins in memory for each person and pool, and ignores more. */
+export const NOTES_PER_PERSON_MAX = 200_000;
+/** The part of a message that its answers show. */
+export const QUOTE_CHARACTERS_MAX = 200;
+/** Changes of a person's name for one pool that are shown. */
+export const ALIASES_KEPT_MAX = 16;
+/** Owners that a pool can require for an important message. */
+export const CONFIRMATIONS_MAX = 10;
+/** The longest limit on how long messages are kept. */
+export const KEPT_DAYS_MAX = 3650;
+/** A pool with such a limit looks for older messages this often. */
+export const EXPIRY_CHECK_MS = 10 * 60_000;
+/** While records are on their way here, that look is put off by this time, and so often. */
+export const EXPIRY_PAUSE_MS = 2_000;
+export const EXPIRY_PAUSES_MAX = 150;
+
+/** News of who has which messages is combined for this time. */
+export const DELIVERY_DELAY_MS = 500;
+/** Newest entries of a pool among which the person's waiting messages are counted. */
+export const DELIVERY_ENTRIES_MAX = 200;

@@ -1,0 +1,46 @@
+// Gives the topics of a pool what they need to know of its members, rules and connections.
+
+import type { Ref } from '@rockpool/protocol';
+import { toHex } from '@rockpool/protocol';
+import { logOf } from '../../base/log.ts';
+import { Soon } from '../../base/soon.ts';
+import type { IgnoredPeople } from '../members/ignored-people.ts';
+import type { Members } from '../members/members.ts';
+import type { RecordAuthors } from '../members/record-authors.ts';
+import type { PoolRoomHost } from '../pool-room-host.ts';
+import type { Rules } from '../rules/rules.ts';
+import { Topics } from './topics.ts';
+
+interface LiveRoom {
+  readonly host: PoolRoomHost;
+  readonly ref: Ref;
+  readonly deviceId: string;
+  readonly members: Members;
+  readonly authors: RecordAuthors;
+  readonly rules: Rules;
+  readonly ignored: IgnoredPeople;
+  changed(): void;
+}
+
+export function createTopics(room: LiveRoom): Topics {
+  const { host, ref, members, authors, rules, ignored, changed } = room;
+  const { clock, random, crypto } = host.platform;
+  const userOf = (device: string) => authors.userOf(device) ?? '';
+  const isOwner = (device: string) =>
+    members.isOwn || members.all().get(userOf(device))?.entry.role === 'owner';
+  return new Topics({
+    ...{ clock, random, crypto, isOwner, changed },
+    log: logOf(host.platform, 'live'),
+    pool: ref[1],
+    self: room.deviceId,
+    sign: (message) => host.sign(message),
+    serverMs: () => host.session.nowMs(),
+    device: (id) => members.activeDevice(id, host.session.nowMs()),
+    isReachable: (device) => host.mesh.isReachable(toHex(ref[1]), device),
+    mayWrite: (device) => rules.current.writers === 'everybody' || isOwner(device),
+    isBlocked: (device) => ignored.isBlocked(userOf(device)),
+    relayQuota: host.relayQuota,
+    // The update runs later, because the mesh may be in the middle of one.
+    onWantedChanged: new Soon(clock, 0, () => host.mesh.updateConnections(ref)).request,
+  });
+}

@@ -1,0 +1,55 @@
+// What the chains say about a pool's logs: which link a new record cites, who may write, and where a log ends.
+
+import type { Ref } from '@rockpool/protocol';
+import { toHex } from '@rockpool/protocol';
+import type { PoolLogsHost } from '../records/logs/pool-logs.ts';
+import type { Members } from './members/members.ts';
+import type { RecordAuthors } from './members/record-authors.ts';
+import type { ReleasedReaders } from './members/released-readers.ts';
+import type { PoolRoomHost } from './pool-room-host.ts';
+import type { ChainEnds } from './removal/chain-ends.ts';
+import { mayRule } from './removal/rulers.ts';
+
+interface Room {
+  readonly host: Pick<PoolRoomHost, 'chains' | 'session'>;
+  readonly ref: Ref;
+  readonly userId: string;
+  readonly deviceId: string;
+  readonly members: Members;
+  readonly authors: RecordAuthors;
+  readonly released: ReleasedReaders;
+  readonly chainEnds: ChainEnds;
+}
+
+export function logRules(room: Room) {
+  const { ref: pool, members, authors, chainEnds } = room;
+  const { chains, session } = room.host;
+  const joinedSeq = () => members.all().get(room.userId)?.entry.joinedSeq;
+  return {
+    citedHead: (which) =>
+      which === 'first' && !members.isOwn
+        ? room.released.head(joinedSeq())
+        : [members.state.seq, members.state.head],
+    recordContext: () => ({
+      pool: pool[1],
+      headAt: (seq) => chains.pool(pool)?.states[seq]?.head,
+      joinedSeq: (device) => members.device(toHex(device))?.joinedSeq,
+      mayGrow: (device, timeMs) => {
+        const id = toHex(device);
+        return members.mayWrite(id) || (!chainEnds.names(id) && members.wroteInTime(id, timeMs));
+      },
+    }),
+    readChainEnds: () => chainEnds.read(chains.pool(pool)?.links ?? []),
+    chainEndOf: (logKey) => chainEnds.endOf(logKey),
+    mayRule: (ruling, logKey) => mayRule(room, ruling, logKey),
+    formerOf: (device) => members.formerOf(device),
+    isRenewedTwice: (device) => members.isRenewedTwice(device),
+    isFormerSelf: (device) => {
+      const id = members.formerOf(room.deviceId);
+      return id === toHex(device) && members.activeDevice(id, session.nowMs()) !== undefined;
+    },
+    signingPoint: (device) => members.device(toHex(device))?.sign,
+    userOf: (device) => authors.userOf(toHex(device)),
+    isByOwner: authors.isByOwner,
+  } satisfies Partial<PoolLogsHost>;
+}

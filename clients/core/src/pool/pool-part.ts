@@ -1,0 +1,47 @@
+// What a feature adds to one open pool. The pool tells its parts of events at once, in the order of the list of features.
+
+import type { Bytes } from '@rockpool/protocol';
+import type { Peer, PeerHandlers } from '../net/mesh/peer.ts';
+import type { RecordsResult } from '../records/logs/pool-log-host.ts';
+import type { RecordReader } from '../records/readers.ts';
+import type { Id } from '../view/entries.ts';
+import type { MemberView, PoolView } from '../view/pool.ts';
+import type { PrivateMessages } from './entries/pool-entries.ts';
+import type { Marker } from './notes/marked-entry.ts';
+import type { Lengths } from './unread/read-marks.ts';
+
+export interface PoolPart {
+  /** They get each record after the rules, and before it becomes an entry. */
+  readonly readers?: readonly RecordReader[];
+  readonly marker?: Marker;
+  /** At most one feature has these. */
+  readonly privateMessages?: PrivateMessages;
+  /** Further fields of the pool's view. Each must keep its identity while it does not change. */
+  view?(pool: PoolView): Partial<PoolView>;
+  /** Further fields of a member's (hex) view. It is asked for again after `PoolRoom.memberChanged`. */
+  memberView?(user: string): Partial<MemberView>;
+  /** Whether a phone must stay connected in the pool. */
+  isBusy?(): boolean;
+  /** A device has connected. The handlers get its events before the pool does. */
+  onPeer?(peer: Peer): PartHandlers | undefined;
+  /** The newest entries are loaded. */
+  onOpened?(): void;
+  /** The chain of the pool or of a member has grown. */
+  onMembersChanged?(): void;
+  /** Values that the person's devices share about this pool have changed. */
+  onValuesChanged?(): void;
+  /** The person has written this message on this device. */
+  onSent?(entryId: Id): void;
+  /** The person has read these logs up to these lengths on this device. */
+  onRead?(lengths: Lengths): void;
+  /** Records of a device (hex) were refused. */
+  onRefused?(device: string, result: RecordsResult): void;
+  /** Listeners get this view. */
+  onPublished?(view: PoolView): void;
+  stop?(): void;
+}
+
+export interface PartHandlers extends Partial<Omit<PeerHandlers, 'onBulk'>> {
+  /** True if the frame was for this part. It is valid only during the call. */
+  onBulk?(frame: Bytes): boolean;
+}

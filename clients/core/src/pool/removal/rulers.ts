@@ -1,0 +1,82 @@
+// Who has the say on the unconfirmed records of a pool, and the review in which they are asked.
+
+import { toHex } from '@rockpool/protocol';
+import type { Platform } from '../../base/ports.ts';
+import type { HeldRecord } from '../../records/logs/device-log.ts';
+import { deviceOf, shownTime } from '../../records/logs/device-log.ts';
+import type { PoolLogs } from '../../records/logs/pool-logs.ts';
+import type { Members } from '../members/members.ts';
+import type { People } from '../members/people.ts';
+import type { RecordAuthors } from '../members/record-authors.ts';
+import type { Keeping } from '../rules/keeping.ts';
+import type { ChainEnds } from './chain-ends.ts';
+import type { ReviewHost } from './review.ts';
+import { Review } from './review.ts';
+
+interface Room {
+  readonly chainEnds: ChainEnds;
+  readonly members: Members;
+  readonly authors: RecordAuthors;
+}
+
+/**
+ * [REC-16] A ruling must cite the removal or a later link, and lie within the end that the chain gives its own log. So no
+ * removed device can rule on itself, or on another one that rules on it.
+ */
+export function mayRule(
+  { chainEnds, members, authors }: Room,
+  ruling: Pick<HeldRecord, 'header' | 'logKey'>,
+  logKey: string,
+): boolean {
+  const { header } = ruling;
+  const device = deviceOf(ruling.logKey);
+  const subject = chainEnds.subjectOf(logKey);
+  if (subject === undefined || header.poolSeq < subject.sinceSeq) return false;
+  const ownEnd = chainEnds.endOf(ruling.logKey);
+  const counts = ownEnd === undefined ? members.mayWrite(device) : header.seq < ownEnd.count;
+  if (!counts || members.isTemporary(header.device)) return false;
+  return subject.isDevice
+    ? authors.userOf(device) === subject.user && device !== subject.id
+    : authors.citesOwnership(ruling);
+}
+
+/** Whether a device (hex) may rule on a log now. */
+function hasSay({ chainEnds, members }: Room, device: string, logKey: string): boolean {
+  const [subject, found] = [chainEnds.subjectOf(logKey), members.device(device)];
+  if (!subject || found?.entry.capability !== 'full' || !members.mayWrite(device)) return false;
+  const user = toHex(found.user[1]);
+  return subject.isDevice ? user === subject.user : members.all().get(user)?.entry.role === 'owner';
+}
+
+interface ReviewedRoom extends Room {
+  readonly host: { readonly platform: Platform };
+  readonly userId: string;
+  readonly deviceId: string;
+  readonly logs: PoolLogs;
+  readonly keeping: Keeping;
+  readonly people: People;
+  changed(): void;
+  onReadFailed(cause: unknown): void;
+}
+
+export function createReview(room: ReviewedRoom, writeRuling: ReviewHost['writeRuling']): Review {
+  const { host, logs, chainEnds, keeping, changed } = room;
+  return new Review({
+    ...{ platform: host.platform, logs, chainEnds, changed },
+    device: room.deviceId,
+    user: room.userId,
+    signingPoint: (device) => room.members.device(toHex(device))?.sign,
+    messageWithId: async (id) => {
+      const record = await logs.reader.find(id);
+      const author = record && room.authors.authorOf(record);
+      if (record === undefined || author === undefined) return undefined;
+      return { author: room.people.person(author).name, timeMs: shownTime(record).ms };
+    },
+    sentTo: (device, records) => keeping.sentTo(device, records),
+    expiredBeforeMs: () => keeping.deletedBeforeMs,
+    person: (user) => room.people.person(user),
+    hasSay: (device, logKey) => hasSay(room, device, logKey),
+    writeRuling,
+    failed: room.onReadFailed,
+  });
+}

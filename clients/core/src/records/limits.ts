@@ -1,0 +1,58 @@
+// The limits of this layer. Each name ends with its unit.
+
+/** Above this many buffered bytes on a control channel, no further history is sent. */
+export const CONTROL_BUFFER_HIGH_BYTES = 256 * 1024;
+export const VECTOR_DELAY_MS = 80;
+/** Released devices ask for no records. They get those of other authors if they still lack them after this time. */
+export const FORWARD_DELAY_MS = 500;
+/** If a log has not grown this long after a device was asked for it, the next device is asked too. */
+export const WANT_TIMEOUT_MS = 1_000;
+/** A device that has sent none of the records that it announced is asked again this often. */
+export const SILENCE_CHECK_MS = 10_000;
+/** From this many such questions on, each is a strike. */
+export const SILENT_CHECKS_MAX = 5;
+/**
+ * Frames of one peer that wait to be verified. Earlier versions accept 512, and send history without waiting
+ * for confirmation.
+ */
+export const INBOX_FRAMES_MAX = 2_048;
+/** Frames of records that may be sent to a peer before it confirms the first of them. */
+export const FRAMES_UNCONFIRMED_MAX = 128;
+/** A peer that has not confirmed by then is assumed to have refused the records. */
+export const CONFIRMATION_TIMEOUT_MS = 5_000;
+/** Pages of different logs that one device may ask another for at once. */
+export const PAGES_ASKED_MAX = 16;
+/** A device that has not sent a page by then is not asked for more of the log. Its channel may be slow. */
+export const PAGE_TIMEOUT_MS = 30_000;
+/** Records of one log that a device asks for before it has the older ones. It always asks for new ones. */
+export const EARLY_RECORDS_PER_LOG_MAX = 256;
+/** Bytes of such records in memory, for each pool. Above this, it asks for no more. */
+export const EARLY_BYTES_MAX = 8 * 1024 * 1024;
+/** Logs per pool. Each device of each member has one, and logs of expired devices stay. */
+export const RECORD_LOGS_MAX = 16_384;
+/** A device starts another log only after its store was rolled back or its clock was far ahead. */
+export const RECORD_LOGS_PER_DEVICE_MAX = 64;
+
+/**
+ * Bytes of record bodies that are stored for each author, pool and day. A person who types all day writes less than 1 MiB.
+ * Other bodies are fetched again after a restart.
+ */
+export const BODY_BYTES_PER_DAY_MAX = 16 * 1024 * 1024;
+/** Authors and days whose stored bytes are remembered. */
+export const BODY_DAYS_MAX = 10_000;
+/** Missing bodies that are asked for. */
+export const MISSING_BODIES_MAX = 4_096;
+/** Pause between two questions for missing bodies. */
+export const BODIES_PAUSE_MS = 1_000;
+/** A device that lacks a body does not say so. After this time, one that was asked for it counts as lacking it. */
+export const BODIES_ANSWER_MS = 20_000;
+
+/** How long the store keeps records after the end of a log, which an owner may correct. */
+export const HIDDEN_RECORDS_KEPT_MS = 30 * 24 * 3600 * 1000;
+
+/** Records of one log that are read from the store at once. */
+export const RECORDS_PER_READ = 100;
+/** The same while a few may be enough. */
+export const RECORDS_PER_SHORT_READ = 10;
+/** Records of one log that one row summarizes for the search. Rows of another size need another name. */
+export const RECORDS_PER_SUMMARY = 100;

@@ -1,0 +1,89 @@
+// How the parts of a pool learn of its records.
+
+import { toHex } from '@rockpool/protocol';
+import { SECOND_KINDS } from '@rockpool/protocol/conversation';
+import type { HeldRecord, Position } from './logs/device-log.ts';
+import { positionOf } from './logs/device-log.ts';
+import type { TimelineKey } from './timeline.ts';
+import { compareKeys, keyOf } from './timeline.ts';
+
+export interface RecordReader {
+  /** Gets records of every kind, in any order and more than once. `isNew`: it has just been written or received. */
+  add(record: HeldRecord, isNew: boolean): void;
+  /** A record does not count any more. It may be added again, with another body or time. */
+  remove?(record: HeldRecord): void;
+  /** The records of a log from seq `length` on do not count any more. */
+  cut?(logKey: string, length: number): void;
+}
+
+export interface NewestRule<Value> {
+  /** What a record of any kind sets, if anything. Its kind must be declared with `isState`. */
+  read(record: HeldRecord): readonly [name: string, value: Value] | undefined;
+  /** A value has come or gone. */
+  changed?(value: Value, name: string): void;
+  /** Of two records with the same time, that with the greater id counts. Otherwise the order of the timeline decides. */
+  readonly breaksTiesById?: true;
+}
+
+interface Newest<Value> {
+  readonly value: Value;
+  readonly key: TimelineKey;
+  /** Hex. */
+  readonly id: string;
+  readonly position: Position;
+}
+
+/** Named values of which the newest record counts, such as pictures. When that record stops counting, the one before returns. */
+export class NewestRecords<Value> implements RecordReader {
+  readonly #rule: NewestRule<Value>;
+  readonly #readAgain: () => void;
+  readonly #newest = new Map<string, Newest<Value>>();
+
+  /** `readAgain` adds all stored records that have a state once more. */
+  constructor(rule: NewestRule<Value>, readAgain: () => void) {
+    this.#rule = rule;
+    this.#readAgain = readAgain;
+  }
+
+  get size(): number {
+    return this.#newest.size;
+  }
+
+  of(name: string): Value | undefined {
+    return this.#newest.get(name)?.value;
+  }
+
+  add(record: HeldRecord): void {
+    const read = this.#rule.read(record);
+    if (read === undefined) return;
+    const [name, value] = read;
+    const added = { value, key: keyOf(record), id: toHex(record.id), position: positionOf(record) };
+    const before = this.#newest.get(name);
+    if (before !== undefined && !this.#isLater(added, before)) return;
+    this.#newest.set(name, added);
+    this.#rule.changed?.(value, name);
+  }
+
+  remove({ logKey, header }: HeldRecord): void {
+    if (SECOND_KINDS.get(header.kind)?.isState)
+      this.#remove(([key, seq]) => key === logKey && seq === header.seq);
+  }
+
+  cut(logKey: string, length: number): void {
+    this.#remove(([key, seq]) => key === logKey && seq >= length);
+  }
+
+  #remove(isRemoved: (position: Position) => boolean): void {
+    for (const [name, { value, position }] of this.#newest) {
+      if (!isRemoved(position)) continue;
+      this.#newest.delete(name);
+      this.#rule.changed?.(value, name);
+      this.#readAgain();
+    }
+  }
+
+  #isLater(a: Newest<Value>, b: Newest<Value>): boolean {
+    const isTie = a.key.ms === b.key.ms && a.key.counter === b.key.counter;
+    return isTie && this.#rule.breaksTiesById ? a.id > b.id : compareKeys(a.key, b.key) > 0;
+  }
+}

@@ -1,0 +1,121 @@
+// The engine of an agent that has a disk limit, or is always on. No browser loads this.
+
+import { logOf } from './base/log.ts';
+import type { Platform } from './base/ports.ts';
+import { Engine } from './engine/engine.ts';
+import type { DevicePart } from './engine/feature.ts';
+import { first } from './engine/feature.ts';
+import type { AlwaysOnNews } from './features/always-on/always-on-news.ts';
+import { failed } from './features/always-on/api.ts';
+import { DiskLimit } from './features/always-on/disk-limit.ts';
+import { ALWAYS_ON_CHECK_MS } from './features/always-on/limits.ts';
+import { OpenOffer } from './features/always-on/open-offer.ts';
+import type { Rockpool } from './rockpool.ts';
+import { rockpoolOf } from './rockpool.ts';
+import type { Id } from './view/entries.ts';
+
+/** Changes of the view within this time are handled together. */
+const UPDATE_DELAY_MS = 250;
+
+export interface AlwaysOnSettings {
+  /** For messages and files together; may be infinite. */
+  readonly diskLimitBytes: number;
+  /** It joins the pool of anybody on its servers who asks. */
+  readonly isForEverybody: boolean;
+  /** What the store with the messages takes on the disk. */
+  storeBytes(): Promise<number>;
+  report(news: AlwaysOnNews): void;
+}
+
+/** A stream is stopped by the first write that does not fit. */
+async function offerWithinLimit(
+  rockpool: Rockpool,
+  disk: DiskLimit,
+  [poolId, source, options]: Parameters<Rockpool['offerFile']>,
+): ReturnType<Rockpool['offerFile']> {
+  const isCopied = source.size !== undefined && source.original === undefined;
+  if (isCopied && !(await disk.fits(source.size))) return failed('DISK_LIMIT');
+  const offered = await rockpool.offerFile(poolId, source, options);
+  const isStopped = source.size === undefined && !offered.ok && offered.error.code === 'STORE_FULL';
+  return isStopped ? failed('DISK_LIMIT') : offered;
+}
+
+/** Use it in place of `createRockpool`. */
+export function withAlwaysOn(platform: Platform, settings: AlwaysOnSettings): Rockpool {
+  const { diskLimitBytes: limitBytes, storeBytes, report, isForEverybody } = settings;
+  const { blobs, clock } = platform;
+  // The pins of strangers could take the whole disk for good.
+  const countsPins = !isForEverybody;
+  const disk = new DiskLimit({
+    blobs,
+    limitBytes,
+    countsPins,
+    storeBytes,
+    report,
+    engine: () => engine,
+  });
+  const engine: Engine = new Engine({ ...platform, blobs: disk.blobs, fetchesOnRequest: true });
+  const log = logOf(engine.platform, 'always-on');
+  const inBackground = (work: Promise<unknown>) =>
+    log.spawn(work, 'Upkeep has failed, and is tried again at the next check.');
+  const offering: DevicePart = {
+    onOnline: () => inBackground(offer.offer()),
+    onServerFrame: (frame) => inBackground(offer.onPush(frame)),
+  };
+  const openOffer = first({ name: 'open-offer', actions: {} }, () => offering);
+  const rockpool = rockpoolOf(engine, isForEverybody ? [openOffer] : []);
+  const offer = new OpenOffer(engine, rockpool, report);
+
+  let cancelUpdate: (() => void) | undefined;
+  let isLeaving = false;
+  const update = () => {
+    cancelUpdate = undefined;
+    const { stage, pools, ownPool } = rockpool.view();
+    if (stage !== 'signedIn' || [ownPool, ...pools].some((pool) => pool?.isReading)) return;
+    inBackground(disk.update());
+    if (isLeaving) return;
+    isLeaving = true;
+    inBackground(offer.leaveEmptyPools().finally(() => (isLeaving = false)));
+  };
+  const updateSoon = () => {
+    cancelUpdate ??= clock.after(UPDATE_DELAY_MS, update);
+  };
+  const check = () => {
+    cancelCheck = clock.after(ALWAYS_ON_CHECK_MS, check);
+    if (isForEverybody) offering.onOnline?.();
+    updateSoon();
+  };
+  let cancelCheck = clock.after(ALWAYS_ON_CHECK_MS, check);
+  const unsubscribe = rockpool.subscribe(updateSoon);
+  const fileOf = (poolId: Id, entryId: Id) => engine.rooms.get(poolId)?.files.ofEntry(entryId);
+
+  return {
+    ...rockpool,
+    async offerFile(poolId, source, options) {
+      const offered = await offerWithinLimit(rockpool, disk, [poolId, source, options]);
+      if (!offered.ok) return offered;
+      const file = engine.swarm.file(fileOf(poolId, offered.value.entryId)?.id ?? '');
+      // It was downloaded before, and is an own offer from now on.
+      if (file?.wanted) {
+        file.wanted = false;
+        await file.save().catch(log.warning('An own offer still counts as a download.'));
+      }
+      return offered;
+    },
+    async fetchFile(poolId, entryId) {
+      const file = fileOf(poolId, entryId);
+      if (file !== undefined && !engine.swarm.file(file.id)?.complete) {
+        if (!(await disk.fits(file.size))) return failed('DISK_LIMIT');
+        disk.onRequested(file.id);
+      }
+      return rockpool.fetchFile(poolId, entryId);
+    },
+    async stop() {
+      unsubscribe();
+      cancelCheck();
+      cancelUpdate?.();
+      await disk.stop();
+      await rockpool.stop();
+    },
+  };
+}

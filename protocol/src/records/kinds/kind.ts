@@ -1,0 +1,20 @@
+// How a kind of record in second logs is declared.
+
+import { bytes, oneOf, type Shape } from '../../encoding/shape.ts';
+
+export interface SecondKindRules {
+  readonly body: Shape<object>;
+  /** It says something about the message that its `of` names, and expires with that message. */
+  readonly isNote?: true;
+  /** It has words, files or drawings of a person. It expires, and a pool may hide it from newcomers. */
+  readonly isContent?: true;
+  /** It counts however old it is, so a device reads it at each start. */
+  readonly isState?: true;
+}
+
+/** The version of a body. */
+export const v = oneOf(1);
+/** The id of a record, a user or a device. */
+export const id = bytes(32);
+/** 0 takes back an earlier 1. */
+export const on = oneOf(0, 1);

@@ -1,0 +1,22 @@
+// What members need to wake each other.
+
+import { bytes, bytesUpTo, map, oneOf, uint } from '../../encoding/shape.ts';
+import { PUSH_SEALED_BYTES_MAX } from '../../limits.ts';
+import { v } from './kind.ts';
+
+const sealed = bytesUpTo(PUSH_SEALED_BYTES_MAX, 1);
+export const notifyLevelShape = oneOf('all', 'mentions', 'none');
+
+export const NOTIFICATIONS_KINDS = {
+  /**
+   * What the person wants to be told of, as of `version`, and where the device that writes it can be woken. `service`
+   * is the beginning of the hash of the key to which `rules` and `address` are sealed.
+   */
+  push: { body: map(
+    { v, service: bytes(8), version: uint(), rules: sealed },
+    {
+      level: notifyLevelShape,
+      target: map({ address: sealed, key: bytes(65), auth: bytes(16) }),
+    },
+  ), isState: true },
+} as const;

@@ -1,0 +1,10 @@
+// Reactions to messages.
+
+import { map, text } from '../../encoding/shape.ts';
+import { REACTION_BYTES_MAX } from '../../limits.ts';
+import { id, on, v } from './kind.ts';
+
+export const REACTIONS_KINDS = {
+  /** One per person and emoji. */
+  reaction: { body: map({ v, of: id, emoji: text(REACTION_BYTES_MAX, 'required'), on }), isNote: true },
+} as const;

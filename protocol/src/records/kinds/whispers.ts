@@ -1,0 +1,19 @@
+// Messages for one member. Their content is in ../whisper.ts.
+
+import { bytes, bytesUpTo, map } from '../../encoding/shape.ts';
+import { RECORD_BODY_BYTES_MAX } from '../../limits.ts';
+import { WHISPER_SLOT_BYTES, WHISPER_SLOTS } from '../whisper.ts';
+import { v } from './kind.ts';
+
+const forOneMember = map({
+  v,
+  slots: bytes(WHISPER_SLOTS * WHISPER_SLOT_BYTES),
+  sealed: bytesUpTo(RECORD_BODY_BYTES_MAX),
+});
+
+export const WHISPERS_KINDS = {
+  /** A text or file for one member. */
+  whisper: { body: forOneMember, isContent: true },
+  /** The keys of earlier whispers, for devices that one member has added since. */
+  grant: { body: forOneMember, isContent: true },
+} as const;
