@@ -19,6 +19,7 @@ import { moderation } from './features/moderation/api.ts';
 import { notifications } from './features/notifications/api.ts';
 import { ownDevices } from './features/own-devices/api.ts';
 import { pins } from './features/pins/api.ts';
+import { polls } from './features/polls/api.ts';
 import { pools } from './features/pools/api.ts';
 import { profiles } from './features/profiles/api.ts';
 import { programTopics } from './features/program-topics/api.ts';
@@ -38,6 +39,7 @@ export const FEATURES = [
   withAccount(reactions, () => import('./features/reactions/reactions.ts')),
   withAccount(pins, () => import('./features/pins/pins.ts')),
   withAccount(receipts, () => import('./features/receipts/receipts.ts')),
+  withAccount(polls, () => import('./features/polls/polls.ts')),
   withAccount(whispers, () => import('./features/whispers/whispers.ts')),
   withAccount(lateChanges, () => import('./features/late-changes/late-changes.ts')),
   withAccount(profiles, () => import('./features/profiles/profiles.ts')),

@@ -5,21 +5,23 @@ import { decodeCbor } from '../encoding/cbor.ts';
 import { accept, type Result } from '../encoding/result.ts';
 import type { Shape, ShapeType } from '../encoding/shape.ts';
 import { RECORD_BODY_BYTES_MAX } from '../limits.ts';
+import { BOARD_KINDS } from './kinds/board.ts';
 import type { SecondKindRules } from './kinds/kind.ts';
 import { MESSAGES_KINDS } from './kinds/messages.ts';
-import { REACTIONS_KINDS } from './kinds/reactions.ts';
+import { NOTIFICATIONS_KINDS } from './kinds/notifications.ts';
 import { PINS_KINDS } from './kinds/pins.ts';
+import { POLLS_KINDS } from './kinds/polls.ts';
+import { POOL_KINDS } from './kinds/pool.ts';
+import { PROFILES_KINDS } from './kinds/profiles.ts';
+import { REACTIONS_KINDS } from './kinds/reactions.ts';
 import { RECEIPTS_KINDS } from './kinds/receipts.ts';
 import { WHISPERS_KINDS } from './kinds/whispers.ts';
-import { PROFILES_KINDS } from './kinds/profiles.ts';
-import { NOTIFICATIONS_KINDS } from './kinds/notifications.ts';
-import { BOARD_KINDS } from './kinds/board.ts';
-import { POOL_KINDS } from './kinds/pool.ts';
 
 const KINDS = {
   ...MESSAGES_KINDS,
   ...REACTIONS_KINDS,
   ...PINS_KINDS,
+  ...POLLS_KINDS,
   ...RECEIPTS_KINDS,
   ...WHISPERS_KINDS,
   ...PROFILES_KINDS,

@@ -13,7 +13,7 @@ const FIRST_KINDS = ['text', 'file'];
 
 async function newPool() {
   const two = await twoInAPool();
-  const record = await two.b.room.record(await say(two.b, 'When?'));
+  const record = await two.b.room.record(await say(two.b, 'When?\n1. Now\n2. Later'));
   return { ...two, of: record?.id, inputs: 0 };
 }
 let pool = await newPool();
@@ -34,6 +34,8 @@ const RECORDS = [
   ],
   ['edit', { v: 1, of: true, text: 'Where?' }],
   ['reaction', { v: 1, of: true, emoji: '👍', on: 1 }],
+  ['poll', { v: 1, of: true, multiple: 1 }],
+  ['vote', { v: 1, of: true, choices: [0, 1] }],
   ['mention', { v: 1, of: true, users: [new Uint8Array(32)] }],
   ['alias', { v: 1, name: 'Kim' }],
   ['picture', { v: 1, image: Uint8Array.of(0xff, 0xd8) }],

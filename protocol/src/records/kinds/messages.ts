@@ -8,7 +8,11 @@ export const MESSAGES_KINDS = {
   /** The record `of` answers the record `to`. */
   reply: { body: map({ v, of: id, to: id }), isNote: true },
   /** A new text. Counts if it comes from the author of `of`. */
-  edit: { body: map({ v, of: id, text: lines(MESSAGE_TEXT_BYTES_MAX) }), isNote: true, isContent: true },
+  edit: {
+    body: map({ v, of: id, text: lines(MESSAGE_TEXT_BYTES_MAX) }),
+    isNote: true,
+    isContent: true,
+  },
   /** Users who are notified of `of`, whatever names its text has. */
   mention: { body: map({ v, of: id, users: array(id, POOL_MEMBERS_MAX) }), isNote: true },
   /** Deletes the body of `of` on every device. By its author or an owner. */

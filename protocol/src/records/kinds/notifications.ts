@@ -12,11 +12,14 @@ export const NOTIFICATIONS_KINDS = {
    * What the person wants to be told of, as of `version`, and where the device that writes it can be woken. `service`
    * is the beginning of the hash of the key to which `rules` and `address` are sealed.
    */
-  push: { body: map(
-    { v, service: bytes(8), version: uint(), rules: sealed },
-    {
-      level: notifyLevelShape,
-      target: map({ address: sealed, key: bytes(65), auth: bytes(16) }),
-    },
-  ), isState: true },
+  push: {
+    body: map(
+      { v, service: bytes(8), version: uint(), rules: sealed },
+      {
+        level: notifyLevelShape,
+        target: map({ address: sealed, key: bytes(65), auth: bytes(16) }),
+      },
+    ),
+    isState: true,
+  },
 } as const;

@@ -2,28 +2,47 @@
 
 import { logEndShape } from '../../chain/statements.ts';
 import { array, bytes, bytesUpTo, lines, map, text, tuple, uint } from '../../encoding/shape.ts';
-import { CLOSED_LOGS_MAX, MOVED_RECORDS_MAX, RECORD_HEADER_BYTES_MAX, RULING_LOGS_MAX, SETTING_KEY_BYTES_MAX, SETTING_VALUE_BYTES_MAX } from '../../limits.ts';
+import {
+  CLOSED_LOGS_MAX,
+  MOVED_RECORDS_MAX,
+  RECORD_HEADER_BYTES_MAX,
+  RULING_LOGS_MAX,
+  SETTING_KEY_BYTES_MAX,
+  SETTING_VALUE_BYTES_MAX,
+} from '../../limits.ts';
 import { id, on, v } from './kind.ts';
 
 export const POOL_KINDS = {
   /** What the pool allows, by owners. */
-  setting: { body: map({
-    v,
-    key: text(SETTING_KEY_BYTES_MAX, 'required'),
-    value: lines(SETTING_VALUE_BYTES_MAX),
-  }), isState: true },
+  setting: {
+    body: map({
+      v,
+      key: text(SETTING_KEY_BYTES_MAX, 'required'),
+      value: lines(SETTING_VALUE_BYTES_MAX),
+    }),
+    isState: true,
+  },
   /**
    * The device wrote the records with the ids `from` again, as consecutive records of its log `to`: [incarnation, seq
    * of the first].
    */
-  moved: { body: map({ v, from: array(id, MOVED_RECORDS_MAX, 1), to: tuple(bytes(16), uint()) }), isState: true },
+  moved: {
+    body: map({ v, from: array(id, MOVED_RECORDS_MAX, 1), to: tuple(bytes(16), uint()) }),
+    isState: true,
+  },
   /** Signed headers that prove a fault of the device `signer`: two for one place, or one that names another author. */
-  report: { body: map({ v, signer: id, records: array(bytesUpTo(RECORD_HEADER_BYTES_MAX + 64), 2, 1) }), isState: true },
+  report: {
+    body: map({ v, signer: id, records: array(bytesUpTo(RECORD_HEADER_BYTES_MAX + 64), 2, 1) }),
+    isState: true,
+  },
   /**
    * What becomes of records beyond the ends that a removal gave these logs, each [device, incarnation, count, last]. They
    * count up to there, or with `keeps: 0` are hidden as a thief's.
    */
-  ruling: { body: map({ v, keeps: on, logs: array(tuple(id, bytes(16), uint(), id), RULING_LOGS_MAX, 1) }), isState: true },
+  ruling: {
+    body: map({ v, keeps: on, logs: array(tuple(id, bytes(16), uint(), id), RULING_LOGS_MAX, 1) }),
+    isState: true,
+  },
   /** The last record of a device. Its other logs end as named here; those that are not named do not count. */
   closed: { body: map({ v, logs: array(logEndShape, CLOSED_LOGS_MAX) }), isState: true },
 } as const;

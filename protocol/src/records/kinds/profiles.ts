@@ -15,5 +15,8 @@ export const PROFILES_KINDS = {
    * The picture of the person who writes it, as JPEG. An empty one removes it. With `of`, it is the person's picture in
    * this pool only, or the pool's.
    */
-  picture: { body: map({ v, image: bytesUpTo(PICTURE_BYTES_MAX) }, { of: oneOf('alias', 'pool') }), isState: true },
+  picture: {
+    body: map({ v, image: bytesUpTo(PICTURE_BYTES_MAX) }, { of: oneOf('alias', 'pool') }),
+    isState: true,
+  },
 } as const;

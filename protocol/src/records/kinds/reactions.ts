@@ -6,5 +6,8 @@ import { id, on, v } from './kind.ts';
 
 export const REACTIONS_KINDS = {
   /** One per person and emoji. */
-  reaction: { body: map({ v, of: id, emoji: text(REACTION_BYTES_MAX, 'required'), on }), isNote: true },
+  reaction: {
+    body: map({ v, of: id, emoji: text(REACTION_BYTES_MAX, 'required'), on }),
+    isNote: true,
+  },
 } as const;
