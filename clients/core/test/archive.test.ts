@@ -141,7 +141,7 @@ t.test('a device that lost its storage gets everything back from an export', asy
   const retracted = a.pool.entries.find(
     (entry) => entry.kind === 'text' && entry.text === 'taken back',
   );
-  await world.time.settled(a.room.retract(retracted?.id ?? ''));
+  await a.succeeds(a.rockpool.retract(a.pool.id, retracted?.id ?? ''));
   await a.until('gone', () => a.texts.length === 2);
   await a.succeeds(a.rockpool.endMembership(a.pool.id, b.view.me?.userId ?? ''));
   await a.until('removed', () => a.pool.members.length === 1);

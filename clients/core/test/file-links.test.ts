@@ -3,10 +3,15 @@ import { toBase64url } from '@rockpool/protocol';
 import { decodeFileLink } from '@rockpool/protocol/file-link';
 import t from 'tap';
 import { LinkKey } from '../src/features/file-links/link-key.ts';
-import { type FileLinkOptions, openFileLink } from '../src/index.ts';
+import {
+  createRockpool,
+  type FileLinkOptions,
+  openFileLink,
+  type TransferLimitPort,
+} from '../src/index.ts';
 import { act, restart, storedText, userOf } from '../testing/conversation.ts';
 import { hashOf, offer, untilComplete } from '../testing/files.ts';
-import { fileOf, stopAll, type TestClient, TestWorld, twoInAPool } from '../testing/index.ts';
+import { fileOf, stopAll, TestClient, TestWorld, twoInAPool } from '../testing/index.ts';
 import { furtherDevice, reopen } from '../testing/own-devices.ts';
 
 const HOUR_MS = 3_600_000;
@@ -208,4 +213,26 @@ t.test('[LINK-4] a link ends with the copy of its file, and with the membership'
   await act(b, (rockpool, pool) => rockpool.endMembership(pool, userOf(b)));
   t.same(await linksOf(b), []);
   await stopAll(a, b);
+});
+
+t.test('what a link sends obeys the limits of the device', async (t) => {
+  const content = CONTENT.subarray(0, 1_000_000);
+  const { world, a, placeA, open } = await linked({}, content);
+  await a.stop();
+  const BYTES_PER_MS = 100;
+  const transferLimits: TransferLimitPort = {
+    isPaused: false,
+    take: () => true,
+    turn: (_, bytes) => new Promise((resolve) => world.time.after(bytes / BYTES_PER_MS, resolve)),
+    watch: () => () => {},
+  };
+  const tab = {};
+  const rockpool = createRockpool({ ...placeA.platform('', tab), transferLimits });
+  const limited = new TestClient(world, rockpool, tab);
+  await limited.until('it is online', () => limited.view.server.status === 'online');
+  const file = await limited.succeeds(open());
+  const startMs = world.time.nowMs();
+  t.equal(hashOf(await world.time.settled(file.read(0, file.size))), hashOf(content));
+  t.equal(Math.round((world.time.nowMs() - startMs) / 1_000), 10, 'seconds for 1 MB at 100 kB/s');
+  await limited.stop();
 });

@@ -23,7 +23,7 @@ t.test('records of the second log reach all current devices of a mixed pool', as
     const all = [...old, ...current];
     await world.time.until('all', () => all.every((client) => client.texts.includes('oops')));
     const entry = author.pool.entries.find(({ kind }) => kind === 'text');
-    await world.time.settled(author.room.retract(entry?.id ?? ''));
+    await author.succeeds(author.rockpool.retract(author.pool.id, entry?.id ?? ''));
     await world.time.pass(60_000);
     t.equal(current.filter((client) => client.texts.includes('oops')).length, 0, `run ${run}`);
     for (const client of all) await client.stop();

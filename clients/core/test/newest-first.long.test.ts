@@ -249,7 +249,7 @@ t.test('[REC-9] a retraction hides a message that is not stored yet', async (t) 
   const b = placeB.open();
   await world.time.until('shown', () => b.texts.length === EARLY_RECORDS_PER_LOG_MAX);
   const { id } = a.pool.entries.findLast(({ kind }) => kind === 'text')!;
-  await world.time.settled(a.room.retract(id));
+  await a.succeeds(a.rockpool.retract(a.pool.id, id));
   await world.time.until('hidden', () => !b.texts.includes(texts.at(-1) ?? ''));
   t.same(b.texts, texts.slice(-EARLY_RECORDS_PER_LOG_MAX, -1));
   deliverAll(world);

@@ -128,7 +128,7 @@ t.test('[PUSH-4] a burst makes two pushes, and a retracted message none', async 
   const told = () => payloads().map(({ text, count }) => `${text}: ${count}`);
   t.same(told(), ['1: 1', '4: 3']);
   await a.sendText('A mistake');
-  await a.world.time.settled(a.room.retract(a.pool.entries.at(-1)!.id));
+  await a.succeeds(a.rockpool.retract(a.pool.id, a.pool.entries.at(-1)!.id));
   await settle(3 * PUSH_PAUSE_MS);
   t.equal(told().length, 2);
   await a.stop();
